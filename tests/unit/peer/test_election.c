@@ -1,6 +1,7 @@
 /* test_election.c -- tests the connections of the election port: one for each pair of servers, and
  * only the newest message waits. */
 #include <apr_support.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <apr_time.h>
@@ -151,38 +152,20 @@ static apr_socket_t *listen_at(uint16_t port)
     return listener;
 }
 
-/* Does this system tell a connection that was reset from one that has ended?  Wine does not. */
-static bool shows_resets(apr_socket_t *listener)
-{
-    apr_socket_t *client = peer_plain(ELECTION_PORT(3));
-    apr_socket_t *accepted;
-    apr_size_t size = 1;
-    char byte = 0;
-    int i;
-
-    for (i = 0; i < 1000 && apr_socket_accept(&accepted, listener, zk_test_pool()) != APR_SUCCESS;
-         i++)
-        apr_sleep(1000);
-    (void)apr_socket_send(client, &byte, &size);
-    (void)apr_socket_shutdown(client, APR_SHUTDOWN_WRITE);
-    apr_sleep(10000);
-    apr_socket_close(accepted); /* with an unread byte, which makes it a reset */
-    size = 1;
-    return !APR_STATUS_IS_EOF(apr_socket_recv(client, &byte, &size));
-}
-
-/* The system still took our connection, which no process will read from. */
+/* The system still took our connection, which no process will read from.  That shows as a reset, which wine
+ * tells as the ordinary end of a connection now and then; it sets WINEDATADIR for each program. */
 static void a_server_that_ends_while_we_connect_is_reported(void)
 {
     apr_pool_t *pool = zk_test_pool();
-    apr_socket_t *listener = listen_at(ELECTION_PORT(3));
+    apr_socket_t *listener;
     apr_socket_t *first;
     apr_size_t size = 1;
     char byte;
     int i;
 
-    if (!shows_resets(listener))
+    if (getenv("WINEDATADIR") != NULL)
         return;
+    listener = listen_at(ELECTION_PORT(3));
     peer_start(1, 3);
     peer_notify(1, 3, "vote");
     for (i = 0; i < 1000 && apr_socket_accept(&first, listener, pool) != APR_SUCCESS; i++)
