@@ -19,6 +19,21 @@
 #define MOVED_AT_ONCE 4u
 #define CAPACITY_MAX (UINT32_MAX / 4 + 1) /* 2^30: index places fit 32 bits */
 
+static uint32_t little_endian_32(const uint8_t *at)
+{
+    return at[0] | (uint32_t)at[1] << 8 | (uint32_t)at[2] << 16 | (uint32_t)at[3] << 24;
+}
+
+/* The 1 to 7 bytes at AT as one word.  Copying them into a word in memory would make the processor wait for its stores. */
+static uint64_t last_word(const uint8_t *at, size_t size)
+{
+    size_t middle = size / 2, last = size - 1;
+
+    if (size < 4)
+        return at[0] | (uint64_t)at[middle] << 8 * middle | (uint64_t)at[last] << 8 * last;
+    return little_endian_32(at) | (uint64_t)little_endian_32(at + size - 4) << 8 * (size - 4);
+}
+
 uint64_t zk_hash_bytes(const void *data, size_t size, uint64_t seed)
 {
     const uint64_t prime = 0x9e3779b97f4a7c15ULL;
@@ -31,11 +46,8 @@ uint64_t zk_hash_bytes(const void *data, size_t size, uint64_t seed)
         hash = (hash ^ word) * prime;
         hash ^= hash >> 32;
     }
-    if (size > 0) {
-        word = 0;
-        memcpy(&word, at, size);
-        hash = (hash ^ word) * prime;
-    }
+    if (size > 0)
+        hash = (hash ^ last_word(at, size)) * prime;
     return zk_hash_u64(hash);
 }
 

@@ -54,17 +54,41 @@ bool zk_tree_is_large(const zk_tree_t *tree)
     return tree->index.count >= LARGE_TREE_ZNODES;
 }
 
-/* The first znode from SLOT on, in the same bucket, with HASH, or NULL.  Begins to fetch its body. */
-static const zk_znode_t *fetch_body(const zk_tree_t *tree, uint32_t slot, uint32_t hash)
+/* Begin to fetch the body of ZNODE, which may begin anywhere in a cache line, and the head of its chunk: all heads have
+ * the same low address bits, so caches keep few of them. */
+static void fetch_body(const zk_znode_t *znode)
 {
-    const zk_znode_t *znode = zk_znode_at(tree, slot);
     size_t done;
 
-    while (znode != NULL && znode->hash != hash)
-        znode = zk_znode_at(tree, znode->next_in_bucket);
-    for (done = 0; znode != NULL && done < FETCH_BODY_BYTES; done += CACHE_LINE_BYTES)
+    for (done = 0; done <= FETCH_BODY_BYTES; done += CACHE_LINE_BYTES)
         zk_prefetch((const uint8_t *)znode->body + done);
-    return znode;
+    zk_prefetch(zk_znode_chunk(znode));
+}
+
+/* Move each of ZNODES along its bucket to the first one with its hash, or NULL, and begin to fetch that one's body.  All
+ * advance by one znode in each round, so that they wait for memory together. */
+static void search_buckets(const zk_tree_t *tree, const zk_znode_t **znodes, const uint32_t *hashes, size_t count)
+{
+    size_t searching[ZK_TREE_FETCH_MAX];
+    size_t i, left = 0;
+
+    for (i = 0; i < count; i++)
+        if (znodes[i] != NULL)
+            searching[left++] = i;
+    while (left > 0) {
+        size_t round = left;
+
+        for (i = left = 0; i < round; i++) {
+            size_t which = searching[i];
+
+            if (znodes[which]->hash == hashes[which]) {
+                fetch_body(znodes[which]);
+            } else if ((znodes[which] = zk_znode_at(tree, znodes[which]->next_in_bucket)) != NULL) {
+                zk_prefetch(znodes[which]);
+                searching[left++] = which;
+            }
+        }
+    }
 }
 
 /* Begin to fetch the stat of ZNODES that were changed, which is not in their bodies, and their parents, whose names a
@@ -81,9 +105,12 @@ static void fetch_references(const zk_tree_t *tree, const zk_znode_t **znodes, s
         if (znodes[i] != NULL)
             zk_prefetch(znodes[i]);
     }
-    for (i = 0; i < count; i++)
-        if (znodes[i] != NULL)
-            zk_prefetch(znodes[i]->body);
+    for (i = 0; i < count; i++) {
+        if (znodes[i] == NULL)
+            continue;
+        zk_prefetch(znodes[i]->body);
+        zk_prefetch((const uint8_t *)znodes[i]->body + CACHE_LINE_BYTES);
+    }
 }
 
 void zk_tree_fetch(const zk_tree_t *tree, const zk_str_t *paths, size_t count)
@@ -101,11 +128,12 @@ void zk_tree_fetch(const zk_tree_t *tree, const zk_str_t *paths, size_t count)
         buckets[i] = bucket_of(&tree->index, hashes[i]);
         zk_prefetch(buckets[i]);
     }
-    for (i = 0; i < count; i++)
-        if (*buckets[i] != 0)
-            zk_prefetch(zk_znode_at(tree, *buckets[i]));
-    for (i = 0; i < count; i++)
-        znodes[i] = fetch_body(tree, *buckets[i], hashes[i]);
+    for (i = 0; i < count; i++) {
+        znodes[i] = zk_znode_at(tree, *buckets[i]);
+        if (znodes[i] != NULL)
+            zk_prefetch(znodes[i]);
+    }
+    search_buckets(tree, znodes, hashes, count);
     fetch_references(tree, znodes, count);
 }
 
@@ -224,8 +252,9 @@ void zk_index_add(zk_tree_t *tree, zk_znode_t *znode, uint32_t hash)
 /* ---- the index of a snapshot that is loaded ---- */
 
 /* How many znodes ahead of the one that is added memory is fetched: nearly all time is spent waiting for it. */
-#define FETCH_BUCKETS_AHEAD 16u
-#define FETCH_SLOTS_AHEAD 8u
+#define FETCH_BUCKETS_AHEAD 48u
+#define FETCH_SLOTS_AHEAD 32u
+#define FETCH_SECOND_SLOTS_AHEAD 16u
 #define BUCKETS_MAX (UINT32_C(1) << 30)
 
 void zk_index_wait(zk_tree_t *tree)
@@ -251,15 +280,23 @@ static void make_buckets(zk_znode_index_t *index, uint32_t count)
         add_segment(index);
 }
 
+/* The bucket in which the znode in SLOT belongs. */
+static const uint32_t *bucket_for(const zk_tree_t *tree, uint32_t slot)
+{
+    return bucket_of(&tree->index, zk_znode_at(tree, slot)->hash);
+}
+
 static void fetch_ahead(const zk_tree_t *tree, uint32_t slot)
 {
-    uint32_t buckets_slot = slot + FETCH_BUCKETS_AHEAD;
-    uint32_t slots_slot = slot + FETCH_SLOTS_AHEAD;
+    const zk_znode_t *first;
 
-    if (buckets_slot < tree->slab.used)
-        zk_prefetch(bucket_of(&tree->index, zk_znode_at(tree, buckets_slot)->hash));
-    if (slots_slot < tree->slab.used)
-        zk_prefetch(zk_znode_at(tree, *bucket_of(&tree->index, zk_znode_at(tree, slots_slot)->hash)));
+    if (tree->slab.used - slot <= FETCH_BUCKETS_AHEAD)
+        return;
+    zk_prefetch(bucket_for(tree, slot + FETCH_BUCKETS_AHEAD));
+    zk_prefetch(zk_znode_at(tree, *bucket_for(tree, slot + FETCH_SLOTS_AHEAD)));
+    first = zk_znode_at(tree, *bucket_for(tree, slot + FETCH_SECOND_SLOTS_AHEAD));
+    if (first != NULL)
+        zk_prefetch(zk_znode_at(tree, first->next_in_bucket));
 }
 
 static bool are_same(const zk_znode_t *a, const zk_znode_t *b)

@@ -247,15 +247,18 @@ static void string_keys_iterate_in_order_of_insertion(void)
 static void the_hash_depends_on_size_seed_and_every_byte(void)
 {
     uint8_t bytes[33] = {0};
-    uint64_t plain = zk_hash_bytes(bytes, 33, 0);
-    size_t i;
+    size_t size, i;
 
-    CU_ASSERT_NOT_EQUAL(plain, zk_hash_bytes(bytes, 32, 0));
-    CU_ASSERT_NOT_EQUAL(plain, zk_hash_bytes(bytes, 33, 1));
-    for (i = 0; i < 33; i++) {
-        bytes[i] = 1;
-        CU_ASSERT_NOT_EQUAL(plain, zk_hash_bytes(bytes, 33, 0));
-        bytes[i] = 0;
+    for (size = 1; size <= sizeof(bytes); size++) {
+        uint64_t plain = zk_hash_bytes(bytes, size, 0);
+
+        CU_ASSERT_NOT_EQUAL(plain, zk_hash_bytes(bytes, size - 1, 0));
+        CU_ASSERT_NOT_EQUAL(plain, zk_hash_bytes(bytes, size, 1));
+        for (i = 0; i < sizeof(bytes); i++) {
+            bytes[i] = 1;
+            CU_ASSERT_EQUAL(plain != zk_hash_bytes(bytes, size, 0), i < size);
+            bytes[i] = 0;
+        }
     }
 }
 
