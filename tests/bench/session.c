@@ -119,20 +119,35 @@ size_t session_put_request(uint8_t *to, uint32_t xid, int op, const char *path, 
     return (size_t)(p - to);
 }
 
+/* Write PREFIX and NUMBER, with at least WIDTH digits, to TO; returns the end of the text.  snprintf would take a sixth
+ * of a load's processor time, which a server on the same machine then lacks. */
+static char *put_name(char *to, const char *prefix, long number, int width)
+{
+    char digits[20];
+    int count = 0;
+
+    for (; number > 0 || count < width; number /= 10)
+        digits[count++] = (char)('0' + number % 10);
+    to = stpcpy(to, prefix);
+    while (count > 0)
+        *to++ = digits[--count];
+    *to = '\0';
+    return to;
+}
+
 bool key_path(char *path, const options_t *options, long number)
 {
-    snprintf(path, PATH_BYTES_MAX, "%s/k%07ld", options->root, number);
+    put_name(stpcpy(path, options->root), "/k", number, 7);
     return true;
 }
 
 bool fill_path(char *path, const options_t *options, long number)
 {
     long parent = number / (FILL_CHILDREN + 1), child = number % (FILL_CHILDREN + 1);
+    char *end = put_name(stpcpy(path, options->root), "/", parent, 6);
 
-    if (child == 0)
-        snprintf(path, PATH_BYTES_MAX, "%s/%06ld", options->root, parent);
-    else
-        snprintf(path, PATH_BYTES_MAX, "%s/%06ld/k%06ld", options->root, parent, child - 1);
+    if (child != 0)
+        put_name(end, "/k", child - 1, 6);
     return child != 0;
 }
 

@@ -6,7 +6,7 @@
 
 #include "options.h"
 
-enum { HELLO_BYTES = 49, PATH_BYTES_MAX = 160, REQUEST_BYTES_MAX = 128 + PATH_BYTES_MAX };
+enum { HELLO_BYTES = 49, ROOT_BYTES_MAX = 120, PATH_BYTES_MAX = 160, REQUEST_BYTES_MAX = 128 + PATH_BYTES_MAX };
 
 /* Writes "WHAT: reason" and ends the program. */
 void die(const char *what) __attribute__((noreturn));

@@ -191,6 +191,8 @@ static void parse(options_t *options, modes_t *modes, int argc, char **argv)
     }
     if (options->servers_count == 0 && modes->limit == 0 && modes->fsync_folder == NULL)
         refuse("missing", "--servers");
+    if (strlen(options->root) > ROOT_BYTES_MAX)
+        refuse("more than 120 bytes in", "--root");
     if ((modes->tls == NULL) != (modes->authority == NULL))
         refuse("missing", modes->tls == NULL ? "--tls" : "--authority");
     if (options->reconnect && modes->tls != NULL)
