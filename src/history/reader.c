@@ -206,8 +206,9 @@ static void show_progress(const zk_history_reader_t *reader)
 static bool read_file(zk_history_reader_t *reader)
 {
     zk_txnlog_item_t *item = &reader->item;
-    zk_note_t note = {""};
+    zk_note_t note;
 
+    note.text[0] = '\0'; /* clearing all of it would take longer than decoding the record */
     while (zk_txnlog_next(reader->log, item, &note) == APR_SUCCESS) {
         reader->offset = item->offset;
         switch (item->find) {

@@ -145,12 +145,11 @@ static void print_changes(job_t *job)
 {
     const zk_txnlog_item_t *item = NULL;
     zk_history_reader_t *reader;
+    zk_note_t note = {""};
     bool more = true;
 
     zk_history_reader_open(&reader, job->history, job->after, true, job->tool->pool);
     while (more) {
-        zk_note_t note = {""};
-
         if (zk_history_next(reader, &item, &note) != APR_SUCCESS) {
             complain(job, note.text);
             job->code = ZK_TOOL_FAILED;

@@ -4,7 +4,7 @@
     speed.py --tool build/bin/zktool [--megabytes 1000] [--value 200] [--work DIR]
 
 Writes logs of that size with changes of a thousand znodes, and searches them for one.  Prints the time to the first
-line and to the end, for the whole and for the last minute, and the time of `cat` for the same files.
+line and to the end, for all and for the last transactions, and the time of `cat`; each reads the files from the disk.
 """
 import argparse
 import os
@@ -46,7 +46,23 @@ def write_logs(folder, megabytes, value):
     return zxid - 1
 
 
-def measure(what, command):
+def evict(logs):
+    """Makes the next reader get LOGS from the disk."""
+    for path in logs:
+        with open(path, 'rb') as log:
+            os.fsync(log.fileno())
+            os.posix_fadvise(log.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
+def measure_disk(logs):
+    evict(logs)
+    began = time.monotonic()
+    subprocess.run(['cat', *logs], stdout=subprocess.DEVNULL, check=True)
+    print('%-28s %.2f s' % ('cat', time.monotonic() - began))
+
+
+def measure(what, logs, command):
+    evict(logs)
     began = time.monotonic()
     with subprocess.Popen(command, stdout=subprocess.PIPE) as process:
         process.stdout.readline()
@@ -83,9 +99,10 @@ def main():
     with tempfile.TemporaryDirectory(prefix='zkspeed-', dir=options.work) as folder:
         last = write_logs(folder, options.megabytes, options.value)
         logs = sorted(os.path.join(folder, name) for name in os.listdir(folder))
-        measure('cat', ['cat', *logs])
-        measure('one znode of %d MB' % options.megabytes, [options.tool, 'history', '/n7', folder])
-        measure('its last 10000 transactions', [options.tool, 'history', '--from', hex(last - 10000), '/n7', folder])
+        measure_disk(logs)
+        measure('one znode of %d MB' % options.megabytes, logs, [options.tool, 'history', '/n7', folder])
+        measure('its last 10000 transactions', logs,
+                [options.tool, 'history', '--from', hex(last - 10000), '/n7', folder])
         check_progress(options.tool, folder)
 
 
