@@ -24,7 +24,7 @@ static uint32_t little_endian_32(const uint8_t *at)
     return at[0] | (uint32_t)at[1] << 8 | (uint32_t)at[2] << 16 | (uint32_t)at[3] << 24;
 }
 
-/* The 1 to 7 bytes at AT as one word.  Copying them into a word in memory would make the processor wait for its stores. */
+/* The 1 to 7 bytes at AT as one word.  After a memcpy the processor would have to wait for its stores. */
 static uint64_t last_word(const uint8_t *at, size_t size)
 {
     size_t middle = size / 2, last = size - 1;

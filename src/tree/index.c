@@ -65,8 +65,8 @@ static void fetch_body(const zk_znode_t *znode)
     zk_prefetch(zk_znode_chunk(znode));
 }
 
-/* Move each of ZNODES along its bucket to the first one with its hash, or NULL, and begin to fetch that one's body.  All
- * advance by one znode in each round, so that they wait for memory together. */
+/* Move each of ZNODES along its bucket to the first one with its hash, or NULL, and begin to fetch that one's body.
+ * All advance by one znode in each round, so that they wait for memory together. */
 static void search_buckets(const zk_tree_t *tree, const zk_znode_t **znodes, const uint32_t *hashes, size_t count)
 {
     size_t searching[ZK_TREE_FETCH_MAX];
