@@ -6,8 +6,13 @@
  *
  *   3. A job other than a record begins when every record before it is synced and reported.
  *
- * A queue item is a record's blob, the address of `roll_mark`, or a job's address plus one. */
+ * Short records are copied into batches.  As shared blobs, each one's memory would move between the caches of two
+ * processors several times, which takes longer than the copy.
+ *
+ * A queue item is a batch, the address of `roll_mark`, or a job's address plus one. */
 #include "server/disk_thread.h"
+
+#include <string.h>
 
 #include <apr_thread_proc.h>
 
@@ -16,13 +21,27 @@
 #include "base/plat.h"
 #include "base/queue.h"
 
-enum { QUEUE_RECORDS_MAX = 65536, GROUP_RECORDS_MAX = 1000, REPORTS_MAX = 65536 };
+enum { QUEUE_ITEMS_MAX = 65536, GROUP_RECORDS_MAX = 1000, REPORTS_MAX = 65536 };
+
+enum {
+    BATCH_RECORDS_MAX = 50,
+    SHORT_RECORD_BYTES = 512,
+    /* When more records wait for the disk, each is an item of the queue, so that its length limits their memory. */
+    BATCHED_RECORDS_MAX = 32768
+};
 
 _Static_assert(GROUP_RECORDS_MAX <= ZK_STORE_GROUP_RECORDS_MAX,
                "a start writes the records of one sync again");
 
 /* Offset of the zxid in an encoded record: after the session (8 bytes) and the cxid (4). */
 enum { RECORD_ZXID_OFFSET = 12 };
+
+typedef struct batch {
+    size_t records;
+    zk_blob_t *last; /* a record that is not copied and follows the others, or NULL */
+    size_t size;
+    uint8_t bytes[]; /* short records, each after its length in 4 bytes */
+} batch_t;
 
 typedef struct disk_job {
     zk_disk_kind_t kind;
@@ -39,7 +58,10 @@ struct zk_disk_thread {
     zk_queue_t *reports; /* disk thread -> main thread */
     apr_thread_t *thread;
     apr_pool_t *pool;
-    int64_t handed_over, reported; /* main thread only */
+    /* main thread only */
+    uint8_t held[BATCH_RECORDS_MAX * (4 + SHORT_RECORD_BYTES)]; /* bytes of the next batch */
+    size_t held_size, held_records;
+    int64_t appended, reported;
     bool stopped;
 };
 
@@ -55,41 +77,66 @@ static disk_job_t *job_of(const void *item)
     return (disk_job_t *)((uintptr_t)item - 1);
 }
 
-/* Append one group to the log.  Returns the number of records appended. */
-static apr_status_t append_group(zk_disk_thread_t *thread, void *const *items, size_t count,
-                                 zk_disk_report_t *report)
+static bool is_batch(const void *item)
 {
-    size_t i;
+    return !is_job(item) && item != &roll_mark;
+}
 
-    for (i = 0; i < count; i++) {
-        zk_blob_t *record = items[i];
-        apr_status_t rv;
-        int64_t zxid;
+static apr_status_t append_record(zk_txnlog_t *log, const uint8_t *record, size_t size,
+                                  zk_disk_report_t *report)
+{
+    apr_status_t rv;
+    int64_t zxid;
 
-        if (items[i] == &roll_mark) {
-            zk_txnlog_roll(thread->log);
-            continue;
-        }
-        ZK_ASSERT(record->size >= RECORD_ZXID_OFFSET + 8);
-        zxid = (int64_t)zk_get_u64(record->bytes + RECORD_ZXID_OFFSET);
-        rv = zk_txnlog_append(thread->log, zxid, record->bytes, record->size, &report->note);
-        if (rv != APR_SUCCESS)
-            return rv;
+    ZK_ASSERT(size >= RECORD_ZXID_OFFSET + 8);
+    zxid = (int64_t)zk_get_u64(record + RECORD_ZXID_OFFSET);
+    rv = zk_txnlog_append(log, zxid, record, size, &report->note);
+    if (rv == APR_SUCCESS) {
         report->zxid = zxid;
         report->records++;
     }
-    return APR_SUCCESS;
+    return rv;
 }
 
-static void release_group(void *const *items, size_t count)
+static apr_status_t append_batch(zk_txnlog_t *log, const batch_t *batch, zk_disk_report_t *report)
 {
+    apr_status_t rv = APR_SUCCESS;
+    size_t at = 0;
+
+    while (rv == APR_SUCCESS && at < batch->size) {
+        size_t size = zk_get_u32(batch->bytes + at);
+
+        rv = append_record(log, batch->bytes + at + 4, size, report);
+        at += 4 + size;
+    }
+    if (rv == APR_SUCCESS && batch->last != NULL)
+        rv = append_record(log, batch->last->bytes, batch->last->size, report);
+    return rv;
+}
+
+/* Append one group to the log, and count its records in REPORT. */
+static apr_status_t append_group(zk_disk_thread_t *thread, void *const *items, size_t count,
+                                 zk_disk_report_t *report)
+{
+    apr_status_t rv = APR_SUCCESS;
     size_t i;
 
-    for (i = 0; i < count; i++)
-        if (is_job(items[i]))
-            zk_free(job_of(items[i]));
-        else if (items[i] != &roll_mark)
-            zk_blob_release(items[i]);
+    for (i = 0; rv == APR_SUCCESS && i < count; i++)
+        if (items[i] == &roll_mark)
+            zk_txnlog_roll(thread->log);
+        else
+            rv = append_batch(thread->log, items[i], report);
+    return rv;
+}
+
+static void free_item(void *item)
+{
+    if (is_job(item)) {
+        zk_free(job_of(item));
+    } else if (is_batch(item)) {
+        zk_blob_release(((batch_t *)item)->last);
+        zk_free(item);
+    }
 }
 
 static void send_report(zk_disk_thread_t *thread, zk_disk_report_t *report)
@@ -244,6 +291,20 @@ static apr_status_t do_items(zk_disk_thread_t *thread, void *const *items, size_
     return rv;
 }
 
+/* Wait for an item, and take it with as many more as surely fit into one group.  Returns 0 after a stop. */
+static size_t take_items(zk_disk_thread_t *thread, void **items)
+{
+    size_t taken = zk_queue_take_wait(thread->records, items, 1);
+    size_t count = 0, room = GROUP_RECORDS_MAX;
+
+    while (taken > 0) {
+        for (; taken > 0; taken--, count++)
+            room -= is_batch(items[count]) ? ((const batch_t *)items[count])->records : 1;
+        taken = zk_queue_take_some(thread->records, items + count, room / BATCH_RECORDS_MAX);
+    }
+    return count;
+}
+
 static void *APR_THREAD_FUNC run(apr_thread_t *self, void *baton)
 {
     zk_disk_thread_t *thread = baton;
@@ -253,10 +314,11 @@ static void *APR_THREAD_FUNC run(apr_thread_t *self, void *baton)
 
     zk_log_name_thread(zk_store_sync_thread_name(thread->store));
     plat_thread_set_name("zk-disk");
-    while ((count = zk_queue_take_wait(thread->records, items, GROUP_RECORDS_MAX)) > 0) {
+    while ((count = take_items(thread, items)) > 0) {
         if (rv == APR_SUCCESS)
             rv = do_items(thread, items, count);
-        release_group(items, count);
+        for (size_t i = 0; i < count; i++)
+            free_item(items[i]);
     }
     (void)self;
     return NULL;
@@ -281,7 +343,7 @@ apr_status_t zk_disk_thread_start(zk_disk_thread_t **out, zk_store_t *store,
     if (rv == APR_SUCCESS)
         rv = open_log(thread);
     if (rv == APR_SUCCESS)
-        rv = zk_queue_create(&thread->records, QUEUE_RECORDS_MAX, NULL, NULL, pool);
+        rv = zk_queue_create(&thread->records, QUEUE_ITEMS_MAX, NULL, NULL, pool);
     if (rv == APR_SUCCESS)
         rv = zk_queue_create(&thread->reports, REPORTS_MAX, wake, baton, pool);
     if (rv == APR_SUCCESS)
@@ -293,16 +355,55 @@ apr_status_t zk_disk_thread_start(zk_disk_thread_t **out, zk_store_t *store,
     return APR_SUCCESS;
 }
 
+/* ---- the main thread ---- */
+
+static void put_item(zk_disk_thread_t *thread, void *item)
+{
+    if (zk_queue_put_wait(thread->records, item) != APR_SUCCESS)
+        free_item(item);
+}
+
+/* Queue the held records, and after them LAST unless it is NULL. */
+static void put_batch(zk_disk_thread_t *thread, zk_blob_t *last)
+{
+    batch_t *batch = zk_malloc(sizeof(*batch) + thread->held_size);
+
+    batch->records = thread->held_records + (last != NULL);
+    batch->last = last;
+    batch->size = thread->held_size;
+    memcpy(batch->bytes, thread->held, thread->held_size);
+    thread->held_size = thread->held_records = 0;
+    put_item(thread, batch);
+}
+
 void zk_disk_thread_append(zk_disk_thread_t *thread, zk_blob_t *record)
 {
-    thread->handed_over++;
-    if (zk_queue_put_wait(thread->records, record) != APR_SUCCESS)
-        zk_blob_release(record);
+    int64_t queued = zk_disk_thread_queued(thread);
+    uint8_t *to = thread->held + thread->held_size;
+
+    thread->appended++;
+    if (queued == 0 || queued >= BATCHED_RECORDS_MAX || record->size > SHORT_RECORD_BYTES) {
+        put_batch(thread, record);
+        return;
+    }
+    zk_put_u32(to, record->size);
+    memcpy(to + 4, record->bytes, record->size);
+    thread->held_size += 4 + record->size;
+    zk_blob_release(record);
+    if (++thread->held_records == BATCH_RECORDS_MAX)
+        put_batch(thread, NULL);
+}
+
+void zk_disk_thread_submit(zk_disk_thread_t *thread)
+{
+    if (thread->held_records > 0)
+        put_batch(thread, NULL);
 }
 
 void zk_disk_thread_roll(zk_disk_thread_t *thread)
 {
-    (void)zk_queue_put_wait(thread->records, &roll_mark);
+    zk_disk_thread_submit(thread);
+    put_item(thread, &roll_mark);
 }
 
 static void put_job(zk_disk_thread_t *thread, disk_job_t proto)
@@ -310,8 +411,8 @@ static void put_job(zk_disk_thread_t *thread, disk_job_t proto)
     disk_job_t *job = zk_malloc(sizeof(*job));
 
     *job = proto;
-    if (zk_queue_put_wait(thread->records, (void *)((uintptr_t)job + 1)) != APR_SUCCESS)
-        zk_free(job);
+    zk_disk_thread_submit(thread);
+    put_item(thread, (void *)((uintptr_t)job + 1));
 }
 
 void zk_disk_thread_save_epoch(zk_disk_thread_t *thread, int64_t epoch, bool is_current)
@@ -368,7 +469,7 @@ bool zk_disk_thread_may_sleep(zk_disk_thread_t *thread)
 
 int64_t zk_disk_thread_queued(const zk_disk_thread_t *thread)
 {
-    return thread->handed_over - thread->reported;
+    return thread->appended - thread->reported;
 }
 
 void zk_disk_thread_stop(zk_disk_thread_t *thread)
@@ -379,6 +480,7 @@ void zk_disk_thread_stop(zk_disk_thread_t *thread)
     if (thread->stopped)
         return;
     thread->stopped = true;
+    zk_disk_thread_submit(thread);
     zk_queue_close(thread->records);
     apr_thread_join(&ignored, thread->thread);
     while ((report = zk_disk_thread_report(thread)) != NULL)

@@ -53,8 +53,12 @@ apr_status_t zk_disk_thread_start(zk_disk_thread_t **thread, zk_store_t *store,
                                   zk_note_t *note);
 
 /* Append RECORD (an encoded txn, whose reference is taken over).  Called by the main thread only;
- * waits only when the queue is full, which the limits on outstanding requests prevent. */
+ * waits only when the queue is full, which the limits on outstanding requests prevent.  While earlier
+ * records are not reported, a short one may be held until zk_disk_thread_submit, a roll, a job or the stop. */
 void zk_disk_thread_append(zk_disk_thread_t *thread, zk_blob_t *record);
+
+/* Pass the held records to the thread. */
+void zk_disk_thread_submit(zk_disk_thread_t *thread);
 
 /* The record appended next begins a new file. */
 void zk_disk_thread_roll(zk_disk_thread_t *thread);

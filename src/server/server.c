@@ -196,6 +196,7 @@ static void one_pass(zk_server_t *server)
     zk_admin_http_pass(server->admin, server->mono_ms);
     if (server->config->drops_handshakes)
         zk_net_refuse_handshakes(server->net, !zk_replica_is_serving(server->replica));
+    zk_disk_thread_submit(server->disk);
     zk_audit_log_flush(server->audit);
     zk_net_flush(server->net);
     if (server->peers != NULL)
@@ -203,6 +204,7 @@ static void one_pass(zk_server_t *server)
     if (zk_net_pass(server->net, pass_ms(server, more_snapshot || more_inquiries || has_rest(server))) != APR_SUCCESS)
         zk_server_fail(server, ZK_EXIT_UNEXPECTED, PLAT_SERVICE_EVENT_FAILED, "main",
                        "the poll of sockets failed");
+    zk_disk_thread_submit(server->disk);
     woke_us = server->mono_us;
     zk_server_read_clocks(server);
     zk_replica_answers_sent(server->replica, server->mono_us - woke_us);

@@ -74,6 +74,7 @@ static zk_disk_report_t *wait_report(zk_disk_thread_t *thread)
 {
     int tries;
 
+    zk_disk_thread_submit(thread);
     for (tries = 0; tries < 10000; tries++) {
         zk_disk_report_t *report = zk_disk_thread_report(thread);
 
@@ -106,6 +107,53 @@ static void each_record_is_reported_once_and_in_order(void)
     CU_ASSERT_EQUAL(last, 3000);
     CU_ASSERT_EQUAL(zk_disk_thread_queued(thread), 0);
     zk_disk_thread_stop(thread);
+}
+
+/* A record with up to 600 bytes of data, whose size and content follow from ZXID. */
+static zk_blob_t *data_record(int64_t zxid)
+{
+    zk_txn_decoded_t txn = {.header = {.zxid = zxid, .type = ZK_OP_SET_DATA, .time = 1}};
+    zk_buffer_t buffer = ZK_BUFFER_INIT;
+    zk_blob_t *record;
+    char data[600];
+
+    memset(data, (int)(zxid % 127), sizeof(data));
+    txn.body.set_data.path = zk_str("/a");
+    txn.body.set_data.data = zk_str_n(data, (size_t)zxid % sizeof(data));
+    zk_txn_encode(&txn, &buffer);
+    record = zk_blob_copy(zk_buffer_bytes(&buffer), zk_buffer_size(&buffer));
+    zk_buffer_free(&buffer);
+    return record;
+}
+
+/* BATON is the zxid of the last record that was right. */
+static bool is_next_data_record(void *baton, int64_t zxid, zk_str_t payload)
+{
+    int64_t *last = baton;
+    zk_blob_t *wanted = data_record(*last + 1);
+    bool is_same = zk_str_equal(payload, zk_str_n((const char *)wanted->bytes, wanted->size));
+
+    zk_blob_release(wanted);
+    if (is_same)
+        *last = zxid;
+    return is_same;
+}
+
+/* No report is taken, so the later records find more waiting than are batched. */
+static void short_and_long_records_reach_the_log_unchanged_and_in_order(void)
+{
+    enum { COUNT = 34000 };
+    zk_store_t *store = open_store(zk_test_dir());
+    zk_disk_thread_t *thread = start(store);
+    int64_t zxid, last = 1;
+    zk_note_t note;
+
+    for (zxid = 1; zxid <= COUNT; zxid++)
+        zk_disk_thread_append(thread, data_record(zxid));
+    zk_disk_thread_stop(thread);
+    CU_ASSERT_EQUAL(zk_store_read_log(store, 1, is_next_data_record, &last, zk_test_pool(), &note),
+                    APR_SUCCESS);
+    CU_ASSERT_EQUAL(last, COUNT);
 }
 
 /* ---- epochs, truncation, reads and installed snapshots ---- */
@@ -315,6 +363,8 @@ static void log_lines_contain_the_servers_number(void)
 static const zk_test_t tests[] = {
     {"log lines contain the server's number", log_lines_contain_the_servers_number},
     {"each record is reported once and in order", each_record_is_reported_once_and_in_order},
+    {"short and long records reach the log unchanged and in order",
+     short_and_long_records_reach_the_log_unchanged_and_in_order},
     {"records appended before a stop are written", records_appended_before_a_stop_are_written},
     {"after a roll the next record begins a new file",
      after_a_roll_the_next_record_begins_a_new_file},
