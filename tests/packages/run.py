@@ -472,6 +472,21 @@ def an_observer_and_a_server_without_quorum_report_their_roles(machine, packages
 
 
 @check(MACHINE_CHECKS)
+def the_sandbox_lets_the_archive_lower_its_priority(machine, packages):
+    config = machine.root / "etc/paddock/default/zoo.cfg"
+    good = config.read_text()
+    archive = "/var/lib/paddock/default/archive"
+    config.write_text(good + f"archive.dir={archive}\n")
+    machine.need(f"install -d -o paddock {archive} && systemctl restart paddock")
+    # Fields 2 and 19 are the name and the nice value of a thread.
+    threads = f"cut -d ' ' -f 2,19 /proc/{machine.property('paddock', 'MainPID')}/task/*/stat"
+    machine.wait_for("the lowest priority", lambda: "(zk-archive) 19" in machine.run(threads).out)
+    expect("(zk-disk) 19" not in machine.run(threads).out, "the log has the lowest priority too")
+    config.write_text(good)
+    machine.need(f"systemctl restart paddock && rm -r {archive}")
+
+
+@check(MACHINE_CHECKS)
 def the_sandbox_scores_below_two(machine, packages):
     for unit in ("paddock.service", "paddock@1.service"):
         result = machine.run(f"systemd-analyze security --no-pager --threshold=19 {unit}")
