@@ -1,18 +1,22 @@
 #!/usr/bin/python3
 """cost.py -- measures what archiving costs a server under full write load.
 
-    tests/archive/cost.py --server build/bin/zkserver [--seconds 3] [--rounds 5] [--pairs 6] [--bytes 128]
-                          [--archive FOLDER]
+    tests/archive/cost.py --server build/bin/zkserver [--seconds 20] [--pairs 10] [--bytes 128] [--archive FOLDER]
+                          [--set KEY=VALUE]...
 
-A server with archive.dir and one without run side by side, and the load goes to one after the other, so that a slow
-moment of the machine affects both.  Each pair of servers has ROUNDS of that: two equal servers differ by some percent,
-as their memory lies, so the means of many pairs are compared.  They keep their data on the disk of ZK_BENCH_DIR
-(default: that of /tmp).  Prints for each pair writes per second and the processor time of one write, of the server's
-threads and of the one that archives, and at last the means.
+A server with archive.dir and one without are both under load, and take turns: one runs while the other is suspended.
+So a slow moment of the machine affects both, and the archive gets no time in which its server is idle.  Two equal
+servers differ by some percent, so the mean of several pairs counts.  They keep their data on the disk of ZK_BENCH_DIR
+(default: that of /tmp).  Prints for each pair writes per second, the processor time that archiving takes for a write,
+and the logs that wait at the end, and at last the means.
 """
 import argparse
+import contextlib
 import os
+import re
+import signal
 import statistics
+import subprocess
 import sys
 import tempfile
 import time
@@ -23,81 +27,88 @@ sys.path.insert(0, str(HERE.parent / "bench"))
 import loads  # noqa: E402
 import quiet  # noqa: E402
 
-# A new log begins several times in each round, so that the archive always has work.
-CFG = {"snapSizeLimitInKb": "32768", "snapCount": "100000000"}
+TURN_SECONDS = 0.3
 # The archive looks for finished logs once a second: after this it has as much work as later.
-WARMUP_SECONDS = 1.5
+WARMUP_SECONDS = 3
 
 
-def times_of(pid):
-    """Nanoseconds of processor time of the archiving thread, and of all others."""
-    times = loads.thread_times(pid)
-    archiving = sum(ns for name, ns in times if name == "zk-archive")
-    return archiving, sum(ns for _, ns in times) - archiving
+@contextlib.contextmanager
+def loaded_server(program, cfg, options):
+    server = loads.new_server(os.path.abspath(options.server), cfg)
+    with contextlib.closing(server):
+        server.start()
+        command = [program, "--servers", "127.0.0.1:%d" % server.port, "--mix", "set=1", "--size", str(options.bytes),
+                   "--seconds", str(options.seconds + 60)]
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL) as load:
+            try:
+                yield server
+                if load.poll() is not None:
+                    raise RuntimeError("the load ended early")
+            finally:
+                load.kill()
 
 
-def measure(program, server, options):
-    """Writes per second, and microseconds of the archiving thread and of the others for one."""
-    before, count = times_of(server.proc.pid), loads.answered(server.port)
-    result = loads.zkload(program, server.port, ["--mix", "set=1", "--size", str(options.bytes)], options.seconds,
-                          WARMUP_SECONDS)
-    await_archive(server.proc.pid)
-    after, count = times_of(server.proc.pid), loads.answered(server.port) - count
-    return result["ops_per_s"], *((now - then) / 1000 / count for now, then in zip(after, before))
-
-
-def await_archive(pid):
-    """Waits until the archiving thread has nothing to do, so that it does not slow the other server."""
-    before, now = -1, times_of(pid)[0]
-    while now - before > 5e6:
-        time.sleep(1.2)
-        before, now = now, times_of(pid)[0]
-
-
-def means(samples):
-    return [statistics.mean(column) for column in zip(*samples)]
-
-
-def measure_pair(program, folder, options):
-    """The means of what measure() returns, without and with an archive."""
-    path = os.path.abspath(options.server)
-    servers, samples = [], [[], []]
+def take_turns(servers, seconds):
+    """Lets one of SERVERS run at a time; returns for how many seconds each ran."""
+    ran = [0.0] * len(servers)
     try:
-        for archive in (None, folder):
-            servers.append(loads.new_server(path, {**CFG, **({"archive.dir": archive} if archive else {})}))
-            servers[-1].start()
-        for number in range(options.rounds):
-            for which in (0, 1) if number % 2 == 0 else (1, 0):
-                samples[which].append(quiet.measure("writes", measure, program, servers[which], options))
+        for server in servers:
+            server.proc.send_signal(signal.SIGSTOP)
+        while sum(ran) < seconds:
+            for which, server in enumerate(servers):
+                began = time.monotonic()
+                server.proc.send_signal(signal.SIGCONT)
+                time.sleep(TURN_SECONDS)
+                server.proc.send_signal(signal.SIGSTOP)
+                ran[which] += time.monotonic() - began
     finally:
         for server in servers:
-            server.close()
-    without, archived = map(means, samples)
-    print("without %7.0f writes/s, %.2f us each   with an archive %7.0f writes/s, %.2f us each, archiving %.2f us" % (
-        without[0], without[2], archived[0], archived[2], archived[1]), flush=True)
-    return without, archived
+            server.proc.send_signal(signal.SIGCONT)
+    return ran
+
+
+def counters(servers):
+    """The requests that each of SERVERS has had, and the nanoseconds for which the last one has archived."""
+    return [*(loads.answered(server.port) for server in servers),
+            sum(ns for name, ns in loads.thread_times(servers[-1].proc.pid) if name == "zk-archive")]
+
+
+def measure_pair(program, options):
+    """Writes per second without and with an archive, and microseconds of archiving for a write."""
+    place = options.archive or os.environ.get("ZK_BENCH_DIR")
+    cfg = dict(line.split("=", 1) for line in options.set)
+    os.sync()  # the disk frees the files of the last pair
+    with tempfile.TemporaryDirectory(prefix="zkbench-", dir=place) as folder, \
+            loaded_server(program, cfg, options) as plain, \
+            loaded_server(program, {**cfg, "archive.dir": folder}, options) as archiving:
+        servers = plain, archiving
+        take_turns(servers, WARMUP_SECONDS)
+        before = counters(servers)
+        ran = take_turns(servers, options.seconds)
+        without, archived, ns = (now - then for now, then in zip(counters(servers), before))
+        waiting = re.search(r"archive_waiting_logs\s+(\d+)", loads.servers.four_letter(archiving.port, "mntr"))[1]
+    result = without / ran[0], archived / ran[1], ns / 1000 / archived
+    print("without %7.0f writes/s, with an archive %7.0f; archiving %.2f us, %s logs wait" % (*result, waiting),
+          flush=True)
+    return result
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--server", required=True)
-    parser.add_argument("--seconds", type=float, default=3)
-    parser.add_argument("--rounds", type=int, default=5, help="of each pair of servers")
-    parser.add_argument("--pairs", type=int, default=6, help="of servers")
+    parser.add_argument("--seconds", type=float, default=20, help="for each pair")
+    parser.add_argument("--pairs", type=int, default=10, help="of servers, at least 2")
     parser.add_argument("--bytes", type=int, default=128, help="of each value")
     parser.add_argument("--archive", help="folder of another disk for the archive (default: that of the data)")
+    parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a line of both zoo.cfg")
     options = parser.parse_args()
-    place = options.archive or os.environ.get("ZK_BENCH_DIR")
-    results = []
     with tempfile.TemporaryDirectory(prefix="zkbench-") as programs:
         program = loads.build_zkload(programs)
-        for _ in range(options.pairs):
-            with tempfile.TemporaryDirectory(prefix="zkbench-", dir=place) as folder:
-                results.append(measure_pair(program, folder, options))
-    changes = [100 * (archived[0] / without[0] - 1) for without, archived in results]
-    without, archived = map(means, zip(*results))
+        results = [quiet.measure("that pair", measure_pair, program, options) for _ in range(options.pairs)]
+    changes = [100 * (archived / without - 1) for without, archived, _ in results]
+    without, archived, us = map(statistics.mean, zip(*results))
     print("%.0f writes/s without, %.0f with an archive: %+.1f %%, standard error %.1f %%; archiving %.2f us a write" % (
-        without[0], archived[0], statistics.mean(changes), statistics.stdev(changes) / len(changes) ** 0.5, archived[1]))
+        without, archived, statistics.mean(changes), statistics.stdev(changes) / len(changes) ** 0.5, us))
 
 
 if __name__ == "__main__":
