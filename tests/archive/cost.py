@@ -25,7 +25,6 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "bench"))
 import loads  # noqa: E402
-import quiet  # noqa: E402
 
 TURN_SECONDS = 0.3
 # The archive looks for finished logs once a second: after this it has as much work as later.
@@ -104,7 +103,7 @@ def main():
     options = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="zkbench-") as programs:
         program = loads.build_zkload(programs)
-        results = [quiet.measure("that pair", measure_pair, program, options) for _ in range(options.pairs)]
+        results = [measure_pair(program, options) for _ in range(options.pairs)]
     changes = [100 * (archived / without - 1) for without, archived, _ in results]
     without, archived, us = map(statistics.mean, zip(*results))
     print("%.0f writes/s without, %.0f with an archive: %+.1f %%, standard error %.1f %%; archiving %.2f us a write" % (

@@ -14,7 +14,6 @@ import tempfile
 import time
 from pathlib import Path
 
-import quiet
 import report
 import systems
 from loads import HERE, servers
@@ -119,7 +118,7 @@ def measure(place, options, results):
                 if len(samples) > number or system in missing or (one.is_long and number > 0):
                     continue
                 try:
-                    samples.append(quiet.measure(one.name, one.measure, place, system))
+                    samples.append(one.measure(place, system))
                 except systems.Missing as reason:
                     missing[system] = reason
                     continue
