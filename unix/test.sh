@@ -88,9 +88,11 @@ step_handover() {
     server && "$python" "$here/tests/conformance/handover.py" --server "$out/unit/bin/zkserver"
 }
 # Followers of the changes, while servers and followers are killed; ZK_TEST_CHANGES=1000000 takes some minutes.
+# Then trees of the past, from our logs and from Java's.
 step_feed() {
     server && in_own_network "$python" "$here/tests/feed/run.py" --server "$out/unit/bin/zkserver" \
-        --changes "${ZK_TEST_CHANGES:-20000}"
+        --changes "${ZK_TEST_CHANGES:-20000}" &&
+        in_own_network "$python" "$here/tests/history/run.py" --server "$out/unit/bin/zkserver" --seed 1
 }
 # Administration by HTTP, metrics, the console.
 step_admin() {
