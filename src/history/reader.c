@@ -270,6 +270,16 @@ static apr_status_t report_gap(zk_history_reader_t *reader, zk_note_t *note)
                    reader->history->folders, range);
 }
 
+/* Whether nothing is missing before ITEM.  Before a new epoch only damage can show that something is. */
+static bool is_next(const zk_history_reader_t *reader)
+{
+    bool is_damaged = *reader->damage.text != '\0';
+
+    if (is_damaged && !reader->is_harmless)
+        return reader->item.zxid == reader->last + 1;
+    return zk_history_follows(reader->last, reader->item.zxid) || (reader->any_first && !is_damaged);
+}
+
 static void deliver(zk_history_reader_t *reader, const zk_txnlog_item_t **item)
 {
     ZK_ASSERT(reader->item.zxid > reader->last);
@@ -297,8 +307,7 @@ apr_status_t zk_history_next(zk_history_reader_t *reader, const zk_txnlog_item_t
         }
         if (!read_file(reader))
             continue;
-        if (zk_history_follows(reader->last, reader->item.zxid) ||
-            (reader->any_first && *reader->damage.text == '\0'))
+        if (is_next(reader))
             break;
         reader->usable_from[reader->current] = reader->item.zxid;
         if (!choose(reader, reader->last + 1, false, &other))

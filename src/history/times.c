@@ -49,17 +49,20 @@ static size_t find_file(const zk_history_t *history, int64_t time_ms, apr_pool_t
     return best;
 }
 
-/* The next record after any gap, which the caller's own reading will report; NULL at the end. */
-static const zk_txnlog_item_t *next_there_is(zk_history_reader_t *reader)
+/* The next record after any gap, which GAP (may be NULL) then describes; NULL at the end. */
+static const zk_txnlog_item_t *next_there_is(zk_history_reader_t *reader, zk_note_t *gap)
 {
     const zk_txnlog_item_t *item;
 
-    while (zk_history_next(reader, &item, NULL) != APR_SUCCESS)
+    if (gap != NULL)
+        gap->text[0] = '\0';
+    while (zk_history_next(reader, &item, gap) != APR_SUCCESS)
         ;
     return item;
 }
 
-int64_t zk_history_find_time(const zk_history_t *history, int64_t time_ms, apr_pool_t *scratch)
+int64_t zk_history_find_time(const zk_history_t *history, int64_t time_ms, apr_pool_t *scratch,
+                             zk_note_t *gap)
 {
     const zk_txnlog_item_t *item;
     zk_history_reader_t *reader;
@@ -70,7 +73,7 @@ int64_t zk_history_find_time(const zk_history_t *history, int64_t time_ms, apr_p
         return -1;
     number = find_file(history, time_ms, scratch);
     zk_history_reader_open(&reader, history, history->logs[number].zxid - 1, true, scratch);
-    while ((item = next_there_is(reader)) != NULL && item->txn.header.time <= time_ms)
+    while ((item = next_there_is(reader, gap)) != NULL && item->txn.header.time <= time_ms)
         zxid = item->zxid;
     zk_history_reader_close(reader);
     return zxid;
@@ -83,7 +86,7 @@ int64_t zk_history_time_after(const zk_history_t *history, int64_t zxid, apr_poo
     int64_t time_ms;
 
     zk_history_reader_open(&reader, history, zxid, true, scratch);
-    item = next_there_is(reader);
+    item = next_there_is(reader, NULL);
     time_ms = item != NULL ? item->txn.header.time : -1;
     zk_history_reader_close(reader);
     return time_ms;

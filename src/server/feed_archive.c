@@ -45,12 +45,15 @@ static apr_status_t open_reader(state_t *state, int64_t after_zxid, zk_note_t *n
 }
 
 /* Nothing follows the zxid asked for: tell from where the history goes on. */
-static void refuse(state_t *state, zk_feed_batch_t *batch, const zk_note_t *note)
+static void refuse(state_t *state, zk_feed_batch_t *batch, apr_status_t rv, const zk_note_t *note)
 {
     const zk_txnlog_item_t *item = NULL;
     zk_note_t ignored;
 
-    zk_info("Changes cannot be read from the archive: %s", note->text);
+    if (rv == ZK_E_CORRUPT)
+        zk_warn("The archive is damaged: %s", note->text);
+    else
+        zk_info("Changes cannot be read from the archive: %s", note->text);
     batch->zxid = -1;
     if (state->reader != NULL && zk_history_next(state->reader, &item, &ignored) == APR_SUCCESS &&
         item != NULL)
@@ -81,7 +84,7 @@ static void read_archive(void *baton, const zk_changes_request_t *request, int64
     }
     state->zxid = batch->zxid;
     if (batch->zxid == request->after_zxid && batch->zxid < upto_zxid)
-        refuse(state, batch, &note);
+        refuse(state, batch, rv, &note);
     else if (rv != APR_SUCCESS || item == NULL || item->zxid > upto_zxid)
         close_reader(state); /* it has passed what the next request is for */
 }

@@ -131,7 +131,7 @@ int zk_cli_show_past(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         return ZK_CLI_FAILED;
     exit_code = run(&feed, &request, true);
     if (exit_code == ZK_CLI_OK && request.printed == 0 && !plat_interrupt_seen())
-        zk_buffer_printf(&shell->err, "history: the server's log has no change of %s%s\n",
+        zk_buffer_printf(&shell->err, "history: the server's log has no change of %s%s that you may read\n",
                          feed.path, zk_cli_has(arguments, "from") ? " since then" : "");
     return exit_code;
 }

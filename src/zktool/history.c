@@ -168,6 +168,14 @@ static void print_changes(job_t *job)
     zk_history_reader_close(reader);
 }
 
+/* Whether the oldest snapshot is older than the logs reach. */
+static bool lacks_first_log(const zk_history_t *history)
+{
+    return history->snapshots_count > 0 && history->logs_count > 0 &&
+           history->snapshots[0].zxid < history->logs[0].zxid &&
+           !zk_history_follows(history->snapshots[0].zxid, history->logs[0].zxid);
+}
+
 /* Tell what the output may lack: files before the first log that were not read.  Without an archive
  * that should be there, the answer is incomplete and the command fails. */
 static void say_what_is_missing(job_t *job)
@@ -185,7 +193,7 @@ static void say_what_is_missing(job_t *job)
     if (job->changes == 0 && job->code == ZK_TOOL_OK)
         complain(job, apr_psprintf(job->tool->pool, "no change of '%s' in that time; %s%s",
                                    job->path.data, start, rest));
-    else if (*rest != '\0')
+    else if (*rest != '\0' || (job->begins_before_logs && lacks_first_log(history)))
         complain(job, apr_pstrcat(job->tool->pool, start, rest, NULL));
     if (job->begins_before_logs && history->unread != NULL)
         job->code = ZK_TOOL_FAILED;
@@ -201,8 +209,16 @@ static apr_status_t find_start(job_t *job, const char *text, zk_note_t *note)
         return rv;
     job->after = moment.is_zxid
                      ? moment.zxid - 1
-                     : zk_history_find_time(job->history, moment.time_ms - 1, job->tool->pool);
+                     : zk_history_find_time(job->history, moment.time_ms - 1, job->tool->pool, NULL);
     return APR_SUCCESS;
+}
+
+/* The last zxid up to the moment TEXT.  A gap there is reported when the reading reaches it. */
+static apr_status_t find_end(job_t *job, const char *text, zk_note_t *note)
+{
+    apr_status_t rv = zk_tool_find_moment(&job->until, job->history, "--to", text, job->tool->pool, note);
+
+    return rv == ZK_E_CORRUPT ? APR_SUCCESS : rv;
 }
 
 int zk_tool_history(zk_tool_t *tool, int argc, const char *const *argv)
@@ -233,7 +249,7 @@ int zk_tool_history(zk_tool_t *tool, int argc, const char *const *argv)
     if (rv == APR_SUCCESS && from != NULL)
         rv = find_start(&job, from, &note);
     if (rv == APR_SUCCESS && to != NULL)
-        rv = zk_tool_find_moment(&job.until, job.history, "--to", to, tool->pool, &note);
+        rv = find_end(&job, to, &note);
     zk_tool_progress_clear(&job.progress);
     if (rv != APR_SUCCESS)
         return zk_tool_fail(tool, "history", rv, &note);

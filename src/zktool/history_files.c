@@ -197,11 +197,14 @@ apr_status_t zk_tool_find_moment(int64_t *zxid, const zk_history_t *history, con
                                  const char *text, apr_pool_t *pool, zk_note_t *note)
 {
     zk_moment_t moment;
+    zk_note_t gap = {""};
     apr_status_t rv = zk_tool_read_moment(&moment, option, text, pool, note);
 
     if (rv != APR_SUCCESS)
         return rv;
-    *zxid = moment.is_zxid ? moment.zxid : zk_history_find_time(history, moment.time_ms, pool);
+    *zxid = moment.is_zxid ? moment.zxid : zk_history_find_time(history, moment.time_ms, pool, &gap);
+    if (*gap.text != '\0')
+        return zk_note(note, ZK_E_CORRUPT, "the state at '%s' is not known: %s", text, gap.text);
     if (*zxid >= 0)
         return APR_SUCCESS;
     return zk_note(note, ZK_E_USAGE, "%s%s'%s' is before all that the logs in %s have; %s%s",

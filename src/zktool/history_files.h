@@ -19,7 +19,8 @@ apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *wor
 const char *zk_tool_describe_rest(const zk_history_t *history, apr_pool_t *pool);
 
 /* The zxid of the last transaction at the moment TEXT (moment.h), which OPTION gave.  ZK_E_USAGE if
- * TEXT is none, is in the future, or is before all records. */
+ * TEXT is none, is in the future, or is before all records.
+ * ZK_E_CORRUPT for a time in a gap of the logs; ZXID is the last one before the gap then. */
 apr_status_t zk_tool_find_moment(int64_t *zxid, const zk_history_t *history, const char *option,
                                  const char *text, apr_pool_t *pool, zk_note_t *note);
 

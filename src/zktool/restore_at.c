@@ -209,7 +209,7 @@ static apr_status_t make_all(job_t *job, zk_note_t *note)
 /* The epoch after the last one of HISTORY. */
 static int64_t next_epoch(const zk_history_t *history, const zk_past_t *past, apr_pool_t *pool)
 {
-    int64_t last = zk_history_find_time(history, INT64_MAX, pool);
+    int64_t last = zk_history_find_time(history, INT64_MAX, pool, NULL);
     int64_t epoch = history->epoch;
 
     if (past->zxid > last)

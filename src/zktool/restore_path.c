@@ -17,6 +17,7 @@
 #include "tls/tls.h"
 #include "zkcli/options.h"
 #include "zkcli/security.h"
+#include "zktool/at.h"
 #include "zktool/history_files.h"
 #include "zktool/tool.h"
 
@@ -323,7 +324,6 @@ int zk_tool_restore_path(zk_tool_t *tool, int argc, const char *const *argv)
     zk_history_t *history;
     zk_note_t note = {""};
     words_t words;
-    int64_t zxid;
     int code;
     apr_status_t rv;
 
@@ -336,12 +336,7 @@ int zk_tool_restore_path(zk_tool_t *tool, int argc, const char *const *argv)
     rv = zk_tool_open_history(&history, (const char *const *)(void *)words.sources->elts,
                               words.sources->nelts, tool->pool, &note);
     if (rv == APR_SUCCESS)
-        rv = zk_tool_find_moment(&zxid, history, "--at", words.at, tool->pool, &note);
-    if (rv == APR_SUCCESS) {
-        rv = zk_past_open(&past, history, zxid, zk_str(words.path), tool->pool, &note);
-        if (rv != APR_SUCCESS)
-            (void)zk_tool_add_rest(history, rv, tool->pool, &note);
-    }
+        rv = zk_tool_open_past(&past, history, "--at", words.at, words.path, tool->pool, &note);
     if (rv != APR_SUCCESS)
         return fail(tool, &note);
     code = connect_and_put_back(tool, &words, past);

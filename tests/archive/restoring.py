@@ -18,6 +18,7 @@ import sys
 import tempfile
 import threading
 import time
+from datetime import datetime
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -199,6 +200,8 @@ def nothing_is_changed_by_mistake(path):
         for name, message in (("/none", "no znode '/none'"), ("app", "is no path of a znode")):
             code, text = restore(servers.tool_beside(path), server, at, name, "--yes")
             expect(code == 1 and message in text, text)
+        code, text = restore(servers.tool_beside(path), server, "0xfffff", "/app", "--yes")
+        expect(code == 1 and "has not happened" in text, text)
         log = min(Path(server.cfg["dataDir"], "version-2").glob("log.*"))
         content = bytearray(log.read_bytes())
         content[100] ^= 1
@@ -210,8 +213,23 @@ def nothing_is_changed_by_mistake(path):
         expect(client.call(GET_DATA, wire.path_watch("/app"))[0] == b"2", "something was changed")
 
 
+def a_time_in_a_missing_log_is_refused(path):
+    with servers.Server(path) as server:
+        Client(server).create("/app", b"1")
+        for value in (b"2", b"3"):
+            at = datetime.now().isoformat(" ", "milliseconds")  # at last, when the value is 2
+            server.stop()  # each start begins a log
+            server.start()
+            Client(server).call(SET_DATA, wire.set_data("/app", value))
+        sorted(Path(server.cfg["dataDir"], "version-2").glob("log.*"))[1].unlink()
+        code, text = restore(servers.tool_beside(path), server, at, "/app", "--yes")
+        expect(code == 1 and "is not known: no log in" in text, text)
+        expect(Client(server).call(GET_DATA, wire.path_watch("/app"))[0] == b"3", "something was changed")
+
+
 CASES = [a_deleted_subtree_comes_back, java_servers_are_restored_too, changes_are_set_back,
-         a_large_subtree_comes_back_from_the_archive, rights_are_needed, nothing_is_changed_by_mistake]
+         a_large_subtree_comes_back_from_the_archive, rights_are_needed, nothing_is_changed_by_mistake,
+         a_time_in_a_missing_log_is_refused]
 
 
 def main():

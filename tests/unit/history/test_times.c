@@ -14,11 +14,11 @@ static void a_time_is_found_in_any_file(void)
     for (zxid = 1; zxid <= 105; zxid++) {
         int64_t at = FIXTURE_TIME(zxid);
 
-        CU_ASSERT_EQUAL(zk_history_find_time(history, at, zk_test_pool()), zxid);
-        CU_ASSERT_EQUAL(zk_history_find_time(history, at + 999, zk_test_pool()), zxid);
+        CU_ASSERT_EQUAL(zk_history_find_time(history, at, zk_test_pool(), NULL), zxid);
+        CU_ASSERT_EQUAL(zk_history_find_time(history, at + 999, zk_test_pool(), NULL), zxid);
         CU_ASSERT_EQUAL(zk_history_time_after(history, zxid - 1, zk_test_pool()), at);
     }
-    CU_ASSERT_EQUAL(zk_history_find_time(history, FIXTURE_TIME(0), zk_test_pool()), -1);
+    CU_ASSERT_EQUAL(zk_history_find_time(history, FIXTURE_TIME(0), zk_test_pool(), NULL), -1);
     CU_ASSERT_EQUAL(zk_history_time_after(history, 105, zk_test_pool()), -1);
 }
 
@@ -32,14 +32,45 @@ static void files_without_records_are_passed_over(void)
     zk_test_write_text(apr_pstrcat(zk_test_pool(), dir, "/log.6", NULL), "");
     zk_test_write_text(apr_pstrcat(zk_test_pool(), dir, "/log.7", NULL), "");
     history = fixture_history(dir, NULL);
-    CU_ASSERT_EQUAL(zk_history_find_time(history, FIXTURE_TIME(3), zk_test_pool()), 3);
-    CU_ASSERT_EQUAL(zk_history_find_time(history, FIXTURE_TIME(7), zk_test_pool()), 5);
-    CU_ASSERT_EQUAL(zk_history_find_time(history, FIXTURE_TIME(10), zk_test_pool()), 10);
+    CU_ASSERT_EQUAL(zk_history_find_time(history, FIXTURE_TIME(3), zk_test_pool(), NULL), 3);
+    CU_ASSERT_EQUAL(zk_history_find_time(history, FIXTURE_TIME(7), zk_test_pool(), NULL), 5);
+    CU_ASSERT_EQUAL(zk_history_find_time(history, FIXTURE_TIME(10), zk_test_pool(), NULL), 10);
+}
+
+static bool is_in_gap(const char *dir, int64_t second)
+{
+    zk_note_t gap = {""};
+
+    (void)zk_history_find_time(fixture_history(dir, NULL), FIXTURE_TIME(second), zk_test_pool(), &gap);
+    return *gap.text != '\0';
+}
+
+static void a_time_in_a_missing_log_is_reported(void)
+{
+    const char *dir = fixture_log("a", 1, 5);
+
+    fixture_log("a", 9, 12);
+    CU_ASSERT_FALSE(is_in_gap(dir, 4));
+    CU_ASSERT_TRUE(is_in_gap(dir, 7));
+    CU_ASSERT_FALSE(is_in_gap(dir, 9));
+    CU_ASSERT_FALSE(is_in_gap(dir, 100));
+}
+
+static void a_damaged_log_before_a_new_epoch_is_a_gap(void)
+{
+    const char *dir = fixture_log("a", 1, 5);
+
+    fixture_log("a", 0x100000001, 0x100000003);
+    CU_ASSERT_PTR_NULL(strchr(fixture_read(fixture_history(dir, NULL), 0, NULL), '!'));
+    zk_test_write_text(apr_pstrcat(zk_test_pool(), dir, "/log.6.gz", NULL), "this is no gzip file at all");
+    CU_ASSERT_PTR_NOT_NULL(strchr(fixture_read(fixture_history(dir, NULL), 0, NULL), '!'));
 }
 
 static const zk_test_t tests[] = {
     {"a time is found in any file", a_time_is_found_in_any_file},
     {"files without records are passed over", files_without_records_are_passed_over},
+    {"a time in a missing log is reported", a_time_in_a_missing_log_is_reported},
+    {"a damaged log before a new epoch is a gap", a_damaged_log_before_a_new_epoch_is_a_gap},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_times, "history/times", tests, NULL, NULL);
