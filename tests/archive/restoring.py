@@ -25,7 +25,7 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / "conformance"), str(HERE.parent / "faults")]
 import servers  # noqa: E402
 import wire  # noqa: E402
-from disk_use import Failure, expect, send_many, session, wait_for  # noqa: E402
+from disk_use import Failure, expect, send_many, wait_for  # noqa: E402
 
 CREATE, DELETE, EXISTS, GET_DATA, SET_DATA, GET_ACL, SET_ACL, GET_CHILDREN = 1, 2, 3, 4, 5, 6, 7, 8
 CREATE_CONTAINER, SEQUENTIAL, CONTAINER = 19, 2, 4
@@ -37,7 +37,8 @@ class Client:
     """A session that fails the test where a call does."""
 
     def __init__(self, server):
-        self.conn = session(server)
+        self.conn = wire.Conn(server.port)
+        self.session_id = self.conn.handshake(timeout=30000).session
 
     def call(self, op, body, err=0):
         reply = self.conn.call(1, op, body)
@@ -111,14 +112,26 @@ def fill(client):
     client.create("/app/box/item")
 
 
+def first_deletion(tool, server, path):
+    """Time, zxid and session of the first deletion at or below PATH, as `zktool history` prints them."""
+    done = subprocess.run([*tool, "history", path, server.cfg["dataDir"]], capture_output=True, text=True, timeout=60)
+    deletions = [line.split() for line in done.stdout.splitlines() if " delete " in line]
+    expect(deletions, done.stdout + done.stderr)
+    day, hour, zxid, who = deletions[0][:4]
+    return datetime.fromisoformat(day + " " + hour).timestamp(), int(zxid, 16), int(who, 16)
+
+
 def a_deleted_subtree_comes_back(path, kind=None):
     with servers.Server(kind or path) as server:
         client = Client(server)
         fill(client)
         writer = Writer(server)
         writer.start()
-        before, at = client.tree("/app"), zxid_of(server)
+        before, began = client.tree("/app"), time.time()
         client.delete("/app")
+        when, zxid, who = first_deletion(servers.tool_beside(path), server, "/app/box")
+        expect(began - 1 <= when <= time.time() and who == client.session_id, "at %s by %#x" % (when, who))
+        at = hex(zxid - 1)
         code, text = restore(servers.tool_beside(path), server, at, "/app")
         expect(code == 1 and "nothing is written without --yes" in text, text)
         client.call(EXISTS, wire.path_watch("/app"), -101)
