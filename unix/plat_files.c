@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -100,6 +101,25 @@ void plat_file_release_memory(apr_file_t *file, int64_t offset, int64_t size)
     (void)file;
     (void)offset;
     (void)size;
+#endif
+}
+
+/* Linux grants a write lease only on a file that is open nowhere else.  Its holder gets a signal when another process
+ * opens the file meanwhile: SIGURG is ignored by default, SIGIO would end this one. */
+bool plat_file_is_shared(apr_file_t *file)
+{
+#ifdef F_SETLEASE
+    int descriptor = descriptor_of(file);
+    struct stat now;
+
+    if (fstat(descriptor, &now) != 0 || now.st_nlink != 0 || fcntl(descriptor, F_SETSIG, SIGURG) != 0 ||
+        fcntl(descriptor, F_SETLEASE, F_WRLCK) != 0)
+        return true;
+    (void)fcntl(descriptor, F_SETLEASE, F_UNLCK);
+    return false;
+#else
+    (void)file;
+    return true;
 #endif
 }
 

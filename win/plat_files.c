@@ -96,6 +96,12 @@ void plat_file_release_memory(apr_file_t *file, int64_t offset, int64_t size)
     (void)size;
 }
 
+bool plat_file_is_shared(apr_file_t *file)
+{
+    (void)file;
+    return true;
+}
+
 /* The end of file is set through the handle's information, which leaves the file position alone.
  * NTFS gives the room at once and reads it as zeros. */
 apr_status_t plat_file_preallocate(apr_file_t *file, int64_t bytes)

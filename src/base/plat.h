@@ -76,6 +76,10 @@ void plat_file_begin_sync(apr_file_t *file, int64_t offset, int64_t size);
  * it keeps them in. */
 void plat_file_release_memory(apr_file_t *file, int64_t offset, int64_t size);
 
+/* Can the content of FILE still be read in another way: by a name, or by another open file or a mapping in any process?
+ * True also where the system cannot tell, which is everywhere but on Linux. */
+bool plat_file_is_shared(apr_file_t *file);
+
 /* Extend FILE to BYTES with zeros that already occupy disk space where the file system can do that,
  * so that later appends have room and syncs are faster.  A file that is longer keeps its length.
  * The file position is not moved; FILE must be open for writing and hold no buffered bytes. */

@@ -25,6 +25,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "store/removal.h"
 #include "store/snapshot_read.h"
 
 #define RETAIN_COUNT_MIN 3
@@ -38,6 +39,7 @@ typedef struct purge {
     int64_t kept_zxid;      /* files up to this one are kept; -1: none */
     int64_t protected_zxid; /* files from this one on are not archived yet */
     zk_store_t *store;      /* remembers the good ones; NULL: a purge by hand */
+    zk_removal_t *removal;  /* takes large files; NULL: their space is freed at once */
     apr_pool_t *scratch;
     zk_note_t *note;
 } purge_t;
@@ -101,7 +103,8 @@ static apr_status_t remove_below(const purge_t *purge, const zk_data_file_t *lis
             purge->removed(purge->baton, list[i].path, list[i].mtime);
         if (purge->for_show)
             continue;
-        rv = apr_file_remove(list[i].path, purge->scratch);
+        rv = purge->removal != NULL ? zk_removal_add(purge->removal, &list[i], purge->scratch)
+                                    : apr_file_remove(list[i].path, purge->scratch);
         if (rv != APR_SUCCESS && !APR_STATUS_IS_ENOENT(rv))
             return zk_note(purge->note, rv, "cannot remove '%s'", list[i].path);
         any = true;
@@ -258,6 +261,7 @@ apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t 
                                 void (*removed)(void *baton, const char *path, apr_time_t mtime),
                                 void *baton, apr_pool_t *scratch, zk_note_t *note)
 {
+    zk_removal_t removal = {.count = 0};
     const purge_t purge = {.removed = removed,
                            .baton = baton,
                            .spares_aside = kind == ZK_PURGE_LIGHT,
@@ -265,6 +269,7 @@ apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t 
                            .protected_zxid =
                                kind == ZK_PURGE_URGENT ? INT64_MAX : zk_store_protected(store),
                            .store = store,
+                           .removal = kind == ZK_PURGE_URGENT ? NULL : &removal,
                            .scratch = scratch,
                            .note = note};
     apr_status_t rv;
@@ -272,6 +277,8 @@ apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t 
     zk_store_hold_files(store);
     rv = run_purge(&purge, store->snapshot_dir, store->log_dir, retain_count);
     zk_store_let_files_go(store);
+    if (rv == APR_SUCCESS)
+        (void)zk_removal_finish(&removal, store);
     return rv;
 }
 

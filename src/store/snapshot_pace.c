@@ -6,14 +6,11 @@
 
 #include "base/status.h"
 
-/* The disk stays free for this many times as long as a piece kept it busy. */
-#define FREE_MULTIPLE 3
-
 int64_t zk_snapshot_pace(zk_snapshot_pace_t *pace, int64_t bytes, int64_t took_ns,
                          int64_t snapshot_bytes, int64_t log_bytes)
 {
     int64_t most_ns = (int64_t)((double)bytes * 1e9 / (double)ZK_SNAPSHOT_RATE_MIN) - took_ns;
-    int64_t pause_ns = took_ns * FREE_MULTIPLE;
+    int64_t pause_ns = took_ns * ZK_SNAPSHOT_FREE_MULTIPLE;
     int64_t log_grown = log_bytes - pace->log_first;
     bool is_log_idle = log_bytes == pace->log_last;
 

@@ -11,6 +11,8 @@
 
 /* Bytes between two syncs of a snapshot. */
 #define ZK_SNAPSHOT_PIECE_BYTES (256 << 10)
+/* The disk stays free for this many times as long as a piece kept it busy. */
+#define ZK_SNAPSHOT_FREE_MULTIPLE 3
 /* Pauses never bring a snapshot below this rate... */
 #define ZK_SNAPSHOT_RATE_MIN (10 << 20)
 /* ...nor below this multiple of the rate at which the log grows. */

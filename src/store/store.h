@@ -257,7 +257,8 @@ typedef enum zk_purge {
 } zk_purge_t;
 
 /* The same for the directories of an open STORE, from any thread: it waits while a truncation or an
- * install is under way.  Does not remove files that zk_store_keep protects. */
+ * install is under way.  Does not remove files that zk_store_keep protects.  Unless it is urgent, it takes up to
+ * seconds to free their space (removal.h). */
 apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t kind,
                                 void (*removed)(void *baton, const char *path, apr_time_t mtime),
                                 void *baton, apr_pool_t *scratch, zk_note_t *note);
