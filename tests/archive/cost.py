@@ -14,19 +14,16 @@ import argparse
 import contextlib
 import os
 import re
-import signal
 import statistics
-import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "bench"))
 import loads  # noqa: E402
+import turns  # noqa: E402
 
-TURN_SECONDS = 0.3
 # The archive looks for finished logs once a second: after this it has as much work as later.
 WARMUP_SECONDS = 3
 
@@ -36,34 +33,8 @@ def loaded_server(program, cfg, options):
     server = loads.new_server(os.path.abspath(options.server), cfg)
     with contextlib.closing(server):
         server.start()
-        command = [program, "--servers", "127.0.0.1:%d" % server.port, "--mix", "set=1", "--size", str(options.bytes),
-                   "--seconds", str(options.seconds + 60)]
-        with subprocess.Popen(command, stdout=subprocess.DEVNULL) as load:
-            try:
-                yield server
-                if load.poll() is not None:
-                    raise RuntimeError("the load ended early")
-            finally:
-                load.kill()
-
-
-def take_turns(servers, seconds):
-    """Lets one of SERVERS run at a time; returns for how many seconds each ran."""
-    ran = [0.0] * len(servers)
-    try:
-        for server in servers:
-            server.proc.send_signal(signal.SIGSTOP)
-        while sum(ran) < seconds:
-            for which, server in enumerate(servers):
-                began = time.monotonic()
-                server.proc.send_signal(signal.SIGCONT)
-                time.sleep(TURN_SECONDS)
-                server.proc.send_signal(signal.SIGSTOP)
-                ran[which] += time.monotonic() - began
-    finally:
-        for server in servers:
-            server.proc.send_signal(signal.SIGCONT)
-    return ran
+        with turns.loaded(program, server, ["--mix", "set=1", "--size", str(options.bytes)]):
+            yield server
 
 
 def counters(servers):
@@ -81,9 +52,9 @@ def measure_pair(program, options):
             loaded_server(program, cfg, options) as plain, \
             loaded_server(program, {**cfg, "archive.dir": folder}, options) as archiving:
         servers = plain, archiving
-        take_turns(servers, WARMUP_SECONDS)
+        turns.take(servers, WARMUP_SECONDS)
         before = counters(servers)
-        ran = take_turns(servers, options.seconds)
+        ran = turns.take(servers, options.seconds)
         without, archived, ns = (now - then for now, then in zip(counters(servers), before))
         waiting = re.search(r"archive_waiting_logs\s+(\d+)", loads.servers.four_letter(archiving.port, "mntr"))[1]
     result = without / ran[0], archived / ran[1], ns / 1000 / archived

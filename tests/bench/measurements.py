@@ -17,6 +17,7 @@ import snapshot_times
 import systems
 import threads
 import tls
+import turns
 
 ZOOKEEPERS = ("paddock", "before", "java")
 ALL = (*ZOOKEEPERS, "etcd", "redis")
@@ -137,6 +138,41 @@ def children(count):
     return measure
 
 
+# ---- two servers in turns ---------------------------------------------------------------------
+
+def in_turns(place, one, other):
+    """The rates of two servers, each given with the options of its load."""
+    with turns.loaded(place.zkload, one[0].server, one[1]) as first, \
+            turns.loaded(place.zkload, other[0].server, other[1]) as second:
+        turns.take((first, second), 2 * (place.java_warmup if other[0].is_java else place.warmup))
+        rate, other_rate = turns.rates((first, second), 6 * place.seconds)
+    return {"rate": rate, "other_rate": other_rate, "ratio": rate / other_rate}
+
+
+def connections_in_turns(place, system):
+    with place.start(system) as many, place.start(system) as few:
+        return {"set": in_turns(place, (many, ["--mix", "set=1", "--conns", "1000"]), (few, ["--mix", "set=1"]))}
+
+
+def znodes_in_turns(place, system):
+    with place.start(system) as large, place.start(system) as small:
+        trees = (large, 5000000), (small, 10000)
+        for server, count in trees:
+            loads.fill(place.zkload, server.port, count, ["--root", "/tree"])
+            snapshot_times.await_quiet(server.server)
+        os.sync()
+        return {name: in_turns(place, *((server, ["--root", "/tree", "--filled", str(count), "--mix", name + "=1"])
+                                        for server, count in trees)) for name in ("get", "set")}
+
+
+def mix_in_turns(place, system):
+    if "java" not in place.kinds:
+        return {}
+    options = ["--mix", "get=9,set=1"]
+    with place.start(system) as ours, place.start("java") as java:
+        return {"load": in_turns(place, (ours, options), (java, options))}
+
+
 # ---- load and latency --------------------------------------------------------------------------
 
 def paced(operation_name, rate):
@@ -153,11 +189,11 @@ SNAPSHOT_WRITES = 2000
 
 
 def snapshots(place, system):
-    """2,000 writes a second on a large tree, before and while snapshots are written."""
+    """2,000 writes a second on a large tree, before and while snapshots are written; purging is as by default."""
     count = 100000 if place.is_quick else 1000000
     seconds = 3 if place.is_quick else 20
     options = ["--root", "/tree", "--filled", str(count), "--mix", "set=1", "--rate", str(SNAPSHOT_WRITES)]
-    with place.start(system, heap=java_heap(count)) as server:
+    with place.start(system, {"autopurge.purgeInterval": None}, java_heap(count)) as server:
         loads.fill(place.zkload, server.port, count, ["--root", "/tree"])
         snapshot_times.await_quiet(server.server)
         os.sync()  # what filling the tree has left in memory
@@ -265,6 +301,7 @@ def paced_writes(rate):
 MEASUREMENTS = [
     Measurement("reads", ALL, operation("get")),
     Measurement("writes", ALL, operation("set")),
+    Measurement("writes of 16 clients", ALL, operation("set", conns=16), ()),
     Measurement("creates and deletes", ZOOKEEPERS, mix("--mix", "churn=1")),
     Measurement("reads one by one", ALL, operation("get", conns=1, window=1)),
     Measurement("writes one by one", ALL, operation("set", conns=1, window=1)),
@@ -282,6 +319,9 @@ MEASUREMENTS = [
            is_long=True),
     *curve("children", "children", children, (10, 1000, 10000, 100000, 1000000), (10, 100000), 100000,
            is_long=True),
+    Measurement("turns: connections", OURS, connections_in_turns),
+    Measurement("turns: znodes", OURS, znodes_in_turns, (), True),
+    Measurement("turns: beside Java", OURS, mix_in_turns, ()),
     Measurement("three servers, writes", ZOOKEEPERS, three("--mix", "set=1")),
     Measurement("three servers, reads", ZOOKEEPERS, three("--mix", "get=1"), ()),
     Measurement("three servers, 90 % reads", ZOOKEEPERS, three("--mix", "get=9,set=1"), ()),

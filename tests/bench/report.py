@@ -54,12 +54,15 @@ ONE_SERVER = [
     Row("reads, 99 % answered within", "reads", "get", "p99_us", time_us, True),
     Row("synced writes per second", "writes", "set"),
     Row("synced writes, 99 % answered within", "writes", "set", "p99_us", time_us, True),
+    Row("the same with 16 connections, per second", "writes of 16 clients", "set"),
+    Row("the same, 99 % answered within", "writes of 16 clients", "set", "p99_us", time_us, True),
     Row("creates and deletes per second", "creates and deletes", "load"),
     Row("90 % reads, 10 % writes, per second", "90 % reads", "load"),
     Row("one read after the other, median", "reads one by one", "get", "p50_us", time_us, True),
     Row("one write after the other, per second", "writes one by one", "set"),
     Row("synced writes of 4 KB per second", "4 KB values", "set"),
     Row("synced writes of 64 KB per second", "64 KB values", "set"),
+    Row("the same in MB per second", "64 KB values", "set", "mb_per_s"),
     Row("start, empty", "empty server", "empty", "start_ms", time_ms, True),
     Row("memory, empty", "empty server", "empty", "resident_mb", megabytes, True),
     Row("memory of an idle session", "empty server", "empty", "session_bytes", byte_count, True),
@@ -100,6 +103,12 @@ HEADLINE = [
     Row("reads per second over TLS", "TLS", "reads"),
     Row("memory of an empty server", "empty server", "empty", "resident_mb", megabytes, True),
 ]
+TURNS = [
+    Row("synced writes: 1,000 connections, and 32", "turns: connections", "set"),
+    Row("reads: 5 million znodes, and 10,000", "turns: znodes", "get"),
+    Row("synced writes: 5 million znodes, and 10,000", "turns: znodes", "set"),
+    Row("90 % reads, 10 % writes: Paddock, and ZooKeeper", "turns: beside Java", "load"),
+]
 PROCESSOR = ("reads", "writes", "creates and deletes", "90 % reads", "4 KB values", "1000 connections")
 
 
@@ -135,6 +144,14 @@ def table(rows, columns=COLUMNS, ratio=True):
         head = ["", *(NAMES[system] for system in used), *(["Paddock to ZooKeeper"] if has_ratio else [])]
         return markdown(head, [cells(row) for row in rows if any(of(row, system) is not None for system in used)])
     return make
+
+
+def turns(results):
+    """Rates of two servers that took turns."""
+    rows = [[row.label, *(value(results, row.name, "paddock", row.part, figure)
+                          for figure in ("rate", "other_rate", "ratio"))] for row in TURNS]
+    return markdown(["per second", "first", "second", "ratio"],
+                    [[label, *map(rounded, figures)] for label, *figures in rows if None not in figures])
 
 
 def processor(results):
@@ -175,7 +192,8 @@ def method(results):
     programs = ", ".join("%s %s" % (NAMES[system], versions[system]) for system in COLUMNS if system in versions)
     disk = value(results, "disk", "machine", "append", "mb_per_s")
     taken = {len(found) for systems in results["samples"].values() for found in systems.values()} or {0}
-    rounds = "one round" if max(taken) == 1 else "%d to %d rounds, of which the medians count" % (min(taken), max(taken))
+    span = str(max(taken)) if len(taken) == 1 else "%d to %d" % (min(taken), max(taken))
+    rounds = "one round" if max(taken) == 1 else span + " rounds, of which the medians count"
     text = "Measured on %s: %d cores (%s), %d GB of memory, %s; %s. Each load was measured for %g s in %s." % (
         results["date"], machine["cores"], machine["processor"], machine["memory_gb"], machine["system"], programs,
         settings["seconds"], rounds)
@@ -196,6 +214,7 @@ SECTIONS = {
     "connections": [plot("connections", "Rate and processor time against the number of connections")],
     "znodes": [table(ZNODES), plot("znodes", "Processor time and memory against the number of znodes")],
     "children": [plot("children", "Processor time and waits against the number of children")],
+    "in turns": [turns],
     "snapshots": [table(SNAPSHOTS), plot("snapshot", "Writes per second while snapshots are written")],
     "three servers": [table(THREE_SERVERS), plot("leader-kill", "Writes per second before and after a leader is killed")],
     "TLS": [table(TLS)],
