@@ -137,7 +137,7 @@ static bool try_another(zk_cli_feed_t *feed, int64_t oldest_zxid)
     if (oldest_zxid >= 0 && (feed->oldest_zxid < 0 || oldest_zxid < feed->oldest_zxid))
         feed->oldest_zxid = oldest_zxid;
     if (feed->may_begin_later && feed->oldest_zxid >= 0) {
-        feed->zxid = oldest_zxid;
+        feed->zxid = feed->skipped_zxid = oldest_zxid;
         return true;
     }
     if (feed->lacks == server) {

@@ -12,6 +12,7 @@ typedef struct zk_cli_feed {
     int64_t zxid;        /* to go on after */
     bool
         may_begin_later; /* where the log no longer reaches back to `zxid`, begin with the oldest change */
+    int64_t skipped_zxid; /* then: up to which one changes are missing; 0: none */
     bool is_end;         /* the server had nothing newer */
     bool has_watch;         /* of the session that is in use: a change is told by an event */
     bool has_news;          /* such an event came since the last request */

@@ -58,7 +58,7 @@ static int take_from(zk_cli_feed_t *feed, const char *text, request_t *request)
     if (!zk_cli_take_moment(feed->shell, "--from", text, &from))
         return ZK_CLI_FAILED;
     feed->zxid = from.zxid >= 0 ? from.zxid : 0;
-    feed->may_begin_later = feed->may_begin_later || from.zxid < 0;
+    feed->may_begin_later = from.zxid < 0;
     request->since_ms = from.zxid >= 0 ? 0 : from.time_ms;
     return ZK_CLI_OK;
 }
@@ -79,6 +79,17 @@ static void print_changes(zk_shell_t *shell, const zk_changes_response_t *respon
     zk_shell_flush(shell);
 }
 
+/* Say if the log begins later than what was asked for; RESPONSE has its first changes. */
+static void tell_skipped(zk_cli_feed_t *feed, const zk_changes_response_t *response, const request_t *request)
+{
+    bool begins_earlier = response->changes.count > 0 && response->changes.items[0].time < request->since_ms;
+
+    if (feed->skipped_zxid > 0 && !begins_earlier)
+        zk_buffer_printf(&feed->shell->err, "%s: changes up to zxid 0x%" PRIx64 " are not in the server's log\n",
+                         feed->command, (uint64_t)feed->skipped_zxid);
+    feed->skipped_zxid = 0;
+}
+
 /* Print changes until REQUEST is fulfilled, or, if ENDS, there are no more. */
 static int run(zk_cli_feed_t *feed, request_t *request, bool ends)
 {
@@ -92,6 +103,7 @@ static int run(zk_cli_feed_t *feed, request_t *request, bool ends)
         code = zk_cli_feed_next(feed, &response);
         if (code != ZK_CODE_OK)
             break;
+        tell_skipped(feed, &response, request);
         print_changes(shell, &response, request);
         if (feed->is_end && ends)
             break;

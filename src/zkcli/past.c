@@ -127,6 +127,9 @@ int zk_cli_find_past(zk_shell_t *shell, const char *path, const char *text, zk_s
         code = search_log(&feed, &search);
     if (code != ZK_CODE_OK) {
         exit_code = zk_cli_feed_finish(&feed, code);
+    } else if (search.last == 0 && search.next == ZK_OP_CREATE && feed.skipped_zxid > 0 &&
+               search.moment.zxid < feed.skipped_zxid) {
+        exit_code = refuse(shell, path, "did not exist then, unless it was deleted before the server's log begins");
     } else if (search.last == 0) {
         exit_code = find_older(shell, path, &search, data);
     } else if (search.last == ZK_OP_DELETE) {

@@ -170,6 +170,34 @@ def zkcli_tells_why_there_are_no_changes(args):
 
 
 @check
+def zkcli_tells_that_old_changes_are_gone(args):
+    with servers.Server(args.server, cfg={'autopurge.purgeInterval': '0'}) as server:
+        for path in ('/first', '/second'):
+            conn = w.Conn(server.port)
+            conn.handshake()
+            conn.call(1, w.CREATE, w.create(path, b'x'))
+            conn.close()
+            server.stop()  # each start begins a log
+            server.cfg['snapCount'] = '2'
+            server.start()
+        conn = w.Conn(server.port)
+        conn.handshake()
+        folder = os.path.join(server.cfg['dataDir'], 'version-2')
+        await_true('a snapshot', lambda: conn.call(1, w.SET_DATA, w.set_data('/second', b'y')) and
+                   any(re.fullmatch(r'snapshot\.[1-9a-f][0-9a-f]*', name) for name in os.listdir(folder)))
+        conn.close()
+        server.stop()
+        os.remove(os.path.join(folder, 'log.1'))
+        server.start()
+        expect_refusal(args, server.port, 'leads on from zxid 0x1', 'history', '--from', '0x1', '/')
+        expect_refusal(args, server.port, 'unless it was deleted before', 'get', '--at', '0x1', '/second')
+        text, code, said = zkcli_text(args, server.port, 'history', '/')
+        expect('the rest', ('/first' in text, '/second' in text, code), (False, True, 0))
+        if "are not in the server's log" not in said:
+            raise Failed('zkcli says: %s' % said)
+
+
+@check
 def zkcli_waits_for_a_server_and_begins_at_its_end(args):
     with servers.Server(args.server) as server:
         conn = w.Conn(server.port)
