@@ -273,8 +273,8 @@ static int write_all(const zk_tool_t *tool, zk_put_t *put)
         fputs("nothing was changed\n", tool->err);
     else
         fprintf(tool->err,
-                "%" PRId64 " transactions were written before; the same command does the rest\n",
-                transactions);
+                "%" PRId64 " transaction%s written before; with the cause removed, the same command does the rest\n",
+                transactions, transactions == 1 ? " was" : "s were");
     return ZK_TOOL_FAILED;
 }
 
@@ -324,6 +324,7 @@ int zk_tool_restore_path(zk_tool_t *tool, int argc, const char *const *argv)
     zk_history_t *history;
     zk_note_t note = {""};
     words_t words;
+    zk_str_t scope;
     int code;
     apr_status_t rv;
 
@@ -335,8 +336,10 @@ int zk_tool_restore_path(zk_tool_t *tool, int argc, const char *const *argv)
         return fail(tool, &note);
     rv = zk_tool_open_history(&history, (const char *const *)(void *)words.sources->elts,
                               words.sources->nelts, tool->pool, &note);
+    scope = zk_put_scope(zk_str(words.path));
     if (rv == APR_SUCCESS)
-        rv = zk_tool_open_past(&past, history, "--at", words.at, words.path, tool->pool, &note);
+        rv = zk_tool_open_past(&past, history, "--at", words.at,
+                               apr_pstrmemdup(tool->pool, scope.data, zk_str_size(scope)), tool->pool, &note);
     if (rv != APR_SUCCESS)
         return fail(tool, &note);
     code = connect_and_put_back(tool, &words, past);

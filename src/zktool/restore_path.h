@@ -17,10 +17,13 @@
 /* One znode of the past, and how the present one differs. */
 typedef struct zk_put_item {
     const zk_znode_t *znode;
+    size_t parent; /* index of its item; of the root: 0 */
     bool is_above; /* an ancestor of the subtree: created if it is missing, else left alone */
     bool is_missing;
     bool has_other_data;
     bool has_other_acl;
+    bool is_ephemeral_now;
+    int32_t perms;             /* that the present ACL gives to anybody */
     int32_t version, aversion; /* of the present znode */
     int32_t counter;           /* children that it has ever had */
     int32_t created_children;  /* that will be created */
@@ -41,8 +44,13 @@ typedef struct zk_put {
 /* The most numbers that are used up for one znode: each costs two operations. */
 #define ZK_PUT_NUMBERS_MAX 1000000
 
+/* The subtree of the past that is needed to restore TOP: the counter of a sequential znode's parent follows from all of
+ * its siblings. */
+zk_str_t zk_put_scope(zk_str_t top);
+
 /* List the znodes of TREE on the way to TOP, at it and below it, and compare each with the one that
- * CLIENT finds.  PUT is freed with zk_put_free.  ZK_E_NOT_FOUND if there was no TOP. */
+ * CLIENT finds.  PUT is freed with zk_put_free.  ZK_E_NOT_FOUND if there was no TOP; fails too
+ * if one of them is an ephemeral znode now. */
 apr_status_t zk_put_compare(zk_put_t *put, const zk_tree_t *tree, zk_str_t top, zk_client_t *client,
                             zk_note_t *note);
 
@@ -50,6 +58,9 @@ void zk_put_free(zk_put_t *put);
 
 /* The path of ITEM, until the next call. */
 const char *zk_put_path(zk_put_t *put, const zk_put_item_t *item);
+
+/* The permissions that ACL gives to anybody. */
+int32_t zk_put_perms(const zk_acl_vector_t *acl);
 
 /* Write the differences.  *TRANSACTIONS receives how many were written, also after a failure: only
  * if it is 0 nothing was changed. */

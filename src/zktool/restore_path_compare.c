@@ -6,12 +6,15 @@
 
 #include <string.h>
 
+#include <apr_lib.h>
+
 #include "base/arena.h"
+#include "tree/path.h"
 #include "wire/code.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
 
-enum { UNDER_WAY_MAX = 1000, STEP_MS = 1000 };
+enum { UNDER_WAY_MAX = 1000, STEP_MS = 1000, SEQUENCE_DIGITS = 10 };
 
 /* The questions that are under way. */
 typedef struct compare {
@@ -116,6 +119,7 @@ static void on_data(void *baton, int32_t code, zk_str_t body)
     } else {
         item->has_other_data =
             !item->is_above && !zk_str_equal(answer.data, zk_znode_data(item->znode));
+        item->is_ephemeral_now = zk_owner_kind(answer.stat.ephemeral_owner, false, NULL) == ZK_ZNODE_EPHEMERAL;
         item->version = answer.stat.version;
         /* Clients see twice the number of creations, less the present children. */
         item->counter = (answer.stat.cversion + answer.stat.num_children) / 2;
@@ -150,6 +154,16 @@ static bool is_same_acl(const zk_acl_vector_t *was, const zk_acl_vector_t *is)
     return true;
 }
 
+int32_t zk_put_perms(const zk_acl_vector_t *acl)
+{
+    int32_t perms = 0;
+    int32_t i;
+
+    for (i = 0; i < acl->count; i++)
+        perms |= acl->items[i].perms;
+    return perms;
+}
+
 static void on_acl(void *baton, int32_t code, zk_str_t body)
 {
     question_t *question = baton;
@@ -160,13 +174,14 @@ static void on_acl(void *baton, int32_t code, zk_str_t body)
 
     compare->under_way--;
     zk_arena_reset(compare->arena);
-    if (code != ZK_CODE_OK && code != ZK_CODE_NO_NODE) {
-        failed(question, code);
-    } else if (code == ZK_CODE_OK) {
-        if (!zk_record_decode(&zk_record_get_acl_response, &answer, &reader, compare->arena))
-            failed(question, ZK_CODE_MARSHALLING_ERROR);
-        else
-            item->has_other_acl = !is_same_acl(&zk_znode_acl(item->znode)->acl, &answer.acl);
+    if (code != ZK_CODE_OK) {
+        if (code != ZK_CODE_NO_NODE)
+            failed(question, code);
+    } else if (!zk_record_decode(&zk_record_get_acl_response, &answer, &reader, compare->arena)) {
+        failed(question, ZK_CODE_MARSHALLING_ERROR);
+    } else {
+        item->has_other_acl = !is_same_acl(&zk_znode_acl(item->znode)->acl, &answer.acl);
+        item->perms = zk_put_perms(&answer.acl);
         item->aversion = answer.stat.aversion;
     }
     zk_free(question);
@@ -206,20 +221,48 @@ static void ask_all(compare_t *compare)
 
 /* ---- the sum ---- */
 
-/* Items are in preorder, so the parent of the one at I is the last one before it that is its
- * parent. */
+/* Items are in preorder, so the parent of each is the item before it, or an ancestor of that. */
 static void count_created(zk_put_t *put)
 {
     size_t i;
-    size_t parent;
 
     for (i = 1; i < put->count; i++) {
-        if (!put->items[i].is_missing)
-            continue;
-        for (parent = i - 1; put->items[parent].znode != zk_znode_parent(put->items[i].znode);)
-            parent--;
-        put->items[parent].created_children++;
+        size_t parent = i - 1;
+
+        while (parent > 0 && put->items[parent].znode != zk_znode_parent(put->items[i].znode))
+            parent = put->items[parent].parent;
+        put->items[i].parent = parent;
+        put->items[parent].created_children += put->items[i].is_missing;
     }
+}
+
+static bool is_sequential(zk_str_t name)
+{
+    int32_t digits = 0;
+
+    while (digits < name.length && apr_isdigit(name.data[name.length - 1 - digits]))
+        digits++;
+    return digits >= SEQUENCE_DIGITS;
+}
+
+zk_str_t zk_put_scope(zk_str_t top)
+{
+    zk_str_t scope = top;
+    zk_str_t path;
+
+    for (path = top; path.length > 1; path = zk_path_parent(path))
+        if (is_sequential(path))
+            scope = zk_path_parent(path);
+    return scope.length > 0 ? scope : zk_str("/");
+}
+
+/* An ancestor keeps its counter, unless a sequential child comes back: the counter would reach that name, and stay
+ * there. */
+static bool keeps_counter(const zk_put_t *put, size_t i)
+{
+    const zk_put_item_t *item = &put->items[i];
+
+    return item->is_above && (item->created_children == 0 || !is_sequential(zk_znode_name(put->items[i + 1].znode)));
 }
 
 static void sum(zk_put_t *put)
@@ -235,7 +278,7 @@ static void sum(zk_put_t *put)
         put->missing += item->is_missing;
         put->other_data += item->has_other_data;
         put->other_acl += item->has_other_acl;
-        if (item->is_above)
+        if (keeps_counter(put, i))
             continue;
         zk_znode_stat_persisted(item->znode, &stat);
         lacking = (int64_t)stat.cversion - item->counter - item->created_children;
@@ -246,6 +289,19 @@ static void sum(zk_put_t *put)
             put->raised++;
         }
     }
+}
+
+/* What is written to an ephemeral znode would go with its session. */
+static apr_status_t refuse_ephemerals(zk_put_t *put, zk_note_t *note)
+{
+    size_t i;
+
+    for (i = 0; i < put->count; i++)
+        if (put->items[i].is_ephemeral_now)
+            return zk_note(note, APR_EGENERAL,
+                           "'%s' is an ephemeral znode now, unlike then: delete it, or wait until its session ends",
+                           zk_put_path(put, &put->items[i]));
+    return APR_SUCCESS;
 }
 
 apr_status_t zk_put_compare(zk_put_t *put, const zk_tree_t *tree, zk_str_t top, zk_client_t *client,
@@ -266,7 +322,7 @@ apr_status_t zk_put_compare(zk_put_t *put, const zk_tree_t *tree, zk_str_t top, 
         return zk_note(note, APR_EGENERAL, "cannot read '%s': %s",
                        zk_put_path(put, &put->items[compare.failed]), zk_code_text(compare.code));
     sum(put);
-    return APR_SUCCESS;
+    return refuse_ephemerals(put, note);
 }
 
 const char *zk_put_path(zk_put_t *put, const zk_put_item_t *item)

@@ -3,7 +3,10 @@
  * Operations are collected in multi requests: what fits into one is restored as a whole or not at
  * all.  Existing znodes are changed only if they still have the version that was compared, so
  * nothing that a client wrote meanwhile is lost.  ACLs of existing znodes follow one by one, because
- * a multi cannot change them.
+ * a multi cannot change them; the right to do so is checked before the first write.
+ *
+ * An ACL may allow nobody what has to be done, such as creating children.  Then those who may administer the znode, and
+ * so could take that right anyway, have it until all is written.
  *
  * The number of the next sequential znode is that of the children ever created.  Where it would be
  * lower than it was, a child is created and deleted as often as necessary, in the transaction that
@@ -21,13 +24,14 @@
 #define MULTI_BYTES_MAX ((size_t)700 << 10)
 #define COUNTER_CHILD "zktool-counter"
 
-enum { STEP_MS = 1000 };
+enum { STEP_MS = 1000, IMPOSSIBLE_VERSION = -2 };
 
 typedef struct writer {
     zk_put_t *put;
     zk_buffer_t body;
     zk_buffer_t owners; /* index of the item of each operation in BODY, a size_t */
     zk_buffer_t child;  /* path of the child that uses up numbers */
+    zk_buffer_t acl;    /* entries of the last interim ACL */
     int64_t transactions;
 } writer_t;
 
@@ -89,7 +93,7 @@ static apr_status_t explain(const char *path, int32_t code, zk_note_t *note)
     if (code == ZK_CODE_NODE_EXISTS || code == ZK_CODE_BAD_VERSION || code == ZK_CODE_NO_NODE)
         help = ": a client changed it meanwhile; the same command compares again";
     else if (code == ZK_CODE_NO_AUTH)
-        help = ": credentials that may write there are needed, see --auth";
+        help = ": credentials that may write there are needed, or the superuser's; see --auth";
     return zk_note(note, APR_EGENERAL, "cannot write '%s': %s%s", path, zk_code_text(code), help);
 }
 
@@ -130,6 +134,124 @@ static apr_status_t add(writer_t *writer, size_t item, int32_t type, const zk_re
     return rv;
 }
 
+/* ---- ACLs ---- */
+
+static const zk_acl_vector_t *old_acl(const zk_put_item_t *item)
+{
+    return &zk_znode_acl(item->znode)->acl;
+}
+
+/* What the writes need on the znode of ITEM. */
+static int32_t needed_perms(const zk_put_item_t *item)
+{
+    return (item->created_children > 0 ? ZK_PERM_CREATE : 0) |
+           (item->skipped_numbers > 0 ? ZK_PERM_CREATE | ZK_PERM_DELETE : 0) |
+           (item->has_other_data ? ZK_PERM_WRITE : 0);
+}
+
+/* Is an interim ACL both necessary and possible? */
+static bool needs_interim_acl(const zk_put_item_t *item)
+{
+    int32_t old = zk_put_perms(old_acl(item));
+    int32_t needed = needed_perms(item);
+
+    if (item->is_above && !item->is_missing)
+        return false;
+    return (needed & ~(item->is_missing ? old : item->perms)) != 0 &&
+           ((needed & ~old) == 0 || (old & ZK_PERM_ADMIN) != 0);
+}
+
+/* What the interim ACL of ITEM has to add to the old one; 0 without one. */
+static int32_t added_perms(const zk_put_item_t *item)
+{
+    return needs_interim_acl(item) ? needed_perms(item) & ~zk_put_perms(old_acl(item)) : 0;
+}
+
+/* The old ACL of ITEM with what an interim one adds, until the next call. */
+static zk_acl_vector_t interim_acl(writer_t *writer, const zk_put_item_t *item)
+{
+    zk_acl_vector_t acl = *old_acl(item);
+    size_t size = (size_t)acl.count * sizeof(*acl.items);
+    int32_t added = added_perms(item);
+    int32_t i;
+
+    if (added == 0)
+        return acl;
+    zk_buffer_clear(&writer->acl);
+    acl.items = memcpy(zk_buffer_extend(&writer->acl, size), acl.items, size);
+    for (i = 0; i < acl.count; i++)
+        if ((acl.items[i].perms & ZK_PERM_ADMIN) != 0)
+            acl.items[i].perms |= added;
+    return acl;
+}
+
+static int32_t call_set_acl(writer_t *writer, const zk_put_item_t *item, zk_acl_vector_t acl, int32_t version)
+{
+    const zk_set_acl_request_t record = {zk_str(zk_put_path(writer->put, item)), acl, version};
+    const zk_client_request_t request = {
+        .opcode = ZK_OP_SET_ACL, .desc = &zk_record_set_acl_request, .record = &record};
+
+    return call(writer, &request, NULL);
+}
+
+static apr_status_t set_acl(writer_t *writer, zk_put_item_t *item, zk_acl_vector_t acl, zk_note_t *note)
+{
+    int32_t code = call_set_acl(writer, item, acl, item->aversion);
+
+    if (code != ZK_CODE_OK)
+        return explain(zk_put_path(writer->put, item), code, note);
+    item->aversion++;
+    writer->transactions++;
+    return APR_SUCCESS;
+}
+
+/* May all ACLs that exist be changed?  Servers check the right before the version. */
+static apr_status_t check_acl_rights(writer_t *writer, zk_note_t *note)
+{
+    size_t i;
+
+    for (i = 0; i < writer->put->count; i++) {
+        const zk_put_item_t *item = &writer->put->items[i];
+        int32_t code;
+
+        if (item->is_missing || !(item->has_other_acl || needs_interim_acl(item)))
+            continue;
+        code = call_set_acl(writer, item, *old_acl(item), IMPOSSIBLE_VERSION);
+        if (code != ZK_CODE_BAD_VERSION)
+            return explain(zk_put_path(writer->put, item), code, note);
+    }
+    return APR_SUCCESS;
+}
+
+/* Give an interim ACL to the znodes that exist and need one. */
+static apr_status_t set_interim_acls(writer_t *writer, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+    size_t i;
+
+    for (i = 0; i < writer->put->count && rv == APR_SUCCESS; i++) {
+        zk_put_item_t *item = &writer->put->items[i];
+
+        if (!item->is_missing && needs_interim_acl(item))
+            rv = set_acl(writer, item, interim_acl(writer, item), note);
+    }
+    return rv;
+}
+
+static apr_status_t set_old_acls(writer_t *writer, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+    size_t i;
+
+    for (i = 0; i < writer->put->count && rv == APR_SUCCESS; i++) {
+        zk_put_item_t *item = &writer->put->items[i];
+
+        if (needs_interim_acl(item) ? added_perms(item) != 0 : item->has_other_acl)
+            rv = set_acl(writer, item, *old_acl(item), note);
+    }
+    return rv;
+}
+
 /* ---- one znode ---- */
 
 static apr_status_t create(writer_t *writer, size_t i, zk_note_t *note)
@@ -138,7 +260,7 @@ static apr_status_t create(writer_t *writer, size_t i, zk_note_t *note)
     zk_create_ttl_request_t request = {.path =
                                            zk_str(zk_put_path(writer->put, &writer->put->items[i])),
                                        .data = zk_znode_data(znode),
-                                       .acl = zk_znode_acl(znode)->acl};
+                                       .acl = interim_acl(writer, &writer->put->items[i])};
     zk_create_request_t plain = {request.path, request.data, request.acl, ZK_CREATE_PERSISTENT};
     zk_znode_kind_t kind = zk_owner_kind(zk_znode_owner(znode), false, &request.ttl);
     size_t size = zk_str_size(request.data);
@@ -190,29 +312,15 @@ static apr_status_t set_data(writer_t *writer, size_t i, zk_note_t *note)
                zk_str_size(request.data), note);
 }
 
-static apr_status_t set_acl(writer_t *writer, size_t i, zk_note_t *note)
-{
-    const zk_put_item_t *item = &writer->put->items[i];
-    const char *path = zk_put_path(writer->put, item);
-    const zk_set_acl_request_t record = {zk_str(path), zk_znode_acl(item->znode)->acl,
-                                         item->aversion};
-    const zk_client_request_t request = {
-        .opcode = ZK_OP_SET_ACL, .desc = &zk_record_set_acl_request, .record = &record};
-    int32_t code = call(writer, &request, NULL);
-
-    if (code != ZK_CODE_OK)
-        return explain(path, code, note);
-    writer->transactions++;
-    return APR_SUCCESS;
-}
-
 apr_status_t zk_put_write(zk_put_t *put, int64_t *transactions, zk_note_t *note)
 {
     writer_t writer = {
-        .put = put, .body = ZK_BUFFER_INIT, .owners = ZK_BUFFER_INIT, .child = ZK_BUFFER_INIT};
-    apr_status_t rv = APR_SUCCESS;
+        .put = put, .body = ZK_BUFFER_INIT, .owners = ZK_BUFFER_INIT, .child = ZK_BUFFER_INIT, .acl = ZK_BUFFER_INIT};
+    apr_status_t rv = check_acl_rights(&writer, note);
     size_t i;
 
+    if (rv == APR_SUCCESS)
+        rv = set_interim_acls(&writer, note);
     for (i = 0; i < put->count && rv == APR_SUCCESS; i++) {
         if (put->items[i].is_missing)
             rv = create(&writer, i, note);
@@ -223,12 +331,12 @@ apr_status_t zk_put_write(zk_put_t *put, int64_t *transactions, zk_note_t *note)
     }
     if (rv == APR_SUCCESS)
         rv = flush(&writer, note);
-    for (i = 0; i < put->count && rv == APR_SUCCESS; i++)
-        if (put->items[i].has_other_acl)
-            rv = set_acl(&writer, i, note);
+    if (rv == APR_SUCCESS)
+        rv = set_old_acls(&writer, note);
     *transactions = writer.transactions;
     zk_buffer_free(&writer.body);
     zk_buffer_free(&writer.owners);
     zk_buffer_free(&writer.child);
+    zk_buffer_free(&writer.acl);
     return rv;
 }

@@ -8,6 +8,7 @@
  2. What was changed is set back, and what is newer stays.
  3. A subtree too large for one transaction comes back in several, also from an archive whose server has purged its log.
  4. Without rights, for a wrong path or time, and from damaged files nothing is changed, and the message says why.
+ 5. ACLs that allow nobody the necessary writes come back, and so does the counter of a parent.
 """
 import argparse
 import base64
@@ -204,6 +205,68 @@ def rights_are_needed(path):
         expect(client.tree("/own") == before, "another tree")
 
 
+def one_sequential_child_leaves_its_queue_usable(path):
+    with servers.Server(path) as server:
+        client = Client(server)
+        client.create("/queue")
+        for _ in range(3):
+            client.create("/queue/job-", b"", SEQUENTIAL)
+        at = zxid_of(server)
+        for is_created_again in (False, True):
+            client.delete("/queue")
+            if is_created_again:
+                client.create("/queue")
+            code, text = restore(servers.tool_beside(path), server, at, "/queue/job-0000000001", "--yes")
+            expect(code == 0, text)
+            client.create("/queue/job-", b"", SEQUENTIAL)
+            expect(client.children("/queue") == ["job-0000000001", "job-0000000003"], str(client.children("/queue")))
+
+
+def acls_that_allow_no_write_come_back(path, kind=None):
+    read, write, create, delete, admin = 1, 2, 4, 8, 16
+    with servers.Server(kind or path) as server:
+        client = Client(server)
+
+        def allow(name, perms):
+            client.call(SET_ACL, wire.set_acl(name, [(perms, "world", "anyone")]))
+
+        for name in ("", "/fixed", "/fixed/a", "/counted", "/counted/a", "/narrowed", "/narrowed/a"):
+            client.create("/app" + name, b"old")
+        client.delete("/app/counted/a")
+        allow("/app/fixed", read | delete | admin)
+        allow("/app/counted", read | write | create | admin)
+        before, at = client.tree("/app"), zxid_of(server)
+        for name in ("fixed", "counted", "narrowed/a"):
+            client.delete("/app/" + name)
+        client.call(SET_DATA, wire.set_data("/app/narrowed", b"new"))
+        allow("/app/narrowed", read | admin)
+        code, text = restore(servers.tool_beside(path), server, at, "/app", "--yes")
+        expect(code == 0, text)
+        expect(client.tree("/app") == before, "another tree: %s" % client.tree("/app"))
+
+
+def such_acls_come_back_on_java_servers_too(path):
+    servers.check_available("java")
+    acls_that_allow_no_write_come_back(path, "java")
+
+
+def what_cannot_come_back_is_refused_before_any_write(path):
+    with servers.Server(path) as server:
+        client = Client(server)
+        for name in ("", "/a", "/b"):
+            client.create("/app" + name, b"old")
+        at = zxid_of(server)
+        client.call(SET_DATA, wire.set_data("/app/a", b"new"))
+        for options, message in (({"flags": wire.EPHEMERAL}, "'/app/b' is an ephemeral znode now"),
+                                 ({"acl": [(1, "world", "anyone")]}, "'/app/b': NoAuth")):
+            client.delete("/app/b")
+            client.create("/app/b", b"old", **options)
+            before = client.tree("/app")
+            code, text = restore(servers.tool_beside(path), server, at, "/app", "--yes")
+            expect(code == 1 and message in text, text)
+            expect(client.tree("/app") == before, "something was changed")
+
+
 def nothing_is_changed_by_mistake(path):
     with servers.Server(path) as server:
         client = Client(server)
@@ -242,7 +305,9 @@ def a_time_in_a_missing_log_is_refused(path):
 
 CASES = [a_deleted_subtree_comes_back, java_servers_are_restored_too, changes_are_set_back,
          a_large_subtree_comes_back_from_the_archive, rights_are_needed, nothing_is_changed_by_mistake,
-         a_time_in_a_missing_log_is_refused]
+         a_time_in_a_missing_log_is_refused, one_sequential_child_leaves_its_queue_usable,
+         acls_that_allow_no_write_come_back, such_acls_come_back_on_java_servers_too,
+         what_cannot_come_back_is_refused_before_any_write]
 
 
 def main():
