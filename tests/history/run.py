@@ -126,9 +126,11 @@ class Run:
             client.close()
 
 
-def zktool(tool, *words):
+def zktool(tool, *words, warning=None):
+    """What zktool prints; errors fail the test, except for one line with WARNING."""
     done = subprocess.run([*tool, *words], capture_output=True, text=True, check=False)
-    if done.returncode != 0 or done.stderr:
+    is_expected = warning is not None and warning in done.stderr and done.stderr.count('\n') == 1
+    if done.returncode != 0 or (done.stderr and not is_expected):
         raise AssertionError('zktool %s: %d %s' % (' '.join(words), done.returncode, done.stderr))
     return done.stdout
 
@@ -143,9 +145,17 @@ def stored_stats(tool, snapshot):
     return stats
 
 
+def restore(tool, data, zxid, target):
+    """ZooKeeper 3.8.0 sometimes logs a digest that its own tree does not have, and says so.  Then zktool warns too."""
+    with open(os.path.dirname(data) + '/server.log', errors='replace') as log:
+        is_wrong = 'org.apache.zookeeper.server.DataTree - First digest mismatch' in log.read()
+    zktool(tool, 'restore', '--at', hex(zxid), '--to', target, data,
+           warning='does not have the digest' if is_wrong else None)
+
+
 def check_moment(tool, home, zxid, tree, target):
     """Restores the data of ZXID to TARGET, and compares it with TREE."""
-    zktool(tool, 'restore', '--at', hex(zxid), '--to', target, home)
+    restore(tool, home, zxid, target)
     folder = target + '/version-2'
     snapshot = next(name for name in os.listdir(folder) if name.startswith('snapshot.'))
     stats = stored_stats(tool, folder + '/' + snapshot)
@@ -202,7 +212,7 @@ def check_kind(kind, options, tool, work):
     for zxid in chance.sample(sorted(run.moments), 2):
         check_server(options.server, '%s/at-%x' % (home, zxid), run.moments[zxid])
     zxid = chance.choice(sorted(run.moments))
-    zktool(tool, 'restore', '--at', hex(zxid), '--to', home + '/for-java', data)
+    restore(tool, data, zxid, home + '/for-java')
     if 'java' in options.kinds:
         check_server('java', home + '/for-java', run.moments[zxid])
     names = os.listdir(data + '/version-2')
