@@ -108,6 +108,16 @@ class Run:
         self.paths = [path for path in tree if tree[path][2]['ephemeralOwner'] == 0]
         self.moments[before] = tree
 
+    def restart(self):
+        """Clients reconnect once the server serves: a Java server may never answer one that comes while it starts."""
+        clients = self.clients + [self.reader]
+        for client in clients:
+            client.set_hosts('127.0.0.1:%d' % servers.free_port())
+        self.server.restart()
+        for client in clients:
+            client.set_hosts(self.server.address)
+        self.reader.retry(self.reader.get, '/')
+
     def play(self, moments):
         steps = moments * 12
         looks = set(self.chance.sample(range(30, steps), moments))
@@ -119,8 +129,7 @@ class Run:
             if step in looks:
                 self.look()
             if step == steps // 2:
-                self.server.restart()
-                self.reader.retry(self.reader.get, '/')
+                self.restart()
         for client in self.clients + [self.reader]:
             client.stop()
             client.close()
