@@ -5,8 +5,8 @@
  * nothing that a client wrote meanwhile is lost.  ACLs of existing znodes follow one by one, because
  * a multi cannot change them; the right to do so is checked before the first write.
  *
- * An ACL may allow nobody what has to be done, such as creating children.  Then those who may administer the znode, and
- * so could take that right anyway, have it until all is written.
+ * If no entry of an ACL grants a permission that the writes need, such as CREATE, the entries with ADMIN get it until
+ * all is written.  They could grant it to themselves anyway.
  *
  * The number of the next sequential znode is that of the children ever created.  Where it would be
  * lower than it was, a child is created and deleted as often as necessary, in the transaction that
