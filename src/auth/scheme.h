@@ -49,7 +49,7 @@ zk_identities_t *zk_identities_with(zk_identities_t *set, zk_str_t scheme, zk_st
 zk_identities_t *zk_identities_of(const zk_id_t *ids, int32_t count, bool *all);
 zk_identities_t *zk_identities_hold(zk_identities_t *set);
 void zk_identities_release(zk_identities_t *set);
-/* The identities, valid as long as SET is held. */
+/* The identities, valid as long as SET is held.  The first is the address. */
 int32_t zk_identities_count(const zk_identities_t *set);
 zk_id_t zk_identities_at(const zk_identities_t *set, int32_t index);
 /* True when an identity of scheme "super" is in SET. */

@@ -258,7 +258,7 @@ static void drain(zk_net_t *net, zk_conn_t *conn)
     apr_status_t rv = zk_stream_receive(&conn->stream, net->input, &size);
 
     if (rv == APR_SUCCESS)
-        conn->drained_bytes += (int64_t)size;
+        conn->drained_bytes += (uint32_t)size;
     else if (APR_STATUS_IS_EAGAIN(rv) || APR_STATUS_IS_EINTR(rv))
         return;
     if (rv == APR_SUCCESS && conn->drained_bytes <= ZK_NET_LINGER_BYTES_MAX)

@@ -111,24 +111,22 @@ typedef struct zk_conn {
     zk_stream_t
         stream;        /* its socket object belongs to the slot, the descriptor to the connection */
     apr_pollfd_t poll; /* the pollset keeps a pointer to it */
-    apr_int16_t wanted; /* APR_POLLIN to read, APR_POLLOUT to write; poll.reqevents serves them */
-    zk_buffer_t in;     /* bytes of frames not yet delivered */
-    zk_buffer_t out;    /* bytes not yet written */
+    zk_buffer_t in;    /* bytes of frames not yet delivered */
+    zk_buffer_t out;   /* bytes not yet written; at most ZK_NET_OUTPUT_HARD_MAX */
     struct zk_conn *timer_prev, *timer_next;
     struct zk_conn_timers *timers; /* the list it is in, or NULL */
+    struct zk_inside *inside;      /* while INSIDE */
     int64_t deadline_ms;
-    int64_t drained_bytes; /* while closing */
-    size_t held_bytes;     /* memory of both buffers, as counted in zk_net.held_bytes */
-    size_t asked_bytes;    /* of `out`, while stalled: up to the end of the output that paused
-                            * reading */
-    size_t expected_bytes; /* of an answer that comes in parts */
-    int64_t moved_ms;      /* when its buffers last shrank: a frame was delivered, or the peer read
-                            * output */
-    apr_int16_t events;    /* of the socket, while the connection waits in `ready` */
+    int64_t moved_ms;        /* when its buffers last shrank: a frame was delivered, or the peer read output */
+    size_t held_bytes;       /* memory of both buffers, as counted in zk_net.held_bytes */
+    uint32_t asked_bytes;    /* of `out`, while stalled: up to the end of the output that paused reading */
+    uint32_t expected_bytes; /* of an answer that comes in parts */
+    uint32_t drained_bytes;  /* while closing */
+    apr_int16_t wanted;      /* APR_POLLIN to read, APR_POLLOUT to write; poll.reqevents serves them */
+    apr_int16_t events;      /* of the socket, while the connection waits in `ready` */
     zk_net_address_t address;
-    uint16_t port;
-    struct zk_inside *inside; /* while INSIDE */
     zk_net_gone_t why;
+    uint16_t port;
     bool registered : 1;             /* in the pollset, with poll.reqevents */
     bool checked : 1;                /* the first four bytes are known to be a length */
     bool word : 1;                   /* a four-letter word was answered: further input is ignored */

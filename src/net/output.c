@@ -46,10 +46,15 @@ static size_t send_directly(zk_net_t *net, zk_conn_t *conn, const void *bytes, s
     return taken;
 }
 
+static uint32_t least(size_t size, uint32_t limit)
+{
+    return size < limit ? (uint32_t)size : limit;
+}
+
 /* SIZE bytes of output came, and belong to the answer that is expected, if there is one. */
 static void take_expected(zk_conn_t *conn, size_t size)
 {
-    conn->expected_bytes -= size < conn->expected_bytes ? size : conn->expected_bytes;
+    conn->expected_bytes -= least(size, conn->expected_bytes);
 }
 
 /* Queue output that may reach a limit, or is large enough to be written at once. */
@@ -74,12 +79,12 @@ static void send_large(zk_net_t *net, zk_conn_t *conn, const void *bytes, size_t
     net->handled_bytes += size;
     waiting = zk_buffer_size(&conn->out);
     if (conn->stalled)
-        conn->asked_bytes += size < conn->expected_bytes ? size : conn->expected_bytes;
+        conn->asked_bytes += least(size, conn->expected_bytes);
     take_expected(conn, size);
     if (!conn->stalled && net->options.output_bytes_max > 0 &&
         waiting > zk_buffers_output_max(net)) {
         conn->stalled = true;
-        conn->asked_bytes = waiting;
+        conn->asked_bytes = (uint32_t)waiting;
     }
     zk_conn_mark_dirty(net, conn);
     zk_net_relieve(net);
@@ -117,7 +122,7 @@ void zk_net_expect(zk_net_t *net, uint64_t client, size_t size)
 
     if (conn == NULL || conn->state != ZK_CONN_OPEN || size > ZK_NET_OUTPUT_HARD_MAX)
         return;
-    conn->expected_bytes = size;
+    conn->expected_bytes = (uint32_t)size;
     if (size >= ZK_NET_LARGE_BYTES && zk_buffer_size(&conn->out) == 0) {
         zk_buffer_take_large(&conn->out, size);
     } else {
@@ -148,7 +153,7 @@ static bool write_out(zk_net_t *net, zk_conn_t *conn)
     if (rv != APR_SUCCESS || size == 0)
         return true;
     zk_buffer_consume(&conn->out, size);
-    conn->asked_bytes -= size < conn->asked_bytes ? size : conn->asked_bytes;
+    conn->asked_bytes -= least(size, conn->asked_bytes);
     conn->moved_ms = net->now_ms;
     net->handled_bytes += size;
     if (conn->timers == &net->closing)

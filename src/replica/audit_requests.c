@@ -210,7 +210,7 @@ static void read_request(zk_replica_t *replica, zk_audit_request_t *audit,
     memset(audit, 0, sizeof(*audit));
     audit->identities = client->identities;
     audit->session_id = client->session_id;
-    audit->ip = zk_str(client->address);
+    audit->ip = zk_replica_client_address(client);
     audit->path = type == ZK_OP_MULTI || type == ZK_OP_RECONFIG ? ZK_STR_NULL : zk_read_str(&path);
     audit->acl = ZK_STR_NULL;
     if (type == ZK_OP_MULTI)

@@ -70,16 +70,6 @@ static void make_room(zk_replica_clients_t *clients, uint32_t slot)
     clients->capacity = capacity;
 }
 
-static char *copy_text(zk_str_t text)
-{
-    char *copy = zk_malloc(zk_str_size(text) + 1);
-
-    if (zk_str_size(text) > 0)
-        memcpy(copy, text.data, zk_str_size(text));
-    copy[zk_str_size(text)] = '\0';
-    return copy;
-}
-
 void zk_replica_client_opened(zk_replica_t *replica, const zk_event_t *event)
 {
     uint32_t slot = (uint32_t)event->client;
@@ -89,9 +79,8 @@ void zk_replica_client_opened(zk_replica_t *replica, const zk_event_t *event)
     ZK_ASSERT(replica->clients->slots[slot] == NULL);
     client = zk_calloc(1, sizeof(*client));
     client->handle = event->client;
-    client->address = copy_text(event->bytes);
     client->port = event->port;
-    client->identities = zk_identities_for_address(zk_str(client->address));
+    client->identities = zk_identities_for_address(event->bytes);
     client->established_wall_ms = event->wall_ms;
     client->last_response_mono_ms = event->mono_ms;
     client->last_cxid = -1;
@@ -141,7 +130,6 @@ void zk_replica_client_finish(zk_replica_t *replica, zk_replica_client_t *client
 static void free_client(zk_replica_client_t *client)
 {
     zk_identities_release(client->identities);
-    zk_free(client->address);
     zk_free(client);
 }
 
@@ -186,7 +174,7 @@ bool zk_replica_next_client(const zk_replica_t *replica, uint32_t *slot,
         return false;
     *view = (zk_replica_client_view_t){
         .client = client->handle,
-        .address = zk_str(client->address),
+        .address = zk_replica_client_address(client),
         .session_id = client->session_id,
         .timeout_ms = client->timeout_ms,
         .established_wall_ms = client->established_wall_ms,

@@ -19,35 +19,34 @@ typedef struct zk_replica_client zk_replica_client_t;
 
 struct zk_replica_client {
     uint64_t handle; /* as in events */
-    zk_replica_client_state_t state;
     zk_session_t *session;
     int64_t session_id; /* also after the session is gone, for admin */
-    int32_t timeout_ms;
     zk_identities_t *identities;
-    char *address;
+    zk_replica_client_state_t state;
+    int32_t timeout_ms;
+    int32_t login_xid;
     uint16_t port;      /* the peer's, for log lines */
     bool has_read_only; /* the ConnectRequest had the byte: the reply mirrors it */
     bool awaits_login;  /* the caller has a SASL token of it, which came with `login_xid` */
-    int32_t login_xid;
-    bool close_pending; /* a reply that closes the connection is queued: later frames are ignored */
 
     /* reply_order.c: the queue of its requests that are not answered */
     struct zk_request *first;
     struct zk_request *last;
-    int32_t outstanding;  /* requests in the queue */
-    int64_t answer_bytes; /* expected size of the answers to its reads */
-    bool renewal_pending; /* a RENEW is in its queue */
-    bool is_backlogged;   /* answers that are ready wait for the next step */
     zk_replica_client_t *backlog_next;
+    int64_t answer_bytes; /* expected size of the answers to its reads */
+    int32_t outstanding;  /* requests in the queue */
+    bool renewal_pending; /* a RENEW is in its queue */
+    bool close_pending;   /* a reply that closes the connection is queued: later frames are ignored */
+    bool is_backlogged;   /* answers that are ready wait for the next step */
 
     /* held_frames.c */
-    int32_t file_requests; /* in its queue: those for which files are read */
     struct zk_held_frame *held_first;
     struct zk_held_frame *held_last;
-    size_t held_bytes;
-    bool holds_too_much; /* reading is paused, as for a sync */
-    bool is_held_ready;  /* the files are read, and its frames are to be handled */
     zk_replica_client_t *held_next;
+    size_t held_bytes;
+    int32_t file_requests; /* in its queue: those for which files are read */
+    bool holds_too_much;   /* reading is paused, as for a sync */
+    bool is_held_ready;    /* the files are read, and its frames are to be handled */
 
     struct zk_long_read *long_read; /* long_reads.c: the last one that is not answered, or NULL */
 
@@ -58,17 +57,18 @@ struct zk_replica_client {
     /* throttle.c: reading is paused for any of three reasons */
     bool paused;                 /* too much is in process */
     bool paused_for_reply_bytes; /* the answers to its own reads are too large */
-    int32_t syncs;               /* syncs under way */
     zk_replica_client_t *paused_next;
     zk_replica_client_t *paused_prev;
+    int32_t syncs; /* syncs under way */
 
     /* what `cons` shows */
+    int32_t last_op, last_cxid;
+    int32_t last_latency_ms, min_latency_ms, max_latency_ms;
+    int64_t total_latency_ms, latency_count;
     int64_t established_wall_ms;
     int64_t received, sent;
-    int32_t last_op;
-    int64_t last_cxid, last_zxid;
+    int64_t last_zxid;
     int64_t last_response_mono_ms;
-    int64_t last_latency_ms, min_latency_ms, max_latency_ms, total_latency_ms, latency_count;
 };
 
 /* The table; its content is private to clients.c. */
@@ -86,6 +86,11 @@ zk_replica_client_t *zk_replica_client_next(const zk_replica_t *replica, uint32_
 static inline uint32_t zk_replica_client_slot(const zk_replica_client_t *client)
 {
     return (uint32_t)client->handle;
+}
+/* The peer's IP; valid until the client gets another identity. */
+static inline zk_str_t zk_replica_client_address(const zk_replica_client_t *client)
+{
+    return zk_identities_at(client->identities, 0).id;
 }
 
 void zk_replica_client_opened(zk_replica_t *replica, const zk_event_t *event);

@@ -76,7 +76,9 @@ static bool may_log(zk_replica_t *replica, line_kind_t kind, char tail[LEFT_OUT_
 
 static const char *name_client(char text[CLIENT_BYTES], const zk_replica_client_t *client)
 {
-    snprintf(text, CLIENT_BYTES, "/%s:%u", client->address, (unsigned)client->port);
+    zk_str_t address = zk_replica_client_address(client);
+
+    snprintf(text, CLIENT_BYTES, "/%.*s:%u", (int)address.length, address.data, (unsigned)client->port);
     return text;
 }
 

@@ -55,7 +55,7 @@ void zk_reply_plain(zk_replica_t *replica, zk_replica_client_t *client, int32_t 
     zk_reply_end(replica, client, zk_reply_begin(replica, xid, zxid, err));
 }
 
-static void count_client(zk_replica_client_t *client, int64_t latency_ms)
+static void count_client(zk_replica_client_t *client, int32_t latency_ms)
 {
     client->last_latency_ms = latency_ms;
     if (client->latency_count == 0 || latency_ms < client->min_latency_ms)
@@ -102,7 +102,7 @@ void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t 
     if (zxid != 0)
         client->last_zxid = zxid;
     client->last_response_mono_ms = replica->mono_ms;
-    count_client(client, latency_ms);
+    count_client(client, latency_ms < INT32_MAX ? (int32_t)latency_ms : INT32_MAX);
 }
 
 /* ---- replies to writes ---- */
