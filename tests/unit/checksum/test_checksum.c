@@ -1,9 +1,11 @@
 /* test_checksum.c -- tests that both checksums equal zlib's for every length. */
 #include "checksum/checksum.h"
 
+#include <string.h>
 #include <zlib.h>
 
 #include "base/random.h"
+#include "base/status.h"
 #include "lib/zk_test.h"
 
 static void checksums_of_every_length_equal_zlibs(void)
@@ -26,6 +28,24 @@ static void checksums_of_every_length_equal_zlibs(void)
     CU_ASSERT_EQUAL(differing, 0);
 }
 
+/* Sums that are reduced too seldom overflow first with bytes of 255, and with a start near the modulus. */
+static void checksums_of_long_data_equal_zlibs(void)
+{
+    enum { BYTES = 3 << 20, ADLER_MAX = 65520 };
+    const uint32_t before = (uint32_t)ADLER_MAX << 16 | ADLER_MAX;
+    uint8_t *bytes = zk_malloc(BYTES);
+    int differing = 0;
+    size_t size;
+
+    memset(bytes, 255, BYTES);
+    for (size = 700; size < BYTES; size += size / 50 + 1) {
+        differing += zk_crc32(before, bytes + 1, size) != (uint32_t)crc32(before, bytes + 1, (uInt)size);
+        differing += zk_adler32(before, bytes + 1, size) != (uint32_t)adler32(before, bytes + 1, (uInt)size);
+    }
+    CU_ASSERT_EQUAL(differing, 0);
+    zk_free(bytes);
+}
+
 static void checksums_may_be_computed_in_pieces(void)
 {
     CU_ASSERT_EQUAL(zk_crc32(zk_crc32(0, "/a/path", 7), "and data", 8), zk_crc32(0, "/a/pathand data", 15));
@@ -46,6 +66,7 @@ static void nothing_changes_nothing(void)
 
 static const zk_test_t tests[] = {
     {"checksums of every length equal zlib's", checksums_of_every_length_equal_zlibs},
+    {"checksums of long data equal zlib's", checksums_of_long_data_equal_zlibs},
     {"checksums may be computed in pieces", checksums_may_be_computed_in_pieces},
     {"known values are computed", known_values_are_computed},
     {"nothing changes nothing", nothing_changes_nothing},
