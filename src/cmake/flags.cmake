@@ -17,6 +17,10 @@ elseif(CMAKE_C_COMPILER_ID MATCHES "GNU|Clang")
   # Our functions are never replaced by those of another library, so that the compiler may inline them although the
   # code is position-independent: a read takes 6 % less of the main thread.
   target_compile_options(zk_flags INTERFACE -fno-semantic-interposition)
+  if(CMAKE_EXECUTABLE_FORMAT STREQUAL "ELF" AND NOT ZK_IS_EMBEDDED) # a program has only the functions that it calls
+    target_compile_options(zk_flags INTERFACE -ffunction-sections -fdata-sections)
+    target_link_options(zk_flags INTERFACE LINKER:--gc-sections)
+  endif()
   if(NOT ZK_IS_EMBEDDED) # its authors cannot answer questions about our code
     target_compile_options(zk_flags INTERFACE -Wall -Wextra -Wconversion -Wshadow
       -Wstrict-prototypes -Wmissing-prototypes -Wvla)

@@ -15,7 +15,7 @@ from pathlib import Path
 # The dependencies of the packages, and systemd.  The system has no network, so it cannot download
 # others.
 PACKAGES = ["systemd", "systemd-sysv", "dbus", "procps", "debconf", "init-system-helpers", "bash-completion", "man-db",
-            "libapr1", "zlib1g", "libdeflate0", "libisal2", "libssl3", "libsasl2-2", "libgssapi-krb5-2", "libedit2",
+            "libapr1", "zlib1g", "libisal2", "libssl3", "libsasl2-2", "libgssapi-krb5-2", "libedit2",
             "netcat-openbsd"]
 TOOLS = ["unshare", "nsenter", "pivot_root", "ip", "debootstrap"]
 
