@@ -140,12 +140,12 @@ def children(count):
 
 # ---- two servers in turns ---------------------------------------------------------------------
 
-def in_turns(place, one, other):
-    """The rates of two servers, each given with the options of its load."""
+def in_turns(place, one, other, length=6):
+    """The rates of two servers, each given with the options of its load, over LENGTH times the seconds of a load."""
     with turns.loaded(place.zkload, one[0].server, one[1]) as first, \
             turns.loaded(place.zkload, other[0].server, other[1]) as second:
         turns.take((first, second), 2 * (place.java_warmup if other[0].is_java else place.warmup))
-        rate, other_rate = turns.rates((first, second), 6 * place.seconds)
+        rate, other_rate = turns.rates((first, second), length * place.seconds)
     return {"rate": rate, "other_rate": other_rate, "ratio": rate / other_rate}
 
 
@@ -154,15 +154,21 @@ def connections_in_turns(place, system):
         return {"set": in_turns(place, (many, ["--mix", "set=1", "--conns", "1000"]), (few, ["--mix", "set=1"]))}
 
 
-def znodes_in_turns(place, system):
-    with place.start(system) as large, place.start(system) as small:
-        trees = (large, 5000000), (small, 10000)
-        for server, count in trees:
-            loads.fill(place.zkload, server.port, count, ["--root", "/tree"])
-            snapshot_times.await_quiet(server.server)
-        os.sync()
-        return {name: in_turns(place, *((server, ["--root", "/tree", "--filled", str(count), "--mix", name + "=1"])
-                                        for server, count in trees)) for name in ("get", "set")}
+NO_SNAPSHOTS = {"snapCount": "2000000000"}
+
+
+def znodes_in_turns(names, cfg, length):
+    """The operations NAMES on a large tree and on a small one."""
+    def measure(place, system):
+        with place.start(system, cfg) as large, place.start(system, cfg) as small:
+            trees = (large, 5000000), (small, 10000)
+            for server, count in trees:
+                loads.fill(place.zkload, server.port, count, ["--root", "/tree"])
+                snapshot_times.await_quiet(server.server)
+            os.sync()
+            return {name: in_turns(place, *((server, ["--root", "/tree", "--filled", str(count), "--mix", name + "=1"])
+                                            for server, count in trees), length) for name in names}
+    return measure
 
 
 def mix_in_turns(place, system):
@@ -320,7 +326,9 @@ MEASUREMENTS = [
     *curve("children", "children", children, (10, 1000, 10000, 100000, 1000000), (10, 100000), 100000,
            is_long=True),
     Measurement("turns: connections", OURS, connections_in_turns),
-    Measurement("turns: znodes", OURS, znodes_in_turns, (), True),
+    Measurement("turns: znodes", OURS, znodes_in_turns(("get", "set"), NO_SNAPSHOTS, 6), (), True),
+    # Long enough for several snapshots of the large tree, each of which halves its rate for seconds.
+    Measurement("turns: znodes with snapshots", OURS, znodes_in_turns(("set",), None, 60), (), True),
     Measurement("turns: beside Java", OURS, mix_in_turns, ()),
     Measurement("three servers, writes", ZOOKEEPERS, three("--mix", "set=1")),
     Measurement("three servers, reads", ZOOKEEPERS, three("--mix", "get=1"), ()),

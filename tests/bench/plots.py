@@ -41,7 +41,7 @@ def short(number, _=None):
 
 
 def panels(count, titles):
-    figure, axes = pyplot.subplots(1, count, figsize=(4.6 * count, 3.4), layout="constrained", squeeze=False)
+    figure, axes = pyplot.subplots(1, count, figsize=(4.6 * count, 3.9), layout="constrained", squeeze=False)
     for axis, title in zip(axes[0], titles):
         axis.set_title(title)
     return figure, list(axes[0])
@@ -205,7 +205,7 @@ def draw_all(results, folder):
         if any(axis.lines for axis in figure.axes):
             for axis in figure.axes:
                 if axis.get_legend_handles_labels()[0]:
-                    axis.legend(fontsize=9)
+                    axis.legend(fontsize=9, ncol=2, loc="upper center", bbox_to_anchor=(0.5, -0.2))
             path = folder / (name + ".svg")
             figure.savefig(path, metadata={"Date": None, "Creator": None})
             path.write_text(with_dark_colours(path.read_text()))

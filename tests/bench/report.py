@@ -106,7 +106,8 @@ HEADLINE = [
 TURNS = [
     Row("synced writes: 1,000 connections, and 32", "turns: connections", "set"),
     Row("reads: 5 million znodes, and 10,000", "turns: znodes", "get"),
-    Row("synced writes: 5 million znodes, and 10,000", "turns: znodes", "set"),
+    Row("synced writes without snapshots: 5 million znodes, and 10,000", "turns: znodes", "set"),
+    Row("the same with the snapshots that they cause", "turns: znodes with snapshots", "set"),
     Row("90 % reads, 10 % writes: Paddock, and ZooKeeper", "turns: beside Java", "load"),
 ]
 PROCESSOR = ("reads", "writes", "creates and deletes", "90 % reads", "4 KB values", "1000 connections")

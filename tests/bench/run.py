@@ -22,6 +22,7 @@ from place import Place
 
 ROOT = HERE.parent.parent
 EVERY = ",".join((*systems.NAMES, "machine"))
+SETTLE_SECONDS = 10
 
 
 def parse():
@@ -103,6 +104,12 @@ def show(name, system, result):
     sys.stdout.flush()
 
 
+def let_machine_settle():
+    """For seconds after gigabytes of files and memory were released, a virtual machine stalls now and then."""
+    os.sync()
+    time.sleep(SETTLE_SECONDS)
+
+
 def measure(place, options, results):
     """Takes what RESULTS has not, round by round."""
     wanted = list(chosen(options.only, options.quick))
@@ -117,6 +124,8 @@ def measure(place, options, results):
                 samples = results["samples"].setdefault(one.name, {}).setdefault(system, [])
                 if len(samples) > number or system in missing or (one.is_long and number > 0):
                     continue
+                if one.is_long and not options.quick:
+                    let_machine_settle()
                 try:
                     samples.append(one.measure(place, system))
                 except systems.Missing as reason:
