@@ -29,6 +29,8 @@ static inline int zk_highest_bit(uint64_t value)
 #endif
 }
 
+#define ZK_CACHE_LINE_BYTES 64
+
 /* Begin to fetch the memory at ADDRESS, which will be read soon; does nothing with Microsoft's compiler. */
 static inline void zk_prefetch(const void *address)
 {

@@ -46,7 +46,6 @@ zk_znode_t *zk_index_find(const zk_tree_t *tree, zk_str_t path, uint32_t hash)
 
 /* With fewer znodes the processor's caches hold most of what lookups need. */
 #define LARGE_TREE_ZNODES 8000u
-#define CACHE_LINE_BYTES 64
 #define FETCH_BODY_BYTES 192 /* a body with short data */
 
 bool zk_tree_is_large(const zk_tree_t *tree)
@@ -60,7 +59,7 @@ static void fetch_body(const zk_znode_t *znode)
 {
     size_t done;
 
-    for (done = 0; done <= FETCH_BODY_BYTES; done += CACHE_LINE_BYTES)
+    for (done = 0; done <= FETCH_BODY_BYTES; done += ZK_CACHE_LINE_BYTES)
         zk_prefetch((const uint8_t *)znode->body + done);
     zk_prefetch(zk_znode_chunk(znode));
 }
@@ -109,7 +108,7 @@ static void fetch_references(const zk_tree_t *tree, const zk_znode_t **znodes, s
         if (znodes[i] == NULL)
             continue;
         zk_prefetch(znodes[i]->body);
-        zk_prefetch((const uint8_t *)znodes[i]->body + CACHE_LINE_BYTES);
+        zk_prefetch((const uint8_t *)znodes[i]->body + ZK_CACHE_LINE_BYTES);
     }
 }
 

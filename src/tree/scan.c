@@ -13,7 +13,6 @@
 
 #define FETCHED_AHEAD 32u
 #define NEIGHBOURS_AHEAD 16u
-#define CACHE_LINE_BYTES 64
 
 typedef enum scan_kind { SCAN_CHILDREN, SCAN_DESCENDANTS, SCAN_EPHEMERALS } scan_kind_t;
 
@@ -180,7 +179,7 @@ static void fetch_neighbour(const zk_tree_t *tree, uint32_t slot, uint32_t befor
     if (body == NULL)
         return;
     zk_prefetch(body);
-    zk_prefetch((const uint8_t *)body + CACHE_LINE_BYTES); /* long names */
+    zk_prefetch((const uint8_t *)body + ZK_CACHE_LINE_BYTES); /* long names */
 }
 
 /* Take the next slots, up to SLOTS_MAX, and fetch the names of their znodes into the cache. */

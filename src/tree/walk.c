@@ -23,8 +23,13 @@
 
 #include <string.h>
 
+#include "base/compiler.h"
 #include "tree/digest.h"
 #include "tree/znode.h"
+
+#define ACL_AND_STAT_BYTES 68
+#define FETCH_ZNODES 32
+#define FETCH_BYTES 192 /* a body or an image with short data */
 
 typedef struct image {
     zk_stat_persisted_t stat;
@@ -229,17 +234,20 @@ uint64_t zk_walk_digest(const zk_walk_t *walk)
 static void emit(zk_buffer_t *buffer, zk_str_t data, int64_t acl_id,
                  const zk_stat_persisted_t *stat)
 {
+    uint8_t *at;
+
     zk_write_str(buffer, data);
-    zk_write_long(buffer, acl_id);
-    zk_write_long(buffer, stat->czxid);
-    zk_write_long(buffer, stat->mzxid);
-    zk_write_long(buffer, stat->ctime);
-    zk_write_long(buffer, stat->mtime);
-    zk_write_int(buffer, stat->version);
-    zk_write_int(buffer, stat->cversion);
-    zk_write_int(buffer, stat->aversion);
-    zk_write_long(buffer, stat->ephemeral_owner);
-    zk_write_long(buffer, stat->pzxid);
+    at = zk_buffer_extend(buffer, ACL_AND_STAT_BYTES);
+    zk_put_u64(at, (uint64_t)acl_id);
+    zk_put_u64(at + 8, (uint64_t)stat->czxid);
+    zk_put_u64(at + 16, (uint64_t)stat->mzxid);
+    zk_put_u64(at + 24, (uint64_t)stat->ctime);
+    zk_put_u64(at + 32, (uint64_t)stat->mtime);
+    zk_put_u32(at + 40, (uint32_t)stat->version);
+    zk_put_u32(at + 44, (uint32_t)stat->cversion);
+    zk_put_u32(at + 48, (uint32_t)stat->aversion);
+    zk_put_u64(at + 52, (uint64_t)stat->ephemeral_owner);
+    zk_put_u64(at + 60, (uint64_t)stat->pzxid);
 }
 
 static void emit_image(zk_buffer_t *buffer, const image_t *image)
@@ -251,12 +259,14 @@ static void emit_image(zk_buffer_t *buffer, const image_t *image)
 
 static void emit_path(zk_buffer_t *buffer, const zk_znode_t *znode)
 {
-    if (znode->body->parent == 0) {
-        zk_write_int(buffer, 0); /* the root is written "" */
-        return;
-    }
-    zk_write_int(buffer, (int32_t)zk_znode_path_size(znode));
+    size_t begin;
+
+    zk_write_int(buffer, 0);
+    if (znode->body->parent == 0)
+        return; /* the root is written "" */
+    begin = zk_buffer_size(buffer);
     zk_znode_path(znode, buffer);
+    zk_put_u32(zk_buffer_bytes(buffer) + begin - 4, (uint32_t)(zk_buffer_size(buffer) - begin));
 }
 
 static void emit_znode(zk_walk_t *walk, const zk_znode_t *znode, zk_buffer_t *buffer)
@@ -285,6 +295,35 @@ static void emit_ghost(zk_walk_t *walk, zk_buffer_t *buffer)
     free_image(walk->tree, image);
 }
 
+static void fetch(const void *begin)
+{
+    size_t done;
+
+    for (done = 0; done <= FETCH_BYTES; done += ZK_CACHE_LINE_BYTES)
+        zk_prefetch((const uint8_t *)begin + done);
+}
+
+/* Begin to fetch the memory of FETCH_ZNODES znodes from ZNODE on.  Images and the stat of changed znodes lie anywhere,
+ * and waiting for many of them together takes hardly longer than for one. */
+static void fetch_ahead(const zk_walk_t *walk, const zk_znode_t *znode)
+{
+    uint32_t changed[FETCH_ZNODES];
+    size_t i, changed_count = 0;
+
+    for (i = 0; i < FETCH_ZNODES && znode != NULL; i++) {
+        uint32_t slot = zk_znode_slot(znode);
+        bool skip = is_done(walk, slot);
+
+        if (!skip && has_bit(walk->changed, slot))
+            changed[changed_count++] = slot;
+        fetch(znode->body);
+        zk_prefetch(zk_body_birth(znode->body));
+        znode = zk_znode_preorder(walk->tree, znode, walk->tree->root, skip);
+    }
+    for (i = 0; i < changed_count; i++)
+        fetch(zk_map64_get(&walk->images, changed[i]));
+}
+
 bool zk_walk_step(zk_walk_t *walk, zk_buffer_t *buffer, size_t max_bytes, size_t max_znodes)
 {
     size_t begin = zk_buffer_size(buffer);
@@ -303,8 +342,10 @@ bool zk_walk_step(zk_walk_t *walk, zk_buffer_t *buffer, size_t max_bytes, size_t
         bool skip = is_done(walk, walk->cursor);
         const zk_znode_t *next;
 
-        if (looked_at++ >= max_znodes || zk_buffer_size(buffer) - begin >= max_bytes)
+        if (looked_at >= max_znodes || zk_buffer_size(buffer) - begin >= max_bytes)
             return true;
+        if (looked_at++ % FETCH_ZNODES == 0)
+            fetch_ahead(walk, znode);
         if (!skip) {
             emit_znode(walk, znode, buffer);
             set_done(walk, walk->cursor);
