@@ -3,7 +3,9 @@
  * Invariants
  *   1. Only the holder of the mutex uses the file and its pool.
  *   2. A line is never split over two files.
- *   3. What a failed write has left of a line gets a line end before the next one. */
+ *   3. What a failed write has left of a line gets a line end before the next one.
+ *   4. An old file is replaced only by a rename that makes room for a newer one.  Any rename may fail: on Windows,
+ *      that of a file which a viewer has open. */
 #include "base/log_file.h"
 
 #include <string.h>
@@ -12,7 +14,11 @@
 #include <apr_strings.h>
 #include <apr_thread_mutex.h>
 
+#include "base/log.h"
 #include "base/plat.h"
+
+/* Between two attempts to rename a file that is full; one that fails takes a second on Windows. */
+enum { RETRY_MS = 10000 };
 
 struct zk_log_file {
     const char *path;
@@ -20,6 +26,8 @@ struct zk_log_file {
     int kept; /* old files */
     int64_t bytes;
     bool is_torn;          /* it ends within a line */
+    int64_t retry_ms;      /* when it is renamed again, after a failure; 0: none has failed */
+    zk_note_t untold;      /* that failure, until it is logged */
     apr_file_t *file;      /* NULL: it could not be opened; the next line tries again */
     apr_pool_t *file_pool; /* memory of the open file */
     apr_thread_mutex_t *mutex;
@@ -32,16 +40,50 @@ static int64_t size_of(const char *path, apr_pool_t *pool)
     return apr_stat(&info, path, APR_FINFO_SIZE, pool) == APR_SUCCESS ? info.size : 0;
 }
 
-void zk_log_file_rotate(const char *path, int64_t bytes_max, int kept, apr_pool_t *scratch)
+static const char *numbered(const char *path, int number, apr_pool_t *pool)
 {
-    int i;
+    return apr_psprintf(pool, "%s.%d", path, number);
+}
+
+static bool exists(const char *path, apr_pool_t *pool)
+{
+    apr_finfo_t info;
+
+    return apr_stat(&info, path, APR_FINFO_TYPE, pool) == APR_SUCCESS;
+}
+
+static apr_status_t move(const char *from, const char *to, zk_note_t *note)
+{
+    apr_status_t rv = plat_file_replace(from, to);
+
+    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot rename '%s' to '%s'", from, to);
+}
+
+/* If there is a file with number 0, give it and the old files the next number, up to the first that is free, or KEPT.
+ * A failure leaves a free number, so another attempt replaces nothing. */
+static apr_status_t shift(const char *path, int kept, apr_pool_t *scratch, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+    int to = 0;
+
+    while (to < kept && exists(numbered(path, to, scratch), scratch))
+        to++;
+    for (; to > 0 && rv == APR_SUCCESS; to--)
+        rv = move(numbered(path, to - 1, scratch), numbered(path, to, scratch), note);
+    return rv;
+}
+
+apr_status_t zk_log_file_rotate(const char *path, int64_t bytes_max, int kept, apr_pool_t *scratch,
+                                zk_note_t *note)
+{
+    apr_status_t rv;
 
     if (size_of(path, scratch) <= bytes_max)
-        return;
-    for (i = kept - 1; i >= 1; i--)
-        plat_file_replace(apr_psprintf(scratch, "%s.%d", path, i),
-                          apr_psprintf(scratch, "%s.%d", path, i + 1));
-    plat_file_replace(path, apr_psprintf(scratch, "%s.1", path));
+        return APR_SUCCESS;
+    rv = shift(path, kept, scratch, note); /* what an earlier attempt has left */
+    if (rv == APR_SUCCESS)
+        rv = move(path, numbered(path, 0, scratch), note);
+    return rv == APR_SUCCESS ? shift(path, kept, scratch, note) : rv;
 }
 
 static void make_parent(const char *path, apr_pool_t *pool)
@@ -59,11 +101,15 @@ static void make_parent(const char *path, apr_pool_t *pool)
 /* Open the file; rotate it first if it is above BYTES_MAX. */
 static apr_status_t open_again(zk_log_file_t *file, int64_t bytes_max)
 {
+    zk_note_t note;
     apr_status_t rv;
 
     apr_pool_clear(file->file_pool); /* closes the previous file */
     file->file = NULL;
-    zk_log_file_rotate(file->path, bytes_max, file->kept, file->file_pool);
+    rv = zk_log_file_rotate(file->path, bytes_max, file->kept, file->file_pool, &note);
+    if (rv != APR_SUCCESS && file->retry_ms == 0)
+        file->untold = note;
+    file->retry_ms = rv == APR_SUCCESS ? 0 : plat_monotonic_ms() + RETRY_MS;
     make_parent(file->path, file->file_pool);
     rv = apr_file_open(&file->file, file->path,
                        APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_APPEND, APR_FPROT_OS_DEFAULT,
@@ -111,13 +157,20 @@ apr_status_t zk_log_file_append(zk_log_file_t *file, const char *bytes, size_t s
 {
     int64_t room = file->bytes_max - (int64_t)size;
     apr_status_t rv = APR_SUCCESS;
+    zk_note_t untold;
 
     apr_thread_mutex_lock(file->mutex);
-    if (file->file == NULL || (file->bytes > 0 && file->bytes > room))
+    if (file->file == NULL ||
+        (file->bytes > 0 && file->bytes > room && plat_monotonic_ms() >= file->retry_ms))
         rv = open_again(file, room > 0 ? room : 0);
     if (rv == APR_SUCCESS)
         rv = append(file, bytes, size);
+    untold = file->untold;
+    file->untold.text[0] = '\0';
     apr_thread_mutex_unlock(file->mutex);
+    if (untold.text[0] != '\0') /* without the mutex: this may be the file of the log */
+        zk_warn("%s; '%s' grows beyond its limit until that works. Does another program have the file open?",
+                untold.text, file->path);
     return rv;
 }
 

@@ -22,7 +22,7 @@ typedef struct zk_log_file zk_log_file_t;
 apr_status_t zk_log_file_open(zk_log_file_t **file, const char *path, int64_t bytes_max, int kept,
                               apr_pool_t *pool, zk_note_t *note);
 
-/* Append whole lines, from any thread. */
+/* Append whole lines, from any thread.  A file that cannot be renamed grows on, with a warning. */
 apr_status_t zk_log_file_append(zk_log_file_t *file, const char *bytes, size_t size);
 
 /* The same for zk_log_send: FILE is a zk_log_file_t, and a line that cannot be written is lost, because
@@ -36,7 +36,8 @@ const char *zk_log_file_path(const zk_log_file_t *file);
 void zk_log_file_reopen(zk_log_file_t *file);
 
 /* If file PATH is above BYTES_MAX, rename it to number 1, and numbered ones to the next number, up to
- * KEPT. */
-void zk_log_file_rotate(const char *path, int64_t bytes_max, int kept, apr_pool_t *scratch);
+ * KEPT.  These move only after PATH was renamed; if one of them cannot, PATH has number 0 until the next time. */
+apr_status_t zk_log_file_rotate(const char *path, int64_t bytes_max, int kept, apr_pool_t *scratch,
+                                zk_note_t *note);
 
 #endif

@@ -218,8 +218,9 @@ static int spawn(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
     if (try_file(instance->output_file, verbs->pool, &note) != APR_SUCCESS)
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO START",
                       apr_pstrcat(verbs->pool, note.text, "; set ZOO_LOG_DIR", NULL));
-    zk_log_file_rotate(instance->output_file, ZK_LOG_FILE_BYTES_MAX, ZK_LOG_FILES_KEPT,
-                       verbs->pool);
+    if (zk_log_file_rotate(instance->output_file, ZK_LOG_FILE_BYTES_MAX, ZK_LOG_FILES_KEPT,
+                           verbs->pool, &note) != APR_SUCCESS)
+        fprintf(verbs->err, "(%s)\n", note.text);
     from = size_of(instance->output_file, verbs->pool);
     rv = plat_process_spawn(&pid, zk_verb_command(verbs, words, instance), instance->output_file,
                             verbs->pool);

@@ -65,6 +65,40 @@ static void a_limited_number_of_old_files_is_kept(void)
     CU_ASSERT_FALSE(zk_test_exists(zk_test_path("server.log.6")));
 }
 
+static const char *text_of(const char *name)
+{
+    return zk_test_exists(zk_test_path(name)) ? zk_test_read_text(zk_test_path(name)) : "";
+}
+
+/* No file can replace a directory, which stands for a file that a viewer has open on Windows. */
+static void no_old_file_is_lost_while_a_rename_fails(void)
+{
+    const char *path = zk_test_path("server.log");
+    const char *obstacle = zk_test_path("server.log.5");
+    zk_log_file_t *file = open_file(path, 3);
+    const char *warning;
+    int i;
+
+    for (i = 0; i < 5; i++)
+        write_line(file, apr_psprintf(zk_test_pool(), "%02d\n", i));
+    CU_ASSERT_EQUAL_FATAL(apr_dir_make(obstacle, APR_FPROT_OS_DEFAULT, zk_test_pool()), APR_SUCCESS);
+    zk_test_begin_log(ZK_LOG_WARN);
+    write_line(file, "05\n");
+    write_line(file, "06\n");
+    zk_log_file_reopen(file);
+    write_line(file, "07\n");
+    warning = strstr(zk_test_end_log(), "cannot rename");
+    CU_ASSERT(warning != NULL && strstr(warning + 1, "cannot rename") == NULL);
+    CU_ASSERT_STRING_EQUAL(text_of("server.log.4"), "00\n");
+    CU_ASSERT_STRING_EQUAL(text_of("server.log"), "05\n06\n07\n");
+    CU_ASSERT_EQUAL_FATAL(apr_dir_remove(obstacle, zk_test_pool()), APR_SUCCESS);
+    zk_log_file_reopen(file);
+    CU_ASSERT_STRING_EQUAL(text_of("server.log.1"), "05\n06\n07\n");
+    CU_ASSERT_STRING_EQUAL(text_of("server.log.2"), "04\n");
+    CU_ASSERT_STRING_EQUAL(text_of("server.log.5"), "01\n");
+    CU_ASSERT_FALSE(zk_test_exists(zk_test_path("server.log.0")));
+}
+
 static void a_file_that_was_moved_is_created_again_when_the_log_is_reopened(void)
 {
     const char *path = zk_test_path("server.log");
@@ -104,6 +138,7 @@ static const zk_test_t tests[] = {
      lines_are_appended_and_missing_directories_are_created},
     {"a line that does not fit starts a new file", a_line_that_does_not_fit_starts_a_new_file},
     {"a limited number of old files is kept", a_limited_number_of_old_files_is_kept},
+    {"no old file is lost while a rename fails", no_old_file_is_lost_while_a_rename_fails},
     {"a file that was moved is created again when the log is reopened",
      a_file_that_was_moved_is_created_again_when_the_log_is_reopened},
     {"log messages are written to the file", log_messages_are_written_to_the_file},
