@@ -78,7 +78,8 @@ step_differential() {
         --server "$out/unit/bin/zkserver" --seeds "${ZK_TEST_SEEDS:-10}" --ops 2000
 }
 step_golden() {
-    server && "$python" "$here/tests/conformance/golden.py" --server "$out/unit/bin/zkserver"
+    server && "$python" "$here/tests/conformance/golden.py" --server "$out/unit/bin/zkserver" &&
+        in_own_network "$python" "$here/tests/promises/stored.py" --bin "$out/unit/bin"
 }
 step_crash() {
     server && "$python" "$here/tests/conformance/crash.py" \

@@ -27,6 +27,7 @@ import servers  # noqa: E402
 import wire  # noqa: E402
 
 GOLDEN = Path(__file__).resolve().parents[1] / "golden"
+OPENED_ELSEWHERE = "paddock-35c3186"  # by tests/promises/stored.py
 AUTH, GET_DATA, GET_ACL, GET_CHILDREN2 = 100, 4, 6, 12
 CONFIG = "/zookeeper/config"
 STAT_FIELDS = ("czxid", "mzxid", "ctime", "mtime", "version", "cversion", "aversion", "ephemeralOwner",
@@ -215,7 +216,7 @@ def main():
     passed = failed = 0
     for archive in sorted(GOLDEN.glob("*/*.tar.gz")):
         name = "%s/%s" % (archive.parent.name, archive.name[:-len(".tar.gz")])
-        if options.only not in name:
+        if options.only not in name or archive.parent.name == OPENED_ELSEWHERE:
             continue
         try:
             check_archive(os.path.abspath(options.server), archive)

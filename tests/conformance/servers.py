@@ -198,16 +198,19 @@ class Server:
             return [wine_program(), self.kind, config], env
         return [self.kind, config], env
 
+    def _spawn(self):
+        if not self.port:
+            self.port = free_port()
+        command, env = self._command(self._write_config())
+        self.log = open(self.log_path, 'ab')
+        self.proc = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=self.log,
+                                     stderr=self.log, cwd=self.home, env=env,
+                                     start_new_session=is_windows(self.kind))
+
     def start(self, seconds=START_SECONDS, attempts=3):
         """Starts the server and waits until it serves; the port stays the same over restarts."""
         for attempt in range(attempts):
-            if not self.port:
-                self.port = free_port()
-            command, env = self._command(self._write_config())
-            self.log = open(self.log_path, 'ab')
-            self.proc = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=self.log,
-                                         stderr=self.log, cwd=self.home, env=env,
-                                         start_new_session=is_windows(self.kind))
+            self._spawn()
             if self._wait(seconds):
                 return self
             ended = self.proc.poll()
@@ -301,6 +304,15 @@ class Server:
 
     def __exit__(self, *unused):
         self.close()
+
+
+def start_together(members, seconds=2 * START_SECONDS):
+    """Starts servers of which none serves without the others, and waits until all do."""
+    for member in members:
+        member._spawn()
+    for member in members:
+        if not member._wait(seconds):
+            raise StartFailed('%s does not serve, its log ends:\n%s' % (member.home, member.log_tail()))
 
 
 def _close_all():

@@ -21,8 +21,8 @@ import subprocess
 import tempfile
 from typing import Iterator
 
-HEADERS = ('zookeeper.h', 'zookeeper_log.h', 'zookeeper_version.h')
-INCLUDES = ''.join('#include <zookeeper/%s>\n' % name for name in HEADERS) + '#include <stddef.h>\n#include <stdio.h>\n'
+HEADERS = ('zookeeper/zookeeper.h', 'zookeeper/zookeeper_log.h', 'zookeeper/zookeeper_version.h', 'paddock/feed.h')
+INCLUDES = ''.join('#include <%s>\n' % name for name in HEADERS) + '#include <stddef.h>\n#include <stdio.h>\n'
 STYLES = {'threads': ('-DTHREADED', 'paddock'), 'loop': ('-UTHREADED', 'paddock_st')}
 FUNCTIONS = ('function', *STYLES)
 
@@ -34,7 +34,7 @@ def preprocess(include: str, flag: str) -> str:
     ours, is_ours = [], False
     for line in done.stdout.decode().splitlines():
         if line.startswith('# '):
-            is_ours = '/zookeeper/' in line
+            is_ours = include in line
         elif is_ours:
             ours.append(line)
     return ' '.join(re.sub(r'__attribute__\s*\(\(.*?\)\)+', '', ' '.join(ours)).split())

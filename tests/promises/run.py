@@ -1,8 +1,8 @@
 #!/usr/bin/python3
-"""run.py -- checks this tree against the interfaces of the first release; see README.md.
+"""run.py -- checks this tree against the interfaces of each release; see README.md.
 
-    run.py --bin FOLDER --libs FOLDER            check all tables
-    run.py --bin ... --libs ... --record         write the tables again, from --source and these programs
+    run.py --bin FOLDER --libs FOLDER              check all tables
+    run.py --bin ... --libs ... --record RELEASE   write the tables of RELEASE, from --source and these programs
 """
 
 import argparse
@@ -16,9 +16,13 @@ import tempfile
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
+import answers  # noqa: E402
 import library  # noqa: E402
 
 SOURCE = os.path.dirname(os.path.dirname(HERE))
+HEADERS = '/src/libpaddock/include'
+# The folders of the tables, oldest first.
+RELEASES = ('1e6f275', '35c3186')
 # A value that one rule accepts is accepted by the other too.
 WIDER = {'int': 'long', 'decoded': 'decoded_long'}
 # A key that can be set in one source can be set in the other too.
@@ -28,14 +32,20 @@ LIMITS = ('globalOutstandingLimit',)
 WITHOUT_EFFECT = ('idle', 'known', 'renamed')
 
 
-def read(name: str) -> str:
-    with open(os.path.join(HERE, name)) as f:
+def read(release: str, name: str) -> str:
+    with open(os.path.join(HERE, release, name)) as f:
         return f.read()
 
 
-def write(name: str, text: str) -> None:
-    with open(os.path.join(HERE, name), 'w') as f:
+def write(release: str, name: str, text: str) -> None:
+    with open(os.path.join(HERE, release, name), 'w') as f:
         f.write(text)
+
+
+def write_additions(release: str, name: str, text: str) -> None:
+    """Writes the lines of TEXT that the table NAME of no earlier release has."""
+    known = {line for earlier in RELEASES[:RELEASES.index(release)] for line in read(earlier, name).splitlines()}
+    write(release, name, ''.join(line + '\n' for line in text.splitlines() if line not in known))
 
 
 # ---- configuration ----
@@ -75,10 +85,10 @@ def check_key(key: str, was: tuple[str, str, str, list[int]], now: tuple[str, st
     return ''
 
 
-def check_configuration(source: str) -> list[str]:
+def check_configuration(release: str, source: str) -> list[str]:
     now = parse_keys(list_keys(source))
     problems = []
-    for key, was in parse_keys(read('configuration.txt')).items():
+    for key, was in parse_keys(read(release, 'configuration.txt')).items():
         problem = check_key(key, was, now[key]) if key in now else 'it is not known any more'
         if problem:
             problems.append('%s: %s' % (key, problem))
@@ -93,7 +103,7 @@ def free_port() -> int:
         return probe.getsockname()[1]
 
 
-def play(programs: str) -> list[tuple[str, str, int, str]]:
+def play(release: str, programs: str) -> list[tuple[str, str, int, str]]:
     """Runs the lines of commands.txt in a new folder: [(expected code, line, code, last words)]."""
     port = free_port()
     played = []
@@ -103,7 +113,7 @@ def play(programs: str) -> list[tuple[str, str, int, str]]:
                     'admin.enableServer=false\n' % (work, port))
         env = dict(os.environ, PATH=programs + ':' + os.environ['PATH'], HOME=work, ZOO_LOG_DIR=work + '/logs')
         try:
-            for line in read('commands.txt').splitlines():
+            for line in read(release, 'commands.txt').splitlines():
                 if line.startswith('#'):
                     continue
                 expected, command = line.split(None, 1)
@@ -116,41 +126,55 @@ def play(programs: str) -> list[tuple[str, str, int, str]]:
     return played
 
 
-def check_commands(programs: str) -> list[str]:
+def check_commands(release: str, programs: str) -> list[str]:
     return ['%s: exit code %d, no longer %s\n%s' % (command, code, expected, text)
-            for expected, command, code, text in play(programs) if str(code) != expected]
+            for expected, command, code, text in play(release, programs) if str(code) != expected]
 
 
-def record_commands(programs: str) -> None:
-    codes = iter(play(programs))
-    write('commands.txt', ''.join(
+def record_commands(release: str, programs: str) -> None:
+    codes = iter(play(release, programs))
+    write(release, 'commands.txt', ''.join(
         (line if line.startswith('#') else '%d %s' % (next(codes)[2], line.split(None, 1)[1])) + '\n'
-        for line in read('commands.txt').splitlines()))
+        for line in read(release, 'commands.txt').splitlines()))
 
 
 # ---- all ----
 
+def check(release: str, source: str, programs: str, libs: str) -> dict[str, list[str]]:
+    """{table: what differs from it}"""
+    said = library.check(os.path.join(HERE, release, 'library.txt'), source + HEADERS, libs)
+    problems = {'library': [said] if said else [], 'configuration': check_configuration(release, source),
+                'commands': check_commands(release, programs)}
+    if os.path.exists(os.path.join(HERE, release, 'answers.txt')):
+        problems['answers'] = answers.check(read(release, 'answers.txt'), programs)
+    return problems
+
+
+def record(release: str, source: str, programs: str, libs: str) -> None:
+    write_additions(release, 'library.txt', library.record(source + HEADERS, libs))
+    write_additions(release, 'configuration.txt', list_keys(source))
+    record_commands(release, programs)
+    write(release, 'answers.txt', answers.record(read(release, 'answers.txt'), programs))
+
+
 def main() -> int:
-    parser = argparse.ArgumentParser(description='what the first release promised')
+    parser = argparse.ArgumentParser(description='what the releases promised')
     parser.add_argument('--bin', required=True, help='folder of zkserver, zkcli and zktool')
     parser.add_argument('--libs', required=True, help='folder of the client libraries')
     parser.add_argument('--source', default=SOURCE, help='source tree that they were built from')
-    parser.add_argument('--record', action='store_true', help='write the tables instead of checking them')
+    parser.add_argument('--record', choices=RELEASES[1:], help='write the tables of this release instead of checking')
     args = parser.parse_args()
     programs, libs = os.path.abspath(args.bin), os.path.abspath(args.libs)
-    include = args.source + '/src/libpaddock/include'
     if args.record:
-        write('library.txt', library.record(include, libs))
-        write('configuration.txt', list_keys(args.source))
-        record_commands(programs)
+        record(args.record, args.source, programs, libs)
         return 0
-    said = library.check(os.path.join(HERE, 'library.txt'), include, libs)
-    problems = {'library': [said] if said else [], 'configuration': check_configuration(args.source),
-                'commands': check_commands(programs)}
-    for name, found in problems.items():
-        print('%-7s%s' % ('FAILED' if found else 'ok', name))
-        print(''.join('  %s\n' % problem for problem in found), end='')
-    return 1 if any(problems.values()) else 0
+    failed = False
+    for release in RELEASES:
+        for name, found in check(release, args.source, programs, libs).items():
+            print('%-7s%s %s' % ('FAILED' if found else 'ok', release, name))
+            print(''.join('  %s\n' % problem for problem in found), end='')
+            failed = failed or bool(found)
+    return 1 if failed else 0
 
 
 if __name__ == '__main__':
