@@ -26,6 +26,7 @@
 enum {
     START_MS_MAX = 30000, /* after this it is still loading, which is printed */
     STOP_MS_MAX = 60000,
+    LINGER_MS = 3000, /* of a process that has left its data directory, before it counts as stopped */
     POLL_MS = 20,
     /* The part of a failed server's output that is searched. */
     REASON_BYTES_MAX = 256 * 1024,
@@ -259,11 +260,32 @@ int zk_verb_start(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 
 /* ---- stop ---- */
 
+/* A server removes its pid file last, when its ports and its data directory are free. */
+static bool has_left(const zk_instance_t *instance, int64_t pid, apr_pool_t *scratch)
+{
+    apr_pool_clear(scratch);
+    return zk_pid_file_read(instance->pid_file, scratch) != pid && instance->data_dir != NULL &&
+           !zk_instance_holds_lock(instance->data_dir, scratch);
+}
+
+/* The system does not end a process while one of its threads is in a mount that hangs. */
 static int await_stop(zk_verbs_t *verbs, const zk_instance_t *instance, int64_t pid)
 {
     int64_t end_ms = plat_monotonic_ms() + STOP_MS_MAX;
+    int64_t served_ms = plat_monotonic_ms();
+    apr_pool_t *scratch;
 
+    apr_pool_create(&scratch, verbs->pool);
     while (plat_process_alive(pid)) {
+        if (!has_left(instance, pid, scratch))
+            served_ms = plat_monotonic_ms();
+        else if (plat_monotonic_ms() - served_ms >= LINGER_MS)
+            return finish(verbs, ZK_VERB_OK, "STOPPED",
+                          apr_psprintf(verbs->pool,
+                                       "(process %" APR_INT64_T_FMT
+                                       " has given up its ports and data, but is still there; it "
+                                       "may wait for a mount that hangs, such as that of archive.dir)",
+                                       (apr_int64_t)pid));
         if (plat_monotonic_ms() >= end_ms)
             return finish(verbs, ZK_VERB_FAILED, "FAILED TO STOP",
                           apr_psprintf(verbs->pool,
