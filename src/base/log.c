@@ -157,9 +157,22 @@ static void append_head(zk_buffer_t *line, zk_log_level_t level, const char *fil
     zk_buffer_printf(line, "@%d] - ", number);
 }
 
-void zk_log_write(zk_log_level_t level, const char *file, int line, const char *format, ...)
+void zk_log_pass(const char *lines, size_t size)
 {
     FILE *sink = log_sink != NULL ? log_sink : stdout;
+
+    if (log_before != NULL)
+        log_before(log_before_baton);
+    if (log_write != NULL) {
+        log_write(log_write_baton, lines, size);
+    } else {
+        fwrite(lines, 1, size, sink);
+        fflush(sink);
+    }
+}
+
+void zk_log_write(zk_log_level_t level, const char *file, int line, const char *format, ...)
+{
     char usual[MESSAGE_BYTES_USUAL];
     char *message = usual;
     zk_buffer_t out = ZK_BUFFER_INIT;
@@ -180,14 +193,7 @@ void zk_log_write(zk_log_level_t level, const char *file, int line, const char *
     append_head(&out, level, file, line);
     zk_log_escape(&out, message, size > 0 ? (size_t)size : 0, true);
     *zk_buffer_extend(&out, 1) = '\n';
-    if (log_before != NULL)
-        log_before(log_before_baton);
-    if (log_write != NULL) {
-        log_write(log_write_baton, (const char *)zk_buffer_bytes(&out), zk_buffer_size(&out));
-    } else {
-        fwrite(zk_buffer_bytes(&out), 1, zk_buffer_size(&out), sink);
-        fflush(sink);
-    }
+    zk_log_pass((const char *)zk_buffer_bytes(&out), zk_buffer_size(&out));
     zk_buffer_free(&out);
     if (message != usual)
         zk_free(message);

@@ -51,6 +51,9 @@ bool zk_log_enabled(zk_log_level_t level);
 void zk_log_write(zk_log_level_t level, const char *file, int line, const char *format, ...)
     ZK_PRINTF(4, 5);
 
+/* Write whole LINES of another layout where the log goes, as they are. */
+void zk_log_pass(const char *lines, size_t size);
+
 /* Append SIZE bytes of TEXT to LINE, with control characters as \xNN; KEEPS_TABS: but TABs as they are. */
 void zk_log_escape(zk_buffer_t *line, const char *text, size_t size, bool keeps_tabs);
 

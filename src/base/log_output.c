@@ -37,6 +37,7 @@ struct zk_log_output {
     int64_t pieces_count; /* written */
     int64_t dropped;
     int64_t dropped_told;
+    bool is_nudged;
     bool closing;
     bool ended;
 };
@@ -78,14 +79,17 @@ static void run(void *baton)
     zk_buffer_t taken = ZK_BUFFER_INIT;
     int64_t dropped = 0;
     bool more = true;
+    bool is_nudged;
 
     plat_thread_set_name("log");
     zk_log_name_thread("log");
     while (more) {
         apr_thread_mutex_lock(output->mutex);
-        while (zk_buffer_size(&output->waiting) == 0 && !output->closing)
+        while (zk_buffer_size(&output->waiting) == 0 && !output->is_nudged && !output->closing)
             apr_thread_cond_wait(output->changed, output->mutex);
-        more = zk_buffer_size(&output->waiting) > 0;
+        is_nudged = output->is_nudged;
+        output->is_nudged = false;
+        more = is_nudged || zk_buffer_size(&output->waiting) > 0;
         if (more) {
             zk_buffer_t empty = taken;
 
@@ -96,6 +100,8 @@ static void run(void *baton)
             apr_thread_cond_broadcast(output->changed);
         }
         apr_thread_mutex_unlock(output->mutex);
+        if (is_nudged)
+            output->write(output->baton, "", 0);
         write_all(output, &taken);
         zk_buffer_clear(&taken);
         zk_buffer_shrink(&taken, BYTES_KEPT);
@@ -168,6 +174,14 @@ void zk_log_output_write(void *baton, const char *bytes, size_t size)
     apr_thread_mutex_unlock(output->mutex);
     if (direct)
         output->write(output->baton, bytes, size);
+}
+
+void zk_log_output_nudge(zk_log_output_t *output)
+{
+    apr_thread_mutex_lock(output->mutex);
+    output->is_nudged = true;
+    apr_thread_cond_broadcast(output->changed);
+    apr_thread_mutex_unlock(output->mutex);
 }
 
 int64_t zk_log_output_dropped(zk_log_output_t *output)

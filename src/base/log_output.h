@@ -24,6 +24,9 @@ apr_status_t zk_log_output_create(zk_log_output_t **output, zk_log_write_fn_t *w
 /* A zk_log_write_fn_t whose baton is a zk_log_output_t.  Never blocks.  Several lines may come at once. */
 void zk_log_output_write(void *output, const char *bytes, size_t size);
 
+/* Have the thread call WRITE soon, without bytes.  Never blocks. */
+void zk_log_output_nudge(zk_log_output_t *output);
+
 /* Lines dropped so far. */
 int64_t zk_log_output_dropped(zk_log_output_t *output);
 

@@ -4,12 +4,14 @@
  * base/log_file, which renames files that have grown.
  *
  * Invariants
- *   1. The main thread never waits for the file.
+ *   1. Only the thread that writes opens or touches the file: its folder may hang, and the server starts, serves and
+ *      stops all the same.  So that thread uses no memory of others.
  *   2. An event is missing only if the log of the server says so.
- *   3. The fields of `failure` belong to the thread that writes. */
+ *   3. `file` and `failure` belong to the thread that writes. */
 #include "server/audit_log.h"
 
 #include <inttypes.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,23 +29,29 @@
 enum {
     STALL_MS_MAX = 2000, /* at the end of the process */
     REPEAT_MS = 60000,   /* between two messages that the file cannot be written */
+    HUNG_MS = 10000,     /* of one write, before the log says so */
     TIME_BYTES = 64,
     LINES_BYTES = 65536 /* made before the thread gets them */
 };
 
 struct zk_audit_log {
-    const zk_config_t *config;
+    const char *path;
+    int64_t bytes_max;
+    int kept;
     bool is_json;
     const char *user; /* who the server is, for its own events */
     apr_pool_t *pool;
-    zk_log_file_t *file;
+    zk_log_file_t *file; /* NULL before the first write */
     zk_log_output_t *output;
+    atomic_bool must_reopen;
+    _Atomic(int64_t) writing_since_ms; /* 0: the thread is not in a write */
+    int64_t told_hung_ms;              /* that time, of the write that the log has warned of */
     zk_buffer_t lines; /* since the last zk_audit_log_flush */
     int64_t time_ms;
     char time[TIME_BYTES]; /* time_ms, as the lines show it */
     struct {
-        int64_t missing; /* events, since the file could be written last */
-        int64_t told_ms;
+        int64_t passed; /* events in the log of the server, since the file could be written last */
+        int64_t told_ms; /* 0: the file works */
     } failure;
 };
 
@@ -59,27 +67,52 @@ static int64_t count_lines(const char *bytes, size_t size)
     return count;
 }
 
-static void write_lines(void *baton, const char *bytes, size_t size)
+static apr_status_t write_file(zk_audit_log_t *log, const char *bytes, size_t size)
 {
-    zk_audit_log_t *log = baton;
-    apr_status_t rv = zk_log_file_append(log->file, bytes, size);
+    bool must_reopen = atomic_exchange(&log->must_reopen, false);
+
+    if (log->file == NULL) {
+        if (zk_log_file_open(&log->file, log->path, log->bytes_max, log->kept, log->pool, NULL) ==
+            APR_SUCCESS)
+            zk_info("The audit log is written to '%s'", log->path);
+    } else if (must_reopen) {
+        zk_log_file_reopen(log->file);
+    }
+    return size > 0 ? zk_log_file_append(log->file, bytes, size) : APR_SUCCESS;
+}
+
+/* Lines that the file does not take, for the reason RV, go to the log of the server. */
+static void pass_on(zk_audit_log_t *log, apr_status_t rv, const char *bytes, size_t size)
+{
     int64_t now_ms = plat_monotonic_ms();
     zk_note_t note;
 
-    if (rv == APR_SUCCESS && log->failure.missing > 0) {
-        zk_warn("The audit log '%s' can be written again; up to %" PRId64 " events are missing",
-                log->config->audit_file, log->failure.missing);
-        log->failure.missing = 0;
-    }
-    if (rv == APR_SUCCESS)
-        return;
-    if (log->failure.missing == 0 || now_ms - log->failure.told_ms >= REPEAT_MS) {
-        zk_note(&note, rv, "cannot write the audit log '%s'", log->config->audit_file);
-        zk_error("%s; the server goes on, and events are missing until it can be written",
+    if (log->failure.told_ms == 0 || now_ms - log->failure.told_ms >= REPEAT_MS) {
+        zk_note(&note, rv, "cannot write the audit log '%s'", log->path);
+        zk_error("%s; its events are in this log until it can be written. audit.file names another place",
                  note.text);
         log->failure.told_ms = now_ms;
     }
-    log->failure.missing += count_lines(bytes, size);
+    zk_log_pass(bytes, size);
+    log->failure.passed += count_lines(bytes, size);
+}
+
+static void write_lines(void *baton, const char *bytes, size_t size)
+{
+    zk_audit_log_t *log = baton;
+    apr_status_t rv;
+
+    atomic_store(&log->writing_since_ms, plat_monotonic_ms());
+    rv = write_file(log, bytes, size);
+    atomic_store(&log->writing_since_ms, 0);
+    if (rv != APR_SUCCESS) {
+        pass_on(log, rv, bytes, size);
+    } else if (size > 0 && log->failure.passed > 0) {
+        zk_warn("The audit log '%s' can be written again; up to %" PRId64
+                " events are missing there, and are in this log",
+                log->path, log->failure.passed);
+        log->failure.passed = log->failure.told_ms = 0;
+    }
 }
 
 /* ---- start and stop ---- */
@@ -99,21 +132,17 @@ static const char *user_name(const zk_config_t *config, apr_pool_t *pool)
     return name;
 }
 
-static apr_status_t open_log(zk_audit_log_t *log, zk_note_t *note)
+static apr_status_t start_thread(zk_audit_log_t *log, const zk_config_t *config, zk_note_t *note)
 {
-    const zk_config_t *config = log->config;
-
+    log->path = apr_pstrdup(log->pool, config->audit_file);
+    log->bytes_max = (int64_t)config->audit_file_mb << 20;
+    log->kept = config->audit_old_files;
     log->is_json = strcmp(config->audit_format, "json") == 0;
     log->user = user_name(config, log->pool);
-    if (zk_log_file_open(&log->file, config->audit_file, (int64_t)config->audit_file_mb << 20,
-                         config->audit_old_files, log->pool, note) != APR_SUCCESS)
-        zk_error("%s; the server goes on, and events are missing until it can be written",
-                 note->text);
-    else
-        zk_info("The audit log is written to '%s'", config->audit_file);
     if (zk_log_output_create(&log->output, write_lines, log, "the audit log",
                              ZK_AUDIT_LOG_BYTES_MAX) != APR_SUCCESS)
         return zk_note(note, APR_EGENERAL, "no thread could be started for the audit log");
+    zk_log_output_nudge(log->output); /* it opens the file */
     return APR_SUCCESS;
 }
 
@@ -136,10 +165,9 @@ apr_status_t zk_audit_log_start(zk_audit_log_t **out, const zk_config_t *config,
         return zk_note(note, rv, "no memory for the audit log");
     apr_allocator_owner_set(allocator, pool);
     log = apr_pcalloc(pool, sizeof(*log));
-    log->config = config;
     log->pool = pool;
     log->lines = ZK_BUFFER_INIT;
-    rv = open_log(log, note);
+    rv = start_thread(log, config, note);
     if (rv == APR_SUCCESS)
         *out = log;
     else
@@ -155,7 +183,7 @@ void zk_audit_log_stop(zk_audit_log_t *log)
     zk_buffer_free(&log->lines);
     if (!zk_log_output_close(log->output, STALL_MS_MAX)) {
         zk_error("The audit log '%s' takes no more lines: the last ones are missing",
-                 log->config->audit_file);
+                 log->path);
         return; /* the thread still uses the memory */
     }
     zk_log_output_free(log->output);
@@ -164,8 +192,10 @@ void zk_audit_log_stop(zk_audit_log_t *log)
 
 void zk_audit_log_reopen(zk_audit_log_t *log)
 {
-    if (log != NULL)
-        zk_log_file_reopen(log->file);
+    if (log == NULL)
+        return;
+    atomic_store(&log->must_reopen, true);
+    zk_log_output_nudge(log->output);
 }
 
 /* ---- events ---- */
@@ -203,9 +233,24 @@ static void write_event(zk_audit_log_t *log, zk_audit_event_t *event)
         zk_audit_log_flush(log);
 }
 
+static void tell_hung(zk_audit_log_t *log)
+{
+    int64_t since_ms = atomic_load(&log->writing_since_ms);
+
+    if (since_ms == 0 || since_ms == log->told_hung_ms || plat_monotonic_ms() - since_ms < HUNG_MS)
+        return;
+    log->told_hung_ms = since_ms;
+    zk_error("The audit log '%s' has taken nothing for %d s; is its folder on a mount that hangs? The server goes "
+             "on; up to %d MiB of events wait, and further ones are missing",
+             log->path, HUNG_MS / 1000, (int)(ZK_AUDIT_LOG_BYTES_MAX >> 20));
+}
+
 void zk_audit_log_flush(zk_audit_log_t *log)
 {
-    if (log == NULL || zk_buffer_size(&log->lines) == 0)
+    if (log == NULL)
+        return;
+    tell_hung(log);
+    if (zk_buffer_size(&log->lines) == 0)
         return;
     zk_log_output_write(log->output, (const char *)zk_buffer_bytes(&log->lines),
                         zk_buffer_size(&log->lines));

@@ -1,7 +1,7 @@
 /* audit_log.h -- writes the audit log: a file with each change, and who made it.
  *
  * A thread of its own writes the file, so a slow disk does not stop the server.  If it cannot be
- * written, the server goes on, and its log says so and how many events are missing. */
+ * written, the server goes on, and its log says so and gets the events. */
 #ifndef ZK_SERVER_AUDIT_LOG_H
 #define ZK_SERVER_AUDIT_LOG_H
 
@@ -15,7 +15,7 @@
 
 typedef struct zk_audit_log zk_audit_log_t;
 
-/* Open the file and start its thread.  *LOG is NULL, which the functions below accept, if CONFIG has
+/* Start the thread, which opens the file.  *LOG is NULL, which the functions below accept, if CONFIG has
  * no audit log.  CONFIG has to outlive it.  Fails, with a NOTE, only without a thread. */
 apr_status_t zk_audit_log_start(zk_audit_log_t **log, const zk_config_t *config, zk_note_t *note);
 
@@ -38,7 +38,7 @@ void zk_audit_log_admin(zk_audit_log_t *log, const char *user, const char *addre
 /* Write that a server with CONFIG could not be started, if it was to have an audit log. */
 void zk_audit_log_start_failed(const zk_config_t *config);
 
-/* From any thread: open the file by its name again, because it may have been renamed. */
+/* From any thread: have the file opened by its name again, because it may have been renamed. */
 void zk_audit_log_reopen(zk_audit_log_t *log);
 
 #endif

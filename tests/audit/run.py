@@ -12,6 +12,7 @@ import itertools
 import json
 import os
 import re
+import signal
 import sys
 import time
 
@@ -233,7 +234,8 @@ def a_server_whose_audit_log_cannot_be_written_goes_on_and_says_so(kind):
         conn = w.Conn(server.port)
         conn.handshake()
         expect('the result of a create', conn.call(1, w.CREATE, w.create('/a', b'')).err, w.OK)
-        await_true('an error in the log', lambda: 'cannot write the log file' in server.log_tail(10000))
+        await_true('an error in the log', lambda: 'cannot write the audit log' in server.log_tail(10000))
+        await_true('the event in that log', lambda: 'operation=create\tznode=/a\t' in server.log_tail(10000))
         os.rmdir(audit_path(server))
         conn.call(2, w.CREATE, w.create('/b', b''))
         await_true('the next event', lambda: any('znode=/b' in line for line in read_lines(audit_path(server))))
@@ -252,6 +254,22 @@ def a_full_disk_does_not_stop_the_server(kind):
         await_true('an error in the log', lambda: "cannot write the audit log '/dev/full': No space left" in
                    server.log_tail(10000))
         conn.close()
+
+
+@check
+def a_file_that_hangs_blocks_no_start_and_no_stop(kind):
+    server = audited(kind)
+    os.mkfifo(audit_path(server))  # without a reader, opening it does not return
+    with server:
+        conn = w.Conn(server.port)
+        conn.handshake()
+        expect('the result of a create', conn.call(1, w.CREATE, w.create('/a', b'')).err, w.OK)
+        conn.close()
+        server.proc.send_signal(signal.SIGHUP)
+        await_true('the reload', lambda: 'Reload: ' in server.log_tail(10000))
+        server.proc.terminate()
+        await_true('the end of the server', lambda: not server.alive())
+        expect('a word about the events', 'takes no more lines' in server.log_tail(10000), True)
 
 
 @check

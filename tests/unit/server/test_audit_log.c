@@ -87,21 +87,32 @@ static void without_the_key_there_is_no_log(void)
     CU_ASSERT_STRING_EQUAL(content(), "");
 }
 
+static void await_file(void)
+{
+    int i;
+
+    for (i = 0; i < 20000 && !zk_test_exists(zk_test_path("audit.log")); i++)
+        apr_sleep(1000);
+    CU_ASSERT_TRUE(zk_test_exists(zk_test_path("audit.log")));
+}
+
 static void a_renamed_file_is_left_when_the_log_is_opened_again(void)
 {
     zk_audit_log_t *log = start("");
     const char *moved = zk_test_path("moved");
 
+    await_file();
     CU_ASSERT_EQUAL_FATAL(apr_file_rename(zk_test_path("audit.log"), moved, zk_test_pool()),
                           APR_SUCCESS);
     zk_audit_log_reopen(log);
+    await_file();
     write_event(log, "bob", "/a");
     zk_audit_log_stop(log);
     CU_ASSERT_PTR_NOT_NULL(strstr(content(), "znode=/a"));
     CU_ASSERT_STRING_EQUAL(zk_test_read_text(moved), "");
 }
 
-static void missing_events_are_counted_in_the_log_of_the_server(void)
+static void events_that_the_file_does_not_take_are_in_the_log_of_the_server(void)
 {
     const char *path = zk_test_path("audit.log");
     zk_audit_log_t *log;
@@ -117,6 +128,7 @@ static void missing_events_are_counted_in_the_log_of_the_server(void)
     write_event(log, "bob", "/b");
     zk_audit_log_stop(log);
     CU_ASSERT_PTR_NOT_NULL(strstr(content(), "znode=/b"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_logged(), "user=bob\tznode=/a\t"));
     CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_end_log(), "up to 1 events are missing"));
 }
 
@@ -127,8 +139,8 @@ static const zk_test_t tests[] = {
     {"without the key there is no log", without_the_key_there_is_no_log},
     {"a renamed file is left when the log is opened again",
      a_renamed_file_is_left_when_the_log_is_opened_again},
-    {"missing events are counted in the log of the server",
-     missing_events_are_counted_in_the_log_of_the_server},
+    {"events that the file does not take are in the log of the server",
+     events_that_the_file_does_not_take_are_in_the_log_of_the_server},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_audit_log, "server/audit_log", tests, NULL, NULL);
