@@ -390,7 +390,7 @@ void zk_archive_stop(zk_archive_t *archive)
     has_ended = archive->has_ended;
     apr_thread_mutex_unlock(archive->mutex);
     if (!has_ended) {
-        zk_warn("The archive '%s' does not respond: the server stops without it, and the process may stay until it does",
+        zk_warn("The archive '%s' does not respond: the server stops without it, and its process may stay behind",
                 archive->options.dir);
         plat_thread_detach(archive->thread); /* it still uses the memory */
         return;
