@@ -81,6 +81,23 @@ static void a_time_without_a_date_is_the_last_such_one(void)
     CU_ASSERT_EQUAL(time_of(shown(text, NOW + hour) + 11), NOW - 23 * hour - 638);
 }
 
+static void the_forms_that_our_programs_print_are_read(void)
+{
+    CU_ASSERT_EQUAL(time_of("1798082990638"), NOW);
+    CU_ASSERT_EQUAL(time_of("2026-12-24 03:29:50.638 UTC"), NOW);
+    CU_ASSERT_EQUAL(time_of("Thu Dec 24 03:29:50 UTC 2026"), NOW - 638);
+    CU_ASSERT_EQUAL(time_of("Thu Dec 24 06:59:50 GMT+03:30 2026"), NOW - 638);
+    CU_ASSERT_EQUAL(time_of("Fri Dec  4 03:29:50 UTC 2026"), NOW - 638 - INT64_C(20) * 86400000);
+    CU_ASSERT_EQUAL(time_of("Thu, 24 Dec 2026 03:29:50 GMT"), NOW - 638);
+    CU_ASSERT_EQUAL(time_of("12/24/26, 3:29:50 AM UTC"), NOW - 638);
+    CU_ASSERT_EQUAL(time_of("12/24/26, 12:29:50 AM GMT-03:00"), NOW - 638);
+    CU_ASSERT_EQUAL(time_of("12/24/26, 12:29:50 PM GMT+09:00"), NOW - 638);
+    CU_ASSERT_EQUAL(time_of("1/1/70, 12:00:01 AM UTC"), 1000);
+    CU_ASSERT_EQUAL(time_of("3:29:50 UTC"), NOW - 638);
+    CU_ASSERT_EQUAL(time_of("22:29:50 -05:00"), NOW - 638);
+    CU_ASSERT_EQUAL(time_of("9:30"), time_of("09:30"));
+}
+
 static void everything_else_is_refused(void)
 {
     static const char *const texts[] = {"",
@@ -93,7 +110,20 @@ static void everything_else_is_refused(void)
                                         "2026-12-24 03:60",
                                         "2026-12-24 03:29x",
                                         "2026-12-24T03:29:50.Z",
-                                        "3:29",
+                                        "3:2",
+                                        "003:29",
+                                        "13:00 PM",
+                                        "0:10 AM",
+                                        "179808299063",
+                                        "17980829906380",
+                                        "2026-12-24 03:29 NOWHERE",
+                                        "2026-12-24 03:29 CET+01:00",
+                                        "2026-12-24 03:29 ANAMETHATISLONGERTHANTHATOFANYZONE",
+                                        "Thu Dec 24 03:29:50 UTC",
+                                        "Thu Dec 24 03:29:50 2026",
+                                        "Mon Feb 30 03:29:50 UTC 2026",
+                                        "Thu, 24 Dec 2026",
+                                        "12/11/26, 14:40:05 UTC",
                                         "03:29 "};
     size_t i;
 
@@ -107,6 +137,7 @@ static const zk_test_t tests[] = {
     {"times with a zone are exact", times_with_a_zone_are_exact},
     {"times without a zone are local", times_without_a_zone_are_local},
     {"a time without a date is the last such one", a_time_without_a_date_is_the_last_such_one},
+    {"the forms that our programs print are read", the_forms_that_our_programs_print_are_read},
     {"everything else is refused", everything_else_is_refused},
     {NULL, NULL}};
 
