@@ -18,7 +18,8 @@ enum {
     LEFT_OUT_BYTES = 64,
     SCHEME_BYTES = 64,
     PATH_BYTES = 1024,
-    INTERVAL_MS = 1000
+    INTERVAL_MS = 1000,
+    SEQUENCE_INTERVAL_MS = 3600 * 1000
 };
 
 typedef enum line_kind {
@@ -34,6 +35,8 @@ typedef enum line_kind {
     LINE_NOT_AUTHENTICATED,
     LINE_USER_LEVEL,
     LINE_QUOTA,
+    LINE_IDLE_QUOTA,
+    LINE_SEQUENCE,
     LINE_DIGEST,
     LINE_KINDS
 } line_kind_t;
@@ -69,7 +72,7 @@ static bool may_log(zk_replica_t *replica, line_kind_t kind, char tail[LEFT_OUT_
     tail[0] = '\0';
     if (*left_out > 0)
         snprintf(tail, LEFT_OUT_BYTES, " (%" PRId64 " such lines left out)", *left_out);
-    *next_mono_ms = replica->mono_ms + INTERVAL_MS;
+    *next_mono_ms = replica->mono_ms + (kind == LINE_SEQUENCE ? SEQUENCE_INTERVAL_MS : INTERVAL_MS);
     *left_out = 0;
     return true;
 }
@@ -290,6 +293,27 @@ void zk_log_message_quota(zk_replica_t *replica, const zk_buffer_t *message)
                 shown(zk_str_n((const char *)zk_buffer_bytes(message), zk_buffer_size(message)),
                       PATH_BYTES + 256),
                 (const char *)zk_buffer_bytes(message), tail);
+}
+
+void zk_log_message_idle_quota(zk_replica_t *replica, zk_str_t path)
+{
+    char tail[LEFT_OUT_BYTES];
+
+    if (may_log(replica, LINE_IDLE_QUOTA, tail))
+        zk_warn("The hard quota in %.*s is not enforced: set enforceQuota=true on all servers%s",
+                shown(path, PATH_BYTES), path.data, tail);
+}
+
+void zk_log_message_sequence(zk_replica_t *replica, zk_str_t parent, int32_t number)
+{
+    char tail[LEFT_OUT_BYTES];
+
+    if (may_log(replica, LINE_SEQUENCE, tail))
+        zk_warn("Sequential names below %.*s have %" PRId32 " numbers left; then they all get %" PRId32
+                ", and creates fail with NodeExists: delete that parent and create it again, or use "
+                "another one%s",
+                zk_str_size(parent) > 0 ? shown(parent, PATH_BYTES) : 1,
+                zk_str_size(parent) > 0 ? parent.data : "/", INT32_MAX - number, INT32_MAX, tail);
 }
 
 void zk_log_message_digest(zk_replica_t *replica, int64_t zxid, uint64_t expected)

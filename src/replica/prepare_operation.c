@@ -17,7 +17,7 @@
 #include "tree/path.h"
 #include "tree/quota.h"
 
-enum { SEQUENCE_BYTES = 12 };
+enum { SEQUENCE_BYTES = 12, SEQUENCE_WARNED_FROM = 1 << 30 };
 
 static bool allows(const zk_replica_t *replica, const zk_pending_znode_t *znode, int32_t perm,
                    const zk_requester_t *requester)
@@ -95,6 +95,12 @@ static zk_code_t check_quota(zk_replica_t *replica, zk_str_t path, int64_t count
     return code;
 }
 
+static void warn_of_idle_quota(zk_replica_t *replica, zk_str_t path, zk_str_t data)
+{
+    if (!replica->options.enforce_quota && zk_quota_sets_hard_limit(path, data))
+        zk_log_message_idle_quota(replica, path);
+}
+
 bool zk_prepare_is_ephemeral(const zk_replica_t *replica, const zk_pending_znode_t *znode)
 {
     return zk_owner_kind(znode->stat.ephemeral_owner, replica->options.emulate_353_ttl, NULL) ==
@@ -123,8 +129,11 @@ static zk_code_t check_create(zk_replica_t *replica, const zk_requester_t *reque
     if (!allows(replica, &parent, ZK_PERM_CREATE, requester))
         return ZK_CODE_NO_AUTH;
     *path = create->path;
-    if (is_sequential(create->flags))
+    if (is_sequential(create->flags)) {
         *path = sequence_path(replica, create->path, parent.stat.cversion);
+        if (parent.stat.cversion >= SEQUENCE_WARNED_FROM)
+            zk_log_message_sequence(replica, zk_path_parent(create->path), parent.stat.cversion);
+    }
     if (!zk_path_is_valid(*path))
         return ZK_CODE_BAD_ARGUMENTS;
     if (zk_pending_look(&replica->pending, *path, &znode))
@@ -186,6 +195,7 @@ zk_code_t zk_prepare_create(zk_replica_t *replica, const zk_requester_t *request
         return code;
     zk_pending_create(&replica->pending, path, create->data, &acl,
                       owner_of(requester, type, create), parent_cversion);
+    warn_of_idle_quota(replica, path, create->data);
     fill_create(body, type, create, path, &acl, parent_cversion);
     *txn_type = type;
     return ZK_CODE_OK;
@@ -243,6 +253,7 @@ zk_code_t zk_prepare_set_data(zk_replica_t *replica, const zk_requester_t *reque
         return code;
     if (!version_fits(request->version, znode.stat.version))
         return ZK_CODE_BAD_VERSION;
+    warn_of_idle_quota(replica, request->path, request->data);
     body->set_data.path = request->path;
     body->set_data.data = request->data;
     body->set_data.version = next_int(znode.stat.version);

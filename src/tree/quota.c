@@ -359,3 +359,12 @@ bool zk_quota_refuses(zk_str_t path, zk_str_t data, bool is_create)
     /* Stats written by a create are replaced at once, so they are not checked. */
     return !is_create && target_of(path, STATS_NAME, &target) && !zk_quota_parse(&track, data);
 }
+
+bool zk_quota_sets_hard_limit(zk_str_t path, zk_str_t data)
+{
+    zk_quota_track_t track;
+    zk_str_t target;
+
+    return target_of(path, LIMITS_NAME, &target) && zk_quota_parse(&track, data) &&
+           (track.count_hard > -1 || track.bytes_hard > -1);
+}

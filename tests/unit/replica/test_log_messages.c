@@ -132,6 +132,59 @@ static void repeated_messages_are_counted_instead_of_logged(void)
     CU_ASSERT_TRUE(has_logged("probably expired (4 such lines left out)\n"));
 }
 
+static void a_hard_quota_that_is_not_enforced_is_logged(void)
+{
+    static const char limits[] = "/zookeeper/quota/a/zookeeper_limits";
+    static const char hard[] = "count=-1,bytes=-1=;countHardLimit=7";
+    int enforces;
+
+    for (enforces = 1; enforces >= 0; enforces--) {
+        client_t *client;
+
+        fixture_options()->enforce_quota = enforces == 1;
+        fixture_restart();
+        client = client_connect();
+        client_create(client, "/zookeeper/quota/a", "", 0);
+        CU_ASSERT_EQUAL(client_create(client, limits, "count=5,bytes=-1", 0), ZK_CODE_OK);
+        CU_ASSERT_PTR_NULL(strstr(zk_test_logged(), "not enforced"));
+        CU_ASSERT_EQUAL(client_set(client, limits, hard, -1), ZK_CODE_OK);
+    }
+    CU_ASSERT_TRUE(has_logged("quota/a/zookeeper_limits is not enforced: set enforceQuota=true"));
+}
+
+/* Let the next sequential znode below /p get NUMBER. */
+static void set_counter(int32_t number)
+{
+    zk_tree_t *tree = zk_replica_tree(fixture_replica());
+    zk_txn_decoded_t txn = fixture_record(fixture_logged());
+
+    txn.body.create.parent_cversion = number; /* the last create is applied again */
+    CU_ASSERT_EQUAL(zk_tree_apply(tree, &txn, fixture_arena()), ZK_CODE_NODE_EXISTS);
+}
+
+static void the_end_of_sequential_names_is_announced(void)
+{
+    client_t *client;
+    char name[64];
+
+    fixture_options()->digest_enabled = false; /* the tree is changed behind the replica's back */
+    fixture_restart();
+    client = client_connect();
+    client_create(client, "/p", "", 0);
+    client_create(client, "/p/first", "", 0);
+    set_counter((1 << 30) - 1);
+    CU_ASSERT_EQUAL(client_create_named(client, "/p/s", 2, name), ZK_CODE_OK);
+    CU_ASSERT_PTR_NULL(strstr(zk_test_logged(), "Sequential names"));
+    CU_ASSERT_EQUAL(client_create_named(client, "/p/s", 2, name), ZK_CODE_OK);
+    CU_ASSERT_TRUE(has_logged("Sequential names below /p have 1073741823 numbers left"));
+    set_counter(INT32_MAX);
+    fixture_pass(2000);
+    CU_ASSERT_EQUAL(client_create_named(client, "/p/s", 2, name), ZK_CODE_OK);
+    CU_ASSERT_STRING_EQUAL(name, "/p/s2147483647");
+    CU_ASSERT_EQUAL(client_create_named(client, "/p/s", 2, name), ZK_CODE_NODE_EXISTS);
+    CU_ASSERT_PTR_NULL(strstr(zk_test_logged(), "have 0 numbers left"));
+}
+
 static const zk_test_t tests[] = {
     {"handshakes are logged", handshakes_are_logged},
     {"expired sessions are logged", expired_sessions_are_logged},
@@ -143,6 +196,8 @@ static const zk_test_t tests[] = {
     {"refused writes are logged", refused_writes_are_logged},
     {"repeated messages are counted instead of logged",
      repeated_messages_are_counted_instead_of_logged},
+    {"a hard quota that is not enforced is logged", a_hard_quota_that_is_not_enforced_is_logged},
+    {"the end of sequential names is announced", the_end_of_sequential_names_is_announced},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_log_messages, "replica/log_messages", tests, setup, fixture_teardown);
