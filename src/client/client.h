@@ -101,6 +101,7 @@ typedef struct zk_client_failure {
     bool was_up;    /* a session was using it */
     bool is_layers; /* the layer, such as TLS, has ended it */
     char text[512]; /* a sentence without a full stop */
+    int32_t refused_bytes; /* of an answer that was too long and ended it; else 0 */
 } zk_client_failure_t;
 
 /* Create a client for the servers of CONNECT, in POOL; it sends nothing before the first step.
@@ -149,7 +150,10 @@ void zk_client_pause(zk_client_t *client, bool pauses);
 void zk_client_submit(zk_client_t *client, const zk_client_request_t *request,
                       zk_client_done_fn_t *done, void *baton);
 
-/* Accept answers of up to BYTES, if that is more than 64 MiB. */
+/* The longest answer that a new client accepts; replies may be larger than jute.maxbuffer. */
+#define ZK_CLIENT_ANSWER_BYTES_MAX (64 * 1024 * 1024)
+
+/* Accept answers of up to BYTES within a session, if that is more than before. */
 void zk_client_allow_frames(zk_client_t *client, int32_t bytes);
 
 /* Use WORD (static) instead of "session id" in the log line about an established session, which

@@ -13,10 +13,7 @@
 #include "base/plat.h"
 #include "client/probe.h"
 
-enum {
-    FRAME_BYTES_MAX = 64 * 1024 * 1024, /* replies may be larger than jute.maxbuffer */
-    LOOKUPS_MAX = 512
-};
+enum { LOOKUPS_MAX = 512 };
 
 /* A lookup is done. */
 static void wake(void *baton)
@@ -39,7 +36,7 @@ apr_status_t zk_client_create(zk_client_t **client, const char *connect,
         zk_hosts_shuffle(made->hosts, &made->random);
     made->state = ZK_CLIENT_CONNECTING;
     made->timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : SESSION_TIMEOUT_MIN_MS;
-    made->frame_bytes_max = FRAME_BYTES_MAX;
+    made->frame_bytes_max = ZK_CLIENT_ANSWER_BYTES_MAX;
     made->session_word = "session id";
     made->watches = ZK_WATCHES_INIT;
     zk_calls_init(made);

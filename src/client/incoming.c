@@ -16,6 +16,9 @@
  *      call. */
 #include "client/handle.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "base/plat.h"
 #include "wire/code.h"
 #include "wire/codec.h"
@@ -66,6 +69,20 @@ static void on_frame(zk_client_t *client, zk_reader_t *reader)
     }
 }
 
+static void refuse_frame(zk_client_t *client, int32_t length)
+{
+    char why[128];
+
+    if (client->phase != LINK_UP || length <= 0) {
+        zk_link_lose(client, "the length of a frame is not acceptable");
+        return;
+    }
+    snprintf(why, sizeof(why), "an answer has %" PRId32 " bytes, and this client accepts %" PRId32,
+             length, client->frame_bytes_max);
+    zk_link_lose(client, why);
+    client->failure.refused_bytes = length;
+}
+
 /* Cut and handle the frames read so far.  The link may be closed meanwhile, which empties the
  * buffer. */
 static void handle_frames(zk_client_t *client)
@@ -73,13 +90,16 @@ static void handle_frames(zk_client_t *client)
     while (client->phase != LINK_DOWN) {
         zk_frame_t frame;
         zk_reader_t reader;
+        /* Before the session, an alert of TLS must not pass for the length of a long answer. */
+        int32_t bytes_max =
+            client->phase == LINK_UP ? client->frame_bytes_max : ZK_CLIENT_ANSWER_BYTES_MAX;
         zk_frame_scan_t scan = zk_frame_scan(&frame, zk_buffer_bytes(&client->in),
-                                             zk_buffer_size(&client->in), client->frame_bytes_max);
+                                             zk_buffer_size(&client->in), bytes_max);
 
         if (scan == ZK_FRAME_PARTIAL)
             return;
         if (scan == ZK_FRAME_REFUSED) {
-            zk_link_lose(client, "the length of a frame is not acceptable");
+            refuse_frame(client, frame.length);
             return;
         }
         reader = zk_frame_reader(&frame);

@@ -158,6 +158,7 @@ void zk_link_lose(zk_client_t *client, const char *why)
 
     client->failure.count++;
     client->failure.was_up = phase == LINK_UP;
+    client->failure.refused_bytes = 0;
     if (zk_stream_failure(&client->connection.stream) != NULL)
         client->failure.is_layers = true;
     if (why != client->failure.text)

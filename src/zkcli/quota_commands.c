@@ -265,6 +265,10 @@ int zk_cli_run_set_quota(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         return zk_cli_complain(shell, sentence);
     if (code == ZK_CODE_OK)
         code = write_quota(shell, path, &quota);
+    /* No request tells a client whether its servers enforce quotas. */
+    if (code == ZK_CODE_OK && (quota.count_hard > -1 || quota.bytes_hard > -1))
+        zk_cli_complain(shell, "note: a hard quota is not enforced unless the servers have "
+                               "enforceQuota=true, which is off by default");
     return zk_cli_finish(shell, code, path);
 }
 

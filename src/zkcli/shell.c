@@ -67,6 +67,7 @@ bool zk_shell_connect(zk_shell_t *shell, const char *connect)
         apr_pool_destroy(pool);
         return false;
     }
+    zk_client_allow_frames(client, ZK_CLI_ANSWER_BYTES_MAX);
     zk_client_allow_frames(client, shell->options.properties.frame_bytes_max);
     zk_shell_spell_log(shell, client);
     if (shell->client != NULL)

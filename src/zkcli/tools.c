@@ -60,12 +60,30 @@ void zk_cli_hint_size(zk_shell_t *shell, int32_t code, size_t bytes)
                                         ZK_CLI_REQUEST_BYTES_USUAL, bytes));
 }
 
+/* Say so if CODE may come from an answer that was too long for this client or for the server. */
+static void hint_long_answer(zk_shell_t *shell, int32_t code)
+{
+    int32_t bytes = code == ZK_CODE_CONNECTION_LOSS && shell->client != NULL
+                        ? zk_client_last_failure(shell->client)->refused_bytes
+                        : 0;
+
+    if (bytes > 0)
+        zk_cli_hint(shell, apr_psprintf(shell->scratch,
+                                        "the answer is too long; allow it with "
+                                        "CLIENT_JVMFLAGS=-Djute.maxbuffer=%d",
+                                        (int)bytes));
+    if (code == ZK_CODE_MARSHALLING_ERROR)
+        zk_cli_hint(shell, "a server answers so if a list has more than 512 MiB, or a 16th of its memory; "
+                           "getAllChildrenNumber counts children, and zktool ls lists them");
+}
+
 int zk_cli_finish(zk_shell_t *shell, int32_t code, const char *path)
 {
     if (code == ZK_CODE_OK)
         return ZK_CLI_OK;
     zk_cli_print_error(&shell->err, code, path, shell->dialect);
     zk_buffer_append(&shell->err, "\n", 1);
+    hint_long_answer(shell, code);
     if (code == ZK_CODE_NO_NODE && is_chroot_missing(shell))
         zk_cli_hint(shell,
                     apr_psprintf(shell->scratch,

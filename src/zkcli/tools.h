@@ -11,6 +11,9 @@
 #include "zkcli/shell.h"
 #include "wire/records.h"
 
+/* The longest list of children that a server of ours sends, with its header and stat. */
+#define ZK_CLI_ANSWER_BYTES_MAX (512 * 1024 * 1024 + 1024)
+
 /* The longest request of a server with the default jute.maxbuffer. */
 enum { ZK_CLI_REQUEST_BYTES_USUAL = 0xfffff };
 

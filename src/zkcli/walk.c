@@ -417,6 +417,7 @@ static bool visit_first(walk_t *walk, zk_cli_walk_fn_t *visit, void *baton, int3
 static bool must_ask_again(const walk_t *walk, int visited)
 {
     return visited > 0 && walk->first->code == ZK_CODE_CONNECTION_LOSS &&
+           zk_client_last_failure(walk->shell->client)->refused_bytes == 0 &&
            walk->first->retries < RETRIES_MAX && zk_client_is_alive(walk->shell->client);
 }
 
@@ -469,8 +470,11 @@ int32_t zk_cli_walk(zk_shell_t *shell, const char *root, const zk_cli_walk_t *op
             walk->first->is_asked = false;
             continue;
         }
-        if (walk->is_too_large)
+        if (walk->is_too_large) {
+            zk_buffer_printf(&shell->err, "More than %d znodes wait for their visit: take smaller subtrees\n",
+                             LISTED_MAX);
             code = ZK_CODE_SYSTEM_ERROR;
+        }
         if (code != ZK_CODE_OK || !visit_first(walk, visit, baton, &code)) {
             *where = apr_pstrdup(shell->scratch, walk->first->path);
             break;

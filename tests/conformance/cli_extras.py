@@ -10,17 +10,21 @@ N failed'.
 
 import argparse
 import base64
+import glob
 import json
 import os
 import re
 import signal
+import socket
 import subprocess
 import sys
 import time
 
 import cli_export
 import cli_terminal
+import raw
 import servers
+import wire
 from shell import ESCAPES, OPEN, SECONDS, Failed, Subtree, check, environment, equal, terminal_only
 
 
@@ -57,6 +61,43 @@ def test_a_request_that_is_too_large_is_explained(c):
     _, err = c.lines('create %s/big %s' % (c.root, 'x' * 1100000), 'create %s/small 1' % c.root)
     check('KeeperErrorCode = ConnectionLoss for %s/big\nhint: a server takes no request of more' % c.root in err, err)
     check('Created %s/small' % c.root in err, err)
+
+
+def test_a_hard_quota_comes_with_a_note(c):
+    c.run('create', c.root)
+    for option in 'nbNB':
+        _, err = c.run('setquota', '-' + option, '100', c.root)
+        equal('enforceQuota=true' in err, option.isupper(), 'a note for -' + option)
+
+
+@terminal_only
+def test_children_with_more_than_64_MiB_of_names_are_listed_and_deleted(c):
+    names = ['%03d' % n + 'x' * 500000 for n in range(140)]
+    with servers.Server(c.server.kind, cfg={'forceSync': 'no'}) as server:
+        c = Subtree(c.cli, server, c.root)
+        conn = raw.session(server)
+        for xid, path in enumerate([c.root] + [c.root + '/' + name for name in names], 1):
+            equal(raw.error(conn, xid, wire.CREATE, wire.create(path)), 0)
+        check(c.run('ls', c.root)[0].decode().endswith('[%s]\n' % ', '.join(names)), 'ls has other names')
+        c.run('deleteall', c.root)
+        c.run('stat', c.root, code=1)
+
+
+@terminal_only
+def test_an_answer_that_is_too_long_is_explained(c):
+    for command in ('ls', 'deleteall', 'tree'):
+        with socket.create_server(('127.0.0.1', 0)) as listener, subprocess.Popen(
+                [c.cli, '-server', '127.0.0.1:%d' % listener.getsockname()[1], command, '/a'], text=True,
+                stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, env=environment()) as cli:
+            listener.settimeout(SECONDS)
+            with listener.accept()[0] as conn:
+                conn.recv(65536)
+                conn.sendall(wire.frame(wire.i32(0) + wire.i32(30000) + wire.i64(7) + wire.buf(bytes(16)) + b'\0'))
+                conn.recv(65536)
+                conn.sendall(wire.i32(600000000))
+                line = next((line for line in cli.stderr if line.startswith('hint: ')), '')
+            cli.kill()
+        check('-Djute.maxbuffer=600000000' in line, command, line)
 
 
 def test_the_rest_of_a_line_that_is_too_long_is_not_run(c):
@@ -269,6 +310,24 @@ def test_a_client_configuration_is_read(c):
     check('line 2: zookeeper.request.timeout has no effect' in err, err)
     _, err = c.run('-client-configuration', c.path('none'), 'ls', '/', code=2)
     check('cannot read' in err, err)
+
+
+# ---- times ----
+
+@terminal_only
+def test_each_time_that_our_programs_print_is_read_back(c):
+    c.run('create', c.root, 'x')
+    log = max(glob.glob(c.server.home + '/data/version-2/log.*'), key=os.path.getmtime)
+    for zone in ('UTC', 'CET-1CEST,M3.5.0,M10.5.0/3', 'NZST-12NZDT,M9.5.0,M4.1.0/3', '<+0330>-3:30'):
+        def tool(*words):
+            done = subprocess.run(servers.tool_beside(c.server.kind) + list(words), capture_output=True,
+                                  env=environment(TZ=zone), timeout=SECONDS)
+            return (done.stdout + done.stderr).decode(errors='replace')
+        history = tool('history', c.root, c.server.home + '/data')
+        for printed in (re.search('ctime = (.*)', c.run('stat', c.root, env=environment(TZ=zone))[0].decode())[1],
+                        str(c.json('stat', '--json', c.root)['stat']['ctime']), history[:23],
+                        re.search(r'^(.*) session .* create2? %s,' % c.root, tool('txnlog', log), re.M)[1]):
+            equal(tool('history', '--from', printed, c.root, c.server.home + '/data'), history, printed)
 
 
 # ---- all of them ----
