@@ -11,21 +11,16 @@
  * Later requests of that client wait for the answer (held_frames.c).  Only what is applied is delivered: the log is
  * read up to the last transaction that is applied and durable, and what is not durable yet is in memory.
  *
- * What a client may see is decided by READ on the znode as it is today.  Where that znode is gone, READ on the
- * nearest one above shows the change, as it would have shown the name.  The data is then sent only if the client
- * could read it under the ACL that the znode had.  That ACL is known when the same answer has the transaction that
- * set it; it does not matter where everybody could read every znode since this server loaded its data.  The same
- * holds where another znode has the name today.
+ * What of a batch the client may see is decided by feed_view.c.
  *
  * Protocol: docs/change-feed.md. */
 #include "replica/changes.h"
 
-#include "base/map.h"
 #include "base/mutation.h"
 #include "replica/actions.h"
 #include "replica/clients.h"
+#include "replica/feed_view.h"
 #include "replica/held_frames.h"
-#include "replica/recovery.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/throttle.h"
@@ -47,102 +42,24 @@ void zk_changes_receive(zk_replica_t *replica, zk_replica_client_t *client, int3
         zk_reply_order_run(replica, client);
 }
 
-/* ---- what the client may see ---- */
-
-typedef struct view {
-    zk_replica_t *replica;
-    const zk_identities_t *identities;
-    const zk_feed_batch_t *batch;
-    zk_map_str_t acls; /* of the changes up to `known`: path -> the ACL that was set last */
-    size_t known;
-} view_t;
-
-static bool may_read(const view_t *view, const zk_znode_t *znode)
-{
-    return zk_acl_allows(&view->replica->options.auth, zk_znode_acl(znode), ZK_PERM_READ,
-                         view->identities);
-}
-
-/* The znode at PATH, or the nearest one above it. */
-static const zk_znode_t *find_nearest(const zk_tree_t *tree, zk_str_t path)
-{
-    const zk_znode_t *znode;
-
-    while ((znode = zk_tree_find(tree, path)) == NULL) {
-        while (path.length > 1 && path.data[path.length - 1] != '/')
-            path.length--;
-        path.length -= path.length > 1 ? 1 : 0;
-    }
-    return znode;
-}
-
-/* May the client read what the znode held at the change in PLACE, which is gone? */
-static bool could_read(view_t *view, size_t place)
-{
-    zk_acl_table_t *table = zk_tree_acls(view->replica->tree);
-    const zk_acl_vector_t *acl;
-    zk_acl_list_t *list;
-    bool allowed;
-
-    if (zk_identities_is_super(view->identities) || view->replica->options.auth.skip_acl)
-        return true;
-    for (; view->known <= place; view->known++) {
-        const zk_feed_change_t *change = &view->batch->changes[view->known];
-
-        if (change->acl != NULL)
-            (void)zk_map_str_set(&view->acls, change->record.path, (void *)change->acl);
-    }
-    acl = zk_map_str_get(&view->acls, view->batch->changes[place].record.path);
-    if (acl == NULL)
-        return !zk_acl_table_hides(table) &&
-               view->batch->changes[place].record.zxid > zk_recovery_exact_from(view->replica);
-    list = zk_acl_intern(table, acl);
-    allowed = zk_acl_allows(&view->replica->options.auth, list, ZK_PERM_READ, view->identities);
-    zk_acl_release(table, list);
-    return allowed;
-}
-
-/* Write the change in PLACE as far as the client may see it; false: not at all. */
-static bool put_change(view_t *view, size_t place, zk_buffer_t *bytes)
-{
-    zk_znode_change_t change = view->batch->changes[place].record;
-    const zk_znode_t *znode = zk_tree_find(view->replica->tree, change.path);
-    zk_stat_persisted_t stat = {.czxid = INT64_MAX};
-
-    if (znode != NULL)
-        zk_znode_stat_persisted(znode, &stat);
-    else
-        znode = find_nearest(view->replica->tree, change.path);
-    if (!may_read(view, znode))
-        return false;
-    if (change.zxid < stat.czxid && !zk_str_is_null(change.data) && !could_read(view, place)) {
-        change.data = ZK_STR_NULL;
-        change.withheld = true;
-    }
-    zk_record_encode(&zk_record_znode_change, &change, bytes);
-    return true;
-}
-
 /* ---- answers ---- */
 
 static void put_changes(zk_replica_t *replica, const zk_request_t *request,
                         const zk_feed_batch_t *batch)
 {
     zk_buffer_t *bytes = &replica->actions->bytes;
-    view_t view = {replica, request->identities, batch, ZK_MAP_STR_INIT, 0};
+    zk_reader_t reader = zk_reader(request->frame, (size_t)request->frame_bytes);
+    zk_str_t path = zk_read_str(&reader); /* a request begins with it */
     size_t count_at;
-    uint32_t count = 0;
-    size_t i;
+    uint32_t count;
 
     zk_write_long(bytes, batch->zxid);
     zk_write_long(bytes, batch->oldest_zxid);
     zk_write_bool(bytes, batch->zxid >= zk_replica_last_zxid(replica));
     count_at = zk_buffer_size(bytes);
     zk_write_int(bytes, 0);
-    for (i = 0; i < batch->count; i++)
-        count += put_change(&view, i, bytes) ? 1 : 0;
+    count = zk_feed_view_encode(replica, request->identities, path, batch, bytes);
     zk_put_u32(zk_buffer_bytes(bytes) + count_at, count);
-    zk_map_str_free(&view.acls);
 }
 
 static void answer(zk_replica_t *replica, zk_replica_client_t *client, const zk_request_t *request,

@@ -131,7 +131,7 @@ static void dispatch(zk_replica_t *replica, zk_replica_client_t *client, int32_t
         receive_write(replica, client, xid, type, reader, frame_bytes);
     } else if (type == ZK_OP_CLOSE_SESSION) {
         receive_close(replica, client, xid);
-    } else if (type == ZK_OP_CHANGES) {
+    } else if (type == ZK_OP_CHANGES && !replica->options.has_no_feed) {
         zk_changes_receive(replica, client, xid, reader, frame_bytes);
     } else if (type == ZK_OP_BACKUP) {
         zk_backups_receive(replica, client, xid, reader, frame_bytes);

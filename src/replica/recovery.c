@@ -17,9 +17,10 @@
 struct zk_recovery {
     bool has_znodes;     /* of the snapshot being loaded, one was read */
     int64_t fuzzy_until; /* digests of records before this zxid are ignored */
-    int64_t exact_from;  /* every znode that existed after this zxid has been in the tree */
     bool reach_unknown;  /* digests are ignored until one agrees: the snapshot does not record its
                           * last zxid */
+    bool may_hide_acls;  /* the snapshot may lack ACLs that records after it took away */
+    zk_former_acls_t *former_acls;
 };
 
 zk_recovery_t *zk_recovery_create(void)
@@ -29,6 +30,8 @@ zk_recovery_t *zk_recovery_create(void)
 
 void zk_recovery_destroy(zk_recovery_t *recovery)
 {
+    if (recovery != NULL)
+        zk_former_acls_destroy(recovery->former_acls);
     zk_free(recovery);
 }
 
@@ -37,13 +40,33 @@ static void count_write(void *baton, zk_str_t path, int64_t bytes)
     zk_replica_count_usage(baton, ZK_USAGE_WRITE, path, bytes + path.length);
 }
 
+static void keep_acl(void *baton, zk_str_t path, const zk_acl_list_t *acl, int64_t zxid)
+{
+    const zk_replica_t *replica = baton;
+
+    zk_former_acls_add(replica->recovery->former_acls, path, acl, zxid);
+}
+
+/* A new tree has no past, and its snapshot is ZooKeeper's to the byte. */
+static int64_t mark_snapshot(void *baton)
+{
+    const zk_replica_t *replica = baton;
+
+    return zk_tree_last_zxid(replica->tree) > 0
+               ? zk_former_acls_last_zxid(replica->recovery->former_acls)
+               : -1;
+}
+
 void zk_recovery_make_tree(zk_replica_t *replica)
 {
     zk_tree_options_t options = {.emulate_353_ttl = replica->options.emulate_353_ttl,
                                  .hash_seed = zk_random_next(&replica->random)};
-    zk_tree_listener_t listener = {replica, zk_replica_watch_changed, count_write,
-                                   zk_replica_watch_fetch};
+    zk_tree_listener_t listener = {replica,  zk_replica_watch_changed, count_write, zk_replica_watch_fetch,
+                                   keep_acl, mark_snapshot};
 
+    zk_former_acls_destroy(replica->recovery->former_acls);
+    replica->recovery->former_acls =
+        zk_former_acls_create(replica->options.has_no_feed ? 0 : ZK_FORMER_ACLS_BYTES_MAX);
     replica->tree = zk_tree_create(&options);
     zk_tree_listen(replica->tree, &listener);
 }
@@ -62,7 +85,7 @@ void zk_replica_load_begin(zk_replica_t *replica, int64_t zxid)
     zk_session_clear(replica->sessions);
     replica->recovery->has_znodes = false;
     replica->recovery->fuzzy_until = 0;
-    replica->recovery->exact_from = zxid == 0 ? 0 : INT64_MAX;
+    replica->recovery->may_hide_acls = false;
     replica->recovery->reach_unknown = false;
     zk_snapshots_begin_count(replica);
 }
@@ -97,6 +120,22 @@ bool zk_replica_load_znode(zk_replica_t *replica, zk_str_t path, zk_str_t data, 
     return zk_tree_load_node(replica->tree, path, data, acl_id, stat);
 }
 
+/* The snapshot of ZXID has none of the ACLs that went before it.  Its mark tells when the last one did. */
+static void read_mark(zk_replica_t *replica, int64_t zxid)
+{
+    int64_t mark = zk_acl_table_loaded_mark(zk_tree_acls(replica->tree));
+
+    replica->recovery->may_hide_acls = mark < 0 && zxid > 0;
+    zk_former_acls_forget(replica->recovery->former_acls, mark >= 0 ? mark : zxid);
+}
+
+/* The snapshot may hold the effect of the record ZXID, which then took no ACL away that was seen here. */
+static void doubt_acls(zk_replica_t *replica, int64_t zxid)
+{
+    if (replica->recovery->may_hide_acls && !zk_recovery_digest_is_exact(replica, zxid))
+        zk_former_acls_forget(replica->recovery->former_acls, zxid);
+}
+
 bool zk_replica_load_snapshot_end(zk_replica_t *replica, int64_t zxid, int64_t digest_zxid,
                                   int32_t digest_version, int64_t digest, bool *digest_ok)
 {
@@ -111,16 +150,17 @@ bool zk_replica_load_snapshot_end(zk_replica_t *replica, int64_t zxid, int64_t d
         return false;
     zk_snapshots_begin_count(replica);
     zk_config_node_loaded(replica);
+    read_mark(replica, zxid);
     if (digest_version != ZK_DIGEST_VERSION || digest_zxid < zxid) {
         replica->recovery->reach_unknown = true;
         return true;
     }
     if (digest_zxid == zxid && zxid != 0)
         *digest_ok = zk_tree_digest(replica->tree) == (uint64_t)digest;
-    if (digest_zxid == zxid && *digest_ok)
-        replica->recovery->exact_from = zxid;
-    else
+    if (digest_zxid != zxid || !*digest_ok) {
         replica->recovery->fuzzy_until = digest_zxid + 1;
+        doubt_acls(replica, digest_zxid);
+    }
     return true;
 }
 
@@ -143,6 +183,7 @@ bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_
     zk_arena_reset(replica->arena);
     zk_snapshots_replayed(replica, zk_str_size(payload));
     zk_commit_replayed(replica, txn);
+    doubt_acls(replica, txn->header.zxid);
     if (!replica->options.digest_enabled || !txn->has_digest ||
         txn->digest.version != ZK_DIGEST_VERSION ||
         zk_recovery_digest_agrees(replica, txn->header.zxid, (uint64_t)txn->digest.tree_digest))
@@ -151,9 +192,9 @@ bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_
     return false;
 }
 
-int64_t zk_recovery_exact_from(const zk_replica_t *replica)
+const zk_former_acls_t *zk_recovery_former_acls(const zk_replica_t *replica)
 {
-    return replica->recovery->exact_from;
+    return replica->recovery->former_acls;
 }
 
 /* ---- digests ---- */
@@ -178,6 +219,7 @@ void zk_recovery_trust_digests(zk_replica_t *replica)
     zk_recovery_t *recovery = replica->recovery;
     int64_t logged = zk_zab_last_logged(replica->zab);
 
+    doubt_acls(replica, logged);
     if (recovery->reach_unknown && logged >= recovery->fuzzy_until)
         recovery->fuzzy_until = logged + 1;
     recovery->reach_unknown = false;

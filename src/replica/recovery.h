@@ -4,6 +4,7 @@
 #ifndef ZK_REPLICA_RECOVERY_H
 #define ZK_REPLICA_RECOVERY_H
 
+#include "replica/former_acls.h"
 #include "replica/replica.h"
 
 typedef struct zk_recovery zk_recovery_t;
@@ -11,11 +12,11 @@ typedef struct zk_recovery zk_recovery_t;
 zk_recovery_t *zk_recovery_create(void);
 void zk_recovery_destroy(zk_recovery_t *recovery);
 
-/* Give REPLICA a new tree, whose listeners are watches and usage. */
+/* Give REPLICA a new tree, whose listeners are watches, usage and former ACLs. */
 void zk_recovery_make_tree(zk_replica_t *replica);
 
-/* The zxid of the snapshot that was loaded, if it holds the state of exactly that zxid; else INT64_MAX. */
-int64_t zk_recovery_exact_from(const zk_replica_t *replica);
+/* The ACLs that znodes of this tree have lost. */
+const zk_former_acls_t *zk_recovery_former_acls(const zk_replica_t *replica);
 
 /* Is DIGEST, given for the tree at ZXID, that of our tree?  Also true where that cannot be known:
  * upstream's servers apply txns while they write a snapshot, so it holds some of those that follow

@@ -78,6 +78,7 @@ typedef struct zk_replica_options {
     bool emulate_353_ttl;
     bool digest_enabled; /* write digests into txns */
     bool enforce_quota;
+    bool has_no_feed; /* feed.enabled=false */
     bool reconfig_enabled;
     int32_t voters_min; /* that a reconfiguration must leave: 2; 1 with standaloneEnabled=false */
     bool multi_address; /* a server may have several addresses */

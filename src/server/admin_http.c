@@ -250,7 +250,8 @@ zk_admin_http_t *zk_admin_http_start(zk_server_t *server)
         return NULL;
     }
     add_routes(admin);
-    add_console(admin);
+    if (config->console_enabled)
+        add_console(admin);
     /* Before the threads of the console end. */
     apr_pool_pre_cleanup_register(server->pool, admin, stop);
     if (zk_http_start(admin->http, &note) != APR_SUCCESS) {

@@ -37,7 +37,7 @@ struct zk_acl_table {
     uint32_t bucket_mask;
     uint32_t count; /* lists in use, without the open one */
     int64_t last_id;
-    bool hides; /* a list was made that does not let everybody read */
+    int64_t loaded_mark;
     zk_map64_t by_loaded_id;
     zk_acl_list_t open;
     zk_acl_t open_entry;
@@ -120,6 +120,7 @@ zk_acl_table_t *zk_acl_table_create(void)
     table->open_entry.perms = ZK_PERM_ALL;
     table->open_entry.id.scheme = zk_str("world");
     table->open_entry.id.id = zk_str("anyone");
+    table->loaded_mark = -1;
     table->open.id = -1;
     table->open.acl.count = 1;
     table->open.acl.items = &table->open_entry;
@@ -183,7 +184,8 @@ static bool lets_all_read(const zk_acl_vector_t *acl)
 
     for (i = 0; i < acl->count; i++)
         if ((acl->items[i].perms & ZK_PERM_READ) != 0 &&
-            zk_str_equal_c(acl->items[i].id.scheme, "world"))
+            zk_str_equal_c(acl->items[i].id.scheme, "world") &&
+            zk_str_equal_c(acl->items[i].id.id, "anyone"))
             return true;
     return false;
 }
@@ -202,7 +204,7 @@ static void take_slot(zk_acl_table_t *table, zk_acl_list_t *list)
     }
     table->slots[list->slot] = list;
     list->id = ++table->last_id;
-    table->hides = table->hides || !lets_all_read(&list->acl);
+    list->hides = list->acl.count > 0 && !lets_all_read(&list->acl);
     list->references = 1;
     table->count++;
 }
@@ -280,9 +282,13 @@ void zk_acl_release(zk_acl_table_t *table, zk_acl_list_t *list)
 /* The map holds one reference per id, which zk_acl_load_end releases. */
 void zk_acl_load(zk_acl_table_t *table, int64_t id, const zk_acl_vector_t *acl)
 {
-    zk_acl_list_t *old =
-        zk_map64_set(&table->by_loaded_id, (uint64_t)id, zk_acl_intern(table, acl));
+    zk_acl_list_t *old;
 
+    if (id < -1 && acl->count == 0) {
+        table->loaded_mark = id - INT64_MIN;
+        return;
+    }
+    old = zk_map64_set(&table->by_loaded_id, (uint64_t)id, zk_acl_intern(table, acl));
     if (old != NULL)
         zk_acl_release(table, old);
 }
@@ -348,6 +354,12 @@ static void encode_list(const zk_acl_list_t *list, zk_buffer_t *buffer)
 
 void zk_acl_table_encode(const zk_acl_table_t *table, zk_buffer_t *buffer)
 {
+    zk_acl_table_encode_marked(table, -1, buffer);
+}
+
+void zk_acl_table_encode_marked(const zk_acl_table_t *table, int64_t zxid, zk_buffer_t *buffer)
+{
+    bool has_mark = zxid >= 0 && zxid < INT64_MAX;
     zk_acl_list_t **lists = zk_malloc(((size_t)table->count + 1) * sizeof(zk_acl_list_t *));
     uint32_t count = 0;
     uint32_t i;
@@ -357,15 +369,17 @@ void zk_acl_table_encode(const zk_acl_table_t *table, zk_buffer_t *buffer)
             lists[count++] = table->slots[i];
     ZK_ASSERT(count == table->count);
     qsort(lists, count, sizeof(zk_acl_list_t *), compare_ids);
-    zk_write_int(buffer, (int32_t)count);
+    zk_write_int(buffer, (int32_t)count + has_mark);
+    if (has_mark)
+        encode_list(&(zk_acl_list_t){.id = INT64_MIN + zxid}, buffer);
     for (i = 0; i < count; i++)
         encode_list(lists[i], buffer);
     zk_free(lists);
 }
 
-bool zk_acl_table_hides(const zk_acl_table_t *table)
+int64_t zk_acl_table_loaded_mark(const zk_acl_table_t *table)
 {
-    return table->hides;
+    return table->loaded_mark;
 }
 
 int32_t zk_acl_table_count(const zk_acl_table_t *table)
@@ -395,19 +409,18 @@ int32_t zk_acl_unknown_count(const zk_acl_table_t *table)
 
 /* ---- permission ---- */
 
-/* Compare every entry with every identity. */
-static bool compare_all(const zk_auth_config_t *config, const zk_acl_list_t *list, int32_t perm,
-                        const zk_identities_t *identities)
+bool zk_acl_vector_allows(const zk_auth_config_t *config, const zk_acl_vector_t *acl, int32_t perm,
+                          const zk_identities_t *identities)
 {
     int32_t i;
 
-    for (i = 0; i < list->acl.count; i++) {
-        const zk_acl_t *entry = &list->acl.items[i];
+    for (i = 0; i < acl->count; i++) {
+        const zk_acl_t *entry = &acl->items[i];
 
         if ((entry->perms & perm) != 0 && zk_auth_matches(config, &entry->id, identities))
             return true;
     }
-    return false;
+    return acl->count <= 0;
 }
 
 bool zk_acl_allows(const zk_auth_config_t *config, const zk_acl_list_t *list, int32_t perm,
@@ -420,12 +433,12 @@ bool zk_acl_allows(const zk_auth_config_t *config, const zk_acl_list_t *list, in
     if (zk_identities_is_super(identities))
         return true;
     if (list->acl.count < LONG_LIST)
-        return compare_all(config, list, perm, identities);
+        return zk_acl_vector_allows(config, &list->acl, perm, identities);
     if (asked->asked_by != identities || asked->asked_perm != perm) {
         zk_identities_release(asked->asked_by);
         asked->asked_by = zk_identities_hold((zk_identities_t *)identities);
         asked->asked_perm = perm;
-        asked->allowed = compare_all(config, list, perm, identities);
+        asked->allowed = zk_acl_vector_allows(config, &list->acl, perm, identities);
     }
     return asked->allowed;
 }

@@ -18,6 +18,7 @@ typedef struct zk_acl_list {
     uint32_t references; /* the open list is not counted */
     uint32_t slot;       /* position in the table, which a znode stores in 32 bits */
     bool unknown;        /* a snapshot named an id it did not define: denies all until replaced */
+    bool hides;          /* it does not let everybody read */
     zk_acl_vector_t acl; /* owned; an unknown list holds one entry that grants nothing */
     struct zk_acl_list *next; /* hash chain */
     uint32_t hash;
@@ -55,8 +56,11 @@ zk_acl_list_t *zk_acl_at(const zk_acl_table_t *table, uint32_t slot);
 /* Append the table in snapshot form: int count, then {long id, vector acl}; only lists in use, ids
  * ascending. */
 void zk_acl_table_encode(const zk_acl_table_t *table, zk_buffer_t *buffer);
-/* Has TABLE ever held a list that does not let everybody read?  If not, every znode could be read until now. */
-bool zk_acl_table_hides(const zk_acl_table_t *table);
+/* The same with a mark: no list that hides has been taken from a znode after ZXID.  The mark is a list without
+ * entries, with the id INT64_MIN + ZXID.  No znode has it, so ZooKeeper drops it when it loads the snapshot. */
+void zk_acl_table_encode_marked(const zk_acl_table_t *table, int64_t zxid, zk_buffer_t *buffer);
+/* The zxid in the mark of the snapshot that was loaded; -1: it has none. */
+int64_t zk_acl_table_loaded_mark(const zk_acl_table_t *table);
 int32_t zk_acl_table_count(const zk_acl_table_t *table);
 
 /* Sum of the references to all lists in the table (zk_tree_check). */
@@ -68,6 +72,10 @@ int32_t zk_acl_unknown_count(const zk_acl_table_t *table);
 /* May IDENTITIES do PERM (bits of ZK_PERM_*; one common bit suffices) under LIST? */
 bool zk_acl_allows(const zk_auth_config_t *config, const zk_acl_list_t *list, int32_t perm,
                    const zk_identities_t *identities);
+
+/* The same for an ACL that is in no table, and for identities that are not exempt from ACLs. */
+bool zk_acl_vector_allows(const zk_auth_config_t *config, const zk_acl_vector_t *acl, int32_t perm,
+                          const zk_identities_t *identities);
 
 /* May IDENTITIES read every znode under the lists of TABLE, and these lists with the digests of passwords? */
 bool zk_acl_table_shows_all(const zk_auth_config_t *config, const zk_acl_table_t *table,

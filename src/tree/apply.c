@@ -38,6 +38,14 @@ static void count_write(const zk_tree_t *tree, zk_str_t path, size_t bytes)
         tree->listener.wrote(tree->listener.baton, path, (int64_t)bytes);
 }
 
+static void tell_lost_acl(const zk_tree_t *tree, zk_str_t path, const zk_acl_list_t *acl,
+                          int64_t zxid)
+{
+    if (acl->hides && tree->listener.lost_acl != NULL)
+        tree->listener.lost_acl(tree->listener.baton, path.length == 0 ? zk_str("/") : path, acl,
+                                zxid);
+}
+
 static const zk_acl_list_t *acl_of(const zk_tree_t *tree, const zk_znode_t *znode)
 {
     return zk_acl_at(tree->acls, zk_body_acl(znode->body));
@@ -140,7 +148,7 @@ static zk_code_t create_znode(zk_tree_t *tree, const zk_txn_header_t *header,
 /* ---- delete ---- */
 
 /* Remove all znodes below TOP, deepest first. */
-static void remove_descendants(zk_tree_t *tree, zk_znode_t *top)
+static void remove_descendants(zk_tree_t *tree, zk_znode_t *top, int64_t zxid)
 {
     zk_buffer_t path = ZK_BUFFER_INIT;
 
@@ -153,6 +161,8 @@ static void remove_descendants(zk_tree_t *tree, zk_znode_t *top)
         bytes = (int64_t)zk_str_size(zk_znode_data(leaf));
         zk_buffer_clear(&path);
         zk_znode_path(leaf, &path);
+        tell_lost_acl(tree, zk_str_n((const char *)path.data, zk_buffer_size(&path)),
+                      acl_of(tree, leaf), zxid);
         zk_tree_remove_znode(tree, leaf, zk_str_n((const char *)path.data, zk_buffer_size(&path)));
         zk_quota_after_delete(tree, zk_str_n((const char *)path.data, zk_buffer_size(&path)),
                               bytes);
@@ -185,12 +195,13 @@ static zk_code_t delete_znode(zk_tree_t *tree, zk_str_t path, int64_t zxid)
     if (znode == NULL)
         return ZK_CODE_NO_NODE;
     if (zk_znode_first_child(znode) != NULL)
-        remove_descendants(tree, znode);
+        remove_descendants(tree, znode, zxid);
     acl = zk_acl_hold(zk_acl_at(tree->acls, zk_body_acl(znode->body))); /* the listener still needs it */
     bytes = (int64_t)zk_str_size(zk_znode_data(znode));
     zk_tree_remove_znode(tree, znode, path);
     zk_quota_after_delete(tree, path, bytes);
     count_write(tree, path, 0);
+    tell_lost_acl(tree, path, acl, zxid);
     tell(tree, ZK_EVENT_TYPE_DELETED, path, acl, zxid);
     tell(tree, ZK_EVENT_TYPE_CHILDREN_CHANGED, parent_path, acl_of(tree, parent), zxid);
     zk_acl_release(tree->acls, acl);
@@ -229,13 +240,14 @@ static zk_code_t set_data(zk_tree_t *tree, zk_str_t path, zk_str_t data, int32_t
     return ZK_CODE_OK;
 }
 
-static zk_code_t set_acl(zk_tree_t *tree, const zk_set_acl_txn_t *txn)
+static zk_code_t set_acl(zk_tree_t *tree, const zk_set_acl_txn_t *txn, int64_t zxid)
 {
     zk_znode_t *znode = zk_tree_find(tree, txn->path);
     zk_stat_persisted_t stat;
 
     if (znode == NULL)
         return ZK_CODE_NO_NODE;
+    tell_lost_acl(tree, txn->path, acl_of(tree, znode), zxid);
     change_begin(tree, znode, txn->path, &stat);
     replace_acl(tree, znode, zk_acl_intern(tree->acls, &txn->acl));
     stat.aversion = txn->version;
@@ -428,7 +440,7 @@ zk_code_t zk_tree_apply_op(zk_tree_t *tree, const zk_txn_header_t *header, int32
         return set_data(tree, body->set_data.path, body->set_data.data, body->set_data.version,
                         header->zxid, header->time);
     case ZK_OP_SET_ACL:
-        return set_acl(tree, &body->set_acl);
+        return set_acl(tree, &body->set_acl, header->zxid);
     case ZK_OP_CLOSE_SESSION:
         close_session(tree, header, &body->close_session);
         return ZK_CODE_OK;

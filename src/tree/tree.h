@@ -45,6 +45,10 @@ typedef struct zk_tree_listener {
     void (*wrote)(void *baton, zk_str_t path, int64_t bytes);
     /* May be NULL: the COUNT znodes at PATHS are deleted next, so that their memory may be fetched. */
     void (*fetch)(void *baton, const zk_str_t *paths, size_t count);
+    /* May be NULL: the znode at PATH is deleted or gets another ACL with ZXID, and ACL, which it had, hides. */
+    void (*lost_acl)(void *baton, zk_str_t path, const zk_acl_list_t *acl, int64_t zxid);
+    /* May be NULL: the mark for a snapshot that begins (acl.h); -1: none. */
+    int64_t (*mark)(void *baton);
 } zk_tree_listener_t;
 
 typedef struct zk_tree_options {

@@ -186,7 +186,9 @@ zk_walk_t *zk_walk_begin(zk_tree_t *tree)
     walk->tree = tree;
     walk->zxid = tree->last_zxid;
     walk->digest = tree->digest;
-    zk_acl_table_encode(tree->acls, &walk->acls);
+    zk_acl_table_encode_marked(
+        tree->acls, tree->listener.mark != NULL ? tree->listener.mark(tree->listener.baton) : -1,
+        &walk->acls);
     walk->slots_count = tree->slab.used;
     walk->done = zk_calloc((size_t)walk->slots_count / 8 + 1, 1);
     walk->changed = zk_calloc((size_t)walk->slots_count / 8 + 1, 1);

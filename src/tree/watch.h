@@ -79,6 +79,7 @@ typedef struct zk_watch_place {
     uint32_t group;  /* number of the path or client that is being listed */
     uint32_t record; /* where it has many watches, that of the next record to look at; 0: it is not begun */
     uint32_t hash;   /* of its path */
+    bool has_children; /* watches on children are listed too, which ZooKeeper's commands leave out */
 } zk_watch_place_t;
 
 /* The same listings in steps: visit some hundred pairs, or look at some thousand records for them; PLACE->group says

@@ -74,13 +74,14 @@ typedef struct lister {
     void (*visit)(void *baton, uint32_t client, zk_str_t path);
     void *baton;
     int32_t left; /* of PAIRS_PER_STEP */
+    unsigned modes; /* that are listed */
 } lister_t;
 
 static void list_record(lister_t *lister, const record_t *record)
 {
     const client_t *client = owner_of(lister->table, record);
 
-    if ((modes_of(record) & MODES_DATA) == 0 || client->has_left)
+    if ((modes_of(record) & lister->modes) == 0 || client->has_left)
         return;
     lister->visit(lister->baton, client->number, text_of(path_at(lister->table, path_of(record))));
     lister->left--;
@@ -118,7 +119,8 @@ bool zk_watch_list_by_client(const zk_watch_table_t *table, zk_watch_place_t *pl
                              void (*visit)(void *baton, uint32_t client, zk_str_t path),
                              void *baton)
 {
-    lister_t lister = {table, visit, baton, PAIRS_PER_STEP};
+    lister_t lister = {table, visit, baton, PAIRS_PER_STEP,
+                       place->has_children ? MODES_ALL : MODES_DATA};
 
     for (int i = 0; i < GROUPS_PER_STEP && lister.left > 0 && place->group < clients_max; i++) {
         const client_t *client = zk_watch_find_client(table, place->group);
@@ -158,7 +160,8 @@ static void list_path(lister_t *lister, const path_t *path)
 bool zk_watch_list_by_path(const zk_watch_table_t *table, zk_watch_place_t *place,
                            void (*visit)(void *baton, uint32_t client, zk_str_t path), void *baton)
 {
-    lister_t lister = {table, visit, baton, PAIRS_PER_STEP};
+    lister_t lister = {table, visit, baton, PAIRS_PER_STEP,
+                       place->has_children ? MODES_ALL : MODES_DATA};
 
     place->group = place->group == 0 ? 1 : place->group;
     for (int i = 0; i < GROUPS_PER_STEP && lister.left > 0 && place->group < table->paths.used;

@@ -190,7 +190,8 @@ int zk_cli_feed_finish(zk_cli_feed_t *feed, int32_t code)
     if (code == ZK_CODE_UNIMPLEMENTED)
         return zk_cli_complain(
             feed->shell,
-            "this server cannot tell past changes: it is ZooKeeper's, or an older Paddock");
+            "this server cannot tell past changes: it is ZooKeeper's, or an older Paddock, or it has "
+            "feed.enabled=false");
     if (feed->has_complained)
         return ZK_CLI_FAILED;
     return zk_cli_finish(feed->shell, code, feed->path);

@@ -52,7 +52,7 @@ typedef struct search {
 
 static void look_at(search_t *search, const zk_znode_change_t *change)
 {
-    if (change->type == ZK_OP_SET_ACL)
+    if (change->type == ZK_OP_SET_ACL && !change->withheld) /* else it stands for any change */
         return;
     if (zk_cli_is_after(&search->moment, change->zxid, change->time)) {
         search->next = search->next == 0 ? change->type : search->next;
@@ -136,7 +136,7 @@ int zk_cli_find_past(zk_shell_t *shell, const char *path, const char *text, zk_s
         exit_code = refuse(shell, path, "did not exist then");
     } else if (search.is_withheld) {
         exit_code = refuse(shell, path,
-                           "was deleted since, and its data is only for who could read it then");
+                           "had data that is withheld: it is only for who could read it from then until now");
     } else {
         size_t size = zk_buffer_size(&search.data);
 

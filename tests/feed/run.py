@@ -261,6 +261,55 @@ def zkcli_tells_that_a_java_server_cannot(args):
             raise Failed('zkcli says: %s' % said)
 
 
+def start_from_a_snapshot(server):
+    """Restarts SERVER, which has snapCount=10, so that it replays nothing of what was written so far."""
+    conn = w.Conn(server.port)
+    conn.handshake()
+    zxid = conn.call(1, w.SET_DATA, w.set_data('/', b'')).zxid
+
+    def has_one():
+        conn.call(1, w.SET_DATA, w.set_data('/', b''))
+        names = os.listdir(os.path.join(server.cfg['dataDir'], 'version-2'))
+        return any(re.fullmatch(r'snapshot\.[0-9a-f]+', name) and int(name[9:], 16) > zxid for name in names)
+    await_true('a snapshot', has_one)
+    conn.close()
+    server.restart()
+
+
+@check
+def a_restart_neither_closes_an_open_past_nor_opens_a_closed_one(args):
+    def told(after):
+        lines, _, _ = zkcli(args, server.port, 'watch', '--from', hex(after), '-n', '1', '--json', '/app')
+        return lines[0]['path'], lines[0].get('data'), lines[0].get('withheld', False)
+
+    def write_and_delete(acl):
+        """Returns the zxid after which the value is written: the ACLs come before it."""
+        conn = w.Conn(server.port)
+        conn.handshake()
+        conn.call(w.AUTH_XID, w.AUTH, w.auth('digest', b'bob:pw'))
+        conn.call(1, w.CREATE, w.create('/app', b'', acl))
+        zxid = conn.call(2, w.CREATE, w.create('/app/key', b'', acl)).zxid
+        conn.call(3, w.SET_DATA, w.set_data('/app/key', b'value'))
+        conn.call(4, w.DELETE, w.path_version('/app/key'))
+        conn.call(5, w.DELETE, w.path_version('/app'))
+        conn.close()
+        return zxid
+
+    with servers.Server(args.server, cfg={'snapCount': '10', 'autopurge.purgeInterval': '0'}) as server:
+        after = write_and_delete(w.OPEN_ACL)
+        start_from_a_snapshot(server)
+        expect('a tree without ACLs', told(after), ('/app/key', 'value', False))
+        after = write_and_delete(w.CREATOR_ACL)
+        server.restart()
+        expect('a closed znode', told(after), ('/app', None, False))     # only the delete of /app
+        for _ in range(2):
+            start_from_a_snapshot(server)
+            expect('a closed znode before the snapshot', told(after), ('/app', None, True))
+        server.cfg['feed.enabled'] = 'false'
+        server.restart()
+        expect_refusal(args, server.port, 'feed.enabled=false', 'history', '/')
+
+
 # ---- the load ---------------------------------------------------------------------------------
 
 class Writer(threading.Thread):

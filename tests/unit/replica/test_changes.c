@@ -3,7 +3,10 @@
  * A server alone keeps nothing in memory, so the fixture reads the log for it; the simulator tests ensembles. */
 #include "fixture.h"
 
+#include <stdio.h>
 #include <string.h>
+
+#include "replica/recovery.h"
 
 static zk_changes_response_t response;
 
@@ -180,7 +183,6 @@ static void data_of_deleted_znodes_is_shown_where_there_was_never_an_acl(void)
     CU_ASSERT_TRUE(shows(0, ZK_OP_SET_DATA, "/a", "2"));
 }
 
-/* The ACL of a deleted znode is known from its creation, if the answer has that; else its data is kept back. */
 static void data_of_deleted_znodes_needs_the_right_that_they_had(void)
 {
     client_t *bob = client_connect();
@@ -199,12 +201,148 @@ static void data_of_deleted_znodes_needs_the_right_that_they_had(void)
     CU_ASSERT_TRUE(response.changes.items[1].withheld);
     CU_ASSERT_FALSE(response.changes.items[2].withheld);
     CU_ASSERT_EQUAL(follow(bob, "/secret", created), ZK_CODE_OK);
-    CU_ASSERT_TRUE(response.changes.items[0].withheld); /* what is not known is not allowed */
+    CU_ASSERT_TRUE(shows(0, ZK_OP_SET_DATA, "/secret", "word"));
     /* a new znode of that name does not open the old one's data */
     client_create(other, "/secret", "mine", 0);
     CU_ASSERT_EQUAL(follow(other, "/secret", 0), ZK_CODE_OK);
     CU_ASSERT_TRUE(shows(1, ZK_OP_SET_DATA, "/secret", NULL));
     CU_ASSERT_TRUE(shows(3, ZK_OP_CREATE, "/secret", "mine"));
+}
+
+/* As after a start from a snapshot of ZooKeeper, or when more ACLs have gone than are kept. */
+static void forget_former_acls(void)
+{
+    zk_former_acls_forget((zk_former_acls_t *)zk_recovery_former_acls(fixture_replica()),
+                          fixture_logged());
+}
+
+/* Does CLIENT get WORD in a path or as a value, from any zxid on and with answers of any size? */
+static bool is_told(client_t *client, const char *word)
+{
+    bool found = false;
+
+    for (int64_t i = 0; i < 2 * fixture_logged(); i++) {
+        const zk_changes_request_t request = {zk_str("/"), true, i / 2, (int32_t)(i % 2)};
+        int32_t xid = client_send(client, ZK_OP_CHANGES, &zk_record_changes_request, &request);
+
+        (void)fixture_read_changes(0);
+        CU_ASSERT_EQUAL_FATAL(take(client, xid), ZK_CODE_OK);
+        for (int32_t j = 0; j < response.changes.count; j++)
+            found = found || zk_str_equal_c(response.changes.items[j].path, word) ||
+                    zk_str_equal_c(response.changes.items[j].data, word);
+    }
+    return found;
+}
+
+static client_t *connect_bob(void)
+{
+    client_t *bob = client_connect();
+
+    client_auth(bob, "digest", "bob:pw");
+    return bob;
+}
+
+static void a_value_stays_hidden_whatever_happens_to_its_znode(void)
+{
+    client_t *bob = connect_bob();
+    client_t *other = client_connect();
+
+    client_create(bob, "/a", "before", 0);
+    client_create(bob, "/b", "1", 0);
+    client_set_acl(bob, "/a", acl_of_bob(), -1);
+    client_set_acl(bob, "/b", acl_of_bob(), -1);
+    client_set(bob, "/b", "hidden", -1);
+    client_set(bob, "/b", "public", -1);
+    client_delete(bob, "/a", -1);
+    client_set_acl(bob, "/b", acl_open(), -1);
+    CU_ASSERT_FALSE(is_told(other, "before") || is_told(other, "hidden"));
+    client_create(other, "/a", "again", 0);
+    CU_ASSERT_FALSE(is_told(other, "before"));
+    CU_ASSERT_TRUE(is_told(other, "again") && is_told(other, "public"));
+    CU_ASSERT_TRUE(is_told(bob, "before") && is_told(bob, "hidden"));
+    forget_former_acls();
+    CU_ASSERT_FALSE(is_told(other, "before") || is_told(other, "hidden"));
+    CU_ASSERT_TRUE(is_told(other, "again") && is_told(other, "public"));
+    CU_ASSERT_TRUE(is_told(bob, "before") && is_told(bob, "hidden")); /* one answer has all */
+}
+
+static void a_name_stays_hidden_whatever_happens_to_its_parent(void)
+{
+    client_t *bob = connect_bob();
+    client_t *other = client_connect();
+
+    client_create_as(bob, ZK_OP_CREATE, "/a", acl_of_bob(), 0, 0);
+    client_create_as(bob, ZK_OP_CREATE, "/a/x", acl_of_bob(), 0, 0);
+    client_create_as(bob, ZK_OP_CREATE, "/b", acl_of_bob(), 0, 0);
+    client_create_as(bob, ZK_OP_CREATE, "/b/x", acl_of_bob(), 0, 0);
+    client_delete(bob, "/a/x", -1);
+    client_delete(bob, "/b/x", -1);
+    client_delete(bob, "/a", -1);
+    client_set_acl(bob, "/b", acl_open(), -1);
+    CU_ASSERT_FALSE(is_told(other, "/a/x") || is_told(other, "/b/x"));
+    client_create(other, "/a", "", 0);
+    CU_ASSERT_FALSE(is_told(other, "/a/x"));
+    CU_ASSERT_TRUE(is_told(bob, "/a/x") && is_told(bob, "/b/x"));
+    forget_former_acls();
+    CU_ASSERT_FALSE(is_told(other, "/a/x") || is_told(other, "/b/x"));
+}
+
+static void what_cannot_be_judged_is_said_to_be_withheld(void)
+{
+    client_t *client = client_connect();
+    int64_t created;
+
+    client_create(client, "/a", "1", 0);
+    client_create(client, "/a/x", "2", 0);
+    created = fixture_logged();
+    client_set(client, "/a", "3", -1);
+    client_delete(client, "/a/x", -1);
+    client_delete(client, "/a", -1);
+    forget_former_acls();
+    CU_ASSERT_EQUAL(follow(client, "/", created), ZK_CODE_OK);
+    CU_ASSERT_EQUAL_FATAL(response.changes.count, 3);
+    CU_ASSERT_TRUE(shows(0, ZK_OP_SET_DATA, "/a", NULL) && response.changes.items[0].withheld);
+    CU_ASSERT_TRUE(shows(1, ZK_OP_SET_ACL, "/", NULL) && response.changes.items[1].withheld);
+    CU_ASSERT_EQUAL(response.changes.items[1].zxid, created + 2);
+    CU_ASSERT_TRUE(shows(2, ZK_OP_DELETE, "/a", NULL));
+    CU_ASSERT_EQUAL(follow(client, "/", 0), ZK_CODE_OK);
+    CU_ASSERT_TRUE(shows(2, ZK_OP_SET_DATA, "/a", "3") && shows(3, ZK_OP_DELETE, "/a/x", NULL));
+}
+
+static void former_acls_are_bounded_and_tell_what_they_forget(void)
+{
+    zk_acl_table_t *table = zk_acl_table_create();
+    zk_former_acls_t *former = zk_former_acls_create(64 * 1024);
+    zk_acl_vector_t acl = acl_of(ZK_PERM_ALL, "ip", "192.0.2.1");
+    const zk_acl_list_t *list = zk_acl_intern(table, &acl);
+    char text[32];
+    int zxid = 0;
+
+    while (zxid < 2000)
+        zk_former_acls_add(former, zk_str("/lock"), list, ++zxid);
+    CU_ASSERT_TRUE(zk_former_acls_are_known(former, 1));
+    for (int i = 0; i < ZK_FORMER_ACLS_PER_PATH_MAX; i++) {
+        CU_ASSERT_TRUE(zk_former_acls_are_known(former, 1));
+        snprintf(text, sizeof(text), "198.51.100.%d", i);
+        acl = acl_of(ZK_PERM_ALL, "ip", text);
+        zk_former_acls_add(former, zk_str("/lock"), zk_acl_intern(table, &acl), ++zxid);
+    }
+    CU_ASSERT_TRUE(!zk_former_acls_are_known(former, 2000) && zk_former_acls_are_known(former, 2001));
+    while (zxid < 5000) {
+        snprintf(text, sizeof(text), "/%d", zxid);
+        zk_former_acls_add(former, zk_str(text), list, ++zxid);
+    }
+    CU_ASSERT_TRUE(!zk_former_acls_are_known(former, 4000) && zk_former_acls_are_known(former, 4900));
+    CU_ASSERT_EQUAL(zk_former_acls_last_zxid(former), 5000);
+    zk_former_acls_destroy(former);
+    zk_acl_table_destroy(table);
+}
+
+static void a_server_without_feed_does_not_know_the_request(void)
+{
+    fixture_options()->has_no_feed = true;
+    fixture_restart();
+    CU_ASSERT_EQUAL(follow(client_connect(), "/", 0), ZK_CODE_UNIMPLEMENTED);
 }
 
 static const zk_test_t tests[] = {
@@ -221,6 +359,15 @@ static const zk_test_t tests[] = {
      data_of_deleted_znodes_is_shown_where_there_was_never_an_acl},
     {"data of deleted znodes needs the right that they had",
      data_of_deleted_znodes_needs_the_right_that_they_had},
+    {"a value stays hidden whatever happens to its znode",
+     a_value_stays_hidden_whatever_happens_to_its_znode},
+    {"a name stays hidden whatever happens to its parent",
+     a_name_stays_hidden_whatever_happens_to_its_parent},
+    {"what cannot be judged is said to be withheld", what_cannot_be_judged_is_said_to_be_withheld},
+    {"former ACLs are bounded, and tell what they forget",
+     former_acls_are_bounded_and_tell_what_they_forget},
+    {"a server without feed does not know the request",
+     a_server_without_feed_does_not_know_the_request},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_changes, "replica/changes", tests, fixture_setup, fixture_teardown);
