@@ -95,6 +95,7 @@ static apr_status_t find_place(zk_archive_t *archive, apr_pool_t *scratch, zk_no
     place.folder = apr_pstrdup(archive->pool, place.folder);
     place.archived.dir = options->dir;
     place.archived.folder = apr_pstrdup(archive->pool, place.archived.folder);
+    plat_copy_restrict(place.folder, options->snapshot_dir, scratch);
     remove_temporaries(place.folder, scratch);
     archive->place = place;
     archive->plan = zk_archive_plan(place.archived.zxid);

@@ -94,9 +94,7 @@ static apr_status_t write_copy(writer_t *writer, const char *path, zk_records_t 
 
     if (rv != APR_SUCCESS)
         return rv;
-    rv = apr_file_open(&writer->file, writer->temp,
-                       APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY,
-                       APR_FPROT_OS_DEFAULT, scratch);
+    rv = plat_copy_create(&writer->file, writer->temp, 0, path, scratch);
     if (rv != APR_SUCCESS) {
         zk_snapshot_stream_close(source);
         return zk_note(note, rv, "cannot create '%s'", writer->temp);

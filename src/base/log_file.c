@@ -22,6 +22,7 @@ enum { RETRY_MS = 10000 };
 
 struct zk_log_file {
     const char *path;
+    const char *source; /* NULL, or what its lines are about */
     int64_t bytes_max;
     int kept; /* old files */
     int64_t bytes;
@@ -59,6 +60,15 @@ static apr_status_t move(const char *from, const char *to, zk_note_t *note)
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot rename '%s' to '%s'", from, to);
 }
 
+/* Create PATH, if it is missing, as private as SOURCE. */
+static void create(const char *path, const char *source, apr_pool_t *scratch)
+{
+    apr_file_t *file;
+
+    if (plat_copy_create(&file, path, APR_FOPEN_EXCL, source, scratch) == APR_SUCCESS)
+        (void)apr_file_close(file);
+}
+
 /* If there is a file with number 0, give it and the old files the next number, up to the first that is free, or KEPT.
  * A failure leaves a free number, so another attempt replaces nothing. */
 static apr_status_t shift(const char *path, int kept, apr_pool_t *scratch, zk_note_t *note)
@@ -83,7 +93,10 @@ apr_status_t zk_log_file_rotate(const char *path, int64_t bytes_max, int kept, a
     rv = shift(path, kept, scratch, note); /* what an earlier attempt has left */
     if (rv == APR_SUCCESS)
         rv = move(path, numbered(path, 0, scratch), note);
-    return rv == APR_SUCCESS ? shift(path, kept, scratch, note) : rv;
+    if (rv != APR_SUCCESS)
+        return rv;
+    create(path, numbered(path, 0, scratch), scratch);
+    return shift(path, kept, scratch, note);
 }
 
 static void make_parent(const char *path, apr_pool_t *pool)
@@ -111,6 +124,8 @@ static apr_status_t open_again(zk_log_file_t *file, int64_t bytes_max)
         file->untold = note;
     file->retry_ms = rv == APR_SUCCESS ? 0 : plat_monotonic_ms() + RETRY_MS;
     make_parent(file->path, file->file_pool);
+    if (file->source != NULL)
+        create(file->path, file->source, file->file_pool);
     rv = apr_file_open(&file->file, file->path,
                        APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_APPEND, APR_FPROT_OS_DEFAULT,
                        file->file_pool);
@@ -123,10 +138,17 @@ static apr_status_t open_again(zk_log_file_t *file, int64_t bytes_max)
 apr_status_t zk_log_file_open(zk_log_file_t **out, const char *path, int64_t bytes_max, int kept,
                               apr_pool_t *pool, zk_note_t *note)
 {
+    return zk_log_file_open_private(out, path, NULL, bytes_max, kept, pool, note);
+}
+
+apr_status_t zk_log_file_open_private(zk_log_file_t **out, const char *path, const char *source,
+                                      int64_t bytes_max, int kept, apr_pool_t *pool, zk_note_t *note)
+{
     zk_log_file_t *file = apr_pcalloc(pool, sizeof(*file));
     apr_status_t rv;
 
     file->path = apr_pstrdup(pool, path);
+    file->source = apr_pstrdup(pool, source);
     file->bytes_max = bytes_max;
     file->kept = kept;
     *out = file;

@@ -22,6 +22,10 @@ typedef struct zk_log_file zk_log_file_t;
 apr_status_t zk_log_file_open(zk_log_file_t **file, const char *path, int64_t bytes_max, int kept,
                               apr_pool_t *pool, zk_note_t *note);
 
+/* The same; a file that has to be created is as private as the folder SOURCE. */
+apr_status_t zk_log_file_open_private(zk_log_file_t **file, const char *path, const char *source,
+                                      int64_t bytes_max, int kept, apr_pool_t *pool, zk_note_t *note);
+
 /* Append whole lines, from any thread.  A file that cannot be renamed grows on, with a warning. */
 apr_status_t zk_log_file_append(zk_log_file_t *file, const char *bytes, size_t size);
 
@@ -36,7 +40,8 @@ const char *zk_log_file_path(const zk_log_file_t *file);
 void zk_log_file_reopen(zk_log_file_t *file);
 
 /* If file PATH is above BYTES_MAX, rename it to number 1, and numbered ones to the next number, up to
- * KEPT.  These move only after PATH was renamed; if one of them cannot, PATH has number 0 until the next time. */
+ * KEPT.  These move only after PATH was renamed; if one of them cannot, PATH has number 0 until the next time.
+ * An empty PATH with the same mode takes its place. */
 apr_status_t zk_log_file_rotate(const char *path, int64_t bytes_max, int kept, apr_pool_t *scratch,
                                 zk_note_t *note);
 

@@ -22,16 +22,14 @@
 #include "base/decode.h"
 #include "base/plat.h"
 
-apr_status_t zk_config_replace_file(const char *path, const char *text, size_t size,
-                                    apr_pool_t *pool, zk_note_t *note)
+/* Replace PATH by TEXT, which is as private as the file SOURCE. */
+static apr_status_t replace_file(const char *path, const char *source, const char *text, size_t size,
+                                 apr_pool_t *pool, zk_note_t *note)
 {
     const char *fresh = apr_pstrcat(pool, path, ".tmp", NULL);
     apr_file_t *file = NULL;
-    apr_finfo_t info;
     apr_status_t closed;
-    apr_status_t rv = apr_file_open(
-        &file, fresh, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY,
-        APR_FPROT_OS_DEFAULT, pool);
+    apr_status_t rv = plat_copy_create(&file, fresh, 0, source, pool);
 
     if (rv == APR_SUCCESS)
         rv = apr_file_write_full(file, text, size, NULL);
@@ -41,8 +39,6 @@ apr_status_t zk_config_replace_file(const char *path, const char *text, size_t s
         closed = apr_file_close(file);
         rv = rv != APR_SUCCESS ? rv : closed;
     }
-    if (rv == APR_SUCCESS && apr_stat(&info, path, APR_FINFO_PROT, pool) == APR_SUCCESS)
-        (void)apr_file_perms_set(fresh, info.protection); /* not every system has them */
     if (rv == APR_SUCCESS)
         rv = plat_file_replace(fresh, path);
     if (rv == APR_SUCCESS)
@@ -51,11 +47,17 @@ apr_status_t zk_config_replace_file(const char *path, const char *text, size_t s
     return zk_note(note, rv, "cannot write '%s'", path);
 }
 
-/* The same, and make the new name durable. */
-static apr_status_t write_file(const char *path, const char *text, size_t size, apr_pool_t *pool,
-                               zk_note_t *note)
+apr_status_t zk_config_replace_file(const char *path, const char *text, size_t size,
+                                    apr_pool_t *pool, zk_note_t *note)
 {
-    apr_status_t rv = zk_config_replace_file(path, text, size, pool, note);
+    return replace_file(path, path, text, size, pool, note);
+}
+
+/* Replace PATH, a file of CONFIG, and make the new name durable. */
+static apr_status_t write_file(const zk_config_t *config, const char *path, const char *text,
+                               size_t size, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_status_t rv = replace_file(path, config->file, text, size, pool, note);
 
     if (rv != APR_SUCCESS)
         return rv;
@@ -63,6 +65,17 @@ static apr_status_t write_file(const char *path, const char *text, size_t size, 
                pool, path, (apr_size_t)(apr_filepath_name_get(path) - path))) == APR_SUCCESS
                ? APR_SUCCESS
                : zk_note(note, APR_EGENERAL, "cannot make '%s' durable", path);
+}
+
+/* The same for a list of servers, which also is as private as the dynamic file of the start. */
+static apr_status_t write_list(const zk_config_t *config, const char *path, const char *text,
+                               apr_pool_t *pool, zk_note_t *note)
+{
+    apr_status_t rv = write_file(config, path, text, strlen(text), pool, note);
+
+    if (rv == APR_SUCCESS && config->dynamic_config_file != NULL)
+        plat_copy_restrict(path, config->dynamic_config_file, pool);
+    return rv;
 }
 
 static int compare_lines(const void *a, const void *b)
@@ -156,11 +169,11 @@ static apr_status_t name_dynamic(const zk_config_t *config, const char *path, bo
             *at = '/';
     zk_buffer_printf(&out, "dynamicConfigFile=%s\n", zk_properties_escape(name, pool));
     if (lists_servers)
-        rv = write_file(apr_pstrcat(pool, config->file, ".bak", NULL), whole, whole_size, pool,
-                        note);
-    if (rv == APR_SUCCESS)
-        rv = write_file(config->file, (const char *)zk_buffer_bytes(&out), zk_buffer_size(&out),
+        rv = write_file(config, apr_pstrcat(pool, config->file, ".bak", NULL), whole, whole_size,
                         pool, note);
+    if (rv == APR_SUCCESS)
+        rv = write_file(config, config->file, (const char *)zk_buffer_bytes(&out),
+                        zk_buffer_size(&out), pool, note);
     zk_buffer_free(&out);
     return rv;
 }
@@ -186,7 +199,7 @@ apr_status_t zk_config_save_servers(const zk_config_t *config, const zk_server_l
         return APR_SUCCESS;
     path = name_beside(
         config, apr_psprintf(pool, "%" APR_UINT64_T_HEX_FMT, (apr_uint64_t)servers->version), pool);
-    rv = write_file(path, text, strlen(text), pool, note);
+    rv = write_list(config, path, text, pool, note);
     return rv == APR_SUCCESS
                ? name_dynamic(config, path, self != NULL && self->client_port >= 0, pool, note)
                : rv;
@@ -204,7 +217,7 @@ apr_status_t zk_config_save_next(const zk_config_t *config, const zk_server_list
     path = name_beside(config, "next", pool);
     if (next != NULL) {
         text = sort_lines(next, true, pool);
-        return write_file(path, text, strlen(text), pool, note);
+        return write_list(config, path, text, pool, note);
     }
     rv = apr_file_remove(path, pool);
     return rv == APR_SUCCESS || APR_STATUS_IS_ENOENT(rv)

@@ -251,9 +251,9 @@ void zk_store_describe(zk_store_t **store, const zk_store_options_t *options, ap
     *store = made;
 }
 
-/* Make sure that DIR exists. */
-static apr_status_t ensure_directory(const char *dir, const char *parent, bool autocreate,
-                                     apr_pool_t *scratch, zk_note_t *note)
+/* Make sure that DIR exists; a new one is as private as the directory LIKE. */
+static apr_status_t ensure_directory(const char *dir, const char *parent, const char *like,
+                                     bool autocreate, apr_pool_t *scratch, zk_note_t *note)
 {
     apr_finfo_t info;
     apr_status_t rv = apr_stat(&info, dir, APR_FINFO_TYPE, scratch);
@@ -270,6 +270,7 @@ static apr_status_t ensure_directory(const char *dir, const char *parent, bool a
     rv = apr_dir_make_recursive(dir, APR_FPROT_OS_DEFAULT, scratch);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot create directory '%s'", dir);
+    plat_copy_restrict(dir, like, scratch);
     rv = plat_dir_sync(parent);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot sync directory '%s'", parent);
@@ -378,13 +379,13 @@ apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options
     apr_pool_create(&own, pool);
     apr_pool_create(&scratch, own);
     zk_store_describe(&made, options, own);
-    rv = ensure_directory(made->snapshot_dir, made->options.data_dir, options->autocreate_dirs,
-                          scratch, note);
+    rv = ensure_directory(made->snapshot_dir, made->options.data_dir, made->log_dir,
+                          options->autocreate_dirs, scratch, note);
     if (rv == APR_SUCCESS)
         rv = zk_store_find_lost_logs(made, scratch, note);
     if (rv == APR_SUCCESS)
-        rv = ensure_directory(made->log_dir, made->log_parent, options->autocreate_dirs, scratch,
-                              note);
+        rv = ensure_directory(made->log_dir, made->log_parent, made->snapshot_dir,
+                              options->autocreate_dirs, scratch, note);
     if (rv == APR_SUCCESS) {
         made->separate = !is_same_directory(made->snapshot_dir, made->log_dir, scratch);
         rv = zk_store_check_misplaced(made, scratch, note);

@@ -44,9 +44,7 @@ static apr_status_t open_output(output_t *output, const char *path, zk_compressi
     apr_status_t rv;
 
     output->path = path;
-    rv = apr_file_open(&output->file, path,
-                       APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY,
-                       APR_FPROT_UREAD | APR_FPROT_UWRITE, pool); /* it has every secret */
+    rv = plat_copy_create(&output->file, path, 0, NULL, pool);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot create '%s'", path);
     output->pack = zk_snapshot_pack_create(output->file, compression, NULL, pool);

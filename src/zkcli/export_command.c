@@ -53,10 +53,10 @@ static bool open_file(zk_shell_t *shell, export_t *export)
         return true;
     if (!is_special(shell, export->name))
         export->part = apr_pstrcat(shell->scratch, export->name, ".part", NULL);
-    export->rv =
-        apr_file_open(&export->file, export->part != NULL ? export->part : export->name,
-                      APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY,
-                      APR_FPROT_UREAD | APR_FPROT_UWRITE, shell->scratch); /* data may be secret */
+    export->rv = export->part != NULL
+                     ? plat_copy_create(&export->file, export->part, 0, NULL, shell->scratch)
+                     : apr_file_open(&export->file, export->name, APR_FOPEN_WRITE | APR_FOPEN_BINARY,
+                                     APR_FPROT_OS_DEFAULT, shell->scratch);
     return export->rv == APR_SUCCESS;
 }
 

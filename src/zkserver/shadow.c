@@ -245,6 +245,8 @@ static apr_status_t make_place(shadow_t *shadow, zk_note_t *note)
                        "'%s' is not empty, and not from an earlier `shadow`: --data needs a "
                        "directory of its own",
                        given);
+    if (rv == APR_SUCCESS)
+        plat_copy_restrict(shadow->data_dir, NULL, pool);
     return rv;
 }
 

@@ -86,8 +86,10 @@ static apr_status_t write_file(zk_past_t *past, const char *file, apr_pool_t *po
     int64_t bytes;
     apr_status_t rv = apr_dir_make(dir, APR_FPROT_OS_DEFAULT, pool);
 
-    if (rv == APR_SUCCESS)
+    if (rv == APR_SUCCESS) {
+        plat_copy_restrict(dir, NULL, pool);
         rv = apr_dir_make(below, APR_FPROT_OS_DEFAULT, pool);
+    }
     if (rv != APR_SUCCESS) {
         (void)apr_dir_remove(dir, pool);
         return zk_note(note, rv, "cannot create folder '%s', in which the file is written", dir);
@@ -97,6 +99,7 @@ static apr_status_t write_file(zk_past_t *past, const char *file, apr_pool_t *po
     if (rv == APR_SUCCESS)
         rv = verify(path, past->zxid, pool, note);
     if (rv == APR_SUCCESS) {
+        plat_copy_restrict(path, NULL, pool);
         rv = apr_file_rename(path, file, pool);
         if (rv != APR_SUCCESS)
             zk_note(note, rv, "cannot create '%s'", file);
@@ -272,6 +275,7 @@ int zk_tool_restore_backup(zk_tool_t *tool, const char *file, const char *dir, b
     }
     epoch = new_epoch(&last);
     rv = apr_dir_make_recursive(below, APR_FPROT_OS_DEFAULT, tool->pool);
+    plat_copy_restrict(below, file, tool->pool);
     if (rv != APR_SUCCESS)
         zk_note(&note, rv, "cannot create folder '%s'", below);
     else

@@ -32,6 +32,7 @@
 enum { ID_MAX = 255, IDS_MAX = 32 };
 
 typedef struct job {
+    const char *source; /* a file that is read: what is written is as private */
     zk_tool_t *tool;
     const char *at;
     const char *to;
@@ -129,6 +130,7 @@ static apr_status_t write_files(job_t *job, const char *dir, apr_pool_t *pool, z
     rv = apr_dir_make_recursive(zk_store_snapshot_dir(store), APR_FPROT_OS_DEFAULT, pool);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot create '%s'", zk_store_snapshot_dir(store));
+    plat_copy_restrict(zk_store_snapshot_dir(store), job->source, pool);
     rv = zk_past_save(job->past, store, job->epoch << 32, &path, &bytes, pool, note);
     if (rv == APR_SUCCESS)
         rv = zk_epoch_save(store, "acceptedEpoch", job->epoch, pool, note);
@@ -230,6 +232,8 @@ static apr_status_t load(job_t *job, const apr_array_header_t *words, zk_note_t 
 
     if (rv != APR_SUCCESS)
         return rv;
+    if (history->snapshots_count > 0)
+        job->source = history->snapshots[history->snapshots_count - 1].path;
     zk_tool_progress_begin(&progress, job->tool, history);
     rv = zk_tool_open_past(&job->past, history, "--at", job->at, "/", pool, note);
     if (rv == APR_SUCCESS)

@@ -190,10 +190,8 @@ static bool open_output(txnlog_job_t *job)
     uint8_t header[ZK_TXNLOG_HEADER_BYTES];
     apr_status_t rv;
 
-    rv = apr_file_open(&job->file, job->output,
-                       APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY |
-                           APR_FOPEN_BUFFERED,
-                       APR_FPROT_OS_DEFAULT, job->tool->pool);
+    rv = plat_copy_create(&job->file, job->output, APR_FOPEN_BUFFERED, job->words.file,
+                          job->tool->pool);
     if (rv != APR_SUCCESS) {
         zk_note(&job->note, rv, "cannot create '%s'", job->output);
         job->output = NULL;

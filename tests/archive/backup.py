@@ -8,6 +8,7 @@
  2. The file has the compression of its name, whatever the server uses.
  3. A connection that breaks, or delivers a damaged byte, and a server that is killed leave no file.
  4. An existing file stays unless -o is given; who may not read everything gets nothing; a Java server cannot.
+ 5. Backups, exports, the archive, restored data and the audit log are closed to those who cannot read the data.
 """
 import argparse
 import os
@@ -209,6 +210,37 @@ def files_and_secrets_are_kept(backup, path):
         expect(done.returncode == 0 and (backup.home / "secret").exists(), "the superuser gets: " + done.stderr)
 
 
+def open_files(path):
+    """The files at or below PATH that its group or others can get to and read."""
+    if path.is_dir():
+        return [file for below in path.iterdir() for file in open_files(below)] if path.stat().st_mode & 0o011 else []
+    return [path] if path.stat().st_mode & 0o044 else []
+
+
+def copies_are_as_private_as_the_data(backup, path):
+    data, out = backup.home / "data", backup.home / "out"
+    data.mkdir(0o700)
+    (out / "archive").mkdir(parents=True)
+    for stale in ("by-zkcli.part", "export.part"):
+        (out / stale).write_text("of a command that was killed")
+    cfg = {"dataDir": data, "dataLogDir": out / "logs", "archive.dir": out / "archive", "audit.enable": "true",
+           "audit.file": out / "audit.log"}
+    with servers.Server(path, cfg={key: str(value) for key, value in cfg.items()}) as server:
+        session(server).call(1, CREATE, wire.create("/a", b"secret"))
+        backup.run(server.port, out / "by-zkcli")
+        subprocess.run(backup.command(server.port, "export", "/a", out / "export"), capture_output=True, check=True)
+        expect(wait_for(lambda: list(out.glob("archive/*/log.1.gz"))), "nothing is archived")
+    log = data / "log.1"
+    log.write_bytes((out / "logs/version-2/log.1").read_bytes())
+    log.chmod(0o600)
+    for words in (["backup", out / "by-zktool", data, out / "logs"], ["restore", out / "by-zktool", out / "restored"],
+                  ["restore", "--at", "0x2", "--to", out / "at", data, out / "logs"], ["txnlog", "-r", "-y", log]):
+        done = subprocess.run([*backup.tool, *map(str, words)], capture_output=True, text=True, check=False)
+        expect(done.returncode == 0, "%s: %s" % (words, done.stderr))
+    found = open_files(out) + open_files(data / "log.1.fixed") + open_files(next(out.glob("archive/*/log.1.gz")))
+    expect(not found, "others can read %s" % [str(file.relative_to(backup.home)) for file in found])
+
+
 def a_java_server_cannot(backup, _):
     try:
         servers.check_available("java")
@@ -221,7 +253,8 @@ def a_java_server_cannot(backup, _):
 
 
 CASES = (it_has_all_that_was_acknowledged, every_member_has_what_another_acknowledged, its_name_says_the_compression,
-         a_broken_transfer_leaves_no_file, files_and_secrets_are_kept, a_java_server_cannot)
+         a_broken_transfer_leaves_no_file, files_and_secrets_are_kept, copies_are_as_private_as_the_data,
+         a_java_server_cannot)
 
 
 def main():
@@ -230,6 +263,7 @@ def main():
     parser.add_argument("--only", default="", metavar="WORD")
     options = parser.parse_args()
     path = os.path.abspath(options.server)
+    os.umask(0o022)
     failed = 0
     for case in CASES:
         if options.only not in case.__name__:

@@ -68,6 +68,28 @@ static void the_list_moves_to_a_file_of_its_own(void)
     CU_ASSERT_EQUAL(load_again()->servers->version, 0x10000000b);
 }
 
+static void the_files_beside_zoo_cfg_are_as_private(void)
+{
+    static const char *const names[] = {"zoo.cfg", "zoo.cfg.bak", "zoo.cfg.dynamic.10000000a",
+                                        "zoo.cfg.dynamic.next"};
+    const apr_fileperms_t mode = APR_FPROT_UREAD | APR_FPROT_UWRITE | APR_FPROT_GWRITE;
+    const zk_server_list_t *list = zk_test_servers(LIST "version=10000000a");
+    zk_config_t *config = load(LIST);
+    apr_finfo_t info;
+    size_t i;
+
+    if (apr_file_perms_set(zk_test_path("zoo.cfg"), mode) != APR_SUCCESS)
+        return; /* Windows has no modes */
+    CU_ASSERT_EQUAL_FATAL(zk_config_load_file(config, zk_test_path("zoo.cfg"), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_config_save_servers(config, list, zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_config_save_next(config, list, zk_test_pool(), &note), APR_SUCCESS);
+    for (i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        CU_ASSERT_EQUAL_FATAL(apr_stat(&info, zk_test_path(names[i]), APR_FINFO_PROT, zk_test_pool()),
+                              APR_SUCCESS);
+        CU_ASSERT_EQUAL(info.protection, mode);
+    }
+}
+
 /* The name of the dynamic file was written as UTF-8 and read as Latin-1, so no server started again. */
 static void the_directory_may_have_letters_beyond_ascii(void)
 {
@@ -125,6 +147,7 @@ static void a_directory_that_cannot_be_written_is_named(void)
 }
 
 static const zk_test_t tests[] = {
+    {"the files beside zoo.cfg are as private", the_files_beside_zoo_cfg_are_as_private},
     {"the list moves to a file of its own", the_list_moves_to_a_file_of_its_own},
     {"the directory may have letters beyond ASCII", the_directory_may_have_letters_beyond_ascii},
     {"a client port outside the list stays", a_client_port_outside_the_list_stays},
