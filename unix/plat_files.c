@@ -8,11 +8,17 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
+#ifdef __linux__
+#include <sys/sysmacros.h>
+#endif
 
 #include <apr_portable.h>
+#include <apr_strings.h>
 
 #include "base/status.h"
 
@@ -146,6 +152,34 @@ apr_status_t plat_file_preallocate(apr_file_t *file, int64_t bytes)
 apr_status_t plat_file_replace(const char *from, const char *to)
 {
     return rename(from, to) != 0 ? errno : APR_SUCCESS;
+}
+
+const char *plat_mount_type(const char *path, apr_pool_t *pool)
+{
+    const char *type = "";
+#ifdef __linux__
+    struct stat info;
+    FILE *mounts = stat(path, &info) == 0 ? fopen("/proc/self/mountinfo", "re") : NULL;
+    char *line = NULL;
+    size_t room = 0;
+
+    if (mounts == NULL)
+        return type;
+    while (*type == '\0' && getline(&line, &room, mounts) > 0) { /* ID PARENT MAJOR:MINOR ... - TYPE ... */
+        const char *rest = strstr(line, " - ");
+        unsigned high, low;
+
+        if (rest != NULL && sscanf(line, "%*u %*u %u:%u", &high, &low) == 2 &&
+            makedev(high, low) == info.st_dev)
+            type = apr_pstrmemdup(pool, rest + 3, strcspn(rest + 3, " "));
+    }
+    free(line);
+    fclose(mounts);
+#else
+    (void)path;
+    (void)pool;
+#endif
+    return type;
 }
 
 apr_status_t plat_disk_space(const char *path, int64_t *free_bytes, int64_t *total_bytes)

@@ -146,6 +146,13 @@ apr_status_t plat_file_replace(const char *from, const char *to)
     return rv;
 }
 
+const char *plat_mount_type(const char *path, apr_pool_t *pool)
+{
+    (void)path;
+    (void)pool;
+    return "";
+}
+
 apr_status_t plat_disk_space(const char *path, int64_t *free_bytes, int64_t *total_bytes)
 {
     wchar_t *name = plat_win_wide_path(path);

@@ -91,15 +91,19 @@ apr_status_t plat_file_preallocate(apr_file_t *file, int64_t bytes);
  * a second. */
 apr_status_t plat_file_replace(const char *from, const char *to);
 
-/* Create file PATH for a copy of what the file or folder SOURCE holds, and open it for writing with FLAGS added.  Nobody
- * can read it who cannot read SOURCE; beside a file SOURCE it has that one's mode and owner.  SOURCE NULL: it came from a
- * server, and is for this user alone.  A SOURCE that is missing sets no limit.  A file PATH that exists is replaced,
- * unless FLAGS has APR_FOPEN_EXCL.  Windows has less: see win/plat_privacy.c. */
+/* Create file PATH for a copy of what the file or folder SOURCE holds, and open it for writing with FLAGS added.
+ * Nobody can read it who cannot read SOURCE; beside a file SOURCE it has that one's mode and owner.  SOURCE NULL: it
+ * came from a server, and is for this user alone.  A SOURCE that is missing sets no limit.  A file PATH that exists is
+ * replaced, unless FLAGS has APR_FOPEN_EXCL.  Windows has less: see win/plat_privacy.c. */
 apr_status_t plat_copy_create(apr_file_t **file, const char *path, apr_int32_t flags,
                               const char *source, apr_pool_t *pool);
 
 /* Close the existing file or folder PATH to those who cannot read SOURCE, by the same rule. */
 void plat_copy_restrict(const char *path, const char *source, apr_pool_t *scratch);
+
+/* The type of the file system that holds PATH, such as "ext4" or "fuse.rclone", in POOL; "" where the system does not
+ * tell, which is everywhere but on Linux. */
+const char *plat_mount_type(const char *path, apr_pool_t *pool);
 
 /* Bytes that this user may still write to the file system that holds PATH, and its size. */
 apr_status_t plat_disk_space(const char *path, int64_t *free_bytes, int64_t *total_bytes);
