@@ -119,6 +119,9 @@ const char *zk_http_query(const zk_http_exchange_t *exchange, const char *key, s
 /* The first header NAME, in any case; NULL: none. */
 const char *zk_http_header(const zk_http_exchange_t *exchange, const char *name);
 
+/* The last one: of a list that each proxy adds to, the part that the nearest one wrote. */
+const char *zk_http_last_header(const zk_http_exchange_t *exchange, const char *name);
+
 /* The address of the client in digits. */
 const char *zk_http_client(const zk_http_exchange_t *exchange);
 

@@ -150,6 +150,9 @@ int zk_http_read_head(zk_http_exchange_t *exchange, zk_http_head_t *head);
  * False: a bad escape, an escaped NUL, or no UTF-8. */
 bool zk_http_decode(char *out, const char *text, size_t size, bool is_query);
 
+/* Do the headers of EXCHANGE have one meaning (RFC 9112)?  If not, it is answered. */
+bool zk_http_check_headers(zk_http_exchange_t *exchange);
+
 /* Free the texts. */
 void zk_http_free_texts(zk_http_exchange_t *exchange);
 

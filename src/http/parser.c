@@ -76,9 +76,14 @@ static int on_value(llhttp_t *llhttp, const char *bytes, size_t size)
 static int on_value_end(llhttp_t *llhttp)
 {
     zk_http_parser_t *parser = llhttp->data;
+    zk_buffer_t *fields = &parser->fields;
 
-    if (parser->wants_value)
-        zk_buffer_append(&parser->fields, "", 1);
+    if (!parser->wants_value)
+        return 0;
+    /* llhttp leaves blanks at the end; the NUL of the name ends this loop. */
+    while (memchr(" \t", zk_buffer_bytes(fields)[zk_buffer_size(fields) - 1], 2) != NULL)
+        fields->length--;
+    zk_buffer_append(fields, "", 1);
     parser->wants_value = false;
     return 0;
 }

@@ -179,6 +179,39 @@ const char *zk_http_query(const zk_http_exchange_t *exchange, const char *key, s
     return find(&exchange->query, key, index, is_same_key);
 }
 
+const char *zk_http_last_header(const zk_http_exchange_t *exchange, const char *name)
+{
+    const char *last = NULL;
+    const char *value;
+
+    for (size_t i = 0; (value = find(&exchange->fields, name, i, is_same_name)) != NULL; i++)
+        last = value;
+    return last;
+}
+
+bool zk_http_check_headers(zk_http_exchange_t *exchange)
+{
+    static const char *const single[] = {"Host", "Origin", "Authorization", "Transfer-Encoding"};
+    const char *coding = zk_http_header(exchange, "Transfer-Encoding");
+    const char *host = zk_http_header(exchange, "Host");
+
+    for (size_t i = 0; i < sizeof(single) / sizeof(single[0]); i++) {
+        if (find(&exchange->fields, single[i], 1, is_same_name) == NULL)
+            continue;
+        zk_http_refuse(exchange, 400, "The request has more than one %s header", single[i]);
+        return false;
+    }
+    if (host != NULL && strpbrk(host, " \t/\\@?#") != NULL)
+        zk_http_refuse(exchange, 400, "The Host header is no name or address with a port");
+    else if (coding != NULL && exchange->is_old)
+        zk_http_refuse(exchange, 400, "HTTP/1.0 has no Transfer-Encoding");
+    else if (coding != NULL && !is_same_name(coding, "chunked"))
+        zk_http_refuse(exchange, 501, "The only Transfer-Encoding that is served is chunked");
+    else
+        return true;
+    return false;
+}
+
 const char *zk_http_header(const zk_http_exchange_t *exchange, const char *name)
 {
     return find(&exchange->fields, name, 0, is_same_name);

@@ -74,7 +74,7 @@ void zk_http_dispatch(zk_http_exchange_t *exchange, const char *method)
     zk_buffer_t list = ZK_BUFFER_INIT;
 
     exchange->method = find_method(method); /* first: HEAD decides about the answer's body */
-    if (!zk_http_guard(exchange))
+    if (!zk_http_check_headers(exchange) || !zk_http_guard(exchange))
         return;
     route = find_route(exchange->http, exchange);
     if (route == NULL) {

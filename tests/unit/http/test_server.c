@@ -111,6 +111,20 @@ static void bad_requests_are_refused(void)
              "HTTP/1.1 431 ");
 }
 
+static void headers_have_one_meaning(void)
+{
+    HTTP_HAS(http_ask("GET /echo HTTP/1.1\r\nHost: 127.0.0.1 \t\r\nA: \r\nConnection: close\r\n\r\n"),
+             "HTTP/1.1 200 ");
+    HTTP_HAS(http_ask("GET /echo HTTP/1.1\r\nHost: a\r\n" CLOSE), "more than one Host");
+    HTTP_HAS(http_ask("GET /echo HTTP/1.1\r\nAuthorization: a\r\nauthorization: b\r\n" CLOSE),
+             "HTTP/1.1 400 ");
+    HTTP_HAS(http_ask("GET /echo HTTP/1.1\r\nHost: a/b.org\r\nConnection: close\r\n\r\n"),
+             "HTTP/1.1 400 ");
+    HTTP_HAS(http_ask("GET /echo HTTP/1.1\r\nTransfer-Encoding: gzip, chunked\r\n" CLOSE "0\r\n\r\n"),
+             "HTTP/1.1 501 ");
+    HTTP_HAS(http_ask("GET /echo HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"), " 400 ");
+}
+
 static void other_methods_are_refused(void)
 {
     const char *answer = http_ask("DELETE /echo HTTP/1.1\r\n" CLOSE);
@@ -175,7 +189,8 @@ static const zk_test_t tests[] = {{"a request is answered", a_request_is_answere
                                   {"the answer to HEAD has no body", head_has_no_body},
                                   {"HTTP/1.0 is served", old_clients_are_served},
                                   {"bad requests are refused", bad_requests_are_refused},
-                                  {"other methods are refused", other_methods_are_refused},
+                                  {"headers have one meaning", headers_have_one_meaning},
+    {"other methods are refused", other_methods_are_refused},
                                   {"a body comes in parts", a_body_comes_in_parts},
                                   {"long bodies are refused", long_bodies_are_refused},
                                   {"idle connections make room", idle_connections_make_room},
