@@ -1,26 +1,53 @@
 /* show.c -- shows the text of zoo.cfg without its secrets.
  *
- * The text is shown as it is, comments included, with *** in place of the values of some keys.  A comment may hold a
- * password that was in use before, so a key there counts as well. */
+ * The text is shown as it is, comments included, with *** in place of some values.  A value is shown only if its key is
+ * one that this server knows, and does not have the form of a secret: a mistyped key hides its value too.  A comment
+ * may hold a password that was in use before, so a key there counts as well. */
 #include "config/config_internal.h"
 
 #include <string.h>
+#include <apr_cstr.h>
 #include <apr_strings.h>
 
-static bool ends_with(const char *text, const char *end)
-{
-    size_t size = strlen(text);
+static const char *const prefixes[] = {
+#define ZK_CONFIG_KNOWN_PREFIX(prefix) prefix,
+#include "config/config.def"
+};
 
-    return size >= strlen(end) && zk_value_same_word(text + size - strlen(end), end);
+static bool is_among(char c, const char *set)
+{
+    return c != '\0' && strchr(set, c) != NULL;
 }
 
-static bool is_secret(const char *key)
+static bool begins_with(const char *at, const char *stop, const char *word)
 {
-    static const char *const endings[] = {"password", "passwd", "secret", "superDigest", "token"};
+    size_t size = strlen(word);
 
-    for (size_t i = 0; i < sizeof(endings) / sizeof(endings[0]); i++)
-        if (ends_with(key, endings[i]))
-            return true;
+    return (size_t)(stop - at) >= size && apr_cstr_casecmpn(at, word, size) == 0;
+}
+
+/* Does the word from AT to STOP name a secret, and not the file that holds one? */
+static bool names_secret(const char *at, const char *stop)
+{
+    static const char *const stems[] = {"pass",       "pasw",        "pwd",        "secret", "token",
+                                        "credential", "superDigest", "jaas.config"};
+
+    if (stop - at > 4 && (begins_with(stop - 4, stop, "path") || begins_with(stop - 4, stop, "file")))
+        return false;
+    for (; at < stop; at++)
+        for (size_t i = 0; i < sizeof(stems) / sizeof(stems[0]); i++)
+            if (begins_with(at, stop, stems[i]))
+                return true;
+    return false;
+}
+
+/* Is NAME accepted only for how it begins?  Then the rest may be mistyped, unless it is the user's choice. */
+static bool has_unknown_end(const char *name)
+{
+    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
+        if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)
+            return strcmp(prefixes[i], "authProvider.") != 0 &&
+                   strcmp(prefixes[i], "superUser.") != 0;
     return false;
 }
 
@@ -28,12 +55,20 @@ bool zk_config_may_show(const char *key)
 {
     size_t prefix = strlen(ZK_CONFIG_PROPERTY_PREFIX);
     const char *name = strncmp(key, ZK_CONFIG_PROPERTY_PREFIX, prefix) == 0 ? key + prefix : key;
+    const config_key_t *row = zk_config_key_find(name);
     const char *effective;
+    config_name_t kind;
 
-    if (is_secret(name))
+    if (row != NULL && row->type != CONFIG_TYPE_TEXT)
+        return true; /* a number, a switch, a path */
+    if (names_secret(name, name + strlen(name)))
         return false;
-    return zk_config_key_find(name) != NULL || zk_server_list_is_key(name) ||
-           zk_config_name_find(name, &effective) != CONFIG_NAME_UNKNOWN;
+    if (row != NULL)
+        return true;
+    if (zk_server_list_is_key(name)) /* only by how it begins */
+        return is_among(name[strlen(name) - 1], "0123456789");
+    kind = zk_config_name_find(name, &effective);
+    return kind != CONFIG_NAME_UNKNOWN && (kind != CONFIG_NAME_KNOWN || !has_unknown_end(name));
 }
 
 /* The end of the line that begins at AT, before its line end. */
@@ -61,28 +96,75 @@ static bool is_continued(const char *at, const char *stop)
     return count % 2 == 1;
 }
 
-/* Find in the line from AT to STOP where its value begins, and whether that may be shown. */
-static bool may_show_line(const char *at, const char *stop, const char **value, apr_pool_t *pool)
-{
-    const char *key;
+#define BLANKS " \t\f"
+#define SEPARATORS "=:" BLANKS
 
-    while (at < stop && strchr(" \t\f#!", *at) != NULL)
+static const char *skip(const char *at, const char *stop, const char *set)
+{
+    while (at < stop && is_among(*at, set))
         at++;
-    key = at;
-    while (at < stop && strchr("=: \t\f", *at) == NULL)
-        at += *at == '\\' && stop - at > 1 ? 2 : 1;
-    *value = at;
-    while (*value < stop && strchr("=: \t\f", **value) != NULL)
-        (*value)++;
-    return *value == stop || zk_config_may_show(apr_pstrmemdup(pool, key, (apr_size_t)(at - key)));
+    return at;
 }
 
-/* A comment is shown unless it sets a secret. */
-static bool is_harmless_comment(const char *at, const char *stop)
+static const char *word_end(const char *at, const char *stop)
 {
-    while (at < stop && strchr(" \t\f", *at) != NULL)
-        at++;
-    return at < stop && (*at == '#' || *at == '!') && memchr(at, '=', (size_t)(stop - at)) == NULL;
+    while (at < stop && !is_among(*at, SEPARATORS))
+        at += *at == '\\' && stop - at > 1 ? 2 : 1;
+    return at;
+}
+
+static bool is_comment(const char *at, const char *stop)
+{
+    at = skip(at, stop, BLANKS);
+    return at < stop && is_among(*at, "#!");
+}
+
+/* Where the text from AT to STOP goes on after the first word that names a secret; STOP: there is none. */
+static const char *after_secret_word(const char *at, const char *stop)
+{
+    while (at < stop) {
+        const char *word = at;
+
+        at = word_end(word, stop);
+        if (names_secret(word, at))
+            return skip(at, stop, SEPARATORS);
+        at = skip(at, stop, SEPARATORS);
+    }
+    return stop;
+}
+
+/* Where the part begins that is hidden of the setting or comment from AT to STOP; STOP: all is shown.  Even a line that
+ * may be shown can have a secret further on: in prose, or because a backslash has joined two settings. */
+static const char *find_hidden(const char *at, const char *stop, apr_pool_t *pool)
+{
+    const char *key = skip(at, stop, BLANKS "#!");
+    const char *key_end = word_end(key, stop);
+    const char *value = skip(key_end, stop, SEPARATORS);
+    bool is_prose = is_comment(at, stop) && memchr(key, '=', (size_t)(stop - key)) == NULL &&
+                    memchr(key, '.', (size_t)(key_end - key)) == NULL;
+
+    if (is_prose)
+        return after_secret_word(key, stop);
+    if (zk_config_may_show(apr_pstrmemdup(pool, key, (apr_size_t)(key_end - key))))
+        return after_secret_word(value, stop);
+    /* A word alone may be a password that has slipped into a line of its own. */
+    return key_end == stop && !is_comment(at, stop) ? key : value;
+}
+
+/* The end of what belongs to the line at AT.  A backslash continues a setting, also one that is commented out; a
+ * setting after a comment is one of its own. */
+static const char *entry_end(const char *at, const char *end)
+{
+    const char *stop = line_end(at, end);
+    bool in_comment = is_comment(at, stop);
+
+    while (is_continued(at, stop) && stop < end) {
+        at = next_line(stop, end);
+        if (in_comment && !is_comment(at, line_end(at, end)))
+            break;
+        stop = line_end(at, end);
+    }
+    return stop;
 }
 
 const char *zk_config_show_text(const zk_config_t *config, apr_pool_t *pool)
@@ -96,22 +178,13 @@ const char *zk_config_show_text(const zk_config_t *config, apr_pool_t *pool)
         return NULL;
     end = at + zk_str_size(config->text);
     while (at < end) {
-        const char *start = at;
-        const char *stop = line_end(at, end);
-        const char *value;
-        bool is_shown = is_harmless_comment(at, stop) || may_show_line(at, stop, &value, pool);
+        const char *stop = entry_end(at, end);
+        const char *hidden = find_hidden(at, stop, pool);
 
-        while (is_continued(at, stop) && stop < end) {
-            at = next_line(stop, end);
-            stop = line_end(at, end);
-        }
+        zk_buffer_append(&shown, at, (size_t)(hidden - at));
+        if (hidden < stop)
+            zk_buffer_append(&shown, "***", 3);
         at = next_line(stop, end);
-        if (is_shown) {
-            zk_buffer_append(&shown, start, (size_t)(at - start));
-            continue;
-        }
-        zk_buffer_append(&shown, start, (size_t)(value - start));
-        zk_buffer_append(&shown, "***", 3);
         zk_buffer_append(&shown, stop, (size_t)(at - stop));
     }
     text = apr_pstrmemdup(pool, (const char *)zk_buffer_bytes(&shown), zk_buffer_size(&shown));

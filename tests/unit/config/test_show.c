@@ -27,12 +27,32 @@ static void secrets_are_replaced_by_stars(void)
                                   "#ssl.keyStore.password = ***\nmy.own.key=***\n"));
 }
 
+static void secrets_are_found_by_their_form(void)
+{
+    const char *text;
+
+    config_accepted("ssl.keyStore.pasword=hidden\nssl.keyStore.pw=hidden\nkerberos.kennwort hidden\n"
+                    "#ssl.trustStore.password: hidden\n! ssl.keyStore.pw hidden\n"
+                    "# the old password was hidden\n#tickTime=1 passphrase=hidden\n"
+                    "# C:\\\nssl.trustStore.password=hidden\n#my.secret=a\\\n#  hidden\n"
+                    "ssl.keyStore.pass\\\n  word=hidden\nhidden\n"
+                    "audit.impl.class=C:\\\nssl.quorum.keyStore.password=hidden\n"
+                    "# Note: see http://example.org\nsuperUser.ops=alice\n");
+    text = zk_config_show_text(config, zk_test_pool());
+    CU_ASSERT_PTR_NULL(strstr(text, "hidden"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(text, "ssl.keyStore.pasword=***\n"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(text, "#ssl.trustStore.password: ***\n"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(text, "# Note: see http://example.org\nsuperUser.ops=alice\n"));
+}
+
 static void properties_are_shown_by_the_same_rule(void)
 {
     CU_ASSERT_TRUE(zk_config_may_show("zookeeper.snapCount"));
     CU_ASSERT_TRUE(zk_config_may_show("server.1"));
     CU_ASSERT_FALSE(zk_config_may_show("zookeeper.ssl.keyStore.password"));
     CU_ASSERT_FALSE(zk_config_may_show("zookeeper.DigestAuthenticationProvider.superDigest"));
+    CU_ASSERT_FALSE(zk_config_may_show("zookeeper.ssl.keyStore.pw"));
+    CU_ASSERT_FALSE(zk_config_may_show("zookeeper.authProvider.ldap.bindPassword"));
     CU_ASSERT_FALSE(zk_config_may_show("of.somebody.else"));
 }
 
@@ -87,6 +107,7 @@ static void a_secret_is_not_listed(void)
 static const zk_test_t tests[] = {
     {"the text is shown as it was written", the_text_is_shown_as_it_was_written},
     {"secrets are replaced by stars", secrets_are_replaced_by_stars},
+    {"secrets are found by their form", secrets_are_found_by_their_form},
     {"properties are shown by the same rule", properties_are_shown_by_the_same_rule},
     {"a value names the line that sets it", a_value_names_the_line_that_sets_it},
     {"a default is shown as one", a_default_is_shown_as_one},
