@@ -96,7 +96,7 @@ endif()
 zk_room(peer     DEPENDS net transport sasl store membership wire base)
 # the server and its programs
 zk_room(config   DEPENDS membership sasl tls transport base)
-zk_room(admin    DEPENDS replica zab membership session tree auth store http net wire base)
+zk_room(admin    DEPENDS replica zab membership session tree auth store http net sasl wire base)
 zk_room(console  DEPENDS config admin client replica zab membership session tree auth store http net sasl tls transport wire base)
 include(${PROJECT_SOURCE_DIR}/src/cmake/console_page.cmake)
 zk_room(server   DEPENDS archive history feed console audit config admin peer replica zab membership session tree auth store http net sasl tls transport wire base)

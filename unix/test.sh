@@ -110,6 +110,7 @@ step_security() {
     server && in_own_network "$python" "$here/tests/security/tls.py" --server "$out/unit/bin/zkserver" &&
         in_own_network "$python" "$here/tests/security/storm.py" --server "$out/unit/bin/zkserver" &&
         in_own_network "$python" "$here/tests/security/sasl.py" --server "$out/unit/bin/zkserver" &&
+        in_own_network "$python" "$here/tests/security/ways.py" --server "$out/unit/bin/zkserver" &&
         in_own_network "$python" "$here/tests/security/clients.py" --build "$out/unit" &&
         in_own_network "$python" "$here/tests/security/quorum_tls.py" --server "$out/unit/bin/zkserver" --only quick &&
         in_own_network "$python" "$here/tests/security/quorum_sasl.py" --server "$out/unit/bin/zkserver" --only quick

@@ -1,18 +1,51 @@
-/* access.h -- decides who may read or replace the whole tree over HTTP.
+/* access.h -- decides who may see or change znodes over HTTP.
  *
- * The request says who asks in its header `Authorization`, in one of these forms:
+ * Whoever does has to show what the client ports ask of every client: a certificate, a login.  Beside the console, a
+ * request says who asks in its header `Authorization`, in one of these forms:
  *
  *   digest USER:PASSWORD     as in an auth packet
+ *   sasl USER:PASSWORD       a user of the JAAS file
  *   x509                     the certificate of the TLS connection
  *   ip                       the address of the client
  *
- * That identity alone needs all five permissions on the root.
+ * To read or replace the whole tree, that identity alone needs all five permissions on the root.
  *
  * Facts: upstream Commands.java (handleAuthentication, handleAuthorization). */
 #ifndef ZK_ADMIN_ACCESS_H
 #define ZK_ADMIN_ACCESS_H
 
+#include "http/http.h"
 #include "replica/replica.h"
+#include "sasl/acceptor.h"
+#include "sasl/initiator.h"
+
+/* ---- what the client ports ask; any thread ---- */
+
+typedef struct zk_access_rules {
+    zk_auth_config_t auth;
+    bool needs_certificate;             /* no port serves a client without one */
+    const zk_sasl_acceptor_t *acceptor; /* NULL: clients do not log in by SASL with passwords */
+    const char *mechanism;              /* of that */
+    /* Four-letter words that list names of znodes and that the client ports do not answer to everybody. */
+    const char *closed_words;
+} zk_access_rules_t;
+
+/* The subject of the certificate of EXCHANGE; NULL: it has none, or this server has no scheme `x509`. */
+const char *zk_access_subject(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange);
+
+/* Would a client port serve who has sent EXCHANGE, after a login of SCHEME (NULL: none)?  The status of HTTP with which
+ * to refuse it, and in *ERROR the reason; 0: yes. */
+int zk_access_check(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange,
+                    const char *scheme, const char **error);
+
+/* The same with the login in its header `Authorization`.  A password of SASL is checked here. */
+int zk_access_admit(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange,
+                    const char **error);
+
+/* Make the client's side of a login by SASL with CREDENTIAL, which is USER:PASSWORD; NULL: there can be none. */
+zk_sasl_initiator_t *zk_access_initiator(const zk_access_rules_t *rules, zk_str_t credential);
+
+/* ---- the whole tree; the main thread ---- */
 
 typedef struct zk_access_claim {
     const char *authorization; /* the header; NULL: none */
@@ -20,7 +53,8 @@ typedef struct zk_access_claim {
     const char *subject;       /* of its certificate; NULL: none */
 } zk_access_claim_t;
 
-/* The status of HTTP with which to refuse CLAIM, and in *ERROR the reason; 0: it is granted. */
+/* The status of HTTP with which to refuse CLAIM, and in *ERROR the reason; 0: it is granted.  Its request must have
+ * passed zk_access_admit. */
 int zk_access_refuse(zk_replica_t *replica, const zk_access_claim_t *claim, const char **error);
 
 /* The name of the identity that CLAIM, which was granted, has proved; never the password. */

@@ -100,6 +100,11 @@ void zk_command_destroy(zk_command_t *command)
     zk_free(command);
 }
 
+void zk_command_withhold_names(zk_command_t *command, const char *why)
+{
+    command->withheld = why;
+}
+
 void zk_command_fail(zk_command_t *command, const char *error)
 {
     zk_json_text(&command->json, "error", error);
@@ -148,6 +153,8 @@ bool zk_command_step(zk_command_t *command, const zk_admin_facts_t *facts, zk_bu
     json->out = out;
     if (command->row->write(command, facts))
         return true;
+    if (command->withheld != NULL)
+        zk_json_text(json, "withheld", command->withheld);
     zk_json_text(json, "command", command->row->name);
     if (!command->has_failed)
         zk_json_null(json, "error");

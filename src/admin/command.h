@@ -42,6 +42,9 @@ zk_command_t *zk_command_create(const zk_command_row_t *row, const char *name,
                                 const char *argument);
 void zk_command_destroy(zk_command_t *command);
 
+/* Leave names of znodes out of the answer, and say WHY in its member `withheld`; NULL: do not.  WHY is not copied. */
+void zk_command_withhold_names(zk_command_t *command, const char *why);
+
 /* In the main thread: append more of the answer to OUT, for at most about 100 microseconds.  Returns false when it
  * is complete. */
 bool zk_command_step(zk_command_t *command, const zk_admin_facts_t *facts, zk_buffer_t *out);

@@ -12,6 +12,7 @@
 typedef struct commands {
     const char *url;
     zk_inquiries_t *inquiries;
+    const zk_access_rules_t *rules;
 } commands_t;
 
 typedef struct command_inquiry {
@@ -39,10 +40,23 @@ static void answer_list(const commands_t *commands, zk_http_exchange_t *exchange
     zk_buffer_free(&page);
 }
 
+/* Why EXCHANGE gets no names of znodes from ROW, which may be NULL; NULL: it does, or ROW has none. */
+static const char *why_withheld(const commands_t *commands, const zk_command_row_t *row,
+                                const zk_http_exchange_t *exchange)
+{
+    const char *error;
+
+    if (row == NULL || strstr(commands->rules->closed_words,
+                              row->aliases[0] != NULL ? row->aliases[0] : row->name) == NULL)
+        return NULL;
+    return zk_access_admit(commands->rules, exchange, &error) != 0 ? error : NULL;
+}
+
 static void handle(void *baton, zk_http_exchange_t *exchange)
 {
     const commands_t *commands = baton;
     const char *name = zk_http_path_below(exchange);
+    const zk_command_row_t *row;
     command_inquiry_t *inquiry;
 
     name += *name == '/';
@@ -51,8 +65,9 @@ static void handle(void *baton, zk_http_exchange_t *exchange)
         return;
     }
     inquiry = zk_calloc(1, sizeof(*inquiry));
-    inquiry->command =
-        zk_command_create(zk_command_find(name), name, zk_http_query(exchange, "traceMask", 0));
+    row = zk_command_find(name);
+    inquiry->command = zk_command_create(row, name, zk_http_query(exchange, "traceMask", 0));
+    zk_command_withhold_names(inquiry->command, why_withheld(commands, row, exchange));
     inquiry->http.inquiry.step = step;
     inquiry->http.inquiry.destroy = destroy;
     zk_http_inquire(&inquiry->http, commands->inquiries, exchange);
@@ -68,12 +83,12 @@ const char *zk_command_url(const char *url, apr_pool_t *pool)
 }
 
 void zk_command_add_routes(zk_http_t *http, const char *url, zk_inquiries_t *inquiries,
-                           apr_pool_t *pool)
+                           const zk_access_rules_t *rules, apr_pool_t *pool)
 {
     commands_t *commands = apr_palloc(pool, sizeof(*commands));
     zk_http_route_t route = {.methods = ZK_HTTP_GET, .has_paths_below = true, .handle = handle};
 
-    *commands = (commands_t){zk_command_url(url, pool), inquiries};
+    *commands = (commands_t){zk_command_url(url, pool), inquiries, rules};
     route.path = commands->url;
     route.baton = commands;
     zk_http_add(http, &route);

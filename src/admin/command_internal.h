@@ -14,6 +14,7 @@ struct zk_command {
     const zk_command_row_t *row; /* NULL: unknown */
     char *name;                  /* as asked for */
     char *argument;
+    const char *withheld; /* why names of znodes are left out; NULL: they are not */
     zk_json_writer_t json;
     bool has_begun, has_failed;
     zk_buffer_t environment; /* key and value in turn, each with its NUL */

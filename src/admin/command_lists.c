@@ -194,7 +194,7 @@ bool zk_command_dump(zk_command_t *command, const zk_admin_facts_t *facts)
         command->part++;
         return true;
     default:
-        if (write_ephemerals(command, facts))
+        if (command->withheld == NULL && write_ephemerals(command, facts))
             return true;
         zk_json_close(&command->json);
         return false;
@@ -268,7 +268,9 @@ static bool write_watches(zk_command_t *command, const zk_admin_facts_t *facts, 
         zk_json_open_object(&command->json,
                             by_path ? "path_to_session_ids" : "session_id_to_watched_paths");
     command->part = 1;
-    if (by_path)
+    if (command->withheld != NULL)
+        has_more = false;
+    else if (by_path)
         has_more = zk_watch_list_by_path(watches, &command->watches, write_watcher, &list);
     else
         has_more = zk_watch_list_by_client(watches, &command->watches,

@@ -146,13 +146,15 @@ static apr_status_t stop(void *baton)
     return APR_SUCCESS;
 }
 
-apr_status_t zk_console_create(zk_console_t **made, const zk_config_t *config, zk_net_t *net,
+apr_status_t zk_console_create(zk_console_t **made, const zk_config_t *config,
+                               const zk_access_rules_t *rules, zk_net_t *net,
                                zk_inquiries_t *inquiries, apr_pool_t *pool, zk_note_t *note)
 {
     zk_console_t *console = apr_pcalloc(pool, sizeof(*console));
     apr_status_t rv;
 
     console->config = config;
+    console->rules = rules;
     console->net = net;
     console->inquiries = inquiries;
     console->pool = pool;

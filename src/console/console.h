@@ -8,6 +8,7 @@
 
 #include <apr_pools.h>
 
+#include "admin/access.h"
 #include "admin/inquiry.h"
 #include "base/status.h"
 #include "config/config.h"
@@ -18,7 +19,8 @@ typedef struct zk_console zk_console_t;
 
 /* Create a console and start its threads, which end when POOL is destroyed.  All arguments must outlive it, or be in
  * POOL. */
-apr_status_t zk_console_create(zk_console_t **console, const zk_config_t *config, zk_net_t *net,
+apr_status_t zk_console_create(zk_console_t **console, const zk_config_t *config,
+                               const zk_access_rules_t *rules, zk_net_t *net,
                                zk_inquiries_t *inquiries, apr_pool_t *pool, zk_note_t *note);
 
 /* Add the routes of the page and the API to HTTP, which has not been started yet. */

@@ -88,6 +88,7 @@ typedef struct zk_console_ensemble {
 
 struct zk_console {
     const zk_config_t *config;
+    const zk_access_rules_t *rules;
     zk_net_t *net;
     zk_inquiries_t *inquiries;
     apr_pool_t *pool;
@@ -145,7 +146,8 @@ void zk_console_release(zk_console_question_t *question);
 
 /* ---- visitors.c ---- */
 
-/* The visitor who sent EXCHANGE, for one thread at a time.  NULL: there are too many, and EXCHANGE is answered. */
+/* The visitor who sent EXCHANGE, for one thread at a time.  NULL: the client ports would not serve this one, or there
+ * are too many; EXCHANGE is answered.  Every request for znodes or their names begins here. */
 zk_console_visitor_t *zk_console_enter(zk_console_t *console, zk_http_exchange_t *exchange);
 void zk_console_leave(zk_console_t *console, zk_console_visitor_t *visitor);
 zk_console_session_t *zk_console_session_of(zk_console_visitor_t *visitor);
@@ -184,7 +186,7 @@ typedef struct zk_console_server {
     int64_t znodes, data_bytes, ephemerals, watches, connections, outstanding, received;
     uint32_t sessions;
     int64_t latency_count, latency_total_ms, latency_max_ms;
-    int64_t disk_free_bytes, disk_full_in_ms;
+    int64_t disk_free_bytes, disk_full_in_ms, archive_waiting_logs;
     int64_t syncs, sync_total_ms, sync_max_ms;
     int32_t voters_heard, quorum_size;
     char *servers; /* the list in force; NULL: standalone */

@@ -47,6 +47,7 @@ static bool read_server(zk_console_question_t *question, const zk_admin_facts_t 
     server->connections = zk_net_count(facts->net);
     server->disk_free_bytes = facts->disk_free_bytes;
     server->disk_full_in_ms = facts->disk_full_in_ms;
+    server->archive_waiting_logs = facts->archive_waiting_logs;
     server->syncs = facts->metrics->fsynctime.count;
     server->sync_total_ms = facts->metrics->fsynctime.total;
     server->sync_max_ms = facts->metrics->fsynctime.max;

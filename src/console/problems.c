@@ -17,6 +17,7 @@ enum {
     LAG_MAX = 1000,        /* txns */
     OUTSTANDING_MAX = 500, /* requests */
     RECENT_SAMPLES = 30,   /* five minutes */
+    RETAINED_MIN = 3,      /* snapshots */
     SYNC_SLOW_US = 100 * 1000
 };
 
@@ -137,14 +138,29 @@ static void compare_servers(const zk_console_ensemble_t *ensemble, zk_json_write
 
 /* ---- this server ---- */
 
-static void judge_disk(const zk_console_server_t *server, zk_json_writer_t *json)
+/* What helps against a disk that fills, and is not done already. */
+static const char *disk_help(const zk_config_t *config, const zk_console_server_t *server)
+{
+#define STOPS " A server whose disk is full stops."
+    if (config->purge_interval_hours <= 0)
+        return "Free space, or set autopurge.purgeInterval, which deletes old snapshots and logs." STOPS;
+    if (server->archive_waiting_logs > 1)
+        return "Free space, and look at the archive: logs are not purged before it has them." STOPS;
+    if (config->snap_retain_count > RETAINED_MIN)
+        return "Free space, or lower autopurge.snapRetainCount, so that fewer snapshots and logs "
+               "are kept." STOPS;
+    return "Old snapshots and logs are purged already. Free space or enlarge the disk, and look "
+           "which clients write so much (sessions)." STOPS;
+#undef STOPS
+}
+
+static void judge_disk(const zk_config_t *config, const zk_console_server_t *server,
+                       zk_json_writer_t *json)
 {
     int64_t hours = server->disk_full_in_ms / HOUR_MS;
 
     if (server->disk_full_in_ms >= 0 && hours < DISK_HOURS)
-        add(json, hours < 1 ? "bad" : "warn",
-            "Free space, or set autopurge.purgeInterval, which deletes old snapshots and logs. A "
-            "server whose disk is full stops.",
+        add(json, hours < 1 ? "bad" : "warn", disk_help(config, server),
             "At the rate of the last minutes the disk will be full within %" PRId64 " h",
             hours + 1);
     else if (server->disk_free_bytes >= 0 && server->disk_free_bytes < 2 * server->data_bytes)
@@ -171,6 +187,12 @@ static int64_t recent_sync_us(zk_console_t *console)
     return count > 0 ? total / count : 0;
 }
 
+static bool has_own_log_dir(const zk_config_t *config)
+{
+    return config->data_log_dir_absolute != NULL &&
+           strcmp(config->data_log_dir_absolute, config->data_dir_absolute) != 0;
+}
+
 static void judge_load(zk_console_t *console, const zk_console_server_t *server,
                        zk_json_writer_t *json)
 {
@@ -178,8 +200,10 @@ static void judge_load(zk_console_t *console, const zk_console_server_t *server,
 
     if (sync_us > SYNC_SLOW_US)
         add(json, "warn",
-            "Every write waits for it. Give the log a disk of its own (dataLogDir), without other "
-            "work.",
+            !has_own_log_dir(console->config)
+                ? "Every write waits for it. Give the log a disk of its own (dataLogDir), without "
+                  "other work."
+                : "Every write waits for it. Take other work off that disk, or use a faster one.",
             "The disk of the log is slow: a sync takes %" PRId64 " ms on average", sync_us / 1000);
     if (server->outstanding > OUTSTANDING_MAX)
         add(json, "warn", "Look at the disk of the log, and which clients send so much (sessions).",
@@ -211,7 +235,7 @@ void zk_console_write_problems(zk_console_t *console, const zk_console_server_t 
         find_lagging(ensemble, json);
         compare_servers(ensemble, json);
     }
-    judge_disk(server, json);
+    judge_disk(console->config, server, json);
     judge_load(console, server, json);
     judge_certificate(console->config->client_tls, "ssl.keyStore.location", json);
     judge_certificate(console->config->quorum_tls, "ssl.quorum.keyStore.location", json);

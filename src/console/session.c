@@ -22,6 +22,7 @@ typedef struct credential {
 
 struct zk_console_session {
     zk_net_t *net;
+    const zk_access_rules_t *rules;
     char *address;
     zk_proof_t *proof; /* NULL: nothing was proved */
     credential_t credentials[CREDENTIALS_MAX];
@@ -36,15 +37,17 @@ struct zk_console_session {
     zk_buffer_t output;
 };
 
-zk_console_session_t *zk_console_session_create(zk_net_t *net, const char *address,
-                                                const zk_proof_facts_t *facts)
+zk_console_session_t *zk_console_session_create(zk_net_t *net, const zk_access_rules_t *rules,
+                                                const char *address, const char *subject)
 {
+    const zk_proof_facts_t facts = {.subject = subject};
     zk_console_session_t *session = zk_calloc(1, sizeof(*session));
 
     session->net = net;
+    session->rules = rules;
     session->address = zk_malloc(strlen(address) + 1);
     memcpy(session->address, address, strlen(address) + 1);
-    session->proof = facts != NULL ? zk_proof_create(facts) : NULL;
+    session->proof = subject != NULL ? zk_proof_create(&facts) : NULL;
     return session;
 }
 
@@ -63,6 +66,12 @@ static void disconnect(zk_console_session_t *session)
     session->id = 0;
     zk_buffer_free(&session->input);
     zk_buffer_free(&session->events);
+}
+
+static int32_t next_xid(zk_console_session_t *session)
+{
+    session->xid = session->xid == INT32_MAX ? 1 : session->xid + 1;
+    return session->xid;
 }
 
 static void send_output(zk_console_session_t *session)
@@ -125,6 +134,50 @@ static zk_code_t await_answer(zk_console_session_t *session, int32_t xid, zk_str
 
 /* ---- connecting ---- */
 
+/* Send TOKEN of SASL, and replace it by the server's. */
+static zk_code_t exchange_token(zk_console_session_t *session, zk_str_t *token, zk_arena_t *arena)
+{
+    const zk_get_sasl_request_t request = {*token};
+    zk_set_sasl_response_t response;
+    zk_str_t body = {NULL, 0};
+    zk_reader_t reader;
+    zk_code_t code;
+
+    zk_frame_append_request(&session->output, next_xid(session), ZK_OP_SASL,
+                            &zk_record_get_sasl_request, &request);
+    send_output(session);
+    code = await_answer(session, session->xid, &body, arena);
+    if (code == ZK_CODE_CONNECTION_LOSS)
+        return code;
+    reader = zk_reader(body.data, zk_str_size(body));
+    if (code != ZK_CODE_OK ||
+        !zk_record_decode(&zk_record_set_sasl_response, &response, &reader, arena))
+        return ZK_CODE_AUTH_FAILED;
+    *token = response.token;
+    return ZK_CODE_OK;
+}
+
+static zk_code_t log_in_by_sasl(zk_console_session_t *session, zk_str_t auth, zk_arena_t *arena)
+{
+    zk_sasl_initiator_t *initiator = zk_access_initiator(session->rules, auth);
+    zk_sasl_login_t *login = NULL;
+    zk_code_t code = ZK_CODE_AUTH_FAILED;
+    zk_str_t token = ZK_STR_NULL;
+    zk_note_t note;
+
+    if (initiator != NULL &&
+        zk_sasl_login_begin(&login, initiator, ZK_SASL_DIGEST_HOST, &token, &note) == APR_SUCCESS)
+        code = ZK_CODE_OK;
+    while (code == ZK_CODE_OK && !zk_str_is_null(token)) {
+        code = exchange_token(session, &token, arena);
+        if (code == ZK_CODE_OK && zk_sasl_login_step(login, token, &token, &note) != APR_SUCCESS)
+            code = ZK_CODE_AUTH_FAILED;
+    }
+    zk_sasl_login_end(login);
+    zk_sasl_initiator_destroy(initiator);
+    return code;
+}
+
 static zk_code_t send_credential(zk_console_session_t *session, const credential_t *credential,
                                  zk_arena_t *arena)
 {
@@ -133,6 +186,8 @@ static zk_code_t send_credential(zk_console_session_t *session, const credential
                                         zk_buffer_size(&credential->auth))};
     zk_str_t body;
 
+    if (strcmp(credential->scheme, "sasl") == 0)
+        return log_in_by_sasl(session, packet.auth, arena);
     zk_frame_append_request(&session->output, ZK_XID_AUTH, ZK_OP_AUTH, &zk_record_auth_packet,
                             &packet);
     send_output(session);
@@ -182,6 +237,8 @@ static zk_code_t connect_again(zk_console_session_t *session, zk_arena_t *arena)
     }
     for (int i = 0; i < session->credentials_count && code == ZK_CODE_OK; i++)
         code = send_credential(session, &session->credentials[i], arena);
+    if (code != ZK_CODE_OK) /* the password has changed: do not go on without the login */
+        disconnect(session);
     return code;
 }
 
@@ -201,8 +258,7 @@ static zk_code_t call_once(zk_console_session_t *session, int32_t opcode,
 
     if (code != ZK_CODE_OK)
         return code;
-    session->xid = session->xid == INT32_MAX ? 1 : session->xid + 1;
-    zk_frame_append_request(&session->output, session->xid, opcode, desc, record);
+    zk_frame_append_request(&session->output, next_xid(session), opcode, desc, record);
     send_output(session);
     return await_answer(session, session->xid, body, arena);
 }

@@ -6,6 +6,7 @@
 #ifndef ZK_CONSOLE_SESSION_H
 #define ZK_CONSOLE_SESSION_H
 
+#include "admin/access.h"
 #include "base/arena.h"
 #include "net/inside.h"
 #include "transport/proof.h"
@@ -17,13 +18,13 @@ enum { ZK_CONSOLE_ANSWER_MS_MAX = 10000 };
 
 typedef struct zk_console_session zk_console_session_t;
 
-/* Create a session for the browser at ADDRESS, which has proved FACTS (NULL: nothing).  Nothing is sent yet. */
-zk_console_session_t *zk_console_session_create(zk_net_t *net, const char *address,
-                                                const zk_proof_facts_t *facts);
+/* Create a session for the browser at ADDRESS, whose certificate has SUBJECT (NULL: none).  Nothing is sent yet. */
+zk_console_session_t *zk_console_session_create(zk_net_t *net, const zk_access_rules_t *rules,
+                                                const char *address, const char *subject);
 /* End the session and free it. */
 void zk_console_session_destroy(zk_console_session_t *session);
 
-/* Add the credential AUTH of SCHEME, as `addauth` does. */
+/* Add the credential AUTH of SCHEME, as `addauth` does; with `sasl` log in by SASL, and AUTH is USER:PASSWORD. */
 zk_code_t zk_console_session_login(zk_console_session_t *session, const char *scheme,
                                    zk_str_t auth);
 

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tree/path.h"
 #include "wire/opcode.h"
 
 enum {
@@ -33,6 +34,8 @@ typedef struct listing {
     int64_t session_id;
     zk_ephemerals_place_t ephemerals;
     zk_watch_place_t watches;
+    const zk_watch_table_t *table;
+    uint8_t modes[ENTRIES_MAX]; /* of the watches that were listed */
 } listing_t;
 
 static void clear(zk_console_question_t *question)
@@ -63,6 +66,24 @@ static void answer(zk_console_t *console, zk_http_exchange_t *exchange, listing_
     else
         zk_http_refuse(exchange, 503, "this server is busy or ends; try again in a few seconds");
     zk_console_release(&listing->question);
+}
+
+/* May EXCHANGE learn names of znodes?  If not, it is answered. */
+static bool may_see_names(zk_console_t *console, zk_http_exchange_t *exchange)
+{
+    zk_console_visitor_t *visitor = zk_console_enter(console, exchange);
+
+    if (visitor != NULL)
+        zk_console_leave(console, visitor);
+    return visitor != NULL;
+}
+
+static void write_modes(zk_json_writer_t *json, unsigned modes)
+{
+    zk_json_bool(json, "data", (modes & (ZK_WATCH_DATA | ZK_WATCH_PERSISTENT_DATA)) != 0);
+    zk_json_bool(json, "children", (modes & (ZK_WATCH_CHILD | ZK_WATCH_PERSISTENT_CHILD)) != 0);
+    zk_json_bool(json, "recursive", (modes & ZK_WATCH_RECURSIVE) != 0);
+    zk_json_bool(json, "persistent", (modes & ~(unsigned)(ZK_WATCH_DATA | ZK_WATCH_CHILD)) != 0);
 }
 
 static void write_id(zk_json_writer_t *json, const char *key, int64_t id)
@@ -192,12 +213,24 @@ static void write_watch(void *baton, uint32_t client, zk_str_t path)
 {
     listing_t *listing = baton;
 
-    (void)client;
     listing->is_cut = listing->count >= ENTRIES_MAX;
     if (listing->is_cut)
         return;
     zk_json_string(&listing->json, NULL, path);
-    listing->count++;
+    listing->modes[listing->count++] = (uint8_t)zk_watch_modes(listing->table, client, path);
+}
+
+/* End the list of watches, and add one with the kind of each. */
+static void end_watches(listing_t *listing)
+{
+    zk_json_close(&listing->json);
+    zk_json_open_array(&listing->json, "watch_kinds");
+    for (int32_t i = 0; i < listing->count; i++) {
+        zk_json_open_object(&listing->json, NULL);
+        write_modes(&listing->json, listing->modes[i]);
+        zk_json_close(&listing->json);
+    }
+    end_list(listing, "more_watches");
 }
 
 static bool read_session(zk_console_question_t *question, const zk_admin_facts_t *facts)
@@ -214,14 +247,16 @@ static bool read_session(zk_console_question_t *question, const zk_admin_facts_t
         zk_json_open_array(&listing->json, "watches");
         listing->part++;
         listing->watches.group = session != NULL ? (uint32_t)session->client : 0;
+        listing->watches.has_children = true;
         return true;
     }
+    listing->table = zk_replica_watches(facts->replica);
     if (session != NULL && session->attached && !listing->is_cut &&
         listing->watches.group == (uint32_t)session->client &&
-        zk_watch_list_by_client(zk_replica_watches(facts->replica), &listing->watches,
-                                (uint32_t)session->client + 1, write_watch, listing))
+        zk_watch_list_by_client(listing->table, &listing->watches, (uint32_t)session->client + 1,
+                                write_watch, listing))
         return true;
-    end_list(listing, "more_watches");
+    end_watches(listing);
     zk_json_close(&listing->json);
     return false;
 }
@@ -238,6 +273,8 @@ void zk_console_answer_session(zk_console_t *console, zk_http_exchange_t *exchan
         zk_http_refuse(exchange, 400, "the query needs id=0x..., that of a session");
         return;
     }
+    if (!may_see_names(console, exchange))
+        return;
     listing = create(read_session);
     listing->session_id = listing->ephemerals.session_id = (int64_t)number;
     write_id(&listing->json, "session", listing->session_id);
@@ -247,16 +284,38 @@ void zk_console_answer_session(zk_console_t *console, zk_http_exchange_t *exchan
 
 /* ---- who watches a znode ---- */
 
-static void write_watcher(listing_t *listing, const zk_replica_client_view_t *view, unsigned modes)
+/* The nearest znode above PATH that CLIENT watches with all below it; null: none. */
+static zk_str_t watched_above(const zk_watch_table_t *table, uint32_t client, zk_str_t path)
 {
+    while (path.length > 1) {
+        path = zk_path_parent(path);
+        if (path.length == 0)
+            path = zk_str("/");
+        if ((zk_watch_modes(table, client, path) & ZK_WATCH_RECURSIVE) != 0)
+            return path;
+    }
+    return ZK_STR_NULL;
+}
+
+/* Add the client of VIEW to the list if it watches the path. */
+static void write_watcher(listing_t *listing, const zk_watch_table_t *table,
+                          const zk_replica_client_view_t *view)
+{
+    unsigned modes = zk_watch_modes(table, (uint32_t)view->client, zk_str(listing->path));
+    zk_str_t above = watched_above(table, (uint32_t)view->client, zk_str(listing->path));
     zk_json_writer_t *json = &listing->json;
 
+    if (modes == 0 && zk_str_is_null(above))
+        return;
+    listing->is_cut = listing->count == ENTRIES_MAX;
+    if (listing->is_cut)
+        return;
     zk_json_open_object(json, NULL);
     write_id(json, "session", view->session_id);
     zk_json_string(json, "address", view->address);
-    zk_json_bool(json, "data", (modes & (ZK_WATCH_DATA | ZK_WATCH_PERSISTENT_DATA)) != 0);
-    zk_json_bool(json, "children", (modes & (ZK_WATCH_CHILD | ZK_WATCH_PERSISTENT_CHILD)) != 0);
-    zk_json_bool(json, "recursive", (modes & ZK_WATCH_RECURSIVE) != 0);
+    write_modes(json, zk_str_is_null(above) ? modes : modes | ZK_WATCH_RECURSIVE);
+    if (!zk_str_is_null(above))
+        zk_json_string(json, "above", above);
     zk_json_close(json);
     listing->count++;
 }
@@ -265,20 +324,17 @@ static bool read_watchers(zk_console_question_t *question, const zk_admin_facts_
 {
     listing_t *listing = (listing_t *)question;
     zk_replica_client_view_t view;
-    unsigned modes;
+    int lookups = 1; /* for each client */
 
-    for (int i = 0; i < CLIENTS_PER_STEP; i++) {
+    for (const char *at = listing->path; *at != '\0'; at++)
+        lookups += *at == '/';
+    for (int i = 0; i < CLIENTS_PER_STEP; i += lookups) {
         if (!zk_replica_next_client(facts->replica, &listing->slot, &view)) {
             end_list(listing, "more");
             zk_json_close(&listing->json);
             return false;
         }
-        modes = zk_watch_modes(zk_replica_watches(facts->replica), (uint32_t)view.client,
-                               zk_str(listing->path));
-        if (modes != 0 && listing->count < ENTRIES_MAX)
-            write_watcher(listing, &view, modes);
-        else if (modes != 0)
-            listing->is_cut = true;
+        write_watcher(listing, zk_replica_watches(facts->replica), &view);
     }
     return true;
 }
@@ -289,7 +345,7 @@ void zk_console_answer_watchers(zk_console_t *console, zk_http_exchange_t *excha
     listing_t *listing;
 
     (void)body;
-    if (path == NULL)
+    if (path == NULL || !may_see_names(console, exchange))
         return;
     listing = create(read_watchers);
     listing->path = memcpy(zk_malloc(strlen(path) + 1), path, strlen(path) + 1);

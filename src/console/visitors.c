@@ -5,7 +5,9 @@
  * can make a browser send the cookie, but cannot read the token.
  *
  * A login by digest adds an identity, as `addauth` does: it proves no more than that its owner knows the password
- * that ACLs name. */
+ * that ACLs name.  One by SASL is checked against the users of the JAAS file.
+ *
+ * Nobody is a visitor whom the client ports would not serve (admin/access.h). */
 #include "console/console_internal.h"
 
 #include <stdio.h>
@@ -47,9 +49,11 @@ static void make_key(char text[2 * KEY_BYTES + 1])
 /* Compare in a time that does not depend on where A and B differ. */
 static bool is_same_key(const char *a, const char *b)
 {
-    unsigned difference = strlen(a) != strlen(b);
+    unsigned difference = 0;
 
-    for (size_t i = 0; difference == 0 && a[i] != '\0'; i++)
+    if (strlen(a) != strlen(b))
+        return false;
+    for (size_t i = 0; a[i] != '\0'; i++)
         difference |= (unsigned char)(a[i] ^ b[i]);
     return difference == 0;
 }
@@ -69,21 +73,9 @@ static void free_visitor(zk_console_visitor_t *visitor)
 
 /* ---- finding ---- */
 
-/* What the browser has proved by its certificate; NULL: nothing, or this server has no scheme `x509`. */
-static const zk_proof_facts_t *proof_of(const zk_console_t *console,
-                                        const zk_http_exchange_t *exchange)
-{
-    const zk_proof_facts_t *facts = zk_http_proof(exchange);
-    bool has_scheme = console->config->client_tls != NULL || console->config->x509_provider;
-
-    return has_scheme && facts != NULL && facts->subject != NULL ? facts : NULL;
-}
-
 static const char *subject_of(const zk_console_t *console, const zk_http_exchange_t *exchange)
 {
-    const zk_proof_facts_t *facts = proof_of(console, exchange);
-
-    return facts != NULL ? facts->subject : NULL;
+    return zk_access_subject(console->rules, exchange);
 }
 
 /* The value of our cookie in KEY; "": there is none. */
@@ -156,7 +148,7 @@ static zk_console_visitor_t *add(zk_console_t *console, const zk_http_exchange_t
     visitor->address = copy(zk_http_client(exchange));
     visitor->subject = copy(subject_of(console, exchange));
     visitor->session =
-        zk_console_session_create(console->net, visitor->address, proof_of(console, exchange));
+        zk_console_session_create(console->net, console->rules, visitor->address, visitor->subject);
     visitor->is_busy = true;
     visitor->next = console->visitors;
     console->visitors = visitor;
@@ -164,7 +156,23 @@ static zk_console_visitor_t *add(zk_console_t *console, const zk_http_exchange_t
     return visitor;
 }
 
-zk_console_visitor_t *zk_console_enter(zk_console_t *console, zk_http_exchange_t *exchange)
+/* Why the client ports would not serve who has sent EXCHANGE, with the login that it has; 0: they would. */
+static int check(zk_console_t *console, const zk_http_exchange_t *exchange, const char **error)
+{
+    char key[2 * KEY_BYTES + 1];
+    const zk_console_visitor_t *visitor;
+    int status;
+
+    read_cookie(console, exchange, key);
+    zk_console_lock(console);
+    visitor = key[0] != '\0' ? find(console, exchange, key) : NULL;
+    status = zk_access_check(console->rules, exchange, visitor != NULL ? visitor->scheme : NULL, error);
+    zk_console_unlock(console);
+    return status;
+}
+
+/* The visitor who has sent EXCHANGE, or a new one; NULL: there are too many, and EXCHANGE is answered. */
+static zk_console_visitor_t *take(zk_console_t *console, zk_http_exchange_t *exchange)
 {
     char key[2 * KEY_BYTES + 1];
     zk_console_visitor_t *evicted = NULL;
@@ -198,6 +206,22 @@ zk_console_visitor_t *zk_console_enter(zk_console_t *console, zk_http_exchange_t
             "the console of another server",
             ZK_CONSOLE_VISITORS_MAX);
     return visitor;
+}
+
+zk_console_visitor_t *zk_console_enter(zk_console_t *console, zk_http_exchange_t *exchange)
+{
+    const char *error;
+    int status = check(console, exchange, &error);
+    zk_console_visitor_t *visitor = status == 0 ? take(console, exchange) : NULL;
+
+    if (visitor != NULL) /* the login may have ended meanwhile */
+        status = zk_access_check(console->rules, exchange, visitor->scheme, &error);
+    if (status == 0)
+        return visitor;
+    if (visitor != NULL)
+        zk_console_leave(console, visitor);
+    zk_http_refuse(exchange, status, "%s", error);
+    return NULL;
 }
 
 static void unlink_visitor(zk_console_t *console, zk_console_visitor_t *visitor)
@@ -238,9 +262,8 @@ static zk_str_t auth_of(const zk_console_visitor_t *visitor)
 
 zk_console_session_t *zk_console_session_like(zk_console_t *console, zk_console_visitor_t *visitor)
 {
-    const zk_proof_facts_t facts = {.subject = visitor->subject};
-    zk_console_session_t *session = zk_console_session_create(
-        console->net, visitor->address, visitor->subject != NULL ? &facts : NULL);
+    zk_console_session_t *session =
+        zk_console_session_create(console->net, console->rules, visitor->address, visitor->subject);
 
     if (visitor->scheme != NULL)
         (void)zk_console_session_login(session, visitor->scheme, auth_of(visitor));
@@ -275,8 +298,10 @@ static void write_identities(zk_console_visitor_t *visitor, zk_json_writer_t *js
 {
     zk_arena_t *arena = zk_arena_create();
     zk_whoami_response_t reply = {{0, NULL}};
-    zk_code_t code = zk_console_session_call(visitor->session, ZK_OP_WHO_AM_I, NULL, NULL,
-                                             &zk_record_whoami_response, &reply, arena);
+    zk_code_t code = visitor == NULL
+                         ? ZK_CODE_NO_AUTH
+                         : zk_console_session_call(visitor->session, ZK_OP_WHO_AM_I, NULL, NULL,
+                                                   &zk_record_whoami_response, &reply, arena);
 
     zk_json_open_array(json, "identities");
     for (int32_t i = 0; code == ZK_CODE_OK && i < reply.client_info.count; i++) {
@@ -289,18 +314,28 @@ static void write_identities(zk_console_visitor_t *visitor, zk_json_writer_t *js
     zk_arena_destroy(arena);
 }
 
-static void tell_who(zk_console_t *console, zk_console_visitor_t *visitor,
+/* Answer EXCHANGE with what is known of VISITOR; NULL: there is none, because of REFUSAL. */
+static void tell_who(zk_console_t *console, zk_console_visitor_t *visitor, const char *refusal,
                      zk_http_exchange_t *exchange)
 {
+    const zk_access_rules_t *rules = console->rules;
     zk_buffer_t out = ZK_BUFFER_INIT;
     zk_json_writer_t json;
+    const char *error;
 
     zk_json_begin(&json, &out);
     zk_json_open_object(&json, NULL);
-    zk_json_text(&json, "login", visitor->name);
-    zk_json_text(&json, "token", visitor->key[0] != '\0' ? visitor->token : NULL);
-    zk_json_text(&json, "certificate", visitor->subject);
+    zk_json_text(&json, "login", visitor != NULL ? visitor->name : NULL);
+    zk_json_text(&json, "token", visitor != NULL && visitor->key[0] != '\0' ? visitor->token : NULL);
+    zk_json_text(&json, "certificate", subject_of(console, exchange));
     zk_json_bool(&json, "writes", console->config->console_may_write);
+    zk_json_text(&json, "refusal", refusal);
+    zk_json_open_array(&json, "schemes");
+    if (rules->auth.digest_enabled && zk_access_check(rules, exchange, "digest", &error) == 0)
+        zk_json_text(&json, NULL, "digest");
+    if (rules->acceptor != NULL && zk_access_check(rules, exchange, "sasl", &error) == 0)
+        zk_json_text(&json, NULL, "sasl");
+    zk_json_close(&json);
     write_identities(visitor, &json);
     zk_json_close(&json);
     zk_console_answer_json(exchange, &out);
@@ -308,12 +343,18 @@ static void tell_who(zk_console_t *console, zk_console_visitor_t *visitor,
 
 void zk_console_answer_me(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
-    zk_console_visitor_t *visitor = zk_console_enter(console, exchange);
+    zk_console_visitor_t *visitor;
+    const char *error;
 
     (void)body;
+    if (check(console, exchange, &error) != 0) {
+        tell_who(console, NULL, error, exchange);
+        return;
+    }
+    visitor = zk_console_enter(console, exchange);
     if (visitor == NULL)
         return;
-    tell_who(console, visitor, exchange);
+    tell_who(console, visitor, NULL, exchange);
     zk_console_leave(console, visitor);
 }
 
@@ -327,6 +368,15 @@ static void set_cookie(zk_console_t *console, zk_http_exchange_t *exchange, cons
     zk_http_add_header(exchange, "Set-Cookie", text);
 }
 
+/* Leave VISITOR, and end its login if it has one. */
+static void end_login(zk_console_t *console, zk_console_visitor_t *visitor)
+{
+    zk_console_lock(console);
+    visitor->has_left = visitor->key[0] != '\0';
+    zk_console_unlock(console);
+    zk_console_leave(console, visitor);
+}
+
 /* Add a visitor with a login of SCHEME, who is busy; NULL: EXCHANGE is answered. */
 static zk_console_visitor_t *admit(zk_console_t *console, zk_http_exchange_t *exchange,
                                    const char *scheme, zk_str_t auth)
@@ -334,7 +384,13 @@ static zk_console_visitor_t *admit(zk_console_t *console, zk_http_exchange_t *ex
     zk_console_visitor_t *evicted;
     zk_console_visitor_t *visitor;
     zk_code_t code = ZK_CODE_OK;
+    const char *error;
+    int status = zk_access_check(console->rules, exchange, scheme, &error);
 
+    if (status != 0) {
+        zk_http_refuse(exchange, status, "%s", error);
+        return NULL;
+    }
     zk_console_lock(console);
     visitor = add(console, exchange, &evicted);
     if (visitor != NULL)
@@ -355,12 +411,12 @@ static zk_console_visitor_t *admit(zk_console_t *console, zk_http_exchange_t *ex
     }
     if (code == ZK_CODE_OK)
         return visitor;
-    visitor->has_left = true;
-    zk_console_leave(console, visitor);
+    end_login(console, visitor);
     if (code == ZK_CODE_CONNECTION_LOSS)
         zk_http_refuse(exchange, 503, "this server does not serve clients now; try another one");
     else
-        zk_http_refuse(exchange, 403, "the login was refused");
+        zk_http_refuse(exchange, 403, "the login was refused: the name or the password is wrong, "
+                                      "or this server has no logins of this kind");
     return NULL;
 }
 
@@ -369,6 +425,8 @@ void zk_console_answer_login(zk_console_t *console, zk_http_exchange_t *exchange
     const char *scheme = zk_http_query(exchange, "scheme", 0);
     const char *colon = memchr(body.data != NULL ? body.data : "", ':', zk_str_size(body));
     bool is_certificate = scheme != NULL && strcmp(scheme, "x509") == 0;
+    bool is_password =
+        scheme != NULL && (strcmp(scheme, "digest") == 0 || strcmp(scheme, "sasl") == 0);
     zk_console_visitor_t *visitor;
 
     if (is_certificate && subject_of(console, exchange) == NULL) {
@@ -376,10 +434,11 @@ void zk_console_answer_login(zk_console_t *console, zk_http_exchange_t *exchange
                        "this browser has shown no certificate, or this server has no scheme x509");
         return;
     }
-    if (!is_certificate && (scheme == NULL || strcmp(scheme, "digest") != 0 || colon == NULL ||
-                            colon == body.data || memchr(body.data, '\0', zk_str_size(body)))) {
+    if (!is_certificate && (!is_password || colon == NULL || colon == body.data ||
+                            memchr(body.data, '\0', zk_str_size(body)))) {
         zk_http_refuse(exchange, 400,
-                       "a login has scheme=digest and NAME:PASSWORD as its body, or scheme=x509");
+                       "a login has scheme=digest or scheme=sasl and NAME:PASSWORD as its body, or "
+                       "scheme=x509");
         return;
     }
     visitor = admit(console, exchange, scheme, body);
@@ -392,21 +451,24 @@ void zk_console_answer_login(zk_console_t *console, zk_http_exchange_t *exchange
         visitor->name[colon - body.data] = '\0';
     }
     set_cookie(console, exchange, visitor->key);
-    tell_who(console, visitor, exchange);
+    tell_who(console, visitor, NULL, exchange);
     zk_console_leave(console, visitor);
 }
 
 void zk_console_answer_logout(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
-    zk_console_visitor_t *visitor = zk_console_enter(console, exchange);
+    zk_console_visitor_t *visitor;
+    const char *error;
 
     (void)body;
-    if (visitor == NULL)
-        return;
-    visitor->has_left = visitor->key[0] != '\0';
+    if (check(console, exchange, &error) == 0) { /* else there is no login that could end */
+        visitor = take(console, exchange);
+        if (visitor == NULL)
+            return;
+        end_login(console, visitor);
+    }
     set_cookie(console, exchange, "");
     zk_http_answer(exchange, 204, NULL, "", 0);
-    zk_console_leave(console, visitor);
 }
 
 /* ---- once a second ---- */

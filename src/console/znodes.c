@@ -39,6 +39,10 @@ void zk_console_refuse_code(zk_http_exchange_t *exchange, zk_code_t code, const 
                        "the right password",
                        path);
         break;
+    case ZK_CODE_AUTH_FAILED:
+    case ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH:
+        zk_http_refuse(exchange, 401, "this server does not accept the login any more; log in again");
+        break;
     case ZK_CODE_BAD_VERSION:
         zk_http_refuse(exchange, 409, "%s was changed by somebody else meanwhile", path);
         break;
@@ -118,6 +122,7 @@ void zk_console_write_stat(zk_json_writer_t *json, const zk_stat_t *stat)
 
 /* A request to read something of one znode, and the answer to it. */
 typedef struct reading {
+    zk_console_t *console;
     zk_console_session_t *session;
     zk_http_exchange_t *exchange;
     const char *path;
@@ -129,7 +134,7 @@ typedef struct reading {
 static void answer_about(zk_console_t *console, zk_http_exchange_t *exchange,
                          zk_code_t (*write)(reading_t *reading))
 {
-    reading_t reading = {.exchange = exchange, .path = zk_console_path(exchange)};
+    reading_t reading = {.console = console, .exchange = exchange, .path = zk_console_path(exchange)};
     zk_console_visitor_t *visitor =
         reading.path != NULL ? zk_console_enter(console, exchange) : NULL;
     zk_buffer_t out = ZK_BUFFER_INIT;
@@ -190,7 +195,7 @@ static zk_code_t write_page(reading_t *reading, const zk_str_t *names, int32_t c
         if (codes[i] == ZK_CODE_OK) {
             zk_json_integer(json, "children", stats[i].num_children);
             zk_json_integer(json, "bytes", stats[i].data_length);
-            zk_json_bool(json, "ephemeral", stats[i].ephemeral_owner > 0);
+            zk_json_bool(json, "ephemeral", stats[i].ephemeral_owner != 0);
         } else {
             zk_json_null(json, "children");
             zk_json_null(json, "bytes");
@@ -295,6 +300,52 @@ static void write_data(zk_json_writer_t *json, zk_str_t data, zk_arena_t *arena)
     zk_json_text(json, "data", zk_str_size(data) > 0 ? text : "");
 }
 
+/* A stat does not tell a container or a time to live from a persistent znode; only the tree does. */
+typedef struct owner_question {
+    zk_console_question_t question;
+    int64_t czxid;
+    bool is_found;
+    int64_t owner;
+    char path[];
+} owner_question_t;
+
+static bool read_owner(zk_console_question_t *question, const zk_admin_facts_t *facts)
+{
+    owner_question_t *asked = (owner_question_t *)question;
+    const zk_znode_t *znode = zk_tree_find(zk_replica_tree(facts->replica), zk_str(asked->path));
+    zk_stat_persisted_t stat;
+
+    if (znode == NULL)
+        return false;
+    zk_znode_stat_persisted(znode, &stat);
+    asked->is_found = stat.czxid == asked->czxid;
+    asked->owner = stat.ephemeral_owner;
+    return false;
+}
+
+/* The kind of the znode that has STAT; null if it is gone meanwhile. */
+static void write_kind(reading_t *reading, const zk_stat_t *stat)
+{
+    static const char *const names[] = {[ZK_ZNODE_PERSISTENT] = "persistent",
+                                        [ZK_ZNODE_EPHEMERAL] = "ephemeral",
+                                        [ZK_ZNODE_CONTAINER] = "container",
+                                        [ZK_ZNODE_TTL] = "ttl"};
+    size_t size = strlen(reading->path) + 1;
+    owner_question_t *asked = zk_calloc(1, sizeof(*asked) + size);
+    const char *name = NULL;
+    int64_t ttl_ms = 0;
+
+    asked->question.read = read_owner;
+    asked->czxid = stat->czxid;
+    memcpy(asked->path, reading->path, size);
+    if (zk_console_ask(reading->console, &asked->question) && asked->is_found)
+        name = names[zk_owner_kind(asked->owner, reading->console->config->emulate_353_ttl, &ttl_ms)];
+    zk_console_release(&asked->question);
+    zk_json_text(&reading->json, "kind", name);
+    if (ttl_ms > 0)
+        zk_json_integer(&reading->json, "ttl_ms", ttl_ms);
+}
+
 static zk_code_t write_znode(reading_t *reading)
 {
     const zk_get_data_request_t request = {zk_str(reading->path), false};
@@ -307,6 +358,7 @@ static zk_code_t write_znode(reading_t *reading)
         return code;
     write_data(&reading->json, reply.data, reading->arena);
     zk_console_write_stat(&reading->json, &reply.stat);
+    write_kind(reading, &reply.stat);
     write_acl(reading);
     return ZK_CODE_OK;
 }

@@ -35,6 +35,7 @@ enum {
 struct zk_admin_http {
     zk_server_t *server;
     zk_http_t *http;
+    zk_access_rules_t rules;
     zk_prometheus_http_t metrics;
     atomic_int_least64_t passed_ms; /* when the main loop last began a pass; 0: it has not yet */
     int64_t plain_requests;         /* of zk_http_plain_requests, those that the metrics have */
@@ -116,6 +117,31 @@ static void answer_readyz(void *baton, zk_http_exchange_t *exchange)
 
 /* ---- routes ---- */
 
+static void find_rules(zk_access_rules_t *rules, const zk_server_t *server)
+{
+    static const char *const words[] = {"dump", "wchc", "wchp"};
+    const zk_config_t *config = server->config;
+    zk_tls_settings_t tls;
+
+    zk_config_tls_settings(&tls, config);
+    rules->auth = *zk_replica_auth(server->replica);
+    rules->needs_certificate = config->client_port < 0 && tls.client_auth == ZK_TLS_AUTH_NEED;
+    if (config->sasl_acceptor != NULL &&
+        strcmp(zk_sasl_acceptor_mechanism(config->sasl_acceptor), ZK_SASL_GSSAPI) != 0) {
+        rules->acceptor = config->sasl_acceptor;
+        rules->mechanism = apr_pstrdup(server->pool, zk_sasl_acceptor_mechanism(rules->acceptor));
+    }
+    rules->closed_words = "";
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+        if (rules->needs_certificate || !zk_config_allows_word(config, words[i]))
+            rules->closed_words = apr_pstrcat(server->pool, rules->closed_words, words[i], " ", NULL);
+}
+
+const zk_access_rules_t *zk_admin_http_rules(const zk_admin_http_t *admin)
+{
+    return &admin->rules;
+}
+
 static void add_routes(zk_admin_http_t *admin)
 {
     zk_server_t *server = admin->server;
@@ -125,7 +151,8 @@ static void add_routes(zk_admin_http_t *admin)
                       &(zk_http_route_t){"/livez", ZK_HTTP_GET, false, 0, answer_livez, admin});
     zk_http_add_early(admin->http,
                       &(zk_http_route_t){"/readyz", ZK_HTTP_GET, false, 0, answer_readyz, admin});
-    zk_command_add_routes(admin->http, config->admin_command_url, server->inquiries, server->pool);
+    zk_command_add_routes(admin->http, config->admin_command_url, server->inquiries, &admin->rules,
+                          server->pool);
     zk_backup_add_routes(server->backup, admin->http, config->admin_command_url);
     zk_restore_add_routes(server, admin->http, config->admin_command_url);
     admin->metrics = (zk_prometheus_http_t){server->inquiries, config->metrics_process_info};
@@ -139,8 +166,8 @@ static void add_console(zk_admin_http_t *admin)
     zk_console_t *console;
     zk_note_t note;
 
-    if (zk_console_create(&console, server->config, server->net, server->inquiries, server->pool,
-                          &note) == APR_SUCCESS)
+    if (zk_console_create(&console, server->config, &admin->rules, server->net, server->inquiries,
+                          server->pool, &note) == APR_SUCCESS)
         zk_console_add_routes(console, admin->http);
     else
         zk_warn("There is no console at the admin port: %s", note.text);
@@ -249,6 +276,7 @@ zk_admin_http_t *zk_admin_http_start(zk_server_t *server)
         go_without(&note);
         return NULL;
     }
+    find_rules(&admin->rules, server);
     add_routes(admin);
     if (config->console_enabled)
         add_console(admin);
@@ -261,6 +289,9 @@ zk_admin_http_t *zk_admin_http_start(zk_server_t *server)
     }
     zk_info("Started AdminServer on address %s, port %u and command URL %s", config->admin_address,
             (unsigned)zk_http_port(admin->http), config->admin_command_url);
+    if (admin->rules.needs_certificate && (config->admin_tls == NULL || !config->admin_client_auth))
+        zk_info("The admin port shows no znodes: clients need a certificate, and it asks for none. "
+                "admin.forceHttps=true and admin.needClientAuth=true let it ask");
     return admin;
 }
 

@@ -3,6 +3,7 @@
 #ifndef ZK_SERVER_ADMIN_HTTP_H
 #define ZK_SERVER_ADMIN_HTTP_H
 
+#include "admin/access.h"
 #include "server/server.h"
 
 typedef struct zk_admin_http zk_admin_http_t;
@@ -10,6 +11,9 @@ typedef struct zk_admin_http zk_admin_http_t;
 /* Listen and serve.  SERVER has its source of facts and its inquiries.  NULL: there is no administration, because it
  * is switched off, or the reason was logged. */
 zk_admin_http_t *zk_admin_http_start(zk_server_t *server);
+
+/* What requests of HTTP have to show for znodes; lives as long as ADMIN. */
+const zk_access_rules_t *zk_admin_http_rules(const zk_admin_http_t *admin);
 
 /* The functions below accept NULL. */
 

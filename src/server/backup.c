@@ -75,7 +75,7 @@ void zk_backup_free_request(zk_backup_request_t *request)
  * may be inventions of the client. */
 static char *address_of(const zk_server_t *server, const zk_http_exchange_t *exchange)
 {
-    const char *list = zk_http_header(exchange, "X-Forwarded-For");
+    const char *list = zk_http_last_header(exchange, "X-Forwarded-For");
     const char *last;
 
     if (!server->config->believes_forwarded_for || list == NULL)
@@ -103,6 +103,8 @@ bool zk_backup_ask(zk_backup_request_t *request, zk_server_t *server, zk_http_ex
                                 zk_buffer_t *out))
 {
     const zk_proof_facts_t *proof = zk_http_proof(exchange);
+    const char *error;
+    int status = zk_access_admit(zk_admin_http_rules(server->admin), exchange, &error);
     uint64_t id;
 
     if (request->inquiry.destroy == NULL)
@@ -115,9 +117,10 @@ bool zk_backup_ask(zk_backup_request_t *request, zk_server_t *server, zk_http_ex
     request->authorization = copy(zk_http_header(exchange, "Authorization"));
     request->address = address_of(server, exchange);
     request->subject = copy(proof != NULL ? proof->subject : NULL);
-    if (zk_inquiries_ask(server->inquiries, &request->inquiry, &id) == APR_SUCCESS)
+    if (status == 0 && zk_inquiries_ask(server->inquiries, &request->inquiry, &id) == APR_SUCCESS)
         return true;
-    zk_backup_answer(request, 503, "Too many requests are being answered: try again later");
+    zk_backup_answer(request, status != 0 ? status : 503,
+                     status != 0 ? error : "Too many requests are being answered: try again later");
     request->inquiry.destroy(&request->inquiry);
     return false;
 }

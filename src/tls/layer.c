@@ -143,8 +143,10 @@ static apr_status_t judge(zk_tls_side_t *side, int result, apr_int16_t *events)
 
 /* ---- handshake ---- */
 
-static zk_proof_t *make_proof(const SSL *ssl)
+static zk_proof_t *make_proof(const zk_tls_side_t *side)
 {
+    const SSL *ssl = side->ssl;
+    const zk_tls_t *judge_of_names = side->is_accepted ? side->tls->settings.names_by : NULL;
     zk_proof_facts_t facts = {.protocol = SSL_get_version(ssl),
                               .cipher = SSL_CIPHER_standard_name(SSL_get_current_cipher(ssl))};
     X509 *certificate = SSL_get1_peer_certificate(ssl);
@@ -152,7 +154,7 @@ static zk_proof_t *make_proof(const SSL *ssl)
     apr_pool_t *pool;
 
     ZK_ASSERT(apr_pool_create_unmanaged_ex(&pool, NULL, NULL) == APR_SUCCESS);
-    if (certificate != NULL)
+    if (certificate != NULL && (judge_of_names == NULL || zk_tls_verify_again(side, judge_of_names)))
         zk_tls_names_read(&facts, certificate, pool);
     proof = zk_proof_create(&facts);
     apr_pool_destroy(pool);
@@ -168,7 +170,7 @@ static apr_status_t shake(zk_stream_t *stream, zk_tls_side_t *side)
 
     result = SSL_do_handshake(side->ssl);
     if (result == 1) {
-        side->proof = make_proof(side->ssl);
+        side->proof = make_proof(side);
         stream->read_events = APR_POLLIN;
         stream->write_events = APR_POLLOUT;
         return APR_SUCCESS;

@@ -47,6 +47,9 @@ typedef struct zk_tls_settings {
     bool verifies_client; /* when accepting: its certificate has to be for the client's address */
     bool trusts_system;   /* without TRUST, or beside it: the authorities of the system */
     bool crl, ocsp;       /* refuse revoked certificates, and those whose state is unknown */
+    /* When accepting: a certificate gives the proof its names only if this one would accept it too, which has to live
+     * as long; NULL: always. */
+    const zk_tls_t *names_by;
 } zk_tls_settings_t;
 
 /* Can this build do TLS? */

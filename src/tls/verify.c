@@ -105,3 +105,32 @@ apr_status_t zk_tls_verify_begin(zk_tls_side_t *side, const char *name)
                                  : require_name(side->ssl, name);
     return is_set ? APR_SUCCESS : APR_EINVAL;
 }
+
+bool zk_tls_verify_again(const zk_tls_side_t *side, const zk_tls_t *tls)
+{
+    zk_tls_side_t other = {.tls = tls, .socket = side->socket, .is_accepted = true};
+    X509_STORE_CTX *store = X509_STORE_CTX_new();
+    bool is_accepted;
+
+    apr_thread_mutex_lock(tls->lock);
+    other.ssl = SSL_new(tls->context);
+    apr_thread_mutex_unlock(tls->lock);
+    SSL_set_app_data(other.ssl, &other);
+    is_accepted = begin_accepted(&other) == APR_SUCCESS &&
+                  X509_STORE_CTX_init(store, SSL_CTX_get_cert_store(SSL_get_SSL_CTX(other.ssl)),
+                                      SSL_get0_peer_certificate(side->ssl),
+                                      SSL_get_peer_cert_chain(side->ssl)) == 1;
+    if (is_accepted) { /* as OpenSSL prepares the check within a handshake */
+        X509_VERIFY_PARAM *rules = X509_STORE_CTX_get0_param(store);
+
+        X509_VERIFY_PARAM_set_auth_level(rules, SSL_get_security_level(other.ssl));
+        X509_STORE_CTX_set_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx(), other.ssl);
+        X509_STORE_CTX_set_default(store, "ssl_client");
+        X509_VERIFY_PARAM_set1(rules, SSL_get0_param(other.ssl));
+        is_accepted = check(store, NULL) == 1;
+    }
+    X509_STORE_CTX_free(store);
+    SSL_free(other.ssl);
+    zk_free(other.failure);
+    return is_accepted;
+}

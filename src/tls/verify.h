@@ -11,4 +11,7 @@ void zk_tls_verify_install(SSL_CTX *context);
  * side connects to us. */
 apr_status_t zk_tls_verify_begin(zk_tls_side_t *side, const char *name);
 
+/* Would TLS accept the certificate that a client has shown to SIDE, whose handshake is complete? */
+bool zk_tls_verify_again(const zk_tls_side_t *side, const zk_tls_t *tls);
+
 #endif

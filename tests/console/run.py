@@ -228,6 +228,51 @@ def data_that_looks_like_html_stays_text(browser, ensemble):
     expect('broken' not in browser.driver.title, 'a script in a znode was run')
 
 
+def json_is_shown_with_its_own_digits_and_keys(browser, ensemble):
+    conn = content.connect(ensemble[1])
+    conn.call(1, w.CREATE, w.create('/names/json', b'{"9":1798263588922000123, "1":[1.0,{ }],"1":"\\u00e4, \\" ["}'))
+    conn.close()
+    browser.open(ensemble[1].url + '#/tree/names/json')
+    expect(browser.find('.value', '"9": ').text ==
+           '{\n  "9": 1798263588922000123,\n  "1": [\n    1.0,\n    {}\n  ],\n  "1": "\\u00e4, \\" ["\n}',
+           'the page shows %s' % browser.find('.value').text)
+
+
+def kinds_and_watches_are_shown_as_they_are(browser, ensemble):
+    conn = content.connect(ensemble[1])
+    conn.call(1, w.CREATE_CONTAINER, w.create('/names/box', flags=w.CONTAINER))
+    conn.call(2, w.CREATE_TTL, w.create_ttl('/names/brief', ttl=3600000))
+    conn.call(3, w.CREATE, w.create('/names/own', flags=w.EPHEMERAL))
+    conn.call(4, w.GET_CHILDREN, w.path_watch('/names/box', True))
+    conn.call(5, w.ADD_WATCH, w.path_int('/names', 1))
+    for name, kind in (('box', 'container'), ('brief', 'with a time to live 1 h'), ('own', 'ephemeral session 0x')):
+        browser.open(ensemble[1].url + '#/tree/names/' + name)
+        browser.find('.stat', kind)
+    browser.find('.znode', 'all below /names')
+    browser.click('.stat a', 'session 0x')
+    browser.find('main', '/names/box: children')
+    browser.find('main', '/names: all below (persistent)')
+    conn.call(6, w.CLOSE_SESSION)
+    conn.close()
+
+
+def a_required_login_is_asked_for(browser, ensemble):
+    with tempfile.NamedTemporaryFile('w', suffix='.conf') as jaas:
+        jaas.write('Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_alice="wonder"; };')
+        jaas.flush()
+        port = servers.free_port()
+        with servers.Server(ensemble[1].kind, cfg={
+                'admin.enableServer': 'true', 'admin.serverPort': port, 'sessionRequireClientSASLAuth': 'true',
+                'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
+                'java.security.auth.login.config': jaas.name}):
+            browser.open('http://127.0.0.1:%d/#/tree/' % port)
+            browser.find('.znode .error', 'logged in by SASL')
+            browser.find('.znode button', 'Log in')
+            login(browser)
+            browser.find('.browser .name', 'zookeeper')
+            browser.open('about:blank')
+
+
 def sessions_show_what_they_hold(browser, ensemble):
     browser.open(ensemble[1].url + '#/tree/services/orders/10.0.4.11')
     browser.click('.stat a', 'session 0x')
@@ -321,7 +366,8 @@ TESTS = [
     servers_that_cannot_be_asked_are_unknown_not_down,
     a_znode_is_found_and_its_value_shown, a_missing_znode_is_said_to_be_missing,
     keys_move_through_the_tree, data_that_looks_like_html_stays_text, sessions_show_what_they_hold,
-    changes_appear_as_they_happen, a_browser_without_login_changes_nothing, somebody_logs_in_and_edits, an_acl_refuses_what_it_forbids,
+    json_is_shown_with_its_own_digits_and_keys, changes_appear_as_they_happen, kinds_and_watches_are_shown_as_they_are,
+    a_required_login_is_asked_for, a_browser_without_login_changes_nothing, somebody_logs_in_and_edits, an_acl_refuses_what_it_forbids,
     a_server_stops_in_time_while_somebody_looks, a_lost_leader_is_seen, a_lost_quorum_is_seen]
 ensemble_watches = ['0']
 

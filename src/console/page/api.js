@@ -1,7 +1,7 @@
 // api.js -- asks the server, and knows who is logged in.
 
-/** What `me` said last: {login, token, certificate, writes, identities}. */
-export let me = { login: null, token: null, certificate: null, writes: false, identities: [] };
+/** What `me` said last: {login, token, certificate, writes, refusal, schemes, identities}. */
+export let me = { login: null, token: null, certificate: null, writes: false, refusal: null, schemes: ["digest"], identities: [] };
 
 /** An answer that is an error, or none at all (status 0). */
 export class Refusal extends Error {
@@ -55,8 +55,8 @@ export async function refreshMe() {
     become(await get("me"));
 }
 
-export async function login(name, password) {
-    become(await post("login", { scheme: "digest" }, `${name}:${password}`));
+export async function login(scheme, name, password) {
+    become(await post("login", { scheme }, `${name}:${password}`));
 }
 
 export async function loginByCertificate() {

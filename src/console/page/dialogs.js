@@ -39,18 +39,32 @@ export function field(label, input, hint) {
     return h("label", { class: "field" }, h("span", {}, label), input, hint ? h("small", {}, hint) : null);
 }
 
+const schemes = {
+    digest: ["Digest", "As in ACLs of the scheme digest. The server does not keep a list of users: ACLs decide what this login may do."],
+    sasl: ["SASL", "Of a user in the JAAS file of the server."],
+};
+
 export function openLogin() {
-    const certificate = api.me.certificate;
+    const { certificate, refusal, schemes: offered } = api.me;
+    if (offered.length === 0 && refusal) {
+        openForm("Log in", h("p", {}, sentence(refusal)), "Close", () => {});
+        return;
+    }
+    const first = offered[0] || "digest";
+    const password = field("Password", h("input", { name: "password", type: "password", required: true, autocomplete: "current-password" }), schemes[first][1]);
     openForm("Log in", [
         field("Name", h("input", { name: "name", required: true, autocomplete: "username", spellcheck: "false", autocapitalize: "none" })),
-        field("Password", h("input", { name: "password", type: "password", required: true, autocomplete: "current-password" }),
-            "As in ACLs of the scheme digest. The server does not keep a list of users: ACLs decide what this login may do."),
-        certificate ? h("p", {}, h("button", {
+        password,
+        offered.length < 2 ? null : offered.map((scheme) => h("label", { class: "check" }, h("input", {
+            type: "radio", name: "scheme", value: scheme, checked: scheme === first,
+            onchange: () => { password.querySelector("small").textContent = schemes[scheme][1]; },
+        }), schemes[scheme][0])),
+        certificate && !refusal ? h("p", {}, h("button", {
             type: "button",
             onclick: async () => {
                 await api.loginByCertificate();
                 dialog.close();
             },
         }, "Use the certificate ", certificate)) : null,
-    ], "Log in", (data) => api.login(data.get("name"), data.get("password")));
+    ], "Log in", (data) => api.login(data.get("scheme") || first, data.get("name"), data.get("password")));
 }

@@ -86,6 +86,12 @@ export function plural(count, one, many) {
     return `${number(count)} ${count === 1 ? one : many || one + "s"}`;
 }
 
+/** What a watch is for, in words. */
+export function watched({ data, children, recursive, persistent, above }) {
+    return [data && "data", children && "children", recursive && (above ? `all below ${above}` : "all below")].filter(Boolean).join(", ")
+        + (persistent ? " (persistent)" : "");
+}
+
 /** The address of a znode's view in this page. */
 export function treeLink(path) {
     return "#/tree" + path.split("/").map(encodeURIComponent).join("/");

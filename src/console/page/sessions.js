@@ -1,5 +1,5 @@
 // sessions.js -- lists who is connected to this server, and what a session holds.
-import { h, number, span, milliseconds, plural, treeLink } from "./dom.js";
+import { h, number, span, milliseconds, plural, treeLink, watched } from "./dom.js";
 import * as api from "./api.js";
 import { sentence } from "./dialogs.js";
 
@@ -12,9 +12,10 @@ function row(session, now) {
         h("td", { class: "wide" }, session.last || "–"));
 }
 
-function paths(list, more, empty) {
-    if (list.length === 0) return h("p", { class: "empty" }, empty);
-    return h("ul", { class: "plain" }, list.map((path) => h("li", {}, h("a", { href: treeLink(path) }, path))), more ? h("li", {}, `The first ${number(list.length)} are shown.`) : null);
+function paths(list, more, kinds = []) {
+    if (list.length === 0) return h("p", { class: "empty" }, "None");
+    return h("ul", { class: "plain" }, list.map((path, i) => h("li", {}, h("a", { href: treeLink(path) }, path), kinds[i] ? `: ${watched(kinds[i])}` : null)),
+        more ? h("li", {}, `The first ${number(list.length)} are shown.`) : null);
 }
 
 export function open(main, path) {
@@ -49,13 +50,14 @@ export function open(main, path) {
 
     async function choose(argument) {
         const id = argument.slice(1);
+        path = argument;
         detail.hidden = id === "";
         if (id === "") return;
         detail.replaceChildren(h("h2", {}, `Session ${id}`));
         try {
             const session = await api.get("session", { id });
-            detail.append(h("h3", {}, "Ephemerals"), paths(session.ephemerals, session.more_ephemerals, "None"), h("h3", {}, "Watches"),
-                session.here ? paths(session.watches, session.more_watches, "None on data") : h("p", { class: "empty" }, "It is not connected to this server; its watches are where it is."));
+            detail.append(h("h3", {}, "Ephemerals"), paths(session.ephemerals, session.more_ephemerals), h("h3", {}, "Watches"),
+                session.here ? paths(session.watches, session.more_watches, session.watch_kinds) : h("p", { class: "empty" }, "It is not connected to this server; its watches are where it is."));
         } catch (refusal) {
             detail.append(h("p", { class: "error" }, sentence(refusal.message)));
         }
@@ -64,5 +66,5 @@ export function open(main, path) {
 
     list(0);
     choose(path);
-    return { move: choose, close: () => clearTimeout(timer) };
+    return { move: choose, refresh: () => choose(path), close: () => clearTimeout(timer) };
 }

@@ -138,6 +138,7 @@ export function open(main, firstPath) {
 
     /** Load everything anew after a login or its end: ACLs may allow more, or less. */
     async function refresh() {
+        found.replaceChildren();
         await reload("/");
         await choose(detail.dataset.path);
     }

@@ -1,9 +1,10 @@
 // znode.js -- shows one znode: value as text, JSON or hex, stat, ACL, who watches it; and changes it where that is allowed.
-import { h, number, bytes, date, plural, treeLink } from "./dom.js";
+import { h, number, bytes, date, span, treeLink, watched } from "./dom.js";
 import * as api from "./api.js";
-import { field, openForm, sentence } from "./dialogs.js";
+import { field, openForm, openLogin, sentence } from "./dialogs.js";
 
 const SHOWN_MAX = 200000; // bytes of a value that are shown
+const INDENTS_MAX = 40;
 
 function decode(base64) {
     const text = atob(base64);
@@ -20,13 +21,29 @@ export function textOf(value) {
     }
 }
 
+/** TEXT with lines and indentation if it is JSON, else null. Only white space changes: parsed and printed again, a number
+ * would be rounded, and keys would be sorted or merged. */
 function jsonOf(text) {
-    if (text === null || !/^\s*[[{]/.test(text)) return null;
+    if (text === null || text.length > SHOWN_MAX || !/^\s*[[{]/.test(text)) return null;
     try {
-        return JSON.stringify(JSON.parse(text), null, 2);
+        JSON.parse(text);
     } catch {
         return null;
     }
+    let depth = 0;
+    const line = () => "\n" + "  ".repeat(Math.min(depth, INDENTS_MAX));
+    return text.replace(/"(?:[^"\\]|\\.)*"|\[\s*\]|\{\s*\}|[[\]{},:]|\s+/g, (token) => {
+        if (token[0] === '"') return token;
+        if (token === "[" || token === "{") {
+            depth++;
+            return token + line();
+        }
+        if (token === "]" || token === "}") {
+            depth--;
+            return line() + token;
+        }
+        return token === "," ? "," + line() : token === ":" ? ": " : token.replace(/\s/g, "");
+    });
 }
 
 /** Lines of 16 bytes: offset, bytes, and characters where they are printable. */
@@ -51,15 +68,15 @@ function bytesOfHex(text) {
 // ---- the value ----
 
 function valuePart(znode) {
-    if (znode.data === null || znode.data === "") return h("p", { class: "empty" }, "No data");
+    if (znode.data === null || znode.data === "") return h("p", { class: "empty" }, znode.data === null ? "No data (null)" : "No data (0 bytes)");
     const value = decode(znode.data);
     const shown = value.slice(0, SHOWN_MAX);
     const text = textOf(value);
     const json = jsonOf(text);
-    const forms = { Text: text === null ? null : text.slice(0, SHOWN_MAX), JSON: json === null ? null : json.slice(0, SHOWN_MAX), Hex: hexOf(shown) };
+    const forms = { Text: text === null ? null : new TextDecoder("utf-8", { ignoreBOM: true }).decode(shown, { stream: true }), JSON: json, Hex: hexOf(shown) };
     const output = h("pre", { class: "value", tabindex: "0", "aria-label": "Value" });
     const buttons = Object.entries(forms).map(([name, content]) => h("button", {
-        type: "button", "aria-pressed": "false", disabled: content === null, title: content === null ? `The value is no ${name === "JSON" ? "JSON" : "text"}` : null,
+        type: "button", "aria-pressed": "false", disabled: content === null, title: content === null ? `The value is no ${name === "JSON" ? "JSON, or too long" : "text"}` : null,
         onclick: (event) => {
             for (const button of buttons) button.setAttribute("aria-pressed", String(button === event.currentTarget));
             output.textContent = content;
@@ -72,14 +89,14 @@ function valuePart(znode) {
 
 // ---- what is known about it ----
 
-function statPart({ stat }) {
+function statPart({ stat, kind, ttl_ms: ttl }) {
     const owner = stat.ephemeralOwner;
     const rows = [
         ["Changed", date(stat.mtime), `${stat.mzxid} · version ${stat.version}`],
         ["Created", date(stat.ctime), stat.czxid],
         ["Children", number(stat.numChildren), `${stat.pzxid} · version ${stat.cversion}`],
-        ["Kind", owner === "0x0" ? "persistent" : owner === "0x8000000000000000" ? "container" : owner.length === 18 && owner.startsWith("0xff") ? "with a time to live" : "ephemeral",
-            owner !== "0x0" && !owner.startsWith("0xff") && owner !== "0x8000000000000000" ? h("a", { href: `#/sessions/${owner}` }, `session ${owner}`) : ""],
+        ["Kind", kind === "ttl" ? "with a time to live" : kind || "unknown",
+            kind === "ttl" ? (ttl < 1000 ? `${ttl} ms` : span(ttl)) : owner !== "0x0" ? h("a", { href: `#/sessions/${owner}` }, `session ${owner}`) : ""],
     ];
     return h("dl", { class: "stat" }, rows.map(([name, value, more]) => h("div", {}, h("dt", {}, name), h("dd", {}, value, " ", h("small", {}, more)))));
 }
@@ -97,13 +114,13 @@ async function watcherPart(path) {
     const { watchers, more } = await api.get("watchers", { path });
     if (watchers.length === 0) return h("p", {}, "Nobody who is connected to this server.");
     return h("ul", { class: "plain" }, watchers.map((one) => h("li", {}, h("a", { href: `#/sessions/${one.session}` }, one.session), ` from ${one.address}: `,
-        [one.data && "data", one.children && "children", one.recursive && "all below"].filter(Boolean).join(", "))), more ? h("li", {}, "and more") : null);
+        watched(one))), more ? h("li", {}, "and more") : null);
 }
 
 // ---- changes ----
 
 function editor(value) {
-    const text = value === null ? "" : textOf(value);
+    const text = value === null ? "" : value.includes(13) ? null : textOf(value); // a field of text loses carriage returns
     const area = h("textarea", { name: "value", rows: 12, spellcheck: "false" });
     area.value = text !== null ? text : [...value].map((byte) => byte.toString(16).padStart(2, "0")).join(" ").replace(/(.{47}) /g, "$1\n");
     return { area: field(text !== null ? "Value" : "Value, in hexadecimal", area), read: (data) =>
@@ -170,7 +187,8 @@ export async function openZnode(element, path, tree) {
         } catch (refusal) {
             isThere = refusal.status !== 404;
             content = [title(path), h("p", { class: "error" }, sentence(refusal.message)),
-                refusal.status === 403 && !api.me.login ? h("p", {}, "This browser is known to the server by its address only.") : null,
+                refusal.status === 401 ? h("button", { type: "button", class: "main", onclick: () => api.refreshMe().then(openLogin) }, "Log in") : null,
+                refusal.status === 403 && !api.me.login && !api.me.refusal ? h("p", {}, "This browser is known to the server by its address only.") : null,
                 refusal.status === 0 ? h("button", { type: "button", onclick: show }, "Try again") : null];
         }
         if (element.dataset.path === path) element.replaceChildren(...content.flat().filter(Boolean));

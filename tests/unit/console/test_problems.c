@@ -121,6 +121,26 @@ static void a_disk_that_fills_up_is_named_in_time(void)
     CU_ASSERT_TRUE(is_told("bad", "full within 1 h"));
 }
 
+static bool is_advised(const char *words)
+{
+    return strstr(zk_json_get(find_problems()->first, "help")->text, words) != NULL;
+}
+
+static void advice_on_the_disk_is_what_is_not_done_yet(void)
+{
+    zk_config_t *config = zk_config_create(zk_test_pool());
+
+    console.config = config;
+    server.disk_full_in_ms = 60 * 1000;
+    CU_ASSERT_FALSE(is_advised("autopurge"));
+    config->snap_retain_count = 50;
+    CU_ASSERT_TRUE(is_advised("autopurge.snapRetainCount"));
+    server.archive_waiting_logs = 9;
+    CU_ASSERT_TRUE(is_advised("archive"));
+    config->purge_interval_hours = 0;
+    CU_ASSERT_TRUE(is_advised("autopurge.purgeInterval"));
+}
+
 static void a_slow_disk_is_named_by_the_mean_of_the_last_minutes(void)
 {
     for (int i = 0; i < 40; i++) /* the first ten are too old */
@@ -148,6 +168,7 @@ static const zk_test_t tests[] = {
     {"a member far behind the leader is named", a_member_far_behind_the_leader_is_named},
     {"different lists of servers are named", different_lists_of_servers_are_named},
     {"a disk that fills up is named in time", a_disk_that_fills_up_is_named_in_time},
+    {"advice on the disk is what is not done yet", advice_on_the_disk_is_what_is_not_done_yet},
     {"a slow disk is named by the mean of the last minutes",
      a_slow_disk_is_named_by_the_mean_of_the_last_minutes},
     {"a server that runs alone has no problem with others",
