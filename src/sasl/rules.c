@@ -1,25 +1,23 @@
 /* rules.c -- parses the rules of security.auth_to_local, and applies them to principals. */
 #include "sasl/rules.h"
 
-#include <regex.h>
 #include <string.h>
 #include <apr_lib.h>
 #include <apr_strings.h>
 #include <apr_tables.h>
 
-enum {
-    GROUPS = 10, /* $0 to $9 in the replacement of a rule */
-    NAME_BYTES_MAX = 1024
-};
+#include "sasl/pattern.h"
+
+enum { NAME_BYTES_MAX = 1024 };
 
 typedef struct rule {
     const char *text; /* as written, for messages */
     bool is_default;
-    int components;     /* of the names that it is for: 1 or 2 */
-    const char *format; /* such as "$1@$0" */
-    regex_t *match;     /* the whole formatted name has to match; NULL: any does */
-    regex_t *from;      /* NULL: nothing is replaced */
-    const char *to;     /* may have $0 to $9, and a backslash before a literal sign */
+    int components;            /* of the names that it is for; names have 1 or 2 */
+    const char *format;        /* such as "$1@$0" */
+    const zk_pattern_t *match; /* the whole formatted name has to match; NULL: any does */
+    const zk_pattern_t *from;  /* NULL: nothing is replaced */
+    const char *to;            /* may have $N and ${NAME}, and a backslash before a literal sign */
     bool replaces_all;
 } rule_t;
 
@@ -36,52 +34,6 @@ typedef struct name {
 
 /* ---- parsing ---- */
 
-static apr_status_t free_expression(void *expression)
-{
-    regfree(expression);
-    return APR_SUCCESS;
-}
-
-/* What Java reads in another way than the system; NULL: nothing. */
-static const char *find_java_only(const char *text)
-{
-    static const char *const only[] = {"(?", "*?", "+?", "??", "}?", "*+", "++", "?+", "}+", "&&"};
-    const char *backslash;
-    size_t i;
-
-    for (i = 0; i < sizeof(only) / sizeof(only[0]); i++)
-        if (strstr(text, only[i]) != NULL)
-            return only[i];
-    for (backslash = strchr(text, '\\'); backslash != NULL; backslash = strchr(backslash + 2, '\\'))
-        if (backslash[1] == '\0' || apr_isalnum(backslash[1]))
-            return "a backslash before a letter or digit";
-    return NULL;
-}
-
-/* Compile TEXT.  IS_WHOLE: it has to match a whole name. */
-static apr_status_t compile(regex_t **expression, const char *text, bool is_whole, apr_pool_t *pool,
-                            zk_note_t *note)
-{
-    const char *java_only = find_java_only(text);
-    char why[128];
-    int failed;
-
-    if (java_only != NULL)
-        return zk_note(note, ZK_E_CONFIG,
-                       "the regular expression '%s' has %s, which only Java knows; write it as an "
-                       "extended expression of POSIX",
-                       text, java_only);
-    *expression = apr_palloc(pool, sizeof(**expression));
-    failed =
-        regcomp(*expression, is_whole ? apr_psprintf(pool, "^(%s)$", text) : text, REG_EXTENDED);
-    if (failed != 0) {
-        regerror(failed, *expression, why, sizeof(why));
-        return zk_note(note, ZK_E_CONFIG, "the regular expression '%s' is wrong: %s", text, why);
-    }
-    apr_pool_cleanup_register(pool, *expression, free_expression, apr_pool_cleanup_null);
-    return APR_SUCCESS;
-}
-
 /* The text from *AT to the next STOP, after which *AT continues; NULL: there is none. */
 static const char *take_until(const char **at, char stop, apr_pool_t *pool)
 {
@@ -93,16 +45,81 @@ static const char *take_until(const char **at, char stop, apr_pool_t *pool)
     return text;
 }
 
-/* Does every '$' of TEXT have one digit up to MAX after it?  ESCAPES: not those after a backslash. */
-static bool has_valid_numbers(const char *text, int max, bool escapes)
+/* Does every '$' of FORMAT have a digit up to MAX after it? */
+static bool has_valid_numbers(const char *format, int max)
 {
-    for (; *text != '\0'; text++) {
-        if (escapes && *text == '\\' && text[1] != '\0')
-            text++;
-        else if (*text == '$' && (text[1] < '0' || text[1] > '0' + max))
+    for (; *format != '\0'; format++)
+        if (*format == '$' && (!apr_isdigit(format[1]) || format[1] - '0' > max))
             return false;
-    }
     return true;
+}
+
+/* The group of FROM that the text at *AT, after a '$', names; *AT continues after it.  -1: it names none.  Digits
+ * after the first one count while FROM has such a group. */
+static int take_group(const char **at, const zk_pattern_t *from, apr_pool_t *pool)
+{
+    const char *name;
+    int group;
+
+    if (**at == '{') {
+        ++*at;
+        name = take_until(at, '}', pool);
+        return name != NULL ? zk_pattern_group_named(from, name) : -1;
+    }
+    if (!apr_isdigit(**at))
+        return -1;
+    for (group = *(*at)++ - '0';
+         apr_isdigit(**at) && 10 * group + (**at - '0') < zk_pattern_groups(from); ++*at)
+        group = 10 * group + (**at - '0');
+    return group;
+}
+
+/* The replacement of RULE, with the groups that MATCH (NULL: none) found in TEXT; NULL: a '$' in it names no group. */
+static const char *replacement(const rule_t *rule, const char *text,
+                               const zk_pattern_match_t *match, apr_pool_t *pool)
+{
+    const char *result = "";
+    const char *at = rule->to;
+
+    while (*at != '\0') {
+        const char *part;
+        int group;
+
+        if (*at != '$') {
+            at += *at == '\\' && at[1] != '\0';
+            result = apr_pstrcat(pool, result, apr_pstrmemdup(pool, at++, 1), NULL);
+            continue;
+        }
+        at++;
+        group = take_group(&at, rule->from, pool);
+        if (group < 0)
+            return NULL;
+        if (match == NULL || match->start[group] < 0)
+            continue;
+        part = apr_pstrmemdup(pool, text + match->start[group],
+                              (size_t)(match->end[group] - match->start[group]));
+        result = apr_pstrcat(pool, result, part, NULL);
+    }
+    return result;
+}
+
+/* Parse "FROM/TO/" at *AT. */
+static apr_status_t parse_replacement(rule_t *rule, const char **at, apr_pool_t *pool,
+                                      zk_note_t *note)
+{
+    const char *expression = take_until(at, '/', pool);
+    apr_status_t rv;
+
+    rule->to = take_until(at, '/', pool);
+    if (expression == NULL || rule->to == NULL)
+        return zk_note(note, ZK_E_CONFIG, "s/FROM/TO/ is expected");
+    rule->replaces_all = **at == 'g';
+    *at += rule->replaces_all;
+    rv = zk_pattern_compile(&rule->from, expression, pool, note);
+    if (rv == APR_SUCCESS && replacement(rule, "", NULL, pool) == NULL)
+        return zk_note(note, ZK_E_CONFIG, "a '$' in '%s' is neither $N nor ${NAME} of a group",
+                       rule->to);
+    return rv;
 }
 
 /* Parse the rule at *AT, which begins with "RULE:[". */
@@ -114,29 +131,23 @@ static apr_status_t parse_rule(rule_t *rule, const char **at, apr_pool_t *pool, 
 
     *at += strlen("RULE:[");
     components = take_until(at, ':', pool);
-    if (components == NULL || (strcmp(components, "1") != 0 && strcmp(components, "2") != 0))
+    if (components == NULL || strlen(components) != 1 || !apr_isdigit(*components))
         return zk_note(note, ZK_E_CONFIG, "[1:... or [2:... is expected, the number of components");
     rule->components = *components - '0';
     rule->format = take_until(at, ']', pool);
-    if (rule->format == NULL || !has_valid_numbers(rule->format, rule->components, false))
+    if (rule->format == NULL || !has_valid_numbers(rule->format, rule->components))
         return zk_note(note, ZK_E_CONFIG, "in [%d:...] there are $0 for the realm and $1%s",
                        rule->components, rule->components == 2 ? " and $2" : "");
     if (**at == '(') {
         ++*at;
         expression = take_until(at, ')', pool);
         rv = expression == NULL ? zk_note(note, ZK_E_CONFIG, "a ')' is missing")
-                                : compile(&rule->match, expression, true, pool, note);
+                                : zk_pattern_compile(&rule->match, expression, pool, note);
     }
     if (rv != APR_SUCCESS || strncmp(*at, "s/", 2) != 0)
         return rv;
     *at += 2;
-    expression = take_until(at, '/', pool);
-    rule->to = take_until(at, '/', pool);
-    if (expression == NULL || rule->to == NULL || !has_valid_numbers(rule->to, GROUPS - 1, true))
-        return zk_note(note, ZK_E_CONFIG, "s/FROM/TO/ is expected, where TO may have $0 to $9");
-    rule->replaces_all = **at == 'g';
-    *at += rule->replaces_all;
-    return compile(&rule->from, expression, false, pool, note);
+    return parse_replacement(rule, at, pool, note);
 }
 
 apr_status_t zk_sasl_rules_create(zk_sasl_rules_t **rules, const zk_sasl_rules_settings_t *settings,
@@ -204,69 +215,45 @@ static const char *format_name(const char *format, const name_t *name, apr_pool_
     return apr_pstrcat(pool, text, format, NULL);
 }
 
-/* TO, with the groups that MATCH found in TEXT. */
-static const char *replacement(const char *to, const char *text, const regmatch_t *match,
-                               apr_pool_t *pool)
+/* Make the replacements of RULE in *TEXT. */
+static apr_status_t replace(const rule_t *rule, const char **text, apr_pool_t *pool)
 {
     const char *result = "";
+    zk_pattern_match_t match;
+    int copied = 0;
+    int from = 0;
+    apr_status_t rv;
 
-    for (; *to != '\0'; to++) {
-        const regmatch_t *group = *to == '$' ? &match[to[1] - '0'] : NULL;
+    while ((rv = zk_pattern_find(rule->from, *text, from, &match)) == APR_SUCCESS) {
+        bool is_empty = match.end[0] == match.start[0];
 
-        if (group == NULL) {
-            to += *to == '\\' && to[1] != '\0';
-            result = apr_pstrcat(pool, result, apr_pstrmemdup(pool, to, 1), NULL);
-            continue;
-        }
-        if (group->rm_so >= 0)
-            result = apr_pstrcat(
-                pool, result,
-                apr_pstrmemdup(pool, text + group->rm_so, (size_t)(group->rm_eo - group->rm_so)),
-                NULL);
-        to++;
-    }
-    return result;
-}
-
-/* TEXT after the replacements of RULE. */
-static const char *replace(const rule_t *rule, const char *text, apr_pool_t *pool)
-{
-    const char *result = "";
-    regmatch_t match[GROUPS];
-    int flags = 0;
-
-    while (regexec(rule->from, text, GROUPS, match, flags) == 0) {
-        const char *rest = text + match[0].rm_eo;
-
-        result = apr_pstrcat(pool, result, apr_pstrmemdup(pool, text, (size_t)match[0].rm_so),
-                             replacement(rule->to, text, match, pool), NULL);
-        if (match[0].rm_eo == match[0].rm_so &&
-            *rest != '\0') /* an empty match: take a character */
-            result = apr_pstrcat(pool, result, apr_pstrmemdup(pool, rest++, 1), NULL);
-        else if (match[0].rm_eo == match[0].rm_so)
-            return result;
-        text = rest;
-        if (!rule->replaces_all)
+        result = apr_pstrcat(
+            pool, result, apr_pstrmemdup(pool, *text + copied, (size_t)(match.start[0] - copied)),
+            replacement(rule, *text, &match, pool), NULL);
+        copied = match.end[0];
+        if (!rule->replaces_all || (is_empty && (*text)[copied] == '\0'))
             break;
-        flags = REG_NOTBOL;
+        from = copied + (is_empty ? zk_pattern_letter_bytes(*text + copied) : 0);
     }
-    return apr_pstrcat(pool, result, text, NULL);
+    *text = apr_pstrcat(pool, result, *text + copied, NULL);
+    return rv == ZK_E_NOT_FOUND ? APR_SUCCESS : rv;
 }
 
-/* The short name that RULE gives NAME; NULL: it does not apply. */
-static const char *apply(const zk_sasl_rules_t *rules, const rule_t *rule, const name_t *name,
-                         apr_pool_t *pool)
+/* The *SHORT_NAME that RULE gives NAME.  ZK_E_NOT_FOUND: it does not apply; ZK_E_TOO_LARGE: that is not known. */
+static apr_status_t apply(const zk_sasl_rules_t *rules, const rule_t *rule, const name_t *name,
+                          const char **short_name, apr_pool_t *pool)
 {
-    const char *text;
+    apr_status_t rv = APR_SUCCESS;
 
+    *short_name = name->parts[1];
     if (rule->is_default)
-        return strcmp(name->parts[0], rules->default_realm) == 0 ? name->parts[1] : NULL;
+        return strcmp(name->parts[0], rules->default_realm) == 0 ? APR_SUCCESS : ZK_E_NOT_FOUND;
     if (rule->components != (name->parts[2] != NULL ? 2 : 1))
-        return NULL;
-    text = format_name(rule->format, name, pool);
-    if (rule->match != NULL && regexec(rule->match, text, 0, NULL, 0) != 0)
-        return NULL;
-    return rule->from != NULL ? replace(rule, text, pool) : text;
+        return ZK_E_NOT_FOUND;
+    *short_name = format_name(rule->format, name, pool);
+    if (rule->match != NULL)
+        rv = zk_pattern_match_whole(rule->match, *short_name);
+    return rv == APR_SUCCESS && rule->from != NULL ? replace(rule, short_name, pool) : rv;
 }
 
 apr_status_t zk_sasl_rules_apply(const zk_sasl_rules_t *rules, const char **identity,
@@ -274,17 +261,22 @@ apr_status_t zk_sasl_rules_apply(const zk_sasl_rules_t *rules, const char **iden
 {
     const char *short_name = NULL;
     const rule_t *rule = NULL;
+    apr_status_t rv = ZK_E_NOT_FOUND;
     name_t name;
     int i;
 
     if (!split(&name, principal, pool))
         return zk_note(note, ZK_E_NOT_FOUND,
                        "the principal has neither the form NAME@REALM nor NAME/HOST@REALM");
-    for (i = 0; i < rules->rules->nelts && short_name == NULL; i++) {
+    for (i = 0; i < rules->rules->nelts && rv == ZK_E_NOT_FOUND; i++) {
         rule = &APR_ARRAY_IDX(rules->rules, i, rule_t);
-        short_name = apply(rules, rule, &name, pool);
+        rv = apply(rules, rule, &name, &short_name, pool);
     }
-    if (short_name == NULL)
+    if (rv == ZK_E_TOO_LARGE)
+        return zk_note(note, ZK_E_NOT_FOUND,
+                       "the auth_to_local rule %s takes too many steps for %s: simplify it",
+                       rule->text, principal);
+    if (rv != APR_SUCCESS)
         return zk_note(
             note, ZK_E_NOT_FOUND,
             "No rules applied to %s; the default realm is '%s', and security.auth_to_local "

@@ -5,8 +5,7 @@
  * The first rule that applies gives the short name of a principal; without one there is no identity.  Host
  * and realm of the principal are added to it unless the configuration removes them.
  *
- * Regular expressions are the system's (POSIX, extended).  Java knows more, such as \d, (?i) and lazy
- * quantifiers: rules with those are refused, not misread.
+ * Regular expressions are Java's (pattern.h).
  *
  * Facts: upstream KerberosName.java, SaslServerCallbackHandler.java. */
 #ifndef ZK_SASL_RULES_H
