@@ -169,7 +169,7 @@ static bool is_x509_super(const zk_auth_config_t *config, zk_str_t id)
 
 static bool sasl_registered(const zk_auth_config_t *config)
 {
-    return config->sasl_enabled;
+    return config->sasl_enabled || config->sasl_provider;
 }
 
 static bool never_valid(zk_str_t acl_id)

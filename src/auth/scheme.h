@@ -32,6 +32,7 @@ typedef struct zk_auth_config {
     bool x509_enabled;            /* clients can show certificates */
     const char *x509_super;       /* X509AuthenticationProvider.superUser */
     bool sasl_enabled;            /* clients can log in by SASL */
+    bool sasl_provider;           /* ACLs may name them even if they cannot */
     bool sasl_may_fail; /* allowSaslFailedClients: a failed login does not end the connection */
     const char *const *sasl_supers; /* superUser, superUser.*; ends with NULL */
     const char *sasl_open_id;       /* letAnySaslUserDoX */

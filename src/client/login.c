@@ -8,9 +8,11 @@
  * Facts: upstream ZooKeeperSaslClient.java, ClientCnxn.java. */
 #include "client/handle.h"
 
+#include <string.h>
 #include <apr_strings.h>
 
 #include "base/log.h"
+#include "transport/socket.h"
 #include "wire/code.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
@@ -37,13 +39,36 @@ static void send_token(zk_client_t *client, zk_str_t token)
                             &zk_record_get_sasl_request, &request);
 }
 
+/* Begin with the name that reverse DNS gives the server, if it leads back to it.  False also if Kerberos knows no such
+ * server: it may know the name as it was written. */
+static bool begin_by_canonical_name(zk_client_t *client, zk_str_t *token)
+{
+    char ip[ZK_IP_BYTES];
+    apr_sockaddr_t *address;
+    apr_pool_t *scratch;
+    zk_note_t note;
+    uint16_t port;
+    bool has_begun;
+
+    ZK_ASSERT(apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL) == APR_SUCCESS);
+    zk_socket_remote(client->connection.stream.socket, ip, &port);
+    has_begun = zk_lookup_ask_reverse(&address, ip, port, scratch) == APR_SUCCESS &&
+                strcmp(address->hostname, client->host->name) != 0 &&
+                zk_sasl_login_begin(&client->login, client->options.initiator, address->hostname,
+                                    token, &note) == APR_SUCCESS;
+    apr_pool_destroy(scratch);
+    return has_begun;
+}
+
 void zk_login_begin(zk_client_t *client)
 {
     zk_note_t note = {""};
     zk_str_t token;
 
     client->phase = LINK_LOGIN;
-    if (zk_sasl_login_begin(&client->login, client->options.initiator, client->host->name, &token,
+    if ((client->options.initiator->wants_canonical_host &&
+         begin_by_canonical_name(client, &token)) ||
+        zk_sasl_login_begin(&client->login, client->options.initiator, client->host->name, &token,
                             &note) == APR_SUCCESS)
         send_token(client, token);
     else

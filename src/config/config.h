@@ -101,6 +101,7 @@ typedef struct zk_config {
     const char *quorum_realm; /* of Kerberos, that servers have to be in; NULL: other mechanism */
     const char *quorum_services[3]; /* that their principals begin with, ended by NULL */
     bool x509_provider;             /* an authProvider.N registers the scheme `x509` */
+    bool sasl_provider;             /* an authProvider.N registers the scheme `sasl` */
     bool ensemble_provider;         /* an authProvider.N registers the scheme `ensemble` */
 
     zk_str_t text;                  /* of zoo.cfg as read, secrets included; null without one */

@@ -110,6 +110,10 @@ apr_status_t zk_config_check_archive(zk_config_t *config, const char *name, zk_n
 /* ---- support.c ---- */
 /* Refuse a configuration that requires a feature missing in this version. */
 apr_status_t zk_config_check_support(zk_config_t *config, const char *name, zk_note_t *note);
+/* Where the schemes are named by which clients have to authenticate. */
+config_place_t zk_config_enforcing_place(const zk_config_t *config, const char *name);
+/* Can clients authenticate by one of those that is not `sasl`? */
+bool zk_config_serves_without_sasl(const zk_config_t *config);
 
 /* ---- tls.c ---- */
 #define ZK_CONFIG_X509_PROVIDER "org.apache.zookeeper.server.auth.X509AuthenticationProvider"
@@ -155,7 +159,9 @@ zk_sasl_initiator_t *zk_config_take_initiator(zk_config_t *config);
 /* Is there a JAAS file, so that clients may log in by SASL? */
 bool zk_config_has_jaas(const zk_config_t *config);
 /* Check the keys for logins by SASL, without reading a file. */
-apr_status_t zk_config_check_sasl(zk_config_t *config, const char *name, zk_note_t *note);
+void zk_config_check_sasl(zk_config_t *config);
+/* Warn of what is unwise in CREDENTIALS, by which others log in here.  Returns why nobody can; NULL: somebody can. */
+const char *zk_config_judge_users(zk_config_t *config, const zk_sasl_credentials_t *credentials);
 /* Read the JAAS file into config->jaas, and prepare the logins of clients. */
 apr_status_t zk_config_open_sasl(zk_config_t *config, const char *name, zk_note_t *note);
 /* Read the JAAS file of CONFIG, which has one, and take its stamp. */

@@ -38,6 +38,7 @@ void zk_config_open_metrics_tls(zk_config_t *config, const char *name)
                   .password = given(config->metrics_ssl_trust_password)},
         .protocols = given(config->metrics_ssl_protocols),
         .ciphersuites = given(config->metrics_ssl_ciphers),
+        .allows_weak = config->metrics_ssl_allows_weak,
         .client_auth = config->metrics_ssl_needs_auth   ? ZK_TLS_AUTH_NEED
                        : config->metrics_ssl_wants_auth ? ZK_TLS_AUTH_WANT
                                                         : ZK_TLS_AUTH_NONE,

@@ -83,12 +83,21 @@ static apr_status_t create_acceptor(zk_config_t *config, zk_note_t *note)
     static const char key[] = "quorum.auth.server.saslLoginContext";
     const config_place_t place = zk_config_place(config, config->file, key);
     zk_sasl_acceptor_settings_t settings = {.service = ZK_SASL_QUORUM_SERVICE,
-                                            .realm = ZK_SASL_QUORUM_DIGEST_HOST};
+                                            .realm = ZK_SASL_QUORUM_DIGEST_HOST,
+                                            .spare_dir = config->data_dir_absolute};
+    const char *lack;
     zk_sasl_credentials_t *credentials;
     apr_status_t rv = read_section(&credentials, config, config->quorum_server_context, key, note);
 
     if (rv != APR_SUCCESS)
         return rv;
+    lack = zk_config_judge_users(config, credentials);
+    if (lack != NULL && config->quorum_learner_sasl)
+        return zk_config_refuse(&place, note, "section '%s': %s", config->quorum_server_context,
+                                lack);
+    if (lack != NULL)
+        zk_config_say(config, ZK_LOG_WARN, "Servers cannot log in by SASL: section '%s': %s",
+                      config->quorum_server_context, lack);
     settings.credentials = credentials;
     if (zk_sasl_acceptor_create(&config->quorum_acceptor, &settings, config->pool, note) !=
         APR_SUCCESS)

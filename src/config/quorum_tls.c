@@ -12,7 +12,12 @@
  * Facts: upstream QuorumPeerConfig.java, QuorumX509Util.java, UnifiedServerSocket.java. */
 #include "config/config_internal.h"
 
+#include <inttypes.h>
 #include <string.h>
+#include <apr_strings.h>
+
+#include "base/host.h"
+#include "tls/inspect.h"
 
 static const char *given(const char *value)
 {
@@ -54,7 +59,10 @@ apr_status_t zk_config_check_quorum_tls(zk_config_t *config, const char *name, z
         zk_config_place(config, name, "ssl.quorum.context.supplier.class");
     const config_place_t key = zk_config_place(config, name, "ssl.quorum.keyStore.location");
     const config_place_t trust = zk_config_place(config, name, "ssl.quorum.trustStore.location");
-    const char *cause = config->ssl_quorum ? "sslQuorum" : "portUnification";
+    const char *missing =
+        given(config->quorum_ssl_key_store) == NULL     ? "ssl.quorum.keyStore.location"
+        : given(config->quorum_ssl_trust_store) == NULL ? "ssl.quorum.trustStore.location"
+                                                        : NULL;
 
     if (!zk_config_has_quorum_tls(config)) {
         say_unused(config);
@@ -69,16 +77,26 @@ apr_status_t zk_config_check_quorum_tls(zk_config_t *config, const char *name, z
                                 "certificates with ssl.quorum.keyStore.location and "
                                 "ssl.quorum.trustStore.location",
                                 config->quorum_ssl_supplier);
+    if (missing != NULL && !config->ssl_quorum) {
+        zk_config_say(config, ZK_LOG_WARN,
+                      "portUnification has no effect, and servers that connect with TLS are "
+                      "refused: %s is not set%s",
+                      missing, zk_config_hint(config, missing));
+        config->ssl_quorum_port_unification = false;
+        return APR_SUCCESS;
+    }
     if (given(config->quorum_ssl_key_store) == NULL)
-        return zk_config_refuse(&key, note,
-                                "%s needs a certificate of this server, and this key, which names "
-                                "the file with it, is not set%s",
-                                cause, zk_config_hint(config, "ssl.quorum.keyStore.location"));
+        return zk_config_refuse(
+            &key, note,
+            "sslQuorum needs a certificate of this server, and this key, which names "
+            "the file with it, is not set%s",
+            zk_config_hint(config, "ssl.quorum.keyStore.location"));
     if (given(config->quorum_ssl_trust_store) == NULL)
-        return zk_config_refuse(&trust, note,
-                                "%s needs the authority whose certificates other servers show, and "
-                                "this key, which names the file with it, is not set%s",
-                                cause, zk_config_hint(config, "ssl.quorum.trustStore.location"));
+        return zk_config_refuse(
+            &trust, note,
+            "sslQuorum needs the authority whose certificates other servers show, and "
+            "this key, which names the file with it, is not set%s",
+            zk_config_hint(config, "ssl.quorum.trustStore.location"));
     say_weak(config);
     return APR_SUCCESS;
 }
@@ -99,6 +117,7 @@ void zk_config_quorum_tls_settings(zk_tls_settings_t *settings, const zk_config_
         .protocols = given(config->quorum_ssl_protocols),
         .ciphersuites = given(config->quorum_ssl_ciphers),
         .client_auth = zk_config_client_auth(config->quorum_ssl_client_auth),
+        .allows_weak = config->quorum_ssl_allows_weak,
         .crl = config->quorum_ssl_crl,
         .ocsp = config->quorum_ssl_ocsp,
         /* The room `peer` compares host names, since it knows whom a server claims to be. */
@@ -107,13 +126,67 @@ void zk_config_quorum_tls_settings(zk_tls_settings_t *settings, const zk_config_
     };
 }
 
+/* The hosts of this server's line, if PROOF is for none of them.  NULL also where only others can tell: a wildcard
+ * stands for the host in their lists, and reverse DNS is theirs to ask. */
+static const char *find_lacking_hosts(const zk_config_t *config, const zk_proof_t *proof)
+{
+    const zk_member_t *self = zk_server_list_find(config->servers, config->server_id);
+    const char *hosts = NULL;
+
+    for (int32_t i = 0; self != NULL && i < self->addresses_count; i++) {
+        const char *host = self->addresses[i].host;
+
+        if (zk_host_is_wildcard(host) || zk_proof_is_for(proof, host) ||
+            (config->quorum_ssl_reverse_lookup && zk_host_is_numeric(host)))
+            return NULL;
+        hosts = hosts == NULL ? host : apr_pstrcat(config->pool, hosts, " or ", host, NULL);
+    }
+    return hosts;
+}
+
+/* Warn if servers with the same settings would refuse this one.  It starts all the same: theirs may be others. */
+static void say_refused(zk_config_t *config, const zk_tls_settings_t *settings)
+{
+    const zk_tls_description_t *own;
+    const char *lacking;
+    const char *refusal;
+    zk_tls_report_t report;
+    apr_pool_t *scratch;
+
+    ZK_ASSERT(apr_pool_create(&scratch, config->pool) == APR_SUCCESS);
+    zk_tls_describe(&report, config->quorum_tls, scratch);
+    own = &APR_ARRAY_IDX(report.own, 0, zk_tls_description_t);
+    lacking = config->quorum_ssl_verifies ? find_lacking_hosts(config, own->proof) : NULL;
+    refusal = report.server_refusal != NULL || settings->client_auth == ZK_TLS_AUTH_NONE
+                  ? report.server_refusal
+                  : report.client_refusal;
+    if (lacking != NULL)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "ssl.quorum.keyStore.location: the certificate in '%s' is for %s, and not "
+                      "for %s, the host in "
+                      "server.%" PRId64
+                      ". Paddock servers refuse it, also where Java servers do not: issue one for "
+                      "that host, or set ssl.quorum.hostnameVerification=false on all servers",
+                      settings->key.path, own->hosts, lacking, config->server_id);
+    if (refusal != NULL)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "ssl.quorum.keyStore.location: servers that trust what '%s' has refuse the "
+                      "certificate in '%s': %s",
+                      settings->trust.path, settings->key.path, refusal);
+    apr_pool_destroy(scratch);
+}
+
 apr_status_t zk_config_open_quorum_tls(zk_config_t *config, const char *name, zk_note_t *note)
 {
     zk_tls_settings_t settings;
+    apr_status_t rv;
 
     if (!zk_config_has_quorum_tls(config))
         return APR_SUCCESS;
     zk_config_quorum_tls_settings(&settings, config);
-    return zk_config_create_tls(config, &config->quorum_tls, &settings, name,
-                                config->ssl_quorum ? "sslQuorum" : "portUnification", note);
+    rv = zk_config_create_tls(config, &config->quorum_tls, &settings, name,
+                              config->ssl_quorum ? "sslQuorum" : "portUnification", note);
+    if (rv == APR_SUCCESS)
+        say_refused(config, &settings);
+    return rv;
 }

@@ -1,8 +1,7 @@
 /* sasl.c -- checks the keys for logins by SASL, and reads the JAAS file with users and keys.
  *
- * A Java server starts without SASL when its JAAS file has no section for it, and then tells clients that their
- * login has succeeded, without giving them an identity.  Here such a start is refused: what a client proves has to
- * count. */
+ * Without a section for clients the server starts as a Java server does, but with a warning: no login gives an identity
+ * then.  Only where that would leave no client served is the start refused (support.c, too). */
 #include "config/config_internal.h"
 
 #include <string.h>
@@ -27,26 +26,21 @@ bool zk_config_has_jaas(const zk_config_t *config)
 
 /* ---- checks without files ---- */
 
-/* Where the need for SASL was written; false: nothing needs it. */
-static bool find_need(const zk_config_t *config, const char *name, config_place_t *place)
+/* The key that asks for SASL with clients; NULL: none does. */
+static const char *find_need(const zk_config_t *config)
 {
-    int i;
-
-    for (i = 0; i < config->properties->nelts; i++) {
+    for (int i = 0; i < config->properties->nelts; i++) {
         const zk_config_property_t *property =
             &APR_ARRAY_IDX(config->properties, i, zk_config_property_t);
 
         if (strncmp(property->name, ZK_CONFIG_PROVIDER_PREFIX, strlen(ZK_CONFIG_PROVIDER_PREFIX)) ==
                 0 &&
-            strcmp(property->value, ZK_CONFIG_SASL_PROVIDER) == 0) {
-            *place =
-                zk_config_place(config, name, property->name + strlen(ZK_CONFIG_PROPERTY_PREFIX));
-            return true;
-        }
+            strcmp(property->value, ZK_CONFIG_SASL_PROVIDER) == 0)
+            return property->name + strlen(ZK_CONFIG_PROPERTY_PREFIX);
     }
-    *place = zk_config_place(config, name, "sasl.serverconfig");
-    return place->line > 0 ||
-           zk_config_property(config, ZK_CONFIG_PROPERTY_PREFIX "sasl.serverconfig") != NULL;
+    return zk_config_property(config, ZK_CONFIG_PROPERTY_PREFIX "sasl.serverconfig") != NULL
+               ? "sasl.serverconfig"
+               : NULL;
 }
 
 /* Warn of keys for SASL where clients cannot log in: somebody may count on their protection. */
@@ -77,18 +71,18 @@ static void say_unused(zk_config_t *config)
     }
 }
 
-apr_status_t zk_config_check_sasl(zk_config_t *config, const char *name, zk_note_t *note)
+void zk_config_check_sasl(zk_config_t *config)
 {
-    config_place_t place;
+    const char *need = find_need(config);
 
     if (zk_config_has_jaas(config))
-        return APR_SUCCESS;
+        return;
     say_unused(config);
-    if (!find_need(config, name, &place))
-        return APR_SUCCESS;
-    return zk_config_refuse(&place, note,
-                            "clients cannot log in by SASL without a JAAS file: set " JAAS_KEY
-                            " to its path, here or with -D, or remove this key");
+    if (need != NULL)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "%s: clients cannot log in by SASL without a JAAS file: set " JAAS_KEY
+                      " to its path, here or with -D, or remove this key",
+                      need);
 }
 
 /* ---- the JAAS file ---- */
@@ -123,44 +117,44 @@ static void warn_of_readers(zk_config_t *config, const char *file)
             file);
 }
 
-/* Is every client, or at least some, required to log in by SASL? */
-static bool is_enforced(const zk_config_t *config, const char *name, config_place_t *place)
+/* Clients cannot log in, for the reason WHY.  That is a mistake if nobody would be served. */
+static apr_status_t do_without_logins(zk_config_t *config, const char *name, const char *why,
+                                      zk_note_t *note)
 {
-    *place = zk_config_place(config, name,
-                             config->require_sasl ? "sessionRequireClientSASLAuth"
-                                                  : "enforce.auth.schemes");
-    return config->enforce_auth_enabled && strstr(config->enforce_auth_schemes, "sasl") != NULL;
+    const config_place_t place = zk_config_enforcing_place(config, name);
+
+    if (config->enforce_auth_enabled && !zk_config_serves_without_sasl(config))
+        return zk_config_refuse(&place, note, "clients could not log in by SASL: %s", why);
+    zk_config_say(config, ZK_LOG_WARN, "Clients cannot log in by SASL: %s", why);
+    return APR_SUCCESS;
 }
 
-/* The section for clients; NULL: there is none, and that is right because others use the file. */
+/* The section for clients; NULL: there is none. */
 static apr_status_t find_section(zk_config_t *config, const char *name,
                                  const zk_jaas_section_t **section, zk_note_t *note)
 {
-    const config_place_t file = zk_config_place(config, name, JAAS_KEY);
-    config_place_t place;
     zk_note_t why;
 
     *section = zk_jaas_find(config->jaas, config->sasl_section, &why);
-    if (*section != NULL)
-        return APR_SUCCESS;
-    if (find_need(config, name, &place) || is_enforced(config, name, &place))
-        return zk_config_refuse(&place, note, "clients could not log in by SASL: %s", why.text);
-    if (zk_jaas_find(config->jaas, config->quorum_server_context, NULL) != NULL ||
-        zk_jaas_find(config->jaas, config->quorum_learner_context, NULL) != NULL) {
-        zk_config_say(config, ZK_LOG_WARN, "Clients cannot log in by SASL: %s", why.text);
-        return APR_SUCCESS;
-    }
-    return zk_config_refuse(&file, note,
-                            "no server could use this file: %s; a section for clients begins "
-                            "'%s { org.apache.zookeeper.server.auth.DigestLoginModule required'",
-                            why.text, config->sasl_section);
+    return *section != NULL ? APR_SUCCESS : do_without_logins(config, name, why.text, note);
 }
 
-static apr_status_t create_acceptor(zk_config_t *config, const zk_jaas_section_t *section,
-                                    zk_note_t *note)
+const char *zk_config_judge_users(zk_config_t *config, const zk_sasl_credentials_t *credentials)
+{
+    if (credentials->warning != NULL)
+        zk_config_say(config, ZK_LOG_WARN, "%s", credentials->warning);
+    if (credentials->users_count > 0 || strcmp(credentials->mechanism, ZK_SASL_GSSAPI) == 0)
+        return NULL;
+    return "no user may log in: the section needs options such as user_bob=\"PASSWORD\"";
+}
+
+static apr_status_t create_acceptor(zk_config_t *config, const char *name,
+                                    const zk_jaas_section_t *section, zk_note_t *note)
 {
     zk_sasl_credentials_t *credentials = apr_palloc(config->pool, sizeof(*credentials));
-    const zk_sasl_acceptor_settings_t settings = {credentials, "zookeeper", "zk-sasl-md5"};
+    const zk_sasl_acceptor_settings_t settings = {credentials, "zookeeper", "zk-sasl-md5",
+                                                  config->data_dir_absolute};
+    const char *lack;
     const char *super_password = given(config->sasl_super_password);
     apr_status_t rv = zk_sasl_credentials_read(credentials, section, config->pool, note);
 
@@ -168,6 +162,14 @@ static apr_status_t create_acceptor(zk_config_t *config, const zk_jaas_section_t
         return rv;
     if (super_password != NULL)
         zk_sasl_credentials_set_user(credentials, "super", zk_secret(super_password), config->pool);
+    lack = zk_config_judge_users(config, credentials);
+    if (lack != NULL)
+        rv = do_without_logins(config, name,
+                               apr_psprintf(config->pool, "'%s', line %d, section '%s': %s",
+                                            section->file, section->line, section->name, lack),
+                               note);
+    if (rv != APR_SUCCESS)
+        return rv;
     rv = zk_sasl_acceptor_create(&config->sasl_acceptor, &settings, config->pool, note);
     if (rv != APR_SUCCESS)
         return zk_note_prefix(note, rv, "'%s', line %d, section '%s'", section->file, section->line,
@@ -249,7 +251,7 @@ apr_status_t zk_config_open_sasl(zk_config_t *config, const char *name, zk_note_
     if (rv == APR_SUCCESS)
         rv = find_section(config, name, &section, note);
     if (rv == APR_SUCCESS && section != NULL)
-        rv = create_acceptor(config, section, note);
+        rv = create_acceptor(config, name, section, note);
     if (rv == APR_SUCCESS && section != NULL && strcmp(config->sasl_mechanism, ZK_SASL_GSSAPI) == 0)
         return create_rules(config, name, note);
     if (rv != APR_SUCCESS && rv != ZK_E_CONFIG)

@@ -38,8 +38,10 @@ static apr_status_t check_provider(zk_config_t *config, const zk_config_property
         config->x509_provider = true;
         return APR_SUCCESS;
     }
-    if (strcmp(own, "SASLAuthenticationProvider") == 0)
-        return APR_SUCCESS; /* sasl.c has checked it */
+    if (strcmp(own, "SASLAuthenticationProvider") == 0) {
+        config->sasl_provider = true;
+        return APR_SUCCESS;
+    }
     return zk_config_refuse(&place, note,
                             "'%s' %s: remove the key, and let clients authenticate by 'digest'",
                             property->value, why);
@@ -78,26 +80,59 @@ static apr_status_t check_digest(const zk_config_t *config, const char *name, zk
                             config->digest_auth_algorithm);
 }
 
+config_place_t zk_config_enforcing_place(const zk_config_t *config, const char *name)
+{
+    return zk_config_place(config, name,
+                           config->require_sasl ? "sessionRequireClientSASLAuth"
+                                                : "enforce.auth.schemes");
+}
+
+static bool is_available(const zk_config_t *config, const char *scheme)
+{
+    return strcmp(scheme, "ip") == 0 ||
+           (strcmp(scheme, "digest") == 0 && config->digest_auth_enabled) ||
+           (strcmp(scheme, "x509") == 0 && zk_config_serves_tls(config)) ||
+           (strcmp(scheme, "sasl") == 0 && zk_config_has_jaas(config));
+}
+
+static apr_array_header_t *enforced_schemes(const zk_config_t *config)
+{
+    apr_array_header_t *schemes = zk_value_split(config->enforce_auth_schemes, ',', config->pool);
+
+    for (int i = 0; i < schemes->nelts; i++)
+        APR_ARRAY_IDX(schemes, i, const char *) =
+            zk_value_trim(APR_ARRAY_IDX(schemes, i, const char *), config->pool);
+    return schemes;
+}
+
+bool zk_config_serves_without_sasl(const zk_config_t *config)
+{
+    const apr_array_header_t *schemes = enforced_schemes(config);
+
+    for (int i = 0; i < schemes->nelts; i++) {
+        const char *scheme = APR_ARRAY_IDX(schemes, i, const char *);
+
+        if (strcmp(scheme, "sasl") != 0 && is_available(config, scheme))
+            return true;
+    }
+    return false;
+}
+
 /* Refuse enforced schemes if clients cannot use any of them: all clients would be locked out. */
 static apr_status_t check_enforced(zk_config_t *config, const char *name, zk_note_t *note)
 {
-    const config_place_t place = zk_config_place(
-        config, name,
-        config->require_sasl ? "sessionRequireClientSASLAuth" : "enforce.auth.schemes");
-    apr_array_header_t *schemes;
+    const config_place_t place = zk_config_enforcing_place(config, name);
+    const apr_array_header_t *schemes;
     int available = 0;
     int i;
 
     if (!config->enforce_auth_enabled)
         return APR_SUCCESS;
-    schemes = zk_value_split(config->enforce_auth_schemes, ',', config->pool);
+    schemes = enforced_schemes(config);
     for (i = 0; i < schemes->nelts; i++) {
-        const char *scheme = zk_value_trim(APR_ARRAY_IDX(schemes, i, const char *), config->pool);
+        const char *scheme = APR_ARRAY_IDX(schemes, i, const char *);
 
-        if (strcmp(scheme, "ip") == 0 ||
-            (strcmp(scheme, "digest") == 0 && config->digest_auth_enabled) ||
-            (strcmp(scheme, "x509") == 0 && zk_config_serves_tls(config)) ||
-            (strcmp(scheme, "sasl") == 0 && zk_config_has_jaas(config)))
+        if (is_available(config, scheme))
             available++;
         else
             zk_config_say(
@@ -131,8 +166,7 @@ apr_status_t zk_config_check_support(zk_config_t *config, const char *name, zk_n
 {
     apr_status_t rv = zk_config_check_tls(config, name, note);
 
-    if (rv == APR_SUCCESS)
-        rv = zk_config_check_sasl(config, name, note);
+    zk_config_check_sasl(config);
     if (rv == APR_SUCCESS)
         rv = zk_config_check_quorum_tls(config, name, note);
     if (rv == APR_SUCCESS)

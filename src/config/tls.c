@@ -1,7 +1,8 @@
 /* tls.c -- checks the keys for TLS on the ports of clients, and reads the certificates that they name.
  *
  * A Java server starts with a wrong value or a missing file and then closes each connection.  Here every such
- * value is refused when the configuration is loaded, by a start and by `--check` alike.
+ * value is refused when the configuration is loaded, by a start and by `--check` alike.  But where the stores are not
+ * even named, clients of the plain port are served, and the secure one stays closed.
  *
  * Facts: upstream X509Util.java, ClientX509Util.java, QuorumPeerConfig.java (configureSSLAuth). */
 #include "config/config_internal.h"
@@ -11,6 +12,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "tls/inspect.h"
 
 /* NULL for an empty VALUE, which is the same as none for Java. */
 static const char *given(const char *value)
@@ -109,12 +111,41 @@ static void say_unused(zk_config_t *config)
     }
 }
 
+/* The key of a store that TLS with clients needs, and that is not set; NULL: none. */
+static const char *find_missing_store(const zk_config_t *config)
+{
+    if (given(config->ssl_key_store) == NULL)
+        return "ssl.keyStore.location";
+    if (given(config->ssl_trust_store) == NULL &&
+        zk_config_is_client_auth(config->ssl_client_auth) &&
+        zk_config_client_auth(config->ssl_client_auth) == ZK_TLS_AUTH_NEED)
+        return "ssl.trustStore.location";
+    return NULL;
+}
+
+/* Serve the plain port alone, since the key MISSING is not set. */
+static void close_ports(zk_config_t *config, const char *missing)
+{
+    zk_config_say(config, ZK_LOG_WARN, "%s: TLS needs %s, which is not set%s",
+                  config->secure_client_port >= 0 ? "secureClientPort stays closed"
+                                                  : "client.portUnification has no effect",
+                  missing, zk_config_hint(config, missing));
+    config->secure_client_port = -1;
+    config->client_port_unification = false;
+    config->x509_provider = true; /* as in Java, for ACLs that name clients of other servers */
+}
+
 apr_status_t zk_config_check_tls(zk_config_t *config, const char *name, zk_note_t *note)
 {
+    const char *missing = find_missing_store(config);
     apr_status_t rv;
 
     if (!zk_config_serves_tls(config)) {
         say_unused(config);
+        return APR_SUCCESS;
+    }
+    if (missing != NULL && config->client_port >= 0 && given(config->ssl_supplier) == NULL) {
+        close_ports(config, missing);
         return APR_SUCCESS;
     }
     rv = check_client_auth(config, name, note);
@@ -152,6 +183,7 @@ void zk_config_tls_settings(zk_tls_settings_t *settings, const zk_config_t *conf
         .client_auth = zk_config_client_auth(config->ssl_client_auth),
         .verifies_server = config->ssl_verifies_server,
         .verifies_client = config->ssl_verifies_server && config->ssl_verifies_client,
+        .allows_weak = config->ssl_allows_weak,
         .crl = config->ssl_crl,
         .ocsp = config->ssl_ocsp,
     };
@@ -205,9 +237,26 @@ static void say_expired(zk_config_t *config, const zk_tls_settings_t *settings, 
     if (expires_s != 0 && expires_s * 1000 <= plat_wall_ms())
         zk_config_say(
             config, ZK_LOG_WARN,
-            "%skeyStore.location: a certificate in '%s' has expired, and others refuse it: "
-            "replace the file",
+            "%skeyStore.location: a certificate in '%s' has expired, and others refuse it unless "
+            "their trust store has that very one: replace the file",
             settings->prefix, settings->key.path);
+}
+
+static void say_unwise(zk_config_t *config, const zk_tls_settings_t *settings, const zk_tls_t *tls)
+{
+    zk_tls_report_t report;
+    apr_pool_t *scratch;
+
+    ZK_ASSERT(apr_pool_create(&scratch, config->pool) == APR_SUCCESS);
+    zk_tls_describe(&report, tls, scratch);
+    for (int i = 0; i < report.warnings->nelts; i++)
+        zk_config_say(config, ZK_LOG_WARN, "%s", APR_ARRAY_IDX(report.warnings, i, const char *));
+    apr_pool_destroy(scratch);
+    if (settings->allows_weak)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "%sallowWeakCertificates=true accepts certificates that can be forged: "
+                      "replace those that need it, and remove the key",
+                      settings->prefix);
 }
 
 static apr_status_t close_tls(void *data)
@@ -225,6 +274,7 @@ apr_status_t zk_config_create_tls(zk_config_t *config, zk_tls_t **tls,
     if (rv != APR_SUCCESS)
         return refuse(config, name, cause, rv, note);
     say_expired(config, settings, *tls);
+    say_unwise(config, settings, *tls);
     say_exposed(config, settings->prefix, "keyStore.location", settings->key.path);
     say_exposed(config, settings->prefix, "keyStore.passwordPath", settings->key.password_path);
     apr_pool_cleanup_register(config->pool, *tls, close_tls, apr_pool_cleanup_null);

@@ -36,13 +36,16 @@ typedef struct zk_sasl_acceptor_settings {
     const zk_sasl_credentials_t *credentials;
     const char *service; /* of DIGEST-MD5: "zookeeper", between servers "zookeeper-quorum" */
     const char *realm;   /* of DIGEST-MD5: "zk-sasl-md5", between servers "zk-quorum-sasl-md5" */
+    /* Kerberos keeps the logins that it has seen in a temporary file, against replays.  Where the system's folder for
+     * it cannot be written, this one is used; NULL: none. */
+    const char *spare_dir;
 } zk_sasl_acceptor_settings_t;
 
 /* Can this build and this machine accept logins by MECHANISM?  If not, NOTE says what is missing. */
 bool zk_sasl_acceptor_can(const char *mechanism, zk_note_t *note);
 
 /* Create an acceptor in POOL, which has to outlive its logins; so have the credentials.  Fails, with a NOTE,
- * where no login could succeed: without the mechanism, without users, without a key. */
+ * where no login could succeed: without the mechanism, without a key.  Users may come with a renewal. */
 apr_status_t zk_sasl_acceptor_create(zk_sasl_acceptor_t **acceptor,
                                      const zk_sasl_acceptor_settings_t *settings, apr_pool_t *pool,
                                      zk_note_t *note);

@@ -9,6 +9,7 @@
 
 #define DIGEST_MODULE "org.apache.zookeeper.server.auth.DigestLoginModule"
 #define KERBEROS_MODULE "com.sun.security.auth.module.Krb5LoginModule"
+#define IBM_KERBEROS_MODULE "com.ibm.security.auth.module.Krb5LoginModule"
 #define USER_PREFIX "user_"
 
 static const char *text_option(const zk_jaas_section_t *section, const char *name)
@@ -28,22 +29,23 @@ static const char *file_option(const zk_jaas_section_t *section, const char *nam
 {
     const char *value = text_option(section, name);
 
+    if (value != NULL && strncmp(value, "file:///", 8) == 0)
+        return value + 7;
     return value != NULL && (strncmp(value, "FILE:", 5) == 0 || strncmp(value, "file:", 5) == 0)
                ? value + 5
                : value;
 }
 
-/* Refuse a name with '@' or '/': as an identity it could not be told from a Kerberos principal. */
-static apr_status_t check_user(const zk_jaas_section_t *section, const zk_jaas_module_t *module,
-                               const char *name, zk_note_t *note)
+static void warn(zk_sasl_credentials_t *credentials, const zk_jaas_section_t *section,
+                 const zk_jaas_module_t *module, const char *sentence, apr_pool_t *pool)
 {
-    if (*name != '\0' && strpbrk(name, "@/") == NULL)
-        return APR_SUCCESS;
-    return zk_note(note, ZK_E_CONFIG,
-                   "'%s', line %d, section '%s': '%s%s' does not name a user; names have at least "
-                   "one character, and neither '@' nor '/'",
-                   section->file, module->line, section->name, USER_PREFIX, name);
+    credentials->warning = credentials->warning != NULL
+                               ? apr_pstrcat(pool, credentials->warning, "; ", sentence, NULL)
+                               : apr_psprintf(pool, "'%s', line %d, section '%s': %s",
+                                              section->file, module->line, section->name, sentence);
 }
+
+/* ---- users ---- */
 
 /* Set the password of user NAME in USERS. */
 static void set_user(apr_array_header_t *users, const char *name, zk_secret_t password)
@@ -59,50 +61,38 @@ static void set_user(apr_array_header_t *users, const char *name, zk_secret_t pa
     APR_ARRAY_IDX(users, i, zk_sasl_user_t) = user;
 }
 
-/* Add the users of MODULE to USERS. */
-static apr_status_t read_users(apr_array_header_t *users, const zk_jaas_section_t *section,
-                               const zk_jaas_module_t *module, zk_note_t *note)
+/* Add the users of MODULE to USERS; the library for SCRAM would take an '@' for the start of a realm. */
+static apr_status_t read_users(zk_sasl_credentials_t *credentials, apr_array_header_t *users,
+                               const zk_jaas_section_t *section, const zk_jaas_module_t *module,
+                               zk_note_t *note)
 {
-    apr_status_t rv = APR_SUCCESS;
-    size_t i;
+    for (size_t i = 0; i < module->options_count; i++) {
+        const char *name = module->options[i].name;
 
-    for (i = 0; i < module->options_count && rv == APR_SUCCESS; i++) {
-        const zk_jaas_option_t *option = &module->options[i];
-
-        if (strncmp(option->name, USER_PREFIX, strlen(USER_PREFIX)) != 0)
+        if (strncmp(name, USER_PREFIX, strlen(USER_PREFIX)) != 0)
             continue;
-        rv = check_user(section, module, option->name + strlen(USER_PREFIX), note);
-        if (rv == APR_SUCCESS)
-            set_user(users, option->name + strlen(USER_PREFIX), option->value);
+        name += strlen(USER_PREFIX);
+        if (*name == '\0') {
+            warn(credentials, section, module, "'" USER_PREFIX "' names no user, and is left out",
+                 users->pool);
+            continue;
+        }
+        if (strpbrk(name, "@/") != NULL &&
+            strcmp(credentials->mechanism, ZK_SASL_SCRAM_SHA_256) == 0)
+            return zk_note(note, ZK_E_CONFIG,
+                           "'%s', line %d, section '%s': '%s%s' does not name a user; with %s "
+                           "names have neither '@' nor '/'",
+                           section->file, module->line, section->name, USER_PREFIX, name,
+                           ZK_SASL_SCRAM_SHA_256);
+        if (strpbrk(name, "@/") != NULL)
+            warn(credentials, section, module,
+                 apr_psprintf(
+                     users->pool,
+                     "ACLs cannot tell the user '%s' from a Kerberos principal of that name", name),
+                 users->pool);
+        set_user(users, name, module->options[i].value);
     }
-    return rv;
-}
-
-/* Which mechanism MODULE means; NULL, and a NOTE: none that we have. */
-static const char *mechanism_of(const zk_jaas_section_t *section, const zk_jaas_module_t *module,
-                                zk_note_t *note)
-{
-    const char *wanted = text_option(section, "mechanism");
-
-    if (strcmp(module->class_name, KERBEROS_MODULE) == 0)
-        return ZK_SASL_GSSAPI;
-    if (strcmp(module->class_name, DIGEST_MODULE) != 0) {
-        (void)zk_note(
-            note, ZK_E_CONFIG,
-            "'%s', line %d, section '%s': the login module '%s' is a Java class that is not "
-            "known here; use %s for passwords or %s for Kerberos",
-            section->file, module->line, section->name, module->class_name, DIGEST_MODULE,
-            KERBEROS_MODULE);
-        return NULL;
-    }
-    if (wanted == NULL || zk_value_same_word(wanted, ZK_SASL_DIGEST_MD5))
-        return ZK_SASL_DIGEST_MD5;
-    if (zk_value_same_word(wanted, ZK_SASL_SCRAM_SHA_256))
-        return ZK_SASL_SCRAM_SHA_256;
-    (void)zk_note(
-        note, ZK_E_CONFIG, "'%s', line %d, section '%s': the option 'mechanism' must be %s or %s",
-        section->file, module->line, section->name, ZK_SASL_DIGEST_MD5, ZK_SASL_SCRAM_SHA_256);
-    return NULL;
+    return APR_SUCCESS;
 }
 
 static void take_users(zk_sasl_credentials_t *credentials, const apr_array_header_t *users)
@@ -111,13 +101,90 @@ static void take_users(zk_sasl_credentials_t *credentials, const apr_array_heade
     credentials->users_count = (size_t)users->nelts;
 }
 
+/* ---- modules ---- */
+
+static const zk_jaas_module_t *find_module(const zk_jaas_section_t *section, const char *class_name)
+{
+    for (size_t i = 0; i < section->modules_count; i++)
+        if (strcmp(section->modules[i].class_name, class_name) == 0)
+            return &section->modules[i];
+    return NULL;
+}
+
+/* IBM's Java names the same things otherwise. */
+static void read_ibm_options(zk_sasl_credentials_t *credentials, const zk_jaas_section_t *section)
+{
+    credentials->key_table = file_option(section, "useKeytab");
+    credentials->uses_key_table =
+        credentials->key_table != NULL || is_true(section, "useDefaultKeytab");
+    credentials->ticket_cache = file_option(section, "useCcache");
+    credentials->uses_ticket_cache =
+        credentials->ticket_cache != NULL || is_true(section, "useDefaultCcache");
+}
+
+/* A Kerberos key beside passwords counts, as in Java. */
+static apr_status_t choose_mechanism(zk_sasl_credentials_t *credentials,
+                                     const zk_jaas_section_t *section, zk_note_t *note)
+{
+    const zk_jaas_module_t *digest = find_module(section, DIGEST_MODULE);
+    const char *wanted = digest != NULL ? text_option(section, "mechanism") : NULL;
+
+    if (find_module(section, KERBEROS_MODULE) != NULL) {
+        credentials->mechanism = ZK_SASL_GSSAPI;
+    } else if (find_module(section, IBM_KERBEROS_MODULE) != NULL) {
+        credentials->mechanism = ZK_SASL_GSSAPI;
+        read_ibm_options(credentials, section);
+    } else if (wanted == NULL || zk_value_same_word(wanted, ZK_SASL_DIGEST_MD5)) {
+        credentials->mechanism = ZK_SASL_DIGEST_MD5;
+    } else if (zk_value_same_word(wanted, ZK_SASL_SCRAM_SHA_256)) {
+        credentials->mechanism = ZK_SASL_SCRAM_SHA_256;
+    } else {
+        return zk_note(note, ZK_E_CONFIG,
+                       "'%s', line %d, section '%s': the option 'mechanism' must be %s or %s",
+                       section->file, digest->line, section->name, ZK_SASL_DIGEST_MD5,
+                       ZK_SASL_SCRAM_SHA_256);
+    }
+    return APR_SUCCESS;
+}
+
+/* Other classes cannot be run.  Where the rest of the section does not tell who logs in, only they could. */
+static apr_status_t check_classes(zk_sasl_credentials_t *credentials,
+                                  const zk_jaas_section_t *section, apr_pool_t *pool,
+                                  zk_note_t *note)
+{
+    bool is_enough = credentials->users_count > 0 || credentials->user != NULL ||
+                     strcmp(credentials->mechanism, ZK_SASL_GSSAPI) == 0;
+
+    for (size_t i = 0; i < section->modules_count; i++) {
+        const zk_jaas_module_t *module = &section->modules[i];
+
+        if (strcmp(module->class_name, DIGEST_MODULE) == 0 ||
+            strcmp(module->class_name, KERBEROS_MODULE) == 0 ||
+            strcmp(module->class_name, IBM_KERBEROS_MODULE) == 0)
+            continue;
+        if (!is_enough)
+            return zk_note(
+                note, ZK_E_CONFIG,
+                "'%s', line %d, section '%s': the login module '%s' is a Java class that is not "
+                "known here, and its options name no user; use %s for passwords or %s for Kerberos",
+                section->file, module->line, section->name, module->class_name, DIGEST_MODULE,
+                KERBEROS_MODULE);
+        warn(credentials, section, module,
+             apr_psprintf(pool,
+                          "the Java class '%s' is not run; its options count for logins by %s, as "
+                          "in ZooKeeper",
+                          module->class_name, credentials->mechanism),
+             pool);
+    }
+    return APR_SUCCESS;
+}
+
 apr_status_t zk_sasl_credentials_read(zk_sasl_credentials_t *credentials,
                                       const zk_jaas_section_t *section, apr_pool_t *pool,
                                       zk_note_t *note)
 {
     apr_array_header_t *users = apr_array_make(pool, 4, sizeof(zk_sasl_user_t));
     apr_status_t rv;
-    size_t i;
 
     *credentials = (zk_sasl_credentials_t){
         .principal = text_option(section, "principal"),
@@ -131,20 +198,11 @@ apr_status_t zk_sasl_credentials_read(zk_sasl_credentials_t *credentials,
     if (section->modules_count == 0)
         return zk_note(note, ZK_E_CONFIG, "'%s', line %d: section '%s' has no login module",
                        section->file, section->line, section->name);
-    for (i = 0; i < section->modules_count; i++) {
-        const char *mechanism = mechanism_of(section, &section->modules[i], note);
-
-        if (mechanism == NULL)
-            return ZK_E_CONFIG;
-        /* A Kerberos key beside passwords counts, as in Java. */
-        if (credentials->mechanism == NULL || strcmp(mechanism, ZK_SASL_GSSAPI) == 0)
-            credentials->mechanism = mechanism;
-        rv = read_users(users, section, &section->modules[i], note);
-        if (rv != APR_SUCCESS)
-            return rv;
-    }
+    rv = choose_mechanism(credentials, section, note);
+    for (size_t i = 0; i < section->modules_count && rv == APR_SUCCESS; i++)
+        rv = read_users(credentials, users, section, &section->modules[i], note);
     take_users(credentials, users);
-    return APR_SUCCESS;
+    return rv == APR_SUCCESS ? check_classes(credentials, section, pool, note) : rv;
 }
 
 void zk_sasl_credentials_set_user(zk_sasl_credentials_t *credentials, const char *name,

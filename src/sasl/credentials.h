@@ -1,8 +1,8 @@
 /* credentials.h -- tells by which mechanism a section of a JAAS file logs in, as whom, and with what.
  *
- * The login module decides, as in ZooKeeper: DigestLoginModule means DIGEST-MD5, Krb5LoginModule means
- * GSSAPI.  DigestLoginModule with the option mechanism="SCRAM-SHA-256", which Java ignores, means that
- * one. */
+ * The login module decides, as in ZooKeeper: Krb5LoginModule means GSSAPI, and every other one DIGEST-MD5, since
+ * ZooKeeper itself reads the users out of the options, whatever the class.  DigestLoginModule with the option
+ * mechanism="SCRAM-SHA-256", which Java ignores, means that one. */
 #ifndef ZK_SASL_CREDENTIALS_H
 #define ZK_SASL_CREDENTIALS_H
 
@@ -31,10 +31,11 @@ typedef struct zk_sasl_credentials {
     zk_secret_t password;
     const zk_sasl_user_t *users; /* who may log in here: the options user_NAME="PASSWORD" */
     size_t users_count;
+    const char *warning; /* about what is unwise in the section, with its place; NULL: nothing */
 } zk_sasl_credentials_t;
 
 /* Take the credentials out of SECTION; they share its memory, and use POOL.  ZK_E_CONFIG with a NOTE for a
- * login module that is not known, and for names of users that could be taken for those of Kerberos. */
+ * section that has neither a known login module nor a user, and for users that its mechanism cannot name. */
 apr_status_t zk_sasl_credentials_read(zk_sasl_credentials_t *credentials,
                                       const zk_jaas_section_t *section, apr_pool_t *pool,
                                       zk_note_t *note);

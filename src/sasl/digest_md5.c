@@ -127,10 +127,9 @@ static bool can(zk_note_t *note)
 
 static apr_status_t prepare(zk_sasl_acceptor_t *acceptor, zk_note_t *note)
 {
-    if (acceptor->credentials->users_count > 0)
-        return APR_SUCCESS;
-    return zk_note(note, ZK_E_CONFIG,
-                   "no user may log in: the section needs options such as user_bob=\"PASSWORD\"");
+    (void)acceptor;
+    (void)note;
+    return APR_SUCCESS;
 }
 
 static void *begin(const zk_sasl_acceptor_t *acceptor)

@@ -11,7 +11,9 @@
  * has one key table for the whole process, and leaves out the realm of some names.
  *
  * Facts: RFC 4752; the JDK's com.sun.security.sasl.gsskerb.GssKrb5Server. */
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include <apr_strings.h>
 #include <gssapi/gssapi_ext.h>
 #include <gssapi/gssapi_krb5.h>
@@ -64,13 +66,37 @@ static apr_status_t release_key(void *key)
     return APR_SUCCESS;
 }
 
+/* Can the library write its cache against replays where it would by itself, or was it told of another one? */
+static bool has_usual_cache(void)
+{
+    const char *dir = getenv("KRB5RCACHEDIR");
+
+    if (getenv("KRB5RCACHENAME") != NULL || getenv("KRB5RCACHETYPE") != NULL)
+        return true;
+    if (dir == NULL)
+        dir = getenv("TMPDIR");
+    return access(dir != NULL ? dir : "/var/tmp", W_OK | X_OK) == 0;
+}
+
+/* Tell the library in STORE, which has room for both, where our key and that cache are. */
+static void name_files(gss_key_value_set_desc *store, const zk_sasl_acceptor_t *acceptor)
+{
+    if (acceptor->credentials->key_table != NULL)
+        store->elements[store->count++] =
+            (gss_key_value_element_desc){"keytab", acceptor->credentials->key_table};
+    if (acceptor->spare_dir != NULL && !has_usual_cache())
+        store->elements[store->count++] = (gss_key_value_element_desc){
+            "rcache",
+            apr_pstrcat(acceptor->pool, "file2:", acceptor->spare_dir, "/kerberos.rcache", NULL)};
+}
+
 /* Find the key of our principal; "*" or none means any key of the table. */
 static apr_status_t prepare(zk_sasl_acceptor_t *acceptor, zk_note_t *note)
 {
     const zk_sasl_credentials_t *ours = acceptor->credentials;
     const char *principal = ours->principal;
-    gss_key_value_element_desc element = {"keytab", ours->key_table};
-    gss_key_value_set_desc store = {ours->key_table != NULL ? 1 : 0, &element};
+    gss_key_value_element_desc elements[2];
+    gss_key_value_set_desc store = {0, elements};
     gss_OID_set_desc kerberos = {1, (gss_OID)gss_mech_krb5};
     gss_name_t name = GSS_C_NO_NAME;
     gss_cred_id_t key = GSS_C_NO_CREDENTIAL;
@@ -78,6 +104,7 @@ static apr_status_t prepare(zk_sasl_acceptor_t *acceptor, zk_note_t *note)
     OM_uint32 minor = 0;
     OM_uint32 ignored;
 
+    name_files(&store, acceptor);
     if (principal != NULL && strcmp(principal, "*") != 0) {
         gss_buffer_desc text = {strlen(principal), apr_pstrdup(acceptor->pool, principal)};
 

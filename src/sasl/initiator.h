@@ -35,6 +35,7 @@ typedef struct zk_sasl_initiator_settings {
     const char *password; /* not with Kerberos */
     const char *
         key_table; /* Kerberos: get tickets with the keys of this file; NULL: use the user's tickets */
+    bool wants_canonical_host; /* Kerberos without HOST: see that field of the initiator */
     /* An array of sasl_callback_t that is asked instead of USER and PASSWORD; it must live as long as the
      * initiator.  NULL: none. */
     const void *callbacks;
@@ -58,6 +59,8 @@ struct zk_sasl_initiator {
     apr_status_t (*begin)(zk_sasl_login_t **login, const zk_sasl_initiator_t *initiator,
                           const char *host, zk_str_t *token, zk_note_t *note);
     void (*destroy)(zk_sasl_initiator_t *initiator);
+    bool
+        wants_canonical_host; /* the caller begins with the name that reverse DNS gives the server */
 };
 
 struct zk_sasl_login {

@@ -250,7 +250,7 @@ apr_status_t zk_sasl_initiator_cyrus(zk_sasl_initiator_t **initiator,
     if (rv != APR_SUCCESS)
         return rv;
     made = zk_calloc(1, sizeof(*made));
-    made->functions = (zk_sasl_initiator_t){begin, destroy};
+    made->functions = (zk_sasl_initiator_t){begin, destroy, settings->wants_canonical_host};
     made->mechanism = copy(settings->mechanism);
     made->service = copy(settings->service);
     made->host = copy(settings->host);

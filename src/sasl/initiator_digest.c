@@ -176,7 +176,7 @@ apr_status_t zk_sasl_initiator_digest(zk_sasl_initiator_t **initiator,
             note, ZK_E_UNSUPPORTED,
             "this system's OpenSSL refuses MD5, so there is no DIGEST-MD5; use Kerberos");
     made = zk_calloc(1, sizeof(*made));
-    made->functions = (zk_sasl_initiator_t){begin, destroy};
+    made->functions = (zk_sasl_initiator_t){.begin = begin, .destroy = destroy};
     made->service = copy(settings->service);
     made->host = copy(settings->host);
     made->user = copy(settings->user);

@@ -98,7 +98,7 @@ apr_status_t zk_sasl_initiator_renewable(zk_sasl_initiator_t **made, zk_sasl_ini
 
     ZK_ASSERT(apr_pool_create_unmanaged_ex(&pool, zk_pool_abort, NULL) == APR_SUCCESS);
     renewable = apr_pcalloc(pool, sizeof(*renewable));
-    renewable->functions = (zk_sasl_initiator_t){begin, destroy};
+    renewable->functions = (zk_sasl_initiator_t){.begin = begin, .destroy = destroy};
     renewable->pool = pool;
     rv = apr_thread_mutex_create(&renewable->lock, APR_THREAD_MUTEX_DEFAULT, pool);
     if (rv != APR_SUCCESS) {

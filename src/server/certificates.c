@@ -95,8 +95,8 @@ static void warn_of_end(item_t *item)
                 item->is.prefix, text, (int)(left_ms / DAY_MS));
     else
         zk_error(
-            "The certificate of %skeyStore.location has expired on %s UTC, and others refuse it: "
-            "replace the file, which needs no restart",
+            "The certificate of %skeyStore.location has expired on %s UTC, and others refuse it "
+            "unless their trust store has that very one: replace the file, which needs no restart",
             item->is.prefix, text);
 }
 

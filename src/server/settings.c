@@ -152,6 +152,7 @@ static void auth_settings(zk_auth_config_t *auth, const zk_config_t *config)
         .x509_enabled = config->client_tls != NULL || config->x509_provider,
         .x509_super = config->x509_super_user,
         .sasl_enabled = config->sasl_acceptor != NULL,
+        .sasl_provider = config->sasl_provider,
         .sasl_may_fail = config->allow_failed_sasl,
         .sasl_supers = zk_config_sasl_supers(config, config->pool),
         .sasl_open_id = config->sasl_open_id,

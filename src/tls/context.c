@@ -8,12 +8,11 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
-#include "base/plat.h"
+#include "tls/names.h"
 #include "tls/rules.h"
 #include "tls/stores.h"
+#include "tls/trust.h"
 #include "tls/verify.h"
-
-enum { AUTHORITIES_MAX = 100 }; /* whose names a client is told */
 
 /* ---- our certificate ---- */
 
@@ -36,41 +35,58 @@ static void expire_first(int64_t *expires, const X509 *certificate)
         *expires = end;
 }
 
-static X509 *find_own(const zk_tls_content_t *content)
+static bool is_current(const X509 *certificate)
 {
-    for (int i = 0; i < sk_X509_num(content->certificates); i++) {
-        X509 *one = sk_X509_value(content->certificates, i);
+    return X509_cmp_current_time(X509_get0_notBefore(certificate)) < 0 &&
+           X509_cmp_current_time(X509_get0_notAfter(certificate)) > 0;
+}
 
-        if (X509_check_private_key(one, content->key) == 1)
-            return one;
-    }
+/* Of two certificates that would do, the first one counts; but as in Java, one that is current before one that is
+ * not, since stores keep what they had before a renewal. */
+static bool is_better(const X509 *one, const X509 *best)
+{
+    return best == NULL || (is_current(one) && !is_current(best));
+}
+
+/* The certificate to show, and its *KEY; NULL: none belongs to a key. */
+static X509 *find_own(const zk_tls_content_t *content, EVP_PKEY **key)
+{
+    X509 *best = NULL;
+
+    for (int k = 0; k < content->keys_count; k++)
+        for (int i = 0; i < sk_X509_num(content->certificates); i++) {
+            X509 *one = sk_X509_value(content->certificates, i);
+
+            if (is_better(one, best) && X509_check_private_key(one, content->keys[k]) == 1) {
+                best = one;
+                *key = content->keys[k];
+            }
+        }
     ERR_clear_error();
-    return NULL;
+    return best;
 }
 
 static X509 *find_issuer(const zk_tls_content_t *content, X509 *issued)
 {
+    X509 *best = NULL;
+
     for (int i = 0; i < sk_X509_num(content->certificates); i++) {
         X509 *one = sk_X509_value(content->certificates, i);
 
-        if (one != issued && X509_check_issued(one, issued) == X509_V_OK)
-            return one;
+        if (one != issued && is_better(one, best) && X509_check_issued(one, issued) == X509_V_OK)
+            best = one;
     }
-    return NULL;
+    return best;
 }
 
-/* Show the certificate of the key and those above it, whatever their order in the file. */
-static apr_status_t use_chain(SSL_CTX *context, int64_t *expires, const zk_tls_content_t *content)
+/* Show OWN, the certificate of KEY, and those above it, whatever their order in the file. */
+static bool use_chain(SSL_CTX *context, int64_t *expires, const zk_tls_content_t *content,
+                      X509 *own, EVP_PKEY *key)
 {
-    X509 *own = find_own(content);
     X509 *next = own;
     STACK_OF(X509) *chain = sk_X509_new_null();
     bool is_used;
 
-    if (own == NULL) {
-        sk_X509_free(chain);
-        return ZK_E_NOT_FOUND;
-    }
     expire_first(expires, own);
     while (sk_X509_num(chain) < sk_X509_num(content->certificates) &&
            X509_check_issued(next, next) != X509_V_OK &&
@@ -78,9 +94,44 @@ static apr_status_t use_chain(SSL_CTX *context, int64_t *expires, const zk_tls_c
         sk_X509_push(chain, next);
         expire_first(expires, next);
     }
-    is_used = SSL_CTX_use_cert_and_key(context, own, content->key, chain, 1) == 1;
+    is_used = SSL_CTX_use_cert_and_key(context, own, key, chain, 1) == 1;
     sk_X509_free(chain);
-    return is_used ? APR_SUCCESS : ZK_E_CONFIG;
+    return is_used;
+}
+
+static apr_status_t use_key(SSL_CTX *context, int64_t *expires, const zk_tls_content_t *content,
+                            const zk_tls_settings_t *settings, apr_array_header_t *warnings,
+                            zk_note_t *note)
+{
+    const char *prefix = settings->prefix;
+    const char *path = settings->key.path;
+    EVP_PKEY *key = NULL;
+    X509 *own = find_own(content, &key);
+    int reason;
+
+    if (own == NULL)
+        return zk_note(note, ZK_E_CONFIG,
+                       "%skeyStore.location: no certificate in '%s' belongs to the key", prefix,
+                       path);
+    if (content->keys_count > 1)
+        APR_ARRAY_PUSH(warnings, const char *) =
+            apr_psprintf(warnings->pool,
+                         "%skeyStore.location: '%s' has %d keys, and only that of '%s' is used: "
+                         "remove the others",
+                         prefix, path, content->keys_count,
+                         zk_tls_name_text(X509_get_subject_name(own), warnings->pool));
+    if (use_chain(context, expires, content, own, key))
+        return APR_SUCCESS;
+    reason = ERR_GET_REASON(ERR_peek_error());
+    if (reason == SSL_R_EE_KEY_TOO_SMALL || reason == SSL_R_CA_KEY_TOO_SMALL ||
+        reason == SSL_R_CA_MD_TOO_WEAK)
+        return zk_note(
+            note, ZK_E_CONFIG,
+            "%skeyStore.location: a certificate in '%s' is weak (%s): replace it, or set "
+            "%sallowWeakCertificates=true",
+            prefix, path, zk_tls_library_error(), prefix);
+    return zk_note(note, ZK_E_CONFIG, "%skeyStore.location: cannot use the certificate in '%s': %s",
+                   prefix, path, zk_tls_library_error());
 }
 
 /* KEY may be in a file of its own. */
@@ -93,18 +144,17 @@ static apr_status_t read_separate_key(zk_tls_content_t *content, const zk_tls_se
 
     store.path = settings->key_path;
     rv = zk_tls_store_read(&other, &store, name, scratch, note);
-    if (rv == APR_SUCCESS && other.key != NULL) {
-        EVP_PKEY_free(content->key);
-        content->key = other.key;
-        other.key = NULL;
-    }
+    for (int i = 0; rv == APR_SUCCESS && i < other.keys_count; i++)
+        if (EVP_PKEY_up_ref(other.keys[i]) == 1)
+            zk_tls_content_add_key(content, other.keys[i]);
     zk_tls_content_free(&other);
     return rv;
 }
 
 static apr_status_t load_key(SSL_CTX *context, int64_t *expires, const zk_tls_settings_t *settings,
-                             apr_pool_t *scratch, zk_note_t *note)
+                             apr_array_header_t *warnings, zk_note_t *note)
 {
+    apr_pool_t *scratch = warnings->pool;
     const char *name = apr_pstrcat(scratch, settings->prefix, "keyStore", NULL);
     const char *path = settings->key_path != NULL ? settings->key_path : settings->key.path;
     zk_tls_content_t content;
@@ -112,99 +162,12 @@ static apr_status_t load_key(SSL_CTX *context, int64_t *expires, const zk_tls_se
 
     if (rv == APR_SUCCESS && settings->key_path != NULL)
         rv = read_separate_key(&content, settings, name, scratch, note);
-    if (rv == APR_SUCCESS && content.key == NULL)
+    if (rv == APR_SUCCESS && content.keys_count == 0)
         rv = zk_note(note, ZK_E_CONFIG, "%s.location: '%s' has no private key in it", name, path);
-    if (rv == APR_SUCCESS) {
-        rv = use_chain(context, expires, &content);
-        if (rv == ZK_E_NOT_FOUND)
-            rv =
-                zk_note(note, ZK_E_CONFIG, "%s.location: no certificate in '%s' belongs to the key",
-                        name, settings->key.path);
-        else if (rv != APR_SUCCESS)
-            rv = zk_note(note, ZK_E_CONFIG, "%s.location: cannot use the certificate in '%s': %s",
-                         name, settings->key.path, zk_tls_library_error());
-    }
+    if (rv == APR_SUCCESS)
+        rv = use_key(context, expires, &content, settings, warnings, note);
     zk_tls_content_free(&content);
     return rv;
-}
-
-/* ---- whom we trust ---- */
-
-/* OpenSSL takes the first authority of the right name.  Where an old and a renewed one have the same name, the
- * signature tells which it is. */
-static int is_issued_by(X509_STORE_CTX *check, X509 *issued, X509 *issuer)
-{
-    (void)check;
-    if (X509_check_issued(issuer, issued) != X509_V_OK)
-        return 0;
-    if (X509_verify(issued, X509_get0_pubkey(issuer)) == 1)
-        return 1;
-    ERR_clear_error();
-    return 0;
-}
-
-static void compare_authorities(SSL_CTX *context, const zk_tls_content_t *content)
-{
-    for (int i = 0; i < sk_X509_num(content->certificates); i++)
-        for (int k = 0; k < i; k++)
-            if (X509_subject_name_cmp(sk_X509_value(content->certificates, i),
-                                      sk_X509_value(content->certificates, k)) == 0)
-                X509_STORE_set_check_issued(SSL_CTX_get_cert_store(context), is_issued_by);
-}
-
-static void trust(SSL_CTX *context, X509 *authority, int index)
-{
-    X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority);
-    if (index < AUTHORITIES_MAX)
-        SSL_CTX_add_client_CA(context, authority);
-}
-
-static apr_status_t load_trust(SSL_CTX *context, const zk_tls_settings_t *settings,
-                               apr_pool_t *scratch, zk_note_t *note)
-{
-    const char *name = apr_pstrcat(scratch, settings->prefix, "trustStore", NULL);
-    zk_tls_content_t content;
-    apr_status_t rv = zk_tls_store_read(&content, &settings->trust, name, scratch, note);
-
-    for (int i = 0; rv == APR_SUCCESS && i < sk_X509_num(content.certificates); i++)
-        trust(context, sk_X509_value(content.certificates, i), i);
-    for (int i = 0; rv == APR_SUCCESS && i < sk_X509_CRL_num(content.lists); i++)
-        X509_STORE_add_crl(SSL_CTX_get_cert_store(context), sk_X509_CRL_value(content.lists, i));
-    compare_authorities(context, &content);
-    if (rv == APR_SUCCESS && sk_X509_num(content.certificates) == 0)
-        rv = zk_note(note, ZK_E_CONFIG, "%s.location: '%s' has no certificate in it", name,
-                     settings->trust.path);
-    zk_tls_content_free(&content);
-    ERR_clear_error();
-    return rv;
-}
-
-static void trust_system(void *context, const unsigned char *der, size_t size)
-{
-    X509 *authority = d2i_X509(NULL, &der, (long)size);
-
-    if (authority != NULL)
-        X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority);
-    X509_free(authority);
-}
-
-static apr_status_t load_all_trust(SSL_CTX *context, const zk_tls_settings_t *settings,
-                                   apr_pool_t *scratch, zk_note_t *note)
-{
-    if (settings->trusts_system) {
-        (void)SSL_CTX_set_default_verify_paths(context);
-        plat_trusted_each(trust_system, context);
-        ERR_clear_error();
-    }
-    if (settings->trust.path != NULL)
-        return load_trust(context, settings, scratch, note);
-    if (!settings->trusts_system && settings->client_auth != ZK_TLS_AUTH_NONE)
-        return zk_note(note, ZK_E_CONFIG,
-                       "%strustStore.location is not set, so that no certificate could be "
-                       "accepted; name a file with the "
-                       "certificates of the authorities to trust, or set %sclientAuth=none",
-                       settings->prefix, settings->prefix);
-    return APR_SUCCESS;
 }
 
 /* ---- all of it ---- */
@@ -218,13 +181,11 @@ static void set_habits(SSL_CTX *context)
     SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
                                   SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
     SSL_CTX_set_read_ahead(context, 1);
-    /* As in Java, each certificate of the trust store is trusted, not only those that issued themselves. */
-    X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
-    X509_STORE_set_flags(SSL_CTX_get_cert_store(context), X509_V_FLAG_PARTIAL_CHAIN); /* for OCSP */
+    SSL_CTX_set_dh_auto(context, 1);
 }
 
 apr_status_t zk_tls_context_create(SSL_CTX **context, int64_t *expires,
-                                   const zk_tls_settings_t *settings, apr_pool_t *scratch,
+                                   const zk_tls_settings_t *settings, apr_array_header_t *warnings,
                                    zk_note_t *note)
 {
     SSL_CTX *made;
@@ -236,12 +197,14 @@ apr_status_t zk_tls_context_create(SSL_CTX **context, int64_t *expires,
     if (made == NULL)
         return zk_note(note, APR_EGENERAL, "cannot start OpenSSL: %s", zk_tls_library_error());
     set_habits(made);
+    if (settings->allows_weak) /* no other level has SHA-1; trust.c and rules.c set the bounds */
+        SSL_CTX_set_security_level(made, 0);
     zk_tls_verify_install(made);
-    rv = zk_tls_rules_apply(made, settings, scratch, note);
+    rv = zk_tls_rules_apply(made, settings, warnings, note);
     if (rv == APR_SUCCESS)
-        rv = load_all_trust(made, settings, scratch, note);
+        rv = zk_tls_trust_load(made, settings, warnings, note);
     if (rv == APR_SUCCESS && settings->key.path != NULL)
-        rv = load_key(made, expires, settings, scratch, note);
+        rv = load_key(made, expires, settings, warnings, note);
     if (rv == APR_SUCCESS)
         *context = made;
     else

@@ -216,6 +216,15 @@ void zk_tls_explain_refusal(zk_tls_side_t *side, X509_STORE_CTX *check)
                        who, subject, zk_tls_name_text(X509_get_issuer_name(certificate), pool),
                        prefix_of(side));
         break;
+    case X509_V_ERR_EE_KEY_TOO_SMALL:
+    case X509_V_ERR_CA_KEY_TOO_SMALL:
+    case X509_V_ERR_CA_MD_TOO_WEAK:
+        zk_tls_explain(
+            side,
+            "the %s's certificate '%s' is weak (%s): replace it; %sallowWeakCertificates=true "
+            "accepts RSA from 1,024 bits on, and SHA-1",
+            who, subject, text, prefix_of(side));
+        break;
     case X509_V_ERR_INVALID_PURPOSE:
         zk_tls_explain(
             side,

@@ -1,9 +1,12 @@
 /* inspect.c -- describes the certificates that a configuration names, and tells which of them peers refuse. */
 #include "tls/inspect.h"
 
+#include <openssl/err.h>
+
 #include "tls/context.h"
 #include "tls/names.h"
-#include "tls/stores.h"
+#include "tls/side.h"
+#include "tls/trust.h"
 
 static apr_status_t release_proof(void *proof)
 {
@@ -37,10 +40,10 @@ static const char *refusal(SSL_CTX *context, const char *purpose)
     X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(context), SSL_CTX_get0_certificate(context),
                         chain);
     X509_STORE_CTX_set_default(check, purpose);
-    X509_VERIFY_PARAM_set_flags(X509_STORE_CTX_get0_param(check), X509_V_FLAG_PARTIAL_CHAIN);
-    if (X509_verify_cert(check) != 1)
+    if (!zk_tls_trust_verify(context, check))
         text = X509_verify_cert_error_string(X509_STORE_CTX_get_error(check));
     X509_STORE_CTX_free(check);
+    ERR_clear_error();
     return text;
 }
 
@@ -71,19 +74,31 @@ static void describe_trusted(zk_tls_report_t *report, SSL_CTX *context)
     }
 }
 
+static void describe_all(zk_tls_report_t *report, SSL_CTX *context,
+                         const apr_array_header_t *warnings, apr_pool_t *pool)
+{
+    *report = (zk_tls_report_t){.own = apr_array_make(pool, 2, sizeof(zk_tls_description_t)),
+                                .trusted = apr_array_make(pool, 2, sizeof(zk_tls_description_t)),
+                                .warnings = warnings};
+    describe_own(report, context);
+    describe_trusted(report, context);
+}
+
+void zk_tls_describe(zk_tls_report_t *report, const zk_tls_t *tls, apr_pool_t *pool)
+{
+    describe_all(report, tls->context, tls->warnings, pool);
+}
+
 apr_status_t zk_tls_inspect(zk_tls_report_t *report, const zk_tls_settings_t *settings,
                             apr_pool_t *pool, zk_note_t *note)
 {
+    apr_array_header_t *warnings = apr_array_make(pool, 2, sizeof(const char *));
     SSL_CTX *context;
     int64_t expires;
-    apr_status_t rv = zk_tls_context_create(&context, &expires, settings, pool, note);
+    apr_status_t rv = zk_tls_context_create(&context, &expires, settings, warnings, note);
 
-    *report = (zk_tls_report_t){.own = apr_array_make(pool, 2, sizeof(zk_tls_description_t)),
-                                .trusted = apr_array_make(pool, 2, sizeof(zk_tls_description_t))};
-    if (rv != APR_SUCCESS)
-        return rv;
-    describe_own(report, context);
-    describe_trusted(report, context);
+    if (rv == APR_SUCCESS)
+        describe_all(report, context, warnings, pool);
     SSL_CTX_free(context);
-    return APR_SUCCESS;
+    return rv;
 }

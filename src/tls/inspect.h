@@ -20,7 +20,12 @@ typedef struct zk_tls_report {
     /* Why a peer with the same trust store would refuse our certificate, as that of a server and of a client; NULL: it
      * accepts it. */
     const char *server_refusal, *client_refusal;
+    const apr_array_header_t
+        *warnings; /* of const char *: what is unwise or left out, each with its key */
 } zk_tls_report_t;
+
+/* Describe TLS in POOL, before another thread uses it.  The warnings live as long as TLS. */
+void zk_tls_describe(zk_tls_report_t *report, const zk_tls_t *tls, apr_pool_t *pool);
 
 /* Describe in POOL what SETTINGS name.  Fails as zk_tls_create does. */
 apr_status_t zk_tls_inspect(zk_tls_report_t *report, const zk_tls_settings_t *settings,

@@ -26,7 +26,10 @@ typedef struct reader {
     unsigned char *password; /* in UTF-16 */
     int password_size;
     zk_tls_content_t *content;
-    const char *wrong; /* what does not decode; NULL: nothing */
+    bool wants_keys;
+    int keys_seen;
+    const char *wrong;     /* what does not decode; NULL: nothing */
+    const char *wrong_key; /* the same of a key, which counts if no other one is of use */
 } reader_t;
 
 /* SUM = SHA-1 of the password, MIDDLE and the SIZE bytes at DATA. */
@@ -82,9 +85,12 @@ static const char *decode_key(reader_t *reader, zk_str_t der)
     if (size > 2 * SUM_BYTES && size <= KEY_BYTES_MAX) {
         wrong = "the password is wrong for the key in it";
         if (open_key(reader, ASN1_STRING_get0_data(octets), (size_t)size, key)) {
-            at = key;
-            reader->content->key = d2i_AutoPrivateKey(NULL, &at, size - 2 * SUM_BYTES);
-            wrong = reader->content->key != NULL ? NULL : "its key is of an unknown kind";
+            const unsigned char *plain = key;
+            EVP_PKEY *opened = d2i_AutoPrivateKey(NULL, &plain, size - 2 * SUM_BYTES);
+
+            if (opened != NULL)
+                zk_tls_content_add_key(reader->content, opened);
+            wrong = opened != NULL ? NULL : "its key is of an unknown kind";
         }
         OPENSSL_cleanse(key, (size_t)size);
     }
@@ -121,17 +127,17 @@ static void read_certificate(reader_t *reader, bool is_wanted)
         reader->wrong = "a certificate is damaged";
 }
 
-/* The first key counts, as in Java; the chains of others are of no use. */
+/* A trust store trusts the certificate of each key, as in Java, and the whole chain of the first one. */
 static void read_key(reader_t *reader)
 {
     zk_str_t der = zk_read_str(&reader->in);
     int32_t count = zk_read_int(&reader->in);
-    bool is_first = reader->content->key == NULL;
+    bool wants_chain = reader->wants_keys || reader->keys_seen++ == 0;
 
-    if (!reader->in.failed && is_first)
-        reader->wrong = decode_key(reader, der);
-    for (; count > 0 && !reader->in.failed && reader->wrong == NULL; count--)
-        read_certificate(reader, is_first);
+    if (!reader->in.failed && reader->wants_keys)
+        reader->wrong_key = decode_key(reader, der);
+    for (int32_t i = 0; i < count && !reader->in.failed && reader->wrong == NULL; i++)
+        read_certificate(reader, i == 0 || wants_chain);
 }
 
 static void read_entries(reader_t *reader)
@@ -167,30 +173,34 @@ static const char *read_all(reader_t *reader, const unsigned char *bytes, size_t
     if (reader->version != 1 && reader->version != 2)
         return "its version is unknown";
     read_entries(reader);
+    if (reader->wrong == NULL && reader->content->keys_count == 0)
+        reader->wrong = reader->wrong_key;
     return reader->in.failed ? "it is damaged" : reader->wrong;
 }
 
-apr_status_t zk_tls_jks_read(zk_tls_content_t *content, const unsigned char *bytes, size_t size,
-                             const char *password, const char *name, const char *path,
+apr_status_t zk_tls_jks_read(zk_tls_content_t *content, const zk_tls_source_t *source,
                              zk_note_t *note)
 {
-    reader_t reader = {.content = content};
+    reader_t reader = {.content = content, .wants_keys = source->wants_keys};
+    const char *name = source->name;
+    const char *path = source->store->path;
     const char *wrong;
 
-    if (password == NULL)
+    if (source->password == NULL)
         return zk_note(note, ZK_E_CONFIG,
                        "%s.location: '%s' is of type JKS and needs %s.password or %s.passwordPath",
                        name, path, name, name);
-    if (OPENSSL_utf82uni(password, -1, &reader.password, &reader.password_size) == NULL)
-        return zk_note(note, ZK_E_CONFIG, "%s.password is not valid UTF-8", name);
+    if (OPENSSL_utf82uni(source->password, -1, &reader.password, &reader.password_size) == NULL)
+        return zk_note(note, ZK_E_CONFIG, "%s is not valid UTF-8", source->password_key);
     reader.password_size -= 2; /* it ends with a NUL */
-    wrong = read_all(&reader, bytes, size);
+    wrong = read_all(&reader, source->bytes, source->size);
     OPENSSL_clear_free(reader.password, (size_t)reader.password_size);
     if (wrong != NULL)
-        return zk_note(note, ZK_E_CONFIG,
-                       "%s.location: cannot read '%s' as JKS: %s; it can be converted: keytool "
-                       "-importkeystore "
-                       "-srckeystore %s -destkeystore NEW.p12 -deststoretype PKCS12",
-                       name, path, wrong, path);
+        return zk_note(
+            note, ZK_E_CONFIG,
+            "%s.location: cannot read '%s' as JKS with %s: %s; it can be converted: keytool "
+            "-importkeystore "
+            "-srckeystore %s -destkeystore NEW.p12 -deststoretype PKCS12",
+            name, path, source->password_key, wrong, path);
     return APR_SUCCESS;
 }

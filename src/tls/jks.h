@@ -4,10 +4,8 @@
 
 #include "tls/stores.h"
 
-/* Decode SIZE BYTES of the file PATH into CONTENT, which is empty.  PASSWORD protects the file and the key in it;
- * NULL: none.  NAME is as in zk_tls_store_read. */
-apr_status_t zk_tls_jks_read(zk_tls_content_t *content, const unsigned char *bytes, size_t size,
-                             const char *password, const char *name, const char *path,
+/* Decode SOURCE into CONTENT, which is empty.  Its password protects the file and the keys in it. */
+apr_status_t zk_tls_jks_read(zk_tls_content_t *content, const zk_tls_source_t *source,
                              zk_note_t *note);
 
 #endif

@@ -3,8 +3,8 @@
  * The thread may wait for a server longer than the documents are wanted.  It therefore shares them, and the last of
  * the two sides frees them.
  *
- * Lists are fetched again as long as the configuration lives; answers about single certificates only if somebody needed
- * them since. */
+ * Lists are fetched again as long as the configuration lives; answers about single certificates only if somebody has
+ * needed them within ZK_TLS_REFRESH_MS. */
 #include "tls/published.h"
 
 #include <string.h>
@@ -16,6 +16,7 @@
 #include <openssl/x509v3.h>
 
 #include "base/plat.h"
+#include "tls/fetch.h"
 
 enum { URL_BYTES_MAX = 1000, IDLE_MS = 60000 };
 
@@ -27,9 +28,10 @@ typedef struct entry {
     X509_CRL *list;        /* NULL: not fetched yet */
     unsigned char *answer; /* the same */
     int answer_size;
-    int64_t due_ms;  /* when it is fetched next */
-    bool has_failed; /* the last time */
-    bool is_used;    /* since it was fetched */
+    int64_t due_ms;    /* when it is fetched next */
+    bool has_failed;   /* the last time */
+    bool is_momentary; /* ANSWER names no time of the next one */
+    int64_t used_ms;   /* when ANSWER was asked for last */
 } entry_t;
 
 struct zk_tls_published {
@@ -110,57 +112,73 @@ static OCSP_RESPONSE *ask(const entry_t *entry)
     return answer;
 }
 
-/* How long ANSWER counts: until the responder has another one, but hardly at all if it does not know the
- * certificate. */
-static int64_t lifetime_ms(OCSP_RESPONSE *answer)
+/* USUAL_MS, or the time until NEXT (NULL: unknown) if that is shorter; within the bounds. */
+static int64_t lifetime_ms(int64_t usual_ms, const ASN1_TIME *next)
 {
-    OCSP_BASICRESP *basic = OCSP_response_get1_basic(answer);
-    OCSP_SINGLERESP *one = basic != NULL ? OCSP_resp_get0(basic, 0) : NULL;
-    ASN1_GENERALIZEDTIME *next = NULL;
     int days = 0;
     int seconds = 0;
-    int64_t left_ms = ZK_TLS_REFRESH_MS;
 
-    if (one == NULL ||
-        OCSP_single_get0_status(one, NULL, NULL, NULL, &next) == V_OCSP_CERTSTATUS_UNKNOWN)
-        left_ms = 0;
-    else if (next != NULL && ASN1_TIME_diff(&days, &seconds, NULL, next) == 1 && days == 0)
-        left_ms = (int64_t)seconds * 1000;
-    OCSP_BASICRESP_free(basic);
-    return left_ms < ZK_TLS_RETRY_MS     ? ZK_TLS_RETRY_MS
-           : left_ms > ZK_TLS_REFRESH_MS ? ZK_TLS_REFRESH_MS
-                                         : left_ms;
+    if (next != NULL && ASN1_TIME_diff(&days, &seconds, NULL, next) == 1 && days <= 0 &&
+        (int64_t)seconds * 1000 < usual_ms)
+        usual_ms = (int64_t)seconds * 1000;
+    return usual_ms < ZK_TLS_RETRY_MS     ? ZK_TLS_RETRY_MS
+           : usual_ms > ZK_TLS_REFRESH_MS ? ZK_TLS_REFRESH_MS
+                                          : usual_ms;
 }
 
-/* ENTRY stays as it is while LOCK is free, but for `is_used` and `due_ms`. */
+/* Keep LIST, of SIZE bytes, or the former one if it is NULL; returns for how long. */
+static int64_t keep_list(entry_t *entry, X509_CRL *list, size_t size)
+{
+    if (list == NULL)
+        return ZK_TLS_RETRY_MS;
+    X509_CRL_free(entry->list);
+    entry->list = list;
+    return lifetime_ms((int64_t)(1 + size / ZK_TLS_LIST_STEP_BYTES) * ZK_TLS_LIST_MS,
+                       X509_CRL_get0_nextUpdate(list));
+}
+
+/* The same for ANSWER.  It counts until the responder has another one; only for the moment if it does not say when
+ * that is, and hardly at all if it does not know the certificate. */
+static int64_t keep_answer(entry_t *entry, OCSP_RESPONSE *answer)
+{
+    OCSP_BASICRESP *basic = answer != NULL ? OCSP_response_get1_basic(answer) : NULL;
+    OCSP_SINGLERESP *one = basic != NULL ? OCSP_resp_get0(basic, 0) : NULL;
+    ASN1_GENERALIZEDTIME *next = NULL;
+    int64_t left_ms = ZK_TLS_RETRY_MS;
+
+    if (one != NULL &&
+        OCSP_single_get0_status(one, NULL, NULL, NULL, &next) != V_OCSP_CERTSTATUS_UNKNOWN)
+        left_ms = lifetime_ms(next != NULL ? ZK_TLS_REFRESH_MS : ZK_TLS_MOMENT_MS, next);
+    if (answer != NULL || entry->is_momentary) {
+        OPENSSL_free(entry->answer);
+        entry->answer = NULL;
+    }
+    if (answer != NULL) {
+        entry->answer_size = i2d_OCSP_RESPONSE(answer, &entry->answer);
+        entry->is_momentary = next == NULL;
+    }
+    OCSP_BASICRESP_free(basic);
+    OCSP_RESPONSE_free(answer);
+    return left_ms;
+}
+
+/* ENTRY stays as it is while LOCK is free, but for `used_ms`. */
 static void fetch(zk_tls_published_t *published, entry_t *entry)
 {
     X509_CRL *list = NULL;
     OCSP_RESPONSE *answer = NULL;
-    int64_t lifetime = ZK_TLS_RETRY_MS;
+    size_t size = 0;
 
-    entry->is_used = false;
     apr_thread_mutex_unlock(published->lock);
     if (entry->question == NULL)
-        list = X509_CRL_load_http(entry->url, NULL, NULL, ZK_TLS_FETCH_TIMEOUT_S);
+        list = zk_tls_fetch_list(entry->url, ZK_TLS_FETCH_TIMEOUT_S, &size);
     else
         answer = ask(entry);
     ERR_clear_error();
     apr_thread_mutex_lock(published->lock);
     entry->has_failed = list == NULL && answer == NULL;
-    if (list != NULL) {
-        X509_CRL_free(entry->list);
-        entry->list = list;
-        lifetime = ZK_TLS_REFRESH_MS;
-    }
-    if (answer != NULL) {
-        lifetime = lifetime_ms(answer);
-        OPENSSL_free(entry->answer);
-        entry->answer = NULL;
-        entry->answer_size = i2d_OCSP_RESPONSE(answer, &entry->answer);
-        OCSP_RESPONSE_free(answer);
-    }
-    entry->due_ms = plat_monotonic_ms() + lifetime;
+    entry->due_ms = plat_monotonic_ms() + (entry->question == NULL ? keep_list(entry, list, size)
+                                                                   : keep_answer(entry, answer));
 }
 
 /* Fetch the document in place INDEX, or forget it if it is an answer that nobody needs. */
@@ -168,7 +186,7 @@ static void renew(zk_tls_published_t *published, int index)
 {
     entry_t *entry = published->entries[index];
 
-    if (entry->question == NULL || entry->is_used) {
+    if (entry->question == NULL || entry->due_ms - entry->used_ms <= ZK_TLS_REFRESH_MS) {
         fetch(published, entry);
         return;
     }
@@ -228,31 +246,6 @@ void zk_tls_published_destroy(zk_tls_published_t *published)
     leave(published);
 }
 
-/* The first address of a list in CERTIFICATE that HTTP can fetch. */
-static bool read_url(char url[URL_BYTES_MAX], const X509 *certificate)
-{
-    CRL_DIST_POINTS *points =
-        X509_get_ext_d2i(certificate, NID_crl_distribution_points, NULL, NULL);
-
-    url[0] = '\0';
-    for (int i = 0; i < sk_DIST_POINT_num(points) && url[0] == '\0'; i++) {
-        const DIST_POINT_NAME *place = sk_DIST_POINT_value(points, i)->distpoint;
-
-        for (int k = 0;
-             place != NULL && place->type == 0 && k < sk_GENERAL_NAME_num(place->name.fullname);
-             k++) {
-            const GENERAL_NAME *name = sk_GENERAL_NAME_value(place->name.fullname, k);
-            const char *text =
-                name->type == GEN_URI ? (const char *)ASN1_STRING_get0_data(name->d.ia5) : "";
-
-            if (strncmp(text, "http://", 7) == 0 && strlen(text) < URL_BYTES_MAX && url[0] == '\0')
-                apr_cpystrn(url, text, URL_BYTES_MAX);
-        }
-    }
-    CRL_DIST_POINTS_free(points);
-    return url[0] != '\0';
-}
-
 /* ---- looking for documents ---- */
 
 static entry_t *add(zk_tls_published_t *published, const char *url)
@@ -309,23 +302,48 @@ static apr_status_t tell_missing(const entry_t *entry, const char *what, const c
     return zk_note(note, APR_EAGAIN, "%s at %s is being fetched; try again", what, url);
 }
 
+/* Add the list at PLACE to LISTS.  RV and NOTE are about the places before; returns the same for all. */
+static apr_status_t add_list(zk_tls_published_t *published, const GENERAL_NAME *place,
+                             STACK_OF(X509_CRL) * lists, apr_status_t rv, zk_note_t *note)
+{
+    const char *url =
+        place->type == GEN_URI ? (const char *)ASN1_STRING_get0_data(place->d.ia5) : "";
+    const entry_t *entry;
+
+    if (!zk_tls_fetch_can(url) || strlen(url) >= URL_BYTES_MAX)
+        return rv;
+    apr_thread_mutex_lock(published->lock);
+    entry = find_or_add(published, url, NULL, 0);
+    if (entry != NULL && entry->list != NULL && X509_CRL_up_ref(entry->list) == 1) {
+        sk_X509_CRL_push(lists, entry->list);
+        note->text[0] = '\0';
+        rv = APR_SUCCESS;
+    } else if (rv != APR_SUCCESS && rv != APR_EAGAIN) {
+        rv = tell_missing(entry, "the list of revoked certificates", url, note);
+    }
+    apr_thread_mutex_unlock(published->lock);
+    return rv;
+}
+
 apr_status_t zk_tls_published_list(zk_tls_published_t *published, const X509 *certificate,
                                    STACK_OF(X509_CRL) * lists, zk_note_t *note)
 {
-    char url[URL_BYTES_MAX];
-    const entry_t *entry;
-    apr_status_t rv = APR_SUCCESS;
+    CRL_DIST_POINTS *points =
+        X509_get_ext_d2i(certificate, NID_crl_distribution_points, NULL, NULL);
+    apr_status_t rv =
+        zk_note(note, ZK_E_NOT_FOUND,
+                "it names no list of revoked certificates at an address with http: or file:");
 
-    if (!read_url(url, certificate))
-        return zk_note(note, ZK_E_NOT_FOUND,
-                       "it names no list of revoked certificates that HTTP can fetch");
-    apr_thread_mutex_lock(published->lock);
-    entry = find_or_add(published, url, NULL, 0);
-    if (entry != NULL && entry->list != NULL && X509_CRL_up_ref(entry->list) == 1)
-        sk_X509_CRL_push(lists, entry->list);
-    else
-        rv = tell_missing(entry, "the list of revoked certificates", url, note);
-    apr_thread_mutex_unlock(published->lock);
+    for (int i = 0; i < sk_DIST_POINT_num(points); i++) {
+        const DIST_POINT_NAME *point = sk_DIST_POINT_value(points, i)->distpoint;
+
+        for (int k = 0;
+             point != NULL && point->type == 0 && k < sk_GENERAL_NAME_num(point->name.fullname);
+             k++)
+            rv = add_list(published, sk_GENERAL_NAME_value(point->name.fullname, k), lists, rv,
+                          note);
+    }
+    CRL_DIST_POINTS_free(points);
     return rv;
 }
 
@@ -375,7 +393,7 @@ apr_status_t zk_tls_published_answer(zk_tls_published_t *published, OCSP_RESPONS
     apr_thread_mutex_lock(published->lock);
     entry = find_or_add(published, url, question, size);
     if (entry != NULL)
-        entry->is_used = true;
+        entry->used_ms = plat_monotonic_ms();
     if (entry != NULL && entry->answer != NULL) {
         bytes = entry->answer;
         *answer = d2i_OCSP_RESPONSE(NULL, &bytes, entry->answer_size);

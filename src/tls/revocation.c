@@ -36,7 +36,7 @@ static apr_status_t judge(OCSP_RESPONSE *answer, OCSP_CERTID *id, STACK_OF(X509)
     else if (OCSP_resp_find_status(basic, id, state, NULL, NULL, &from, &until) != 1 ||
              *state == V_OCSP_CERTSTATUS_UNKNOWN)
         rv = zk_note(note, ZK_E_NOT_FOUND, "the OCSP responder does not know the certificate");
-    else if (OCSP_check_validity(from, until, CLOCK_SKEW_S, -1) != 1)
+    else if (OCSP_check_validity(from, until, CLOCK_SKEW_S, until == NULL ? CLOCK_SKEW_S : -1) != 1)
         rv = zk_note(note, ZK_E_NOT_FOUND,
                      "the answer of the OCSP responder is too old, or from the future: "
                      "compare the clocks");

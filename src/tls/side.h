@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <apr_tables.h>
 #include <apr_thread_mutex.h>
 #include <openssl/ssl.h>
 
@@ -20,7 +21,8 @@ typedef struct zk_tls_layer {
 
 struct zk_tls {
     zk_tls_layer_t layer, layer_or_plain;
-    zk_tls_settings_t settings; /* copies in POOL */
+    zk_tls_settings_t settings;   /* copies in POOL */
+    apr_array_header_t *warnings; /* about them and the files that were read first */
     apr_pool_t *pool;
     BIO_METHOD *socket_method;
     zk_tls_published_t *published; /* NULL: revoked certificates are not looked for */

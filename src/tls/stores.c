@@ -11,20 +11,13 @@
 #include <apr_strings.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
-#include <openssl/pkcs12.h>
 
 #include "tls/jks.h"
 #include "tls/legacy.h"
+#include "tls/pem.h"
+#include "tls/pkcs12.h"
 
 enum { PASSWORD_BYTES_MAX = 4096 };
-
-typedef struct source {
-    const zk_tls_store_t *store;
-    const char *name;
-    const char *password; /* NULL: none */
-    const unsigned char *bytes;
-    size_t size;
-} source_t;
 
 const char *zk_tls_library_error(void)
 {
@@ -37,7 +30,7 @@ const char *zk_tls_library_error(void)
 
 /* ---- files ---- */
 
-static apr_status_t read_file(const unsigned char **bytes, size_t *size, const char *path,
+apr_status_t zk_tls_file_read(const unsigned char **bytes, size_t *size, const char *path,
                               size_t size_max, apr_pool_t *pool)
 {
     apr_file_t *file;
@@ -62,27 +55,27 @@ static apr_status_t read_file(const unsigned char **bytes, size_t *size, const c
     return APR_STATUS_IS_EOF(rv) ? APR_SUCCESS : rv;
 }
 
-/* One line end after the password is not a part of it. */
-static apr_status_t read_password(source_t *source, apr_pool_t *pool, zk_note_t *note)
+/* A file has the password in its first line, perhaps after a byte-order mark. */
+static apr_status_t read_password(zk_tls_source_t *source, apr_pool_t *pool, zk_note_t *note)
 {
     const char *path = source->store->password_path;
     const unsigned char *bytes;
-    char *text;
+    const char *text;
     size_t size;
     apr_status_t rv;
 
     source->password = source->store->password;
+    source->password_key =
+        apr_pstrcat(pool, source->name, path != NULL ? ".passwordPath" : ".password", NULL);
     if (path == NULL)
         return APR_SUCCESS;
-    rv = read_file(&bytes, &size, path, PASSWORD_BYTES_MAX, pool);
+    rv = zk_tls_file_read(&bytes, &size, path, PASSWORD_BYTES_MAX, pool);
     if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "%s.passwordPath: cannot read '%s'", source->name, path);
-    if (size > 0 && bytes[size - 1] == '\n')
-        size--;
-    if (size > 0 && bytes[size - 1] == '\r')
-        size--;
-    text = apr_pstrmemdup(pool, (const char *)bytes, size);
-    source->password = text;
+        return zk_note(note, rv, "%s: cannot read '%s'", source->password_key, path);
+    text = (const char *)bytes;
+    if (strncmp(text, "\xef\xbb\xbf", 3) == 0)
+        text += 3;
+    source->password = apr_pstrmemdup(pool, text, strcspn(text, "\r\n"));
     return APR_SUCCESS;
 }
 
@@ -100,29 +93,47 @@ static int give_password(char *buffer, int size, int is_writing, void *baton)
     return (int)length;
 }
 
-static apr_status_t read_pem_key(zk_tls_content_t *content, const source_t *source, zk_note_t *note)
+static apr_status_t decode_pem_key(zk_tls_content_t *content, const zk_tls_source_t *source)
 {
-    bool has_key = strstr((const char *)source->bytes, "PRIVATE KEY-----") != NULL;
-    bool is_encrypted = strstr((const char *)source->bytes, "ENCRYPTED") != NULL;
     BIO *bio = BIO_new_mem_buf(source->bytes, (int)source->size);
+    EVP_PKEY *key =
+        PEM_read_bio_PrivateKey(bio, NULL, give_password, (void *)(uintptr_t)source->password);
 
-    if (has_key)
-        content->key =
-            PEM_read_bio_PrivateKey(bio, NULL, give_password, (void *)(uintptr_t)source->password);
     BIO_free(bio);
-    if (!has_key || content->key != NULL)
+    if (key == NULL)
+        return ZK_E_MALFORMED;
+    zk_tls_content_add_key(content, key);
+    return APR_SUCCESS;
+}
+
+static apr_status_t read_pem_key(zk_tls_content_t *content, const zk_tls_source_t *source,
+                                 zk_note_t *note)
+{
+    bool is_encrypted = strstr((const char *)source->bytes, "ENCRYPTED") != NULL;
+    const char *error;
+
+    if (!source->wants_keys || strstr((const char *)source->bytes, "PRIVATE KEY-----") == NULL ||
+        decode_pem_key(content, source) == APR_SUCCESS)
         return APR_SUCCESS;
-    if (is_encrypted && source->password == NULL)
+    error = zk_tls_library_error();
+    if (!is_encrypted)
+        return zk_note(note, ZK_E_CONFIG, "%s.location: cannot read the key in '%s': %s",
+                       source->name, source->store->path, error);
+    if (source->password == NULL)
         return zk_note(
             note, ZK_E_CONFIG,
             "%s.location: the key in '%s' is encrypted; set %s.password or %s.passwordPath",
             source->name, source->store->path, source->name, source->name);
-    return zk_note(note, ZK_E_CONFIG, "%s.location: cannot read the key in '%s'%s: %s",
-                   source->name, source->store->path,
-                   is_encrypted ? "; is the password right?" : "", zk_tls_library_error());
+    if (zk_tls_legacy_decode(content, source, decode_pem_key))
+        return APR_SUCCESS;
+    return zk_note(note, ZK_E_CONFIG,
+                   "%s.location: cannot read the key in '%s' with %s (%s); is the password right? "
+                   "If so, and its cipher is DES, RC2 or RC4, encrypt it again: openssl pkcs8 "
+                   "-topk8 -provider legacy -provider default -in OLD -out NEW",
+                   source->name, source->store->path, source->password_key, error);
 }
 
-static void read_pem_lists(zk_tls_content_t *content, const source_t *source)
+static void read_pem_lists(zk_tls_content_t *content, const zk_tls_source_t *source)
 {
     BIO *bio = BIO_new_mem_buf(source->bytes, (int)source->size);
     X509_CRL *list;
@@ -132,7 +143,8 @@ static void read_pem_lists(zk_tls_content_t *content, const source_t *source)
     BIO_free(bio);
 }
 
-static apr_status_t read_pem(zk_tls_content_t *content, const source_t *source, zk_note_t *note)
+static apr_status_t read_pem(zk_tls_content_t *content, const zk_tls_source_t *source,
+                             zk_note_t *note)
 {
     BIO *bio = BIO_new_mem_buf(source->bytes, (int)source->size);
     apr_status_t rv = APR_SUCCESS;
@@ -153,52 +165,38 @@ static apr_status_t read_pem(zk_tls_content_t *content, const source_t *source, 
 
 /* ---- PKCS12 ---- */
 
-static bool parse_pkcs12(zk_tls_content_t *content, const source_t *source)
+static apr_status_t read_pkcs12(zk_tls_content_t *content, const zk_tls_source_t *source,
+                                zk_note_t *note)
 {
-    const unsigned char *at = source->bytes;
-    PKCS12 *file = d2i_PKCS12(NULL, &at, (long)source->size);
-    STACK_OF(X509) *others = NULL;
-    X509 *own = NULL;
-    bool is_read =
-        file != NULL && PKCS12_parse(file, source->password, &content->key, &own, &others) == 1;
-
-    if (own != NULL)
-        sk_X509_push(content->certificates, own);
-    while (sk_X509_num(others) > 0)
-        sk_X509_push(content->certificates, sk_X509_shift(others));
-    sk_X509_free(others);
-    PKCS12_free(file);
-    return is_read;
-}
-
-static apr_status_t read_pkcs12(zk_tls_content_t *content, const source_t *source, zk_note_t *note)
-{
-    bool is_wrong_password;
+    const char *error;
+    apr_status_t rv;
 
     ERR_clear_error();
-    if (parse_pkcs12(content, source))
-        return APR_SUCCESS;
-    is_wrong_password = ERR_GET_REASON(ERR_peek_last_error()) == PKCS12_R_MAC_VERIFY_FAILURE;
-    if (!is_wrong_password &&
-        zk_tls_legacy_parse(content, source->bytes, source->size, source->password))
-        return APR_SUCCESS;
-    if (is_wrong_password)
-        return zk_note(note, ZK_E_CONFIG, "%s.password is wrong for '%s'%s", source->name,
+    rv = zk_tls_pkcs12_read(content, source);
+    error = zk_tls_library_error();
+    if (rv == APR_SUCCESS)
+        return rv;
+    if (rv == APR_EMISMATCH)
+        return zk_note(note, ZK_E_CONFIG, "%s is wrong for '%s'%s", source->password_key,
                        source->store->path,
                        source->password == NULL ? ": none is set"
                        : source->store->password_path == NULL
                            ? "; blanks at its ends count only in a file that passwordPath names"
-                           : "");
+                           : "; the first line of its file counts, with all blanks");
+    zk_tls_content_free(content);
+    zk_tls_content_init(content);
+    if (zk_tls_legacy_decode(content, source, zk_tls_pkcs12_read))
+        return APR_SUCCESS;
     return zk_note(note, ZK_E_CONFIG,
                    "%s.location: cannot read '%s' as PKCS12: %s; write it again with a current "
                    "keytool: keytool "
                    "-importkeystore -srckeystore OLD -destkeystore NEW.p12 -deststoretype PKCS12",
-                   source->name, source->store->path, zk_tls_library_error());
+                   source->name, source->store->path, error);
 }
 
 /* ---- all forms ---- */
 
-static apr_status_t check_type(const source_t *source, zk_note_t *note)
+static apr_status_t check_type(const zk_tls_source_t *source, zk_note_t *note)
 {
     const char *type = source->store->type;
     size_t length = strlen(source->store->path);
@@ -207,10 +205,13 @@ static apr_status_t check_type(const source_t *source, zk_note_t *note)
         type =
             length > 6 && strcmp(source->store->path + length - 6, ".bcfks") == 0 ? "BCFKS" : "PEM";
     if (apr_cstr_casecmp(type, "BCFKS") == 0)
-        return zk_note(note, ZK_E_CONFIG,
-                       "%s.location: '%s' is of type BCFKS, which needs a Java provider; convert "
-                       "it to PKCS12 with keytool",
-                       source->name, source->store->path);
+        return zk_note(
+            note, ZK_E_CONFIG,
+            "%s.location: '%s' is of type BCFKS, which needs a Java provider; convert "
+            "it to PKCS12 with keytool -importkeystore -srckeystore OLD -srcstoretype "
+            "BCFKS -destkeystore NEW.p12 -deststoretype PKCS12 -providerpath bc-fips.jar "
+            "-providerclass org.bouncycastle.jcajce.provider.BouncyCastleFipsProvider",
+            source->name, source->store->path);
     if (apr_cstr_casecmp(type, "PEM") == 0 || apr_cstr_casecmp(type, "PKCS12") == 0 ||
         apr_cstr_casecmp(type, "JKS") == 0)
         return APR_SUCCESS;
@@ -218,7 +219,7 @@ static apr_status_t check_type(const source_t *source, zk_note_t *note)
                    type);
 }
 
-static bool is_utf16(const source_t *source)
+static bool is_utf16(const zk_tls_source_t *source)
 {
     const unsigned char *at = source->bytes;
 
@@ -227,17 +228,22 @@ static bool is_utf16(const source_t *source)
             (at[0] == '-' && at[1] == 0) || (at[0] == 0 && at[1] == '-'));
 }
 
-static apr_status_t read_any(zk_tls_content_t *content, const source_t *source, zk_note_t *note)
+static apr_status_t read_any(zk_tls_content_t *content, zk_tls_source_t *source,
+                             apr_pool_t *scratch, zk_note_t *note)
 {
     static const unsigned char jks[] = {0xfe, 0xed, 0xfe, 0xed};
+    const char *blocks;
 
     if (source->size >= sizeof(jks) && memcmp(source->bytes, jks, sizeof(jks)) == 0)
-        return zk_tls_jks_read(content, source->bytes, source->size, source->password, source->name,
-                               source->store->path, note);
+        return zk_tls_jks_read(content, source, note);
+    blocks = zk_tls_pem_tidy(source->bytes, source->size, scratch);
+    if (*blocks != '\0') {
+        source->bytes = (const unsigned char *)blocks;
+        source->size = strlen(blocks);
+        return read_pem(content, source, note);
+    }
     if (source->size > 0 && source->bytes[0] == 0x30) /* a sequence in DER */
         return read_pkcs12(content, source, note);
-    if (strstr((const char *)source->bytes, "-----BEGIN ") != NULL)
-        return read_pem(content, source, note);
     if (is_utf16(source))
         return zk_note(note, ZK_E_CONFIG,
                        "%s.location: '%s' is text in UTF-16, as Windows PowerShell writes it with "
@@ -247,31 +253,60 @@ static apr_status_t read_any(zk_tls_content_t *content, const source_t *source, 
                    source->name, source->store->path);
 }
 
+static apr_status_t read_store(zk_tls_content_t *content, zk_tls_source_t *source,
+                               apr_pool_t *scratch, zk_note_t *note)
+{
+    const char *path = source->store->path;
+    apr_status_t rv = check_type(source, note);
+
+    zk_tls_content_init(content);
+    if (rv == APR_SUCCESS)
+        rv = read_password(source, scratch, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    rv = zk_tls_file_read(&source->bytes, &source->size, path, ZK_TLS_FILE_BYTES_MAX, scratch);
+    if (rv != APR_SUCCESS)
+        return zk_note(note, rv, "%s.location: cannot read '%s'", source->name, path);
+    return read_any(content, source, scratch, note);
+}
+
 apr_status_t zk_tls_store_read(zk_tls_content_t *content, const zk_tls_store_t *store,
                                const char *name, apr_pool_t *scratch, zk_note_t *note)
 {
-    source_t source = {.store = store, .name = name};
-    apr_status_t rv = check_type(&source, note);
+    zk_tls_source_t source = {.store = store, .name = name, .wants_keys = true};
 
-    content->key = NULL;
-    content->certificates = sk_X509_new_null();
-    content->lists = sk_X509_CRL_new_null();
-    if (rv == APR_SUCCESS)
-        rv = read_password(&source, scratch, note);
-    if (rv != APR_SUCCESS)
-        return rv;
-    rv = read_file(&source.bytes, &source.size, store->path, ZK_TLS_FILE_BYTES_MAX, scratch);
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "%s.location: cannot read '%s'", name, store->path);
-    return read_any(content, &source, note);
+    return read_store(content, &source, scratch, note);
+}
+
+apr_status_t zk_tls_store_read_trusted(zk_tls_content_t *content, const zk_tls_store_t *store,
+                                       const char *name, apr_pool_t *scratch, zk_note_t *note)
+{
+    zk_tls_source_t source = {.store = store, .name = name};
+
+    return read_store(content, &source, scratch, note);
+}
+
+/* ---- what was read ---- */
+
+void zk_tls_content_init(zk_tls_content_t *content)
+{
+    *content =
+        (zk_tls_content_t){.certificates = sk_X509_new_null(), .lists = sk_X509_CRL_new_null()};
+}
+
+void zk_tls_content_add_key(zk_tls_content_t *content, EVP_PKEY *key)
+{
+    content->keys =
+        zk_realloc(content->keys, (size_t)(content->keys_count + 1) * sizeof(EVP_PKEY *));
+    content->keys[content->keys_count++] = key;
 }
 
 void zk_tls_content_free(zk_tls_content_t *content)
 {
-    EVP_PKEY_free(content->key);
+    for (int i = 0; i < content->keys_count; i++)
+        EVP_PKEY_free(content->keys[i]);
+    zk_free(content->keys);
     sk_X509_pop_free(content->certificates, X509_free);
     sk_X509_CRL_pop_free(content->lists, X509_CRL_free);
-    content->key = NULL;
-    content->certificates = NULL;
-    content->lists = NULL;
+    *content = (zk_tls_content_t){.keys = NULL};
 }

@@ -57,18 +57,26 @@ static void init_layer(zk_tls_layer_t *layer, zk_tls_t *tls, bool may_be_plain)
 static apr_status_t load(SSL_CTX **context, int64_t *expires, zk_tls_t *tls, zk_note_t *note)
 {
     zk_tls_stamp_t after;
+    apr_array_header_t *warnings;
     apr_pool_t *scratch;
     apr_status_t rv;
     bool is_stable = false;
 
     ZK_ASSERT(apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL) == APR_SUCCESS);
+    warnings = apr_array_make(scratch, 2, sizeof(const char *));
     for (int reads = 1; !is_stable; reads++) {
+        apr_array_clear(warnings);
         zk_tls_stamp_take(&tls->stamp, &tls->settings, scratch);
-        rv = zk_tls_context_create(context, expires, &tls->settings, scratch, note);
+        rv = zk_tls_context_create(context, expires, &tls->settings, warnings, note);
         zk_tls_stamp_take(&after, &tls->settings, scratch);
         is_stable = reads == READS_MAX || zk_tls_stamp_is_equal(&tls->stamp, &after);
         if (!is_stable)
             SSL_CTX_free(*context);
+    }
+    if (tls->warnings == NULL) {
+        tls->warnings = apr_array_copy(tls->pool, warnings);
+        for (int i = 0; i < warnings->nelts; i++)
+            copy_text(&APR_ARRAY_IDX(tls->warnings, i, const char *), tls->pool);
     }
     apr_pool_destroy(scratch);
     return rv;

@@ -46,6 +46,7 @@ typedef struct zk_tls_settings {
     bool verifies_server; /* when connecting: its certificate has to be for the host's name */
     bool verifies_client; /* when accepting: its certificate has to be for the client's address */
     bool trusts_system;   /* without TRUST, or beside it: the authorities of the system */
+    bool allows_weak;     /* RSA keys from 1,024 bits on, and signatures by SHA-1, as Java does */
     bool crl, ocsp;       /* refuse revoked certificates, and those whose state is unknown */
     /* When accepting: a certificate gives the proof its names only if this one would accept it too, which has to live
      * as long; NULL: always. */

@@ -57,6 +57,13 @@ apr_status_t zk_tls_issue(zk_tls_pair_t *pair, const zk_tls_request_t *request,
     return zk_note(note, ZK_E_UNSUPPORTED, "this build has no TLS, and cannot make certificates");
 }
 
+void zk_tls_describe(zk_tls_report_t *report, const zk_tls_t *tls, apr_pool_t *pool)
+{
+    (void)tls;
+    (void)pool;
+    *report = (zk_tls_report_t){.own = NULL};
+}
+
 apr_status_t zk_tls_inspect(zk_tls_report_t *report, const zk_tls_settings_t *settings,
                             apr_pool_t *pool, zk_note_t *note)
 {

@@ -10,6 +10,7 @@
 #include "base/host.h"
 #include "tls/explain.h"
 #include "tls/revocation.h"
+#include "tls/trust.h"
 #include "transport/socket.h"
 
 /* Java's alert for each refused certificate is certificate_unknown, which OpenSSL sends for errors that it does not
@@ -20,7 +21,7 @@ static int check(X509_STORE_CTX *store, void *baton)
 {
     SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
     zk_tls_side_t *side = SSL_get_app_data(ssl);
-    bool is_accepted = X509_verify_cert(store) > 0;
+    bool is_accepted = zk_tls_trust_verify(SSL_get_SSL_CTX(ssl), store);
 
     (void)baton;
     if (!is_accepted)

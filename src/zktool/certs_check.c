@@ -8,6 +8,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/host.h"
 #include "base/plat.h"
 #include "base/properties.h"
 #include "tls/inspect.h"
@@ -55,6 +56,7 @@ static zk_tls_settings_t read_settings(const check_t *check)
     const char *auth = value(check, "clientAuth");
     const char *crl = value(check, "crl");
     const char *ocsp = value(check, "ocsp");
+    const char *weak = value(check, "allowWeakCertificates");
 
     return (zk_tls_settings_t){.prefix = check->prefix,
                                .key = store(check, "keyStore"),
@@ -67,6 +69,7 @@ static zk_tls_settings_t read_settings(const check_t *check)
                                    : apr_cstr_casecmp(auth, "none") == 0 ? ZK_TLS_AUTH_NONE
                                    : apr_cstr_casecmp(auth, "want") == 0 ? ZK_TLS_AUTH_WANT
                                                                          : ZK_TLS_AUTH_NEED,
+                               .allows_weak = weak != NULL && apr_cstr_casecmp(weak, "true") == 0,
                                .crl = crl != NULL && apr_cstr_casecmp(crl, "true") == 0,
                                .ocsp = ocsp != NULL && apr_cstr_casecmp(ocsp, "true") == 0};
 }
@@ -81,7 +84,8 @@ static void print_certificate(check_t *check, const char *role, const zk_tls_des
     fprintf(check->tool->out, "  %s '%s', until %s\n", role, one->subject,
             zk_tool_time(one->ends_s * 1000, ZK_TIME_SECONDS, pool));
     if (one->ends_s <= check->now_s)
-        warn(check, ZK_TOOL_FAILED, "it has expired: nobody accepts it");
+        warn(check, ZK_TOOL_FAILED,
+             "it has expired: only who has it in the trust store accepts it");
     else if (one->starts_s > check->now_s)
         warn(check, ZK_TOOL_FAILED, "it is not valid yet: are the clocks right?");
     else if (days < WARN_DAYS)
@@ -155,7 +159,7 @@ static bool is_for_server(const check_t *check, const zk_proof_t *proof, const c
              address = apr_strtok(NULL, "|", &state)) {
             const char *host = host_of(address, pool);
 
-            is_found = is_found || zk_proof_is_for(proof, host);
+            is_found = is_found || zk_host_is_wildcard(host) || zk_proof_is_for(proof, host);
             *list = *list == NULL ? host : apr_pstrcat(pool, *list, ", ", host, NULL);
         }
     }
@@ -203,6 +207,8 @@ static void check_prefix(check_t *check, const char *prefix, const char *use)
             check_hosts(check, &APR_ARRAY_IDX(report.own, 0, zk_tls_description_t), is_quorum);
     }
     print_refusals(check, &report, is_quorum);
+    for (int i = 0; i < report.warnings->nelts; i++)
+        warn(check, ZK_TOOL_FAILED, APR_ARRAY_IDX(report.warnings, i, const char *));
     for (int i = 0; i < report.trusted->nelts; i++)
         print_certificate(check, "trusts", &APR_ARRAY_IDX(report.trusted, i, zk_tls_description_t));
     fprintf(check->tool->out, "  %s\n",

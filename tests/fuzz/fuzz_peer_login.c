@@ -17,7 +17,7 @@ static void prepare(void)
     static const zk_sasl_credentials_t credentials = {
         .mechanism = ZK_SASL_DIGEST_MD5, .users = &user, .users_count = 1};
     const zk_sasl_acceptor_settings_t theirs = {&credentials, ZK_SASL_QUORUM_SERVICE,
-                                                ZK_SASL_QUORUM_DIGEST_HOST};
+                                                ZK_SASL_QUORUM_DIGEST_HOST, NULL};
     const zk_sasl_initiator_settings_t ours = {.mechanism = ZK_SASL_DIGEST_MD5,
                                                .service = ZK_SASL_QUORUM_SERVICE,
                                                .host = ZK_SASL_QUORUM_DIGEST_HOST,

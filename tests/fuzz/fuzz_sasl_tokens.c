@@ -16,7 +16,7 @@ static zk_sasl_acceptor_t *make_acceptor(void)
     static const zk_sasl_user_t user = {"bob", {"a password that no input has"}};
     static const zk_sasl_credentials_t credentials = {
         .mechanism = ZK_SASL_DIGEST_MD5, .users = &user, .users_count = 1};
-    const zk_sasl_acceptor_settings_t settings = {&credentials, "zookeeper", "zk-sasl-md5"};
+    const zk_sasl_acceptor_settings_t settings = {&credentials, "zookeeper", "zk-sasl-md5", NULL};
     zk_sasl_acceptor_t *acceptor;
     apr_pool_t *pool;
 

@@ -19,6 +19,7 @@ import re
 import subprocess
 import sys
 import time
+from unittest import mock
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), '../conformance'))
 import kerberos  # noqa: E402
@@ -191,6 +192,22 @@ def the_configuration_makes_super_users(server):
     expect('the other one', is_proof(log_in(raw.session(server), 'super', 'wrong-secret')), True)
 
 
+@check(jaas=JAAS.replace('Server', 'Other'))
+def without_a_section_a_login_gives_no_identity_but_acls_may_name_users(server):
+    conn = raw.session(server)
+    expect('answer', send_token(conn, 1, b''), (0, None))
+    expect('ACL `auth`', names(conn), w.INVALID_ACL)
+    expect('create', conn.call(5, w.CREATE, w.create('/bobs', acl=((w.ALL, 'sasl', 'bob'),))).err, 0)
+    expect('read', conn.call(6, w.GET_DATA, w.path_watch('/bobs')).err, w.NO_AUTH)
+
+
+@check(jaas=JAAS.replace('user_super', '"user_eve@example.org"'))
+def a_user_may_have_the_form_of_a_mail_address(server):
+    conn = raw.session(server)
+    expect('proof', is_proof(log_in(conn, 'eve@example.org', 'super-secret')), True)
+    expect('identities', names(conn), ['sasl:eve@example.org'])
+
+
 # ---- SCRAM-SHA-256, which Java's server does not have ------------------------------------
 
 def replace(path, text):
@@ -359,6 +376,20 @@ def run_kerberos(kind):
             expect_no_secret(server)
 
 
+def run_without_temporary_files(program):
+    """A read-only root file system leaves Kerberos no folder for its cache against replays."""
+    with kerberos.Realm() as realm:
+        realm.add('zookeeper/localhost', 'alice')
+        server = start(program, KERBEROS % ('Server', realm.key_table, 'zookeeper/localhost'), {},
+                       {'java.security.krb5.conf': realm.config})
+        with mock.patch.dict(os.environ, TMPDIR=realm.home + '/missing', KRB5RCACHEDIR=realm.home + '/missing'), server:
+            conn, answer = Ticket(realm, 'alice', False).log_in(server)
+            expect('identities', (answer, names(conn)), ((0, None), ['sasl:alice@EXAMPLE.COM']))
+            token = Ticket(realm, 'alice', False).context.step()
+            expect('a ticket, and its replay', [send_token(raw.session(server), 1, token)[0] for _ in range(2)],
+                   [0, w.AUTH_FAILED])
+
+
 # ---- ZooKeeper's C shell -----------------------------------------------------------------
 
 def c_shell(program, server, *words, env=None):
@@ -409,16 +440,15 @@ def refusal(program, jaas, *lines):
 
 
 def run_refusals(program):
-    """A start that would leave clients without authentication silently is refused."""
+    """A start that would serve nobody, or whose files are broken, is refused."""
     file = 'java.security.auth.login.config=HOME/jaas.conf'
-    provider = 'authProvider.1=' + PROVIDER['authProvider.1']
+    required = 'sessionRequireClientSASLAuth=true'
     for what, jaas, lines, wanted in (
-            ('no section', JAAS.replace('Server', 'Sever'), [file], "has no section 'Server', only 'Sever', 'Client'"),
-            ('no JAAS file', JAAS, [provider], 'clients cannot log in by SASL without a JAAS file'),
-            ('no login possible', JAAS, ['sessionRequireClientSASLAuth=true'], "no client could authenticate by 'sasl'"),
+            ('no section', JAAS.replace('Server', 'Sever'), [file, required], "has no section 'Server', only 'Sever', 'Client'"),
+            ('no login possible', JAAS, [required], "no client could authenticate by 'sasl'"),
             ('missing file', JAAS, [file + '.old'], "cannot read the JAAS file"),
             ('broken file', JAAS.replace('"bob-secret"', "'bob-secret'"), [file], 'line 3: expected the value of an'),
-            ('no users', 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required; };', [file],
+            ('no users', 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required; };', [file, required],
              'no user may log in'),
             ('no key', KERBEROS % ('Server', '/nowhere', 'zookeeper/h'), [file], "no key for the principal 'zookeeper/h@"),
             ('another module', 'Server { com.example.Login required; };', [file], "the login module 'com.example.Login'")):
@@ -457,6 +487,7 @@ def attempts(args):
     """(name, function without arguments) of each check."""
     kinds = [(args.server, '')] + [('java', ' (Java)')] * (not args.no_java)
     yield 'starts without authentication are refused', lambda: run_refusals(args.server)
+    yield 'Kerberos needs no temporary files', lambda: run_without_temporary_files(args.server)
     if args.c_shell:
         yield 'the C shell logs in', lambda: run_c_shell(args.c_shell, args.server)
     for kind, suffix in kinds:

@@ -368,13 +368,14 @@ class Responder(http.server.BaseHTTPRequestHandler):
     """Lets `openssl ocsp` answer questions about the certificates of AUTHORITY."""
 
     authority: certificates.Authority
+    next_update = ['-ndays', '1']
 
     def do_POST(self):
         question, answer = (self.authority.path('ocsp.' + end) for end in ('question', 'answer'))
         with open(question, 'wb') as f:
             f.write(self.rfile.read(int(self.headers['Content-Length'])))
         subprocess.run(['openssl', 'ocsp', '-index', self.authority.path('ca.state/index'), '-CA', self.authority.path('ca.pem'),
-                        '-rsigner', self.authority.path('ca.pem'), '-rkey', self.authority.path('ca.key'), '-ndays', '1',
+                        '-rsigner', self.authority.path('ca.pem'), '-rkey', self.authority.path('ca.key'), *self.next_update,
                         '-reqin', question, '-respout', answer], stdout=subprocess.DEVNULL, check=True, timeout=60)
         with open(answer, 'rb') as f:
             content = f.read()
@@ -416,6 +417,15 @@ def ocsp(place):
                 expect(time.monotonic() < end, 'the responder is not asked:\n' + server.log_tail())
             expect('alert' in server.word('ruok', 'client'), 'a certificate whose state is unknown')
             server.expect_log("'CN=alice,.*it names no OCSP responder")
+            responder.RequestHandlerClass.next_update = []  # such an answer holds for the moment only
+            place.issue('fleeting', '/O=Example/CN=fleeting', ocsp_url=url)
+            until_accepted(server, 'fleeting')
+            place.authority.revoke('fleeting')
+            end = time.monotonic() + 90
+            while "'CN=fleeting,O=Example': certificate revoked" not in server.log_text():
+                expect(time.monotonic() < end, 'the responder is not asked again')
+                server.word('ruok', 'fleeting')
+                time.sleep(1)
         with place.serve(ssl_ocsp='true', ssl_trustStore_location=trust) as server:
             until_accepted(server, 'unanswered')
             expect('alert' in server.word('ruok', 'revoked'), 'a certificate that the list has')

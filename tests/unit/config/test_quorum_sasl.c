@@ -64,7 +64,9 @@ static void a_missing_section_is_refused_with_the_key_that_names_it(void)
 
 static void a_section_without_what_it_needs_is_refused(void)
 {
-    CU_ASSERT_EQUAL(load("QuorumServer { " DIGEST "; };\n" LEARNER, ENABLE), ZK_E_CONFIG);
+    CU_ASSERT_EQUAL(load("QuorumServer { " DIGEST "; };\n" LEARNER, ENABLE), APR_SUCCESS);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "Servers cannot log in"), 1);
+    CU_ASSERT_EQUAL(load("QuorumServer { " DIGEST "; };\n" LEARNER, LOG_IN), ZK_E_CONFIG);
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "section 'QuorumServer': no user may log in"));
     CU_ASSERT_EQUAL(load(SERVER "QuorumLearner { " DIGEST "username=zkq; };\n", LOG_IN),
                     ZK_E_CONFIG);

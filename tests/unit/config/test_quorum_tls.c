@@ -17,8 +17,11 @@ static void a_certificate_and_an_authority_are_needed(void)
 {
     config_refused("sslQuorum=true\n" TRUST, "key 'ssl.quorum.keyStore.location'",
                    "sslQuorum needs a certificate of this server");
-    config_refused("portUnification=true\n" KEY, "key 'ssl.quorum.trustStore.location'",
-                   "portUnification needs the authority");
+    config_refused("sslQuorum=true\n" KEY, "key 'ssl.quorum.trustStore.location'",
+                   "sslQuorum needs the authority");
+    config_accepted("portUnification=true\n" KEY);
+    CU_ASSERT_FALSE(zk_config_has_quorum_tls(config));
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "ssl.quorum.trustStore.location is not set"), 1);
     config_accepted("sslQuorum=true\n" KEY TRUST);
     CU_ASSERT_TRUE(zk_config_has_quorum_tls(config));
     CU_ASSERT_EQUAL(config_warnings(), 0);

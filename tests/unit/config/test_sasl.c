@@ -40,13 +40,18 @@ static void the_section_for_clients_lets_them_log_in(void)
     CU_ASSERT_PTR_NOT_NULL(config->sasl_acceptor);
 }
 
-static void a_file_without_a_usable_section_is_refused(void)
+static void a_file_without_a_usable_section_lets_nobody_log_in(void)
 {
-    CU_ASSERT_EQUAL(load("Client { " DIGEST "username=b password=b; };", ""), ZK_E_CONFIG);
-    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "line 3, key 'java.security.auth.login.config'"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "has no section 'Server', only 'Client'"));
-    CU_ASSERT_EQUAL(load("Server { " DIGEST "; };", ""), ZK_E_CONFIG);
-    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "no user may log in"));
+    static const char client[] = "Client { " DIGEST "username=b password=b; };";
+
+    CU_ASSERT_EQUAL(load(client, PROVIDER), APR_SUCCESS);
+    CU_ASSERT_PTR_NULL(config->sasl_acceptor);
+    CU_ASSERT_TRUE(config->sasl_provider);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "has no section 'Server', only 'Client'"), 1);
+    CU_ASSERT_EQUAL(load("Server { " DIGEST "; };", ""), APR_SUCCESS);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "no user may log in"), 1);
+    CU_ASSERT_EQUAL(load("Server { " DIGEST "; };", "sessionRequireClientSASLAuth=true"),
+                    ZK_E_CONFIG);
     CU_ASSERT_EQUAL(load("Server { " DIGEST "user_bob='b'; };", ""), ZK_E_CONFIG);
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "jaas.conf', line 1: expected the value"));
 }
@@ -60,19 +65,19 @@ static void a_file_for_servers_only_is_enough_where_clients_need_none(void)
     CU_ASSERT_PTR_NOT_NULL(config->jaas);
     CU_ASSERT_PTR_NULL(config->sasl_acceptor);
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "Clients cannot log in by SASL"), 1);
-    CU_ASSERT_EQUAL(load(quorum, PROVIDER), ZK_E_CONFIG);
-    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "key 'authProvider.1': clients could not log in"));
     CU_ASSERT_EQUAL(load(quorum, "sessionRequireClientSASLAuth=true"), ZK_E_CONFIG);
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "key 'sessionRequireClientSASLAuth'"));
     CU_ASSERT_EQUAL(load(quorum, "enforce.auth.enabled=true\nenforce.auth.schemes=digest,sasl"),
-                    ZK_E_CONFIG);
-    CU_ASSERT_EQUAL(load(quorum, "sasl.serverconfig=Server"), ZK_E_CONFIG);
+                    APR_SUCCESS);
+    CU_ASSERT_EQUAL(load(quorum, "sasl.serverconfig=Server"), APR_SUCCESS);
 }
 
-static void sasl_without_a_file_is_refused(void)
+static void sasl_without_a_file_causes_a_warning(void)
 {
-    config_refused(PROVIDER, "line 3, key 'authProvider.1'", "without a JAAS file");
-    config_refused("sasl.serverconfig=Server", "key 'sasl.serverconfig'", "without a JAAS file");
+    config_accepted(PROVIDER);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "authProvider.1: clients cannot log in by SASL"), 1);
+    config_accepted("sasl.serverconfig=Server");
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "without a JAAS file"), 1);
     config_accepted("superUser=bob\nkerberos.removeRealmFromPrincipal=true");
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "superUser has no effect"), 1);
     config_accepted("requireClientAuthScheme=sasl");
@@ -109,10 +114,11 @@ static void a_file_that_others_can_read_causes_a_warning(void)
 
 static const zk_test_t tests[] = {
     {"the section for clients lets them log in", the_section_for_clients_lets_them_log_in},
-    {"a file without a usable section is refused", a_file_without_a_usable_section_is_refused},
+    {"a file without a usable section lets nobody log in",
+     a_file_without_a_usable_section_lets_nobody_log_in},
     {"a file for servers only is enough where clients need none",
      a_file_for_servers_only_is_enough_where_clients_need_none},
-    {"SASL without a file is refused", sasl_without_a_file_is_refused},
+    {"SASL without a file causes a warning", sasl_without_a_file_causes_a_warning},
     {"super users are those of all keys", super_users_are_those_of_all_keys},
     {"a file that others can read causes a warning", a_file_that_others_can_read_causes_a_warning},
     {NULL, NULL},

@@ -36,7 +36,7 @@ static void authentication_providers_that_do_not_exist_are_refused(void)
 static void a_provider_may_be_set_by_a_define(void)
 {
     config_fresh();
-    zk_config_define(config, "zookeeper.authProvider.1", AUTH "SASLAuthenticationProvider");
+    zk_config_define(config, "zookeeper.authProvider.1", "org.example.Y");
     CU_ASSERT_EQUAL(config_load(""), ZK_E_CONFIG);
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "-Dzookeeper.authProvider.1: "));
 }

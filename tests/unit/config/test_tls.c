@@ -167,6 +167,52 @@ static void a_key_that_every_account_can_read_causes_a_warning(void)
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "can be read by every account"), 0);
 }
 
+static void without_its_stores_the_secure_port_stays_closed(void)
+{
+    config_accepted(PORT "ssl.keystore.location=/k.pem");
+    CU_ASSERT_EQUAL(config->secure_client_port, -1);
+    CU_ASSERT_TRUE(config->x509_provider);
+    CU_ASSERT_EQUAL(
+        config_logged(
+            ZK_LOG_WARN,
+            "secureClientPort stays closed: TLS needs ssl.keyStore.location, which is not set"),
+        1);
+    config_accepted(PORT "client.portUnification=true\nssl.keyStore.location=/k.pem");
+    CU_ASSERT_FALSE(zk_config_serves_tls(config));
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "TLS needs ssl.trustStore.location"), 1);
+    config_refused(PORT "enforce.auth.enabled=true\nenforce.auth.schemes=x509", "line 5",
+                   "no client could authenticate");
+}
+
+/* How often TEXT is said to server 1 on HOST, whose certificate is for localhost; with LINES. */
+static int count_said(const char *host, const char *lines, const char *text)
+{
+    const char *myid = apr_pstrcat(zk_test_pool(), zk_test_dir(), "/myid", NULL);
+
+    CU_ASSERT_EQUAL_FATAL(zk_config_replace_file(myid, "1", 1, zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(
+        load_file(apr_pstrcat(zk_test_pool(),
+                              "clientPort=2181\ninitLimit=5\nsyncLimit=2\nsslQuorum=true\n"
+                              "ssl.quorum.keyStore.location=%s/"
+                              "server.pem\nssl.quorum.trustStore.location=%s/server.pem\n"
+                              "server.2=b:1:2\nserver.3=c:1:2\nserver.1=",
+                              host, ":1:2\n", lines, NULL)),
+        APR_SUCCESS);
+    return config_logged(ZK_LOG_WARN, text);
+}
+
+static void a_certificate_that_other_servers_refuse_causes_a_warning(void)
+{
+    write_certificate(90);
+    CU_ASSERT_EQUAL(
+        count_said("zk1.example.org", "", "is for localhost, and not for zk1.example.org"), 1);
+    CU_ASSERT_EQUAL(count_said("localhost", "", "refuse"), 0);
+    CU_ASSERT_EQUAL(count_said("0.0.0.0", "", "refuse"), 0);
+    CU_ASSERT_EQUAL(count_said("a", "ssl.quorum.hostnameVerification=false", "refuse"), 0);
+    CU_ASSERT_EQUAL(
+        count_said("localhost", "ssl.quorum.enabledProtocols=TLSv1,TLSv1.2", "left out"), 1);
+}
+
 static const zk_test_t tests[] = {
     {"a wrong word is refused with its key", a_wrong_word_is_refused_with_its_key},
     {"the scheme of certificates needs a provider under its name",
@@ -182,6 +228,10 @@ static const zk_test_t tests[] = {
     {"good files are ready for use after loading", good_files_are_ready_for_use_after_loading},
     {"a key that every account can read causes a warning",
      a_key_that_every_account_can_read_causes_a_warning},
+    {"without its stores the secure port stays closed",
+     without_its_stores_the_secure_port_stays_closed},
+    {"a certificate that other servers refuse causes a warning",
+     a_certificate_that_other_servers_refuse_causes_a_warning},
     {NULL, NULL},
 };
 

@@ -19,7 +19,7 @@ static void setup(void)
     zk_sasl_user_t user = {"zkq", zk_secret("right")};
     zk_sasl_credentials_t *credentials = apr_pcalloc(zk_test_pool(), sizeof(*credentials));
     const zk_sasl_acceptor_settings_t settings = {credentials, ZK_SASL_QUORUM_SERVICE,
-                                                  ZK_SASL_QUORUM_DIGEST_HOST};
+                                                  ZK_SASL_QUORUM_DIGEST_HOST, NULL};
     zk_note_t note = {""};
     int i;
 

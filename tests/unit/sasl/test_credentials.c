@@ -66,13 +66,10 @@ static void what_cannot_work_is_refused(void)
         const char *modules, *part;
     } cases[] = {
         {"", "'f', line 1: section 'Server' has no login module"},
-        {"com.ibm.security.auth.module.Krb5LoginModule required;",
-         "line 2, section 'Server': the login "},
+        {"com.example.Login required;", "line 2, section 'Server': the login "},
         {DIGEST "mechanism=PLAIN;", "'mechanism' must be DIGEST-MD5 or SCRAM-SHA-256"},
-        {DIGEST "\"user_alice@EXAMPLE.COM\"=\"x\";",
+        {DIGEST "mechanism=SCRAM-SHA-256 \"user_alice@EXAMPLE.COM\"=\"x\";",
          "'user_alice@EXAMPLE.COM' does not name a user"},
-        {DIGEST "\"user_a/b\"=\"x\";", "neither '@' nor '/'"},
-        {DIGEST "user_=\"x\";", "does not name a user"},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -98,11 +95,41 @@ static void another_password_can_be_set(void)
     CU_ASSERT_EQUAL(ours.users_count, 3);
 }
 
+static void the_options_of_other_modules_count_as_in_java(void)
+{
+    zk_sasl_credentials_t ours;
+    zk_note_t note;
+
+    CU_ASSERT_EQUAL_FATAL(
+        read_section(&ours,
+                     "org.apache.kafka.common.security.plain.PlainLoginModule required "
+                     "username=a password=b user_a=b user_=c \"user_d@e\"=f;",
+                     &note),
+        APR_SUCCESS);
+    CU_ASSERT_STRING_EQUAL(ours.mechanism, "DIGEST-MD5");
+    CU_ASSERT_EQUAL(ours.users_count, 2);
+    CU_ASSERT_PTR_NOT_NULL(strstr(ours.warning, "PlainLoginModule' is not run"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(ours.warning, "'user_' names no user"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(ours.warning, "the user 'd@e'"));
+    CU_ASSERT_EQUAL_FATAL(
+        read_section(&ours,
+                     "com.ibm.security.auth.module.Krb5LoginModule required credsType=both "
+                     "useKeytab=\"file:///k\" principal=\"zookeeper/h@R\";",
+                     &note),
+        APR_SUCCESS);
+    CU_ASSERT_STRING_EQUAL(ours.mechanism, "GSSAPI");
+    CU_ASSERT_STRING_EQUAL(ours.key_table, "/k");
+    CU_ASSERT_TRUE(ours.uses_key_table);
+    CU_ASSERT_PTR_NULL(ours.warning);
+}
+
 static const zk_test_t tests[] = {
     {"the login module decides the mechanism", the_login_module_decides_the_mechanism},
     {"a client's section has one user", a_client_section_has_one_user},
     {"what cannot work is refused", what_cannot_work_is_refused},
     {"another password can be set", another_password_can_be_set},
+    {"the options of other modules count as in Java",
+     the_options_of_other_modules_count_as_in_java},
     {NULL, NULL},
 };
 

@@ -21,7 +21,7 @@ static zk_login_thread_t *start(const char *mechanism)
 {
     static const zk_sasl_user_t user = {"bob", {"bobpw"}};
     static zk_sasl_credentials_t credentials;
-    const zk_sasl_acceptor_settings_t settings = {&credentials, "zookeeper", "zk-sasl-md5"};
+    const zk_sasl_acceptor_settings_t settings = {&credentials, "zookeeper", "zk-sasl-md5", NULL};
     zk_sasl_acceptor_t *acceptor;
     zk_login_thread_t *thread;
     zk_note_t note;

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <apr_file_io.h>
 #include <apr_strings.h>
+#include <openssl/pem.h>
 
 #include "base/plat.h"
 #include "lib/zk_test.h"
@@ -50,6 +51,43 @@ const char *test_write(const char *name, const char *text)
     CU_ASSERT_EQUAL(apr_file_write_full(file, text, strlen(text), NULL), APR_SUCCESS);
     apr_file_close(file);
     return path;
+}
+
+X509 *test_read_certificate(const char *path)
+{
+    BIO *bio = BIO_new_file(path, "r");
+    X509 *certificate = PEM_read_bio_X509(bio, NULL, NULL, NULL);
+
+    BIO_free(bio);
+    CU_ASSERT_PTR_NOT_NULL_FATAL(certificate);
+    return certificate;
+}
+
+EVP_PKEY *test_read_key(const char *path)
+{
+    BIO *bio = BIO_new_file(path, "r");
+    EVP_PKEY *key = PEM_read_bio_PrivateKey(bio, NULL, NULL, NULL);
+
+    BIO_free(bio);
+    CU_ASSERT_PTR_NOT_NULL_FATAL(key);
+    return key;
+}
+
+const char *test_pem(X509 *certificate, EVP_PKEY *key)
+{
+    BIO *bio = BIO_new(BIO_s_mem());
+    const char *copy;
+    char *text;
+    long size;
+
+    if (certificate != NULL)
+        PEM_write_bio_X509(bio, certificate);
+    else
+        PEM_write_bio_PrivateKey(bio, key, NULL, NULL, 0, NULL, NULL);
+    size = BIO_get_mem_data(bio, &text);
+    copy = apr_pstrmemdup(zk_test_pool(), text, (apr_size_t)size);
+    BIO_free(bio);
+    return copy;
 }
 
 static void write_files(test_files_t *files, const char *name, const zk_tls_pair_t *pair)

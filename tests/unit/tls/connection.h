@@ -2,6 +2,8 @@
 #ifndef ZK_TESTS_TLS_CONNECTION_H
 #define ZK_TESTS_TLS_CONNECTION_H
 
+#include <openssl/x509.h>
+
 #include "tls/tls.h"
 
 /* Files of one certificate, in PEM. */
@@ -21,6 +23,13 @@ const test_certificates_t *test_certificates(void);
 
 /* Write TEXT to the new file NAME of the test's folder; its path. */
 const char *test_write(const char *name, const char *text);
+
+/* The first certificate, or the key, of the PEM file PATH; the caller frees it. */
+X509 *test_read_certificate(const char *path);
+EVP_PKEY *test_read_key(const char *path);
+
+/* CERTIFICATE, or without one KEY, as PEM. */
+const char *test_pem(X509 *certificate, EVP_PKEY *key);
 
 /* Settings with the key of FILES (NULL: none) that trust the authority. */
 zk_tls_settings_t test_settings(const test_files_t *files);

@@ -16,31 +16,11 @@ static zk_tls_t *client, *server;
 
 /* ---- certificates and lists ---- */
 
-static X509 *read_certificate(const char *path)
-{
-    BIO *bio = BIO_new_file(path, "r");
-    X509 *certificate = PEM_read_bio_X509(bio, NULL, NULL, NULL);
-
-    BIO_free(bio);
-    CU_ASSERT_PTR_NOT_NULL_FATAL(certificate);
-    return certificate;
-}
-
-static EVP_PKEY *authority_key(void)
-{
-    BIO *bio = BIO_new_file(test_certificates()->authority.key, "r");
-    EVP_PKEY *key = PEM_read_bio_PrivateKey(bio, NULL, NULL, NULL);
-
-    BIO_free(bio);
-    CU_ASSERT_PTR_NOT_NULL_FATAL(key);
-    return key;
-}
-
 /* The authority's list; with REVOKED, if that is not NULL. */
 static X509_CRL *make_list(X509 *revoked)
 {
-    X509 *authority = read_certificate(test_certificates()->authority.certificate);
-    EVP_PKEY *key = authority_key();
+    X509 *authority = test_read_certificate(test_certificates()->authority.certificate);
+    EVP_PKEY *key = test_read_key(test_certificates()->authority.key);
     X509_CRL *list = X509_CRL_new();
     ASN1_TIME *now = X509_gmtime_adj(NULL, -60);
     ASN1_TIME *next = X509_gmtime_adj(NULL, 86400);
@@ -127,7 +107,7 @@ static void lists_in_the_trust_store_count(void)
 {
     const test_certificates_t *all = test_certificates();
     const char *authority = text_of(all->authority.certificate);
-    X509 *alice = read_certificate(all->client.certificate);
+    X509 *alice = test_read_certificate(all->client.certificate);
 
     create_both(&all->client,
                 test_write("trust.pem", apr_pstrcat(zk_test_pool(), authority,
@@ -173,7 +153,8 @@ static void without_a_responder_lists_decide(void)
 typedef struct http {
     zk_listener_t listener;
     plat_thread_t thread;
-    X509_CRL *list;
+    const void *body;
+    size_t size;
 } http_t;
 
 /* Answer one request with the list. */
@@ -184,8 +165,6 @@ static void serve(void *baton)
     char request[REQUEST_BYTES];
     apr_size_t size = sizeof(request);
     apr_socket_t *socket = NULL;
-    unsigned char *der = NULL;
-    int length = i2d_X509_CRL(http->list, &der);
     char head[200];
     apr_pool_t *pool;
 
@@ -199,14 +178,15 @@ static void serve(void *baton)
         snprintf(
             head, sizeof(head),
             "HTTP/1.0 200 OK\r\nContent-Type: application/pkix-crl\r\nContent-Length: %d\r\n\r\n",
-            length);
+            (int)http->size);
         size = strlen(head);
         apr_socket_send(socket, head, &size);
-        size = (apr_size_t)length;
-        apr_socket_send(socket, (char *)der, &size);
+        for (size_t sent = 0; sent < http->size && size > 0; sent += size) {
+            size = http->size - sent;
+            apr_socket_send(socket, (const char *)http->body + sent, &size);
+        }
         apr_socket_close(socket);
     }
-    OPENSSL_free(der);
     apr_pool_destroy(pool);
 }
 
@@ -214,35 +194,39 @@ static void serve(void *baton)
 static test_files_t client_with_list(const char *url)
 {
     const test_certificates_t *all = test_certificates();
-    X509 *alice = read_certificate(all->client.certificate);
-    EVP_PKEY *key = authority_key();
+    X509 *alice = test_read_certificate(all->client.certificate);
+    EVP_PKEY *key = test_read_key(test_certificates()->authority.key);
     X509_EXTENSION *points = X509V3_EXT_conf_nid(NULL, NULL, NID_crl_distribution_points,
                                                  apr_pstrcat(zk_test_pool(), "URI:", url, NULL));
-    BIO *bio = BIO_new(BIO_s_mem());
     test_files_t files = {NULL, NULL, NULL};
-    char *text;
-    long size;
 
     CU_ASSERT_EQUAL(X509_add_ext(alice, points, -1), 1);
     CU_ASSERT_NOT_EQUAL(X509_sign(alice, key, EVP_sha256()), 0);
-    PEM_write_bio_X509(bio, alice);
-    size = BIO_get_mem_data(bio, &text);
-    files.both = test_write(
-        "listed.pem", apr_pstrcat(zk_test_pool(), text_of(all->client.key),
-                                  apr_pstrmemdup(zk_test_pool(), text, (apr_size_t)size), NULL));
-    BIO_free(bio);
+    files.both = test_write("listed.pem", apr_pstrcat(zk_test_pool(), text_of(all->client.key),
+                                                      test_pem(alice, NULL), NULL));
     X509_EXTENSION_free(points);
     EVP_PKEY_free(key);
     X509_free(alice);
     return files;
 }
 
-static void a_list_is_fetched_and_the_next_attempt_succeeds(void)
+static bool connects_in_time(void)
 {
-    http_t http = {.list = make_list(NULL)};
     int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+
+    while (!connect_both())
+        if (plat_monotonic_ms() < end_ms)
+            apr_sleep(10000);
+        else
+            return false;
+    return true;
+}
+
+/* The SIZE bytes of BODY are a list that does not have the client. */
+static void check_published(const void *body, size_t size)
+{
+    http_t http = {.body = body, .size = size};
     test_files_t files;
-    bool is_connected = false;
 
     CU_ASSERT_EQUAL_FATAL(zk_listener_open(&http.listener, "127.0.0.1", 0, 5, zk_test_pool()),
                           APR_SUCCESS);
@@ -252,14 +236,41 @@ static void a_list_is_fetched_and_the_next_attempt_succeeds(void)
     CU_ASSERT_FALSE(connect_both());
     CU_ASSERT_PTR_NOT_NULL(strstr(test_server_failure(), "is being fetched; try again"));
     CU_ASSERT_EQUAL_FATAL(plat_thread_start(&http.thread, serve, &http), APR_SUCCESS);
-    while (!is_connected && plat_monotonic_ms() < end_ms) {
-        apr_sleep(10000);
-        is_connected = connect_both();
-    }
-    CU_ASSERT_TRUE(is_connected);
+    CU_ASSERT_TRUE(connects_in_time());
     plat_thread_join(http.thread);
     zk_listener_close(&http.listener);
-    X509_CRL_free(http.list);
+}
+
+static void a_list_is_fetched_and_the_next_attempt_succeeds(void)
+{
+    X509_CRL *list = make_list(NULL);
+    unsigned char *der = NULL;
+    int size = i2d_X509_CRL(list, &der);
+
+    check_published(der, (size_t)size);
+    OPENSSL_free(der);
+    X509_CRL_free(list);
+}
+
+static void a_published_list_may_be_pem_and_large(void)
+{
+    enum { BLANK_BYTES = 300000 };
+    char *blanks = memset(apr_pcalloc(zk_test_pool(), BLANK_BYTES + 1), ' ', BLANK_BYTES);
+    const char *text = apr_pstrcat(zk_test_pool(), blanks, pem_of_list(make_list(NULL)), NULL);
+
+    check_published(text, strlen(text));
+}
+
+static void a_list_may_be_a_file_and_at_a_second_address(void)
+{
+    const char *dir = zk_test_dir();
+    const char *url = apr_pstrcat(zk_test_pool(), *dir == '/' ? "file://" : "file:///", dir, NULL);
+    const test_files_t files = client_with_list(
+        apr_pstrcat(zk_test_pool(), url, "/none.crl,URI:", url, "/the%20list.crl", NULL));
+
+    test_write("the list.crl", pem_of_list(make_list(NULL)));
+    create_both(&files, test_certificates()->authority.certificate);
+    CU_ASSERT_TRUE(connects_in_time());
 }
 
 static const zk_test_t tests[] = {
@@ -268,6 +279,8 @@ static const zk_test_t tests[] = {
     {"without an OCSP responder lists decide", without_a_responder_lists_decide},
     {"a list is fetched, and the next attempt succeeds",
      a_list_is_fetched_and_the_next_attempt_succeeds},
+    {"a published list may be PEM, and large", a_published_list_may_be_pem_and_large},
+    {"a list may be a file, and at a second address", a_list_may_be_a_file_and_at_a_second_address},
     {NULL, NULL},
 };
 

@@ -7,6 +7,7 @@
 
 static SSL_CTX *context;
 static zk_tls_settings_t settings;
+static apr_array_header_t *warnings;
 static zk_note_t note;
 
 static void setup(void)
@@ -23,7 +24,8 @@ static void teardown(void)
 
 static apr_status_t apply(void)
 {
-    return zk_tls_rules_apply(context, &settings, zk_test_pool(), &note);
+    warnings = apr_array_make(zk_test_pool(), 1, sizeof(const char *));
+    return zk_tls_rules_apply(context, &settings, warnings, &note);
 }
 
 static void check_versions(long min, long max)
@@ -59,7 +61,7 @@ static void both_versions_are_used_unless_one_is_named(void)
 
 static void old_and_unknown_versions_are_refused(void)
 {
-    settings.protocols = "TLSv1.2,TLSv1.1";
+    settings.protocols = "TLSv1.1";
     CU_ASSERT_EQUAL(apply(), ZK_E_CONFIG);
     CU_ASSERT_STRING_EQUAL(note.text,
                            "ssl.enabledProtocols: TLSv1.1 is not secure; use TLSv1.2 or TLSv1.3");
@@ -98,12 +100,29 @@ static void versions_without_a_cipher_are_not_used(void)
     CU_ASSERT_EQUAL(apply(), ZK_E_CONFIG);
 }
 
+static void what_is_not_secure_is_left_out_of_a_list(void)
+{
+    settings.protocols = "SSLv2Hello,TLSv1.2,TLSv1.1,TLSv1";
+    settings.ciphersuites = "SSL_RSA_WITH_RC4_128_SHA,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,"
+                            "TLS_RSA_WITH_NULL_SHA256,TLS_EMPTY_RENEGOTIATION_INFO_SCSV";
+    CU_ASSERT_EQUAL(apply(), APR_SUCCESS);
+    check_versions(TLS1_2_VERSION, TLS1_2_VERSION);
+    CU_ASSERT_TRUE(has_cipher("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"));
+    CU_ASSERT_FALSE(has_cipher("TLS_RSA_WITH_NULL_SHA256"));
+    CU_ASSERT_EQUAL_FATAL(warnings->nelts, 2);
+    CU_ASSERT_PTR_NOT_NULL(
+        strstr(APR_ARRAY_IDX(warnings, 0, const char *), "SSLv2Hello, TLSv1.1, TLSv1"));
+    CU_ASSERT_PTR_NOT_NULL(
+        strstr(APR_ARRAY_IDX(warnings, 1, const char *), "TLS_RSA_WITH_NULL_SHA256"));
+}
+
 static const zk_test_t tests[] = {
     {"both versions are used unless one is named", both_versions_are_used_unless_one_is_named},
     {"old and unknown versions are refused", old_and_unknown_versions_are_refused},
     {"the usual ciphers have forward secrecy", the_usual_ciphers_have_forward_secrecy},
     {"ciphers have the names of Java", ciphers_have_the_names_of_java},
     {"versions without a cipher are not used", versions_without_a_cipher_are_not_used},
+    {"what is not secure is left out of a list", what_is_not_secure_is_left_out_of_a_list},
     {NULL, NULL},
 };
 

@@ -24,11 +24,11 @@ static void check(const char *file, const char *password, bool has_key, int cert
 
     CU_ASSERT_EQUAL(read_store(&store), APR_SUCCESS);
     CU_ASSERT_STRING_EQUAL(note.text, "");
-    CU_ASSERT_EQUAL(content.key != NULL, has_key);
+    CU_ASSERT_EQUAL(content.keys_count, has_key);
     CU_ASSERT_EQUAL(sk_X509_num(content.certificates), certificates);
     if (has_key && certificates > 0)
-        CU_ASSERT_EQUAL(X509_check_private_key(sk_X509_value(content.certificates, 0), content.key),
-                        1);
+        CU_ASSERT_EQUAL(
+            X509_check_private_key(sk_X509_value(content.certificates, 0), content.keys[0]), 1);
     zk_tls_content_free(&content);
 }
 
@@ -49,7 +49,10 @@ static void keys_are_read_in_every_form(void)
     check("key.jks", "changeit", true, 1);
     check("key.p12", "changeit", true, 1);
     check("old.p12", "changeit", true, 1);
+    check("no-mac.p12", "changeit", true, 1);
     check("encrypted.pem", "changeit", true, 1);
+    check("des.pem", "changeit", true, 1);
+    check("rc4.pem", "changeit", true, 1);
     check("traditional.pem", NULL, true, 1);
     check("traditional.pem", "not needed", true, 1);
 }
@@ -82,6 +85,12 @@ static void a_password_may_be_in_a_file(void)
     store.password_path = test_write("password", "changeit\r\n");
     CU_ASSERT_EQUAL(read_store(&store), APR_SUCCESS);
     zk_tls_content_free(&content);
+    store.password_path = test_write("password", "\xef\xbb\xbf"
+                                                 "changeit\n\n# the rest\n");
+    CU_ASSERT_EQUAL(read_store(&store), APR_SUCCESS);
+    zk_tls_content_free(&content);
+    check_refused((zk_tls_store_t){.path = "key.p12", .password_path = test_write("wrong", "x")},
+                  "ssl.keyStore.passwordPath is wrong");
     store.password_path = "/nowhere/password";
     check_refused(store, "ssl.keyStore.passwordPath: cannot read '/nowhere/password'");
 }
@@ -105,12 +114,66 @@ static void other_files_are_refused_with_what_helps(void)
         "is damaged");
 }
 
+/* TEXT with TO for each line end. */
+static const char *with_line_ends(const char *text, const char *to)
+{
+    const char *result = "";
+
+    for (const char *end; (end = strchr(text, '\n')) != NULL; text = end + 1)
+        result = apr_psprintf(zk_test_pool(), "%s%.*s%s", result, (int)(end - text), text, to);
+    return result;
+}
+
+static void check_text(const char *before, const char *text, int keys, int certificates)
+{
+    const zk_tls_store_t store = {
+        .path = test_write("x.pem", apr_pstrcat(zk_test_pool(), before, text, NULL))};
+
+    CU_ASSERT_EQUAL(read_store(&store), APR_SUCCESS);
+    CU_ASSERT_EQUAL(content.keys_count, keys);
+    CU_ASSERT_EQUAL(sk_X509_num(content.certificates), certificates);
+    zk_tls_content_free(&content);
+}
+
+static void pem_is_read_however_its_lines_are_laid_out(void)
+{
+    static const char *const ends[] = {"", " ", "\r", "\r\n", "\n    ", " \n\n"};
+    X509 *certificate = test_read_certificate(test_certificates()->server.both);
+    EVP_PKEY *key = test_read_key(test_certificates()->server.both);
+    const char *one = test_pem(certificate, NULL);
+    const char *all = apr_pstrcat(zk_test_pool(), test_pem(NULL, key), one, one, NULL);
+
+    for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++)
+        check_text("", with_line_ends(all, ends[i]), 1, 2);
+    check_text(apr_pstrcat(zk_test_pool(), one, " ", NULL), one, 0, 2);
+    check_text("\xef\xbb\xbf", all, 1, 2);
+    check_text("0 s:CN=zk1 -- begin here\n", all, 1, 2);
+    check_text(apr_pstrcat(zk_test_pool(), one, "# ", NULL), with_line_ends(one, "\n# "), 0, 1);
+    check_refused((zk_tls_store_t){.path = test_write("x.pem", with_line_ends(one, "\\n"))},
+                  "is damaged");
+    EVP_PKEY_free(key);
+    X509_free(certificate);
+}
+
+static void a_key_in_a_trust_store_is_not_opened(void)
+{
+    const zk_tls_store_t store = {.path = zk_test_golden("tls/encrypted.pem")};
+
+    CU_ASSERT_EQUAL(
+        zk_tls_store_read_trusted(&content, &store, "ssl.trustStore", zk_test_pool(), &note),
+        APR_SUCCESS);
+    CU_ASSERT_EQUAL(sk_X509_num(content.certificates), 1);
+    zk_tls_content_free(&content);
+}
+
 static const zk_test_t tests[] = {
     {"keys are read in every form", keys_are_read_in_every_form},
     {"all certificates of a trust store count", all_certificates_of_a_trust_store_count},
     {"a wrong password is named", a_wrong_password_is_named},
     {"a password may be in a file", a_password_may_be_in_a_file},
     {"other files are refused with what helps", other_files_are_refused_with_what_helps},
+    {"PEM is read however its lines are laid out", pem_is_read_however_its_lines_are_laid_out},
+    {"a key in a trust store is not opened", a_key_in_a_trust_store_is_not_opened},
     {NULL, NULL},
 };
 
