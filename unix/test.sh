@@ -93,6 +93,7 @@ step_handover() {
 step_feed() {
     server && in_own_network "$python" "$here/tests/feed/run.py" --server "$out/unit/bin/zkserver" \
         --changes "${ZK_TEST_CHANGES:-20000}" &&
+        in_own_network "$python" "$here/tests/feed/breaks.py" --server "$out/unit/bin/zkserver" &&
         in_own_network "$python" "$here/tests/history/run.py" --server "$out/unit/bin/zkserver" --seed 1
 }
 # Administration by HTTP, metrics, the console.

@@ -47,6 +47,7 @@ struct zk_archive {
     /* all threads */
     atomic_bool is_stopped;
     _Atomic(int64_t) committed_zxid, done_zxid, waiting_logs, failing_since_ms, progress_ms;
+    _Atomic(int64_t) closed_zxid, closed_done_zxid; /* see zk_archive_close_log */
     /* the archiving thread */
     zk_archive_place_t place; /* folder NULL: not found yet */
     zk_archive_plan_t plan;
@@ -182,7 +183,7 @@ static apr_status_t list_files(const zk_archive_options_t *options, zk_archive_f
 static apr_status_t one_pass(zk_archive_t *archive, bool *is_idle, apr_pool_t *scratch,
                              zk_note_t *note)
 {
-    zk_archive_files_t files;
+    zk_archive_files_t files = {.closed_zxid = atomic_load(&archive->closed_zxid)};
     zk_archive_step_t step;
     apr_status_t rv = list_files(&archive->options, &files, scratch, note);
 
@@ -199,6 +200,8 @@ static apr_status_t one_pass(zk_archive_t *archive, bool *is_idle, apr_pool_t *s
         rv = carry_out(archive, &step, scratch, note);
     if (rv == APR_SUCCESS && (*is_idle || plat_monotonic_ms() - archive->saved_ms >= LOOK_MS))
         rv = save_progress(archive, scratch, note);
+    if (rv == APR_SUCCESS && *is_idle)
+        atomic_store(&archive->closed_done_zxid, files.closed_zxid);
     return rv == APR_SUCCESS ? expire(archive, scratch, note) : rv;
 }
 
@@ -366,6 +369,17 @@ int64_t zk_archive_look(zk_archive_t *archive, int64_t committed_zxid)
         atomic_store(&archive->committed_zxid, committed_zxid);
     tell_slow(archive, plat_monotonic_ms());
     return atomic_load(&archive->done_zxid);
+}
+
+bool zk_archive_close_log(zk_archive_t *archive, int64_t zxid)
+{
+    if (atomic_exchange(&archive->closed_zxid, zxid) != zxid) {
+        apr_thread_mutex_lock(archive->mutex);
+        apr_thread_cond_broadcast(archive->changed);
+        apr_thread_mutex_unlock(archive->mutex);
+    }
+    return atomic_load(&archive->closed_done_zxid) >= zxid ||
+           atomic_load(&archive->failing_since_ms) != 0;
 }
 
 void zk_archive_figures(const zk_archive_t *archive, zk_archive_figures_t *figures)

@@ -5,6 +5,7 @@
 #ifndef ZK_ARCHIVE_ARCHIVE_H
 #define ZK_ARCHIVE_ARCHIVE_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/status.h"
@@ -32,6 +33,10 @@ apr_status_t zk_archive_start(zk_archive_t **archive, const zk_archive_options_t
 /* To be called about once a second: transactions up to COMMITTED_ZXID are committed (-1: not known at
  * the moment).  Warns if the archive is too slow.  Returns the zxid for zk_store_protect. */
 int64_t zk_archive_look(zk_archive_t *archive, int64_t committed_zxid);
+
+/* The log ends with ZXID, is committed, and gets no more records: archive it now, without a next one.  Returns whether
+ * that is done, or cannot be because the archive fails.  May be called again. */
+bool zk_archive_close_log(zk_archive_t *archive, int64_t zxid);
 
 void zk_archive_figures(const zk_archive_t *archive, zk_archive_figures_t *figures);
 

@@ -13,13 +13,7 @@
  * to make room.  A start does not know what the archive has, so the next snapshot is archived, too. */
 #include "archive/plan.h"
 
-#define COUNTER_MASK INT64_C(0xffffffff)
-
-/* Can the log that begins with FIRST directly follow LAST?  An epoch begins with counter 1. */
-static bool follows(int64_t last, int64_t first)
-{
-    return first <= last + 1 || ((first >> 32) > (last >> 32) && (first & COUNTER_MASK) == 1);
-}
+#include "store/continuity.h"
 
 /* The first of the COUNT files of LIST with a zxid of at least ZXID; COUNT without one. */
 static size_t find_from(const zk_data_file_t *list, size_t count, int64_t zxid)
@@ -38,7 +32,8 @@ static bool is_finished(const zk_archive_files_t *files, size_t i, int64_t commi
 
     while (next < files->logs_count && files->logs[next].zxid == files->logs[i].zxid)
         next++;
-    return next < files->logs_count && files->logs[next].zxid <= committed_zxid;
+    return files->logs[i].zxid <= files->closed_zxid ||
+           (next < files->logs_count && files->logs[next].zxid <= committed_zxid);
 }
 
 static void count_waiting(const zk_archive_files_t *files, size_t from, int64_t committed_zxid,
@@ -103,7 +98,8 @@ void zk_archive_next(zk_archive_plan_t *plan, const zk_archive_files_t *files,
 static void log_done(zk_archive_plan_t *plan, const zk_archive_copy_t *copy)
 {
     plan->log_bytes += copy->bytes;
-    if (copy->is_damaged || (copy->first_zxid >= 0 && !follows(plan->last_zxid, copy->first_zxid)))
+    if (copy->is_damaged || (copy->first_zxid > plan->last_zxid &&
+                             !zk_log_may_follow(plan->last_zxid, copy->first_zxid)))
         plan->is_whole = false;
     if (copy->last_zxid > plan->last_zxid)
         plan->last_zxid = copy->last_zxid;

@@ -39,6 +39,7 @@ typedef struct zk_archive_files {
     size_t logs_count;
     const zk_data_file_t *snapshots;
     size_t snapshots_count;
+    int64_t closed_zxid; /* logs that begin up to here get no more records, and all are committed */
 } zk_archive_files_t;
 
 /* The plan for files of which those with a zxid lower than ZXID were dealt with earlier. */

@@ -53,7 +53,8 @@ static void end_record(zk_records_t *records, uint8_t end_byte)
     }
     if (records->first_zxid < 0)
         records->first_zxid = zxid;
-    records->last_zxid = zxid;
+    if (zxid > records->last_zxid) /* a Java server may log records again */
+        records->last_zxid = zxid;
     records->part = ZK_RECORDS_HEADER;
 }
 

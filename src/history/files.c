@@ -21,19 +21,16 @@ static const char *files_dir(const char *dir, apr_pool_t *pool)
     return dir;
 }
 
-/* Add the files of KIND in DIR to FILES.  Of several at the same zxid only the one with the plainest
- * name counts, as at a server's start. */
-static apr_status_t add_files(apr_array_header_t *files, const char *dir, const char *kind,
-                              apr_pool_t *pool, zk_note_t *note)
+/* Add the COUNT files FOUND in one folder to FILES.  Of several at the same zxid only the one with
+ * the plainest name counts, as at a server's start. */
+static void add_files(apr_array_header_t *files, const zk_data_file_t *found, size_t count,
+                      const zk_snapshot_list_t *beside)
 {
-    const zk_data_file_t *found;
     zk_history_file_t *last = NULL;
-    size_t count;
     size_t i;
-    apr_status_t rv = zk_data_files_list(&found, &count, dir, kind, pool, note);
 
-    for (i = 0; rv == APR_SUCCESS && i < count; i++) {
-        zk_history_file_t file = {found[i].path, found[i].zxid, INT64_MAX, found[i].bytes};
+    for (i = 0; i < count; i++) {
+        zk_history_file_t file = {found[i].path, found[i].zxid, INT64_MAX, found[i].bytes, beside};
 
         if (i > 0 && found[i].zxid == found[i - 1].zxid)
             continue;
@@ -42,7 +39,29 @@ static apr_status_t add_files(apr_array_header_t *files, const char *dir, const 
         last = &APR_ARRAY_PUSH(files, zk_history_file_t);
         *last = file;
     }
-    return rv;
+}
+
+/* Add the files in DIR to LOGS and SNAPSHOTS, and the snapshots also to ALL (of zk_data_file_t).
+ * Snapshots are listed first, so that a running server has none that the logs do not reach. */
+static apr_status_t add_folder(apr_array_header_t *logs, apr_array_header_t *snapshots,
+                               apr_array_header_t *all, const char *dir, apr_pool_t *pool,
+                               zk_note_t *note)
+{
+    zk_snapshot_list_t *beside = apr_pcalloc(pool, sizeof(*beside));
+    const zk_data_file_t *found;
+    size_t count;
+    size_t i;
+    apr_status_t rv = zk_data_files_list(&beside->files, &beside->count, dir, "snapshot", pool, note);
+
+    if (rv == APR_SUCCESS)
+        rv = zk_data_files_list(&found, &count, dir, "log", pool, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    add_files(logs, found, count, beside);
+    add_files(snapshots, beside->files, beside->count, beside);
+    for (i = 0; i < beside->count; i++)
+        APR_ARRAY_PUSH(all, zk_data_file_t) = beside->files[i];
+    return APR_SUCCESS;
 }
 
 /* The highest epoch that the server of the folder DIR has seen. */
@@ -102,6 +121,7 @@ apr_status_t zk_history_open(zk_history_t **history, const char *const *dirs, si
 {
     apr_array_header_t *logs = apr_array_make(pool, 64, sizeof(zk_history_file_t));
     apr_array_header_t *snapshots = apr_array_make(pool, 16, sizeof(zk_history_file_t));
+    apr_array_header_t *all = apr_array_make(pool, 16, sizeof(zk_data_file_t));
     apr_array_header_t *seen = apr_array_make(pool, 4, sizeof(apr_finfo_t));
     zk_history_t *made = apr_pcalloc(pool, sizeof(*made));
     size_t i;
@@ -125,9 +145,7 @@ apr_status_t zk_history_open(zk_history_t **history, const char *const *dirs, si
             continue;
         made->folders =
             apr_pstrcat(pool, made->folders, *made->folders == '\0' ? "'" : ", '", dir, "'", NULL);
-        rv = add_files(logs, dir, "log", pool, note);
-        if (rv == APR_SUCCESS)
-            rv = add_files(snapshots, dir, "snapshot", pool, note);
+        rv = add_folder(logs, snapshots, all, dir, pool, note);
         if (rv != APR_SUCCESS)
             return rv;
         made->epoch = epoch_of(dir, pool) > made->epoch ? epoch_of(dir, pool) : made->epoch;
@@ -137,18 +155,31 @@ apr_status_t zk_history_open(zk_history_t **history, const char *const *dirs, si
                        made->folders);
     made->logs = sort_files(logs, &made->logs_count);
     made->snapshots = sort_files(snapshots, &made->snapshots_count);
+    made->all_beside =
+        (zk_snapshot_list_t){(const zk_data_file_t *)(void *)all->elts, (size_t)all->nelts};
     *history = made;
     return APR_SUCCESS;
 }
 
+bool zk_history_begins_after(const zk_history_t *history, int64_t zxid)
+{
+    const zk_txnlog_item_t *item = NULL;
+    zk_history_reader_t *reader;
+    apr_pool_t *scratch;
+    bool begins;
+
+    if (history->logs_count == 0 || !zk_log_may_follow(zxid, history->logs[0].zxid))
+        return false;
+    if (history->logs[0].zxid == zxid + 1)
+        return true;
+    apr_pool_create(&scratch, history->pool);
+    zk_history_reader_open(&reader, history, zxid, false, scratch);
+    begins = zk_history_next(reader, &item, NULL) == APR_SUCCESS;
+    apr_pool_destroy(scratch);
+    return begins;
+}
+
 bool zk_history_has_beginning(const zk_history_t *history)
 {
-    size_t i;
-
-    if (history->logs_count == 0 || !zk_history_follows(0, history->logs[0].zxid))
-        return false;
-    for (i = 0; i < history->snapshots_count; i++)
-        if (history->snapshots[i].zxid > 0)
-            return history->snapshots[i].zxid >= history->logs[0].zxid;
-    return true;
+    return zk_history_begins_after(history, 0);
 }

@@ -16,7 +16,8 @@
 #include <apr_pools.h>
 
 #include "base/status.h"
-#include "store/txnlog_read.h"
+#include "store/continuity.h"
+#include "store/log_marks.h"
 
 /* The length of a record is limited only by the file: a server with a larger jute.maxbuffer may
  * have written it. */
@@ -27,6 +28,7 @@ typedef struct zk_history_file {
     int64_t zxid;      /* in the name: of a log's first record, of a snapshot's state */
     int64_t next_zxid; /* the same of the next file in its folder; INT64_MAX for the last one */
     int64_t bytes;     /* on the disk */
+    const zk_snapshot_list_t *beside; /* the snapshots in its folder; the same for all files there */
 } zk_history_file_t;
 
 /* Called now and then while files are read: DONE of TOTAL bytes of logs, up to a record of TIME_MS;
@@ -38,6 +40,7 @@ typedef struct zk_history {
     size_t logs_count;
     const zk_history_file_t *snapshots; /* the same order */
     size_t snapshots_count;
+    zk_snapshot_list_t all_beside; /* of all folders together */
     int64_t epoch;       /* the highest one in the folders' epoch files; 0 without any */
     const char *folders; /* their names for messages, "'a', 'b'" */
     const char *unread;  /* set by the caller: why files that belong to it are not read, or NULL */
@@ -56,9 +59,8 @@ typedef struct zk_history {
 apr_status_t zk_history_open(zk_history_t **history, const char *const *dirs, size_t count,
                              apr_pool_t *pool, zk_note_t *note);
 
-/* Does a record of ZXID follow the one of BEFORE, with none missing in between?  Where an epoch
- * begins, this cannot be known. */
-bool zk_history_follows(int64_t before, int64_t zxid);
+/* Do the logs begin right after the state of ZXID? */
+bool zk_history_begins_after(const zk_history_t *history, int64_t zxid);
 
 /* Do the logs begin with the first transaction of all?  A server that began with restored data has a
  * snapshot before its first log. */
@@ -68,16 +70,22 @@ bool zk_history_has_beginning(const zk_history_t *history);
 
 typedef struct zk_history_reader zk_history_reader_t;
 
-/* Begin with the first record whose zxid is above AFTER.  If MAY_BEGIN_LATER is false, a record
- * that does not follow AFTER counts as a gap.  READER lives in POOL. */
+/* Begin with the first record whose zxid is above AFTER.  With MAY_BEGIN_LATER it is no gap that
+ * the logs do not reach back to AFTER, nor that no record has this zxid.  READER lives in POOL. */
 void zk_history_reader_open(zk_history_reader_t **reader, const zk_history_t *history,
                             int64_t after, bool may_begin_later, apr_pool_t *pool);
 
 /* The next record in ITEM, valid until the next call; NULL at the end.  Damage that costs records,
- * and records that no file has, are a failure that NOTE describes; the call after it continues with
- * the next record that there is. */
+ * records that no file has, and a snapshot to which the logs do not lead are a failure that NOTE
+ * describes; the call after it continues with the next record that there is. */
 apr_status_t zk_history_next(zk_history_reader_t *reader, const zk_txnlog_item_t **item,
                              zk_note_t *note);
+
+/* Find the first record with the help of MARKS, which must outlive READER. */
+void zk_history_reader_use(zk_history_reader_t *reader, const zk_log_marks_t *marks);
+
+/* The mark of the record that zk_history_next has just returned. */
+zk_log_mark_t zk_history_reader_mark(const zk_history_reader_t *reader);
 
 /* Close the open file now instead of with the pool. */
 void zk_history_reader_close(zk_history_reader_t *reader);

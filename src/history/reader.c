@@ -5,6 +5,10 @@
  * there begins at or below the record is not opened.  When a file ends or is damaged, the choice is
  * made again without it; a gap is reported only when no file can fill it.
  *
+ * Whether a record is the next one is decided by store/continuity.h.  A leader's snapshot breaks the
+ * logs of the server that got it, not those of the others: so between two records of a folder that
+ * has snapshots only those count, as also where the header of a log names the record before.
+ *
  * Invariants
  *   1. Records are returned with strictly increasing zxids.
  *   2. Each choice of a file is followed by a higher `last`, or a higher `usable_from` of that
@@ -24,10 +28,15 @@ struct zk_history_reader {
     int64_t *usable_from;    /* by file: no record below it can be read; EXHAUSTED: nor above it */
     zk_txnlog_reader_t *log; /* NULL: a file is to be chosen */
     size_t current;
-    int64_t seen; /* zxid of the last record read in the open file */
+    int64_t seen; /* zxid of the highest record read in the open file */
     size_t first; /* the file read first; SIZE_MAX before */
     int64_t last; /* zxid of the record returned last, or after which to begin */
+    int64_t reached; /* the highest record that was read and is not above `last`; -1: none */
+    const zk_snapshot_list_t *reached_in; /* its folder */
+    int64_t finished; /* name of the log that was read to its end since the last record; -1: none */
+    const zk_log_marks_t *marks; /* may be NULL */
     bool any_first;
+    bool has_ended; /* what is missing at the end was reported */
     zk_txnlog_item_t item;
     bool is_held;     /* ITEM comes after a reported gap, and is still to be returned */
     zk_note_t damage; /* found since the last record; empty: none */
@@ -37,11 +46,6 @@ struct zk_history_reader {
     int64_t bytes_done;
     int64_t offset; /* in the open file */
 };
-
-bool zk_history_follows(int64_t before, int64_t zxid)
-{
-    return zxid == before + 1 || (zxid >> 32 > before >> 32 && (zxid & INT64_C(0xffffffff)) == 1);
-}
 
 void zk_history_reader_open(zk_history_reader_t **reader, const zk_history_t *history,
                             int64_t after, bool may_begin_later, apr_pool_t *pool)
@@ -53,6 +57,7 @@ void zk_history_reader_open(zk_history_reader_t **reader, const zk_history_t *hi
     made->history = history;
     made->usable_from = apr_pcalloc(pool, (history->logs_count + 1) * sizeof(int64_t));
     made->last = after;
+    made->reached = made->finished = -1;
     made->any_first = may_begin_later;
     made->first = SIZE_MAX;
 }
@@ -63,6 +68,17 @@ void zk_history_reader_close(zk_history_reader_t *reader)
         zk_txnlog_reader_close(reader->log);
     reader->log = NULL;
     apr_pool_clear(reader->pool);
+}
+
+void zk_history_reader_use(zk_history_reader_t *reader, const zk_log_marks_t *marks)
+{
+    reader->marks = marks;
+}
+
+zk_log_mark_t zk_history_reader_mark(const zk_history_reader_t *reader)
+{
+    return (zk_log_mark_t){reader->history->logs[reader->current].zxid, reader->item.zxid,
+                           zk_txnlog_reader_place(reader->log, reader->item.offset)};
 }
 
 /* ---- choosing a file ---- */
@@ -99,7 +115,8 @@ static bool choose(const zk_history_reader_t *reader, int64_t needed, bool may_b
     for (i = 0; i < reader->history->logs_count; i++) {
         int64_t at = position(reader, i, needed);
 
-        if (at < best) {
+        if (at < best || (at == best && at != EXHAUSTED &&
+                          reader->history->logs[i].beside == reader->reached_in)) {
             best = at;
             *number = i;
         }
@@ -110,6 +127,9 @@ static bool choose(const zk_history_reader_t *reader, int64_t needed, bool may_b
 /* Leave the open file: records below USABLE_FROM cannot be read from it. */
 static void leave(zk_history_reader_t *reader, int64_t usable_from)
 {
+    /* A log of the same name is read because another server's may be longer; a damaged copy costs nothing. */
+    if (reader->history->logs[reader->current].zxid == reader->finished)
+        reader->damage.text[0] = '\0';
     reader->usable_from[reader->current] = usable_from;
     reader->bytes_done += reader->history->logs[reader->current].bytes;
     reader->offset = 0;
@@ -117,16 +137,13 @@ static void leave(zk_history_reader_t *reader, int64_t usable_from)
     zk_history_reader_close(reader);
 }
 
-/* The open file has been read to its end: its copies have nothing more. */
-static void finish(zk_history_reader_t *reader)
+/* The open file has a record of ZXID, which is not above `last`. */
+static void reach(zk_history_reader_t *reader, int64_t zxid)
 {
-    const zk_history_file_t *logs = reader->history->logs;
-    int64_t zxid = logs[reader->current].zxid;
-    size_t i;
-
-    leave(reader, EXHAUSTED);
-    for (i = reader->current + 1; i < reader->history->logs_count && logs[i].zxid == zxid; i++)
-        reader->usable_from[i] = EXHAUSTED;
+    if (zxid < 0 || zxid < reader->reached)
+        return;
+    reader->reached = zxid;
+    reader->reached_in = reader->history->logs[reader->current].beside;
 }
 
 /* Open the next file.  False at the end of the history.  A file that cannot be opened is damage. */
@@ -148,6 +165,9 @@ static bool open_next(zk_history_reader_t *reader)
         }
         rv = zk_txnlog_reader_open_packed(&reader->log, path, ZK_HISTORY_RECORD_BYTES_MAX,
                                           reader->pool, &note);
+        if (rv == APR_SUCCESS && reader->marks != NULL)
+            reach(reader, zk_log_marks_skip(reader->marks, reader->log,
+                                            reader->history->logs[number].zxid, reader->last));
         if (rv == APR_SUCCESS)
             return true;
         if (rv < APR_OS_START_ERROR || rv >= APR_OS_START_SYSERR) /* the system refuses */
@@ -213,18 +233,18 @@ static bool read_file(zk_history_reader_t *reader)
         reader->offset = item->offset;
         switch (item->find) {
         case ZK_TXNLOG_RECORD:
-            reader->seen = item->zxid;
+            reader->seen = item->zxid > reader->seen ? item->zxid : reader->seen;
             if (reader->history->progress != NULL &&
                 reader->records++ % ZK_HISTORY_PROGRESS_EVERY == 0)
                 show_progress(reader);
             if (item->zxid > reader->last)
                 return true;
+            reach(reader, item->zxid);
             break;
         case ZK_TXNLOG_END:
             if (*reader->damage.text == '\0')
-                finish(reader);
-            else
-                leave(reader, EXHAUSTED);
+                reader->finished = reader->history->logs[reader->current].zxid;
+            leave(reader, EXHAUSTED);
             return false;
         case ZK_TXNLOG_BAD_CHECKSUM:
         case ZK_TXNLOG_BAD_BODY:
@@ -249,9 +269,33 @@ static bool read_file(zk_history_reader_t *reader)
 
 /* ---- the caller's side ---- */
 
+/* The snapshots that can show a break before ITEM. */
+static const zk_snapshot_list_t *witnesses(const zk_history_reader_t *reader)
+{
+    const zk_snapshot_list_t *beside = reader->history->logs[reader->current].beside;
+
+    if ((beside == reader->reached_in && beside->count > 0) ||
+        (reader->item.named_before > 0 && reader->item.named_before == reader->last))
+        return beside;
+    return &reader->history->all_beside;
+}
+
+/* The logs end with the record of ZXID, and the history goes on from SNAPSHOT. */
+static apr_status_t report_break(const zk_history_reader_t *reader, int64_t zxid,
+                                 const zk_data_file_t *snapshot, zk_note_t *note)
+{
+    return zk_note(note, ZK_E_NOT_FOUND,
+                   "no log in %s leads from zxid 0x%" PRIx64 " to snapshot '%s': a restore has undone "
+                   "transactions, or some are missing; if another server or an archive has them, "
+                   "name its folder too",
+                   reader->history->folders, (uint64_t)zxid, snapshot->path);
+}
+
 /* ITEM does not follow `last`, and no file has what is between. */
 static apr_status_t report_gap(zk_history_reader_t *reader, zk_note_t *note)
 {
+    const zk_data_file_t *snapshot =
+        zk_log_find_break(witnesses(reader), reader->last, reader->item.zxid, reader->pool);
     int64_t from = reader->last + 1;
     char range[64];
 
@@ -264,26 +308,61 @@ static apr_status_t report_gap(zk_history_reader_t *reader, zk_note_t *note)
                  (uint64_t)reader->last);
     if (*reader->damage.text != '\0')
         return zk_note(note, ZK_E_CORRUPT, "%s cannot be read: %s", range, reader->damage.text);
+    /* Any snapshot may lie among missing records; these are what a leader or a restore leaves. */
+    if (snapshot != NULL && (snapshot->zxid == from || snapshot->zxid >> 32 > from >> 32))
+        return report_break(reader, from - 1, snapshot, note);
     return zk_note(note, ZK_E_NOT_FOUND,
                    "no log in %s has %s; if there is an archive or a backup of them, name its "
                    "folder too",
                    reader->history->folders, range);
 }
 
-/* Whether nothing is missing before ITEM.  Before a new epoch only damage can show that something is. */
+/* Whether nothing is missing before ITEM.  Before a new epoch damage counts as a sign that something is. */
 static bool is_next(const zk_history_reader_t *reader)
 {
+    zk_log_link_t link = {reader->reached, reader->last, reader->item.zxid, reader->item.named_before};
     bool is_damaged = *reader->damage.text != '\0';
 
+    if (link.zxid - 1 == link.after)
+        return true;
     if (is_damaged && !reader->is_harmless)
-        return reader->item.zxid == reader->last + 1;
-    return zk_history_follows(reader->last, reader->item.zxid) || (reader->any_first && !is_damaged);
+        return false;
+    if (reader->any_first && link.seen < 0 && !is_damaged)
+        return true;
+    if (reader->any_first && link.seen >= 0 && link.seen < link.after) {
+        zk_log_link_t around = {link.seen, link.seen, link.zxid, link.named};
+
+        if (zk_log_leads_on(&around, witnesses(reader), reader->pool))
+            return true;
+    }
+    return zk_log_leads_on(&link, witnesses(reader), reader->pool);
+}
+
+/* No file has another record: is that the end of the history? */
+static apr_status_t report_end(zk_history_reader_t *reader, zk_note_t *note)
+{
+    const zk_data_file_t *snapshot;
+
+    if (*reader->damage.text != '\0' && !reader->is_harmless) {
+        zk_note(note, ZK_E_CORRUPT, "transactions after 0x%" PRIx64 " cannot be read: %s",
+                (uint64_t)reader->last, reader->damage.text);
+        reader->damage.text[0] = '\0';
+        reader->has_ended = true;
+        return ZK_E_CORRUPT;
+    }
+    if (reader->has_ended || (reader->any_first && reader->reached < 0))
+        return APR_SUCCESS;
+    reader->has_ended = true;
+    snapshot = zk_log_find_break(&reader->history->all_beside, reader->last, INT64_MAX, reader->pool);
+    return snapshot == NULL ? APR_SUCCESS : report_break(reader, reader->last, snapshot, note);
 }
 
 static void deliver(zk_history_reader_t *reader, const zk_txnlog_item_t **item)
 {
     ZK_ASSERT(reader->item.zxid > reader->last);
     reader->last = reader->item.zxid;
+    reach(reader, reader->last);
+    reader->finished = -1;
     reader->any_first = false;
     reader->is_held = false;
     reader->damage.text[0] = '\0';
@@ -297,14 +376,8 @@ apr_status_t zk_history_next(zk_history_reader_t *reader, const zk_txnlog_item_t
 
     *item = NULL;
     while (!reader->is_held) {
-        if (reader->log == NULL && !open_next(reader)) {
-            if (*reader->damage.text == '\0' || reader->is_harmless)
-                return APR_SUCCESS;
-            zk_note(note, ZK_E_CORRUPT, "transactions after 0x%" PRIx64 " cannot be read: %s",
-                    (uint64_t)reader->last, reader->damage.text);
-            reader->damage.text[0] = '\0';
-            return ZK_E_CORRUPT;
-        }
+        if (reader->log == NULL && !open_next(reader))
+            return report_end(reader, note);
         if (!read_file(reader))
             continue;
         if (is_next(reader))

@@ -1,8 +1,7 @@
 /* feed_archive.c -- reads the archive for clients that follow the changes from further back than the log.
  *
- * Archived logs are packed, so a place in them is reached only by reading up to it.  Therefore the last reader stays
- * open, for the client that goes on where it has ended. */
-#include <inttypes.h>
+ * No file stays open between two requests: marks lead each client to where it has ended, also in packed logs.  Only the
+ * list of files is kept, because an archive may have thousands, on a network drive. */
 #include <string.h>
 #include <apr_strings.h>
 
@@ -12,88 +11,95 @@
 
 typedef struct state {
     char *snapshot_dir, *log_dir;
-    apr_pool_t *pool; /* of the open reader; NULL: none */
-    zk_history_reader_t *reader;
-    int64_t zxid; /* after which it goes on */
+    apr_pool_t *pool; /* of the list */
+    zk_history_t *history; /* NULL: there is no list */
+    int64_t listed_zxid;   /* what was committed when it was made; later records may have been truncated since */
+    zk_log_marks_t marks;
 } state_t;
 
-static void close_reader(state_t *state)
-{
-    if (state->pool != NULL)
-        apr_pool_destroy(state->pool);
-    state->pool = NULL;
-}
-
-static apr_status_t open_reader(state_t *state, int64_t after_zxid, zk_note_t *note)
+/* Snapshots are among the files, because they show where the logs do not lead on. */
+static apr_status_t list_files(state_t *state, int64_t upto_zxid, zk_note_t *note)
 {
     zk_store_archived_t archived;
-    zk_history_t *history;
-    const char *dirs[2];
+    const char *dirs[3] = {NULL, state->snapshot_dir, state->log_dir};
     apr_status_t rv;
 
-    close_reader(state);
-    apr_pool_create_unmanaged_ex(&state->pool, zk_pool_abort, NULL);
+    apr_pool_clear(state->pool);
+    state->history = NULL;
+    state->listed_zxid = upto_zxid;
     rv = zk_store_archived_read(&archived, state->snapshot_dir, state->pool, note);
     if (rv != APR_SUCCESS)
         return rv;
     dirs[0] = apr_pstrcat(state->pool, archived.dir, "/", archived.folder, NULL);
-    dirs[1] = state->log_dir;
-    rv = zk_history_open(&history, dirs, 2, state->pool, note);
-    if (rv == APR_SUCCESS)
-        zk_history_reader_open(&state->reader, history, after_zxid, false, state->pool);
-    return rv;
+    return zk_history_open(&state->history, dirs, 3, state->pool, note);
 }
 
-/* Nothing follows the zxid asked for: tell from where the history goes on. */
-static void refuse(state_t *state, zk_feed_batch_t *batch, apr_status_t rv, const zk_note_t *note)
+/* Fill BATCH from the files of the list.  If nothing follows the zxid asked for, *OLDEST_ZXID is from where the
+ * history goes on, or -1. */
+static apr_status_t read_listed(state_t *state, const zk_changes_request_t *request, int64_t upto_zxid,
+                                zk_feed_batch_t *batch, int64_t *oldest_zxid, zk_note_t *note)
 {
     const zk_txnlog_item_t *item = NULL;
-    zk_note_t ignored;
+    zk_history_reader_t *reader;
+    zk_log_mark_t mark = {.zxid = 0};
+    bool has_room = true;
+    int64_t bytes = 0;
+    apr_pool_t *scratch;
+    apr_status_t rv = APR_SUCCESS;
 
-    if (rv == ZK_E_CORRUPT)
-        zk_warn("The archive is damaged: %s", note->text);
-    else
-        zk_info("Changes cannot be read from the archive: %s", note->text);
-    batch->zxid = -1;
-    if (state->reader != NULL && zk_history_next(state->reader, &item, &ignored) == APR_SUCCESS &&
+    apr_pool_create_ex(&scratch, state->pool, zk_pool_abort, NULL);
+    zk_history_reader_open(&reader, state->history, request->after_zxid, false, scratch);
+    zk_history_reader_use(reader, &state->marks);
+    while (has_room && bytes < ZK_FEED_READ_BYTES_MAX && batch->zxid < upto_zxid) {
+        rv = zk_history_next(reader, &item, note);
+        if (rv != APR_SUCCESS || item == NULL || item->zxid > upto_zxid)
+            break;
+        has_room = zk_feed_batch_add(batch, request, &item->txn);
+        bytes += item->length;
+        mark = zk_history_reader_mark(reader);
+    }
+    zk_log_marks_add(&state->marks, &mark);
+    *oldest_zxid = -1;
+    if (rv != APR_SUCCESS && bytes == 0 && zk_history_next(reader, &item, NULL) == APR_SUCCESS &&
         item != NULL)
-        batch->oldest_zxid = item->zxid - 1;
-    close_reader(state);
+        *oldest_zxid = item->zxid - 1;
+    apr_pool_destroy(scratch);
+    return rv;
 }
 
 static void read_archive(void *baton, const zk_changes_request_t *request, int64_t upto_zxid,
                          zk_feed_batch_t *batch)
 {
     state_t *state = baton;
-    const zk_txnlog_item_t *item = NULL;
-    bool has_room = true;
-    int64_t bytes = 0;
-    zk_note_t note = {""};
-    apr_status_t rv = APR_SUCCESS;
+    int64_t oldest_zxid = -1;
+    zk_note_t note = {"its logs end before that zxid"};
+    apr_status_t rv;
 
-    if (state->pool == NULL || state->zxid != request->after_zxid) {
-        state->reader = NULL;
-        rv = open_reader(state, request->after_zxid, &note);
-    }
-    while (rv == APR_SUCCESS && has_room && bytes < ZK_FEED_READ_BYTES_MAX) {
-        rv = zk_history_next(state->reader, &item, &note);
-        if (rv != APR_SUCCESS || item == NULL || item->zxid > upto_zxid)
-            break;
-        has_room = zk_feed_batch_add(batch, request, &item->txn);
-        bytes += item->length;
-    }
-    state->zxid = batch->zxid;
-    if (batch->zxid == request->after_zxid && batch->zxid < upto_zxid)
-        refuse(state, batch, rv, &note);
-    else if (rv != APR_SUCCESS || item == NULL || item->zxid > upto_zxid)
-        close_reader(state); /* it has passed what the next request is for */
+    if (zk_feed_is_undone(state->snapshot_dir, request, batch))
+        return;
+    if (state->history != NULL && request->after_zxid < state->listed_zxid)
+        (void)read_listed(state, request, state->listed_zxid < upto_zxid ? state->listed_zxid : upto_zxid,
+                          batch, &oldest_zxid, NULL);
+    if (batch->zxid != request->after_zxid || batch->zxid >= upto_zxid)
+        return;
+    rv = list_files(state, upto_zxid, &note); /* files may have been purged and archived meanwhile */
+    if (rv == APR_SUCCESS)
+        rv = read_listed(state, request, upto_zxid, batch, &oldest_zxid, &note);
+    if (batch->zxid != request->after_zxid)
+        return;
+    if (rv == ZK_E_CORRUPT)
+        zk_warn("The archive is damaged: %s", note.text);
+    else
+        zk_info("Changes cannot be read from the archive: %s", note.text);
+    batch->zxid = -1;
+    batch->oldest_zxid = oldest_zxid;
 }
 
 static void close_state(void *baton)
 {
     state_t *state = baton;
 
-    close_reader(state);
+    apr_pool_destroy(state->pool);
     zk_free(state->snapshot_dir);
     zk_free(state->log_dir);
     zk_free(state);
@@ -112,5 +118,6 @@ zk_feed_source_t zk_feed_archive(const zk_store_t *store)
 
     state->snapshot_dir = copy(zk_store_snapshot_dir(store));
     state->log_dir = copy(zk_store_log_dir(store));
+    apr_pool_create_unmanaged_ex(&state->pool, zk_pool_abort, NULL);
     return (zk_feed_source_t){"zk-feed-archive", read_archive, close_state, state};
 }

@@ -2,6 +2,7 @@
 #include "base/log.h"
 #include "server/feed_thread.h"
 #include "store/log_range.h"
+#include "store/restored.h"
 
 typedef struct state {
     const zk_store_t *store;
@@ -20,6 +21,22 @@ static bool take_txn(void *baton, const zk_txn_decoded_t *txn)
     return zk_feed_batch_add(reading->batch, reading->request, txn);
 }
 
+bool zk_feed_is_undone(const char *snapshot_dir, const zk_changes_request_t *request,
+                       zk_feed_batch_t *batch)
+{
+    apr_pool_t *scratch;
+    int64_t restored_zxid;
+
+    apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL);
+    restored_zxid = zk_store_restored_zxid(snapshot_dir, scratch);
+    apr_pool_destroy(scratch);
+    if (request->after_zxid >= restored_zxid)
+        return false;
+    batch->zxid = -1;
+    batch->oldest_zxid = restored_zxid;
+    return true;
+}
+
 static void read_log(void *baton, const zk_changes_request_t *request, int64_t upto_zxid,
                      zk_feed_batch_t *batch)
 {
@@ -33,6 +50,8 @@ static void read_log(void *baton, const zk_changes_request_t *request, int64_t u
     apr_pool_t *scratch;
     zk_note_t note = {""};
 
+    if (zk_feed_is_undone(zk_store_snapshot_dir(state->store), request, batch))
+        return;
     apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL);
     if (zk_store_read_range(state->store, &range, &state->marks, &batch->oldest_zxid, scratch,
                             &note) != APR_SUCCESS) {

@@ -31,6 +31,9 @@ typedef struct zk_feed_source {
 
 /* feed_log.c: the log of STORE, which must outlive the thread. */
 zk_feed_source_t zk_feed_log(const zk_store_t *store);
+/* Refuse REQUEST in BATCH if it begins before a restore of the data in SNAPSHOT_DIR. */
+bool zk_feed_is_undone(const char *snapshot_dir, const zk_changes_request_t *request,
+                       zk_feed_batch_t *batch);
 /* feed_archive.c: the archive of STORE's files, and its log. */
 zk_feed_source_t zk_feed_archive(const zk_store_t *store);
 

@@ -5,12 +5,16 @@
  *                       load it into a second replica
  *                       (any damage ends it here)     -->  FREEZE  close clients, refuse new ones, let what was
  *                                                                  accepted become durable
+ *                                                          ARCHIVE wait until the archive has the last log
  *                       save the second replica       <--  SAVE    under a zxid above all that were in use
  *                                                     -->  INSTALL the disk thread puts the old files aside
  *                       free the first replica        <--  serve the second replica, answer 200
  *
  * The running tree and its files are untouched until the upload is complete, checked and durable.  After a crash the
  * next start finds either the old state or the new one.
+ *
+ * With an archive the old files are not put aside: it may be away, and takes them when it is back.  Until then purging
+ * spares them, as any others.  No start applies them, because all their zxids are below that of the new snapshot.
  *
  * Clients keep their sessions if the snapshot has them; all reconnect, so that they set their watches again.  The zxid
  * never goes back, because clients refuse a server that is behind what they have seen.
@@ -32,7 +36,7 @@
 
 #define UPLOAD_BYTES_MAX (INT64_C(1) << 40)
 
-enum { ORDERS_MAX = 16 };
+enum { ORDERS_MAX = 16, ARCHIVE_MS_MAX = 5000 /* that clients wait for the archive */ };
 
 void zk_restore_release(zk_restore_t *restore)
 {
@@ -101,10 +105,21 @@ void zk_restore_pass(zk_server_t *server)
     const zk_zab_t *zab = zk_replica_zab(server->replica);
     int64_t last;
 
-    if (restore == NULL || restore->phase != PHASE_FREEZE || zk_zab_outstanding(zab) > 0 ||
-        zk_disk_thread_queued(server->disk) > 0 || zk_backup_is_busy(server->backup))
+    if (restore == NULL || (restore->phase != PHASE_FREEZE && restore->phase != PHASE_ARCHIVE) ||
+        zk_zab_outstanding(zab) > 0 || zk_disk_thread_queued(server->disk) > 0 ||
+        zk_backup_is_busy(server->backup))
         return;
     last = zk_zab_last_logged(zab);
+    if (restore->phase == PHASE_FREEZE) {
+        restore->phase = PHASE_ARCHIVE;
+        restore->archive_until_ms = server->mono_ms + ARCHIVE_MS_MAX;
+        restore->keeps_files = server->archive != NULL;
+        if (restore->keeps_files)
+            zk_disk_thread_roll(server->disk);
+    }
+    if (restore->keeps_files && !zk_archive_close_log(server->archive, last) &&
+        server->mono_ms < restore->archive_until_ms)
+        return;
     restore->phase = PHASE_SAVE;
     zk_restore_order(restore, ORDER_SAVE, restore->zxid > last ? restore->zxid : last + 1, NULL, 0);
 }
@@ -112,11 +127,15 @@ void zk_restore_pass(zk_server_t *server)
 bool zk_restore_install(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer_t *out)
 {
     zk_restore_t *restore = ((message_t *)inquiry)->restore;
+    const zk_disk_report_t in_place = {.status = restore->saved, .note = restore->note};
 
     (void)facts;
     (void)out;
     restore->phase = PHASE_INSTALL;
-    zk_disk_thread_install(restore->server->disk, restore->zxid);
+    if (restore->keeps_files)
+        (void)zk_restore_installed(restore->server, &in_place);
+    else
+        zk_disk_thread_install(restore->server->disk, restore->zxid);
     return false;
 }
 

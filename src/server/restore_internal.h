@@ -26,7 +26,14 @@ typedef struct order {
     uint8_t bytes[];
 } order_t;
 
-typedef enum phase { PHASE_UPLOAD, PHASE_FREEZE, PHASE_SAVE, PHASE_INSTALL, PHASE_OVER } phase_t;
+typedef enum phase {
+    PHASE_UPLOAD,
+    PHASE_FREEZE,
+    PHASE_ARCHIVE,
+    PHASE_SAVE,
+    PHASE_INSTALL,
+    PHASE_OVER
+} phase_t;
 
 struct zk_restore {
     atomic_int
@@ -38,6 +45,9 @@ struct zk_restore {
     plat_thread_t thread;
     phase_t phase;              /* main thread */
     int64_t began_ms;           /* main thread */
+    int64_t archive_until_ms;   /* main thread */
+    bool keeps_files;           /* of the replaced tree, for the archive */
+    apr_status_t saved;         /* then: whether the snapshot is durable, as an install would report */
     const char *user, *address; /* who has asked, for the audit log */
     zk_replica_t *
         replica; /* the one that is not served: used by the restoring thread, but for the exchange */

@@ -9,6 +9,7 @@
 #include "server/server_internal.h"
 #include "server/settings.h"
 #include "server/space.h"
+#include "store/restored.h"
 #include "store/snapshot_read.h"
 
 #define UPLOAD_NAME "tmp-snapshot.upload" /* a start removes what is left of it */
@@ -193,6 +194,24 @@ static apr_status_t load(zk_restore_t *restore, const char *path)
 
 /* ---- the restoring thread ---- */
 
+/* The snapshot was saved beside the old files, with the result RV.  Once it has its name a start loads it, so the old
+ * tree may not be served on, even if that name is not durable. */
+static apr_status_t take_effect(zk_restore_t *restore, apr_status_t rv)
+{
+    zk_store_t *store = restore->server->store;
+    apr_finfo_t info;
+
+    if (rv != APR_SUCCESS && apr_stat(&info, zk_snapshot_path(store, restore->zxid, restore->pool),
+                                      APR_FINFO_TYPE, restore->pool) != APR_SUCCESS)
+        return rv;
+    restore->saved = rv;
+    /* Without this file readers still stop at the restore, but get what it has undone before that. */
+    if (rv == APR_SUCCESS &&
+        zk_store_set_restored(store, restore->zxid, restore->pool, &restore->note) != APR_SUCCESS)
+        zk_warn("%s", restore->note.text);
+    return APR_SUCCESS;
+}
+
 /* Save the second replica when the main thread has chosen the zxid. */
 static apr_status_t save(zk_restore_t *restore)
 {
@@ -212,9 +231,9 @@ static apr_status_t save(zk_restore_t *restore)
     zk_replica_load_as(restore->replica, restore->zxid);
     rv = check_room(restore, zk_replica_snapshot_bytes(restore->replica));
     if (rv == APR_SUCCESS)
-        rv = zk_save_snapshot(restore->server->store, restore->replica, true, restore->pool,
-                              &restore->note);
-    return rv;
+        rv = zk_save_snapshot(restore->server->store, restore->replica, !restore->keeps_files,
+                              restore->pool, &restore->note);
+    return restore->keeps_files ? take_effect(restore, rv) : rv;
 }
 
 static void wait_for_end(zk_restore_t *restore)

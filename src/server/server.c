@@ -22,6 +22,7 @@
 enum {
     /* Longest sleep of the loop: the tick needs one event per quarter. */
     PASS_MS_MAX = 1000,
+    RESTORE_PASS_MS = 10,
     /* After a stop: how long connections may take to receive their last bytes. */
     DRAIN_MS_MAX = 5000,
     /* After a stop: how long a member of an ensemble may take to leave its role. */
@@ -108,6 +109,8 @@ static int32_t pass_ms(zk_server_t *server, bool more)
         return 0;
     if (left > reap_ms && !zk_restore_is_freezing(server))
         left = reap_ms;
+    if (left > RESTORE_PASS_MS && zk_restore_is_freezing(server)) /* it may wait for the archive */
+        left = RESTORE_PASS_MS;
     if (left < 0)
         return 0;
     if (server->peers != NULL && left > server->peers_due_ms)

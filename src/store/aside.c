@@ -199,6 +199,8 @@ apr_status_t zk_store_install(zk_store_t *store, int64_t zxid, apr_pool_t *scrat
         rv = decide(store, zxid, scratch, note);
     if (rv == APR_SUCCESS)
         rv = zk_store_finish_install(store, scratch, note);
+    if (rv == APR_SUCCESS)
+        store->last_zxid = zxid;
     zk_store_let_files_go(store);
     return rv;
 }

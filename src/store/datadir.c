@@ -16,6 +16,7 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "store/restored.h"
 
 /* Long.parseLong(text, 16) for values that are not negative. */
 static bool parse_hex(const char *text, size_t length, int64_t *value)
@@ -398,6 +399,8 @@ apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options
         rv = zk_store_marker_set(made, ZK_STORE_NO_VOTE, scratch, note);
     if (rv == APR_SUCCESS && made->separate)
         rv = take_lock(made->log_dir, ".", own, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_store_part_with_old_logs(made, true, scratch, note);
     if (rv != APR_SUCCESS) {
         apr_pool_destroy(own);
         return rv;

@@ -35,6 +35,8 @@
 #define ZK_STORE_TAIL_IN_DOUBT "paddock.unsynced" /* a sync of the log failed */
 #define ZK_STORE_RESTORING "paddock.restoring"    /* holds a number, see restore.c */
 #define ZK_STORE_REPLACING "paddock.replacing"    /* the same: what is here goes first */
+#define ZK_STORE_UNSTARTED "paddock.unstarted"    /* holds a number, see restored.c */
+#define ZK_STORE_RESTORED "paddock.restored"      /* the same */
 
 #define ZK_STORE_KEEP_NAME "paddock.keep"        /* files of another server are here, see keep.c */
 #define ZK_STORE_ARCHIVED_NAME "paddock.archive" /* how far these files are archived */
@@ -65,6 +67,7 @@ struct zk_store {
     int64_t kept_until_ms; /* 0: all may be purged */
     _Atomic(int64_t) protected_zxid; /* data files from this one on are not purged */
     atomic_llong log_bytes_synced; /* since the store was opened; for the pace of snapshots */
+    int64_t last_zxid; /* loaded, installed or appended last, for the header of the next log; 0: not known */
     apr_pool_t *pool;
 };
 

@@ -73,6 +73,12 @@ apr_status_t zk_store_held_zxid(const zk_store_t *store, int64_t *zxid, apr_pool
         *zxid = logs[logs_count - 1].zxid;
         rv = read_log(store, logs[logs_count - 1].path, zxid, scratch, note);
     }
+    if (rv == APR_SUCCESS && logs_count > 1) { /* the last one may only repeat a part of it */
+        int64_t earlier = logs[logs_count - 2].zxid;
+
+        (void)read_log(store, logs[logs_count - 2].path, &earlier, scratch, NULL);
+        *zxid = earlier > *zxid ? earlier : *zxid;
+    }
     if (snapshots_count > 0 && snapshots[snapshots_count - 1].zxid > *zxid)
         *zxid = snapshots[snapshots_count - 1].zxid;
     return rv;

@@ -2,10 +2,7 @@
  *
  * It is usable only without a gap: it begins with the last record of the learner, or, if the
  * learner has no record of an epoch yet, with a record older than that epoch or with the very first
- * one; and each record follows the one before.  Logs of another history are not read, because
- * zk_store_install has put them aside; if a crash prevented that, a snapshot shows it, whose zxid
- * is between the last old record and the first new one.  A snapshot that this server took itself has
- * the zxid of a record (ZOOKEEPER-2846).
+ * one; and each record follows the one before (continuity.h, ZOOKEEPER-2846).
  *
  * Records after the last sync may be incomplete; they end the part.
  *
@@ -14,24 +11,17 @@
 
 #include <inttypes.h>
 
-#include "store/recover.h"
-#include "store/txnlog_read.h"
+#include "store/continuity.h"
 
 typedef struct part {
     int64_t after;
-    int64_t seen;  /* zxid of the record before; -1: none */
-    bool anchored; /* the next record is known to follow the learner's last one */
+    int64_t seen;  /* zxid of the highest record so far; -1: none */
+    bool anchored; /* the learner's last record is in this log, or it has none of its epoch */
     bool ended;    /* the caller has ended the read */
-    const zk_data_file_t *snapshots;
-    size_t snapshots_count;
+    zk_snapshot_list_t snapshots;
     bool (*record)(void *baton, int64_t zxid, zk_str_t payload);
     void *baton;
 } part_t;
-
-static bool follows(int64_t before, int64_t zxid)
-{
-    return zxid == before + 1 || (zxid >> 32 > before >> 32 && (zxid & INT64_C(0xffffffff)) == 1);
-}
 
 /* Is AFTER the beginning of an epoch, before its first record? */
 static bool is_epoch_start(int64_t after)
@@ -39,37 +29,22 @@ static bool is_epoch_start(int64_t after)
     return (after & INT64_C(0xffffffff)) == 0;
 }
 
-/* Has a snapshot replaced the history up to BEFORE, and is ZXID of the new history?  Not relevant
- * if the learner already has everything in the snapshot. */
-static bool is_replaced(const part_t *part, int64_t before, int64_t zxid)
-{
-    int64_t above = before > part->after ? before : part->after;
-    size_t i;
-
-    for (i = 0; zxid != before + 1 && i < part->snapshots_count; i++)
-        if (part->snapshots[i].zxid > above && part->snapshots[i].zxid < zxid)
-            return true;
-    return false;
-}
-
 /* Add one record; false when the part is not usable. */
-static bool take(part_t *part, const zk_txnlog_item_t *item)
+static bool take(part_t *part, const zk_txnlog_item_t *item, apr_pool_t *scratch)
 {
     int64_t before = part->seen;
+    const zk_log_link_t link = {before, before > part->after ? before : part->after, item->zxid,
+                                item->named_before};
 
-    if (item->zxid == before)
+    if (item->zxid <= before) /* a Java server has logged it again */
         return true;
     part->seen = item->zxid;
-    if (before != -1 && (!follows(before, item->zxid) || is_replaced(part, before, item->zxid)))
-        return false;
     if (item->zxid <= part->after) {
         part->anchored = item->zxid == part->after || is_epoch_start(part->after);
         return true;
     }
-    if (!part->anchored && is_epoch_start(part->after))
-        part->anchored = item->zxid == part->after + 1 ||
-                         (part->after == 0 && zk_store_is_first_zxid(item->zxid));
-    if (!part->anchored)
+    part->anchored = part->anchored || is_epoch_start(part->after);
+    if (!part->anchored || !zk_log_leads_on(&link, &part->snapshots, scratch))
         return false;
     part->ended = !part->record(part->baton, item->zxid, item->payload);
     return true;
@@ -90,7 +65,7 @@ static apr_status_t read_file(zk_store_t *store, part_t *part, const char *path,
         rv = zk_txnlog_next(reader, &item, note);
         if (rv != APR_SUCCESS || item.find == ZK_TXNLOG_END || item.find == ZK_TXNLOG_PARTIAL)
             break;
-        *usable = item.find == ZK_TXNLOG_RECORD && take(part, &item);
+        *usable = item.find == ZK_TXNLOG_RECORD && take(part, &item, scratch);
     }
     zk_txnlog_reader_close(reader);
     return rv;
@@ -109,7 +84,7 @@ apr_status_t zk_store_read_log(zk_store_t *store, int64_t zxid,
     apr_status_t rv = zk_data_files_list(&files, &count, store->log_dir, "log", scratch, note);
 
     if (rv == APR_SUCCESS)
-        rv = zk_data_files_list(&part.snapshots, &part.snapshots_count, store->snapshot_dir,
+        rv = zk_data_files_list(&part.snapshots.files, &part.snapshots.count, store->snapshot_dir,
                                 "snapshot", scratch, note);
     for (i = 0; i < count; i++)
         if (files[i].zxid <= zxid && (i == 0 || files[i].zxid != files[i - 1].zxid))

@@ -5,21 +5,8 @@
 #ifndef ZK_STORE_LOG_RANGE_H
 #define ZK_STORE_LOG_RANGE_H
 
+#include "store/log_marks.h"
 #include "store/store.h"
-
-enum { ZK_LOG_MARKS_MAX = 256 };
-
-/* Where the record of ZXID begins. */
-typedef struct zk_log_mark {
-    int64_t file_zxid; /* in the name of its file; 0: no mark */
-    int64_t zxid;
-    int64_t offset;
-} zk_log_mark_t;
-
-typedef struct zk_log_marks {
-    zk_log_mark_t items[ZK_LOG_MARKS_MAX]; /* the oldest is replaced */
-    size_t next;
-} zk_log_marks_t;
 
 typedef struct zk_log_range {
     int64_t after_zxid;

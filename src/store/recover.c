@@ -14,17 +14,13 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "store/continuity.h"
 #include "store/datadir.h"
 #include "store/replay.h"
 #include "store/snapshot_read.h"
 
 /* Snapshots that are tried, as upstream. */
 #define CANDIDATES_MAX 100
-
-bool zk_store_is_first_zxid(int64_t zxid)
-{
-    return zxid == 1 || zxid == INT64_C(0x100000001);
-}
 
 apr_status_t zk_store_cut_file(zk_store_t *store, const char *path, int64_t bytes,
                                apr_pool_t *scratch, zk_note_t *note)
@@ -277,6 +273,7 @@ static apr_status_t load(zk_store_t *store, const zk_store_sink_t *sink, bool re
 
     memset(loaded, 0, sizeof(*loaded));
     replay.recent = apr_palloc(scratch, ZK_STORE_GROUP_RECORDS_MAX * sizeof(*replay.recent));
+    replay.known = apr_palloc(scratch, ZK_REPLAY_KNOWN_MAX * sizeof(*replay.known));
     rv = store->aside == NULL ? take_install(&replay) : APR_SUCCESS;
     if (rv == APR_SUCCESS)
         rv = load_newest(&replay, &found);
@@ -300,6 +297,8 @@ static apr_status_t load(zk_store_t *store, const zk_store_sink_t *sink, bool re
                                   note);
     if (rv == APR_SUCCESS && !found && loaded->txns_count == 0)
         loaded->fresh = true;
+    if (repair)
+        store->last_zxid = rv == APR_SUCCESS && loaded->last_zxid > 0 ? loaded->last_zxid : 0;
     return rv;
 }
 

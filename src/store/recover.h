@@ -14,7 +14,4 @@ apr_status_t zk_store_rehearse(zk_store_t *store, const zk_store_sink_t *sink,
 apr_status_t zk_store_cut_file(zk_store_t *store, const char *path, int64_t bytes,
                                apr_pool_t *scratch, zk_note_t *note);
 
-/* Is ZXID that of the very first transaction: 1, or in an ensemble counter 1 of epoch 1? */
-bool zk_store_is_first_zxid(int64_t zxid);
-
 #endif

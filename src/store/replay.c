@@ -5,6 +5,10 @@
  * is corruption, and a server that continued would lose acknowledged writes; so it refuses to
  * start, reports the place, and changes no file.
  *
+ * A Java follower whose synchronisation fails logs the same transactions again: 1 2 1 2 3.  They are
+ * skipped.  The last ones that repeat are compared with the first copies, because logs of two
+ * histories overlap in the same way.
+ *
  * Rules for each kind of damage: docs/developing/storage-format.md, "Damage".
  *
  * Facts: FileTxnLog.java (FileTxnIterator). */
@@ -18,22 +22,12 @@
 #include "base/bytes.h"
 #include "base/log.h"
 #include "checksum/checksum.h"
+#include "store/continuity.h"
 #include "store/recover.h"
 #include "store/txnlog_read.h"
 
 /* Of the end of a log that is looked at: longer than nearly all records. */
 #define END_BYTES ((size_t)2 * 1024 * 1024)
-
-static int64_t epoch_of(int64_t zxid)
-{
-    return (int64_t)((uint64_t)zxid >> 32);
-}
-
-static bool follows(int64_t before, int64_t zxid)
-{
-    return zxid == before + 1 ||
-           (epoch_of(zxid) > epoch_of(before) && (zxid & INT64_C(0xffffffff)) == 1);
-}
 
 /* Refuse the load with a note: where, what, and which command helps. */
 static apr_status_t refuse(zk_replay_t *replay, const char *path, int64_t offset, int64_t zxid,
@@ -77,20 +71,70 @@ static apr_status_t check_stop(zk_replay_t *replay)
     return rv;
 }
 
+/* Of the header only: a Java server may log a transaction once with its digest, and once without. */
+static zk_replay_known_t known_of(const zk_txnlog_item_t *item)
+{
+    const zk_txn_header_t *header = &item->txn.header;
+    uint64_t request = (uint64_t)(uint32_t)header->cxid << 32 | (uint32_t)header->type;
+
+    return (zk_replay_known_t){item->zxid,
+                               ((uint64_t)header->time * 31 + (uint64_t)header->client_id) * 31 + request};
+}
+
+/* Is ITEM, which is not above the highest record so far, a copy of an earlier one? */
+static bool is_repeated(const zk_replay_t *replay, const zk_txnlog_item_t *item)
+{
+    int64_t oldest =
+        replay->known_count > ZK_REPLAY_KNOWN_MAX ? replay->known_count - ZK_REPLAY_KNOWN_MAX : 0;
+    int64_t low = oldest;
+    int64_t high = replay->known_count;
+
+    if (item->zxid <= replay->loaded->snapshot_zxid)
+        return true;
+    while (low < high) {
+        int64_t middle = low + (high - low) / 2;
+        const zk_replay_known_t *known = &replay->known[middle % ZK_REPLAY_KNOWN_MAX];
+
+        if (known->zxid == item->zxid)
+            return known->mark == known_of(item).mark;
+        if (known->zxid < item->zxid)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return oldest > 0 && low == oldest; /* too long ago to compare */
+}
+
+/* Of the snapshots above the loaded one only a damaged one shows a break: no server goes on from an unfinished one. */
+static bool leads_on(const zk_replay_t *replay, const zk_log_link_t *link)
+{
+    static const zk_snapshot_list_t none = {NULL, 0};
+
+    return replay->damaged_zxid >= 0 ? zk_store_leads_on(replay->store, link, replay->scratch)
+                                     : zk_log_leads_on(link, &none, replay->scratch);
+}
+
 static apr_status_t check_order(zk_replay_t *replay, const char *path, const zk_txnlog_item_t *item)
 {
     int64_t before = replay->loaded->last_zxid;
+    const zk_log_link_t link = {before, before, item->zxid, item->named_before};
 
     if (item->zxid < replay->seen_zxid)
         return refuse(replay, path, item->offset, item->zxid,
-                      "its zxid is lower than the one before");
+                      "its zxid is lower than the one before, and it repeats no earlier record");
     if (item->zxid > ZK_ZXID_MAX)
         return refuse(replay, path, item->offset, item->zxid, "the zxid is out of range");
     if (item->zxid <= replay->loaded->snapshot_zxid || item->zxid == before)
         return APR_SUCCESS;
     if (replay->first_is_free && replay->loaded->txns_count == 0)
         return APR_SUCCESS;
-    if (!follows(before, item->zxid))
+    if (item->zxid != before + 1 && zk_log_may_follow(before, item->zxid)) {
+        apr_status_t rv = check_stop(replay);
+
+        if (rv != APR_SUCCESS)
+            return rv;
+    }
+    if (!leads_on(replay, &link))
         return zk_note(replay->note, ZK_E_CORRUPT,
                        "transactions are missing: after zxid 0x%" PRIx64 " comes 0x%" PRIx64
                        " in log file '%s' at offset %" PRId64
@@ -99,21 +143,23 @@ static apr_status_t check_order(zk_replay_t *replay, const char *path, const zk_
                        (uint64_t)before, (uint64_t)item->zxid, path, item->offset,
                        zk_store_word(replay->store->options.data_dir, replay->scratch),
                        zk_store_word(replay->store->log_parent, replay->scratch));
-    if (item->zxid != before + 1)
-        return check_stop(replay);
     return APR_SUCCESS;
 }
 
 static apr_status_t take_record(zk_replay_t *replay, const char *path, const zk_txnlog_item_t *item)
 {
-    apr_status_t rv = check_order(replay, path, item);
+    bool repeats = item->zxid <= replay->seen_zxid && is_repeated(replay, item);
+    apr_status_t rv = repeats ? APR_SUCCESS : check_order(replay, path, item);
 
     if (rv != APR_SUCCESS)
         return rv;
-    replay->seen_zxid = item->zxid;
-    replay->stopped_in = NULL;
     replay->recent[replay->recent_count++ % ZK_STORE_GROUP_RECORDS_MAX] = item->offset;
     replay->last_end = item->end_offset;
+    if (repeats)
+        return APR_SUCCESS;
+    replay->seen_zxid = item->zxid;
+    replay->stopped_in = NULL;
+    replay->known[replay->known_count++ % ZK_REPLAY_KNOWN_MAX] = known_of(item);
     if (item->zxid <= replay->loaded->snapshot_zxid)
         return APR_SUCCESS;
     if (replay->sink->txn != NULL) {

@@ -4,6 +4,15 @@
 
 #include "store/datadir.h"
 
+/* Records with which a repeated one can be compared. */
+#define ZK_REPLAY_KNOWN_MAX 4096
+
+/* What tells two transactions of the same zxid apart. */
+typedef struct zk_replay_known {
+    int64_t zxid;
+    uint64_t mark;
+} zk_replay_known_t;
+
 typedef struct zk_replay {
     zk_store_t *store;
     const zk_store_sink_t *sink;
@@ -13,7 +22,7 @@ typedef struct zk_replay {
     bool repair;            /* may cut and remove */
     zk_data_file_t install; /* the snapshot that alone is the state while an install is unfinished;
                              * else path NULL */
-    int64_t seen_zxid;      /* of the last record read, applied or not; -1: none */
+    int64_t seen_zxid;      /* of the highest record read, applied or not; -1: none */
     int64_t damaged_zxid;   /* of the newest damaged snapshot that was skipped; -1: none */
     bool first_is_free;     /* any first zxid is accepted */
     const char *stopped_in; /* the file before the current one, and where its records ended */
@@ -22,6 +31,8 @@ typedef struct zk_replay {
     int64_t last_end;
     int64_t *recent; /* a ring of ZK_STORE_GROUP_RECORDS_MAX offsets */
     int64_t recent_count;
+    zk_replay_known_t *known; /* a ring of the last ZK_REPLAY_KNOWN_MAX records, ascending */
+    int64_t known_count;
 } zk_replay_t;
 
 /* Pass the records above REPLAY's snapshot to its sink.  Of several files with the same zxid only

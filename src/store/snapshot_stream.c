@@ -21,6 +21,8 @@
 /* Writers make far smaller blocks than this; a larger size in a file is damage. */
 #define SNAPPY_CLAIM_BYTES_MAX ((uint32_t)64 << 20)
 
+enum { MEMBERS_MAX = 32 };
+
 /* ---- raw input ---- */
 
 struct zk_snapshot_stream {
@@ -35,6 +37,8 @@ struct zk_snapshot_stream {
     bool zip_open;
     bool zip_inside; /* inside a gzip member */
     bool zip_any;    /* at least one member was read completely */
+    zk_gzip_member_t members[MEMBERS_MAX]; /* a ring of the latest ones */
+    size_t member;                         /* the one that is being read */
     uint8_t *packed; /* one snappy block */
     size_t packed_capacity;
     uint8_t *block; /* the same block unpacked */
@@ -120,6 +124,45 @@ static apr_status_t fill_gzip(zk_snapshot_stream_t *stream, bool *end, zk_note_t
     return rv;
 }
 
+static void end_member(zk_snapshot_stream_t *stream)
+{
+    zk_gzip_member_t next = stream->members[stream->member];
+
+    next.packed += (int64_t)stream->zip.total_in;
+    next.plain += (int64_t)stream->zip.total_out;
+    stream->member = (stream->member + 1) % MEMBERS_MAX;
+    stream->members[stream->member] = next;
+    stream->zip_inside = false;
+    stream->zip_any = true;
+    inflateReset(&stream->zip);
+}
+
+zk_gzip_member_t zk_snapshot_stream_member(const zk_snapshot_stream_t *stream, int64_t plain)
+{
+    size_t i;
+
+    for (i = 0; i < MEMBERS_MAX; i++) {
+        const zk_gzip_member_t *member = &stream->members[(stream->member + MEMBERS_MAX - i) % MEMBERS_MAX];
+
+        if (member->plain <= plain)
+            return *member;
+    }
+    return (zk_gzip_member_t){0, 0};
+}
+
+apr_status_t zk_snapshot_stream_go_to(zk_snapshot_stream_t *stream, const zk_gzip_member_t *member)
+{
+    apr_off_t offset = (apr_off_t)member->packed;
+
+    ZK_ASSERT(stream->zip_open && stream->file != NULL && stream->ahead == NULL);
+    inflateReset(&stream->zip);
+    stream->zip.avail_in = 0;
+    stream->zip_inside = stream->zip_any = false;
+    memset(stream->members, 0, sizeof(stream->members));
+    stream->members[stream->member] = *member;
+    return apr_file_seek(stream->file, APR_SET, &offset);
+}
+
 static apr_status_t read_gzip(zk_snapshot_stream_t *stream, void *to, size_t size, size_t *got,
                               zk_note_t *note)
 {
@@ -141,9 +184,7 @@ static apr_status_t read_gzip(zk_snapshot_stream_t *stream, void *to, size_t siz
         stream->zip_inside = true;
         result = inflate(&stream->zip, Z_NO_FLUSH);
         if (result == Z_STREAM_END) {
-            stream->zip_inside = false;
-            stream->zip_any = true;
-            inflateReset(&stream->zip);
+            end_member(stream);
         } else if (result != Z_OK && result != Z_BUF_ERROR) {
             return zk_note(note, ZK_E_CORRUPT, "'%s' is not valid gzip: %s", stream->path,
                            stream->zip.msg != NULL ? stream->zip.msg : "damaged");

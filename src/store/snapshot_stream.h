@@ -33,6 +33,18 @@ apr_status_t zk_snapshot_stream_open_memory(zk_snapshot_stream_t **stream, const
                                             size_t size, zk_compression_t compression,
                                             apr_pool_t *pool, zk_note_t *note);
 
+/* Where a gzip member begins, from which a file can be unpacked without what is before. */
+typedef struct zk_gzip_member {
+    int64_t packed; /* offset in the file */
+    int64_t plain;  /* and in its content */
+} zk_gzip_member_t;
+
+/* The last member that begins at or before byte PLAIN of the content, of those read lately; else the first. */
+zk_gzip_member_t zk_snapshot_stream_member(const zk_snapshot_stream_t *stream, int64_t plain);
+
+/* Go on at MEMBER, in a gzip file that zk_snapshot_stream_open has opened. */
+apr_status_t zk_snapshot_stream_go_to(zk_snapshot_stream_t *stream, const zk_gzip_member_t *member);
+
 /* Fill TO with up to SIZE uncompressed bytes; *GOT 0 is the end.  ZK_E_CORRUPT for damage, APR_EOF
  * where the file ends inside a block. */
 apr_status_t zk_snapshot_stream_read(zk_snapshot_stream_t *stream, void *to, size_t size,

@@ -18,6 +18,7 @@
 #include <apr_strings.h>
 
 #include "base/log.h"
+#include "store/continuity.h"
 #include "store/recover.h"
 #include "store/snapshot_read.h"
 #include "store/txnlog_read.h"
@@ -58,10 +59,11 @@ static bool snapshot_stays(const zk_data_file_t *file, int64_t zxid, apr_pool_t 
 
 /* ---- where to cut ---- */
 
-/* Find the offset in FILE after the last record that is not above ZXID; *LAST receives that
- * record's zxid. */
+/* Find the offset in FILE after the last record that is not above ZXID; *FOUND is what stands
+ * there. */
 static apr_status_t find_cut(const zk_store_t *store, const zk_data_file_t *file, int64_t zxid,
-                             int64_t *cut, bool *anything, apr_pool_t *scratch, zk_note_t *note)
+                             int64_t *cut, zk_txnlog_find_t *found, apr_pool_t *scratch,
+                             zk_note_t *note)
 {
     zk_txnlog_reader_t *reader;
     zk_txnlog_item_t item;
@@ -69,7 +71,7 @@ static apr_status_t find_cut(const zk_store_t *store, const zk_data_file_t *file
     int64_t last = -1;
     apr_status_t rv;
 
-    *anything = false;
+    *found = ZK_TXNLOG_END;
     rv = zk_txnlog_reader_open(&reader, file->path, store->options.record_bytes_max, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;
@@ -78,7 +80,7 @@ static apr_status_t find_cut(const zk_store_t *store, const zk_data_file_t *file
         *cut = item.offset;
         if (rv != APR_SUCCESS || item.find != ZK_TXNLOG_RECORD || item.zxid > zxid)
             break;
-        last = item.zxid;
+        last = item.zxid > last ? item.zxid : last;
     }
     /* Records after damage cannot be read; they must not be cut off if they could be ones to
      * keep. */
@@ -93,7 +95,7 @@ static apr_status_t find_cut(const zk_store_t *store, const zk_data_file_t *file
                        "log file '%s' is damaged at offset %" PRId64
                        ", before the place to truncate it; look at it with 'zktool txnlog %s'",
                        file->path, item.offset, zk_store_word(file->path, scratch));
-    *anything = item.find != ZK_TXNLOG_END;
+    *found = item.find;
     return APR_SUCCESS;
 }
 
@@ -127,6 +129,25 @@ static size_t count_staying(const zk_data_file_t *files, size_t count, int64_t z
     return count;
 }
 
+/* A Java server that has logged transactions again may have later ones than ZXID in the COUNT LOGS before the one that
+ * was cut, too. */
+static apr_status_t cut_overlap(zk_store_t *store, const zk_data_file_t *logs, size_t count,
+                                int64_t zxid, apr_pool_t *scratch, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+
+    for (; rv == APR_SUCCESS && count > 0; count--) {
+        zk_txnlog_find_t found;
+        int64_t cut;
+
+        if (find_cut(store, &logs[count - 1], zxid, &cut, &found, scratch, NULL) != APR_SUCCESS ||
+            found != ZK_TXNLOG_RECORD)
+            break;
+        rv = zk_store_cut_file(store, logs[count - 1].path, cut, scratch, note);
+    }
+    return rv;
+}
+
 static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *scratch,
                                    zk_note_t *note)
 {
@@ -138,7 +159,7 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
     size_t i;
     int64_t cut = 0;
     size_t kept; /* logs that begin at ZXID or before */
-    bool must_cut = false;
+    zk_txnlog_find_t found = ZK_TXNLOG_END;
     apr_status_t rv;
 
     rv = zk_data_files_list(&snapshots, &snapshots_count, store->snapshot_dir, "snapshot", scratch,
@@ -155,7 +176,7 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
                        "no snapshot in '%s' is old enough to truncate to zxid 0x%" PRIx64,
                        store->snapshot_dir, (uint64_t)zxid);
     if (kept > 0)
-        rv = find_cut(store, &logs[kept - 1], zxid, &cut, &must_cut, scratch, note);
+        rv = find_cut(store, &logs[kept - 1], zxid, &cut, &found, scratch, note);
     if (rv == ZK_E_CORRUPT && staying > 0 && snapshots[staying - 1].zxid == zxid) {
         kept--; /* a good snapshot of just this zxid needs no log */
         rv = APR_SUCCESS;
@@ -168,8 +189,10 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
         rv = remove_file(store, logs[i - 1].path, scratch, note);
     if (rv == APR_SUCCESS && kept < logs_count)
         rv = sync_dir(store, store->log_dir, note);
-    if (rv == APR_SUCCESS && must_cut)
+    if (rv == APR_SUCCESS && found != ZK_TXNLOG_END)
         rv = zk_store_cut_file(store, logs[kept - 1].path, cut, scratch, note);
+    if (rv == APR_SUCCESS && kept > 0)
+        rv = cut_overlap(store, logs, kept - 1, zxid, scratch, note);
     return rv;
 }
 
@@ -179,6 +202,7 @@ apr_status_t zk_store_truncate(zk_store_t *store, int64_t zxid, apr_pool_t *scra
     apr_status_t rv;
 
     zk_store_hold_files(store);
+    store->last_zxid = 0; /* the load that follows finds it */
     rv = truncate_files(store, zxid, scratch, note);
     zk_store_let_files_go(store);
     return rv;

@@ -29,6 +29,8 @@
 #include "store/snapshot_stream.h"
 
 #define WINDOW_BYTES ((size_t)1 << 20)
+/* Unpacked at once: a reader may want only a few records. */
+#define UNPACK_BYTES ((size_t)64 << 10)
 /* Bytes of the file in memory during the search for a whole record after a damaged one. */
 #define SEARCH_BYTES ((int64_t)16 << 20)
 #define SEARCH_SUMMED_BYTES_MAX ((int64_t)256 << 20)
@@ -96,12 +98,15 @@ static apr_status_t unpack(zk_txnlog_reader_t *reader, size_t size, zk_note_t *n
     apr_status_t rv = APR_SUCCESS;
 
     while (rv == APR_SUCCESS && got > 0 && reader->end < size) {
+        size_t room;
+
         if (reader->end == reader->capacity) {
             reader->capacity = reader->capacity == 0 ? WINDOW_BYTES : reader->capacity * 2;
             reader->window = zk_realloc(reader->window, reader->capacity);
         }
+        room = reader->capacity - reader->end;
         rv = zk_snapshot_stream_read(reader->packed, reader->window + reader->end,
-                                     reader->capacity - reader->end, &got, note);
+                                     room < UNPACK_BYTES ? room : UNPACK_BYTES, &got, note);
         reader->end += got;
     }
     return rv;
@@ -279,6 +284,34 @@ void zk_txnlog_reader_seek(zk_txnlog_reader_t *reader, int64_t offset)
     reader->start = reader->end = 0;
 }
 
+zk_txnlog_place_t zk_txnlog_reader_place(const zk_txnlog_reader_t *reader, int64_t offset)
+{
+    zk_txnlog_place_t place = {.offset = offset};
+
+    if (reader->packed != NULL)
+        place.member = zk_snapshot_stream_member(reader->packed, offset);
+    return place;
+}
+
+apr_status_t zk_txnlog_reader_go_to(zk_txnlog_reader_t *reader, const zk_txnlog_place_t *place)
+{
+    apr_status_t rv;
+
+    zk_txnlog_reader_seek(reader, reader->packed != NULL ? place->member.plain : place->offset);
+    if (reader->packed == NULL)
+        return APR_SUCCESS;
+    rv = zk_snapshot_stream_go_to(reader->packed, &place->member);
+    while (rv == APR_SUCCESS && reader->base + (int64_t)reader->end < place->offset) {
+        reader->start = reader->end;
+        rv = fill(reader, 1, NULL);
+        if (rv == APR_SUCCESS && reader->end == 0)
+            rv = APR_EOF;
+    }
+    if (rv == APR_SUCCESS)
+        reader->start = (size_t)(place->offset - reader->base);
+    return rv;
+}
+
 static void note_zxid(zk_txnlog_item_t *item, const uint8_t *payload, size_t size)
 {
     item->has_zxid = size >= 20;
@@ -295,6 +328,8 @@ static void judge_whole(zk_txnlog_reader_t *reader, zk_txnlog_item_t *item)
     item->computed = zk_adler32(1, payload, size);
     item->end_offset = item->offset + item->length + ZK_TXNLOG_RECORD_OVERHEAD;
     zk_arena_reset(reader->arena);
+    if (item->offset == ZK_TXNLOG_HEADER_BYTES && reader->dbid > 0 && reader->dbid < item->zxid)
+        item->named_before = reader->dbid;
     item->decoded = zk_txn_decode(&item->txn, payload, size, reader->arena);
     if (item->checksum != (int64_t)item->computed)
         item->find = ZK_TXNLOG_BAD_CHECKSUM;
@@ -333,7 +368,7 @@ static apr_status_t sum_record(zk_txnlog_reader_t *reader, int64_t offset, int32
     return APR_SUCCESS;
 }
 
-apr_status_t zk_txnlog_next(zk_txnlog_reader_t *reader, zk_txnlog_item_t *item, zk_note_t *note)
+static apr_status_t read_item(zk_txnlog_reader_t *reader, zk_txnlog_item_t *item, zk_note_t *note)
 {
     const uint8_t *at;
     size_t have;
@@ -381,6 +416,28 @@ apr_status_t zk_txnlog_next(zk_txnlog_reader_t *reader, zk_txnlog_item_t *item, 
     }
     judge_whole(reader, item);
     return APR_SUCCESS;
+}
+
+/* Records end in a packed file: only the checksums in the rest of it show whether damage is the cause. */
+static apr_status_t check_rest(zk_txnlog_reader_t *reader, zk_note_t *note)
+{
+    uint8_t *block = zk_malloc(UNPACK_BYTES);
+    size_t got = 1;
+    apr_status_t rv = APR_SUCCESS;
+
+    while (rv == APR_SUCCESS && got > 0)
+        rv = zk_snapshot_stream_read(reader->packed, block, UNPACK_BYTES, &got, note);
+    zk_free(block);
+    return rv;
+}
+
+apr_status_t zk_txnlog_next(zk_txnlog_reader_t *reader, zk_txnlog_item_t *item, zk_note_t *note)
+{
+    apr_status_t rv = read_item(reader, item, note);
+
+    if (reader->packed != NULL && rv == APR_SUCCESS && zk_str_is_null(item->payload))
+        return check_rest(reader, note);
+    return rv;
 }
 
 /* ---- bytes after a damaged record ---- */

@@ -13,6 +13,7 @@
 
 #include "base/bytes.h"
 #include "base/status.h"
+#include "store/snapshot_stream.h"
 #include "wire/txn.h"
 
 #define ZK_TXNLOG_MAGIC 0x5a4b4c47u /* "ZKLG" */
@@ -44,6 +45,7 @@ typedef struct zk_txnlog_item {
     uint32_t computed;  /* computed checksum of the payload */
     bool has_zxid;      /* the header's bytes are there, though perhaps damaged */
     int64_t zxid;
+    int64_t named_before; /* of a file's first record: the zxid that its header says came before; else 0 */
     zk_str_t payload;     /* valid until the next call; null if it is incomplete */
     bool decoded;         /* txn is filled (also for a bad checksum, where it happens to decode) */
     zk_txn_decoded_t txn; /* valid until the next call */
@@ -58,7 +60,7 @@ apr_status_t zk_txnlog_reader_open(zk_txnlog_reader_t **reader, const char *path
                                    int64_t record_bytes_max, apr_pool_t *pool, zk_note_t *note);
 
 /* The same for a file of an archive, which is packed with gzip if its name ends in ".gz".  A reader
- * of a packed file only goes forward: zk_txnlog_look_behind and zk_txnlog_reader_seek are not for
+ * of a packed file has no search: zk_txnlog_look_behind and zk_txnlog_reader_seek are not for
  * it, and it refuses every record above RECORD_BYTES_MAX. */
 apr_status_t zk_txnlog_reader_open_packed(zk_txnlog_reader_t **reader, const char *path,
                                           int64_t record_bytes_max, apr_pool_t *pool,
@@ -102,6 +104,16 @@ apr_status_t zk_txnlog_look_behind(zk_txnlog_reader_t *reader, int64_t offset, i
 
 /* Continue reading at OFFSET, where a whole record was found. */
 void zk_txnlog_reader_seek(zk_txnlog_reader_t *reader, int64_t offset);
+
+/* A place that a later reader of the same log finds without reading all that is before, packed or not. */
+typedef struct zk_txnlog_place {
+    int64_t offset;
+    zk_gzip_member_t member; /* of a packed file: the one that has OFFSET, or an earlier one */
+} zk_txnlog_place_t;
+
+/* The place of the record that READER has just read at OFFSET. */
+zk_txnlog_place_t zk_txnlog_reader_place(const zk_txnlog_reader_t *reader, int64_t offset);
+apr_status_t zk_txnlog_reader_go_to(zk_txnlog_reader_t *reader, const zk_txnlog_place_t *place);
 
 /* Size of a file with padding, as upstream pads: before a record at POSITION of a file of SIZE
  * bytes, in steps of STEP

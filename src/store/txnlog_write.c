@@ -317,7 +317,10 @@ static apr_status_t create_file(zk_txnlog_t *log, int64_t zxid, zk_note_t *note)
         return zk_note(note, fail(log, rv), "cannot create log file '%s'", log->path);
     zk_put_u32(header, ZK_TXNLOG_MAGIC);
     zk_put_u32(header + 4, ZK_TXNLOG_VERSION);
-    zk_put_u64(header + 8, 0);
+    /* The dbid, which no ZooKeeper looks at: where an epoch begins, what came before it (continuity.h). */
+    zk_put_u64(header + 8, (zxid & INT64_C(0xffffffff)) == 1 && log->store->last_zxid < zxid
+                               ? (uint64_t)log->store->last_zxid
+                               : 0);
     rv = zk_disk_write(log->file, header, sizeof(header), log->store->faults);
     if (rv != APR_SUCCESS)
         return zk_note(note, fail(log, rv), "cannot write the header of '%s'", log->path);
@@ -361,7 +364,7 @@ apr_status_t zk_txnlog_append(zk_txnlog_t *log, int64_t zxid, const void *payloa
     zk_put_u32(at + 8, (uint32_t)size);
     memcpy(at + 12, payload, size);
     at[12 + size] = ZK_TXNLOG_END_BYTE;
-    log->last_zxid = zxid;
+    log->last_zxid = log->store->last_zxid = zxid;
     log->any = true;
     return zk_buffer_size(&log->buffer) < BUFFER_WRITE_BYTES ? APR_SUCCESS
                                                              : write_buffer(log, note);

@@ -266,7 +266,7 @@ size_t zk_zab_next_payloads(const zk_zab_t *zab, zk_str_t *payloads, size_t coun
 /* Keep the latest proposals after their delivery, which a server alone does not do by itself. */
 void zk_zab_keep_delivered(zk_zab_t *zab);
 /* Call VISIT(BATON, payload) for each proposal delivered after ZXID, oldest first, until it returns false.
- * Returns false, without a call, if not all of them are in memory any more. */
+ * Returns false, without a call, if not all of them are in memory any more, or ZXID is not of this history. */
 bool zk_zab_visit_delivered(const zk_zab_t *zab, int64_t zxid,
                             bool (*visit)(void *baton, const zk_blob_t *payload), void *baton);
 /* The lowest ZXID for which that returns true. */

@@ -15,6 +15,7 @@
 #include "base/plat.h"
 #include "history/save.h"
 #include "store/datadir.h"
+#include "store/restored.h"
 #include "store/snapshot_read.h"
 #include "zktool/history_files.h"
 #include "zktool/text.h"
@@ -237,7 +238,9 @@ static apr_status_t write_data(zk_store_t *store, const char *file, int64_t zxid
 
     if (rv != APR_SUCCESS)
         return rv;
-    rv = zk_past_save(past, store, epoch << 32, path, &bytes, pool, note);
+    rv = zk_store_expect_old_logs(store, pool, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_past_save(past, store, epoch << 32, path, &bytes, pool, note);
     zk_past_close(past);
     if (rv != APR_SUCCESS)
         return rv;

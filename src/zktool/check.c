@@ -17,8 +17,10 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "store/continuity.h"
 #include "store/datadir.h"
 #include "store/recover.h"
+#include "store/restored.h"
 #include "store/snapshot_read.h"
 #include "store/txnlog_read.h"
 #include "zktool/archive_files.h"
@@ -32,6 +34,7 @@ typedef struct check_job {
     zk_store_t *store;
     bool is_archive;
     int64_t last_zxid; /* of the logs so far; 0: none */
+    zk_snapshot_list_t snapshots;
     int findings;
 } check_job_t;
 
@@ -77,6 +80,7 @@ static apr_status_t check_snapshots(check_job_t *job, zk_note_t *note)
 
     if (rv != APR_SUCCESS)
         return rv;
+    job->snapshots = (zk_snapshot_list_t){files, count};
     fprintf(job->tool->out, "snapshots in %s: %zu\n", zk_store_snapshot_dir(job->store), count);
     apr_pool_create(&pool, job->tool->pool);
     for (i = 0; i < count; i++) {
@@ -92,7 +96,9 @@ static apr_status_t check_snapshots(check_job_t *job, zk_note_t *note)
 typedef struct log_sum {
     int64_t count;
     int64_t first_zxid;
-    int64_t last_zxid;
+    int64_t last_zxid; /* the highest */
+    int64_t repeated;  /* records that are not above it */
+    int64_t named;     /* by the header, as what came before */
 } log_sum_t;
 
 static void report_item(check_job_t *job, zk_txnlog_reader_t *reader, const zk_txnlog_item_t *item,
@@ -142,17 +148,10 @@ static void report_item(check_job_t *job, zk_txnlog_reader_t *reader, const zk_t
                                 : ""));
 }
 
-/* Can the record of ZXID be the next one after that of BEFORE, or the same again? */
-static bool follows(int64_t before, int64_t zxid)
-{
-    return zxid == before || zxid == before + 1 ||
-           (zxid >> 32 > before >> 32 && (zxid & INT64_C(0xffffffff)) == 1);
-}
-
 static void check_order(check_job_t *job, const zk_txnlog_item_t *item, const log_sum_t *sum,
                         apr_pool_t *pool)
 {
-    if (sum->count == 0 || follows(sum->last_zxid, item->zxid))
+    if (sum->count == 0 || zk_log_may_follow(sum->last_zxid, item->zxid))
         return;
     found(job, apr_psprintf(pool,
                             "offset %" APR_INT64_T_FMT ": zxid 0x%" APR_UINT64_T_HEX_FMT
@@ -160,13 +159,30 @@ static void check_order(check_job_t *job, const zk_txnlog_item_t *item, const lo
                             item->offset, (uint64_t)item->zxid, (uint64_t)sum->last_zxid));
 }
 
+static void add_record(check_job_t *job, const zk_txnlog_item_t *item, log_sum_t *sum,
+                       apr_pool_t *pool)
+{
+    if (sum->count > 0 && item->zxid <= sum->last_zxid) {
+        sum->repeated++;
+        return;
+    }
+    check_order(job, item, sum, pool);
+    if (sum->count++ == 0) {
+        sum->first_zxid = item->zxid;
+        sum->named = item->named_before;
+    }
+    sum->last_zxid = item->zxid;
+}
+
 /* Check that a log in an archive begins where the one before it has ended. */
 static void check_gap(check_job_t *job, const log_sum_t *sum, apr_pool_t *pool)
 {
+    const zk_log_link_t link = {job->last_zxid, job->last_zxid, sum->first_zxid, sum->named};
+
     if (sum->count == 0)
         return;
     if (job->is_archive && job->last_zxid > 0 && sum->first_zxid > job->last_zxid &&
-        !follows(job->last_zxid, sum->first_zxid))
+        !zk_log_leads_on(&link, &job->snapshots, pool))
         found(job,
               apr_psprintf(pool,
                            "the transactions after 0x%" APR_UINT64_T_HEX_FMT
@@ -181,7 +197,7 @@ static void check_log(check_job_t *job, const zk_data_file_t *file, apr_pool_t *
 {
     zk_txnlog_reader_t *reader = NULL;
     zk_txnlog_item_t item;
-    log_sum_t sum = {0, 0, 0};
+    log_sum_t sum = {.count = 0};
     zk_note_t note = {""};
     bool more = true;
     apr_status_t rv;
@@ -196,12 +212,8 @@ static void check_log(check_job_t *job, const zk_data_file_t *file, apr_pool_t *
         report_item(job, reader, &item, &sum, pool);
         more = item.find == ZK_TXNLOG_RECORD || item.find == ZK_TXNLOG_BAD_CHECKSUM ||
                item.find == ZK_TXNLOG_BAD_BODY;
-        if (item.find != ZK_TXNLOG_RECORD)
-            continue;
-        check_order(job, &item, &sum, pool);
-        if (sum.count++ == 0)
-            sum.first_zxid = item.zxid;
-        sum.last_zxid = item.zxid;
+        if (item.find == ZK_TXNLOG_RECORD)
+            add_record(job, &item, &sum, pool);
     }
     if (rv != APR_SUCCESS) {
         found(job, note.text);
@@ -213,6 +225,8 @@ static void check_log(check_job_t *job, const zk_data_file_t *file, apr_pool_t *
                 (uint64_t)sum.first_zxid, (uint64_t)sum.last_zxid);
     else
         fputs("    no transactions\n", job->tool->out);
+    if (sum.repeated > 0)
+        fprintf(job->tool->out, "    %" PRId64 " more records repeat earlier zxids\n", sum.repeated);
     if (sum.count > 0 && sum.first_zxid != file->zxid)
         found(job, "its name is not the zxid of its first record");
     check_gap(job, &sum, pool);
@@ -305,6 +319,8 @@ static apr_status_t rehearse(check_job_t *job, zk_note_t *note)
     if (rv == APR_SUCCESS && job->store->separate) /* else the log directory was probably just not
                                                     * given */
         rv = zk_store_find_lost_logs(job->store, job->tool->pool, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_store_part_with_old_logs(job->store, false, job->tool->pool, note);
     if (rv == APR_SUCCESS)
         rv = zk_store_rehearse(job->store, &nothing, &loaded, job->tool->pool, note);
     if (rv != APR_SUCCESS)

@@ -173,7 +173,7 @@ static bool lacks_first_log(const zk_history_t *history)
 {
     return history->snapshots_count > 0 && history->logs_count > 0 &&
            history->snapshots[0].zxid < history->logs[0].zxid &&
-           !zk_history_follows(history->snapshots[0].zxid, history->logs[0].zxid);
+           !zk_history_begins_after(history, history->snapshots[0].zxid);
 }
 
 /* Tell what the output may lack: files before the first log that were not read.  Without an archive

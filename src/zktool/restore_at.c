@@ -22,6 +22,7 @@
 #include "base/plat.h"
 #include "history/save.h"
 #include "store/datadir.h"
+#include "store/restored.h"
 #include "zktool/at.h"
 #include "zktool/history_progress.h"
 #include "zktool/history_words.h"
@@ -131,7 +132,9 @@ static apr_status_t write_files(job_t *job, const char *dir, apr_pool_t *pool, z
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot create '%s'", zk_store_snapshot_dir(store));
     plat_copy_restrict(zk_store_snapshot_dir(store), job->source, pool);
-    rv = zk_past_save(job->past, store, job->epoch << 32, &path, &bytes, pool, note);
+    rv = zk_store_expect_old_logs(store, pool, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_past_save(job->past, store, job->epoch << 32, &path, &bytes, pool, note);
     if (rv == APR_SUCCESS)
         rv = zk_epoch_save(store, "acceptedEpoch", job->epoch, pool, note);
     if (rv == APR_SUCCESS)

@@ -18,6 +18,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "store/continuity.h"
 #include "store/txnlog_read.h"
 #include "zktool/text.h"
 #include "zktool/txn_text.h"
@@ -381,12 +382,12 @@ static int dump(txnlog_job_t *job)
 
 static void report_gap(const txnlog_job_t *job, int64_t before, int64_t zxid)
 {
-    if (before < 0 || zxid == before + 1)
+    if (before < 0 || zxid <= before || zk_log_may_follow(before, zxid))
         return;
     if ((before >> 32) == (zxid >> 32))
         fprintf(job->tool->out, "There is intra-epoch gap between %" PRIx64 " and %" PRIx64 "\n",
                 (uint64_t)before, (uint64_t)zxid);
-    else if ((zxid & INT64_C(0xffffffff)) != 1)
+    else
         fprintf(job->tool->out, "There is inter-epoch gap between %" PRIx64 " and %" PRIx64 "\n",
                 (uint64_t)before, (uint64_t)zxid);
 }
@@ -426,7 +427,7 @@ static bool copy_up_to(txnlog_job_t *job, int64_t zxid)
         }
         if (!put_record(job, &item, item.checksum))
             return false;
-        before = item.zxid;
+        before = item.zxid > before ? item.zxid : before;
         job->count++;
     }
 }

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "feed/batch.h"
-#include "store/recover.h"
+#include "store/continuity.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
 

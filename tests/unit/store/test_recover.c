@@ -360,6 +360,10 @@ static void records_lost_before_a_new_epoch_are_noticed(void)
     zk_test_write(fixture_path("log.1"), bytes, size);
     CU_ASSERT_EQUAL(load(), ZK_E_CORRUPT);
     zk_test_write(fixture_path("log.1"), bytes, 16 + RECORD + 40); /* no whole record follows */
+    CU_ASSERT_EQUAL(load(), ZK_E_CORRUPT);
+    bytes = zk_test_read(fixture_path("log.100000001"), &size);
+    memset(bytes + 8, 0, 8); /* the header of a Java server does not name the record before */
+    zk_test_write(fixture_path("log.100000001"), bytes, size);
     CU_ASSERT_EQUAL(load(), APR_SUCCESS);
     CU_ASSERT_EQUAL(result.txns, 3);
 }
@@ -399,10 +403,15 @@ static void an_epoch_that_does_not_begin_at_its_first_zxid_refuses_the_start(voi
 static void decreasing_zxids_refuse_the_start(void)
 {
     zk_store_t *store = fixture_store();
+    zk_txnlog_t *log;
 
     fixture_write_snapshot(store, 0, 1, 0);
     fixture_write_log(store, 1, 5);
-    fixture_write_log(store, 3, 6);
+    CU_ASSERT_EQUAL_FATAL(zk_txnlog_open(&log, store, zk_test_pool()), APR_SUCCESS);
+    fixture_append(log, 6, 6);
+    fixture_append(log, 0x100000001, 0x100000002);
+    zk_txnlog_close(log);
+    fixture_write_log(store, 7, 8);
     CU_ASSERT_EQUAL(load(), ZK_E_CORRUPT);
 }
 
@@ -429,7 +438,7 @@ static void a_record_may_be_repeated(void)
     fixture_append(log, 2, 3);
     apr_pool_destroy(pool);
     CU_ASSERT_EQUAL(load(), APR_SUCCESS);
-    CU_ASSERT_EQUAL(result.txns, 4);
+    CU_ASSERT_EQUAL(result.txns, 3);
 }
 
 /* ---- odd files ---- */
