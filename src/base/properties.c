@@ -356,6 +356,27 @@ apr_array_header_t *zk_properties_last(const apr_array_header_t *properties, apr
 
 /* ---- writing ---- */
 
+size_t zk_properties_line_size(const char *text, size_t size)
+{
+    size_t at = 0;
+    size_t slashes = 0;
+    bool is_comment;
+
+    while (at < size && (text[at] == ' ' || text[at] == '\t' || text[at] == '\f'))
+        at++;
+    is_comment = at < size && (text[at] == '#' || text[at] == '!');
+    while (at < size) {
+        char c = text[at++];
+
+        if (c == '\r' && at < size && text[at] == '\n')
+            at++;
+        if ((c == '\r' || c == '\n') && (is_comment || slashes % 2 == 0))
+            break;
+        slashes = c == '\\' ? slashes + 1 : 0;
+    }
+    return at;
+}
+
 /* Read the character at *TEXT, and advance *TEXT past it; an invalid byte counts as a character. */
 static uint32_t next_character(const unsigned char **text)
 {

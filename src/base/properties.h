@@ -34,6 +34,9 @@ apr_status_t zk_properties_parse(apr_array_header_t **properties, const char *te
 /* PROPERTIES with only the last of equal keys, in file order; an array in POOL. */
 apr_array_header_t *zk_properties_last(const apr_array_header_t *properties, apr_pool_t *pool);
 
+/* The size of the first line of the SIZE bytes of TEXT, with the lines that continue it and its end. */
+size_t zk_properties_line_size(const char *text, size_t size);
+
 /* Escape VALUE, in UTF-8, for writing it after a key: backslashes are doubled, and a character beyond
  * ASCII, which readers of properties take for Latin-1, becomes \u and four hexadecimal digits.  In
  * POOL. */

@@ -369,10 +369,8 @@ static bool is_any_address(const char *host)
            strcmp(host, "0:0:0:0:0:0:0:0") == 0;
 }
 
-/* clientPort of the file and the client part of this server's own line must agree; one of them is
- * enough. */
-static apr_status_t join_client_ports(zk_config_t *config, const zk_member_t *me, const char *name,
-                                      zk_note_t *note)
+apr_status_t zk_config_join_client_ports(zk_config_t *config, const zk_member_t *me,
+                                         const char *name, zk_note_t *note)
 {
     const config_place_t place = zk_config_place(config, name, "clientPort");
 
@@ -385,7 +383,8 @@ static apr_status_t join_client_ports(zk_config_t *config, const zk_member_t *me
             &place, note,
             "client address for this server (id = %" PRId64 ") in static config file is %s:%" PRId32
             " is different from client address found in dynamic file: "
-            "%s:%" PRId32,
+            "%s:%" PRId32 "; remove clientPort and clientPortAddress, and change the part after the "
+            "semicolon of this server's line (in a running ensemble: zkcli reconfig -add)",
             me->sid, config->client_address != NULL ? config->client_address : "0.0.0.0",
             config->client_port, me->client_host, me->client_port);
     config->client_port = me->client_port;
@@ -496,7 +495,7 @@ apr_status_t zk_config_check_ensemble(zk_config_t *config, const char *name, zk_
     if (me == NULL && config->next_servers != NULL) /* it was joining when it ended */
         me = zk_server_list_find(config->next_servers, config->server_id);
     if (me != NULL)
-        rv = join_client_ports(config, me, name, note);
+        rv = zk_config_join_client_ports(config, me, name, note);
     if (rv == APR_SUCCESS)
         settle_role(config, me);
     if (rv != APR_SUCCESS || !config->distributed)

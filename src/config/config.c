@@ -17,6 +17,7 @@
 #include <apr_strings.h>
 
 #include "base/decode.h"
+#include "config/java_options.h"
 
 zk_config_t *zk_config_create(apr_pool_t *pool)
 {
@@ -35,17 +36,19 @@ zk_config_t *zk_config_create(apr_pool_t *pool)
 
 /* ---- properties ---- */
 
-static void define(zk_config_t *config, const char *name, const char *value, int line)
+static void define(zk_config_t *config, const char *name, const char *value, int line,
+                   bool is_final)
 {
-    zk_config_property_t property = {name, apr_pstrdup(config->pool, value), line};
+    zk_config_property_t property = {name, apr_pstrdup(config->pool, value), line, is_final};
     int i;
 
     for (i = 0; i < config->properties->nelts; i++) {
         zk_config_property_t *old = &APR_ARRAY_IDX(config->properties, i, zk_config_property_t);
 
         if (strcmp(old->name, name) == 0) {
-            old->value = property.value;
-            old->line = line;
+            property.name = old->name;
+            if (line > 0 || is_final || !old->is_final)
+                *old = property;
             return;
         }
     }
@@ -55,53 +58,70 @@ static void define(zk_config_t *config, const char *name, const char *value, int
 
 void zk_config_define(zk_config_t *config, const char *name, const char *value)
 {
-    define(config, name, value, 0);
+    define(config, name, value, 0, false);
 }
 
 bool zk_config_define_argument(zk_config_t *config, const char *argument)
 {
-    const char *equals;
+    zk_java_option_t option;
 
-    if (strncmp(argument, "-D", 2) != 0 || argument[2] == '\0' || argument[2] == '=')
+    if (!zk_java_option_parse(&option, argument, config->pool))
         return false;
-    equals = strchr(argument, '=');
-    if (equals == NULL)
-        define(config, argument + 2, "", 0);
-    else
-        define(config, apr_pstrmemdup(config->pool, argument + 2, (size_t)(equals - argument - 2)),
-               equals + 1, 0);
+    zk_config_define(config, option.name, option.value);
     return true;
+}
+
+/* Define the properties among OPTIONS, and name the variables that have some.  Of other options only the names are
+ * told: an agent's may have a password. */
+static void define_options(zk_config_t *config, const apr_array_header_t *options)
+{
+    apr_array_header_t *variables = apr_array_make(config->pool, 2, sizeof(const char *));
+    apr_array_header_t *passed = apr_array_make(config->pool, 8, sizeof(const char *));
+    const char *last = NULL;
+
+    for (int i = 0; i < options->nelts; i++) {
+        const zk_java_option_t *option = &APR_ARRAY_IDX(options, i, zk_java_option_t);
+
+        if (option->name == NULL) {
+            if (option->value[0] == '-')
+                APR_ARRAY_PUSH(passed, const char *) =
+                    apr_pstrmemdup(config->pool, option->value, strcspn(option->value, "="));
+            continue;
+        }
+        define(config, option->name, option->value, 0, option->is_final);
+        if (option->variable != last)
+            APR_ARRAY_PUSH(variables, const char *) = last = option->variable;
+    }
+    if (variables->nelts > 0)
+        zk_config_say(config, ZK_LOG_INFO, "Properties are taken from: %s",
+                      apr_array_pstrcat(config->pool, variables, ' '));
+    if (passed->nelts > 0)
+        zk_config_say(config, ZK_LOG_INFO, "Options for a JVM have no effect: %s",
+                      apr_array_pstrcat(config->pool, passed, ' '));
 }
 
 void zk_config_define_flags(zk_config_t *config, const char *flags)
 {
-    char *rest = apr_pstrdup(config->pool, flags);
-    char *state = NULL;
-    char *word;
-    const char *passed = NULL;
+    apr_array_header_t *options = apr_array_make(config->pool, 8, sizeof(zk_java_option_t));
+    zk_note_t note = {""};
 
-    for (word = apr_strtok(rest, " \t\r\n\f\v", &state); word != NULL;
-         word = apr_strtok(NULL, " \t\r\n\f\v", &state)) {
-        if (zk_config_define_argument(config, word))
-            continue;
-        passed = passed == NULL ? word : apr_pstrcat(config->pool, passed, " ", word, NULL);
-    }
-    if (passed != NULL)
-        zk_config_say(config, ZK_LOG_INFO, "Options for a JVM have no effect: %s", passed);
+    if (zk_java_options_split(options, flags, "options", &note) != APR_SUCCESS)
+        config->bad_options = apr_pstrdup(config->pool, note.text);
+    define_options(config, options);
 }
 
 void zk_config_define_environment(zk_config_t *config)
 {
-    static const char *const flags[] = {"SERVER_JVMFLAGS", "JVMFLAGS"};
+    apr_array_header_t *options = apr_array_make(config->pool, 8, sizeof(zk_java_option_t));
+    zk_note_t note = {""};
     char *value = NULL;
-    size_t i;
 
     if (apr_env_get(&value, "ZOO_DATADIR_AUTOCREATE_DISABLE", config->pool) == APR_SUCCESS &&
         *value != '\0')
         zk_config_define(config, "zookeeper.datadir.autocreate", "false");
-    for (i = 0; i < 2; i++)
-        if (apr_env_get(&value, flags[i], config->pool) == APR_SUCCESS)
-            zk_config_define_flags(config, value);
+    if (zk_java_options_read(options, ZK_JAVA_SERVER, &note) != APR_SUCCESS)
+        config->bad_options = apr_pstrdup(config->pool, note.text);
+    define_options(config, options);
 }
 
 /* ---- keys of the file ---- */
@@ -199,7 +219,7 @@ static apr_status_t apply_entry(zk_config_t *config, const char *name, const zk_
     }
     say_about(config, entry);
     define(config, apr_pstrcat(config->pool, ZK_CONFIG_PROPERTY_PREFIX, entry->key, NULL),
-           entry->value, entry->line);
+           entry->value, entry->line, false);
     return APR_SUCCESS;
 }
 
@@ -217,6 +237,19 @@ static const zk_config_property_t *property_of(const zk_config_t *config, const 
     if (property == NULL && (key->source == CONFIG_EITHER || key->source == CONFIG_DEFINE))
         property = zk_config_property_find(config, key->key);
     return property;
+}
+
+const char *zk_config_text(const zk_config_t *config, const char *key)
+{
+    const config_key_t *row = zk_config_key_find(key);
+    const config_key_t unknown = {.source = CONFIG_PROPERTY, .key = key};
+    const zk_config_property_t *property = property_of(config, row != NULL ? row : &unknown);
+    const char *text = property != NULL ? property->value : NULL;
+
+    for (int i = 0; i < config->entries->nelts && (row == NULL || row->source != CONFIG_DEFINE); i++)
+        if (strcmp(APR_ARRAY_IDX(config->entries, i, zk_property_t).key, key) == 0)
+            text = APR_ARRAY_IDX(config->entries, i, zk_property_t).value;
+    return text != NULL && *text != '\0' ? text : NULL;
 }
 
 /* Set every key of the table that is a property from the list. */
@@ -250,27 +283,41 @@ static apr_status_t apply_properties(zk_config_t *config, const char *name, zk_n
     return APR_SUCCESS;
 }
 
-/* Report properties of the command line and of JVMFLAGS that look like keys, and are none. */
-static void say_unknown_properties(zk_config_t *config)
+/* Report the property NAME of the command line or the environment if it looks like a setting, and is none. */
+static void say_about_property(zk_config_t *config, const char *name)
 {
     static const size_t prefix = sizeof(ZK_CONFIG_PROPERTY_PREFIX) - 1;
-    const char *effective;
+    bool has_prefix = strncmp(name, ZK_CONFIG_PROPERTY_PREFIX, prefix) == 0;
+    const char *bare = has_prefix ? name + prefix : name;
+    const config_key_t *key = zk_config_key_find(bare);
+    const char *effective, *like;
 
-    for (int i = 0; i < config->properties->nelts; i++) {
-        const zk_config_property_t *property =
-            &APR_ARRAY_IDX(config->properties, i, zk_config_property_t);
-        const char *like;
-
-        if (property->line > 0 || strncmp(property->name, ZK_CONFIG_PROPERTY_PREFIX, prefix) != 0 ||
-            zk_config_key_find(property->name + prefix) != NULL ||
-            zk_config_name_find(property->name + prefix, &effective) != CONFIG_NAME_UNKNOWN)
-            continue;
-        like = zk_config_name_like(property->name, config->pool);
+    if (key != NULL) {
+        if (key->source != CONFIG_FILE && key->source != CONFIG_EITHER &&
+            has_prefix == (key->source == CONFIG_DEFINE))
+            zk_config_say(config, ZK_LOG_WARN, "property '%s' has no effect; '%s%s' has", name,
+                          has_prefix ? "" : ZK_CONFIG_PROPERTY_PREFIX, bare);
+    } else if (!has_prefix) {
+        if (strncmp(name, "jdk.tls.", 8) == 0 || strncmp(name, "javax.net.ssl.", 14) == 0 ||
+            strcmp(name, "java.security.properties") == 0)
+            zk_config_say(config, ZK_LOG_WARN,
+                          "property '%s' is for Java's TLS and has no effect: use the keys ssl.*",
+                          name);
+    } else if (zk_config_name_find(bare, &effective) == CONFIG_NAME_UNKNOWN) {
+        like = zk_config_name_like(name, config->pool);
         if (like != NULL && !zk_server_list_is_key(like))
             zk_config_say(config, ZK_LOG_WARN,
-                          "unknown property '%s' has no effect; did you mean '%s%s'?",
-                          property->name, ZK_CONFIG_PROPERTY_PREFIX, like);
+                          "unknown property '%s' has no effect; did you mean '%s%s'?", name,
+                          ZK_CONFIG_PROPERTY_PREFIX, like);
     }
+}
+
+static void say_about_properties(zk_config_t *config)
+{
+    for (int i = 0; i < config->properties->nelts; i++)
+        if (APR_ARRAY_IDX(config->properties, i, zk_config_property_t).line == 0)
+            say_about_property(config,
+                               APR_ARRAY_IDX(config->properties, i, zk_config_property_t).name);
 }
 
 /* With a dynamic file the server list must be in that file, not in zoo.cfg. */
@@ -318,7 +365,7 @@ apr_status_t zk_config_apply_text(zk_config_t *config, const char *name, const c
         if (rv != APR_SUCCESS)
             return rv;
     }
-    say_unknown_properties(config);
+    say_about_properties(config);
     rv = check_separation(config, name, note);
     return rv == APR_SUCCESS ? apply_properties(config, name, note) : rv;
 }
@@ -337,8 +384,10 @@ apr_status_t zk_config_load_text(zk_config_t *config, const char *name, const ch
 
 apr_status_t zk_config_finish(zk_config_t *config, const char *name, zk_note_t *note)
 {
-    apr_status_t rv = zk_config_check_ensemble(config, name, note);
+    apr_status_t rv = zk_config_check_applied(config, name, note);
 
+    if (rv == APR_SUCCESS)
+        rv = zk_config_check_ensemble(config, name, note);
     if (rv == APR_SUCCESS)
         rv = zk_config_check_support(config, name, note);
     if (rv == APR_SUCCESS)

@@ -37,6 +37,7 @@ typedef struct zk_config_property {
     const char *name; /* whole name, such as "zookeeper.snapCount" */
     const char *value;
     int line; /* of zoo.cfg, 0 when it came with -D */
+    bool is_final; /* no -D overrides it */
 } zk_config_property_t;
 
 typedef struct zk_config_message {
@@ -107,6 +108,7 @@ typedef struct zk_config {
     zk_str_t text;                  /* of zoo.cfg as read, secrets included; null without one */
     apr_array_header_t *properties; /* of zk_config_property_t, in order of first appearance */
     apr_array_header_t *entries;    /* of zk_property_t: zoo.cfg as read, each key once */
+    const char *bad_options;        /* why a JVM would refuse those of the environment; NULL: no */
     apr_array_header_t *messages;   /* of zk_config_message_t */
     apr_pool_t *pool;
 } zk_config_t;
@@ -127,8 +129,8 @@ bool zk_config_define_argument(zk_config_t *config, const char *argument);
  * a JVM and are ignored, with one message. */
 void zk_config_define_flags(zk_config_t *config, const char *flags);
 
-/* The same for ZOO_DATADIR_AUTOCREATE_DISABLE, SERVER_JVMFLAGS and JVMFLAGS of the environment;
- * later ones override earlier ones. */
+/* The same for ZOO_DATADIR_AUTOCREATE_DISABLE and the variables of java_options.h.  If a JVM would refuse them, loading
+ * fails. */
 void zk_config_define_environment(zk_config_t *config);
 
 /* ---- afterwards ---- */
@@ -161,6 +163,9 @@ apr_status_t zk_config_load_arguments(zk_config_t *config, int count, const char
 apr_status_t zk_config_default(zk_config_t *config, const char *data_dir, zk_note_t *note);
 
 /* ---- files ---- */
+
+/* The comment before the lines that `zkserver join` has written into a zoo.cfg. */
+#define ZK_CONFIG_JOIN_MARK "# ---- written by `zkserver join`, which replaces it ----"
 
 #define ZK_CONFIG_FILE_BYTES_MAX ((size_t)1 << 20)
 
@@ -224,6 +229,9 @@ const char *const *zk_config_sasl_supers(const zk_config_t *config, apr_pool_t *
 
 /* The value of property NAME (whole name), or NULL. */
 const char *zk_config_property(const zk_config_t *config, const char *name);
+
+/* The text that sets KEY, a name in zoo.cfg, in the file or as a property; NULL if there is none, or it is empty. */
+const char *zk_config_text(const zk_config_t *config, const char *key);
 
 /* May the value of KEY be shown?  KEY is a name in zoo.cfg or a property.  Not if it is a secret, nor if this server
  * does not know KEY. */

@@ -94,7 +94,21 @@ void zk_config_read_next(zk_config_t *config);
 apr_status_t zk_config_read_dynamic(zk_config_t *config, const char *path, const char *text,
                                     size_t size, zk_note_t *note);
 
+/* ---- file.c ---- */
+/* Let relative data directories mean what they mean to a server. */
+void zk_config_place_directories(zk_config_t *config);
+/* Read the list of servers out of config->entries or the dynamic file, and the proposed one. */
+apr_status_t zk_config_read_list(zk_config_t *config, zk_note_t *note);
+apr_status_t zk_config_read_my_id(zk_config_t *config, zk_note_t *note);
+
+/* ---- unapplied.c ---- */
+/* Refuse a protection that is asked for in a way that has no effect. */
+apr_status_t zk_config_check_applied(zk_config_t *config, const char *name, zk_note_t *note);
+
 /* ---- check.c ---- */
+/* Take the port for clients of ME, this server's line.  It and clientPort must agree; one of them is enough. */
+apr_status_t zk_config_join_client_ports(zk_config_t *config, const zk_member_t *me,
+                                         const char *name, zk_note_t *note);
 /* Check restrictions of a single key beyond its type. */
 apr_status_t zk_config_check_entry(const config_key_t *key, const char *value,
                                    const config_place_t *place, zk_note_t *note);

@@ -83,7 +83,7 @@ static apr_status_t set_server_id(zk_config_t *config, const char *path, const c
     return APR_SUCCESS;
 }
 
-static apr_status_t read_my_id(zk_config_t *config, zk_note_t *note)
+apr_status_t zk_config_read_my_id(zk_config_t *config, zk_note_t *note)
 {
     const char *path = apr_pstrcat(config->pool, config->data_dir, "/myid", NULL);
     const char *line = NULL;
@@ -114,6 +114,17 @@ static apr_status_t read_dynamic(zk_config_t *config, zk_note_t *note)
 
     if (rv == APR_SUCCESS)
         rv = zk_config_read_dynamic(config, path, text, size, note);
+    return rv;
+}
+
+apr_status_t zk_config_read_list(zk_config_t *config, zk_note_t *note)
+{
+    apr_status_t rv = config->dynamic_config_file != NULL
+                          ? read_dynamic(config, note)
+                          : zk_config_read_servers(config, config->entries, config->file, note);
+
+    if (rv == APR_SUCCESS)
+        zk_config_read_next(config);
     return rv;
 }
 
@@ -200,7 +211,7 @@ static apr_status_t refuse_missing(const zk_config_t *config, const char *path, 
                             : "copy it to this name, or name it");
 }
 
-static void place_directories(zk_config_t *config)
+void zk_config_place_directories(zk_config_t *config)
 {
     const char *given = config->data_dir;
 
@@ -227,17 +238,13 @@ apr_status_t zk_config_load_file(zk_config_t *config, const char *path, zk_note_
     if (rv == APR_SUCCESS)
         rv = zk_config_apply_text(config, path, text, size, note);
     if (rv == APR_SUCCESS)
-        place_directories(config);
+        zk_config_place_directories(config);
     if (rv == APR_SUCCESS)
         rv = zk_config_check(config, path, note);
-    if (rv == APR_SUCCESS && config->dynamic_config_file != NULL)
-        rv = read_dynamic(config, note);
-    else if (rv == APR_SUCCESS)
-        rv = zk_config_read_servers(config, config->entries, path, note);
     if (rv == APR_SUCCESS)
-        zk_config_read_next(config);
+        rv = zk_config_read_list(config, note);
     if (rv == APR_SUCCESS)
-        rv = read_my_id(config, note);
+        rv = zk_config_read_my_id(config, note);
     if (rv == APR_SUCCESS)
         rv = zk_config_finish(config, path, note);
     if (rv == APR_SUCCESS)

@@ -20,6 +20,7 @@
 #include <apr_strings.h>
 
 #include "base/decode.h"
+#include "base/host.h"
 #include "base/plat.h"
 
 /* Replace PATH by TEXT, which is as private as the file SOURCE. */
@@ -100,18 +101,25 @@ static const char *sort_lines(const zk_server_list_t *list, bool with_version, a
 
 /* ---- zoo.cfg ---- */
 
-/* The size of the first logical line of TEXT: `\` at the end of a line continues it. */
-static size_t measure_line(const char *text, size_t size)
+/* May the lines clientPort and clientPortAddress in the SIZE bytes of TEXT stay beside SELF, the line of this server?
+ * Upstream drops them.  In a file of `join` they stay while they agree with it: a server that leaves and joins again
+ * has nothing else that says where it takes clients. */
+static bool may_keep_port(const char *text, size_t size, const zk_member_t *self, apr_pool_t *pool)
 {
-    size_t at = 0;
-    size_t slashes = 0;
+    zk_config_t *file = zk_config_create(pool);
+    const char *port, *host;
+    int64_t number;
+    zk_note_t note;
 
-    while (at < size && (text[at] != '\n' || slashes % 2 == 1)) {
-        if (text[at] != '\r')
-            slashes = text[at] == '\\' ? slashes + 1 : 0;
-        at++;
-    }
-    return at < size ? at + 1 : at;
+    if (self == NULL || self->client_port < 0)
+        return true;
+    if (strstr(apr_pstrmemdup(pool, text, size), ZK_CONFIG_JOIN_MARK) == NULL ||
+        zk_properties_parse(&file->entries, text, size, pool, &note) != APR_SUCCESS)
+        return false;
+    port = zk_config_text(file, "clientPort");
+    host = zk_config_text(file, "clientPortAddress");
+    return port != NULL && zk_value_parse_int(port, &number, self->client_port, self->client_port) &&
+           (host == NULL || strcmp(zk_host_plain(host, pool), self->client_host) == 0);
 }
 
 /* Does the dynamic file replace the key of LINE? */
@@ -135,8 +143,8 @@ static bool is_replaced(const char *line, size_t size, bool has_client, apr_pool
 }
 
 /* Let the file of CONFIG name the dynamic file PATH instead of listing servers itself. */
-static apr_status_t name_dynamic(const zk_config_t *config, const char *path, bool has_client,
-                                 apr_pool_t *pool, zk_note_t *note)
+static apr_status_t name_dynamic(const zk_config_t *config, const char *path,
+                                 const zk_member_t *self, apr_pool_t *pool, zk_note_t *note)
 {
     zk_buffer_t out = ZK_BUFFER_INIT;
     const char *text;
@@ -146,6 +154,7 @@ static apr_status_t name_dynamic(const zk_config_t *config, const char *path, bo
     size_t size = 0;
     size_t whole_size;
     bool lists_servers = false;
+    bool has_client;
     apr_status_t rv = zk_config_read_whole(config->file, &whole, &size, pool, note);
 
     if (rv != APR_SUCCESS)
@@ -153,8 +162,9 @@ static apr_status_t name_dynamic(const zk_config_t *config, const char *path, bo
     text = whole;
     whole_size = size;
     zk_decode_text(&text, &size, pool);
+    has_client = !may_keep_port(text, size, self, pool);
     while (size > 0) {
-        size_t length = measure_line(text, size);
+        size_t length = zk_properties_line_size(text, size);
 
         if (!is_replaced(text, length, has_client, pool))
             zk_buffer_append(&out, text, length);
@@ -200,9 +210,7 @@ apr_status_t zk_config_save_servers(const zk_config_t *config, const zk_server_l
     path = name_beside(
         config, apr_psprintf(pool, "%" APR_UINT64_T_HEX_FMT, (apr_uint64_t)servers->version), pool);
     rv = write_list(config, path, text, pool, note);
-    return rv == APR_SUCCESS
-               ? name_dynamic(config, path, self != NULL && self->client_port >= 0, pool, note)
-               : rv;
+    return rv == APR_SUCCESS ? name_dynamic(config, path, self, pool, note) : rv;
 }
 
 apr_status_t zk_config_save_next(const zk_config_t *config, const zk_server_list_t *next,

@@ -65,13 +65,10 @@ static bool take_log_level(zk_cli_options_t *options, const char *name, const ch
 /* Read options from the environment; those on the command line override them. */
 static bool take_environment(zk_cli_options_t *options, apr_pool_t *pool, zk_note_t *note)
 {
-    static const char *const flags[] = {"CLIENT_JVMFLAGS", "JVMFLAGS"};
     char *text;
-    int i;
 
-    for (i = 0; i < 2; i++)
-        if (apr_env_get(&text, flags[i], pool) == APR_SUCCESS)
-            zk_cli_read_jvm_flags(&options->properties, text, pool);
+    if (!zk_client_config_read_environment(&options->properties, pool, note))
+        return false;
     if (apr_env_get(&text, "ZKCLI_COMPAT", pool) == APR_SUCCESS &&
         !take_dialect(options, "ZKCLI_COMPAT", text, note))
         return false;
@@ -106,6 +103,26 @@ static bool take_security_option(zk_cli_security_options_t *security, int argc,
     return true;
 }
 
+/* Is the unknown option NAME a misspelt one for TLS, or a property, which is no option? */
+static bool may_protect(const char *name)
+{
+    static const char *const parts[] = {"tls", "ssl", "secure", "client-conf", "java.security."};
+
+    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++)
+        if (strstr(name, parts[i]) != NULL)
+            return true;
+    return false;
+}
+
+static bool refuse_unknown(const char *name, zk_note_t *note)
+{
+    zk_note(note, APR_SUCCESS,
+            "Unknown option: %.*s; it seems to ask for a protection, so nothing is sent. --help "
+            "lists the options; properties belong in CLIENT_JVMFLAGS",
+            (int)strcspn(name, "="), name);
+    return false;
+}
+
 /* Read option ARGV[*AT] and its argument. */
 static bool take_program_option(zk_cli_options_t *options, int argc, const char *const *argv,
                                 int *at, zk_buffer_t *complaints, zk_note_t *note)
@@ -127,7 +144,7 @@ static bool take_program_option(zk_cli_options_t *options, int argc, const char 
         return take_dialect(options, name, take_argument(argc, argv, at, note), note);
     if (strcmp(name, "-log") == 0)
         return take_log_level(options, name, take_argument(argc, argv, at, note), note);
-    if (strcmp(name, "-client-configuration") == 0) {
+    if (strcmp(name, "-client-configuration") == 0 || strcmp(name, "-zk-tls-config-file") == 0) {
         options->configuration = take_argument(argc, argv, at, note);
         return options->configuration != NULL;
     }
@@ -139,6 +156,8 @@ static bool take_program_option(zk_cli_options_t *options, int argc, const char 
         options->no_colour = true;
     else if (strcmp(name, "-h") == 0 || strcmp(name, "--help") == 0)
         options->help = true;
+    else if (may_protect(name))
+        return refuse_unknown(name, note);
     else
         zk_buffer_printf(complaints, "Unknown option: %s\n", name);
     return true;
@@ -160,8 +179,8 @@ bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const
         if (!take_program_option(options, argc, argv, &at, complaints, note))
             return false;
     if (options->configuration != NULL &&
-        !zk_cli_read_configuration(&options->properties, options->configuration, complaints, pool,
-                                   note))
+        !zk_client_config_read_file(&options->properties, options->configuration, complaints, pool,
+                                    note))
         return false;
     options->command.count = argc - at;
     options->command.items = apr_palloc(pool, sizeof(char *) * ((size_t)(argc - at) + 1));

@@ -9,8 +9,8 @@
 #include "base/buffer.h"
 #include "base/log.h"
 #include "base/status.h"
+#include "config/client.h"
 #include "zkcli/arguments.h"
-#include "zkcli/configuration.h"
 #include "zkcli/dialect.h"
 
 /* Options for TLS and SASL; NULL and false where they are not given. */
@@ -31,7 +31,7 @@ typedef struct zk_cli_options {
     bool help;
     bool no_colour;
     const char *configuration; /* a file, or NULL */
-    zk_cli_configuration_t properties;
+    zk_client_config_t properties;
     zk_cli_security_options_t security;
     zk_dialect_t dialect;
     const char *dialect_name;

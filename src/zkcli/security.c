@@ -1,6 +1,4 @@
-/* security.c -- prepares TLS and the login by SASL for all connections of zkcli.
- *
- * Facts: upstream ZKClientConfig.java, ClientX509Util.java, ZooKeeperSaslClient.java, SaslServerPrincipal.java. */
+/* security.c -- prepares TLS and the login by SASL for all connections of zkcli. */
 #include "zkcli/security.h"
 
 #include <stdio.h>
@@ -9,7 +7,6 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
-#include "sasl/credentials.h"
 
 enum { PASSWORD_BYTES_MAX = 1024, LOOK_BYTES = 64 * 1024 };
 
@@ -75,19 +72,6 @@ static bool is_encrypted(const char *path, apr_pool_t *pool)
 
 /* ---- TLS ---- */
 
-/* Fill STORE with the properties zookeeper.ssl.NAME.*. */
-static void take_store(zk_tls_store_t *store, const zk_cli_configuration_t *properties,
-                       const char *name, apr_pool_t *pool)
-{
-    const char *prefix = apr_pstrcat(pool, "zookeeper.ssl.", name, NULL);
-
-    store->path = zk_cli_property(properties, apr_pstrcat(pool, prefix, ".location", NULL));
-    store->type = zk_cli_property(properties, apr_pstrcat(pool, prefix, ".type", NULL));
-    store->password = zk_cli_property(properties, apr_pstrcat(pool, prefix, ".password", NULL));
-    store->password_path =
-        zk_cli_property(properties, apr_pstrcat(pool, prefix, ".passwordPath", NULL));
-}
-
 /* Use file PATH of an option instead of what the properties say. */
 static void take_file(zk_tls_store_t *store, const char *path)
 {
@@ -113,19 +97,10 @@ static void ask_store_password(zk_tls_store_t *store, const char *key_path, apr_
 static bool prepare_tls(zk_tls_t **tls, const zk_cli_options_t *options, apr_pool_t *pool,
                         zk_note_t *note)
 {
-    const zk_cli_configuration_t *properties = &options->properties;
     const zk_cli_security_options_t *given = &options->security;
-    zk_tls_settings_t settings = {
-        .prefix = "zookeeper.ssl.",
-        .client_auth = ZK_TLS_AUTH_NONE,
-        .protocol = zk_cli_property(properties, "zookeeper.ssl.protocol"),
-        .protocols = zk_cli_property(properties, "zookeeper.ssl.enabledProtocols"),
-        .ciphersuites = zk_cli_property(properties, "zookeeper.ssl.ciphersuites"),
-        .crl = zk_cli_property_is_true(properties, "zookeeper.ssl.crl", false),
-        .ocsp = zk_cli_property_is_true(properties, "zookeeper.ssl.ocsp", false)};
+    zk_tls_settings_t settings;
 
-    take_store(&settings.key, properties, "keyStore", pool);
-    take_store(&settings.trust, properties, "trustStore", pool);
+    zk_client_config_tls(&settings, &options->properties, pool);
     if (given->cert != NULL)
         take_file(&settings.key, given->cert);
     if (given->ca != NULL)
@@ -134,9 +109,7 @@ static bool prepare_tls(zk_tls_t **tls, const zk_cli_options_t *options, apr_poo
     if (given->key_password_file != NULL)
         settings.key.password_path = given->key_password_file;
     settings.trusts_system = settings.trust.path == NULL;
-    settings.verifies_server =
-        !given->any_host &&
-        zk_cli_property_is_true(properties, "zookeeper.ssl.hostnameVerification", true);
+    settings.verifies_server = settings.verifies_server && !given->any_host;
     ask_store_password(&settings.key, settings.key_path, pool);
     ask_store_password(&settings.trust, NULL, pool);
     return zk_tls_create(tls, &settings, note) == APR_SUCCESS;
@@ -148,95 +121,18 @@ static bool prepare_tls(zk_tls_t **tls, const zk_cli_options_t *options, apr_poo
 static bool prepare_user(zk_sasl_initiator_t **initiator, const zk_cli_security_options_t *given,
                          apr_pool_t *pool, zk_note_t *note)
 {
-    zk_sasl_initiator_settings_t settings = {.mechanism = ZK_SASL_DIGEST_MD5,
-                                             .service = ZK_SASL_SERVICE,
-                                             .host = ZK_SASL_DIGEST_HOST,
-                                             .user = given->user};
+    const char *password = given->password_file != NULL
+                               ? read_password(given->password_file, pool, note)
+                               : zk_cli_ask_password(given->user, pool);
 
-    if (given->password_file != NULL) {
-        settings.password = read_password(given->password_file, pool, note);
-        if (settings.password == NULL)
-            return false;
-    } else {
-        settings.password = zk_cli_ask_password(given->user, pool);
-    }
-    if (settings.password != NULL)
-        return zk_sasl_initiator_create(initiator, &settings, note) == APR_SUCCESS;
+    if (password != NULL)
+        return zk_client_config_login_as(initiator, given->user, password, note) == APR_SUCCESS;
+    if (given->password_file != NULL)
+        return false;
     zk_note(note, APR_SUCCESS,
             "--user %s needs a password, typed at a terminal or in the file of --password-file",
             given->user);
     return false;
-}
-
-/* The server's Kerberos name: zookeeper.server.principal, or a service at the host that we connect to. */
-static void name_server(zk_sasl_initiator_settings_t *settings,
-                        const zk_cli_configuration_t *properties, apr_pool_t *pool)
-{
-    const char *principal = zk_cli_property(properties, "zookeeper.server.principal");
-    const char *user = zk_cli_property(properties, "zookeeper.sasl.client.username");
-    const char *slash = principal != NULL ? strchr(principal, '/') : NULL;
-
-    settings->service = user != NULL ? user : ZK_SASL_SERVICE;
-    if (slash == NULL)
-        return;
-    settings->service = apr_pstrmemdup(pool, principal, (apr_size_t)(slash - principal));
-    settings->host = apr_pstrmemdup(pool, slash + 1, strcspn(slash + 1, "@"));
-}
-
-static bool use_credentials(zk_sasl_initiator_t **initiator, const zk_sasl_credentials_t *found,
-                            const zk_cli_configuration_t *properties, apr_pool_t *pool,
-                            zk_note_t *note)
-{
-    zk_sasl_initiator_settings_t settings = {.mechanism = found->mechanism,
-                                             .service = ZK_SASL_SERVICE,
-                                             .host = ZK_SASL_DIGEST_HOST,
-                                             .user = found->user,
-                                             .password = zk_secret_reveal(found->password)};
-
-    if (strcmp(found->mechanism, ZK_SASL_GSSAPI) == 0) {
-        settings.host = NULL;
-        settings.user = found->principal;
-        settings.key_table = found->uses_key_table ? found->key_table : NULL;
-        name_server(&settings, properties, pool);
-    } else if (settings.user != NULL && settings.password == NULL) {
-        settings.password = zk_cli_ask_password(settings.user, pool);
-    }
-    return zk_sasl_initiator_create(initiator, &settings, note) == APR_SUCCESS;
-}
-
-static const char *find_property(void *baton, const char *name)
-{
-    return zk_cli_property(baton, name);
-}
-
-/* The client's section of the JAAS file at PATH; NULL with a sentence in NOTE. */
-static const zk_jaas_section_t *find_section(const char *path,
-                                             const zk_cli_configuration_t *properties,
-                                             apr_pool_t *pool, zk_note_t *note)
-{
-    const char *name = zk_cli_property(properties, "zookeeper.sasl.clientconfig");
-    zk_jaas_t *jaas;
-
-    return zk_jaas_read(&jaas, path, find_property, (void *)(uintptr_t)properties, pool, note) ==
-                   APR_SUCCESS
-               ? zk_jaas_find(jaas, name != NULL ? name : "Client", note)
-               : NULL;
-}
-
-/* Log in as the JAAS file at PATH says.  Like ZooKeeper's, this client goes on without a login if it cannot: the
- * variable with the path is often that of a server on the same machine. */
-static void prepare_section(zk_sasl_initiator_t **initiator, const char *path,
-                            const zk_cli_configuration_t *properties, zk_buffer_t *complaints,
-                            apr_pool_t *pool)
-{
-    zk_note_t note = {""};
-    const zk_jaas_section_t *section = find_section(path, properties, pool, &note);
-    zk_sasl_credentials_t credentials;
-
-    if (section == NULL ||
-        zk_sasl_credentials_read(&credentials, section, pool, &note) != APR_SUCCESS ||
-        !use_credentials(initiator, &credentials, properties, pool, &note))
-        zk_buffer_printf(complaints, "note: connecting without a SASL login: %s\n", note.text);
 }
 
 /* ---- both ---- */
@@ -244,20 +140,16 @@ static void prepare_section(zk_sasl_initiator_t **initiator, const char *path,
 bool zk_cli_security_prepare(zk_cli_security_t *security, const zk_cli_options_t *options,
                              zk_buffer_t *complaints, apr_pool_t *pool, zk_note_t *note)
 {
-    const zk_cli_configuration_t *properties = &options->properties;
-    const char *path = zk_cli_property(properties, "java.security.auth.login.config");
+    bool uses_tls = options->security.tls;
 
     *security = (zk_cli_security_t){NULL, NULL};
-    if ((options->security.tls ||
-         zk_cli_property_is_true(properties, "zookeeper.client.secure", false)) &&
-        !prepare_tls(&security->tls, options, pool, note))
+    if (!zk_client_config_check(&options->properties, &uses_tls, complaints, pool, note) ||
+        (uses_tls && !prepare_tls(&security->tls, options, pool, note)))
         return false;
     if (options->security.user != NULL)
         return prepare_user(&security->initiator, &options->security, pool, note);
-    if (path != NULL && path[0] != '\0' &&
-        zk_cli_property_is_true(properties, "zookeeper.sasl.client", true))
-        prepare_section(&security->initiator, path, properties, complaints, pool);
-    return true;
+    return zk_client_config_login(&security->initiator, &options->properties, zk_cli_ask_password,
+                                  complaints, pool, note);
 }
 
 void zk_cli_security_free(zk_cli_security_t *security)

@@ -130,6 +130,7 @@ static const char *line_of(const zk_cluster_member_t *member, apr_pool_t *pool)
     const zk_member_t *self;
     zk_note_t note;
 
+    zk_config_define_environment(config);
     if (zk_config_load_file(config, member->instance->config_file, &note) != APR_SUCCESS)
         return "";
     self = zk_server_list_find(config->servers, config->server_id);

@@ -227,7 +227,10 @@ int zk_cluster_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 
     if (member == NULL || !pass_ports_on(verbs, cluster))
         return ZK_VERB_FAILED;
-    code = stop_member(verbs, words, member->instance);
+    code = zk_service_run(verbs, words, member->instance, zk_verb_check_restart,
+                          zk_verb_check_restart);
+    if (code == ZK_VERB_OK)
+        code = stop_member(verbs, words, member->instance);
     if (code == ZK_VERB_OK)
         code = start_member(verbs, words, member->instance);
     if (code == ZK_VERB_OK)

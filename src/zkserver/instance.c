@@ -5,9 +5,10 @@
  * only if
  *
  *   1. it exists, and
- *   2. its program, if known, is a zkserver or a JVM (a Java server that was started by upstream's
- *      script on the same configuration), and
- *   3. for a zkserver: a process holds the lock of this instance's data directory.
+ *   2. it is a JVM (a Java server that was started by upstream's script on the same configuration), no server of
+ *      ours has the data directory, and none has left that number there, or
+ *   3. it is a zkserver or its program is unknown, as that of another user is, and it holds the lock of this
+ *      instance's data directory.
  *
  * Facts: bin/zkServer.sh, bin/zkEnv.sh. */
 #include "zkserver/instance.h"
@@ -21,7 +22,6 @@
 #include <apr_strings.h>
 #include <apr_user.h>
 
-#include "base/data_place.h"
 #include "base/plat.h"
 #include "base/properties.h"
 #include "config/config.h"
@@ -161,20 +161,6 @@ static const char *find_config_file(const char *config_dir, const char *config, 
 
 /* ---- the file ---- */
 
-apr_array_header_t *zk_instance_read_entries(const char *path, apr_pool_t *pool, zk_note_t *note)
-{
-    apr_array_header_t *entries = apr_array_make(pool, 1, sizeof(zk_property_t));
-    char *text = NULL;
-    size_t size = 0;
-    apr_status_t rv = zk_config_read_whole(path, &text, &size, pool, note);
-
-    if (APR_STATUS_IS_ENOENT(rv) || APR_STATUS_IS_ENOTDIR(rv))
-        zk_note(note, APR_SUCCESS, "%s file is missing", path);
-    if (rv == APR_SUCCESS)
-        rv = zk_properties_parse(&entries, text, size, pool, note);
-    return rv == APR_SUCCESS ? entries : apr_array_make(pool, 1, sizeof(zk_property_t));
-}
-
 const char *zk_instance_entry(const apr_array_header_t *entries, const char *key)
 {
     const char *value = NULL;
@@ -191,14 +177,7 @@ const char *zk_instance_entry(const apr_array_header_t *entries, const char *key
 
 const char *zk_instance_value(const zk_instance_t *instance, const char *key)
 {
-    return zk_instance_entry(instance->entries, key);
-}
-
-static const char *directory_of(const zk_instance_t *instance, const char *key)
-{
-    const char *dir = zk_instance_value(instance, key);
-
-    return dir != NULL ? zk_data_place(dir, instance->pool) : NULL;
+    return zk_config_text(instance->survey.config, key);
 }
 
 zk_instance_t *zk_instance_at(const char *file, apr_pool_t *pool)
@@ -211,9 +190,9 @@ zk_instance_t *zk_instance_at(const char *file, apr_pool_t *pool)
     if (instance->log_dir == NULL)
         instance->log_dir = join(join(program_dir(pool), "..", pool), "logs", pool);
     instance->output_file = find_output_file(instance->log_dir, pool);
-    instance->entries = zk_instance_read_entries(file, pool, &instance->unreadable);
-    instance->data_dir = directory_of(instance, "dataDir");
-    instance->data_log_dir = directory_of(instance, "dataLogDir");
+    (void)zk_config_survey(&instance->survey, file, pool, &instance->unreadable);
+    instance->data_dir = instance->survey.config->data_dir;
+    instance->data_log_dir = instance->survey.config->data_log_dir;
     instance->pid_file = zk_instance_environment("ZOOPIDFILE", pool);
     if (instance->pid_file == NULL)
         instance->pid_file = zk_instance_value(instance, "pidFile");
@@ -302,14 +281,19 @@ bool zk_instance_holds_lock(const char *dir, apr_pool_t *scratch)
     return rv != APR_SUCCESS;
 }
 
+/* The process that has locked the data directory last; 0: unknown. */
+static int64_t last_owner(const zk_instance_t *instance)
+{
+    return zk_store_owner(
+        apr_pstrcat(instance->pool, instance->data_dir, "/" ZK_STORE_VERSION_DIR, NULL),
+        instance->pool);
+}
+
 int64_t zk_instance_owner(const zk_instance_t *instance)
 {
-    apr_pool_t *pool = instance->pool;
-
-    if (instance->data_dir == NULL || !zk_instance_holds_lock(instance->data_dir, pool))
-        return 0;
-    return zk_store_owner(apr_pstrcat(pool, instance->data_dir, "/" ZK_STORE_VERSION_DIR, NULL),
-                          pool);
+    return instance->data_dir != NULL && zk_instance_holds_lock(instance->data_dir, instance->pool)
+               ? last_owner(instance)
+               : 0;
 }
 
 static bool is_named(const char *program, const char *name)
@@ -324,15 +308,21 @@ static bool is_named(const char *program, const char *name)
 static bool is_process_of(const zk_instance_t *instance, int64_t pid)
 {
     const char *program;
+    bool is_java;
+    int64_t last;
 
     if (pid == 0 || !plat_process_alive(pid))
         return false;
     program = plat_process_program(pid, instance->pool);
-    if (program == NULL || is_named(program, "java"))
-        return true;
-    if (!is_named(program, "zkserver"))
+    is_java = program != NULL && is_named(program, "java");
+    if (program != NULL && !is_java && !is_named(program, "zkserver"))
         return false;
-    return instance->data_dir == NULL || zk_instance_holds_lock(instance->data_dir, instance->pool);
+    if (instance->data_dir == NULL)
+        return true;
+    last = last_owner(instance);
+    if (is_java)
+        return last != pid && !zk_instance_holds_lock(instance->data_dir, instance->pool);
+    return (last == 0 || last == pid) && zk_instance_holds_lock(instance->data_dir, instance->pool);
 }
 
 int64_t zk_instance_process(const zk_instance_t *instance, int64_t *stale)

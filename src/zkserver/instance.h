@@ -12,13 +12,13 @@
 #include <apr_tables.h>
 
 #include "base/status.h"
-#include "config/config.h"
+#include "config/survey.h"
 
 typedef struct zk_instance {
     const char *config_file; /* as shown, and as passed to the server */
     const char *log_dir;
     const char *output_file;     /* output of a server in the background */
-    apr_array_header_t *entries; /* of zk_property_t: the file; empty when it cannot be read */
+    zk_config_survey_t survey;   /* of the file; of an empty one when it cannot be read */
     zk_note_t unreadable;        /* the reason, if it cannot be read */
     const char *data_dir;        /* NULL: not in the file */
     const char *data_log_dir;    /* NULL likewise */
@@ -47,16 +47,13 @@ zk_instance_t *zk_instance_at(const char *file, apr_pool_t *pool);
  * name without a directory is in ZOO_LOG_DIR, else beside that file, else in the working directory. */
 const char *zk_instance_audit_file(const char *name, const char *log_file, apr_pool_t *pool);
 
-/* The value of KEY in the file, the last one if there are several; NULL when missing or empty. */
+/* The value that KEY has for the server, as zk_config_text. */
 const char *zk_instance_value(const zk_instance_t *instance, const char *key);
 
 /* The environment variable NAME, NULL when missing or empty. */
 const char *zk_instance_environment(const char *name, apr_pool_t *pool);
 
-/* The entries of properties file PATH, in POOL; empty when it cannot be read, with NOTE filled. */
-apr_array_header_t *zk_instance_read_entries(const char *path, apr_pool_t *pool, zk_note_t *note);
-
-/* The value of KEY among ENTRIES, as zk_instance_value. */
+/* The last value of KEY among ENTRIES, of zk_property_t; NULL when missing or empty. */
 const char *zk_instance_entry(const apr_array_header_t *entries, const char *key);
 
 /* The process of this instance according to its pid file; 0 when there is none.  *STALE (may be

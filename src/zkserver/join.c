@@ -64,8 +64,7 @@ static apr_status_t open_remote(zk_join_t *join, zk_note_t *note)
                        "%s runs alone and takes no other server in. Run `zkserver join --first` on "
                        "its machine, then this command again.",
                        connect);
-    zk_join_tell_waiting(join->verbs, join->remote);
-    return zk_remote_list_open(join->remote, note);
+    return zk_join_open(join->verbs, join->remote, join->instance, join->plan, note);
 }
 
 static bool reach_ensemble(zk_join_t *join)
@@ -108,6 +107,22 @@ static bool prepare(zk_join_t *join)
         return true; /* it has its files */
     return zk_join_write_files(join, zk_join_list_with_self(join, join->remote->servers),
                                zk_remote_list_super_digest(join->remote, join->pool));
+}
+
+/* Warn if this server will give the ensemble's data to clients that the others turn away. */
+static void compare_logins(const zk_join_t *join)
+{
+    zk_config_t *config;
+    zk_note_t note;
+
+    if (join->remote->requires_login &&
+        zk_verb_load(&config, join->verbs, join->words, join->instance, &note) == APR_SUCCESS &&
+        !config->enforce_auth_enabled)
+        (void)zk_join_refuse(join,
+                             "warning: %s serves only clients that log in, and this server will "
+                             "serve everybody: put sessionRequireClientSASLAuth or enforce.auth.* "
+                             "into %s as the others have it, and restart it",
+                             join->plan->connect, join->instance->config_file);
 }
 
 static bool catch_up(const zk_join_t *join)
@@ -246,8 +261,10 @@ static bool run_steps(zk_join_t *join)
     if (!reach_ensemble(join))
         return false;
     is_known = !join->goes_on && find_membership(join);
-    if ((!is_known && !prepare(join)) || !zk_join_start(join) || !catch_up(join) ||
-        !make_follower(join) || !enter_list(join))
+    if (!is_known && !prepare(join))
+        return false;
+    compare_logins(join);
+    if (!zk_join_start(join) || !catch_up(join) || !make_follower(join) || !enter_list(join))
         return false;
     if (!zk_join_await(join, ZK_JOIN_ROLE_MS_MAX))
         return zk_join_refuse(join, "it is in the list, but does not serve; its log is %s",
@@ -264,8 +281,9 @@ static bool run_steps(zk_join_t *join)
 int zk_join(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance,
             const zk_join_plan_t *plan)
 {
+    zk_join_plan_t own = *plan;
     zk_join_t join = {
-        .verbs = verbs, .words = words, .plan = plan, .instance = instance, .pool = verbs->pool};
+        .verbs = verbs, .words = words, .plan = &own, .instance = instance, .pool = verbs->pool};
 
     if (plan->config_file != NULL)
         join.instance = zk_instance_find(words->config_dir, plan->config_file, verbs->pool);

@@ -36,6 +36,12 @@ int zk_leave(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_insta
 
 /* ---- for both ---- */
 
+/* Begin a session with REMOTE and read its list, with a login where the properties of clients name one or the servers
+ * require one.  *PLAN keeps a credential that had to be read for it.  Fills NOTE; ZK_E_UNSUPPORTED without a login that
+ * is accepted. */
+apr_status_t zk_join_open(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_instance_t *instance,
+                          zk_join_plan_t *plan, zk_note_t *note);
+
 /* Get the right to change the list: without a credential, with that of PLAN or of the environment, or
  * with what the user types.  Prints the reason where it fails. */
 bool zk_join_get_right(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_join_plan_t *plan);

@@ -79,7 +79,7 @@ static const char *config_lines(const zk_join_t *join, const char *list_lines, c
     const char *answer =
         join->remote != NULL ? zk_remote_list_ask(join->remote, "conf", join->pool) : NULL;
     const char *client_host = join->self.client_host;
-    bool ran_alone = join->remote == NULL && join->instance->entries->nelts > 0;
+    bool ran_alone = join->remote == NULL && join->instance->survey.config->entries->nelts > 0;
     /* A server that ran alone keeps its tickTime, which is 3000 if its file has none. */
     const char *tick_ms = ran_alone ? "3000" : "2000";
     const char *text =

@@ -59,6 +59,10 @@ bool zk_join_first(zk_join_t *join)
                               join->instance->config_file);
     if (!find_super_digest(join, &digest) || !zk_join_choose_place(join, !was_running))
         return false;
+    if (was_running &&
+        zk_service_run(join->verbs, join->words, join->instance, zk_verb_check_restart,
+                       zk_verb_check_restart) != ZK_VERB_OK)
+        return false;
     if (was_running && zk_service_run(join->verbs, join->words, join->instance, zk_verb_stop,
                                       zk_service_stop) != ZK_VERB_OK)
         return false;

@@ -11,7 +11,7 @@ enum { ZK_JOIN_ROLE_MS_MAX = 15000, ZK_JOIN_POLL_MS = 50 };
 typedef struct zk_join {
     zk_verbs_t *verbs;
     const zk_verb_arguments_t *words;
-    const zk_join_plan_t *plan;
+    zk_join_plan_t *plan;
     const zk_instance_t *instance;
     const char *data_dir;
     zk_remote_list_t *remote;

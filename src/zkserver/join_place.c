@@ -115,7 +115,7 @@ static int32_t choose_client_port(const zk_join_t *join)
  * server's file has only ports for TLS, other machines are not to reach it. */
 static const char *choose_client_host(const zk_join_t *join)
 {
-    const char *given = zk_instance_value(join->instance, "clientPortAddress");
+    const char *given = join->instance->survey.config->client_address;
     bool has_tls = (join->remote != NULL && join->remote->layer != NULL) ||
                    zk_instance_value(join->instance, "secureClientPort") != NULL;
 

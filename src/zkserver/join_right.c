@@ -1,23 +1,121 @@
-/* join_right.c -- gets the right to change the server list of an ensemble. */
+/* join_right.c -- logs in to an ensemble, and gets the right to change its server list.
+ *
+ * The login is that of zkcli, if the environment names one.  Where the servers require one and it does not, these are
+ * tried in turn: the section Client of this server's JAAS file, the superuser's credential by the scheme digest, and
+ * the same by SASL. */
 #include "zkserver/join.h"
+
+#include <string.h>
+#include <apr_strings.h>
 
 #include "zkserver/credential.h"
 
+#define JAAS_FILE "java.security.auth.login.config"
+
+/* Put the credential of its file, of the environment or of the user into PLAN, unless it has one. */
+static apr_status_t find_credential(zk_verbs_t *verbs, zk_join_plan_t *plan, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+
+    if (plan->credential == NULL)
+        rv = zk_credential_find(&plan->credential, plan->auth_file, verbs->pool, note);
+    if (rv == APR_SUCCESS && plan->credential == NULL)
+        plan->credential = zk_credential_ask(verbs, "Password of the ensemble's superuser");
+    return rv;
+}
+
+/* Let the next session of REMOTE have the login that PROPERTIES name, if any. */
+static bool take_login(zk_remote_list_t *remote, const zk_client_config_t *properties,
+                       zk_note_t *note)
+{
+    zk_buffer_t complaints = ZK_BUFFER_INIT; /* a login that is missed is named by the caller */
+    bool is_usable = zk_client_config_login(&remote->initiator, properties, NULL, &complaints,
+                                            remote->pool, note);
+
+    zk_buffer_free(&complaints);
+    return is_usable;
+}
+
+static apr_status_t open_with_credential(zk_remote_list_t *remote, const char *credential,
+                                         zk_note_t *note)
+{
+    const char *colon = strchr(credential, ':');
+    const char *user = apr_pstrmemdup(remote->pool, credential, (size_t)(colon - credential));
+    apr_status_t rv;
+
+    remote->credential = credential;
+    rv = zk_remote_list_open(remote, note);
+    if (rv != ZK_E_CONFIG)
+        return rv;
+    remote->credential = NULL;
+    if (zk_client_config_login_as(&remote->initiator, user, colon + 1, NULL) != APR_SUCCESS)
+        return rv;
+    return zk_remote_list_open(remote, note);
+}
+
+/* Find a login for servers that require one. */
+static apr_status_t open_as_required(zk_verbs_t *verbs, zk_remote_list_t *remote,
+                                     const zk_instance_t *instance, zk_join_plan_t *plan,
+                                     zk_note_t *note)
+{
+    const char *own_file = zk_instance_value(instance, JAAS_FILE);
+    zk_note_t ignored;
+
+    if (own_file != NULL) {
+        zk_client_config_define(&remote->properties, JAAS_FILE, own_file, remote->pool);
+        if (take_login(remote, &remote->properties, &ignored) && remote->initiator != NULL) {
+            apr_status_t rv = zk_remote_list_open(remote, note);
+
+            if (rv != ZK_E_CONFIG)
+                return rv;
+            zk_remote_list_forget_login(remote);
+        }
+    }
+    if (find_credential(verbs, plan, note) != APR_SUCCESS)
+        return ZK_E_USAGE;
+    return plan->credential != NULL ? open_with_credential(remote, plan->credential, note)
+                                    : ZK_E_CONFIG;
+}
+
+apr_status_t zk_join_open(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_instance_t *instance,
+                          zk_join_plan_t *plan, zk_note_t *note)
+{
+    apr_status_t rv;
+
+    zk_join_tell_waiting(verbs, remote);
+    rv = zk_remote_list_open(remote, note); /* tells whether a login is required */
+    if (rv != APR_SUCCESS && rv != ZK_E_CONFIG)
+        return rv;
+    if (!take_login(remote, &remote->properties, note))
+        return ZK_E_UNSUPPORTED;
+    if (remote->initiator != NULL) {
+        zk_remote_list_close(remote);
+        rv = zk_remote_list_open(remote, note);
+    } else if (remote->requires_login) {
+        rv = open_as_required(verbs, remote, instance, plan, note);
+    }
+    if (rv != ZK_E_CONFIG)
+        return rv;
+    return zk_note(note, ZK_E_UNSUPPORTED,
+                   "%s. Name a JAAS file with a section Client that its servers accept, as for "
+                   "zkcli: CLIENT_JVMFLAGS=-D" JAAS_FILE "=FILE",
+                   apr_pstrdup(remote->pool, note->text));
+}
+
 bool zk_join_get_right(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_join_plan_t *plan)
 {
-    const char *credential = plan->credential;
+    zk_join_plan_t own = *plan;
+    const char *credential;
     zk_note_t note = {""};
 
     if (zk_remote_list_may_change(remote))
         return true;
-    if (credential == NULL &&
-        zk_credential_find(&credential, plan->auth_file, verbs->pool, &note) != APR_SUCCESS) {
+    if (find_credential(verbs, &own, &note) != APR_SUCCESS) {
         fprintf(verbs->err, "%s\n", note.text);
         return false;
     }
-    if (credential == NULL)
-        credential = zk_credential_ask(verbs, "Password of the ensemble's superuser");
-    if (credential != NULL) {
+    credential = own.credential;
+    if (credential != NULL && remote->credential == NULL) {
         zk_remote_list_authenticate(remote, credential);
         if (zk_remote_list_may_change(remote))
             return true;

@@ -137,6 +137,7 @@ static int32_t port_of_others(const zk_config_t *config)
 int zk_leave(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance,
              const zk_join_plan_t *plan)
 {
+    zk_join_plan_t own = *plan;
     const char *connect = plan->connect;
     zk_config_t *config = NULL;
     const char *why = read_files(verbs, words, instance, &config);
@@ -153,10 +154,9 @@ int zk_leave(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_insta
         return refuse(verbs, "this is the only server of its ensemble. `zkserver stop` stops it.");
     if (zk_remote_list_find(&remote, connect, instance, verbs->pool, &note) != APR_SUCCESS)
         return refuse(verbs, note.text);
-    zk_join_tell_waiting(verbs, remote);
-    if (zk_remote_list_open(remote, &note) != APR_SUCCESS)
+    if (zk_join_open(verbs, remote, instance, &own, &note) != APR_SUCCESS)
         return refuse(verbs, note.text);
-    code = leave_list(verbs, remote, config->server_id, plan);
+    code = leave_list(verbs, remote, config->server_id, &own);
     if (code != ZK_VERB_OK)
         return code;
     zk_remote_list_close(remote);

@@ -20,6 +20,7 @@
 #include "server/server.h"
 #include "server/stop_request.h"
 #include "zkserver/as_service.h"
+#include "zkserver/bound_port.h"
 #include "zkserver/instance.h"
 #include "zkserver/pid_file.h"
 #include "zkserver/verbs.h"
@@ -96,6 +97,8 @@ static apr_status_t load_config(zk_config_t *config, const char **pid_file, int 
 static struct {
     const char *config_file; /* NULL: no file */
     const char *output;      /* NULL: our output is not a file */
+    int argc;                /* the command line, for its properties */
+    const char *const *argv;
 } reloading;
 
 /* Open the log again, because it may have been renamed, let the server look for changed certificates,
@@ -122,6 +125,8 @@ static void on_reload(void *baton)
         apr_pool_create_ex(&pool, NULL, zk_pool_abort, NULL);
         config = zk_config_create(pool);
         zk_config_define_environment(config);
+        for (int i = 1; i < reloading.argc; i++)
+            (void)zk_config_define_argument(config, reloading.argv[i]);
         if (zk_config_load_file(config, reloading.config_file, &note) == APR_SUCCESS)
             zk_info("Reload: %s is in order; what has changed in it takes effect at the next start",
                     reloading.config_file);
@@ -177,6 +182,9 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
     rv = zk_server_create(&server, config, &code, server_pool, &note);
     if (rv != APR_SUCCESS)
         return give_up(code, rv, &note);
+    if (zk_bound_port_write(config, zk_server_port(server), zk_server_secure_port(server), pool,
+                            &note) != APR_SUCCESS)
+        zk_warn("%s; `status` will not find this server's port", note.text);
     rv = write_pid_file(config, pid_file_needed, pool, &note);
     if (rv != APR_SUCCESS)
         zk_server_stop(server, "no pid file");
@@ -185,6 +193,7 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
     plat_reload_listen(on_reload, NULL);
     code = zk_server_run(server);
     zk_stopper_set_server(&stopper, NULL);
+    zk_bound_port_remove(config, pool);
     apr_pool_destroy(server_pool);
     if (config->pid_file != NULL)
         zk_pid_file_remove(config->pid_file, plat_process_id(), pool);
@@ -211,6 +220,8 @@ static int run_server(int argc, const char *const *argv)
     zk_log_use_journal(plat_service_has_journal());
     if (zk_as_service_log() == NULL)
         zk_log_output_start();
+    reloading.argc = argc;
+    reloading.argv = argv;
     reloading.output = plat_output_path(pool);
     zk_log_name_thread("main");
     plat_stop_listen(on_stop, NULL);

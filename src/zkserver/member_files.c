@@ -12,8 +12,10 @@
 #include "store/datadir.h"
 #include "zkserver/files.h"
 
-/* The first line of the block.  A server that saves a new list keeps comments. */
-static const char mark[] = "# ---- written by `zkserver join`, which replaces it ----";
+/* The first and the last line of the block.  A server that saves a new list keeps comments.  Files of earlier releases
+ * have only the first. */
+static const char mark[] = ZK_CONFIG_JOIN_MARK;
+static const char end_mark[] = "# ---- end of what `zkserver join` wrote ----";
 
 static const char joining[] = "joining";
 
@@ -63,12 +65,13 @@ apr_status_t zk_joiner_save(const zk_joiner_t *joiner, const char *data_dir, apr
 bool zk_joiner_find(zk_joiner_t *joiner, const char *data_dir, apr_pool_t *pool)
 {
     zk_note_t note;
-    apr_array_header_t *entries =
-        zk_instance_read_entries(apr_pstrcat(pool, data_dir, "/", joining, NULL), pool, &note);
+    apr_array_header_t *entries;
     const zk_property_t *entry;
     zk_member_t member;
     int64_t sid;
 
+    (void)zk_config_read_entries(&entries, NULL, apr_pstrcat(pool, data_dir, "/", joining, NULL),
+                                 pool, &note);
     if (entries->nelts == 0)
         return false;
     entry = &APR_ARRAY_IDX(entries, 0, zk_property_t);
@@ -93,73 +96,158 @@ apr_status_t zk_joiner_delete(const char *data_dir, apr_pool_t *scratch, zk_note
 
 /* ---- zoo.cfg ---- */
 
-/* The part of FILE that the user wrote; a heading without one. */
-static apr_status_t read_own_part(const char *file, zk_buffer_t *out, apr_pool_t *scratch,
-                                  zk_note_t *note)
-{
-    const char *text;
-    char *whole = NULL;
-    const char *at;
-    size_t size = 0;
-    apr_status_t rv;
+/* What the user has written before the block, and in or after it. */
+typedef struct own_parts {
+    zk_buffer_t head, tail;
+    bool has_list; /* servers are listed after the block */
+} own_parts_t;
 
-    if (!zk_verb_is_there(file, scratch)) {
-        zk_buffer_printf(out, "# A member of an ensemble; zoo.cfg(5) explains all keys.\n");
-        return APR_SUCCESS;
-    }
-    rv = zk_config_read_whole(file, &whole, &size, scratch, note);
-    if (rv != APR_SUCCESS)
-        return rv;
-    text = whole;
-    zk_decode_text(&text, &size, scratch);
-    text = apr_pstrmemdup(scratch, text, size);
-    at = strstr(text, mark);
-    zk_buffer_append(out, text, at != NULL ? (size_t)(at - text) : size);
-    if (zk_buffer_size(out) > 0 && zk_buffer_bytes(out)[zk_buffer_size(out) - 1] != '\n')
-        zk_buffer_printf(out, "\n");
-    return APR_SUCCESS;
+static apr_array_header_t *parse(const char *text, size_t size, apr_pool_t *pool)
+{
+    apr_array_header_t *entries = NULL;
+
+    if (size == 0 || zk_properties_parse(&entries, text, size, pool, NULL) != APR_SUCCESS)
+        return apr_array_make(pool, 1, sizeof(zk_property_t));
+    return entries;
 }
 
-/* Append the block LINES to OUT, what the user wrote, without the lines that this has with the same
- * value: the server warns of keys that are set twice. */
-static apr_status_t append_block(zk_buffer_t *out, const char *lines, apr_pool_t *scratch,
-                                 zk_note_t *note)
+static const zk_property_t *find_entry(const apr_array_header_t *entries, const char *key)
 {
-    apr_array_header_t *own = NULL;
-    apr_array_header_t *added = NULL;
-    apr_status_t rv = zk_properties_parse(&own, (const char *)zk_buffer_bytes(out),
-                                          zk_buffer_size(out), scratch, note);
-    int i;
+    for (int i = entries->nelts - 1; i >= 0; i--)
+        if (strcmp(APR_ARRAY_IDX(entries, i, zk_property_t).key, key) == 0)
+            return &APR_ARRAY_IDX(entries, i, zk_property_t);
+    return NULL;
+}
 
-    if (rv == APR_SUCCESS)
-        rv = zk_properties_parse(&added, lines, strlen(lines), scratch, note);
-    if (rv != APR_SUCCESS)
-        return rv;
+/* Append the SIZE bytes of TEXT, so that what follows begins a line of its own. */
+static void append_lines(zk_buffer_t *out, const char *text, size_t size)
+{
+    size_t end = size;
+
+    if (size == 0)
+        return;
+    zk_buffer_append(out, text, size);
+    while (end > 0 && size - end < 2 && (text[end - 1] == '\r' || text[end - 1] == '\n'))
+        end--;
+    if (end == size)
+        zk_buffer_printf(out, "\n");
+    if (end > 0 && text[end - 1] == '\\' && (size - end < 2 || text[end] == '\r') &&
+        (end == 1 || text[end - 2] != '\\'))
+        zk_buffer_printf(out, "\n"); /* the line that it continues with */
+}
+
+/* May a later line of the user override KEY of the block?  The other keys make the server a member. */
+static bool is_preference(const char *key)
+{
+    return strcmp(key, "tickTime") == 0 || strcmp(key, "initLimit") == 0 ||
+           strcmp(key, "syncLimit") == 0 ||
+           strcmp(key, "DigestAuthenticationProvider.superDigest") == 0;
+}
+
+/* Sort the SIZE bytes of TEXT, which follow the mark, into PARTS.  Of the old block the list goes, and the first line
+ * of each key that the new block ADDED has; without an end mark it ends with its list.  A later line that would undo
+ * the new block comes before it. */
+static void sort_rest(own_parts_t *parts, const char *text, size_t size,
+                      const apr_array_header_t *added, apr_pool_t *pool)
+{
+    apr_array_header_t *seen = apr_array_make(pool, 16, sizeof(zk_property_t));
+    bool is_past_list = false, is_past_end = false;
+
+    for (size_t length; size > 0; text += length, size -= length) {
+        const apr_array_header_t *entries;
+        const zk_property_t *entry, *ours;
+
+        length = zk_properties_line_size(text, size);
+        if (length >= strlen(end_mark) && memcmp(text, end_mark, strlen(end_mark)) == 0) {
+            is_past_end = true;
+            continue;
+        }
+        entries = parse(text, length, pool);
+        entry = entries->nelts > 0 ? &APR_ARRAY_IDX(entries, 0, zk_property_t) : NULL;
+        ours = entry != NULL ? find_entry(added, entry->key) : NULL;
+        if (entry != NULL && (strcmp(entry->key, "dynamicConfigFile") == 0 ||
+                              (!is_past_end && zk_server_list_is_key(entry->key)))) {
+            is_past_list = true;
+        } else if (ours != NULL && !is_past_end && !is_past_list &&
+                   find_entry(seen, entry->key) == NULL) {
+            APR_ARRAY_PUSH(seen, zk_property_t) = *entry;
+        } else {
+            parts->has_list = parts->has_list || (entry != NULL && zk_server_list_is_key(entry->key));
+            append_lines(ours != NULL && !is_preference(ours->key) &&
+                                 strcmp(ours->value, entry->value) != 0
+                             ? &parts->head
+                             : &parts->tail,
+                         text, length);
+        }
+    }
+}
+
+/* Sort the SIZE bytes of TEXT, a zoo.cfg, into PARTS; false if it has no block. */
+static bool sort_file(own_parts_t *parts, const char *text, size_t size,
+                      const apr_array_header_t *added, apr_pool_t *pool)
+{
+    const char *at;
+
+    zk_decode_text(&text, &size, pool);
+    text = apr_pstrmemdup(pool, text, size);
+    at = strstr(text, mark);
+    append_lines(&parts->head, text, at != NULL ? (size_t)(at - text) : size);
+    if (at == NULL)
+        return false;
+    at += zk_properties_line_size(at, size - (size_t)(at - text));
+    sort_rest(parts, at, size - (size_t)(at - text), added, pool);
+    return true;
+}
+
+static void free_parts(own_parts_t *parts)
+{
+    zk_buffer_free(&parts->head);
+    zk_buffer_free(&parts->tail);
+}
+
+/* Append the block ADDED and the tail to the head of PARTS.  The block has no line that the head has with the same
+ * value, and no key of the tail: the server warns of keys that are set twice. */
+static void append_block(own_parts_t *parts, const apr_array_header_t *added, apr_pool_t *pool)
+{
+    zk_buffer_t *out = &parts->head;
+    const apr_array_header_t *head =
+        parse((const char *)zk_buffer_bytes(out), zk_buffer_size(out), pool);
+    const apr_array_header_t *tail =
+        parse((const char *)zk_buffer_bytes(&parts->tail), zk_buffer_size(&parts->tail), pool);
+
     zk_buffer_printf(out, "%s\n", mark);
-    for (i = 0; i < added->nelts; i++) {
+    for (int i = 0; i < added->nelts; i++) {
         const zk_property_t *line = &APR_ARRAY_IDX(added, i, zk_property_t);
-        const char *value = zk_instance_entry(own, line->key);
+        const char *value = zk_instance_entry(head, line->key);
 
-        if (value == NULL || strcmp(value, line->value) != 0)
+        if ((value == NULL || strcmp(value, line->value) != 0) &&
+            find_entry(tail, line->key) == NULL)
             zk_buffer_printf(out, "%s=%s\n", line->key, line->raw_value);
     }
-    return APR_SUCCESS;
+    zk_buffer_printf(out, "%s\n", end_mark);
+    if (zk_buffer_size(&parts->tail) > 0)
+        zk_buffer_append(out, zk_buffer_bytes(&parts->tail), zk_buffer_size(&parts->tail));
 }
 
 apr_status_t zk_member_write_config(const char *file, const char *lines, apr_pool_t *scratch,
                                     zk_note_t *note)
 {
-    zk_buffer_t out = ZK_BUFFER_INIT;
-    apr_status_t rv = read_own_part(file, &out, scratch, note);
+    const apr_array_header_t *added = parse(lines, strlen(lines), scratch);
+    own_parts_t parts = {ZK_BUFFER_INIT, ZK_BUFFER_INIT, false};
+    zk_str_t text = zk_str("# A member of an ensemble; zoo.cfg(5) explains all keys.\n");
+    apr_array_header_t *entries;
+    apr_status_t rv =
+        zk_verb_is_there(file, scratch)
+            ? zk_config_read_entries(&entries, &text, file, scratch, note)
+            : zk_verb_make_directory(zk_verb_directory_of(file, scratch), scratch, note);
 
-    if (rv == APR_SUCCESS)
-        rv = zk_verb_make_directory(zk_verb_directory_of(file, scratch), scratch, note);
-    if (rv == APR_SUCCESS)
-        rv = append_block(&out, lines, scratch, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_config_replace_file(file, (const char *)zk_buffer_bytes(&out), zk_buffer_size(&out),
-                                    scratch, note);
-    zk_buffer_free(&out);
+    if (rv != APR_SUCCESS)
+        return rv;
+    (void)sort_file(&parts, text.data, zk_str_size(text), added, scratch);
+    append_block(&parts, added, scratch);
+    rv = zk_config_replace_file(file, (const char *)zk_buffer_bytes(&parts.head),
+                                zk_buffer_size(&parts.head), scratch, note);
+    free_parts(&parts);
     return rv;
 }
 
@@ -178,21 +266,22 @@ const char *zk_member_list_lines(const zk_server_list_t *servers, apr_pool_t *po
 
 bool zk_member_has_own_list(const zk_instance_t *instance)
 {
-    char *text = NULL;
-    size_t size = 0;
-    zk_note_t note;
-    int i;
+    const zk_config_t *config = instance->survey.config;
+    apr_pool_t *pool = instance->pool;
+    own_parts_t parts = {ZK_BUFFER_INIT, ZK_BUFFER_INIT, false};
+    bool has_list = false;
 
-    for (i = 0; i < instance->entries->nelts; i++) {
-        const char *key = APR_ARRAY_IDX(instance->entries, i, zk_property_t).key;
+    for (int i = 0; i < config->entries->nelts; i++) {
+        const char *key = APR_ARRAY_IDX(config->entries, i, zk_property_t).key;
 
-        if (strncmp(key, "server.", 7) != 0 && strcmp(key, "dynamicConfigFile") != 0)
-            continue;
-        return zk_config_read_whole(instance->config_file, &text, &size, instance->pool, &note) ==
-                   APR_SUCCESS &&
-               strstr(apr_pstrmemdup(instance->pool, text, size), mark) == NULL;
+        has_list = has_list || strncmp(key, "server.", 7) == 0 ||
+                   strcmp(key, "dynamicConfigFile") == 0;
     }
-    return false;
+    if (has_list &&
+        sort_file(&parts, config->text.data, zk_str_size(config->text), parse("", 0, pool), pool))
+        has_list = parts.has_list;
+    free_parts(&parts);
+    return has_list;
 }
 
 /* ---- data ---- */

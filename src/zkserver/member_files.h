@@ -1,7 +1,7 @@
 /* member_files.h -- writes the files of a server that becomes a member of an ensemble.
  *
- * What the user wrote into zoo.cfg stays.  `join` adds a block after it, and replaces that block
- * when it runs again; its keys win, because the last of equal keys counts.  While a server joins,
+ * What the user wrote into zoo.cfg stays, before, in or after the block that `join` adds.  When it
+ * runs again it replaces its own lines, whose keys win over those before them.  While a server joins,
  * the file `joining` in its data directory has its id, address and role, so that an interrupted
  * `join` goes on. */
 #ifndef ZK_ZKSERVER_MEMBER_FILES_H

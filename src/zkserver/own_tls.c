@@ -1,71 +1,58 @@
 /* own_tls.c -- connects with TLS to the server of a configuration, or to the other servers of its ensemble.
  *
- * Upstream's script takes the certificates for this from -Dzookeeper.ssl.* in CLIENT_JVMFLAGS, and so does this
- * program.  Without them it shows the server's own certificate, and accepts only that one from the server; from other
- * servers it accepts those that this one accepts from its clients.
+ * Upstream's script takes the certificates for this from -Dzookeeper.ssl.* in CLIENT_JVMFLAGS and its kin, and so does
+ * this program.  Without them it shows the server's own certificate, and accepts only that one from the server; from
+ * other servers it accepts those that this one accepts from its clients.
  *
  * Facts: bin/zkServer.sh (status), FourLetterWordMain.java. */
 #include "zkserver/own_tls.h"
 
+#include <string.h>
 #include <apr_strings.h>
 
 #include "base/value.h"
-#include "tls/tls.h"
 
-/* Where values come from: the flags for clients, and the file of the server. */
-typedef struct source {
-    const zk_config_t *flags;
-    const zk_instance_t *instance; /* NULL: the flags only */
-} source_t;
-
-static const char *value_of(const source_t *source, const char *key)
+/* The store of the server of INSTANCE whose keys begin with PREFIX. */
+static zk_tls_store_t read_store(const zk_instance_t *instance, const char *prefix)
 {
-    apr_pool_t *pool = source->flags->pool;
-    const char *value =
-        zk_config_property(source->flags, apr_pstrcat(pool, "zookeeper.", key, NULL));
+    apr_pool_t *pool = instance->pool;
 
-    if (value != NULL && *value != '\0')
-        return value;
-    return source->instance != NULL ? zk_instance_value(source->instance, key) : NULL;
+    return (zk_tls_store_t){
+        .path = zk_instance_value(instance, apr_pstrcat(pool, prefix, ".location", NULL)),
+        .type = zk_instance_value(instance, apr_pstrcat(pool, prefix, ".type", NULL)),
+        .password = zk_instance_value(instance, apr_pstrcat(pool, prefix, ".password", NULL)),
+        .password_path =
+            zk_instance_value(instance, apr_pstrcat(pool, prefix, ".passwordPath", NULL))};
 }
 
-/* The store whose keys begin with PREFIX. */
-static zk_tls_store_t read_store(const source_t *source, const char *prefix)
+/* Is STORE missing, or the one of the server, whose variables clients share? */
+static bool is_servers(const zk_tls_store_t *store, const zk_instance_t *instance,
+                       const char *prefix)
 {
-    apr_pool_t *pool = source->flags->pool;
-    const zk_tls_store_t store = {
-        .path = value_of(source, apr_pstrcat(pool, prefix, ".location", NULL)),
-        .type = value_of(source, apr_pstrcat(pool, prefix, ".type", NULL)),
-        .password = value_of(source, apr_pstrcat(pool, prefix, ".password", NULL)),
-        .password_path = value_of(source, apr_pstrcat(pool, prefix, ".passwordPath", NULL))};
+    const char *path = read_store(instance, prefix).path;
 
-    return store;
+    return store->path == NULL || (path != NULL && strcmp(path, store->path) == 0);
+}
+
+/* What CLIENT says about TLS, with the server's key if it names none.  A JVM's own trust store does not count. */
+static zk_tls_settings_t read_settings(const zk_client_config_t *client,
+                                       const zk_instance_t *instance, apr_pool_t *pool)
+{
+    zk_tls_settings_t settings;
+
+    zk_client_config_tls(&settings, client, pool);
+    settings.prefix = "ssl.";
+    if (zk_client_config_property(client, "zookeeper.ssl.trustStore.location") == NULL)
+        settings.trust.path = NULL;
+    if (settings.key.path == NULL)
+        settings.key = read_store(instance, "ssl.keyStore");
+    return settings;
 }
 
 static apr_status_t destroy(void *tls)
 {
     zk_tls_destroy(tls);
     return APR_SUCCESS;
-}
-
-/* The properties that CLIENT_JVMFLAGS set. */
-static zk_config_t *read_flags(apr_pool_t *pool)
-{
-    const char *flags = zk_instance_environment("CLIENT_JVMFLAGS", pool);
-    zk_config_t *config = zk_config_create(pool);
-
-    if (flags != NULL)
-        zk_config_define_flags(config, flags);
-    return config;
-}
-
-/* The store whose keys begin with PREFIX, of CLIENT_JVMFLAGS or else of INSTANCE. */
-static zk_tls_store_t find_store(const zk_config_t *flags, const zk_instance_t *instance,
-                                 const char *prefix)
-{
-    const zk_tls_store_t store = read_store(&(source_t){flags, NULL}, prefix);
-
-    return store.path != NULL ? store : read_store(&(source_t){flags, instance}, prefix);
 }
 
 static apr_status_t create_layer(const zk_layer_t **layer, const zk_tls_settings_t *settings,
@@ -84,35 +71,32 @@ static apr_status_t create_layer(const zk_layer_t **layer, const zk_tls_settings
 apr_status_t zk_own_tls_create(const zk_layer_t **layer, const zk_instance_t *instance,
                                apr_pool_t *pool, zk_note_t *note)
 {
-    const zk_config_t *flags = read_flags(pool);
-    zk_tls_settings_t settings = {.prefix = "ssl.", .client_auth = ZK_TLS_AUTH_NONE};
+    zk_client_config_t client = {NULL, 0};
+    zk_tls_settings_t given, settings = {.prefix = "ssl.", .client_auth = ZK_TLS_AUTH_NONE};
 
-    settings.key = find_store(flags, instance, "ssl.keyStore");
-    settings.trust = read_store(&(source_t){flags, NULL}, "ssl.trustStore");
-    if (settings.trust.path == NULL)
-        settings.trust = read_store(&(source_t){zk_config_create(pool), instance}, "ssl.keyStore");
+    if (!zk_client_config_read_environment(&client, pool, note))
+        return ZK_E_CONFIG;
+    given = read_settings(&client, instance, pool);
+    settings.key = given.key;
+    settings.trust = given.trust;
+    if (is_servers(&given.key, instance, "ssl.keyStore"))
+        settings.key = read_store(instance, "ssl.keyStore");
+    if (given.trust.path == NULL || (is_servers(&given.key, instance, "ssl.keyStore") &&
+                                     is_servers(&given.trust, instance, "ssl.trustStore")))
+        settings.trust = read_store(instance, "ssl.keyStore");
     return create_layer(layer, &settings, pool, note);
 }
 
-apr_status_t zk_other_tls_create(const zk_layer_t **layer, const zk_instance_t *instance,
-                                 apr_pool_t *pool, zk_note_t *note)
+apr_status_t zk_other_tls_create(const zk_layer_t **layer, const zk_client_config_t *client,
+                                 const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note)
 {
-    const zk_config_t *flags = read_flags(pool);
-    const char *verifies = value_of(&(source_t){flags, instance}, "ssl.hostnameVerification");
-    const zk_tls_settings_t settings = {.prefix = "ssl.",
-                                        .client_auth = ZK_TLS_AUTH_NONE,
-                                        .key = find_store(flags, instance, "ssl.keyStore"),
-                                        .trust = find_store(flags, instance, "ssl.trustStore"),
-                                        .verifies_server = verifies == NULL ||
-                                                           zk_value_same_word(verifies, "true")};
+    zk_tls_settings_t settings = read_settings(client, instance, pool);
+    const char *verifies = zk_instance_value(instance, "ssl.hostnameVerification");
 
+    if (settings.trust.path == NULL)
+        settings.trust = read_store(instance, "ssl.trustStore");
+    if (zk_client_config_property(client, "zookeeper.ssl.hostnameVerification") == NULL)
+        settings.verifies_server = verifies == NULL || zk_value_same_word(verifies, "true");
     *layer = NULL;
     return settings.trust.path != NULL ? create_layer(layer, &settings, pool, note) : APR_SUCCESS;
-}
-
-bool zk_other_tls_is_demanded(apr_pool_t *pool)
-{
-    const char *value = zk_config_property(read_flags(pool), "zookeeper.client.secure");
-
-    return value != NULL && zk_value_same_word(value, "true");
 }

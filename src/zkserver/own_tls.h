@@ -2,6 +2,7 @@
 #ifndef ZK_ZKSERVER_OWN_TLS_H
 #define ZK_ZKSERVER_OWN_TLS_H
 
+#include "config/client.h"
 #include "transport/stream.h"
 #include "zkserver/instance.h"
 
@@ -9,13 +10,10 @@
 apr_status_t zk_own_tls_create(const zk_layer_t **layer, const zk_instance_t *instance,
                                apr_pool_t *pool, zk_note_t *note);
 
-/* The same for the ports at which other servers take clients.  This one shows the certificate that CLIENT_JVMFLAGS
+/* The same for the ports at which other servers take clients.  This one shows the certificate that CLIENT
  * or else its configuration names, and trusts the authorities of the trust store there.  *LAYER is NULL if neither
  * names a trust store. */
-apr_status_t zk_other_tls_create(const zk_layer_t **layer, const zk_instance_t *instance,
-                                 apr_pool_t *pool, zk_note_t *note);
-
-/* Do CLIENT_JVMFLAGS demand TLS of every client (zookeeper.client.secure)? */
-bool zk_other_tls_is_demanded(apr_pool_t *pool);
+apr_status_t zk_other_tls_create(const zk_layer_t **layer, const zk_client_config_t *client,
+                                 const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note);
 
 #endif

@@ -39,12 +39,20 @@ static void ignore_event(void *baton, const zk_client_event_t *event)
     (void)event;
 }
 
+void zk_remote_list_forget_login(zk_remote_list_t *remote)
+{
+    if (remote->client != NULL)
+        zk_client_destroy(remote->client);
+    zk_sasl_initiator_destroy(remote->initiator);
+    remote->client = NULL;
+    remote->initiator = NULL;
+}
+
 static apr_status_t end_session(void *baton)
 {
     zk_remote_list_t *remote = baton;
 
-    if (remote->client != NULL)
-        zk_client_destroy(remote->client);
+    zk_remote_list_forget_login(remote);
     zk_arena_destroy(remote->arena);
     return APR_SUCCESS;
 }
@@ -134,7 +142,7 @@ static apr_status_t explain(const zk_remote_list_t *remote, zk_note_t *note)
 static apr_status_t prepare_tls(const zk_layer_t **layer, const zk_remote_list_t *remote,
                                 const zk_instance_t *instance, bool is_demanded, zk_note_t *note)
 {
-    apr_status_t rv = zk_other_tls_create(layer, instance, remote->pool, note);
+    apr_status_t rv = zk_other_tls_create(layer, &remote->properties, instance, remote->pool, note);
 
     if (rv == APR_SUCCESS && *layer == NULL && is_demanded)
         return zk_note(note, ZK_E_CONFIG,
@@ -145,10 +153,9 @@ static apr_status_t prepare_tls(const zk_layer_t **layer, const zk_remote_list_t
 
 /* Wait for an answer, without TLS unless that is demanded: a server may be restarting. */
 static apr_status_t await_answer(zk_remote_list_t *remote, const zk_instance_t *instance,
-                                 zk_note_t *note)
+                                 bool is_demanded, zk_note_t *note)
 {
     int64_t end_ms = plat_monotonic_ms() + RESTART_MS_MAX;
-    bool is_demanded = zk_other_tls_is_demanded(remote->pool);
     const zk_layer_t *layer = NULL;
     const zk_ask_t *ask = NULL;
     apr_status_t rv;
@@ -175,10 +182,17 @@ static apr_status_t await_answer(zk_remote_list_t *remote, const zk_instance_t *
     return APR_SUCCESS;
 }
 
+static bool is_refused(const zk_remote_list_t *remote)
+{
+    return zk_client_state(remote->client) == ZK_CLIENT_AUTH_FAILED;
+}
+
 static apr_status_t connect_client(zk_remote_list_t *remote, zk_note_t *note)
 {
-    zk_client_options_t options = {
-        .timeout_ms = SESSION_MS, .event = ignore_event, .layer = remote->layer};
+    zk_client_options_t options = {.timeout_ms = SESSION_MS,
+                                   .event = ignore_event,
+                                   .layer = remote->layer,
+                                   .initiator = remote->initiator};
     apr_status_t rv;
 
     plat_random_bytes(&options.seed, sizeof(options.seed));
@@ -188,7 +202,7 @@ static apr_status_t connect_client(zk_remote_list_t *remote, zk_note_t *note)
     rv = zk_client_create(&remote->client, remote->connect, &options, remote->pool, note);
     if (rv != APR_SUCCESS)
         return rv;
-    if (!zk_client_wait_connected(remote->client, CONNECT_MS_MAX))
+    if (!zk_client_wait_connected(remote->client, CONNECT_MS_MAX) && !is_refused(remote))
         return explain(remote, note);
     if (remote->credential != NULL)
         zk_client_authenticate(remote->client, "digest", zk_str(remote->credential));
@@ -199,6 +213,9 @@ apr_status_t zk_remote_list_find(zk_remote_list_t **out, const char *connect,
                                  const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note)
 {
     zk_remote_list_t *remote = apr_pcalloc(pool, sizeof(*remote));
+    zk_buffer_t complaints = ZK_BUFFER_INIT; /* not told: TLS is tried wherever a port has it */
+    bool is_demanded = false;
+    bool is_usable;
     zk_hosts_t *hosts;
 
     zk_log_setup(stderr, ZK_LOG_ERROR, -1);
@@ -209,7 +226,10 @@ apr_status_t zk_remote_list_find(zk_remote_list_t **out, const char *connect,
     *out = remote;
     if (zk_hosts_parse(&hosts, connect, pool, note) != APR_SUCCESS)
         return ZK_E_USAGE;
-    return await_answer(remote, instance, note);
+    is_usable = zk_client_config_read_environment(&remote->properties, pool, note) &&
+                zk_client_config_check(&remote->properties, &is_demanded, &complaints, pool, note);
+    zk_buffer_free(&complaints);
+    return is_usable ? await_answer(remote, instance, is_demanded, note) : ZK_E_USAGE;
 }
 
 apr_status_t zk_remote_list_open(zk_remote_list_t *remote, zk_note_t *note)
@@ -250,6 +270,12 @@ apr_status_t zk_remote_list_read(zk_remote_list_t *remote, zk_note_t *note)
             return rv;
         zk_arena_reset(remote->arena);
         code = zk_client_get_config(remote->client, false, &data, NULL, remote->arena);
+        if (code == ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH) {
+            remote->requires_login = true;
+            return zk_note(note, ZK_E_CONFIG, "%s serves only clients that log in", remote->connect);
+        }
+        if (is_refused(remote))
+            return zk_note(note, ZK_E_CONFIG, "%s refuses the login", remote->connect);
         if (code != ZK_CODE_OK && code != ZK_CODE_NO_NODE)
             zk_remote_list_wait(remote, PAUSE_MS);
     } while (code != ZK_CODE_OK && code != ZK_CODE_NO_NODE && plat_monotonic_ms() < end_ms);

@@ -13,6 +13,7 @@
 #include "base/arena.h"
 #include "base/status.h"
 #include "client/client.h"
+#include "config/client.h"
 #include "membership/server_list.h"
 #include "wire/code.h"
 #include "zkserver/instance.h"
@@ -24,6 +25,9 @@ typedef struct zk_remote_list {
     zk_client_t *client;
     const zk_server_list_t *servers; /* as read last; lives as long as `pool` */
     const char *credential;          /* "user:password"; NULL: none */
+    zk_client_config_t properties;   /* of clients, from the environment */
+    zk_sasl_initiator_t *initiator;  /* logs in; NULL: no login.  Destroyed with `pool` */
+    bool requires_login;             /* the servers turn away clients that have not authenticated */
     zk_arena_t *arena;
     apr_pool_t *pool;
 } zk_remote_list_t;
@@ -36,7 +40,8 @@ apr_status_t zk_remote_list_find(zk_remote_list_t **remote, const char *connect,
 /* Does no server serve at present, for lack of a leader?  zk_remote_list_open then waits for one. */
 bool zk_remote_list_lacks_leader(const zk_remote_list_t *remote);
 
-/* Begin a session, and read the list.  On failure NOTE names the cause and the way out. */
+/* Begin a session in place of a former one, with `initiator` and `credential`, and read the list.  On failure NOTE
+ * names the cause and the way out; ZK_E_CONFIG if the servers want to know who this is, or refuse the login. */
 apr_status_t zk_remote_list_open(zk_remote_list_t *remote, zk_note_t *note);
 
 /* The answer of one of the servers to WORD, in POOL; NULL if there is none. */
@@ -44,6 +49,9 @@ const char *zk_remote_list_ask(const zk_remote_list_t *remote, const char *word,
 
 /* End the session. */
 void zk_remote_list_close(zk_remote_list_t *remote);
+
+/* End the session, and destroy `initiator`. */
+void zk_remote_list_forget_login(zk_remote_list_t *remote);
 
 /* Keep the session alive for MS milliseconds, while the caller waits for something else. */
 void zk_remote_list_wait(zk_remote_list_t *remote, int64_t ms);

@@ -13,6 +13,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <apr_env.h>
 #include <apr_file_info.h>
 #include <apr_file_io.h>
 #include <apr_strings.h>
@@ -21,6 +22,8 @@
 #include "base/log_file.h"
 #include "base/plat.h"
 #include "config/config.h"
+#include "zkserver/credential.h"
+#include "zkserver/own_address.h"
 #include "zkserver/pid_file.h"
 
 enum {
@@ -209,6 +212,29 @@ static int await_start(zk_verbs_t *verbs, const zk_instance_t *instance, int64_t
                                (apr_int64_t)pid, START_MS_MAX / 1000, instance->output_file));
 }
 
+/* plat_process_spawn, without the variables that have passwords of clients: a server keeps its environment for as long
+ * as it runs.  This process may still need them. */
+static apr_status_t spawn_without_secrets(int64_t *pid, const char *const *argv, const char *output,
+                                          apr_pool_t *pool)
+{
+    static const char *const names[] = {ZK_CREDENTIAL_VARIABLE, "CLIENT_JVMFLAGS"};
+    const char *values[2];
+    apr_status_t rv;
+
+    for (size_t i = 0; i < 2; i++) {
+        values[i] = zk_instance_environment(names[i], pool);
+        if (values[i] != NULL) {
+            values[i] = apr_pstrdup(pool, values[i]);
+            (void)apr_env_delete(names[i], pool);
+        }
+    }
+    rv = plat_process_spawn(pid, argv, output, pool);
+    for (size_t i = 0; i < 2; i++)
+        if (values[i] != NULL)
+            (void)apr_env_set(names[i], values[i], pool);
+    return rv;
+}
+
 static int spawn(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
     zk_note_t note = {""};
@@ -223,8 +249,8 @@ static int spawn(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
                            verbs->pool, &note) != APR_SUCCESS)
         fprintf(verbs->err, "(%s)\n", note.text);
     from = size_of(instance->output_file, verbs->pool);
-    rv = plat_process_spawn(&pid, zk_verb_command(verbs, words, instance), instance->output_file,
-                            verbs->pool);
+    rv = spawn_without_secrets(&pid, zk_verb_command(verbs, words, instance), instance->output_file,
+                               verbs->pool);
     if (rv != APR_SUCCESS) {
         zk_note(&note, rv, "cannot run the server with its output to '%s'", instance->output_file);
         return finish(verbs, ZK_VERB_FAILED, "SERVER DID NOT START", note.text);
@@ -256,6 +282,45 @@ int zk_verb_start(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO WRITE PID", note.text);
     apr_file_remove(instance->pid_file, verbs->pool);
     return spawn(verbs, words, instance);
+}
+
+/* ---- before a restart ---- */
+
+/* Has this machine the addresses at which the server of CONFIG takes clients?  Their ports may be the running one's. */
+static apr_status_t check_addresses(const zk_config_t *config, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *const hosts[] = {config->client_address, config->secure_client_address};
+
+    for (size_t i = 0; i < 2; i++)
+        if (hosts[i] != NULL && zk_own_address_test(hosts[i], 0, "", pool, note) != APR_SUCCESS)
+            return zk_note(note, ZK_E_CONFIG,
+                           "this machine cannot take clients at '%s': name one of its own addresses",
+                           hosts[i]);
+    return APR_SUCCESS;
+}
+
+int zk_verb_check_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
+                          const zk_instance_t *instance)
+{
+    zk_note_t note = {""};
+    zk_config_t *config;
+    apr_status_t rv;
+
+    if (zk_instance_process(instance, NULL) == 0 && zk_instance_owner(instance) == 0 &&
+        words->service == NULL)
+        return ZK_VERB_OK;
+    rv = zk_verb_load(&config, verbs, words, instance, &note);
+    if (rv == APR_SUCCESS)
+        rv = zk_verb_check_data(config, verbs->pool, &note);
+    if (rv == APR_SUCCESS)
+        rv = check_addresses(config, verbs->pool, &note);
+    if (rv == APR_SUCCESS && words->service == NULL)
+        rv = try_file(instance->output_file, verbs->pool, &note);
+    if (rv == APR_SUCCESS)
+        return ZK_VERB_OK;
+    return finish(verbs, ZK_VERB_FAILED, "Restarting zookeeper ... FAILED TO RESTART",
+                  apr_pstrcat(verbs->pool, "It would not start again, so it was not stopped: ",
+                              note.text, NULL));
 }
 
 /* ---- stop ---- */

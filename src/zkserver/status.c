@@ -3,7 +3,8 @@
  *
  * The client port is searched for as in upstream's script, with the same messages: clientPort, then
  * the part after the semicolon in this server's own line (in zoo.cfg, then in the dynamic file),
- * then secureClientPort.  The server is sent `srvr`, which no configuration can forbid.
+ * then secureClientPort; for port 0, the one that the server has taken.
+ * The server is sent `srvr`, which no configuration can forbid.
  *
  * A server without a quorum, a port without a listener and a port with another program are all
  * "probably not running" for upstream; standard error distinguishes them.
@@ -21,6 +22,7 @@
 #include "config/config.h"
 #include "transport/resolver.h"
 #include "transport/wait.h"
+#include "zkserver/bound_port.h"
 #include "zkserver/own_tls.h"
 
 enum {
@@ -44,109 +46,72 @@ typedef struct search {
 
 /* ---- client port ---- */
 
-static bool is_number(const char *text)
-{
-    return text != NULL && *text != '\0' && text[strspn(text, "0123456789")] == '\0';
-}
-
-/* This server's id as text, NULL when there is none. */
-static const char *read_my_id(const zk_instance_t *instance)
-{
-    const char *text = NULL;
-    const char *path;
-    zk_note_t note;
-
-    if (instance->data_dir == NULL)
-        return NULL;
-    path = apr_pstrcat(instance->pool, instance->data_dir, "/myid", NULL);
-    if (zk_config_read_line(path, &text, instance->pool, &note) != APR_SUCCESS)
-        return NULL;
-    text = zk_value_trim(text, instance->pool);
-    return is_number(text) ? text : NULL;
-}
-
-/* The part after the semicolon of server MY_ID in ENTRIES; NULL if there is none. */
-static const char *client_part(const apr_array_header_t *entries, const char *my_id,
-                               apr_pool_t *pool)
-{
-    const char *value = zk_instance_entry(entries, apr_pstrcat(pool, "server.", my_id, NULL));
-    const char *part = value != NULL ? strchr(value, ';') : NULL;
-
-    part = part != NULL ? zk_value_trim(part + 1, pool) : NULL;
-    return part != NULL && *part != '\0' ? part : NULL;
-}
-
-/* Split `port`, `host:port` or `[host]:port`. */
-static void take_client_part(port_t *port, const char *part, apr_pool_t *pool)
-{
-    const char *colon = strrchr(part, ':');
-
-    port->number = colon != NULL ? colon + 1 : part;
-    if (colon == NULL || colon == part)
-        return;
-    if (*part == '[' && colon[-1] == ']')
-        port->host = apr_pstrmemdup(pool, part + 1, (apr_size_t)(colon - part) - 2);
-    else
-        port->host = apr_pstrmemdup(pool, part, (apr_size_t)(colon - part));
-}
-
 static void say(FILE *tell, const char *line)
 {
     if (tell != NULL)
         fprintf(tell, "%s\n", line);
 }
 
-static void look_in_server_lines(const search_t *search, port_t *port,
-                                 const zk_instance_t *instance)
+/* Print upstream's messages about its search for a port that clientPort does not give. */
+static void tell_search(const search_t *search, const zk_config_survey_t *survey)
 {
-    const char *my_id = read_my_id(instance);
-    const char *part;
+    const zk_config_t *config = survey->config;
 
-    if (my_id == NULL) {
+    if (config->server_id == -1) {
         say(search->out, "myid could not be determined, will not able to locate clientPort in the "
                          "server configs.");
         return;
     }
-    part = client_part(instance->entries, my_id, instance->pool);
-    if (part == NULL) {
-        const char *dynamic = zk_instance_value(instance, "dynamicConfigFile");
-        zk_note_t note = {""};
-
+    if (config->dynamic_config_file != NULL || config->client_port < 0)
         say(search->out,
             "Client port not found in static config file. Looking in dynamic config file.");
-        if (dynamic != NULL)
-            part = client_part(zk_instance_read_entries(dynamic, instance->pool, &note), my_id,
-                               instance->pool);
-        if (note.text[0] != '\0')
-            say(search->err, note.text);
-    }
-    if (part == NULL)
+    if (survey->unread_dynamic.text[0] != '\0')
+        say(search->err, survey->unread_dynamic.text);
+    if (config->client_port < 0)
         say(search->out, "Client port not found in the server configs");
-    else
-        take_client_part(port, part, instance->pool);
+}
+
+/* The host as upstream shows it: as the files write it, even if it means every address. */
+static const char *shown_host(const zk_instance_t *instance, bool has_key)
+{
+    const zk_config_survey_t *survey = &instance->survey;
+    const char *part = survey->own_line != NULL && !has_key ? strchr(survey->own_line, ';') : NULL;
+    const char *colon = part != NULL ? strrchr(part, ':') : NULL;
+    apr_pool_t *pool = instance->pool;
+
+    if (survey->config->client_address != NULL)
+        return survey->config->client_address;
+    if (colon == NULL || colon == part + 1)
+        return zk_instance_value(instance, "clientPortAddress");
+    return zk_host_plain(
+        zk_value_trim(apr_pstrmemdup(pool, part + 1, (apr_size_t)(colon - part - 1)), pool), pool);
 }
 
 /* Fill PORT; false when the files have none.  Prints messages about the search as SEARCH says. */
 static bool find_port(const search_t *search, port_t *port, const zk_instance_t *instance)
 {
-    port->secure = false;
-    port->layer = NULL;
-    port->host = zk_instance_value(instance, "clientPortAddress");
-    port->number = zk_instance_value(instance, "clientPort");
-    if (!is_number(port->number)) {
-        port->number = NULL;
-        look_in_server_lines(search, port, instance);
-    }
-    if (port->number == NULL) {
+    const zk_config_t *config = instance->survey.config;
+    const char *key = zk_instance_value(instance, "clientPort");
+    int64_t written;
+    bool has_key = key != NULL && zk_value_parse_int(key, &written, 0, 65535);
+    int32_t number = config->client_port;
+
+    *port = (port_t){.host = shown_host(instance, has_key)};
+    if (!has_key)
+        tell_search(search, &instance->survey);
+    if (number < 0) {
         say(search->out,
             "Client port not found. Looking for secureClientPort in the static config.");
         port->secure = true;
-        port->host = zk_instance_value(instance, "secureClientPortAddress");
-        port->number = zk_instance_value(instance, "secureClientPort");
+        port->host = config->secure_client_address;
+        number = config->secure_client_port;
     }
+    if (number == 0)
+        number = zk_bound_port_read(instance, port->secure);
     if (port->host == NULL)
         port->host = "localhost";
-    return port->number != NULL;
+    port->number = apr_itoa(instance->pool, number);
+    return number >= 0;
 }
 
 /* ---- the request ---- */
@@ -193,8 +158,9 @@ static apr_status_t connect_to(zk_stream_t *stream, const port_t *port, apr_pool
     apr_int64_t number = apr_atoi64(port->number);
     apr_status_t rv;
 
-    if (number <= 0 || number > 65535)
-        return zk_note(note, ZK_E_CONFIG, "%s is not a port to connect to", port->number);
+    if (number == 0)
+        return zk_note(note, ZK_E_CONFIG,
+                       "port 0 means any free one, and no server of this file has taken one");
     rv = zk_lookup_ask_system(&address, reachable(port->host, pool), (uint16_t)number, pool);
     if (rv != APR_SUCCESS && strcmp(port->host, "localhost") == 0) /* for a system without a hosts
                                                                     * file */
@@ -291,6 +257,17 @@ static void explain(zk_verbs_t *verbs, const zk_instance_t *instance, const zk_n
         fprintf(verbs->err, "(%s)\n", note->text);
 }
 
+/* Wait until a server with port 0 has taken one, until END_MS at most. */
+static void await_bound_port(const zk_instance_t *instance, int64_t end_ms)
+{
+    const search_t quiet = {NULL, NULL};
+    port_t port;
+
+    while (find_port(&quiet, &port, instance) && strcmp(port.number, "0") == 0 &&
+           plat_monotonic_ms() < end_ms)
+        apr_sleep((apr_interval_time_t)RETRY_MS * 1000);
+}
+
 int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                    const zk_instance_t *instance)
 {
@@ -303,6 +280,7 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 
     if (instance->unreadable.text[0] != '\0')
         fprintf(verbs->err, "%s\n", instance->unreadable.text);
+    await_bound_port(instance, end_ms);
     if (!find_port(&search, &port, instance)) {
         fputs("Unable to find either secure or unsecure client port in any configs. "
               "Terminating.\n",

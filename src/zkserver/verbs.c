@@ -143,13 +143,15 @@ static int start_foreground(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 }
 
 /* Upstream's order: the old server's lines, then the new one's, each with its header.  A server
- * that does not stop is not started twice. */
+ * that would not start is not stopped, and one that does not stop is not started twice. */
 static int restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                    const zk_instance_t *instance)
 {
     bool service = words->service != NULL;
-    int code;
+    int code = zk_verb_check_restart(verbs, words, instance);
 
+    if (code != ZK_VERB_OK)
+        return code;
     fprintf(verbs->err, "Using config: %s\n", instance->config_file);
     fflush(verbs->err);
     code = (service ? zk_service_stop : zk_verb_stop)(verbs, words, instance);

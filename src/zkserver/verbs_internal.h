@@ -42,6 +42,10 @@ int zk_verb_shadow(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 int zk_verb_initialize(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                        const zk_instance_t *instance);
 
+/* Would the server of INSTANCE, if it runs, start again after a stop?  Else prints why; returns the exit code. */
+int zk_verb_check_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
+                          const zk_instance_t *instance);
+
 /* Can the data directories of CONFIG be used?  Creates and changes nothing.  Fills NOTE. */
 apr_status_t zk_verb_check_data(const zk_config_t *config, apr_pool_t *pool, zk_note_t *note);
 

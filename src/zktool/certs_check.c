@@ -10,7 +10,7 @@
 
 #include "base/host.h"
 #include "base/plat.h"
-#include "base/properties.h"
+#include "config/config.h"
 #include "tls/inspect.h"
 #include "zktool/configured.h"
 #include "zktool/text.h"
@@ -109,58 +109,23 @@ static void print_refusals(check_t *check, const zk_tls_report_t *report, bool i
 
 /* ---- host names ---- */
 
-/* The host at the start of ADDRESS, "host:port:port", without the brackets of IPv6. */
-static const char *host_of(const char *address, apr_pool_t *pool)
+/* Is PROOF for a host of this server's line, or of any line if its id is not known?  LIST receives the hosts. */
+static bool is_for_server(const check_t *check, const zk_proof_t *proof, const char **list)
 {
-    const char *end = *address == '[' ? strchr(address, ']') : strchr(address, ':');
-
-    if (*address == '[')
-        address++;
-    return end == NULL ? apr_pstrdup(pool, address)
-                       : apr_pstrmemdup(pool, address, (apr_size_t)(end - address));
-}
-
-/* The key server.N of the server that has this configuration, by its file myid; "server.N" without one. */
-static const char *own_key(const check_t *check)
-{
-    apr_pool_t *pool = check->tool->pool;
-    const char *path = apr_pstrcat(pool, check->config.data_dir, "/myid", NULL);
-    char text[24] = "";
-    apr_size_t size = sizeof(text) - 1;
-    apr_file_t *file;
-
-    if (apr_file_open(&file, path, APR_FOPEN_READ, APR_FPROT_OS_DEFAULT, pool) != APR_SUCCESS)
-        return "server.N";
-    if (apr_file_read(file, text, &size) != APR_SUCCESS)
-        size = 0;
-    apr_file_close(file);
-    text[size] = '\0';
-    text[strspn(text, "0123456789")] = '\0';
-    return text[0] == '\0' ? "server.N" : apr_pstrcat(pool, "server.", text, NULL);
-}
-
-/* Is PROOF for a host of OWN, a key server.N, or of any server if that is not known?  LIST receives the hosts. */
-static bool is_for_server(const check_t *check, const zk_proof_t *proof, const char *own,
-                          const char **list)
-{
-    bool is_any = strcmp(own, "server.N") == 0;
-    apr_pool_t *pool = check->tool->pool;
+    const zk_config_t *server = check->config.server;
     bool is_found = false;
 
     *list = NULL;
-    for (int i = 0; i < check->config.entries->nelts; i++) {
-        const zk_property_t *entry = &APR_ARRAY_IDX(check->config.entries, i, zk_property_t);
-        char *state = NULL;
-        char *address;
+    for (int32_t i = 0; i < server->servers->count; i++) {
+        const zk_member_t *member = &server->servers->members[i];
 
-        if (is_any ? strncmp(entry->key, "server.", 7) != 0 : strcmp(entry->key, own) != 0)
+        if (server->server_id != -1 && member->sid != server->server_id)
             continue;
-        for (address = apr_strtok(apr_pstrdup(pool, entry->value), "|", &state); address != NULL;
-             address = apr_strtok(NULL, "|", &state)) {
-            const char *host = host_of(address, pool);
+        for (int32_t k = 0; k < member->addresses_count; k++) {
+            const char *host = member->addresses[k].host;
 
             is_found = is_found || zk_host_is_wildcard(host) || zk_proof_is_for(proof, host);
-            *list = *list == NULL ? host : apr_pstrcat(pool, *list, ", ", host, NULL);
+            *list = *list == NULL ? host : apr_pstrcat(check->tool->pool, *list, ", ", host, NULL);
         }
     }
     return is_found || *list == NULL;
@@ -168,11 +133,14 @@ static bool is_for_server(const check_t *check, const zk_proof_t *proof, const c
 
 static void check_hosts(check_t *check, const zk_tls_description_t *own, bool is_quorum)
 {
-    const char *key = own_key(check);
+    int64_t sid = check->config.server->server_id;
+    const char *key =
+        sid != -1 ? apr_psprintf(check->tool->pool, "server.%" APR_INT64_T_FMT, (apr_int64_t)sid)
+                  : "server.N";
     const char *list;
 
     fprintf(check->tool->out, "    for %s\n", own->hosts);
-    if (is_quorum && !is_for_server(check, own->proof, key, &list))
+    if (is_quorum && !is_for_server(check, own->proof, &list))
         warn(check, ZK_TOOL_FAILED,
              apr_psprintf(check->tool->pool,
                           "other servers refuse it: it is for none of the hosts of %s: %s", key,

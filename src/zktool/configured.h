@@ -5,22 +5,21 @@
 
 #include <stdbool.h>
 #include <apr_pools.h>
-#include <apr_tables.h>
 
 #include "base/status.h"
 
 typedef struct zk_tool_config {
     const char *data_dir;
-    const char *log_dir;         /* NULL: the same */
-    apr_array_header_t *entries; /* of zk_property_t */
-    bool has_mark;               /* the file begins with a byte-order mark */
+    const char *log_dir;            /* NULL: the same */
+    const struct zk_config *server; /* as config/survey.h reads it */
+    bool has_mark;                  /* the file has a byte-order mark, or is in UTF-16 */
 } zk_tool_config_t;
 
 /* Read file PATH.  ZK_E_CONFIG without dataDir.  CONFIG's strings are in POOL. */
 apr_status_t zk_tool_read_config(zk_tool_config_t *config, const char *path, apr_pool_t *pool,
                                  zk_note_t *note);
 
-/* The value of KEY, in any letter case; the last one if there are several.  NULL if missing. */
+/* The value that KEY has for the server, in the file or as a property of the environment.  NULL if missing. */
 const char *zk_tool_config_value(const zk_tool_config_t *config, const char *key);
 
 #endif

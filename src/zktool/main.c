@@ -21,5 +21,6 @@ int main(int argc, const char *const *argv, const char *const *env)
     code = zk_tool_run(&tool, argc, argv);
     if (fflush(stdout) != 0 || ferror(stdout) != 0)
         code = code == ZK_TOOL_OK ? ZK_TOOL_FAILED : code;
+    apr_pool_destroy(tool.pool); /* its cleanups release pools that apr_terminate would destroy first */
     return code;
 }

@@ -21,7 +21,7 @@ ROOT = Path(__file__).resolve().parents[2]
 CALL_SECONDS = 90
 # Variables that would make the scripts use other files.
 FOREIGN = ("ZOOBINDIR", "ZOOCFGDIR", "ZOOCFG", "ZOO_LOG_DIR", "ZOO_LOG_FILE", "ZOOPIDFILE", "SERVER_JVMFLAGS", "JVMFLAGS",
-           "CLIENT_JVMFLAGS", "ZOO_DATADIR_AUTOCREATE_DISABLE")
+           "CLIENT_JVMFLAGS", "ZOO_ENV_READ", "ZOO_DATADIR_AUTOCREATE_DISABLE")
 
 
 GIVEN = set()  # ports that free_port has returned: the system may offer one again

@@ -235,3 +235,56 @@ def members_shows_who_is_there_and_who_is_not(home):
     home.server("stop", str(two.config))
     found = json.loads(home.call("zkCli", "-server", one.address, "members", "--json").out)
     expect(found[0]["mode"] == "leader" and found[1]["mode"] is None and "unreachable" in found[1]["reason"], found)
+
+
+def with_lines(home, name, lines):
+    member = Member(home, name)
+    member.dir.mkdir()
+    member.config.write_text(lines, encoding="latin-1")
+    return member
+
+
+@check(everywhere=False)
+def what_the_user_wrote_stays_through_join_and_leave(home):
+    one, two = first(home), with_lines(home, "two", "")
+    two.config.write_text(f"clientPort={two.port}\nclientPortAddress=127.0.0.1\n")
+    expect(two.join(one.address, CLIENT_JVMFLAGS="-Dpassword=secret").code == 0, "no join")
+    with open(f"/proc/{home.pid('two/data')}/environ", "rb") as environment:
+        expect(b"secret" not in environment.read(), "the server has a password in its environment")
+    with open(two.config, "a") as file:
+        file.write("# closed\nenforce.auth.enabled=true\nenforce.auth.schemes=digest\n")
+    expect(two.leave().code == 0, "no leave")
+    result = two.join(one.address, "--set-aside")
+    expect(result.code == 0, result)
+    text = two.config.read_text()
+    expect("clientPortAddress=127.0.0.1\n" in text and "# closed\nenforce.auth.enabled=true\n" in text, text)
+    expect(home.call("zkCli", "-server", two.address, "ls", "/").code == 1, "it serves everybody")
+
+
+@check(everywhere=False)
+def join_and_leave_log_in_by_sasl(home):
+    module = "org.apache.zookeeper.server.auth.DigestLoginModule required"
+    server = f'Server {{ {module} user_super="secret" user_bob="word"; }};\n'
+    files = {"server": server, "both": server + f'Client {{ {module} username="bob" password="word"; }};\n',
+             "wrong": f'Client {{ {module} username="bob" password="other"; }};\n'}
+    for name, text in files.items():
+        (home.base / name).write_text(text)
+    lines = f"sessionRequireClientSASLAuth=true\njava.security.auth.login.config={home.base}/"
+    flag = f"-Djava.security.auth.login.config={home.base}/"
+    one, two = with_lines(home, "one", lines + "server\n"), with_lines(home, "two", lines + "both\n")
+    three = with_lines(home, "three", lines + "server\n")
+    expect(one.join("--first").code == 0, "no first server")
+    refused(three.join(one.address, ZKSERVER_AUTH=None), "serves only clients that log in", "CLIENT_JVMFLAGS")
+    refused(three.join(one.address, CLIENT_JVMFLAGS=flag + "wrong"), "refuses the login")
+    for result in (two.join(one.address), three.join(one.address, CLIENT_JVMFLAGS=flag + "both"), three.leave(),
+                   two.leave()):  # by the server's file, as zkcli does, with the superuser's password, by the file
+        expect(result.code == 0 and "warning" not in result.err, result)
+
+
+@check(everywhere=False)
+def join_gives_its_credential_where_one_is_required(home):
+    one, two = with_lines(home, "one", "enforce.auth.enabled=true\nenforce.auth.schemes=digest\n"), Member(home, "two")
+    expect(one.join("--first").code == 0, "no first server")
+    result = two.join(one.address)
+    expect(result.code == 0 and "this server will serve everybody" in result.err, result)
+    expect(two.leave().code == 0, "no leave")

@@ -203,3 +203,15 @@ def directories_are_not_created_if_that_is_disabled(home):
     home.configure(lines=[f"dataLogDir={home.written(home.root / 'logs of txns')}"])
     expect_result(home.server("start", **env), 1, "ZooKeeper txnlog directory is missing at "
                   f"{home.written(home.root / 'logs of txns')} fix the path or run initialize\n")
+
+
+@check()
+def restart_leaves_a_server_running_that_would_not_start_again(home):
+    port = home.configure()
+    expect_result(home.server("start"), 0, STARTED)
+    pid = home.pid()
+    for verb, line, reason in (("restart", "maxClientCnxns=5oo", "5oo"),
+                               ("force-reload", f"dataLogDir={home.written(home.conf / 'zoo.cfg')}", "not a directory")):
+        home.configure(lines=[line], port=port)
+        expect_result(home.server(verb), 1, "Restarting zookeeper ... FAILED TO RESTART\n", reason)
+        expect(home.pid() == pid and "Mode: standalone" in word(port, "srvr"), "it was stopped")

@@ -136,3 +136,15 @@ def probes_print_one_line_about_whether_a_server_runs_and_serves(home):
             b"This ZooKeeper instance is not currently serving requests\n"), daemon=True).start()
         result = home.call("zkServer", "ready", home.shown(home.conf / "other.cfg"))
         expect(result.code == 1 and result.out == "not ready: not serving yet: no quorum\n", result)
+
+
+@check()
+def a_server_with_port_0_is_found(home):
+    home.configure(port=0)
+    expect(home.server("start").code == 0, "no start")
+    result = home.server("status")
+    port = int(result.out.split()[3].rstrip("."))
+    expect_result(result, 0, found(port) + "Mode: standalone\n")
+    expect_result(home.server("ready"), 0, f"ready: standalone on 127.0.0.1:{port}\n")
+    home.server("stop")
+    expect_result(home.server("status"), 1, found(0) + NOT_RUNNING, "no server of this file has taken one")

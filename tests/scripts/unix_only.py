@@ -138,3 +138,41 @@ def an_installed_tree_works(home):
     expect_result(home.server("start"), 0, STARTED)
     expect_result(home.server("status"), 0, found(port) + "Mode: standalone\n")
     expect_result(home.server("stop"), 0, STOPPED)
+
+
+@check(everywhere=False)
+def settings_of_the_shell_may_use_all_of_bash(home):
+    port = home.configure()
+    (home.conf / "zookeeper-env.sh").write_text('declare -a flags=(-Dzookeeper.enforce.auth.enabled=true)\numask 077\n')
+    (home.conf / "java.env").write_text('read -r scheme < <(echo digest)\nJVMFLAGS=("${flags[@]}")\n'
+                                        '[[ $scheme == d* ]] && JVMFLAGS+=" -Dzookeeper.enforce.auth.schemes=$scheme"\n')
+    result = home.server("--config", str(home.conf), "start")
+    expect(result.code == 0 and result.err == f"Using config: {home.conf}/zoo.cfg\n", result)
+    expect(home.call("zkCli", "-server", f"127.0.0.1:{port}", "ls", "/").code == 1, "it serves everybody")
+    expect(home.pid_file().stat().st_mode & 0o077 == 0 and "java.env" not in home.log_text(), "a setting is lost")
+    done = subprocess.run([home.bin / "zkserver", "restart"], env=home.environment({}), capture_output=True, timeout=90)
+    expect(done.returncode == 1 and b"no script has read this file" in done.stderr, done)
+
+
+@check(everywhere=False)
+def settings_that_the_shell_cannot_read_end_the_start(home):
+    home.configure()
+    (home.conf / "java.env").write_text("if true; then\nJVMFLAGS=-Dzookeeper.enforce.auth.enabled=true\n")
+    expect_result(home.server("start"), 1, "", "cannot be read without errors")
+    (home.conf / "java.env").write_text("JVMFLAGS+=-Dzookeeper.enforce.auth.enabled=true\n")
+    done = subprocess.run(["sh", "-c", '. "$ZOOBINDIR/zkEnv.sh"; echo "$JVMFLAGS"'], capture_output=True, timeout=90,
+                          env=home.environment({"ZOOBINDIR": str(home.bin)}))
+    expect(b"enabled=true" in done.stdout or (done.returncode == 1 and b"install bash" in done.stderr), done)
+
+
+@check(everywhere=False)
+def an_old_pid_file_with_the_process_of_another_user_prevents_no_start(home):
+    home.configure()
+    (home.root / "data").mkdir()
+    home.pid_file().write_text("1")
+    nobody = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups"] if os.getuid() == 0 else []
+    if nobody:
+        subprocess.run(["chown", "-R", "65534", home.base], check=True, timeout=90)
+    done = subprocess.run(nobody + home.command("zkServer", "start"), env=home.environment({}), cwd=home.base,
+                          capture_output=True, timeout=90)
+    expect(done.returncode == 0 and home.pid() != 1, done)

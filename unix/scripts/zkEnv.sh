@@ -10,13 +10,18 @@
 #   ZOO_LOG_DIR   as set, else ../logs
 #
 # and what zookeeper-env.sh and java.env in ZOOCFGDIR set.  Paths start at ZOOBINDIR.
+#
+# Those two files are written for bash, as ZooKeeper's scripts are.  A script that has put its name into
+# paddock_script is run again by bash if one of them is there.  A file that the shell cannot read ends the
+# script: the line that is lost may be the one that requires logins.
 ZOOBINDIR="${ZOOBINDIR:-/usr/bin}"
 ZOOKEEPER_PREFIX="$ZOOBINDIR/.."
 
+paddock_shift=0
 if [ $# -gt 1 ] && [ "$1" = --config ]; then
     ZOOCFGDIR=$2
     case ${ZOOCFG:-} in */*) ZOOCFG= ;; esac
-    shift 2
+    paddock_shift=2
 elif [ -z "${ZOOCFGDIR:-}" ]; then
     if [ -e "$ZOOKEEPER_PREFIX/conf" ]; then
         ZOOCFGDIR=$ZOOBINDIR/../conf
@@ -28,15 +33,67 @@ elif [ -z "${ZOOCFGDIR:-}" ]; then
     fi
 fi
 
+paddock_is_bash() {
+    [ -n "${BASH_VERSION:-}" ] && command -v shopt >/dev/null 2>&1
+}
+
+if [ -n "${paddock_script:-}" ] && { [ -f "$ZOOCFGDIR/zookeeper-env.sh" ] || [ -f "$ZOOCFGDIR/java.env" ]; }; then
+    if paddock_is_bash; then
+        eval 'set +o posix' # as /bin/sh it lacks some of its syntax
+    else
+        for paddock_bash in bash /bin/bash; do
+            if "$paddock_bash" -c 'shopt -q interactive_comments' 2>/dev/null; then
+                exec "$paddock_bash" -- "$paddock_script" "$@"
+            fi
+        done
+    fi
+fi
+[ "$paddock_shift" = 0 ] || shift 2
+
+# Is there a file $1?  Ends the script if this shell would lose some of it.  Only a trial shows that of
+# another shell than bash, which takes much of bash's syntax for commands that it does not find.
+paddock_has() {
+    [ -f "$1" ] || return 1
+    if paddock_is_bash; then
+        paddock_errors=$("${BASH:-bash}" +o posix -O extglob -n -- "$1" 2>&1) && return 0
+        paddock_advice='correct it'
+    else
+        # shellcheck source=/dev/null
+        paddock_errors=$( (. "$1") 2>&1 >/dev/null </dev/null) || :
+        [ -n "$paddock_errors" ] || return 0
+        paddock_advice='correct it, or if it is written for bash, install bash and run this script with it'
+    fi
+    printf '%s\n%s: a file of settings in %s cannot be read without errors, so nothing is run: %s\n' \
+        "$paddock_errors" "$0" "$ZOOCFGDIR" "$paddock_advice" >&2
+    exit 1
+}
+
 # These files are written for scripts that pass variables on; ours pass them on by the environment.
 set -a
-[ ! -f "$ZOOCFGDIR/zookeeper-env.sh" ] || . "$ZOOCFGDIR/zookeeper-env.sh"
+if paddock_has "$ZOOCFGDIR/zookeeper-env.sh"; then
+    . "$ZOOCFGDIR/zookeeper-env.sh"
+    set -a
+fi
 ZOOCFG=${ZOOCFG:-zoo.cfg}
 case $ZOOCFG in */*) ;; *) ZOOCFG=$ZOOCFGDIR/$ZOOCFG ;; esac
-[ ! -f "$ZOOCFGDIR/java.env" ] || . "$ZOOCFGDIR/java.env"
-ZOO_LOG_DIR=${ZOO_LOG_DIR:-$ZOOKEEPER_PREFIX/logs}
+if paddock_has "$ZOOCFGDIR/java.env"; then
+    . "$ZOOCFGDIR/java.env"
+fi
 set +a
-export ZOOBINDIR ZOOCFGDIR ZOOCFG ZOO_LOG_DIR
+ZOO_LOG_DIR=${ZOO_LOG_DIR:-$ZOOKEEPER_PREFIX/logs}
+ZOO_ENV_READ=$ZOOCFGDIR # the server warns of such files elsewhere
+export ZOOBINDIR ZOOCFGDIR ZOOCFG ZOO_LOG_DIR ZOO_ENV_READ
+
+# The environment has no arrays, and a file may have turned exports off.
+for paddock_name in SERVER_JVMFLAGS CLIENT_JVMFLAGS JVMFLAGS; do
+    paddock_value=$paddock_name
+    ! paddock_is_bash || paddock_value="${paddock_name}[@]"
+    eval "paddock_value=\${$paddock_value:-}"
+    if [ -n "$paddock_value" ]; then
+        unset "$paddock_name" 2>/dev/null && eval "$paddock_name=\$paddock_value"
+        export "${paddock_name?}"
+    fi
+done
 
 # The path of program $1 of this installation: beside the scripts, in a tree of bin and sbin, in the
 # checkout's build, or wherever PATH leads.

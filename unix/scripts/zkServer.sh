@@ -18,6 +18,8 @@ while [ -h "$self" ]; do # the others of this installation are beside the file, 
     case $link in /*) self=$link ;; *) self=$(dirname "$self")/$link ;; esac
 done
 ZOOBINDIR=$(CDPATH='' cd "$(dirname "$self")" && pwd) || exit 1
+# shellcheck disable=SC2034 # zkEnv.sh may run this script again, by bash
+paddock_script=$0
 . "$ZOOBINDIR/zkEnv.sh"
 ZOO_SCRIPT=$0
 export ZOO_SCRIPT

@@ -146,8 +146,26 @@ static void a_directory_that_cannot_be_written_is_named(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "zoo.cfg.dynamic.next'"));
 }
 
+static void a_file_of_join_keeps_a_client_port_that_agrees(void)
+{
+    zk_config_t *config = load("clientPort=2181\n# C:\\\nserver.1=a:1:2\n" ZK_CONFIG_JOIN_MARK "\n");
+
+    CU_ASSERT_EQUAL_FATAL(zk_config_load_file(config, zk_test_path("zoo.cfg"), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(
+        zk_config_save_servers(config, zk_test_servers(LIST "version=5"), zk_test_pool(), &note),
+        APR_SUCCESS);
+    CU_ASSERT_PTR_NOT_NULL(strstr(text_of("zoo.cfg"), "clientPort=2181\n"));
+    CU_ASSERT_EQUAL(zk_config_save_servers(load_again(),
+                                           zk_test_servers("server.1=a:1:2;2182\nversion=6"),
+                                           zk_test_pool(), &note),
+                    APR_SUCCESS);
+    CU_ASSERT_EQUAL(load_again()->client_port, 2182);
+}
+
 static const zk_test_t tests[] = {
     {"the files beside zoo.cfg are as private", the_files_beside_zoo_cfg_are_as_private},
+    {"a file of join keeps a client port that agrees",
+     a_file_of_join_keeps_a_client_port_that_agrees},
     {"the list moves to a file of its own", the_list_moves_to_a_file_of_its_own},
     {"the directory may have letters beyond ASCII", the_directory_may_have_letters_beyond_ascii},
     {"a client port outside the list stays", a_client_port_outside_the_list_stays},

@@ -35,9 +35,7 @@ static bool prepare(void)
 /* Set NAME as an option for a JVM does. */
 static void set_property(const char *name, const char *value)
 {
-    zk_cli_read_jvm_flags(&options.properties,
-                          apr_pstrcat(zk_test_pool(), "-D", name, "=", value, NULL),
-                          zk_test_pool());
+    zk_client_config_define(&options.properties, name, value, zk_test_pool());
 }
 
 static void without_options_connections_are_plain(void)
@@ -110,7 +108,31 @@ static void without_a_usable_section_there_is_a_note_and_no_login(void)
     CU_ASSERT_PTR_NULL(strstr(zk_test_buffer_text(&complaints), "secret"));
 }
 
+static void a_login_that_is_asked_for_is_never_left_out(void)
+{
+    const char *path = zk_test_path("jaas.conf");
+
+    set_property("java.security.auth.login.config", path);
+    zk_test_write_text(path, "Client { com.example.Module required; };\n");
+    CU_ASSERT_FALSE(prepare());
+    zk_test_write_text(path, "Server { com.example.Module required; };\n");
+    set_property("zookeeper.sasl.clientconfig", "Mine");
+    CU_ASSERT_FALSE(prepare());
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "'Mine'"));
+}
+
+static void an_unknown_option_for_a_protection_is_refused(void)
+{
+    const char *const words[] = {"zkcli", "-Dzookeeper.client.secure=true", "ls", "/"};
+
+    CU_ASSERT_FALSE(zk_cli_parse_options(&options, 4, words, &complaints, zk_test_pool(), &note));
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "CLIENT_JVMFLAGS"));
+}
+
 static const zk_test_t tests[] = {
+    {"a login that is asked for is never left out", a_login_that_is_asked_for_is_never_left_out},
+    {"an unknown option for a protection is refused",
+     an_unknown_option_for_a_protection_is_refused},
     {"without options connections are plain", without_options_connections_are_plain},
     {"TLS is never left out when it is asked for", tls_is_never_left_out_when_it_is_asked_for},
     {"a user needs a password", a_user_needs_a_password},

@@ -10,6 +10,7 @@
 #include "zkserver/files.h"
 
 #define MARK "# ---- written by `zkserver join`, which replaces it ----\n"
+#define END "# ---- end of what `zkserver join` wrote ----\n"
 
 static void setup(void)
 {
@@ -35,7 +36,7 @@ static void a_new_file_has_a_heading_and_the_lines(void)
     write_config("a=1\n");
     CU_ASSERT_STRING_EQUAL(zk_test_read_text(zk_test_path("conf/zoo.cfg")),
                            "# A member of an ensemble; zoo.cfg(5) explains all keys.\n" MARK
-                           "a=1\n");
+                           "a=1\n" END);
 }
 
 static void only_the_block_is_replaced(void)
@@ -45,9 +46,9 @@ static void only_the_block_is_replaced(void)
     zk_verb_make_directory(zk_test_path("conf"), zk_test_pool(), &note);
     zk_test_write_text(zk_test_path("conf/zoo.cfg"), "# mine\ndataDir=/x");
     write_config("a=1\n");
-    write_config("b=2\n");
+    write_config("a=2\n");
     CU_ASSERT_STRING_EQUAL(zk_test_read_text(zk_test_path("conf/zoo.cfg")),
-                           "# mine\ndataDir=/x\n" MARK "b=2\n");
+                           "# mine\ndataDir=/x\n" MARK "a=2\n" END);
 }
 
 static void the_block_repeats_nothing(void)
@@ -59,7 +60,7 @@ static void the_block_repeats_nothing(void)
     write_config("tickTime=5\nsyncLimit=6\nserver.1=[::1]:1:2;3\n");
     CU_ASSERT_STRING_EQUAL(zk_test_read_text(zk_test_path("conf/zoo.cfg")),
                            "tickTime = 5\nsyncLimit=5\n" MARK
-                           "syncLimit=6\nserver.1=[::1]:1:2;3\n");
+                           "syncLimit=6\nserver.1=[::1]:1:2;3\n" END);
 }
 
 static void a_list_that_the_user_wrote_is_not_ours(void)
@@ -122,7 +123,29 @@ static void data_is_found_and_set_aside(void)
     CU_ASSERT_FALSE(zk_member_has_data(instance(), dir));
 }
 
+static void lines_in_and_after_the_block_stay(void)
+{
+    static const char lines[] = "dataDir=/new\nsyncLimit=5\nserver.2=b:1:2\n";
+    static const char kept[] = "dataDir=/mine\n" MARK "dataDir=/new\nserver.2=b:1:2\n" END
+                               "ssl.crl=true\n# closed\nenforce.auth.enabled=\\\n true\n"
+                               "syncLimit=20\n";
+    zk_note_t note;
+
+    zk_verb_make_directory(zk_test_path("conf"), zk_test_pool(), &note);
+    zk_test_write_text(zk_test_path("conf/zoo.cfg"), /* without an end mark */
+                       MARK "dataDir=/old\nssl.crl=true\nsyncLimit=5\nserver.1=a:1:2\n"
+                            "dynamicConfigFile=/x\n# closed\nenforce.auth.enabled=\\\n true\n"
+                            "dataDir=/mine\nsyncLimit=20");
+    for (int i = 0; i < 2; i++) {
+        write_config(lines);
+        CU_ASSERT_STRING_EQUAL(zk_test_read_text(zk_test_path("conf/zoo.cfg")), kept);
+    }
+    zk_test_write_text(zk_test_path("conf/zoo.cfg"), MARK END "server.7=a:1:2\n");
+    CU_ASSERT_TRUE(zk_member_has_own_list(instance()));
+}
+
 static const zk_test_t tests[] = {
+    {"lines in and after the block stay", lines_in_and_after_the_block_stay},
     {"a new file has a heading and the lines", a_new_file_has_a_heading_and_the_lines},
     {"only the block is replaced", only_the_block_is_replaced},
     {"the block repeats nothing", the_block_repeats_nothing},

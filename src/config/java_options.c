@@ -1,0 +1,231 @@
+/* java_options.c -- reads the options that the environment has for a JVM, and finds the properties among them.
+ *
+ * Facts: bin/zkServer.sh, bin/zkCli.sh; Kafka's kafka-run-class.sh and zookeeper-server-start.sh; Debian's
+ * /etc/zookeeper/conf/environment; java(1), "Command-Line Argument Files". */
+#include "config/java_options.h"
+
+#include <string.h>
+#include <apr_env.h>
+#include <apr_strings.h>
+
+#include "base/value.h"
+#include "config/config.h"
+
+#define BLANKS " \t\r\n\f\v"
+#define OPTIONS_FILE "-XX:VMOptionsFile="
+
+enum { BOTH = ZK_JAVA_SERVER | ZK_JAVA_CLIENT, FILES_DEEP_MAX = 2 };
+
+typedef enum syntax {
+    SYNTAX_SCRIPT, /* white space ends a word, and quotes are characters like others */
+    SYNTAX_JVM,    /* quotes keep white space in a word */
+    SYNTAX_FILE    /* also comments, and escapes between quotes */
+} syntax_t;
+
+static const struct {
+    const char *name;
+    int roles;
+    syntax_t syntax;
+    bool is_final;
+} variables[] = {
+    {"JAVA_TOOL_OPTIONS", BOTH, SYNTAX_JVM, false},
+    {"IBM_JAVA_OPTIONS", BOTH, SYNTAX_JVM, false},
+    {"OPENJ9_JAVA_OPTIONS", BOTH, SYNTAX_JVM, false},
+    {"JDK_JAVA_OPTIONS", BOTH, SYNTAX_JVM, false},
+    {"JAVA_OPTS", ZK_JAVA_SERVER, SYNTAX_SCRIPT, false},
+    {"KAFKA_HEAP_OPTS", BOTH, SYNTAX_SCRIPT, false},
+    {"KAFKA_JVM_PERFORMANCE_OPTS", BOTH, SYNTAX_SCRIPT, false},
+    {"KAFKA_GC_LOG_OPTS", ZK_JAVA_SERVER, SYNTAX_SCRIPT, false},
+    {"KAFKA_JMX_OPTS", BOTH, SYNTAX_SCRIPT, false},
+    {"KAFKA_LOG4J_OPTS", BOTH, SYNTAX_SCRIPT, false},
+    {"KAFKA_OPTS", BOTH, SYNTAX_SCRIPT, false},
+    {"EXTRA_ARGS", ZK_JAVA_SERVER, SYNTAX_SCRIPT, false},
+    {"SERVER_JVMFLAGS", ZK_JAVA_SERVER, SYNTAX_SCRIPT, false},
+    {"CLIENT_JVMFLAGS", ZK_JAVA_CLIENT, SYNTAX_SCRIPT, false},
+    {"JVMFLAGS", BOTH, SYNTAX_SCRIPT, false},
+    {"_JAVA_OPTIONS", BOTH, SYNTAX_JVM, true},
+};
+
+/* The reading of one variable. */
+typedef struct reading {
+    apr_array_header_t *options;
+    const char *variable;
+    bool is_final;
+    int depth; /* of files that name files */
+    zk_note_t *note;
+} reading_t;
+
+/* ---- words ---- */
+
+static const char *skip_to_word(const char *at, syntax_t syntax)
+{
+    at += strspn(at, BLANKS);
+    while (syntax == SYNTAX_FILE && *at == '#') {
+        at += strcspn(at, "\r\n");
+        at += strspn(at, BLANKS);
+    }
+    return at;
+}
+
+/* Copy what the escape at AT, after its backslash, stands for to *TO; returns its end. */
+static const char *copy_escape(char **to, const char *at)
+{
+    static const char letters[] = "nrtf", meanings[] = "\n\r\t\f";
+    const char *letter = strchr(letters, *at);
+
+    if (*at == '\r' || *at == '\n')
+        return at + strspn(at, BLANKS);
+    *(*to)++ = *(letter != NULL ? meanings + (letter - letters) : at);
+    return at + 1;
+}
+
+/* Copy the word at AT to WORD; returns its end, NULL if a quote is not closed.  In a file the line's end closes one. */
+static const char *copy_word(char *word, const char *at, syntax_t syntax)
+{
+    char quote = '\0';
+
+    while (*at != '\0' && (quote != '\0' || strchr(BLANKS, *at) == NULL)) {
+        if (syntax == SYNTAX_FILE && (*at == '\r' || *at == '\n'))
+            break;
+        if (syntax == SYNTAX_FILE && quote != '\0' && *at == '\\' && at[1] != '\0') {
+            at = copy_escape(&word, at + 1);
+        } else if (*at == quote) {
+            quote = '\0';
+            at++;
+        } else if (syntax != SYNTAX_SCRIPT && quote == '\0' && (*at == '"' || *at == '\'')) {
+            quote = *at++;
+        } else {
+            *word++ = *at++;
+        }
+    }
+    *word = '\0';
+    return quote == '\0' || syntax == SYNTAX_FILE ? at : NULL;
+}
+
+bool zk_java_option_parse(zk_java_option_t *option, const char *word, apr_pool_t *pool)
+{
+    size_t size = strcspn(word, "=");
+
+    if (strncmp(word, "-D", 2) != 0 || size == 2)
+        return false;
+    option->name = apr_pstrmemdup(pool, word + 2, size - 2);
+    option->value = apr_pstrdup(pool, word[size] == '=' ? word + size + 1 : "");
+    return true;
+}
+
+/* Was WORD, which is no -D, meant as one?  A JVM takes it for its main class, or for an unknown option. */
+static bool is_misspelt(const char *word)
+{
+    const char *equals = strchr(word, '=');
+    const char *name = strstr(word, "zookeeper.");
+
+    if (name == NULL)
+        name = strstr(word, "java.security.");
+    return name != NULL && equals != NULL && name < equals &&
+           memchr(word, '/', (size_t)(equals - word)) == NULL &&
+           memchr(word, ':', (size_t)(equals - word)) == NULL;
+}
+
+static apr_status_t take_text(reading_t *reading, const char *text, syntax_t syntax);
+
+static apr_status_t take_file(reading_t *reading, const char *path, syntax_t syntax)
+{
+    char *text = NULL;
+    size_t size = 0;
+    apr_status_t rv;
+
+    if (reading->depth == FILES_DEEP_MAX)
+        return zk_note(reading->note, ZK_E_CONFIG,
+                       "'%s' is named by a file of options that another one names", path);
+    if (zk_config_read_whole(path, &text, &size, reading->options->pool, reading->note) !=
+        APR_SUCCESS)
+        return ZK_E_CONFIG;
+    if (memchr(text, '\0', size) != NULL)
+        return zk_note(reading->note, ZK_E_CONFIG, "'%s' is no plain text: save it as UTF-8", path);
+    text[size] = '\0';
+    reading->depth++;
+    rv = take_text(reading, text, syntax);
+    reading->depth--;
+    return rv;
+}
+
+static apr_status_t take_word(reading_t *reading, const char *word)
+{
+    apr_pool_t *pool = reading->options->pool;
+    zk_java_option_t option = {.variable = reading->variable, .is_final = reading->is_final};
+
+    if (word[0] == '@' && word[1] != '@' && word[1] != '\0')
+        return take_file(reading, word + 1, SYNTAX_FILE);
+    if (strncmp(word, OPTIONS_FILE, strlen(OPTIONS_FILE)) == 0)
+        return take_file(reading, word + strlen(OPTIONS_FILE), SYNTAX_JVM);
+    if (!zk_java_option_parse(&option, word, pool)) {
+        if (is_misspelt(word))
+            return zk_note(reading->note, ZK_E_CONFIG,
+                           "%.*s=... sets no property: write -DNAME=VALUE, without quotes",
+                           (int)strcspn(word, "="), word);
+        option.value = apr_pstrdup(pool, word);
+    }
+    APR_ARRAY_PUSH(reading->options, zk_java_option_t) = option;
+    return APR_SUCCESS;
+}
+
+static apr_status_t take_text(reading_t *reading, const char *text, syntax_t syntax)
+{
+    char *word = apr_palloc(reading->options->pool, strlen(text) + 1);
+    apr_status_t rv = APR_SUCCESS;
+
+    for (text = skip_to_word(text, syntax); *text != '\0' && rv == APR_SUCCESS;
+         text = skip_to_word(text, syntax)) {
+        text = copy_word(word, text, syntax);
+        if (text == NULL)
+            return zk_note(reading->note, ZK_E_CONFIG, "a quote is not closed");
+        rv = take_word(reading, word);
+    }
+    return rv;
+}
+
+/* ---- variables ---- */
+
+static apr_status_t take_variable(reading_t *reading, const char *text, syntax_t syntax)
+{
+    apr_status_t rv = take_text(reading, text, syntax);
+
+    return rv == APR_SUCCESS ? rv : zk_note_prefix(reading->note, rv, "%s", reading->variable);
+}
+
+apr_status_t zk_java_options_split(apr_array_header_t *options, const char *text,
+                                   const char *variable, zk_note_t *note)
+{
+    reading_t reading = {options, variable, false, 0, note};
+
+    return take_variable(&reading, text, SYNTAX_SCRIPT);
+}
+
+apr_status_t zk_java_options_read(apr_array_header_t *options, zk_java_role_t role, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+
+    for (size_t i = 0; i < sizeof(variables) / sizeof(variables[0]) && rv == APR_SUCCESS; i++) {
+        reading_t reading = {options, variables[i].name, variables[i].is_final, 0, note};
+        char *text = NULL;
+
+        if ((variables[i].roles & (int)role) != 0 &&
+            apr_env_get(&text, variables[i].name, options->pool) == APR_SUCCESS)
+            rv = take_variable(&reading, text, variables[i].syntax);
+    }
+    return rv;
+}
+
+/* ---- values ---- */
+
+bool zk_java_value_declines(const char *value, apr_pool_t *pool)
+{
+    static const char *const words[] = {"", "false", "no", "off", "0"};
+    const char *start = value + strspn(value, "\"'" BLANKS);
+    const char *word = apr_pstrmemdup(pool, start, strcspn(start, "\"'#;" BLANKS));
+
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+        if (zk_value_same_word(word, words[i]))
+            return true;
+    return false;
+}

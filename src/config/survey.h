@@ -1,0 +1,28 @@
+/* survey.h -- reads a configuration for a tool: as the server does, but past its mistakes.
+ *
+ * A server has to be found and stopped, and its data read, although its file has become invalid or its certificates are
+ * out of the user's reach. */
+#ifndef ZK_CONFIG_SURVEY_H
+#define ZK_CONFIG_SURVEY_H
+
+#include "config/config.h"
+
+typedef struct zk_config_survey {
+    /* For zk_config_text.  Of its fields these are as in a server, as far as the files allow: entries, the data
+     * directories (NULL: not set), servers, next_servers, server_id, and the ports and addresses for clients. */
+    zk_config_t *config;
+    const char *own_line;     /* the value of this server's key server.N; NULL: none */
+    zk_note_t unread_dynamic; /* why the dynamic file cannot be read; "" if it can, or there is none */
+} zk_config_survey_t;
+
+/* Read the properties of the environment, file PATH, its dynamic file and myid.  Fails only if PATH cannot be read as
+ * properties, and fills NOTE; SURVEY is that of an empty file then. */
+apr_status_t zk_config_survey(zk_config_survey_t *survey, const char *path, apr_pool_t *pool,
+                              zk_note_t *note);
+
+/* The entries (zk_property_t) of properties file PATH, each key once, and in *WHOLE, if that is not NULL, its bytes.
+ * On failure there are no entries, and NOTE says why. */
+apr_status_t zk_config_read_entries(apr_array_header_t **entries, zk_str_t *whole, const char *path,
+                                    apr_pool_t *pool, zk_note_t *note);
+
+#endif

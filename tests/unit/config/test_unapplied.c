@@ -1,0 +1,81 @@
+/* test_unapplied.c -- tests that a protection which would have no effect ends the start. */
+#include <string.h>
+#include <apr_env.h>
+#include <apr_strings.h>
+
+#include "config_fixture.h"
+#include "lib/texts.h"
+
+static apr_status_t load_with(const char *flags, const char *lines)
+{
+    config_fresh();
+    zk_config_define_flags(config, flags);
+    return config_load(lines);
+}
+
+/* Load a zoo.cfg with LINES beside a java.env with SCRIPT. */
+static apr_status_t load_beside(const char *script, const char *lines)
+{
+    zk_test_write_text(zk_test_path("java.env"), script);
+    zk_test_write_text(zk_test_path("zoo.cfg"),
+                       apr_pstrcat(zk_test_pool(), "dataDir=/none\nclientPort=1\n", lines, NULL));
+    config_fresh();
+    return zk_config_load_file(config, zk_test_path("zoo.cfg"), &note);
+}
+
+static void a_switch_that_is_almost_on_is_refused(void)
+{
+    config_refused("sessionRequireClientSASLAuth=\"true\"", "line 3", "without the protection");
+    config_refused("enforce.auth.enabled=true # since May", "line 3", "enforce.auth.enabled=true");
+    config_refused("zookeeper.sessionRequireClientSASLAuth=true", "line 3", "no effect");
+    config_refused("sslquorum=true", "line 3", "sslQuorum=true");
+    CU_ASSERT_EQUAL(load_with("-Dzookeeper.sslQuorum=true", ""), ZK_E_CONFIG);
+    CU_ASSERT_EQUAL(load_with("-Denforce.auth.enabled=true", ""), ZK_E_CONFIG);
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "-Denforce.auth.enabled: "));
+}
+
+static void a_switch_that_is_meant_to_be_off_is_accepted(void)
+{
+    config_accepted("enforce.auth.enabled=no");
+    config_accepted("enforce.auth.enabled=\"false\" # until May");
+    config_accepted("zookeeper.sslQuorum=false");
+    CU_ASSERT_EQUAL(load_with("-Dzookeeper.sslQuorum=true", "sslQuorum=false"), APR_SUCCESS);
+}
+
+static void other_properties_without_effect_cause_a_warning(void)
+{
+    CU_ASSERT_EQUAL(load_with("-Dzookeeper.secureClientPort=1 -DsnapCount=5 -Djute.maxbuffer=999 "
+                              "-Dzookeeper.requireClientAuthScheme=sasl -Djdk.tls.namedGroups=x",
+                              ""),
+                    APR_SUCCESS);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "no effect"), 4);
+}
+
+static void a_protection_in_a_script_that_was_not_read_is_refused(void)
+{
+    static const char script[] = "# -Dzookeeper.ssl.crl=true\n"
+                                 "CLIENT_JVMFLAGS=\"-Xmx1g\n -Dzookeeper.ssl.protocol=TLSv1.3\"\n"
+                                 "JVMFLAGS=\"-Djute.maxbuffer=999\"\n"
+                                 "JVMFLAGS+=\" -Dzookeeper.enforce.auth.enabled=true\"\n";
+
+    CU_ASSERT_EQUAL(load_beside(script, ""), ZK_E_CONFIG);
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "java.env', line 5"));
+    CU_ASSERT_EQUAL(load_beside(script, "enforce.auth.enabled=true\nenforce.auth.schemes=digest"),
+                    APR_SUCCESS);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "-Djute.maxbuffer in line 4"), 1);
+    apr_env_set("ZOO_ENV_READ", "/none", zk_test_pool());
+    CU_ASSERT_EQUAL(load_beside(script, ""), APR_SUCCESS);
+    apr_env_delete("ZOO_ENV_READ", zk_test_pool());
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "java.env' has no effect"), 2);
+}
+
+static const zk_test_t tests[] = {
+    {"a switch that is almost on is refused", a_switch_that_is_almost_on_is_refused},
+    {"a switch that is meant to be off is accepted", a_switch_that_is_meant_to_be_off_is_accepted},
+    {"other properties without effect cause a warning",
+     other_properties_without_effect_cause_a_warning},
+    {"a protection in a script that was not read is refused",
+     a_protection_in_a_script_that_was_not_read_is_refused},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_unapplied, "config/unapplied", tests, config_setup, NULL);
