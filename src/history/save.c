@@ -1,6 +1,8 @@
 /* save.c -- writes a tree of the past as a snapshot that servers load. */
 #include "history/save.h"
 
+#include <apr_file_io.h>
+
 #include "tree/path.h"
 #include "tree/walk.h"
 
@@ -46,5 +48,28 @@ apr_status_t zk_past_save(zk_past_t *past, zk_store_t *store, int64_t zxid, cons
     if (rv == APR_SUCCESS)
         return zk_snapshot_finish(writer, (int64_t)digest, path, bytes, note);
     zk_snapshot_abort(writer);
+    return rv;
+}
+
+apr_status_t zk_past_restore(zk_past_t *past, zk_store_t *store, int64_t epoch, const char **path,
+                             apr_pool_t *pool, zk_note_t *note)
+{
+    zk_znode_t *config = zk_tree_find(past->tree, zk_str("/zookeeper/config"));
+    int64_t bytes;
+    apr_status_t rv = zk_store_mark_restored(store, epoch, pool, note);
+
+    if (config != NULL && zk_str_size(zk_znode_data(config)) > 0)
+        zk_tree_set_config(past->tree, zk_str(""), 0, 0);
+    if (rv == APR_SUCCESS)
+        rv = zk_store_expect_old_logs(store, pool, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_past_save(past, store, epoch << 32, path, &bytes, pool, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    rv = zk_epoch_save(store, "acceptedEpoch", epoch, pool, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_epoch_save(store, "currentEpoch", epoch, pool, note);
+    if (rv != APR_SUCCESS)
+        (void)apr_file_remove(*path, pool);
     return rv;
 }

@@ -208,6 +208,11 @@ void zk_replica_held(zk_replica_t *replica, int64_t zxid)
     zk_zab_held(replica->zab, zxid);
 }
 
+void zk_replica_set_standing(zk_replica_t *replica, zk_zab_standing_t standing)
+{
+    zk_zab_set_standing(replica->zab, standing);
+}
+
 void zk_replica_join(zk_replica_t *replica, int64_t accepted_epoch, int64_t current_epoch,
                      bool may_vote, int64_t wall_ms, int64_t mono_ms, zk_actions_t *actions)
 {

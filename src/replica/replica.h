@@ -222,6 +222,7 @@ typedef enum zk_action_type {
     ZK_ACTION_UNLISTEN,    /* stop accepting learners; their links stay until PEER_CLOSE */
     ZK_ACTION_USE_SERVERS, /* zk_zab_servers or zk_zab_next_servers has changed: make both durable
                             * before carrying out later actions, and connect to these servers */
+    ZK_ACTION_SAVE_REFUSAL,    /* as ZK_ZAB_SAVE_REFUSAL, with `epoch` */
     ZK_ACTION_CONNECT_LEADER,  /* connect to the port of server `sid` that LISTEN names */
     ZK_ACTION_PEER_SEND,       /* bytes[offset, offset + length) on `link`; ignored when the link is
                                 * gone */
@@ -315,6 +316,8 @@ void zk_replica_start(zk_replica_t *replica, int64_t wall_ms, int64_t mono_ms);
 /* Before zk_replica_join of a server that may not vote: the highest zxid that it is known to have
  * held, as zk_zab_held takes it. */
 void zk_replica_held(zk_replica_t *replica, int64_t zxid);
+/* Before zk_replica_join of a server whose data is restored, or was refused. */
+void zk_replica_set_standing(zk_replica_t *replica, zk_zab_standing_t standing);
 
 /* The same for a member of an ensemble, which looks for a leader first.  The epochs are those of
  * the two epoch files.  MAY_VOTE false: there was no usable state (lost or damaged), so this server

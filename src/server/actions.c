@@ -11,6 +11,7 @@
 
 #include "base/status.h"
 #include "server/backup.h"
+#include "server/member_epochs.h"
 #include "server/server_list.h"
 #include "server/settings.h"
 
@@ -59,6 +60,9 @@ static void carry_out_for_member(zk_server_t *server, const zk_action_t *action,
         break;
     case ZK_ACTION_USE_SERVERS:
         zk_server_use_servers(server);
+        break;
+    case ZK_ACTION_SAVE_REFUSAL:
+        zk_server_save_refusal(server, action->epoch);
         break;
     case ZK_ACTION_CONNECT_LEADER:
         zk_peers_connect(server->peers, action->sid, action->for_observers);

@@ -19,6 +19,7 @@
 #include "base/status.h"
 #include "server/ensemble.h"
 #include "server/load.h"
+#include "server/member_epochs.h"
 #include "server/settings.h"
 #include "server/space.h"
 #include "store/held.h"
@@ -132,69 +133,17 @@ static apr_status_t load_member(zk_server_t *server, int64_t *last_zxid, zk_note
     return zk_load(server->store, server->replica, server->source, last_zxid, note);
 }
 
-/* Give the replica the highest zxid that a server without a vote had: if the others have as much,
- * they need not wait for an operator. */
-static void tell_held(zk_server_t *server, int64_t last_zxid)
-{
-    zk_note_t note;
-    int64_t held = 0;
-    apr_pool_t *scratch;
-    apr_status_t rv;
-
-    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
-    rv = zk_store_held_zxid(server->store, &held, scratch, &note);
-    apr_pool_destroy(scratch);
-    if (rv == APR_SUCCESS)
-        zk_replica_held(server->replica, held > last_zxid ? held : last_zxid);
-    else
-        zk_warn("How much the damaged files hold is not known: %s", note.text);
-}
-
-/* Load both epochs.  If they cannot be right this server has no vote, because it may have
- * acknowledged a leader's epoch that is now lost; a server that is the only voter has acknowledged
- * none to others. */
-static apr_status_t load_epochs(zk_server_t *server, int64_t last_zxid, int64_t *accepted,
-                                int64_t *current, bool *may_vote, zk_note_t *note)
-{
-    bool may_vote_before = true;
-    apr_pool_t *scratch;
-    apr_status_t rv;
-
-    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
-    rv = zk_store_may_vote(server->store, &may_vote_before, scratch, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_epoch_load(server->store, last_zxid, accepted, current, scratch, note);
-    if (rv == APR_SUCCESS && may_vote_before && server->config->servers->voters_count == 1)
-        rv = zk_store_has_state(server->store, scratch, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_store_may_vote(server->store, may_vote, scratch, note);
-    apr_pool_destroy(scratch);
-    return rv;
-}
-
-static apr_status_t forget_epochs(zk_server_t *server, zk_note_t *note)
-{
-    apr_pool_t *scratch;
-    apr_status_t rv;
-
-    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
-    rv = zk_epoch_forget(server->store, scratch, note);
-    apr_pool_destroy(scratch);
-    return rv;
-}
-
 static apr_status_t join_ensemble(zk_server_t *server, zk_note_t *note)
 {
-    int64_t accepted_epoch;
-    int64_t current_epoch;
+    zk_epochs_t epochs;
     int64_t last_zxid = 0;
     bool may_vote = true;
-    apr_status_t rv = forget_epochs(server, note);
+    apr_status_t rv = zk_server_forget_epochs(server, note);
 
     if (rv == APR_SUCCESS)
         rv = load_member(server, &last_zxid, note);
     if (rv == APR_SUCCESS)
-        rv = load_epochs(server, last_zxid, &accepted_epoch, &current_epoch, &may_vote, note);
+        rv = zk_server_load_epochs(server, last_zxid, &epochs, &may_vote, note);
     if (rv == APR_SUCCESS)
         rv = zk_ensemble_open(&server->peers, server->config, server->net, zk_server_peer_event,
                               server, server->pool, note);
@@ -206,14 +155,8 @@ static apr_status_t join_ensemble(zk_server_t *server, zk_note_t *note)
         rv = zk_oracle_start(&server->oracle, server->config->oracle_path);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "no thread could be started to read the oracle");
-    if (last_zxid < 0)
-        may_vote = false;
-    if (!may_vote)
-        zk_warn("This server has no state that counts: it follows, and votes once it has one");
-    if (!may_vote)
-        tell_held(server, last_zxid);
     zk_server_read_clocks(server);
-    zk_replica_join(server->replica, accepted_epoch, current_epoch, may_vote, server->wall_ms,
+    zk_replica_join(server->replica, epochs.accepted, epochs.current, may_vote, server->wall_ms,
                     server->mono_ms, &server->actions);
     zk_server_carry_out(server);
     zk_source_set_peers(server->source, server->peers);

@@ -219,7 +219,9 @@ apr_status_t zk_store_may_vote(zk_store_t *store, bool *may_vote, apr_pool_t *sc
 
 apr_status_t zk_store_has_state(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
-    return zk_store_marker_remove(store, ZK_STORE_NO_VOTE, scratch, note);
+    apr_status_t rv = zk_standing_clear(store, scratch, note);
+
+    return rv == APR_SUCCESS ? zk_store_marker_remove(store, ZK_STORE_NO_VOTE, scratch, note) : rv;
 }
 
 apr_status_t zk_store_set_aside(zk_store_t *store, int32_t *count, apr_pool_t *scratch,

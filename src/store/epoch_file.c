@@ -148,16 +148,43 @@ static apr_status_t heal(zk_store_t *store, int64_t of_data, int64_t *accepted, 
     return zk_store_marker_set(store, ZK_STORE_NO_VOTE, scratch, note);
 }
 
-apr_status_t zk_epoch_load(zk_store_t *store, int64_t last_zxid, int64_t *accepted,
-                           int64_t *current, apr_pool_t *scratch, zk_note_t *note)
+/* Take the epoch of restored data for 0, see standing.c.  That still holds when the process ended between the
+ * installation of a leader's snapshot of an earlier epoch and the saving of its epochs. */
+static apr_status_t find_standing(const zk_store_t *store, int64_t last_zxid, zk_epochs_t *epochs,
+                                  apr_pool_t *scratch, zk_note_t *note)
 {
+    int64_t epoch = epochs->current;
+    bool was_restored = false;
+    apr_status_t rv = zk_standing_find(store, ZK_STORE_REFUSED, epoch, &epochs->is_refused, scratch, note);
+
+    if (rv == APR_SUCCESS)
+        rv = zk_standing_find(store, ZK_STORE_RESTORED, epoch, &was_restored, scratch, note);
+    if (rv != APR_SUCCESS || !was_restored || last_zxid >> 32 > epoch ||
+        (last_zxid >> 32 == epoch && (uint32_t)last_zxid != 0))
+        return rv;
+    epochs->is_restored = last_zxid >> 32 == epoch;
+    epochs->current = 0;
+    if (epochs->accepted == epoch || epochs->accepted < 0)
+        epochs->accepted = 0;
+    return APR_SUCCESS;
+}
+
+apr_status_t zk_epoch_load(zk_store_t *store, int64_t last_zxid, zk_epochs_t *epochs,
+                           apr_pool_t *scratch, zk_note_t *note)
+{
+    int64_t *accepted = &epochs->accepted, *current = &epochs->current;
     int64_t of_data = last_zxid < 0 ? 0 : last_zxid >> 32;
     apr_status_t rv = read_one(store, "currentEpoch", of_data, current, scratch, note);
 
     if (rv == APR_SUCCESS)
         rv = read_one(store, "acceptedEpoch", of_data, accepted, scratch, note);
+    epochs->is_restored = epochs->is_refused = false;
+    if (rv == APR_SUCCESS)
+        rv = find_standing(store, last_zxid, epochs, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;
+    if (epochs->is_restored) /* durable in any case, as below */
+        return zk_epoch_save(store, "acceptedEpoch", *accepted > 0 ? *accepted : of_data, scratch, note);
     /* Transactions arrive in order, so a server with one of an epoch also has the initial history
      * of that epoch, which is what currentEpoch asserts. */
     if (*current >= 0 && of_data > *current && of_data <= *accepted) {

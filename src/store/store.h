@@ -177,7 +177,8 @@ apr_status_t zk_store_take_back(zk_store_t *store, apr_pool_t *scratch, zk_note_
 apr_status_t zk_store_may_vote(zk_store_t *store, bool *may_vote, apr_pool_t *scratch,
                                zk_note_t *note);
 
-/* To be called when a state sent by a leader is durable: this server may vote again. */
+/* To be called when a state sent by a leader, and its currentEpoch, are durable: this server is an ordinary
+ * member with a vote again. */
 apr_status_t zk_store_has_state(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
 
 /* Read the records above ZXID, oldest first, into RECORD(BATON, zxid, payload) until it returns
@@ -227,13 +228,24 @@ apr_status_t zk_epoch_read(int64_t *epoch, const zk_store_t *store, const char *
 apr_status_t zk_epoch_save(const zk_store_t *store, const char *name, int64_t epoch,
                            apr_pool_t *scratch, zk_note_t *note);
 
+typedef struct zk_epochs {
+    int64_t accepted, current;
+    bool is_restored; /* since zk_store_mark_restored nothing was written and no epoch entered: `current` is 0 */
+    bool is_refused;  /* since zk_store_mark_refused no epoch was entered */
+} zk_epochs_t;
+
+/* The data is, or is about to be, a backup as the beginning of EPOCH. */
+apr_status_t zk_store_mark_restored(const zk_store_t *store, int64_t epoch, apr_pool_t *scratch, zk_note_t *note);
+/* The ensemble does not continue the history of this member, whose currentEpoch is EPOCH. */
+apr_status_t zk_store_mark_refused(const zk_store_t *store, int64_t epoch, apr_pool_t *scratch, zk_note_t *note);
+
 /* Both epochs at the start of a member of an ensemble whose data ends at LAST_ZXID (-1: there is
  * none).  A missing file is created with the epoch of LAST_ZXID; a currentEpoch that is below that
  * of the data after a crash is raised to it, as far as acceptedEpoch allows.  If one holds no
  * number, or they contradict each other or the data, the highest is used, and zk_store_may_vote
  * returns false until zk_store_has_state. */
-apr_status_t zk_epoch_load(zk_store_t *store, int64_t last_zxid, int64_t *accepted,
-                           int64_t *current, apr_pool_t *scratch, zk_note_t *note);
+apr_status_t zk_epoch_load(zk_store_t *store, int64_t last_zxid, zk_epochs_t *epochs,
+                           apr_pool_t *scratch, zk_note_t *note);
 
 /* Before the load of a member: when there are epochs and no data, the data was deleted.  Set both
  * epochs to 0, so that this server counts as one with an empty disk and not as one that has the

@@ -26,7 +26,8 @@
  *   - Its currentEpoch is above.  Then a quorum did accept that epoch, and some of its members
  *     follow this leader nevertheless: they lost their disks, and the ensemble began again without
  *     the data that the voter has.  Or this leader was replaced, and will notice it soon.  In both
- *     cases it does not step down.
+ *     cases it does not step down.  If a quorum still confirms it, it is the first case: LEADERINFO
+ *     then has one more byte, and the voter gives up its claim to lead (standing.c).
  *
  * Facts: upstream Leader.java (getEpochToPropose, waitForEpochAck), Learner.java
  * (registerWithLeader); docs/developing/quorum-protocol.md. */
@@ -40,6 +41,7 @@
 
 enum {
     PROTOCOL_VERSION = 0x10000,
+    HAS_QUORUM = 1,            /* after the version in LEADERINFO, where upstream does not read */
     STEP_DOWN_PAUSE_MS = 60000 /* least time between stepping down twice for a higher epoch */
 };
 
@@ -49,7 +51,7 @@ enum {
 
 static void send_leader_info(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
-    char version[4];
+    char version[5] = {0, 0, 0, 0, HAS_QUORUM};
 
     zk_put_u32(version, PROTOCOL_VERSION);
     peer->stage = ZK_PEER_WAIT_ACK;
@@ -57,7 +59,7 @@ static void send_leader_info(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *o
         zab->lead.is_epoch_told = true;
     zk_machine_send(peer->link,
                     zk_machine_encode(outputs, ZK_PACKET_LEADERINFO, zab->lead.epoch << 32,
-                                      zk_str_n(version, sizeof(version))),
+                                      zk_str_n(version, peer->is_foreign ? 5 : 4)),
                     outputs);
 }
 
@@ -89,6 +91,8 @@ void zk_discovery_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zab->lead.summary_zxid = zk_zab_last_durable(zab);
     if (zab->epoch_seen > epoch)
         epoch = zab->epoch_seen;
+    if (zk_zxid_epoch(zab->lead.summary_zxid) > epoch)
+        epoch = zk_zxid_epoch(zab->lead.summary_zxid); /* of restored data */
     count_connected(zab, zab->options.self, epoch, outputs);
 }
 
@@ -111,9 +115,10 @@ static bool is_welcome(const zk_zab_t *zab, const zk_peer_t *peer, int64_t confi
     return false;
 }
 
-/* Is EPOCH, which SID has accepted, of an attempt to lead that failed? */
-static bool was_in_vain(const zk_zab_t *zab, int64_t sid, int64_t epoch)
+/* Is the epoch that PEER has accepted of an attempt to lead that failed? */
+static bool was_in_vain(const zk_zab_t *zab, zk_peer_t *peer)
 {
+    int64_t sid = peer->sid, epoch = peer->accepted_epoch;
     zk_vote_t offer;
 
     if (ZK_MUTATION(room_for_another_history))
@@ -128,14 +133,17 @@ static bool was_in_vain(const zk_zab_t *zab, int64_t sid, int64_t epoch)
              ", stop all servers, empty version-2 of the others, and start all.  To do without it, "
              "stop server %" PRId64 ", move its version-2 away, and start it",
              sid, offer.peer_epoch > epoch ? epoch : offer.peer_epoch, zab->lead.epoch, sid, sid);
+    peer->is_foreign = zab->phase == ZK_ZAB_BROADCAST && zab->state == ZK_SERVER_LEADING;
     return false;
 }
 
 /* A voter that took part in an attempt to lead in a higher epoch can not follow ours, however often
  * it tries: step down so that the next epoch is higher, but at most once per STEP_DOWN_PAUSE_MS. */
-static void make_room(zk_zab_t *zab, int64_t sid, int64_t epoch, zk_zab_outputs_t *outputs)
+static void make_room(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
-    if (!was_in_vain(zab, sid, epoch))
+    int64_t epoch = peer->accepted_epoch;
+
+    if (!was_in_vain(zab, peer))
         return;
     if (epoch > zab->epoch_seen)
         zab->epoch_seen = epoch;
@@ -193,11 +201,19 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
     if (!zab->lead.is_epoch_fixed)
         return;
     if (is_voter && peer->accepted_epoch > zab->lead.epoch) {
-        make_room(zab, peer->sid, peer->accepted_epoch, outputs);
-        if (zab->phase == ZK_ZAB_LEAVING)
+        make_room(zab, peer, outputs);
+        if (zab->phase == ZK_ZAB_LEAVING || peer->is_foreign)
             return;
     }
     send_leader_info(zab, peer, outputs);
+}
+
+void zk_discovery_refuse(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
+{
+    if (peer->ticket == 0)
+        peer->ticket = zk_zab_confirm(zab, outputs);
+    if (zab->lead.confirmed >= peer->ticket || ZK_MUTATION(deposed_leader_refuses))
+        send_leader_info(zab, peer, outputs);
 }
 
 static bool has_elected(const zk_zab_t *zab)
@@ -265,6 +281,8 @@ void zk_discovery_ack_epoch(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_pack
     lacking = find_lacking(zab, peer, epoch, &reader);
     lacking.is_set = lacking.is_set && place >= 0 && !peer->is_observer;
     peer->forgot_epochs = lacking.is_set && peer->accepted_epoch == 0;
+    if (epoch == 0 && zk_zxid_epoch(peer->last_zxid) > 0 && !ZK_MUTATION(restored_member_takes_diff))
+        peer->last_zxid = -1; /* restored data: its vote counts, and it gets a snapshot */
     if (lead->is_elected) {
         if (zab->phase != ZK_ZAB_DISCOVERY)
             zk_sync_admit(zab, peer, outputs);
@@ -315,28 +333,15 @@ void zk_discovery_saved(zk_zab_t *zab, bool is_current, zk_zab_outputs_t *output
 
 /* ---- the learner's side ---- */
 
-/* This server's history is not the leader's.  This server does not follow, and tries again after a
- * while: the leader may have been replaced without having noticed it. */
-static void refuse_leader(zk_zab_t *zab)
-{
-    int32_t ticks = 2 * (zab->options.init_limit + zab->options.sync_limit);
-
-    zk_election_shun(zab->election, zab->leader_sid, zab->now_ms + zk_machine_ms(zab, ticks));
-    zk_error(
-        "Server %" PRId64
-        " leads an ensemble that began without the data of this server (epoch %" PRId64
-        ", last zxid 0x%" PRIx64
-        "), so this server does not follow it.  To keep this data, stop all servers, empty "
-        "version-2 of the others, and start all.  To do without it, stop this server, move its "
-        "version-2 away, and start it",
-        zab->leader_sid, zab->current_epoch, (uint64_t)zk_zab_last_durable(zab));
-}
-
 void zk_discovery_other_history(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
+    zk_vote_t vote;
+    /* The votes for a leader name its own epoch once it serves. */
+    bool serves = zk_election_is_decided(zab->election, &vote) && vote.peer_epoch == zab->learner.epoch;
+
     zk_error("Server %" PRId64 " and this server hold different transactions of the same zxid",
              zab->leader_sid);
-    refuse_leader(zab);
+    zk_standing_refuse_leader(zab, serves, outputs);
     zk_machine_leave(zab, outputs);
 }
 
@@ -367,7 +372,8 @@ void zk_discovery_leader_info(zk_zab_t *zab, const zk_quorum_packet_t *packet,
         zk_warn("Leaders epoch, 0x%" PRIx64 " is less than accepted epoch, 0x%" PRIx64,
                 (uint64_t)epoch, (uint64_t)zab->accepted_epoch);
         if (epoch < zab->current_epoch && !learner->is_through_follower)
-            refuse_leader(zab);
+            zk_standing_refuse_leader(
+                zab, zk_str_size(packet->data) > 4 && packet->data.data[4] == HAS_QUORUM, outputs);
         zk_machine_leave(zab, outputs);
         zab->look_ms = zab->now_ms + zab->options.tick_ms; /* the leader may step down */
         return;
@@ -393,8 +399,12 @@ void zk_discovery_leader_info(zk_zab_t *zab, const zk_quorum_packet_t *packet,
 void zk_discovery_answer(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     int64_t epoch = zab->learner.repeats_epoch ? -1 : zab->current_epoch;
-    int64_t held = zab->may_vote ? zk_zab_last_durable(zab) : zab->held_zxid;
-    int64_t last = zab->may_vote && !zab->asks_for_snapshot ? held : -1;
+    bool is_restored = zab->standing == ZK_ZAB_RESTORED;
+    /* Restored data is told only with epoch 0, by which the leader knows it, and for the sake of the vote. */
+    bool tells_last = zab->may_vote && !zab->asks_for_snapshot &&
+                      !(is_restored && (zab->learner.repeats_epoch || zab->options.is_observer));
+    int64_t held = is_restored ? 0 : zab->may_vote ? zk_zab_last_durable(zab) : zab->held_zxid;
+    int64_t last = tells_last ? zk_zab_last_durable(zab) : -1;
     bool tells_held = last == -1 && held != ZK_HELD_UNKNOWN;
     char bytes[20];
 

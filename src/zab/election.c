@@ -159,11 +159,6 @@ static void hear_lacking(zk_election_t *election, int32_t place,
         zk_election_settle(election, mono_ms);
 }
 
-static bool has_state(const zk_vote_t *vote)
-{
-    return vote->zxid > 0 || vote->peer_epoch > 0;
-}
-
 /* Does server SID count our vote?  If not, it would answer each message, and never catch up with our
  * round. */
 static bool has_our_vote(const zk_election_t *election, int64_t sid)
@@ -190,19 +185,21 @@ static void answer_without_vote(zk_election_t *election, int32_t place, const zk
         tell(election, election->voters->sids[place], &election->proposal, outputs);
 }
 
-/* This server never had a state, and another voter has one: ours could have been lost, so it must
+/* This server never had a state of the ensemble, and another voter has one: ours could have been lost, so it must
  * not help to elect a leader before a leader has sent it a state. */
 static void give_up_vote(zk_election_t *election, const zk_vote_t *vote, int64_t mono_ms,
                          zk_zab_outputs_t *outputs)
 {
-    if (!election->is_new || election->own.zxid == -1 || !has_state(vote) ||
-        ZK_MUTATION(empty_member_votes))
+    if (!election->is_new || election->own.zxid == -1 ||
+        zk_vote_rank(vote) <= zk_vote_rank(&election->own) || ZK_MUTATION(empty_member_votes))
         return;
-    zk_info("This server has no data, and other members have: it has no vote until a leader has "
-            "given it theirs");
+    zk_info("This server has %s, and other members have: it has no vote until a leader has given it theirs",
+            election->own.zxid == 0 ? "no data" : "no data that the ensemble has served");
     election->own.zxid = -1;
     election->own.round = election->round; /* it may have risen since the election began */
-    election->held_zxid = 0;
+    election->own.peer_epoch = election->refused_epoch;
+    if (election->refused_epoch == 0)
+        election->held_zxid = 0;
     election->proposal = election->own;
     election->settle_mono_ms = 0;
     memset(election->votes, 0, sizeof(election->votes));
@@ -329,6 +326,13 @@ void zk_election_set_state(zk_election_t *election, bool is_new, int64_t held_zx
 {
     election->is_new = is_new;
     election->held_zxid = held_zxid;
+    election->refused_epoch = 0;
+}
+
+void zk_election_set_refused(zk_election_t *election, int64_t epoch, int64_t zxid)
+{
+    zk_election_set_state(election, true, zxid);
+    election->refused_epoch = epoch;
 }
 
 void zk_election_begin(zk_election_t *election, int64_t zxid, int64_t peer_epoch, int64_t mono_ms,

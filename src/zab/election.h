@@ -37,6 +37,11 @@ typedef struct zk_notification {
 bool zk_notification_decode(zk_notification_t *notification, zk_str_t bytes);
 void zk_notification_encode(const zk_notification_t *notification, zk_buffer_t *buffer);
 
+/* What the data of a candidate is worth, before epoch and zxid are compared.  A server with a txn of an epoch has
+ * entered that epoch, so peer epoch 0 with a zxid of a later one is free to mark the data of standing.c. */
+typedef enum zk_vote_rank { ZK_RANK_EMPTY, ZK_RANK_UNCONFIRMED, ZK_RANK_SERVED } zk_vote_rank_t;
+zk_vote_rank_t zk_vote_rank(const zk_vote_t *vote);
+
 /* A total order: is A a better candidate than B?  Servers without weight in the list in force never
  * are: a proposed list may not be known to all voters, who then could not agree on its servers. */
 bool zk_vote_is_better(const zk_voters_t *voters, const zk_vote_t *a, const zk_vote_t *b);
@@ -57,10 +62,14 @@ void zk_election_move_voters(zk_election_t *election, const zk_voters_moves_t *m
 /* After zk_election_begin: decide at once for LEADER, which the former leader named. */
 void zk_election_appoint(zk_election_t *election, int64_t leader, int64_t mono_ms);
 
-/* Set the state of this server for the next elections.  IS_NEW: it has never had a state, so it
- * votes only as long as no voter is known to have one.  HELD_ZXID: the last zxid that its damaged
- * files prove it held, sent to the others while it may not vote. */
+/* Set the state of this server for the next elections.  IS_NEW: it has never had a state but a
+ * restored one, so it votes only as long as no candidate of a higher rank is known.  HELD_ZXID: the last
+ * zxid that its damaged files prove it held, sent to the others while it may not vote. */
 void zk_election_set_state(zk_election_t *election, bool is_new, int64_t held_zxid);
+
+/* After that: this server was refused, and gives up its vote like a new one.  It then tells that it holds EPOCH and
+ * ZXID. */
+void zk_election_set_refused(zk_election_t *election, int64_t epoch, int64_t zxid);
 
 /* Enter LOOKING with this server as the first candidate: its last durable ZXID (-1: it may not vote
  * nor be voted for) and its currentEpoch. */

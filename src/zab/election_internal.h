@@ -35,6 +35,7 @@ struct zk_election {
     ballot_t offers[ZK_VOTERS_MAX];      /* the last vote of each voter for itself */
     int64_t shunned_until_ms[ZK_VOTERS_MAX];
     bool is_new;            /* never had a state */
+    int64_t refused_epoch;  /* see zk_election_set_refused; 0: it was not */
     int64_t held_zxid;      /* while this server may not vote */
     bool has_served;        /* there was a decision before, so all voters have had time to start */
     int64_t settle_mono_ms; /* when the quorum's vote becomes final; 0: no quorum */

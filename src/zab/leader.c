@@ -472,7 +472,7 @@ static bool is_followed(const zk_zab_t *zab)
         int32_t place = zk_voters_place(&zab->voters, peer->sid);
 
         if (place >= 0 && !peer->is_gone && !peer->is_observer && !peer->forgot_epochs &&
-            peer->deadline_tick >= zab->lead.tick)
+            !peer->is_foreign && peer->deadline_tick >= zab->lead.tick)
             agrees[place] = true;
     }
     return zk_leader_has_quorum(zab, agrees);
@@ -502,6 +502,9 @@ static const char *reason_to_leave(const zk_zab_t *zab)
     int64_t init_ms = zk_machine_ms(zab, zab->options.init_limit);
     bool is_idle = zab->history.delivered == zab->history.tail;
 
+    if (zk_disk_watch_ends_lead(zab))
+        return "The disk of this server has finished no write within syncLimit: it steps down, and "
+               "takes part again when the disk answers";
     if (zab->phase == ZK_ZAB_BROADCAST) {
         if (is_idle && zk_zxid_counter(lead->last_proposed) >= COUNTER_HIGH &&
             (!ZK_MUTATION(no_early_handover) || zk_zab_next_zxid(zab) < 0))

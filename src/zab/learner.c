@@ -201,8 +201,16 @@ static void begin_sync(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_o
     zab->learner.stage = ZK_LEARNER_SYNCING;
     if (zab->may_vote && !ZK_MUTATION(histories_not_compared) &&
         (!zk_common_points_agree(&zab->history, packet->data, zab->learner.epoch) ||
-         zk_sole_voter_is_refused(zab, packet))) {
+         zk_sole_voter_is_refused(zab, packet)) &&
+        zab->standing != ZK_ZAB_RESTORED) {
         zk_discovery_other_history(zab, outputs);
+        return;
+    }
+    if (!zk_standing_allows(zab, packet->type)) {
+        if (zab->standing == ZK_ZAB_REFUSED)
+            zk_standing_refuse_leader(zab, false, outputs);
+        zab->asks_for_snapshot = zab->standing == ZK_ZAB_RESTORED;
+        zk_machine_leave(zab, outputs);
         return;
     }
     switch (packet->type) {

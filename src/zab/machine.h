@@ -12,6 +12,8 @@
  *   observer.c   the differences of observers
  *   observer_master.c  a follower that observers follow
  *   sole_voter.c       one of two voters that leads without the other
+ *   standing.c         restored data, and data of another history
+ *   disk_watch.c       a disk that hangs
  *   reconfig.c         changes of the server list
  *   delivered.c        the latest proposals, for those who follow the changes */
 #ifndef ZK_ZAB_MACHINE_H
@@ -52,6 +54,7 @@ typedef struct zk_peer {
     int64_t last_zxid;     /* from ACKEPOCH */
     bool forgot_epochs;    /* a voter on an empty disk: synchronised only after `ticket` is
                             * confirmed */
+    bool is_foreign;       /* a voter of a later epoch: told after `ticket` that this leader has a quorum */
     int64_t ticket;        /* request for confirmation made after it connected; 0: none yet */
     int64_t early_acked;   /* acks before its NEWLEADER ACK, counted from then on */
     int64_t acked;         /* since then; counts when it becomes a voter */
@@ -136,6 +139,7 @@ struct zk_zab {
     int64_t leader_sid;
     bool is_serving;
     bool may_vote;
+    zk_zab_standing_t standing;
     int64_t held_zxid;      /* while it may not vote: the last zxid that its damaged files prove it
                              * held */
     bool asks_for_snapshot; /* report an empty state to the next leader, once, to get a snapshot */
@@ -145,6 +149,8 @@ struct zk_zab {
     int64_t look_ms;                       /* do not look for a leader before */
     int64_t accepted_epoch, current_epoch; /* durable */
     int32_t saves_pending;
+    int64_t disk_moved_ms; /* when the disk last had no work, or finished some */
+    size_t disk_position;  /* history.durable at the last tick */
     bool is_reloading; /* TRUNCATE or RECEIVE_SNAPSHOT is under way */
     bool is_truncating;
     int64_t truncate_zxid;
@@ -206,7 +212,7 @@ void zk_machine_serve(zk_zab_t *zab, int64_t epoch, zk_zab_outputs_t *outputs);
 void zk_machine_look(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* Go on to the next role as far as the end of the last one and the election allow. */
 void zk_machine_next_role(zk_zab_t *zab, zk_zab_outputs_t *outputs);
-/* Has this server never had a state, nor accepted an epoch? */
+/* Has this server never had a state but a restored one, nor accepted an epoch? */
 bool zk_machine_is_new(const zk_zab_t *zab);
 
 /* ---- discovery.c ---- */
@@ -221,8 +227,29 @@ void zk_discovery_greet(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 void zk_discovery_leader_info(zk_zab_t *zab, const zk_quorum_packet_t *packet,
                               zk_zab_outputs_t *outputs);
 void zk_discovery_answer(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+/* Tell PEER, which is_foreign, the epoch as soon as a quorum has confirmed this leader. */
+void zk_discovery_refuse(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs);
 /* The leader has another history than ours: do not follow it. */
 void zk_discovery_other_history(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+
+/* ---- standing.c ---- */
+
+/* Begin an election, with the vote that this server's data is worth. */
+void zk_standing_begin_election(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+/* The election is decided, and this server gave up its vote in it. */
+void zk_standing_without_vote(zk_zab_t *zab);
+/* Our history is not the leader's: do not follow it.  HAS_QUORUM: it is known to serve without this server. */
+void zk_standing_refuse_leader(zk_zab_t *zab, bool has_quorum, zk_zab_outputs_t *outputs);
+/* May a synchronisation begin with a packet of TYPE? */
+bool zk_standing_allows(const zk_zab_t *zab, int32_t type);
+
+/* ---- disk_watch.c ---- */
+
+void zk_disk_watch_tick(zk_zab_t *zab);
+/* Has work waited for the disk for sync_limit, without progress? */
+bool zk_disk_watch_hangs(const zk_zab_t *zab);
+/* As leader: does the disk hang, and could the other voters go on without this one? */
+bool zk_disk_watch_ends_lead(const zk_zab_t *zab);
 
 /* ---- reconfig.c ---- */
 

@@ -102,7 +102,7 @@ const char *zk_zab_check(const zk_zab_t *zab, char *text, size_t size)
                  zab->accepted_epoch, zab->current_epoch);
         return text;
     }
-    if (is_settled && zab->may_vote &&
+    if (is_settled && zab->may_vote && zab->standing != ZK_ZAB_RESTORED &&
         zk_zxid_epoch(zk_zab_last_delivered(zab)) > zab->current_epoch) {
         snprintf(text, size, "0x%" PRIx64 " is delivered in epoch %" PRId64,
                  (uint64_t)zk_zab_last_delivered(zab), zab->current_epoch);

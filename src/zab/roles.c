@@ -54,7 +54,8 @@ void zk_machine_leave(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 bool zk_machine_is_new(const zk_zab_t *zab)
 {
     return (zab->accepted_epoch <= 0 || ZK_MUTATION(accepted_epoch_counts_for_nothing)) &&
-           zab->current_epoch <= 0 && zk_zab_last_durable(zab) <= 0;
+           zab->current_epoch <= 0 &&
+           (zk_zab_last_durable(zab) <= 0 || zab->standing == ZK_ZAB_RESTORED);
 }
 
 /* Take over the role that the server list gives to this server.  What an observer did not log is
@@ -75,18 +76,13 @@ void zk_machine_look(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     settle_role(zab);
     zk_reconfig_look(zab);
-    zk_election_set_state(zab->election, zk_machine_is_new(zab), zab->held_zxid);
     zab->state = ZK_SERVER_LOOKING;
     zab->phase = ZK_ZAB_ELECTION;
     zab->leader_sid = -1;
     zab->is_sole = false;
     zab->look_began_ms = zab->now_ms;
     zk_info("LOOKING");
-    zk_election_begin(zab->election,
-                      zab->may_vote                       ? zk_zab_last_durable(zab)
-                      : ZK_MUTATION(damaged_server_votes) ? 0
-                                                          : -1,
-                      zab->current_epoch, zab->now_ms, outputs);
+    zk_standing_begin_election(zab, outputs);
     if (zab->appointed != -1 && (zab->appointed != zab->options.self || zab->may_vote))
         zk_election_appoint(zab->election, zab->appointed, zab->now_ms);
     zab->appointed = -1;
@@ -99,7 +95,7 @@ static bool repair_epochs(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     int64_t epoch = zk_zxid_epoch(zk_zab_last_durable(zab));
 
-    if (zab->options.is_alone || !zab->may_vote)
+    if (zab->options.is_alone || !zab->may_vote || zab->standing == ZK_ZAB_RESTORED)
         return false;
     if (epoch > zab->accepted_epoch)
         zk_machine_save_epoch(zab, epoch, false, outputs);
@@ -137,10 +133,8 @@ static void enter_role(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zab->state = zk_election_state(zab->election);
     zab->phase = ZK_ZAB_DISCOVERY;
     zab->leader_sid = vote.leader;
-    if (zab->may_vote && !zab->options.is_observer && !zk_election_has_vote(zab->election)) {
-        zab->may_vote = false; /* this server is empty and others have data */
-        zab->held_zxid = 0;
-    }
+    if (zab->may_vote && !zab->options.is_observer && !zk_election_has_vote(zab->election))
+        zk_standing_without_vote(zab); /* others have data that counts for more */
     zk_info("%s - LEADER ELECTION TOOK - %" PRId64 " MS",
             zab->state == ZK_SERVER_LEADING     ? "LEADING"
             : zab->state == ZK_SERVER_FOLLOWING ? "FOLLOWING"
@@ -164,7 +158,7 @@ void zk_zab_start(zk_zab_t *zab, int64_t accepted_epoch, int64_t current_epoch, 
                   int64_t mono_ms, zk_zab_outputs_t *outputs)
 {
     ZK_ASSERT(zab->history.delivered == zab->history.tail);
-    zab->now_ms = mono_ms;
+    zab->now_ms = zab->disk_moved_ms = mono_ms;
     zab->accepted_epoch = accepted_epoch;
     zab->current_epoch = current_epoch;
     zab->may_vote = may_vote;

@@ -45,7 +45,8 @@ void zk_sole_voter_elect(zk_zab_t *zab)
                           : zk_machine_ms(zab, zab->options.init_limit);
     zk_vote_t vote;
 
-    if (!is_allowed(zab) || zk_machine_is_new(zab) || zk_election_heard(zab->election) > 1 ||
+    if (!is_allowed(zab) || (zk_machine_is_new(zab) && zab->standing != ZK_ZAB_RESTORED) ||
+        zk_election_heard(zab->election) > 1 ||
         zab->now_ms - zab->look_began_ms < wait_ms || zk_election_is_decided(zab->election, &vote))
         return;
     zk_warn("The oracle lets this server lead without the other voter. What that one has committed "

@@ -297,6 +297,7 @@ void zk_sync_begin(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
         output->link = peer->link;
         output->zxid = zk_zxid_counter(zxid) == 0 ? zxid : zxid - 1; /* its last one, to compare */
         peer->stage = ZK_PEER_READING_LOG;
+        peer->heard_ms = zab->now_ms;
     } else {
         want_snap(zab, peer);
     }
@@ -418,6 +419,11 @@ void zk_sync_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         if (peer->stage == ZK_PEER_WAIT_SYNC && peer->forgot_epochs &&
             zab->phase == ZK_ZAB_BROADCAST)
             admit_forgetful(zab, peer, outputs);
+        if (peer->stage == ZK_PEER_WAIT_EPOCH && peer->is_foreign)
+            zk_discovery_refuse(zab, peer, outputs);
+        if (peer->stage == ZK_PEER_READING_LOG && !ZK_MUTATION(log_read_awaited_for_ever) &&
+            zab->now_ms - peer->heard_ms > zk_machine_ms(zab, zab->options.sync_limit))
+            want_snap(zab, peer); /* which needs no disk */
         if (peer->stage == ZK_PEER_WAIT_COMMIT && peer->last_zxid <= zk_zab_last_committed(zab))
             zk_sync_begin(zab, peer, outputs);
         if (peer->stage == ZK_PEER_WAIT_SNAP && zab->history.delivered == zab->history.committed)

@@ -109,12 +109,23 @@ static bool is_eligible(const zk_voters_t *voters, const zk_vote_t *vote)
             zk_voters_weight(voters, vote->leader) > 0);
 }
 
+zk_vote_rank_t zk_vote_rank(const zk_vote_t *vote)
+{
+    if (vote->peer_epoch > 0)
+        return ZK_RANK_SERVED;
+    if (vote->zxid <= 0)
+        return ZK_RANK_EMPTY;
+    return vote->zxid >> 32 > 0 ? ZK_RANK_UNCONFIRMED : ZK_RANK_SERVED; /* by a standalone server */
+}
+
 bool zk_vote_is_better(const zk_voters_t *voters, const zk_vote_t *a, const zk_vote_t *b)
 {
     if (!is_eligible(voters, a))
         return false;
     if (b->leader == INT64_MIN)
         return true; /* its sender knows no candidate yet */
+    if (zk_vote_rank(a) != zk_vote_rank(b))
+        return zk_vote_rank(a) > zk_vote_rank(b);
     if (a->peer_epoch != b->peer_epoch)
         return a->peer_epoch > b->peer_epoch;
     if (a->zxid != b->zxid)

@@ -98,8 +98,10 @@ void zk_zab_destroy(zk_zab_t *zab)
 void zk_zab_load_begin(zk_zab_t *zab, int64_t zxid)
 {
     zk_history_reset(&zab->history, zxid);
-    if (zab->is_reloading)
+    if (zab->is_reloading) {
         zk_reconfig_reload(zab, zxid);
+        zab->standing = ZK_ZAB_MEMBER;
+    }
     zab->load_began = true;
 }
 
@@ -184,6 +186,8 @@ static void receive_notification(zk_zab_t *zab, const zk_zab_event_t *event,
 {
     if (zab->election == NULL || zab->shuts_down)
         return;
+    if (zab->phase == ZK_ZAB_LEAVING && zk_disk_watch_hangs(zab))
+        return; /* its answer would name a role that has ended */
     if (zab->phase == ZK_ZAB_ELECTION &&
         zk_reconfig_receive(zab, event->sid, event->bytes, outputs))
         zk_machine_look(zab, outputs);
@@ -214,7 +218,10 @@ static void epoch_saved(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outpu
 
     ZK_ASSERT(zab->saves_pending > 0 && event->epoch >= *epoch);
     zab->saves_pending--;
+    zab->disk_moved_ms = zab->now_ms;
     *epoch = event->epoch;
+    if (event->is_current)
+        zab->standing = ZK_ZAB_MEMBER;
     if (zab->phase == ZK_ZAB_LEAVING || zab->phase == ZK_ZAB_ELECTION)
         return;
     if (zab->state == ZK_SERVER_LEADING)
@@ -257,6 +264,7 @@ static bool belongs_to_a_role(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab
 
 static void tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
+    zk_disk_watch_tick(zab);
     if (zab->phase == ZK_ZAB_ELECTION) {
         zk_election_tick(zab->election, zab->now_ms, outputs);
         zk_sole_voter_elect(zab);

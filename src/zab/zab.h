@@ -67,6 +67,13 @@ typedef enum zk_zab_phase {
     ZK_ZAB_LEAVING /* a role has ended; waits for the log and for the last deliveries */
 } zk_zab_phase_t;
 
+/* Whose history the data of a server is; see standing.c. */
+typedef enum zk_zab_standing {
+    ZK_ZAB_MEMBER,   /* that of its ensemble, or none */
+    ZK_ZAB_RESTORED, /* a backup that no ensemble has served yet; currentEpoch is 0 */
+    ZK_ZAB_REFUSED   /* one that its ensemble does not continue */
+} zk_zab_standing_t;
+
 typedef struct zk_zab_options {
     int64_t self;
     bool is_alone; /* no ensemble: leads at once, continues its zxids, ignores other servers */
@@ -173,6 +180,7 @@ typedef enum zk_zab_output_type {
     ZK_ZAB_PEER_SEND,      /* bytes[offset, +length) on `link` */
     ZK_ZAB_PEER_CLOSE,   /* end `link` (LINK_GONE follows), or with link 0 the attempt to connect */
     ZK_ZAB_SAVE_EPOCH,   /* `epoch`, as `is_current` says; then EPOCH_SAVED */
+    ZK_ZAB_SAVE_REFUSAL, /* this server is ZK_ZAB_REFUSED while its currentEpoch is `epoch`: store that */
     ZK_ZAB_APPEND_LOG,   /* log `blob` as `zxid`; LOG_SYNCED follows.  The caller takes over one
                           * reference */
     ZK_ZAB_TRUNCATE_LOG, /* delete every record above `zxid`; then RELOADED */
@@ -237,6 +245,9 @@ void zk_zab_load_servers(zk_zab_t *zab, zk_server_list_t *list);
  * can elect a leader without a quorum of votes only after an operator has helped. */
 void zk_zab_held(zk_zab_t *zab, int64_t zxid);
 
+/* Before zk_zab_start of a server that is no ordinary member. */
+void zk_zab_set_standing(zk_zab_t *zab, zk_zab_standing_t standing);
+
 /* Begin: look for a leader, or lead when alone.  The epochs are those of the files (durable).
  * MAY_VOTE false: the state was lost or damaged; this server follows, and votes again once it is
  * synchronised. */
@@ -298,6 +309,7 @@ const zk_server_list_t *zk_zab_next_servers(const zk_zab_t *zab);
 /* Leader in BROADCAST: do the servers that follow it include a quorum of LIST? */
 bool zk_zab_has_synced(const zk_zab_t *zab, const zk_server_list_t *list);
 bool zk_zab_may_vote(const zk_zab_t *zab); /* as given to start, true once synchronised */
+zk_zab_standing_t zk_zab_standing(const zk_zab_t *zab);
 int64_t zk_zab_accepted_epoch(const zk_zab_t *zab);
 int64_t zk_zab_current_epoch(const zk_zab_t *zab);
 int64_t zk_zab_last_logged(const zk_zab_t *zab); /* appended or proposed, durable or not */

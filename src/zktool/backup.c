@@ -213,6 +213,9 @@ static apr_status_t find_last_change(last_change_t *last, const char *file, apr_
     return rv;
 }
 
+/* Leaves room for elections, also with a clock that is far off. */
+#define EPOCH_MAX INT64_C(0x7f000000)
+
 /* An epoch above all that servers had begun before they were replaced by the data of LAST.  The file
  * cannot say how many began after it, so one is counted for each second since: elections take longer,
  * and a second restore of the same file gets another epoch. */
@@ -223,7 +226,7 @@ static int64_t new_epoch(const last_change_t *last)
 
     if (elapsed_ms > 0)
         epoch += elapsed_ms / 1000;
-    return epoch < INT32_MAX ? epoch : INT32_MAX;
+    return epoch < EPOCH_MAX ? epoch : EPOCH_MAX;
 }
 
 /* Write the data of FILE, which is of ZXID, into STORE as the beginning of EPOCH.  *PATH is the snapshot. */
@@ -233,22 +236,12 @@ static apr_status_t write_data(zk_store_t *store, const char *file, int64_t zxid
     const zk_history_file_t snapshot = {.path = file, .zxid = zxid};
     const zk_history_t none = {.pool = pool};
     zk_past_t *past;
-    int64_t bytes;
     apr_status_t rv = zk_past_load(&past, &none, &snapshot, INT64_MAX, zk_str("/"), pool, note);
 
     if (rv != APR_SUCCESS)
         return rv;
-    rv = zk_store_expect_old_logs(store, pool, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_past_save(past, store, epoch << 32, path, &bytes, pool, note);
+    rv = zk_past_restore(past, store, epoch, path, pool, note);
     zk_past_close(past);
-    if (rv != APR_SUCCESS)
-        return rv;
-    rv = zk_epoch_save(store, "acceptedEpoch", epoch, pool, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_epoch_save(store, "currentEpoch", epoch, pool, note);
-    if (rv != APR_SUCCESS)
-        (void)apr_file_remove(*path, pool);
     return rv;
 }
 

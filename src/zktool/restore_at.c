@@ -124,7 +124,6 @@ static apr_status_t write_files(job_t *job, const char *dir, apr_pool_t *pool, z
     const zk_store_options_t options = {.data_dir = temp, .force_sync = true};
     zk_store_t *store;
     const char *path;
-    int64_t bytes;
     apr_status_t rv;
 
     zk_store_describe(&store, &options, pool);
@@ -132,14 +131,7 @@ static apr_status_t write_files(job_t *job, const char *dir, apr_pool_t *pool, z
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot create '%s'", zk_store_snapshot_dir(store));
     plat_copy_restrict(zk_store_snapshot_dir(store), job->source, pool);
-    rv = zk_store_expect_old_logs(store, pool, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_past_save(job->past, store, job->epoch << 32, &path, &bytes, pool, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_epoch_save(store, "acceptedEpoch", job->epoch, pool, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_epoch_save(store, "currentEpoch", job->epoch, pool, note);
-    return rv;
+    return zk_past_restore(job->past, store, job->epoch, &path, pool, note);
 }
 
 /* Make DIR a data directory, with myid unless ID is negative. */
@@ -249,8 +241,6 @@ static apr_status_t load(job_t *job, const apr_array_header_t *words, zk_note_t 
                 "restore: warning: the tree at zxid 0x%" PRIx64
                 " does not have the digest that the log says; compare it with a server's\n",
                 (uint64_t)job->past->zxid);
-    if (zk_tree_find(job->past->tree, zk_str("/zookeeper/config")) != NULL)
-        zk_tree_set_config(job->past->tree, zk_str(""), 0, 0);
     return APR_SUCCESS;
 }
 

@@ -1,17 +1,20 @@
 #!/usr/bin/python3
-"""lost_disks.py -- tests ensembles in which the disks of some servers were emptied or damaged.
+"""lost_disks.py -- tests ensembles in which the disks of some servers were emptied, damaged or restored.
 
     lost_disks.py [--server PATH] [--only NAME] [--list]
 
 began-again     two of three servers start on empty disks; the third, with all data, does not serve with them
 two-damaged     two of three servers have a damaged log and recover by themselves, because the third has all data
 empty-member    a server with an empty disk does not elect one that was stopped during the last writes
+restored        members that were restored from one backup at different times agree, and the last one replaces nothing
+restored-java   a member with an old backup joins two Java servers, and replaces nothing
 """
 
 import argparse
 import glob
 import os
 import shutil
+import subprocess
 
 import features
 import members
@@ -75,6 +78,12 @@ def began_again(ours):
         ensemble.settle([1, 2])
         for sid in (1, 2):
             features.expect('/new' in names(ensemble[sid]), 'server', sid, 'has lost /new')
+        features.wait_for('server 3 records its refusal',
+                          lambda: os.path.exists(files_of(ensemble[3]) + '/paddock.refused'), SECONDS)
+        stop(ensemble, 1, 2, 3)
+        launch(ensemble, 3, 2, 1)
+        ensemble.settle([1, 2])
+        features.expect('/new' in names(ensemble[1]), 'the server that was refused has won an election')
         stop(ensemble, 3)  # as the message advises
         os.rename(files_of(ensemble[3]), ensemble[3].home + '/data/away')
         launch(ensemble, 3)
@@ -127,7 +136,68 @@ def empty_member(ours):
         features.expect('/n99' in members.compare(ensemble.up()), 'acknowledged writes are lost')
 
 
-SCENARIOS = (began_again, two_damaged, empty_member)
+def zktool(ours, *words):
+    return subprocess.run([os.path.join(os.path.dirname(ours), 'zktool'), *words], check=True, text=True,
+                          stdout=subprocess.PIPE).stdout
+
+
+def restore(ours, backup, member, above=0):
+    """Replaces the data of MEMBER by BACKUP, as the beginning of an epoch that is more than ABOVE; returns that."""
+    def attempt():
+        shutil.rmtree(files_of(member))
+        epochs.append(int(zktool(ours, 'restore', backup, member.home + '/data').split()[-1]))
+        return epochs[-1] > above
+    epochs = []
+    features.wait_for('a restore begins an epoch above %d' % above, attempt, SECONDS)
+    return epochs[-1]
+
+
+def back_up(ours, ensemble):
+    """Starts ENSEMBLE, and returns a backup of it with /old."""
+    launch(ensemble, 1, 2, 3)
+    ensemble.settle()
+    create(ensemble[3], '/old')
+    stop(ensemble, 3)
+    zktool(ours, 'backup', ensemble.home + '/backup.gz', ensemble[3].home + '/data')
+    return ensemble.home + '/backup.gz'
+
+
+def restart_leader(ensemble):
+    leader = ensemble.leader()
+    leader.stop()
+    ensemble.settle()
+    leader.launch()
+    ensemble.settle()
+
+
+def restored(ours):
+    with new_ensemble(ours) as ensemble:
+        backup = back_up(ours, ensemble)
+        stop(ensemble, 1, 2)
+        epoch = restore(ours, backup, ensemble[2], restore(ours, backup, ensemble[1]))
+        launch(ensemble, 1, 2)
+        ensemble.settle()
+        create(ensemble[1], '/new')
+        restore(ours, backup, ensemble[3], epoch + 1)
+        launch(ensemble, 3)
+        ensemble.settle()
+        restart_leader(ensemble)
+        features.expect({'/old', '/new'} <= set(members.compare(ensemble.up())), 'acknowledged writes are lost')
+
+
+def restored_java(ours):
+    with members.Ensemble({1: 'java', 2: 'java', 3: ours}) as ensemble:
+        backup = back_up(ours, ensemble)
+        ensemble.settle()
+        create(ensemble[1], '/new')
+        restore(ours, backup, ensemble[3], 4)
+        launch(ensemble, 3)
+        ensemble.settle()
+        restart_leader(ensemble)
+        features.expect({'/old', '/new'} <= set(members.compare(ensemble.up())), 'acknowledged writes are lost')
+
+
+SCENARIOS = (began_again, two_damaged, empty_member, restored, restored_java)
 
 
 def main():

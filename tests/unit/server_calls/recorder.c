@@ -10,6 +10,7 @@
 #include "server/backup.h"
 #include "server/load.h"
 #include "server/restore.h"
+#include "server/member_epochs.h"
 #include "server/server_list.h"
 #include "server/settings.h"
 
@@ -193,6 +194,12 @@ void zk_peers_listen_for_observers(zk_peers_t *peers)
 {
     zk_buffer_printf(&lines, "peers_listen for observers\n");
     (void)peers;
+}
+
+void zk_server_save_refusal(zk_server_t *server, int64_t epoch)
+{
+    zk_buffer_printf(&lines, "save_refusal %d\n", (int)epoch);
+    (void)server;
 }
 
 void zk_server_use_servers(zk_server_t *server)

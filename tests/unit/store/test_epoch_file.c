@@ -90,18 +90,18 @@ static void a_save_that_fails_at_any_step_leaves_the_old_or_the_new_epoch(void)
 typedef struct epochs {
     int64_t accepted;
     int64_t current;
-    bool may_vote;
+    bool may_vote, is_restored, is_refused;
 } epochs_t;
 
 static epochs_t load_epochs(int64_t last_zxid)
 {
-    epochs_t epochs = {-1, -1, false};
+    zk_epochs_t found = {-1, -1, true, true};
+    epochs_t epochs;
 
     zk_test_begin_log(ZK_LOG_ERROR); /* it logs an error for contradictions */
-    CU_ASSERT_EQUAL(zk_epoch_load(fixture_store(), last_zxid, &epochs.accepted, &epochs.current,
-                                  zk_test_pool(), NULL),
-                    APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_epoch_load(fixture_store(), last_zxid, &found, zk_test_pool(), NULL), APR_SUCCESS);
     zk_test_end_log();
+    epochs = (epochs_t){found.accepted, found.current, false, found.is_restored, found.is_refused};
     zk_store_may_vote(fixture_store(), &epochs.may_vote, zk_test_pool(), NULL);
     return epochs;
 }
@@ -191,7 +191,77 @@ static void epochs_are_forgotten_only_with_all_data(void)
     CU_ASSERT_TRUE(load_epochs(0).may_vote); /* among others without data */
 }
 
+/* ---- restored and refused data ---- */
+
+#define BEGINNING(epoch) ((int64_t)(epoch) << 32)
+
+static void restore_as(int64_t epoch)
+{
+    CU_ASSERT_EQUAL(zk_store_mark_restored(fixture_store(), epoch, zk_test_pool(), NULL), APR_SUCCESS);
+    save("acceptedEpoch", epoch);
+    save("currentEpoch", epoch);
+}
+
+static void the_epoch_of_restored_data_is_read_as_0_and_stays_in_the_files(void)
+{
+    epochs_t epochs;
+
+    restore_as(7);
+    (void)load_epochs(BEGINNING(7));
+    epochs = load_epochs(BEGINNING(7));
+    CU_ASSERT_TRUE(epochs.is_restored && epochs.may_vote && epochs.accepted == 0 && epochs.current == 0);
+    CU_ASSERT_STRING_EQUAL(zk_test_read_text(fixture_path("acceptedEpoch")), "7");
+    CU_ASSERT_STRING_EQUAL(zk_test_read_text(fixture_path("currentEpoch")), "7");
+    save("acceptedEpoch", 9);
+    epochs = load_epochs(BEGINNING(7));
+    CU_ASSERT_TRUE(epochs.is_restored && epochs.accepted == 9 && epochs.current == 0);
+}
+
+static void restored_data_is_ordinary_after_a_write_or_another_epoch(void)
+{
+    epochs_t epochs;
+
+    restore_as(7);
+    epochs = load_epochs(BEGINNING(7) + 1); /* by a standalone server */
+    CU_ASSERT_TRUE(!epochs.is_restored && epochs.may_vote && epochs.current == 7);
+    save("acceptedEpoch", 8);
+    save("currentEpoch", 8); /* by a Java server */
+    epochs = load_epochs(BEGINNING(7));
+    CU_ASSERT_TRUE(!epochs.is_restored && epochs.may_vote && epochs.current == 8);
+    restore_as(7);
+    zk_store_has_state(fixture_store(), zk_test_pool(), NULL); /* from a leader of epoch 7 */
+    CU_ASSERT_EQUAL(load_epochs(BEGINNING(7)).current, 7);
+}
+
+static void the_epoch_of_a_restore_does_not_pass_to_a_leaders_snapshot(void)
+{
+    epochs_t epochs;
+
+    restore_as(7);
+    epochs = load_epochs(BEGINNING(5) + 3); /* installed, and the process ended before the epochs were saved */
+    CU_ASSERT_TRUE(!epochs.is_restored && !epochs.may_vote && epochs.accepted == 5 && epochs.current == 5);
+}
+
+static void a_refusal_holds_until_another_epoch_is_entered(void)
+{
+    save("acceptedEpoch", 7);
+    save("currentEpoch", 7);
+    CU_ASSERT_FALSE(load_epochs(BEGINNING(7) + 3).is_refused);
+    CU_ASSERT_EQUAL(zk_store_mark_refused(fixture_store(), 7, zk_test_pool(), NULL), APR_SUCCESS);
+    save("acceptedEpoch", 8);
+    CU_ASSERT_TRUE(load_epochs(BEGINNING(7) + 3).is_refused);
+    save("currentEpoch", 8);
+    CU_ASSERT_FALSE(load_epochs(BEGINNING(7) + 3).is_refused);
+}
+
 static const zk_test_t tests[] = {
+    {"the epoch of restored data is read as 0 and stays in the files",
+     the_epoch_of_restored_data_is_read_as_0_and_stays_in_the_files},
+    {"restored data is ordinary after a write or another epoch",
+     restored_data_is_ordinary_after_a_write_or_another_epoch},
+    {"the epoch of a restore does not pass to a leader's snapshot",
+     the_epoch_of_a_restore_does_not_pass_to_a_leaders_snapshot},
+    {"a refusal holds until another epoch is entered", a_refusal_holds_until_another_epoch_is_entered},
     {"a saved epoch is read back", a_saved_epoch_is_read_back},
     {"only the first line is read", only_the_first_line_is_read},
     {"a file without a number is damaged", a_file_without_a_number_is_damaged},

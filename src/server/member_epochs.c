@@ -1,0 +1,80 @@
+/* member_epochs.c -- loads the epochs of a member, and tells the replica what its data is worth in elections. */
+#include "server/member_epochs.h"
+
+#include "base/log.h"
+#include "server/server_internal.h"
+#include "store/held.h"
+
+/* Give the replica the highest zxid that a server without a vote had: if the others have as much,
+ * they need not wait for an operator. */
+static void tell_held(zk_server_t *server, int64_t last_zxid)
+{
+    zk_note_t note;
+    int64_t held = 0;
+    apr_pool_t *scratch;
+    apr_status_t rv;
+
+    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
+    rv = zk_store_held_zxid(server->store, &held, scratch, &note);
+    apr_pool_destroy(scratch);
+    if (rv == APR_SUCCESS)
+        zk_replica_held(server->replica, held > last_zxid ? held : last_zxid);
+    else
+        zk_warn("How much the damaged files hold is not known: %s", note.text);
+}
+
+/* If the epochs cannot be right this server has no vote, because it may have acknowledged a leader's
+ * epoch that is now lost; a server that is the only voter has acknowledged none to others. */
+apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_epochs_t *epochs,
+                                   bool *may_vote, zk_note_t *note)
+{
+    bool may_vote_before = true;
+    apr_pool_t *scratch;
+    apr_status_t rv;
+
+    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
+    rv = zk_store_may_vote(server->store, &may_vote_before, scratch, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_epoch_load(server->store, last_zxid, epochs, scratch, note);
+    if (rv == APR_SUCCESS && may_vote_before && server->config->servers->voters_count == 1)
+        rv = zk_store_has_state(server->store, scratch, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_store_may_vote(server->store, may_vote, scratch, note);
+    apr_pool_destroy(scratch);
+    if (rv != APR_SUCCESS)
+        return rv;
+    *may_vote = *may_vote && last_zxid >= 0;
+    if (!*may_vote) {
+        zk_warn("This server has no state that counts: it follows, and votes once it has one");
+        tell_held(server, last_zxid);
+    } else if (epochs->is_restored) {
+        zk_info("This server has restored data: it counts until a member is found that the ensemble has served with");
+        zk_replica_set_standing(server->replica, ZK_ZAB_RESTORED);
+    } else if (epochs->is_refused) {
+        zk_warn("The ensemble began again without the data of this server: it leads only members without data");
+        zk_replica_set_standing(server->replica, ZK_ZAB_REFUSED);
+    }
+    return APR_SUCCESS;
+}
+
+apr_status_t zk_server_forget_epochs(zk_server_t *server, zk_note_t *note)
+{
+    apr_pool_t *scratch;
+    apr_status_t rv;
+
+    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
+    rv = zk_epoch_forget(server->store, scratch, note);
+    apr_pool_destroy(scratch);
+    return rv;
+}
+
+void zk_server_save_refusal(zk_server_t *server, int64_t epoch)
+{
+    zk_note_t note = {""};
+    apr_pool_t *scratch;
+
+    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
+    if (zk_store_mark_refused(server->store, epoch, scratch, &note) != APR_SUCCESS)
+        zk_error("Do not restart this server with its data, which could replace the ensemble's: %s", note.text);
+    apr_pool_destroy(scratch);
+}

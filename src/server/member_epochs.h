@@ -1,0 +1,18 @@
+/* member_epochs.h -- loads the epochs of a member, and tells the replica what its data is worth in elections. */
+#ifndef ZK_SERVER_MEMBER_EPOCHS_H
+#define ZK_SERVER_MEMBER_EPOCHS_H
+
+#include "server/server.h"
+#include "store/store.h"
+
+/* Before the data is loaded: see zk_epoch_forget. */
+apr_status_t zk_server_forget_epochs(zk_server_t *server, zk_note_t *note);
+
+/* After it, which ends at LAST_ZXID (-1: there is none): what zk_replica_join needs. */
+apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_epochs_t *epochs,
+                                   bool *may_vote, zk_note_t *note);
+
+/* Carry out ZK_ACTION_SAVE_REFUSAL.  A failure is logged. */
+void zk_server_save_refusal(zk_server_t *server, int64_t epoch);
+
+#endif

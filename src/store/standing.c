@@ -1,0 +1,37 @@
+/* standing.c -- records that the data of a member is restored, or was refused by its ensemble.
+ *
+ * zab/standing.c says what follows from that.  Each is a file with the currentEpoch for which it is true, so it has no
+ * effect after a Java server or an older release has entered another epoch with this directory.
+ *
+ * The epoch files of restored data have the epoch of its snapshot, without which Java servers do not start.  No
+ * quorum has accepted that epoch, so it is read as 0 here. */
+#include "store/datadir.h"
+
+apr_status_t zk_store_mark_restored(const zk_store_t *store, int64_t epoch, apr_pool_t *scratch, zk_note_t *note)
+{
+    return zk_epoch_save(store, ZK_STORE_RESTORED, epoch, scratch, note);
+}
+
+apr_status_t zk_store_mark_refused(const zk_store_t *store, int64_t epoch, apr_pool_t *scratch, zk_note_t *note)
+{
+    return zk_epoch_save(store, ZK_STORE_REFUSED, epoch, scratch, note);
+}
+
+apr_status_t zk_standing_find(const zk_store_t *store, const char *name, int64_t current, bool *holds,
+                              apr_pool_t *scratch, zk_note_t *note)
+{
+    int64_t epoch = 0;
+    apr_status_t rv = zk_store_marker_find(store, name, holds, scratch, note);
+
+    if (rv == APR_SUCCESS && *holds)
+        rv = zk_epoch_read(&epoch, store, name, scratch, note);
+    *holds = *holds && epoch == current;
+    return rv;
+}
+
+apr_status_t zk_standing_clear(const zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
+{
+    apr_status_t rv = zk_store_marker_remove(store, ZK_STORE_RESTORED, scratch, note);
+
+    return rv == APR_SUCCESS ? zk_store_marker_remove(store, ZK_STORE_REFUSED, scratch, note) : rv;
+}

@@ -1,0 +1,89 @@
+/* standing.c -- keeps restored data, and data of another history, from replacing acknowledged writes.
+ *
+ * Elections trust epochs: the highest one has all that was acknowledged.  That is true only of epochs that a
+ * quorum of this ensemble has entered.  Two kinds of members have others:
+ *
+ *   restored   its epoch was made up by a tool, and is another one on each member
+ *   refused    a leader with a quorum serves a history that began without this member's data
+ *
+ * Both stand for election with peer epoch 0, which puts them above empty members and below all others
+ * (zk_vote_rank), and give up their vote when they hear of one of the others.  So they elect a leader only where
+ * nobody has anything else.  A restored member then takes a leader's snapshot like an empty one.  A refused member
+ * may hold the last copy of acknowledged writes: it follows only a leader that continues its history, and an operator
+ * decides the rest.
+ *
+ * Both become ordinary members with their next currentEpoch. */
+#include <inttypes.h>
+
+#include "base/log.h"
+#include "base/mutation.h"
+#include "zab/machine.h"
+
+void zk_zab_set_standing(zk_zab_t *zab, zk_zab_standing_t standing)
+{
+    zab->standing = standing;
+}
+
+zk_zab_standing_t zk_zab_standing(const zk_zab_t *zab)
+{
+    return zab->standing;
+}
+
+void zk_standing_begin_election(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    int64_t zxid = zab->may_vote ? zk_zab_last_durable(zab) : ZK_MUTATION(damaged_server_votes) ? 0 : -1;
+    int64_t epoch = zab->current_epoch;
+    bool is_new = zk_machine_is_new(zab) && !(zab->standing == ZK_ZAB_RESTORED && ZK_MUTATION(restored_member_votes));
+
+    zk_election_set_state(zab->election, is_new, zab->held_zxid);
+    if (zab->standing == ZK_ZAB_REFUSED && zab->may_vote && !ZK_MUTATION(refused_member_wins)) {
+        zk_election_set_refused(zab->election, epoch, zxid);
+        if (zxid < epoch << 32)
+            zxid = epoch << 32;
+        epoch = 0;
+    }
+    zk_election_begin(zab->election, zxid, epoch, zab->now_ms, outputs);
+}
+
+void zk_standing_without_vote(zk_zab_t *zab)
+{
+    if (zab->standing == ZK_ZAB_REFUSED)
+        return;
+    if (zab->standing == ZK_ZAB_RESTORED)
+        zk_warn("The restored data of this server is replaced by that of server %" PRId64
+                ", whose ensemble serves already.  To go back to a backup, stop all members and restore it for each",
+                zab->leader_sid);
+    zab->may_vote = false;
+    zab->held_zxid = 0;
+}
+
+void zk_standing_refuse_leader(zk_zab_t *zab, bool has_quorum, zk_zab_outputs_t *outputs)
+{
+    int32_t ticks = 2 * (zab->options.init_limit + zab->options.sync_limit);
+
+    /* It tries again after a while: the leader may have been replaced without having noticed it. */
+    zk_election_shun(zab->election, zab->leader_sid, zab->now_ms + zk_machine_ms(zab, ticks));
+    zk_error("Server %" PRId64 " leads an ensemble that began without the data of this server (epoch %" PRId64
+             ", last zxid 0x%" PRIx64
+             "), so this server does not follow it.  To keep this data, stop all servers, empty "
+             "version-2 of the others, and start all.  To do without it, stop this server, move its "
+             "version-2 away, and start it",
+             zab->leader_sid, zab->current_epoch, (uint64_t)zk_zab_last_durable(zab));
+    if (!has_quorum || zab->standing != ZK_ZAB_MEMBER || zab->current_epoch <= 0)
+        return;
+    zab->standing = ZK_ZAB_REFUSED;
+    zk_zab_output(outputs, ZK_ZAB_SAVE_REFUSAL)->epoch = zab->current_epoch;
+}
+
+bool zk_standing_allows(const zk_zab_t *zab, int32_t type)
+{
+    switch (zab->standing) {
+    case ZK_ZAB_RESTORED: /* its zxid may be one of the leader's by chance */
+        return type == ZK_PACKET_SNAP || ZK_MUTATION(restored_member_takes_diff);
+    case ZK_ZAB_REFUSED:
+        return type == ZK_PACKET_DIFF || ZK_MUTATION(refused_member_overwritten);
+    case ZK_ZAB_MEMBER:
+        break;
+    }
+    return true;
+}
