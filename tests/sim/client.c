@@ -292,7 +292,7 @@ static void ask(sim_t *sim, sim_client_t *client)
     sim_op_t *op;
     int32_t version;
 
-    if (sim->config.changes_servers && !client->only_reads &&
+    if (sim->config.changes_servers && !client->only_reads && !sim->keeps_list &&
         sim_percent(&sim->client_random, sim->config.change_percent)) {
         sim_change_request_t request;
 

@@ -124,6 +124,12 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
     config->follows = seed % 3 == 0;
     config->read_step_cost = PICK(&random, 0, 1, 2, 5);
     config->apply_step_cost = PICK(&random, 0, 1, 1, 3);
+    if (config->in_ensemble) {
+        config->checks_majority = true;
+        config->fault_weights[SIM_FAULT_HUNG_DISK] = PICK(&random, 0, 1, 3, 8);
+        config->fault_weights[SIM_FAULT_RESTORE_ONE] = PICK(&random, 0, 0, 1, 3);
+        config->fault_weights[SIM_FAULT_RESTORE_ALL] = PICK(&random, 0, 0, 1, 2);
+    }
 }
 
 void sim_config_alone(sim_config_t *config)
@@ -132,6 +138,8 @@ void sim_config_alone(sim_config_t *config)
     config->voters = 1;
     config->observers = config->joiners = 0;
     config->first_zxid = config->first_counter = 0;
+    config->checks_majority = false;
+    config->fault_weights[SIM_FAULT_RESTORE_ONE] = config->fault_weights[SIM_FAULT_RESTORE_ALL] = 0;
 }
 
 void sim_config_print(const sim_config_t *config, char *text, size_t size)

@@ -380,6 +380,7 @@ void sim_disk_empty(sim_disk_t *disk)
 {
     sim_disk_put_aside(disk);
     disk->accepted_epoch = disk->current_epoch = 0;
+    disk->restored_epoch = disk->refused_epoch = 0;
     disk->has_epochs = false;
     disk->lost = false; /* the new disk has no record of it */
     disk->emptied = true;
@@ -394,6 +395,15 @@ void sim_disk_set_back(sim_disk_t *disk, int64_t zxid)
     drop_snapshots(disk, keep);
     cut_to(disk, sim_disk_above(disk, zxid));
     disk->promised_zxid = 0;
+}
+
+void sim_disk_hang(sim_disk_t *disk, int64_t until_us, uint64_t choice)
+{
+    enum { LOG = 1 << SIM_LANE_LOG, DATA = 1 << SIM_LANE_EPOCHS | 1 << SIM_LANE_SNAPSHOTS };
+    static const unsigned lanes[] = {LOG | DATA, LOG | DATA, LOG, DATA};
+
+    disk->hung_until_us = until_us;
+    disk->hung_lanes = lanes[choice % 4];
 }
 
 /* ---- corruption ---- */

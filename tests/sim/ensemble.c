@@ -158,6 +158,14 @@ static void settle_epochs(sim_t *sim, sim_server_t *server)
     sim_disk_t *disk = &server->disk;
     int64_t epoch = sim_server_delivered(server) >> 32;
 
+    if (disk->restored_epoch != 0 && disk->current_epoch == 0 && !ZK_MUTATION(restored_epoch_counts) &&
+        sim_server_delivered(server) == disk->restored_epoch << 32) {
+        disk->has_epochs = true;
+        zk_replica_set_standing(server->replica, ZK_ZAB_RESTORED);
+        return;
+    }
+    if (disk->refused_epoch != 0 && disk->refused_epoch == disk->current_epoch)
+        zk_replica_set_standing(server->replica, ZK_ZAB_REFUSED);
     if (!disk->has_epochs) {
         disk->accepted_epoch = disk->current_epoch = epoch;
         disk->has_epochs = true;
@@ -472,6 +480,11 @@ void sim_ensemble_carry_out(sim_t *sim, sim_server_t *server, zk_action_t *actio
     case ZK_ACTION_USE_SERVERS:
         save_lists(sim, server);
         break;
+    case ZK_ACTION_SAVE_REFUSAL:
+        if (!sim->has_two_histories)
+            sim_fail(sim, "server %" PRId64 " takes the history of the ensemble for another one", server->sid);
+        server->disk.refused_epoch = action->epoch;
+        break;
     case ZK_ACTION_CONNECT_LEADER:
         connect_leader(sim, server, action->sid);
         break;
@@ -521,6 +534,8 @@ static void epoch_saved(sim_t *sim, sim_server_t *server, const sim_disk_op_t *o
         sim_fail(sim, "I1: server %" PRId64 " takes an epoch back from %" PRId64 " to %" PRId64,
                  server->sid, *file, op->epoch);
     *file = op->epoch;
+    if (op->is_current)
+        disk->restored_epoch = disk->refused_epoch = 0;
     if (disk->current_epoch > disk->accepted_epoch)
         sim_fail(sim, "I1: server %" PRId64 " is in epoch %" PRId64 ", having accepted %" PRId64,
                  server->sid, disk->current_epoch, disk->accepted_epoch);

@@ -34,7 +34,10 @@ const char *const sim_fault_names[SIM_FAULT_KINDS] = {"crash",
                                                       "client reset",
                                                       "rolling restart",
                                                       "during a change",
-                                                      "old and new list apart"};
+                                                      "old and new list apart",
+                                                      "hung disk",
+                                                      "old backup",
+                                                      "restore of all"};
 
 static int kind_of(const sim_config_t *config, uint64_t drawn)
 {
@@ -186,6 +189,10 @@ void sim_faults_change_disk(sim_t *sim, sim_server_t *server)
             return;
         sim_disk_empty(disk);
         sim_changes_new_machine(sim, server, fault->b);
+    } else if (fault->kind == SIM_FAULT_RESTORE_ONE) {
+        if (!sim_may_empty_disk(sim, server) || disk->current_epoch == 0)
+            return;
+        sim_restore_one(sim, server, fault->b);
     } else {
         if (disk->count < 2 || !sim_may_set_disk_back(sim, server))
             return;
@@ -257,6 +264,12 @@ static void hit_server(sim_t *sim, const sim_fault_t *fault, sim_server_t *serve
         server->disk.slow_until_us = sim->now_us + fault->lasts_us;
         server->disk.slow_factor = 2 + (int)(fault->b % 400);
         break;
+    case SIM_FAULT_HUNG_DISK:
+        sim_disk_hang(&server->disk, sim->now_us + 3 * fault->lasts_us, fault->b / 2);
+        break;
+    case SIM_FAULT_RESTORE_ALL:
+        sim_restore_all(sim, fault->b, 2 * fault->lasts_us);
+        break;
     case SIM_FAULT_SYNC_FAILS:
         server->disk.fails_next = true;
         break;
@@ -269,6 +282,7 @@ static void hit_server(sim_t *sim, const sim_fault_t *fault, sim_server_t *serve
         break;
     case SIM_FAULT_EMPTY_DISK:
     case SIM_FAULT_OLD_DISK:
+    case SIM_FAULT_RESTORE_ONE:
         if (!server->is_observer || sim->config.changes_servers)
             server->new_disk = fault;
         sim_server_crash(sim, server, true, fault->lasts_us);
@@ -296,7 +310,7 @@ static void hit(sim_t *sim, void *object, uint64_t number, uint64_t b)
         return;
     sim->stats.faults[fault->kind]++;
     if (fault->kind == SIM_FAULT_LEADER_POWER || fault->kind == SIM_FAULT_LEADER_CUT ||
-        fault->kind == SIM_FAULT_LEADER_PAUSE)
+        fault->kind == SIM_FAULT_LEADER_PAUSE || (fault->kind == SIM_FAULT_HUNG_DISK && fault->b % 2 == 0))
         server = leader_of(sim, fault->a);
     sim_trace(sim, "fault %d: %s, server %" PRId64 ", for %" PRId64 " ms", (int)number,
               sim_fault_names[fault->kind], server->sid, fault->lasts_us / 1000);
@@ -376,7 +390,7 @@ void sim_faults_end(sim_t *sim)
 
         server->paused_until_us = 0;
         server->crash_in = -1;
-        server->disk.slow_until_us = 0;
+        server->disk.slow_until_us = server->disk.hung_until_us = 0;
         server->disk.fails_next = server->disk.full = false;
         sim_clock_set_rate(&server->clock, sim->now_us, 1000000);
         if (!server->up)

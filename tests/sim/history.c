@@ -307,6 +307,17 @@ static void append(sim_history_t *history, const sim_txn_t *txn)
     history->txns[history->count++] = *txn;
 }
 
+void sim_history_keep(sim_t *sim, int64_t zxid, zk_blob_t *payload)
+{
+    const sim_record_t record = {zxid, payload, false};
+
+    sim_history_proposed(sim, &sim->servers[0], zxid, payload);
+    sim->history.is_replayed = true;
+    sim_history_commit(sim, &sim->servers[0], &record);
+    sim->history.is_replayed = false;
+    sim->stats.commits--;
+}
+
 void sim_history_commit(sim_t *sim, sim_server_t *server, const sim_record_t *record)
 {
     sim_history_t *history = &sim->history;
@@ -341,7 +352,7 @@ void sim_history_commit(sim_t *sim, sim_server_t *server, const sim_record_t *re
     entry.digest = zk_tree_digest(history->tree);
     append(history, &entry);
     sim->stats.commits++;
-    if (sim->config.in_ensemble)
+    if (sim->config.in_ensemble && !history->is_replayed)
         sim_check_durable(sim, server, record->zxid);
     if (entry.type == ZK_OP_RECONFIG && !sim->failed)
         sim_ensemble_reconfigured(sim, server, txn.body.set_data.data, record->zxid);

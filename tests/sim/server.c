@@ -24,6 +24,16 @@ int64_t sim_server_delivered(const sim_server_t *server)
     return zk_tree_last_zxid(zk_replica_tree(server->replica));
 }
 
+uint32_t sim_servers_up(const sim_t *sim)
+{
+    uint32_t servers = 0;
+    int i;
+
+    for (i = 0; i < sim->servers_count; i++)
+        servers |= (uint32_t)sim->servers[i].up << i;
+    return servers;
+}
+
 bool sim_server_is_paused(const sim_t *sim, const sim_server_t *server)
 {
     return server->paused_until_us > sim->now_us;
@@ -77,6 +87,16 @@ void sim_server_crash(sim_t *sim, sim_server_t *server, bool power, int64_t last
     sim_disk_crash(sim, &server->disk, power);
     server->down_until_us = sim->now_us + lasts_us;
     sim_at(sim, server->down_until_us, start_again, server, server->life, 0);
+}
+
+void sim_server_stop_for(sim_t *sim, sim_server_t *server, int64_t lasts_us)
+{
+    if (server->up) {
+        sim_server_crash(sim, server, false, lasts_us);
+        return;
+    }
+    server->down_until_us = sim->now_us + lasts_us;
+    sim_at(sim, server->down_until_us, start_again, server, ++server->life, 0);
 }
 
 bool sim_server_crash_point(sim_t *sim, sim_server_t *server)
@@ -200,6 +220,10 @@ static void disk_done(sim_t *sim, void *object, uint64_t life, uint64_t lane)
 
     if (sim_server_is_not_now(sim, server, life, disk_done, lane))
         return;
+    if (sim->now_us < disk->hung_until_us && (disk->hung_lanes >> lane & 1) != 0) {
+        sim_at(sim, sim->now_us + SIM_MS * sim->config.tick_ms / 2, disk_done, server, life, lane);
+        return;
+    }
     op = *first_op(server, lane);
     first_op(server, lane)->body = NULL;
     disk->lanes[lane].first++;
@@ -570,9 +594,16 @@ static void make_options(sim_t *sim, sim_server_t *server, zk_replica_options_t 
         sim_ensemble_options(sim, server, options);
 }
 
-void sim_server_start(sim_t *sim, sim_server_t *server)
+zk_replica_t *sim_server_new_replica(sim_t *sim, sim_server_t *server)
 {
     zk_replica_options_t options;
+
+    make_options(sim, server, &options);
+    return zk_replica_create(&options);
+}
+
+void sim_server_start(sim_t *sim, sim_server_t *server)
+{
     sim_recovery_t recovery;
 
     ZK_ASSERT(!server->up);
@@ -580,8 +611,7 @@ void sim_server_start(sim_t *sim, sim_server_t *server)
     server->life++;
     server->served = 0;
     server->up = true;
-    make_options(sim, server, &options);
-    server->replica = zk_replica_create(&options);
+    server->replica = sim_server_new_replica(sim, server);
     recovery = sim_disk_recover(sim, &server->disk, server->replica);
     if (sim->failed)
         return;
@@ -611,10 +641,7 @@ void sim_server_start(sim_t *sim, sim_server_t *server)
 /* Start with a directory at nearly the end of epoch 1 (by its zxid; the tree is empty). */
 static void begin_late(sim_t *sim, sim_server_t *server)
 {
-    zk_replica_options_t options;
-
-    make_options(sim, server, &options);
-    server->replica = zk_replica_create(&options);
+    server->replica = sim_server_new_replica(sim, server);
     zk_replica_load_begin(server->replica, 0);
     sim_server_first_snapshot(server, sim->config.first_zxid);
     zk_replica_destroy(server->replica);

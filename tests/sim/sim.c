@@ -99,9 +99,11 @@ void sim_run(sim_t *sim)
         return;
     sim_trace(sim, "calm");
     sim_faults_end(sim);
+    if (sim->config.checks_majority && !sim->failed)
+        sim_check_majority(sim);
     for (i = 0; i < sim->clients_count; i++)
         sim->clients[i].write_answers = 0;
-    sim_run_until(sim, sim->config.chaos_us + sim->config.calm_us);
+    sim_run_until(sim, sim->now_us + sim->config.calm_us);
     for (i = 0; i < sim->clients_count; i++)
         sim->clients[i].stopping = true;
     sim_run_until(sim, sim->now_us + sim->config.calm_us / 4);

@@ -74,7 +74,8 @@ typedef struct sim_config {
     int64_t chaos_us, calm_us; /* duration of the phase with faults, and longest one of the calm
                                 * phase */
     int faults;
-    int fault_weights[32];
+    int fault_weights[48];
+    bool checks_majority; /* between the faults and the calm phase */
 } sim_config_t;
 
 /* ---- faults ---- */
@@ -109,6 +110,10 @@ typedef enum sim_fault_kind {
     /* only with config.changes_servers */
     SIM_FAULT_IN_CHANGE,   /* one of the others, as soon as a server list is proposed */
     SIM_FAULT_LISTS_APART, /* voters that only the old list has, and those only in the new one */
+    /* only in ensembles */
+    SIM_FAULT_HUNG_DISK,   /* of any server, or of the leader: operations do not return */
+    SIM_FAULT_RESTORE_ONE, /* a member gets an old backup */
+    SIM_FAULT_RESTORE_ALL, /* all get the same, and start in any order */
     SIM_FAULT_KINDS
 } sim_fault_kind_t;
 
@@ -215,6 +220,10 @@ typedef struct sim_disk {
     sim_lane_t lanes[SIM_LANES];
     int64_t slow_until_us;
     int slow_factor;
+    int64_t hung_until_us;
+    unsigned hung_lanes;    /* a bit for each */
+    int64_t restored_epoch; /* as src/store/standing.c has them; 0: none */
+    int64_t refused_epoch;
     bool fails_next, full; /* the next sync fails */
     int64_t lost_zxid;     /* last zxid of the data that was put aside */
     bool lost;             /* damaged or set aside since the last full synchronisation */
@@ -256,6 +265,8 @@ const sim_snapshot_t *sim_disk_newest(const sim_disk_t *disk); /* NULL: none */
 /* Record that other servers may depend on everything up to ZXID being durable here. */
 void sim_disk_promise(sim_disk_t *disk, int64_t zxid);
 bool sim_disk_is_sound(const sim_disk_t *disk); /* without corrupted or lost data */
+/* Until UNTIL_US no operation returns: on the disk of the log, that of snapshots and epochs, or both, by CHOICE. */
+void sim_disk_hang(sim_disk_t *disk, int64_t until_us, uint64_t choice);
 bool sim_disk_rot_record(sim_disk_t *disk, uint64_t choice);
 void sim_disk_rot_all(sim_disk_t *disk);
 bool sim_disk_rot_snapshot(sim_disk_t *disk, uint64_t choice);
@@ -367,6 +378,11 @@ void sim_server_start(sim_t *sim, sim_server_t *server);
 void sim_server_first_snapshot(sim_server_t *server, int64_t at_zxid);
 /* End its process now; a new one starts LASTS_US later. */
 void sim_server_crash(sim_t *sim, sim_server_t *server, bool power, int64_t lasts_us);
+/* The same, and the next start of one that is down is moved to then. */
+void sim_server_stop_for(sim_t *sim, sim_server_t *server, int64_t lasts_us);
+/* A replica with the options of SERVER, and no state. */
+zk_replica_t *sim_server_new_replica(sim_t *sim, sim_server_t *server);
+uint32_t sim_servers_up(const sim_t *sim); /* a bit for each index */
 void sim_server_step(sim_t *sim, sim_server_t *server, zk_event_t *event);
 void sim_server_pause(sim_t *sim, sim_server_t *server, int64_t lasts_us);
 bool sim_server_is_paused(const sim_t *sim, const sim_server_t *server);
@@ -537,6 +553,7 @@ typedef struct sim_history {
     zk_map64_t begins;    /* epoch + 1 -> last zxid of its leader's initial history */
     zk_map64_t digests;   /* zxid + 1 -> digest + 1 of states without a txn of their own */
     int64_t acknowledged; /* largest zxid whose success a client has read */
+    bool is_replayed;     /* from a backup: no server has a log of these transactions */
     sim_t *sim;
 } sim_history_t;
 
@@ -560,6 +577,16 @@ void sim_history_catch_up(sim_t *sim, sim_server_t *server, int64_t delivered);
 /* RECORD is committed. */
 void sim_history_commit(sim_t *sim, sim_server_t *server, const sim_record_t *record);
 
+/* The transaction PAYLOAD of ZXID is in a backup from which all servers are restored. */
+void sim_history_keep(sim_t *sim, int64_t zxid, zk_blob_t *payload);
+
+/* ---- restores.c ---- */
+
+/* SERVER, which is down, gets the backup and the epoch that CHOICE selects. */
+void sim_restore_one(sim_t *sim, sim_server_t *server, uint64_t choice);
+/* All servers stop, get one backup, and start within LASTS_US. */
+void sim_restore_all(sim_t *sim, uint64_t choice, int64_t lasts_us);
+
 /* ---- checkers ---- */
 
 /* Run the checks after a step of SERVER. */
@@ -580,6 +607,10 @@ void sim_check_durable(sim_t *sim, const sim_server_t *server, int64_t zxid);
 void sim_check_expiry(sim_t *sim, int64_t session_id);
 void sim_check_promised(sim_t *sim, const sim_server_t *server);
 void sim_check_recovered(sim_t *sim, sim_server_t *server);
+/* Keep a drawn quorum healthy and the other servers not, until the quorum serves; then end these faults. */
+void sim_check_majority(sim_t *sim);
+/* Run until the servers in QUORUM (a bit for each index) serve and commit; fails the run if that takes too long. */
+void sim_check_quorum_serves(sim_t *sim, uint32_t quorum);
 /* Do all serve, and have all that was committed up to ZXID? */
 bool sim_is_settled(const sim_t *sim, int64_t zxid);
 void sim_check_end(sim_t *sim, int64_t zxid);
@@ -591,7 +622,7 @@ typedef struct sim_stats {
     int64_t faults[SIM_FAULT_KINDS];
     int64_t commits, answers, elections, crashes, truncations, snapshots_received, snapshots,
         log_reads, damaged_starts, new_disks, expired, events, lists, followed, feed_reads,
-        feed_gaps;
+        feed_gaps, quorums;
 } sim_stats_t;
 
 struct sim {
@@ -617,6 +648,9 @@ struct sim {
     sim_fault_t *faults;
     int faults_count;
     bool calm;
+    bool keeps_list;        /* clients ask for no change of it */
+    bool has_two_histories; /* a scenario has let the ensemble begin again without the data of a member */
+    int64_t restored_epoch; /* the highest that a restore has begun */
     int64_t calm_since_us;
     zk_server_list_t *configured;   /* the list in the files of all servers at first */
     zk_server_list_t *servers_list; /* of the last committed change; at first as configured */

@@ -95,7 +95,7 @@ void sim_check_vote(sim_t *sim, sim_server_t *server, const uint8_t *bytes, size
 
     zk_read_long(&reader);
     epoch = zk_read_long(&reader);
-    if (reader.failed || state != ZK_SERVER_LOOKING || leader != server->sid)
+    if (reader.failed || state != ZK_SERVER_LOOKING || leader != server->sid || server->disk.refused_epoch != 0)
         return;
     if (server->disk.synced < server->disk.count &&
         zk_zab_phase(zk_replica_zab(server->replica)) == ZK_ZAB_ELECTION)

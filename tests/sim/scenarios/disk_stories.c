@@ -82,7 +82,51 @@ static void tail_is_synced(sim_t *sim, int variant)
     }
 }
 
+static void short_memory(sim_config_t *config)
+{
+    config->snap_count = 100000;
+    config->history_count_max = 5;
+}
+
+/* The leader's disk hangs while a follower is away, which then needs the leader's log. */
+static void leader_hangs(sim_t *sim, int variant)
+{
+    sim_server_t *leader = story_leader(sim, 3), *away = story_follower(sim, variant % 2);
+
+    story_commits(sim, 5);
+    story_off(sim, away);
+    story_commits(sim, 20);
+    sim_disk_hang(&leader->disk, sim->now_us + 3600 * SIM_SECOND, (uint64_t)variant / 2 * 2);
+    story_pass(sim, 100);
+    story_on(sim, away);
+    sim_check_quorum_serves(sim, sim_servers_up(sim) & ~((uint32_t)1 << leader->index));
+    if (sim_server_serves(sim, leader))
+        sim_fail(sim, "server %" PRId64 " leads on, and ever more waits for its disk", leader->sid);
+}
+
+/* The leader's log cannot be read, and nothing is written that would show it. */
+static void read_hangs(sim_t *sim, int variant)
+{
+    sim_server_t *leader = story_leader(sim, 3), *away = story_follower(sim, variant % 2);
+
+    story_commits(sim, 5);
+    story_off(sim, away);
+    story_commits(sim, 20);
+    story_hush(sim, true);
+    story_pass(sim, 8000);
+    sim_disk_hang(&leader->disk, sim->now_us + 3600 * SIM_SECOND, 0);
+    story_on(sim, away);
+    story_pass(sim, 1800); /* less than initLimit, after which it would try again */
+    if (!sim_server_serves(sim, away))
+        sim_fail(sim, "server %" PRId64 " waits for a log that cannot be read", away->sid);
+    story_hush(sim, false);
+}
+
 const story_t sim_stories_disk[] = {
+    {"hung leader", "two servers go on when the disk of their leader hangs", "hung_leader_stays", short_memory,
+     leader_hangs, 4},
+    {"hung read", "a follower gets a snapshot when the leader's log cannot be read", "log_read_awaited_for_ever",
+     short_memory, read_hangs, 4},
     {"3701", "a server stops when its disk is full", "failed_sync_ignored", three, leader_disk_full,
      6},
     {"4882", "a failed sync is not repeated", "failed_sync_ignored", three, sync_fails_once, 12},

@@ -32,6 +32,7 @@ static sim_server_t *begin_again(sim_t *sim, int variant, int epochs)
         if (&sim->servers[i] != old)
             replace_disk(&sim->servers[i]);
     story_new_history(sim);
+    sim->has_two_histories = true;
     for (i = 0; i < 3; i++)
         if (&sim->servers[i] != old)
             story_on(sim, &sim->servers[i]);
@@ -75,6 +76,55 @@ static void later_epoch(sim_t *sim, int variant)
 static void same_epoch(sim_t *sim, int variant)
 {
     meet(sim, begin_again(sim, variant, 1), variant);
+}
+
+/* Snapshots are frequent, so after a restart too little is in memory to compare the histories. */
+static void short_memory(sim_config_t *config)
+{
+    config->snap_count = 5;
+    config->history_count_max = 1;
+}
+
+/* OLD is refused.  Then all are restarted, several times, until the others have passed its epoch. */
+static void refused_and_restarted(sim_t *sim, int variant)
+{
+    sim_server_t *old = begin_again(sim, variant, 3);
+    int i;
+
+    story_on(sim, old);
+    story_pass(sim, 3000);
+    for (i = 0; i < 5 && !sim->failed; i++) {
+        story_commits(sim, 15);
+        story_all_off(sim);
+        story_all_on(sim);
+        story_leader(sim, 2);
+        story_pass(sim, 2000);
+        if (sim_server_serves(sim, old))
+            sim_fail(sim, "server %" PRId64 " was refused, and serves: one of two histories is lost", old->sid);
+    }
+    story_off(sim, old);
+    replace_disk(old);
+    story_on(sim, old);
+}
+
+/* The same, but the operator keeps the data of OLD, and empties the others. */
+static void refused_and_chosen(sim_t *sim, int variant)
+{
+    sim_server_t *old = begin_again(sim, variant, 3);
+    int i;
+
+    story_on(sim, old);
+    story_pass(sim, 3000);
+    story_all_off(sim);
+    for (i = 0; i < 3; i++)
+        if (&sim->servers[i] != old)
+            replace_disk(&sim->servers[i]);
+    story_new_history(sim);
+    for (i = 0; i < (int)old->disk.count; i++)
+        sim_history_keep(sim, old->disk.records[i].zxid, old->disk.records[i].blob);
+    story_all_on(sim);
+    if (story_leader(sim, 3) != old)
+        sim_fail(sim, "the only data that is left does not lead");
 }
 
 /* Two of three have damaged logs, and the third has all that was in them. */
@@ -183,6 +233,28 @@ static void deposed_and_emptied(sim_t *sim, int variant)
     story_leader(sim, 3);
 }
 
+/* The same, but the other one returns to the old leader with its disk, which has the later epoch. */
+static void deposed_and_met(sim_t *sim, int variant)
+{
+    sim_server_t *old = story_leader(sim, 3), *away, *back;
+
+    story_commits(sim, 5 + variant);
+    away = story_follower(sim, variant % 2);
+    back = story_follower(sim, 1 - variant % 2);
+    sim_clock_set_rate(&old->clock, sim->now_us, 50000);
+    story_cut(sim, old, true);
+    story_pass(sim, 16000);
+    story_commits(sim, 5);
+    story_off(sim, away);
+    story_off(sim, back);
+    story_cut(sim, old, false);
+    story_on(sim, back);
+    story_pass(sim, 20000);
+    sim_clock_set_rate(&old->clock, sim->now_us, 1000000);
+    story_leader(sim, 2);
+    story_on(sim, away);
+}
+
 /* Two of three new members are started, and lose power while they elect their first leader: at any
  * moment, or when the leader has saved currentEpoch and the other has only accepted the epoch. */
 static void first_moments(sim_t *sim, int variant)
@@ -209,6 +281,14 @@ const story_t sim_stories_histories[] = {
      "room_for_another_history", long_memory, later_epoch, 12},
     {"same epoch", "a server with other transactions under the same zxids does not join",
      "histories_not_compared", long_memory, same_epoch, 12},
+    {"refused", "a server that was refused wins no election", "refused_member_wins", short_memory,
+     refused_and_restarted, 3},
+    {"refused kept", "a server that was refused keeps its data", "refused_member_overwritten", short_memory,
+     refused_and_restarted, 3},
+    {"refused leads", "a server that was refused leads when the others are emptied", NULL, long_memory,
+     refused_and_chosen, 3},
+    {"deposed met", "a leader that was replaced takes no server's vote", "deposed_leader_refuses",
+     slow_to_notice, deposed_and_met, 6},
     {"two damaged", "two of three servers with damaged logs get the data from the third",
      "all_voters_are_not_enough", long_memory, two_damaged, 12},
     {"damaged ahead", "servers with damaged logs wait if the third lacks their latest writes",
