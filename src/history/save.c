@@ -3,6 +3,7 @@
 
 #include <apr_file_io.h>
 
+#include "store/restored.h"
 #include "tree/path.h"
 #include "tree/walk.h"
 

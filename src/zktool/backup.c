@@ -15,7 +15,6 @@
 #include "base/plat.h"
 #include "history/save.h"
 #include "store/datadir.h"
-#include "store/restored.h"
 #include "store/snapshot_read.h"
 #include "zktool/history_files.h"
 #include "zktool/text.h"

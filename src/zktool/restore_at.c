@@ -22,7 +22,6 @@
 #include "base/plat.h"
 #include "history/save.h"
 #include "store/datadir.h"
-#include "store/restored.h"
 #include "zktool/at.h"
 #include "zktool/history_progress.h"
 #include "zktool/history_words.h"
