@@ -26,11 +26,11 @@ static zk_tls_store_t find_store(const zk_client_config_t *config, const char *n
 {
     const char *own = apr_pstrcat(pool, "zookeeper.ssl.", name, NULL);
     const char *javas = apr_pstrcat(pool, "javax.net.ssl.", name, NULL);
-    zk_tls_store_t store = {.path = text_of(config, own, ".location", pool),
-                            .type = text_of(config, own, ".type", pool),
-                            .password = zk_client_config_property(
-                                config, apr_pstrcat(pool, own, ".password", NULL)),
-                            .password_path = text_of(config, own, ".passwordPath", pool)};
+    zk_tls_store_t store = {
+        .path = text_of(config, own, ".location", pool),
+        .type = text_of(config, own, ".type", pool),
+        .password = zk_client_config_property(config, apr_pstrcat(pool, own, ".password", NULL)),
+        .password_path = text_of(config, own, ".passwordPath", pool)};
 
     if (store.path != NULL || !may_be_javas || text_of(config, javas, "", pool) == NULL)
         return store;
@@ -55,6 +55,8 @@ void zk_client_config_tls(zk_tls_settings_t *settings, const zk_client_config_t 
         .ciphersuites = zk_client_config_property(config, "zookeeper.ssl.ciphersuites"),
         .verifies_server =
             zk_client_config_is_true(config, "zookeeper.ssl.hostnameVerification", true),
+        .allows_weak =
+            zk_client_config_is_true(config, "zookeeper.ssl.allowWeakCertificates", false),
         .crl = zk_client_config_is_true(config, "zookeeper.ssl.crl", false),
         .ocsp = zk_client_config_is_true(config, "zookeeper.ssl.ocsp", false)};
 }
@@ -74,14 +76,17 @@ apr_status_t zk_client_config_login_as(zk_sasl_initiator_t **initiator, const ch
 }
 
 /* The server's Kerberos name: zookeeper.server.principal, or a service at the host that we connect to. */
-static void name_server(zk_sasl_initiator_settings_t *settings,
-                        const zk_client_config_t *config, apr_pool_t *pool)
+static void name_server(zk_sasl_initiator_settings_t *settings, const zk_client_config_t *config,
+                        apr_pool_t *pool)
 {
     const char *principal = zk_client_config_property(config, "zookeeper.server.principal");
     const char *user = zk_client_config_property(config, "zookeeper.sasl.client.username");
     const char *slash = principal != NULL ? strchr(principal, '/') : NULL;
 
     settings->service = user != NULL ? user : ZK_SASL_SERVICE;
+    settings->wants_canonical_host =
+        slash == NULL &&
+        zk_client_config_is_true(config, "zookeeper.sasl.client.canonicalize.hostname", true);
     if (slash == NULL)
         return;
     settings->service = apr_pstrmemdup(pool, principal, (apr_size_t)(slash - principal));

@@ -246,7 +246,8 @@ const char *zk_config_text(const zk_config_t *config, const char *key)
     const zk_config_property_t *property = property_of(config, row != NULL ? row : &unknown);
     const char *text = property != NULL ? property->value : NULL;
 
-    for (int i = 0; i < config->entries->nelts && (row == NULL || row->source != CONFIG_DEFINE); i++)
+    for (int i = 0; i < config->entries->nelts && (row == NULL || row->source != CONFIG_DEFINE);
+         i++)
         if (strcmp(APR_ARRAY_IDX(config->entries, i, zk_property_t).key, key) == 0)
             text = APR_ARRAY_IDX(config->entries, i, zk_property_t).value;
     return text != NULL && *text != '\0' ? text : NULL;
@@ -298,7 +299,9 @@ static void say_about_property(zk_config_t *config, const char *name)
             zk_config_say(config, ZK_LOG_WARN, "property '%s' has no effect; '%s%s' has", name,
                           has_prefix ? "" : ZK_CONFIG_PROPERTY_PREFIX, bare);
     } else if (!has_prefix) {
-        if (strncmp(name, "jdk.tls.", 8) == 0 || strncmp(name, "javax.net.ssl.", 14) == 0 ||
+        if (strncmp(name, "jdk.tls.", 8) == 0 ||
+            (strncmp(name, "javax.net.ssl.", 14) == 0 &&
+             strncmp(name + 14, "trustStore", 10) != 0) ||
             strcmp(name, "java.security.properties") == 0)
             zk_config_say(config, ZK_LOG_WARN,
                           "property '%s' is for Java's TLS and has no effect: use the keys ssl.*",

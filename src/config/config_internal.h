@@ -139,6 +139,8 @@ apr_status_t zk_config_open_tls(zk_config_t *config, const char *name, zk_note_t
 apr_status_t zk_config_create_tls(zk_config_t *config, zk_tls_t **tls,
                                   const zk_tls_settings_t *settings, const char *name,
                                   const char *cause, zk_note_t *note);
+/* STORE, or where that has no path the one that -Djavax.net.ssl.trustStore names, which Java trusts then. */
+zk_tls_store_t zk_config_trust_or_jvms(const zk_config_t *config, zk_tls_store_t store);
 /* Is WORD a value of a key `clientAuth`, and which one? */
 bool zk_config_is_client_auth(const char *word);
 zk_tls_client_auth_t zk_config_client_auth(const char *word);

@@ -59,10 +59,12 @@ apr_status_t zk_config_check_quorum_tls(zk_config_t *config, const char *name, z
         zk_config_place(config, name, "ssl.quorum.context.supplier.class");
     const config_place_t key = zk_config_place(config, name, "ssl.quorum.keyStore.location");
     const config_place_t trust = zk_config_place(config, name, "ssl.quorum.trustStore.location");
-    const char *missing =
-        given(config->quorum_ssl_key_store) == NULL     ? "ssl.quorum.keyStore.location"
-        : given(config->quorum_ssl_trust_store) == NULL ? "ssl.quorum.trustStore.location"
-                                                        : NULL;
+    const zk_tls_store_t trusted =
+        zk_config_trust_or_jvms(config, (zk_tls_store_t){.path = config->quorum_ssl_trust_store});
+    const char *missing = given(config->quorum_ssl_key_store) == NULL
+                              ? "ssl.quorum.keyStore.location"
+                          : trusted.path == NULL ? "ssl.quorum.trustStore.location"
+                                                 : NULL;
 
     if (!zk_config_has_quorum_tls(config)) {
         say_unused(config);
@@ -91,7 +93,7 @@ apr_status_t zk_config_check_quorum_tls(zk_config_t *config, const char *name, z
             "sslQuorum needs a certificate of this server, and this key, which names "
             "the file with it, is not set%s",
             zk_config_hint(config, "ssl.quorum.keyStore.location"));
-    if (given(config->quorum_ssl_trust_store) == NULL)
+    if (trusted.path == NULL)
         return zk_config_refuse(
             &trust, note,
             "sslQuorum needs the authority whose certificates other servers show, and "
@@ -184,6 +186,7 @@ apr_status_t zk_config_open_quorum_tls(zk_config_t *config, const char *name, zk
     if (!zk_config_has_quorum_tls(config))
         return APR_SUCCESS;
     zk_config_quorum_tls_settings(&settings, config);
+    settings.trust = zk_config_trust_or_jvms(config, settings.trust); /* not for administration */
     rv = zk_config_create_tls(config, &config->quorum_tls, &settings, name,
                               config->ssl_quorum ? "sslQuorum" : "portUnification", note);
     if (rv == APR_SUCCESS)

@@ -33,6 +33,16 @@ bool zk_config_serves_tls(const zk_config_t *config)
            (config->client_port_unification && given(config->ssl_key_store) != NULL);
 }
 
+zk_tls_store_t zk_config_trust_or_jvms(const zk_config_t *config, zk_tls_store_t store)
+{
+    if (given(store.path) != NULL)
+        return store;
+    return (zk_tls_store_t){
+        .path = given(zk_config_property(config, "javax.net.ssl.trustStore")),
+        .type = given(zk_config_property(config, "javax.net.ssl.trustStoreType")),
+        .password = given(zk_config_property(config, "javax.net.ssl.trustStorePassword"))};
+}
+
 /* ---- values ---- */
 
 bool zk_config_is_client_auth(const char *word)
@@ -114,11 +124,13 @@ static void say_unused(zk_config_t *config)
 /* The key of a store that TLS with clients needs, and that is not set; NULL: none. */
 static const char *find_missing_store(const zk_config_t *config)
 {
-    if (given(config->ssl_key_store) == NULL)
+    zk_tls_settings_t settings;
+
+    zk_config_tls_settings(&settings, config);
+    if (settings.key.path == NULL)
         return "ssl.keyStore.location";
-    if (given(config->ssl_trust_store) == NULL &&
-        zk_config_is_client_auth(config->ssl_client_auth) &&
-        zk_config_client_auth(config->ssl_client_auth) == ZK_TLS_AUTH_NEED)
+    if (settings.trust.path == NULL && settings.client_auth == ZK_TLS_AUTH_NEED &&
+        zk_config_is_client_auth(config->ssl_client_auth))
         return "ssl.trustStore.location";
     return NULL;
 }
@@ -187,6 +199,8 @@ void zk_config_tls_settings(zk_tls_settings_t *settings, const zk_config_t *conf
         .crl = config->ssl_crl,
         .ocsp = config->ssl_ocsp,
     };
+    if (settings->client_auth != ZK_TLS_AUTH_NONE)
+        settings->trust = zk_config_trust_or_jvms(config, settings->trust);
     /* Java trusts the authorities of its system then: clients without a certificate get in, and those with one of a
      * private authority do not. */
     if (settings->client_auth == ZK_TLS_AUTH_WANT && settings->trust.path == NULL)
@@ -271,6 +285,12 @@ apr_status_t zk_config_create_tls(zk_config_t *config, zk_tls_t **tls,
 {
     apr_status_t rv = zk_tls_create(tls, settings, note);
 
+    if (settings->trust.path != NULL &&
+        settings->trust.path == zk_config_property(config, "javax.net.ssl.trustStore"))
+        zk_config_say(config, ZK_LOG_WARN,
+                      "%strustStore.location is not set: as in Java, every authority of "
+                      "-Djavax.net.ssl.trustStore is trusted ('%s')",
+                      settings->prefix, settings->trust.path);
     if (rv != APR_SUCCESS)
         return refuse(config, name, cause, rv, note);
     say_expired(config, settings, *tls);

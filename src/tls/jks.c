@@ -23,7 +23,7 @@ enum { SUM_BYTES = 20, TAG_KEY = 1, TAG_CERTIFICATE = 2, KEY_BYTES_MAX = 1 << 16
 typedef struct reader {
     zk_reader_t in;
     uint32_t version;
-    unsigned char *password; /* in UTF-16 */
+    unsigned char *password; /* in UTF-16; NULL: none, and as in Java the sum is not compared */
     int password_size;
     zk_tls_content_t *content;
     bool wants_keys;
@@ -164,8 +164,9 @@ static const char *read_all(reader_t *reader, const unsigned char *bytes, size_t
 
     if (size < 3 * sizeof(uint32_t) + SUM_BYTES)
         return "it is cut off";
-    if (!digest(reader, "Mighty Aphrodite", bytes, size - SUM_BYTES, sum) ||
-        memcmp(sum, bytes + size - SUM_BYTES, SUM_BYTES) != 0)
+    if (reader->password != NULL &&
+        (!digest(reader, "Mighty Aphrodite", bytes, size - SUM_BYTES, sum) ||
+         memcmp(sum, bytes + size - SUM_BYTES, SUM_BYTES) != 0))
         return "the password is wrong, or it is damaged";
     reader->in = zk_reader(bytes, size - SUM_BYTES);
     (void)zk_read_int(&reader->in);
@@ -186,13 +187,15 @@ apr_status_t zk_tls_jks_read(zk_tls_content_t *content, const zk_tls_source_t *s
     const char *path = source->store->path;
     const char *wrong;
 
-    if (source->password == NULL)
+    if (source->password == NULL && source->wants_keys)
         return zk_note(note, ZK_E_CONFIG,
                        "%s.location: '%s' is of type JKS and needs %s.password or %s.passwordPath",
                        name, path, name, name);
-    if (OPENSSL_utf82uni(source->password, -1, &reader.password, &reader.password_size) == NULL)
+    if (source->password != NULL &&
+        OPENSSL_utf82uni(source->password, -1, &reader.password, &reader.password_size) == NULL)
         return zk_note(note, ZK_E_CONFIG, "%s is not valid UTF-8", source->password_key);
-    reader.password_size -= 2; /* it ends with a NUL */
+    if (reader.password != NULL)
+        reader.password_size -= 2; /* it ends with a NUL */
     wrong = read_all(&reader, source->bytes, source->size);
     OPENSSL_clear_free(reader.password, (size_t)reader.password_size);
     if (wrong != NULL)

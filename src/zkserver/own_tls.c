@@ -38,10 +38,13 @@ static bool is_servers(const zk_tls_store_t *store, const zk_instance_t *instanc
 static zk_tls_settings_t read_settings(const zk_client_config_t *client,
                                        const zk_instance_t *instance, apr_pool_t *pool)
 {
+    const char *weak = zk_instance_value(instance, "ssl.allowWeakCertificates");
     zk_tls_settings_t settings;
 
     zk_client_config_tls(&settings, client, pool);
     settings.prefix = "ssl.";
+    settings.allows_weak =
+        settings.allows_weak || (weak != NULL && zk_value_same_word(weak, "true"));
     if (zk_client_config_property(client, "zookeeper.ssl.trustStore.location") == NULL)
         settings.trust.path = NULL;
     if (settings.key.path == NULL)
@@ -77,6 +80,7 @@ apr_status_t zk_own_tls_create(const zk_layer_t **layer, const zk_instance_t *in
     if (!zk_client_config_read_environment(&client, pool, note))
         return ZK_E_CONFIG;
     given = read_settings(&client, instance, pool);
+    settings.allows_weak = given.allows_weak;
     settings.key = given.key;
     settings.trust = given.trust;
     if (is_servers(&given.key, instance, "ssl.keyStore"))

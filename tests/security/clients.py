@@ -287,6 +287,10 @@ def check_kerberos(place, kind):
                    'create', '/kerberos', 'x', 'sasl:alice@EXAMPLE.COM:cdrwa', **env)
             expect(place, 'zkcli, what its ticket allows', ['alice@EXAMPLE.COM'], place.zkcli, '-server', plain, 'getAcl',
                    '/kerberos', **env)
+            by_address = (place.zkcli, '-server', '127.0.0.1:%d' % server.port, 'whoami')
+            expect(place, 'zkcli, canonical name of an address', ['sasl: alice@EXAMPLE.COM'], *by_address, **env)
+            env['CLIENT_JVMFLAGS'] += ' -Dzookeeper.sasl.client.canonicalize.hostname=false'
+            expect(place, 'zkcli, the address as it is', ['zookeeper/127.0.0.1'], *by_address, **env)
         for name in env:
             os.environ.pop(name, None)
 

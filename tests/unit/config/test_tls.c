@@ -213,6 +213,18 @@ static void a_certificate_that_other_servers_refuse_causes_a_warning(void)
         count_said("localhost", "ssl.quorum.enabledProtocols=TLSv1,TLSv1.2", "left out"), 1);
 }
 
+static void without_a_trust_store_that_of_the_jvm_counts(void)
+{
+    zk_tls_settings_t settings;
+
+    config_fresh();
+    zk_config_define(config, "javax.net.ssl.trustStore", "/jvm.jks");
+    CU_ASSERT_EQUAL_FATAL(config_load(PORT "ssl.keyStore.location=/k.pem"), APR_SUCCESS);
+    CU_ASSERT_TRUE(zk_config_serves_tls(config));
+    zk_config_tls_settings(&settings, config);
+    CU_ASSERT_STRING_EQUAL(settings.trust.path, "/jvm.jks");
+}
+
 static const zk_test_t tests[] = {
     {"a wrong word is refused with its key", a_wrong_word_is_refused_with_its_key},
     {"the scheme of certificates needs a provider under its name",
@@ -232,6 +244,7 @@ static const zk_test_t tests[] = {
      without_its_stores_the_secure_port_stays_closed},
     {"a certificate that other servers refuse causes a warning",
      a_certificate_that_other_servers_refuse_causes_a_warning},
+    {"without a trust store that of the JVM counts", without_a_trust_store_that_of_the_jvm_counts},
     {NULL, NULL},
 };
 

@@ -166,6 +166,17 @@ static void a_key_in_a_trust_store_is_not_opened(void)
     zk_tls_content_free(&content);
 }
 
+static void a_trust_store_in_jks_needs_no_password(void)
+{
+    const zk_tls_store_t store = {.path = zk_test_golden("tls/trust.jks")};
+
+    CU_ASSERT_EQUAL(
+        zk_tls_store_read_trusted(&content, &store, "ssl.trustStore", zk_test_pool(), &note),
+        APR_SUCCESS);
+    CU_ASSERT_EQUAL(sk_X509_num(content.certificates), 2);
+    zk_tls_content_free(&content);
+}
+
 static const zk_test_t tests[] = {
     {"keys are read in every form", keys_are_read_in_every_form},
     {"all certificates of a trust store count", all_certificates_of_a_trust_store_count},
@@ -174,6 +185,7 @@ static const zk_test_t tests[] = {
     {"other files are refused with what helps", other_files_are_refused_with_what_helps},
     {"PEM is read however its lines are laid out", pem_is_read_however_its_lines_are_laid_out},
     {"a key in a trust store is not opened", a_key_in_a_trust_store_is_not_opened},
+    {"a trust store in JKS needs no password", a_trust_store_in_jks_needs_no_password},
     {NULL, NULL},
 };
 
