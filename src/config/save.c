@@ -101,25 +101,32 @@ static const char *sort_lines(const zk_server_list_t *list, bool with_version, a
 
 /* ---- zoo.cfg ---- */
 
-/* May the lines clientPort and clientPortAddress in the SIZE bytes of TEXT stay beside SELF, the line of this server?
- * Upstream drops them.  In a file of `join` they stay while they agree with it: a server that leaves and joins again
- * has nothing else that says where it takes clients. */
-static bool may_keep_port(const char *text, size_t size, const zk_member_t *self, apr_pool_t *pool)
+/* The lines that take the place of clientPort and clientPortAddress in the SIZE bytes of TEXT, beside SELF, the line of
+ * this server; NULL: they stay.  Upstream drops them.  A file of `join` keeps what agrees with SELF, and gets an
+ * address that SELF restricts: a server that leaves and joins again would otherwise take clients from everywhere. */
+static const char *port_lines(const char *text, size_t size, const zk_member_t *self,
+                              apr_pool_t *pool)
 {
     zk_config_t *file = zk_config_create(pool);
     const char *port, *host;
     int64_t number;
     zk_note_t note;
+    bool is_open;
 
     if (self == NULL || self->client_port < 0)
-        return true;
+        return NULL;
     if (strstr(apr_pstrmemdup(pool, text, size), ZK_CONFIG_JOIN_MARK) == NULL ||
         zk_properties_parse(&file->entries, text, size, pool, &note) != APR_SUCCESS)
-        return false;
+        return "";
     port = zk_config_text(file, "clientPort");
     host = zk_config_text(file, "clientPortAddress");
-    return port != NULL && zk_value_parse_int(port, &number, self->client_port, self->client_port) &&
-           (host == NULL || strcmp(zk_host_plain(host, pool), self->client_host) == 0);
+    is_open = zk_host_is_wildcard(self->client_host);
+    if (port != NULL && zk_value_parse_int(port, &number, self->client_port, self->client_port) &&
+        (host != NULL ? strcmp(zk_host_plain(host, pool), self->client_host) == 0 : is_open))
+        return NULL;
+    return is_open ? ""
+                   : apr_psprintf(pool, "clientPort=%d\nclientPortAddress=%s\n",
+                                  (int)self->client_port, self->client_host);
 }
 
 /* Does the dynamic file replace the key of LINE? */
@@ -154,7 +161,7 @@ static apr_status_t name_dynamic(const zk_config_t *config, const char *path,
     size_t size = 0;
     size_t whole_size;
     bool lists_servers = false;
-    bool has_client;
+    const char *ports;
     apr_status_t rv = zk_config_read_whole(config->file, &whole, &size, pool, note);
 
     if (rv != APR_SUCCESS)
@@ -162,11 +169,11 @@ static apr_status_t name_dynamic(const zk_config_t *config, const char *path,
     text = whole;
     whole_size = size;
     zk_decode_text(&text, &size, pool);
-    has_client = !may_keep_port(text, size, self, pool);
+    ports = port_lines(text, size, self, pool);
     while (size > 0) {
         size_t length = zk_properties_line_size(text, size);
 
-        if (!is_replaced(text, length, has_client, pool))
+        if (!is_replaced(text, length, ports != NULL, pool))
             zk_buffer_append(&out, text, length);
         lists_servers = lists_servers || (length > 7 && memcmp(text, "server.", 7) == 0);
         text += length;
@@ -177,7 +184,8 @@ static apr_status_t name_dynamic(const zk_config_t *config, const char *path,
     for (at = name; *at != '\0'; at++) /* a backslash would be an escape */
         if (*at == '\\')
             *at = '/';
-    zk_buffer_printf(&out, "dynamicConfigFile=%s\n", zk_properties_escape(name, pool));
+    zk_buffer_printf(&out, "%sdynamicConfigFile=%s\n", ports != NULL ? ports : "",
+                     zk_properties_escape(name, pool));
     if (lists_servers)
         rv = write_file(config, apr_pstrcat(pool, config->file, ".bak", NULL), whole, whole_size,
                         pool, note);

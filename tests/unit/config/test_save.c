@@ -156,10 +156,11 @@ static void a_file_of_join_keeps_a_client_port_that_agrees(void)
         APR_SUCCESS);
     CU_ASSERT_PTR_NOT_NULL(strstr(text_of("zoo.cfg"), "clientPort=2181\n"));
     CU_ASSERT_EQUAL(zk_config_save_servers(load_again(),
-                                           zk_test_servers("server.1=a:1:2;2182\nversion=6"),
+                                           zk_test_servers("server.1=a:1:2;[::1]:2182\nversion=6"),
                                            zk_test_pool(), &note),
                     APR_SUCCESS);
     CU_ASSERT_EQUAL(load_again()->client_port, 2182);
+    CU_ASSERT_PTR_NOT_NULL(strstr(text_of("zoo.cfg"), "clientPort=2182\nclientPortAddress=::1\n"));
 }
 
 static const zk_test_t tests[] = {
