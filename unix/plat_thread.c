@@ -8,6 +8,9 @@
 
 #include "base/status.h"
 
+/* The usual 8 MB count against `ulimit -d` and `-v` even if unused, and a server has dozens of threads. */
+enum { STACK_BYTES = 512 * 1024 };
+
 typedef struct thread_start {
     void (*run)(void *baton);
     void *baton;
@@ -25,12 +28,18 @@ static void *run_thread(void *baton)
 apr_status_t plat_thread_start(plat_thread_t *thread, void (*run)(void *baton), void *baton)
 {
     thread_start_t *start = zk_malloc(sizeof(*start));
+    pthread_attr_t attributes;
     pthread_t made;
     int error;
 
     start->run = run;
     start->baton = baton;
-    error = pthread_create(&made, NULL, run_thread, start);
+    error = pthread_attr_init(&attributes);
+    if (error == 0) {
+        (void)pthread_attr_setstacksize(&attributes, STACK_BYTES); /* where refused, the usual size stays */
+        error = pthread_create(&made, &attributes, run_thread, start);
+        pthread_attr_destroy(&attributes);
+    }
     if (error != 0) {
         zk_free(start);
         return error;

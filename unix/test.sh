@@ -194,6 +194,7 @@ step_ensemble() {
         or_skipped "$python" "$at/observers.py" --server "$bin/zkserver" "${observers[@]}" &&
         or_skipped "$python" "$at/oracle.py" --server "$bin/zkserver" &&
         or_skipped "$python" "$at/shadow.py" --server "$bin/zkserver" &&
+        "$python" "$at/budget.py" --server "$bin/zkserver" &&
         or_skipped "$python" "$at/lost_disks.py" --server "$bin/zkserver" &&
         "$python" "$at/migration.py" --server "$bin/zkserver" "${migration[@]}" &&
         "$python" "$here/tests/tutorials/run.py" --ensemble --server "$bin/zkserver" --cli "$bin/zkcli"

@@ -52,6 +52,17 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}"
+      - alert: TreeFillsMemory
+        expr: paddock_tree_memory_bytes > 0.8 * (paddock_tree_memory_limit_bytes > 0)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The znodes on {{ $labels.instance }} take over 80 % of their memory: delete some, or add memory"
+      - alert: TreeIsFull
+        expr: increase(paddock_tree_full_refusals_total[5m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes, because the znodes have no more memory"
       - alert: CertificateExpires
         expr: paddock_certificate_expiry_timestamp_seconds > 0 and paddock_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 1h

@@ -122,6 +122,23 @@ static void write_paddock_certificate_expiry_timestamp_seconds(zk_prometheus_tex
     facts->visit_certificates(facts->baton, write_certificate, text);
 }
 
+/* ---- memory ---- */
+
+static void write_paddock_tree_memory_bytes(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    zk_prometheus_integer(text, zk_tree_memory(zk_replica_tree(facts->replica)).used_bytes);
+}
+
+static void write_paddock_tree_memory_limit_bytes(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    zk_prometheus_integer(text, zk_replica_limits(facts->replica)->tree_bytes);
+}
+
+static void write_paddock_tree_full_refusals_total(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    zk_prometheus_integer(text, zk_replica_stats(facts->replica)->tree_full_refusals);
+}
+
 /* ---- durations ---- */
 
 static void write_paddock_request_duration_seconds(zk_prometheus_text_t *text,

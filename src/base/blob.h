@@ -29,4 +29,7 @@ zk_blob_t *zk_blob_hold(zk_blob_t *blob);
 /* Release a reference; the last one frees BLOB.  NULL is accepted. */
 void zk_blob_release(zk_blob_t *blob);
 
+/* What a blob that waits in queues takes beside its bytes: its head, and its places there. */
+enum { ZK_BLOB_QUEUED_BYTES = 128 };
+
 #endif

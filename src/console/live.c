@@ -7,9 +7,10 @@
 
 #include <string.h>
 
+#include "base/budget.h"
 #include "wire/opcode.h"
 
-enum { WAIT_MS = 500, UNSENT_MAX = 10000 /* events */ };
+enum { WAIT_MS = 500, PART_BYTES = 320 /* that an event takes beside its text */ };
 
 struct zk_console_stream {
     zk_console_t *console;
@@ -17,7 +18,7 @@ struct zk_console_stream {
     zk_console_session_t *session;
     const char *path;      /* belongs to the exchange */
     atomic_bool is_over;   /* the browser has gone */
-    atomic_int unsent;     /* events that the browser has not taken */
+    atomic_int unsent;     /* bytes of events that the browser has not taken */
     atomic_int references; /* the thread and the exchange */
 };
 
@@ -48,8 +49,8 @@ static void send_event(zk_console_stream_t *stream, const zk_watcher_event_t *ev
     zk_json_close(&json);
     zk_buffer_append(&out, "", 1);
     zk_http_write_event(stream->exchange, "change", (const char *)zk_buffer_bytes(&out));
+    atomic_fetch_add(&stream->unsent, (int)zk_buffer_size(&out) + PART_BYTES);
     zk_buffer_free(&out);
-    atomic_fetch_add(&stream->unsent, 1);
 }
 
 static void release(zk_console_stream_t *stream)
@@ -106,7 +107,7 @@ static void pass_on(zk_console_stream_t *stream)
     zk_http_begin_events(stream->exchange);
     while (!is_lost && !atomic_load(&stream->is_over) &&
            !atomic_load(&stream->console->is_stopping) &&
-           atomic_load(&stream->unsent) < UNSENT_MAX) {
+           atomic_load(&stream->unsent) < zk_budget_bytes(ZK_BUDGET_CONSOLE) / 4 / ZK_CONSOLE_STREAMS_MAX) {
         if (zk_console_session_event(stream->session, WAIT_MS, &event, &is_lost, arena))
             send_event(stream, &event);
         zk_console_session_ping(stream->session);

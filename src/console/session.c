@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "base/budget.h"
 #include "base/plat.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
@@ -13,7 +14,7 @@
 
 /* The server grants less if maxSessionTimeout says so. */
 enum { SESSION_MS = 40000, CREDENTIALS_MAX = 8, PASSWORD_BYTES = 16 };
-#define EVENTS_BYTES_MAX ((size_t)4 * 1024 * 1024)
+enum { EVENTS_SHARE = 64 }; /* a quarter of the console's memory, for 16 streams */
 
 typedef struct credential {
     char *scheme;
@@ -99,7 +100,7 @@ static bool await_frame(zk_console_session_t *session, zk_frame_t *frame, int64_
 /* Keep the event in FRAME.  A stream that nobody reads keeps the oldest ones. */
 static void keep_event(zk_console_session_t *session, const zk_frame_t *frame)
 {
-    if (zk_buffer_size(&session->events) + frame->bytes <= EVENTS_BYTES_MAX)
+    if ((int64_t)zk_buffer_size(&session->events) < zk_budget_bytes(ZK_BUDGET_CONSOLE) / EVENTS_SHARE)
         zk_buffer_append(&session->events, frame->body - ZK_FRAME_PREFIX_BYTES, frame->bytes);
 }
 

@@ -132,6 +132,26 @@ static bool make_room(zk_http_t *http)
     return longest != NULL;
 }
 
+/* While answers that are not read hold too much memory, close the connection that holds most; a single one may. */
+static void relieve(zk_http_t *http)
+{
+    for (;;) {
+        zk_http_conn_t *worst = NULL;
+        size_t held = 0;
+
+        for (zk_http_conn_t *conn = http->conns; conn != NULL; conn = conn->next) {
+            if (zk_buffer_size(&conn->out) == 0)
+                continue;
+            held += conn->out.capacity;
+            if (worst == NULL || conn->out.capacity >= worst->out.capacity)
+                worst = conn;
+        }
+        if (worst == NULL || (int64_t)(held - worst->out.capacity) <= zk_budget_bytes(ZK_BUDGET_HTTP) / 2)
+            return;
+        zk_http_conn_close(worst);
+    }
+}
+
 static void accept_some(zk_http_t *http)
 {
     for (int i = 0; i < ACCEPTS_PER_PASS; i++) {
@@ -153,7 +173,8 @@ static void accept_some(zk_http_t *http)
             (void)apr_pollset_remove(http->pollset, &http->listener_entry);
             return;
         }
-        if (http->conns_count >= http->options.connections_max && !make_room(http))
+        if (!zk_socket_is_affordable(socket, ZK_BUDGET_RANK_HTTP) ||
+            (http->conns_count >= http->options.connections_max && !make_room(http)))
             apr_pool_destroy(pool); /* closes the socket */
         else
             zk_http_conn_open(http, socket, pool);
@@ -186,6 +207,7 @@ static void look_at_posted(zk_http_t *http)
         if (exchange->conn != NULL)
             zk_http_conn_go_on(exchange->conn);
         zk_http_exchange_drop(exchange);
+        relieve(http);
         exchange = next;
         zk_http_lock(http);
     }

@@ -55,3 +55,9 @@ size_t zk_net_buffers_bytes(const zk_net_t *net)
 {
     return net->held_bytes + (net->relay != NULL ? zk_relay_held(net->relay) : 0);
 }
+
+void zk_net_set_buffers_max(zk_net_t *net, size_t bytes)
+{
+    net->options.buffers_bytes_max = bytes;
+    net->tight_bytes = bytes / 2 < ZK_NET_TIGHT_BYTES ? bytes / 2 : ZK_NET_TIGHT_BYTES;
+}

@@ -11,10 +11,20 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/budget.h"
 #include "base/log.h"
 
 /* Lines about failed handshakes: this many at once, and one per interval. */
 enum { LOG_LINES_MAX = 10, LOG_INTERVAL_MS = 1000 };
+
+enum {
+    /* What a handshake holds at most: buffers for a record each way, a message, keys and certificates. */
+    HANDSHAKE_BYTES = 96 * 1024,
+    /* One that has taken this long makes room for another. */
+    SLOW_MS = 1000,
+    /* Connections without a session that are looked at to find it. */
+    LOOKS_MAX = 64
+};
 
 static bool is_loopback(const zk_net_address_t *address)
 {
@@ -33,6 +43,20 @@ static void count_plain(zk_net_t *net, const zk_conn_t *conn)
         net->handshakes.plain_remote++;
 }
 
+bool zk_handshakes_end_slowest(zk_net_t *net)
+{
+    int64_t due_ms = net->now_ms - SLOW_MS + net->options.sessionless_timeout_ms;
+    zk_conn_t *conn = net->sessionless.first;
+
+    for (int i = 0; i < LOOKS_MAX && conn != NULL && conn->deadline_ms <= due_ms; i++, conn = conn->timer_next)
+        if (conn->shaking) {
+            net->handshakes.exceeded++;
+            zk_conn_drop(net, conn, ZK_NET_GONE_OURS);
+            return true;
+        }
+    return false;
+}
+
 bool zk_handshakes_admit(zk_net_t *net)
 {
     int32_t max = net->options.handshakes_max;
@@ -41,7 +65,9 @@ bool zk_handshakes_admit(zk_net_t *net)
         net->handshakes.refused++;
         return false;
     }
-    if (max <= 0 || net->handshakes.under_way < max)
+    if ((max <= 0 || net->handshakes.under_way < max) &&
+        (net->handshakes.under_way < zk_budget_bytes(ZK_BUDGET_HANDSHAKES) / HANDSHAKE_BYTES ||
+         zk_handshakes_end_slowest(net)))
         return true;
     net->handshakes.exceeded++;
     return false;

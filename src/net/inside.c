@@ -13,6 +13,7 @@
 #include <apr_thread_cond.h>
 #include <apr_thread_mutex.h>
 
+#include "base/budget.h"
 #include "base/host.h"
 #include "net/inside.h"
 #include "wire/frame.h"
@@ -43,6 +44,7 @@ struct zk_insides {
     apr_thread_cond_t *answered; /* some connection has an answer, or has ended */
     zk_inside_t *first;
     int count;
+    size_t unread;      /* answers of all */
     bool is_over;       /* there is no further pass */
     atomic_bool is_due; /* the main thread has something to do */
 };
@@ -170,6 +172,7 @@ apr_status_t zk_inside_receive(zk_inside_t *inside, zk_buffer_t *bytes, int32_t 
     if (zk_buffer_size(&inside->answers) > 0) {
         zk_buffer_append(bytes, zk_buffer_bytes(&inside->answers),
                          zk_buffer_size(&inside->answers));
+        net->insides->unread -= zk_buffer_size(&inside->answers);
         zk_buffer_free(&inside->answers);
     } else
         rv = inside->has_ended || net->insides->is_over ? APR_EOF : APR_TIMEUP;
@@ -325,9 +328,18 @@ void zk_insides_serve(zk_net_t *net)
             at = &(*at)->next;
         *at = next;
         net->insides->count--;
+        net->insides->unread -= zk_buffer_size(&inside->answers);
         unlock(net);
         free_inside(inside);
     }
+}
+
+/* With the lock: would SIZE more bytes for INSIDE be too many?  One that has read everything gets its next answer. */
+static bool is_too_much(const zk_inside_t *inside, size_t size)
+{
+    size_t unread = zk_buffer_size(&inside->answers);
+
+    return unread > 0 && (int64_t)(inside->net->insides->unread + size) > zk_budget_bytes(ZK_BUDGET_CONSOLE) / 2;
 }
 
 void zk_inside_answer(zk_net_t *net, zk_conn_t *conn, const void *bytes, size_t size)
@@ -337,10 +349,11 @@ void zk_inside_answer(zk_net_t *net, zk_conn_t *conn, const void *bytes, size_t 
     if (inside->is_ending)
         return;
     lock(net);
-    if (zk_buffer_size(&inside->answers) + size > ZK_INSIDE_UNREAD_MAX)
-        inside->is_ending = true;
-    else
+    inside->is_ending = is_too_much(inside, size);
+    if (!inside->is_ending) {
         zk_buffer_append(&inside->answers, bytes, size);
+        net->insides->unread += size;
+    }
     (void)apr_thread_cond_broadcast(net->insides->answered);
     unlock(net);
     if (inside->is_ending)

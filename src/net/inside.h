@@ -4,6 +4,8 @@
  * and everything that follows from an address: `ip` identities, the limits of connections, `cons`.  Its
  * frames take the same way as those of a socket, so no request has a second way into the server.
  *
+ * While the users of all leave more unread than the budget allows, one that is behind is closed.
+ *
  * Its user belongs to one thread at a time.  All must be closed before the net is destroyed. */
 #ifndef ZK_NET_INSIDE_H
 #define ZK_NET_INSIDE_H
@@ -13,8 +15,6 @@
 
 /* Connections without a socket at the same time. */
 enum { ZK_INSIDE_MAX = 64 };
-/* One whose user leaves more than this unread is closed. */
-#define ZK_INSIDE_UNREAD_MAX ((size_t)64 * 1024 * 1024)
 
 typedef struct zk_inside zk_inside_t;
 

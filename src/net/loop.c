@@ -77,9 +77,7 @@ apr_status_t zk_net_create(zk_net_t **net, const zk_net_options_t *options,
     made->by_address = ZK_MAP_STR_INIT;
     made->input = zk_malloc(ZK_NET_READ_BYTES);
     made->now_ms = plat_monotonic_ms();
-    made->tight_bytes = options->buffers_bytes_max / 2 < ZK_NET_TIGHT_BYTES
-                            ? options->buffers_bytes_max / 2
-                            : ZK_NET_TIGHT_BYTES;
+    zk_net_set_buffers_max(made, options->buffers_bytes_max);
     made->small_bytes =
         options->output_bytes_max > 0 && options->output_bytes_max < ZK_NET_TIGHT_OUTPUT_MAX
             ? options->output_bytes_max

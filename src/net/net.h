@@ -56,8 +56,6 @@ typedef struct zk_net_options {
     int32_t frame_bytes_max; /* jute.maxbuffer */
     int32_t per_address_max; /* maxClientCnxns; 0: none */
     int32_t connections_max; /* maxCnxns; 0: none */
-    int32_t sockets_max; /* as many as the system's limit allows, including those being closed; 0:
-                          * none */
     int32_t sessionless_timeout_ms; /* nio.sessionlessCnxnTimeout: until the first frame */
     int32_t handshakes_max;         /* netty.server.outstandingHandshake.limit; <= 0: none */
     bool tcp_keepalive;             /* clientTcpKeepAlive */
@@ -131,6 +129,8 @@ int64_t zk_net_sessionless_expired(const zk_net_t *net);
 int64_t zk_net_dropped(const zk_net_t *net);
 /* Memory that the buffers of all connections hold. */
 size_t zk_net_buffers_bytes(const zk_net_t *net);
+/* Replace the option buffers_bytes_max. */
+void zk_net_set_buffers_max(zk_net_t *net, size_t bytes);
 
 /* Call WOKE(baton of the handlers) in each pass right after the wait, before any handler: to read
  * the clocks that handlers use.  NULL: no callback. */
@@ -141,7 +141,7 @@ void zk_net_set_woke(zk_net_t *net, void (*woke)(void *baton));
 typedef struct zk_net_handshakes {
     int32_t under_way;
     int64_t failed;
-    int64_t exceeded; /* connections closed because of handshakes_max */
+    int64_t exceeded; /* connections closed because of handshakes_max, or of the budget */
     int64_t refused;  /* the same because of zk_net_refuse_handshakes */
     int64_t plain_local,
         plain_remote; /* connections without a layer, from this machine and others */

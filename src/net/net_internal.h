@@ -325,6 +325,8 @@ void zk_conn_event(zk_net_t *net, zk_conn_t *conn, apr_int16_t events);
 void zk_conn_deliver_waiting(zk_net_t *net, zk_conn_t *conn);
 
 /* ---- handshakes.c ---- */
+/* Close the connection whose handshake has taken longest, if that is too long; returns whether there was one. */
+bool zk_handshakes_end_slowest(zk_net_t *net);
 /* May another handshake begin? */
 bool zk_handshakes_admit(zk_net_t *net);
 /* CONN was accepted, at a port with a layer or without. */

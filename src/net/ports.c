@@ -98,16 +98,6 @@ bool zk_net_admits(zk_net_t *net, const zk_net_address_t *address)
     char text[200];
     char ip[ZK_NET_ADDRESS_BYTES];
 
-    if (net->options.sockets_max > 0 &&
-        net->slots_used - net->free_count >= (uint32_t)net->options.sockets_max) {
-        snprintf(text, sizeof(text),
-                 "Error accepting new connection: %" PRId32
-                 " are open and the rest of the limit of "
-                 "open files is for the server's own; raise it (ulimit -n, LimitNOFILE)",
-                 net->options.sockets_max);
-        reject(net, text);
-        return false;
-    }
     if (net->options.connections_max > 0 && net->count >= net->options.connections_max) {
         snprintf(text, sizeof(text),
                  "Error accepting new connection: Too many connections max allowed is %" PRId32,
@@ -130,6 +120,16 @@ bool zk_net_admits(zk_net_t *net, const zk_net_address_t *address)
     return true;
 }
 
+static bool has_descriptor(zk_net_t *net, apr_socket_t *accepted)
+{
+    if (zk_socket_is_affordable(accepted, ZK_BUDGET_RANK_CLIENT))
+        return true;
+    (void)zk_handshakes_end_slowest(net); /* its descriptor is for the next one */
+    reject(net, "Error accepting new connection: the rest of the limit of open files is for the server's own; "
+                "raise it (ulimit -n, LimitNOFILE)");
+    return false;
+}
+
 /* Admit ACCEPTED, which came to PORT, or close it.  Either way its descriptor is no longer
  * ACCEPTED's. */
 static void admit(zk_net_t *net, const zk_net_port_t *port, apr_socket_t *accepted)
@@ -142,7 +142,8 @@ static void admit(zk_net_t *net, const zk_net_port_t *port, apr_socket_t *accept
 
     if (rv == APR_SUCCESS) {
         zk_net_address_from(&address, remote);
-        if (!zk_net_admits(net, &address) || (port->has_handshake && !zk_handshakes_admit(net))) {
+        if (!has_descriptor(net, accepted) || !zk_net_admits(net, &address) ||
+            (port->has_handshake && !zk_handshakes_admit(net))) {
             (void)apr_socket_close(accepted);
             return;
         }

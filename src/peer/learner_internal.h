@@ -39,6 +39,7 @@ struct zk_learner_link {
     int64_t opened_ms;
     int64_t received, requests, sent; /* packets since then, or since zk_peers_reset_figures */
     int64_t queued;                   /* packets since the output was empty last */
+    size_t largest_bytes;             /* of one zk_peers_send since then */
     struct zk_learner_link *next;
 };
 

@@ -54,6 +54,7 @@ void zk_learner_link_break(zk_learner_link_t *link)
         link->base.peers->leader.failed = true;
     }
     zk_peer_link_close(&link->base);
+    zk_buffer_free(&link->base.out);
 }
 
 void zk_learner_link_refuse(zk_learner_link_t *link, const char *why)
@@ -133,10 +134,26 @@ zk_learner_link_t *zk_learner_link_make(zk_peers_t *peers, zk_stream_t stream, a
     return link;
 }
 
+/* End the oldest of the links that have not said who they are, if there are too many. */
+static void limit_newcomers(zk_peers_t *peers)
+{
+    zk_learner_link_t *oldest = NULL;
+    int32_t count = 0;
+
+    for (zk_learner_link_t *link = peers->learners; link != NULL; link = link->next)
+        if (link->sid < 0 && link->received == 0 && link->state != ZK_LEARNER_BROKEN) {
+            oldest = link;
+            count++;
+        }
+    if (oldest != NULL && count >= ZK_PEER_NEWCOMERS_MAX)
+        zk_learner_link_break(oldest);
+}
+
 void zk_peers_learner_enter(zk_peers_t *peers, zk_stream_t stream, apr_pool_t *pool)
 {
     zk_learner_link_t *link = NULL;
 
+    limit_newcomers(peers);
     if (peers->learners_count < ZK_PEER_LEARNERS_MAX) {
         link = zk_learner_link_make(peers, stream, pool, false);
     } else {
@@ -182,13 +199,44 @@ void zk_peers_unlisten(zk_peers_t *peers)
 
 /* ---- interface ---- */
 
+/* What waits for LINK beside its largest piece: a single record may be larger than any limit. */
+static size_t backlog_of(const zk_learner_link_t *link)
+{
+    size_t size = zk_buffer_size(&link->base.out);
+
+    return size > link->largest_bytes ? size - link->largest_bytes : 0;
+}
+
+/* End the link for which most waits, if too much waits for all. */
+static void relieve(zk_peers_t *peers)
+{
+    zk_learner_link_t *worst = peers->learners;
+    size_t all = 0;
+
+    for (zk_learner_link_t *link = peers->learners; link != NULL; link = link->next) {
+        all += backlog_of(link);
+        if (backlog_of(link) > backlog_of(worst))
+            worst = link;
+    }
+    if (peers->options.outputs_bytes_max > 0 && all > peers->options.outputs_bytes_max)
+        zk_learner_link_refuse(worst, "it does not read what it is sent, and the memory for that is used up");
+}
+
+void zk_peers_set_output_max(zk_peers_t *peers, size_t each_bytes, size_t all_bytes)
+{
+    peers->options.output_bytes_max = each_bytes;
+    peers->options.outputs_bytes_max = all_bytes;
+}
+
 void zk_peers_send(zk_peers_t *peers, uint64_t number, const void *bytes, size_t size)
 {
     zk_learner_link_t *link = find_open(peers, number);
 
     if (link == NULL || size == 0)
         return;
-    if (zk_buffer_size(&link->base.out) + size > peers->options.output_bytes_max) {
+    if (size > link->largest_bytes || zk_buffer_size(&link->base.out) == 0)
+        link->largest_bytes = size;
+    if (zk_buffer_size(&link->base.out) + size > peers->options.output_bytes_max + link->largest_bytes) {
         zk_learner_link_refuse(link, "it does not read what it is sent");
         return;
     }
@@ -269,6 +317,7 @@ void zk_peers_learner_flush(zk_peers_t *peers)
 
     if (!peers->learner_dirty)
         return;
+    relieve(peers);
     peers->learner_dirty = false;
     for (link = peers->learners; link != NULL; link = link->next) {
         if (!link->base.is_blocked &&

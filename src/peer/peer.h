@@ -55,6 +55,7 @@ typedef struct zk_peers_options {
     uint16_t observer_port;        /* observerMasterPort; 0: none */
     int64_t record_bytes_max;      /* limit of one buffer or string in a packet or stream */
     size_t output_bytes_max;       /* a learner link with more waiting is closed */
+    size_t outputs_bytes_max;      /* of all together, above which the one with most is; 0: no limit */
     /* Layers of the connections that we open and of accepted ones; they must live as long.  NULL: none. */
     const zk_layer_t *dial_layer, *accept_layer;
     /* A certificate shown on such a connection has to be for a host of the server that shows it. */
@@ -147,7 +148,10 @@ void zk_peers_flush(zk_peers_t *peers);
 /* End LINK once its output is written, within a second; 0: cancel the attempt to connect. */
 void zk_peers_close(zk_peers_t *peers, uint64_t link);
 
-/* Stop and resume reading from LINK (a snapshot comes faster than the disk writes it). */
+/* Replace the options output_bytes_max and outputs_bytes_max. */
+void zk_peers_set_output_max(zk_peers_t *peers, size_t each_bytes, size_t all_bytes);
+
+/* Stop and resume reading from LINK (it brings more than the disk writes). */
 void zk_peers_pause(zk_peers_t *peers, uint64_t link);
 void zk_peers_resume(zk_peers_t *peers, uint64_t link);
 

@@ -66,8 +66,7 @@ enum {
     ZK_PEER_LOGINS_MAX = 64,    /* threads for logins with Kerberos */
     ZK_PEER_REVERSE_MS = 60000, /* until the name of an address is asked for again */
     ZK_PEER_ACCEPTS_PER_PASS = 16,
-    ZK_PEER_FILES_RESERVED = 16, /* descriptors reserved for files */
-    ZK_PEER_NEWCOMERS_MAX = 64,  /* accepted on the election port, before their initial message */
+    ZK_PEER_NEWCOMERS_MAX = 64,  /* accepted on one port, before their initial message */
     ZK_PEER_STRANGERS_MAX = 256, /* servers in no list that we keep track of */
     ZK_PEER_LEARNERS_MAX = 1024,
     ZK_PEER_LOOKUPS_MAX = 512, /* names being looked up: a lookup may outlast several attempts */

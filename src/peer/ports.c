@@ -4,26 +4,10 @@
  * because a server that cannot open its next log or snapshot ends. */
 #include "peer/peer_internal.h"
 
-#include <apr_portable.h>
-
 #include "base/log.h"
-#include "base/plat.h"
 #include "transport/socket.h"
 
 enum { BACKLOG = 128 };
-
-/* Are the descriptors after that of SOCKET needed for files?  The system assigns the lowest free
- * number, so the number shows how many are in use; on systems where it does not, the limit is never
- * reached. */
-static bool is_crowded(apr_socket_t *socket)
-{
-    int64_t max = plat_open_files_max();
-    int64_t reserved = max / 4 < ZK_PEER_FILES_RESERVED ? max / 4 : ZK_PEER_FILES_RESERVED;
-    apr_os_sock_t os_socket;
-
-    return max > 0 && apr_os_sock_get(&os_socket, socket) == APR_SUCCESS &&
-           (int64_t)os_socket >= max - reserved;
-}
 
 static void turn_away(zk_peer_port_t *port, apr_socket_t *socket, apr_pool_t *pool)
 {
@@ -77,7 +61,7 @@ static void ready(void *baton, unsigned what)
                 pause_accepting(port, rv);
             return;
         }
-        if (is_crowded(socket)) {
+        if (!zk_socket_is_affordable(socket, ZK_BUDGET_RANK_MEMBER)) {
             turn_away(port, socket, pool);
             continue;
         }

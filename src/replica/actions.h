@@ -5,10 +5,6 @@
 #include "replica/clients.h"
 #include "replica/replica_internal.h"
 
-/* A step that has produced or sent this many bytes leaves the rest of its work to the next step:
- * answers wait in the backlog, deliveries wait in zab. */
-#define ZK_STEP_BYTES_MAX ((size_t)16 * 1024 * 1024)
-
 /* Add an action of TYPE, for CLIENT where it concerns one.  Valid until the next is added. */
 zk_action_t *zk_action_add(zk_replica_t *replica, zk_action_type_t type, uint64_t client);
 /* Send bytes[OFFSET, OFFSET + LENGTH) to CLIENT; merged with the previous SEND where they are
@@ -23,8 +19,9 @@ void zk_action_count_packet(zk_replica_t *replica, zk_replica_client_t *client);
 
 static inline bool zk_actions_are_full(const zk_replica_t *replica)
 {
-    return zk_buffer_size(&replica->actions->bytes) >= ZK_STEP_BYTES_MAX ||
-           replica->actions->sent_bytes >= ZK_STEP_BYTES_MAX;
+    size_t max = (size_t)replica->options.limits.step_bytes;
+
+    return zk_buffer_size(&replica->actions->bytes) >= max || replica->actions->sent_bytes >= max;
 }
 
 #endif

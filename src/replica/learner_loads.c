@@ -64,11 +64,12 @@ static load_t *find_or_add(zk_learner_loads_t *loads, uint64_t link)
 bool zk_learner_loads_admit(zk_replica_t *replica, int64_t sid, uint64_t link, size_t bytes)
 {
     load_t *load = find_or_add(replica->learner_loads, link);
+    int64_t limit = replica->options.limits.refuse_bytes;
 
     if (load->is_closed)
         return false;
     if (load->requests < replica->options.learner_requests_max &&
-        load->bytes + (int64_t)bytes <= ZK_LEARNER_BYTES_MAX) {
+        load->bytes + (int64_t)bytes <= ZK_LEARNER_BYTES_MAX && (limit <= 0 || load->bytes <= limit)) {
         load->requests++;
         load->bytes += (int64_t)bytes;
         return true;

@@ -118,7 +118,7 @@ static void add_text(zk_long_read_t *read, zk_str_t text)
     zk_buffer_t *part;
     size_t size;
 
-    read->is_too_long |= read->reply.bytes > read->replica->options.reply_bytes_max;
+    read->is_too_long |= read->reply.bytes > read->replica->options.limits.reply_bytes;
     if (read->is_too_long)
         return;
     part = zk_reply_parts_open(&read->reply);

@@ -101,6 +101,18 @@ static void warn_of_idle_quota(zk_replica_t *replica, zk_str_t path, zk_str_t da
         zk_log_message_idle_quota(replica, path);
 }
 
+/* May a write add to the memory of the znodes, with a name and data of BYTES?  Only a leader asks, so all members
+ * agree.  An ACL may still be replaced in a full tree, because that may be needed to delete. */
+static zk_code_t check_memory(zk_replica_t *replica, size_t bytes, bool is_acl)
+{
+    int64_t max = replica->options.limits.tree_bytes;
+
+    if (max <= 0 || zk_tree_has_room(replica->tree, is_acl ? max + max / 16 : max, bytes))
+        return ZK_CODE_OK;
+    replica->stats.tree_full_refusals++;
+    return ZK_CODE_QUOTA_EXCEEDED;
+}
+
 bool zk_prepare_is_ephemeral(const zk_replica_t *replica, const zk_pending_znode_t *znode)
 {
     return zk_owner_kind(znode->stat.ephemeral_owner, replica->options.emulate_353_ttl, NULL) ==
@@ -143,7 +155,8 @@ static zk_code_t check_create(zk_replica_t *replica, const zk_requester_t *reque
     if (zk_quota_refuses(*path, create->data, true))
         return ZK_CODE_BAD_ARGUMENTS;
     *parent_cversion = next_int(parent.stat.cversion);
-    return check_quota(replica, *path, 1, (int64_t)zk_str_size(create->data));
+    code = check_quota(replica, *path, 1, (int64_t)zk_str_size(create->data));
+    return code != ZK_CODE_OK ? code : check_memory(replica, zk_str_size(*path) + zk_str_size(create->data), false);
 }
 
 static int64_t owner_of(const zk_requester_t *requester, int32_t type,
@@ -253,6 +266,10 @@ zk_code_t zk_prepare_set_data(zk_replica_t *replica, const zk_requester_t *reque
         return code;
     if (!version_fits(request->version, znode.stat.version))
         return ZK_CODE_BAD_VERSION;
+    if ((int64_t)zk_str_size(request->data) > (znode.data_length > 0 ? znode.data_length : 0))
+        code = check_memory(replica, zk_str_size(request->data), false);
+    if (code != ZK_CODE_OK)
+        return code;
     warn_of_idle_quota(replica, request->path, request->data);
     body->set_data.path = request->path;
     body->set_data.data = request->data;
@@ -279,6 +296,10 @@ zk_code_t zk_prepare_set_acl(zk_replica_t *replica, const zk_requester_t *reques
         return ZK_CODE_NO_AUTH;
     if (!version_fits(request->version, znode.stat.aversion))
         return ZK_CODE_BAD_VERSION;
+    if (!zk_acl_is_known(zk_tree_acls(replica->tree), &body->set_acl.acl))
+        code = check_memory(replica, 0, true);
+    if (code != ZK_CODE_OK)
+        return code;
     body->set_acl.path = request->path;
     body->set_acl.version = next_int(znode.stat.aversion);
     zk_pending_set_acl(&replica->pending, request->path, &body->set_acl.acl, body->set_acl.version);

@@ -140,7 +140,8 @@ static void answer_get_data(const zk_read_t *read, zk_str_t path, bool wants_wat
 /* Is the reply that began at MARK longer than the limit? */
 static bool is_too_long(const zk_read_t *read, size_t mark)
 {
-    return read->earlier_bytes + (int64_t)(zk_buffer_size(read->bytes) - mark) > read->replica->options.reply_bytes_max;
+    return read->earlier_bytes + (int64_t)(zk_buffer_size(read->bytes) - mark) >
+           read->replica->options.limits.reply_bytes;
 }
 
 /* Remove what was written since MARK. */

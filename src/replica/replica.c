@@ -47,6 +47,25 @@ void zk_replica_set_applied(zk_replica_t *replica, zk_applied_t *applied, void *
     replica->applied_baton = baton;
 }
 
+void zk_replica_set_limits(zk_replica_t *replica, const zk_replica_limits_t *limits)
+{
+    zk_replica_limits_t *own = &replica->options.limits;
+
+    *own = *limits;
+    if (own->reply_bytes <= 0)
+        own->reply_bytes = ZK_REPLY_BYTES_MAX;
+    if (own->step_bytes <= 0)
+        own->step_bytes = ZK_STEP_BYTES_MAX;
+    if (own->in_process_bytes <= 0)
+        own->in_process_bytes = ZK_IN_PROCESS_BYTES_MAX;
+    zk_zab_set_limits(replica->zab, own->history_bytes, own->link_bytes, own->disk_bytes);
+}
+
+const zk_replica_limits_t *zk_replica_limits(const zk_replica_t *replica)
+{
+    return &replica->options.limits;
+}
+
 static void make_zab(zk_replica_t *replica)
 {
     zk_zab_options_t options = replica->options.zab;
@@ -113,14 +132,10 @@ zk_replica_t *zk_replica_create(const zk_replica_options_t *options)
     zk_replica_t *replica = zk_calloc(1, sizeof(*replica));
 
     replica->options = *options;
-    if (replica->options.reply_bytes_max <= 0)
-        replica->options.reply_bytes_max = ZK_REPLY_BYTES_MAX;
     if (replica->options.read_step_cost <= 0)
         replica->options.read_step_cost = ZK_READ_STEP_COST;
     if (replica->options.apply_step_cost <= 0)
         replica->options.apply_step_cost = ZK_APPLY_STEP_COST;
-    if (replica->options.in_process_bytes_max <= 0)
-        replica->options.in_process_bytes_max = ZK_IN_PROCESS_BYTES_MAX;
     if (replica->options.learner_requests_max <= 0)
         replica->options.learner_requests_max = ZK_LEARNER_REQUESTS_MAX;
     if (replica->options.learner_touches_max <= 0)
@@ -136,6 +151,7 @@ zk_replica_t *zk_replica_create(const zk_replica_options_t *options)
     make_parts(replica);
     zk_recovery_make_tree(replica);
     make_zab(replica);
+    zk_replica_set_limits(replica, &options->limits);
     zk_snapshots_reset(replica);
     zk_replica_reset_stats(replica);
     return replica;

@@ -38,7 +38,7 @@
 /* Requests that one learner may have under way at its leader while commits stall; beyond that its
  * link ends.  Learners, upstream's too, allow their clients far fewer (globalOutstandingLimit). */
 #define ZK_LEARNER_REQUESTS_MAX 100000
-#define ZK_LEARNER_BYTES_MAX (INT64_C(256) * 1024 * 1024)
+#define ZK_LEARNER_BYTES_MAX (INT64_C(256) * 1024 * 1024) /* or `refuse_bytes`, if that is less */
 /* Active sessions that a learner reports with one answer to a ping; the others wait for the next.
  * Their packet fits what every leader reads. */
 #define ZK_LEARNER_TOUCHES_MAX 65536
@@ -52,6 +52,10 @@
 /* Bytes of requests in process, including the expected answers of reads. */
 #define ZK_IN_PROCESS_BYTES_MAX (INT64_C(256) * 1024 * 1024)
 
+/* A step that has produced or sent this many bytes leaves the rest of its work to the next step:
+ * answers wait in the backlog, deliveries wait in zab. */
+#define ZK_STEP_BYTES_MAX (INT64_C(16) * 1024 * 1024)
+
 /* What a read may cost in one step, below a millisecond: a znode that it visits counts as 1, and so do 256 bytes of
  * data, or 4 of a list of watches to set.  Reads that cost more are answered in several steps. */
 #define ZK_READ_STEP_COST 10000
@@ -62,6 +66,17 @@
  * record.  The others wait for the next step.  So do the watches of a client that has left, which count as 1 each. */
 #define ZK_APPLY_STEP_COST 800
 #define ZK_APPLY_BYTES_PER_COST 512
+
+/* The bounds that follow the memory.  0: the constant above, zab's own option, or no limit. */
+typedef struct zk_replica_limits {
+    int64_t tree_bytes;       /* of the znodes, from which on a leader refuses writes that add to them */
+    int64_t reply_bytes;      /* a longer list is refused, -5 */
+    int64_t step_bytes;       /* of the answers of one step */
+    int64_t in_process_bytes; /* of requests, above which reading pauses */
+    int64_t write_bytes;      /* of writes in process, above which further ones wait */
+    int64_t refuse_bytes;     /* of requests, above which a large one ends its connection */
+    int64_t history_bytes, link_bytes, disk_bytes; /* see zk_zab_options_t */
+} zk_replica_limits_t;
 
 typedef struct zk_replica_options {
     int64_t server_id; /* top byte of session ids; 1 for a standalone server */
@@ -85,13 +100,9 @@ typedef struct zk_replica_options {
     int32_t outstanding_max;      /* globalOutstandingLimit */
     int32_t record_bytes_max;     /* largest log record that every reader accepts */
     int64_t proposal_bytes_max;   /* largest that our own reader accepts; 0: no limit */
-    int64_t reply_bytes_max;      /* a longer list is refused, -5; 0: ZK_REPLY_BYTES_MAX */
     int32_t read_step_cost;       /* 0: ZK_READ_STEP_COST */
     int32_t apply_step_cost;      /* 0: ZK_APPLY_STEP_COST */
-    int64_t in_process_bytes_max; /* of requests, above which reading pauses; 0:
-                                   * ZK_IN_PROCESS_BYTES_MAX */
-    int64_t refuse_bytes_max;     /* of requests, above which a large one ends its connection; 0: no
-                                   * limit */
+    zk_replica_limits_t limits;
     int32_t throttled_op_wait_ms; /* 0: off */
     int64_t large_request_threshold; /* -1: off */
     int64_t large_request_bytes_max;
@@ -332,6 +343,10 @@ void zk_replica_snapshot_now(zk_replica_t *replica, zk_buffer_t *body,
                              void (*take)(void *baton, zk_buffer_t *body), void *baton,
                              int64_t *zxid, uint64_t *digest);
 
+/* Replace the limits of its options, between two steps. */
+void zk_replica_set_limits(zk_replica_t *replica, const zk_replica_limits_t *limits);
+const zk_replica_limits_t *zk_replica_limits(const zk_replica_t *replica);
+
 /* The approximate size of a snapshot of the present state. */
 int64_t zk_replica_snapshot_bytes(const zk_replica_t *replica);
 
@@ -387,7 +402,7 @@ typedef struct zk_replica_stats {
     int64_t commits, proposals, sessions_expired, connections_revalidated, connection_requests,
         connections_rejected, digest_mismatches, stale_requests, stale_dropped, stale_replies,
         throttle_waits, throttled_ops, large_rejected,
-        quota_exceeded, response_bytes, watch_bytes, bytes_received;
+        quota_exceeded, tree_full_refusals, response_bytes, watch_bytes, bytes_received;
     int64_t watch_fired[5];                      /* by event type 1..4 */
     zk_summary_t watch_told[5];                  /* clients told of one event, by type */
     zk_reservoir_t read_latency, update_latency; /* ms */

@@ -27,7 +27,7 @@ typedef enum zk_role {
 } zk_role_t;
 
 struct zk_replica {
-    zk_replica_options_t options; /* constant */
+    zk_replica_options_t options; /* constant, but for its limits */
     zk_random_t random;
     zk_tree_t *tree;
     zk_watch_table_t *watches;

@@ -39,6 +39,7 @@ typedef struct zk_request {
                            * it */
     int32_t answer_bytes; /* READ: expected size of its answer, part of `bytes` */
     int32_t large_bytes;  /* `bytes` of a large request, else 0 */
+    int32_t write_bytes; /* the same for a write */
     int32_t err;          /* DONE */
     bool
         has_token; /* DONE: a SetSASLResponse follows the header; its token is `frame`, NULL: null */

@@ -29,6 +29,7 @@ struct zk_throttle {
     zk_replica_client_t *paused_first; /* those paused because of all requests in process */
     int64_t bytes;                     /* in process */
     int64_t large_bytes;               /* the part of large requests */
+    int64_t write_bytes;               /* the part of writes */
     int64_t waiting;                   /* frames in throttle_queue.c; `bytes` has their size */
 };
 
@@ -48,10 +49,19 @@ void zk_throttle_destroy(zk_throttle_t *throttle)
 static bool is_above(const zk_replica_t *replica, int64_t share)
 {
     int64_t limit = replica->options.outstanding_max;
+    int64_t writes = replica->options.limits.write_bytes;
 
     return (limit > 0 && (replica->stats.outstanding > limit * share / 4 ||
                           replica->throttle->waiting > limit * share / 4)) ||
-           replica->throttle->bytes > replica->options.in_process_bytes_max / 4 * share;
+           (writes > 0 && replica->throttle->write_bytes > writes / 4 * share) ||
+           replica->throttle->bytes > replica->options.limits.in_process_bytes / 4 * share;
+}
+
+bool zk_throttle_holds_writes(const zk_replica_t *replica)
+{
+    int64_t limit = replica->options.limits.write_bytes;
+
+    return limit > 0 && replica->throttle->write_bytes > limit;
 }
 
 static bool is_large(const zk_replica_t *replica, size_t bytes)
@@ -79,7 +89,9 @@ void zk_throttle_begin(zk_replica_t *replica, zk_request_t *request, size_t byte
 {
     request->bytes = (int32_t)bytes;
     request->large_bytes = is_large(replica, bytes) ? (int32_t)bytes : 0;
+    request->write_bytes = request->kind == ZK_REQUEST_WRITE ? (int32_t)bytes : 0;
     replica->throttle->bytes += request->bytes;
+    replica->throttle->write_bytes += request->write_bytes;
     replica->throttle->large_bytes += request->large_bytes;
     pause_if_full(replica, request->client);
 }
@@ -87,6 +99,7 @@ void zk_throttle_begin(zk_replica_t *replica, zk_request_t *request, size_t byte
 void zk_throttle_end(zk_replica_t *replica, const zk_request_t *request)
 {
     replica->throttle->bytes -= request->bytes;
+    replica->throttle->write_bytes -= request->write_bytes;
     replica->throttle->large_bytes -= request->large_bytes;
 }
 
@@ -181,20 +194,20 @@ void zk_throttle_sync_ends(zk_replica_t *replica, zk_replica_client_t *client)
  * the limit at which reading pauses.  A request that would exceed the memory limit ends its
  * connection.
  */
-static bool is_beyond_memory(const zk_replica_t *replica, size_t bytes)
+bool zk_throttle_has_memory(zk_replica_t *replica, size_t bytes)
 {
-    int64_t limit = replica->options.refuse_bytes_max;
+    int64_t limit = replica->options.limits.refuse_bytes;
 
-    return limit > 0 && bytes > SMALL_REQUEST_BYTES &&
-           replica->throttle->bytes + (int64_t)bytes > limit;
+    if (limit <= 0 || bytes <= SMALL_REQUEST_BYTES || replica->throttle->bytes + (int64_t)bytes <= limit)
+        return true;
+    replica->stats.large_rejected++;
+    return false;
 }
 
 bool zk_throttle_admits(zk_replica_t *replica, size_t bytes)
 {
-    if (is_beyond_memory(replica, bytes)) {
-        replica->stats.large_rejected++;
+    if (!zk_throttle_has_memory(replica, bytes))
         return false;
-    }
     if (!is_large(replica, bytes) ||
         replica->throttle->large_bytes + (int64_t)bytes <= replica->options.large_request_bytes_max)
         return true;

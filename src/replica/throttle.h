@@ -11,6 +11,10 @@ void zk_throttle_destroy(zk_throttle_t *throttle);
 
 /* May a frame of BYTES be taken?  Counts large_rejected. */
 bool zk_throttle_admits(zk_replica_t *replica, size_t bytes);
+/* The same for a frame that is only to wait. */
+bool zk_throttle_has_memory(zk_replica_t *replica, size_t bytes);
+/* Are so many bytes of writes in process that the next one has to wait? */
+bool zk_throttle_holds_writes(const zk_replica_t *replica);
 /* REQUEST, from a frame of BYTES, begins: pause its client if too much is in process. */
 void zk_throttle_begin(zk_replica_t *replica, zk_request_t *request, size_t bytes);
 /* A frame of CLIENT begins to wait in throttle_queue.c, or one of BYTES no longer waits. */

@@ -1,5 +1,5 @@
 /* throttle_queue.c -- lets requests wait while as many are in process as request_throttle_max_requests
- * allows.
+ * allows, and writes while too many bytes of writes are.
  *
  * globalOutstandingLimit does not bound them: each connection may have one request in process however
  * many there are.  With this queue the others wait here, in the order in which they came, and not in
@@ -90,21 +90,36 @@ static void add(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t fra
     zk_throttle_wait_begins(replica, client, waiting->size);
 }
 
-bool zk_throttle_queue_takes(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
+/* Is there no room for a request of TYPE among those in process? */
+static bool is_full_for(const zk_replica_t *replica, int32_t type)
 {
     int32_t limit = replica->options.throttle_requests_max;
 
-    if (limit <= 0)
+    return (limit > 0 && replica->stats.outstanding >= limit) ||
+           (zk_throttle_holds_writes(replica) && zk_prepare_is_write(type));
+}
+
+/* Does a request of TYPE have to wait although no earlier one of its client does? */
+static bool must_wait(const zk_replica_t *replica, int32_t type)
+{
+    if (replica->options.throttle_requests_max > 0 ? may_pass(type) : !zk_prepare_is_write(type))
         return false;
-    if (client->waiting == 0 &&
-        (may_pass(type_of(client, frame)) ||
-         (replica->throttle_queue->first == NULL && replica->stats.outstanding < limit))) {
-        zk_reservoir_add(&replica->stats.throttle_time, 0);
+    return replica->throttle_queue->first != NULL || is_full_for(replica, type);
+}
+
+bool zk_throttle_queue_takes(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
+{
+    if (client->waiting == 0 && !must_wait(replica, type_of(client, frame))) {
+        if (replica->options.throttle_requests_max > 0)
+            zk_reservoir_add(&replica->stats.throttle_time, 0);
         return false;
     }
     if (client->session != NULL && !client->session->closing)
         zk_replica_session_alive(replica, client->session);
-    add(replica, client, frame);
+    if (zk_throttle_has_memory(replica, zk_str_size(frame)))
+        add(replica, client, frame);
+    else
+        zk_replica_client_finish(replica, client);
     return true;
 }
 
@@ -182,6 +197,14 @@ static bool is_blocked(const zk_replica_t *replica)
     return zk_replica_client_find(replica, replica->throttle_queue->first->client)->syncs > 0;
 }
 
+static int32_t first_type(const zk_replica_t *replica)
+{
+    const waiting_t *first = replica->throttle_queue->first;
+
+    return type_of(zk_replica_client_find(replica, first->client),
+                   zk_str_n((const char *)first->frame, first->size));
+}
+
 static void count_wait(zk_replica_t *replica)
 {
     zk_throttle_queue_t *queue = replica->throttle_queue;
@@ -201,8 +224,7 @@ bool zk_throttle_queue_run(zk_replica_t *replica)
     while (queue->first != NULL) {
         if (drop_stale(replica))
             continue;
-        if (replica->stats.outstanding >= replica->options.throttle_requests_max ||
-            is_blocked(replica)) {
+        if (is_full_for(replica, first_type(replica)) || is_blocked(replica)) {
             count_wait(replica);
             break;
         }

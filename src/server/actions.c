@@ -9,21 +9,21 @@
  * A blob that is passed on is cleared in its action; the others are released with the actions. */
 #include "server/server_internal.h"
 
+#include "base/budget.h"
 #include "base/status.h"
 #include "server/backup.h"
 #include "server/member_epochs.h"
 #include "server/server_list.h"
 #include "server/settings.h"
 
-/* A part of the log for a learner, read from disk: at most this, which is what zab queues on a link
- * at once, and at most the share of a snapshot that snapshotSizeFactor sets. */
-#define LOG_PART_BYTES_MAX ((int64_t)128 * 1024 * 1024)
 #define LOG_PART_BYTES_MIN ((int64_t)1024 * 1024)
 
-/* The most bytes of log to read for a learner; one that needs more gets a snapshot. */
+/* The most bytes of log to read for a learner; one that needs more gets a snapshot.  On its way to the socket the
+ * part is in memory several times. */
 static int64_t log_part_bytes(const zk_server_t *server)
 {
     double factor = server->config->snapshot_size_factor;
+    int64_t max = zk_budget_bytes(ZK_BUDGET_LEARNERS) / 8;
     int64_t snapshots = 0;
     int64_t logs = 0;
     apr_pool_t *scratch;
@@ -37,7 +37,7 @@ static int64_t log_part_bytes(const zk_server_t *server)
     bytes = factor * (double)snapshots;
     if (bytes < (double)LOG_PART_BYTES_MIN)
         return LOG_PART_BYTES_MIN;
-    return bytes > (double)LOG_PART_BYTES_MAX ? LOG_PART_BYTES_MAX : (int64_t)bytes;
+    return bytes > (double)max ? max : (int64_t)bytes;
 }
 
 /* Carry out actions that only a member of an ensemble gets. */

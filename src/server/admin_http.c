@@ -17,6 +17,7 @@
 #include "admin/command_http.h"
 #include "admin/http_inquiry.h"
 #include "admin/prometheus_http.h"
+#include "base/budget.h"
 #include "base/host.h"
 #include "base/log.h"
 #include "base/plat.h"
@@ -231,7 +232,7 @@ static apr_status_t open_port(zk_admin_http_t *admin, zk_note_t *note)
         .allowed_hosts_key = "admin.allowedHosts",
         .not_ready = "This server is starting: it loads its data",
         .idle_timeout_ms = config->admin_idle_timeout_ms,
-        .connections_max = zk_settings_http_connections(plat_open_files_max()),
+        .connections_max = zk_budget_port_connections(plat_open_files_max()),
     };
     apr_status_t rv;
 

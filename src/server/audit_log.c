@@ -21,6 +21,7 @@
 
 #include "audit/event.h"
 #include "audit/line.h"
+#include "base/budget.h"
 #include "base/log.h"
 #include "base/log_file.h"
 #include "base/log_output.h"
@@ -142,7 +143,7 @@ static apr_status_t start_thread(zk_audit_log_t *log, const zk_config_t *config,
     log->is_json = strcmp(config->audit_format, "json") == 0;
     log->user = user_name(config, log->pool);
     if (zk_log_output_create(&log->output, write_lines, log, "the audit log",
-                             ZK_AUDIT_LOG_BYTES_MAX) != APR_SUCCESS)
+                             (size_t)zk_budget_least_bytes(ZK_BUDGET_AUDIT)) != APR_SUCCESS)
         return zk_note(note, APR_EGENERAL, "no thread could be started for the audit log");
     zk_log_output_nudge(log->output); /* it opens the file */
     return APR_SUCCESS;
@@ -244,7 +245,7 @@ static void tell_hung(zk_audit_log_t *log)
     log->told_hung_ms = since_ms;
     zk_error("The audit log '%s' has taken nothing for %d s; is its folder on a mount that hangs? The server goes "
              "on; up to %d MiB of events wait, and further ones are missing",
-             log->path, HUNG_MS / 1000, (int)(ZK_AUDIT_LOG_BYTES_MAX >> 20));
+             log->path, HUNG_MS / 1000, (int)((zk_budget_least_bytes(ZK_BUDGET_AUDIT) + (1 << 20) - 1) >> 20));
 }
 
 void zk_audit_log_flush(zk_audit_log_t *log)

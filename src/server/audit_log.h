@@ -10,9 +10,6 @@
 #include "base/bytes.h"
 #include "config/config.h"
 
-/* Lines that may wait for the disk; further ones are dropped whole, and counted. */
-#define ZK_AUDIT_LOG_BYTES_MAX ((size_t)32 * 1024 * 1024)
-
 typedef struct zk_audit_log zk_audit_log_t;
 
 /* Start the thread, which opens the file.  *LOG is NULL, which the functions below accept, if CONFIG has

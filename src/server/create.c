@@ -18,6 +18,7 @@
 #include "base/plat.h"
 #include "base/status.h"
 #include "server/ensemble.h"
+#include "server/limits.h"
 #include "server/load.h"
 #include "server/member_epochs.h"
 #include "server/settings.h"
@@ -296,6 +297,7 @@ apr_status_t zk_server_create(zk_server_t **out, const zk_config_t *config, int 
     zk_server_t *server = apr_pcalloc(pool, sizeof(*server));
     apr_status_t rv;
 
+    zk_limits_open(config);
     server->config = config;
     server->servers = zk_server_list_hold(config->servers);
     server->saved_version = config->servers->version;

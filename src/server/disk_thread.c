@@ -14,20 +14,18 @@
 
 #include <string.h>
 
-#include <apr_thread_proc.h>
-
+#include "base/budget.h"
+#include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/queue.h"
 
-enum { QUEUE_ITEMS_MAX = 65536, GROUP_RECORDS_MAX = 1000, REPORTS_MAX = 65536 };
+enum { QUEUE_ITEMS_MAX = 8192, GROUP_RECORDS_MAX = 1000, REPORTS_MAX = 65536 };
 
 enum {
     BATCH_RECORDS_MAX = 50,
-    SHORT_RECORD_BYTES = 512,
-    /* When more records wait for the disk, each is an item of the queue, so that its length limits their memory. */
-    BATCHED_RECORDS_MAX = 32768
+    SHORT_RECORD_BYTES = 512
 };
 
 _Static_assert(GROUP_RECORDS_MAX <= ZK_STORE_GROUP_RECORDS_MAX,
@@ -56,12 +54,14 @@ struct zk_disk_thread {
     apr_pool_t *log_pool;
     zk_queue_t *records; /* main thread -> disk thread */
     zk_queue_t *reports; /* disk thread -> main thread */
-    apr_thread_t *thread;
+    plat_thread_t thread;
     apr_pool_t *pool;
     /* main thread only */
     uint8_t held[BATCH_RECORDS_MAX * (4 + SHORT_RECORD_BYTES)]; /* bytes of the next batch */
     size_t held_size, held_records;
     int64_t appended, reported;
+    int64_t waiting_bytes; /* of the records that are not reported */
+    zk_buffer_t overflow;  /* items for which the queue had no room, in their order */
     bool stopped;
 };
 
@@ -94,6 +94,7 @@ static apr_status_t append_record(zk_txnlog_t *log, const uint8_t *record, size_
     if (rv == APR_SUCCESS) {
         report->zxid = zxid;
         report->records++;
+        report->bytes += (int64_t)size;
     }
     return rv;
 }
@@ -305,7 +306,7 @@ static size_t take_items(zk_disk_thread_t *thread, void **items)
     return count;
 }
 
-static void *APR_THREAD_FUNC run(apr_thread_t *self, void *baton)
+static void run(void *baton)
 {
     zk_disk_thread_t *thread = baton;
     void *items[GROUP_RECORDS_MAX];
@@ -320,8 +321,6 @@ static void *APR_THREAD_FUNC run(apr_thread_t *self, void *baton)
         for (size_t i = 0; i < count; i++)
             free_item(items[i]);
     }
-    (void)self;
-    return NULL;
 }
 
 static apr_status_t stop_cleanup(void *baton)
@@ -347,7 +346,7 @@ apr_status_t zk_disk_thread_start(zk_disk_thread_t **out, zk_store_t *store,
     if (rv == APR_SUCCESS)
         rv = zk_queue_create(&thread->reports, REPORTS_MAX, wake, baton, pool);
     if (rv == APR_SUCCESS)
-        rv = apr_thread_create(&thread->thread, NULL, run, thread, pool);
+        rv = plat_thread_start(&thread->thread, run, thread);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot start the disk thread");
     apr_pool_pre_cleanup_register(pool, thread, stop_cleanup);
@@ -357,10 +356,26 @@ apr_status_t zk_disk_thread_start(zk_disk_thread_t **out, zk_store_t *store,
 
 /* ---- the main thread ---- */
 
+/* Move items of the overflow to the queue with PUT, as long as that takes them. */
+static void put_overflow(zk_disk_thread_t *thread, apr_status_t (*put)(zk_queue_t *queue, void *item))
+{
+    void *item;
+
+    while (zk_buffer_size(&thread->overflow) > 0) {
+        memcpy(&item, zk_buffer_bytes(&thread->overflow), sizeof(item));
+        if (put(thread->records, item) != APR_SUCCESS)
+            return;
+        zk_buffer_consume(&thread->overflow, sizeof(item));
+    }
+}
+
+/* Never waits: with a disk that hangs, the main thread still has to answer reads and to leave its role. */
 static void put_item(zk_disk_thread_t *thread, void *item)
 {
-    if (zk_queue_put_wait(thread->records, item) != APR_SUCCESS)
+    if (thread->stopped)
         free_item(item);
+    else if (zk_buffer_size(&thread->overflow) > 0 || zk_queue_put(thread->records, item) != APR_SUCCESS)
+        zk_buffer_append(&thread->overflow, &item, sizeof(item));
 }
 
 /* Queue the held records, and after them LAST unless it is NULL. */
@@ -382,7 +397,8 @@ void zk_disk_thread_append(zk_disk_thread_t *thread, zk_blob_t *record)
     uint8_t *to = thread->held + thread->held_size;
 
     thread->appended++;
-    if (queued == 0 || queued >= BATCHED_RECORDS_MAX || record->size > SHORT_RECORD_BYTES) {
+    thread->waiting_bytes += (int64_t)record->size;
+    if (queued == 0 || record->size > SHORT_RECORD_BYTES) {
         put_batch(thread, record);
         return;
     }
@@ -398,6 +414,7 @@ void zk_disk_thread_submit(zk_disk_thread_t *thread)
 {
     if (thread->held_records > 0)
         put_batch(thread, NULL);
+    put_overflow(thread, zk_queue_put);
 }
 
 void zk_disk_thread_roll(zk_disk_thread_t *thread)
@@ -459,6 +476,7 @@ zk_disk_report_t *zk_disk_thread_report(zk_disk_thread_t *thread)
         return NULL;
     report = item;
     thread->reported += report->records;
+    thread->waiting_bytes -= report->bytes;
     return report;
 }
 
@@ -472,17 +490,24 @@ int64_t zk_disk_thread_queued(const zk_disk_thread_t *thread)
     return thread->appended - thread->reported;
 }
 
+bool zk_disk_thread_is_behind(const zk_disk_thread_t *thread)
+{
+    return thread->waiting_bytes + zk_disk_thread_queued(thread) * ZK_BLOB_QUEUED_BYTES >
+           zk_budget_bytes(ZK_BUDGET_DISK);
+}
+
 void zk_disk_thread_stop(zk_disk_thread_t *thread)
 {
-    apr_status_t ignored;
     zk_disk_report_t *report;
 
     if (thread->stopped)
         return;
-    thread->stopped = true;
     zk_disk_thread_submit(thread);
+    put_overflow(thread, zk_queue_put_wait);
+    zk_buffer_free(&thread->overflow);
+    thread->stopped = true;
     zk_queue_close(thread->records);
-    apr_thread_join(&ignored, thread->thread);
+    plat_thread_join(thread->thread);
     while ((report = zk_disk_thread_report(thread)) != NULL)
         zk_disk_report_free(report);
     zk_queue_close(thread->reports);

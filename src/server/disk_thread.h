@@ -41,6 +41,7 @@ typedef struct zk_disk_report {
     zk_blob_t **payloads;
     size_t payloads_count;
     int64_t records;  /* in the group */
+    int64_t bytes;    /* of these records */
     int64_t sync_ns;  /* time of the sync itself */
     int64_t flush_ns; /* append, write and sync */
     zk_note_t note;   /* where status is a failure */
@@ -53,7 +54,7 @@ apr_status_t zk_disk_thread_start(zk_disk_thread_t **thread, zk_store_t *store,
                                   zk_note_t *note);
 
 /* Append RECORD (an encoded txn, whose reference is taken over).  Called by the main thread only;
- * waits only when the queue is full, which the limits on outstanding requests prevent.  While earlier
+ * never waits, see zk_disk_thread_is_behind.  While earlier
  * records are not reported, a short one may be held until zk_disk_thread_submit, a roll, a job or the stop. */
 void zk_disk_thread_append(zk_disk_thread_t *thread, zk_blob_t *record);
 
@@ -84,6 +85,9 @@ bool zk_disk_thread_may_sleep(zk_disk_thread_t *thread);
 
 /* Number of records queued and not yet reported. */
 int64_t zk_disk_thread_queued(const zk_disk_thread_t *thread);
+
+/* Do they take more memory than the budget has for them?  Then the caller is to bring no more. */
+bool zk_disk_thread_is_behind(const zk_disk_thread_t *thread);
 
 /* Finish what is queued, then end the thread. */
 void zk_disk_thread_stop(zk_disk_thread_t *thread);

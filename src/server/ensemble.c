@@ -9,6 +9,7 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "server/limits.h"
 
 enum {
     /* A new leader that has lost one of its voters gives up after this, not only after
@@ -17,11 +18,6 @@ enum {
     /* A leader pings every half tick; an eighth later its ping is late. */
     PING_WAIT_EIGHTHS = 5
 };
-
-/* Proposals kept in memory for learners that reconnect. */
-#define HISTORY_BYTES_MAX ((int64_t)64 * 1024 * 1024)
-/* Output that may wait for one learner: during its synchronisation, and for its socket. */
-#define LINK_BYTES_MAX ((int64_t)256 * 1024 * 1024)
 
 /* ---- options of the replica ---- */
 
@@ -54,10 +50,6 @@ void zk_ensemble_settings(zk_replica_options_t *options, const zk_config_t *conf
         .observer_masters = config->observer_master_port > 0,
         .force_snapshot_sync = config->force_snapshot_sync,
         .history_count_max = config->commit_log_count,
-        .history_bytes_max = config->observer_master_port > 0 && !config->observer
-                                 ? config->observer_master_bytes_max
-                                 : HISTORY_BYTES_MAX,
-        .link_bytes_max = LINK_BYTES_MAX,
         .random_seed = options->random_seed + 1,
     };
 }
@@ -207,7 +199,8 @@ apr_status_t zk_ensemble_open(zk_peers_t **peers, const zk_config_t *config, zk_
         .observer_port =
             (uint16_t)(config->observer_master_port > 0 ? config->observer_master_port : 0),
         .record_bytes_max = (int64_t)config->frame_bytes_max + (extra < 1024 ? 1024 : extra),
-        .output_bytes_max = (size_t)LINK_BYTES_MAX,
+        .output_bytes_max = (size_t)zk_limits_link_bytes(),
+        .outputs_bytes_max = (size_t)zk_limits_links_bytes(),
         .asks_reverse_dns = config->quorum_ssl_reverse_lookup,
         .checks_dialled = config->quorum_ssl_verifies,
         .checks_accepted = config->quorum_ssl_verifies && config->quorum_ssl_verifies_accepted,

@@ -2,7 +2,7 @@
  *
  * Each of them is one step, at once: the handlers of connections and links are called from within
  * zk_net_pass and zk_peers_tick, and the loop asks for the reports.  Not all of it is passed on:
- * reading pauses on a link that brings a snapshot faster than the disk writes it, and a disk
+ * reading pauses on a link that brings more than the disk writes, and a disk
  * failure that affects more than its own job ends the server.
  *
  * Invariant: LOG_SYNCED is passed to the replica only for successful reports of the disk thread;
@@ -99,14 +99,19 @@ zk_net_handlers_t zk_server_client_handlers(zk_server_t *server)
 
 /* ---- links to other servers ---- */
 
-/* Pass on an event of a link.  Reading pauses while a snapshot comes faster than the disk writes
- * it. */
+/* Pass on an event of a link.  Reading pauses while the leader sends a snapshot or records faster than the disk writes
+ * them.  If that lasts, the link ends as any silent one does. */
 void zk_server_peer_event(void *baton, zk_event_t *event)
 {
     zk_server_t *server = baton;
 
+    if (event->type == ZK_EVENT_PEER_CONNECTED)
+        server->leader_link = event->link;
     zk_server_step(server, event);
-    if (event->type == ZK_EVENT_PEER_STREAM && zk_snapshot_thread_is_behind(server->snapshots)) {
+    if (event->type == ZK_EVENT_PEER_STREAM
+            ? zk_snapshot_thread_is_behind(server->snapshots)
+            : event->type == ZK_EVENT_PEER_PACKET && event->link == server->leader_link &&
+                  zk_disk_thread_is_behind(server->disk)) {
         server->paused_link = event->link;
         zk_peers_pause(server->peers, event->link);
     }
@@ -131,7 +136,8 @@ void zk_server_tick_peers(zk_server_t *server)
     if (server->peers == NULL)
         return;
     ask_oracle(server);
-    if (server->paused_link != 0 && !zk_snapshot_thread_is_behind(server->snapshots)) {
+    if (server->paused_link != 0 && !zk_snapshot_thread_is_behind(server->snapshots) &&
+        !zk_disk_thread_is_behind(server->disk)) {
         zk_peers_resume(server->peers, server->paused_link);
         server->paused_link = 0;
     }

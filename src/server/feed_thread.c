@@ -9,6 +9,7 @@
 #include <string.h>
 #include <apr_time.h>
 
+#include "base/budget.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/queue.h"
@@ -65,10 +66,8 @@ static void run(void *baton)
     while (zk_queue_take_wait(thread->jobs, &job, 1) == 1) {
         if (!atomic_load(&thread->stops))
             read_for(thread, job);
-        if (atomic_load(&thread->stops))
+        if (atomic_load(&thread->stops) || zk_queue_put_wait(thread->answers, job) != APR_SUCCESS)
             zk_feed_answer_free(&((job_t *)job)->answer);
-        else /* there is room, because so many requests are never under way */
-            ZK_ASSERT(zk_queue_put(thread->answers, job) == APR_SUCCESS);
     }
     atomic_store(&thread->has_ended, true);
 }
@@ -86,6 +85,12 @@ zk_feed_thread_t *zk_feed_thread_create(zk_feed_source_t source, void (*wake)(vo
     return thread;
 }
 
+/* The answers that may wait for the main thread; with more this thread waits.  A server has two such threads. */
+static size_t answers_max(void)
+{
+    return 1 + (size_t)(zk_budget_least_bytes(ZK_BUDGET_FEED) / 2 / ZK_FEED_BYTES_MAX);
+}
+
 static bool start(zk_feed_thread_t *thread)
 {
     apr_status_t rv = APR_SUCCESS;
@@ -96,8 +101,7 @@ static bool start(zk_feed_thread_t *thread)
         apr_pool_create_unmanaged_ex(&thread->pool, zk_pool_abort, NULL);
         rv = zk_queue_create(&thread->jobs, ZK_FEED_REQUESTS_MAX, NULL, NULL, thread->pool);
         if (rv == APR_SUCCESS)
-            rv = zk_queue_create(&thread->answers, ZK_FEED_REQUESTS_MAX, thread->wake,
-                                 thread->baton, thread->pool);
+            rv = zk_queue_create(&thread->answers, answers_max(), thread->wake, thread->baton, thread->pool);
     }
     if (rv == APR_SUCCESS)
         rv = plat_thread_start(&thread->thread, run, thread);
@@ -178,6 +182,7 @@ static bool join(zk_feed_thread_t *thread)
 
     atomic_store(&thread->stops, true);
     zk_queue_close(thread->jobs);
+    zk_queue_close(thread->answers);
     while (!atomic_load(&thread->has_ended) && plat_monotonic_ms() < until_ms)
         apr_sleep(1000);
     if (!atomic_load(&thread->has_ended)) {

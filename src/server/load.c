@@ -151,7 +151,7 @@ apr_status_t zk_load(zk_store_t *store, zk_replica_t *replica, zk_source_t *sour
 {
     loader_t loader = {.replica = replica, .store = store};
     const zk_store_sink_t sink = {&loader, on_begin,        on_session, on_acl,
-                                  on_node, on_snapshot_end, on_txn,     on_ahead};
+                                  on_node, on_snapshot_end, on_txn,     on_ahead, 0};
     zk_store_loaded_t loaded = {0};
     int64_t began_ms = plat_monotonic_ms();
     char damage[256];

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/budget.h"
 #include "base/log.h"
 #include "base/map.h"
 #include "base/plat.h"
@@ -15,8 +16,6 @@
 
 /* At least what a token costs beside its own length. */
 enum { TOKEN_BYTES = 1024, WARNING_MS = 60000 };
-
-#define TOKENS_MAX (ZK_LOGIN_BYTES_MAX / TOKEN_BYTES)
 
 typedef struct login {
     uint64_t client;
@@ -43,6 +42,7 @@ struct zk_login_thread {
     zk_queue_t *jobs;    /* to the thread */
     zk_queue_t *answers; /* from it */
     size_t bytes;        /* of the tokens in both */
+    size_t bytes_max;    /* a client whose token exceeds it is disconnected, and comes again */
     int64_t next_warning_ms;
     plat_thread_t thread;
 };
@@ -95,10 +95,10 @@ static void run(void *baton)
 static apr_status_t start(zk_login_thread_t *thread, void (*wake)(void *baton), void *baton,
                           apr_pool_t *pool)
 {
-    apr_status_t rv = zk_queue_create(&thread->jobs, TOKENS_MAX, NULL, NULL, pool);
+    apr_status_t rv = zk_queue_create(&thread->jobs, thread->bytes_max / TOKEN_BYTES, NULL, NULL, pool);
 
     if (rv == APR_SUCCESS)
-        rv = zk_queue_create(&thread->answers, TOKENS_MAX, wake, baton, pool);
+        rv = zk_queue_create(&thread->answers, thread->bytes_max / TOKEN_BYTES, wake, baton, pool);
     if (rv == APR_SUCCESS)
         rv = plat_thread_start(&thread->thread, run, thread);
     thread->has_thread = rv == APR_SUCCESS;
@@ -114,6 +114,7 @@ apr_status_t zk_login_thread_start(zk_login_thread_t **out, const zk_sasl_accept
 
     thread->acceptor = acceptor;
     thread->rules = rules;
+    thread->bytes_max = (size_t)zk_budget_least_bytes(ZK_BUDGET_LOGINS);
     thread->logins = ZK_MAP64_INIT;
     thread->done_end = &thread->done;
     if (zk_sasl_acceptor_is_slow(acceptor))
@@ -163,7 +164,7 @@ static bool is_full(zk_login_thread_t *thread, zk_str_t token)
     int64_t now_ms = plat_monotonic_ms();
 
     if (!thread->has_thread ||
-        thread->bytes + zk_str_size(token) + TOKEN_BYTES <= ZK_LOGIN_BYTES_MAX)
+        thread->bytes + zk_str_size(token) + TOKEN_BYTES <= thread->bytes_max)
         return false;
     if (now_ms >= thread->next_warning_ms) {
         zk_warn("Too many clients log in at the same time: some are disconnected, and come again");

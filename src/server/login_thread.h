@@ -13,10 +13,6 @@
 #include "sasl/acceptor.h"
 #include "sasl/rules.h"
 
-/* Memory of the tokens that wait for the thread, each with what belongs to it; a client whose token exceeds
- * it is disconnected, and comes again. */
-#define ZK_LOGIN_BYTES_MAX ((size_t)32 * 1024 * 1024)
-
 typedef struct zk_login_thread zk_login_thread_t;
 
 /* The answer to a token. */

@@ -80,6 +80,11 @@ zk_metrics_ports_t *zk_metrics_ports_start(const zk_config_t *config, zk_inquiri
     return ports;
 }
 
+int32_t zk_metrics_ports_connections(const zk_config_t *config)
+{
+    return zk_config_has_prometheus(config) ? CONNECTIONS_MAX * (config->metrics_tls != NULL ? 2 : 1) : 0;
+}
+
 void zk_metrics_ports_stop(zk_metrics_ports_t *ports)
 {
     if (ports == NULL)

@@ -14,6 +14,9 @@ typedef struct zk_metrics_ports zk_metrics_ports_t;
 zk_metrics_ports_t *zk_metrics_ports_start(const zk_config_t *config, zk_inquiries_t *inquiries,
                                            apr_pool_t *pool);
 
+/* The connections that those ports may have together. */
+int32_t zk_metrics_ports_connections(const zk_config_t *config);
+
 /* To be called before the inquiries are destroyed; accepts NULL. */
 void zk_metrics_ports_stop(zk_metrics_ports_t *ports);
 

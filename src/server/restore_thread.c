@@ -4,6 +4,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/budget.h"
 #include "base/log.h"
 #include "server/load.h"
 #include "server/server_internal.h"
@@ -14,6 +15,7 @@
 
 #define UPLOAD_NAME "tmp-snapshot.upload" /* a start removes what is left of it */
 #define LOOK_EVERY_BYTES (INT64_C(8) << 20)
+#define SESSION_BYTES 256 /* of memory */
 
 /* The next order; NULL: the server ends. */
 static order_t *next_order(zk_restore_t *restore)
@@ -131,19 +133,29 @@ static apr_status_t receive(zk_restore_t *restore, const char **path)
 
 /* ---- the second replica ---- */
 
+/* The upload has grown, if IS_LOADED: does it still fit beside the running tree? */
+static apr_status_t count_memory(const zk_restore_t *restore, bool is_loaded)
+{
+    int64_t tree = zk_tree_memory(zk_replica_tree(restore->replica)).used_bytes;
+    int64_t sessions = zk_session_count(zk_replica_sessions(restore->replica));
+
+    if (!is_loaded)
+        return ZK_E_CORRUPT;
+    return zk_budget_set_upload(tree + sessions * SESSION_BYTES) ? APR_SUCCESS : ZK_E_TOO_LARGE;
+}
+
 static apr_status_t on_session(void *baton, int64_t session_id, int32_t timeout_ms)
 {
     const zk_restore_t *restore = baton;
 
-    return zk_replica_load_session(restore->replica, session_id, timeout_ms) ? APR_SUCCESS
-                                                                             : ZK_E_CORRUPT;
+    return count_memory(restore, zk_replica_load_session(restore->replica, session_id, timeout_ms));
 }
 
 static apr_status_t on_acl(void *baton, int64_t acl_id, const zk_acl_vector_t *acl)
 {
     const zk_restore_t *restore = baton;
 
-    return zk_replica_load_acl(restore->replica, acl_id, acl) ? APR_SUCCESS : ZK_E_CORRUPT;
+    return count_memory(restore, zk_replica_load_acl(restore->replica, acl_id, acl));
 }
 
 static apr_status_t on_node(void *baton, zk_str_t path, zk_str_t data, int64_t acl_id,
@@ -155,15 +167,15 @@ static apr_status_t on_node(void *baton, zk_str_t path, zk_str_t data, int64_t a
     for (int i = 0; i < 3; i++)
         if (zxids[i] > restore->zxid)
             restore->zxid = zxids[i];
-    return zk_replica_load_znode(restore->replica, path, data, acl_id, stat) ? APR_SUCCESS
-                                                                             : ZK_E_CORRUPT;
+    return count_memory(restore, zk_replica_load_znode(restore->replica, path, data, acl_id, stat));
 }
 
 /* Load the snapshot at PATH.  Files of releases before 3.9 do not say their zxid; it is then the highest in them. */
 static apr_status_t load(zk_restore_t *restore, const char *path)
 {
     const zk_store_sink_t sink = {
-        .baton = restore, .session = on_session, .acl = on_acl, .node = on_node};
+        .baton = restore, .session = on_session, .acl = on_acl, .node = on_node,
+        .item_bytes_max = (size_t)zk_budget_bytes(ZK_BUDGET_REQUESTS)};
     zk_replica_options_t options;
     zk_store_options_t limits;
     zk_snapshot_info_t info;
@@ -177,6 +189,10 @@ static apr_status_t load(zk_restore_t *restore, const char *path)
     zk_replica_load_begin(restore->replica, 0);
     rv = zk_snapshot_read(path, limits.record_bytes_max, &sink, &info, restore->pool,
                           &restore->note);
+    if (rv == ZK_E_TOO_LARGE)
+        return zk_note(&restore->note, ZK_E_TOO_LARGE,
+                       "the upload does not fit into the memory beside the running tree; give the server more, or "
+                       "stop it and use `zktool restore`");
     if (rv != APR_SUCCESS)
         return zk_note_prefix(&restore->note, rv,
                               "the upload cannot be used; send a snapshot byte for byte, as `curl "
@@ -268,6 +284,7 @@ void zk_restore_run(void *baton)
     }
     zk_replica_destroy(restore->replica);
     restore->replica = NULL;
+    (void)zk_budget_set_upload(0);
     tell(restore, zk_restore_conclude);
     zk_restore_release(restore);
 }

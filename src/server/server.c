@@ -16,6 +16,7 @@
 #include "audit/event.h"
 #include "base/log.h"
 #include "base/plat.h"
+#include "server/limits.h"
 #include "server/restore.h"
 #include "server/settings.h"
 
@@ -196,6 +197,7 @@ static void one_pass(zk_server_t *server)
     bool more_inquiries = zk_inquiries_pass(server->inquiries, zk_source_facts(server->source));
     int64_t woke_us;
 
+    zk_limits_follow(server);
     zk_admin_http_pass(server->admin, server->mono_ms);
     if (server->config->drops_handshakes)
         zk_net_refuse_handshakes(server->net, !zk_replica_is_serving(server->replica));

@@ -29,6 +29,7 @@
 #include "server/comparison.h"
 #include "server/disk_thread.h"
 #include "server/feed_thread.h"
+#include "server/limits.h"
 #include "server/login_thread.h"
 #include "server/metrics_ports.h"
 #include "server/oracle.h"
@@ -49,8 +50,9 @@ struct zk_server {
     const char *client_host;   /* where clients are accepted; NULL: every address */
     int32_t client_port;       /* as configured, or in the list */
     int64_t saved_version;     /* of the list that the configuration's files have */
-    uint64_t paused_link; /* paused because it brings a snapshot faster than the disk writes it; 0:
-                           * none */
+    uint64_t leader_link;      /* the last one that was made */
+    uint64_t paused_link;      /* because it brings more than the disk writes; 0: none */
+    zk_limits_t limits;
     int32_t peers_due_ms;
     zk_oracle_t *oracle;       /* NULL: none */
     bool is_granted;           /* what the replica was last told that the oracle says */

@@ -9,9 +9,11 @@
 #include <apr_cstr.h>
 #include <apr_strings.h>
 
+#include "base/budget.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "server/ensemble.h"
+#include "server/limits.h"
 
 enum {
     /* Output that one connection may leave unread before its requests are no longer read: a few of
@@ -24,59 +26,8 @@ enum {
     /* Replayed within a second. */
     SNAP_LOG_LEAST = 128 * 1024 * 1024,
     /* Compression divides the size of a snapshot by at least this. */
-    PACKED_SHARE = 3,
-    /* Descriptors reserved from connections: a dozen are always open, the others are for files of
-     * logs, snapshots and purging. */
-    FILES_RESERVED = 32,
-    /* In addition, for each other member: an election link, one being made, a quorum link. */
-    MEMBER_RESERVED = 3,
-    /* Connections of HTTP: this part of all descriptors. */
-    HTTP_SHARE = 16,
-    HTTP_CONNECTIONS_MIN = 8,
-    HTTP_CONNECTIONS_MAX = 1000
+    PACKED_SHARE = 3
 };
-
-int32_t zk_settings_sockets_max(int64_t open_files_max, int32_t members)
-{
-    int64_t reserved = FILES_RESERVED + MEMBER_RESERVED * (int64_t)members;
-
-    if (open_files_max < 0 || open_files_max > INT32_MAX)
-        return 0;
-    if (reserved > open_files_max / 2)
-        reserved = open_files_max / 2;
-    return open_files_max - reserved < 1 ? 1 : (int32_t)(open_files_max - reserved);
-}
-
-int32_t zk_settings_http_connections(int64_t open_files_max)
-{
-    int64_t share = open_files_max / HTTP_SHARE;
-
-    if (open_files_max < 0 || share > HTTP_CONNECTIONS_MAX)
-        return HTTP_CONNECTIONS_MAX;
-    return share < HTTP_CONNECTIONS_MIN ? HTTP_CONNECTIONS_MIN : (int32_t)share;
-}
-
-/* The descriptors that are left for others. */
-static int64_t open_files_max(const zk_config_t *config)
-{
-    int64_t max = plat_open_files_max();
-
-    return max > 0 && config->admin_enabled ? max - zk_settings_http_connections(max) : max;
-}
-
-/* The limits below are shares of the memory that the process may use, but never of less. */
-#define MEMORY_MIN ((int64_t)64 * 1024 * 1024)
-
-/* The memory that the limits on clients' traffic are shares of. */
-static int64_t memory_bytes(const zk_config_t *config)
-{
-    int64_t bytes =
-        config->memory_limit_mb > 0 ? config->memory_limit_mb << 20 : plat_memory_max_bytes();
-
-    if (bytes <= 0 || (uint64_t)bytes > SIZE_MAX / 2)
-        bytes = (int64_t)(SIZE_MAX / 2);
-    return bytes < MEMORY_MIN ? MEMORY_MIN : bytes;
-}
 
 static int64_t lesser(int64_t a, int64_t b)
 {
@@ -120,20 +71,18 @@ void zk_settings_store(zk_store_options_t *options, const zk_config_t *config)
 
 void zk_settings_net(zk_net_options_t *options, const zk_config_t *config)
 {
-    int64_t memory = memory_bytes(config);
+    int64_t buffers = zk_budget_bytes(ZK_BUDGET_CONNECTIONS);
 
     *options = (zk_net_options_t){
         .frame_bytes_max = config->frame_bytes_max,
         .per_address_max = config->connections_per_ip_max,
         .connections_max = config->connections_max,
-        .sockets_max = zk_settings_sockets_max(open_files_max(config),
-                                               config->distributed ? config->servers->count : 0),
         .sessionless_timeout_ms = config->sessionless_timeout_ms,
         .handshakes_max = config->handshakes_max,
         .tcp_keepalive = config->client_keepalive,
         .output_bytes_max = OUTPUT_BYTES_MAX,
-        .events_bytes_max = (size_t)lesser(EVENTS_BYTES_MAX, memory / 32),
-        .buffers_bytes_max = (size_t)(memory / 4),
+        .events_bytes_max = (size_t)lesser(EVENTS_BYTES_MAX, buffers / 8),
+        .buffers_bytes_max = (size_t)buffers,
         .io_threads = config->io_threads,
     };
 }
@@ -182,7 +131,6 @@ static int64_t proposal_bytes_max(const zk_config_t *config)
 
 void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *config)
 {
-    int64_t memory = memory_bytes(config);
     uint64_t seed = 0;
 
     if (plat_random_bytes(&seed, sizeof(seed)) != APR_SUCCESS)
@@ -209,9 +157,7 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         .outstanding_max = config->outstanding_max,
         .record_bytes_max = record_bytes_max(config),
         .proposal_bytes_max = proposal_bytes_max(config),
-        .reply_bytes_max = lesser(ZK_REPLY_BYTES_MAX, memory / 16),
-        .in_process_bytes_max = lesser(ZK_IN_PROCESS_BYTES_MAX, memory / 16),
-        .refuse_bytes_max = memory / 8,
+        .limits = zk_limits_of_replica(config, config->distributed ? config->servers->count : 0),
         .throttled_op_wait_ms = config->throttled_op_wait_ms,
         .large_request_threshold = config->large_request_threshold,
         .large_request_bytes_max = config->large_request_bytes_max,

@@ -14,13 +14,6 @@ void zk_settings_store(zk_store_options_t *options, const zk_config_t *config);
 void zk_settings_net(zk_net_options_t *options, const zk_config_t *config);
 void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *config);
 
-/* Connections that may be open at once where the system allows OPEN_FILES_MAX open files (-1:
- * unknown), in an ensemble of MEMBERS servers (0: none); Returns 0 for no limit. */
-int32_t zk_settings_sockets_max(int64_t open_files_max, int32_t members);
-
-/* Connections of administration by HTTP, for the same OPEN_FILES_MAX. */
-int32_t zk_settings_http_connections(int64_t open_files_max);
-
 /* Listen on the addresses in CONFIG; *PORT and *SECURE_PORT are the ports that were bound, unchanged where the
  * configuration has none. */
 apr_status_t zk_settings_listen(zk_net_t *net, const zk_config_t *config, uint16_t *port,

@@ -10,8 +10,6 @@
 #include <stdatomic.h>
 #include <string.h>
 
-#include <apr_thread_proc.h>
-
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/queue.h"
@@ -48,7 +46,7 @@ struct zk_snapshot_thread {
     int retain_count;
     zk_queue_t *jobs;
     zk_queue_t *back;
-    apr_thread_t *thread;
+    plat_thread_t thread;
     apr_pool_t *pool;
     /* main thread */
     bool active;   /* begun and not ended */
@@ -266,7 +264,7 @@ static void do_look(zk_snapshot_thread_t *thread, const job_t *job)
 
 /* ---- the thread ---- */
 
-static void *APR_THREAD_FUNC run(apr_thread_t *self, void *baton)
+static void run(void *baton)
 {
     zk_snapshot_thread_t *thread = baton;
     void *item;
@@ -299,8 +297,6 @@ static void *APR_THREAD_FUNC run(apr_thread_t *self, void *baton)
         zk_free(job);
     }
     drop_file(thread);
-    (void)self;
-    return NULL;
 }
 
 static void put_job(zk_snapshot_thread_t *thread, job_t proto)
@@ -339,7 +335,7 @@ apr_status_t zk_snapshot_thread_start(zk_snapshot_thread_t **out, zk_store_t *st
     if (rv == APR_SUCCESS)
         rv = zk_queue_create(&thread->back, JOBS_MAX, wake, baton, pool);
     if (rv == APR_SUCCESS)
-        rv = apr_thread_create(&thread->thread, NULL, run, thread, pool);
+        rv = plat_thread_start(&thread->thread, run, thread);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot start the snapshot thread");
     apr_pool_pre_cleanup_register(pool, thread, stop_cleanup);
@@ -434,14 +430,13 @@ bool zk_snapshot_thread_may_sleep(zk_snapshot_thread_t *thread)
 
 void zk_snapshot_thread_stop(zk_snapshot_thread_t *thread)
 {
-    apr_status_t ignored;
     void *item;
 
     if (thread->stopped)
         return;
     thread->stopped = true;
     zk_queue_close(thread->jobs);
-    apr_thread_join(&ignored, thread->thread);
+    plat_thread_join(thread->thread);
     while (zk_queue_take_some(thread->back, &item, 1) > 0)
         zk_free(item);
     zk_queue_close(thread->back);

@@ -130,6 +130,8 @@ static apr_status_t read_body(window_t *window, zk_snapshot_body_t *body, zk_not
                            window->base + (int64_t)window->start, inner.text);
         if (body->part == ZK_SNAPSHOT_DONE)
             return APR_SUCCESS;
+        if (body->sink != NULL && body->sink->item_bytes_max > 0 && body->needed > body->sink->item_bytes_max)
+            return zk_note(note, ZK_E_TOO_LARGE, "snapshot '%s' has an item of %zu bytes", window->name, body->needed);
         left = window->end - window->start;
         while (rv == APR_SUCCESS && grew && window->end - window->start < body->needed)
             rv = grow(window, &grew, note);

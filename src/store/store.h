@@ -86,6 +86,7 @@ typedef struct zk_store_sink {
     apr_status_t (*txn)(void *baton, const zk_txn_decoded_t *txn, zk_str_t payload);
     /* May be NULL: the COUNT PAYLOADS, at most ZK_STORE_AHEAD_MAX, are those of the records that follow. */
     void (*ahead)(void *baton, const zk_str_t *payloads, size_t count);
+    size_t item_bytes_max; /* a larger znode or ACL of a snapshot is ZK_E_TOO_LARGE, unread; 0: no limit */
 } zk_store_sink_t;
 
 typedef struct zk_store_loaded {

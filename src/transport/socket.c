@@ -3,6 +3,8 @@
 
 #include <apr_portable.h>
 
+#include "base/plat.h"
+
 apr_status_t zk_socket_tune(apr_socket_t *socket, bool keepalive)
 {
     apr_status_t rv = apr_socket_timeout_set(socket, 0);
@@ -12,6 +14,14 @@ apr_status_t zk_socket_tune(apr_socket_t *socket, bool keepalive)
     if (rv == APR_SUCCESS && keepalive)
         rv = apr_socket_opt_set(socket, APR_SO_KEEPALIVE, 1);
     return rv;
+}
+
+bool zk_socket_is_affordable(apr_socket_t *socket, zk_budget_rank_t rank)
+{
+    apr_os_sock_t number;
+
+    return apr_os_sock_get(&number, socket) != APR_SUCCESS ||
+           (int64_t)number < zk_budget_descriptors(rank, plat_open_files_max());
 }
 
 apr_status_t zk_socket_move(apr_socket_t **to, apr_socket_t *from, apr_pool_t *pool)

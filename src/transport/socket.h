@@ -7,11 +7,17 @@
 #include <stdint.h>
 #include <apr_network_io.h>
 
+#include "base/budget.h"
+
 #define ZK_IP_BYTES 64 /* text of an address in digits, perhaps with a zone */
 
 /* SOCKET never waits and sends small messages at once; KEEPALIVE: the system checks from time to
  * time that the other side still exists. */
 apr_status_t zk_socket_tune(apr_socket_t *socket, bool keepalive);
+
+/* Does the accepted SOCKET leave enough descriptors to those who come before RANK?  Always where the system has no
+ * limit. */
+bool zk_socket_is_affordable(apr_socket_t *socket, zk_budget_rank_t rank);
 
 /* Move the descriptor of FROM to *TO, an object that is made in POOL if it is NULL and reused
  * otherwise.  FROM is then closed.  Unlike an accepted socket, *TO is not closed with its pool. */

@@ -26,6 +26,8 @@
  * times for the same znode, and a list can have tens of thousands of entries. */
 #define LONG_LIST 32
 
+enum { LIST_BYTES = 56 }; /* that malloc and the table add to a list */
+
 struct zk_acl_table {
     zk_acl_list_t **slots; /* NULL where free */
     uint32_t slots_used;   /* slots ever used, the free ones included */
@@ -36,6 +38,7 @@ struct zk_acl_table {
     zk_acl_list_t **buckets;
     uint32_t bucket_mask;
     uint32_t count; /* lists in use, without the open one */
+    int64_t bytes;  /* their memory */
     int64_t last_id;
     int64_t loaded_mark;
     zk_map64_t by_loaded_id;
@@ -190,6 +193,20 @@ static bool lets_all_read(const zk_acl_vector_t *acl)
     return false;
 }
 
+static int64_t bytes_of(const zk_acl_list_t *list)
+{
+    size_t bytes = sizeof(*list) + LIST_BYTES + (size_t)list->acl.count * sizeof(zk_acl_t);
+
+    for (int32_t i = 0; i < list->acl.count; i++)
+        bytes += zk_str_size(list->acl.items[i].id.scheme) + zk_str_size(list->acl.items[i].id.id);
+    return (int64_t)bytes;
+}
+
+int64_t zk_acl_table_bytes(const zk_acl_table_t *table)
+{
+    return table->bytes;
+}
+
 static void take_slot(zk_acl_table_t *table, zk_acl_list_t *list)
 {
     if (table->free_count > 0) {
@@ -207,6 +224,7 @@ static void take_slot(zk_acl_table_t *table, zk_acl_list_t *list)
     list->hides = list->acl.count > 0 && !lets_all_read(&list->acl);
     list->references = 1;
     table->count++;
+    table->bytes += bytes_of(list);
 }
 
 static void give_slot(zk_acl_table_t *table, uint32_t slot)
@@ -216,6 +234,7 @@ static void give_slot(zk_acl_table_t *table, uint32_t slot)
         table->free_slots =
             zk_realloc(table->free_slots, (size_t)table->free_capacity * sizeof(uint32_t));
     }
+    table->bytes -= bytes_of(table->slots[slot]);
     table->slots[slot] = NULL;
     table->free_slots[table->free_count++] = slot;
     table->count--;
@@ -227,6 +246,20 @@ zk_acl_list_t *zk_acl_at(const zk_acl_table_t *table, uint32_t slot)
     return table->slots[slot];
 }
 
+static zk_acl_list_t *find_list(const zk_acl_table_t *table, const zk_acl_vector_t *acl, uint32_t hash)
+{
+    zk_acl_list_t *list = table->buckets[hash & table->bucket_mask];
+
+    while (list != NULL && (list->hash != hash || !acl_equal(&list->acl, acl)))
+        list = list->next;
+    return list;
+}
+
+bool zk_acl_is_known(const zk_acl_table_t *table, const zk_acl_vector_t *acl)
+{
+    return acl->count < 0 || acl_equal(acl, &table->open.acl) || find_list(table, acl, hash_acl(acl)) != NULL;
+}
+
 zk_acl_list_t *zk_acl_intern(zk_acl_table_t *table, const zk_acl_vector_t *acl)
 {
     zk_acl_list_t *list;
@@ -235,9 +268,9 @@ zk_acl_list_t *zk_acl_intern(zk_acl_table_t *table, const zk_acl_vector_t *acl)
     if (acl->count < 0 || acl_equal(acl, &table->open.acl))
         return &table->open;
     hash = hash_acl(acl);
-    for (list = table->buckets[hash & table->bucket_mask]; list != NULL; list = list->next)
-        if (list->hash == hash && acl_equal(&list->acl, acl))
-            return zk_acl_hold(list);
+    list = find_list(table, acl, hash);
+    if (list != NULL)
+        return zk_acl_hold(list);
     if (table->count > table->bucket_mask)
         grow_buckets(table);
     list = create_list(acl, hash);

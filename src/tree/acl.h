@@ -62,6 +62,9 @@ void zk_acl_table_encode_marked(const zk_acl_table_t *table, int64_t zxid, zk_bu
 /* The zxid in the mark of the snapshot that was loaded; -1: it has none. */
 int64_t zk_acl_table_loaded_mark(const zk_acl_table_t *table);
 int32_t zk_acl_table_count(const zk_acl_table_t *table);
+int64_t zk_acl_table_bytes(const zk_acl_table_t *table); /* the memory of its lists */
+/* Is a list equal to ACL in TABLE? */
+bool zk_acl_is_known(const zk_acl_table_t *table, const zk_acl_vector_t *acl);
 
 /* Sum of the references to all lists in the table (zk_tree_check). */
 uint64_t zk_acl_references(const zk_acl_table_t *table);

@@ -110,14 +110,14 @@ static bool is_apart(zk_str_t data)
 }
 
 /* Write DATA into a body with room for them, where no other data need be freed. */
-static void put_data(zk_body_t *body, zk_str_t data)
+static void put_data(zk_cells_t *cells, zk_body_t *body, zk_str_t data)
 {
     uint8_t *at = data_at(body);
     size_t size = zk_str_size(data);
     uint8_t *piece;
 
     if (is_apart(data)) {
-        piece = zk_malloc(size);
+        piece = zk_cells_alloc(cells, size);
         memcpy(piece, data.data, size);
         memcpy(at, &piece, sizeof(piece));
         zk_put_u32(at + sizeof(piece), (uint32_t)size);
@@ -129,7 +129,7 @@ static void put_data(zk_body_t *body, zk_str_t data)
 }
 
 /* Write DATA in place of those that BODY has, if they fit its cell. */
-static bool replace_data(zk_body_t *body, zk_str_t data)
+static bool replace_data(zk_cells_t *cells, zk_body_t *body, zk_str_t data)
 {
     zk_str_t old = zk_body_data(body);
     bool was_apart = (body->parts & ZK_BODY_DATA_APART) != 0;
@@ -147,9 +147,9 @@ static bool replace_data(zk_body_t *body, zk_str_t data)
         if (!zk_cells_resize(body, size, size - zk_str_size(old) + zk_str_size(data)))
             return false;
     }
-    put_data(body, data);
+    put_data(cells, body, data);
     if (was_apart)
-        zk_free((char *)old.data);
+        zk_cells_free(cells, (char *)old.data, zk_str_size(old));
     return true;
 }
 
@@ -327,7 +327,7 @@ zk_body_t *zk_body_create(zk_cells_t *cells, zk_str_t name, zk_str_t data, uint3
     const content_t content = {.name = name, .data = data, .acl = acl, .stat = stat};
     zk_body_t *body = make(cells, &content);
 
-    put_data(body, data);
+    put_data(cells, body, data);
     return body;
 }
 
@@ -342,7 +342,7 @@ static void free_shell(zk_cells_t *cells, zk_body_t *body)
 void zk_body_free(zk_cells_t *cells, zk_body_t *body)
 {
     if ((body->parts & ZK_BODY_DATA_APART) != 0)
-        zk_free(piece_at(data_at(body)));
+        zk_cells_free(cells, piece_at(data_at(body)), zk_str_size(zk_body_data(body)));
     free_shell(cells, body);
 }
 
@@ -359,7 +359,7 @@ static zk_body_t *replace(zk_cells_t *cells, zk_body_t *body, const content_t *c
         memcpy(data_at(to), data_at(body), DATA_APART_BYTES);
         free_shell(cells, body);
     } else {
-        put_data(to, content->data);
+        put_data(cells, to, content->data);
         zk_body_free(cells, body);
     }
     return to;
@@ -385,7 +385,7 @@ zk_body_t *zk_body_change(zk_cells_t *cells, zk_body_t *body, const zk_str_t *da
 
     if ((body->parts & ZK_BODY_CHANGE_APART) != 0)
         missing &= ~(unsigned)ZK_BODY_CHANGE;
-    if ((missing | ZK_BODY_CHANGE) != ZK_BODY_CHANGE || (data != NULL && !replace_data(body, *data))) {
+    if ((missing | ZK_BODY_CHANGE) != ZK_BODY_CHANGE || (data != NULL && !replace_data(cells, body, *data))) {
         content_t content = content_of(body, stat);
 
         if (data != NULL)

@@ -16,6 +16,7 @@
 
 #define PAGE_BYTES ((size_t)16 * 1024)
 #define SMALL_BLOCKS 8u
+#define MALLOC_BYTES 16 /* that it adds to a piece */
 
 struct zk_cell_page {
     zk_cell_page_t *next;
@@ -86,6 +87,7 @@ static zk_cell_page_t *take_page(zk_cells_t *cells)
 
     if (page != NULL) {
         take_out(&cells->spare, page);
+        cells->spare_count--;
         return page;
     }
     if (cells->fresh_count == 0)
@@ -117,8 +119,11 @@ void *zk_cells_alloc(zk_cells_t *cells, size_t size)
     zk_cell_page_t *page;
     uint8_t *cell;
 
-    if (size > ZK_CELL_BYTES_MAX)
+    if (size > ZK_CELL_BYTES_MAX) {
+        cells->large_bytes += (int64_t)size + MALLOC_BYTES;
         return zk_malloc(size);
+    }
+    cells->cells_bytes += ((int64_t)class_number + 1) * 8;
     page = cells->partial[class_number];
     if (page == NULL)
         page = open_page(cells, class_number);
@@ -155,9 +160,11 @@ void zk_cells_free(zk_cells_t *cells, void *piece, size_t size)
     if (piece == NULL)
         return;
     if (size > ZK_CELL_BYTES_MAX) {
+        cells->large_bytes -= (int64_t)size + MALLOC_BYTES;
         zk_free(piece);
         return;
     }
+    cells->cells_bytes -= ((int64_t)class_number + 1) * 8;
     page = page_of(piece);
     ZK_ASSERT(page->class_number == class_number && page->live > 0);
     if (page->live == page->capacity)
@@ -170,6 +177,13 @@ void zk_cells_free(zk_cells_t *cells, void *piece, size_t size)
         return;
     take_out(&cells->partial[class_number], page);
     push(&cells->spare, page);
+    cells->spare_count++;
+}
+
+int64_t zk_cells_pages_bytes(const zk_cells_t *cells, int64_t *spare_bytes)
+{
+    *spare_bytes = (int64_t)cells->spare_count * (int64_t)PAGE_BYTES;
+    return (int64_t)(cells->pages_count - cells->fresh_count) * (int64_t)PAGE_BYTES;
 }
 
 void zk_cells_clear(zk_cells_t *cells)

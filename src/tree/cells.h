@@ -24,6 +24,8 @@ typedef struct zk_cells {
     void **blocks;
     uint32_t blocks_count;
     uint32_t pages_count;
+    uint32_t spare_count;
+    int64_t cells_bytes, large_bytes; /* of live pieces: in pages, and from malloc */
 } zk_cells_t;
 
 /* Allocate SIZE bytes, aligned for 64-bit numbers, with undefined content; size 0 returns a piece
@@ -35,6 +37,9 @@ bool zk_cells_resize(void *piece, size_t size, size_t new_size);
 
 /* Free PIECE (may be NULL), which was allocated with SIZE. */
 void zk_cells_free(zk_cells_t *cells, void *piece, size_t size);
+
+/* The memory of the pages that are in use or were; *SPARE_BYTES: of those without live cells. */
+int64_t zk_cells_pages_bytes(const zk_cells_t *cells, int64_t *spare_bytes);
 
 /* Free all pages at once; pieces above the maximum must have been freed one by one.  CELLS is then
  * empty. */

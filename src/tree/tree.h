@@ -101,6 +101,17 @@ int64_t zk_tree_count(const zk_tree_t *tree); /* upstream's count: the root coun
 int64_t zk_tree_ephemerals_count(const zk_tree_t *tree);
 int64_t zk_tree_ttls_count(const zk_tree_t *tree);        /* znodes with a time to live */
 int64_t zk_tree_approximate_bytes(const zk_tree_t *tree); /* paths + data */
+
+/* The memory of the znodes, with their ACLs. */
+typedef struct zk_tree_memory {
+    int64_t used_bytes;
+    int64_t idle_bytes; /* left by small znodes that are gone, and of use to small ones only */
+} zk_tree_memory_t;
+zk_tree_memory_t zk_tree_memory(const zk_tree_t *tree);
+/* Do they use less than BYTES_MAX?  The idle memory that a name and data of SIZE bytes cannot have counts too, as far
+ * as it is above an eighth of BYTES_MAX. */
+bool zk_tree_has_room(const zk_tree_t *tree, int64_t bytes_max, size_t size);
+
 uint64_t zk_tree_digest(const zk_tree_t *tree);
 int64_t zk_tree_last_zxid(const zk_tree_t *tree);
 zk_acl_table_t *zk_tree_acls(zk_tree_t *tree);

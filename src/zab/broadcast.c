@@ -53,6 +53,14 @@ static bool is_committed(const zk_zab_t *zab, int64_t zxid)
                : zk_voters_reached(voters, agrees);
 }
 
+/* The followers commit without the leader's disk, but only so far ahead of it: the records wait in memory.  Without
+ * commits every member stops taking writes by itself. */
+static bool waits_for_own_disk(const zk_zab_t *zab)
+{
+    return zab->options.disk_bytes_max > 0 &&
+           zk_history_undurable_bytes(&zab->history) > zab->options.disk_bytes_max;
+}
+
 /* Does PEER receive present commits? */
 static bool is_in_broadcast(const zk_peer_t *peer)
 {
@@ -128,7 +136,7 @@ void zk_broadcast_commit(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         const zk_proposal_t *oldest = zk_history_at(history, history->committed);
         const zk_blob_t *payload = oldest->payload;
 
-        if (!is_committed(zab, oldest->zxid))
+        if (!is_committed(zab, oldest->zxid) || waits_for_own_disk(zab))
             return;
         history->committed++;
         if (zk_reconfig_is(zab, oldest->zxid))

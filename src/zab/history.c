@@ -103,7 +103,9 @@ void zk_history_push(zk_history_t *history, int64_t zxid, zk_blob_t *payload)
     if (history->tail - history->first == history->capacity)
         grow(history);
     history->tail++;
-    *zk_history_at(history, history->tail - 1) = (zk_proposal_t){zxid, zk_blob_hold(payload)};
+    *zk_history_at(history, history->tail - 1) =
+        (zk_proposal_t){zxid, zk_blob_hold(payload), history->pushed_bytes};
+    history->pushed_bytes += (int64_t)payload->size + ZK_BLOB_QUEUED_BYTES;
     add_mark(history, zxid, payload);
 }
 
@@ -146,6 +148,14 @@ void zk_history_deliver(zk_history_t *history, int64_t *zxid, zk_blob_t **payloa
     history->kept_bytes += (int64_t)proposal->payload->size;
     history->delivered++;
     trim(history);
+}
+
+int64_t zk_history_undurable_bytes(const zk_history_t *history)
+{
+    if (history->durable >= history->committed)
+        return 0;
+    return zk_history_at(history, history->committed)->bytes_before -
+           zk_history_at(history, history->durable)->bytes_before;
 }
 
 void zk_history_drop_unlogged(zk_history_t *history)

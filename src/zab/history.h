@@ -24,6 +24,7 @@
 typedef struct zk_proposal {
     int64_t zxid;
     zk_blob_t *payload;
+    int64_t bytes_before; /* the memory of all that were pushed before it */
 } zk_proposal_t;
 
 /* Identifies a transaction when histories are compared, after the transaction itself was
@@ -41,6 +42,7 @@ typedef struct zk_history {
     size_t first, delivered, committed, durable, logged, tail;
     int64_t base;
     int64_t kept_bytes; /* payloads from first to delivered */
+    int64_t pushed_bytes;
     int64_t bytes_max;
     size_t count_max;
     zk_mark_t
@@ -101,6 +103,9 @@ zk_mark_t zk_history_mark(int64_t zxid, const zk_blob_t *payload);
 
 /* Return the oldest one not yet delivered; the caller owns a reference of its payload. */
 void zk_history_deliver(zk_history_t *history, int64_t *zxid, zk_blob_t **payload);
+
+/* The memory of the proposals that are committed and not durable; one must be outstanding. */
+int64_t zk_history_undurable_bytes(const zk_history_t *history);
 
 /* Drop proposals that were never logged. */
 void zk_history_drop_unlogged(zk_history_t *history);

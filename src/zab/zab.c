@@ -81,6 +81,16 @@ static void free_peers(zk_zab_t *zab)
     zk_free(zab->lead.peers);
 }
 
+void zk_zab_set_limits(zk_zab_t *zab, int64_t history_bytes, int64_t link_bytes, int64_t disk_bytes)
+{
+    if (history_bytes > 0)
+        zab->options.history_bytes_max = zab->history.bytes_max = history_bytes;
+    if (link_bytes > 0)
+        zab->options.link_bytes_max = link_bytes;
+    if (disk_bytes > 0)
+        zab->options.disk_bytes_max = disk_bytes;
+}
+
 void zk_zab_destroy(zk_zab_t *zab)
 {
     if (zab == NULL)

@@ -103,6 +103,7 @@ typedef struct zk_zab_options {
     int64_t history_bytes_max; /* 0: 32 MiB */
     int64_t link_bytes_max;    /* output that may wait for one learner during its synchronisation,
                                 * and input during our own reload; 0: 256 MiB */
+    int64_t disk_bytes_max;    /* a leader commits no further ahead of its own disk; 0: no limit */
     int64_t first_counter; /* of each epoch that this server leads; 0: 1.  For tests of the end of
                             * an epoch's counters; must be the same on all members */
     uint64_t random_seed;
@@ -317,6 +318,9 @@ int64_t zk_zab_last_durable(const zk_zab_t *zab);
 int64_t zk_zab_last_committed(const zk_zab_t *zab);
 int64_t zk_zab_last_delivered(const zk_zab_t *zab);
 size_t zk_zab_outstanding(const zk_zab_t *zab); /* proposals not yet delivered */
+
+/* Replace the options history_bytes_max, link_bytes_max and disk_bytes_max, each unless it is given as 0. */
+void zk_zab_set_limits(zk_zab_t *zab, int64_t history_bytes, int64_t link_bytes, int64_t disk_bytes);
 /* As leader: learners by kind (mntr, stat); voters that follow, those with an acked NEWLEADER,
  * observers. */
 int32_t zk_zab_followers(const zk_zab_t *zab);

@@ -11,6 +11,8 @@
  *   open    creating the file fails with EACCES
  *   dirsync fsync of a directory fails with EINVAL, as on file systems without that call
  *
+ * ZK_HANG_FILE names a file: while it exists, fdatasync does not return.
+ *
  * ZK_DISK_JOURNAL names a file that receives a line for each write to a log and each sync of one: "W OFFSET SIZE PATH",
  * "S 0 0 PATH", or "F 0 0 PATH" for a sync that failed.  From it a test knows what the disk contains after a power cut:
  * the kernel marks pages that it could not write as clean, so only a later write and sync write them to the disk.
@@ -176,6 +178,10 @@ ssize_t writev(int fd, const struct iovec *vector, int count)
 
 int fdatasync(int fd)
 {
+    const char *hang = getenv("ZK_HANG_FILE");
+
+    while (hang != NULL && access(hang, F_OK) == 0)
+        usleep(20000);
     if (must_fail_fd("sync", fd)) {
         note('F', fd, 0, 0);
         errno = EIO;

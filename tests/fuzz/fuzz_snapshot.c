@@ -71,7 +71,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                                     ZK_COMPRESSION_SNAPPY};
     static apr_pool_t *root;
     seen_t seen = {0, 0, 0};
-    zk_store_sink_t sink = {&seen, NULL, on_session, on_acl, on_node, NULL, NULL, NULL};
+    zk_store_sink_t sink = {&seen, NULL, on_session, on_acl, on_node, NULL, NULL, NULL, 0};
     zk_snapshot_stream_t *stream;
     zk_snapshot_info_t info;
     apr_pool_t *pool;

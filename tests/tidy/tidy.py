@@ -6,8 +6,8 @@
 Compares each #include with the table of rooms in src/CMakeLists.txt, and checks: no operating system tests
 outside win/, no banned call, a comment at the top of each file that says what the file does, limits on the length
 of files and lines, no left-over marks, include guards named after their path, a test for each source file
-(covered.py), links between the pages of the manual (pages.py), and its generated lists (docs/generate.py).  Each
-finding is one line `file:line: what`; the last line counts the rules.
+(covered.py), links between the pages of the manual (pages.py), and its generated lists (docs/generate.py), and that
+every queue of a server is in the budget of memory.  Each finding is one line `file:line: what`; the last line counts the rules.
 """
 import re
 import subprocess
@@ -47,6 +47,12 @@ STATUS_OF_CALL = re.compile(r"\bAPR_STATUS_IS_\w+\(\s*\w+\s*\(")
 # Fields of the configuration that decide something where it is checked, and are not read elsewhere.
 ACT_IN_CONFIG = {"secure_client_address", "election_algorithm", "dynamic_config_file", "peer_type", "standalone_enabled",
                  "admin_port_unification", "admin_client_auth", "archive_keep"}
+# The rooms of a running server in which memory waits, and what shows that it does.
+BUDGETED = {"zab", "feed", "replica", "transport", "net", "http", "peer", "admin", "console", "server"}
+BOUND_MB_MAX = 8
+BOUND_THE_DISK = {"server/space.h", "server/restore_thread.c"}
+HOLDS_MEMORY = re.compile(r"\bzk_(?:queue|log_output)_create\(|"
+                          r"_BYTES(?:_MAX)?\b[ =]+[\w() ]*?\b(?:(\d+)\)? \* 1024 \* 1024|(\d+)\)? << 20)")
 INCLUDE = re.compile(r'^\s*#\s*include\s+([<"])([^>"]+)[>"]')
 CALL = re.compile(r"(?<![\w.>])(%s)\s*\(" % "|".join(BANNED))
 
@@ -175,6 +181,23 @@ class House:
                 self.say("keys", Path("src/config/config.def"), table.count("\n", 0, start) + 1,
                          f"'{key}' has no effect, and idle.c does not say so")
 
+    def check_budget(self):
+        """Whatever holds memory in a server is named in the budget."""
+        table = Path("src/base/budget.def")
+        named = set(re.findall(r"\b\w+/\w+\.[ch]\b", (self.checkout / table).read_text()))
+        for name in sorted(named):
+            if not (self.checkout / "src" / name).exists():
+                self.say("budget", table, 1, f"there is no {name}")
+        named |= BOUND_THE_DISK
+        for path in sources(self.checkout):
+            if path.parts[0] != "src" or path.parts[1] not in BUDGETED or "/".join(path.parts[1:]) in named:
+                continue
+            text = (self.checkout / path).read_text(encoding="utf-8", errors="replace")
+            for match in HOLDS_MEMORY.finditer(text):
+                if int(match[1] or match[2] or BOUND_MB_MAX) >= BOUND_MB_MAX:
+                    self.say("budget", path, text.count("\n", 0, match.start()) + 1,
+                             f"a queue, or a bound of many megabytes, that no row of {table} names")
+
     def check_generated(self):
         done = subprocess.run([sys.executable, str(self.checkout / "docs/generate.py"), "--check"],
                               capture_output=True, text=True)
@@ -192,9 +215,10 @@ class House:
         for path, line, what in covered.findings(self.checkout):
             self.say("tests", path, line, what)
         self.check_keys()
+        self.check_budget()
         self.check_generated()
         rules = ["keys", "includes", "purity", "platform", "calls", "formats", "essay", "size", "width", "tabs", "marks",
-                 "guards", "tests", "links", "generated"]
+                 "guards", "tests", "links", "generated", "budget"]
         for rule in rules:
             for finding in self.findings.get(rule, []):
                 print(f"{finding} [{rule}]")

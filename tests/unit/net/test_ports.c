@@ -82,30 +82,6 @@ static void connections_above_the_limit_of_the_server_are_closed(void)
     CU_ASSERT_EQUAL(zk_net_count(fixture.net), 1);
 }
 
-/* Connections that still wait for the client's end also use a descriptor, so they count until they
- * are closed. */
-static void descriptors_reserved_for_files_are_not_used_for_connections(void)
-{
-    apr_socket_t *first;
-    apr_socket_t *second;
-
-    fixture.options.sockets_max = 1;
-    fixture.close_each = true;
-    fixture_start();
-    first = client_connect();
-    client_write_frame(first, "close me");
-    CU_ASSERT_TRUE(pump_until(&fixture.gone, 1));
-    CU_ASSERT_EQUAL(zk_net_count(fixture.net), 0);
-    second = client_connect();
-    CU_ASSERT_EQUAL(client_read_end(second), APR_EOF);
-    CU_ASSERT_EQUAL(fixture.opened, 1);
-    CU_ASSERT_EQUAL(zk_net_rejected(fixture.net), 1);
-    apr_socket_close(first);
-    pump(5);
-    client_connect();
-    CU_ASSERT_TRUE(pump_until(&fixture.opened, 2));
-}
-
 static void a_port_in_use_is_refused_with_a_message(void)
 {
     zk_note_t note;
@@ -176,8 +152,6 @@ static const zk_test_t tests[] = {
      connections_for_four_letter_words_count_toward_the_limit},
     {"connections above the limit of the server are closed",
      connections_above_the_limit_of_the_server_are_closed},
-    {"descriptors reserved for files are not used for connections",
-     descriptors_reserved_for_files_are_not_used_for_connections},
     {"a port in use is refused with a message", a_port_in_use_is_refused_with_a_message},
     {"the server can listen on a single address", the_server_can_listen_on_a_single_address},
     {"localhost can be reached by IPv4", localhost_can_be_reached_by_ipv4},

@@ -138,7 +138,7 @@ static void too_long_a_list_is_refused(void)
 {
     int32_t xid;
 
-    fixture_options()->reply_bytes_max = 100;
+    fixture_options()->limits.reply_bytes = 100;
     fixture_recover();
     client = client_connect();
     xid = ask_children(false);

@@ -1,6 +1,8 @@
 /* test_prepare.c -- tests in which order a write is checked, and what it changes. */
 #include "fixture.h"
 
+#include <stdlib.h>
+
 #include <string.h>
 
 static client_t *client;
@@ -513,7 +515,33 @@ static void records_have_no_digest_when_digests_are_switched_off(void)
     CU_ASSERT_FALSE(fixture_record(fixture_logged()).has_digest);
 }
 
+static void a_full_tree_refuses_only_the_writes_that_add_to_it(void)
+{
+    static char large[100001];
+    client_t *writer = client_connect();
+    int64_t empty = zk_tree_memory(zk_replica_tree(fixture_replica())).used_bytes;
+    zk_replica_limits_t limits = {.tree_bytes = 100000};
+
+    memset(large, 'x', sizeof(large) - 1);
+    zk_replica_set_limits(fixture_replica(), &limits);
+    CU_ASSERT_EQUAL(client_create(writer, "/small", "12", 0), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(client_create(writer, "/large", large, 0), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(client_create(writer, "/more", "", 0), ZK_CODE_QUOTA_EXCEEDED);
+    CU_ASSERT_EQUAL(client_create(writer, "/small", "", 0), ZK_CODE_NODE_EXISTS);
+    CU_ASSERT_EQUAL(client_set(writer, "/small", "123", -1), ZK_CODE_QUOTA_EXCEEDED);
+    CU_ASSERT_EQUAL(client_set(writer, "/small", "34", -1), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(zk_replica_stats(fixture_replica())->tree_full_refusals, 2);
+    CU_ASSERT_NOT_EQUAL(client_session(client_connect()), 0);
+    CU_ASSERT_EQUAL(client_set(writer, "/large", large + 50000, -1), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(client_set(writer, "/small", "123", -1), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(client_delete(writer, "/large", -1), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(client_delete(writer, "/small", -1), ZK_CODE_OK);
+    CU_ASSERT_TRUE(llabs(zk_tree_memory(zk_replica_tree(fixture_replica())).used_bytes - empty) <= 64);
+}
+
 static const zk_test_t tests[] = {
+    {"a full tree refuses only the writes that add to it",
+     a_full_tree_refuses_only_the_writes_that_add_to_it},
     {"create checks its mode before anything else", create_checks_its_mode_before_anything_else},
     {"a TTL needs the opcode createTTL", a_ttl_needs_the_opcode_create_ttl},
     {"the opcode decides which kind of znode is created",

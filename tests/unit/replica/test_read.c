@@ -318,7 +318,7 @@ static void lists_too_long_for_a_frame_are_refused(void)
     frame_t frame;
     int i;
 
-    fixture_options()->reply_bytes_max = 2000;
+    fixture_options()->limits.reply_bytes = 2000;
     fixture_restart();
     fixture_auto_sync(true);
     client = client_connect();
@@ -339,7 +339,7 @@ static void lists_too_long_for_a_frame_are_refused(void)
     CU_ASSERT_EQUAL(frame.err, ZK_CODE_MARSHALLING_ERROR);
     CU_ASSERT_EQUAL(frame.size, 16);
     CU_ASSERT_EQUAL(client_children(client, "/zookeeper", false), ZK_CODE_OK);
-    fixture_options()->reply_bytes_max = 0;
+    fixture_options()->limits.reply_bytes = 0;
 }
 
 static void note_usage(void *baton, zk_usage_t usage, zk_str_t path, int64_t bytes)

@@ -154,7 +154,7 @@ a_large_request_above_the_memory_limit_closes_its_connection_and_small_ones_are_
     client_t *third;
 
     memset(large, 'x', sizeof(large) - 1);
-    fixture_options()->refuse_bytes_max = 1000000;
+    fixture_options()->limits.refuse_bytes = 1000000;
     restart();
     first = client_connect();
     second = client_connect();

@@ -209,7 +209,30 @@ static void a_tick_is_due_while_requests_wait(void)
     CU_ASSERT_EQUAL(zk_replica_tick_wait_ms(fixture_replica(), fixture_wall(), now_ms + 200), 0);
 }
 
+static void writes_wait_while_too_many_bytes_of_them_are_in_process_and_reads_do_not(void)
+{
+    int64_t logged;
+
+    fixture_options()->limits.write_bytes = 10;
+    restart(0);
+    logged = fixture_logged();
+    client_post_create(first, "/a", "", 0);
+    client_post_get(second, "/", false);
+    CU_ASSERT_EQUAL(client_next(second).err, ZK_CODE_OK);
+    client_post_create(second, "/b", "", 0);
+    client_post_get(second, "/b", false);
+    CU_ASSERT_EQUAL(fixture_logged(), logged + 1);
+    fixture_sync_to(logged + 1);
+    CU_ASSERT_EQUAL(fixture_logged(), logged + 2);
+    fixture_sync();
+    CU_ASSERT_EQUAL(client_next(second).err, ZK_CODE_OK);
+    CU_ASSERT_EQUAL(client_next(second).err, ZK_CODE_OK);
+    CU_ASSERT_FALSE(client_is_paused(first) || client_is_paused(second));
+}
+
 static const zk_test_t tests[] = {
+    {"writes wait while too many bytes of them are in process and reads do not",
+     writes_wait_while_too_many_bytes_of_them_are_in_process_and_reads_do_not},
     {"no more requests than the limit are in process",
      no_more_requests_than_the_limit_are_in_process},
     {"requests of a client keep their order", requests_of_a_client_keep_their_order},

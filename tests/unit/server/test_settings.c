@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "lib/texts.h"
 #include "server/ensemble.h"
+#include "server/limits.h"
 #include "server/settings.h"
 
 static zk_config_t *load(const char *text)
@@ -222,31 +223,19 @@ static void limits_of_requests_depend_on_the_memory(void)
     zk_replica_options_t replica;
     zk_config_t *config = load("dataDir=/d\nclientPort=1\nmemoryLimitInMb=400\n");
 
+    zk_limits_open(config);
     zk_settings_net(&net, config);
     zk_settings_replica(&replica, config);
-    CU_ASSERT_EQUAL(net.buffers_bytes_max, (size_t)100 << 20);
+    CU_ASSERT_EQUAL(net.buffers_bytes_max, ((size_t)400 << 20) / 64 * 13);
     CU_ASSERT_TRUE(net.events_bytes_max <= net.buffers_bytes_max / 8);
-    CU_ASSERT_TRUE((size_t)replica.reply_bytes_max <= net.buffers_bytes_max / 4);
-    CU_ASSERT_TRUE(replica.in_process_bytes_max < replica.refuse_bytes_max);
-    CU_ASSERT_TRUE((size_t)replica.refuse_bytes_max < net.buffers_bytes_max);
+    CU_ASSERT_TRUE((size_t)replica.limits.reply_bytes <= net.buffers_bytes_max / 3);
+    CU_ASSERT_TRUE(replica.limits.in_process_bytes < replica.limits.refuse_bytes);
+    CU_ASSERT_TRUE((size_t)replica.limits.refuse_bytes < net.buffers_bytes_max);
     config = load("dataDir=/d\nclientPort=1\nmemoryLimitInMb=64000\n");
+    zk_limits_open(config);
     zk_settings_replica(&replica, config);
-    CU_ASSERT_EQUAL(replica.reply_bytes_max, ZK_REPLY_BYTES_MAX);
-    CU_ASSERT_EQUAL(replica.in_process_bytes_max, ZK_IN_PROCESS_BYTES_MAX);
-}
-
-static void connections_leave_enough_descriptors_for_files(void)
-{
-    CU_ASSERT_EQUAL(zk_settings_sockets_max(1024, 0), 1024 - 32);
-    CU_ASSERT_EQUAL(zk_settings_sockets_max(1024, 7), 1024 - 32 - 21);
-    CU_ASSERT_EQUAL(zk_settings_sockets_max(64, 0), 32);
-    CU_ASSERT_EQUAL(zk_settings_sockets_max(40, 0), 20);
-    CU_ASSERT_EQUAL(zk_settings_sockets_max(0, 0), 1);
-    CU_ASSERT_EQUAL(zk_settings_sockets_max(-1, 0), 0);
-    CU_ASSERT_EQUAL(zk_settings_sockets_max(INT64_MAX, 0), 0);
-    CU_ASSERT_EQUAL(zk_settings_http_connections(1024), 64);
-    CU_ASSERT_EQUAL(zk_settings_http_connections(64), 8);
-    CU_ASSERT_EQUAL(zk_settings_http_connections(-1), 1000);
+    CU_ASSERT_EQUAL(replica.limits.reply_bytes, ZK_REPLY_BYTES_MAX);
+    CU_ASSERT_EQUAL(replica.limits.in_process_bytes, ZK_IN_PROCESS_BYTES_MAX);
 }
 
 static const zk_test_t tests[] = {
@@ -265,8 +254,6 @@ static const zk_test_t tests[] = {
     {"unread replies of one address use little memory",
      unread_replies_of_one_address_use_little_memory},
     {"limits of requests depend on the memory", limits_of_requests_depend_on_the_memory},
-    {"connections leave enough descriptors for files",
-     connections_leave_enough_descriptors_for_files},
     {"a member of an ensemble gets the voters and the time limits",
      a_member_of_an_ensemble_gets_the_voters_and_the_time_limits},
     {"groups and weights are used for the quorum", groups_and_weights_are_used_for_the_quorum},

@@ -422,6 +422,12 @@ void zk_disk_thread_append(zk_disk_thread_t *thread, zk_blob_t *record)
     (void)thread;
 }
 
+bool zk_disk_thread_is_behind(const zk_disk_thread_t *thread)
+{
+    (void)thread;
+    return recorder.disk_is_behind;
+}
+
 void zk_disk_thread_roll(zk_disk_thread_t *thread)
 {
     zk_buffer_printf(&lines, "disk_roll\n");

@@ -14,6 +14,7 @@
 typedef struct recorder {
     zk_server_t server; /* of an ensemble, unless a test sets peers to NULL */
     zk_config_t config;
+    bool disk_is_behind;     /* zk_disk_thread_is_behind */
     bool snapshot_is_behind; /* zk_snapshot_thread_is_behind */
     bool listen_failed;      /* zk_peers_listen_failed */
     bool is_granted;         /* zk_oracle_grants */

@@ -121,6 +121,19 @@ static void reading_pauses_while_a_snapshot_arrives_faster_than_it_is_written(vo
     CU_ASSERT_STRING_EQUAL(recorder_take(), "peers_tick\n");
 }
 
+static void reading_from_the_leader_pauses_while_the_disk_is_behind(void)
+{
+    recorder.disk_is_behind = true;
+    CU_ASSERT_STRING_EQUAL(stream_part(ZK_EVENT_PEER_PACKET), "event PEER_PACKET link 7\n"); /* of a learner */
+    (void)stream_part(ZK_EVENT_PEER_CONNECTED);
+    CU_ASSERT_STRING_EQUAL(stream_part(ZK_EVENT_PEER_PACKET), "event PEER_PACKET link 7\npeers_pause 7\n");
+    zk_server_tick_peers(&recorder.server);
+    CU_ASSERT_STRING_EQUAL(recorder_take(), "peers_tick\n");
+    recorder.disk_is_behind = false;
+    zk_server_tick_peers(&recorder.server);
+    CU_ASSERT_STRING_EQUAL(recorder_take(), "peers_resume 7\npeers_tick\n");
+}
+
 static void other_packets_do_not_pause_their_link(void)
 {
     recorder.snapshot_is_behind = true;
@@ -290,6 +303,8 @@ static void a_snapshot_that_cannot_be_written_stops_the_server(void)
 }
 
 static const zk_test_t tests[] = {
+    {"reading from the leader pauses while the disk is behind",
+     reading_from_the_leader_pauses_while_the_disk_is_behind},
     {"events of clients are passed to the replica", events_of_clients_are_passed_to_the_replica},
     {"a complete login gives an identity before its answer",
      a_complete_login_gives_an_identity_before_its_answer},

@@ -263,7 +263,7 @@ static apr_status_t on_txn(void *baton, const zk_txn_decoded_t *txn, zk_str_t pa
 
 zk_store_sink_t fixture_sink(fixture_result_t *result)
 {
-    zk_store_sink_t sink = {result, on_begin, on_session, on_acl, on_node, on_end, on_txn, NULL};
+    zk_store_sink_t sink = {result, on_begin, on_session, on_acl, on_node, on_end, on_txn, NULL, 0};
 
     memset(result, 0, sizeof(*result));
     result->in_order = true;

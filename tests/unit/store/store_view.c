@@ -327,7 +327,7 @@ static apr_status_t on_txn(void *baton, const zk_txn_decoded_t *txn, zk_str_t pa
 
 zk_store_sink_t view_sink(view_t *view)
 {
-    zk_store_sink_t sink = {view, on_begin, on_session, on_acl, on_node, on_end, on_txn, NULL};
+    zk_store_sink_t sink = {view, on_begin, on_session, on_acl, on_node, on_end, on_txn, NULL, 0};
 
     return sink;
 }

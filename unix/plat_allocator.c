@@ -1,0 +1,35 @@
+/* plat_allocator.c -- adapts the allocator of glibc to a process with little memory.
+ *
+ * It gives each thread a heap of its own, which only that thread uses again, and it puts blocks of up to 32 MB there.
+ * Each heap then keeps the most that its thread ever had, and together they exceed what was ever in use. */
+#include "base/plat_allocator.h"
+
+#ifdef __GLIBC__
+#include <malloc.h>
+
+#define HEAP_EVERY_BYTES (INT64_C(512) << 20)
+
+enum {
+    HEAPS_MAX = 8,          /* with memory for more, the defaults stay */
+    MAPPED_BYTES = 1280 * 1024, /* above a record or a request of the usual limit, of which there are many */
+    KEPT_BYTES = 8 * 1024 * 1024
+};
+
+void plat_allocator_fit(int64_t bytes)
+{
+    int64_t heaps = (bytes + HEAP_EVERY_BYTES - 1) / HEAP_EVERY_BYTES;
+
+    if (bytes <= 0 || heaps > HEAPS_MAX)
+        return;
+    mallopt(M_ARENA_MAX, (int)heaps);
+    if (heaps > 2)
+        return;
+    mallopt(M_MMAP_THRESHOLD, MAPPED_BYTES);
+    mallopt(M_TRIM_THRESHOLD, KEPT_BYTES);
+}
+#else
+void plat_allocator_fit(int64_t bytes)
+{
+    (void)bytes;
+}
+#endif
