@@ -18,8 +18,10 @@
 #include <apr_strings.h>
 #include <apr_thread_cond.h>
 
+#include "archive/claim.h"
 #include "archive/copy.h"
 #include "archive/expire.h"
+#include "archive/mount.h"
 #include "archive/place.h"
 #include "archive/plan.h"
 #include "base/log.h"
@@ -98,11 +100,28 @@ static apr_status_t find_place(zk_archive_t *archive, apr_pool_t *scratch, zk_no
     place.archived.folder = apr_pstrdup(archive->pool, place.archived.folder);
     plat_copy_restrict(place.folder, options->snapshot_dir, scratch);
     remove_temporaries(place.folder, scratch);
+    archive->options.last_zxid = INT64_MAX - 1; /* from here on the data does not go back */
     archive->place = place;
     archive->plan = zk_archive_plan(place.archived.zxid);
     atomic_store(&archive->done_zxid, place.archived.zxid);
     zk_info("Logs and snapshots are archived to '%s'", place.folder);
+    if (zk_archive_mount_writes_back(place.folder, scratch))
+        zk_warn("'%s' is mounted by rclone with a cache for writes: files count as archived, and are purged, "
+                "before the store has them. Mount it with --vfs-cache-mode off",
+                options->dir);
     return APR_SUCCESS;
+}
+
+/* Before each file.  If the folder has become another's, the place is forgotten, and the next pass finds a new one. */
+static apr_status_t claim_place(zk_archive_t *archive, apr_pool_t *scratch, zk_note_t *note)
+{
+    const zk_archive_claimant_t who = {archive->options.snapshot_dir, archive->options.name};
+    bool has_it;
+    apr_status_t rv = zk_archive_claim(&has_it, archive->place.folder, &who, scratch, note);
+
+    if (rv == APR_SUCCESS && !has_it)
+        archive->place.folder = NULL;
+    return rv;
 }
 
 static void tell_copied(const zk_data_file_t *file, const zk_archive_copy_t *copy, int64_t took_ms)
@@ -159,11 +178,17 @@ static apr_status_t save_progress(zk_archive_t *archive, apr_pool_t *scratch, zk
 static apr_status_t expire(zk_archive_t *archive, apr_pool_t *scratch, zk_note_t *note)
 {
     int64_t now_ms = plat_monotonic_ms();
+    const zk_archive_claimant_t who = {archive->options.snapshot_dir, archive->options.name};
+    bool is_ours;
     int32_t count;
+    apr_status_t rv;
 
     if (archive->options.keep_ms == INT64_MAX || now_ms < archive->expire_ms)
         return APR_SUCCESS;
     archive->expire_ms = now_ms + (interval_ms(archive) < HOUR_MS ? interval_ms(archive) : HOUR_MS);
+    rv = zk_archive_may_claim(&is_ours, archive->place.folder, &who, scratch, note);
+    if (rv != APR_SUCCESS || !is_ours)
+        return rv;
     return zk_archive_expire(archive->place.folder, plat_wall_ms() - archive->options.keep_ms,
                              &count, scratch, note);
 }
@@ -195,6 +220,10 @@ static apr_status_t one_pass(zk_archive_t *archive, bool *is_idle, apr_pool_t *s
     atomic_store(&archive->waiting_logs, step.waiting_count);
     if (archive->place.folder == NULL)
         return find_place(archive, scratch, note);
+    if (step.kind == ZK_ARCHIVE_LOG || step.kind == ZK_ARCHIVE_SNAPSHOT)
+        rv = claim_place(archive, scratch, note);
+    if (rv != APR_SUCCESS || archive->place.folder == NULL)
+        return rv;
     *is_idle = step.kind == ZK_ARCHIVE_NOTHING;
     if (!*is_idle)
         rv = carry_out(archive, &step, scratch, note);

@@ -174,7 +174,8 @@ static apr_status_t copy_file(zk_archive_copy_t *copy, const char *path, zk_reco
     if (rv == APR_SUCCESS) {
         rv = zk_disk_replace(writer.temp, place, NULL);
         if (rv != APR_SUCCESS)
-            zk_note(note, rv, "cannot rename '%s' to '%s'", writer.temp, name);
+            zk_note(note, rv, "cannot rename '%s' to '%s', which the mount of archive.dir has to allow",
+                    writer.temp, name);
     }
     if (rv != APR_SUCCESS) {
         (void)apr_file_remove(writer.temp, scratch);

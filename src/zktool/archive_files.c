@@ -16,8 +16,6 @@
 #include "store/datadir.h"
 #include "store/store.h"
 
-enum { FOLDERS_MAX = 1000 }; /* as many as a server makes */
-
 static bool is_dir(const char *path, apr_pool_t *pool)
 {
     apr_finfo_t info;
@@ -51,8 +49,8 @@ static int compare_names(const void *left, const void *right)
     return strcmp(*(const char *const *)left, *(const char *const *)right);
 }
 
-/* The folders in DIR that have logs or snapshots, by name. */
-static const apr_array_header_t *list_folders(const char *dir, apr_pool_t *pool)
+/* The folders in DIR that begin with START and have logs or snapshots, by name. */
+static const apr_array_header_t *list_folders(const char *dir, const char *start, apr_pool_t *pool)
 {
     apr_array_header_t *found = apr_array_make(pool, 4, sizeof(const char *));
     apr_finfo_t info;
@@ -65,7 +63,7 @@ static const apr_array_header_t *list_folders(const char *dir, apr_pool_t *pool)
            rv == APR_INCOMPLETE) {
         const char *path = apr_pstrcat(pool, dir, "/", info.name, NULL);
 
-        if (info.name[0] != '.' && has_files(path, pool))
+        if (info.name[0] != '.' && strncmp(info.name, start, strlen(start)) == 0 && has_files(path, pool))
             APR_ARRAY_PUSH(found, const char *) = path;
     }
     apr_dir_close(handle);
@@ -86,21 +84,28 @@ static const char *quote(const apr_array_header_t *names, apr_pool_t *pool)
     return text;
 }
 
-/* The folders that were made before FOLDER, such as standalone and standalone-2 before
+/* The number of the folder NAME, whose first LENGTH bytes name its server; 0 if it has a random end instead. */
+static long number_of(const char *name, size_t length)
+{
+    return name[length] == '\0' ? 1 : name[length] == '-' ? strtol(name + length + 1, NULL, 10) : 0;
+}
+
+/* The folders that may have been made before FOLDER, such as standalone and standalone-2 before
  * standalone-3. */
 static const char *find_older(const char *dir, const char *folder, apr_pool_t *pool)
 {
+    size_t length = strcspn(folder, "-_");
+    const apr_array_header_t *all = list_folders(dir, apr_pstrndup(pool, folder, length), pool);
     apr_array_header_t *found = apr_array_make(pool, 4, sizeof(const char *));
-    const char *dash = strrchr(folder, '-');
-    long number = dash != NULL ? strtol(dash + 1, NULL, 10) : 1;
+    long number = number_of(folder, length);
     int i;
 
-    for (i = 1; i < number && i < FOLDERS_MAX; i++) {
-        const char *path = apr_psprintf(pool, "%s/%.*s", dir, (int)(dash - folder), folder);
+    for (i = 0; i < all->nelts; i++) {
+        const char *path = APR_ARRAY_IDX(all, i, const char *);
+        const char *name = path + strlen(dir) + 1;
 
-        if (i > 1)
-            path = apr_psprintf(pool, "%s-%d", path, i);
-        if (has_files(path, pool))
+        if (strcspn(name, "-_") == length && strcmp(name, folder) != 0 &&
+            (number == 0 || number_of(name, length) < number))
             APR_ARRAY_PUSH(found, const char *) = path;
     }
     return quote(found, pool);
@@ -121,7 +126,7 @@ void zk_tool_find_archive(zk_tool_archive_t *archive, const char *data_dir, cons
         if (configured != NULL && !is_dir(configured, pool))
             archive->trouble = apr_psprintf(pool, "the archive '%s' is missing", configured);
         else if (configured != NULL)
-            archive->older = quote(list_folders(configured, pool), pool);
+            archive->older = quote(list_folders(configured, "", pool), pool);
         return;
     }
     folder = apr_pstrcat(pool, archived.dir, "/", archived.folder, NULL);
@@ -145,7 +150,7 @@ apr_status_t zk_tool_enter_archive(const char **dir, apr_pool_t *pool, zk_note_t
     if (is_dir(apr_pstrcat(pool, *dir, "/" ZK_STORE_VERSION_DIR, NULL), pool) ||
         has_files(*dir, pool))
         return APR_SUCCESS;
-    folders = list_folders(*dir, pool);
+    folders = list_folders(*dir, "", pool);
     if (folders->nelts > 1)
         return zk_note(note, ZK_E_USAGE,
                        "'%s' has a folder for each server, or for each time that one was restored; "

@@ -9,11 +9,16 @@
  3. An archive that is full, missing or read-only stops nothing; the log says so once, `mntr` shows it, no log is
     purged, and all of it is archived when the archive is back.  These cases mount small file systems in a namespace
     of their own, and are skipped without the right to do so.
+ 4. Two servers never write into one folder: not one on a copy of the other's data, nor through two mounts of rclone.
+    A mount that uploads later gets a warning, and one that hangs blocks no restart.  Skipped without rclone and FUSE.
 """
 import argparse
+import contextlib
 import gzip
 import os
 import shutil
+import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -149,8 +154,113 @@ def a_read_only_archive_stops_nothing(path, home):
         fails_and_comes_back(server, archive, "Read-only", lambda: mount("-o", "remount,rw", archive))
 
 
-CASES = [the_archive_has_everything, a_killed_server_goes_on, a_missing_archive_stops_nothing]
+# ---- one folder for each server ----
+
+def finish_log(path, port, name, home):
+    """Create the znode NAME in a log that is finished: after a backup the next write begins a new one."""
+    for words in (["create", name], ["backup", "-o", home / "backup"], ["set", name, "x"]):
+        subprocess.run([Path(path).with_name("zkcli"), "-server", "127.0.0.1:%d" % port, *words], capture_output=True,
+                       check=True)
+
+
+def folders_with(archive, name):
+    """The folders of ARCHIVE with a log that has the znode NAME."""
+    return {log.parent.name for log in archive.glob("*/log.*.gz") if name.encode() in gzip.decompress(log.read_bytes())}
+
+
+def a_copy_of_the_data_gets_another_folder(path, home):
+    archive = home / "archive"
+    archive.mkdir()
+    with new_server(path, archive) as first:
+        finish_log(path, first.port, "/of-both", home)
+        expect(wait_for(lambda: folders_with(archive, "/of-both")), "nothing is archived")
+        first.stop()
+        shutil.copytree(first.cfg["dataDir"], home / "copy")
+        first.start()
+        with servers.Server(path, cfg={"archive.dir": str(archive), "dataDir": str(home / "copy")}) as second:
+            for server, name in ((first, "/of-first"), (second, "/of-second")):
+                finish_log(path, server.port, name, home)
+                expect(wait_for(lambda name=name: folders_with(archive, name)), name + " is not archived")
+    found = [folders_with(archive, name) for name in ("/of-first", "/of-second")]
+    expect(sorted(map(sorted, found)) == [["standalone"], ["standalone-2"]], "they are in %s" % found)
+
+
+@contextlib.contextmanager
+def rclone(home, *words):
+    process = subprocess.Popen(["rclone", "--config", home / "rclone.conf", *words], stderr=subprocess.DEVNULL)
+    try:
+        yield process
+    finally:
+        process.kill()  # which also frees the threads that wait for its mount
+        process.wait()
+
+
+def listens(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+@contextlib.contextmanager
+def object_store(home, *mounts):
+    """Serves HOME/store, and mounts it once for each of MOUNTS: a name in HOME, and options.  Yields its process."""
+    port = servers.free_port()
+    (home / "store").mkdir()
+    with contextlib.ExitStack() as stack:
+        store = stack.enter_context(rclone(home, "serve", "webdav", "--addr", "127.0.0.1:%d" % port, home / "store"))
+        expect(wait_for(lambda: listens(port)), "rclone does not serve")
+        for name, *options in mounts:
+            (home / name).mkdir()
+            stack.callback(subprocess.run, ["umount", "-l", home / name], capture_output=True, check=False)
+            stack.enter_context(rclone(home, "mount", "--webdav-url", "http://127.0.0.1:%d" % port, ":webdav:",
+                                       home / name, *options))
+            expect(wait_for((home / name).is_mount), "rclone does not mount")
+            os.listdir(home / name)  # it remembers that for minutes
+        yield store
+
+
+def two_mounts_of_a_store_give_two_folders(path, home):
+    with object_store(home, ["one"], ["two"]), new_server(path, home / "one") as one, \
+            new_server(path, home / "two") as two:
+        for server, name in ((one, "/of-one"), (two, "/of-two")):
+            finish_log(path, server.port, name, home)
+            expect(wait_for(lambda server=server: "Archived log.1:" in log_of(server)), server.log_tail(500))
+            expect("WARN  [Archive" not in log_of(server), server.log_tail(1000))
+    found = [folders_with(home / "store", name) for name in ("/of-one", "/of-two")]
+    expect(all(found) and found[0] != found[1], "they are in %s" % found)
+
+
+def a_mount_that_uploads_later_gets_a_warning(path, home):
+    with object_store(home, ["one", "--vfs-cache-mode", "writes", "--cache-dir", home / "cache"]), \
+            new_server(path, home / "one") as server:
+        expect(wait_for(lambda: "--vfs-cache-mode off" in log_of(server)), "no warning: " + server.log_tail(500))
+
+
+def an_archive_that_hangs_blocks_no_restart(path, home):
+    port = servers.free_port()
+    (home / "zoo.cfg").write_text("dataDir=%s/data\narchive.dir=%s/one\nclientPort=%d\nclientPortAddress=127.0.0.1\n"
+                                  "admin.enableServer=false\n" % (home, home, port))
+
+    def verb(name):
+        done = subprocess.run([path, name, home / "zoo.cfg"], env={**os.environ, "ZOO_LOG_DIR": str(home)},
+                              capture_output=True, text=True, check=False)
+        expect(done.returncode == 0, "%s: %s%s" % (name, done.stdout, done.stderr))
+        return done.stderr
+
+    with object_store(home, ["one"]) as store, contextlib.ExitStack() as stack:
+        store.send_signal(signal.SIGSTOP)
+        verb("start")
+        stack.callback(verb, "stop")
+        stack.callback(store.send_signal, signal.SIGCONT)
+        finish_log(path, port, "/before", home)
+        expect("mount that hangs" in verb("restart"), "the archive did not hang")
+        finish_log(path, port, "/after", home)
+
+
+CASES = [the_archive_has_everything, a_killed_server_goes_on, a_missing_archive_stops_nothing,
+         a_copy_of_the_data_gets_another_folder]
 MOUNTING = [a_full_archive_stops_nothing, a_read_only_archive_stops_nothing]
+WITH_RCLONE = [two_mounts_of_a_store_give_two_folders, a_mount_that_uploads_later_gets_a_warning,
+               an_archive_that_hangs_blocks_no_restart]
 
 
 def run(case, path):
@@ -170,14 +280,19 @@ def run(case, path):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--server", required=True)
+    parser.add_argument("--only", default="", metavar="WORD")
     options = parser.parse_args()
     path = os.path.abspath(options.server)
     is_own = MOUNTED in os.environ
     if not is_own and subprocess.run(["unshare", "-m", "true"], capture_output=True, check=False).returncode == 0:
         os.execvpe("unshare", ["unshare", "-m", sys.executable, *sys.argv], {**os.environ, MOUNTED: "1"})
-    if not is_own:
-        print("skipped, without the right to mount: " + ", ".join(case.__name__ for case in MOUNTING))
-    return 0 if all([run(case, path) for case in CASES + (MOUNTING if is_own else [])]) else 1
+    cases = CASES + (MOUNTING if is_own else [])
+    if is_own and shutil.which("rclone") and os.access("/dev/fuse", os.W_OK):
+        cases += WITH_RCLONE
+    skipped = [case.__name__ for case in MOUNTING + WITH_RCLONE if case not in cases]
+    if skipped:
+        print("skipped, without the right to mount, rclone or FUSE: " + ", ".join(skipped))
+    return 0 if all([run(case, path) for case in cases if options.only in case.__name__]) else 1
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@
 
 #include <apr_file_io.h>
 
+#include "archive/claim.h"
 #include "archive/place.h"
 
 static zk_archive_place_t place;
@@ -66,6 +67,18 @@ static void data_that_went_back_gets_another_folder(void)
     CU_ASSERT_EQUAL(place.archived.zxid, 0);
 }
 
+static void a_folder_that_another_has_claimed_is_left(void)
+{
+    const zk_archive_claimant_t other = {dir, "server.1"};
+    bool has_it;
+
+    CU_ASSERT_STRING_EQUAL(find(100), "server.1");
+    archive_up_to(101);
+    CU_ASSERT_EQUAL(zk_archive_claim(&has_it, place.folder, &other, zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_STRING_EQUAL(find(100), "server.1-2");
+    CU_ASSERT_EQUAL(place.archived.zxid, 0);
+}
+
 static void a_missing_archive_is_not_created(void)
 {
     CU_ASSERT_STRING_EQUAL(find(100), "server.1");
@@ -85,6 +98,7 @@ static const zk_test_t tests[] = {
     {"a data directory keeps its folder", a_data_directory_keeps_its_folder},
     {"another data directory gets another folder", another_data_directory_gets_another_folder},
     {"data that went back gets another folder", data_that_went_back_gets_another_folder},
+    {"a folder that another has claimed is left", a_folder_that_another_has_claimed_is_left},
     {"a missing archive is not created", a_missing_archive_is_not_created},
     {NULL, NULL}};
 
