@@ -11,6 +11,7 @@
 #include <apr_strings.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <openssl/pkcs12.h>
 
 #include "tls/jks.h"
 #include "tls/legacy.h"
@@ -106,6 +107,23 @@ static apr_status_t decode_pem_key(zk_tls_content_t *content, const zk_tls_sourc
     return APR_SUCCESS;
 }
 
+/* The same for an encrypted key in PKCS#8 only.  The call above leaks within another library context. */
+static apr_status_t decode_pkcs8(zk_tls_content_t *content, const zk_tls_source_t *source)
+{
+    BIO *bio = BIO_new_mem_buf(source->bytes, (int)source->size);
+    X509_SIG *sealed = PEM_read_bio_PKCS8(bio, NULL, give_password, NULL);
+    PKCS8_PRIV_KEY_INFO *info = sealed != NULL ? PKCS8_decrypt(sealed, source->password, -1) : NULL;
+    EVP_PKEY *key = info != NULL ? EVP_PKCS82PKEY(info) : NULL;
+
+    PKCS8_PRIV_KEY_INFO_free(info);
+    X509_SIG_free(sealed);
+    BIO_free(bio);
+    if (key == NULL)
+        return ZK_E_MALFORMED;
+    zk_tls_content_add_key(content, key);
+    return APR_SUCCESS;
+}
+
 static apr_status_t read_pem_key(zk_tls_content_t *content, const zk_tls_source_t *source,
                                  zk_note_t *note)
 {
@@ -124,7 +142,7 @@ static apr_status_t read_pem_key(zk_tls_content_t *content, const zk_tls_source_
             note, ZK_E_CONFIG,
             "%s.location: the key in '%s' is encrypted; set %s.password or %s.passwordPath",
             source->name, source->store->path, source->name, source->name);
-    if (zk_tls_legacy_decode(content, source, decode_pem_key))
+    if (zk_tls_legacy_decode(content, source, decode_pkcs8))
         return APR_SUCCESS;
     return zk_note(note, ZK_E_CONFIG,
                    "%s.location: cannot read the key in '%s' with %s (%s); is the password right? "
