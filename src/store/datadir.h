@@ -32,7 +32,7 @@
 #define ZK_STORE_REPLACED ".replaced"      /* put aside: replaced by zktool restore */
 /* Markers: files whose presence is information for the next start. */
 #define ZK_STORE_NO_VOTE "paddock.novote"         /* the data here has no vote */
-#define ZK_STORE_RESTORED "paddock.restored"      /* holds an epoch, see standing.c */
+#define ZK_STORE_UNCONFIRMED "paddock.unconfirmed" /* holds an epoch, see standing.c */
 #define ZK_STORE_REFUSED "paddock.refused"        /* the same */
 #define ZK_STORE_TAIL_IN_DOUBT "paddock.unsynced" /* a sync of the log failed */
 #define ZK_STORE_RESTORING "paddock.restoring"    /* holds a number, see restore.c */
@@ -156,7 +156,7 @@ apr_status_t zk_store_check_misplaced(const zk_store_t *store, apr_pool_t *scrat
 
 /* ---- standing.c ---- */
 
-/* Is there the file NAME, ZK_STORE_RESTORED or ZK_STORE_REFUSED, and is it for the currentEpoch CURRENT? */
+/* Is there the file NAME, ZK_STORE_UNCONFIRMED or ZK_STORE_REFUSED, and is it for the currentEpoch CURRENT? */
 apr_status_t zk_standing_find(const zk_store_t *store, const char *name, int64_t current, bool *holds,
                               apr_pool_t *scratch, zk_note_t *note);
 apr_status_t zk_standing_clear(const zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);

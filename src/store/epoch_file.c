@@ -158,7 +158,7 @@ static apr_status_t find_standing(const zk_store_t *store, int64_t last_zxid, zk
     apr_status_t rv = zk_standing_find(store, ZK_STORE_REFUSED, epoch, &epochs->is_refused, scratch, note);
 
     if (rv == APR_SUCCESS)
-        rv = zk_standing_find(store, ZK_STORE_RESTORED, epoch, &was_restored, scratch, note);
+        rv = zk_standing_find(store, ZK_STORE_UNCONFIRMED, epoch, &was_restored, scratch, note);
     if (rv != APR_SUCCESS || !was_restored || last_zxid >> 32 > epoch ||
         (last_zxid >> 32 == epoch && (uint32_t)last_zxid != 0))
         return rv;

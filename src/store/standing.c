@@ -9,7 +9,7 @@
 
 apr_status_t zk_store_mark_restored(const zk_store_t *store, int64_t epoch, apr_pool_t *scratch, zk_note_t *note)
 {
-    return zk_epoch_save(store, ZK_STORE_RESTORED, epoch, scratch, note);
+    return zk_epoch_save(store, ZK_STORE_UNCONFIRMED, epoch, scratch, note);
 }
 
 apr_status_t zk_store_mark_refused(const zk_store_t *store, int64_t epoch, apr_pool_t *scratch, zk_note_t *note)
@@ -31,7 +31,7 @@ apr_status_t zk_standing_find(const zk_store_t *store, const char *name, int64_t
 
 apr_status_t zk_standing_clear(const zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
-    apr_status_t rv = zk_store_marker_remove(store, ZK_STORE_RESTORED, scratch, note);
+    apr_status_t rv = zk_store_marker_remove(store, ZK_STORE_UNCONFIRMED, scratch, note);
 
     return rv == APR_SUCCESS ? zk_store_marker_remove(store, ZK_STORE_REFUSED, scratch, note) : rv;
 }
