@@ -72,3 +72,9 @@ bool zk_host_is_wildcard(const char *host)
     return strcmp(host, "0.0.0.0") == 0 ||
            (strchr(host, ':') != NULL && strspn(host, "0:") == strlen(host));
 }
+
+bool zk_host_is_loopback(const char *host)
+{
+    return strncmp(host, "127.", 4) == 0 || strcmp(host, "::1") == 0 ||
+           strcmp(host, "0:0:0:0:0:0:0:1") == 0 || strcmp(host, "localhost") == 0;
+}

@@ -24,4 +24,7 @@ bool zk_host_is_numeric(const char *host);
 /* Whether HOST means every address of this machine: 0.0.0.0, :: and the like. */
 bool zk_host_is_wildcard(const char *host);
 
+/* Whether HOST is localhost or a loopback address in digits, which only its own machine reaches. */
+bool zk_host_is_loopback(const char *host);
+
 #endif

@@ -39,16 +39,52 @@ bool zk_member_has_same_addresses(const zk_member_t *a, const zk_member_t *b)
     return true;
 }
 
-static bool is_loopback(const char *host)
+const char *zk_member_host_for(const zk_member_t *member, const zk_member_address_t *address)
 {
-    return strncmp(host, "127.", 4) == 0 || strcmp(host, "::1") == 0 ||
-           strcmp(host, "localhost") == 0;
+    int32_t i;
+
+    for (i = 0; i < member->addresses_count; i++)
+        if (member->addresses_count == 1 ||
+            (member->addresses[i].quorum_port == address->quorum_port &&
+             member->addresses[i].election_port == address->election_port))
+            return member->addresses[i].host;
+    return NULL;
+}
+
+/* Has MEMBER an address with the ports of ADDRESS, and the same host unless one of the two is a wildcard? */
+static bool is_at(const zk_member_t *member, const zk_member_address_t *address)
+{
+    int32_t i;
+
+    for (i = 0; i < member->addresses_count; i++) {
+        const zk_member_address_t *own = &member->addresses[i];
+
+        if (own->quorum_port == address->quorum_port &&
+            own->election_port == address->election_port &&
+            (strcmp(own->host, address->host) == 0 || zk_host_is_wildcard(own->host) ||
+             zk_host_is_wildcard(address->host)))
+            return true;
+    }
+    return false;
+}
+
+bool zk_member_has_moved(const zk_member_t *before, const zk_member_t *after)
+{
+    int32_t i;
+
+    for (i = 0; i < after->addresses_count; i++)
+        if (!is_at(before, &after->addresses[i]))
+            return true;
+    for (i = 0; i < before->addresses_count; i++)
+        if (!is_at(after, &before->addresses[i]))
+            return true;
+    return false;
 }
 
 bool zk_member_is_client_local(const zk_member_t *member)
 {
-    return member->client_host != NULL && is_loopback(member->client_host) &&
-           !is_loopback(member->addresses[0].host);
+    return member->client_host != NULL && zk_host_is_loopback(member->client_host) &&
+           !zk_host_is_loopback(member->addresses[0].host);
 }
 
 const char *zk_member_client_host(const zk_member_t *member)
@@ -194,6 +230,11 @@ static int by_host(const void *a, const void *b)
     return strcmp(x->host, y->host);
 }
 
+void zk_member_sort_addresses(zk_member_address_t *addresses, int32_t count)
+{
+    qsort(addresses, (size_t)count, sizeof(*addresses), by_host);
+}
+
 static apr_status_t read_addresses(reader_t *reader, zk_member_t *member, const char *text)
 {
     apr_array_header_t *pieces = zk_value_split(text, '|', reader->pool);
@@ -211,7 +252,7 @@ static apr_status_t read_addresses(reader_t *reader, zk_member_t *member, const 
         rv = read_address(reader, &addresses[i], piece(pieces, i));
     if (rv != APR_SUCCESS)
         return rv;
-    qsort(addresses, (size_t)pieces->nelts, sizeof(*addresses), by_host);
+    zk_member_sort_addresses(addresses, pieces->nelts);
     member->addresses = addresses;
     member->addresses_count = pieces->nelts;
     return APR_SUCCESS;

@@ -33,6 +33,16 @@ bool zk_member_is_reached(const zk_member_t *member);
 /* Are A and B reached by other servers at the same hosts and ports? */
 bool zk_member_has_same_addresses(const zk_member_t *a, const zk_member_t *b);
 
+/* Is AFTER at other hosts or ports than BEFORE?  A wildcard address stands for any host. */
+bool zk_member_has_moved(const zk_member_t *before, const zk_member_t *after);
+
+/* The host that MEMBER has in place of ADDRESS, of another line of the same server: its only one, or that with the same
+ * ports.  NULL: none. */
+const char *zk_member_host_for(const zk_member_t *member, const zk_member_address_t *address);
+
+/* Bring COUNT ADDRESSES into the order that they have in a member. */
+void zk_member_sort_addresses(zk_member_address_t *addresses, int32_t count);
+
 /* Does only the machine of MEMBER reach its client address, as in "server.1=zk1:2888:3888;127.0.0.1:2181"? */
 bool zk_member_is_client_local(const zk_member_t *member);
 

@@ -62,6 +62,14 @@ void zk_server_list_release(const zk_server_list_t *list);
 /* The member with SID, or NULL. */
 const zk_member_t *zk_server_list_find(const zk_server_list_t *list, int64_t sid);
 
+/* ---- wildcards.c ---- */
+
+/* LIST with the hosts that KNOWN has for its wildcard addresses.  Server *SELF (NULL: none) keeps the addresses that it
+ * has in KNOWN instead, if there is a wildcard among them and it has not moved.  The caller owns a reference of the
+ * result, which is LIST itself if nothing changes. */
+zk_server_list_t *zk_server_list_with_hosts(const zk_server_list_t *list,
+                                            const zk_server_list_t *known, const int64_t *self);
+
 /* ---- parse.c ---- */
 
 /* Is KEY one of server.*, group*, weight*? */

@@ -12,6 +12,8 @@ static void log_unreachable(zk_remote_t *remote)
     char shown[ZK_PEER_SHOWN_BYTES];
     char reason[128];
 
+    if (remote->unreachable && !remote->is_asked)
+        return; /* a leader calls an absent member again and again */
     remote->unreachable = true;
     if (zk_dial_log_refusal(remote->dial))
         return;
@@ -76,7 +78,7 @@ void zk_remote_connect(zk_remote_t *remote)
     remote->wanted = false;
     if (remote->dial != NULL || remote->pending != NULL)
         return;
-    for (i = 0; remote->is_told_anew && i < remote->told_count; i++)
+    for (i = 0; (remote->is_told_anew || remote->member == NULL) && i < remote->told_count; i++)
         if (remote->told[i].port != 0)
             targets[count++] = remote->told[i];
     remote->is_told_anew = false;

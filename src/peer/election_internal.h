@@ -35,6 +35,7 @@ struct zk_remote {
     zk_election_link_t *pending; /* connected, and we still log in; NULL: none */
     zk_buffer_t queued, last;
     bool has_queued, has_last;
+    bool is_asked;       /* our last message to it was of a server that looks for a leader */
     bool unreachable;    /* the last attempt failed */
     bool wanted;         /* make a link after ZK_PEER_ANSWER_MS, unless the server with the larger
                           * id connects first */

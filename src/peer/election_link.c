@@ -241,7 +241,8 @@ void zk_peers_notify(zk_peers_t *peers, int64_t sid, const void *bytes, size_t s
     zk_buffer_append(&remote->queued, bytes, size);
     remote->has_queued = true;
     remote->notified_ms = peers->now_ms;
-    if (remote->asked_ms == 0 && asks(bytes, size))
+    remote->is_asked = asks(bytes, size);
+    if (remote->asked_ms == 0 && remote->is_asked)
         remote->asked_ms = peers->now_ms;
     peers->election_dirty = true;
     if (remote->link == NULL)

@@ -6,10 +6,13 @@
  * would let that decide who is a member.
  *
  * A server that is in no list has no vote.  Its certificate has to be for an address of its own, and is
- * compared again as soon as a list has it (zk_peers_use_servers). */
+ * compared again as soon as a list has it (zk_peers_use_servers).  A line with nothing but wildcard addresses names no
+ * host: the certificate of that server has to be for the address of its connection. */
 #include "peer/peer_internal.h"
 
 #include <string.h>
+
+#include "base/host.h"
 
 /* Text of limited length, for a message. */
 typedef struct names {
@@ -36,6 +39,8 @@ static bool is_for_member(const zk_peers_t *peers, const zk_proof_t *proof,
     int32_t i;
 
     for (i = 0; member != NULL && i < member->addresses_count; i++) {
+        if (zk_host_is_wildcard(member->addresses[i].host))
+            continue;
         name = zk_peers_reverse_name(peers, member->addresses[i].host);
         if (zk_proof_is_for(proof, member->addresses[i].host) ||
             (name != NULL && zk_proof_is_for(proof, name)))
@@ -77,11 +82,11 @@ bool zk_peer_is_server(zk_peers_t *peers, const zk_stream_t *stream, int64_t sid
         is_for_member(peers, proof, member, &expected) ||
         is_for_member(peers, proof, next_member, &expected))
         return true;
-    if (member == NULL && next_member == NULL) {
+    if (expected.length == 0) {
         zk_socket_remote(stream->socket, ip, &port);
         if (zk_proof_is_for(proof, ip))
             return true;
-        for (i = 0; i < count; i++) {
+        for (i = 0; member == NULL && next_member == NULL && i < count; i++) {
             if (zk_proof_is_for(proof, known[i].host))
                 return true;
             add_name(&expected, known[i].host);

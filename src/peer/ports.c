@@ -4,6 +4,9 @@
  * because a server that cannot open its next log or snapshot ends. */
 #include "peer/peer_internal.h"
 
+#include <string.h>
+
+#include "base/host.h"
 #include "base/log.h"
 #include "transport/socket.h"
 
@@ -82,6 +85,45 @@ static void log_failure(zk_peer_port_t *port, apr_status_t rv)
     port->warned = true;
 }
 
+/* A member whose line names another machine than HOST, as far as its text tells; NULL: none. */
+static const zk_member_t *find_elsewhere(const zk_peers_t *peers, const char *host)
+{
+    const zk_server_list_t *servers = peers->options.servers;
+    int32_t i;
+
+    for (i = 0; i < servers->count; i++) {
+        const char *other = servers->members[i].addresses[0].host;
+
+        if (servers->members[i].sid != peers->options.self && strcmp(other, host) != 0 &&
+            !zk_host_is_loopback(other) && !zk_host_is_wildcard(other))
+            return &servers->members[i];
+    }
+    return NULL;
+}
+
+/* Name the address that PORT is bound to: many systems give their own host name a loopback address. */
+static void log_bound(const zk_peer_port_t *port)
+{
+    const char *host = port->host != NULL ? port->host : "0.0.0.0";
+    const zk_member_t *elsewhere = find_elsewhere(port->peers, host);
+    char shown[ZK_PEER_SHOWN_BYTES];
+    char ip[ZK_IP_BYTES];
+    apr_sockaddr_t *address;
+
+    if (apr_socket_addr_get(&address, APR_LOCAL, port->listener.socket) != APR_SUCCESS ||
+        apr_sockaddr_ip_getbuf(ip, sizeof(ip), address) != APR_SUCCESS)
+        ip[0] = '\0';
+    zk_endpoint_show(shown, host, ip, port->number);
+    zk_info("%" PRId64 " is accepting connections now, my %s bind port: %s",
+            port->peers->options.self, port->kind, shown);
+    if (elsewhere != NULL && zk_host_is_loopback(ip) && strcmp(port->kind, "election") == 0)
+        zk_warn("%s is a loopback address: server %" PRId64
+                " cannot connect to it, unless %s is this machine too.  Let the host of this "
+                "server's line lead to its address in the network (see the hosts file), or set "
+                "quorumListenOnAllIPs=true",
+                shown, elsewhere->sid, elsewhere->addresses[0].host);
+}
+
 /* Is the open PORT accepting, perhaps again? */
 static bool resume(zk_peer_port_t *port, int64_t now_ms)
 {
@@ -114,7 +156,6 @@ static apr_status_t bind_port(zk_peer_port_t *port)
 
 bool zk_peer_port_open(zk_peer_port_t *port, int64_t now_ms)
 {
-    char shown[ZK_PEER_SHOWN_BYTES];
     apr_status_t rv;
 
     if (port->listener.socket != NULL)
@@ -130,9 +171,7 @@ bool zk_peer_port_open(zk_peer_port_t *port, int64_t now_ms)
         rv = zk_net_guest_listen(&port->guest, port->peers->net, port->listener.socket, ready, port,
                                  NULL);
     if (rv == APR_SUCCESS) {
-        zk_endpoint_show(shown, port->host != NULL ? port->host : "0.0.0.0", NULL, port->number);
-        zk_info("%" PRId64 " is accepting connections now, my %s bind port: %s",
-                port->peers->options.self, port->kind, shown);
+        log_bound(port);
         port->warned = false;
         return true;
     }

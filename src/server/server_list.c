@@ -70,16 +70,23 @@ static void move_client_port(zk_server_t *server, const zk_member_t *self)
     zk_source_set_client_host(server->source, server->client_host);
 }
 
+/* Links and files get the lists with the hosts that this server knows: a wildcard address in the line of another server
+ * does not replace its name, and this server goes on listening on its own. */
 void zk_server_use_servers(zk_server_t *server)
 {
     const zk_zab_t *zab = zk_replica_zab(server->replica);
-    const zk_server_list_t *servers = zk_zab_servers(zab);
+    const zk_server_list_t *proposed = zk_zab_next_servers(zab);
     int64_t self = server->config->server_id;
+    zk_server_list_t *servers =
+        zk_server_list_with_hosts(zk_zab_servers(zab), server->servers, &self);
+    zk_server_list_t *next =
+        proposed != NULL ? zk_server_list_with_hosts(proposed, server->servers, &self) : NULL;
 
-    zk_peers_use_servers(server->peers, servers, zk_zab_next_servers(zab));
-    save(server, servers, zk_zab_next_servers(zab));
+    zk_peers_use_servers(server->peers, servers, next);
+    save(server, servers, proposed);
     move_client_port(server, zk_server_list_find(servers, self));
     zk_source_set_quorum_size(server->source, servers->voters_count);
+    zk_server_list_release(next);
     zk_server_list_release(server->servers);
-    server->servers = zk_server_list_hold(servers);
+    server->servers = servers;
 }

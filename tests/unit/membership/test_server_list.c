@@ -3,6 +3,7 @@
 #include "lib/zk_test.h"
 
 #include <string.h>
+#include <apr_strings.h>
 
 static void a_list_has_copies_of_its_members_sorted_by_sid(void)
 {
@@ -42,7 +43,38 @@ static void a_held_list_exists_after_its_first_owner_has_released_it(void)
     zk_server_list_release(NULL);
 }
 
-static const zk_test_t tests[] = {{"a list has copies of its members, sorted by sid",
+/* The addresses of server SID in LIST, after it got the hosts of KNOWN on server SELF. */
+static const char *with_hosts(const char *list, const char *known, int64_t self, int64_t sid)
+{
+    zk_server_list_t *result =
+        zk_server_list_with_hosts(zk_test_servers(list), zk_test_servers(known), &self);
+    const zk_member_t *member = zk_server_list_find(result, sid);
+    const char *text = apr_psprintf(zk_test_pool(), "%s:%u", member->addresses[0].host,
+                                    (unsigned)member->addresses[0].quorum_port);
+
+    CU_ASSERT_EQUAL(result->version, zk_test_servers(list)->version);
+    zk_server_list_release(result);
+    return text;
+}
+
+static void a_wildcard_address_stays_with_the_server_that_listens_on_it(void)
+{
+    static const char own[] = "server.1=0.0.0.0:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n";
+    static const char leaders[] =
+        "server.1=a:1:2\nserver.2=[::]:1:2\nserver.3=d:1:2\nserver.4=0.0.0.0:1:2\nversion=5";
+
+    CU_ASSERT_STRING_EQUAL(with_hosts(leaders, own, 1, 1), "0.0.0.0:1");
+    CU_ASSERT_STRING_EQUAL(with_hosts(leaders, own, 1, 2), "b:1");
+    CU_ASSERT_STRING_EQUAL(with_hosts(leaders, own, 1, 3), "d:1");
+    CU_ASSERT_STRING_EQUAL(with_hosts(leaders, own, 1, 4), "0.0.0.0:1");
+    CU_ASSERT_STRING_EQUAL(with_hosts(leaders, own, 3, 1), "a:1");
+    CU_ASSERT_STRING_EQUAL(with_hosts("server.1=a:5:6", own, 1, 1), "a:5");
+    CU_ASSERT_STRING_EQUAL(with_hosts("server.2=0.0.0.0:5:6", own, 1, 2), "b:5");
+}
+
+static const zk_test_t tests[] = {{"a wildcard address stays with the server that listens on it",
+                                   a_wildcard_address_stays_with_the_server_that_listens_on_it},
+                                  {"a list has copies of its members, sorted by sid",
                                    a_list_has_copies_of_its_members_sorted_by_sid},
                                   {"a held list exists after its first owner has released it",
                                    a_held_list_exists_after_its_first_owner_has_released_it},

@@ -227,7 +227,35 @@ static void the_reason_of_the_layer_is_logged_once_and_not_tried_without_pause(v
     CU_ASSERT_EQUAL(count_logged("refused: the certificate has expired"), 2);
 }
 
+static void a_wildcard_line_takes_the_certificate_of_the_connections_address_only(void)
+{
+    acceptor_host = "localhost";
+    peer_start_in(2, "server.2=localhost:22002:22012\nserver.3=0.0.0.0:22003:22013\n", 0);
+    peer_start_in(3, hosts, 0);
+    dialler_host = "10.0.0.1";
+    peer_notify(3, 2, "vote");
+    pump_for_a_while();
+    CU_ASSERT_EQUAL(servers[2].notifications, 0);
+    dialler_host = "127.0.0.1";
+    peer_notify(3, 2, "vote");
+    CU_ASSERT_TRUE(peer_pump_until(&servers[2].notifications, 1));
+}
+
+static void the_log_names_the_address_that_the_own_host_leads_to(void)
+{
+    zk_test_begin_log(ZK_LOG_INFO);
+    peer_start_in(2, "server.2=localhost:22002:22012\nserver.3=127.0.0.1:22003:22013\n", 0);
+    CU_ASSERT_EQUAL(count_logged("my election bind port: localhost/127.0.0.1:"), 1);
+    CU_ASSERT_EQUAL(count_logged("is a loopback address"), 0);
+    peer_start_in(3, hosts, 0);
+    CU_ASSERT_EQUAL(count_logged("is a loopback address: server 1 cannot connect"), 1);
+}
+
 static const zk_test_t tests[] = {
+    {"a wildcard line takes the certificate of the connection's address only",
+     a_wildcard_line_takes_the_certificate_of_the_connections_address_only},
+    {"the log names the address that the own host leads to",
+     the_log_names_the_address_that_the_own_host_leads_to},
     {"a certificate for the host in the list is accepted",
      a_certificate_for_the_host_in_the_list_is_accepted},
     {"a server with the certificate of another host is not sent a byte",
