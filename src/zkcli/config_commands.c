@@ -15,6 +15,7 @@
 
 #include "base/properties.h"
 #include "client/requests.h"
+#include "membership/change.h"
 #include "zkcli/commands.h"
 #include "zkcli/print.h"
 #include "zkcli/tools.h"
@@ -105,9 +106,9 @@ int zk_cli_run_config(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 
 /* ---- reconfig ---- */
 
-/* The server lines of a dynamic configuration file. */
-static apr_status_t read_members(zk_shell_t *shell, const char *path, const char **members,
-                                 zk_note_t *note)
+/* Read the LINES (of zk_property_t) of a dynamic configuration file, and their text MEMBERS, without the version. */
+static apr_status_t read_members(zk_shell_t *shell, const char *path, apr_array_header_t *lines,
+                                 const char **members, zk_note_t *note)
 {
     apr_array_header_t *properties;
     apr_finfo_t info;
@@ -136,9 +137,11 @@ static apr_status_t read_members(zk_shell_t *shell, const char *path, const char
     for (i = 0; rv == APR_SUCCESS && i < properties->nelts; i++) {
         const zk_property_t *property = &APR_ARRAY_IDX(properties, i, zk_property_t);
 
-        if (strcmp(property->key, "version") != 0)
-            *members = apr_pstrcat(shell->scratch, *members, property->key, "=", property->value,
-                                   "\n", NULL);
+        if (strcmp(property->key, "version") == 0)
+            continue;
+        APR_ARRAY_PUSH(lines, zk_property_t) = *property;
+        *members =
+            apr_pstrcat(shell->scratch, *members, property->key, "=", property->value, "\n", NULL);
     }
     return rv;
 }
@@ -176,12 +179,75 @@ static const char *find_wrong_options(const zk_cli_arguments_t *arguments, int64
     return NULL;
 }
 
+/* Find the mistake in the LINES of FILE; NULL: they are a list. */
+static const char *find_wrong_line(zk_shell_t *shell, const char *file,
+                                   const apr_array_header_t *lines)
+{
+    const zk_property_t *culprit = NULL;
+    zk_server_list_t *list = NULL;
+    zk_note_t note = {""};
+    apr_status_t rv = zk_server_list_read(&list, zk_properties_last(lines, shell->scratch), true,
+                                          &culprit, &note);
+
+    zk_server_list_release(list);
+    if (rv == APR_SUCCESS)
+        return NULL;
+    return culprit != NULL
+               ? apr_psprintf(shell->scratch, "%s, line %d: %s", file, culprit->line, note.text)
+               : apr_psprintf(shell->scratch, "%s: %s", file, note.text);
+}
+
+/* Apply REQUEST to the ensemble's list as its leader does, to find why that has refused it: the answer has no text. */
+static const char *find_wrong_change(zk_shell_t *shell, zk_reconfig_request_t request)
+{
+    /* The leader may have looser rules: they are tried first. */
+    static const zk_change_rules_t rules[] = {{1, true}, {2, true}, {2, false}};
+    static const char *const remedies[] = {"", " (one is enough with standaloneEnabled=false)",
+                                           " (several need multiAddress.enabled=true)"};
+    const char *cause = NULL;
+    zk_server_list_t *list = NULL;
+    zk_note_t note = {""};
+    zk_str_t text;
+    zk_stat_t stat;
+    size_t i;
+
+    request.cur_config_id = -1;
+    if (zk_client_get_config(shell->client, false, &text, &stat, shell->arena) == ZK_CODE_OK &&
+        zk_server_list_parse(&list, text, true, &note) == APR_SUCCESS)
+        for (i = 0; i < sizeof(rules) / sizeof(rules[0]) && cause == NULL; i++) {
+            zk_server_list_t *next = NULL;
+
+            if (zk_change_apply(&next, list, &request, &rules[i], 0, &note) != ZK_CODE_OK)
+                cause = apr_pstrcat(shell->scratch, note.text, remedies[i], NULL);
+            zk_server_list_release(next);
+        }
+    zk_server_list_release(list);
+    return cause != NULL ? cause : "the log of the leader says why";
+}
+
+static int report_refusal(zk_shell_t *shell, int32_t code, const zk_reconfig_request_t *request,
+                          const char *file, const apr_array_header_t *lines)
+{
+    zk_cli_finish(shell, code, "");
+    if (code == ZK_CODE_CONNECTION_LOSS)
+        zk_cli_complain(shell, "whether it was committed is not known: run config");
+    if (code == ZK_CODE_BAD_ARGUMENTS) {
+        const char *cause = file != NULL ? find_wrong_line(shell, file, lines) : NULL;
+
+        if (cause == NULL)
+            cause = find_wrong_change(shell, *request);
+        zk_cli_complain(shell, apr_pstrcat(shell->scratch, "cause: ", cause, NULL));
+    }
+    return ZK_CLI_FAILED;
+}
+
 int zk_cli_run_reconfig(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 {
     const char *file = zk_cli_option(arguments, "file");
     zk_str_t joining = lower_case(shell, zk_cli_option(arguments, "add"));
     zk_str_t leaving = lower_case(shell, zk_cli_option(arguments, "remove"));
     zk_str_t members = lower_case(shell, zk_cli_option(arguments, "members"));
+    apr_array_header_t *lines = apr_array_make(shell->scratch, 8, sizeof(zk_property_t));
     const char *sentence;
     int64_t version;
     zk_str_t config;
@@ -203,7 +269,7 @@ int zk_cli_run_reconfig(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         zk_note_t note = {""};
         const char *text;
         char reason[120];
-        apr_status_t rv = read_members(shell, file, &text, &note);
+        apr_status_t rv = read_members(shell, file, lines, &text, &note);
 
         if (APR_STATUS_IS_ENOENT(rv) || APR_STATUS_IS_ENOTDIR(rv)) /* as in upstream: the name
                                                                     * twice */
@@ -217,12 +283,10 @@ int zk_cli_run_reconfig(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     }
     code = zk_client_reconfig(shell->client, joining, leaving, members, version, &config, &stat,
                               shell->arena);
-    if (code != ZK_CODE_OK) {
-        zk_cli_finish(shell, code, "");
-        if (code == ZK_CODE_CONNECTION_LOSS)
-            zk_cli_complain(shell, "whether it was committed is not known: run config");
-        return ZK_CLI_FAILED;
-    }
+    if (code != ZK_CODE_OK)
+        return report_refusal(shell, code,
+                              &(zk_reconfig_request_t){joining, leaving, members, version}, file,
+                              lines);
     zk_buffer_printf(&shell->out, "Committed new configuration:\n");
     print_config(shell, config);
     zk_cli_print_stat_if_asked(shell, arguments, &stat);

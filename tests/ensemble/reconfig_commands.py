@@ -40,8 +40,8 @@ LINES = (
     'reconfig -members server.1={1},server.2={2},server.3={3},group.1=1:2:3,weight.1=2', 'config', 'config -c',
     'reconfig -add 5={5}', 'reconfig -file FILE', 'reconfig -file FILE -v VERSION', 'reconfig -add 2={2p}', 'config',
 )
-# Log lines, and what ours adds after a lost connection.
-OURS = re.compile(r'\d{4}-\d\d-\d\d |whether it was committed is not known')
+# Log lines, and what ours adds after a lost connection and after a refusal.
+OURS = re.compile(r'\d{4}-\d\d-\d\d |whether it was committed is not known|cause: ')
 # What the tutorials show after their example, in order.
 TUTORIAL = 'reconfig --add 2={2op} --add 5={5o} -remove 4', (
     'Committed new configuration:',
