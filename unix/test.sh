@@ -182,7 +182,8 @@ step_ensemble() {
         --only server-list)
     local features=(--only watches-and-ephemerals --only session-move --only local-sessions --only read-only
         --only quorum-loss)
-    local migration=(--only literal-order --only split) reconfig=(--only short --only grow-from-java)
+    local migration=(--only literal-order --only split --only replace)
+    local reconfig=(--only short --only grow-from-java --only sleeper --only mistakes)
     local observers=(--only ours-beside-java) growing=(--only commands --only reconfiguration --only together)
     [ "${ZK_TEST_ENSEMBLE:-}" != all ] || mixed=() features=() migration=() observers=() growing=() reconfig=()
     server && "$python" "$at/test_history.py" 2>&1 &&

@@ -19,7 +19,7 @@
  *   - Lists that contradict each other: a leader is not elected while a server outside its quorum
  *     uses a list under which the servers outside that quorum could elect another one. Upstream
  *     then gets two leaders that both commit; here no leader is elected until the operator corrects
- *     the lists, which the log asks for.
+ *     the lists, which the log asks for.  election_lists.c has the rules.
  *
  * Invariants
  *   1. proposal.round == round while LOOKING; this server's vote is in `votes` if it is a voter.
@@ -37,7 +37,8 @@
 enum {
     WARN_WAIT_MS = 3000, /* missing votes are logged once the pauses between messages are this
                           * long */
-    OBSERVER_ASKS = 16   /* the longest pause of an observer, as a multiple of the shortest */
+    ASKING_PAUSES = 16   /* the longest pause of a server that has to ask, as a multiple of the
+                          * shortest */
 };
 
 zk_election_t *zk_election_create(const zk_zab_options_t *options, const zk_voters_t *voters)
@@ -219,7 +220,26 @@ static bool is_outdated(const zk_election_t *election, const zk_vote_t *vote)
             zk_vote_is_better(election->voters, vote, &election->votes[place].vote));
 }
 
-/* Take over the best vote of this round that is not outdated. */
+/* Is VOTE, for another server, not to be taken over? */
+static bool is_left_out(const zk_election_t *election, const zk_vote_t *vote, int64_t mono_ms)
+{
+    return is_outdated(election, vote) ||
+           (vote->leader != election->options->self && vote->leader != INT64_MIN &&
+            zk_election_passes_over(election, vote->leader, mono_ms));
+}
+
+/* May this server take over the votes of the voter at PLACE?  Not if that one has another list, without a vote for this
+ * server: it judges our list by our answers, which must show our own history. */
+static bool may_copy(const zk_election_t *election, int32_t place, int64_t mono_ms)
+{
+    int64_t sid = election->voters->sids[place];
+
+    return has_our_vote(election, sid) || election->voters->next != NULL ||
+           !zk_election_has_other_list(election, sid, mono_ms) ||
+           ZK_MUTATION(unlisted_server_copies_votes);
+}
+
+/* Take over the best vote of this round that is not left out. */
 static void vote_again(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t *outputs)
 {
     const zk_vote_t *best = &election->own;
@@ -231,7 +251,7 @@ static void vote_again(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_
         if (ballot->is_set && ballot->state == ZK_SERVER_LOOKING &&
             election->voters->sids[i] != election->options->self &&
             ballot->vote.leader != election->options->self &&
-            !is_outdated(election, &ballot->vote) &&
+            may_copy(election, i, mono_ms) && !is_left_out(election, &ballot->vote, mono_ms) &&
             zk_vote_is_better(election->voters, &ballot->vote, best))
             best = &ballot->vote;
     }
@@ -267,17 +287,19 @@ static void hear_looking(zk_election_t *election, int32_t place,
     if (vote->round < election->round)
         return;
     if (vote->round > election->round) {
+        is_better = zk_vote_is_better(voters, vote, &election->own);
         election->round = vote->round;
         memset(election->votes, 0, sizeof(election->votes));
-        take_over(election, zk_vote_is_better(voters, vote, &election->own) ? vote : &election->own,
+        take_over(election, is_better && may_copy(election, place, mono_ms) ? vote : &election->own,
                   mono_ms, outputs);
-    } else if (is_better && !is_outdated(election, vote)) {
+    } else if (is_better && may_copy(election, place, mono_ms) &&
+               !is_left_out(election, vote, mono_ms)) {
         take_over(election, vote, mono_ms, outputs);
     }
     if (election->is_decided)
         return;
     election->votes[place] = (ballot_t){true, ZK_SERVER_LOOKING, 0, *vote};
-    if (is_outdated(election, &election->proposal))
+    if (is_left_out(election, &election->proposal, mono_ms))
         vote_again(election, mono_ms, outputs);
     if (election->is_decided)
         return;
@@ -377,8 +399,8 @@ bool zk_election_receive(zk_election_t *election, int64_t sid, zk_str_t bytes, i
                 bytes.length, sid);
         return false;
     }
-    zk_foreign_lists_note(&election->foreign, election->voters->servers, sid,
-                          notification.config_text, mono_ms);
+    zk_foreign_lists_note(&election->foreign, election->voters->servers, sid, &notification,
+                          mono_ms);
     if (place >= 0)
         election->is_absent[place] = false;
     if (place < 0) {
@@ -405,6 +427,10 @@ bool zk_election_receive(zk_election_t *election, int64_t sid, zk_str_t bytes, i
             !election->options->is_observer && has_our_vote(election, sid))
             tell(election, sid, &election->proposal, outputs);
         hear(election, sid, &notification, mono_ms, outputs);
+        /* A vote for a server of another list is not counted, but tells of that list. */
+        if (!election->is_decided && zk_election_has_other_list(election, sid, mono_ms) &&
+            is_left_out(election, &election->proposal, mono_ms))
+            vote_again(election, mono_ms, outputs);
         return false;
     }
     if (notification.state != ZK_SERVER_LOOKING || election->options->is_observer)
@@ -417,23 +443,41 @@ void zk_election_refused(zk_election_t *election, int64_t sid, int64_t mono_ms)
 {
     int32_t place = zk_voters_place(election->voters, sid);
 
-    if (place < 0 || election->state != ZK_SERVER_LOOKING)
+    if (election->state != ZK_SERVER_LOOKING)
         return;
-    election->is_absent[place] = true;
+    zk_foreign_lists_ended(&election->foreign, sid, mono_ms);
+    if (place >= 0)
+        election->is_absent[place] = true;
     if (election->settle_mono_ms != 0)
         zk_election_settle(election, mono_ms);
 }
 
-/* Voters inform each other when an election has ended; a server without a vote has to ask. */
-static int64_t longest_wait_ms(const zk_election_t *election)
+/* Voters with the same list inform each other when an election has ended, and when they start; all others have to
+ * ask. */
+static int64_t longest_wait_ms(const zk_election_t *election, int64_t mono_ms)
 {
     const zk_zab_options_t *options = election->options;
-    int64_t asking_ms = OBSERVER_ASKS * (int64_t)options->notification_min_ms;
+    int64_t asking_ms = ASKING_PAUSES * (int64_t)options->notification_min_ms;
+    bool asks = !zk_election_has_vote(election) || own_place(election) < 0 ||
+                zk_election_lists_may_differ(election, mono_ms);
 
-    return (!zk_election_has_vote(election) || own_place(election) < 0) &&
-                   asking_ms < options->notification_max_ms
-               ? asking_ms
-               : options->notification_max_ms;
+    return asks && asking_ms < options->notification_max_ms ? asking_ms
+                                                            : options->notification_max_ms;
+}
+
+/* Send our vote to the servers with another list that have no vote in ours.  They may hold this election back, and
+ * would not report that they have found a leader, or have ended. */
+static void ask_unlisted(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t *outputs)
+{
+    int32_t i;
+
+    for (i = 0; i < election->foreign.count && !ZK_MUTATION(unlisted_server_not_asked); i++) {
+        int64_t sid = election->foreign.items[i].sid;
+
+        if (zk_voters_place(election->voters, sid) < 0 && has_our_vote(election, sid) &&
+            zk_election_has_other_list(election, sid, mono_ms))
+            tell(election, sid, &election->proposal, outputs);
+    }
 }
 
 /* Log which votes are missing and why; a server without a vote does so once in an election. */
@@ -469,13 +513,20 @@ void zk_election_tick(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t
     if (mono_ms < election->resend_mono_ms)
         return;
     election->resend_wait_ms *= 2;
-    if (election->resend_wait_ms > longest_wait_ms(election))
-        election->resend_wait_ms = longest_wait_ms(election);
+    if (election->resend_wait_ms > longest_wait_ms(election, mono_ms))
+        election->resend_wait_ms = longest_wait_ms(election, mono_ms);
     election->resend_mono_ms = mono_ms + election->resend_wait_ms;
     zk_info("Notification time out: %" PRId64 " ms", election->resend_wait_ms);
     if (election->resend_wait_ms >= WARN_WAIT_MS)
         log_lacking(election);
+    ask_unlisted(election, mono_ms, outputs);
     broadcast(election, mono_ms, outputs);
+}
+
+void zk_election_call(zk_election_t *election, int64_t sid, zk_zab_outputs_t *outputs)
+{
+    if (zk_election_is_reconfigured(election) && !ZK_MUTATION(sleepers_not_called))
+        tell(election, sid, &election->current, outputs);
 }
 
 bool zk_election_is_decided(const zk_election_t *election, zk_vote_t *vote)

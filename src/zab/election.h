@@ -92,6 +92,10 @@ void zk_election_refused(zk_election_t *election, int64_t sid, int64_t mono_ms);
 /* Resend votes, and decide when no better vote has come for a moment. */
 void zk_election_tick(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t *outputs);
 
+/* This server leads, and member SID does not follow it: send it our vote and list, if it may have slept through a
+ * reconfiguration. */
+void zk_election_call(zk_election_t *election, int64_t sid, zk_zab_outputs_t *outputs);
+
 /* Is there a decision?  From then on the state is no longer LOOKING, and *VOTE is the current
  * vote. */
 bool zk_election_is_decided(const zk_election_t *election, zk_vote_t *vote);

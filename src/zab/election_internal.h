@@ -1,4 +1,4 @@
-/* election_internal.h -- the state of an election, shared by election.c and election_votes.c. */
+/* election_internal.h -- the state of an election, shared by election.c, election_votes.c and election_lists.c. */
 #ifndef ZK_ZAB_ELECTION_INTERNAL_H
 #define ZK_ZAB_ELECTION_INTERNAL_H
 
@@ -64,5 +64,24 @@ void zk_election_count_own(zk_election_t *election, int64_t mono_ms);
 /* The server at PLACE follows or leads: is there a leader to join? */
 void zk_election_join(zk_election_t *election, int32_t place, const zk_notification_t *notification,
                       int64_t mono_ms);
+
+/* ---- election_lists.c ---- */
+
+/* Must the quorum AGREES, which has our vote, wait because another server uses another list?  Logs it once in an
+ * election. */
+bool zk_election_is_held_back(zk_election_t *election, const bool *agrees, int64_t mono_ms);
+
+/* Should CANDIDATE be left out, because a voter with another list cannot vote for it, and the voters of both lists can
+ * elect one of themselves? */
+bool zk_election_passes_over(const zk_election_t *election, int64_t candidate, int64_t mono_ms);
+
+/* Does server SID use a list with other voters, which it will not replace by ours? */
+bool zk_election_has_other_list(const zk_election_t *election, int64_t sid, int64_t mono_ms);
+
+/* Is our list the result of a reconfiguration?  A member that slept through it may know none of the others. */
+bool zk_election_is_reconfigured(const zk_election_t *election);
+
+/* Is there such a server, or such a list?  Then not all who matter to this election write to us by themselves. */
+bool zk_election_lists_may_differ(const zk_election_t *election, int64_t mono_ms);
 
 #endif

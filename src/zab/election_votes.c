@@ -3,10 +3,9 @@
  * election.c has the overview and the invariants. */
 #include "zab/election_internal.h"
 
-#include <inttypes.h>
 #include <string.h>
 
-#include "base/log.h"
+#include "base/mutation.h"
 
 enum { FINALIZE_WAIT_MS = 200 };
 
@@ -102,7 +101,6 @@ static bool is_carried(const zk_election_t *election, const ballot_t *sought, bo
 void zk_election_settle(zk_election_t *election, int64_t mono_ms)
 {
     const ballot_t sought = {true, ZK_SERVER_LOOKING, 0, election->proposal};
-    const zk_foreign_list_t *split;
     bool agrees[ZK_VOTERS_MAX] = {false};
 
     if (election->options->is_observer || !is_carried(election, &sought, agrees)) {
@@ -113,21 +111,8 @@ void zk_election_settle(zk_election_t *election, int64_t mono_ms)
         election->settle_mono_ms = mono_ms + FINALIZE_WAIT_MS;
     if (mono_ms < election->settle_mono_ms && !all_agree(election, agrees))
         return;
-    split =
-        zk_foreign_lists_find_split(&election->foreign, election->voters, agrees,
-                                    mono_ms - 2 * (int64_t)election->options->notification_max_ms);
-    if (split == NULL) {
+    if (!zk_election_is_held_back(election, agrees, mono_ms))
         decide(election, &election->proposal, agrees, mono_ms);
-        return;
-    }
-    if (!election->held_back_said)
-        zk_error(
-            "no leader is elected: server %" PRId64
-            " goes by a server list under which the servers "
-            "that do not vote with this one could elect a second leader.  Bring the lists of all "
-            "servers in line.  Its list: %.*s",
-            split->sid, split->text.length, split->text.data);
-    election->held_back_said = true;
 }
 
 void zk_election_count_own(zk_election_t *election, int64_t mono_ms)
@@ -178,6 +163,26 @@ static bool is_sole_leader(const zk_election_t *election, int32_t place, const b
            said->state == ZK_SERVER_LEADING && election->voters->sids[place] == said->vote.leader;
 }
 
+/* Does a leader with another list have a quorum of ours once this server, a voter of both, follows it?  Its other
+ * followers may be in its own list only, and then no voter of ours can confirm it. */
+static bool completes_quorum(const zk_election_t *election, const ballot_t *said, bool *agrees,
+                             int64_t mono_ms)
+{
+    const zk_server_list_t *other =
+        zk_foreign_lists_of(&election->foreign, election->voters->servers, said->vote.leader);
+
+    if (!zk_election_has_vote(election) || own_place(election) < 0 ||
+        !zk_election_has_other_list(election, said->vote.leader, mono_ms) ||
+        zk_quorum_place(other, election->options->self) < 0 ||
+        !leader_says_so(election, election->settled, said) ||
+        ZK_MUTATION(leader_of_other_list_not_joined))
+        return false;
+    find_votes(election, election->settled, said, agrees);
+    agrees[own_place(election)] = true;
+    return zk_voters_reached(election->voters, agrees) &&
+           !zk_voters_could_split(election->voters, agrees, other);
+}
+
 void zk_election_join(zk_election_t *election, int32_t place, const zk_notification_t *notification,
                       int64_t mono_ms)
 {
@@ -188,7 +193,9 @@ void zk_election_join(zk_election_t *election, int32_t place, const zk_notificat
         election->votes[place] = said;
         election->votes[place].version = 0;
         if (find_followers(election, election->votes, &said, agrees) &&
-            leader_says_so(election, election->votes, &said)) {
+            leader_says_so(election, election->votes, &said) &&
+            (ZK_MUTATION(joins_although_held_back) ||
+             !zk_election_is_held_back(election, agrees, mono_ms))) {
             decide(election, &said.vote, agrees, mono_ms);
             return;
         }
@@ -196,7 +203,8 @@ void zk_election_join(zk_election_t *election, int32_t place, const zk_notificat
     election->settled[place] = said;
     if ((find_followers(election, election->settled, &said, agrees) &&
          leader_says_so(election, election->settled, &said)) ||
-        is_called(election, &said, agrees) || is_sole_leader(election, place, &said)) {
+        is_called(election, &said, agrees) || is_sole_leader(election, place, &said) ||
+        completes_quorum(election, &said, agrees, mono_ms)) {
         election->round = said.vote.round;
         decide(election, &said.vote, agrees, mono_ms);
     }

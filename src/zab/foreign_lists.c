@@ -47,14 +47,7 @@ static void parse(zk_foreign_list_t *list, const zk_server_list_t *ours)
             list->text.data);
 }
 
-/* Does the list of FOREIGN name the same voters under the same rule as OURS?  False if it does not
- * parse. */
-static bool has_voters_of(const zk_foreign_list_t *foreign, const zk_server_list_t *ours)
-{
-    return foreign->servers != NULL && zk_quorum_is_same(foreign->servers, ours);
-}
-
-static zk_foreign_list_t *find(const zk_foreign_lists_t *lists, int64_t sid)
+zk_foreign_list_t *zk_foreign_lists_find(const zk_foreign_lists_t *lists, int64_t sid)
 {
     int32_t i;
 
@@ -80,9 +73,10 @@ static zk_foreign_list_t *add(zk_foreign_lists_t *lists, int64_t sid)
 }
 
 void zk_foreign_lists_note(zk_foreign_lists_t *lists, const zk_server_list_t *ours, int64_t sid,
-                           zk_str_t text, int64_t mono_ms)
+                           const zk_notification_t *notification, int64_t mono_ms)
 {
-    zk_foreign_list_t *list = find(lists, sid);
+    zk_str_t text = notification->config_text;
+    zk_foreign_list_t *list = zk_foreign_lists_find(lists, sid);
     char *copy;
 
     if (zk_str_is_null(text) || zk_str_equal(text, ours->text)) {
@@ -95,6 +89,9 @@ void zk_foreign_lists_note(zk_foreign_lists_t *lists, const zk_server_list_t *ou
     if (list == NULL)
         return;
     list->heard_mono_ms = mono_ms;
+    list->ended_mono_ms = 0;
+    list->state = notification->state;
+    list->vote = notification->vote;
     if (zk_str_equal(list->text, text))
         return;
     copy = zk_malloc(zk_str_size(text) + 1);
@@ -104,38 +101,27 @@ void zk_foreign_lists_note(zk_foreign_lists_t *lists, const zk_server_list_t *ou
     parse(list, ours);
 }
 
+void zk_foreign_lists_ended(zk_foreign_lists_t *lists, int64_t sid, int64_t mono_ms)
+{
+    zk_foreign_list_t *list = zk_foreign_lists_find(lists, sid);
+
+    if (list != NULL && list->ended_mono_ms == 0)
+        list->ended_mono_ms = mono_ms;
+}
+
 bool zk_foreign_lists_has_our_voters(const zk_foreign_lists_t *lists, const zk_server_list_t *ours,
                                      int64_t sid)
 {
-    const zk_foreign_list_t *list = find(lists, sid);
+    const zk_foreign_list_t *list = zk_foreign_lists_find(lists, sid);
 
-    return list != NULL && list->heard_mono_ms != 0 && has_voters_of(list, ours);
+    return list != NULL && list->heard_mono_ms != 0 && list->servers != NULL &&
+           zk_quorum_is_same(list->servers, ours);
 }
 
 const zk_server_list_t *zk_foreign_lists_of(const zk_foreign_lists_t *lists,
                                             const zk_server_list_t *ours, int64_t sid)
 {
-    const zk_foreign_list_t *list = find(lists, sid);
+    const zk_foreign_list_t *list = zk_foreign_lists_find(lists, sid);
 
     return list == NULL || list->heard_mono_ms == 0 ? ours : list->servers;
-}
-
-const zk_foreign_list_t *zk_foreign_lists_find_split(const zk_foreign_lists_t *lists,
-                                                     const zk_voters_t *voters, const bool *taken,
-                                                     int64_t since_mono_ms)
-{
-    int32_t i;
-
-    for (i = 0; i < lists->count; i++) {
-        const zk_foreign_list_t *list = &lists->items[i];
-        int32_t place = zk_voters_place(voters, list->sid);
-
-        if (list->heard_mono_ms == 0 || list->heard_mono_ms < since_mono_ms ||
-            (place >= 0 && taken[place]))
-            continue;
-        if (list->servers != NULL && !has_voters_of(list, voters->servers) &&
-            zk_voters_could_split(voters, taken, list->servers))
-            return list;
-    }
-    return NULL;
 }

@@ -128,7 +128,7 @@ void zk_leader_reset(zk_zab_t *zab)
         .peers = peers, .capacity = capacity, .confirm_asked = asked, .confirmed = asked};
     for (i = 0; i < zab->voters.count; i++)
         lead->acked[i] = INT64_MIN;
-    lead->began_ms = lead->phase_ms = zab->now_ms;
+    lead->began_ms = lead->phase_ms = lead->called_ms = zab->now_ms;
     lead->next_tick_ms = zab->now_ms + zab->options.tick_ms;
     lead->next_ping_ms = zab->now_ms + zab->options.tick_ms / 2;
 }
@@ -559,6 +559,7 @@ void zk_leader_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         return;
     }
     zk_leader_tend(zab, outputs);
+    zk_reconfig_call_absent(zab, outputs);
 }
 
 void zk_leader_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)

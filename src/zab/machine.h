@@ -90,6 +90,7 @@ typedef struct zk_leader {
     int64_t
         replaced_ms; /* when a change of the server list ended its leadership: it commits nothing
                       * more; 0: it leads */
+    int64_t called_ms; /* when the members that do not follow were last sent the list */
     zk_peer_t **peers;
     size_t count, capacity;
     int64_t tick, next_tick_ms, next_ping_ms;
@@ -281,6 +282,9 @@ void zk_reconfig_lead(zk_zab_t *zab, int64_t designated, zk_zab_outputs_t *outpu
 /* Such a leader leaves its role as soon as its learners have left, which shows that they got the
  * commit, or after a tick. */
 void zk_reconfig_hand_over(zk_zab_t *zab);
+/* Send the list to the members that do not follow, once in syncLimit: one that has slept through changes may know none
+ * of the servers that run. */
+void zk_reconfig_call_absent(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 
 /* TEXT came with our leader's NEWLEADER; may be null.  False: end the role. */
 bool zk_reconfig_new_leader(zk_zab_t *zab, zk_str_t text, zk_zab_outputs_t *outputs);

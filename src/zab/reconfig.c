@@ -13,6 +13,9 @@
  * one list while the other has committed.  A server without the txn has not acked it, so a quorum of
  * the list in force decides alone whether it was committed.
  *
+ * A member may sleep through any number of changes.  It takes the newest list from a server that it does not know, too,
+ * and since it may know none of those that run, their leader calls it [call_absent].
+ *
  * The version of a list is the zxid of the txn that made it; the first leader of an ensemble gives a
  * list without one the zxid at which its epoch begins.
  *
@@ -262,7 +265,7 @@ static bool may_go_on(const zk_zab_t *zab)
     const zk_member_t *after = zk_server_list_find(next, zab->options.self);
 
     return after != NULL && zk_quorum_weight(next, zab->options.self) > 0 &&
-           (before == NULL || zk_member_has_same_addresses(before, after));
+           (before == NULL || !zk_member_has_moved(before, after));
 }
 
 /* The voter of the next list with the most acked proposals. */
@@ -318,6 +321,33 @@ void zk_reconfig_hand_over(zk_zab_t *zab)
         zab->leaves = true;
 }
 
+static bool is_learner(const zk_zab_t *zab, int64_t sid)
+{
+    size_t i;
+
+    for (i = 0; i < zab->lead.count; i++)
+        if (zab->lead.peers[i]->sid == sid && !zab->lead.peers[i]->is_gone)
+            return true;
+    return false;
+}
+
+void zk_reconfig_call_absent(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    const zk_server_list_t *servers = zab->voters.servers;
+    int32_t i;
+
+    if (zab->now_ms - zab->lead.called_ms < zk_machine_ms(zab, zab->options.sync_limit))
+        return;
+    zab->lead.called_ms = zab->now_ms;
+    for (i = 0; i < servers->count; i++) {
+        const zk_member_t *member = &servers->members[i];
+
+        if (member->sid != zab->options.self && zk_member_is_reached(member) &&
+            !is_learner(zab, member->sid))
+            zk_election_call(zab->election, member->sid, outputs);
+    }
+}
+
 /* ---- the learner's side ---- */
 
 bool zk_reconfig_new_leader(zk_zab_t *zab, zk_str_t text, zk_zab_outputs_t *outputs)
@@ -363,7 +393,7 @@ static bool keeps_leader(const zk_zab_t *zab)
     const zk_member_t *after = zk_server_list_find(zab->announced, zab->leader_sid);
 
     return after != NULL && !after->is_observer &&
-           (before == NULL || zk_member_has_same_addresses(before, after));
+           (before == NULL || !zk_member_has_moved(before, after));
 }
 
 void zk_reconfig_up_to_date(zk_zab_t *zab, zk_zab_outputs_t *outputs)
@@ -398,11 +428,34 @@ void zk_reconfig_follow(zk_zab_t *zab, int64_t zxid, zk_str_t designated, zk_zab
 
 /* ---- without a leader ---- */
 
-/* Is SID in one of our lists?  Others may name any list. */
+/* Is SID in one of our lists? */
 static bool is_known(const zk_zab_t *zab, int64_t sid)
 {
     return zk_server_list_find(zab->voters.servers, sid) != NULL ||
            (zab->voters.next != NULL && zk_server_list_find(zab->voters.next, sid) != NULL);
+}
+
+/* Has SID, which is in none of our lists, joined while this server was away?  Then its LIST is newer, and names both.
+ * Any other list of a stranger may be that of another ensemble. */
+static bool has_joined(const zk_zab_t *zab, int64_t sid, const zk_server_list_t *list)
+{
+    return !zab->options.strict_members && !ZK_MUTATION(new_members_not_believed) &&
+           is_newer(list, zab->voters.servers) && zk_server_list_find(list, sid) != NULL &&
+           zk_server_list_find(list, zab->options.self) != NULL;
+}
+
+/* Replace the wildcard addresses in our list by the hosts that OTHER has for these servers, so that they do not get
+ * into the list of the ensemble when this server leads. */
+static void learn_hosts(zk_zab_t *zab, const zk_server_list_t *other, zk_zab_outputs_t *outputs)
+{
+    zk_server_list_t *named = zk_server_list_with_hosts(zab->voters.servers, other, NULL);
+    bool next_counts = zab->voters.next_counts;
+
+    if (named != zab->voters.servers) {
+        replace(zab, named, zab->voters.next, outputs);
+        zab->voters.next_counts = next_counts;
+    }
+    zk_server_list_release(named);
 }
 
 /* Make the proposed list of TEXT known, so that votes for its voters count, and they can be followed.
@@ -425,28 +478,43 @@ static bool receive_next(zk_zab_t *zab, zk_str_t text, zk_zab_outputs_t *outputs
     return zab->options.is_observer && !zk_reconfig_observes(zab);
 }
 
+/* LIST is in force on another server.  Returns whether it replaces ours. */
+static bool receive_list(zk_zab_t *zab, zk_server_list_t *list, zk_zab_outputs_t *outputs)
+{
+    const zk_server_list_t *next = zab->voters.next;
+
+    if (!is_newer(list, zab->voters.servers)) {
+        if (list->version == zab->voters.servers->version)
+            learn_hosts(zab, list, outputs);
+        return false;
+    }
+    if (list->voters_count == 0 ||
+        (next != NULL && is_newer(next, list) && !zk_voters_fit(list, next)))
+        return false;
+    activate(zab, list, outputs);
+    return true;
+}
+
 bool zk_reconfig_receive(zk_zab_t *zab, int64_t sid, zk_str_t notification,
                          zk_zab_outputs_t *outputs)
 {
     zk_notification_t received;
     zk_server_list_t *list = NULL;
     zk_note_t note;
-    bool is_taken, gets_vote;
+    bool begins_again = false;
 
-    if (!zab->options.reconfig_enabled || !is_known(zab, sid) ||
-        !zk_notification_decode(&received, notification) || zk_str_is_null(received.config_text))
+    if (!zab->options.reconfig_enabled || !zk_notification_decode(&received, notification) ||
+        zk_str_is_null(received.config_text))
         return false;
-    gets_vote = receive_next(zab, received.next_text, outputs);
-    if (zk_str_equal(received.config_text, zab->voters.servers->text) ||
+    if (!zk_str_equal(received.config_text, zab->voters.servers->text) &&
         zk_server_list_parse(&list, received.config_text, true, &note) != APR_SUCCESS)
-        return gets_vote;
-    is_taken = list->voters_count > 0 && is_newer(list, zab->voters.servers) &&
-               (zab->voters.next == NULL || !is_newer(zab->voters.next, list) ||
-                zk_voters_fit(list, zab->voters.next));
-    if (is_taken)
-        activate(zab, list, outputs);
+        list = NULL;
+    if (is_known(zab, sid) || (list != NULL && has_joined(zab, sid, list))) {
+        begins_again = list != NULL && receive_list(zab, list, outputs);
+        begins_again |= receive_next(zab, received.next_text, outputs);
+    }
     zk_server_list_release(list);
-    return is_taken || gets_vote;
+    return begins_again;
 }
 
 /* ---- queries ---- */

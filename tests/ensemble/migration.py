@@ -10,6 +10,7 @@ literal-order  follows the order of the tutorial, which changes several servers 
 split          runs three servers with the list of three and three with that of six, and restarts the leader
                with the longer list: Java elects two leaders that both commit. Paddock must never have two; it
                elects none, and logs why, until the lists are equal
+replace        replaces server 3 by server 4 in one step: there is a leader while both lists are in use
 """
 
 import argparse
@@ -208,11 +209,32 @@ def split(kind):
         finish(ensemble, loaded, sessions_kept=False)
 
 
+# ---- one server for another --------------------------------------------------------------------
+
+def replace(kind):
+    if servers.is_java(kind):
+        return                                  # it may elect 4, which server 2 cannot follow
+    with three_of_six(kind, 30.0) as (ensemble, loaded):
+        ensemble[3].stop()
+        ensemble.settle()
+        restart(ensemble, ensemble[1], (1, 2, 4))
+        ensemble[4].members = {1, 2, 4}
+        ensemble[4].launch()
+        ensemble.settle()
+        loaded.await_progress()
+        loaded.stop()                           # with equal data the highest id is the best candidate
+        restart(ensemble, ensemble[2], (1, 2, 3))
+        ensemble.settle()
+        restart(ensemble, ensemble[2], (1, 2, 4))
+        ensemble.settle()
+        finish(ensemble, loaded, sessions_kept=False)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split('\n')[0])
     parser.add_argument('--server', default=servers.default_server())
     parser.add_argument('--java', action='store_true', help='the Java server instead of ours')
-    everything = {'safe-chain': safe_chain, 'literal-order': literal_order, 'split': split}
+    everything = {'safe-chain': safe_chain, 'literal-order': literal_order, 'split': split, 'replace': replace}
     return members.play(parser, lambda args: {
         name: (lambda f=f: f('java' if args.java else os.path.abspath(args.server)))
         for name, f in everything.items()})

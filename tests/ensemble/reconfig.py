@@ -11,6 +11,7 @@ other kind of server.
 
 import os
 import random
+import subprocess
 import threading
 import time
 
@@ -308,10 +309,63 @@ def grow_and_shrink(first, second, third):
             ensemble.members.pop(sid).close()
 
 
+def sleep_through_changes(ours):
+    """Server 3 is down while 4 and 5 replace 1 and 2, and returns twice with its old files: to a leader that it does
+    not know, and to a server that has no majority without it."""
+    with Ensemble({1: ours, 2: ours, 3: ours}) as ensemble:
+        ensemble.start()
+        ensemble.await_list()
+        ensemble[3].stop()
+        ensemble.settle()
+        with open(ensemble[3].home + '/zoo.cfg') as f:
+            old_files = f.read()
+        for sid in 4, 5:
+            ensemble.join(sid, ours)
+        ensemble.change(joining=(4, 5), leaving=(1, 2))
+        for sid in 1, 2:
+            ensemble.members.pop(sid).close()
+        ensemble[3].launch()
+        ensemble.await_list()
+        for sid in 3, 5:
+            ensemble[sid].stop()
+        with open(ensemble[3].home + '/zoo.cfg', 'w') as f:
+            f.write(old_files)
+        ensemble[3].launch()
+        ensemble.await_list()
+
+
+def keep_hosts_and_explain_mistakes(ours):
+    """A wildcard address in a new list does not replace the host in a server's files; zkcli says what is wrong with a
+    list that is refused."""
+    with Ensemble({1: ours, 2: ours, 3: ours}) as ensemble:
+        ensemble.start()
+        ensemble[3].stop()
+        ensemble.settle()
+        named = 'server.3=' + ensemble[3].line()
+        reply = ask(ensemble.leader().port, w.reconfig(named.replace('127.0.0.1', '0.0.0.0', 1), None))
+        with open(ensemble.leader().home + '/zoo.cfg') as f:
+            dynamic = next(line.split('=', 1)[1].strip() for line in f if line.startswith('dynamicConfigFile'))
+        with open(dynamic) as f:
+            if reply.err != 0 or named not in f.read():
+                raise members.Failed('%s is not in %s; the answer was %d' % (named, dynamic, reply.err))
+        path = ensemble.home + '/servers.txt'
+        with open(path, 'w') as f:
+            f.write('# the list\n%s\nserver.2=127.0.0.1:1:2:voter;3\n' % named)
+        said = subprocess.run(
+            [os.path.join(os.path.dirname(ours), 'zkcli'), '-server', ensemble[1].address], text=True, timeout=SECONDS,
+            input='addauth digest super:secret\nreconfig -file %s\nreconfig -add 4=127.0.0.1:1:2\n' % path,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+        for cause in path + ', line 3: Unrecognised peertype: voter', 'each server should have 3 ports':
+            if cause not in said:
+                raise members.Failed('zkcli does not say %r, but:\n%s' % (cause, said))
+
+
 def scenarios(ours, java):
     return {'short': lambda: run({1: ours, 2: ours, 3: java}, ours, java, SHORT),
             'grow-from-ours': lambda: grow_and_shrink(ours, java, ours),
             'grow-from-java': lambda: grow_and_shrink(java, ours, java),
+            'sleeper': lambda: sleep_through_changes(ours),
+            'mistakes': lambda: keep_hosts_and_explain_mistakes(ours),
             'killed-leaders': lambda: kill_leaders({1: ours, 2: java, 3: ours, 4: ours, 5: java}),
             'ours-leads': lambda: run({1: ours, 2: java, 3: ours}, ours, java),
             'java-leads': lambda: run({1: ours, 2: java, 3: java}, ours, java),

@@ -5,7 +5,10 @@
  * or the one server that joins or leaves.  Some servers are in no list at first, and join on request.
  *
  * A fault "during a change" waits for the next proposal of a list that no server had before, and
- * begins a moment after it, as a fault of another kind. */
+ * begins a moment after it, as a fault of another kind.
+ *
+ * A server that sleeps is off until several lists are committed, so that it returns with an old one, as a member or
+ * after it was removed.  Meanwhile whole lists tend to replace the servers that it knows. */
 #include "sim/sim.h"
 
 #include <stdio.h>
@@ -43,6 +46,17 @@ static void add_groups(char *text, size_t *used, uint32_t voters)
                                       i % 3 == 2 ? 0 : 1 + i % 2);
 }
 
+/* The list in the files of a sleeping server other than INDEX; NULL: none sleeps. */
+static const zk_server_list_t *list_of_sleeper(const sim_t *sim, int index)
+{
+    int i;
+
+    for (i = 0; i < sim->servers_count; i++)
+        if (i != index && !sim->servers[i].up && sim->servers[i].sleeps > 0)
+            return sim->servers[i].servers != NULL ? sim->servers[i].servers : sim->configured;
+    return NULL;
+}
+
 /* Most servers have a vote, some observe, and some are missing. */
 static void draw_list(sim_t *sim, char text[SIM_LIST_BYTES])
 {
@@ -54,8 +68,10 @@ static void draw_list(sim_t *sim, char text[SIM_LIST_BYTES])
 
     for (i = 0; i < sim->servers_count; i++) {
         int drawn = i == sure ? 0 : (int)zk_random_below(random, 100);
+        const zk_server_list_t *old = list_of_sleeper(sim, i);
 
-        if (drawn >= 85)
+        if (drawn >= 85 ||
+            (i != sure && old != NULL && zk_server_list_find(old, i + 1) != NULL && drawn % 3 != 0))
             continue;
         if (used > 0)
             text[used++] = ',';
@@ -120,6 +136,40 @@ void sim_changes_new_machine(sim_t *sim, sim_server_t *server, uint64_t choice)
 {
     if (sim->config.changes_servers && choice % 2 == 0)
         sim_changes_join(sim, server, choice % 4 == 0);
+}
+
+/* ---- servers that sleep ---- */
+
+void sim_changes_sleep(sim_t *sim, sim_server_t *server, const sim_fault_t *fault)
+{
+    if (!server->up || list_of_sleeper(sim, server->index) != NULL)
+        return;
+    /* It also returns if the list does not change, perhaps for want of its vote. */
+    sim_server_crash(sim, server, fault->b % 2 == 0, sim->config.chaos_us / 2);
+    server->sleeps = 2 + (int)(fault->b / 2 % 8);
+}
+
+static void wake(sim_t *sim, void *object, uint64_t life, uint64_t b)
+{
+    sim_server_t *server = object;
+
+    (void)b;
+    if (!server->up && server->life == life && sim->now_us < sim->config.chaos_us)
+        sim_server_start(sim, server);
+}
+
+void sim_changes_committed(sim_t *sim)
+{
+    int i;
+
+    for (i = 0; i < sim->servers_count; i++) {
+        sim_server_t *server = &sim->servers[i];
+
+        if (server->up)
+            server->sleeps = 0;
+        else if (server->sleeps > 0 && --server->sleeps == 0)
+            sim_at(sim, sim->now_us + sim_delay(sim), wake, server, server->life, 0);
+    }
 }
 
 /* ---- faults during a change ---- */

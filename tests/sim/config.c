@@ -54,6 +54,8 @@ static void draw_changes(sim_config_t *config, zk_random_t *random)
     config->single_changes_percent = PICK(random, 0, 50, 90);
     config->fault_weights[SIM_FAULT_IN_CHANGE] = PICK(random, 0, 3, 8, 20);
     config->fault_weights[SIM_FAULT_LISTS_APART] = PICK(random, 0, 1, 3);
+    config->fault_weights[SIM_FAULT_SLEEP] = PICK(random, 0, 3, 8, 20);
+    config->refuses = sim_percent(random, 50);
     config->calm_us *= 2;
 }
 

@@ -64,6 +64,7 @@ void sim_ensemble_reconfigured(sim_t *sim, const sim_server_t *server, zk_str_t 
     sim->stats.lists++;
     sim->changed_us = sim->now_us;
     sim_check_durable(sim, server, zxid);
+    sim_changes_committed(sim);
 }
 
 void sim_ensemble_options(sim_t *sim, sim_server_t *server, zk_replica_options_t *options)

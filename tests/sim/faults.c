@@ -35,6 +35,7 @@ const char *const sim_fault_names[SIM_FAULT_KINDS] = {"crash",
                                                       "rolling restart",
                                                       "during a change",
                                                       "old and new list apart",
+                                                      "sleep through changes",
                                                       "hung disk",
                                                       "old backup",
                                                       "restore of all"};
@@ -335,6 +336,9 @@ static void hit(sim_t *sim, void *object, uint64_t number, uint64_t b)
     }
     case SIM_FAULT_IN_CHANGE:
         sim_changes_await(sim, fault);
+        break;
+    case SIM_FAULT_SLEEP:
+        sim_changes_sleep(sim, server, fault);
         break;
     case SIM_FAULT_LISTS_APART:
         split_for(sim, sim_changes_sides(sim, fault->b & places), 0, fault->lasts_us);

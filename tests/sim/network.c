@@ -228,6 +228,14 @@ void sim_block(sim_t *sim, int from, int to, bool on)
 
 /* ---- election frames ---- */
 
+static void refusal_arrives(sim_t *sim, void *object, uint64_t life, uint64_t sid)
+{
+    zk_event_t event = {.type = ZK_EVENT_PEER_REFUSED, .sid = (int64_t)sid};
+
+    if (!sim_server_is_not_now(sim, object, life, refusal_arrives, sid))
+        sim_server_step(sim, object, &event);
+}
+
 static void vote_arrives(sim_t *sim, void *object, uint64_t from, uint64_t to)
 {
     zk_blob_t *bytes = object;
@@ -245,6 +253,9 @@ static void vote_arrives(sim_t *sim, void *object, uint64_t from, uint64_t to)
     }
     if (server->up)
         sim_server_notified(sim, server, (int)from, bytes);
+    else if (sim->config.refuses && !server->is_off && !sim_is_blocked(sim, (int)to, (int)from))
+        sim_at(sim, sim->now_us + sim_delay(sim), refusal_arrives, &sim->servers[from],
+               sim->servers[from].life, to + 1);
     zk_blob_release(bytes);
 }
 

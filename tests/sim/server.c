@@ -69,6 +69,7 @@ void sim_server_crash(sim_t *sim, sim_server_t *server, bool power, int64_t last
     sim_trace(sim, "server %" PRId64 " %s", server->sid, power ? "loses power" : "ends");
     sim->stats.crashes++;
     server->up = false;
+    server->is_off = power;
     server->crash_in = -1;
     server->paused_until_us = 0;
     server->was_serving = false;

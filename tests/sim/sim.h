@@ -48,6 +48,7 @@ typedef struct sim_config {
     int voters, observers;
     bool is_hierarchical;
     bool changes_servers;       /* clients ask for reconfigurations */
+    bool refuses;               /* a machine whose server has ended refuses votes */
     int joiners;                /* servers that are in no list at first */
     int change_percent;         /* of the requests */
     bool follows;               /* clients also follow the changes of the tree */
@@ -110,6 +111,7 @@ typedef enum sim_fault_kind {
     /* only with config.changes_servers */
     SIM_FAULT_IN_CHANGE,   /* one of the others, as soon as a server list is proposed */
     SIM_FAULT_LISTS_APART, /* voters that only the old list has, and those only in the new one */
+    SIM_FAULT_SLEEP,       /* a server is off while the list changes several times */
     /* only in ensembles */
     SIM_FAULT_HUNG_DISK,   /* of any server, or of the leader: operations do not return */
     SIM_FAULT_RESTORE_ONE, /* a member gets an old backup */
@@ -337,6 +339,8 @@ struct sim_server {
     bool is_observer;                         /* by the first list */
     zk_server_list_t *servers, *next_servers; /* in its files; NULL: as configured, and none */
     bool up;
+    bool is_off;   /* not up, and its machine has no power */
+    int sleeps;    /* not up until so many more lists are committed */
     uint64_t life; /* one more per start; jobs of an old life do nothing */
     zk_replica_t *replica;
     zk_actions_t actions;
@@ -718,6 +722,10 @@ void sim_changes_join(sim_t *sim, sim_server_t *server, bool as_observer);
 void sim_changes_new_machine(sim_t *sim, sim_server_t *server, uint64_t choice);
 /* FAULT begins with the next proposal of a list, unless another one waits already. */
 void sim_changes_await(sim_t *sim, sim_fault_t *fault);
+/* SERVER is off until some more lists are committed. */
+void sim_changes_sleep(sim_t *sim, sim_server_t *server, const sim_fault_t *fault);
+/* Another list is committed. */
+void sim_changes_committed(sim_t *sim);
 /* SERVER has written its lists to its files. */
 void sim_changes_proposed(sim_t *sim, const sim_server_t *server);
 /* The places of one side when the lists are cut apart: CHOICE decides about places that are in both

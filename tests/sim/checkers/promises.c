@@ -112,7 +112,10 @@ void sim_check_vote(sim_t *sim, sim_server_t *server, const uint8_t *bytes, size
 
 void sim_check_durable(sim_t *sim, const sim_server_t *server, int64_t zxid)
 {
-    const zk_server_list_t *list = sim->servers_list;
+    /* Without reconfigurations a server goes by its files, which a scenario may edit. */
+    const zk_server_list_t *list = sim->config.changes_servers ? sim->servers_list
+                                   : server->servers != NULL   ? server->servers
+                                                               : sim->configured;
     bool holds[ZK_VOTERS_MAX] = {false};
     int count = 0, i;
 

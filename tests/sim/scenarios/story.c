@@ -70,9 +70,22 @@ static void append_servers(char *text, size_t size, const char *sids, const char
         size_t used = strlen(text);
         int number = *sids - '0';
 
-        snprintf(text + used, size - used, "%sserver.%d=127.0.0.1:%d:%d:%s;%d", used > 0 ? "," : "",
-                 number, 2880 + number, 3880 + number, role, 2180 + number);
+        snprintf(text + used, size - used, "server.%d=127.0.0.1:%d:%d:%s;%d\n", number,
+                 2880 + number, 3880 + number, role, 2180 + number);
     }
+}
+
+zk_server_list_t *story_list(const char *voters, const char *observers)
+{
+    char text[SIM_LIST_BYTES] = "";
+    zk_server_list_t *list = NULL;
+    zk_note_t note;
+
+    append_servers(text, sizeof(text), voters, "participant");
+    append_servers(text, sizeof(text), observers, "observer");
+    zk_server_list_parse(&list, zk_str(text), false, &note);
+    ZK_ASSERT(list != NULL);
+    return list;
 }
 
 sim_server_t *story_propose(sim_t *sim, const char *voters, const char *observers)

@@ -19,7 +19,7 @@ typedef struct story {
 
 extern const story_t sim_stories_restores[];
 extern const story_t sim_stories_sync[], sim_stories_disk[], sim_stories_leading[],
-    sim_stories_histories[], sim_stories_changes[]; /* NULL name ends */
+    sim_stories_histories[], sim_stories_changes[], sim_stories_lists[]; /* NULL name ends */
 
 /* Run until there is a leader and WANTED servers serve; fails the run when that takes too long. */
 sim_server_t *story_leader(sim_t *sim, int wanted);
@@ -34,6 +34,8 @@ void story_commits(sim_t *sim, int64_t count);
 sim_server_t *story_propose(sim_t *sim, const char *voters, const char *observers);
 /* The same, until it is in force. */
 void story_change(sim_t *sim, const char *voters, const char *observers);
+/* Such a list as an operator writes it, without a version; the caller owns it. */
+zk_server_list_t *story_list(const char *voters, const char *observers);
 /* Run until SERVER serves. */
 void story_serves(sim_t *sim, sim_server_t *server);
 /* Disconnect SERVER from all other servers, but not from its clients. */

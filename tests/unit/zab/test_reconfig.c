@@ -53,6 +53,42 @@ static void servers_get_a_newer_list_from_votes(void)
         CU_ASSERT_TRUE(uses_list(sid, newer, 0x100000005));
 }
 
+/* Return the version of the list of server 1, which looks for a leader, after server 5 has looked for one with TEXT. */
+static int64_t version_after_stranger(const char *text)
+{
+    add(1, LINE(1) LINE(2) LINE(3) "version=100000000");
+    add(5, text);
+    cluster_start(1);
+    cluster_start(5);
+    cluster_run(1000);
+    return zk_zab_servers(cluster_servers[1].zab)->version;
+}
+
+static void a_newer_list_is_taken_from_a_server_that_only_it_names(void)
+{
+    CU_ASSERT_EQUAL(version_after_stranger(LINE(1) LINE(4) LINE(5) "version=100000005"),
+                    0x100000005);
+}
+
+static void an_older_list_of_an_unknown_server_is_not_taken(void)
+{
+    CU_ASSERT_EQUAL(version_after_stranger(LINE(1) LINE(4) LINE(5) "version=0"), 0x100000000);
+}
+
+#define WILDCARD(sid) "server." #sid "=0.0.0.0:1:2:participant;h:3\n"
+
+static void the_wildcard_in_the_leaders_own_line_does_not_get_into_the_common_list(void)
+{
+    int64_t sid;
+
+    add(1, WILDCARD(1) LINE(2) LINE(3) "version=0");
+    add(2, LINE(1) WILDCARD(2) LINE(3) "version=0");
+    add(3, LINE(1) LINE(2) WILDCARD(3) "version=0");
+    start_three();
+    for (sid = 1; sid <= 3; sid++)
+        CU_ASSERT_TRUE(uses_list(sid, LINE(1) LINE(2) LINE(3) "version=100000000", 0x100000000));
+}
+
 static void the_first_version_is_the_beginning_of_the_leaders_epoch(void)
 {
     const char *agreed = LINE(1) LINE(2) LINE(3) "version=100000000";
@@ -313,6 +349,12 @@ static const zk_test_t tests[] = {
     {"servers whose list has a version follow a leader whose list has none",
      servers_whose_list_has_a_version_follow_a_leader_whose_list_has_none},
     {"servers get a newer list from votes", servers_get_a_newer_list_from_votes},
+    {"a newer list is taken from a server that only it names",
+     a_newer_list_is_taken_from_a_server_that_only_it_names},
+    {"an older list of an unknown server is not taken",
+     an_older_list_of_an_unknown_server_is_not_taken},
+    {"the wildcard in the leader's own line does not get into the common list",
+     the_wildcard_in_the_leaders_own_line_does_not_get_into_the_common_list},
     {"the first version is the beginning of the leader's epoch",
      the_first_version_is_the_beginning_of_the_leaders_epoch},
     {"without reconfiguration each server uses its own list",
