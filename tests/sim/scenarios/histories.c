@@ -2,6 +2,8 @@
  * wait, or must not serve with the others. */
 #include "sim/scenarios/story.h"
 
+#include "zab/election.h"
+
 static void long_memory(sim_config_t *config)
 {
     config->snap_count = 100000;
@@ -233,7 +235,21 @@ static void deposed_and_emptied(sim_t *sim, int variant)
     story_leader(sim, 3);
 }
 
-/* The same, but the other one returns to the old leader with its disk, which has the later epoch. */
+/* TO receives a message of FROM that was long on its way: FROM follows LEADER. */
+static void deliver_stale_vote(sim_t *sim, const sim_server_t *from, const sim_server_t *to,
+                               const sim_server_t *leader)
+{
+    const zk_notification_t stale = {.state = ZK_SERVER_FOLLOWING,
+                                     .vote = {leader->sid, 0, 1, leader->disk.current_epoch},
+                                     .config_text = ZK_STR_NULL};
+    zk_buffer_t bytes = ZK_BUFFER_INIT;
+
+    zk_notification_encode(&stale, &bytes);
+    sim_notify(sim, from->index, to->index, zk_blob_copy(zk_buffer_bytes(&bytes), zk_buffer_size(&bytes)));
+    zk_buffer_free(&bytes);
+}
+
+/* A leader is replaced as above, and a server of the later epoch is misled to it. */
 static void deposed_and_met(sim_t *sim, int variant)
 {
     sim_server_t *old = story_leader(sim, 3), *away, *back;
@@ -249,6 +265,7 @@ static void deposed_and_met(sim_t *sim, int variant)
     story_off(sim, back);
     story_cut(sim, old, false);
     story_on(sim, back);
+    deliver_stale_vote(sim, away, back, old);
     story_pass(sim, 20000);
     sim_clock_set_rate(&old->clock, sim->now_us, 1000000);
     story_leader(sim, 2);

@@ -14,6 +14,15 @@ static void restore_all(sim_t *sim, int variant)
     sim_restore_all(sim, (uint64_t)variant * 7 + 5, 3600 * SIM_SECOND);
 }
 
+/* SERVER, which is restored, was given EPOCH. */
+static void set_epoch(sim_t *sim, sim_server_t *server, int64_t epoch)
+{
+    server->disk.snapshots[0].zxid = epoch << 32;
+    server->disk.restored_epoch = epoch;
+    if (epoch > sim->restored_epoch)
+        sim->restored_epoch = epoch;
+}
+
 /* Two begin, and the third comes late; then the leader is restarted. */
 static void one_is_late(sim_t *sim, int variant)
 {
@@ -21,6 +30,7 @@ static void one_is_late(sim_t *sim, int variant)
     int i;
 
     restore_all(sim, variant);
+    set_epoch(sim, &sim->servers[variant % 3], sim->restored_epoch + variant / 3);
     for (i = 0; i < 3; i++)
         if (i != variant % 3)
             story_on(sim, &sim->servers[i]);
@@ -90,8 +100,8 @@ static void different_moments(sim_t *sim, int variant)
     epoch = sim->restored_epoch + 1;
     sim_restore_one(sim, other, 0);
     other->disk.emptied = false;
-    sim->servers[2].disk.snapshots[0].zxid = other->disk.snapshots[0].zxid = epoch << 32;
-    sim->servers[2].disk.restored_epoch = other->disk.restored_epoch = sim->restored_epoch = epoch;
+    set_epoch(sim, other, epoch);
+    set_epoch(sim, &sim->servers[2], epoch);
     story_on(sim, other);
     story_on(sim, &sim->servers[2]);
     story_leader(sim, 2);
