@@ -50,6 +50,8 @@ struct zk_snapshots {
     bool awaits_done;    /* between BEGIN and SNAPSHOT_DONE */
     int32_t aborted;     /* number of SNAPSHOT_DONE events still to come for aborted snapshots */
     bool moved;          /* a chunk was produced since the last tick */
+    int64_t forced_bytes; /* of chunks since the writer last had room */
+    bool has_given_up;   /* for lack of memory, and the writer has not answered yet */
     bool is_wanted;      /* by zk_snapshots_want */
     int64_t zxid;
 };
@@ -138,6 +140,7 @@ static void emit_chunk(zk_replica_t *replica)
     chunk->blob = zk_blob_copy(zk_buffer_bytes(&replica->text), zk_buffer_size(&replica->text));
     zk_buffer_clear(&replica->text);
     replica->snapshots->moved = true;
+    replica->snapshots->forced_bytes += (int64_t)chunk->blob->size;
 }
 
 static void begin(zk_replica_t *replica)
@@ -163,15 +166,36 @@ void zk_snapshots_replayed(zk_replica_t *replica, size_t bytes)
     replica->snapshots->bytes += (int64_t)bytes + RECORD_FRAMING_BYTES;
 }
 
+/* A snapshot whose disk stalls keeps the old image of every znode that changes, up to a second tree.  The log has
+ * everything, so it can be given up. */
+static void give_up_if_too_costly(zk_replica_t *replica)
+{
+    int64_t max = replica->options.limits.tree_bytes;
+    int64_t images = zk_walk_images_bytes(replica->tree), used;
+
+    if (max <= 0 || images <= max / 4)
+        return;
+    used = zk_tree_memory(replica->tree).used_bytes;
+    if (images <= used / 4 || used + images - max / 4 <= max)
+        return;
+    zk_warn("The snapshot of zxid 0x%" PRIx64 " is given up: the znodes that have changed since it began take %" PRId64
+            " MB more; is the disk of dataDir slow, or does it hang?",
+            (uint64_t)replica->snapshots->zxid, images >> 20);
+    zk_snapshots_abort(replica);
+    replica->snapshots->has_given_up = true;
+}
+
 void zk_snapshots_logged(zk_replica_t *replica, size_t bytes)
 {
     zk_snapshots_t *snapshots = replica->snapshots;
 
     zk_snapshots_replayed(replica, bytes);
+    if (snapshots->walk != NULL)
+        give_up_if_too_costly(replica);
     if ((replica->role == ZK_ROLE_NONE || replica->role == ZK_ROLE_READ_ONLY) &&
         !ZK_MUTATION(snapshot_without_role))
         return; /* records logged without a role may be truncated later */
-    if (!is_due(snapshots))
+    if (!is_due(snapshots) || snapshots->has_given_up)
         return;
     if (snapshots->awaits_done && replica->options.snap_follows_size)
         return; /* begins as soon as that one is done */
@@ -187,8 +211,8 @@ static void begin_wanted(zk_replica_t *replica)
 {
     zk_snapshots_t *snapshots = replica->snapshots;
 
-    if (!snapshots->is_wanted || snapshots->awaits_done || replica->role == ZK_ROLE_NONE ||
-        replica->role == ZK_ROLE_READ_ONLY)
+    if (!snapshots->is_wanted || snapshots->awaits_done || snapshots->has_given_up ||
+        replica->role == ZK_ROLE_NONE || replica->role == ZK_ROLE_READ_ONLY)
         return;
     snapshots->is_wanted = false;
     zk_snapshots_reset(replica);
@@ -202,7 +226,7 @@ void zk_snapshots_want(zk_replica_t *replica)
     begin_wanted(replica);
 }
 
-void zk_snapshots_step(zk_replica_t *replica)
+static void produce_chunk(zk_replica_t *replica)
 {
     zk_snapshots_t *snapshots = replica->snapshots;
     zk_action_t *end;
@@ -222,11 +246,17 @@ void zk_snapshots_step(zk_replica_t *replica)
     snapshots->walk = NULL;
 }
 
+void zk_snapshots_step(zk_replica_t *replica)
+{
+    replica->snapshots->forced_bytes = 0;
+    produce_chunk(replica);
+}
+
 void zk_snapshots_tick(zk_replica_t *replica)
 {
     begin_wanted(replica);
-    if (!replica->snapshots->moved)
-        zk_snapshots_step(replica);
+    if (!replica->snapshots->moved && replica->snapshots->forced_bytes < replica->options.limits.step_bytes)
+        produce_chunk(replica);
     replica->snapshots->moved = false;
 }
 
@@ -234,6 +264,7 @@ void zk_snapshots_done(zk_replica_t *replica, const zk_event_t *event)
 {
     if (replica->snapshots->aborted > 0) {
         replica->snapshots->aborted--;
+        replica->snapshots->has_given_up = false;
         return;
     }
     if (zk_snapshot_transfer_event(replica, event))

@@ -87,9 +87,6 @@ static void carry_out_for_member(zk_server_t *server, const zk_action_t *action,
     case ZK_ACTION_INSTALL_SNAPSHOT:
         zk_disk_thread_install(server->disk, action->zxid);
         break;
-    case ZK_ACTION_SNAPSHOT_ABORT:
-        zk_snapshot_thread_abort(server->snapshots);
-        break;
     default:
         ZK_ASSERT(false); /* unknown action */
     }
@@ -169,6 +166,9 @@ void zk_server_carry_out(zk_server_t *server)
             break;
         case ZK_ACTION_SNAPSHOT_END:
             zk_snapshot_thread_end(server->snapshots, action->digest);
+            break;
+        case ZK_ACTION_SNAPSHOT_ABORT:
+            zk_snapshot_thread_abort(server->snapshots);
             break;
         case ZK_ACTION_DRAINED:
             server->drained = true;

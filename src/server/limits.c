@@ -12,6 +12,7 @@
 #include "base/plat.h"
 #include "base/plat_allocator.h"
 #include "server/server_internal.h"
+#include "tree/walk.h"
 
 #define MIB (INT64_C(1) << 20)
 #define LINK_BYTES_MAX (256 * MIB)
@@ -127,12 +128,13 @@ static void warn_of_tree(zk_server_t *server, int64_t bytes)
 void zk_limits_follow(zk_server_t *server)
 {
     zk_tree_memory_t tree = zk_tree_memory(zk_replica_tree(server->replica));
+    int64_t images = zk_walk_images_bytes(zk_replica_tree(server->replica));
     int32_t members = members_of(server->config, server->servers);
     zk_replica_limits_t limits;
     int64_t buffers;
 
     warn_of_tree(server, tree.used_bytes);
-    zk_budget_set_tree((tree.used_bytes + tree.idle_bytes) / MIB * MIB);
+    zk_budget_set_tree((tree.used_bytes + tree.idle_bytes + images) / MIB * MIB);
     buffers = zk_budget_bytes(ZK_BUDGET_CONNECTIONS);
     if (buffers == server->limits.buffers_bytes && members == server->limits.members)
         return;

@@ -28,6 +28,7 @@
 #include "tree/znode.h"
 
 #define ACL_AND_STAT_BYTES 68
+#define ENTRY_BYTES 48 /* that malloc and the map add to an image */
 #define FETCH_ZNODES 32
 #define FETCH_BYTES 192 /* a body or an image with short data */
 
@@ -53,6 +54,7 @@ struct zk_walk {
     image_t **ghosts;  /* in order of deletion */
     size_t ghosts_count;
     size_t ghosts_capacity;
+    int64_t images_bytes; /* of images and ghosts */
     bool ended; /* the end marker was emitted */
 };
 
@@ -79,8 +81,15 @@ static void set_done(zk_walk_t *walk, uint32_t slot)
 
 /* ---- images ---- */
 
-static image_t *take_image(const zk_tree_t *tree, const zk_znode_t *znode, bool with_path)
+static int64_t bytes_of(const image_t *image)
 {
+    return (int64_t)sizeof(*image) + ENTRY_BYTES + (image->data_length > 0 ? image->data_length : 0) +
+           image->path_length;
+}
+
+static image_t *take_image(zk_walk_t *walk, const zk_znode_t *znode, bool with_path)
+{
+    const zk_tree_t *tree = walk->tree;
     zk_str_t data = zk_znode_data(znode);
     size_t path_size = with_path && znode->body->parent != 0 ? zk_znode_path_size(znode) : 0;
     image_t *image = zk_malloc(sizeof(*image) + zk_str_size(data) + path_size);
@@ -97,12 +106,14 @@ static image_t *take_image(const zk_tree_t *tree, const zk_znode_t *znode, bool 
         memcpy(image->bytes + zk_str_size(data), path.data, path_size);
         zk_buffer_free(&path);
     }
+    walk->images_bytes += bytes_of(image);
     return image;
 }
 
-static void free_image(zk_tree_t *tree, image_t *image)
+static void free_image(zk_walk_t *walk, image_t *image)
 {
-    zk_acl_release(tree->acls, image->acl);
+    walk->images_bytes -= bytes_of(image);
+    zk_acl_release(walk->tree->acls, image->acl);
     zk_free(image);
 }
 
@@ -113,7 +124,7 @@ static image_t *remove_image(zk_walk_t *walk, uint32_t slot)
 }
 
 /* Add the path of its ZNODE to IMAGE. */
-static image_t *add_path(image_t *image, const zk_znode_t *znode)
+static image_t *add_path(zk_walk_t *walk, image_t *image, const zk_znode_t *znode)
 {
     size_t data_size = image->data_length > 0 ? (size_t)image->data_length : 0;
     zk_buffer_t path = ZK_BUFFER_INIT;
@@ -123,6 +134,7 @@ static image_t *add_path(image_t *image, const zk_znode_t *znode)
     path_size = zk_buffer_size(&path);
     image = zk_realloc(image, sizeof(*image) + data_size + path_size);
     image->path_length = (int32_t)path_size;
+    walk->images_bytes += (int64_t)path_size;
     memcpy(image->bytes + data_size, path.data, path_size);
     zk_buffer_free(&path);
     return image;
@@ -132,7 +144,7 @@ static void add_ghost(zk_walk_t *walk, const zk_znode_t *znode)
 {
     image_t *image = remove_image(walk, zk_znode_slot(znode));
 
-    image = image == NULL ? take_image(walk->tree, znode, true) : add_path(image, znode);
+    image = image == NULL ? take_image(walk, znode, true) : add_path(walk, image, znode);
     if (walk->ghosts_count == walk->ghosts_capacity) {
         walk->ghosts_capacity = walk->ghosts_capacity == 0 ? 64 : walk->ghosts_capacity * 2;
         walk->ghosts = zk_realloc(walk->ghosts, walk->ghosts_capacity * sizeof(image_t *));
@@ -157,7 +169,7 @@ static void note_change(zk_walk_t *walk, const zk_znode_t *znode, bool gone)
         set_done(walk, slot);
     } else if (!has_bit(walk->changed, slot)) {
         set_bit(walk->changed, slot);
-        (void)zk_map64_set(&walk->images, slot, take_image(tree, znode, false));
+        (void)zk_map64_set(&walk->images, slot, take_image(walk, znode, false));
     }
 }
 
@@ -210,15 +222,24 @@ void zk_walk_end(zk_walk_t *walk)
         ZK_ASSERT(*link != NULL);
     *link = walk->next;
     while ((entry = zk_map64_next(&walk->images, &cursor)) != NULL)
-        free_image(walk->tree, entry->value);
+        free_image(walk, entry->value);
     while (walk->ghosts_count > 0)
-        free_image(walk->tree, walk->ghosts[--walk->ghosts_count]);
+        free_image(walk, walk->ghosts[--walk->ghosts_count]);
     zk_map64_free(&walk->images);
     zk_buffer_free(&walk->acls);
     zk_free(walk->ghosts);
     zk_free(walk->done);
     zk_free(walk->changed);
     zk_free(walk);
+}
+
+int64_t zk_walk_images_bytes(const zk_tree_t *tree)
+{
+    int64_t bytes = 0;
+
+    for (const zk_walk_t *walk = tree->walks; walk != NULL; walk = walk->next)
+        bytes += walk->images_bytes;
+    return bytes;
 }
 
 int64_t zk_walk_zxid(const zk_walk_t *walk)
@@ -279,7 +300,7 @@ static void emit_znode(zk_walk_t *walk, const zk_znode_t *znode, zk_buffer_t *bu
     emit_path(buffer, znode);
     if (image != NULL) {
         emit_image(buffer, image);
-        free_image(walk->tree, image);
+        free_image(walk, image);
         return;
     }
     zk_znode_stat_persisted(znode, &stat);
@@ -294,7 +315,7 @@ static void emit_ghost(zk_walk_t *walk, zk_buffer_t *buffer)
 
     zk_write_str(buffer, path);
     emit_image(buffer, image);
-    free_image(walk->tree, image);
+    free_image(walk, image);
 }
 
 static void fetch(const void *begin)

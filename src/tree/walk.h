@@ -29,6 +29,9 @@ bool zk_walk_step(zk_walk_t *walk, zk_buffer_t *buffer, size_t max_bytes, size_t
 int64_t zk_walk_zxid(const zk_walk_t *walk);
 uint64_t zk_walk_digest(const zk_walk_t *walk);
 
+/* The memory of the old images that all walks of TREE keep. */
+int64_t zk_walk_images_bytes(const zk_tree_t *tree);
+
 /* End the walk, finished or not. */
 void zk_walk_end(zk_walk_t *walk);
 

@@ -146,6 +146,9 @@ static void carry_out(zk_action_t *action)
         fixture.snapshot_waits = true;
         fixture.snapshots_finished++;
         break;
+    case ZK_ACTION_SNAPSHOT_ABORT:
+        fixture.snapshot_running = false;
+        break;
     case ZK_ACTION_DRAINED:
         fixture.drained = true;
         break;

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/random.h"
+#include "tree/walk.h"
 
 static client_t *client;
 
@@ -384,7 +385,36 @@ static void a_snapshot_is_completed_without_requests(void)
     CU_ASSERT_EQUAL(fixture_snapshots_finished(), 1);
 }
 
+static void a_snapshot_whose_disk_hangs_takes_no_second_tree(void)
+{
+    static char large[300001];
+    char path[16];
+
+    memset(large, 'x', sizeof(large) - 1);
+    fixture_options()->limits = (zk_replica_limits_t){.tree_bytes = 3100000, .step_bytes = 500000};
+    restart_with(1000000);
+    for (int i = 0; i < 10; i++) {
+        snprintf(path, sizeof(path), "/n%d", i);
+        CU_ASSERT_EQUAL(client_create(client, path, large, ZK_CREATE_PERSISTENT), ZK_CODE_OK);
+    }
+    fixture_event(ZK_EVENT_SNAPSHOT_WANTED);
+    for (int i = 0; i < 20; i++)
+        fixture_event(ZK_EVENT_TICK);
+    CU_ASSERT_TRUE(zk_buffer_size(fixture_snapshot_bytes()) < 1000000);
+    for (int i = 0; i < 10; i++) {
+        snprintf(path, sizeof(path), "/n%d", i);
+        CU_ASSERT_EQUAL(client_set(client, path, large, -1), ZK_CODE_OK);
+    }
+    CU_ASSERT_FALSE(fixture_snapshot_running());
+    CU_ASSERT_EQUAL(zk_walk_images_bytes(zk_replica_tree(fixture_replica())), 0);
+    fixture_snapshot_done(true);
+    fixture_event(ZK_EVENT_SNAPSHOT_WANTED);
+    CU_ASSERT_TRUE(fixture_snapshot_running());
+}
+
 static const zk_test_t tests[] = {
+    {"a snapshot whose disk hangs takes no second tree",
+     a_snapshot_whose_disk_hangs_takes_no_second_tree},
     {"a snapshot that is asked for begins after the one under way",
      a_snapshot_that_is_asked_for_begins_after_the_one_under_way},
     {"a snapshot is started after between half and all of the configured records",
