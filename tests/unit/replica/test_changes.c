@@ -266,6 +266,31 @@ static void a_value_stays_hidden_whatever_happens_to_its_znode(void)
     CU_ASSERT_TRUE(is_told(bob, "before") && is_told(bob, "hidden")); /* one answer has all */
 }
 
+/* The old znode's last value and the new znode have one zxid. */
+static void a_multi_that_replaces_a_znode_does_not_open_the_old_one(void)
+{
+    const zk_set_data_request_t set = {zk_str("/a"), zk_str("hidden"), -1};
+    const zk_delete_request_t removal = {zk_str("/a"), -1};
+    const zk_create_request_t creation = {zk_str("/a"), zk_str("public"), acl_open(), 0};
+    client_t *bob = connect_bob();
+    client_t *other = client_connect();
+    zk_buffer_t ops = ZK_BUFFER_INIT;
+
+    client_create_as(bob, ZK_OP_CREATE, "/a", acl_of_bob(), 0, 0);
+    zk_multi_header_encode(&ops, ZK_OP_SET_DATA, false, -1);
+    zk_record_encode(&zk_record_set_data_request, &set, &ops);
+    zk_multi_header_encode(&ops, ZK_OP_DELETE, false, -1);
+    zk_record_encode(&zk_record_delete_request, &removal, &ops);
+    zk_multi_header_encode(&ops, ZK_OP_CREATE, false, -1);
+    zk_record_encode(&zk_record_create_request, &creation, &ops);
+    zk_multi_end_encode(&ops);
+    client_answer(bob, client_send_raw(bob, ZK_OP_MULTI, zk_buffer_bytes(&ops), zk_buffer_size(&ops)));
+    zk_buffer_free(&ops);
+    CU_ASSERT_TRUE(!is_told(other, "hidden") && is_told(other, "public") && is_told(bob, "hidden"));
+    forget_former_acls();
+    CU_ASSERT_TRUE(!is_told(other, "hidden") && is_told(other, "public"));
+}
+
 static void a_name_stays_hidden_whatever_happens_to_its_parent(void)
 {
     client_t *bob = connect_bob();
@@ -361,6 +386,8 @@ static const zk_test_t tests[] = {
      data_of_deleted_znodes_needs_the_right_that_they_had},
     {"a value stays hidden whatever happens to its znode",
      a_value_stays_hidden_whatever_happens_to_its_znode},
+    {"a multi that replaces a znode does not open the old one",
+     a_multi_that_replaces_a_znode_does_not_open_the_old_one},
     {"a name stays hidden whatever happens to its parent",
      a_name_stays_hidden_whatever_happens_to_its_parent},
     {"what cannot be judged is said to be withheld", what_cannot_be_judged_is_said_to_be_withheld},
