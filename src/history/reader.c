@@ -35,6 +35,7 @@ struct zk_history_reader {
     const zk_snapshot_list_t *reached_in; /* its folder */
     int64_t finished; /* name of the log that was read to its end since the last record; -1: none */
     const zk_log_marks_t *marks; /* may be NULL */
+    zk_log_end_t end;
     bool any_first;
     bool has_ended; /* what is missing at the end was reported */
     zk_txnlog_item_t item;
@@ -130,6 +131,8 @@ static void leave(zk_history_reader_t *reader, int64_t usable_from)
     /* A log of the same name is read because another server's may be longer; a damaged copy costs nothing. */
     if (reader->history->logs[reader->current].zxid == reader->finished)
         reader->damage.text[0] = '\0';
+    if (usable_from == EXHAUSTED && reader->offset > 0)
+        reader->end = (zk_log_end_t){reader->history->logs[reader->current].path, reader->offset, false};
     reader->usable_from[reader->current] = usable_from;
     reader->bytes_done += reader->history->logs[reader->current].bytes;
     reader->offset = 0;
@@ -317,21 +320,20 @@ static apr_status_t report_gap(zk_history_reader_t *reader, zk_note_t *note)
                    reader->history->folders, range);
 }
 
-/* Whether nothing is missing before ITEM.  Before a new epoch damage counts as a sign that something is. */
+/* Whether nothing is missing before ITEM. */
 static bool is_next(const zk_history_reader_t *reader)
 {
-    zk_log_link_t link = {reader->reached, reader->last, reader->item.zxid, reader->item.named_before};
     bool is_damaged = *reader->damage.text != '\0';
+    zk_log_link_t link = {reader->reached, reader->last, reader->item.zxid, reader->item.named_before,
+                          reader->end};
 
-    if (link.zxid - 1 == link.after)
+    if (link.zxid - 1 == link.after || (reader->any_first && link.seen < 0 && !is_damaged))
         return true;
-    if (is_damaged && !reader->is_harmless)
-        return false;
-    if (reader->any_first && link.seen < 0 && !is_damaged)
-        return true;
+    link.end.is_damaged = is_damaged && !reader->is_harmless;
     if (reader->any_first && link.seen >= 0 && link.seen < link.after) {
-        zk_log_link_t around = {link.seen, link.seen, link.zxid, link.named};
+        zk_log_link_t around = link;
 
+        around.after = link.seen;
         if (zk_log_leads_on(&around, witnesses(reader), reader->pool))
             return true;
     }
@@ -363,6 +365,7 @@ static void deliver(zk_history_reader_t *reader, const zk_txnlog_item_t **item)
     reader->last = reader->item.zxid;
     reach(reader, reader->last);
     reader->finished = -1;
+    reader->end.path = NULL;
     reader->any_first = false;
     reader->is_held = false;
     reader->damage.text[0] = '\0';

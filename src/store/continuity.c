@@ -68,12 +68,27 @@ const zk_data_file_t *zk_log_find_break(const zk_snapshot_list_t *snapshots, int
 /* Is `after` a place in the history that these files hold, and not one in another, or in what is gone? */
 static bool is_place(const zk_log_link_t *link, const zk_snapshot_list_t *snapshots)
 {
-    if (link->seen == link->after || (link->named > 0 && link->named == link->after) ||
-        find(snapshots, link->after) != NULL)
+    if (link->seen == link->after || find(snapshots, link->after) != NULL)
         return true;
     if (link->after == 0)
         return zk_store_is_first_zxid(link->zxid);
     return link->seen >= 0 && is_epoch_start(link->after); /* of an epoch without records */
+}
+
+/* May the log that has ended have records above AFTER that were not reached? */
+static bool hides_records(const zk_log_end_t *end, int64_t after, apr_pool_t *scratch)
+{
+    zk_txnlog_reader_t *reader;
+    zk_txnlog_behind_t behind;
+    apr_status_t rv;
+
+    if (end->is_damaged || end->path == NULL || zk_data_name_compression(end->path) != ZK_COMPRESSION_NONE)
+        return end->is_damaged;
+    if (zk_txnlog_reader_open(&reader, end->path, INT32_MAX, scratch, NULL) != APR_SUCCESS)
+        return true;
+    rv = zk_txnlog_look_behind(reader, end->offset, after, &behind, NULL);
+    zk_txnlog_reader_close(reader);
+    return rv != APR_SUCCESS || behind.has_record;
 }
 
 bool zk_log_leads_on(const zk_log_link_t *link, const zk_snapshot_list_t *snapshots,
@@ -88,8 +103,10 @@ bool zk_log_leads_on(const zk_log_link_t *link, const zk_snapshot_list_t *snapsh
 
         return link->after == 0 && named != NULL && is_beginning(named, scratch);
     }
-    return is_place(link, snapshots) &&
-           zk_log_find_break(snapshots, link->after, link->zxid, scratch) == NULL;
+    if (zk_log_find_break(snapshots, link->after, link->zxid, scratch) != NULL)
+        return false;
+    return (link->named > 0 && link->named == link->after) ||
+           (is_place(link, snapshots) && !hides_records(&link->end, link->after, scratch));
 }
 
 bool zk_store_leads_on(const zk_store_t *store, const zk_log_link_t *link, apr_pool_t *scratch)

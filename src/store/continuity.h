@@ -6,12 +6,20 @@
  *   - a snapshot whose zxid lies between the two.  A server's own snapshots have the zxid of a record, so this one came
  *     from a leader or a restore, or the log with that record is gone;
  *   - the header of a log that begins with the epoch, in which Paddock names the zxid before it.  That also holds
- *     when the snapshot is gone. */
+ *     when the snapshot is gone;
+ *   - unless that header names the reader's zxid: damage where the reading of the log before has ended. */
 #ifndef ZK_STORE_CONTINUITY_H
 #define ZK_STORE_CONTINUITY_H
 
 #include "store/datadir.h"
 #include "store/txnlog_read.h"
+
+/* Where the reading of a log has ended, with no record since. */
+typedef struct zk_log_end {
+    const char *path; /* NULL: there is no such log */
+    int64_t offset;
+    bool is_damaged; /* a record there cannot be read, and no crash explains it */
+} zk_log_end_t;
 
 /* A reader wants to go on after one zxid, and the next record that it finds has another. */
 typedef struct zk_log_link {
@@ -19,6 +27,7 @@ typedef struct zk_log_link {
     int64_t after; /* up to which it has everything */
     int64_t zxid;  /* of the record, above `after` */
     int64_t named; /* zk_txnlog_item_t's `named_before` of that record */
+    zk_log_end_t end;
 } zk_log_link_t;
 
 /* The snapshots of the server whose logs are read, in any order. */

@@ -18,6 +18,7 @@ typedef struct part {
     int64_t seen;  /* zxid of the highest record so far; -1: none */
     bool anchored; /* the learner's last record is in this log, or it has none of its epoch */
     bool ended;    /* the caller has ended the read */
+    zk_log_end_t end;
     zk_snapshot_list_t snapshots;
     bool (*record)(void *baton, int64_t zxid, zk_str_t payload);
     void *baton;
@@ -34,11 +35,12 @@ static bool take(part_t *part, const zk_txnlog_item_t *item, apr_pool_t *scratch
 {
     int64_t before = part->seen;
     const zk_log_link_t link = {before, before > part->after ? before : part->after, item->zxid,
-                                item->named_before};
+                                item->named_before, part->end};
 
     if (item->zxid <= before) /* a Java server has logged it again */
         return true;
     part->seen = item->zxid;
+    part->end.path = NULL;
     if (item->zxid <= part->after) {
         part->anchored = item->zxid == part->after || is_epoch_start(part->after);
         return true;
@@ -63,8 +65,10 @@ static apr_status_t read_file(zk_store_t *store, part_t *part, const char *path,
         return rv;
     while (*usable && !part->ended) {
         rv = zk_txnlog_next(reader, &item, note);
-        if (rv != APR_SUCCESS || item.find == ZK_TXNLOG_END || item.find == ZK_TXNLOG_PARTIAL)
+        if (rv != APR_SUCCESS || item.find == ZK_TXNLOG_END || item.find == ZK_TXNLOG_PARTIAL) {
+            part->end = (zk_log_end_t){path, item.offset, false};
             break;
+        }
         *usable = item.find == ZK_TXNLOG_RECORD && take(part, &item, scratch);
     }
     zk_txnlog_reader_close(reader);

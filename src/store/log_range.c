@@ -20,6 +20,7 @@ typedef struct part {
     int64_t bytes;       /* of the log that were read */
     int64_t missed_zxid; /* the record before which there is a gap; -1: there is none */
     zk_log_mark_t last;  /* of the last record passed on */
+    zk_log_end_t end;
     bool ended;
 } part_t;
 
@@ -27,7 +28,7 @@ typedef struct part {
 static void take(part_t *part, const zk_txnlog_item_t *item, int64_t file_zxid, apr_pool_t *scratch)
 {
     int64_t after = part->passed > 0 ? part->seen : part->range->after_zxid;
-    const zk_log_link_t link = {part->seen, after, item->zxid, item->named_before};
+    const zk_log_link_t link = {part->seen, after, item->zxid, item->named_before, part->end};
 
     if (item->zxid <= part->seen) /* a Java server has logged it again */
         return;
@@ -41,6 +42,7 @@ static void take(part_t *part, const zk_txnlog_item_t *item, int64_t file_zxid, 
         return;
     }
     part->seen = item->zxid;
+    part->end = (zk_log_end_t){.path = NULL};
     if (item->zxid <= after)
         return;
     part->passed++;
@@ -58,14 +60,20 @@ static apr_status_t read_file(part_t *part, const zk_data_file_t *file, apr_pool
     apr_status_t rv = zk_txnlog_reader_open(&reader, file->path,
                                             part->store->options.record_bytes_max, scratch, note);
 
-    if (rv != APR_SUCCESS)
+    if (rv != APR_SUCCESS) {
+        part->end.is_damaged |= file->bytes >= ZK_TXNLOG_HEADER_BYTES;
         return rv;
+    }
     if (part->seen == -1)
         part->seen = zk_log_marks_skip(part->marks, reader, file->zxid, part->range->after_zxid);
     while (rv == APR_SUCCESS && !part->ended) {
         rv = zk_txnlog_next(reader, &item, note);
-        if (rv != APR_SUCCESS || item.find != ZK_TXNLOG_RECORD)
-            break; /* the end, or damage: the next file shows whether anything is missing */
+        if (rv != APR_SUCCESS || item.find != ZK_TXNLOG_RECORD) {
+            part->end = (zk_log_end_t){file->path, item.offset,
+                                       part->end.is_damaged || rv != APR_SUCCESS ||
+                                           (item.find != ZK_TXNLOG_END && item.find != ZK_TXNLOG_PARTIAL)};
+            break; /* the next file shows whether anything is missing */
+        }
         take(part, &item, file->zxid, scratch);
     }
     zk_txnlog_reader_close(reader);

@@ -117,7 +117,8 @@ static bool leads_on(const zk_replay_t *replay, const zk_log_link_t *link)
 static apr_status_t check_order(zk_replay_t *replay, const char *path, const zk_txnlog_item_t *item)
 {
     int64_t before = replay->loaded->last_zxid;
-    const zk_log_link_t link = {before, before, item->zxid, item->named_before};
+    const zk_log_link_t link = {
+        .seen = before, .after = before, .zxid = item->zxid, .named = item->named_before};
 
     if (item->zxid < replay->seen_zxid)
         return refuse(replay, path, item->offset, item->zxid,

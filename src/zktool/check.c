@@ -177,7 +177,8 @@ static void add_record(check_job_t *job, const zk_txnlog_item_t *item, log_sum_t
 /* Check that a log in an archive begins where the one before it has ended. */
 static void check_gap(check_job_t *job, const log_sum_t *sum, apr_pool_t *pool)
 {
-    const zk_log_link_t link = {job->last_zxid, job->last_zxid, sum->first_zxid, sum->named};
+    const zk_log_link_t link = {
+        .seen = job->last_zxid, .after = job->last_zxid, .zxid = sum->first_zxid, .named = sum->named};
 
     if (sum->count == 0)
         return;

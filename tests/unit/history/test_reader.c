@@ -78,6 +78,38 @@ static void a_new_epoch_is_no_gap(void)
                            "1-5 4294967297-4294967298");
 }
 
+/* The logs of the fixture are like those of a Java server: their headers name no zxid. */
+static void a_leaders_snapshot_is_a_gap_that_another_server_fills(void)
+{
+    static const char whole[] = "a snapshot\0\0\0\1/";
+    const char *away = fixture_log("away", 1, 5);
+    const char *stayed = fixture_log("stayed", 1, 9);
+
+    zk_test_write(apr_pstrcat(zk_test_pool(), away, "/snapshot.100000000", NULL), whole, sizeof(whole) - 1);
+    zk_test_write(apr_pstrcat(zk_test_pool(), stayed, "/snapshot.0", NULL), whole, sizeof(whole) - 1);
+    CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(away, NULL), 0, NULL), "1-5 !");
+    fixture_log("away", INT64_C(0x100000001), INT64_C(0x100000002));
+    fixture_log("stayed", INT64_C(0x100000001), INT64_C(0x100000002));
+    CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(away, NULL), 0, NULL), "1-5 ! 4294967297-4294967298");
+    CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(away, NULL), 7, NULL), "! 4294967297-4294967298");
+    CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(away, stayed, NULL), 0, NULL),
+                           "1-9 4294967297-4294967298");
+}
+
+static void zeros_that_hide_the_end_of_an_epoch_are_a_gap(void)
+{
+    const char *dir = fixture_log("a", 1, 5);
+    const char *path = apr_pstrcat(zk_test_pool(), dir, "/log.1", NULL);
+    size_t size;
+    uint8_t *bytes = zk_test_read(path, &size);
+    uint8_t *first = bytes + ZK_TXNLOG_HEADER_BYTES;
+
+    memset(first + ZK_TXNLOG_RECORD_OVERHEAD + zk_get_u32(first + 8), 0, 20);
+    zk_test_write(path, bytes, size);
+    fixture_log("a", INT64_C(0x100000001), INT64_C(0x100000002));
+    CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(dir, NULL), 0, NULL), "1-1 ! 4294967297-4294967298");
+}
+
 static void a_damaged_record_comes_from_a_copy_or_is_reported(void)
 {
     zk_note_t note = {""};
@@ -144,6 +176,9 @@ static const zk_test_t tests[] = {
     {"missing records are reported, and reading continues",
      missing_records_are_reported_and_reading_continues},
     {"a new epoch is no gap", a_new_epoch_is_no_gap},
+    {"a leader's snapshot is a gap, which another server fills",
+     a_leaders_snapshot_is_a_gap_that_another_server_fills},
+    {"zeros that hide the end of an epoch are a gap", zeros_that_hide_the_end_of_an_epoch_are_a_gap},
     {"a damaged record comes from a copy, or is reported",
      a_damaged_record_comes_from_a_copy_or_is_reported},
     {"a packed file that is cut is reported", a_packed_file_that_is_cut_is_reported},

@@ -98,6 +98,25 @@ static void a_header_names_what_the_start_has_loaded(void)
     CU_ASSERT_EQUAL(read_after(0x100000005), -1);
 }
 
+static void damage_before_a_new_epoch_is_a_gap(void)
+{
+    size_t record;
+    size_t size;
+    uint8_t *bytes;
+
+    (void)fixture_payload(1, 20, &record);
+    record += ZK_TXNLOG_RECORD_OVERHEAD;
+    java_log(1, 5);
+    java_log(0x100000001, 0x100000002);
+    bytes = zk_test_read(fixture_path("log.1"), &size);
+    bytes[ZK_TXNLOG_HEADER_BYTES + 4 * record + 50] ^= 1;
+    zk_test_write(fixture_path("log.1"), bytes, size);
+    CU_ASSERT_EQUAL(read_after(4), -1);
+    memset(bytes + ZK_TXNLOG_HEADER_BYTES + 2 * record, 0, record); /* looks like the padding */
+    zk_test_write(fixture_path("log.1"), bytes, size);
+    CU_ASSERT_EQUAL(read_after(2), -1);
+}
+
 static void restored_data_does_not_lead_on_from_the_beginning(void)
 {
     fixture_write_snapshot(fixture_store(), 0x100000000, 1, 7);
@@ -206,6 +225,7 @@ static void other_transactions_of_the_same_zxids_refuse_the_start(void)
 static const zk_test_t tests[] = {
     {"the last log of an epoch is missed", the_last_log_of_an_epoch_is_missed},
     {"a header names what the start has loaded", a_header_names_what_the_start_has_loaded},
+    {"damage before a new epoch is a gap", damage_before_a_new_epoch_is_a_gap},
     {"restored data does not lead on from the beginning",
      restored_data_does_not_lead_on_from_the_beginning},
     {"the empty snapshot of a new ensemble does", the_empty_snapshot_of_a_new_ensemble_does},
