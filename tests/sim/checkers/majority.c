@@ -116,37 +116,43 @@ static uint32_t deal_fates(sim_t *sim, uint32_t quorum)
     return apart;
 }
 
-static bool all_serve(const sim_t *sim, uint32_t quorum)
+/* The servers that serve with a transaction that was committed after the first COUNT. */
+static uint32_t find_served(const sim_t *sim, size_t count)
 {
+    uint32_t servers = 0;
     int i;
 
-    for (i = 0; i < sim->servers_count; i++)
-        if ((quorum >> i & 1) != 0 && !sim_server_serves(sim, &sim->servers[i]))
-            return false;
-    return true;
+    for (i = 0; i < sim->servers_count && sim->history.count > count; i++)
+        if (sim_server_serves(sim, &sim->servers[i]) &&
+            sim_server_delivered(&sim->servers[i]) >= sim->history.txns[count].zxid)
+            servers |= (uint32_t)1 << i;
+    return servers;
 }
 
 void sim_check_quorum_serves(sim_t *sim, uint32_t quorum)
 {
     const sim_config_t *config = &sim->config;
-    int64_t tick_us = SIM_MS * config->tick_ms, commits;
+    int64_t tick_us = SIM_MS * config->tick_ms;
     /* Each server that hangs may win an election first, and costs initLimit then. */
     int64_t bound_us = 2 * config->calm_us + sim->servers_count * config->init_limit * tick_us;
     int64_t end_us = sim->now_us + bound_us;
+    uint32_t waiting = quorum;
+    size_t count;
 
     sim_run_until(sim, sim->now_us + (config->sync_limit + 3) * tick_us);
-    commits = sim->stats.commits;
-    while (!sim->failed && is_quorum(sim, quorum) && (quorum & ~find_sound(sim) & sim_servers_up(sim)) == 0 &&
-           (sim->stats.commits == commits || !all_serve(sim, quorum))) {
+    count = sim->history.count;
+    /* Nothing is promised once a change that was under way, or a fault that was, has made it no quorum. */
+    while (!sim->failed && waiting != 0 && is_quorum(sim, quorum) &&
+           (quorum & ~find_sound(sim) & sim_servers_up(sim)) == 0) {
         if (sim->now_us > end_us)
-            sim_fail(sim, "L4: the quorum 0x%x runs, is connected and has its disks, and %s within %" PRId64 " s",
-                     (unsigned)quorum, all_serve(sim, quorum) ? "commits nothing" : "does not serve",
-                     bound_us / SIM_SECOND);
-        if (!all_serve(sim, quorum))
-            commits = sim->stats.commits;
+            sim_fail(sim,
+                     "L4: the quorum 0x%x runs, is connected and has its disks, and 0x%x serve no write within %" PRId64
+                     " s",
+                     (unsigned)quorum, (unsigned)waiting, bound_us / SIM_SECOND);
         sim_run_until(sim, sim->now_us + tick_us / 4);
+        waiting &= ~find_served(sim, count);
     }
-    sim->stats.quorums += sim->stats.commits > commits;
+    sim->stats.quorums += waiting == 0;
 }
 
 void sim_check_majority(sim_t *sim)
