@@ -206,8 +206,9 @@ static void look_at_posted(zk_http_t *http)
         zk_http_unlock(http);
         if (exchange->conn != NULL)
             zk_http_conn_go_on(exchange->conn);
+        if (exchange->conn != NULL && exchange->conn->out.capacity > ZK_HTTP_READ_BYTES)
+            relieve(http);
         zk_http_exchange_drop(exchange);
-        relieve(http);
         exchange = next;
         zk_http_lock(http);
     }
