@@ -384,7 +384,8 @@ def run_without_temporary_files(program):
                        {'java.security.krb5.conf': realm.config})
         with mock.patch.dict(os.environ, TMPDIR=realm.home + '/missing', KRB5RCACHEDIR=realm.home + '/missing'), server:
             conn, answer = Ticket(realm, 'alice', False).log_in(server)
-            expect('identities', (answer, names(conn)), ((0, None), ['sasl:alice@EXAMPLE.COM']))
+            expect('last answer', answer, (0, None))
+            expect('identities', names(conn), ['sasl:alice@EXAMPLE.COM'])
             token = Ticket(realm, 'alice', False).context.step()
             expect('a ticket, and its replay', [send_token(raw.session(server), 1, token)[0] for _ in range(2)],
                    [0, w.AUTH_FAILED])
