@@ -258,6 +258,7 @@ typedef struct zk_action {
     bool tells_drained; /* PEER_SEND: send PEER_DRAINED when it is written */
     bool for_observers; /* LISTEN, CONNECT_LEADER */
     bool is_current;    /* SAVE_EPOCH */
+    bool is_extra;      /* SNAPSHOT_BEGIN: somebody asked for it, and no regular one is due */
     bool is_received;   /* SNAPSHOT_BEGIN, _CHUNK, _END: of a leader's stream, whose chunks arrive
                          * at the speed of the link (pause it when the writer lags); its digest is
                          * not known: write none */
@@ -267,8 +268,15 @@ typedef struct zk_action {
     int64_t sid;        /* NOTIFY, CONNECT_LEADER */
     uint64_t link;      /* PEER_SEND, PEER_CLOSE, READ_LOG */
     int64_t size;       /* SEND_LONG; SNAPSHOT_BEGIN: approximate size, 0: not known */
-    int64_t from;       /* READ_BACKUP */
-    int64_t epoch;      /* SAVE_EPOCH */
+    union {
+        struct {
+            int64_t from;  /* READ_BACKUP */
+            int64_t epoch; /* SAVE_EPOCH */
+        };
+        struct {
+            int64_t records, bytes;
+        } logged; /* SNAPSHOT_BEGIN of an extra one: since the last regular one */
+    };
     uint64_t digest;    /* SNAPSHOT_END */
     zk_blob_t *blob;    /* APPEND_LOG, SNAPSHOT_CHUNK: one reference, which the caller takes over */
 } zk_action_t;
@@ -313,6 +321,8 @@ bool zk_replica_load_snapshot_end(zk_replica_t *replica, int64_t zxid, int64_t d
 /* Replay one record, whose encoded form is PAYLOAD (kept for learners when in an ensemble). Returns
  * false when its digest disagrees with the tree afterwards (reported, never fatal). */
 bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_str_t payload);
+/* The snapshot that was loaded is an extra one, after RECORDS of BYTES: these count towards the next regular one. */
+void zk_replica_load_extra(zk_replica_t *replica, int64_t records, int64_t bytes);
 /* FRAMES are requests of clients, each after its length, which zk_replica_step gets next: fetch the memory of their
  * znodes. */
 void zk_replica_fetch_requests(const zk_replica_t *replica, zk_str_t frames);

@@ -8,6 +8,9 @@
  *      0      max(S/2, L/2) .. max(S, L)       max(S, 128 MB) .. max(2 S, 256 MB)
  *      |- no snapshot -|- when snapCount is reached -|- in any case
  *
+ * A snapshot that somebody asks for is an extra one: the counts go on, so the regular ones, which decide how much of
+ * the past a purge keeps, come as they would without it.
+ *
  * L is the option snap_log_least.  Without it, a small tree with many writes would have several snapshots a second, and
  * each one begins a new log file, which delays the writes of that moment by milliseconds.
  *
@@ -38,6 +41,9 @@
 /* A log as long as this is worth a snapshot, however small the last one was. */
 #define LOG_BYTES_WORTH (INT64_C(256) * 1024 * 1024)
 
+/* What an extra snapshot counts as, for the log file that it ends: so their number has a bound. */
+#define EXTRA_BYTES ((int64_t)64 << 10)
+
 struct zk_snapshots {
     int64_t records; /* logged since the last trigger, or replayed above the snapshot loaded */
     int64_t bytes;
@@ -52,6 +58,7 @@ struct zk_snapshots {
     bool moved;          /* a chunk was produced since the last tick */
     int64_t forced_bytes; /* of chunks since the writer last had room */
     bool has_given_up;   /* for lack of memory, and the writer has not answered yet */
+    bool is_extra;       /* the last one that began */
     bool is_wanted;      /* by zk_snapshots_want */
     int64_t zxid;
 };
@@ -143,7 +150,7 @@ static void emit_chunk(zk_replica_t *replica)
     replica->snapshots->forced_bytes += (int64_t)chunk->blob->size;
 }
 
-static void begin(zk_replica_t *replica)
+static void begin(zk_replica_t *replica, bool is_extra)
 {
     zk_snapshots_t *snapshots = replica->snapshots;
     zk_action_t *action;
@@ -154,7 +161,10 @@ static void begin(zk_replica_t *replica)
     snapshots->zxid = zk_walk_zxid(snapshots->walk);
     action = zk_action_add(replica, ZK_ACTION_SNAPSHOT_BEGIN, 0);
     action->zxid = snapshots->zxid;
-    action->size = snapshots->last_bytes;
+    action->size = is_extra ? zk_replica_snapshot_bytes(replica) : snapshots->last_bytes;
+    action->is_extra = snapshots->is_extra = is_extra;
+    action->logged.records = snapshots->records;
+    action->logged.bytes = snapshots->bytes;
     zk_buffer_clear(&replica->text);
     zk_session_table_encode(replica->sessions, &replica->text);
     emit_chunk(replica);
@@ -185,6 +195,12 @@ static void give_up_if_too_costly(zk_replica_t *replica)
     replica->snapshots->has_given_up = true;
 }
 
+void zk_replica_load_extra(zk_replica_t *replica, int64_t records, int64_t bytes)
+{
+    replica->snapshots->records += records;
+    replica->snapshots->bytes += bytes;
+}
+
 void zk_snapshots_logged(zk_replica_t *replica, size_t bytes)
 {
     zk_snapshots_t *snapshots = replica->snapshots;
@@ -197,27 +213,32 @@ void zk_snapshots_logged(zk_replica_t *replica, size_t bytes)
         return; /* records logged without a role may be truncated later */
     if (!is_due(snapshots) || snapshots->has_given_up)
         return;
-    if (snapshots->awaits_done && replica->options.snap_follows_size)
+    if (snapshots->awaits_done && (replica->options.snap_follows_size || snapshots->is_extra))
         return; /* begins as soon as that one is done */
     zk_snapshots_reset(replica);
     zk_action_add(replica, ZK_ACTION_ROLL_LOG, 0);
     if (snapshots->awaits_done)
         zk_warn("Too busy to snap, skipping");
     else
-        begin(replica);
+        begin(replica, false);
 }
 
 static void begin_wanted(zk_replica_t *replica)
 {
     zk_snapshots_t *snapshots = replica->snapshots;
+    bool is_extra;
 
     if (!snapshots->is_wanted || snapshots->awaits_done || snapshots->has_given_up ||
         replica->role == ZK_ROLE_NONE || replica->role == ZK_ROLE_READ_ONLY)
         return;
     snapshots->is_wanted = false;
-    zk_snapshots_reset(replica);
+    if (zk_tree_last_zxid(replica->tree) != snapshots->zxid)
+        snapshots->bytes += EXTRA_BYTES;
+    is_extra = !is_due(snapshots);
+    if (!is_extra)
+        zk_snapshots_reset(replica);
     zk_action_add(replica, ZK_ACTION_ROLL_LOG, 0);
-    begin(replica);
+    begin(replica, is_extra);
 }
 
 void zk_snapshots_want(zk_replica_t *replica)

@@ -159,6 +159,9 @@ void zk_server_carry_out(zk_server_t *server)
             zk_snapshot_thread_begin(server->snapshots, action->zxid,
                                      zk_settings_packed_bytes(server->config, action->size),
                                      action->is_received);
+            if (action->is_extra)
+                zk_snapshot_thread_extra(server->snapshots, action->logged.records,
+                                         action->logged.bytes);
             break;
         case ZK_ACTION_SNAPSHOT_CHUNK:
             zk_snapshot_thread_chunk(server->snapshots, action->blob);

@@ -11,6 +11,7 @@
 #include "base/plat.h"
 #include "base/plat_service.h"
 #include "server/service_notify.h"
+#include "store/extra.h"
 
 typedef struct loader {
     zk_replica_t *replica;
@@ -62,12 +63,15 @@ static apr_status_t on_snapshot_end(void *baton, int64_t zxid, int64_t digest_zx
 {
     loader_t *loader = baton;
     bool digest_ok = true;
+    zk_extra_t extra;
 
     loader->snapshot_end_ms = plat_monotonic_ms();
     if (!zk_replica_load_snapshot_end(loader->replica, zxid, digest_zxid, digest_version, digest,
                                       &digest_ok))
         return ZK_E_CORRUPT;
     loader->has_other_digest = !digest_ok;
+    if (zk_extra_find(&extra, zk_store_snapshot_dir(loader->store), zxid, loader->scratch))
+        zk_replica_load_extra(loader->replica, extra.records, extra.bytes);
     return APR_SUCCESS;
 }
 

@@ -14,6 +14,7 @@
 #include "base/plat.h"
 #include "base/queue.h"
 #include "server/space.h"
+#include "store/extra.h"
 
 enum {
     JOBS_MAX = 1024,
@@ -33,6 +34,8 @@ typedef struct job {
     bool is_thorough; /* JOB_PURGE */
     int64_t size;     /* JOB_BEGIN, JOB_LOOK: bytes of that snapshot, or of the next one */
     bool may_purge;   /* JOB_LOOK */
+    bool is_extra;    /* JOB_END */
+    zk_extra_t extra;
 } job_t;
 
 /* A message to the main thread: a report, or only that a chunk is written. */
@@ -51,6 +54,8 @@ struct zk_snapshot_thread {
     /* main thread */
     bool active;   /* begun and not ended */
     bool received; /* its chunks come from a leader, not from our own tree */
+    bool is_extra;
+    zk_extra_t extra;
     int under_way;
     bool stopped;
     /* snapshot thread */
@@ -130,6 +135,8 @@ static void do_end(zk_snapshot_thread_t *thread, const job_t *job)
     const char *name;
 
     if (thread->status == APR_SUCCESS && thread->writer != NULL) {
+        zk_extra_mark(thread->store, thread->zxid, job->is_extra ? &job->extra : NULL,
+                      thread->file_pool);
         thread->status = zk_snapshot_finish(thread->writer, (int64_t)job->digest, &name,
                                             &news->report.bytes, &thread->note);
         if (thread->status == APR_SUCCESS)
@@ -222,11 +229,11 @@ static void look_and_warn(zk_snapshot_thread_t *thread, zk_space_t *space, const
     if (job->may_purge) {
         do_purge(thread, ZK_PURGE_THOROUGH);
         look(space, dir);
-        if (zk_space_is_short(space, job->size) && zk_store_protected(thread->store) != INT64_MAX) {
-            zk_warn(
-                "The disk of '%s' is short of space: old files are removed although they are not "
-                "archived yet",
-                dir);
+        if (zk_space_is_short(space, job->size)) {
+            if (zk_store_protected(thread->store) != INT64_MAX)
+                zk_warn("The disk of '%s' is short of space: old files are removed although they are "
+                        "not archived yet",
+                        dir);
             do_purge(thread, ZK_PURGE_URGENT);
             look(space, dir);
         }
@@ -348,8 +355,15 @@ void zk_snapshot_thread_begin(zk_snapshot_thread_t *thread, int64_t zxid, int64_
 {
     thread->active = true;
     thread->received = is_received;
+    thread->is_extra = false;
     put_job(thread,
             (job_t){.kind = JOB_BEGIN, .zxid = zxid, .size = size, .is_received = is_received});
+}
+
+void zk_snapshot_thread_extra(zk_snapshot_thread_t *thread, int64_t records, int64_t bytes)
+{
+    thread->is_extra = true;
+    thread->extra = (zk_extra_t){records, bytes};
 }
 
 void zk_snapshot_thread_chunk(zk_snapshot_thread_t *thread, zk_blob_t *chunk)
@@ -361,7 +375,10 @@ void zk_snapshot_thread_chunk(zk_snapshot_thread_t *thread, zk_blob_t *chunk)
 void zk_snapshot_thread_end(zk_snapshot_thread_t *thread, uint64_t digest)
 {
     thread->active = false;
-    put_job(thread, (job_t){.kind = JOB_END, .digest = digest});
+    put_job(thread, (job_t){.kind = JOB_END,
+                            .digest = digest,
+                            .is_extra = thread->is_extra,
+                            .extra = thread->extra});
 }
 
 void zk_snapshot_thread_abort(zk_snapshot_thread_t *thread)

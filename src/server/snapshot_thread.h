@@ -37,6 +37,9 @@ apr_status_t zk_snapshot_thread_start(zk_snapshot_thread_t **thread, zk_store_t 
  * IS_RECEIVED: the chunks come from a leader.  One report follows each begin, in order. */
 void zk_snapshot_thread_begin(zk_snapshot_thread_t *thread, int64_t zxid, int64_t size,
                               bool is_received);
+
+/* The snapshot just begun is an extra one, RECORDS of BYTES after the last regular one (store/extra.h). */
+void zk_snapshot_thread_extra(zk_snapshot_thread_t *thread, int64_t records, int64_t bytes);
 /* Append CHUNK to the snapshot; its reference is taken over. */
 void zk_snapshot_thread_chunk(zk_snapshot_thread_t *thread, zk_blob_t *chunk);
 void zk_snapshot_thread_end(zk_snapshot_thread_t *thread, uint64_t digest);

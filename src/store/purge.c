@@ -6,6 +6,9 @@
  * names, those that keep.c protects, and those that an archive still needs (archived.c) are not
  * removed.
  *
+ * Extra snapshots (extra.c) do not count, unless the disk gets full: they are kept while they are
+ * among the newest, and the logs are kept as if they were not there.
+ *
  * Files superseded by a leader's snapshot are removed as soon as there is a good snapshot.
  *
  * A server purges after each of its snapshots.  So that it does not read all of them each time, it
@@ -25,6 +28,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "store/extra.h"
 #include "store/removal.h"
 #include "store/snapshot_read.h"
 
@@ -36,6 +40,7 @@ typedef struct purge {
     bool for_show;          /* remove nothing */
     bool is_quick;          /* accept a snapshot that looks complete as good */
     bool spares_aside;      /* keep files superseded by a leader's snapshot */
+    bool counts_extra;      /* count extra snapshots like regular ones */
     int64_t kept_zxid;      /* files up to this one are kept; -1: none */
     int64_t protected_zxid; /* files from this one on are not archived yet */
     zk_store_t *store;      /* remembers the good ones; NULL: a purge by hand */
@@ -170,6 +175,83 @@ static apr_status_t put_kept_aside(const purge_t *purge, const zk_data_file_t *l
                               purge->scratch, purge->note);
 }
 
+static bool is_extra(const purge_t *purge, const char *dir, const zk_data_file_t *snapshot)
+{
+    zk_extra_t extra;
+
+    return !purge->counts_extra && zk_extra_find(&extra, dir, snapshot->zxid, purge->scratch);
+}
+
+/* The zxids of the oldest snapshots that are kept; -1 without a good one. */
+typedef struct reach {
+    int64_t recent; /* of the newest ones of any kind */
+    int64_t oldest; /* of those and the newest regular ones */
+} reach_t;
+
+static reach_t find_reach(const purge_t *purge, const char *dir, const zk_data_file_t *snapshots,
+                          size_t count, int wanted)
+{
+    reach_t reach = {-1, -1};
+    int good = 0, regular = 0;
+
+    for (; count > 0 && regular < wanted; count--) {
+        const zk_data_file_t *snapshot = &snapshots[count - 1];
+        bool is_regular = !is_extra(purge, dir, snapshot);
+
+        if ((!is_regular && good >= wanted) || !is_good(purge, snapshot))
+            continue;
+        if (good++ < wanted)
+            reach.recent = snapshot->zxid;
+        regular += is_regular ? 1 : 0;
+        reach.oldest = snapshot->zxid;
+    }
+    return reach;
+}
+
+/* The index of the log that holds the record after the snapshot of ZXID, or ends before it. */
+static size_t log_after(const zk_data_file_t *logs, size_t count, int64_t zxid)
+{
+    size_t i, found = 0;
+
+    for (i = 0; i < count && logs[i].zxid <= zxid; i++)
+        if (i == 0 || logs[i].zxid != logs[i - 1].zxid)
+            found = i;
+    return found;
+}
+
+/* Remove the snapshots before zxid OLDEST, and the extra ones before RECENT. */
+static apr_status_t remove_snapshots(const purge_t *purge, const zk_data_file_t *snapshots,
+                                     size_t count, reach_t reach, const char *dir)
+{
+    zk_data_file_t *spare = apr_palloc(purge->scratch, (count + 1) * sizeof(*spare));
+    size_t i, spare_count = 0;
+    apr_status_t rv;
+
+    for (i = 0; i < count && snapshots[i].zxid < reach.recent; i++)
+        if (snapshots[i].zxid < reach.oldest || is_extra(purge, dir, &snapshots[i]))
+            spare[spare_count++] = snapshots[i];
+    rv = remove_below(purge, spare, spare_count, purge->protected_zxid, SIZE_MAX, dir);
+    if (!purge->for_show)
+        zk_extra_tidy(dir, reach.recent, purge->scratch);
+    return rv;
+}
+
+/* Cut the logs that only regular snapshots before the recent ones need. */
+static void cut_padding(const purge_t *purge, const zk_data_file_t *logs, size_t count, reach_t reach)
+{
+    size_t end = log_after(logs, count, reach.recent);
+    apr_pool_t *scratch;
+    size_t i;
+
+    apr_pool_create_ex(&scratch, purge->scratch, zk_pool_abort, NULL);
+    for (i = log_after(logs, count, reach.oldest); i < end && !purge->for_show; i++) {
+        if (logs[i].zxid > purge->kept_zxid)
+            zk_extra_cut_padding(&logs[i], scratch);
+        apr_pool_clear(scratch);
+    }
+    apr_pool_destroy(scratch);
+}
+
 static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, const char *log_dir,
                               int retain_count)
 {
@@ -177,11 +259,9 @@ static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, co
     const zk_data_file_t *logs;
     size_t snapshots_count;
     size_t logs_count;
-    size_t i;
-    size_t keep = 0;
-    int wanted = retain_count < RETAIN_COUNT_MIN ? RETAIN_COUNT_MIN : retain_count;
-    int good = 0;
-    int64_t oldest = -1; /* zxid of the oldest snapshot kept */
+    size_t keep;
+    int64_t oldest; /* zxid below which files go */
+    reach_t reach;
     apr_status_t rv;
 
     rv = zk_data_files_list(&snapshots, &snapshots_count, snapshot_dir, "snapshot", purge->scratch,
@@ -190,30 +270,26 @@ static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, co
         rv = zk_data_files_list(&logs, &logs_count, log_dir, "log", purge->scratch, purge->note);
     if (rv != APR_SUCCESS)
         return rv;
-    for (i = snapshots_count; i > 0 && good < wanted; i--)
-        if (is_good(purge, &snapshots[i - 1])) {
-            good++;
-            oldest = snapshots[i - 1].zxid;
-        }
-    if (good == 0)
+    reach = find_reach(purge, snapshot_dir, snapshots, snapshots_count,
+                       retain_count < RETAIN_COUNT_MIN ? RETAIN_COUNT_MIN : retain_count);
+    if (reach.oldest < 0)
         return APR_SUCCESS;
     rv = purge->spares_aside ? APR_SUCCESS : remove_superseded(purge, snapshot_dir);
     if (rv == APR_SUCCESS && !purge->spares_aside && strcmp(snapshot_dir, log_dir) != 0)
         rv = remove_superseded(purge, log_dir);
     if (rv != APR_SUCCESS)
         return rv;
-    for (i = 0; i < logs_count && logs[i].zxid <= oldest; i++)
-        if (i == 0 || logs[i].zxid != logs[i - 1].zxid)
-            keep = i; /* this log holds the record after that snapshot, or ends before it */
-    if (oldest > purge->protected_zxid)
-        oldest = purge->protected_zxid;
+    keep = log_after(logs, logs_count, reach.oldest);
+    oldest = reach.oldest < purge->protected_zxid ? reach.oldest : purge->protected_zxid;
     while (keep > 0 && logs[keep - 1].zxid >= oldest)
         keep--;
     rv = put_kept_aside(purge, logs, keep);
     if (rv == APR_SUCCESS)
-        rv = remove_below(purge, snapshots, snapshots_count, oldest, SIZE_MAX, snapshot_dir);
+        rv = remove_snapshots(purge, snapshots, snapshots_count, reach, snapshot_dir);
     if (rv == APR_SUCCESS)
         rv = remove_below(purge, logs, logs_count, oldest, keep, log_dir);
+    if (rv == APR_SUCCESS)
+        cut_padding(purge, logs, logs_count, reach);
     return rv;
 }
 
@@ -265,6 +341,7 @@ apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t 
     const purge_t purge = {.removed = removed,
                            .baton = baton,
                            .spares_aside = kind == ZK_PURGE_LIGHT,
+                           .counts_extra = kind == ZK_PURGE_URGENT,
                            .kept_zxid = zk_store_kept_zxid(store, apr_time_as_msec(apr_time_now())),
                            .protected_zxid =
                                kind == ZK_PURGE_URGENT ? INT64_MAX : zk_store_protected(store),

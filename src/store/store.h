@@ -266,7 +266,8 @@ apr_status_t zk_store_purge(const char *snapshot_dir, const char *log_dir, int r
 typedef enum zk_purge {
     ZK_PURGE_LIGHT,    /* nothing */
     ZK_PURGE_THOROUGH, /* files superseded by a leader's snapshot */
-    ZK_PURGE_URGENT    /* those and files that zk_store_protect protects: the disk gets full */
+    ZK_PURGE_URGENT    /* those, files that zk_store_protect protects, and logs that only stay because
+                        * extra snapshots do not count: the disk gets full */
 } zk_purge_t;
 
 /* The same for the directories of an open STORE, from any thread: it waits while a truncation or an

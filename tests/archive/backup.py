@@ -8,7 +8,8 @@
  2. The file has the compression of its name, whatever the server uses.
  3. A connection that breaks, or delivers a damaged byte, and a server that is killed leave no file.
  4. An existing file stays unless -o is given; who may not read everything gets nothing; a Java server cannot.
- 5. Backups, exports, the archive, restored data and the audit log are closed to those who cannot read the data.
+ 5. Backups do not count for purging, and regular snapshots come as without them, also across restarts.
+ 6. Backups, exports, the archive, restored data and the audit log are closed to those who cannot read the data.
 """
 import argparse
 import os
@@ -112,6 +113,25 @@ def every_member_has_what_another_acknowledged(backup, path):
             said = backup.run(member.port, "-o", backup.home / "member")
             expect(int(re.search("zxid 0x([0-9a-f]+)", said).group(1), 16) >= written,
                    "0x%x was acknowledged: %s" % (written, said))
+
+
+def backups_and_restarts_do_not_shorten_the_past(backup, path):
+    with servers.Server(path, cfg={"snapCount": "60"}) as server:
+        folder = Path(server.cfg["dataDir"]) / "version-2"
+
+        def write_back_up_and_restart(count):
+            send_many(server, [wire.request(1, CREATE, wire.create("/n", b"", flags=wire.SEQUENTIAL))] * count)
+            backup.run(server.port, "-o", backup.home / "file")
+            server.restart()
+
+        for _ in range(6):
+            write_back_up_and_restart(1)
+        expect(wait_for(lambda: len(list(folder.glob("snapshot.*"))) == 4), "not purged: %s" % os.listdir(folder))
+        expect((folder / "log.1").exists(), "the first log is gone")
+        expect(wait_for(lambda: (folder / "log.1").stat().st_size < 4096), "it keeps its padding")
+        for _ in range(10):  # each time too few for a regular snapshot
+            write_back_up_and_restart(24)
+        expect(wait_for(lambda: not (folder / "log.1").exists()), "no regular snapshots: %s" % os.listdir(folder))
 
 
 def its_name_says_the_compression(backup, path):
@@ -253,6 +273,7 @@ def a_java_server_cannot(backup, _):
 
 
 CASES = (it_has_all_that_was_acknowledged, every_member_has_what_another_acknowledged, its_name_says_the_compression,
+         backups_and_restarts_do_not_shorten_the_past,
          a_broken_transfer_leaves_no_file, files_and_secrets_are_kept, copies_are_as_private_as_the_data,
          a_java_server_cannot)
 

@@ -67,6 +67,23 @@ static void a_snapshot_that_is_asked_for_begins_after_the_one_under_way(void)
     CU_ASSERT_TRUE(fixture_snapshot_running() || fixture_snapshot_waits());
 }
 
+static void snapshots_that_are_asked_for_do_not_put_off_the_regular_one(void)
+{
+    int i;
+
+    restart_with(100);
+    for (i = 0; i < 45; i++)
+        client_create(client, "/s-", "data", ZK_CREATE_PERSISTENT_SEQUENTIAL);
+    fixture_event(ZK_EVENT_SNAPSHOT_WANTED);
+    for (i = 0; i < 60; i++) /* it gets due while the other is under way */
+        client_create(client, "/s-", "data", ZK_CREATE_PERSISTENT_SEQUENTIAL);
+    finish_the_snapshot();
+    fixture_snapshot_done(false);
+    CU_ASSERT_EQUAL(fixture_rolls(), 1);
+    client_create(client, "/s-", "data", ZK_CREATE_PERSISTENT_SEQUENTIAL);
+    CU_ASSERT_EQUAL(fixture_rolls(), 2);
+}
+
 /* ---- without configured limits ---- */
 
 enum { LARGE_ZNODES = 50, LARGE_BYTES = 10000, SMALL_WRITES = 60000 };
@@ -415,6 +432,8 @@ static void a_snapshot_whose_disk_hangs_takes_no_second_tree(void)
 static const zk_test_t tests[] = {
     {"a snapshot whose disk hangs takes no second tree",
      a_snapshot_whose_disk_hangs_takes_no_second_tree},
+    {"snapshots that are asked for do not put off the regular one",
+     snapshots_that_are_asked_for_do_not_put_off_the_regular_one},
     {"a snapshot that is asked for begins after the one under way",
      a_snapshot_that_is_asked_for_begins_after_the_one_under_way},
     {"a snapshot is started after between half and all of the configured records",

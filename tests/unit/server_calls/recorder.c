@@ -487,6 +487,12 @@ void zk_snapshot_thread_begin(zk_snapshot_thread_t *thread, int64_t zxid, int64_
     (void)thread;
 }
 
+void zk_snapshot_thread_extra(zk_snapshot_thread_t *thread, int64_t records, int64_t bytes)
+{
+    zk_buffer_printf(&lines, "snapshot_extra %" PRId64 " %" PRId64 "\n", records, bytes);
+    (void)thread;
+}
+
 void zk_snapshot_thread_chunk(zk_snapshot_thread_t *thread, zk_blob_t *chunk)
 {
     zk_buffer_printf(&lines, "snapshot_chunk %u bytes\n", (unsigned)chunk->size);

@@ -4,6 +4,7 @@
 #include "lib/zk_test.h"
 #include "store_fixture.h"
 
+extern const zk_test_suite_t suite_extra;
 extern const zk_test_suite_t suite_aside, suite_log_part, suite_log_range, suite_datadir,
     suite_epoch_file, suite_keep, suite_golden, suite_held, suite_lost_logs, suite_purge,
     suite_read_ahead, suite_recover, suite_removal, suite_restore, suite_settle, suite_snappy,
@@ -30,7 +31,7 @@ int main(int argc, const char *const *argv)
         &suite_datadir,       &suite_epoch_file,    &suite_snappy,        &suite_snapshot_stream,
         &suite_snapshot_body, &suite_snapshot_pace, &suite_snapshot_read, &suite_snapshot_write,
         &suite_txnlog_read,   &suite_txnlog_write,  &suite_read_ahead,    &suite_recover,
-        &suite_truncate,      &suite_purge,         &suite_keep,          &suite_aside,
+        &suite_truncate,      &suite_extra, &suite_purge,         &suite_keep,          &suite_aside,
         &suite_log_part,      &suite_golden,        &suite_lost_logs,     &suite_restore,
         &suite_settle,        &suite_held,          &suite_log_range,     &suite_removal,
         &suite_continuity,    &suite_restored,      NULL};

@@ -5,6 +5,8 @@
 
 #include <apr_file_io.h>
 
+#include "store/extra.h"
+
 static void count_removed(void *baton, const char *path, apr_time_t mtime)
 {
     int *count = baton;
@@ -137,7 +139,57 @@ static void after_a_purge_every_kept_snapshot_can_be_loaded(void)
     }
 }
 
+/* Ten records from FIRST on, and a snapshot after the eighth. */
+static void write_round(int64_t first, bool is_extra)
+{
+    const zk_extra_t extra = {8, 800};
+
+    fixture_write_log(fixture_store(), first, first + 9);
+    zk_extra_mark(fixture_store(), first + 7, is_extra ? &extra : NULL, zk_test_pool());
+    fixture_write_snapshot(fixture_store(), first + 7, 1, first + 7);
+}
+
+static void extra_snapshots_do_not_shorten_the_past(void)
+{
+    fixture_result_t result;
+    int64_t padded;
+    int removed;
+    int i;
+
+    for (i = 0; i < 9; i++)
+        write_round(1 + i * 10, i >= 4);
+    padded = zk_test_size(fixture_path("log.b"));
+    CU_ASSERT_EQUAL(purge(3, &removed), APR_SUCCESS);
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("snapshot"),
+                           "snapshot.12 snapshot.1c snapshot.26 snapshot.44 snapshot.4e snapshot.58");
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("log"),
+                           "log.15 log.1f log.29 log.33 log.3d log.47 log.51 log.b");
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("paddock.extra"),
+                           "paddock.extra.44 paddock.extra.4e paddock.extra.58");
+    CU_ASSERT(zk_test_size(fixture_path("log.b")) < padded);
+    CU_ASSERT_EQUAL(zk_test_size(fixture_path("log.51")), padded);
+    for (i = 0x44; i <= 0x58; i += 10)
+        apr_file_remove(fixture_path(apr_psprintf(zk_test_pool(), "snapshot.%x", (unsigned)i)),
+                        zk_test_pool());
+    CU_ASSERT_EQUAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
+    CU_ASSERT_EQUAL(result.loaded.last_zxid, 90);
+}
+
+static void extra_snapshots_count_when_the_disk_gets_full(void)
+{
+    int i;
+
+    for (i = 0; i < 5; i++)
+        write_round(1 + i * 10, i >= 1);
+    CU_ASSERT_EQUAL(
+        zk_store_purge_own(fixture_store(), 3, ZK_PURGE_URGENT, NULL, NULL, zk_test_pool(), NULL),
+        APR_SUCCESS);
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log.15 log.1f log.29");
+}
+
 static const zk_test_t tests[] = {
+    {"extra snapshots do not shorten the past", extra_snapshots_do_not_shorten_the_past},
+    {"extra snapshots count when the disk gets full", extra_snapshots_count_when_the_disk_gets_full},
     {"a purge keeps the newest snapshots and the logs they need",
      a_purge_keeps_the_newest_snapshots_and_the_logs_they_need},
     {"a purge keeps at least three snapshots", a_purge_keeps_at_least_three_snapshots},

@@ -1,0 +1,138 @@
+/* extra.c -- marks snapshots that somebody asked for, so that they do not shorten the past that a purge keeps.
+ *
+ * A backup is a snapshot like any other.  If it counted, three backups would remove every log before them.  Its mark is
+ * the file paddock.extra.<zxid>, which other releases and Java ignore.  It also says how much was logged since the last
+ * regular snapshot, so that the next one comes in time although a start loads the extra one.
+ *
+ * Each snapshot ends a log, which has 64 MB however few its records are.  So the logs that stay for this reason lose
+ * their padding. */
+#include "store/extra.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <apr_file_io.h>
+#include <apr_strings.h>
+
+#include "store/txnlog_read.h"
+
+#define KIND "paddock.extra"
+
+enum { TEXT_BYTES = 80 };
+
+static const char *path_of(const char *snapshot_dir, int64_t zxid, apr_pool_t *pool)
+{
+    return apr_psprintf(pool, "%s/" KIND ".%" APR_UINT64_T_HEX_FMT, snapshot_dir, (uint64_t)zxid);
+}
+
+/* True also if that is not known. */
+static bool has_snapshot(const char *snapshot_dir, int64_t zxid, apr_pool_t *scratch)
+{
+    const zk_data_file_t *files;
+    size_t count;
+    size_t i;
+
+    if (zk_data_files_list(&files, &count, snapshot_dir, "snapshot", scratch, NULL) != APR_SUCCESS)
+        return true;
+    for (i = 0; i < count; i++)
+        if (files[i].zxid == zxid)
+            return true;
+    return false;
+}
+
+/* The mark is not synced: the sync of the directory after the snapshot keeps its name, which is what counts. */
+void zk_extra_mark(const zk_store_t *store, int64_t zxid, const zk_extra_t *extra, apr_pool_t *scratch)
+{
+    const char *path = path_of(store->snapshot_dir, zxid, scratch);
+    const char *text;
+    apr_file_t *file;
+
+    if (extra == NULL) {
+        (void)apr_file_remove(path, scratch);
+        return;
+    }
+    if (has_snapshot(store->snapshot_dir, zxid, scratch) ||
+        zk_disk_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE, NULL,
+                     scratch) != APR_SUCCESS)
+        return;
+    text = apr_psprintf(scratch, "records=%" APR_INT64_T_FMT "\nbytes=%" APR_INT64_T_FMT "\n",
+                        extra->records, extra->bytes);
+    (void)zk_disk_write(file, text, strlen(text), NULL);
+    (void)apr_file_close(file);
+}
+
+bool zk_extra_find(zk_extra_t *extra, const char *snapshot_dir, int64_t zxid, apr_pool_t *scratch)
+{
+    char text[TEXT_BYTES] = "";
+    apr_file_t *file;
+
+    *extra = (zk_extra_t){0, 0};
+    if (apr_file_open(&file, path_of(snapshot_dir, zxid, scratch), APR_FOPEN_READ | APR_FOPEN_BINARY,
+                      APR_FPROT_OS_DEFAULT, scratch) != APR_SUCCESS)
+        return false;
+    (void)apr_file_read_full(file, text, sizeof(text) - 1, NULL);
+    (void)apr_file_close(file);
+    if (sscanf(text, "records=%15" SCNd64 "\nbytes=%15" SCNd64, &extra->records, &extra->bytes) != 2 ||
+        extra->records < 0 || extra->bytes < 0)
+        *extra = (zk_extra_t){0, 0};
+    return true;
+}
+
+void zk_extra_tidy(const char *snapshot_dir, int64_t zxid, apr_pool_t *scratch)
+{
+    const zk_data_file_t *marks, *snapshots;
+    size_t marks_count, snapshots_count;
+    size_t i, at = 0;
+
+    if (zk_data_files_list(&marks, &marks_count, snapshot_dir, KIND, scratch, NULL) != APR_SUCCESS ||
+        zk_data_files_list(&snapshots, &snapshots_count, snapshot_dir, "snapshot", scratch, NULL) !=
+            APR_SUCCESS)
+        return;
+    for (i = 0; i < marks_count && marks[i].zxid < zxid; i++) {
+        while (at < snapshots_count && snapshots[at].zxid < marks[i].zxid)
+            at++;
+        if (at == snapshots_count || snapshots[at].zxid != marks[i].zxid)
+            (void)apr_file_remove(marks[i].path, scratch);
+    }
+}
+
+/* ---- padding ---- */
+
+/* The offset at which only zeros follow the records of the log PATH; 0 if it is damaged. */
+static int64_t find_padding(const char *path, apr_pool_t *scratch)
+{
+    zk_txnlog_item_t item = {.find = ZK_TXNLOG_RECORD};
+    zk_txnlog_behind_t behind = {.only_zeros = false};
+    int64_t end = ZK_TXNLOG_HEADER_BYTES;
+    zk_txnlog_reader_t *reader;
+    apr_status_t rv = zk_txnlog_reader_open(&reader, path, INT32_MAX, scratch, NULL);
+
+    if (rv != APR_SUCCESS)
+        return 0;
+    while ((rv = zk_txnlog_next(reader, &item, NULL)) == APR_SUCCESS && item.find == ZK_TXNLOG_RECORD)
+        end = item.end_offset;
+    if (rv == APR_SUCCESS && item.find == ZK_TXNLOG_END)
+        rv = zk_txnlog_look_behind(reader, end, INT64_MAX, &behind, NULL);
+    zk_txnlog_reader_close(reader);
+    return rv == APR_SUCCESS && behind.only_zeros ? end : 0;
+}
+
+void zk_extra_cut_padding(const zk_data_file_t *log, apr_pool_t *scratch)
+{
+    apr_off_t last = log->bytes - 1;
+    int64_t end = 0;
+    apr_file_t *file;
+    char byte;
+
+    if (zk_disk_open(&file, log->path, APR_FOPEN_READ | APR_FOPEN_WRITE, NULL, scratch) != APR_SUCCESS)
+        return;
+    if (apr_file_seek(file, APR_SET, &last) == APR_SUCCESS &&
+        apr_file_getc(&byte, file) == APR_SUCCESS && byte == 0) /* no record ends so */
+        end = find_padding(log->path, scratch);
+    if (end > 0)
+        (void)zk_disk_cut(file, end, NULL);
+    (void)apr_file_close(file);
+    if (end > 0)
+        (void)apr_file_mtime_set(log->path, log->mtime, scratch);
+}

@@ -1,0 +1,63 @@
+/* test_extra.c -- tests the marks of snapshots that somebody asked for, and the cutting of padding. */
+#include "store_fixture.h"
+
+#include "store/extra.h"
+
+static zk_extra_t found;
+
+static bool find(int64_t zxid)
+{
+    return zk_extra_find(&found, zk_store_snapshot_dir(fixture_store()), zxid, zk_test_pool());
+}
+
+static void a_snapshot_is_extra_only_if_no_regular_one_has_its_zxid(void)
+{
+    const zk_extra_t extra = {7, 900};
+
+    fixture_write_snapshot(fixture_store(), 5, 1, 5);
+    zk_extra_mark(fixture_store(), 5, &extra, zk_test_pool());
+    CU_ASSERT_FALSE(find(5));
+    zk_extra_mark(fixture_store(), 6, &extra, zk_test_pool());
+    CU_ASSERT_TRUE(find(6) && found.records == 7 && found.bytes == 900);
+    zk_extra_mark(fixture_store(), 6, NULL, zk_test_pool());
+    CU_ASSERT_FALSE(find(6));
+}
+
+static void a_damaged_mark_has_no_counts(void)
+{
+    static const char *const texts[] = {"", "records=1", "records=-1\nbytes=1\n",
+                                        "records=99999999999999999999\nbytes=1\n"};
+    size_t i;
+
+    fixture_store();
+    for (i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+        zk_test_write_text(fixture_path("paddock.extra.6"), texts[i]);
+        CU_ASSERT_TRUE(find(6) && found.records == 0 && found.bytes == 0);
+    }
+}
+
+static void a_log_with_more_than_zeros_after_its_records_is_not_cut(void)
+{
+    zk_data_file_t log = {.path = NULL};
+    uint8_t *bytes;
+    size_t size;
+
+    fixture_write_log(fixture_store(), 1, 3);
+    log.path = fixture_path("log.1");
+    bytes = zk_test_read(log.path, &size);
+    bytes[size - 2] = 1;
+    zk_test_write(log.path, bytes, size);
+    log.bytes = (int64_t)size;
+    zk_extra_cut_padding(&log, zk_test_pool());
+    CU_ASSERT_EQUAL(zk_test_size(log.path), log.bytes);
+}
+
+static const zk_test_t tests[] = {
+    {"a snapshot is extra only if no regular one has its zxid",
+     a_snapshot_is_extra_only_if_no_regular_one_has_its_zxid},
+    {"a damaged mark has no counts", a_damaged_mark_has_no_counts},
+    {"a log with more than zeros after its records is not cut",
+     a_log_with_more_than_zeros_after_its_records_is_not_cut},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_extra, "store/extra", tests, NULL, fixture_close);
