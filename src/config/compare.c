@@ -42,9 +42,10 @@ static void load_one(checker_t *checker, int place)
 {
     zk_config_t *config = zk_config_create(checker->pool);
     zk_note_t note = {""};
+    apr_status_t rv;
 
-    apr_status_t rv = zk_config_load_file(config, checker->files[place], &note);
-
+    zk_config_define_environment(config);
+    rv = zk_config_load_file(config, checker->files[place], &note);
     checker->server_ids[place] = config->server_id;
     if (rv != APR_SUCCESS) {
         complain(checker, "%s: %s", checker->files[place], note.text);

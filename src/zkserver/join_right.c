@@ -24,14 +24,16 @@ static apr_status_t find_credential(zk_verbs_t *verbs, zk_join_plan_t *plan, zk_
     return rv;
 }
 
-/* Let the next session of REMOTE have the login that PROPERTIES name, if any. */
-static bool take_login(zk_remote_list_t *remote, const zk_client_config_t *properties,
-                       zk_note_t *note)
+/* Let the next session of REMOTE have the login that its properties name, if any.  ERR, unless it is NULL, is told of a
+ * JAAS file that has none. */
+static bool take_login(zk_remote_list_t *remote, FILE *err, zk_note_t *note)
 {
-    zk_buffer_t complaints = ZK_BUFFER_INIT; /* a login that is missed is named by the caller */
-    bool is_usable = zk_client_config_login(&remote->initiator, properties, NULL, &complaints,
-                                            remote->pool, note);
+    zk_buffer_t complaints = ZK_BUFFER_INIT;
+    bool is_usable = zk_client_config_login(&remote->initiator, &remote->properties, NULL,
+                                            &complaints, remote->pool, note);
 
+    if (err != NULL && zk_buffer_size(&complaints) > 0)
+        fwrite(zk_buffer_bytes(&complaints), 1, zk_buffer_size(&complaints), err);
     zk_buffer_free(&complaints);
     return is_usable;
 }
@@ -63,7 +65,7 @@ static apr_status_t open_as_required(zk_verbs_t *verbs, zk_remote_list_t *remote
 
     if (own_file != NULL) {
         zk_client_config_define(&remote->properties, JAAS_FILE, own_file, remote->pool);
-        if (take_login(remote, &remote->properties, &ignored) && remote->initiator != NULL) {
+        if (take_login(remote, NULL, &ignored) && remote->initiator != NULL) {
             apr_status_t rv = zk_remote_list_open(remote, note);
 
             if (rv != ZK_E_CONFIG)
@@ -86,7 +88,7 @@ apr_status_t zk_join_open(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_
     rv = zk_remote_list_open(remote, note); /* tells whether a login is required */
     if (rv != APR_SUCCESS && rv != ZK_E_CONFIG)
         return rv;
-    if (!take_login(remote, &remote->properties, note))
+    if (!take_login(remote, verbs->err, note))
         return ZK_E_UNSUPPORTED;
     if (remote->initiator != NULL) {
         zk_remote_list_close(remote);

@@ -21,6 +21,7 @@
 
 #include "base/plat.h"
 #include "base/plat_service.h"
+#include "config/java_options.h"
 #include "zkserver/as_service.h"
 
 enum {
@@ -191,6 +192,24 @@ static const char *describe(const zk_config_t *config, apr_pool_t *pool)
                         place, zk_config_describe_ports(config, pool), config->data_dir_absolute);
 }
 
+/* A service has the environment of the system, not that of this prompt. */
+static void warn_of_variables(zk_verbs_t *verbs)
+{
+    apr_array_header_t *options = apr_array_make(verbs->pool, 8, sizeof(zk_java_option_t));
+    zk_note_t note;
+
+    (void)zk_java_options_read(options, ZK_JAVA_SERVER, &note);
+    for (int i = 0; i < options->nelts; i++) {
+        const zk_java_option_t *option = &APR_ARRAY_IDX(options, i, zk_java_option_t);
+
+        if (option->name != NULL)
+            fprintf(verbs->err,
+                    "warning: -D%s in %s reaches the service only if that is a variable of the "
+                    "system; put it into zoo.cfg, or after this verb\n",
+                    option->name, option->variable);
+    }
+}
+
 /* Test the configuration and print its errors; NULL when it is invalid. */
 static zk_config_t *test_config(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                                 const zk_instance_t *instance)
@@ -212,6 +231,7 @@ static zk_config_t *test_config(zk_verbs_t *verbs, const zk_verb_arguments_t *wo
                 config->servers->count);
     fprintf(verbs->out, "%s)\n", zk_config_describe_ports(config, verbs->pool));
     fflush(verbs->out);
+    warn_of_variables(verbs);
     return config;
 }
 

@@ -148,7 +148,7 @@ static apr_status_t authenticate(zk_client_t *client, const char *path, apr_pool
                : APR_SUCCESS;
 }
 
-static apr_status_t open_connection(connection_t *connection, const words_t *words,
+static apr_status_t open_connection(connection_t *connection, const words_t *words, FILE *err,
                                     apr_pool_t *pool, zk_note_t *note)
 {
     const char **argv = apr_pcalloc(pool, (size_t)(words->connection->nelts + 4) * sizeof(*argv));
@@ -166,6 +166,8 @@ static apr_status_t open_connection(connection_t *connection, const words_t *wor
     is_ready = zk_cli_parse_options(&parsed, words->connection->nelts + 3, argv, &complaints, pool,
                                     note) &&
                zk_cli_security_prepare(&connection->security, &parsed, &complaints, pool, note);
+    if (zk_buffer_size(&complaints) > 0)
+        fwrite(zk_buffer_bytes(&complaints), 1, zk_buffer_size(&complaints), err);
     zk_buffer_free(&complaints);
     if (!is_ready)
         return ZK_E_USAGE;
@@ -310,7 +312,7 @@ static int connect_and_put_back(const zk_tool_t *tool, const words_t *words, con
     zk_note_t note = {""};
     int code;
 
-    if (open_connection(&connection, words, tool->pool, &note) == APR_SUCCESS)
+    if (open_connection(&connection, words, tool->err, tool->pool, &note) == APR_SUCCESS)
         code = put_back(tool, words, past, connection.client);
     else
         code = fail(tool, &note);

@@ -276,6 +276,7 @@ def join_and_leave_log_in_by_sasl(home):
     expect(one.join("--first").code == 0, "no first server")
     refused(three.join(one.address, ZKSERVER_AUTH=None), "serves only clients that log in", "CLIENT_JVMFLAGS")
     refused(three.join(one.address, CLIENT_JVMFLAGS=flag + "wrong"), "refuses the login")
+    refused(three.join(one.address, CLIENT_JVMFLAGS=flag + "missing", ZKSERVER_AUTH=None), "without a SASL login")
     for result in (two.join(one.address), three.join(one.address, CLIENT_JVMFLAGS=flag + "both"), three.leave(),
                    two.leave()):  # by the server's file, as zkcli does, with the superuser's password, by the file
         expect(result.code == 0 and "warning" not in result.err, result)

@@ -74,6 +74,16 @@ static void a_certificate_for_another_server_is_found(void)
     ran = run_tool("", "certs", "check", config, NULL);
     CU_ASSERT_EQUAL(ran.code, 1);
     contains(ran.out, "it is for none of the hosts of server.2: ::1");
+    file = fopen(join(data, "list"), "w");
+    CU_ASSERT_PTR_NOT_NULL_FATAL(file);
+    fputs("server.2=zk2:1:2\n", file);
+    fclose(file);
+    config = write_config(apr_psprintf(
+        zk_test_pool(),
+        "dataDir=%s\ndynamicConfigFile=%s/list\nsslQuorum=true\n"
+        "ssl.quorum.keyStore.location=%s/zk1.pem\nssl.quorum.trustStore.location=%s/ca.pem\n",
+        data, data, dir, dir));
+    contains(run_tool("", "certs", "check", config, NULL).out, "hosts of server.2: zk2");
 }
 
 static void nothing_is_overwritten(void)
