@@ -23,7 +23,7 @@ mv "$work/package.msi" "$output"
 # Type 3074: run a program of the table Binary (2) with the system's rights (2048), as one of the
 # changes (1024).
 msibuild "$output" \
-    -q "UPDATE Property SET Value='WIX_DOWNGRADE_DETECTED;WIX_UPGRADE_DETECTED;INSTALLDIR;PORT;DATA;SERVICE;ACCOUNT;START;PATH;FIREWALL;PURGE' WHERE Property='SecureCustomProperties'" \
+    -q "UPDATE Property SET Value='WIX_DOWNGRADE_DETECTED;WIX_UPGRADE_DETECTED;INSTALLDIR;PACKAGEDIR;PORT;DATA;SERVICE;ACCOUNT;START;PATH;FIREWALL;PURGE' WHERE Property='SecureCustomProperties'" \
     -q "INSERT INTO CustomAction (Action, Type, Source, Target) VALUES ('Install', 3074, 'setup', '[ARGUMENTS] /D=[INSTALLDIR]')" \
     -q "INSERT INTO CustomAction (Action, Type, Source, Target) VALUES ('Remove', 3074, 'setup', '[ARGUMENTS] /REMOVE=1 /D=[INSTALLDIR]')" \
     -q "INSERT INTO InstallExecuteSequence (Action, Condition, Sequence) VALUES ('Install', 'NOT REMOVE', 5900)" \

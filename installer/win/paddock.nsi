@@ -16,6 +16,7 @@
 ;   3. An upgrade stops the services that run this folder's zkserver.exe, starts again those that ran, and adds none
 ;      unless /SERVICE names it.
 ;   4. A program in use and a port in use are found before anything is replaced.
+;   5. A run changes one folder, and of the machine only what belongs to that one (setup-installations.nsh).
 
 Unicode true
 Target amd64-unicode
@@ -33,13 +34,15 @@ RequestExecutionLevel admin
 
 !define PRODUCT "Paddock"
 !define KEY "Software\Paddock"
-!define UNINSTALL_KEY "Software\Microsoft\Windows\CurrentVersion\Uninstall\Paddock"
-!define RULE "Paddock coordination service"
+!define USUAL_FOLDER "$PROGRAMFILES64\${PRODUCT}"
+!define NO_FOLDER "$WINDIR\none\${PRODUCT}" ; without /D; the page of the folder appends its last part to a chosen one
+!define PROGRAMS "Software\Microsoft\Windows\CurrentVersion\Uninstall"
+!define UNINSTALL_KEY "${PROGRAMS}\$Title"
+!define RULE 'name="$Title coordination service" program="$INSTDIR\bin\zkserver.exe"'
 
 Name "${PRODUCT}"
 OutFile "${OUTPUT}"
-InstallDir "$PROGRAMFILES64\${PRODUCT}"
-InstallDirRegKey HKLM "${KEY}" "InstallDir"
+InstallDir "${NO_FOLDER}"
 BrandingText "${PRODUCT} ${VERSION}"
 ShowInstDetails show
 ShowUninstDetails show
@@ -75,6 +78,7 @@ Var Purge      ; 1: delete configuration and data as well
 Var Failure    ; the last thing that did not work, "" if all did
 
 !include setup-common.nsh
+!include setup-installations.nsh
 !include setup-pages.nsh
 !include setup-uninstall.nsh
 
@@ -90,16 +94,70 @@ Function RunUninstaller
   ${EndIf}
 FunctionEnd
 
+; Remove what the MSI package has installed, unless its uninstaller has done so; the exit code is in $0.
+Function RemovePackage
+  StrCpy $Folder $INSTDIR
+  Call FindFolder
+  ReadRegDWORD $R1 HKLM "${LIST}\$Number" "Package"
+  StrCpy $0 0
+  ${If} $R1 = 1
+    Call RunUninstaller
+  ${EndIf}
+  ${If} $0 = 0
+    DeleteRegValue HKLM "${LIST}" "PackageDir"
+    Call UpdateList
+    Call NameFirst
+    StrCpy $0 0
+  ${EndIf}
+FunctionEnd
+
+; End with exit code 2, before anything was changed, for the reason on the stack.
+Function Refuse
+  Call Complain
+  MessageBox MB_ICONSTOP "$Failure" /SD IDOK
+  SetErrorLevel 2
+  Quit
+FunctionEnd
+
+; Set $INSTDIR.  A package that Windows has already stays in its folder; the setup upgrades
+; the first of its own installations, or else the package's.
+Function ChooseFolder
+  Call UpdateList
+  ${If} $Msi = 1
+    ReadINIStr $R1 "$PLUGINSDIR\given.ini" "given" "AGAIN"
+    ${If} $R1 <> 1
+      Return
+    ${EndIf}
+    Call FindPackage
+    ${If} $Folder == ""
+      Push "It cannot be told into which folder the package has installed: name it with INSTALLDIR. Nothing was changed."
+      Call Refuse
+    ${ElseIf} $INSTDIR != $Folder
+    ${AndIf} $INSTDIR != "${USUAL_FOLDER}"
+      Push "INSTALLDIR=$INSTDIR is ignored: the package has installed into $Folder"
+      Call Tell
+    ${EndIf}
+    StrCpy $INSTDIR $Folder
+    Return
+  ${EndIf}
+  ReadRegStr $R1 HKLM "${KEY}\Package" "Version"
+  ${If} $R1 != ""
+    Call FindPackage
+  ${EndIf}
+  ${If} $INSTDIR == "${NO_FOLDER}"
+    StrCpy $0 0
+    Call FindFirst
+    StrCpy $INSTDIR $Folder
+  ${EndIf}
+  ${If} $INSTDIR == ""
+    StrCpy $INSTDIR "${USUAL_FOLDER}"
+  ${EndIf}
+FunctionEnd
+
 Function .onInit
   SetRegView 64
   SetShellVarContext all
   !insertmacro UnpackHelper
-  ; The folder of an earlier installation: InstallDirRegKey reads the other half of the registry.
-  ReadRegStr $R1 HKLM "${KEY}" "InstallDir"
-  ${If} $R1 != ""
-  ${AndIf} $INSTDIR == "$PROGRAMFILES64\${PRODUCT}"
-    StrCpy $INSTDIR $R1
-  ${EndIf}
   StrCpy $Port "2181"
   StrCpy $Data "$APPDATA\${PRODUCT}\data"
   StrCpy $Service "|"
@@ -123,9 +181,10 @@ Function .onInit
   !insertmacro Property "FIREWALL" $Firewall
   !insertmacro Property "MSI" $Msi
   !insertmacro Property "PURGE" $Purge
+  Call ChooseFolder
   ReadINIStr $R1 "$PLUGINSDIR\given.ini" "given" "REMOVE"
   ${If} $R1 = 1 ; the MSI package goes
-    Call RunUninstaller
+    Call RemovePackage
     SetErrorLevel $0
     Quit
   ${EndIf}
@@ -141,10 +200,7 @@ Function .onInit
   ${OrIf} $1 < 1
   ${OrIf} $1 > 65535
     Push "'$Port' is not a port: a number from 1 to 65535 is needed, and 2181 is usual. Nothing was changed."
-    Call Complain
-    MessageBox MB_ICONSTOP "$Failure" /SD IDOK
-    SetErrorLevel 2
-    Quit
+    Call Refuse
   ${EndIf}
 FunctionEnd
 
@@ -234,6 +290,22 @@ Function CheckPort
     ${If} $0 = 0
       StrCpy $1 ""
     ${EndIf}
+  ${EndIf}
+FunctionEnd
+
+; Make $Data absolute, and put the reason why a new configuration cannot use it into $1; "" if it can.
+Function CheckData
+  StrCpy $1 ""
+  ${If} $Configured = 1
+    Return
+  ${EndIf}
+  !insertmacro Step 'absolute "$INSTDIR" "$Data\."'
+  StrCpy $Data $1
+  StrCpy $0 $Data
+  Call FindOtherWithData
+  StrCpy $1 ""
+  ${If} $Folder != ""
+    StrCpy $1 "$Data is the data directory of the installation in $Folder: choose another one (DATA)."
   ${EndIf}
 FunctionEnd
 
@@ -334,8 +406,6 @@ Function PlaceFiles
 FunctionEnd
 
 Function MakeConfiguration
-  !insertmacro Step 'absolute "$INSTDIR" "$Data\."'
-  StrCpy $Data $1
   ${IfNot} ${FileExists} "$Data\*.*"
     CreateDirectory "$Data"
     ; The data may be secret, so only administrators and the system have access; the service gets it below.
@@ -349,10 +419,15 @@ Function MakeConfiguration
 FunctionEnd
 
 Function Register
-  WriteRegStr HKLM "${KEY}" "InstallDir" "$INSTDIR"
+  StrCpy $Folder $INSTDIR
+  ${If} $Msi = 1
+    Call ListPackage
+  ${EndIf}
+  Call ListFolder
+  Call NameFirst
   WriteRegStr HKLM "${KEY}" "Version" "${VERSION}"
   ${If} $Msi <> 1
-    WriteRegStr HKLM "${UNINSTALL_KEY}" "DisplayName" "${PRODUCT}"
+    WriteRegStr HKLM "${UNINSTALL_KEY}" "DisplayName" "$Title"
     WriteRegStr HKLM "${UNINSTALL_KEY}" "DisplayVersion" "${VERSION}"
     WriteRegStr HKLM "${UNINSTALL_KEY}" "Publisher" "The Paddock project"
     WriteRegStr HKLM "${UNINSTALL_KEY}" "DisplayIcon" "$INSTDIR\uninstall.exe"
@@ -368,11 +443,11 @@ Function Register
   ${If} $Configured = 1
     StrCpy $0 $ConfigPort
   ${EndIf}
-  CreateDirectory "$SMPROGRAMS\${PRODUCT}"
-  CreateShortcut "$SMPROGRAMS\${PRODUCT}\zkCli.lnk" "$INSTDIR\bin\zkcli.exe" "-server localhost:$0"
-  CreateShortcut "$SMPROGRAMS\${PRODUCT}\Configuration.lnk" "notepad.exe" '"$INSTDIR\conf\zoo.cfg"'
+  CreateDirectory "$SMPROGRAMS\$Title"
+  CreateShortcut "$SMPROGRAMS\$Title\zkCli.lnk" "$INSTDIR\bin\zkcli.exe" "-server localhost:$0"
+  CreateShortcut "$SMPROGRAMS\$Title\Configuration.lnk" "notepad.exe" '"$INSTDIR\conf\zoo.cfg"'
   ${If} $Msi <> 1
-    CreateShortcut "$SMPROGRAMS\${PRODUCT}\Uninstall Paddock.lnk" "$INSTDIR\uninstall.exe"
+    CreateShortcut "$SMPROGRAMS\$Title\Uninstall Paddock.lnk" "$INSTDIR\uninstall.exe"
   ${EndIf}
 FunctionEnd
 
@@ -383,12 +458,12 @@ Function OpenToOthers
       Push $1
       Call Complain
     ${Else}
-      WriteRegDWORD HKLM "${KEY}" "InPath" 1
+      WriteRegDWORD HKLM "${LIST}\$Number" "InPath" 1
     ${EndIf}
   ${EndIf}
   ${If} $Firewall = 1
-    !insertmacro Run 'netsh advfirewall firewall delete rule name="${RULE}"'
-    !insertmacro Run 'netsh advfirewall firewall add rule name="${RULE}" dir=in action=allow protocol=TCP program="$INSTDIR\bin\zkserver.exe" enable=yes'
+    !insertmacro Run 'netsh advfirewall firewall delete rule ${RULE}'
+    !insertmacro Run 'netsh advfirewall firewall add rule ${RULE} dir=in action=allow protocol=TCP enable=yes'
     ${If} $0 <> 0
       Push "The firewall rule was not added: $1"
       Call Complain
@@ -402,6 +477,11 @@ Section "install"
   SetShellVarContext all
   Call LookAround
   Call Decide
+  Call CheckData
+  ${If} $1 != ""
+    StrCpy $0 "$1 Nothing was changed."
+    Call GiveUp
+  ${EndIf}
   Call StopServices
   Call FindInUse
   ${If} $0 != ""

@@ -155,6 +155,11 @@ FunctionEnd
 Function LeaveOptions
   Push ""
   Call KeepOptions
+  Call CheckData
+  ${If} $1 != ""
+    MessageBox MB_ICONEXCLAMATION "$1"
+    Abort
+  ${EndIf}
   ${If} $Existing == ""
     StrCpy $Given 1
     ${NSD_GetState} $BoxService $0

@@ -14,6 +14,7 @@ Function un.onInit
   ${EndIf}
   StrCpy $Purge 0
   !insertmacro Property "PURGE" $Purge
+  Call un.UpdateList
 FunctionEnd
 
 ; Write the paths that a purge would delete to purge.txt, and a list for the user to purge-list.txt.
@@ -70,9 +71,54 @@ Function un.RemoveServices
   ${Loop}
 FunctionEnd
 
+; Delete no data if another installation uses the same.
+Function un.SpareSharedData
+  StrCpy $Folder $INSTDIR
+  Call un.ReadData
+  StrCpy $0 $1
+  Call un.FindOtherWithData
+  ${If} $Folder != ""
+    Push "$0 is the data directory of the installation in $Folder too, so no data is deleted"
+    Call un.Tell
+    StrCpy $Purge 0
+  ${EndIf}
+FunctionEnd
+
+; Remove what Windows has of this installation outside of its folder.
+Function un.Unregister
+  StrCpy $Folder $INSTDIR
+  Call un.FindFolder
+  ${If} $Number = 0
+    Return
+  ${EndIf}
+  ReadRegDWORD $0 HKLM "${LIST}\$Number" "InPath"
+  ${If} $0 = 1
+    !insertmacro Step 'remove-path "$INSTDIR\bin"'
+  ${EndIf}
+  !insertmacro Run 'netsh advfirewall firewall delete rule ${RULE}'
+  Delete "$SMPROGRAMS\$Title\zkCli.lnk"
+  Delete "$SMPROGRAMS\$Title\Configuration.lnk"
+  Delete "$SMPROGRAMS\$Title\Uninstall Paddock.lnk"
+  RMDir "$SMPROGRAMS\$Title"
+  ReadRegStr $0 HKLM "${UNINSTALL_KEY}" "InstallLocation"
+  ${If} $0 == $INSTDIR
+    DeleteRegKey HKLM "${UNINSTALL_KEY}"
+  ${EndIf}
+  ReadRegStr $0 HKLM "${LIST}" "PackageDir"
+  ${If} $0 == $INSTDIR
+  ${AndIf} $Msi = 1
+    DeleteRegValue HKLM "${LIST}" "PackageDir"
+  ${EndIf}
+  DeleteRegKey HKLM "${LIST}\$Number"
+  Call un.NameFirst
+FunctionEnd
+
 Section "Uninstall"
   SetRegView 64
   SetShellVarContext all
+  ${If} $Purge = 1
+    Call un.SpareSharedData
+  ${EndIf}
   ${If} $Purge = 1
     Call un.PlanPurge
     ${If} $0 <> 0
@@ -94,15 +140,6 @@ Section "Uninstall"
     Abort "$Failure"
   ${EndIf}
 
-  ReadRegDWORD $0 HKLM "${KEY}" "InPath"
-  ${If} $0 = 1
-    !insertmacro Step 'remove-path "$INSTDIR\bin"'
-  ${EndIf}
-  !insertmacro Run 'netsh advfirewall firewall delete rule name="${RULE}"'
-  Delete "$SMPROGRAMS\${PRODUCT}\zkCli.lnk"
-  Delete "$SMPROGRAMS\${PRODUCT}\Configuration.lnk"
-  Delete "$SMPROGRAMS\${PRODUCT}\Uninstall Paddock.lnk"
-  RMDir "$SMPROGRAMS\${PRODUCT}"
   ${If} $Purge = 1
     Push "Deleted, as /PURGE=1 asks:"
     Call un.Tell
@@ -122,6 +159,5 @@ Section "Uninstall"
     Push $1
     Call un.Tell
   ${EndIf}
-  DeleteRegKey HKLM "${UNINSTALL_KEY}"
-  DeleteRegKey HKLM "${KEY}"
+  Call un.Unregister
 SectionEnd

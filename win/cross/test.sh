@@ -3,7 +3,7 @@
 #
 # Runs, or only what is named ("base", "smoke", ...):
 #   every BUILD_DIR/bin/test_*.exe
-#   here      smoke.py, mistakes.py, service.py; "installer" is installer.py, rounds.py and properties.py; pages.py
+#   here      smoke.py, mistakes.py, service.py; "installer" is installer.py, rounds.py, properties.py and neighbours.py; pages.py
 #   in tests  terminal/editing.py, and those of conformance that take a server, with native clients
 # Each has a limit of TEST_SECONDS (default 600) and a wine prefix inside BUILD_DIR: no display is needed and
 # nothing outside is touched.  Prints the end of each failing run, and as the last line "N passed, N failed" in
@@ -88,7 +88,8 @@ run_one()
         "$source/installer/win/build.sh" "$build" &&
             timeout "${TEST_SECONDS:-600}" $python "$here/installer.py" "$build" &&
             timeout "${TEST_SECONDS:-600}" $python "$here/rounds.py" "$build" &&
-            timeout "${TEST_SECONDS:-600}" $python "$here/properties.py" "$build"
+            timeout "${TEST_SECONDS:-600}" $python "$here/properties.py" "$build" &&
+            timeout "${TEST_SECONDS:-600}" $python "$here/neighbours.py" "$build"
         ;;
     run | robustness | words | golden)
         timeout "${TEST_SECONDS:-600}" $python "$source/tests/conformance/$1.py" \

@@ -108,7 +108,8 @@ static apr_status_t read_properties(const char *const *words, apr_pool_t *pool, 
     setup_property_t properties[] = {{"PORT", NULL},     {"DATA", NULL},  {"SERVICE", NULL},
                                      {"ACCOUNT", NULL},  {"START", NULL}, {"PATH", NULL},
                                      {"FIREWALL", NULL}, {"MSI", NULL},   {"PURGE", NULL},
-                                     {"REMOVE", NULL},   {NULL, NULL}};
+                                     {"REMOVE", NULL},   {"AGAIN", NULL}, {"PACKAGEDIR", NULL},
+                                     {NULL, NULL}};
     const char *text = "[given]\r\n";
     apr_array_header_t *others;
     char *line = NULL;
