@@ -5,6 +5,12 @@
 
 #include "base/plat.h"
 
+/* It is a path of the machine that built OpenSSL, such as \etc\ssl of the current drive, which any user may create. */
+bool plat_openssl_folder_is_safe(void)
+{
+    return false;
+}
+
 void plat_trusted_each(plat_trusted_fn_t *fn, void *baton)
 {
     HCERTSTORE store = CertOpenSystemStoreW(0, L"ROOT");

@@ -300,6 +300,9 @@ const char *plat_code_page_text(const char *bytes, apr_pool_t *pool);
 /* Fill BYTES with randomness fit for keys and passwords. */
 apr_status_t plat_random_bytes(void *bytes, size_t length);
 
+/* Can only administrators write the folder in which OpenSSL looks for its configuration and for authorities? */
+bool plat_openssl_folder_is_safe(void);
+
 /* Call FN(BATON) for each certificate authority that this system trusts, with its certificate in DER.  Does
  * nothing where OpenSSL finds them in files. */
 typedef void plat_trusted_fn_t(void *baton, const unsigned char *der, size_t size);

@@ -8,6 +8,7 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
+#include "tls/library.h"
 #include "tls/names.h"
 #include "tls/rules.h"
 #include "tls/stores.h"
@@ -193,6 +194,7 @@ apr_status_t zk_tls_context_create(SSL_CTX **context, int64_t *expires,
 
     *context = NULL;
     *expires = 0;
+    zk_tls_library_start();
     made = SSL_CTX_new(TLS_method());
     if (made == NULL)
         return zk_note(note, APR_EGENERAL, "cannot start OpenSSL: %s", zk_tls_library_error());

@@ -11,6 +11,7 @@
 #include <openssl/x509v3.h>
 
 #include "base/host.h"
+#include "tls/library.h"
 #include "tls/stores.h"
 
 enum { SERIAL_BYTES = 16, SECONDS_PER_DAY = 86400, CLOCKS_DIFFER_SECONDS = 3600 };
@@ -159,7 +160,7 @@ static bool fill(X509 *certificate, const issuer_t *issuer, const zk_tls_request
            X509_sign(certificate, issuer->key, EVP_sha256()) != 0;
 }
 
-apr_status_t zk_tls_issue(zk_tls_pair_t *pair, const zk_tls_request_t *request,
+static apr_status_t issue(zk_tls_pair_t *pair, const zk_tls_request_t *request,
                           const zk_tls_pair_t *authority, apr_pool_t *pool, zk_note_t *note)
 {
     issuer_t made = {X509_new(), EVP_EC_gen("P-256")};
@@ -182,4 +183,11 @@ apr_status_t zk_tls_issue(zk_tls_pair_t *pair, const zk_tls_request_t *request,
     X509_free(issuer.certificate);
     EVP_PKEY_free(issuer.key);
     return rv;
+}
+
+apr_status_t zk_tls_issue(zk_tls_pair_t *pair, const zk_tls_request_t *request,
+                          const zk_tls_pair_t *authority, apr_pool_t *pool, zk_note_t *note)
+{
+    zk_tls_library_start();
+    return issue(pair, request, authority, pool, note);
 }

@@ -14,6 +14,7 @@
 #include <openssl/x509v3.h>
 
 #include "base/plat.h"
+#include "tls/library.h"
 #include "tls/names.h"
 #include "tls/stores.h"
 
@@ -255,7 +256,7 @@ apr_status_t zk_tls_trust_load(SSL_CTX *context, const zk_tls_settings_t *settin
     /* As in Java, each certificate of the trust store is trusted, not only those that issued themselves. */
     X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
     if (settings->trusts_system) {
-        (void)SSL_CTX_set_default_verify_paths(context);
+        zk_tls_library_trust_files(context);
         plat_trusted_each(trust_system, context);
         ERR_clear_error();
     }

@@ -9,6 +9,7 @@ last line counts them.
 import contextlib
 import json
 import os
+import re
 import shutil
 import signal
 import ssl
@@ -198,6 +199,36 @@ class Smoke(wine.Checks):
                                       windows_path(certificates / "alice.properties"), "-server",
                                       f"localhost:{secure_port}", "get", "/encrypted")
             expect("by kazoo" in out, f"zkcli.exe printed {out}{err}")
+
+    def check_openssl_opens_no_file_where_any_user_may_write(self):
+        """Its own folders are those of the machine that built it, so they have no drive."""
+        certificates = self.root / "unconfigured"
+        config = self.root / "unconfigured.cfg"
+        old_store = wine.HERE.parents[1] / "tests/golden/tls/old.p12"  # needs the provider "legacy"
+        config.write_text(f"dataDir=data\nsecureClientPort={free_port()}\nssl.keyStore.location=Z:{old_store}\n"
+                          f"ssl.keyStore.password=changeit\nssl.trustStore.location=Z:{certificates}/ca.pem\n")
+        tool = self.exe.parent / "zktool.exe"
+        self.expect_no_file_of_openssl(tool, "certs", "create", windows_path(certificates), "--server", "localhost")
+        self.expect_no_file_of_openssl(tool, "certs", "check", windows_path(config))
+        self.expect_no_file_of_openssl(self.exe, "--check", windows_path(config))
+        port, secure_port = free_port(), free_port()
+        with self.configured("unconfigured-data", port, [f"secureClientPort={secure_port}", "ssl.clientAuth=none",
+                                                         f"ssl.keyStore.location=Z:{certificates}/localhost.pem"]):
+            words = self.cli, "--tls", "-server", f"localhost:{secure_port}", "ls", "/"
+            expect(self.expect_no_file_of_openssl(*words) != 0, "an unknown authority is trusted")
+            expect(self.expect_no_file_of_openssl(*words, SSL_CERT_FILE=windows_path(certificates / "ca.pem")) == 0,
+                   "the authority of SSL_CERT_FILE is not trusted")
+
+    def expect_no_file_of_openssl(self, *words, **variables):
+        """Runs a program; its exit code."""
+        env = {name: value for name, value in os.environ.items() if not name.startswith(("SSL_CERT_", "OPENSSL_"))}
+        with open(self.root / "trace", "wb") as trace:
+            code = subprocess.run([WINE, *map(str, words)], cwd=self.root, stdin=subprocess.DEVNULL, stdout=trace, stderr=trace,
+                                  env=dict(env, WINEDEBUG="+file", **variables), timeout=START_SECONDS).returncode
+        traced = wine.text_of(self.root / "trace")
+        opened = re.findall(r'L"[^"]*(?:etc[/\\]+ssl|ossl-modules)[^"]*"', traced)
+        expect(":file:" in traced and not opened, f"{words} opens {opened}")
+        return code
 
     def check_administration_by_http_and_the_audit_log(self):
         port, admin_port, metrics_port = free_port(), free_port(), free_port()
