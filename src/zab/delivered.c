@@ -23,7 +23,7 @@ bool zk_zab_visit_delivered(const zk_zab_t *zab, int64_t zxid,
     position = zk_history_above(history, zxid);
     /* Later transactions do not lead on from one that this history does not have. */
     if (position < history->delivered && zk_history_before(history, position) != zxid &&
-        zk_zxid_counter(zxid) != 0)
+        zk_history_at(history, position)->zxid != zxid + 1 && zk_zxid_counter(zxid) != 0)
         return false;
     for (; position < history->delivered; position++)
         if (!visit(baton, zk_history_at(history, position)->payload))
