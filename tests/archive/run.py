@@ -66,7 +66,8 @@ def data_files(server, kind):
 
 def is_done(server):
     """Whether all logs but the open one are archived."""
-    return metric(server, "archive_waiting_logs") == 0 and metric(server, "archive_failing_seconds") == 0
+    figures = servers.four_letter(server.port, "mntr")  # both of one moment
+    return "zk_archive_waiting_logs\t0\n" in figures and "zk_archive_failing_seconds\t0\n" in figures
 
 
 def the_archive_has_everything(path, home):
