@@ -5,6 +5,7 @@
 #include <stdatomic.h>
 #include <string.h>
 
+#include "base/budget.h"
 #include "net_fixture.h"
 
 /* What the layer says of every stream, perhaps on another thread. */
@@ -64,6 +65,7 @@ static void setup(void)
 
 static void teardown(void)
 {
+    zk_budget_open(0, 0);
     zk_proof_release(proof);
     fixture_teardown();
 }
@@ -144,7 +146,28 @@ static void connections_without_a_layer_are_counted_by_where_they_come_from(void
     CU_ASSERT_EQUAL(counts()->plain_remote, 0);
 }
 
+/* 64 MiB have room for 21. */
+static void handshakes_follow_the_memory_and_a_slow_one_makes_room(void)
+{
+    zk_budget_open((int64_t)64 << 20, 0);
+    fixture.options.sessionless_timeout_ms = 600000;
+    start(0);
+    for (int i = 0; i < 22; i++)
+        client_connect();
+    for (int i = 0; i < 6000 && counts()->exceeded == 0; i++)
+        pump(1);
+    CU_ASSERT_EQUAL(counts()->under_way, 21);
+    CU_ASSERT_EQUAL(counts()->exceeded, 1);
+    apr_sleep(apr_time_from_msec(1100));
+    client_connect();
+    CU_ASSERT_TRUE(pump_until(&fixture.gone, 1));
+    CU_ASSERT_TRUE(pump_until(&fixture.opened, 22));
+    CU_ASSERT_EQUAL(counts()->under_way, 21);
+}
+
 static const zk_test_t tests[] = {
+    {"handshakes follow the memory, and a slow one makes room",
+     handshakes_follow_the_memory_and_a_slow_one_makes_room},
     {"a proof is passed on before the first frame", a_proof_is_passed_on_before_the_first_frame},
     {"above the limit new connections are closed", above_the_limit_new_connections_are_closed},
     {"handshakes can be refused for a time", handshakes_can_be_refused_for_a_time},
