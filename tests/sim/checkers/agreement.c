@@ -84,6 +84,17 @@ static void check_complete(sim_t *sim, sim_server_t *server, int64_t delivered)
                  server->sid, (uint64_t)delivered, (uint64_t)history->txns[i - 1].zxid);
 }
 
+/* An observer without a log may apply a transaction, and answer its client, before any other server has applied it.
+ * The record is then in the log of its leader. */
+static void check_unlogged(sim_t *sim, const sim_server_t *observer, int64_t delivered)
+{
+    sim_server_t *leader = &sim->servers[zk_zab_leader(zk_replica_zab(observer->replica)) - 1];
+    int64_t last = sim_history_last(&sim->history);
+
+    if (delivered > last && sim_server_leads(sim, leader) && sim_disk_find(&leader->disk, delivered) != NULL)
+        check_range(sim, leader, last, delivered);
+}
+
 void sim_check_agreement(sim_t *sim, sim_server_t *server)
 {
     int64_t delivered = sim_server_delivered(server);
@@ -103,6 +114,8 @@ void sim_check_agreement(sim_t *sim, sim_server_t *server)
             check_complete(sim, server, delivered);
     } else if (delivered > server->delivered && logs) {
         check_range(sim, server, server->delivered, delivered);
+    } else if (delivered > server->delivered) {
+        check_unlogged(sim, server, delivered);
     } else if (delivered < server->delivered && server->was_serving) {
         sim_fail(sim, "S8: server %" PRId64 " goes back from 0x%" PRIx64 " to 0x%" PRIx64,
                  server->sid, (uint64_t)server->delivered, (uint64_t)delivered);
