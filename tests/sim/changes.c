@@ -11,6 +11,7 @@
  * after it was removed.  Meanwhile whole lists tend to replace the servers that it knows. */
 #include "sim/sim.h"
 
+#include <limits.h>
 #include <stdio.h>
 
 /* ---- requests ---- */
@@ -57,6 +58,14 @@ static const zk_server_list_t *list_of_sleeper(const sim_t *sim, int index)
     return NULL;
 }
 
+/* Does server INDEX sleep, and keep its vote meanwhile?  Every second sleeper does. */
+static bool is_awaited(const sim_t *sim, int index)
+{
+    const sim_server_t *server = &sim->servers[index];
+
+    return !server->up && server->sleeps > 0 && server->life % 2 == 1;
+}
+
 /* Most servers have a vote, some observe, and some are missing. */
 static void draw_list(sim_t *sim, char text[SIM_LIST_BYTES])
 {
@@ -67,7 +76,7 @@ static void draw_list(sim_t *sim, char text[SIM_LIST_BYTES])
     int i;
 
     for (i = 0; i < sim->servers_count; i++) {
-        int drawn = i == sure ? 0 : (int)zk_random_below(random, 100);
+        int drawn = i == sure || is_awaited(sim, i) ? 0 : (int)zk_random_below(random, 100);
         const zk_server_list_t *old = list_of_sleeper(sim, i);
 
         if (drawn >= 85 ||
@@ -144,6 +153,11 @@ void sim_changes_sleep(sim_t *sim, sim_server_t *server, const sim_fault_t *faul
 {
     if (!server->up || list_of_sleeper(sim, server->index) != NULL)
         return;
+    if (fault->b / 16 % 2 == 0) { /* until all faults end, when a bare quorum has to serve */
+        sim_server_crash(sim, server, fault->b % 2 == 0, sim->config.chaos_us);
+        server->sleeps = INT_MAX;
+        return;
+    }
     /* It also returns if the list does not change, perhaps for want of its vote. */
     sim_server_crash(sim, server, fault->b % 2 == 0, sim->config.chaos_us / 2);
     server->sleeps = 2 + (int)(fault->b / 2 % 8);

@@ -25,6 +25,11 @@ static const mutant_t mutants[] = {
     {"pings_touch_nothing", "pings that do not reach the leader", false, 60},
     {NULL, NULL, false, 0}};
 
+/* These need ensembles whose list changes. */
+static const mutant_t mutants_of_changes[] = {
+    {"new_members_not_believed", "a member that slept through changes and keeps its old list", false, 400},
+    {NULL, NULL, false, 0}};
+
 static bool is_noticed(const sim_run_options_t *options, const mutant_t *mutant)
 {
     sim_run_options_t mutated = *options;
@@ -49,19 +54,22 @@ static bool is_noticed(const sim_run_options_t *options, const mutant_t *mutant)
     return false;
 }
 
+static void prove_all(const sim_run_options_t *options, const mutant_t *mutant, const char *name,
+                      int *noticed, int *failed)
+{
+    for (; mutant->name != NULL; mutant++)
+        if (name == NULL || strcmp(name, mutant->name) == 0)
+            ++*(is_noticed(options, mutant) ? noticed : failed);
+}
+
 int sim_prove_seeds(const sim_run_options_t *options, const char *name)
 {
-    const mutant_t *mutant;
+    sim_run_options_t changing = *options;
     int noticed = 0, failed = 0;
 
-    for (mutant = mutants; mutant->name != NULL; mutant++) {
-        if (name != NULL && strcmp(name, mutant->name) != 0)
-            continue;
-        if (is_noticed(options, mutant))
-            noticed++;
-        else
-            failed++;
-    }
+    changing.changes_servers = true;
+    prove_all(options, mutants, name, &noticed, &failed);
+    prove_all(&changing, mutants_of_changes, name, &noticed, &failed);
     printf("%d mutants noticed, %d not\n", noticed, failed);
     return failed == 0 ? 0 : 1;
 }

@@ -5,7 +5,8 @@
  * server is off, is cut off, has a disk that hangs, or runs with whatever it has.  The quorum must then commit writes
  * after every timeout that these faults start has run out.
  *
- * A list that is proposed and not committed needs its quorum as well, so the servers are a quorum of those, too. */
+ * A list that is proposed and not committed needs its quorum as well, so the servers are a quorum of those, too.
+ * A committed list is only proposed for servers of which none has learnt of the commit. */
 #include "sim/sim.h"
 
 #include "membership/quorum.h"
@@ -29,6 +30,27 @@ static bool is_needed(const sim_t *sim, const zk_server_list_t *list)
     return list != NULL && list->version > sim->servers_list->version;
 }
 
+/* Are SERVERS a quorum by what their files say: of the newest list in force there, and of those proposed after it? */
+static bool is_quorum_by_files(const sim_t *sim, uint32_t servers)
+{
+    const zk_server_list_t *newest = sim->configured;
+    int i;
+
+    for (i = 0; i < sim->servers_count; i++) {
+        const zk_server_list_t *list = sim->servers[i].servers;
+
+        if ((servers >> i & 1) != 0 && list != NULL && list->version > newest->version)
+            newest = list;
+    }
+    for (i = 0; i < sim->servers_count; i++) {
+        const zk_server_list_t *next = sim->servers[i].next_servers;
+
+        if ((servers >> i & 1) != 0 && next != NULL && next->version > newest->version && !is_quorum_of(next, servers))
+            return false;
+    }
+    return is_quorum_of(newest, servers);
+}
+
 static bool is_quorum(const sim_t *sim, uint32_t servers)
 {
     int i;
@@ -45,7 +67,8 @@ static bool is_quorum(const sim_t *sim, uint32_t servers)
             if (is_needed(sim, lists[j]) && !is_quorum_of(lists[j], servers))
                 return false;
     }
-    return is_quorum_of(sim->servers_list, servers);
+    return is_quorum_of(sim->servers_list, servers) &&
+           (!sim->config.changes_servers || is_quorum_by_files(sim, servers));
 }
 
 /* The servers that have their disks: with data that the ensemble has served, and none lost. */
@@ -65,9 +88,31 @@ static uint32_t find_sound(const sim_t *sim)
     return servers;
 }
 
-static uint32_t draw_quorum(sim_t *sim)
+/* The hardest case for a voter that has slept through changes: none of the servers that it knows is there.  Returns
+ * those, if the others are a quorum. */
+static uint32_t find_known_to_sleeper(const sim_t *sim)
 {
-    uint32_t servers = find_sound(sim);
+    int i, k;
+
+    for (i = 0; i < sim->servers_count && sim->config.changes_servers; i++) {
+        const sim_server_t *server = &sim->servers[i];
+        const zk_server_list_t *list = server->servers != NULL ? server->servers : sim->configured;
+        uint32_t known = 0;
+
+        if (list->version >= sim->servers_list->version || zk_quorum_place(sim->servers_list, server->sid) < 0)
+            continue;
+        for (k = 0; k < list->count; k++)
+            if (list->members[k].sid != server->sid)
+                known |= (uint32_t)1 << (list->members[k].sid - 1);
+        if (is_quorum(sim, find_sound(sim) & ~known))
+            return known;
+    }
+    return 0;
+}
+
+static uint32_t draw_quorum(sim_t *sim, uint32_t away)
+{
+    uint32_t servers = find_sound(sim) & ~away;
     int first = (int)zk_random_below(&sim->server_random, (uint64_t)sim->servers_count), i;
 
     for (i = 0; i < sim->servers_count; i++) {
@@ -90,7 +135,7 @@ static void cut(sim_t *sim, uint32_t servers, bool on)
 }
 
 /* Returns the servers that are to be cut off. */
-static uint32_t deal_fates(sim_t *sim, uint32_t quorum)
+static uint32_t deal_fates(sim_t *sim, uint32_t quorum, uint32_t away)
 {
     static const char *const words[FATES] = {"is off", "is cut off", "hangs", "returns and hangs", "runs"};
     uint32_t apart = 0;
@@ -98,7 +143,7 @@ static uint32_t deal_fates(sim_t *sim, uint32_t quorum)
 
     for (i = 0; i < sim->servers_count; i++) {
         sim_server_t *server = &sim->servers[i];
-        fate_t fate = (fate_t)zk_random_below(&sim->server_random, FATES);
+        fate_t fate = (away >> i & 1) != 0 ? FATE_OFF : (fate_t)zk_random_below(&sim->server_random, FATES);
 
         if ((quorum >> i & 1) != 0) {
             if (fate == FATE_OFF) /* it comes back, and has to catch up */
@@ -157,14 +202,14 @@ void sim_check_quorum_serves(sim_t *sim, uint32_t quorum)
 
 void sim_check_majority(sim_t *sim)
 {
-    uint32_t quorum = draw_quorum(sim), apart;
+    uint32_t away = find_known_to_sleeper(sim), quorum = draw_quorum(sim, away), apart;
 
     if (!is_quorum(sim, quorum))
         return;
     sim_trace(sim, "the quorum 0x%x has to serve", (unsigned)quorum);
     sim->calm_since_us = sim->now_us + FOR_GOOD_US; /* sessions may expire meanwhile */
     sim->keeps_list = true;
-    apart = deal_fates(sim, quorum);
+    apart = deal_fates(sim, quorum, away);
     cut(sim, apart, true);
     sim_check_quorum_serves(sim, quorum);
     cut(sim, apart, false);
