@@ -57,7 +57,7 @@ static bool is_committed(const zk_zab_t *zab, int64_t zxid)
  * commits every member stops taking writes by itself. */
 static bool waits_for_own_disk(const zk_zab_t *zab)
 {
-    return zab->options.disk_bytes_max > 0 &&
+    return zab->options.disk_bytes_max > 0 && !ZK_MUTATION(commits_outrun_disk) &&
            zk_history_undurable_bytes(&zab->history) > zab->options.disk_bytes_max;
 }
 

@@ -126,6 +126,8 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
     config->follows = seed % 3 == 0;
     config->read_step_cost = PICK(&random, 0, 1, 2, 5);
     config->apply_step_cost = PICK(&random, 0, 1, 1, 3);
+    config->disk_bytes = PICK(&random, 0, 0, 300, 4000);
+    config->write_bytes = PICK(&random, 0, 0, 1000, 5000);
     if (config->in_ensemble) {
         config->checks_majority = true;
         config->fault_weights[SIM_FAULT_HUNG_DISK] = PICK(&random, 0, 1, 3, 8);

@@ -578,6 +578,8 @@ static void make_options(sim_t *sim, sim_server_t *server, zk_replica_options_t 
     options->extended_types_enabled = true;
     options->digest_enabled = true;
     options->outstanding_max = 1000;
+    options->limits.disk_bytes = sim->config.disk_bytes;
+    options->limits.write_bytes = sim->config.write_bytes;
     options->throttle_requests_max = sim->config.throttle_max;
     options->read_step_cost = sim->config.read_step_cost;
     options->apply_step_cost = sim->config.apply_step_cost;

@@ -56,6 +56,7 @@ typedef struct sim_config {
     int32_t tick_ms, init_limit, sync_limit;
     int32_t snap_count, history_count_max;
     int64_t link_bytes_max;
+    int64_t disk_bytes, write_bytes; /* see zk_replica_limits_t; 0: no limit */
     int32_t notification_max_ms, epoch_wait_max_ms;
     int32_t throttle_max; /* requests that a server has in process; 0: no limit */
     int32_t read_step_cost; /* what a read may cost in one step; 0: as usual */

@@ -122,7 +122,30 @@ static void read_hangs(sim_t *sim, int variant)
     story_hush(sim, false);
 }
 
+static void little_memory(sim_config_t *config)
+{
+    config->disk_bytes = 1000;
+}
+
+/* The leader's disk hangs for less than syncLimit, and its followers acknowledge everything. */
+static void backlog_grows(sim_t *sim, int variant)
+{
+    enum { RECORD_BYTES_MIN = 32 };
+    sim_server_t *leader = story_leader(sim, 3);
+    int64_t commits;
+
+    story_commits(sim, 5 + variant);
+    sim_disk_hang(&leader->disk, sim->now_us + 600 * SIM_MS, 0);
+    commits = sim->stats.commits;
+    story_pass(sim, 550);
+    if (sim->stats.commits - commits > sim->config.disk_bytes / RECORD_BYTES_MIN)
+        sim_fail(sim, "%" PRId64 " committed records wait for the leader's disk", sim->stats.commits - commits);
+    story_commits(sim, 20);
+}
+
 const story_t sim_stories_disk[] = {
+    {"backlog", "a leader commits only so far ahead of its own disk", "commits_outrun_disk", little_memory,
+     backlog_grows, 3},
     {"hung leader", "two servers go on when the disk of their leader hangs", "hung_leader_stays", short_memory,
      leader_hangs, 4},
     {"hung read", "a follower gets a snapshot when the leader's log cannot be read", "log_read_awaited_for_ever",
