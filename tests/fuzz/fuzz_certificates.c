@@ -40,6 +40,14 @@ static void read_jks(const uint8_t *data, size_t size, apr_pool_t *pool)
 {
     zk_tls_content_t content = {.certificates = sk_X509_new_null()};
     uint8_t *file = apr_palloc(pool, size + SUM_BYTES);
+    const zk_tls_store_t store = {.path = "fuzz.jks"};
+    const zk_tls_source_t source = {.store = &store,
+                                    .name = "ssl.keyStore",
+                                    .password = PASSWORD,
+                                    .password_key = "ssl.keyStore.password",
+                                    .wants_keys = true,
+                                    .bytes = file,
+                                    .size = size + SUM_BYTES};
     EVP_MD_CTX *context = EVP_MD_CTX_new();
     zk_note_t note = {""};
     apr_status_t rv;
@@ -51,8 +59,7 @@ static void read_jks(const uint8_t *data, size_t size, apr_pool_t *pool)
     EVP_DigestUpdate(context, data, size);
     EVP_DigestFinal_ex(context, file + size, NULL);
     EVP_MD_CTX_free(context);
-    rv = zk_tls_jks_read(&content, file, size + SUM_BYTES, PASSWORD, "ssl.keyStore", "fuzz.jks",
-                         &note);
+    rv = zk_tls_jks_read(&content, &source, &note);
     ZK_ASSERT((rv == APR_SUCCESS) == (note.text[0] == '\0'));
     zk_tls_content_free(&content);
 }
