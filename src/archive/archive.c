@@ -209,14 +209,14 @@ static apr_status_t one_pass(zk_archive_t *archive, bool *is_idle, apr_pool_t *s
                              zk_note_t *note)
 {
     zk_archive_files_t files = {.closed_zxid = atomic_load(&archive->closed_zxid)};
+    int64_t committed_zxid = atomic_load(&archive->committed_zxid); /* the files are not older than this */
     zk_archive_step_t step;
     apr_status_t rv = list_files(&archive->options, &files, scratch, note);
 
     *is_idle = false;
     if (rv != APR_SUCCESS)
         return rv;
-    zk_archive_next(&archive->plan, &files, atomic_load(&archive->committed_zxid), plat_wall_ms(),
-                    interval_ms(archive), &step);
+    zk_archive_next(&archive->plan, &files, committed_zxid, plat_wall_ms(), interval_ms(archive), &step);
     atomic_store(&archive->waiting_logs, step.waiting_count);
     if (archive->place.folder == NULL)
         return find_place(archive, scratch, note);

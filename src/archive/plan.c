@@ -90,6 +90,9 @@ void zk_archive_next(zk_archive_plan_t *plan, const zk_archive_files_t *files,
         step->file = files->logs[log];
         return;
     }
+    /* The beginning of an epoch may be restored data, which a leader replaces before this member serves. */
+    if (committed_zxid < 0 && snapshot_zxid > 0 && (uint32_t)snapshot_zxid == 0)
+        return;
     step->file = files->snapshots[snapshot];
     step->kind =
         is_worth_it(plan, &step->file, now_ms, interval_ms) ? ZK_ARCHIVE_SNAPSHOT : ZK_ARCHIVE_SKIP;

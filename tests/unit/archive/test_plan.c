@@ -181,7 +181,18 @@ static void a_restart_goes_on_and_archives_the_next_snapshot(void)
     CU_ASSERT_STRING_EQUAL(steps(), "log.50 snapshot.60");
 }
 
+static void restored_data_waits_until_the_member_serves(void)
+{
+    committed = -1;
+    add_snapshot(INT64_C(9) << 32, 100);
+    CU_ASSERT_STRING_EQUAL(steps(), "");
+    snapshots[0].zxid = INT64_C(2) << 32; /* a leader has replaced it */
+    committed = snapshots[0].zxid;
+    CU_ASSERT_STRING_EQUAL(steps(), "snapshot.8589934592");
+}
+
 static const zk_test_t tests[] = {
+    {"restored data waits until the member serves", restored_data_waits_until_the_member_serves},
     {"files are archived in order, and the open log is not",
      files_are_archived_in_order_and_the_open_log_is_not},
     {"a log waits until all of it is committed", a_log_waits_until_all_of_it_is_committed},
