@@ -86,6 +86,7 @@ static void count_connected(zk_zab_t *zab, int64_t sid, int64_t epoch_before,
 void zk_discovery_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     int64_t epoch = zab->accepted_epoch;
+    int64_t list_epoch = zk_zxid_epoch(zab->voters.servers->version);
 
     zab->lead.summary_epoch = zab->current_epoch;
     zab->lead.summary_zxid = zk_zab_last_durable(zab);
@@ -93,6 +94,10 @@ void zk_discovery_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         epoch = zab->epoch_seen;
     if (zk_zxid_epoch(zab->lead.summary_zxid) > epoch)
         epoch = zk_zxid_epoch(zab->lead.summary_zxid); /* of restored data */
+    /* The list outlives a restore, and a change of it counts only with a higher zxid than its version. */
+    if (zab->standing == ZK_ZAB_RESTORED && list_epoch > epoch && list_epoch < EPOCH_MAX &&
+        !ZK_MUTATION(list_ahead_of_restore))
+        epoch = list_epoch;
     count_connected(zab, zab->options.self, epoch, outputs);
 }
 

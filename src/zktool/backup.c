@@ -178,54 +178,42 @@ static apr_status_t need_empty(const char *dir, apr_pool_t *pool, zk_note_t *not
     return APR_SUCCESS;
 }
 
-/* What the epoch of the restored data depends on. */
-typedef struct last_change {
-    int64_t zxid;
-    int64_t time_ms; /* 0: there was none */
-} last_change_t;
-
 static apr_status_t on_node(void *baton, zk_str_t path, zk_str_t data, int64_t acl_id,
                             const zk_stat_persisted_t *stat)
 {
-    last_change_t *last = baton;
+    int64_t *last = baton;
 
     (void)path;
     (void)data;
     (void)acl_id;
-    last->zxid = stat->mzxid > last->zxid ? stat->mzxid : last->zxid;
-    last->zxid = stat->pzxid > last->zxid ? stat->pzxid : last->zxid;
-    last->time_ms = stat->mtime > last->time_ms ? stat->mtime : last->time_ms;
+    *last = stat->mzxid > *last ? stat->mzxid : *last;
+    *last = stat->pzxid > *last ? stat->pzxid : *last;
     return APR_SUCCESS;
 }
 
 /* Verify FILE and find its last change: releases before 3.9 do not write the zxid, so it is the
  * highest inside. */
-static apr_status_t find_last_change(last_change_t *last, const char *file, apr_pool_t *pool,
+static apr_status_t find_last_change(int64_t *last, const char *file, apr_pool_t *pool,
                                      zk_note_t *note)
 {
     const zk_store_sink_t sink = {.baton = last, .node = on_node};
     zk_snapshot_info_t info;
     apr_status_t rv = zk_snapshot_read(file, INT32_MAX, &sink, &info, pool, note);
 
-    if (rv == APR_SUCCESS && info.has_last_zxid && info.last_zxid > last->zxid)
-        last->zxid = info.last_zxid;
+    if (rv == APR_SUCCESS && info.has_last_zxid && info.last_zxid > *last)
+        *last = info.last_zxid;
     return rv;
 }
 
-/* Leaves room for elections, also with a clock that is far off. */
-#define EPOCH_MAX INT64_C(0x7f000000)
-
-/* An epoch above all that servers had begun before they were replaced by the data of LAST.  The file
- * cannot say how many began after it, so one is counted for each second since: elections take longer,
- * and a second restore of the same file gets another epoch. */
-static int64_t new_epoch(const last_change_t *last)
+int64_t zk_tool_restored_epoch(int64_t known)
 {
-    int64_t epoch = (last->zxid >> 32) + 1;
-    int64_t elapsed_ms = last->time_ms > 0 ? plat_wall_ms() - last->time_ms : 0;
+    static const int64_t origin_s = INT64_C(1767225600); /* 2026-01-01 UTC */
+    static const int64_t most = INT64_C(0x7f000000);     /* leaves room for elections if the clock is far ahead */
+    int64_t epoch = plat_wall_ms() / 1000 - origin_s;
 
-    if (elapsed_ms > 0)
-        epoch += elapsed_ms / 1000;
-    return epoch < EPOCH_MAX ? epoch : EPOCH_MAX;
+    if (epoch > most)
+        epoch = most;
+    return epoch > known ? epoch : known + 1;
 }
 
 /* Write the data of FILE, which is of ZXID, into STORE as the beginning of EPOCH.  *PATH is the snapshot. */
@@ -250,7 +238,7 @@ int zk_tool_restore_backup(zk_tool_t *tool, const char *file, const char *dir, b
                                         .record_bytes_max = INT32_MAX,
                                         .force_sync = true,
                                         .snapshot_compression = zk_data_name_compression(file)};
-    last_change_t last = {.zxid = 0};
+    int64_t last = 0;
     zk_note_t note = {""};
     zk_store_t *store;
     const char *below;
@@ -268,17 +256,17 @@ int zk_tool_restore_backup(zk_tool_t *tool, const char *file, const char *dir, b
         fprintf(tool->out, "'%s' is whole, and would be restored to '%s'\n", file, below);
         return ZK_TOOL_OK;
     }
-    epoch = new_epoch(&last);
+    epoch = zk_tool_restored_epoch(last >> 32);
     rv = apr_dir_make_recursive(below, APR_FPROT_OS_DEFAULT, tool->pool);
     plat_copy_restrict(below, file, tool->pool);
     if (rv != APR_SUCCESS)
         zk_note(&note, rv, "cannot create folder '%s'", below);
     else
-        rv = write_data(store, file, last.zxid, epoch, &path, tool->pool, &note);
+        rv = write_data(store, file, last, epoch, &path, tool->pool, &note);
     if (rv != APR_SUCCESS)
         return fail(tool, &note);
     fprintf(tool->out,
             "restored zxid 0x%" PRIx64 " to '%s', as the beginning of epoch %" PRId64 "\n",
-            (uint64_t)last.zxid, path, epoch);
+            (uint64_t)last, path, epoch);
     return ZK_TOOL_OK;
 }

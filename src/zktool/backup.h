@@ -13,4 +13,8 @@ bool zk_tool_is_backup(const char *path, apr_pool_t *pool);
  * code. */
 int zk_tool_restore_backup(zk_tool_t *tool, const char *file, const char *dir, bool dry_run);
 
+/* The epoch that restored data begins, above KNOWN.  No file says how many epochs servers began after it, or which ones
+ * other restores have taken, so it is the number of seconds since a fixed day: elections are rarer than that. */
+int64_t zk_tool_restored_epoch(int64_t known);
+
 #endif

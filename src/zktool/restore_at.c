@@ -23,6 +23,7 @@
 #include "history/save.h"
 #include "store/datadir.h"
 #include "zktool/at.h"
+#include "zktool/backup.h"
 #include "zktool/history_progress.h"
 #include "zktool/history_words.h"
 #include "zktool/text.h"
@@ -202,7 +203,7 @@ static apr_status_t make_all(job_t *job, zk_note_t *note)
 
 /* ---- the state ---- */
 
-/* The epoch after the last one of HISTORY. */
+/* An epoch above those of HISTORY. */
 static int64_t next_epoch(const zk_history_t *history, const zk_past_t *past, apr_pool_t *pool)
 {
     int64_t last = zk_history_find_time(history, INT64_MAX, pool, NULL);
@@ -213,7 +214,7 @@ static int64_t next_epoch(const zk_history_t *history, const zk_past_t *past, ap
     if (history->snapshots_count > 0 &&
         history->snapshots[history->snapshots_count - 1].zxid > last)
         last = history->snapshots[history->snapshots_count - 1].zxid;
-    return (last >> 32 > epoch ? last >> 32 : epoch) + 1;
+    return zk_tool_restored_epoch(last >> 32 > epoch ? last >> 32 : epoch);
 }
 
 static apr_status_t load(job_t *job, const apr_array_header_t *words, zk_note_t *note)

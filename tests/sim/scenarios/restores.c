@@ -108,7 +108,35 @@ static void different_moments(sim_t *sim, int variant)
     story_commits(sim, 10);
 }
 
+static void with_changes(sim_config_t *config)
+{
+    config->snap_count = 100000;
+    config->changes_servers = true;
+}
+
+/* The restore takes an epoch below that in which the list was last changed, as by a clock that is behind. */
+static void list_is_ahead(sim_t *sim, int variant)
+{
+    int i;
+
+    for (i = 0; i < 4; i++) {
+        story_leader(sim, 3);
+        story_all_off(sim);
+        story_all_on(sim);
+    }
+    story_leader(sim, 3);
+    story_change(sim, "12", "3");
+    sim_restore_all(sim, 0, 3600 * SIM_SECOND);
+    for (i = 0; i < 3; i++)
+        set_epoch(sim, &sim->servers[i], 1 + (i + variant) % 2);
+    story_all_on(sim);
+    story_leader(sim, 3);
+    story_change(sim, "123", "");
+}
+
 const story_t sim_stories_restores[] = {
+    {"restored list", "the server list can be changed after a restore to an epoch below its version",
+     "list_ahead_of_restore", with_changes, list_is_ahead, 2},
     {"restored late", "a member that is restored last does not replace what the others acknowledged",
      "restored_epoch_counts", long_memory, one_is_late, 18},
     {"restored all", "restored members agree on a leader", NULL, long_memory, all_together, 6},

@@ -7,6 +7,11 @@
 
 #include "zktool/tool.h"
 
+#include <stdlib.h>
+#include <apr_strings.h>
+
+#include "zktool/backup.h"
+
 static const char *data_dir(void)
 {
     return join(zk_untar_golden("paddock-0.1.0/standalone"), "data");
@@ -16,12 +21,15 @@ static void a_data_directory_is_made_that_begins_a_new_epoch(void)
 {
     const char *from = data_dir();
     const char *to = zk_test_path("new");
+    int64_t by_clock = zk_tool_restored_epoch(0);
     ran_t ran = run_tool("", "restore", "--at", "0x38", "--to", to, from, NULL);
+    const char *epoch;
 
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_OK);
     contains(ran.out, "as of zxid 0x38 (");
-    contains(ran.out, "as the beginning of epoch 1\n");
-    CU_ASSERT_STRING_EQUAL(zk_test_read_text(join(to, "version-2/currentEpoch")), "1");
+    epoch = zk_test_read_text(join(to, "version-2/currentEpoch"));
+    contains(ran.out, apr_psprintf(zk_test_pool(), "as the beginning of epoch %s\n", epoch));
+    CU_ASSERT_TRUE(strtoll(epoch, NULL, 10) >= by_clock && by_clock > 1); /* so a later restore takes another */
     CU_ASSERT_FALSE(zk_test_exists(join(to, "tmp-restore")));
     CU_ASSERT_FALSE(zk_test_exists(join(to, "myid")));
     CU_ASSERT_EQUAL(run_tool("", "check", to, NULL).code, ZK_TOOL_OK);
@@ -41,17 +49,17 @@ static void an_ensemble_gets_a_directory_for_each_server(void)
     CU_ASSERT_EQUAL(run_tool("", "check", join(to, "20"), NULL).code, ZK_TOOL_OK);
 }
 
-/* A second restore goes above the epoch of the first. */
+/* Also where the clock is behind them. */
 static void the_epoch_is_above_that_of_the_old_servers(void)
 {
     const char *home = zk_untar_golden("paddock-0.1.0/quorum1");
     const char *old = join(home, "data/version-2/acceptedEpoch");
 
-    zk_test_write_text(old, "41");
+    zk_test_write_text(old, "2000000041");
     contains(run_tool("", "restore", "--at", "now", "--to", zk_test_path("new"), join(home, "data"),
                       join(home, "datalog"), NULL)
                  .out,
-             "as the beginning of epoch 42\n");
+             "as the beginning of epoch 2000000042\n");
 }
 
 static void nothing_is_overwritten_and_a_failure_leaves_nothing(void)
