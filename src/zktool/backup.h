@@ -4,6 +4,8 @@
 
 #include <stdbool.h>
 
+#include <stdint.h>
+
 #include "zktool/tool.h"
 
 /* Whether PATH is a file, which only a backup can be, and no data directory. */
