@@ -3,7 +3,6 @@
 #define ZK_ZKTOOL_BACKUP_H
 
 #include <stdbool.h>
-
 #include <stdint.h>
 
 #include "zktool/tool.h"
