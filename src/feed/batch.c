@@ -77,6 +77,30 @@ static const zk_acl_vector_t *copy_acl(zk_feed_batch_t *batch, const zk_acl_vect
     return made;
 }
 
+/* Keep the operation TYPE if PATH is above that of REQUEST.  ACL may be NULL. */
+static void add_above(zk_feed_batch_t *batch, const zk_changes_request_t *request, int32_t type,
+                      zk_str_t path, const zk_acl_vector_t *acl, int32_t aversion)
+{
+    const zk_changes_request_t below = {.path = path, .subtree = true};
+    zk_feed_above_t *above;
+
+    if (path.length <= 0 || path.length >= request->path.length ||
+        !zk_feed_covers(&below, request->path))
+        return;
+    above = zk_arena_calloc(batch->arena, 1, sizeof(*above));
+    above->change.record.type = type;
+    above->change.record.version = aversion;
+    above->change.record.path = copy(batch, path);
+    above->change.acl = acl != NULL ? copy_acl(batch, acl) : NULL;
+    above->place = batch->count;
+    *(batch->last_above != NULL ? &batch->last_above->next : &batch->above) = above;
+    batch->last_above = above;
+    batch->above_bytes += (int64_t)(sizeof(*above) + zk_str_size(path));
+    for (int32_t i = 0; acl != NULL && i < acl->count; i++)
+        batch->above_bytes += (int64_t)(sizeof(zk_acl_t) + zk_str_size(acl->items[i].id.scheme) +
+                                        zk_str_size(acl->items[i].id.id));
+}
+
 /* The change that the operation with HEADER makes to PATH, if REQUEST asks for it; else NULL. */
 static zk_feed_change_t *begin(zk_feed_batch_t *batch, const zk_changes_request_t *request,
                                const zk_txn_header_t *header, int32_t type, zk_str_t path)
@@ -114,11 +138,19 @@ static void add_create(zk_feed_batch_t *batch, const zk_changes_request_t *reque
 {
     zk_feed_change_t *change = begin(batch, request, header, ZK_OP_CREATE, path);
 
+    add_above(batch, request, ZK_OP_CREATE, path, acl, 0);
     if (change == NULL)
         return;
     change->record.flags = flags;
     put_data(batch, change, data);
     change->acl = copy_acl(batch, acl);
+}
+
+static void add_delete(zk_feed_batch_t *batch, const zk_changes_request_t *request,
+                       const zk_txn_header_t *header, zk_str_t path)
+{
+    (void)begin(batch, request, header, ZK_OP_DELETE, path);
+    add_above(batch, request, ZK_OP_DELETE, path, NULL, 0);
 }
 
 static void add_operation(zk_feed_batch_t *batch, const zk_changes_request_t *request,
@@ -143,7 +175,7 @@ static void add_operation(zk_feed_batch_t *batch, const zk_changes_request_t *re
         break;
     case ZK_OP_DELETE:
     case ZK_OP_DELETE_CONTAINER:
-        (void)begin(batch, request, header, ZK_OP_DELETE, body->delete_.path);
+        add_delete(batch, request, header, body->delete_.path);
         break;
     case ZK_OP_SET_DATA:
     case ZK_OP_RECONFIG:
@@ -154,6 +186,8 @@ static void add_operation(zk_feed_batch_t *batch, const zk_changes_request_t *re
         }
         break;
     case ZK_OP_SET_ACL:
+        add_above(batch, request, ZK_OP_SET_ACL, body->set_acl.path, &body->set_acl.acl,
+                  body->set_acl.version);
         change = begin(batch, request, header, ZK_OP_SET_ACL, body->set_acl.path);
         if (change != NULL) {
             change->record.version = body->set_acl.version;
@@ -202,11 +236,14 @@ bool zk_feed_batch_add(zk_feed_batch_t *batch, const zk_changes_request_t *reque
         add_multi(batch, request, txn);
     } else if (txn->header.type == ZK_OP_CLOSE_SESSION) {
         for (i = 0; i < txn->body.close_session.paths2_delete.count; i++)
-            (void)begin(batch, request, &txn->header, ZK_OP_DELETE,
-                        txn->body.close_session.paths2_delete.items[i]);
+            add_delete(batch, request, &txn->header, txn->body.close_session.paths2_delete.items[i]);
     } else {
         add_operation(batch, request, &txn->header, txn->header.type, &txn->body);
     }
+    if (batch->first_zxid == 0) {
+        batch->first_zxid = txn->header.zxid;
+        batch->first_time = txn->header.time;
+    }
     batch->zxid = txn->header.zxid;
-    return batch->bytes < zk_feed_bytes_max(request);
+    return batch->bytes < zk_feed_bytes_max(request) && batch->above_bytes < ZK_FEED_BYTES_DEFAULT;
 }

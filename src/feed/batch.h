@@ -23,11 +23,21 @@ typedef struct zk_feed_change {
     const zk_acl_vector_t *acl; /* that the same transaction gave the znode; NULL: none */
 } zk_feed_change_t;
 
+/* A create, delete or setACL of a znode above the path.  It is not sent, but decides who may see the changes. */
+typedef struct zk_feed_above {
+    struct zk_feed_above *next;
+    zk_feed_change_t change; /* without data */
+    size_t place;            /* how many changes came before it */
+} zk_feed_above_t;
+
 typedef struct zk_feed_batch {
     zk_arena_t *arena; /* holds the content of the changes */
     zk_feed_change_t *changes;
     size_t count, capacity;
     int64_t bytes; /* of the changes, encoded */
+    zk_feed_above_t *above, *last_above;
+    int64_t above_bytes;            /* in memory; ZK_FEED_BYTES_DEFAULT of them fill the batch too */
+    int64_t first_zxid, first_time; /* of the first transaction that was looked at; 0: none was */
     int64_t
         zxid; /* the last transaction that was looked at; -1: the log does not lead on from the one
                     * asked for */

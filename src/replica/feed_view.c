@@ -9,6 +9,7 @@
  *
  * ACLs that are gone are in former_acls.c.  For the time that it does not reach, the ACLs of a znode are known if it
  * has never had another one, or if the batch has all of them.  What is not known is withheld, and the client is told.
+ * Where the path of the request may itself be a hidden name, it is told so whether or not a znode was there.
  *
  * The rule for users: docs/security.md. */
 #include "replica/feed_view.h"
@@ -28,6 +29,7 @@ typedef struct story {
     size_t first_created, last_deleted;
     size_t hidden_until; /* where the last ACL went that hid from the client; SIZE_MAX: it stays */
     int32_t aversion;    /* at the end */
+    bool begins_with_create;
 } story_t;
 
 typedef struct view {
@@ -50,9 +52,9 @@ static int64_t zxid_at(const view_t *view, size_t place)
 
 /* ---- what the batch tells ---- */
 
-static void continue_story(view_t *view, size_t place)
+/* CHANGE comes after PLACE changes of the batch, and END of them are over with it. */
+static void continue_story(view_t *view, const zk_feed_change_t *change, size_t place, size_t end)
 {
-    const zk_feed_change_t *change = &view->batch->changes[place];
     story_t *story;
 
     if (change->record.type == ZK_OP_SET_DATA)
@@ -60,18 +62,19 @@ static void continue_story(view_t *view, size_t place)
     story = zk_map_str_get(&view->stories, change->record.path);
     if (story == NULL) {
         story = zk_arena_calloc(view->arena, 1, sizeof(*story));
+        story->begins_with_create = change->record.type == ZK_OP_CREATE;
         (void)zk_map_str_set(&view->stories, change->record.path, story);
     }
     if (change->record.type == ZK_OP_CREATE && story->first_created == 0)
         story->first_created = place + 1;
     if (change->record.type == ZK_OP_DELETE)
-        story->last_deleted = place + 1;
+        story->last_deleted = end;
     story->aversion = change->record.version;
     if (change->acl != NULL && !zk_acl_vector_allows(&view->replica->options.auth, change->acl,
                                                      ZK_PERM_READ, view->identities))
         story->hidden_until = SIZE_MAX;
     else if (story->hidden_until == SIZE_MAX)
-        story->hidden_until = place + 1;
+        story->hidden_until = end;
 }
 
 static const story_t *story_of(view_t *view, zk_str_t path)
@@ -82,10 +85,18 @@ static const story_t *story_of(view_t *view, zk_str_t path)
     if (view->arena == NULL) {
         view->arena = zk_arena_create();
         for (size_t place = 0; place < view->batch->count; place++)
-            continue_story(view, place);
+            continue_story(view, &view->batch->changes[place], place, place + 1);
+        for (const zk_feed_above_t *above = view->batch->above; above != NULL; above = above->next)
+            continue_story(view, &above->change, above->place, above->place);
     }
     story = zk_map_str_get(&view->stories, path);
     return story != NULL ? story : &none;
+}
+
+/* Is every ACL known that went after the batch? */
+static bool is_rest_known(const view_t *view)
+{
+    return zk_former_acls_are_known(zk_recovery_former_acls(view->replica), view->batch->zxid + 1);
 }
 
 /* ---- one path ---- */
@@ -99,7 +110,8 @@ static bool has_lasted(view_t *view, const zk_znode_t *znode, zk_str_t path, siz
     if (znode == NULL)
         return false;
     zk_znode_stat_persisted(znode, &stat);
-    if (stat.czxid != zxid || place + 1 == view->batch->count || zxid_at(view, place + 1) != zxid)
+    if (stat.czxid != zxid || (view->batch->above == NULL &&
+                               (place + 1 == view->batch->count || zxid_at(view, place + 1) != zxid)))
         return stat.czxid <= zxid;
     return story_of(view, path)->last_deleted <= place; /* a multi may have replaced it */
 }
@@ -122,6 +134,8 @@ static verdict_t judge_path(view_t *view, const zk_znode_t *znode, zk_str_t path
     if (story->hidden_until > place)
         return HIDDEN;
     has_beginning = story->first_created > 0 && story->first_created <= place + 1;
+    if (has_beginning && is_rest_known(view))
+        return READABLE;
     if (!has_lasted(view, znode, path, place))
         return has_beginning && story->last_deleted > place ? READABLE : UNKNOWN;
     zk_znode_stat_persisted(znode, &stat);
@@ -146,6 +160,61 @@ static verdict_t judge_name(view_t *view, zk_str_t path, size_t place)
         least = verdict < least ? verdict : least;
     } while (least != HIDDEN && path.length > 1 && !has_lasted(view, znode, path, place));
     return least;
+}
+
+/* ---- the path of the request ---- */
+
+/* The child of ABOVE on the way down to PATH, which is longer. */
+static zk_str_t step_down(zk_str_t path, zk_str_t above)
+{
+    size_t size = zk_str_size(above) + 1;
+
+    while (size < zk_str_size(path) && path.data[size] != '/')
+        size++;
+    return zk_str_n(path.data, size);
+}
+
+/* Was the znode that is at PATH today created by ZXID?  If so, STAT is its own. */
+static bool is_there_since(const view_t *view, zk_str_t path, int64_t zxid, zk_stat_persisted_t *stat)
+{
+    const zk_znode_t *znode = zk_tree_find(view->replica->tree, path);
+
+    if (znode == NULL)
+        return false;
+    zk_znode_stat_persisted(znode, stat);
+    return stat->czxid <= zxid;
+}
+
+/* Could a znode at PATH have had a name that cannot be judged?  The answer must not depend on whether there was one, so
+ * the batch is asked only about a name that the client could list. */
+static bool is_in_doubt(view_t *view, zk_str_t path)
+{
+    const zk_feed_batch_t *batch = view->batch;
+    zk_str_t above = zk_str("/"), next = above;
+    zk_stat_persisted_t stat;
+    int32_t aversion = 0;
+
+    if (path.length <= 1 || batch->first_zxid == 0 || batch->zxid < 0 ||
+        zk_former_acls_are_known(zk_recovery_former_acls(view->replica), batch->first_zxid))
+        return false;
+    /* Down to the last znode that is older than the batch. */
+    for (; is_there_since(view, next, next.length == 1 ? INT64_MAX : batch->first_zxid - 1, &stat);
+         next = step_down(path, above)) {
+        if (next.length == path.length)
+            return false;
+        above = next;
+        aversion = stat.aversion;
+    }
+    if (aversion > 0 || next.length == path.length)
+        return aversion > 0;
+    if (!allows(view, zk_znode_acl(zk_tree_find(view->replica->tree, above))) ||
+        !story_of(view, next)->begins_with_create)
+        return true;
+    /* All below it began in the batch.  Only an ACL that went afterwards can be unknown. */
+    for (; !is_rest_known(view) && next.length < path.length; next = step_down(path, next))
+        if (!is_there_since(view, next, batch->zxid, &stat) || stat.aversion > 0)
+            return true;
+    return false;
 }
 
 /* ---- one change ---- */
@@ -173,8 +242,7 @@ static verdict_t judge_change(view_t *view, size_t place, zk_znode_change_t *cha
         change->data = ZK_STR_NULL;
         change->withheld = true;
     }
-    /* Who could read a znode all its life was told its name. */
-    return name == UNKNOWN && value == READABLE ? READABLE : name;
+    return name;
 }
 
 uint32_t zk_feed_view_encode(zk_replica_t *replica, const zk_identities_t *identities,
@@ -185,13 +253,20 @@ uint32_t zk_feed_view_encode(zk_replica_t *replica, const zk_identities_t *ident
     /* In place of the changes of a transaction whose names are withheld: an operation that changes no value. */
     zk_znode_change_t notice = {
         .type = ZK_OP_SET_ACL, .version = -1, .path = path, .data = ZK_STR_NULL, .withheld = true};
+    bool has_doubt = !sees_all && is_in_doubt(&view, path);
     uint32_t count = 0;
 
+    if (has_doubt) { /* one for the whole answer */
+        notice.zxid = batch->first_zxid;
+        notice.time = batch->first_time;
+        zk_record_encode(&zk_record_znode_change, &notice, bytes);
+        count++;
+    }
     for (size_t place = 0; place < batch->count; place++) {
         zk_znode_change_t change = batch->changes[place].record;
         verdict_t verdict = sees_all ? READABLE : judge_change(&view, place, &change);
 
-        if (verdict == HIDDEN || (verdict == UNKNOWN && notice.zxid == change.zxid))
+        if (verdict == HIDDEN || (verdict == UNKNOWN && (has_doubt || notice.zxid == change.zxid)))
             continue;
         if (verdict == UNKNOWN) {
             notice.zxid = change.zxid;

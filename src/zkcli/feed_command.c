@@ -6,6 +6,7 @@
 #include "client/client.h"
 #include "client/requests.h"
 #include "wire/code.h"
+#include "wire/opcode.h"
 #include "zkcli/feed.h"
 #include "zkcli/feed_command.h"
 #include "zkcli/feed_print.h"
@@ -70,7 +71,8 @@ static void print_changes(zk_shell_t *shell, const zk_changes_response_t *respon
 
     for (i = 0; i < response->changes.count && request->left > 0; i++) {
         const zk_znode_change_t *change = &response->changes.items[i];
-        bool is_older = change->time < request->since_ms;
+        bool is_notice = i == 0 && change->type == ZK_OP_SET_ACL && change->withheld; /* for all of the answer */
+        bool is_older = change->time < request->since_ms && !is_notice;
 
         zk_cli_feed_print(&request->printer, change, is_older);
         request->left -= is_older ? 0 : 1;

@@ -209,11 +209,15 @@ static void data_of_deleted_znodes_needs_the_right_that_they_had(void)
     CU_ASSERT_TRUE(shows(3, ZK_OP_CREATE, "/secret", "mine"));
 }
 
-/* As after a start from a snapshot of ZooKeeper, or when more ACLs have gone than are kept. */
+/* As after a start from a snapshot: an entry that is larger than the limit pushes all others out. */
 static void forget_former_acls(void)
 {
-    zk_former_acls_forget((zk_former_acls_t *)zk_recovery_former_acls(fixture_replica()),
-                          fixture_logged());
+    char *path = zk_calloc(1, ZK_FORMER_ACLS_BYTES_MAX);
+    const zk_znode_t *root = zk_tree_find(zk_replica_tree(fixture_replica()), zk_str("/"));
+
+    zk_former_acls_add((zk_former_acls_t *)zk_recovery_former_acls(fixture_replica()),
+                       zk_str_n(path, ZK_FORMER_ACLS_BYTES_MAX), zk_znode_acl(root), fixture_logged());
+    zk_free(path);
 }
 
 /* Does CLIENT get WORD in a path or as a value, from any zxid on and with answers of any size? */
@@ -312,6 +316,86 @@ static void a_name_stays_hidden_whatever_happens_to_its_parent(void)
     CU_ASSERT_FALSE(is_told(other, "/a/x") || is_told(other, "/b/x"));
 }
 
+/* Is CLIENT told the same of PATH as of NEVER, where no znode has been, from any zxid on?  That is a notice at most. */
+static bool looks_unused(client_t *client, const char *path, const char *never)
+{
+    for (int64_t after = 0; after < fixture_logged(); after++) {
+        int32_t count;
+        int64_t zxid;
+
+        CU_ASSERT_EQUAL_FATAL(follow(client, never, after), ZK_CODE_OK);
+        count = response.changes.count;
+        zxid = count > 0 ? response.changes.items[0].zxid : 0;
+        CU_ASSERT_EQUAL_FATAL(follow(client, path, after), ZK_CODE_OK);
+        if (count > 1 || response.changes.count != count)
+            return false;
+        if (count == 1 && !(shows(0, ZK_OP_SET_ACL, path, NULL) && response.changes.items[0].withheld &&
+                            response.changes.items[0].zxid == zxid))
+            return false;
+    }
+    return true;
+}
+
+/* Below PARENT, which only bob may list, an open child with one of its own and a closed child come and go. */
+static void use_closed_parent(client_t *bob, const char *parent)
+{
+    char open[32], deep[32], shut[32];
+
+    snprintf(open, sizeof(open), "%s/open", parent);
+    snprintf(deep, sizeof(deep), "%s/open/deep", parent);
+    snprintf(shut, sizeof(shut), "%s/shut", parent);
+    client_create_as(bob, ZK_OP_CREATE, parent, acl_of_bob(), 0, 0);
+    client_create(bob, open, "hidden", 0);
+    client_create(bob, deep, "hidden", 0);
+    client_create_as(bob, ZK_OP_CREATE, shut, acl_of_bob(), 0, 0);
+    client_delete(bob, deep, -1);
+    client_delete(bob, open, -1);
+    client_delete(bob, shut, -1);
+}
+
+static void asking_for_a_hidden_name_does_not_tell_that_it_was_used(void)
+{
+    client_t *bob = connect_bob();
+    client_t *other = client_connect();
+
+    use_closed_parent(bob, "/a");
+    client_set_acl(bob, "/a", acl_open(), -1);
+    use_closed_parent(bob, "/b");
+    client_delete(bob, "/b", -1);
+    for (int round = 0; round < 2; round++) {
+        CU_ASSERT_FALSE(is_told(other, "hidden") || is_told(other, "/a/open") || is_told(other, "/b/open"));
+        CU_ASSERT_TRUE(looks_unused(other, "/a/open", "/a/never"));
+        CU_ASSERT_TRUE(looks_unused(other, "/a/shut", "/a/never"));
+        CU_ASSERT_TRUE(looks_unused(other, "/a/open/deep", "/a/never/deep"));
+        CU_ASSERT_TRUE(looks_unused(other, "/b/open", "/b/never"));
+        CU_ASSERT_TRUE(looks_unused(other, "/b/shut", "/b/never"));
+        CU_ASSERT_TRUE(looks_unused(other, "/b/open/deep", "/b/never/deep"));
+        CU_ASSERT_EQUAL(follow(bob, "/a/open/deep", 0), ZK_CODE_OK);
+        CU_ASSERT_TRUE(response.changes.count == 2 && shows(0, ZK_OP_CREATE, "/a/open/deep", "hidden"));
+        CU_ASSERT_EQUAL(follow(bob, "/b/open", 0), ZK_CODE_OK);
+        CU_ASSERT_TRUE(response.changes.count == 4 && shows(0, ZK_OP_CREATE, "/b/open", "hidden"));
+        forget_former_acls();
+    }
+}
+
+static void an_open_past_is_shown_if_one_answer_has_the_acls_above_it(void)
+{
+    client_t *client = client_connect();
+    int64_t created;
+
+    client_create(client, "/a", "", 0);
+    created = fixture_logged();
+    client_create(client, "/a/x", "1", 0);
+    client_delete(client, "/a/x", -1);
+    client_delete(client, "/a", -1);
+    forget_former_acls();
+    CU_ASSERT_EQUAL(follow(client, "/a/x", 0), ZK_CODE_OK);
+    CU_ASSERT_TRUE(response.changes.count == 2 && shows(0, ZK_OP_CREATE, "/a/x", "1"));
+    CU_ASSERT_EQUAL(follow(client, "/a/x", created), ZK_CODE_OK);
+    CU_ASSERT_EQUAL_FATAL(response.changes.count, 1);
+    CU_ASSERT_TRUE(shows(0, ZK_OP_SET_ACL, "/a/x", NULL) && response.changes.items[0].withheld);
+}
+
 static void what_cannot_be_judged_is_said_to_be_withheld(void)
 {
     client_t *client = client_connect();
@@ -390,6 +474,10 @@ static const zk_test_t tests[] = {
      a_multi_that_replaces_a_znode_does_not_open_the_old_one},
     {"a name stays hidden whatever happens to its parent",
      a_name_stays_hidden_whatever_happens_to_its_parent},
+    {"asking for a hidden name does not tell that it was used",
+     asking_for_a_hidden_name_does_not_tell_that_it_was_used},
+    {"an open past is shown if one answer has the ACLs above it",
+     an_open_past_is_shown_if_one_answer_has_the_acls_above_it},
     {"what cannot be judged is said to be withheld", what_cannot_be_judged_is_said_to_be_withheld},
     {"former ACLs are bounded, and tell what they forget",
      former_acls_are_bounded_and_tell_what_they_forget},
