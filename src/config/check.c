@@ -131,12 +131,6 @@ static apr_status_t check_ports(zk_config_t *config, const char *name, zk_note_t
                         config->secure_client_address, "secureClientPortAddress", note);
     if (rv != APR_SUCCESS)
         return rv;
-    if (config->client_port > 0 && config->client_port == config->secure_client_port) {
-        const config_place_t place = zk_config_place(config, name, "secureClientPort");
-
-        return zk_config_refuse(&place, note, "clientPort and secureClientPort are both %" PRId32,
-                                config->client_port);
-    }
     if (config->admin_enabled && (config->admin_port < 0 || config->admin_port > 65535))
         return zk_config_refuse(&admin, note,
                                 "port out of range:%" PRId32 " (0 to 65535 is allowed)",
@@ -480,20 +474,27 @@ static apr_status_t check_server_id(zk_config_t *config, const zk_member_t *me, 
     return APR_SUCCESS;
 }
 
+const zk_member_t *zk_config_own_member(const zk_config_t *config)
+{
+    const zk_member_t *me = NULL;
+
+    if (config->server_id != -1)
+        me = zk_server_list_find(config->servers, config->server_id);
+    if (me == NULL && config->next_servers != NULL) /* it was joining when it ended */
+        me = zk_server_list_find(config->next_servers, config->server_id);
+    return me;
+}
+
 apr_status_t zk_config_check_ensemble(zk_config_t *config, const char *name, zk_note_t *note)
 {
     const zk_server_list_t *servers = config->servers;
-    const zk_member_t *me = NULL;
+    const zk_member_t *me = zk_config_own_member(config);
     apr_status_t rv = check_voters(config, name, note);
 
     if (rv != APR_SUCCESS)
         return rv;
     config->distributed =
         servers->voters_count > 1 || (!config->standalone_enabled && servers->count > 0);
-    if (config->server_id != -1)
-        me = zk_server_list_find(servers, config->server_id);
-    if (me == NULL && config->next_servers != NULL) /* it was joining when it ended */
-        me = zk_server_list_find(config->next_servers, config->server_id);
     if (me != NULL)
         rv = zk_config_join_client_ports(config, me, name, note);
     if (rv == APR_SUCCESS)

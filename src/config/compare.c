@@ -3,7 +3,7 @@
  * Each server reads its own file only, so no server can detect that two files contradict each
  * other; with upstream's servers elections then never end, or there are two leaders.  This file
  * reads all of them.  Ports are compared only between servers with the same text for their host. */
-#include "config/config.h"
+#include "config/config_internal.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -147,18 +147,6 @@ typedef struct used_port {
     const char *what;
 } used_port_t;
 
-/* Are A and B the same host?  Compares the text; a wildcard equals every host. */
-static bool meets(const char *a, const char *b)
-{
-    static const char *const all[] = {"0.0.0.0", "::", "*"};
-    size_t i;
-
-    for (i = 0; i < sizeof(all) / sizeof(all[0]); i++)
-        if (strcmp(a, all[i]) == 0 || strcmp(b, all[i]) == 0)
-            return true;
-    return strcmp(a, b) == 0;
-}
-
 static void use_port(checker_t *checker, apr_array_header_t *used, const char *host, int port,
                      const char *what)
 {
@@ -169,7 +157,7 @@ static void use_port(checker_t *checker, apr_array_header_t *used, const char *h
     for (i = 0; i < used->nelts; i++) {
         const used_port_t *before = &APR_ARRAY_IDX(used, i, used_port_t);
 
-        if (before->port == port && meets(before->host, host))
+        if (before->port == port && zk_config_hosts_meet(before->host, host, checker->pool))
             complain(checker, "port %d is used twice: %s, and %s", port, before->what, what);
     }
     *(used_port_t *)apr_array_push(used) = (used_port_t){host, port, what};

@@ -394,6 +394,8 @@ apr_status_t zk_config_finish(zk_config_t *config, const char *name, zk_note_t *
     if (rv == APR_SUCCESS)
         rv = zk_config_check_support(config, name, note);
     if (rv == APR_SUCCESS)
+        rv = zk_config_check_collisions(config, name, note);
+    if (rv == APR_SUCCESS)
         zk_config_say_idle(config);
     return rv;
 }

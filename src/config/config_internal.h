@@ -116,6 +116,14 @@ apr_status_t zk_config_check_entry(const config_key_t *key, const char *value,
 apr_status_t zk_config_check(zk_config_t *config, const char *name, zk_note_t *note);
 /* The same for the keys of the ensemble; needs servers and server_id. */
 apr_status_t zk_config_check_ensemble(zk_config_t *config, const char *name, zk_note_t *note);
+/* The line of this server; NULL: it has none. */
+const zk_member_t *zk_config_own_member(const zk_config_t *config);
+
+/* ---- ports.c ---- */
+/* Would one port at hosts A and B collide, as far as their text tells?  NULL is every address. */
+bool zk_config_hosts_meet(const char *a, const char *b, apr_pool_t *pool);
+/* Refuse two ports of this server that collide, or warn if it runs all the same; needs all other checks first. */
+apr_status_t zk_config_check_collisions(zk_config_t *config, const char *name, zk_note_t *note);
 
 /* ---- archive.c ---- */
 /* Check archive.dir, and compute archive_keep_ms. */

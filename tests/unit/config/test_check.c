@@ -26,11 +26,62 @@ static void an_address_without_its_port_is_refused(void)
                    "is not set"));
     config_refused("secureClientPortAddress=h", "line 3",
                    "secureClientPortAddress is set but secureClientPort is not set");
-    config_refused("secureClientPort=2181", "key 'secureClientPort'", "are both 2181");
     config_accepted("clientPortAddress=127.0.0.1");
     CU_ASSERT_STRING_EQUAL(config->client_address, "127.0.0.1");
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_INFO, "clientPortAddress is 127.0.0.1:2181"), 1);
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_INFO, "secureClientPort is not set"), 1);
+}
+
+#define STORES "ssl.keyStore.location=/k.pem\nssl.trustStore.location=/t.pem\n"
+#define MEMBER "dataDir=/d\ninitLimit=10\nsyncLimit=5\nserver.2=b:2888:3888\n" STORES
+#define OWN "server.1=127.0.0.1:2888:3888;127.0.0.1:2181\n"
+
+static void ports_that_collide_and_end_a_start_are_refused(void)
+{
+    config_refused(STORES "secureClientPort=2181", "key 'secureClientPort'",
+                   "clientPort and secureClientPort are both 2181");
+    config_refused(STORES "secureClientPort=2181\nclientPortAddress=[::1]\n"
+                          "secureClientPortAddress=0:0:0:0:0:0:0:1",
+                   "key 'secureClientPort'", "are both 2181");
+    config_begin(MEMBER, 1);
+    config_refused(OWN "secureClientPort=2181", "line 8, key 'secureClientPort'",
+                   "the client port of server.1 and secureClientPort are both 2181");
+    config_refused(OWN "secureClientPort=2181\nsecureClientPortAddress=localhost",
+                   "key 'secureClientPort'", "are both 2181");
+    config_refused(OWN "secureClientPort=3888", "line 7, key 'server.1'",
+                   "secureClientPort and the election port of server.1 are both 3888");
+    config_refused(OWN "admin.serverPort=3888", "key 'server.1'", "admin.serverPort and the election");
+    config_refused("server.1=a:2888:3888;3888", "key 'server.1'", "are both 3888");
+    config_refused("server.1=10.0.0.1:2888:3888;10.0.0.2:3888\nquorumListenOnAllIPs=true",
+                   "key 'server.1'", "are both 3888");
+}
+
+static void other_ports_that_collide_cause_a_warning(void)
+{
+    config_begin(MEMBER, 1);
+    config_accepted(OWN "secureClientPort=2888");
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "the quorum port of server.1 stays closed"), 1);
+    config_accepted(OWN "observerMasterPort=3888\nadmin.serverPort=2181");
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "observerMasterPort stays closed"), 1);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "admin.serverPort stays closed"), 1);
+}
+
+static void ports_that_are_free_closed_or_at_other_addresses_do_not_collide(void)
+{
+    static const char *const lines[] = {
+        MEMBER OWN "secureClientPort=2181\nsecureClientPortAddress=127.0.0.2",
+        MEMBER OWN "admin.serverPort=3888\nadmin.enableServer=false\nobserverMasterPort=2888",
+        MEMBER "server.1=10.0.0.1:2888:3888;10.0.0.2:3888",
+        "dataDir=/d\n" STORES "clientPort=0\nsecureClientPort=0\nadmin.serverPort=0",
+        "dataDir=/d\nserver.1=a:2888:3888;3888",             /* runs alone */
+        "dataDir=/d\nclientPort=2181\nsecureClientPort=2181" /* no certificates */
+    };
+
+    config_begin("", 1);
+    for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
+        config_accepted(lines[i]);
+        CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "are both"), 0);
+    }
 }
 
 static void addresses_are_accepted_in_the_forms_that_java_accepts(void)
@@ -163,6 +214,10 @@ static const zk_test_t tests[] = {
      the_format_and_the_file_of_the_audit_log_are_checked},
     {"no data directory is refused", no_data_directory_is_refused},
     {"an address without its port is refused", an_address_without_its_port_is_refused},
+    {"ports that collide and end a start are refused", ports_that_collide_and_end_a_start_are_refused},
+    {"other ports that collide cause a warning", other_ports_that_collide_cause_a_warning},
+    {"ports that are free, closed or at other addresses do not collide",
+     ports_that_are_free_closed_or_at_other_addresses_do_not_collide},
     {"addresses are accepted in the forms that Java accepts",
      addresses_are_accepted_in_the_forms_that_java_accepts},
     {"session timeouts depend on tickTime, and the minimum is below the maximum",
