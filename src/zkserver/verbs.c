@@ -15,6 +15,7 @@
 #include "base/plat.h"
 #include "base/plat_service.h"
 #include "config/config.h"
+#include "config/java_options.h"
 #include "zkserver/service.h"
 #include "zkserver/verbs_internal.h"
 
@@ -113,14 +114,27 @@ static void print_quoted(FILE *to, const char *word)
     fputc('"', to);
 }
 
+/* WORD, with *** for its value if it defines a property that may not be shown. */
+static const char *mask_secret(const char *word, apr_pool_t *pool)
+{
+    zk_java_option_t option;
+
+    if (!zk_java_option_parse(&option, word, pool) || *option.value == '\0' ||
+        zk_config_may_show(option.name))
+        return word;
+    return apr_pstrcat(pool, "-D", option.name, "=***", NULL);
+}
+
+/* Secrets are masked only on a terminal: a script may run what is printed. */
 static int print_command(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                          const zk_instance_t *instance)
 {
     const char *const *argv = zk_verb_command(verbs, words, instance);
+    bool is_terminal = verbs->out == stdout && plat_output_takes_escapes(false);
     size_t i;
 
     for (i = 0; argv[i] != NULL; i++) {
-        print_quoted(verbs->out, argv[i]);
+        print_quoted(verbs->out, is_terminal ? mask_secret(argv[i], verbs->pool) : argv[i]);
         fputc(' ', verbs->out);
     }
     fputs(">> ", verbs->out);

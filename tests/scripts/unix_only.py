@@ -48,6 +48,21 @@ def a_started_server_keeps_neither_pipes_nor_the_terminal_of_its_caller(home):
 
 
 @check(everywhere=False)
+def print_cmd_masks_secrets_on_a_terminal_and_not_for_a_script(home):
+    home.configure()
+    words = ["-Dzookeeper.ssl.keyStore.password=hush", "-Dmistyped=hush", "-Dzookeeper.cnxTimeout=7"]
+    master, terminal = pty.openpty()
+    subprocess.run(home.command("zkServer", "print-cmd", *words), stdout=terminal, stderr=subprocess.DEVNULL,
+                   env=home.environment({"TERM": "xterm"}), check=True, timeout=60)
+    os.close(terminal)
+    with open(master, encoding="utf-8") as screen:
+        shown = screen.readline()
+    expect(" ".join(f'"{text.replace("hush", "***")}"' for text in words) in shown, shown)
+    result = home.server("print-cmd", *words, TERM="xterm")
+    expect(" ".join(f'"{text}"' for text in words) in result.out, result)
+
+
+@check(everywhere=False)
 def a_server_in_the_foreground_is_the_script_s_own_process(home):
     port = home.configure()
     process = home.background("zkServer", "start-foreground")
