@@ -16,6 +16,8 @@
 #include <apr_portable.h>
 #include <apr_strings.h>
 
+#include "base/plat_folder.h"
+
 /* Who can read a source, besides its owner. */
 typedef struct readers {
     struct stat source;
@@ -145,5 +147,25 @@ void plat_copy_restrict(const char *path, const char *source, apr_pool_t *scratc
         if (mode != (info.st_mode & 07777))
             (void)fchmod(descriptor, mode);
     }
+    close(descriptor);
+}
+
+void plat_folder_take_rights(const char *path, const char *old)
+{
+    readers_t readers;
+    int descriptor;
+    mode_t mode;
+
+    if (stat(old, &readers.source) != 0 || !S_ISDIR(readers.source.st_mode))
+        return;
+    descriptor = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    if (descriptor < 0)
+        return;
+    mode = readers.source.st_mode & 07777;
+    if (!take_group(descriptor, &readers)) /* the members of its own group are others to the old one */
+        mode = (mode & ~(mode_t)S_IRWXG) | (mode & S_IRWXO) << 3;
+    if (fchown(descriptor, readers.source.st_uid, (gid_t)-1) != 0) /* only root may */
+        mode |= S_IRWXU;
+    (void)fchmod(descriptor, mode);
     close(descriptor);
 }

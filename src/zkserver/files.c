@@ -7,6 +7,8 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/plat_folder.h"
+
 bool zk_verb_is_directory(const char *path, apr_pool_t *scratch)
 {
     apr_finfo_t info;
@@ -88,6 +90,16 @@ apr_status_t zk_verb_make_directory(const char *path, apr_pool_t *scratch, zk_no
     if (rv == APR_SUCCESS && !zk_verb_is_directory(path, scratch))
         rv = APR_ENOTDIR; /* APR also succeeds for a file of that name */
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create the directory '%s'", path);
+}
+
+apr_status_t zk_verb_make_directory_like(const char *path, const char *old, apr_pool_t *scratch,
+                                         zk_note_t *note)
+{
+    apr_status_t rv = zk_verb_make_directory(path, scratch, note);
+
+    if (rv == APR_SUCCESS)
+        plat_folder_take_rights(path, old);
+    return rv;
 }
 
 apr_status_t zk_verb_write_file(const char *path, const char *text, apr_pool_t *scratch,

@@ -24,6 +24,10 @@ apr_status_t zk_verb_remove_tree(const char *path, apr_pool_t *scratch, zk_note_
 /* Create directory PATH and its parents. */
 apr_status_t zk_verb_make_directory(const char *path, apr_pool_t *scratch, zk_note_t *note);
 
+/* The same for a directory that replaces OLD: it gets the mode and the owner of that, if it exists. */
+apr_status_t zk_verb_make_directory_like(const char *path, const char *old, apr_pool_t *scratch,
+                                         zk_note_t *note);
+
 /* Write TEXT as the whole content of file PATH. */
 apr_status_t zk_verb_write_file(const char *path, const char *text, apr_pool_t *scratch,
                                 zk_note_t *note);

@@ -12,6 +12,7 @@
 #include "zkserver/verbs_internal.h"
 
 #include <string.h>
+#include <apr_file_io.h>
 #include <apr_strings.h>
 
 #include "base/plat.h"
@@ -93,17 +94,26 @@ static bool take_options(options_t *options, const apr_array_header_t *words, co
 
 /* ---- directories ---- */
 
-/* Create an empty version-2 in DIR, and remove myid. */
+/* Create an empty version-2 in DIR, with the rights of the one that it replaces, and remove myid. */
 static apr_status_t renew(const char *dir, apr_pool_t *pool, zk_note_t *note)
 {
     const char *version_dir = apr_pstrcat(pool, dir, "/" ZK_STORE_VERSION_DIR, NULL);
     apr_status_t rv = zk_verb_remove_tree(apr_pstrcat(pool, dir, "/myid", NULL), pool, note);
+    const char *fresh;
 
-    if (rv == APR_SUCCESS)
-        rv = zk_verb_remove_tree(version_dir, pool, note);
     if (rv != APR_SUCCESS)
         return rv;
-    return zk_verb_make_directory(version_dir, pool, note);
+    fresh = apr_psprintf(pool, "%s.new-%" APR_INT64_T_FMT, version_dir, (apr_int64_t)plat_process_id());
+    rv = zk_verb_make_directory(dir, pool, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_verb_make_directory_like(fresh, version_dir, pool, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_verb_remove_tree(version_dir, pool, note);
+    if (rv == APR_SUCCESS && (rv = apr_file_rename(fresh, version_dir, pool)) != APR_SUCCESS)
+        zk_note(note, rv, "cannot rename '%s' to '%s'", fresh, version_dir);
+    if (rv != APR_SUCCESS)
+        (void)apr_dir_remove(fresh, pool);
+    return rv;
 }
 
 /* ---- the verb ---- */

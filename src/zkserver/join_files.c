@@ -6,6 +6,8 @@
 #include <apr_strings.h>
 
 #include "client/ask.h"
+#include "store/datadir.h"
+#include "zkserver/files.h"
 
 bool zk_join_test_files(const zk_join_t *join)
 {
@@ -37,18 +39,21 @@ bool zk_join_test_files(const zk_join_t *join)
 bool zk_join_set_aside(const zk_join_t *join)
 {
     const char *const dirs[] = {join->data_dir, join->instance->data_log_dir};
+    const char *asides[] = {NULL, NULL};
     zk_note_t note = {""};
-    size_t i;
 
-    for (i = 0; join->plan->sets_aside && i < 2; i++) {
-        const char *aside = NULL;
-
+    for (size_t i = 0; join->plan->sets_aside && i < 2; i++) {
         if (dirs[i] != NULL &&
-            zk_member_set_aside(&aside, dirs[i], join->pool, &note) != APR_SUCCESS)
+            zk_member_set_aside(&asides[i], dirs[i], join->pool, &note) != APR_SUCCESS)
             return zk_join_refuse(join, "%s", note.text);
-        if (aside != NULL)
-            zk_join_say(join, "the data that was there is in %s now", aside);
+        if (asides[i] != NULL)
+            zk_join_say(join, "the data that was there is in %s now", asides[i]);
     }
+    for (size_t i = 0; i < 2; i++) /* only now: the two may be one directory */
+        if (asides[i] != NULL &&
+            zk_verb_make_directory_like(apr_pstrcat(join->pool, dirs[i], "/" ZK_STORE_VERSION_DIR, NULL),
+                                        asides[i], join->pool, &note) != APR_SUCCESS)
+            return zk_join_refuse(join, "%s", note.text);
     return true;
 }
 
@@ -104,6 +109,26 @@ static const char *config_lines(const zk_join_t *join, const char *list_lines, c
                        list_lines, NULL);
 }
 
+/* Print each value of this server's file that the block, which has been written, overrides with the ensemble's. */
+static void tell_overridden(const zk_join_t *join)
+{
+    static const char *const keys[] = {"tickTime", "initLimit", "syncLimit",
+                                       "DigestAuthenticationProvider.superDigest"};
+    const zk_instance_t *written = zk_instance_at(join->instance->config_file, join->pool);
+
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+        const char *before = zk_instance_value(join->instance, keys[i]);
+        const char *after = zk_instance_value(written, keys[i]);
+        bool may_show = zk_config_may_show(keys[i]);
+
+        if (before != NULL && after != NULL && strcmp(before, after) != 0)
+            zk_join_say(join,
+                        "the ensemble's %s=%s overrides this server's %s; to keep that, move its "
+                        "line to the end of the file and restart",
+                        keys[i], may_show ? after : "***", may_show ? before : "own");
+    }
+}
+
 bool zk_join_write_files(zk_join_t *join, const char *list_lines, const char *digest)
 {
     zk_note_t note = {""};
@@ -113,6 +138,7 @@ bool zk_join_write_files(zk_join_t *join, const char *list_lines, const char *di
                                join->pool, &note) != APR_SUCCESS)
         return zk_join_refuse(join, "%s", note.text);
     zk_join_say(join, "wrote %s and %s/myid", join->instance->config_file, join->data_dir);
+    tell_overridden(join);
     return true;
 }
 

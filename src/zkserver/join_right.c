@@ -8,6 +8,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "client/requests.h"
 #include "zkserver/credential.h"
 
 #define JAAS_FILE "java.security.auth.login.config"
@@ -104,6 +105,45 @@ apr_status_t zk_join_open(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_
                    apr_pstrdup(remote->pool, note->text));
 }
 
+/* Who has logged in by SASL in the session of REMOTE, for a message; NULL: nobody. */
+static const char *describe_login(zk_remote_list_t *remote)
+{
+    zk_client_info_vector_t identities = {0};
+
+    if (remote->initiator == NULL)
+        return NULL;
+    if (zk_client_whoami(remote->client, &identities, remote->arena) != ZK_CODE_OK)
+        return "the user of this SASL login"; /* ZooKeeper before 3.7 does not tell */
+    for (int32_t i = 0; i < identities.count; i++) {
+        zk_str_t user = identities.items[i].user;
+
+        if (zk_str_equal(identities.items[i].auth_scheme, zk_str("sasl")))
+            return apr_psprintf(remote->pool, "the SASL user '%.*s'", (int)zk_str_size(user), user.data);
+    }
+    return NULL;
+}
+
+static void explain_refusal(FILE *err, zk_remote_list_t *remote, bool has_credential)
+{
+    const char *login = describe_login(remote);
+    const char *who = has_credential ? "this credential" : "a client without a credential";
+
+    fprintf(err, "%s may not change the server list%s, which takes the right to write /zookeeper/config. ",
+            login != NULL ? login : who,
+            login != NULL && has_credential ? " (nor with this credential)" : "");
+    if (login != NULL)
+        fputs("Log in as a user that `superUser` names in the servers' zoo.cfg, by "
+              "CLIENT_JVMFLAGS=-D" JAAS_FILE "=FILE, or have a superuser give this one the right with "
+              "setAcl. ",
+              err);
+    fprintf(err,
+            "%s the superuser's `super:PASSWORD` into a file and name it with --auth FILE, or "
+            "into the environment as " ZK_CREDENTIAL_VARIABLE
+            ". Servers without a superuser get one by "
+            "DigestAuthenticationProvider.superDigest in their zoo.cfg.\n",
+            login != NULL ? "Or put" : "Put");
+}
+
 bool zk_join_get_right(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_join_plan_t *plan)
 {
     zk_join_plan_t own = *plan;
@@ -122,12 +162,6 @@ bool zk_join_get_right(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_joi
         if (zk_remote_list_may_change(remote))
             return true;
     }
-    fprintf(verbs->err,
-            "%s may not change the server list, which takes the right to write /zookeeper/config. "
-            "Put the superuser's `super:PASSWORD` into a file and name it with --auth FILE, or "
-            "into the environment as " ZK_CREDENTIAL_VARIABLE
-            ". Servers without a superuser get one by "
-            "DigestAuthenticationProvider.superDigest in their zoo.cfg.\n",
-            credential != NULL ? "this credential" : "a client without a credential");
+    explain_refusal(verbs->err, remote, credential != NULL);
     return false;
 }

@@ -48,6 +48,21 @@ def word(port, text):
         return ""
 
 
+def rights_of(path):
+    facts = path.stat()
+    return facts.st_mode, facts.st_uid, facts.st_gid
+
+
+def hand_over(path, mode):
+    """Gives PATH this MODE, and another owner where this user may; returns its rights."""
+    path.chmod(mode)
+    try:
+        os.chown(path, 4711, 4712)
+    except OSError:
+        pass
+    return rights_of(path)
+
+
 def wait_for(what, condition, seconds=30):
     deadline = time.monotonic() + seconds
     while not condition():

@@ -1,5 +1,6 @@
 """initialize.py -- tests zkServer-initialize.sh: the directories that it creates and deletes."""
 from checks import check, expect, expect_result
+from home import hand_over, rights_of
 
 
 @check()
@@ -35,6 +36,17 @@ def initialize_with_force_deletes_data_except_that_of_a_running_server(home):
     expect_result(home.call("zkServer-initialize", "--force"), 0,
                   forced + f"No myid provided, be sure to specify it in {shown}/myid if using non-standalone\n")
     expect(list((home.root / "data/version-2").iterdir()) == [] and not (home.root / "data/myid").exists(), "data is left")
+
+
+@check(everywhere=False)
+def initialize_with_force_keeps_the_rights_of_the_directories(home):
+    home.configure(lines=[f"dataLogDir={home.root / 'txns'}"])
+    expect(home.call("zkServer-initialize").code == 0, "not initialized")
+    data, logs = home.root / "data/version-2", home.root / "txns/version-2"
+    rights = [hand_over(data, 0o700), hand_over(logs, 0o770)]
+    result = home.call("zkServer-initialize", "--force")
+    expect(result.code == 0 and [rights_of(data), rights_of(logs)] == rights, rights_of(data), rights_of(logs), result)
+    expect(list(logs.parent.iterdir()) == [logs], "something else is left")
 
 
 @check()

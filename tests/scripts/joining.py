@@ -11,7 +11,7 @@ import subprocess
 
 from checks import check, expect, expect_result
 from clusters import Cluster
-from home import free_port, wait_for, word
+from home import free_port, hand_over, rights_of, wait_for, word
 
 PASSWORD = {"ZKSERVER_AUTH": "super:secret"}
 
@@ -262,6 +262,38 @@ def what_the_user_wrote_stays_through_join_and_leave(home):
 
 
 @check(everywhere=False)
+def join_names_the_values_that_it_overrides(home):
+    one = first(home)
+    two = with_lines(home, "two", "tickTime=2000\ninitLimit=30\nsyncLimit=9\n"
+                     "DigestAuthenticationProvider.superDigest=super:mine\n")
+
+    def overridden():
+        result = two.join(one.address, "--no-start")
+        expect(result.code == 0, result)
+        return [line.partition(";")[0] for line in result.out.splitlines() if "overrides" in line]
+    said = overridden()
+    expect(said == ["the ensemble's initLimit=10 overrides this server's 30",
+                    "the ensemble's syncLimit=5 overrides this server's 9",
+                    "the ensemble's DigestAuthenticationProvider.superDigest=*** overrides this server's own"], said)
+    two.config.write_text(two.config.read_text().replace("syncLimit=9\n", "") + "syncLimit=9\n")
+    expect(overridden() == [] and two.join(one.address).code == 0, "a line after the block is overridden")
+    expect("initLimit=10\nsyncLimit=9\n" in word(two.port, "conf"), word(two.port, "conf"))
+
+
+@check(everywhere=False)
+def join_gives_new_data_the_rights_of_what_it_sets_aside(home):
+    one, two = first(home), Member(home, "two")
+    data = two.dir / "data/version-2"
+    data.mkdir(parents=True)
+    (data / "snapshot.0").write_text("old")
+    two.config.write_text(f"dataDir={two.dir}/data\ndataLogDir={two.dir}/data\n", encoding="latin-1")
+    rights = hand_over(data, 0o770)
+    result = two.join(one.address, "--set-aside", "--no-start")
+    expect(result.code == 0 and result.out.count("version-2.old") == 1, result)
+    expect(data.is_dir() and rights_of(data) == rights and not any(data.iterdir()), "other rights, or not empty")
+
+
+@check(everywhere=False)
 def join_and_leave_log_in_by_sasl(home):
     module = "org.apache.zookeeper.server.auth.DigestLoginModule required"
     server = f'Server {{ {module} user_super="secret" user_bob="word"; }};\n'
@@ -277,6 +309,9 @@ def join_and_leave_log_in_by_sasl(home):
     refused(three.join(one.address, ZKSERVER_AUTH=None), "serves only clients that log in", "CLIENT_JVMFLAGS")
     refused(three.join(one.address, CLIENT_JVMFLAGS=flag + "wrong"), "refuses the login")
     refused(three.join(one.address, CLIENT_JVMFLAGS=flag + "missing", ZKSERVER_AUTH=None), "without a SASL login")
+    refused(three.join(one.address, CLIENT_JVMFLAGS=flag + "both", ZKSERVER_AUTH=None),
+            "the SASL user 'bob' may not change the server list, which", "`superUser`", "setAcl", "--auth FILE")
+    refused(two.join(one.address, ZKSERVER_AUTH="wrong"), "the SASL user 'bob'", "nor with this credential")
     for result in (two.join(one.address), three.join(one.address, CLIENT_JVMFLAGS=flag + "both"), three.leave(),
                    two.leave()):  # by the server's file, as zkcli does, with the superuser's password, by the file
         expect(result.code == 0 and "warning" not in result.err, result)
