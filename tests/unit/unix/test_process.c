@@ -171,7 +171,7 @@ static void an_output_that_was_renamed_is_opened_again_under_its_old_name(void)
             write(STDOUT_FILENO, "3", 1) != 1 || write(STDERR_FILENO, "456", 3) != 3)
             _exit(1);
         /* a path that cannot be opened changes nothing */
-        if (plat_output_reopen("/nonexistent/out.log") == APR_SUCCESS ||
+        if (plat_output_reopen(apr_pstrcat(zk_test_pool(), old, "/out.log", NULL)) == APR_SUCCESS ||
             write(STDOUT_FILENO, "7", 1) != 1)
             _exit(2);
         _exit(0);
