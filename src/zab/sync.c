@@ -407,6 +407,15 @@ void zk_sync_up_to_date(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *output
     }
 }
 
+/* How long a learner waits for the log to be read: its snapshot must still begin within initLimit. */
+static int64_t log_patience_ms(const zk_zab_t *zab)
+{
+    int64_t sync_ms = zk_machine_ms(zab, zab->options.sync_limit);
+    int64_t half_init_ms = zk_machine_ms(zab, zab->options.init_limit) / 2;
+
+    return sync_ms < half_init_ms ? sync_ms : half_init_ms;
+}
+
 void zk_sync_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     size_t i;
@@ -422,7 +431,7 @@ void zk_sync_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         if (peer->stage == ZK_PEER_WAIT_EPOCH && peer->is_foreign)
             zk_discovery_refuse(zab, peer, outputs);
         if (peer->stage == ZK_PEER_READING_LOG && !ZK_MUTATION(log_read_awaited_for_ever) &&
-            zab->now_ms - peer->heard_ms > zk_machine_ms(zab, zab->options.sync_limit))
+            zab->now_ms - peer->heard_ms > log_patience_ms(zab))
             want_snap(zab, peer); /* which needs no disk */
         if (peer->stage == ZK_PEER_WAIT_COMMIT && peer->last_zxid <= zk_zab_last_committed(zab))
             zk_sync_begin(zab, peer, outputs);

@@ -213,6 +213,8 @@ static void rot(sim_t *sim, sim_server_t *server, const sim_fault_t *fault)
 
     if (!sim->config.in_ensemble || (has_vote && has_data && !sim_may_lose_disk(sim, server)))
         return;
+    if (server->disk.restored_epoch != 0)
+        return; /* its damaged files would seem to hold more than all others, which is for an operator */
     done = fault->kind == SIM_FAULT_ROT_RECORD ? sim_disk_rot_record(&server->disk, fault->b)
                                                : sim_disk_rot_snapshot(&server->disk, fault->b);
     if (!done)

@@ -204,8 +204,8 @@ void sim_check_majority(sim_t *sim)
 {
     uint32_t away = find_known_to_sleeper(sim), quorum = draw_quorum(sim, away), apart;
 
-    if (!is_quorum(sim, quorum))
-        return;
+    if (!is_quorum(sim, quorum) || (!sim->config.leader_serves && (quorum & (quorum - 1)) == 0))
+        return; /* a leader alone takes no clients then */
     sim_trace(sim, "the quorum 0x%x has to serve", (unsigned)quorum);
     sim->calm_since_us = sim->now_us + FOR_GOOD_US; /* sessions may expire meanwhile */
     sim->keeps_list = true;

@@ -104,6 +104,12 @@ static void leader_hangs(sim_t *sim, int variant)
         sim_fail(sim, "server %" PRId64 " leads on, and ever more waits for its disk", leader->sid);
 }
 
+static void equal_limits(sim_config_t *config)
+{
+    short_memory(config);
+    config->sync_limit = config->init_limit;
+}
+
 /* The leader's log cannot be read, and nothing is written that would show it. */
 static void read_hangs(sim_t *sim, int variant)
 {
@@ -149,7 +155,7 @@ const story_t sim_stories_disk[] = {
     {"hung leader", "two servers go on when the disk of their leader hangs", "hung_leader_stays", short_memory,
      leader_hangs, 4},
     {"hung read", "a follower gets a snapshot when the leader's log cannot be read", "log_read_awaited_for_ever",
-     short_memory, read_hangs, 4},
+     equal_limits, read_hangs, 4},
     {"3701", "a server stops when its disk is full", "failed_sync_ignored", three, leader_disk_full,
      6},
     {"4882", "a failed sync is not repeated", "failed_sync_ignored", three, sync_fails_once, 12},
