@@ -245,7 +245,7 @@ void peer_teardown(void)
         peer_stop(sid);
 }
 
-void peer_pump(void)
+void peer_pump_at(int64_t now_ms)
 {
     int sid;
 
@@ -254,8 +254,13 @@ void peer_pump(void)
             continue;
         zk_peers_flush(servers[sid].peers);
         zk_net_pass(servers[sid].net, 1);
-        zk_peers_tick(servers[sid].peers, plat_monotonic_ms());
+        zk_peers_tick(servers[sid].peers, now_ms != 0 ? now_ms : plat_monotonic_ms());
     }
+}
+
+void peer_pump(void)
+{
+    peer_pump_at(0);
 }
 
 bool peer_pump_until(const int *value, int wanted)

@@ -45,6 +45,8 @@ void peer_start_in(int sid, const char *text, int32_t check_ms);
 void peer_stop(int sid);
 /* Run one pass of each server. */
 void peer_pump(void);
+/* The same while the clock stands at NOW_MS, so that no time limit passes; 0: it runs. */
+void peer_pump_at(int64_t now_ms);
 /* Run passes until *VALUE >= WANTED, for at most ten seconds. */
 bool peer_pump_until(const int *value, int wanted);
 void peer_notify(int from, int to, const char *text);

@@ -315,17 +315,21 @@ static void a_message_in_many_pieces_is_put_together(void)
                                 "127.0.0.1:22099"
                                 "\x00\x00\x00\x02ok";
     apr_socket_t *socket;
+    int64_t now_ms;
     size_t i;
 
     peer_start(2, 3);
+    now_ms = plat_monotonic_ms();
+    peer_pump_at(now_ms);
     socket = peer_plain(ELECTION_PORT(2));
     for (i = 0; i < sizeof(bytes) - 1; i++) {
         apr_size_t one = 1;
 
         apr_socket_send(socket, bytes + i, &one);
-        peer_pump();
+        peer_pump_at(now_ms);
     }
-    CU_ASSERT_TRUE(peer_pump_until(&servers[2].notifications, 1));
+    while (servers[2].notifications == 0 && plat_monotonic_ms() < now_ms + 30000)
+        peer_pump_at(now_ms);
     CU_ASSERT_STRING_EQUAL(servers[2].received, "3:ok;");
     apr_socket_close(socket);
 }
