@@ -1,6 +1,6 @@
 """certificates.py -- makes an authority and the good and bad certificates that tests of TLS need.
 
-  /usr/bin/python3 tests/security/certificates.py DIR [--pkcs12] [--jks]
+  PYTHONPATH=tests /usr/bin/python3 -m harness.certificates DIR [--pkcs12] [--jks]
 
 writes into DIR, each certificate as NAME.key, NAME.crt, and NAME.pem with both for Java and for zoo.cfg:
 
@@ -21,8 +21,9 @@ revocation by HTTP are for revocation tests: see `crl_url` and `ocsp_url`.
 import argparse
 import datetime
 import os
-import subprocess
 import sys
+
+from harness.processes import run
 
 PASSWORD = 'changeit'
 HERE = 'DNS:localhost,IP:127.0.0.1'
@@ -52,16 +53,6 @@ basicConstraints = critical,CA:TRUE
 keyUsage = critical,keyCertSign,cRLSign
 subjectKeyIdentifier = hash
 """
-
-
-def run(*command):
-    """Runs a command and returns its output; a failure shows what it printed."""
-    done = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          timeout=120)
-    output = done.stdout.decode('utf-8', 'replace')
-    if done.returncode != 0:
-        raise RuntimeError('%s failed:\n%s' % (' '.join(command), output))
-    return output
 
 
 def moment(days):

@@ -10,21 +10,20 @@ The size of the tree that a scenario reads and compares does not depend on the s
 between two of its steps a writer creates QUICK_CREATES znodes as fast as it can, and then one each SLOW_PAUSE.
 """
 
-import logging
+import contextlib
 import threading
 import time
 
-from kazoo.client import KazooClient, KazooState
 from kazoo import exceptions as e
+from kazoo.client import KazooState
 from kazoo.handlers.threading import KazooTimeoutError
-from kazoo.retry import KazooRetry
 
-from members import Failed
+from harness import cleanup, kazoo_client
+from harness.waiting import PATIENCE, let_pass, wait_for
 
 TOP = '/load'
 QUICK_CREATES = 400
 SLOW_PAUSE = 0.05
-logging.getLogger('kazoo').setLevel(logging.CRITICAL)
 _OPEN = (e.ConnectionLoss, e.SessionExpiredError, e.ConnectionClosedError, e.OperationTimeoutError,
          e.SessionMovedError, KazooTimeoutError)
 
@@ -33,9 +32,7 @@ class Writer(threading.Thread):
     def __init__(self, name, hosts, pause, timeout):
         super().__init__(daemon=True)
         self.base = '%s/%s' % (TOP, name)
-        self.hosts = hosts
         self.pause = pause
-        self.timeout = timeout
         self.certain, self.possible = set(), set()
         self.quick_creates = QUICK_CREATES
         self.counter, self.counter_open = 0, set()
@@ -47,14 +44,7 @@ class Writer(threading.Thread):
         self.may_write.set()
         self.is_idle = threading.Event()
         self.fault = None
-        self.client = None
-
-    def _connect(self):
-        self.client = KazooClient(
-            hosts=self.hosts, timeout=self.timeout, randomize_hosts=False,
-            connection_retry=KazooRetry(max_tries=-1, delay=0.05, backoff=1, max_delay=0.2))
-        self.client.add_listener(self._state)
-        self.client.start(timeout=60)
+        self.client = kazoo_client.connect(hosts, self._state, timeout=timeout)
 
     def _state(self, state):
         if state == KazooState.LOST and not self.halt.is_set():
@@ -71,8 +61,6 @@ class Writer(threading.Thread):
             self.client.create(path, path.encode())
             self.certain.add(path)
             self._succeeded()
-        except e.NodeExistsError:
-            raise Failed('%s existed before it was created' % path)
         except _OPEN:
             self.possible.add(path)
             return False
@@ -80,17 +68,14 @@ class Writer(threading.Thread):
 
     def _count(self):
         """Compares and sets: the version equals the number of sets."""
-        try:
+        with contextlib.suppress(*_OPEN):
             data, stat = self.client.get(self.base)
             self.client.set(self.base, b'%d' % (stat.version + 1), stat.version)
             self.counter = stat.version + 1
-        except _OPEN:
-            pass
 
     def run(self):
         number = 0
         try:
-            self._connect()
             self.client.ensure_path(self.base)
             self.client.create(self.base + '-session', b'', ephemeral=True)
             self.last_success = time.monotonic()
@@ -102,91 +87,53 @@ class Writer(threading.Thread):
                 self.is_idle.clear()
                 number += 1
                 if not self._create(number):
-                    time.sleep(0.05)
+                    let_pass(0.05)
                 elif number % 10 == 0:
                     self._count()
                 self.quick_creates -= 1
-                time.sleep(self.pause if self.quick_creates > 0 else max(self.pause, SLOW_PAUSE))
+                let_pass(self.pause if self.quick_creates > 0 else max(self.pause, SLOW_PAUSE))
         except Exception as fault:  # reported by check()
             if not self.halt.is_set():
                 self.fault = fault
 
-    def finish(self):
-        self.halt.set()
-        self.join(60)
-
-    def disconnect(self):
-        if self.client is not None:
-            try:
-                self.client.stop()
-                self.client.close()
-            except Exception:
-                pass
+    def has_written(self, count):
+        assert self.fault is None, self.base
+        return len(self.certain) >= count
 
     def check(self, tree):
-        """Compares the answered operations with TREE, as returned by members.read_tree."""
-        if self.fault is not None:
-            raise Failed('%s: %r' % (self.base, self.fault))
+        """Compares the answered operations with TREE, as read_tree returns it."""
+        assert self.fault is None, self.base
         there = {path for path in tree if path.startswith(self.base + '/')}
-        lost = self.certain - there
-        if lost:
-            raise Failed('%d acknowledged creates below %s are lost, such as %s' % (
-                len(lost), self.base, sorted(lost)[:3]))
-        strange = there - self.certain - self.possible
-        if strange:
-            raise Failed('nobody created %s' % sorted(strange)[:3])
-        for path in there:
-            if tree[path][0][0] != path.encode():
-                raise Failed('%s has other data than it was created with' % path)
-        version = tree[self.base][0][1].version
-        if version < self.counter or (version and tree[self.base][0][0] != b'%d' % version):
-            raise Failed('%s was set %d times as far as answered, and has version %d and %r' % (
-                self.base, self.counter, version, tree[self.base][0][0]))
+        assert sorted(self.certain - there) == [], 'acknowledged creates are lost'
+        assert sorted(there - self.certain - self.possible) == [], 'nobody created these'
+        assert [path for path in there if tree[path][0][0] != path.encode()] == [], 'their data has changed'
+        data, stat = tree[self.base][0]
+        assert stat.version >= self.counter, 'acknowledged sets are lost'
+        assert stat.version == 0 or data == b'%d' % stat.version
 
 
 class Load:
-    """COUNT writers; each starts with a different server of ADDRESSES. Used after `with`, it stops and disconnects
-    them at the end."""
+    """COUNT writers, which write from now until the end of the test; each starts with another server of ADDRESSES."""
 
     def __init__(self, addresses, count=3, pause=0.002, timeout=10.0):
-        self.writers = []
-        for i in range(count):
-            turned = addresses[i % len(addresses):] + addresses[:i % len(addresses)]
-            self.writers.append(Writer('w%d' % i, ','.join(turned), pause, timeout))
-
-    def start(self):
+        turned = [addresses[i % len(addresses):] + addresses[:i % len(addresses)] for i in range(count)]
+        self.writers = [Writer('w%d' % i, ','.join(hosts), pause, timeout) for i, hosts in enumerate(turned)]
+        cleanup.at_end(self._halt)
         for writer in self.writers:
             writer.start()
-        end = time.monotonic() + 60
-        while not all(len(x.certain) > 3 for x in self.writers):
-            for writer in self.writers:
-                if writer.fault is not None:
-                    raise Failed('%s: %r' % (writer.base, writer.fault))
-            if time.monotonic() > end:
-                raise Failed('the writers did not get going')
-            time.sleep(0.05)
-        return self
+        self.wait_for_progress(4)
 
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *unused):
-        self.stop().disconnect()
+    def _halt(self):
+        for writer in self.writers:
+            writer.halt.set()
 
     def done(self):
         return sum(len(x.certain) for x in self.writers)
 
-    def await_progress(self, more=20, seconds=60):
-        """Waits until every connected writer has received MORE replies."""
-        before = [len(x.certain) for x in self.writers]
-        end = time.monotonic() + seconds
-        while not all(len(x.certain) >= n + more for x, n in zip(self.writers, before)):
-            for writer in self.writers:
-                if writer.fault is not None:
-                    raise Failed('%s: %r' % (writer.base, writer.fault))
-            if time.monotonic() > end:
-                raise Failed('no progress within %d s' % seconds)
-            time.sleep(0.05)
+    def wait_for_progress(self, more=20):
+        """Waits until every writer has received MORE replies."""
+        goals = {writer: len(writer.certain) + more for writer in self.writers}
+        wait_for(lambda: all([writer.has_written(goal) for writer, goal in goals.items()]), 'the writers to go on')
         for writer in self.writers:
             writer.quick_creates = QUICK_CREATES
 
@@ -195,35 +142,34 @@ class Load:
         for writer in self.writers:
             writer.pause = pause
 
-    def rest(self, seconds=60):
+    def rest(self):
         """Stops all writes, and waits until none is in flight; the sessions stay open."""
         for writer in self.writers:
             writer.may_write.clear()
             writer.is_idle.clear()
-        for writer in self.writers:
-            if not writer.is_idle.wait(seconds):
-                raise Failed('%s: an operation is under way since %d s' % (writer.base, seconds))
+        wait_for(lambda: all(writer.is_idle.is_set() for writer in self.writers), 'the writes under way')
 
     def resume(self):
         for writer in self.writers:
             writer.may_write.set()
 
     def stop(self):
+        """Ends the writes; the sessions stay open."""
+        self._halt()
         for writer in self.writers:
-            writer.finish()
+            writer.join(PATIENCE / 2)
         return self
 
     def disconnect(self):
         for writer in self.writers:
-            writer.disconnect()
+            kazoo_client.disconnect(writer.client)
 
     def check(self, tree, sessions_kept=False):
         for writer in self.writers:
             writer.check(tree)
-            if sessions_kept and writer.sessions_lost:
-                raise Failed('%s lost its session %d times' % (writer.base, writer.sessions_lost))
-            if sessions_kept and writer.base + '-session' not in tree:
-                raise Failed('the ephemeral of %s is gone' % writer.base)
+            if sessions_kept:
+                assert writer.sessions_lost == 0, writer.base
+                assert tree.get(writer.base + '-session'), 'the ephemeral of %s is gone' % writer.base
 
     def describe(self):
         return '%d answered, %d open, longest gap %.1f s, %d sessions lost' % (

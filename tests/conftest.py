@@ -1,0 +1,200 @@
+"""conftest.py -- gives pytest the options, marks and fixtures of all tests, and says more about a failure."""
+
+import fcntl
+import os
+import resource
+import shlex
+import signal
+import tempfile
+from pathlib import Path
+
+import pytest
+
+# Asserts show their values in every module below tests, not only in test files.
+pytest.register_assert_rewrite(*(path.name for path in Path(__file__).parent.iterdir() if any(path.glob('*.py'))))
+
+from harness import cleanup, network, options, processes  # noqa: E402
+from harness.client import Client  # noqa: E402
+from harness.ensemble import Ensemble  # noqa: E402
+from harness.server import JAVA, Server, need_java  # noqa: E402
+
+# ---- the command line and the marks
+
+
+def pytest_addoption(parser):
+    add = parser.getgroup('paddock').addoption
+    add('--builds', metavar='DIR', default=options.ROOT + '/build-test',
+        help='the folder that has the builds native, address, thread and windows (default: build-test)')
+    add('--build', metavar='DIR', help='another native build')
+    add('--long', action='store_true', help='large sizes, many seeds, and the tests marked long')
+    add('--together', action='store_true',
+        help='the tests marked together, with TLS, SASL, ioThreads=2, archive and audit on')
+    add('--keep', action='store_true', help='do not remove the directories of servers')
+
+
+def pytest_configure(config):
+    options.long, options.together, options.keep = map(config.getoption, ('long', 'together', 'keep'))
+    # A run in the background of a shell ignores Ctrl+C, and so would the programs that it starts.
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, signal.default_int_handler)
+    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+    os.environ.update(LC_ALL='C.UTF-8',  # names beyond ASCII
+                      PYTHONPATH=options.TESTS,
+                      ASAN_OPTIONS='detect_leaks=1:abort_on_error=1',
+                      UBSAN_OPTIONS='print_stacktrace=1:halt_on_error=1',
+                      TSAN_OPTIONS='halt_on_error=1:second_deadlock_stack=1')
+
+
+def pytest_generate_tests(metafunc):
+    mark = metafunc.definition.get_closest_marker('builds')
+    if mark is not None:
+        metafunc.parametrize('build', [pytest.param(name, marks=getattr(pytest.mark, name)) for name in mark.args],
+                             indirect=True, scope='module')
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(config, items):
+    wanted, others = [], []
+    for item in items:
+        if not any(item.get_closest_marker(name) for name in options.BUILDS):
+            item.add_marker('native')
+        if 'java' in item.fixturenames:
+            item.add_marker('java')
+        is_wanted = ((options.long or not item.get_closest_marker('long')) and
+                     (not options.together or item.get_closest_marker('together')))
+        (wanted if is_wanted else others).append(item)
+    config.hook.pytest_deselected(items=others)
+    items[:] = wanted
+
+
+def pytest_runtest_setup(item):
+    if item.get_closest_marker('java'):
+        need_java()
+    if item.get_closest_marker('root') and not network.is_isolated():
+        pytest.skip('needs root, with the right to create namespaces')
+    for mark in item.iter_markers('needs'):
+        processes.need(*mark.args)
+
+
+def pytest_collection_finish():
+    network.isolate()
+
+
+# ---- lifetimes, and the report of a failure
+
+
+def open_scope(request):
+    scope = cleanup.Scope()
+    cleanup.open_scopes.append(scope)
+    request.addfinalizer(lambda: cleanup.open_scopes.remove(scope))
+    request.addfinalizer(scope.close)
+    return scope
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_fixture_setup(request):
+    cleanup.scopes.append(open_scope(request))
+    yield
+    cleanup.scopes.pop()
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_call(item):
+    cleanup.scopes.append(open_scope(item))
+    yield
+    cleanup.scopes.pop()
+
+
+def repeating_command(item):
+    words = ['pytest', item.nodeid]
+    for name in ('build', 'builds'):
+        value = item.config.getoption(name)
+        if value and os.path.abspath(value) != options.ROOT + '/build-test':
+            words.append('--%s=%s' % (name, os.path.abspath(value)))
+    words += ['--' + name for name in ('long', 'together') if item.config.getoption(name)]
+    return '/usr/bin/python3 -m ' + shlex.join(words)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item):
+    report = (yield).get_result()
+    if report.failed:
+        report.sections += [('end of ' + path, text) for path, text in cleanup.logs()[-12:]]
+        report.sections.append(('to repeat it (--keep leaves the directories)', repeating_command(item)))
+
+
+# ---- fixtures
+
+
+def find_build(config, name):
+    folder = name == 'native' and config.getoption('build') or '%s/%s' % (config.getoption('builds'), name)
+    found = options.Build(folder, name)
+    if not found.exists():
+        (pytest.fail if name == 'native' else pytest.skip)('there is no %s: run unix/test.sh build' % found.server)
+    return found
+
+
+@pytest.fixture(scope='session')
+def native(request):
+    """The ordinary build, whichever is under test."""
+    return find_build(request.config, 'native')
+
+
+@pytest.fixture(scope='module')
+def build(request):
+    """The build under test: the native one, or each that the mark `builds` names."""
+    found = find_build(request.config, getattr(request, 'param', 'native'))
+    if found.is_windows:
+        request.getfixturevalue('wine')
+    return found
+
+
+@pytest.fixture(scope='module')
+def ours(build):
+    """The kind of our server."""
+    return build.server
+
+
+@pytest.fixture(scope='session')
+def java():
+    """The kind of Java's server."""
+    return JAVA
+
+
+@pytest.fixture(scope='module', params=['ours', pytest.param('java', marks=pytest.mark.java)])
+def kind(request, ours):
+    """Each kind in turn: a test that Java passes too expects what ZooKeeper does."""
+    return JAVA if request.param == 'java' else ours
+
+
+@pytest.fixture
+def server(ours):
+    """A standalone server that serves."""
+    return Server(ours).start()
+
+
+@pytest.fixture
+def client(server):
+    """A session on `server`."""
+    return Client(server)
+
+
+@pytest.fixture
+def ensemble(ours):
+    """Three of our servers that serve."""
+    return Ensemble([ours] * 3).start()
+
+
+@pytest.fixture
+def folder():
+    """The path of an empty folder."""
+    return cleanup.folder()
+
+
+@pytest.fixture(scope='module')
+def own_network():
+    """For tests with fixed ports. Without a namespace they take turns."""
+    if not network.is_isolated():
+        lock = cleanup.enter(open('%s/paddock-ports-%d.lock' % (tempfile.gettempdir(), os.getuid()), 'w'))
+        fcntl.flock(lock, fcntl.LOCK_EX)

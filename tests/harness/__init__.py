@@ -1,0 +1,1 @@
+"""Starts servers, ensembles, clients and networks for tests, and waits for conditions; see README.md."""

@@ -1,0 +1,33 @@
+"""options.py -- holds what pytest's command line chose, and finds the programs of a build."""
+
+import os
+
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+TESTS = ROOT + '/tests'
+BUILDS = ('native', 'address', 'thread', 'windows')
+
+long = False
+together = False
+keep = False
+
+
+def size(short, large):
+    """SHORT in the default run, LARGE with --long."""
+    return large if long else short
+
+
+class Build:
+    """The folder of one CMake build."""
+
+    def __init__(self, folder, name='native'):
+        self.name = name
+        self.folder = os.path.abspath(folder)
+        self.is_windows = name == 'windows'
+        self.bin, self.lib = self.folder + '/bin', self.folder + '/lib'
+        self.server, self.cli, self.tool = map(self.program, ('zkserver', 'zkcli', 'zktool'))
+
+    def program(self, name):
+        return '%s/%s%s' % (self.bin, name, '.exe' if self.is_windows else '')
+
+    def exists(self):
+        return os.path.exists(self.server)

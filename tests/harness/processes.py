@@ -1,0 +1,87 @@
+"""processes.py -- runs the other programs of a test. A process is only ever ended through its Popen object."""
+
+import importlib.util
+import os
+import shlex
+import shutil
+import subprocess
+from unittest import SkipTest
+
+from harness import cleanup
+from harness.waiting import PATIENCE, wait_for
+
+
+def need(*names):
+    """Skips the test unless these programs, files ("/...") or Python modules ("module:NAME") are installed."""
+    for name in names:
+        if name.startswith('module:'):
+            found = importlib.util.find_spec(name[7:])
+        else:
+            found = os.path.exists(name) if name.startswith('/') else shutil.which(name)
+        if not found:
+            raise SkipTest('%s is not installed' % name)
+
+
+def environment(**changes):
+    """This process's environment with CHANGES; None removes a variable."""
+    return {name: str(value) for name, value in {**os.environ, **changes}.items() if value is not None}
+
+
+def run(*command, code=0, input=None, text=True, merged=False, seconds=PATIENCE, **popen):
+    """Runs COMMAND to its end and returns the CompletedProcess. It must exit with CODE; None allows any.
+
+    MERGED puts standard error into stdout. Text is UTF-8 that keeps other bytes, and line ends as they are."""
+    __tracebackhide__ = True
+    command = [str(word) if isinstance(word, (int, os.PathLike)) else word for word in command]
+    if input is None:
+        popen.setdefault('stdin', subprocess.DEVNULL)
+    elif isinstance(input, str):
+        input = input.encode('utf-8', 'surrogateescape')
+    popen.setdefault('stdout', subprocess.PIPE)
+    popen.setdefault('stderr', subprocess.STDOUT if merged else subprocess.PIPE)
+    done = subprocess.run(command, input=input, timeout=seconds, **popen)
+    out, err = ((part or b'').decode('utf-8', 'surrogateescape') for part in (done.stdout, done.stderr))
+    if code is not None and done.returncode != code:
+        raise AssertionError('%s\nexit code %d, not %d:\n%s%s' % (
+            shlex.join(map(os.fsdecode, command)), done.returncode, code, out[-3000:], err[-3000:]))
+    if text:
+        done.stdout, done.stderr = out, err
+    return done
+
+
+def spawn(*command, log=None, **popen):
+    """Starts COMMAND and returns its Popen object; it is killed at the end of the test. Output that POPEN does not
+    redirect is appended to the file LOG, by default a temporary one: `process.log_path`, which a failure shows."""
+    log = str(log or cleanup.folder() + '/' + os.path.basename(command[0]) + '.log')
+    with open(log, 'ab') as file:
+        process = subprocess.Popen(list(map(str, command)),
+                                   **{'stdin': subprocess.DEVNULL, 'stdout': file, 'stderr': file, **popen})
+    process.log_path = log
+    cleanup.show_on_failure(log)
+    cleanup.at_end(kill, process)
+    return process
+
+
+def kill(process):
+    """Ends PROCESS by SIGKILL unless it has ended; returns its exit code."""
+    if process.poll() is None:
+        process.kill()
+    return process.wait()
+
+
+def is_suspended(pid):
+    """Whether all threads of a process are stopped, which takes a moment after SIGSTOP."""
+    states = set()
+    for task in os.listdir('/proc/%d/task' % pid):
+        try:
+            with open('/proc/%d/task/%s/stat' % (pid, task)) as f:
+                states.add(f.read().rpartition(')')[2].split()[0])
+        except OSError:  # a thread that has ended
+            pass
+    return states == {'T'}
+
+
+def wait_for_exit(process, seconds=PATIENCE):
+    """The exit code of PROCESS, which ends by itself."""
+    wait_for(lambda: process.poll() is not None, 'the end of %s' % process.args[0], seconds)
+    return process.returncode

@@ -1,0 +1,57 @@
+"""Tests what the harness promises about failures, lifetimes and networks."""
+
+import os
+import re
+import shutil
+import socket
+import sys
+from pathlib import Path
+
+import pytest
+
+from harness import network, options
+from harness.client import Client
+from harness.ensemble import Ensemble
+from harness.processes import run
+from harness.waiting import wait_for_value
+
+FAILING = '''
+def test_first(server, client):
+    print('pid', server.proc.pid, 'home', server.home)
+    client.create('/a', b'stored')
+    assert client.get('/a') == b'expected'
+
+def test_second(client):
+    assert client.exists('/a') is None
+'''
+
+
+def test_a_failure_shows_logs_and_its_command_and_leaves_nothing(native, folder):
+    os.mkdir(folder + '/tests')
+    shutil.copy(options.ROOT + '/pytest.ini', folder)
+    shutil.copy(options.TESTS + '/conftest.py', folder + '/tests')
+    Path(folder, 'tests/test_failing.py').write_text(FAILING)
+    report = run(sys.executable, '-m', 'pytest', '--build=' + native.folder, cwd=folder, code=1).stdout
+    assert "assert b'stored' == b'expected'" in report
+    assert re.search(r'end of \S+/server.log -+\n.*INFO', report)
+    assert 'pytest tests/test_failing.py::test_first --build=' + native.folder in report
+    assert '1 failed, 1 passed' in report
+    pid, home = re.search(r'pid (\d+) home (\S+)', report).groups()
+    assert not os.path.exists('/proc/' + pid) and not os.path.exists(home)
+
+
+def test_a_wait_that_ends_names_what_it_saw():
+    with pytest.raises(AssertionError, match='the count to be 2; it is 1'):
+        wait_for_value(lambda: 1, 2, 'the count', seconds=0)
+
+
+@pytest.mark.root
+def test_a_cut_drops_packets_until_it_is_healed(ours):
+    hosts = network.Hosts(3)
+    ensemble = Ensemble([ours] * 3, network=hosts).start()
+    hosts.cut(1, network.HUB)
+    with pytest.raises(TimeoutError):
+        socket.create_connection((ensemble[1].host, ensemble[1].port), 0.2)
+    Client(ensemble[2]).create('/a', b'x')
+    hosts.heal()
+    assert Client(ensemble[1]).sync().get('/a') == b'x'
