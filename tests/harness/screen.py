@@ -4,20 +4,15 @@ It supports only what line editors write: carriage return, line feed, backspace,
 sequences that move the cursor and erase. The screen never scrolls, so rows keep their numbers.
 """
 
-import fcntl
+import codecs
 import os
-import pty
 import re
 import select
-import signal
-import struct
 import termios
-import time
 import unicodedata
 
-# If this program was started in the background of a shell, it ignores Ctrl+C, and so would the
-# programs that it starts.
-signal.signal(signal.SIGINT, signal.default_int_handler)
+from harness import cleanup, processes
+from harness.waiting import wait_for
 
 COLUMNS = 200
 ROWS = 50
@@ -120,90 +115,70 @@ class Screen:
 
 
 class Terminal:
-    """Runs a program at a separate pty.
+    """Runs COMMAND at a pty of its own, which is its controlling terminal; it ends with the test. POPEN has `env` and
+    the like. `output` has the bytes that were read so far, and `screen` what they show; a failure shows that too.
 
     IS_WINE is for a program that wine runs: its console has one column for every character. It receives
     Ctrl+C from the pty as a signal, but Ctrl+Z must be a key, as on Windows.
     """
 
-    def __init__(self, argv, env, is_wine=False):
+    def __init__(self, *command, is_wine=False, **popen):
         self.screen = Screen(1 if is_wine else 2)
-        self.ended = False
-        self.status = None
-        self.undecoded = b''
-        self.pid, self.fd = pty.fork()
-        if self.pid == 0:
-            try:
-                os.execve(argv[0], argv, env)
-            finally:
-                os._exit(126)
-        if is_wine:
-            mode = termios.tcgetattr(self.fd)
-            mode[3] &= ~termios.ECHO
-            mode[6][termios.VSUSP] = b'\0'
-            termios.tcsetattr(self.fd, termios.TCSANOW, mode)
-        fcntl.ioctl(self.fd, termios.TIOCSWINSZ, struct.pack('HHHH', ROWS, COLUMNS, 0, 0))
+        self.output = b''
+        self.ended = False  # no process has the terminal open, and all output is read
+        self._seen = 0
+        self._decoder = codecs.getincrementaldecoder('utf-8')('replace')
+        master, slave = os.openpty()
+        self._master = cleanup.enter(open(master, 'r+b', buffering=0))
+        with open(slave, 'wb'):
+            termios.tcsetwinsize(slave, (ROWS, COLUMNS))
+            if is_wine:
+                mode = termios.tcgetattr(slave)
+                mode[3] &= ~termios.ECHO
+                mode[6][termios.VSUSP] = b'\0'
+                termios.tcsetattr(slave, termios.TCSANOW, mode)
+            self.process = processes.spawn('setsid', '--ctty', *command,
+                                           **{'stdin': slave, 'stdout': slave, 'stderr': slave, **popen})
+        cleanup.show_on_failure('the screen of process %d' % self.process.pid,
+                                lambda: '\n'.join(self.screen.lines()[-ROWS:]))
 
     def type(self, keys):
-        os.write(self.fd, keys.encode())
+        self._master.write(keys.encode() if isinstance(keys, str) else keys)
 
-    def pump(self, seconds):
-        """Adds the output that arrives within SECONDS, or until the first has arrived."""
-        ready, _, _ = select.select([self.fd], [], [], seconds)
-        if not ready:
-            return
-        try:
-            data = os.read(self.fd, 65536)
-        except OSError:
-            data = b''
-        if not data:
-            self.ended = True
-            return
-        data = self.undecoded + data
-        for size in range(len(data), max(len(data) - 4, -1), -1):
+    def read(self):
+        """Adds the output that has arrived, and returns all."""
+        while not self.ended and select.select([self._master], [], [], 0)[0]:
             try:
-                text = data[:size].decode()
-            except UnicodeDecodeError:
-                continue
-            self.undecoded = data[size:]
-            break
-        else:
-            text, self.undecoded = data.decode('utf-8', 'replace'), b''
-        self.screen.feed(text)
+                data = self._master.read(65536)
+            except OSError:
+                data = b''
+            self.ended = not data
+            self.output += data
+            self.screen.feed(self._decoder.decode(data))
+        return self.output
 
-    def wait(self, condition, seconds):
-        """Waits until CONDITION() is true; returns false after SECONDS or if the program has ended before."""
-        end = time.monotonic() + seconds
-        while not condition():
-            left = end - time.monotonic()
-            if left <= 0 or self.ended:
-                return bool(condition())
-            self.pump(min(left, 0.2))
-        return True
+    def wait_for(self, condition, what):
+        """Reads until CONDITION() is true, and returns its result; fails at once if the program ends before."""
+        def look():
+            self.read()
+            result = condition()
+            assert result or not self.ended, 'exit code %s instead of %s' % (self.wait_for_exit(), what)
+            return result
 
-    def settle(self, seconds):
-        end = time.monotonic() + seconds
-        while time.monotonic() < end and not self.ended:
-            self.pump(max(0, end - time.monotonic()))
+        return wait_for(look, what)
 
-    def close(self):
-        """Ends the program if it still runs; returns its exit code, None if it had to be ended."""
-        if self.status is not None:
-            return self.status
-        end = time.monotonic() + 5
-        while time.monotonic() < end:
-            pid, status = os.waitpid(self.pid, os.WNOHANG)
-            if pid:
-                self.status = os.waitstatus_to_exitcode(status)
-                break
-            if not self.ended:
-                break
-            time.sleep(0.02)
-        else:
-            pid = 0
-        if self.status is None:
-            os.kill(self.pid, signal.SIGKILL)
-            os.waitpid(self.pid, 0)
-            self.status = -9
-        os.close(self.fd)
-        return self.status
+    def wait_for_output(self, text):
+        """Waits for TEXT in the output after what the last call has found."""
+        data = text.encode() if isinstance(text, str) else text
+        self.wait_for(lambda: data in self.output[self._seen:], '%r at the terminal' % text)
+        self._seen = self.output.index(data, self._seen) + len(data)
+
+    def wait_for_exit(self):
+        """Reads all output of a program that ends by itself, and returns its exit code."""
+        self.wait_for(lambda: self.ended, 'the end of the output at the terminal')
+        return processes.wait_for_exit(self.process)
+
+    def hang_up(self):
+        """Closes the terminal, which sends SIGHUP."""
+        self._master.close()
+        self.ended = True
