@@ -1,4 +1,4 @@
-/* shim.c -- makes system calls for files fail on command; preloaded into an unmodified server.
+/* disk.c -- makes system calls for files fail on command; disk.py preloads it into a server.
  *
  * ZK_FAULT_FILE names a small text file "KIND PART AFTER": once it exists, the call number AFTER (from 1) of KIND on a
  * file whose path contains PART fails, and so do all later ones of that kind on such files.

@@ -1,0 +1,61 @@
+"""disk.py -- makes the disk of an unmodified server fail, hang or lose power, by preloading disk.c. Linux only."""
+
+import contextlib
+import functools
+import tempfile
+from pathlib import Path
+
+from harness import cleanup, processes
+
+
+@functools.lru_cache(maxsize=None)
+def library():
+    """The path of disk.c as a shared library, which a process builds once."""
+    processes.need('cc')
+    path = cleanup.program.enter_context(tempfile.TemporaryDirectory(prefix='paddock-')) + '/disk.so'
+    processes.run('cc', '-fPIC', '-shared', '-Wall', '-Wextra', '-Werror', '-D_GNU_SOURCE', '-o', path,
+                  Path(__file__).with_suffix('.c'), '-ldl')
+    return path
+
+
+class Disk:
+    """The disk of SERVER from its next start on. cut_power needs JOURNAL, which slows each write."""
+
+    def __init__(self, server, journal=False):
+        self._fault, self._hang, self._journal = (Path(server.home, name) for name in ('fault', 'hang', 'journal'))
+        server.env.update(LD_PRELOAD=library(), ZK_FAULT_FILE=self._fault, ZK_HANG_FILE=self._hang,
+                          ZK_DISK_JOURNAL=self._journal if journal else None)
+
+    def fail(self, kind, part, after=1):
+        """Call number AFTER of KIND on files with PART in their path fails, and all later ones; disk.c has the kinds."""
+        self._fault.write_text('%s %s %d\n' % (kind, part, after))
+
+    def repair(self):
+        """Ends the fault for the next start: a server that has met it keeps it."""
+        self._fault.unlink()
+
+    @contextlib.contextmanager
+    def hangs(self):
+        """No sync of a log returns meanwhile."""
+        self._hang.touch()
+        try:
+            yield
+        finally:
+            self._hang.unlink()
+
+    def cut_power(self):
+        """Zeroes the bytes of logs whose sync has failed, unless they were written and synced again."""
+        waiting, lost = {}, {}
+        for line in self._journal.read_text().splitlines():
+            what, offset, size, path = line.split(' ', 3)
+            if what == 'W':
+                waiting.setdefault(path, set()).update(range(int(offset), int(offset) + int(size)))
+            elif what == 'F':
+                lost.setdefault(path, set()).update(waiting.pop(path, ()))
+            else:
+                lost.get(path, set()).difference_update(waiting.pop(path, ()))
+        for path, offsets in lost.items():
+            content = bytearray(Path(path).read_bytes())
+            for offset in offsets:
+                content[offset] = 0
+            Path(path).write_bytes(content)
