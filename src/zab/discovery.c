@@ -22,7 +22,8 @@
  *   - It took part in an attempt to lead that failed.  Then its currentEpoch is not above the
  *     leader's epoch: a server that enters an epoch has seen a quorum accept it, and no member of
  *     that quorum follows a lower epoch afterwards.  The leader steps down, so that the next epoch
- *     is above both.
+ *     is above both.  The vote of a restored member has a made-up epoch in its zxid and looks like
+ *     that of a refused one, so its FOLLOWERINFO has one more byte.
  *   - Its currentEpoch is above.  Then a quorum did accept that epoch, and some of its members
  *     follow this leader nevertheless: they lost their disks, and the ensemble began again without
  *     the data that the voter has.  Or this leader was replaced, and will notice it soon.  In both
@@ -42,6 +43,8 @@
 enum {
     PROTOCOL_VERSION = 0x10000,
     HAS_QUORUM = 1,            /* after the version in LEADERINFO, where upstream does not read */
+    INFO_BYTES = 20,           /* of upstream's FOLLOWERINFO */
+    IS_RESTORED = 1,           /* after those */
     STEP_DOWN_PAUSE_MS = 60000 /* least time between stepping down twice for a higher epoch */
 };
 
@@ -128,6 +131,8 @@ static bool was_in_vain(const zk_zab_t *zab, zk_peer_t *peer)
 
     if (ZK_MUTATION(room_for_another_history))
         return true;
+    if (peer->is_restored && !ZK_MUTATION(restored_member_refused))
+        return true;
     if (!zk_election_offer(zab->election, sid, &offer))
         return false; /* it will connect again, and send a vote before that */
     if (offer.peer_epoch <= zab->lead.epoch && zk_zxid_epoch(offer.zxid) <= zab->lead.epoch)
@@ -186,6 +191,7 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
         zk_read_int(&reader);
     if (zk_reader_left(&reader) >= 8)
         config_version = zk_read_long(&reader);
+    peer->is_restored = zk_str_size(packet->data) > INFO_BYTES && packet->data.data[INFO_BYTES] == IS_RESTORED;
     peer->accepted_epoch = zk_zxid_epoch(packet->zxid);
     if (reader.failed || !is_welcome(zab, peer, config_version)) {
         zk_leader_drop(zab, peer, outputs);
@@ -352,14 +358,15 @@ void zk_discovery_other_history(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 void zk_discovery_greet(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    char info[20];
+    char info[INFO_BYTES + 1] = {[INFO_BYTES] = IS_RESTORED};
+    size_t size = zab->standing == ZK_ZAB_RESTORED ? sizeof(info) : INFO_BYTES;
 
     zk_put_u64(info, (uint64_t)zab->options.self);
     zk_put_u32(info + 8, PROTOCOL_VERSION);
     zk_put_u64(info + 12, (uint64_t)zab->voters.servers->version);
     zab->learner.stage = ZK_LEARNER_GREETED;
     zk_learner_send(zab, zab->options.is_observer ? ZK_PACKET_OBSERVERINFO : ZK_PACKET_FOLLOWERINFO,
-                    zab->accepted_epoch << 32, zk_str_n(info, sizeof(info)), outputs);
+                    zab->accepted_epoch << 32, zk_str_n(info, size), outputs);
 }
 
 void zk_discovery_leader_info(zk_zab_t *zab, const zk_quorum_packet_t *packet,

@@ -54,6 +54,7 @@ typedef struct zk_peer {
     int64_t last_zxid;     /* from ACKEPOCH */
     bool forgot_epochs;    /* a voter on an empty disk: synchronised only after `ticket` is
                             * confirmed */
+    bool is_restored;      /* from FOLLOWERINFO: it has never entered an epoch with its data */
     bool is_foreign;       /* a voter of a later epoch: told after `ticket` that this leader has a quorum */
     int64_t ticket;        /* request for confirmation made after it connected; 0: none yet */
     int64_t early_acked;   /* acks before its NEWLEADER ACK, counted from then on */

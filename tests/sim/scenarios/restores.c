@@ -44,6 +44,24 @@ static void one_is_late(sim_t *sim, int variant)
     story_leader(sim, 3);
 }
 
+/* The one with the highest epoch has tried to lead in vain, and two others begin without it. */
+static void one_has_tried(sim_t *sim, int variant)
+{
+    sim_server_t *late = &sim->servers[variant % 3];
+    int i;
+
+    restore_all(sim, variant);
+    set_epoch(sim, late, sim->restored_epoch + 10);
+    late->disk.accepted_epoch = sim->restored_epoch + 1;
+    for (i = 0; i < 3; i++)
+        if (i != variant % 3)
+            story_on(sim, &sim->servers[i]);
+    story_leader(sim, 2);
+    story_commits(sim, 10);
+    story_on(sim, late);
+    story_leader(sim, 3);
+}
+
 /* All begin together, whatever epochs they were given. */
 static void all_together(sim_t *sim, int variant)
 {
@@ -139,6 +157,8 @@ const story_t sim_stories_restores[] = {
      "list_ahead_of_restore", with_changes, list_is_ahead, 2},
     {"restored late", "a member that is restored last does not replace what the others acknowledged",
      "restored_epoch_counts", long_memory, one_is_late, 18},
+    {"restored tried", "a restored member that has tried to lead in a higher epoch is taken in",
+     "restored_member_refused", long_memory, one_has_tried, 3},
     {"restored all", "restored members agree on a leader", NULL, long_memory, all_together, 6},
     {"restored crash", "restored members start again after a crash during their first election",
      "accepted_epoch_counts_for_nothing", long_memory, first_moments, 40},
