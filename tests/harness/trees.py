@@ -14,9 +14,9 @@ def _read_znodes(conn, paths):
         yield (path, *(conn.reply(op) for op in (w.GET_DATA, w.GET_ACL, w.GET_CHILDREN)))
 
 
-def read_tree(server, top='/', **options):
+def read_tree(server, top='/', with_config=False, **options):
     """Reads all below TOP on one server, after a sync, as super user: {path: ((data, stat), acl)}, without
-    /zookeeper/config, which differs from server to server. OPTIONS are those of Client."""
+    /zookeeper/config, which differs from server to server, unless WITH_CONFIG. OPTIONS are those of Client."""
     tree, pending = {}, [top]
     with Client(server, **options) as client:
         client.authenticate().sync()
@@ -25,7 +25,7 @@ def read_tree(server, top='/', **options):
             for path, got, acl, children in _read_znodes(client, paths):
                 if children is None:
                     raise ConnectionError('%s closed the connection while its tree was read' % server)
-                if path != '/zookeeper/config':
+                if with_config or path != '/zookeeper/config':
                     tree[path] = (got.body, acl.body[0] if acl.err == 0 else acl.err)
                 if children.err == 0:
                     pending.extend(path.rstrip('/') + '/' + name for name in children.body[0])

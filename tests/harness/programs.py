@@ -1,0 +1,63 @@
+"""programs.py -- compiles the C, Java and Go programs that tests run as clients.
+
+Each function returns the words that run the program, for `run` or `spawn`, and skips the test without the compiler.
+"""
+
+import os
+import tempfile
+from pathlib import Path
+
+from harness import cleanup, options
+from harness.processes import environment, need, run
+from harness.server import JAVA_CLASSPATH, JAVA_FOR_SHORT_RUNS, need_java
+
+UPSTREAM_HEADER = '/usr/include/zookeeper/zookeeper.h'
+INCLUDE = options.ROOT + '/src/libpaddock/include'
+GOPATH = '/usr/share/gocode'
+COMPILER_SECONDS = 900
+
+
+def _output(source):
+    return '%s/%s' % (cleanup.folder(), Path(source).stem)
+
+
+def upstream_library():
+    """The flags of compile_c for upstream's client library."""
+    need(UPSTREAM_HEADER)
+    return ['-lzookeeper_mt']
+
+
+def our_library(build, name='paddock'):
+    """The flags of compile_c for a shared client library of BUILD."""
+    return ['-I' + INCLUDE, '-L' + build.lib, '-l' + name, '-Wl,-rpath,' + build.lib]
+
+
+def compile_c(source, *flags):
+    """FLAGS follow the source, so they may name libraries and further sources."""
+    need('cc')
+    program = _output(source)
+    run('cc', '-std=gnu11', '-Wall', '-Wextra', '-Werror', '-g', '-o', program, source, *flags, '-lpthread',
+        seconds=COMPILER_SECONDS)
+    return [program]
+
+
+def compile_java(source, *java_options, classpath=JAVA_CLASSPATH, lint='all,-path,-try'):
+    """The class has the name of the file. The warnings of LINT are errors."""
+    need_java()
+    need('javac')
+    classes = cleanup.folder()
+    run('javac', *('-J' + option for option in JAVA_FOR_SHORT_RUNS), '-Xlint:' + lint, '-Werror', '-d', classes,
+        '-cp', classpath, source, seconds=COMPILER_SECONDS)
+    return ['java', '-Xmx256m', *JAVA_FOR_SHORT_RUNS, '-Dfile.encoding=UTF-8',
+            '-Dorg.slf4j.simpleLogger.defaultLogLevel=off', *java_options, '-cp', classes + ':' + classpath,
+            Path(source).stem]
+
+
+def compile_go(source):
+    """All tests share one cache, because compiling Go's standard library takes longer than they do."""
+    need('go', GOPATH + '/src/github.com/samuel/go-zookeeper/zk')
+    program = _output(source)
+    run('go', 'build', '-o', program, source, seconds=COMPILER_SECONDS, env=environment(
+        GO111MODULE='off', GOPATH=GOPATH, GOFLAGS='', GOPROXY='off', GOTOOLCHAIN='local',
+        GOCACHE='%s/paddock-go-cache-%d' % (tempfile.gettempdir(), os.getuid())))
+    return [program]
