@@ -8,8 +8,6 @@ servers with equal profiles hides nothing.
 
 import collections
 
-import servers
-
 Profile = collections.namedtuple('Profile', (
     'name',
     'event_zxid',           # D1  notifications carry the zxid of their change (else -1)
@@ -39,10 +37,10 @@ TABLE = (
     ('D7', 'check outside multi', 'avoided'),
     ('D8', 'IPv6 in ip ACLs', 'avoided'),
     ('D9', 'zxid of an undecodable write', 'mapped: a server may spend a zxid on it or not'),
-    ('D10', 'inputs that damage the Java server', 'avoided here, sent by robustness.py'),
+    ('D10', 'inputs that damage the Java server', 'avoided here, sent by test_robustness.py'),
     ('D11', 'checkWatches counts watches of others', 'avoided: asks for an unwatched path'),
-    ('D12', 'writes after which a Java tree digest is wrong', 'avoided in handover.py'),
-    ('D13', 'create2 in a multi in a log read by 3.8.0', 'avoided in handover.py'),
+    ('D12', 'writes after which a Java tree digest is wrong', 'avoided in random_writes.py'),
+    ('D13', 'create2 in a multi in a log read by 3.8.0', 'avoided in random_writes.py'),
     ('D14', 'order of the entries that an auth ACL becomes', 'mapped: digests are sorted'),
     ('D15', 'characters beyond U+FFFF and bytes that are no UTF-8, in events and sync',
      'mapped: surrogates are joined, U+FFFD put for the bytes'),
@@ -56,9 +54,9 @@ TABLE = (
 
 def profile_of(server):
     """The profile of a running server."""
-    if not servers.is_java(server.kind):
+    if not server.is_java:
         return OURS
-    first = servers.four_letter(server.port, 'srvr').split('\n')[0]
+    first = server.word('srvr').split('\n')[0]
     version = first.partition(':')[2].strip()
     numbers = version.split('-')[0].split(',')[0].split('.')
     return JAVA_38 if tuple(map(int, numbers[:2])) < (3, 9) else JAVA_39

@@ -13,7 +13,7 @@ Invariants
 
 import collections
 
-import wire as w
+from harness import wire as w
 
 # op       opcode
 # body     bytes, or a function of a side if they depend on the side (zxids)
