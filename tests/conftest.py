@@ -17,6 +17,7 @@ from harness import cleanup, network, options, processes  # noqa: E402
 from harness.client import Client  # noqa: E402
 from harness.ensemble import Ensemble  # noqa: E402
 from harness.server import JAVA, Server, need_java  # noqa: E402
+from harness.wine import Wine  # noqa: E402
 
 # ---- the command line and the marks
 
@@ -139,6 +140,12 @@ def find_build(config, name):
 def native(request):
     """The ordinary build, whichever is under test."""
     return find_build(request.config, 'native')
+
+
+@pytest.fixture(scope='session')
+def wine():
+    """The Windows in which this process of pytest runs Windows programs."""
+    return Wine()
 
 
 @pytest.fixture(scope='module')

@@ -13,12 +13,11 @@ import contextlib
 import hashlib
 import os
 import re
-import shutil
 import signal
 import socket
 import subprocess
 
-from harness import cleanup, processes
+from harness import cleanup, processes, wine
 from harness.network import free_port
 from harness.waiting import PATIENCE, wait_for
 
@@ -63,13 +62,9 @@ def need_java():
     processes.need('java', *(() if 'ZK_JAVA_CLASSPATH' in os.environ else (JARS + '/zookeeper.jar',)))
 
 
-def wine_program():
-    return shutil.which('wine64') or shutil.which('wine')
-
-
 def command_of(program):
     """The words that run one of our programs, built for this system or for Windows."""
-    return [wine_program(), program] if program.endswith('.exe') else [program]
+    return wine.command(program) if program.endswith('.exe') else [program]
 
 
 class Server:
