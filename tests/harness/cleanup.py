@@ -35,6 +35,16 @@ def enter(context):
     return scopes[-1].enter_context(context)
 
 
+@contextlib.contextmanager
+def until_the_program_ends():
+    """What is created in this context is shared by all later tests."""
+    scopes.append(program)
+    try:
+        yield
+    finally:
+        scopes.pop()
+
+
 def folder(prefix='paddock-'):
     """A new temporary folder, with a path short enough for Unix sockets."""
     path = tempfile.mkdtemp(prefix=prefix)

@@ -4,7 +4,7 @@ import hashlib
 import itertools
 import re
 
-from harness import cleanup, wire as w
+from harness import cleanup, options, together, wire as w
 from harness.server import SUPER_AUTH
 from harness.waiting import PATIENCE
 
@@ -23,6 +23,8 @@ class Client(w.Conn):
         super().__init__(port, PATIENCE, host)
         cleanup.at_end(self.close)
         self.xids = itertools.count(1)
+        if options.together:
+            tls, login = tls or together.client_context(), login or together.LOGIN
         if tls is not None:
             self.sock = tls.wrap_socket(self.sock, server_hostname='localhost')
         self.connected = self.handshake(**{'timeout': 600000, **fields})
@@ -38,9 +40,9 @@ class Client(w.Conn):
     def __exit__(self, *unused):
         self.close()
 
-    def renewed(self, server, **options):
+    def renewed(self, server, **arguments):
         """This session on a new connection."""
-        return Client(server, session=self.connected.session, password=self.connected.password, **options)
+        return Client(server, session=self.connected.session, password=self.connected.password, **arguments)
 
     def ask(self, op, body=b'', xid=None):
         """The Reply to one request; ConnectionError if the server closes the connection instead."""

@@ -17,7 +17,7 @@ import signal
 import socket
 import subprocess
 
-from harness import cleanup, processes, wine
+from harness import cleanup, options, processes, together, wine
 from harness.network import free_port
 from harness.waiting import PATIENCE, wait_for
 
@@ -87,7 +87,7 @@ class Server:
         self.host, self.port = '127.0.0.1', free_port()
         self.proc = None
         self.lines, self.env, self.prefix = '', dict(env or {}), list(prefix)
-        self.props = {'znode.container.checkIntervalMs': '500'}
+        self.props = {'znode.container.checkIntervalMs': '500', **(together.properties() if options.together else {})}
         self.cfg = {
             'tickTime': '2000',
             'dataDir': self.home + '/data',
@@ -138,7 +138,8 @@ class Server:
     def settings(self):
         """All keys of zoo.cfg."""
         threads = None if self.is_java else os.environ.get('ZK_TEST_IO_THREADS')
-        return {'ioThreads': threads, 'clientPort': self.port, **self.cfg}
+        features = together.settings(self) if options.together else {}
+        return {'ioThreads': threads, 'clientPort': self.port, **features, **self.cfg}
 
     def write_config(self):
         settings = {key: value for key, value in self.settings().items() if value is not None}

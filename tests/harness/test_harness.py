@@ -9,11 +9,11 @@ from pathlib import Path
 
 import pytest
 
-from harness import network, options
+from harness import kazoo_client, network, options, wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.processes import run
-from harness.waiting import wait_for_value
+from harness.waiting import wait_for, wait_for_value
 
 FAILING = '''
 def test_first(server, client):
@@ -55,3 +55,20 @@ def test_a_cut_drops_packets_until_it_is_healed(ours):
     Client(ensemble[2]).create('/a', b'x')
     hosts.heal()
     assert Client(ensemble[1]).sync().get('/a') == b'x'
+
+
+@pytest.mark.together
+def test_together_switches_each_feature_on(ours, java):
+    ensemble = Ensemble([java, ours, ours], cfg={'snapCount': '4'}).start(leader=3)
+    server = ensemble[3]
+    client = Client(server)
+    client.do_all(w.CREATE, (w.create('/n%d' % number) for number in range(20)))
+    kazoo_client.connect(server.address).create('/by-kazoo')
+    Client(ensemble[1]).create('/by-java')
+    assert ('TLS connection with' in server.log()) == options.together
+    assert ('ioThreads=2' in Path(server.config_path).read_text()) == options.together
+    assert hasattr(client.sock, 'cipher') == options.together
+    assert (('sasl', 'bob') in client.do(w.WHO_AM_I).body[0]) == options.together
+    if options.together:
+        wait_for(lambda: re.search('bob.*/by-kazoo', Path(server.home, 'audit.log').read_text()), 'the audit log')
+        wait_for(lambda: any(Path(server.home, 'archive').rglob('log.*')), 'a log in the archive')
