@@ -21,12 +21,15 @@ revocation by HTTP are for revocation tests: see `crl_url` and `ocsp_url`.
 import argparse
 import datetime
 import os
+import ssl
 import sys
 
+from harness.network import free_port
 from harness.processes import run
 
 PASSWORD = 'changeit'
 HERE = 'DNS:localhost,IP:127.0.0.1'
+NETTY = 'org.apache.zookeeper.server.NettyServerCnxnFactory'
 CONFIGURATION = """
 [ca]
 default_ca = authority
@@ -161,6 +164,22 @@ class Authority:
         """The keys of zoo.cfg for a server that shows the certificate NAME and trusts this authority."""
         return {prefix + 'keyStore.location': self.path(name + '.pem'),
                 prefix + 'trustStore.location': self.path(self.name + '.pem')}
+
+    def context(self, name='client'):
+        """The SSLContext of a client that trusts this authority and shows the certificate NAME; None: none."""
+        context = ssl.create_default_context(cafile=self.path(self.name + '.pem'))
+        if name is not None:
+            context.load_cert_chain(self.path(name + '.pem'))
+        return context
+
+
+def with_tls(server, authority, name='server'):
+    """Gives SERVER a `secure_port` with the certificate NAME from its next start on, and returns it. Keys that its cfg
+    has stay."""
+    server.cfg = {'secureClientPort': free_port(), 'secureClientPortAddress': server.host,
+                  'serverCnxnFactory': NETTY if server.is_java else None, **authority.settings(name), **server.cfg}
+    server.secure_port = server.cfg['secureClientPort']
+    return server
 
 
 def make(home, pkcs12=False, jks=False):
