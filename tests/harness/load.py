@@ -29,7 +29,7 @@ _OPEN = (e.ConnectionLoss, e.SessionExpiredError, e.ConnectionClosedError, e.Ope
 
 
 class Writer(threading.Thread):
-    def __init__(self, name, hosts, pause, timeout):
+    def __init__(self, name, hosts, pause, timeout, **options):
         super().__init__(daemon=True)
         self.base = '%s/%s' % (TOP, name)
         self.pause = pause
@@ -44,7 +44,7 @@ class Writer(threading.Thread):
         self.may_write.set()
         self.is_idle = threading.Event()
         self.fault = None
-        self.client = kazoo_client.connect(hosts, self._state, timeout=timeout)
+        self.client = kazoo_client.connect(hosts, self._state, timeout=timeout, **options)
 
     def _state(self, state):
         if state == KazooState.LOST and not self.halt.is_set():
@@ -113,11 +113,13 @@ class Writer(threading.Thread):
 
 
 class Load:
-    """COUNT writers, which write from now until the end of the test; each starts with another server of ADDRESSES."""
+    """COUNT writers, which write from now until the end of the test; each starts with another server of ADDRESSES.
+    OPTIONS are those of kazoo."""
 
-    def __init__(self, addresses, count=3, pause=0.002, timeout=10.0):
+    def __init__(self, addresses, count=3, pause=0.002, timeout=10.0, **options):
         turned = [addresses[i % len(addresses):] + addresses[:i % len(addresses)] for i in range(count)]
-        self.writers = [Writer('w%d' % i, ','.join(hosts), pause, timeout) for i, hosts in enumerate(turned)]
+        self.writers = [Writer('w%d' % i, ','.join(hosts), pause, timeout, **options)
+                        for i, hosts in enumerate(turned)]
         cleanup.at_end(self._halt)
         for writer in self.writers:
             writer.start()
