@@ -80,6 +80,7 @@ class Server:
 
     java_heap = '512m'
     java_options = JAVA_FOR_SHORT_RUNS
+    java_jars = ()  # beside JAVA_CLASSPATH
 
     def __init__(self, kind, cfg=None, props=None, env=None, prefix=(), home=None, split=False):
         self.kind = kind
@@ -156,7 +157,8 @@ class Server:
             return command_of(self.kind) + [self.config_path], {'SERVER_JVMFLAGS': ' '.join(flags)}
         need_java()
         return ['java', '-Xmx' + self.java_heap, *self.java_options, '-Dfile.encoding=UTF-8',
-                '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn', *flags, '-cp', JAVA_CLASSPATH,
+                '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn', *flags,
+                '-cp', ':'.join([JAVA_CLASSPATH, *self.java_jars]),
                 'org.apache.zookeeper.server.quorum.QuorumPeerMain', self.config_path], {}
 
     def launch(self, kind=None, keep_config=False):
