@@ -58,7 +58,7 @@ def pytest_generate_tests(metafunc):
 def pytest_collection_modifyitems(config, items):
     wanted, others = [], []
     for item in items:
-        if not any(item.get_closest_marker(name) for name in options.BUILDS):
+        if not any(item.get_closest_marker(name) for name in (*options.BUILDS, 'packages')):
             item.add_marker('native')
         if 'java' in item.fixturenames:
             item.add_marker('java')

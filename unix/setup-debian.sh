@@ -16,7 +16,7 @@ test="$build libcunit1-dev libsasl2-modules libsasl2-modules-gssapi-mit krb5-kdc
     clang libclang-rt-dev python3 python3-kazoo netcat-openbsd
     zookeeper zookeeper-bin python3-zookeeper libzookeeper-java libjetty9-java libjackson2-databind-java libzookeeper-mt-dev libcurator-framework-java default-jdk-headless
     golang-go golang-github-samuel-go-zookeeper-dev
-    mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools llvm ninja-build dpkg-dev xz-utils ca-certificates git procps
+    mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools xvfb xdotool llvm ninja-build dpkg-dev xz-utils ca-certificates git procps
     lintian debootstrap iproute2 nftables faketime rclone fuse3 man-db curl prometheus python3-yaml cppcheck shellcheck python3-flake8 mypy"
 
 bench="$build python3 zookeeper libzookeeper-java default-jdk-headless etcd-server redis-server redis-tools

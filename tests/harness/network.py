@@ -87,6 +87,12 @@ def of_the_machine():
     return _inside(_machine) if is_isolated() else contextlib.nullcontext()
 
 
+def enter_that_of(pid):
+    """For the rest of the test this thread, and all that it starts, is in the namespace of the process PID."""
+    with open('/proc/%d/ns/net' % pid) as namespace:
+        cleanup.enter(_inside(namespace.fileno()))
+
+
 def address(host, network=0):
     """The address of a host of Hosts on NETWORK."""
     return '10.78.%d.%d' % (network, host)

@@ -167,6 +167,10 @@ class Terminal:
 
         return wait_for(look, what)
 
+    def wait_until_raw(self):
+        """Waits until the program reads single keys; wine does not hand on what is typed before."""
+        self.wait_for(lambda: not termios.tcgetattr(self._master)[3] & termios.ICANON, 'a terminal that gives keys')
+
     def wait_for_output(self, text):
         """Waits for TEXT in the output after what the last call has found."""
         data = text.encode() if isinstance(text, str) else text

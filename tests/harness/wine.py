@@ -4,8 +4,6 @@ The sockets of a Windows program are made by the wineserver of its prefix, in th
 each process of pytest has a prefix of its own: the fixture `wine`, which `build` asks for.
 """
 
-import contextlib
-import fcntl
 import functools
 import os
 import shutil
@@ -13,7 +11,7 @@ import tempfile
 from pathlib import Path
 from unittest import mock
 
-from harness import cleanup, processes
+from harness import cleanup, once, processes
 
 VARIABLES = {
     'WINEARCH': 'win64',
@@ -21,7 +19,7 @@ VARIABLES = {
     # No offers to download runtimes, and no entries in the menus of this machine.
     'WINEDLLOVERRIDES': 'mscoree,mshtml,winemenubuilder.exe=',
 }
-SLOW = 600  # seconds for making a prefix
+SLOW = 600  # seconds for what takes long, such as making a prefix
 
 
 @functools.cache
@@ -57,23 +55,6 @@ def run(*words, code=0, merged=False, **more):
     return done
 
 
-@contextlib.contextmanager
-def made_once(name):
-    """Yields (folder, is_missing) for a folder that all processes of this user share. One that finds it missing fills
-    it while the others wait."""
-    shared = Path(tempfile.gettempdir(), 'paddock-wine-%d' % os.getuid())
-    shared.mkdir(0o700, exist_ok=True)
-    assert shared.lstat().st_uid == os.getuid(), '%s belongs to another user' % shared
-    folder, done = shared / name, shared / name / 'complete'
-    with open('%s.lock' % folder, 'w') as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not done.exists():
-            shutil.rmtree(folder, ignore_errors=True)
-            folder.mkdir()
-        yield folder, not done.exists()
-        done.touch()
-
-
 def _wineserver(prefix, option):
     with open(os.devnull, 'w') as nowhere:  # it goes into the background with its output
         processes.run('wineserver', option, code=None, stdout=nowhere, stderr=nowhere,
@@ -98,8 +79,11 @@ def _forget_socket(prefix):
 
 def _model():
     """A prefix to copy, kept for later runs: making one takes many seconds and 700 MB."""
-    with made_once(run('--version').stdout.split()[0]) as (folder, is_missing):
-        prefix = folder / 'prefix'
+    shared = Path(tempfile.gettempdir(), 'paddock-wine-%d' % os.getuid())
+    shared.mkdir(0o700, exist_ok=True)
+    assert shared.lstat().st_uid == os.getuid(), '%s belongs to another user' % shared
+    prefix = shared / run('--version').stdout.split()[0] / 'prefix'
+    with once.is_missing(prefix.parent) as is_missing:
         if is_missing:
             run('wineboot', '--init', seconds=SLOW, env=processes.environment(WINEPREFIX=prefix))
             # Making a prefix starts two service managers, which know nothing of each other's services.
