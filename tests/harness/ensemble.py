@@ -106,7 +106,7 @@ class Ensemble:
                 if member.proc is not None:
                     member.assert_alive()
             roles = list(self.roles(sids).values())
-            return None not in roles and roles.count(LEADER) == 1
+            return None not in roles and 'read-only' not in roles and roles.count(LEADER) == 1
 
         wait_for(is_settled, lambda: 'one leader and its learners: %s' % self.roles(sids), seconds)
         return self

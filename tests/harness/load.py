@@ -11,6 +11,7 @@ between two of its steps a writer creates QUICK_CREATES znodes as fast as it can
 """
 
 import contextlib
+import math
 import threading
 import time
 
@@ -35,6 +36,7 @@ class Writer(threading.Thread):
         self.pause = pause
         self.certain, self.possible = set(), set()
         self.quick_creates = QUICK_CREATES
+        self.creates_max = math.inf
         self.counter, self.counter_open = 0, set()
         self.sessions_lost = 0
         self.last_success = time.monotonic()
@@ -85,6 +87,9 @@ class Writer(threading.Thread):
                     self.may_write.wait(1)
                     continue
                 self.is_idle.clear()
+                if len(self.certain) >= self.creates_max:
+                    let_pass(SLOW_PAUSE)
+                    continue
                 number += 1
                 if not self._create(number):
                     let_pass(0.05)
@@ -144,6 +149,11 @@ class Load:
         for writer in self.writers:
             writer.pause = pause
 
+    def limit(self, more):
+        """Until `resume`, every writer creates at most MORE znodes, however long that lasts."""
+        for writer in self.writers:
+            writer.creates_max = len(writer.certain) + more
+
     def rest(self):
         """Stops all writes, and waits until none is in flight; the sessions stay open."""
         for writer in self.writers:
@@ -153,6 +163,7 @@ class Load:
 
     def resume(self):
         for writer in self.writers:
+            writer.creates_max = math.inf
             writer.may_write.set()
 
     def stop(self):

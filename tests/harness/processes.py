@@ -81,6 +81,13 @@ def is_suspended(pid):
     return states == {'T'}
 
 
+def processor_seconds(pid):
+    """The processor time that all threads of a process have used."""
+    with open('/proc/%d/stat' % pid) as f:
+        fields = f.read().rpartition(')')[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf('SC_CLK_TCK')
+
+
 def wait_for_exit(process, seconds=PATIENCE):
     """The exit code of PROCESS, which ends by itself."""
     wait_for(lambda: process.poll() is not None, 'the end of %s' % process.args[0], seconds)
