@@ -1,0 +1,110 @@
+"""Tests starts with files that a disk fault, a missing mount or another server's limit has left."""
+
+import os
+from pathlib import Path
+
+from harness import data_files, wire as w
+from harness.client import Client
+from harness.disk import Disk
+from harness.processes import run
+from harness.server import Server
+
+NO_PURGE = {'autopurge.purgeInterval': '0'}
+DATA_DIR = 3  # exit code: an administrator has to look, so a service manager does not start the server again
+
+
+def write(server, znodes):
+    Client(server).do_all(w.CREATE, (w.create(*znode) for znode in znodes.items()))
+    return znodes
+
+
+def read(server):
+    """The data of the children of the root, by path."""
+    client = Client(server)
+    return {'/' + name: client.get('/' + name) for name in client.children('/') if name != 'zookeeper'}
+
+
+def assert_refused(server, *words):
+    code, log = server.start_refused()
+    assert code == DATA_DIR
+    assert [word for word in words if word not in log.rstrip().splitlines()[-1]] == []
+
+
+def test_a_damaged_log_is_refused(ours):
+    server = Server(ours, NO_PURGE).start()
+    write(server, {'/n%d' % i: b'some data' for i in range(50)})
+    server.kill()
+    log = data_files.logs(server)[-1]
+    content = bytearray(log.read_bytes())
+    content[len(content.rstrip(b'\0')) // 2] ^= 16
+    log.write_bytes(content)
+    assert_refused(server, log.name, 'offset', 'zxid', 'zktool')
+
+
+def test_a_start_without_the_mount_of_the_log_is_refused(ours):
+    server = Server(ours, NO_PURGE, split=True).start()
+    written = write(server, {'/a': b'1', '/b': b'2'})
+    server.kill()
+    mount, elsewhere = server.cfg['dataLogDir'], server.home + '/elsewhere'
+    os.rename(mount, elsewhere)
+    assert_refused(server, 'mount', 'initialize', mount)
+    assert 'mount' in run(ours, '--check', server.config_path, code=DATA_DIR).stderr
+    os.rmdir(mount)
+    os.rename(elsewhere, mount)
+    assert read(server.start()) == written
+
+
+def test_directories_that_cannot_be_synced_get_one_warning(ours):
+    server = Server(ours, NO_PURGE)
+    Disk(server).fail('dirsync', '/')
+    Client(server.start()).create('/a')
+    assert server.log().count('cannot sync directories') == 1
+
+
+def test_a_record_above_the_present_limit_is_loaded(ours):
+    server = Server(ours, {**NO_PURGE, 'jute.maxbuffer': '8388608'}).start()
+    written = write(server, {'/small': b'1', '/long': b'y' * 3000000, '/after': b'2'})
+    server.kill()
+    del server.props['jute.maxbuffer']
+    assert read(server.start()) == written
+
+
+def fail_a_sync(kind):
+    """A server that has ended because the sync of /c failed, and its repaired disk."""
+    server = Server(kind, NO_PURGE)
+    disk = Disk(server, journal=True)
+    client = Client(server.start())
+    client.create('/a', b'1')
+    client.create('/b', b'2')
+    disk.fail('sync', '/log.')
+    assert client.call(1, w.CREATE, w.create('/c', b'3')) is None
+    server.wait_for_exit()
+    disk.repair()
+    return server, disk
+
+
+def serve_once(server):
+    """Starts SERVER, writes and kills it; returns what it has served."""
+    write(server.start(), {'/d': b'4'})
+    served = read(server)
+    assert served.items() >= {'/a': b'1', '/b': b'2', '/d': b'4'}.items()
+    server.kill()
+    return served
+
+
+def test_what_is_served_after_a_failed_sync_survives_a_power_cut(ours):
+    server, disk = fail_a_sync(ours)
+    # The marker would make the server save a snapshot as well; this tests the log alone.
+    Path(server.data_dir, 'version-2/paddock.unsynced').unlink(missing_ok=True)
+    served = serve_once(server)
+    disk.cut_power()
+    assert read(server.start()) == served
+
+
+def test_what_is_served_after_a_failed_sync_survives_bad_blocks(ours):
+    """Blocks that failed once may lose later writes too, so a snapshot must have the state."""
+    server, _ = fail_a_sync(ours)
+    failed = data_files.logs(server)[-1]
+    served = serve_once(server)
+    failed.write_bytes(failed.read_bytes()[:16] + bytes(1000))
+    assert read(server.start()) == served
