@@ -1,7 +1,6 @@
-#!/usr/bin/python3
 """consumer.py -- follows the changes below a path, and appends them to a file that survives its own death.
 
-    consumer.py PATH FILE PORT...
+    PYTHONPATH=tests /usr/bin/python3 -m feed.consumer PATH FILE PORT...
 
 For each answer of a server one write appends a line for each change (`zxid operation version path`) and the line
 `at ZXID`. A consumer that starts with such a file drops what follows the last whole `at` line, and goes on from there.
@@ -9,17 +8,16 @@ It changes to another server when its connection ends, when the log of its serve
 now and then without a reason. Exit code 3: no server can go on from where it is.
 """
 
+import contextlib
 import os
 import random
 import select
-import socket
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'conformance'))
+from feed import changes
+from harness import wire as w
+from harness.waiting import let_pass
 
-import wire as w                                                        # noqa: E402
-
-CHANGES = 7001
 REFRESH_SECONDS = 1
 ANSWERS_MAX = 300           # from one server
 
@@ -39,59 +37,24 @@ def resume(name):
     return int(text[:whole].rsplit(b'at ', 1)[1]) if whole else 0
 
 
-def take_boolean(decoder):
-    decoder.at += 1
-    return decoder.data[decoder.at - 1] == 1
-
-
-def read_answer(body):
-    """zxid, oldest zxid, whether that is the end, and a line for each change."""
-    d = w.Decoder(body)
-    zxid, oldest, is_end, count = d.i64(), d.i64(), take_boolean(d), d.i32()
-    lines = []
-    for _ in range(count):
-        change, _, _, operation, _, version = d.i64(), d.i64(), d.i64(), d.i32(), d.i32(), d.i32()
-        lines.append('%d %d %d %s\n' % (change, operation, version, d.ustr()))
-        d.buf()
-        take_boolean(d)
-    return zxid, oldest, is_end, lines
-
-
-def ask(conn, path, zxid):
-    """The answer's error and record; None at the end of the connection."""
-    if not conn.send(w.request(2, CHANGES, w.ustr(path) + w.boolean(True) + w.i64(zxid) +
-                               w.i32(random.choice((0, 1, 1000, 100000))))):
-        return None
-    while True:
-        payload = conn.frame()
-        if payload is None:
-            return None
-        xid, _, err = w.decode_header(payload)
-        if xid == 2:
-            return err, payload[16:]
-
-
 def follow(port, path, zxid, out):
     """Follows from one server; returns the zxid reached, and whether its log leads on from there."""
-    conn = w.Conn(port, timeout=5)
     try:
-        if conn.handshake(timeout=10000) is None:
-            return zxid, True
-        conn.send(w.request(1, w.ADD_WATCH, w.path_int(path, 1)))
-        for _ in range(random.randint(1, ANSWERS_MAX)):
-            answer = ask(conn, path, zxid)
-            if answer is None or answer[0] != 0:
-                return zxid, True
-            reached, _, is_end, lines = read_answer(answer[1])
-            if reached == -1:
-                return zxid, False
-            if lines or reached != zxid:
-                os.write(out, (''.join(lines) + 'at %d\n' % reached).encode())
-            zxid = reached
-            if is_end and not conn.pending:
-                select.select([conn], [], [], REFRESH_SECONDS)
-    finally:
-        conn.close()
+        with contextlib.closing(w.Conn(port, timeout=5)) as conn:
+            conn.handshake(timeout=10000)
+            conn.send(w.request(1, w.ADD_WATCH, w.path_int(path, 1)))
+            for _ in range(random.randint(1, ANSWERS_MAX)):
+                answer = changes.ask(conn, path, zxid, random.choice((0, 1, 1000, 100000)))
+                if answer.zxid == -1:
+                    return zxid, False
+                if answer.changes or answer.zxid != zxid:
+                    lines = ['%d %d %d %s\n' % change for change in answer.changes]
+                    os.write(out, (''.join(lines) + 'at %d\n' % answer.zxid).encode())
+                zxid = answer.zxid
+                if answer.is_end and not conn.pending:
+                    select.select([conn], [], [], REFRESH_SECONDS)
+    except OSError:
+        let_pass(0.05)
     return zxid, True
 
 
@@ -101,11 +64,7 @@ def main(path, name, ports):
     refused = set()
     while refused != set(ports):
         port = random.choice([p for p in ports if p not in refused])
-        try:
-            reached, leads_on = follow(port, path, zxid, out)
-        except (OSError, socket.timeout):
-            select.select([], [], [], 0.05)
-            continue
+        reached, leads_on = follow(port, path, zxid, out)
         if reached != zxid:
             refused.clear()
         elif not leads_on:
