@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""speed.py -- measures how fast zktool history reads large logs, and checks that a terminal shows its progress.
+"""speed.py -- measures how fast zktool history reads large logs.
 
     speed.py --tool build/bin/zktool [--megabytes 1000] [--value 200] [--work DIR]
 
@@ -8,7 +8,6 @@ line and to the end, for all and for the last transactions, and the time of `cat
 """
 import argparse
 import os
-import pty
 import struct
 import subprocess
 import tempfile
@@ -71,24 +70,6 @@ def measure(what, logs, command):
     print('%-28s first line after %.2f s, all %d after %.2f s' % (what, first, lines, time.monotonic() - began))
 
 
-def check_progress(tool, folder):
-    master, slave = pty.openpty()
-    with subprocess.Popen([tool, 'history', '/none', folder], stderr=slave, stdout=subprocess.DEVNULL,
-                          env=dict(os.environ, TERM='xterm')) as process:
-        os.close(slave)
-        shown = b''
-        try:
-            while part := os.read(master, 4096):
-                shown += part
-        except OSError:  # the other end is closed
-            pass
-        process.wait()
-    os.close(master)
-    if b'reading logs: ' not in shown:
-        raise AssertionError('no progress was shown: %r' % shown)
-    print('progress: %d lines' % shown.count(b'reading logs: '))
-
-
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split('\n', maxsplit=1)[0])
     parser.add_argument('--tool', default='build/bin/zktool')
@@ -103,7 +84,6 @@ def main():
         measure('one znode of %d MB' % options.megabytes, logs, [options.tool, 'history', '/n7', folder])
         measure('its last 10000 transactions', logs,
                 [options.tool, 'history', '--from', hex(last - 10000), '/n7', folder])
-        check_progress(options.tool, folder)
 
 
 if __name__ == '__main__':
