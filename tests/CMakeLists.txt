@@ -100,9 +100,3 @@ if(NOT WIN32)
   add_subdirectory(fuzz)
   add_subdirectory(sim) # it forks
 endif()
-
-# The long comparisons with other servers and clients, for `ctest`; unix/test.sh runs them by itself.
-option(ZK_CONFORMANCE "register the conformance tests with ctest" OFF)
-if(ZK_CONFORMANCE)
-  add_subdirectory(conformance)
-endif()

@@ -1,4 +1,4 @@
-"""differences.py -- lists the known differences between servers; DIFFERENCES.md explains each.
+"""differences.py -- says how a server behaves where servers are known to differ; DIFFERENCES.md explains each.
 
 The Java server of the Debian packages is 3.8.0, ours behaves as 3.9.5, and a few faults of
 the Java server are not copied. A Profile describes the behaviour of one server at each point.
@@ -25,31 +25,6 @@ Profile = collections.namedtuple('Profile', (
 JAVA_38 = Profile('java 3.8', False, False, False, False, False, False, False, False, False, True)
 JAVA_39 = Profile('java 3.9', True, True, True, True, True, True, True, True, True, True)
 OURS = Profile('ours', True, True, True, True, True, True, True, True, True, False)
-
-# id, the difference, how the differential test treats it. DIFFERENCES.md has the same ids.
-TABLE = (
-    ('D1', 'zxid of watch events', 'mapped: left out of the comparison, checked on its own'),
-    ('D2', 'exists without READ permission', 'avoided: exists only on nodes without special ACL'),
-    ('D3', 'several watch modes on a path', 'avoided: each session keeps to one kind of watch'),
-    ('D4', 'removeWatches types 4 and 5', 'avoided'),
-    ('D5', 'create2 inside multi', 'mapped: path compared, type and Stat left out'),
-    ('D6', 'odd flags, null ACL, null path inside multi', 'avoided'),
-    ('D7', 'check outside multi', 'avoided'),
-    ('D8', 'IPv6 in ip ACLs', 'avoided'),
-    ('D9', 'zxid of an undecodable write', 'mapped: a server may spend a zxid on it or not'),
-    ('D10', 'inputs that damage the Java server', 'avoided here, sent by test_robustness.py'),
-    ('D11', 'checkWatches counts watches of others', 'avoided: asks for an unwatched path'),
-    ('D12', 'writes after which a Java tree digest is wrong', 'avoided in random_writes.py'),
-    ('D13', 'create2 in a multi in a log read by 3.8.0', 'avoided in random_writes.py'),
-    ('D14', 'order of the entries that an auth ACL becomes', 'mapped: digests are sorted'),
-    ('D15', 'characters beyond U+FFFF and bytes that are no UTF-8, in events and sync',
-     'mapped: surrogates are joined, U+FFFD put for the bytes'),
-    ('D16', 'writes pipelined behind setACL or behind a multi that breaks off with -5',
-     'avoided: nothing is pipelined behind those'),
-    ('D17', 'hard quota limits while writes are in flight',
-     'avoided: such writes are not pipelined'),
-    ('D18', 'usage of quotas after a restart', 'avoided: a seed has quotas or restarts'),
-)
 
 
 def profile_of(server):

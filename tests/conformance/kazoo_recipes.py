@@ -1,15 +1,15 @@
-"""kazoo_recipes.py -- runs scenarios with the recipes of kazoo, which applications use.
+"""kazoo_recipes.py -- scenarios with the recipes of kazoo, which applications use.
 
-Several clients use each recipe at once; the printed result does not depend on their speed.
+Several clients use each recipe at once; the transcript does not depend on their speed.
 """
 
 import datetime
 import threading
 
-from kazoo.exceptions import LockTimeout, SessionExpiredError
 from kazoo.recipe.cache import TreeCache, TreeEvent
 
-from kazoo_support import scenario
+from conformance.kazoo_support import scenario
+from harness.waiting import PATIENCE, wait_for
 
 
 @scenario
@@ -25,7 +25,7 @@ def a_lock_is_held_by_one(t):
         with lb:
             order.append('b got it')
     thread = t.spawn(wait)
-    t.until('two contenders', lambda: la.contenders() == ['A', 'B'])
+    wait_for(lambda: la.contenders() == ['A', 'B'], 'two contenders')
     order.append('a lets go')
     la.release()
     t.join(thread)
@@ -33,7 +33,6 @@ def a_lock_is_held_by_one(t):
     t.attempt('a again', la.acquire)
     t.attempt('already mine', lambda: la.is_acquired)
     t.attempt('release', la.release)
-    t.say(LockTimeout.__name__)
 
 
 @scenario
@@ -42,7 +41,7 @@ def a_lock_passes_to_the_next_client_when_its_holder_expires(t):
     la, lb = a.Lock('/r2', 'A'), b.Lock('/r2', 'B')
     la.acquire()
     thread = t.spawn(lb.acquire)
-    t.until('two contenders', lambda: c.Lock('/r2').contenders() == ['A', 'B'])
+    wait_for(lambda: c.Lock('/r2').contenders() == ['A', 'B'], 'two contenders')
     a.stop()
     t.join(thread)
     t.say('b holds it', lb.is_acquired, c.Lock('/r2').contenders())
@@ -61,7 +60,7 @@ def waiting_for_a_lock_can_be_cancelled(t):
         except Exception as problem:
             result.append(type(problem).__name__)
     thread = t.spawn(wait)
-    t.until('waiting', lambda: la.contenders() == ['A', 'B'])
+    wait_for(lambda: la.contenders() == ['A', 'B'], 'waiting')
     lb.cancel()
     t.join(thread)
     t.say(result, la.contenders())
@@ -71,11 +70,11 @@ def waiting_for_a_lock_can_be_cancelled(t):
 def readers_share_and_writers_do_not(t):
     a, b, c = t.client('a'), t.client('b'), t.client('c')
     ra, rb, wc = a.ReadLock('/r4', 'A'), b.ReadLock('/r4', 'B'), c.WriteLock('/r4', 'C')
-    t.attempt('reader', ra.acquire, timeout=5)
-    t.attempt('second reader', rb.acquire, timeout=5)
+    t.attempt('reader', ra.acquire, timeout=PATIENCE)
+    t.attempt('second reader', rb.acquire, timeout=PATIENCE)
     t.attempt('writer without waiting', wc.acquire, blocking=False)
     thread = t.spawn(wc.acquire)
-    t.until('three contenders', lambda: len(wc.contenders()) == 3)
+    wait_for(lambda: len(wc.contenders()) == 3, 'three contenders')
     ra.release()
     t.say('still waiting', not wc.is_acquired)
     rb.release()
@@ -83,7 +82,7 @@ def readers_share_and_writers_do_not(t):
     t.say('writer holds it', wc.is_acquired)
     t.attempt('reader now', ra.acquire, blocking=False)
     wc.release()
-    t.attempt('reader then', ra.acquire, timeout=5)
+    t.attempt('reader then', ra.acquire, timeout=PATIENCE)
 
 
 @scenario
@@ -100,7 +99,7 @@ def a_semaphore_admits_a_limited_number(t):
     t.say(sorted(sems[1].lease_holders()))
     t.attempt('another size', clients[0].Semaphore('/r5', max_leases=3).acquire, blocking=False)
     clients[1].stop()
-    t.until('b gone', lambda: sems[2].lease_holders() == ['C'])
+    wait_for(lambda: sems[2].lease_holders() == ['C'], 'b gone')
 
 
 @scenario
@@ -111,15 +110,15 @@ def an_election_has_one_leader_at_a_time(t):
     def lead(name):
         busy[0] += 1
         worst[0] = max(worst[0], busy[0])
-        gate.wait(10)
+        gate.wait(PATIENCE)
         led.append(name)
         busy[0] -= 1
     elections = [c.Election('/r6', n) for c, n in zip(clients, 'abc')]
     threads = [t.spawn(elections[0].run, lead, 'a')]
-    t.until('a leads', lambda: busy[0] == 1)
+    wait_for(lambda: busy[0] == 1, 'a leads')
     for i, n in ((1, 'b'), (2, 'c')):
         threads.append(t.spawn(elections[i].run, lead, n))
-        t.until('contenders', lambda: len(elections[0].contenders()) == i + 1)
+        wait_for(lambda: len(elections[0].contenders()) == i + 1, 'contenders')
     t.say(elections[0].contenders())
     gate.set()
     t.join(*threads)
@@ -147,19 +146,19 @@ def a_locking_queue_keeps_an_entry_until_it_is_consumed(t):
     qa, qb = a.LockingQueue('/r8'), b.LockingQueue('/r8')
     qa.put_all([b'one', b'two', b'three'])
     qa.put(b'urgent', 10)
-    t.attempt('get', qa.get, 2)
-    t.attempt('same again', qa.get, 2)
-    t.attempt('other', qb.get, 2)
+    t.attempt('get', qa.get, PATIENCE)
+    t.attempt('same again', qa.get, PATIENCE)
+    t.attempt('other', qb.get, PATIENCE)
     t.attempt('holds', qa.holds_lock)
     t.attempt('consume', qa.consume)
     t.attempt('consume twice', qa.consume)
     t.attempt('release', qb.release)
-    t.attempt('next', qa.get, 2)
+    t.attempt('next', qa.get, PATIENCE)
     b.stop()
     t.say(len(qa))
     got = []
     waiting = t.client('c').LockingQueue('/r8w')
-    thread = t.spawn(lambda: got.append(waiting.get(10)))
+    thread = t.spawn(lambda: got.append(waiting.get(PATIENCE)))
     a.LockingQueue('/r8w').put(b'at last')
     t.join(thread)
     t.say(got)
@@ -173,7 +172,7 @@ def a_barrier_blocks_until_it_is_removed(t):
     barrier.create()
     t.attempt('holds', b.Barrier('/r9').wait, 0.2)
     result = []
-    thread = t.spawn(lambda: result.append(b.Barrier('/r9').wait(10)))
+    thread = t.spawn(lambda: result.append(b.Barrier('/r9').wait(PATIENCE)))
     t.attempt('remove', barrier.remove)
     t.join(thread)
     t.say(result)
@@ -193,7 +192,7 @@ def a_double_barrier_admits_and_releases_all_together(t):
         outside.append((n, len(inside)))
     threads = [t.spawn(go, barriers[i], 'ab'[i]) for i in range(2)]
     clients[2].ensure_path('/r10')
-    t.until('two wait', lambda: len(clients[2].get_children('/r10')) == 2)
+    wait_for(lambda: len(clients[2].get_children('/r10')) == 2, 'two wait')
     t.say('nobody is in', inside)
     threads.append(t.spawn(go, barriers[2], 'c'))
     t.join(*threads)
@@ -212,7 +211,7 @@ def a_party_lists_its_members(t):
         t.say(sorted(pb), len(pb))
         pa.join()
         b.stop()
-        t.until('b gone', lambda: sorted(pa) == ['A'])
+        wait_for(lambda: sorted(pa) == ['A'], 'b gone')
 
 
 @scenario
@@ -248,7 +247,7 @@ def a_data_watch_reports_each_change(t):
                    lambda: b.create('/r13', b'4')):
         count = len(seen)
         change()
-        t.until('seen', lambda: len(seen) > count)
+        wait_for(lambda: len(seen) > count, 'seen')
     t.say(seen, changed is not None)
 
 
@@ -262,7 +261,7 @@ def a_children_watch_reports_each_change(t):
                    lambda: b.delete('/r14/x'), lambda: b.stop()):
         count = len(seen)
         change()
-        t.until('seen', lambda: len(seen) > count)
+        wait_for(lambda: len(seen) > count, 'seen')
     t.say(seen)
 
 
@@ -275,16 +274,16 @@ def a_tree_cache_has_the_present_tree(t):
     cache.listen(lambda e: events.append((e.event_type, e.event_data.path if e.event_data
                                           else None)))
     cache.start()
-    t.until('ready', lambda: (TreeEvent.INITIALIZED, None) in events)
+    wait_for(lambda: (TreeEvent.INITIALIZED, None) in events, 'ready')
     b.create('/r15/x/y', b'deep')
-    t.until('deep', lambda: cache.get_data('/r15/x/y') is not None)
+    wait_for(lambda: cache.get_data('/r15/x/y') is not None, 'deep')
     b.set('/r15/x', b'new')
-    t.until('new', lambda: cache.get_data('/r15/x').data == b'new')
+    wait_for(lambda: cache.get_data('/r15/x').data == b'new', 'new')
     b.delete('/r15/x/y')
-    t.until('gone', lambda: (TreeEvent.NODE_REMOVED, '/r15/x/y') in events)
+    wait_for(lambda: (TreeEvent.NODE_REMOVED, '/r15/x/y') in events, 'gone')
     b.create('/r15/z')
-    t.until('children', lambda: cache.get_children('/r15') == frozenset(['x', 'z']) and
-            (TreeEvent.NODE_ADDED, '/r15/z') in events)
+    wait_for(lambda: cache.get_children('/r15') == frozenset(['x', 'z']) and
+             (TreeEvent.NODE_ADDED, '/r15/z') in events, 'children')
     t.say(sorted(events, key=str))
     cache.close()
 
@@ -301,7 +300,7 @@ def a_set_is_partitioned_among_its_members(t):
             if p.release:
                 p.release_set()
         return all(p.acquired for p in parts) and len(list(parts[0])) < len(items)
-    t.until('both have a part', drive)
+    wait_for(drive, 'both have a part')
     t.say(sorted(parts[0]), sorted(parts[1]))
     parts[0].finish()
     alone = parts[1]
@@ -310,8 +309,7 @@ def a_set_is_partitioned_among_its_members(t):
         if alone.release:
             alone.release_set()
         return alone.acquired and len(list(alone)) == len(items)
-    t.until('the rest has all', rest)
-    t.say(SessionExpiredError.__name__)
+    wait_for(rest, 'the rest has all')
 
 
 @scenario

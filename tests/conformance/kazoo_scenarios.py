@@ -1,21 +1,14 @@
-#!/usr/bin/python3
-"""kazoo_scenarios.py -- runs scenarios with kazoo, the Python client: znodes, ACLs, watches, transactions, sessions.
+"""kazoo_scenarios.py -- scenarios with kazoo, the Python client: znodes, ACLs, watches, transactions, sessions."""
 
-    kazoo_scenarios.py HOST:PORT CONTROL-PORT [WORD]
+import socket
 
-Started by run.py. The recipes are in kazoo_recipes.py.
-"""
-
-import sys
-
-from kazoo.exceptions import KazooException
 from kazoo.protocol.states import KazooState
-from kazoo.retry import KazooRetry
 from kazoo.security import make_acl, make_digest_acl
 
-import wire
-from kazoo_support import Events, run_all, scenario
-import kazoo_recipes      # noqa: F401  registers its scenarios
+from conformance.kazoo_support import Events, scenario
+from harness import wire
+from harness.client import Client
+from harness.waiting import PATIENCE, wait_for
 
 
 # ---- nodes -------------------------------------------------------------------------------
@@ -103,7 +96,7 @@ def data_and_names_are_stored_unchanged(t):
     t.attempt('to large', lambda: c.set('/k4/empty', b'x' * 700000))
     t.attempt('to small', lambda: c.set('/k4/empty', b'x'))
     t.attempt('over the limit', c.set, '/k4/empty', b'x' * 1100000)
-    t.until('connected again', lambda: c.connected)
+    wait_for(lambda: c.connected, 'connected again')
     t.attempt('unchanged', c.get, '/k4/empty')
     t.attempt('clean', c.delete, '/k4', recursive=True)
 
@@ -116,7 +109,7 @@ def many_requests_at_once_are_answered_in_order(t):
     results += [c.set_async('/k5/n%03d' % i, b'new') for i in range(0, 300, 7)]
     results += [c.get_async('/k5/n%03d' % i) for i in range(0, 300, 50)]
     results += [c.get_children_async('/k5'), c.exists_async('/k5'), c.sync_async('/k5')]
-    values = [r.get(15) for r in results]
+    values = [r.get(PATIENCE) for r in results]
     t.say(len(values), values[0], values[299], t.show(values[300]), t.show(values[-9]))
     t.say(len(values[-3]), t.show(values[-2]), values[-1])
     t.attempt('deleted', c.delete, '/k5', recursive=True)
@@ -219,10 +212,12 @@ def invalid_acls_are_refused(t):
 
 
 @scenario
-def a_failed_authentication_ends_the_client(t):
+def a_failed_authentication_ends_the_session(t):
     c = t.client('me')
     t.attempt('unknown scheme', c.add_auth, 'nosuch', 'x')
-    t.attempt('afterwards', lambda: KazooRetry(max_tries=1)(c.exists, '/') is not None)
+    wait_for(lambda: len(c.states) >= 3, 'another session')
+    t.say(c.states)
+    t.attempt('afterwards', lambda: c.exists('/') is not None)
 
 
 # ---- watches -----------------------------------------------------------------------------
@@ -248,7 +243,7 @@ def one_shot_watches_fire_once(t):
     c.get_children('/k11/second', watch=events)
     c.get_children('/k11', watch=events)
     other.delete('/k11/second')
-    t.until('three events', lambda: len(events.items) >= 3)
+    wait_for(lambda: len(events.items) >= 3, 'three events')
     events.items.sort()
     events.take(t, 3)
     c.exists('/k11', watch=events)
@@ -270,7 +265,7 @@ def watches_report_the_ephemerals_of_an_ended_session(t):
         c.exists('/k12/e%d' % i, watch=events)
     c.get_children('/k12', watch=events)
     dying.stop()
-    t.until('four events', lambda: len(events.items) >= 4)
+    wait_for(lambda: len(events.items) >= 4, 'four events')
     events.items.sort()
     events.take(t, 4)
     t.attempt('left', c.get_children, '/k12')
@@ -359,13 +354,13 @@ def a_session_has_its_ephemerals_and_watches_after_a_restart(t):
         seen = []
         c.DataWatch(path, lambda data, stat: seen.append(data))
         before = c.client_id[0]
-        t.control(how)
-        t.until('suspended', lambda: KazooState.SUSPENDED in c.states)
-        t.until('connected again', lambda: session_of(c) and session_of(other))
+        t.restart(how)
+        wait_for(lambda: KazooState.SUSPENDED in c.states and KazooState.SUSPENDED in other.states, 'suspended')
+        wait_for(lambda: session_of(c) and session_of(other), 'connected again')
         t.say('same session', session_of(c) == before, 'lost', KazooState.LOST in c.states)
         t.attempt('ephemeral', c.get, path + '/e')
         other.set(path, b'after')
-        t.until('watch saw it', lambda: b'after' in seen)
+        wait_for(lambda: b'after' in seen, 'watch saw it')
         c.stop()
         t.attempt('gone', other.exists, path + '/e')
 
@@ -375,36 +370,34 @@ def a_session_closed_by_another_connection_is_lost(t):
     first, other = t.client('first'), t.client('other')
     first.create('/k17', b'', ephemeral=True)
     session, password = first.client_id
-    conn = wire.Conn(int(t.hosts.split(':')[1]))
-    conn.send(wire.connect_request(session=session, password=password) +
-              wire.request(1, wire.EXISTS, wire.path_watch('/k17')) +
-              wire.request(2, wire.CLOSE_SESSION))
-    t.say('taken over', wire.decode_connected(conn.frame()).session == session)
-    t.say('ephemeral', wire.decode(wire.EXISTS, conn.frame()).err)
-    t.say('closed', wire.decode(wire.CLOSE_SESSION, conn.frame()).err, conn.frame())
+    with t.away(first):
+        conn = Client(t.server, session=session, password=password)
+        t.say('taken over', conn.connected.session == session)
+        t.say('ephemeral', conn.error(wire.EXISTS, wire.path_watch('/k17')))
+        t.say('closed', conn.error(wire.CLOSE_SESSION), conn.frame())
     t.attempt('its ephemeral', other.exists, '/k17')
-    t.until('the first one lost it', lambda: KazooState.LOST in first.states)
-    t.until('and got another', lambda: session_of(first) not in (0, session))
+    wait_for(lambda: KazooState.LOST in first.states, 'the first one lost it')
+    wait_for(lambda: session_of(first) not in (0, session), 'and got another')
     theirs = other.client_id[0]
-    bad = t.client('bad', client_id=(theirs, b'x' * 16), start=False)
-    bad.start(15)
-    t.until('a wrong password gives another session', lambda: session_of(bad) not in (0, theirs))
+    bad = t.client('bad', client_id=(theirs, b'x' * 16))
+    wait_for(lambda: session_of(bad) not in (0, theirs), 'a wrong password gives another session')
 
 
 @scenario
 def a_silent_session_expires(t):
-    c, watcher = t.client('me', timeout=1.0), t.client('watcher')
+    c, watcher = t.client('me'), t.client('watcher')
     c.create('/k18', b'', ephemeral=True)
     events = Events()
     watcher.exists('/k18', watch=events)
     c._connection._send_ping = lambda *args: None
     session = c.client_id
-    t.until('expired', lambda: bool(events.items), 12)
+    c._session_timeout = 1000  # from the next connection on, so that it cannot expire before the watch is set
+    c._connection._socket.shutdown(socket.SHUT_RDWR)
     events.take(t, 1)
     t.attempt('gone', watcher.exists, '/k18')
-    t.until('the client lost it', lambda: KazooState.LOST in c.states)
+    wait_for(lambda: KazooState.LOST in c.states, 'the client lost it')
     again = t.client('again', client_id=session)
-    t.until('the old id is refused', lambda: session_of(again) not in (0, session[0]))
+    wait_for(lambda: session_of(again) not in (0, session[0]), 'the old id is refused')
 
 
 @scenario
@@ -447,20 +440,7 @@ def containers_are_deleted_after_their_last_child(t):
     t.ttl(c, '/k20ttl', 50)
     c.exists('/k20', watch=events)
     c.delete('/k20/child')
-    t.until('container removed', lambda: c.exists('/k20') is None)
+    wait_for(lambda: c.exists('/k20') is None, 'container removed')
     events.take(t, 1)
-    t.until('ttl node removed', lambda: c.exists('/k20ttl') is None)
+    wait_for(lambda: c.exists('/k20ttl') is None, 'ttl node removed')
     t.attempt('unused one stays', c.exists, '/k20unused')
-
-
-def main():
-    if len(sys.argv) < 3:
-        print(__doc__)
-        return 2
-    run_all(sys.argv[1], int(sys.argv[2]), ' '.join(sys.argv[3:]))
-    return 0
-
-
-if __name__ == '__main__':
-    assert KazooException
-    sys.exit(main())

@@ -1,26 +1,28 @@
-"""kazoo_support.py -- prints transcripts and creates clients for the kazoo scenarios, and adds requests to kazoo 2.8.
+"""kazoo_support.py -- keeps the transcript and creates the clients of a kazoo scenario, and adds requests to kazoo 2.8.
 
-A scenario is a function with a Stage as its argument. It prints only text that must be the same
-on every server; session ids become labels, zxids become comparisons, times are omitted.
+A scenario is a function with a Stage as its argument. It says only what must be the same on every server: session ids
+become labels, zxids become comparisons, times are omitted. Scenarios share a server, so each has paths of its own.
 """
 
-import logging
-import socket
+import contextlib
 import threading
-import time
 
-from kazoo.client import KazooClient
 from kazoo.protocol.serialization import Create, long_struct
 from kazoo.security import OPEN_ACL_UNSAFE
 
-logging.disable(logging.CRITICAL)
-SCENARIOS = []
-WAIT = 15.0
+from conformance import transcripts
+from harness import kazoo_client
+from harness.network import free_port
+from harness.waiting import PATIENCE, let_pass, wait_for
 
 
 def scenario(function):
-    SCENARIOS.append((function.__name__.replace('_', ' '), function))
+    function.is_scenario = True
     return function
+
+
+def scenarios_of(*modules):
+    return [value for module in modules for value in vars(module).values() if hasattr(value, 'is_scenario')]
 
 
 class CreateContainer(Create):
@@ -36,21 +38,21 @@ class CreateTtl(Create):
 
 
 class Stage:
-    """Creates clients, waits and prints for one scenario."""
+    """One scenario on one server."""
 
-    def __init__(self, hosts, control):
-        self.hosts = hosts
-        self.control_port = control
+    def __init__(self, server):
+        self.server = server
+        self.lines = []
         self.clients = []
         self.labels = {0: 'none'}
 
     # ---- transcript ----------------------------------------------------------------------
 
     def say(self, *parts):
-        print(' '.join(str(p) for p in parts), flush=True)
+        self.lines.append(' '.join(map(str, parts)))
 
     def attempt(self, what, function, *args, **kwargs):
-        """Prints the result of a call, or the name of its exception."""
+        """Says the result of a call, or the name of its exception."""
         try:
             self.say(what, '->', self.show(function(*args, **kwargs)))
         except Exception as problem:
@@ -74,21 +76,18 @@ class Stage:
 
     # ---- clients -------------------------------------------------------------------------
 
-    def client(self, label=None, start=True, chroot='', **kwargs):
-        kwargs.setdefault('timeout', 10.0)
-        client = KazooClient(self.hosts + chroot, **kwargs)
-        client.states = []
-        client.add_listener(client.states.append)
+    def client(self, label, chroot='', **arguments):
+        states = []
+        client = kazoo_client.connect(self.server.address + chroot, states.append, **{'timeout': 600, **arguments})
+        client.states = states
         self.clients.append(client)
-        if start:
-            client.start(WAIT)
-            self.labels[client.client_id[0]] = label or 'session%d' % len(self.clients)
+        self.labels.setdefault((client.client_id or (0,))[0], label)
         return client
 
     def raw(self, client, request):
         result = client.handler.async_result()
         client._call(request, result)
-        return result.get(WAIT)
+        return result.get(PATIENCE)
 
     def container(self, client, path, data=b''):
         return self.raw(client, CreateContainer(path, data, OPEN_ACL_UNSAFE, 4))
@@ -97,24 +96,20 @@ class Stage:
         kind = type('Ttl', (CreateTtl,), {'ttl': ttl})
         return self.raw(client, kind(path, data, OPEN_ACL_UNSAFE, 6 if sequence else 5))
 
-    def control(self, word):
-        with socket.create_connection(('127.0.0.1', self.control_port), 60) as s:
-            s.sendall(word.encode() + b'\n')
-            answer = s.makefile().readline().strip()
-        if answer != 'ok':
-            self.say('UNEXPECTED control answer', answer)
+    @contextlib.contextmanager
+    def away(self, *clients):
+        """In this context CLIENTS do not find the server again when they lose their connections."""
+        hosts = clients[0].hosts
+        for client in clients:
+            client.hosts = [('127.0.0.1', free_port())]
+        yield
+        for client in clients:
+            client.hosts = hosts
 
-    # ---- waiting -------------------------------------------------------------------------
+    def restart(self, how):
+        transcripts.restart(self.server, how, self.away(*self.clients))
 
-    def until(self, what, condition, seconds=WAIT):
-        end = time.monotonic() + seconds
-        while time.monotonic() < end:
-            if condition():
-                self.say(what)
-                return True
-            time.sleep(0.01)
-        self.say('UNEXPECTED: waited in vain for', what)
-        return False
+    # ---- threads -------------------------------------------------------------------------
 
     def spawn(self, function, *args):
         thread = threading.Thread(target=function, args=args, daemon=True)
@@ -122,22 +117,11 @@ class Stage:
         return thread
 
     def join(self, *threads):
-        for thread in threads:
-            thread.join(WAIT)
-            if thread.is_alive():
-                self.say('UNEXPECTED: a thread does not end')
-
-    def close(self):
-        for client in self.clients:
-            try:
-                client.stop()
-                client.close()
-            except Exception:
-                pass
+        wait_for(lambda: not any(thread.is_alive() for thread in threads), 'the end of the threads')
 
 
 class Events:
-    """Collects watch events, which are printed as type and path."""
+    """Collects watch events, which are said as type and path."""
 
     def __init__(self):
         self.items = []
@@ -145,25 +129,9 @@ class Events:
     def __call__(self, event):
         self.items.append('%s %s %s' % (event.type, event.state, event.path))
 
-    def take(self, stage, count, seconds=WAIT):
-        """Waits for COUNT events, and a little longer for one too many; then prints them."""
-        end = time.monotonic() + seconds
-        while len(self.items) < count and time.monotonic() < end:
-            time.sleep(0.005)
-        time.sleep(0.05)
+    def take(self, stage, count):
+        """Waits for COUNT events, and a little longer for one too many; then says them."""
+        wait_for(lambda: len(self.items) >= count, lambda: '%d events, not only %s' % (count, self.items))
+        let_pass(0.05)
         stage.say('events', self.items)
         self.items = []
-
-
-def run_all(hosts, control, word=''):
-    for name, function in SCENARIOS:
-        if word not in name:
-            continue
-        print('== ' + name, flush=True)
-        stage = Stage(hosts, control)
-        try:
-            function(stage)
-        except Exception as problem:
-            stage.say('UNEXPECTED %s: %s' % (type(problem).__name__, problem))
-        finally:
-            stage.close()

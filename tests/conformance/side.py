@@ -4,14 +4,16 @@ Values that cannot be equal on two servers are replaced: session ids by the numb
 each zxid has one time, and known differences as differences.py says.
 """
 
+import contextlib
 import socket
 import time
 
 from conformance import schedule
-from harness import cleanup, wire as w
+from harness import wire as w
+from harness.client import Client
+from harness.trees import read_tree
 from harness.waiting import PATIENCE
 
-SESSION_TIMEOUT = 600000
 ZXID_ANY = 'zxid?'
 
 
@@ -74,10 +76,9 @@ class Side:
             return tuple(self.normal_body(v) for v in value)
         return value
 
-    def normal_node(self, node):
-        if len(node) == 4:
-            node = node[:2] + (sort_digests(node[2]),) + node[3:]
-        return self.normal_body(node)
+    def normal_tree(self):
+        return {path: self.normal_body((got, sort_digests(acl)))
+                for path, (got, acl) in read_tree(self.server, with_config=True).items()}
 
     def normal_multi(self, op, reply):
         """D5: a create2 inside a multi is reduced to its path if one of the servers is old."""
@@ -118,30 +119,20 @@ class Side:
     # ---- sessions ------------------------------------------------------------------------
 
     def connect(self, number, **fields):
-        """Connects or renews a session; returns the normal form of the reply."""
-        conn = w.Conn(self.server.port, PATIENCE)
-        cleanup.at_end(conn.close)
-        fields.setdefault('timeout', SESSION_TIMEOUT)
-        fields.setdefault('last_zxid', 0)
-        try:
-            answer = conn.handshake(**fields)
-        except socket.timeout:
-            answer = 'TIMEOUT'
-        if not isinstance(answer, w.Connected):
-            conn.close()
-            return ('connect', answer)
-        if answer.timeout <= 0:
-            end = self.at_end(conn)
-            conn.close()
-            return ('connect refused',) + tuple(answer) + (end,)
-        good = w.expected_password(answer.session) == answer.password
-        if answer.session not in self.labels:
-            self.labels[answer.session] = 'session %d.%d' % (number, len(self.labels))
-        self.conns[number] = conn
+        """Opens or renews a session; returns the normal form of the reply."""
+        self.conns[number] = Client(self.server, **fields)
+        answer = self.conns[number].connected
+        self.labels.setdefault(answer.session, 'session %d.%d' % (number, len(self.labels)))
         self.ids[number] = (answer.session, answer.password)
-        return ('connected', answer.version, answer.timeout, self.labels[answer.session],
-                'password good' if good else 'password %s' % answer.password.hex(),
-                answer.read_only)
+        assert answer.password == w.expected_password(answer.session)
+        return ('connected', answer.version, answer.timeout, self.labels[answer.session], answer.read_only)
+
+    def refusal(self, **fields):
+        """The reply to a connect request that has to be refused, and what follows it."""
+        with contextlib.closing(w.Conn(self.server.port, PATIENCE)) as conn:
+            answer = conn.handshake(**fields)
+            assert answer is None or answer.timeout == 0
+            return answer, self.at_end(conn)
 
     def at_end(self, conn):
         """Reads the next bytes: END if the server closes without any."""

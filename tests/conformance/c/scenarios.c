@@ -2,7 +2,7 @@
  *
  *     scenarios HOST:PORT CONTROL-PORT [WORD]
  *
- * Started by run.py, which describes the transcript. The program prints only text that must be the
+ * transcripts.py describes what it prints: only text that must be the
  * same on every server: session ids become "mine" or "other", zxids become comparisons.
  *
  * Invariants
@@ -22,7 +22,8 @@
 #include <unistd.h>
 #include <zookeeper/zookeeper.h>
 
-#define WAIT_MS 15000
+#define WAIT_MS 50000
+#define TIMEOUT_MS 60000 /* of sessions: none expires during a wait */
 #define MAX_EVENTS 64
 #define MAX_CLIENTS 8
 
@@ -148,7 +149,7 @@ static client_t *open_client(const char *chroot, const clientid_t *id, int timeo
 
 static client_t *client(void)
 {
-    return open_client("", NULL, 10000);
+    return open_client("", NULL, TIMEOUT_MS);
 }
 
 static int close_client(client_t *c)
@@ -525,19 +526,22 @@ static void a_session_survives_a_restart(void)
         control(how[i]);
         await_state(c, ZOO_CONNECTED_STATE);
         int rc = ZCONNECTIONLOSS;
-        for (int tries = 0; rc != ZOK && tries < 200; tries++) {
+        for (int tries = 0; rc != ZOK && tries < WAIT_MS / 50; tries++) {
             rc = zoo_exists(c->zh, path, 0, &stat);
             if (rc != ZOK)
                 pause_ms(50);
         }
         say("%s: %s same session %d %s", how[i], zerror(rc),
             zoo_client_id(c->zh)->client_id == before, stat_text(c->zh, &stat));
-        for (int tries = 0; tries < 200 && zoo_exists(other->zh, "/", 0, NULL) != ZOK; tries++)
+        for (int tries = 0; tries < WAIT_MS / 50 && zoo_exists(other->zh, "/", 0, NULL) != ZOK; tries++)
             pause_ms(50);
         make(other, "/c9-later", "", 0);
         take_events(c, 1, 0);
         zoo_delete(other->zh, "/c9-later", -1);
         close_client(c);
+        /* zookeeper_close does not wait long for a slow server */
+        for (int ms = 0; ms < WAIT_MS && zoo_exists(other->zh, path, 0, NULL) == ZOK; ms += 5)
+            pause_ms(5);
         say("gone: %s", zerror(zoo_exists(other->zh, path, 0, NULL)));
         close_client(other);
     }
@@ -553,7 +557,7 @@ static void a_closed_session_is_refused(void)
     zoo_wexists(watcher->zh, "/c10", on_watch, watcher, &stat);
     say("close: %s", zerror(close_client(c)));
     take_events(watcher, 1, 0);
-    client_t *late = open_client("", &id, 10000);
+    client_t *late = open_client("", &id, TIMEOUT_MS);
     await_state(late, ZOO_EXPIRED_SESSION_STATE);
     say("expired %d unrecoverable %d", zoo_state(late->zh) == ZOO_EXPIRED_SESSION_STATE,
         is_unrecoverable(late->zh) == ZINVALIDSTATE);
@@ -579,7 +583,7 @@ static void a_chroot_and_the_configuration(void)
     struct Stat stat;
 
     make(c, "/c12", "x", 0);
-    client_t *inner = open_client("/c12", NULL, 10000);
+    client_t *inner = open_client("/c12", NULL, TIMEOUT_MS);
     make(inner, "/in", "i", 0);
     show(inner, "/");
     show(c, "/c12/in");
@@ -599,10 +603,14 @@ static void empty_containers_and_old_ttl_nodes_go(void)
 
     make(c, "/c13", "", ZOO_CONTAINER);
     make(c, "/c13/child", "", 0);
-    zoo_create_ttl(c->zh, "/c13t", "t", 1, &ZOO_OPEN_ACL_UNSAFE, ZOO_PERSISTENT_WITH_TTL, 50, NULL,
-                   0);
+    for (int rc = ZNONODE, tries = 0; rc == ZNONODE && tries < 100; tries++) { /* it may go before it is watched */
+        char data[1];
+        int size = sizeof data;
+
+        zoo_create_ttl(c->zh, "/c13t", "t", 1, &ZOO_OPEN_ACL_UNSAFE, ZOO_PERSISTENT_WITH_TTL, 50, NULL, 0);
+        rc = zoo_wget(c->zh, "/c13t", on_watch, c, data, &size, &stat);
+    }
     zoo_wexists(c->zh, "/c13", on_watch, c, &stat);
-    zoo_wexists(c->zh, "/c13t", on_watch, c, &stat);
     say("delete: %s", zerror(zoo_delete(c->zh, "/c13/child", -1)));
     take_events(c, 2, 1);
     close_client(c);

@@ -16,7 +16,7 @@
 
 int zookeeper_process(zhandle_t *zh, int events);
 
-#define SECONDS 20
+#define SECONDS 100
 
 static int has_threads;
 static zhandle_t *zh;
@@ -202,7 +202,7 @@ int main(int argc, char **argv)
         return 2;
     zoo_set_debug_level(ZOO_LOG_LEVEL_ERROR);
     for (has_threads = 1; has_threads >= 0; has_threads--) {
-        zh = zookeeper_init(argv[1], on_event, 10000, NULL, NULL, has_threads ? 0 : ZOO_EVENT_LOOP);
+        zh = zookeeper_init(argv[1], on_event, 60000, NULL, NULL, has_threads ? 0 : ZOO_EVENT_LOOP);
         assert(zh != NULL);
         check_reads();
         check_watches();

@@ -12,7 +12,7 @@ import zookeeper
 
 ANYONE = [{'perms': zookeeper.PERM_ALL, 'scheme': 'world', 'id': 'anyone'}]
 READERS = [{'perms': zookeeper.PERM_READ | zookeeper.PERM_DELETE, 'scheme': 'world', 'id': 'anyone'}]
-SECONDS = 20
+SECONDS = 100
 
 
 def wait(event):
@@ -26,7 +26,7 @@ class Maker:
         self.lib = ctypes.CDLL('libzookeeper_mt.so.2')
         self.lib.zookeeper_init.restype = ctypes.c_void_p
         self.open = ctypes.byref(ctypes.c_char.in_dll(self.lib, 'ZOO_OPEN_ACL_UNSAFE'))
-        self.zh = ctypes.c_void_p(self.lib.zookeeper_init(address.encode(), None, 10000, None, None, 0))
+        self.zh = ctypes.c_void_p(self.lib.zookeeper_init(address.encode(), None, 60000, None, None, 0))
 
     def create(self, path):
         assert self.lib.zoo_create(self.zh, path.encode(), b'x', 1, self.open, 0, None, 0) == 0
@@ -44,7 +44,7 @@ def connect(address):
     def watcher(handle, kind, state, path):
         if kind == zookeeper.SESSION_EVENT and state == zookeeper.CONNECTED_STATE:
             up.set()
-    handle = zookeeper.init(address, watcher, 10000)
+    handle = zookeeper.init(address, watcher, 60000)
     wait(up)
     return handle
 

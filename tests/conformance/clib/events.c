@@ -12,7 +12,7 @@
 #include <time.h>
 #include <zookeeper/zookeeper.h>
 
-#define SECONDS 20
+#define SECONDS 100
 
 static int watched;
 static int changed;
@@ -72,7 +72,7 @@ int main(int argc, char **argv)
     if (argc != 2)
         return 2;
     zoo_set_debug_level(ZOO_LOG_LEVEL_ERROR);
-    zh = zookeeper_init(argv[1], on_session, 10000, NULL, NULL, 0);
+    zh = zookeeper_init(argv[1], on_session, 60000, NULL, NULL, 0);
     assert(zh != NULL);
     while (!finished) {
         struct timeval wait;

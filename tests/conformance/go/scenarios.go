@@ -2,7 +2,7 @@
 //
 //	scenarios HOST:PORT CONTROL-PORT [WORD]
 //
-// Started by run.py, which describes the transcript. Only text that must be the same on every server
+// transcripts.py describes the transcript. Only text that must be the same on every server
 // is printed: session ids become "mine" or "other", zxids become comparisons.
 package main
 
@@ -19,7 +19,7 @@ import (
 	"github.com/samuel/go-zookeeper/zk"
 )
 
-const wait = 15 * time.Second
+const wait = 50 * time.Second
 
 var (
 	hosts   string
@@ -48,7 +48,7 @@ func say(format string, args ...interface{}) {
 
 func open() *client {
 	c := &client{}
-	conn, events, err := zk.Connect([]string{hosts}, 10*time.Second, zk.WithLogger(quiet{}))
+	conn, events, err := zk.Connect([]string{hosts}, 60*time.Second, zk.WithLogger(quiet{}))
 	if err != nil {
 		say("UNEXPECTED %v", err)
 		os.Exit(1)
@@ -312,6 +312,10 @@ func restarts() {
 		other.make(path+"-later", "", 0)
 		say("watch saw %s", event(later))
 		c.close()
+		until("", func() bool { // Close does not wait long for a slow server
+			ok, _, _ := other.Exists(path)
+			return !ok
+		})
 		ok, _, err := other.Exists(path)
 		say("ephemeral left: %t %v", ok, err)
 	}

@@ -38,12 +38,12 @@ import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 /**
  * Runs scenarios with the upstream Java client: {@code Scenarios HOST:PORT CONTROL-PORT [WORD]}.
  *
- * <p>Started by run.py, which describes the transcript. Only text that must be the same on every server
+ * <p>transcripts.py describes the transcript. Only text that must be the same on every server
  * is printed: session ids become "mine" or "other", zxids become comparisons.
  */
 public final class Scenarios {
-    private static final int WAIT_MS = 15000;
-    private static final int TIMEOUT_MS = 10000;
+    private static final int WAIT_MS = 50000;
+    private static final int TIMEOUT_MS = 60000;
     private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
     private static String hosts;
     private static int controlPort;
@@ -141,10 +141,10 @@ public final class Scenarios {
 
         @Override
         public void process(WatchedEvent event) {
-            if (event.getType() == Event.EventType.None) {
-                state = event.getState();
-            } else {
+            if (event.getType() != Event.EventType.None) {
                 events.add(event.getType() + " " + event.getPath());
+            } else if (event.getState() != Event.KeeperState.Closed) { // it would hide why the client has ended
+                state = event.getState();
             }
         }
 
@@ -552,8 +552,11 @@ public final class Scenarios {
         Client c = client();
         c.make("/j14", null, CreateMode.CONTAINER);
         c.make("/j14/child", null, CreateMode.PERSISTENT);
-        c.zk.create("/j14t", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, null, 50);
+        c.zk.multi(Arrays.asList( // the child holds it until it is watched
+                Op.create("/j14t", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, 50),
+                Op.create("/j14t/child", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT)));
         c.zk.exists("/j14t", c);
+        c.zk.delete("/j14t/child", -1);
         await("ttl node gone", () -> c.events.size() == 1);
         c.zk.exists("/j14", c);
         c.zk.delete("/j14/child", -1);
