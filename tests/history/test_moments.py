@@ -24,14 +24,17 @@ ACLS = (w.OPEN_ACL, (*w.OPEN_ACL, (w.READ, 'digest', 'alice:aYXlLOpEooaV1cRAvUL1
 PERMS = {'r': w.READ, 'w': w.WRITE, 'c': w.ACL_CREATE, 'd': w.ACL_DELETE, 'a': w.ADMIN}
 
 
-def read_znodes(client, path='/'):
+def read_znodes(client):
     """{path: (data, acl, stat)} of all znodes but those of the server itself. Unlike trees.read_tree it opens no
     session, whose transaction would follow every moment and hide a restore that goes one too far."""
-    data, stat = client.do(w.GET_DATA, w.path_watch(path)).body
-    tree = {path: (data, sorted(client.do(w.GET_ACL, w.ustr(path)).body[0]), stat)}
-    for name in client.children(path) if stat.children else ():
-        if path != '/' or name != 'zookeeper':
-            tree.update(read_znodes(client, path.rstrip('/') + '/' + name))
+    tree, level = {}, ['/']
+    while level:
+        got, acls, children = (client.do_all(op, map(body, level)) for op, body in (
+            (w.GET_DATA, w.path_watch), (w.GET_ACL, w.ustr), (w.GET_CHILDREN, w.path_watch)))
+        for path, data, acl in zip(level, got, acls):
+            tree[path] = data.body[0], sorted(acl.body[0]), data.body[1]
+        level = [path.rstrip('/') + '/' + name for path, names in zip(level, children) for name in names.body[0]
+                 if (path, name) != ('/', 'zookeeper')]
     return tree
 
 
