@@ -82,20 +82,12 @@ target_link_libraries(test_${platform} PRIVATE zk_testlib)
 target_include_directories(test_${platform} PRIVATE ${PROJECT_SOURCE_DIR}) # of that folder: its own header
 add_test(NAME unit.${platform} COMMAND test_${platform})
 
-# tests/torture/client.py starts it.
+# tests/torture/test_client.py starts it.
 if(NOT WIN32)
   add_executable(torture_client torture/client.c)
   target_link_libraries(torture_client PRIVATE zk_libpaddock)
 endif()
 
-# What earlier releases offered; its programs are compiled without sanitizers.
-if(NOT WIN32 AND NOT ZK_SANITIZE AND EXISTS /usr/bin/python3)
-  add_test(NAME unit.promises COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/promises/run.py
-    --bin $<TARGET_FILE_DIR:zkserver> --libs $<TARGET_FILE_DIR:paddock>)
-endif()
-
-add_subdirectory(tutorials)
-add_subdirectory(terminal)
 if(NOT WIN32)
   add_subdirectory(fuzz)
   add_subdirectory(sim) # it forks

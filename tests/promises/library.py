@@ -15,12 +15,14 @@ that do not:
     offset   struct Stat.czxid = 0
 """
 
-import os
 import re
-import subprocess
-import tempfile
+from pathlib import Path
 from typing import Iterator
 
+from harness import cleanup
+from harness.processes import run
+
+INCLUDE = '/src/libpaddock/include'  # in a source tree
 HEADERS = ('zookeeper/zookeeper.h', 'zookeeper/zookeeper_log.h', 'zookeeper/zookeeper_version.h', 'paddock/feed.h')
 INCLUDES = ''.join('#include <%s>\n' % name for name in HEADERS) + '#include <stddef.h>\n#include <stdio.h>\n'
 STYLES = {'threads': ('-DTHREADED', 'paddock'), 'loop': ('-UTHREADED', 'paddock_st')}
@@ -29,10 +31,8 @@ FUNCTIONS = ('function', *STYLES)
 
 def preprocess(include: str, flag: str) -> str:
     """The preprocessed text of our own headers, without those of the system."""
-    done = subprocess.run(['cc', '-E', '-x', 'c', '-I' + include, flag, '-'], input=INCLUDES.encode(),
-                          stdout=subprocess.PIPE, check=True)
     ours, is_ours = [], False
-    for line in done.stdout.decode().splitlines():
+    for line in run('cc', '-E', '-x', 'c', '-I' + include, flag, '-', input=INCLUDES).stdout.splitlines():
         if line.startswith('# '):
             is_ours = include in line
         elif is_ours:
@@ -79,9 +79,8 @@ def declared(text: str) -> Iterator[tuple[str, str]]:
 
 
 def macros(include: str) -> Iterator[tuple[str, str]]:
-    done = subprocess.run(['cc', '-E', '-dM', '-x', 'c', '-I' + include, '-'], input=INCLUDES.encode(),
-                          stdout=subprocess.PIPE, check=True)
-    for name, value in re.findall(r'^#define (ZOO\w+) (\S.*)$', done.stdout.decode(), re.M):
+    text = run('cc', '-E', '-dM', '-x', 'c', '-I' + include, '-', input=INCLUDES).stdout
+    for name, value in re.findall(r'^#define (ZOO\w+) (\S.*)$', text, re.M):
         if name != 'ZOO_VERSION' and re.match(r'-?\d+$|"', value):
             yield ('text' if value.startswith('"') else 'constant'), name
 
@@ -105,15 +104,12 @@ def print_statement(kind: str, fact: str) -> str:
     return '    printf("%%lld\\n", (long long)%s);\n' % expression(kind, fact)
 
 
-def build(source: str, program: str, include: str, libs: str, style: str) -> str:
-    """Compiles and links SOURCE; returns the compiler's messages."""
-    with tempfile.NamedTemporaryFile('w', suffix='.c') as f:
-        f.write(source)
-        f.flush()
-        done = subprocess.run(['cc', '-std=gnu11', '-Wall', '-Werror', '-Wno-unused', '-I' + include, STYLES[style][0],
-                               '-o', program, f.name, '-L' + libs, '-l' + STYLES[style][1], '-Wl,-rpath,' + libs],
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    return '' if done.returncode == 0 else done.stdout.decode()
+def build(source: str, include: str, libs: str, style: str) -> str:
+    """Compiles and links SOURCE; returns the program."""
+    program, (flag, library) = cleanup.folder() + '/program', STYLES[style]
+    run('cc', '-std=gnu11', '-Wall', '-Werror', '-Wno-unused', '-I' + include, flag, '-o', program, '-x', 'c', '-',
+        '-L' + libs, '-l' + library, '-Wl,-rpath,' + libs, input=source)
+    return program
 
 
 def record(include: str, libs: str) -> str:
@@ -124,11 +120,8 @@ def record(include: str, libs: str) -> str:
     facts.update(dict.fromkeys(macros(include)))
     valued = [fact for fact in facts if is_number(*fact) or fact[0] == 'text']
     prints = ''.join(print_statement(*fact) for fact in valued)
-    with tempfile.TemporaryDirectory() as work:
-        said = build(INCLUDES + 'int main(void)\n{\n' + prints + '    return 0;\n}\n', work + '/print', include, libs, 'loop')
-        if said:
-            raise SystemExit(said)
-        values = subprocess.run([work + '/print'], stdout=subprocess.PIPE, check=True).stdout.decode().splitlines()
+    program = build(INCLUDES + 'int main(void)\n{\n' + prints + '    return 0;\n}\n', include, libs, 'loop')
+    values = run(program).stdout.splitlines()
     facts.update(zip(valued, values))
     return ''.join('%-8s %s%s\n' % (kind, fact, ' = ' + value if value else '')
                    for (kind, fact), value in facts.items())
@@ -151,29 +144,17 @@ def check_line(kind: str, fact: str) -> tuple[str, str]:
     return '_Static_assert(%s == %s, "changed");' % (expression(kind, name), value), ''
 
 
-def check(table: str, include: str, libs: str) -> str:
-    """Compiles each fact of the file TABLE with INCLUDE, links LIBS, and runs the program; returns what is
-    wrong, or ''."""
-    problems = ''
-    with open(table) as f:
-        lines = [line.split(None, 1) for line in f.read().splitlines()]
-    for style in STYLES:
-        outside, inside = [], []
-        for number, (kind, fact) in enumerate(lines, 1):
-            if kind in STYLES and kind != style:
-                continue
-            mark = '#line %d "%s"\n' % (number, os.path.basename(table))
-            for part, into in zip(check_line(kind, fact), (outside, inside)):
-                if part:
-                    into.append(mark + part + '\n')
-        source = INCLUDES + '#include <string.h>\nstatic int faults;\nstatic const void *volatile kept;\n' \
-            'static void keep(const void *address) { kept = address; }\n' \
-            'static void wrong(const char *name) { printf("%s has another value\\n", name); faults++; }\n' \
-            'int main(void)\n{\n' + ''.join(inside) + '    return faults;\n}\n' + ''.join(outside)
-        with tempfile.TemporaryDirectory() as work:
-            said = build(source, work + '/check', include, libs, style)
-            if not said:
-                done = subprocess.run([work + '/check'], stdout=subprocess.PIPE)
-                said = done.stdout.decode() if done.returncode else ''
-        problems += said and 'for a program with %s:\n%s' % (style, said)
-    return problems
+def checking_source(table: Path, style: str) -> str:
+    """A program of STYLE that compiles, links and exits with 0 if each fact of TABLE holds."""
+    outside, inside = [], []
+    for number, line in enumerate(table.read_text().splitlines(), 1):
+        kind, fact = line.split(None, 1)
+        if kind in STYLES and kind != style:
+            continue
+        for part, into in zip(check_line(kind, fact), (outside, inside)):
+            if part:
+                into.append('#line %d "%s"\n%s\n' % (number, table.name, part))
+    return INCLUDES + '#include <string.h>\nstatic int faults;\nstatic const void *volatile kept;\n' \
+        'static void keep(const void *address) { kept = address; }\n' \
+        'static void wrong(const char *name) { printf("%s has another value\\n", name); faults++; }\n' \
+        'int main(void)\n{\n' + ''.join(inside) + '    return faults;\n}\n' + ''.join(outside)

@@ -1,0 +1,11 @@
+"""tables.py -- finds the tables of each release."""
+
+from pathlib import Path
+
+FOLDER = Path(__file__).parent
+# The folders of the tables, oldest first.
+RELEASES = ('1e6f275', '35c3186')
+
+
+def table(release: str, name: str) -> Path:
+    return FOLDER / release / (name + '.txt')
