@@ -1,5 +1,5 @@
 /* client.c -- tests the client library with load, watches and short-lived handles, while
- * client.py kills the server and disturbs the connections.
+ * test_client.py kills the server and disturbs the connections.
  *
  *     torture_client PROXIED DIRECT
  *
@@ -535,7 +535,7 @@ int main(int argc, char **argv)
     }
     if (completed != calls || failed != 0)
         die("%u calls, %u completed, %u failed", calls, completed, failed);
-    end = now_ms() + 10000;
+    end = now_ms() + REST_MS;
     while (count_threads() > threads_before && now_ms() < end)
         pause_ms(10);
     if (count_threads() > threads_before)
