@@ -34,6 +34,7 @@ def pytest_addoption(parser):
 
 
 def pytest_configure(config):
+    config.pluginmanager.register(FixtureScopes())
     options.long, options.together, options.keep = map(config.getoption, ('long', 'together', 'keep'))
     # A run in the background of a shell ignores Ctrl+C, and so would the programs that it starts.
     for number in (signal.SIGINT, signal.SIGTERM):
@@ -93,11 +94,14 @@ def open_scope(request):
     return scope
 
 
-@pytest.hookimpl(hookwrapper=True)
-def pytest_fixture_setup(request):
-    cleanup.scopes.append(open_scope(request))
-    yield
-    cleanup.scopes.pop()
+class FixtureScopes:
+    """A plugin, since the hooks of a conftest.py below the root are not called for fixtures of the whole run."""
+
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_fixture_setup(self, request):
+        cleanup.scopes.append(open_scope(request))
+        yield
+        cleanup.scopes.pop()
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from harness import kazoo_client, network, options, wire as w
+from harness import cleanup, kazoo_client, network, options, wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.processes import run
@@ -72,3 +72,12 @@ def test_together_switches_each_feature_on(ours, java):
     if options.together:
         wait_for(lambda: re.search('bob.*/by-kazoo', Path(server.home, 'audit.log').read_text()), 'the audit log')
         wait_for(lambda: any(Path(server.home, 'archive').rglob('log.*')), 'a log in the archive')
+
+
+@pytest.fixture(scope='session')
+def scope_of_the_run():
+    return cleanup.scopes[-1]
+
+
+def test_a_fixture_of_the_whole_run_outlives_whoever_asks_for_it(request):
+    assert request.getfixturevalue('scope_of_the_run') is not cleanup.scopes[-1]
