@@ -1,8 +1,7 @@
-#!/usr/bin/python3
 """cost.py -- measures what archiving costs a server under full write load.
 
-    tests/archive/cost.py --server build/bin/zkserver [--seconds 20] [--pairs 10] [--bytes 128] [--archive FOLDER]
-                          [--set KEY=VALUE]...
+    PYTHONPATH=tests /usr/bin/python3 -m archive.cost --server build/bin/zkserver [--seconds 20] [--pairs 10]
+        [--bytes 128] [--archive FOLDER] [--set KEY=VALUE]...
 
 A server with archive.dir and one without are both under load, and take turns: one runs while the other is suspended.
 So a slow moment of the machine affects both, and the archive gets no time in which its server is idle.  Two equal
@@ -13,16 +12,10 @@ and the logs that wait at the end, and at last the means.
 import argparse
 import contextlib
 import os
-import re
 import statistics
-import sys
 import tempfile
-from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "bench"))
-import loads  # noqa: E402
-import turns  # noqa: E402
+from bench import loads, turns
 
 # The archive looks for finished logs once a second: after this it has as much work as later.
 WARMUP_SECONDS = 3
@@ -56,7 +49,7 @@ def measure_pair(program, options):
         before = counters(servers)
         ran = turns.take(servers, options.seconds)
         without, archived, ns = (now - then for now, then in zip(counters(servers), before))
-        waiting = re.search(r"archive_waiting_logs\s+(\d+)", loads.servers.four_letter(archiving.port, "mntr"))[1]
+        waiting = archiving.mntr()["archive_waiting_logs"]
     result = without / ran[0], archived / ran[1], ns / 1000 / archived
     print("without %7.0f writes/s, with an archive %7.0f; archiving %.2f us, %s logs wait" % (*result, waiting),
           flush=True)

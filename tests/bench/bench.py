@@ -1,7 +1,6 @@
-#!/usr/bin/python3
 """bench.py -- measures Paddock and the Java server on the same machine in the same run, and prints ratios.
 
-    tests/bench/bench.py --server build/bin/zkserver [--seconds 5] [--rounds 3] [--quick]
+    PYTHONPATH=tests /usr/bin/python3 -m bench.bench --server build/bin/zkserver [--seconds 5] [--rounds 3] [--quick]
 
 It is not part of the tests: figures depend on the machine, ratios much less.  Builds the load generator
 (zkload.c here), starts each server itself on a free port with a data directory on the same disk, and prints the
@@ -18,7 +17,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from loads import Limit, build_zkload, fill, idle_sessions, new_server, resident_kb, zkload
+from bench.loads import Limit, build_zkload, fill, idle_sessions, new_server, resident_kb, zkload
 
 LOADS = [
     ("reads", ["--mix", "get=1"]),

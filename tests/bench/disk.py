@@ -1,7 +1,7 @@
-#!/usr/bin/python3
 """disk.py -- measures how much disk a server uses while small writes change a tree of a given size.
 
-    tests/bench/disk.py --server build/bin/zkserver [--megabytes 500] [--rate 50000] [--seconds 600]
+    PYTHONPATH=tests /usr/bin/python3 -m bench.disk --server build/bin/zkserver [--megabytes 500] [--rate 50000]
+        [--seconds 600]
 
 It uses the default settings, and is not part of the tests.  It fills a tree with znodes of 1 kB, then changes 16
 bytes in one of 1,000 others RATE times a second (0: as fast as possible), and measures the data directory four
@@ -27,7 +27,8 @@ import tempfile
 import time
 from pathlib import Path
 
-from loads import build_zkload, fill, servers
+from bench.loads import Measured, build_zkload, fill
+from harness.server import four_letter
 
 MB = 1000 * 1000
 ZNODE_BYTES = 1000
@@ -48,9 +49,9 @@ def allocated(folder: Path, prefixes: tuple[str, ...]) -> int:
     return total
 
 
-def transactions(server: servers.Server) -> int:
+def transactions(server: Measured) -> int:
     """The last zxid, which counts the writes of a standalone server."""
-    found = re.search(r"Zxid: 0x([0-9a-f]+)", servers.four_letter(server.port, "srvr", timeout=30))
+    found = re.search(r"Zxid: 0x([0-9a-f]+)", four_letter(server.port, "srvr", timeout=30))
     return int(found.group(1), 16) if found else 0
 
 
@@ -72,7 +73,7 @@ class Peaks:
         return snapshots, logs
 
 
-def write(server: servers.Server, program: str, rate: int, seconds: int, peaks: Peaks) -> dict[str, float]:
+def write(server: Measured, program: str, rate: int, seconds: int, peaks: Peaks) -> dict[str, float]:
     """Lets zkload write for SECONDS, and pauses it if it is faster than RATE."""
     load = subprocess.Popen([program, "--servers", "127.0.0.1:%d" % server.port, "--mix", "set=1", "--size",
                              str(WRITE_BYTES), "--seconds", str(seconds), "--warmup", "0", "--json"],
@@ -98,7 +99,7 @@ def write(server: servers.Server, program: str, rate: int, seconds: int, peaks: 
     return figures
 
 
-def restart(server: servers.Server) -> None:
+def restart(server: Measured) -> None:
     server.kill()
     at = os.path.getsize(server.log_path)
     began = time.monotonic()
@@ -119,8 +120,8 @@ def main() -> int:
     options = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="zkbench-", dir=os.environ.get("ZK_BENCH_DIR")) as home:
         program = build_zkload(home)
-        server = servers.Server(os.path.abspath(options.server), home=home,
-                                cfg={"preAllocSize": None, "extendedTypesEnabled": None})
+        server = Measured(os.path.abspath(options.server), home=home,
+                          cfg={"preAllocSize": None, "extendedTypesEnabled": None})
         with server:
             znodes = options.megabytes * MB // ZNODE_BYTES
             fill(program, server.port, znodes, ["--size", str(ZNODE_BYTES), "--window", "256"])

@@ -1,24 +1,26 @@
-#!/usr/bin/python3
 """ensemble.py -- measures an ensemble of Paddock and one of Java servers on one machine, in one run.
 
-    tests/bench/ensemble.py --server build/bin/zkserver [--seconds 5] [--rounds 3] [--kills 50]
-                            [--znodes 0 1000000] [--only writes|failover]
+    PYTHONPATH=tests /usr/bin/python3 -m bench.ensemble --server build/bin/zkserver [--seconds 5] [--rounds 3]
+        [--kills 50] [--znodes 0 1000000] [--only writes|failover]
 
 It is not part of the tests. Two figures: writes per second through all three servers, and the time from
 kill -9 of the leader to the next acknowledged write, with an empty tree and with many znodes. Rounds
 alternate between the two; medians and worst cases are printed.
 """
 import argparse
+import os
+import shutil
 import socket
 import statistics
 import sys
 import tempfile
 import time
 
-from loads import build_zkload, servers, zkload  # which also finds the two below
-
-import members
-import wire as w
+from bench.loads import build_zkload, zkload
+from harness import wire as w
+from harness.ensemble import Ensemble
+from harness.options import ROOT
+from harness.server import need_java
 
 LOADS = [
     ("writes", ["--mix", "set=1"]),
@@ -30,10 +32,27 @@ CFG = {"preAllocSize": None, "tickTime": "2000", "initLimit": "30", "syncLimit":
        "minSessionTimeout": None}
 
 
+class Three(Ensemble):
+    """An ensemble whose data goes before the next one is measured."""
+
+    def close(self):
+        self.kill_all()
+        shutil.rmtree(self.home, ignore_errors=True)
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *unused):
+        self.close()
+
+
 def new_ensemble(kind):
-    ensemble = members.Ensemble({1: kind, 2: kind, 3: kind}, cfg=CFG)
-    ensemble.start()
-    return ensemble
+    ensemble = Three([kind] * 3, cfg=CFG)
+    try:
+        return ensemble.start()
+    except AssertionError:
+        ensemble.close()
+        raise
 
 
 def measure_load(program, kinds, rounds, seconds):
@@ -134,7 +153,7 @@ def measure_failover(kinds, kills, znodes):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
-    parser.add_argument("--server", default=servers.default_server())
+    parser.add_argument("--server", default=os.environ.get("ZKSERVER", ROOT + "/build/bin/zkserver"))
     parser.add_argument("--seconds", type=int, default=5)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--kills", type=int, default=50)
@@ -142,9 +161,9 @@ def main():
     parser.add_argument("--only", choices=("writes", "failover"))
     parser.add_argument("--no-java", action="store_true")
     args = parser.parse_args()
-    kinds = [("ours", args.server)] + ([] if args.no_java else [("java", "java")])
-    for _, kind in kinds:
-        servers.check_available(kind)
+    kinds = [("ours", os.path.abspath(args.server))] + ([] if args.no_java else [("java", "java")])
+    if not args.no_java:
+        need_java()
     with tempfile.TemporaryDirectory() as folder:
         if args.only != "failover":
             measure_load(build_zkload(folder), kinds, args.rounds, args.seconds)
@@ -154,4 +173,4 @@ def main():
 
 
 if __name__ == "__main__":
-    servers.skip_main(main)
+    sys.exit(main())

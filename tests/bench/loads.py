@@ -3,20 +3,21 @@ import contextlib
 import json
 import os
 import re
+import shutil
 import subprocess
-import sys
 import tempfile
 import time
 from pathlib import Path
 
+from harness import cleanup
+from harness.network import free_port
+from harness.server import Server, four_letter
+
 HERE = Path(__file__).resolve().parent
-for folder in ("ensemble", "conformance"):
-    sys.path.append(str(HERE.parent / folder))
-import servers  # noqa: E402
 
 # Java as zkServer.sh starts it: with this heap, all of its compilers, and the collector that it chooses.
-servers.Server.java_heap = "1000m"
-servers.Server.java_options = ()
+Server.java_heap = "1000m"
+Server.java_options = ()
 
 JAVA_WARMUP_SECONDS = 5
 
@@ -62,17 +63,26 @@ def idle_sessions(program, port, count):
         process.communicate()
 
 
+class Measured(Server):
+    """A server that may take long to load its tree, and whose data goes before the next one is measured."""
+
+    def start(self, seconds=None):
+        return super().start() if seconds is None else self.launch().wait_until_serving(seconds)
+
+    def close(self):
+        self.kill()
+        shutil.rmtree(self.home, ignore_errors=True)
+
+
 def new_server(kind, cfg=None):
-    """A server of the KIND of ../conformance/servers.py, which is not started yet."""
-    servers.check_available(kind)
+    """A server of the KIND of harness/server.py, which is not started yet."""
     # The data directory is on the disk of the checkout, not in memory, because a write includes its
     # sync.
     home = tempfile.mkdtemp(prefix="zkbench-", dir=os.environ.get("ZK_BENCH_DIR"))
     cfg = {"preAllocSize": None, "maxClientCnxns": "0", "autopurge.purgeInterval": "0",
            **(cfg or {})}
-    server = servers.Server(kind, home=home, cfg=cfg)
-    server.own_home = True
-    return server
+    cleanup.at_end(shutil.rmtree, home, True)
+    return Measured(kind, cfg, home=home)
 
 
 def resident_kb(pid):
@@ -107,14 +117,14 @@ def per_operation(times, operations):
 
 def answered(port):
     """How many requests a server of ZooKeeper's protocol has had."""
-    return int(re.search(r"Received: (\d+)", servers.four_letter(port, "srvr", timeout=60))[1])
+    return int(re.search(r"Received: (\d+)", four_letter(port, "srvr", timeout=60))[1])
 
 
 class Limit:
     """Runs zkload --limit, with the few methods of a server that are used here."""
 
     def __init__(self, program):
-        self.port = servers.free_port()
+        self.port = free_port()
         self.proc = subprocess.Popen([program, "--limit", str(self.port)])
         time.sleep(0.3)
 

@@ -11,13 +11,7 @@ import time
 from dataclasses import dataclass
 from typing import Callable
 
-import ensemble
-import loads
-import snapshot_times
-import systems
-import threads
-import tls
-import turns
+from bench import ensemble, loads, snapshot_times, systems, threads, tls, turns
 
 ZOOKEEPERS = ("paddock", "before", "java")
 ALL = (*ZOOKEEPERS, "etcd", "redis")

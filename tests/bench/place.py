@@ -5,8 +5,7 @@ import os
 import re
 import subprocess
 
-import loads
-import systems
+from bench import loads, systems
 
 
 class Place:

@@ -12,8 +12,8 @@ matplotlib.use("svg")
 from matplotlib import pyplot  # noqa: E402
 from matplotlib.ticker import FuncFormatter, LogLocator, NullFormatter  # noqa: E402
 
-from measurements import MEASUREMENTS  # noqa: E402
-from systems import NAMES  # noqa: E402
+from bench.measurements import MEASUREMENTS  # noqa: E402
+from bench.systems import NAMES  # noqa: E402
 
 INK, GRID, PAPER = "#24292f", "#d0d7de", "#ffffff"
 LIGHT_TO_DARK = {INK: "#e6edf3", GRID: "#373e47", PAPER: "#0d1117"}

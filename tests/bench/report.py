@@ -4,8 +4,8 @@ import re
 import statistics
 from dataclasses import dataclass
 
-import threads
-from systems import NAMES
+from bench import threads
+from bench.systems import NAMES
 
 COLUMNS = ("paddock", "before", "java", "etcd", "redis")
 BEGIN, END = "<!-- generated from a run of tests/bench/run.sh: %s -->", "<!-- end of generated -->"

@@ -13,12 +13,13 @@ import sys
 import tempfile
 import time
 from pathlib import Path
+from unittest import SkipTest
 
-import report
-import systems
-from loads import HERE, servers
-from measurements import MEASUREMENTS
-from place import Place
+from bench import report, systems
+from bench.loads import HERE
+from bench.measurements import MEASUREMENTS
+from bench.place import Place
+from harness.server import need_java
 
 ROOT = HERE.parent.parent
 EVERY = ",".join((*systems.NAMES, "machine"))
@@ -145,7 +146,7 @@ def measure(place, options, results):
 def write_reports(options, results):
     """results.md and plots, and with --docs the pages of the manual."""
     try:
-        import plots
+        from bench import plots
     except ImportError as reason:
         print("left out: plots: %s (Debian: python3-matplotlib)" % reason)
         plots = None
@@ -169,9 +170,9 @@ def find_servers(options, folder):
             os.mkdir(os.path.join(folder, system))
             kinds[system] = shutil.copy(path, os.path.join(folder, system, "zkserver"))
     try:
-        servers.check_available("java")
+        need_java()
         kinds["java"] = "java"
-    except servers.Skip as reason:
+    except SkipTest as reason:
         print("left out: ZooKeeper: %s" % reason)
     return kinds
 

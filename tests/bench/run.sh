@@ -35,4 +35,4 @@ if [ -z "$server" ]; then
     fi
     set -- --server "$server" "$@"
 fi
-exec /usr/bin/python3 "$top/tests/bench/run.py" "$@"
+PYTHONPATH=$top/tests exec /usr/bin/python3 -m bench.run "$@"

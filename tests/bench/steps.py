@@ -1,7 +1,7 @@
-#!/usr/bin/python3
 """steps.py -- measures how long each kind of request keeps the main thread of a server from all others, on a large tree.
 
-    tests/bench/steps.py --server build/bin/zkserver [--before OLDER/zkserver] [--count 1000000] [--only "getChildren"]
+    PYTHONPATH=tests /usr/bin/python3 -m bench.steps --server build/bin/zkserver [--before OLDER/zkserver]
+        [--count 1000000] [--only "getChildren"]
 
 Prints the longest pass of the main thread, in milliseconds of processor time, while one client asks (see
 preload/pass_times.c).  COUNT is the number of children, ephemerals and watches.  Needs Linux and a C compiler.
@@ -15,9 +15,9 @@ import sys
 import tempfile
 import time
 
-import loads
-from loads import servers
-import wire
+from bench import loads
+from harness import wire
+from harness.server import four_letter
 
 WIDE = "/wide"  # as zkload fills it
 BATCH = 2000
@@ -121,7 +121,7 @@ def quota(server, client, count):
 
 def word(text):
     def measure(server, client, count):
-        servers.four_letter(server.port, text, timeout=300)
+        four_letter(server.port, text, timeout=300)
     return measure
 
 
@@ -158,13 +158,8 @@ def measure(program, path, options):
     with tempfile.TemporaryDirectory(prefix="zksteps-") as folder:
         passes = Passes(folder)
         server = loads.new_server(path, {"snapCount": "2000000000"})
-        before = dict(os.environ)
-        os.environ.update(passes.environment())
-        try:
-            server.start()
-        finally:
-            os.environ.clear()
-            os.environ.update(before)
+        server.env.update(passes.environment())
+        server.start()
         try:
             loads.fill(program, server.port, options.count, ["--root", WIDE, "--flat"])
             client = connect(server.port)

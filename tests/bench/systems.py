@@ -19,8 +19,9 @@ import time
 import urllib.request
 from pathlib import Path
 
-import loads
-from loads import servers
+from bench import loads
+from harness.network import free_port
+from harness.server import JAVA
 
 NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "etcd": "etcd", "redis": "Redis"}
 START_SECONDS = 30
@@ -41,7 +42,7 @@ class ZooKeeper:
 
     def __init__(self, place, system, cfg=None, heap=None):
         kind = place.kinds[system]
-        self.place, self.is_java = place, servers.is_java(kind)
+        self.place, self.is_java = place, kind == JAVA
         self.server = loads.new_server(kind, cfg)
         self.server.java_heap = heap or self.server.java_heap
         self.server.start(seconds=600)
@@ -93,7 +94,7 @@ class Process:
                 raise Missing("no program %s" % program)
         self.place = place
         self.home = tempfile.mkdtemp(prefix="zkbench-", dir=place.data)
-        self.port = servers.free_port()
+        self.port = free_port()
         self.log = open(self.home + "/server.log", "wb")
         self.proc = subprocess.Popen(self.command(), stdin=subprocess.DEVNULL, stdout=self.log, stderr=self.log,
                                      cwd=self.home)
@@ -102,7 +103,7 @@ class Process:
             if self.proc.poll() is not None or time.monotonic() > end:
                 log = Path(self.home + "/server.log").read_text(errors="replace")[-2000:]
                 self.close()
-                raise servers.StartFailed("%s did not start:\n%s" % (self.programs[0], log))
+                raise RuntimeError("%s did not start:\n%s" % (self.programs[0], log))
             time.sleep(0.01)
 
     @property
@@ -131,7 +132,7 @@ class Etcd(Process):
     programs = ("etcd", "h2load")
 
     def command(self):
-        url, peers = "http://127.0.0.1:%d" % self.port, "http://127.0.0.1:%d" % servers.free_port()
+        url, peers = "http://127.0.0.1:%d" % self.port, "http://127.0.0.1:%d" % free_port()
         return ["etcd", "--name", "one", "--data-dir", self.home + "/data", "--log-level", "error",
                 "--listen-client-urls", url, "--advertise-client-urls", url, "--listen-peer-urls", peers,
                 "--initial-advertise-peer-urls", peers, "--initial-cluster", "one=" + peers]
@@ -232,7 +233,7 @@ def versions(place, wanted):
     for system in set(place.kinds) & set(wanted):
         server = loads.new_server(place.kinds[system])
         try:
-            text = servers.four_letter(server.start().port, "srvr")
+            text = server.start().word("srvr")
             found[system] = re.search(r"version: (?:\S*paddock-)?([\d.]+)", text)[1]
         finally:
             server.close()

@@ -1,8 +1,8 @@
-#!/usr/bin/python3
 """threads.py -- measures how much processor time a server's main thread needs for an operation, with and without
 threads for sockets (ioThreads).
 
-    tests/bench/threads.py --server build/bin/zkserver [--threads 0,1] [--before OLDER/zkserver] [--seconds 5]
+    PYTHONPATH=tests /usr/bin/python3 -m bench.threads --server build/bin/zkserver [--threads 0,1]
+        [--before OLDER/zkserver] [--seconds 5]
 
 Needs Linux, whose /proc tells the time of each thread.  The servers take turns in each round, so that a slow minute
 affects all.  Medians of the rounds are printed, and their ratios to the first column; of processor times the least,
@@ -15,7 +15,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-import loads
+from bench import loads
 
 LOADS = [
     ("reads, 256 clients, one by one", ["--mix", "get=1", "--conns", "256", "--window", "1"]),

@@ -1,7 +1,6 @@
-#!/usr/bin/python3
 """tls.py -- measures clients over TLS beside plain ones, at Paddock and at the Java server in the same run.
 
-    tests/bench/tls.py --server build/bin/zkserver [--seconds 5] [--rounds 3]
+    PYTHONPATH=tests /usr/bin/python3 -m bench.tls --server build/bin/zkserver [--seconds 5] [--rounds 3]
 
 All clients show a certificate.  The servers take turns in each round, and the median counts.  Ratios are to Java's figure
 of the same line.  New connections are sessions that are opened one after the other, each with a full handshake.
@@ -13,12 +12,10 @@ import statistics
 import subprocess
 import sys
 import tempfile
-from pathlib import Path
 
-import loads
-
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "security"))
-import certificates  # noqa: E402
+from bench import loads
+from harness import certificates
+from harness.network import free_port
 
 LOADS = [("reads", ["--mix", "get=1"]), ("writes", ["--mix", "set=1"]),
          ("reads, one by one", ["--mix", "get=1", "--conns", "1", "--window", "1"])]
@@ -35,7 +32,7 @@ class Place:
 
     def start(self, kind, threads):
         """A server with a plain and a TLS port; THREADS is ioThreads, None for the default."""
-        secure = loads.servers.free_port()
+        secure = free_port()
         cfg = {"secureClientPort": str(secure), "secureClientPortAddress": "127.0.0.1",
                "serverCnxnFactory": "org.apache.zookeeper.server.NettyServerCnxnFactory",
                **self.authority.settings("server")}

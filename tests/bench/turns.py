@@ -8,7 +8,7 @@ import signal
 import subprocess
 import time
 
-import loads
+from bench import loads
 
 TURN_SECONDS = 0.3
 LOAD_SECONDS_MAX = 3600

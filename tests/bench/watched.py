@@ -1,7 +1,6 @@
-#!/usr/bin/python3
 """watched.py -- measures what monitoring costs a loaded server: a scrape of its metrics each second, and an open console.
 
-    tests/bench/watched.py --server build/bin/zkserver [--seconds 2] [--rounds 12]
+    PYTHONPATH=tests /usr/bin/python3 -m bench.watched --server build/bin/zkserver [--seconds 2] [--rounds 12]
 
 First without a load, where nothing else blurs it: the processor time that the observers cost a server with 100,000
 znodes and 1,000 sessions, as a share of one core.  Then under loads: in half of the rounds the same observers look at
@@ -18,7 +17,8 @@ import tempfile
 import threading
 import time
 
-import loads
+from bench import loads
+from harness.network import free_port
 
 LOADS = [("reads", ["--mix", "get=1"]), ("writes", ["--mix", "set=1"]),
          ("reads at half load", ["--mix", "get=1", "--conns", "8", "--window", "4"])]
@@ -39,7 +39,7 @@ def observe(port, path, pause, end, problems):
 def new_server(path):
     """A server with administration by HTTP."""
     return loads.new_server(os.path.abspath(path), {"admin.enableServer": "true",
-                                                    "admin.serverPort": str(loads.servers.free_port())})
+                                                    "admin.serverPort": str(free_port())})
 
 
 @contextlib.contextmanager
