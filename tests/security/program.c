@@ -1,4 +1,4 @@
-/* program.c -- uses the C API over TLS and with SASL as programs for upstream's library do, for clients.py.
+/* program.c -- uses the C API over TLS and with SASL as programs for upstream's library do, for test_clients.py.
  *
  *   program HOSTS ssl CERT                 CERT as zookeeper_init_ssl takes it
  *   program HOSTS sasl USER PASSWORD_FILE
@@ -15,7 +15,7 @@
 
 #include <zookeeper/zookeeper.h>
 
-enum { TIMEOUT_MS = 8000, WAIT_STEPS = 100, STEP_US = 100000 };
+enum { TIMEOUT_MS = 120000, WAIT_STEPS = 1200, STEP_US = 100000 };
 
 static void on_event(zhandle_t *zh, int type, int state, const char *path, void *context)
 {

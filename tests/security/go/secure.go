@@ -2,7 +2,7 @@
 //
 //	secure HOST:PORT CA CERTIFICATE KEY
 //
-// Started by tls.py; uses the Go client github.com/samuel/go-zookeeper, whose dialer makes the TLS connection.
+// Started by test_tls.py; uses the Go client github.com/samuel/go-zookeeper, whose dialer makes the TLS connection.
 package main
 
 import (

@@ -2,7 +2,7 @@
 //
 //   node secure.js HOST:PORT CA CERTIFICATE KEY
 //
-// Started by tls.py; uses node-zookeeper-client, which connects without TLS unless net.connect is replaced.
+// Started by test_tls.py; uses node-zookeeper-client, which connects without TLS unless net.connect is replaced.
 'use strict';
 const fs = require('fs');
 const net = require('net');

@@ -1,0 +1,144 @@
+"""Walks the table of ways to the data in docs/security.md, under each way of closing a server.
+
+For each row, somebody who lacks what closes the server must get nothing, unless the table says `no`; somebody who has
+it must get through. A row without an attempt in ways.py fails, and so does a request of the console that no row names.
+"""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from harness import jaas, options, web, wire as w
+from harness.certificates import with_tls
+from harness.server import SUPER_AUTH, Server
+from harness.waiting import wait_for
+from security.ways import CLIENT_WAYS, NAME, VALUE, WAYS, Person
+
+# Rows that no client can walk, and who tests them.
+ELSEWHERE = {'ports between servers': 'test_quorum_tls.py, test_quorum_sasl.py', 'files': 'tests/archive'}
+
+
+def table():
+    """The rows by the words before the colon in their first cell; each is a dict by the heads of the columns."""
+    section = Path(options.ROOT, 'docs/security.md').read_text().partition('## Ways to the data')[2]
+    heads, _, *rows = [[cell.strip() for cell in line.strip('|').split('|')]
+                       for line in section.partition('\n## ')[0].splitlines() if line.startswith('|')]
+    return {row[0].partition(':')[0]: dict(zip(heads, row)) for row in rows}
+
+
+@pytest.fixture
+def serve(ours, authority):
+    """Starts a server with every way switched on. The admin port takes TLS and plain requests, and trusts one
+    authority more than the client port does."""
+    def serve(cfg, users=None):
+        server = with_tls(web.with_admin(Server(ours, {
+            'admin.console.write': 'true', 'admin.snapshot.enabled': 'true', 'admin.restore.enabled': 'true',
+            'admin.rateLimiterIntervalInMS': '0', 'admin.portUnification': 'true', 'admin.needClientAuth': 'true',
+            '4lw.commands.whitelist': 'wchp', 'ssl.crl': 'true',
+            'ssl.trustStore.location': authority.path('with-list.pem'),
+            'ssl.quorum.keyStore.location': authority.path('server.pem'),
+            'ssl.quorum.trustStore.location': authority.path('both.pem'), **cfg})), authority)
+        server.authority = authority
+        if users:
+            jaas.with_sasl(server, users)
+        server.launch()
+        wait_for(lambda: web.ask(server.assert_alive(), '/readyz').status == 200, 'readiness', ignore=OSError)
+        return server
+    return serve
+
+
+def enforced(schemes):
+    return {'enforce.auth.enabled': 'true', 'enforce.auth.schemes': schemes}
+
+
+def fill(server, owner, acl=w.OPEN_ACL):
+    """Creates what is to be found; the session stays, with its ephemeral and its watch."""
+    client = server.owner = owner.session()
+    client.create('/last')
+    client.create('/vault', b'', acl)
+    client.create(NAME, VALUE, acl, w.EPHEMERAL)
+    client.do(w.ADD_WATCH, w.path_int(NAME, 0))
+    client.do(w.SET_ACL, w.set_acl('/', acl))
+    server.owner_id = client.exists(NAME).owner & (2 ** 64 - 1)
+    server.saved = owner.http('/commands/snapshot', headers=owner.authorization).body
+
+
+def assert_attempts(name, person, is_open):
+    got = list(WAYS[name](person))
+    assert got == [is_open] * len(got), '%s with %s' % (name, person)
+
+
+def walk(server, column, member, strangers, acl=w.OPEN_ACL, owner=None, without=()):
+    """STRANGERS lack what COLUMN of the table names, and MEMBER has it."""
+    rows = table()
+    fill(server, owner or member, acl)
+    for name in (name for name in WAYS if name not in without):
+        for stranger in strangers:
+            assert_attempts(name, stranger, rows[name][column] == 'no')
+        assert_attempts(name, member, True)
+
+
+def certificate_holders(server):
+    return Person(server, 'client'), [Person(server), Person(server, login=('digest', 'eve:any')),
+                                      Person(server, 'foreign'), Person(server, 'revoked')]
+
+
+def test_each_row_has_an_attempt():
+    assert sorted(table()) == sorted([*WAYS, *ELSEWHERE])
+
+
+def test_each_request_of_the_console_has_a_row():
+    named = re.findall(r'`(\w+)`', ' '.join(row['way'] for row in table().values()))
+    requests = re.findall(r'\{"(\w+)", ZK_HTTP_', Path(options.ROOT, 'src/console/console.c').read_text())
+    assert set(requests) - set(named) == {'login', 'logout'}
+
+
+def test_the_only_port_needs_a_certificate(serve):
+    server = serve({'clientPort': None, 'clientPortAddress': None})
+    walk(server, 'certificate', *certificate_holders(server))
+
+
+def test_a_login_by_certificate_is_enforced(serve):
+    server = serve(enforced('x509'))
+    walk(server, 'login', *certificate_holders(server), without=['four-letter words'])  # TLS refuses two of them
+
+
+def test_a_login_by_digest_is_enforced(serve):
+    server = serve(enforced('digest'))
+    walk(server, 'login', Person(server, login=('digest', 'bob:pw')), [Person(server), Person(server, 'client')])
+
+
+def test_a_login_by_sasl_is_required(serve):
+    server = serve({'sessionRequireClientSASLAuth': 'true'}, jaas.DIGEST)
+    answer = web.ask(server, '/api/v1/children?path=/')
+    assert answer.status == 401
+    assert 'log in' in answer.text
+    assert web.ask(server, '/api/v1/me').json['schemes'] == ['sasl']
+    walk(server, 'login', Person(server, login=('sasl', 'bob:bob-secret')),
+         [Person(server), Person(server, 'client'), Person(server, login=('sasl', 'bob:wrong-secret')),
+          Person(server, login=('digest', 'bob:bob-secret'))])
+
+
+def test_a_login_by_scram_is_required(serve):
+    """A Person has no SCRAM: its certificate stands in at the client port, which test_sasl.py tests."""
+    server = serve(enforced('sasl,x509'), jaas.SCRAM)
+    walk(server, 'login', Person(server, login=('sasl', 'bob:bob-secret')),
+         [Person(server), Person(server, login=('sasl', 'bob:wrong-secret'))], owner=Person(server, 'client'),
+         without=CLIENT_WAYS)
+
+
+def test_acls_close_the_tree(serve):
+    server = serve({})
+    walk(server, 'ACL', Person(server, login=('digest', 'bob:pw')),
+         [Person(server), Person(server, 'client'), Person(server, login=('digest', 'bob:wrong'))], w.CREATOR_ACL)
+
+
+def test_keys_switch_ways_off(serve):
+    keys = {name: re.findall(r'`([\w.]+)=(\w*)`', row['off with']) for name, row in table().items() if name in WAYS}
+    del keys['monitoring']  # its key closes the whole port
+    server = serve(dict(sum(keys.values(), [])))
+    root = Person(server, login=('digest', SUPER_AUTH.decode()))
+    fill(server, root)
+    for name in WAYS:
+        assert_attempts(name, root, not keys.get(name))
