@@ -124,13 +124,17 @@ void zk_archive_done(zk_archive_plan_t *plan, const zk_archive_step_t *step,
                      const zk_archive_copy_t *copy, int64_t now_ms)
 {
     int64_t zxid = step->file.zxid;
+    int64_t *own = step->kind == ZK_ARCHIVE_LOG ? &plan->next_log : &plan->next_snapshot;
+    int64_t *other = step->kind == ZK_ARCHIVE_LOG ? &plan->next_snapshot : &plan->next_log;
 
     if (step->kind == ZK_ARCHIVE_LOG)
         log_done(plan, copy);
     else if (step->kind == ZK_ARCHIVE_SNAPSHOT)
         snapshot_done(plan, step, copy, now_ms);
     plan->awaited_zxid = -1;
-    /* Files are taken in order, so all of the other kind before this one are done, too. */
-    plan->next_log = step->kind == ZK_ARCHIVE_LOG ? zxid + 1 : zxid;
-    plan->next_snapshot = step->kind == ZK_ARCHIVE_LOG ? zxid : zxid + 1;
+    /* Files are taken in order, so all of the other kind before this one are done, too.  One of the same zxid
+     * may be done already. */
+    *own = zxid + 1;
+    if (*other < zxid)
+        *other = zxid;
 }

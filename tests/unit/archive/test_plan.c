@@ -88,6 +88,22 @@ static void files_are_archived_in_order_and_the_open_log_is_not(void)
     CU_ASSERT_EQUAL(zk_archive_plan_zxid(&plan), 60);
 }
 
+static void a_log_and_a_snapshot_of_one_zxid_are_archived_once(void)
+{
+    add_snapshot(50, 10);
+    add_log(50);
+    add_log(70);
+    CU_ASSERT_STRING_EQUAL(step(), "snapshot.50");
+    CU_ASSERT_STRING_EQUAL(step(), "log.50");
+    CU_ASSERT_STRING_EQUAL(step(), "");
+    CU_ASSERT_EQUAL(zk_archive_plan_zxid(&plan), 51);
+    add_log(90);
+    CU_ASSERT_STRING_EQUAL(step(), "log.70");
+    add_snapshot(70, 10); /* it took longer than that log */
+    CU_ASSERT_STRING_EQUAL(step(), "snapshot.70");
+    CU_ASSERT_STRING_EQUAL(step(), "");
+}
+
 static void a_log_waits_until_all_of_it_is_committed(void)
 {
     add_log(1);
@@ -195,6 +211,8 @@ static const zk_test_t tests[] = {
     {"restored data waits until the member serves", restored_data_waits_until_the_member_serves},
     {"files are archived in order, and the open log is not",
      files_are_archived_in_order_and_the_open_log_is_not},
+    {"a log and a snapshot of one zxid are archived once",
+     a_log_and_a_snapshot_of_one_zxid_are_archived_once},
     {"a log waits until all of it is committed", a_log_waits_until_all_of_it_is_committed},
     {"snapshots are archived when the logs have outgrown them",
      snapshots_are_archived_when_the_logs_have_outgrown_them},
