@@ -18,7 +18,7 @@ from harness.processes import run
 from harness.server import Server
 
 MOMENTS = 50
-CFG = {'snapCount': '60', 'autopurge.purgeInterval': '0'}
+CFG = {'snapCount': '60', 'forceSync': 'no', 'autopurge.purgeInterval': '0'}
 ACLS = (w.OPEN_ACL, (*w.OPEN_ACL, (w.READ, 'digest', 'alice:aYXlLOpEooaV1cRAvUL1fp9Qt7E=')),
         ((w.READ, 'ip', '10.0.0.0/8'), *w.OPEN_ACL))
 PERMS = {'r': w.READ, 'w': w.WRITE, 'c': w.ACL_CREATE, 'd': w.ACL_DELETE, 'a': w.ADMIN}
