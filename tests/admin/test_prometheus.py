@@ -1,0 +1,179 @@
+"""Tests the metrics as Prometheus gets them: by `promtool`, and by a real Prometheus."""
+
+import json
+import re
+import ssl
+import time
+from pathlib import Path
+from urllib.parse import urlencode
+
+import pytest
+
+from harness import certificates, web
+from harness.client import Client
+from harness.ensemble import Ensemble
+from harness.network import free_port
+from harness.options import ROOT
+from harness.processes import run, spawn
+from harness.server import Server
+from harness.waiting import wait_for_value
+from harness.web import with_admin, with_metrics
+
+ALERTS, DASHBOARD = (Path(ROOT, 'conf/monitoring', name) for name in ('alerts.yml', 'dashboard.json'))
+
+
+@pytest.fixture
+def server(ours):
+    return with_metrics(Server(ours)).start()
+
+
+def fetch(port, path='/metrics', **request):
+    answer = web.ask(port, path, **request)
+    assert answer.status == 200
+    return answer.text
+
+
+def samples(text):
+    """{name with labels: value}"""
+    lines = (line.rpartition(' ') for line in text.splitlines() if line and not line.startswith('#'))
+    return {name: float(value) for name, _, value in lines}
+
+
+def families(text):
+    """{name: type}"""
+    return dict(re.findall(r'^# TYPE (\S+) (\S+)$', text, re.M))
+
+
+def assert_promtool_is_silent(port):
+    assert run('promtool', 'check', 'metrics', input=fetch(port), merged=True).stdout == ''
+
+
+def use(server):
+    client = Client(server)
+    for path in ('/app', '/app/x'):
+        client.create(path, b'data')
+    for _ in range(20):
+        client.get('/app/x')
+        client.set('/app/x', b'more data')
+    client.end_session()
+
+
+# ---- one server
+
+@pytest.mark.needs('promtool')
+def test_promtool_is_silent_before_and_after_requests(server):
+    assert_promtool_is_silent(server.metrics_port)
+    use(server)
+    assert_promtool_is_silent(server.metrics_port)
+
+
+def test_values_are_those_of_mntr(server):
+    use(server)
+    text, mntr = fetch(server.metrics_port), server.mntr()
+    got = samples(text)
+    for name in ('znode_count', 'commit_count', 'watch_count', 'approximate_data_size', 'proposal_count'):
+        assert got[name] == float(mntr[name]), name
+    assert got['updatelatency_count'] == float(mntr['cnt_updatelatency'])
+    assert got['read_per_namespace_sum{key="app"}'] == float(mntr['sum_app_read_per_namespace'])
+    assert got['paddock_request_duration_seconds_count{operation="getData"}'] == 20
+    known = {*families(text), 'version', 'server_state'}
+    assert [name for name in mntr if name not in known and not name.endswith('_per_namespace') and
+            re.sub(r'^(avg|min|max|cnt|sum|p50|p95|p99|p999)_', '', name) not in known] == []
+
+
+def test_requests_are_answered_as_upstream_does(server):
+    port = server.metrics_port
+    chosen = fetch(port, '/metrics?' + urlencode([('name[]', 'uptime'), ('name[]', 'fsynctime_count')]))
+    assert set(samples(chosen)) == {'uptime', 'fsynctime_count'}
+    assert samples(fetch(port, method='POST', body=b''))
+    assert web.ask(port, '/').status == 404
+    types = families(fetch(port, '/metrics?types=upstream'))
+    assert (types['znode_count'], types['commit_count']) == ('gauge', 'counter')
+
+
+@pytest.mark.needs('promtool')
+def test_the_port_of_administration_has_them_too(ours):
+    server = with_admin(Server(ours)).start()
+    use(server)
+    assert samples(fetch(server.admin_port))['znode_count'] > 4
+    assert_promtool_is_silent(server.admin_port)
+
+
+def test_a_taken_port_or_a_missing_certificate_costs_the_metrics_only(ours, server):
+    second = with_metrics(Server(ours, {'metricsProvider.httpPort': server.metrics_port,
+                                        'metricsProvider.httpsPort': free_port()})).start()
+    second.wait_for_log('its port %d for Prometheus: ' % server.metrics_port)
+    second.wait_for_log('metricsProvider.httpPort, or httpsPort, chooses another one')
+    second.wait_for_log('metricsProvider.ssl.keyStore.location is not set')
+    use(second)
+
+
+def test_tls_is_served_with_the_keys_of_upstreams_next_release(ours, folder):
+    authority, tls_port = certificates.Authority(folder), free_port()
+    authority.issue('server', '/CN=localhost', certificates.HERE, days=(-1, 2), kind='RSA')
+    server = with_metrics(Server(ours, {'metricsProvider.httpsPort': tls_port,
+                                        **authority.settings(prefix='metricsProvider.ssl.')})).start()
+    assert 'uptime' in fetch(server.metrics_port)
+    with pytest.raises((ssl.SSLError, ConnectionError)):
+        web.ask(tls_port, '/metrics', tls=authority.context(None))
+    got = samples(fetch(tls_port, tls=authority.context('server')))
+    assert 'uptime' in got
+    expiry = got['paddock_certificate_expiry_timestamp_seconds{key="metricsProvider.ssl.keyStore.location"}']
+    assert 86400 < expiry - time.time() < 3 * 86400
+
+
+# ---- the examples in conf/monitoring, and a Prometheus
+
+def names_in_examples():
+    rules = pytest.importorskip('yaml').safe_load(ALERTS.read_text())['groups'][0]['rules']
+    targets = [target for panel in json.loads(DASHBOARD.read_text())['panels'] for target in panel['targets']]
+    texts = [re.sub(r'"[^"]*"|\b(by|without) \([^)]*\)|\{[^}]*\}|\[[^\]]*\]', '', one['expr'])
+             for one in rules + targets]
+    return {name for text in texts for name in re.findall(r'\b[a-z_]+\b(?!\()', text) if '_' in name}
+
+
+@pytest.mark.needs('promtool')
+def test_the_examples_are_valid():
+    run('promtool', 'check', 'rules', ALERTS)
+    assert len(names_in_examples()) > 20
+
+
+def prometheus_of(ensemble, folder):
+    """The port of a Prometheus that scrapes ENSEMBLE each second, with the rules of conf/monitoring."""
+    port, config = free_port(), Path(folder, 'prometheus.yml')
+    config.write_text(json.dumps({  # which is YAML, too
+        'global': {'scrape_interval': '1s', 'evaluation_interval': '1s'}, 'rule_files': [str(ALERTS)],
+        'scrape_configs': [{'job_name': 'paddock', 'static_configs': [
+            {'targets': ['127.0.0.1:%d' % member.metrics_port for member in ensemble]}]}]}))
+    spawn('prometheus', '--config.file=%s' % config, '--storage.tsdb.path=%s/data' % folder,
+          '--web.listen-address=127.0.0.1:%d' % port)
+    return port
+
+
+def assert_becomes(prometheus, expression, wanted):
+    def values():
+        result = web.ask(prometheus, '/api/v1/query?' + urlencode({'query': expression})).json['data']['result']
+        return sorted(float(found['value'][1]) for found in result)
+
+    wait_for_value(values, wanted, expression, ignore=(OSError, ValueError))
+
+
+@pytest.mark.needs('prometheus', 'promtool')
+def test_a_prometheus_scrapes_three_servers_and_notices_the_loss_of_one(ours, folder):
+    ensemble = Ensemble([ours] * 3, cfg={'initLimit': 120, 'syncLimit': 120})
+    ports = [with_metrics(member).metrics_port for member in ensemble]
+    use(ensemble.start().leader())
+    prometheus = prometheus_of(ensemble, folder)
+    assert_becomes(prometheus, 'up', [1, 1, 1])
+    assert_becomes(prometheus, 'sum by (state) (paddock_server_state) > 0', [1, 2])
+    assert_becomes(prometheus, 'paddock_learner_synced', [1, 1])
+    assert_becomes(prometheus, 'sum(paddock_learner_lag_txns)', [0])
+    assert_becomes(prometheus, 'paddock_quorum_at_risk', [0])
+    for port in ports:
+        assert_promtool_is_silent(port)
+    known = {*web.ask(prometheus, '/api/v1/label/__name__/values').json['data'], *families(fetch(ports[0]))}
+    assert names_in_examples() <= known
+    ensemble.followers()[0].kill()
+    assert_becomes(prometheus, 'up', [0, 1, 1])
+    assert_becomes(prometheus, 'paddock_quorum_at_risk', [1])
+    assert_becomes(prometheus, 'count(ALERTS{alertname="QuorumAtRisk"})', [1])
