@@ -1,0 +1,223 @@
+"""Tests the console's page in a browser."""
+
+from pathlib import Path
+
+import pytest
+
+from console import content
+from console.browser import Browser
+from console.content import url
+from harness import wire as w
+from harness.client import Client
+from harness.server import Server
+from harness.waiting import wait_for
+from harness.web import with_admin
+
+DOWN, ENTER = '\ue015', '\ue007'
+
+
+@pytest.fixture(scope='module')
+def chromium():
+    return Browser()
+
+
+@pytest.fixture
+def browser(chromium):
+    """Shows nothing and is logged in nowhere; it must have no complaint about the page."""
+    yield chromium
+    chromium.open('about:blank')
+    chromium.driver.execute_cdp_cmd('Network.clearBrowserCookies', {})
+    assert chromium.errors() == []
+
+
+def log_in(browser, name='alice', password='wonder'):
+    browser.click('#login', 'Log in')
+    browser.type('dialog [name=name]', name)
+    browser.type('dialog [name=password]', password)
+    browser.click('dialog button.main')
+    browser.find('#login', 'Log out ' + name)
+
+
+# ---- the overview
+
+def test_the_overview_tells_who_leads(browser, ensemble):
+    browser.open(url(ensemble[1]))
+    browser.find('.status', '3 of 3 voters serve, server %d leads' % ensemble.leader().sid)
+    browser.find('.members tr', 'Server 2')
+
+
+def test_servers_that_cannot_be_asked_are_unknown_not_down(browser, ours):
+    browser.open(url(content.consoles([ours] * 2, lists_client_ports=False)[1]))
+    browser.find('.status', 'the state of 1 of 2 voters is unknown')
+    browser.find('.problems', 'as ;PORT at the end')
+    browser.find('.members')
+    assert 'does not answer' not in ''.join(browser.texts('.members'))
+
+
+def test_a_lost_leader_and_a_lost_quorum_are_seen(browser, ours):
+    ensemble = content.consoles([ours] * 3)
+    leader = ensemble.leader()
+    shown, other = [member for member in ensemble if member is not leader]
+    browser.open(url(shown, '#/'))
+    browser.find('.status', 'server %d leads' % leader.sid)
+    leader.kill()
+    browser.find('.status', '2 of 3 voters serve, server %d leads' % ensemble.settle().leader().sid)
+    browser.find('.problems .bad', 'Quorum at risk')
+    browser.find('.members .bad', 'does not answer')
+    other.kill()
+    browser.find('.status', 'nothing can be written')
+    browser.find('.problems .bad', 'No quorum')
+
+
+# ---- the tree
+
+def test_a_znode_is_found_and_its_value_shown(browser, server):
+    browser.open(url(server, '#/tree/config'))
+    browser.type('.find', 'ORD\n')
+    browser.click('.found a', 'orders')
+    browser.find('.value', '"host": "db-2.internal"')
+    browser.click('.forms button', 'Hex')
+    browser.find('.value', '000000  7b 22 64 61')
+    browser.type('.find', '/numbers\n')
+    browser.click('.more button', 'Show more (200 of 1,000)')
+    browser.find('.browser [role=treeitem]', 'n0399')
+
+
+def test_a_missing_znode_is_said_to_be_missing(browser, server):
+    browser.open(url(server, '#/tree/config/nothing'))
+    browser.find('.znode .error', 'There is no znode /config/nothing.')
+    browser.find('.browser .name', 'orders')
+    assert 'nothing' not in browser.texts('.browser .name')
+
+
+def test_keys_move_through_the_tree(browser, server):
+    browser.open(url(server, '#/tree/'))
+    browser.find('.browser .name', 'config')
+    browser.driver.execute_script('arguments[0].focus()', browser.find('[role=treeitem][tabindex="0"]'))
+    for _ in range(3):
+        browser.driver.switch_to.active_element.send_keys(DOWN)
+    name = browser.driver.switch_to.active_element.get_attribute('aria-label')
+    assert name == 'election'  # after binary and config
+    browser.driver.switch_to.active_element.send_keys(ENTER)
+    browser.find('.znode .path', name)
+
+
+def test_data_that_looks_like_html_stays_text(browser, server):
+    browser.open(url(server, '#/tree/markup'))
+    browser.find('.value', content.MARKUP)
+    assert browser.all('.value img') == []
+    browser.open(url(server, '#/tree/names'))
+    browser.find('.browser .name', '<b>bold')
+    browser.find('.browser .tag', 'no access')
+    assert browser.all('.value img') == browser.all('.browser b') == []
+    assert 'broken' not in browser.driver.title
+
+
+def test_json_is_shown_with_its_own_digits_and_keys(browser, server, client):
+    client.create('/names/json', b'{"9":1798263588922000123, "1":[1.0,{ }],"1":"\\u00e4, \\" ["}')
+    browser.open(url(server, '#/tree/names/json'))
+    browser.find('.value', '"9": ')
+    assert browser.texts('.value') == [
+        '{\n  "9": 1798263588922000123,\n  "1": [\n    1.0,\n    {}\n  ],\n  "1": "\\u00e4, \\" ["\n}']
+
+
+def test_kinds_and_watches_are_shown_as_they_are(browser, server, client):
+    client.do(w.CREATE_CONTAINER, w.create('/names/box', flags=w.CONTAINER))
+    client.do(w.CREATE_TTL, w.create_ttl('/names/brief', ttl=3600000))
+    client.create('/names/own', flags=w.EPHEMERAL)
+    client.children('/names/box', watch=True)
+    client.do(w.ADD_WATCH, w.path_int('/names', 1))
+    for name, kind in (('box', 'container'), ('brief', 'with a time to live 1 h'), ('own', 'ephemeral session 0x')):
+        browser.open(url(server, '#/tree/names/' + name))
+        browser.find('.stat', kind)
+    browser.find('.znode', 'all below /names')
+    browser.click('.stat a', 'session 0x')
+    browser.find('main', '/names/box: children')
+    browser.find('main', '/names: all below (persistent)')
+
+
+def test_sessions_show_what_they_hold(browser, server):
+    browser.open(url(server, '#/tree/services/orders/10.0.4.11'))
+    browser.click('.stat a', 'session 0x')
+    browser.find('main', '/services/orders/10.0.4.11')
+    browser.find('main', '/config/orders')
+
+
+# ---- changes as they happen
+
+def follow_changes(browser, server, path):
+    """Returns when the stream has its watch, on a server that had none."""
+    browser.open(url(server, '#/changes' + path))
+    browser.find('main', 'Waiting for changes')
+    wait_for(lambda: server.mntr()['watch_count'] != '0', 'the watch of the stream')
+
+
+def test_changes_appear_as_they_happen(browser, ensemble):
+    client = Client(ensemble[3]).sync()
+    Client(ensemble[2]).sync()
+    follow_changes(browser, ensemble[2], '/config')
+    client.set('/config/payments', b'currency=CHF\n')
+    client.create('/config/new')
+    browser.find('.changes li', '/config/payments')
+    browser.find('.changes .created', '/config/new')
+
+
+def test_a_server_stops_while_somebody_looks(browser, ours):
+    server = content.consoles([ours] * 3).followers()[0]
+    follow_changes(browser, server, '/')
+    assert server.stop() == 0
+    browser.find('#trouble', 'does not answer')
+
+
+# ---- logins
+
+def test_a_required_login_is_asked_for(browser, ours, folder):
+    jaas = Path(folder, 'jaas.conf')
+    jaas.write_text('Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_alice="wonder"; };')
+    server = with_admin(Server(ours, {
+        'sessionRequireClientSASLAuth': 'true', 'java.security.auth.login.config': jaas,
+        'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider'})).start()
+    browser.open(url(server, '#/tree/'))
+    browser.find('.znode .error', 'logged in by SASL')
+    browser.find('.znode button', 'Log in')
+    log_in(browser)
+    browser.find('.browser .name', 'zookeeper')
+
+
+def test_a_browser_without_login_changes_nothing(browser, server):
+    browser.open(url(server, '#/tree/config/search'))
+    browser.find('.value')
+    assert browser.all('.znode button.danger') == []
+
+
+def test_somebody_logs_in_and_edits(browser, ensemble):
+    other = Client(ensemble[2])
+    browser.open(url(ensemble[1], '#/'))
+    log_in(browser)
+    browser.open('about:blank')
+    browser.open(url(ensemble[1], '#/tree/config/search'))
+    browser.click('.znode button', 'Change')
+    browser.type('dialog textarea', 'shards: 48')
+    other.set('/config/search', b'somebody else was faster')
+    browser.click('dialog button.main')
+    browser.find('dialog .error', 'changed by somebody else')
+    browser.click('dialog button', 'Cancel')
+    browser.driver.refresh()
+    browser.find('.value', 'faster')
+    browser.click('.znode button', 'Change')
+    browser.type('dialog textarea', 'shards: 48')
+    browser.click('dialog button.main')
+    browser.find('.value', 'shards: 48')
+    assert other.sync().get('/config/search') == b'shards: 48'
+
+
+def test_an_acl_refuses_what_it_forbids(browser, server):
+    browser.open(url(server, '#/'))
+    log_in(browser)
+    browser.open(url(server, '#/tree/guarded'))
+    browser.find('.error', 'The ACL of /guarded does not allow this')
+    browser.find('.browser [aria-label=guarded]', 'no access')
+    browser.click('#login', 'Log out')
+    log_in(browser, 'keeper', 'of-secrets')
+    browser.find('.value', 'for the keeper')
+    browser.until(lambda: 'no access' not in browser.find('.browser [aria-label=guarded]').text, "the keeper's tree")
