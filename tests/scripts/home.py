@@ -1,51 +1,49 @@
-"""home.py -- makes an installation for one check: programs, scripts and configurations in a separate folder.
+"""home.py -- makes an installation for one test: programs, scripts and configurations in a folder of its own.
 
 The folder's name has blanks, an ampersand and letters beyond ASCII, so a missing quote fails on every system.
 Two kinds: the .sh scripts with the programs of this system, and the .cmd scripts with Windows programs under wine.
 Both are used in the same way and must print the same lines; only the form of paths differs (`shown`).
-
-Invariants
- 1. Only processes that a pid file of this folder names, or that were started here, are ended.
- 2. Every wait has a time limit.
 """
+
+import contextlib
 import os
+import re
 import shutil
 import signal
-import socket
-import subprocess
-import tempfile
-import time
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-CALL_SECONDS = 90
+import pytest
+
+from harness import cleanup, processes, wine
+from harness.network import free_port
+from harness.options import ROOT
+from harness.server import four_letter
+from harness.waiting import wait_for
+
+STARTED, STOPPED = 'Starting zookeeper ... STARTED\n', 'Stopping zookeeper ... STOPPED\n'
+FAILED = 'Starting zookeeper ... FAILED TO START\n'
+NOT_RUNNING = 'Error contacting service. It is probably not running.\n'
 # Variables that would make the scripts use other files.
-FOREIGN = ("ZOOBINDIR", "ZOOCFGDIR", "ZOOCFG", "ZOO_LOG_DIR", "ZOO_LOG_FILE", "ZOOPIDFILE", "SERVER_JVMFLAGS", "JVMFLAGS",
-           "CLIENT_JVMFLAGS", "ZOO_ENV_READ", "ZOO_DATADIR_AUTOCREATE_DISABLE")
+FOREIGN = ('ZOOBINDIR', 'ZOOCFGDIR', 'ZOOCFG', 'ZOO_LOG_DIR', 'ZOO_LOG_FILE', 'ZOOPIDFILE', 'SERVER_JVMFLAGS',
+           'JVMFLAGS', 'CLIENT_JVMFLAGS', 'ZOO_ENV_READ', 'ZOO_DATADIR_AUTOCREATE_DISABLE')
+
+everywhere = pytest.mark.builds('native', 'windows')
 
 
-GIVEN = set()  # ports that free_port has returned: the system may offer one again
+def found(port, host='127.0.0.1', secure='false'):
+    return f'Client port found: {port}. Client address: {host}. Client SSL: {secure}.\n'
 
 
-def free_port():
-    while True:
-        with socket.socket() as taken:
-            taken.bind(("127.0.0.1", 0))
-            port = taken.getsockname()[1]
-        if port not in GIVEN:
-            GIVEN.add(port)
-            return port
+def already_running(pid):
+    return f'Starting zookeeper ... already running as process {pid}.\n'
 
 
-def word(port, text):
-    """The reply to a four-letter word, '' if there is none."""
-    try:
-        with socket.create_connection(("127.0.0.1", port), 5) as sock:
-            sock.settimeout(5)
-            sock.sendall(text.encode())
-            return b"".join(iter(lambda: sock.recv(65536), b"")).decode()
-    except OSError:
-        return ""
+def mode_at(port):
+    """The mode of a server that may be slow to answer; None if nothing serves at PORT."""
+    with contextlib.suppress(ConnectionError):
+        mode = re.search(r'^Mode: (\S+)', four_letter(port, 'srvr'), re.M)
+        return mode and mode[1]
+    return None
 
 
 def rights_of(path):
@@ -56,48 +54,40 @@ def rights_of(path):
 def hand_over(path, mode):
     """Gives PATH this MODE, and another owner where this user may; returns its rights."""
     path.chmod(mode)
-    try:
+    with contextlib.suppress(OSError):
         os.chown(path, 4711, 4712)
-    except OSError:
-        pass
     return rights_of(path)
 
 
-def wait_for(what, condition, seconds=30):
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            raise AssertionError(f"after {seconds} s still not: {what}")
-        time.sleep(0.05)
-
-
-class Result:
-    def __init__(self, code, out, err):
-        self.code, self.out, self.err = code, out, err
-
-    def __repr__(self):
-        return f"exit code {self.code}\n  stdout {self.out!r}\n  stderr {self.err!r}"
+def command_line(pid):
+    """Empty for a process that has ended."""
+    with contextlib.suppress(OSError):
+        return Path(f'/proc/{pid}/cmdline').read_bytes()
+    return b''
 
 
 class Home:
-    """The .sh scripts on this system."""
+    """The .sh scripts on this system. The servers that they leave in the background end with the test."""
 
-    programs = ("zkserver", "zkcli", "zktool")
-    scripts, suffix = ROOT / "unix/scripts", ".sh"
+    scripts, suffix = Path(ROOT, 'unix/scripts'), '.sh'
 
-    def __init__(self, programs_dir):
-        self.base = Path(tempfile.mkdtemp(prefix="paddock-scripts-"))
-        self.root = self.base / "at home (x) & Zoë"
-        self.bin, self.conf = self.root / "bin", self.root / "conf"
+    def __init__(self, build):
+        self.base = self.cwd = Path(cleanup.folder())
+        self.root = self.base / 'at home (x) & Zoë'
+        self.bin, self.conf = self.root / 'bin', self.root / 'conf'
         self.bin.mkdir(parents=True)
         self.conf.mkdir()
-        for name in self.programs:
-            shutil.copy2(Path(programs_dir) / name, self.bin)
-        for script in self.scripts.glob("*" + self.suffix):
-            shutil.copy2(script, self.bin)
-        self.ports, self.started, self.data_dirs = {}, [], []
+        self.install(build)
+        cleanup.show_on_failure(f'{self.root}/**/*.out', lambda: ''.join(
+            f'{path}:\n{cleanup.tail(path, 2000)}' for path in sorted(self.base.rglob('*.out'))))
+        cleanup.at_end(self.kill_servers)
 
-    # --- forms of paths
+    def install(self, build):
+        for path in (build.server, build.cli, build.tool, *self.scripts.glob('*' + self.suffix)):
+            shutil.copy2(path, self.bin)
+        self.program = self.bin / os.path.basename(build.server)
+
+    # ---- paths and files
 
     def shown(self, path):
         """PATH as the programs print it."""
@@ -107,162 +97,99 @@ class Home:
         """PATH as it is written in a configuration."""
         return str(path)
 
-    def command(self, script, *words):
-        return [str(self.bin / (script + self.suffix)), *words]
-
-    # ---- configurations
-
-    def configure(self, name="zoo.cfg", lines=(), data="data", port=None):
-        """Writes a standalone configuration; returns its client port.  A line `KEY=` without a value removes
-        KEY."""
+    def configure(self, name='zoo.cfg', lines=(), data='data', port=None):
+        """Writes a standalone configuration; returns its client port. A line `KEY=` removes KEY."""
         port = free_port() if port is None else port
-        keys = {"tickTime": "2000", "dataDir": self.written(self.root / data), "clientPort": str(port),
-                "clientPortAddress": "127.0.0.1", "preAllocSize": "64"}
-        for line in lines:
-            key, _, value = line.partition("=")
-            keys[key] = value
-        text = "".join(f"{key}={value}\n" for key, value in keys.items() if value != "")
-        (self.conf / name).write_text(text, encoding="latin-1")
-        self.data_dirs.append(self.root / data)
+        keys = {'tickTime': '2000', 'dataDir': self.written(self.root / data), 'clientPort': port,
+                'clientPortAddress': '127.0.0.1', 'preAllocSize': '64',
+                **dict(line.partition('=')[::2] for line in lines)}
+        text = ''.join(f'{key}={value}\n' for key, value in keys.items() if value != '')
+        (self.conf / name).write_text(text, encoding='latin-1')
         return port
 
-    def config(self, name="zoo.cfg"):
+    def config(self, name='zoo.cfg'):
         """The path of a configuration as the scripts of upstream print it."""
-        return f"{self.shown(self.bin)}/../conf/{name}"
+        return self.shown(self.bin / '../conf' / name)
 
-    def pid_file(self, data="data"):
-        return self.root / data / "zookeeper_server.pid"
+    def pid_file(self, data='data'):
+        return self.root / data / 'zookeeper_server.pid'
 
-    def pid(self, data="data"):
+    def pid(self, data='data'):
         return int(self.pid_file(data).read_text())
 
-    def log_text(self):
-        return "".join(path.read_text(errors="replace") for path in sorted((self.root / "logs").glob("*.out")))
+    def log(self):
+        return ''.join(path.read_text(errors='replace') for path in sorted((self.root / 'logs').glob('*.out')))
 
     # ---- calls
 
-    def environment(self, more):
-        env = {key: value for key, value in os.environ.items() if key not in FOREIGN}
-        env.update({key: value for key, value in more.items() if value is not None})
-        for key in [key for key, value in more.items() if value is None]:
-            env.pop(key, None)
-        return env
+    def environment(self, **changes):
+        return processes.environment(**{**dict.fromkeys(FOREIGN), **changes})
 
-    def clean(self, text):
-        return text
+    def script(self, name):
+        return self.bin / (name + self.suffix)
 
-    def folder(self):
-        """The folder in which commands are run."""
-        return self.base
+    def run(self, *command, code=0, **env):
+        """Runs COMMAND with pipes, so that a pipe that a server keeps open is noticed. It must exit with CODE."""
+        return processes.run(*command, code=code, cwd=self.cwd, env=self.environment(**env))
 
-    def call(self, script, *words, **env):
-        """Runs a script to its end."""
-        with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
-            done = self.run(self.command(script, *words), out, err, self.environment(env))
-            texts = []
-            for file in (out, err):
-                file.seek(0)
-                texts.append(self.clean(file.read().decode(errors="replace")))
-        return Result(done, *texts)
-
-    def run(self, command, out, err, env):
-        """Runs COMMAND with pipes, so that a pipe that a server keeps open is noticed; returns its exit code."""
-        done = subprocess.run(command, cwd=self.folder(), env=env, stdin=subprocess.DEVNULL, capture_output=True,
-                              timeout=CALL_SECONDS)
-        out.write(done.stdout)
-        err.write(done.stderr)
-        return done.returncode
+    def call(self, script, *words, **more):
+        return self.run(self.script(script), *words, **more)
 
     def server(self, *words, **more):
-        return self.call("zkServer", *words, **more)
+        return self.call('zkServer', *words, **more)
 
-    def background(self, script, *words, **env):
-        """Starts a script that keeps running; stop() ends it."""
-        process = subprocess.Popen(self.command(script, *words), cwd=self.folder(), env=self.environment(env),
-                                   stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                   start_new_session=True)
-        self.started.append(process)
-        return process
+    def cli(self, address, *words, **more):
+        return self.call('zkCli', '-server', address, *words, **more)
+
+    def failed_start(self, *words, **env):
+        """The reason that a start gives for its failure."""
+        done = self.server('start', *words, code=1, **env)
+        assert done.stdout == FAILED
+        return done.stderr
+
+    # ---- processes
+
+    def is_own(self, line):
+        """Whether a command line is that of a program in this folder."""
+        return self.base.name.encode() in line.partition(b'\0')[0]
+
+    def pids(self):
+        return [int(pid) for pid in os.listdir('/proc') if pid.isdigit() and self.is_own(command_line(pid))]
 
     def alive(self, pid):
-        try:
-            os.kill(pid, 0)
-        except OSError:
-            return False
-        state = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0]
-        return state not in "ZX"
+        with contextlib.suppress(OSError):
+            state = Path(f'/proc/{pid}/stat').read_text().rpartition(')')[2].split()[0]
+            return state not in 'ZX'
+        return False
 
-    def close(self):
-        """Ends the processes that still run, and removes the folder."""
-        for data in set(self.data_dirs):
-            pid_file = data / "zookeeper_server.pid"
-            text = pid_file.read_text() if pid_file.is_file() else ""
-            if text.isdigit() and self.is_ours(int(text)):
-                os.kill(int(text), signal.SIGKILL)
-        for process in self.started:
-            if process.poll() is None:
-                process.kill()
-            process.communicate(timeout=10)
-        shutil.rmtree(self.base, ignore_errors=True)
+    def kill(self, *pids):
+        for pid in pids:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+        # The first thread may be a zombie while the others still hold the ports.
+        wait_for(lambda: all(len(list(Path(f'/proc/{pid}/task').glob('*'))) < 2 and not Home.alive(self, pid)
+                             for pid in pids), f'the end of {pids}', ignore=OSError)
 
-    def is_ours(self, pid):
-        try:
-            return os.readlink(f"/proc/{pid}/exe").startswith(str(self.base))
-        except OSError:
-            return False
+    def kill_servers(self):
+        self.kill(*self.pids())
 
 
 class WineHome(Home):
-    """Uses the .cmd scripts and the Windows programs, under wine."""
+    """The .cmd scripts and the Windows programs, under wine."""
 
-    programs = ("zkserver.exe", "zkcli.exe", "zktool.exe")
-    scripts, suffix = ROOT / "win/scripts", ".cmd"
-    wine = shutil.which("wine64") or shutil.which("wine")
+    scripts, suffix = Path(ROOT, 'win/scripts'), '.cmd'
 
     def shown(self, path):
-        return "Z:" + str(path).replace("/", "\\")
+        return wine.windows_path(path)
 
     def written(self, path):
-        return "Z:" + str(path)
+        return 'Z:' + str(path)
 
-    def command(self, script, *words):
-        return [self.wine, "cmd", "/c", script + self.suffix, *words]  # /c accepts no quotes around its first word
-
-    def folder(self):
-        return self.bin
-
-    def run(self, command, out, err, env):
-        # Files instead of pipes: every process of wine inherits the system's own outputs, in
-        # addition to the Windows handles.
-        return subprocess.run(command, cwd=self.folder(), env=env, stdin=subprocess.DEVNULL, stdout=out, stderr=err,
-                              timeout=CALL_SECONDS).returncode
-
-    def config(self, name="zoo.cfg"):
-        return f"{self.shown(self.bin)}\\..\\conf\\{name}"
-
-    def clean(self, text):
-        return text.replace("\r\n", "\n")
-
-    def servers(self):
-        """The system's ids of the servers of this folder; the pid files have wine's ids."""
-        found = []
-        for entry in Path("/proc").glob("[0-9]*"):
-            try:
-                line = (entry / "cmdline").read_bytes()
-            except OSError:
-                continue
-            if self.base.name.encode() in line and b"zkserver.exe" in line and b"--pidfile" in line:
-                found.append(int(entry.name))
-        return found
+    def call(self, script, *words, code=0, **env):
+        # /c accepts no quotes around its first word.
+        return wine.run('cmd', '/c', script + self.suffix, *words, code=code, cwd=self.bin, env=self.environment(**env))
 
     def alive(self, pid):
-        current = self.pid_file().exists() and self.pid() != pid
-        return len(self.servers()) > (1 if current else 0)
-
-    def close(self):
-        for pid in self.servers():
-            os.kill(pid, signal.SIGKILL)
-        super().close()
-
-    def is_ours(self, pid):
-        return False
+        """Pid files have wine's ids, so this counts the servers beside the one that the pid file names."""
+        servers = [one for one in self.pids() if b'--pidfile' in command_line(one)]
+        return len(servers) > (self.pid_file().exists() and self.pid() != pid)

@@ -1,0 +1,97 @@
+"""Tests which configuration, variables and arguments the scripts take."""
+
+import re
+import socket
+from pathlib import Path
+
+import pytest
+
+from harness.options import ROOT
+from scripts.home import STARTED, STOPPED, everywhere, found
+
+USAGE = '[--config <conf-dir>] {start|start-foreground|stop|version|restart|status|print-cmd}\n'
+
+
+@everywhere
+def test_the_configuration_is_found_as_upstream_finds_it(home):
+    other = home.root / 'other conf'
+    other.mkdir()
+    beside_bin, default, named = map(home.configure, ('zoo.cfg', other / 'zoo.cfg', other / 'b.cfg'))
+    shown = home.shown(other)
+
+    def line_of(*words, **env):
+        return home.server(*words, code=1, **env).stdout.splitlines(True)[0]
+
+    assert line_of('status') == found(beside_bin)
+    assert line_of('--config', shown, 'status') == found(default)
+    assert line_of('--config', shown, 'status', 'b.cfg') == found(named)
+    assert line_of('status', home.shown(other / 'b.cfg')) == found(named)
+    assert line_of('status', ZOOCFGDIR=shown) == found(default)
+    assert line_of('status', ZOOCFGDIR=shown, ZOOCFG='b.cfg') == found(named)
+    assert line_of('--config', shown, 'status', ZOOCFGDIR='/nowhere') == found(default)
+
+
+@everywhere
+def test_the_environment_sets_the_log_file_and_properties(home):
+    home.configure()
+    logs = home.root / 'my logs'
+    env = {'ZOO_LOG_DIR': home.written(logs), 'ZOO_LOG_FILE': 'zk one.log'}
+    assert home.server('start', SERVER_JVMFLAGS='-Xmx9m -Dzookeeper.cnxTimeout=4321', **env).stdout == STARTED
+    assert '-Xmx9m' in (logs / 'zk one.log').read_text(errors='replace')
+    assert home.server('stop', SERVER_JVMFLAGS='-Xmx9m -Dzookeeper.cnxTimeout=4321', **env).stdout == STOPPED
+    assert 'cnxTimeout' in home.failed_start(SERVER_JVMFLAGS='-Dzookeeper.cnxTimeout=none', **env)
+    assert 'cnxTimeout' in home.failed_start('-Dzookeeper.cnxTimeout=none')
+
+
+@everywhere
+def test_print_cmd_prints_the_command_that_start_runs(home):
+    home.configure()
+    logs = home.written(home.root / 'l')
+    head, _, tail = home.server('print-cmd', USER='me', ZOO_LOG_DIR=logs).stdout.partition(' >> ')
+    assert head == f'"{home.shown(home.program)}" "--pidfile" "{home.written(home.pid_file())}" "{home.config()}"'
+    assert tail.lower() == f'"{logs}/zookeeper-me-server-{socket.gethostname()}.out" 2>&1 < /dev/null\n'.lower()
+
+
+@everywhere
+@pytest.mark.parametrize('words', ['begin', 'status --fast', 'start a.cfg b.cfg', '--config dir'])
+def test_wrong_arguments_print_the_usage(home, words):
+    home.configure()
+    done = home.server(*words.split(), code=2)
+    assert done.stdout == '' and USAGE in done.stderr
+
+
+@everywhere
+def test_help_prints_the_usage(home):
+    done = home.server('--help')
+    assert USAGE in done.stdout and done.stderr == ''
+    assert re.match('Usage: .*zkServer', done.stdout)
+
+
+def test_without_arguments_the_shell_script_prints_the_usage(home):
+    done = home.server(code=2)
+    assert done.stdout == '' and 'Usage: ' in done.stderr
+
+
+@everywhere
+def test_version_and_upgrade_print_the_lines_of_upstream(home):
+    version = re.search(r'^project\(\S+ \S+ (\S+)', Path(ROOT, 'CMakeLists.txt').read_text(), re.M)[1]
+    assert home.server('version').stdout == f'Apache ZooKeeper, version 3.9.5 (Paddock {version})\n'
+    assert home.server('upgrade').stdout == 'upgrade is not needed: data of ZooKeeper 3.4 and later is read as it is\n'
+
+
+@everywhere
+def test_the_toolkit_scripts_pass_their_arguments_on(home):
+    port = home.configure()
+    home.server('start')
+    done = home.cli(f'127.0.0.1:{port}', 'create', '/a b', 'x  y')
+    assert 'Created /a b' in done.stdout + done.stderr
+    home.server('stop')
+    log, snapshot = (home.shown(next(home.root.glob(f'data/version-2/{name}.*'))) for name in ('log', 'snapshot'))
+    assert 'create /a b,x  y' in home.call('zkTxnLogToolkit', log).stdout
+    assert home.call('zkSnapShotToolkit', snapshot).stdout.startswith('ZNode Details (count=')
+    done = home.call('zkSnapshotComparer', '-l', snapshot, '-r', snapshot, '-b', '2', '-n', '1')
+    assert done.stdout.endswith('All layers compared.\n')
+    assert 'children: ' in home.call('zkSnapshotRecursiveSummaryToolkit', snapshot, '/', '0').stdout
+    assert home.call('zkCleanup', '-n', '3').stdout == ''
+    assert 'count should be greater than or equal to 3' in home.call('zkCleanup', '-n', '2', code=1).stderr
+    assert home.call('zkCleanup', code=1).stdout.startswith('Usage:\nPurgeTxnLog dataLogDir [snapDir] -n count\n')

@@ -1,0 +1,227 @@
+"""Tests `zkServer.sh pseudo-cluster`: several servers on one machine with one command."""
+
+import re
+
+import pytest
+
+from harness.network import free_port
+from harness.server import four_letter
+from harness.waiting import let_pass, wait_for, wait_for_value
+from scripts.cluster import PORT, Cluster, pids, roles, sorted_roles
+from scripts.home import STARTED, STOPPED, mode_at
+
+ALL_STOPPED = ''.join(f'server {sid}: {STOPPED}' for sid in (1, 2, 3))
+NO_MISTAKES = '3 configurations, no mistakes found\n'
+
+
+@pytest.fixture
+def cluster(home):
+    return Cluster(home)
+
+
+def refusal(cluster, *words):
+    done = cluster.call(*words, code=1)
+    assert done.stdout == ''
+    return done.stderr
+
+
+def test_one_command_gives_an_ensemble(home, cluster):
+    done = cluster.make()
+    assert done.stderr == '' and sorted_roles(done) == ['follower', 'follower', 'leader']
+    assert re.sub(r'process \d+', 'process PID', done.stdout).splitlines() == [
+        f'3 servers laid out below {cluster.dir}', *(f'server {sid}: {STARTED.strip()}' for sid in (1, 2, 3)),
+        *(f'server {sid}  client port {PORT + sid - 1}  {roles(done)[sid]} (process PID)' for sid in (1, 2, 3)),
+        f'console: http://localhost:{PORT + 3414}/', f'connect with: zkCli.sh -server {cluster.hosts}']
+    assert (cluster.dir / '2/data/myid').read_text() == '2\n'
+    for port in (PORT, PORT + 2):  # by which the console finds the other servers
+        assert f';{port}\n' in cluster.config(2).read_text()
+    for sid, role in roles(done).items():
+        assert home.server('status', cluster.config(sid)).stdout.endswith(f'Mode: {role}\n')
+    home.cli(f'localhost:{PORT}', 'create', '/here', 'x')
+    for address in cluster.hosts.split(','):
+        home.cli(address, 'sync', '/here')
+        assert 'x' in home.cli(address, 'get', '/here').stdout.splitlines()
+    assert '[here, zookeeper]' in home.cli(cluster.hosts, 'ls', '/').stdout
+
+
+def test_the_leader_may_be_killed_and_started_again(home, cluster):
+    cluster.make()
+    leader = cluster.leader()
+    home.kill(pids(cluster.call('status'))[leader])
+    done = cluster.status_with('follower', 'leader', 'none')
+    assert done.returncode == 1 and roles(done)[leader] is None
+    done = cluster.call('start')
+    assert [line for line in done.stdout.splitlines() if ': ' in line][:3] == [
+        f'server {sid}: ' + (STARTED.strip() if sid == leader else 'already running') for sid in (1, 2, 3)]
+    assert len(roles(done)) == 3 and roles(done)[leader] == 'follower'
+
+
+def test_without_a_majority_it_does_not_serve(home, cluster):
+    cluster.make()
+    left = cluster.leader()
+    for sid in {1, 2, 3} - {left}:
+        home.server('stop', cluster.config(sid))
+    wait_for(lambda: 'not currently serving' in four_letter(PORT + left - 1, 'srvr'), 'the leader to give up',
+             ignore=ConnectionError)
+    assert 'not serving: no quorum, or still starting' in cluster.call('status', code=1).stdout
+    for reason in ('no quorum can be reached', 'Cannot open channel to'):
+        wait_for(lambda: reason in (cluster.dir / f'{left}/logs/zookeeper.out').read_text(), f'{reason!r} in the log')
+
+
+def test_restart_stop_start_and_destroy_apply_to_all_servers(home, cluster):
+    before = pids(cluster.make())
+    done = cluster.call('restart', '2')
+    assert done.stdout.startswith(STOPPED + STARTED)
+    assert [pids(done)[sid] == before[sid] for sid in (1, 2, 3)] == [True, False, True]
+    assert f"there is no server '4' below {cluster.dir}\n" in refusal(cluster, 'restart', '4')
+    assert cluster.call('stop').stdout == ALL_STOPPED
+    assert cluster.call('status', code=1).stdout == ''.join(
+        f'server {sid}  client port {PORT + sid - 1}  not running\n' for sid in (1, 2, 3))
+    done = cluster.call('start')
+    assert sorted_roles(done) == ['follower', 'follower', 'leader']
+    assert (f'standard input is not a terminal: use --yes to stop 3 servers and delete their data in {cluster.dir}\n'
+            in refusal(cluster, 'destroy'))
+    assert home.server('pseudo-cluster', 'destroy', cluster.dir, '--yes').stdout == ALL_STOPPED + '3 servers removed\n'
+    assert not cluster.dir.exists() and not any(map(home.alive, pids(done).values()))
+
+
+def test_changing_a_client_port_in_one_file_is_enough(home, cluster):
+    cluster.make()
+    port = free_port()
+    cluster.change(1, f'clientPort={PORT}\n', f'clientPort={port}\n')
+    home.server('restart', cluster.config(1))
+    wait_for(lambda: mode_at(port), 'server 1 at its new port')
+    assert f'server 1 has client port {port} now' in cluster.call('restart', '2').stdout
+    assert f';{port}\n' in cluster.config(2).read_text()
+
+
+def test_a_pseudo_cluster_of_one_is_a_standalone_server(cluster):
+    assert 'standalone' in cluster.make(count=1).stdout
+
+
+def test_servers_are_added_and_removed_while_it_runs(home, cluster):
+    cluster.make()
+    assert 'Created' in home.cli(cluster.hosts, 'create', '/kept', 'x').stderr
+    done = cluster.call('add')
+    assert 'server 4 is a voter now' in done.stdout and sorted_roles(done) == ['follower'] * 3 + ['leader']
+    assert 'use --yes to stop server 1 and delete its data' in refusal(cluster, 'remove', '1')
+    assert sorted(roles(cluster.call('remove', '1', '--yes'))) == [2, 3, 4] and not (cluster.dir / '1').exists()
+    assert 'x' in home.cli(f'localhost:{PORT + 3}', 'get', '/kept').stdout
+    assert cluster.call('check').stdout == NO_MISTAKES
+    cluster.call('stop')
+    cluster.call('start')
+    assert "there is no server '7'" in refusal(cluster, 'remove', '7', '--yes')
+    cluster.call('destroy', '--yes')
+    assert not cluster.dir.exists()
+
+
+def test_an_interrupted_change_goes_on(home, cluster):
+    cluster.make()
+    cluster.call('add')
+    secret = cluster.dir / 'superuser'
+    password = secret.read_text()
+    secret.write_text(password + '\nrestarting\n')  # as while the servers restart for the first change
+    for sid in (3, 4):
+        home.server('stop', cluster.config(sid))
+    assert cluster.call('remove', '4', '--yes').stdout.startswith('restarting the servers')
+    assert secret.read_text() == password, 'the servers would restart each time'
+    home.server('leave', cluster.config(2), ZKSERVER_AUTH=password)
+    assert cluster.call('remove', '2', '--yes').stdout.startswith('server 2 is not in the list any more')
+    cluster.call('destroy', '--yes')
+
+
+def test_it_can_be_created_without_a_start_and_with_its_data_elsewhere(home, cluster):
+    data = home.root / 'all data'
+    assert cluster.make('--no-start', '--data', data).stdout == f'3 servers laid out below {cluster.dir}\n'
+    assert (data / '3/myid').read_text() == '3\n' and not (cluster.dir / '3/data').exists()
+    assert cluster.call('check').stdout == NO_MISTAKES
+    done = cluster.make('--no-start', code=1)
+    assert done.stdout == '' and f"'{cluster.dir}/1' is there already" in done.stderr
+    cluster.change(2, 'laid out by `pseudo-cluster`', 'edited')
+    assert 'was not laid out by pseudo-cluster' in refusal(cluster, 'destroy', '--yes')
+    assert (data / '3/myid').exists()
+
+
+# ---- mistakes
+
+@pytest.fixture
+def handwritten(cluster):
+    """Lists written by hand seldom have the client ports of the other servers."""
+    cluster.make('--no-start')
+    for sid in (1, 2, 3):
+        for other in {1, 2, 3} - {sid}:
+            cluster.change(sid, f';{PORT + other - 1}\n', '\n')
+    return cluster
+
+
+def assert_mistakes(cluster, *sentences):
+    checked, refused = cluster.call('check', code=1).stdout, refusal(cluster, 'start')
+    assert len(checked.splitlines()) == len(sentences)
+    for sentence in sentences:
+        assert sentence in checked and sentence in refused
+
+
+@pytest.mark.parametrize('my_id, sentence', [
+    (3, 'both are server 3 by their myid files'), (7, 'My id 7 not in the peer list (server.1, server.2, server.3)'),
+    (None, 'myid')], ids=['twice', 'unknown', 'missing'])
+def test_a_wrong_id_is_found_before_a_start(handwritten, my_id, sentence):
+    path = handwritten.dir / '2/data/myid'
+    path.unlink()
+    if my_id is not None:
+        path.write_text(f'{my_id}\n')
+    assert_mistakes(handwritten, sentence)
+
+
+@pytest.mark.parametrize('sid, old, new, sentences', [
+    (2, f'clientPort={PORT + 1}', f'clientPort={PORT}', [f'port {PORT} is used twice']),
+    (3, f'server.1=localhost:{PORT + 707}', f'server.1=localhost:{PORT + 716}',
+     [f"the line 'server.1=localhost:{PORT + distance}:" for distance in (707, 716)]),
+    (1, 'syncLimit=5', 'syncLimit=7', ['tickTime, initLimit or syncLimit differ'])], ids=['port', 'list', 'limit'])
+def test_a_mistake_between_configurations_is_found_before_a_start(handwritten, sid, old, new, sentences):
+    handwritten.change(sid, old, new)
+    assert_mistakes(handwritten, *sentences)
+
+
+def test_the_check_takes_single_files(home, handwritten):
+    assert home.server('pseudo-cluster', 'check', *map(handwritten.config, (1, 2, 3))).stdout == NO_MISTAKES
+
+
+@pytest.mark.parametrize('words, why', [
+    ('', ''), ('three', "'three' is neither a number of servers nor a verb"),
+    ('restart', "'restart' needs the number of a server"), ('3 a b', "'b' has no meaning here"),
+    ('3 --fast', "'--fast' has no meaning"), ('3 --port x', "'--port' needs a port's number")],
+    ids=['none', 'word', 'no-server', 'too-many', 'option', 'port'])
+def test_wrong_arguments_print_the_usage(home, words, why):
+    done = home.server('pseudo-cluster', *words.split(), code=2)
+    assert done.stdout == '' and 'usage: pseudo-cluster N [DIR]' in done.stderr and why in done.stderr
+
+
+def test_what_cannot_be_laid_out_or_found_is_explained(cluster):
+    assert '100 servers cannot be laid out: 1 to 99 can' in refusal(cluster, '100')
+    assert 'it may be 1 to' in refusal(cluster, '3', '--port', '65000')
+    assert f"cannot read the directory '{cluster.dir}'" in refusal(cluster, 'status')
+    (cluster.dir / 'empty').mkdir(parents=True)
+    assert 'holds no server: none of its directories has a zoo.cfg' in refusal(cluster, 'status')
+
+
+def test_servers_configured_by_hand_as_in_tutorials_are_a_pseudo_cluster_too(home):
+    """Three unpacked releases in one folder, each with its conf/zoo.cfg, started one after the other."""
+    cluster, names = Cluster(home, 'by hand'), [f'zookeeper-3.4.5-{sid}' for sid in (1, 2, 3)]
+    cluster.make('--no-start')
+    for sid, name in enumerate(names, 1):
+        place = (cluster.dir / str(sid)).rename(cluster.dir / name)
+        (place / 'conf').mkdir()
+        text = re.sub('dataDir=.*', f'dataDir={place}/data', (place / 'zoo.cfg').read_text())
+        (place / 'conf/zoo.cfg').write_text(text, encoding='latin-1')
+        (place / 'zoo.cfg').unlink()
+    first, second, third = (cluster.dir / name / 'conf/zoo.cfg' for name in names)
+    assert home.server('start', first).stdout == STARTED
+    home.server('status', first, code=1)
+    assert 'not currently serving requests' in four_letter(PORT, 'srvr')
+    assert home.server('start', second).stdout == STARTED
+    wait_for_value(lambda: mode_at(PORT + 1), 'leader', 'server 2')
+    assert home.server('start', third).stdout == STARTED
+    wait_for_value(lambda: mode_at(PORT + 2), 'follower', 'server 3')
+    let_pass(0.5)  # in which server 3 must not take the lead
+    assert mode_at(PORT + 1) == 'leader'
+    assert [line.split()[1] for line in cluster.call('status').stdout.splitlines()[:3]] == names

@@ -1,0 +1,212 @@
+"""Tests start, stop and restart, pid files, and starts that fail."""
+
+import socket
+
+import pytest
+
+from harness.network import is_listening
+from harness.processes import spawn
+from scripts.home import NOT_RUNNING, STARTED, STOPPED, already_running, everywhere, found, mode_at
+
+NO_PROCESS = 4194301
+
+
+def nothing_to_stop(home):
+    return f'Stopping zookeeper ... no zookeeper to stop (could not find file {home.written(home.pid_file())})\n'
+
+
+def write_pid(home, pid, data='data'):
+    home.pid_file(data).parent.mkdir(exist_ok=True)
+    home.pid_file(data).write_text(str(pid))
+
+
+# ---- start, status, stop
+
+@everywhere
+def test_start_returns_when_clients_can_connect_and_stop_when_the_port_is_free(home):
+    port = home.configure()
+    header = f'Using config: {home.config()}\n'
+    done = home.server('start')
+    assert (done.stdout, done.stderr) == (STARTED, header)
+    assert mode_at(port) == 'standalone'
+    pid = home.pid()
+    assert home.alive(pid) and not home.pid_file().read_text().endswith('\n')
+    done = home.server('status')
+    assert (done.stdout, done.stderr) == (found(port) + 'Mode: standalone\n', header)
+    done = home.server('stop')
+    assert (done.stdout, done.stderr) == (STOPPED, header)
+    assert not home.alive(pid) and not home.pid_file().exists()
+    socket.create_server(('127.0.0.1', port)).close()
+    assert 'Shutting down' in home.log()
+
+
+@everywhere
+def test_a_second_start_prints_the_running_process(home):
+    home.configure()
+    home.server('start')
+    pid = home.pid()
+    assert home.server('start', code=1).stdout == already_running(pid)
+    assert home.pid() == pid and home.alive(pid)
+
+
+@everywhere
+@pytest.mark.parametrize('verb, more', [('stop', ''), ('restart', STARTED), ('force-reload', '')],
+                         ids=['stop', 'restart', 'force-reload'])
+def test_a_server_that_does_not_run_is_no_failure_and_only_restart_starts_it(home, verb, more):
+    home.configure()
+    assert home.server(verb).stdout == nothing_to_stop(home) + more
+
+
+@everywhere
+@pytest.mark.parametrize('verb', ['restart', 'force-reload'])
+def test_a_restart_prints_both_verbs_and_runs_another_process(home, verb):
+    port = home.configure()
+    home.server('start')
+    pid = home.pid()
+    done = home.server(verb)
+    assert (done.stdout, done.stderr) == (STOPPED + STARTED, 3 * f'Using config: {home.config()}\n')
+    assert home.pid() != pid and not home.alive(pid)
+    assert mode_at(port) == 'standalone'
+
+
+@everywhere
+def test_two_instances_of_one_installation_do_not_touch_each_other(home):
+    first, second = home.configure('zoo1.cfg', data='one'), home.configure('zoo2.cfg', data='two')
+    assert home.server('start', 'zoo1.cfg').stdout == home.server('start', 'zoo2.cfg').stdout == STARTED
+    assert home.server('status', 'zoo1.cfg').stdout == found(first) + 'Mode: standalone\n'
+    assert home.server('stop', 'zoo1.cfg').stdout == STOPPED
+    done = home.server('status', 'zoo1.cfg', code=1)
+    assert done.stdout == found(first) + NOT_RUNNING and f'nothing answers on 127.0.0.1:{first}' in done.stderr
+    assert home.server('status', 'zoo2.cfg').stdout == found(second) + 'Mode: standalone\n'
+
+
+# ---- pid files
+
+@everywhere
+def test_a_pid_file_of_a_dead_process_is_stale(home):
+    home.configure()
+    write_pid(home, NO_PROCESS)
+    assert home.server('start').stdout == STARTED
+    assert home.pid() != NO_PROCESS
+    home.server('stop')
+    write_pid(home, NO_PROCESS)
+    done = home.server('stop')
+    assert done.stdout == STOPPED and f'process {NO_PROCESS}' in done.stderr
+    assert not home.pid_file().exists()
+
+
+def test_a_killed_server_can_be_started_although_its_pid_file_exists(home):
+    port = home.configure()
+    home.server('start')
+    home.kill(home.pid())
+    assert home.server('start').stdout == STARTED
+    assert mode_at(port) == 'standalone'
+
+
+def test_a_pid_file_with_the_process_of_another_program_stops_nothing(home):
+    home.configure()
+    other = spawn('sleep', 'infinity')
+    write_pid(home, other.pid)
+    done = home.server('stop')
+    assert done.stdout == STOPPED and 'is not this server' in done.stderr
+    write_pid(home, other.pid)
+    assert home.server('start').stdout == STARTED
+    assert other.poll() is None
+
+
+@pytest.mark.root
+def test_an_old_pid_file_with_the_process_of_another_user_prevents_no_start(home):
+    home.configure()
+    other = spawn('sleep', 'infinity')
+    write_pid(home, other.pid)
+    home.run('chown', '-R', '65534', home.base)
+    home.run('setpriv', '--reuid', '65534', '--regid', '65534', '--clear-groups', home.script('zkServer'), 'start')
+    assert home.pid() != other.pid
+
+
+@everywhere
+def test_a_pid_file_with_the_process_of_another_instance_does_not_stop_it(home):
+    home.configure('zoo1.cfg', data='one')
+    second = home.configure('zoo2.cfg', data='two')
+    home.server('start', 'zoo2.cfg')
+    write_pid(home, home.pid('two'), 'one')
+    done = home.server('stop', 'zoo1.cfg')
+    assert done.stdout == STOPPED and 'is not this server' in done.stderr
+    assert mode_at(second) == 'standalone'
+
+
+@everywhere
+def test_a_pid_file_that_cannot_be_written_is_reported_before_the_start(home):
+    port = home.configure()
+    (home.root / 'file').touch()
+    done = home.server('start', code=1, ZOOPIDFILE=home.written(home.root / 'file/zk.pid'))
+    assert done.stdout == 'Starting zookeeper ... FAILED TO WRITE PID\n' and 'file' in done.stderr
+    assert not is_listening(port)
+
+
+@everywhere
+def test_the_environment_sets_the_path_of_the_pid_file(home):
+    home.configure()
+    where = home.root / 'run dir/zk.pid'
+    assert home.server('start', ZOOPIDFILE=home.written(where)).stdout == STARTED
+    assert where.read_text().isdigit() and not home.pid_file().exists()
+    assert home.server('stop', ZOOPIDFILE=home.written(where)).stdout == STOPPED
+    assert not where.exists()
+
+
+# ---- starts that fail
+
+@everywhere
+def test_a_port_in_use_is_reported(home):
+    port = home.configure('zoo1.cfg', data='one')
+    home.configure('zoo2.cfg', data='two', port=port)
+    home.server('start', 'zoo1.cfg')
+    reason = home.failed_start('zoo2.cfg')
+    assert str(port) in reason and 'exiting abnormally' in reason and '(more in ' in reason
+    assert not home.pid_file('two').exists()
+    assert home.server('status', 'zoo1.cfg').stdout == found(port) + 'Mode: standalone\n'
+
+
+@everywhere
+def test_a_data_directory_in_use_is_reported(home):
+    home.configure('zoo1.cfg')
+    home.configure('zoo2.cfg')
+    home.server('start', 'zoo1.cfg')
+    pid = home.pid()
+    assert home.server('start', 'zoo2.cfg', code=1).stdout == already_running(pid)
+    assert 'in use by process' in home.failed_start('zoo2.cfg', ZOOPIDFILE=home.written(home.root / 'other.pid'))
+
+
+@everywhere
+def test_a_log_directory_that_cannot_be_created_is_reported(home):
+    home.configure()
+    (home.root / 'logs').write_text('a file')
+    assert 'set ZOO_LOG_DIR' in home.failed_start()
+
+
+@everywhere
+def test_directories_are_not_created_if_that_is_disabled(home):
+    def refusal(verb):
+        return home.server(verb, code=1, ZOO_DATADIR_AUTOCREATE_DISABLE='1').stdout
+
+    missing = 'ZooKeeper {} directory is missing at {} fix the path or run initialize\n'
+    data, logs = home.root / 'data', home.written(home.root / 'logs of txns')
+    home.configure()
+    assert refusal('start') == refusal('stop') == missing.format('data', home.written(data))
+    assert not data.exists()
+    (data / 'version-2').mkdir(parents=True)
+    home.configure(lines=[f'dataLogDir={logs}'])
+    assert refusal('start') == missing.format('txnlog', logs)
+
+
+@everywhere
+def test_restart_leaves_a_server_running_that_would_not_start_again(home):
+    port = home.configure()
+    assert home.server('start').stdout == STARTED
+    pid, file = home.pid(), home.written(home.conf / 'zoo.cfg')
+    for verb, line, reason in (('restart', 'maxClientCnxns=5oo', '5oo'),
+                               ('force-reload', f'dataLogDir={file}', 'not a directory')):
+        home.configure(lines=[line], port=port)
+        done = home.server(verb, code=1)
+        assert done.stdout == 'Restarting zookeeper ... FAILED TO RESTART\n' and reason in done.stderr
+        assert home.pid() == pid and mode_at(port) == 'standalone'

@@ -1,0 +1,138 @@
+"""Tests what only the .sh scripts do: terminals, signals, links, settings of the shell."""
+
+import os
+import shutil
+from pathlib import Path
+
+import pytest
+
+from harness import cleanup
+from harness.processes import spawn, wait_for_exit
+from harness.screen import Terminal
+from harness.waiting import let_pass, wait_for
+from scripts.home import NOT_RUNNING, STARTED, STOPPED, found, mode_at
+
+
+def test_a_started_server_keeps_neither_pipes_nor_the_terminal_of_its_caller(home):
+    """ssh waits for open pipes, and closing a terminal sends SIGHUP."""
+    port = home.configure()
+    reader, writer = os.pipe2(os.O_NONBLOCK)
+    cleanup.at_end(os.close, reader)
+    terminal = Terminal(home.script('zkServer'), 'start', env=home.environment(), pass_fds=[writer])
+    os.close(writer)
+    assert terminal.wait_for_exit() == 0 and b'STARTED' in terminal.output
+    terminal.hang_up()
+    wait_for(lambda: os.read(reader, 1) == b'', 'the end of the pipe', ignore=BlockingIOError)
+    pid = home.pid()
+    assert os.getsid(pid) == pid
+    held = {os.readlink(f'/proc/{pid}/fd/{fd}') for fd in (0, 1, 2)}
+    assert '/dev/null' in held and len(held) == 2
+    let_pass(0.3)  # in which a signal would end it
+    assert mode_at(port) == 'standalone'
+
+
+def test_print_cmd_masks_secrets_on_a_terminal_and_not_for_a_script(home):
+    home.configure()
+    words = ['-Dzookeeper.ssl.keyStore.password=hush', '-Dmistyped=hush', '-Dzookeeper.cnxTimeout=7']
+    quoted = ' '.join(f'"{word}"' for word in words)
+    terminal = Terminal(home.script('zkServer'), 'print-cmd', *words, env=home.environment(TERM='xterm'))
+    assert terminal.wait_for_exit() == 0
+    assert quoted.replace('hush', '***') in terminal.output.decode()
+    assert quoted in home.server('print-cmd', *words, TERM='xterm').stdout
+
+
+def test_a_server_in_the_foreground_is_the_process_of_the_script(home):
+    port = home.configure()
+    process = spawn(home.script('zkServer'), 'start-foreground', cwd=home.cwd, env=home.environment())
+    wait_for(lambda: mode_at(port) == 'standalone', 'the server to serve')
+    assert os.readlink(f'/proc/{process.pid}/exe') == str(home.program)
+    assert not home.pid_file().exists()
+    done = home.server('stop')
+    assert 'no zookeeper to stop' in done.stdout and f'(process {process.pid} uses ' in done.stderr
+    process.terminate()
+    assert wait_for_exit(process) == 0
+    output = Path(process.log_path).read_text()
+    assert f'Using config: {home.config()}\n' in output and 'Shutting down (SIGTERM)' in output
+
+
+def test_a_server_can_be_stopped_with_a_damaged_configuration(home):
+    port = home.configure()
+    home.server('start')
+    home.configure(lines=['tickTime=abc', 'nonsense'], port=port)
+    assert home.server('status').stdout == found(port) + 'Mode: standalone\n'
+    assert home.server('stop').stdout == STOPPED
+
+
+def test_a_link_to_a_script_finds_the_programs(home):
+    port = home.configure()
+    (home.base / 'zkServer').symlink_to(home.script('zkServer'))
+    (home.base / 'zkServer.sh').symlink_to('zkServer')
+    assert home.run(home.base / 'zkServer.sh', 'status', code=1).stdout == found(port) + NOT_RUNNING
+
+
+def test_a_large_output_file_is_renamed(home):
+    home.configure()
+    logs = home.root / 'logs'
+    logs.mkdir()
+    for size, files in ((10, ['out']), (17 << 20, ['out', 'out.1']), (17 << 20, ['out', 'out.1', 'out.2'])):
+        with open(logs / 'out', 'wb') as file:
+            file.truncate(size)
+        assert home.server('start', ZOO_LOG_FILE='out').stdout == STARTED
+        home.server('stop', ZOO_LOG_FILE='out')
+        assert sorted(os.listdir(logs)) == files
+    assert (logs / 'out').stat().st_size < 1 << 20
+
+
+def test_a_server_starts_with_an_empty_environment_and_closed_inputs(home):
+    port = home.configure()
+    home.run('sh', '-c', 'exec env -i PATH=/usr/bin:/bin "$0" start <&- >&- 2>&-', home.script('zkServer'))
+    assert mode_at(port) == 'standalone'
+
+
+@pytest.mark.needs('cmake')
+def test_an_installed_tree_works(home, build):
+    if not Path(build.folder, 'cmake_install.cmake').exists():
+        pytest.skip('the programs are not in a build folder of CMake')
+    prefix = home.base / 'prefix'
+    home.run('cmake', '--install', build.folder, '--prefix', prefix, '--component', 'programs')
+    shutil.rmtree(home.bin)
+    home.bin, home.conf = prefix / 'bin', prefix / 'etc/zookeeper'
+    assert (home.conf / 'zoo_sample.cfg').is_file()
+    port = home.configure()
+    assert home.server('start').stdout == STARTED
+    assert home.server('status').stdout == found(port) + 'Mode: standalone\n'
+    assert home.server('stop').stdout == STOPPED
+
+
+# ---- settings of the shell
+
+def test_settings_of_the_shell_apply_to_the_server(home):
+    home.configure()
+    (home.conf / 'java.env').write_text('JVMFLAGS="-Dzookeeper.cnxTimeout=wrong"\n')
+    assert 'cnxTimeout' in home.failed_start()
+    (home.conf / 'java.env').unlink()
+    (home.conf / 'zookeeper-env.sh').write_text(f'ZOO_LOG_DIR="{home.root}/from env"\n')
+    assert home.server('start').stdout == STARTED
+    assert any((home.root / 'from env').glob('*.out'))
+
+
+def test_settings_of_the_shell_may_use_all_of_bash(home):
+    port = home.configure()
+    (home.conf / 'zookeeper-env.sh').write_text('declare -a flags=(-Dzookeeper.enforce.auth.enabled=true)\numask 077\n')
+    (home.conf / 'java.env').write_text(
+        'read -r scheme < <(echo digest)\nJVMFLAGS=("${flags[@]}")\n'
+        '[[ $scheme == d* ]] && JVMFLAGS+=" -Dzookeeper.enforce.auth.schemes=$scheme"\n')
+    assert home.server('--config', home.conf, 'start').stderr == f'Using config: {home.conf}/zoo.cfg\n'
+    home.cli(f'127.0.0.1:{port}', 'ls', '/', code=1)
+    assert home.pid_file().stat().st_mode & 0o077 == 0 and 'java.env' not in home.log()
+    assert 'no script has read this file' in home.run(home.program, 'restart', code=1).stderr
+
+
+def test_settings_that_the_shell_cannot_read_end_the_start(home):
+    home.configure()
+    (home.conf / 'java.env').write_text('if true; then\nJVMFLAGS=-Dzookeeper.enforce.auth.enabled=true\n')
+    done = home.server('start', code=1)
+    assert done.stdout == '' and 'cannot be read without errors' in done.stderr
+    (home.conf / 'java.env').write_text('JVMFLAGS+=-Dzookeeper.enforce.auth.enabled=true\n')
+    done = home.run('sh', '-c', '. "$ZOOBINDIR/zkEnv.sh"; echo "$JVMFLAGS"', code=None, ZOOBINDIR=home.bin)
+    assert 'enabled=true' in done.stdout or (done.returncode == 1 and 'install bash' in done.stderr)
