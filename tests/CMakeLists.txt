@@ -92,3 +92,15 @@ if(NOT WIN32)
   add_subdirectory(fuzz)
   add_subdirectory(sim) # it forks
 endif()
+
+# The tests' own sources take half the time to compile without optimisation.  The precompiled header of mingw-w64 serves
+# only where there is some.
+file(GLOB_RECURSE sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/*.c)
+if(MINGW AND NOT CMAKE_BUILD_TYPE STREQUAL Debug)
+  set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS -Og)
+elseif(NOT MSVC)
+  set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS -O0)
+endif()
+
+# A first `ctest -j` starts with the longest.
+set_tests_properties(unit.server unit.store unit.replica unit.peer unit.peer_threads PROPERTIES COST 10)

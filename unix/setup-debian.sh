@@ -2,6 +2,7 @@
 # Install what Paddock needs on Debian 12 or Ubuntu 22.04 and newer.
 #
 #   unix/setup-debian.sh build    compiler and libraries to build and run the server
+#   unix/setup-debian.sh quick    and CUnit, for unix/test.sh quick
 #   unix/setup-debian.sh test     all that the tests need too: sanitizers, real clients, the Java
 #                                 server to compare with, the cross compiler and wine
 #   unix/setup-debian.sh bench    what tests/bench/run.sh measures and draws with
@@ -11,7 +12,9 @@
 set -eu
 
 build="gcc make cmake pkg-config libc6-dev libapr1-dev zlib1g-dev libdeflate-dev libssl-dev libsasl2-dev libkrb5-dev libedit-dev"
-test="$build libcunit1-dev libsasl2-modules libsasl2-modules-gssapi-mit krb5-kdc krb5-admin-server krb5-user python3-gssapi python3-pure-sasl
+quick="$build libcunit1-dev"
+test="$quick python3-pytest python3-pytest-xdist python3-pytest-timeout mold
+    libsasl2-modules libsasl2-modules-gssapi-mit krb5-kdc krb5-admin-server krb5-user python3-gssapi python3-pure-sasl
     chromium chromium-driver python3-selenium
     clang libclang-rt-dev python3 python3-kazoo netcat-openbsd
     zookeeper zookeeper-bin python3-zookeeper libzookeeper-java libjetty9-java libjackson2-databind-java libzookeeper-mt-dev libcurator-framework-java default-jdk-headless
@@ -27,10 +30,11 @@ optional="node-llhttp libisal-dev"
 
 case "${1:-}" in
 build) wanted=$build ;;
+quick) wanted=$quick ;;
 test) wanted=$test ;;
 bench) wanted=$bench ;;
 *)
-    echo "usage: $0 build|test|bench" >&2
+    echo "usage: $0 build|quick|test|bench" >&2
     exit 2
     ;;
 esac

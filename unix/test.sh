@@ -1,311 +1,300 @@
 #!/bin/bash
-# Run every test of Paddock: the one command that decides whether a change is good.
+# Test Paddock: the one command that decides whether a change is good.
 #
-#   unix/test.sh            everything (about 40 minutes on two cores)
-#   unix/test.sh STEP...    only these steps: tidy unit address thread golden faults conformance
-#                           differential crash handover feed admin console security client cli sanitized sim ensemble partition fuzz
-#                           windows scripts packages
+#   unix/test.sh quick            unit tests, the simulator, linters on changed files; needs only CUnit
+#   unix/test.sh                  every step; what CI runs
+#   unix/test.sh long             every step, with many seeds, large sizes and the heavy applications
+#   unix/test.sh [long] STEP...   only these steps, after the builds that they need
+#   unix/test.sh build [NAME...]  only build: native address thread windows packages
 #
-# Installs what tests need first (unix/setup-debian.sh).  Each step builds in a folder of its own
-# below build-test/, prints its own report, and is counted once in the closing line.
+#   tidy lint                               rules of the source; cppcheck, shellcheck, flake8, mypy
+#   unit unit-address unit-thread           unit tests, and with each sanitizer
+#   sim mutants                             the simulator; the proof that it notices known faults
+#   fuzz                                    the decoders, with libFuzzer
+#   native address thread windows packages  pytest, with the tests that have this mark
+#   together                                pytest --together
+#
+# Installs what is missing first (unix/setup-debian.sh).  Builds are in build-test/NAME, and what a step printed is in
+# build-test/logs/STEP.log.  The last line is "N passed, N failed".
+# shellcheck disable=SC2317 # steps and plans are called by their names
 set -u
+cd "$(dirname "$0")/.." || exit 2
 
-here=$(cd "$(dirname "$0")/.." && pwd)
-out=$here/build-test
-jobs=$(nproc)
+out=$PWD/build-test
+logs=$out/logs
+cores=$(nproc)
+python=/usr/bin/python3 # the one that sees the distribution's modules
+builds=(native windows packages thread address)
 export ASAN_OPTIONS=detect_leaks=1:abort_on_error=1
 export UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1
 export TSAN_OPTIONS=halt_on_error=1:second_deadlock_stack=1
-# Some tests use names beyond ASCII, which wine and Python take from the locale.
-export LC_ALL=C.UTF-8
-python=/usr/bin/python3
+export LC_ALL=C.UTF-8 # some tests use names beyond ASCII
 
-build() { # NAME cmake-options...
-    local name=$1
+by_size() { # QUICK DEFAULT LONG
+    case $size in
+    quick) echo "$1" ;;
+    default) echo "$2" ;;
+    long) echo "$3" ;;
+    esac
+}
+
+has() { command -v "$1" >/dev/null; }
+
+# What only computes gives way to tests with real timers.  Not much lower, or it starves on a busy machine.
+low() { nice -n 5 "$@"; }
+
+# ---- builds
+
+configure() { # NAME OPTION...
+    local folder=$out/$1 faster=()
     shift
-    # Steps that run side by side share builds.
-    (flock 9 && build_alone "$name" "$@") 9>"$out/$name.lock"
-}
-build_alone() {
-    local name=$1
-    shift
-    cmake -S "$here" -B "$out/$name" -DZK_STRICT=ON "$@" >"$out/$name.configure.log" 2>&1 || {
-        tail -n 20 "$out/$name.configure.log"
-        return 1
-    }
-    cmake --build "$out/$name" -j "$jobs" >"$out/$name.build.log" 2>&1 || {
-        grep -E 'error|warning|Error' "$out/$name.build.log" | head -n 20
-        return 1
-    }
+    if [ ! -f "$folder/CMakeCache.txt" ]; then
+        ! has ninja || faster+=(-G Ninja)
+        ! has mold || faster+=(-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold)
+    fi
+    low cmake -S . -B "$folder" -DZK_STRICT=ON "${faster[@]}" "$@"
 }
 
-unit_in() { # NAME
-    ctest --test-dir "$out/$1" -R '^unit[.]' --output-on-failure --timeout 900
+compile() { # NAME TARGET...
+    low cmake --build "$out/$1" -j "$((cores + 1))" --target "${@:2}"
 }
 
-server() {
-    build unit -DCMAKE_BUILD_TYPE=RelWithDebInfo
+# -g1 is enough for the file and line of each frame.
+step_build-native() {
+    configure native -DCMAKE_BUILD_TYPE=RelWithDebInfo -DCMAKE_C_FLAGS_RELWITHDEBINFO='-O2 -g1 -DNDEBUG' &&
+        compile native all sim
 }
 
-step_tidy() { "$python" "$here/tests/tidy/tidy.py" "$here" && "$here/tests/tidy/lint.sh"; }
-step_unit() { build unit -DCMAKE_BUILD_TYPE=RelWithDebInfo && unit_in unit; }
-# Built by clang, for its warnings and because only it has what the fuzz targets need: one build serves all three.
-build_address() {
-    build address -DCMAKE_C_COMPILER=clang -DCMAKE_BUILD_TYPE=RelWithDebInfo -DZK_SANITIZE=address,undefined \
-        -DZK_FUZZ=ON
+# By clang, for its warnings and because only it has libFuzzer.
+step_build-address() {
+    configure address -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS_DEBUG='-O1 -g1' -DCMAKE_C_COMPILER=clang \
+        -DZK_SANITIZE=address,undefined -DZK_FUZZ=ON && compile address all
 }
-build_thread() { build thread -DCMAKE_BUILD_TYPE=Debug -DZK_SANITIZE=thread; }
-step_clang() { build_address; }
-step_address() { build_address && unit_in address; }
-step_thread() { build_thread && unit_in thread; }
-step_faults() {
-    server && "$python" "$here/tests/faults/run.py" --server "$out/unit/bin/zkserver" &&
-        "$python" "$here/tests/faults/disk_use.py" --server "$out/unit/bin/zkserver" &&
-        in_own_network "$python" "$here/tests/archive/run.py" --server "$out/unit/bin/zkserver" &&
-        in_own_network "$python" "$here/tests/archive/restoring.py" --server "$out/unit/bin/zkserver" &&
-        in_own_network "$python" "$here/tests/archive/backup.py" --server "$out/unit/bin/zkserver"
+
+step_build-thread() {
+    configure thread -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS_DEBUG='-O1 -g1' -DZK_SANITIZE=thread && compile thread all
 }
-step_conformance() {
-    server && "$python" "$here/tests/conformance/run.py" --server "$out/unit/bin/zkserver" &&
-        "$python" "$here/tests/conformance/robustness.py" --server "$out/unit/bin/zkserver" &&
-        "$python" "$here/tests/conformance/limits.py" --server "$out/unit/bin/zkserver" &&
-        "$python" "$here/tests/conformance/words.py" --server "$out/unit/bin/zkserver" &&
-        "$python" "$here/tests/conformance/throttle.py" --server "$out/unit/bin/zkserver" &&
-        in_own_network "$python" "$here/tests/audit/run.py" --server "$out/unit/bin/zkserver"
+
+step_build-windows() { STRICT=ON JOBS=$((cores + 1)) low win/cross/build.sh "$out/windows"; }
+
+# The packages as they are shipped.  Of the static server the tests ask whether it links and runs, not how fast.
+step_build-packages() {
+    low installer/deb/build.sh "$out/packages" &&
+        configure static -DCMAKE_BUILD_TYPE=None -DZK_STATIC=ON -DZK_TESTS=OFF -DCMAKE_EXE_LINKER_FLAGS= &&
+        compile static zkserver
 }
-step_differential() {
-    server && "$python" "$here/tests/conformance/differential.py" \
-        --server "$out/unit/bin/zkserver" --seeds "${ZK_TEST_SEEDS:-10}" --ops 2000
+
+# ---- steps
+
+builds_for() { # STEP
+    case $1 in
+    tidy | lint | build-*) ;;
+    unit-address | fuzz) echo address ;;
+    unit-thread) echo thread ;;
+    address | thread | windows | packages) echo native "$1" ;;
+    *) echo native ;;
+    esac
 }
-step_golden() {
-    server && "$python" "$here/tests/conformance/golden.py" --server "$out/unit/bin/zkserver" &&
-        in_own_network "$python" "$here/tests/promises/stored.py" --bin "$out/unit/bin"
-}
-step_crash() {
-    server && "$python" "$here/tests/conformance/crash.py" \
-        --server "$out/unit/bin/zkserver" --cycles "${ZK_TEST_CRASHES:-40}"
-}
-step_handover() {
-    server && "$python" "$here/tests/conformance/handover.py" --server "$out/unit/bin/zkserver"
-}
-# Followers of the changes, while servers and followers are killed; ZK_TEST_CHANGES=1000000 takes some minutes.
-# Then trees of the past, from our logs and from Java's.
-step_feed() {
-    server && in_own_network "$python" "$here/tests/feed/run.py" --server "$out/unit/bin/zkserver" \
-        --changes "${ZK_TEST_CHANGES:-20000}" &&
-        in_own_network "$python" "$here/tests/feed/breaks.py" --server "$out/unit/bin/zkserver" &&
-        in_own_network "$python" "$here/tests/history/run.py" --server "$out/unit/bin/zkserver" --seed 1
-}
-# Administration by HTTP, metrics, the console.
-step_admin() {
-    local test
-    server || return 1
-    for test in "$here"/tests/admin/*.py; do
-        in_own_network "$python" "$test" --server "$out/unit/bin/zkserver" || return 1
-    done
-}
-# The console in a browser.
-step_console() { server && in_own_network "$python" "$here/tests/console/run.py" --server "$out/unit/bin/zkserver"; }
-# Ports with TLS, for clients and between servers.
-step_security() {
-    server && in_own_network "$python" "$here/tests/security/tls.py" --server "$out/unit/bin/zkserver" &&
-        in_own_network "$python" "$here/tests/security/storm.py" --server "$out/unit/bin/zkserver" &&
-        in_own_network "$python" "$here/tests/security/sasl.py" --server "$out/unit/bin/zkserver" &&
-        in_own_network "$python" "$here/tests/security/ways.py" --server "$out/unit/bin/zkserver" &&
-        in_own_network "$python" "$here/tests/security/clients.py" --build "$out/unit" &&
-        in_own_network "$python" "$here/tests/security/quorum_tls.py" --server "$out/unit/bin/zkserver" --only quick &&
-        in_own_network "$python" "$here/tests/security/quorum_sasl.py" --server "$out/unit/bin/zkserver" --only quick
-}
-# The client library as other projects get it, in the place of upstream's, and under torture with the sanitizers.
-step_client() {
-    local kind
-    server && "$python" "$here/tests/embedding/run.py" --build "$out/unit" &&
-        "$python" "$here/tests/conformance/clib/run.py" --libs "$out/unit/lib" \
-            --server "$out/unit/bin/zkserver" || return 1
-    for kind in address thread; do
-        "build_$kind" && "$python" "$here/tests/torture/client.py" \
-            --client "$out/$kind/bin/torture_client" --server "$out/unit/bin/zkserver" \
-            --rounds "${ZK_TEST_KILLS:-20}" || return 1
-    done
-    "$python" "$here/tests/torture/client.py" --ensemble --client "$out/thread/bin/torture_client" \
-        --server "$out/unit/bin/zkserver" --rounds "${ZK_TEST_KILLS:-20}"
-}
-# The command line as people type it, and beside Java's.
-step_cli() {
-    server && "$python" "$here/tests/tutorials/run.py" --server "$out/unit/bin/zkserver" \
-        --cli "$out/unit/bin/zkcli" &&
-        "$python" "$here/tests/conformance/cli.py" --server "$out/unit/bin/zkserver" \
-            --cli "$out/unit/bin/zkcli" &&
-        "$python" "$here/tests/conformance/cli_extras.py" --server "$out/unit/bin/zkserver" \
-            --cli "$out/unit/bin/zkcli" &&
-        or_skipped "$python" "$here/tests/ensemble/reconfig_commands.py" --server "$out/unit/bin/zkserver" &&
-        "$python" "$here/tests/terminal/editing.py" --bin "$out/unit/bin"
-}
-# Wine needs addresses that are not random, see win/cross/test.sh.
-step_scripts() {
-    local fixed=()
-    ! setarch -R true 2>/dev/null || fixed=(setarch -R)
-    server && in_own_network "${fixed[@]}" "$python" "$here/tests/scripts/run.py" --bin "$out/unit/bin" \
-        --windows "$out/win64/bin"
-}
-# The server itself under the sanitizers, with real clients and hostile bytes.
-step_sanitized() {
-    local kind
-    for kind in address thread; do
-        "build_$kind" &&
-            "$python" "$here/tests/conformance/robustness.py" --server "$out/$kind/bin/zkserver" &&
-            "$python" "$here/tests/conformance/differential.py" --server "$out/$kind/bin/zkserver" \
-                --seeds 3 --ops 2000 &&
-            "$python" "$here/tests/conformance/crash.py" --server "$out/$kind/bin/zkserver" \
-                --cycles 10 || return 1
-    done
-}
-# A thousand simulated lives of ensembles, old faults played on purpose, and the proof that checkers notice.
-step_sim() {
-    local bin=$out/unit/bin
-    server && flock "$out/unit.lock" cmake --build "$out/unit" -j "$jobs" --target sim sim_mutants \
-        >"$out/sim.build.log" 2>&1 || {
-        grep -E 'error|warning' "$out/sim.build.log" | head -n 20
-        return 1
-    }
-    "$bin/sim" --twice 7 && "$bin/sim" --scenarios && "$bin/sim_mutants" --prove &&
-        "$bin/sim" --seeds "${ZK_TEST_SIM_SEEDS:-1..1000}" --jobs "$jobs"
-}
-# A check that ends with exit code 77 lacks a requirement, and has not failed.
-or_skipped() {
-    "$@" || [ $? -eq 77 ]
-}
-# Ensembles of processes, Java servers among them; ZK_TEST_ENSEMBLE=all runs every scenario but the million.
-step_ensemble() {
-    local at=$here/tests/ensemble bin=$out/unit/bin
-    local mixed=(--only ours-leads-two-java --only java-leads-two-ours --only takeover-and-back
-        --only server-list)
-    local features=(--only watches-and-ephemerals --only session-move --only local-sessions --only read-only
-        --only quorum-loss)
-    local migration=(--only literal-order --only split --only replace)
-    local reconfig=(--only short --only grow-from-java --only sleeper --only mistakes)
-    local observers=(--only ours-beside-java) growing=(--only commands --only reconfiguration --only together)
-    [ "${ZK_TEST_ENSEMBLE:-}" != all ] || mixed=() features=() migration=() observers=() growing=() reconfig=()
-    server && "$python" "$at/test_history.py" 2>&1 &&
-        or_skipped "$python" "$at/mixed.py" --server "$bin/zkserver" "${mixed[@]}" &&
-        or_skipped "$python" "$at/reconfig.py" --server "$bin/zkserver" "${reconfig[@]}" &&
-        or_skipped "$python" "$at/list_clients.py" --server "$bin/zkserver" &&
-        or_skipped "$python" "$at/features.py" --server "$bin/zkserver" "${features[@]}" &&
-        "$python" "$at/growing.py" --server "$bin/zkserver" "${growing[@]}" &&
-        or_skipped "$python" "$at/observers.py" --server "$bin/zkserver" "${observers[@]}" &&
-        or_skipped "$python" "$at/oracle.py" --server "$bin/zkserver" &&
-        or_skipped "$python" "$at/shadow.py" --server "$bin/zkserver" &&
-        "$python" "$at/budget.py" --server "$bin/zkserver" &&
-        or_skipped "$python" "$at/lost_disks.py" --server "$bin/zkserver" &&
-        "$python" "$at/migration.py" --server "$bin/zkserver" "${migration[@]}" &&
-        "$python" "$here/tests/tutorials/run.py" --ensemble --server "$bin/zkserver" --cli "$bin/zkcli"
-}
-# Partitions, pauses, kills and clock steps, and servers with two networks; needs root for namespaces.
-step_partition() {
-    local at=$here/tests/ensemble bin=$out/unit/bin
-    server && or_skipped "$python" "$at/partition.py" --server "$bin/zkserver" --rounds "${ZK_TEST_ROUNDS:-12}" &&
-        or_skipped "$python" "$at/networks.py" --server "$bin/zkserver" --seconds "${ZK_TEST_CUT_SECONDS:-12}"
-}
-step_fuzz() { build_address && ZK_FUZZ_BUILD=$out/address "$here/tests/fuzz/run.sh" "${ZK_TEST_FUZZ_SECONDS:-10}"; }
-# The Debian packages and a server without libraries: looked at, installed, run under a systemd.
-step_packages() {
-    local log=$out/static.build.log
-    "$here/installer/deb/build.sh" "$out/packages" || return 1
-    cmake -S "$here" -B "$out/static" -DCMAKE_BUILD_TYPE=Release -DZK_STATIC=ON -DZK_STRICT=ON \
-        -DZK_TESTS=OFF >"$log" 2>&1 &&
-        cmake --build "$out/static" --target zkserver -j "$jobs" >>"$log" 2>&1 || {
-        tail -n 20 "$log"
-        return 1
-    }
-    "$python" "$here/tests/packages/run.py" --debs "$out/packages" --work "$out/packages" \
-        --static "$out/static/bin/zkserver"
-}
-step_windows() {
-    server && STRICT=ON "$here/win/cross/build.sh" "$out/win64" &&
-        PADDOCK_NATIVE_BIN="$out/unit/bin" in_own_network "$here/win/cross/test.sh" "$out/win64"
-}
-# Run a command where no other step can take its ports, if this user may.
-in_own_network() {
-    if unshare -n true 2>/dev/null; then
-        # shellcheck disable=SC2016 # the inner shell expands it
-        unshare -n sh -c 'ip link set lo up && exec "$@"' sh "$@"
+
+step_tidy() {
+    if has "$python"; then
+        low "$python" tests/tidy/tidy.py .
     else
-        "$@"
+        echo "SKIPPED tidy.py: there is no $python"
+        echo "0 passed, 0 failed"
     fi
 }
 
-# Run a step and print its report; the exit code is that of the step.
-play() { # STEP
-    local began code result=passed
-    began=$(date +%s)
-    printf '\n==== %s\n' "$1"
-    time "step_$1"
+step_lint() { low tests/tidy/lint.sh "$(by_size --changed --all --all)"; }
+
+# Some unit tests have fixed ports, so a run has a network of its own, or else waits for its turn.
+unit_tests() { # BUILD
+    local alone=(flock "$out/ports.lock") code
+    # shellcheck disable=SC2016 # the inner shell expands it
+    ! unshare -n ip link set lo up 2>/dev/null || alone=(unshare -n sh -c 'ip link set lo up && exec "$@"' sh)
+    "${alone[@]}" ctest --test-dir "$out/$1" -j "$((2 * cores))" --output-on-failure --timeout 1800
     code=$?
-    [ "$code" -eq 0 ] || result=FAILED
-    printf '==== %s %s in %s s\n' "$1" "$result" "$(($(date +%s) - began))"
+    awk '$1 == "tests" && NF == 6 { passed += $4; failed += $5 } END { printf "%d passed, %d failed\n", passed, failed }' \
+        "$out/$1/Testing/Temporary/LastTest.log" # CUnit's summaries
     return "$code"
 }
 
-# Run steps one after the other, and count them.
-play_all() { # STEP...
-    local step
-    for step in "$@"; do
-        if play "$step"; then
+step_unit() { unit_tests native; }
+step_unit-address() { unit_tests address; }
+step_unit-thread() { unit_tests thread; }
+
+step_sim() {
+    local arguments passed=0 failed=0
+    for arguments in "--twice 7" --scenarios "--seeds 1..$(by_size 50 1000 20000) --jobs $cores"; do
+        # shellcheck disable=SC2086 # several words
+        if low "$out/native/bin/sim" $arguments; then
             passed=$((passed + 1))
         else
-            failed+=("$step")
+            echo "FAILED sim $arguments"
+            failed=$((failed + 1))
         fi
+    done
+    echo "$passed passed, $failed failed"
+    [ "$failed" -eq 0 ]
+}
+
+step_mutants() { compile native sim_mutants && low "$out/native/bin/sim_mutants" --prove; }
+
+step_fuzz() { ZK_FUZZ_BUILD=$out/address low tests/fuzz/run.sh "$(by_size 0 8 120)"; }
+
+# Tests mostly wait, so there are more processes than cores.
+python_tests() { # PROCESSES OPTION...
+    local long=()
+    [ "$size" != long ] || long=(--long)
+    "$python" -m pytest -n "$1" --dist loadscope --durations 15 "${long[@]}" "${@:2}"
+}
+
+step_native() { python_tests "$((2 * cores + 1))" -m 'native and not packages'; }
+step_together() { python_tests "$((cores + 1))" -m native --together; }
+step_address() { python_tests "$cores" -m address; }
+step_thread() { python_tests "$cores" -m thread; }
+step_windows() { python_tests "$((cores + 1))" -m windows; }
+step_packages() { python_tests "$cores" -m packages; }
+
+# ---- running and reporting
+
+# Prints the tests that passed and failed, by the last line of the log.  A step that counts none is one test.
+count() { # STEP EXIT_CODE
+    tail -n 1 "$logs/$1.log" | awk -v code="$2" '{
+        for (i = 2; i <= NF; i++)
+            if ($(i - 1) ~ /^[0-9]+$/ && $i ~ /^(passed|failed|errors?),?$/) {
+                counted = 1
+                if ($i ~ /^passed/) passed += $(i - 1); else failed += $(i - 1)
+            }
+    } END { print (counted ? passed + 0 : code == 0), (failed > 0 ? failed : code != 0) }'
+}
+
+# Runs a step and leaves STEP.result: "PASSED FAILED WALL_SECONDS USER_SECONDS SYSTEM_SECONDS".
+play() { # STEP
+    local step=$1 build seconds code passed failed TIMEFORMAT='%0R %0U %0S'
+    for build in $(builds_for "$step"); do
+        has_passed "build-$build" || return
+    done
+    seconds=$({ time "step_$step" >"$logs/$step.log" 2>&1; } 2>&1)
+    code=$?
+    read -r passed failed < <(count "$step" "$code")
+    echo "$passed $failed $seconds" >"$logs/$step.result"
+    {
+        flock 9 # steps end side by side
+        [ "$failed" -eq 0 ] || grep -vE '^\[ *[0-9]+(/[0-9]+|%)\] ' "$logs/$step.log" # without a build's progress
+        result_line "$step"
+    } 9>"$logs/print.lock"
+}
+
+has_passed() { # STEP
+    local failed
+    [ -f "$logs/$1.result" ] && read -r _ failed _ <"$logs/$1.result" && [ "$failed" -eq 0 ]
+}
+
+result_line() { # STEP
+    awk -v step="$1" '{ printf "%-6s %-15s %5d passed %3d failed %5d s, %4d s of processor time\n",
+        ($2 ? "FAILED" : "ok"), step, $1, $2, $3, $4 + $5 }' "$logs/$1.result"
+}
+
+summary() { # STEP...
+    local step passed=0 failed=0 processor=0 good bad user system
+    printf '\n==== summary\n'
+    for step in "$@"; do
+        if [ ! -f "$logs/$step.result" ]; then
+            echo "FAILED $step: not run, or not to its end"
+            failed=$((failed + 1))
+            continue
+        fi
+        result_line "$step"
+        grep -E '^(FAILED|ERROR|SKIPPED)|^[[:space:]]+[0-9]+ - unit\.' "$logs/$step.log" | cut -c 1-200 | sed 's/^\s*/         /'
+        read -r good bad _ user system <"$logs/$step.result"
+        passed=$((passed + good)) failed=$((failed + bad)) processor=$((processor + user + system))
+    done
+    printf '\n%d s, %d s of processor time; logs are in %s\n' "$SECONDS" "$processor" "$logs"
+    printf '%d passed, %d failed\n' "$passed" "$failed"
+    [ "$failed" -eq 0 ]
+}
+
+# ---- plans
+
+in_turn() { # STEP...
+    local step
+    for step in "$@"; do
+        play "$step"
     done
 }
 
-# Print what another run of this script reported, and count its steps.
-count_report() { # FILE
-    local step
-    head -n -1 "$1" | grep -v '^failed steps: ' # its own end is not that of this run
-    passed=$((passed + $(grep -c -E '^==== [a-z]+ passed in ' "$1")))
-    while read -r step; do
-        failed+=("$step")
-    done < <(sed -n 's/^==== \([a-z]*\) FAILED in .*/\1/p' "$1")
+plan_named() { in_turn "${steps[@]}"; }
+
+plan_quick() {
+    in_turn tidy lint &
+    play build-native
+    play unit &
+    play sim
+    wait
 }
 
-# Much of the time goes by in waiting, so a run of all steps is three runs side by side, once the programs are built.
-play_everything() {
-    local first=(windows scripts)
-    local second=(address thread golden faults conformance differential crash handover feed admin console security client sanitized)
-    local pids status=0
-    trap 'trap - TERM; kill 0' INT TERM # ends all three
-    play_all tidy unit
-    "$here/unix/test.sh" "${first[@]}" >"$out/first.report" 2>&1 </dev/null &
-    pids=$!
-    in_own_network "$here/unix/test.sh" "${second[@]}" >"$out/second.report" 2>&1 </dev/null &
-    pids="$pids $!"
-    play_all cli ensemble partition sim fuzz packages
-    # shellcheck disable=SC2086 # two numbers
-    wait $pids
-    count_report "$out/second.report"
-    count_report "$out/first.report"
-    # A run that ended before its last step has said nothing of it.
-    [ "$((passed + ${#failed[@]}))" -eq "$((8 + ${#first[@]} + ${#second[@]}))" ] || status=1
-    return "$status"
+# One build at a time, and its tests beside the next ones.  What never waits comes last, to fill the gaps that the last
+# tests leave.
+plan_everything() {
+    play tidy &
+    play build-native
+    in_turn native together &
+    play unit &
+    play build-windows
+    play windows &
+    play build-packages
+    play packages &
+    play build-thread
+    in_turn unit-thread thread &
+    play build-address
+    in_turn unit-address address &
+    in_turn mutants fuzz &
+    in_turn lint sim
+    wait
 }
 
+# ---- the command line
+
+size=default
+plan=named
+case ${1:-} in
+quick | long) size=$1 && shift ;;
+build)
+    shift
+    [ $# -gt 0 ] || set -- "${builds[@]}"
+    set -- "${@/#/build-}"
+    ;;
+esac
+if [ $# -eq 0 ] && [ "$size" = quick ]; then
+    plan=quick
+    set -- tidy lint unit sim
+elif [ $# -eq 0 ]; then
+    plan=everything
+    set -- tidy lint unit unit-address unit-thread sim mutants fuzz native together address thread windows packages
+fi
+
+steps=()
 for step in "$@"; do
     if ! declare -F "step_$step" >/dev/null; then
         echo "no step '$step'; see the head of $0" >&2
         exit 2
     fi
+    for needed in $(builds_for "$step" | sed -E 's/[a-z]+/build-&/g') "$step"; do
+        [[ " ${steps[*]} " == *" $needed "* ]] || steps+=("$needed")
+    done
 done
-"$here/unix/setup-debian.sh" test || exit 1
-mkdir -p "$out"
-passed=0
-failed=()
-TIMEFORMAT='(processor time %U s, in the kernel %S s)'
-if [ $# -gt 0 ]; then
-    play_all "$@"
-else
-    play_everything || failed+=("(a part that did not end)")
-fi
 
-[ "${#failed[@]}" -eq 0 ] || printf '\nfailed steps: %s\n' "${failed[*]}"
-printf '\n%d passed, %d failed\n' "$passed" "${#failed[@]}"
-[ "${#failed[@]}" -eq 0 ]
+case "$plan: ${steps[*]}" in
+quick:* | "named: build-native" | "named: build-native unit") unix/setup-debian.sh quick ;;
+*) unix/setup-debian.sh test ;;
+esac || exit 1
+mkdir -p "$logs"
+rm -f "$logs"/*.result
+
+set -m # a process group, so that Ctrl+C ends all steps
+"plan_$plan" </dev/null &
+set +m
+trap 'kill -- -$!; exit 130' INT TERM HUP
+wait
+summary "${steps[@]}"
