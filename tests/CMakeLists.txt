@@ -1,6 +1,14 @@
 # One executable per room, so that a crash names the room.  tests/unit mirrors src/.
 file(GLOB lib_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/lib/*.c)
-add_library(zk_testlib STATIC ${lib_sources})
+if(WIN32)
+  set(platform win)
+else()
+  set(platform unix)
+endif()
+# lib/clock.c takes the place of the platform's clock, which it reads under another name.
+set(real_clock ${PROJECT_SOURCE_DIR}/${platform}/plat_time.c)
+set_source_files_properties(${real_clock} PROPERTIES COMPILE_DEFINITIONS plat_monotonic_ns=zk_test_real_ns)
+add_library(zk_testlib STATIC ${lib_sources} ${real_clock})
 target_link_libraries(zk_testlib PUBLIC zk_membership zk_base zk_cunit)
 target_include_directories(zk_testlib PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_definitions(zk_testlib PUBLIC ZK_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/golden")
@@ -71,11 +79,6 @@ target_link_libraries(test_http_none PRIVATE zk_testlib zk_transport)
 add_test(NAME unit.http_none COMMAND test_http_none)
 
 # The tests of the platform's own folder, such as those of its services.
-if(WIN32)
-  set(platform win)
-else()
-  set(platform unix)
-endif()
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${platform}/*.c)
 add_executable(test_${platform} ${sources})
 target_link_libraries(test_${platform} PRIVATE zk_testlib)

@@ -7,8 +7,6 @@
 #include "lib/zk_test.h"
 #include "transport/wait.h"
 
-enum { PATIENCE_MS = 60000 };
-
 zk_http_t *http;
 zk_stream_t http_client;
 
@@ -48,13 +46,13 @@ void http_connect(void)
                                                 0, zk_test_pool()),
                           APR_SUCCESS);
     CU_ASSERT_EQUAL_FATAL(zk_stream_connect_wait(&http_client, address, NULL, "127.0.0.1",
-                                                 PATIENCE_MS, zk_test_pool()),
+                                                 ZK_TEST_WAIT_MS, zk_test_pool()),
                           APR_SUCCESS);
 }
 
 void http_send(const char *request)
 {
-    CU_ASSERT_EQUAL_FATAL(zk_stream_send_wait(&http_client, request, strlen(request), PATIENCE_MS),
+    CU_ASSERT_EQUAL_FATAL(zk_stream_send_wait(&http_client, request, strlen(request), ZK_TEST_WAIT_MS),
                           APR_SUCCESS);
 }
 
@@ -68,7 +66,7 @@ const char *http_read(const char *end)
         char bytes[4096];
         size_t size = sizeof(bytes);
 
-        rv = zk_stream_receive_wait(&http_client, bytes, &size, PATIENCE_MS);
+        rv = zk_stream_receive_wait(&http_client, bytes, &size, ZK_TEST_WAIT_MS);
         CU_ASSERT_FALSE_FATAL(APR_STATUS_IS_TIMEUP(rv));
         zk_buffer_append(&answer, bytes, size);
         zk_buffer_append(&answer, "", 1);

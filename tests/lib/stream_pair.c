@@ -9,7 +9,7 @@
 #include "transport/listener.h"
 #include "transport/socket.h"
 
-enum { WAIT_MS = 10000, LONG_BYTES = 3 << 20 };
+enum { LONG_BYTES = 3 << 20 };
 
 zk_stream_t ours, theirs;
 zk_listener_t pair_listener;
@@ -65,7 +65,7 @@ static void read_nothing(zk_stream_t *stream)
 
 void pair_connect(const zk_layer_t *layer)
 {
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
     apr_socket_t *accepted;
     apr_status_t rv;
 
@@ -80,7 +80,7 @@ void pair_connect(const zk_layer_t *layer)
         rv = zk_stream_continue(&ours, pair_poll(&ours, APR_POLLOUT, 10));
         if (rv != APR_SUCCESS && layer != NULL)
             read_nothing(&theirs);
-    } while (APR_STATUS_IS_EAGAIN(rv) && plat_monotonic_ms() < end_ms);
+    } while (APR_STATUS_IS_EAGAIN(rv) && zk_test_is_before(deadline));
     CU_ASSERT_EQUAL_FATAL(rv, APR_SUCCESS);
 }
 
@@ -94,7 +94,7 @@ static void send_much(zk_stream_t *from, zk_stream_t *to)
 
     for (i = 0; i < LONG_BYTES; i++)
         sent[i] = (uint8_t)(i * 7 + i / 251);
-    while (in < LONG_BYTES && stalls < WAIT_MS) {
+    while (in < LONG_BYTES && stalls < ZK_TEST_WAIT_MS) {
         size_t size = LONG_BYTES - out;
 
         if (size > 0) {
@@ -119,7 +119,7 @@ static void check_end(void)
     size_t size = 1;
 
     CU_ASSERT_EQUAL(zk_stream_end(&ours), APR_SUCCESS);
-    CU_ASSERT_NOT_EQUAL(pair_poll(&theirs, APR_POLLIN, WAIT_MS) & APR_POLLIN, 0);
+    CU_ASSERT_NOT_EQUAL(pair_poll(&theirs, APR_POLLIN, ZK_TEST_WAIT_MS) & APR_POLLIN, 0);
     CU_ASSERT_EQUAL(zk_stream_receive(&theirs, &byte, &size), APR_EOF);
     CU_ASSERT_EQUAL(size, 0);
     size = 1;

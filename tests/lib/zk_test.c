@@ -66,6 +66,7 @@ static void after_each(void)
 {
     const zk_test_suite_t *suite = current_suite();
 
+    zk_test_clock_run();
     if (suite != NULL && suite->teardown != NULL)
         suite->teardown();
     zk_test_end_log();

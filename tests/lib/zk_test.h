@@ -12,6 +12,8 @@
 #include <apr_general.h>
 #include <apr_pools.h>
 
+#include "lib/clock.h"
+
 typedef struct zk_test {
     const char *sentence; /* the tested statement */
     void (*run)(void);

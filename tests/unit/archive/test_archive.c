@@ -8,8 +8,6 @@
 
 #include "archive/archive.h"
 
-enum { WAITS_MAX = 1000, WAIT_US = 10000 };
-
 static zk_archive_t *archive;
 
 static void start(const char *dir, int64_t last_zxid)
@@ -37,8 +35,8 @@ static void wait_for(int64_t zxid, int64_t committed_zxid)
 {
     int waits = 0;
 
-    while (zk_archive_look(archive, committed_zxid) < zxid && waits++ < WAITS_MAX)
-        apr_sleep(WAIT_US);
+    while (zk_archive_look(archive, committed_zxid) < zxid && waits++ < ZK_TEST_WAIT_MS)
+        apr_sleep(1000);
     CU_ASSERT_EQUAL(zk_archive_look(archive, committed_zxid), zxid);
 }
 
@@ -88,7 +86,7 @@ static void nothing_is_copied_before_it_is_known_to_be_committed(void)
 {
     write_some();
     start(make_dir(), 0xf);
-    apr_sleep(10 * WAIT_US);
+    apr_sleep(100 * 1000);
     CU_ASSERT_TRUE(zk_archive_look(archive, -1) <= 1);
     stop();
     CU_ASSERT_FALSE(zk_test_exists(zk_test_path("archive/server.1/log.1.gz")));
@@ -101,8 +99,8 @@ static void a_missing_archive_is_reported(void)
 
     write_some();
     start(zk_test_path("archive"), 0xf);
-    while (figures.failing_ms == 0 && waits++ < WAITS_MAX) {
-        apr_sleep(WAIT_US);
+    while (figures.failing_ms == 0 && waits++ < ZK_TEST_WAIT_MS) {
+        apr_sleep(1000);
         CU_ASSERT_EQUAL(zk_archive_look(archive, 0xf), 0);
         zk_archive_figures(archive, &figures);
     }

@@ -1,12 +1,12 @@
 /* test_scheme.c -- tests authentication, matching and checking of ACLs, user names and enforced
  * schemes. */
 #include <string.h>
-#include <time.h>
 
 #include <apr_strings.h>
 
 #include "auth/provider.h"
 #include "auth/scheme.h"
+#include "base/plat.h"
 #include "lib/zk_test.h"
 
 static zk_auth_config_t config;
@@ -141,13 +141,13 @@ static void many_identities_do_not_slow_down_acls_without_the_scheme_auth(void)
 {
     zk_acl_t one = entry(31, "world", "anyone");
     zk_acl_vector_t fixed;
-    clock_t began;
+    int64_t began;
     int i;
 
     for (i = 0; i < 1000; i++)
         authenticate("digest", apr_psprintf(zk_test_pool(), "u%d:p", i));
-    began = clock();
-    for (i = 0; i < 100000 && clock() - began < CLOCKS_PER_SEC; i++) {
+    began = plat_process_cpu_us();
+    for (i = 0; i < 100000 && (i % 100 != 0 || plat_process_cpu_us() - began < 1000000); i++) {
         zk_arena_reset(arena);
         CU_ASSERT_EQUAL(fix(&fixed, &one, 1), ZK_CODE_OK);
     }

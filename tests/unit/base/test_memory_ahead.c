@@ -10,7 +10,7 @@
 
 #define BLOCK_BYTES ((size_t)2 << 20)
 
-enum { EARLIER_BLOCKS = 4, WAITS_MAX = 10000 };
+enum { EARLIER_BLOCKS = 4 };
 
 /* A block that was prepared, for which the other thread has ten seconds. */
 static void *wait_for_block(size_t size)
@@ -18,7 +18,7 @@ static void *wait_for_block(size_t size)
     void *block = NULL;
     int i;
 
-    for (i = 0; block == NULL && i < WAITS_MAX; i++) {
+    for (i = 0; block == NULL && i < ZK_TEST_WAIT_MS; i++) {
         apr_sleep(1000);
         block = zk_memory_ahead_take(size);
     }

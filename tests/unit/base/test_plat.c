@@ -385,8 +385,8 @@ static void wait_for_stops(apr_uint32_t times)
 {
     int i;
 
-    for (i = 0; i < 500 && apr_atomic_read32(&stopped.times) < times; i++)
-        apr_sleep(10 * 1000);
+    for (i = 0; i < ZK_TEST_WAIT_MS && apr_atomic_read32(&stopped.times) < times; i++)
+        apr_sleep(1000);
 }
 
 static void a_stop_request_calls_the_registered_function(void)
@@ -418,8 +418,8 @@ static void a_spawned_process_writes_to_its_file_and_is_not_waited_for(void)
     CU_ASSERT_EQUAL_FATAL(plat_process_spawn(&pid, argv, output, zk_test_pool()), APR_SUCCESS);
     CU_ASSERT_TRUE(pid > 0);
     CU_ASSERT_NOT_EQUAL(pid, plat_process_id());
-    for (i = 0; i < 1000 && plat_process_alive(pid); i++)
-        apr_sleep(10 * 1000);
+    for (i = 0; i < ZK_TEST_WAIT_MS && plat_process_alive(pid); i++)
+        apr_sleep(1000);
     CU_ASSERT_FALSE(plat_process_alive(pid));
     CU_ASSERT_EQUAL(strncmp(zk_test_read_text(output), "kept", 4), 0);
     CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_read_text(output), "Run Summary"));

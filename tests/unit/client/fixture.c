@@ -49,7 +49,7 @@ apr_port_t listen_port(void)
         APR_SUCCESS);
     CU_ASSERT_EQUAL_FATAL(apr_socket_bind(listener, address), APR_SUCCESS);
     CU_ASSERT_EQUAL_FATAL(apr_socket_listen(listener, 5), APR_SUCCESS);
-    apr_socket_timeout_set(listener, 5000000);
+    apr_socket_timeout_set(listener, apr_time_from_msec(ZK_TEST_WAIT_MS));
     apr_socket_addr_get(&address, APR_LOCAL, listener);
     return address->port;
 }
@@ -68,6 +68,7 @@ void create_client(const char *chroot)
 
 void setup(void)
 {
+    zk_test_clock_stop();
     arena = zk_arena_create();
     ask_before = zk_client_ask;
     received = ZK_BUFFER_INIT;
@@ -98,6 +99,14 @@ void teardown(void)
     zk_arena_destroy(arena);
 }
 
+void step_for(int64_t ms)
+{
+    for (; ms > 0; ms -= 10) {
+        zk_test_clock_advance(10);
+        zk_client_step(client, 10);
+    }
+}
+
 /* ---- the server's side ---- */
 
 void server_send(const void *data, size_t size)
@@ -114,7 +123,7 @@ zk_reader_t server_read(void)
     uint8_t *copy;
     int tries;
 
-    for (tries = 0; tries < 200; tries++) {
+    for (tries = 0; tries < ZK_TEST_WAIT_MS / 10; tries++) {
         size_t size = 4096;
         uint8_t *at;
 
@@ -143,12 +152,13 @@ zk_connect_request_t server_accept(void)
     zk_stream_close(&served);
     zk_buffer_clear(&received);
     apr_socket_timeout_set(listener, 0);
-    for (tries = 0; accepted == NULL && tries < 300; tries++) {
-        zk_client_step(client, 10);
+    for (tries = 0; accepted == NULL && tries < ZK_TEST_WAIT_MS / 10; tries++) {
+        step_for(10);
         apr_socket_accept(&accepted, listener, zk_test_pool());
     }
     CU_ASSERT_PTR_NOT_NULL_FATAL(accepted);
     apr_socket_timeout_set(accepted, 10000);
+    apr_socket_opt_set(accepted, APR_TCP_NODELAY, 1);
     CU_ASSERT_EQUAL_FATAL(zk_stream_open(&served, accepted, layer, NULL), APR_SUCCESS);
     reader = server_read();
     CU_ASSERT_TRUE(zk_record_decode(&zk_record_connect_request, &request, &reader, arena));

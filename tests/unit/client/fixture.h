@@ -32,6 +32,8 @@ void on_event(void *baton, const zk_client_event_t *event);
 void setup(void);
 void setup_layer(void);
 void teardown(void);
+/* Run steps of the client while MS pass.  Otherwise the clock stands, except in server_accept. */
+void step_for(int64_t ms);
 
 /* ---- the client's side ---- */
 

@@ -107,7 +107,7 @@ static void recheck(zk_client_t *client)
     zk_client_recheck_names(client, 1);
     zk_addresses_step(client);
     CU_ASSERT_TRUE(zk_addresses_due_ms(client) <= plat_monotonic_ms() + 1);
-    apr_sleep(3000);
+    zk_test_clock_advance(3);
     zk_addresses_step(client);
 }
 

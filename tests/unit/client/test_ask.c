@@ -8,7 +8,7 @@
 #include "lib/zk_test.h"
 #include "transport/listener.h"
 
-enum { LIMIT_MS = 500 };
+enum { LIMIT_MS = 100, SILENT_SERVERS = 3 };
 
 static zk_listener_t listener;
 
@@ -25,11 +25,11 @@ static void answer_once(void *baton)
     char bytes[] = "....\nMode: leader\n";
     apr_socket_t *socket = NULL;
     apr_size_t size;
-    int64_t end_ms = plat_monotonic_ms() + 5000;
+    int64_t deadline = zk_test_deadline();
 
     (void)baton;
     while (zk_listener_accept(&listener, &socket, 0, zk_test_pool()) != APR_SUCCESS &&
-           plat_monotonic_ms() < end_ms)
+           zk_test_is_before(deadline))
         apr_sleep(1000);
     if (socket == NULL)
         return;
@@ -37,7 +37,7 @@ static void answer_once(void *baton)
         size = 4;
         apr_sleep(1000);
     } while (APR_STATUS_IS_EAGAIN(apr_socket_recv(socket, bytes, &size)) &&
-             plat_monotonic_ms() < end_ms);
+             zk_test_is_before(deadline));
     size = sizeof(bytes) - 1;
     apr_socket_send(socket, bytes, &size);
     apr_socket_close(socket);
@@ -49,11 +49,27 @@ static void the_whole_answer_is_returned(void)
     plat_thread_t thread;
 
     CU_ASSERT_EQUAL_FATAL(plat_thread_start(&thread, answer_once, NULL), APR_SUCCESS);
-    zk_ask_servers(&ask, 1, "srvr", 10000, zk_test_pool());
+    zk_ask_servers(&ask, 1, "srvr", ZK_TEST_WAIT_MS, zk_test_pool());
     plat_thread_join(thread);
     CU_ASSERT_PTR_NOT_NULL_FATAL(ask.answer);
     CU_ASSERT_STRING_EQUAL(ask.answer, "srvr\nMode: leader\n");
     zk_listener_close(&listener);
+}
+
+/* Count the connections that come while the clock stands; then let the time limit pass. */
+static void accept_silently(void *baton)
+{
+    int64_t deadline = zk_test_deadline();
+    int *accepted = baton;
+    apr_socket_t *socket;
+
+    while (*accepted < SILENT_SERVERS && zk_test_is_before(deadline)) {
+        apr_sleep(1000);
+        *accepted += zk_listener_accept(&listener, &socket, 0, zk_test_pool()) == APR_SUCCESS;
+    }
+    zk_test_clock_advance(LIMIT_MS);
+    if (*accepted < SILENT_SERVERS)
+        zk_test_clock_run();
 }
 
 static void silent_servers_cost_the_time_limit_once(void)
@@ -62,23 +78,28 @@ static void silent_servers_cost_the_time_limit_once(void)
     zk_ask_t asks[] = {{.host = "127.0.0.1", .port = port},
                        {.host = "127.0.0.1", .port = port},
                        {.host = "127.0.0.1", .port = port}};
-    int64_t begin_ms = plat_monotonic_ms();
+    plat_thread_t thread;
+    apr_pool_t *pool; /* the other thread uses that of the test */
+    int accepted = 0;
 
-    zk_ask_servers(asks, 3, "srvr", LIMIT_MS, zk_test_pool());
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin_ms < 2 * LIMIT_MS);
+    zk_test_clock_stop();
+    apr_pool_create_unmanaged_ex(&pool, NULL, NULL);
+    CU_ASSERT_EQUAL_FATAL(plat_thread_start(&thread, accept_silently, &accepted), APR_SUCCESS);
+    zk_ask_servers(asks, SILENT_SERVERS, "srvr", LIMIT_MS, pool);
+    plat_thread_join(thread);
+    CU_ASSERT_EQUAL(accepted, SILENT_SERVERS);
     CU_ASSERT_PTR_NULL(asks[0].answer);
     CU_ASSERT_STRING_EQUAL(asks[2].why.text, "no answer in time");
+    apr_pool_destroy(pool);
     zk_listener_close(&listener);
 }
 
 static void a_closed_port_is_reported_at_once(void)
 {
     zk_ask_t ask = {.host = "127.0.0.1", .port = listen_somewhere()};
-    int64_t begin_ms = plat_monotonic_ms();
 
     zk_listener_close(&listener);
-    zk_ask_servers(&ask, 1, "srvr", 60000, zk_test_pool());
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin_ms < 10000);
+    zk_ask_servers(&ask, 1, "srvr", ZK_TEST_WAIT_MS, zk_test_pool());
     CU_ASSERT_PTR_NULL(ask.answer);
     CU_ASSERT_PTR_NOT_NULL(strstr(ask.why.text, "nothing answers"));
 }

@@ -173,28 +173,28 @@ static void an_idle_session_is_kept_alive_by_pings(void)
 {
     zk_reader_t reader;
     zk_request_header_t header;
-    int64_t begin;
+    char byte;
+    size_t size = 1;
 
     create_client("");
     server_accept();
     server_accept_session(300, 1); /* a ping is due after 100 ms */
-    begin = plat_monotonic_ms();
+    step_for(50);
+    CU_ASSERT_NOT_EQUAL(zk_stream_receive(&served, &byte, &size), APR_SUCCESS);
+    step_for(50);
     header = server_read_header(&reader);
     CU_ASSERT_EQUAL(header.xid, ZK_XID_PING);
     CU_ASSERT_EQUAL(header.type, ZK_OP_PING);
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin >= 50);
 }
 
 static void a_connection_to_a_silent_server_is_closed(void)
 {
-    int64_t until;
-
     create_client("");
     server_accept();
-    server_accept_session(300, 1);
-    until = plat_monotonic_ms() + 5000;
-    while (zk_client_state(client) == ZK_CLIENT_CONNECTED && plat_monotonic_ms() < until)
-        zk_client_step(client, 50);
+    server_accept_session(300, 1); /* it is given up after 200 ms */
+    step_for(190);
+    CU_ASSERT_EQUAL(zk_client_state(client), ZK_CLIENT_CONNECTED);
+    step_for(10);
     CU_ASSERT_EQUAL(zk_client_state(client), ZK_CLIENT_CONNECTING);
     CU_ASSERT_STRING_EQUAL(events, "3/-1/ 0/-1/ ");
 }
@@ -241,10 +241,21 @@ static void a_reply_that_arrives_byte_by_byte_is_put_together(void)
     zk_buffer_free(&frame);
 }
 
+/* Whether a step would not wait. */
+static bool is_step_due(void)
+{
+    apr_os_sock_t os_socket;
+    int64_t wait_ms;
+    bool reads;
+    bool writes;
+
+    (void)zk_client_interest(client, &os_socket, &reads, &writes, &wait_ms);
+    return wait_ms == 0;
+}
+
 /* The client receives both replies at once, and poll reports only the first. */
 static void replies_that_arrive_together_are_all_handled(void)
 {
-    int64_t begin_ms;
     outcome_t outcome = {0, 0, ""};
     zk_buffer_t frame = ZK_BUFFER_INIT;
     int32_t xid;
@@ -259,17 +270,16 @@ static void replies_that_arrive_together_are_all_handled(void)
         server_send(zk_buffer_bytes(&frame), zk_buffer_size(&frame));
         zk_buffer_clear(&frame);
     }
-    begin_ms = plat_monotonic_ms();
     zk_client_step(client, 3000);
-    zk_client_step(client, 3000);
+    CU_ASSERT_TRUE(outcome.count == 2 || is_step_due());
+    zk_client_step(client, 0);
     CU_ASSERT_EQUAL(outcome.count, 2);
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin_ms < 3000);
     zk_buffer_free(&frame);
 }
 
 /* ---- name lookups ---- */
 
-enum { LOOKUP_MS = 100, LOOKUP_TRIES_MAX = 60 * 1000 };
+enum { LOOKUP_MS = 100 };
 
 static atomic_int asked;
 static atomic_int answered;
@@ -286,7 +296,7 @@ static apr_status_t ask_slowly(apr_sockaddr_t **address, const char *name, uint1
     asked += is_slow;
     if (is_slow)
         apr_sleep(LOOKUP_MS * 1000);
-    for (tries = 0; is_slow && silent && tries < LOOKUP_TRIES_MAX; tries++)
+    for (tries = 0; is_slow && silent && tries < ZK_TEST_WAIT_MS; tries++)
         apr_sleep(1000);
     rv = apr_sockaddr_info_get(address, "127.0.0.1", APR_UNSPEC, port, 0, pool);
     answered += is_slow;
@@ -306,22 +316,13 @@ static void create_client_of(const char *connect, int32_t timeout_ms, bool is_si
                           APR_SUCCESS);
 }
 
-/* Run steps of the client for MS. */
-static void step_for(int64_t ms)
-{
-    int64_t until = plat_monotonic_ms() + ms;
-
-    while (plat_monotonic_ms() < until)
-        zk_client_step(client, 20);
-}
-
 /* Let the one lookup end that the client has begun; its thread may not have run yet. */
 static void end_lookup(void)
 {
     int tries;
 
     silent = false;
-    for (tries = 0; answered == 0 && tries < LOOKUP_TRIES_MAX; tries++)
+    for (tries = 0; answered == 0 && tries < ZK_TEST_WAIT_MS; tries++)
         apr_sleep(1000);
     CU_ASSERT_EQUAL(answered, 1);
     CU_ASSERT_EQUAL(asked, 1);
@@ -360,13 +361,13 @@ static void a_lookup_ends_the_wait_of_the_callers_own_loop_in_time(void)
 
 static void the_end_of_a_lookup_wakes_a_waiting_step(void)
 {
-    int64_t begin = plat_monotonic_ms();
+    int64_t deadline = zk_test_deadline();
 
     create_client_of(apr_psprintf(zk_test_pool(), "slow.example:%u", (unsigned)listen_port()),
-                     10000, false);
-    zk_client_step(client, 9000);
-    zk_client_step(client, 9000);
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin < 5000);
+                     4 * ZK_TEST_WAIT_MS, false);
+    while (answered == 0 && zk_test_is_before(deadline))
+        zk_client_step(client, 2 * ZK_TEST_WAIT_MS);
+    CU_ASSERT_TRUE(zk_test_is_before(deadline));
 }
 
 static void other_servers_are_tried_during_a_lookup(void)
@@ -384,7 +385,7 @@ static void there_is_only_one_lookup_of_a_name_at_a_time(void)
 {
     create_client_of("slow.example:1", 40, true);
     step_for(200);
-    CU_ASSERT_EQUAL(asked, 1);
+    CU_ASSERT_TRUE(asked <= 1);
     zk_client_destroy(client);
     client = NULL;
     end_lookup();
@@ -426,13 +427,13 @@ static void answer_probe(const char *answer)
     apr_size_t size = 4;
     int tries;
 
-    for (tries = 0; probed == NULL && tries < 300; tries++) {
-        zk_client_step(client, 10);
+    for (tries = 0; probed == NULL && tries < ZK_TEST_WAIT_MS / 10; tries++) {
+        step_for(10);
         apr_socket_accept(&probed, listener, zk_test_pool());
     }
     CU_ASSERT_PTR_NOT_NULL_FATAL(probed);
     zk_client_step(client, 100);
-    apr_socket_timeout_set(probed, 1000000);
+    apr_socket_timeout_set(probed, apr_time_from_msec(ZK_TEST_WAIT_MS));
     CU_ASSERT_EQUAL(apr_socket_recv(probed, question, &size), APR_SUCCESS);
     CU_ASSERT_STRING_EQUAL(question, "isro");
     size = strlen(answer);

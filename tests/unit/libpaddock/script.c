@@ -12,7 +12,7 @@
 #include "wire/frame.h"
 #include "wire/opcode.h"
 
-enum { FRAME_MAX = 4 * 1024 * 1024, WAIT_MS = 10000, SESSION = 0x1234, TIMEOUT_MS = 6000 };
+enum { FRAME_MAX = 4 * 1024 * 1024, SESSION = 0x1234 };
 
 static apr_pool_t *pool;
 static script_options_t options;
@@ -52,7 +52,7 @@ static void send_all(apr_socket_t *socket, const zk_buffer_t *out)
 static void answer_handshake(apr_socket_t *socket, zk_reader_t *reader)
 {
     zk_connect_request_t request;
-    zk_connect_response_t response = {0, TIMEOUT_MS, SESSION, {"sixteen bytes ..", 16}, false};
+    zk_connect_response_t response = {0, SCRIPT_TIMEOUT_MS, SESSION, {"sixteen bytes ..", 16}, false};
     bool has_read_only;
     zk_buffer_t out = ZK_BUFFER_INIT;
     size_t mark = zk_frame_begin(&out);
@@ -274,10 +274,10 @@ void script_stop(void)
 
 bool script_wait(bool (*condition)(void))
 {
-    int64_t end = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
 
     while (!condition()) {
-        if (plat_monotonic_ms() >= end)
+        if (!zk_test_is_before(deadline))
             return false;
         apr_sleep(2000);
     }

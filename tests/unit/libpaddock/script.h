@@ -12,6 +12,9 @@
 #include "base/buffer.h"
 #include "base/bytes.h"
 
+/* Of a session: so long that no stall of the process ends its connection. */
+enum { SCRIPT_TIMEOUT_MS = 600 * 1000 };
+
 typedef enum script_verdict {
     SCRIPT_ANSWER, /* with *CODE and BODY */
     SCRIPT_SILENT, /* never answer */

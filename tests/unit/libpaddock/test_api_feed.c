@@ -87,7 +87,7 @@ static void setup(void)
     drops = oldest = asked = 0;
     is_old = false;
     snprintf(hosts, sizeof(hosts), "127.0.0.1:%d/root", script_start(&options));
-    zh = zookeeper_init(hosts, ignore_event, 6000, NULL, NULL, 0);
+    zh = zookeeper_init(hosts, ignore_event, SCRIPT_TIMEOUT_MS, NULL, NULL, 0);
     CU_ASSERT_PTR_NOT_NULL_FATAL(zh);
 }
 

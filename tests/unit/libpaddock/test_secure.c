@@ -63,12 +63,12 @@ static void a_handshake_has_a_state_and_its_failure_a_result(void)
     int rc = ZOK;
     apr_socket_t *listener = listen_here(&port);
     zhandle_t *zh = zookeeper_init_ssl(apr_psprintf(zk_test_pool(), "127.0.0.1:%d", port), "", NULL,
-                                       6000, NULL, NULL, ZOO_EVENT_LOOP | ZOO_NO_LOG_CLIENTENV);
+                                       SCRIPT_TIMEOUT_MS, NULL, NULL, ZOO_EVENT_LOOP | ZOO_NO_LOG_CLIENTENV);
 
     if (!zk_tls_is_available())
         return;
     CU_ASSERT_PTR_NOT_NULL_FATAL(zh);
-    for (int i = 0; i < 2000 && rc == ZOK; i++) {
+    for (int i = 0; i < ZK_TEST_WAIT_MS && rc == ZOK; i++) {
         if (accepted == NULL)
             (void)apr_socket_accept(&accepted, listener, zk_test_pool());
         else if (zoo_state(zh) == ZOO_SSL_CONNECTING_STATE)
@@ -183,7 +183,7 @@ static void begin_bob(const char *password)
     zk_test_write_text(path, password);
     logged[0] = '\0';
     params.callbacks = zoo_sasl_make_basic_callbacks("bob", NULL, path);
-    handle = zookeeper_init_sasl(apr_psprintf(zk_test_pool(), "127.0.0.1:%d", port), NULL, 6000,
+    handle = zookeeper_init_sasl(apr_psprintf(zk_test_pool(), "127.0.0.1:%d", port), NULL, SCRIPT_TIMEOUT_MS,
                                  NULL, NULL, ZOO_NO_LOG_CLIENTENV, keep_log, &params);
     CU_ASSERT_PTR_NOT_NULL_FATAL(handle);
 }

@@ -49,7 +49,7 @@ static void connect_to(const char *suffix, int flags)
     char hosts[64];
 
     snprintf(hosts, sizeof(hosts), "127.0.0.1:%d%s", script_start(&options), suffix);
-    zh = zookeeper_init(hosts, on_session, 6000, NULL, NULL, flags);
+    zh = zookeeper_init(hosts, on_session, SCRIPT_TIMEOUT_MS, NULL, NULL, flags);
     CU_ASSERT_PTR_NOT_NULL_FATAL(zh);
 }
 
@@ -128,10 +128,11 @@ static void a_closed_handle_leaves_no_thread(void)
 
     snprintf(hosts, sizeof(hosts), "127.0.0.1:%d", script_start(&options));
     threads_before = thread_count();
-    zh = zookeeper_init(hosts, on_session, 6000, NULL, NULL, 0);
+    zh = zookeeper_init(hosts, on_session, SCRIPT_TIMEOUT_MS, NULL, NULL, 0);
     CU_ASSERT_TRUE(script_wait(is_connected));
     CU_ASSERT_EQUAL(zoo_client_id(zh)->client_id, 0x1234);
-    CU_ASSERT_EQUAL(zoo_recv_timeout(zh), 6000);
+    CU_ASSERT_EQUAL(zoo_recv_timeout(zh), SCRIPT_TIMEOUT_MS);
+    zk_test_clock_stop(); /* the time for closing is limited */
     close_now();
     CU_ASSERT_TRUE(script_wait(are_threads_gone));
     CU_ASSERT_EQUAL(script_seen().last_opcode, ZK_OP_CLOSE_SESSION);
@@ -227,7 +228,7 @@ static void a_completion_may_close_the_handle(void)
     options.handler = silent_about_deletes;
     snprintf(hosts, sizeof(hosts), "127.0.0.1:%d", script_start(&options));
     threads_before = thread_count();
-    zh = zookeeper_init(hosts, on_session, 6000, NULL, NULL, 0);
+    zh = zookeeper_init(hosts, on_session, SCRIPT_TIMEOUT_MS, NULL, NULL, 0);
     zoo_aset_acl(zh, "/a", -1, &ZOO_OPEN_ACL_UNSAFE, close_within, &numbers[1]);
     CU_ASSERT_TRUE(script_wait(is_closed));
     zh = NULL;
@@ -280,7 +281,7 @@ static void log_one_life(int flags)
     state = 0;
     snprintf(hosts, sizeof(hosts), "127.0.0.1:%d", script_start(&options));
     zoo_set_debug_level(ZOO_LOG_LEVEL_INFO);
-    zh = zookeeper_init2(hosts, on_session, 6000, NULL, NULL, flags, note_line);
+    zh = zookeeper_init2(hosts, on_session, SCRIPT_TIMEOUT_MS, NULL, NULL, flags, note_line);
     CU_ASSERT_TRUE(script_wait(is_connected));
     close_now();
 }
@@ -437,7 +438,7 @@ static void all_addresses_of_a_name_are_tried(void)
 
     /* the server listens on the IPv4 address only, and the name may also have an IPv6 address */
     snprintf(hosts, sizeof(hosts), "localhost:%d", script_start(&options));
-    zh = zookeeper_init(hosts, on_session, 6000, NULL, NULL, 0);
+    zh = zookeeper_init(hosts, on_session, SCRIPT_TIMEOUT_MS, NULL, NULL, 0);
     CU_ASSERT_TRUE(script_wait(is_connected));
     CU_ASSERT_STRING_EQUAL(zoo_get_current_server(zh), hosts);
 }
@@ -454,7 +455,7 @@ static void a_new_list_of_servers_is_used_at_once_and_keeps_the_session(void)
     socklen_t size = sizeof(address);
 
     snprintf(hosts, sizeof(hosts), "127.0.0.1:%d", script_start(&options));
-    zh = zookeeper_init(hosts, on_session, 6000, NULL, NULL, 0);
+    zh = zookeeper_init(hosts, on_session, SCRIPT_TIMEOUT_MS, NULL, NULL, 0);
     CU_ASSERT_TRUE(script_wait(is_connected));
     CU_ASSERT_PTR_NOT_NULL(zookeeper_get_connected_host(zh, (struct sockaddr *)&address, &size));
     CU_ASSERT_EQUAL(zoo_set_servers(zh, hosts), ZOK);
@@ -500,7 +501,7 @@ static void a_handle_stays_when_its_server_is_listed_under_another_name(void)
 
     snprintf(hosts, sizeof(hosts), "127.0.0.1:%d", port);
     zk_client_ask = ask_other_name;
-    zh = zookeeper_init(hosts, on_session, 6000, NULL, NULL, 0);
+    zh = zookeeper_init(hosts, on_session, SCRIPT_TIMEOUT_MS, NULL, NULL, 0);
     CU_ASSERT_TRUE(script_wait(is_connected));
     snprintf(hosts, sizeof(hosts), "other-name:%d/ignored", port);
     CU_ASSERT_EQUAL(zoo_set_servers(zh, hosts), ZOK);
@@ -517,7 +518,7 @@ static void a_session_is_continued_with_its_id_and_password(void)
 
     memcpy(id.passwd, "sixteen bytes ..", sizeof(id.passwd));
     snprintf(hosts, sizeof(hosts), "127.0.0.1:%d", script_start(&options));
-    zh = zookeeper_init(hosts, on_session, 6000, &id, NULL, 0);
+    zh = zookeeper_init(hosts, on_session, SCRIPT_TIMEOUT_MS, &id, NULL, 0);
     CU_ASSERT_TRUE(script_wait(is_connected));
     CU_ASSERT_EQUAL(script_seen().session_asked, 0x1234);
     CU_ASSERT_EQUAL(memcmp(zoo_client_id(zh)->passwd, id.passwd, sizeof(id.passwd)), 0);
@@ -528,14 +529,14 @@ static void a_session_is_continued_with_its_id_and_password(void)
 /* Process the handle until CONDITION is true. */
 static bool process_until(bool (*condition)(void))
 {
-    int64_t end = plat_monotonic_ms() + 10000;
+    int64_t deadline = zk_test_deadline();
 
     while (!condition()) {
         struct timeval wait;
         ZOO_SOCKET_T_ fd;
         int interest;
 
-        if (plat_monotonic_ms() >= end ||
+        if (!zk_test_is_before(deadline) ||
             zookeeper_interest(zh, &fd, &interest, &wait) == ZBADARGUMENTS)
             return false;
         zookeeper_process(zh, interest);
@@ -656,11 +657,16 @@ static void request_bulk(void)
     CU_ASSERT_TRUE(script_wait(is_held));
 }
 
+static bool is_outbox_full(void)
+{
+    return outbox_bytes() > ZK_OUTBOX_BYTES_MAX;
+}
+
 static void slow_callbacks_stop_reading_from_the_server(void)
 {
     request_bulk();
-    apr_sleep(300000);
-    CU_ASSERT_TRUE(outbox_bytes() > ZK_OUTBOX_BYTES_MAX);
+    CU_ASSERT_TRUE(script_wait(is_outbox_full));
+    apr_sleep(300000); /* time in which more could wrongly be read */
     CU_ASSERT_TRUE(outbox_bytes() < ZK_OUTBOX_BYTES_MAX + 2 * BULK_BYTES);
     bulk_blocks = false;
     CU_ASSERT_TRUE(script_wait(is_all_bulk_completed));

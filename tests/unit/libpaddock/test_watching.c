@@ -72,7 +72,7 @@ static void setup(void)
     first = 0;
     second = 0;
     snprintf(hosts, sizeof(hosts), "127.0.0.1:%d", script_start(&options));
-    zh = zookeeper_init(hosts, on_session, 6000, NULL, NULL, 0);
+    zh = zookeeper_init(hosts, on_session, SCRIPT_TIMEOUT_MS, NULL, NULL, 0);
     CU_ASSERT_PTR_NOT_NULL_FATAL(zh);
 }
 

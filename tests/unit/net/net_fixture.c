@@ -9,8 +9,6 @@
 
 #include "base/plat.h"
 
-#define PUMPS_MAX 2000
-
 net_fixture_t fixture;
 
 static void on_opened(void *baton, uint64_t client, zk_str_t address, uint16_t port)
@@ -51,8 +49,7 @@ static void on_frame(void *baton, uint64_t client, zk_str_t bytes)
         zk_net_send(fixture.net, client, reply, fixture.echo_bytes);
         zk_free(reply);
     }
-    if (fixture.busy_ms > 0)
-        apr_sleep(apr_time_from_msec(fixture.busy_ms));
+    zk_test_clock_advance(fixture.busy_ms);
     if (fixture.pause_each)
         zk_net_pause(fixture.net, client);
     if (fixture.close_each) {
@@ -95,6 +92,7 @@ void fixture_setup(void)
     memset(&fixture, 0, sizeof(fixture));
     fixture.options.io_threads = threads != NULL ? (int32_t)strtol(threads, NULL, 10) : 0;
     plat_process_init();
+    zk_test_clock_stop();
     fixture.keep = true;
     fixture.options.frame_bytes_max = 0xfffff;
     fixture.options.sessionless_timeout_ms = 60000;
@@ -127,14 +125,14 @@ void pump(int count)
 
 bool pump_until(const int *value, int wanted)
 {
-    for (int i = 0; i < PUMPS_MAX && *value < wanted; i++)
+    for (int i = 0; i < ZK_TEST_WAIT_MS && *value < wanted; i++)
         pump(1);
     return *value >= wanted;
 }
 
 bool pump_until_frames(int64_t wanted)
 {
-    for (int i = 0; i < PUMPS_MAX && fixture.frames < wanted; i++)
+    for (int i = 0; i < ZK_TEST_WAIT_MS && fixture.frames < wanted; i++)
         pump(1);
     return fixture.frames >= wanted;
 }
@@ -151,7 +149,7 @@ apr_socket_t *client_connect(void)
         apr_socket_create(&client, APR_INET, SOCK_STREAM, APR_PROTO_TCP, zk_test_pool()),
         APR_SUCCESS);
     apr_socket_opt_set(client, APR_TCP_NODELAY, 1);
-    apr_socket_timeout_set(client, apr_time_from_sec(5));
+    apr_socket_timeout_set(client, apr_time_from_msec(ZK_TEST_WAIT_MS));
     CU_ASSERT_EQUAL_FATAL(apr_socket_connect(client, address), APR_SUCCESS);
     return client;
 }
@@ -164,7 +162,7 @@ void client_write(apr_socket_t *client, const void *bytes, size_t size)
     int tries = 0;
 
     apr_socket_timeout_set(client, 0);
-    while (size > 0 && tries++ < PUMPS_MAX) {
+    while (size > 0 && tries++ < ZK_TEST_WAIT_MS) {
         apr_size_t length = size;
         apr_status_t rv = apr_socket_send(client, at, &length);
 
@@ -196,7 +194,7 @@ bool client_read(apr_socket_t *client, void *bytes, size_t size)
     int tries = 0;
 
     apr_socket_timeout_set(client, 0);
-    while (size > 0 && tries++ < PUMPS_MAX) {
+    while (size > 0 && tries++ < ZK_TEST_WAIT_MS) {
         apr_size_t length = size;
         apr_status_t rv = apr_socket_recv(client, at, &length);
 
@@ -217,7 +215,7 @@ apr_status_t client_read_end(apr_socket_t *client)
     char byte;
 
     apr_socket_timeout_set(client, 0);
-    for (int i = 0; i < PUMPS_MAX; i++) {
+    for (int i = 0; i < ZK_TEST_WAIT_MS; i++) {
         apr_size_t length = 1;
         apr_status_t rv = apr_socket_recv(client, &byte, &length);
 

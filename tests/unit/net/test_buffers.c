@@ -205,7 +205,7 @@ static void a_small_request_does_not_wait_until_all_large_ones_are_answered(void
     }
     client_write_frame(client_connect(), "other");
     zk_buffer_clear(&fixture.received);
-    for (int i = 0; strstr(received_text(), "other") == NULL && i < 1000; i++) {
+    for (int i = 0; strstr(received_text(), "other") == NULL && i < ZK_TEST_WAIT_MS; i++) {
         int64_t before = fixture.frames;
 
         pump(1);

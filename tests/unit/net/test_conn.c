@@ -252,7 +252,7 @@ static void the_end_of_a_paused_connection_is_noticed_when_it_is_resumed(void)
 
 static bool pump_until_interest(unsigned wanted)
 {
-    for (int i = 0; i < 2000 && zk_net_interest(fixture.net, fixture.last_opened) != wanted; i++)
+    for (int i = 0; i < ZK_TEST_WAIT_MS && zk_net_interest(fixture.net, fixture.last_opened) != wanted; i++)
         pump(1);
     return zk_net_interest(fixture.net, fixture.last_opened) == wanted;
 }
@@ -352,7 +352,7 @@ static void a_reply_after_the_pass_is_sent_by_a_flush(void)
     CU_ASSERT_EQUAL(zk_net_interest(fixture.net, fixture.last_opened), 3);
     zk_net_flush(fixture.net);
     CU_ASSERT_EQUAL(zk_net_interest(fixture.net, fixture.last_opened), 1);
-    apr_socket_timeout_set(client, apr_time_from_sec(5));
+    apr_socket_timeout_set(client, apr_time_from_msec(ZK_TEST_WAIT_MS));
     CU_ASSERT_EQUAL(apr_socket_recv(client, reply, &length), APR_SUCCESS);
     CU_ASSERT_EQUAL(length, 5);
 }

@@ -140,7 +140,7 @@ static void a_guest_removed_by_another_in_the_same_pass_is_not_called(void)
     guests[1].victim = &guests[0];
     send_byte(0);
     send_byte(1);
-    for (int i = 0; i < 1000 && guests[0].reads + guests[1].reads == 0; i++)
+    for (int i = 0; i < ZK_TEST_WAIT_MS && guests[0].reads + guests[1].reads == 0; i++)
         pump(1);
     pump(3);
     /* The guest that was called first removed the other. */

@@ -79,15 +79,15 @@ static void a_proof_is_passed_on_before_the_first_frame(void)
 {
     const zk_proof_facts_t facts = {.protocol = "TLSv1.3", .subject = "CN=alice"};
     zk_stream_t client = {.socket = NULL};
-    apr_status_t rv;
     size_t size = 7;
 
     start(0);
     CU_ASSERT_EQUAL_FATAL(zk_stream_open(&client, client_connect(), &test_layer, "localhost"),
                           APR_SUCCESS);
-    pump(2);
+    apr_socket_timeout_set(client.socket, 0); /* the answer needs a pass of this thread */
+    CU_ASSERT_TRUE(pump_until(&fixture.opened, 1));
     CU_ASSERT_EQUAL(counts()->under_way, 1);
-    for (int i = 0; i < 1000 && (rv = zk_stream_continue(&client, APR_POLLOUT)) != APR_SUCCESS; i++)
+    for (int i = 0; i < ZK_TEST_WAIT_MS && zk_stream_continue(&client, APR_POLLOUT) != APR_SUCCESS; i++)
         pump(1);
     proof = zk_proof_create(&facts);
     CU_ASSERT_EQUAL(zk_stream_send(&client, "\0\0\0\3one", &size), APR_SUCCESS);
@@ -150,15 +150,14 @@ static void connections_without_a_layer_are_counted_by_where_they_come_from(void
 static void handshakes_follow_the_memory_and_a_slow_one_makes_room(void)
 {
     zk_budget_open((int64_t)64 << 20, 0);
-    fixture.options.sessionless_timeout_ms = 600000;
     start(0);
     for (int i = 0; i < 22; i++)
         client_connect();
-    for (int i = 0; i < 6000 && counts()->exceeded == 0; i++)
+    for (int i = 0; i < ZK_TEST_WAIT_MS && counts()->exceeded == 0; i++)
         pump(1);
     CU_ASSERT_EQUAL(counts()->under_way, 21);
     CU_ASSERT_EQUAL(counts()->exceeded, 1);
-    apr_sleep(apr_time_from_msec(1100));
+    zk_test_clock_advance(1100);
     client_connect();
     CU_ASSERT_TRUE(pump_until(&fixture.gone, 1));
     CU_ASSERT_TRUE(pump_until(&fixture.opened, 22));

@@ -7,7 +7,7 @@
 #include "base/plat.h"
 #include "net_fixture.h"
 
-enum { ECHO_BYTES = 300 * 1000, WAIT_MS = 10000 };
+enum { ECHO_BYTES = 300 * 1000 };
 
 static zk_stream_t client;
 
@@ -28,7 +28,7 @@ static void teardown(void)
 
 static void connect_client(void)
 {
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
     apr_sockaddr_t *address;
     apr_status_t rv;
 
@@ -38,7 +38,7 @@ static void connect_client(void)
     do {
         pump(1);
         rv = zk_stream_continue(&client, APR_POLLOUT); /* on loopback it is connected at once */
-    } while (APR_STATUS_IS_EAGAIN(rv) && plat_monotonic_ms() < end_ms);
+    } while (APR_STATUS_IS_EAGAIN(rv) && zk_test_is_before(deadline));
     CU_ASSERT_EQUAL_FATAL(rv, APR_SUCCESS);
 }
 
@@ -54,11 +54,11 @@ static void send_all(const void *bytes, size_t size)
  * number of bytes read. */
 static size_t read_all(size_t size)
 {
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
     static uint8_t bytes[1000];
     size_t got = 0;
 
-    while (got < size && plat_monotonic_ms() < end_ms) {
+    while (got < size && zk_test_is_before(deadline)) {
         size_t part = sizeof(bytes);
         apr_status_t rv = zk_stream_receive(&client, bytes, &part);
 
@@ -121,7 +121,7 @@ static void a_client_that_ends_its_side_is_reported(void)
     CU_ASSERT_EQUAL(zk_stream_end(&client), APR_SUCCESS);
     CU_ASSERT_TRUE(pump_until(&fixture.gone, 1));
     CU_ASSERT_EQUAL(fixture.gone_by[ZK_NET_GONE_PEER], 1);
-    for (int i = 0; i < 1000 && test_layer_open > 1; i++)
+    for (int i = 0; i < ZK_TEST_WAIT_MS && test_layer_open > 1; i++)
         pump(1);                         /* a thread may have to close it */
     CU_ASSERT_EQUAL(test_layer_open, 1); /* our own side */
 }

@@ -16,17 +16,24 @@ static void *APR_THREAD_FUNC wake_later(apr_thread_t *thread, void *data)
     return NULL;
 }
 
+/* Run a pass that would wait for longer than any test does. */
+static void pass_that_must_end_early(void)
+{
+    int64_t deadline = zk_test_deadline();
+
+    CU_ASSERT_EQUAL(zk_net_pass(fixture.net, 2 * ZK_TEST_WAIT_MS), APR_SUCCESS);
+    CU_ASSERT_TRUE(zk_test_is_before(deadline));
+}
+
 static void another_thread_ends_the_wait(void)
 {
     apr_thread_t *thread = NULL;
     apr_status_t result;
-    int64_t begin = plat_monotonic_ms();
 
     fixture_start();
     CU_ASSERT_EQUAL_FATAL(apr_thread_create(&thread, NULL, wake_later, NULL, zk_test_pool()),
                           APR_SUCCESS);
-    CU_ASSERT_EQUAL(zk_net_pass(fixture.net, 20000), APR_SUCCESS);
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin < 10000);
+    pass_that_must_end_early();
     apr_thread_join(&result, thread);
 }
 
@@ -36,9 +43,8 @@ static void a_wake_before_a_pass_ends_only_that_pass(void)
 
     fixture_start();
     zk_net_wake(fixture.net);
-    begin = plat_monotonic_ms();
-    zk_net_pass(fixture.net, 20000);
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin < 10000);
+    pass_that_must_end_early();
+    zk_test_clock_run();
     begin = plat_monotonic_ms();
     zk_net_pass(fixture.net, 50);
     CU_ASSERT_TRUE(plat_monotonic_ms() - begin >= 45);
@@ -66,7 +72,10 @@ static void a_connection_without_a_session_is_closed_in_time(void)
     CU_ASSERT_TRUE(pump_until_frames(1));
     idle = client_connect();
     CU_ASSERT_TRUE(pump_until(&fixture.opened, 2));
+    zk_test_clock_advance(249);
+    pump(3);
     CU_ASSERT_EQUAL(fixture.gone, 0);
+    zk_test_clock_advance(251);
     CU_ASSERT_EQUAL(client_read_end(idle), APR_EOF);
     CU_ASSERT_TRUE(pump_until(&fixture.gone_by[ZK_NET_GONE_IDLE], 1));
     CU_ASSERT_EQUAL(zk_net_sessionless_expired(fixture.net), 1);
@@ -77,17 +86,14 @@ static void a_connection_without_a_session_is_closed_in_time(void)
 
 static void the_wait_ends_when_a_time_limit_expires(void)
 {
-    int64_t begin;
-
     fixture.options.sessionless_timeout_ms = 100;
     fixture_start();
     client_connect();
     CU_ASSERT_TRUE(pump_until(&fixture.opened, 1));
-    begin = plat_monotonic_ms();
+    zk_test_clock_run();
     for (int i = 0; i < 5 && fixture.gone == 0; i++)
-        zk_net_pass(fixture.net, 20000);
+        pass_that_must_end_early();
     CU_ASSERT_EQUAL(fixture.gone, 1);
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin < 10000);
 }
 
 static void slots_are_reused_after_thousands_of_connections(void)
@@ -143,7 +149,7 @@ static void a_new_client_is_served_while_long_replies_are_sent(void)
         CU_ASSERT_EQUAL(apr_socket_send(clients[i], "\0\0\0\4list", &size), APR_SUCCESS);
     }
     client_write_frame(client_connect(), "new");
-    for (int i = 0; strstr(received_text(), "new") == NULL && i < 1000; i++) {
+    for (int i = 0; strstr(received_text(), "new") == NULL && i < ZK_TEST_WAIT_MS; i++) {
         int64_t before = fixture.frames;
 
         pump(1);

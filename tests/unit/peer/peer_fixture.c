@@ -11,11 +11,13 @@
 #include "base/plat.h"
 #include "lib/servers.h"
 #include "lib/test_layer.h"
+#include "lib/texts.h"
 
 fixture_server_t servers[FIXTURE_SERVERS + 1];
 static const zk_layer_t *layer;
 static zk_peers_sasl_t sasl;
 static bool checks_hosts, asks_reverse_dns;
+static int64_t pass_ms; /* that the clock advances by in a pass */
 
 /* Return the list of servers 1 to COUNT; server 2 is listed by name. */
 static const zk_server_list_t *list_servers(int count)
@@ -155,6 +157,13 @@ void peer_setup(void)
     layer = NULL;
     sasl = (zk_peers_sasl_t){0};
     checks_hosts = asks_reverse_dns = false;
+    zk_test_clock_stop();
+    pass_ms = 1;
+}
+
+void peer_hold_time(void)
+{
+    pass_ms = 0;
 }
 
 void peer_setup_layer(void)
@@ -193,9 +202,9 @@ static void start(int sid, const zk_server_list_t *list, int32_t check_ms)
                                         .multi_address = check_ms > 0,
                                         .address_check_ms = check_ms,
                                         .ping_wait_ms = 100,
-                                        .connect_timeout_ms = 2000,
-                                        .handshake_timeout_ms = 300,
-                                        .leader_connect_ms = 3000,
+                                        .connect_timeout_ms = PEER_LIMIT_MS,
+                                        .handshake_timeout_ms = PEER_LIMIT_MS,
+                                        .leader_connect_ms = PEER_LIMIT_MS,
                                         .leader_retry_delay_ms = 20,
                                         .bind_retries = 3,
                                         .record_bytes_max = 1 << 20,
@@ -245,31 +254,42 @@ void peer_teardown(void)
         peer_stop(sid);
 }
 
-void peer_pump_at(int64_t now_ms)
+void peer_pump(void)
 {
     int sid;
 
+    zk_test_clock_advance(pass_ms);
     for (sid = 1; sid <= FIXTURE_SERVERS; sid++) {
         if (servers[sid].pool == NULL)
             continue;
         zk_peers_flush(servers[sid].peers);
         zk_net_pass(servers[sid].net, 1);
-        zk_peers_tick(servers[sid].peers, now_ms != 0 ? now_ms : plat_monotonic_ms());
+        zk_peers_tick(servers[sid].peers, plat_monotonic_ms());
     }
 }
 
-void peer_pump(void)
+void peer_pump_for(int passes)
 {
-    peer_pump_at(0);
+    while (passes-- > 0)
+        peer_pump();
 }
 
 bool peer_pump_until(const int *value, int wanted)
 {
-    int64_t end_ms = plat_monotonic_ms() + 10000;
+    int64_t deadline = zk_test_deadline();
 
-    while (*value < wanted && plat_monotonic_ms() < end_ms)
+    while (*value < wanted && zk_test_is_before(deadline))
         peer_pump();
     return *value >= wanted;
+}
+
+bool peer_pump_until_logged(const char *text)
+{
+    int64_t deadline = zk_test_deadline();
+
+    while (strstr(zk_test_logged(), text) == NULL && zk_test_is_before(deadline))
+        peer_pump();
+    return strstr(zk_test_logged(), text) != NULL;
 }
 
 void peer_notify(int from, int to, const char *text)
@@ -292,10 +312,10 @@ apr_socket_t *peer_plain(uint16_t port)
 
 size_t peer_plain_read(apr_socket_t *socket, void *bytes, size_t size)
 {
-    int64_t end_ms = plat_monotonic_ms() + 5000;
+    int64_t deadline = zk_test_deadline();
     size_t got = 0;
 
-    while (got < size && plat_monotonic_ms() < end_ms) {
+    while (got < size && zk_test_is_before(deadline)) {
         apr_size_t length = size - got;
         apr_status_t rv = apr_socket_recv(socket, (char *)bytes + got, &length);
 
@@ -307,5 +327,6 @@ size_t peer_plain_read(apr_socket_t *socket, void *bytes, size_t size)
             break;
         got += length;
     }
+    CU_ASSERT_TRUE(zk_test_is_before(deadline));
     return got;
 }

@@ -7,6 +7,8 @@
 #include "peer/peer.h"
 
 enum { FIXTURE_SERVERS = 3 };
+/* The time limit for connecting and for a handshake: no test reaches it by waiting. */
+enum { PEER_LIMIT_MS = 10 * ZK_TEST_WAIT_MS };
 
 typedef struct fixture_server {
     zk_net_t *net;
@@ -43,12 +45,14 @@ void peer_start(int sid, int listed);
 /* The same with the server list TEXT, while silent addresses are checked for CHECK_MS. */
 void peer_start_in(int sid, const char *text, int32_t check_ms);
 void peer_stop(int sid);
-/* Run one pass of each server. */
+/* Run one pass of each server.  The clock stands, and advances by a millisecond for each. */
 void peer_pump(void);
-/* The same while the clock stands at NOW_MS, so that no time limit passes; 0: it runs. */
-void peer_pump_at(int64_t now_ms);
-/* Run passes until *VALUE >= WANTED, for at most ten seconds. */
+void peer_pump_for(int passes);
+/* From now on passes take no time. */
+void peer_hold_time(void);
+/* Run passes until *VALUE >= WANTED, or until the log has TEXT; false if that never comes. */
 bool peer_pump_until(const int *value, int wanted);
+bool peer_pump_until_logged(const char *text);
 void peer_notify(int from, int to, const char *text);
 /* Return a plain connection to PORT on loopback, with a time limit. */
 apr_socket_t *peer_plain(uint16_t port);

@@ -55,13 +55,13 @@ static void fill(const char *ip)
     }
 }
 
-/* Accept a connection of server 1 at LISTENER; NULL if none comes within WAIT_MS. */
-static apr_socket_t *accept_at(apr_socket_t *listener, int64_t wait_ms)
+/* Accept a connection of server 1 at LISTENER; NULL if none comes in time. */
+static apr_socket_t *accept_at(apr_socket_t *listener)
 {
-    int64_t end_ms = plat_monotonic_ms() + wait_ms;
+    int64_t deadline = zk_test_deadline();
     apr_socket_t *accepted;
 
-    while (plat_monotonic_ms() < end_ms) {
+    while (zk_test_is_before(deadline)) {
         if (apr_socket_accept(&accepted, listener, zk_test_pool()) == APR_SUCCESS)
             return accepted;
         peer_pump();
@@ -80,7 +80,7 @@ static void follow(void)
     second = listen_at("127.0.0.3", 5);
     peer_start_in(1, second_has_two, CHECK_MS);
     zk_peers_connect(servers[1].peers, 2, false);
-    leader = accept_at(first, 5000);
+    leader = accept_at(first);
     CU_ASSERT_PTR_NOT_NULL_FATAL(leader);
     CU_ASSERT_TRUE_FATAL(peer_pump_until(&servers[1].connected, 1));
     zk_put_u32(up_to_date, ZK_PACKET_UPTODATE);
@@ -100,21 +100,17 @@ static void a_silent_address_is_reported_when_another_one_answers(void)
 static void a_silent_leader_that_answers_at_its_address_is_slow(void)
 {
     follow();
-    CU_ASSERT_PTR_NOT_NULL(accept_at(first, 5000)); /* a first check, and the next one */
-    CU_ASSERT_PTR_NOT_NULL(accept_at(first, 5000));
+    CU_ASSERT_PTR_NOT_NULL(accept_at(first)); /* a first check, and the next one */
+    CU_ASSERT_PTR_NOT_NULL(accept_at(first));
     CU_ASSERT_EQUAL(servers[1].addresses_lost, 0);
 }
 
 static void when_no_address_answers_the_link_stays(void)
 {
-    int64_t end_ms;
-
     follow();
     fill("127.0.0.2");
     apr_socket_close(second);
-    end_ms = plat_monotonic_ms() + (int64_t)3 * CHECK_MS;
-    while (plat_monotonic_ms() < end_ms)
-        peer_pump();
+    peer_pump_for(3 * CHECK_MS);
     CU_ASSERT_EQUAL(servers[1].addresses_lost, 0);
     CU_ASSERT_EQUAL(servers[1].gone, 0);
 }
@@ -126,7 +122,7 @@ static void an_address_that_does_not_answer_delays_a_connection_only(void)
     fill("127.0.0.2");
     peer_start_in(1, second_has_two, CHECK_MS);
     zk_peers_connect(servers[1].peers, 2, false);
-    CU_ASSERT_PTR_NOT_NULL(accept_at(second, 5000));
+    CU_ASSERT_PTR_NOT_NULL(accept_at(second));
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].connected, 1));
 }
 
@@ -138,7 +134,7 @@ static void a_name_without_an_address_delays_nothing(void)
                   "server.2=127.0.0.3:22002:22012|no..name:22002:22012\n",
                   CHECK_MS);
     zk_peers_connect(servers[1].peers, 2, false);
-    CU_ASSERT_PTR_NOT_NULL(accept_at(first, 5000));
+    CU_ASSERT_PTR_NOT_NULL(accept_at(first));
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].connected, 1));
     CU_ASSERT_FALSE(zk_peers_listen_failed(servers[1].peers));
 }
@@ -147,14 +143,16 @@ static void a_name_without_an_address_delays_nothing(void)
 static void a_vote_without_an_answer_goes_to_another_address(void)
 {
     static const char looking[40] = {0};
-    int i;
 
     peer_start_in(2, first_has_two, CHECK_MS);
     peer_start_in(1, first_has_two, CHECK_MS);
     zk_peers_notify(servers[2].peers, 1, looking, sizeof(looking));
+    peer_hold_time();
+    CU_ASSERT_TRUE(peer_pump_until(&servers[1].notifications, 1));
+    zk_test_clock_advance(1000);
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].notifications, 2)); /* again on the second link */
-    for (i = 0; i < 1200; i++)
-        peer_pump();
+    zk_test_clock_advance(1200);
+    peer_pump_for(200);
     CU_ASSERT_EQUAL(servers[1].notifications, 2); /* one new link for one vote */
 }
 

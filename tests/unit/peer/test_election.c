@@ -54,15 +54,15 @@ static void the_smaller_id_connects_once_and_then_waits_for_the_larger_one(void)
     int i;
 
     zk_test_begin_log(ZK_LOG_INFO);
+    peer_hold_time();
     peer_start(1, 3);
     peer_start(2, 3);
     peer_notify(1, 2, "first");
-    for (i = 0; i < 200 && servers[2].notifications == 0; i++) {
+    for (i = 0; i < ZK_TEST_WAIT_MS && servers[2].notifications == 0; i++) {
         peer_notify(1, 2, "and more");
         peer_pump();
     }
-    for (i = 0; i < 200; i++)
-        peer_pump();
+    peer_pump_for(200);
     CU_ASSERT_EQUAL(count_accepted(), 2); /* one from the smaller id, one from the larger */
     CU_ASSERT_PTR_NOT_NULL(strstr(servers[2].received, "1:and more;"));
 }
@@ -165,15 +165,15 @@ static void a_server_that_ends_while_we_connect_is_reported(void)
 
     if (getenv("WINEDATADIR") != NULL)
         return;
+    peer_hold_time();
     listener = listen_at(ELECTION_PORT(3));
     peer_start(1, 3);
     peer_notify(1, 3, "vote");
-    for (i = 0; i < 1000 && apr_socket_accept(&first, listener, pool) != APR_SUCCESS; i++)
+    for (i = 0; i < ZK_TEST_WAIT_MS && apr_socket_accept(&first, listener, pool) != APR_SUCCESS; i++)
         peer_pump();
     (void)apr_socket_timeout_set(first, 0);
     /* Until the initial message is there, which another thread may send; the rest of it stays unread. */
-    for (i = 0; i < 1000 && apr_socket_recv(first, &byte, &size) != APR_SUCCESS; i++) {
-        apr_sleep(1000);
+    for (i = 0; i < ZK_TEST_WAIT_MS && apr_socket_recv(first, &byte, &size) != APR_SUCCESS; i++) {
         peer_pump();
         size = 1;
     }
@@ -189,26 +189,24 @@ static void a_server_that_ends_each_connection_is_not_connected_to_again_and_aga
     apr_pool_t *pool = zk_test_pool();
     apr_socket_t *listener = listen_at(ELECTION_PORT(1));
     apr_socket_t *accepted;
-    char bytes[256];
+    char bytes[8 + 8 + 4 + sizeof("localhost:22012") - 1 + 4 + 4]; /* initial message and vote */
     int count = 0;
+    int idle = 0;
     int i;
-    int k;
 
     zk_log_setup(stdout, ZK_LOG_ERROR + 1, -1);
+    peer_hold_time();
     peer_start(2, 3);
     peer_notify(2, 1, "vote");
-    for (i = 0; i < 1000; i++) {
+    for (i = 0; i < ZK_TEST_WAIT_MS && (count < 2 || idle++ < 1000); i++) {
+        zk_test_clock_advance(count < 2 ? 0 : 1);
         peer_pump();
         if (apr_socket_accept(&accepted, listener, pool) != APR_SUCCESS)
             continue;
         count++;
         (void)apr_socket_timeout_set(accepted, 0);
-        for (k = 0; k < 5; k++) { /* unread bytes would turn the end into a reset */
-            apr_size_t size = sizeof(bytes);
-
-            peer_pump();
-            (void)apr_socket_recv(accepted, bytes, &size);
-        }
+        /* Unread bytes would turn the end into a reset. */
+        CU_ASSERT_EQUAL(peer_plain_read(accepted, bytes, sizeof(bytes)), sizeof(bytes));
         apr_socket_close(accepted);
     }
     apr_socket_close(listener);
@@ -296,15 +294,20 @@ static void the_servers_own_id_and_invalid_messages_are_refused(void)
 
 static void a_connection_without_an_initial_message_is_closed_after_a_time_limit(void)
 {
-    int64_t begin_ms = plat_monotonic_ms();
     apr_socket_t *socket;
+    apr_size_t size = 1;
     char byte;
 
+    zk_test_begin_log(ZK_LOG_INFO);
+    peer_hold_time();
     peer_start(2, 3);
     socket = peer_plain(ELECTION_PORT(2));
+    CU_ASSERT_TRUE(peer_pump_until_logged("Received connection request"));
+    zk_test_clock_advance(PEER_LIMIT_MS - 1);
+    peer_pump_for(20);
+    CU_ASSERT_TRUE(APR_STATUS_IS_EAGAIN(apr_socket_recv(socket, &byte, &size)));
+    zk_test_clock_advance(1);
     CU_ASSERT_EQUAL(peer_plain_read(socket, &byte, 1), 0);
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin_ms >= 290);
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin_ms < 3000);
     apr_socket_close(socket);
 }
 
@@ -315,28 +318,24 @@ static void a_message_in_many_pieces_is_put_together(void)
                                 "127.0.0.1:22099"
                                 "\x00\x00\x00\x02ok";
     apr_socket_t *socket;
-    int64_t now_ms;
     size_t i;
 
     peer_start(2, 3);
-    now_ms = plat_monotonic_ms();
-    peer_pump_at(now_ms);
     socket = peer_plain(ELECTION_PORT(2));
     for (i = 0; i < sizeof(bytes) - 1; i++) {
         apr_size_t one = 1;
 
         apr_socket_send(socket, bytes + i, &one);
-        peer_pump_at(now_ms);
+        peer_pump();
     }
-    while (servers[2].notifications == 0 && plat_monotonic_ms() < now_ms + 30000)
-        peer_pump_at(now_ms);
+    CU_ASSERT_TRUE(peer_pump_until(&servers[2].notifications, 1));
     CU_ASSERT_STRING_EQUAL(servers[2].received, "3:ok;");
     apr_socket_close(socket);
 }
 
 static void listening_is_tried_again_when_the_port_is_in_use(void)
 {
-    int64_t end_ms = plat_monotonic_ms() + 10000;
+    int64_t deadline = zk_test_deadline();
 
     zk_log_setup(stdout, ZK_LOG_ERROR + 1, -1);
     peer_start(1, 3);
@@ -345,10 +344,9 @@ static void listening_is_tried_again_when_the_port_is_in_use(void)
     CU_ASSERT_FALSE(zk_peers_listen_failed(servers[1].peers));
     peer_stop(2);
     peer_start(2, 3);
-    while (servers[1].notifications == 0 && plat_monotonic_ms() < end_ms) {
+    while (servers[1].notifications == 0 && zk_test_is_before(deadline)) {
         peer_notify(2, 1, "x");
         peer_pump();
-        apr_sleep(1000);
     }
     CU_ASSERT_TRUE(servers[1].notifications > 0);
 }

@@ -93,14 +93,6 @@ static int count_logged(const char *text)
     return count;
 }
 
-static void pump_for_a_while(void)
-{
-    int i;
-
-    for (i = 0; i < 200; i++)
-        peer_pump();
-}
-
 static const char hosts[] = "server.1=10.0.0.1:22001:22011\nserver.2=localhost:22002:22012\n"
                             "server.3=127.0.0.1:22003:22013\n";
 
@@ -125,9 +117,10 @@ static void a_server_with_the_certificate_of_another_host_is_not_sent_a_byte(voi
     peer_start_in(3, hosts, 0);
     peer_notify(3, 2, "vote");
     peer_notify(3, 2, "vote");
-    pump_for_a_while();
+    peer_pump_for(200);
     peer_notify(3, 2, "vote");
-    pump_for_a_while();
+    CU_ASSERT_TRUE(peer_pump_until_logged("for elsewhere, but server 2 is localhost"));
+    peer_pump_for(200);
     CU_ASSERT_EQUAL(servers[2].notifications, 0);
     CU_ASSERT_EQUAL(count_logged("for elsewhere, but server 2 is localhost"), 1);
     CU_ASSERT_EQUAL(count_logged("ssl.quorum.hostnameVerification=false"), 1);
@@ -141,7 +134,8 @@ static void a_voter_is_heard_only_with_the_certificate_of_its_own_host(void)
     peer_start_in(2, hosts, 0);
     peer_start_in(3, hosts, 0);
     peer_notify(3, 2, "vote");
-    pump_for_a_while();
+    CU_ASSERT_TRUE(peer_pump_until_logged("for 10.0.0.1, but server 3 is 127.0.0.1"));
+    peer_pump_for(200);
     CU_ASSERT_EQUAL(servers[2].notifications, 0);
     CU_ASSERT_EQUAL(count_logged("for 10.0.0.1, but server 3 is 127.0.0.1"), 1);
 }
@@ -153,14 +147,16 @@ static void the_name_of_an_address_counts_only_where_reverse_dns_may_be_asked(vo
     peer_start_in(2, hosts, 0);
     peer_start_in(3, hosts, 0);
     peer_notify(3, 2, "vote");
-    pump_for_a_while();
+    peer_pump_for(200);
     CU_ASSERT_EQUAL(servers[2].notifications, 0);
     peer_stop(2);
     peer_ask_reverse_dns();
     peer_start_in(2, hosts, 0);
-    pump_for_a_while(); /* the lookup */
-    peer_notify(3, 2, "vote");
-    CU_ASSERT_TRUE(peer_pump_until(&servers[2].notifications, 1));
+    for (int i = 0; i < ZK_TEST_WAIT_MS / 200 && servers[2].notifications == 0; i++) {
+        peer_pump_for(200); /* votes are refused until the lookup has ended */
+        peer_notify(3, 2, "vote");
+    }
+    CU_ASSERT_TRUE(servers[2].notifications > 0);
 }
 
 /* Send server 2 the first packet of a learner that claims to be SID. */
@@ -210,7 +206,8 @@ static void a_server_that_joins_is_compared_again_when_the_list_has_it(void)
     CU_ASSERT_TRUE(peer_pump_until(&servers[2].notifications, 1));
     zk_peers_use_servers(servers[2].peers, list, NULL);
     peer_notify(3, 2, "lost");
-    pump_for_a_while();
+    CU_ASSERT_TRUE(peer_pump_until_logged("for 127.0.0.1, but server 3 is 10.0.0.3"));
+    peer_pump_for(200);
     CU_ASSERT_EQUAL(servers[2].notifications, 1);
     CU_ASSERT_EQUAL(count_logged("for 127.0.0.1, but server 3 is 10.0.0.3"), 1);
 }
@@ -221,7 +218,9 @@ static void the_reason_of_the_layer_is_logged_once_and_not_tried_without_pause(v
     peer_start_in(3, hosts, 0);
     failure = "the certificate has expired";
     peer_notify(3, 2, "vote");
-    pump_for_a_while();
+    for (int i = 0; i < ZK_TEST_WAIT_MS && count_logged(failure) < 2; i++)
+        peer_pump();
+    peer_pump_for(200);
     CU_ASSERT_EQUAL(servers[2].notifications, 0);
     /* Server 2 says it of an address, server 3 of server 2. */
     CU_ASSERT_EQUAL(count_logged("refused: the certificate has expired"), 2);
@@ -234,7 +233,8 @@ static void a_wildcard_line_takes_the_certificate_of_the_connections_address_onl
     peer_start_in(3, hosts, 0);
     dialler_host = "10.0.0.1";
     peer_notify(3, 2, "vote");
-    pump_for_a_while();
+    CU_ASSERT_TRUE(peer_pump_until_logged("for 10.0.0.1, but"));
+    peer_pump_for(200);
     CU_ASSERT_EQUAL(servers[2].notifications, 0);
     dialler_host = "127.0.0.1";
     peer_notify(3, 2, "vote");

@@ -76,6 +76,8 @@ static void large_packets_arrive_and_their_sender_is_informed_when_all_are_sent(
     peer_pump();
     CU_ASSERT_EQUAL(servers[2].drained, 0);
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].packets, 20));
+    /* A thread that has sent the last byte may say so after that byte has arrived. */
+    CU_ASSERT_TRUE(peer_pump_until(&servers[2].drained, 1));
     CU_ASSERT_EQUAL(servers[2].drained, 1);
     CU_ASSERT_EQUAL(zk_peers_output_bytes(servers[2].peers, servers[2].link), 0);
     CU_ASSERT_TRUE(zk_peers_is_idle(servers[2].peers));
@@ -122,6 +124,7 @@ static void after_listening_stops_new_connections_are_refused_and_links_stay_ope
 static void packets_sent_before_a_close_arrive(void)
 {
     connect_both();
+    peer_hold_time(); /* the time for sending them is limited */
     send_packet(2, 12, 500000);
     zk_peers_close(servers[2].peers, servers[2].link);
     send_packet(2, 13, 0);
@@ -135,7 +138,6 @@ static void packets_sent_before_a_close_arrive(void)
 
 static void a_closed_link_ends_although_the_other_server_does_not_read(void)
 {
-    int64_t begin_ms = plat_monotonic_ms();
     apr_socket_t *socket;
     int i;
 
@@ -147,8 +149,12 @@ static void a_closed_link_ends_although_the_other_server_does_not_read(void)
         send_packet(2, 2, 1000000);
     peer_pump();
     zk_peers_close(servers[2].peers, servers[2].link);
+    peer_hold_time();
+    for (i = 0; i < 3; i++) {
+        zk_test_clock_advance(1000);
+        peer_pump();
+    }
     CU_ASSERT_TRUE(peer_pump_until(&servers[2].gone, 1));
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin_ms < 4000);
     apr_socket_close(socket);
 }
 
@@ -218,7 +224,7 @@ static void a_snapshot_stream_is_delivered_separately_from_packets(void)
 
 static void a_paused_link_continues_where_it_stopped(void)
 {
-    int64_t end_ms = plat_monotonic_ms() + 10000;
+    int64_t deadline = zk_test_deadline();
     int64_t before = 0;
     int64_t body;
     int i;
@@ -226,9 +232,9 @@ static void a_paused_link_continues_where_it_stopped(void)
     connect_both();
     servers[1].pause_streams = true;
     body = send_snapshot(2, 600);
-    while (servers[1].streams_done == 0 && plat_monotonic_ms() < end_ms) {
+    while (servers[1].streams_done == 0 && zk_test_is_before(deadline)) {
         while (servers[1].stream_bytes == before && servers[1].streams_done == 0 &&
-               plat_monotonic_ms() < end_ms)
+               zk_test_is_before(deadline))
             peer_pump();
         before = servers[1].stream_bytes;
         for (i = 0; i < 5; i++)

@@ -61,14 +61,6 @@ static void start(int sid, const zk_sasl_initiator_t *ours, bool is_required, bo
     peer_start_in(sid, all, 0);
 }
 
-static void pump_for_a_while(void)
-{
-    int i;
-
-    for (i = 0; i < 200; i++)
-        peer_pump();
-}
-
 /* Votes pass in both directions, and a learner reaches its leader. */
 static void expect_links(void)
 {
@@ -105,10 +97,10 @@ static void a_wrong_password_is_refused_and_logged_on_both_sides(void)
     start(2, initiators[0], true, false);
     start(3, initiators[1], true, false);
     peer_notify(3, 2, "vote");
-    pump_for_a_while();
+    CU_ASSERT_TRUE(peer_pump_until_logged("it refuses our login by SASL"));
+    CU_ASSERT_TRUE(peer_pump_until_logged("Connection with server 3 (/127.0.0.1"));
+    peer_pump_for(200);
     CU_ASSERT_EQUAL(servers[2].notifications, 0);
-    CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_logged(), "it refuses our login by SASL"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_logged(), "Connection with server 3 (/127.0.0.1"));
     zk_peers_listen(servers[2].peers);
     zk_peers_connect(servers[3].peers, 2, false);
     CU_ASSERT_TRUE(peer_pump_until(&servers[3].connect_failed, 1));
@@ -121,9 +113,9 @@ static void a_server_without_a_login_is_refused_where_one_is_required(void)
     start(2, initiators[0], true, false);
     start(3, NULL, false, false);
     peer_notify(3, 2, "vote");
-    pump_for_a_while();
+    CU_ASSERT_TRUE(peer_pump_until_logged("quorum.auth.learnerRequireSasl=true there"));
+    peer_pump_for(200);
     CU_ASSERT_EQUAL(servers[2].notifications, 0);
-    CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_logged(), "quorum.auth.learnerRequireSasl=true there"));
 }
 
 /* The steps of an ensemble that begins to use logins. */

@@ -91,7 +91,7 @@ static void await_file(void)
 {
     int i;
 
-    for (i = 0; i < 20000 && !zk_test_exists(zk_test_path("audit.log")); i++)
+    for (i = 0; i < ZK_TEST_WAIT_MS && !zk_test_exists(zk_test_path("audit.log")); i++)
         apr_sleep(1000);
     CU_ASSERT_TRUE(zk_test_exists(zk_test_path("audit.log")));
 }
@@ -122,7 +122,7 @@ static void events_that_the_file_does_not_take_are_in_the_log_of_the_server(void
     zk_test_begin_log(ZK_LOG_WARN);
     log = start("");
     write_event(log, "bob", "/a");
-    for (i = 0; i < 20000 && strstr(zk_test_logged(), "cannot write the audit log") == NULL; i++)
+    for (i = 0; i < ZK_TEST_WAIT_MS && strstr(zk_test_logged(), "cannot write the audit log") == NULL; i++)
         apr_sleep(1000);
     CU_ASSERT_EQUAL_FATAL(apr_dir_remove(path, zk_test_pool()), APR_SUCCESS);
     write_event(log, "bob", "/b");

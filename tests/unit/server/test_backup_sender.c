@@ -9,8 +9,6 @@
 #include "lib/zk_test.h"
 #include "wire/codec.h"
 
-enum { WAIT_MS = 20000 };
-
 static const zk_store_t *store;
 static zk_backup_sender_t *sender;
 
@@ -70,7 +68,7 @@ static zk_get_backup_response_t await(uint64_t client)
     zk_reader_t reader;
     void *bytes;
 
-    for (int i = 0; i < WAIT_MS && part == NULL; i++) {
+    for (int i = 0; i < ZK_TEST_WAIT_MS && part == NULL; i++) {
         apr_sleep(1000);
         part = zk_backup_sender_answer(sender);
     }
@@ -164,7 +162,7 @@ static void clients_that_are_gone_make_room(void)
     for (client = 2; client <= ZK_BACKUP_CLIENTS_MAX + 1; client++)
         CU_ASSERT_EQUAL(await(client == 2 ? ZK_BACKUP_CLIENTS_MAX + 1 : client - 1).zxid, 7);
     zk_backup_sender_forget(sender, 2); /* while it has an open file */
-    for (int i = 0; i < WAIT_MS && zk_backup_sender_may_sleep(sender); i++)
+    for (int i = 0; i < ZK_TEST_WAIT_MS && zk_backup_sender_may_sleep(sender); i++)
         apr_sleep(1000);
     CU_ASSERT_PTR_NULL(zk_backup_sender_answer(sender));
     zk_backup_sender_ask(sender, 99);

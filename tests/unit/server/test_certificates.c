@@ -9,8 +9,6 @@
 #include "lib/zk_test.h"
 #include "tls/issue.h"
 
-enum { WAITS_MAX = 10 * 1000 }; /* of a millisecond */
-
 static const char *path;
 static apr_pool_t *pool; /* of the thread */
 static zk_tls_t *tls;
@@ -67,7 +65,7 @@ static void teardown(void)
 
 static bool await_change(int64_t expires)
 {
-    for (int waits = 0; waits < WAITS_MAX && zk_tls_expires(tls) == expires; waits++)
+    for (int waits = 0; waits < ZK_TEST_WAIT_MS && zk_tls_expires(tls) == expires; waits++)
         apr_sleep(1000);
     return zk_tls_expires(tls) != expires;
 }

@@ -75,7 +75,7 @@ static zk_disk_report_t *wait_report(zk_disk_thread_t *thread)
     int tries;
 
     zk_disk_thread_submit(thread);
-    for (tries = 0; tries < 10000; tries++) {
+    for (tries = 0; tries < ZK_TEST_WAIT_MS; tries++) {
         zk_disk_report_t *report = zk_disk_thread_report(thread);
 
         if (report != NULL)

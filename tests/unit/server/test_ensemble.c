@@ -14,7 +14,7 @@
 #include "lib/texts.h"
 #include "server/server.h"
 
-enum { SERVERS = 3, WAIT_MS = 30000 };
+enum { SERVERS = 3 };
 
 typedef struct member {
     apr_pool_t *pool; /* NULL: not running */
@@ -50,7 +50,8 @@ static zk_config_t *configure(int sid)
     zk_test_write_text(apr_pstrcat(pool, home, "/myid", NULL), apr_psprintf(pool, "%d", sid));
     zk_test_write_text(path,
                        apr_psprintf(pool,
-                                    "tickTime=200\ninitLimit=20\nsyncLimit=10\ndataDir=%s\n"
+                                    "tickTime=200\ninitLimit=300\nsyncLimit=300\ndataDir=%s\n"
+                                    "maxSessionTimeout=120000\n"
                                     "clientPort=0\nclientPortAddress=127.0.0.1\npreAllocSize=64\n"
                                     "4lw.commands.whitelist=mntr,srvr\n"
                                     "server.1=127.0.0.1:%d:%d\nserver.2=127.0.0.1:%d:%d\n"
@@ -107,18 +108,17 @@ static void teardown(void)
         stop(sid);
 }
 
-/* Connect a client to the server at PORT alone; the test fails when the server accepts no session for
- * half a minute. */
+/* Connect a client to the server at PORT alone; the test fails when the server accepts no session. */
 static zk_client_t *client_at(int port)
 {
-    const zk_client_options_t options = {.timeout_ms = 8000};
+    const zk_client_options_t options = {.timeout_ms = 2 * ZK_TEST_WAIT_MS};
     zk_client_t *client = NULL;
     zk_note_t note = {""};
     const char *hosts = apr_psprintf(zk_test_pool(), "127.0.0.1:%d", port);
 
     CU_ASSERT_EQUAL_FATAL(zk_client_create(&client, hosts, &options, zk_test_pool(), &note),
                           APR_SUCCESS);
-    CU_ASSERT_TRUE_FATAL(zk_client_wait_connected(client, WAIT_MS));
+    CU_ASSERT_TRUE_FATAL(zk_client_wait_connected(client, ZK_TEST_WAIT_MS));
     return client;
 }
 
@@ -143,10 +143,10 @@ static int32_t create(zk_client_t *client, const char *path, const char *data)
 static bool reads(zk_client_t *client, const char *path, const char *data)
 {
     zk_arena_t *arena = zk_arena_create();
-    int64_t end_ms = plat_monotonic_ms() + 5000;
+    int64_t deadline = zk_test_deadline();
     bool right = false;
 
-    while (!right && plat_monotonic_ms() < end_ms) {
+    while (!right && zk_test_is_before(deadline)) {
         zk_str_t got = ZK_STR_NULL;
         zk_stat_t stat;
 
@@ -399,7 +399,7 @@ static const char *ask(int sid, const char *word)
     CU_ASSERT_EQUAL_FATAL(
         apr_socket_create(&socket, APR_INET, SOCK_STREAM, APR_PROTO_TCP, zk_test_pool()),
         APR_SUCCESS);
-    apr_socket_timeout_set(socket, (apr_interval_time_t)WAIT_MS * 1000);
+    apr_socket_timeout_set(socket, (apr_interval_time_t)ZK_TEST_WAIT_MS * 1000);
     CU_ASSERT_EQUAL_FATAL(apr_socket_connect(socket, address), APR_SUCCESS);
     CU_ASSERT_EQUAL(apr_socket_send(socket, word, &size), APR_SUCCESS);
     for (size = 65535; size > 0; used += size, size = 65535 - used)

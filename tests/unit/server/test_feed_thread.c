@@ -9,8 +9,6 @@
 #include "wire/codec.h"
 #include "wire/opcode.h"
 
-enum { WAIT_MS = 20000 };
-
 static int woken;
 
 static void wake(void *baton)
@@ -95,7 +93,7 @@ static zk_feed_answer_t *wait_for(zk_feed_thread_t *thread)
 {
     zk_feed_answer_t *answer = zk_feed_thread_answer(thread);
 
-    for (int i = 0; i < WAIT_MS && answer == NULL; i++) {
+    for (int i = 0; i < ZK_TEST_WAIT_MS && answer == NULL; i++) {
         apr_sleep(1000);
         answer = zk_feed_thread_answer(thread);
     }

@@ -6,8 +6,6 @@
 
 #include "lib/zk_test.h"
 
-enum { WAIT_MS = 20000 };
-
 static int woken;
 
 static void wake(void *baton)
@@ -41,7 +39,7 @@ static zk_login_answer_t *wait_for(zk_login_thread_t *thread)
 {
     zk_login_answer_t *answer = zk_login_thread_answer(thread);
 
-    for (int i = 0; i < WAIT_MS && answer == NULL; i++) {
+    for (int i = 0; i < ZK_TEST_WAIT_MS && answer == NULL; i++) {
         apr_sleep(1000);
         answer = zk_login_thread_answer(thread);
     }

@@ -8,8 +8,6 @@
 #include "base/plat.h"
 #include "lib/zk_test.h"
 
-enum { WAITS_MAX = 10 * 1000 }; /* of a millisecond */
-
 static const char *path;
 static zk_oracle_t *oracle;
 
@@ -36,10 +34,10 @@ static void teardown(void)
 
 static void await(bool grants)
 {
-    int waits;
+    int64_t deadline = zk_test_deadline();
 
-    for (waits = 0; waits < WAITS_MAX && zk_oracle_grants(oracle, plat_monotonic_ms()) != grants;
-         waits++)
+    zk_test_clock_stop(); /* what was read stays valid */
+    while (zk_oracle_grants(oracle, plat_monotonic_ms()) != grants && zk_test_is_before(deadline))
         apr_sleep(1000);
     CU_ASSERT_EQUAL(zk_oracle_grants(oracle, plat_monotonic_ms()), grants);
 }

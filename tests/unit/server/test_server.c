@@ -35,6 +35,7 @@ static zk_config_t *make_config(const char *dir, const char *more)
     zk_config_t *config = zk_config_create(zk_test_pool());
     const char *text = apr_psprintf(zk_test_pool(),
                                     "tickTime=500\ndataDir=%s\nclientPort=0\n"
+                                    "maxSessionTimeout=600000\n"
                                     "clientPortAddress=127.0.0.1\npreAllocSize=64\n%s",
                                     dir, more);
     zk_note_t note;
@@ -73,7 +74,7 @@ static void stop(running_t *running)
 
 static zk_client_t *connect_to(const running_t *running)
 {
-    zk_client_options_t options = {.timeout_ms = 5000};
+    zk_client_options_t options = {.timeout_ms = 2 * ZK_TEST_WAIT_MS};
     zk_client_t *client = NULL;
     zk_note_t note = {""};
     const char *hosts =
@@ -81,7 +82,7 @@ static zk_client_t *connect_to(const running_t *running)
 
     CU_ASSERT_EQUAL_FATAL(zk_client_create(&client, hosts, &options, zk_test_pool(), &note),
                           APR_SUCCESS);
-    CU_ASSERT_TRUE_FATAL(zk_client_wait_connected(client, 10000));
+    CU_ASSERT_TRUE_FATAL(zk_client_wait_connected(client, ZK_TEST_WAIT_MS));
     return client;
 }
 
@@ -186,7 +187,7 @@ static apr_size_t ask_word(uint16_t port, const char *word, char *reply, apr_siz
                           APR_SUCCESS);
     CU_ASSERT_EQUAL_FATAL(apr_socket_create(&socket, APR_INET, SOCK_STREAM, APR_PROTO_TCP, pool),
                           APR_SUCCESS);
-    apr_socket_timeout_set(socket, 10 * APR_USEC_PER_SEC);
+    apr_socket_timeout_set(socket, apr_time_from_msec(ZK_TEST_WAIT_MS));
     CU_ASSERT_EQUAL_FATAL(apr_socket_connect(socket, address), APR_SUCCESS);
     apr_socket_send(socket, word, &length);
     for (;;) {
@@ -275,7 +276,7 @@ static int count_frames(apr_socket_t *socket, int wanted)
     zk_buffer_t in = ZK_BUFFER_INIT;
     int frames = 0;
 
-    apr_socket_timeout_set(socket, 10 * APR_USEC_PER_SEC);
+    apr_socket_timeout_set(socket, apr_time_from_msec(ZK_TEST_WAIT_MS));
     while (frames < wanted) {
         apr_size_t n = 65536;
         zk_frame_t frame;

@@ -66,7 +66,7 @@ static zk_snapshot_report_t *wait_report(zk_snapshot_thread_t *thread)
 {
     int tries;
 
-    for (tries = 0; tries < 10000; tries++) {
+    for (tries = 0; tries < ZK_TEST_WAIT_MS; tries++) {
         zk_snapshot_report_t *report = zk_snapshot_thread_report(thread);
 
         if (report != NULL)
@@ -142,7 +142,7 @@ static void at_most_four_chunks_wait_to_be_written(void)
     }
     /* A chunk frees its place when it is written or failed, and a report says so. */
     CU_ASSERT_FALSE(zk_snapshot_thread_has_room(thread));
-    for (tries = 0; tries < 10000 && !zk_snapshot_thread_has_room(thread); tries++) {
+    for (tries = 0; tries < ZK_TEST_WAIT_MS && !zk_snapshot_thread_has_room(thread); tries++) {
         CU_ASSERT_PTR_NULL(zk_snapshot_thread_report(thread));
         apr_sleep(1000);
     }
@@ -158,7 +158,7 @@ static void the_main_thread_is_woken_when_a_chunk_was_written(void)
     zk_snapshot_thread_begin(thread, 1, 0, false);
     CU_ASSERT_TRUE(zk_snapshot_thread_may_sleep(thread));
     zk_snapshot_thread_chunk(thread, zk_blob_copy("chunk", 5));
-    for (tries = 0; tries < 10000 && apr_atomic_read32(&wakes) == 0; tries++)
+    for (tries = 0; tries < ZK_TEST_WAIT_MS && apr_atomic_read32(&wakes) == 0; tries++)
         apr_sleep(1000);
     CU_ASSERT_EQUAL(apr_atomic_read32(&wakes), 1);
     CU_ASSERT_FALSE(zk_snapshot_thread_may_sleep(thread));

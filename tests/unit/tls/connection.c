@@ -13,8 +13,6 @@
 #include "transport/listener.h"
 #include "transport/socket.h"
 
-enum { WAIT_MS = 20000 };
-
 zk_stream_t test_client, test_server;
 apr_status_t test_client_status, test_server_status;
 static char client_failure[500], server_failure[500];
@@ -196,12 +194,12 @@ static apr_status_t step_client(bool *is_connected, bool *is_sent)
 /* Until the server has the byte, or both sides have failed. */
 static bool exchange(void)
 {
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
     bool is_connected = false;
     bool is_sent = false;
     char byte = 0;
 
-    while ((test_client.is_open || test_server.is_open) && plat_monotonic_ms() < end_ms) {
+    while ((test_client.is_open || test_server.is_open) && zk_test_is_before(deadline)) {
         size_t size = 1;
 
         if (test_client.is_open) {

@@ -12,8 +12,6 @@
 #include "tls/issue.h"
 #include "transport/socket.h"
 
-enum { WAIT_MS = 20000 };
-
 static void setup(void)
 {
     (void)test_certificates();
@@ -62,12 +60,12 @@ static void a_client_without_a_certificate_is_refused_if_one_is_needed(void)
     CU_ASSERT_TRUE(is_in(test_server_failure(), "showed no certificate"));
 }
 
-static bool step_until_server_refuses(int64_t end_ms)
+static bool step_until_server_refuses(int64_t deadline)
 {
     apr_status_t client_status = APR_EAGAIN;
     apr_status_t rv = APR_EAGAIN;
 
-    while (APR_STATUS_IS_EAGAIN(rv) && plat_monotonic_ms() < end_ms) {
+    while (APR_STATUS_IS_EAGAIN(rv) && zk_test_is_before(deadline)) {
         size_t size = 1;
         char byte;
 
@@ -81,7 +79,7 @@ static bool step_until_server_refuses(int64_t end_ms)
 /* In TLS 1.3 a client has finished its handshake when its certificate is refused; it may write before it reads. */
 static void a_client_that_only_writes_learns_why_it_is_refused(void)
 {
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
     zk_tls_settings_t settings = test_settings(NULL);
     zk_tls_t *client_tls;
     zk_tls_t *server_tls;
@@ -101,9 +99,9 @@ static void a_client_that_only_writes_learns_why_it_is_refused(void)
     zk_socket_tune(accepted, false);
     CU_ASSERT_EQUAL_FATAL(zk_stream_open(&theirs, accepted, zk_tls_layer(server_tls), NULL),
                           APR_SUCCESS);
-    CU_ASSERT_TRUE(step_until_server_refuses(end_ms));
+    CU_ASSERT_TRUE(step_until_server_refuses(deadline));
     zk_stream_close(&theirs);
-    while (rv == APR_SUCCESS && plat_monotonic_ms() < end_ms) {
+    while (rv == APR_SUCCESS && zk_test_is_before(deadline)) {
         size_t size = 1;
 
         rv = zk_stream_send(&ours, "x", &size);

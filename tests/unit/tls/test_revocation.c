@@ -10,7 +10,7 @@
 #include "lib/zk_test.h"
 #include "transport/listener.h"
 
-enum { WAIT_MS = 20000, REQUEST_BYTES = 4000 };
+enum { REQUEST_BYTES = 4000 };
 
 static zk_tls_t *client, *server;
 
@@ -161,7 +161,7 @@ typedef struct http {
 static void serve(void *baton)
 {
     http_t *http = baton;
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
     char request[REQUEST_BYTES];
     apr_size_t size = sizeof(request);
     apr_socket_t *socket = NULL;
@@ -170,10 +170,10 @@ static void serve(void *baton)
 
     apr_pool_create_unmanaged_ex(&pool, NULL, NULL);
     while (zk_listener_accept(&http->listener, &socket, 0, pool) != APR_SUCCESS &&
-           plat_monotonic_ms() < end_ms)
+           zk_test_is_before(deadline))
         apr_sleep(1000);
     if (socket != NULL) {
-        apr_socket_timeout_set(socket, (apr_interval_time_t)WAIT_MS * 1000);
+        apr_socket_timeout_set(socket, (apr_interval_time_t)ZK_TEST_WAIT_MS * 1000);
         apr_socket_recv(socket, request, &size);
         snprintf(
             head, sizeof(head),
@@ -212,10 +212,10 @@ static test_files_t client_with_list(const char *url)
 
 static bool connects_in_time(void)
 {
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
 
     while (!connect_both())
-        if (plat_monotonic_ms() < end_ms)
+        if (zk_test_is_before(deadline))
             apr_sleep(10000);
         else
             return false;

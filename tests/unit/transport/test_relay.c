@@ -11,7 +11,7 @@
 #include "transport/listener.h"
 #include "transport/socket.h"
 
-enum { WAIT_MS = 10000, LONG_BYTES = 5 << 20, NEWCOMERS = 200 };
+enum { LONG_BYTES = 5 << 20, NEWCOMERS = 200 };
 
 /* A stream of the relay, and the plain socket at its other end. */
 typedef struct end {
@@ -90,7 +90,7 @@ static void send_plain(end_t *end, const char *text)
 /* One pass of a user: sleep until woken, and note what is reported. */
 static void pass(void)
 {
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
     int before = wakes;
     apr_int16_t events;
     void *data;
@@ -99,7 +99,7 @@ static void pass(void)
         ends[i].events = 0;
     zk_relay_flush(relay);
     if (zk_relay_may_sleep(relay))
-        while (wakes == before && plat_monotonic_ms() < end_ms)
+        while (wakes == before && zk_test_is_before(deadline))
             apr_sleep(100);
     while (zk_relay_next(relay, &data, &events))
         ((end_t *)data)->events |= events;
@@ -107,11 +107,11 @@ static void pass(void)
 
 static void wait_for(const end_t *end, apr_int16_t events)
 {
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
 
     do
         pass();
-    while ((end->events & events) == 0 && plat_monotonic_ms() < end_ms);
+    while ((end->events & events) == 0 && zk_test_is_before(deadline));
     CU_ASSERT_NOT_EQUAL_FATAL(end->events & events, 0);
 }
 
@@ -162,10 +162,10 @@ static bool has_semicolon(const void *baton, zk_relay_place_t *place, const uint
 
 static void read_to_semicolon(end_t *end)
 {
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
     char byte = 0;
 
-    while (byte != ';' && plat_monotonic_ms() < end_ms) {
+    while (byte != ';' && zk_test_is_before(deadline)) {
         size_t size = 1;
 
         if (zk_stream_receive(&end->stream, &byte, &size) != APR_SUCCESS)
@@ -199,7 +199,7 @@ static void the_user_is_woken_for_whole_messages_only(void)
 static void check_transfer(const zk_layer_t *inner)
 {
     const zk_layer_t *layer = zk_relay_layer(relay, inner, NULL, NULL);
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
     end_t *ours = &ends[0];
     end_t *theirs = &ends[1];
     apr_socket_t *accepted;
@@ -222,7 +222,7 @@ static void check_transfer(const zk_layer_t *inner)
     CU_ASSERT_EQUAL_FATAL(zk_stream_continue(&ours->stream, APR_POLLOUT), APR_SUCCESS);
     for (size_t i = 0; i < LONG_BYTES; i++)
         sent[i] = (uint8_t)(i * 7 + i / 251);
-    while (in < LONG_BYTES && plat_monotonic_ms() < end_ms) {
+    while (in < LONG_BYTES && zk_test_is_before(deadline)) {
         size_t size = LONG_BYTES - out;
 
         if (size > 0 && zk_stream_send(&ours->stream, sent + out, &size) == APR_SUCCESS)
@@ -260,7 +260,7 @@ static void what_was_sent_before_a_close_arrives(void)
     CU_ASSERT_EQUAL(zk_stream_send(&end->stream, "bye", &size), APR_SUCCESS);
     zk_stream_close(&end->stream);
     zk_relay_flush(relay);
-    apr_socket_timeout_set(end->other, apr_time_from_msec(WAIT_MS));
+    apr_socket_timeout_set(end->other, apr_time_from_msec(ZK_TEST_WAIT_MS));
     CU_ASSERT_EQUAL(apr_socket_recv(end->other, bytes, &size), APR_SUCCESS);
     CU_ASSERT_EQUAL(size, 3);
     CU_ASSERT_EQUAL(apr_socket_recv(end->other, bytes, &size), APR_EOF);
@@ -277,7 +277,7 @@ static void sending_is_shut_down_after_the_last_byte(void)
     CU_ASSERT_TRUE(APR_STATUS_IS_EAGAIN(zk_stream_end(&end->stream)));
     zk_relay_watch(&end->stream, end, APR_POLLIN | APR_POLLOUT);
     zk_relay_flush(relay);
-    apr_socket_timeout_set(end->other, apr_time_from_msec(WAIT_MS));
+    apr_socket_timeout_set(end->other, apr_time_from_msec(ZK_TEST_WAIT_MS));
     do {
         apr_size_t part = LONG_BYTES;
 

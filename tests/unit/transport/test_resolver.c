@@ -8,8 +8,6 @@
 #include "base/status.h"
 #include "lib/zk_test.h"
 
-enum { WAITS_MAX = 30 * 1000 }; /* of a millisecond */
-
 static atomic_bool is_silent;
 static atomic_int asked, answered, woken;
 static zk_resolver_t *resolver;
@@ -19,7 +17,7 @@ static apr_status_t ask(apr_sockaddr_t **address, const char *name, uint16_t por
     int waits;
 
     asked++;
-    for (waits = 0; is_silent && waits < WAITS_MAX; waits++)
+    for (waits = 0; is_silent && waits < ZK_TEST_WAIT_MS; waits++)
         apr_sleep(1000);
     answered++;
     if (strcmp(name, "missing") == 0)
@@ -44,7 +42,7 @@ static void wait_for(const atomic_int *value, int wanted)
 {
     int waits;
 
-    for (waits = 0; *value < wanted && waits < WAITS_MAX; waits++)
+    for (waits = 0; *value < wanted && waits < ZK_TEST_WAIT_MS; waits++)
         apr_sleep(1000);
     CU_ASSERT_EQUAL(*value, wanted);
 }

@@ -9,8 +9,6 @@
 #include "transport/listener.h"
 #include "transport/socket.h"
 
-enum { WAIT_MS = 10000 };
-
 static void teardown(void)
 {
     pair_teardown();
@@ -51,12 +49,12 @@ static void writing_waits_for_the_handshake_of_the_layer(void)
 static void a_refused_connection_is_reported(void)
 {
     uint16_t port = zk_listener_port(&pair_listener);
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
     apr_status_t rv;
 
     zk_listener_close(&pair_listener);
     rv = zk_stream_connect(&ours, pair_address(port), NULL, "localhost", zk_test_pool());
-    while (rv == APR_SUCCESS || (APR_STATUS_IS_EAGAIN(rv) && plat_monotonic_ms() < end_ms))
+    while (rv == APR_SUCCESS || (APR_STATUS_IS_EAGAIN(rv) && zk_test_is_before(deadline)))
         rv = zk_stream_continue(&ours, pair_poll(&ours, APR_POLLOUT, 100));
     CU_ASSERT_TRUE(APR_STATUS_IS_ECONNREFUSED(rv));
 }
@@ -68,7 +66,7 @@ static void writing_to_a_broken_connection_raises_no_signal(void)
 
     pair_connect(NULL);
     zk_stream_close(&theirs);
-    for (tries = 0; rv == APR_SUCCESS && tries < 1000; tries++) {
+    for (tries = 0; rv == APR_SUCCESS && tries < ZK_TEST_WAIT_MS; tries++) {
         size_t size = 1;
 
         rv = zk_stream_send(&ours, "x", &size);

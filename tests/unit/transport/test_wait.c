@@ -10,7 +10,7 @@
 #include "transport/listener.h"
 #include "transport/socket.h"
 
-enum { WAIT_MS = 10000, SHORT_MS = 150, LONG_BYTES = 2 << 20 };
+enum { SHORT_MS = 150, LONG_BYTES = 2 << 20 };
 
 typedef struct server {
     const zk_layer_t *layer;
@@ -64,17 +64,17 @@ static apr_status_t answer(server_t *server, zk_stream_t *accepted)
     while (rv == APR_SUCCESS && got < server->expects) {
         size_t size = sizeof(bytes);
 
-        rv = zk_stream_receive_wait(accepted, bytes, &size, WAIT_MS);
+        rv = zk_stream_receive_wait(accepted, bytes, &size, ZK_TEST_WAIT_MS);
         got += size;
     }
     if (rv == APR_SUCCESS)
-        rv = zk_stream_send_wait(accepted, "done", 4, WAIT_MS);
+        rv = zk_stream_send_wait(accepted, "done", 4, ZK_TEST_WAIT_MS);
     return rv == APR_SUCCESS ? zk_stream_end(accepted) : rv;
 }
 
 static void serve(void *baton)
 {
-    int64_t end_ms = plat_monotonic_ms() + WAIT_MS;
+    int64_t deadline = zk_test_deadline();
     server_t *server = baton;
     zk_stream_t accepted = {0};
     apr_socket_t *socket;
@@ -84,7 +84,7 @@ static void serve(void *baton)
     do {
         apr_sleep(1000);
         server->status = zk_listener_accept(&listener, &socket, 0, pool);
-    } while (APR_STATUS_IS_EAGAIN(server->status) && plat_monotonic_ms() < end_ms);
+    } while (APR_STATUS_IS_EAGAIN(server->status) && zk_test_is_before(deadline));
     if (server->status == APR_SUCCESS)
         server->status = zk_socket_tune(socket, false);
     if (server->status == APR_SUCCESS)
@@ -105,14 +105,14 @@ static void exchange(const zk_layer_t *layer)
 
     CU_ASSERT_EQUAL_FATAL(plat_thread_start(&thread, serve, &server), APR_SUCCESS);
     CU_ASSERT_EQUAL(
-        zk_stream_connect_wait(&stream, addresses(3), layer, "localhost", WAIT_MS, zk_test_pool()),
+        zk_stream_connect_wait(&stream, addresses(3), layer, "localhost", ZK_TEST_WAIT_MS, zk_test_pool()),
         APR_SUCCESS);
-    CU_ASSERT_EQUAL(zk_stream_send_wait(&stream, question, LONG_BYTES, WAIT_MS), APR_SUCCESS);
-    CU_ASSERT_EQUAL(zk_stream_receive_wait(&stream, reply, &size, WAIT_MS), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_stream_send_wait(&stream, question, LONG_BYTES, ZK_TEST_WAIT_MS), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_stream_receive_wait(&stream, reply, &size, ZK_TEST_WAIT_MS), APR_SUCCESS);
     CU_ASSERT_EQUAL(size, 4);
     CU_ASSERT_EQUAL(memcmp(reply, "done", 4), 0);
     size = sizeof(reply);
-    CU_ASSERT_EQUAL(zk_stream_receive_wait(&stream, reply, &size, WAIT_MS), APR_EOF);
+    CU_ASSERT_EQUAL(zk_stream_receive_wait(&stream, reply, &size, ZK_TEST_WAIT_MS), APR_EOF);
     plat_thread_join(thread);
     CU_ASSERT_EQUAL(server.status, APR_SUCCESS);
 }
@@ -134,12 +134,12 @@ static void waiting_for_a_silent_server_ends_after_the_time_limit(void)
     size_t size = sizeof(reply);
 
     CU_ASSERT_EQUAL_FATAL(
-        zk_stream_connect_wait(&stream, addresses(1), NULL, "localhost", WAIT_MS, zk_test_pool()),
+        zk_stream_connect_wait(&stream, addresses(1), NULL, "localhost", ZK_TEST_WAIT_MS, zk_test_pool()),
         APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_stream_receive_wait(&stream, reply, &size, SHORT_MS), APR_TIMEUP);
     CU_ASSERT_EQUAL(size, 0);
     CU_ASSERT_TRUE(plat_monotonic_ms() - begin_ms >= SHORT_MS);
-    CU_ASSERT_TRUE(plat_monotonic_ms() - begin_ms < WAIT_MS);
+    CU_ASSERT_TRUE(plat_monotonic_ms() - begin_ms < ZK_TEST_WAIT_MS);
 }
 
 static void waiting_for_an_unanswered_handshake_ends_after_the_time_limit(void)
@@ -156,7 +156,7 @@ static void a_port_without_a_server_is_refused(void)
     apr_status_t rv;
 
     zk_listener_close(&listener);
-    rv = zk_stream_connect_wait(&stream, address, NULL, "localhost", WAIT_MS, zk_test_pool());
+    rv = zk_stream_connect_wait(&stream, address, NULL, "localhost", ZK_TEST_WAIT_MS, zk_test_pool());
     CU_ASSERT_TRUE(APR_STATUS_IS_ECONNREFUSED(rv));
     CU_ASSERT_FALSE(stream.is_open);
 }

@@ -1,8 +1,8 @@
 /* test_acl.c -- tests the table of ACLs: sharing, ids that are never reused, undefined ids,
  * permission. */
 #include <string.h>
-#include <time.h>
 
+#include "base/plat.h"
 #include "tree/acl.h"
 #include "tree_fixture.h"
 
@@ -230,14 +230,14 @@ static void the_answers_of_a_long_list_are_cached(void)
     zk_acl_vector_t acl = {ENTRIES, items};
     zk_identities_t *other = zk_identities_for_address(zk_str("10.0.0.2"));
     zk_acl_list_t *list;
-    clock_t began;
+    int64_t began;
     int i;
 
     for (i = 0; i < ENTRIES; i++)
         items[i] = (zk_acl_t){ZK_PERM_READ, {zk_str("ip"), zk_str("11.0.0.1")}};
     list = zk_acl_intern(table, &acl);
-    began = clock();
-    for (i = 0; i < QUESTIONS && clock() - began < CLOCKS_PER_SEC; i++)
+    began = plat_process_cpu_us();
+    for (i = 0; i < QUESTIONS && (i % 100 != 0 || plat_process_cpu_us() - began < 1000000); i++)
         CU_ASSERT_FALSE(zk_acl_allows(&config, list, ZK_PERM_READ, other));
     CU_ASSERT_EQUAL(i, QUESTIONS);
     zk_identities_release(other);

@@ -4,9 +4,9 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/buffer.h"
+#include "base/plat.h"
 #include "base/random.h"
 #include "lib/zk_test.h"
 #include "wire/opcode.h"
@@ -375,9 +375,9 @@ static void after_random_operations_the_table_equals_a_simple_model(void)
 }
 
 /* CPU time for CLIENT to set watches on COUNT paths that begin with PREFIX. */
-static clock_t time_to_watch(uint32_t client, const char *prefix, int count)
+static int64_t time_to_watch(uint32_t client, const char *prefix, int count)
 {
-    clock_t began = clock();
+    int64_t began = plat_process_cpu_us();
     char path[40];
     int i;
 
@@ -385,19 +385,19 @@ static clock_t time_to_watch(uint32_t client, const char *prefix, int count)
         snprintf(path, sizeof(path), "/%s%d", prefix, i);
         add(client, path, ZK_WATCH_DATA);
     }
-    return clock() - began;
+    return plat_process_cpu_us() - began;
 }
 
 /* Clients that reconnect set thousands of watches at once.  The path numbers that earlier clients
  * left free are in an order that must not cause quadratic time. */
 static void setting_watches_is_as_fast_after_a_client_with_many_watches(void)
 {
-    clock_t first = time_to_watch(1, "a", 20000);
-    clock_t again;
+    int64_t first = time_to_watch(1, "a", 20000);
+    int64_t again;
 
     zk_watch_remove_client(table, 1, UINT32_MAX);
     again = time_to_watch(1, "b", 20000);
-    CU_ASSERT_TRUE(again < 10 * first + CLOCKS_PER_SEC / 10);
+    CU_ASSERT_TRUE(again < 10 * first + 100 * 1000);
 }
 
 static const zk_test_t tests[] = {

@@ -93,7 +93,7 @@ static void a_process_is_alive_until_its_last_thread_has_ended(void)
     }
     close(ends[0]);
     snprintf(name, sizeof(name), "/proc/%d/stat", (int)child);
-    for (i = 0; i < 1000 && strstr(text, ") Z ") == NULL; i++) {
+    for (i = 0; i < ZK_TEST_WAIT_MS && strstr(text, ") Z ") == NULL; i++) {
         FILE *file = fopen(name, "r");
 
         CU_ASSERT_PTR_NOT_NULL_FATAL(file);
@@ -104,7 +104,7 @@ static void a_process_is_alive_until_its_last_thread_has_ended(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(text, ") Z "));
     CU_ASSERT_TRUE(plat_process_alive(child));
     close(ends[1]);
-    for (i = 0; i < 1000 && plat_process_alive(child); i++)
+    for (i = 0; i < ZK_TEST_WAIT_MS && plat_process_alive(child); i++)
         usleep(1000);
     CU_ASSERT_FALSE(plat_process_alive(child));
     CU_ASSERT_EQUAL(waitpid(child, NULL, 0), child);
@@ -144,8 +144,8 @@ static void sighup_requests_a_reload(void)
     CU_ASSERT_EQUAL(atomic_load(&reloads), 0);
     plat_reload_listen(count_reload, &reloads);
     kill(getpid(), SIGHUP);
-    for (i = 0; i < 500 && atomic_load(&reloads) == 0; i++)
-        usleep(10000);
+    for (i = 0; i < ZK_TEST_WAIT_MS && atomic_load(&reloads) == 0; i++)
+        usleep(1000);
     CU_ASSERT_EQUAL(atomic_load(&reloads), 1);
 }
 
@@ -190,10 +190,10 @@ static void type_unseen(int master, const char *keys)
     struct termios mode;
     int tries;
 
-    for (tries = 0; tries < 1000; tries++) {
+    for (tries = 0; tries < ZK_TEST_WAIT_MS; tries++) {
         if (tcgetattr(master, &mode) == 0 && (mode.c_lflag & (tcflag_t)ECHO) == 0)
             break;
-        usleep(10 * 1000);
+        usleep(1000);
     }
     _exit(write(master, keys, strlen(keys)) == (ssize_t)strlen(keys) ? 0 : 1);
 }

@@ -364,7 +364,7 @@ static void quit_ends_the_program_while_its_input_is_still_open(void)
     if (!start_program(&process))
         return;
     CU_ASSERT_EQUAL(apr_file_puts("nothing\nquit\n", process.in), APR_SUCCESS);
-    for (tries = 0; tries < 500 && rv == APR_CHILD_NOTDONE; tries++) {
+    for (tries = 0; tries < ZK_TEST_WAIT_MS / 20 && rv == APR_CHILD_NOTDONE; tries++) {
         apr_sleep(20000);
         rv = apr_proc_wait(&process, &exit_code, &why, APR_NOWAIT);
     }
