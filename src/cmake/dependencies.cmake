@@ -10,6 +10,11 @@ find_package(ZLIB REQUIRED)
 if(NOT WIN32 AND NOT ZK_STATIC) # the mechanisms of Cyrus SASL are plugins
   find_package(PkgConfig REQUIRED)
   pkg_check_modules(SASL IMPORTED_TARGET libsasl2)
+  # FindPkgConfig treats Kerberos's -isystem differently when it reads its cache, so that a second configuration would
+  # compile half of the sources again.  Asking twice gives the same flags each time.
+  pkg_check_modules(KERBEROS krb5-gssapi krb5)
+  unset(KERBEROS_INCLUDE_DIRS)
+  unset(KERBEROS_CFLAGS_OTHER)
   pkg_check_modules(KERBEROS IMPORTED_TARGET krb5-gssapi krb5)
 endif()
 
