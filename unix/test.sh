@@ -140,7 +140,7 @@ step_sim() {
 
 step_mutants() { compile native sim_mutants && low "$out/native/bin/sim_mutants" --prove; }
 
-step_fuzz() { ZK_FUZZ_BUILD=$out/address low tests/fuzz/run.sh "$(by_size 0 8 120)"; }
+step_fuzz() { ZK_FUZZ_BUILD=$out/address low tests/fuzz/run.sh "$(by_size 1 10 120)"; }
 
 # Tests mostly wait, so there are more processes than cores.
 python_tests() { # PROCESSES OPTION...

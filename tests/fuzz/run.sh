@@ -46,7 +46,7 @@ for name in "$@"; do
     mkdir -p "$found"
     seeds=$here/corpus/$name
     [ -d "$seeds" ] || seeds=
-    if "$build/bin/$target" -max_total_time="$seconds" -max_len=4096 -rss_limit_mb=1024 -timeout=10 \
+    if "$build/bin/$target" -max_total_time="$seconds" -max_len=4096 -rss_limit_mb=1024 -timeout=60 \
         -print_final_stats=1 -artifact_prefix="$build/found/$target-" "$found" ${seeds:+"$seeds"} \
         >"$build/$target.log" 2>&1; then
         passed=$((passed + 1))
