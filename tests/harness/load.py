@@ -8,6 +8,7 @@ session still exists.
 
 The size of the tree that a scenario reads and compares does not depend on the speed of the machine:
 between two of its steps a writer creates QUICK_CREATES znodes as fast as it can, and then one each SLOW_PAUSE.
+The options `quick` and `slow_pause` of a Load replace these.
 """
 
 import contextlib
@@ -30,12 +31,12 @@ _OPEN = (e.ConnectionLoss, e.SessionExpiredError, e.ConnectionClosedError, e.Ope
 
 
 class Writer(threading.Thread):
-    def __init__(self, name, hosts, pause, timeout, **options):
+    def __init__(self, name, hosts, pause, timeout, quick=QUICK_CREATES, slow_pause=SLOW_PAUSE, **options):
         super().__init__(daemon=True)
         self.base = '%s/%s' % (TOP, name)
-        self.pause = pause
+        self.pause, self.slow_pause = pause, slow_pause
         self.certain, self.possible = set(), set()
-        self.quick_creates = QUICK_CREATES
+        self.quick_creates = self.quick = quick
         self.creates_max = math.inf
         self.counter, self.counter_open = 0, set()
         self.sessions_lost = 0
@@ -96,7 +97,7 @@ class Writer(threading.Thread):
                 elif number % 10 == 0:
                     self._count()
                 self.quick_creates -= 1
-                let_pass(self.pause if self.quick_creates > 0 else max(self.pause, SLOW_PAUSE))
+                let_pass(self.pause if self.quick_creates > 0 else max(self.pause, self.slow_pause))
         except Exception as fault:  # reported by check()
             if not self.halt.is_set():
                 self.fault = fault
@@ -140,9 +141,13 @@ class Load:
     def wait_for_progress(self, more=20):
         """Waits until every writer has received MORE replies."""
         goals = {writer: len(writer.certain) + more for writer in self.writers}
+        self._hurry()
         wait_for(lambda: all([writer.has_written(goal) for writer, goal in goals.items()]), 'the writers to go on')
+        self._hurry()
+
+    def _hurry(self):
         for writer in self.writers:
-            writer.quick_creates = QUICK_CREATES
+            writer.quick_creates = writer.quick
 
     def slow_down(self, pause):
         """From now on every writer waits PAUSE seconds after each request."""
