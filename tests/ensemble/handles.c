@@ -15,7 +15,7 @@
 #include <unistd.h>
 #include <zookeeper/zookeeper.h>
 
-enum { HANDLES_MAX = 500, TEXT_BYTES = 65536, TRIES = 1500 };
+enum { HANDLES_MAX = 500, TEXT_BYTES = 65536, TRIES = 6000 };
 
 static zhandle_t *handles[HANDLES_MAX];
 static int count;
@@ -42,13 +42,14 @@ static void print_list(int rc, char *text, int size)
         printf("%s\n", zerror(rc));
 }
 
+/* A handle that gets an answer has arrived at its server. */
 static void wait_for_all(void)
 {
     int i;
     int tries = 0;
 
     for (i = 0; i < count; i++)
-        while (zoo_state(handles[i]) != ZOO_CONNECTED_STATE && tries++ < TRIES)
+        while (zoo_exists(handles[i], "/", 0, NULL) != ZOK && tries++ < TRIES)
             usleep(20000);
 }
 
@@ -59,7 +60,6 @@ static void set_servers(const char *hosts)
 
     for (i = 0; i < count && rc == ZOK; i++)
         rc = zoo_set_servers(handles[i], hosts);
-    usleep(300000); /* handles that move have left by now */
     wait_for_all();
     if (rc != ZOK)
         printf("%s ", zerror(rc));
@@ -77,7 +77,7 @@ int main(int argc, char **argv)
         return 2;
     zoo_set_debug_level(ZOO_LOG_LEVEL_ERROR);
     for (count = 0; count < atoi(argv[2]); count++)
-        handles[count] = zookeeper_init(argv[1], ignore, 20000, NULL, NULL, 0);
+        handles[count] = zookeeper_init(argv[1], ignore, 120000, NULL, NULL, 0);
     wait_for_all();
     zoo_add_auth(handles[0], "digest", "super:secret", 12, complete, NULL);
     while (fgets(line, sizeof(line), stdin) != NULL) {

@@ -2,6 +2,7 @@
 
 import os
 
+from ensemble.steps import PATIENT
 from harness import wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble, Member
@@ -32,7 +33,7 @@ class Reconfigurable(Ensemble):
     member_class = Listed
 
     def __init__(self, kinds, observers=(), cfg=None):
-        super().__init__(kinds, observers, {'reconfigEnabled': 'true', 'syncLimit': '60', **(cfg or {})},
+        super().__init__(kinds, observers, {'reconfigEnabled': 'true', **PATIENT, **(cfg or {})},
                          {'zookeeper.fastleader.maxNotificationInterval': '2000'})
         self.named = set(self.members)
         self.groups = []

@@ -1,0 +1,122 @@
+"""Tests ensembles in which the disks of some servers were emptied, damaged or restored."""
+
+import os
+import shutil
+
+import pytest
+
+from ensemble import steps
+from ensemble.steps import create, files_of, launch, stat_of
+from harness.processes import run
+from harness.trees import same_tree
+from harness.waiting import wait_for
+
+HUNDRED = ['/n%d' % number for number in range(100)]
+
+
+@pytest.fixture
+def ensemble(ours):
+    return steps.patient([ours] * 3).start()
+
+
+def stop(ensemble, *sids):
+    for sid in sids:
+        ensemble[sid].stop()
+
+
+def test_a_server_with_all_data_does_not_serve_with_two_that_began_again(ensemble):
+    create(ensemble[1], '/old-0')
+    stop(ensemble, 1, 2, 3)
+    create(ensemble.start()[1], '/old-1')
+    stop(ensemble, 1, 2, 3)
+    for sid in (1, 2):
+        shutil.rmtree(files_of(ensemble[sid]))
+    create(launch(ensemble, 1, 2).settle()[1], '/new')
+    refused = ensemble[3]
+    offset = refused.log_size()
+    refused.launch().wait_for_log('To keep this data', offset)
+    assert refused.role() is None
+    ensemble.settle([1, 2])
+    assert stat_of(ensemble[1], '/new') and stat_of(ensemble[2], '/new')
+    wait_for((files_of(refused) / 'paddock.refused').exists, 'server 3 to record its refusal')
+
+    stop(ensemble, 1, 2, 3)
+    launch(ensemble, 3, 2, 1).settle([1, 2])
+    assert stat_of(ensemble[1], '/new'), 'the server that was refused has won an election'
+
+    refused.stop()  # as the message advises
+    files_of(refused).rename(refused.data_dir + '/away')
+    same_tree(launch(ensemble, 3).settle())
+
+
+def damage(member):
+    """Flips one bit in the middle of the newest log."""
+    newest = max(files_of(member).glob('log.*'), key=os.path.getmtime)
+    data = bytearray(newest.read_bytes())
+    data[len(data.rstrip(b'\0')) // 2] ^= 16
+    newest.write_bytes(data)
+
+
+def test_two_servers_with_a_damaged_log_recover_from_the_third(ensemble):
+    create(ensemble[1], *HUNDRED)
+    for member in ensemble:
+        assert stat_of(member, '/n99')
+    stop(ensemble, 1, 2, 3)
+    damage(ensemble[1])
+    damage(ensemble[2])
+    assert set(same_tree(ensemble.start())) >= set(HUNDRED)
+
+
+def test_a_server_with_an_empty_disk_does_not_elect_one_that_missed_the_last_writes(ensemble):
+    create(ensemble[1], '/before')
+    stop(ensemble, 3)
+    create(ensemble.settle()[1], *HUNDRED)
+    stop(ensemble, 1, 2)
+    shutil.rmtree(files_of(ensemble[2]))
+    offset = ensemble[3].log_size()
+    launch(ensemble, 2, 3)[3].wait_for_log('server 2 has no vote, because its data directory is empty', offset)
+    assert ensemble[3].role() is None
+    assert '/n99' in same_tree(launch(ensemble, 1).settle())
+
+
+def back_up(build, ensemble):
+    """Stops server 3, and returns a backup of it with /old."""
+    create(ensemble[3], '/old')
+    steps.wait_until_logged(ensemble[3], '/old')
+    stop(ensemble, 3)
+    run(build.tool, 'backup', ensemble.home + '/backup.gz', ensemble[3].data_dir)
+    return ensemble.home + '/backup.gz'
+
+
+def restore(build, backup, member, above=0):
+    """Replaces the data of MEMBER by BACKUP, as the beginning of an epoch that is more than ABOVE; returns that."""
+    def attempt():
+        shutil.rmtree(files_of(member))
+        epoch = int(run(build.tool, 'restore', backup, member.data_dir).stdout.split()[-1])
+        return epoch > above and epoch
+
+    return wait_for(attempt, 'a restore to begin an epoch above %d' % above)
+
+
+def assert_3_replaces_nothing(ensemble):
+    leader = launch(ensemble, 3).settle().leader()
+    leader.stop()
+    ensemble.settle()
+    assert set(same_tree(launch(ensemble, leader.sid).settle())) >= {'/old', '/new'}
+
+
+def test_members_that_were_restored_at_different_times_agree_and_the_last_replaces_nothing(build, ensemble):
+    backup = back_up(build, ensemble)
+    stop(ensemble, 1, 2)
+    epoch = restore(build, backup, ensemble[2], restore(build, backup, ensemble[1]))
+    create(launch(ensemble, 1, 2).settle()[1], '/new')
+    restore(build, backup, ensemble[3], epoch + 1)
+    assert_3_replaces_nothing(ensemble)
+
+
+def test_a_member_with_an_old_backup_joins_two_java_servers_and_replaces_nothing(build, ours, java):
+    ensemble = steps.patient([java, java, ours]).start()
+    backup = back_up(build, ensemble)
+    create(ensemble.settle()[1], '/new')
+    restore(build, backup, ensemble[3], 4)
+    assert_3_replaces_nothing(ensemble)

@@ -1,0 +1,95 @@
+"""Tests changes of the server list with one server, killed leaders, servers that miss them, and mistakes."""
+
+import random
+import re
+from pathlib import Path
+
+import pytest
+
+from ensemble import steps
+from ensemble.lists import Reconfigurable, read_list, reconfigure, without_version
+from harness import options, wire as w
+from harness.client import Client
+from harness.network import free_ports
+from harness.processes import run
+from harness.waiting import let_pass, wait_for
+
+
+@pytest.mark.java
+@pytest.mark.parametrize('words', ['ours-java-ours', 'java-ours-java'])
+def test_one_server_grows_to_three_and_shrinks_to_another_one(ours, words):
+    first, *added = steps.kinds_of(words, ours)
+    ensemble = Reconfigurable([first], cfg={'standaloneEnabled': 'false'}).start()
+    for sid, kind in enumerate(added, 2):
+        ensemble.join(sid, kind)
+        ensemble.change(joining=(sid,))
+    for sid in (1, 2):
+        ensemble.change(leaving=(sid,))
+        ensemble.discard(sid)
+
+
+def common_list(ensemble):
+    """The lines of the list if all servers show the same."""
+    first, *others = map(read_list, ensemble.settle())
+    return others == [first] * len(others) and without_version(first)
+
+
+def test_the_old_list_or_the_new_is_in_force_after_a_leader_was_killed_during_a_change(ours, java):
+    chance = random.Random(1)
+    ensemble = Reconfigurable([ours, java, ours, ours, java]).start()
+    load = steps.load_on(ensemble)
+    for _ in range(options.size(3, 10)):
+        leader, member = ensemble.leader(), chance.choice(steps.other_voters(ensemble))
+        old_ports, old_list = (member.quorum_port, member.election_port), ensemble.lines()
+        member.quorum_port, member.election_port = free_ports(2)
+        Client(leader).authenticate().send(w.request(1, w.RECONFIG, w.reconfig(ensemble.line(member.sid))))
+        let_pass(chance.random() * chance.choice((0.004, 0.04)))
+        leader.kill()
+        leader.launch()
+        found = wait_for(lambda: common_list(ensemble), 'the same list on all servers')
+        assert found in (old_list, ensemble.lines())
+        if found == old_list:
+            member.quorum_port, member.election_port = old_ports
+        load.wait_for_progress()
+        steps.wait_until_safe_to_restart(ensemble)
+    steps.assert_nothing_lost(ensemble, load)
+
+
+@pytest.fixture
+def without_3(ours):
+    """Three of our servers, of which the third has been stopped."""
+    ensemble = Reconfigurable([ours] * 3).start()
+    ensemble.wait_for_list()
+    ensemble[3].stop()
+    return ensemble.settle()
+
+
+def test_a_server_that_slept_through_changes_returns_with_its_old_files(ours, without_3):
+    """First to a leader that it does not know, then to a server that has no majority without it."""
+    ensemble, config = without_3, Path(without_3[3].config_path)
+    old_config = config.read_text()
+    for sid in (4, 5):
+        ensemble.join(sid, ours)
+    ensemble.change(joining=(4, 5), leaving=(1, 2))
+    ensemble.discard(1, 2)
+    steps.launch(ensemble, 3).wait_for_list()
+    for sid in (3, 5):
+        ensemble[sid].stop()
+    config.write_text(old_config)
+    steps.launch(ensemble, 3).wait_for_list()
+
+
+def test_a_wildcard_address_in_a_new_list_does_not_replace_the_host_in_the_files(without_3):
+    leader, line = without_3.leader(), without_3.line(3)
+    assert reconfigure(leader, w.reconfig(line.replace('127.0.0.1', '0.0.0.0', 1))) == w.OK
+    dynamic = re.search('^dynamicConfigFile=(.*)', Path(leader.config_path).read_text(), re.M)[1]
+    assert line in Path(dynamic).read_text()
+
+
+def test_zkcli_says_what_is_wrong_with_a_list(build, without_3, folder):
+    path = Path(folder, 'servers.txt')
+    path.write_text('# the list\n%s\nserver.2=127.0.0.1:1:2:voter;3\n' % without_3.line(3))
+    said = run(build.cli, '-server', without_3[1].address, code=None, merged=True,
+               input='addauth digest super:secret\nreconfig -file %s\nreconfig -add 4=127.0.0.1:1:2\n' % path).stdout
+    assert '%s, line 3: Unrecognised peertype: voter' % path in said
+    assert 'each server should have 3 ports' in said
