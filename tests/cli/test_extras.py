@@ -265,7 +265,11 @@ def test_watch_continues_after_a_restart_of_the_server(cli):
     watching = Watching(cli, '-n', '2')
     cli.run('create', cli.root, 'x')
     wait_for(watching.lines, 'the first event')
-    cli.server.restart()
+    cli.server.stop()
+    wait_for(lambda: 'the connection is lost' in watching.err(), 'the loss to be noticed')
+    watching.process.send_signal(signal.SIGSTOP)  # Java's server may never answer a client that comes during its start
+    cli.server.start()
+    watching.process.send_signal(signal.SIGCONT)
     wait_for(lambda: cli.root + '\n' in cli.server.word('wchp'), 'the watch to be set again')
     cli.run('set', cli.root, 'y')
     assert wait_for_exit(watching.process) == 0

@@ -2,11 +2,15 @@
 
 import base64
 import re
+from pathlib import Path
 
 import pytest
 
-from cli.shell import ESCAPES, OPEN, environment, not_on_java
+from cli.shell import ESCAPES, OPEN, Subtree, environment, not_on_java
+from harness.disk import Disk
 from harness.screen import Terminal
+from harness.server import Server
+from harness.waiting import let_pass, wait_for
 
 pytestmark = not_on_java
 
@@ -43,19 +47,35 @@ def test_colours_are_not_sent_to_a_pipe(cli):
     assert b'\x1b' not in cli.run('tree', '/zookeeper')[0]
 
 
-def test_progress_is_shown_and_erased(cli):
-    znodes = [{'path': cli.root, 'data': None, 'acl': OPEN, 'nextSequence': 600000}]
-    file = cli.write('e', *znodes)
-    shown, code = cli.terminal('import', file)
-    assert code == 0
-    parts = re.findall(rb'import: raising a counter, \d+ of 600000', shown)
-    assert parts
-    last = shown.rindex(parts[-1]) + len(parts[-1])
-    assert re.match(rb'\r {%d}\r' % len(parts[-1]), shown[last:])
-    assert shown.endswith(b'znodes created\r\n')
-    cli.run('deleteall', cli.root)
-    _, err = cli.run('import', file)
-    assert 'raising' not in err
+def import_slowly(kind, build, *prefix):
+    """What a terminal shows of an import that lasts longer than the half second after which progress is due."""
+    server = Server(kind)
+    disk = Disk(server)
+    cli = Subtree(build.cli, server.start())
+    file = cli.write('e', {'path': cli.root, 'data': None, 'acl': OPEN, 'nextSequence': 6000})
+    terminal = Terminal(*prefix, *cli.command(), env=environment())
+    terminal.wait_for_output('CONNECTED) 0] ')
+    with disk.hangs():
+        zxid = server.zxid()
+        terminal.type('import %s\r' % file)
+        wait_for(lambda: server.zxid() > zxid or int(server.mntr()['outstanding_requests']), 'the import to begin')
+        let_pass(0.6)
+    terminal.wait_for_output('CONNECTED) 1] ')
+    terminal.type('\x04')
+    assert terminal.wait_for_exit() == 0
+    return terminal.output
+
+
+def test_progress_is_shown_and_erased(kind, build):
+    shown = import_slowly(kind, build)
+    last = list(re.finditer(rb'import: raising a counter, \d+ of 6000', shown))[-1]
+    assert re.match(rb'\r {%d}\r[^\r]*znodes created\r\n' % len(last[0]), shown[last.end():])
+
+
+def test_progress_is_not_sent_to_a_file(kind, build, folder):
+    import_slowly(kind, build, 'sh', '-c', 'exec "$@" 2>"$0"', folder + '/err')
+    err = Path(folder, 'err').read_text()
+    assert 'znodes created' in err and 'raising' not in err
 
 
 def test_ctrl_c_ends_the_command_and_not_the_program(cli):

@@ -4,6 +4,7 @@ client.c describes its checks. It is the build under test; the servers are of th
 """
 
 import random
+import signal
 from pathlib import Path
 from subprocess import PIPE
 
@@ -25,7 +26,7 @@ pytestmark = pytest.mark.parametrize('seed', options.size([1], range(1, 6)))
 
 
 def torture(build, servers, seed, rounds, strike):
-    """Lets the client run through proxies, and calls STRIKE(chance) after each round."""
+    """Lets the client run through proxies, and calls STRIKE(client, chance) after each round."""
     chance = random.Random(seed)
     proxied = ','.join(Proxy(server, random.Random(chance.random())).address for server in servers)
     client = spawn(build.program('torture_client'), proxied, ','.join(server.address for server in servers), stdin=PIPE)
@@ -34,7 +35,7 @@ def torture(build, servers, seed, rounds, strike):
     for _ in range(rounds):
         let_pass(ROUND_SECONDS * (0.5 + chance.random()))
         assert client.poll() is None
-        strike(chance)
+        strike(client, chance)
     client.stdin.close()
     assert wait_for_exit(client, END_SECONDS) == 0
     assert b'\nall well' in output.read_bytes()
@@ -43,11 +44,14 @@ def torture(build, servers, seed, rounds, strike):
 def torture_with_restarts(build, kind, seed, rounds):
     server = Server(kind, CFG).start()
 
-    def restart(chance):
+    def restart(client, chance):
         server.kill()
         if chance.random() < 0.3:
             let_pass(1.2)  # longer than one round of failed attempts
+        if server.is_java:  # it may never answer a client that comes during its start, whose session then expires
+            client.send_signal(signal.SIGSTOP)
         server.start()
+        client.send_signal(signal.SIGCONT)
 
     torture(build, [server], seed, rounds, restart)
 
@@ -65,7 +69,7 @@ def test_calls_and_watches_outlast_kills_of_a_java_server(build, java, seed):
 def test_sessions_and_watches_move_when_leaders_are_killed(build, native, seed):
     ensemble = Ensemble([native.server] * 3, cfg=CFG).start()
 
-    def restart_leader(chance):
+    def restart_leader(client, chance):
         leader = ensemble.leader()
         leader.kill()
         if chance.random() < 0.5:
