@@ -3,21 +3,29 @@
 Nothing on the machine that runs the tests is changed: the new system has its own mounts, processes, network (only
 a loopback), host name and control groups, and ends when its first process ends.
 """
+
+import contextlib
 import os
+import platform
 import shlex
-import shutil
 import signal
-import subprocess
-import tempfile
-import time
+import zlib
 from pathlib import Path
+from unittest import SkipTest
+
+from harness import cleanup, network, once, processes
+from harness.waiting import PATIENCE, wait_for, wait_for_value
 
 # The dependencies of the packages, and systemd.  The system has no network, so it cannot download
 # others.
-PACKAGES = ["systemd", "systemd-sysv", "dbus", "procps", "debconf", "init-system-helpers", "bash-completion", "man-db",
-            "libapr1", "zlib1g", "libisal2", "libssl3", "libsasl2-2", "libgssapi-krb5-2", "libedit2",
-            "netcat-openbsd"]
-TOOLS = ["unshare", "nsenter", "pivot_root", "ip", "debootstrap"]
+PACKAGES = ['systemd', 'systemd-sysv', 'dbus', 'procps', 'debconf', 'init-system-helpers', 'bash-completion', 'man-db',
+            'libapr1', 'zlib1g', 'libisal2', 'libssl3', 'libsasl2-2', 'libgssapi-krb5-2', 'libedit2',
+            'netcat-openbsd']
+NAMESPACES = 'unshare --mount --pid --fork --kill-child --ipc --uts --net --cgroup'
+VARIABLES = ('PATH=/usr/sbin:/usr/bin:/sbin:/bin', 'HOME=/root', 'LC_ALL=C.UTF-8', 'TERM=dumb',
+             'DEBIAN_FRONTEND=noninteractive', 'SYSTEMD_COLORS=0')
+CONFIG = '/etc/paddock/default/zoo.cfg'
+SLOW = 900  # seconds
 
 # In the new namespaces: prepare the root as a container manager does, then replace this shell by
 # systemd.
@@ -50,155 +58,111 @@ exec env -i container=other PATH=/usr/sbin:/usr/bin:/sbin:/bin TERM=dumb /lib/sy
 """
 
 
-class Result:
-    def __init__(self, code, out):
-        self.code, self.out = code, out
-
-    def __repr__(self):
-        return f"exit code {self.code}\n  {self.out.strip()[-2000:]!r}"
-
-
-def why_not():
-    """The reason why such a system cannot run here; None if it can."""
-    if os.geteuid() != 0:
-        return "it needs root"
-    for tool in TOOLS:
-        if not shutil.which(tool):
-            return f"there is no {tool}"
-    probe = subprocess.run(["unshare", "--mount", "--pid", "--fork", "--ipc", "--uts", "--net", "--cgroup", "sh", "-c",
-                            "mount --make-rprivate / && mkdir -p /tmp && mount -t tmpfs tmpfs /tmp && mkdir /tmp/c && "
-                            "mount -t cgroup2 cgroup2 /tmp/c"], capture_output=True, text=True)
+def control_groups():
+    """The mount of control groups, version 2; skips the test if no such system can run here."""
+    processes.need('unshare', 'nsenter', 'pivot_root', 'ip', 'debootstrap')
+    probe = processes.run(*NAMESPACES.split(), 'sh', '-c', 'mount --make-rprivate / && mount -t tmpfs tmpfs /tmp && '
+                          'mkdir /tmp/c && mount -t cgroup2 cgroup2 /tmp/c', code=None)
     if probe.returncode != 0:
-        return "namespaces of our own are not allowed: " + probe.stderr.strip()
-    return None if cgroup_parent() else "there is no control group hierarchy (version 2) that we may write"
-
-
-def cgroup_parent():
-    """The mount of control groups, version 2; a system with both versions has a separate one."""
-    for line in Path("/proc/mounts").read_text().splitlines():
+        raise SkipTest('namespaces of our own are not allowed: ' + probe.stderr.strip())
+    for line in Path('/proc/mounts').read_text().splitlines():
         _, where, kind = line.split()[:3]
-        if kind == "cgroup2" and os.access(where, os.W_OK):
+        if kind == 'cgroup2' and os.access(where, os.W_OK):
             return Path(where)
-    return None
+    raise SkipTest('there is no control group hierarchy (version 2) that we may write')
 
 
-def make_base(base):
-    """Makes a clean Debian root at BASE, once for each list of packages."""
-    made_of = base / "made"
-    if made_of.exists() and made_of.read_text() == " ".join(PACKAGES):
-        return
-    shutil.rmtree(base, ignore_errors=True)
-    base.mkdir(parents=True)
-    release = dict(line.rstrip().split("=", 1) for line in open("/etc/os-release", encoding="utf-8") if "=" in line)
-    suite = release.get("VERSION_CODENAME", "stable").strip('"') if release.get("ID") == "debian" else "stable"
-    made = subprocess.run(["debootstrap", "--variant=minbase", "--include=" + ",".join(PACKAGES), suite, base / "root"],
-                          capture_output=True, text=True)
-    if made.returncode != 0:
-        raise SystemExit("debootstrap failed: " + made.stdout[-1500:] + made.stderr[-500:])
-    # Small images omit documentation by such a line; the tests check it.
-    for excluding in (base / "root/etc/dpkg/dpkg.cfg.d").glob("*"):
-        excluding.unlink()
-    made_of.write_text(" ".join(PACKAGES))
+def clean_root(folder):
+    """A Debian root below FOLDER, made once for each list of packages."""
+    root = Path(folder, 'base-%08x' % zlib.crc32(' '.join(PACKAGES).encode()), 'root')
+    with once.is_missing(root.parent) as is_missing:
+        if is_missing:
+            release = platform.freedesktop_os_release()
+            suite = release.get('VERSION_CODENAME', 'stable') if release['ID'] == 'debian' else 'stable'
+            with network.of_the_machine():
+                processes.run('debootstrap', '--variant=minbase', '--include=' + ','.join(PACKAGES), suite, root,
+                              seconds=SLOW)
+            for excluding in root.glob('etc/dpkg/dpkg.cfg.d/*'):  # small images omit documentation by such a file
+                excluding.unlink()
+    return root
+
+
+def is_removed(group):
+    for inner in sorted(group.rglob('*/'), reverse=True):
+        inner.rmdir()
+    group.rmdir()
+    return True
 
 
 class Machine:
-    """Runs a copy of BASE; use it in a `with`."""
+    """Runs a copy of the clean root until the test or fixture ends. It has the packages DEBS, not yet installed."""
 
-    def __init__(self, base):
-        self.folder = Path(tempfile.mkdtemp(prefix="paddock-machine-"))
-        self.root = self.folder / "root"
-        subprocess.run(["cp", "-a", "--reflink=auto", base / "root", self.root], check=True)
-        (self.root / "etc/hostname").write_text("paddock-test\n")
-        (self.root / "etc/hosts").write_text("127.0.0.1 localhost\n::1 localhost\n")
-        self.group = cgroup_parent() / self.folder.name
-        self.console = self.folder / "console.log"
-        self.process = self.init = None
-
-    def __enter__(self):
+    def __init__(self, debs):
+        groups, folder = control_groups(), Path(cleanup.folder('paddock-machine-'))
+        self.root, self.group = folder / 'root', groups / folder.name
+        processes.run('cp', '-a', '--reflink=auto', clean_root(debs['paddock'].parent), self.root, seconds=SLOW)
+        self.write('/etc/hostname', 'paddock-test\n')
+        self.write('/etc/hosts', '127.0.0.1 localhost\n::1 localhost\n')
+        processes.run('cp', debs['paddock'], debs['paddock-tools'], debs['libpaddock1'], self.root / 'var/cache')
         self.group.mkdir()
-        enter = f"echo $$ > {self.group}/cgroup.procs; exec unshare --mount --pid --fork --ipc --uts --net --cgroup " \
-                f"sh -c {shlex.quote(INIT)} init {self.root}"
-        with open(self.console, "w", encoding="utf-8") as console:
-            self.process = subprocess.Popen(["sh", "-c", enter], stdin=subprocess.DEVNULL, stdout=console,
-                                            stderr=console, start_new_session=True)
-        self.init = self.wait_for("its first process", self.find_init)
-        self.wait_for("systemd", lambda: self.run("systemctl is-system-running").out.strip() in ("running", "degraded"))
-        return self
+        cleanup.at_end(lambda: wait_for(lambda: is_removed(self.group), 'the end of all processes', ignore=OSError))
+        self.process = processes.spawn('sh', '-c', f'echo $$ > {self.group}/cgroup.procs; exec {NAMESPACES} '
+                                       f'sh -c {shlex.quote(INIT)} init {self.root}', start_new_session=True)
+        self.init = wait_for(self._find_init, 'the first process')
+        cleanup.at_end(self._power_off)
+        cleanup.show_on_failure('the journal', lambda: self.run('journalctl -n 30 --no-pager -o cat', code=None).stdout)
+        wait_for(lambda: self.run('systemctl is-system-running --wait', code=None).stdout.strip() in
+                 ('running', 'degraded'), 'systemd')
 
-    def __exit__(self, *unused):
-        if self.process.poll() is None and self.init:
-            self.run("systemctl poweroff")
-            try:
-                self.process.wait(20)
-            except subprocess.TimeoutExpired:
-                os.kill(self.init, signal.SIGKILL)
+    def _find_init(self):
+        assert self.process.poll() is None, 'the system did not start'
+        children = Path('/proc/{0}/task/{0}/children'.format(self.process.pid)).read_text().split()
+        return next((int(pid) for pid in children if Path(f'/proc/{pid}/comm').read_text() == 'systemd\n'), None)
+
+    def _power_off(self):
         if self.process.poll() is None:
-            self.process.kill()
-        self.process.wait()
-        for _ in range(50):
-            try:
-                for group in sorted(self.group.rglob("*/"), reverse=True):
-                    group.rmdir()
-                self.group.rmdir()
-                break
-            except OSError:
-                time.sleep(0.1)
-        shutil.rmtree(self.folder, ignore_errors=True)
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(self.init, signal.SIGKILL)
+        processes.wait_for_exit(self.process)
 
-    def find_init(self):
-        children = Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children")
-        if self.process.poll() is not None:
-            raise SystemExit("the system did not start: " + self.console.read_text()[-2000:])
-        for child in children.read_text().split():
-            if Path(f"/proc/{child}/comm").read_text().strip() == "systemd":
-                return int(child)
-        return None
+    # ---- commands and files
 
-    def wait_for(self, what, condition, seconds=60):
-        end = time.monotonic() + seconds
-        while time.monotonic() < end:
-            answer = condition()
-            if answer:
-                return answer
-            time.sleep(0.1)
-        tail = self.run("journalctl -n 12 --no-pager -o cat").out if self.init else self.console.read_text()
-        raise AssertionError(f"waited {seconds} s for {what}; last:\n{tail}")
+    def run(self, line, code=0, seconds=PATIENCE):
+        """As processes.run, for a line of bash; errors are in stdout."""
+        __tracebackhide__ = True
+        return processes.run('nsenter', '-t', self.init, '-a', '/usr/bin/env', '-i', *VARIABLES, 'bash', '-c', line,
+                             code=code, merged=True, seconds=seconds)
 
-    def command(self, line):
-        return ["nsenter", "-t", str(self.init), "-a", "/usr/bin/env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin",
-                "HOME=/root", "LC_ALL=C.UTF-8", "TERM=dumb", "DEBIAN_FRONTEND=noninteractive", "SYSTEMD_COLORS=0",
-                "bash", "-c", line]
+    def says(self, line, code=0):
+        return self.run(line, code).stdout
 
-    def run(self, line, seconds=120):
-        done = subprocess.run(self.command(line), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, text=True, errors="replace", timeout=seconds)
-        return Result(done.returncode, done.stdout)
+    def cli(self, words, port=2181, code=0):
+        return self.says(f'zkcli -server 127.0.0.1:{port} {words}', code)
 
-    def need(self, line, seconds=120):
-        result = self.run(line, seconds)
-        if result.code != 0:
-            raise AssertionError(f"`{line}`: {result}")
-        return result.out
+    def path(self, name):
+        return self.root / name.lstrip('/')
 
-    def popen_in_network(self, argv):
-        """Runs ARGV of this system in the network of the new one."""
-        return subprocess.Popen(["nsenter", f"--net=/proc/{self.init}/ns/net", *map(str, argv)],
-                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    def write(self, name, text):
+        self.path(name).parent.mkdir(parents=True, exist_ok=True)
+        self.path(name).write_text(text)
 
-    def property(self, unit, name):
-        return self.need(f"systemctl show -P {name} {unit}").strip()
+    def add_to_config(self, line):
+        self.write(CONFIG, self.path(CONFIG).read_text() + line + '\n')
 
-    def pid_here(self, unit):
-        """The process of UNIT, with its number on this system."""
-        inner = self.property(unit, "MainPID")
-        for status in Path("/proc").glob("[0-9]*/status"):
-            try:
-                ids = [line.split()[1:] for line in status.read_text().splitlines() if line.startswith("NSpid:")]
-            except OSError:
-                continue
-            if ids and len(ids[0]) > 1 and ids[0][-1] == inner and self.is_inside(ids[0][0]):
-                return int(ids[0][0])
-        raise AssertionError(f"no process {inner} of {unit}")
+    def install(self):
+        self.run('dpkg -i /var/cache/*.deb', seconds=SLOW)
 
-    def is_inside(self, pid):
-        return os.readlink(f"/proc/{pid}/ns/pid") == os.readlink(f"/proc/{self.init}/ns/pid")
+    # ---- units
+
+    def shows(self, name, unit='paddock'):
+        """A property of UNIT."""
+        return self.says(f'systemctl show -P {name} {unit}').strip()
+
+    def wait_until_active(self, unit='paddock', restarts=0):
+        wait_for(lambda: int(self.shows('NRestarts', unit)) >= restarts, f'restart {restarts} of {unit}')
+        wait_for_value(lambda: self.shows('ActiveState', unit), 'active', unit)
+
+    def pid_here(self):
+        """The process of the service, with its number on this system."""
+        [pid] = next(self.group.rglob('paddock.service/cgroup.procs')).read_text().split()
+        return int(pid)

@@ -1,0 +1,23 @@
+"""conftest.py -- finds the packages, and boots a system for them."""
+
+from pathlib import Path
+
+import pytest
+
+from packages.machine import Machine
+
+
+@pytest.fixture(scope='session')
+def debs(pytestconfig):
+    """The file of each package, by its name."""
+    folder = Path(pytestconfig.getoption('builds'), 'packages').absolute()
+    found = {path.name.split('_')[0]: path for path in sorted(folder.glob('*.deb'))}
+    if not found:
+        pytest.skip('there are no packages in %s: run installer/deb/build.sh' % folder)
+    return found
+
+
+@pytest.fixture(scope='module')
+def booted(debs):
+    """A Machine that the tests of a file share."""
+    return Machine(debs)

@@ -1,0 +1,97 @@
+"""Tests the Debian packages as files: lintian's verdict, manual pages, completion, the development package."""
+
+import gzip
+import re
+from pathlib import Path
+
+import pytest
+
+from harness import cleanup, options
+from harness.processes import environment, run
+
+pytestmark = pytest.mark.packages
+
+
+@pytest.fixture(scope='module')
+def usr(debs):
+    """The folder usr of all packages together."""
+    root = cleanup.folder()
+    for path in debs.values():
+        run('dpkg-deb', '-x', path, root)
+    return Path(root, 'usr')
+
+
+def page(usr, name):
+    [path] = usr.glob(f'share/man/man*/{name}.?.gz')
+    return path
+
+
+def text_of(path):
+    return gzip.decompress(path.read_bytes()).decode().replace('\\-', '-')
+
+
+def completion(usr, name):
+    return (usr / 'share/bash-completion/completions' / name).read_text()
+
+
+def missing(words, text, letter):
+    """The WORDS that TEXT has nowhere without a LETTER beside them."""
+    return sorted(word for word in words if not re.search(f'(?<!{letter}){re.escape(word)}(?!{letter})', text))
+
+
+def test_there_are_four_packages(debs):
+    assert set(debs) == {'paddock', 'paddock-tools', 'libpaddock1', 'libpaddock-dev'}
+
+
+@pytest.mark.needs('lintian')
+def test_lintian_finds_no_errors(debs):
+    told = run('lintian', '--allow-root', *debs.values(), merged=True, seconds=900).stdout
+    assert re.findall('^E:.*', told, re.M) == []
+
+
+@pytest.mark.needs('man')
+def test_every_program_has_a_manual_page_without_warnings(usr):
+    programs = {path.name for folder in ('bin', 'sbin') for path in (usr / folder).iterdir()}
+    assert len(programs) >= 11
+    assert programs <= {path.name.rsplit('.', 2)[0] for path in usr.glob('share/man/man*/*.gz')}
+    for name in ('zkserver', 'zkcli', 'zktool', 'zoo.cfg'):
+        text = run('man', '--warnings', '-l', page(usr, name), env=environment(MANWIDTH=80), merged=True).stdout
+        assert '<standard input>' not in text and 'NAME' in text
+
+
+def test_the_manual_page_of_zoo_cfg_explains_every_key(usr):
+    table = Path(options.ROOT, 'src/config/config.def').read_text()
+    keys = re.findall(r'^ZK_CONFIG_(?!IDLE|RENAMED|KNOWN)\w+\((?:\w+, )?"([^"]+)"', table, re.M)
+    assert len(keys) > 100
+    assert missing(keys, text_of(page(usr, 'zoo.cfg')), r'[\w.]') == []
+
+
+def test_page_and_completion_of_zkcli_know_every_command(usr):
+    usage = run(usr / 'bin/zkcli', '--help', code=None, merged=True).stdout
+    words = set(re.findall(r'^\t(\w+)', usage, re.M))
+    assert len(words) > 30 and 'export' in words
+    words.update(re.findall(r'(?<![\w-])--?[a-z][\w-]*', usage.partition('Options before the command:')[2]))
+    assert missing(words, text_of(page(usr, 'zkcli')), r'\w') == []
+    assert missing(words, completion(usr, 'zkcli'), r'\w') == []
+
+
+def test_every_verb_of_zkserver_is_explained_and_completed(usr):
+    table = Path(options.ROOT, 'src/zkserver/verbs.c').read_text()
+    verbs = set(re.findall(r'^    \{"([\w-]+)", \w+, (?:true|false)', table, re.M))
+    assert {'start', 'live', '--check'} <= verbs
+    # Verbs for Windows services, and other spellings of verbs.
+    verbs -= {'install', 'uninstall', 'list', 'config', 'upgrade', '--version', '--help', '-h'}
+    assert missing(verbs, re.sub(r'\\f[BIR]', ' ', text_of(page(usr, 'zkserver'))), r'[\w-]') == []
+    assert missing(verbs, completion(usr, 'zkserver'), r'[\w-]') == []
+
+
+def test_a_program_builds_with_the_development_package_and_runs(debs, folder):
+    for name in ('libpaddock1', 'libpaddock-dev'):
+        run('dpkg-deb', '-x', debs[name], folder)
+    [found] = Path(folder).glob('usr/lib/*/pkgconfig')
+    env = environment(PKG_CONFIG_PATH=found, PKG_CONFIG_SYSROOT_DIR='', LD_LIBRARY_PATH=found.parent)
+    Path(folder, 'sample.c').write_text('#include <stdio.h>\n#include <zookeeper/zookeeper.h>\n'
+                                        'int main(void) { puts(zerror(ZNONODE)); return 0; }\n')
+    flags = run('pkg-config', '--cflags', '--libs', 'paddock', env=env).stdout.split()
+    run('cc', 'sample.c', *flags, '-o', 'sample', cwd=folder)
+    assert run(folder + '/sample', env=env, merged=True).stdout == 'no node\n'
