@@ -17,7 +17,6 @@ build=$(cd "${1:-$source/build-win64}" && pwd)
 out=${2:-$build}
 version=$(sed -n 's/^project(paddock VERSION \([0-9.]*\).*/\1/p' "$source/CMakeLists.txt")
 name=paddock-$version-win64
-stage=$build/stage/$name
 strip=x86_64-w64-mingw32-strip
 
 if ! command -v makensis >/dev/null 2>&1; then
@@ -26,6 +25,9 @@ if ! command -v makensis >/dev/null 2>&1; then
 fi
 mkdir -p "$out"
 out=$(cd "$out" && pwd)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+stage=$work/$name
 
 sign()
 {
@@ -43,7 +45,6 @@ crlf()
 }
 
 # --- the installed files
-rm -rf "$build/stage"
 cmake --install "$build" --component programs --strip --prefix "$stage" >/dev/null
 for file in "$stage"/conf/*.cfg; do
     crlf "$file" "$file.crlf"
@@ -52,13 +53,13 @@ done
 crlf "$source/LICENSE" "$stage/LICENSE.txt"
 crlf "$here/README.txt" "$stage/README.txt"
 sign "$stage"/bin/*.exe
-(cd "$stage" && find . -type f | sed 's,^\./,,' | LC_ALL=C sort | xargs -d '\n' sha256sum) >"$build/stage/installed-files.txt"
+(cd "$stage" && find . -type f | sed 's,^\./,,' | LC_ALL=C sort | xargs -d '\n' sha256sum) >"$work/installed-files.txt"
 
 # --- the setup
-cp "$build/bin/zksetup.exe" "$build/stage/zksetup.exe"
-$strip "$build/stage/zksetup.exe"
-mv "$build/stage/installed-files.txt" "$stage/"
-makensis -V2 -DVERSION="$version" -DSIZE="$(du -sk "$stage" | cut -f1)" -DSTAGE="$stage" -DHELPER="$build/stage/zksetup.exe" -DICON="$source/win/paddock.ico" \
+cp "$build/bin/zksetup.exe" "$work/zksetup.exe"
+$strip "$work/zksetup.exe"
+mv "$work/installed-files.txt" "$stage/"
+makensis -V2 -DVERSION="$version" -DSIZE="$(du -sk "$stage" | cut -f1)" -DSTAGE="$stage" -DHELPER="$work/zksetup.exe" -DICON="$source/win/paddock.ico" \
     ${PADDOCK_SIGN:+-DSIGN="$PADDOCK_SIGN"} -DOUTPUT="$out/$name-setup.exe" "$here/paddock.nsi"
 rm "$stage/installed-files.txt"
 echo "$out/$name-setup.exe"
@@ -75,5 +76,5 @@ fi
 # --- the archive, which also has the client library
 "$here/client/build.sh" "$build" "$stage/client"
 rm -f "$out/$name.zip"
-(cd "$build/stage" && python3 -m zipfile -c "$out/$name.zip" "$name")
+(cd "$work" && python3 -m zipfile -c "$out/$name.zip" "$name")
 echo "$out/$name.zip"

@@ -9,7 +9,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 build=$1
 dest=$2
 host=x86_64-w64-mingw32
-all=$build/stage/client-all
+all=$dest.all
 
 rm -rf "$all" "$dest"
 cmake --install "$build" --component client --strip --prefix "$all" >/dev/null

@@ -1,0 +1,52 @@
+"""conftest.py -- gives tests of services and setups a Windows of their own."""
+
+import os
+from pathlib import Path
+
+import pytest
+
+from harness import once, options, wine as harness_wine
+from harness.processes import need, run
+from windows.services import TUTORIAL, Installation
+from windows.setups import Installers, Setups
+
+
+@pytest.fixture
+def windows(build, own_network, folder):
+    """A Windows without services, whose drive E: is `folder`."""
+    new = harness_wine.Wine()
+    (new.prefix / 'dosdevices/e:').symlink_to(folder)
+    return new
+
+
+@pytest.fixture
+def unpack(build, windows, folder):
+    """Makes an Installation in a folder of E:."""
+    return lambda below, name: Installation(Path(folder), below, name).unpack(build).write_config()
+
+
+@pytest.fixture
+def one(unpack):
+    return unpack(TUTORIAL, 'Paddock-1')
+
+
+@pytest.fixture
+def three(one, unpack):
+    return [one, unpack(TUTORIAL + '.2', 'Paddock-2'), unpack(TUTORIAL + '.3', 'Paddock-3')]
+
+
+@pytest.fixture(scope='module')
+def installers(build, tmp_path_factory):
+    """Setup, MSI package and archive, made once in a run."""
+    need('makensis', 'wixl', 'msibuild')
+    own = tmp_path_factory.getbasetemp()
+    made = (own.parent if 'PYTEST_XDIST_WORKER' in os.environ else own) / 'installers'
+    with once.is_missing(made) as is_missing:
+        if is_missing:
+            run(options.ROOT + '/installer/win/build.sh', build.folder, made, seconds=harness_wine.SLOW)
+    return Installers(*(next(made.glob('paddock-*-win64' + end)) for end in ('-setup.exe', '.msi', '.zip')))
+
+
+@pytest.fixture
+def setups(installers, windows):
+    return Setups(installers, windows)

@@ -1,0 +1,25 @@
+"""Runs the unit tests of each room, built for Windows."""
+
+import os
+from pathlib import Path
+
+import pytest
+
+from harness import options, wine
+
+pytestmark = pytest.mark.builds('windows')
+
+ROOMS = sorted({*os.listdir(options.TESTS + '/unit'), 'checksum_zlib', 'gzip_zlib'} - {'unix'})
+OPTIONAL = ('http', 'tls')  # built where their libraries are
+
+
+@pytest.mark.parametrize('room', ROOMS)
+def test_the_unit_tests_pass(build, own_network, folder, room):
+    program = build.program('test_' + room)
+    if room in OPTIONAL and not os.path.exists(program):
+        pytest.skip('built without ' + room)
+    wine.run(program, cwd=folder, merged=True, seconds=wine.SLOW)
+
+
+def test_no_program_of_unit_tests_is_left_out(build):
+    assert {path.stem[len('test_'):] for path in Path(build.bin).glob('test_*.exe')} <= set(ROOMS)
