@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import pytest
+from kazoo.retry import KazooRetry
 
 from harness import options, wire as w
 from harness.client import Client
@@ -90,7 +91,8 @@ def write_pause():
 def load_on(members, count=3, timeout=120):
     """Writers whose sessions outlast slow elections: the end of one would be a write that the test has not made."""
     pace = options.size({'quick': 30, 'slow_pause': 0.25}, {})
-    return Load([m.address for m in members], count, write_pause(), timeout, **pace)
+    retry = KazooRetry(max_tries=-1, delay=0.05, max_delay=1)  # leaves the processor to servers that start
+    return Load([m.address for m in members], count, write_pause(), timeout, connection_retry=retry, **pace)
 
 
 def wait_until_safe_to_restart(ensemble):

@@ -17,6 +17,11 @@ from harness.waiting import PATIENCE, wait_for, wait_for_value
 class Member(Server):
     """One server of an ensemble. `members` has the sids of its server list; None stands for all."""
 
+    # Without a leader Java logs a stack trace for each client that it turns away, which slows its start and hides the
+    # rest of its log.
+    java_options = (*Server.java_options,
+                    '-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.NIOServerCnxn=error')
+
     def __init__(self, ensemble, sid, kind, observer=False):
         super().__init__(kind, ensemble.cfg, ensemble.props, home='%s/%d' % (ensemble.home, sid))
         self.ensemble, self.sid, self.observer = ensemble, sid, observer
