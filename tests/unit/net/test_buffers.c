@@ -58,6 +58,7 @@ static void clients_that_do_not_read_share_one_memory_limit(void)
         for (int j = 0; j < 12; j++)
             client_write_frame(clients[i], "ask");
     }
+    CU_ASSERT_TRUE(pump_until_frames(1));
     held = most_held(100);
     CU_ASSERT_TRUE(held > 0); /* there are unread replies */
     CU_ASSERT_TRUE(held <=
@@ -74,6 +75,8 @@ static void clients_that_do_not_finish_a_frame_share_one_memory_limit(void)
         clients[i] = client_connect();
         client_write(clients[i], half, 900 * 1024);
     }
+    for (int i = 0; i < ZK_TEST_WAIT_MS && zk_net_dropped(fixture.net) == 0; i++)
+        CU_ASSERT_TRUE(most_held(1) <= 16 * MB);
     CU_ASSERT_TRUE(most_held(100) <= 16 * MB);
     CU_ASSERT_TRUE(zk_net_dropped(fixture.net) > 0);
     CU_ASSERT_EQUAL(fixture.frames, 0);
@@ -95,6 +98,7 @@ static void a_client_that_does_not_read_its_events_is_closed(void)
         pump(1);
         CU_ASSERT_TRUE(zk_net_buffers_bytes(fixture.net) <= 8 * MB);
     }
+    CU_ASSERT_TRUE(pump_until(&fixture.gone, 1));
     CU_ASSERT_EQUAL(fixture.gone_by[ZK_NET_GONE_OURS], 1);
     CU_ASSERT_TRUE(sent > 3 * MB / (64 * 1024)); /* not before its limit */
     apr_socket_close(silent);
@@ -228,14 +232,15 @@ static void requests_that_come_too_fast_wait_in_the_socket(void)
     fixture.keep = false;
     fixture.echo_bytes = MB / 2;
     apr_socket_timeout_set(client, 0);
-    for (int i = 0, at = 0; i < 300; i++) {
+    for (int i = 0, at = 0; i < 300 || (fixture.frames <= 100 && i < ZK_TEST_WAIT_MS); i++) {
         apr_size_t sent = size - (size_t)at;
         apr_size_t got = MB;
 
         if (apr_socket_send(client, asks + at, &sent) == APR_SUCCESS)
             at = (int)(((size_t)at + sent) % size);
         pump(1);
-        CU_ASSERT_TRUE_FATAL(zk_net_buffers_bytes(fixture.net) <= 4 * MB);
+        CU_ASSERT_TRUE_FATAL(zk_net_buffers_bytes(fixture.net) <=
+                             (fixture.options.io_threads > 0 ? 8 : 4) * MB); /* threads free later */
         while (apr_socket_recv(client, reply, &got) == APR_SUCCESS && got > 0)
             got = MB;
     }

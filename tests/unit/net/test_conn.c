@@ -274,13 +274,13 @@ static void requests_of_a_client_that_does_not_read_replies_are_not_read(void)
     }
     client_write(client, zk_buffer_bytes(&bytes), zk_buffer_size(&bytes));
     CU_ASSERT_TRUE(pump_until_interest(2));
-    pump(100);
-    delivered = fixture.frames;
+    do { /* until the kernel takes no more; a thread may be late to give it what it takes */
+        delivered = fixture.frames;
+        pump(100);
+    } while (fixture.frames > delivered);
     CU_ASSERT_TRUE(delivered > 0);
     CU_ASSERT_TRUE(delivered < FRAMES);
     CU_ASSERT_EQUAL(zk_net_interest(fixture.net, fixture.last_opened), 2);
-    pump(100);
-    CU_ASSERT_EQUAL(fixture.frames, delivered);
     while (read < FRAMES && client_read(client, reply, REPLY))
         read++;
     CU_ASSERT_EQUAL(read, FRAMES);

@@ -158,6 +158,23 @@ static void a_new_client_is_served_while_long_replies_are_sent(void)
     CU_ASSERT_TRUE(passes <= 3 || fixture.options.io_threads > 0);
 }
 
+/* A thread may be late, so the request "other" is read beforehand, and held until BUSY has a turn. */
+static void write_beside_a_request_that_is_read(apr_socket_t *busy, const char *bytes, size_t size)
+{
+    int64_t frames = fixture.frames;
+
+    fixture.keep = false;
+    fixture.pause_each = true;
+    client_write(client_connect(), "\0\0\0\1-\0\0\0\5other", 14);
+    CU_ASSERT_TRUE(pump_until_frames(frames + 1));
+    fixture.frames = frames;
+    fixture.keep = true;
+    fixture.pause_each = false;
+    client_write(busy, bytes, size);
+    CU_ASSERT_TRUE(pump_until_frames(frames + 1));
+    zk_net_resume(fixture.net, fixture.last_opened);
+}
+
 /* Requests that take long must not keep others waiting until all that arrived with them are handled. */
 static void many_slow_requests_of_one_client_leave_turns_to_others(void)
 {
@@ -176,8 +193,12 @@ static void many_slow_requests_of_one_client_leave_turns_to_others(void)
         bytes[i * 6 + 4] = (char)('A' + i % 26);
         bytes[i * 6 + 5] = (char)('0' + i / 26);
     }
-    client_write(busy, bytes, sizeof(bytes));
-    client_write_frame(client_connect(), "other");
+    if (fixture.options.io_threads > 0) {
+        write_beside_a_request_that_is_read(busy, bytes, sizeof(bytes));
+    } else {
+        client_write(busy, bytes, sizeof(bytes));
+        client_write_frame(client_connect(), "other");
+    }
     CU_ASSERT_TRUE(pump_until_frames(FRAMES + 2));
     other = strstr(received_text(), "other;");
     CU_ASSERT_PTR_NOT_NULL_FATAL(other);
