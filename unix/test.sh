@@ -45,14 +45,13 @@ low() { nice -n 5 "$@"; }
 
 # ---- builds
 
+generator="Unix Makefiles" # of a new build folder
+! has ninja || generator=Ninja
+linker=
+! has mold || linker=-fuse-ld=mold
+
 configure() { # NAME OPTION...
-    local folder=$out/$1 faster=()
-    shift
-    if [ ! -f "$folder/CMakeCache.txt" ]; then
-        ! has ninja || faster+=(-G Ninja)
-        ! has mold || faster+=(-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold)
-    fi
-    low cmake -S . -B "$folder" -DZK_STRICT=ON "${faster[@]}" "$@"
+    CMAKE_GENERATOR=$generator low cmake -S . -B "$out/$1" -DZK_STRICT=ON -DCMAKE_EXE_LINKER_FLAGS=$linker "${@:2}"
 }
 
 compile() { # NAME TARGET...
@@ -79,7 +78,7 @@ step_build-windows() { STRICT=ON JOBS=$((cores + 1)) low win/cross/build.sh "$ou
 
 # The packages as they are shipped.  Of the static server the tests ask whether it links and runs, not how fast.
 step_build-packages() {
-    low installer/deb/build.sh "$out/packages" &&
+    CMAKE_GENERATOR=$generator low installer/deb/build.sh "$out/packages" &&
         configure static -DCMAKE_BUILD_TYPE=None -DZK_STATIC=ON -DZK_TESTS=OFF -DCMAKE_EXE_LINKER_FLAGS= &&
         compile static zkserver
 }
