@@ -21,27 +21,45 @@ class AtOwnAddresses(Ensemble):
     member_class = AtOwnAddress
 
 
-def masters(ensemble):
-    """Waits until the observers follow followers that run, and returns those."""
-    def look():
-        followers = {member.sid for member in steps.other_voters(ensemble)}
-        found = [int(ensemble[sid].mntr().get('observer_master_id', '-1')) for sid in OBSERVERS]
-        return set(found) <= followers and [ensemble[sid] for sid in found]
+def master_of(observer):
+    return int(observer.mntr().get('observer_master_id', '-1'))
 
-    return wait_for(look, 'the observers to follow followers')
+
+def wait_for_master(ensemble, observer, may_lead=False):
+    """Waits until OBSERVER follows a follower that runs, or with MAY_LEAD the leader, and returns that server."""
+    masters = {m.sid: m for m in (steps.leader_last if may_lead else steps.other_voters)(ensemble)}
+    return wait_for(lambda: masters.get(master_of(observer)),
+                    lambda: '%s to follow one of %s, not %d' % (observer, list(masters), master_of(observer)))
+
+
+def kill_and_bring_back(ensemble, load, victim):
+    victim.kill()
+    ensemble.settle()
+    load.wait_for_progress()
+    steps.launch(ensemble, victim.sid).settle()
+    load.wait_for_progress()
+    steps.wait_until_safe_to_restart(ensemble)
 
 
 @pytest.mark.parametrize('voters', ['ours-ours-ours', 'ours-ours-java', 'java-java-java'])
 def test_observers_find_another_follower_when_theirs_or_the_leader_is_killed(ours, java, voters):
+    """Our observer follows the leader if no follower serves it yet, as may happen after an election. So the observers
+    start after the voters, and after the election ours only has to have tried a follower."""
     ensemble = AtOwnAddresses(steps.kinds_of(voters, ours) + [ours, java], OBSERVERS,
-                              {**steps.PATIENT, 'observerMasterPort': free_port()}).start(leader=3)
-    victims = masters(ensemble)[0], ensemble.leader()
-    load = steps.load_on(ensemble.listed(OBSERVERS), 4)
-    for victim in victims:
-        victim.kill()
-        ensemble.settle()
-        load.wait_for_progress()
-        masters(steps.launch(ensemble, victim.sid).settle())
-        load.wait_for_progress()
-        steps.wait_until_safe_to_restart(ensemble)
+                              {**steps.PATIENT, 'observerMasterPort': free_port()})
+    for sids in (3, 1), (2,), OBSERVERS:
+        steps.launch(ensemble, *sids).settle()
+    our, javas = ensemble.listed(OBSERVERS)
+    wait_for_master(ensemble, javas)
+    load = steps.load_on((our, javas), 4)
+
+    kill_and_bring_back(ensemble, load, wait_for_master(ensemble, our))
+    for observer in (our, javas):
+        wait_for_master(ensemble, observer)
+
+    offset = our.log_size()
+    kill_and_bring_back(ensemble, load, ensemble.leader())
+    wait_for_master(ensemble, javas)
+    wait_for_master(ensemble, our, may_lead=True)
+    assert 'which follows leader %d' % ensemble.leader().sid in our.log_since(offset)
     steps.assert_nothing_lost(ensemble, load, sessions_kept=True)
