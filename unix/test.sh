@@ -205,7 +205,7 @@ summary() { # STEP...
             continue
         fi
         result_line "$step"
-        grep -E '^(FAILED|ERROR|SKIPPED)|^[[:space:]]+[0-9]+ - unit\.' "$logs/$step.log" | cut -c 1-200 | sed 's/^\s*/         /'
+        grep -E '^(FAILED|SKIPPED|ERROR tests/)|^[[:space:]]+[0-9]+ - unit\.' "$logs/$step.log" | cut -c 1-200 | sed 's/^\s*/         /'
         read -r good bad _ user system <"$logs/$step.result"
         passed=$((passed + good)) failed=$((failed + bad)) processor=$((processor + user + system))
     done
@@ -284,8 +284,8 @@ for step in "$@"; do
     done
 done
 
-case "$plan: ${steps[*]}" in
-quick:* | "named: build-native" | "named: build-native unit") unix/setup-debian.sh quick ;;
+case "$size: ${steps[*]}" in
+quick:* | "default: build-native" | "default: build-native unit") unix/setup-debian.sh quick ;;
 *) unix/setup-debian.sh test ;;
 esac || exit 1
 mkdir -p "$logs"
