@@ -11,6 +11,17 @@
 enum { LIMIT_MS = 100, SILENT_SERVERS = 3 };
 
 static zk_listener_t listener;
+static apr_pool_t *server_pool; /* for the thread that accepts: a pool serves one thread */
+
+static void setup(void)
+{
+    apr_pool_create_unmanaged_ex(&server_pool, NULL, NULL);
+}
+
+static void teardown(void)
+{
+    apr_pool_destroy(server_pool);
+}
 
 static uint16_t listen_somewhere(void)
 {
@@ -25,10 +36,11 @@ static void answer_once(void *baton)
     char bytes[] = "....\nMode: leader\n";
     apr_socket_t *socket = NULL;
     apr_size_t size;
+    apr_status_t rv;
     int64_t deadline = zk_test_deadline();
 
     (void)baton;
-    while (zk_listener_accept(&listener, &socket, 0, zk_test_pool()) != APR_SUCCESS &&
+    while (zk_listener_accept(&listener, &socket, 0, server_pool) != APR_SUCCESS &&
            zk_test_is_before(deadline))
         apr_sleep(1000);
     if (socket == NULL)
@@ -36,8 +48,8 @@ static void answer_once(void *baton)
     do { /* on Windows a socket does not wait either if the one that accepted it does not */
         size = 4;
         apr_sleep(1000);
-    } while (APR_STATUS_IS_EAGAIN(apr_socket_recv(socket, bytes, &size)) &&
-             zk_test_is_before(deadline));
+        rv = apr_socket_recv(socket, bytes, &size);
+    } while (APR_STATUS_IS_EAGAIN(rv) && zk_test_is_before(deadline));
     size = sizeof(bytes) - 1;
     apr_socket_send(socket, bytes, &size);
     apr_socket_close(socket);
@@ -51,6 +63,7 @@ static void the_whole_answer_is_returned(void)
     CU_ASSERT_EQUAL_FATAL(plat_thread_start(&thread, answer_once, NULL), APR_SUCCESS);
     zk_ask_servers(&ask, 1, "srvr", ZK_TEST_WAIT_MS, zk_test_pool());
     plat_thread_join(thread);
+    CU_ASSERT_STRING_EQUAL(ask.why.text, "");
     CU_ASSERT_PTR_NOT_NULL_FATAL(ask.answer);
     CU_ASSERT_STRING_EQUAL(ask.answer, "srvr\nMode: leader\n");
     zk_listener_close(&listener);
@@ -65,7 +78,7 @@ static void accept_silently(void *baton)
 
     while (*accepted < SILENT_SERVERS && zk_test_is_before(deadline)) {
         apr_sleep(1000);
-        *accepted += zk_listener_accept(&listener, &socket, 0, zk_test_pool()) == APR_SUCCESS;
+        *accepted += zk_listener_accept(&listener, &socket, 0, server_pool) == APR_SUCCESS;
     }
     zk_test_clock_advance(LIMIT_MS);
     if (*accepted < SILENT_SERVERS)
@@ -79,18 +92,15 @@ static void silent_servers_cost_the_time_limit_once(void)
                        {.host = "127.0.0.1", .port = port},
                        {.host = "127.0.0.1", .port = port}};
     plat_thread_t thread;
-    apr_pool_t *pool; /* the other thread uses that of the test */
     int accepted = 0;
 
     zk_test_clock_stop();
-    apr_pool_create_unmanaged_ex(&pool, NULL, NULL);
     CU_ASSERT_EQUAL_FATAL(plat_thread_start(&thread, accept_silently, &accepted), APR_SUCCESS);
-    zk_ask_servers(asks, SILENT_SERVERS, "srvr", LIMIT_MS, pool);
+    zk_ask_servers(asks, SILENT_SERVERS, "srvr", LIMIT_MS, zk_test_pool());
     plat_thread_join(thread);
     CU_ASSERT_EQUAL(accepted, SILENT_SERVERS);
     CU_ASSERT_PTR_NULL(asks[0].answer);
     CU_ASSERT_STRING_EQUAL(asks[2].why.text, "no answer in time");
-    apr_pool_destroy(pool);
     zk_listener_close(&listener);
 }
 
@@ -122,4 +132,4 @@ static const zk_test_t tests[] = {
     {NULL, NULL},
 };
 
-ZK_TEST_SUITE(suite_ask, "client/ask", tests, NULL, NULL);
+ZK_TEST_SUITE(suite_ask, "client/ask", tests, setup, teardown);

@@ -296,6 +296,7 @@ static void a_connection_without_an_initial_message_is_closed_after_a_time_limit
 {
     apr_socket_t *socket;
     apr_size_t size = 1;
+    apr_status_t rv;
     char byte;
 
     zk_test_begin_log(ZK_LOG_INFO);
@@ -305,7 +306,8 @@ static void a_connection_without_an_initial_message_is_closed_after_a_time_limit
     CU_ASSERT_TRUE(peer_pump_until_logged("Received connection request"));
     zk_test_clock_advance(PEER_LIMIT_MS - 1);
     peer_pump_for(20);
-    CU_ASSERT_TRUE(APR_STATUS_IS_EAGAIN(apr_socket_recv(socket, &byte, &size)));
+    rv = apr_socket_recv(socket, &byte, &size);
+    CU_ASSERT_TRUE(APR_STATUS_IS_EAGAIN(rv));
     zk_test_clock_advance(1);
     CU_ASSERT_EQUAL(peer_plain_read(socket, &byte, 1), 0);
     apr_socket_close(socket);
