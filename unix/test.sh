@@ -70,8 +70,10 @@ step_build-address() {
         -DZK_SANITIZE=address,undefined -DZK_FUZZ=ON && compile address all
 }
 
+# At -O1 gcc suspects variables that it sees to be set at -O2, in the native build.
 step_build-thread() {
-    configure thread -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS_DEBUG='-O1 -g1' -DZK_SANITIZE=thread && compile thread all
+    configure thread -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS_DEBUG='-O1 -g1 -Wno-maybe-uninitialized' \
+        -DCMAKE_C_COMPILER=gcc -DZK_SANITIZE=thread && compile thread all
 }
 
 step_build-windows() { STRICT=ON JOBS=$((cores + 1)) low win/cross/build.sh "$out/windows"; }
