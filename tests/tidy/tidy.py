@@ -6,8 +6,9 @@
 Compares each #include with the table of rooms in src/CMakeLists.txt, and checks: no operating system tests
 outside win/, no banned call, a comment at the top of each file that says what the file does, limits on the length
 of files and lines, no left-over marks, include guards named after their path, a test for each source file
-(covered.py), links between the pages of the manual (pages.py), and its generated lists (docs/generate.py), and that
-every queue of a server is in the budget of memory.  Each finding is one line `file:line: what`; the last line counts the rules.
+(covered.py), links between the pages of the manual (pages.py), and its generated lists (docs/generate.py), that
+every queue of a server is in the budget of memory, and that Python tests use the harness (own_ways.py).
+Each finding is one line `file:line: what`; the last line counts the rules.
 """
 import re
 import subprocess
@@ -15,6 +16,7 @@ import sys
 from pathlib import Path
 
 import covered
+import own_ways
 import pages
 
 LINE_MAX = 120
@@ -214,11 +216,13 @@ class House:
             self.say("links", path, line, what)
         for path, line, what in covered.findings(self.checkout):
             self.say("tests", path, line, what)
+        for path, line, what in own_ways.findings(self.checkout):
+            self.say("harness", path, line, what)
         self.check_keys()
         self.check_budget()
         self.check_generated()
         rules = ["keys", "includes", "purity", "platform", "calls", "formats", "essay", "size", "width", "tabs", "marks",
-                 "guards", "tests", "links", "generated", "budget"]
+                 "guards", "tests", "links", "generated", "budget", "harness"]
         for rule in rules:
             for finding in self.findings.get(rule, []):
                 print(f"{finding} [{rule}]")
