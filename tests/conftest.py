@@ -13,7 +13,7 @@ import pytest
 # Asserts show their values in every module below tests, not only in test files.
 pytest.register_assert_rewrite(*(path.name for path in Path(__file__).parent.iterdir() if any(path.glob('*.py'))))
 
-from harness import cleanup, network, options, processes  # noqa: E402
+from harness import cleanup, network, options, processes, together  # noqa: E402
 from harness.client import Client  # noqa: E402
 from harness.ensemble import Ensemble  # noqa: E402
 from harness.server import JAVA, Server, need_java  # noqa: E402
@@ -29,7 +29,7 @@ def pytest_addoption(parser):
     add('--build', metavar='DIR', help='another native build')
     add('--long', action='store_true', help='large sizes, many seeds, and the tests marked long')
     add('--together', action='store_true',
-        help='the tests marked together, with TLS, SASL, ioThreads=2, archive and audit on')
+        help='the conformance and ensemble tests, with TLS, SASL, ioThreads=2, archive and audit on')
     add('--keep', action='store_true', help='do not remove the directories of servers')
 
 
@@ -55,6 +55,15 @@ def pytest_generate_tests(metafunc):
                              indirect=True, scope='module')
 
 
+def is_wanted(item):
+    has = item.get_closest_marker
+    if has('long') and not options.long:
+        return False
+    if options.together:
+        return (has('together') or item.nodeid.startswith(('tests/conformance/', 'tests/ensemble/'))) and not has('apart')
+    return True
+
+
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
     wanted, others = [], []
@@ -63,15 +72,14 @@ def pytest_collection_modifyitems(config, items):
             item.add_marker('native')
         if 'java' in item.fixturenames:
             item.add_marker('java')
-        is_wanted = ((options.long or not item.get_closest_marker('long')) and
-                     (not options.together or item.get_closest_marker('together')))
-        (wanted if is_wanted else others).append(item)
+        (wanted if is_wanted(item) else others).append(item)
     config.hook.pytest_deselected(items=others)
     items[:] = wanted
 
 
 def pytest_runtest_setup(item):
-    if item.get_closest_marker('java'):
+    together.has_java = bool(item.get_closest_marker('java'))
+    if together.has_java:
         need_java()
     if item.get_closest_marker('root') and not network.is_isolated():
         pytest.skip('needs root, with the right to create namespaces')

@@ -1,12 +1,8 @@
 """Tests `zkcli backup`, which writes what a running server holds to one file, and who can read copies of the data."""
 
-import contextlib
 import os
 import random
 import re
-import select
-import socket
-import threading
 from pathlib import Path
 
 import pytest
@@ -17,8 +13,9 @@ from harness.client import Client
 from harness.data_files import logs, snapshots
 from harness.ensemble import Ensemble
 from harness.processes import run
+from harness.relay import Relay
 from harness.server import SUPER_AUTH, Server
-from harness.waiting import PATIENCE, wait_for
+from harness.waiting import wait_for
 
 ZNODES, ZNODE_BYTES = 3000, 1000  # a file of several parts
 
@@ -96,31 +93,6 @@ def test_its_name_says_the_compression_whatever_the_server_uses(build, zkcli, ou
 
 # ---- what goes wrong
 
-class Relay(threading.Thread):
-    """Passes one connection on to SERVER, and what comes back through CHANGE(position, bytes); None ends it."""
-
-    def __init__(self, server, change):
-        super().__init__(daemon=True)
-        self.listener = socket.create_server(('127.0.0.1', 0))
-        self.address = '%s:%d' % self.listener.getsockname()
-        self.server, self.change = server, change
-        self.start()
-
-    def run(self):
-        with self.listener:
-            client, _ = self.listener.accept()
-        position = 0
-        with client, socket.create_connection((self.server.host, self.server.port)) as server, \
-                contextlib.suppress(ConnectionError):
-            for source in iter(lambda: select.select([client, server], [], [], PATIENCE)[0][0], None):
-                data = source.recv(65536)
-                if source is server:
-                    data, position = self.change(position, data), position + len(data)
-                if not data:
-                    return
-                (client if source is server else server).sendall(data)
-
-
 def cut(position, data):
     return data if position < 1000000 else None
 
@@ -133,7 +105,7 @@ def flip_a_bit(position, data):
 @pytest.mark.parametrize('change, why', [(cut, 'connection to the server was lost'), (flip_a_bit, 'is damaged')],
                          ids=['cut', 'damaged'])
 def test_a_broken_transfer_leaves_no_file(server, zkcli, out, change, why):
-    assert why in zkcli(Relay(fill(server), change), 'backup', out / 'broken', code=1)
+    assert why in zkcli(Relay(fill(server).port, change), 'backup', out / 'broken', code=1)
     assert os.listdir(out) == []
 
 
@@ -143,7 +115,7 @@ def test_a_server_that_is_killed_meanwhile_leaves_no_file(server, zkcli, out):
             server.kill()
         return cut(position, data)
 
-    zkcli(Relay(fill(server), kill), 'backup', out / 'broken.gz', code=1)
+    zkcli(Relay(fill(server).port, kill), 'backup', out / 'broken.gz', code=1)
     assert os.listdir(out) == []
 
 

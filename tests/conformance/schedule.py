@@ -13,7 +13,7 @@ Invariants
 
 import collections
 
-from harness import wire as w
+from harness import options, wire as w
 
 # op       opcode
 # body     bytes, or a function of a side if they depend on the side (zxids)
@@ -399,6 +399,8 @@ class Schedule:
                          closes=True)
 
     def op_sasl(self, session):
+        if options.together:  # a wrong token would end the connection
+            return self.op_who(session)
         token = self.rng.choice((b'', b'token'))
         return self.make(w.SASL, w.buf(token), '%r' % token, alone=True)
 

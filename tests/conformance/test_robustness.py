@@ -185,6 +185,7 @@ def test_a_failed_auth_is_answered_and_closes_the_connection(server, client, sch
     assert_closed_and_session_kept(server, client)
 
 
+@pytest.mark.apart('needs a server without SASL')
 def test_sasl_on_a_server_without_it_gets_a_null_token(client):
     assert client.ask(w.SASL, w.buf(b''), 3) == w.Reply(3, 0, 0, (None,))
     client.ping()

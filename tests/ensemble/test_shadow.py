@@ -1,18 +1,16 @@
 """Tests the verdict of `zkserver shadow` beside ensembles under writes of every kind."""
 
-import contextlib
 import re
-import select
-import socket
-import socketserver
-import threading
 import time
 from pathlib import Path
+
+import pytest
 
 from ensemble import steps
 from ensemble.shadows import CAN, CANNOT, UNDECIDED, Shadow, verdict_beside, write_of_every_kind
 from harness import cleanup, wire as w
 from harness.client import Client
+from harness.relay import Relay
 from harness.waiting import let_pass, wait_for
 
 X509 = 'authProvider.9', 'org.apache.zookeeper.server.auth.X509AuthenticationProvider'
@@ -88,28 +86,12 @@ def test_it_does_not_replace_a_lost_quorum_and_follows_the_next_leader(ours, kin
     assert code == CAN
 
 
-def start_relay(port):
-    """Passes connections on to PORT, and changes MARK in what comes back; returns its own port."""
-    def relay(near, *_):
-        with contextlib.suppress(OSError), socket.create_connection(('127.0.0.1', port)) as far:
-            while True:
-                source = select.select([near, far], [], [])[0][0]
-                got = source.recv(1 << 20)
-                if not got:
-                    return
-                (far if source is near else near).sendall(got.replace(MARK, CHANGED))
-
-    server = cleanup.enter(socketserver.ThreadingTCPServer(('127.0.0.1', 0), relay))
-    server.daemon_threads = True
-    threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
-    cleanup.at_end(server.shutdown)
-    return server.server_address[1]
-
-
+@pytest.mark.apart('changes bytes on their way')
 def test_it_cannot_take_over_and_names_the_write_that_was_changed_on_its_way(ours):
     ensemble = steps.patient([ours] * 3).start()
     member, port = steps.other_voters(ensemble)[0], ensemble.leader().quorum_port
-    shadow = Shadow(ours, changed_config(member, '127.0.0.1:%d:' % port, '127.0.0.1:%d:' % start_relay(port)))
+    relay = Relay(port, lambda position, data: data.replace(MARK, CHANGED))
+    shadow = Shadow(ours, changed_config(member, '127.0.0.1:%d:' % port, relay.address + ':'))
     shadow.wait_until_following()
     client = Client(member)
     client.set(client.create('/good'), b'whatever')

@@ -4,7 +4,7 @@ import hashlib
 import itertools
 import re
 
-from harness import cleanup, options, together, wire as w
+from harness import cleanup, jaas, options, together, wire as w
 from harness.server import SUPER_AUTH
 from harness.waiting import PATIENCE
 
@@ -24,7 +24,7 @@ class Client(w.Conn):
         cleanup.at_end(self.close)
         self.xids = itertools.count(1)
         if options.together:
-            tls, login = tls or together.client_context(), login or together.LOGIN
+            tls, login = tls or together.client_context(server), login or jaas.BOB
         if tls is not None:
             self.sock = tls.wrap_socket(self.sock, server_hostname='localhost')
         self.connected = self.handshake(**{'timeout': 600000, **fields})

@@ -88,7 +88,7 @@ class Server:
         self.host, self.port = '127.0.0.1', free_port()
         self.proc = None
         self.lines, self.env, self.prefix = '', dict(env or {}), list(prefix)
-        self.props = {'znode.container.checkIntervalMs': '500', **(together.properties() if options.together else {})}
+        self.props = {'znode.container.checkIntervalMs': '500'}
         self.cfg = {
             'tickTime': '2000',
             'dataDir': self.home + '/data',
@@ -106,6 +106,8 @@ class Server:
             (self.props if key.startswith(_SYSTEM_ONLY) else self.cfg)[key] = value
         self.props.update(props or {})
         self.config_path, self.log_path = self.home + '/zoo.cfg', self.home + '/server.log'
+        if options.together:
+            together.prepare(self)
         cleanup.show_on_failure(self.log_path)
         cleanup.at_end(self._end)
 

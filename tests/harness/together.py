@@ -1,22 +1,23 @@
 """together.py -- switches on TLS, SASL, ioThreads, the archive and the audit log at once, for `pytest --together`.
 
-Servers of both kinds use TLS and a password between each other, and take clients with TLS on their client port. Client
-and kazoo_client use TLS and log in; four-letter words and other clients stay plain. A test's own keys count first.
+Servers of both kinds use TLS and a password between each other. Client and kazoo_client log in, and use TLS on the
+client port of our servers; four-letter words and other clients stay plain there. A test's own keys count first.
+
+Java's client port stays plain: TLS needs Netty there, which closes connections at other points than its default does.
 """
 
 import functools
 import os
 import ssl
-from pathlib import Path
 
-from harness import certificates, cleanup
+from harness import certificates, cleanup, jaas
 
-LOGIN = ('bob', 'bob-secret')
-JAAS = '''
-Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_%s="%s"; };
+QUORUM_LOGIN = '''
 QuorumServer { org.apache.zookeeper.server.auth.DigestLoginModule required user_peer="peer-secret"; };
 QuorumLearner { org.apache.zookeeper.server.auth.DigestLoginModule required username="peer" password="peer-secret"; };
-''' % LOGIN
+'''
+
+has_java = False  # in the present test, so that any port may come to be Java's
 
 
 @functools.cache
@@ -24,35 +25,32 @@ def _authority():
     with cleanup.until_the_program_ends():
         authority = certificates.Authority(cleanup.folder())
     authority.issue('server', '/CN=server', ','.join([certificates.HERE, *('IP:10.78.0.%d' % i for i in range(1, 10))]))
-    jaas = Path(authority.path('jaas.conf'))
-    jaas.touch(0o600)
-    jaas.write_text(JAAS)
     return authority
+
+
+def prepare(server):
+    """Writes the files that SERVER needs."""
+    os.makedirs(server.home + '/archive', exist_ok=True)
+    jaas.write(server, jaas.DIGEST + QUORUM_LOGIN)
 
 
 def settings(server):
     """The keys of zoo.cfg for SERVER."""
-    keys = {**_authority().settings(), 'client.portUnification': 'true', 'ssl.clientAuth': 'none',
-            'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
-            **_authority().settings(prefix='ssl.quorum.'), 'sslQuorum': 'true',
+    keys = {**jaas.PROVIDER, **_authority().settings(), **_authority().settings(prefix='ssl.quorum.'), 'sslQuorum': 'true',
             **{'quorum.auth.' + name: 'true' for name in ('enableSasl', 'learnerRequireSasl', 'serverRequireSasl')}}
-    if server.is_java:
-        return {**keys, 'serverCnxnFactory': 'org.apache.zookeeper.server.NettyServerCnxnFactory'}
-    os.makedirs(server.home + '/archive', exist_ok=True)
-    return {**keys, 'ioThreads': '2', 'archive.dir': server.home + '/archive',
-            'audit.enable': 'true', 'audit.file': server.home + '/audit.log'}
+    if server.is_java:  # knows the scheme x509, as a server with TLS does
+        return {**keys, 'authProvider.x509': 'org.apache.zookeeper.server.auth.X509AuthenticationProvider'}
+    return {**keys, 'client.portUnification': 'true', 'ssl.clientAuth': 'none', 'ioThreads': '2',
+            'archive.dir': server.home + '/archive', 'audit.enable': 'true', 'audit.file': server.home + '/audit.log'}
 
 
-def properties():
-    """The Java properties of a server; with fips-mode ZooKeeper 3.9 refuses DIGEST-MD5."""
-    return {'java.security.auth.login.config': _authority().path('jaas.conf'), 'zookeeper.fips-mode': 'false'}
-
-
-@functools.cache
-def client_context():
+def client_context(server):
+    """The SSLContext for a connection to a Server or a port; None for a plain one."""
+    if getattr(server, 'is_java', has_java):
+        return None
     return ssl.create_default_context(cafile=_authority().path('ca.pem'))
 
 
 def kazoo_options():
-    return {'use_ssl': True, 'ca': _authority().path('ca.pem'),
-            'sasl_options': {'mechanism': 'DIGEST-MD5', 'username': LOGIN[0], 'password': LOGIN[1]}}
+    return {'use_ssl': not has_java, 'ca': _authority().path('ca.pem'),
+            'sasl_options': {'mechanism': 'DIGEST-MD5', 'username': jaas.BOB[0], 'password': jaas.BOB[1]}}

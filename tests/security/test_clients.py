@@ -4,12 +4,7 @@ program.c, written for upstream's C library, and zkcli have to prove who they ar
 where they must fail, the message has to name the cause.
 """
 
-import contextlib
 import re
-import select
-import socket
-import socketserver
-import threading
 from pathlib import Path
 from subprocess import PIPE
 
@@ -20,6 +15,7 @@ from harness.certificates import with_tls
 from harness.ensemble import Ensemble
 from harness.network import free_port
 from harness.processes import environment, run, spawn
+from harness.relay import Relay
 from harness.server import Server
 from harness.waiting import wait_for
 from security import others
@@ -156,24 +152,11 @@ def test_after_a_restart_sessions_have_their_identities_and_renewed_certificates
     assert_says(renewed, 'x509:CN=after')
 
 
-class Relay(socketserver.BaseRequestHandler):
-    """Passes a connection on to the port `to` of its server."""
-
-    def handle(self):
-        self.server.is_used = True
-        with socket.create_connection(('127.0.0.1', self.server.to)) as far, contextlib.suppress(OSError):
-            other = {far: self.request, self.request: far}
-            while data := (ready := select.select(other, [], [])[0][0]).recv(65536):
-                other[ready].sendall(data)
-
-
 def test_after_zoo_set_servers_the_connection_is_encrypted_too(call, server):
-    relay = cleanup.enter(socketserver.TCPServer(('127.0.0.1', 0), Relay))
-    relay.to, relay.is_used = server.secure_port, False
-    threading.Thread(target=relay.handle_request, daemon=True).start()
+    relay = Relay(server.secure_port)
     program = call(server, '{program} {secure} ssl {cert}')
     assert_says(program, ALICE)
-    program.stdin.write(b'servers localhost:%d\n' % relay.server_address[1])
+    program.stdin.write(b'servers localhost:%d\n' % relay.port)
     ask_again(program)
     assert_says(program, ALICE, ALICE)
     assert relay.is_used

@@ -7,7 +7,7 @@ from typing import Iterator
 Finding = tuple[Path, int, str]
 
 # Folders and files without tests: the harness, benchmarks, generators of test data, and these rules.
-EXEMPT = ("tests/harness/", "tests/bench/", "tests/golden/", "tests/fuzz/", "tests/tidy/")
+EXEMPT = ("tests/harness/", "tests/conftest.py", "tests/bench/", "tests/golden/", "tests/fuzz/", "tests/tidy/")
 CALLS = {
     r"time\.sleep": "wait_for, or let_pass",
     r"subprocess\.\w+|os\.(system|popen)": "run or spawn",
