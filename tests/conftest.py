@@ -133,7 +133,7 @@ def repeating_command(item):
 def pytest_runtest_makereport(item):
     report = (yield).get_result()
     if report.failed:
-        report.sections += [('end of ' + path, text) for path, text in cleanup.logs()[-12:]]
+        report.sections += [('end of %s' % path, text) for path, text in cleanup.logs()[-12:]]
         report.sections.append(('to repeat it (--keep leaves the directories)', repeating_command(item)))
 
 

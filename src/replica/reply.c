@@ -97,6 +97,8 @@ void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t 
     stats->latency_count++;
     zk_reservoir_add(is_logged(type) ? &stats->update_latency : &stats->read_latency, latency_ms);
     zk_stats_answered(replica, type, received.us);
+    if (type == ZK_OP_AUTH || type == ZK_OP_SASL)
+        return; /* upstream answers them past the figures of the connection */
     client->last_op = type;
     client->last_cxid = xid;
     if (zxid != 0)

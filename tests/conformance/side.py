@@ -77,7 +77,7 @@ class Side:
         return value
 
     def normal_tree(self):
-        return {path: self.normal_body((got, sort_digests(acl)))
+        return {path: self.normal_body((got, sort_logins(acl)))
                 for path, (got, acl) in read_tree(self.server, with_config=True).items()}
 
     def normal_multi(self, op, reply):
@@ -103,7 +103,7 @@ class Side:
         if op.op == w.SYNC and body:
             body = (join_surrogates(body[0]),)
         if op.op == w.GET_ACL and body:
-            body = (sort_digests(body[0]),) + body[1:]
+            body = (sort_logins(body[0]),) + body[1:]
         return ('reply', reply.xid, self.zxid(reply.zxid), reply.err, self.normal_body(body))
 
     def normal_event(self, payload, causes):
@@ -209,10 +209,10 @@ def join_surrogates(text):
         return data.decode('utf-8', 'replace')
 
 
-def sort_digests(acl):
-    """D14: an `auth` entry is replaced by the digests of the connection, in any order."""
-    digests = iter(sorted(e for e in acl or () if e[1] == 'digest'))
-    return tuple(next(digests) if e[1] == 'digest' else e for e in acl or ())
+def sort_logins(acl):
+    """D14: an `auth` entry is replaced by the logins of the connection, in any order."""
+    logins = iter(sorted(e for e in acl or () if e[1] in ('digest', 'sasl')))
+    return tuple(next(logins) if e[1] in ('digest', 'sasl') else e for e in acl or ())
 
 
 PING = schedule.Op(w.PING, b'', 'ping (to collect events)', False, False, False, (), None)

@@ -115,7 +115,8 @@ FIRST_BYTES = {
 }
 
 
-@pytest.mark.parametrize('name', FIRST_BYTES)
+@pytest.mark.parametrize('name', [pytest.param(name, marks=[pytest.mark.apart('the port takes TLS')] * (name == 'tls'))
+                                  for name in FIRST_BYTES])
 def test_first_bytes_that_are_no_connect_request_close_the_connection(server, name):
     conn = connection(server)
     conn.send(FIRST_BYTES[name])

@@ -27,7 +27,7 @@ SAME_LINES = ('Zxid', 'Mode', 'Node count', 'Connections')
 
 
 def prepare(server):
-    a, b, _ = Client(server), Client(server), Client(server, read_only=None)
+    a, b, _ = Client(server), Client(server), Client(server, read_only=None).authenticate(b'u:p')
     for path, data, flags in (('/a', b'1234', 0), ('/a/b', b'x' * 100, 0), ('/e1', b'', 1), ('/e2', None, 1),
                               ('/a/s-', b'', 2)):
         a.create(path, data, flags=flags)

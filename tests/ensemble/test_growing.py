@@ -22,6 +22,8 @@ from harness.server import FOLLOWER, LEADER, SUPER_AUTH, SUPER_DIGEST, mntr_at, 
 from harness.trees import same_tree
 from harness.waiting import let_pass, wait_for, wait_for_value
 
+pytestmark = pytest.mark.apart('`join` writes the configurations')
+
 ENDLESS = 1000  # ticks
 
 

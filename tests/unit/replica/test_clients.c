@@ -43,11 +43,12 @@ static void a_connection_is_listed_with_its_session_and_last_request(void)
 
     client_create(client, "/a", "", 0);
     client_exists(client, "/a", false, NULL);
+    client_auth(client, "digest", "u:p"); /* is no request */
     view = view_of(client);
     CU_ASSERT_EQUAL(view->session_id, client_session(client));
     CU_ASSERT_EQUAL(view->timeout_ms, 10000);
-    CU_ASSERT_EQUAL(view->received, 3);
-    CU_ASSERT_EQUAL(view->sent, 3);
+    CU_ASSERT_EQUAL(view->received, 4);
+    CU_ASSERT_EQUAL(view->sent, 4);
     CU_ASSERT_EQUAL(view->last_op, ZK_OP_EXISTS);
     CU_ASSERT_EQUAL(view->last_cxid, 2);
     CU_ASSERT_EQUAL(view->last_zxid, fixture_logged());
