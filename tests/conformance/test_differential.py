@@ -149,7 +149,8 @@ def assert_same_replies(ours, java, seed, ops):
     assert trees.differences(*(side.normal_tree() for side in run.sides)) == []
 
 
-@pytest.mark.parametrize('seed', range(1, options.size(10, 50) + 1))
+@pytest.mark.parametrize('seed', [pytest.param(seed, marks=[pytest.mark.together] * (seed in (3, 4)))
+                                  for seed in range(1, options.size(10, 50) + 1)])
 def test_replies_events_and_trees_equal_those_of_java(ours, java, seed):
     assert_same_replies(ours, java, seed, 2000)
 

@@ -15,7 +15,7 @@ from harness.client import MAX_FRAME, Client, assert_closed, assert_serving
 from harness.server import JAVA, Server
 from harness.waiting import PATIENCE, let_pass, wait_for
 
-pytestmark = pytest.mark.builds('native', 'address', 'thread', 'windows')
+pytestmark = [pytest.mark.builds('native', 'address', 'thread', 'windows'), pytest.mark.together]
 
 EXPIRED = w.Connected(0, 0, 0, b'\0' * 16, 0)
 DELETED, CONNECTED = 2, 3  # type and state of an event

@@ -13,7 +13,7 @@ from harness.client import Client
 from harness.server import Server
 from harness.waiting import wait_for_value
 
-pytestmark = pytest.mark.builds('native', 'windows')
+pytestmark = [pytest.mark.builds('native', 'windows'), pytest.mark.together]
 
 # They are sent in this order: crst and srst change what later words show.
 WORDS = ('conf', 'cons', 'crst', 'dirs', 'dump', 'gtmk', 'ruok', 'srst', 'srvr', 'stat', 'wchc', 'wchp', 'wchs', 'isro')

@@ -40,6 +40,7 @@ def fill(member, at_once):
 
 
 @pytest.mark.parametrize('words', ['java-ours-ours', 'ours-ours-java'])
+@pytest.mark.together
 def test_a_new_server_gets_many_znodes_as_a_snapshot_while_clients_write(ours, words):
     """With --long they are a million."""
     cfg = {'initLimit': options.size(60, 200), 'commitLogCount': '50'}

@@ -57,6 +57,7 @@ def damage(member):
     newest.write_bytes(data)
 
 
+@pytest.mark.together
 def test_two_servers_with_a_damaged_log_recover_from_the_third(ensemble):
     create(ensemble[1], *HUNDRED)
     for member in ensemble:
@@ -105,6 +106,7 @@ def assert_3_replaces_nothing(ensemble):
     assert set(same_tree(launch(ensemble, leader.sid).settle())) >= {'/old', '/new'}
 
 
+@pytest.mark.together
 def test_members_that_were_restored_at_different_times_agree_and_the_last_replaces_nothing(build, ensemble):
     backup = back_up(build, ensemble)
     stop(ensemble, 1, 2)

@@ -158,6 +158,7 @@ def test_java_has_two_leaders_after_the_same_change(java):
     wait_for(lambda: len(leaders(ensemble)) == 2, 'two leaders')
 
 
+@pytest.mark.together
 def test_there_is_a_leader_while_one_server_is_replaced_by_another(ours):
     """Java may elect 4, which server 2 cannot follow."""
     ensemble, load = start_three_of_six(ours)

@@ -14,7 +14,7 @@ from harness.server import JAVA
 from harness.trees import same_tree
 from harness.waiting import let_pass, wait_for
 
-pytestmark = pytest.mark.java
+pytestmark = [pytest.mark.java, pytest.mark.together]
 SESSION_MOVED = -118
 
 

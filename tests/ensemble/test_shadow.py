@@ -27,7 +27,7 @@ def changed_config(member, old, new):
     """The path of a copy of the configuration of MEMBER, with NEW in the place of OLD."""
     text = Path(member.config_path).read_text()
     assert old in text
-    path = Path(cleanup.folder(), 'changed.cfg')
+    path = Path(member.home, 'changed.cfg')
     path.write_text(text.replace(old, new))
     return path
 

@@ -10,7 +10,7 @@ import functools
 import os
 import ssl
 
-from harness import certificates, cleanup, jaas
+from harness import certificates, cleanup, jaas, network
 
 QUORUM_LOGIN = '''
 QuorumServer { org.apache.zookeeper.server.auth.DigestLoginModule required user_peer="peer-secret"; };
@@ -24,7 +24,9 @@ has_java = False  # in the present test, so that any port may come to be Java's
 def _authority():
     with cleanup.until_the_program_ends():
         authority = certificates.Authority(cleanup.folder())
-    authority.issue('server', '/CN=server', ','.join([certificates.HERE, *('IP:10.78.0.%d' % i for i in range(1, 10))]))
+    hosts = ['IP:' + address for host in range(1, 6)
+             for address in ('127.0.0.%d' % host, *(network.address(host, number) for number in range(3)))]
+    authority.issue('server', '/CN=server', ','.join([certificates.HERE, *hosts]))
     return authority
 
 
