@@ -12,7 +12,7 @@
 #   sim mutants                             the simulator; the proof that it notices known faults
 #   fuzz                                    the decoders, with libFuzzer
 #   native address thread windows packages  pytest, with the tests that have this mark
-#   together                                pytest --together
+#   together                                pytest --together, with the tests that have this mark; long: with all
 #
 # Installs what is missing first (unix/setup-debian.sh).  Builds are in build-test/NAME, and what a step printed is in
 # build-test/logs/STEP.log.  The last line is "N passed, N failed".
@@ -151,7 +151,7 @@ python_tests() { # PROCESSES OPTION...
 }
 
 step_native() { python_tests "$((2 * cores + 1))" -m 'native and not packages'; }
-step_together() { python_tests "$((cores + 1))" -m native --together; }
+step_together() { python_tests "$((cores + 1))" --together -m "$(by_size - 'native and together' native)"; }
 step_address() { python_tests "$cores" -m address; }
 step_thread() { python_tests "$cores" -m thread; }
 step_windows() { python_tests "$((cores + 1))" -m windows; }
