@@ -8,7 +8,7 @@ import pytest
 
 from ensemble import steps
 from ensemble.shadows import CAN, CANNOT, UNDECIDED, Shadow, verdict_beside, write_of_every_kind
-from harness import cleanup, wire as w
+from harness import wire as w
 from harness.client import Client
 from harness.relay import Relay
 from harness.waiting import let_pass, wait_for
