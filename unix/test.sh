@@ -126,7 +126,7 @@ step_unit-thread() { unit_tests thread; }
 
 step_sim() {
     local arguments passed=0 failed=0
-    for arguments in "--twice 7" --scenarios "--seeds 1..$(by_size 50 1000 20000) --jobs $cores"; do
+    for arguments in "--twice 7" "--scenarios $(by_size --brief '' '')" "--seeds 1..$(by_size 50 1000 20000) --jobs $cores"; do
         # shellcheck disable=SC2086 # several words
         if low "$out/native/bin/sim" $arguments; then
             passed=$((passed + 1))
@@ -139,7 +139,10 @@ step_sim() {
     [ "$failed" -eq 0 ]
 }
 
-step_mutants() { compile native sim_mutants && low "$out/native/bin/sim_mutants" --prove; }
+step_mutants() {
+    # shellcheck disable=SC2046 # one word or none
+    compile native sim_mutants && low "$out/native/bin/sim_mutants" --prove $(by_size --brief --brief '')
+}
 
 step_fuzz() { ZK_FUZZ_BUILD=$out/address low tests/fuzz/run.sh "$(by_size 1 10 120)"; }
 

@@ -12,6 +12,7 @@
  *
  * - `sim_mutants --prove`: removes each fix; its scenario, or a seed, must fail.
  *
+ * `--brief` plays only the first variant of a scenario, and ends a proof when one has failed.
  * `--alone` and `--together` select only standalone servers, or only ensembles.  Prints simulated
  * hours and faults by kind at the end; a failure prints the command that replays it. */
 #include "sim/sim.h"
@@ -32,7 +33,7 @@ static void usage(void)
         stderr,
         "usage: sim --seed N [--trace] [--without I,J] | --seeds A..B [--jobs N] | --shrink N | "
         "--twice N | --scenarios | --scenario NAME [--trace]\n"
-        "       sim_mutants --prove\n       [--alone | --together | --changes] [--mutation "
+        "       sim_mutants --prove\n       [--alone | --together | --changes] [--brief] [--mutation "
         "NAME]\n");
 }
 
@@ -82,6 +83,8 @@ int main(int argc, char **argv)
             options.trace = true;
         } else if (strcmp(argv[i], "--alone") == 0) {
             options.only_alone = true;
+        } else if (strcmp(argv[i], "--brief") == 0) {
+            options.is_brief = true;
         } else if (strcmp(argv[i], "--changes") == 0) {
             options.changes_servers = true;
         } else if (strcmp(argv[i], "--together") == 0) {

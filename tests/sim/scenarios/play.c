@@ -66,7 +66,7 @@ static bool play_all_variants(const sim_run_options_t *options, const story_t *s
 {
     int variant;
 
-    for (variant = 0; variant < story->variants; variant++) {
+    for (variant = 0; variant < (options->is_brief ? 1 : story->variants); variant++) {
         sim_outcome_t outcome;
 
         sim_run_job_apart(play, story, options, (uint64_t)variant, &outcome);
@@ -95,7 +95,7 @@ static bool prove(const sim_run_options_t *options, const story_t *story)
     }
     mutated.mutation = story->mutation;
     sim_mutate(story->mutation);
-    for (variant = 0; variant < story->variants; variant++) {
+    for (variant = 0; variant < story->variants && !(options->is_brief && count > 0); variant++) {
         sim_outcome_t outcome;
 
         sim_run_job_apart(play, story, &mutated, (uint64_t)variant, &outcome);
@@ -105,7 +105,7 @@ static bool prove(const sim_run_options_t *options, const story_t *story)
     sim_mutate(NULL);
     if (count > 0)
         printf("%-12s without %s, %d of %d variants: %s\n", story->name, story->mutation, count,
-               story->variants, noticed.failure);
+               variant, noticed.failure);
     else
         printf("FAILED: %s does not notice that '%s' was taken out\n", story->name,
                story->mutation);
