@@ -55,10 +55,8 @@ class Shadow:
         self.terminal, its_end = os.openpty()
         cleanup.at_end(os.close, self.terminal)
         os.set_blocking(self.terminal, False)
-        login = Path(config).with_name('jaas.conf')
-        flags = '-Djava.security.auth.login.config=%s' % login if login.exists() else None
         self.process = spawn(program, 'shadow', '--for', time, *options, config, stderr=its_end,
-                             env=environment(TMPDIR=home, TERM='xterm', NO_COLOR=None, SERVER_JVMFLAGS=flags))
+                             env=environment(TMPDIR=home, TERM='xterm', NO_COLOR=None))
         os.close(its_end)
         self.shown = ''
 

@@ -47,7 +47,8 @@ class Writer(threading.Thread):
         self.may_write.set()
         self.is_idle = threading.Event()
         self.fault = None
-        self.client = kazoo_client.connect(hosts, self._state, timeout=timeout, **options)
+        # No login with --together: kazoo gives up for good if a connection ends in the middle of one.
+        self.client = kazoo_client.connect(hosts, self._state, timeout=timeout, **{'sasl_options': None, **options})
 
     def _state(self, state):
         if state == KazooState.LOST and not self.halt.is_set():
