@@ -116,6 +116,7 @@ def test_a_server_that_is_killed_meanwhile_leaves_no_file(server, zkcli, out):
         return cut(position, data)
 
     zkcli(Relay(fill(server).port, kill), 'backup', out / 'broken.gz', code=1)
+    assert not server.alive()
     assert os.listdir(out) == []
 
 

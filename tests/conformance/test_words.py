@@ -79,7 +79,7 @@ def java_replies(java):
 
 @pytest.mark.parametrize('key', EXACT)
 def test_a_figure_of_mntr_equals_javas(replies, java_replies, key):
-    assert replies['mntr'].get(key) == java_replies['mntr'].get(key)
+    assert replies['mntr'][key] == java_replies['mntr'][key]
 
 
 def test_mntr_has_every_key(replies, java_replies):

@@ -9,14 +9,20 @@ import threading
 from harness import cleanup
 
 
+class _Listener(socketserver.ThreadingTCPServer):
+    daemon_threads = True
+
+    def handle_error(self, *unused):
+        raise  # so that the test fails; socketserver would only print it
+
+
 class Relay:
     """Listens until the end of the test, and connects each caller with the port TO. CHANGE(position, bytes) returns what
     the caller gets instead of those bytes; None ends the connection."""
 
     def __init__(self, to, change=lambda position, data: data):
         self.to, self.change, self.is_used = to, change, False
-        listener = cleanup.enter(socketserver.ThreadingTCPServer(('127.0.0.1', 0), self._pass_on))
-        listener.daemon_threads = True
+        listener = cleanup.enter(_Listener(('127.0.0.1', 0), self._pass_on))
         self.port = listener.server_address[1]
         self.address = '127.0.0.1:%d' % self.port
         threading.Thread(target=listener.serve_forever, args=(0.05,), daemon=True).start()
