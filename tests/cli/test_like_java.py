@@ -19,7 +19,7 @@ LINES = [
     'create /a/k1 1', 'create /a/k1/l 2', 'create /a/k2 3', 'ls -R /a', 'ls -sR /a', 'create /x/y 1',
     'create -s /a/q- 1', 'create -s /a/q- 1', 'create -e /eph 1', 'create -e -s /eph- 1',
     'create -es /eph- 1', 'create -se /eph- 1', 'create /eph/child 1', 'create -c /con', 'create -c -s /con',
-    'create -c -e /con2', 'create -t 100000 /ttl x', 'create -t -5 /ttl2', 'create -t x /ttl2',
+    'create -c -e /con2', 'create -t 3600000 /ttl x', 'create -t -5 /ttl2', 'create -t x /ttl2',
     'create -t 5 -e /ttl2', 'create -t 5 -c /ttl2', 'get -s /con',
     'set /a new', 'get /a', 'set /a v -v 99', 'set -v 1 /a v1', 'set -v=2 /a v2', 'set -v3 /a v3', 'get /a',
     'set -s /a v4', 'set /a', 'set', 'set /a -- -x', 'get /a', 'set /a b c', 'get /a', 'set /none x',

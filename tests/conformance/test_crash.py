@@ -89,7 +89,8 @@ def test_acknowledged_writes_and_sessions_survive_kills(build, server, client, s
 
 def test_a_session_that_is_not_renewed_after_a_kill_expires_with_its_ephemerals(server, client):
     client.create('/kept', flags=w.EPHEMERAL)
-    Client(server, timeout=4000).create('/left', flags=w.EPHEMERAL)
+    wait_for(lambda: Client(server, timeout=4000).error(w.CREATE, w.create('/left', flags=w.EPHEMERAL)) == w.OK,
+             'a short session that lasts until its create', ignore=ConnectionError)
     server.kill()
     renewed = client.renewed(server.start())
     wait_for(lambda: not renewed.exists('/left'), 'the end of the other session')

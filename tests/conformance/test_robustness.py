@@ -63,10 +63,10 @@ def server(shared):
 
 @pytest.fixture
 def server_with(kind):
-    """Starts a server of the test's own, with these keys."""
-    def start(cfg):
+    """Starts a server of the test's own, with these keys; AFTERWARDS checks it at the end."""
+    def start(cfg, afterwards=assert_serving):
         server = Server(kind, cfg).start()
-        cleanup.at_end(Server.assert_alive if 'maxClientCnxns' in cfg else assert_serving, server)
+        cleanup.at_end(afterwards, server)
         return server
     return start
 
@@ -247,24 +247,26 @@ def test_any_nonzero_byte_is_true(client):
 
 # ---- connections
 
+def admitted(server):
+    """A session on a server that may close a connection first: one counts for a limit until the server has seen its
+    end, also that of a four-letter word, and a stall may outlast the time for a handshake."""
+    return wait_for(lambda: Client(server), 'a session', ignore=OSError)
+
+
 def test_connections_beyond_the_limit_of_one_address_are_closed(server_with):
-    server = server_with({'maxClientCnxns': '5'})
-
-    def admitted():  # a connection counts until the server has seen its end, also that of a four-letter word
-        return wait_for(lambda: Client(server), 'a free place', ignore=ConnectionError)
-
-    held = [admitted() for _ in range(5)]
+    server = server_with({'maxClientCnxns': '5'}, Server.assert_alive)
+    held = [admitted(server) for _ in range(5)]
     assert connection(server).handshake() is None
     held.pop().close()
-    for client in held + [admitted()]:
+    for client in held + [admitted(server)]:
         client.ping()
 
 
 def test_a_connection_without_a_session_is_closed_after_its_timeout(server_with):
-    server = server_with({'nio.sessionlessCnxnTimeout': '1000'})
+    server = server_with({'nio.sessionlessCnxnTimeout': '1000'}, admitted)
     silent = connection(server)
     silent.send(b'\0\0')
-    later = Client(server)
+    later = admitted(server)
     let_pass(3)
     let_timers_run(later)
     silent.sock.settimeout(0.001)
@@ -386,10 +388,17 @@ def watched(server_with):
     return server, owner, watcher
 
 
+def fall_silent(server, owner):
+    """A connection that renews the session of OWNER for one second. It does not log in, which may take longer."""
+    conn = connection(server)
+    assert conn.handshake(session=owner.connected.session, password=owner.connected.password, timeout=1000).timeout
+    return conn
+
+
 def test_a_silent_session_expires_not_before_its_timeout(watched):
     server, owner, watcher = watched
     start = time.monotonic()
-    silent = owner.renewed(server, timeout=1000)
+    silent = fall_silent(server, owner)
     assert w.decode_event(watcher.frame())[1:] == (DELETED, CONNECTED, '/owned')
     assert time.monotonic() - start >= 0.9
     assert_closed(silent)
@@ -398,7 +407,7 @@ def test_a_silent_session_expires_not_before_its_timeout(watched):
 
 def test_a_silent_session_expires_before_writes_that_come_two_ticks_after_its_timeout(watched):
     server, owner, watcher = watched
-    owner.renewed(server, timeout=1000)
+    fall_silent(server, owner)
     let_pass(2)
     let_timers_run(watcher)
     assert watcher.exists('/owned') is None

@@ -95,7 +95,7 @@ def test_an_ensemble_has_its_tree_and_can_be_reconfigured(sample, own_network):
     members = {sid: sample.launch(member['port'], sid) for sid, member in sample.expected['members'].items()}
     for member in members.values():
         assert_nodes(member.wait_until_serving(), sample.expected['nodes'], is_list_rewritten=True)
-    leader, = [sid for sid, member in members.items() if member.role() == LEADER]
+    leader, = wait_for(lambda: [sid for sid, member in members.items() if member.role() == LEADER], 'a leader')
     leaving = min(set(members) - {leader})
     printed = sample.as_superuser(members[leader], 'reconfig -remove ' + leaving)
     assert set(re.findall(r'^server\.(\d+)=', printed, re.M)) == set(members) - {leaving}
