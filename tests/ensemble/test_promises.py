@@ -12,7 +12,7 @@ from harness import kazoo_client, options, wire as w
 from harness.client import Client
 from harness.server import JAVA
 from harness.trees import same_tree
-from harness.waiting import let_pass, wait_for
+from harness.waiting import PATIENCE, let_pass, wait_for
 
 pytestmark = [pytest.mark.java, pytest.mark.together]
 SESSION_MOVED = -118
@@ -70,12 +70,14 @@ def test_the_ephemeral_of_a_lost_client_is_deleted_on_every_server(mixed, client
 
 def test_a_lock_protects_a_counter_from_clients_of_all_servers(clients):
     def count(client):
+        lock = client.Lock('/lock', 'x')
         for _ in range(10):
-            with client.Lock('/lock', 'x'):
-                client.sync('/guarded')
-                value = int(client.get('/guarded')[0])
-                let_pass(0.005)
-                client.set('/guarded', b'%d' % (value + 1))
+            assert lock.acquire(timeout=PATIENCE)
+            client.sync('/guarded')
+            value = int(client.get('/guarded')[0])
+            let_pass(0.005)
+            client.set('/guarded', b'%d' % (value + 1))
+            lock.release()
 
     clients[0].create('/guarded', b'0')
     with ThreadPoolExecutor(len(clients)) as pool:

@@ -59,7 +59,7 @@ def test_a_leader_that_loses_its_followers_stops_serving_and_says_why(ours, java
 
 @pytest.mark.parametrize('words', ['ours-ours-ours', pytest.param('java-java-ours', marks=pytest.mark.java)])
 def test_a_leader_that_slept_through_an_election_does_not_answer_sync_with_old_data(ours, words):
-    ensemble = Ensemble(steps.kinds_of(words, ours)).start(leader=3)
+    ensemble = Ensemble(steps.kinds_of(words, ours), cfg={'syncLimit': 20}).start(leader=3)
     for _ in range(1 if 'java' in words else options.size(1, 3)):  # after the first a Java server would lead
         leader, others = ensemble.leader(), steps.other_voters(ensemble)
         asleep = Client(leader)

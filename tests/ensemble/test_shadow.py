@@ -18,9 +18,9 @@ MARK, CHANGED = b'as the leader wrote it', b'as a fault changed it!'
 
 
 def own_files(member):
-    """What a member has in its directory but for its log and its data."""
-    return {path: path.read_bytes() for path in Path(member.home).iterdir()
-            if path.is_file() and path.name != 'server.log'}
+    """What a member has in its directory, with the contents of the files that are not its logs."""
+    return {path: path.is_file() and path.suffix != '.log' and path.read_bytes()
+            for path in Path(member.home).iterdir()}
 
 
 def changed_config(member, old, new):
@@ -45,7 +45,8 @@ def test_it_can_take_over_opens_no_port_and_changes_no_file_of_the_member(ours, 
     assert own_files(member) == before
 
 
-def test_it_ends_by_itself_when_its_time_is_over(ours, ensemble):
+def test_it_ends_by_itself_when_its_time_is_over(ours):
+    ensemble = steps.patient([ours] * 3).start()
     began = time.monotonic()
     shadow = Shadow(ours, ensemble[1].config_path, time='2')
     wait_for(lambda: write_of_every_kind(ensemble[1]) or shadow.process.poll() is not None, 'the end of the shadow')
