@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from ensemble.steps import other_voters
 from feed import changes
 from harness import web, wire as w
 from harness.client import Client
@@ -142,7 +143,7 @@ def test_a_restore_of_damaged_files(ours, archive):
 # ---- what a leader does to a log
 
 def test_a_leader_sends_a_snapshot(three, archive):
-    leader, (away, stays) = three.leader(), three.followers()
+    leader, (away, stays) = three.leader(), other_voters(three)
     write(away, b'first')
     write(away.restart(), b'second')  # begins a log, so that the first one is archived
     wait_for_file(archive, 'server.%d/log.*' % away.sid)
@@ -161,7 +162,7 @@ def test_a_leader_sends_a_snapshot(three, archive):
 
 
 def test_a_leader_has_a_log_truncated(three):
-    old, others = three.leader(), three.followers()
+    old, others = three.leader(), other_voters(three)
     write(old, b'good')
     client = Client(old)
     for member in others:
