@@ -1,5 +1,6 @@
 """quorum.py -- has the steps that the tests of TLS and of SASL between servers share."""
 
+from ensemble.steps import wait_until_safe_to_restart
 from harness import cleanup, options, wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
@@ -26,13 +27,14 @@ def write_everywhere(ensemble):
 
 
 def lead_and_follow(ensemble):
-    """Server 3 leads the others, and then follows server 2."""
+    """Server 3 leads the others, and then follows Java's: with equal data the highest id wins."""
     write_everywhere(ensemble.start(leader=3))
     ensemble.wait_for_same_zxid()
     ensemble[3].stop()
     ensemble.settle()
     ensemble[3].launch()
     ensemble.settle().wait_for_role(3, FOLLOWER)
+    assert ensemble.leader().is_java
     write_everywhere(ensemble)
 
 
@@ -62,8 +64,7 @@ def roll(ensemble, steps):
             member.launch()
             ensemble.settle()
             load.wait_for_progress(options.size(5, 20))
-            if any(m.is_java for m in ensemble):
-                let_pass(5)  # Java 3.8.0 loses writes by itself during faster rolling restarts
+            wait_until_safe_to_restart(ensemble)
     assert_nothing_lost(ensemble, load)
 
 
