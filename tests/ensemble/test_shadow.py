@@ -55,6 +55,7 @@ def test_it_ends_by_itself_when_its_time_is_over(ours):
     assert code == CAN or line.startswith('undecided: no change came')  # if this test was suspended meanwhile
 
 
+@pytest.mark.apart('needs a configuration without TLS')
 def test_it_says_what_a_configuration_lacks_and_goes_on_with_the_data_that_it_has_kept(ours, folder):
     ensemble = steps.patient([ours] * 3, cfg=dict([X509, ('jute.maxbuffer', '4000000')])).start()
     member = steps.other_voters(ensemble)[0]
