@@ -35,7 +35,8 @@ def server(ours, role):
         ensemble = Ensemble([ours] * 2, cfg={'initLimit': 120, 'syncLimit': 120})
         for member in ensemble:
             with_admin(member)
-        server = next(member for member in ensemble.start() if member.role() == role)
+        leader = ensemble.start().leader()
+        [server] = [member for member in ensemble if (member is leader) == (role == LEADER)]
     client = Client(server)
     client.get(client.create('/my app+{x}', b'data', flags=w.EPHEMERAL), watch=True)
     return server

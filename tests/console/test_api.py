@@ -102,8 +102,7 @@ def test_a_certificate_is_a_login(ours, folder):
     assert identity in login.json['identities']
     assert '; Secure' in login.headers['Set-Cookie']
     assert ask(server, 'znode?path=/mine&private', 'POST', b'x', headers_of(login), tls).status == 200
-    acl = ask(server, 'znode?path=/mine', tls=tls).json['acl']
-    assert acl == [{**identity, 'permissions': 'rwcda'}] or len(acl) > 1
+    assert {**identity, 'permissions': 'rwcda'} in ask(server, 'znode?path=/mine', tls=tls).json['acl']
 
 
 def test_settings_show_their_source_and_no_secrets(server):

@@ -16,6 +16,7 @@ def machine(booted):
     """A new installation with one znode."""
     booted.run('dpkg -P paddock && rm -rf /etc/paddock /var/lib/paddock')
     booted.install()
+    assert booted.shows('ActiveState') == 'active'  # before zkcli, which would wait for the server
     booted.cli('create /kept from-the-start')
     return booted
 
@@ -27,7 +28,7 @@ def assert_installs_with_its_data(machine):
 
 
 def test_an_installation_starts_the_service_as_a_user_of_its_own(machine):
-    assert (machine.shows('ActiveState'), machine.shows('StatusText')) == ('active', 'standalone')
+    assert machine.shows('StatusText') == 'standalone'
     assert machine.says('zkserver ready ' + CONFIG) == 'ready: standalone on 127.0.0.1:2181\n'
     assert machine.says('systemctl is-enabled paddock.service paddock.target').split() == ['enabled'] * 2
     assert machine.says('ps -o user= -C zkserver').split() == ['paddock']

@@ -26,11 +26,11 @@ def config(home, text):
     return windows_path(home.path / 'conf/other.cfg')
 
 
-def assert_refused(home, text, *reasons):
+def assert_refused(home, text, reason):
     for words in (['--check'], ['install', '-n', 'Refused']):
         done = wine.run(home.path / 'bin/zkserver.exe', *words, config(home, text), code=None, merged=True)
         assert done.returncode != 0
-        assert any(reason in done.stdout for reason in reasons), done.stdout
+        assert reason in done.stdout
 
 
 @pytest.fixture
@@ -91,8 +91,9 @@ def test_an_id_that_is_not_in_the_list_is_refused(home):
     (home.path / 'myid').write_text('4\r\n')
     members = ''.join(f'server.{n}=localhost:{2887 + n}:{3887 + n}\r\n' for n in (1, 2, 3))
     limits = 'initLimit=5\r\nsyncLimit=2\r\n'
-    assert_refused(home, f'dataDir={in_config(home.path)}\r\nclientPort=2181\r\n{limits}{members}', '4')
+    assert_refused(home, f'dataDir={in_config(home.path)}\r\nclientPort=2181\r\n{limits}{members}',
+                   'My id 4 not in the peer list')
 
 
 def test_a_backslash_at_the_end_of_a_directory_is_refused(home):
-    assert_refused(home, 'dataDir=E:\\\\f6\\\\data\\\r\nclientPort=2181\r\n', 'backslash', 'clientPort')
+    assert_refused(home, 'dataDir=E:\\\\f6\\\\data\\\r\nclientPort=2181\r\n', 'ends in a single backslash')

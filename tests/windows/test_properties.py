@@ -96,6 +96,7 @@ def test_znodes_and_files_of_users_stay_until_a_purge(setups, installer, propert
     it.install({})
     it.assert_kept_and_stop()
 
+    assert [place for place in places if not setups.files(place)] == []
     stored = setups.files(*places)
     it.remove()
     assert setups.files(setups.home, *places, ending=('zoo.cfg', *NOTES)) == written
