@@ -10,13 +10,10 @@ import threading
 
 import zookeeper
 
+from harness.waiting import wait_for
+
 ANYONE = [{'perms': zookeeper.PERM_ALL, 'scheme': 'world', 'id': 'anyone'}]
 READERS = [{'perms': zookeeper.PERM_READ | zookeeper.PERM_DELETE, 'scheme': 'world', 'id': 'anyone'}]
-SECONDS = 100
-
-
-def wait(event):
-    assert event.wait(SECONDS), 'nothing came'
 
 
 class Maker:
@@ -45,7 +42,7 @@ def connect(address):
         if kind == zookeeper.SESSION_EVENT and state == zookeeper.CONNECTED_STATE:
             up.set()
     handle = zookeeper.init(address, watcher, 60000)
-    wait(up)
+    wait_for(up.is_set, 'the session')
     return handle
 
 
@@ -82,7 +79,7 @@ def check_watches(zh, maker):
     zookeeper.get_children(zh, '/binding', watcher)
     maker.change('/binding/b')
     maker.create('/binding/c')
-    wait(fired)
+    wait_for(fired.is_set, 'the watch')
     assert seen[0] == (zookeeper.CHANGED_EVENT, '/binding/b'), seen
     assert sorted(seen[1:]) == [(zookeeper.CREATED_EVENT, '/binding/c'),
                                 (zookeeper.CHILD_EVENT, '/binding')], seen
@@ -101,7 +98,7 @@ def check_asynchronous(zh):
     assert zookeeper.adelete(zh, '/none', -1, told) == zookeeper.OK
     assert zookeeper.aget_acl(zh, '/binding', told) == zookeeper.OK
     assert getattr(zookeeper, 'async')(zh, '/binding', told) == zookeeper.OK
-    wait(done)
+    wait_for(done.is_set, 'the completions')
     assert [code for code, _ in results] == [0, 0, zookeeper.NONODE, 0, 0], results
     assert sorted(results[1][1][0]) == ['a', 'b', 'c'], results
     assert results[3][1][0] == ANYONE or results[3][1][1] == ANYONE, results
