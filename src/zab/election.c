@@ -93,7 +93,7 @@ static bool needs_next(const zk_election_t *election, const zk_vote_t *vote)
 
     return election->state == ZK_SERVER_LOOKING &&
            (voters->next_counts ||
-            (zk_vote_has_next(voters, vote->zxid) && !ZK_MUTATION(list_told_by_its_holders_only)));
+            (zk_vote_has_next(voters, vote) && !ZK_MUTATION(list_told_by_its_holders_only)));
 }
 
 /* The list that goes with a vote; null: a server that is in no other list keeps its own to itself, because the

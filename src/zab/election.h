@@ -46,9 +46,9 @@ zk_vote_rank_t zk_vote_rank(const zk_vote_t *vote);
  * are: a proposed list may not be known to all voters, who then could not agree on its servers. */
 bool zk_vote_is_better(const zk_voters_t *voters, const zk_vote_t *a, const zk_vote_t *b);
 
-/* Is the txn that proposed the next list in the log of a server whose last zxid is ZXID?  Only txns
+/* Does the history of the candidate of VOTE have the txn that proposed the next list?  Only txns
  * of the same epoch tell: in a later epoch the list is in force already, or its txn was discarded. */
-bool zk_vote_has_next(const zk_voters_t *voters, int64_t zxid);
+bool zk_vote_has_next(const zk_voters_t *voters, const zk_vote_t *vote);
 
 typedef struct zk_election zk_election_t;
 

@@ -7,6 +7,7 @@
  *   a vote, while LOOKING, of a server with a newer list        in force             [receive]
  *   the same, and that list is only proposed there              known                [receive_next]
  *   a snapshot in which /zookeeper/config has a newer list      in force             [load_servers]
+ *   the same, from a leader that may not serve yet              proposed             [load_servers]
  *
  * A proposed list counts as long as its txn is in this server's history: a quorum then needs a
  * quorum of each list (membership/voters.h), in elections too, so that no leader can be elected by
@@ -166,6 +167,17 @@ void zk_reconfig_loaded(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zab->lists_loaded = false;
 }
 
+/* May LIST, of the snapshot that was loaded, be only proposed?  A leader that waits for its quorum has applied its
+ * whole log, committed or not, and its snapshot has a zxid with counter 0. */
+static bool may_be_proposed(const zk_zab_t *zab, const zk_server_list_t *list)
+{
+    const zk_server_list_t *servers = zab->voters.servers, *next = zab->voters.next;
+
+    return zk_zxid_counter(zab->history.base) == 0 && servers->version != 0 && list->version <= zab->history.base &&
+           (next == NULL || !is_newer(next, list)) && zk_voters_fit(servers, list) &&
+           !ZK_MUTATION(early_snapshot_commits_list);
+}
+
 /* A leader's snapshot has the effects of all changes up to its zxid, so this server must not use an older
  * list after it, even if it ended before NEWLEADER.  At a start, a list without a version in the files
  * stays in force: an operator has removed the version to set that list. */
@@ -179,6 +191,11 @@ void zk_zab_load_servers(zk_zab_t *zab, zk_server_list_t *list)
         return;
     if (list->voters_count > 0 && is_newer(list, servers) &&
         (servers->version != 0 || zab->is_reloading)) {
+        if (may_be_proposed(zab, list)) {
+            replace(zab, servers, list, NULL);
+            zab->voters.next_counts = true;
+            return;
+        }
         servers = list;
         zab->will_observe = self != NULL && self->is_observer;
     }

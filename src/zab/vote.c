@@ -94,10 +94,15 @@ void zk_notification_encode(const zk_notification_t *notification, zk_buffer_t *
         zk_write_str(buffer, notification->next_text);
 }
 
-bool zk_vote_has_next(const zk_voters_t *voters, int64_t zxid)
+bool zk_vote_has_next(const zk_voters_t *voters, const zk_vote_t *vote)
 {
-    return voters->next != NULL && zxid >= voters->next->version &&
-           zxid >> 32 == voters->next->version >> 32;
+    if (voters->next == NULL || vote->zxid < voters->next->version)
+        return false;
+    /* The zxid of a leader's snapshot does not tell, but a voter of the next list alone stands only with the txn. */
+    if ((uint32_t)vote->zxid == 0 && zk_quorum_weight(voters->servers, vote->leader) <= 0 &&
+        zk_voters_weight(voters, vote->leader) > 0 && !ZK_MUTATION(early_snapshot_cannot_lead))
+        return true;
+    return vote->zxid >> 32 == voters->next->version >> 32;
 }
 
 /* May the candidate of VOTE lead?  The proposed list gives a vote only to candidates that have its
@@ -105,7 +110,7 @@ bool zk_vote_has_next(const zk_voters_t *voters, int64_t zxid)
 static bool is_eligible(const zk_voters_t *voters, const zk_vote_t *vote)
 {
     return zk_quorum_weight(voters->servers, vote->leader) > 0 ||
-           ((zk_vote_has_next(voters, vote->zxid) || ZK_MUTATION(lost_list_has_candidates)) &&
+           ((zk_vote_has_next(voters, vote) || ZK_MUTATION(lost_list_has_candidates)) &&
             zk_voters_weight(voters, vote->leader) > 0);
 }
 

@@ -333,6 +333,36 @@ static void joined_with_an_empty_disk(sim_t *sim, int variant)
     story_commits(sim, 10);
 }
 
+/* Only the leader has logged a change.  It is elected again and sends snapshots, but the one other voter of the old
+ * list that takes part loses power before it has its own. */
+static void change_within_an_early_snapshot(sim_t *sim, int variant)
+{
+    sim_server_t *voter;
+    sides_t sides;
+
+    take_sides(sim, &sides);
+    story_propose(sim, sides.after, "");
+    story_cut(sim, sides.leader, true);
+    while (!sim->failed && !sim_disk_holds(&sides.leader->disk, sim->proposed_version))
+        sim_next(sim, sim->now_us + SIM_MS);
+    story_all_off(sim);
+    story_cut(sim, sides.leader, false);
+    voter = sides.old[0];
+    story_on(sim, sides.leader);
+    story_on(sim, sides.new[0]);
+    story_on(sim, sides.new[1]);
+    story_on(sim, voter);
+    while (!sim->failed && zk_zab_state(zk_replica_zab(voter->replica)) != ZK_SERVER_FOLLOWING)
+        sim_next(sim, sim->now_us + SIM_MS);
+    story_crash_at(voter, variant);
+    voter->crash_lasts_us = 3600 * SIM_SECOND;
+    story_pass(sim, 6000);
+    voter->crash_in = -1;
+    story_all_on(sim);
+    story_leader(sim, 5);
+    story_commits(sim, 10);
+}
+
 const story_t sim_stories_changes[] = {
     {"joint", "a leader cannot change the list without a quorum of the old one",
      "new_list_is_enough", five, with_the_new_list, 8},
@@ -342,6 +372,10 @@ const story_t sim_stories_changes[] = {
      "list_in_force_when_proposed", five, without_their_leader, 8},
     {"snapshot", "a server that got the effects of a change in a snapshot knows the new list",
      "snapshot_without_list", five_by_snapshots, change_within_a_snapshot, 60},
+    {"early snapshot", "the snapshot of a leader without a quorum does not put its proposed list in force",
+     "early_snapshot_commits_list", five_by_snapshots, change_within_an_early_snapshot, 16},
+    {"early leader", "a server of the proposed list that has such a snapshot can be elected",
+     "early_snapshot_cannot_lead", five_by_snapshots, change_within_an_early_snapshot, 16},
     {"lost list", "a list whose proposal is lost does not hold up an election", "lost_list_counts",
      three, proposed_in_vain, 8},
     {"lost weight", "a list whose proposal is lost makes no server a candidate",
