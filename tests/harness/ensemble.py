@@ -120,7 +120,8 @@ class Ensemble:
         return wait_for(lambda: next((m for m in self.up() if m.role() == LEADER), None), 'a leader')
 
     def followers(self):
-        return [m for m in self.up() if m.role() == FOLLOWER]
+        """The servers that follow, as soon as there is one."""
+        return wait_for(lambda: [m for m in self.up() if m.role() == FOLLOWER], 'a follower')
 
     def wait_for_role(self, sid, role):
         """Waits until the server SID has this ROLE; None: until it does not serve."""

@@ -5,9 +5,9 @@ import shutil
 
 import pytest
 
-from harness.server import JARS, JAVA_FOR_SHORT_RUNS, four_letter
+from harness.server import JARS, JAVA_FOR_SHORT_RUNS, four_letter, role_at
 from harness.waiting import wait_for
-from scripts.home import STARTED, STOPPED, Home, already_running, found, mode_at
+from scripts.home import STARTED, STOPPED, Home, already_running, found
 
 JAVA_SCRIPT = '/usr/share/zookeeper/bin/zkServer.sh'
 # In place of the distribution's zkEnv.sh, which names places of the system.
@@ -61,7 +61,7 @@ def story_of(home):
                   'status', 'stop', 'stop', 'status'):
         call(words)
         if words.endswith('start'):
-            wait_for(lambda: len(home.pids()) == 1 and mode_at(port), 'one server that serves')
+            wait_for(lambda: len(home.pids()) == 1 and role_at(port), 'one server that serves')
         if words == 'stop':
             wait_for(lambda: not home.pids(), 'the end of the server')
     for value in ('1', ''):
@@ -79,7 +79,7 @@ def test_a_server_can_be_stopped_by_the_script_of_the_other(home, theirs):
     port = home.configure(lines=NO_ADMIN, data=data)
     theirs.configure(lines=NO_ADMIN, data=data, port=port)
     assert theirs.server('start').stdout == STARTED
-    wait_for(lambda: mode_at(port), 'the Java server to serve')
+    wait_for(lambda: role_at(port), 'the Java server to serve')
     pid = home.pid(data)
     assert home.server('start', code=1).stdout == already_running(pid)
     assert home.server('status').stdout == found(port) + 'Mode: standalone\n'
