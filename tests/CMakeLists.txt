@@ -112,4 +112,8 @@ elseif(NOT MSVC)
 endif()
 
 # A first `ctest -j` starts with the longest.
-set_tests_properties(unit.server unit.store unit.replica unit.peer unit.peer_threads PROPERTIES COST 10)
+foreach(name server store replica peer peer_threads)
+  if(TEST unit.${name})
+    set_tests_properties(unit.${name} PROPERTIES COST 10)
+  endif()
+endforeach()
