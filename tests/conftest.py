@@ -17,7 +17,7 @@ from harness import cleanup, network, options, processes, together  # noqa: E402
 from harness.client import Client  # noqa: E402
 from harness.ensemble import Ensemble  # noqa: E402
 from harness.server import JAVA, Server, need_java  # noqa: E402
-from harness.wine import Wine  # noqa: E402
+from harness.wine import Wine, restart as restart_wine  # noqa: E402
 
 # ---- the command line and the marks
 
@@ -166,6 +166,7 @@ def build(request):
     found = find_build(request.config, getattr(request, 'param', 'native'))
     if found.is_windows:
         request.getfixturevalue('wine')
+        cleanup.at_end(restart_wine)
     return found
 
 

@@ -123,6 +123,7 @@ class Terminal:
     """
 
     def __init__(self, *command, is_wine=False, **popen):
+        self.is_wine = is_wine
         self.screen = Screen(1 if is_wine else 2)
         self.output = b''
         self.ended = False  # no process has the terminal open, and all output is read
@@ -179,7 +180,9 @@ class Terminal:
 
     def wait_for_exit(self):
         """Reads all output of a program that ends by itself, and returns its exit code."""
-        self.wait_for(lambda: self.ended, 'the end of the output at the terminal')
+        # A process of wine's own may keep the terminal open.
+        self.wait_for(lambda: self.ended or self.is_wine and self.process.poll() is not None, 'the end of the program')
+        self.read()
         return processes.wait_for_exit(self.process)
 
     def hang_up(self):

@@ -18,7 +18,7 @@ import socket
 import subprocess
 
 from harness import cleanup, options, processes, together, wine
-from harness.network import free_port
+from harness.network import free_port, is_listening
 from harness.waiting import PATIENCE, wait_for
 
 JAVA = 'java'
@@ -228,9 +228,18 @@ class Server:
 
     def kill(self):
         """Ends the server by SIGKILL, and returns its exit code."""
+        was_alive = self.alive()
         code = self.proc and processes.kill(self.proc)
         self.proc = None
+        if was_alive and self.is_windows:
+            self._close_sockets_under_wine()
         return code
+
+    def _close_sockets_under_wine(self):
+        try:
+            wait_for(lambda: not is_listening(self.port), 'wine to close the port of a killed server', 10)
+        except AssertionError:
+            wine.restart()
 
     def restart(self):
         self.stop()

@@ -67,6 +67,20 @@ def _end(prefix):
     _wineserver(prefix, '-w')
 
 
+def _start(prefix):
+    """The wineserver stays between programs: one that starts while it ends may crash. The first program starts wine's
+    own services, which keep its output open."""
+    _wineserver(prefix, '-p')
+    run('cmd', '/c', 'exit')
+
+
+def restart():
+    """Ends all programs of the present prefix. Now and then a wineserver keeps the sockets of a killed program: their
+    ports stay in use, and it polls them without a pause."""
+    _end(os.environ['WINEPREFIX'])
+    _start(os.environ['WINEPREFIX'])
+
+
 def _forget_socket(prefix):
     """Debian's wine notes in the prefix a temporary folder for its socket, and leaves both behind."""
     note = Path(prefix, 'wineserver')
@@ -117,10 +131,7 @@ class Wine:
         self.start()
 
     def start(self):
-        """The wineserver stays between programs: one that starts while it ends may crash. The first program starts
-        wine's own services, which keep its output open."""
-        _wineserver(self.prefix, '-p')
-        run('cmd', '/c', 'exit')
+        _start(self.prefix)
 
     def stop(self):
         _end(self.prefix)

@@ -193,7 +193,7 @@ def test_ctrl_c_discards_a_line_and_ends_the_program_at_an_empty_one(zkcli):
     s.types(ctrl('C'), '')
     s.enter('nonsense')
     assert s.end(ctrl('C')) == 127
-    assert any('state:Closed' in row for row in s.screen.lines())
+    s.sees('state:Closed')
 
 
 def test_ctrl_d_ends_the_program_only_at_an_empty_line(zkcli):
