@@ -18,7 +18,7 @@ import socket
 import subprocess
 
 from harness import cleanup, options, processes, together, wine
-from harness.network import free_port, is_listening
+from harness.network import free_port
 from harness.waiting import PATIENCE, wait_for
 
 JAVA = 'java'
@@ -118,7 +118,7 @@ class Server:
         return self.start()
 
     def __exit__(self, *unused):
-        self.kill()
+        self._reap()
 
     @property
     def is_java(self):
@@ -227,26 +227,24 @@ class Server:
         return self.kill()
 
     def kill(self):
-        """Ends the server by SIGKILL, and returns its exit code."""
+        """Ends the server by SIGKILL, and returns its exit code. Under wine all other programs end with it."""
         was_alive = self.alive()
-        code = self.proc and processes.kill(self.proc)
-        self.proc = None
+        code = self._reap()
         if was_alive and self.is_windows:
-            self._close_sockets_under_wine()
+            wine.restart()
         return code
 
-    def _close_sockets_under_wine(self):
-        try:
-            wait_for(lambda: not is_listening(self.port), 'wine to close the port of a killed server', 10)
-        except AssertionError:
-            wine.restart()
+    def _reap(self):
+        code = self.proc and processes.kill(self.proc)
+        self.proc = None
+        return code
 
     def restart(self):
         self.stop()
         return self.start()
 
     def _end(self):
-        self.kill()
+        self._reap()
         log = self.log()
         found = _SANITIZER_REPORT.search(log)
         assert not found, log[found.start():found.start() + 6000]
