@@ -43,14 +43,14 @@ def installed(booted):
     for unit in ('paddock', 'paddock@'):
         booted.write(f'{UNITS}/{unit}.service.d/quick.conf', QUICK)
     booted.cli('create /kept from-the-start')
-    booted.run(f'systemctl stop paddock && tar -cf /root/state.tar -C / {STATE}')
+    booted.run(f'systemctl stop paddock && tar -cf /var/state.tar -C / {STATE}')
     return booted
 
 
 @pytest.fixture
 def machine(installed):
     """The service runs with one znode, and all files are as after the installation."""
-    installed.run(f"systemctl stop 'paddock*' 'tutorial*' && cd / && rm -r {STATE} && tar -xf /root/state.tar && "
+    installed.run(f"systemctl stop 'paddock*' 'tutorial*' && cd / && rm -r {STATE} && tar -xf /var/state.tar && "
                   'systemctl daemon-reload && systemctl reset-failed')
     installed.began = installed.says('journalctl --sync && date +@%s.%6N').strip()
     installed.run('systemctl start paddock.target paddock')
