@@ -1,6 +1,7 @@
 /* test_revocation.c -- tests that revoked certificates are refused, with lists from a file and from a small HTTP
  * server. */
 #include <string.h>
+#include <apr_atomic.h>
 #include <apr_strings.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
@@ -155,38 +156,51 @@ typedef struct http {
     plat_thread_t thread;
     const void *body;
     size_t size;
+    volatile apr_uint32_t is_stopped;
 } http_t;
 
-/* Answer one request with the list. */
+static void send_all(apr_socket_t *socket, const char *bytes, size_t count)
+{
+    apr_size_t size = 1;
+
+    for (size_t sent = 0; sent < count && size > 0; sent += size) {
+        size = count - sent;
+        apr_socket_send(socket, bytes + sent, &size);
+    }
+}
+
+/* Send the list, and read until the other side closes: unread bytes would reset the connection. */
+static void answer(const http_t *http, apr_socket_t *socket)
+{
+    char text[REQUEST_BYTES];
+    apr_size_t size = sizeof(text);
+
+    apr_socket_timeout_set(socket, (apr_interval_time_t)ZK_TEST_WAIT_MS * 1000);
+    apr_socket_recv(socket, text, &size);
+    snprintf(text, sizeof(text),
+             "HTTP/1.0 200 OK\r\nContent-Type: application/pkix-crl\r\nContent-Length: %d\r\n\r\n", (int)http->size);
+    send_all(socket, text, strlen(text));
+    send_all(socket, http->body, http->size);
+    apr_socket_shutdown(socket, APR_SHUTDOWN_WRITE);
+    do
+        size = sizeof(text);
+    while (apr_socket_recv(socket, text, &size) == APR_SUCCESS);
+    apr_socket_close(socket);
+}
+
+/* Answer every request: on a busy machine a fetch may run out of time, and is then repeated. */
 static void serve(void *baton)
 {
     http_t *http = baton;
-    int64_t deadline = zk_test_deadline();
-    char request[REQUEST_BYTES];
-    apr_size_t size = sizeof(request);
-    apr_socket_t *socket = NULL;
-    char head[200];
+    apr_socket_t *socket;
     apr_pool_t *pool;
 
     apr_pool_create_unmanaged_ex(&pool, NULL, NULL);
-    while (zk_listener_accept(&http->listener, &socket, 0, pool) != APR_SUCCESS &&
-           zk_test_is_before(deadline))
-        apr_sleep(1000);
-    if (socket != NULL) {
-        apr_socket_timeout_set(socket, (apr_interval_time_t)ZK_TEST_WAIT_MS * 1000);
-        apr_socket_recv(socket, request, &size);
-        snprintf(
-            head, sizeof(head),
-            "HTTP/1.0 200 OK\r\nContent-Type: application/pkix-crl\r\nContent-Length: %d\r\n\r\n",
-            (int)http->size);
-        size = strlen(head);
-        apr_socket_send(socket, head, &size);
-        for (size_t sent = 0; sent < http->size && size > 0; sent += size) {
-            size = http->size - sent;
-            apr_socket_send(socket, (const char *)http->body + sent, &size);
-        }
-        apr_socket_close(socket);
-    }
+    while (apr_atomic_read32(&http->is_stopped) == 0)
+        if (zk_listener_accept(&http->listener, &socket, 0, pool) == APR_SUCCESS)
+            answer(http, socket);
+        else
+            apr_sleep(1000);
     apr_pool_destroy(pool);
 }
 
@@ -237,6 +251,7 @@ static void check_published(const void *body, size_t size)
     CU_ASSERT_PTR_NOT_NULL(strstr(test_server_failure(), "is being fetched; try again"));
     CU_ASSERT_EQUAL_FATAL(plat_thread_start(&http.thread, serve, &http), APR_SUCCESS);
     CU_ASSERT_TRUE(connects_in_time());
+    apr_atomic_set32(&http.is_stopped, 1);
     plat_thread_join(http.thread);
     zk_listener_close(&http.listener);
 }
