@@ -7,7 +7,7 @@
  *   the epoch is the leader's, so the follower does not collect ACKEPOCH from a quorum
  *   only OBSERVERINFO is accepted: a follower cannot count acks
  *   a txn goes to the observers when the leader's COMMIT comes
- *   an observer that has more than was committed here waits: it followed a server that was ahead
+ *   an observer that has more of this epoch than was committed here waits for those commits
  *
  * Requests, sessions and syncs of observers are passed on by the replica (observer_requests.c).  When
  * the follower leaves its role, its observers are disconnected.

@@ -263,6 +263,14 @@ void zk_sync_admit(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
         zk_sync_begin(zab, peer, outputs);
 }
 
+/* Has an observer followed a server that was ahead of this follower?  Only txns of the current epoch
+ * are still to come.  Older ones were never committed: the observer logged them as a voter. */
+static bool is_ahead_of_master(const zk_zab_t *zab, const zk_peer_t *peer)
+{
+    return zab->is_observer_master && peer->last_zxid > zk_zab_last_committed(zab) &&
+           (peer->last_zxid > zab->lead.epoch << 32 || ZK_MUTATION(master_awaits_old_epoch));
+}
+
 void zk_sync_begin(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
     int64_t last = zk_zab_last_committed(zab);
@@ -277,8 +285,8 @@ void zk_sync_begin(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
     begin_anew(zab, peer);
     if (zab->options.force_snapshot_sync || zxid < 0) {
         want_snap(zab, peer);
-    } else if (zab->is_observer_master && zxid > last) {
-        peer->stage = ZK_PEER_WAIT_COMMIT; /* observers have committed txns only */
+    } else if (is_ahead_of_master(zab, peer)) {
+        peer->stage = ZK_PEER_WAIT_COMMIT;
     } else if (holds_outstanding(zab, peer)) {
         zk_broadcast_ack(zab, peer->sid, zxid);
         peer->stage = ZK_PEER_WAIT_COMMIT;

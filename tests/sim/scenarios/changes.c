@@ -19,6 +19,12 @@ static void three(sim_config_t *config)
     config->changes_servers = true;
 }
 
+static void three_with_masters(sim_config_t *config)
+{
+    three(config);
+    config->observer_masters = true;
+}
+
 static void three_in_groups(sim_config_t *config)
 {
     three(config);
@@ -363,6 +369,36 @@ static void change_within_an_early_snapshot(sim_t *sim, int variant)
     story_commits(sim, 10);
 }
 
+/* The leader makes itself an observer, and logs writes after that change which reach nobody.  Nothing is written
+ * in the next epoch, so it stays ahead of the follower that it is to observe. */
+static void demoted_with_more(sim_t *sim, int variant)
+{
+    static const char *const voters[] = {"", "23", "13", "12"}, *const observer[] = {"", "1", "2", "3"};
+    sim_server_t *leader = story_leader(sim, 3), *first = story_follower(sim, 0), *second = story_follower(sim, 1);
+
+    story_commits(sim, 10 + variant);
+    story_slow_disk(sim, first, 30);
+    story_slow_disk(sim, second, 30);
+    story_propose(sim, voters[leader->sid], observer[leader->sid]);
+    story_pass(sim, 5);
+    sim_block(sim, leader->index, first->index, true);
+    sim_block(sim, leader->index, second->index, true);
+    story_pass(sim, 200);
+    story_hush(sim, true);
+    story_off(sim, leader);
+    story_slow_disk(sim, first, 1);
+    story_slow_disk(sim, second, 1);
+    story_leader(sim, 2);
+    sim_block(sim, leader->index, first->index, false);
+    sim_block(sim, leader->index, second->index, false);
+    story_on(sim, leader);
+    story_pass(sim, 1000); /* less than initLimit, after which it may try the leader instead */
+    if (!sim_server_serves(sim, leader))
+        sim_fail(sim, "L2: server %" PRId64 " does not serve as an observer", leader->sid);
+    story_hush(sim, false);
+    story_commits(sim, 10);
+}
+
 const story_t sim_stories_changes[] = {
     {"joint", "a leader cannot change the list without a quorum of the old one",
      "new_list_is_enough", five, with_the_new_list, 8},
@@ -388,6 +424,8 @@ const story_t sim_stories_changes[] = {
      "strangers_answered", three, removed_and_damaged, 4},
     {"observers", "observers that are about to get a vote have one in an election",
      "observers_wait_for_their_vote", five, observers_get_a_vote, 12},
+    {"demoted", "an observer does not wait for commits of an epoch that has ended", "master_awaits_old_epoch",
+     three_with_masters, demoted_with_more, 12},
     /* No code is for these cases alone; the checkers and the calm phase notice what goes wrong. */
     {"steps", "a leader that a change removes may end at each step of the change", NULL, three,
      at_each_step, 40},
