@@ -42,27 +42,43 @@
 
 enum {
     PROTOCOL_VERSION = 0x10000,
+    VERSION_BYTES = 4,         /* of upstream's LEADERINFO */
     HAS_QUORUM = 1,            /* after the version in LEADERINFO, where upstream does not read */
     INFO_BYTES = 20,           /* of upstream's FOLLOWERINFO */
     IS_RESTORED = 1,           /* after those */
+    EXTRA_BYTES = 5,           /* in both packets: that byte or 0, then the features */
     STEP_DOWN_PAUSE_MS = 60000 /* least time between stepping down twice for a higher epoch */
 };
 
 #define EPOCH_MAX INT64_C(0x7ffffffe)
 
+/* Write FLAG and FEATURES to EXTRA, the place after upstream's fields.  Returns how many bytes are to be sent. */
+static size_t put_extra(char *extra, char flag, uint32_t features)
+{
+    extra[0] = flag;
+    zk_put_u32(extra + 1, features);
+    return features != 0 ? EXTRA_BYTES : flag != 0 ? 1 : 0;
+}
+
+/* The features that this server and the sender of DATA offer.  Upstream's fields end at OFFSET. */
+static uint32_t common_features(const zk_zab_t *zab, zk_str_t data, size_t offset)
+{
+    return zk_str_size(data) < offset + EXTRA_BYTES ? 0 : zk_get_u32(data.data + offset + 1) & zab->options.features;
+}
+
 /* ---- the leader's side ---- */
 
 static void send_leader_info(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
-    char version[5] = {0, 0, 0, 0, HAS_QUORUM};
+    char info[VERSION_BYTES + EXTRA_BYTES];
+    size_t size = VERSION_BYTES + put_extra(info + VERSION_BYTES, peer->is_foreign ? HAS_QUORUM : 0, peer->features);
 
-    zk_put_u32(version, PROTOCOL_VERSION);
+    zk_put_u32(info, PROTOCOL_VERSION);
     peer->stage = ZK_PEER_WAIT_ACK;
     if (!peer->is_observer && peer->accepted_epoch < zab->lead.epoch)
         zab->lead.is_epoch_told = true;
     zk_machine_send(peer->link,
-                    zk_machine_encode(outputs, ZK_PACKET_LEADERINFO, zab->lead.epoch << 32,
-                                      zk_str_n(version, peer->is_foreign ? 5 : 4)),
+                    zk_machine_encode(outputs, ZK_PACKET_LEADERINFO, zab->lead.epoch << 32, zk_str_n(info, size)),
                     outputs);
 }
 
@@ -192,6 +208,7 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
     if (zk_reader_left(&reader) >= 8)
         config_version = zk_read_long(&reader);
     peer->is_restored = zk_str_size(packet->data) > INFO_BYTES && packet->data.data[INFO_BYTES] == IS_RESTORED;
+    peer->features = common_features(zab, packet->data, INFO_BYTES);
     peer->accepted_epoch = zk_zxid_epoch(packet->zxid);
     if (reader.failed || !is_welcome(zab, peer, config_version)) {
         zk_leader_drop(zab, peer, outputs);
@@ -358,8 +375,9 @@ void zk_discovery_other_history(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 void zk_discovery_greet(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    char info[INFO_BYTES + 1] = {[INFO_BYTES] = IS_RESTORED};
-    size_t size = zab->standing == ZK_ZAB_RESTORED ? sizeof(info) : INFO_BYTES;
+    char info[INFO_BYTES + EXTRA_BYTES];
+    char flag = zab->standing == ZK_ZAB_RESTORED ? IS_RESTORED : 0;
+    size_t size = INFO_BYTES + put_extra(info + INFO_BYTES, flag, zab->options.features);
 
     zk_put_u64(info, (uint64_t)zab->options.self);
     zk_put_u32(info + 8, PROTOCOL_VERSION);
@@ -390,6 +408,7 @@ void zk_discovery_leader_info(zk_zab_t *zab, const zk_quorum_packet_t *packet,
         zab->look_ms = zab->now_ms + zab->options.tick_ms; /* the leader may step down */
         return;
     }
+    learner->features = common_features(zab, packet->data, VERSION_BYTES);
     learner->epoch = epoch;
     learner->repeats_epoch = epoch == zab->accepted_epoch;
     if (learner->repeats_epoch) {

@@ -50,6 +50,7 @@ typedef struct zk_peer {
     bool is_observer;
     bool is_gone; /* swept at the end of the step */
     zk_peer_stage_t stage;
+    uint32_t features; /* the ZK_ZAB_FEATURE_* that it and this server offer */
     int64_t accepted_epoch;
     int64_t last_zxid;     /* from ACKEPOCH */
     bool forgot_epochs;    /* a voter on an empty disk: synchronised only after `ticket` is
@@ -120,6 +121,7 @@ typedef struct zk_learner {
     uint64_t link;            /* 0: none */
     int64_t master;           /* the server at its other end: the leader, or for an observer ... */
     bool is_through_follower; /* ... a follower */
+    uint32_t features;        /* the ZK_ZAB_FEATURE_* that it and this server offer; from LEADERINFO on */
     int64_t epoch;
     bool repeats_epoch; /* it was accepted before: ACKEPOCH says -1 */
     bool is_diff;       /* the leader's history continues ours, and it sends the difference */

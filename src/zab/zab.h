@@ -74,6 +74,13 @@ typedef enum zk_zab_standing {
     ZK_ZAB_REFUSED   /* one that its ensemble does not continue */
 } zk_zab_standing_t;
 
+/* Extensions of the protocol: bits in FOLLOWERINFO, OBSERVERINFO and LEADERINFO.  A link uses those that both of its
+ * ends offer.  Java servers offer none. */
+enum {
+    ZK_ZAB_FEATURE_HEARTBEAT = 1 << 0, /* a silent leader is noticed before sync_limit */
+    ZK_ZAB_FEATURE_HANDOVER = 1 << 1   /* a leader names its successor */
+};
+
 typedef struct zk_zab_options {
     int64_t self;
     bool is_alone; /* no ensemble: leads at once, continues its zxids, ignores other servers */
@@ -85,6 +92,7 @@ typedef struct zk_zab_options {
     /* The server list that PAYLOAD sets, for the caller to release; NULL: it sets none.  Without this
      * function no payload does. */
     zk_server_list_t *(*servers_in)(zk_str_t payload);
+    uint32_t features; /* the ZK_ZAB_FEATURE_* that this server offers; 0: its packets are upstream's */
     int32_t tick_ms;
     int32_t init_limit, sync_limit; /* ticks */
     int32_t connect_limit;          /* ticks for connecting to the leader; 0: init_limit */

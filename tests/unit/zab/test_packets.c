@@ -53,6 +53,24 @@ static void the_first_packets_of_a_new_ensemble_equal_zookeepers(void)
     CU_ASSERT_EQUAL(cluster_count(1, 3, ZK_PACKET_ACK), 2);
 }
 
+static void features_follow_upstreams_fields_and_the_leader_names_the_common_ones(void)
+{
+    int64_t sid;
+
+    cluster_add(1, 3)->features = 0x300;
+    cluster_add(2, 3);
+    cluster_add(3, 3)->features = 0x600;
+    for (sid = 1; sid <= 3; sid++)
+        cluster_start(sid);
+    cluster_run(1000);
+    CU_ASSERT_TRUE(is_sent(1, 3, ZK_PACKET_FOLLOWERINFO,
+                           "0000000b 00000000 00000000 00000019 00000000 00000001 00010000 "
+                           "00000000 00000000 00 00000300 ffffffff"));
+    CU_ASSERT_TRUE(
+        is_sent(3, 1, ZK_PACKET_LEADERINFO, "00000011 00000001 00000000 00000009 00010000 00 00000200 ffffffff"));
+    CU_ASSERT_TRUE(is_sent(3, 2, ZK_PACKET_LEADERINFO, "00000011 00000001 00000000 00000004 00010000 ffffffff"));
+}
+
 static void the_packets_of_a_write_equal_zookeepers(void)
 {
     size_t at;
@@ -120,6 +138,8 @@ static void a_server_that_joins_again_in_the_same_epoch_sends_ackepoch_with_epoc
 static const zk_test_t tests[] = {
     {"the first packets of a new ensemble equal ZooKeeper's",
      the_first_packets_of_a_new_ensemble_equal_zookeepers},
+    {"features follow upstream's fields, and the leader names the common ones",
+     features_follow_upstreams_fields_and_the_leader_names_the_common_ones},
     {"the packets of a write equal ZooKeeper's", the_packets_of_a_write_equal_zookeepers},
     {"the packets to and from an observer equal ZooKeeper's",
      the_packets_to_and_from_an_observer_equal_zookeepers},
