@@ -173,6 +173,8 @@ typedef enum zk_event_type {
                                  * another one */
     ZK_EVENT_PEER_GONE,         /* `link` is closed and no longer valid */
     ZK_EVENT_ORACLE, /* `is_granted`: this server may go on without the other one of two voters */
+    ZK_EVENT_HANDOVER, /* let voter `sid` lead instead of this server, -1: any.  zab/handover.h tells whether
+                        * that is possible, and how it went */
     ZK_EVENT_EPOCH_SAVED, /* `epoch` is durable as acceptedEpoch or, `is_current`, currentEpoch */
     ZK_EVENT_LOG_READ,    /* `log`, the result of READ_LOG for `link` */
     ZK_EVENT_RELOADED /* TRUNCATE_LOG or INSTALL_SNAPSHOT is done and the new content of the disk is
@@ -194,7 +196,7 @@ typedef struct zk_event {
     zk_str_t scheme;              /* PROVED */
     int64_t zxid;                 /* LOG_SYNCED, SNAPSHOT_DONE, RELOADED */
     bool failed;                  /* SNAPSHOT_DONE, RELOADED, ANSWERED */
-    int64_t sid;                  /* PEER_NOTIFICATION */
+    int64_t sid;                  /* PEER_NOTIFICATION, HANDOVER */
     uint64_t link;                /* PEER_*, LOG_READ; never 0 */
     bool last;                    /* PEER_STREAM */
     int64_t epoch;                /* EPOCH_SAVED */

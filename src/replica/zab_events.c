@@ -322,6 +322,9 @@ bool zk_zab_events_handle(zk_replica_t *replica, const zk_event_t *event)
     case ZK_EVENT_ORACLE:
         step_of(replica, ZK_ZAB_ORACLE, event);
         return true;
+    case ZK_EVENT_HANDOVER:
+        step_of(replica, ZK_ZAB_HANDOVER, event);
+        return true;
     case ZK_EVENT_EPOCH_SAVED:
         step_of(replica, ZK_ZAB_EPOCH_SAVED, event);
         return true;

@@ -24,7 +24,11 @@ typedef enum zk_packet_type {
     ZK_PACKET_OBSERVERINFO = 16,
     ZK_PACKET_LEADERINFO = 17,
     ZK_PACKET_ACKEPOCH = 18,
-    ZK_PACKET_INFORM_AND_ACTIVATE = 19
+    ZK_PACKET_INFORM_AND_ACTIVATE = 19,
+    /* Paddock's own, on links with ZK_ZAB_FEATURE_HANDOVER */
+    ZK_PACKET_HANDOVER_ASK = 110,
+    ZK_PACKET_HANDOVER_READY = 111,
+    ZK_PACKET_HANDOVER = 112
 } zk_packet_type_t;
 
 #endif

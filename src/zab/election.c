@@ -124,13 +124,13 @@ static void tell(zk_election_t *election, int64_t sid, const zk_vote_t *vote,
     output->length = outputs->bytes->length - output->offset;
 }
 
-/* Send our vote to every voter, and count it here. */
+/* Send our vote to every voter, unless OUTPUTS is NULL, and count it here. */
 static void broadcast(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t *outputs)
 {
     const zk_voters_t *voters = election->voters;
     int32_t i;
 
-    for (i = 0; i < voters->count; i++)
+    for (i = 0; i < voters->count && outputs != NULL; i++)
         if (voters->sids[i] != election->options->self)
             tell(election, voters->sids[i], &election->proposal, outputs);
     zk_election_count_own(election, mono_ms);
@@ -527,6 +527,19 @@ void zk_election_call(zk_election_t *election, int64_t sid, zk_zab_outputs_t *ou
 {
     if (zk_election_is_reconfigured(election) && !ZK_MUTATION(sleepers_not_called))
         tell(election, sid, &election->current, outputs);
+}
+
+void zk_election_announce(zk_election_t *election, int64_t leader, int64_t mono_ms, zk_zab_outputs_t *outputs)
+{
+    const zk_server_list_t *servers = election->voters->servers;
+    int32_t i;
+
+    zk_election_appoint(election, leader, mono_ms);
+    for (i = 0; i < election->voters->count; i++)
+        election->leads_by[i] = true;
+    for (i = 0; i < servers->count && !election->options->is_observer; i++)
+        if (servers->members[i].sid != election->options->self && zk_member_is_reached(&servers->members[i]))
+            tell(election, servers->members[i].sid, &election->current, outputs);
 }
 
 bool zk_election_is_decided(const zk_election_t *election, zk_vote_t *vote)

@@ -61,6 +61,10 @@ void zk_election_move_voters(zk_election_t *election, const zk_voters_moves_t *m
 
 /* After zk_election_begin: decide at once for LEADER, which the former leader named. */
 void zk_election_appoint(zk_election_t *election, int64_t leader, int64_t mono_ms);
+/* The same for the voter LEADER of a handover, and tell all members. */
+void zk_election_announce(zk_election_t *election, int64_t leader, int64_t mono_ms, zk_zab_outputs_t *outputs);
+/* Is no other server list known, for which an election might be held back? */
+bool zk_election_may_be_skipped(const zk_election_t *election, int64_t mono_ms);
 
 /* Set the state of this server for the next elections.  IS_NEW: it has never had a state but a
  * restored one, so it votes only as long as no candidate of a higher rank is known.  HELD_ZXID: the last
@@ -72,7 +76,7 @@ void zk_election_set_state(zk_election_t *election, bool is_new, int64_t held_zx
 void zk_election_set_refused(zk_election_t *election, int64_t epoch, int64_t zxid);
 
 /* Enter LOOKING with this server as the first candidate: its last durable ZXID (-1: it may not vote
- * nor be voted for) and its currentEpoch. */
+ * nor be voted for) and its currentEpoch.  OUTPUTS NULL: the vote is not sent. */
 void zk_election_begin(zk_election_t *election, int64_t zxid, int64_t peer_epoch, int64_t mono_ms,
                        zk_zab_outputs_t *outputs);
 

@@ -185,6 +185,21 @@ bool zk_election_lists_may_differ(const zk_election_t *election, int64_t mono_ms
     return zk_election_is_reconfigured(election) && !ZK_MUTATION(sleepers_called_seldom);
 }
 
+bool zk_election_may_be_skipped(const zk_election_t *election, int64_t mono_ms)
+{
+    int32_t i;
+
+    for (i = 0; i < election->foreign.count; i++) {
+        const zk_foreign_list_t *list = &election->foreign.items[i];
+        bool is_voter = zk_voters_place(election->voters, list->sid) >= 0;
+
+        /* A voter that follows does not send its list again. */
+        if (differs(election, list, is_voter ? list->heard_mono_ms : mono_ms))
+            return false;
+    }
+    return true;
+}
+
 bool zk_election_is_reconfigured(const zk_election_t *election)
 {
     return election->options->reconfig_enabled &&

@@ -382,7 +382,9 @@ static void handle(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outpu
         sync_packet(zab, packet, outputs);
         break;
     case ZK_LEARNER_SERVING:
-        if (zab->state == ZK_SERVER_OBSERVING)
+        if (packet->type == ZK_PACKET_HANDOVER_ASK || packet->type == ZK_PACKET_HANDOVER)
+            zk_handover_packet(zab, packet, outputs);
+        else if (zab->state == ZK_SERVER_OBSERVING)
             zk_observer_packet(zab, packet, outputs);
         else
             follower_packet(zab, packet, outputs);

@@ -14,6 +14,7 @@
  *   sole_voter.c       one of two voters that leads without the other
  *   standing.c         restored data, and data of another history
  *   disk_watch.c       a disk that hangs
+ *   handover.c         a leader that names its successor
  *   reconfig.c         changes of the server list
  *   delivered.c        the latest proposals, for those who follow the changes */
 #ifndef ZK_ZAB_MACHINE_H
@@ -24,6 +25,7 @@
 #include "wire/packet.h"
 #include "zab/common_point.h"
 #include "zab/election.h"
+#include "zab/handover.h"
 #include "zab/history.h"
 #include "zab/outputs.h"
 #include "zab/zab.h"
@@ -70,6 +72,7 @@ typedef struct zk_peer {
     int64_t sent_ms;
     uint64_t pings_sent, pings_answered; /* since UPTODATE */
     uint64_t round_ping; /* the ping whose answer counts for the round of confirmation; 0: none */
+    int64_t ready_number, ready_zxid; /* of its last HANDOVER_READY */
 } zk_peer_t;
 
 typedef struct zk_leader {
@@ -130,7 +133,21 @@ typedef struct zk_learner {
     bool reports_parts;   /* more of the stream must come, so a stalled one is noticed */
     size_t initial;       /* position after the initial history, once NEWLEADER has come */
     zk_buffer_t deferred; /* packets that came while reloading: int length, bytes */
+    int64_t asked_number; /* of a HANDOVER_ASK that is not answered yet; 0: none */
+    int64_t asked_zxid, asked_committed; /* the last proposal and the last commit before it */
 } zk_learner_t;
+
+/* ---- a handover, as any server sees it ---- */
+
+typedef struct zk_handover {
+    zk_handover_view_t view;
+    int64_t until_ms;  /* the end of the wait for answers, or for the next leader */
+    bool is_between;   /* a handover has ended the role, and the next one has not begun */
+    int64_t awaited;   /* then the successor; ZK_HANDOVER_ANY: the others elect one */
+    int64_t voted_ms;  /* when a vote of theirs last came; INT64_MAX: none yet */
+    int64_t announced; /* who last said that it leads, since this server looked for a leader; -1: none */
+    bool is_successor; /* this server's present role comes from a handover to it */
+} zk_handover_t;
 
 struct zk_zab {
     zk_zab_options_t options;
@@ -176,6 +193,7 @@ struct zk_zab {
     zk_history_t history;
     zk_leader_t lead;
     zk_learner_t learner;
+    zk_handover_t handover;
 };
 
 /* ---- zab.c ---- */
@@ -238,7 +256,7 @@ void zk_discovery_other_history(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 
 /* ---- standing.c ---- */
 
-/* Begin an election, with the vote that this server's data is worth. */
+/* Begin an election, with the vote that this server's data is worth.  OUTPUTS NULL: it is not sent. */
 void zk_standing_begin_election(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* The election is decided, and this server gave up its vote in it. */
 void zk_standing_without_vote(zk_zab_t *zab);
@@ -254,6 +272,24 @@ void zk_disk_watch_tick(zk_zab_t *zab);
 bool zk_disk_watch_hangs(const zk_zab_t *zab);
 /* As leader: does the disk hang, and could the other voters go on without this one? */
 bool zk_disk_watch_ends_lead(const zk_zab_t *zab);
+
+/* ---- handover.c ---- */
+
+/* Begin a handover to SID, or log why not. */
+void zk_handover_begin(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *outputs);
+/* This server shuts down.  True: it hands over, and its role ends with that. */
+bool zk_handover_before_stop(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+/* PACKET is the HANDOVER_READY of PEER. */
+void zk_handover_ready(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t *packet);
+/* PACKET is HANDOVER_ASK or HANDOVER, to a learner that serves. */
+void zk_handover_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs);
+/* BYTES are a notification of server SID.  True: do not answer, for the answer would name the former leader. */
+bool zk_handover_hear(zk_zab_t *zab, int64_t sid, zk_str_t bytes);
+/* Must this server, whose role has ended, wait before it looks for a leader? */
+bool zk_handover_waits(const zk_zab_t *zab);
+/* This server looks for a leader.  Returns the one that a handover gives it, or -1. */
+int64_t zk_handover_end(zk_zab_t *zab);
+void zk_handover_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 
 /* ---- reconfig.c ---- */
 

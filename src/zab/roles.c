@@ -44,7 +44,7 @@ void zk_machine_leave(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         zk_zab_output(outputs, ZK_ZAB_STOP_SERVING);
     zab->is_serving = false;
     zab->leaves = false;
-    if (zab->state == ZK_SERVER_OBSERVING && zab->appointed == -1)
+    if (zab->state == ZK_SERVER_OBSERVING && zab->appointed == -1 && !zab->handover.is_between)
         zab->look_ms = zab->now_ms + (int64_t)zk_random_below(&zab->random, OBSERVER_PAUSE_MS);
     zab->phase = ZK_ZAB_LEAVING;
     zk_history_drop_unlogged(&zab->history);
@@ -74,16 +74,21 @@ static void settle_role(zk_zab_t *zab)
 
 void zk_machine_look(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
+    int64_t successor;
+
     settle_role(zab);
     zk_reconfig_look(zab);
+    successor = zk_handover_end(zab);
     zab->state = ZK_SERVER_LOOKING;
     zab->phase = ZK_ZAB_ELECTION;
     zab->leader_sid = -1;
     zab->is_sole = false;
     zab->look_began_ms = zab->now_ms;
     zk_info("LOOKING");
-    zk_standing_begin_election(zab, outputs);
-    if (zab->appointed != -1 && (zab->appointed != zab->options.self || zab->may_vote))
+    zk_standing_begin_election(zab, successor == -1 ? outputs : NULL);
+    if (successor != -1)
+        zk_election_announce(zab->election, successor, zab->now_ms, outputs);
+    else if (zab->appointed != -1 && (zab->appointed != zab->options.self || zab->may_vote))
         zk_election_appoint(zab->election, zab->appointed, zab->now_ms);
     zab->appointed = -1;
 }
@@ -119,7 +124,7 @@ static void finish_leaving(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     if (zab->shuts_down) {
         zab->is_stopped = true;
         zk_zab_output(outputs, ZK_ZAB_STOPPED);
-    } else if (zab->now_ms >= zab->look_ms) {
+    } else if (zab->now_ms >= zab->look_ms && !zk_handover_waits(zab)) {
         zk_machine_look(zab, outputs);
     }
 }

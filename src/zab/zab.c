@@ -42,7 +42,7 @@ zk_zab_t *zk_zab_create(const zk_zab_options_t *options)
     else
         zk_voters_init(&zab->voters, options->servers);
     zab->will_observe = own->is_observer;
-    zab->appointed = -1;
+    zab->appointed = zab->handover.announced = -1;
     if (own->first_counter <= 0)
         own->first_counter = 1;
     if (own->history_count_max <= 0)
@@ -180,6 +180,7 @@ static void progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     if (zab->leaves && zab->history.delivered == zab->history.committed)
         zk_machine_leave(zab, outputs);
+    zk_handover_progress(zab, outputs);
     zk_machine_next_role(zab, outputs);
     if (zab->phase == ZK_ZAB_LEAVING || zab->phase == ZK_ZAB_ELECTION)
         return;
@@ -194,7 +195,7 @@ static void progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 static void receive_notification(zk_zab_t *zab, const zk_zab_event_t *event,
                                  zk_zab_outputs_t *outputs)
 {
-    if (zab->election == NULL || zab->shuts_down)
+    if (zab->election == NULL || zab->shuts_down || zk_handover_hear(zab, event->sid, event->bytes))
         return;
     if (zab->phase == ZK_ZAB_LEAVING && zk_disk_watch_hangs(zab))
         return; /* its answer would name a role that has ended */
@@ -321,6 +322,9 @@ void zk_zab_step(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *o
         break;
     case ZK_ZAB_ORACLE:
         zab->is_granted = event->is_granted && zab->options.has_oracle;
+        break;
+    case ZK_ZAB_HANDOVER:
+        zk_handover_begin(zab, event->sid, outputs);
         break;
     case ZK_ZAB_SHUTDOWN:
         shut_down(zab, outputs);

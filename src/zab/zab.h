@@ -148,6 +148,7 @@ typedef enum zk_zab_event_type {
     ZK_ZAB_LOG_READ, /* the result of READ_LOG: `log`, for `link` */
     ZK_ZAB_ORACLE, /* `is_granted`: this server may go on without the other one of two voters, until
                     * the next such event */
+    ZK_ZAB_HANDOVER,   /* let voter `sid` lead instead of this server, -1: any; see handover.h */
     ZK_ZAB_SHUTDOWN,   /* leave the role; no election follows */
     ZK_ZAB_STREAM_PART /* more of the stream after a SNAP has come, all of it when `last`, or more
                         * of the stream to a learner was written.  A stream may take any time while

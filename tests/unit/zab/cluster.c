@@ -138,6 +138,20 @@ static void break_link(uint64_t link)
     add_event(fixture.links[link].b, ZK_ZAB_PEER_GONE)->link = link;
 }
 
+/* SID closes LINK; what it has sent still arrives. */
+static void flush_link(int64_t sid, uint64_t link)
+{
+    pending_t *gone;
+
+    if (link == 0 || !fixture.links[link].is_open)
+        return;
+    fixture.links[link].is_open = false;
+    add_event(sid, ZK_ZAB_PEER_GONE)->link = link;
+    gone = add_event(other_end(link, sid), ZK_ZAB_PEER_GONE);
+    gone->link = link;
+    gone->sid = sid;
+}
+
 uint64_t cluster_link(int64_t a, int64_t b)
 {
     uint64_t i;
@@ -315,6 +329,8 @@ static void carry_one(int64_t sid, const zk_zab_output_t *output)
     case ZK_ZAB_PEER_CLOSE:
         if (output->link == 0)
             fixture.connects[sid] = 0;
+        if (server->flushes)
+            flush_link(sid, output->link);
         break_link(output->link);
         break;
     case ZK_ZAB_SAVE_EPOCH:
@@ -503,6 +519,11 @@ static bool waits(const pending_t *event)
 void cluster_grant(int64_t sid, bool is_granted)
 {
     add_event(sid, ZK_ZAB_ORACLE)->is_granted = is_granted;
+}
+
+void cluster_hand_over(int64_t sid, int64_t successor)
+{
+    step(sid, &(zk_zab_event_t){.type = ZK_ZAB_HANDOVER, .mono_ms = cluster_ms, .sid = successor});
 }
 
 void cluster_lose_address(int64_t sid)

@@ -45,6 +45,7 @@ typedef struct cluster_server {
     bool is_simulated;
     bool holds_disk; /* syncs are not reported, and a crash loses records that wait */
     bool is_unread;  /* its snapshots are not read to the end */
+    bool flushes;    /* what it has sent on a link arrives although it closes the link */
     bool may_vote;
     bool is_held_known; /* without a vote: it reports the last zxid it had ... */
     int64_t held_zxid;  /* ... which is this */
@@ -87,6 +88,8 @@ void cluster_isolate(int64_t sid, bool is_cut);
 void cluster_lose_address(int64_t sid);
 /* The oracle lets SID go on without the other voter, or not. */
 void cluster_grant(int64_t sid, bool is_granted);
+/* Tell SID to hand over to SUCCESSOR; what it sends waits for cluster_settle. */
+void cluster_hand_over(int64_t sid, int64_t successor);
 /* Hold back messages on links from A to B. */
 void cluster_stall(int64_t a, int64_t b, bool is_stalled);
 void cluster_hold_disk(int64_t sid, bool holds);

@@ -1,0 +1,166 @@
+/* test_handover.c -- tests how a leader passes its role on, and when it refuses to. */
+#include "lib/zk_test.h"
+
+#include "cluster.h"
+#include "zab/handover.h"
+
+#define ALL UINT32_MAX
+#define BIT(sid) (UINT32_C(1) << (sid))
+
+/* Start SERVERS, of which the last of the VOTERS leads.  KNOWING has the bits of those that offer handovers. */
+static void start(int32_t servers, int32_t voters, uint32_t knowing)
+{
+    for (int64_t sid = 1; sid <= servers; sid++) {
+        zk_zab_options_t *options = cluster_add(sid, voters);
+
+        options->features = (knowing & BIT(sid)) != 0 ? ZK_ZAB_FEATURE_HANDOVER : 0;
+        options->init_limit = options->sync_limit = 50; /* so that they decide nothing here */
+        cluster_servers[sid].flushes = true;
+    }
+    for (int64_t sid = servers; sid >= 1; sid--)
+        cluster_start(sid);
+    cluster_run(5000);
+    CU_ASSERT_EQUAL_FATAL(cluster_leader(), voters);
+    cluster_propose(1);
+    cluster_settle();
+}
+
+static zk_handover_view_t view_of(int64_t sid)
+{
+    return zk_handover_view(cluster_servers[sid].zab);
+}
+
+static zk_handover_refusal_t refusal(int64_t sid, int64_t successor)
+{
+    return zk_handover_refusal(cluster_servers[sid].zab, successor);
+}
+
+static bool serves(int64_t sid)
+{
+    return zk_zab_is_serving(cluster_servers[sid].zab);
+}
+
+static void the_named_voter_leads_without_time_passing(void)
+{
+    start(3, 3, ALL);
+    cluster_hand_over(3, 1);
+    CU_ASSERT_EQUAL(view_of(3).state, ZK_HANDOVER_UNDER_WAY);
+    cluster_settle();
+    CU_ASSERT_EQUAL(cluster_leader(), 1);
+    CU_ASSERT_TRUE(serves(2) && serves(3));
+    CU_ASSERT_TRUE(view_of(3).state == ZK_HANDOVER_LEFT && view_of(3).successor == 1 && view_of(3).number == 1);
+    CU_ASSERT_EQUAL(view_of(1).state, ZK_HANDOVER_NONE);
+}
+
+static void proposals_under_way_are_kept_without_a_snapshot(void)
+{
+    start(3, 3, ALL);
+    cluster_hand_over(3, 1);
+    cluster_stall(1, 3, true);
+    cluster_stall(2, 3, true);
+    cluster_settle();
+    cluster_stall(3, 1, true);
+    cluster_propose(2);
+    cluster_stall(1, 3, false);
+    cluster_settle();
+    CU_ASSERT_FALSE(serves(3) || cluster_has(1, 2));
+    cluster_stall(2, 3, false);
+    cluster_stall(3, 1, false);
+    cluster_settle();
+    CU_ASSERT_EQUAL(cluster_leader(), 1);
+    CU_ASSERT_TRUE(cluster_has(1, 2) && cluster_agree(3));
+    CU_ASSERT_EQUAL(cluster_servers[1].snapshots_sent, 0);
+}
+
+static void without_a_name_a_voter_that_lags_is_not_chosen(void)
+{
+    start(3, 3, ALL);
+    cluster_hold_disk(2, true);
+    cluster_propose(2);
+    cluster_hand_over(3, ZK_HANDOVER_ANY);
+    cluster_settle();
+    CU_ASSERT_EQUAL(cluster_leader(), 1);
+}
+
+static void a_successor_that_is_not_ready_costs_no_pause(void)
+{
+    start(3, 3, ALL);
+    cluster_hold_disk(1, true);
+    cluster_propose(2);
+    cluster_hand_over(3, 1);
+    cluster_run(4900);
+    CU_ASSERT_EQUAL(refusal(3, 2), ZK_HANDOVER_BUSY);
+    cluster_run(200);
+    CU_ASSERT_EQUAL(view_of(3).state, ZK_HANDOVER_GIVEN_UP);
+    cluster_hold_disk(1, false);
+    cluster_run(100);
+    CU_ASSERT_TRUE(cluster_leader() == 3 && cluster_servers[3].stops == 0);
+}
+
+static void a_late_answer_does_not_count_for_the_next_handover(void)
+{
+    start(3, 3, ALL);
+    cluster_stall(1, 3, true);
+    cluster_hand_over(3, 1);
+    cluster_run(5100);
+    cluster_stall(3, 1, true);
+    cluster_hand_over(3, 1);
+    cluster_stall(1, 3, false);
+    cluster_settle();
+    CU_ASSERT_TRUE(view_of(3).state == ZK_HANDOVER_UNDER_WAY && view_of(3).number == 2);
+}
+
+static void refusals_name_their_reason(void)
+{
+    start(5, 4, ALL & ~BIT(2));
+    CU_ASSERT_EQUAL(refusal(4, 1), ZK_HANDOVER_POSSIBLE);
+    CU_ASSERT_EQUAL(refusal(1, 3), ZK_HANDOVER_NOT_LEADER);
+    CU_ASSERT_EQUAL(refusal(4, 4), ZK_HANDOVER_LEADS_ALREADY);
+    CU_ASSERT_EQUAL(refusal(4, 77), ZK_HANDOVER_UNKNOWN_SERVER);
+    CU_ASSERT_EQUAL(refusal(4, 2), ZK_HANDOVER_UNSUPPORTED);
+    cluster_crash(3);
+    cluster_settle();
+    CU_ASSERT_EQUAL(refusal(4, 3), ZK_HANDOVER_NOT_FOLLOWING);
+    CU_ASSERT_EQUAL(refusal(4, 1), ZK_HANDOVER_UNSUPPORTED);
+    CU_ASSERT_EQUAL(refusal(4, ZK_HANDOVER_ANY), ZK_HANDOVER_NO_QUORUM);
+    cluster_hand_over(4, 1);
+    CU_ASSERT_EQUAL(view_of(4).state, ZK_HANDOVER_NONE);
+    for (int i = ZK_HANDOVER_POSSIBLE; i <= ZK_HANDOVER_NO_QUORUM; i++)
+        CU_ASSERT_PTR_NOT_NULL(zk_handover_refusal_text((zk_handover_refusal_t)i));
+}
+
+static void a_voter_without_the_feature_gets_no_new_packet_and_joins(void)
+{
+    start(3, 3, ALL & ~BIT(2));
+    cluster_hand_over(3, ZK_HANDOVER_ANY);
+    cluster_settle();
+    CU_ASSERT_EQUAL(cluster_leader(), 1);
+    cluster_run(300);
+    CU_ASSERT_TRUE(serves(2));
+    CU_ASSERT_EQUAL(cluster_count(3, 2, ZK_PACKET_HANDOVER_ASK) + cluster_count(3, 2, ZK_PACKET_HANDOVER), 0);
+}
+
+static void among_voters_without_the_feature_the_leader_keeps_out_of_the_election(void)
+{
+    start(3, 3, BIT(3));
+    cluster_hand_over(3, ZK_HANDOVER_ANY);
+    cluster_run(500);
+    CU_ASSERT_TRUE(cluster_leader() == 2 && serves(3));
+    CU_ASSERT_TRUE(view_of(3).state == ZK_HANDOVER_LEFT && view_of(3).successor == ZK_HANDOVER_ANY);
+}
+
+static const zk_test_t tests[] = {
+    {"the named voter leads without time passing", the_named_voter_leads_without_time_passing},
+    {"proposals under way are kept without a snapshot", proposals_under_way_are_kept_without_a_snapshot},
+    {"without a name a voter that lags is not chosen", without_a_name_a_voter_that_lags_is_not_chosen},
+    {"a successor that is not ready costs no pause", a_successor_that_is_not_ready_costs_no_pause},
+    {"a late answer does not count for the next handover", a_late_answer_does_not_count_for_the_next_handover},
+    {"refusals name their reason", refusals_name_their_reason},
+    {"a voter without the feature gets no new packet and joins",
+     a_voter_without_the_feature_gets_no_new_packet_and_joins},
+    {"among voters without the feature the leader keeps out of the election",
+     among_voters_without_the_feature_the_leader_keeps_out_of_the_election},
+    {NULL, NULL},
+};
+
+ZK_TEST_SUITE(suite_handover, "zab/handover", tests, cluster_setup, cluster_teardown);
