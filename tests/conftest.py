@@ -30,12 +30,16 @@ def pytest_addoption(parser):
     add('--long', action='store_true', help='large sizes, many seeds, and the tests marked long')
     add('--together', action='store_true',
         help='the conformance and ensemble tests, with TLS, SASL, ioThreads=2, archive and audit on')
+    add('--rounds', type=int, metavar='N', help='how often tests disrupt a leader in each way')
+    add('--minutes', type=float, default=20, metavar='N',
+        help='for how long tests watch that there is no election (default: 20)')
     add('--keep', action='store_true', help='do not remove the directories of servers')
 
 
 def pytest_configure(config):
     config.pluginmanager.register(FixtureScopes())
     options.long, options.together, options.keep = map(config.getoption, ('long', 'together', 'keep'))
+    options.rounds, options.minutes = map(config.getoption, ('rounds', 'minutes'))
     # A run in the background of a shell ignores Ctrl+C, and so would the programs that it starts.
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.default_int_handler)
@@ -126,6 +130,7 @@ def repeating_command(item):
         if value and os.path.abspath(value) != options.ROOT + '/build-test':
             words.append('--%s=%s' % (name, os.path.abspath(value)))
     words += ['--' + name for name in ('long', 'together') if item.config.getoption(name)]
+    words += ['--rounds=%d' % options.rounds] if options.rounds else []
     return '/usr/bin/python3 -m ' + shlex.join(words)
 
 

@@ -17,13 +17,13 @@ test="$quick python3-pytest python3-pytest-xdist python3-pytest-timeout mold
     libsasl2-modules libsasl2-modules-gssapi-mit krb5-kdc krb5-admin-server krb5-user python3-gssapi python3-pure-sasl
     chromium chromium-driver python3-selenium
     clang libclang-rt-dev python3 python3-kazoo netcat-openbsd
-    zookeeper zookeeper-bin python3-zookeeper libzookeeper-java libjetty9-java libjackson2-databind-java libzookeeper-mt-dev libcurator-framework-java default-jdk-headless
+    zookeeper zookeeper-bin python3-zookeeper libzookeeper-java libjetty9-java libjackson2-databind-java libzookeeper-mt-dev libcurator-recipes-java default-jdk-headless
     golang-go golang-github-samuel-go-zookeeper-dev
     mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools xvfb xdotool llvm ninja-build dpkg-dev xz-utils ca-certificates git procps
     lintian debootstrap iproute2 nftables faketime rclone fuse3 man-db curl prometheus python3-yaml cppcheck shellcheck python3-flake8 mypy"
 
 bench="$build python3 zookeeper libzookeeper-java default-jdk-headless etcd-server redis-server redis-tools
-    nghttp2-client python3-matplotlib"
+    nghttp2-client python3-matplotlib iproute2 nftables strace"
 
 # For administration by HTTP, and for fast packing; where the system does not have them, programs are built without.
 optional="node-llhttp libisal-dev"

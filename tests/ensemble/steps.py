@@ -39,6 +39,11 @@ def leader_last(ensemble):
     return other_voters(ensemble) + [ensemble.leader()]
 
 
+def epoch_of(ensemble):
+    """That of the leader."""
+    return wait_for(lambda: ensemble.leader().zxid() >> 32, 'the epoch of the leader', ignore=(TypeError, OSError))
+
+
 def launch(ensemble, *sids):
     for sid in sids:
         ensemble[sid].launch()

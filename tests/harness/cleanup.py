@@ -45,6 +45,17 @@ def until_the_program_ends():
         scopes.pop()
 
 
+@contextlib.contextmanager
+def scope():
+    """What is created in this context ends with it; for programs that do not run under pytest."""
+    with Scope() as own:
+        scopes.append(own)
+        try:
+            yield
+        finally:
+            scopes.pop()
+
+
 def folder(prefix='paddock-'):
     """A new temporary folder, with a path short enough for Unix sockets."""
     path = tempfile.mkdtemp(prefix=prefix)
@@ -69,7 +80,7 @@ def tail(path, size=4000):
 
 def logs():
     """(path, text) of each log that is not empty."""
-    found = ((path, read()) for scope in open_scopes for path, read in scope.logs.items())
+    found = ((path, read()) for each in open_scopes for path, read in each.logs.items())
     return [(path, text) for path, text in found if text]
 
 

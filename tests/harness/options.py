@@ -9,6 +9,8 @@ BUILDS = ('native', 'address', 'thread', 'windows')
 long = False
 together = False
 keep = False
+rounds = None
+minutes = None
 
 
 def size(short, large):

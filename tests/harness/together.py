@@ -21,13 +21,14 @@ has_java = False  # in the present test, so that any port may come to be Java's
 
 
 @functools.cache
-def _authority():
+def authority():
+    """Its certificate `server` is valid for all addresses that servers have in tests."""
     with cleanup.until_the_program_ends():
-        authority = certificates.Authority(cleanup.folder())
+        made = certificates.Authority(cleanup.folder())
     hosts = ['IP:' + address for host in range(1, 6)
              for address in ('127.0.0.%d' % host, *(network.address(host, number) for number in range(3)))]
-    authority.issue('server', '/CN=server', ','.join([certificates.HERE, *hosts]))
-    return authority
+    made.issue('server', '/CN=server', ','.join([certificates.HERE, *hosts]))
+    return made
 
 
 def prepare(server):
@@ -38,7 +39,7 @@ def prepare(server):
 
 def settings(server):
     """The keys of zoo.cfg for SERVER."""
-    keys = {**jaas.PROVIDER, **_authority().settings(), **_authority().settings(prefix='ssl.quorum.'), 'sslQuorum': 'true',
+    keys = {**jaas.PROVIDER, **authority().settings(), **authority().settings(prefix='ssl.quorum.'), 'sslQuorum': 'true',
             **{'quorum.auth.' + name: 'true' for name in ('enableSasl', 'learnerRequireSasl', 'serverRequireSasl')}}
     if server.is_java:  # knows the scheme x509, as a server with TLS does
         return {**keys, 'authProvider.x509': 'org.apache.zookeeper.server.auth.X509AuthenticationProvider'}
@@ -51,9 +52,9 @@ def client_context(server):
     """The SSLContext for a connection to a Server or a port; None for a plain one."""
     if getattr(server, 'is_java', has_java):
         return None
-    return ssl.create_default_context(cafile=_authority().path('ca.pem'))
+    return ssl.create_default_context(cafile=authority().path('ca.pem'))
 
 
 def kazoo_options():
-    return {'use_ssl': not has_java, 'ca': _authority().path('ca.pem'),
+    return {'use_ssl': not has_java, 'ca': authority().path('ca.pem'),
             'sasl_options': {'mechanism': 'DIGEST-MD5', 'username': jaas.BOB[0], 'password': jaas.BOB[1]}}
