@@ -30,10 +30,15 @@ def build_zkload(folder):
     return program
 
 
+def hosts_of(port):
+    """The list HOST:PORT,... for such a list, or for a port of 127.0.0.1."""
+    return port if isinstance(port, str) else "127.0.0.1:%d" % port
+
+
 def zkload(program, port, options, seconds, warmup=JAVA_WARMUP_SECONDS):
     """Loads the server at PORT, or those of a list HOST:PORT,..., and returns what zkload prints as JSON."""
-    hosts = port if isinstance(port, str) else "127.0.0.1:%d" % port
-    command = [program, "--servers", hosts, "--seconds", str(seconds), "--warmup", str(warmup), "--json"] + options
+    command = [program, "--servers", hosts_of(port), "--seconds", str(seconds), "--warmup", str(warmup), "--json",
+               *options]
     done = subprocess.run(command, capture_output=True, text=True, timeout=seconds + 120)
     if not done.stdout.strip():
         raise RuntimeError("zkload failed: " + done.stderr)
@@ -42,7 +47,7 @@ def zkload(program, port, options, seconds, warmup=JAVA_WARMUP_SECONDS):
 
 def fill(program, port, count, options=()):
     """Creates COUNT znodes of 128 bytes, or as OPTIONS of zkload say, and returns what zkload prints."""
-    done = subprocess.run([program, "--servers", "127.0.0.1:%d" % port, "--fill", str(count), "--window", "512",
+    done = subprocess.run([program, "--servers", hosts_of(port), "--fill", str(count), "--window", "512",
                            *options], capture_output=True, text=True, timeout=1800)
     if done.returncode != 0:
         raise RuntimeError("filling %d znodes failed: %s%s" % (count, done.stdout, done.stderr))

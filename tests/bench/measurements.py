@@ -5,13 +5,13 @@ plots.py draws from left to right.  Loads are 32 connections with 16 requests un
 unless a name says otherwise.
 """
 import os
-import statistics
 import tempfile
 import time
 from dataclasses import dataclass
 from typing import Callable
 
-from bench import ensemble, loads, snapshot_times, systems, threads, tls, turns
+from bench import ensemble, loads, pauses, snapshot_times, systems, threads, tls, turns
+from harness.disruptions import DISRUPTIONS
 
 ZOOKEEPERS = ("paddock", "before", "java")
 ALL = (*ZOOKEEPERS, "etcd", "redis")
@@ -29,6 +29,7 @@ class Measurement:
     is_long: bool = False
     curve: str = ""
     x: float = 0
+    needs_rest: bool = True  # before it begins, if it is long
 
 
 def count_name(count):
@@ -254,11 +255,17 @@ def around_kill(place, system):
     return {"set": result}
 
 
-def kills(count, znode_count):
+def disrupted(way, znode_count=0):
+    """The measurement of the leader's disruption WAY. Java's servers take 10 s to miss a leader, so they get it less
+    often."""
     def measure(place, system):
-        times = ensemble.failover_times(place.kinds[system], 3 if place.is_quick else count, znode_count)
-        return {"kills": {"median_ms": statistics.median(times), "worst_ms": max(times), "kills": len(times)}}
-    return measure
+        times = (1 if system == "java" else 3) if place.is_quick else (5 if system == "java" else 15)
+        return {"pause": pauses.measure(place, system, DISRUPTIONS[way], times, znode_count, java_heap(znode_count))}
+
+    name = "pause: leader " + way + (", %s znodes" % count_name(znode_count) if znode_count else "")
+    able = (*OURS, *(() if way == "handed over" else ("java",)), *(() if znode_count else ("etcd",)))
+    return Measurement(name, able, measure, ALL if way in ("killed", "cut off") and not znode_count else (),
+                       is_long=True, needs_rest=znode_count > 0)
 
 
 # ---- TLS and threads ---------------------------------------------------------------------------
@@ -330,8 +337,8 @@ MEASUREMENTS = [
     Measurement("three servers, writes one by one", ZOOKEEPERS,
                 three("--mix", "set=1", "--conns", "1", "--window", "1"), ()),
     Measurement("around a leader kill", ZOOKEEPERS, around_kill),
-    Measurement("leader kills", ZOOKEEPERS, kills(20, 0), (), True),
-    Measurement("leader kills, 1 million znodes", ZOOKEEPERS, kills(5, 1000000), (), True),
+    *map(disrupted, DISRUPTIONS),
+    *(disrupted(way, 1000000) for way in ("killed", "handed over")),
     Measurement("TLS", ZOOKEEPERS, over_tls, (), True),
     Measurement("threads for sockets", OURS, io_threads, (), True),
 ]

@@ -33,7 +33,7 @@ class Place:
     @contextlib.contextmanager
     def beside(self, port, options, seconds=None, warmup=0.3):
         """Loads the servers at PORT; begins with the measured time, and afterwards `result` is what zkload printed."""
-        hosts = port if isinstance(port, str) else "127.0.0.1:%d" % port
+        hosts = loads.hosts_of(port)
         seconds = seconds or self.seconds
         process = subprocess.Popen([self.zkload, "--servers", hosts, "--seconds", str(seconds), "--warmup",
                                     str(warmup), "--json", "--announce", *options], stdout=subprocess.PIPE, text=True)

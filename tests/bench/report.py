@@ -85,10 +85,8 @@ THREE_SERVERS = [
     Row("90 % reads, 10 % writes, per second", "three servers, 90 % reads", "load"),
     Row("reads per second", "three servers, reads", "load"),
     Row("one write after the other, per second", "three servers, writes one by one", "load"),
-    Row("leader killed to next acknowledged write, median", "leader kills", "kills", "median_ms", time_ms, True),
-    Row("the same, worst", "leader kills", "kills", "worst_ms", time_ms, True),
-    Row("the same with a million znodes, median", "leader kills, 1 million znodes", "kills", "median_ms", time_ms, True),
 ]
+PAUSE = "pause: leader "
 TLS = [
     Row("reads per second", "TLS", "reads"),
     Row("synced writes per second", "TLS", "writes"),
@@ -99,7 +97,8 @@ HEADLINE = [
     Row("synced writes per second, one server", "writes", "set"),
     Row("synced writes per second, three servers", "three servers, writes", "load"),
     Row("reads per second, one server", "reads", "get"),
-    Row("leader killed to next acknowledged write, median", "leader kills", "kills", "median_ms", time_ms, True),
+    Row("pause of writes when the leader is killed, median", PAUSE + "killed", "pause", "median_ms", time_ms, True),
+    Row("the same when its machine falls silent", PAUSE + "cut off", "pause", "median_ms", time_ms, True),
     Row("reads per second over TLS", "TLS", "reads"),
     Row("memory of an empty server", "empty server", "empty", "resident_mb", megabytes, True),
 ]
@@ -153,6 +152,25 @@ def turns(results):
                           for figure in ("rate", "other_rate", "ratio"))] for row in TURNS]
     return markdown(["per second", "first", "second", "ratio"],
                     [[label, *map(rounded, figures)] for label, *figures in rows if None not in figures])
+
+
+def pauses(results):
+    """The median and the worst pause, and the clients that were disconnected, for each disruption of a leader."""
+    def cell(name, system):
+        median, worst, percent, replaced = (value(results, name, system, "pause", figure) for figure in (
+            "median_ms", "worst_ms", "disconnected_percent", "replaced_ms"))
+        if median is None:
+            return "–"
+        text = "%s (%s), %.0f %%" % (time_ms(median), time_ms(worst), percent)
+        if replaced is None:
+            return text + "; not replaced"
+        # Followers may commit without the leader's disk, so this pause does not tell for how long it leads.
+        return text + ("; replaced after " + time_ms(replaced) if name.endswith("disk hung") else "")
+
+    names = [name for name, found in results["samples"].items() if name.startswith(PAUSE) and any(found.values())]
+    used = [system for system in COLUMNS if any(cell(name, system) != "–" for name in names)]
+    return markdown(["median pause (worst), clients disconnected", *(NAMES[system] for system in used)],
+                    [[name[len(PAUSE):], *(cell(name, system) for system in used)] for name in names])
 
 
 def processor(results):
@@ -218,6 +236,7 @@ SECTIONS = {
     "in turns": [turns],
     "snapshots": [table(SNAPSHOTS), plot("snapshot", "Writes per second while snapshots are written")],
     "three servers": [table(THREE_SERVERS), plot("leader-kill", "Writes per second before and after a leader is killed")],
+    "loss of the leader": [pauses],
     "TLS": [table(TLS)],
     "threads": [socket_threads],
 }

@@ -125,12 +125,15 @@ def measure(place, options, results):
                 samples = results["samples"].setdefault(one.name, {}).setdefault(system, [])
                 if len(samples) > number or system in missing or (one.is_long and number > 0):
                     continue
-                if one.is_long and not options.quick:
+                if one.is_long and one.needs_rest and not options.quick:
                     let_machine_settle()
                 try:
                     samples.append(one.measure(place, system))
                 except systems.Missing as reason:
                     missing[system] = reason
+                    continue
+                except SkipTest as reason:
+                    print("left out: %s, %s: %s" % (one.name, systems.NAMES[system], reason), flush=True)
                     continue
                 except Exception as reason:  # one failure does not end a run of an hour
                     print("FAILED: %s, %s: %s: %s" % (one.name, system, type(reason).__name__, reason), flush=True)

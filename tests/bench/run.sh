@@ -15,8 +15,9 @@
 #   --out FOLDER     results (default: build-bench): results.json, results.md, *.svg
 #
 # Every server is started here, on 127.0.0.1 and a free port, with its data below ZK_BENCH_DIR (default: /tmp), which
-# must be on a disk.  `unix/setup-debian.sh bench` installs the programs; what is missing is left out and named.  The
-# machine should do nothing else meanwhile.
+# must be on a disk; for `--only pause` in a network namespace of its own, which needs root.
+# `unix/setup-debian.sh bench` installs the programs; what is missing is left out and named.  The machine should do
+# nothing else meanwhile.
 set -eu
 top=$(cd "$(dirname "$0")/../.." && pwd)
 
