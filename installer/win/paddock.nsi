@@ -323,10 +323,16 @@ Function StopServices
     IntOp $R0 $R0 + 1
     Call IsOurs
     ${If} $R3 = 1
+      ; After --config, a release without this verb only prints its usage.
+      nsExec::Exec '"$INSTDIR\bin\zkserver.exe" --config "$INSTDIR\conf" drain -n "$R1"'
+      Pop $0
       !insertmacro Run '"$INSTDIR\bin\zkserver.exe" stop -n "$R1"'
       ${WordFind} $1 "STOPPED" "*" $2
       ${If} $2 > 0
         StrCpy $Running "$Running$R1|"
+      ${Else}
+        nsExec::Exec '"$INSTDIR\bin\zkserver.exe" --config "$INSTDIR\conf" undrain -n "$R1"'
+        Pop $0
       ${EndIf}
     ${EndIf}
   ${Loop}

@@ -222,3 +222,12 @@ int zk_access_refuse(zk_replica_t *replica, const zk_access_claim_t *claim, cons
         "Not authorized: this identity needs all permissions on / (getAcl / shows who has them)";
     return is_allowed ? 0 : 403;
 }
+
+bool zk_access_may_reconfigure(const zk_replica_t *replica, const zk_access_claim_t *claim)
+{
+    zk_identities_t *identities = authenticate(zk_replica_auth(replica), claim);
+    bool is_allowed = identities != NULL && zk_replica_may_reconfigure(replica, identities);
+
+    zk_identities_release(identities);
+    return is_allowed;
+}

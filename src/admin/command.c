@@ -29,6 +29,7 @@ static const zk_command_row_t rows[] = {
     {"ruok", {NULL}, true, zk_command_ruok},
     {"server_stats", {"srvr"}, true, zk_command_server_stats},
     {"set_trace_mask", {"stmk"}, false, zk_command_set_trace_mask},
+    {"shed_connections", {"shed"}, true, NULL},
     {"snapshot", {"snap"}, true, NULL},
     {"stat_reset", {"srst"}, true, zk_command_stat_reset},
     {"stats", {"stat"}, true, zk_command_stats},

@@ -2,7 +2,7 @@
  *
  * Names, keys, types and their order are those of ZooKeeper 3.9.5; scripts and monitoring tools read them.  A
  * command is created by the thread that serves HTTP, and the main thread writes its answer in short steps
- * (inquiry.h).  `snapshot` and `restore`, which need files, are known here by name only.
+ * (inquiry.h).  `snapshot`, `restore` and `shed_connections` are known here by name only.
  *
  *     zk_command_t *command = zk_command_create(zk_command_find("ruok"), "ruok", NULL);
  *     while (zk_command_step(command, facts, &out))
@@ -26,7 +26,7 @@ typedef struct zk_command_row {
     const char *name;
     const char *aliases[2]; /* NULL where there are fewer */
     bool needs_serving;     /* else it also answers while the server looks for a leader */
-    /* Append more of the answer; returns whether there is more.  NULL: `snapshot` and `restore`. */
+    /* Append more of the answer; returns whether there is more.  NULL: it has a route of its own. */
     bool (*write)(zk_command_t *command, const zk_admin_facts_t *facts);
 } zk_command_row_t;
 

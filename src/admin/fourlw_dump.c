@@ -101,6 +101,8 @@ static void put_figures(zk_fourlw_t *fourlw, zk_buffer_t *out)
                      (uint64_t)zk_replica_shown_zxid(source->replica));
     zk_buffer_printf(out, "Mode: %s\n", source->server_state);
     zk_buffer_printf(out, "Node count: %" PRId64 "\n", zk_tree_count(tree));
+    if (zk_replica_is_drained(source->replica))
+        zk_buffer_printf(out, "Drained: true\n");
     if (strcmp(source->server_state, "leader") != 0)
         return;
     if (source->proposals_count == 0)

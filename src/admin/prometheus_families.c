@@ -38,6 +38,11 @@ static bool is_leader(const zk_admin_facts_t *facts)
     return strcmp(facts->server_state, "leader") == 0;
 }
 
+static void write_paddock_drained(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    zk_prometheus_integer(text, zk_replica_is_drained(facts->replica));
+}
+
 static void write_paddock_quorum_at_risk(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
 {
     if (is_leader(facts))

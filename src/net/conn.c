@@ -65,6 +65,20 @@ static apr_status_t open_stream(zk_net_t *net, zk_conn_t *conn, apr_socket_t *ac
     return rv;
 }
 
+static bool comes_from_here(apr_socket_t *accepted, const zk_net_address_t *address)
+{
+    static const zk_net_address_t v4 = {{[10] = 0xff, 0xff, 127, 0, 0, 1}, 0}, v6 = {{[15] = 1}, 0};
+    apr_sockaddr_t *sockaddr;
+    zk_net_address_t own;
+
+    if (memcmp(address, &v4, sizeof(v4)) == 0 || memcmp(address, &v6, sizeof(v6)) == 0)
+        return true;
+    if (apr_socket_addr_get(&sockaddr, APR_LOCAL, accepted) != APR_SUCCESS)
+        return false;
+    zk_net_address_from(&own, sockaddr);
+    return memcmp(address, &own, sizeof(own)) == 0;
+}
+
 apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_t *layer,
                           bool has_handshake, const zk_net_address_t *address, uint16_t port)
 {
@@ -73,6 +87,7 @@ apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_
     apr_status_t rv;
 
     ZK_ASSERT(conn->state == ZK_CONN_FREE && conn->in.data == NULL && conn->out.data == NULL);
+    conn->local = comes_from_here(accepted, address);
     rv = open_stream(net, conn, accepted, layer);
     if (rv != APR_SUCCESS) {
         net->free_slots[net->free_count++] = conn->slot;
@@ -348,6 +363,20 @@ uint16_t zk_net_peer_port(const zk_net_t *net, uint64_t client)
     const zk_conn_t *conn = zk_conn_find(net, client);
 
     return conn != NULL ? conn->port : 0;
+}
+
+bool zk_net_is_local(const zk_net_t *net, uint64_t client)
+{
+    const zk_conn_t *conn = zk_conn_find(net, client);
+
+    return conn != NULL && conn->state != ZK_CONN_INSIDE && conn->local;
+}
+
+bool zk_net_is_inside(const zk_net_t *net, uint64_t client)
+{
+    const zk_conn_t *conn = zk_conn_find(net, client);
+
+    return conn != NULL && conn->state == ZK_CONN_INSIDE;
 }
 
 bool zk_net_peer_address(const zk_net_t *net, uint64_t client, char text[ZK_NET_ADDRESS_BYTES])

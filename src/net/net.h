@@ -112,6 +112,11 @@ uint16_t zk_net_peer_port(const zk_net_t *net, uint64_t client);
 /* Java's text form of CLIENT's IP in TEXT; false when CLIENT is gone. */
 #define ZK_NET_ADDRESS_BYTES 64
 bool zk_net_peer_address(const zk_net_t *net, uint64_t client, char text[ZK_NET_ADDRESS_BYTES]);
+/* Has CLIENT come from 127.0.0.1, ::1, or the very address that it connected to?  Other loopback addresses do not
+ * count: proxies of service meshes use them for the connections of other machines. */
+bool zk_net_is_local(const zk_net_t *net, uint64_t client);
+/* Is CLIENT a connection without a socket (inside.h)? */
+bool zk_net_is_inside(const zk_net_t *net, uint64_t client);
 /* Does CLIENT use TLS? */
 bool zk_net_is_secure(const zk_net_t *net, uint64_t client);
 int32_t zk_net_count(const zk_net_t *net);

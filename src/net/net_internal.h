@@ -135,6 +135,7 @@ typedef struct zk_conn {
     bool blocked : 1;                /* a write was cut short: wait for the socket */
     bool input_ended : 1;            /* while closing: nothing more to drain */
     bool shaking : 1;                /* the handshake of its layer is under way */
+    bool local : 1;                  /* see zk_net_is_local */
     bool told : 1;                   /* `gone` was called */
     bool heavy : 1;                  /* its last turn cost more than ZK_NET_TURN_HEAVY */
     unsigned light_turns : 2;        /* turns since then, up to ZK_NET_LIGHT_TURNS */

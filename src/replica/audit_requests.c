@@ -351,6 +351,20 @@ void zk_audit_request_refused(zk_replica_t *replica, const zk_replica_client_t *
     report_failure(replica, &audit, type);
 }
 
+void zk_audit_order(zk_replica_t *replica, const zk_replica_client_t *client, const char *operation,
+                    const char *result)
+{
+    zk_audit_event_t event = zk_audit_event();
+
+    if (!replica->options.audited)
+        return;
+    event.fields[ZK_AUDIT_USER] = users_text(replica, client->identities);
+    event.fields[ZK_AUDIT_IP] = zk_replica_client_address(client);
+    event.fields[ZK_AUDIT_OPERATION] = zk_str(operation);
+    event.fields[ZK_AUDIT_RESULT] = zk_str(result);
+    report(replica, &event);
+}
+
 /* ---- ephemerals ---- */
 
 typedef struct ending {

@@ -23,6 +23,10 @@ void zk_audit_request_multi_done(zk_replica_t *replica, const zk_request_t *requ
 void zk_audit_request_refused(zk_replica_t *replica, const zk_replica_client_t *client,
                               int32_t type, zk_reader_t body);
 
+/* The operator CLIENT has ordered OPERATION, with RESULT (ZK_AUDIT_*). */
+void zk_audit_order(zk_replica_t *replica, const zk_replica_client_t *client, const char *operation,
+                    const char *result);
+
 /* The session ends: report each of its ephemerals, which are about to be deleted. */
 void zk_audit_session_ends(zk_replica_t *replica, int64_t session_id);
 

@@ -80,6 +80,7 @@ void zk_replica_client_opened(zk_replica_t *replica, const zk_event_t *event)
     client = zk_calloc(1, sizeof(*client));
     client->handle = event->client;
     client->port = event->port;
+    client->origin = event->origin;
     client->identities = zk_identities_for_address(event->bytes);
     client->established_wall_ms = event->wall_ms;
     client->last_response_mono_ms = event->mono_ms;

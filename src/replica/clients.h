@@ -61,6 +61,13 @@ struct zk_replica_client {
     zk_replica_client_t *paused_prev;
     int32_t syncs; /* syncs under way */
 
+    /* maintenance.c, shedding.c */
+    zk_origin_t origin;
+    bool is_operator;   /* it stays NEW, and never has a session */
+    bool awaits_member; /* its order is under way */
+    bool came_back;     /* it was refused, and has found no other server */
+    int64_t leaves_ms;  /* it is let go: closed after its last answer, or then; 0: it is not */
+
     /* what `cons` shows */
     int32_t last_op, last_cxid;
     int32_t last_latency_ms, min_latency_ms, max_latency_ms;

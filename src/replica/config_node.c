@@ -48,6 +48,14 @@ static bool has_right(zk_replica_t *replica, const zk_requester_t *requester)
            zk_acl_allows(&replica->options.auth, znode.acl, ZK_PERM_WRITE, requester->identities);
 }
 
+bool zk_replica_may_reconfigure(const zk_replica_t *replica, const zk_identities_t *identities)
+{
+    const zk_znode_t *znode = zk_tree_find(replica->tree, zk_str(config_path));
+
+    return znode == NULL ? zk_identities_is_super(identities)
+                         : zk_acl_allows(&replica->options.auth, zk_znode_acl(znode), ZK_PERM_WRITE, identities);
+}
+
 /* Check that the ensemble can change to NEXT now, and fill the txn's BODY. */
 static zk_code_t approve(zk_replica_t *replica, const zk_requester_t *requester,
                          const zk_server_list_t *next, zk_txn_body_t *body, zk_note_t *note)

@@ -33,6 +33,7 @@
 #include "replica/reply_order.h"
 #include "replica/roles.h"
 #include "replica/sessions.h"
+#include "replica/shedding.h"
 #include "replica/syncs.h"
 #include "replica/throttle.h"
 #include "replica/throttle_connections.h"
@@ -247,7 +248,9 @@ void zk_handshake_connect(zk_replica_t *replica, zk_replica_client_t *client, zk
         return;
     }
     client->timeout_ms = clamp_timeout(replica, request.time_out);
-    if (request.session_id == 0)
+    if (!zk_shedding_admits(replica, client, &request))
+        zk_replica_client_finish(replica, client);
+    else if (request.session_id == 0)
         create(replica, client);
     else
         renew(replica, client, &request);

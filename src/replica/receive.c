@@ -18,6 +18,7 @@
 #include "replica/local_sessions.h"
 #include "replica/log_messages.h"
 #include "replica/logins.h"
+#include "replica/maintenance.h"
 #include "replica/prepare.h"
 #include "replica/read.h"
 #include "replica/replica_internal.h"
@@ -158,7 +159,11 @@ void zk_receive_waited(zk_replica_t *replica, zk_replica_client_t *client, zk_st
 {
     if (client->close_pending)
         return;
-    if (!zk_role_takes_clients(replica))
+    if (client->is_operator)
+        zk_receive_request(replica, client, frame);
+    else if (client->state == ZK_REPLICA_CLIENT_NEW && zk_maintenance_connect(replica, client, frame))
+        return;
+    else if (!zk_role_takes_clients(replica))
         zk_replica_client_finish(replica, client);
     else if (client->state == ZK_REPLICA_CLIENT_NEW)
         zk_handshake_connect(replica, client, frame);
@@ -193,6 +198,8 @@ void zk_receive_request(zk_replica_t *replica, zk_replica_client_t *client, zk_s
                               ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH, true);
         return;
     }
+    if (client->is_operator)
+        zk_maintenance_receive(replica, client, xid, type, &reader);
     if (client->session == NULL || client->session->closing)
         return; /* its session ends; later requests are not answered */
     zk_replica_session_alive(replica, client->session);

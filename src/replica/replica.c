@@ -16,6 +16,7 @@
 #include "replica/log_messages.h"
 #include "replica/long_reads.h"
 #include "replica/logins.h"
+#include "replica/maintenance.h"
 #include "replica/outstanding_txns.h"
 #include "replica/proposals.h"
 #include "replica/receive.h"
@@ -24,6 +25,7 @@
 #include "replica/reply_order.h"
 #include "replica/roles.h"
 #include "replica/sessions.h"
+#include "replica/shedding.h"
 #include "replica/snapshot_transfer.h"
 #include "replica/snapshots.h"
 #include "replica/stats.h"
@@ -96,6 +98,8 @@ static void make_parts(zk_replica_t *replica)
     replica->recovery = zk_recovery_create();
     replica->snapshots = zk_snapshots_create();
     replica->expired_znodes = zk_expired_znodes_create();
+    replica->shedding = zk_shedding_create();
+    replica->maintenance = zk_maintenance_create();
     replica->syncs = zk_syncs_create();
     replica->snapshot_transfer = zk_snapshot_transfer_create();
     replica->learner_requests = zk_learner_requests_create();
@@ -119,6 +123,8 @@ static void free_parts(zk_replica_t *replica)
     zk_recovery_destroy(replica->recovery);
     zk_snapshots_destroy(replica->snapshots);
     zk_expired_znodes_destroy(replica->expired_znodes);
+    zk_shedding_destroy(replica->shedding);
+    zk_maintenance_destroy(replica->maintenance);
     zk_syncs_destroy(replica->syncs);
     zk_snapshot_transfer_destroy(replica->snapshot_transfer);
     zk_learner_requests_destroy(replica->learner_requests);
@@ -261,6 +267,8 @@ static void tick(zk_replica_t *replica)
     }
     zk_role_tick(replica);
     zk_snapshots_tick(replica);
+    zk_shedding_tick(replica);
+    zk_maintenance_tick(replica);
     zk_long_reads_run(replica);
     zk_watch_remove_leaving(replica->watches, (uint32_t)replica->options.apply_step_cost);
     replica->last_tick_ms = replica->mono_ms;
@@ -297,6 +305,7 @@ void zk_replica_report_drained(zk_replica_t *replica)
  * left over: it comes once in a pass of the caller's loop, and many frames do. */
 static void finish_step(zk_replica_t *replica, bool is_tick)
 {
+    zk_maintenance_run(replica);
     if (replica->answers_wait)
         zk_reply_order_run_backlog(replica);
     if (replica->deliveries_wait ? is_tick : replica->zab_moved)
@@ -355,6 +364,9 @@ void zk_replica_step(zk_replica_t *replica, const zk_event_t *event, zk_actions_
     case ZK_EVENT_SNAPSHOT_DONE:
         zk_snapshots_done(replica, event);
         break;
+    case ZK_EVENT_SHED:
+        zk_shedding_now(replica, event->count);
+        break;
     case ZK_EVENT_SNAPSHOT_WANTED:
         zk_snapshots_want(replica);
         break;
@@ -373,7 +385,9 @@ int64_t zk_replica_tick_wait_ms(const zk_replica_t *replica, int64_t wall_ms, in
 {
     int64_t delete_ms = zk_expired_znodes_wait_ms(replica, wall_ms, mono_ms);
     int64_t throttle_ms = zk_throttle_queue_wait_ms(replica, mono_ms);
+    int64_t shed_ms = zk_shedding_wait_ms(replica, mono_ms);
 
+    delete_ms = shed_ms < delete_ms ? shed_ms : delete_ms;
     return delete_ms < throttle_ms ? delete_ms : throttle_ms;
 }
 

@@ -94,6 +94,7 @@ typedef struct zk_replica_options {
     bool digest_enabled; /* write digests into txns */
     bool enforce_quota;
     bool has_no_feed; /* feed.enabled=false */
+    bool trusts_local; /* maintenance.trustLocal */
     bool reconfig_enabled;
     int32_t voters_min; /* that a reconfiguration must leave: 2; 1 with standaloneEnabled=false */
     bool multi_address; /* a server may have several addresses */
@@ -136,6 +137,12 @@ typedef struct zk_replica_options {
 
 /* ---- events ---- */
 
+typedef enum zk_origin {
+    ZK_ORIGIN_REMOTE,
+    ZK_ORIGIN_LOCAL,  /* a program on this machine */
+    ZK_ORIGIN_CONSOLE /* this server's console, which cannot use another server */
+} zk_origin_t;
+
 typedef enum zk_event_type {
     ZK_EVENT_TICK,          /* time passed; the caller sends one at least every tick_ms / 4 */
     ZK_EVENT_CLIENT_OPENED, /* a connection was accepted */
@@ -152,6 +159,7 @@ typedef enum zk_event_type {
     ZK_EVENT_SNAPSHOT_ROOM, /* the snapshot writer can take more chunks */
     ZK_EVENT_SNAPSHOT_DONE, /* the snapshot of `zxid` has its final name and is synced (or `failed`)
                              */
+    ZK_EVENT_SHED,          /* close the connections of `count` clients */
     ZK_EVENT_SNAPSHOT_WANTED, /* take a snapshot of the present state, as soon as none is under way */
     ZK_EVENT_SHUTDOWN,      /* accept no more requests; finish those under way */
     /* members of an ensemble only; see peer/peer.h for the links */
@@ -191,6 +199,8 @@ typedef struct zk_event {
         client; /* OPENED, FRAME, GONE: the connection: slot in the low 32 bits, generation above.
                  * Slots are small and reused, so the replica indexes an array by them. */
     uint16_t port;  /* OPENED: the peer's port */
+    zk_origin_t origin; /* OPENED */
+    int32_t count;      /* SHED */
     zk_str_t bytes; /* FRAME: the frame; OPENED: the peer's address in Java's text form; PROVED: the
                       * id; PEER_* */
     zk_str_t scheme;              /* PROVED */
@@ -461,6 +471,12 @@ const zk_auth_config_t *zk_replica_auth(const zk_replica_t *replica);
 /* Does this server serve clients now?  In read-only mode only those that accept it. */
 bool zk_replica_is_serving(const zk_replica_t *replica);
 bool zk_replica_is_read_only(const zk_replica_t *replica);
+/* Have IDENTITIES the rights of `reconfig`, by the ACL that is applied here? */
+bool zk_replica_may_reconfigure(const zk_replica_t *replica, const zk_identities_t *identities);
+/* Has an operator told it to take no clients? */
+bool zk_replica_is_drained(const zk_replica_t *replica);
+/* Connections with a session, without those of the console and those that are being closed. */
+int32_t zk_replica_count_clients(const zk_replica_t *replica);
 /* The Zxid of srvr and stat: the last txn applied, or on a leader that has proposed nothing yet the
  * beginning of its epoch, as upstream shows it. */
 int64_t zk_replica_shown_zxid(const zk_replica_t *replica);

@@ -86,6 +86,8 @@ struct zk_replica {
     struct zk_recovery *recovery;
     struct zk_snapshots *snapshots;
     struct zk_expired_znodes *expired_znodes;
+    struct zk_shedding *shedding;
+    struct zk_maintenance *maintenance;
     /* members of an ensemble */
     struct zk_syncs *syncs;
     struct zk_snapshot_transfer *snapshot_transfer;

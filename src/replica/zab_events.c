@@ -10,6 +10,7 @@
 #include "replica/actions.h"
 #include "replica/leader_requests.h"
 #include "replica/learner_requests.h"
+#include "replica/maintenance.h"
 #include "replica/observer_requests.h"
 #include "replica/replica_internal.h"
 #include "replica/roles.h"
@@ -111,7 +112,9 @@ static void read_log(zk_replica_t *replica, const zk_zab_output_t *output)
 
 static void pass_packet(zk_replica_t *replica, const zk_zab_output_t *output)
 {
-    if (zk_zab_state(replica->zab) == ZK_SERVER_LEADING)
+    if (output->packet->type == ZK_PACKET_MAINTENANCE)
+        zk_maintenance_packet(replica, output->link, output->packet->data);
+    else if (zk_zab_state(replica->zab) == ZK_SERVER_LEADING)
         zk_leader_requests_packet(replica, output->sid, output->link, output->packet);
     else if (output->link != 0)
         zk_observer_requests_packet(replica, output->sid, output->link, output->packet);

@@ -27,6 +27,7 @@
 #include "server/restore.h"
 #include "server/server_internal.h"
 #include "server/settings.h"
+#include "server/shed_command.h"
 
 enum {
     /* The main loop sleeps for a second at most, and answers large requests within another. */
@@ -83,7 +84,7 @@ static bool describe_readiness(zk_inquiry_t *inquiry, const zk_admin_facts_t *fa
                                zk_buffer_t *out)
 {
     ready_inquiry_t *ready = (ready_inquiry_t *)inquiry;
-    bool is_ready = facts->is_serving && !facts->is_read_only;
+    bool is_ready = facts->is_serving && !facts->is_read_only && !zk_replica_is_drained(facts->replica);
     char text[ZK_MANAGER_TEXT_BYTES];
 
     zk_source_describe(ready->source, text, sizeof(text));
@@ -156,6 +157,7 @@ static void add_routes(zk_admin_http_t *admin)
                           server->pool);
     zk_backup_add_routes(server->backup, admin->http, config->admin_command_url);
     zk_restore_add_routes(server, admin->http, config->admin_command_url);
+    zk_shed_command_add_routes(server, admin->http, config->admin_command_url);
     admin->metrics = (zk_prometheus_http_t){server->inquiries, config->metrics_process_info};
     zk_prometheus_http_add_routes(admin->http, &admin->metrics);
 }

@@ -26,6 +26,9 @@ static void client_opened(void *baton, uint64_t client, zk_str_t address, uint16
     zk_event_t event = {
         .type = ZK_EVENT_CLIENT_OPENED, .client = client, .port = port, .bytes = address};
 
+    event.origin = zk_net_is_inside(server->net, client)  ? ZK_ORIGIN_CONSOLE
+                   : zk_net_is_local(server->net, client) ? ZK_ORIGIN_LOCAL
+                                                          : ZK_ORIGIN_REMOTE;
     if (zk_restore_is_freezing(server))
         zk_net_close(server->net, client);
     else

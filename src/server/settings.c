@@ -150,6 +150,7 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         .emulate_353_ttl = config->emulate_353_ttl,
         .digest_enabled = config->digest_enabled,
         .enforce_quota = config->enforce_quota,
+        .trusts_local = config->maintenance_trusts_local,
         .has_no_feed = !config->feed_enabled,
         .reconfig_enabled = config->reconfig_enabled,
         .voters_min = config->standalone_enabled ? 2 : 1,

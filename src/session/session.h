@@ -32,6 +32,7 @@ typedef struct zk_session {
     bool touched;             /* learner: to be reported to the leader with the next ping */
     uint64_t last_txn_number; /* its newest write through this server is applied once this many
                                * txns are */
+    int64_t refused_ms;       /* when this server first refused to renew it, to move it elsewhere; 0: it has not */
     int64_t expires_mono_ms;  /* end of its bucket */
     struct zk_session *bucket_next, *bucket_prev;
 } zk_session_t;

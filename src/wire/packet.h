@@ -6,6 +6,7 @@
 #define ZK_WIRE_PACKET_H
 
 typedef enum zk_packet_type {
+    ZK_PACKET_MAINTENANCE = 7003, /* Paddock's own: wire/maintenance.h */
     ZK_PACKET_REQUEST = 1,
     ZK_PACKET_PROPOSAL = 2,
     ZK_PACKET_ACK = 3,

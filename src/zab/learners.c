@@ -35,6 +35,22 @@ void zk_zab_visit_learners(const zk_zab_t *zab,
     }
 }
 
+bool zk_zab_find_learner(const zk_zab_t *zab, int64_t sid, uint64_t *link, uint32_t *features)
+{
+    if (zab->state != ZK_SERVER_LEADING && !zab->is_observer_master)
+        return false;
+    for (size_t i = 0; i < zab->lead.count; i++) {
+        const zk_peer_t *peer = zab->lead.peers[i];
+
+        if (peer->is_gone || peer->stage != ZK_PEER_SERVED || peer->sid != sid)
+            continue;
+        *link = peer->link;
+        *features = peer->features;
+        return true;
+    }
+    return false;
+}
+
 bool zk_zab_is_at_risk(const zk_zab_t *zab)
 {
     bool agrees[ZK_VOTERS_MAX] = {false};

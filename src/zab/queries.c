@@ -29,6 +29,11 @@ int64_t zk_zab_master(const zk_zab_t *zab)
     return zab->state == ZK_SERVER_OBSERVING ? zab->learner.master : -1;
 }
 
+uint32_t zk_zab_leader_features(const zk_zab_t *zab)
+{
+    return zab->learner.features;
+}
+
 bool zk_zab_is_observer_master(const zk_zab_t *zab)
 {
     return zab->is_observer_master;

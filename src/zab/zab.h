@@ -78,7 +78,8 @@ typedef enum zk_zab_standing {
  * ends offer.  Java servers offer none. */
 enum {
     ZK_ZAB_FEATURE_HEARTBEAT = 1 << 0, /* a silent leader is noticed before sync_limit */
-    ZK_ZAB_FEATURE_HANDOVER = 1 << 1   /* a leader names its successor */
+    ZK_ZAB_FEATURE_HANDOVER = 1 << 1,  /* a leader names its successor */
+    ZK_ZAB_FEATURE_MAINTENANCE = 1 << 2 /* an operator's orders are passed on */
 };
 
 typedef struct zk_zab_options {
@@ -349,6 +350,10 @@ typedef struct zk_zab_learner {
 void zk_zab_visit_learners(const zk_zab_t *zab,
                            void (*visit)(void *baton, const zk_zab_learner_t *learner),
                            void *baton);
+/* The *LINK of learner SID, which this leader or observer master serves, and its *FEATURES; false: there is none. */
+bool zk_zab_find_learner(const zk_zab_t *zab, int64_t sid, uint64_t *link, uint32_t *features);
+/* Learner: the features of its link to the server that it follows. */
+uint32_t zk_zab_leader_features(const zk_zab_t *zab);
 /* Leader: does the ensemble stop if one more voter fails, itself included? */
 bool zk_zab_is_at_risk(const zk_zab_t *zab);
 

@@ -24,6 +24,10 @@ int zk_cluster_retire(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 int zk_cluster_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                        const zk_cluster_t *cluster, const char *id);
 
+/* Restart one server after the other, each when the quorum can spare it and after it is drained, the leader last; then
+ * rebalance. */
+int zk_cluster_restart_all(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_cluster_t *cluster);
+
 /* Print a line for each server; fails if one does not serve. */
 int zk_cluster_show(zk_verbs_t *verbs, const zk_cluster_t *cluster);
 

@@ -36,6 +36,9 @@ int zk_leave(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_insta
 
 /* ---- for both ---- */
 
+/* Does WORD of a command line end in a port, and is no path? */
+bool zk_join_names_servers(const char *word);
+
 /* Begin a session with REMOTE and read its list, with a login where the properties of clients name one or the servers
  * require one.  *PLAN keeps a credential that had to be read for it.  Fills NOTE; ZK_E_UNSUPPORTED without a login that
  * is accepted. */

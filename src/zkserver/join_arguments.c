@@ -63,7 +63,7 @@ static bool take_option(zk_join_plan_t *plan, const option_t *option, const char
     return true;
 }
 
-static bool names_servers(const char *word)
+bool zk_join_names_servers(const char *word)
 {
     const char *colon = strrchr(word, ':');
 
@@ -86,7 +86,7 @@ static const char *take_words(zk_join_plan_t *plan, const apr_array_header_t *re
             i += option->kind == OPTION_SWITCH ? 0 : 1;
         } else if (word[0] == '-') {
             return word;
-        } else if (plan->connect == NULL && names_servers(word)) {
+        } else if (plan->connect == NULL && zk_join_names_servers(word)) {
             plan->connect = word;
         } else if (plan->config_file == NULL) {
             plan->config_file = word;

@@ -128,8 +128,9 @@ static void explain_refusal(FILE *err, zk_remote_list_t *remote, bool has_creden
     const char *login = describe_login(remote);
     const char *who = has_credential ? "this credential" : "a client without a credential";
 
-    fprintf(err, "%s may not change the server list%s, which takes the right to write /zookeeper/config. ",
+    fprintf(err, "%s may not %s%s, which takes the right to write /zookeeper/config. ",
             login != NULL ? login : who,
+            remote->is_operator ? "order planned work from here" : "change the server list",
             login != NULL && has_credential ? " (nor with this credential)" : "");
     if (login != NULL)
         fputs("Log in as a user that `superUser` names in the servers' zoo.cfg, by "

@@ -3,7 +3,7 @@
  *   pseudo-cluster N [DIR] [--port P] [--data DIR] [--no-start | --services]
  *                                                  create N servers, start them, show the leader
  *   pseudo-cluster start|stop|status [DIR]         all of them
- *   pseudo-cluster restart ID [DIR]                one of them
+ *   pseudo-cluster restart [ID] [DIR]              one of them, or one after the other
  *   pseudo-cluster add [DIR] [--port P] [--observer] one more, which joins them
  *   pseudo-cluster remove ID [DIR] [--yes]         take one out and remove its directory
  *   pseudo-cluster check [DIR | CONFIG CONFIG ...] mistakes in their configurations
@@ -59,7 +59,7 @@ static int usage(zk_verbs_t *verbs, const char *word, const char *why)
     fputs(
         "usage: pseudo-cluster N [DIR] [--port P] [--data DIR] [--no-start | --services]\n"
         "       pseudo-cluster {start|stop|status} [DIR]\n"
-        "       pseudo-cluster restart ID [DIR]\n"
+        "       pseudo-cluster restart [ID] [DIR]\n"
         "       pseudo-cluster add [DIR] [--port P] [--observer]\n"
         "       pseudo-cluster remove ID [DIR] [--yes]\n"
         "       pseudo-cluster check [DIR | CONFIG CONFIG ...]\n"
@@ -123,6 +123,17 @@ static const char *take_words(cluster_words_t *words, const apr_array_header_t *
         }
     }
     return NULL;
+}
+
+/* A single word after `restart` is DIR, unless it is a number or names a server of the default one. */
+static void take_id_as_place(cluster_words_t *words, apr_pool_t *pool)
+{
+    if (words->id == NULL || words->places->nelts > 0 || take_number(words->id, NULL) ||
+        (strpbrk(words->id, "/\\") == NULL && words->id[0] != '.' &&
+         zk_verb_is_directory(apr_pstrcat(pool, default_dir, "/", words->id, NULL), pool)))
+        return;
+    APR_ARRAY_PUSH(words->places, const char *) = words->id;
+    words->id = NULL;
 }
 
 static const char *place_of(const cluster_words_t *words, apr_pool_t *pool)
@@ -338,7 +349,8 @@ static int on_cluster(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         return add_one(verbs, words, cluster, cluster_words);
     if (strcmp(what, "remove") == 0)
         return remove_one(verbs, words, cluster, cluster_words);
-    code = zk_cluster_restart(verbs, words, cluster, cluster_words->id);
+    code = cluster_words->id != NULL ? zk_cluster_restart(verbs, words, cluster, cluster_words->id)
+                                     : zk_cluster_restart_all(verbs, words, cluster);
     return code == ZK_VERB_OK ? zk_cluster_show(verbs, cluster) : code;
 }
 
@@ -369,7 +381,9 @@ int zk_verb_cluster(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     if (i == sizeof(known) / sizeof(known[0]))
         return usage(verbs, cluster_words.what,
                      "is neither a number of servers nor a verb of these");
-    if (takes_id(cluster_words.what) && cluster_words.id == NULL)
+    if (strcmp(cluster_words.what, "restart") == 0)
+        take_id_as_place(&cluster_words, verbs->pool);
+    else if (takes_id(cluster_words.what) && cluster_words.id == NULL)
         return usage(verbs, cluster_words.what, "needs the number of a server");
     return on_cluster(verbs, words, &cluster_words);
 }

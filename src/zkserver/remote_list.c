@@ -8,15 +8,19 @@
 #include "base/plat.h"
 #include "client/ask.h"
 #include "client/requests.h"
+#include "wire/codec.h"
+#include "wire/maintenance.h"
 #include "wire/opcode.h"
 #include "wire/records.h"
 #include "zkserver/credential.h"
+#include "zkserver/operator.h"
 #include "zkserver/own_tls.h"
 
 enum {
     SESSION_MS = 30000,
     CONNECT_MS_MAX = 10000,
     ASK_MS_MAX = 3000,
+    ORDER_MS_MAX = 10000,
     RESTART_MS_MAX = 1000,
     CHANGE_MS_MAX = 30000, /* of repeating a request */
     PAUSE_MS = 100,
@@ -202,19 +206,23 @@ static apr_status_t connect_client(zk_remote_list_t *remote, zk_note_t *note)
     rv = zk_client_create(&remote->client, remote->connect, &options, remote->pool, note);
     if (rv != APR_SUCCESS)
         return rv;
+    if (remote->is_operator)
+        zk_client_resume(remote->client, 0, ZK_OPERATOR_PASSWORD);
     if (!zk_client_wait_connected(remote->client, CONNECT_MS_MAX) && !is_refused(remote))
         return explain(remote, note);
+    if (remote->is_operator && zk_client_session_id(remote->client) != 0)
+        return zk_note(note, ZK_E_UNSUPPORTED, "%s " ZK_OPERATOR_FOREIGN, remote->connect);
     if (remote->credential != NULL)
         zk_client_authenticate(remote->client, "digest", zk_str(remote->credential));
     return APR_SUCCESS;
 }
 
-apr_status_t zk_remote_list_find(zk_remote_list_t **out, const char *connect,
-                                 const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note)
+/* *IS_DEMANDED: the properties of clients demand TLS. */
+static apr_status_t create(zk_remote_list_t **out, bool *is_demanded, const char *connect, apr_pool_t *pool,
+                           zk_note_t *note)
 {
     zk_remote_list_t *remote = apr_pcalloc(pool, sizeof(*remote));
     zk_buffer_t complaints = ZK_BUFFER_INIT; /* not told: TLS is tried wherever a port has it */
-    bool is_demanded = false;
     bool is_usable;
     zk_hosts_t *hosts;
 
@@ -227,9 +235,33 @@ apr_status_t zk_remote_list_find(zk_remote_list_t **out, const char *connect,
     if (zk_hosts_parse(&hosts, connect, pool, note) != APR_SUCCESS)
         return ZK_E_USAGE;
     is_usable = zk_client_config_read_environment(&remote->properties, pool, note) &&
-                zk_client_config_check(&remote->properties, &is_demanded, &complaints, pool, note);
+                zk_client_config_check(&remote->properties, is_demanded, &complaints, pool, note);
     zk_buffer_free(&complaints);
-    return is_usable ? await_answer(remote, instance, is_demanded, note) : ZK_E_USAGE;
+    return is_usable ? APR_SUCCESS : ZK_E_USAGE;
+}
+
+apr_status_t zk_remote_list_find(zk_remote_list_t **remote, const char *connect,
+                                 const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note)
+{
+    bool is_demanded = false;
+    apr_status_t rv = create(remote, &is_demanded, connect, pool, note);
+
+    return rv == APR_SUCCESS ? await_answer(*remote, instance, is_demanded, note) : rv;
+}
+
+apr_status_t zk_remote_list_at(zk_remote_list_t **remote, const char *connect, const zk_layer_t *layer,
+                               apr_pool_t *pool, zk_note_t *note)
+{
+    bool is_demanded = false;
+    apr_status_t rv = create(remote, &is_demanded, connect, pool, note);
+    const zk_ask_t *ask;
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    ask = ask_servers(*remote, layer, "srvr", pool);
+    (*remote)->layer = layer;
+    (*remote)->answer = ask->answer;
+    return ask->answer != NULL ? rv : zk_note(note, ZK_E_CLOSED, "%s: %s", connect, ask->why.text);
 }
 
 apr_status_t zk_remote_list_open(zk_remote_list_t *remote, zk_note_t *note)
@@ -253,6 +285,53 @@ void zk_remote_list_wait(zk_remote_list_t *remote, int64_t ms)
         zk_client_step(remote->client, left_ms);
 }
 
+/* ---- an operator's orders ---- */
+
+typedef struct order {
+    zk_arena_t *arena;
+    zk_maintenance_status_t status;
+    zk_code_t code;
+    bool is_done;
+} order_t;
+
+static void take_status(void *baton, int32_t code, zk_str_t body)
+{
+    order_t *order = baton;
+    zk_reader_t reader = zk_reader(zk_arena_copy(order->arena, body.data, zk_str_size(body)), zk_str_size(body));
+
+    order->is_done = true;
+    order->code = (zk_code_t)code;
+    if (code == ZK_CODE_OK && !zk_record_decode(&zk_record_maintenance_status, &order->status, &reader, order->arena))
+        order->code = ZK_CODE_MARSHALLING_ERROR;
+}
+
+zk_code_t zk_remote_list_order(zk_remote_list_t *remote, const zk_maintenance_request_t *request,
+                               zk_maintenance_status_t *status)
+{
+    const zk_client_request_t call = {ZK_OP_MAINTENANCE, &zk_record_maintenance_request, request,
+                                      ZK_STR_NULL,       ZK_WATCH_NONE,                  ZK_STR_NULL};
+    int64_t end_ms = plat_monotonic_ms() + ORDER_MS_MAX;
+    order_t order = {.arena = remote->arena};
+
+    zk_client_submit(remote->client, &call, take_status, &order);
+    while (!order.is_done) {
+        zk_client_step(remote->client, PAUSE_MS);
+        if (!order.is_done && plat_monotonic_ms() >= end_ms)
+            zk_client_leave_server(remote->client, "an order is not answered");
+    }
+    if (order.code == ZK_CODE_OK)
+        *status = order.status;
+    return order.code;
+}
+
+static zk_code_t ask_status(zk_remote_list_t *remote)
+{
+    const zk_maintenance_request_t request = {ZK_ORDER_STATUS, ZK_NO_SERVER, ZK_NO_SERVER, 0};
+    zk_maintenance_status_t status;
+
+    return zk_remote_list_order(remote, &request, &status);
+}
+
 /* ---- the list ---- */
 
 apr_status_t zk_remote_list_read(zk_remote_list_t *remote, zk_note_t *note)
@@ -269,7 +348,10 @@ apr_status_t zk_remote_list_read(zk_remote_list_t *remote, zk_note_t *note)
         if (rv != APR_SUCCESS)
             return rv;
         zk_arena_reset(remote->arena);
-        code = zk_client_get_config(remote->client, false, &data, NULL, remote->arena);
+        code = remote->is_operator ? (int32_t)ask_status(remote)
+                                   : zk_client_get_config(remote->client, false, &data, NULL, remote->arena);
+        if (remote->is_operator && (code == ZK_CODE_OK || code == ZK_CODE_NO_AUTH))
+            return APR_SUCCESS;
         if (code == ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH) {
             remote->requires_login = true;
             return zk_note(note, ZK_E_CONFIG, "%s serves only clients that log in", remote->connect);
@@ -326,6 +408,8 @@ void zk_remote_list_authenticate(zk_remote_list_t *remote, const char *credentia
 /* A set with a version that no znode has is refused for the right first, and changes nothing. */
 bool zk_remote_list_may_change(zk_remote_list_t *remote)
 {
+    if (remote->is_operator)
+        return ask_status(remote) != ZK_CODE_NO_AUTH;
     return zk_client_set_data(remote->client, zk_str(config_path), zk_str(""), INT32_MAX, NULL,
                               remote->arena) == ZK_CODE_BAD_VERSION;
 }

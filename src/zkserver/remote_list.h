@@ -28,6 +28,7 @@ typedef struct zk_remote_list {
     zk_client_config_t properties;   /* of clients, from the environment */
     zk_sasl_initiator_t *initiator;  /* logs in; NULL: no login.  Destroyed with `pool` */
     bool requires_login;             /* the servers turn away clients that have not authenticated */
+    bool is_operator;                /* no session is wanted, and no list read: see operator.h */
     zk_arena_t *arena;
     apr_pool_t *pool;
 } zk_remote_list_t;
@@ -36,6 +37,10 @@ typedef struct zk_remote_list {
  * INSTANCE has for it (own_tls.h).  On failure NOTE names the cause and the way out. */
 apr_status_t zk_remote_list_find(zk_remote_list_t **remote, const char *connect,
                                  const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note);
+
+/* The same for a server whose LAYER is known; NULL: it has none. */
+apr_status_t zk_remote_list_at(zk_remote_list_t **remote, const char *connect, const zk_layer_t *layer,
+                               apr_pool_t *pool, zk_note_t *note);
 
 /* Does no server serve at present, for lack of a leader?  zk_remote_list_open then waits for one. */
 bool zk_remote_list_lacks_leader(const zk_remote_list_t *remote);
@@ -58,6 +63,10 @@ void zk_remote_list_wait(zk_remote_list_t *remote, int64_t ms);
 
 /* Read the list again. */
 apr_status_t zk_remote_list_read(zk_remote_list_t *remote, zk_note_t *note);
+
+/* Send an operator's REQUEST, and wait some seconds for *STATUS, which is in `arena`. */
+zk_code_t zk_remote_list_order(zk_remote_list_t *remote, const zk_maintenance_request_t *request,
+                               zk_maintenance_status_t *status);
 
 /* Send CREDENTIAL ("user:password") on this connection and on each later one. */
 void zk_remote_list_authenticate(zk_remote_list_t *remote, const char *credential);

@@ -229,6 +229,25 @@ const char *zk_verb_client_port(const zk_instance_t *instance)
     return find_port(&quiet, &port, instance) && !port.secure ? port.number : NULL;
 }
 
+apr_status_t zk_verb_find_own(const char **connect, const zk_layer_t **layer, const zk_instance_t *instance,
+                              apr_pool_t *pool, zk_note_t *note)
+{
+    const search_t quiet = {NULL, NULL};
+    const char *host;
+    port_t port;
+    apr_status_t rv;
+
+    if (instance->unreadable.text[0] != '\0')
+        return zk_note(note, ZK_E_CONFIG, "%s", instance->unreadable.text);
+    if (!find_port(&quiet, &port, instance) || strcmp(port.number, "0") == 0)
+        return zk_note(note, ZK_E_CONFIG, "no client port in %s", instance->config_file);
+    host = reachable(port.host, pool);
+    *connect = apr_psprintf(pool, strchr(host, ':') != NULL ? "[%s]:%s" : "%s:%s", host, port.number);
+    rv = open_layer(&port, instance, pool, note);
+    *layer = port.layer;
+    return rv;
+}
+
 const char *zk_verb_mode(const zk_instance_t *instance, apr_pool_t *pool)
 {
     const search_t quiet = {NULL, NULL};
@@ -341,6 +360,8 @@ static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_ser
     reply = ask(&port, verbs->pool, &note);
     if (reply == NULL)
         return finish_probe(verbs, what, false, NULL, note.text);
+    if (must_serve && strstr(reply, "\nDrained: ") != NULL)
+        return finish_probe(verbs, what, false, NULL, "drained");
     mode = mode_line(reply, &note);
     if (mode != NULL)
         return finish_probe(verbs, what, true, &port, mode + strlen("Mode: "));

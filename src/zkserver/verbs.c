@@ -78,8 +78,9 @@ static void print_usage(zk_verbs_t *verbs, FILE *to)
             "       %s [--config <conf-dir>] status --wait SECONDS [CONFIG]\n"
             "       %s initialize [--configfile=F] [--myid=N] [--force [--yes]]\n"
             "       %s join HOST:PORT [CONFIG], leave [CONFIG]: change the ensemble; join --help\n"
+            "       %s {handover [ID]|drain|undrain|rebalance|ok-to-stop} [HOST:PORT] [CONFIG]: planned work\n"
             "       %s shadow [--for TIME] [--data DIR] [CONFIG]: could this server take over?\n"
-            "       %s pseudo-cluster {N|start|stop|status|restart ID|add|remove ID|check|destroy} "
+            "       %s pseudo-cluster {N|start|stop|status|restart [ID]|add|remove ID|check|destroy} "
             "[DIR]\n"
             "%s"
             "       zkserver {live|ready|--check} [CONFIG]\n"
@@ -90,7 +91,7 @@ static void print_usage(zk_verbs_t *verbs, FILE *to)
             "arguments it\nreads ../conf/zoo.cfg; where there is none its port is 2181 and its "
             "data is below the user's state\ndirectory.  -Dname=value sets a property, as do the "
             "environment's SERVER_JVMFLAGS.\n",
-            script, script, script, script, script, script, script, service_usage(verbs, script));
+            script, script, script, script, script, script, script, script, service_usage(verbs, script));
 }
 
 static int print_help(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
@@ -198,6 +199,11 @@ static const verb_t verb_table[] = {
     {"uninstall", zk_verb_uninstall, false, false, zk_verb_uninstall},
     {"join", zk_verb_join, false, false, NULL},
     {"leave", zk_verb_leave, false, false, NULL},
+    {"handover", zk_verb_operate, false, false, NULL},
+    {"drain", zk_verb_operate, false, false, NULL},
+    {"undrain", zk_verb_operate, false, false, NULL},
+    {"rebalance", zk_verb_operate, false, false, NULL},
+    {"ok-to-stop", zk_verb_operate, false, false, NULL},
     {"shadow", zk_verb_shadow, false, false, NULL},
     {"pseudo-cluster", zk_verb_cluster, false, false, NULL},
     {"live", zk_verb_live, false, false, NULL},
@@ -274,7 +280,7 @@ static bool takes_rest(const verb_t *verb)
 {
     return verb->run == zk_verb_initialize || verb->run == zk_verb_cluster ||
            verb->run == zk_verb_join || verb->run == zk_verb_leave ||
-           verb->run == zk_verb_shadow;
+           verb->run == zk_verb_shadow || verb->run == zk_verb_operate;
 }
 
 /* Parse the words after the verb; returns NULL, or the invalid one. */
@@ -362,6 +368,7 @@ int zk_verbs_run(zk_verbs_t *verbs, int argc, const char *const *argv)
     verb = find_verb(argv[at]);
     if (verb == NULL)
         return refuse(verbs, argv[at], "is neither a verb nor a configuration file");
+    words.verb = verb->name;
     wrong = sort_words(&words, verb, argc - at - 1, argv + at + 1);
     if (wrong != NULL)
         return refuse(verbs, wrong, "has no meaning here");

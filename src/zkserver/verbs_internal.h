@@ -3,6 +3,7 @@
 #define ZK_ZKSERVER_VERBS_INTERNAL_H
 
 #include "config/config.h"
+#include "transport/stream.h"
 #include "zkserver/instance.h"
 #include "zkserver/verbs.h"
 
@@ -10,6 +11,7 @@ enum { ZK_VERB_OK = 0, ZK_VERB_FAILED = 1, ZK_VERB_USAGE = 2 };
 
 /* The parsed arguments of one call. */
 typedef struct zk_verb_arguments {
+    const char *verb;
     const char *config_dir;      /* of --config; NULL without */
     const char *config;          /* the CONFIG word; NULL without */
     apr_array_header_t *defines; /* of const char *: the -D words */
@@ -37,6 +39,8 @@ int zk_verb_join(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                  const zk_instance_t *instance);
 int zk_verb_leave(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                   const zk_instance_t *instance);
+int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
+                    const zk_instance_t *instance);
 int zk_verb_shadow(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                    const zk_instance_t *instance);
 int zk_verb_initialize(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
@@ -55,6 +59,10 @@ const char *zk_verb_mode(const zk_instance_t *instance, apr_pool_t *pool);
 
 /* The port at which clients reach the server of INSTANCE, from its files; NULL: unknown. */
 const char *zk_verb_client_port(const zk_instance_t *instance);
+
+/* The *CONNECT string of the server of INSTANCE, and the *LAYER of that port (NULL: none), in POOL.  Fills NOTE. */
+apr_status_t zk_verb_find_own(const char **connect, const zk_layer_t **layer, const zk_instance_t *instance,
+                              apr_pool_t *pool, zk_note_t *note);
 
 /* Why a server failed, according to file PATH after offset FROM; in POOL, may be "". */
 const char *zk_verb_find_reason(const char *path, int64_t from, apr_pool_t *pool);

@@ -68,6 +68,19 @@ def test_without_a_majority_it_does_not_serve(home, cluster):
         wait_for(lambda: reason in (cluster.dir / f'{left}/logs/zookeeper.out').read_text(), f'{reason!r} in the log')
 
 
+def test_restart_without_an_id_takes_one_server_after_the_other(home, cluster):
+    before = pids(cluster.make())
+    leader = cluster.leader()
+    down, follower = sorted({1, 2, 3} - {leader})
+    home.server('stop', cluster.config(down))
+    done = cluster.call('restart')
+    assert re.findall(r'server (\d)(?::| is) (drained|Stopping|Starting)', done.stdout) == [(str(down), 'Starting')] + [
+        (str(sid), step) for sid in (follower, leader) for step in ('drained', 'Stopping', 'Starting')]
+    assert 'clients: 0 on server 1, 0 on server 2, 0 on server 3\n' in done.stdout
+    assert sorted_roles(done) == ['follower', 'follower', 'leader']
+    assert not home.alive(before[leader])
+
+
 def test_restart_stop_start_and_destroy_apply_to_all_servers(home, cluster):
     before = pids(cluster.make())
     done = cluster.call('restart', '2')
@@ -188,7 +201,7 @@ def test_the_check_takes_single_files(home, handwritten):
 
 @pytest.mark.parametrize('words, why', [
     ('', ''), ('three', "'three' is neither a number of servers nor a verb"),
-    ('restart', "'restart' needs the number of a server"), ('3 a b', "'b' has no meaning here"),
+    ('remove', "'remove' needs the number of a server"), ('3 a b', "'b' has no meaning here"),
     ('3 --fast', "'--fast' has no meaning"), ('3 --port x', "'--port' needs a port's number")],
     ids=['none', 'word', 'no-server', 'too-many', 'option', 'port'])
 def test_wrong_arguments_print_the_usage(home, words, why):

@@ -35,7 +35,7 @@ def serve(ours, authority):
         server = with_tls(web.with_admin(Server(ours, {
             'admin.console.write': 'true', 'admin.snapshot.enabled': 'true', 'admin.restore.enabled': 'true',
             'admin.rateLimiterIntervalInMS': '0', 'admin.portUnification': 'true', 'admin.needClientAuth': 'true',
-            '4lw.commands.whitelist': 'wchp', 'ssl.crl': 'true',
+            '4lw.commands.whitelist': 'wchp', 'ssl.crl': 'true', 'maintenance.trustLocal': 'false',
             'ssl.trustStore.location': authority.path('with-list.pem'),
             'ssl.quorum.keyStore.location': authority.path('server.pem'),
             'ssl.quorum.trustStore.location': authority.path('both.pem'), **cfg})), authority)
@@ -60,6 +60,9 @@ def fill(server, owner, acl=w.OPEN_ACL):
     client.create(NAME, VALUE, acl, w.EPHEMERAL)
     client.do(w.ADD_WATCH, w.path_int(NAME, 0))
     client.do(w.SET_ACL, w.set_acl('/', acl))
+    with owner.session() as root:
+        root.authenticate()
+        root.do(w.SET_ACL, w.set_acl('/zookeeper/config', acl))
     server.owner_id = client.exists(NAME).owner & (2 ** 64 - 1)
     server.saved = owner.http('/commands/snapshot', headers=owner.authorization).body
 

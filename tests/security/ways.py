@@ -11,7 +11,7 @@ from harness.client import Client, log_in
 from harness.waiting import PATIENCE
 
 NAME, VALUE = '/vault/hidden-name', b'hidden-value'
-CHANGES, BACKUP = 7001, 7002
+CHANGES, BACKUP, MAINTENANCE = 7001, 7002, 7003
 LISTS = ('dump', 'watches', 'watches_by_path')
 _numbers = itertools.count()
 
@@ -41,18 +41,18 @@ class Person:
             conn.sock = self.client_tls.wrap_socket(conn.sock, server_hostname='localhost')
         return conn
 
-    def session(self):
-        client = Client(self.port, self.client_tls)
+    def session(self, **fields):
+        client = Client(self.port, self.client_tls, **fields)
         if self.login and self.login[0] == 'sasl':
             log_in(client, *self.login[1].split(':'))
         elif self.login:
             client.call(w.AUTH_XID, w.AUTH, w.auth('digest', self.login[1].encode()))
         return client
 
-    def ask(self, op, body):
+    def ask(self, op, body, **fields):
         """The reply without its header; None: it is refused."""
         try:
-            conn = self.session()
+            conn = self.session(**fields)
         except (ssl.SSLError, ConnectionError):
             return None
         conn.send(w.request(5, op, body))
@@ -120,6 +120,15 @@ def backup(person):
     yield person.ask(BACKUP, w.i64(-1)) is not None
 
 
+def planned_work(person):
+    undrain = struct.pack('>iqqq', 3, -1, -1, 0)  # a unit test tries every order
+    yield person.ask(MAINTENANCE, undrain, password=b'paddock-operator') is not None
+
+
+def shed(person):
+    yield person.http('/commands/shed_connections', 'POST', '{"percentage": 0}', person.authorization).status == 200
+
+
 def words(person):
     try:
         conn = person.socket()
@@ -178,7 +187,7 @@ def restore(person):
 
 def monitoring(person):
     names = re.findall(r'href="/commands/(\w+)"', person.http('/commands').text)
-    paths = ['/commands/' + name for name in names if name not in LISTS + ('snapshot', 'restore')]
+    paths = ['/commands/' + name for name in names if name not in LISTS + ('snapshot', 'restore', 'shed_connections')]
     if person.server.cfg.get('admin.console.enabled') != 'false':
         paths += ['/', '/api/v1/overview', '/api/v1/sessions', '/api/v1/settings', '/api/v1/me']
     for path in paths + ['/livez', '/readyz', '/metrics']:
@@ -191,5 +200,5 @@ def monitoring(person):
 WAYS = {'reads': reads, 'writes': writes, 'watches': watches, 'feed': feed, 'backup': backup,
         'four-letter words': words, 'console, reads': console_reads, 'console, writes': console_writes,
         'console, sessions': console_sessions, 'commands that list': commands, 'monitoring': monitoring,
-        'snapshot': snapshot, 'restore': restore}
-CLIENT_WAYS = ('reads', 'writes', 'watches', 'feed', 'backup')
+        'planned work': planned_work, 'shedding': shed, 'snapshot': snapshot, 'restore': restore}
+CLIENT_WAYS = ('reads', 'writes', 'watches', 'feed', 'backup', 'planned work')

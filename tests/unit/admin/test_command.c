@@ -82,7 +82,7 @@ static void without_a_leader_only_some_commands_answer(void)
     int count;
     const zk_command_row_t *rows = zk_command_table(&count);
 
-    CU_ASSERT_EQUAL(count, 28);
+    CU_ASSERT_EQUAL(count, 29);
     facts.is_serving = false;
     for (int i = 0; i < count; i++) {
         const zk_json_t *error;

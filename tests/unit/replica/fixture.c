@@ -517,9 +517,14 @@ size_t fixture_snapshot_chunk_max(void)
 
 client_t *client_open(void)
 {
+    return client_open_from(ZK_ORIGIN_REMOTE);
+}
+
+client_t *client_open_from(zk_origin_t origin)
+{
     uint32_t slot = 0;
     client_t *client;
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED, .port = 4711};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED, .port = 4711, .origin = origin};
 
     while (slot < CLIENTS_MAX && fixture.clients[slot].used)
         slot++;

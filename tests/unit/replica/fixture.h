@@ -75,6 +75,7 @@ size_t fixture_snapshot_chunk_max(void);
 typedef struct client client_t;
 
 client_t *client_open(void);                   /* a connection from 127.0.0.1 without a session */
+client_t *client_open_from(zk_origin_t origin);
 client_t *client_connect(void);                /* the same with a new session of 10 s */
 bool client_is_closed(const client_t *client); /* the replica closed it */
 bool client_is_paused(const client_t *client);

@@ -9,6 +9,7 @@ extern const zk_test_suite_t suite_backups, suite_changes, suite_held_frames, su
     suite_sessions, suite_snapshot_transfer, suite_snapshots, suite_stats, suite_throttle,
     suite_watches, suite_audit_requests, suite_throttle_connections, suite_throttle_queue,
     suite_long_reads;
+extern const zk_test_suite_t suite_maintenance, suite_maintenance_members, suite_shedding;
 
 int main(int argc, const char *const *argv)
 {
@@ -25,6 +26,9 @@ int main(int argc, const char *const *argv)
                                                     &suite_log_messages,
                                                     &suite_logins,
                                                     &suite_long_reads,
+                                                    &suite_maintenance,
+                                                    &suite_maintenance_members,
+                                                    &suite_shedding,
                                                     &suite_moves,
                                                     &suite_observer_requests,
                                                     &suite_outstanding_txns,

@@ -167,6 +167,18 @@ uint16_t zk_net_peer_port(const zk_net_t *net, uint64_t client)
     return 4321;
 }
 
+bool zk_net_is_local(const zk_net_t *net, uint64_t client)
+{
+    (void)net;
+    (void)client;
+    return false;
+}
+
+bool zk_net_is_inside(const zk_net_t *net, uint64_t client)
+{
+    return zk_net_is_local(net, client);
+}
+
 bool zk_net_peer_address(const zk_net_t *net, uint64_t client, char text[ZK_NET_ADDRESS_BYTES])
 {
     (void)net;

@@ -187,7 +187,7 @@ static void random_records_of_all_kinds_are_decoded_to_the_same_values(void)
     }
 }
 
-static void each_of_the_75_kinds_has_its_fields_in_order(void)
+static void each_kind_has_its_fields_in_order(void)
 {
     size_t kind;
     uint16_t i;
@@ -201,7 +201,7 @@ static void each_of_the_75_kinds_has_its_fields_in_order(void)
         for (i = 1; i < desc->field_count; i++)
             CU_ASSERT_TRUE(desc->fields[i - 1].offset < desc->fields[i].offset);
     }
-    CU_ASSERT_EQUAL(kind, 77);
+    CU_ASSERT_EQUAL(kind, 81);
     CU_ASSERT_EQUAL(zk_record_stat.bytes_min, 68);
     CU_ASSERT_TRUE(zk_record_stat.is_fixed);
     CU_ASSERT_EQUAL(zk_record_txn_header.bytes_min, 32);
@@ -518,7 +518,7 @@ static const zk_test_t tests[] = {
      the_recorded_create_request_has_the_values_that_were_sent},
     {"random records of all kinds are decoded to the same values",
      random_records_of_all_kinds_are_decoded_to_the_same_values},
-    {"each of the 75 kinds has its fields in order", each_of_the_75_kinds_has_its_fields_in_order},
+    {"each kind has its fields in order", each_kind_has_its_fields_in_order},
     {"a record that differs in one field is not equal",
      a_record_that_differs_in_one_field_is_not_equal},
     {"printing shows names, values, null and escapes",

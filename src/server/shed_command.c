@@ -1,0 +1,207 @@
+/* shed_command.c -- serves the AdminServer's command `shed_connections`: closes a percentage of the connections.
+ *
+ * Upstream asks for all permissions on the root, which everybody has by default.  A request from another machine needs
+ * the rights of `reconfig` as well.
+ *
+ * Facts: upstream Commands.java (ShedConnectionsCommand), after 3.9. */
+#include "server/shed_command.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <apr_strings.h>
+
+#include "admin/access.h"
+#include "admin/command.h"
+#include "admin/command_http.h"
+#include "admin/json.h"
+#include "audit/event.h"
+#include "base/log.h"
+#include "server/backup.h"
+#include "server/server_internal.h"
+
+#define NAME "shed_connections"
+#define BLANKS " \t\r\n"
+
+enum { BODY_BYTES_MAX = 1024 };
+
+typedef struct body {
+    zk_server_t *server;
+    size_t size;
+    char text[BODY_BYTES_MAX + 1];
+} body_t;
+
+typedef struct shed_request {
+    zk_backup_request_t request;
+    bool is_local;
+    const char *fault; /* of the body; NULL: none */
+    long percentage;
+} shed_request_t;
+
+/* ---- the body ---- */
+
+/* The end of the string, number or word at AT; NULL: there is none. */
+static const char *skip_scalar(const char *at)
+{
+    size_t length = strcspn(at, BLANKS ",:{}[]\"");
+
+    if (*at != '"')
+        return length > 0 ? at + length : NULL;
+    for (at++; *at != '"'; at += *at == '\\' && at[1] != '\0' ? 2 : 1)
+        if (*at == '\0')
+            return NULL;
+    return at + 1;
+}
+
+/* What follows the SIGN at AT, without blanks before and after it; NULL: it is not there. */
+static const char *skip_sign(const char *at, char sign)
+{
+    if (at == NULL)
+        return NULL;
+    at += strspn(at, BLANKS);
+    return *at == sign ? at + 1 + strspn(at + 1, BLANKS) : NULL;
+}
+
+/* Read *PERCENTAGE from TEXT, an object of JSON without nested values; returns what is wrong, or NULL. */
+static const char *read_percentage(long *percentage, const char *text)
+{
+    static const char key[] = "\"percentage\"";
+    const char *at = skip_sign(text, '{');
+    const char *found = NULL;
+    bool is_quoted;
+    char *end;
+
+    if (text[strspn(text, BLANKS)] == '\0')
+        return "Request body is required";
+    while (at != NULL && *at == '"') {
+        const char *value = skip_sign(skip_scalar(at), ':');
+
+        found = strncmp(at, key, strlen(key)) == 0 ? value : found;
+        at = value != NULL ? skip_scalar(value) : NULL;
+        if (skip_sign(at, ',') == NULL)
+            break;
+        at = skip_sign(at, ',');
+    }
+    at = skip_sign(at, '}');
+    if (at == NULL || *at != '\0')
+        return "Invalid JSON or failed to read request body: it has to be like {\"percentage\": 25}";
+    if (found == NULL)
+        return "Missing required field: percentage";
+    is_quoted = *found == '"';
+    *percentage = strtol(found + is_quoted, &end, 10);
+    if (end == found + is_quoted || end + is_quoted != skip_scalar(found) || *percentage < 0 || *percentage > 100)
+        return "Percentage must be between 0 and 100";
+    return NULL;
+}
+
+/* ---- the main thread ---- */
+
+static void audit(const zk_backup_request_t *request, const char *result)
+{
+    const zk_access_claim_t claim = {request->authorization, request->address, request->subject};
+    zk_str_t user = zk_access_user(&claim);
+    char name[256];
+
+    snprintf(name, sizeof(name), "%.*s", (int)zk_str_size(user), user.data);
+    zk_audit_log_admin(request->server->audit, name, request->address, "shedConnections", result);
+}
+
+/* Answer ASKED if it is not to be carried out. */
+static bool refuses(const shed_request_t *asked, const zk_admin_facts_t *facts)
+{
+    const zk_backup_request_t *request = &asked->request;
+    const zk_access_claim_t claim = {request->authorization, request->address, request->subject};
+    int64_t last_us = 0;
+    const zk_backup_rules_t rules = {.is_enabled = true, .last_us = &last_us};
+
+    if (zk_backup_refuses(request, facts, &rules))
+        return true;
+    if (!asked->is_local && !zk_access_may_reconfigure(facts->replica, &claim)) {
+        audit(request, ZK_AUDIT_FAILURE);
+        zk_backup_answer(request, 403, "Not authorized: from another machine this identity needs the right to write "
+                                       "/zookeeper/config, as the superuser has it");
+        return true;
+    }
+    if (asked->fault != NULL)
+        zk_backup_answer(request, 400, asked->fault);
+    return asked->fault != NULL;
+}
+
+static bool is_loopback(const char *address)
+{
+    return strcmp(address, "127.0.0.1") == 0 || strcmp(address, "::1") == 0 || strcmp(address, "0:0:0:0:0:0:0:1") == 0;
+}
+
+static bool shed(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer_t *out)
+{
+    shed_request_t *asked = (shed_request_t *)inquiry;
+    zk_server_t *server = asked->request.server;
+    zk_event_t event = {.type = ZK_EVENT_SHED};
+    zk_buffer_t answer = ZK_BUFFER_INIT;
+    zk_json_writer_t json;
+
+    (void)out;
+    asked->is_local = asked->is_local && is_loopback(asked->request.address); /* a proxy may have named another */
+    if (refuses(asked, facts))
+        return false;
+    event.count = (int32_t)((zk_replica_count_clients(server->replica) * (int64_t)asked->percentage + 50) / 100);
+    if (event.count > 0)
+        zk_server_step(server, &event);
+    zk_info("Shed %d connections (%ld%%)", event.count, asked->percentage);
+    audit(&asked->request, ZK_AUDIT_SUCCESS);
+    zk_json_begin(&json, &answer);
+    zk_json_open_object(&json, NULL);
+    zk_json_integer(&json, "connections_shed", event.count);
+    zk_json_integer(&json, "percentage_requested", asked->percentage);
+    zk_json_text(&json, "command", NAME);
+    zk_json_null(&json, "error");
+    zk_json_close(&json);
+    zk_http_answer(asked->request.exchange, 200, "application/json", zk_buffer_bytes(&answer), zk_buffer_size(&answer));
+    zk_buffer_free(&answer);
+    return false;
+}
+
+/* ---- HTTP ---- */
+
+static bool take_part(void *baton, zk_http_exchange_t *exchange, const void *bytes, size_t size, bool is_last)
+{
+    body_t *body = baton;
+    shed_request_t *asked;
+
+    ZK_ASSERT(size <= BODY_BYTES_MAX - body->size); /* the route's limit */
+    if (size > 0)
+        memcpy(body->text + body->size, bytes, size);
+    body->size += size;
+    if (!is_last)
+        return true;
+    asked = zk_calloc(1, sizeof(*asked));
+    asked->fault = read_percentage(&asked->percentage, body->text);
+    asked->is_local = body->server->config->maintenance_trusts_local && is_loopback(zk_http_client(exchange));
+    (void)zk_backup_ask(&asked->request, body->server, exchange, NAME, shed);
+    return true;
+}
+
+static void closed(void *baton, zk_http_exchange_t *exchange)
+{
+    (void)exchange;
+    zk_free(baton);
+}
+
+static void handle(void *baton, zk_http_exchange_t *exchange)
+{
+    static const zk_http_events_t events = {NULL, NULL, closed};
+    body_t *body = zk_calloc(1, sizeof(*body));
+
+    body->server = baton;
+    zk_http_set_events(exchange, &events, body);
+    zk_http_receive(exchange, take_part, body);
+}
+
+void zk_shed_command_add_routes(zk_server_t *server, zk_http_t *http, const char *url)
+{
+    static const char *const names[] = {"/" NAME, "/shed"};
+
+    for (int i = 0; i < 2; i++)
+        zk_http_add(http,
+                    &(zk_http_route_t){apr_pstrcat(server->pool, zk_command_url(url, server->pool), names[i], NULL),
+                                       ZK_HTTP_POST, false, BODY_BYTES_MAX, handle, server});
+}

@@ -1,0 +1,27 @@
+/* maintenance.h -- defines the numbers by which `zkserver` asks a running server for planned work.
+ *
+ * Protocol: docs/developing/client-protocol.md, "Maintenance". */
+#ifndef ZK_WIRE_MAINTENANCE_H
+#define ZK_WIRE_MAINTENANCE_H
+
+/* The 16 bytes of password with which a ConnectRequest for session 0 asks for an operator's connection. */
+#define ZK_OPERATOR_PASSWORD "paddock-operator"
+
+/* In the place of a sid: the server of the connection; no server between; any successor. */
+#define ZK_NO_SERVER (-1)
+
+typedef enum zk_order {
+    ZK_ORDER_STATUS = 0,
+    ZK_ORDER_HANDOVER = 1, /* `argument`: the successor */
+    ZK_ORDER_DRAIN = 2,
+    ZK_ORDER_UNDRAIN = 3,
+    ZK_ORDER_LIMIT = 4,      /* take sessions that move only up to `argument` clients, for ZK_LIMIT_MS */
+    ZK_ORDER_SHED = 5,       /* let go the clients above that limit */
+    ZK_ORDER_KEEP_LIMIT = 6, /* for another ZK_LIMIT_MS */
+    ZK_ORDER_END_LIMIT = 7
+} zk_order_t;
+
+/* A limit ends by itself, so that a `rebalance` that is killed leaves nothing behind. */
+#define ZK_LIMIT_MS 20000
+
+#endif

@@ -1,0 +1,217 @@
+/* operator.c -- asks a running server, and through it the other members, for planned work.
+ *
+ * One connection is enough: the members pass orders on over their own links, so neither their ports for clients nor
+ * their certificates have to be known here. */
+#include "zkserver/operator.h"
+
+#include <stdarg.h>
+
+#include "base/plat.h"
+#include "zkserver/credential.h"
+#include "zkserver/join.h"
+
+enum {
+    POLL_MS = 50,
+    STUCK_MS_MAX = 30000, /* without a client that is let go */
+    QUIET_MS_MAX = 10000  /* without one that arrives: the others have ended, or use servers that do not tell */
+};
+
+int zk_operator_fail(const zk_operator_t *op, int code, const char *format, ...)
+{
+    va_list arguments;
+
+    fflush(op->verbs->out);
+    va_start(arguments, format);
+    vfprintf(op->verbs->err, format, arguments);
+    va_end(arguments);
+    fputc('\n', op->verbs->err);
+    fflush(op->verbs->err);
+    return code;
+}
+
+int zk_operator_lost(const zk_operator_t *op)
+{
+    return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s does not answer any more", op->remote->connect);
+}
+
+/* ---- the connection ---- */
+
+static apr_status_t find_server(zk_operator_t *op, const char *connect, zk_note_t *note)
+{
+    const zk_layer_t *layer;
+    apr_status_t rv;
+
+    if (connect != NULL)
+        return zk_remote_list_find(&op->remote, connect, op->instance, op->verbs->pool, note);
+    rv = zk_verb_find_own(&connect, &layer, op->instance, op->verbs->pool, note);
+    return rv == APR_SUCCESS ? zk_remote_list_at(&op->remote, connect, layer, op->verbs->pool, note) : rv;
+}
+
+int zk_operator_open(zk_operator_t *op, zk_verbs_t *verbs, const zk_instance_t *instance,
+                     const zk_operator_plan_t *plan)
+{
+    zk_join_plan_t login = {.auth_file = plan->auth_file};
+    zk_note_t note = {""};
+
+    *op = (zk_operator_t){.verbs = verbs, .instance = instance};
+    apr_pool_create(&op->scratch, verbs->pool);
+    if (zk_credential_find(&login.credential, plan->auth_file, verbs->pool, &note) != APR_SUCCESS)
+        return zk_operator_fail(op, ZK_VERB_USAGE, "%s", note.text);
+    if (find_server(op, plan->connect, &note) != APR_SUCCESS)
+        return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s", note.text);
+    op->remote->is_operator = true;
+    if (zk_join_open(verbs, op->remote, instance, &login, &note) != APR_SUCCESS)
+        return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s", note.text);
+    if (!zk_join_get_right(verbs, op->remote, &login))
+        return ZK_VERB_UNDECIDED;
+    return zk_operator_look(op) ? ZK_VERB_OK : zk_operator_lost(op);
+}
+
+void zk_operator_close(zk_operator_t *op)
+{
+    if (op->remote != NULL && op->remote->client != NULL)
+        zk_remote_list_close(op->remote);
+    zk_server_list_release(op->servers);
+    apr_pool_destroy(op->scratch);
+    fflush(op->verbs->out);
+}
+
+zk_code_t zk_operator_order(zk_operator_t *op, zk_surveyed_t *to, zk_order_t order, int64_t argument)
+{
+    zk_maintenance_request_t request = {(int32_t)order, ZK_NO_SERVER, ZK_NO_SERVER, argument};
+
+    if (to == NULL)
+        return zk_remote_list_order(op->remote, &request, &op->own);
+    request.sid = to->member->sid;
+    request.via = to->via;
+    return to->code = zk_remote_list_order(op->remote, &request, &to->status);
+}
+
+/* ---- surveys ---- */
+
+zk_surveyed_t *zk_operator_find(const zk_operator_t *op, int64_t sid)
+{
+    for (int32_t i = 0; i < op->count; i++)
+        if (op->members[i].member->sid == sid)
+            return &op->members[i];
+    return NULL;
+}
+
+bool zk_operator_look(zk_operator_t *op)
+{
+    zk_server_list_t *list = NULL;
+    zk_note_t note;
+
+    zk_server_list_release(op->servers);
+    op->servers = NULL;
+    op->leader = NULL;
+    op->count = 0;
+    apr_pool_clear(op->scratch);
+    zk_arena_reset(op->remote->arena);
+    if (zk_operator_order(op, NULL, ZK_ORDER_STATUS, 0) != ZK_CODE_OK && /* an election closes the connection */
+        zk_operator_order(op, NULL, ZK_ORDER_STATUS, 0) != ZK_CODE_OK)
+        return false;
+    if (zk_str_is_null(op->own.servers))
+        return true;
+    if (zk_server_list_parse(&list, op->own.servers, true, &note) != APR_SUCCESS)
+        return false;
+    op->servers = list;
+    op->count = list->count;
+    op->members = apr_pcalloc(op->scratch, (apr_size_t)(list->count + 1) * sizeof(*op->members));
+    for (int32_t i = 0; i < list->count; i++) {
+        zk_surveyed_t *item = &op->members[i];
+
+        *item = (zk_surveyed_t){.member = &list->members[i], .via = ZK_NO_SERVER, .code = ZK_CODE_NO_NODE};
+        item->is_synced = op->own.leader != ZK_NO_SERVER &&
+                          (item->member->sid == op->own.leader || item->member->sid == op->own.sid);
+        item->is_linked = item->is_synced || item->member->sid == op->own.sid;
+    }
+    op->leader = zk_operator_find(op, op->own.leader);
+    return true;
+}
+
+/* Note the learners that MASTER has told of. */
+static void take_learners(zk_operator_t *op, const zk_surveyed_t *master)
+{
+    for (int32_t i = 0; i < master->status.learners.count; i++) {
+        const zk_maintenance_learner_t *learner = &master->status.learners.items[i];
+        zk_surveyed_t *item = zk_operator_find(op, learner->sid);
+
+        if (item == NULL)
+            continue;
+        item->is_linked = true;
+        item->is_synced = learner->is_synced;
+        item->lag_ms = learner->lag_ms;
+        item->via = master == op->leader ? ZK_NO_SERVER : master->member->sid;
+    }
+}
+
+bool zk_operator_survey(zk_operator_t *op, zk_order_t order)
+{
+    bool *is_asked;
+    bool has_asked = true;
+
+    if (!zk_operator_look(op))
+        return false;
+    is_asked = apr_pcalloc(op->scratch, (apr_size_t)op->count + 1);
+    while (has_asked) { /* each answer may name more members */
+        has_asked = false;
+        for (int32_t i = 0; i < op->count; i++) {
+            zk_surveyed_t *item = &op->members[i];
+
+            if (is_asked[i] || !item->is_linked)
+                continue;
+            is_asked[i] = has_asked = true;
+            if (zk_operator_order(op, item, order, 0) == ZK_CODE_OK)
+                take_learners(op, item);
+        }
+    }
+    return true;
+}
+
+/* ---- clients that move ---- */
+
+int64_t zk_operator_count_clients(const zk_operator_t *op)
+{
+    int64_t clients = op->count == 0 ? op->own.clients : 0;
+
+    for (int32_t i = 0; i < op->count; i++)
+        clients += op->members[i].code == ZK_CODE_OK ? op->members[i].status.clients : 0;
+    return clients;
+}
+
+static int64_t count_leaving(const zk_operator_t *op)
+{
+    int64_t leaving = op->own.leaving;
+
+    for (int32_t i = 0; i < op->count; i++)
+        if (op->members[i].code == ZK_CODE_OK && op->members[i].member->sid != op->own.sid)
+            leaving += op->members[i].status.leaving;
+    return leaving;
+}
+
+int zk_operator_await_moves(zk_operator_t *op, zk_order_t order, int64_t clients)
+{
+    int64_t fewest_leaving = INT64_MAX, most_clients = -1, moved_ms = 0;
+
+    fflush(op->verbs->out);
+    for (;; zk_remote_list_wait(op->remote, POLL_MS)) {
+        int64_t leaving, present, now_ms;
+
+        if (!zk_operator_survey(op, order))
+            return zk_operator_lost(op);
+        leaving = count_leaving(op);
+        present = zk_operator_count_clients(op);
+        now_ms = plat_monotonic_ms();
+        if (leaving < fewest_leaving || (leaving == 0 && present > most_clients)) {
+            fewest_leaving = leaving;
+            most_clients = present;
+            moved_ms = now_ms;
+        }
+        if (leaving == 0 && (present >= clients || now_ms - moved_ms > QUIET_MS_MAX))
+            return ZK_VERB_OK;
+        if (now_ms - moved_ms > STUCK_MS_MAX)
+            return zk_operator_fail(op, ZK_VERB_FAILED, "%" PRId64 " clients have not been let go for %d s: "
+                                    "a server keeps its clients while it has no leader", leaving, STUCK_MS_MAX / 1000);
+    }
+}

@@ -1,0 +1,75 @@
+/* test_maintenance.c -- tests who may give an operator's orders, and what its connection can do. */
+#include "operator.h"
+
+static void each_order_needs_the_rights_or_this_machine(void)
+{
+    for (int trusts = 0; trusts < 2; trusts++) {
+        client_t *remote, *local;
+
+        fixture_options()->trusts_local = trusts;
+        fixture_options()->auth.super_digest = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
+        fixture_restart();
+        remote = operator_connect(ZK_ORIGIN_REMOTE);
+        local = operator_connect(ZK_ORIGIN_LOCAL);
+        for (int32_t order = -1; order <= ZK_ORDER_END_LIMIT + 1; order++)
+            CU_ASSERT_EQUAL(operator_order(remote, order, 0, NULL), ZK_CODE_NO_AUTH);
+        CU_ASSERT_FALSE(zk_replica_is_drained(fixture_replica()));
+        CU_ASSERT_EQUAL(operator_order(local, ZK_ORDER_STATUS, 0, NULL), trusts ? ZK_CODE_OK : ZK_CODE_NO_AUTH);
+        CU_ASSERT_EQUAL(client_auth(remote, "digest", "super:secret"), ZK_CODE_OK);
+        CU_ASSERT_EQUAL(operator_order(remote, ZK_ORDER_DRAIN, 0, NULL), ZK_CODE_OK);
+        CU_ASSERT_TRUE(zk_replica_is_drained(fixture_replica()));
+    }
+}
+
+static void orders_and_refusals_are_audited(void)
+{
+    fixture_options()->trusts_local = fixture_options()->audited = true;
+    fixture_restart();
+    operator_order(operator_connect(ZK_ORIGIN_LOCAL), ZK_ORDER_STATUS, 0, NULL);
+    CU_ASSERT_STRING_EQUAL(fixture_take_audited(), "");
+    operator_order(operator_connect(ZK_ORIGIN_LOCAL), ZK_ORDER_LIMIT, 0, NULL);
+    CU_ASSERT_PTR_NOT_NULL(strstr(fixture_take_audited(), "operation=rebalance result=invoked"));
+    operator_order(operator_connect(ZK_ORIGIN_REMOTE), ZK_ORDER_DRAIN, 0, NULL);
+    CU_ASSERT_PTR_NOT_NULL(strstr(fixture_take_audited(), "operation=drain result=failure"));
+}
+
+static void an_operator_reaches_no_znodes_and_bad_orders_are_refused(void)
+{
+    zk_maintenance_status_t status;
+    client_t *client;
+
+    fixture_options()->trusts_local = true;
+    fixture_restart();
+    client = operator_connect(ZK_ORIGIN_LOCAL);
+    CU_ASSERT_EQUAL(client_create(client, "/a", "", 0), ZK_CODE_UNIMPLEMENTED);
+    CU_ASSERT_EQUAL(client_children(client, "/", false), ZK_CODE_UNIMPLEMENTED);
+    CU_ASSERT_EQUAL(client_answer(client, client_send_raw(client, ZK_OP_MAINTENANCE, "abc", 3)).err,
+                    ZK_CODE_MARSHALLING_ERROR);
+    operator_order(client, 99, 0, &status);
+    CU_ASSERT_FALSE(zk_str_is_null(status.refusal));
+    operator_order(client, ZK_ORDER_HANDOVER, 2, &status);
+    CU_ASSERT_FALSE(zk_str_is_null(status.refusal));
+    CU_ASSERT_EQUAL(fixture_logged(), 0);
+}
+
+static void a_silent_operator_is_disconnected(void)
+{
+    client_t *silent = operator_connect(ZK_ORIGIN_REMOTE);
+    client_t *pinging = operator_connect(ZK_ORIGIN_REMOTE);
+
+    fixture_pass(20000);
+    CU_ASSERT_EQUAL(client_ping(pinging), ZK_CODE_OK);
+    fixture_pass(12000);
+    CU_ASSERT_TRUE(client_is_closed(silent));
+    CU_ASSERT_FALSE(client_is_closed(pinging));
+}
+
+static const zk_test_t tests[] = {
+    {"each order needs the rights or this machine", each_order_needs_the_rights_or_this_machine},
+    {"orders and refusals are audited", orders_and_refusals_are_audited},
+    {"an operator reaches no znodes, and bad orders are refused",
+     an_operator_reaches_no_znodes_and_bad_orders_are_refused},
+    {"a silent operator is disconnected", a_silent_operator_is_disconnected},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_maintenance, "replica/maintenance", tests, fixture_setup, fixture_teardown);
