@@ -10,6 +10,7 @@
 #include "replica/held_frames.h"
 #include "replica/log_messages.h"
 #include "replica/long_reads.h"
+#include "replica/pauses.h"
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
 #include "replica/throttle.h"
@@ -107,6 +108,7 @@ static void let_go(zk_replica_t *replica, zk_replica_client_t *client)
     zk_held_frames_forget(replica, client);
     zk_reply_order_drop(replica, client);
     zk_throttle_forget(replica, client);
+    zk_pause_forget(client);
     zk_watch_remove_client(replica->watches, zk_replica_client_slot(client),
                            (uint32_t)replica->options.apply_step_cost);
     if (client->session != NULL) {
@@ -191,7 +193,7 @@ bool zk_replica_next_client(const zk_replica_t *replica, uint32_t *slot,
         .max_latency_ms = client->max_latency_ms,
         .total_latency_ms = client->total_latency_ms,
         .latency_count = client->latency_count,
-        .paused = client->paused || client->paused_for_reply_bytes || client->syncs > 0,
+        .paused = zk_pause_has_any(client),
     };
     return true;
 }

@@ -15,6 +15,19 @@ typedef enum zk_replica_client_state {
     ZK_REPLICA_CLIENT_CLOSED /* CLOSE was given; only GONE matters */
 } zk_replica_client_state_t;
 
+/* Why nothing is read from a client; see pauses.h. */
+typedef enum zk_pause_reason {
+    ZK_PAUSE_IN_PROCESS,  /* throttle.c: too many requests of all clients are in process */
+    ZK_PAUSE_ANSWERS,     /* throttle.c: the answers to its waiting reads are too large */
+    ZK_PAUSE_HELD_FRAMES, /* held_frames.c: too many of its frames wait */
+    /* From here on its next request depends on what is awaited. */
+    ZK_PAUSE_LEADER,    /* syncs.c, handshake.c: the answer to a sync or a renewal */
+    ZK_PAUSE_LOGIN,     /* logins.c: the answer to a token */
+    ZK_PAUSE_LONG_READ, /* long_reads.c: an answer that takes several steps */
+    ZK_PAUSE_REASONS,
+    ZK_PAUSE_FIRST_BLOCKING = ZK_PAUSE_LEADER
+} zk_pause_reason_t;
+
 typedef struct zk_replica_client zk_replica_client_t;
 
 struct zk_replica_client {
@@ -24,10 +37,9 @@ struct zk_replica_client {
     zk_identities_t *identities;
     zk_replica_client_state_t state;
     int32_t timeout_ms;
-    int32_t login_xid;
+    int32_t login_xid;  /* of the SASL token that the caller has */
     uint16_t port;      /* the peer's, for log lines */
     bool has_read_only; /* the ConnectRequest had the byte: the reply mirrors it */
-    bool awaits_login;  /* the caller has a SASL token of it, which came with `login_xid` */
 
     /* reply_order.c: the queue of its requests that are not answered */
     struct zk_request *first;
@@ -45,7 +57,6 @@ struct zk_replica_client {
     zk_replica_client_t *held_next;
     size_t held_bytes;
     int32_t file_requests; /* in its queue: those for which files are read */
-    bool holds_too_much;   /* reading is paused, as for a sync */
     bool is_held_ready;    /* the files are read, and its frames are to be handled */
 
     struct zk_long_read *long_read; /* long_reads.c: the last one that is not answered, or NULL */
@@ -54,12 +65,11 @@ struct zk_replica_client {
     int32_t waiting; /* its frames that wait */
     bool is_gone;    /* its last requests are carried out, and nothing can be sent to it */
 
-    /* throttle.c: reading is paused for any of three reasons */
-    bool paused;                 /* too much is in process */
-    bool paused_for_reply_bytes; /* the answers to its own reads are too large */
+    int32_t pauses[ZK_PAUSE_REASONS]; /* pauses.c: how often it has each reason */
+
+    /* throttle.c: the list of those with ZK_PAUSE_IN_PROCESS */
     zk_replica_client_t *paused_next;
     zk_replica_client_t *paused_prev;
-    int32_t syncs; /* syncs under way */
 
     /* maintenance.c, shedding.c */
     zk_origin_t origin;

@@ -35,7 +35,6 @@
 #include "replica/sessions.h"
 #include "replica/shedding.h"
 #include "replica/syncs.h"
-#include "replica/throttle.h"
 #include "replica/throttle_connections.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
@@ -173,10 +172,8 @@ static void renew(zk_replica_t *replica, zk_replica_client_t *client,
         return;
     }
     zk_reply_order_add_renewal(replica, client, session->last_txn_number, asks);
-    if (asks) {
-        zk_throttle_sync_begins(replica, client);
+    if (asks)
         zk_learner_requests_revalidate(replica, client);
-    }
 }
 
 void zk_handshake_revalidated(zk_replica_t *replica, int64_t id, bool valid)

@@ -12,6 +12,7 @@
 
 #include "base/mutation.h"
 #include "replica/actions.h"
+#include "replica/pauses.h"
 #include "replica/receive.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
@@ -71,10 +72,8 @@ static void keep(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t by
     client->held_last = frame;
     client->held_bytes += frame->size;
     zk_throttle_wait_begins(replica, client, frame->size);
-    if (client->held_bytes <= ZK_HELD_BYTES_MAX || client->holds_too_much)
-        return;
-    client->holds_too_much = true;
-    zk_throttle_sync_begins(replica, client);
+    if (client->held_bytes > ZK_HELD_BYTES_MAX && !zk_pause_has(client, ZK_PAUSE_HELD_FRAMES))
+        zk_pause_begin(replica, client, ZK_PAUSE_HELD_FRAMES);
 }
 
 bool zk_held_frames_take(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
@@ -97,7 +96,7 @@ bool zk_held_frames_take(zk_replica_t *replica, zk_replica_client_t *client, zk_
 /* Must the frames of CLIENT go on waiting: for files, a sync or a login? */
 static bool is_blocked(const zk_replica_client_t *client)
 {
-    return client->file_requests > 0 || client->syncs > (client->holds_too_much ? 1 : 0);
+    return client->file_requests > 0 || zk_pause_blocks(client);
 }
 
 static frame_t *take_first(zk_replica_t *replica, zk_replica_client_t *client)
@@ -159,10 +158,8 @@ static void handle_frames(zk_replica_t *replica, zk_replica_client_t *client)
         replica->came = (zk_arrival_t){replica->mono_ms, replica->mono_us};
         zk_free(frame);
     }
-    if (client->holds_too_much && client->held_bytes <= ZK_HELD_BYTES_MAX) {
-        client->holds_too_much = false;
-        zk_throttle_sync_ends(replica, client);
-    }
+    if (client->held_bytes <= ZK_HELD_BYTES_MAX)
+        zk_pause_end(replica, client, ZK_PAUSE_HELD_FRAMES);
 }
 
 bool zk_held_frames_run(zk_replica_t *replica)
@@ -195,7 +192,6 @@ void zk_held_frames_forget(zk_replica_t *replica, zk_replica_client_t *client)
     while (client->held_first != NULL)
         zk_free(take_first(replica, client));
     client->file_requests = 0;
-    client->holds_too_much = false;
 }
 
 const char *zk_held_frames_check(const zk_replica_client_t *client)

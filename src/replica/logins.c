@@ -10,9 +10,9 @@
 
 #include "replica/actions.h"
 #include "replica/log_messages.h"
+#include "replica/pauses.h"
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
-#include "replica/throttle.h"
 #include "wire/codec.h"
 
 void zk_logins_receive(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
@@ -24,7 +24,7 @@ void zk_logins_receive(zk_replica_t *replica, zk_replica_client_t *client, int32
     size_t offset;
 
     if (!zk_record_decode(&zk_record_get_sasl_request, &request, reader, replica->arena) ||
-        zk_str_is_null(request.token) || client->awaits_login) {
+        zk_str_is_null(request.token) || zk_pause_has(client, ZK_PAUSE_LOGIN)) {
         zk_replica_client_finish(replica, client);
         return;
     }
@@ -33,8 +33,7 @@ void zk_logins_receive(zk_replica_t *replica, zk_replica_client_t *client, int32
         return;
     }
     client->login_xid = xid;
-    client->awaits_login = true;
-    zk_throttle_sync_begins(replica, client);
+    zk_pause_begin(replica, client, ZK_PAUSE_LOGIN);
     offset = bytes->length;
     zk_buffer_append(bytes, request.token.data, zk_str_size(request.token));
     action = zk_action_add(replica, ZK_ACTION_LOGIN, client->handle);
@@ -59,14 +58,12 @@ void zk_logins_answered(zk_replica_t *replica, const zk_event_t *event)
 {
     zk_replica_client_t *client = zk_replica_client_find(replica, event->client);
 
-    if (client == NULL || client->state == ZK_REPLICA_CLIENT_CLOSED || !client->awaits_login)
+    if (client == NULL || !zk_pause_has(client, ZK_PAUSE_LOGIN))
         return;
-    client->awaits_login = false;
     if (event->failed)
         refuse(replica, client, event->bytes);
     else
         zk_reply_order_answer_token(replica, client, client->login_xid, event->bytes, ZK_CODE_OK,
                                     false);
-    if (client->state != ZK_REPLICA_CLIENT_CLOSED)
-        zk_throttle_sync_ends(replica, client);
+    zk_pause_end(replica, client, ZK_PAUSE_LOGIN);
 }

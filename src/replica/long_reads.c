@@ -16,11 +16,11 @@
 #include "replica/long_reads.h"
 
 #include "replica/actions.h"
+#include "replica/pauses.h"
 #include "replica/read.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/reply_parts.h"
-#include "replica/throttle.h"
 #include "replica/watches.h"
 #include "tree/scan.h"
 #include "wire/frame.h"
@@ -379,7 +379,7 @@ static void answered(zk_long_read_t *read)
     }
     end(replica, read);
     if (client->state != ZK_REPLICA_CLIENT_CLOSED)
-        zk_throttle_sync_ends(replica, client);
+        zk_pause_end(replica, client, ZK_PAUSE_LONG_READ);
     else if (client->long_read == NULL)
         zk_action_add(replica, ZK_ACTION_CLOSE, client->handle);
 }
@@ -453,7 +453,7 @@ void zk_long_reads_begin(const zk_read_t *asked, int32_t type, zk_reader_t body)
     read->zxid = asked->zxid;
     read->body = zk_malloc(size);
     memcpy(read->body, body.at, size);
-    zk_throttle_sync_begins(replica, read->client);
+    zk_pause_begin(replica, read->client, ZK_PAUSE_LONG_READ);
     body = zk_reader(read->body, size);
     if (freezes(read)) {
         read->arena = zk_arena_create();

@@ -19,6 +19,7 @@
 #include "replica/handshake.h"
 #include "replica/held_frames.h"
 #include "replica/outstanding_txns.h"
+#include "replica/pauses.h"
 #include "replica/read.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
@@ -74,6 +75,12 @@ zk_request_t *zk_reply_order_add(zk_replica_t *replica, zk_replica_client_t *cli
     return request;
 }
 
+void zk_reply_order_pause(zk_replica_t *replica, zk_request_t *request)
+{
+    request->pauses_reading = true;
+    zk_pause_begin(replica, request->client, ZK_PAUSE_LEADER);
+}
+
 void zk_reply_order_add_renewal(zk_replica_t *replica, zk_replica_client_t *client,
                                 uint64_t txn_number, bool asks_leader)
 {
@@ -82,7 +89,8 @@ void zk_reply_order_add_renewal(zk_replica_t *replica, zk_replica_client_t *clie
 
     request->txn_number = txn_number;
     request->awaits_leader = asks_leader;
-    request->pauses_reading = asks_leader;
+    if (asks_leader)
+        zk_reply_order_pause(replica, request);
     client->renewal_pending = true;
     replica->reply_order->renewals_pending++;
 }
@@ -110,8 +118,8 @@ void zk_reply_order_done(zk_replica_t *replica, zk_request_t *request)
             client->last = NULL;
         client->outstanding--;
         client->answer_bytes -= request->answer_bytes;
-        if (request->type == ZK_OP_SYNC)
-            zk_throttle_sync_ends(replica, client);
+        if (request->pauses_reading)
+            zk_pause_end(replica, client, ZK_PAUSE_LEADER);
         if (request->kind == ZK_REQUEST_CHANGES || request->kind == ZK_REQUEST_BACKUP)
             zk_held_frames_end(replica, client);
     }
@@ -165,7 +173,6 @@ static void answer_kept(zk_replica_t *replica, zk_replica_client_t *client,
 static bool answer_head(zk_replica_t *replica, zk_replica_client_t *client, zk_request_t *request)
 {
     bool closes = request->closes;
-    bool pauses_reading = request->pauses_reading;
 
     switch (request->kind) {
     case ZK_REQUEST_WRITE:
@@ -203,8 +210,6 @@ static bool answer_head(zk_replica_t *replica, zk_replica_client_t *client, zk_r
         client->renewal_pending = false;
         replica->reply_order->renewals_pending--;
         zk_reply_order_done(replica, request);
-        if (pauses_reading)
-            zk_throttle_sync_ends(replica, client);
         zk_handshake_renewed(replica, client);
         return client->state != ZK_REPLICA_CLIENT_CLOSED;
     }
@@ -333,8 +338,6 @@ void zk_reply_order_drop(zk_replica_t *replica, zk_replica_client_t *client)
     client->last = NULL;
     client->outstanding = 0;
     client->answer_bytes = 0;
-    client->paused_for_reply_bytes = false;
-    client->syncs = 0;
     if (client->renewal_pending) {
         client->renewal_pending = false;
         replica->reply_order->renewals_pending--;

@@ -47,7 +47,7 @@ typedef struct zk_request {
     bool closes;   /* the connection ends with this answer */
     bool awaits_leader;  /* RENEW: the leader has not answered yet whether the session exists */
     bool awaits_files;   /* CHANGES, BACKUP: the caller reads files for it */
-    bool pauses_reading; /* RENEW: PAUSE was given until it is done */
+    bool pauses_reading; /* RENEW, SYNC: its client has ZK_PAUSE_LEADER until it is done */
 } zk_request_t;
 
 typedef struct zk_reply_order zk_reply_order_t;
@@ -63,6 +63,8 @@ zk_request_t *zk_reply_order_add(zk_replica_t *replica, zk_replica_client_t *cli
  * ASKS_LEADER, for the leader's answer. */
 void zk_reply_order_add_renewal(zk_replica_t *replica, zk_replica_client_t *client,
                                 uint64_t txn_number, bool asks_leader);
+/* Read nothing from the client of REQUEST until that is answered. */
+void zk_reply_order_pause(zk_replica_t *replica, zk_request_t *request);
 /* Answer with an error or plain success that is already known, in CLIENT's order; CLOSES: then
  * close. */
 void zk_reply_order_answer(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,

@@ -10,7 +10,8 @@
  * writes and syncs of all their clients in one queue, in which one answer out of order would block
  * every later write.
  *
- * They are answered in order of arrival, each in its client's order.
+ * They are answered in order of arrival, each in its client's order.  Nothing is read from a client whose
+ * sync is under way: a later write could be applied first, and its answer has to come after.
  *
  * An observer asks for a sync of its own before it answers the renewal of a session that moved
  * here.  It receives txns only when they are committed; one that the session proposed elsewhere and
@@ -28,7 +29,6 @@
 #include "replica/learner_requests.h"
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
-#include "replica/throttle.h"
 #include "replica/zab_events.h"
 
 enum { FIRST_SYNCS = 64 };
@@ -125,7 +125,7 @@ void zk_syncs_ask(zk_replica_t *replica, zk_replica_client_t *client, int32_t xi
         zk_reply_order_add(replica, client, ZK_REQUEST_SYNC, xid, ZK_OP_SYNC, frame_bytes);
     sync_t sync = {.request = request};
 
-    zk_throttle_sync_begins(replica, client);
+    zk_reply_order_pause(replica, request);
     request->identities = zk_identities_hold(client->identities);
     request->frame_bytes = (int32_t)zk_reader_left(reader);
     request->frame = zk_malloc((size_t)request->frame_bytes + 1);

@@ -9,15 +9,11 @@
  * an error, unless its request is large and those in process hold as much memory as there is for
  * them.
  *
- * From a client whose sync is under way nothing is read at all: a later write could be applied
- * before the sync is done, and its answer has to come after.
- *
  * Facts: upstream ServerCnxn.incrOutstandingAndCheckThrottle, ZooKeeperServer.shouldThrottle,
  * checkRequestSizeWhenReceivingMessage, RequestThrottler.java. */
 #include "replica/throttle.h"
 
-#include "replica/actions.h"
-#include "replica/held_frames.h"
+#include "replica/pauses.h"
 #include "replica/replica_internal.h"
 
 /* Size of the answers to the waiting reads of one client: as much as it may leave unread. */
@@ -73,16 +69,14 @@ static bool is_large(const zk_replica_t *replica, size_t bytes)
 /* More is in process: pause CLIENT if it is too much. */
 static void pause_if_full(zk_replica_t *replica, zk_replica_client_t *client)
 {
-    if (client->paused || !is_above(replica, 4))
+    if (zk_pause_has(client, ZK_PAUSE_IN_PROCESS) || !is_above(replica, 4))
         return;
-    client->paused = true;
     client->paused_prev = NULL;
     client->paused_next = replica->throttle->paused_first;
     if (client->paused_next != NULL)
         client->paused_next->paused_prev = client;
     replica->throttle->paused_first = client;
-    if (!client->paused_for_reply_bytes && client->syncs == 0)
-        zk_action_add(replica, ZK_ACTION_PAUSE, client->handle);
+    zk_pause_begin(replica, client, ZK_PAUSE_IN_PROCESS);
 }
 
 void zk_throttle_begin(zk_replica_t *replica, zk_request_t *request, size_t bytes)
@@ -127,16 +121,13 @@ void zk_throttle_expect(zk_replica_t *replica, zk_request_t *request, int64_t by
     replica->throttle->bytes += bytes;
     client->answer_bytes += bytes;
     pause_if_full(replica, client);
-    if (client->answer_bytes <= CLIENT_ANSWERS_MAX || client->paused_for_reply_bytes)
-        return;
-    client->paused_for_reply_bytes = true;
-    if (!client->paused && client->syncs == 0)
-        zk_action_add(replica, ZK_ACTION_PAUSE, client->handle);
+    if (client->answer_bytes > CLIENT_ANSWERS_MAX && !zk_pause_has(client, ZK_PAUSE_ANSWERS))
+        zk_pause_begin(replica, client, ZK_PAUSE_ANSWERS);
 }
 
 void zk_throttle_forget(zk_replica_t *replica, zk_replica_client_t *client)
 {
-    if (!client->paused)
+    if (!zk_pause_has(client, ZK_PAUSE_IN_PROCESS))
         return;
     if (client->paused_prev != NULL)
         client->paused_prev->paused_next = client->paused_next;
@@ -146,48 +137,28 @@ void zk_throttle_forget(zk_replica_t *replica, zk_replica_client_t *client)
         client->paused_next->paused_prev = client->paused_prev;
     client->paused_next = NULL;
     client->paused_prev = NULL;
-    client->paused = false;
 }
 
 static void resume(zk_replica_t *replica, zk_replica_client_t *client)
 {
     zk_throttle_forget(replica, client);
-    if (!client->paused_for_reply_bytes && client->syncs == 0)
-        zk_action_add(replica, ZK_ACTION_RESUME, client->handle);
+    zk_pause_end(replica, client, ZK_PAUSE_IN_PROCESS);
 }
 
 void zk_throttle_eased(zk_replica_t *replica, zk_replica_client_t *client)
 {
     if (replica->actions == NULL)
         return;
-    if (client != NULL && client->paused_for_reply_bytes &&
-        client->answer_bytes <= CLIENT_ANSWERS_MAX / 2) {
-        client->paused_for_reply_bytes = false;
-        if (!client->paused && client->syncs == 0)
-            zk_action_add(replica, ZK_ACTION_RESUME, client->handle);
-    }
+    if (client != NULL && zk_pause_has(client, ZK_PAUSE_ANSWERS) && client->answer_bytes <= CLIENT_ANSWERS_MAX / 2)
+        zk_pause_end(replica, client, ZK_PAUSE_ANSWERS);
     if (replica->throttle->paused_first == NULL)
         return;
-    if (client != NULL && client->paused && client->outstanding == 0 && client->waiting == 0)
+    if (client != NULL && zk_pause_has(client, ZK_PAUSE_IN_PROCESS) && client->outstanding == 0 && client->waiting == 0)
         resume(replica, client);
     if (is_above(replica, 3))
         return;
     while (replica->throttle->paused_first != NULL)
         resume(replica, replica->throttle->paused_first);
-}
-
-void zk_throttle_sync_begins(zk_replica_t *replica, zk_replica_client_t *client)
-{
-    if (client->syncs++ == 0 && !client->paused && !client->paused_for_reply_bytes)
-        zk_action_add(replica, ZK_ACTION_PAUSE, client->handle);
-}
-
-void zk_throttle_sync_ends(zk_replica_t *replica, zk_replica_client_t *client)
-{
-    if (client->syncs > 0 && --client->syncs == 0 && !client->paused &&
-        !client->paused_for_reply_bytes)
-        zk_action_add(replica, ZK_ACTION_RESUME, client->handle);
-    zk_held_frames_go_on(replica, client);
 }
 
 /* Each client may have one request in process however many there are, so thousands of them can pass

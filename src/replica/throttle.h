@@ -28,9 +28,6 @@ void zk_throttle_end(zk_replica_t *replica, const zk_request_t *request);
  * allow. */
 void zk_throttle_eased(zk_replica_t *replica, zk_replica_client_t *client);
 
-/* Begin and end of CLIENT's sync, or of its too many held frames: nothing is read from it in between. */
-void zk_throttle_sync_begins(zk_replica_t *replica, zk_replica_client_t *client);
-void zk_throttle_sync_ends(zk_replica_t *replica, zk_replica_client_t *client);
 /* CLIENT is closed or gone: remove it from the paused ones. */
 void zk_throttle_forget(zk_replica_t *replica, zk_replica_client_t *client);
 

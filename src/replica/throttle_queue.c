@@ -20,6 +20,7 @@
 #include "replica/throttle_queue.h"
 
 #include "replica/actions.h"
+#include "replica/pauses.h"
 #include "replica/prepare.h"
 #include "replica/receive.h"
 #include "replica/replica_internal.h"
@@ -194,7 +195,9 @@ static void handle_first(zk_replica_t *replica)
 /* Does what its client has asked for allow no other request now, as a sync does? */
 static bool is_blocked(const zk_replica_t *replica)
 {
-    return zk_replica_client_find(replica, replica->throttle_queue->first->client)->syncs > 0;
+    const zk_replica_client_t *client = zk_replica_client_find(replica, replica->throttle_queue->first->client);
+
+    return zk_pause_blocks(client) || zk_pause_has(client, ZK_PAUSE_HELD_FRAMES);
 }
 
 static int32_t first_type(const zk_replica_t *replica)
