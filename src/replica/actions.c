@@ -3,7 +3,9 @@
  * Consecutive replies to one client become one SEND, so a pipelining client costs one write. */
 #include "replica/actions.h"
 
+#include "base/mutation.h"
 #include "replica/clients.h"
+#include "replica/hold.h"
 #include "replica/long_reads.h"
 #include "replica/replica_internal.h"
 
@@ -77,6 +79,10 @@ void zk_action_send_part(zk_replica_t *replica, zk_replica_client_t *client, siz
 
     if (client->is_gone)
         return;
+    if (client->held != NULL && !ZK_MUTATION(held_output_sent)) {
+        zk_hold_output(replica, client, offset, length);
+        return;
+    }
     actions->sent_bytes += length;
     if (last != NULL && last->type == ZK_ACTION_SEND && last->client == client->handle &&
         last->offset + last->length == offset) {

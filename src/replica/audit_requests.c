@@ -11,6 +11,7 @@
 
 #include "audit/event.h"
 #include "replica/actions.h"
+#include "replica/hold.h"
 #include "replica/replica_internal.h"
 #include "wire/codec.h"
 #include "wire/multi.h"
@@ -286,6 +287,7 @@ static void report_client(zk_replica_t *replica, const zk_audit_request_t *audit
                           const char *operation, zk_str_t path, uint8_t mode, bool succeeded)
 {
     zk_audit_event_t event = zk_audit_event();
+    zk_buffer_t *held = zk_hold_audit(replica);
 
     event.fields[ZK_AUDIT_SESSION] = session_text(replica, audit->session_id);
     event.fields[ZK_AUDIT_USER] = users_text(replica, audit->identities);
@@ -295,7 +297,10 @@ static void report_client(zk_replica_t *replica, const zk_audit_request_t *audit
     event.fields[ZK_AUDIT_ZNODE_TYPE] = mode_text(mode);
     event.fields[ZK_AUDIT_ACL] = audit->acl;
     event.fields[ZK_AUDIT_RESULT] = zk_str(succeeded ? ZK_AUDIT_SUCCESS : ZK_AUDIT_FAILURE);
-    report(replica, &event);
+    if (held != NULL)
+        zk_audit_event_encode(held, &event);
+    else
+        report(replica, &event);
 }
 
 static void report_failure(zk_replica_t *replica, const zk_audit_request_t *audit, int32_t type)

@@ -6,6 +6,7 @@
 
 #include "replica/clients.h"
 #include "replica/held_frames.h"
+#include "replica/hold.h"
 #include "replica/learner_loads.h"
 #include "replica/outstanding_txns.h"
 #include "replica/reply_order.h"
@@ -36,7 +37,9 @@ static const char *client_fault(const zk_replica_t *replica, const zk_replica_cl
     for (request = client->first; request != NULL; request = request->next) {
         if (request->client != client)
             return "has another's request in its queue";
-        if (request->kind == ZK_REQUEST_WRITE || request->kind == ZK_REQUEST_CONNECT) {
+        if (request->kind == ZK_REQUEST_LOST && client->held == NULL)
+            return "has a lost request that nobody submits";
+        if (client->held == NULL && (request->kind == ZK_REQUEST_WRITE || request->kind == ZK_REQUEST_CONNECT)) {
             if (request->txn_number <= newest || request->txn_number > last_txn)
                 return "has writes out of order in its queue";
             newest = request->txn_number;
@@ -124,7 +127,7 @@ const char *zk_replica_check(zk_replica_t *replica, char *text, size_t size)
 
         requests += request != NULL && request->client == NULL ? 1 : 0;
     }
-    requests += (int64_t)zk_syncs_count_abandoned(replica);
+    requests += (int64_t)(zk_syncs_count_abandoned(replica) + zk_hold_count_abandoned(replica));
     if (requests != replica->stats.outstanding) {
         snprintf(text, size, "%" PRId64 " requests are open, %" PRId64 " are counted", requests,
                  replica->stats.outstanding);

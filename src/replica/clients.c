@@ -8,6 +8,7 @@
 
 #include "replica/actions.h"
 #include "replica/held_frames.h"
+#include "replica/hold.h"
 #include "replica/log_messages.h"
 #include "replica/long_reads.h"
 #include "replica/pauses.h"
@@ -55,6 +56,11 @@ zk_replica_client_t *zk_replica_client_find(const zk_replica_t *replica, uint64_
     return client != NULL && client->handle == handle ? client : NULL;
 }
 
+zk_replica_client_t *zk_replica_client_of(const zk_replica_t *replica, const zk_session_t *session)
+{
+    return session != NULL && session->attached ? zk_replica_client_find(replica, session->client) : NULL;
+}
+
 static void make_room(zk_replica_clients_t *clients, uint32_t slot)
 {
     uint32_t capacity = clients->capacity;
@@ -84,7 +90,7 @@ void zk_replica_client_opened(zk_replica_t *replica, const zk_event_t *event)
     client->origin = event->origin;
     client->identities = zk_identities_for_address(event->bytes);
     client->established_wall_ms = event->wall_ms;
-    client->last_response_mono_ms = event->mono_ms;
+    client->last_response_mono_ms = client->answered_ms = event->mono_ms;
     client->last_cxid = -1;
     client->last_zxid = -1;
     replica->clients->slots[slot] = client;
@@ -102,9 +108,20 @@ void zk_replica_client_proved(zk_replica_t *replica, const zk_event_t *event)
         zk_replica_client_finish(replica, client);
 }
 
+void zk_replica_client_attach(zk_replica_client_t *client, zk_session_t *session)
+{
+    ZK_ASSERT(!session->attached && client->session == NULL);
+    session->client = client->handle;
+    session->attached = true;
+    session->touch_ms = client->timeout_ms;
+    client->session = session;
+    client->session_id = session->id;
+}
+
 /* Detach CLIENT from the rest of the replica: queue, watches and session. */
 static void let_go(zk_replica_t *replica, zk_replica_client_t *client)
 {
+    zk_hold_forget(replica, client);
     zk_held_frames_forget(replica, client);
     zk_reply_order_drop(replica, client);
     zk_throttle_forget(replica, client);
@@ -128,6 +145,14 @@ void zk_replica_client_finish(zk_replica_t *replica, zk_replica_client_t *client
     client->state = ZK_REPLICA_CLIENT_CLOSED;
     if (client->long_read == NULL) /* else long_reads.c closes it after the answer */
         zk_action_add(replica, ZK_ACTION_CLOSE, client->handle);
+}
+
+void zk_replica_client_cut(zk_replica_t *replica, zk_replica_client_t *client)
+{
+    if (client->state == ZK_REPLICA_CLIENT_CLOSED && client->long_read != NULL)
+        zk_action_add(replica, ZK_ACTION_CLOSE, client->handle);
+    zk_long_reads_drop(replica, client);
+    zk_replica_client_finish(replica, client);
 }
 
 static void free_client(zk_replica_client_t *client)

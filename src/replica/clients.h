@@ -24,6 +24,7 @@ typedef enum zk_pause_reason {
     ZK_PAUSE_LEADER,    /* syncs.c, handshake.c: the answer to a sync or a renewal */
     ZK_PAUSE_LOGIN,     /* logins.c: the answer to a token */
     ZK_PAUSE_LONG_READ, /* long_reads.c: an answer that takes several steps */
+    ZK_PAUSE_ELECTION,  /* hold.c: that this server serves again */
     ZK_PAUSE_REASONS,
     ZK_PAUSE_FIRST_BLOCKING = ZK_PAUSE_LEADER
 } zk_pause_reason_t;
@@ -60,6 +61,11 @@ struct zk_replica_client {
     bool is_held_ready;    /* the files are read, and its frames are to be handled */
 
     struct zk_long_read *long_read; /* long_reads.c: the last one that is not answered, or NULL */
+
+    /* hold.c */
+    struct zk_held_client *held; /* NULL: it is not held */
+    int64_t answered_ms;         /* when it was last sent an answer */
+    int64_t written_zxid;        /* later txns of its session come from another connection */
 
     /* throttle_queue.c */
     int32_t waiting; /* its frames that wait */
@@ -98,6 +104,8 @@ void zk_replica_clients_destroy(zk_replica_t *replica);
 /* The client of HANDLE; NULL: it is gone. */
 zk_replica_client_t *zk_replica_client_find(const zk_replica_t *replica, uint64_t handle);
 zk_replica_client_t *zk_replica_client_by_slot(const zk_replica_t *replica, uint32_t slot);
+/* The client that SESSION, which may be NULL, has here; NULL: none. */
+zk_replica_client_t *zk_replica_client_of(const zk_replica_t *replica, const zk_session_t *session);
 /* The first client from *SLOT on, which becomes the slot after it; NULL: there is none. */
 zk_replica_client_t *zk_replica_client_next(const zk_replica_t *replica, uint32_t *slot);
 static inline uint32_t zk_replica_client_slot(const zk_replica_client_t *client)
@@ -113,8 +121,12 @@ static inline zk_str_t zk_replica_client_address(const zk_replica_client_t *clie
 void zk_replica_client_opened(zk_replica_t *replica, const zk_event_t *event);
 /* Give a client the identity that it has proved; without room for it the connection is closed. */
 void zk_replica_client_proved(zk_replica_t *replica, const zk_event_t *event);
+/* SESSION, which has no client here, becomes that of CLIENT. */
+void zk_replica_client_attach(zk_replica_client_t *client, zk_session_t *session);
 void zk_replica_client_gone(zk_replica_t *replica, uint64_t handle);
 /* Close CLIENT's connection and detach its queue, watches and session; nothing more is sent. */
 void zk_replica_client_finish(zk_replica_t *replica, zk_replica_client_t *client);
+/* The same without waiting for the answer to a long read. */
+void zk_replica_client_cut(zk_replica_t *replica, zk_replica_client_t *client);
 
 #endif

@@ -13,6 +13,7 @@
 #include "replica/audit_requests.h"
 #include "replica/clients.h"
 #include "replica/handshake.h"
+#include "replica/hold.h"
 #include "replica/learner_loads.h"
 #include "replica/learner_requests.h"
 #include "replica/log_messages.h"
@@ -141,9 +142,7 @@ static void finish_request(zk_replica_t *replica, zk_request_t *request)
 static void commit_close(zk_replica_t *replica, zk_request_t *request, const zk_txn_decoded_t *txn)
 {
     const zk_session_t *session = zk_session_find(replica->sessions, txn->header.client_id);
-    zk_replica_client_t *client = session != NULL && session->attached
-                                      ? zk_replica_client_find(replica, session->client)
-                                      : NULL;
+    zk_replica_client_t *client = zk_replica_client_of(replica, session);
 
     zk_audit_session_ends(replica, txn->header.client_id);
     zk_tree_apply(replica->tree, txn, replica->arena);
@@ -292,9 +291,10 @@ static void deliver(zk_replica_t *replica, int64_t zxid, const zk_blob_t *payloa
     zk_arena_reset(replica->arena);
     ZK_ASSERT(zk_record_decode(&zk_record_txn_header, &header, &reader, replica->arena));
     ZK_ASSERT(header.zxid == zxid);
-    is_ours = take_outstanding(replica, &header, &proposed);
+    is_ours = take_outstanding(replica, &header, &proposed) || zk_hold_take_txn(replica, &header, payload, &proposed);
     welcome_first(replica, proposed.request);
     ZK_ASSERT(zk_txn_decode(&txn, payload->bytes, payload->size, replica->arena));
+    zk_hold_note_write(replica, &txn, proposed.request);
     commit_one(replica, proposed.request, &txn);
     if (replica->role == ZK_ROLE_LEADER)
         zk_pending_applied(&replica->pending, zxid);

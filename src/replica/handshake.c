@@ -63,6 +63,7 @@ void zk_handshake_welcome(zk_replica_t *replica, zk_replica_client_t *client)
     zk_session_password(client->session_id, password);
     put_response(replica, client, client->timeout_ms, client->session_id, password);
     client->state = ZK_REPLICA_CLIENT_ESTABLISHED;
+    client->written_zxid = zk_replica_last_known_zxid(replica);
     zk_log_message_established(client);
 }
 
@@ -88,15 +89,10 @@ void zk_handshake_renewed(zk_replica_t *replica, zk_replica_client_t *client)
 
 static void attach(zk_replica_t *replica, zk_replica_client_t *client, zk_session_t *session)
 {
-    ZK_ASSERT(!session->attached && client->session == NULL);
-    session->client = client->handle;
-    session->attached = true;
+    zk_replica_client_attach(client, session);
     session->owner = replica->options.server_id;
-    session->touch_ms = client->timeout_ms;
     if (session->local)
         session->timeout_ms = client->timeout_ms;
-    client->session = session;
-    client->session_id = session->id;
     client->state = ZK_REPLICA_CLIENT_CONNECTING;
     zk_replica_session_alive(replica, session);
 }
@@ -163,7 +159,7 @@ static void renew(zk_replica_t *replica, zk_replica_client_t *client,
         return;
     }
     asks = replica->role == ZK_ROLE_LEARNER && !session->local;
-    old = session->attached ? zk_replica_client_find(replica, session->client) : NULL;
+    old = zk_replica_client_of(replica, session);
     if (old != NULL)
         zk_replica_client_finish(replica, old);
     attach(replica, client, session);
@@ -179,9 +175,7 @@ static void renew(zk_replica_t *replica, zk_replica_client_t *client,
 void zk_handshake_revalidated(zk_replica_t *replica, int64_t id, bool valid)
 {
     zk_session_t *session = zk_session_find(replica->sessions, id);
-    zk_replica_client_t *client = session != NULL && session->attached
-                                      ? zk_replica_client_find(replica, session->client)
-                                      : NULL;
+    zk_replica_client_t *client = zk_replica_client_of(replica, session);
 
     if (client != NULL && client->renewal_pending && client->first->awaits_leader) {
         if (valid && zk_zab_state(replica->zab) == ZK_SERVER_OBSERVING) {

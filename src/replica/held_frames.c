@@ -3,15 +3,16 @@
  * Reading changes from the log, or a backup, can take long.  Answers to one client must have rising zxids, so a write
  * that it sends after such a request may only be applied when that request is answered.  Its later requests therefore
  * wait here, in their order.  Pings are answered at once: else the client would take the server for dead, and its
- * session would expire.
+ * session would expire.  All frames of a client, pings too, wait here during an election (hold.c).
  *
  * Invariants
  *   1. Frames of one client are handled in the order in which they came, except pings.
- *   2. A client that has frames here waits for files, a sync or a login, or is in the list of those that are ready. */
+ *   2. A client that has frames here waits for files or is paused, or is in the list of those that are ready. */
 #include "replica/held_frames.h"
 
 #include "base/mutation.h"
 #include "replica/actions.h"
+#include "replica/hold.h"
 #include "replica/pauses.h"
 #include "replica/receive.h"
 #include "replica/replica_internal.h"
@@ -78,6 +79,13 @@ static void keep(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t by
 
 bool zk_held_frames_take(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
 {
+    if (zk_hold_takes(replica, client)) {
+        if (zk_str_size(frame) >= HEADER_BYTES && zk_throttle_has_memory(replica, zk_str_size(frame)))
+            keep(replica, client, frame);
+        else
+            zk_replica_client_finish(replica, client);
+        return true;
+    }
     if ((client->file_requests == 0 && client->held_first == NULL) ||
         ZK_MUTATION(writes_overtake_changes))
         return false;
@@ -93,7 +101,7 @@ bool zk_held_frames_take(zk_replica_t *replica, zk_replica_client_t *client, zk_
 
 /* ---- handling ---- */
 
-/* Must the frames of CLIENT go on waiting: for files, a sync or a login? */
+/* Must the frames of CLIENT go on waiting: for files, or for what has paused it? */
 static bool is_blocked(const zk_replica_client_t *client)
 {
     return client->file_requests > 0 || zk_pause_blocks(client);
@@ -150,7 +158,7 @@ void zk_held_frames_go_on(zk_replica_t *replica, zk_replica_client_t *client)
 static void handle_frames(zk_replica_t *replica, zk_replica_client_t *client)
 {
     while (client->held_first != NULL && !is_blocked(client) && !client->close_pending &&
-           !zk_actions_are_full(replica)) {
+           !zk_actions_are_full(replica) && !zk_hold_takes(replica, client)) {
         frame_t *frame = take_first(replica, client);
 
         replica->came = frame->came;

@@ -16,7 +16,7 @@ void zk_held_frames_destroy(zk_held_frames_t *held);
 void zk_held_frames_begin(zk_replica_client_t *client);
 void zk_held_frames_end(zk_replica_t *replica, zk_replica_client_t *client);
 
-/* A sync or login of CLIENT has ended, which later frames had to wait for. */
+/* A pause of CLIENT has ended, which later frames had to wait for. */
 void zk_held_frames_go_on(zk_replica_t *replica, zk_replica_client_t *client);
 
 /* Take FRAME, a request of CLIENT's session, if it has to wait, or is a ping that came meanwhile.  False: handle it. */

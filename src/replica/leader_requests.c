@@ -4,7 +4,8 @@
  * matches txns with the requests that it forwarded, and a missing one would block all later ones.
  * One that does not decode becomes an error as well, with a zxid of its own.
  *
- * REVALIDATE moves a session to the server that asks for it: the client is connected there now.
+ * REVALIDATE moves a session to the server that asks for it: the client is connected there now.  One with
+ * a zxid is a claim (hold.c), which takes the session from nobody.
  *
  * Facts: upstream Leader, LearnerHandler, LeaderSessionTracker, PrepRequestProcessor.java;
  * docs/developing/quorum-protocol.md. */
@@ -14,7 +15,9 @@
 
 #include "base/mutation.h"
 #include "replica/clients.h"
+#include "replica/hold.h"
 #include "replica/learner_loads.h"
+#include "replica/learner_requests.h"
 #include "replica/outstanding_txns.h"
 #include "replica/prepare.h"
 #include "replica/replica_internal.h"
@@ -100,6 +103,13 @@ static void take_request(zk_replica_t *replica, int64_t sid, uint64_t link,
     zk_outstanding_txns_set_sender(replica->outstanding_txns, link, (int64_t)size);
 }
 
+/* May server SID keep SESSION, whose writes it knows up to ZXID? */
+static bool grants_claim(const zk_replica_t *replica, const zk_session_t *session, int64_t sid, int64_t zxid)
+{
+    return (session->owner == 0 || session->owner == sid) &&
+           (zk_hold_last_write(replica, session) <= zxid || ZK_MUTATION(claim_ignores_writes));
+}
+
 static void take_revalidation(zk_replica_t *replica, int64_t sid, uint64_t link,
                               const zk_quorum_packet_t *packet)
 {
@@ -108,16 +118,17 @@ static void take_revalidation(zk_replica_t *replica, int64_t sid, uint64_t link,
     int32_t timeout_ms = zk_read_int(&reader);
     zk_session_t *session = zk_session_find(replica->sessions, id);
     bool valid = session != NULL && !session->closing && !session->local;
-    zk_replica_client_t *client;
-    char answer[9];
+    bool is_claim = zk_str_size(packet->data) == ZK_CLAIM_BYTES;
+    zk_replica_client_t *client = zk_replica_client_of(replica, session);
+    char answer[ZK_CLAIM_ANSWER_BYTES] = {0};
 
     if (reader.failed) {
         zk_warn("Server %" PRId64 " asks for a session in %zu bytes", sid,
                 zk_str_size(packet->data));
         return;
     }
+    valid = valid && (!is_claim || grants_claim(replica, session, sid, zk_read_long(&reader)));
     if (valid) {
-        client = session->attached ? zk_replica_client_find(replica, session->client) : NULL;
         if (client != NULL)
             zk_replica_client_finish(replica, client); /* its session is connected there now */
         session->owner = sid;
@@ -126,8 +137,8 @@ static void take_revalidation(zk_replica_t *replica, int64_t sid, uint64_t link,
     }
     zk_put_u64((uint8_t *)answer, (uint64_t)id);
     answer[8] = valid ? 1 : 0;
-    zk_zab_events_send(replica, link, ZK_PACKET_REVALIDATE, -1, zk_str_n(answer, sizeof(answer)),
-                       NULL);
+    zk_zab_events_send(replica, link, ZK_PACKET_REVALIDATE, -1,
+                       zk_str_n(answer, sizeof(answer) - (is_claim ? 0 : 1)), NULL);
 }
 
 static void take_ping(zk_replica_t *replica, zk_str_t data)

@@ -10,8 +10,8 @@
  * Each answer to the leader's ping lists the sessions that were active here, as many as fit a
  * packet that any leader reads; the others wait for the next.
  *
- * A request whose client is gone stays outstanding until its txn comes.  When the role ends all
- * outstanding ones are dropped with their clients.
+ * A request whose client is gone stays outstanding until its txn comes.  When the role ends the
+ * others go to hold_writes.c.
  *
  * Facts: upstream FollowerRequestProcessor, CommitProcessor, Learner (request, ping,
  * validateSession), LearnerSessionTracker.java; docs/developing/quorum-protocol.md. */
@@ -19,6 +19,7 @@
 
 #include "replica/audit_requests.h"
 #include "replica/handshake.h"
+#include "replica/hold.h"
 #include "replica/observer_requests.h"
 #include "replica/outstanding_txns.h"
 #include "replica/prepare.h"
@@ -144,9 +145,7 @@ static void send_request(zk_replica_t *replica, int64_t session_id, int32_t cxid
 static void push(zk_replica_t *replica, zk_request_t *request, zk_session_t *session, int32_t cxid,
                  int32_t type)
 {
-    int64_t logged = zk_zab_last_logged(replica->zab);
-    int64_t delivered = zk_zab_last_delivered(replica->zab);
-    zk_outstanding_txn_t txn = {.zxid = logged > delivered ? logged : delivered,
+    zk_outstanding_txn_t txn = {.zxid = zk_replica_last_known_zxid(replica),
                                 .request = request,
                                 .session_id = session->id,
                                 .cxid = cxid,
@@ -194,6 +193,7 @@ void zk_learner_requests_write(zk_replica_t *replica, zk_replica_client_t *clien
         memcpy(request->frame, kinds, (size_t)count);
     }
     zk_audit_request_begin(replica, request, type, *reader);
+    zk_hold_keep_write(replica, request, *reader);
     push(replica, request, session, xid, type);
     body = body_to_send(replica, type, *reader);
     send_request(replica, session->id, xid, type, client->identities, body.data, zk_str_size(body));
@@ -227,14 +227,26 @@ void zk_learner_requests_sync(zk_replica_t *replica, zk_replica_client_t *client
                  zk_reader_left(&reader));
 }
 
-void zk_learner_requests_revalidate(zk_replica_t *replica, const zk_replica_client_t *client)
+/* Send a REVALIDATE for the session of CLIENT, with or without a claim's ZXID, as SIZE says. */
+static void revalidate(zk_replica_t *replica, const zk_replica_client_t *client, int64_t zxid, size_t size)
 {
-    char data[12];
+    char data[ZK_CLAIM_BYTES];
 
     zk_put_u64((uint8_t *)data, (uint64_t)client->session_id);
     zk_put_u32((uint8_t *)data + 8, (uint32_t)client->timeout_ms);
+    zk_put_u64((uint8_t *)data + TOUCH_BYTES, (uint64_t)zxid);
     zk_observer_requests_asked(replica, client->session_id, 0);
-    zk_zab_events_send(replica, 0, ZK_PACKET_REVALIDATE, -1, zk_str_n(data, sizeof(data)), NULL);
+    zk_zab_events_send(replica, 0, ZK_PACKET_REVALIDATE, -1, zk_str_n(data, size), NULL);
+}
+
+void zk_learner_requests_revalidate(zk_replica_t *replica, const zk_replica_client_t *client)
+{
+    revalidate(replica, client, 0, TOUCH_BYTES);
+}
+
+void zk_learner_requests_claim(zk_replica_t *replica, const zk_replica_client_t *client, int64_t zxid)
+{
+    revalidate(replica, client, zxid, ZK_CLAIM_BYTES);
 }
 
 /* ---- pings and answers of the leader ---- */
@@ -285,7 +297,7 @@ static void take_revalidation(zk_replica_t *replica, const zk_quorum_packet_t *p
     link = zk_observer_requests_answered(replica, id);
     if (link != 0)
         zk_zab_events_send(replica, link, packet->type, packet->zxid, data, NULL);
-    else
+    else if (!zk_hold_take_answer(replica, id, reader.at[0] != 0, zk_str_size(data) == ZK_CLAIM_ANSWER_BYTES))
         zk_handshake_revalidated(replica, id, reader.at[0] != 0);
 }
 

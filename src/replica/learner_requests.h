@@ -23,6 +23,9 @@ void zk_learner_requests_sync(zk_replica_t *replica, zk_replica_client_t *client
                               zk_reader_t reader);
 /* Ask the leader whether the session that CLIENT renews exists. */
 void zk_learner_requests_revalidate(zk_replica_t *replica, const zk_replica_client_t *client);
+/* The same for a held client: it keeps the session unless another server has it, or it has written after ZXID. */
+enum { ZK_CLAIM_BYTES = 20, ZK_CLAIM_ANSWER_BYTES = 10 };
+void zk_learner_requests_claim(zk_replica_t *replica, const zk_replica_client_t *client, int64_t zxid);
 /* SESSION was active on this learner: report it to the leader with the next ping. */
 void zk_learner_requests_touch(zk_replica_t *replica, zk_session_t *session);
 /* Handle a packet of our leader. */

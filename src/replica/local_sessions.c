@@ -92,8 +92,7 @@ void zk_local_session_close(zk_replica_t *replica, zk_replica_client_t *client, 
 
 void zk_local_session_expired(zk_replica_t *replica, zk_session_t *session)
 {
-    zk_replica_client_t *client =
-        session->attached ? zk_replica_client_find(replica, session->client) : NULL;
+    zk_replica_client_t *client = zk_replica_client_of(replica, session);
 
     if (client != NULL)
         zk_replica_client_finish(replica, client);

@@ -65,9 +65,11 @@ static void pass_on(zk_replica_t *replica, const zk_quorum_packet_t *packet)
 static bool is_late(zk_replica_t *replica, int64_t sid, uint64_t link, zk_str_t request)
 {
     int64_t id = (int64_t)zk_get_u64(request.data);
-    const zk_session_t *session = zk_session_find(replica->sessions, id);
+    zk_session_t *session = zk_session_find(replica->sessions, id);
 
-    if (session == NULL || session->through == 0 || session->through == link)
+    if (session != NULL && session->through == 0) /* it was not renewed since an election */
+        session->through = link;
+    if (session == NULL || session->through == link)
         return false;
     zk_warn("Observer %" PRId64 " sends a request of session 0x%" PRIx64
             ", which has moved: its connection ends",
@@ -96,9 +98,7 @@ static void take_request(zk_replica_t *replica, int64_t sid, uint64_t link,
 void zk_observer_requests_asked(zk_replica_t *replica, int64_t session_id, uint64_t link)
 {
     zk_session_t *session = zk_session_find(replica->sessions, session_id);
-    zk_replica_client_t *client = session != NULL && session->attached && link != 0
-                                      ? zk_replica_client_find(replica, session->client)
-                                      : NULL;
+    zk_replica_client_t *client = link != 0 ? zk_replica_client_of(replica, session) : NULL;
 
     if (client != NULL)
         zk_replica_client_finish(replica, client); /* its session is connected there now */

@@ -13,6 +13,7 @@
 #include "replica/audit_requests.h"
 #include "replica/clients.h"
 #include "replica/config_node.h"
+#include "replica/hold.h"
 #include "replica/log_messages.h"
 #include "replica/outstanding_txns.h"
 #include "replica/replica_internal.h"
@@ -239,6 +240,7 @@ void zk_prepare_write(zk_replica_t *replica, zk_replica_client_t *client, int32_
     if (code == ZK_CODE_OK)
         keep_kinds(request, &txn, kinds);
     zk_audit_request_begin(replica, request, type, body);
+    zk_hold_keep_write(replica, request, body);
     propose(replica, &txn.header, request, session);
 }
 

@@ -141,6 +141,23 @@ static void dispatch(zk_replica_t *replica, zk_replica_client_t *client, int32_t
     }
 }
 
+void zk_receive_again(zk_replica_t *replica, zk_replica_client_t *client, const zk_request_t *request)
+{
+    zk_identities_t *identities = client->identities;
+    zk_reader_t reader = zk_reader("", 0);
+
+    if (request->type == ZK_OP_SYNC)
+        reader = zk_reader(request->frame, (size_t)request->frame_bytes);
+    else if (request->body != NULL)
+        reader = zk_reader(request->body->bytes, request->body->size);
+    if (request->identities != NULL)
+        client->identities = request->identities;
+    replica->came = request->received;
+    dispatch(replica, client, request->xid, request->type, &reader, (size_t)request->bytes);
+    replica->came = (zk_arrival_t){replica->mono_ms, replica->mono_us};
+    client->identities = identities;
+}
+
 void zk_receive_frame(zk_replica_t *replica, const zk_event_t *event)
 {
     zk_replica_client_t *client = zk_replica_client_find(replica, event->client);
@@ -163,7 +180,7 @@ void zk_receive_waited(zk_replica_t *replica, zk_replica_client_t *client, zk_st
         zk_receive_request(replica, client, frame);
     else if (client->state == ZK_REPLICA_CLIENT_NEW && zk_maintenance_connect(replica, client, frame))
         return;
-    else if (!zk_role_takes_clients(replica))
+    else if (!zk_role_takes_clients(replica) && client->held == NULL)
         zk_replica_client_finish(replica, client);
     else if (client->state == ZK_REPLICA_CLIENT_NEW)
         zk_handshake_connect(replica, client, frame);

@@ -83,6 +83,7 @@ void zk_replica_load_begin(zk_replica_t *replica, int64_t zxid)
     zk_tree_destroy(replica->tree);
     zk_recovery_make_tree(replica);
     zk_session_clear(replica->sessions);
+    replica->loaded_zxid = 0;
     replica->recovery->has_znodes = false;
     replica->recovery->fuzzy_until = 0;
     replica->recovery->may_hide_acls = false;
@@ -143,6 +144,7 @@ bool zk_replica_load_snapshot_end(zk_replica_t *replica, int64_t zxid, int64_t d
     if (zxid < 0 || zxid > ZK_ZXID_MAX)
         return false;
     zk_zab_load_begin(replica->zab, zxid);
+    replica->loaded_zxid = zxid;
     if (!replica->recovery->has_znodes && zxid == 0)
         return true; /* a new tree, unchanged */
     expect_znodes(replica);
@@ -183,6 +185,7 @@ bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_
     zk_arena_reset(replica->arena);
     zk_snapshots_replayed(replica, zk_str_size(payload));
     zk_commit_replayed(replica, txn);
+    replica->loaded_zxid = zk_replica_last_zxid(replica);
     doubt_acls(replica, txn->header.zxid);
     if (!replica->options.digest_enabled || !txn->has_digest ||
         txn->digest.version != ZK_DIGEST_VERSION ||

@@ -10,6 +10,7 @@
 #include "replica/config_node.h"
 #include "replica/expired_znodes.h"
 #include "replica/held_frames.h"
+#include "replica/hold.h"
 #include "replica/learner_loads.h"
 #include "replica/learner_requests.h"
 #include "replica/observer_requests.h"
@@ -100,6 +101,7 @@ static void make_parts(zk_replica_t *replica)
     replica->expired_znodes = zk_expired_znodes_create();
     replica->shedding = zk_shedding_create();
     replica->maintenance = zk_maintenance_create();
+    replica->hold = zk_hold_create();
     replica->syncs = zk_syncs_create();
     replica->snapshot_transfer = zk_snapshot_transfer_create();
     replica->learner_requests = zk_learner_requests_create();
@@ -111,7 +113,9 @@ static void make_parts(zk_replica_t *replica)
 static void free_parts(zk_replica_t *replica)
 {
     zk_replica_clients_destroy(replica); /* the requests of its clients are in other parts */
-    zk_role_drop_requests(replica);
+    zk_hold_destroy(replica);
+    zk_learner_loads_forget(replica, 0);
+    zk_syncs_drop(replica);
     zk_reply_order_destroy(replica->reply_order);
     zk_held_frames_destroy(replica->held_frames);
     zk_long_reads_destroy(replica->long_reads);
@@ -265,6 +269,7 @@ static void tick(zk_replica_t *replica)
         if (replica->role == ZK_ROLE_LEADER)
             zk_expired_znodes_tick(replica);
     }
+    zk_hold_tick(replica);
     zk_role_tick(replica);
     zk_snapshots_tick(replica);
     zk_shedding_tick(replica);
@@ -280,6 +285,7 @@ static void shut_down(zk_replica_t *replica)
 
     if (replica->shutting_down)
         return;
+    zk_hold_give_up(replica, "this server stops");
     zk_throttle_queue_empty(replica);
     replica->shutting_down = true;
     if (replica->options.in_ensemble)
@@ -290,7 +296,7 @@ bool zk_replica_has_more(const zk_replica_t *replica)
 {
     return replica->answers_wait || replica->deliveries_wait || zk_long_reads_has_more(replica) ||
            zk_throttle_queue_has_more(replica) || zk_held_frames_has_more(replica) ||
-           zk_watch_has_leaving(replica->watches);
+           zk_hold_has_more(replica) || zk_watch_has_leaving(replica->watches);
 }
 
 void zk_replica_report_drained(zk_replica_t *replica)
@@ -309,6 +315,8 @@ static void finish_step(zk_replica_t *replica, bool is_tick)
     if (replica->answers_wait)
         zk_reply_order_run_backlog(replica);
     if (replica->deliveries_wait ? is_tick : replica->zab_moved)
+        deliver(replica);
+    if (zk_hold_settle(replica) && !replica->deliveries_wait)
         deliver(replica);
     if (zk_throttle_queue_run(replica) && !replica->deliveries_wait)
         deliver(replica);

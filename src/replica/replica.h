@@ -128,6 +128,7 @@ typedef struct zk_replica_options {
     bool in_ensemble;
     zk_zab_options_t zab;         /* self, voters, limits; read when in_ensemble */
     bool leader_serves;           /* leaderServes: the leader takes clients */
+    int32_t hold_ms;              /* holdClientsMs; 0: connections end with a role */
     int64_t learner_requests_max; /* 0: ZK_LEARNER_REQUESTS_MAX */
     int32_t learner_touches_max;  /* 0: ZK_LEARNER_TOUCHES_MAX */
     bool local_sessions_enabled;
@@ -437,6 +438,7 @@ typedef struct zk_replica_stats {
     uint32_t answered_at_once[ZK_REQUEST_TIMES];   /* not yet in request_time */
     zk_histogram_t commit_time; /* of txns: proposed, or forwarded to the leader, until applied */
     int64_t snapshots, last_snapshot_zxid, last_snapshot_wall_ms;
+    int64_t held_resumed, held_closed; /* connections that were held when a role ended */
     int64_t pending_syncs; /* in an ensemble: asked for and not answered yet */
 } zk_replica_stats_t;
 

@@ -72,6 +72,7 @@ struct zk_replica {
     /* changed by one other file each */
     bool truncating;         /* zab_events.c: waiting for RELOADED */
     int64_t next_session_id; /* handshake.c */
+    int64_t loaded_zxid;     /* recovery.c: the state up to here was loaded, not delivered */
     bool answers_wait; /* reply_order.c: the next step sends them, and applies nothing before */
 
     struct zk_replica_clients *clients;
@@ -89,6 +90,7 @@ struct zk_replica {
     struct zk_shedding *shedding;
     struct zk_maintenance *maintenance;
     /* members of an ensemble */
+    struct zk_hold *hold;
     struct zk_syncs *syncs;
     struct zk_snapshot_transfer *snapshot_transfer;
     struct zk_learner_requests *learner_requests;
@@ -100,6 +102,14 @@ struct zk_replica {
 static inline int64_t zk_replica_last_zxid(const zk_replica_t *replica)
 {
     return zk_tree_last_zxid(replica->tree);
+}
+
+/* The last txn that was applied or logged. */
+static inline int64_t zk_replica_last_known_zxid(const zk_replica_t *replica)
+{
+    int64_t logged = zk_zab_last_logged(replica->zab), delivered = zk_zab_last_delivered(replica->zab);
+
+    return logged > delivered ? logged : delivered;
 }
 
 static inline void zk_replica_count_usage(const zk_replica_t *replica, zk_usage_t usage,

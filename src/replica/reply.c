@@ -34,6 +34,8 @@ void zk_reply_end(zk_replica_t *replica, zk_replica_client_t *client, size_t mar
 
     zk_frame_end(bytes, mark);
     zk_action_send(replica, client, mark, length);
+    if (client->held == NULL)
+        client->answered_ms = replica->mono_ms;
     zk_reply_count_bytes(replica, (int64_t)length);
 }
 

@@ -21,6 +21,7 @@
 #include "replica/outstanding_txns.h"
 #include "replica/pauses.h"
 #include "replica/read.h"
+#include "replica/receive.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/throttle.h"
@@ -48,6 +49,16 @@ void zk_reply_order_destroy(zk_reply_order_t *order)
     zk_free(order);
 }
 
+static void append(zk_replica_client_t *client, zk_request_t *request)
+{
+    request->next = NULL;
+    if (client->last == NULL)
+        client->first = request;
+    else
+        client->last->next = request;
+    client->last = request;
+}
+
 zk_request_t *zk_reply_order_add(zk_replica_t *replica, zk_replica_client_t *client,
                                  zk_request_kind_t kind, int32_t xid, int32_t type,
                                  size_t frame_bytes)
@@ -64,11 +75,7 @@ zk_request_t *zk_reply_order_add(zk_replica_t *replica, zk_replica_client_t *cli
     request->xid = xid;
     request->type = type;
     request->received = replica->came;
-    if (client->last == NULL)
-        client->first = request;
-    else
-        client->last->next = request;
-    client->last = request;
+    append(client, request);
     client->outstanding++;
     replica->stats.outstanding++;
     zk_throttle_begin(replica, request, frame_bytes);
@@ -100,6 +107,7 @@ void zk_reply_order_free_request(zk_replica_t *replica, zk_request_t *request)
     if (request->identities != NULL)
         zk_identities_release(request->identities);
     zk_free(request->frame);
+    zk_blob_release(request->body);
     zk_audit_request_free(request->audit);
     zk_throttle_end(replica, request);
     replica->stats.outstanding--;
@@ -178,6 +186,7 @@ static bool answer_head(zk_replica_t *replica, zk_replica_client_t *client, zk_r
     case ZK_REQUEST_WRITE:
     case ZK_REQUEST_CONNECT:
     case ZK_REQUEST_SYNC:
+    case ZK_REQUEST_LOST:
         return false;
     case ZK_REQUEST_CHANGES:
     case ZK_REQUEST_BACKUP:
@@ -256,7 +265,8 @@ static bool waits(const zk_replica_client_t *client)
 {
     return client->first == NULL || client->first->kind == ZK_REQUEST_WRITE ||
            client->first->kind == ZK_REQUEST_CONNECT || client->first->kind == ZK_REQUEST_RENEW ||
-           client->first->kind == ZK_REQUEST_SYNC || client->first->awaits_files;
+           client->first->kind == ZK_REQUEST_SYNC || client->first->kind == ZK_REQUEST_LOST ||
+           client->first->awaits_files;
 }
 
 void zk_reply_order_run(zk_replica_t *replica, zk_replica_client_t *client)
@@ -317,6 +327,30 @@ void zk_reply_order_answer_token(zk_replica_t *replica, zk_replica_client_t *cli
     }
     if (client->first == request)
         zk_reply_order_run(replica, client);
+}
+
+void zk_reply_order_submit_lost(zk_replica_t *replica, zk_replica_client_t *client)
+{
+    zk_request_t *request = client->first, *next;
+    bool close_pending = client->close_pending;
+
+    client->first = client->last = NULL;
+    for (; request != NULL; request = next) {
+        next = request->next;
+        if (client->state != ZK_REPLICA_CLIENT_CLOSED && request->kind != ZK_REQUEST_LOST) {
+            append(client, request);
+            continue;
+        }
+        if (client->state != ZK_REPLICA_CLIENT_CLOSED) {
+            client->outstanding--;
+            zk_receive_again(replica, client, request);
+        }
+        if (request->pauses_reading)
+            zk_pause_end(replica, client, ZK_PAUSE_LEADER);
+        zk_reply_order_free_request(replica, request);
+    }
+    client->close_pending |= close_pending;
+    zk_reply_order_run(replica, client);
 }
 
 void zk_reply_order_drop(zk_replica_t *replica, zk_replica_client_t *client)

@@ -17,6 +17,7 @@ typedef enum zk_request_kind {
     ZK_REQUEST_SYNC,    /* a sync that is under way; becomes a READ when it is done */
     ZK_REQUEST_CHANGES,  /* `frame` waits for its turn, and then for the log */
     ZK_REQUEST_BACKUP,   /* the same for a snapshot */
+    ZK_REQUEST_LOST,     /* a WRITE or SYNC that an election has ended: it is submitted again */
     ZK_REQUEST_ANSWERED /* a WRITE applied while an earlier sync waits: `frame` is sent in its
                          * turn */
 } zk_request_kind_t;
@@ -34,6 +35,7 @@ typedef struct zk_request {
     zk_identities_t *identities; /* READ: as they were when the request was read; holds a
                                   * reference */
     uint8_t *frame;              /* READ, CHANGES, BACKUP: body after the header; multi: one byte per op */
+    zk_blob_t *body;             /* WRITE: after the header, to submit it again; may be NULL */
     int32_t frame_bytes;
     int32_t bytes;        /* size of its frame and of a READ's expected answer, as throttle.c counts
                            * it */
@@ -82,6 +84,9 @@ void zk_reply_order_run_renewals(zk_replica_t *replica);
 /* Send the answers that earlier steps left over; replica->answers_wait tells whether there are
  * any. */
 void zk_reply_order_run_backlog(zk_replica_t *replica);
+
+/* Submit the LOST requests in CLIENT's queue again; each keeps its place. */
+void zk_reply_order_submit_lost(zk_replica_t *replica, zk_replica_client_t *client);
 
 /* Drop CLIENT's queue; its writes stay outstanding, and its syncs under way, without it. */
 void zk_reply_order_drop(zk_replica_t *replica, zk_replica_client_t *client);

@@ -3,10 +3,10 @@
  *   NONE --- SERVE ---> LEADER or LEARNER --- STOP_SERVING ---> NONE
  *   NONE --- no leader for two seconds or a tick ---> READ_ONLY --- no longer looking ---> NONE
  *
- * At the end of any role all connections are closed and all waiting requests are dropped: what was
- * proposed or forwarded may still be committed or not, and its client gets no answer.  Deliveries
- * go on without a role.  The state of sessions beyond the applied txns (their owner, whether they
- * are being closed or expire) is reset, because the next leader decides it again.
+ * At the end of a role connections are held (hold.c) or closed: what was proposed or forwarded may
+ * still be committed or not.  Deliveries go on without a role.  The state of sessions beyond the
+ * applied txns (their owner, whether they are being closed or expire) is reset, because the next
+ * leader decides it again.
  *
  * A leader gives every session its full timeout when it begins, because it does not know when each
  * was last active, and closes those that own ephemerals and are not in the session table.
@@ -17,19 +17,16 @@
 
 #include <inttypes.h>
 
-#include "replica/clients.h"
 #include "replica/commit.h"
 #include "replica/config_node.h"
 #include "replica/expired_znodes.h"
+#include "replica/hold.h"
 #include "replica/learner_loads.h"
 #include "replica/learner_requests.h"
-#include "replica/long_reads.h"
 #include "replica/observer_requests.h"
-#include "replica/outstanding_txns.h"
 #include "replica/prepare.h"
 #include "replica/recovery.h"
 #include "replica/replica_internal.h"
-#include "replica/reply_order.h"
 #include "replica/sessions.h"
 #include "replica/snapshot_transfer.h"
 #include "replica/syncs.h"
@@ -107,6 +104,7 @@ void zk_role_comes(zk_replica_t *replica)
 {
     if (replica->role != ZK_ROLE_NONE)
         zk_role_ends(replica);
+    zk_hold_before_role(replica);
     zk_commit_all(replica);
     zk_recovery_trust_digests(replica);
     zk_config_node_write(replica);
@@ -121,39 +119,15 @@ void zk_role_comes(zk_replica_t *replica)
     }
 }
 
-static void close_clients(zk_replica_t *replica)
-{
-    zk_replica_client_t *client;
-    uint32_t slot = 0;
-
-    while ((client = zk_replica_client_next(replica, &slot)) != NULL) {
-        zk_long_reads_drop(replica, client);
-        zk_replica_client_finish(replica, client);
-    }
-}
-
-void zk_role_drop_requests(zk_replica_t *replica)
-{
-    const zk_outstanding_txn_t *first;
-
-    while ((first = zk_outstanding_txns_first(replica->outstanding_txns)) != NULL) {
-        if (first->request != NULL) {
-            ZK_ASSERT(first->request->client == NULL);
-            zk_reply_order_free_request(replica, first->request);
-        }
-        zk_outstanding_txns_remove_first(replica->outstanding_txns);
-    }
-    zk_learner_loads_forget(replica, 0);
-    zk_syncs_drop(replica);
-}
-
 void zk_role_ends(zk_replica_t *replica)
 {
-    close_clients(replica);
-    zk_role_drop_requests(replica);
+    zk_hold_begin(replica);
+    zk_learner_loads_forget(replica, 0);
+    zk_syncs_drop(replica);
     zk_snapshot_transfer_stop(replica, 0);
     zk_pending_free(&replica->pending);
     zk_session_end_role(replica->sessions);
+    zk_hold_attach(replica);
     zk_learner_requests_end_role(replica);
     zk_observer_requests_end_role(replica);
     replica->role = ZK_ROLE_NONE;
@@ -163,6 +137,7 @@ void zk_role_ends(zk_replica_t *replica)
 void zk_role_state_loaded(zk_replica_t *replica, bool is_usable)
 {
     replica->has_state = is_usable;
+    zk_hold_reloaded(replica, is_usable);
 }
 
 int64_t zk_role_reached_zxid(const zk_replica_t *replica)
@@ -209,6 +184,7 @@ void zk_role_tick(zk_replica_t *replica)
         grace_ms = READ_ONLY_GRACE_MS;
     if (!replica->has_state || replica->mono_ms - replica->looking_since_ms < grace_ms)
         return;
+    zk_hold_give_up(replica, "there is no leader");
     zk_info("No leader, starting read-only mode");
     zk_config_node_write(replica);
     forget_pending(replica);

@@ -8,10 +8,8 @@
 void zk_role_drop_orphans(zk_replica_t *replica);
 /* Serve clients, as zab's state says. */
 void zk_role_comes(zk_replica_t *replica);
-/* Close all connections and drop what is not answered. */
+/* Hold or close all connections. */
 void zk_role_ends(zk_replica_t *replica);
-/* Free the outstanding txns and syncs, whose clients are gone. */
-void zk_role_drop_requests(zk_replica_t *replica);
 /* What is on disk was loaded; may it be read without a leader? */
 void zk_role_state_loaded(zk_replica_t *replica, bool is_usable);
 /* zab's state may have changed: end the read-only mode that it no longer allows. */

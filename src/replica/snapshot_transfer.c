@@ -18,6 +18,7 @@
 #include "replica/snapshot_transfer.h"
 
 #include "replica/actions.h"
+#include "replica/hold.h"
 #include "replica/replica_internal.h"
 #include "replica/roles.h"
 #include "replica/snapshots.h"
@@ -226,6 +227,7 @@ bool zk_snapshot_transfer_event(zk_replica_t *replica, const zk_event_t *event)
         over(replica, true);
         return true;
     }
+    zk_hold_before_reload(replica, true, incoming->zxid);
     incoming->phase = INCOMING_INSTALL;
     zk_action_add(replica, ZK_ACTION_INSTALL_SNAPSHOT, 0)->zxid = incoming->zxid;
     return true;

@@ -25,6 +25,7 @@
 
 #include "base/mutation.h"
 #include "replica/handshake.h"
+#include "replica/hold.h"
 #include "replica/learner_loads.h"
 #include "replica/learner_requests.h"
 #include "replica/replica_internal.h"
@@ -38,6 +39,7 @@ typedef struct sync {
     uint64_t link;         /* otherwise the link of a learner */
     uint64_t renews;       /* observer, with `is_own`: the client that renews a session */
     bool is_own;
+    bool is_for_hold;
     int64_t zxid;   /* what must be applied first; learner: once `is_confirmed` */
     int64_t ticket; /* leader: the result of zk_zab_confirm */
     bool is_confirmed;
@@ -138,13 +140,22 @@ void zk_syncs_ask(zk_replica_t *replica, zk_replica_client_t *client, int32_t xi
     zk_learner_requests_sync(replica, client, xid, *reader);
 }
 
-void zk_syncs_ask_to_renew(zk_replica_t *replica, zk_replica_client_t *client)
+static void ask_own(zk_replica_t *replica, zk_replica_client_t *client, const sync_t *sync)
 {
     static const uint8_t root[] = {0, 0, 0, 1, '/'};
-    sync_t sync = {.renews = client->handle, .is_own = true};
 
-    push(replica, &sync);
+    push(replica, sync);
     zk_learner_requests_sync(replica, client, 0, zk_reader(root, sizeof(root)));
+}
+
+void zk_syncs_ask_to_renew(zk_replica_t *replica, zk_replica_client_t *client)
+{
+    ask_own(replica, client, &(sync_t){.renews = client->handle, .is_own = true});
+}
+
+void zk_syncs_ask_for_hold(zk_replica_t *replica, zk_replica_client_t *client)
+{
+    ask_own(replica, client, &(sync_t){.is_for_hold = true});
 }
 
 void zk_syncs_ask_for(zk_replica_t *replica, uint64_t link)
@@ -236,10 +247,10 @@ void zk_syncs_drop(zk_replica_t *replica)
 
         if (sync->link != 0)
             leave_link(replica->syncs, sync);
-        if (request == NULL)
-            continue;
-        ZK_ASSERT(request->client == NULL);
-        zk_reply_order_free_request(replica, request);
+        if (request != NULL && request->client != NULL)
+            request->kind = ZK_REQUEST_LOST;
+        else if (request != NULL)
+            zk_reply_order_free_request(replica, request);
     }
     replica->stats.pending_syncs = 0;
 }
@@ -280,6 +291,8 @@ void zk_syncs_run(zk_replica_t *replica)
             answer_client(replica, sync.request);
         else if (sync.is_own)
             zk_handshake_caught_up(replica, sync.renews);
+        else if (sync.is_for_hold)
+            zk_hold_synced(replica);
         else if (sync.link != 0) {
             replica->syncs->for_links--;
             zk_learner_loads_done(replica, sync.link, 0);

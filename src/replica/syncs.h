@@ -17,6 +17,8 @@ void zk_syncs_ask(zk_replica_t *replica, zk_replica_client_t *client, int32_t xi
 /* Ask for a sync of the observer itself, before CLIENT, which renews a session here, gets its
  * ConnectResponse. */
 void zk_syncs_ask_to_renew(zk_replica_t *replica, zk_replica_client_t *client);
+/* Ask for a sync of the learner itself, in the name of CLIENT, before the held clients go on. */
+void zk_syncs_ask_for_hold(zk_replica_t *replica, zk_replica_client_t *client);
 /* Begin a sync for a learner, to be answered on LINK. */
 void zk_syncs_ask_for(zk_replica_t *replica, uint64_t link);
 
@@ -39,7 +41,7 @@ size_t zk_syncs_take_before(zk_replica_t *replica, uint64_t link, int64_t zxid);
 
 /* LINK is gone: nothing is answered on it any more. */
 void zk_syncs_forget(zk_replica_t *replica, uint64_t link);
-/* The role ends: drop all syncs, whose clients are gone. */
+/* The role ends: drop all syncs.  Those of held clients are LOST. */
 void zk_syncs_drop(zk_replica_t *replica);
 
 /* For checks: the number of syncs, of those for LINK, and of those whose client is gone. */

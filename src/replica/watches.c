@@ -11,6 +11,7 @@
 #include "base/mutation.h"
 #include "replica/actions.h"
 #include "replica/clients.h"
+#include "replica/hold.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "wire/codec.h"
@@ -59,8 +60,11 @@ static void fire(void *baton, uint32_t slot)
 
     ZK_ASSERT(client != NULL && client->state != ZK_REPLICA_CLIENT_CLOSED);
     if (firing->acl != NULL &&
-        !zk_acl_allows(&replica->options.auth, firing->acl, ZK_PERM_READ, client->identities))
+        !zk_acl_allows(&replica->options.auth, firing->acl, ZK_PERM_READ, client->identities)) {
+        if (client->held != NULL)
+            zk_hold_output(replica, client, 0, 0);
         return;
+    }
     if (!firing->encoded) {
         firing->offset = put_event(replica, firing->event_type, firing->path, firing->zxid);
         firing->length = zk_buffer_size(&replica->actions->bytes) - firing->offset;

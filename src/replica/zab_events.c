@@ -8,6 +8,7 @@
 #include "replica/zab_events.h"
 
 #include "replica/actions.h"
+#include "replica/hold.h"
 #include "replica/leader_requests.h"
 #include "replica/learner_requests.h"
 #include "replica/maintenance.h"
@@ -98,6 +99,7 @@ static void truncate_log(zk_replica_t *replica, int64_t zxid)
 {
     ZK_ASSERT(replica->role == ZK_ROLE_NONE);
     zk_snapshots_abort(replica);
+    zk_hold_before_reload(replica, false, zxid);
     replica->truncating = true;
     zk_action_add(replica, ZK_ACTION_TRUNCATE_LOG, 0)->zxid = zxid;
 }

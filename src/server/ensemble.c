@@ -27,6 +27,7 @@ void zk_ensemble_settings(zk_replica_options_t *options, const zk_config_t *conf
 
     options->server_id = config->server_id;
     options->in_ensemble = true;
+    options->hold_ms = config->hold_clients_ms;
     options->leader_serves = config->leader_serves;
     options->local_sessions_enabled = config->local_sessions_enabled;
     options->local_sessions_upgrading = config->local_sessions_upgrading;

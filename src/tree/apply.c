@@ -258,8 +258,12 @@ static zk_code_t set_acl(zk_tree_t *tree, const zk_set_acl_txn_t *txn, int64_t z
 
 void zk_tree_set_config(zk_tree_t *tree, zk_str_t text, int64_t version, int64_t now_ms)
 {
-    zk_tree_ensure_config(tree);
+    zk_tree_listener_t listener = tree->listener;
+
+    if (zk_str_equal(zk_znode_data(zk_tree_ensure_config(tree)), text))
+        tree->listener.changed = NULL;
     (void)set_data(tree, zk_str("/zookeeper/config"), text, -1, version, now_ms);
+    tree->listener = listener;
 }
 
 /* ---- sessions ---- */

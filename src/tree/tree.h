@@ -190,7 +190,7 @@ bool zk_tree_load_node(zk_tree_t *tree, zk_str_t path, zk_str_t data, int64_t ac
  * No znode is added: a snapshot of 3.4 lacks /zookeeper/config, and then so does the tree. */
 bool zk_tree_load_end(zk_tree_t *tree, int64_t zxid);
 /* Ensembles: set /zookeeper/config without a txn (version -1, mzxid = config version, mtime = now).
- */
+ * Watches fire if the text is another. */
 void zk_tree_set_config(zk_tree_t *tree, zk_str_t text, int64_t version, int64_t now_ms);
 
 /* Digest history: one {zxid, digest} per zxid divisible by 128, newest 1024, oldest first (4lw

@@ -73,6 +73,10 @@ void zk_watch_visit_by_path(const zk_watch_table_t *table,
                             void (*visit)(void *baton, uint32_t client, zk_str_t path),
                             void *baton);
 
+/* All watches, with their MODES. */
+void zk_watch_visit_all(const zk_watch_table_t *table,
+                        void (*visit)(void *baton, uint32_t client, zk_str_t path, unsigned modes), void *baton);
+
 /* Where a listing of data-table watches is that is made in steps, between which the table may change; {0} at
  * first. */
 typedef struct zk_watch_place {

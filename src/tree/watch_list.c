@@ -62,6 +62,17 @@ void zk_watch_visit_by_path(const zk_watch_table_t *table,
     }
 }
 
+void zk_watch_visit_all(const zk_watch_table_t *table,
+                        void (*visit)(void *baton, uint32_t client, zk_str_t path, unsigned modes), void *baton)
+{
+    for (uint32_t number = 1; number < table->records.used; number++) {
+        const record_t *record = record_at(table, number);
+
+        if (modes_of(record) != 0 && !owner_of(table, record)->has_left)
+            visit(baton, owner_of(table, record)->number, text_of(path_at(table, path_of(record))), modes_of(record));
+    }
+}
+
 /* ---- listings in steps ----
  *
  * A path or client with few watches is listed in one step.  One with many is found by looking at all records, whose

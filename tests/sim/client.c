@@ -485,7 +485,7 @@ static void take_reply(sim_t *sim, sim_client_t *client, const uint8_t *bytes, s
         return;
     }
     if (xid == ZK_XID_NOTIFICATION) {
-        sim_client_event(sim, client, &reader);
+        sim_client_event(sim, client, zxid, &reader);
         return;
     }
     sim_client_saw(sim, client, xid, zxid);

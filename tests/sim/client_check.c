@@ -7,7 +7,7 @@
  *   order     answers come in the order of the requests, and zxids never decrease for one client,
  *             whatever servers it uses
  *   watches   each change triggers a watch exactly once, with the right type, before any answer of its
- *             zxid or above
+ *             zxid or above; a snapshot gives one event of a type for all changes that it hides
  *   sessions  a client gets the expired event only if a transaction closed its session */
 #include "sim/client_check.h"
 #include "sim/follow.h"
@@ -51,6 +51,7 @@ static void arm(sim_t *sim, sim_client_t *client, sim_watch_kind_t kind, const c
     }
     client->watches[client->watches_count].kind = kind;
     client->watches[client->watches_count].zxid = zxid;
+    client->watches[client->watches_count].before_snapshot = 0;
     memcpy(client->watches[client->watches_count++].path, path, SIM_PATH_BYTES);
 }
 
@@ -115,7 +116,41 @@ static bool concerns(const sim_client_t *client, const sim_watch_t *watch,
     }
 }
 
-void sim_client_event(sim_t *sim, sim_client_t *client, zk_reader_t *reader)
+/* The change that an event of TYPE for WATCH tells of, if it comes from the snapshot of ZXID; NULL: there is none. */
+static const sim_change_t *in_snapshot(sim_t *sim, const sim_watch_t *watch, int type, int64_t zxid)
+{
+    int64_t from = watch->zxid == zxid && watch->before_snapshot != 0 ? watch->before_snapshot : watch->zxid;
+    const sim_change_t *change;
+
+    if (zk_map64_get(&sim->history.installed, (uint64_t)zxid + 1) == NULL)
+        return NULL;
+    while ((change = sim_history_after(&sim->history, watch->path, from, watch->kind)) != NULL &&
+           change->zxid <= zxid) {
+        if (change->type == type)
+            return change;
+        from = change->zxid;
+    }
+    return NULL;
+}
+
+/* Does WATCH wait for the event of TYPE and ZXID?  It then waits for the one after it. */
+static bool takes(sim_t *sim, const sim_client_t *client, sim_watch_t *watch, int type, int64_t zxid)
+{
+    const sim_change_t *change = sim_history_after(&sim->history, watch->path, watch->zxid, watch->kind);
+
+    if (in_snapshot(sim, watch, type, zxid) != NULL) {
+        watch->before_snapshot = watch->zxid == zxid ? watch->before_snapshot : watch->zxid;
+        watch->zxid = zxid;
+        return true;
+    }
+    if (!concerns(client, watch, change, type))
+        return false;
+    watch->before_snapshot = 0;
+    watch->zxid = change->zxid;
+    return true;
+}
+
+void sim_client_event(sim_t *sim, sim_client_t *client, int64_t zxid, zk_reader_t *reader)
 {
     zk_watcher_event_t event;
     bool expected = false;
@@ -129,17 +164,11 @@ void sim_client_event(sim_t *sim, sim_client_t *client, zk_reader_t *reader)
     sim->stats.events++;
     for (i = client->watches_count - 1; i >= 0; i--) {
         sim_watch_t *watch = &client->watches[i];
-        const sim_change_t *change;
 
-        if (!zk_str_equal_c(event.path, watch->path))
-            continue;
-        change = sim_history_after(&sim->history, watch->path, watch->zxid, watch->kind);
-        if (!concerns(client, watch, change, event.type))
+        if (!zk_str_equal_c(event.path, watch->path) || !takes(sim, client, watch, event.type, zxid))
             continue;
         expected = true;
-        if (watch->kind >= SIM_WATCH_PERSISTENT)
-            watch->zxid = change->zxid;
-        else
+        if (watch->kind < SIM_WATCH_PERSISTENT)
             forget_watch(client, i);
     }
     if (!expected)

@@ -133,6 +133,7 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
         config->fault_weights[SIM_FAULT_HUNG_DISK] = PICK(&random, 0, 1, 3, 8);
         config->fault_weights[SIM_FAULT_RESTORE_ONE] = PICK(&random, 0, 0, 1, 3);
         config->fault_weights[SIM_FAULT_RESTORE_ALL] = PICK(&random, 0, 0, 1, 2);
+        config->hold_ms = PICK(&random, 0, 2000, 2000, 2000, 30000);
     }
 }
 

@@ -72,6 +72,7 @@ void sim_ensemble_options(sim_t *sim, sim_server_t *server, zk_replica_options_t
     zk_zab_options_t *zab = &options->zab;
 
     options->in_ensemble = true;
+    options->hold_ms = sim->config.hold_ms;
     options->leader_serves = sim->config.leader_serves;
     zab->self = server->sid;
     use_files(sim, server, zab);
@@ -517,6 +518,7 @@ void sim_ensemble_carry_out(sim_t *sim, sim_server_t *server, zk_action_t *actio
         zk_buffer_clear(&server->snapshot);
         break;
     case ZK_ACTION_INSTALL_SNAPSHOT:
+        zk_map64_set(&sim->history.installed, (uint64_t)action->zxid + 1, &sim->history);
         disk_op(sim, server, SIM_DISK_INSTALL, action);
         break;
     default:

@@ -113,6 +113,7 @@ void sim_history_free(sim_history_t *history)
     free_proposals(&history->proposals);
     free_map64(&history->proposals);
     free_map64(&history->begins);
+    zk_map64_free(&history->installed);
     zk_map64_free(&history->leaders);
     zk_map64_free(&history->digests);
     zk_tree_destroy(history->tree);

@@ -58,6 +58,7 @@ typedef struct sim_config {
     int64_t link_bytes_max;
     int64_t disk_bytes, write_bytes; /* see zk_replica_limits_t; 0: no limit */
     int32_t notification_max_ms, epoch_wait_max_ms;
+    int32_t hold_ms;      /* holdClientsMs */
     int32_t throttle_max; /* requests that a server has in process; 0: no limit */
     int32_t read_step_cost; /* what a read may cost in one step; 0: as usual */
     int32_t apply_step_cost; /* the same for txns that are applied */
@@ -458,6 +459,7 @@ typedef struct sim_watch {
     sim_watch_kind_t kind;
     char path[SIM_PATH_BYTES];
     int64_t zxid; /* the last zxid seen */
+    int64_t before_snapshot; /* the same before the snapshot of `zxid`, if that caused its last event; else 0 */
 } sim_watch_t;
 
 typedef enum sim_client_state {
@@ -557,6 +559,7 @@ typedef struct sim_history {
     zk_map64_t leaders;   /* epoch + 1 -> sid + 1 */
     zk_map64_t begins;    /* epoch + 1 -> last zxid of its leader's initial history */
     zk_map64_t digests;   /* zxid + 1 -> digest + 1 of states without a txn of their own */
+    zk_map64_t installed; /* zxid + 1 of each snapshot that a learner has installed -> the history itself */
     int64_t acknowledged; /* largest zxid whose success a client has read */
     bool is_replayed;     /* from a backup: no server has a log of these transactions */
     sim_t *sim;

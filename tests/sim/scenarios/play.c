@@ -22,6 +22,7 @@ static void usual(sim_config_t *config)
     config->observer_logs = true;
     config->trunc_peers = true;
     config->leader_serves = true;
+    config->hold_ms = 2000;
     config->notification_max_ms = 1000;
     config->epoch_wait_max_ms = 600;
     config->clients = 4;
@@ -56,7 +57,7 @@ static void play(const void *what, const sim_run_options_t *options, uint64_t va
     sim_destroy(sim);
 }
 
-static const story_t *const lists[] = {sim_stories_restores,
+static const story_t *const lists[] = {sim_stories_restores, sim_stories_holding,
                                        sim_stories_sync, sim_stories_disk, sim_stories_leading,
                                        sim_stories_histories, sim_stories_changes, sim_stories_lists};
 

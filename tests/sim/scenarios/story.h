@@ -17,7 +17,7 @@ typedef struct story {
     int variants; /* played for 0 <= variant < variants, each from another seed */
 } story_t;
 
-extern const story_t sim_stories_restores[];
+extern const story_t sim_stories_restores[], sim_stories_holding[];
 extern const story_t sim_stories_sync[], sim_stories_disk[], sim_stories_leading[],
     sim_stories_histories[], sim_stories_changes[], sim_stories_lists[]; /* NULL name ends */
 

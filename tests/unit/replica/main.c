@@ -8,7 +8,7 @@ extern const zk_test_suite_t suite_backups, suite_changes, suite_held_frames, su
     suite_random, suite_read, suite_recovery, suite_regressions, suite_reply_order, suite_roles,
     suite_sessions, suite_snapshot_transfer, suite_snapshots, suite_stats, suite_throttle,
     suite_watches, suite_audit_requests, suite_throttle_connections, suite_throttle_queue,
-    suite_long_reads;
+    suite_long_reads, suite_hold;
 extern const zk_test_suite_t suite_maintenance, suite_maintenance_members, suite_shedding;
 
 int main(int argc, const char *const *argv)
@@ -22,6 +22,7 @@ int main(int argc, const char *const *argv)
                                                     &suite_fetch,
                                                     &suite_golden,
                                                     &suite_held_frames,
+                                                    &suite_hold,
                                                     &suite_leader_requests,
                                                     &suite_log_messages,
                                                     &suite_logins,

@@ -1,0 +1,359 @@
+/* test_hold.c -- tests that connections outlive an election, and when they do not. */
+#include "ensemble.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { HOLD_MS = 2000 };
+
+static int leader, follower, other;
+
+static void begin(void)
+{
+    ensemble_begin_three();
+    ensemble_options()->hold_ms = HOLD_MS;
+}
+
+static void start(void)
+{
+    ensemble_start_all();
+    leader = ensemble_leader();
+    follower = ensemble_follower(0);
+    other = ensemble_follower(1);
+}
+
+static ensemble_client_t *connect_to(int member)
+{
+    ensemble_client_t *client = ensemble_client_connect(member);
+
+    CU_ASSERT_PTR_NOT_NULL_FATAL(client);
+    return client;
+}
+
+static void expect_answer(ensemble_client_t *client, int32_t xid, int32_t err)
+{
+    answer_t answer = ensemble_client_next(client);
+
+    CU_ASSERT_EQUAL(answer.xid, xid);
+    CU_ASSERT_EQUAL(answer.err, err);
+}
+
+static void expect_silence(ensemble_client_t *client)
+{
+    CU_ASSERT_FALSE(ensemble_client_next(client).present);
+    CU_ASSERT_FALSE(ensemble_client_is_closed(client));
+}
+
+static void replace_leader(void)
+{
+    ensemble_stop(leader);
+    ensemble_hold_disk(follower, false);
+    ensemble_hold_disk(other, false);
+    CU_ASSERT_TRUE_FATAL(ensemble_settle(2));
+    ensemble_move();
+}
+
+static void leave(void)
+{
+    ensemble_isolate(follower);
+    ensemble_move();
+}
+
+static void come_back(int serving)
+{
+    ensemble_reconnect(follower);
+    CU_ASSERT_TRUE_FATAL(ensemble_settle(serving));
+    ensemble_move();
+}
+
+/* ---- requests ---- */
+
+static void a_write_that_the_next_leader_has_is_answered_once(void)
+{
+    ensemble_client_t *client;
+    int32_t before, create, after;
+
+    start();
+    client = connect_to(follower);
+    ensemble_hold_disk(follower, true);
+    ensemble_hold_disk(other, true);
+    ensemble_client_post_create(client, "/first", "", 0);
+    before = ensemble_client_post_get(client, "/a");
+    create = ensemble_client_post_create(client, "/a", "", 0);
+    after = ensemble_client_post_get(client, "/a");
+    ensemble_move();
+    expect_silence(client);
+    replace_leader();
+    expect_answer(client, before - 1, ZK_CODE_OK);
+    expect_answer(client, before, ZK_CODE_NO_NODE);
+    expect_answer(client, create, ZK_CODE_OK);
+    expect_answer(client, after, ZK_CODE_OK);
+    expect_silence(client);
+}
+
+static void lost_writes_and_syncs_are_submitted_again_in_order(void)
+{
+    ensemble_client_t *client;
+    int32_t xid;
+
+    start();
+    client = connect_to(follower);
+    ensemble_stop(leader); /* which the follower learns after these requests */
+    xid = ensemble_client_post_create(client, "/a", "", ZK_CREATE_EPHEMERAL);
+    ensemble_client_post_get(client, "/b");
+    ensemble_client_post_create(client, "/b", "", 0);
+    ensemble_client_post_sync(client, "/");
+    CU_ASSERT_TRUE_FATAL(ensemble_settle(2));
+    ensemble_move();
+    expect_answer(client, xid, ZK_CODE_OK);
+    expect_answer(client, xid + 1, ZK_CODE_NO_NODE);
+    expect_answer(client, xid + 2, ZK_CODE_OK);
+    expect_answer(client, xid + 3, ZK_CODE_OK);
+    CU_ASSERT_TRUE(ensemble_has(other, "/a") && ensemble_has(other, "/b"));
+}
+
+static void a_ping_waits_until_the_server_serves_again(void)
+{
+    ensemble_client_t *client;
+    int32_t xid;
+
+    start();
+    client = connect_to(follower);
+    leave();
+    xid = ensemble_client_post_ping(client);
+    ensemble_run(500);
+    expect_silence(client);
+    come_back(3);
+    expect_answer(client, xid, ZK_CODE_OK);
+    CU_ASSERT_EQUAL(zk_replica_stats(ensemble_replica(follower))->held_resumed, 1);
+}
+
+static void without_a_leader_connections_end_after_the_hold(void)
+{
+    ensemble_client_t *client;
+
+    start();
+    client = connect_to(follower);
+    leave();
+    ensemble_run(HOLD_MS - 200);
+    expect_silence(client);
+    ensemble_run(400);
+    CU_ASSERT_TRUE(ensemble_client_is_closed(client));
+    CU_ASSERT_EQUAL(zk_replica_stats(ensemble_replica(follower))->held_closed, 1);
+}
+
+/* The session writes on a second connection with the cxid of a write that waits on the first. */
+static void the_txn_of_another_connection_is_no_answer(void)
+{
+    ensemble_client_t *client, *moved;
+    int32_t xid;
+
+    start();
+    client = connect_to(follower);
+    ensemble_isolate(follower);
+    xid = ensemble_client_post_create(client, "/old", "", 0);
+    ensemble_move();
+    moved = ensemble_client_renew(other, client);
+    CU_ASSERT_TRUE_FATAL(ensemble_client_is_welcome(moved));
+    CU_ASSERT_EQUAL(ensemble_client_create(moved, "/new", "", 0).xid, xid);
+    ensemble_stop(leader);
+    come_back(2);
+    CU_ASSERT_FALSE(ensemble_client_next(client).present);
+    CU_ASSERT_TRUE(ensemble_client_is_closed(client));
+    CU_ASSERT_FALSE(ensemble_has(other, "/old"));
+    CU_ASSERT_EQUAL(ensemble_client_create(moved, "/newer", "", 0).err, ZK_CODE_OK);
+}
+
+static void a_claim_takes_no_session_from_another_server(void)
+{
+    ensemble_client_t *client, *moved;
+
+    start();
+    client = connect_to(follower);
+    leave();
+    moved = ensemble_client_renew(other, client);
+    CU_ASSERT_TRUE_FATAL(ensemble_client_is_welcome(moved));
+    come_back(3);
+    CU_ASSERT_TRUE(ensemble_client_is_closed(client));
+    CU_ASSERT_EQUAL(ensemble_client_create(moved, "/a", "", 0).err, ZK_CODE_OK);
+}
+
+static void a_local_session_outlives_an_election(void)
+{
+    ensemble_client_t *client;
+
+    ensemble_options()->local_sessions_enabled = true;
+    start();
+    client = connect_to(follower);
+    replace_leader();
+    CU_ASSERT_EQUAL(ensemble_client_create(client, "/a", "", 0).err, ZK_CODE_OK);
+}
+
+static void a_held_write_is_audited_once(void)
+{
+    ensemble_client_t *client;
+    const char *text;
+
+    ensemble_options()->audited = true;
+    start();
+    client = connect_to(follower);
+    ensemble_hold_disk(follower, true);
+    ensemble_hold_disk(other, true);
+    ensemble_client_post_create(client, "/audited", "", 0);
+    ensemble_move();
+    replace_leader();
+    text = strstr(ensemble_take_audited(follower), "/audited");
+    CU_ASSERT_PTR_NOT_NULL_FATAL(text);
+    CU_ASSERT_PTR_NULL(strstr(text + 1, "/audited"));
+}
+
+static void output_beyond_the_bound_ends_its_connection_only(void)
+{
+    static char data[3000];
+    ensemble_client_t *reader, *writer;
+    int32_t xid;
+
+    ensemble_options()->limits.step_bytes = 10000;
+    start();
+    reader = connect_to(follower);
+    writer = connect_to(follower);
+    CU_ASSERT_EQUAL(ensemble_client_create(reader, "/large", memset(data, 'x', sizeof(data) - 1), 0).err, ZK_CODE_OK);
+    ensemble_hold_disk(follower, true);
+    ensemble_hold_disk(other, true);
+    xid = ensemble_client_post_create(writer, "/a", "", 0);
+    ensemble_client_post_create(reader, "/b", "", 0);
+    for (int i = 0; i < 5; i++)
+        ensemble_client_post_get(reader, "/large");
+    ensemble_move();
+    replace_leader();
+    CU_ASSERT_TRUE(ensemble_client_is_closed(reader));
+    expect_answer(writer, xid, ZK_CODE_OK);
+}
+
+/* ---- watches ---- */
+
+static void watch(ensemble_client_t *client, const char *path, int32_t mode)
+{
+    zk_add_watch_request_t request = {zk_str(path), mode};
+    int32_t xid = ensemble_client_post(client, ZK_OP_ADD_WATCH, &zk_record_add_watch_request, &request);
+
+    ensemble_move();
+    expect_answer(client, xid, ZK_CODE_OK);
+}
+
+static void create(ensemble_client_t *client, const char *path)
+{
+    CU_ASSERT_EQUAL(ensemble_client_create(client, path, "", 0).err, ZK_CODE_OK);
+}
+
+static void change(ensemble_client_t *client, int32_t op, const char *path)
+{
+    zk_set_data_request_t set = {zk_str(path), zk_str("x"), -1};
+    zk_delete_request_t remove = {zk_str(path), -1};
+    int32_t xid = op == ZK_OP_DELETE ? ensemble_client_post(client, op, &zk_record_delete_request, &remove)
+                                     : ensemble_client_post(client, op, &zk_record_set_data_request, &set);
+
+    ensemble_move();
+    expect_answer(client, xid, ZK_CODE_OK);
+}
+
+/* The events that CLIENT has got, as "TYPE PATH " each. */
+static const char *events_of(ensemble_client_t *client)
+{
+    static char text[200];
+    size_t used = 0;
+    answer_t event;
+
+    text[0] = '\0';
+    while ((event = ensemble_client_next(client)).present && used < sizeof(text)) {
+        zk_reader_t reader = zk_reader(event.body, event.size);
+        int32_t type = zk_read_int(&reader);
+        zk_str_t path;
+
+        (void)zk_read_int(&reader);
+        path = zk_read_str(&reader);
+        used += (size_t)snprintf(text + used, sizeof(text) - used, "%d %.*s ", (int)type, (int)path.length, path.data);
+    }
+    return text;
+}
+
+static void an_election_is_no_change_of_the_server_list(void)
+{
+    ensemble_client_t *client;
+
+    start();
+    client = connect_to(follower);
+    watch(client, "/zookeeper/config", ZK_ADD_WATCH_PERSISTENT);
+    replace_leader();
+    expect_silence(client);
+}
+
+static void a_snapshot_fires_watches_for_the_difference(void)
+{
+    ensemble_client_t *recursive, *persistent, *writer;
+
+    ensemble_options()->zab.force_snapshot_sync = true;
+    start();
+    writer = connect_to(other);
+    create(writer, "/t");
+    create(writer, "/t/gone");
+    create(writer, "/t/gone/below");
+    create(writer, "/t/same");
+    create(writer, "/t/set");
+    recursive = connect_to(follower);
+    persistent = connect_to(follower);
+    watch(recursive, "/t", ZK_ADD_WATCH_RECURSIVE);
+    watch(persistent, "/t", ZK_ADD_WATCH_PERSISTENT);
+    leave();
+    change(writer, ZK_OP_DELETE, "/t/gone/below");
+    change(writer, ZK_OP_DELETE, "/t/gone");
+    create(writer, "/t/new");
+    create(writer, "/t/new/below");
+    change(writer, ZK_OP_SET_DATA, "/t/set");
+    come_back(3);
+    CU_ASSERT_STRING_EQUAL(events_of(recursive), "2 /t/gone/below 2 /t/gone 1 /t/new 1 /t/new/below 3 /t/set ");
+    CU_ASSERT_STRING_EQUAL(events_of(persistent), "4 /t ");
+    create(recursive, "/later");
+}
+
+static void a_znode_that_a_snapshot_hides_ends_the_connections_that_watch_it(void)
+{
+    ensemble_client_t *above, *exact, *elsewhere, *writer;
+
+    ensemble_options()->zab.force_snapshot_sync = true;
+    start();
+    writer = connect_to(other);
+    create(writer, "/t");
+    create(writer, "/u");
+    watch(above = connect_to(follower), "/t", ZK_ADD_WATCH_RECURSIVE);
+    watch(exact = connect_to(follower), "/t/a/b", ZK_ADD_WATCH_PERSISTENT);
+    watch(elsewhere = connect_to(follower), "/u/a", ZK_ADD_WATCH_PERSISTENT);
+    leave();
+    create(writer, "/t/a");
+    create(writer, "/t/a/b");
+    change(writer, ZK_OP_DELETE, "/t/a/b");
+    create(writer, "/u/b");
+    come_back(3);
+    CU_ASSERT_TRUE(ensemble_client_is_closed(above));
+    CU_ASSERT_TRUE(ensemble_client_is_closed(exact));
+    expect_silence(elsewhere);
+}
+
+static const zk_test_t tests[] = {
+    {"a write that the next leader has is answered once", a_write_that_the_next_leader_has_is_answered_once},
+    {"lost writes and syncs are submitted again, in order", lost_writes_and_syncs_are_submitted_again_in_order},
+    {"a ping waits until the server serves again", a_ping_waits_until_the_server_serves_again},
+    {"without a leader connections end after the hold", without_a_leader_connections_end_after_the_hold},
+    {"the txn of another connection is no answer", the_txn_of_another_connection_is_no_answer},
+    {"a claim takes no session from another server", a_claim_takes_no_session_from_another_server},
+    {"a local session outlives an election", a_local_session_outlives_an_election},
+    {"a held write is audited once", a_held_write_is_audited_once},
+    {"output beyond the bound ends its connection only", output_beyond_the_bound_ends_its_connection_only},
+    {"an election is no change of the server list", an_election_is_no_change_of_the_server_list},
+    {"a snapshot fires watches for the difference", a_snapshot_fires_watches_for_the_difference},
+    {"a znode that a snapshot hides ends the connections that watch it",
+     a_znode_that_a_snapshot_hides_ends_the_connections_that_watch_it},
+    {NULL, NULL},
+};
+
+ZK_TEST_SUITE(suite_hold, "replica/hold", tests, begin, ensemble_end);
