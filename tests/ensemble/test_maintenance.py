@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from kazoo.exceptions import ConnectionLoss
 from kazoo.protocol.states import KazooState
 
 from ensemble import steps
@@ -53,13 +54,13 @@ class Crowd:
     def places(self):
         """{session: sid}, once each client is connected."""
         def look():
+            for client in self.clients:
+                client.exists('/')  # fails if it has yet to notice a disconnect
             found = {int(session, 16): member.sid for member in self.ensemble.up()
                      for session in re.findall(r'sid=(0x\w+)', member.word('cons'))}
-            return all(c.connected for c in self.clients) and found.keys() >= self.disconnects.keys() and found
+            return found.keys() >= self.disconnects.keys() and found
 
-        found = wait_for(look, 'a server for each client')
-        for client in self.clients:
-            client.exists('/')  # fails if it has yet to notice a disconnect
+        found = wait_for(look, 'a server for each client', ignore=ConnectionLoss)
         return {session: found[session] for session in self.disconnects}
 
     def shares(self):
@@ -70,6 +71,32 @@ class Crowd:
         taken = {session: count for session, count in self.disconnects.items() if count}
         self.disconnects.update(dict.fromkeys(taken, 0))
         return taken
+
+
+def assert_rebalanced(ask, crowd, member):
+    before = crowd.shares()
+    share = sum(before) // len(before)
+    ask(member, 'rebalance')
+    assert crowd.shares() == [share] * len(before)
+    assert list(crowd.take_disconnects().values()) == [1] * sum(max(0, count - share) for count in before)
+
+
+def test_a_rolling_restart_disconnects_a_client_only_when_its_own_server_stops(ours, ask):
+    ensemble = three(ours, holdClientsMs=30000).start(leader=3)
+    crowd = Crowd(ensemble, 45)
+    for member in ensemble[1], ensemble[3], ensemble[2]:  # the leader is not the last
+        own = [session for session, sid in crowd.places().items() if sid == member.sid]
+        ask(member, 'ok-to-stop', '--wait', PATIENCE)
+        ask(member, 'drain')
+        assert member.sid not in crowd.places().values()
+        member.restart()
+        ensemble.settle()
+        crowd.places()
+        assert crowd.take_disconnects() == dict.fromkeys(own, 1)
+    assert crowd.shares()[1] == 0
+    assert_rebalanced(ask, crowd, ensemble[1])
+    assert ask(ensemble[2], 'rebalance') == 'clients: 15 on server 1, 15 on server 2, 15 on server 3\n'
+    assert not crowd.take_disconnects()
 
 
 def test_a_drained_leader_is_not_ready_and_the_last_server_is_not_drained(ours, ask):
@@ -148,6 +175,7 @@ def test_a_standalone_server_and_wrong_words_are_explained(server, ask):
         assert 'has no meaning here' in ask(server, *words.split(), code=2)
 
 
+@pytest.mark.apart('has its own certificates and logins')
 def test_only_tls_and_required_logins(ours, ask, folder):
     authority = certificates.Authority(str(folder))
     authority.issue('server', '/CN=server', certificates.HERE)
@@ -171,7 +199,7 @@ def test_only_tls_and_required_logins(ours, ask, folder):
 def test_another_machine_needs_the_rights_of_reconfig(ours, ask):
     ensemble = Ensemble([ours] * 3, cfg={**steps.PATIENT, 'audit.enable': 'true'}, network=Hosts(3))
     one = web.with_admin(ensemble[1])
-    one.cfg['admin.serverAddress'] = one.host
+    one.cfg.update({'admin.serverAddress': one.host, 'audit.file': one.home + '/audit.log'})
     ensemble.start(leader=3)
     for verb in 'handover', 'drain', 'undrain', 'rebalance', 'ok-to-stop':
         assert 'the right to write /zookeeper/config' in ask(one.address, verb, code=UNDECIDED)
@@ -186,7 +214,7 @@ def test_another_machine_needs_the_rights_of_reconfig(ours, ask):
     ask(one, 'handover', 2)  # of a leader on another one
 
     def events():
-        with open(one.home + '/zookeeper_audit.log') as log:
+        with open(one.cfg['audit.file']) as log:
             return re.findall(r'ip=(\S+)\toperation=(drain|undrain|handover|shedConnections)\tresult=(\w+)', log.read())
 
     hub = address(HUB)

@@ -78,7 +78,7 @@ def test_restart_without_an_id_takes_one_server_after_the_other(home, cluster):
         (str(sid), step) for sid in (follower, leader) for step in ('drained', 'Stopping', 'Starting')]
     assert 'clients: 0 on server 1, 0 on server 2, 0 on server 3\n' in done.stdout
     assert sorted_roles(done) == ['follower', 'follower', 'leader']
-    assert not home.alive(before[leader])
+    assert pids(done)[leader] != before[leader]
 
 
 def test_restart_stop_start_and_destroy_apply_to_all_servers(home, cluster):
