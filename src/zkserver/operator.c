@@ -162,8 +162,13 @@ bool zk_operator_survey(zk_operator_t *op, zk_order_t order)
             if (is_asked[i] || !item->is_linked)
                 continue;
             is_asked[i] = has_asked = true;
-            if (zk_operator_order(op, item, order, 0) == ZK_CODE_OK)
-                take_learners(op, item);
+            if (zk_operator_order(op, item, order, 0) != ZK_CODE_OK)
+                continue;
+            take_learners(op, item);
+            if (item->member->sid == op->own.sid) { /* so that they agree with its clients */
+                op->own.leaving = item->status.leaving;
+                op->own.staying = item->status.staying;
+            }
         }
     }
     return true;
