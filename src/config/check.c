@@ -485,6 +485,18 @@ const zk_member_t *zk_config_own_member(const zk_config_t *config)
     return me;
 }
 
+/* Five heartbeats are sent in that time, and a member's timers run every 50 ms. */
+static apr_status_t check_leader_timeout(zk_config_t *config, const char *name, zk_note_t *note)
+{
+    enum { LEAST_MS = 250 };
+    const config_place_t place = zk_config_place(config, name, "leaderTimeoutMs");
+
+    if (config->leader_timeout_ms == 0 || config->leader_timeout_ms >= LEAST_MS)
+        return APR_SUCCESS;
+    return zk_config_refuse(&place, note, "%" PRId32 " ms are too short (0, or %d and more is allowed)",
+                            config->leader_timeout_ms, LEAST_MS);
+}
+
 apr_status_t zk_config_check_ensemble(zk_config_t *config, const char *name, zk_note_t *note)
 {
     const zk_server_list_t *servers = config->servers;
@@ -507,6 +519,8 @@ apr_status_t zk_config_check_ensemble(zk_config_t *config, const char *name, zk_
     if (rv == APR_SUCCESS && config->connect_limit_ticks > 0)
         rv = check_limit(config, name, "connectToLearnerMasterLimit", config->connect_limit_ticks,
                          note);
+    if (rv == APR_SUCCESS)
+        rv = check_leader_timeout(config, name, note);
     if (rv == APR_SUCCESS)
         rv = check_server_id(config, me, name, note);
     return rv;

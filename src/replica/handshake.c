@@ -22,6 +22,7 @@
  * docs/developing/client-protocol.md. */
 #include "replica/handshake.h"
 
+#include "base/mutation.h"
 #include "replica/clients.h"
 #include "replica/learner_requests.h"
 #include "replica/local_sessions.h"
@@ -221,6 +222,10 @@ void zk_handshake_connect(zk_replica_t *replica, zk_replica_client_t *client, zk
         return;
     }
     replica->stats.connection_requests++;
+    if (zk_zab_is_in_doubt(replica->zab, replica->mono_ms) && !ZK_MUTATION(welcomes_in_doubt)) {
+        zk_replica_client_finish(replica, client); /* another server may have a lease */
+        return;
+    }
     if (replica->role == ZK_ROLE_READ_ONLY && !request.read_only) {
         zk_log_message_not_read_only(replica, client);
         zk_replica_client_finish(replica, client);

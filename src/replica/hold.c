@@ -116,10 +116,11 @@ static bool is_overdue(const zk_replica_t *replica, const zk_replica_client_t *c
     return replica->mono_ms - client->answered_ms > client->timeout_ms / 2 && !ZK_MUTATION(held_until_timeout);
 }
 
-/* This server has a role in which it cannot take requests now, and which ends or goes on in a moment. */
+/* This server has a role in which it cannot take requests now: its lease has run out, or its epoch is full. */
 static bool is_stalled(const zk_replica_t *replica)
 {
-    return replica->options.hold_ms > 0 && replica->role == ZK_ROLE_LEADER && !zk_prepare_is_possible(replica);
+    return zk_zab_is_in_doubt(replica->zab, replica->mono_ms) ||
+           (replica->options.hold_ms > 0 && replica->role == ZK_ROLE_LEADER && !zk_prepare_is_possible(replica));
 }
 
 bool zk_hold_takes(zk_replica_t *replica, zk_replica_client_t *client)

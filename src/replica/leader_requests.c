@@ -42,7 +42,7 @@ static void take_create_session(zk_replica_t *replica, int64_t sid, int64_t id, 
     }
     session = zk_session_propose(replica->sessions, id, timeout_ms);
     session->owner = sid;
-    zk_replica_session_alive(replica, session);
+    zk_replica_session_alive_at(replica, session, sid);
     zk_prepare_create_session(replica, NULL, session);
 }
 
@@ -133,7 +133,7 @@ static void take_revalidation(zk_replica_t *replica, int64_t sid, uint64_t link,
             zk_replica_client_finish(replica, client); /* its session is connected there now */
         session->owner = sid;
         session->touch_ms = timeout_ms > 0 ? timeout_ms : session->timeout_ms;
-        zk_replica_session_alive(replica, session);
+        zk_replica_session_alive_at(replica, session, sid);
     }
     zk_put_u64((uint8_t *)answer, (uint64_t)id);
     answer[8] = valid ? 1 : 0;
@@ -141,7 +141,7 @@ static void take_revalidation(zk_replica_t *replica, int64_t sid, uint64_t link,
                        zk_str_n(answer, sizeof(answer) - (is_claim ? 0 : 1)), NULL);
 }
 
-static void take_ping(zk_replica_t *replica, zk_str_t data)
+static void take_ping(zk_replica_t *replica, int64_t sid, zk_str_t data)
 {
     zk_reader_t reader = zk_reader(data.data, zk_str_size(data));
 
@@ -154,7 +154,7 @@ static void take_ping(zk_replica_t *replica, zk_str_t data)
         if (timeout_ms > 0)
             session->touch_ms = timeout_ms;
         if (!ZK_MUTATION(pings_touch_nothing))
-            zk_replica_session_alive(replica, session);
+            zk_replica_session_alive_at(replica, session, sid);
     }
 }
 
@@ -168,7 +168,7 @@ void zk_leader_requests_packet(zk_replica_t *replica, int64_t sid, uint64_t link
     else if (packet->type == ZK_PACKET_REVALIDATE)
         take_revalidation(replica, sid, link, packet);
     else if (packet->type == ZK_PACKET_PING)
-        take_ping(replica, packet->data);
+        take_ping(replica, sid, packet->data);
 }
 
 void zk_leader_requests_link_gone(zk_replica_t *replica, uint64_t link)

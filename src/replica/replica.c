@@ -2,6 +2,7 @@
  *
  * zk_replica_step is one switch that selects the file to handle an event.  Txns that zab has
  * committed are applied at the end of the same step. */
+#include "base/mutation.h"
 #include "replica/actions.h"
 #include "replica/backups.h"
 #include "replica/changes.h"
@@ -76,6 +77,7 @@ static void make_zab(zk_replica_t *replica)
     options.accepts = zk_proposals_accept;
     options.accepts_baton = replica->proposals;
     options.servers_in = zk_config_node_list_in;
+    options.session_timeout_min_ms = replica->options.session_timeout_min_ms;
     if (!replica->options.in_ensemble) {
         memset(&options, 0, sizeof(options));
         options.self = replica->options.server_id;
@@ -191,7 +193,10 @@ void zk_replica_destroy(zk_replica_t *replica)
 /* Apply what is committed, and answer what waited for it. */
 static void deliver(zk_replica_t *replica)
 {
-    replica->deliveries_wait = !zk_commit_delivered(replica);
+    /* An answer or an event would make a client trust its session.  The step that ends the doubt comes here again. */
+    bool is_in_doubt = zk_zab_is_in_doubt(replica->zab, replica->mono_ms) && !ZK_MUTATION(delivers_in_doubt);
+
+    replica->deliveries_wait = !is_in_doubt && !zk_commit_delivered(replica);
     zk_zab_events_carry_out(replica);
     zk_reply_order_run_renewals(replica);
     if (replica->options.in_ensemble)

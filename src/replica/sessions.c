@@ -10,6 +10,10 @@
  * tickTime between two ticks (a stopped process, a sleeping machine) every session gets its full
  * timeout again.
  *
+ * A learner that falls silent answers its clients until its lease ends, and cannot report them.  So their sessions get
+ * their whole timeout from its last packet, twice at most for each sign of life: a flapping member must not keep the
+ * sessions of dead clients for ever.
+ *
  * Facts: upstream SessionTrackerImpl, LeaderSessionTracker, PrepRequestProcessor.java. */
 #include "replica/sessions.h"
 
@@ -21,6 +25,8 @@
 #include "replica/log_messages.h"
 #include "replica/prepare.h"
 #include "replica/replica_internal.h"
+
+enum { REPRIEVES_MAX = 2 };
 
 /* ---- ownership ---- */
 
@@ -46,18 +52,42 @@ zk_code_t zk_replica_session_may_write(zk_replica_t *replica, int64_t id, zk_ses
 
 /* ---- expiry ---- */
 
+void zk_replica_session_alive_at(zk_replica_t *replica, zk_session_t *session, int64_t sid)
+{
+    session->seen_at |= zk_zab_server_bit(sid);
+    session->reprieves = 0;
+    zk_session_touch(replica->sessions, session, replica->mono_ms);
+}
+
 void zk_replica_session_alive(zk_replica_t *replica, zk_session_t *session)
 {
     if (session->local || replica->role == ZK_ROLE_LEADER)
-        zk_session_touch(replica->sessions, session, replica->mono_ms);
+        zk_replica_session_alive_at(replica, session, replica->options.server_id);
     else if (replica->role == ZK_ROLE_LEARNER)
         zk_learner_requests_touch(replica, session);
+}
+
+/* Put off the expiry of SESSION, which is due, if its client may have had answers that this leader has not heard of. */
+static bool reprieve(zk_replica_t *replica, zk_session_t *session)
+{
+    uint32_t servers = session->seen_at | zk_zab_server_bit(replica->options.server_id);
+    int64_t missed_ms = zk_zab_missed_ms(replica->zab, session->seen_at != 0 ? servers : UINT32_MAX);
+
+    if (session->local || missed_ms == 0 || missed_ms + session->touch_ms <= replica->mono_ms ||
+        (session->reprieves == REPRIEVES_MAX && !ZK_MUTATION(reprieves_without_end)) ||
+        ZK_MUTATION(silent_learner_loses_sessions))
+        return false;
+    session->reprieves++;
+    zk_session_touch(replica->sessions, session, missed_ms);
+    return true;
 }
 
 static void expired(void *baton, zk_session_t *session)
 {
     zk_replica_t *replica = baton;
 
+    if (reprieve(replica, session))
+        return;
     zk_log_message_expiring(session);
     replica->stats.sessions_expired++;
     if (session->local)

@@ -10,6 +10,8 @@ zk_code_t zk_replica_session_may_write(zk_replica_t *replica, int64_t id, zk_ses
                                        int64_t owner);
 /* SESSION was active: extend its timeout, or report that to the leader, who expires it. */
 void zk_replica_session_alive(zk_replica_t *replica, zk_session_t *session);
+/* Leader: SESSION was active at server SID. */
+void zk_replica_session_alive_at(zk_replica_t *replica, zk_session_t *session, int64_t sid);
 /* Expire sessions that have timed out.  GAP_MS have passed since the last tick: after a pause in
  * which this server did not run, each gets its full timeout instead. */
 void zk_replica_session_expire_due(zk_replica_t *replica, int64_t gap_ms);

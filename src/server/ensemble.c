@@ -43,6 +43,7 @@ void zk_ensemble_settings(zk_replica_options_t *options, const zk_config_t *conf
         .init_limit = config->init_limit_ticks,
         .sync_limit = config->sync_limit_ticks,
         .connect_limit = config->connect_limit_ticks,
+        .leader_timeout_ms = config->leader_timeout_ms,
         .notification_min_ms = config->notification_min_ms,
         .notification_max_ms = config->notification_max_ms,
         .epoch_wait_max_ms = config->epoch_wait_max_ms >= 0 ? config->epoch_wait_max_ms

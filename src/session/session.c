@@ -127,6 +127,8 @@ void zk_session_end_role(zk_session_table_t *table)
         session->attached = false;
         session->closing = false;
         session->touched = false;
+        session->reprieves = 0;
+        session->seen_at = 0;
     }
 }
 

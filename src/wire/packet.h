@@ -29,7 +29,9 @@ typedef enum zk_packet_type {
     /* Paddock's own, on links with ZK_ZAB_FEATURE_HANDOVER */
     ZK_PACKET_HANDOVER_ASK = 110,
     ZK_PACKET_HANDOVER_READY = 111,
-    ZK_PACKET_HANDOVER = 112
+    ZK_PACKET_HANDOVER = 112,
+    /* with ZK_ZAB_FEATURE_HEARTBEAT */
+    ZK_PACKET_HEARTBEAT = 120
 } zk_packet_type_t;
 
 #endif

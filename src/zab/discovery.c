@@ -209,6 +209,7 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
         config_version = zk_read_long(&reader);
     peer->is_restored = zk_str_size(packet->data) > INFO_BYTES && packet->data.data[INFO_BYTES] == IS_RESTORED;
     peer->features = common_features(zab, packet->data, INFO_BYTES);
+    zk_heartbeat_welcome(zab, peer);
     peer->accepted_epoch = zk_zxid_epoch(packet->zxid);
     if (reader.failed || !is_welcome(zab, peer, config_version)) {
         zk_leader_drop(zab, peer, outputs);
@@ -383,6 +384,7 @@ void zk_discovery_greet(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zk_put_u32(info + 8, PROTOCOL_VERSION);
     zk_put_u64(info + 12, (uint64_t)zab->voters.servers->version);
     zab->learner.stage = ZK_LEARNER_GREETED;
+    zab->heartbeat.greeted_ms = zab->now_ms;
     zk_learner_send(zab, zab->options.is_observer ? ZK_PACKET_OBSERVERINFO : ZK_PACKET_FOLLOWERINFO,
                     zab->accepted_epoch << 32, zk_str_n(info, size), outputs);
 }

@@ -12,7 +12,7 @@
  *
  * Beyond upstream
  *   - When all voters agree, no better vote can come: no waiting.  After the first election voters
- *     whose processes have ended, such as a leader that was killed, need not agree.
+ *     whose processes have ended, such as a leader that was killed, need not agree; nor a silent leader.
  *   - Voters without a state are marked.  They cannot lead and their votes do not count, unless all
  *     voters take part (lacking.h).  A voter that never had a state counts among others like it:
  *     that is a new ensemble.
@@ -106,14 +106,15 @@ static zk_str_t told_list(const zk_election_t *election)
     return self != NULL && !zk_member_is_reached(self) ? ZK_STR_NULL : servers->text;
 }
 
-static void tell(zk_election_t *election, int64_t sid, const zk_vote_t *vote,
-                 zk_zab_outputs_t *outputs)
+static void notify(zk_election_t *election, int64_t sid, const zk_vote_t *vote, uint8_t flags,
+                   zk_zab_outputs_t *outputs)
 {
     zk_notification_t notification = {.state = election->state,
                                       .vote = *vote,
                                       .config_text = told_list(election),
                                       .held_zxid = election->held_zxid,
-                                      .next_text = ZK_STR_NULL};
+                                      .next_text = ZK_STR_NULL,
+                                      .flags = flags};
     zk_zab_output_t *output = zk_zab_output(outputs, ZK_ZAB_NOTIFY);
 
     if (needs_next(election, vote))
@@ -122,6 +123,17 @@ static void tell(zk_election_t *election, int64_t sid, const zk_vote_t *vote,
     output->offset = outputs->bytes->length;
     zk_notification_encode(&notification, outputs->bytes);
     output->length = outputs->bytes->length - output->offset;
+}
+
+static void tell(zk_election_t *election, int64_t sid, const zk_vote_t *vote, zk_zab_outputs_t *outputs)
+{
+    notify(election, sid, vote, 0, outputs);
+}
+
+void zk_election_tell(zk_election_t *election, int64_t sid, uint8_t flags, zk_zab_outputs_t *outputs)
+{
+    notify(election, sid, election->state == ZK_SERVER_LOOKING ? &election->proposal : &election->current, flags,
+           outputs);
 }
 
 /* Send our vote to every voter, unless OUTPUTS is NULL, and count it here. */
@@ -450,6 +462,14 @@ void zk_election_refused(zk_election_t *election, int64_t sid, int64_t mono_ms)
         election->is_absent[place] = true;
     if (election->settle_mono_ms != 0)
         zk_election_settle(election, mono_ms);
+}
+
+void zk_election_do_without(zk_election_t *election, int64_t sid)
+{
+    int32_t place = zk_voters_place(election->voters, sid);
+
+    if (place >= 0)
+        election->is_absent[place] = true;
 }
 
 /* Voters with the same list inform each other when an election has ended, and when they start; all others have to

@@ -19,6 +19,12 @@ typedef struct zk_vote {
     int64_t peer_epoch;
 } zk_vote_t;
 
+/* Flags of a notification; see silence.c. */
+enum {
+    ZK_NOTIFICATION_ASKS = 1,  /* the sender wants an answer, though it has a leader */
+    ZK_NOTIFICATION_MISSES = 2 /* that leader is silent */
+};
+
 /* One message of the election port. */
 typedef struct zk_notification {
     zk_server_state_t state; /* of the sender */
@@ -31,6 +37,7 @@ typedef struct zk_notification {
     /* Of a sender that is LOOKING and has a state: the proposed list, if its txn is in the log of the
      * sender or of the server it votes for, at the same place; null if it is absent. */
     zk_str_t next_text;
+    uint8_t flags; /* the last byte, after one of those two */
 } zk_notification_t;
 
 /* Decode a frame body in any of the forms that upstream accepts; false: ignore it. */
@@ -92,6 +99,12 @@ bool zk_election_has_our_voters(const zk_election_t *election, int64_t sid);
 
 /* Server SID has no running process: do not wait for its vote. */
 void zk_election_refused(zk_election_t *election, int64_t sid, int64_t mono_ms);
+
+/* After zk_election_begin: do not wait for the vote of SID, unless it sends one.  -1: nobody. */
+void zk_election_do_without(zk_election_t *election, int64_t sid);
+
+/* Send SID this server's state and vote, with FLAGS. */
+void zk_election_tell(zk_election_t *election, int64_t sid, uint8_t flags, zk_zab_outputs_t *outputs);
 
 /* Resend votes, and decide when no better vote has come for a moment. */
 void zk_election_tick(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t *outputs);

@@ -158,6 +158,13 @@ int64_t zk_history_undurable_bytes(const zk_history_t *history)
            zk_history_at(history, history->durable)->bytes_before;
 }
 
+int64_t zk_history_undelivered_bytes(const zk_history_t *history)
+{
+    if (history->delivered == history->tail)
+        return 0;
+    return history->pushed_bytes - zk_history_at(history, history->delivered)->bytes_before;
+}
+
 void zk_history_drop_unlogged(zk_history_t *history)
 {
     ZK_ASSERT(history->delivered <= history->logged);

@@ -107,6 +107,9 @@ void zk_history_deliver(zk_history_t *history, int64_t *zxid, zk_blob_t **payloa
 /* The memory of the proposals that are committed and not durable; one must be outstanding. */
 int64_t zk_history_undurable_bytes(const zk_history_t *history);
 
+/* The memory of the proposals that are not delivered. */
+int64_t zk_history_undelivered_bytes(const zk_history_t *history);
+
 /* Drop proposals that were never logged. */
 void zk_history_drop_unlogged(zk_history_t *history);
 

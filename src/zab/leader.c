@@ -49,8 +49,9 @@ zk_peer_t *zk_leader_find(const zk_zab_t *zab, uint64_t link)
     return NULL;
 }
 
-static void forget(zk_peer_t *peer, zk_zab_outputs_t *outputs)
+static void forget(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
+    zk_heartbeat_lose(zab, peer);
     peer->is_gone = true;
     if (peer->stage == ZK_PEER_SERVED) {
         zk_zab_output_t *output = zk_zab_output(outputs, ZK_ZAB_LEARNER_GONE);
@@ -62,11 +63,10 @@ static void forget(zk_peer_t *peer, zk_zab_outputs_t *outputs)
 
 void zk_leader_drop(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
-    (void)zab;
     if (peer->is_gone)
         return;
     zk_machine_close(peer->link, outputs);
-    forget(peer, outputs);
+    forget(zab, peer, outputs);
 }
 
 void zk_leader_sweep(zk_zab_t *zab)
@@ -338,6 +338,12 @@ static void served_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet
         zk_machine_upward(peer->sid, peer->link, packet, outputs);
         end_round(zab, outputs);
         break;
+    case ZK_PACKET_HEARTBEAT:
+        if (zk_heartbeat_take_answer(zab, peer, packet->data))
+            break;
+        zk_error("learner sid %" PRId64 " answers a heartbeat that was never sent", peer->sid);
+        zk_leader_drop(zab, peer, outputs);
+        break;
     case ZK_PACKET_REQUEST:
     case ZK_PACKET_MAINTENANCE:
     case ZK_PACKET_REVALIDATE:
@@ -395,7 +401,7 @@ void zk_leader_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
         break;
     case ZK_ZAB_PEER_GONE:
         zk_warn("learner sid %" PRId64 " is gone", peer->sid);
-        forget(peer, outputs);
+        forget(zab, peer, outputs);
         break;
     case ZK_ZAB_STREAM_PART:
         if (peer->stage == ZK_PEER_SNAPSHOT)
@@ -510,6 +516,8 @@ static const char *reason_to_leave(const zk_zab_t *zab)
         return "The disk of this server has finished no write within syncLimit: it steps down, and "
                "takes part again when the disk answers";
     if (zab->phase == ZK_ZAB_BROADCAST) {
+        if (zk_heartbeat_is_overdue(zab) && !is_followed(zab) && !ZK_MUTATION(deserted_leader_waits_for_tick))
+            return "Not sufficient followers synced: they have left, this leader steps down";
         if (is_idle && zk_zxid_counter(lead->last_proposed) >= COUNTER_HIGH &&
             (!ZK_MUTATION(no_early_handover) || zk_zab_next_zxid(zab) < 0))
             return "zxid lower 32 bits have rolled over, forcing re-election, and therefore new "

@@ -285,6 +285,7 @@ static void up_to_date(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         zab->history.first = zab->history.delivered;
     zk_learner_send(zab, ZK_PACKET_ACK, learner->epoch << 32, ZK_STR_NULL, outputs);
     zab->masters_tried = 0;
+    zk_silence_begin(zab);
     zk_machine_serve(zab, learner->epoch, outputs);
     zk_observer_master_begin(zab, outputs);
     zk_machine_append(zab, zab->history.tail, outputs);
@@ -365,10 +366,22 @@ static bool is_in_snapshot(const zk_zab_t *zab, const zk_quorum_packet_t *packet
     }
 }
 
+static void take_heartbeat(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
+{
+    if (zk_heartbeat_answer(zab, packet->data, outputs))
+        return;
+    zk_error("a heartbeat of the leader confirms a time that this server never told: the link ends");
+    zk_machine_leave(zab, outputs);
+}
+
 static void handle(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
 {
     if (zab->learner.stage >= ZK_LEARNER_SYNCING && is_in_snapshot(zab, packet))
         return;
+    if (zab->learner.stage >= ZK_LEARNER_ACKED && packet->type == ZK_PACKET_HEARTBEAT) {
+        take_heartbeat(zab, packet, outputs);
+        return;
+    }
     switch (zab->learner.stage) {
     case ZK_LEARNER_GREETED:
         zk_discovery_leader_info(zab, packet, outputs);
@@ -508,6 +521,7 @@ void zk_learner_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs
         if (!is_of_leader(zab, event))
             break;
         learner->heard_ms = zab->now_ms;
+        zk_silence_heard(zab);
         if (zab->is_reloading)
             defer(zab, event->bytes, outputs);
         else
@@ -577,8 +591,10 @@ void zk_learner_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     int64_t patience = patience_ms(zab);
     int64_t silence_ms = zab->now_ms - zab->learner.heard_ms;
 
-    if (patience < 0 || silence_ms <= patience)
+    if (patience < 0 || silence_ms <= patience) {
+        zk_silence_tick(zab, outputs);
         return;
+    }
     zk_warn("leader %" PRId64 " was not heard for %" PRId64 " ms", zab->leader_sid, silence_ms);
     zk_machine_leave(zab, outputs);
 }

@@ -13,6 +13,8 @@
  *   observer_master.c  a follower that observers follow
  *   sole_voter.c       one of two voters that leads without the other
  *   standing.c         restored data, and data of another history
+ *   heartbeat.c        heartbeats, and the lease that they give
+ *   silence.c          a leader that has fallen silent
  *   disk_watch.c       a disk that hangs
  *   handover.c         a leader that names its successor
  *   reconfig.c         changes of the server list
@@ -26,8 +28,10 @@
 #include "zab/common_point.h"
 #include "zab/election.h"
 #include "zab/handover.h"
+#include "zab/heartbeat.h"
 #include "zab/history.h"
 #include "zab/outputs.h"
+#include "zab/silence.h"
 #include "zab/zab.h"
 
 /* ---- the leader's view of one learner ---- */
@@ -73,6 +77,7 @@ typedef struct zk_peer {
     uint64_t pings_sent, pings_answered; /* since UPTODATE */
     uint64_t round_ping; /* the ping whose answer counts for the round of confirmation; 0: none */
     int64_t ready_number, ready_zxid; /* of its last HANDOVER_READY */
+    zk_peer_heartbeat_t heartbeat;
 } zk_peer_t;
 
 typedef struct zk_leader {
@@ -183,6 +188,7 @@ struct zk_zab {
     bool will_observe;       /* this server's role by the list in force, from its next role on */
     bool leaves;             /* the role ends as soon as all that is committed is delivered */
     int64_t appointed;       /* the leader from then on, without an election; -1: none */
+    int64_t silent_sid;      /* the leader whose vote the next election does not wait for; -1: none */
     bool is_granted;         /* the oracle lets this server go on alone */
     bool is_sole;            /* it leads, or is about to, because of that */
     bool has_served;         /* since its start */
@@ -194,6 +200,8 @@ struct zk_zab {
     zk_leader_t lead;
     zk_learner_t learner;
     zk_handover_t handover;
+    zk_heartbeat_t heartbeat;
+    zk_silence_t silence;
 };
 
 /* ---- zab.c ---- */

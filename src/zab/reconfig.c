@@ -64,6 +64,7 @@ static void replace(zk_zab_t *zab, const zk_server_list_t *servers, const zk_ser
     zk_voters_move(&moves, lead->electing, sizeof(lead->electing[0]));
     zk_voters_move(&moves, lead->newleader, sizeof(lead->newleader[0]));
     zk_voters_move(&moves, lead->acked, sizeof(lead->acked[0]));
+    zk_voters_move(&moves, zab->silence.agreed_ms, sizeof(zab->silence.agreed_ms[0]));
     for (place = 0; place < moves.count; place++)
         if (moves.before[place] < 0)
             admit_voter(zab, place);

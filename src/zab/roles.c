@@ -86,6 +86,8 @@ void zk_machine_look(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zab->look_began_ms = zab->now_ms;
     zk_info("LOOKING");
     zk_standing_begin_election(zab, successor == -1 ? outputs : NULL);
+    zk_election_do_without(zab->election, zab->silent_sid);
+    zab->silent_sid = -1;
     if (successor != -1)
         zk_election_announce(zab->election, successor, zab->now_ms, outputs);
     else if (zab->appointed != -1 && (zab->appointed != zab->options.self || zab->may_vote))
@@ -138,6 +140,7 @@ static void enter_role(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zab->state = zk_election_state(zab->election);
     zab->phase = ZK_ZAB_DISCOVERY;
     zab->leader_sid = vote.leader;
+    zk_heartbeat_begin(zab);
     if (zab->may_vote && !zab->options.is_observer && !zk_election_has_vote(zab->election))
         zk_standing_without_vote(zab); /* others have data that counts for more */
     zk_info("%s - LEADER ELECTION TOOK - %" PRId64 " MS",

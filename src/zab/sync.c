@@ -402,6 +402,8 @@ void zk_sync_snapshot_sent(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *out
 void zk_sync_up_to_date(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
     ZK_ASSERT(peer->stage == ZK_PEER_ACKED && zab->is_serving);
+    zk_heartbeat_count(zab);
+    zk_heartbeat_send(zab, peer, outputs); /* so that it has a lease when it begins to serve */
     zk_machine_send(peer->link, zk_machine_encode(outputs, ZK_PACKET_UPTODATE, -1, ZK_STR_NULL),
                     outputs);
     peer->stage = ZK_PEER_SERVED;

@@ -24,15 +24,17 @@ enum {
  * something else. */
 static void read_extension(zk_notification_t *notification, zk_reader_t reader)
 {
-    zk_str_t text;
-
     if (notification->vote.zxid == -1) {
-        if (zk_reader_left(&reader) >= 8)
-            notification->held_zxid = zk_read_long(&reader);
-        return;
+        int64_t held_zxid = zk_read_long(&reader);
+
+        notification->held_zxid = reader.failed ? ZK_HELD_UNKNOWN : held_zxid;
+    } else {
+        zk_str_t text = zk_read_str(&reader);
+
+        notification->next_text = reader.failed ? ZK_STR_NULL : text;
     }
-    text = zk_read_str(&reader);
-    notification->next_text = reader.failed ? ZK_STR_NULL : text;
+    if (!reader.failed && zk_reader_left(&reader) > 0)
+        notification->flags = reader.at[0];
 }
 
 static void read_config_text(zk_notification_t *notification, zk_reader_t *reader)
@@ -57,6 +59,7 @@ bool zk_notification_decode(zk_notification_t *notification, zk_str_t bytes)
     notification->config_text = notification->next_text = ZK_STR_NULL;
     notification->held_zxid = ZK_HELD_UNKNOWN;
     notification->version = 0;
+    notification->flags = 0;
     state = zk_read_int(&reader);
     notification->vote.leader = zk_read_long(&reader);
     notification->vote.zxid = zk_read_long(&reader);
@@ -77,6 +80,8 @@ bool zk_notification_decode(zk_notification_t *notification, zk_str_t bytes)
 
 void zk_notification_encode(const zk_notification_t *notification, zk_buffer_t *buffer)
 {
+    bool has_flags = notification->flags != 0;
+
     zk_write_int(buffer, (int32_t)notification->state);
     zk_write_long(buffer, notification->vote.leader);
     zk_write_long(buffer, notification->vote.zxid);
@@ -88,10 +93,12 @@ void zk_notification_encode(const zk_notification_t *notification, zk_buffer_t *
     }
     zk_write_int(buffer, NOTIFICATION_VERSION);
     zk_write_str(buffer, notification->config_text);
-    if (notification->vote.zxid == -1 && notification->held_zxid != ZK_HELD_UNKNOWN)
+    if (notification->vote.zxid == -1 && (has_flags || notification->held_zxid != ZK_HELD_UNKNOWN))
         zk_write_long(buffer, notification->held_zxid);
-    else if (notification->vote.zxid != -1 && zk_str_size(notification->next_text) > 0)
+    else if (notification->vote.zxid != -1 && (has_flags || zk_str_size(notification->next_text) > 0))
         zk_write_str(buffer, notification->next_text);
+    if (has_flags)
+        zk_write_raw(buffer, &notification->flags, 1);
 }
 
 bool zk_vote_has_next(const zk_voters_t *voters, const zk_vote_t *vote)

@@ -42,7 +42,9 @@ zk_zab_t *zk_zab_create(const zk_zab_options_t *options)
     else
         zk_voters_init(&zab->voters, options->servers);
     zab->will_observe = own->is_observer;
-    zab->appointed = zab->handover.announced = -1;
+    zab->appointed = zab->silent_sid = zab->handover.announced = -1;
+    if (own->leader_timeout_ms > 0)
+        own->features |= ZK_ZAB_FEATURE_HEARTBEAT;
     if (own->first_counter <= 0)
         own->first_counter = 1;
     if (own->history_count_max <= 0)
@@ -205,6 +207,7 @@ static void receive_notification(zk_zab_t *zab, const zk_zab_event_t *event,
     if (zk_election_receive(zab->election, event->sid, event->bytes, zab->now_ms, outputs) &&
         zab->state == ZK_SERVER_LEADING)
         zab->lead.voter_left = true;
+    zk_silence_receive(zab, event->sid, event->bytes, outputs);
 }
 
 static void log_synced(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *outputs)
@@ -286,6 +289,7 @@ static void tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     else
         zk_learner_tick(zab, outputs);
     zk_observer_master_tick(zab, outputs);
+    zk_heartbeat_tick(zab, outputs);
 }
 
 static void shut_down(zk_zab_t *zab, zk_zab_outputs_t *outputs)

@@ -97,6 +97,8 @@ typedef struct zk_zab_options {
     int32_t tick_ms;
     int32_t init_limit, sync_limit; /* ticks */
     int32_t connect_limit;          /* ticks for connecting to the leader; 0: init_limit */
+    int32_t leader_timeout_ms;      /* the least silence after which a leader is missed; 0: no heartbeats */
+    int32_t session_timeout_min_ms; /* the shortest that a client can have; see zk_zab_is_in_doubt */
     int32_t notification_min_ms, notification_max_ms; /* resend interval, doubling; 200, 60000 */
     int32_t epoch_wait_max_ms; /* a new leader that has lost a voter gives up after this; -1:
                                 * never */
@@ -328,6 +330,17 @@ int64_t zk_zab_last_durable(const zk_zab_t *zab);
 int64_t zk_zab_last_committed(const zk_zab_t *zab);
 int64_t zk_zab_last_delivered(const zk_zab_t *zab);
 size_t zk_zab_outstanding(const zk_zab_t *zab); /* proposals not yet delivered */
+
+/* Does this server serve, but has no quorum confirmed its leader within the lease (heartbeat.c)?  Then another leader
+ * may expire sessions: the caller must send nothing to clients, and so must not deliver.  Only a step ends it. */
+bool zk_zab_is_in_doubt(const zk_zab_t *zab, int64_t mono_ms);
+/* How long a confirmation lasts at present; 0: this server has no lease, and answers until its role ends. */
+int64_t zk_zab_lease_ms(const zk_zab_t *zab);
+/* A bit that stands for server SID, and for some others. */
+uint32_t zk_zab_server_bit(int64_t sid);
+/* Leader: when one of SERVERS, a set of such bits, last fell silent or lost its link in this role; 0: never.  That
+ * server may have answered clients for the time of a lease more, without reporting their sessions. */
+int64_t zk_zab_missed_ms(const zk_zab_t *zab, uint32_t servers);
 
 /* Replace the options history_bytes_max, link_bytes_max and disk_bytes_max, each unless it is given as 0. */
 void zk_zab_set_limits(zk_zab_t *zab, int64_t history_bytes, int64_t link_bytes, int64_t disk_bytes);

@@ -16,6 +16,7 @@ import pytest
 
 from ensemble import steps
 from harness import cleanup, options
+from harness.ensemble import PATIENT_LEADER
 from harness.network import free_ports
 from harness.processes import environment, kill, run, spawn, wait_for_exit
 from harness.server import FOLLOWER, LEADER, SUPER_AUTH, SUPER_DIGEST, mntr_at, role_at
@@ -38,7 +39,8 @@ class Place:
         self.address = '%s:%d' % (self.host, self.port)
         self.home = Path(cleanup.folder(), 'server')
         self.config = self.home / 'zoo.cfg'
-        self.env = environment(ZKSERVER_AUTH=SUPER_AUTH.decode(), ZOO_LOG_DIR=self.home, ZOO_LOG_FILE='log')
+        self.env = environment(ZKSERVER_AUTH=SUPER_AUTH.decode(), ZOO_LOG_DIR=self.home, ZOO_LOG_FILE='log',
+                               **PATIENT_LEADER)
         cleanup.show_on_failure(self.home / 'log')
         cleanup.at_end(self.kill)
 

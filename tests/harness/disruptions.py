@@ -14,7 +14,7 @@ from harness.server import LEADER
 from harness.waiting import PATIENCE, wait_for
 
 # As tutorials and the sample configuration have them.
-USUAL_TIMES = {'tickTime': '2000', 'initLimit': '10', 'syncLimit': '5', 'minSessionTimeout': None}
+USUAL_TIMES = {'tickTime': '2000', 'initLimit': '10', 'syncLimit': '5', 'minSessionTimeout': None, 'leaderTimeoutMs': None}
 
 
 class DisruptableMember(Member):

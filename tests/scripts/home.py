@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 
 from harness import cleanup, processes, wine
+from harness.ensemble import PATIENT_LEADER
 from harness.network import free_port
 from harness.options import ROOT
 from harness.server import four_letter
@@ -123,7 +124,7 @@ class Home:
     # ---- calls
 
     def environment(self, **changes):
-        return processes.environment(**{**dict.fromkeys(FOREIGN), **changes})
+        return processes.environment(**{**dict.fromkeys(FOREIGN), **PATIENT_LEADER, **changes})
 
     def script(self, name):
         return self.bin / (name + self.suffix)

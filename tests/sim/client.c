@@ -542,6 +542,7 @@ void sim_client_receive(sim_t *sim, sim_client_t *client, sim_conn_t *conn,
             take_reply(sim, client, copy->bytes, copy->size);
         zk_blob_release(copy);
     }
+    sim_belief_received(sim, client, message);
 }
 
 void sim_client_create(sim_t *sim, int index)

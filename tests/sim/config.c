@@ -134,6 +134,8 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
         config->fault_weights[SIM_FAULT_RESTORE_ONE] = PICK(&random, 0, 0, 1, 3);
         config->fault_weights[SIM_FAULT_RESTORE_ALL] = PICK(&random, 0, 0, 1, 2);
         config->hold_ms = PICK(&random, 0, 2000, 2000, 2000, 30000);
+        config->leader_timeout_ms = PICK(&random, 0, 0, 250, 500, 500, 500);
+        config->plain_sid = sim_percent(&random, 10) ? PICK(&random, 1, 2, 3, 4) : 0;
     }
 }
 
@@ -151,14 +153,14 @@ void sim_config_print(const sim_config_t *config, char *text, size_t size)
 {
     snprintf(
         text, size,
-        "%s%d voters%s, %d observers%s, %s%stick %d ms, limits %d %d, snapCount %d, history %d, "
+        "%s%d voters%s, %d observers%s, %s%stick %d ms, limits %d %d, leader timeout %d ms, snapCount %d, history %d, "
         "first zxid 0x%" PRIx64 ", first counter 0x%" PRIx64
         ", %d clients of %d ms, %d requests at once, %d faults in %.1f s",
         config->in_ensemble ? "" : "alone, ", config->voters,
         config->is_hierarchical ? " in groups" : "", config->observers,
         config->observer_masters ? " of followers" : "",
         config->changes_servers ? "changing, " : "", config->follows ? "followed, " : "",
-        config->tick_ms, config->init_limit, config->sync_limit, config->snap_count,
+        config->tick_ms, config->init_limit, config->sync_limit, config->leader_timeout_ms, config->snap_count,
         config->history_count_max, (uint64_t)config->first_zxid, (uint64_t)config->first_counter,
         config->clients, config->session_timeout_ms, config->throttle_max, config->faults,
         (double)config->chaos_us / 1e6);

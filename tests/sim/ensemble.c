@@ -84,6 +84,7 @@ void sim_ensemble_options(sim_t *sim, sim_server_t *server, zk_replica_options_t
     zab->tick_ms = sim->config.tick_ms;
     zab->init_limit = sim->config.init_limit;
     zab->sync_limit = sim->config.sync_limit;
+    zab->leader_timeout_ms = server->sid == sim->config.plain_sid ? 0 : sim->config.leader_timeout_ms;
     zab->notification_min_ms = 200;
     zab->notification_max_ms = sim->config.notification_max_ms;
     zab->epoch_wait_max_ms = sim->config.epoch_wait_max_ms;

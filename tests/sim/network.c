@@ -28,6 +28,15 @@ int64_t sim_delay(sim_t *sim)
     return sim->slow_net > 0 ? delay * 50 : delay;
 }
 
+static int64_t route_delay(sim_t *sim, int from, int to)
+{
+    int64_t delay = sim_delay(sim);
+
+    if (sim->far_us == 0 || from >= SIM_SERVERS_MAX || to >= SIM_SERVERS_MAX)
+        return delay;
+    return delay + (int64_t)sim_between(&sim->net_random, (uint64_t)sim->far_us / 2, (uint64_t)sim->far_us * 3 / 2);
+}
+
 bool sim_is_blocked(const sim_t *sim, int from, int to)
 {
     return sim->blocked[from][to] > 0;
@@ -67,7 +76,9 @@ static void push(sim_t *sim, sim_conn_t *conn, int side, sim_message_kind_t kind
 
     message->kind = kind;
     message->bytes = bytes;
-    message->ready_us = sim->now_us + sim_delay(sim);
+    message->ready_us = sim->now_us + route_delay(sim, conn->end[0], conn->end[1]);
+    if (conn->kind == SIM_CONN_CLIENT && side == 0 && kind == SIM_MESSAGE_BYTES)
+        message->counts_until_us = sim_belief_deadline(sim, &sim->servers[conn->end[1]], conn);
     if (message->ready_us < direction->last_ready_us)
         message->ready_us = direction->last_ready_us;
     direction->last_ready_us = message->ready_us;
@@ -262,7 +273,7 @@ static void vote_arrives(sim_t *sim, void *object, uint64_t from, uint64_t to)
 void sim_notify(sim_t *sim, int from, int to, zk_blob_t *bytes)
 {
     int64_t *ready = &sim->votes_ready_us[from][to];
-    int64_t at_us = sim->now_us + sim_delay(sim);
+    int64_t at_us = sim->now_us + route_delay(sim, from, to);
 
     if (sim->votes_second != sim->now_us / SIM_SECOND)
         sim->votes_count = 0;

@@ -39,6 +39,11 @@ bool sim_server_is_paused(const sim_t *sim, const sim_server_t *server)
     return server->paused_until_us > sim->now_us;
 }
 
+bool sim_server_is_in_doubt(const sim_t *sim, const sim_server_t *server)
+{
+    return zk_zab_is_in_doubt(zk_replica_zab(server->replica), sim_clock_mono_ms(&server->clock, sim->now_us));
+}
+
 /* A job of an earlier life, or of a paused process (which gets it later). */
 bool sim_server_is_not_now(sim_t *sim, sim_server_t *server, uint64_t life, sim_run_t *run,
                            uint64_t b)
@@ -365,6 +370,7 @@ static void client_message(sim_t *sim, sim_server_t *server, sim_conn_t *conn,
         sim_conn_close(sim, conn, 1, true);
         client_gone(sim, server, conn);
     } else {
+        conn->asked_us = sim->now_us;
         event.bytes = zk_str_n((const char *)message->bytes->bytes, message->bytes->size);
         sim_server_step(sim, server, &event);
     }

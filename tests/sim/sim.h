@@ -54,6 +54,8 @@ typedef struct sim_config {
     bool follows;               /* clients also follow the changes of the tree */
     int single_changes_percent; /* of the reconfigurations: one server joins or leaves */
     int32_t tick_ms, init_limit, sync_limit;
+    int32_t leader_timeout_ms; /* 0: no heartbeats */
+    int64_t plain_sid;         /* a server that has none in any case; 0: no such server */
     int32_t snap_count, history_count_max;
     int64_t link_bytes_max;
     int64_t disk_bytes, write_bytes; /* see zk_replica_limits_t; 0: no limit */
@@ -291,6 +293,7 @@ typedef struct sim_message {
     int64_t ready_us;
     sim_message_kind_t kind;
     zk_blob_t *bytes; /* NULL without any */
+    int64_t counts_until_us; /* to a client: see sim_belief_deadline */
 } sim_message_t;
 
 typedef struct sim_direction {
@@ -308,6 +311,7 @@ struct sim_conn {
     bool reads[2]; /* false: that side does not read now */
     sim_direction_t toward[2];
     uint64_t slot[2]; /* for use by the owners of the two ends */
+    int64_t asked_us; /* of a client: when its server was last given a frame */
     /* learners' links: bytes not yet cut into packets, the snapshot being received, its end until
      * the signature has come */
     zk_buffer_t inbox[2], held[2];
@@ -392,6 +396,7 @@ uint32_t sim_servers_up(const sim_t *sim); /* a bit for each index */
 void sim_server_step(sim_t *sim, sim_server_t *server, zk_event_t *event);
 void sim_server_pause(sim_t *sim, sim_server_t *server, int64_t lasts_us);
 bool sim_server_is_paused(const sim_t *sim, const sim_server_t *server);
+bool sim_server_is_in_doubt(const sim_t *sim, const sim_server_t *server); /* its lease has run out */
 /* A message came on CONN's SIDE. */
 void sim_server_receive(sim_t *sim, sim_server_t *server, sim_conn_t *conn, int side,
                         const sim_message_t *message);
@@ -478,6 +483,7 @@ struct sim_client {
     int32_t timeout_ms;
     int64_t last_zxid, last_txn_zxid, heard_us, sent_us;
     int64_t ping_us, touched_us; /* when the newest answered request was sent */
+    int64_t believed_id, believes_until_us; /* checkers/belief.c */
     int32_t next_xid;
     sim_op_t ops[SIM_OPS_MAX];
     int ops_count;
@@ -613,6 +619,11 @@ void sim_ensemble_list_servers(sim_t *sim);
 void sim_ensemble_reconfigured(sim_t *sim, const sim_server_t *server, zk_str_t text, int64_t zxid);
 void sim_check_durable(sim_t *sim, const sim_server_t *server, int64_t zxid);
 void sim_check_expiry(sim_t *sim, int64_t session_id);
+/* Until when what SERVER sends on CONN now must arrive to make its client believe in the session; 0: it does not. */
+int64_t sim_belief_deadline(const sim_t *sim, const sim_server_t *server, const sim_conn_t *conn);
+void sim_belief_received(const sim_t *sim, sim_client_t *client, const sim_message_t *message);
+/* The expiry of SESSION_ID is committed. */
+void sim_check_belief(sim_t *sim, int64_t session_id);
 void sim_check_promised(sim_t *sim, const sim_server_t *server);
 void sim_check_recovered(sim_t *sim, sim_server_t *server);
 /* Keep a drawn quorum healthy and the other servers not, until the quorum serves; then end these faults. */
@@ -653,6 +664,7 @@ struct sim {
     int64_t votes_second; /* the last second in which one was sent, and how many then */
     int votes_count;
     int slow_net;
+    int64_t far_us; /* messages between servers take this much longer, give or take a half */
     sim_fault_t *faults;
     int faults_count;
     bool calm;

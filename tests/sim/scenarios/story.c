@@ -6,6 +6,19 @@
 
 enum { PATIENCE_S = 120 };
 
+void story_with_heartbeats(sim_config_t *config)
+{
+    config->tick_ms = 2000;
+    config->init_limit = 10;
+    config->sync_limit = 5;
+    config->leader_timeout_ms = 500;
+    config->hold_ms = 2000;
+    config->session_timeout_ms = 4000;
+    config->think_us = 300 * SIM_MS;
+    config->notification_max_ms = 60000;
+    config->calm_us = 12 * SIM_SECOND;
+}
+
 static int count_serving(const sim_t *sim)
 {
     int count = 0, i;

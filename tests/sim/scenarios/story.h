@@ -18,8 +18,12 @@ typedef struct story {
 } story_t;
 
 extern const story_t sim_stories_restores[], sim_stories_holding[];
+extern const story_t sim_stories_silence[], sim_stories_leases[];
 extern const story_t sim_stories_sync[], sim_stories_disk[], sim_stories_leading[],
     sim_stories_histories[], sim_stories_changes[], sim_stories_lists[]; /* NULL name ends */
+
+/* The times of the tutorials, the shortest sessions that they allow, and heartbeats. */
+void story_with_heartbeats(sim_config_t *config);
 
 /* Run until there is a leader and WANTED servers serve; fails the run when that takes too long. */
 sim_server_t *story_leader(sim_t *sim, int wanted);

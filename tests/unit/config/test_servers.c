@@ -138,6 +138,7 @@ static void an_ensemble_needs_init_limit_sync_limit_and_a_myid(void)
     refused("initLimit=0\nserver.1=a:1:2\n" TWO_MORE, "initLimit is not set");
     refused("syncLimit=0\nserver.1=a:1:2\n" TWO_MORE, "syncLimit is not set");
     refused("initLimit=2000000\nserver.1=a:1:2\n" TWO_MORE, "is allowed");
+    refused("leaderTimeoutMs=249\nserver.1=a:1:2\n" TWO_MORE, "0, or 250 and more is allowed");
     config_begin(BASE, -1);
     refused("server.1=a:1:2\n" TWO_MORE, "myid file is missing");
     config_begin(BASE, 4);

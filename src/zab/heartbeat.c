@@ -1,0 +1,357 @@
+/* heartbeat.c -- exchanges heartbeats, and tells for how long they let a server answer its clients.
+ *
+ * A client believes in its session for two thirds of the timeout after the last answer, and a new leader gives every
+ * session its whole timeout.  So a server may answer for less than a third of a timeout after a new leader could have
+ * begun.  That time is its lease.  It counts from the last confirmation: a time by the server's own clock before which
+ * no later leader has begun.  A packet may have waited in a socket for any time, so only a round trip confirms:
+ *
+ *   leader                                                       learner
+ *   HEARTBEAT  its time; the learner's confirmation  --------->
+ *              <-----------------------------------------------  HEARTBEAT  its time; the leader's time, repeated
+ *
+ * The leader is confirmed for a time if the voters that have not answered a heartbeat of that time are no quorum.  A
+ * learner is confirmed for the last time that it told, less the age that the leader's confirmation had when that came.
+ * Only differences of one clock are used.  A follower passes its confirmation on to observers in the same way.
+ *
+ * A learner without heartbeats answers its clients until its link ends.  While one is connected the leader is not
+ * replaced early (silence.c), and needs no lease.
+ *
+ * Invariants
+ *   1. The confirmation of a learner is not later than that of its leader, nor than its last packet that the leader
+ *      has read.
+ *   2. No promise is made: any quorum may elect at any time, and commits do not depend on a clock. */
+#include "zab/heartbeat.h"
+
+#include <inttypes.h>
+
+#include "base/log.h"
+#include "base/mutation.h"
+#include "zab/machine.h"
+
+enum {
+    BEATS_PER_TIMEOUT = 5,
+    AGES_WINDOW_MS = 5000,
+    BEAT_BYTES = 21,
+    /* flags, to the learner */
+    IS_EARLY = 1,
+    /* to the leader */
+    HAS_PLAIN_OBSERVERS = 1,
+    HAS_LOST_OBSERVER = 2
+};
+
+#define NO_LEASE INT64_MAX
+#define TIME_MAX (INT64_C(1) << 60)
+
+typedef struct beat {
+    int64_t stamp;  /* the sender's time */
+    int64_t answer; /* a time of the receiver */
+    int32_t timeout_ms;
+    uint8_t flags;
+} beat_t;
+
+static void send_beat(uint64_t link, const beat_t *beat, zk_zab_outputs_t *outputs)
+{
+    char bytes[BEAT_BYTES];
+
+    zk_put_u64(bytes, (uint64_t)beat->stamp);
+    zk_put_u64(bytes + 8, (uint64_t)beat->answer);
+    zk_put_u32(bytes + 16, (uint32_t)beat->timeout_ms);
+    bytes[20] = (char)beat->flags;
+    zk_machine_send(link, zk_machine_encode(outputs, ZK_PACKET_HEARTBEAT, 0, zk_str_n(bytes, sizeof(bytes))), outputs);
+}
+
+/* False if DATA is short, or answers a time after LATEST. */
+static bool decode_beat(beat_t *beat, zk_str_t data, int64_t latest)
+{
+    if (zk_str_size(data) < BEAT_BYTES)
+        return false;
+    *beat = (beat_t){(int64_t)zk_get_u64(data.data), (int64_t)zk_get_u64(data.data + 8),
+                     (int32_t)zk_get_u32(data.data + 16), (uint8_t)data.data[20]};
+    return beat->stamp >= 0 && beat->stamp < TIME_MAX && beat->answer > -TIME_MAX && beat->answer <= latest;
+}
+
+static bool has_heartbeats(const zk_peer_t *peer)
+{
+    return (peer->features & ZK_ZAB_FEATURE_HEARTBEAT) != 0;
+}
+
+/* ---- the lease ---- */
+
+void zk_heartbeat_begin(zk_zab_t *zab)
+{
+    int32_t timeout_ms = zab->options.leader_timeout_ms;
+
+    zab->heartbeat = (zk_heartbeat_t){
+        .confirmed_ms = NO_LEASE, .ages = {-timeout_ms, -timeout_ms, zab->now_ms}, .timeout_ms = timeout_ms};
+}
+
+int64_t zk_heartbeat_interval_ms(const zk_zab_t *zab)
+{
+    int32_t interval_ms = zab->heartbeat.timeout_ms / BEATS_PER_TIMEOUT;
+
+    return interval_ms < zab->options.tick_ms / 2 ? interval_ms : zab->options.tick_ms / 2;
+}
+
+int64_t zk_heartbeat_round_trip_ms(const zk_zab_t *zab)
+{
+    return -zk_recent_max(&zab->heartbeat.ages);
+}
+
+/* A quarter of the shortest session timeout leaves a twelfth for the way to the client and for clocks that drift.  A
+ * lease that is too short to be renewed in time would let this server answer nothing, so there are lower limits. */
+int64_t zk_zab_lease_ms(const zk_zab_t *zab)
+{
+    int64_t lease_ms = zab->options.session_timeout_min_ms / 4;
+    int64_t renewal_ms = 2 * zk_heartbeat_round_trip_ms(zab) + 4 * zk_heartbeat_interval_ms(zab);
+
+    if (zab->heartbeat.confirmed_ms == NO_LEASE || zab->options.is_alone)
+        return 0;
+    if (lease_ms < 2 * (int64_t)zab->heartbeat.timeout_ms)
+        lease_ms = 2 * (int64_t)zab->heartbeat.timeout_ms;
+    return lease_ms > renewal_ms || ZK_MUTATION(lease_ignores_round_trips) ? lease_ms : renewal_ms;
+}
+
+bool zk_zab_is_in_doubt(const zk_zab_t *zab, int64_t mono_ms)
+{
+    if (!zab->is_serving || zab->heartbeat.confirmed_ms == NO_LEASE || zab->options.is_alone ||
+        (zab->state == ZK_SERVER_LEADING ? ZK_MUTATION(leader_without_lease) : ZK_MUTATION(learner_without_lease)))
+        return false;
+    return mono_ms - zab->heartbeat.confirmed_ms > zk_zab_lease_ms(zab);
+}
+
+/* Returns whether CONFIRMED_MS is news. */
+static bool confirm(zk_zab_t *zab, int64_t confirmed_ms)
+{
+    zk_heartbeat_t *heartbeat = &zab->heartbeat;
+
+    if (heartbeat->confirmed_ms != NO_LEASE && confirmed_ms <= heartbeat->confirmed_ms)
+        return false;
+    heartbeat->confirmed_ms = confirmed_ms;
+    zk_recent_add(&heartbeat->ages, confirmed_ms - zab->now_ms, zab->now_ms, AGES_WINDOW_MS);
+    return true;
+}
+
+/* ---- learners that fell silent ---- */
+
+static void note_missed(zk_zab_t *zab, int64_t sid, int64_t heard_ms)
+{
+    int64_t *missed_ms = &zab->heartbeat.missed_ms[(uint64_t)sid % ZK_HEARTBEAT_BITS];
+
+    if (heard_ms <= *missed_ms)
+        return;
+    *missed_ms = heard_ms;
+    zab->heartbeat.has_lost_observer = zab->is_observer_master && !ZK_MUTATION(silent_observer_not_told);
+}
+
+void zk_heartbeat_lose(zk_zab_t *zab, const zk_peer_t *peer)
+{
+    if (has_heartbeats(peer) && peer->stage == ZK_PEER_SERVED)
+        note_missed(zab, peer->sid, peer->heard_ms);
+}
+
+uint32_t zk_zab_server_bit(int64_t sid)
+{
+    return UINT32_C(1) << ((uint64_t)sid % ZK_HEARTBEAT_BITS);
+}
+
+int64_t zk_zab_missed_ms(const zk_zab_t *zab, uint32_t servers)
+{
+    int64_t latest_ms = 0;
+    int i;
+
+    for (i = 0; i < ZK_HEARTBEAT_BITS; i++)
+        if ((servers >> i & 1) != 0 && zab->heartbeat.missed_ms[i] > latest_ms)
+            latest_ms = zab->heartbeat.missed_ms[i];
+    return latest_ms;
+}
+
+/* ---- the leader's side ---- */
+
+void zk_heartbeat_welcome(const zk_zab_t *zab, zk_peer_t *peer)
+{
+    peer->heartbeat = (zk_peer_heartbeat_t){.followed_ms = zab->now_ms, .came_ms = zab->now_ms};
+}
+
+/* A learner that has no heartbeats, or is followed by such an observer; NULL: there is none. */
+static const zk_peer_t *find_plain(const zk_zab_t *zab)
+{
+    size_t i;
+
+    for (i = 0; i < zab->lead.count; i++) {
+        const zk_peer_t *peer = zab->lead.peers[i];
+
+        if (!peer->is_gone && peer->stage > ZK_PEER_OPENED &&
+            (!has_heartbeats(peer) || peer->heartbeat.has_plain_observers))
+            return peer;
+    }
+    return NULL;
+}
+
+static void choose_mode(zk_zab_t *zab)
+{
+    zk_heartbeat_t *heartbeat = &zab->heartbeat;
+    const zk_peer_t *plain = ZK_MUTATION(early_beside_plain_learner) ? NULL : find_plain(zab);
+
+    if (heartbeat->is_mode_logged && heartbeat->is_early == (plain == NULL))
+        return;
+    heartbeat->is_mode_logged = true;
+    heartbeat->is_early = plain == NULL;
+    if (plain == NULL)
+        zk_info("All learners answer heartbeats: if this leader falls silent, leaderTimeoutMs counts");
+    else
+        zk_info("Server %" PRId64 "%s answers no heartbeats (ZooKeeper, an earlier release, or leaderTimeoutMs=0): "
+                "if this leader falls silent, syncLimit counts",
+                plain->sid, has_heartbeats(plain) ? " has an observer that" : "");
+}
+
+/* Could the voters that are not known to have followed at SINCE_MS or later elect a leader? */
+static bool could_elect(const zk_zab_t *zab, const int64_t *followed_ms, int64_t since_ms)
+{
+    bool others[ZK_VOTERS_MAX] = {false};
+    int32_t i;
+
+    for (i = 0; i < zab->voters.count; i++)
+        others[i] = followed_ms[i] < since_ms && zab->voters.sids[i] != zab->options.self;
+    return zk_voters_reached_any(&zab->voters, others);
+}
+
+void zk_heartbeat_count(zk_zab_t *zab)
+{
+    int64_t followed_ms[ZK_VOTERS_MAX] = {0};
+    int64_t best_ms = 0;
+    int32_t place;
+    size_t i;
+
+    if (zab->options.leader_timeout_ms == 0 || zab->state != ZK_SERVER_LEADING)
+        return;
+    choose_mode(zab);
+    for (i = 0; i < zab->lead.count; i++) {
+        const zk_peer_t *peer = zab->lead.peers[i];
+
+        place = zk_voters_place(&zab->voters, peer->sid);
+        if (place >= 0 && !peer->is_gone && !peer->is_observer && peer->stage >= ZK_PEER_ACKED)
+            followed_ms[place] = peer->heartbeat.followed_ms;
+    }
+    if (!zab->heartbeat.is_early || !could_elect(zab, followed_ms, INT64_MAX)) {
+        zab->heartbeat.confirmed_ms = NO_LEASE;
+        return;
+    }
+    for (place = 0; place < zab->voters.count; place++)
+        if (followed_ms[place] > best_ms && !could_elect(zab, followed_ms, followed_ms[place]))
+            best_ms = followed_ms[place];
+    confirm(zab, best_ms);
+}
+
+bool zk_heartbeat_is_overdue(const zk_zab_t *zab)
+{
+    return zab->heartbeat.confirmed_ms < zab->now_ms - zab->heartbeat.timeout_ms;
+}
+
+void zk_heartbeat_send(const zk_zab_t *zab, const zk_peer_t *peer, zk_zab_outputs_t *outputs)
+{
+    const zk_heartbeat_t *heartbeat = &zab->heartbeat;
+    beat_t beat = {zab->now_ms, peer->heartbeat.stamp, heartbeat->timeout_ms, heartbeat->is_early ? IS_EARLY : 0};
+
+    if (!has_heartbeats(peer))
+        return;
+    if (heartbeat->confirmed_ms < peer->heartbeat.came_ms && !ZK_MUTATION(unconfirmed_leader_confirms))
+        beat.answer -= peer->heartbeat.came_ms - heartbeat->confirmed_ms;
+    send_beat(peer->link, &beat, outputs);
+}
+
+bool zk_heartbeat_take_answer(zk_zab_t *zab, zk_peer_t *peer, zk_str_t data)
+{
+    beat_t beat;
+
+    if (!has_heartbeats(peer) || !decode_beat(&beat, data, zab->now_ms))
+        return false;
+    peer->heartbeat =
+        (zk_peer_heartbeat_t){beat.answer, beat.stamp, zab->now_ms, (beat.flags & HAS_PLAIN_OBSERVERS) != 0};
+    if ((beat.flags & HAS_LOST_OBSERVER) != 0)
+        note_missed(zab, peer->sid, zab->now_ms);
+    if (!peer->is_observer)
+        zk_heartbeat_count(zab);
+    return true;
+}
+
+static void beat_all(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    zk_heartbeat_t *heartbeat = &zab->heartbeat;
+    size_t i;
+
+    if (zab->now_ms < heartbeat->next_beat_ms)
+        return;
+    heartbeat->next_beat_ms += zk_heartbeat_interval_ms(zab);
+    if (heartbeat->next_beat_ms <= zab->now_ms)
+        heartbeat->next_beat_ms = zab->now_ms + zk_heartbeat_interval_ms(zab);
+    zk_heartbeat_count(zab);
+    for (i = 0; i < zab->lead.count; i++) {
+        const zk_peer_t *peer = zab->lead.peers[i];
+
+        if (peer->is_gone || peer->stage != ZK_PEER_SERVED || !has_heartbeats(peer))
+            continue;
+        if (zab->now_ms - peer->heartbeat.came_ms > heartbeat->timeout_ms)
+            note_missed(zab, peer->sid, peer->heartbeat.came_ms);
+        zk_heartbeat_send(zab, peer, outputs);
+    }
+}
+
+/* ---- the learner's side ---- */
+
+bool zk_heartbeat_answer(zk_zab_t *zab, zk_str_t data, zk_zab_outputs_t *outputs)
+{
+    zk_heartbeat_t *heartbeat = &zab->heartbeat;
+    beat_t beat, answer = {.stamp = zab->now_ms - heartbeat->greeted_ms, .timeout_ms = heartbeat->timeout_ms};
+
+    if ((zab->learner.features & ZK_ZAB_FEATURE_HEARTBEAT) == 0 || !decode_beat(&beat, data, answer.stamp))
+        return false;
+    if (beat.timeout_ms > heartbeat->timeout_ms)
+        heartbeat->timeout_ms = beat.timeout_ms;
+    heartbeat->is_early = (beat.flags & IS_EARLY) != 0;
+    if (confirm(zab, ZK_MUTATION(old_heartbeat_confirms) ? zab->now_ms : heartbeat->greeted_ms + beat.answer))
+        zk_silence_confirmed(zab);
+    answer.answer = beat.stamp;
+    if (zab->is_observer_master && find_plain(zab) != NULL)
+        answer.flags |= HAS_PLAIN_OBSERVERS;
+    if (heartbeat->has_lost_observer)
+        answer.flags |= HAS_LOST_OBSERVER;
+    heartbeat->has_lost_observer = false;
+    send_beat(zab->learner.link, &answer, outputs);
+    return true;
+}
+
+/* ---- timers ---- */
+
+static void log_doubt(zk_zab_t *zab, bool is_in_doubt)
+{
+    if (is_in_doubt == zab->heartbeat.is_doubt_logged)
+        return;
+    zab->heartbeat.is_doubt_logged = is_in_doubt;
+    if (is_in_doubt)
+        zk_warn("No quorum has confirmed leader %" PRId64 " to this server for %" PRId64
+                " ms: clients get no answers until one does",
+                zab->leader_sid, zab->now_ms - zab->heartbeat.confirmed_ms);
+    else
+        zk_info("Leader %" PRId64 " is confirmed: clients get answers again", zab->leader_sid);
+}
+
+void zk_heartbeat_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    bool is_in_doubt;
+
+    if (zab->options.leader_timeout_ms == 0 || !zab->is_serving)
+        return;
+    if (zab->state == ZK_SERVER_LEADING || zab->is_observer_master)
+        beat_all(zab, outputs);
+    is_in_doubt = zk_zab_is_in_doubt(zab, zab->now_ms);
+    log_doubt(zab, is_in_doubt);
+    if (!is_in_doubt)
+        return;
+    if (zab->state == ZK_SERVER_LEADING)
+        note_missed(zab, zab->options.self, zab->now_ms);
+    /* Nothing is delivered in doubt, so a role must not wait for that to end, and what is committed gathers. */
+    if (zab->leaves || zk_history_undelivered_bytes(&zab->history) > zab->options.link_bytes_max) {
+        zk_warn("The role ends, because committed transactions cannot wait for a confirmation any longer");
+        zk_machine_leave(zab, outputs);
+    }
+}

@@ -1,0 +1,60 @@
+/* heartbeat.h -- exchanges heartbeats, and tells for how long they let a server answer its clients. */
+#ifndef ZK_ZAB_HEARTBEAT_H
+#define ZK_ZAB_HEARTBEAT_H
+
+#include "zab/recent.h"
+#include "zab/zab.h"
+
+enum { ZK_HEARTBEAT_BITS = 32 /* of zk_zab_server_bit */ };
+
+/* What a leader, or a follower that observers follow, knows from the heartbeats of one learner. */
+typedef struct zk_peer_heartbeat {
+    int64_t followed_ms;      /* it followed this server at this time or later */
+    int64_t stamp, came_ms;   /* the last time that it told, by its clock, and when that came */
+    bool has_plain_observers; /* observers without heartbeats follow it */
+} zk_peer_heartbeat_t;
+
+/* Of one role. */
+typedef struct zk_heartbeat {
+    int64_t confirmed_ms; /* no later leader began before this time; INT64_MAX: this server needs no lease */
+    zk_recent_t ages;     /* how old confirmations were when they came, negated */
+    int32_t timeout_ms;   /* leader_timeout_ms; the leader's, if that is longer */
+    int64_t next_beat_ms;
+    int64_t greeted_ms; /* learner: when it sent its first packet; its stamps count from then */
+    bool is_early;      /* the leader may be replaced before sync_limit */
+    bool is_mode_logged, is_doubt_logged;
+    bool has_lost_observer;               /* to be told to the leader */
+    int64_t missed_ms[ZK_HEARTBEAT_BITS]; /* by bit: see zk_zab_missed_ms; 0: never */
+} zk_heartbeat_t;
+
+struct zk_peer;
+
+/* A role begins. */
+void zk_heartbeat_begin(zk_zab_t *zab);
+void zk_heartbeat_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+/* How often they are sent. */
+int64_t zk_heartbeat_interval_ms(const zk_zab_t *zab);
+/* The least time that a confirmation has lately needed to come here: about a round trip. */
+int64_t zk_heartbeat_round_trip_ms(const zk_zab_t *zab);
+
+/* ---- the leader's side ---- */
+
+/* PEER has sent its first packet. */
+void zk_heartbeat_welcome(const zk_zab_t *zab, struct zk_peer *peer);
+/* As leader: find out since when the voters confirm this server. */
+void zk_heartbeat_count(zk_zab_t *zab);
+/* Send one to PEER, if it knows them. */
+void zk_heartbeat_send(const zk_zab_t *zab, const struct zk_peer *peer, zk_zab_outputs_t *outputs);
+/* Take PEER's answer; false: it does not decode. */
+bool zk_heartbeat_take_answer(zk_zab_t *zab, struct zk_peer *peer, zk_str_t data);
+/* The link of PEER has ended. */
+void zk_heartbeat_lose(zk_zab_t *zab, const struct zk_peer *peer);
+/* As leader: may the others have replaced this server by now? */
+bool zk_heartbeat_is_overdue(const zk_zab_t *zab);
+
+/* ---- the learner's side ---- */
+
+/* Take one from the leader and answer it; false: it does not decode. */
+bool zk_heartbeat_answer(zk_zab_t *zab, zk_str_t data, zk_zab_outputs_t *outputs);
+
+#endif

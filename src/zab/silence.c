@@ -1,0 +1,203 @@
+/* silence.c -- notices that the leader has fallen silent, and asks the voters before this server leaves it.
+ *
+ *   without a packet for        a learner
+ *   half of its patience        asks the leader itself, on the election port: a large packet may be under way
+ *   its patience                misses the leader, and asks all voters whether they do
+ *   ... and a quorum agrees     leaves its role; the election does not wait for the silent leader's vote
+ *
+ * A voter agrees if it misses its leader, looks for one, or follows a later one.  Asking changes nothing in a role, so
+ * a member with a bad link disturbs nobody, and loses no more than time.  A leader that sends and does not receive
+ * confirms nothing (heartbeat.c); it is missed after twice the patience.  An observer that misses a follower asks
+ * nobody else: it can follow another one.
+ *
+ * The patience is leader_timeout_ms, or twice the longest recent gap between confirmations and a round trip.  Pauses
+ * of this process do not count, because the leader's packets wait in the socket meanwhile.  sync_limit ends the role
+ * in any case (learner.c).
+ *
+ * Questions and answers are notifications with the sender's true state and vote, and a byte that others do not read.
+ * They may be lost or late, like all notifications: the worst result is a needless synchronisation. */
+#include "zab/silence.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/log.h"
+#include "base/mutation.h"
+#include "zab/machine.h"
+
+enum {
+    STEP_MS_MAX = 100, /* twice the time between ticks: what lasts longer is a pause */
+    GAPS_WINDOW_MS = 30000
+};
+
+/* ---- measuring ---- */
+
+void zk_silence_begin(zk_zab_t *zab)
+{
+    zab->silence = (zk_silence_t){.counted_ms = zab->now_ms};
+}
+
+static void count_time(zk_zab_t *zab)
+{
+    zk_silence_t *silence = &zab->silence;
+    int64_t step_ms = zab->now_ms - silence->counted_ms;
+
+    silence->running_ms += step_ms < STEP_MS_MAX || ZK_MUTATION(own_pause_counts) ? step_ms : STEP_MS_MAX;
+    silence->counted_ms = zab->now_ms;
+}
+
+static int64_t patience_ms(const zk_zab_t *zab)
+{
+    int64_t measured_ms = 2 * zk_recent_max(&zab->silence.gaps) + zk_heartbeat_round_trip_ms(zab);
+
+    return measured_ms > zab->heartbeat.timeout_ms && !ZK_MUTATION(patience_is_fixed) ? measured_ms
+                                                                                      : zab->heartbeat.timeout_ms;
+}
+
+static int64_t silent_ms(const zk_zab_t *zab)
+{
+    const zk_silence_t *silence = &zab->silence;
+    int64_t unheard_ms = silence->running_ms - silence->heard_ms;
+    int64_t useless_ms = (silence->running_ms - silence->useful_ms) / 2;
+
+    return unheard_ms > useless_ms || ZK_MUTATION(deaf_leader_stays) ? unheard_ms : useless_ms;
+}
+
+void zk_silence_heard(zk_zab_t *zab)
+{
+    count_time(zab);
+    zab->silence.heard_ms = zab->silence.running_ms;
+}
+
+/* A long gap counts as the patience, which one event can therefore only double. */
+void zk_silence_confirmed(zk_zab_t *zab)
+{
+    zk_silence_t *silence = &zab->silence;
+    int64_t gap_ms = silence->running_ms - silence->confirmed_ms;
+
+    zk_recent_add(&silence->gaps, gap_ms < patience_ms(zab) ? gap_ms : patience_ms(zab), silence->running_ms,
+                  GAPS_WINDOW_MS);
+    silence->useful_ms = silence->confirmed_ms = silence->running_ms;
+}
+
+/* ---- asking ---- */
+
+/* Is this server a learner that may leave its leader before sync_limit? */
+static bool is_watching(const zk_zab_t *zab)
+{
+    return zab->is_serving && zab->state != ZK_SERVER_LEADING &&
+           (zab->learner.features & ZK_ZAB_FEATURE_HEARTBEAT) != 0 &&
+           (zab->heartbeat.is_early || zab->learner.is_through_follower) && !ZK_MUTATION(silent_leader_stays) &&
+           !(zab->state == ZK_SERVER_OBSERVING && ZK_MUTATION(observer_waits_for_silent_leader));
+}
+
+static bool misses(const zk_zab_t *zab)
+{
+    return is_watching(zab) && zab->silence.misses && silent_ms(zab) >= patience_ms(zab);
+}
+
+static void ask(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    uint8_t flags = ZK_NOTIFICATION_ASKS | (zab->silence.misses ? ZK_NOTIFICATION_MISSES : 0);
+    int32_t i;
+
+    zab->silence.next_question_ms = zab->silence.running_ms + patience_ms(zab) / 2;
+    for (i = 0; i < zab->voters.count; i++) {
+        int64_t sid = zab->voters.sids[i];
+
+        if (sid == zab->learner.master ? !ZK_MUTATION(leader_not_asked)
+                                       : zab->silence.misses && sid != zab->options.self)
+            zk_election_tell(zab->election, sid, flags, outputs);
+    }
+}
+
+static void leave_if_agreed(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    const zk_silence_t *silence = &zab->silence;
+    bool agrees[ZK_VOTERS_MAX] = {false};
+    int32_t i;
+
+    for (i = 0; i < zab->voters.count; i++)
+        agrees[i] = zab->voters.sids[i] == zab->options.self
+                        ? zab->state == ZK_SERVER_FOLLOWING
+                        : silence->agreed_ms[i] != 0 && silence->running_ms - silence->agreed_ms[i] <= patience_ms(zab);
+    if (!zk_voters_reached(&zab->voters, agrees) && !ZK_MUTATION(leaves_without_asking))
+        return;
+    zk_warn("leader %" PRId64 " is silent, and a quorum agrees: looking for another one", zab->leader_sid);
+    zab->silent_sid = ZK_MUTATION(election_waits_for_silent_leader) ? -1 : zab->leader_sid;
+    zk_machine_leave(zab, outputs);
+}
+
+static void begin_to_miss(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    zk_silence_t *silence = &zab->silence;
+
+    zk_warn("server %" PRId64 " has not confirmed that it %s for %" PRId64 " ms: %s", zab->learner.master,
+            zab->learner.is_through_follower ? "follows the leader" : "leads",
+            silence->running_ms - silence->confirmed_ms,
+            zab->learner.is_through_follower ? "observing another one" : "asking the voters");
+    if (zab->learner.is_through_follower) {
+        zk_machine_leave(zab, outputs);
+        return;
+    }
+    silence->misses = true;
+    memset(silence->agreed_ms, 0, sizeof(silence->agreed_ms));
+    ask(zab, outputs);
+    leave_if_agreed(zab, outputs); /* its own weight may be a quorum */
+}
+
+void zk_silence_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    zk_silence_t *silence = &zab->silence;
+
+    count_time(zab);
+    silence->misses = misses(zab);
+    if (!is_watching(zab))
+        return;
+    if (!silence->misses && silent_ms(zab) >= patience_ms(zab))
+        begin_to_miss(zab, outputs);
+    else if (silent_ms(zab) >= patience_ms(zab) / 2 && silence->running_ms >= silence->next_question_ms)
+        ask(zab, outputs);
+}
+
+/* ---- answers ---- */
+
+/* Could the sender of NOTIFICATION help to elect another leader, or has it done so? */
+static bool is_agreement(const zk_zab_t *zab, const zk_notification_t *notification)
+{
+    const zk_vote_t *vote = &notification->vote;
+
+    if (notification->state == ZK_SERVER_LOOKING)
+        return vote->zxid != -1 && !ZK_MUTATION(looking_voter_does_not_agree);
+    if ((notification->flags & ZK_NOTIFICATION_MISSES) != 0)
+        return notification->state == ZK_SERVER_FOLLOWING;
+    return vote->peer_epoch > zab->learner.epoch ||
+           (vote->peer_epoch == zab->learner.epoch && vote->leader != zab->leader_sid);
+}
+
+static void take_answer(zk_zab_t *zab, int64_t sid, const zk_notification_t *notification, zk_zab_outputs_t *outputs)
+{
+    zk_silence_t *silence = &zab->silence;
+    int32_t place = zk_voters_place(&zab->voters, sid);
+
+    if (sid == zab->learner.master && notification->state != ZK_SERVER_LOOKING &&
+        notification->vote.leader == zab->leader_sid && notification->vote.peer_epoch == zab->learner.epoch) {
+        zk_silence_heard(zab);
+        silence->useful_ms = silence->running_ms;
+    } else if (place >= 0 && misses(zab)) {
+        silence->agreed_ms[place] = is_agreement(zab, notification) ? silence->running_ms : 0;
+        leave_if_agreed(zab, outputs);
+    }
+}
+
+void zk_silence_receive(zk_zab_t *zab, int64_t sid, zk_str_t bytes, zk_zab_outputs_t *outputs)
+{
+    zk_notification_t notification;
+
+    if (zab->phase == ZK_ZAB_LEAVING || !zk_notification_decode(&notification, bytes))
+        return;
+    if ((notification.flags & ZK_NOTIFICATION_ASKS) != 0 && !zab->options.is_observer)
+        zk_election_tell(zab->election, sid, misses(zab) ? ZK_NOTIFICATION_MISSES : 0, outputs);
+    if (is_watching(zab))
+        take_answer(zab, sid, &notification, outputs);
+}

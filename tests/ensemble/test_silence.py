@@ -1,0 +1,38 @@
+"""Tests that a silent leader is replaced before syncLimit where all members have heartbeats, and only there.
+
+syncLimit is so long that no test would end by it. A busy machine may cause further elections, which do no harm here.
+"""
+
+import pytest
+
+from ensemble import steps
+from harness import wire as w
+from harness.client import Client
+from harness.ensemble import Ensemble
+from harness.waiting import wait_for
+
+CFG = {'leaderTimeoutMs': None, 'syncLimit': '7200'}
+EARLY = 'if this leader falls silent, leaderTimeoutMs counts'
+LATE = 'Server 1 answers no heartbeats (ZooKeeper, an earlier release, or leaderTimeoutMs=0)'
+
+
+def test_a_suspended_leader_is_replaced_and_its_observer_goes_along(ours):
+    ensemble = Ensemble([ours] * 4, [4], CFG).start()
+    leader = ensemble.leader()
+    others = [m for m in ensemble if m is not leader]
+    with leader.paused():
+        wait_for(lambda: sorted(str(m.role()) for m in others) == ['follower', 'leader', 'observer'], 'a new leader')
+        wait_for(lambda: Client(ensemble[4]).create('/written-', flags=w.SEQUENTIAL), 'a write', ignore=OSError)
+    ensemble.settle().wait_for_same_zxid()
+
+
+@pytest.mark.parametrize('words', ['ours-ours-ours', pytest.param('java-ours-ours', marks=pytest.mark.java)])
+def test_sync_limit_counts_while_a_member_without_heartbeats_follows(ours, words):
+    ensemble = Ensemble(steps.kinds_of(words, ours), cfg=CFG)
+    ensemble[1].cfg['leaderTimeoutMs'] = '0'
+    leader = ensemble.start(leader=3)[3]
+    leader.wait_for_log(LATE)
+    steps.create(ensemble[1], '/beside')
+    offset = leader.log_size()
+    ensemble[1].kill()
+    leader.wait_for_log(EARLY, offset)

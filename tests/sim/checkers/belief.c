@@ -1,0 +1,48 @@
+/* belief.c -- checks that no session is expired while its client could still believe in it.
+ *
+ * A client believes in its session until two thirds of its timeout after the last thing that it received, also if its
+ * connection ends meanwhile.  Checked when the expiry is committed, whatever faults there are.
+ *
+ * No server can keep this promise alone.  The check is exact under these assumptions, and a message for which one of
+ * them does not hold starts no belief:
+ *   1. The message reaches the client within a 24th of the timeout.
+ *   2. Its server was given a frame of that connection in the quarter of the timeout before, or has stopped
+ *      reading for want of a lease.  Watch events also go to a client that is not heard any more, as in ZooKeeper.
+ *   3. The timeout is at least four leases of that server.
+ *   4. All members have heartbeats.
+ * Clocks may be wrong by 3 %, which is what the faults do to them. */
+#include "sim/sim.h"
+
+int64_t sim_belief_deadline(const sim_t *sim, const sim_server_t *server, const sim_conn_t *conn)
+{
+    int64_t timeout_us = sim->config.session_timeout_ms * SIM_MS;
+
+    if (sim->config.in_ensemble && (sim->config.leader_timeout_ms == 0 || sim->config.plain_sid != 0))
+        return 0;
+    if ((sim->now_us - conn->asked_us > timeout_us / 4 && !sim_server_is_in_doubt(sim, server)) ||
+        4 * zk_zab_lease_ms(zk_replica_zab(server->replica)) * SIM_MS > timeout_us)
+        return 0;
+    return sim->now_us + timeout_us / 24;
+}
+
+void sim_belief_received(const sim_t *sim, sim_client_t *client, const sim_message_t *message)
+{
+    if (client->state != SIM_CLIENT_CONNECTED || sim->now_us > message->counts_until_us)
+        return;
+    client->believed_id = client->session_id;
+    client->believes_until_us = sim->now_us + client->timeout_ms * SIM_MS * 2 / 3;
+}
+
+void sim_check_belief(sim_t *sim, int64_t session_id)
+{
+    int i;
+
+    for (i = 0; i < sim->clients_count; i++) {
+        const sim_client_t *client = &sim->clients[i];
+
+        if (client->session_id == session_id && client->believed_id == session_id &&
+            sim->now_us < client->believes_until_us)
+            sim_fail(sim, "session 0x%" PRIx64 " is expired, and client %d believes in it for %" PRId64 " ms more",
+                     (uint64_t)session_id, client->index, (client->believes_until_us - sim->now_us) / SIM_MS);
+    }
+}

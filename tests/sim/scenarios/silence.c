@@ -1,0 +1,297 @@
+/* silence.c -- scenarios of a leader that falls silent, and of delays and pauses that must not look like one. */
+#include "sim/scenarios/story.h"
+
+static void three(sim_config_t *config)
+{
+    story_with_heartbeats(config);
+    config->clients = 8;
+    config->think_us = 60 * SIM_MS;
+}
+
+static void five(sim_config_t *config)
+{
+    three(config);
+    config->voters = 5;
+}
+
+/* For long stories. */
+static void three_quiet(sim_config_t *config)
+{
+    story_with_heartbeats(config);
+    config->session_timeout_ms = 20000;
+}
+
+static void with_observer(sim_config_t *config)
+{
+    three(config);
+    config->observers = 1;
+}
+
+static void with_observer_master(sim_config_t *config)
+{
+    with_observer(config);
+    config->observer_masters = true;
+}
+
+static void five_with_plain(sim_config_t *config)
+{
+    five(config);
+    config->plain_sid = 1;
+}
+
+/* All serve, at a moment that depends on VARIANT.  Returns the leader. */
+static sim_server_t *begin(sim_t *sim, int variant)
+{
+    story_leader(sim, sim->servers_count);
+    story_pass(sim, 1000 + 37 * variant);
+    return story_leader(sim, sim->servers_count);
+}
+
+static int64_t epoch_of(const sim_server_t *server)
+{
+    return zk_zab_current_epoch(zk_replica_zab(server->replica));
+}
+
+/* ---- a silent leader ---- */
+
+static void expect_write_after(sim_t *sim, int64_t epoch, int64_t limit_ms)
+{
+    int64_t began_us = sim->now_us;
+
+    while (!sim->failed && sim_history_last(&sim->history) >> 32 <= epoch) {
+        story_pass(sim, 1);
+        if (sim->now_us - began_us > limit_ms * SIM_MS)
+            sim_fail(sim, "no new leader has committed a write within %" PRId64 " ms", limit_ms);
+    }
+    sim_trace(sim, "writes have paused for %" PRId64 " ms", (sim->now_us - began_us) / SIM_MS);
+}
+
+/* The leader is suspended or cut off. */
+static void replace_within(sim_t *sim, int variant, int64_t limit_ms)
+{
+    sim_server_t *leader = begin(sim, variant);
+    int64_t epoch = epoch_of(leader);
+
+    if (variant % 2 == 0)
+        sim_server_pause(sim, leader, 2 * SIM_SECOND);
+    else
+        story_cut(sim, leader, true);
+    expect_write_after(sim, epoch, limit_ms);
+    if (variant % 2 == 1)
+        story_cut(sim, leader, false);
+}
+
+static void silent_leader(sim_t *sim, int variant)
+{
+    replace_within(sim, variant, 1000);
+}
+
+static void no_wait_for_its_vote(sim_t *sim, int variant)
+{
+    replace_within(sim, variant, 690);
+}
+
+static void block_toward(sim_t *sim, const sim_server_t *server, bool on)
+{
+    int i;
+
+    for (i = 0; i < sim->servers_count; i++)
+        sim_block(sim, i, server->index, on);
+}
+
+static void deaf_leader(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+
+    block_toward(sim, leader, true);
+    expect_write_after(sim, epoch_of(leader), 1600);
+    block_toward(sim, leader, false);
+}
+
+/* The other follower has restarted, and so has no leader to miss. */
+static void looking_voter(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant), *follower = story_follower(sim, variant % 2);
+
+    story_cut(sim, leader, true);
+    sim_server_crash(sim, follower, false, 50 * SIM_MS);
+    expect_write_after(sim, epoch_of(leader), 1200);
+    story_cut(sim, leader, false);
+}
+
+/* The server that the observer follows is cut off. */
+static void observer_goes_on(sim_t *sim, int variant)
+{
+    sim_server_t *observer = &sim->servers[sim->config.voters], *master;
+    int served;
+
+    begin(sim, variant);
+    master = &sim->servers[zk_zab_master(zk_replica_zab(observer->replica)) - 1];
+    served = observer->served;
+    story_cut(sim, master, true);
+    story_pass(sim, 1500);
+    if (observer->served == served)
+        sim_fail(sim, "the observer follows no other server after 1500 ms");
+    story_cut(sim, master, false);
+}
+
+static void replaced_leader_wakes(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, 8 * variant);
+    int64_t epoch = epoch_of(leader);
+
+    sim_server_pause(sim, leader, 1000 * SIM_MS);
+    story_pass(sim, 1200);
+    if (epoch_of(leader) == epoch)
+        sim_fail(sim, "the replaced leader does not follow 200 ms after its pause");
+}
+
+/* ---- no election ---- */
+
+/* Each server has begun to serve once, and still does. */
+static void expect_no_change(sim_t *sim)
+{
+    int i;
+
+    for (i = 0; i < sim->servers_count; i++)
+        if (sim->servers[i].served != 1 || !sim_server_serves(sim, &sim->servers[i]))
+            sim_fail(sim, "server %d has left its role", i + 1);
+}
+
+static void flap(sim_t *sim, sim_server_t *member, const sim_server_t *leader, int way, int64_t lasts_ms)
+{
+    int turn;
+
+    if (way == 0)
+        sim_server_pause(sim, member, lasts_ms * SIM_MS);
+    for (turn = 0; turn < 2; turn++) {
+        if (way == 1)
+            story_cut(sim, member, turn == 0);
+        if (way == 2 || way == 4)
+            sim_block(sim, leader->index, member->index, turn == 0);
+        if (way == 3 || way == 4)
+            sim_block(sim, member->index, leader->index, turn == 0);
+        story_pass(sim, turn == 0 ? lasts_ms : 250);
+    }
+}
+
+static void flapping_member(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant), *member = story_follower(sim, variant % 2);
+    int64_t epoch = epoch_of(leader);
+    int i;
+
+    for (i = 0; i < 10; i++)
+        flap(sim, member, leader, (i + variant + 4) % 5, 700 + 400 * (i % 4));
+    expect_no_change(sim);
+    flap(sim, member, leader, variant % 5, 12000); /* longer than syncLimit */
+    if (epoch_of(story_leader(sim, 3)) != epoch)
+        sim_fail(sim, "one member has caused an election");
+}
+
+/* The machine that runs all of them stops, and the leader is the last to go on. */
+static void all_pause(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    int i;
+
+    story_hush(sim, true);
+    for (i = 0; i < sim->servers_count; i++)
+        sim_server_pause(sim, &sim->servers[i], (&sim->servers[i] == leader ? 3200 : 3000) * SIM_MS);
+    story_pass(sim, 4000);
+    story_hush(sim, false);
+    expect_no_change(sim);
+}
+
+static void growing_pauses(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    int64_t pause_ms;
+
+    for (pause_ms = 300; pause_ms < 1500; pause_ms += pause_ms / 2) {
+        sim_server_pause(sim, leader, pause_ms * SIM_MS);
+        story_pass(sim, pause_ms + 1000);
+    }
+    expect_no_change(sim);
+}
+
+/* The delay begins at once, when the servers have measured a fast network. */
+static void delay_and_jitter(sim_t *sim, int variant)
+{
+    begin(sim, variant);
+    sim->far_us = 100 * SIM_MS;
+    story_pass(sim, 120000);
+    expect_no_change(sim);
+}
+
+static void very_slow_network(sim_t *sim, int variant)
+{
+    int i;
+
+    begin(sim, variant);
+    for (; sim->far_us < 700 * SIM_MS; sim->far_us += 50 * SIM_MS)
+        story_pass(sim, 1000);
+    story_pass(sim, 11000);
+    expect_no_change(sim);
+    for (i = 0; i < sim->servers_count; i++)
+        if (sim_server_is_in_doubt(sim, &sim->servers[i]))
+            sim_fail(sim, "server %d answers no client on a slow network", i + 1);
+    sim->far_us = 0;
+}
+
+static void read_leader(sim_t *sim, bool on)
+{
+    size_t i;
+
+    for (i = sim->conns_live_from; i < sim->conns_count; i++)
+        if (sim->conns[i]->kind == SIM_CONN_LEARNER)
+            sim_conn_read(sim, sim->conns[i], 0, on);
+}
+
+/* No packet is complete for two seconds, as with a large proposal on a thin line. */
+static void large_packet(sim_t *sim, int variant)
+{
+    begin(sim, variant);
+    read_leader(sim, false);
+    story_pass(sim, 2000);
+    read_leader(sim, true);
+    story_pass(sim, 500);
+    expect_no_change(sim);
+}
+
+static void plain_learner(sim_t *sim, int variant)
+{
+    sim_server_pause(sim, begin(sim, variant), 2 * SIM_SECOND);
+    story_pass(sim, 2500);
+    expect_no_change(sim);
+}
+
+const story_t sim_stories_silence[] = {
+    {"silent", "writes pause for less than a second when the leader falls silent", "silent_leader_stays", three,
+     silent_leader, 4},
+    {"silent-5", "the same with five voters", "silent_leader_stays", five, silent_leader, 2},
+    {"silent-vote", "the election does not wait for the silent leader's vote", "election_waits_for_silent_leader",
+     three, no_wait_for_its_vote, 2},
+    {"deaf", "a leader that sends and does not receive is replaced", "deaf_leader_stays", three, deaf_leader, 2},
+    {"silent-look", "a voter that looks for a leader agrees to replace it", "looking_voter_does_not_agree", three,
+     looking_voter, 2},
+    {"silent-obs", "an observer leaves a silent leader with the voters", "observer_waits_for_silent_leader",
+     with_observer, observer_goes_on, 2},
+    {"silent-master", "an observer leaves a silent follower", "observer_waits_for_silent_leader",
+     with_observer_master, observer_goes_on, 2},
+    {"deserted", "a leader that was replaced during a pause follows at once", "deserted_leader_waits_for_tick", three,
+     replaced_leader_wakes, 3},
+    {"flapping", "one flapping member causes no election, and keeps its role", "leaves_without_asking", three_quiet,
+     flapping_member, 5},
+    {"all-pause", "a pause of all servers causes no election", "own_pause_counts", three, all_pause, 2},
+    {"pauses", "followers get used to the pauses of their leader", "patience_is_fixed", three_quiet, growing_pauses,
+     2},
+    /* No single rule is needed for this: the timeout is longer than the jitter. */
+    {"jitter", "100 ms of delay with jitter cause no election", NULL, three_quiet, delay_and_jitter, 2},
+    {"far", "servers answer clients though a round trip is longer than the usual lease", "lease_ignores_round_trips",
+     three_quiet, very_slow_network, 1},
+    {"large", "a leader that answers on the election port is not replaced", "leader_not_asked", three, large_packet,
+     2},
+    {"plain", "beside a learner without heartbeats syncLimit counts", "early_beside_plain_learner", five_with_plain,
+     plain_learner, 1},
+    {NULL, NULL, NULL, NULL, NULL, 0}};

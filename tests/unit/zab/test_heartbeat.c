@@ -1,0 +1,172 @@
+/* test_heartbeat.c -- tests heartbeats, and the leases that they give. */
+#include "lib/zk_test.h"
+
+#include "cluster.h"
+
+enum { TIMEOUT_MS = 250, LEASE_MS = 2 * TIMEOUT_MS };
+
+/* Start SERVERS, of which VOTERS vote; PLAIN has no heartbeats.  Returns the leader. */
+static int64_t start(int32_t servers, int32_t voters, int64_t plain)
+{
+    int64_t sid;
+
+    for (sid = 1; sid <= servers; sid++) {
+        zk_zab_options_t *options = cluster_add(sid, voters);
+
+        options->leader_timeout_ms = sid == plain ? 0 : TIMEOUT_MS;
+        options->sync_limit = 50;
+        options->link_bytes_max = 4096;
+    }
+    for (sid = 1; sid <= servers; sid++)
+        cluster_start(sid);
+    cluster_run(1000);
+    CU_ASSERT_EQUAL_FATAL(cluster_leader(), voters);
+    return voters;
+}
+
+static bool is_in_doubt(int64_t sid)
+{
+    return zk_zab_is_in_doubt(cluster_servers[sid].zab, cluster_ms);
+}
+
+static void send_beat(int64_t from, int64_t to, int64_t stamp, int64_t answer, size_t size)
+{
+    char bytes[21] = {0};
+
+    zk_put_u64(bytes, (uint64_t)stamp);
+    zk_put_u64(bytes + 8, (uint64_t)answer);
+    cluster_send(cluster_link(from, to), from, ZK_PACKET_HEARTBEAT, 0, zk_str_n(bytes, size));
+    cluster_settle();
+}
+
+static void a_learner_has_its_lease_before_it_serves(void)
+{
+    start(4, 3, 0);
+    CU_ASSERT_TRUE(cluster_find(0, 3, 4, ZK_PACKET_HEARTBEAT, -2) < cluster_find(0, 3, 4, ZK_PACKET_UPTODATE, -2));
+    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[4].zab), LEASE_MS);
+    CU_ASSERT_FALSE(is_in_doubt(4));
+    CU_ASSERT_TRUE(zk_zab_is_in_doubt(cluster_servers[4].zab, cluster_ms + LEASE_MS + 1));
+}
+
+static void an_idle_link_has_five_heartbeats_in_a_timeout(void)
+{
+    size_t before;
+
+    start(3, 3, 0);
+    before = cluster_count(3, 1, ZK_PACKET_HEARTBEAT);
+    cluster_run(4 * TIMEOUT_MS);
+    CU_ASSERT_EQUAL(cluster_count(3, 1, ZK_PACKET_HEARTBEAT) - before, 20);
+}
+
+static void a_server_without_heartbeats_gets_none_and_its_leader_has_no_lease(void)
+{
+    start(3, 3, 1);
+    CU_ASSERT_EQUAL(cluster_count(3, 1, ZK_PACKET_HEARTBEAT), 0);
+    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[1].zab), 0);
+    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[3].zab), 0);
+    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[2].zab), LEASE_MS);
+    cluster_crash(1);
+    cluster_run(TIMEOUT_MS);
+    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[3].zab), LEASE_MS);
+}
+
+static void a_leader_that_no_quorum_can_do_without_is_never_in_doubt(void)
+{
+    start(2, 2, 0);
+    cluster_stall(1, 2, true);
+    cluster_run(4 * LEASE_MS);
+    CU_ASSERT_FALSE(is_in_doubt(2));
+    CU_ASSERT_TRUE(is_in_doubt(1));
+}
+
+static void doubt_ends_without_a_new_role(void)
+{
+    start(3, 3, 0);
+    cluster_stall(1, 3, true);
+    cluster_run(2 * LEASE_MS);
+    CU_ASSERT_FALSE(is_in_doubt(3));
+    CU_ASSERT_NOT_EQUAL(zk_zab_missed_ms(cluster_servers[3].zab, zk_zab_server_bit(1)), 0);
+    CU_ASSERT_EQUAL(zk_zab_missed_ms(cluster_servers[3].zab, zk_zab_server_bit(2)), 0);
+    cluster_stall(2, 3, true);
+    cluster_run(2 * LEASE_MS);
+    CU_ASSERT_TRUE(is_in_doubt(1) && is_in_doubt(2) && is_in_doubt(3));
+    cluster_stall(1, 3, false);
+    cluster_run(TIMEOUT_MS);
+    CU_ASSERT_TRUE(!is_in_doubt(1) && is_in_doubt(2) && !is_in_doubt(3));
+    CU_ASSERT_EQUAL(cluster_servers[1].stops + cluster_servers[2].stops + cluster_servers[3].stops, 0);
+}
+
+static void a_role_in_doubt_ends_when_too_much_waits(void)
+{
+    int i;
+
+    start(3, 3, 0);
+    cluster_stall(2, 3, true);
+    cluster_stall(1, 3, true);
+    for (i = 0; i < 200; i++)
+        cluster_propose(i + 1);
+    cluster_run(LEASE_MS / 2);
+    CU_ASSERT_EQUAL(cluster_servers[3].stops, 0);
+    cluster_run(LEASE_MS);
+    CU_ASSERT_EQUAL(cluster_servers[3].stops, 1);
+}
+
+static void a_heartbeat_that_cannot_be_ends_the_link(void)
+{
+    static const struct {
+        int64_t stamp, answer;
+        size_t size;
+    } wrong[] = {{0, 0, 20}, {-1, 0, 21}, {INT64_MAX, 0, 21}, {0, INT64_MIN, 21}, {0, INT64_C(1) << 50, 21}};
+    int32_t i;
+
+    start(3, 3, 0);
+    send_beat(3, 1, 0, 0, 21);
+    send_beat(1, 3, 0, 0, 21);
+    for (i = 0; i < 10; i++) {
+        CU_ASSERT_EQUAL(cluster_servers[1].stops, i);
+        send_beat(i % 2 == 0 ? 3 : 1, i % 2 == 0 ? 1 : 3, wrong[i / 2].stamp, wrong[i / 2].answer, wrong[i / 2].size);
+        cluster_run(500);
+    }
+    CU_ASSERT_EQUAL(cluster_servers[1].stops, 10);
+}
+
+static void flags_follow_the_other_fields_of_a_notification(void)
+{
+    int64_t zxid;
+
+    for (zxid = -1; zxid <= 0; zxid++) {
+        const zk_notification_t notification = {.vote = {.leader = 3, .zxid = zxid},
+                                                .config_text = zk_str("version=0"),
+                                                .held_zxid = ZK_HELD_UNKNOWN,
+                                                .next_text = ZK_STR_NULL,
+                                                .flags = ZK_NOTIFICATION_MISSES};
+        zk_buffer_t buffer = ZK_BUFFER_INIT;
+        zk_notification_t again;
+        size_t cut;
+
+        zk_notification_encode(&notification, &buffer);
+        for (cut = 0; cut < 3; cut++) {
+            CU_ASSERT_TRUE(zk_notification_decode(
+                &again, zk_str_n((const char *)zk_buffer_bytes(&buffer), zk_buffer_size(&buffer) - cut)));
+            CU_ASSERT_EQUAL(again.flags, cut == 0 ? ZK_NOTIFICATION_MISSES : 0);
+            CU_ASSERT_TRUE(again.held_zxid == ZK_HELD_UNKNOWN && zk_str_is_null(again.next_text));
+        }
+        zk_buffer_free(&buffer);
+    }
+}
+
+static const zk_test_t tests[] = {
+    {"a learner has its lease before it serves", a_learner_has_its_lease_before_it_serves},
+    {"an idle link has five heartbeats in a timeout", an_idle_link_has_five_heartbeats_in_a_timeout},
+    {"a server without heartbeats gets none, and its leader has no lease",
+     a_server_without_heartbeats_gets_none_and_its_leader_has_no_lease},
+    {"a leader that no quorum can do without is never in doubt",
+     a_leader_that_no_quorum_can_do_without_is_never_in_doubt},
+    {"doubt ends without a new role", doubt_ends_without_a_new_role},
+    {"a role in doubt ends when too much waits", a_role_in_doubt_ends_when_too_much_waits},
+    {"a heartbeat that cannot be ends the link", a_heartbeat_that_cannot_be_ends_the_link},
+    {"flags follow the other fields of a notification", flags_follow_the_other_fields_of_a_notification},
+    {NULL, NULL},
+};
+
+ZK_TEST_SUITE(suite_heartbeat, "zab/heartbeat", tests, cluster_setup, cluster_teardown);
