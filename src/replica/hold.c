@@ -195,6 +195,8 @@ void zk_hold_attach(zk_replica_t *replica)
         if (session == NULL)
             session = zk_session_add_local(replica->sessions, client->session_id, client->timeout_ms);
         zk_replica_client_attach(client, session);
+        if (session->local) /* it has to expire even if its client never goes on */
+            zk_replica_session_alive(replica, session);
     }
 }
 
@@ -329,6 +331,7 @@ bool zk_hold_take_answer(zk_replica_t *replica, int64_t id, bool is_valid, bool 
     hold->claims_open--;
     if (client == NULL || client->held == NULL)
         return true;
+    client->held->is_fenced = is_judged && zk_zab_leader_features(replica->zab) != 0;
     if (!is_valid)
         zk_replica_client_finish(replica, client);
     else if (is_judged && hold->has_snapshot)
@@ -353,8 +356,9 @@ static bool may_go_on(const zk_replica_t *replica, const zk_replica_client_t *cl
 
     if (client->held->is_lost || is_overdue(replica, client) || session == NULL || session->closing)
         return false;
-    if (session->local) /* no leader knows it */
-        return !zk_hold_has_writes(client) || !(replica->hold->has_snapshot || is_same_epoch(replica));
+    if (zk_hold_has_writes(client) && !client->held->is_fenced && !ZK_MUTATION(same_epoch_without_claims) &&
+        (replica->hold->has_snapshot || is_same_epoch(replica)))
+        return false;
     return !zk_hold_has_moved(replica, client) && (session->through == 0 || session->through == ZK_SESSION_HERE);
 }
 

@@ -16,7 +16,8 @@ enum { NOTE_BYTES = 96 }; /* with its place in the map, and without its path */
 
 typedef struct note {
     int64_t czxid, mzxid, pzxid;
-    int32_t creations; /* of children */
+    const zk_acl_list_t *acl; /* decides who is told of its deletion */
+    int32_t creations;        /* of children */
     bool existed;
     bool has_subtree;  /* all znodes below it have a note */
     bool is_walked;    /* so have those of the new tree, and ... */
@@ -27,6 +28,7 @@ typedef struct note {
 
 typedef struct zk_hold_notes {
     zk_map_str_t by_path;
+    zk_acl_table_t *acls;
     int64_t bytes;
     zk_buffer_t path; /* scratch */
 } notes_t;
@@ -41,6 +43,7 @@ void zk_hold_watches_end(zk_hold_t *hold)
     while ((entry = zk_map_str_next(&hold->notes->by_path, &cursor)) != NULL)
         zk_free(entry->value);
     zk_map_str_free(&hold->notes->by_path);
+    zk_acl_table_destroy(hold->notes->acls);
     zk_buffer_free(&hold->notes->path);
     zk_free(hold->notes);
     hold->notes = NULL;
@@ -70,7 +73,7 @@ static note_t *note_at(zk_replica_t *replica, zk_str_t path, const zk_znode_t *z
     notes_t *notes = replica->hold->notes;
     note_t *note = zk_map_str_get(&notes->by_path, path);
 
-    if (note != NULL || notes->bytes > replica->options.limits.in_process_bytes)
+    if (note != NULL || notes->bytes + zk_acl_table_bytes(notes->acls) > replica->options.limits.in_process_bytes)
         return note;
     notes->bytes += NOTE_BYTES + path.length;
     note = zk_calloc(1, sizeof(*note));
@@ -78,6 +81,7 @@ static note_t *note_at(zk_replica_t *replica, zk_str_t path, const zk_znode_t *z
         *note = (note_t){.czxid = czxid_of(znode),
                          .mzxid = zk_znode_mzxid(znode),
                          .pzxid = zk_znode_pzxid(znode),
+                         .acl = zk_acl_intern(notes->acls, &zk_znode_acl(znode)->acl),
                          .creations = creations_of(znode),
                          .existed = true};
     zk_map_str_set(&notes->by_path, path, note);
@@ -149,6 +153,7 @@ static void note_watch(void *baton, uint32_t slot, zk_str_t path, unsigned modes
 void zk_hold_watches_note(zk_replica_t *replica)
 {
     replica->hold->notes = zk_calloc(1, sizeof(notes_t));
+    replica->hold->notes->acls = zk_acl_table_create();
     zk_watch_visit_all(replica->watches, note_watch, replica);
 }
 
@@ -222,16 +227,15 @@ static void judge_watch(void *baton, uint32_t slot, zk_str_t path, unsigned mode
 
 /* ---- events ---- */
 
-static void fire(zk_replica_t *replica, int type, zk_str_t path, const zk_znode_t *znode)
+static void fire(zk_replica_t *replica, int type, zk_str_t path, const zk_acl_list_t *acl)
 {
-    zk_replica_watch_changed(replica, type, path, znode != NULL ? zk_znode_acl(znode) : NULL,
-                             zk_replica_last_zxid(replica));
+    zk_replica_watch_changed(replica, type, path, acl, zk_replica_last_zxid(replica));
 }
 
 static void fire_deleted(zk_replica_t *replica, zk_str_t path, const note_t *note)
 {
     if (note->existed && !is_noted(note, zk_tree_find(replica->tree, path)))
-        fire(replica, ZK_EVENT_TYPE_DELETED, path, NULL);
+        fire(replica, ZK_EVENT_TYPE_DELETED, path, note->acl);
 }
 
 static void fire_changed(zk_replica_t *replica, zk_str_t path, const note_t *note)
@@ -242,11 +246,11 @@ static void fire_changed(zk_replica_t *replica, zk_str_t path, const note_t *not
     if (znode == NULL)
         return;
     if (!is_old)
-        fire(replica, ZK_EVENT_TYPE_CREATED, path, znode);
+        fire(replica, ZK_EVENT_TYPE_CREATED, path, zk_znode_acl(znode));
     else if (zk_znode_mzxid(znode) != note->mzxid)
-        fire(replica, ZK_EVENT_TYPE_DATA_CHANGED, path, znode);
+        fire(replica, ZK_EVENT_TYPE_DATA_CHANGED, path, zk_znode_acl(znode));
     if (zk_znode_pzxid(znode) != (is_old ? note->pzxid : czxid_of(znode)))
-        fire(replica, ZK_EVENT_TYPE_CHILDREN_CHANGED, path, znode);
+        fire(replica, ZK_EVENT_TYPE_CHILDREN_CHANGED, path, zk_znode_acl(znode));
 }
 
 static zk_str_t key_of(const zk_map_str_entry_t *entry)

@@ -377,6 +377,8 @@ static void answered(zk_long_read_t *read)
         zk_buffer_append(bytes, zk_buffer_bytes(&read->held), zk_buffer_size(&read->held));
         zk_action_send_part(replica, client, mark, zk_buffer_size(bytes) - mark);
     }
+    if (client->held == NULL)
+        client->answered_ms = replica->mono_ms;
     end(replica, read);
     if (client->state != ZK_REPLICA_CLIENT_CLOSED)
         zk_pause_end(replica, client, ZK_PAUSE_LONG_READ);

@@ -95,6 +95,12 @@ static void take_request(zk_replica_t *replica, int64_t sid, uint64_t link,
     pass_on(replica, packet);
 }
 
+static void await_answer(zk_replica_t *replica, int64_t session_id, uint64_t link)
+{
+    zk_write_long(&replica->observer_requests->asked, session_id);
+    zk_write_long(&replica->observer_requests->asked, (int64_t)link);
+}
+
 void zk_observer_requests_asked(zk_replica_t *replica, int64_t session_id, uint64_t link)
 {
     zk_session_t *session = zk_session_find(replica->sessions, session_id);
@@ -104,8 +110,38 @@ void zk_observer_requests_asked(zk_replica_t *replica, int64_t session_id, uint6
         zk_replica_client_finish(replica, client); /* its session is connected there now */
     if (session != NULL)
         session->through = link != 0 ? link : ZK_SESSION_HERE;
-    zk_write_long(&replica->observer_requests->asked, session_id);
-    zk_write_long(&replica->observer_requests->asked, (int64_t)link);
+    await_answer(replica, session_id, link);
+}
+
+/* Is SESSION connected here, or at another observer than that of LINK? */
+static bool is_taken(const zk_replica_t *replica, const zk_session_t *session, uint64_t link)
+{
+    zk_zab_observer_t observer;
+    size_t index = 0;
+
+    while (zk_zab_next_observer(replica->zab, &index, &observer))
+        if (observer.link == session->through && observer.link != link)
+            return true;
+    return session->attached;
+}
+
+/* A claim takes no session from another connection.  For the leader all that are connected through this server have one
+ * owner, so it gets such a claim with a zxid that it refuses. */
+static void take_revalidation(zk_replica_t *replica, uint64_t link, const zk_quorum_packet_t *packet)
+{
+    int64_t id = (int64_t)zk_get_u64(packet->data.data);
+    const zk_session_t *session = zk_session_find(replica->sessions, id);
+    char claim[ZK_CLAIM_BYTES];
+
+    if (zk_str_size(packet->data) != sizeof(claim) || session == NULL || !is_taken(replica, session, link)) {
+        zk_observer_requests_asked(replica, id, link);
+        pass_on(replica, packet);
+        return;
+    }
+    memcpy(claim, packet->data.data, TOUCH_BYTES);
+    zk_put_u64((uint8_t *)claim + TOUCH_BYTES, (uint64_t)-1);
+    await_answer(replica, id, link);
+    zk_zab_events_send(replica, 0, packet->type, packet->zxid, zk_str_n(claim, sizeof(claim)), NULL);
 }
 
 /* The session was active at an observer, with the timeout that its connection there negotiated. */
@@ -130,8 +166,7 @@ void zk_observer_requests_packet(zk_replica_t *replica, int64_t sid, uint64_t li
     if (packet->type == ZK_PACKET_REQUEST) {
         take_request(replica, sid, link, packet);
     } else if (packet->type == ZK_PACKET_REVALIDATE && zk_reader_left(&reader) >= TOUCH_BYTES) {
-        zk_observer_requests_asked(replica, zk_read_long(&reader), link);
-        pass_on(replica, packet);
+        take_revalidation(replica, link, packet);
     }
     while (packet->type == ZK_PACKET_PING && zk_reader_left(&reader) >= TOUCH_BYTES) {
         int64_t session_id = zk_read_long(&reader);

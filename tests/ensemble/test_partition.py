@@ -200,7 +200,7 @@ def test_the_history_is_linearizable_and_the_ensemble_recovers_from_every_fault(
         user.halt.set()
     for user in users:
         user.join(PATIENCE)
-    # With this syncLimit a busy machine may cause an election, which closes the connection of the reader.
+    # With this syncLimit a busy machine may cause an election, which may close the connection of the reader.
     wait_for(lambda: ensemble.settle().wait_for_same_zxid() or same_tree(ensemble), 'the trees', ignore=OSError)
     for register in registers:
         register.check()

@@ -12,6 +12,7 @@ static void begin(void)
 {
     ensemble_begin_three();
     ensemble_options()->hold_ms = HOLD_MS;
+    ensemble_options()->zab.features = ZK_ZAB_FEATURE_HANDOVER;
 }
 
 static void start(void)
@@ -339,6 +340,28 @@ static void a_znode_that_a_snapshot_hides_ends_the_connections_that_watch_it(voi
     expect_silence(elsewhere);
 }
 
+static void a_snapshot_tells_of_no_znode_that_the_client_may_not_read(void)
+{
+    zk_acl_t entry = {ZK_PERM_ALL & ~ZK_PERM_READ, {zk_str("world"), zk_str("anyone")}};
+    zk_create_request_t secret = {zk_str("/secret"), zk_str(""), {1, &entry}, 0};
+    ensemble_client_t *watcher, *writer;
+    int32_t xid;
+
+    ensemble_options()->zab.force_snapshot_sync = true;
+    start();
+    writer = connect_to(other);
+    create(writer, "/open");
+    xid = ensemble_client_post(writer, ZK_OP_CREATE, &zk_record_create_request, &secret);
+    ensemble_move();
+    expect_answer(writer, xid, ZK_CODE_OK);
+    watch(watcher = connect_to(follower), "/", ZK_ADD_WATCH_RECURSIVE);
+    leave();
+    change(writer, ZK_OP_DELETE, "/open");
+    change(writer, ZK_OP_DELETE, "/secret");
+    come_back(3);
+    CU_ASSERT_STRING_EQUAL(events_of(watcher), "2 /open ");
+}
+
 static const zk_test_t tests[] = {
     {"a write that the next leader has is answered once", a_write_that_the_next_leader_has_is_answered_once},
     {"lost writes and syncs are submitted again, in order", lost_writes_and_syncs_are_submitted_again_in_order},
@@ -353,6 +376,8 @@ static const zk_test_t tests[] = {
     {"a snapshot fires watches for the difference", a_snapshot_fires_watches_for_the_difference},
     {"a znode that a snapshot hides ends the connections that watch it",
      a_znode_that_a_snapshot_hides_ends_the_connections_that_watch_it},
+    {"a snapshot tells of no znode that the client may not read",
+     a_snapshot_tells_of_no_znode_that_the_client_may_not_read},
     {NULL, NULL},
 };
 
