@@ -393,7 +393,7 @@ bool zk_peers_learner_is_idle(const zk_peers_t *peers)
     const zk_learner_link_t *link;
 
     for (link = peers->learners; link != NULL; link = link->next)
-        if (link->state == ZK_LEARNER_CLOSING ||
+        if (link->state == ZK_LEARNER_CLOSING || link->state == ZK_LEARNER_LINGER ||
             (link->state == ZK_LEARNER_OPEN && zk_buffer_size(&link->base.out) > 0))
             return false;
     return true;

@@ -161,7 +161,7 @@ int32_t zk_peers_tick(zk_peers_t *peers, int64_t mono_ms);
 /* No election port could be bound and all retries are used up. */
 bool zk_peers_listen_failed(const zk_peers_t *peers);
 
-/* True when no output is waiting. */
+/* True when no output is waiting, and the end of the process would destroy none that is on its way. */
 bool zk_peers_is_idle(const zk_peers_t *peers);
 
 #endif

@@ -16,6 +16,7 @@
 #include "server/ensemble.h"
 #include "tls/tls.h"
 #include "store/datadir.h"
+#include "zab/disk_watch.h"
 
 enum { NS_PER_MS = 1000000 };
 
@@ -281,7 +282,9 @@ static void describe_role(const zk_source_t *source, char *text, size_t size)
     const zk_zab_t *zab = zk_replica_zab(source->admin.replica);
     bool in_broadcast = zk_zab_phase(zab) == ZK_ZAB_BROADCAST;
 
-    if (zk_zab_state(zab) != ZK_SERVER_LEADING)
+    if (zk_zab_state(zab) == ZK_SERVER_LEADING && zk_zab_phase(zab) == ZK_ZAB_LEAVING)
+        snprintf(text, size, "stepping down");
+    else if (zk_zab_state(zab) != ZK_SERVER_LEADING)
         snprintf(text, size, "%s server %" PRId64 "%s",
                  zk_zab_state(zab) == ZK_SERVER_OBSERVING ? "observing" : "following",
                  zk_zab_leader(zab), in_broadcast ? "" : ", synchronizing");
@@ -297,6 +300,7 @@ void zk_source_describe(const zk_source_t *source, char *text, size_t size)
 {
     const zk_admin_facts_t *admin = &source->admin;
     const zk_zab_t *zab = zk_replica_zab(admin->replica);
+    zk_disk_health_t health = zk_disk_watch_health(zab);
 
     if (admin->is_serving && admin->is_read_only)
         snprintf(text, size, "read-only: %d of %d servers", zk_zab_heard(zab), admin->quorum_size);
@@ -308,6 +312,9 @@ void zk_source_describe(const zk_source_t *source, char *text, size_t size)
         describe_role(source, text, size);
     if (zk_replica_is_drained(admin->replica))
         snprintf(text + strlen(text), size - strlen(text), ", drained");
+    if (health != ZK_DISK_HEALTH_GOOD)
+        snprintf(text + strlen(text), size - strlen(text), "; its disk %s",
+                 health == ZK_DISK_HEALTH_HUNG ? "hangs" : "is far slower than those of the others");
 }
 
 void zk_source_proposed(zk_source_t *source, size_t bytes)

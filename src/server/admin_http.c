@@ -1,7 +1,7 @@
 /* admin_http.c -- connects the HTTP server with the configuration, and with the rooms that serve something by it.
  *
  *   /livez    200 while the main loop passes, and while data is loaded; else 503
- *   /readyz   200 while this server serves clients with a quorum; else 503
+ *   /readyz   200 while this server serves clients with a quorum, and its disk does not hang; else 503
  *
  * Both answer with a line of text that says why.  Orchestrators restart a server that is not live, and send no
  * clients to one that is not ready.
@@ -28,6 +28,7 @@
 #include "server/server_internal.h"
 #include "server/settings.h"
 #include "server/shed_command.h"
+#include "zab/disk_watch.h"
 
 enum {
     /* The main loop sleeps for a second at most, and answers large requests within another. */
@@ -87,6 +88,8 @@ static bool describe_readiness(zk_inquiry_t *inquiry, const zk_admin_facts_t *fa
     bool is_ready = facts->is_serving && !facts->is_read_only && !zk_replica_is_drained(facts->replica);
     char text[ZK_MANAGER_TEXT_BYTES];
 
+    if (zk_disk_watch_health(zk_replica_zab(facts->replica)) == ZK_DISK_HEALTH_HUNG)
+        is_ready = false;
     zk_source_describe(ready->source, text, sizeof(text));
     ready->http.type = "text/plain; charset=utf-8";
     ready->http.status = is_ready ? 200 : 503;

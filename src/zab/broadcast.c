@@ -55,7 +55,7 @@ static bool is_committed(const zk_zab_t *zab, int64_t zxid)
 
 /* The followers commit without the leader's disk, but only so far ahead of it: the records wait in memory.  Without
  * commits every member stops taking writes by itself. */
-static bool waits_for_own_disk(const zk_zab_t *zab)
+bool zk_broadcast_waits_for_disk(const zk_zab_t *zab)
 {
     return zab->options.disk_bytes_max > 0 && !ZK_MUTATION(commits_outrun_disk) &&
            zk_history_undurable_bytes(&zab->history) > zab->options.disk_bytes_max;
@@ -136,7 +136,7 @@ void zk_broadcast_commit(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         const zk_proposal_t *oldest = zk_history_at(history, history->committed);
         const zk_blob_t *payload = oldest->payload;
 
-        if (!is_committed(zab, oldest->zxid) || waits_for_own_disk(zab))
+        if (!is_committed(zab, oldest->zxid) || zk_broadcast_waits_for_disk(zab))
             return;
         history->committed++;
         if (zk_reconfig_is(zab, oldest->zxid))

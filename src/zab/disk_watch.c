@@ -1,24 +1,52 @@
-/* disk_watch.c -- notices that this server's disk hangs, so that the others go on without it.
+/* disk_watch.c -- notices that this server's disk hangs or is slow, so that the others go on without it.
  *
- * A leader commits with the acks of its followers, but it cannot read its log for a learner, and what waits for its
- * disk takes memory.  It gets as long as it gives a follower for an ack, syncLimit, and then steps down.  No role
- * begins before the disk has done its work (roles.c), so the server stays out until then. */
+ * A leader commits with the acks of its followers, but it cannot read its log for a learner, what waits for its disk
+ * takes memory, and writes stop with the next follower that fails.  A voter times two probes over and over: how long
+ * the newest proposal takes to its own disk, and how long to the disks of a quorum without it.
+ *
+ *   its disk   when                                                                    a leader then
+ *   hangs      it finishes nothing for disk_timeout_ms, while the others finish        hands over
+ *              later proposals, each in a quarter of that time
+ *   hangs      it finishes nothing for sync_limit, whatever the others do              steps down
+ *   is slow    for five times disk_timeout_ms it takes ten times as long as the        hands over, once in
+ *              others, and a twentieth of disk_timeout_ms at least                     SLOW_PAUSE_MS
+ *
+ * So disks that are slow together cause no handover, and neither does a pause of this process, which is not counted.
+ * No role begins before the disk has done its work (roles.c), so a server whose disk hangs stays out until then. */
+#include <inttypes.h>
+
+#include "base/log.h"
 #include "base/mutation.h"
 #include "zab/machine.h"
+
+enum {
+    STEP_MS_MAX = 100, /* twice the time between ticks: what lasts longer is a pause of this process */
+    PROBE_PAUSE_MS = 20,
+    HUNG_FACTOR = 4,
+    SLOW_FACTOR = 10,
+    SLOW_TIMEOUTS = 5,
+    SLOW_PAUSE_MS = 600000 /* leading may be what makes a disk slow */
+};
+
+/* ---- without a comparison ---- */
+
+static bool has_work(const zk_zab_t *zab)
+{
+    return zab->history.durable < zab->history.logged || zab->saves_pending > 0;
+}
 
 void zk_disk_watch_tick(zk_zab_t *zab)
 {
     const zk_history_t *history = &zab->history;
-    bool waits = history->durable < history->logged || zab->saves_pending > 0;
 
-    if (!waits || history->durable != zab->disk_position)
+    if (!has_work(zab) || history->durable != zab->disk_position)
         zab->disk_moved_ms = zab->now_ms;
     zab->disk_position = history->durable;
 }
 
 bool zk_disk_watch_hangs(const zk_zab_t *zab)
 {
-    return zab->now_ms - zab->disk_moved_ms > zk_machine_ms(zab, zab->options.sync_limit);
+    return has_work(zab) && zab->now_ms - zab->disk_moved_ms > zk_machine_ms(zab, zab->options.sync_limit);
 }
 
 bool zk_disk_watch_ends_lead(const zk_zab_t *zab)
@@ -31,4 +59,155 @@ bool zk_disk_watch_ends_lead(const zk_zab_t *zab)
     for (i = 0; i < zab->voters.count; i++)
         others[i] = zab->voters.sids[i] != zab->options.self;
     return zk_voters_reached(&zab->voters, others);
+}
+
+/* ---- probes ---- */
+
+/* Has a quorum without this server ZXID on disk?  A follower knows that by a commit that did not wait for it. */
+static bool others_have(const zk_zab_t *zab, int64_t zxid)
+{
+    bool agrees[ZK_VOTERS_MAX];
+    int32_t i;
+
+    if (zab->state != ZK_SERVER_LEADING)
+        return zk_zab_last_committed(zab) >= zxid;
+    for (i = 0; i < zab->voters.count; i++)
+        agrees[i] = zab->voters.sids[i] != zab->options.self && zab->lead.acked[i] >= zxid;
+    return zk_voters_reached(&zab->voters, agrees);
+}
+
+static void time_others(zk_zab_t *zab)
+{
+    zk_disk_watch_t *watch = &zab->disk_watch;
+    int64_t last = zk_zab_last_logged(zab);
+
+    if (watch->others.zxid != 0) {
+        if (watch->running_ms - watch->others.began_ms > watch->others_worst_ms)
+            watch->others_worst_ms = watch->running_ms - watch->others.began_ms;
+        if (!others_have(zab, watch->others.zxid))
+            return;
+        watch->others_done = watch->others;
+        watch->others.zxid = 0;
+    }
+    if (last > watch->others_done.zxid && watch->running_ms - watch->others.began_ms >= PROBE_PAUSE_MS)
+        watch->others = (zk_disk_probe_t){last, watch->running_ms};
+}
+
+/* Has our own probe, which is TOOK_MS old, taken FACTOR times as long as any of the others meanwhile? */
+static bool is_outrun(const zk_disk_watch_t *watch, int64_t took_ms, int64_t factor)
+{
+    return (watch->others_done.zxid >= watch->own.zxid && took_ms >= factor * watch->others_worst_ms) ||
+           ZK_MUTATION(disks_not_compared);
+}
+
+/* Our own probe is on disk.  Slow ones add their time up, and the rest take twice as much away. */
+static void count_probe(zk_zab_t *zab)
+{
+    zk_disk_watch_t *watch = &zab->disk_watch;
+    int64_t timeout_ms = zab->options.disk_timeout_ms, least_ms = timeout_ms / 20;
+    int64_t took_ms = watch->running_ms - watch->own.began_ms;
+    int64_t weight_ms = took_ms < least_ms ? least_ms : took_ms > timeout_ms / 2 ? timeout_ms / 2 : took_ms;
+    bool was_slow = watch->is_slow;
+
+    watch->slow_ms += took_ms >= least_ms && is_outrun(watch, took_ms, SLOW_FACTOR) ? weight_ms : -2 * weight_ms;
+    if (watch->slow_ms <= 0 || watch->slow_ms >= SLOW_TIMEOUTS * timeout_ms) {
+        watch->is_slow = watch->slow_ms > 0;
+        watch->slow_ms = watch->is_slow ? SLOW_TIMEOUTS * timeout_ms : 0;
+    }
+    if (watch->is_slow && !was_slow)
+        zk_warn("The disk of this server stays far slower than those of the other voters: a write took %" PRId64
+                " ms here and %" PRId64 " ms there",
+                took_ms, watch->others_worst_ms);
+    watch->own.zxid = 0;
+}
+
+/* Have the others written while our disk did not?  Their write of our probe does not show it: a disk that all share
+ * may have stopped just after that.  No later proposal may come once commits wait for our disk. */
+static bool others_went_on(const zk_zab_t *zab)
+{
+    const zk_disk_watch_t *watch = &zab->disk_watch;
+
+    return watch->others_done.began_ms - watch->moved_ms >= zab->options.disk_timeout_ms / 4 ||
+           (zab->state == ZK_SERVER_LEADING && zab->history.committed < zab->history.tail &&
+            zk_broadcast_waits_for_disk(zab)) ||
+           ZK_MUTATION(one_write_shows_hang);
+}
+
+static void time_own(zk_zab_t *zab)
+{
+    zk_disk_watch_t *watch = &zab->disk_watch;
+    int64_t still_ms = watch->running_ms - watch->moved_ms;
+
+    if (watch->own.zxid != 0 && zk_zab_last_durable(zab) >= watch->own.zxid)
+        count_probe(zab);
+    if (watch->own.zxid == 0 && watch->others.zxid > zk_zab_last_durable(zab)) {
+        watch->own = watch->others;
+        watch->others_worst_ms = 0;
+    }
+    if (watch->own.zxid == 0 || watch->is_hung || still_ms < zab->options.disk_timeout_ms ||
+        !is_outrun(watch, still_ms, HUNG_FACTOR) || !(others_went_on(zab) || ZK_MUTATION(disks_not_compared)))
+        return;
+    watch->is_hung = true;
+    zk_warn("The disk of this server has finished no write for %" PRId64 " ms, while those of the other voters have",
+            still_ms);
+}
+
+/* ---- consequences ---- */
+
+static void hand_over(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    zk_disk_watch_t *watch = &zab->disk_watch;
+    bool is_hung = watch->is_hung && !ZK_MUTATION(hung_leader_keeps_role);
+    bool is_slow = watch->is_slow && !ZK_MUTATION(slow_leader_keeps_role) &&
+                   (watch->running_ms >= watch->next_slow_ms || ZK_MUTATION(slow_leaders_take_turns));
+
+    if ((!is_hung && !is_slow) || zk_handover_refusal(zab, ZK_HANDOVER_ANY) != ZK_HANDOVER_POSSIBLE)
+        return;
+    if (!is_hung)
+        watch->next_slow_ms = watch->running_ms + SLOW_PAUSE_MS;
+    zk_handover_begin(zab, ZK_HANDOVER_ANY, outputs);
+}
+
+void zk_disk_watch_begin(zk_zab_t *zab)
+{
+    zk_disk_watch_t *watch = &zab->disk_watch;
+
+    watch->own.zxid = watch->others.zxid = 0;
+    watch->others_done = (zk_disk_probe_t){zk_zab_last_logged(zab), 0};
+    if (zab->state != ZK_SERVER_FOLLOWING) { /* an operator may have chosen this leader nevertheless */
+        watch->slow_ms = 0;
+        watch->is_slow = false;
+    }
+}
+
+void zk_disk_watch_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    zk_disk_watch_t *watch = &zab->disk_watch;
+    const zk_history_t *history = &zab->history;
+    int64_t step_ms = zab->now_ms - watch->counted_ms;
+
+    if (zab->options.disk_timeout_ms <= 0)
+        return;
+    watch->running_ms += step_ms < STEP_MS_MAX || ZK_MUTATION(pause_counts_for_disk) ? step_ms : STEP_MS_MAX;
+    watch->counted_ms = zab->now_ms;
+    if (history->durable == history->logged || history->durable != watch->position) {
+        watch->position = history->durable;
+        watch->moved_ms = watch->running_ms;
+        watch->is_hung = false;
+    }
+    if (!zab->is_serving || zab->state == ZK_SERVER_OBSERVING)
+        return;
+    time_others(zab);
+    time_own(zab);
+    if (zab->state == ZK_SERVER_LEADING)
+        hand_over(zab, outputs);
+}
+
+zk_disk_health_t zk_disk_watch_health(const zk_zab_t *zab)
+{
+    if (zab->options.is_alone)
+        return ZK_DISK_HEALTH_GOOD;
+    if (zab->disk_watch.is_hung || zk_disk_watch_hangs(zab))
+        return ZK_DISK_HEALTH_HUNG;
+    return zab->disk_watch.is_slow ? ZK_DISK_HEALTH_SLOW : ZK_DISK_HEALTH_GOOD;
 }

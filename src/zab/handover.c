@@ -57,7 +57,7 @@ static const zk_peer_t *find_follower(const zk_zab_t *zab, int64_t sid)
 /* Will this server follow its successor at once? */
 static bool stays(const zk_zab_t *zab)
 {
-    return !zab->shuts_down || ZK_MUTATION(stopped_leader_counts);
+    return (!zab->shuts_down && zk_disk_watch_health(zab) != ZK_DISK_HEALTH_HUNG) || ZK_MUTATION(leaving_leader_counts);
 }
 
 /* Are the followers with ZK_ZAB_FEATURE_HANDOVER a quorum, with this server if it stays, and may one of them lead? */
@@ -352,7 +352,7 @@ bool zk_handover_hear(zk_zab_t *zab, int64_t sid, zk_str_t bytes)
 
     if (!zk_notification_decode(&notification, bytes))
         return handover->is_between;
-    if (notification.state == ZK_SERVER_LEADING && notification.vote.leader == sid)
+    if (notification.state == ZK_SERVER_LEADING && notification.vote.leader == sid && sid != zab->leader_sid)
         handover->announced = sid;
     if (handover->is_between && notification.state == ZK_SERVER_LOOKING && zk_voters_place(&zab->voters, sid) >= 0) {
         handover->voted_ms = zab->now_ms;
@@ -399,13 +399,15 @@ int64_t zk_handover_end(zk_zab_t *zab)
     return is_appointed ? handover->awaited : -1;
 }
 
-/* A voter that has missed HANDOVER cannot join a leader without a quorum, so the successor does not wait long. */
+/* The successor does not wait long: a voter that has missed HANDOVER cannot join a leader without a quorum, and in an
+ * idle ensemble the new epoch may be the first write to a disk that hangs. */
 static void await_quorum(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    if (zab->lead.is_epoch_chosen || zab->now_ms - zab->lead.began_ms <= SUCCESSOR_MS ||
-        ZK_MUTATION(successor_waits_for_quorum))
+    int64_t limit_ms = zab->lead.is_epoch_chosen ? 2 * SUCCESSOR_MS : SUCCESSOR_MS;
+
+    if (zab->now_ms - zab->lead.began_ms <= limit_ms || ZK_MUTATION(successor_waits_for_quorum))
         return;
-    zk_warn("No quorum has come to this server after the handover: looking for a leader");
+    zk_warn("No quorum has entered a new epoch with this server after the handover: looking for a leader");
     zk_machine_leave(zab, outputs);
 }
 

@@ -15,7 +15,7 @@
  *   standing.c         restored data, and data of another history
  *   heartbeat.c        heartbeats, and the lease that they give
  *   silence.c          a leader that has fallen silent
- *   disk_watch.c       a disk that hangs
+ *   disk_watch.c       a disk that hangs or is slow
  *   handover.c         a leader that names its successor
  *   reconfig.c         changes of the server list
  *   delivered.c        the latest proposals, for those who follow the changes */
@@ -26,6 +26,7 @@
 #include "base/random.h"
 #include "wire/packet.h"
 #include "zab/common_point.h"
+#include "zab/disk_watch.h"
 #include "zab/election.h"
 #include "zab/handover.h"
 #include "zab/heartbeat.h"
@@ -150,9 +151,29 @@ typedef struct zk_handover {
     bool is_between;   /* a handover has ended the role, and the next one has not begun */
     int64_t awaited;   /* then the successor; ZK_HANDOVER_ANY: the others elect one */
     int64_t voted_ms;  /* when a vote of theirs last came; INT64_MAX: none yet */
-    int64_t announced; /* who last said that it leads, since this server looked for a leader; -1: none */
+    int64_t announced; /* who but its leader last said that it leads, in this role of the server; -1: none */
     bool is_successor; /* this server's present role comes from a handover to it */
 } zk_handover_t;
+
+/* ---- this server's disk beside those of the others ---- */
+
+typedef struct zk_disk_probe {
+    int64_t zxid; /* 0: none is under way */
+    int64_t began_ms;
+} zk_disk_probe_t;
+
+typedef struct zk_disk_watch {
+    int64_t running_ms; /* the clock of all times here: it stands still while this process does */
+    int64_t counted_ms; /* the monotonic time up to which that is counted */
+    size_t position;    /* history.durable ... */
+    int64_t moved_ms;   /* ... and when it last rose, or nothing waited */
+    zk_disk_probe_t own, others;
+    zk_disk_probe_t others_done; /* their last finished one */
+    int64_t others_worst_ms;     /* their longest one since `own` began */
+    int64_t slow_ms;
+    int64_t next_slow_ms; /* no handover for a slow disk before */
+    bool is_hung, is_slow;
+} zk_disk_watch_t;
 
 struct zk_zab {
     zk_zab_options_t options;
@@ -202,6 +223,7 @@ struct zk_zab {
     zk_handover_t handover;
     zk_heartbeat_t heartbeat;
     zk_silence_t silence;
+    zk_disk_watch_t disk_watch;
 };
 
 /* ---- zab.c ---- */
@@ -276,6 +298,10 @@ bool zk_standing_allows(const zk_zab_t *zab, int32_t type);
 /* ---- disk_watch.c ---- */
 
 void zk_disk_watch_tick(zk_zab_t *zab);
+/* This server begins to serve. */
+void zk_disk_watch_begin(zk_zab_t *zab);
+/* After each event: compare the disks, and as leader hand over if ours hangs or is slow. */
+void zk_disk_watch_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* Has work waited for the disk for sync_limit, without progress? */
 bool zk_disk_watch_hangs(const zk_zab_t *zab);
 /* As leader: does the disk hang, and could the other voters go on without this one? */
@@ -365,6 +391,8 @@ void zk_sync_send(zk_zab_t *zab, zk_peer_t *peer, zk_span_t span, zk_zab_outputs
 /* ---- broadcast.c ---- */
 
 void zk_broadcast_ack(zk_zab_t *zab, int64_t sid, int64_t zxid);
+/* Is so much committed and not on this leader's disk that commits wait?  A proposal must be outstanding. */
+bool zk_broadcast_waits_for_disk(const zk_zab_t *zab);
 void zk_broadcast_commit(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* A follower: the last committed proposal was committed by PACKET of the leader; inform the observers
  * that follow this server. */

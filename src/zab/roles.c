@@ -26,6 +26,7 @@ void zk_machine_serve(zk_zab_t *zab, int64_t epoch, zk_zab_outputs_t *outputs)
     ZK_ASSERT(!zab->is_serving);
     zab->phase = ZK_ZAB_BROADCAST;
     zab->is_serving = zab->has_served = true;
+    zk_disk_watch_begin(zab);
     if (zab->election != NULL)
         zk_election_synced(zab->election, epoch);
     zk_zab_output(outputs, ZK_ZAB_SERVE);

@@ -182,6 +182,7 @@ static void progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     if (zab->leaves && zab->history.delivered == zab->history.committed)
         zk_machine_leave(zab, outputs);
+    zk_disk_watch_progress(zab, outputs);
     zk_handover_progress(zab, outputs);
     zk_machine_next_role(zab, outputs);
     if (zab->phase == ZK_ZAB_LEAVING || zab->phase == ZK_ZAB_ELECTION)
@@ -295,7 +296,8 @@ static void tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 static void shut_down(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zab->shuts_down = true;
-    zk_machine_leave(zab, outputs);
+    if (!zk_handover_before_stop(zab, outputs))
+        zk_machine_leave(zab, outputs);
 }
 
 void zk_zab_step(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *outputs)

@@ -115,6 +115,7 @@ typedef struct zk_zab_options {
     int64_t link_bytes_max;    /* output that may wait for one learner during its synchronisation,
                                 * and input during our own reload; 0: 256 MiB */
     int64_t disk_bytes_max;    /* a leader commits no further ahead of its own disk; 0: no limit */
+    int32_t disk_timeout_ms;   /* a leader whose disk alone hangs so long hands over (disk_watch.c); 0: it does not */
     int64_t first_counter; /* of each epoch that this server leads; 0: 1.  For tests of the end of
                             * an epoch's counters; must be the same on all members */
     uint64_t random_seed;
@@ -152,7 +153,7 @@ typedef enum zk_zab_event_type {
     ZK_ZAB_ORACLE, /* `is_granted`: this server may go on without the other one of two voters, until
                     * the next such event */
     ZK_ZAB_HANDOVER,   /* let voter `sid` lead instead of this server, -1: any; see handover.h */
-    ZK_ZAB_SHUTDOWN,   /* leave the role; no election follows */
+    ZK_ZAB_SHUTDOWN,   /* leave the role, as leader by a handover if possible; no role follows */
     ZK_ZAB_STREAM_PART /* more of the stream after a SNAP has come, all of it when `last`, or more
                         * of the stream to a learner was written.  A stream may take any time while
                         * it progresses; one without this event for init_limit is ended */

@@ -47,7 +47,7 @@ def is_a_write_held(client):
 
 
 def test_a_leader_whose_disk_hangs_holds_writes_and_a_follower_is_left_behind(ours):
-    ensemble = three(ours, 128)
+    ensemble = three(ours, 128, leaderDiskTimeoutMs=0)
     leader, first, second = roles(ensemble)
     client, reader = Client(first), Client(leader)
     client.create('/a')

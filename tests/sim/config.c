@@ -59,6 +59,14 @@ static void draw_changes(sim_config_t *config, zk_random_t *random)
     config->calm_us *= 2;
 }
 
+static void draw_handovers(sim_config_t *config, zk_random_t *random)
+{
+    config->hand_over = sim_percent(random, 75) ? UINT32_MAX : (uint32_t)zk_random_next(random);
+    config->disk_timeout_ms = PICK(random, 0, 200, 400, 2000);
+    config->fault_weights[SIM_FAULT_HANDOVER] = PICK(random, 0, 1, 3, 8, 20);
+    config->fault_weights[SIM_FAULT_STOP] = PICK(random, 0, 1, 3, 8);
+}
+
 /* At most some thousand requests: more seeds find more faults than longer runs. */
 static void limit_requests(sim_config_t *config)
 {
@@ -136,6 +144,7 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
         config->hold_ms = PICK(&random, 0, 2000, 2000, 2000, 30000);
         config->leader_timeout_ms = PICK(&random, 0, 0, 250, 500, 500, 500);
         config->plain_sid = sim_percent(&random, 10) ? PICK(&random, 1, 2, 3, 4) : 0;
+        draw_handovers(config, &random);
     }
 }
 
@@ -147,6 +156,7 @@ void sim_config_alone(sim_config_t *config)
     config->first_zxid = config->first_counter = 0;
     config->checks_majority = false;
     config->fault_weights[SIM_FAULT_RESTORE_ONE] = config->fault_weights[SIM_FAULT_RESTORE_ALL] = 0;
+    config->fault_weights[SIM_FAULT_HANDOVER] = config->fault_weights[SIM_FAULT_STOP] = 0;
 }
 
 void sim_config_print(const sim_config_t *config, char *text, size_t size)

@@ -95,6 +95,10 @@ void sim_ensemble_options(sim_t *sim, sim_server_t *server, zk_replica_options_t
     zab->history_count_max = sim->config.history_count_max;
     zab->history_bytes_max = 64 * 1024 * 1024;
     zab->link_bytes_max = sim->config.link_bytes_max;
+    if (sim_knows_handovers(sim, server->index)) {
+        zab->features |= ZK_ZAB_FEATURE_HANDOVER;
+        zab->disk_timeout_ms = sim->config.disk_timeout_ms;
+    }
     zab->first_counter = sim->config.first_counter;
     zab->random_seed = zk_random_next(&sim->server_random);
 }
@@ -479,6 +483,9 @@ void sim_ensemble_carry_out(sim_t *sim, sim_server_t *server, zk_action_t *actio
         break;
     case ZK_ACTION_UNLISTEN:
         server->listens = false;
+        break;
+    case ZK_ACTION_DRAINED:
+        sim_stopped(sim, server);
         break;
     case ZK_ACTION_USE_SERVERS:
         save_lists(sim, server);

@@ -38,7 +38,9 @@ const char *const sim_fault_names[SIM_FAULT_KINDS] = {"crash",
                                                       "sleep through changes",
                                                       "hung disk",
                                                       "old backup",
-                                                      "restore of all"};
+                                                      "restore of all",
+                                                      "handover",
+                                                      "stop"};
 
 static int kind_of(const sim_config_t *config, uint64_t drawn)
 {
@@ -313,7 +315,8 @@ static void hit(sim_t *sim, void *object, uint64_t number, uint64_t b)
         return;
     sim->stats.faults[fault->kind]++;
     if (fault->kind == SIM_FAULT_LEADER_POWER || fault->kind == SIM_FAULT_LEADER_CUT ||
-        fault->kind == SIM_FAULT_LEADER_PAUSE || (fault->kind == SIM_FAULT_HUNG_DISK && fault->b % 2 == 0))
+        fault->kind == SIM_FAULT_LEADER_PAUSE || fault->kind == SIM_FAULT_HANDOVER ||
+        ((fault->kind == SIM_FAULT_HUNG_DISK || fault->kind == SIM_FAULT_STOP) && fault->b % 2 == 0))
         server = leader_of(sim, fault->a);
     sim_trace(sim, "fault %d: %s, server %" PRId64 ", for %" PRId64 " ms", (int)number,
               sim_fault_names[fault->kind], server->sid, fault->lasts_us / 1000);
@@ -362,6 +365,10 @@ static void hit(sim_t *sim, void *object, uint64_t number, uint64_t b)
     case SIM_FAULT_CLIENT_RESET:
         sim_client_drop(sim, client, fault->b % 2 == 0);
         break;
+    case SIM_FAULT_HANDOVER:
+    case SIM_FAULT_STOP:
+        sim_handover_fault(sim, fault, server);
+        break;
     case SIM_FAULT_ROLLING:
         roll(sim, object, 0, 0);
         break;
@@ -399,6 +406,7 @@ void sim_faults_end(sim_t *sim)
         server->disk.slow_until_us = server->disk.hung_until_us = 0;
         server->disk.fails_next = server->disk.full = false;
         sim_clock_set_rate(&server->clock, sim->now_us, 1000000);
+        sim_stopped(sim, server);
         if (!server->up)
             sim_server_start(sim, server);
     }

@@ -48,6 +48,7 @@ void sim_packets_sent(sim_t *sim, sim_server_t *server, sim_conn_t *conn, int si
                 return;
             }
             sim_check_packet(sim, server, bytes, used);
+            sim_check_handover_packet(sim, conn, (int32_t)zk_get_u32(bytes));
             conn->sends_stream[side] = zk_get_u32(bytes) == PACKET_SNAP;
         }
         bytes += used;

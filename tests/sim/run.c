@@ -165,11 +165,11 @@ static void print_stats(const sim_stats_t *stats)
            " answers, %" PRId64 " events, %" PRId64 " crashes, %" PRId64 " snapshots, %" PRId64
            " received, %" PRId64 " truncations, %" PRId64 " log reads, %" PRId64
            " damaged starts, %" PRId64 " new disks, %" PRId64 " new lists, %" PRId64 " expired, %" PRId64
-           " bare quorums\n",
+           " bare quorums, %" PRId64 " told of a successor\n",
            (double)stats->sim_us / 3.6e9, stats->steps, stats->commits, stats->answers,
            stats->events, stats->crashes, stats->snapshots, stats->snapshots_received,
            stats->truncations, stats->log_reads, stats->damaged_starts, stats->new_disks,
-           stats->lists, stats->expired, stats->quorums);
+           stats->lists, stats->expired, stats->quorums, stats->appointments);
     printf("%" PRId64 " faults:", faults);
     for (i = 0; i < SIM_FAULT_KINDS; i++)
         if (stats->faults[i] > 0)

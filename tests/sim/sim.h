@@ -66,6 +66,8 @@ typedef struct sim_config {
     int32_t apply_step_cost; /* the same for txns that are applied */
     bool observer_logs, observer_masters, several_addresses, trunc_peers, force_snapshot_sync,
         leader_serves;
+    uint32_t hand_over;      /* a bit for each server that knows handovers; the others are of an earlier release */
+    int32_t disk_timeout_ms; /* of those; see zk_zab_options_t */
     int64_t first_zxid;    /* the zxid of all disks at the start; 0: empty */
     int64_t first_counter; /* of every epoch; 0: 1 */
     int clients;
@@ -120,6 +122,8 @@ typedef enum sim_fault_kind {
     SIM_FAULT_HUNG_DISK,   /* of any server, or of the leader: operations do not return */
     SIM_FAULT_RESTORE_ONE, /* a member gets an old backup */
     SIM_FAULT_RESTORE_ALL, /* all get the same, and start in any order */
+    SIM_FAULT_HANDOVER,    /* to any server, or to none in particular; another fault may follow at once */
+    SIM_FAULT_STOP,        /* of any server, or of the leader; the same */
     SIM_FAULT_KINDS
 } sim_fault_kind_t;
 
@@ -357,6 +361,8 @@ struct sim_server {
     int64_t crash_in; /* actions and disk operations to go; < 0: off */
     bool crash_power;
     int64_t crash_lasts_us;
+    uint64_t stopping_life; /* the last life in which it was told to stop, and for how long */
+    int64_t stop_lasts_us;
     const sim_fault_t *new_disk; /* replaces the old disk at the next start; NULL: no change */
     sim_conn_t *slots[SIM_SLOTS_MAX];
     uint32_t generations[SIM_SLOTS_MAX];
@@ -601,6 +607,19 @@ void sim_restore_one(sim_t *sim, sim_server_t *server, uint64_t choice);
 /* All servers stop, get one backup, and start within LASTS_US. */
 void sim_restore_all(sim_t *sim, uint64_t choice, int64_t lasts_us);
 
+/* ---- handovers.c ---- */
+
+bool sim_knows_handovers(const sim_t *sim, int index);
+/* Tell SERVER to hand over to SID, -1: to any. */
+void sim_hand_over(sim_t *sim, sim_server_t *server, int64_t sid);
+/* Tell SERVER to stop; it starts again LASTS_US after its end. */
+void sim_stop(sim_t *sim, sim_server_t *server, int64_t lasts_us);
+/* End the process of SERVER, if it was told to stop. */
+void sim_stopped(sim_t *sim, sim_server_t *server);
+void sim_handover_fault(sim_t *sim, sim_fault_t *fault, sim_server_t *server);
+/* A packet of TYPE is sent on CONN. */
+void sim_check_handover_packet(sim_t *sim, const sim_conn_t *conn, int32_t type);
+
 /* ---- checkers ---- */
 
 /* Run the checks after a step of SERVER. */
@@ -641,7 +660,7 @@ typedef struct sim_stats {
     int64_t faults[SIM_FAULT_KINDS];
     int64_t commits, answers, elections, crashes, truncations, snapshots_received, snapshots,
         log_reads, damaged_starts, new_disks, expired, events, lists, followed, feed_reads,
-        feed_gaps, quorums;
+        feed_gaps, appointments, quorums;
 } sim_stats_t;
 
 struct sim {

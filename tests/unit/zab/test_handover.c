@@ -149,6 +149,94 @@ static void among_voters_without_the_feature_the_leader_keeps_out_of_the_electio
     CU_ASSERT_TRUE(view_of(3).state == ZK_HANDOVER_LEFT && view_of(3).successor == ZK_HANDOVER_ANY);
 }
 
+/* Start three servers with the list TEXT, and return the leader. */
+static int64_t start_with(const char *text, int64_t observer)
+{
+    for (int64_t sid = 1; sid <= 3; sid++) {
+        zk_zab_options_t *options = cluster_add(sid, 3);
+
+        options->servers = zk_test_servers(text);
+        options->is_observer = sid == observer;
+        options->features = ZK_ZAB_FEATURE_HANDOVER;
+        options->reconfig_enabled = cluster_servers[sid].flushes = true;
+        cluster_start(sid);
+    }
+    cluster_run(1000);
+    return cluster_leader();
+}
+
+static void an_observer_cannot_lead_and_follows_the_successor_at_once(void)
+{
+    CU_ASSERT_EQUAL_FATAL(start_with("server.1=h:1:2:observer\nserver.2=h:3:4\nserver.3=h:5:6\n", 1), 3);
+    CU_ASSERT_EQUAL(refusal(3, 1), ZK_HANDOVER_OBSERVER);
+    cluster_hand_over(3, ZK_HANDOVER_ANY);
+    cluster_settle();
+    CU_ASSERT_TRUE(cluster_leader() == 2 && serves(1) && serves(3));
+}
+
+static void a_voter_without_weight_is_never_the_successor(void)
+{
+    CU_ASSERT_EQUAL_FATAL(start_with("server.1=h:1:2\nserver.2=h:3:4\nserver.3=h:5:6\ngroup.1=1:2:3\n"
+                                     "weight.1=1\nweight.2=0\nweight.3=1\n",
+                                     0),
+                          3);
+    CU_ASSERT_EQUAL(refusal(3, 2), ZK_HANDOVER_NO_WEIGHT);
+    cluster_hand_over(3, ZK_HANDOVER_ANY);
+    cluster_settle();
+    CU_ASSERT_EQUAL(cluster_leader(), 1);
+}
+
+static void a_reconfiguration_ends_a_handover_and_does_not_prevent_later_ones(void)
+{
+    CU_ASSERT_EQUAL_FATAL(start_with("server.1=h:1:2\nserver.2=h:3:4\nserver.3=h:5:6\n", 0), 3);
+    cluster_hand_over(3, 2);
+    cluster_reconfigure("server.1=h:1:2:observer\nserver.2=h:3:4\nserver.3=h:5:6\n");
+    CU_ASSERT_EQUAL(view_of(3).state, ZK_HANDOVER_GIVEN_UP);
+    CU_ASSERT_EQUAL(refusal(3, 2), ZK_HANDOVER_RECONFIGURING);
+    cluster_run(1000);
+    cluster_hand_over(3, 2);
+    cluster_settle();
+    CU_ASSERT_EQUAL(cluster_leader(), 2);
+}
+
+static void a_stop_keeps_the_successor_that_was_named(void)
+{
+    start(3, 3, ALL);
+    cluster_hand_over(3, 1);
+    cluster_shut_down(3);
+    CU_ASSERT_FALSE(cluster_servers[3].is_stopped);
+    cluster_settle();
+    CU_ASSERT_TRUE(cluster_servers[3].is_stopped && cluster_leader() == 1);
+}
+
+static void a_leader_that_the_others_need_stops_at_once(void)
+{
+    start(3, 3, ALL);
+    cluster_crash(1);
+    cluster_settle();
+    cluster_shut_down(3);
+    CU_ASSERT_TRUE(cluster_servers[3].is_stopped && view_of(3).state == ZK_HANDOVER_NONE);
+}
+
+static void servers_that_stop_together_wait_for_nothing(void)
+{
+    start(3, 3, ALL);
+    for (int64_t sid = 3; sid >= 1; sid--)
+        cluster_shut_down(sid);
+    cluster_settle();
+    CU_ASSERT_TRUE(cluster_servers[3].is_stopped);
+}
+
+static void a_packet_that_was_not_agreed_on_or_is_short_changes_nothing(void)
+{
+    start(3, 3, ALL & ~BIT(1));
+    cluster_send(cluster_link(3, 1), 3, ZK_PACKET_HANDOVER, 0, zk_str_n("\0\0\0\0\0\0\0\2", 8));
+    cluster_send(cluster_link(3, 2), 3, ZK_PACKET_HANDOVER, 0, zk_str_n("\0\2", 2));
+    cluster_send(cluster_link(3, 2), 2, ZK_PACKET_HANDOVER_READY, 0, ZK_STR_NULL);
+    cluster_run(100);
+    CU_ASSERT_EQUAL(cluster_servers[1].stops + cluster_servers[2].stops + cluster_servers[3].stops, 0);
+}
+
 static const zk_test_t tests[] = {
     {"the named voter leads without time passing", the_named_voter_leads_without_time_passing},
     {"proposals under way are kept without a snapshot", proposals_under_way_are_kept_without_a_snapshot},
@@ -160,6 +248,16 @@ static const zk_test_t tests[] = {
      a_voter_without_the_feature_gets_no_new_packet_and_joins},
     {"among voters without the feature the leader keeps out of the election",
      among_voters_without_the_feature_the_leader_keeps_out_of_the_election},
+    {"an observer cannot lead and follows the successor at once",
+     an_observer_cannot_lead_and_follows_the_successor_at_once},
+    {"a voter without weight is never the successor", a_voter_without_weight_is_never_the_successor},
+    {"a reconfiguration ends a handover and does not prevent later ones",
+     a_reconfiguration_ends_a_handover_and_does_not_prevent_later_ones},
+    {"a stop keeps the successor that was named", a_stop_keeps_the_successor_that_was_named},
+    {"a leader that the others need stops at once", a_leader_that_the_others_need_stops_at_once},
+    {"servers that stop together wait for nothing", servers_that_stop_together_wait_for_nothing},
+    {"a packet that was not agreed on or is short changes nothing",
+     a_packet_that_was_not_agreed_on_or_is_short_changes_nothing},
     {NULL, NULL},
 };
 

@@ -1,0 +1,58 @@
+"""Tests that a leader hands over when it is stopped or its disk hangs, beside Java servers too."""
+
+import pytest
+
+from ensemble import steps
+from harness import web
+from harness.disk import Disk
+from harness.ensemble import SNAP, Synchronisations
+from harness.server import LEADER
+from harness.waiting import wait_for
+
+APPOINTED = 'Handing over to server %d'
+ELECTED = 'Handing over: the other voters elect'
+
+
+def test_a_leader_that_is_stopped_names_its_successor(ours):
+    ensemble = steps.patient([ours] * 4, observers=[4]).start()
+    load = steps.load_on(ensemble)
+
+    def is_replaced_by_its_successor():
+        """A server that stalls for a second leaves it to an election."""
+        leader = ensemble.leader()
+        offset, syncs = leader.log_size(), [Synchronisations(ensemble, m.sid) for m in ensemble if m is not leader]
+        leader.stop()
+        is_named = APPOINTED % ensemble.settle().leader().sid in leader.log_since(offset)
+        has_snapshot = any(SNAP in each.seen() for each in syncs)
+        steps.launch(ensemble, leader.sid).settle()
+        load.wait_for_progress()
+        return is_named and not has_snapshot
+
+    assert any(is_replaced_by_its_successor() for _ in range(5))
+    steps.assert_nothing_lost(ensemble, load)
+
+
+def test_a_leader_whose_disk_hangs_hands_over_and_is_not_ready(ours):
+    ensemble = steps.patient([ours] * 3, cfg={'syncLimit': 100000})
+    disks = {web.with_admin(member): Disk(member) for member in ensemble}
+    load = steps.load_on(ensemble.start())
+    leader = ensemble.leader()
+    with disks[leader].hangs():
+        wait_for(lambda: any(m.role() == LEADER for m in ensemble if m is not leader), 'another leader')
+        answer = web.ask(leader, '/readyz')
+        assert (answer.status, answer.text) == (503, 'not ready: stepping down; its disk hangs\n')
+        load.wait_for_progress()
+    wait_for(lambda: web.ask(leader, '/readyz').status == 200, 'the former leader to be ready')
+    steps.assert_nothing_lost(ensemble, load)
+
+
+@pytest.mark.java
+def test_a_leader_that_is_stopped_beside_a_java_server_leaves_it_to_an_election(ours, java):
+    ensemble = steps.patient([java, ours, ours]).start(leader=3)
+    load = steps.load_on(ensemble)
+    leader = ensemble.leader()
+    leader.stop()
+    ensemble.settle()
+    assert ELECTED in leader.log()
+    load.wait_for_progress()
+    steps.assert_nothing_lost(steps.launch(ensemble, leader.sid).settle(), load)

@@ -1,0 +1,392 @@
+/* handovers.c -- runs scenarios in which a leader hands over: on command, when it is stopped, and for its disk. */
+#include "sim/scenarios/story.h"
+
+#include "zab/handover.h"
+
+#define FOR_GOOD_US (3600 * SIM_SECOND)
+
+enum { AT_ONCE_MS = 50 /* below every timer */ };
+
+/* The tutorials' limits, so that none of them ends a wait here. */
+static void all_know(sim_config_t *config)
+{
+    config->hand_over = UINT32_MAX;
+    config->tick_ms = 2000;
+    config->sync_limit = 5;
+    config->epoch_wait_max_ms = 4000;
+    config->session_timeout_ms = 20000;
+    config->snap_count = 100000;
+    config->think_us = 50 * SIM_MS;
+    config->disk_timeout_ms = 2000;
+}
+
+static void busy(sim_config_t *config)
+{
+    all_know(config);
+    config->observers = 1;
+    config->history_count_max = 1;
+    config->think_us = 4 * SIM_MS;
+    config->calm_us = SIM_SECOND;
+}
+
+static void first_does_not_know(sim_config_t *config)
+{
+    all_know(config);
+    config->hand_over = ~UINT32_C(1);
+}
+
+static void only_third_knows(sim_config_t *config)
+{
+    all_know(config);
+    config->hand_over = 4;
+}
+
+static void with_joiner(sim_config_t *config)
+{
+    all_know(config);
+    config->joiners = 1;
+}
+
+static void little_memory(sim_config_t *config)
+{
+    all_know(config);
+    config->disk_bytes = 1000;
+}
+
+static void impatient(sim_config_t *config)
+{
+    all_know(config);
+    config->disk_timeout_ms = 400;
+}
+
+static zk_handover_view_t view_of(const sim_server_t *server)
+{
+    return zk_handover_view(zk_replica_zab(server->replica));
+}
+
+/* Server 3 leads, all voters serve, and clients write. */
+static sim_server_t *begin(sim_t *sim, int variant)
+{
+    sim_server_t *leader = story_leader(sim, sim->config.voters + sim->config.observers);
+
+    story_commits(sim, 10 + variant);
+    if (leader->sid != 3)
+        sim_fail(sim, "this scenario needs server 3 as the leader");
+    return leader;
+}
+
+static void await_leaving(sim_t *sim, const sim_server_t *leader)
+{
+    int64_t end_us = sim->now_us + 30 * SIM_SECOND;
+
+    while (!sim->failed && sim_server_serves(sim, leader))
+        if (!sim_next(sim, end_us))
+            sim_fail(sim, "server %" PRId64 " does not hand over", leader->sid);
+}
+
+/* Within LIMIT_MS from now FORMER leaves its role, and WANTED servers serve with another leader, which is returned. */
+static sim_server_t *expect_successor(sim_t *sim, const sim_server_t *former, int wanted, int64_t limit_ms)
+{
+    int64_t began_us = sim->now_us;
+    sim_server_t *leader;
+
+    await_leaving(sim, former);
+    leader = story_leader(sim, wanted);
+    if (leader == former || sim->now_us - began_us > limit_ms * SIM_MS)
+        sim_fail(sim, "server %" PRId64 " leads after server %" PRId64 " and %" PRId64 " ms", leader->sid, former->sid,
+                 (sim->now_us - began_us) / SIM_MS);
+    return leader;
+}
+
+/* LEADER has served without a break since its start. */
+static void expect_no_pause(sim_t *sim, const sim_server_t *leader)
+{
+    if (!sim_server_leads(sim, leader) || leader->served != 1)
+        sim_fail(sim, "server %" PRId64 " has left its role", leader->sid);
+}
+
+/* ---- on command ---- */
+
+/* Each successor is the last one to finish its writes. */
+static void in_turn(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    int64_t catch_ups = sim->stats.snapshots_received + sim->stats.truncations;
+    int i;
+
+    for (i = 0; i < 6 && !sim->failed; i++) {
+        sim_server_t *named = story_follower(sim, (i + variant) % 2);
+
+        story_slow_disk(sim, named, 4);
+        sim_hand_over(sim, leader, named->sid);
+        leader = expect_successor(sim, leader, 4, AT_ONCE_MS);
+        if (leader != named || sim->stats.snapshots_received + sim->stats.truncations != catch_ups)
+            sim_fail(sim, "server %" PRId64 " does not take over, or not by differences", named->sid);
+        story_slow_disk(sim, named, 1);
+        story_commits(sim, 10);
+    }
+}
+
+static void to_unready(sim_t *sim, sim_server_t *leader, const sim_server_t *named)
+{
+    story_commits(sim, 3);
+    sim_hand_over(sim, leader, named->sid);
+    story_pass(sim, 5200);
+    expect_no_pause(sim, leader);
+    if (view_of(leader).state != ZK_HANDOVER_GIVEN_UP)
+        sim_fail(sim, "the handover to server %" PRId64 " is not given up", named->sid);
+}
+
+static void to_silent(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant), *named = story_follower(sim, variant % 2);
+
+    sim_server_pause(sim, named, 6 * SIM_SECOND);
+    to_unready(sim, leader, named);
+}
+
+static void to_hung(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant), *named = story_follower(sim, variant % 2);
+
+    sim_disk_hang(&named->disk, sim->now_us + 6 * SIM_SECOND, 0);
+    to_unready(sim, leader, named);
+}
+
+static void successor_fails(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant), *named = story_follower(sim, variant % 2);
+    int64_t left_us;
+
+    sim_hand_over(sim, leader, named->sid);
+    await_leaving(sim, leader);
+    story_off(sim, named);
+    left_us = sim->now_us;
+    story_pass(sim, 10);
+    story_leader(sim, 2);
+    if (sim->now_us - left_us > 2 * SIM_SECOND)
+        sim_fail(sim, "the others wait too long for a successor that has failed");
+}
+
+/* The successor is ready, and then cannot save its epoch. */
+static void successor_hangs(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant), *named = story_follower(sim, variant % 2);
+    int64_t left_us = sim->now_us;
+
+    sim_disk_hang(&named->disk, sim->now_us + FOR_GOOD_US, 1);
+    sim_hand_over(sim, leader, named->sid);
+    await_leaving(sim, leader);
+    story_pass(sim, 10);
+    story_leader(sim, 2);
+    if (sim->now_us - left_us > 4 * SIM_SECOND)
+        sim_fail(sim, "the others wait too long for a successor whose disk hangs");
+}
+
+/* An operator has begun to add server 4 by restarts. */
+static void lists_differ(sim_t *sim, int variant)
+{
+    sim_server_t *leader, *named = &sim->servers[variant % 2];
+
+    story_off(sim, &sim->servers[3]);
+    leader = begin(sim, variant);
+    story_off(sim, named);
+    named->servers = story_list("1234", "");
+    story_on(sim, named);
+    story_off(sim, &sim->servers[3]);
+    story_pass(sim, 3000);
+    sim_hand_over(sim, leader, 2 - variant % 2);
+    story_pass(sim, 100);
+    expect_no_pause(sim, leader);
+    story_off(sim, named);
+    zk_server_list_release(named->servers);
+    named->servers = NULL;
+}
+
+/* ---- beside servers that know no handover ---- */
+
+static void one_joins(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant), *named = &sim->servers[1];
+
+    sim_hand_over(sim, leader, named->sid);
+    await_leaving(sim, leader);
+    if (expect_successor(sim, leader, 3, 300) != named)
+        sim_fail(sim, "server 2 does not take over");
+}
+
+/* Server 1 looks for a leader while the former one still waits for its disk, and server 2 has not heard of it. */
+static void stale_answers(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant), *first = &sim->servers[0], *named = &sim->servers[1];
+
+    sim_disk_hang(&leader->disk, sim->now_us + 500 * SIM_MS, 0);
+    story_commits(sim, 2);
+    sim_hand_over(sim, leader, named->sid);
+    sim_block(sim, named->index, leader->index, true);
+    story_pass(sim, 20);
+    sim_block(sim, leader->index, named->index, true);
+    sim_block(sim, named->index, leader->index, false);
+    await_leaving(sim, leader);
+    story_pass(sim, 50);
+    if (zk_zab_leader(zk_replica_zab(first->replica)) == leader->sid)
+        sim_fail(sim, "server 1 joins a leader that has handed over");
+    sim_block(sim, leader->index, named->index, false);
+}
+
+static void others_elect(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+
+    sim_hand_over(sim, leader, ZK_HANDOVER_ANY);
+    expect_successor(sim, leader, 3, 600);
+}
+
+/* ---- stops ---- */
+
+static void stop_within(sim_t *sim, int variant, int64_t limit_ms)
+{
+    sim_server_t *leader = begin(sim, variant);
+
+    sim_stop(sim, leader, FOR_GOOD_US);
+    expect_successor(sim, leader, 2, limit_ms);
+    if (leader->up)
+        sim_fail(sim, "server %" PRId64 " does not stop", leader->sid);
+}
+
+static void stop_leader(sim_t *sim, int variant)
+{
+    stop_within(sim, variant, AT_ONCE_MS);
+}
+
+static void stop_beside_other_kind(sim_t *sim, int variant)
+{
+    stop_within(sim, variant, 400);
+}
+
+static void stop_unanswered(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+
+    sim_server_pause(sim, story_follower(sim, variant % 2), 3 * SIM_SECOND);
+    sim_stop(sim, leader, FOR_GOOD_US);
+    story_pass(sim, 1100);
+    if (leader->up)
+        sim_fail(sim, "server %" PRId64 " does not stop", leader->sid);
+}
+
+/* ---- disks ---- */
+
+static void disk_hangs(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+
+    sim_disk_hang(&leader->disk, sim->now_us + FOR_GOOD_US, 0);
+    expect_successor(sim, leader, 2, 2500);
+    story_commits(sim, 10);
+}
+
+static void disks_together(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    int i;
+
+    for (i = 0; i < sim->servers_count; i++) {
+        sim_disk_hang(&sim->servers[i].disk, sim->now_us + 3 * SIM_SECOND, 0);
+        story_slow_disk(sim, &sim->servers[i], 200);
+    }
+    story_pass(sim, 15000);
+    expect_no_pause(sim, leader);
+}
+
+/* A disk that all share stops after the followers' last write, and before the leader's. */
+static void last_write_hangs(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+
+    sim_disk_hang(&leader->disk, sim->now_us + 4 * SIM_SECOND, 0);
+    story_commits(sim, 2);
+    story_hush(sim, true);
+    story_pass(sim, 5000);
+    expect_no_pause(sim, leader);
+    story_hush(sim, false);
+}
+
+/* The machine of all servers stands still while the leader's disk is late. */
+static void machine_pauses(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    int i;
+
+    sim_disk_hang(&leader->disk, sim->now_us + 2900 * SIM_MS, 0);
+    story_pass(sim, 700);
+    story_hush(sim, true);
+    story_pass(sim, 50);
+    for (i = 0; i < sim->servers_count; i++)
+        sim_server_pause(sim, &sim->servers[i], 2 * SIM_SECOND);
+    story_pass(sim, 4000);
+    expect_no_pause(sim, leader);
+    story_hush(sim, false);
+}
+
+static void disk_is_slow(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+
+    story_slow_disk(sim, leader, 150);
+    story_pass(sim, 1500);
+    expect_no_pause(sim, leader);
+    expect_successor(sim, leader, 3, 5000);
+}
+
+static void leading_slows_disks(sim_t *sim, int variant)
+{
+    int64_t elections;
+    int step, i;
+
+    begin(sim, variant);
+    elections = sim->stats.elections;
+    for (step = 0; step < 250; step++) {
+        for (i = 0; i < sim->servers_count; i++)
+            story_slow_disk(sim, &sim->servers[i], sim_server_leads(sim, &sim->servers[i]) ? 150 : 1);
+        story_pass(sim, 100);
+    }
+    if (sim->stats.elections - elections > sim->servers_count)
+        sim_fail(sim, "%" PRId64 " leaders take turns", sim->stats.elections - elections);
+}
+
+const story_t sim_stories_handovers[] = {
+    {"handover", "the named voter takes over at once, and all follow by differences", "successor_not_awaited", busy,
+     in_turn, 4},
+    {"to silent", "a leader serves on if its successor does not answer", "handover_without_answer", all_know,
+     to_silent, 2},
+    {"to hung", "a successor whose disk hangs is not ready", "ready_before_durable", all_know, to_hung, 2},
+    {"heir fails", "a successor that fails is replaced by an election", "successor_awaited_for_ever", all_know,
+     successor_fails, 2},
+    {"heir hangs", "a successor that cannot enter its epoch gives way", "successor_waits_for_quorum", all_know,
+     successor_hangs, 2},
+    {"two lists", "no leader is appointed while server lists differ", "handover_ignores_lists", with_joiner,
+     lists_differ, 2},
+    {"one joins", "a voter that knows no handover gets none of its packets", "handover_told_to_all",
+     first_does_not_know, one_joins, 2},
+    {"stale answer", "a leader that has handed over does not say that it leads", "ended_role_answers",
+     first_does_not_know, stale_answers, 2},
+    {"others elect", "a leader keeps out of the election of voters that know no handover", "old_leader_stands",
+     only_third_knows, others_elect, 3},
+    {"stop", "a leader that is stopped hands over first", "stop_without_handover", all_know, stop_leader, 3},
+    {"stop, mixed", "a leader that is stopped appoints nobody who needs it for a quorum", "leaving_leader_counts",
+     first_does_not_know, stop_beside_other_kind, 2},
+    {"stop, silent", "a stop waits a second for a successor", "handover_never_given_up", all_know, stop_unanswered, 2},
+    {"disk hangs", "a leader whose disk hangs hands over", "hung_leader_keeps_role", all_know, disk_hangs, 2},
+    {"disk blocks", "... also when commits wait for that disk", "hung_leader_keeps_role", little_memory, disk_hangs, 2},
+    {"all disks", "disks that hang and are slow together cause no handover", "disks_not_compared", impatient,
+     disks_together, 2},
+    {"last write", "one write that only the followers finish causes no handover", "one_write_shows_hang", all_know,
+     last_write_hangs, 2},
+    {"all pause", "a pause of the process is not counted against its disk", "pause_counts_for_disk", all_know,
+     machine_pauses, 2},
+    {"slow disk", "a leader whose disk stays far slower hands over", "slow_leader_keeps_role", impatient, disk_is_slow,
+     2},
+    {"no turns", "leaders do not take turns if leading makes a disk slow", "slow_leaders_take_turns", impatient,
+     leading_slows_disks, 1},
+    {NULL, NULL, NULL, NULL, NULL, 0}};
