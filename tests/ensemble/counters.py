@@ -23,7 +23,7 @@ from harness.certificates import with_tls
 from harness.client import Client
 from harness.processes import need, spawn
 from harness.server import JARS, JAVA_CLASSPATH
-from harness.waiting import wait_for, wait_for_value
+from harness.waiting import PATIENCE, wait_for, wait_for_value
 
 SOURCES = Path(__file__).with_name('counter')
 CURATOR = ['%s/%s.jar' % (JARS, name) for name in ('curator-recipes', 'curator-framework', 'curator-client', 'guava')]
@@ -31,6 +31,7 @@ LIBRARIES = ('java', 'curator', 'kazoo', 'go', 'libpaddock')
 SOURCE_OF = {'java': 'Counter.java', 'curator': 'Counter.java', 'kazoo': 'counter.py', 'go': 'counter.go',
              'libpaddock': 'counter.c'}
 PAUSE_MS = 200
+TIMEOUT_MS = 4000 * PATIENCE  # a session waits until its own server is back
 
 
 class Session(NamedTuple):
@@ -71,7 +72,7 @@ class Counters:
     """COUNT sessions at an ensemble `with_secure_ports`, which take each combination of server, transport and one of
     LIBRARIES in turn. All have counted when this returns."""
 
-    def __init__(self, ensemble, build, count, timeout_ms, libraries=LIBRARIES):
+    def __init__(self, ensemble, build, count, libraries=LIBRARIES):
         self.ensemble, self.programs = ensemble, []
         combinations = itertools.cycle(itertools.product(('plain', 'tls'), libraries, ensemble))
         self.sessions = [Session('/%d-%s-%s-at-%d' % (number, library, transport, at.sid), at, transport, library)
@@ -80,7 +81,7 @@ class Counters:
         wait_for(self._create_znodes, 'the znodes of the counters', ignore=OSError)
         for name, command in sorted(commands.items()):
             own = [session for session in self.sessions if SOURCE_OF[session.library] == name]
-            process = spawn(*command, PAUSE_MS, timeout_ms, together.authority().home, *map(Session.argument, own),
+            process = spawn(*command, PAUSE_MS, TIMEOUT_MS, together.authority().home, *map(Session.argument, own),
                             stdin=PIPE, stdout=PIPE, text=True, log='%s/%s.log' % (cleanup.folder(), name))
             self.programs.append((process, own))
         self.wait_for_progress(ensemble)

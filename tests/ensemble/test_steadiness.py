@@ -25,7 +25,7 @@ BUSY_LOOPS_PER_CORE = 4
 @pytest.fixture
 def counters(build):
     ensemble = with_secure_ports(disruptions.Disruptable([build.server] * 3)).start()
-    return Counters(ensemble, build, 24, 120000, ('kazoo', 'libpaddock'))
+    return Counters(ensemble, build, 24, ('kazoo', 'libpaddock'))
 
 
 def assert_steady(counters, servers, step=lambda: let_pass(1)):
@@ -74,7 +74,7 @@ def test_no_election_by_one_flapping_member(counters):
         with next(ways)(member):
             let_pass(chance.choice((0.3, 0.7, 1.5, 1.5, 3, 3, 12)))
         let_pass(chance.uniform(0, 2))
-        if next(flaps) % 3 == 0:  # so that its sessions last
+        if next(flaps) % 3 == 0:  # it has to serve now and then
             counters.wait_for_progress(ensemble)
 
     assert_steady(counters, member.others(), flap)

@@ -6,6 +6,7 @@ and after it the server runs and is reachable, but may not serve yet.
 
 import contextlib
 
+from harness import options
 from harness.disk import Disk
 from harness.ensemble import Ensemble, Member
 from harness.network import Hosts
@@ -26,7 +27,9 @@ class DisruptableMember(Member):
         return [member for member in self.ensemble if member is not self]
 
     def hand_over(self, successor=None):
-        run(*self.prefix, self.kind, 'handover', *([successor.sid] if successor else []), self.config_path)
+        """Without --long it is asked again if it fails, as it does when the successor stalls."""
+        command = [*self.prefix, self.kind, 'handover', *([successor.sid] if successor else []), self.config_path]
+        wait_for(lambda: run(*command), '%s to hand over' % self, options.size(PATIENCE, 0), ignore=AssertionError)
 
     def wait_for_successor(self, seconds=PATIENCE):
         return wait_for(lambda: next((member for member in self.others() if member.role() == LEADER), None),
