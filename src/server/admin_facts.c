@@ -310,6 +310,8 @@ void zk_source_describe(const zk_source_t *source, char *text, size_t size)
         snprintf(text, size, "looking: %d of %d servers", zk_zab_heard(zab), admin->quorum_size);
     else
         describe_role(source, text, size);
+    if (zk_zab_is_in_doubt(zab, admin->mono_ms))
+        snprintf(text + strlen(text), size - strlen(text), ", without a lease");
     if (zk_replica_is_drained(admin->replica))
         snprintf(text + strlen(text), size - strlen(text), ", drained");
     if (health != ZK_DISK_HEALTH_GOOD)

@@ -6,7 +6,7 @@ syncLimit is so long that no test would end by it. A busy machine may cause furt
 import pytest
 
 from ensemble import steps
-from harness import wire as w
+from harness import web, wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.waiting import wait_for
@@ -24,6 +24,22 @@ def test_a_suspended_leader_is_replaced_and_its_observer_goes_along(ours):
         wait_for(lambda: sorted(str(m.role()) for m in others) == ['follower', 'leader', 'observer'], 'a new leader')
         wait_for(lambda: Client(ensemble[4]).create('/written-', flags=w.SEQUENTIAL), 'a write', ignore=OSError)
     ensemble.settle().wait_for_same_zxid()
+
+
+def test_a_leader_without_a_quorum_is_not_ready_and_keeps_its_clients(ours):
+    ensemble = Ensemble([ours] * 3, cfg={**CFG, 'leaderTimeoutMs': '1500', 'holdClientsMs': '600000'})
+    for member in ensemble:
+        web.with_admin(member)
+    leader = ensemble.start().leader()
+    client = Client(leader)
+    first, second = (m for m in ensemble if m is not leader)
+    with first.paused(), second.paused():
+        wait_for(lambda: 'without a lease' in web.ask(leader, '/readyz').text, 'the lease to end')
+        assert web.ask(leader, '/readyz').status == 503
+        with pytest.raises(OSError):
+            Client(leader)
+    client.create('/afterwards')
+    wait_for(lambda: web.ask(leader, '/readyz').status == 200, 'the leader to be ready')
 
 
 @pytest.mark.parametrize('words', ['ours-ours-ours', pytest.param('java-ours-ours', marks=pytest.mark.java)])
