@@ -394,20 +394,22 @@ int64_t zk_handover_end(zk_zab_t *zab)
     if (handover->is_between && !is_appointed && handover->awaited != ZK_HANDOVER_ANY)
         zk_info("Looking for a leader: server %" PRId64 " has not taken over in time", handover->awaited);
     handover->is_between = false;
-    handover->is_successor = is_appointed && is_self;
+    handover->is_appointed = is_appointed;
     handover->announced = -1;
     return is_appointed ? handover->awaited : -1;
 }
 
-/* The successor does not wait long: a voter that has missed HANDOVER cannot join a leader without a quorum, and in an
- * idle ensemble the new epoch may be the first write to a disk that hangs. */
-static void await_quorum(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+/* Nobody waits long for the new epoch.  A voter that has missed HANDOVER cannot join a leader without a quorum, the
+ * successor may fall silent, and in an idle ensemble the epoch may be the first write to a disk that hangs. */
+static void await_epoch(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    int64_t limit_ms = zab->lead.is_epoch_chosen ? 2 * SUCCESSOR_MS : SUCCESSOR_MS;
+    bool leads = zab->state == ZK_SERVER_LEADING;
+    int64_t limit_ms = leads && !zab->lead.is_epoch_chosen ? SUCCESSOR_MS : 2 * SUCCESSOR_MS;
 
-    if (zab->now_ms - zab->lead.began_ms <= limit_ms || ZK_MUTATION(successor_waits_for_quorum))
+    if (zab->now_ms - zab->look_began_ms <= limit_ms ||
+        (leads ? ZK_MUTATION(successor_waits_for_quorum) : ZK_MUTATION(silent_successor_awaited)))
         return;
-    zk_warn("No quorum has entered a new epoch with this server after the handover: looking for a leader");
+    zk_warn("Server %" PRId64 " has not begun an epoch after the handover: looking for a leader", zab->leader_sid);
     zk_machine_leave(zab, outputs);
 }
 
@@ -417,6 +419,6 @@ void zk_handover_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         lead_on(zab, outputs);
     else if (zab->state == ZK_SERVER_FOLLOWING && zab->is_serving && zab->learner.asked_number != 0)
         answer(zab, outputs);
-    else if (zab->handover.is_successor && zab->phase == ZK_ZAB_DISCOVERY)
-        await_quorum(zab, outputs);
+    else if (zab->handover.is_appointed && zab->phase == ZK_ZAB_DISCOVERY)
+        await_epoch(zab, outputs);
 }

@@ -152,7 +152,7 @@ typedef struct zk_handover {
     int64_t awaited;   /* then the successor; ZK_HANDOVER_ANY: the others elect one */
     int64_t voted_ms;  /* when a vote of theirs last came; INT64_MAX: none yet */
     int64_t announced; /* who but its leader last said that it leads, in this role of the server; -1: none */
-    bool is_successor; /* this server's present role comes from a handover to it */
+    bool is_appointed; /* this server's present role comes from a handover */
 } zk_handover_t;
 
 /* ---- this server's disk beside those of the others ---- */

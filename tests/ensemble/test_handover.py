@@ -1,4 +1,4 @@
-"""Tests that a leader hands over when it is stopped or its disk hangs, beside Java servers too."""
+"""Tests that a leader hands over when it is stopped or its disk hangs, and beside Java servers."""
 
 import pytest
 
@@ -6,6 +6,7 @@ from ensemble import steps
 from harness import web
 from harness.disk import Disk
 from harness.ensemble import SNAP, Synchronisations
+from harness.processes import run
 from harness.server import LEADER
 from harness.waiting import wait_for
 
@@ -47,12 +48,22 @@ def test_a_leader_whose_disk_hangs_hands_over_and_is_not_ready(ours):
 
 
 @pytest.mark.java
-def test_a_leader_that_is_stopped_beside_a_java_server_leaves_it_to_an_election(ours, java):
+def test_a_java_server_joins_a_successor_and_takes_part_in_an_election_where_it_is_needed(ours, java):
     ensemble = steps.patient([java, ours, ours]).start(leader=3)
     load = steps.load_on(ensemble)
+
+    def is_followed_by_all():
+        leader = ensemble.leader()
+        named, offset = ensemble[5 - leader.sid], leader.log_size()
+        run(ours, 'handover', named.sid, leader.config_path, code=None)
+        return ensemble.settle().leader() is named and APPOINTED % named.sid in leader.log_since(offset)
+
+    assert any(is_followed_by_all() for _ in range(5))
+    load.wait_for_progress()
     leader = ensemble.leader()
     leader.stop()
     ensemble.settle()
     assert ELECTED in leader.log()
     load.wait_for_progress()
     steps.assert_nothing_lost(steps.launch(ensemble, leader.sid).settle(), load)
+    assert 'Unknown packet type' not in ensemble[1].log()

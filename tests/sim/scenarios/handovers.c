@@ -17,6 +17,7 @@ static void all_know(sim_config_t *config)
     config->session_timeout_ms = 20000;
     config->snap_count = 100000;
     config->think_us = 50 * SIM_MS;
+    config->leader_timeout_ms = 500;
     config->disk_timeout_ms = 2000;
 }
 
@@ -24,6 +25,7 @@ static void busy(sim_config_t *config)
 {
     all_know(config);
     config->observers = 1;
+    config->op_weights[SIM_OP_MOVE] = config->op_weights[SIM_OP_CLOSE] = 0;
     config->history_count_max = 1;
     config->think_us = 4 * SIM_MS;
     config->calm_us = SIM_SECOND;
@@ -112,8 +114,11 @@ static void in_turn(sim_t *sim, int variant)
 {
     sim_server_t *leader = begin(sim, variant);
     int64_t catch_ups = sim->stats.snapshots_received + sim->stats.truncations;
+    const sim_conn_t *conns[SIM_CLIENTS_MAX];
     int i;
 
+    for (i = 0; i < sim->clients_count; i++)
+        conns[i] = sim->clients[i].state == SIM_CLIENT_CONNECTED ? sim->clients[i].conn : NULL;
     for (i = 0; i < 6 && !sim->failed; i++) {
         sim_server_t *named = story_follower(sim, (i + variant) % 2);
 
@@ -125,6 +130,9 @@ static void in_turn(sim_t *sim, int variant)
         story_slow_disk(sim, named, 1);
         story_commits(sim, 10);
     }
+    for (i = 0; i < sim->clients_count; i++)
+        if (conns[i] != NULL && sim->clients[i].conn != conns[i])
+            sim_fail(sim, "client %d has lost its connection", i);
 }
 
 static void to_unready(sim_t *sim, sim_server_t *leader, const sim_server_t *named)
@@ -168,19 +176,32 @@ static void successor_fails(sim_t *sim, int variant)
         sim_fail(sim, "the others wait too long for a successor that has failed");
 }
 
-/* The successor is ready, and then cannot save its epoch. */
-static void successor_hangs(sim_t *sim, int variant)
+/* The successor has said that it leads when its process stands still. */
+static void successor_pauses(sim_t *sim, int variant)
 {
     sim_server_t *leader = begin(sim, variant), *named = story_follower(sim, variant % 2);
-    int64_t left_us = sim->now_us;
 
-    sim_disk_hang(&named->disk, sim->now_us + FOR_GOOD_US, 1);
     sim_hand_over(sim, leader, named->sid);
+    while (!sim->failed && !named->listens)
+        if (!sim_next(sim, 60 * SIM_SECOND))
+            sim_fail(sim, "server %" PRId64 " does not take over", named->sid);
+    sim_server_pause(sim, named, 6 * SIM_SECOND);
+    story_pass(sim, 3600);
+    if (!sim_server_serves(sim, leader))
+        sim_fail(sim, "the others wait too long for a successor that is silent");
+}
+
+/* The only other voter that stays restarts before HANDOVER, and cannot join a leader that nobody follows. */
+static void handover_is_missed(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant), *first = &sim->servers[0];
+
+    sim_stop(sim, leader, FOR_GOOD_US);
     await_leaving(sim, leader);
-    story_pass(sim, 10);
-    story_leader(sim, 2);
-    if (sim->now_us - left_us > 4 * SIM_SECOND)
-        sim_fail(sim, "the others wait too long for a successor whose disk hangs");
+    sim_server_crash(sim, first, false, 20 * SIM_MS);
+    story_pass(sim, 2200);
+    if (!sim_server_serves(sim, first))
+        sim_fail(sim, "the successor waits too long for a quorum");
 }
 
 /* An operator has begun to add server 4 by restarts. */
@@ -361,10 +382,12 @@ const story_t sim_stories_handovers[] = {
     {"to silent", "a leader serves on if its successor does not answer", "handover_without_answer", all_know,
      to_silent, 2},
     {"to hung", "a successor whose disk hangs is not ready", "ready_before_durable", all_know, to_hung, 2},
-    {"heir fails", "a successor that fails is replaced by an election", "successor_awaited_for_ever", all_know,
+    {"next fails", "a successor that fails is replaced by an election", "successor_awaited_for_ever", all_know,
      successor_fails, 2},
-    {"heir hangs", "a successor that cannot enter its epoch gives way", "successor_waits_for_quorum", all_know,
-     successor_hangs, 2},
+    {"next pauses", "a successor that falls silent is replaced by an election", "silent_successor_awaited", all_know,
+     successor_pauses, 2},
+    {"next alone", "a successor without a quorum gives way to an election", "successor_waits_for_quorum", all_know,
+     handover_is_missed, 2},
     {"two lists", "no leader is appointed while server lists differ", "handover_ignores_lists", with_joiner,
      lists_differ, 2},
     {"one joins", "a voter that knows no handover gets none of its packets", "handover_told_to_all",
