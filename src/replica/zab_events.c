@@ -7,6 +7,7 @@
  * zab writes what is to be sent into actions->bytes itself, so that nothing is copied. */
 #include "replica/zab_events.h"
 
+#include "base/mutation.h"
 #include "replica/actions.h"
 #include "replica/hold.h"
 #include "replica/leader_requests.h"
@@ -114,6 +115,8 @@ static void read_log(zk_replica_t *replica, const zk_zab_output_t *output)
 
 static void pass_packet(zk_replica_t *replica, const zk_zab_output_t *output)
 {
+    if (!zk_zab_is_serving(replica->zab) && !ZK_MUTATION(request_after_role))
+        return; /* the role has ended in the step that brought it, and its link with it */
     if (output->packet->type == ZK_PACKET_MAINTENANCE)
         zk_maintenance_packet(replica, output->link, output->packet->data);
     else if (zk_zab_state(replica->zab) == ZK_SERVER_LEADING)

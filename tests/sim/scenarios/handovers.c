@@ -1,11 +1,13 @@
 /* handovers.c -- runs scenarios in which a leader hands over: on command, when it is stopped, and for its disk. */
 #include "sim/scenarios/story.h"
 
+#include "wire/codec.h"
+#include "wire/packet.h"
 #include "zab/handover.h"
 
 #define FOR_GOOD_US (3600 * SIM_SECOND)
 
-enum { AT_ONCE_MS = 50 /* below every timer */ };
+enum { AT_ONCE_MS = 90 /* below the pause between two tries to connect, and every wait for votes */ };
 
 /* The tutorials' limits, so that none of them ends a wait here. */
 static void all_know(sim_config_t *config)
@@ -296,6 +298,30 @@ static void stop_unanswered(sim_t *sim, int variant)
         sim_fail(sim, "server %" PRId64 " does not stop", leader->sid);
 }
 
+/* The first event after the second that a stop waits is a write of a follower's client. */
+static void request_ends_role(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    zk_event_t event = {.type = ZK_EVENT_PEER_PACKET};
+    zk_buffer_t request = ZK_BUFFER_INIT, bytes = ZK_BUFFER_INIT;
+    zk_quorum_packet_t packet = {.type = ZK_PACKET_REQUEST, .authinfo = {.count = -1}};
+
+    for (size_t i = 0; i < sim->conns_count; i++)
+        if (sim->conns[i]->kind == SIM_CONN_LEARNER && sim->conns[i]->end[0] == 0 && sim->conns[i]->open[1])
+            event.link = sim->conns[i]->id;
+    zk_write_long(&request, sim->clients[0].session_id);
+    zk_write_int(&request, sim->clients[0].next_xid);
+    zk_write_int(&request, ZK_OP_CLOSE_SESSION);
+    packet.data = zk_str_n((const char *)zk_buffer_bytes(&request), zk_buffer_size(&request));
+    zk_record_encode(&zk_record_quorum_packet, &packet, &bytes);
+    event.bytes = zk_str_n((const char *)zk_buffer_bytes(&bytes), zk_buffer_size(&bytes));
+    sim_stop(sim, leader, FOR_GOOD_US);
+    leader->clock.base_mono_us += SIM_SECOND;
+    sim_server_step(sim, leader, &event);
+    zk_buffer_free(&request);
+    zk_buffer_free(&bytes);
+}
+
 /* ---- disks ---- */
 
 static void disk_hangs(sim_t *sim, int variant)
@@ -400,6 +426,8 @@ const story_t sim_stories_handovers[] = {
     {"stop, mixed", "a leader that is stopped appoints nobody who needs it for a quorum", "leaving_leader_counts",
      first_does_not_know, stop_beside_other_kind, 2},
     {"stop, silent", "a stop waits a second for a successor", "handover_never_given_up", all_know, stop_unanswered, 2},
+    {"last request", "a request that comes as the role ends is not proposed", "request_after_role", all_know,
+     request_ends_role, 1},
     {"disk hangs", "a leader whose disk hangs hands over", "hung_leader_keeps_role", all_know, disk_hangs, 2},
     {"disk blocks", "... also when commits wait for that disk", "hung_leader_keeps_role", little_memory, disk_hangs, 2},
     {"all disks", "disks that hang and are slow together cause no handover", "disks_not_compared", impatient,
