@@ -71,6 +71,8 @@ def test_a_killed_server_goes_on_and_leaves_no_incomplete_file(ours, archive):
     server = archiving(ours, archive).start()
     for _ in range(3):
         write(server, WRITES // 3)
+        # A server that is killed before it has noted its new folder leaves that empty, and takes another.
+        wait_for(lambda: any(archive.glob('*/*.gz')), 'the first archived file')
         server.kill()
         server.start()
     write(server, 10)

@@ -215,7 +215,8 @@ def invalid_acls_are_refused(t):
 def a_failed_authentication_ends_the_session(t):
     c = t.client('me')
     t.attempt('unknown scheme', c.add_auth, 'nosuch', 'x')
-    wait_for(lambda: len(c.states) >= 3, 'another session')
+    # kazoo begins another session, fails there in the same way, and gives up.
+    wait_for(c._connection.connection_stopped.is_set, 'the end of the second session')
     t.say(c.states)
     t.attempt('afterwards', lambda: c.exists('/') is not None)
 
