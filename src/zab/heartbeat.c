@@ -239,6 +239,8 @@ void zk_heartbeat_count(zk_zab_t *zab)
     for (place = 0; place < zab->voters.count; place++)
         if (followed_ms[place] > best_ms && !could_elect(zab, followed_ms, followed_ms[place]))
             best_ms = followed_ms[place];
+    if (best_ms == 0 && zab->heartbeat.confirmed_ms == NO_LEASE)
+        best_ms = zab->now_ms; /* the learner without heartbeats was its quorum, and has just left */
     confirm(zab, best_ms);
 }
 

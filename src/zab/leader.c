@@ -517,7 +517,7 @@ static const char *reason_to_leave(const zk_zab_t *zab)
                "takes part again when the disk answers";
     if (zab->phase == ZK_ZAB_BROADCAST) {
         if (zk_heartbeat_is_overdue(zab) && !is_followed(zab) && !ZK_MUTATION(deserted_leader_waits_for_tick))
-            return "Not sufficient followers synced: they have left, this leader steps down";
+            return "Not sufficient followers synced: no quorum can be reached, this leader steps down at once";
         if (is_idle && zk_zxid_counter(lead->last_proposed) >= COUNTER_HIGH &&
             (!ZK_MUTATION(no_early_handover) || zk_zab_next_zxid(zab) < 0))
             return "zxid lower 32 bits have rolled over, forcing re-election, and therefore new "

@@ -70,6 +70,17 @@ static void a_server_without_heartbeats_gets_none_and_its_leader_has_no_lease(vo
     CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[3].zab), LEASE_MS);
 }
 
+static void a_lease_begins_when_the_last_server_without_heartbeats_leaves(void)
+{
+    start(3, 3, 1);
+    cluster_crash(2);
+    cluster_run(2 * LEASE_MS);
+    cluster_crash(1);
+    cluster_run(TIMEOUT_MS / 4);
+    CU_ASSERT_FALSE(is_in_doubt(3));
+    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[3].zab), LEASE_MS);
+}
+
 static void a_leader_that_no_quorum_can_do_without_is_never_in_doubt(void)
 {
     start(2, 2, 0);
@@ -160,6 +171,8 @@ static const zk_test_t tests[] = {
     {"an idle link has five heartbeats in a timeout", an_idle_link_has_five_heartbeats_in_a_timeout},
     {"a server without heartbeats gets none, and its leader has no lease",
      a_server_without_heartbeats_gets_none_and_its_leader_has_no_lease},
+    {"a lease begins when the last server without heartbeats leaves",
+     a_lease_begins_when_the_last_server_without_heartbeats_leaves},
     {"a leader that no quorum can do without is never in doubt",
      a_leader_that_no_quorum_can_do_without_is_never_in_doubt},
     {"doubt ends without a new role", doubt_ends_without_a_new_role},
