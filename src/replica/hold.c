@@ -234,7 +234,7 @@ void zk_hold_tick(zk_replica_t *replica)
         if (client->held != NULL ? client->held->is_lost || is_overdue(replica, client)
                                  : zk_pause_has(client, ZK_PAUSE_ELECTION) && is_overdue(replica, client))
             zk_replica_client_finish(replica, client);
-    if (hold->phase == ZK_HOLD_WAITS && phase != ZK_ZAB_SYNCHRONIZATION && phase != ZK_ZAB_BROADCAST &&
+    if (hold->phase == ZK_HOLD_WAITS && (phase == ZK_ZAB_LEAVING || phase == ZK_ZAB_ELECTION) &&
         replica->mono_ms - hold->began_ms > replica->options.hold_ms)
         zk_hold_give_up(replica, "there was no leader within holdClientsMs");
 }
