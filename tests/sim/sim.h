@@ -380,6 +380,7 @@ struct sim_server {
     /* for the checkers */
     int64_t delivered; /* as of the last step */
     bool was_serving;
+    int64_t served_zxid; /* the last that it had delivered after a step in which it served */
     int served; /* how often it began to serve in this life */
     int64_t role_epoch;
     /* for scenarios: acks the last received proposal once more, before NEWLEADER, as other learners

@@ -161,15 +161,15 @@ static uint32_t deal_fates(sim_t *sim, uint32_t quorum, uint32_t away)
     return apart;
 }
 
-/* The servers that serve with a transaction that was committed after the first COUNT. */
+/* The servers that have served with a transaction that was committed after the first COUNT.  In an epoch that has
+ * few zxids they do so only for a moment. */
 static uint32_t find_served(const sim_t *sim, size_t count)
 {
     uint32_t servers = 0;
     int i;
 
     for (i = 0; i < sim->servers_count && sim->history.count > count; i++)
-        if (sim_server_serves(sim, &sim->servers[i]) &&
-            sim_server_delivered(&sim->servers[i]) >= sim->history.txns[count].zxid)
+        if (sim->servers[i].served_zxid >= sim->history.txns[count].zxid)
             servers |= (uint32_t)1 << i;
     return servers;
 }

@@ -16,4 +16,6 @@ void sim_check_step(sim_t *sim, sim_server_t *server)
         server->served++;
     }
     server->was_serving = sim_server_serves(sim, server);
+    if (server->was_serving)
+        server->served_zxid = server->delivered;
 }
