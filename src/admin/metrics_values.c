@@ -145,8 +145,6 @@ static void fetch_counters(const zk_admin_facts_t *source)
     metrics->stale_requests = stats->stale_requests;
     metrics->stale_requests_dropped = stats->stale_dropped;
     metrics->stale_replies = stats->stale_replies;
-    metrics->held_connections_resumed = stats->held_resumed;
-    metrics->held_connections_closed = stats->held_closed;
     metrics->large_requests_rejected = stats->large_rejected;
     metrics->digest_mismatches_count = stats->digest_mismatches;
     metrics->response_bytes = stats->response_bytes;

@@ -38,6 +38,16 @@ static bool is_leader(const zk_admin_facts_t *facts)
     return strcmp(facts->server_state, "leader") == 0;
 }
 
+static void write_paddock_held_connections_resumed_total(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    zk_prometheus_integer(text, zk_replica_stats(facts->replica)->held_resumed);
+}
+
+static void write_paddock_held_connections_closed_total(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    zk_prometheus_integer(text, zk_replica_stats(facts->replica)->held_closed);
+}
+
 static void write_paddock_drained(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
 {
     zk_prometheus_integer(text, zk_replica_is_drained(facts->replica));

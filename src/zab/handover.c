@@ -183,6 +183,17 @@ static void tell_learners(zk_zab_t *zab, int32_t type, int64_t number, zk_zab_ou
     }
 }
 
+/* Servers that may stall for long without being replaced get more time, up to sync_limit. */
+static int64_t successor_ms(const zk_zab_t *zab)
+{
+    int64_t stalls_ms = 3 * (int64_t)zab->options.leader_timeout_ms;
+    int64_t sync_ms = zk_machine_ms(zab, zab->options.sync_limit);
+
+    if (stalls_ms > sync_ms)
+        stalls_ms = sync_ms;
+    return stalls_ms > SUCCESSOR_MS ? stalls_ms : SUCCESSOR_MS;
+}
+
 /* End the role, and wait for SUCCESSOR to lead, or with ZK_HANDOVER_ANY for the others to elect one. */
 static void leave_for(zk_zab_t *zab, int64_t successor, zk_zab_outputs_t *outputs)
 {
@@ -190,7 +201,7 @@ static void leave_for(zk_zab_t *zab, int64_t successor, zk_zab_outputs_t *output
 
     handover->is_between = true;
     handover->awaited = successor;
-    handover->until_ms = zab->now_ms + SUCCESSOR_MS;
+    handover->until_ms = zab->now_ms + successor_ms(zab);
     handover->voted_ms = INT64_MAX;
     zk_machine_leave(zab, outputs);
 }
@@ -404,7 +415,7 @@ int64_t zk_handover_end(zk_zab_t *zab)
 static void await_epoch(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     bool leads = zab->state == ZK_SERVER_LEADING;
-    int64_t limit_ms = leads && !zab->lead.is_epoch_chosen ? SUCCESSOR_MS : 2 * SUCCESSOR_MS;
+    int64_t limit_ms = (leads && !zab->lead.is_epoch_chosen ? 1 : 2) * successor_ms(zab);
 
     if (zab->now_ms - zab->look_began_ms <= limit_ms ||
         (leads ? ZK_MUTATION(successor_waits_for_quorum) : ZK_MUTATION(silent_successor_awaited)))
