@@ -1,0 +1,40 @@
+"""fetching.py -- unpacks the packages of applications below the folder of builds, once; nothing is installed."""
+
+from pathlib import Path
+
+from harness import network, once, options
+from harness.processes import need, run
+
+FOLDER = Path(options.ROOT, 'build-test', 'applications')
+SECONDS = 1800
+
+
+def _once(name, fill):
+    FOLDER.mkdir(parents=True, exist_ok=True)
+    with once.is_missing(FOLDER / name) as is_missing, network.of_the_machine():
+        if is_missing:
+            fill(FOLDER / name)
+    return FOLDER / name
+
+
+def from_conda_forge(package, version):
+    """The folder site-packages with this Python package, without its dependencies."""
+    def fill(folder):
+        need('micromamba')
+        run('micromamba', 'create', '--yes', '--no-deps', '--prefix', folder / 'root', '--channel', 'conda-forge',
+            '%s=%s' % (package, version), 'python=3.11', seconds=SECONDS)
+
+    return _once('%s-%s' % (package, version), fill) / 'root/lib/python3.11/site-packages'
+
+
+def from_debian(package):
+    """A root directory with this package, and with those of its dependencies that the machine does not have."""
+    def fill(folder):
+        need('apt-get', 'dpkg')
+        (folder / 'partial').mkdir()
+        run('apt-get', 'install', '--yes', '--download-only', '--reinstall', '--no-install-recommends',
+            '-o', 'Dir::Cache::archives=%s' % folder, '-o', 'Debug::NoLocking=true', package, seconds=SECONDS)
+        for archive in folder.glob('*.deb'):
+            run('dpkg', '--extract', archive, folder / 'root', seconds=SECONDS)
+
+    return _once(package, fill) / 'root'
