@@ -103,6 +103,8 @@ static void put_figures(zk_fourlw_t *fourlw, zk_buffer_t *out)
     zk_buffer_printf(out, "Node count: %" PRId64 "\n", zk_tree_count(tree));
     if (zk_replica_is_drained(source->replica))
         zk_buffer_printf(out, "Drained: true\n");
+    if (zk_zab_is_in_doubt(zk_replica_zab(source->replica), source->mono_ms))
+        zk_buffer_printf(out, "Lease: none\n");
     if (strcmp(source->server_state, "leader") != 0)
         return;
     if (source->proposals_count == 0)

@@ -36,6 +36,11 @@
 #include "replica/throttle_connections.h"
 #include "replica/throttle_queue.h"
 #include "replica/zab_events.h"
+#include "zab/heartbeat.h"
+
+/* The ephemerals of a session are deleted in one step; a slow machine manages so many.  A leader that was replaced for
+ * such a pause would leave the session, and the same pause, to its successor. */
+enum { EPHEMERALS_PER_MS = 500 };
 
 /* ---- create and destroy ---- */
 
@@ -271,8 +276,10 @@ static void tick(zk_replica_t *replica)
     if (!replica->shutting_down) {
         if (replica->role != ZK_ROLE_NONE)
             zk_replica_session_expire_due(replica, replica->mono_ms - replica->last_tick_ms);
-        if (replica->role == ZK_ROLE_LEADER)
+        if (replica->role == ZK_ROLE_LEADER) {
             zk_expired_znodes_tick(replica);
+            zk_heartbeat_allow_pause(replica->zab, zk_tree_ephemerals_count(replica->tree) / EPHEMERALS_PER_MS);
+        }
     }
     zk_hold_tick(replica);
     zk_role_tick(replica);

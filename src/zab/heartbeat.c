@@ -85,6 +85,12 @@ void zk_heartbeat_begin(zk_zab_t *zab)
         .confirmed_ms = NO_LEASE, .ages = {-timeout_ms, -timeout_ms, zab->now_ms}, .timeout_ms = timeout_ms};
 }
 
+void zk_heartbeat_allow_pause(zk_zab_t *zab, int64_t pause_ms)
+{
+    if (zab->options.leader_timeout_ms > 0 && pause_ms > zab->heartbeat.timeout_ms && pause_ms < INT32_MAX)
+        zab->heartbeat.timeout_ms = (int32_t)pause_ms;
+}
+
 int64_t zk_heartbeat_interval_ms(const zk_zab_t *zab)
 {
     int32_t interval_ms = zab->heartbeat.timeout_ms / BEATS_PER_TIMEOUT;

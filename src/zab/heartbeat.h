@@ -57,4 +57,7 @@ bool zk_heartbeat_is_overdue(const zk_zab_t *zab);
 /* Take one from the leader and answer it; false: it does not decode. */
 bool zk_heartbeat_answer(zk_zab_t *zab, zk_str_t data, zk_zab_outputs_t *outputs);
 
+/* Leader: one of its steps may take PAUSE_MS.  Its learners wait at least that long, for the rest of this role. */
+void zk_heartbeat_allow_pause(zk_zab_t *zab, int64_t pause_ms);
+
 #endif

@@ -37,7 +37,7 @@ int64_t zk_rebalance_shares(int64_t *shares, const int64_t *clients, int32_t cou
         int32_t fuller = 0;
 
         for (int32_t k = 0; k < count; k++)
-            fuller += clients[k] > clients[i] || (clients[k] == clients[i] && k < i);
+            fuller += clients[k] > clients[i] || (k < i && clients[k] == clients[i]);
         shares[i] = total / count + (fuller < total % count); /* the fullest keep the remainder */
         moves += clients[i] > shares[i] ? clients[i] - shares[i] : 0;
     }

@@ -36,6 +36,7 @@ def test_a_leader_without_a_quorum_is_not_ready_and_keeps_its_clients(ours):
     with first.paused(), second.paused():
         wait_for(lambda: 'without a lease' in web.ask(leader, '/readyz').text, 'the lease to end')
         assert web.ask(leader, '/readyz').status == 503
+        assert '\nLease: none\n' in leader.word('srvr')
         with pytest.raises(OSError):
             Client(leader)
     client.create('/afterwards')

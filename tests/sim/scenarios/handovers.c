@@ -116,7 +116,7 @@ static void in_turn(sim_t *sim, int variant)
 {
     sim_server_t *leader = begin(sim, variant);
     int64_t catch_ups = sim->stats.snapshots_received + sim->stats.truncations;
-    const sim_conn_t *conns[SIM_CLIENTS_MAX];
+    const sim_conn_t *conns[SIM_CLIENTS_MAX] = {NULL};
     int i;
 
     for (i = 0; i < sim->clients_count; i++)

@@ -2,6 +2,7 @@
 #include "lib/zk_test.h"
 
 #include "cluster.h"
+#include "zab/heartbeat.h"
 
 enum { TIMEOUT_MS = 500, LEADER = 5, EPOCH = 1 };
 
@@ -105,6 +106,21 @@ static void an_answer_of_the_leader_ends_the_question(void)
     CU_ASSERT_TRUE(stays());
 }
 
+static void a_pause_that_the_leader_has_announced_is_no_silence(void)
+{
+    int64_t sid;
+
+    for (sid = 2; sid <= LEADER; sid++)
+        cluster_servers[sid].zab = suspended[sid];
+    zk_heartbeat_allow_pause(suspended[LEADER], 4 * TIMEOUT_MS);
+    cluster_run(TIMEOUT_MS);
+    cluster_servers[LEADER].zab = NULL;
+    cluster_run(3 * TIMEOUT_MS);
+    CU_ASSERT_TRUE(stays());
+    cluster_run(3 * TIMEOUT_MS);
+    CU_ASSERT_FALSE(stays());
+}
+
 static const zk_test_t tests[] = {
     {"without answers a follower stays until syncLimit", without_answers_a_follower_stays_until_sync_limit},
     {"only answers count that come while it misses the leader",
@@ -114,6 +130,7 @@ static const zk_test_t tests[] = {
      a_voter_without_a_state_or_of_an_earlier_leader_does_not_agree},
     {"voters of a later leader agree", voters_of_a_later_leader_agree},
     {"an answer of the leader ends the question", an_answer_of_the_leader_ends_the_question},
+    {"a pause that the leader has announced is no silence", a_pause_that_the_leader_has_announced_is_no_silence},
     {NULL, NULL},
 };
 
