@@ -60,6 +60,7 @@ typedef struct zk_peer {
     uint32_t features; /* the ZK_ZAB_FEATURE_* that it and this server offer */
     int64_t accepted_epoch;
     int64_t last_zxid;     /* from ACKEPOCH */
+    bool has_surplus;      /* it has txns after `last_zxid` that were never committed */
     bool forgot_epochs;    /* a voter on an empty disk: synchronised only after `ticket` is
                             * confirmed */
     bool is_restored;      /* from FOLLOWERINFO: it has never entered an epoch with its data */

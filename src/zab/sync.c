@@ -131,14 +131,26 @@ static void queue_rest(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_o
 
 /* ---- choosing between DIFF, TRUNC and SNAP ---- */
 
+/* How a difference begins: a learner that has surplus txns removes them first. */
+static void queue_start(zk_zab_t *zab, zk_peer_t *peer, int64_t last, zk_str_t points, zk_zab_outputs_t *outputs)
+{
+    if (!peer->has_surplus) {
+        queue(zab, peer, ZK_PACKET_DIFF, last, points, outputs);
+        return;
+    }
+    zk_info("Sending TRUNC zxid to truncate to 0x%" PRIx64 " for peer sid: %" PRId64, (uint64_t)peer->last_zxid,
+            peer->sid);
+    queue(zab, peer, ZK_PACKET_TRUNC, peer->last_zxid, points, outputs);
+}
+
 static void send_diff(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_outputs_t *outputs)
 {
     int64_t last = zk_zab_last_committed(zab);
     zk_points_t points;
 
     zk_info("Sending DIFF zxid=0x%" PRIx64 " for peer sid: %" PRId64, (uint64_t)last, peer->sid);
-    queue(zab, peer, ZK_PACKET_DIFF, last > peer->last_zxid ? last : peer->last_zxid,
-          zk_common_points(&zab->history, peer->last_zxid, NULL, &points), outputs);
+    queue_start(zab, peer, last > peer->last_zxid ? last : peer->last_zxid,
+                zk_common_points(&zab->history, peer->last_zxid, NULL, &points), outputs);
     queue_rest(zab, peer, position, outputs);
 }
 
@@ -271,10 +283,25 @@ static bool is_ahead_of_master(const zk_zab_t *zab, const zk_peer_t *peer)
            (peer->last_zxid > zab->lead.epoch << 32 || ZK_MUTATION(master_awaits_old_epoch));
 }
 
+/* A voter may have more txns of the epoch before than this leader began with, as a replaced leader does.  A snapshot
+ * would cost it its whole log, with what is not archived yet, so one that truncates soundly is treated as if its log
+ * ended there.  Returns its last zxid. */
+static int64_t cut_surplus(const zk_zab_t *zab, zk_peer_t *peer)
+{
+    int64_t common = zab->lead.summary_zxid;
+
+    if (peer->features != 0 && !peer->is_observer && peer->last_zxid > common && zk_zxid_counter(common) != 0 &&
+        zk_zxid_epoch(peer->last_zxid) == zk_zxid_epoch(common) && !ZK_MUTATION(surplus_needs_snapshot)) {
+        peer->last_zxid = common;
+        peer->has_surplus = true;
+    }
+    return peer->last_zxid;
+}
+
 void zk_sync_begin(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
     int64_t last = zk_zab_last_committed(zab);
-    int64_t zxid = peer->last_zxid;
+    int64_t zxid = cut_surplus(zab, peer);
     size_t position;
 
     zk_info("Synchronizing with Learner sid: %" PRId64 " maxCommittedLog=0x%" PRIx64
@@ -378,8 +405,8 @@ void zk_sync_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *p
     zk_info("Sending DIFF zxid=0x%" PRIx64 " for peer sid: %" PRId64 ", %" PRIu64
             " proposals of it from the log",
             (uint64_t)zk_zab_last_committed(zab), peer->sid, (uint64_t)(count - i));
-    queue(
-        zab, peer, ZK_PACKET_DIFF, zk_zab_last_committed(zab),
+    queue_start(
+        zab, peer, zk_zab_last_committed(zab),
         zk_common_points(&zab->history, peer->last_zxid, i > 0 ? part->payloads[0] : NULL, &points),
         outputs);
     for (; i < count; i++)

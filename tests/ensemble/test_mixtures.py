@@ -64,12 +64,12 @@ def add_surplus_proposals(ensemble):
 
 
 def bring_back_a_leader_before_any_write(ensemble, load):
-    """A Java leader removes the surplus proposals; a Paddock leader sends a snapshot, because a Java server may not
-    remove them reliably."""
+    """A Java leader removes the surplus proposals; a Paddock leader sends a Java server a snapshot, because that may
+    not remove them reliably."""
     load.rest()
     ensemble.wait_for_same_zxid()
     old, top = add_surplus_proposals(ensemble)
-    bring_back(ensemble, load, old).assert_seen(TRUNC if ensemble.leader().is_java else SNAP)
+    bring_back(ensemble, load, old).assert_seen(SNAP if old.is_java and not ensemble.leader().is_java else TRUNC)
     assert list(read_tree(old, top)) == [top]
 
 
@@ -82,10 +82,13 @@ def kill_the_leader(ensemble, load):
 
 
 def bring_back_a_leader_in_another_epoch(ensemble, load):
-    """The others have continued in another epoch, and a log is never cut across epochs."""
+    """The others have continued in another epoch. Only between Paddock servers is a log cut across epochs, and only if
+    the difference is small enough."""
     old, top = add_surplus_proposals(ensemble)
     load.wait_for_progress()
-    bring_back(ensemble, load, old).assert_seen(SNAP)
+    synced = bring_back(ensemble, load, old)
+    if old.is_java or ensemble.leader().is_java:
+        synced.assert_seen(SNAP)
     assert list(read_tree(old, top)) == [top]
 
 

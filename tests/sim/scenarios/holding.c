@@ -10,6 +10,7 @@ static void staying(sim_config_t *config)
     config->op_weights[SIM_OP_MOVE] = config->op_weights[SIM_OP_CLOSE] = 0;
     config->session_timeout_ms = 4000;
     config->sync_limit = 2;
+    config->hand_over = UINT32_MAX; /* so that all name features */
     config->think_us = 4 * SIM_MS;
     config->calm_us = 10 * SIM_SECOND;
 }

@@ -286,6 +286,38 @@ static void leader_goes_at_once(sim_t *sim, int variant)
     }
 }
 
+static void without_trunc_peers(sim_config_t *config)
+{
+    config->trunc_peers = false;
+    config->hand_over = UINT32_MAX; /* so that all name features */
+    config->history_count_max = 20;
+}
+
+/* The leader logs writes that reach nobody.  It returns before any write of the next epoch, after a few, or after more
+ * than the next leader has in memory. */
+static void returns_with_surplus(sim_t *sim, int variant)
+{
+    sim_server_t *old = story_leader(sim, 3);
+    int64_t snapshots;
+
+    story_commits(sim, 20);
+    while (!sim->failed && zk_zab_last_logged(zk_replica_zab(old->replica)) <= sim_server_delivered(old))
+        sim_next(sim, sim->now_us + SIM_MS);
+    story_cut(sim, old, true);
+    story_pass(sim, 100);
+    story_hush(sim, variant % 3 == 0);
+    sim_server_crash(sim, old, false, 3600 * SIM_SECOND);
+    story_leader(sim, 2);
+    story_commits(sim, variant % 3 == 2 ? 40 : variant % 3);
+    snapshots = sim->stats.snapshots_received;
+    story_cut(sim, old, false);
+    story_on(sim, old);
+    story_serves(sim, old);
+    if (sim->stats.snapshots_received != snapshots)
+        sim_fail(sim, "server %" PRId64 " has lost its log to a snapshot", old->sid);
+    story_hush(sim, false);
+}
+
 const story_t sim_stories_sync[] = {
     {"3911", "a follower acknowledges NEWLEADER when all earlier transactions are on disk",
      "newleader_ack_before_sync", three, diff_on_slow_disk, 8},
@@ -319,6 +351,8 @@ const story_t sim_stories_sync[] = {
      log_before_snapshot, 40},
     {"3104", "NEWLEADER is sent after all earlier transactions", "newleader_before_history", three,
      leader_goes_at_once, 12},
+    {"surplus", "a replaced leader keeps its log, without the transactions that nobody else has",
+     "surplus_needs_snapshot", without_trunc_peers, returns_with_surplus, 9},
     /* Not an old fault: 4925 with the log on disk; records missing there lead to a SNAP, which is
      * correct. */
     {"short memory", "transactions that are no longer in memory are sent from the log on disk",
