@@ -1,5 +1,8 @@
 """Tests how Java and Paddock servers in every mixture bring each other up to date after stops and kills, under load."""
 
+import gzip
+from pathlib import Path
+
 import pytest
 
 from ensemble import steps
@@ -7,6 +10,7 @@ from harness import options, wire as w
 from harness.client import Client
 from harness.ensemble import DIFF, SNAP, TRUNC, Synchronisations
 from harness.trees import read_tree
+from harness.waiting import wait_for
 
 
 def commit_log_count():
@@ -110,3 +114,18 @@ def test_servers_catch_up_by_diff_snapshot_and_truncation(ours, words):
         step(ensemble, load)
         steps.wait_until_safe_to_restart(ensemble)
     steps.assert_nothing_lost(ensemble, load)
+
+
+def test_a_replaced_leader_keeps_its_log_for_the_archive(ours, folder):
+    ensemble = steps.patient([ours] * 3, cfg={'archive.dir': folder, 'commitLogCount': '5'}).start(leader=3)
+    steps.create_many(ensemble.leader(), 20)
+    old, top = add_surplus_proposals(ensemble)
+    steps.create_many(ensemble.leader(), 20)
+    synced = Synchronisations(ensemble, old.sid)
+    steps.launch(ensemble, old.sid).settle().wait_for_same_zxid()
+    assert TRUNC in synced.seen() and SNAP not in synced.seen()
+    assert list(read_tree(old, top)) == [top]
+    archived = Path(folder, 'server.%d' % old.sid, 'log.100000001.gz')
+    wait_for(archived.exists, 'the log to be archived')
+    log = gzip.decompress(archived.read_bytes())
+    assert top.encode() in log and (top + '/').encode() not in log
