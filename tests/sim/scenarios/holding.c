@@ -192,6 +192,7 @@ static void watchers_wait(sim_t *sim, int variant)
 static void client_has_left(sim_t *sim, int variant)
 {
     sim_server_t *leader = story_leader(sim, 3), *follower = story_follower(sim, variant % 2);
+    const sim_server_t *other = story_follower(sim, 1 - variant % 2);
     sim_client_t *client = client_at(sim, follower);
 
     story_hush(sim, true);
@@ -201,7 +202,7 @@ static void client_has_left(sim_t *sim, int variant)
     story_pass(sim, 30);
     client->avoids = follower->index + 1;
     sim_client_drop(sim, client, true);
-    story_commits(sim, 5);
+    client_at(sim, other); /* where it need not renew its session after the election */
     story_hush(sim, true);
     story_pass(sim, 50);
     sim_server_crash(sim, leader, false, 3600 * SIM_SECOND);
