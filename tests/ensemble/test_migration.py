@@ -132,7 +132,8 @@ def split(kind):
     ensemble, load = start_three_of_six(kind)
     for sid in (4, 5, 6):
         restart(ensemble[sid], SIX)
-    steps.wait_until_out_of_service(*ensemble.listed((4, 5, 6)))
+    for member in ensemble.listed((4, 5, 6)):  # it may follow the leader of three at once
+        wait_for(lambda: member.word('srvr'), '%s to answer' % member, ignore=OSError)
     let_pass(3)
     restart(ensemble[3], SIX)
     return ensemble, load
