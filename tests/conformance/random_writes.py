@@ -1,13 +1,16 @@
 """random_writes.py -- fills a server with random operations whose log every kind of server can read."""
 
+import itertools
 import random
 
 from conformance import differences, schedule
 from conformance.side import PING, Side
-from harness import wire as w
+from harness import trees, wire as w
 from harness.client import Client
+from harness.waiting import wait_for
 
 SESSIONS = 3
+PASSES = '/passes'  # the parent of znodes whose removal shows that the server has looked for such znodes
 
 
 def spoils_a_log(op):
@@ -41,3 +44,16 @@ def write_random(server, seed, count, only_whole=False):
         done += len(ops)
     for conn in side.conns.values():
         conn.close()
+
+
+def finish_removals(server, client):
+    """Returns when a whole pass of the server over containers and TTL znodes has removed none of the others."""
+    def paths_after_a_pass():
+        for _ in range(2):  # the pass that removes the first has ended when the second goes
+            client.do(w.CREATE_TTL, w.create_ttl(PASSES + '/mark', ttl=1))
+            wait_for(lambda: not client.children(PASSES), 'the removal of a TTL znode')
+        return set(trees.read_tree(server))
+
+    client.create(PASSES)
+    pairs = itertools.pairwise(iter(paths_after_a_pass, None))
+    wait_for(lambda: not set.difference(*next(pairs)), 'the end of the removals')

@@ -1,11 +1,10 @@
 """Tests that a data directory moves from our server to Java's and back, in any state that requests can bring about."""
 
-import itertools
 import re
 
 import pytest
 
-from conformance.random_writes import write_random
+from conformance.random_writes import finish_removals, write_random
 from harness import options, trees, wire as w
 from harness.client import Client
 from harness.server import Server
@@ -13,7 +12,6 @@ from harness.waiting import wait_for
 
 HOUR_MS = 3600000
 FAR_TTL = 0xFFFFFFFFFF
-PASSES = '/passes'  # the parent of znodes whose removal shows that the server has looked for such znodes
 
 
 # ---- the data
@@ -126,19 +124,6 @@ def assert_kinds_are_kept(server):
     finish_removals(server, client)
     for path in ('/cont/unused', '/ttl/keep', '/ttl/held'):
         assert client.exists(path)
-
-
-def finish_removals(server, client):
-    """Returns when a whole pass of the server over containers and TTL znodes has removed none of the others."""
-    def paths_after_a_pass():
-        for _ in range(2):  # the pass that removes the first has ended when the second goes
-            client.do(w.CREATE_TTL, w.create_ttl(PASSES + '/mark', ttl=1))
-            wait_for(lambda: not client.children(PASSES), 'the removal of a TTL znode')
-        return set(trees.read_tree(server))
-
-    client.create(PASSES)
-    pairs = itertools.pairwise(iter(paths_after_a_pass, None))
-    wait_for(lambda: not set.difference(*next(pairs)), 'the end of the removals')
 
 
 @pytest.mark.builds('native', 'windows')

@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from kazoo.protocol.states import EventType
 
-from conformance.random_writes import write_random
+from conformance.random_writes import finish_removals, write_random
 from ensemble import steps
 from harness import kazoo_client, options, wire as w
 from harness.client import Client
@@ -128,6 +128,7 @@ def test_random_writes_through_all_servers_give_one_tree_which_an_emptied_server
     with ThreadPoolExecutor(4) as pool:
         # A write that does not decode stops all writes of an ensemble that a Java server leads.
         list(pool.map(lambda m: write_random(m, m.sid, options.size(500, 1500), only_whole=True), ensemble))
+    finish_removals(ensemble[3], Client(ensemble[3]).authenticate())
     ensemble.wait_for_same_zxid()
     same_tree(ensemble)
     emptied = next(m for m in steps.other_voters(ensemble) if m.kind != ensemble.leader().kind)
