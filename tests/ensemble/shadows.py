@@ -13,6 +13,7 @@ from harness.processes import environment, spawn
 from harness.waiting import wait_for
 
 CAN, CANNOT, UNDECIDED = 0, 1, 3
+ERASE = '\r\033[K'
 Verdict = collections.namedtuple('Verdict', 'code line notes')
 
 
@@ -69,7 +70,8 @@ class Shadow:
     def applied(self):
         """The number of transactions that it has applied; None while it follows no leader."""
         assert self.process.poll() is None, self.verdict()
-        found = re.match(r'leader \d+: \d+ znodes, (\d+) transactions', self._read().rpartition('\033[K')[2])
+        line = self._read().removesuffix(ERASE).rpartition(ERASE)[2]  # it erases and shows in two writes
+        found = re.match(r'leader \d+: \d+ znodes, (\d+) transactions', line)
         return found and int(found[1])
 
     def wait_until_following(self):
