@@ -95,6 +95,7 @@ def leader_of(up):
 def assert_nothing_lost(up, load):
     load.wait_for_progress(5)
     load.rest()
+    wait_for(lambda: all(place.role() for place in up), 'all servers to serve')
     load.check(same_tree(up), sessions_kept=True)
     load.resume()
 
