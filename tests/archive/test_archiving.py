@@ -94,12 +94,12 @@ def assert_waits_and_goes_on(server, archive, message, repair):
     waiting, last = not_archived(server, archive), server.zxid()
     write(server, WRITES // 2)
     write_until(client, lambda: sum(zxid_of(file) > last for file in snapshots(server)) > 3, 'logs to purge', 1000)
-    assert message in server.log()
+    server.wait_for_log(message)
     assert server.log().count('Cannot archive') == 1
     assert [log for log in waiting if not log.exists()] == []
     repair()
     wait_until_archived(server, archive)
-    assert 'The archive works again' in server.log()
+    server.wait_for_log('The archive works again')
     write(server, 10, b'last')
     assert client.get('/') == b'last'
     wait_for(lambda: not waiting[0].exists(), 'the purge of archived logs')
