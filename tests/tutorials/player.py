@@ -5,6 +5,7 @@ Of a stat block ZXID, TIME and SESSION are masked, of events the zxid, of log li
 
 import os
 import re
+import time
 
 from harness import cleanup
 from harness.screen import Terminal
@@ -22,6 +23,8 @@ MASKS = (
 )
 # All log lines but that about the session, such as attempts at a server that is still starting.
 NOISE = re.compile(r'\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3} .* - (WARN|INFO) ')
+# If zkcli has no session after that time, it shows its first prompt twice: without one, and with one.
+FIRST_PROMPT_SECONDS, EARLY_PROMPT = 1, '[zk: CONNECT(CONNECTING) 0]'
 
 
 class Player:
@@ -34,6 +37,7 @@ class Player:
         self.env = {'TERM': 'xterm', 'LANG': 'C.UTF-8', 'TZ': 'UTC', 'HOME': cleanup.folder(), 'ZKCLI_HISTORY': '',
                     'PATH': os.environ['PATH']}
         self.terminals = {}
+        self.opened = {}  # when
         self.marks = {}  # the first row that is not compared yet
 
     # ---- the output of a terminal
@@ -50,7 +54,9 @@ class Player:
         terminal = self.terminals[name]
         screen = terminal.screen
         end = screen.row + bool(terminal.ended and screen.line(screen.row))
-        return [row for row in map(self.masked, screen.lines(self.marks[name], end)) if not NOISE.match(row)]
+        is_late = time.monotonic() - self.opened[name] >= FIRST_PROMPT_SECONDS
+        return [row for row in map(self.masked, screen.lines(self.marks[name], end))
+                if not NOISE.match(row) and not (is_late and row == EARLY_PROMPT)]
 
     def take_rows(self, name):
         rows, self.marks[name] = self.rows(name), self.terminals[name].screen.row
@@ -88,6 +94,7 @@ class Player:
         """Does what STEP says; returns the row of its prompt if a line is typed there."""
         name = step.terminal
         if step.opens:
+            self.opened[name] = time.monotonic()
             self.terminals[name], self.marks[name] = Terminal(*self.command, env=self.env), 0
         elif step.prompt:
             return self.enter(name, step.line or '')
