@@ -5,6 +5,7 @@ tests/ensemble tests them under load.
 
 import json
 import shutil
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -12,11 +13,13 @@ import pytest
 
 from harness.network import free_port, free_ports, is_listening
 from harness.server import SUPER_AUTH, SUPER_DIGEST, four_letter
-from harness.waiting import wait_for_value
+from harness.waiting import wait_for, wait_for_value
 from scripts.cluster import PORT, Cluster
 from scripts.home import STARTED, STOPPED, hand_over, mode_at, rights_of
 
 PASSWORD = {'ZKSERVER_AUTH': SUPER_AUTH.decode()}
+# What `join` says if the new server does not serve after that time.
+SLOW_SECONDS, SLOW = 2, "it gets the ensemble's data now. If this command is interrupted, run it again: it goes on.\n"
 
 
 class Place:
@@ -72,9 +75,11 @@ def assert_refused(verb, *words, saying, **env):
 
 
 def test_a_new_server_joins_and_leaves_and_says_each_step(first, two):
+    began = time.monotonic()
     done = two.join(first.address)
+    said = done.stdout.replace(SLOW, '', 1) if time.monotonic() - began >= SLOW_SECONDS else done.stdout
     assert done.stderr == ''
-    assert done.stdout.splitlines() == [
+    assert said.splitlines() == [
         f'{first.address} has 1 server',
         f'this is server 2 at 127.0.0.1 (ports {two.quorum} and {two.election}, clients {two.port})',
         f'wrote {two.config} and {two.dir}/data/myid', STARTED.strip(), "it has the ensemble's data",
@@ -123,7 +128,7 @@ def test_an_interrupted_join_goes_on(home, first, two):
     home.server('start', two.config)
     said = two.join(first.address).stdout
     assert 'going on where an earlier call ended' in said and 'server 2 is an observer now' in said
-    assert two.mode() == 'observer'
+    wait_for_value(two.mode, 'observer', 'the mode of server 2')
     assert 'server 2 is a voter now' in two.join(first.address).stdout and two.mode() == 'follower'
 
 
@@ -217,14 +222,21 @@ def test_join_and_leave_say_that_they_wait_for_a_leader(home, first, two, three)
 
 
 def test_members_shows_who_is_there_and_who_is_not(home, first, two):
+    """`members` waits only a second for the answer of a server."""
+    def table():
+        done = home.cli(first.address, 'members', code=None)
+        return [line.split()[:3] for line in done.stdout.splitlines()], done.stderr, done.returncode
+
+    def with_a_leader():
+        found = json.loads(home.cli(first.address, 'members', '--json', code=None).stdout)
+        return found[0]['mode'] == 'leader' and len(found) == 2 and found
+
     two.join(first.address, '--observer')
-    done = home.cli(first.address, 'members')
-    assert [line.split()[:3] for line in done.stdout.splitlines()] == [
-        ['id', 'address', 'role'], ['1', first.address, 'leader'], ['2', two.address, 'observer']]
-    assert done.stderr == 'warning: there is only one voter; without it nothing is served\n'
+    wait_for_value(table, ([['id', 'address', 'role'], ['1', first.address, 'leader'], ['2', two.address, 'observer']],
+                           'warning: there is only one voter; without it nothing is served\n', 0), 'the members')
     home.server('stop', two.config)
-    up, down = json.loads(home.cli(first.address, 'members', '--json', code=None).stdout)
-    assert up['mode'] == 'leader' and down['mode'] is None and 'unreachable' in down['reason']
+    _, down = wait_for(with_a_leader, 'both members, and an answer of the leader')
+    assert down['mode'] is None and 'unreachable' in down['reason']
 
 
 def test_what_the_user_wrote_stays_through_join_and_leave(home, first, two):
