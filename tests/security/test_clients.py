@@ -17,7 +17,7 @@ from harness.network import free_port
 from harness.processes import environment, run, spawn
 from harness.relay import Relay
 from harness.server import Server
-from harness.waiting import wait_for
+from harness.waiting import wait_for, wait_for_value
 from security import others
 
 ALICE, BOB = 'x509:' + others.ALICE, 'sasl:bob'
@@ -215,7 +215,12 @@ def test_members_asks_all_servers_by_the_tls_of_its_session(words, ours, authori
         for other in ensemble:
             other.cfg['server.%d' % member.sid] = member.server_line().replace(member.host, host)
     ensemble.start()
-    output = run(words['zkcli'], '-client-configuration', words['properties'], '-server', '127.0.0.2:%d' % port,
-                 'members', merged=True, code=None).stdout
-    assert [host for host in hosts if '%s:%d' % (host, port) not in output] == [], output
-    assert output.count('follower') == 2
+
+    def shown():
+        """`members` waits only a second for the handshakes and the answers."""
+        output = run(words['zkcli'], '-client-configuration', words['properties'], '-server', '127.0.0.2:%d' % port,
+                     'members', merged=True, code=None).stdout
+        print(output)  # a failure shows it
+        return [host for host in hosts if '%s:%d' % (host, port) in output], output.count('follower')
+
+    wait_for_value(shown, (hosts, 2), 'the hosts and the number of followers')
