@@ -47,6 +47,11 @@ def test_colours_are_not_sent_to_a_pipe(cli):
     assert b'\x1b' not in cli.run('tree', '/zookeeper')[0]
 
 
+def is_logged(server, path):
+    with Path(server.data_dir, 'version-2/log.1').open('rb') as log:
+        return path.encode() in log.read(65536)
+
+
 def import_slowly(kind, build, *prefix):
     """What a terminal shows of an import that lasts longer than the half second after which progress is due."""
     server = Server(kind)
@@ -56,9 +61,8 @@ def import_slowly(kind, build, *prefix):
     terminal = Terminal(*prefix, *cli.command(), env=environment())
     terminal.wait_for_output('CONNECTED) 0] ')
     with disk.hangs():
-        zxid = server.zxid()
         terminal.type('import %s\r' % file)
-        wait_for(lambda: server.zxid() > zxid or int(server.mntr()['outstanding_requests']), 'the import to begin')
+        wait_for(lambda: is_logged(server, cli.root), 'the import to begin')
         let_pass(0.6)
     terminal.wait_for_output('CONNECTED) 1] ')
     terminal.type('\x04')
