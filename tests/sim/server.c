@@ -370,7 +370,7 @@ static void client_message(sim_t *sim, sim_server_t *server, sim_conn_t *conn,
         sim_conn_close(sim, conn, 1, true);
         client_gone(sim, server, conn);
     } else {
-        conn->asked_us = sim->now_us;
+        sim_belief_asked(sim, conn);
         event.bytes = zk_str_n((const char *)message->bytes->bytes, message->bytes->size);
         sim_server_step(sim, server, &event);
     }

@@ -316,6 +316,7 @@ struct sim_conn {
     sim_direction_t toward[2];
     uint64_t slot[2]; /* for use by the owners of the two ends */
     int64_t asked_us; /* of a client: when its server was last given a frame */
+    int64_t unreported_until_us; /* of a client that was unheard for long: the leader may not know that it is back */
     /* learners' links: bytes not yet cut into packets, the snapshot being received, its end until
      * the signature has come */
     zk_buffer_t inbox[2], held[2];
@@ -639,6 +640,8 @@ void sim_ensemble_list_servers(sim_t *sim);
 void sim_ensemble_reconfigured(sim_t *sim, const sim_server_t *server, zk_str_t text, int64_t zxid);
 void sim_check_durable(sim_t *sim, const sim_server_t *server, int64_t zxid);
 void sim_check_expiry(sim_t *sim, int64_t session_id);
+/* The server of CONN is given a frame of it. */
+void sim_belief_asked(const sim_t *sim, sim_conn_t *conn);
 /* Until when what SERVER sends on CONN now must arrive to make its client believe in the session; 0: it does not. */
 int64_t sim_belief_deadline(const sim_t *sim, const sim_server_t *server, const sim_conn_t *conn);
 void sim_belief_received(const sim_t *sim, sim_client_t *client, const sim_message_t *message);

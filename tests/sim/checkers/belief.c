@@ -8,10 +8,19 @@
  *   1. The message reaches the client within a 24th of the timeout.
  *   2. Its server was given a frame of that connection in the quarter of the timeout before, or has stopped
  *      reading for want of a lease.  Watch events also go to a client that is not heard any more, as in ZooKeeper.
+ *      They keep it connected, so after two thirds of the timeout without a frame the next one may be too late: it
+ *      counts when it has been reported to the leader.
  *   3. The timeout is at least four leases of that server.
  *   4. All members have heartbeats.
  * Clocks may be wrong by 3 %, which is what the faults do to them. */
 #include "sim/sim.h"
+
+void sim_belief_asked(const sim_t *sim, sim_conn_t *conn)
+{
+    if (conn->asked_us != 0 && sim->now_us - conn->asked_us > sim->config.session_timeout_ms * SIM_MS * 2 / 3)
+        conn->unreported_until_us = sim->now_us + sim->config.tick_ms * SIM_MS;
+    conn->asked_us = sim->now_us;
+}
 
 int64_t sim_belief_deadline(const sim_t *sim, const sim_server_t *server, const sim_conn_t *conn)
 {
@@ -20,6 +29,7 @@ int64_t sim_belief_deadline(const sim_t *sim, const sim_server_t *server, const 
     if (sim->config.in_ensemble && (sim->config.leader_timeout_ms == 0 || sim->config.plain_sid != 0))
         return 0;
     if ((sim->now_us - conn->asked_us > timeout_us / 4 && !sim_server_is_in_doubt(sim, server)) ||
+        sim->now_us < conn->unreported_until_us ||
         4 * zk_zab_lease_ms(zk_replica_zab(server->replica)) * SIM_MS > timeout_us)
         return 0;
     return sim->now_us + timeout_us / 24;

@@ -21,6 +21,7 @@ void sim_check_leadership(sim_t *sim, sim_server_t *server)
         return;
     server->role_epoch = epoch;
     sim->stats.elections++;
+    sim->votes_count = 0; /* they had an end */
     if (zk_map64_get(&sim->history.leaders, (uint64_t)epoch + 1) != NULL)
         sim_fail(sim, "S1, S2: server %" PRId64 " leads epoch %" PRId64 ", which has had a leader",
                  server->sid, epoch);
