@@ -13,6 +13,7 @@
  *   3. Without a leader no client is let go, and read-only mode refuses none. */
 #include "replica/shedding.h"
 
+#include "base/mutation.h"
 #include "replica/replica_internal.h"
 #include "replica/roles.h"
 #include "wire/maintenance.h"
@@ -82,7 +83,7 @@ static void let_go(zk_replica_t *replica, zk_replica_client_t *client)
 {
     int32_t patience_ms = client->timeout_ms / 6 < ANSWERS_MS_MAX ? client->timeout_ms / 6 : ANSWERS_MS_MAX;
 
-    if (is_idle(client)) {
+    if (is_idle(client) || ZK_MUTATION(drain_cuts_requests)) {
         zk_replica_client_finish(replica, client);
         return;
     }
@@ -155,7 +156,7 @@ void zk_shedding_drain(zk_replica_t *replica, bool is_drained)
     if (is_drained) {
         zk_info("This server is drained: it takes no clients, and lets its %d go", count);
         begin(replica);
-        shedding->batch = batch_for(count);
+        shedding->batch = ZK_MUTATION(drains_at_once) ? count : batch_for(count);
     } else if (shedding->is_drained) {
         zk_info("The drain has ended: this server takes clients");
     }
@@ -215,7 +216,7 @@ static bool comes_back(const zk_replica_t *replica, zk_session_t *session, int32
         session->refused_ms = replica->mono_ms;
         return false;
     }
-    if (since_ms < ROUND_MS_MIN)
+    if (since_ms < ROUND_MS_MIN || ZK_MUTATION(drain_refuses_for_good))
         return false;
     session->refused_ms = 0;
     return true;
@@ -229,7 +230,7 @@ bool zk_shedding_admits(zk_replica_t *replica, zk_replica_client_t *client, cons
 
     if (client->origin == ZK_ORIGIN_CONSOLE || replica->role == ZK_ROLE_READ_ONLY)
         return true;
-    if (shedding->is_drained || is_full) {
+    if ((shedding->is_drained && !ZK_MUTATION(drained_takes_clients)) || (is_full && !ZK_MUTATION(limit_takes_any))) {
         session = zk_session_find(replica->sessions, request->session_id);
         if (session == NULL || !zk_session_password_matches(session->id, request->passwd))
             return false;
@@ -264,7 +265,8 @@ void zk_shedding_tick(zk_replica_t *replica)
         zk_shedding_end_limit(replica);
     if (shedding->has_leaving)
         close_leaving(replica);
-    if (!zk_role_takes_clients(replica) || replica->role == ZK_ROLE_READ_ONLY || replica->shutting_down)
+    if ((!zk_role_takes_clients(replica) && !ZK_MUTATION(drains_without_leader)) ||
+        replica->role == ZK_ROLE_READ_ONLY || replica->shutting_down)
         return;
     count = shedding->is_drained || shedding->to_shed > shedding->batch ? shedding->batch : shedding->to_shed;
     gone = let_some_go(replica, count, false);

@@ -509,6 +509,7 @@ struct sim_client {
     bool stopping;   /* sends no more requests */
     bool only_reads; /* and syncs before them */
     int avoids;      /* index + 1 of the server that it does not connect to; 0: none */
+    int only_knows;  /* the same for the only server that it connects to */
     int64_t write_answers, answers;
     uint64_t life;
 };

@@ -54,17 +54,12 @@ static void holding_long(sim_config_t *config)
     config->hold_ms = 60000;
 }
 
-static bool is_at(const sim_client_t *client, const sim_server_t *server)
-{
-    return client->state == SIM_CLIENT_CONNECTED && client->server == server->index;
-}
-
 /* Let the first client connect to SERVER, and return it. */
 static sim_client_t *client_at(sim_t *sim, const sim_server_t *server)
 {
     sim_client_t *client = &sim->clients[0];
 
-    for (int tries = 0; !sim->failed && !is_at(client, server); tries++) {
+    for (int tries = 0; !sim->failed && !story_is_at(client, server); tries++) {
         if (tries == 200)
             sim_fail(sim, "no client comes to server %" PRId64, server->sid);
         sim_client_drop(sim, client, false);
@@ -89,7 +84,7 @@ static stayers_t note_clients(const sim_t *sim, const sim_server_t *except)
     for (int i = 0; i < sim->clients_count; i++) {
         const sim_client_t *client = &sim->clients[i];
 
-        if (client->state == SIM_CLIENT_CONNECTED && (except == NULL || !is_at(client, except)))
+        if (client->state == SIM_CLIENT_CONNECTED && (except == NULL || !story_is_at(client, except)))
             stayers.conns[i] = client->conn;
         stayers.answers[i] = client->answers + client->ops_count;
     }
@@ -174,7 +169,7 @@ static void watchers_wait(sim_t *sim, int variant)
         story_pass(sim, 50);
         story_cut(sim, follower, true);
         for (int i = 0; i < sim->clients_count; i++)
-            sim->clients[i].stopping = is_at(&sim->clients[i], follower);
+            sim->clients[i].stopping = story_is_at(&sim->clients[i], follower);
         while (!sim->failed && sim_server_serves(sim, follower))
             story_pass(sim, 10);
         story_cut(sim, follower, false);

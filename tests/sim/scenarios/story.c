@@ -218,3 +218,8 @@ void story_crash_at(sim_server_t *server, int number)
     server->crash_power = true;
     server->crash_lasts_us = 300 * SIM_MS;
 }
+
+bool story_is_at(const sim_client_t *client, const sim_server_t *server)
+{
+    return client->state == SIM_CLIENT_CONNECTED && client->server == server->index;
+}

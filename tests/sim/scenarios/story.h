@@ -17,7 +17,7 @@ typedef struct story {
     int variants; /* played for 0 <= variant < variants, each from another seed */
 } story_t;
 
-extern const story_t sim_stories_restores[], sim_stories_holding[];
+extern const story_t sim_stories_restores[], sim_stories_holding[], sim_stories_draining[];
 extern const story_t sim_stories_silence[], sim_stories_leases[], sim_stories_handovers[];
 extern const story_t sim_stories_sync[], sim_stories_disk[], sim_stories_leading[],
     sim_stories_histories[], sim_stories_changes[], sim_stories_lists[]; /* NULL name ends */
@@ -40,6 +40,8 @@ sim_server_t *story_propose(sim_t *sim, const char *voters, const char *observer
 void story_change(sim_t *sim, const char *voters, const char *observers);
 /* Such a list as an operator writes it, without a version; the caller owns it. */
 zk_server_list_t *story_list(const char *voters, const char *observers);
+/* Does CLIENT have its session at SERVER? */
+bool story_is_at(const sim_client_t *client, const sim_server_t *server);
 /* Run until SERVER serves. */
 void story_serves(sim_t *sim, sim_server_t *server);
 /* Disconnect SERVER from all other servers, but not from its clients. */
