@@ -24,7 +24,7 @@ LOADS = [
     ("writes, one by one", ["--mix", "set=1", "--conns", "1", "--window", "1"]),
 ]
 CFG = {"preAllocSize": None, "tickTime": "2000", "initLimit": "30", "syncLimit": "5",
-       "minSessionTimeout": None, "leaderTimeoutMs": None}
+       "minSessionTimeout": None, "leaderTimeoutMs": None, "leaderDiskTimeoutMs": None}
 
 
 class Three(Ensemble):

@@ -30,7 +30,8 @@ def member_in(ensemble, role):
 def test_no_server_ends_and_no_write_is_lost(ours, folder):
     seconds, turns = options.size((20, 3), (600, 24))
     authority = certificates.make(folder)
-    ensemble = three(ours, 256, ioThreads=4, syncLimit=20, initLimit=40, snapSizeLimitInKb=131072)
+    ensemble = three(ours, 256, ioThreads=4, syncLimit=20, initLimit=40, snapSizeLimitInKb=131072,
+                     leaderDiskTimeoutMs=None)
     for member in ensemble:
         switch_all_on(member, authority)
     with Client(ensemble.start().leader()) as client:

@@ -15,7 +15,8 @@ from harness.server import LEADER
 from harness.waiting import PATIENCE, wait_for
 
 # As tutorials and the sample configuration have them.
-USUAL_TIMES = {'tickTime': '2000', 'initLimit': '10', 'syncLimit': '5', 'minSessionTimeout': None, 'leaderTimeoutMs': None}
+USUAL_TIMES = {'tickTime': '2000', 'initLimit': '10', 'syncLimit': '5', 'minSessionTimeout': None,
+               'leaderTimeoutMs': None, 'leaderDiskTimeoutMs': None}
 
 
 class DisruptableMember(Member):

@@ -13,10 +13,11 @@ from harness.network import address, free_ports
 from harness.server import FOLLOWER, LEADER, Server
 from harness.waiting import PATIENCE, wait_for, wait_for_value
 
-# On a busy machine a leader may stall for seconds. With this it is replaced only after syncLimit, which a test chooses;
-# heartbeats are still exchanged. A test of the default sets leaderTimeoutMs to None.
-PATIENT_LEADER_MS = '600000'
-PATIENT_LEADER = {'JAVA_OPTS': '-Dzookeeper.leaderTimeoutMs=' + PATIENT_LEADER_MS}  # for files that a program writes
+# On a busy machine a leader or its disk may stall for seconds. With these it is replaced only after syncLimit, which a
+# test chooses; heartbeats are still exchanged. A test of a default sets its key to None.
+PATIENT_TIMES = {'leaderTimeoutMs': '600000', 'leaderDiskTimeoutMs': '600000'}
+# The same for files that a program writes.
+PATIENT_LEADER = {'JAVA_OPTS': ' '.join('-Dzookeeper.%s=%s' % item for item in PATIENT_TIMES.items())}
 
 
 class Member(Server):
@@ -63,7 +64,7 @@ class Ensemble:
     def __init__(self, kinds, observers=(), cfg=None, props=None, network=None):
         self.home = cleanup.folder()
         self.cfg = {'initLimit': '20', 'syncLimit': '10', 'tickTime': '500', 'minSessionTimeout': '1000',
-                    'leaderTimeoutMs': PATIENT_LEADER_MS, 'snapCount': '100000', **(cfg or {})}
+                    **PATIENT_TIMES, 'snapCount': '100000', **(cfg or {})}
         self.props = dict(props or {})
         self.network = network
         self.members = {}
