@@ -364,6 +364,8 @@ static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_ser
         return finish_probe(verbs, what, false, NULL, "drained");
     if (must_serve && strstr(reply, "\nLease: none") != NULL)
         return finish_probe(verbs, what, false, NULL, "without a lease");
+    if (must_serve && strstr(reply, "\nDisk: hangs") != NULL)
+        return finish_probe(verbs, what, false, NULL, "its disk hangs");
     mode = mode_line(reply, &note);
     if (mode != NULL)
         return finish_probe(verbs, what, true, &port, mode + strlen("Mode: "));

@@ -34,7 +34,7 @@ def test_a_leader_that_is_stopped_names_its_successor(ours):
 
 
 def test_a_leader_whose_disk_hangs_hands_over_and_is_not_ready(ours):
-    ensemble = steps.patient([ours] * 3, cfg={'syncLimit': 100000})
+    ensemble = steps.patient([ours] * 3, cfg={'syncLimit': 100000, 'leaderDiskTimeoutMs': None})
     disks = {web.with_admin(member): Disk(member) for member in ensemble}
     load = steps.load_on(ensemble.start())
     leader = ensemble.leader()
@@ -45,6 +45,20 @@ def test_a_leader_whose_disk_hangs_hands_over_and_is_not_ready(ours):
         load.wait_for_progress()
     wait_for(lambda: web.ask(leader, '/readyz').status == 200, 'the former leader to be ready')
     steps.assert_nothing_lost(ensemble, load)
+
+
+def test_a_follower_whose_disk_hangs_is_not_ready(ours):
+    ensemble = steps.patient([ours] * 3, cfg={'syncLimit': 100000, 'leaderDiskTimeoutMs': None})
+    disks = {member: Disk(member) for member in ensemble}
+    steps.load_on(ensemble.start())
+    follower = steps.other_voters(ensemble)[0]
+
+    def ask():
+        return run(ours, 'ready', follower.config_path, code=None)
+
+    with disks[follower].hangs():
+        wait_for(lambda: (done := ask()).returncode == 1 and 'its disk hangs' in done.stdout + done.stderr, 'a refusal')
+    wait_for(lambda: ask().returncode == 0, 'the follower to be ready')
 
 
 @pytest.mark.java
