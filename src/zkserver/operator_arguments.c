@@ -5,6 +5,7 @@
 
 #include "base/plat_service.h"
 #include "base/value.h"
+#include "zkserver/files.h"
 #include "zkserver/join.h"
 #include "zkserver/service.h"
 
@@ -95,7 +96,7 @@ static const char *take_words(zk_operator_plan_t *plan, const char **config, con
         } else if (*config == NULL) {
             *config = word;
         } else {
-            return word;
+            return zk_verb_is_there(word, rest->pool) && !zk_verb_is_there(*config, rest->pool) ? *config : word;
         }
     }
     return NULL;
