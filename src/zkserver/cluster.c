@@ -9,6 +9,7 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#include "base/plat.h"
 #include "config/config.h"
 #include "zkserver/files.h"
 
@@ -214,22 +215,22 @@ static const char *data_dir_beside(const zk_cluster_t *cluster, int name, apr_po
     return apr_psprintf(pool, "%s/%d/data", cluster->dir, name);
 }
 
-apr_status_t zk_cluster_lay_out_more(const zk_cluster_t *cluster, int name, int client_port,
+apr_status_t zk_cluster_lay_out_more(const zk_cluster_t *cluster, int name, int client_port, const char *lines,
                                      apr_pool_t *pool, zk_note_t *note)
 {
     const char *dir = apr_psprintf(pool, "%s/%d", cluster->dir, name);
-    const char *data_dir = data_dir_beside(cluster, name, pool);
+    const char *file = apr_pstrcat(pool, dir, "/zoo.cfg", NULL);
+    const char *text =
+        apr_psprintf(pool, "# Server %d on this machine, " MARK ".\ndataDir=%s\nclientPort=%d\nadmin.serverPort=%d\n%s",
+                     name, zk_properties_escape(data_dir_beside(cluster, name, pool), pool), client_port,
+                     client_port + 2 * ZK_CLUSTER_ELECTION_DISTANCE, lines);
     apr_status_t rv = zk_verb_make_directory(dir, pool, note);
 
-    if (rv != APR_SUCCESS)
-        return rv;
-    return zk_verb_write_file(apr_pstrcat(pool, dir, "/zoo.cfg", NULL),
-                              apr_psprintf(pool,
-                                           "# Server %d on this machine, " MARK ".\n"
-                                           "dataDir=%s\nclientPort=%d\nadmin.serverPort=%d\n",
-                                           name, zk_properties_escape(data_dir, pool), client_port,
-                                           client_port + 2 * ZK_CLUSTER_ELECTION_DISTANCE),
-                              pool, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_verb_write_file(file, "", pool, note);
+    for (int i = 0; i < cluster->members->nelts && rv == APR_SUCCESS; i++)
+        plat_copy_restrict(file, APR_ARRAY_IDX(cluster->members, i, zk_cluster_member_t).instance->config_file, pool);
+    return rv == APR_SUCCESS ? zk_verb_write_file(file, text, pool, note) : rv;
 }
 
 /* ---- checking ---- */

@@ -49,9 +49,16 @@ zk_cluster_t *zk_cluster_of_files(const char *const *files, int count, apr_pool_
  * server directories exists. */
 apr_status_t zk_cluster_lay_out(const zk_cluster_plan_t *plan, apr_pool_t *pool, zk_note_t *note);
 
-/* Create the directory NAME of an additional server.  Its zoo.cfg has no server.N lines: `join` adds
- * them. */
-apr_status_t zk_cluster_lay_out_more(const zk_cluster_t *cluster, int name, int client_port,
+typedef struct zk_cluster_settings {
+    const char *lines;    /* for a zoo.cfg: what all servers have alike */
+    const char *left_out; /* the other keys, with commas between them; "": none */
+} zk_cluster_settings_t;
+
+zk_cluster_settings_t zk_cluster_settings(const zk_cluster_t *cluster, apr_pool_t *pool);
+
+/* Create the directory NAME of an additional server.  Its zoo.cfg ends with LINES, is as private as those of the
+ * others, and has no server.N lines: `join` adds them. */
+apr_status_t zk_cluster_lay_out_more(const zk_cluster_t *cluster, int name, int client_port, const char *lines,
                                      apr_pool_t *pool, zk_note_t *note);
 
 /* If a server of CLUSTER has another clientPort than the lists of the others say, change those that were created by

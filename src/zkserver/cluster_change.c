@@ -256,6 +256,24 @@ static void find_next(const zk_cluster_t *cluster, int *name, int *port)
     ++*port;
 }
 
+/* Create the files of server NAME, and tell which settings of the others it lacks. */
+static apr_status_t lay_out_new(zk_verbs_t *verbs, const zk_cluster_t *cluster, int name, int port, zk_note_t *note)
+{
+    const zk_cluster_settings_t settings = zk_cluster_settings(cluster, verbs->pool);
+    const zk_config_t *first = member_at(cluster, 0)->instance->survey.config;
+    apr_status_t rv;
+
+    if (first->client_port < 0 && first->secure_client_port >= 0)
+        return zk_note(note, ZK_E_USAGE,
+                       "the servers take clients only with TLS, and a new one would have a plain port: write its "
+                       "zoo.cfg, and add it with `join`");
+    rv = zk_cluster_lay_out_more(cluster, name, port, settings.lines, verbs->pool, note);
+    if (rv == APR_SUCCESS && *settings.left_out != '\0')
+        fprintf(verbs->err, "server %d does not get what each server has for itself; add to %s/%d/zoo.cfg: %s\n", name,
+                cluster->dir, name, settings.left_out);
+    return rv;
+}
+
 int zk_cluster_add(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_cluster_t *cluster,
                    int client_port, bool is_observer)
 {
@@ -276,7 +294,7 @@ int zk_cluster_add(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk
     port = client_port != 0 ? client_port : port;
     if (joining != NULL)
         dir = zk_verb_directory_of(joining->instance->config_file, verbs->pool);
-    else if (zk_cluster_lay_out_more(cluster, name, port, verbs->pool, &note) == APR_SUCCESS)
+    else if (lay_out_new(verbs, cluster, name, port, &note) == APR_SUCCESS)
         dir = apr_psprintf(verbs->pool, "%s/%d", cluster->dir, name);
     else
         return fail(verbs, &note);

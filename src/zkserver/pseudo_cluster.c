@@ -17,6 +17,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <apr_env.h>
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
@@ -364,6 +365,7 @@ int zk_verb_cluster(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     size_t i;
 
     (void)instance;
+    (void)apr_env_delete("ZOO_LOG_DIR", verbs->pool); /* each server has its own, also for its audit log */
     cluster_words.places = apr_array_make(verbs->pool, 3, sizeof(const char *));
     wrong = take_words(&cluster_words, words->rest);
     if (wrong != NULL)

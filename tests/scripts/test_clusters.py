@@ -128,6 +128,29 @@ def test_servers_are_added_and_removed_while_it_runs(home, cluster):
     assert not cluster.dir.exists()
 
 
+def test_a_new_server_takes_over_the_settings_of_the_others(home, cluster):
+    cluster.make('--no-start')
+    for sid in (1, 2, 3):
+        cluster.change(sid, 'tickTime=', f'audit.enable=true\nsnapCount={sid}000\nadmin.enableServer=false\ntickTime=')
+        cluster.config(sid).chmod(0o600)
+    cluster.call('start')
+    assert cluster.call('add').stderr.endswith(f'add to {cluster.dir}/4/zoo.cfg: snapCount\n')
+    assert 'admin.enableServer=false\n' in cluster.config(4).read_text()
+    assert cluster.config(4).stat().st_mode & 0o777 == 0o600
+    home.cli(f'localhost:{PORT + 3}', 'create', '/audited')
+    audit = cluster.dir / '4/logs/zookeeper_audit.log'
+    wait_for(lambda: '/audited' in audit.read_text(), 'the audit log of the new server', ignore=FileNotFoundError)
+
+
+def test_no_server_with_a_plain_port_is_added_to_those_without(cluster):
+    cluster.make()
+    cluster.call('add')
+    config = cluster.config(1)
+    config.write_text(re.sub(r'(?m)^(clientPort|server\.\d|dynamicConfigFile)=.*\n', '', config.read_text())
+                      + f'secureClientPort={PORT}\n')
+    assert 'take clients only with TLS' in refusal(cluster, 'add') and not (cluster.dir / '5').exists()
+
+
 def test_an_interrupted_change_goes_on(home, cluster):
     cluster.make()
     cluster.call('add')
