@@ -90,6 +90,17 @@ static void settle(sim_t *sim)
         sim_check_end(sim, last);
 }
 
+/* Where an epoch has room for a single txn, a client can lose the race for it many times over. */
+static void pass_calm(sim_t *sim)
+{
+    int64_t end_us = sim->now_us + 10 * sim->config.calm_us;
+
+    sim_run_until(sim, sim->now_us + sim->config.calm_us);
+    for (int i = 0; i < sim->clients_count && sim->config.first_counter > 1; i++)
+        while (!sim->failed && sim->clients[i].write_answers == 0 && sim->now_us < end_us)
+            sim_run_until(sim, sim->now_us + SIM_SECOND);
+}
+
 void sim_run(sim_t *sim)
 {
     int i;
@@ -103,7 +114,7 @@ void sim_run(sim_t *sim)
         sim_check_majority(sim);
     for (i = 0; i < sim->clients_count; i++)
         sim->clients[i].write_answers = 0;
-    sim_run_until(sim, sim->now_us + sim->config.calm_us);
+    pass_calm(sim);
     for (i = 0; i < sim->clients_count; i++)
         sim->clients[i].stopping = true;
     sim_run_until(sim, sim->now_us + sim->config.calm_us / 4);
