@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 /* How long a test waits for what must happen: a guard against a hang, and no measure of speed. */
-enum { ZK_TEST_WAIT_MS = 60 * 1000 };
+enum { ZK_TEST_WAIT_MS = 300 * 1000 };
 
 void zk_test_clock_stop(void);
 void zk_test_clock_advance(int64_t ms);
