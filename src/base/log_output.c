@@ -196,17 +196,18 @@ int64_t zk_log_output_dropped(zk_log_output_t *output)
 
 bool zk_log_output_close(zk_log_output_t *output, int stall_ms)
 {
-    apr_status_t rv = APR_SUCCESS;
+    int64_t until_ms = plat_monotonic_ms() + stall_ms;
     int64_t pieces = 0;
     bool ended;
 
     apr_thread_mutex_lock(output->mutex);
     output->closing = true;
     apr_thread_cond_broadcast(output->changed);
-    while (!output->ended && !(APR_STATUS_IS_TIMEUP(rv) && output->pieces_count == pieces)) {
+    while (!output->ended && (output->pieces_count != pieces || plat_monotonic_ms() < until_ms)) {
+        if (output->pieces_count != pieces)
+            until_ms = plat_monotonic_ms() + stall_ms;
         pieces = output->pieces_count;
-        rv =
-            apr_thread_cond_timedwait(output->changed, output->mutex, apr_time_from_msec(stall_ms));
+        (void)apr_thread_cond_timedwait(output->changed, output->mutex, apr_time_from_msec(stall_ms / 10 + 1));
     }
     ended = output->ended;
     apr_thread_mutex_unlock(output->mutex);

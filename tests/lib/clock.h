@@ -16,6 +16,9 @@ void zk_test_clock_advance(int64_t ms);
 /* Let the clock run again.  Called after each test, before its teardown. */
 void zk_test_clock_run(void);
 
+/* Make CALL with the clock stopped: for a stop that would leave a thread behind that stalls. */
+#define ZK_TEST_IN_NO_TIME(call) (zk_test_clock_stop(), (call), zk_test_clock_run())
+
 /* The moment of the real clock ZK_TEST_WAIT_MS from now, and whether it is still to come. */
 int64_t zk_test_deadline(void);
 bool zk_test_is_before(int64_t deadline);

@@ -26,7 +26,7 @@ static void start(const char *dir, int64_t last_zxid)
 
 static void stop(void)
 {
-    zk_archive_stop(archive);
+    ZK_TEST_IN_NO_TIME(zk_archive_stop(archive));
     archive = NULL;
 }
 

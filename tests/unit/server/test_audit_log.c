@@ -53,7 +53,7 @@ static void events_are_in_the_file_when_the_log_is_stopped(void)
 
     zk_audit_log_server(log, "serverStart", ZK_AUDIT_SUCCESS);
     write_event(log, "bob", "/a");
-    zk_audit_log_stop(log);
+    ZK_TEST_IN_NO_TIME(zk_audit_log_stop(log));
     CU_ASSERT_PTR_NOT_NULL(strstr(content(), "\toperation=serverStart\tresult=success\n"));
     CU_ASSERT_PTR_NOT_NULL(strstr(content(), ": user=bob\tznode=/a\tresult=success\n"));
 }
@@ -64,10 +64,10 @@ static void events_without_a_user_are_the_servers_own(void)
     zk_note_t note;
 
     config->sasl_principal = "zookeeper/host@REALM";
-    zk_audit_log_stop(log);
+    ZK_TEST_IN_NO_TIME(zk_audit_log_stop(log));
     CU_ASSERT_EQUAL_FATAL(zk_audit_log_start(&log, config, &note), APR_SUCCESS);
     write_event(log, NULL, "/a");
-    zk_audit_log_stop(log);
+    ZK_TEST_IN_NO_TIME(zk_audit_log_stop(log));
     CU_ASSERT_PTR_NOT_NULL(strstr(content(), "\"user\":\"zookeeper/host@REALM\",\"znode\":\"/a\""));
 }
 
@@ -76,13 +76,13 @@ static void without_the_key_there_is_no_log(void)
     zk_audit_log_t *log = start("");
     zk_note_t note;
 
-    zk_audit_log_stop(log);
+    ZK_TEST_IN_NO_TIME(zk_audit_log_stop(log));
     config->audit_enabled = false;
     CU_ASSERT_EQUAL(zk_audit_log_start(&log, config, &note), APR_SUCCESS);
     CU_ASSERT_PTR_NULL(log);
     zk_audit_log_server(log, "serverStart", ZK_AUDIT_SUCCESS);
     zk_audit_log_reopen(log);
-    zk_audit_log_stop(log);
+    ZK_TEST_IN_NO_TIME(zk_audit_log_stop(log));
     zk_audit_log_start_failed(config);
     CU_ASSERT_STRING_EQUAL(content(), "");
 }
@@ -107,7 +107,7 @@ static void a_renamed_file_is_left_when_the_log_is_opened_again(void)
     zk_audit_log_reopen(log);
     await_file();
     write_event(log, "bob", "/a");
-    zk_audit_log_stop(log);
+    ZK_TEST_IN_NO_TIME(zk_audit_log_stop(log));
     CU_ASSERT_PTR_NOT_NULL(strstr(content(), "znode=/a"));
     CU_ASSERT_STRING_EQUAL(zk_test_read_text(moved), "");
 }
@@ -126,7 +126,7 @@ static void events_that_the_file_does_not_take_are_in_the_log_of_the_server(void
         apr_sleep(1000);
     CU_ASSERT_EQUAL_FATAL(apr_dir_remove(path, zk_test_pool()), APR_SUCCESS);
     write_event(log, "bob", "/b");
-    zk_audit_log_stop(log);
+    ZK_TEST_IN_NO_TIME(zk_audit_log_stop(log));
     CU_ASSERT_PTR_NOT_NULL(strstr(content(), "znode=/b"));
     CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_logged(), "user=bob\tznode=/a\t"));
     CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_end_log(), "up to 1 events are missing"));

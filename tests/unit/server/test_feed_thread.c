@@ -117,7 +117,7 @@ static void each_client_gets_what_it_asked_for(void)
     CU_ASSERT_TRUE(answer->client == 6 && answer->batch.count == 3 && answer->batch.zxid == 7);
     CU_ASSERT_EQUAL(answer->batch.changes[0].record.zxid, 5);
     zk_feed_answer_free(answer);
-    zk_feed_thread_stop(thread);
+    ZK_TEST_IN_NO_TIME(zk_feed_thread_stop(thread));
 }
 
 static void a_log_that_does_not_lead_on_is_reported(void)
@@ -129,7 +129,7 @@ static void a_log_that_does_not_lead_on_is_reported(void)
     answer = wait_for(thread);
     CU_ASSERT_TRUE(answer->batch.zxid == -1 && answer->batch.oldest_zxid == -1);
     zk_feed_answer_free(answer);
-    zk_feed_thread_stop(thread);
+    ZK_TEST_IN_NO_TIME(zk_feed_thread_stop(thread));
 }
 
 static void what_the_log_lacks_is_read_from_the_archive(void)
@@ -157,8 +157,8 @@ static void what_the_log_lacks_is_read_from_the_archive(void)
         CU_ASSERT_TRUE(answer->batch.count == 4 && answer->batch.zxid == at + 4);
         zk_feed_answer_free(answer);
     }
-    zk_feed_thread_stop(past);
-    zk_feed_thread_stop(log);
+    ZK_TEST_IN_NO_TIME(zk_feed_thread_stop(past));
+    ZK_TEST_IN_NO_TIME(zk_feed_thread_stop(log));
 }
 
 static void what_the_archive_lacks_too_is_told_with_the_oldest_zxid(void)
@@ -174,7 +174,7 @@ static void what_the_archive_lacks_too_is_told_with_the_oldest_zxid(void)
     answer = wait_for(past);
     CU_ASSERT_TRUE(answer->batch.zxid == -1 && answer->batch.oldest_zxid == 5);
     zk_feed_answer_free(answer);
-    zk_feed_thread_stop(past);
+    ZK_TEST_IN_NO_TIME(zk_feed_thread_stop(past));
 }
 
 static void too_many_requests_are_refused_and_freed_at_the_end(void)
@@ -187,7 +187,7 @@ static void too_many_requests_are_refused_and_freed_at_the_end(void)
     CU_ASSERT_FALSE(ask(thread, 5, 9, 9));
     zk_feed_answer_free(wait_for(thread));
     CU_ASSERT_TRUE(ask(thread, 5, 9, 9));
-    zk_feed_thread_stop(thread);
+    ZK_TEST_IN_NO_TIME(zk_feed_thread_stop(thread));
     zk_feed_thread_stop(NULL);
 }
 
