@@ -63,6 +63,21 @@ static int64_t reach_of(const sim_disk_t *disk)
     return !sim_disk_is_sound(disk) && disk->lost_zxid > zxid ? disk->lost_zxid : zxid;
 }
 
+/* The current epoch of DISK, or the one that is being written: a crash may let that through. */
+static int64_t epoch_reach_of(const sim_disk_t *disk)
+{
+    const sim_lane_t *lane = &disk->lanes[SIM_LANE_EPOCHS];
+    int64_t epoch = disk->current_epoch;
+
+    for (int i = 0; i < lane->count; i++) {
+        const sim_disk_op_t *op = &lane->ops[(lane->first + i) % SIM_DISK_OPS_MAX];
+
+        if (op->kind == SIM_DISK_SAVE_EPOCH && op->is_current && op->epoch > epoch)
+            epoch = op->epoch;
+    }
+    return epoch;
+}
+
 /* Does an undamaged voter other than that of DISK have all data that any voter has or had? */
 static bool is_covered(const sim_t *sim, const zk_server_list_t *list, const sim_disk_t *lost)
 {
@@ -74,8 +89,8 @@ static bool is_covered(const sim_t *sim, const zk_server_list_t *list, const sim
 
         if (reach_of(disk) > wanted)
             wanted = reach_of(disk);
-        if (disk->current_epoch > epoch)
-            epoch = disk->current_epoch;
+        if (epoch_reach_of(disk) > epoch)
+            epoch = epoch_reach_of(disk);
     }
     for (i = 0; i < list->voters_count; i++) {
         const sim_disk_t *disk = disk_of(sim, list, i);
