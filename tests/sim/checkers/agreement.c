@@ -85,13 +85,14 @@ static void check_complete(sim_t *sim, sim_server_t *server, int64_t delivered)
 }
 
 /* An observer without a log may apply a transaction, and answer its client, before any other server has applied it.
- * The record is then in the log of its leader. */
+ * The record is then in the log of its leader, which may have left its role since, to hand over. */
 static void check_unlogged(sim_t *sim, const sim_server_t *observer, int64_t delivered)
 {
     sim_server_t *leader = &sim->servers[zk_zab_leader(zk_replica_zab(observer->replica)) - 1];
     int64_t last = sim_history_last(&sim->history);
 
-    if (delivered > last && sim_server_leads(sim, leader) && sim_disk_find(&leader->disk, delivered) != NULL)
+    if (delivered > last && sim_disk_find(&leader->disk, delivered) != NULL &&
+        (sim_server_leads(sim, leader) || leader->disk.current_epoch == delivered >> 32))
         check_range(sim, leader, last, delivered);
 }
 
