@@ -6,6 +6,7 @@ import resource
 import shlex
 import signal
 import tempfile
+import threading
 from pathlib import Path
 
 import pytest
@@ -41,8 +42,9 @@ def pytest_configure(config):
     options.long, options.together, options.keep = map(config.getoption, ('long', 'together', 'keep'))
     options.rounds, options.minutes = map(config.getoption, ('rounds', 'minutes'))
     # A run in the background of a shell ignores Ctrl+C, and so would the programs that it starts.
-    for number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(number, signal.default_int_handler)
+    if threading.current_thread() is threading.main_thread():  # now and then xdist runs a worker in another one
+        for number in (signal.SIGINT, signal.SIGTERM):
+            signal.signal(number, signal.default_int_handler)
     most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     os.environ.update(LC_ALL='C.UTF-8',  # names beyond ASCII
