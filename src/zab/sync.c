@@ -310,10 +310,11 @@ void zk_sync_begin(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
             peer->sid, (uint64_t)last, (uint64_t)zab->history.base,
             (uint64_t)zk_zab_last_delivered(zab), (uint64_t)zxid);
     begin_anew(zab, peer);
-    if (zab->options.force_snapshot_sync || zxid < 0) {
-        want_snap(zab, peer);
-    } else if (is_ahead_of_master(zab, peer)) {
+    if (is_ahead_of_master(zab, peer) &&
+        !(zab->options.force_snapshot_sync && ZK_MUTATION(master_sends_old_snapshot))) {
         peer->stage = ZK_PEER_WAIT_COMMIT;
+    } else if (zab->options.force_snapshot_sync || zxid < 0) {
+        want_snap(zab, peer);
     } else if (holds_outstanding(zab, peer)) {
         zk_broadcast_ack(zab, peer->sid, zxid);
         peer->stage = ZK_PEER_WAIT_COMMIT;

@@ -33,6 +33,12 @@ static void with_observer_master(sim_config_t *config)
     config->observer_masters = true;
 }
 
+static void master_with_snapshots(sim_config_t *config)
+{
+    with_observer_master(config);
+    config->force_snapshot_sync = true;
+}
+
 static void five_with_plain(sim_config_t *config)
 {
     five(config);
@@ -133,6 +139,23 @@ static void observer_goes_on(sim_t *sim, int variant)
     if (observer->served == served)
         sim_fail(sim, "the observer follows no other server after 1500 ms");
     story_cut(sim, master, false);
+}
+
+/* The follower that the observer turns to lacks txns that the observer has. */
+static void observer_is_ahead(sim_t *sim, int variant)
+{
+    const sim_server_t *leader = begin(sim, variant);
+    sim_server_t *observer = &sim->servers[sim->config.voters];
+    const sim_server_t *master = &sim->servers[zk_zab_master(zk_replica_zab(observer->replica)) - 1];
+    const sim_server_t *behind = story_follower(sim, master == story_follower(sim, 0) ? 1 : 0);
+
+    sim_block(sim, leader->index, behind->index, true);
+    story_pass(sim, 100);
+    sim_block(sim, master->index, observer->index, true);
+    story_pass(sim, 5000);
+    sim_block(sim, leader->index, behind->index, false);
+    sim_block(sim, master->index, observer->index, false);
+    story_serves(sim, observer);
 }
 
 static void replaced_leader_wakes(sim_t *sim, int variant)
@@ -279,6 +302,8 @@ const story_t sim_stories_silence[] = {
      with_observer, observer_goes_on, 2},
     {"silent-master", "an observer leaves a silent follower", "observer_waits_for_silent_leader",
      with_observer_master, observer_goes_on, 2},
+    {"master-behind", "a follower sends no snapshot to an observer that is ahead of it", "master_sends_old_snapshot",
+     master_with_snapshots, observer_is_ahead, 2},
     {"deserted", "a leader that was replaced during a pause follows at once", "deserted_leader_waits_for_tick", three,
      replaced_leader_wakes, 3},
     {"flapping", "one flapping member causes no election, and keeps its role", "leaves_without_asking", three_quiet,
