@@ -89,6 +89,11 @@ file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${platform}
 add_executable(test_${platform} ${sources})
 target_link_libraries(test_${platform} PRIVATE zk_testlib)
 target_include_directories(test_${platform} PRIVATE ${PROJECT_SOURCE_DIR}) # of that folder: its own header
+if(WIN32) # only there can other programs be in the store's way
+  target_sources(test_win PRIVATE unit/store/store_fixture.c)
+  target_include_directories(test_win PRIVATE unit/store)
+  target_link_libraries(test_win PRIVATE zk_store)
+endif()
 add_test(NAME unit.${platform} COMMAND test_${platform})
 
 # tests/torture/test_client.py starts it.

@@ -10,9 +10,6 @@
 
 #include "base/status.h"
 
-#define REPLACE_TRIES_MAX 50
-#define REPLACE_PAUSE_MS 20
-
 static HANDLE handle_of(apr_file_t *file)
 {
     apr_os_file_t handle = INVALID_HANDLE_VALUE;
@@ -119,31 +116,6 @@ apr_status_t plat_file_preallocate(apr_file_t *file, int64_t bytes)
     if (!SetFileInformationByHandle(handle, FileEndOfFileInfo, &end, sizeof(end)))
         return plat_win_last_error();
     return APR_SUCCESS;
-}
-
-apr_status_t plat_file_replace(const char *from, const char *to)
-{
-    wchar_t *old_name = plat_win_wide_path(from);
-    wchar_t *new_name = plat_win_wide_path(to);
-    apr_status_t rv = APR_EBADPATH;
-    DWORD error;
-    int tries;
-
-    for (tries = 0; old_name != NULL && new_name != NULL && tries < REPLACE_TRIES_MAX; tries++) {
-        if (MoveFileExW(old_name, new_name, MOVEFILE_REPLACE_EXISTING | MOVEFILE_WRITE_THROUGH)) {
-            rv = APR_SUCCESS;
-            break;
-        }
-        error = GetLastError();
-        rv = plat_win_status(error);
-        if (error != ERROR_SHARING_VIOLATION && error != ERROR_ACCESS_DENIED &&
-            error != ERROR_LOCK_VIOLATION)
-            break;
-        Sleep(REPLACE_PAUSE_MS); /* virus scanners and indexers open new files */
-    }
-    zk_free(old_name);
-    zk_free(new_name);
-    return rv;
 }
 
 const char *plat_mount_type(const char *path, apr_pool_t *pool)

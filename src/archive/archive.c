@@ -24,6 +24,7 @@
 #include "archive/mount.h"
 #include "archive/place.h"
 #include "archive/plan.h"
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
 
@@ -290,6 +291,7 @@ static void run(void *baton)
     plat_thread_set_name("zk-archive");
     zk_log_name_thread("Archive");
     plat_thread_set_background();
+    zk_file_set_patience(ZK_PATIENCE_ENDLESS); /* a snapshot that cannot be read would be skipped as damaged */
     apr_pool_create_ex(&scratch, archive->pool, zk_pool_abort, NULL);
     while (rest(archive, wait_ms)) {
         zk_note_t note = {""};

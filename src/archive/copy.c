@@ -15,6 +15,7 @@
 #include <apr_strings.h>
 
 #include "archive/records.h"
+#include "base/file_in_use.h"
 #include "base/plat.h"
 #include "checksum/checksum.h"
 #include "gzip/gzip.h"
@@ -122,8 +123,7 @@ static apr_status_t verify(writer_t *writer, const atomic_bool *is_stopped, apr_
     uint32_t sum = 0;
     int64_t bytes = 0;
     apr_size_t got;
-    apr_status_t rv = apr_file_open(&file, writer->temp, APR_FOPEN_READ | APR_FOPEN_BINARY,
-                                    APR_FPROT_OS_DEFAULT, scratch);
+    apr_status_t rv = zk_file_open(&file, writer->temp, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch);
 
     while (rv == APR_SUCCESS && !atomic_load(is_stopped)) {
         rv = apr_file_read_full(file, writer->piece, PIECE_BYTES, &got);

@@ -11,6 +11,7 @@
 #include <apr_file_io.h>
 
 #include "base/log.h"
+#include "base/plat_in_use.h"
 #include "store/datadir.h"
 #include "store/snapshot_read.h"
 
@@ -81,8 +82,7 @@ apr_status_t zk_archive_expire(const char *folder, int64_t before_ms, int32_t *c
         if (base-- == 0)
             return APR_SUCCESS;
     rv = remove_first(snapshots, base, count, scratch, note);
-    if (rv != APR_SUCCESS)
-        return rv;
-    return remove_first(logs, log_after(logs, logs_count, snapshots[base].zxid), count, scratch,
-                        note);
+    if (rv == APR_SUCCESS)
+        rv = remove_first(logs, log_after(logs, logs_count, snapshots[base].zxid), count, scratch, note);
+    return plat_status_is_in_use(rv) ? APR_SUCCESS : rv; /* it and the newer files go the next time */
 }

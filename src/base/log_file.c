@@ -17,7 +17,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 
-/* Between two attempts to rename a file that is full; one that fails takes a second on Windows. */
+/* Between two attempts to rename a file that is full.  None waits: any thread may be the one that logs. */
 enum { RETRY_MS = 10000 };
 
 struct zk_log_file {

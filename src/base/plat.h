@@ -86,9 +86,9 @@ bool plat_file_is_shared(apr_file_t *file);
 apr_status_t plat_file_preallocate(apr_file_t *file, int64_t bytes);
 
 /* Rename file FROM to TO, replacing a file of that name in one step: a reader sees the old or the
- * new file, never none.  Durable only after plat_dir_sync of the directory.  On Windows TO must not
- * be open without delete sharing (APR's files share); if a scanner has it open briefly, waits up to
- * a second. */
+ * new file, never none.  Durable only after plat_dir_sync of the directory.  On Windows it fails
+ * while TO is open, or FROM is open without delete sharing (APR's files share): see plat_in_use.h.
+ * zk_file_replace waits for that to end. */
 apr_status_t plat_file_replace(const char *from, const char *to);
 
 /* Create file PATH for a copy of what the file or folder SOURCE holds, and open it for writing with FLAGS added.

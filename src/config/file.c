@@ -14,6 +14,7 @@
 
 #include "base/data_place.h"
 #include "base/decode.h"
+#include "base/file_in_use.h"
 
 apr_status_t zk_config_read_whole(const char *path, char **text, size_t *size, apr_pool_t *pool,
                                   zk_note_t *note)
@@ -25,7 +26,7 @@ apr_status_t zk_config_read_whole(const char *path, char **text, size_t *size, a
     /* By name, because some systems refuse to open a directory as a file. */
     if (apr_stat(&info, path, APR_FINFO_TYPE, pool) == APR_SUCCESS && info.filetype == APR_DIR)
         return zk_note(note, ZK_E_CONFIG, "'%s' is a directory; name the file in it", path);
-    rv = apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT, pool);
+    rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
     if (rv == APR_SUCCESS)
         rv = apr_file_info_get(&info, APR_FINFO_SIZE | APR_FINFO_TYPE, file);
     if (rv != APR_SUCCESS) {

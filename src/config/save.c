@@ -20,6 +20,7 @@
 #include <apr_strings.h>
 
 #include "base/decode.h"
+#include "base/file_in_use.h"
 #include "base/host.h"
 #include "base/plat.h"
 
@@ -41,7 +42,7 @@ static apr_status_t replace_file(const char *path, const char *source, const cha
         rv = rv != APR_SUCCESS ? rv : closed;
     }
     if (rv == APR_SUCCESS)
-        rv = plat_file_replace(fresh, path);
+        rv = zk_file_replace(fresh, path);
     if (rv == APR_SUCCESS)
         return APR_SUCCESS;
     (void)apr_file_remove(fresh, pool);
@@ -235,7 +236,7 @@ apr_status_t zk_config_save_next(const zk_config_t *config, const zk_server_list
         text = sort_lines(next, true, pool);
         return write_list(config, path, text, pool, note);
     }
-    rv = apr_file_remove(path, pool);
+    rv = zk_file_remove(path, pool);
     return rv == APR_SUCCESS || APR_STATUS_IS_ENOENT(rv)
                ? APR_SUCCESS
                : zk_note(note, rv, "cannot delete '%s'", path);

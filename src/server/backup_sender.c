@@ -14,6 +14,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/queue.h"
@@ -96,8 +97,7 @@ static apr_status_t open_file(const zk_backup_sender_t *sender, job_t *job)
 
     apr_pool_create_unmanaged_ex(&sending->pool, zk_pool_abort, NULL);
     path = zk_snapshot_path(sender->store, job->zxid, sending->pool);
-    rv = apr_file_open(&sending->file, path, APR_FOPEN_READ | APR_FOPEN_BINARY,
-                       APR_FPROT_OS_DEFAULT, sending->pool);
+    rv = zk_file_open(&sending->file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, sending->pool);
     if (rv == APR_SUCCESS)
         rv = apr_file_info_get(&info, APR_FINFO_SIZE, sending->file);
     if (rv != APR_SUCCESS)

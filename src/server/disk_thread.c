@@ -17,6 +17,7 @@
 #include "base/budget.h"
 #include "base/buffer.h"
 #include "base/bytes.h"
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/queue.h"
@@ -227,10 +228,12 @@ static apr_status_t read_log(zk_disk_thread_t *thread, const disk_job_t *job,
                              zk_disk_report_t *report, apr_pool_t *scratch)
 {
     log_part_t part = {.report = report, .bytes_left = job->bytes_max};
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE); /* the learner can get a snapshot */
     apr_status_t rv;
 
     report->link = job->link;
     rv = zk_store_read_log(thread->store, job->zxid, take_record, &part, scratch, &report->note);
+    zk_file_set_patience(patience);
     return rv == APR_SUCCESS && part.bytes_left < 0 ? ZK_E_TOO_LARGE : rv;
 }
 
@@ -315,6 +318,7 @@ static void run(void *baton)
 
     zk_log_name_thread(zk_store_sync_thread_name(thread->store));
     plat_thread_set_name("zk-disk");
+    zk_file_set_patience(ZK_PATIENCE_ENDLESS); /* to the replica that is a disk that hangs */
     while ((count = take_items(thread, items)) > 0) {
         if (rv == APR_SUCCESS)
             rv = do_items(thread, items, count);

@@ -12,6 +12,7 @@
 
 #include <inttypes.h>
 
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/status.h"
 #include "server/backup.h"
@@ -154,16 +155,30 @@ void zk_server_tick_peers(zk_server_t *server)
 
 /* ---- reports of the other threads ---- */
 
+/* A thread has given up waiting for a file, which it does only after a stop request.  Its work is not done, so nothing
+ * more may be sent; but the server has not failed, and is not to be restarted. */
+static void end_without_file(zk_server_t *server, const zk_note_t *note)
+{
+    zk_warn("Stopping without a file that another program has open: %s", note->text);
+    server->failed = true;
+}
+
 /* The files were truncated or replaced for a leader: load their new content. */
 static void reload(zk_server_t *server, const zk_disk_report_t *report)
 {
     zk_event_t event = {.type = ZK_EVENT_RELOADED, .zxid = report->zxid};
     zk_note_t note = report->note;
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_LOADING);
     apr_status_t rv = report->status;
     int64_t last_zxid = -1;
 
     if (rv == APR_SUCCESS)
         rv = zk_load(server->store, server->replica, server->source, &last_zxid, &note);
+    zk_file_set_patience(patience);
+    if (zk_file_has_given_up()) {
+        end_without_file(server, &note);
+        return;
+    }
     zk_manager_loaded(&server->manager);
     zk_server_read_clocks(server);
     event.failed = rv != APR_SUCCESS;
@@ -203,6 +218,10 @@ static void take_disk_report(zk_server_t *server, const zk_disk_report_t *report
     zk_event_t event = {.zxid = report->zxid};
     zk_note_t note;
 
+    if (plat_status_is_in_use(report->status) && !is_survivable(report) && atomic_load(&server->stop_reason) != NULL) {
+        end_without_file(server, &report->note);
+        return;
+    }
     if (report->kind == ZK_DISK_INSTALLED && zk_restore_installed(server, report))
         return;
     if (report->status != APR_SUCCESS && !is_survivable(report)) {
@@ -245,10 +264,11 @@ static void take_disk_reports(zk_server_t *server)
     }
 }
 
-/* A snapshot of ours for which the disk has no room can be skipped: the log has everything. */
+/* A snapshot of ours for which the disk has no room can be skipped: the log has everything.  So can any whose file is
+ * still in use when the server stops. */
 static bool is_dispensable(const zk_snapshot_report_t *report)
 {
-    return !report->is_received && APR_STATUS_IS_ENOSPC(report->status);
+    return (!report->is_received && APR_STATUS_IS_ENOSPC(report->status)) || plat_status_is_in_use(report->status);
 }
 
 static void take_snapshot_report(zk_server_t *server, const zk_snapshot_report_t *report)

@@ -10,6 +10,7 @@
 #include <apr_time.h>
 
 #include "base/budget.h"
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/queue.h"
@@ -63,10 +64,12 @@ static void run(void *baton)
     void *job;
 
     plat_thread_set_name(thread->source.name);
+    zk_file_set_patience(ZK_PATIENCE_ENDLESS); /* a log that cannot be read would be reported as a gap */
     while (zk_queue_take_wait(thread->jobs, &job, 1) == 1) {
         if (!atomic_load(&thread->stops))
             read_for(thread, job);
-        if (atomic_load(&thread->stops) || zk_queue_put_wait(thread->answers, job) != APR_SUCCESS)
+        if (atomic_load(&thread->stops) || zk_file_has_given_up() ||
+            zk_queue_put_wait(thread->answers, job) != APR_SUCCESS)
             zk_feed_answer_free(&((job_t *)job)->answer);
     }
     atomic_store(&thread->has_ended, true);

@@ -5,6 +5,7 @@
 #include <apr_strings.h>
 
 #include "base/budget.h"
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "server/load.h"
 #include "server/server_internal.h"
@@ -128,7 +129,7 @@ static apr_status_t receive(zk_restore_t *restore, const char **path)
     if (rv != APR_SUCCESS || (magic[0] != 0x1f && magic[0] != 0x82))
         return rv;
     *path = apr_pstrcat(restore->pool, plain, magic[0] == 0x1f ? ".gz" : ".snappy", NULL);
-    return apr_file_rename(plain, *path, restore->pool);
+    return zk_file_replace(plain, *path);
 }
 
 /* ---- the second replica ---- */
@@ -270,6 +271,7 @@ void zk_restore_run(void *baton)
 
     zk_log_name_thread("restore");
     plat_thread_set_name("zk-restore");
+    zk_file_set_patience(ZK_PATIENCE_COMMAND);
     restore->status = receive(restore, &path);
     if (restore->status == APR_SUCCESS)
         restore->status = load(restore, path);

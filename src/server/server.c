@@ -14,10 +14,12 @@
 #include <stdio.h>
 
 #include "audit/event.h"
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "server/limits.h"
 #include "server/restore.h"
+#include "server/server_list.h"
 #include "server/settings.h"
 
 enum {
@@ -87,6 +89,8 @@ static void tick(zk_server_t *server)
         zk_source_look(server->source, server->snapshots);
         zk_server_look_at_archive(server);
         zk_server_warn_of_java(server, false);
+        if (server->mono_ms >= server->next_save_ms)
+            zk_server_save_servers(server);
         if (server->comparison != NULL && !server->stopping)
             zk_comparison_look(server->comparison, server);
     }
@@ -244,7 +248,9 @@ int zk_server_run(zk_server_t *server)
                 LEAVE_MS_MAX / 1000);
     if (!server->failed)
         flush_connections(server);
+    zk_file_set_stopping(true); /* also after a failure: threads are joined */
     zk_server_warn_of_java(server, true);
+    zk_server_save_servers(server);
     zk_restore_stop(server);
     zk_disk_thread_stop(server->disk);
     zk_snapshot_thread_stop(server->snapshots);

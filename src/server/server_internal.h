@@ -50,6 +50,8 @@ struct zk_server {
     const char *client_host;   /* where clients are accepted; NULL: every address */
     int32_t client_port;       /* as configured, or in the list */
     int64_t saved_version;     /* of the list that the configuration's files have */
+    int32_t save_pause_ms;     /* before they are written again; 0: they were not in use */
+    int64_t next_save_ms;
     uint64_t leader_link;      /* the last one that was made */
     uint64_t paused_link;      /* because it brings more than the disk writes; 0: none */
     zk_limits_t limits;

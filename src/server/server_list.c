@@ -5,14 +5,30 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/host.h"
 #include "base/log.h"
 #include "server/settings.h"
+
+enum { SAVE_PAUSE_MS_MIN = 1000, SAVE_PAUSE_MS_MAX = 16000 };
+
+/* Another program has a file of the configuration open: try again later, after ever longer pauses. */
+static void put_off_saving(zk_server_t *server, const zk_note_t *note)
+{
+    if (server->save_pause_ms == 0) {
+        zk_warn("The server list is saved when another program closes a file: %s", note->text);
+        server->save_pause_ms = SAVE_PAUSE_MS_MIN;
+    } else if (server->save_pause_ms < SAVE_PAUSE_MS_MAX) {
+        server->save_pause_ms *= 2;
+    }
+    server->next_save_ms = server->mono_ms + server->save_pause_ms;
+}
 
 /* Write both lists to the files of the configuration.  A failure is logged: the log of transactions
  * has a proposed list too, and other servers tell this one which list is in force. */
 static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_server_list_t *next)
 {
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_MOMENT);
     zk_note_t note = {""};
     apr_status_t rv = APR_SUCCESS;
     apr_pool_t *scratch;
@@ -24,9 +40,23 @@ static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_
         server->saved_version = servers->version;
         rv = zk_config_save_next(server->config, next, scratch, &note);
     }
+    apr_pool_destroy(scratch);
+    zk_file_set_patience(patience);
+    if (plat_status_is_in_use(rv)) {
+        put_off_saving(server, &note);
+        return;
+    }
     if (rv != APR_SUCCESS)
         zk_error("The server list is not saved: %s", note.text);
-    apr_pool_destroy(scratch);
+    else if (server->save_pause_ms != 0)
+        zk_info("The server list is saved");
+    server->save_pause_ms = 0;
+}
+
+void zk_server_save_servers(zk_server_t *server)
+{
+    if (server->save_pause_ms != 0)
+        save(server, server->servers, zk_zab_next_servers(zk_replica_zab(server->replica)));
 }
 
 /* ---- the port for clients ---- */

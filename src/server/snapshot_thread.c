@@ -10,6 +10,7 @@
 #include <stdatomic.h>
 #include <string.h>
 
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/queue.h"
@@ -20,7 +21,9 @@ enum {
     JOBS_MAX = 1024,
     CHUNKS_UNDER_WAY_MAX = 4,
     /* Between two updates of the marker in the data directory that shows that this server runs. */
-    TOUCH_MS = 600000
+    TOUCH_MS = 600000,
+    /* Between two purges while another program has a file open that is to be removed. */
+    PURGE_RETRY_MS = 10000
 };
 
 typedef enum job_kind { JOB_BEGIN, JOB_CHUNK, JOB_END, JOB_ABORT, JOB_PURGE, JOB_LOOK } job_kind_t;
@@ -67,6 +70,7 @@ struct zk_snapshot_thread {
     zk_note_t note;
     zk_space_t spaces[2]; /* of the disks of snapshots and of logs */
     int64_t touched_ms;
+    int64_t purge_retry_ms; /* 0: the last purge found no file in use */
     /* both threads */
     atomic_int looks; /* requested and not done */
     _Atomic(int64_t) free_bytes, full_in_ms;
@@ -189,8 +193,11 @@ static void do_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
         zk_info("Purge task started.");
     rv =
         zk_store_purge_own(thread->store, thread->retain_count, kind, purged, NULL, scratch, &note);
-    if (rv != APR_SUCCESS)
+    if (plat_status_is_in_use(rv) && thread->purge_retry_ms == 0)
+        zk_warn("The purge is put off until another program closes a file: %s", note.text);
+    else if (rv != APR_SUCCESS && !plat_status_is_in_use(rv))
         zk_error("Error occurred while purging: %s", note.text);
+    thread->purge_retry_ms = plat_status_is_in_use(rv) ? plat_monotonic_ms() + PURGE_RETRY_MS : 0;
     if (kind != ZK_PURGE_LIGHT)
         zk_info("Purge task completed.");
     apr_pool_destroy(scratch);
@@ -208,6 +215,7 @@ static void look(zk_space_t *space, const char *dir)
 
 static void warn_of_space(zk_snapshot_thread_t *thread, const zk_space_t *space, const char *dir)
 {
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
     char state[256], advice[768];
     apr_pool_t *scratch;
 
@@ -217,6 +225,7 @@ static void warn_of_space(zk_snapshot_thread_t *thread, const zk_space_t *space,
     zk_warn("The disk of '%s' %s. Without room for its log this server ends. Now %s", dir, state,
             advice);
     apr_pool_destroy(scratch);
+    zk_file_set_patience(patience);
 }
 
 /* Check the free space on the disk of DIR; purge, where allowed, before a warning. */
@@ -250,6 +259,8 @@ static void do_look(zk_snapshot_thread_t *thread, const job_t *job)
     const zk_space_t *tight = &thread->spaces[0];
     apr_pool_t *scratch;
 
+    if (thread->purge_retry_ms != 0 && plat_monotonic_ms() >= thread->purge_retry_ms)
+        do_purge(thread, ZK_PURGE_LIGHT);
     look_and_warn(thread, &thread->spaces[0], snapshot_dir, job);
     if (strcmp(snapshot_dir, log_dir) != 0) {
         look(&thread->spaces[1], log_dir);
@@ -278,6 +289,7 @@ static void run(void *baton)
 
     zk_log_name_thread("Snapshot Thread");
     plat_thread_set_name("zk-snapshot");
+    zk_file_set_patience(ZK_PATIENCE_ENDLESS);
     while (zk_queue_take_wait(thread->jobs, &item, 1) > 0) {
         job_t *job = item;
 

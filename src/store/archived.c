@@ -11,6 +11,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/plat.h"
 
 /* Longest content: two paths and a number. */
@@ -42,8 +43,7 @@ apr_status_t zk_store_archived_read(zk_store_archived_t *archived, const char *s
     const char *zxid;
     apr_file_t *file;
     char *end;
-    apr_status_t rv =
-        apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT, pool);
+    apr_status_t rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
 
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot open '%s'", path);

@@ -14,6 +14,7 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "store/restored.h"
@@ -288,9 +289,8 @@ static void name_owner(const char *dir, const char *logs, apr_pool_t *pool)
                                     plat_process_id(), logs);
     apr_file_t *file;
 
-    if (apr_file_open(&file, path,
-                      APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY,
-                      APR_FPROT_OS_DEFAULT, pool) != APR_SUCCESS)
+    if (zk_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY,
+                     pool) != APR_SUCCESS)
         return;
     apr_file_write_full(file, text, strlen(text), NULL);
     apr_file_close(file);
@@ -303,8 +303,7 @@ int64_t zk_store_owner(const char *dir, apr_pool_t *pool)
     apr_size_t length = sizeof(text) - 1;
     apr_file_t *file;
 
-    if (apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT, pool) !=
-        APR_SUCCESS)
+    if (zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool) != APR_SUCCESS)
         return 0;
     if (apr_file_read(file, text, &length) != APR_SUCCESS)
         length = 0;
@@ -329,8 +328,7 @@ static apr_status_t take_lock(const char *dir, const char *logs, apr_pool_t *poo
     apr_file_t *file;
     apr_status_t rv;
 
-    rv = apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_CREATE,
-                       APR_FPROT_OS_DEFAULT, pool);
+    rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_CREATE, pool);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot write to directory '%s'", dir);
     rv = apr_file_lock(file, APR_FLOCK_EXCLUSIVE | APR_FLOCK_NONBLOCK);

@@ -3,6 +3,7 @@
  * the caller must do no harm. */
 #include "store/disk.h"
 
+#include "base/file_in_use.h"
 #include "base/plat.h"
 
 static apr_status_t fault(zk_disk_faults_t *faults)
@@ -23,7 +24,7 @@ apr_status_t zk_disk_open(apr_file_t **file, const char *path, apr_int32_t flags
     *file = NULL;
     if (rv != APR_SUCCESS)
         return rv;
-    return apr_file_open(file, path, flags | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT, pool);
+    return zk_file_open(file, path, flags | APR_FOPEN_BINARY, pool);
 }
 
 apr_status_t zk_disk_write(apr_file_t *file, const void *data, size_t size,
@@ -49,21 +50,21 @@ apr_status_t zk_disk_cut(apr_file_t *file, int64_t bytes, zk_disk_faults_t *faul
 {
     apr_status_t rv = fault(faults);
 
-    return rv != APR_SUCCESS ? rv : apr_file_trunc(file, (apr_off_t)bytes);
+    return rv != APR_SUCCESS ? rv : zk_file_cut(file, bytes);
 }
 
 apr_status_t zk_disk_replace(const char *from, const char *to, zk_disk_faults_t *faults)
 {
     apr_status_t rv = fault(faults);
 
-    return rv != APR_SUCCESS ? rv : plat_file_replace(from, to);
+    return rv != APR_SUCCESS ? rv : zk_file_replace(from, to);
 }
 
 apr_status_t zk_disk_remove(const char *path, zk_disk_faults_t *faults, apr_pool_t *pool)
 {
     apr_status_t rv = fault(faults);
 
-    return rv != APR_SUCCESS ? rv : apr_file_remove(path, pool);
+    return rv != APR_SUCCESS ? rv : zk_file_remove(path, pool);
 }
 
 apr_status_t zk_disk_sync_dir(const char *path, zk_disk_faults_t *faults)

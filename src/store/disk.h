@@ -2,7 +2,7 @@
  *
  * The guarantees of the store depend on its behaviour when a write, a sync or a rename fails.
  * Tests set a counter in a store; the call that brings it to 0 fails, a write after half of its
- * bytes. */
+ * bytes.  A file that another program has open is waited for (base/file_in_use.h). */
 #ifndef ZK_STORE_DISK_H
 #define ZK_STORE_DISK_H
 

@@ -4,6 +4,9 @@
  * directory; so a reader sees the old number or the new one, and a leftover .tmp shows a crash in
  * between.
  *
+ * Where another program prevents the rename and allows writing, a number of the same length is written over the old
+ * one, so that an election need not wait.  That changes one sector and no size, so it is as atomic as the rename.
+ *
  * Facts: QuorumPeer.java (readLongFromFile, writeLongToFile), AtomicFileWritingIdiom.java. */
 #include "store/datadir.h"
 
@@ -14,6 +17,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
 
@@ -52,8 +56,7 @@ apr_status_t zk_epoch_read(int64_t *epoch, const zk_store_t *store, const char *
     apr_status_t rv;
 
     *epoch = 0;
-    rv = apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT,
-                       scratch);
+    rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch);
     if (APR_STATUS_IS_ENOENT(rv))
         return zk_note(note, APR_ENOENT, "there is no file '%s'", path);
     if (rv != APR_SUCCESS)
@@ -67,6 +70,36 @@ apr_status_t zk_epoch_read(int64_t *epoch, const zk_store_t *store, const char *
     if (line == sizeof(text) || !parse_long(text, line, epoch))
         return zk_note(note, ZK_E_CORRUPT, "file '%s' does not hold a number", path);
     return APR_SUCCESS;
+}
+
+/* Write TEXT over the file PATH, durably; false if that has another length or cannot be written. */
+static bool overwrite(const zk_store_t *store, const char *path, const char *text, apr_pool_t *scratch)
+{
+    apr_finfo_t info;
+    apr_file_t *file;
+    bool is_done;
+
+    if (zk_disk_open(&file, path, APR_FOPEN_READ | APR_FOPEN_WRITE, store->faults, scratch) != APR_SUCCESS)
+        return false;
+    is_done = apr_file_info_get(&info, APR_FINFO_SIZE, file) == APR_SUCCESS && info.size == (apr_off_t)strlen(text) &&
+              zk_disk_write(file, text, strlen(text), store->faults) == APR_SUCCESS &&
+              zk_disk_sync(file, store->faults) == APR_SUCCESS;
+    return apr_file_close(file) == APR_SUCCESS && is_done;
+}
+
+/* Give PATH the TEXT that the file TEMP has. */
+static apr_status_t put_in_place(const zk_store_t *store, const char *temp, const char *path, const char *text,
+                                 apr_pool_t *scratch)
+{
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_MOMENT);
+    apr_status_t rv = zk_disk_replace(temp, path, store->faults);
+
+    if (plat_status_is_in_use(rv) && overwrite(store, path, text, scratch)) {
+        (void)apr_file_remove(temp, scratch);
+        rv = APR_SUCCESS;
+    }
+    zk_file_set_patience(patience);
+    return plat_status_is_in_use(rv) ? zk_disk_replace(temp, path, store->faults) : rv;
 }
 
 apr_status_t zk_epoch_save(const zk_store_t *store, const char *name, int64_t epoch,
@@ -90,7 +123,7 @@ apr_status_t zk_epoch_save(const zk_store_t *store, const char *name, int64_t ep
         rv = rv != APR_SUCCESS ? rv : closed;
     }
     if (rv == APR_SUCCESS)
-        rv = zk_disk_replace(temp, path, store->faults);
+        rv = put_in_place(store, temp, path, text, scratch);
     if (rv == APR_SUCCESS)
         rv = zk_disk_sync_dir(store->snapshot_dir,
                               store->faults); /* the new name is durable only after this */

@@ -15,6 +15,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "store/txnlog_read.h"
 
 #define KIND "paddock.extra"
@@ -66,11 +67,12 @@ bool zk_extra_find(zk_extra_t *extra, const char *snapshot_dir, int64_t zxid, ap
 {
     char text[TEXT_BYTES] = "";
     apr_file_t *file;
+    apr_status_t rv;
 
     *extra = (zk_extra_t){0, 0};
-    if (apr_file_open(&file, path_of(snapshot_dir, zxid, scratch), APR_FOPEN_READ | APR_FOPEN_BINARY,
-                      APR_FPROT_OS_DEFAULT, scratch) != APR_SUCCESS)
-        return false;
+    rv = zk_file_open(&file, path_of(snapshot_dir, zxid, scratch), APR_FOPEN_READ | APR_FOPEN_BINARY, scratch);
+    if (rv != APR_SUCCESS)
+        return plat_status_is_in_use(rv);
     (void)apr_file_read_full(file, text, sizeof(text) - 1, NULL);
     (void)apr_file_close(file);
     if (sscanf(text, "records=%15" SCNd64 "\nbytes=%15" SCNd64, &extra->records, &extra->bytes) != 2 ||

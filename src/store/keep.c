@@ -19,6 +19,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/plat.h"
 
 /* More than three times the interval between two calls of zk_store_keep_touch. */
@@ -81,8 +82,7 @@ static bool read_file(zk_store_t *store, int64_t *touched_ms, apr_pool_t *scratc
     apr_finfo_t info;
     bool is_right;
 
-    if (apr_file_open(&file, path_of(store, scratch), APR_FOPEN_READ | APR_FOPEN_BINARY,
-                      APR_FPROT_OS_DEFAULT, scratch) != APR_SUCCESS)
+    if (zk_file_open(&file, path_of(store, scratch), APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) != APR_SUCCESS)
         return false;
     is_right = apr_file_info_get(&info, APR_FINFO_MTIME, file) == APR_SUCCESS &&
                apr_file_read(file, text, &length) == APR_SUCCESS;

@@ -21,6 +21,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/log.h"
 
 static bool is_there(const char *dir, const char *name, apr_pool_t *scratch)
@@ -40,8 +41,7 @@ static const char *last_log_dir(const zk_store_t *store, apr_pool_t *scratch)
     apr_file_t *file;
     char *line;
 
-    if (apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT,
-                      scratch) != APR_SUCCESS)
+    if (zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) != APR_SUCCESS)
         return NULL;
     (void)apr_file_read_full(file, text, length, &length);
     apr_file_close(file);

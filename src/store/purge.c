@@ -15,7 +15,8 @@
  * remembers which ones it has verified.
  *
  * Order: snapshots before logs, each from the oldest, so that the directory still loads after a
- * crash in between.
+ * crash in between.  A file that another program has open stays until the next purge, and so do the logs that lead on
+ * from it: no reader may find a gap.
  *
  * Facts: PurgeTxnLog.java. */
 #include "store/datadir.h"
@@ -27,6 +28,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/plat.h"
 #include "store/extra.h"
 #include "store/removal.h"
@@ -93,10 +95,26 @@ static bool is_good(const purge_t *purge, const zk_data_file_t *file)
     return true;
 }
 
-/* Remove the files of LIST before zxid BELOW, except the one at index KEEP. */
+static apr_status_t remove_file(const purge_t *purge, const zk_data_file_t *file)
+{
+    apr_status_t rv = APR_SUCCESS;
+
+    if (purge->removed != NULL)
+        purge->removed(purge->baton, file->path, file->mtime);
+    if (!purge->for_show)
+        rv = purge->removal != NULL ? zk_removal_add(purge->removal, file, purge->scratch)
+                                    : apr_file_remove(file->path, purge->scratch);
+    if (rv != APR_SUCCESS && !APR_STATUS_IS_ENOENT(rv))
+        return zk_note(purge->note, rv, "cannot remove '%s'", file->path);
+    return APR_SUCCESS;
+}
+
+/* Remove the files of LIST before zxid BELOW and before the index KEEP.  KEEP is SIZE_MAX for snapshots, which do not
+ * need each other: one that is in use does not keep the rest. */
 static apr_status_t remove_below(const purge_t *purge, const zk_data_file_t *list, size_t count,
                                  int64_t below, size_t keep, const char *dir)
 {
+    apr_status_t in_use = APR_SUCCESS;
     bool any = false;
     size_t i;
     apr_status_t rv = APR_SUCCESS;
@@ -104,20 +122,17 @@ static apr_status_t remove_below(const purge_t *purge, const zk_data_file_t *lis
     for (i = 0; i < count && list[i].zxid < below; i++) {
         if (i >= keep || list[i].zxid <= purge->kept_zxid)
             continue;
-        if (purge->removed != NULL)
-            purge->removed(purge->baton, list[i].path, list[i].mtime);
-        if (purge->for_show)
-            continue;
-        rv = purge->removal != NULL ? zk_removal_add(purge->removal, &list[i], purge->scratch)
-                                    : apr_file_remove(list[i].path, purge->scratch);
-        if (rv != APR_SUCCESS && !APR_STATUS_IS_ENOENT(rv))
-            return zk_note(purge->note, rv, "cannot remove '%s'", list[i].path);
-        any = true;
+        rv = remove_file(purge, &list[i]);
+        if (plat_status_is_in_use(rv) && keep == SIZE_MAX)
+            in_use = rv;
+        else if (rv != APR_SUCCESS)
+            return rv;
+        any = !purge->for_show;
     }
     rv = any ? plat_dir_sync(dir) : APR_SUCCESS;
     if (rv != APR_SUCCESS)
         return zk_note(purge->note, rv, "cannot sync directory '%s'", dir);
-    return APR_SUCCESS;
+    return in_use;
 }
 
 /* The zxid in the NAME of a file that was put aside, such as log-5.superseded; -1 without one. */
@@ -297,10 +312,11 @@ static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, co
 static int64_t not_archived(const char *snapshot_dir, apr_pool_t *scratch)
 {
     zk_store_archived_t archived;
+    apr_status_t rv = zk_store_archived_read(&archived, snapshot_dir, scratch, NULL);
 
-    return zk_store_archived_read(&archived, snapshot_dir, scratch, NULL) == APR_SUCCESS
-               ? archived.zxid
-               : INT64_MAX;
+    if (plat_status_is_in_use(rv))
+        return 0;
+    return rv == APR_SUCCESS ? archived.zxid : INT64_MAX;
 }
 
 apr_status_t zk_store_purge(const char *snapshot_dir, const char *log_dir, int retain_count,
@@ -349,11 +365,13 @@ apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t 
                            .removal = kind == ZK_PURGE_URGENT ? NULL : &removal,
                            .scratch = scratch,
                            .note = note};
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE); /* the log's thread may wait for the files */
     apr_status_t rv;
 
     zk_store_hold_files(store);
     rv = run_purge(&purge, store->snapshot_dir, store->log_dir, retain_count);
     zk_store_let_files_go(store);
+    zk_file_set_patience(patience);
     if (rv == APR_SUCCESS)
         (void)zk_removal_finish(&removal, store);
     return rv;

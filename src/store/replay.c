@@ -20,6 +20,7 @@
 #include <apr_strings.h>
 
 #include "base/bytes.h"
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "checksum/checksum.h"
 #include "store/continuity.h"
@@ -262,8 +263,7 @@ static bool is_all_zero(const char *path, apr_pool_t *scratch)
     apr_file_t *file;
     bool zero = true;
 
-    if (apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT,
-                      scratch) != APR_SUCCESS)
+    if (zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) != APR_SUCCESS)
         return false;
     while (zero) {
         apr_size_t got = 65536;
@@ -365,8 +365,7 @@ static int64_t last_zxid_of(const char *path, int64_t bytes, apr_pool_t *scratch
     size_t used = 0;
     apr_file_t *file;
 
-    if (apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT,
-                      scratch) == APR_SUCCESS) {
+    if (zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) == APR_SUCCESS) {
         while (used == 0 && bytes > (int64_t)END_BYTES &&
                read_before(file, bytes, block, END_BYTES)) {
             for (used = END_BYTES; used > 0 && block[used - 1] == 0;)

@@ -15,6 +15,7 @@
 #include <apr_file_io.h>
 
 #include "base/log.h"
+#include "base/plat_in_use.h"
 
 #define PIECE_BYTES ((size_t)256 << 10)
 
@@ -51,7 +52,7 @@ apr_status_t zk_store_settle_tail(const zk_store_t *store, const char *path, int
     apr_status_t rv =
         zk_disk_open(&file, path, APR_FOPEN_READ | APR_FOPEN_WRITE, store->faults, scratch);
 
-    if (APR_STATUS_IS_EACCES(rv)) {
+    if (APR_STATUS_IS_EACCES(rv) && !plat_status_is_in_use(rv)) {
         zk_warn("'%s' may only be read by this account, so this server did not write it: it is "
                 "taken for durable",
                 path);

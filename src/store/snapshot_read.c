@@ -21,6 +21,7 @@
 #include <apr_file_io.h>
 
 #include "base/bytes.h"
+#include "base/file_in_use.h"
 #include "checksum/checksum.h"
 #include "store/datadir.h"
 #include "store/snapshot_body.h"
@@ -293,8 +294,7 @@ bool zk_snapshot_looks_whole(const char *path, apr_pool_t *scratch)
     apr_file_t *file;
     bool whole = false;
 
-    if (apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT,
-                      scratch) != APR_SUCCESS)
+    if (zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) != APR_SUCCESS)
         return false;
     if (apr_file_info_get(&info, APR_FINFO_SIZE, file) == APR_SUCCESS) {
         switch (zk_data_name_compression(path)) {

@@ -13,6 +13,7 @@
 #include <zlib.h>
 
 #include "base/bytes.h"
+#include "base/file_in_use.h"
 #include "store/datadir.h"
 #include "store/read_ahead.h"
 #include "store/snappy.h"
@@ -335,8 +336,7 @@ static apr_status_t open_file(zk_snapshot_stream_t **stream, const char *path, b
     *stream = NULL;
     made->path = apr_pstrdup(pool, path);
     made->compression = zk_data_name_compression(path);
-    rv = apr_file_open(&made->file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT,
-                       pool);
+    rv = zk_file_open(&made->file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot open snapshot '%s'", path);
     if (read_ahead && apr_file_info_get(&info, APR_FINFO_SIZE, made->file) == APR_SUCCESS)

@@ -23,6 +23,7 @@
 #include <apr_strings.h>
 
 #include "base/arena.h"
+#include "base/file_in_use.h"
 #include "checksum/checksum.h"
 #include "store/datadir.h"
 #include "store/read_ahead.h"
@@ -213,8 +214,7 @@ apr_status_t zk_txnlog_reader_open(zk_txnlog_reader_t **reader, const char *path
     *reader = NULL;
     made->path = apr_pstrdup(pool, path);
     made->record_bytes_max = record_bytes_max;
-    rv = apr_file_open(&made->file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT,
-                       pool);
+    rv = zk_file_open(&made->file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
     if (rv == APR_SUCCESS)
         rv = apr_file_info_get(&info, APR_FINFO_SIZE, made->file);
     if (rv != APR_SUCCESS)

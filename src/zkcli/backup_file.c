@@ -9,6 +9,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/plat.h"
 #include "store/datadir.h"
 #include "store/snapshot_stream.h"
@@ -143,7 +144,7 @@ static apr_status_t publish(zk_cli_backup_file_t *file, int64_t *bytes, zk_note_
                                             : apr_pstrmemdup(file->pool, file->name,
                                                              (apr_size_t)(slash - file->name));
     apr_finfo_t info = {.size = 0};
-    apr_status_t rv = plat_file_replace(file->whole.path, file->name);
+    apr_status_t rv = zk_file_replace_within(file->whole.path, file->name, ZK_PATIENCE_COMMAND);
 
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot create '%s'", file->name);

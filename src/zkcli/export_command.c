@@ -12,6 +12,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "base/file_in_use.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
 #include "zkcli/dump.h"
@@ -88,7 +89,7 @@ static void close_file(export_t *export, bool is_whole)
     if (export->part == NULL)
         return;
     if (export->rv == APR_SUCCESS && is_whole)
-        export->rv = plat_file_replace(export->part, export->name);
+        export->rv = zk_file_replace_within(export->part, export->name, ZK_PATIENCE_COMMAND);
     if (export->rv != APR_SUCCESS || !is_whole)
         apr_file_remove(export->part, apr_file_pool_get(export->file));
 }

@@ -14,6 +14,7 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "base/plat_in_use.h"
 #include "base/plat_service.h"
 #include "server/server.h"
 
@@ -51,6 +52,23 @@ static int fail(plat_service_event_t event, int code, const zk_note_t *note)
     return code;
 }
 
+/* Send the log to PATH; to a file beside it if another program has it open and allows no writing. */
+static apr_status_t open_log(const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_status_t rv = zk_log_file_open(&me.log, path, ZK_LOG_FILE_BYTES_MAX, ZK_LOG_FILES_KEPT, pool, note);
+    bool is_in_use = plat_status_is_in_use(rv);
+
+    if (is_in_use)
+        rv = zk_log_file_open(&me.log, apr_pstrcat(pool, path, ".spare", NULL), ZK_LOG_FILE_BYTES_MAX,
+                              ZK_LOG_FILES_KEPT, pool, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    zk_log_send(zk_log_file_write, me.log);
+    if (is_in_use)
+        zk_warn("Another program has '%s' open: the log is written here until the next start", path);
+    return APR_SUCCESS;
+}
+
 static int body(void *baton)
 {
     plat_service_parameters_t parameters = {NULL, NULL, NULL};
@@ -65,12 +83,8 @@ static int body(void *baton)
         return fail(PLAT_SERVICE_EVENT_CONFIG, ZK_EXIT_CONFIG, &note);
     if (zk_as_service_enter_home(pool, &note) != APR_SUCCESS)
         return fail(PLAT_SERVICE_EVENT_FAILED, ZK_EXIT_UNEXPECTED, &note);
-    if (parameters.log_file != NULL) {
-        if (zk_log_file_open(&me.log, parameters.log_file, ZK_LOG_FILE_BYTES_MAX, ZK_LOG_FILES_KEPT,
-                             pool, &note) != APR_SUCCESS)
-            return fail(PLAT_SERVICE_EVENT_DISK, ZK_EXIT_UNEXPECTED, &note);
-        zk_log_send(zk_log_file_write, me.log);
-    }
+    if (parameters.log_file != NULL && open_log(parameters.log_file, pool, &note) != APR_SUCCESS)
+        return fail(PLAT_SERVICE_EVENT_DISK, ZK_EXIT_UNEXPECTED, &note);
     argv = apr_array_make(pool, 4, sizeof(const char *));
     APR_ARRAY_PUSH(argv, const char *) = "zkserver";
     for (i = 0; parameters.args[i] != NULL; i++)

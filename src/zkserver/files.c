@@ -7,6 +7,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/plat_folder.h"
 
 bool zk_verb_is_directory(const char *path, apr_pool_t *scratch)
@@ -78,7 +79,7 @@ apr_status_t zk_verb_remove_tree(const char *path, apr_pool_t *scratch, zk_note_
             return rv;
         rv = apr_dir_remove(path, scratch);
     } else if (rv == APR_SUCCESS) {
-        rv = apr_file_remove(path, scratch);
+        rv = zk_file_remove(path, scratch);
     }
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot remove '%s'", path);
 }

@@ -15,6 +15,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/plat.h"
 #include "base/value.h"
 #include "store/datadir.h"
@@ -109,7 +110,7 @@ static apr_status_t renew(const char *dir, apr_pool_t *pool, zk_note_t *note)
         rv = zk_verb_make_directory_like(fresh, version_dir, pool, note);
     if (rv == APR_SUCCESS)
         rv = zk_verb_remove_tree(version_dir, pool, note);
-    if (rv == APR_SUCCESS && (rv = apr_file_rename(fresh, version_dir, pool)) != APR_SUCCESS)
+    if (rv == APR_SUCCESS && (rv = zk_file_replace(fresh, version_dir)) != APR_SUCCESS)
         zk_note(note, rv, "cannot rename '%s' to '%s'", fresh, version_dir);
     if (rv != APR_SUCCESS)
         (void)apr_dir_remove(fresh, pool);

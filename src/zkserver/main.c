@@ -11,6 +11,7 @@
 #include <apr_strings.h>
 
 #include "base/log.h"
+#include "base/file_in_use.h"
 #include "base/log_output.h"
 #include "base/plat.h"
 #include "base/plat_service.h"
@@ -31,6 +32,7 @@ static void on_stop(void *baton, const char *reason)
 {
     (void)baton;
     zk_stopper_stop(&stopper, reason);
+    zk_file_set_stopping(true);
 }
 
 /* End with CODE because of WHY: prints one line on stderr, and logs the reason. */
@@ -39,6 +41,10 @@ static int give_up(int code, apr_status_t why, const zk_note_t *note)
     const char *what = "Unexpected exception, exiting abnormally";
     plat_service_event_t event = PLAT_SERVICE_EVENT_FAILED;
 
+    if (zk_file_has_given_up()) { /* no failure, after which a service would be restarted */
+        zk_warn("Stopped while another program has a file open that the start needs");
+        return ZK_EXIT_OK;
+    }
     if (code == ZK_EXIT_CONFIG) {
         what = "Invalid config, exiting abnormally";
         event = PLAT_SERVICE_EVENT_CONFIG;
@@ -142,8 +148,12 @@ static void on_reload(void *baton)
 static apr_status_t write_pid_file(const zk_config_t *config, bool needed, apr_pool_t *pool,
                                    zk_note_t *note)
 {
-    if (config->pid_file == NULL ||
-        zk_pid_file_write(config->pid_file, plat_process_id(), pool, note) == APR_SUCCESS)
+    zk_patience_t patience = zk_file_set_patience(needed ? ZK_PATIENCE_LOADING : ZK_PATIENCE_SECOND);
+    apr_status_t rv =
+        config->pid_file != NULL ? zk_pid_file_write(config->pid_file, plat_process_id(), pool, note) : APR_SUCCESS;
+
+    zk_file_set_patience(patience);
+    if (rv == APR_SUCCESS)
         return APR_SUCCESS;
     if (needed)
         return APR_EGENERAL;
@@ -182,6 +192,7 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
     rv = zk_server_create(&server, config, &code, server_pool, &note);
     if (rv != APR_SUCCESS)
         return give_up(code, rv, &note);
+    zk_file_set_patience(ZK_PATIENCE_SECOND);
     if (zk_bound_port_write(config, zk_server_port(server), zk_server_secure_port(server), pool,
                             &note) != APR_SUCCESS)
         zk_warn("%s; `status` will not find this server's port", note.text);
@@ -225,6 +236,7 @@ static int run_server(int argc, const char *const *argv)
     reloading.output = plat_output_path(pool);
     zk_log_name_thread("main");
     plat_stop_listen(on_stop, NULL);
+    zk_file_set_patience(ZK_PATIENCE_LOADING);
     config = zk_config_create(pool);
     rv = load_config(config, &pid_file, argc, argv, pool, &note);
     config->audit_file = zk_instance_audit_file(

@@ -7,6 +7,7 @@
 
 #include "base/buffer.h"
 #include "base/decode.h"
+#include "base/file_in_use.h"
 #include "base/host.h"
 #include "base/value.h"
 #include "store/datadir.h"
@@ -320,7 +321,7 @@ apr_status_t zk_member_set_aside(const char **aside, const char *dir, apr_pool_t
         return APR_SUCCESS;
     for (i = 1; i < ASIDE_MAX && zk_verb_is_there(to, pool); i++)
         to = apr_psprintf(pool, "%s.old-%d", from, i);
-    rv = apr_file_rename(from, to, pool);
+    rv = zk_file_replace_within(from, to, ZK_PATIENCE_COMMAND);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot rename '%s' to '%s'", from, to);
     *aside = to;

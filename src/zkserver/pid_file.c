@@ -9,6 +9,8 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
+
 enum { PID_FILE_BYTES_MAX = 64 };
 
 int64_t zk_pid_file_read(const char *path, apr_pool_t *scratch)
@@ -19,7 +21,7 @@ int64_t zk_pid_file_read(const char *path, apr_pool_t *scratch)
     char *end = NULL;
     apr_int64_t pid;
 
-    if (apr_file_open(&file, path, APR_FOPEN_READ, APR_FPROT_OS_DEFAULT, scratch) != APR_SUCCESS)
+    if (zk_file_open(&file, path, APR_FOPEN_READ, scratch) != APR_SUCCESS)
         return 0;
     apr_file_read_full(file, text, PID_FILE_BYTES_MAX, &size);
     apr_file_close(file);
@@ -37,8 +39,7 @@ apr_status_t zk_pid_file_write(const char *path, int64_t pid, apr_pool_t *scratc
     apr_status_t rv;
 
     ZK_ASSERT(pid > 0);
-    rv = apr_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE,
-                       APR_FPROT_OS_DEFAULT, scratch);
+    rv = zk_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE, scratch);
     if (rv == APR_SUCCESS) {
         const char *text = apr_psprintf(scratch, "%" APR_INT64_T_FMT, pid);
 

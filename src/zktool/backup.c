@@ -12,6 +12,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/plat.h"
 #include "history/save.h"
 #include "store/datadir.h"
@@ -100,7 +101,7 @@ static apr_status_t write_file(zk_past_t *past, const char *file, apr_pool_t *po
         rv = verify(path, past->zxid, pool, note);
     if (rv == APR_SUCCESS) {
         plat_copy_restrict(path, NULL, pool);
-        rv = apr_file_rename(path, file, pool);
+        rv = zk_file_replace_within(path, file, ZK_PATIENCE_COMMAND);
         if (rv != APR_SUCCESS)
             zk_note(note, rv, "cannot create '%s'", file);
     } else if (path != NULL) {

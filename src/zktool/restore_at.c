@@ -19,6 +19,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/plat.h"
 #include "history/save.h"
 #include "store/datadir.h"
@@ -146,8 +147,8 @@ static apr_status_t make_server(job_t *job, const char *dir, int id, zk_note_t *
     if (id >= 0)
         rv = write_id(dir, id, pool);
     if (rv == APR_SUCCESS)
-        rv = apr_file_rename(apr_pstrcat(pool, temp, "/" ZK_STORE_VERSION_DIR, NULL),
-                             apr_pstrcat(pool, dir, "/" ZK_STORE_VERSION_DIR, NULL), pool);
+        rv = zk_file_replace_within(apr_pstrcat(pool, temp, "/" ZK_STORE_VERSION_DIR, NULL),
+                                    apr_pstrcat(pool, dir, "/" ZK_STORE_VERSION_DIR, NULL), ZK_PATIENCE_COMMAND);
     if (rv == APR_SUCCESS)
         rv = apr_dir_remove(temp, pool);
     if (rv == APR_SUCCESS)

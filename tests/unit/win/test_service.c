@@ -422,12 +422,12 @@ static const zk_test_t tests[] = {
 
 ZK_TEST_SUITE(suite_service, "win/service", tests, setup, NULL);
 
-extern const zk_test_suite_t suite_account, suite_console, suite_trust;
+extern const zk_test_suite_t suite_account, suite_console, suite_in_use, suite_trust;
 
 int main(int argc, const char *const *argv)
 {
     static const zk_test_suite_t *const suites[] = {&suite_account, &suite_console, &suite_trust,
-                                                    &suite_service, NULL};
+                                                    &suite_service, &suite_in_use, NULL};
     char manner[16];
     int exit_code = 1;
 

@@ -1,0 +1,21 @@
+/* plat_in_use.h -- tells a file that another program has open from one that cannot be used at all.
+ *
+ * Only Windows refuses to open, rename, cut or remove a file because it is open elsewhere.  file_in_use.h waits for
+ * such files. */
+#ifndef ZK_BASE_PLAT_IN_USE_H
+#define ZK_BASE_PLAT_IN_USE_H
+
+#include <stdbool.h>
+#include <apr_file_io.h>
+
+/* Does RV say that a file is open elsewhere, so that the same call works once it is closed there?
+ * APR_STATUS_IS_EACCES holds for such a status too. */
+bool plat_status_is_in_use(apr_status_t rv);
+
+/* apr_file_open.  The name of a file that is removed, but still open elsewhere, is in use. */
+apr_status_t plat_file_open(apr_file_t **file, const char *path, apr_int32_t flags, apr_pool_t *pool);
+
+/* apr_file_remove.  PATH is in use until its name is gone: before that, a power cut would bring the file back. */
+apr_status_t plat_file_remove(const char *path, apr_pool_t *scratch);
+
+#endif

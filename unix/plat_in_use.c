@@ -1,0 +1,18 @@
+/* plat_in_use.c -- opens and removes files on POSIX systems, where no other program can prevent that. */
+#include "base/plat_in_use.h"
+
+bool plat_status_is_in_use(apr_status_t rv)
+{
+    (void)rv;
+    return false;
+}
+
+apr_status_t plat_file_open(apr_file_t **file, const char *path, apr_int32_t flags, apr_pool_t *pool)
+{
+    return apr_file_open(file, path, flags, APR_FPROT_OS_DEFAULT, pool);
+}
+
+apr_status_t plat_file_remove(const char *path, apr_pool_t *scratch)
+{
+    return apr_file_remove(path, scratch);
+}
