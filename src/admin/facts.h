@@ -11,6 +11,7 @@
 
 #include "admin/metrics.h"
 #include "base/buffer.h"
+#include "membership/client_ports.h"
 #include "net/net.h"
 #include "replica/replica.h"
 
@@ -60,6 +61,7 @@ typedef struct zk_admin_facts {
         *trace_mask; /* a number that operators can set and read, as upstream's; it has no effect */
     int64_t server_id;       /* of a member of an ensemble */
     char client_address[80]; /* where clients connect: "0.0.0.0:2181"; "" without such a port */
+    const zk_client_ports_t *client_ports; /* that the members have announced; NULL: standalone */
     const char *
         initial_config; /* the text of the configuration file, without secrets; NULL: there is none */
     const zk_admin_property_t *properties; /* sorted by name */

@@ -369,12 +369,15 @@ static zk_fourlw_result_t admit(zk_fourlw_t *fourlw, uint64_t client, uint32_t n
     return ZK_FOURLW_ANSWERED;
 }
 
-static void write_reply(zk_fourlw_t *fourlw, const word_t *word, zk_buffer_t *out)
+static void write_reply(zk_fourlw_t *fourlw, const word_t *word, zk_str_t argument, zk_buffer_t *out)
 {
     if (word->step != NULL)
         write_list(fourlw, word, out);
     else
         word->reply(fourlw, out);
+    if (word->reply == zk_fourlw_reply_srvr && fourlw->source->client_ports != NULL &&
+        zk_str_equal_c(argument, ZK_CLIENT_PORTS_ARGUMENT))
+        zk_client_ports_print(fourlw->source->client_ports, out);
     count_sent(fourlw, zk_buffer_size(out));
 }
 
@@ -385,7 +388,7 @@ zk_fourlw_result_t zk_fourlw_reply(zk_fourlw_t *fourlw, uint64_t client, uint32_
     zk_fourlw_result_t result = admit(fourlw, client, number, argument, &word, out);
 
     if (word != NULL)
-        write_reply(fourlw, word, out);
+        write_reply(fourlw, word, argument, out);
     return result;
 }
 
@@ -412,7 +415,7 @@ bool zk_fourlw_answer(zk_fourlw_t *fourlw, uint64_t client, uint32_t number, zk_
     if (begin_steps(fourlw, word))
         return true;
     if (word != NULL)
-        write_reply(fourlw, word, &out);
+        write_reply(fourlw, word, argument, &out);
     if (result == ZK_FOURLW_ANSWERED) {
         zk_net_send(fourlw->source->net, client, zk_buffer_bytes(&out), zk_buffer_size(&out));
         zk_net_close(fourlw->source->net, client);

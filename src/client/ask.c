@@ -16,8 +16,7 @@
 enum {
     LOOKUPS_MAX = 64,
     POLL_MS = 50,  /* not every system reports a refused connection to poll */
-    LOOKUP_MS = 5, /* while names are being looked up */
-    WORD_BYTES = 4
+    LOOKUP_MS = 5  /* while names are being looked up */
 };
 
 typedef struct question {
@@ -82,12 +81,12 @@ static void take_addresses(question_t *question, apr_pool_t *pool)
 
 static void send_word(question_t *question, const char *word, apr_pool_t *pool)
 {
-    size_t size = WORD_BYTES;
+    size_t size = strlen(word);
     apr_status_t rv = zk_stream_continue(&question->stream, question->ready);
 
     if (rv == APR_SUCCESS)
         rv = zk_stream_send(&question->stream, word, &size);
-    if (rv == APR_SUCCESS && size == WORD_BYTES) {
+    if (rv == APR_SUCCESS && size == strlen(word)) {
         question->is_sent = question->ask->is_there = true;
         return;
     }

@@ -24,8 +24,8 @@ typedef struct zk_ask {
     zk_note_t why; /* the reason */
 } zk_ask_t;
 
-/* Send WORD to the COUNT servers of ASKS; returns after TIMEOUT_MS at the latest.  Answers are in
- * POOL. */
+/* Send WORD, which may have a few letters of argument, to the COUNT servers of ASKS; returns after TIMEOUT_MS at the
+ * latest.  Answers are in POOL. */
 void zk_ask_servers(zk_ask_t *asks, int count, const char *word, int64_t timeout_ms,
                     apr_pool_t *pool);
 

@@ -190,6 +190,7 @@ typedef struct zk_console_server {
     int64_t syncs, sync_total_ms, sync_max_ms;
     int32_t voters_heard, quorum_size;
     char *servers; /* the list in force; NULL: standalone */
+    zk_client_ports_t client_ports;
 } zk_console_server_t;
 
 /* Ask for this server's state; to be released.  NULL: it does not answer. */

@@ -3,8 +3,8 @@
  * Every server answers `srvr` at its port for clients, Java servers too, and no configuration forbids that.  `conf`,
  * which tells the server's own list of members, is often forbidden; without it the lists cannot be compared.
  *
- * A line of the list need not have the client port.  Then that of this server is tried, unless another member has the
- * same host. */
+ * A line of the list need not have the client port.  Then the one that the member has announced is taken
+ * (membership/client_ports.h), else that of this server, unless another member has the same host. */
 #include "console/console_internal.h"
 
 #include <inttypes.h>
@@ -107,17 +107,20 @@ static bool is_alone(const zk_server_list_t *list, const zk_member_t *member)
 }
 
 static void add_member(zk_console_ensemble_t *ensemble, const zk_server_list_t *list,
-                       const zk_member_t *from, int64_t self, int32_t own_port)
+                       const zk_member_t *from, const zk_console_server_t *server, int32_t own_port)
 {
+    int32_t announced = zk_client_ports_find(&server->client_ports, list, from, false);
     zk_console_member_t *member = &ensemble->members[ensemble->count++];
 
     member->sid = from->sid;
-    member->is_self = from->sid == self;
+    member->is_self = from->sid == server->sid;
     member->is_voter = !from->is_observer;
     copy_text(member->host, sizeof(member->host), zk_member_client_host(from));
     member->port = from->client_port;
     if (zk_member_is_client_local(from) && !member->is_self)
         member->port = 0;
+    else if (member->port <= 0 && announced != 0)
+        member->port = announced;
     else if (member->port <= 0)
         member->port = member->is_self || is_alone(list, from) ? own_port : 0;
 }
@@ -138,7 +141,7 @@ static void list_members(zk_console_t *console, const zk_console_server_t *serve
         return;
     }
     for (int32_t i = 0; i < list->count && ensemble->count < ZK_CONSOLE_MEMBERS_MAX; i++)
-        add_member(ensemble, list, &list->members[i], server->sid, port);
+        add_member(ensemble, list, &list->members[i], server, port);
     ensemble->voters = list->voters_count;
     ensemble->is_hierarchical = list->is_hierarchical;
     zk_server_list_release(list);

@@ -55,6 +55,8 @@ static bool read_server(zk_console_question_t *question, const zk_admin_facts_t 
     if (server->is_member) {
         zk_str_t text = zk_zab_servers(zab)->text;
 
+        if (facts->client_ports != NULL)
+            server->client_ports = *facts->client_ports;
         server->voters_heard = zk_zab_heard(zab);
         server->servers = zk_calloc(1, zk_str_size(text) + 1);
         memcpy(server->servers, text.data, zk_str_size(text));

@@ -13,6 +13,7 @@
 #include "base/status.h"
 #include "server/backup.h"
 #include "server/member_epochs.h"
+#include "server/port_notice.h"
 #include "server/server_list.h"
 #include "server/settings.h"
 
@@ -47,7 +48,7 @@ static void carry_out_for_member(zk_server_t *server, const zk_action_t *action,
     ZK_ASSERT(server->peers != NULL);
     switch (action->type) {
     case ZK_ACTION_NOTIFY:
-        zk_peers_notify(server->peers, action->sid, bytes, action->length);
+        zk_server_send_vote(server, action->sid, zk_str_n((const char *)bytes, action->length));
         break;
     case ZK_ACTION_LISTEN:
         if (action->for_observers)

@@ -211,9 +211,10 @@ void zk_source_use_replica(zk_source_t *source, zk_replica_t *replica)
     zk_replica_set_meter(replica, zk_metrics_count_usage, source->admin.metrics);
 }
 
-void zk_source_set_peers(zk_source_t *source, zk_peers_t *peers)
+void zk_source_set_peers(zk_source_t *source, zk_peers_t *peers, const zk_client_ports_t *client_ports)
 {
     source->peers = peers;
+    source->admin.client_ports = client_ports;
 }
 
 void zk_source_set_quorum_size(zk_source_t *source, int32_t voters)

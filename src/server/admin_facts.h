@@ -37,7 +37,7 @@ void zk_source_set_client_host(zk_source_t *source, const char *host);
 /* REPLICA takes the place of the one before. */
 void zk_source_use_replica(zk_source_t *source, zk_replica_t *replica);
 /* The links to other servers; they must live as long. */
-void zk_source_set_peers(zk_source_t *source, zk_peers_t *peers);
+void zk_source_set_peers(zk_source_t *source, zk_peers_t *peers, const zk_client_ports_t *client_ports);
 void zk_source_set_serving(zk_source_t *source, bool serving);
 
 /* For a member of an ensemble: read its present role from the replica. */

@@ -160,7 +160,7 @@ static apr_status_t join_ensemble(zk_server_t *server, zk_note_t *note)
     zk_replica_join(server->replica, epochs.accepted, epochs.current, may_vote, server->wall_ms,
                     server->mono_ms, &server->actions);
     zk_server_carry_out(server);
-    zk_source_set_peers(server->source, server->peers);
+    zk_source_set_peers(server->source, server->peers, &server->client_ports);
     zk_source_update(server->source);
     return APR_SUCCESS;
 }

@@ -17,6 +17,7 @@
 #include "base/status.h"
 #include "server/backup.h"
 #include "server/load.h"
+#include "server/port_notice.h"
 #include "server/restore.h"
 
 /* ---- connections of clients ---- */
@@ -111,6 +112,8 @@ void zk_server_peer_event(void *baton, zk_event_t *event)
 
     if (event->type == ZK_EVENT_PEER_CONNECTED)
         server->leader_link = event->link;
+    if (event->type == ZK_EVENT_PEER_NOTIFICATION)
+        zk_server_note_ports(server, event->sid, event->bytes);
     zk_server_step(server, event);
     if (event->type == ZK_EVENT_PEER_STREAM
             ? zk_snapshot_thread_is_behind(server->snapshots)

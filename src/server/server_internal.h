@@ -19,6 +19,7 @@
 #include "admin/inquiry.h"
 #include "archive/archive.h"
 #include "base/plat_service.h"
+#include "membership/client_ports.h"
 #include "net/net.h"
 #include "peer/peer.h"
 #include "replica/replica.h"
@@ -54,6 +55,7 @@ struct zk_server {
     int64_t next_save_ms;
     uint64_t leader_link;      /* the last one that was made */
     uint64_t paused_link;      /* because it brings more than the disk writes; 0: none */
+    zk_client_ports_t client_ports; /* that the members have announced */
     zk_limits_t limits;
     int32_t peers_due_ms;
     zk_oracle_t *oracle;       /* NULL: none */

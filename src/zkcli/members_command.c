@@ -2,7 +2,8 @@
  *
  * The servers are those listed in /zookeeper/config.  If a line has no client port, the port of this
  * session is tried, unless another server on the same host may have it.  A session by TLS has a port that no line
- * has: it is tried first, with TLS, and the listed ports where it does not answer.
+ * has: it is tried first, with TLS, and the listed ports where it does not answer.  Servers that are still missing are
+ * asked at the ports that they have announced to the server of the session (membership/client_ports.h).
  *
  * Without a leader /zookeeper/config cannot be read; then the servers given with -server are asked. */
 #include <string.h>
@@ -12,6 +13,7 @@
 #include "client/ask.h"
 #include "client/hosts.h"
 #include "client/requests.h"
+#include "membership/client_ports.h"
 #include "tls/tls.h"
 #include "wire/code.h"
 #include "zkcli/commands.h"
@@ -53,9 +55,20 @@ static int32_t port_of(zk_shell_t *shell, const zk_server_list_t *list, const zk
     return member->client_port > 0 ? member->client_port : shell->security.tls == NULL ? own : 0;
 }
 
-/* Ask the servers without an answer, BY_TLS or not. */
+/* The port of MEMBER among those ANNOUNCED; 0 if that is unknown, or was tried already. */
+static int32_t announced_port_of(zk_shell_t *shell, const zk_server_list_t *list, const zk_member_t *member,
+                                 const zk_client_ports_t *announced, bool by_tls)
+{
+    int32_t port = zk_client_ports_find(announced, list, member, by_tls);
+
+    if (!by_tls && member->client_port > 0)
+        return 0;
+    return port != port_of(shell, list, member, by_tls) ? port : 0;
+}
+
+/* Ask the servers without an answer, BY_TLS or not; at the ports that they have ANNOUNCED, unless that is NULL. */
 static void ask_rest(zk_shell_t *shell, const zk_server_list_t *list, zk_member_answer_t *answers,
-                     bool by_tls)
+                     const zk_client_ports_t *announced, bool by_tls)
 {
     zk_ask_t *asks = apr_pcalloc(shell->scratch, (apr_size_t)(list->count + 1) * sizeof(*asks));
     int32_t *places = apr_palloc(shell->scratch, (apr_size_t)(list->count + 1) * sizeof(*places));
@@ -64,7 +77,8 @@ static void ask_rest(zk_shell_t *shell, const zk_server_list_t *list, zk_member_
 
     for (i = 0; i < list->count; i++) {
         const char *host = zk_member_client_host(&list->members[i]);
-        int32_t port = port_of(shell, list, &list->members[i], by_tls);
+        int32_t port = announced != NULL ? announced_port_of(shell, list, &list->members[i], announced, by_tls)
+                                         : port_of(shell, list, &list->members[i], by_tls);
 
         if (port == 0 || answers[i].mode != NULL)
             continue;
@@ -86,14 +100,52 @@ static void ask_rest(zk_shell_t *shell, const zk_server_list_t *list, zk_member_
     }
 }
 
+/* Fill ANNOUNCED from the server of the session; false if it has none to tell.  A Java server is not asked: it would
+ * close the connection with bytes unread. */
+static bool learn_ports(zk_shell_t *shell, const zk_server_list_t *list, zk_client_ports_t *announced)
+{
+    const zk_host_t *connected = zk_client_server(shell->client);
+    zk_ask_t first = {.layer = shell->security.tls != NULL ? zk_tls_layer(shell->security.tls) : NULL};
+    zk_ask_t second;
+
+    if (connected == NULL)
+        return false;
+    first.host = connected->name;
+    first.port = connected->port;
+    second = first;
+    zk_ask_servers(&first, 1, "srvr", ANSWER_MS_MAX, shell->scratch);
+    if (first.answer == NULL || strstr(first.answer, "-paddock-") == NULL)
+        return false;
+    zk_ask_servers(&second, 1, ZK_CLIENT_PORTS_QUESTION, ANSWER_MS_MAX, shell->scratch);
+    zk_client_ports_parse(announced, list, second.answer != NULL ? second.answer : "");
+    return announced->count > 0;
+}
+
+/* Is a server without an answer one that may have announced a port? */
+static bool may_find_more(const zk_shell_t *shell, const zk_server_list_t *list, const zk_member_answer_t *answers)
+{
+    for (int32_t i = 0; i < list->count; i++)
+        if (answers[i].mode == NULL && list->members[i].sid >= 0 &&
+            (list->members[i].client_port < 0 || shell->security.tls != NULL))
+            return true;
+    return false;
+}
+
 static void ask_members(zk_shell_t *shell, const zk_server_list_t *list,
                         zk_member_answer_t *answers)
 {
+    zk_client_ports_t announced;
+
     for (int32_t i = 0; i < list->count; i++)
         answers[i].why = "its line in the list has no address at which clients reach it";
     if (shell->security.tls != NULL)
-        ask_rest(shell, list, answers, true);
-    ask_rest(shell, list, answers, false);
+        ask_rest(shell, list, answers, NULL, true);
+    ask_rest(shell, list, answers, NULL, false);
+    if (!may_find_more(shell, list, answers) || !learn_ports(shell, list, &announced))
+        return;
+    if (shell->security.tls != NULL)
+        ask_rest(shell, list, answers, &announced, true);
+    ask_rest(shell, list, answers, &announced, false);
 }
 
 /* Wait for a session until every server was tried twice, SESSION_MS_MAX at most. */

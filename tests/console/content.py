@@ -13,13 +13,12 @@ ORDERS = json.dumps({'database': {'host': 'db-2.internal', 'port': 5432, 'pool':
 MARKUP = '<img src=x onerror="document.title=\'broken\'"><script>document.title="broken"</script>'
 
 
-def consoles(kinds, cfg=None, lists_client_ports=True):
+def consoles(kinds, cfg=None):
     """An ensemble whose consoles may write. They find the other servers by the client ports in the server list."""
     ensemble = Ensemble(kinds, cfg={'admin.console.write': 'true', 'initLimit': 120, 'syncLimit': 120, **(cfg or {})})
     for member in ensemble:
         with_admin(member)
-        if lists_client_ports:
-            member.cfg.update({'server.%d' % one.sid: '%s;%s' % (one.server_line(), one.address) for one in ensemble})
+        member.cfg.update({'server.%d' % one.sid: '%s;%s' % (one.server_line(), one.address) for one in ensemble})
     return ensemble.start()
 
 

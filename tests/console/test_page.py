@@ -9,6 +9,7 @@ from console.browser import Browser
 from console.content import url
 from harness import wire as w
 from harness.client import Client
+from harness.ensemble import Ensemble
 from harness.server import Server
 from harness.waiting import wait_for
 from harness.web import with_admin
@@ -47,8 +48,11 @@ def test_the_overview_tells_who_leads(browser, ensemble):
 
 
 def test_servers_that_cannot_be_asked_are_unknown_not_down(browser, ours):
-    browser.open(url(content.consoles([ours] * 2, lists_client_ports=False)[1]))
-    browser.find('.status', 'the state of 1 of 2 voters is unknown')
+    ensemble = Ensemble([ours] * 3, cfg={'syncLimit': 120})  # the third never announces the port that its line lacks
+    for member in ensemble.listed([1, 2]):
+        with_admin(member).launch()
+    browser.open(url(ensemble.settle()[1]))
+    browser.find('.status', 'the state of 1 of 3 voters is unknown')
     browser.find('.problems', 'as ;PORT at the end')
     browser.find('.members')
     assert 'does not answer' not in ''.join(browser.texts('.members'))

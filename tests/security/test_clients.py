@@ -224,3 +224,16 @@ def test_members_asks_all_servers_by_the_tls_of_its_session(words, ours, authori
         return [host for host in hosts if '%s:%d' % (host, port) in output], output.count('follower')
 
     wait_for_value(shown, (hosts, 2), 'the hosts and the number of followers')
+
+
+def test_members_finds_the_secure_ports_of_servers_on_one_host(words, ours, authority):
+    ensemble = Ensemble([ours] * 3, cfg={'syncLimit': 60})
+    ports = [with_tls(member, authority).secure_port for member in ensemble]
+    ensemble.start()
+
+    def shows_all():
+        output = run(words['zkcli'], '-client-configuration', words['properties'], '-server', '127.0.0.1:%d' % ports[0],
+                     'members', merged=True, code=None).stdout
+        return all('127.0.0.1:%d' % port in output for port in ports) and output.count('follower') == 2
+
+    wait_for(shows_all, 'all servers at their secure ports')

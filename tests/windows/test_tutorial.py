@@ -93,6 +93,8 @@ def test_the_three_servers_run_as_services(servers):
     for one in servers[1:]:
         one.verb('start')
     leader_of(servers)
+    members = ('zkCli.cmd', '-server', f'localhost:{first.port}', 'members')
+    wait_for(lambda: first.script(*members).stdout.count(' follower ') == 2, 'all three among the members')
     master_and_worker_work_together(servers)
     leader = leader_of(servers)
     leader.verb('stop')

@@ -11,6 +11,7 @@
 #include "server/load.h"
 #include "server/restore.h"
 #include "server/member_epochs.h"
+#include "server/port_notice.h"
 #include "server/server_list.h"
 #include "server/settings.h"
 
@@ -189,11 +190,16 @@ bool zk_net_peer_address(const zk_net_t *net, uint64_t client, char text[ZK_NET_
 
 /* ---- links to other servers ---- */
 
-void zk_peers_notify(zk_peers_t *peers, int64_t sid, const void *bytes, size_t size)
+void zk_server_send_vote(zk_server_t *server, int64_t sid, zk_str_t vote)
 {
-    zk_buffer_printf(&lines, "peers_notify %" PRId64 " '%.*s'\n", sid, (int)size,
-                     (const char *)bytes);
-    (void)peers;
+    zk_buffer_printf(&lines, "peers_notify %" PRId64 " '%.*s'\n", sid, (int)zk_str_size(vote), vote.data);
+    (void)server;
+}
+
+void zk_server_note_ports(zk_server_t *server, int64_t sid, zk_str_t vote)
+{
+    zk_buffer_printf(&lines, "note_ports %" PRId64 " '%.*s'\n", sid, (int)zk_str_size(vote), vote.data);
+    (void)server;
 }
 
 void zk_peers_listen(zk_peers_t *peers)

@@ -1,0 +1,65 @@
+/* test_client_ports.c -- tests the table of the ports that servers have announced. */
+#include "membership/client_ports.h"
+
+#include "lib/servers.h"
+#include "lib/texts.h"
+#include "lib/zk_test.h"
+
+#define THREE "server.1=a:2888:3888\nserver.2=a:2889:3889\nserver.3=b:2888:3888"
+
+static const char *text_of(const zk_client_ports_t *ports)
+{
+    zk_buffer_t out = ZK_BUFFER_INIT;
+
+    zk_client_ports_print(ports, &out);
+    return zk_test_take_buffer(&out);
+}
+
+static const char *parsed(const char *answer)
+{
+    zk_client_ports_t ports;
+
+    zk_client_ports_parse(&ports, zk_test_servers(THREE), answer);
+    return text_of(&ports);
+}
+
+static void only_the_last_ports_of_listed_servers_are_kept(void)
+{
+    const zk_server_list_t *list = zk_test_servers(THREE);
+    zk_client_ports_t ports = {.count = 0};
+
+    for (int64_t sid = 1; sid <= 4; sid++)
+        zk_client_ports_set(&ports, list, (zk_client_port_t){sid, (uint16_t)(2180 + sid), 0});
+    zk_client_ports_set(&ports, list, (zk_client_port_t){2, 0, 65535});
+    CU_ASSERT_STRING_EQUAL(text_of(&ports), "Client ports: 1=2181/0 3=2183/0 2=0/65535\n");
+    zk_client_ports_set(&ports, zk_test_voters(2, 0), (zk_client_port_t){1, 0, 0});
+    CU_ASSERT_STRING_EQUAL(text_of(&ports), "Client ports: 2=0/65535\n");
+}
+
+static void a_port_that_two_servers_of_one_host_have_is_not_known(void)
+{
+    const zk_server_list_t *list = zk_test_servers(THREE);
+    zk_client_ports_t ports;
+
+    zk_client_ports_parse(&ports, list, "Mode: leader\nClient ports: 1=2181/2281 2=2181/2282 3=2181/0\n");
+    CU_ASSERT_EQUAL(zk_client_ports_find(&ports, list, &list->members[0], false), 0);
+    CU_ASSERT_EQUAL(zk_client_ports_find(&ports, list, &list->members[1], true), 2282);
+    CU_ASSERT_EQUAL(zk_client_ports_find(&ports, list, &list->members[2], false), 2181);
+    CU_ASSERT_EQUAL(zk_client_ports_find(&ports, list, &list->members[2], true), 0);
+}
+
+static void a_line_is_read_as_far_as_it_is_valid(void)
+{
+    CU_ASSERT_STRING_EQUAL(parsed("Mode: leader\n"), "");
+    CU_ASSERT_STRING_EQUAL(parsed("\nClient ports: 1=1/2 2=65536/0 3=3/0"), "Client ports: 1=1/2\n");
+    CU_ASSERT_STRING_EQUAL(parsed("\nClient ports: 9=1/2 2=5/0 3=-3/0"), "Client ports: 2=5/0\n");
+    CU_ASSERT_STRING_EQUAL(parsed("\nClient ports: 1=1"), "");
+}
+
+static const zk_test_t tests[] = {
+    {"only the last ports of listed servers are kept", only_the_last_ports_of_listed_servers_are_kept},
+    {"a port that two servers of one host have is not known", a_port_that_two_servers_of_one_host_have_is_not_known},
+    {"a line is read as far as it is valid", a_line_is_read_as_far_as_it_is_valid},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_client_ports, "membership/client_ports", tests, NULL, NULL);
