@@ -89,3 +89,12 @@ Language=English
 The server has ended because of an error: %1
 Its log has more.
 .
+
+MessageId=17
+Severity=Error
+Facility=Application
+SymbolicName=ZK_EVENT_HUNG
+Language=English
+The server hangs and is ended: %1
+Acknowledged writes are on disk. Unless it was being stopped, the recovery actions of the service start it again.
+.

@@ -10,6 +10,10 @@
  * does not time out while a large snapshot is loaded.  The manager treats STOPPED with an exit code
  * other than 0 as a failure and applies the recovery actions set at installation.
  *
+ * Windows has no watchdog, so the same thread does what systemd does with unix/paddock@.service: it ends a process
+ * whose main loop gives no sign of life, and the recovery actions start it again.  It counts its own steps, not the
+ * clock, so the time in which the machine sleeps or is paused does not count.
+ *
  * plat_services.c installs and queries services. */
 #include "plat_win.h"
 
@@ -20,6 +24,7 @@
 
 #include <apr_strings.h>
 
+#include "base/log.h"
 #include "base/plat.h"
 
 #define PENDING_HINT_MS (30 * 1000)
@@ -28,6 +33,10 @@
     (SERVICE_ACCEPT_STOP | SERVICE_ACCEPT_SHUTDOWN | SERVICE_ACCEPT_PRESHUTDOWN |                  \
      SERVICE_ACCEPT_PARAMCHANGE)
 #define ROLE_BYTES_MAX 32
+#define WATCHDOG_SECONDS 30     /* WatchdogSec of the systemd unit */
+#define STOP_SECONDS 90         /* its TimeoutStopSec */
+#define WATCHDOG_SECONDS_MIN 3  /* the loop of an idle server sleeps for a second */
+#define LAST_WORDS_MS 5000
 
 /* The manager calls our entry without an argument of ours, so this state is global; a process runs
  * at most one service. */
@@ -42,6 +51,8 @@ static struct {
     HANDLE events;             /* NULL without an event log */
     bool ready;                /* plat_service_ready was called */
     char role[ROLE_BYTES_MAX]; /* the first word of the last status text */
+    DWORD watchdog_seconds;    /* 0: none, or the server is not ready yet */
+    DWORD silent_seconds;      /* since the last sign of life */
 } service = {.lock = SRWLOCK_INIT};
 
 bool plat_win_is_service(void)
@@ -128,16 +139,49 @@ static DWORD WINAPI on_control(DWORD control, DWORD event, LPVOID data, LPVOID c
     }
 }
 
-static DWORD WINAPI move_checkpoint(LPVOID ended)
+static DWORD WINAPI write_last_words(LPVOID text)
+{
+    plat_service_report(PLAT_SERVICE_EVENT_HUNG, text);
+    zk_log_name_thread("watchdog");
+    zk_error("The server hangs and is ended: %s", (const char *)text);
+    return 0;
+}
+
+/* End this process after SECONDS without a sign of life.  If it IS_STOPPING, that is no failure after which the manager
+ * should start it again.  Another thread writes the logs, because the one that hangs may have their locks. */
+static void end_hung(DWORD seconds, bool is_stopping)
+{
+    char text[80];
+    HANDLE writer;
+
+    snprintf(text, sizeof(text), "no sign of life for %lu s%s", (unsigned long)seconds,
+             is_stopping ? " during a stop" : "");
+    writer = CreateThread(NULL, 0, write_last_words, text, 0, NULL);
+    if (writer != NULL)
+        WaitForSingleObject(writer, LAST_WORDS_MS);
+    if (is_stopping)
+        report(SERVICE_STOPPED, 0);
+    TerminateProcess(GetCurrentProcess(), ERROR_SERVICE_REQUEST_TIMEOUT);
+}
+
+/* Once a second: move the checkpoint of a pending state, and look for a sign of life. */
+static DWORD WINAPI watch(LPVOID ended)
 {
     while (WaitForSingleObject(ended, PENDING_STEP_MS) == WAIT_TIMEOUT) {
+        bool is_stopping, is_hung;
+        DWORD limit;
+
         AcquireSRWLockExclusive(&service.lock);
-        if (service.status.dwCurrentState == SERVICE_START_PENDING ||
-            service.status.dwCurrentState == SERVICE_STOP_PENDING) {
+        is_stopping = service.status.dwCurrentState == SERVICE_STOP_PENDING;
+        if (is_stopping || service.status.dwCurrentState == SERVICE_START_PENDING) {
             service.status.dwCheckPoint++;
             SetServiceStatus(service.handle, &service.status);
         }
+        limit = is_stopping && service.watchdog_seconds < STOP_SECONDS ? STOP_SECONDS : service.watchdog_seconds;
+        is_hung = service.watchdog_seconds != 0 && ++service.silent_seconds > limit;
         ReleaseSRWLockExclusive(&service.lock);
+        if (is_hung)
+            end_hung(limit, is_stopping);
     }
     return 0;
 }
@@ -145,12 +189,13 @@ static DWORD WINAPI move_checkpoint(LPVOID ended)
 static void WINAPI service_entry(DWORD argc, LPWSTR *argv)
 {
     HANDLE ended = CreateEventW(NULL, TRUE, FALSE, NULL);
-    HANDLE thread = CreateThread(NULL, 0, move_checkpoint, ended, 0, NULL);
+    HANDLE thread = CreateThread(NULL, 0, watch, ended, 0, NULL);
     char text[64] = "in good order";
     int exit_code;
 
     (void)argc;
     (void)argv;
+    plat_thread_set_name("zk-main");
     AcquireSRWLockExclusive(&service.lock);
     service.handle = RegisterServiceCtrlHandlerExW(service.name, on_control, NULL);
     service.status.dwServiceType = SERVICE_WIN32_OWN_PROCESS;
@@ -232,13 +277,33 @@ void plat_service_tell(const char *text)
     plat_service_report(PLAT_SERVICE_EVENT_ROLE, text);
 }
 
+/* The caller is going to give signs of life, so the watch begins here. */
 int64_t plat_service_watchdog_ms(void)
 {
-    return 0;
+    DWORD seconds = WATCHDOG_SECONDS;
+
+    if (!plat_win_is_service())
+        return 0;
+    if (!plat_win_read_number(&seconds, service.name, L"WatchdogSec") ||
+        (seconds != 0 && seconds < WATCHDOG_SECONDS_MIN)) {
+        seconds = WATCHDOG_SECONDS;
+        zk_warn("WatchdogSec among the parameters of this service has to be a REG_DWORD, 0 or at least %d: %d is used",
+                WATCHDOG_SECONDS_MIN, WATCHDOG_SECONDS);
+    }
+    if (seconds != 0)
+        zk_info("The watchdog ends this service after %lu s without a sign of life", (unsigned long)seconds);
+    AcquireSRWLockExclusive(&service.lock);
+    service.watchdog_seconds = seconds;
+    service.silent_seconds = 0;
+    ReleaseSRWLockExclusive(&service.lock);
+    return (int64_t)seconds * 1000 / 2;
 }
 
 void plat_service_alive(void)
 {
+    AcquireSRWLockExclusive(&service.lock);
+    service.silent_seconds = 0;
+    ReleaseSRWLockExclusive(&service.lock);
 }
 
 /* A thread increments the checkpoint of a starting service, and reloads are not reported here. */

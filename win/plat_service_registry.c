@@ -1,6 +1,6 @@
 /* plat_service_registry.c -- reads and writes a service's settings in the registry.
  *
- *   HKLM\SYSTEM\CurrentControlSet\Services\NAME\Parameters   ConfigFile, LogFile, Args
+ *   HKLM\SYSTEM\CurrentControlSet\Services\NAME\Parameters   ConfigFile, LogFile, Args; WatchdogSec by hand
  *   HKLM\SYSTEM\CurrentControlSet\Services\EventLog\Application\NAME
  *                                            file with the texts of our events, for the event log
  *
@@ -125,6 +125,20 @@ static LONG open_parameters(HKEY *key, const char *name, bool create)
                        : RegOpenKeyExW(HKEY_LOCAL_MACHINE, path, 0, KEY_READ, key);
     zk_free(wide);
     return error;
+}
+
+bool plat_win_read_number(DWORD *number, const wchar_t *service, const wchar_t *name)
+{
+    wchar_t path[KEY_CHARS_MAX];
+    DWORD value = 0;
+    DWORD bytes = sizeof(value);
+    LONG error = join_key(path, SERVICES, service, L"\\Parameters")
+                     ? RegGetValueW(HKEY_LOCAL_MACHINE, path, name, RRF_RT_REG_DWORD, NULL, &value, &bytes)
+                     : ERROR_INVALID_NAME;
+
+    if (error == ERROR_SUCCESS)
+        *number = value;
+    return error == ERROR_SUCCESS || error == ERROR_FILE_NOT_FOUND;
 }
 
 apr_status_t plat_service_set_parameters(const char *name,

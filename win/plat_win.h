@@ -71,6 +71,9 @@ BOOL WINAPI plat_win_on_console_event(DWORD event);
 /* Register PROGRAM as the file with the texts of service NAME's events, for the event log. */
 void plat_win_add_event_source(const wchar_t *name, const char *program);
 
+/* Read the parameter NAME of SERVICE into *NUMBER, which stays if there is none; false if it is no number. */
+bool plat_win_read_number(DWORD *number, const wchar_t *service, const wchar_t *name);
+
 /* Remove registry entries for service NAME that the service manager does not remove. */
 void plat_win_forget_service(const char *name);
 

@@ -57,7 +57,8 @@ typedef enum plat_service_event {
     PLAT_SERVICE_EVENT_DISK = 13, /* a write or sync failed */
     PLAT_SERVICE_EVENT_QUORUM = 14,
     PLAT_SERVICE_EVENT_RECOVERED = 15, /* damaged files were put aside */
-    PLAT_SERVICE_EVENT_FAILED = 16     /* any other error that ended the process */
+    PLAT_SERVICE_EVENT_FAILED = 16,    /* any other error that ended the process */
+    PLAT_SERVICE_EVENT_HUNG = 17       /* written by the watchdog */
 } plat_service_event_t;
 
 /* Write TEXT to the system's event log under the name of this service.  Can always be called; does
