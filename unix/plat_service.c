@@ -190,25 +190,10 @@ apr_status_t plat_service_allow_logon(const char *account, zk_note_t *note)
     return not_here(note);
 }
 
-apr_status_t plat_service_grant(const char *account, const char *path, bool write, zk_note_t *note)
-{
-    (void)account;
-    (void)path;
-    (void)write;
-    return not_here(note);
-}
-
 bool plat_service_sees(const char *path)
 {
     (void)path;
     return true;
-}
-
-apr_status_t plat_service_revoke(const char *account, const char *path, zk_note_t *note)
-{
-    (void)account;
-    (void)path;
-    return not_here(note);
 }
 
 apr_status_t plat_service_settings(plat_service_t *settings, bool *recovery_known, const char *name,

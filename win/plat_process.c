@@ -12,8 +12,21 @@
 
 #define NAME_CHARS_MAX 32768 /* the system's own limit of a path */
 
+/* Libraries that are loaded from here on, also by other libraries, come from the system's folder: not from the current
+ * one or the PATH, which other users may write.  Windows 7 has the second function only with update KB2533623. */
+static void restrict_libraries(void)
+{
+    typedef BOOL WINAPI set_fn_t(DWORD flags);
+    FARPROC set = GetProcAddress(GetModuleHandleW(L"kernel32.dll"), "SetDefaultDllDirectories");
+
+    SetDllDirectoryW(L"");
+    if (set != NULL)
+        ((set_fn_t *)(void (*)(void))set)(LOAD_LIBRARY_SEARCH_SYSTEM32);
+}
+
 void plat_process_init(void)
 {
+    restrict_libraries();
     SetErrorMode(SEM_FAILCRITICALERRORS | SEM_NOGPFAULTERRORBOX | SEM_NOOPENFILEERRORBOX);
     SetConsoleOutputCP(CP_UTF8);
 }

@@ -1,4 +1,4 @@
-/* plat_service_access.c -- sets which directories a service may access.
+/* plat_service_access.c -- sets which files and folders a service may access.
  *
  * Files identify the account of a service by a number computed from its name, so rights can be
  * granted although the account is in no directory: S-1-5-80 and the SHA-1 of the name in capitals,
@@ -6,13 +6,12 @@
  * account.
  *
  * Facts: RtlCreateServiceSid. */
-#include "plat_win.h"
+#include "plat_acl.h"
 
 #include "base/plat_service.h"
 
 #include <string.h>
 
-#include <aclapi.h>
 #include <ntsecapi.h>
 #include <apr_cstr.h>
 #include <apr_strings.h>
@@ -135,59 +134,65 @@ bool plat_service_sees(const char *path)
            wcsncmp(target, L"\\??\\", 4) != 0;
 }
 
-/* Change the rights of ACCOUNT on PATH and all below it; returns the system's error. */
-static DWORD change_access(const char *account, const char *path, ACCESS_MODE mode, DWORD rights)
+DWORD plat_sid_find(PSID *sid, const char *name, apr_pool_t *pool)
 {
-    wchar_t *wide_path = plat_win_wide_path(path);
-    PSECURITY_DESCRIPTOR descriptor = NULL;
-    BYTE sid[SID_BYTES_MAX];
-    EXPLICIT_ACCESSW change;
-    PACL before = NULL;
-    PACL after = NULL;
-    DWORD error = find_sid(sid, account);
-
-    memset(&change, 0, sizeof(change));
-    change.grfAccessPermissions = rights;
-    change.grfAccessMode = mode;
-    change.grfInheritance = SUB_CONTAINERS_AND_OBJECTS_INHERIT;
-    change.Trustee.TrusteeForm = TRUSTEE_IS_SID;
-    change.Trustee.ptstrName = (LPWSTR)(void *)sid;
-    if (error == ERROR_SUCCESS && wide_path == NULL)
-        error = ERROR_INVALID_NAME;
-    if (error == ERROR_SUCCESS)
-        error = GetNamedSecurityInfoW(wide_path, SE_FILE_OBJECT, DACL_SECURITY_INFORMATION, NULL,
-                                      NULL, &before, NULL, &descriptor);
-    if (error == ERROR_SUCCESS)
-        error = SetEntriesInAclW(1, &change, before, &after);
-    if (error == ERROR_SUCCESS)
-        error = SetNamedSecurityInfoW(wide_path, SE_FILE_OBJECT, DACL_SECURITY_INFORMATION, NULL,
-                                      NULL, after, NULL);
-    LocalFree(after);
-    LocalFree(descriptor);
-    zk_free(wide_path);
-    return error;
+    *sid = plat_sid_parse(name, pool);
+    if (*sid != NULL)
+        return ERROR_SUCCESS;
+    *sid = apr_pcalloc(pool, SID_BYTES_MAX);
+    return find_sid(*sid, name);
 }
 
-apr_status_t plat_service_grant(const char *account, const char *path, bool write, zk_note_t *note)
-{
-    DWORD rights = FILE_GENERIC_READ | FILE_GENERIC_EXECUTE;
-    DWORD error;
+typedef struct grant {
+    PSID sid;
+    plat_access_t access;
+} grant_t;
 
-    if (write)
-        rights |= FILE_GENERIC_WRITE | DELETE | FILE_DELETE_CHILD;
-    error = change_access(account, path, GRANT_ACCESS, rights);
-    if (error != ERROR_SUCCESS)
-        return zk_note(note, plat_win_status(error), "cannot give '%s' access to '%s'", account,
-                       path);
-    return APR_SUCCESS;
+/* Remove the entries of ACL that allow SID something; false without any. */
+static bool remove_entries(plat_acl_t *acl, PSID sid)
+{
+    bool has_changed = false;
+
+    for (int i = 0; i < acl->entries->nelts; i++) {
+        plat_ace_t *entry = plat_acl_entry(acl, i);
+
+        if (plat_ace_allows(entry) && !plat_ace_is_inherited(entry) && EqualSid(&entry->SidStart, sid)) {
+            entry->Mask = 0;
+            has_changed = true;
+        }
+    }
+    return has_changed;
 }
 
-apr_status_t plat_service_revoke(const char *account, const char *path, zk_note_t *note)
+static DWORD change_access(plat_acl_t *acl, const grant_t *grant)
 {
-    DWORD error = change_access(account, path, REVOKE_ACCESS, 0);
+    bool has_changed = grant->access == PLAT_ACCESS_NONE
+                           ? remove_entries(acl, grant->sid)
+                           : plat_acl_allow(acl, grant->sid,
+                                            grant->access == PLAT_ACCESS_MODIFY ? PLAT_ACL_MODIFY : PLAT_ACL_READ,
+                                            grant->access != PLAT_ACCESS_ENTER);
 
+    return has_changed ? plat_acl_write(acl, NULL) : ERROR_SUCCESS;
+}
+
+static DWORD change_below(void *baton, plat_acl_t *acl, bool *enters)
+{
+    *enters = true;
+    return acl->is_protected ? change_access(acl, baton) : ERROR_SUCCESS;
+}
+
+apr_status_t plat_rights_grant(const char *account, const char *path, plat_access_t access, bool is_deep,
+                               apr_pool_t *scratch, zk_note_t *note)
+{
+    grant_t grant = {.access = access};
+    plat_acl_t acl = {.is_folder = false};
+    DWORD error = plat_sid_find(&grant.sid, account, scratch);
+
+    if (error == ERROR_SUCCESS)
+        error = plat_acl_read(&acl, path, scratch);
+    if (error == ERROR_SUCCESS)
+        error = change_access(&acl, &grant);
     if (error != ERROR_SUCCESS)
-        return zk_note(note, plat_win_status(error), "cannot take the access of '%s' from '%s'",
-                       account, path);
-    return APR_SUCCESS;
+        return zk_note(note, plat_win_status(error), "cannot set the access of '%s' to '%s'", account, path);
+    return is_deep && acl.is_folder ? plat_acl_walk(path, change_below, &grant, scratch, note) : APR_SUCCESS;
 }

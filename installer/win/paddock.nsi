@@ -397,6 +397,7 @@ Function PlaceFiles
   File /r "${STAGE}\*.*"
   SetOutPath "$PLUGINSDIR"
   File "released-files.txt"
+  !insertmacro Run '"$PLUGINSDIR\stage\bin\zkserver.exe" protect --home "$INSTDIR\."' ; Protect reports what fails
   !insertmacro Step 'place "$PLUGINSDIR\stage" "$PLUGINSDIR\released-files.txt" "$INSTDIR"'
   ${If} $0 <> 0
     StrCpy $0 "Files cannot be written to $INSTDIR: $1"
@@ -412,15 +413,19 @@ Function PlaceFiles
 FunctionEnd
 
 Function MakeConfiguration
-  ${IfNot} ${FileExists} "$Data\*.*"
-    CreateDirectory "$Data"
-    ; The data may be secret, so only administrators and the system have access; the service gets it below.
-    !insertmacro Run 'icacls "$Data" /inheritance:r /grant *S-1-5-32-544:(OI)(CI)F *S-1-5-18:(OI)(CI)F'
-  ${EndIf}
   !insertmacro Step 'configure "$INSTDIR" $Port "$Data"'
   ${If} $0 <> 0
     Push $1
     Call Complain
+  ${EndIf}
+FunctionEnd
+
+; Create the data directory, and set the rights of programs, configurations, data and services.  Logs the warnings.
+Function Protect
+  !insertmacro Run '"$INSTDIR\bin\zkserver.exe" protect "$INSTDIR\conf\zoo.cfg"'
+  ${If} $1 != ""
+    Push $1
+    Call Tell
   ${EndIf}
 FunctionEnd
 
@@ -503,6 +508,7 @@ Section "install"
   ${If} $Configured = 0
     Call MakeConfiguration
   ${EndIf}
+  Call Protect
   Call Register
   Call OpenToOthers
   Call StartServices

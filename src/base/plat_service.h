@@ -128,10 +128,6 @@ typedef enum plat_service_state {
 apr_status_t plat_service_install(const plat_service_t *service, apr_pool_t *scratch,
                                   zk_note_t *note);
 
-/* Let ACCOUNT (as in plat_service_t; "NT SERVICE\\NAME" once that is installed) read, and with
- * WRITE change, the directory PATH and all below it. */
-apr_status_t plat_service_grant(const char *account, const char *path, bool write, zk_note_t *note);
-
 /* Give ACCOUNT, a managed one or a user's, the right to log on as a service; without it such a
  * service does not start. */
 apr_status_t plat_service_allow_logon(const char *account, zk_note_t *note);
@@ -139,9 +135,6 @@ apr_status_t plat_service_allow_logon(const char *account, zk_note_t *note);
 /* Can a service access the absolute PATH?  It does not have the mapped drives of a user.  True if
  * unknown. */
 bool plat_service_sees(const char *path);
-
-/* Revoke all rights of ACCOUNT on PATH, before its service is removed. */
-apr_status_t plat_service_revoke(const char *account, const char *path, zk_note_t *note);
 
 /* Read the settings of service NAME: every field of SETTINGS except argv and password, in POOL.
  * RECOVERY_KNOWN (may be NULL) is set to whether the system supports recovery actions at all. */

@@ -13,6 +13,7 @@
 #include "server/server.h"
 #include "server/settings.h"
 #include "store/datadir.h"
+#include "zkserver/protect.h"
 
 /* Is DIR a directory, or could it be created in its nearest existing parent? */
 static apr_status_t check_directory(const char *dir, bool autocreate, apr_pool_t *pool,
@@ -73,6 +74,7 @@ int zk_verb_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         fprintf(verbs->err, "Unable to access datadir: %s\n", note.text);
         return ZK_EXIT_DATA_DIR;
     }
+    zk_protect_warn(zk_places_of_server(config, instance->output_file, verbs->pool), verbs->err, verbs->pool);
     fprintf(verbs->out, "%s: ok (", config->file != NULL ? config->file : "default configuration");
     if (config->distributed)
         fprintf(verbs->out, "server %" PRId64 " of %d, ", config->server_id,

@@ -65,8 +65,7 @@ static apr_status_t make_credential(const char **credential, const zk_cluster_t 
     for (i = 0; i < sizeof(bytes); i++)
         text = apr_psprintf(pool, "%s%02x", text, bytes[i]);
     if (rv == APR_SUCCESS)
-        rv = apr_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL,
-                           APR_FPROT_UREAD | APR_FPROT_UWRITE, pool);
+        rv = plat_copy_create(&file, path, APR_FOPEN_EXCL, NULL, pool);
     if (rv == APR_SUCCESS)
         rv = apr_file_write_full(file, text, strlen(text), NULL);
     if (file != NULL)

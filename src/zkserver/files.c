@@ -9,6 +9,7 @@
 
 #include "base/file_in_use.h"
 #include "base/plat_folder.h"
+#include "base/plat_rights.h"
 
 bool zk_verb_is_directory(const char *path, apr_pool_t *scratch)
 {
@@ -86,7 +87,7 @@ apr_status_t zk_verb_remove_tree(const char *path, apr_pool_t *scratch, zk_note_
 
 apr_status_t zk_verb_make_directory(const char *path, apr_pool_t *scratch, zk_note_t *note)
 {
-    apr_status_t rv = apr_dir_make_recursive(path, APR_FPROT_OS_DEFAULT, scratch);
+    apr_status_t rv = plat_rights_make_folder(path, PLAT_RIGHTS_PRIVATE, scratch);
 
     if (rv == APR_SUCCESS && !zk_verb_is_directory(path, scratch))
         rv = APR_ENOTDIR; /* APR also succeeds for a file of that name */

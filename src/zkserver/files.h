@@ -21,7 +21,7 @@ const char *zk_verb_absolute(const char *path, apr_pool_t *pool);
  * if PATH does not exist. */
 apr_status_t zk_verb_remove_tree(const char *path, apr_pool_t *scratch, zk_note_t *note);
 
-/* Create directory PATH and its parents. */
+/* Create directory PATH and its parents; on Windows it is private. */
 apr_status_t zk_verb_make_directory(const char *path, apr_pool_t *scratch, zk_note_t *note);
 
 /* The same for a directory that replaces OLD: it gets the mode and the owner of that, if it exists. */

@@ -18,8 +18,10 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "base/plat_rights.h"
 #include "client/ask.h"
 #include "zkserver/files.h"
+#include "zkserver/service.h"
 
 enum {
     SILENT_MS_MAX = 2000,
@@ -237,12 +239,17 @@ static bool make_follower(const zk_join_t *join)
 
 static const char *choose_data_dir(const zk_join_t *join)
 {
-    const char *dir;
+    const char *service = join->plan->service;
+    const char *dir = plat_rights_service_folder(join->pool);
 
     if (join->plan->data_dir != NULL)
         return zk_verb_absolute(join->plan->data_dir, join->pool);
     if (join->instance->data_dir != NULL)
         return join->instance->data_dir;
+    if (service == NULL)
+        service = zk_service_of_instance(join->instance, join->pool);
+    if (service != NULL && dir != NULL) /* the profile of this user is no place for it */
+        return apr_pstrcat(join->pool, dir, "\\data-", service, NULL);
     dir = plat_state_dir("paddock", join->pool);
     if (join->plan->config_file == NULL && dir != NULL)
         return apr_pstrcat(join->pool, dir, "/data", NULL);
@@ -287,6 +294,8 @@ int zk_join(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instan
 
     if (plan->config_file != NULL)
         join.instance = zk_instance_find(words->config_dir, plan->config_file, verbs->pool);
+    if (plan->service != NULL && zk_service_may_run(verbs, plan->service, join.instance) != ZK_VERB_OK)
+        return ZK_VERB_FAILED;
     join.data_dir = choose_data_dir(&join);
     return (plan->is_first ? zk_join_first(&join) : run_steps(&join)) || join.pauses
                ? ZK_VERB_OK

@@ -12,6 +12,7 @@ typedef struct zk_join_plan {
     const char *config_file; /* of this server; NULL: the one that the scripts use */
     const char *log_dir;     /* for its output; NULL: the usual one */
     const char *data_dir;
+    const char *service; /* of Windows, which is installed for it */
     const char *host; /* by which the other servers reach it */
     const char *credential;
     const char *auth_file;

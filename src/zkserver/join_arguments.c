@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "base/plat_service.h"
 #include "base/value.h"
 
 typedef struct option {
@@ -20,6 +21,7 @@ typedef struct option {
 static const option_t options[] = {
     {"--address", OPTION_TEXT, offsetof(zk_join_plan_t, host)},
     {"--data", OPTION_TEXT, offsetof(zk_join_plan_t, data_dir)},
+    {"--service", OPTION_TEXT, offsetof(zk_join_plan_t, service)},
     {"--auth", OPTION_TEXT, offsetof(zk_join_plan_t, auth_file)},
     {"--port", OPTION_PORT, offsetof(zk_join_plan_t, client_port)},
     {"--quorum-port", OPTION_PORT, offsetof(zk_join_plan_t, quorum_port)},
@@ -116,6 +118,8 @@ static int print_join_usage(FILE *to, int code)
         "                       or a question at the terminal\n"
         "  --no-start           only write the files; run the same command again after the start\n",
         to);
+    if (plat_service_can_install())
+        fputs("  --service NAME       install it as that service, with its data below ProgramData\n", to);
     return code;
 }
 

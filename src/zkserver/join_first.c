@@ -76,6 +76,8 @@ bool zk_join_first(zk_join_t *join)
         zk_joiner_delete(join->data_dir, join->pool, &note) != APR_SUCCESS)
         return false;
     if (join->plan->no_start) {
+        if (!zk_join_install_service(join))
+            return false;
         zk_join_say(join, "start the server now; others join it with `zkserver join %s`",
                     zk_join_address(join));
         return true;

@@ -35,6 +35,9 @@ const char *zk_join_address(const zk_join_t *join);
 
 /* ---- join_server.c ---- */
 
+/* Install the service that the user wants, if any, unless it is installed for this server already. */
+bool zk_join_install_service(const zk_join_t *join);
+
 /* Start this server, unless it runs; false where it fails, or the user is to start it. */
 bool zk_join_start(zk_join_t *join);
 

@@ -22,11 +22,23 @@ static void reload_instance(zk_join_t *join)
     join->instance = instance;
 }
 
+bool zk_join_install_service(const zk_join_t *join)
+{
+    zk_verb_arguments_t words = {.defines = join->words->defines,
+                                 .rest = apr_array_make(join->pool, 1, sizeof(const char *)),
+                                 .service = join->plan->service};
+
+    return words.service == NULL || zk_service_of_instance(join->instance, join->pool) != NULL ||
+           zk_verb_install(join->verbs, &words, join->instance) == ZK_VERB_OK;
+}
+
 bool zk_join_start(zk_join_t *join)
 {
     reload_instance(join);
     if (zk_instance_holds_lock(join->data_dir, join->pool))
         return true;
+    if (!zk_join_install_service(join))
+        return false;
     if (!join->plan->no_start)
         return zk_service_run(join->verbs, join->words, join->instance, zk_verb_start,
                               zk_service_start) == ZK_VERB_OK;

@@ -24,6 +24,7 @@
 #include "zkserver/bound_port.h"
 #include "zkserver/instance.h"
 #include "zkserver/pid_file.h"
+#include "zkserver/protect.h"
 #include "zkserver/verbs.h"
 
 static zk_stopper_t stopper = ZK_STOPPER_INIT; /* a signal may come after all pools are destroyed */
@@ -188,6 +189,8 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
         zk_info("Starting server");
     show_title(config, pool);
     plat_open_files_raise();
+    if (zk_as_service_log() == NULL) /* a service has been given its rights, and may not change them */
+        zk_protect_start(config, NULL, NULL, NULL, pool);
     apr_pool_create_ex(&server_pool, pool, zk_pool_abort, NULL);
     rv = zk_server_create(&server, config, &code, server_pool, &note);
     if (rv != APR_SUCCESS)

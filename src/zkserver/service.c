@@ -9,6 +9,7 @@
 #include "base/plat.h"
 #include "base/plat_service.h"
 #include "config/config.h"
+#include "zkserver/protect.h"
 
 enum { START_MS_MAX = 60000 };
 
@@ -75,6 +76,7 @@ int zk_service_start(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         fprintf(verbs->err, "Invalid config, exiting abnormally: %s\n", note.text);
         return ZK_VERB_FAILED;
     }
+    zk_protect_start(config, instance->output_file, words->service, verbs->err, verbs->pool);
     if (apr_stat(&info, instance->output_file, APR_FINFO_SIZE, verbs->pool) == APR_SUCCESS)
         from = info.size;
     rv = plat_service_start(words->service, START_MS_MAX, &note);

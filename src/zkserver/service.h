@@ -22,6 +22,12 @@ int zk_verb_uninstall(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 int zk_service_find(zk_verbs_t *verbs, zk_verb_arguments_t *words, const zk_instance_t **instance,
                     bool needed);
 
+/* The service of this installation that runs INSTANCE; NULL if there is none. */
+const char *zk_service_of_instance(const zk_instance_t *instance, apr_pool_t *pool);
+
+/* Does the service NAME run INSTANCE, or could it be installed for it?  Else prints why; returns the exit code. */
+int zk_service_may_run(zk_verbs_t *verbs, const char *name, const zk_instance_t *instance);
+
 /* Call RUN for INSTANCE, or OF_SERVICE if it is run by a service; returns the exit code. */
 typedef int zk_service_verb_fn_t(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                                  const zk_instance_t *instance);

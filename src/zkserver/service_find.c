@@ -61,6 +61,11 @@ const char *zk_service_of(const char *file, apr_pool_t *pool)
     return NULL;
 }
 
+const char *zk_service_of_instance(const zk_instance_t *instance, apr_pool_t *pool)
+{
+    return zk_service_of(zk_service_absolute(instance->config_file, pool), pool);
+}
+
 /* The instance that PARAMETERS describe, with its log as output and its words as defines. */
 static const zk_instance_t *instance_of(zk_verbs_t *verbs, zk_verb_arguments_t *words,
                                         const plat_service_parameters_t *parameters)

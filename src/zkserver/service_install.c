@@ -7,8 +7,7 @@
  *
  * Invariants
  *   1. Nothing is installed for a configuration that the real parser refuses.
- *   2. A service gets rights on the installation (to read) and on its data, log and configuration
- *      directories (to change), and no other rights.
+ *   2. A service gets the rights that places.c lists, whatever its account, and no others.
  *   3. A service of another installation is never changed. */
 #include "zkserver/service_internal.h"
 
@@ -23,6 +22,7 @@
 #include "base/plat_service.h"
 #include "config/java_options.h"
 #include "zkserver/as_service.h"
+#include "zkserver/protect.h"
 
 enum {
     NAME_BYTES_MAX = 80, /* the system allows 256; file names and keys are made of it */
@@ -170,16 +170,6 @@ static const char *host_name(apr_pool_t *pool)
     return apr_gethostname(host, APRMAXHOSTLEN, pool) == APR_SUCCESS ? host : "localhost";
 }
 
-/* PATH without its last part. */
-static const char *parent_of(const char *path, apr_pool_t *pool)
-{
-    size_t length = strlen(path);
-
-    while (length > 0 && path[length - 1] != '/' && path[length - 1] != '\\')
-        length--;
-    return apr_pstrmemdup(pool, path, length);
-}
-
 static const char *describe(const zk_config_t *config, apr_pool_t *pool)
 {
     const char *place = "standalone server";
@@ -235,41 +225,6 @@ static zk_config_t *test_config(zk_verbs_t *verbs, const zk_verb_arguments_t *wo
     return config;
 }
 
-/* Is DIR (ended by a separator) the root of a drive?  We must not grant rights on a whole drive. */
-static bool is_root(const char *dir)
-{
-    return strlen(dir) <= 3;
-}
-
-/* The directories that the service of CONFIG must be able to change, ended by NULL. */
-static const char *const *own_dirs(const zk_config_t *config,
-                                   const plat_service_parameters_t *parameters, apr_pool_t *pool)
-{
-    const char **dirs = apr_pcalloc(pool, 5 * sizeof(*dirs));
-    size_t count = 0;
-
-    dirs[count++] = config->data_dir_absolute;
-    if (config->data_log_dir_absolute != NULL &&
-        strcmp(config->data_log_dir_absolute, config->data_dir_absolute) != 0)
-        dirs[count++] = config->data_log_dir_absolute;
-    dirs[count++] = parent_of(parameters->log_file, pool);
-    if (!is_root(parent_of(parameters->config_file, pool)))
-        dirs[count++] = parent_of(parameters->config_file, pool);
-    return dirs;
-}
-
-static apr_status_t make_dirs(const char *const *dirs, apr_pool_t *pool, zk_note_t *note)
-{
-    apr_status_t rv;
-
-    for (; *dirs != NULL; dirs++) {
-        rv = apr_dir_make_recursive(*dirs, APR_FPROT_OS_DEFAULT, pool);
-        if (rv != APR_SUCCESS)
-            return zk_note(note, rv, "cannot create the directory '%s'", *dirs);
-    }
-    return APR_SUCCESS;
-}
-
 /* Drive letters that a user maps exist for that user only. */
 static void warn_of_mapped(zk_verbs_t *verbs, const char *name, const char *path)
 {
@@ -279,36 +234,6 @@ static void warn_of_mapped(zk_verbs_t *verbs, const char *name, const char *path
                 "'%s' will "
                 "not find %s. Write the full local or UNC path.\n",
                 path, name, path);
-}
-
-/* Grant the service itself, whatever its account, the rights that it needs.  A file system without
- * rights needs none, so a failure is printed and the service stays installed. */
-static void give_rights(zk_verbs_t *verbs, const char *name, const char *const *dirs)
-{
-    const char *account = apr_pstrcat(verbs->pool, "NT SERVICE\\", name, NULL);
-    zk_note_t note = {""};
-    const char *program = plat_process_path(verbs->pool);
-
-    if (program != NULL &&
-        plat_service_grant(account, parent_of(program, verbs->pool), false, &note) != APR_SUCCESS)
-        fprintf(verbs->err, "Warning: %s\n", note.text);
-    for (; *dirs != NULL; dirs++)
-        if (plat_service_grant(account, *dirs, true, &note) != APR_SUCCESS)
-            fprintf(verbs->err,
-                    "Warning: %s. If the service does not start, give its account the right to "
-                    "modify that folder, or name another account with `config -n %s -user`.\n",
-                    note.text, name);
-}
-
-static void take_rights(zk_verbs_t *verbs, const char *name, const char *const *dirs)
-{
-    const char *account = apr_pstrcat(verbs->pool, "NT SERVICE\\", name, NULL);
-    const char *program = plat_process_path(verbs->pool);
-
-    if (program != NULL)
-        plat_service_revoke(account, parent_of(program, verbs->pool), NULL);
-    for (; *dirs != NULL; dirs++)
-        plat_service_revoke(account, *dirs, NULL);
 }
 
 /* Check that a service NAME may be installed for FILE; prints the reason if not, and returns
@@ -346,6 +271,16 @@ static int check_free(zk_verbs_t *verbs, const char *name, const char *file)
     return ZK_VERB_FAILED;
 }
 
+int zk_service_may_run(zk_verbs_t *verbs, const char *name, const zk_instance_t *instance)
+{
+    const char *present = zk_service_of_instance(instance, verbs->pool);
+    int code = check_name(verbs, name);
+
+    if (code != ZK_VERB_OK || (present != NULL && apr_cstr_casecmp(present, name) == 0))
+        return code;
+    return check_free(verbs, name, zk_service_absolute(instance->config_file, verbs->pool));
+}
+
 static const char *const *command_of(const char *name, apr_pool_t *pool)
 {
     const char **argv = apr_pcalloc(pool, 5 * sizeof(*argv));
@@ -369,7 +304,7 @@ static bool names_variable(const char *path)
 static int apply(zk_verbs_t *verbs, plat_service_t *service, const zk_config_t *config,
                  const plat_service_parameters_t *parameters)
 {
-    const char *const *dirs = own_dirs(config, parameters, verbs->pool);
+    const apr_array_header_t *places = zk_places_of_server(config, parameters->log_file, verbs->pool);
     zk_note_t note = {""};
     apr_status_t rv;
 
@@ -386,14 +321,15 @@ static int apply(zk_verbs_t *verbs, plat_service_t *service, const zk_config_t *
                 service->argv[0]);
         return zk_service_refused(verbs, APR_EGENERAL, &note);
     }
-    rv = make_dirs(dirs, verbs->pool, &note);
+    rv = zk_protect_create(places, verbs->pool, &note);
     if (rv == APR_SUCCESS)
         rv = plat_service_install(service, verbs->pool, &note);
     if (rv == APR_SUCCESS)
         rv = plat_service_set_parameters(service->name, parameters, verbs->pool, &note);
     if (rv != APR_SUCCESS)
         return zk_service_refused(verbs, rv, &note);
-    give_rights(verbs, service->name, dirs);
+    (void)zk_protect_places(places, service->name, verbs->err, verbs->pool);
+    zk_protect_warn(places, verbs->err, verbs->pool);
     if (service->account != NULL && plat_account_kind(service->account) >= PLAT_ACCOUNT_MANAGED &&
         plat_service_allow_logon(service->account, &note) != APR_SUCCESS)
         fprintf(verbs->err,
@@ -401,8 +337,9 @@ static int apply(zk_verbs_t *verbs, plat_service_t *service, const zk_config_t *
                 "Policies, User Rights Assignment.\n",
                 note.text);
     warn_of_mapped(verbs, service->name, service->argv[0]);
-    for (; *dirs != NULL; dirs++)
-        warn_of_mapped(verbs, service->name, *dirs);
+    for (int i = 0; i < places->nelts; i++)
+        if (APR_ARRAY_IDX(places, i, zk_place_t).kind == PLAT_RIGHTS_PRIVATE)
+            warn_of_mapped(verbs, service->name, APR_ARRAY_IDX(places, i, zk_place_t).path);
     return ZK_VERB_OK;
 }
 
@@ -554,7 +491,7 @@ static int remove_service(plat_service_parameters_t *parameters, const char **da
     rv = plat_service_stop(name, ZK_SERVICE_STOP_MS_MAX, &note);
     if (rv == APR_SUCCESS && parameters->log_file != NULL &&
         zk_verb_load(&config, verbs, words, instance, &note) == APR_SUCCESS) {
-        take_rights(verbs, name, own_dirs(config, parameters, verbs->pool));
+        zk_protect_revoke(zk_places_of_server(config, parameters->log_file, verbs->pool), name, verbs->pool);
         *data_dir = config->data_dir_absolute;
     }
     if (rv == APR_SUCCESS)

@@ -25,6 +25,7 @@
 #include "zkserver/credential.h"
 #include "zkserver/own_address.h"
 #include "zkserver/pid_file.h"
+#include "zkserver/protect.h"
 
 enum {
     START_MS_MAX = 30000, /* after this it is still loading, which is printed */
@@ -278,6 +279,7 @@ int zk_verb_start(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
             apr_pstrcat(verbs->pool, "Invalid config, exiting abnormally: ", note.text, NULL));
     if (instance->pid_file == NULL)
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO START", "dataDir is not set");
+    zk_protect_start(config, instance->output_file, NULL, verbs->err, verbs->pool);
     if (try_file(instance->pid_file, verbs->pool, &note) != APR_SUCCESS)
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO WRITE PID", note.text);
     apr_file_remove(instance->pid_file, verbs->pool);

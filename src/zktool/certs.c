@@ -12,6 +12,8 @@
 #include <apr_strings.h>
 
 #include "base/host.h"
+#include "base/plat.h"
+#include "base/plat_rights.h"
 #include "base/properties.h"
 #include "tls/issue.h"
 
@@ -179,8 +181,10 @@ static apr_status_t write_file(const order_t *order, const char *file, const cha
     const char *path = path_of(order, file);
     apr_file_t *out;
     apr_status_t closed;
-    apr_status_t rv = apr_file_open(&out, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL,
-                                    mode, order->tool->pool);
+    apr_status_t rv = mode == PRIVATE_FILE
+                          ? plat_copy_create(&out, path, APR_FOPEN_EXCL, NULL, order->tool->pool)
+                          : apr_file_open(&out, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL, mode,
+                                          order->tool->pool);
 
     if (rv == APR_SUCCESS) {
         rv = apr_file_write_full(out, text, strlen(text), NULL);
@@ -331,7 +335,7 @@ int zk_tool_certs_create(zk_tool_t *tool, int argc, const char *const *argv)
         order.dir = full;
     code = check_files(&order);
     if (code == ZK_TOOL_OK &&
-        apr_dir_make_recursive(order.dir, APR_FPROT_OS_DEFAULT, tool->pool) != APR_SUCCESS)
+        plat_rights_make_folder(order.dir, PLAT_RIGHTS_PROGRAMS, tool->pool) != APR_SUCCESS)
         code = fail(tool, ZK_TOOL_FAILED, "cannot make the folder '%s'", order.dir);
     if (code == ZK_TOOL_OK)
         code = find_authority(&order, &authority);

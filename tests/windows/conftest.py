@@ -7,6 +7,7 @@ import pytest
 
 from harness import once, options, wine as harness_wine
 from harness.processes import need, run
+from windows import rights
 from windows.services import TUTORIAL, Installation
 from windows.setups import Installers, Setups
 
@@ -50,3 +51,16 @@ def installers(build, tmp_path_factory):
 @pytest.fixture
 def setups(installers, windows):
     return Setups(installers, windows)
+
+
+@pytest.fixture(scope='session')
+def list_tools(tmp_path_factory):
+    made = tmp_path_factory.mktemp('list-tools')
+    rights.compile_tools(made)
+    return made
+
+
+@pytest.fixture
+def lists(windows, list_tools):
+    """The access lists of `windows`, which keeps them from here on."""
+    return rights.Lists(windows, list_tools)

@@ -8,6 +8,7 @@
 #include <ws2tcpip.h>
 #include <windows.h>
 
+#include "base/plat_rights.h"
 #include "base/plat_service.h"
 
 #include <stdio.h>
@@ -354,15 +355,20 @@ static void parameters_are_kept_until_the_service_is_removed(void)
                         APR_SUCCESS);
 }
 
+static apr_status_t grant(const char *account, plat_access_t access)
+{
+    return plat_rights_grant(account, zk_test_dir(), access, true, zk_test_pool(), &note);
+}
+
 static void the_account_of_a_service_gets_rights_to_a_directory_and_loses_them_again(void)
 {
     const char *account = apr_pstrcat(zk_test_pool(), "NT SERVICE\\", service_name, NULL);
 
-    CU_ASSERT_NOT_EQUAL(plat_service_grant(account, zk_test_dir(), true, &note), APR_SUCCESS);
+    CU_ASSERT_NOT_EQUAL(grant(account, PLAT_ACCESS_MODIFY), APR_SUCCESS);
     if (!install("well"))
         return;
-    CU_ASSERT_EQUAL(plat_service_grant(account, zk_test_dir(), true, &note), APR_SUCCESS);
-    CU_ASSERT_EQUAL(plat_service_revoke(account, zk_test_dir(), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(grant(account, PLAT_ACCESS_MODIFY), APR_SUCCESS);
+    CU_ASSERT_EQUAL(grant(account, PLAT_ACCESS_NONE), APR_SUCCESS);
     CU_ASSERT_EQUAL(plat_service_remove(service_name, &note), APR_SUCCESS);
 }
 
@@ -378,9 +384,9 @@ static void a_service_sees_only_drives_of_the_system(void)
 
 static void an_account_gets_rights_to_a_directory(void)
 {
-    CU_ASSERT_EQUAL(plat_service_grant("NT AUTHORITY\\LOCAL SERVICE", zk_test_dir(), true, &note),
+    CU_ASSERT_EQUAL(grant("NT AUTHORITY\\LOCAL SERVICE", PLAT_ACCESS_MODIFY),
                     APR_SUCCESS);
-    CU_ASSERT_NOT_EQUAL(plat_service_grant("NT SERVICE\\no such one", zk_test_dir(), true, &note),
+    CU_ASSERT_NOT_EQUAL(grant("NT SERVICE\\no such one", PLAT_ACCESS_MODIFY),
                         APR_SUCCESS);
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "no such one"));
 }

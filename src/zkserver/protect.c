@@ -1,0 +1,283 @@
+/* protect.c -- gives the places of a server their rights, and warns of those that others can change.
+ *
+ *   protect [CONFIG]      this installation, the server of CONFIG or conf/zoo.cfg, and all services of the installation
+ *   protect --home DIR    create and close the folder of an installation, before the setup writes to it
+ *
+ * A failure never keeps a server from starting: a file system without rights needs none. */
+#include "zkserver/protect.h"
+
+#include <string.h>
+#include <apr_hash.h>
+#include <apr_strings.h>
+
+#include "base/log.h"
+#include "base/plat.h"
+#include "base/plat_service.h"
+#include "zkserver/files.h"
+#include "zkserver/service.h"
+
+static const zk_place_t *place_at(const apr_array_header_t *places, int index)
+{
+    return &APR_ARRAY_IDX(places, index, zk_place_t);
+}
+
+static const char *account_of(const char *service, apr_pool_t *pool)
+{
+    return apr_pstrcat(pool, "NT SERVICE\\", service, NULL);
+}
+
+/* ---- setting rights ---- */
+
+static apr_status_t create(const zk_place_t *place, apr_pool_t *scratch, zk_note_t *note)
+{
+    apr_file_t *file;
+
+    if (!place->is_file)
+        return zk_verb_make_directory(place->path, scratch, note);
+    if (plat_copy_create(&file, place->path, APR_FOPEN_EXCL, NULL, scratch) == APR_SUCCESS)
+        apr_file_close(file);
+    return APR_SUCCESS;
+}
+
+apr_status_t zk_protect_create(const apr_array_header_t *places, apr_pool_t *scratch, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+
+    for (int i = 0; i < places->nelts && rv == APR_SUCCESS; i++)
+        if (place_at(places, i)->is_needed)
+            rv = create(place_at(places, i), scratch, note);
+    return rv;
+}
+
+static bool complain(FILE *err, const char *text, const char *advice)
+{
+    if (err != NULL)
+        fprintf(err, "Warning: %s%s\n", text, advice);
+    else
+        zk_warn("%s%s", text, advice);
+    return false;
+}
+
+/* A file that was moved into a closed folder has kept its rights, and a start does not look at all that is there. */
+static bool is_to_close(const zk_place_t *place, apr_pool_t *scratch)
+{
+    plat_rights_use_t use = place->kind == PLAT_RIGHTS_PRIVATE ? PLAT_RIGHTS_READ : PLAT_RIGHTS_WRITE;
+
+    return place->is_own && (!place->is_covered || plat_rights_find_crowd(place->path, use, scratch) != NULL);
+}
+
+static bool protect_place(const zk_place_t *place, const char *service, bool insists, FILE *err, apr_pool_t *scratch)
+{
+    zk_note_t note = {""};
+    bool is_done = true;
+
+    if (plat_rights_are_remote(place->path, scratch)) {
+        zk_note(&note, APR_SUCCESS, "'%s' is on another machine, and its rights are left as they are", place->path);
+        if (insists && place->access != PLAT_ACCESS_NONE)
+            complain(err, note.text, service != NULL ? "; a service comes there as this computer, or as -user" : "");
+        return true;
+    }
+    if (!zk_verb_is_there(place->path, scratch))
+        return true;
+    if (is_to_close(place, scratch) &&
+        plat_rights_close(place->path, place->kind, insists, scratch, &note) != APR_SUCCESS)
+        is_done = complain(err, note.text, ". Run `zkServer.cmd protect` from an administrator's prompt.");
+    if (service != NULL && place->access != PLAT_ACCESS_NONE &&
+        plat_rights_grant(account_of(service, scratch), place->path, place->access, place->is_deep, scratch, &note) !=
+            APR_SUCCESS)
+        is_done = complain(err, note.text,
+                           ". If the service does not start, give its account that right, or name another account "
+                           "with `config -user`.");
+    return is_done;
+}
+
+bool zk_protect_places(const apr_array_header_t *places, const char *service, FILE *err, apr_pool_t *scratch)
+{
+    bool is_done = true;
+
+    for (int i = 0; i < places->nelts; i++)
+        is_done &= protect_place(place_at(places, i), service, true, err, scratch);
+    return is_done;
+}
+
+/* The server itself reports a folder that cannot be created. */
+static bool protect_server(const zk_config_t *config, const apr_array_header_t *places, const char *service,
+                           bool insists, FILE *err, apr_pool_t *scratch)
+{
+    bool is_done = true;
+
+    for (int i = 0; i < places->nelts; i++) {
+        const zk_place_t *place = place_at(places, i);
+
+        if (place->is_needed && (!place->is_data || config->data_dir_autocreate))
+            (void)create(place, scratch, NULL);
+        is_done &= protect_place(place, service, insists, err, scratch);
+    }
+    return is_done;
+}
+
+void zk_protect_start(const zk_config_t *config, const char *log_file, const char *service, FILE *err,
+                      apr_pool_t *scratch)
+{
+    apr_pool_t *pool;
+
+    if (!plat_rights_are_ours())
+        return;
+    apr_pool_create(&pool, scratch);
+    (void)protect_server(config, zk_places_of_server(config, log_file, pool), service, false, err, pool);
+    apr_pool_destroy(pool);
+}
+
+void zk_protect_revoke(const apr_array_header_t *places, const char *service, apr_pool_t *scratch)
+{
+    for (int i = 0; i < places->nelts; i++) {
+        const zk_place_t *place = place_at(places, i);
+
+        if (!plat_rights_are_remote(place->path, scratch))
+            (void)plat_rights_grant(account_of(service, scratch), place->path, PLAT_ACCESS_NONE, place->is_deep,
+                                    scratch, NULL);
+    }
+}
+
+/* ---- warnings ---- */
+
+/* Note PATH in SEEN; false if it was there. */
+static bool is_new(apr_hash_t *seen, const char *path)
+{
+    bool was_seen = apr_hash_get(seen, path, APR_HASH_KEY_STRING) != NULL;
+
+    apr_hash_set(seen, path, APR_HASH_KEY_STRING, path);
+    return !was_seen;
+}
+
+static const char *advice_for(const zk_place_t *place)
+{
+    if (!plat_rights_are_ours())
+        return "take that right away (chmod o-w)";
+    if (place->is_own)
+        return "`zkServer.cmd protect`, from an administrator's prompt, closes it on NTFS and ReFS";
+    return "it is left open because other programs may use it; close it, or give the server a folder of its own";
+}
+
+static void warn_of_writers(const zk_place_t *place, FILE *err, apr_pool_t *scratch)
+{
+    const char *crowd = plat_rights_find_crowd(place->path, PLAT_RIGHTS_WRITE, scratch);
+
+    if (crowd != NULL)
+        fprintf(err, "warning: '%s' can be changed by %s: %s\n", place->path, crowd, advice_for(place));
+}
+
+static void warn_of_movers(const char *path, FILE *err, apr_pool_t *scratch)
+{
+    const char *crowd = plat_rights_find_crowd(path, PLAT_RIGHTS_REPLACE, scratch);
+
+    if (crowd != NULL)
+        fprintf(err,
+                "warning: '%s' can be renamed by %s, who could put other files in its place: take that right away "
+                "from it, or from the folder above\n",
+                path, crowd);
+}
+
+/* A path gets one warning at most, and none for what a warning of its folder implies. */
+void zk_protect_warn(const apr_array_header_t *places, FILE *err, apr_pool_t *scratch)
+{
+    apr_hash_t *seen = apr_hash_make(scratch);
+
+    for (int i = 0; i < places->nelts; i++) {
+        const zk_place_t *place = place_at(places, i);
+        const char *path = place->path;
+
+        if (!is_new(seen, path))
+            continue;
+        warn_of_writers(place, err, scratch);
+        if (plat_rights_find_crowd(path, PLAT_RIGHTS_WRITE, scratch) == NULL)
+            warn_of_movers(path, err, scratch);
+        while ((path = zk_places_parent(path, scratch)) != NULL && is_new(seen, path))
+            if (zk_places_parent(path, scratch) != NULL)
+                warn_of_movers(path, err, scratch);
+    }
+}
+
+/* ---- the verb ---- */
+
+/* A configuration with a mistake still names its places, which are added to ALL. */
+static bool protect_instance(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance,
+                             apr_array_header_t *all)
+{
+    const char *log_file = words->service != NULL ? instance->output_file : NULL;
+    apr_array_header_t *places;
+    zk_config_t *config;
+    zk_note_t note;
+
+    if (zk_verb_load(&config, verbs, words, instance, &note) != APR_SUCCESS)
+        config = instance->survey.config;
+    places = zk_places_of_server(config, log_file, verbs->pool);
+    apr_array_cat(all, places);
+    return protect_server(config, places, words->service, true, verbs->err, verbs->pool);
+}
+
+static bool protect_services(zk_verbs_t *verbs, const zk_instance_t *instance, apr_array_header_t *all)
+{
+    const char *program = plat_process_path(verbs->pool);
+    const char *const *names = NULL;
+    zk_note_t note = {""};
+    bool is_done = true;
+
+    if (plat_service_list(&names, program != NULL ? program : "", verbs->pool, &note) != APR_SUCCESS)
+        return complain(verbs->err, note.text, "");
+    for (; *names != NULL; names++) {
+        zk_verb_arguments_t words = {.defines = apr_array_make(verbs->pool, 1, sizeof(const char *)),
+                                     .service = *names};
+        const zk_instance_t *own = instance;
+
+        is_done &= zk_service_find(verbs, &words, &own, true) == ZK_VERB_OK &&
+                   protect_instance(verbs, &words, own, all);
+    }
+    return is_done;
+}
+
+static int protect_home(zk_verbs_t *verbs, const char *home)
+{
+    zk_note_t note = {""};
+    apr_status_t rv = plat_rights_make_folder(home, PLAT_RIGHTS_PROGRAMS, verbs->pool);
+
+    if (rv != APR_SUCCESS) {
+        zk_note(&note, rv, "cannot create the directory '%s'", home);
+        fprintf(verbs->err, "%s\n", note.text);
+        return ZK_VERB_FAILED;
+    }
+    return zk_protect_places(zk_places_of_home(home, verbs->pool), NULL, verbs->err, verbs->pool) ? ZK_VERB_OK
+                                                                                                  : ZK_VERB_FAILED;
+}
+
+int zk_verb_protect(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    const char *const *rest = (const char *const *)(const void *)words->rest->elts;
+    int count = words->rest->nelts;
+    apr_array_header_t *all;
+    bool is_done;
+
+    if (!plat_rights_are_ours()) {
+        fputs("protect: this is for Windows; here packages and the umask set the rights\n", verbs->err);
+        return ZK_VERB_FAILED;
+    }
+    if (count == 2 && strcmp(rest[0], "--home") == 0 && rest[1][0] != '\0')
+        return protect_home(verbs, rest[1]);
+    if (count > 1 || (count == 1 && rest[0][0] == '-')) {
+        fputs("usage: protect [CONFIG]\n       protect --home DIR\n", verbs->err);
+        return ZK_VERB_USAGE;
+    }
+    if (count == 1)
+        instance = zk_instance_find(words->config_dir, rest[0], verbs->pool);
+    if (count == 1 && instance->unreadable.text[0] != '\0') {
+        fprintf(verbs->err, "Invalid config: %s\n", instance->unreadable.text);
+        return ZK_VERB_FAILED;
+    }
+    all = zk_places_of_home(zk_places_home(verbs->pool), verbs->pool);
+    is_done = zk_protect_places(all, NULL, verbs->err, verbs->pool);
+    if (zk_verb_is_there(instance->config_file, verbs->pool))
+        is_done &= protect_instance(verbs, words, instance, all);
+    is_done &= protect_services(verbs, instance, all);
+    zk_protect_warn(all, verbs->err, verbs->pool);
+    return is_done ? ZK_VERB_OK : ZK_VERB_FAILED;
+}
