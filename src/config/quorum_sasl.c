@@ -16,6 +16,7 @@
 #include "sasl/kerberos.h"
 
 #define JAAS_KEY "java.security.auth.login.config"
+#define ACCOUNTS_KEY "quorum.auth.kerberos.accounts"
 #define ANY_HOST "_HOST" /* stands for the host of the server that we connect to */
 
 bool zk_config_has_quorum_sasl(const zk_config_t *config)
@@ -178,12 +179,29 @@ zk_sasl_initiator_t *zk_config_take_initiator(zk_config_t *config)
     return config->quorum_initiator;
 }
 
+/* Accounts count only with Kerberos, and Windows has nothing else to log in with. */
+static void judge_accounts(zk_config_t *config)
+{
+    const bool has_accounts = config->quorum_accounts != NULL && *config->quorum_accounts != '\0';
+
+    if (has_accounts && config->quorum_realm == NULL)
+        zk_config_say(config, ZK_LOG_WARN,
+                      ACCOUNTS_KEY " has no effect: servers do not log in by Kerberos");
+    else if (!has_accounts && config->quorum_realm != NULL && zk_sasl_kerberos_is_by_account())
+        zk_config_say(config, ZK_LOG_WARN,
+                      "Servers on Windows cannot log in here: " ACCOUNTS_KEY
+                      " has to name the accounts that run them, such as ZK1$,ZK2$,ZK3$");
+}
+
 apr_status_t zk_config_open_quorum_sasl(zk_config_t *config, zk_note_t *note)
 {
-    apr_status_t rv;
+    apr_status_t rv = APR_SUCCESS;
 
-    if (!zk_config_has_quorum_sasl(config))
-        return APR_SUCCESS;
-    rv = create_acceptor(config, note);
-    return rv == APR_SUCCESS ? create_initiator(config, note) : rv;
+    if (zk_config_has_quorum_sasl(config))
+        rv = create_acceptor(config, note);
+    if (zk_config_has_quorum_sasl(config) && rv == APR_SUCCESS)
+        rv = create_initiator(config, note);
+    if (rv == APR_SUCCESS)
+        judge_accounts(config);
+    return rv;
 }

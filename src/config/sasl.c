@@ -117,6 +117,16 @@ static void warn_of_readers(zk_config_t *config, const char *file)
             file);
 }
 
+/* An account has one key for all its names, so PRINCIPAL cannot choose among them. */
+static void warn_of_principal(zk_config_t *config, const char *principal)
+{
+    if (principal != NULL && strcmp(principal, "*") != 0)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "The option principal=\"%s\" chooses no key: tickets for every name of the "
+                      "account that runs the server are accepted; setspn -L lists them",
+                      principal);
+}
+
 /* Clients cannot log in, for the reason WHY.  That is a mistake if nobody would be served. */
 static apr_status_t do_without_logins(zk_config_t *config, const char *name, const char *why,
                                       zk_note_t *note)
@@ -176,8 +186,11 @@ static apr_status_t create_acceptor(zk_config_t *config, const char *name,
                               section->name);
     config->sasl_mechanism = credentials->mechanism;
     config->sasl_principal = credentials->principal;
-    warn_of_readers(config,
-                    credentials->key_table != NULL ? credentials->key_table : section->file);
+    if (strcmp(credentials->mechanism, ZK_SASL_GSSAPI) == 0 && zk_sasl_kerberos_is_by_account())
+        warn_of_principal(config, credentials->principal);
+    else
+        warn_of_readers(config,
+                        credentials->key_table != NULL ? credentials->key_table : section->file);
     if (strcmp(credentials->mechanism, ZK_SASL_DIGEST_MD5) == 0 && config->client_port >= 0)
         zk_config_say(
             config, ZK_LOG_WARN,
@@ -191,6 +204,7 @@ static apr_status_t create_rules(zk_config_t *config, const char *name, zk_note_
 {
     const config_place_t place = zk_config_place(config, name, "security.auth_to_local");
     const char *realm = given(config->krb5_realm);
+    const bool by_account = zk_sasl_kerberos_is_by_account();
     const zk_sasl_rules_settings_t settings = {
         .text = given(config->auth_to_local),
         .default_realm = realm != NULL ? realm : zk_sasl_default_realm(config->pool),
@@ -202,13 +216,14 @@ static apr_status_t create_rules(zk_config_t *config, const char *name, zk_note_
     if (rv != APR_SUCCESS)
         return zk_config_refuse(&place, note, "%s", apr_pstrdup(config->pool, note->text));
     if (*settings.default_realm == '\0' && config->requires_krb5)
-        return zk_config_refuse(
-            &place, note,
-            "Can't get Kerberos configuration: there is no default realm in krb5.conf");
+        return zk_config_refuse(&place, note, "Can't get Kerberos configuration: %s",
+                                by_account ? "this machine is in no domain"
+                                           : "there is no default realm in krb5.conf");
     if (*settings.default_realm == '\0')
         zk_config_say(config, ZK_LOG_WARN,
                       "Kerberos has no default realm, so the rule DEFAULT applies to nobody: set "
-                      "default_realm in krb5.conf, or rules in security.auth_to_local");
+                      "%s, or rules in security.auth_to_local",
+                      by_account ? "java.security.krb5.realm" : "default_realm in krb5.conf");
     return APR_SUCCESS;
 }
 
@@ -221,13 +236,17 @@ static bool is_ascii(const char *text)
 
 /* The library of Kerberos takes the path of its configuration from the environment, which may only change
  * before there are other threads: a later check of the same file leaves it alone. */
-static void use_krb5_file(const zk_config_t *config)
+static void use_krb5_file(zk_config_t *config)
 {
     char *present = NULL;
 
-    if (given(config->krb5_file) != NULL &&
-        (apr_env_get(&present, "KRB5_CONFIG", config->pool) != APR_SUCCESS ||
-         strcmp(present, config->krb5_file) != 0))
+    if (given(config->krb5_file) != NULL && zk_sasl_kerberos_is_by_account())
+        zk_config_say(config, ZK_LOG_WARN,
+                      "java.security.krb5.conf has no effect: Windows finds realms and their "
+                      "controllers itself");
+    else if (given(config->krb5_file) != NULL &&
+             (apr_env_get(&present, "KRB5_CONFIG", config->pool) != APR_SUCCESS ||
+              strcmp(present, config->krb5_file) != 0))
         apr_env_set("KRB5_CONFIG", config->krb5_file, config->pool);
 }
 

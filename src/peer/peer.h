@@ -36,6 +36,7 @@ typedef struct zk_peers_sasl {
      * mechanisms, whose names say nothing about hosts. */
     const char *realm;
     const char *const *services; /* ended by NULL */
+    const char *accounts; /* that may be any server, separated by commas or blanks; NULL: none */
 } zk_peers_sasl_t;
 
 typedef struct zk_peers_options {

@@ -4,6 +4,9 @@
  * server that it claims to be, and our realm.  Whatever lacks one of the three parts is refused: upstream once
  * skipped the check for names without a host, so that every account of the realm could join (CVE-2023-44981).
  *
+ * A server on Windows logs in as its account, NAME@REALM, and is accepted only if the configuration names that.  The
+ * name of a machine is not compared with the hosts instead: every user of a domain may create accounts for machines.
+ *
  * The list may change while we run, so it is asked each time. */
 #include "peer/peer_internal.h"
 
@@ -31,6 +34,28 @@ static bool is_one_of(const char *const *words, const char *text, size_t length)
     return false;
 }
 
+/* Is PRINCIPAL among the accounts?  One without a realm is in ours.  Case does not count in names, as in Windows. */
+static bool is_account(const zk_peers_sasl_t *sasl, const char *principal)
+{
+    static const char separators[] = ", \t";
+    const char *realm = strrchr(principal, '@');
+    const char *at = sasl->accounts;
+
+    while (realm != NULL && at != NULL && *(at += strspn(at, separators)) != '\0') {
+        const size_t length = strcspn(at, separators);
+        const char *own = memchr(at, '@', length);
+        const size_t name_length = own != NULL ? (size_t)(own - at) : length;
+        const zk_str_t wanted =
+            own != NULL ? zk_str_n(own + 1, length - name_length - 1) : zk_str(sasl->realm);
+
+        if (name_length == (size_t)(realm - principal) &&
+            apr_cstr_casecmpn(at, principal, name_length) == 0 && zk_str_equal_c(wanted, realm + 1))
+            return true;
+        at += length;
+    }
+    return false;
+}
+
 bool zk_peer_principal_is_server(const zk_peers_t *peers, const char *principal, int64_t sid,
                                  zk_note_t *note)
 {
@@ -40,9 +65,11 @@ bool zk_peer_principal_is_server(const zk_peers_t *peers, const char *principal,
     const char *realm = strchr(principal, '@');
     const char *why = NULL;
 
+    if (is_account(sasl, principal))
+        return true;
     if (host == NULL || realm == NULL || realm < host || realm == host + 1 || host == principal ||
         realm[1] == '\0' || strpbrk(host + 1, "/") != NULL || strchr(realm + 1, '@') != NULL)
-        why = "it is not of the form SERVICE/HOST@REALM";
+        why = "it is not of the form SERVICE/HOST@REALM, nor in quorum.auth.kerberos.accounts";
     else if (strcmp(realm + 1, sasl->realm) != 0)
         why = "its realm is not that of this server";
     else if (!is_one_of(sasl->services, principal, (size_t)(host - principal)))

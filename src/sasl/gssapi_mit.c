@@ -1,16 +1,7 @@
-/* gssapi.c -- lets others log in by Kerberos, with a key of ours from a key table.
+/* gssapi_mit.c -- accepts Kerberos tickets with MIT's library, and a key of ours from a key table.
  *
- *     client                          server
- *     a ticket for our principal  ->
- *                                 <-  our proof, if the client asks for one; it answers with an empty token
- *                                 <-  wrapped: the layers that we offer: none, so nothing after the login is wrapped
- *     wrapped: none, and a name   ->
- *                                 <-  null
- *
- * The name comes from the ticket, with its realm.  The library of Kerberos is called directly, because Cyrus SASL
- * has one key table for the whole process, and leaves out the realm of some names.
- *
- * Facts: RFC 4752; the JDK's com.sun.security.sasl.gsskerb.GssKrb5Server. */
+ * The library is called directly, because Cyrus SASL has one key table for the whole process, and leaves out the realm
+ * of some names. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -19,22 +10,13 @@
 #include <gssapi/gssapi_krb5.h>
 #include <krb5.h>
 
+#include "sasl/gssapi.h"
 #include "sasl/kerberos.h"
-#include "sasl/mechanism.h"
 
-#define NO_LAYER 1
-
-typedef enum stage {
-    TICKET,     /* the context is not established yet */
-    PROOF_SENT, /* the client has to answer our proof with an empty token */
-    OFFER_SENT  /* it has to choose a layer */
-} stage_t;
-
-typedef struct login {
-    stage_t stage;
-    gss_ctx_id_t context;
+struct zk_gssapi {
+    gss_ctx_id_t handle;
     gss_name_t client;
-} login_t;
+};
 
 /* ---- failures ---- */
 
@@ -91,7 +73,7 @@ static void name_files(gss_key_value_set_desc *store, const zk_sasl_acceptor_t *
 }
 
 /* Find the key of our principal; "*" or none means any key of the table. */
-static apr_status_t prepare(zk_sasl_acceptor_t *acceptor, zk_note_t *note)
+apr_status_t zk_gssapi_prepare(zk_sasl_acceptor_t *acceptor, zk_note_t *note)
 {
     const zk_sasl_credentials_t *ours = acceptor->credentials;
     const char *principal = ours->principal;
@@ -133,26 +115,23 @@ static apr_status_t prepare(zk_sasl_acceptor_t *acceptor, zk_note_t *note)
 
 /* ---- one login ---- */
 
-static void *begin(const zk_sasl_acceptor_t *acceptor)
+zk_gssapi_t *zk_gssapi_create(void)
 {
-    login_t *login = zk_calloc(1, sizeof(*login));
+    zk_gssapi_t *context = zk_malloc(sizeof(*context));
 
-    (void)acceptor;
-    login->context = GSS_C_NO_CONTEXT;
-    login->client = GSS_C_NO_NAME;
-    return login;
+    *context = (zk_gssapi_t){GSS_C_NO_CONTEXT, GSS_C_NO_NAME};
+    return context;
 }
 
-static void end(void *state)
+void zk_gssapi_destroy(zk_gssapi_t *context)
 {
-    login_t *login = state;
     OM_uint32 ignored;
 
-    if (login->context != GSS_C_NO_CONTEXT)
-        gss_delete_sec_context(&ignored, &login->context, GSS_C_NO_BUFFER);
-    if (login->client != GSS_C_NO_NAME)
-        gss_release_name(&ignored, &login->client);
-    zk_free(login);
+    if (context->handle != GSS_C_NO_CONTEXT)
+        gss_delete_sec_context(&ignored, &context->handle, GSS_C_NO_BUFFER);
+    if (context->client != GSS_C_NO_NAME)
+        gss_release_name(&ignored, &context->client);
+    zk_free(context);
 }
 
 static gss_buffer_desc buffer_of(zk_str_t token)
@@ -162,115 +141,77 @@ static gss_buffer_desc buffer_of(zk_str_t token)
     return buffer;
 }
 
-/* Answer with the layers that we offer. */
-static apr_status_t offer(zk_sasl_accept_t *accept, zk_note_t *note)
+/* Append RESULT to OUT, and release it. */
+static apr_status_t take(zk_buffer_t *out, gss_buffer_desc *result)
 {
-    login_t *login = accept->state;
-    uint8_t layers[4] = {NO_LAYER, 1, 0, 0}; /* and the size that Java's server names */
-    gss_buffer_desc plain = {sizeof(layers), layers};
-    gss_buffer_desc wrapped = GSS_C_EMPTY_BUFFER;
-    OM_uint32 minor = 0;
-    OM_uint32 major =
-        gss_wrap(&minor, login->context, 0, GSS_C_QOP_DEFAULT, &plain, NULL, &wrapped);
+    OM_uint32 ignored;
 
-    if (major != GSS_S_COMPLETE)
-        return fail(note, "cannot offer a layer", major, minor);
-    zk_buffer_append(&accept->token, wrapped.value, wrapped.length);
-    gss_release_buffer(&minor, &wrapped);
-    login->stage = OFFER_SENT;
+    zk_buffer_append(out, result->value, result->length);
+    gss_release_buffer(&ignored, result);
     return APR_SUCCESS;
 }
 
-static apr_status_t take_ticket(zk_sasl_accept_t *accept, zk_str_t received, zk_note_t *note)
+apr_status_t zk_gssapi_accept(zk_gssapi_t *context, const zk_sasl_acceptor_t *acceptor,
+                              zk_str_t received, zk_buffer_t *answer, bool *is_established,
+                              zk_note_t *note)
 {
-    login_t *login = accept->state;
     gss_buffer_desc input = buffer_of(received);
     gss_buffer_desc output = GSS_C_EMPTY_BUFFER;
     OM_uint32 flags = 0;
     OM_uint32 minor = 0;
-    OM_uint32 ignored;
-    OM_uint32 major = gss_accept_sec_context(&minor, &login->context, accept->acceptor->shared,
-                                             &input, GSS_C_NO_CHANNEL_BINDINGS, &login->client,
-                                             NULL, &output, &flags, NULL, NULL);
+    OM_uint32 major = gss_accept_sec_context(&minor, &context->handle, acceptor->shared, &input,
+                                             GSS_C_NO_CHANNEL_BINDINGS, &context->client, NULL,
+                                             &output, &flags, NULL, NULL);
 
-    if (GSS_ERROR(major)) {
-        gss_release_buffer(&ignored, &output);
+    (void)take(answer, &output);
+    if (GSS_ERROR(major))
         return fail(note, "the ticket is refused", major, minor);
-    }
-    zk_buffer_append(&accept->token, output.value, output.length);
-    gss_release_buffer(&ignored, &output);
-    if ((major & GSS_S_CONTINUE_NEEDED) != 0)
-        return APR_SUCCESS;
-    if ((flags & GSS_C_ANON_FLAG) != 0)
+    *is_established = (major & GSS_S_CONTINUE_NEEDED) == 0;
+    if (*is_established && (flags & GSS_C_ANON_FLAG) != 0)
         return zk_note(note, ZK_E_MALFORMED, "the ticket is anonymous");
-    if (zk_buffer_size(&accept->token) == 0)
-        return offer(accept, note);
-    login->stage = PROOF_SENT;
     return APR_SUCCESS;
 }
 
-/* The client is the one whom the ticket names, and wants to be called WANTED. */
-static apr_status_t prove(zk_sasl_accept_t *accept, zk_str_t wanted, zk_note_t *note)
+apr_status_t zk_gssapi_wrap(zk_gssapi_t *context, zk_str_t plain, zk_buffer_t *wrapped,
+                            zk_note_t *note)
 {
-    login_t *login = accept->state;
+    gss_buffer_desc input = buffer_of(plain);
+    gss_buffer_desc output = GSS_C_EMPTY_BUFFER;
+    OM_uint32 minor = 0;
+    OM_uint32 major =
+        gss_wrap(&minor, context->handle, 0, GSS_C_QOP_DEFAULT, &input, NULL, &output);
+
+    return major == GSS_S_COMPLETE ? take(wrapped, &output) : fail(note, "gss_wrap", major, minor);
+}
+
+apr_status_t zk_gssapi_unwrap(zk_gssapi_t *context, zk_str_t wrapped, zk_buffer_t *plain,
+                              zk_note_t *note)
+{
+    gss_buffer_desc input = buffer_of(wrapped);
+    gss_buffer_desc output = GSS_C_EMPTY_BUFFER;
+    OM_uint32 minor = 0;
+    OM_uint32 major = gss_unwrap(&minor, context->handle, &input, &output, NULL, NULL);
+
+    (void)take(plain, &output);
+    return major == GSS_S_COMPLETE ? APR_SUCCESS : fail(note, "gss_unwrap", major, minor);
+}
+
+apr_status_t zk_gssapi_client(zk_gssapi_t *context, zk_buffer_t *principal, zk_note_t *note)
+{
     gss_buffer_desc name = GSS_C_EMPTY_BUFFER;
     OM_uint32 minor = 0;
-    OM_uint32 major = gss_display_name(&minor, login->client, &name, NULL);
+    OM_uint32 major = gss_display_name(&minor, context->client, &name, NULL);
 
-    if (major != GSS_S_COMPLETE || name.length == 0)
-        return fail(note, "the ticket has no name", major, minor);
-    zk_sasl_accept_prove(accept, zk_str_n(name.value, name.length), wanted);
-    gss_release_buffer(&minor, &name);
-    accept->has_no_token = true;
-    return APR_SUCCESS;
+    return major == GSS_S_COMPLETE ? take(principal, &name)
+                                   : fail(note, "the ticket has no name", major, minor);
 }
 
-static apr_status_t take_choice(zk_sasl_accept_t *accept, zk_str_t received, zk_note_t *note)
+/* ---- the configuration ---- */
+
+bool zk_sasl_kerberos_is_by_account(void)
 {
-    login_t *login = accept->state;
-    gss_buffer_desc input = buffer_of(received);
-    gss_buffer_desc plain = GSS_C_EMPTY_BUFFER;
-    const char *bytes;
-    apr_status_t rv;
-    OM_uint32 minor = 0;
-    OM_uint32 major = gss_unwrap(&minor, login->context, &input, &plain, NULL, NULL);
-
-    if (major != GSS_S_COMPLETE)
-        return fail(note, "the choice of a layer is not valid", major, minor);
-    bytes = plain.value;
-    if (plain.length < 4 || bytes[0] != NO_LAYER)
-        rv = zk_note(note, ZK_E_MALFORMED, "the client chose a layer that was not offered");
-    else
-        rv = prove(accept, zk_str_n(bytes + 4, plain.length - 4), note);
-    gss_release_buffer(&minor, &plain);
-    return rv;
+    return false;
 }
-
-static apr_status_t step(zk_sasl_accept_t *accept, zk_str_t received, zk_note_t *note)
-{
-    const login_t *login = accept->state;
-
-    switch (login->stage) {
-    case TICKET:
-        return take_ticket(accept, received, note);
-    case PROOF_SENT:
-        if (zk_str_size(received) > 0)
-            return zk_note(note, ZK_E_MALFORMED, "an empty token is expected after our proof");
-        return offer(accept, note);
-    case OFFER_SENT:
-        return take_choice(accept, received, note);
-    }
-    return ZK_E_MALFORMED;
-}
-
-static bool can(zk_note_t *note)
-{
-    (void)note;
-    return true;
-}
-
-const zk_sasl_mechanism_t zk_sasl_mechanism_gssapi = {
-    ZK_SASL_GSSAPI, ZK_SASL_KERBEROS_TOKEN_BYTES_MAX, true, can, prepare, begin, step, end};
 
 const char *zk_sasl_default_realm(apr_pool_t *pool)
 {

@@ -3,8 +3,8 @@
 #include "sasl/mechanism.h"
 #include "sasl/rules.h"
 
-static const char no_kerberos[] = "this build has no Kerberos; packages for Linux have it, and "
-                                  "builds from source with libkrb5-dev";
+static const char no_kerberos[] = "this build has no Kerberos; packages for Linux and Windows have "
+                                  "it, and builds from source with libkrb5-dev";
 
 static bool can(zk_note_t *note)
 {
@@ -14,6 +14,11 @@ static bool can(zk_note_t *note)
 
 /* The functions that acceptor.c calls after `can` are never reached. */
 const zk_sasl_mechanism_t zk_sasl_mechanism_gssapi = {.name = ZK_SASL_GSSAPI, .can = can};
+
+bool zk_sasl_kerberos_is_by_account(void)
+{
+    return false;
+}
 
 const char *zk_sasl_default_realm(apr_pool_t *pool)
 {

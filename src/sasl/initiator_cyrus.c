@@ -83,13 +83,6 @@ static void set_callbacks(initiator_t *initiator)
 
 /* ---- the initiator ---- */
 
-static char *copy(const char *text)
-{
-    size_t size = text != NULL ? strlen(text) + 1 : 0;
-
-    return size > 0 ? memcpy(zk_malloc(size), text, size) : NULL;
-}
-
 static sasl_secret_t *copy_secret(const char *password)
 {
     size_t length = strlen(password);
@@ -241,8 +234,8 @@ static apr_status_t begin(zk_sasl_login_t **login, const zk_sasl_initiator_t *fu
     return rv;
 }
 
-apr_status_t zk_sasl_initiator_cyrus(zk_sasl_initiator_t **initiator,
-                                     const zk_sasl_initiator_settings_t *settings, zk_note_t *note)
+apr_status_t zk_sasl_initiator_system(zk_sasl_initiator_t **initiator,
+                                      const zk_sasl_initiator_settings_t *settings, zk_note_t *note)
 {
     apr_status_t rv = check_settings(settings, note);
     initiator_t *made;
@@ -251,11 +244,11 @@ apr_status_t zk_sasl_initiator_cyrus(zk_sasl_initiator_t **initiator,
         return rv;
     made = zk_calloc(1, sizeof(*made));
     made->functions = (zk_sasl_initiator_t){begin, destroy, settings->wants_canonical_host};
-    made->mechanism = copy(settings->mechanism);
-    made->service = copy(settings->service);
-    made->host = copy(settings->host);
-    made->user = copy(settings->user);
-    made->key_table = copy(settings->key_table);
+    made->mechanism = zk_sasl_copy(settings->mechanism);
+    made->service = zk_sasl_copy(settings->service);
+    made->host = zk_sasl_copy(settings->host);
+    made->user = zk_sasl_copy(settings->user);
+    made->key_table = zk_sasl_copy(settings->key_table);
     if (settings->password != NULL)
         made->password = copy_secret(settings->password);
     set_callbacks(made);

@@ -30,21 +30,11 @@ typedef struct login {
 
 /* ---- the initiator ---- */
 
-static char *copy(const char *text)
-{
-    size_t size = text != NULL ? strlen(text) + 1 : 0;
-
-    return size > 0 ? memcpy(zk_malloc(size), text, size) : NULL;
-}
-
 static void destroy(zk_sasl_initiator_t *functions)
 {
     initiator_t *initiator = (initiator_t *)functions;
-    volatile char *at = initiator->password; /* else the compiler leaves out what nobody reads */
 
-    while (*at != '\0')
-        *at++ = '\0';
-    zk_free(initiator->password);
+    zk_sasl_free_password(initiator->password);
     zk_free(initiator->service);
     zk_free(initiator->host);
     zk_free(initiator->user);
@@ -177,10 +167,10 @@ apr_status_t zk_sasl_initiator_digest(zk_sasl_initiator_t **initiator,
             "this system's OpenSSL refuses MD5, so there is no DIGEST-MD5; use Kerberos");
     made = zk_calloc(1, sizeof(*made));
     made->functions = (zk_sasl_initiator_t){.begin = begin, .destroy = destroy};
-    made->service = copy(settings->service);
-    made->host = copy(settings->host);
-    made->user = copy(settings->user);
-    made->password = copy(settings->password);
+    made->service = zk_sasl_copy(settings->service);
+    made->host = zk_sasl_copy(settings->host);
+    made->user = zk_sasl_copy(settings->user);
+    made->password = zk_sasl_copy(settings->password);
     *initiator = &made->functions;
     return APR_SUCCESS;
 }

@@ -1,4 +1,4 @@
-/* scram.c -- lets others log in by SCRAM-SHA-256, with Cyrus SASL and the users of a JAAS file.
+/* scram_cyrus.c -- lets others log in by SCRAM-SHA-256, with Cyrus SASL and the users of a JAAS file.
  *
  * The library asks plugins for passwords; ours finds them in the options of the connection, which the library
  * passes on to the acceptor.  An unknown user gets a random password, so that nobody can find out who exists.

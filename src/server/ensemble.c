@@ -223,7 +223,8 @@ apr_status_t zk_ensemble_open(zk_peers_t **peers, const zk_config_t *config, zk_
                                          .acceptor = config->quorum_acceptor,
                                          .is_required = config->quorum_server_sasl,
                                          .realm = config->quorum_realm,
-                                         .services = config->quorum_services};
+                                         .services = config->quorum_services,
+                                         .accounts = config->quorum_accounts};
     log_security(config);
     caller->step = step;
     caller->baton = baton;

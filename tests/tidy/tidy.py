@@ -100,7 +100,7 @@ class House:
         if is_installed(path):
             return
         if parts[0] in ("unix", "win"):
-            room, allowed = parts[0], {"base", "zkcli"}
+            room, allowed = parts[0], {"base", "sasl", "zkcli"}
         elif parts[0] == "src" and len(parts) > 2:
             room = parts[1]
             allowed = self.table.get(room)

@@ -6,6 +6,8 @@
 #include <apr_network_io.h>
 #include <apr_strings.h>
 
+#include <paddock/login.h>
+
 #include "lib/digest_server.h"
 #include "lib/texts.h"
 #include "lib/zk_test.h"
@@ -82,6 +84,63 @@ static void a_handshake_has_a_state_and_its_failure_a_result(void)
     zookeeper_close(zh);
 }
 
+/* Play a server that bob may log in to. */
+static script_verdict_t answer(int32_t opcode, zk_reader_t *request, int32_t *code,
+                               zk_buffer_t *body)
+{
+    char proof[48];
+    zk_str_t token;
+
+    if (opcode != ZK_OP_SASL)
+        return SCRIPT_ANSWER;
+    token = zk_read_str(request);
+    if (zk_str_size(token) == 0)
+        zk_write_str(body, zk_str(DIGEST_CHALLENGE));
+    else if (digest_server_accept(proof, token, "bob", "bobpw", "zookeeper/zk-sasl-md5"))
+        zk_write_str(body, zk_str(proof));
+    else
+        *code = ZAUTHFAILED;
+    return SCRIPT_ANSWER;
+}
+
+static zhandle_t *handle;
+
+static bool is_connected(void)
+{
+    return zoo_state(handle) == ZOO_CONNECTED_STATE;
+}
+
+static zhandle_t *log_in(int port, const char *cert, const paddock_login_t *login)
+{
+    logged[0] = '\0';
+    errno = 0;
+    return paddock_init_login(apr_psprintf(zk_test_pool(), "127.0.0.1:%d", port), cert, NULL,
+                              SCRIPT_TIMEOUT_MS, NULL, NULL, ZOO_NO_LOG_CLIENTENV, keep_log, login);
+}
+
+static void a_login_needs_no_callbacks_and_one_that_cannot_work_is_refused_at_once(void)
+{
+    static const script_options_t options = {.handler = answer};
+    static const paddock_login_t bob = {"DIGEST-MD5", "bob", "bobpw", NULL, NULL};
+    static const paddock_login_t bad[] = {{NULL, "bob", "bobpw", NULL, NULL},
+                                          {"GSSAPI", "bob", "bobpw", NULL, NULL},
+                                          {"SCRAM-SHA-256", "bob", NULL, NULL, NULL}};
+    const int port = script_start(&options);
+
+    for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
+        CU_ASSERT_PTR_NULL(log_in(port, NULL, &bad[i]));
+        CU_ASSERT_EQUAL(errno, EINVAL);
+        CU_ASSERT_PTR_NOT_NULL(strstr(logged, "cannot log in by SASL"));
+    }
+    CU_ASSERT_PTR_NULL(log_in(port, "/none/ca.pem", &bob));
+    handle = log_in(port, NULL, &bob);
+    CU_ASSERT_PTR_NOT_NULL_FATAL(handle);
+    CU_ASSERT_TRUE(script_wait(is_connected));
+    CU_ASSERT_EQUAL(script_seen().requests, 2);
+    zookeeper_close(handle);
+    script_stop();
+}
+
 #ifdef HAVE_CYRUS_SASL_H
 
 /* Ask CALLBACKS for the password, as Cyrus SASL does. */
@@ -137,32 +196,7 @@ static void passwords_come_from_the_first_line_of_a_file_or_are_decrypted(void)
     CU_ASSERT_PTR_NULL(zoo_sasl_make_password_callbacks("bob", NULL, NULL));
 }
 
-/* Play a server that bob may log in to. */
-static script_verdict_t answer(int32_t opcode, zk_reader_t *request, int32_t *code,
-                               zk_buffer_t *body)
-{
-    char proof[48];
-    zk_str_t token;
-
-    if (opcode != ZK_OP_SASL)
-        return SCRIPT_ANSWER;
-    token = zk_read_str(request);
-    if (zk_str_size(token) == 0)
-        zk_write_str(body, zk_str(DIGEST_CHALLENGE));
-    else if (digest_server_accept(proof, token, "bob", "bobpw", "zookeeper/zk-sasl-md5"))
-        zk_write_str(body, zk_str(proof));
-    else
-        *code = ZAUTHFAILED;
-    return SCRIPT_ANSWER;
-}
-
-static zhandle_t *handle;
 static zoo_sasl_params_t params = {"zookeeper", "zk-sasl-md5", "DIGEST-MD5", NULL};
-
-static bool is_connected(void)
-{
-    return zoo_state(handle) == ZOO_CONNECTED_STATE;
-}
 
 static bool has_failed(void)
 {
@@ -222,6 +256,8 @@ static const zk_test_t tests[] = {
      files_for_tls_that_cannot_be_used_are_refused_at_once},
     {"a handshake has a state, and its failure a result",
      a_handshake_has_a_state_and_its_failure_a_result},
+    {"a login needs no callbacks, and one that cannot work is refused at once",
+     a_login_needs_no_callbacks_and_one_that_cannot_work_is_refused_at_once},
 #ifdef HAVE_CYRUS_SASL_H
     {"passwords come from the first line of a file, or are decrypted",
      passwords_come_from_the_first_line_of_a_file_or_are_decrypted},

@@ -73,7 +73,24 @@ static void a_server_of_a_proposed_list_is_accepted(void)
     refused("zkquorum/zk3.example@EXAMPLE.COM", 1, "host");
 }
 
+static void an_account_is_accepted_only_if_it_is_named(void)
+{
+    refused("ZK1$@EXAMPLE.COM", 1, "quorum.auth.kerberos.accounts");
+    peers.options.sasl.accounts = " ZK1$, zksvc@OTHER.ORG,,";
+    CU_ASSERT_TRUE(accepted("zk1$@EXAMPLE.COM", 2));
+    CU_ASSERT_TRUE(accepted("zksvc@OTHER.ORG", 1));
+    CU_ASSERT_TRUE(accepted("zkquorum/zk1.example@EXAMPLE.COM", 1));
+    CU_ASSERT_FALSE(accepted("ZK1$@OTHER.ORG", 1));
+    CU_ASSERT_FALSE(accepted("zksvc@EXAMPLE.COM", 1));
+    CU_ASSERT_FALSE(accepted("ZK1@EXAMPLE.COM", 1));
+    CU_ASSERT_FALSE(accepted("ZK1$x@EXAMPLE.COM", 1));
+    CU_ASSERT_FALSE(accepted("ZK1$", 1));
+    CU_ASSERT_FALSE(accepted("@EXAMPLE.COM", 1));
+    CU_ASSERT_FALSE(accepted("zksvc@OTHER.ORG@EXAMPLE.COM", 1));
+}
+
 static const zk_test_t tests[] = {
+    {"an account is accepted only if it is named", an_account_is_accepted_only_if_it_is_named},
     {"a principal of the server's own host is accepted",
      a_principal_of_the_servers_own_host_is_accepted},
     {"CVE-2023-44981: a principal that lacks a part is refused",

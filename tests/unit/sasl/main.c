@@ -2,7 +2,7 @@
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_acceptor, suite_credentials, suite_initiator, suite_jaas,
-    suite_pattern, suite_rules;
+    suite_pattern, suite_rules, suite_scram;
 
 /* The library of Kerberos 1.20 keeps the name of a key that it has not found. */
 const char *__lsan_default_suppressions(void);
@@ -13,13 +13,9 @@ const char *__lsan_default_suppressions(void)
 
 int main(int argc, const char *const *argv)
 {
-    static const zk_test_suite_t *const suites[] = {&suite_jaas,
-                                                    &suite_credentials,
-                                                    &suite_acceptor,
-                                                    &suite_pattern,
-                                                    &suite_rules,
-                                                    &suite_initiator,
-                                                    NULL};
+    static const zk_test_suite_t *const suites[] = {
+        &suite_jaas,  &suite_credentials, &suite_acceptor, &suite_pattern,
+        &suite_rules, &suite_initiator,   &suite_scram,    NULL};
 
     return zk_test_run(argc, argv, suites);
 }
