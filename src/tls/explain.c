@@ -154,10 +154,17 @@ static void explain_reason(zk_tls_side_t *side, int number, const char *reason)
 
 void zk_tls_explain_error(zk_tls_side_t *side)
 {
-    unsigned long error = ERR_peek_error();
-    const char *reason = zk_tls_library_error();
+    const char *words = "";
+    unsigned long error = ERR_peek_error_data(&words, NULL);
     bool is_shaking = side->proof == NULL;
+    const char *reason;
 
+    if (ERR_GET_LIB(error) == ERR_LIB_USER) { /* of signer.c */
+        zk_tls_explain(side, "%skeyStore.location: %s", prefix_of(side), words);
+        ERR_clear_error();
+        return;
+    }
+    reason = zk_tls_library_error();
     if (error != 0 && ERR_GET_LIB(error) == ERR_LIB_SSL &&
         ERR_GET_REASON(error) != SSL_R_UNEXPECTED_EOF_WHILE_READING)
         explain_reason(side, ERR_GET_REASON(error), reason);

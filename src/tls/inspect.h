@@ -31,4 +31,7 @@ void zk_tls_describe(zk_tls_report_t *report, const zk_tls_t *tls, apr_pool_t *p
 apr_status_t zk_tls_inspect(zk_tls_report_t *report, const zk_tls_settings_t *settings,
                             apr_pool_t *pool, zk_note_t *note);
 
+/* Does STORE, which has a path, name a store of Windows (system_store.h) instead of a file? */
+bool zk_tls_is_system_store(const zk_tls_store_t *store);
+
 #endif

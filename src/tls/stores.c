@@ -13,10 +13,12 @@
 #include <openssl/pem.h>
 #include <openssl/pkcs12.h>
 
+#include "base/plat_certificates.h"
 #include "tls/jks.h"
 #include "tls/legacy.h"
 #include "tls/pem.h"
 #include "tls/pkcs12.h"
+#include "tls/system_store.h"
 
 enum { PASSWORD_BYTES_MAX = 4096 };
 
@@ -233,8 +235,8 @@ static apr_status_t check_type(const zk_tls_source_t *source, zk_note_t *note)
     if (apr_cstr_casecmp(type, "PEM") == 0 || apr_cstr_casecmp(type, "PKCS12") == 0 ||
         apr_cstr_casecmp(type, "JKS") == 0)
         return APR_SUCCESS;
-    return zk_note(note, ZK_E_CONFIG, "%s.type: '%s' is none of PEM, PKCS12 and JKS", source->name,
-                   type);
+    return zk_note(note, ZK_E_CONFIG, "%s.type: '%s' is none of PEM, PKCS12 and JKS%s",
+                   source->name, type, plat_has_stores() ? ", nor Windows-MY or Windows-ROOT" : "");
 }
 
 static bool is_utf16(const zk_tls_source_t *source)
@@ -275,9 +277,12 @@ static apr_status_t read_store(zk_tls_content_t *content, zk_tls_source_t *sourc
                                apr_pool_t *scratch, zk_note_t *note)
 {
     const char *path = source->store->path;
-    apr_status_t rv = check_type(source, note);
+    apr_status_t rv;
 
     zk_tls_content_init(content);
+    if (zk_tls_is_system_store(source->store))
+        return zk_tls_system_store_read(content, source, scratch, note);
+    rv = check_type(source, note);
     if (rv == APR_SUCCESS)
         rv = read_password(source, scratch, note);
     if (rv != APR_SUCCESS)

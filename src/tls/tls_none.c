@@ -73,3 +73,9 @@ apr_status_t zk_tls_inspect(zk_tls_report_t *report, const zk_tls_settings_t *se
     return zk_note(note, ZK_E_UNSUPPORTED,
                    "this build has no TLS: OpenSSL 3 was missing when it was made");
 }
+
+bool zk_tls_is_system_store(const zk_tls_store_t *store)
+{
+    (void)store;
+    return false;
+}

@@ -66,7 +66,7 @@ static bool is_encrypted(const char *path, apr_pool_t *pool)
     apr_size_t size;
     const char *text = read_beginning(path, &size, pool);
 
-    return text != NULL &&
+    return text != NULL && size > 0 && /* Java names NUL as the file of a store of Windows */
            (strstr(text, "-----BEGIN") == NULL || strstr(text, "ENCRYPTED") != NULL);
 }
 

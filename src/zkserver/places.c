@@ -15,6 +15,7 @@
 #include "base/plat.h"
 #include "base/value.h"
 #include "store/datadir.h"
+#include "tls/inspect.h"
 #include "zkserver/files.h"
 #include "zkserver/instance.h"
 
@@ -237,6 +238,17 @@ static void add_configuration(list_t *list, const char *file)
     add_file(list, file, PLAT_ACCESS_MODIFY, true);
 }
 
+/* Is LOCATION, the value of KEY, a certificate in a store of Windows? */
+static bool is_in_system_store(const list_t *list, const char *key, const char *location)
+{
+    const char *type_key;
+
+    if (!matches("*Store.location", key))
+        return false;
+    type_key = apr_psprintf(list->pool, "%.*s.type", (int)(strrchr(key, '.') - key), key);
+    return zk_tls_is_system_store(&(zk_tls_store_t){.path = location, .type = zk_config_text(list->config, type_key)});
+}
+
 /* Add the file that the key of VALUE names, if the server reads one by it. */
 static void add_named_file(void *baton, const zk_config_value_t *value)
 {
@@ -252,7 +264,7 @@ static void add_named_file(void *baton, const zk_config_value_t *value)
     if (path != NULL && list->config->jaas != NULL && matches("*.login.config", value->key))
         path = zk_jaas_path(list->config->jaas);
     for (size_t i = 0; path != NULL && i < sizeof(files) / sizeof(files[0]); i++)
-        if (matches(files[i].keys, value->key))
+        if (matches(files[i].keys, value->key) && !is_in_system_store(list, value->key, path))
             add_file(list, zk_value_trim(path, list->pool), PLAT_ACCESS_READ, files[i].is_secret);
 }
 

@@ -2,13 +2,13 @@
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_tls, suite_names, suite_rules, suite_stores, suite_layer,
-    suite_revocation, suite_trust;
+    suite_revocation, suite_trust, suite_signer;
 
 int main(int argc, const char *const *argv)
 {
-    static const zk_test_suite_t *const suites[] = {&suite_tls,    &suite_names, &suite_rules,
-                                                    &suite_stores, &suite_layer, &suite_revocation,
-                                                    &suite_trust,  NULL};
+    static const zk_test_suite_t *const suites[] = {&suite_tls,    &suite_names,  &suite_rules,
+                                                    &suite_stores, &suite_layer,  &suite_revocation,
+                                                    &suite_trust,  &suite_signer, NULL};
 
     return zk_test_run(argc, argv, suites);
 }
