@@ -76,6 +76,26 @@ if(ZK_GZIP_BY STREQUAL isal AND ZK_CHECKSUM_BY STREQUAL deflate)
   add_test(NAME unit.gzip_deflate COMMAND test_gzip_deflate)
 endif()
 
+# The room sasl with the SCRAM of builds that lack Cyrus SASL.
+if(SASL_FOUND AND TARGET test_sasl)
+  get_target_property(sources test_sasl SOURCES)
+  add_executable(test_sasl_own ${sources} ${PROJECT_SOURCE_DIR}/src/sasl/scram.c)
+  target_link_libraries(test_sasl_own PRIVATE zk_testlib zk_sasl)
+  add_test(NAME unit.sasl_own COMMAND test_sasl_own)
+endif()
+
+# Programs for tests/windows: ours with stand-ins for what wine lacks of Kerberos and CNG, and one with the library.
+if(MINGW)
+  foreach(name zkserver zkcli)
+    add_executable(${name}_completed ${PROJECT_SOURCE_DIR}/src/${name}/main.c windows/completed.c)
+    target_link_libraries(${name}_completed PRIVATE zk_${name})
+    target_include_directories(${name}_completed PRIVATE ${PROJECT_SOURCE_DIR})
+  endforeach()
+  add_executable(login_client windows/login_client.c)
+  target_link_libraries(login_client PRIVATE zk_libpaddock)
+  target_compile_definitions(login_client PRIVATE PADDOCK_THREADED)
+endif()
+
 # What the room http is without llhttp.
 file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/http/*.c)
 list(FILTER sources EXCLUDE REGEX "/parser\\.c$")
