@@ -50,23 +50,25 @@ apr_status_t plat_copy_create(apr_file_t **file, const char *path, apr_int32_t f
                               const char *source, apr_pool_t *pool)
 {
     bool replaces = (flags & APR_FOPEN_EXCL) == 0;
-    apr_status_t rv;
     plat_acl_t acl;
+    bool has_list = choose_list(&acl, path, source, pool);
+    apr_status_t rv;
 
     flags |= APR_FOPEN_WRITE | APR_FOPEN_BINARY;
     if (replaces)
         (void)apr_file_remove(path, pool);
-    if (choose_list(&acl, path, source, pool)) {
+    if (has_list) {
+        acl.path = path;
         plat_acl_close(&acl, PLAT_RIGHTS_PRIVATE);
         rv = create_with(file, path, flags & ~(APR_FOPEN_EXCL | APR_FOPEN_CREATE), &acl, pool);
         if (!replaces || !APR_STATUS_IS_EEXIST(rv))
             return rv;
-        acl.path = path; /* a file that is open elsewhere has stayed */
-        if (plat_acl_write(&acl, NULL) != ERROR_SUCCESS)
-            return rv;
     }
-    return apr_file_open(file, path, flags | APR_FOPEN_CREATE | (replaces ? APR_FOPEN_TRUNCATE : 0),
-                         APR_FPROT_OS_DEFAULT, pool);
+    rv = apr_file_open(file, path, flags | APR_FOPEN_CREATE | (replaces ? APR_FOPEN_TRUNCATE : 0),
+                       APR_FPROT_OS_DEFAULT, pool);
+    if (rv == APR_SUCCESS && has_list) /* a file that is open elsewhere has stayed */
+        (void)plat_acl_write(&acl, NULL);
+    return rv;
 }
 
 void plat_copy_restrict(const char *path, const char *source, apr_pool_t *scratch)

@@ -263,9 +263,15 @@ static void add_named_file(void *baton, const zk_config_value_t *value)
 
     if (path != NULL && list->config->jaas != NULL && matches("*.login.config", value->key))
         path = zk_jaas_path(list->config->jaas);
-    for (size_t i = 0; path != NULL && i < sizeof(files) / sizeof(files[0]); i++)
-        if (matches(files[i].keys, value->key) && !is_in_system_store(list, value->key, path))
-            add_file(list, zk_value_trim(path, list->pool), PLAT_ACCESS_READ, files[i].is_secret);
+    if (path == NULL)
+        return;
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+        if (!matches(files[i].keys, value->key) || is_in_system_store(list, value->key, path))
+            continue;
+        path = tidy(zk_value_trim(path, list->pool), list->pool);
+        if (!zk_verb_is_directory(path, list->pool)) /* that is a mistake, and may be anybody's folder */
+            add_file(list, path, PLAT_ACCESS_READ, files[i].is_secret);
+    }
 }
 
 static void add_logs(list_t *list, const char *log_file)

@@ -17,6 +17,7 @@
 #include "config/config.h"
 #include "config/java_options.h"
 #include "zkserver/protect.h"
+#include "zkserver/selftest.h"
 #include "zkserver/service.h"
 #include "zkserver/verbs_internal.h"
 
@@ -64,7 +65,8 @@ static const char *service_usage(zk_verbs_t *verbs, const char *script)
                        "[-Dname=value ...] [CONFIG]\n       ",
                        script, " {uninstall|start|stop|restart|status} [-n NAME] [CONFIG]\n       ",
                        script, " list\n       ", script,
-                       " protect [CONFIG]: close programs, data and keys to other users\n", NULL);
+                       " protect [CONFIG]: close programs, data and keys to other users\n       ", script,
+                       " selftest [DIR]: try services, rights and open files on this Windows\n", NULL);
 }
 
 static void print_usage(zk_verbs_t *verbs, FILE *to)
@@ -200,6 +202,7 @@ static const verb_t verb_table[] = {
     {"list", zk_verb_list, false, false, NULL},
     {"uninstall", zk_verb_uninstall, false, false, zk_verb_uninstall},
     {"protect", zk_verb_protect, false, false, NULL},
+    {"selftest", zk_verb_selftest, false, false, NULL},
     {"join", zk_verb_join, false, false, NULL},
     {"leave", zk_verb_leave, false, false, NULL},
     {"handover", zk_verb_operate, false, false, NULL},
@@ -283,7 +286,8 @@ static bool takes_rest(const verb_t *verb)
 {
     return verb->run == zk_verb_initialize || verb->run == zk_verb_cluster ||
            verb->run == zk_verb_join || verb->run == zk_verb_leave ||
-           verb->run == zk_verb_shadow || verb->run == zk_verb_operate || verb->run == zk_verb_protect;
+           verb->run == zk_verb_shadow || verb->run == zk_verb_operate || verb->run == zk_verb_protect ||
+           verb->run == zk_verb_selftest;
 }
 
 /* Parse the words after the verb; returns NULL, or the invalid one. */

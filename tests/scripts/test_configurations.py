@@ -12,7 +12,7 @@ import pytest
 from harness import cleanup
 from harness.network import free_ports
 from harness.options import ROOT
-from harness.processes import spawn, wait_for_exit
+from harness.processes import run, spawn, wait_for_exit
 from harness.server import four_letter
 from harness.waiting import wait_for
 from scripts.home import everywhere
@@ -163,3 +163,19 @@ def test_a_sample_configuration_would_start_a_server(home, sample):
     (home.conf / sample.name).write_text(text, encoding='latin-1')
     verdict = home.server('--check', home.shown(home.conf / sample.name)).stdout
     assert ': ok (' in verdict and (': ok (server ' in verdict) == bool(number)
+
+
+def test_the_check_warns_of_a_folder_that_all_can_write(native, folder):
+    config, data = Path(folder, 'zoo.cfg'), Path(folder, 'all/data')
+    data.mkdir(parents=True)
+    config.write_text(f'dataDir={data}\nclientPort=0\n')
+
+    def warnings(above, itself):
+        data.parent.chmod(above)
+        data.chmod(itself)
+        told = run(native.server, '--check', config).stderr
+        return re.findall(rf"'{folder}/(all.*?)' can be (\w+) by every user", told)
+
+    assert warnings(0o755, 0o775) == [] and warnings(0o1777, 0o755) == []
+    assert warnings(0o755, 0o777) == [('all/data', 'changed')]
+    assert warnings(0o777, 0o755) == [('all/data', 'renamed')]

@@ -34,7 +34,8 @@ def installed_rules(home, *services):
 # ---- the ways of installing
 
 
-@pytest.mark.parametrize('way', ['setup', pytest.param('package', marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize('way', ['setup', 'package'])
 def test_an_installer_leaves_the_rights_of_the_manual(lists, setups, way):
     port = free_port()
     if way == 'setup':
@@ -48,6 +49,7 @@ def test_an_installer_leaves_the_rights_of_the_manual(lists, setups, way):
     assert warnings(setups.told()) == []
 
 
+@pytest.mark.long
 def test_the_archive_is_closed_by_the_first_start(lists, installers, folder):
     zipfile.ZipFile(installers.archive).extractall(folder)
     home, port = Path(folder, installers.archive.stem).rename(Path(folder, 'zk')), free_port()
@@ -91,6 +93,7 @@ def test_a_service_gets_every_path_of_its_configuration_and_loses_it_again(lists
     assert faults() == {}
 
 
+@pytest.mark.long
 def test_the_services_of_a_pseudo_cluster_have_only_their_own_data(lists, unpack):
     home = unpack('zk', 'none')
     server(home, 'pseudo-cluster', '3', 'E:\\three', '--data', 'E:\\data', '--services')
@@ -101,6 +104,7 @@ def test_the_services_of_a_pseudo_cluster_have_only_their_own_data(lists, unpack
                         ('E:\\three', 'programs'), ('E:\\data', 'programs')) == {}
 
 
+@pytest.mark.long
 def test_join_puts_the_data_of_a_service_below_program_data(lists, unpack):
     first, second = unpack('a', 'A'), unpack('b', 'B')
     auth = processes.environment(ZKSERVER_AUTH='super:secret')
@@ -134,6 +138,7 @@ def test_check_warns_until_protect_has_taken_over_what_a_user_prepared(lists, un
     assert warnings(server(one, '--check').stderr) == [('E:\\apps', 'renamed')]
 
 
+@pytest.mark.long
 def test_folders_of_other_programs_and_chosen_accounts_keep_their_rights(lists, unpack, folder):
     one = unpack('zk', 'One').write_config(data='E:/shared')
     Path(folder, 'shared').mkdir()
@@ -150,6 +155,7 @@ def test_folders_of_other_programs_and_chosen_accounts_keep_their_rights(lists, 
     assert open_ones == {'E:\\shared', 'E:\\shared\\letter.txt'} and len(found) > 6
 
 
+@pytest.mark.long
 def test_an_ordinary_user_closes_what_is_theirs_and_keeps_it(lists, unpack):
     one = unpack('zk', 'One')
     ordinary = processes.environment(DACLS_ORDINARY='1')
