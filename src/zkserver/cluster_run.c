@@ -9,6 +9,7 @@
 #include "base/plat.h"
 #include "base/value.h"
 #include "zkserver/operator.h"
+#include "zkserver/rolling.h"
 #include "zkserver/service.h"
 
 enum {
@@ -241,23 +242,6 @@ int zk_cluster_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 
 /* ---- a rolling restart ---- */
 
-/* Fails only if the quorum needs the server of INSTANCE now, and would not if all others were well. */
-static int prepare_stop(zk_verbs_t *verbs, const zk_instance_t *instance)
-{
-    const zk_operator_plan_t plan = {.wait_seconds = LEADER_MS_MAX / 1000};
-    zk_operator_t op;
-    int code = zk_operator_open(&op, verbs, instance, &plan);
-
-    if (code == ZK_VERB_OK)
-        code = zk_ok_to_stop(&op, &plan);
-    if (code == ZK_VERB_OK)
-        (void)zk_drain(&op, &plan); /* without it the stop moves the clients */
-    else if (code != ZK_VERB_FAILED || zk_operator_is_indispensable(&op))
-        code = zk_operator_fail(&op, ZK_VERB_OK, "it is restarted without a drain");
-    zk_operator_close(&op);
-    return code;
-}
-
 /* Where an uneven result is all that can be had, the restart has succeeded nevertheless. */
 static void even_out(zk_verbs_t *verbs, const zk_instance_t *instance)
 {
@@ -269,52 +253,22 @@ static void even_out(zk_verbs_t *verbs, const zk_instance_t *instance)
     zk_operator_close(&op);
 }
 
-static int restart_in_turn(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_cluster_t *cluster,
-                           const zk_cluster_member_t *member, bool runs)
-{
-    int code = runs ? prepare_stop(verbs, member->instance) : ZK_VERB_OK;
-
-    if (code == ZK_VERB_OK && runs) {
-        fprintf(verbs->out, "server %s: ", member->name);
-        code = stop_member(verbs, words, member->instance);
-    }
-    if (code == ZK_VERB_OK) {
-        fprintf(verbs->out, "server %s: ", member->name);
-        code = start_member(verbs, words, member->instance);
-    }
-    if (code == ZK_VERB_OK && runs && !await_roles(cluster, verbs->pool)) {
-        fprintf(verbs->err, "after %d seconds not every server has found a leader\n", LEADER_MS_MAX / 1000);
-        code = ZK_VERB_FAILED;
-    }
-    return code;
-}
-
-enum { TURN_NOT_RUNNING, TURN_LEARNER, TURN_LEADER, TURNS };
-
-static int turn_of(const zk_instance_t *instance, apr_pool_t *pool)
-{
-    const char *mode = zk_verb_mode(instance, pool);
-
-    if (zk_instance_process(instance, NULL) == 0 && zk_instance_owner(instance) == 0)
-        return TURN_NOT_RUNNING;
-    return mode != NULL && strcmp(mode, "leader") == 0 ? TURN_LEADER : TURN_LEARNER;
-}
-
 int zk_cluster_restart_all(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_cluster_t *cluster)
 {
     const zk_cluster_member_t *members = (const zk_cluster_member_t *)(const void *)cluster->members->elts;
     int count = cluster->members->nelts;
-    int *turns = apr_pcalloc(verbs->pool, (apr_size_t)count * sizeof(*turns));
-    int code = pass_ports_on(verbs, cluster) ? ZK_VERB_OK : ZK_VERB_FAILED;
+    zk_rolling_server_t *servers = apr_pcalloc(verbs->pool, (apr_size_t)count * sizeof(*servers));
+    int code;
 
-    for (int i = 0; i < count && code == ZK_VERB_OK; i++) {
-        turns[i] = turn_of(members[i].instance, verbs->pool);
-        code = zk_service_run(verbs, words, members[i].instance, zk_verb_check_restart, zk_verb_check_restart);
-    }
-    for (int turn = 0; turn < TURNS; turn++)
-        for (int i = 0; i < count && code == ZK_VERB_OK; i++)
-            if (turns[i] == turn)
-                code = restart_in_turn(verbs, words, cluster, &members[i], turn != TURN_NOT_RUNNING);
+    if (!pass_ports_on(verbs, cluster))
+        return ZK_VERB_FAILED;
+    for (int i = 0; i < count; i++)
+        servers[i] = (zk_rolling_server_t){
+            .label = apr_pstrcat(verbs->pool, "server ", members[i].name, NULL),
+            .instance = members[i].instance,
+            .runs = zk_instance_process(members[i].instance, NULL) != 0 || zk_instance_owner(members[i].instance) != 0,
+            .must_serve = true};
+    code = zk_rolling_restart(verbs, words, servers, count, LEADER_MS_MAX / 1000);
     if (code == ZK_VERB_OK && await_roles(cluster, verbs->pool))
         even_out(verbs, members[0].instance);
     return code;

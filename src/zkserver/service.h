@@ -14,6 +14,7 @@ int zk_verb_list(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                  const zk_instance_t *instance);
 int zk_verb_uninstall(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                       const zk_instance_t *instance);
+int zk_verb_restart_services(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance);
 
 /* Find the service for WORDS: the one they name, else the one that runs INSTANCE, else, if one is
  * NEEDED, that of the default name.  If there is none, WORDS->service is NULL afterwards, and the
@@ -28,7 +29,7 @@ const char *zk_service_of_instance(const zk_instance_t *instance, apr_pool_t *po
 /* Does the service NAME run INSTANCE, or could it be installed for it?  Else prints why; returns the exit code. */
 int zk_service_may_run(zk_verbs_t *verbs, const char *name, const zk_instance_t *instance);
 
-/* Call RUN for INSTANCE, or OF_SERVICE if it is run by a service; returns the exit code. */
+/* Call RUN for INSTANCE, or OF_SERVICE if WORDS name a service or one runs it; returns the exit code. */
 typedef int zk_service_verb_fn_t(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                                  const zk_instance_t *instance);
 int zk_service_run(zk_verbs_t *verbs, const zk_verb_arguments_t *words,

@@ -64,7 +64,7 @@ static const char *service_usage(zk_verbs_t *verbs, const char *script)
                        "           [-user ACCOUNT [-password -]] [-display TEXT] "
                        "[-Dname=value ...] [CONFIG]\n       ",
                        script, " {uninstall|start|stop|restart|status} [-n NAME] [CONFIG]\n       ",
-                       script, " list\n       ", script,
+                       script, " {list|restart-services [--wait SECONDS]}\n       ", script,
                        " protect [CONFIG]: close programs, data and keys to other users\n       ", script,
                        " selftest [DIR]: try services, rights and open files on this Windows\n", NULL);
 }
@@ -200,6 +200,7 @@ static const verb_t verb_table[] = {
     {"install", zk_verb_install, false, false, NULL},
     {"config", zk_verb_config, false, false, zk_verb_config},
     {"list", zk_verb_list, false, false, NULL},
+    {"restart-services", zk_verb_restart_services, false, false, NULL},
     {"uninstall", zk_verb_uninstall, false, false, zk_verb_uninstall},
     {"protect", zk_verb_protect, false, false, NULL},
     {"selftest", zk_verb_selftest, false, false, NULL},
@@ -281,6 +282,11 @@ static bool takes_name(const verb_t *verb)
     return verb->of_service != NULL || verb->run == zk_verb_install;
 }
 
+static bool takes_wait(const verb_t *verb)
+{
+    return verb->run == zk_verb_status || verb->run == zk_verb_restart_services;
+}
+
 /* Does VERB parse its words itself? */
 static bool takes_rest(const verb_t *verb)
 {
@@ -301,7 +307,7 @@ static const char *sort_words(zk_verb_arguments_t *words, const verb_t *verb, in
             APR_ARRAY_PUSH(words->defines, const char *) = argv[i];
         } else if (takes_rest(verb)) {
             APR_ARRAY_PUSH(words->rest, const char *) = argv[i];
-        } else if (verb->run == zk_verb_status && strcmp(argv[i], "--wait") == 0 && i + 1 < argc) {
+        } else if (takes_wait(verb) && strcmp(argv[i], "--wait") == 0 && i + 1 < argc) {
             if (!take_seconds(&words->wait_seconds, argv[++i]))
                 return argv[i];
         } else if (takes_name(verb) && strcmp(argv[i], "-n") == 0 && i + 1 < argc) {

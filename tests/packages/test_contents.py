@@ -81,6 +81,7 @@ def test_every_verb_of_zkserver_is_explained_and_completed(usr):
     assert {'start', 'live', '--check'} <= verbs
     # Verbs for Windows services, and other spellings of verbs.
     verbs -= {'install', 'uninstall', 'list', 'config', 'protect', 'selftest', 'upgrade', '--version', '--help', '-h'}
+    verbs -= {'restart-services'}
     assert missing(verbs, re.sub(r'\\f[BIR]', ' ', text_of(page(usr, 'zkserver'))), r'[\w-]') == []
     assert missing(verbs, completion(usr, 'zkserver'), r'[\w-]') == []
 

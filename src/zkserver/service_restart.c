@@ -1,0 +1,68 @@
+/* service_restart.c -- `restart-services`: restarts the running services of this installation, one after the other.
+ *
+ * The setup for Windows calls it after it has replaced the programs. */
+#include "zkserver/service_internal.h"
+
+#include <apr_strings.h>
+
+#include "base/plat.h"
+#include "zkserver/rolling.h"
+
+enum { WAIT_SECONDS = 60 };
+
+/* Add the service NAME to SERVERS unless it is stopped; returns the exit code. */
+static int add_if_running(apr_array_header_t *servers, zk_verbs_t *verbs, const zk_instance_t *instance,
+                          const char *name)
+{
+    zk_verb_arguments_t named = {.service = name, .defines = apr_array_make(verbs->pool, 4, sizeof(const char *))};
+    plat_service_state_t state = PLAT_SERVICE_ABSENT;
+    zk_note_t note = {""};
+    apr_status_t rv = plat_service_query(&state, NULL, name, &note);
+    int code;
+
+    if (rv != APR_SUCCESS)
+        return zk_service_refused(verbs, rv, &note);
+    if (state != PLAT_SERVICE_RUNNING && state != PLAT_SERVICE_STARTING)
+        return ZK_VERB_OK;
+    code = zk_service_find(verbs, &named, &instance, true);
+    if (code == ZK_VERB_OK)
+        APR_ARRAY_PUSH(servers, zk_rolling_server_t) = (zk_rolling_server_t){
+            .label = apr_pstrcat(verbs->pool, "service ", name, NULL), .instance = instance, .service = name,
+            .runs = true};
+    return code;
+}
+
+static void print_remaining(zk_verbs_t *verbs, const apr_array_header_t *servers)
+{
+    fflush(verbs->out);
+    for (int i = 0; i < servers->nelts; i++)
+        if (!APR_ARRAY_IDX(servers, i, zk_rolling_server_t).is_done)
+            fprintf(verbs->err, "%s is not restarted\n", APR_ARRAY_IDX(servers, i, zk_rolling_server_t).label);
+}
+
+int zk_verb_restart_services(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    apr_array_header_t *servers = apr_array_make(verbs->pool, 4, sizeof(zk_rolling_server_t));
+    const char *program = plat_process_path(verbs->pool);
+    const char *const *names = NULL;
+    zk_note_t note = {""};
+    apr_status_t rv = plat_service_list(&names, program != NULL ? program : "", verbs->pool, &note);
+    int code = ZK_VERB_OK;
+
+    if (rv != APR_SUCCESS)
+        return zk_service_refused(verbs, rv, &note);
+    if (words->config != NULL || words->defines->nelts > 0) {
+        fputs("restart-services takes neither a configuration nor properties: each service has its own\n", verbs->err);
+        return ZK_VERB_USAGE;
+    }
+    for (; code == ZK_VERB_OK && *names != NULL; names++)
+        code = add_if_running(servers, verbs, instance, *names);
+    if (code != ZK_VERB_OK)
+        return code;
+    if (servers->nelts == 0)
+        fputs("No service of this installation is running.\n", verbs->out);
+    code = zk_rolling_restart(verbs, words, (zk_rolling_server_t *)(void *)servers->elts, servers->nelts,
+                              words->wait_seconds > 0 ? words->wait_seconds : WAIT_SECONDS);
+    print_remaining(verbs, servers);
+    return code;
+}
