@@ -5,6 +5,7 @@
 # Options: ZK_SANITIZE=address,undefined | thread   instrument everything
 #          ZK_FUZZ=ON                               build tests/fuzz with libFuzzer (clang)
 #          ZK_STATIC=ON                             programs that need no library (zkserver, zkcli, zktool)
+#          ZK_NOTICES=ON                            install the licences of static libraries (installer/documents.cmake)
 #          ZK_TESTS=OFF                             programs only; CUnit is then not needed
 #
 # Inside another project (add_subdirectory, FetchContent) there is only the client library, paddock::paddock, which

@@ -3,7 +3,9 @@
 #   bin/            programs, and the scripts of the target system, which run the programs beside them
 #   etc/zookeeper/  the sample configuration, where the scripts look for zoo.cfg; conf/ on Windows
 #   share/          man pages and bash completion; not on Windows
+#   share/doc/      manual, licence and notices (documents.cmake); at the top on Windows
 include(GNUInstallDirs)
+include(${PROJECT_SOURCE_DIR}/installer/documents.cmake)
 
 if(WIN32)
   file(GLOB zk_scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/win/scripts/*.cmd)

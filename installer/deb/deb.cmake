@@ -2,7 +2,7 @@
 # (installer/deb/build.sh does all of it):
 #
 #   paddock          the server, its units, its configuration, zkServer.sh
-#   paddock-tools    zkcli, zktool and the scripts around them; zkEnv.sh, which all scripts source
+#   paddock-tools    zkcli, zktool and the scripts around them; zkEnv.sh, which all scripts source; the manual
 #   libpaddock1      the client library
 #   libpaddock-dev   to build with it
 #
@@ -89,6 +89,7 @@ zk_deb_install(server share/bash-completion/completions ${zk_unix}/completion/zk
 zk_deb_install(server share/bash-completion/completions ${zk_unix}/completion/zkserver
   RENAME zkServer.sh)
 zk_deb_man(server zkserver.8 zkServer.sh.8 zkServer-initialize.sh.8 zoo.cfg.5)
+zk_install_notices(share/doc/paddock FATAL_ERROR COMPONENT deb_server EXCLUDE_FROM_ALL)
 zk_deb_package(server paddock)
 
 # ---- the tools
@@ -101,6 +102,8 @@ zk_deb_install(tools share/bash-completion/completions ${zk_unix}/completion/zkc
 zk_deb_install(tools share/bash-completion/completions ${zk_unix}/completion/zkcli RENAME zkCli.sh)
 zk_deb_man(tools zkcli.1 zktool.1 zkCli.sh.1 zkEnv.sh.1 zkCleanup.sh.1 zkTxnLogToolkit.sh.1
   zkSnapShotToolkit.sh.1 zkSnapshotComparer.sh.1 zkSnapshotRecursiveSummaryToolkit.sh.1)
+zk_install_manual(share/doc/paddock/manual COMPONENT deb_tools EXCLUDE_FROM_ALL)
+zk_install_notices(share/doc/paddock-tools FATAL_ERROR COMPONENT deb_tools EXCLUDE_FROM_ALL)
 zk_deb_package(tools paddock-tools)
 
 # ---- the library

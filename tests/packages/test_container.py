@@ -8,6 +8,7 @@ import pytest
 from harness.network import free_port
 from harness.processes import run, spawn, wait_for_exit
 from harness.waiting import wait_for
+from packages.documents import assert_complete
 
 pytestmark = pytest.mark.packages
 
@@ -23,6 +24,11 @@ def static(pytestconfig):
 def test_the_static_server_needs_no_libraries(static):
     text = run('ldd', static, code=None, merged=True).stdout
     assert 'not a dynamic executable' in text or 'statically linked' in text
+
+
+def test_the_static_server_has_the_manual_and_the_notices(static, folder):
+    run('cmake', '--install', static.parents[1], '--component', 'documents', '--prefix', folder)
+    assert_complete(Path(folder, 'share/doc/paddock'), 'apr', 'openssl', 'zlib', 'libdeflate', 'glibc')
 
 
 @pytest.mark.root

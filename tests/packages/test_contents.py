@@ -8,6 +8,7 @@ import pytest
 
 from harness import cleanup, options
 from harness.processes import environment, run
+from packages.documents import assert_manual, assert_notices
 
 pytestmark = pytest.mark.packages
 
@@ -41,6 +42,12 @@ def missing(words, text, letter):
 
 def test_there_are_four_packages(debs):
     assert set(debs) == {'paddock', 'paddock-tools', 'libpaddock1', 'libpaddock-dev'}
+
+
+def test_the_manual_and_the_notices_are_there(usr):
+    assert_manual(usr / 'share/doc/paddock')
+    for name in ('paddock', 'paddock-tools'):
+        assert_notices(usr / 'share/doc' / name, 'libdeflate')
 
 
 @pytest.mark.needs('lintian')
