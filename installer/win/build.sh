@@ -8,7 +8,10 @@
 # setup, uninstaller and package.  An example with Debian's osslsigncode is a script that runs
 #     osslsigncode sign -pkcs12 key.p12 -ts URL -in "$1" -out "$1.signed" && mv "$1.signed" "$1"
 #
-# Needs: nsis cmake python3, and the strip of mingw-w64; for the MSI package wixl and msitools.
+# PADDOCK_UNCOMPRESSED=1 makes a larger setup in less time.
+#
+# Needs: nsis cmake python3, and the strip of mingw-w64; for the MSI package wixl and msitools; for the notices
+# libapr1-dev libssl-dev libdeflate-dev.
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -17,7 +20,6 @@ build=$(cd "${1:-$source/build-win64}" && pwd)
 out=${2:-$build}
 version=$(sed -n 's/^project(paddock VERSION \([0-9.]*\).*/\1/p' "$source/CMakeLists.txt")
 name=paddock-$version-win64
-strip=x86_64-w64-mingw32-strip
 
 if ! command -v makensis >/dev/null 2>&1; then
     echo "build.sh: makensis is missing; on Debian: apt-get install nsis" >&2
@@ -38,30 +40,22 @@ sign()
     fi
 }
 
-# Use the line ends of Windows.
-crlf()
-{
-    sed 's/\r*$/\r/' "$1" >"$2"
-}
-
 # --- the installed files
 cmake --install "$build" --component programs --strip --prefix "$stage" >/dev/null
-for file in "$stage"/conf/*.cfg; do
-    crlf "$file" "$file.crlf"
-    mv "$file.crlf" "$file"
-done
-crlf "$source/LICENSE" "$stage/LICENSE.txt"
-crlf "$here/README.txt" "$stage/README.txt"
+cmake --install "$build" --component documents --prefix "$stage" >/dev/null
+if [ ! -s "$stage/NOTICES.txt" ]; then
+    echo "build.sh: no packages without the notices of the libraries; unix/setup-debian.sh test installs them" >&2
+    exit 1
+fi
+cp "$here/README.txt" "$stage/"
+"$source/installer/notices.sh" "$(command -v makensis)" >"$stage/NOTICES-setup.txt"
+sed -i 's/\r*$/\r/' "$stage"/*.txt "$stage"/conf/*.cfg # the line ends of Windows
 sign "$stage"/bin/*.exe
-(cd "$stage" && find . -type f | sed 's,^\./,,' | LC_ALL=C sort | xargs -d '\n' sha256sum) >"$work/installed-files.txt"
 
 # --- the setup
-cp "$build/bin/zksetup.exe" "$work/zksetup.exe"
-$strip "$work/zksetup.exe"
-mv "$work/installed-files.txt" "$stage/"
-makensis -V2 -DVERSION="$version" -DSIZE="$(du -sk "$stage" | cut -f1)" -DSTAGE="$stage" -DHELPER="$work/zksetup.exe" -DICON="$source/win/paddock.ico" \
-    ${PADDOCK_SIGN:+-DSIGN="$PADDOCK_SIGN"} -DOUTPUT="$out/$name-setup.exe" "$here/paddock.nsi"
-rm "$stage/installed-files.txt"
+"$here/setup.sh" "$stage" "$build/bin/zksetup.exe" "$version" "$out/$name-setup.exe" \
+    ${PADDOCK_SIGN:+-DSIGN="$PADDOCK_SIGN"} ${PADDOCK_UNCOMPRESSED:+-DUNCOMPRESSED}
+rm "$stage/NOTICES-setup.txt"
 echo "$out/$name-setup.exe"
 
 # --- the MSI package

@@ -16,15 +16,27 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cp "$here/paddock.wxs" "$here/../../win/paddock.ico" "$work/"
 cp "$setup" "$work/setup.exe"
-# A version always has the same product code.
-code=$(python3 -c 'import sys, uuid; print(str(uuid.uuid5(uuid.NAMESPACE_DNS, "paddock-" + sys.argv[1])).upper())' "$version")
-(cd "$work" && wixl -a x64 -D VERSION="$version" -D CODE="$code" -o package.msi paddock.wxs)
+upgrade_code=$(sed -n 's/^!define UPGRADE_CODE "\(.*\)".*/\1/p' "$here/setup-package.nsh")
+(cd "$work" && wixl -a x64 -D VERSION="$version" -D UPGRADE_CODE="$upgrade_code" -o package.msi paddock.wxs)
 mv "$work/package.msi" "$output"
-# Type 3074: run a program of the table Binary (2) with the system's rights (2048), as one of the
-# changes (1024).
+
+secure='WIX_DOWNGRADE_DETECTED;WIX_UPGRADE_DETECTED;INSTALLDIR;PORT;DATA;SERVICE;ACCOUNT;START;PATH;FIREWALL;PURGE'
+earlier='INSERT INTO Upgrade (UpgradeCode, VersionMin, VersionMax, Attributes, Remove, ActionProperty) VALUES'
+action='INSERT INTO CustomAction (Action, Type, Source, Target) VALUES'
+step='INSERT INTO InstallExecuteSequence (Action, Condition, Sequence) VALUES'
+removal='Installed AND REMOVE AND NOT UPGRADINGPRODUCTCODE'
+# Attributes 768: both versions are included, which wixl cannot say.
+# Type 3074: run a program of the table Binary (2) with the system's rights (2048), as one of the changes (1024).
+# REMOVE is cleared after AppSearch (50) and before CostInitialize (800).  The earlier product goes after
+# InstallFinalize (6600), so it stays if the setup refuses.
 msibuild "$output" \
-    -q "UPDATE Property SET Value='WIX_DOWNGRADE_DETECTED;WIX_UPGRADE_DETECTED;INSTALLDIR;PACKAGEDIR;PORT;DATA;SERVICE;ACCOUNT;START;PATH;FIREWALL;PURGE' WHERE Property='SecureCustomProperties'" \
-    -q "INSERT INTO CustomAction (Action, Type, Source, Target) VALUES ('Install', 3074, 'setup', '[ARGUMENTS] /D=[INSTALLDIR]')" \
-    -q "INSERT INTO CustomAction (Action, Type, Source, Target) VALUES ('Remove', 3074, 'setup', '[ARGUMENTS] /REMOVE=1 /D=[INSTALLDIR]')" \
-    -q "INSERT INTO InstallExecuteSequence (Action, Condition, Sequence) VALUES ('Install', 'NOT REMOVE', 5900)" \
-    -q "INSERT INTO InstallExecuteSequence (Action, Condition, Sequence) VALUES ('Remove', 'REMOVE=\"ALL\" AND NOT UPGRADINGPRODUCTCODE', 1650)"
+    -q "DELETE FROM Property WHERE Property='SecureCustomProperties'" \
+    -q "INSERT INTO Property (Property, Value) VALUES ('SecureCustomProperties', '$secure')" \
+    -q "$earlier ('{$upgrade_code}', '0.0.0', '$version', 768, '[EarlierFeatures]', 'WIX_UPGRADE_DETECTED')" \
+    -q "$action ('Install', 3074, 'setup', '[ARGUMENTS]')" \
+    -q "$action ('Remove', 3074, 'setup', '[ARGUMENTS] /REMOVE=1')" \
+    -q "$step ('RemoveOneFolder', '$removal AND PACKAGES AND INSTALLDIR', 750)" \
+    -q "$step ('KeepProduct', 'RemovesOneFolder', 751)" \
+    -q "$step ('Remove', '($removal) OR RemovesOneFolder', 1650)" \
+    -q "$step ('Install', 'NOT REMOVE AND NOT RemovesOneFolder', 5900)" \
+    -q "$step ('RemoveExistingProducts', 'WIX_UPGRADE_DETECTED', 6601)"

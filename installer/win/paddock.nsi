@@ -1,4 +1,6 @@
-; paddock.nsi -- installs and upgrades Paddock on Windows.  build.sh calls makensis with VERSION, SIZE, STAGE, HELPER, ICON and OUTPUT.
+; paddock.nsi -- installs and upgrades Paddock on Windows.
+;
+; setup.sh calls makensis with VERSION, SIZE, STAGE, HELPER, ICON and OUTPUT.
 ;
 ; Unattended, from an administrator's prompt:
 ;
@@ -8,19 +10,23 @@
 ;
 ; /SERVICE= (empty, or "none") installs no service.  /D, if given, must be last and without quotes.
 ; Exit code 0: done; 1: cancelled; 2: nothing was changed, and %TEMP%\paddock-setup.log has the reason; 3: the programs
-; are installed, but the service is not, or does not start, and the same file has the reason.
+; are installed, but a service is not, does not start, or was not restarted, and the same file has the reason.
 ;
 ; Invariants
 ;   1. Only unchanged files that a setup wrote are replaced or deleted (helper/files.h).
 ;   2. conf\zoo.cfg and data are never overwritten, and deleted only on request (PURGE), after a list of the files.
-;   3. An upgrade stops the services that run this folder's zkserver.exe, starts again those that ran, and adds none
-;      unless /SERVICE names it.
-;   4. A program in use and a port in use are found before anything is replaced.
+;   3. An upgrade replaces the programs while this folder's services run, and then restarts those one after the other
+;      (zkserver restart-services).  It adds none unless /SERVICE names it.
+;   4. A newer version, and a program, port, service name or data directory in use are found before anything is replaced.
 ;   5. A run changes one folder, and of the machine only what belongs to that one (setup-installations.nsh).
 
 Unicode true
 Target amd64-unicode
-SetCompressor /SOLID lzma
+!ifdef UNCOMPRESSED
+  SetCompress off
+!else
+  SetCompressor /SOLID lzma
+!endif
 ManifestDPIAware true
 ManifestSupportedOS all
 RequestExecutionLevel admin
@@ -28,6 +34,7 @@ RequestExecutionLevel admin
 !include MUI2.nsh
 !include LogicLib.nsh
 !include FileFunc.nsh
+!include TextFunc.nsh
 !include WordFunc.nsh
 !include nsDialogs.nsh
 !include WinMessages.nsh
@@ -66,50 +73,21 @@ Var Account
 Var StartNow
 Var ToPath
 Var Firewall
-Var Msi        ; 1: the MSI package runs this, and is what Windows lists
+Var Msi        ; 1: the MSI package runs this
 Var Given      ; 1: /SERVICE was given, or the page of options was answered
 Var Configured ; 1: conf\zoo.cfg is there, so port and data directory are its business
 Var ConfigPort ; what it says
 Var ConfigData
 Var Installed  ; 1: the programs are there: this is an upgrade
 Var Existing   ; name of the service that runs conf\zoo.cfg, "" without
-Var Running    ; names of the services to start again, each followed by '|'
 Var Purge      ; 1: delete configuration and data as well
 Var Failure    ; the last thing that did not work, "" if all did
 
 !include setup-common.nsh
 !include setup-installations.nsh
+!include setup-package.nsh
 !include setup-pages.nsh
 !include setup-uninstall.nsh
-
-; Run the uninstaller of $INSTDIR to its end, in place instead of from a copy, and delete it.
-Function RunUninstaller
-  ClearErrors
-  ExecWait '"$INSTDIR\uninstall.exe" /S /MSI=1 /PURGE=$Purge _?=$INSTDIR' $0
-  ${If} ${Errors}
-    StrCpy $0 0 ; there is none: nothing is left to remove
-  ${ElseIf} $0 = 0
-    Delete "$INSTDIR\uninstall.exe"
-    RMDir "$INSTDIR"
-  ${EndIf}
-FunctionEnd
-
-; Remove what the MSI package has installed, unless its uninstaller has done so; the exit code is in $0.
-Function RemovePackage
-  StrCpy $Folder $INSTDIR
-  Call FindFolder
-  ReadRegDWORD $R1 HKLM "${LIST}\$Number" "Package"
-  StrCpy $0 0
-  ${If} $R1 = 1
-    Call RunUninstaller
-  ${EndIf}
-  ${If} $0 = 0
-    DeleteRegValue HKLM "${LIST}" "PackageDir"
-    Call UpdateList
-    Call NameFirst
-    StrCpy $0 0
-  ${EndIf}
-FunctionEnd
 
 ; End with exit code 2, before anything was changed, for the reason on the stack.
 Function Refuse
@@ -119,36 +97,43 @@ Function Refuse
   Quit
 FunctionEnd
 
-; Set $INSTDIR.  A package that Windows has already stays in its folder; the setup upgrades
-; the first of its own installations, or else the package's.
-Function ChooseFolder
-  Call UpdateList
-  ${If} $Msi = 1
-    ReadINIStr $R1 "$PLUGINSDIR\given.ini" "given" "AGAIN"
-    ${If} $R1 <> 1
+; Set $INSTDIR to the folder that /D or the package's INSTALLDIR names, in one spelling; to NO_FOLDER if none is named.
+Function TakeNamedFolder
+  ReadINIStr $R1 "$PLUGINSDIR\given.ini" "given" "FOLDER"
+  ${If} $R1 == ""
+  ${AndIf} $INSTDIR != "${NO_FOLDER}"
+    StrCpy $R1 $INSTDIR
+  ${ElseIf} $R1 == "" ; NSIS drops a /D that it cannot use, and another installation would be changed instead
+    System::Call 'kernel32::GetCommandLineW() w .R2'
+    ${WordFind} "$R2" " /D=" "E+1}" $R1
+    ${If} ${Errors}
+    ${OrIf} $R1 == ""
       Return
     ${EndIf}
-    Call FindPackage
-    ${If} $Folder == ""
-      Push "It cannot be told into which folder the package has installed: name it with INSTALLDIR. Nothing was changed."
-      Call Refuse
-    ${ElseIf} $INSTDIR != $Folder
-    ${AndIf} $INSTDIR != "${USUAL_FOLDER}"
-      Push "INSTALLDIR=$INSTDIR is ignored: the package has installed into $Folder"
-      Call Tell
-    ${EndIf}
-    StrCpy $INSTDIR $Folder
+  ${EndIf}
+  ${WordReplace} "$R1" "/" "\" "+" $R1
+  !insertmacro HasDrive $R1
+  ${If} $R9 = 0
+    Push "'$R1' is not a folder on a drive of this machine: name one such as E:\Paddock. Nothing was changed."
+    Call Refuse
+  ${EndIf}
+  System::Call 'kernel32::GetFullPathNameW(w R1, i ${NSIS_MAX_STRLEN}, w .R2, p 0)'
+  StrCpy $INSTDIR $R2
+FunctionEnd
+
+; Set $INSTDIR if no folder is named.  The setup takes the first of its own installations, or else the package's.
+Function ChooseFolder
+  Call ListReleasedPackage
+  ${If} $INSTDIR != "${NO_FOLDER}"
     Return
   ${EndIf}
-  ReadRegStr $R1 HKLM "${KEY}\Package" "Version"
-  ${If} $R1 != ""
-    Call FindPackage
+  ${If} $Msi = 1
+    Call ChoosePackagedFolder
+    Return
   ${EndIf}
-  ${If} $INSTDIR == "${NO_FOLDER}"
-    StrCpy $0 0
-    Call FindFirst
-    StrCpy $INSTDIR $Folder
-  ${EndIf}
+  StrCpy $0 0
+  Call FindFirst
+  StrCpy $INSTDIR $Folder
   ${If} $INSTDIR == ""
     StrCpy $INSTDIR "${USUAL_FOLDER}"
   ${EndIf}
@@ -181,13 +166,15 @@ Function .onInit
   !insertmacro Property "FIREWALL" $Firewall
   !insertmacro Property "MSI" $Msi
   !insertmacro Property "PURGE" $Purge
-  Call ChooseFolder
+  Call TakeNamedFolder
+  Call UpdateList
   ReadINIStr $R1 "$PLUGINSDIR\given.ini" "given" "REMOVE"
-  ${If} $R1 = 1 ; the MSI package goes
-    Call RemovePackage
+  ${If} $R1 = 1 ; msiexec /x
+    Call RemovePackaged
     SetErrorLevel $0
     Quit
   ${EndIf}
+  Call ChooseFolder
   StrCpy $Given 1
   ${If} $Service == "|"
     StrCpy $Given 0
@@ -212,6 +199,9 @@ Function LookAround
   StrCpy $Installed 0
   StrCpy $Existing ""
   ${If} ${FileExists} "$INSTDIR\bin\zkserver.exe"
+    StrCpy $Installed 1
+  ${ElseIf} ${FileExists} "$INSTDIR\installed-files.txt"
+  ${AndIf} ${FileExists} "$INSTDIR\uninstall.exe" ; a repair
     StrCpy $Installed 1
   ${EndIf}
   ${If} ${FileExists} "$INSTDIR\conf\zoo.cfg"
@@ -271,6 +261,38 @@ Function Decide
   ${ElseIf} $Given = 0
   ${AndIf} $Installed = 1
     StrCpy $Service "" ; it was declined, or removed since
+  ${ElseIf} $Service != ""
+    StrCpy $R1 $Service
+    Call IsOurs
+    ${If} $R3 = 1
+      Push "The service $Service is there already and stays as it was set"
+      Call Tell
+      StrCpy $Service ""
+    ${EndIf}
+  ${EndIf}
+FunctionEnd
+
+; Put the reason why this version cannot replace that of $INSTDIR into $1; "" if it can.
+Function CheckVersion
+  StrCpy $Folder $INSTDIR
+  Call FindFolder
+  Call ReadVersion
+  ${VersionCompare} "0$Version" "${VERSION}" $R1
+  StrCpy $1 ""
+  ${If} $R1 = 1
+    StrCpy $1 "$INSTDIR has Paddock $Version, which is newer than ${VERSION}. To go back, uninstall it first."
+  ${EndIf}
+FunctionEnd
+
+; Put the reason why $Service cannot be the name of a service of $INSTDIR into $1; "" if it can.
+Function CheckService
+  StrCpy $1 ""
+  StrCpy $R1 $Service
+  Call IsOurs
+  ReadRegStr $R2 HKLM "SYSTEM\CurrentControlSet\Services\$Service" "ImagePath"
+  ${If} $R2 != ""
+  ${AndIf} $R3 <> 1
+    StrCpy $1 "The service $Service runs another program, $R2: choose another name (SERVICE)."
   ${EndIf}
 FunctionEnd
 
@@ -311,55 +333,21 @@ FunctionEnd
 
 ; ---- services ----
 
-; Stop every service of this folder, and put those that ran into $Running.
-Function StopServices
-  StrCpy $Running ""
-  StrCpy $R0 0
-  ${Do}
-    EnumRegKey $R1 HKLM "SYSTEM\CurrentControlSet\Services" $R0
-    ${If} $R1 == ""
-      ${ExitDo}
-    ${EndIf}
-    IntOp $R0 $R0 + 1
-    Call IsOurs
-    ${If} $R3 = 1
-      ; After --config, a release without this verb only prints its usage.
-      nsExec::Exec '"$INSTDIR\bin\zkserver.exe" --config "$INSTDIR\conf" drain -n "$R1"'
-      Pop $0
-      !insertmacro Run '"$INSTDIR\bin\zkserver.exe" stop -n "$R1"'
-      ${WordFind} $1 "STOPPED" "*" $2
-      ${If} $2 > 0
-        StrCpy $Running "$Running$R1|"
-      ${Else}
-        nsExec::Exec '"$INSTDIR\bin\zkserver.exe" --config "$INSTDIR\conf" undrain -n "$R1"'
-        Pop $0
-      ${EndIf}
-    ${EndIf}
-  ${Loop}
-FunctionEnd
-
-Function StartServices
-  ${DoUntil} $Running == ""
-    ${WordFind} "$Running" "|" "+1" $R1
-    StrLen $R0 "$R1|"
-    StrCpy $Running $Running "" $R0
-    DetailPrint "Starting the service $R1 again"
-    !insertmacro Run '"$INSTDIR\bin\zkserver.exe" start -n "$R1"'
-    ${If} $0 <> 0
-      Push "The service $R1 does not start: $1"
-      Call Complain
-    ${EndIf}
-  ${Loop}
+Function RestartServices
+  DetailPrint "Restarting the running services, one after the other"
+  !insertmacro Step 'restart "$INSTDIR" "$PLUGINSDIR\restart.txt"'
+  Push $0
+  StrCpy $0 "$PLUGINSDIR\restart.txt"
+  Call TellFile
+  Pop $0
+  ${If} $0 <> 0
+    ${TrimNewLines} $1 $1
+    Push "$1. A service that is not restarted runs the former version. Later: zkServer.cmd restart-services"
+    Call Complain
+  ${EndIf}
 FunctionEnd
 
 Function InstallService
-  StrCpy $R1 $Service
-  Call IsOurs
-  ${If} $R3 = 1
-    Push "The service $Service is there already and stays as it was set"
-    Call Tell
-    Return
-  ${EndIf}
   StrCpy $R0 ""
   ${If} $Account != ""
     StrCpy $R0 '-user "$Account"'
@@ -380,13 +368,10 @@ FunctionEnd
 
 ; ---- install ----
 
-; Start the services of $Running again, and end with exit code 2 for the reason $0.
+; End with exit code 2 for the reason $0.
 Function GiveUp
   Push $0
   Call Complain
-  Push $Failure
-  Call StartServices
-  Pop $Failure
   MessageBox MB_ICONSTOP "$Failure" /SD IDOK
   SetErrorLevel 2
   Abort "$Failure"
@@ -431,35 +416,35 @@ FunctionEnd
 
 Function Register
   StrCpy $Folder $INSTDIR
-  ${If} $Msi = 1
-    Call ListPackage
-  ${EndIf}
   Call ListFolder
-  Call NameFirst
-  WriteRegStr HKLM "${KEY}" "Version" "${VERSION}"
-  ${If} $Msi <> 1
-    WriteRegStr HKLM "${UNINSTALL_KEY}" "DisplayName" "$Title"
-    WriteRegStr HKLM "${UNINSTALL_KEY}" "DisplayVersion" "${VERSION}"
-    WriteRegStr HKLM "${UNINSTALL_KEY}" "Publisher" "The Paddock project"
-    WriteRegStr HKLM "${UNINSTALL_KEY}" "DisplayIcon" "$INSTDIR\uninstall.exe"
-    WriteRegStr HKLM "${UNINSTALL_KEY}" "InstallLocation" "$INSTDIR"
-    WriteRegStr HKLM "${UNINSTALL_KEY}" "UninstallString" '"$INSTDIR\uninstall.exe"'
-    WriteRegStr HKLM "${UNINSTALL_KEY}" "QuietUninstallString" '"$INSTDIR\uninstall.exe" /S'
-    WriteRegDWORD HKLM "${UNINSTALL_KEY}" "NoModify" 1
-    WriteRegDWORD HKLM "${UNINSTALL_KEY}" "NoRepair" 1
-    ${GetSize} "$INSTDIR\bin" "/S=0K" $0 $1 $2
-    WriteRegDWORD HKLM "${UNINSTALL_KEY}" "EstimatedSize" $0
+  StrCpy $Version "${VERSION}"
+  WriteRegStr HKLM "${LIST}\$Number" "Version" "$Version"
+  Call WriteEntry
+  ${If} $Msi = 1
+    WriteRegDWORD HKLM "${LIST}\$Number" "Package" 1
+    Call EnterPackaged
+  ${Else}
+    Call HideReleasedPackage
   ${EndIf}
+  Call NameFirst
+  StrCpy $Folder $INSTDIR
+  Call FindFolder
+FunctionEnd
+
+Function MakeShortcuts
   StrCpy $0 $Port
   ${If} $Configured = 1
     StrCpy $0 $ConfigPort
   ${EndIf}
   CreateDirectory "$SMPROGRAMS\$Title"
-  CreateShortcut "$SMPROGRAMS\$Title\zkCli.lnk" "$INSTDIR\bin\zkcli.exe" "-server localhost:$0"
-  CreateShortcut "$SMPROGRAMS\$Title\Configuration.lnk" "notepad.exe" '"$INSTDIR\conf\zoo.cfg"'
-  ${If} $Msi <> 1
-    CreateShortcut "$SMPROGRAMS\$Title\Uninstall Paddock.lnk" "$INSTDIR\uninstall.exe"
+  ${If} $0 != ""
+    CreateShortcut "$SMPROGRAMS\$Title\zkCli.lnk" "$INSTDIR\bin\zkcli.exe" "-server localhost:$0"
+  ${ElseIfNot} ${FileExists} "$SMPROGRAMS\$Title\zkCli.lnk" ; a reconfiguration moves the port out of zoo.cfg
+    CreateShortcut "$SMPROGRAMS\$Title\zkCli.lnk" "$INSTDIR\bin\zkcli.exe"
   ${EndIf}
+  CreateShortcut "$SMPROGRAMS\$Title\Configuration.lnk" "notepad.exe" '"$INSTDIR\conf\zoo.cfg"'
+  CreateShortcut "$SMPROGRAMS\$Title\Manual.lnk" "$INSTDIR\manual"
+  CreateShortcut "$SMPROGRAMS\$Title\Uninstall Paddock.lnk" "$INSTDIR\uninstall.exe"
 FunctionEnd
 
 Function OpenToOthers
@@ -482,26 +467,41 @@ Function OpenToOthers
   ${EndIf}
 FunctionEnd
 
+; Put the first reason why nothing can be installed into $1; "" if there is none.
+Function CheckAll
+  Call CheckVersion
+  ${If} $1 == ""
+    Call CheckData
+  ${EndIf}
+  ${If} $1 == ""
+    Call CheckService
+  ${EndIf}
+  ${If} $1 != ""
+    Return
+  ${EndIf}
+  ${If} ${FileExists} "$INSTDIR\bin\*.*"
+    !insertmacro Step 'unused "$INSTDIR"'
+    ${If} $0 <> 0
+      ${TrimNewLines} $1 $1
+      StrCpy $1 "$1. End it (zkServer.cmd stop, or the window it runs in), then install again."
+      Return
+    ${EndIf}
+  ${EndIf}
+  Call CheckPort
+  ${If} $1 != ""
+    StrCpy $1 "The service would not start: $1. End that program, choose another port, or install with /START=0."
+  ${EndIf}
+FunctionEnd
+
 Section "install"
   AddSize ${SIZE} ; the files are unpacked elsewhere first, so it is not counted
   SetRegView 64
   SetShellVarContext all
   Call LookAround
   Call Decide
-  Call CheckData
+  Call CheckAll
   ${If} $1 != ""
     StrCpy $0 "$1 Nothing was changed."
-    Call GiveUp
-  ${EndIf}
-  Call StopServices
-  Call FindInUse
-  ${If} $0 != ""
-    StrCpy $0 "$INSTDIR\bin\$0 is running. End it (zkServer.cmd stop, or the window it runs in), then install again. Nothing was changed."
-    Call GiveUp
-  ${EndIf}
-  Call CheckPort
-  ${If} $1 != ""
-    StrCpy $0 "The service would not start: $1. End that program, choose another port, or install with /START=0. Nothing was changed."
     Call GiveUp
   ${EndIf}
   Call PlaceFiles
@@ -510,8 +510,11 @@ Section "install"
   ${EndIf}
   Call Protect
   Call Register
+  Call MakeShortcuts
   Call OpenToOthers
-  Call StartServices
+  ${If} $Installed = 1
+    Call RestartServices
+  ${EndIf}
   ${If} $Service != ""
     Call InstallService
   ${EndIf}

@@ -95,23 +95,6 @@ Function ${UN}IsOurs
     StrCpy $R3 1
   ${EndIf}
 FunctionEnd
-
-; Put the name of a program of $INSTDIR that cannot be written, because it runs, into $0, else "".
-Function ${UN}FindInUse
-  StrCpy $0 ""
-  FindFirst $1 $2 "$INSTDIR\bin\zk*.exe"
-  ${DoUntil} $2 == ""
-    ClearErrors
-    FileOpen $3 "$INSTDIR\bin\$2" a
-    ${If} ${Errors}
-      StrCpy $0 "$2"
-    ${Else}
-      FileClose $3
-    ${EndIf}
-    FindNext $1 $2
-  ${Loop}
-  FindClose $1
-FunctionEnd
 !macroend
 !insertmacro Tell ""
 !insertmacro Tell "un."

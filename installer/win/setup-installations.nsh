@@ -1,8 +1,9 @@
 ; setup-installations.nsh -- keeps the list of this machine's installations, so that each one changes only what is its own.
 ;
 ;   HKLM\Software\Paddock Installations
-;       PackageDir    the folder into which the MSI package installed, as long as Windows has that package
-;       1, 2, ...     a key for each installation: InstallDir; InPath; Package, 1 if removing the package removes it
+;       1, 2, ...     a key for each installation: InstallDir; Version, unless a setup without a list wrote its files;
+;                     InPath; Package, 1 if the MSI package has installed it
+;       Packages      "several" if more than one has Package; paddock.wxs reads it
 ;
 ; The number gives an installation its title ("Paddock", "Paddock 2"), which names its entry in Windows' list of
 ; programs, its folder in the start menu and its rule of the firewall.
@@ -15,6 +16,8 @@
 Var Folder ; what the functions here are asked about, or answer
 Var Number ; of its key; 0: it has none
 Var Title
+Var Version  ; of the programs in $Folder
+Var Packaged ; number of installations with Package
 
 ; Repeat what follows up to ${Next} for each installation, with its number in $R7 and its folder in $R8.
 !macro ForEachInstallation
@@ -26,6 +29,29 @@ Var Title
     ReadRegStr $R8 HKLM "${LIST}\$R7" "InstallDir"
 !macroend
 
+; Set $R9 to 1 if PATH begins with a drive or share that is there, else to 0.  An empty drive has no "." to look for.
+!macro HasDrive PATH
+  ${GetRoot} "${PATH}" $R9
+  ${If} $R9 == ""
+    StrCpy $R9 0
+  ${Else}
+    StrCpy $R9 "$R9\"
+    System::Call 'kernel32::GetFileAttributesW(w R9) i .R9'
+    ${If} $R9 = -1
+      StrCpy $R9 0
+    ${Else}
+      StrCpy $R9 1
+    ${EndIf}
+  ${EndIf}
+!macroend
+
+!macro TitleOf NUMBER
+  StrCpy $Title "${PRODUCT} ${NUMBER}"
+  ${If} ${NUMBER} = 1
+    StrCpy $Title "${PRODUCT}"
+  ${EndIf}
+!macroend
+
 !macro Installations UN
 ; Set $Number and $Title for $Folder.
 Function ${UN}FindFolder
@@ -35,10 +61,7 @@ Function ${UN}FindFolder
       StrCpy $Number $R7
     ${EndIf}
   ${Next}
-  StrCpy $Title "${PRODUCT} $Number"
-  ${If} $Number = 1
-    StrCpy $Title "${PRODUCT}"
-  ${EndIf}
+  !insertmacro TitleOf $Number
 FunctionEnd
 
 ; The same; a folder that is not in the list gets the lowest free number.
@@ -66,18 +89,37 @@ Function ${UN}ListEarlier
   ${EndIf}
 FunctionEnd
 
+; Set $Packaged, and write what follows from it.
+Function ${UN}CountPackaged
+  StrCpy $Packaged 0
+  !insertmacro ForEachInstallation
+    ReadRegDWORD $R9 HKLM "${LIST}\$R7" "Package"
+    IntOp $Packaged $Packaged + $R9
+  ${Next}
+  ${If} $Packaged > 1
+    WriteRegStr HKLM "${LIST}" "Packages" "several"
+  ${Else}
+    DeleteRegValue HKLM "${LIST}" "Packages"
+  ${EndIf}
+FunctionEnd
+
+; Delete the entry in the list of programs of the installation with the number $R7 and the folder $R8.
+Function ${UN}ForgetEntry
+  !insertmacro TitleOf $R7
+  ReadRegStr $R9 HKLM "${UNINSTALL_KEY}" "InstallLocation"
+  ${If} $R9 == $R8
+    DeleteRegKey HKLM "${UNINSTALL_KEY}"
+  ${EndIf}
+FunctionEnd
+
 ; Bring the list up to date with what setups without one have installed and removed.
 Function ${UN}UpdateList
   !insertmacro ForEachInstallation
-    ${GetRoot} "$R8" $R9
-    ${If} ${FileExists} "$R9\*.*" ; a drive that is away may come back
+    !insertmacro HasDrive $R8
+    ${If} $R9 = 1 ; a drive that is away may come back
     ${AndIfNot} ${FileExists} "$R8\uninstall.exe"
     ${AndIfNot} ${FileExists} "$R8\installed-files.txt"
-      ReadRegDWORD $R9 HKLM "${LIST}\$R7" "Package"
-      ${If} $R9 = 1 ; it went with a package without a list
-        DeleteRegValue HKLM "${LIST}" "PackageDir"
-        DeleteINIStr "$PLUGINSDIR\given.ini" "given" "PACKAGEDIR"
-      ${EndIf}
+      Call ${UN}ForgetEntry
       ClearErrors
       DeleteRegKey HKLM "${LIST}\$R7"
       ${IfNot} ${Errors}
@@ -107,19 +149,34 @@ Function ${UN}FindFirst
   ${Next}
 FunctionEnd
 
+; Set $Version for $Folder and its $Number: that of its server, or without one what the list says; "" for a new folder.
+Function ${UN}ReadVersion
+  ClearErrors
+  GetDLLVersion "$Folder\bin\zkserver.exe" $R8 $R9
+  ${If} ${Errors}
+    ReadRegStr $Version HKLM "${LIST}\$Number" "Version"
+    Return
+  ${EndIf}
+  IntOp $Version $R8 >>> 16
+  IntOp $R8 $R8 & 0xffff
+  IntOp $R9 $R9 >>> 16
+  StrCpy $Version "$Version.$R8.$R9"
+FunctionEnd
+
 ; Write ${KEY} for the list as it is, or delete it after the last installation.
 Function ${UN}NameFirst
+  Call ${UN}CountPackaged
   StrCpy $0 1
   Call ${UN}FindFirst
   ${If} $Folder == ""
     DeleteRegKey HKLM "${KEY}"
-    ReadRegStr $R8 HKLM "${LIST}" "PackageDir"
-    ${If} $R8 == ""
-      DeleteRegKey HKLM "${LIST}"
-    ${EndIf}
-  ${Else}
-    WriteRegStr HKLM "${KEY}" "InstallDir" "$Folder"
+    DeleteRegKey HKLM "${LIST}"
+    Return
   ${EndIf}
+  Call ${UN}FindFolder
+  Call ${UN}ReadVersion
+  WriteRegStr HKLM "${KEY}" "InstallDir" "$Folder"
+  WriteRegStr HKLM "${KEY}" "Version" "$Version"
 FunctionEnd
 
 ; Put the dataDir in conf\zoo.cfg of $Folder into $1, "" without one.
@@ -148,41 +205,20 @@ FunctionEnd
 !insertmacro Installations ""
 !insertmacro Installations "un."
 
-; Record that the MSI package has installed into $Folder.
-Function ListPackage
-  !insertmacro ForEachInstallation
-    DeleteRegValue HKLM "${LIST}\$R7" "Package"
-  ${Next}
-  WriteRegStr HKLM "${LIST}" "PackageDir" "$Folder"
-  ${If} ${FileExists} "$Folder\uninstall.exe"
-    Call ListFolder
-    WriteRegDWORD HKLM "${LIST}\$Number" "Package" 1
+; Write the entry of $Folder in Windows' list of programs, with its $Title and $Version.
+Function WriteEntry
+  ${If} $Number = 1
+    WriteRegStr HKLM "${UNINSTALL_KEY}" "DisplayName" "$Title"
+  ${Else}
+    WriteRegStr HKLM "${UNINSTALL_KEY}" "DisplayName" "$Title ($Folder)"
   ${EndIf}
-FunctionEnd
-
-; Set $Folder to that of the MSI package that Windows has; "" if it cannot be told.  A package without a list left
-; no record but InstallDir, which a later setup has overwritten with the folder of its own entry among the programs.
-Function FindPackage
-  ReadRegStr $Folder HKLM "${LIST}" "PackageDir"
-  ${If} $Folder == ""
-    ReadINIStr $Folder "$PLUGINSDIR\given.ini" "given" "PACKAGEDIR"
-  ${EndIf}
-  ${If} $Folder != ""
-    Return
-  ${EndIf}
-  ReadRegStr $Folder HKLM "${KEY}" "InstallDir"
-  ReadRegStr $R8 HKLM "${PROGRAMS}\${PRODUCT}" "InstallLocation"
-  ${If} $Msi = 1
-  ${AndIf} $INSTDIR != "${USUAL_FOLDER}"
-    StrCpy $Folder $INSTDIR
-  ${ElseIf} $Folder == ""
-    StrCpy $Folder "${USUAL_FOLDER}"
-  ${ElseIf} $Folder == $R8
-    StrCpy $Folder "${USUAL_FOLDER}"
-    ${IfNot} ${FileExists} "$Folder\uninstall.exe"
-      StrCpy $Folder ""
-      Return
-    ${EndIf}
-  ${EndIf}
-  Call ListPackage
+  WriteRegStr HKLM "${UNINSTALL_KEY}" "DisplayVersion" "$Version"
+  WriteRegStr HKLM "${UNINSTALL_KEY}" "Publisher" "The Paddock project"
+  WriteRegStr HKLM "${UNINSTALL_KEY}" "DisplayIcon" "$Folder\uninstall.exe"
+  WriteRegStr HKLM "${UNINSTALL_KEY}" "InstallLocation" "$Folder"
+  WriteRegStr HKLM "${UNINSTALL_KEY}" "UninstallString" '"$Folder\uninstall.exe"'
+  WriteRegStr HKLM "${UNINSTALL_KEY}" "QuietUninstallString" '"$Folder\uninstall.exe" /S'
+  WriteRegDWORD HKLM "${UNINSTALL_KEY}" "NoModify" 1
+  WriteRegDWORD HKLM "${UNINSTALL_KEY}" "NoRepair" 1
+  WriteRegDWORD HKLM "${UNINSTALL_KEY}" "EstimatedSize" ${SIZE}
 FunctionEnd

@@ -155,7 +155,14 @@ FunctionEnd
 Function LeaveOptions
   Push ""
   Call KeepOptions
-  Call CheckData
+  Call CheckVersion
+  ${If} $1 == ""
+    Call CheckData
+  ${EndIf}
+  ${If} $1 == ""
+  ${AndIf} $Existing == ""
+    Call CheckService
+  ${EndIf}
   ${If} $1 != ""
     MessageBox MB_ICONEXCLAMATION "$1"
     Abort

@@ -1,6 +1,7 @@
 ; setup-uninstall.nsh -- removes services, unchanged files of the setup, and with /PURGE=1 configuration and data.
 
 Var BoxPurge
+Var WasPackaged
 
 Function un.onInit
   SetRegView 64
@@ -91,6 +92,7 @@ Function un.Unregister
   ${If} $Number = 0
     Return
   ${EndIf}
+  ReadRegDWORD $WasPackaged HKLM "${LIST}\$Number" "Package"
   ReadRegDWORD $0 HKLM "${LIST}\$Number" "InPath"
   ${If} $0 = 1
     !insertmacro Step 'remove-path "$INSTDIR\bin"'
@@ -98,19 +100,33 @@ Function un.Unregister
   !insertmacro Run 'netsh advfirewall firewall delete rule ${RULE}'
   Delete "$SMPROGRAMS\$Title\zkCli.lnk"
   Delete "$SMPROGRAMS\$Title\Configuration.lnk"
+  Delete "$SMPROGRAMS\$Title\Manual.lnk"
   Delete "$SMPROGRAMS\$Title\Uninstall Paddock.lnk"
   RMDir "$SMPROGRAMS\$Title"
-  ReadRegStr $0 HKLM "${UNINSTALL_KEY}" "InstallLocation"
-  ${If} $0 == $INSTDIR
-    DeleteRegKey HKLM "${UNINSTALL_KEY}"
-  ${EndIf}
-  ReadRegStr $0 HKLM "${LIST}" "PackageDir"
-  ${If} $0 == $INSTDIR
-  ${AndIf} $Msi = 1
-    DeleteRegValue HKLM "${LIST}" "PackageDir"
-  ${EndIf}
+  StrCpy $R7 $Number
+  StrCpy $R8 $INSTDIR
+  Call un.ForgetEntry
   DeleteRegKey HKLM "${LIST}\$Number"
   Call un.NameFirst
+  ${If} $WasPackaged = 1
+  ${AndIf} $Packaged = 0
+  ${AndIf} $Msi <> 1
+    Call un.RemoveProduct
+  ${EndIf}
+FunctionEnd
+
+; End with exit code 2 if something has failed, or if the last step has found a running program.
+Function un.GoOnIfUnused
+  ${If} $0 <> 0
+    ${TrimNewLines} $1 $1
+    Push "$1. End it, then uninstall again."
+    Call un.Complain
+  ${EndIf}
+  ${If} $Failure != ""
+    MessageBox MB_ICONSTOP "$Failure" /SD IDOK
+    SetErrorLevel 2
+    Abort "$Failure"
+  ${EndIf}
 FunctionEnd
 
 Section "Uninstall"
@@ -128,17 +144,11 @@ Section "Uninstall"
       StrCpy $Failure ""
     ${EndIf}
   ${EndIf}
+  !insertmacro Step 'unused "$INSTDIR"'
+  Call un.GoOnIfUnused
   Call un.RemoveServices
-  Call un.FindInUse
-  ${If} $0 != ""
-    Push "$INSTDIR\bin\$0 is running. End it, then uninstall again."
-    Call un.Complain
-  ${EndIf}
-  ${If} $Failure != ""
-    MessageBox MB_ICONSTOP "$Failure" /SD IDOK
-    SetErrorLevel 2
-    Abort "$Failure"
-  ${EndIf}
+  !insertmacro Step 'await-end "$INSTDIR"'
+  Call un.GoOnIfUnused
 
   ${If} $Purge = 1
     Push "Deleted, as /PURGE=1 asks:"

@@ -6,10 +6,11 @@ from pathlib import Path
 import pytest
 
 from harness import once, options, wine as harness_wine
-from harness.processes import need, run
+from harness.processes import environment, need, run
 from windows import rights
 from windows.services import TUTORIAL, Installation
 from windows.setups import Installers, Setups
+from windows.versions import make_newer, make_released
 
 
 @pytest.fixture
@@ -36,16 +37,36 @@ def three(one, unpack):
     return [one, unpack(TUTORIAL + '.2', 'Paddock-2'), unpack(TUTORIAL + '.3', 'Paddock-3')]
 
 
-@pytest.fixture(scope='module')
-def installers(build, tmp_path_factory):
-    """Setup, MSI package and archive, made once in a run."""
+def made_once(tmp_path_factory, name, make):
+    """The folder NAME, which MAKE(folder) fills once in a run."""
     need('makensis', 'wixl', 'msibuild')
     own = tmp_path_factory.getbasetemp()
-    made = (own.parent if 'PYTEST_XDIST_WORKER' in os.environ else own) / 'installers'
+    made = (own.parent if 'PYTEST_XDIST_WORKER' in os.environ else own) / name
     with once.is_missing(made) as is_missing:
         if is_missing:
-            run(options.ROOT + '/installer/win/build.sh', build.folder, made, seconds=harness_wine.SLOW)
-    return Installers(*(next(made.glob('paddock-*-win64' + end)) for end in ('-setup.exe', '.msi', '.zip')))
+            make(made)
+    return made
+
+
+@pytest.fixture(scope='module')
+def installers(build, tmp_path_factory):
+    """Setup, MSI package and archive; only --long takes the time to compress them."""
+    variables = environment(PADDOCK_UNCOMPRESSED=os.environ.get('PADDOCK_UNCOMPRESSED', options.size('1', '')))
+    return Installers.of(made_once(tmp_path_factory, 'installers', lambda made: run(
+        options.ROOT + '/installer/win/build.sh', build.folder, made, env=variables, seconds=harness_wine.SLOW)))
+
+
+@pytest.fixture(scope='module')
+def newer(build, installers, tmp_path_factory):
+    """Setup and MSI package of a later version."""
+    return Installers.of(made_once(tmp_path_factory, 'newer', lambda made: make_newer(made, installers, build)))
+
+
+@pytest.fixture(scope='module')
+def released(build, installers, tmp_path_factory):
+    """Gives the installers of a released commit."""
+    return lambda commit: Installers.of(made_once(
+        tmp_path_factory, commit, lambda made: make_released(made, commit, installers, build)))
 
 
 @pytest.fixture

@@ -2,6 +2,7 @@
 
 import contextlib
 import hashlib
+import re
 from pathlib import Path
 from typing import NamedTuple
 
@@ -10,6 +11,7 @@ from harness.client import Client
 from harness.waiting import wait_for
 
 KEY = 'HKLM\\Software\\Paddock'
+LIST = KEY + ' Installations'
 SERVICES = 'HKLM\\System\\CurrentControlSet\\Services\\'
 PROGRAMS = 'HKLM\\Software\\Microsoft\\Windows\\CurrentVersion\\Uninstall\\'
 
@@ -18,6 +20,14 @@ class Installers(NamedTuple):
     setup: Path
     package: Path
     archive: Path
+    version: str
+
+    @classmethod
+    def of(cls, folder):
+        """Those in FOLDER; the setup has to be there."""
+        [setup] = folder.glob('paddock-*-win64-setup.exe')
+        name = setup.name.removesuffix('-setup.exe')
+        return cls(setup, folder / (name + '.msi'), folder / (name + '.zip'), name.split('-')[1])
 
 
 def has_key(key):
@@ -28,6 +38,28 @@ def value(key, name):
     """A text of the registry; empty if there is none."""
     done = wine.run('reg', 'query', key, '/v', name, code=None)
     return done.stdout.split('_SZ')[1].strip() if done.returncode == 0 else ''
+
+
+def registry(*keys):
+    """All values below KEYS, as {key: {name: text}}."""
+    found = {}
+    for key in keys:
+        for line in wine.run('reg', 'query', key.rstrip('\\'), '/s', code=None).stdout.splitlines():
+            if line.startswith('HKEY_LOCAL_MACHINE'):
+                values = found.setdefault(line.replace('HKEY_LOCAL_MACHINE', 'HKLM'), {})
+            elif match := re.fullmatch(r' {4}(.*?) {4}REG_\w+ *(.*)', line):
+                values[match[1]] = match[2]
+    return found
+
+
+def programs():
+    """The entries that the list of programs shows for Paddock, as {folder: version}, and the versions of its products
+    that Windows Installer has."""
+    entries = [entry for entry in registry(PROGRAMS).values() if entry.get('DisplayName', '').startswith('Paddock')]
+    shown = [entry for entry in entries if entry.get('SystemComponent') != '0x1']
+    folders = {entry.get('InstallLocation', ''): entry['DisplayVersion'] for entry in shown}
+    assert len({entry['DisplayName'] for entry in shown}) == len(folders) == len(shown)
+    return folders, [entry['DisplayVersion'] for entry in entries if entry.get('WindowsInstaller') == '0x1']
 
 
 def system_path():
@@ -53,11 +85,14 @@ class Setups:
     """The installers on one Windows. `home` is where Paddock is installed; a test may change it."""
 
     def __init__(self, installers, windows):
-        self.setup, self.package = installers.setup, installers.package
+        self.use(installers)
         self.c = windows.drive_c
         self.home = self.c / 'Program Files/Paddock'
         self.menu = self.c / 'ProgramData/Microsoft/Windows/Start Menu/Programs'
         cleanup.show_on_failure('paddock-setup.log', self.told)
+
+    def use(self, installers):
+        self.setup, self.package, self.version = installers.setup, installers.package, installers.version
 
     def on_c(self, path):
         return 'C:\\' + str(path.relative_to(self.c)).replace('/', '\\')
@@ -74,11 +109,23 @@ class Setups:
     def install(self, *properties, code=0):
         return wine.run(self.setup, '/S', *properties, code=code, merged=True, seconds=wine.SLOW).stdout
 
-    def install_package(self, *properties):
-        wine.run('msiexec', '/i', self.package, *properties, '/qn', seconds=wine.SLOW)
+    def _msiexec(self, option, properties, fails):
+        """Where Windows ends with 1603, wine has several codes. FAILS may be None for either result."""
+        done = wine.run('msiexec', option, self.package, *properties, '/qn', code=None, seconds=wine.SLOW)
+        assert fails in (None, done.returncode != 0), done
 
-    def remove_package(self, *properties):
-        wine.run('msiexec', '/x', self.package, *properties, '/qn', seconds=wine.SLOW)
+    def install_package(self, *properties, fails=False):
+        self._msiexec('/i', properties, fails)
+
+    def remove_package(self, *properties, fails=False):
+        self._msiexec('/x', properties, fails)
+
+    def uninstall_in_place(self, home, name, *properties, code=0):
+        """Runs the uninstaller of the folder HOME, which Windows calls NAME, so that its exit code is known."""
+        place = ('_?=' + name).split(' ')  # it is the rest of the line, and must not get quotes
+        wine.run(home / 'uninstall.exe', '/S', *properties, *place, code=code, seconds=wine.SLOW)
+        if code == 0:
+            (home / 'uninstall.exe').unlink(missing_ok=True)
 
     def uninstall(self, *properties):
         """The uninstaller goes on in a copy of itself, which wine shows as a process of this prefix."""

@@ -3,17 +3,17 @@
 No service is installed: which folder a run has changed shows in a program that was deleted before it."""
 
 import shutil
+import uuid
 
 import pytest
 
-from harness import options, wine
-from harness.processes import run
-from windows.setups import KEY, PROGRAMS, has_key, system_path, value
+from harness import wine
+from windows.setups import KEY, LIST, PROGRAMS, has_key, system_path, value
 
 pytestmark = pytest.mark.builds('windows')
 
-LIST = 'HKLM\\Software\\Paddock Installations'
 REPAIR = ('REINSTALL=ALL', 'REINSTALLMODE=amus')
+RELEASED_PRODUCT = '{%s}' % str(uuid.uuid5(uuid.NAMESPACE_DNS, 'paddock-0.1.0')).upper()
 USUAL = 'Program Files/Paddock'
 
 
@@ -36,10 +36,7 @@ def give_data(home):
 
 
 def purge(setups, home):
-    """Runs the uninstaller in place, so that its exit code is known."""
-    program = setups.c / home / 'uninstall.exe'
-    wine.run(program, '/S', '/PURGE=1', '_?=C:\\' + home)
-    program.unlink(missing_ok=True)
+    setups.uninstall_in_place(setups.c / home, 'C:\\' + home, '/PURGE=1')
 
 
 @pytest.fixture
@@ -74,6 +71,11 @@ def test_the_package_and_the_setup_install_repair_and_remove_their_own_folders(s
 def test_a_second_setup_has_its_own_entries_and_neither_takes_nor_purges_the_data_of_the_first(setups, neighbour):
     setups.install('/SERVICE=none', '/DATA=C:\\two\\data', '/D=C:\\one', code=2)
     assert 'installation in C:\\two' in setups.told()
+    for named in ('/D=Q:\\one', '/D=one'):
+        setups.install(named, code=2)
+        assert 'is not a folder on a drive' in setups.told()
+    setups.install('/SERVICE=Spooler', '/DATA=data', '/D=C:\\one', code=2)
+    assert 'The service Spooler runs another program' in setups.told()
     assert not (setups.c / 'one').exists()
     setups.install('/SERVICE=none', '/DATA=data', '/D=C:\\one')
     assert value(PROGRAMS + 'Paddock 2', 'InstallLocation') == 'C:\\one'
@@ -86,16 +88,17 @@ def test_a_second_setup_has_its_own_entries_and_neither_takes_nor_purges_the_dat
     assert_nothing_is_left_after_the_last(setups)
 
 
-def test_the_folder_of_a_package_without_a_list_is_found_and_no_other_taken_for_it(setups, neighbour, folder):
-    setups.install_package('SERVICE=none', 'DATA=data', 'INSTALLDIR=C:\\one')
-    wine.run('reg', 'delete', LIST, '/f')  # what the setups of 35c3186 leave
-    wine.run('reg', 'add', KEY, '/v', 'InPath', '/t', 'REG_DWORD', '/d', '1', '/f')
-    assert changed_by(setups, setups.install_package, *REPAIR) == ['one']
-    setups.package = folder + '/newer.msi'
-    run(options.ROOT + '/installer/win/msi.sh', setups.setup, '99.0.0', setups.package)
+def test_the_folder_of_a_package_without_a_list_is_found_and_no_other_taken_for_it(setups, neighbour, newer):
+    setups.install('/SERVICE=none', '/DATA=data', '/D=C:\\one')
+    for words in (('delete', LIST), ('delete', PROGRAMS + 'Paddock 2'),  # what the installers of 35c3186 leave
+                  ('add', KEY, '/v', 'InPath', '/t', 'REG_DWORD', '/d', '1'),
+                  ('add', KEY, '/v', 'InstallDir', '/d', 'C:\\one'),
+                  ('add', PROGRAMS + RELEASED_PRODUCT, '/v', 'DisplayName', '/d', 'Paddock')):
+        wine.run('reg', *words, '/f')
+    setups.use(newer)
     assert changed_by(setups, setups.install_package, 'SERVICE=none') == ['one']
     purge(setups, 'one')
     before = setups.files(setups.c / 'two')
-    setups.remove_package('PURGE=1')
+    setups.remove_package('PURGE=1', fails=None)  # it went with its only installation
     assert setups.files(setups.c / 'two') == before
     assert_nothing_is_left_after_the_last(setups)

@@ -2,12 +2,14 @@
 
 import socket
 import zipfile
+from pathlib import Path
 
 import pytest
 
 from harness import wine
 from harness.network import free_port
 from harness.processes import run
+from packages.documents import assert_complete
 from windows.home import Home, Window, serves
 from windows.setups import KEY, PROGRAMS, SERVICES, assert_kept, has_key, system_path, write
 
@@ -72,6 +74,8 @@ def program_in_use_is_named_and_nothing_changed(setups, port):
     other = free_port()
     by_hand = Window(setups.home / 'bin/zkserver.exe', other, 'C:\\by-hand').serving(other)
     setups.install(code=2)
+    assert 'zkserver.exe is running' in setups.told()
+    setups.uninstall_in_place(setups.home, setups.on_c(setups.home), code=2)
     assert 'zkserver.exe is running' in setups.told()
     assert serves(port)
     by_hand.interrupt()
@@ -149,6 +153,13 @@ def test_the_archive_runs_where_it_is_unpacked(unpacked):
     for verb in ('start', 'status', 'stop'):
         unpacked.verb(verb)
     assert [path for path in unpacked.path.rglob('*.txt') if b'\r\n' not in path.read_bytes()] == []
+
+
+def test_the_archive_has_the_manual_and_the_notices(installers, folder):
+    with zipfile.ZipFile(installers.archive) as archive:
+        archive.extractall(folder)
+    assert_complete(Path(folder, installers.archive.stem), 'apr', 'openssl', 'libz-mingw-w64', 'libdeflate',
+                    'mingw-w64', 'gcc-mingw-w64')
 
 
 def test_a_program_built_with_the_client_library_of_the_archive_runs(unpacked, server):

@@ -11,9 +11,9 @@ pytestmark = pytest.mark.builds('windows')
 
 ENSEMBLE = (1, 2, 3)
 OF_USERS = ('myid', '.cfg', 'zkServer.cmd', 'notes.txt')  # what running servers write is looked at by its znodes
-OF_THE_SETUP = re.compile(r'zk/(uninstall\.exe|README\.txt|LICENSE\.txt|installed-files\.txt|'
+OF_THE_SETUP = re.compile(r'zk/(uninstall\.exe|(README|LICENSE|NOTICES|NOTICES-setup|installed-files)\.txt|'
                           r'bin/\w[\w-]*\.(exe|cmd|cmd\.new)|conf/(zoo_sample|ensemble|observer)\.cfg|'
-                          r'logs/zookeeper-\w+-server-.*\.log)$')
+                          r'manual/.*|logs/zookeeper-\w+-server-.*\.log)$')
 
 
 def edit(path, *changes):
@@ -94,8 +94,11 @@ def test_the_setup_keeps_a_filled_installation_until_a_purge(setups):
     run_the_samples(setups)
     for znode in znodes.items():
         assert_kept(*znode)
+    for name in ('zoo1.cfg.bak', 'zoo1.cfg.dynamic.100000000', 'ZOO2.CFG.dynamic'):
+        (setups.home / 'conf' / name).write_text('')
     setups.uninstall('/PURGE=1')
-    for listed in ('zk\\conf\\zoo.cfg', 'zk\\conf\\zoo1.cfg', 'zk\\data (', 'zk\\logs (', 'zkdata\\3 ('):
+    for listed in ('zk\\conf\\zoo1.cfg.bak',
+                   'zk\\conf\\zoo.cfg', 'zk\\conf\\zoo1.cfg', 'zk\\data (', 'zk\\logs (', 'zkdata\\3 ('):
         assert 'C:\\' + listed in setups.told()
     assert set(setups.files(setups.home, data)) == {'zk/bin/zkServer.cmd', 'zk/logs/notes.txt'}
 

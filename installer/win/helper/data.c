@@ -5,9 +5,11 @@
 #include "data.h"
 
 #include <string.h>
+#include <apr_cstr.h>
 #include <apr_file_info.h>
 #include <apr_file_io.h>
 #include <apr_fnmatch.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "base/properties.h"
@@ -20,6 +22,8 @@ static const char *const version_names[] = {
     "log.*",          "snapshot.*", "acceptedEpoch*", "currentEpoch*", "updatingEpoch",
     "tmp-snapshot.*", "install-*",  "paddock.*",      "*.superseded",  "*.damaged"};
 static const char *const data_names[] = {"myid", "initialize", "zookeeper_server.pid"};
+/* What they append to the name of a configuration (config/save.c). */
+static const char *const config_endings[] = {".dynamic", ".dynamic.*", ".bak", ".bak.tmp", ".tmp"};
 
 static const char *absolute(const char *path, const char *home, apr_pool_t *pool)
 {
@@ -52,6 +56,8 @@ apr_status_t data_read_config(data_config_t *config, const char *file, const cha
             config->data_dir = absolute(entry->value, home, pool);
         else if (strcmp(entry->key, "dataLogDir") == 0)
             config->data_log_dir = absolute(entry->value, home, pool);
+        else if (strcmp(entry->key, "dynamicConfigFile") == 0)
+            config->dynamic_file = absolute(entry->value, home, pool);
     }
     return rv;
 }
@@ -100,11 +106,49 @@ static void plan_directory(planning_t *planning, const char *dir)
     planning->bytes = 0;
     plan_files(planning, version_dir, version_names, sizeof(version_names) / sizeof(char *));
     plan_files(planning, dir, data_names, sizeof(data_names) / sizeof(char *));
+    fprintf(planning->plan, "D %s\nD %s\n", version_dir, dir);
     if (planning->files_count == 0)
         return;
-    fprintf(planning->plan, "D %s\nD %s\n", version_dir, dir);
     fprintf(planning->out, "%s (%d files of data, %s)\r\n", dir, planning->files_count,
             apr_strfsize(planning->bytes, size));
+}
+
+/* Is NAME that of a dynamic file or a backup of the configuration CONFIG_NAME? */
+static bool belongs_to(const char *name, const char *config_name)
+{
+    size_t length = strlen(config_name);
+
+    if (apr_cstr_casecmpn(name, config_name, length) != 0)
+        return false;
+    for (size_t i = 0; i < sizeof(config_endings) / sizeof(config_endings[0]); i++)
+        if (apr_fnmatch(config_endings[i], name + length, APR_FNM_CASE_BLIND) == APR_SUCCESS)
+            return true;
+    return false;
+}
+
+/* Plan the configuration FILE, and beside it its backups and dynamic files.  A DYNAMIC_FILE (may be NULL) in another
+ * folder stays: other servers may read it. */
+static void plan_config(planning_t *planning, const char *file, const char *dynamic_file)
+{
+    const char *name = apr_filepath_name_get(file);
+    const char *dir = apr_pstrmemdup(planning->pool, file, (apr_size_t)(name - file));
+    apr_finfo_t info;
+    apr_dir_t *listing;
+
+    fprintf(planning->plan, "F %s\n", file);
+    fprintf(planning->out, "%s\r\n", file);
+    if (apr_dir_open(&listing, dir, planning->pool) != APR_SUCCESS)
+        return;
+    while (apr_dir_read(&info, APR_FINFO_NAME | APR_FINFO_TYPE, listing) == APR_SUCCESS) {
+        const char *path = apr_pstrcat(planning->pool, dir, info.name, NULL);
+
+        if (info.filetype != APR_REG ||
+            !(belongs_to(info.name, name) || (dynamic_file != NULL && apr_cstr_casecmp(path, dynamic_file) == 0)))
+            continue;
+        fprintf(planning->plan, "F %s\n", path);
+        fprintf(planning->out, "%s\r\n", path);
+    }
+    apr_dir_close(listing);
 }
 
 apr_status_t data_plan(FILE *plan, const apr_array_header_t *files, const char *home, FILE *out,
@@ -119,8 +163,7 @@ apr_status_t data_plan(FILE *plan, const apr_array_header_t *files, const char *
 
         if (data_read_config(&config, file, home, pool, NULL) != APR_SUCCESS)
             continue;
-        fprintf(plan, "F %s\n", file);
-        fprintf(out, "%s\r\n", file);
+        plan_config(&planning, file, config.dynamic_file);
         plan_directory(&planning, config.data_dir);
         if (config.data_log_dir != NULL &&
             (config.data_dir == NULL || strcmp(config.data_log_dir, config.data_dir) != 0))

@@ -17,14 +17,15 @@ typedef struct data_config {
     const char *client_port;
     const char *data_dir; /* absolute */
     const char *data_log_dir;
+    const char *dynamic_file;
 } data_config_t;
 
 /* Read configuration FILE; its relative directories begin in HOME. */
 apr_status_t data_read_config(data_config_t *config, const char *file, const char *home,
                               apr_pool_t *pool, zk_note_t *note);
 
-/* Write to PLAN the files of each configuration in FILES (const char *) and of its data.  OUT
- * receives a line for each configuration and each directory. */
+/* Write to PLAN each configuration in FILES (const char *), its dynamic files and backups, and the files of its data.
+ * OUT receives a line for each file of a configuration and each directory. */
 apr_status_t data_plan(FILE *plan, const apr_array_header_t *files, const char *home, FILE *out,
                        apr_pool_t *pool);
 

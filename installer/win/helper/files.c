@@ -11,6 +11,10 @@
 #include "base/plat.h"
 #include "manifest.h"
 
+/* Between the name of a program that was replaced and a number. */
+#define REPLACED ".replaced-"
+enum { REPLACED_COUNT_MAX = 99 };
+
 static const char *below(const char *folder, const char *path, apr_pool_t *pool)
 {
     return apr_pstrcat(pool, folder, "/", path, NULL);
@@ -55,6 +59,28 @@ static bool is_ours(const placing_t *placing, const char *path, const char *dige
     return is_program(path) || manifest_has(placing->released, path, digest);
 }
 
+/* Put FRESH in the place of the program PATH.  Windows lets a program that runs be renamed, but not replaced. */
+static apr_status_t replace_program(const char *fresh, const char *path, apr_pool_t *pool)
+{
+    const char *aside = NULL;
+    apr_status_t rv;
+
+    for (int i = 1; aside == NULL || is_there(aside, pool); i++) {
+        if (i > REPLACED_COUNT_MAX)
+            return APR_EEXIST;
+        aside = apr_psprintf(pool, "%s" REPLACED "%d", path, i);
+    }
+    rv = plat_file_replace(path, aside);
+    if (rv != APR_SUCCESS)
+        return rv;
+    rv = plat_file_replace(fresh, path);
+    if (rv == APR_SUCCESS)
+        apr_file_remove(aside, pool);
+    else
+        plat_file_replace(aside, path);
+    return rv;
+}
+
 /* Copy FROM to TO, which is complete or missing at any time. */
 static apr_status_t copy(const char *from, const char *to, apr_pool_t *pool, zk_note_t *note)
 {
@@ -67,7 +93,7 @@ static apr_status_t copy(const char *from, const char *to, apr_pool_t *pool, zk_
     if (rv == APR_SUCCESS)
         rv = apr_file_copy(from, temp, APR_FPROT_FILE_SOURCE_PERMS, pool);
     if (rv == APR_SUCCESS)
-        rv = plat_file_replace(temp, to);
+        rv = is_program(to) && is_there(to, pool) ? replace_program(temp, to, pool) : plat_file_replace(temp, to);
     if (rv == APR_SUCCESS)
         return rv;
     apr_file_remove(temp, pool);
@@ -196,6 +222,24 @@ apr_status_t files_place(const char *stage, const char *released, const char *ho
 
 /* ---- remove ---- */
 
+/* Delete the files of FOLDER whose names match PATTERN.  Returns whether none of them is left. */
+static bool remove_matching(const char *folder, const char *pattern, apr_pool_t *pool)
+{
+    apr_array_header_t *names = NULL;
+    bool is_gone = true;
+
+    if (apr_match_glob(below(folder, pattern, pool), &names, pool) != APR_SUCCESS)
+        return true;
+    for (int i = 0; i < names->nelts; i++)
+        is_gone &= apr_file_remove(below(folder, APR_ARRAY_IDX(names, i, const char *), pool), pool) == APR_SUCCESS;
+    return is_gone;
+}
+
+bool files_remove_replaced(const char *home, apr_pool_t *pool)
+{
+    return remove_matching(below(home, "bin", pool), "zk*.exe" REPLACED "[0-9]*", pool);
+}
+
 /* Delete the logs of servers that ran as services or in the background, and nothing else: some
  * users have their data in that folder. */
 static void remove_logs(const char *home, apr_pool_t *pool)
@@ -203,18 +247,9 @@ static void remove_logs(const char *home, apr_pool_t *pool)
     static const char *const patterns[] = {
         "zookeeper-*-server-*.log", "zookeeper-*-server-*.log.[0-9]", "zookeeper-*-server-*.out",
         "zookeeper-*-server-*.out.[0-9]"};
-    const char *logs = below(home, "logs", pool);
-    apr_array_header_t *names;
-    size_t i;
-    int at;
 
-    for (i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++) {
-        names = NULL;
-        if (apr_match_glob(below(logs, patterns[i], pool), &names, pool) != APR_SUCCESS)
-            continue;
-        for (at = 0; at < names->nelts; at++)
-            apr_file_remove(below(logs, APR_ARRAY_IDX(names, at, const char *), pool), pool);
-    }
+    for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++)
+        remove_matching(below(home, "logs", pool), patterns[i], pool);
 }
 
 /* Delete the folders of ENTRIES that are empty. */
@@ -256,6 +291,7 @@ apr_status_t files_remove(const char *home, FILE *out, apr_pool_t *pool, zk_note
                     APR_ARRAY_IDX(entries, i, manifest_entry_t).path);
     apr_pool_clear(pass);
     remove_logs(home, pass);
+    files_remove_replaced(home, pass);
     apr_file_remove(list, pass);
     remove_folders(home, entries, pass);
     apr_dir_remove(home, pass);

@@ -8,6 +8,7 @@
 #ifndef PADDOCK_SETUP_FILES_H
 #define PADDOCK_SETUP_FILES_H
 
+#include <stdbool.h>
 #include <stdio.h>
 #include <apr_pools.h>
 
@@ -18,9 +19,14 @@
  * not have them.  RELEASED is the path of a list of the files of releases that wrote no list.
  *
  * A changed text file is kept; if the release has a new version of it, that is written as NAME.new.
- * A changed program is renamed to NAME.old.  OUT receives a line for each of these files. */
+ * A changed program is renamed to NAME.old.  OUT receives a line for each of these files.
+ *
+ * A program that runs goes on running, as NAME.replaced-N. */
 apr_status_t files_place(const char *stage, const char *released, const char *home, FILE *out,
                          apr_pool_t *pool, zk_note_t *note);
+
+/* Delete those NAME.replaced-N of HOME that have ended.  Returns whether none is left. */
+bool files_remove_replaced(const char *home, apr_pool_t *pool);
 
 /* Delete the unchanged files of HOME's list, the logs that servers wrote in HOME/logs, and the
  * folders that are empty then.  OUT receives a line for each changed file, which is kept. */

@@ -18,7 +18,10 @@
 #include "files.h"
 #include "machine.h"
 #include "manifest.h"
+#include "programs.h"
 #include "properties.h"
+
+enum { ENDING_MS_MAX = 3000, STOPPED_SERVICE_MS_MAX = 30000 };
 
 typedef apr_status_t run_fn_t(const char *const *words, apr_pool_t *pool, zk_note_t *note);
 
@@ -38,6 +41,41 @@ static apr_status_t place(const char *const *words, apr_pool_t *pool, zk_note_t 
 static apr_status_t remove_files(const char *const *words, apr_pool_t *pool, zk_note_t *note)
 {
     return files_remove(words[0], stdout, pool, note);
+}
+
+/* Fail if a program of HOME runs that is not a service. */
+static apr_status_t check_unused(const char *const *words, apr_pool_t *pool, zk_note_t *note)
+{
+    return programs_await_end(native(words[0], "bin", pool), ENDING_MS_MAX, pool, note);
+}
+
+/* The same after services were stopped, whose processes end a little later. */
+static apr_status_t await_end(const char *const *words, apr_pool_t *pool, zk_note_t *note)
+{
+    return programs_await_end(native(words[0], "bin", pool), STOPPED_SERVICE_MS_MAX, pool, note);
+}
+
+/* Rewrite the file PATH from UTF-8 to UTF-16. */
+static apr_status_t widen(const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_size_t size = 0;
+    char *text = NULL;
+    apr_status_t rv = manifest_load(&text, &size, path, pool, note);
+
+    return rv == APR_SUCCESS ? machine_write_wide(path, text, note) : rv;
+}
+
+/* Restart the services of HOME, write what was printed to TRANSCRIPT in UTF-16, and delete the replaced programs. */
+static apr_status_t restart(const char *const *words, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *printed = apr_pstrcat(pool, words[1], ".utf8", NULL);
+    apr_status_t rv = programs_restart_services(native(words[0], "bin", pool), printed, pool, note);
+
+    if (apr_file_copy(printed, words[1], APR_FPROT_OS_DEFAULT, pool) == APR_SUCCESS)
+        widen(words[1], pool, NULL);
+    if (!files_remove_replaced(words[0], pool) && await_end(words, pool, NULL) == APR_SUCCESS)
+        files_remove_replaced(words[0], pool);
+    return rv;
 }
 
 static apr_status_t check_port(const char *const *words, apr_pool_t *pool, zk_note_t *note)
@@ -108,8 +146,7 @@ static apr_status_t read_properties(const char *const *words, apr_pool_t *pool, 
     setup_property_t properties[] = {{"PORT", NULL},     {"DATA", NULL},  {"SERVICE", NULL},
                                      {"ACCOUNT", NULL},  {"START", NULL}, {"PATH", NULL},
                                      {"FIREWALL", NULL}, {"MSI", NULL},   {"PURGE", NULL},
-                                     {"REMOVE", NULL},   {"AGAIN", NULL}, {"PACKAGEDIR", NULL},
-                                     {NULL, NULL}};
+                                     {"REMOVE", NULL},   {"FOLDER", NULL}, {NULL, NULL}};
     const char *text = "[given]\r\n";
     apr_array_header_t *others;
     char *line = NULL;
@@ -151,8 +188,6 @@ static apr_status_t plan_purge(const char *const *words, apr_pool_t *pool, zk_no
     const char *const *names = NULL;
     FILE *list = machine_open(words[2], L"wb");
     FILE *plan = machine_open(words[1], L"wb");
-    apr_size_t size = 0;
-    char *text = NULL;
     apr_status_t rv = plat_service_list(&names, program, pool, note);
 
     for (; rv == APR_SUCCESS && *names != NULL; names++)
@@ -167,9 +202,7 @@ static apr_status_t plan_purge(const char *const *words, apr_pool_t *pool, zk_no
         fclose(list);
     if (plan != NULL)
         fclose(plan);
-    if (rv == APR_SUCCESS)
-        rv = manifest_load(&text, &size, words[2], pool, note);
-    return rv == APR_SUCCESS ? machine_write_wide(words[2], text, note) : rv;
+    return rv == APR_SUCCESS ? widen(words[2], pool, note) : rv;
 }
 
 static apr_status_t purge(const char *const *words, apr_pool_t *pool, zk_note_t *note)
@@ -203,6 +236,9 @@ static const struct {
 } commands[] = {
     {"place", 3, place, "STAGE RELEASED HOME"},
     {"remove", 1, remove_files, "HOME"},
+    {"unused", 1, check_unused, "HOME"},
+    {"await-end", 1, await_end, "HOME"},
+    {"restart", 2, restart, "HOME TRANSCRIPT"},
     {"port", 1, check_port, "PORT"},
     {"absolute", 2, print_absolute, "HOME PATH"},
     {"configure", 3, configure, "HOME PORT DATA"},

@@ -1,0 +1,66 @@
+"""versions.py -- makes installers of other versions than this tree's, around the programs that are built already."""
+
+import shutil
+import struct
+import zipfile
+
+import pytest
+
+from harness import options, wine
+from harness.processes import run
+
+SCRIPTS = options.ROOT + '/installer/win/'
+FIXED_FILE_INFO = struct.pack('<II', 0xfeef04bd, 0x10000)
+
+
+def _unpack(folder, installers):
+    """The files that a setup installs."""
+    with zipfile.ZipFile(installers.archive) as archive:
+        archive.extractall(folder)
+    stage = folder / installers.archive.stem
+    shutil.rmtree(stage / 'client')
+    return stage
+
+
+def _forms(version):
+    """VERSION as a program has it: in the answer to srvr, as a text of its own, and in its resource."""
+    major, minor, patch = map(int, version.split('.'))
+    return (f'paddock-{version},'.encode(), f'\0{version}\0'.encode(),
+            FIXED_FILE_INFO + struct.pack('<4H', minor, major, 0, patch) * 2)
+
+
+def make_newer(folder, installers, build):
+    """Setup and MSI package whose programs have a higher version, written over the one of INSTALLERS."""
+    version = '9' + installers.version[1:]
+    stage = _unpack(folder, installers)
+    for program in stage.glob('bin/*.exe'):
+        content = program.read_bytes()
+        for old, new in zip(_forms(installers.version), _forms(version)):
+            content = content.replace(old, new)
+        assert _forms(version)[-1] in content
+        program.write_bytes(content)
+    name = f'{folder}/paddock-{version}-win64'
+    run(SCRIPTS + 'setup.sh', stage, build.program('zksetup'), version, name + '-setup.exe', '-DUNCOMPRESSED',
+        seconds=wine.SLOW)
+    run(SCRIPTS + 'msi.sh', name + '-setup.exe', version, name + '.msi', seconds=wine.SLOW)
+
+
+def make_released(folder, commit, installers, build):
+    """The installers from the scripts of COMMIT, with today's programs: they leave the registry, the list of files and
+    the uninstaller of that release."""
+    if run('git', 'archive', '-o', folder / 'source.tar', commit, 'installer/win', 'win', cwd=options.ROOT,
+           code=None).returncode != 0:
+        pytest.skip('this is no clone with the commit ' + commit)
+    run('tar', '-xf', 'source.tar', cwd=folder)
+    scripts, name, stage = folder / 'installer/win', f'{folder}/paddock-0.1.0-win64', _unpack(folder, installers)
+    shutil.rmtree(stage / 'manual')
+    (stage / 'NOTICES.txt').unlink()
+    if (scripts / 'released-files.txt').exists():
+        names = sorted(str(path.relative_to(stage)) for path in stage.rglob('*') if path.is_file())
+        (stage / 'installed-files.txt').write_text(run('sha256sum', *names, cwd=stage).stdout)
+    script = scripts / 'paddock.nsi'
+    script.write_text(script.read_text().replace('SetCompressor /SOLID lzma', 'SetCompress off'))
+    run('makensis', '-V2', '-DVERSION=0.1.0', '-DSIZE=1', f'-DSTAGE={stage}', '-DHELPER=' + build.program('zksetup'),
+        f'-DICON={folder}/win/paddock.ico', f'-DOUTPUT={name}-setup.exe', script, seconds=wine.SLOW)
+    if (scripts / 'msi.sh').exists():
+        run(scripts / 'msi.sh', name + '-setup.exe', '0.1.0', name + '.msi', seconds=wine.SLOW)
