@@ -9,13 +9,13 @@
 
 void zk_client_ports_set(zk_client_ports_t *ports, const zk_server_list_t *list, zk_client_port_t port)
 {
+    bool is_full = ports->count == ZK_CLIENT_PORTS_MAX;
     int32_t kept = 0;
 
     for (int32_t i = 0; i < ports->count; i++)
-        if (ports->items[i].sid != port.sid && zk_server_list_find(list, ports->items[i].sid) != NULL)
+        if (ports->items[i].sid != port.sid && (!is_full || zk_server_list_find(list, ports->items[i].sid) != NULL))
             ports->items[kept++] = ports->items[i];
-    if ((port.plain != 0 || port.secure != 0) && kept < ZK_CLIENT_PORTS_MAX &&
-        zk_server_list_find(list, port.sid) != NULL)
+    if ((port.plain != 0 || port.secure != 0) && kept < ZK_CLIENT_PORTS_MAX)
         ports->items[kept++] = port;
     ports->count = kept;
 }
@@ -68,6 +68,7 @@ void zk_client_ports_parse(zk_client_ports_t *ports, const zk_server_list_t *lis
         if (sscanf(at, " %19" SCNd64 "=%6u/%6u%n", &sid, &plain, &secure, &length) != 3 || plain > UINT16_MAX ||
             secure > UINT16_MAX)
             return;
-        zk_client_ports_set(ports, list, (zk_client_port_t){sid, (uint16_t)plain, (uint16_t)secure});
+        if (zk_server_list_find(list, sid) != NULL)
+            zk_client_ports_set(ports, list, (zk_client_port_t){sid, (uint16_t)plain, (uint16_t)secure});
     }
 }

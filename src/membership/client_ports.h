@@ -31,7 +31,8 @@ typedef struct zk_client_ports {
     zk_client_port_t items[ZK_CLIENT_PORTS_MAX];
 } zk_client_ports_t;
 
-/* Replace the entry of PORT's server by PORT, or remove it if that has no port.  Only servers of LIST are kept. */
+/* Replace the entry of PORT's server by PORT, or remove it if that has no port.  A server that joins announces
+ * before it is in LIST, so those that LIST lacks are kept until PORTS is full. */
 void zk_client_ports_set(zk_client_ports_t *ports, const zk_server_list_t *list, zk_client_port_t port);
 
 /* The SECURE or plain port that MEMBER of LIST has announced.  0 if there is none, or if another member has the same
@@ -42,7 +43,7 @@ int32_t zk_client_ports_find(const zk_client_ports_t *ports, const zk_server_lis
 /* Append the line to OUT, unless PORTS is empty. */
 void zk_client_ports_print(const zk_client_ports_t *ports, zk_buffer_t *out);
 
-/* Fill PORTS from that line in ANSWER, up to its first entry that is not valid. */
+/* Fill PORTS with the servers of LIST from that line in ANSWER, up to its first entry that is not valid. */
 void zk_client_ports_parse(zk_client_ports_t *ports, const zk_server_list_t *list, const char *answer);
 
 #endif

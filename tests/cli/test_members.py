@@ -2,7 +2,8 @@
 
 import json
 
-from harness import web
+from ensemble.lists import reconfigure
+from harness import web, wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.network import free_port
@@ -44,6 +45,15 @@ def test_every_server_shows_all_servers(build, ours):
     wait_until_shown(build, ensemble[1], all_of(ensemble))  # with its address, and without a mode
     ensemble[2].port = free_port()
     ensemble[2].start()
+    wait_until_shown(build, ensemble[1], all_of(ensemble))
+
+
+def test_a_server_that_is_added_to_the_list_is_shown(build, ours):
+    ensemble = Ensemble([ours] * 2, cfg={'reconfigEnabled': 'true', 'syncLimit': 60}).start()
+    ensemble.add(3, ours, observer=True).start()
+    lines = ','.join('server.%d=%s' % (one.sid, one.server_line()) for one in ensemble)
+    assert reconfigure(ensemble.leader(), w.reconfig(members=lines)) in (w.OK, None)  # only a whole list may lack ports
+    ensemble.settle()
     wait_until_shown(build, ensemble[1], all_of(ensemble))
 
 

@@ -23,7 +23,7 @@ static const char *parsed(const char *answer)
     return text_of(&ports);
 }
 
-static void only_the_last_ports_of_listed_servers_are_kept(void)
+static void the_last_ports_are_kept_and_unlisted_servers_make_room(void)
 {
     const zk_server_list_t *list = zk_test_servers(THREE);
     zk_client_ports_t ports = {.count = 0};
@@ -31,7 +31,9 @@ static void only_the_last_ports_of_listed_servers_are_kept(void)
     for (int64_t sid = 1; sid <= 4; sid++)
         zk_client_ports_set(&ports, list, (zk_client_port_t){sid, (uint16_t)(2180 + sid), 0});
     zk_client_ports_set(&ports, list, (zk_client_port_t){2, 0, 65535});
-    CU_ASSERT_STRING_EQUAL(text_of(&ports), "Client ports: 1=2181/0 3=2183/0 2=0/65535\n");
+    CU_ASSERT_STRING_EQUAL(text_of(&ports), "Client ports: 1=2181/0 3=2183/0 4=2184/0 2=0/65535\n");
+    for (int64_t sid = 5; sid <= ZK_CLIENT_PORTS_MAX; sid++)
+        zk_client_ports_set(&ports, list, (zk_client_port_t){sid, 2181, 0});
     zk_client_ports_set(&ports, zk_test_voters(2, 0), (zk_client_port_t){1, 0, 0});
     CU_ASSERT_STRING_EQUAL(text_of(&ports), "Client ports: 2=0/65535\n");
 }
@@ -57,7 +59,7 @@ static void a_line_is_read_as_far_as_it_is_valid(void)
 }
 
 static const zk_test_t tests[] = {
-    {"only the last ports of listed servers are kept", only_the_last_ports_of_listed_servers_are_kept},
+    {"the last ports are kept, and unlisted servers make room", the_last_ports_are_kept_and_unlisted_servers_make_room},
     {"a port that two servers of one host have is not known", a_port_that_two_servers_of_one_host_have_is_not_known},
     {"a line is read as far as it is valid", a_line_is_read_as_far_as_it_is_valid},
     {NULL, NULL}};
