@@ -53,14 +53,6 @@ static apr_status_t fail(zk_note_t *note, SECURITY_STATUS status)
     return zk_note(note, ZK_E_CONFIG, "%s (SSPI 0x%08lX)", text, (unsigned long)status);
 }
 
-apr_status_t zk_gssapi_refuse_key_table(const char *key_table, zk_note_t *note)
-{
-    return zk_note(note, ZK_E_UNSUPPORTED,
-                   "the key table '%s' cannot be used: on Windows, Kerberos has the keys of the "
-                   "account that runs the program; remove the options 'useKeyTab' and 'keyTab'",
-                   key_table != NULL ? key_table : "krb5.keytab");
-}
-
 /* ---- contexts ---- */
 
 zk_gssapi_t *zk_gssapi_create(void)
@@ -102,12 +94,12 @@ static SECURITY_STATUS acquire(zk_gssapi_t *context, unsigned long use)
 
 apr_status_t zk_gssapi_prepare(zk_sasl_acceptor_t *acceptor, zk_note_t *note)
 {
-    const zk_sasl_credentials_t *ours = acceptor->credentials;
+    apr_status_t rv = zk_sasl_credentials_check_files(acceptor->credentials, note);
     zk_gssapi_t *context;
     SECURITY_STATUS status;
 
-    if (ours->uses_key_table || ours->key_table != NULL)
-        return zk_gssapi_refuse_key_table(ours->key_table, note);
+    if (rv != APR_SUCCESS)
+        return rv;
     context = zk_gssapi_create();
     status = acquire(context, SECPKG_CRED_INBOUND);
     zk_gssapi_destroy(context);

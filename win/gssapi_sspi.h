@@ -14,7 +14,4 @@
 apr_status_t zk_gssapi_initiate(zk_gssapi_t *context, const char *target, zk_str_t received,
                                 zk_buffer_t *token, bool *is_established, zk_note_t *note);
 
-/* Refuse KEY_TABLE (NULL: the default one): Windows has none. */
-apr_status_t zk_gssapi_refuse_key_table(const char *key_table, zk_note_t *note);
-
 #endif

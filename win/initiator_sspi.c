@@ -170,8 +170,7 @@ apr_status_t zk_sasl_initiator_system(zk_sasl_initiator_t **initiator,
                        "this build has no %s: of the mechanisms of SASL it has DIGEST-MD5, "
                        "SCRAM-SHA-256 and GSSAPI",
                        settings->mechanism);
-    if (settings->key_table != NULL)
-        return zk_gssapi_refuse_key_table(settings->key_table, note);
+    ZK_ASSERT(settings->key_table == NULL); /* zk_sasl_credentials_check_files refuses one */
     made = zk_calloc(1, sizeof(*made));
     made->functions = (zk_sasl_initiator_t){begin, destroy, settings->wants_canonical_host};
     made->service = zk_sasl_copy(settings->service);

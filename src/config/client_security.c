@@ -145,6 +145,7 @@ bool zk_client_config_login(zk_sasl_initiator_t **initiator, const zk_client_con
     }
     if (section != NULL &&
         zk_sasl_credentials_read(&credentials, section, pool, note) == APR_SUCCESS &&
+        zk_sasl_credentials_check_files(&credentials, note) == APR_SUCCESS &&
         use_credentials(initiator, &credentials, config, ask, pool, note))
         return true;
     zk_note_prefix(note, ZK_E_CONFIG, "no SASL login (-Dzookeeper.sasl.client=false goes without)");

@@ -11,6 +11,7 @@
 #include "config/config_internal.h"
 
 #include <string.h>
+#include <apr_cstr.h>
 #include <apr_strings.h>
 
 #include "sasl/kerberos.h"
@@ -106,6 +107,11 @@ static apr_status_t create_acceptor(zk_config_t *config, zk_note_t *note)
                                 apr_pstrdup(config->pool, note->text));
     if (strcmp(credentials->mechanism, ZK_SASL_GSSAPI) != 0)
         return APR_SUCCESS;
+    if (credentials->principal != NULL && zk_sasl_kerberos_is_by_account())
+        zk_config_say(config, ZK_LOG_WARN,
+                      "The option principal=\"%s\" of section '%s' chooses no key, only the service and the realm of "
+                      "other servers: tickets for every name of the account that runs the server are accepted",
+                      credentials->principal, config->quorum_server_context);
     config->quorum_services[0] = service_of(config, credentials->principal);
     return set_realm(config, credentials->principal, &place, note);
 }
@@ -158,7 +164,8 @@ static apr_status_t create_initiator(zk_config_t *config, zk_note_t *note)
         return APR_SUCCESS;
     settings.mechanism = credentials->mechanism;
     set_service(&settings, config, credentials);
-    if (zk_sasl_initiator_create(&initiator, &settings, note) != APR_SUCCESS ||
+    if (zk_sasl_credentials_check_files(credentials, note) != APR_SUCCESS ||
+        zk_sasl_initiator_create(&initiator, &settings, note) != APR_SUCCESS ||
         zk_sasl_initiator_renewable(&config->quorum_initiator, initiator) != APR_SUCCESS)
         return zk_config_refuse(&place, note, "section '%s': %s", config->quorum_learner_context,
                                 apr_pstrdup(config->pool, note->text));
@@ -179,6 +186,22 @@ zk_sasl_initiator_t *zk_config_take_initiator(zk_config_t *config)
     return config->quorum_initiator;
 }
 
+/* Warn if no ticket can have the name ACCOUNT. */
+static void judge_account(zk_config_t *config, const char *account)
+{
+    const char *slash = strrchr(account, '\\');
+    const char *realm = strchr(account, '@');
+
+    if (slash != NULL)
+        zk_config_say(config, ZK_LOG_WARN, ACCOUNTS_KEY ": '%s' matches no login: write %s, or %s@REALM", account,
+                      slash + 1, slash + 1);
+    else if (realm != NULL && strcmp(realm + 1, config->quorum_realm) != 0 &&
+             apr_cstr_casecmp(realm + 1, config->quorum_realm) == 0)
+        zk_config_say(config, ZK_LOG_WARN,
+                      ACCOUNTS_KEY ": '%s' matches no login, because case counts in a realm: write %.*s@%s", account,
+                      (int)(realm - account), account, config->quorum_realm);
+}
+
 /* Accounts count only with Kerberos, and Windows has nothing else to log in with. */
 static void judge_accounts(zk_config_t *config)
 {
@@ -191,6 +214,12 @@ static void judge_accounts(zk_config_t *config)
         zk_config_say(config, ZK_LOG_WARN,
                       "Servers on Windows cannot log in here: " ACCOUNTS_KEY
                       " has to name the accounts that run them, such as ZK1$,ZK2$,ZK3$");
+    if (has_accounts && config->quorum_realm != NULL) {
+        const apr_array_header_t *accounts = apr_cstr_split(config->quorum_accounts, ", \t", 1, config->pool);
+
+        for (int i = 0; i < accounts->nelts; i++)
+            judge_account(config, APR_ARRAY_IDX(accounts, i, const char *));
+    }
 }
 
 apr_status_t zk_config_open_quorum_sasl(zk_config_t *config, zk_note_t *note)

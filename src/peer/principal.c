@@ -14,6 +14,8 @@
 
 #include <apr_cstr.h>
 
+#include "sasl/kerberos.h"
+
 /* Is the LENGTH bytes at TEXT a host of MEMBER? */
 static bool is_host_of(const zk_member_t *member, const char *text, size_t length)
 {
@@ -34,7 +36,16 @@ static bool is_one_of(const char *const *words, const char *text, size_t length)
     return false;
 }
 
-/* Is PRINCIPAL among the accounts?  One without a realm is in ours.  Case does not count in names, as in Windows. */
+/* Do A and B begin with the same name of LENGTH bytes?  Case does not count in a Windows domain, whose machines and
+ * managed accounts end in '$'.  In other realms zk and ZK have different keys. */
+static bool is_same_name(const char *a, const char *b, size_t length)
+{
+    if (zk_sasl_kerberos_is_by_account() || (length > 0 && a[length - 1] == '$'))
+        return apr_cstr_casecmpn(a, b, length) == 0;
+    return memcmp(a, b, length) == 0;
+}
+
+/* Is PRINCIPAL among the accounts?  One without a realm is in ours. */
 static bool is_account(const zk_peers_sasl_t *sasl, const char *principal)
 {
     static const char separators[] = ", \t";
@@ -49,7 +60,7 @@ static bool is_account(const zk_peers_sasl_t *sasl, const char *principal)
             own != NULL ? zk_str_n(own + 1, length - name_length - 1) : zk_str(sasl->realm);
 
         if (name_length == (size_t)(realm - principal) &&
-            apr_cstr_casecmpn(at, principal, name_length) == 0 && zk_str_equal_c(wanted, realm + 1))
+            is_same_name(at, principal, name_length) && zk_str_equal_c(wanted, realm + 1))
             return true;
         at += length;
     }

@@ -6,6 +6,7 @@
 #include <apr_tables.h>
 
 #include "base/value.h"
+#include "sasl/kerberos.h"
 
 #define DIGEST_MODULE "org.apache.zookeeper.server.auth.DigestLoginModule"
 #define KERBEROS_MODULE "com.sun.security.auth.module.Krb5LoginModule"
@@ -203,6 +204,23 @@ apr_status_t zk_sasl_credentials_read(zk_sasl_credentials_t *credentials,
         rv = read_users(credentials, users, section, &section->modules[i], note);
     take_users(credentials, users);
     return rv == APR_SUCCESS ? check_classes(credentials, section, pool, note) : rv;
+}
+
+apr_status_t zk_sasl_credentials_check_files(const zk_sasl_credentials_t *credentials, zk_note_t *note)
+{
+    if (!zk_sasl_kerberos_is_by_account() || strcmp(credentials->mechanism, ZK_SASL_GSSAPI) != 0)
+        return APR_SUCCESS;
+    if (credentials->uses_key_table || credentials->key_table != NULL)
+        return zk_note(note, ZK_E_UNSUPPORTED,
+                       "the key table '%s' cannot be used: on Windows, Kerberos has the keys of the "
+                       "account that runs the program; remove the options 'useKeyTab' and 'keyTab'",
+                       credentials->key_table != NULL ? credentials->key_table : "krb5.keytab");
+    if (credentials->ticket_cache != NULL)
+        return zk_note(note, ZK_E_UNSUPPORTED,
+                       "the ticket cache '%s' cannot be used: on Windows, Kerberos has the tickets of the "
+                       "account that runs the program; remove the option 'ticketCache'",
+                       credentials->ticket_cache);
+    return APR_SUCCESS;
 }
 
 void zk_sasl_credentials_set_user(zk_sasl_credentials_t *credentials, const char *name,

@@ -40,6 +40,10 @@ apr_status_t zk_sasl_credentials_read(zk_sasl_credentials_t *credentials,
                                       const zk_jaas_section_t *section, apr_pool_t *pool,
                                       zk_note_t *note);
 
+/* ZK_E_UNSUPPORTED with a NOTE if CREDENTIALS ask for a key table or name a ticket cache, and Kerberos has only those
+ * of the account, as on Windows: the login would be another one than was meant. */
+apr_status_t zk_sasl_credentials_check_files(const zk_sasl_credentials_t *credentials, zk_note_t *note);
+
 /* Let user NAME log in with PASSWORD, instead of the one that CREDENTIALS have for that name, if any. */
 void zk_sasl_credentials_set_user(zk_sasl_credentials_t *credentials, const char *name,
                                   zk_secret_t password, apr_pool_t *pool);

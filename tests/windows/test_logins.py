@@ -188,6 +188,22 @@ def test_an_account_that_is_not_named_stays_out(build, native, realm):
     assert ensemble[2].role() is None
 
 
+@pytest.mark.parametrize('option', ['useKeyTab=true', 'keyTab="a.keytab"', 'ticketCache="a.cache"'])
+def test_a_file_for_another_identity_than_the_account_is_refused(build, ours, realm, option):
+    member = in_domain([ours] * 3, realm, 'ZK1$')[1]
+    jaas.write(member, by_account('QuorumServer', 'principal="zkquorum/localhost@EXAMPLE.COM"') +
+               by_account('QuorumLearner', option))
+    assert 'cannot be used: on Windows' in check(member, 2)
+    assert 'cannot be used: on Windows' in zkcli(build.cli, member, by_account('Client', option), 'ls', '/', code=None)
+
+
+def test_accounts_that_match_no_login_and_a_principal_that_chooses_no_key_are_named(ours, realm):
+    output = check(in_domain([ours] * 3, realm, r'EXAMPLE\\ZK1$, ZK2$@example.com,ZK3$@EXAMPLE.COM')[1], 0)
+    for text in ('write ZK1$, or', 'write ZK2$@EXAMPLE.COM', "of section 'QuorumServer' chooses no key"):
+        assert text in output
+    assert output.count('matches no login') == 2
+
+
 # ---- SCRAM
 
 

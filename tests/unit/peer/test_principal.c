@@ -4,6 +4,7 @@
 #include "lib/servers.h"
 #include "lib/zk_test.h"
 #include "peer/peer_internal.h"
+#include "sasl/kerberos.h"
 
 static const char *const services[] = {"zkquorum", "learner", NULL};
 static zk_peers_t peers;
@@ -80,6 +81,7 @@ static void an_account_is_accepted_only_if_it_is_named(void)
     CU_ASSERT_TRUE(accepted("zk1$@EXAMPLE.COM", 2));
     CU_ASSERT_TRUE(accepted("zksvc@OTHER.ORG", 1));
     CU_ASSERT_TRUE(accepted("zkquorum/zk1.example@EXAMPLE.COM", 1));
+    CU_ASSERT_EQUAL(accepted("ZKSVC@OTHER.ORG", 1), zk_sasl_kerberos_is_by_account());
     CU_ASSERT_FALSE(accepted("ZK1$@OTHER.ORG", 1));
     CU_ASSERT_FALSE(accepted("zksvc@EXAMPLE.COM", 1));
     CU_ASSERT_FALSE(accepted("ZK1@EXAMPLE.COM", 1));
