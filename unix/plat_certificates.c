@@ -13,6 +13,11 @@ void plat_store_each(plat_store_t store, plat_trusted_fn_t *fn, void *baton)
     (void)baton;
 }
 
+void plat_store_each_trusted(plat_store_t store, plat_trusted_fn_t *fn, void *baton)
+{
+    plat_store_each(store, fn, baton);
+}
+
 apr_status_t plat_key_open(plat_key_t **key, plat_store_t store, zk_str_t certificate,
                            zk_note_t *note)
 {

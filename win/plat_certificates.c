@@ -8,6 +8,7 @@
 
 #include "base/plat_certificates.h"
 #include "plat_library.h"
+#include "plat_trust.h"
 
 typedef BOOL WINAPI acquire_fn_t(PCCERT_CONTEXT certificate, DWORD flags, void *parameters,
                                  HCRYPTPROV_OR_NCRYPT_KEY_HANDLE *key, DWORD *kind, BOOL *is_ours);
@@ -53,6 +54,11 @@ void plat_store_each(plat_store_t store, plat_trusted_fn_t *fn, void *baton)
         if ((one->dwCertEncodingType & X509_ASN_ENCODING) != 0)
             fn(baton, one->pbCertEncoded, one->cbCertEncoded);
     (void)CertCloseStore(opened, 0);
+}
+
+void plat_store_each_trusted(plat_store_t store, plat_trusted_fn_t *fn, void *baton)
+{
+    plat_win_each_trusted(open_store(store), fn, baton);
 }
 
 /* NULL: STORE does not have it. */

@@ -17,6 +17,9 @@ bool plat_has_stores(void);
 /* Call FN(BATON) for each certificate of STORE; one that cannot be opened has none. */
 void plat_store_each(plat_store_t store, plat_trusted_fn_t *fn, void *baton);
 
+/* The same without those that the system distrusts, or has limited to other purposes than TLS. */
+void plat_store_each_trusted(plat_store_t store, plat_trusted_fn_t *fn, void *baton);
+
 typedef struct plat_key plat_key_t;
 
 typedef enum plat_signature {

@@ -252,8 +252,9 @@ static void say_expired(zk_config_t *config, const zk_tls_settings_t *settings, 
         zk_config_say(
             config, ZK_LOG_WARN,
             "%skeyStore.location: a certificate in '%s' has expired, and others refuse it unless "
-            "their trust store has that very one: replace the file",
-            settings->prefix, settings->key.path);
+            "their trust store has that very one: %s",
+            settings->prefix, settings->key.path,
+            zk_tls_has_system_key(tls) ? "name the thumbprint of a new one" : "replace the file");
 }
 
 static void say_unwise(zk_config_t *config, const zk_tls_settings_t *settings, const zk_tls_t *tls)

@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "tls/inspect.h"
+
 #define HOUR_MS (INT64_C(60) * 60 * 1000)
 #define DAY_MS (24 * HOUR_MS)
 
@@ -218,8 +220,9 @@ static void judge_certificate(const zk_tls_t *tls, const char *key, zk_json_writ
     if (expires_ms == 0 || days > CERTIFICATE_DAYS)
         return;
     add(json, expires_ms < plat_wall_ms() ? "bad" : "warn",
-        "Replace the file: new connections use the new certificate within seconds, without a "
-        "restart.",
+        zk_tls_has_system_key(tls)
+            ? "Put the thumbprint of a new certificate into the configuration, and restart this server."
+            : "Replace the file: new connections use the new certificate within seconds, without a restart.",
         expires_ms < plat_wall_ms() ? "The certificate of %s has expired"
                                     : "The certificate of %s expires in %" PRId64 " days",
         key, days);

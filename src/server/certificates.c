@@ -15,6 +15,7 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "tls/inspect.h"
 
 enum { ITEMS_MAX = 4, LOOK_MS = 4000, EXPIRES_DAYS = 30 };
 
@@ -80,6 +81,9 @@ static void warn_of_end(item_t *item)
 {
     int64_t expires_ms = zk_tls_expires(item->is.tls) * 1000;
     int64_t left_ms = expires_ms - plat_wall_ms();
+    const char *cure = zk_tls_has_system_key(item->is.tls)
+                           ? "put the thumbprint of a new one into the configuration, and restart"
+                           : "replace the file, which needs no restart";
     apr_size_t length = 0;
     apr_time_exp_t time;
     char text[40];
@@ -90,14 +94,13 @@ static void warn_of_end(item_t *item)
     apr_time_exp_gmt(&time, apr_time_from_msec(expires_ms));
     apr_strftime(text, &length, sizeof(text), "%Y-%m-%d %H:%M", &time);
     if (left_ms > 0)
-        zk_warn("The certificate of %skeyStore.location expires on %s UTC, in %d days: replace the "
-                "file, which needs no restart",
-                item->is.prefix, text, (int)(left_ms / DAY_MS));
+        zk_warn("The certificate of %skeyStore.location expires on %s UTC, in %d days: %s",
+                item->is.prefix, text, (int)(left_ms / DAY_MS), cure);
     else
         zk_error(
             "The certificate of %skeyStore.location has expired on %s UTC, and others refuse it "
-            "unless their trust store has that very one: replace the file, which needs no restart",
-            item->is.prefix, text);
+            "unless their trust store has that very one: %s",
+            item->is.prefix, text, cure);
 }
 
 /* Wait until it is time to look, or somebody asks for it; false: stop. */

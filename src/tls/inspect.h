@@ -34,4 +34,7 @@ apr_status_t zk_tls_inspect(zk_tls_report_t *report, const zk_tls_settings_t *se
 /* Does STORE, which has a path, name a store of Windows (system_store.h) instead of a file? */
 bool zk_tls_is_system_store(const zk_tls_store_t *store);
 
+/* Is the own certificate of TLS one from such a store?  It is then not read again. */
+bool zk_tls_has_system_key(const zk_tls_t *tls);
+
 #endif

@@ -76,7 +76,7 @@ static const char *read_thumbprint(const char *text, apr_pool_t *pool)
 /* ---- searching ---- */
 
 typedef struct search {
-    const char *thumbprint; /* NULL: every certificate that has not expired */
+    const char *thumbprint; /* NULL: every certificate that the system trusts and that has not expired */
     STACK_OF(X509) * found;
 } search_t;
 
@@ -124,7 +124,7 @@ static void collect(STACK_OF(X509) * found, const kind_t *kind, const char *thum
     search_t search = {thumbprint, found};
 
     for (int i = 0; i < PLACES_MAX && kind->places[i].name != NULL; i++)
-        plat_store_each(kind->places[i], consider, &search);
+        (thumbprint != NULL ? plat_store_each : plat_store_each_trusted)(kind->places[i], consider, &search);
     ERR_clear_error();
 }
 

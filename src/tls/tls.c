@@ -5,6 +5,7 @@
 #include <apr_strings.h>
 
 #include "tls/context.h"
+#include "tls/inspect.h"
 #include "tls/side.h"
 
 enum { READS_MAX = 3 };
@@ -146,6 +147,11 @@ int64_t zk_tls_expires(const zk_tls_t *tls)
     expires = tls->expires;
     apr_thread_mutex_unlock(tls->lock);
     return expires;
+}
+
+bool zk_tls_has_system_key(const zk_tls_t *tls)
+{
+    return tls->settings.key.path != NULL && zk_tls_is_system_store(&tls->settings.key);
 }
 
 /* ---- reloading ---- */

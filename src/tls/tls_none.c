@@ -79,3 +79,9 @@ bool zk_tls_is_system_store(const zk_tls_store_t *store)
     (void)store;
     return false;
 }
+
+bool zk_tls_has_system_key(const zk_tls_t *tls)
+{
+    (void)tls;
+    return false;
+}

@@ -10,7 +10,8 @@ from harness import cleanup, wine
 from harness.processes import run
 
 MACHINE, USER = 'HKEY_LOCAL_MACHINE', 'HKEY_CURRENT_USER'
-HASH, CERTIFICATE = 3, 32  # the properties of a certificate in the registry
+HASH, PURPOSES, CERTIFICATE = 3, 9, 32  # the properties of a certificate in the registry
+FOR_CLIENTS, FOR_CODE = (bytes.fromhex('300a06082b060105050703' + last) for last in ('02', '03'))  # purposes, in DER
 RSA_PARTS = (('modulus', 256), ('prime1', 128), ('prime2', 128), ('exponent1', 128), ('exponent2', 128),
              ('coefficient', 128), ('privateExponent', 256))
 
@@ -43,11 +44,11 @@ class Stores:
         self.env = {'TEST_KEYS': str(self.home)}
         self.keys = {}
 
-    def add(self, place, store, path, key=None):
+    def add(self, place, store, path, key=None, purposes=None):
         """KEY is a blob; b'': one that may not be read."""
         der = der_of(path)
-        value = b''.join(struct.pack('<3I', name, 1, len(data)) + data
-                         for name, data in ((HASH, hashlib.sha1(der).digest()), (CERTIFICATE, der)))
+        properties = (HASH, hashlib.sha1(der).digest()), (PURPOSES, purposes), (CERTIFICATE, der)
+        value = b''.join(struct.pack('<3I', name, 1, len(data)) + data for name, data in properties if data)
         key_name = r'%s\Software\Microsoft\SystemCertificates\%s\Certificates\%s' % (place, store, thumbprint(path))
         self.keys[key_name] = value
         if key is not None:

@@ -15,7 +15,7 @@ from harness.network import is_listening
 from harness.processes import environment, run
 from harness.server import Server
 from harness.waiting import PATIENCE, wait_for
-from windows.stores import MACHINE, USER, Stores, blob_of, der_of, thumbprint
+from windows.stores import FOR_CLIENTS, FOR_CODE, MACHINE, USER, Stores, blob_of, der_of, thumbprint
 
 pytestmark = pytest.mark.builds('windows')
 
@@ -38,20 +38,23 @@ def authority():
     for name in ('client', 'keyless', 'forbidden', 'mismatched'):
         made.issue(name, '/CN=' + name, HERE)
     issue_below(made, 'ec')
-    certificates.Authority(made.home, 'other', '/CN=Other CA').issue('stranger', '/CN=stranger')
+    made.issue('expiring', '/CN=expiring', HERE, days=(-1, 10))
+    for issuer, name in (('other', 'stranger'), ('disallowed', 'banned'), ('for-code', 'coder')):
+        certificates.Authority(made.home, issuer, '/CN=%s CA' % issuer).issue(name, '/CN=' + name)
     return made
 
 
 @pytest.fixture(scope='module')
 def stores(build, authority):
     path, made = authority.path, Stores()
-    for place, name in ((MACHINE, 'rsa'), (MACHINE, 'ec'), (USER, 'client')):
+    for place, name in ((MACHINE, 'rsa'), (MACHINE, 'ec'), (MACHINE, 'expiring'), (USER, 'client')):
         made.add(place, 'MY', path(name + '.crt'), blob_of(path(name + '.key')))
     for name, key in (('keyless', None), ('forbidden', b''), ('mismatched', blob_of(path('ec.key')))):
         made.add(MACHINE, 'MY', path(name + '.crt'), key)
     made.add(MACHINE, 'CA', path('middle.crt'))
-    for name in ('ca.pem', 'other.pem'):
-        made.add(MACHINE, 'Root', path(name))
+    for name, purposes in (('ca', None), ('other', FOR_CLIENTS), ('disallowed', None), ('for-code', FOR_CODE)):
+        made.add(MACHINE, 'Root', path(name + '.pem'), purposes=purposes)
+    made.add(MACHINE, 'Disallowed', path('disallowed.pem'))
     return made.write()
 
 
@@ -94,6 +97,15 @@ def test_a_server_signs_with_the_key_of_the_store_and_trusts_one_authority(confi
     with pytest.raises(OSError):
         greet(server, authority, 'stranger')
     server.wait_for_log('which ssl.trustStore.location does not have')
+
+
+def test_the_whole_store_lacks_what_windows_distrusts_and_a_renewal_needs_a_restart(configure, authority):
+    server = configure(thumbprint(authority.path('expiring.crt')), **{'trustStore.location': '*'}).start()
+    assert greet(server, authority, 'client') and greet(server, authority, 'stranger')
+    for name in ('banned', 'coder'):
+        with pytest.raises(OSError):
+            greet(server, authority, name)
+    server.wait_for_log('days: put the thumbprint of a new one into the configuration, and restart')
 
 
 @pytest.mark.long
