@@ -34,6 +34,7 @@
      SERVICE_ACCEPT_PARAMCHANGE)
 #define ROLE_BYTES_MAX 32
 #define WATCHDOG_SECONDS 30     /* WatchdogSec of the systemd unit */
+#define START_SECONDS 120       /* its TimeoutStartSec */
 #define STOP_SECONDS 90         /* its TimeoutStopSec */
 #define WATCHDOG_SECONDS_MIN 3  /* the loop of an idle server sleeps for a second */
 #define LAST_WORDS_MS 5000
@@ -51,7 +52,7 @@ static struct {
     HANDLE events;             /* NULL without an event log */
     bool ready;                /* plat_service_ready was called */
     char role[ROLE_BYTES_MAX]; /* the first word of the last status text */
-    DWORD watchdog_seconds;    /* 0: none, or the server is not ready yet */
+    DWORD watchdog_seconds;    /* 0: none */
     DWORD silent_seconds;      /* since the last sign of life */
 } service = {.lock = SRWLOCK_INIT};
 
@@ -164,6 +165,15 @@ static void end_hung(DWORD seconds, bool is_stopping)
     TerminateProcess(GetCurrentProcess(), ERROR_SERVICE_REQUEST_TIMEOUT);
 }
 
+/* How many seconds may pass without a sign of life in the present state.  Under the lock. */
+static DWORD silence_allowed(void)
+{
+    DWORD state = service.status.dwCurrentState;
+    DWORD least = state == SERVICE_STOP_PENDING ? STOP_SECONDS : state == SERVICE_RUNNING ? 0 : START_SECONDS;
+
+    return service.watchdog_seconds > least ? service.watchdog_seconds : least;
+}
+
 /* Once a second: move the checkpoint of a pending state, and look for a sign of life. */
 static DWORD WINAPI watch(LPVOID ended)
 {
@@ -177,7 +187,7 @@ static DWORD WINAPI watch(LPVOID ended)
             service.status.dwCheckPoint++;
             SetServiceStatus(service.handle, &service.status);
         }
-        limit = is_stopping && service.watchdog_seconds < STOP_SECONDS ? STOP_SECONDS : service.watchdog_seconds;
+        limit = silence_allowed();
         is_hung = service.watchdog_seconds != 0 && ++service.silent_seconds > limit;
         ReleaseSRWLockExclusive(&service.lock);
         if (is_hung)
@@ -191,12 +201,15 @@ static void WINAPI service_entry(DWORD argc, LPWSTR *argv)
     HANDLE ended = CreateEventW(NULL, TRUE, FALSE, NULL);
     HANDLE thread = CreateThread(NULL, 0, watch, ended, 0, NULL);
     char text[64] = "in good order";
+    DWORD seconds = WATCHDOG_SECONDS;
     int exit_code;
 
     (void)argc;
     (void)argv;
     plat_thread_set_name("zk-main");
+    (void)plat_win_read_number(&seconds, service.name, L"WatchdogSec"); /* it is judged when there is a log */
     AcquireSRWLockExclusive(&service.lock);
+    service.watchdog_seconds = seconds;
     service.handle = RegisterServiceCtrlHandlerExW(service.name, on_control, NULL);
     service.status.dwServiceType = SERVICE_WIN32_OWN_PROCESS;
     service.events = RegisterEventSourceW(NULL, service.name);
@@ -277,7 +290,7 @@ void plat_service_tell(const char *text)
     plat_service_report(PLAT_SERVICE_EVENT_ROLE, text);
 }
 
-/* The caller is going to give signs of life, so the watch begins here. */
+/* The start is over, and the caller is going to give signs of life. */
 int64_t plat_service_watchdog_ms(void)
 {
     DWORD seconds = WATCHDOG_SECONDS;

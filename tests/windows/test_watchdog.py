@@ -9,7 +9,7 @@ from harness import network, options, wine
 from harness.client import Client
 from harness.waiting import let_pass, wait_for
 from windows.home import serves
-from windows.others import program
+from windows.others import EXCLUSIVE, Holder, program
 
 pytestmark = pytest.mark.builds('windows')
 
@@ -23,7 +23,7 @@ def set_watchdog(one, kind, value):
 
 
 def hang(one, folder):
-    process = re.search(r'running, process (\d+)', one.says('status', '-n', one.name))[1]
+    process = re.search(r', process (\d+)', one.verb('status', '-n', one.name, code=None).stdout)[1]
     wine.run(program('suspend', folder), process)
 
 
@@ -63,3 +63,17 @@ def test_a_stop_that_hangs_ends_all_the_same(one, folder):
     wine.run('sc', 'stop', one.name, code=None)
     wait_until_ended(one, '%s s during a stop' % UNIT['TimeoutStopSec'])
     wait_for(lambda: ': stopped' in one.says('list'), 'the state of the service')
+
+
+@pytest.mark.long
+def test_a_start_that_hangs_is_ended(one, folder):
+    lock = one.data / 'version-2/paddock.lock'
+    lock.parent.mkdir(parents=True)
+    lock.touch()
+    one.install()
+    with Holder(folder) as holder:  # keeps it in its start
+        assert holder.hold(lock, EXCLUSIVE)
+        wine.run('sc', 'start', one.name, code=None)
+        wait_for(lambda: 'Waiting to write' in one.log(), 'the start')
+        hang(one, folder)
+    wait_for(lambda: 'is ended: no sign of life for %s s\n' % UNIT['TimeoutStartSec'] in one.log(), 'the watchdog', 400)
