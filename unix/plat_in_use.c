@@ -7,6 +7,12 @@ bool plat_status_is_in_use(apr_status_t rv)
     return false;
 }
 
+bool plat_file_is_in_use(const char *path)
+{
+    (void)path;
+    return false;
+}
+
 apr_status_t plat_file_open(apr_file_t **file, const char *path, apr_int32_t flags, apr_pool_t *pool)
 {
     return apr_file_open(file, path, flags, APR_FPROT_OS_DEFAULT, pool);

@@ -59,6 +59,19 @@ static access_t try_path(const char *path)
     return access;
 }
 
+/* Opening it without any sharing fails if somebody has it open. */
+bool plat_file_is_in_use(const char *path)
+{
+    wchar_t *name = plat_win_wide_path(path);
+    HANDLE file = name != NULL ? CreateFileW(name, GENERIC_READ, 0, NULL, OPEN_EXISTING, 0, NULL) : NULL;
+    bool is_in_use = file == INVALID_HANDLE_VALUE && GetLastError() == ERROR_SHARING_VIOLATION;
+
+    if (file != NULL && file != INVALID_HANDLE_VALUE)
+        CloseHandle(file);
+    zk_free(name);
+    return is_in_use;
+}
+
 apr_status_t plat_file_open(apr_file_t **file, const char *path, apr_int32_t flags, apr_pool_t *pool)
 {
     apr_status_t rv = apr_file_open(file, path, flags, APR_FPROT_OS_DEFAULT, pool);

@@ -12,6 +12,9 @@
  * APR_STATUS_IS_EACCES holds for such a status too. */
 bool plat_status_is_in_use(apr_status_t rv);
 
+/* Is PATH open elsewhere, so that it cannot be replaced? */
+bool plat_file_is_in_use(const char *path);
+
 /* apr_file_open.  The name of a file that is removed, but still open elsewhere, is in use. */
 apr_status_t plat_file_open(apr_file_t **file, const char *path, apr_int32_t flags, apr_pool_t *pool);
 

@@ -13,6 +13,7 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/file_in_use.h"
 #include "base/value.h"
 #include "sasl/jaas_words.h"
 
@@ -348,7 +349,7 @@ apr_status_t zk_jaas_read(zk_jaas_t **jaas, const char *path, zk_jaas_property_t
     apr_status_t rv;
 
     *jaas = NULL;
-    rv = apr_file_open(&file, name, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT, pool);
+    rv = zk_file_open(&file, name, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot read the JAAS file '%s'", name);
     text = apr_palloc(pool, FILE_BYTES_MAX + 1);

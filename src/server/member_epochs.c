@@ -1,6 +1,7 @@
 /* member_epochs.c -- loads the epochs of a member, and tells the replica what its data is worth in elections. */
 #include "server/member_epochs.h"
 
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "server/server_internal.h"
 #include "store/held.h"
@@ -68,8 +69,10 @@ apr_status_t zk_server_forget_epochs(zk_server_t *server, zk_note_t *note)
     return rv;
 }
 
+/* The replica asks only once, so this waits for a file in use.  A refused server has no role that the wait delays. */
 void zk_server_save_refusal(zk_server_t *server, int64_t epoch)
 {
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_LOADING);
     zk_note_t note = {""};
     apr_pool_t *scratch;
 
@@ -77,4 +80,5 @@ void zk_server_save_refusal(zk_server_t *server, int64_t epoch)
     if (zk_store_mark_refused(server->store, epoch, scratch, &note) != APR_SUCCESS)
         zk_error("Do not restart this server with its data, which could replace the ensemble's: %s", note.text);
     apr_pool_destroy(scratch);
+    zk_file_set_patience(patience);
 }

@@ -13,14 +13,12 @@
 enum { SAVE_PAUSE_MS_MIN = 1000, SAVE_PAUSE_MS_MAX = 16000 };
 
 /* Another program has a file of the configuration open: try again later, after ever longer pauses. */
-static void put_off_saving(zk_server_t *server, const zk_note_t *note)
+static void put_off_saving(zk_server_t *server)
 {
-    if (server->save_pause_ms == 0) {
-        zk_warn("The server list is saved when another program closes a file: %s", note->text);
+    if (server->save_pause_ms == 0)
         server->save_pause_ms = SAVE_PAUSE_MS_MIN;
-    } else if (server->save_pause_ms < SAVE_PAUSE_MS_MAX) {
+    else if (server->save_pause_ms < SAVE_PAUSE_MS_MAX)
         server->save_pause_ms *= 2;
-    }
     server->next_save_ms = server->mono_ms + server->save_pause_ms;
 }
 
@@ -43,7 +41,9 @@ static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_
     apr_pool_destroy(scratch);
     zk_file_set_patience(patience);
     if (plat_status_is_in_use(rv)) {
-        put_off_saving(server, &note);
+        if (server->save_pause_ms == 0)
+            zk_warn("The server list is saved when another program closes a file: %s", note.text);
+        put_off_saving(server);
         return;
     }
     if (rv != APR_SUCCESS)
@@ -53,9 +53,14 @@ static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_
     server->save_pause_ms = 0;
 }
 
+/* An attempt syncs files on the main thread, so none is made while zoo.cfg, which is written last, is still open. */
 void zk_server_save_servers(zk_server_t *server)
 {
-    if (server->save_pause_ms != 0)
+    if (server->save_pause_ms == 0)
+        return;
+    if (server->servers->version != server->saved_version && plat_file_is_in_use(server->config->file))
+        put_off_saving(server);
+    else
         save(server, server->servers, zk_zab_next_servers(zk_replica_zab(server->replica)));
 }
 

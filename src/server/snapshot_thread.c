@@ -70,7 +70,9 @@ struct zk_snapshot_thread {
     zk_note_t note;
     zk_space_t spaces[2]; /* of the disks of snapshots and of logs */
     int64_t touched_ms;
-    int64_t purge_retry_ms; /* 0: the last purge found no file in use */
+    int64_t purge_retry_ms;  /* 0: no purge is put off for a file in use */
+    zk_purge_t put_off_kind; /* the most thorough of those that are */
+    bool was_in_use;         /* a file, at the last attempt */
     /* both threads */
     atomic_int looks; /* requested and not done */
     _Atomic(int64_t) free_bytes, full_in_ms;
@@ -182,25 +184,43 @@ static void purged(void *baton, const char *path, apr_time_t mtime)
     zk_info("Removing file: %s\t%s", date, path);
 }
 
-static void do_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
+static void attempt_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
 {
     apr_pool_t *scratch;
     zk_note_t note;
     apr_status_t rv;
 
     apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
-    if (kind != ZK_PURGE_LIGHT)
-        zk_info("Purge task started.");
     rv =
         zk_store_purge_own(thread->store, thread->retain_count, kind, purged, NULL, scratch, &note);
-    if (plat_status_is_in_use(rv) && thread->purge_retry_ms == 0)
+    if (plat_status_is_in_use(rv) && !thread->was_in_use)
         zk_warn("The purge is put off until another program closes a file: %s", note.text);
     else if (rv != APR_SUCCESS && !plat_status_is_in_use(rv))
         zk_error("Error occurred while purging: %s", note.text);
-    thread->purge_retry_ms = plat_status_is_in_use(rv) ? plat_monotonic_ms() + PURGE_RETRY_MS : 0;
+    thread->was_in_use = plat_status_is_in_use(rv);
+    if (thread->purge_retry_ms == 0 || kind >= thread->put_off_kind) {
+        thread->purge_retry_ms = thread->was_in_use ? plat_monotonic_ms() + PURGE_RETRY_MS : 0;
+        thread->put_off_kind = kind;
+    }
+    apr_pool_destroy(scratch);
+}
+
+static void do_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
+{
+    if (kind != ZK_PURGE_LIGHT)
+        zk_info("Purge task started.");
+    attempt_purge(thread, kind);
     if (kind != ZK_PURGE_LIGHT)
         zk_info("Purge task completed.");
-    apr_pool_destroy(scratch);
+}
+
+/* An urgent purge removes files that are not archived yet, so it stays one only while a disk lacks NEED_BYTES. */
+static void repeat_purge(zk_snapshot_thread_t *thread, int64_t need_bytes)
+{
+    if (thread->put_off_kind == ZK_PURGE_URGENT && !zk_space_is_short(&thread->spaces[0], need_bytes) &&
+        !zk_space_is_short(&thread->spaces[1], need_bytes))
+        thread->put_off_kind = ZK_PURGE_THOROUGH;
+    attempt_purge(thread, thread->put_off_kind);
 }
 
 /* ---- free disk space ---- */
@@ -260,7 +280,7 @@ static void do_look(zk_snapshot_thread_t *thread, const job_t *job)
     apr_pool_t *scratch;
 
     if (thread->purge_retry_ms != 0 && plat_monotonic_ms() >= thread->purge_retry_ms)
-        do_purge(thread, ZK_PURGE_LIGHT);
+        repeat_purge(thread, job->size);
     look_and_warn(thread, &thread->spaces[0], snapshot_dir, job);
     if (strcmp(snapshot_dir, log_dir) != 0) {
         look(&thread->spaces[1], log_dir);

@@ -109,10 +109,10 @@ static apr_status_t remove_file(const purge_t *purge, const zk_data_file_t *file
     return APR_SUCCESS;
 }
 
-/* Remove the files of LIST before zxid BELOW and before the index KEEP.  KEEP is SIZE_MAX for snapshots, which do not
- * need each other: one that is in use does not keep the rest. */
+/* Remove the files of LIST before zxid BELOW and before the index KEEP.  Snapshots do not need each other, so one that
+ * is in use does not keep the rest, and *HELD is lowered to its zxid.  HELD is NULL for logs. */
 static apr_status_t remove_below(const purge_t *purge, const zk_data_file_t *list, size_t count,
-                                 int64_t below, size_t keep, const char *dir)
+                                 int64_t below, size_t keep, const char *dir, int64_t *held)
 {
     apr_status_t in_use = APR_SUCCESS;
     bool any = false;
@@ -123,10 +123,12 @@ static apr_status_t remove_below(const purge_t *purge, const zk_data_file_t *lis
         if (i >= keep || list[i].zxid <= purge->kept_zxid)
             continue;
         rv = remove_file(purge, &list[i]);
-        if (plat_status_is_in_use(rv) && keep == SIZE_MAX)
+        if (plat_status_is_in_use(rv) && held != NULL) {
             in_use = rv;
-        else if (rv != APR_SUCCESS)
+            *held = list[i].zxid < *held ? list[i].zxid : *held;
+        } else if (rv != APR_SUCCESS) {
             return rv;
+        }
         any = !purge->for_show;
     }
     rv = any ? plat_dir_sync(dir) : APR_SUCCESS;
@@ -234,9 +236,9 @@ static size_t log_after(const zk_data_file_t *logs, size_t count, int64_t zxid)
     return found;
 }
 
-/* Remove the snapshots before zxid OLDEST, and the extra ones before RECENT. */
+/* Remove the snapshots before zxid OLDEST, and the extra ones before RECENT; HELD as for remove_below. */
 static apr_status_t remove_snapshots(const purge_t *purge, const zk_data_file_t *snapshots,
-                                     size_t count, reach_t reach, const char *dir)
+                                     size_t count, reach_t reach, const char *dir, int64_t *held)
 {
     zk_data_file_t *spare = apr_palloc(purge->scratch, (count + 1) * sizeof(*spare));
     size_t i, spare_count = 0;
@@ -245,7 +247,7 @@ static apr_status_t remove_snapshots(const purge_t *purge, const zk_data_file_t 
     for (i = 0; i < count && snapshots[i].zxid < reach.recent; i++)
         if (snapshots[i].zxid < reach.oldest || is_extra(purge, dir, &snapshots[i]))
             spare[spare_count++] = snapshots[i];
-    rv = remove_below(purge, spare, spare_count, purge->protected_zxid, SIZE_MAX, dir);
+    rv = remove_below(purge, spare, spare_count, purge->protected_zxid, SIZE_MAX, dir, held);
     if (!purge->for_show)
         zk_extra_tidy(dir, reach.recent, purge->scratch);
     return rv;
@@ -276,8 +278,9 @@ static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, co
     size_t logs_count;
     size_t keep;
     int64_t oldest; /* zxid below which files go */
+    int64_t held = INT64_MAX; /* of the oldest snapshot that stays because it is in use */
     reach_t reach;
-    apr_status_t rv;
+    apr_status_t rv, of_logs;
 
     rv = zk_data_files_list(&snapshots, &snapshots_count, snapshot_dir, "snapshot", purge->scratch,
                             purge->note);
@@ -300,9 +303,13 @@ static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, co
         keep--;
     rv = put_kept_aside(purge, logs, keep);
     if (rv == APR_SUCCESS)
-        rv = remove_snapshots(purge, snapshots, snapshots_count, reach, snapshot_dir);
-    if (rv == APR_SUCCESS)
-        rv = remove_below(purge, logs, logs_count, oldest, keep, log_dir);
+        rv = remove_snapshots(purge, snapshots, snapshots_count, reach, snapshot_dir, &held);
+    if (rv != APR_SUCCESS && !(plat_status_is_in_use(rv) && held != INT64_MAX))
+        return rv;
+    if (log_after(logs, logs_count, held) < keep)
+        keep = log_after(logs, logs_count, held);
+    of_logs = remove_below(purge, logs, logs_count, oldest, keep, log_dir, NULL);
+    rv = of_logs != APR_SUCCESS ? of_logs : rv;
     if (rv == APR_SUCCESS)
         cut_padding(purge, logs, logs_count, reach);
     return rv;

@@ -13,6 +13,7 @@
 #include <openssl/pem.h>
 #include <openssl/pkcs12.h>
 
+#include "base/file_in_use.h"
 #include "base/plat_certificates.h"
 #include "tls/jks.h"
 #include "tls/legacy.h"
@@ -39,7 +40,7 @@ apr_status_t zk_tls_file_read(const unsigned char **bytes, size_t *size, const c
     apr_file_t *file;
     apr_finfo_t info;
     unsigned char *at;
-    apr_status_t rv = apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, 0, pool);
+    apr_status_t rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
 
     if (rv != APR_SUCCESS)
         return rv;

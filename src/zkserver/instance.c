@@ -23,6 +23,7 @@
 #include <apr_user.h>
 
 #include "base/plat.h"
+#include "base/plat_in_use.h"
 #include "base/properties.h"
 #include "config/config.h"
 #include "store/datadir.h"
@@ -273,6 +274,8 @@ bool zk_instance_holds_lock(const char *dir, apr_pool_t *scratch)
 
     rv =
         apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_WRITE, APR_FPROT_OS_DEFAULT, scratch);
+    if (plat_status_is_in_use(rv)) /* no program can forbid writing while a server has the file open for that */
+        return false;
     if (rv != APR_SUCCESS)
         return !APR_STATUS_IS_ENOENT(rv) && !APR_STATUS_IS_ENOTDIR(rv); /* exists, but we may not
                                                                          * open it */

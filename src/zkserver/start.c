@@ -21,6 +21,7 @@
 
 #include "base/log_file.h"
 #include "base/plat.h"
+#include "base/plat_in_use.h"
 #include "config/config.h"
 #include "zkserver/credential.h"
 #include "zkserver/own_address.h"
@@ -393,6 +394,22 @@ static const char *not_running(zk_verbs_t *verbs, const zk_instance_t *instance,
                         (apr_int64_t)stale, instance->pid_file);
 }
 
+/* The pid file names no server that runs: it has the id STALE, or with 0 none that can be read. */
+static int stop_without_process(zk_verbs_t *verbs, const zk_instance_t *instance, int64_t stale)
+{
+    if (stale == 0 && instance->data_dir != NULL && zk_instance_holds_lock(instance->data_dir, verbs->pool))
+        return finish(verbs, ZK_VERB_FAILED, "FAILED TO STOP",
+                      apr_psprintf(verbs->pool,
+                                   "a server uses %s, but its process id cannot be read from %s: another program has "
+                                   "that file open, or it holds no id",
+                                   instance->data_dir, instance->pid_file));
+    if (plat_status_is_in_use(apr_file_remove(instance->pid_file, verbs->pool)))
+        return finish(verbs, ZK_VERB_OK, "STOPPED",
+                      apr_psprintf(verbs->pool, "(it was not running; %s stays, because another program has it open)",
+                                   instance->pid_file));
+    return finish(verbs, ZK_VERB_OK, "STOPPED", not_running(verbs, instance, stale));
+}
+
 int zk_verb_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
     zk_note_t note = {""};
@@ -415,10 +432,8 @@ int zk_verb_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
                       apr_psprintf(verbs->pool, "no zookeeper to stop (could not find file %s)",
                                    instance->pid_file),
                       not_started_here(verbs, instance));
-    if (pid == 0) {
-        apr_file_remove(instance->pid_file, verbs->pool);
-        return finish(verbs, ZK_VERB_OK, "STOPPED", not_running(verbs, instance, stale));
-    }
+    if (pid == 0)
+        return stop_without_process(verbs, instance, stale);
     rv = plat_process_stop(pid);
     if (rv != APR_SUCCESS && plat_process_alive(pid)) {
         zk_note(&note, rv, "cannot ask process %" PRId64 " to stop", pid);

@@ -1,13 +1,15 @@
 """Tests servers whose files other programs have open, as virus scanners, backup tools and viewers do."""
 
+import shutil
 import time
 from pathlib import Path
 
 import pytest
 
 from ensemble.lists import Reconfigurable, reconfigure
-from harness import data_files, options, wire as w
+from harness import certificates, data_files, jaas, options, wine, wire as w
 from harness.client import Client
+from harness.ensemble import Ensemble
 from harness.load import Load
 from harness.network import free_ports
 from harness.server import LEADER, Server
@@ -135,6 +137,105 @@ def test_no_server_ends_and_nothing_is_lost_while_each_file_is_held(ours, folder
         wait_for(lambda: text_of(member.config_path).endswith('.dynamic.%s\n' % version), 'the last list in zoo.cfg')
         assert [word for word in ('Severe', 'damaged', 'Error occurred', 'is not saved') if word in member.log()] == []
     assert any('The server list is saved when' in member.log() for member in ensemble)
+
+
+@pytest.mark.long
+def test_the_others_elect_a_leader_while_the_best_member_cannot_write_its_epoch(native, ours, folder):
+    ensemble = Ensemble([native.server, native.server, ours])
+    for sid in (1, 2):
+        ensemble[sid].launch()
+    ensemble.settle().start()
+    Client(ensemble[3]).create('/before', b'x')
+    ensemble.wait_for_same_zxid()
+    with Holder(folder) as holder:
+        assert holder.hold(Path(ensemble[3].data_dir, 'version-2/acceptedEpoch'), EXCLUSIVE)
+        leader = ensemble.leader()
+        leader.kill()
+        ensemble[3].wait_for_log(WAITS + 'rename')
+        leader.launch()
+        ensemble.settle([1, 2])
+        Client(ensemble[1]).create('/meanwhile', b'x')
+        assert ensemble[3].role() is None
+    ensemble.settle().wait_for_same_zxid()
+    assert Client(ensemble[3]).get('/meanwhile') == b'x'
+
+
+@pytest.mark.long
+def test_a_refusal_waits_for_its_file(native, ours, folder):
+    ensemble = Ensemble([native.server, native.server, ours]).start()
+    ensemble.leader().restart()  # an epoch that the new ensemble does not have
+    Client(ensemble.settle()[3]).create('/old', b'x')
+    ensemble.kill_all()
+    for sid in (1, 2):
+        shutil.rmtree(Path(ensemble[sid].data_dir, 'version-2'))
+        ensemble[sid].launch()
+    ensemble.settle([1, 2])
+    mark = Path(ensemble[3].data_dir, 'version-2/paddock.refused')
+    fresh = Path('%s.tmp' % mark)
+    fresh.touch()
+    with Holder(folder) as holder:
+        assert holder.hold(fresh, VIEWER)
+        offset = ensemble[3].log_size()
+        ensemble[3].launch().wait_for_log("paddock.refused': another program", offset)
+    wait_for(mark.exists, 'the mark of the refusal')
+
+
+@pytest.mark.long
+def test_the_list_is_not_written_again_while_zoo_cfg_is_open(native, ours, folder):
+    ensemble = Reconfigurable([ours, native.server]).start()
+    member = ensemble[1]
+    wait_for(lambda: 'dynamicConfigFile' in text_of(member.config_path), 'the first list in zoo.cfg')
+    with Holder(folder) as holder:
+        assert holder.hold(member.config_path, VIEWER)
+        assert reconfigure(ensemble.leader(), w.reconfig(
+            joining='server.9=127.0.0.1:%d:%d:observer;%d' % tuple(free_ports(3)))) in (w.OK, None)
+        member.wait_for_log('The server list is saved when')
+        version = Client(member).get('/zookeeper/config').decode().rpartition('version=')[2]
+        dynamic = Path('%s.dynamic.%s' % (member.config_path, version))
+        wait_for(dynamic.exists, 'the file of the new list')
+        written = dynamic.stat().st_mtime_ns
+        assert member.stop() == 0  # which tries once more
+        assert dynamic.stat().st_mtime_ns == written
+
+
+@pytest.mark.long
+def test_a_start_waits_for_the_files_of_tls_and_sasl(ours, folder):
+    authority = certificates.Authority(folder)
+    authority.issue('server', '/CN=server', certificates.HERE)
+    server = jaas.with_sasl(certificates.with_tls(Server(ours), authority))
+    for path in (server.jaas_path, server.cfg['ssl.keyStore.location']):
+        with Holder(folder) as holder:
+            assert holder.hold(path, EXCLUSIVE)
+            offset = server.log_size()
+            server.launch().wait_for_log("%s': another program" % Path(path).name, offset)
+        assert server.wait_until_serving().stop() == 0
+
+
+def test_stop_tells_the_truth_while_the_pid_file_or_the_lock_is_held(ours, folder):
+    def stop(code):
+        return wine.run(ours, 'stop', server.config_path, merged=True, code=code).stdout
+
+    server = Server(ours, {'pidFile': '%s/server.pid' % folder}).start()
+    with Holder(folder) as holder:
+        assert holder.hold(server.cfg['pidFile'], EXCLUSIVE)
+        assert 'FAILED TO STOP' in stop(1)
+        assert server.stop() == 0
+        assert holder.hold(Path(server.data_dir, 'version-2/paddock.lock'), EXCLUSIVE)
+        assert 'it was not running' in stop(0)
+
+
+@pytest.mark.long
+def test_a_purge_removes_the_logs_before_a_snapshot_that_is_held(build, native, folder):
+    server = Server(native.server, {'snapCount': 100, 'autopurge.purgeInterval': 0}).start()
+    data_files.write_until(Client(server), lambda: len(data_files.snapshots(server)) >= 8, 'snapshots', 20)
+    server.stop()
+    held, logs = data_files.snapshots(server)[3], data_files.logs(server)
+    first = max(i for i, log in enumerate(logs) if data_files.zxid_of(log) <= data_files.zxid_of(held))
+    with Holder(folder) as holder:
+        assert holder.hold(held, VIEWER)
+        wine.run(build.tool, 'cleanup', '--config', server.config_path, '-n', '3', code=None)
+    assert first > 0 and data_files.logs(server) == logs[first:]
+    assert data_files.snapshots(server)[:-3] == [held]
 
 
 @pytest.mark.long
