@@ -30,7 +30,7 @@ static const char *judge_by_leader(const zk_surveyed_t *item)
     return item->code == ZK_CODE_OK && item->status.is_drained ? "is drained" : NULL;
 }
 
-static bool shares_host(const zk_server_list_t *list, const zk_member_t *member)
+bool zk_operator_shares_host(const zk_server_list_t *list, const zk_member_t *member)
 {
     for (int32_t i = 0; i < list->count; i++)
         if (&list->members[i] != member &&
@@ -50,7 +50,7 @@ static bool find_port(zk_ask_t *ask, const zk_operator_t *op, const zk_member_t 
         ask->port = (uint16_t)member->client_port;
         return true;
     }
-    if (own == NULL || shares_host(op->servers, member))
+    if (own == NULL || zk_operator_shares_host(op->servers, member))
         return false;
     ask->port = own->port;
     return op->remote->layer == NULL ||

@@ -84,6 +84,9 @@ zk_operator_fn_t zk_handover, zk_drain, zk_undrain, zk_rebalance, zk_ok_to_stop;
 /* Would the quorum of the last survey need the server of the connection even if all others ran? */
 bool zk_operator_is_indispensable(const zk_operator_t *op);
 
+/* Has another member of LIST the same host for clients as MEMBER? */
+bool zk_operator_shares_host(const zk_server_list_t *list, const zk_member_t *member);
+
 /* Do the COUNT numbers of CLIENTS differ by at most one, or a tenth of the lowest? */
 bool zk_rebalance_is_even(const int64_t *clients, int32_t count);
 /* Fill SHARES with numbers that differ by at most one, and that the fewest moves lead to; returns the moves. */

@@ -248,18 +248,26 @@ apr_status_t zk_verb_find_own(const char **connect, const zk_layer_t **layer, co
     return rv;
 }
 
-const char *zk_verb_mode(const zk_instance_t *instance, apr_pool_t *pool)
+const char *zk_verb_ask_mode(bool *answers, const zk_instance_t *instance, apr_pool_t *pool)
 {
     const search_t quiet = {NULL, NULL};
     zk_note_t note = {""};
     const char *mode;
+    char *reply = NULL;
     port_t port;
 
-    if (!find_port(&quiet, &port, instance) ||
-        open_layer(&port, instance, pool, &note) != APR_SUCCESS)
-        return NULL;
-    mode = find_mode(&port, pool, &note);
+    if (find_port(&quiet, &port, instance) && open_layer(&port, instance, pool, &note) == APR_SUCCESS)
+        reply = ask(&port, pool, &note);
+    *answers = reply != NULL;
+    mode = reply != NULL ? mode_line(reply, &note) : NULL;
     return mode != NULL ? mode + strlen("Mode: ") : NULL;
+}
+
+const char *zk_verb_mode(const zk_instance_t *instance, apr_pool_t *pool)
+{
+    bool answers;
+
+    return zk_verb_ask_mode(&answers, instance, pool);
 }
 
 /* ---- the verbs ---- */

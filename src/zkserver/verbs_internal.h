@@ -57,6 +57,9 @@ apr_status_t zk_verb_check_data(const zk_config_t *config, apr_pool_t *pool, zk_
  * serve. */
 const char *zk_verb_mode(const zk_instance_t *instance, apr_pool_t *pool);
 
+/* The same, and whether the server *ANSWERS at all. */
+const char *zk_verb_ask_mode(bool *answers, const zk_instance_t *instance, apr_pool_t *pool);
+
 /* The port at which clients reach the server of INSTANCE, from its files; NULL: unknown. */
 const char *zk_verb_client_port(const zk_instance_t *instance);
 
