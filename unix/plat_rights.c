@@ -17,6 +17,12 @@ const char *plat_rights_service_folder(apr_pool_t *pool)
     return NULL;
 }
 
+const char *plat_rights_system_folder(apr_pool_t *pool)
+{
+    (void)pool;
+    return NULL;
+}
+
 bool plat_rights_are_remote(const char *path, apr_pool_t *scratch)
 {
     (void)path;
@@ -66,4 +72,25 @@ const char *plat_rights_find_crowd(const char *path, plat_rights_use_t use, apr_
     if (use == PLAT_RIGHTS_READ)
         return (info.st_mode & S_IROTH) != 0 ? "every user" : NULL;
     return (info.st_mode & (S_IWOTH | S_ISVTX)) == S_IWOTH ? "every user" : NULL;
+}
+
+/* A server has an account of its own here, which owns its files and is not known to a check. */
+const char *plat_rights_find_user(const char *path, plat_rights_use_t use, apr_pool_t *pool)
+{
+    (void)use;
+    return plat_rights_foreign_owner(path, pool);
+}
+
+const char *plat_rights_foreign_owner(const char *path, apr_pool_t *pool)
+{
+    (void)path;
+    (void)pool;
+    return NULL;
+}
+
+const char *plat_rights_find_link(const char *path, apr_pool_t *pool)
+{
+    (void)path;
+    (void)pool;
+    return NULL;
 }

@@ -86,6 +86,23 @@ bool plat_acl_allow(plat_acl_t *acl, PSID sid, DWORD rights, bool passes_on)
     return true;
 }
 
+bool plat_acl_allow_creator(plat_acl_t *acl, DWORD rights)
+{
+    PSID creator = plat_sid_parse("S-1-3-0", acl->pool);
+
+    for (int i = 0; i < acl->entries->nelts; i++) {
+        plat_ace_t *entry = plat_acl_entry(acl, i);
+
+        if (plat_ace_allows(entry) && EqualSid(&entry->SidStart, creator) && (entry->Mask & rights) == rights &&
+            (entry->Header.AceFlags & (PASSES_ON | NO_PROPAGATE_INHERIT_ACE)) == PASSES_ON)
+            return false;
+    }
+    if (!plat_acl_allow(acl, creator, rights, true))
+        return false;
+    plat_acl_entry(acl, acl->entries->nelts - 1)->Header.AceFlags |= INHERIT_ONLY_ACE;
+    return true;
+}
+
 /* ---- reading ---- */
 
 /* No LIST at all, as on FAT, allows everybody everything. */
@@ -130,6 +147,36 @@ DWORD plat_acl_read(plat_acl_t *acl, const char *path, apr_pool_t *pool)
     }
     zk_free(wide);
     return error;
+}
+
+/* Other reparse points, such as files in a cloud, lead nowhere. */
+bool plat_acl_is_link(PSID *owner, const char *path, apr_pool_t *pool)
+{
+    wchar_t *wide = plat_win_wide_path(path);
+    DWORD attributes = wide != NULL ? GetFileAttributesW(wide) : INVALID_FILE_ATTRIBUTES;
+    bool is_link = attributes != INVALID_FILE_ATTRIBUTES && (attributes & FILE_ATTRIBUTE_REPARSE_POINT) != 0;
+    HANDLE link = INVALID_HANDLE_VALUE;
+    PSECURITY_DESCRIPTOR descriptor;
+    FILE_ATTRIBUTE_TAG_INFO info;
+    PSID found = NULL;
+
+    *owner = NULL;
+    if (is_link)
+        link = CreateFileW(wide, READ_CONTROL | FILE_READ_ATTRIBUTES,
+                           FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, NULL, OPEN_EXISTING,
+                           FILE_FLAG_BACKUP_SEMANTICS | FILE_FLAG_OPEN_REPARSE_POINT, NULL);
+    zk_free(wide);
+    if (link == INVALID_HANDLE_VALUE)
+        return is_link;
+    if (GetFileInformationByHandleEx(link, FileAttributeTagInfo, &info, sizeof(info)) && info.ReparseTag != 0)
+        is_link = IsReparseTagNameSurrogate(info.ReparseTag) != 0;
+    if (GetSecurityInfo(link, SE_FILE_OBJECT, OWNER_SECURITY_INFORMATION, &found, NULL, NULL, NULL, &descriptor) ==
+        ERROR_SUCCESS) {
+        *owner = found != NULL ? apr_pmemdup(pool, found, GetLengthSid(found)) : NULL;
+        LocalFree(descriptor);
+    }
+    CloseHandle(link);
+    return is_link;
 }
 
 const char *plat_acl_parent(const char *path, apr_pool_t *pool)
@@ -184,17 +231,29 @@ static PACL build_list(const plat_acl_t *acl)
     return list;
 }
 
+static bool keeps_no_rights(const wchar_t *path)
+{
+    wchar_t root[MAX_PATH];
+    DWORD flags = 0;
+
+    return GetVolumePathNameW(path, root, MAX_PATH) &&
+           GetVolumeInformationW(root, NULL, 0, NULL, NULL, &flags, NULL, 0) && (flags & FILE_PERSISTENT_ACLS) == 0;
+}
+
+/* The owner comes first, because an owner may write a list that denies it. */
 DWORD plat_acl_write(const plat_acl_t *acl, PSID owner)
 {
     wchar_t *wide = plat_win_wide_path(acl->path);
     SECURITY_INFORMATION parts = DACL_SECURITY_INFORMATION;
-    DWORD error = ERROR_INVALID_NAME;
+    DWORD error = wide != NULL ? ERROR_SUCCESS : ERROR_INVALID_NAME;
 
     parts |= acl->is_protected ? PROTECTED_DACL_SECURITY_INFORMATION : UNPROTECTED_DACL_SECURITY_INFORMATION;
-    if (owner != NULL)
-        parts |= OWNER_SECURITY_INFORMATION;
-    if (wide != NULL)
-        error = SetNamedSecurityInfoW(wide, SE_FILE_OBJECT, parts, owner, NULL, build_list(acl), NULL);
+    if (error == ERROR_SUCCESS && owner != NULL)
+        error = SetNamedSecurityInfoW(wide, SE_FILE_OBJECT, OWNER_SECURITY_INFORMATION, owner, NULL, NULL, NULL);
+    if (error == ERROR_SUCCESS)
+        error = SetNamedSecurityInfoW(wide, SE_FILE_OBJECT, parts, NULL, NULL, build_list(acl), NULL);
+    if (error != ERROR_SUCCESS && wide != NULL && keeps_no_rights(wide))
+        error = ERROR_SUCCESS;
     zk_free(wide);
     return error;
 }
@@ -229,7 +288,7 @@ static void note_failure(walk_t *walk, apr_status_t rv, const char *path)
         walk->failure = zk_note(walk->note, rv, "cannot set the rights of '%s'", path);
 }
 
-static bool is_link(const char *path)
+static bool is_reparse_point(const char *path)
 {
     wchar_t *wide = plat_win_wide_path(path);
     DWORD attributes = wide != NULL ? GetFileAttributesW(wide) : INVALID_FILE_ATTRIBUTES;
@@ -259,7 +318,7 @@ static void walk_folder(walk_t *walk, const char *folder, int depth, apr_pool_t 
 
         apr_pool_clear(pass);
         path = apr_pstrcat(pass, folder, separator, info.name, NULL);
-        if (strcmp(info.name, ".") == 0 || strcmp(info.name, "..") == 0 || is_link(path))
+        if (strcmp(info.name, ".") == 0 || strcmp(info.name, "..") == 0 || is_reparse_point(path))
             continue;
         error = plat_acl_read(&acl, path, pass);
         if (error == ERROR_SUCCESS)

@@ -11,6 +11,7 @@
 #include "base/plat_rights.h"
 
 #define PLAT_ACL_READ (FILE_GENERIC_READ | FILE_GENERIC_EXECUTE)
+#define PLAT_ACL_ADD (PLAT_ACL_READ | FILE_GENERIC_WRITE)
 #define PLAT_ACL_MODIFY (PLAT_ACL_READ | FILE_GENERIC_WRITE | DELETE | FILE_DELETE_CHILD)
 
 /* Every kind of entry on a file begins like this one. */
@@ -47,8 +48,14 @@ bool plat_sid_is_service(PSID sid);
 bool plat_sid_is_crowd(PSID sid);
 bool plat_sid_is_trusted(PSID sid, apr_pool_t *scratch);
 
+/* Is SID neither trusted nor a user among the administrators of this machine? */
+bool plat_sid_is_foreign(PSID sid, apr_pool_t *scratch);
+
 /* Has this process the rights of an administrator? */
 bool plat_sid_is_elevated(apr_pool_t *scratch);
+
+/* Enable the privilege NAME of this process, if it has that, until POOL is cleared. */
+void plat_sid_use_privilege(const wchar_t *name, apr_pool_t *pool);
 
 /* ---- lists ---- */
 
@@ -71,7 +78,11 @@ PSID plat_acl_find_crowd(const plat_acl_t *acl, DWORD rights, bool below);
 /* Allow SID RIGHTS, and with PASSES_ON the same on what is in a folder.  False if an entry does that already. */
 bool plat_acl_allow(plat_acl_t *acl, PSID sid, DWORD rights, bool passes_on);
 
-/* Write ACL to its file, with OWNER unless that is NULL.  The system passes it on to all that inherits from it. */
+/* Allow RIGHTS to whoever creates something in the folder of ACL, on that.  False if an entry does that already. */
+bool plat_acl_allow_creator(plat_acl_t *acl, DWORD rights);
+
+/* Write ACL to its file, with OWNER unless that is NULL.  The system passes it on to all that inherits from it.
+ * Succeeds on a file system without rights. */
 DWORD plat_acl_write(const plat_acl_t *acl, PSID owner);
 
 /* ACL, which is protected, for the creation of its file; in its pool. */
@@ -82,6 +93,9 @@ SECURITY_ATTRIBUTES *plat_acl_attributes(const plat_acl_t *acl);
 typedef DWORD plat_acl_visit_fn_t(void *baton, plat_acl_t *acl, bool *enters);
 apr_status_t plat_acl_walk(const char *path, plat_acl_visit_fn_t *visit, void *baton, apr_pool_t *scratch,
                            zk_note_t *note);
+
+/* Is PATH a junction or a symbolic link?  Then *OWNER is that of the link itself, in POOL; NULL if unknown. */
+bool plat_acl_is_link(PSID *owner, const char *path, apr_pool_t *pool);
 
 /* The folder that holds PATH, absolute, in POOL; NULL for a root. */
 const char *plat_acl_parent(const char *path, apr_pool_t *pool);

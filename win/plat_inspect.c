@@ -140,13 +140,12 @@ apr_status_t plat_inspect_hold(const char *path, apr_pool_t *pool)
 /* The process of another account needs a privilege that administrators have, but switched off. */
 apr_status_t plat_inspect_kill(int64_t pid)
 {
-    TOKEN_PRIVILEGES wanted = {.PrivilegeCount = 1, .Privileges = {{.Attributes = SE_PRIVILEGE_ENABLED}}};
-    HANDLE token;
+    apr_pool_t *scratch;
+    apr_status_t rv;
 
-    if (LookupPrivilegeValueW(NULL, L"SeDebugPrivilege", &wanted.Privileges[0].Luid) &&
-        OpenProcessToken(GetCurrentProcess(), TOKEN_ADJUST_PRIVILEGES, &token)) {
-        AdjustTokenPrivileges(token, FALSE, &wanted, 0, NULL, NULL);
-        CloseHandle(token);
-    }
-    return plat_process_kill(pid);
+    apr_pool_create_ex(&scratch, NULL, zk_pool_abort, NULL);
+    plat_sid_use_privilege(L"SeDebugPrivilege", scratch);
+    rv = plat_process_kill(pid);
+    apr_pool_destroy(scratch);
+    return rv;
 }

@@ -164,14 +164,28 @@ static bool remove_entries(plat_acl_t *acl, PSID sid)
     return has_changed;
 }
 
+/* Nothing is needed in a folder that SID was given as a whole. */
+static bool allow_adding(plat_acl_t *acl, PSID sid)
+{
+    bool has_changed;
+
+    if ((plat_acl_rights_of(acl, sid) & PLAT_ACL_MODIFY) == PLAT_ACL_MODIFY)
+        return false;
+    has_changed = plat_acl_allow(acl, sid, PLAT_ACL_ADD, false);
+    return plat_acl_allow_creator(acl, PLAT_ACL_MODIFY) || has_changed;
+}
+
 static DWORD change_access(plat_acl_t *acl, const grant_t *grant)
 {
-    bool has_changed = grant->access == PLAT_ACCESS_NONE
-                           ? remove_entries(acl, grant->sid)
-                           : plat_acl_allow(acl, grant->sid,
-                                            grant->access == PLAT_ACCESS_MODIFY ? PLAT_ACL_MODIFY : PLAT_ACL_READ,
-                                            grant->access != PLAT_ACCESS_ENTER);
+    DWORD rights = grant->access == PLAT_ACCESS_MODIFY ? PLAT_ACL_MODIFY : PLAT_ACL_READ;
+    bool has_changed;
 
+    if (grant->access == PLAT_ACCESS_NONE)
+        has_changed = remove_entries(acl, grant->sid);
+    else if (grant->access == PLAT_ACCESS_ADD)
+        has_changed = allow_adding(acl, grant->sid);
+    else
+        has_changed = plat_acl_allow(acl, grant->sid, rights, grant->access != PLAT_ACCESS_ENTER);
     return has_changed ? plat_acl_write(acl, NULL) : ERROR_SUCCESS;
 }
 

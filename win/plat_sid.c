@@ -5,8 +5,12 @@
 
 #include <string.h>
 
+#include <lm.h>
 #include <sddl.h>
 #include <apr_strings.h>
+
+#include "base/plat_inspect.h"
+#include "plat_library.h"
 
 #define NAME_CHARS_MAX 257
 #define SERVICE_SID_PARTS 6 /* S-1-5-80 and five numbers; S-1-5-80-0 stands for all services */
@@ -142,6 +146,83 @@ bool plat_sid_is_trusted(PSID sid, apr_pool_t *scratch)
     return IsWellKnownSid(sid, WinLocalSystemSid) || IsWellKnownSid(sid, WinBuiltinAdministratorsSid) ||
            IsWellKnownSid(sid, WinCreatorOwnerSid) || plat_sid_is_service(sid) ||
            EqualSid(sid, plat_sid_user(scratch));
+}
+
+typedef NET_API_STATUS WINAPI get_groups_fn_t(LPCWSTR, LPCWSTR, DWORD, DWORD, LPBYTE *, DWORD, LPDWORD, LPDWORD);
+typedef NET_API_STATUS WINAPI free_groups_fn_t(LPVOID);
+
+/* Is USER in the group Administrators, also by way of a group of its domain? */
+static bool ask_if_administrator(PSID user, apr_pool_t *scratch)
+{
+    get_groups_fn_t *get_groups = (get_groups_fn_t *)plat_win_function(L"netapi32.dll", "NetUserGetLocalGroups");
+    free_groups_fn_t *free_groups = (free_groups_fn_t *)plat_win_function(L"netapi32.dll", "NetApiBufferFree");
+    const char *administrators = plat_sid_name(plat_sid_administrators(scratch), scratch);
+    wchar_t name[NAME_CHARS_MAX], whole[2 * NAME_CHARS_MAX];
+    DWORD name_chars = NAME_CHARS_MAX, domain_chars = NAME_CHARS_MAX, count = 0, total;
+    LOCALGROUP_USERS_INFO_0 *groups = NULL;
+    bool is_member = false;
+    SID_NAME_USE use;
+
+    if (get_groups == NULL || free_groups == NULL ||
+        !LookupAccountSidW(NULL, user, name, &name_chars, whole, &domain_chars, &use) || use != SidTypeUser)
+        return false;
+    whole[domain_chars] = L'\\';
+    memcpy(whole + domain_chars + 1, name, (name_chars + 1) * sizeof(*name));
+    if (get_groups(NULL, whole, 0, LG_INCLUDE_INDIRECT, (LPBYTE *)&groups, MAX_PREFERRED_LENGTH, &count, &total) != 0)
+        count = 0;
+    for (DWORD i = 0; i < count; i++)
+        is_member |= strcmp(plat_win_narrow(groups[i].lgrui0_name, scratch), administrators) == 0;
+    if (groups != NULL)
+        free_groups(groups);
+    return is_member;
+}
+
+/* The last answer is kept: it may come from a domain controller, and the files of a folder mostly have one owner.
+ * Wine shows what belongs to other users of its host, such as mount points, as the anonymous user's. */
+bool plat_sid_is_foreign(PSID sid, apr_pool_t *scratch)
+{
+    static SRWLOCK lock = SRWLOCK_INIT;
+    static DWORD last[SECURITY_MAX_SID_SIZE / sizeof(DWORD)];
+    static bool last_is_foreign;
+    bool is_foreign;
+
+    if (plat_sid_is_trusted(sid, scratch) || (IsWellKnownSid(sid, WinAnonymousSid) && plat_inspect_is_wine()))
+        return false;
+    AcquireSRWLockExclusive(&lock);
+    if (!IsValidSid(last) || !EqualSid(last, sid)) {
+        last_is_foreign = !ask_if_administrator(sid, scratch);
+        CopySid(sizeof(last), last, sid);
+    }
+    is_foreign = last_is_foreign;
+    ReleaseSRWLockExclusive(&lock);
+    return is_foreign;
+}
+
+/* Set the privileges WANTED of this process; they are replaced by those that have changed, as they were. */
+static apr_status_t exchange_privileges(void *wanted)
+{
+    TOKEN_PRIVILEGES before = {0};
+    HANDLE token;
+    DWORD bytes;
+
+    if (OpenProcessToken(GetCurrentProcess(), TOKEN_ADJUST_PRIVILEGES | TOKEN_QUERY, &token)) {
+        AdjustTokenPrivileges(token, FALSE, wanted, sizeof(before), &before, &bytes);
+        CloseHandle(token);
+    }
+    *(TOKEN_PRIVILEGES *)wanted = before;
+    return APR_SUCCESS;
+}
+
+void plat_sid_use_privilege(const wchar_t *name, apr_pool_t *pool)
+{
+    TOKEN_PRIVILEGES *wanted = apr_pcalloc(pool, sizeof(*wanted));
+
+    *wanted = (TOKEN_PRIVILEGES){.PrivilegeCount = 1, .Privileges = {{.Attributes = SE_PRIVILEGE_ENABLED}}};
+    if (!LookupPrivilegeValueW(NULL, name, &wanted->Privileges[0].Luid))
+        return;
+    (void)exchange_privileges(wanted);
+    if (wanted->PrivilegeCount > 0)
+        apr_pool_cleanup_register(pool, wanted, exchange_privileges, apr_pool_cleanup_null);
 }
 
 bool plat_sid_is_elevated(apr_pool_t *scratch)

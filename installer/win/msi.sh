@@ -25,8 +25,12 @@ earlier='INSERT INTO Upgrade (UpgradeCode, VersionMin, VersionMax, Attributes, R
 action='INSERT INTO CustomAction (Action, Type, Source, Target) VALUES'
 step='INSERT INTO InstallExecuteSequence (Action, Condition, Sequence) VALUES'
 removal='Installed AND REMOVE AND NOT UPGRADINGPRODUCTCODE'
+# Windows lets any user maintain a product that is installed or advertised, with the system's rights.
+by_user='(Installed OR ProductState=1) AND NOT AdminUser AND NOT (UPGRADINGPRODUCTCODE AND REMOVE)'
+refusal='Only an administrator can change Paddock: run msiexec from an elevated prompt.'
 # Attributes 768: both versions are included, which wixl cannot say.
 # Type 3074: run a program of the table Binary (2) with the system's rights (2048), as one of the changes (1024).
+# Type 19: fail with a message.
 # REMOVE is cleared after AppSearch (50) and before CostInitialize (800).  The earlier product goes after
 # InstallFinalize (6600), so it stays if the setup refuses.
 msibuild "$output" \
@@ -35,6 +39,8 @@ msibuild "$output" \
     -q "$earlier ('{$upgrade_code}', '0.0.0', '$version', 768, '[EarlierFeatures]', 'WIX_UPGRADE_DETECTED')" \
     -q "$action ('Install', 3074, 'setup', '[ARGUMENTS]')" \
     -q "$action ('Remove', 3074, 'setup', '[ARGUMENTS] /REMOVE=1')" \
+    -q "INSERT INTO CustomAction (Action, Type, Target) VALUES ('RefuseUser', 19, '$refusal')" \
+    -q "$step ('RefuseUser', '$by_user', 749)" \
     -q "$step ('RemoveOneFolder', '$removal AND PACKAGES AND INSTALLDIR', 750)" \
     -q "$step ('KeepProduct', 'RemovesOneFolder', 751)" \
     -q "$step ('Remove', '($removal) OR RemovesOneFolder', 1650)" \

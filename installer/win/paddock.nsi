@@ -10,7 +10,8 @@
 ;
 ; /SERVICE= (empty, or "none") installs no service.  /D, if given, must be last and without quotes.
 ; Exit code 0: done; 1: cancelled; 2: nothing was changed, and %TEMP%\paddock-setup.log has the reason; 3: the programs
-; are installed, but a service is not, does not start, or was not restarted, and the same file has the reason.
+; are installed, but their rights are not set, or a service is missing, does not start, or was not restarted, and the same
+; file has the reason.
 ;
 ; Invariants
 ;   1. Only unchanged files that a setup wrote are replaced or deleted (helper/files.h).
@@ -45,6 +46,7 @@ RequestExecutionLevel admin
 !define NO_FOLDER "$WINDIR\none\${PRODUCT}" ; without /D; the page of the folder appends its last part to a chosen one
 !define PROGRAMS "Software\Microsoft\Windows\CurrentVersion\Uninstall"
 !define UNINSTALL_KEY "${PROGRAMS}\$Title"
+!define FIREWALL '"$SYSDIR\netsh.exe" advfirewall firewall' ; a bare name is looked for beside the setup first
 !define RULE 'name="$Title coordination service" program="$INSTDIR\bin\zkserver.exe"'
 
 Name "${PRODUCT}"
@@ -82,6 +84,7 @@ Var Installed  ; 1: the programs are there: this is an upgrade
 Var Existing   ; name of the service that runs conf\zoo.cfg, "" without
 Var Purge      ; 1: delete configuration and data as well
 Var Failure    ; the last thing that did not work, "" if all did
+Var Protected  ; 1: the rights are set
 
 !include setup-common.nsh
 !include setup-installations.nsh
@@ -343,7 +346,11 @@ Function RestartServices
   ${If} $0 <> 0
     ${TrimNewLines} $1 $1
     Push "$1. A service that is not restarted runs the former version. Later: zkServer.cmd restart-services"
-    Call Complain
+    ${If} $Msi = 1 ; after a failure Windows would forget the package whose programs are there
+      Call Tell
+    ${Else}
+      Call Complain
+    ${EndIf}
   ${EndIf}
 FunctionEnd
 
@@ -382,7 +389,15 @@ Function PlaceFiles
   File /r "${STAGE}\*.*"
   SetOutPath "$PLUGINSDIR"
   File "released-files.txt"
-  !insertmacro Run '"$PLUGINSDIR\stage\bin\zkserver.exe" protect --home "$INSTDIR\."' ; Protect reports what fails
+  !insertmacro Run '"$PLUGINSDIR\stage\bin\zkserver.exe" protect --home "$INSTDIR\."'
+  ${If} $0 != 0
+    ${TrimNewLines} $1 $1
+    StrCpy $0 "$INSTDIR cannot be made safe for programs, so none was written: $1"
+    Call GiveUp
+  ${ElseIf} $1 != ""
+    Push $1
+    Call Tell
+  ${EndIf}
   !insertmacro Step 'place "$PLUGINSDIR\stage" "$PLUGINSDIR\released-files.txt" "$INSTDIR"'
   ${If} $0 <> 0
     StrCpy $0 "Files cannot be written to $INSTDIR: $1"
@@ -412,6 +427,13 @@ Function Protect
     Push $1
     Call Tell
   ${EndIf}
+  StrCpy $Protected 1
+  ${If} $0 != 0
+  ${AndIf} $0 != 2 ; a configuration that cannot be read names no folders, and starts no service
+    StrCpy $Protected 0
+    Push "Not all rights are set, so no service is added. Remove the cause that the log names, and install again."
+    Call Complain
+  ${EndIf}
 FunctionEnd
 
 Function Register
@@ -420,6 +442,7 @@ Function Register
   StrCpy $Version "${VERSION}"
   WriteRegStr HKLM "${LIST}\$Number" "Version" "$Version"
   Call WriteEntry
+  ReadRegDWORD $WasPackaged HKLM "${LIST}\$Number" "Package"
   ${If} $Msi = 1
     WriteRegDWORD HKLM "${LIST}\$Number" "Package" 1
     Call EnterPackaged
@@ -442,7 +465,7 @@ Function MakeShortcuts
   ${ElseIfNot} ${FileExists} "$SMPROGRAMS\$Title\zkCli.lnk" ; a reconfiguration moves the port out of zoo.cfg
     CreateShortcut "$SMPROGRAMS\$Title\zkCli.lnk" "$INSTDIR\bin\zkcli.exe"
   ${EndIf}
-  CreateShortcut "$SMPROGRAMS\$Title\Configuration.lnk" "notepad.exe" '"$INSTDIR\conf\zoo.cfg"'
+  CreateShortcut "$SMPROGRAMS\$Title\Configuration.lnk" "$SYSDIR\notepad.exe" '"$INSTDIR\conf\zoo.cfg"'
   CreateShortcut "$SMPROGRAMS\$Title\Manual.lnk" "$INSTDIR\manual"
   CreateShortcut "$SMPROGRAMS\$Title\Uninstall Paddock.lnk" "$INSTDIR\uninstall.exe"
 FunctionEnd
@@ -458,8 +481,8 @@ Function OpenToOthers
     ${EndIf}
   ${EndIf}
   ${If} $Firewall = 1
-    !insertmacro Run 'netsh advfirewall firewall delete rule ${RULE}'
-    !insertmacro Run 'netsh advfirewall firewall add rule ${RULE} dir=in action=allow protocol=TCP enable=yes'
+    !insertmacro Run '${FIREWALL} delete rule ${RULE}'
+    !insertmacro Run '${FIREWALL} add rule ${RULE} dir=in action=allow protocol=TCP enable=yes'
     ${If} $0 <> 0
       Push "The firewall rule was not added: $1"
       Call Complain
@@ -516,6 +539,7 @@ Section "install"
     Call RestartServices
   ${EndIf}
   ${If} $Service != ""
+  ${AndIf} $Protected = 1
     Call InstallService
   ${EndIf}
   ${If} $Failure != ""
@@ -527,6 +551,10 @@ Section "install"
     Abort "$Failure"
   ${EndIf}
   ${If} $Failure != ""
+    ${If} $WasPackaged <> 1 ; Windows takes a package back that has failed
+      DeleteRegValue HKLM "${LIST}\$Number" "Package"
+      Call NameFirst
+    ${EndIf}
     SetErrorLevel 3
     StrCpy $EndHeader "Not all is done"
     StrCpy $EndSubheader "The programs are installed. The next page says what did not work."

@@ -88,23 +88,17 @@ Function HideReleasedPackage
   ${EndIf}
 FunctionEnd
 
-; Run the uninstaller of $INSTDIR to its end, in place instead of from a copy, and delete it; the exit code is in $0.
+; Uninstall $INSTDIR, to the end; the exit code is in $0.  The uninstaller that is there is not run: that of a release
+; without a list would remove the entries of another installation.
 Function RunUninstaller
-  StrCpy $Folder $INSTDIR
-  Call FindFolder
-  ReadRegStr $R1 HKLM "${LIST}\$Number" "Version"
-  ${If} $R1 == "" ; that of a release without a list would remove the entries of another installation
-  ${OrIfNot} ${FileExists} "$INSTDIR\uninstall.exe"
-    WriteUninstaller "$INSTDIR\uninstall.exe"
-  ${EndIf}
+  WriteUninstaller "$PLUGINSDIR\uninstall.exe"
   ClearErrors
-  ExecWait '"$INSTDIR\uninstall.exe" /S /MSI=1 /PURGE=$Purge _?=$INSTDIR' $0
+  ExecWait '"$PLUGINSDIR\uninstall.exe" /S /MSI=1 /PURGE=$Purge _?=$INSTDIR' $0
   ${If} ${Errors}
-    Push "$INSTDIR\uninstall.exe cannot be run. Nothing was changed."
+    Push "The uninstaller cannot be run. Nothing was changed."
     Call Refuse
   ${ElseIf} $0 = 0
     SetOutPath "$TEMP"
-    Delete "$INSTDIR\uninstall.exe"
     RMDir "$INSTDIR"
   ${EndIf}
 FunctionEnd

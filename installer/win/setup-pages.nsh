@@ -50,7 +50,7 @@ UninstPage custom un.ShowOptions un.LeaveOptions
 !insertmacro MUI_LANGUAGE "English"
 
 Function ShowConfig
-  Exec 'notepad.exe "$INSTDIR\conf\zoo.cfg"'
+  Exec '"$SYSDIR\notepad.exe" "$INSTDIR\conf\zoo.cfg"'
 FunctionEnd
 
 Function OpenCli

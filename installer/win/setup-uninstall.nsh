@@ -97,7 +97,7 @@ Function un.Unregister
   ${If} $0 = 1
     !insertmacro Step 'remove-path "$INSTDIR\bin"'
   ${EndIf}
-  !insertmacro Run 'netsh advfirewall firewall delete rule ${RULE}'
+  !insertmacro Run '${FIREWALL} delete rule ${RULE}'
   Delete "$SMPROGRAMS\$Title\zkCli.lnk"
   Delete "$SMPROGRAMS\$Title\Configuration.lnk"
   Delete "$SMPROGRAMS\$Title\Manual.lnk"

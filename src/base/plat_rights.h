@@ -21,6 +21,9 @@ bool plat_rights_are_ours(void);
 /* The folder for the data of services, %ProgramData%\Paddock, in POOL; NULL where there is none. */
 const char *plat_rights_service_folder(apr_pool_t *pool);
 
+/* The folder of the system, C:\Windows, in POOL; NULL where there is none. */
+const char *plat_rights_system_folder(apr_pool_t *pool);
+
 /* Is PATH on another machine?  Accounts of this one mean nothing there, so its rights are never changed. */
 bool plat_rights_are_remote(const char *path, apr_pool_t *scratch);
 
@@ -31,7 +34,8 @@ typedef enum plat_rights_kind {
 
 /* Take from the file or folder PATH, and from all below it, the rights that KIND does not allow.  An administrator also
  * takes what belongs to another user; anybody else changes only what is their own.  Unless INSISTS, a PATH that has
- * rights of its own, without inheritance, or that is in order itself, is left as it is.  Fills NOTE. */
+ * rights of its own, without inheritance, or that is in order itself, is left as it is.  Fills NOTE, and after
+ * a success only if something was taken from its owner. */
 apr_status_t plat_rights_close(const char *path, plat_rights_kind_t kind, bool insists, apr_pool_t *scratch,
                                zk_note_t *note);
 
@@ -43,7 +47,8 @@ typedef enum plat_access {
     PLAT_ACCESS_NONE,
     PLAT_ACCESS_ENTER, /* read a folder, but not what is in it */
     PLAT_ACCESS_READ,
-    PLAT_ACCESS_MODIFY
+    PLAT_ACCESS_MODIFY,
+    PLAT_ACCESS_ADD /* enter a folder, create files and folders in it, and modify only those */
 } plat_access_t;
 
 /* Give ACCOUNT (as in plat_service_t; "NT SERVICE\\NAME" once that is installed; or a number, "S-1-5-11") at least
@@ -60,5 +65,15 @@ typedef enum plat_rights_use {
 
 /* The name of a crowd that may USE the absolute PATH, in POOL; NULL if there is none, or it is unknown. */
 const char *plat_rights_find_crowd(const char *path, plat_rights_use_t use, apr_pool_t *pool);
+
+/* The same for an account that is neither trusted nor an administrator; USE is not READ.  An owner may do anything. */
+const char *plat_rights_find_user(const char *path, plat_rights_use_t use, apr_pool_t *pool);
+
+/* The name of the owner of PATH, in POOL, if that is neither trusted nor an administrator; else NULL. */
+const char *plat_rights_foreign_owner(const char *path, apr_pool_t *pool);
+
+/* The absolute PATH or a folder above it, if that is a link of a service or of a foreign owner; else NULL.  Rights must
+ * not be set through it. */
+const char *plat_rights_find_link(const char *path, apr_pool_t *pool);
 
 #endif

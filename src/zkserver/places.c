@@ -2,7 +2,8 @@
  *
  * A configuration may name a folder that other programs use too: `dataDir=E:/`, a zoo.cfg on the desktop, a folder for
  * all logs.  Closing it would lock them out.  So a folder is the server's own only if it lies in the installation, or
- * has nothing but files of a server; in any other, only the server's files are closed. */
+ * has nothing but files of a server; in any other, only the server's files are closed, and its service may modify
+ * only those and what it creates. */
 #include "zkserver/places.h"
 
 #include <string.h>
@@ -84,24 +85,30 @@ static bool matches(const char *pattern, const char *name)
 
 typedef bool name_test_fn_t(const char *folder, const char *name, apr_pool_t *scratch);
 
-/* Is TEST true of something in FOLDER? */
-static bool has_any(const char *folder, name_test_fn_t *test, apr_pool_t *scratch)
+/* The path of something in FOLDER of which TEST is true, in SCRATCH; NULL: there is none. */
+static const char *find_any(const char *folder, name_test_fn_t *test, apr_pool_t *scratch)
 {
-    bool is_found = false;
+    const char *found = NULL;
     apr_finfo_t info;
     apr_pool_t *pass;
     apr_dir_t *dir;
 
     if (apr_dir_open(&dir, folder, scratch) != APR_SUCCESS)
-        return false;
+        return NULL;
     apr_pool_create(&pass, scratch);
-    while (!is_found && apr_dir_read(&info, APR_FINFO_NAME, dir) == APR_SUCCESS) {
-        is_found = strcmp(info.name, ".") != 0 && strcmp(info.name, "..") != 0 && test(folder, info.name, pass);
+    while (found == NULL && apr_dir_read(&info, APR_FINFO_NAME, dir) == APR_SUCCESS) {
+        if (strcmp(info.name, ".") != 0 && strcmp(info.name, "..") != 0 && test(folder, info.name, pass))
+            found = below(folder, info.name, scratch);
         apr_pool_clear(pass);
     }
     apr_dir_close(dir);
     apr_pool_destroy(pass);
-    return is_found;
+    return found;
+}
+
+static bool has_any(const char *folder, name_test_fn_t *test, apr_pool_t *scratch)
+{
+    return find_any(folder, test, scratch) != NULL;
 }
 
 static bool is_anything(const char *folder, const char *name, apr_pool_t *scratch)
@@ -112,11 +119,19 @@ static bool is_anything(const char *folder, const char *name, apr_pool_t *scratc
     return true;
 }
 
+static bool is_program(const char *folder, const char *name, apr_pool_t *scratch)
+{
+    (void)folder;
+    (void)scratch;
+    return matches("*.exe", name) || matches("*.dll", name);
+}
+
 static bool is_other_program(const char *folder, const char *name, apr_pool_t *scratch)
 {
     (void)folder;
     (void)scratch;
-    return matches("*.exe", name) && !matches("zk*", name) && !matches("uninstall.exe", name);
+    return matches("*.exe", name) && !matches("zk*", name) && !matches("uninstall.exe", name) &&
+           !matches("paddock-*", name);
 }
 
 static bool has_other_program(const char *folder, const char *name, apr_pool_t *scratch)
@@ -128,7 +143,7 @@ static bool has_other_program(const char *folder, const char *name, apr_pool_t *
 static bool is_stranger(const char *folder, const char *name, apr_pool_t *scratch)
 {
     static const char *const ours[] = {ZK_STORE_VERSION_DIR "*", "before-restore-*", "myid", "initialize", "joining",
-                                       "zoo*", "*jaas*"};
+                                       "zoo*", "*jaas*", "ensemble.cfg", "observer.cfg"};
 
     for (size_t i = 0; i < sizeof(ours) / sizeof(ours[0]); i++)
         if (matches(ours[i], name))
@@ -147,6 +162,50 @@ static bool is_own_home(const char *home, apr_pool_t *pool)
     return !has_any(home, has_other_program, pool);
 }
 
+/* Is PATH a part of the system?  What is made in its folder for temporary files is not. */
+static bool is_of_system(const char *path, apr_pool_t *pool)
+{
+    const char *system = plat_rights_system_folder(pool);
+    const char *parent = zk_places_parent(path, pool);
+
+    return system != NULL && lies_in(path, system) && !(parent != NULL && lies_in(parent, below(system, "Temp", pool)));
+}
+
+/* ---- what a user has put into an installation ---- */
+
+static bool has_foreign_owner(const char *folder, const char *name, apr_pool_t *scratch)
+{
+    return plat_rights_foreign_owner(below(folder, name, scratch), scratch) != NULL;
+}
+
+/* A program loads a library from its own folder first.  Those beside this program are the setup's. */
+static bool hides_system_library(const char *folder, const char *name, apr_pool_t *scratch)
+{
+    const char *system = plat_rights_system_folder(scratch);
+    const char *own = zk_verb_directory_of(plat_process_path(scratch), scratch);
+
+    (void)folder;
+    return system != NULL && matches("*.dll", name) && !zk_verb_is_there(below(own, name, scratch), scratch) &&
+           zk_verb_is_there(below(below(system, "System32", scratch), name, scratch), scratch);
+}
+
+/* In the `conf` of an installation, a server under an ordinary account owns what it has written. */
+const char *zk_places_find_planted(const char *home, apr_pool_t *pool)
+{
+    const char *bin = below(home, "bin", pool);
+    const char *found = find_any(bin, hides_system_library, pool);
+
+    if (found != NULL)
+        return apr_psprintf(pool, "'%s' would be loaded in place of the library of Windows: remove it", found);
+    found = find_any(bin, has_foreign_owner, pool);
+    if (found == NULL && !zk_verb_is_there(below(bin, "zkserver.exe", pool), pool))
+        found = find_any(below(home, "conf", pool), has_foreign_owner, pool);
+    return found == NULL ? NULL
+                         : apr_psprintf(pool, "'%s' belongs to %s, who is no administrator: remove it, or if you trust "
+                                        "it, take it over with `takeown /a /f`", found,
+                                        plat_rights_foreign_owner(found, pool));
+}
+
 /* ---- the list ---- */
 
 typedef struct list {
@@ -162,6 +221,11 @@ static zk_place_t *add(list_t *list, const char *path, plat_rights_kind_t kind, 
     zk_place_t place = {
         .path = tidy(path, list->pool), .kind = kind, .access = access, .is_own = is_own, .is_deep = is_own};
 
+    if (is_of_system(place.path, list->pool) ||
+        (access == PLAT_ACCESS_MODIFY && is_program(NULL, apr_filepath_name_get(place.path), list->pool))) {
+        place.is_own = place.is_deep = false;
+        place.is_withheld = true;
+    }
     for (int i = 0; i < list->places->nelts; i++) {
         const zk_place_t *earlier = &APR_ARRAY_IDX(list->places, i, zk_place_t);
 
@@ -179,6 +243,33 @@ static zk_place_t *add_file(list_t *list, const char *path, plat_access_t access
     return place;
 }
 
+/* The server's files and folders in the shared FOLDER, whose names are BASE and then the pattern REST. */
+static void add_matching(list_t *list, const char *folder, const char *base, const char *rest)
+{
+    size_t length = strlen(base);
+    apr_finfo_t info;
+    apr_dir_t *dir;
+
+    if (!plat_rights_are_ours() || plat_rights_are_remote(folder, list->pool) ||
+        apr_dir_open(&dir, folder, list->pool) != APR_SUCCESS)
+        return;
+    while (apr_dir_read(&info, APR_FINFO_NAME, dir) == APR_SUCCESS)
+        if (apr_cstr_casecmpn(info.name, base, length) == 0 && matches(rest, info.name + length))
+            add(list, below(folder, info.name, list->pool), PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_MODIFY, true);
+    apr_dir_close(dir);
+}
+
+/* Whoever may add a file beside a program can have it loaded. */
+static zk_place_t *add_shared(list_t *list, const char *path)
+{
+    zk_place_t *place = add(list, path, PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_ADD, false);
+
+    place->is_withheld |= zk_places_parent(place->path, list->pool) == NULL ||
+                          (list->bin != NULL && lies_in(list->bin, place->path)) ||
+                          has_any(place->path, is_program, list->pool);
+    return place;
+}
+
 /* A folder that the server writes to. */
 static zk_place_t *add_folder(list_t *list, const char *given)
 {
@@ -191,9 +282,24 @@ static zk_place_t *add_folder(list_t *list, const char *given)
 
     if (of_services != NULL && lies_in(path, of_services)) /* any user may have created it */
         add(list, of_services, PLAT_RIGHTS_PROGRAMS, PLAT_ACCESS_NONE, true);
-    place = add(list, path, PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_MODIFY, is_own);
+    place = is_own ? add(list, path, PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_MODIFY, true) : add_shared(list, path);
     place->is_needed = true;
     return place;
+}
+
+/* What is Paddock's in a HOME that has other programs too.  They may have to read their files in `conf`. */
+static void add_shared_home(list_t *list, const char *home)
+{
+    static const char *const files[] = {"uninstall.exe", "installed-files.txt"};
+    const char *conf = below(home, "conf", list->pool);
+
+    if (!zk_verb_is_there(below(home, "installed-files.txt", list->pool), list->pool))
+        return;
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+        add(list, below(home, files[i], list->pool), PLAT_RIGHTS_PROGRAMS, PLAT_ACCESS_NONE, true)->is_file = true;
+    if (really_lies_in(conf, home, list->pool))
+        add(list, conf, has_any(conf, is_stranger, list->pool) ? PLAT_RIGHTS_PROGRAMS : PLAT_RIGHTS_PRIVATE,
+            PLAT_ACCESS_NONE, true);
 }
 
 static void add_home(list_t *list, const char *home)
@@ -205,8 +311,9 @@ static void add_home(list_t *list, const char *home)
     if (zk_places_parent(home, list->pool) != NULL)
         add(list, home, PLAT_RIGHTS_PROGRAMS, PLAT_ACCESS_ENTER, is_own)->is_deep = false;
     add(list, list->bin, PLAT_RIGHTS_PROGRAMS, PLAT_ACCESS_READ,
-        zk_value_same_word(apr_filepath_name_get(list->bin), "bin") && really_lies_in(list->bin, home, list->pool) &&
-            !has_any(list->bin, is_other_program, list->pool));
+        zk_value_same_word(apr_filepath_name_get(list->bin), "bin") && really_lies_in(list->bin, home, list->pool));
+    if (!is_own)
+        add_shared_home(list, home);
     for (size_t i = 0; is_own && i < sizeof(closed) / sizeof(closed[0]); i++) {
         const char *path = below(home, closed[i], list->pool);
 
@@ -217,10 +324,17 @@ static void add_home(list_t *list, const char *home)
 
 static void add_data(list_t *list, const char *dir)
 {
+    static const char *const files[] = {"myid", "initialize", "joining", "zookeeper_server.*"};
+    zk_place_t folder, *store;
+
     if (dir == NULL)
         return;
     add_folder(list, dir)->is_data = true;
-    add(list, below(dir, ZK_STORE_VERSION_DIR, list->pool), PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_MODIFY, true);
+    folder = APR_ARRAY_IDX(list->places, list->places->nelts - 1, zk_place_t);
+    store = add(list, below(dir, ZK_STORE_VERSION_DIR, list->pool), PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_MODIFY, true);
+    store->is_needed = store->is_data = folder.is_withheld;
+    for (size_t i = 0; !folder.is_own && i < sizeof(files) / sizeof(files[0]); i++)
+        add_matching(list, folder.path, "", files[i]);
 }
 
 static const char *folder_of(const char *file, apr_pool_t *pool)
@@ -228,14 +342,24 @@ static const char *folder_of(const char *file, apr_pool_t *pool)
     return below(tidy(file, pool), "..", pool);
 }
 
+/* FILE, which the server writes, and whose name begins those of others that it writes beside it. */
+static void add_written(list_t *list, const char *file, bool is_log)
+{
+    const char *folder = folder_of(file, list->pool);
+    bool is_shared = !add_folder(list, folder)->is_own;
+
+    add_file(list, file, PLAT_ACCESS_MODIFY, true)->is_needed = is_shared && is_log;
+    if (is_shared)
+        add_matching(list, folder, apr_filepath_name_get(file), ".*");
+}
+
 /* The server writes its lists of servers beside FILE; a whole drive is not handed to it for that. */
 static void add_configuration(list_t *list, const char *file)
 {
-    const char *folder = folder_of(file, list->pool);
-
-    if (zk_places_parent(folder, list->pool) != NULL)
-        add_folder(list, folder);
-    add_file(list, file, PLAT_ACCESS_MODIFY, true);
+    if (zk_places_parent(folder_of(file, list->pool), list->pool) != NULL)
+        add_written(list, file, false);
+    else
+        add_file(list, file, PLAT_ACCESS_MODIFY, true);
 }
 
 /* Is LOCATION, the value of KEY, a certificate in a store of Windows? */
@@ -279,17 +403,30 @@ static void add_logs(list_t *list, const char *log_file)
     const char *audits = zk_config_text(list->config, "audit.enable");
     const char *audit = zk_config_text(list->config, "audit.file");
 
-    if (log_file != NULL) {
-        bool is_shared = !add_folder(list, folder_of(log_file, list->pool))->is_own;
-
-        add_file(list, log_file, PLAT_ACCESS_MODIFY, true)->is_needed = is_shared;
-    }
+    if (log_file != NULL)
+        add_written(list, log_file, true);
     if (audits == NULL || !zk_value_same_word(zk_value_trim(audits, list->pool), "true"))
         return;
     audit = zk_instance_audit_file(audit != NULL ? zk_value_trim(audit, list->pool) : list->config->audit_file,
                                    log_file, list->pool);
-    add_folder(list, folder_of(audit, list->pool));
-    add_file(list, audit, PLAT_ACCESS_MODIFY, true);
+    add_written(list, audit, true);
+}
+
+/* Servers share an archive, and each closes its folder in it; one that is missing may be a disk that is. */
+static void add_archive(list_t *list, const char *archive)
+{
+    const zk_config_t *config = list->config;
+    const char *name = apr_psprintf(list->pool, "server.%" APR_INT64_T_FMT, (apr_int64_t)config->server_id);
+
+    if (!has_any(archive, is_anything, list->pool) && zk_places_parent(archive, list->pool) != NULL) {
+        add(list, archive, PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_MODIFY, true);
+        return;
+    }
+    add_shared(list, archive);
+    add_matching(list, archive, name, "");
+    add_matching(list, archive, name, "[-_]*");
+    if (config->servers == NULL || config->servers->count <= 1)
+        add_matching(list, archive, "standalone", "*");
 }
 
 static list_t begin_list(apr_pool_t *pool)
@@ -334,10 +471,8 @@ apr_array_header_t *zk_places_of_server(const zk_config_t *config, const char *l
     add_logs(&list, log_file);
     if (pid_file != NULL)
         add_folder(&list, folder_of(pid_file, pool));
-    /* Servers share an archive, and each closes its folder in it; one that is missing may be a disk that is. */
     if (archive != NULL)
-        add(&list, archive, PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_MODIFY, !has_any(archive, is_anything, pool) &&
-            zk_places_parent(tidy(archive, pool), pool) != NULL)->is_deep = true;
+        add_archive(&list, tidy(archive, pool));
     zk_config_visit_values(config, add_named_file, &list, pool);
     return list.places;
 }

@@ -19,6 +19,7 @@ typedef struct zk_place {
     bool is_needed;       /* it is created if it is missing */
     bool is_data;         /* unless datadir.autocreate is false */
     bool is_file;
+    bool is_withheld; /* the service gets no `access`, by which it could change programs or the system */
 } zk_place_t;
 
 /* The folder of this installation, the one above `bin`, in POOL; NULL if unknown. */
@@ -31,6 +32,10 @@ apr_array_header_t *zk_places_of_home(const char *home, apr_pool_t *pool);
 /* Those of this installation, and of the server of CONFIG (loaded or surveyed), whose log goes to LOG_FILE; NULL: to no
  * file. */
 apr_array_header_t *zk_places_of_server(const zk_config_t *config, const char *log_file, apr_pool_t *pool);
+
+/* A sentence in POOL on a file in HOME that an ordinary user may have put there for an administrator to run; NULL if
+ * there is none.  A setup must not adopt it. */
+const char *zk_places_find_planted(const char *home, apr_pool_t *pool);
 
 /* The folder that holds the absolute PATH; NULL for a root. */
 const char *zk_places_parent(const char *path, apr_pool_t *pool);

@@ -3,7 +3,8 @@
  *   protect [CONFIG]      this installation, the server of CONFIG or conf/zoo.cfg, and all services of the installation
  *   protect --home DIR    create and close the folder of an installation, before the setup writes to it
  *
- * A failure never keeps a server from starting: a file system without rights needs none. */
+ * Exit code 1: a right is not set, and the setup then starts no new service; 2: a configuration cannot be read.  A
+ * failure keeps no server from starting that is installed already. */
 #include "zkserver/protect.h"
 
 #include <string.h>
@@ -28,10 +29,23 @@ static const char *account_of(const char *service, apr_pool_t *pool)
 
 /* ---- setting rights ---- */
 
+/* Could a link on the way to PATH have an administrator change what its maker cannot?  Then fills NOTE. */
+static bool is_behind_link(const char *path, apr_pool_t *scratch, zk_note_t *note)
+{
+    const char *link = plat_rights_find_link(path, scratch);
+
+    if (link != NULL)
+        zk_note(note, APR_SUCCESS, "'%s' is a link that no administrator has made, so nothing behind it is created or "
+                "closed: remove it, or name the folder that it leads to", link);
+    return link != NULL;
+}
+
 static apr_status_t create(const zk_place_t *place, apr_pool_t *scratch, zk_note_t *note)
 {
     apr_file_t *file;
 
+    if (is_behind_link(place->path, scratch, note))
+        return APR_EBADPATH;
     if (!place->is_file)
         return zk_verb_make_directory(place->path, scratch, note);
     if (plat_copy_create(&file, place->path, APR_FOPEN_EXCL, NULL, scratch) == APR_SUCCESS)
@@ -66,6 +80,34 @@ static bool is_to_close(const zk_place_t *place, apr_pool_t *scratch)
     return place->is_own && (!place->is_covered || plat_rights_find_crowd(place->path, use, scratch) != NULL);
 }
 
+static bool close_place(const zk_place_t *place, bool insists, FILE *err, apr_pool_t *scratch)
+{
+    zk_note_t note = {""};
+
+    if (plat_rights_close(place->path, place->kind, insists, scratch, &note) != APR_SUCCESS)
+        return complain(err, note.text, ". Run `zkServer.cmd protect` from an administrator's prompt.");
+    if (note.text[0] != '\0')
+        complain(err, note.text, ". An account that needs it gets an entry with icacls, which then stays.");
+    return true;
+}
+
+static bool let_in(const zk_place_t *place, const char *service, FILE *err, apr_pool_t *scratch)
+{
+    zk_note_t note = {""};
+
+    if (place->is_withheld) {
+        zk_note(&note, APR_SUCCESS, "the service gets no rights on '%s', by which it could change programs or the "
+                "system", place->path);
+        if (place->access != PLAT_ACCESS_READ)
+            complain(err, note.text, ". Name a folder of its own for the files that it creates there.");
+        return true;
+    }
+    return plat_rights_grant(account_of(service, scratch), place->path, place->access, place->is_deep, scratch,
+                             &note) == APR_SUCCESS ||
+           complain(err, note.text, ". If the service does not start, give its account that right, or name another "
+                    "account with `config -user`.");
+}
+
 static bool protect_place(const zk_place_t *place, const char *service, bool insists, FILE *err, apr_pool_t *scratch)
 {
     zk_note_t note = {""};
@@ -77,17 +119,14 @@ static bool protect_place(const zk_place_t *place, const char *service, bool ins
             complain(err, note.text, service != NULL ? "; a service comes there as this computer, or as -user" : "");
         return true;
     }
+    if (is_behind_link(place->path, scratch, &note))
+        return complain(err, note.text, "");
     if (!zk_verb_is_there(place->path, scratch))
         return true;
-    if (is_to_close(place, scratch) &&
-        plat_rights_close(place->path, place->kind, insists, scratch, &note) != APR_SUCCESS)
-        is_done = complain(err, note.text, ". Run `zkServer.cmd protect` from an administrator's prompt.");
-    if (service != NULL && place->access != PLAT_ACCESS_NONE &&
-        plat_rights_grant(account_of(service, scratch), place->path, place->access, place->is_deep, scratch, &note) !=
-            APR_SUCCESS)
-        is_done = complain(err, note.text,
-                           ". If the service does not start, give its account that right, or name another account "
-                           "with `config -user`.");
+    if (is_to_close(place, scratch))
+        is_done = close_place(place, insists, err, scratch);
+    if (service != NULL && place->access != PLAT_ACCESS_NONE)
+        is_done &= let_in(place, service, err, scratch);
     return is_done;
 }
 
@@ -133,7 +172,7 @@ void zk_protect_revoke(const apr_array_header_t *places, const char *service, ap
     for (int i = 0; i < places->nelts; i++) {
         const zk_place_t *place = place_at(places, i);
 
-        if (!plat_rights_are_remote(place->path, scratch))
+        if (!plat_rights_are_remote(place->path, scratch) && !is_behind_link(place->path, scratch, NULL))
             (void)plat_rights_grant(account_of(service, scratch), place->path, PLAT_ACCESS_NONE, place->is_deep,
                                     scratch, NULL);
     }
@@ -159,23 +198,29 @@ static const char *advice_for(const zk_place_t *place)
     return "it is left open because other programs may use it; close it, or give the server a folder of its own";
 }
 
-static void warn_of_writers(const zk_place_t *place, FILE *err, apr_pool_t *scratch)
+static bool warn_of_writers(const zk_place_t *place, FILE *err, apr_pool_t *scratch)
 {
     const char *crowd = plat_rights_find_crowd(place->path, PLAT_RIGHTS_WRITE, scratch);
+    const char *who = crowd != NULL ? crowd : plat_rights_find_user(place->path, PLAT_RIGHTS_WRITE, scratch);
 
-    if (crowd != NULL)
-        fprintf(err, "warning: '%s' can be changed by %s: %s\n", place->path, crowd, advice_for(place));
+    if (who != NULL)
+        fprintf(err, "warning: '%s' can be changed by %s: %s\n", place->path, who,
+                crowd != NULL ? advice_for(place) : "unless the server runs as that account, take the right or the "
+                                                    "ownership from it");
+    return who != NULL;
 }
 
 static void warn_of_movers(const char *path, FILE *err, apr_pool_t *scratch)
 {
-    const char *crowd = plat_rights_find_crowd(path, PLAT_RIGHTS_REPLACE, scratch);
+    const char *who = plat_rights_find_crowd(path, PLAT_RIGHTS_REPLACE, scratch);
 
-    if (crowd != NULL)
+    if (who == NULL)
+        who = plat_rights_find_user(path, PLAT_RIGHTS_REPLACE, scratch);
+    if (who != NULL)
         fprintf(err,
                 "warning: '%s' can be renamed by %s, who could put other files in its place: take that right away "
                 "from it, or from the folder above\n",
-                path, crowd);
+                path, who);
 }
 
 /* A path gets one warning at most, and none for what a warning of its folder implies. */
@@ -189,8 +234,7 @@ void zk_protect_warn(const apr_array_header_t *places, FILE *err, apr_pool_t *sc
 
         if (!is_new(seen, path))
             continue;
-        warn_of_writers(place, err, scratch);
-        if (plat_rights_find_crowd(path, PLAT_RIGHTS_WRITE, scratch) == NULL)
+        if (!warn_of_writers(place, err, scratch))
             warn_of_movers(path, err, scratch);
         while ((path = zk_places_parent(path, scratch)) != NULL && is_new(seen, path))
             if (zk_places_parent(path, scratch) != NULL)
@@ -216,6 +260,7 @@ static bool protect_instance(zk_verbs_t *verbs, const zk_verb_arguments_t *words
     return protect_server(config, places, words->service, true, verbs->err, verbs->pool);
 }
 
+/* A service whose configuration is lost has no places: zk_service_find says so, and it is no failure here. */
 static bool protect_services(zk_verbs_t *verbs, const zk_instance_t *instance, apr_array_header_t *all)
 {
     const char *program = plat_process_path(verbs->pool);
@@ -230,24 +275,45 @@ static bool protect_services(zk_verbs_t *verbs, const zk_instance_t *instance, a
                                      .service = *names};
         const zk_instance_t *own = instance;
 
-        is_done &= zk_service_find(verbs, &words, &own, true) == ZK_VERB_OK &&
-                   protect_instance(verbs, &words, own, all);
+        if (zk_service_find(verbs, &words, &own, true) == ZK_VERB_OK)
+            is_done &= protect_instance(verbs, &words, own, all);
     }
     return is_done;
 }
 
-static int protect_home(zk_verbs_t *verbs, const char *home)
+static bool make_home_folder(const char *path, FILE *err, apr_pool_t *scratch)
 {
     zk_note_t note = {""};
-    apr_status_t rv = plat_rights_make_folder(home, PLAT_RIGHTS_PROGRAMS, verbs->pool);
+    apr_status_t rv = APR_EBADPATH;
 
-    if (rv != APR_SUCCESS) {
-        zk_note(&note, rv, "cannot create the directory '%s'", home);
-        fprintf(verbs->err, "%s\n", note.text);
-        return ZK_VERB_FAILED;
-    }
-    return zk_protect_places(zk_places_of_home(home, verbs->pool), NULL, verbs->err, verbs->pool) ? ZK_VERB_OK
-                                                                                                  : ZK_VERB_FAILED;
+    if (!is_behind_link(path, scratch, &note))
+        rv = zk_note(&note, plat_rights_make_folder(path, PLAT_RIGHTS_PROGRAMS, scratch),
+                     "cannot create the directory '%s'", path);
+    if (rv != APR_SUCCESS)
+        fprintf(err, "%s\n", note.text);
+    return rv == APR_SUCCESS;
+}
+
+static bool is_clean(const char *home, FILE *err, apr_pool_t *scratch)
+{
+    const char *planted = plat_rights_are_remote(home, scratch) ? NULL : zk_places_find_planted(home, scratch);
+
+    if (planted != NULL)
+        fprintf(err, "%s\n", planted);
+    return planted == NULL;
+}
+
+/* Owners are looked at before they are replaced; libraries again when no more can be added. */
+static int protect_home(zk_verbs_t *verbs, const char *given)
+{
+    apr_pool_t *pool = verbs->pool;
+    const char *home = zk_verb_absolute(given, pool);
+    bool is_done = make_home_folder(home, verbs->err, pool) && is_clean(home, verbs->err, pool) &&
+                   zk_protect_places(zk_places_of_home(home, pool), NULL, verbs->err, pool) &&
+                   make_home_folder(apr_pstrcat(pool, home, "/bin", NULL), verbs->err, pool) &&
+                   is_clean(home, verbs->err, pool);
+
+    return is_done ? ZK_VERB_OK : ZK_VERB_FAILED;
 }
 
 int zk_verb_protect(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
@@ -271,7 +337,7 @@ int zk_verb_protect(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
         instance = zk_instance_find(words->config_dir, rest[0], verbs->pool);
     if (count == 1 && instance->unreadable.text[0] != '\0') {
         fprintf(verbs->err, "Invalid config: %s\n", instance->unreadable.text);
-        return ZK_VERB_FAILED;
+        return ZK_VERB_USAGE;
     }
     all = zk_places_of_home(zk_places_home(verbs->pool), verbs->pool);
     is_done = zk_protect_places(all, NULL, verbs->err, verbs->pool);

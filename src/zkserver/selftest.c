@@ -55,10 +55,12 @@ static void run_checks(zk_selftest_t *test, const char *parent)
                     zk_selftest_check_service(test) && !plat_interrupt_seen() && zk_selftest_check_ensemble(test) &&
                     !plat_interrupt_seen();
 
-    if (is_whole)
+    if (is_whole) {
+        (void)zk_selftest_report(test, "their program can be renamed while they run", zk_selftest_rename_program(test));
         zk_selftest_check_rights(test);
-    else
+    } else {
         (void)zk_selftest_report(test, "all checks are run", plat_interrupt_seen() ? "Ctrl+C" : "the rest need this");
+    }
     if (test->home == NULL)
         return;
     if (test->failed > 0)

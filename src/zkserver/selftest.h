@@ -10,6 +10,8 @@ int zk_verb_selftest(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const 
 
 enum { ZK_SELFTEST_SERVERS = 4, ZK_SELFTEST_WAIT_MS = 120000 };
 
+#define ZK_SELFTEST_USERS "S-1-5-11" /* Authenticated Users */
+
 typedef struct zk_selftest_server {
     const char *name; /* of its service */
     const char *config_dir, *config_file, *data_dir;
@@ -47,6 +49,9 @@ const char *zk_selftest_lay_out(zk_selftest_t *test, const char *parent);
 
 /* Install and start the services FIRST to LAST. */
 const char *zk_selftest_start(zk_selftest_t *test, int first, int last);
+
+/* Rename the program while the services run it, as an upgrade does, and rename it back. */
+const char *zk_selftest_rename_program(zk_selftest_t *test);
 
 /* Print the end of each server's log. */
 void zk_selftest_print_logs(zk_selftest_t *test);

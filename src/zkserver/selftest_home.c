@@ -79,6 +79,17 @@ static apr_status_t copy_program(zk_selftest_t *test, zk_note_t *note)
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot copy '%s' to '%s'", own, test->program);
 }
 
+/* A file among the programs that all may change, for `install` to close.  The programs themselves are never open: an
+ * administrator runs them. */
+static apr_status_t leave_file_open(zk_selftest_t *test, zk_note_t *note)
+{
+    const char *path = zk_selftest_path(test, "bin\\open.txt");
+    apr_status_t rv = zk_verb_write_file(path, "", test->pool, note);
+
+    return rv == APR_SUCCESS ? plat_rights_grant(ZK_SELFTEST_USERS, path, PLAT_ACCESS_MODIFY, false, test->pool, note)
+                             : rv;
+}
+
 /* Each server gets a port for clients, and the two after it for the quorum and for elections. */
 static apr_status_t choose_ports(zk_selftest_t *test, zk_note_t *note)
 {
@@ -150,6 +161,8 @@ const char *zk_selftest_lay_out(zk_selftest_t *test, const char *parent)
     name_servers(test, name);
     rv = copy_program(test, &note);
     if (rv == APR_SUCCESS)
+        rv = leave_file_open(test, &note);
+    if (rv == APR_SUCCESS)
         rv = choose_ports(test, &note);
     for (int id = 0; rv == APR_SUCCESS && id < ZK_SELFTEST_SERVERS; id++)
         rv = write_server(test, id, &note);
@@ -202,6 +215,20 @@ const char *zk_selftest_start(zk_selftest_t *test, int first, int last)
             fault = apr_pstrdup(test->pool, note.text);
     }
     return fault;
+}
+
+const char *zk_selftest_rename_program(zk_selftest_t *test)
+{
+    const char *aside = apr_pstrcat(test->pool, test->program, ".replaced-1", NULL);
+    apr_status_t rv = plat_file_replace(test->program, aside);
+    zk_note_t note = {""};
+
+    if (rv == APR_SUCCESS)
+        rv = plat_file_replace(aside, test->program);
+    if (rv == APR_SUCCESS)
+        return NULL;
+    zk_note(&note, rv, "cannot rename '%s'", test->program);
+    return apr_pstrdup(test->pool, note.text);
 }
 
 void zk_selftest_print_logs(zk_selftest_t *test)

@@ -10,8 +10,6 @@
 #include "base/plat.h"
 #include "zkserver/files.h"
 
-#define AUTHENTICATED_USERS "S-1-5-11"
-
 /* What is wanted of some files: that no crowd may USE them, or with an ACCOUNT that it has exactly ACCESS. */
 typedef struct wanted {
     plat_rights_use_t use;
@@ -116,10 +114,10 @@ static const char *check_lists(zk_selftest_t *test, const char *folder)
     zk_note_t note = {""};
 
     if (zk_verb_make_directory(folder, test->pool, &note) != APR_SUCCESS ||
-        plat_rights_grant(AUTHENTICATED_USERS, folder, PLAT_ACCESS_READ, false, test->pool, &note) != APR_SUCCESS ||
+        plat_rights_grant(ZK_SELFTEST_USERS, folder, PLAT_ACCESS_READ, false, test->pool, &note) != APR_SUCCESS ||
         zk_verb_write_file(file, "", test->pool, &note) != APR_SUCCESS)
         return apr_pstrdup(test->pool, note.text);
-    return plat_inspect_access(AUTHENTICATED_USERS, file, test->pool) == PLAT_ACCESS_READ
+    return plat_inspect_access(ZK_SELFTEST_USERS, file, test->pool) == PLAT_ACCESS_READ
                ? NULL
                : "a right on a folder is not found on a new file in it";
 }
@@ -141,6 +139,8 @@ void zk_selftest_check_rights(zk_selftest_t *test)
     const struct {
         const char *what, *fault;
     } checks[] = {
+        {"other users cannot change any file",
+         check_also(test, NULL, test->home, (wanted_t){.use = PLAT_RIGHTS_WRITE})},
         {"other users cannot read configurations, logs and data", check_private(test)},
         {"each service may read the programs, and modify its own folders", check_services(test)},
         {"no service has rights on the folders of another", check_neighbours(test)},
@@ -148,8 +148,6 @@ void zk_selftest_check_rights(zk_selftest_t *test)
     };
 
     zk_selftest_report_of_windows(test, "the file system keeps access lists and passes them on", unkept);
-    (void)zk_selftest_report(test, "other users cannot change any file",
-                             check_also(test, NULL, test->home, (wanted_t){.use = PLAT_RIGHTS_WRITE}));
     for (size_t i = 0; i < sizeof(checks) / sizeof(checks[0]); i++) {
         if (unkept != NULL)
             zk_selftest_report_of_windows(test, checks[i].what, "access lists are not kept");

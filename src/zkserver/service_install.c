@@ -306,6 +306,7 @@ static int apply(zk_verbs_t *verbs, plat_service_t *service, const zk_config_t *
 {
     const apr_array_header_t *places = zk_places_of_server(config, parameters->log_file, verbs->pool);
     zk_note_t note = {""};
+    bool has_rights;
     apr_status_t rv;
 
     service->argv = command_of(service->name, verbs->pool);
@@ -328,7 +329,7 @@ static int apply(zk_verbs_t *verbs, plat_service_t *service, const zk_config_t *
         rv = plat_service_set_parameters(service->name, parameters, verbs->pool, &note);
     if (rv != APR_SUCCESS)
         return zk_service_refused(verbs, rv, &note);
-    (void)zk_protect_places(places, service->name, verbs->err, verbs->pool);
+    has_rights = zk_protect_places(places, service->name, verbs->err, verbs->pool);
     zk_protect_warn(places, verbs->err, verbs->pool);
     if (service->account != NULL && plat_account_kind(service->account) >= PLAT_ACCOUNT_MANAGED &&
         plat_service_allow_logon(service->account, &note) != APR_SUCCESS)
@@ -340,7 +341,10 @@ static int apply(zk_verbs_t *verbs, plat_service_t *service, const zk_config_t *
     for (int i = 0; i < places->nelts; i++)
         if (APR_ARRAY_IDX(places, i, zk_place_t).kind == PLAT_RIGHTS_PRIVATE)
             warn_of_mapped(verbs, service->name, APR_ARRAY_IDX(places, i, zk_place_t).path);
-    return ZK_VERB_OK;
+    if (!has_rights)
+        fprintf(verbs->err, "The '%s' service is set up, but not its rights. Start it after `zkServer.cmd protect` "
+                "has succeeded.\n", service->name);
+    return has_rights ? ZK_VERB_OK : ZK_VERB_FAILED;
 }
 
 static const char *const *list_of(const apr_array_header_t *words, apr_pool_t *pool)

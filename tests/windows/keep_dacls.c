@@ -185,6 +185,17 @@ static DWORD WINAPI get_info(const wchar_t *path, SE_OBJECT_TYPE type, SECURITY_
     return ERROR_SUCCESS;
 }
 
+/* Wine opens the target of a link, so that has the owner of both. */
+static DWORD WINAPI get_info_of_handle(HANDLE file, SE_OBJECT_TYPE type, SECURITY_INFORMATION parts, PSID *owner,
+                                       PSID *group, PACL *list, PACL *audits, PSECURITY_DESCRIPTOR *descriptor)
+{
+    wchar_t path[PATH_CHARS];
+
+    if (GetFinalPathNameByHandleW(file, path, PATH_CHARS, 0) == 0)
+        return GetLastError();
+    return get_info(path, type, parts, owner, group, list, audits, descriptor);
+}
+
 static DWORD WINAPI set_info(wchar_t *path, SE_OBJECT_TYPE type, SECURITY_INFORMATION parts, PSID owner, PSID group,
                              PACL list, PACL audits)
 {
@@ -251,7 +262,8 @@ static void replace_import(const char *name, ULONGLONG *slot)
         const char *name;
         void *function;
     } ours[] = {{"GetNamedSecurityInfoW", get_info}, {"SetNamedSecurityInfoW", set_info}, {"CreateFileW", create_file},
-                {"CreateDirectoryW", create_folder}, {"CheckTokenMembership", check_membership}};
+                {"CreateDirectoryW", create_folder}, {"CheckTokenMembership", check_membership},
+                {"GetSecurityInfo", get_info_of_handle}};
     DWORD before;
 
     for (size_t i = 0; i < sizeof(ours) / sizeof(ours[0]); i++)

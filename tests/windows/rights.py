@@ -13,7 +13,7 @@ from harness.processes import need, run
 COMPILER = 'x86_64-w64-mingw32-gcc'
 MAKER = 'S-1-5-21-0-0-0-1000'  # the one user of wine
 CROWDS = {'WD', 'AU', 'BU'}
-READ, MODIFY, FULL = 0x1200a9, 0x1301ff, 0x1f01ff
+READ, ADD, MODIFY, FULL = 0x1200a9, 0x1201bf, 0x1301ff, 0x1f01ff
 WORDS = {0: 'none', READ: 'read', MODIFY: 'modify', FULL: 'full'}
 LETTERS = {'FA': FULL, 'GA': FULL, 'SDGXGWGR': 0x1301bf}
 CLOSED = 'D:P(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)'

@@ -60,6 +60,7 @@ def test_the_package_and_the_setup_install_repair_and_remove_their_own_folders(s
     assert changed_by(setups, setups.install_package, *REPAIR) == [USUAL]
     give_data(setups.home)
     before = neighbour()
+    (setups.home / 'uninstall.exe').write_text('of another release')
     setups.remove_package('PURGE=1')
     assert not setups.home.exists()
     assert neighbour() == before

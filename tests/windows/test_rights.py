@@ -10,7 +10,7 @@ from harness import processes, wine
 from harness.network import free_port
 from windows import rights
 from windows.home import wait_until_serving
-from windows.setups import write
+from windows.setups import SERVICES, has_key, write
 
 pytestmark = pytest.mark.builds('windows')
 
@@ -130,11 +130,17 @@ def test_check_warns_until_protect_has_taken_over_what_a_user_prepared(lists, un
               one.on_drive('conf\\zoo.cfg'), 'D:(A;;FA;;;WD)')
     told = warnings(server(one, '--check').stderr)
     assert {(path, 'changed') for path in ('E:\\apps\\zk', one.on_drive('bin'), one.on_drive('conf'))} <= set(told)
-    assert warnings(server(one, 'protect').stderr) == [('E:\\apps', 'renamed')]
+    told = server(one, 'protect').stderr
+    assert warnings(told) == [('E:\\apps', 'renamed')]
+    assert f"' is taken over from {STRANGER}, without the entries of {STRANGER}; 1 more of other users too." in told
     assert lists.faults(['E:\\apps\\zk'], ('*\\conf*', 'conf'), ('*\\data', 'data'), ('*', 'programs')) == {}
     lists.set('E:\\apps', rights.CLOSED)
     assert server(one, '--check').stderr == ''
-    lists.set('E:\\', 'D:P(A;OICI;FA;;;WD)')
+    lists.set('E:\\apps', f'O:{STRANGER}{rights.CLOSED}',
+              one.on_drive('data'), f'{rights.CLOSED}(A;;0x1301bf;;;{OPERATORS})')
+    assert warnings(server(one, '--check').stderr) == [('E:\\apps\\zk', 'renamed'), ('E:\\apps', 'renamed'),
+                                                       (one.on_drive('data'), 'changed')]
+    lists.set('E:\\apps', 'O:BA' + rights.CLOSED, one.on_drive('data'), rights.CLOSED, 'E:\\', 'D:P(A;OICI;FA;;;WD)')
     assert warnings(server(one, '--check').stderr) == [('E:\\apps', 'renamed')]
 
 
@@ -165,3 +171,56 @@ def test_an_ordinary_user_closes_what_is_theirs_and_keeps_it(lists, unpack):
     program, conf = found['E:\\zk\\bin\\zkserver.exe'], found['E:\\zk\\conf']
     assert (program.word(rights.MAKER), program.word()) == ('full', 'read')
     assert conf.owner == STRANGER and 'D:P' not in conf.text
+
+
+@pytest.mark.long
+def test_a_service_cannot_change_what_is_not_its_own(lists, unpack, folder):
+    one = unpack('zk', 'One').write_config('pidFile=E:/zk.pid', 'audit.enable=true', 'audit.file=E:/zk/audit.log',
+                                           'archive.dir=E:/archive', 'dataLogDir=C:/windows/help', data='E:/shared')
+    for name in ('archive/standalone/log.1', 'archive/server.2/log.1', 'shared/letter.txt', 'shared/myid'):
+        Path(folder, name).parent.mkdir(parents=True, exist_ok=True)
+        Path(folder, name).write_text('1\n')
+    lists.set('E:\\archive\\server.2', rights.CLOSED)
+    told = server(one, 'install', '-n', 'One').stderr
+    assert {'E:\\', 'E:\\zk', 'C:\\windows\\help'} <= set(re.findall(r"gets no rights on '(.*?)'", told))
+    account = rights.service_sid('One')
+    found = {path: descriptor.allowed[account] for path, descriptor in lists.read('E:\\', 'C:\\windows\\help').items()
+             if descriptor.allowed.get(account, rights.READ) != rights.READ}
+    assert {path: mask for path, mask in found.items() if not re.match(r'E:\\zk\\(conf|logs)', path)} == {
+        'E:\\archive': rights.ADD, 'E:\\shared': rights.ADD,
+        **{'E:\\' + name: rights.MODIFY
+           for name in ('archive\\standalone', 'archive\\standalone\\log.1', 'shared\\myid', 'zk\\audit.log')}}
+
+
+@pytest.mark.long
+def test_the_setup_refuses_files_of_a_user_and_closes_its_own_among_other_programs(lists, setups, folder):
+    programs = Path(folder, 'zk/bin')
+    programs.mkdir(parents=True)
+    for name in ('nssm.exe', 'iphlpapi.dll', 'zkServer.cmd'):
+        (programs / name).touch()
+    lists.set('E:\\zk\\bin\\zkServer.cmd', f'O:{STRANGER}D:')
+    words = '/SERVICE=none', '/DATA=data', '/D=E:\\zk'
+    for name, reason in (('iphlpapi.dll', 'would be loaded'), ('zkServer.cmd', f'belongs to {STRANGER}')):
+        setups.install(*words, code=2)
+        assert f"{name}' {reason}" in setups.told() and not (programs / 'zkserver.exe').exists()
+        (programs / name).unlink()
+    setups.install(*words)
+    assert lists.faults([f'E:\\zk\\{name}' for name in ('bin', 'conf', 'uninstall.exe', 'installed-files.txt')],
+                        ('*\\conf*', 'conf'), ('*', 'programs')) == {}
+
+
+@pytest.mark.long
+def test_no_rights_are_set_through_the_link_of_a_user_and_no_service_is_added(lists, setups, folder):
+    target = Path(folder, 'target')
+    target.mkdir()
+    (target / 'letter.txt').touch()
+    (setups.c / 'ProgramData/Paddock').symlink_to(target)
+    lists.set('E:\\target', f'O:{STRANGER}D:')
+    before = {path: descriptor.text for path, descriptor in lists.read('E:\\target').items()}
+    words = '/SERVICE=Paddock', '/START=0'
+    setups.install(*words, code=3)
+    assert 'is a link that no administrator has made' in setups.told() and not has_key(SERVICES + 'Paddock')
+    assert {path: descriptor.text for path, descriptor in lists.read('E:\\target').items()} == before
+    lists.set('E:\\target', 'O:BAD:')
+    setups.install(*words)
+    assert has_key(SERVICES + 'Paddock') and lists.read('E:\\target')['E:\\target\\data'].word() == 'none'

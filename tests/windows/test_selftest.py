@@ -13,7 +13,7 @@ pytestmark = pytest.mark.builds('windows')
 
 NEEDS_WINDOWS = ['the service runs under an account of its own', 'its start is in the event log',
                  'Windows starts it again after a crash, with its data']
-NEEDS_LISTS = ['the file system keeps access lists and passes them on',
+NEEDS_LISTS = ['the file system keeps access lists and passes them on', 'other users cannot change any file',
                'other users cannot read configurations, logs and data',
                'each service may read the programs, and modify its own folders',
                'no service has rights on the folders of another', 'an export is private in a folder that all can read']
@@ -38,14 +38,14 @@ def test_it_passes_under_wine_and_marks_what_is_pretended(build, windows):
     report = selftest(build, ZOO_LOG_DIR='C:\\real-logs', SERVER_JVMFLAGS='-Dzookeeper.snapCount=none').stdout
     assert checks(report, 'pretended') == NEEDS_WINDOWS + NEEDS_LISTS
     assert 'INFO' not in report
-    assert 'wine' in report.splitlines()[1] and report.endswith('PASSED: 9 ok, 8 pretended by wine, 0 failed\n')
+    assert 'wine' in report.splitlines()[1] and report.endswith('PASSED: 9 ok, 9 pretended by wine, 0 failed\n')
     assert_nothing_is_left(windows.drive_c / 'ProgramData')
     assert not (windows.drive_c / 'real-logs').exists()
 
 
 def test_it_fails_when_a_right_is_taken_away(build, lists, folder):
     report = selftest(build, 'E:\\', code=1, DACLS_WITHHOLD='\\data2').stdout
-    assert checks(report, 'FAILED') == [NEEDS_LISTS[2]] and checks(report, 'pretended') == NEEDS_WINDOWS
+    assert checks(report, 'FAILED') == [NEEDS_LISTS[3]] and checks(report, 'pretended') == NEEDS_WINDOWS
     assert re.search(r'on E:\\.*\\data2, NT SERVICE\\.*-2 has no access instead of modify', report)
     assert 'the end of the log of server 3' in report and report.endswith('1 failed\n')
     assert_nothing_is_left(folder)
@@ -65,10 +65,13 @@ def test_it_refuses_an_ordinary_user_and_a_missing_folder(build, lists, folder):
 
 @pytest.mark.long
 def test_it_removes_all_after_ctrl_c(build, windows, folder):
-    """If this test stalls, Ctrl+C comes after the last check."""
-    window = Window(build.server, 'selftest', 'E:\\')
-    window.shows('a service is installed')
-    code = window.interrupt()
+    """If this test stalls, Ctrl+C comes after the last check, and it tries again."""
+    for _ in range(3):
+        window = Window(build.server, 'selftest', 'E:\\')
+        window.shows('a service is installed')
+        code = window.interrupt()
+        if code != 0:
+            break
     assert 'services and folder are removed' in checks(window.text(), 'ok')
-    assert (code, checks(window.text(), 'FAILED')[-1:]) in ((1, ['all checks are run']), (0, []))
+    assert (code, checks(window.text(), 'FAILED')[-1:]) == (1, ['all checks are run'])
     assert_nothing_is_left(folder)
