@@ -106,6 +106,7 @@ static bool use_credentials(zk_sasl_initiator_t **initiator, const zk_sasl_crede
     if (strcmp(found->mechanism, ZK_SASL_GSSAPI) == 0) {
         settings.host = NULL;
         settings.user = found->principal;
+        settings.ticket_cache = found->ticket_cache;
         settings.key_table = found->uses_key_table ? found->key_table : NULL;
         name_server(&settings, config, pool);
     } else if (settings.user != NULL && settings.password == NULL && ask != NULL) {

@@ -141,6 +141,7 @@ static void set_service(zk_sasl_initiator_settings_t *settings, const zk_config_
     settings->host = strcmp(host, ANY_HOST) == 0 ? NULL : host;
     settings->user = credentials->principal;
     settings->password = NULL;
+    settings->ticket_cache = credentials->ticket_cache;
     settings->key_table = credentials->uses_key_table ? credentials->key_table : NULL;
 }
 

@@ -33,8 +33,8 @@ typedef struct zk_sasl_initiator_settings {
     const char
         *user; /* our name; with Kerberos our principal with its realm, NULL: that of the ticket */
     const char *password; /* not with Kerberos */
-    const char *
-        key_table; /* Kerberos: get tickets with the keys of this file; NULL: use the user's tickets */
+    /* Kerberos: take tickets from that file, or get them with the keys of this one; both NULL: the user's tickets. */
+    const char *ticket_cache, *key_table;
     bool wants_canonical_host; /* Kerberos without HOST: see that field of the initiator */
     /* An array of sasl_callback_t that is asked instead of USER and PASSWORD; it must live as long as the
      * initiator.  NULL: none. */

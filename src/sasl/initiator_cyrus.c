@@ -17,7 +17,7 @@ enum { CALLBACKS = 5 };
 
 typedef struct initiator {
     zk_sasl_initiator_t functions;
-    char *mechanism, *service, *host, *user, *key_table;
+    char *mechanism, *service, *host, *user, *ticket_cache, *key_table;
     sasl_secret_t *password;
     sasl_callback_t own[CALLBACKS];
     const sasl_callback_t *callbacks;
@@ -26,7 +26,7 @@ typedef struct initiator {
 typedef struct login {
     zk_sasl_login_t functions;
     sasl_conn_t *conn;
-    void *ticket; /* got with a key table; else NULL */
+    void *ticket; /* from a named ticket cache or keytab; else NULL */
     const char *mechanism;
     bool is_done; /* the library needs no more tokens */
 } login_t;
@@ -134,6 +134,7 @@ static void destroy(zk_sasl_initiator_t *functions)
     zk_free(initiator->service);
     zk_free(initiator->host);
     zk_free(initiator->user);
+    zk_free(initiator->ticket_cache);
     zk_free(initiator->key_table);
     zk_free(initiator);
 }
@@ -195,8 +196,8 @@ static apr_status_t start(login_t *login, const initiator_t *initiator, const ch
     unsigned size = 0;
     int result;
 
-    if (initiator->key_table != NULL &&
-        zk_sasl_ticket_get(&login->ticket, initiator->user, initiator->key_table, note) !=
+    if ((initiator->ticket_cache != NULL || initiator->key_table != NULL) &&
+        zk_sasl_ticket_get(&login->ticket, initiator->user, initiator->ticket_cache, initiator->key_table, note) !=
             APR_SUCCESS)
         return ZK_E_CONFIG;
     result = sasl_client_new(initiator->service, initiator->host != NULL ? initiator->host : host,
@@ -248,6 +249,7 @@ apr_status_t zk_sasl_initiator_system(zk_sasl_initiator_t **initiator,
     made->service = zk_sasl_copy(settings->service);
     made->host = zk_sasl_copy(settings->host);
     made->user = zk_sasl_copy(settings->user);
+    made->ticket_cache = zk_sasl_copy(settings->ticket_cache);
     made->key_table = zk_sasl_copy(settings->key_table);
     if (settings->password != NULL)
         made->password = copy_secret(settings->password);

@@ -189,6 +189,21 @@ def test_zkcli_gets_its_ticket_from_a_key_table_of_several_principals(call, serv
     assert_says(zkcli('getAcl /kerberos'), 'alice@EXAMPLE.COM')
 
 
+@pytest.mark.parametrize('owner, has_keys, text', [('alice', False, 'sasl: alice@EXAMPLE.COM'),
+                                                   (None, False, 'in the ticket cache'),
+                                                   (None, True, 'sasl: alice@EXAMPLE.COM')])
+def test_zkcli_uses_the_named_ticket_cache_and_then_the_keytab(call, server_of_realm, realm, tmp_path, owner, has_keys,
+                                                               text):
+    cache = realm.environment(owner)['KRB5CCNAME'].removeprefix('FILE:')
+    keys = f'useKeyTab=true keyTab="{realm.key_table}"' if has_keys else ''
+    jaas = tmp_path / 'jaas.conf'
+    jaas.write_text('Client { com.sun.security.auth.module.Krb5LoginModule required principal="alice@EXAMPLE.COM"\n'
+                    f'useTicketCache=true ticketCache="{cache}" {keys}; }};')
+    usual = realm.environment(None if owner or has_keys else 'alice')  # gives the other result
+    assert_says(call(server_of_realm, '{zkcli} -server {plain} whoami', **usual,
+                     CLIENT_JVMFLAGS=f'-Djava.security.auth.login.config={jaas}'), text)
+
+
 @pytest.mark.parametrize('flags, text', [
     pytest.param('', 'sasl: alice@EXAMPLE.COM', id='canonical'),
     pytest.param(' -Dzookeeper.sasl.client.canonicalize.hostname=false', 'zookeeper/127.0.0.1', id='as-it-is')])
