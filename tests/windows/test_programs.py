@@ -65,6 +65,7 @@ def test_a_killed_server_has_lost_nothing(start, port):
     server, client = start(), Client(port)
     names = {client.create('/n%d' % i, b'x' * i)[1:] for i in range(100)}
     processes.kill(server.process)
+    wine.restart()
     start()
     assert names <= set(Client(port).children('/'))
     assert Client(port).get('/n99') == b'x' * 99
