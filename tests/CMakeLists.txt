@@ -14,7 +14,7 @@ target_include_directories(zk_testlib PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_definitions(zk_testlib PUBLIC ZK_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/golden")
 
 set(rooms base checksum gzip store archive history transport tls sasl net http peer config admin console server zkserver
-  client libpaddock zkcli zktool setup)
+  client cli libpaddock zkcli zktool setup)
 # These start no thread, so ThreadSanitizer has nothing to find in their tests.
 if(NOT ZK_SANITIZE STREQUAL thread)
   list(APPEND rooms wire auth tree session membership zab audit feed replica)

@@ -1,0 +1,16 @@
+/* main.c -- runs the tests of the room cli, a suite per file. */
+#include "lib/zk_test.h"
+
+extern const zk_test_suite_t suite_options;
+extern const zk_test_suite_t suite_program;
+
+int main(int argc, const char *const *argv)
+{
+    static const zk_test_suite_t *const suites[] = {
+        &suite_options,
+        &suite_program,
+        NULL,
+    };
+
+    return zk_test_run(argc, argv, suites);
+}
