@@ -15,6 +15,19 @@
 #include "wire/code.h"
 #include "wire/opcode.h"
 
+/* Print ACL in one line, as setAcl and create take it. */
+static void print_acl_argument(zk_buffer_t *out, const zk_acl_vector_t *acl)
+{
+    for (int32_t i = 0; i < acl->count; i++) {
+        const zk_acl_t *entry = &acl->items[i];
+
+        zk_buffer_printf(out, "%s%.*s:%.*s:", i > 0 ? "," : "", (int)zk_str_size(entry->id.scheme),
+                         entry->id.scheme.data, (int)zk_str_size(entry->id.id), entry->id.id.data);
+        zk_cli_append_permissions(out, entry->perms);
+    }
+    zk_buffer_append(out, "\n", 1);
+}
+
 int zk_cli_run_get_acl(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 {
     zk_acl_vector_t acl;
@@ -37,7 +50,10 @@ int zk_cli_run_get_acl(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         zk_cli_end_json(&shell->out, &stat);
         return ZK_CLI_OK;
     }
-    zk_cli_print_acl(&shell->out, &acl);
+    if (shell->options.is_quiet)
+        print_acl_argument(&shell->out, &acl);
+    else
+        zk_cli_print_acl(&shell->out, &acl);
     zk_cli_print_stat_if_asked(shell, arguments, &stat);
     return ZK_CLI_OK;
 }
@@ -72,7 +88,9 @@ static int set_acl_below(zk_shell_t *shell, const char *path, const char *text, 
         zk_cli_show_progress(shell, "setAcl: %d of %d znodes", i, paths->nelts);
         zk_arena_reset(shell->arena);
         refused = zk_client_set_acl(shell->client, zk_str(at), acl, version, NULL, shell->arena);
-        if (refused != ZK_CODE_OK) /* no line end, as in upstream */
+        if (shell->options.is_quiet)
+            zk_cli_finish(shell, refused, at);
+        else if (refused != ZK_CODE_OK) /* no line end, as in upstream */
             zk_cli_print_code(&shell->out, refused, at);
     }
     zk_buffer_free(&repeated);
@@ -91,9 +109,8 @@ int zk_cli_run_set_acl(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     if (arguments->words.count < 2)
         return zk_cli_usage(shell, "setAcl");
     path = arguments->words.items[0];
-    zk_cli_parse_acl(&acl, arguments->words.items[1], &shell->err, shell->arena);
-    if (!zk_cli_take_version(shell, arguments, 2, &version) ||
-        !zk_cli_path_is_valid(shell, path, false))
+    if (!zk_cli_take_acl(shell, &acl, arguments->words.items[1]) ||
+        !zk_cli_take_version(shell, arguments, 2, &version) || !zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
     if (acl.count == 0) {
         zk_cli_finish(shell, ZK_CODE_INVALID_ACL, "null");
@@ -134,6 +151,11 @@ int zk_cli_run_add_auth(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     if (auth == NULL && given != NULL)
         return ZK_CLI_FAILED; /* no password was typed */
     zk_client_authenticate(shell->client, words->items[0], zk_str(auth));
+    if (shell->options.is_quiet && !zk_cli_is_connected(shell)) {
+        bool is_refused = zk_client_state(shell->client) == ZK_CLIENT_AUTH_FAILED;
+
+        return zk_cli_finish(shell, is_refused ? ZK_CODE_AUTH_FAILED : ZK_CODE_CONNECTION_LOSS, "");
+    }
     return ZK_CLI_OK;
 }
 
@@ -146,7 +168,8 @@ int zk_cli_run_whoami(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     (void)arguments;
     if (code != ZK_CODE_OK)
         return zk_cli_finish(shell, code, "");
-    zk_buffer_printf(&shell->out, "Auth scheme: User\n");
+    if (!shell->options.is_quiet)
+        zk_buffer_printf(&shell->out, "Auth scheme: User\n");
     for (i = 0; i < identities.count; i++)
         zk_buffer_printf(&shell->out, "%.*s: %.*s\n", (int)identities.items[i].auth_scheme.length,
                          identities.items[i].auth_scheme.data, (int)identities.items[i].user.length,

@@ -164,6 +164,7 @@ static apr_status_t count_znode(void *baton, zk_str_t path, zk_str_t data, int64
 /* HAS_BEGUN: a part had come. */
 static int tell_code(zk_shell_t *shell, int32_t code, bool has_begun)
 {
+    zk_cli_fail_by_code(shell, code);
     switch (code) {
     case ZK_CODE_UNIMPLEMENTED:
         return zk_cli_complain(

@@ -99,7 +99,7 @@ int zk_cli_run_config(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     if (zk_cli_has(arguments, "c"))
         print_client_config(shell, data);
     else
-        print_config(shell, zk_str_is_null(data) ? zk_str("null") : data);
+        print_config(shell, zk_str_is_null(data) ? zk_str(shell->options.is_quiet ? "" : "null") : data);
     zk_cli_print_stat_if_asked(shell, arguments, &stat);
     return ZK_CLI_OK;
 }
@@ -258,13 +258,11 @@ int zk_cli_run_reconfig(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         zk_str_is_null(members))
         return zk_cli_usage(shell, "reconfig");
     if (arguments->words.count > 0) /* refuse, instead of applying only a part of the request */
-        return zk_cli_complain(shell,
-                               apr_psprintf(shell->scratch,
-                                            "Unexpected word: %s (options begin with a plain '-')",
-                                            arguments->words.items[0]));
+        return zk_cli_refuse(shell, apr_psprintf(shell->scratch, "Unexpected word: %s (options begin with a plain '-')",
+                                                 arguments->words.items[0]));
     sentence = find_wrong_options(arguments, &version);
     if (sentence != NULL)
-        return zk_cli_complain(shell, sentence);
+        return zk_cli_refuse(shell, sentence);
     if (file != NULL) {
         zk_note_t note = {""};
         const char *text;
@@ -287,7 +285,8 @@ int zk_cli_run_reconfig(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         return report_refusal(shell, code,
                               &(zk_reconfig_request_t){joining, leaving, members, version}, file,
                               lines);
-    zk_buffer_printf(&shell->out, "Committed new configuration:\n");
+    if (!shell->options.is_quiet)
+        zk_buffer_printf(&shell->out, "Committed new configuration:\n");
     print_config(shell, config);
     zk_cli_print_stat_if_asked(shell, arguments, &stat);
     return ZK_CLI_OK;

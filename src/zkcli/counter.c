@@ -24,31 +24,12 @@ typedef struct answer {
     int32_t code;
 } answer_t;
 
-/* The entries of a failed multi are all errors, those before the failed operation with code 0. */
-static int32_t find_error(zk_str_t body)
-{
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
-    int i;
-
-    for (i = 0; i < 2 * PAIRS_MAX; i++) {
-        zk_multi_header_t header;
-
-        if (!zk_record_decode(&zk_record_multi_header, &header, &reader, NULL))
-            return ZK_CODE_MARSHALLING_ERROR;
-        if (header.done || header.type != ZK_OP_ERROR)
-            return ZK_CODE_OK;
-        if (zk_read_int(&reader) != ZK_CODE_OK)
-            return header.err;
-    }
-    return ZK_CODE_RUNTIME_INCONSISTENCY;
-}
-
 static void on_answer(void *baton, int32_t code, zk_str_t body)
 {
     answer_t *answer = baton;
 
     answer->has_arrived = true;
-    answer->code = code == ZK_CODE_OK ? find_error(body) : code;
+    answer->code = code == ZK_CODE_OK ? zk_cli_multi_code(body) : code;
 }
 
 /* Create and delete CHILD, a path with the chroot, COUNT times. */

@@ -67,16 +67,10 @@ static bool wait_for_answers(zk_shell_t *shell, deletion_t *deletion, int count)
 static void on_deleted(void *baton, int32_t code, zk_str_t body)
 {
     deletion_t *deletion = baton;
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
-    zk_multi_header_t first = {0, false, 0};
 
     deletion->waiting--;
-    /* Where one fails, all are errors, those before it with code 0. */
-    if (code == ZK_CODE_OK && (!zk_record_decode(&zk_record_multi_header, &first, &reader, NULL) ||
-                               (first.type == ZK_OP_ERROR && !first.done)))
-        code = ZK_CODE_RUNTIME_INCONSISTENCY;
     if (deletion->code == ZK_CODE_OK)
-        deletion->code = code;
+        deletion->code = code == ZK_CODE_OK ? zk_cli_multi_code(body) : code;
 }
 
 /* One transaction for the whole batch. */
@@ -171,8 +165,10 @@ static int finish(zk_shell_t *shell, const deletion_t *deletion, int32_t code, c
 {
     if (deletion->failed != NULL)
         return zk_cli_finish(shell, deletion->code, deletion->failed);
-    if (deletion->code != ZK_CODE_OK)
-        return zk_cli_complain(shell, "Failed to delete some node(s) in the subtree!");
+    if (deletion->code != ZK_CODE_OK) {
+        zk_cli_complain(shell, "Failed to delete some node(s) in the subtree!");
+        return zk_cli_fail_by_code(shell, deletion->code);
+    }
     if (code == ZK_CODE_OK && deletion->deleted == 0)
         return ZK_CLI_FAILED; /* the walk was interrupted */
     return zk_cli_finish(shell, code, where);
@@ -208,7 +204,7 @@ int zk_cli_run_delete_all(zk_shell_t *shell, const zk_cli_arguments_t *arguments
     if (arguments->words.count < 1)
         return zk_cli_usage(shell, "deleteall");
     if (text != NULL && !zk_cli_parse_number(&deletion.batch, text, INT32_MIN, INT32_MAX))
-        return zk_cli_complain(shell, "-b argument must be an int value");
+        return zk_cli_refuse(shell, "-b argument must be an int value");
     if (deletion.batch < 0)
         deletion.batch = 0;
     root = arguments->words.items[0];

@@ -195,11 +195,11 @@ static int finish(zk_shell_t *shell, export_t *export, int32_t code, const char 
     if (export->rv != APR_SUCCESS)
         return complain_of_file(shell, export);
     if (!is_whole)
-        return ZK_CLI_FAILED;
-    if (export->name != NULL)
+        return export->is_refused ? zk_cli_fail(shell, ZK_CLI_NO_RIGHTS) : ZK_CLI_FAILED;
+    if (export->name != NULL && !shell->options.is_quiet)
         zk_buffer_printf(&shell->err, "Exported %" PRId64 " znodes to %s\n", export->znodes,
                          export->name);
-    return export->left_out > 0 ? ZK_CLI_FAILED : ZK_CLI_OK;
+    return export->left_out > 0 ? zk_cli_fail(shell, ZK_CLI_NO_RIGHTS) : ZK_CLI_OK;
 }
 
 int zk_cli_run_export(zk_shell_t *shell, const zk_cli_arguments_t *arguments)

@@ -34,12 +34,12 @@ static bool take_request(zk_cli_feed_t *feed, const zk_cli_arguments_t *argument
     request->printer.as_json = zk_cli_has(arguments, "json");
     request->left = request->until_ms = INT64_MAX;
     if (count != NULL && !zk_cli_parse_number(&request->left, count, 1, INT64_MAX)) {
-        zk_cli_complain(shell, "-n must be a number of changes, at least 1");
+        zk_cli_refuse(shell, "-n must be a number of changes, at least 1");
         return false;
     }
     if (seconds != NULL) {
         if (!zk_cli_parse_number(&number, seconds, 1, INT32_MAX)) {
-            zk_cli_complain(shell, "-t must be a number of seconds, at least 1");
+            zk_cli_refuse(shell, "-t must be a number of seconds, at least 1");
             return false;
         }
         request->until_ms = feed->until_ms = plat_monotonic_ms() + number * 1000;

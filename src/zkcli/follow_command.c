@@ -314,12 +314,12 @@ static bool take_limits(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
     following->left = INT64_MAX;
     *until_ms = INT64_MAX;
     if (count != NULL && !zk_cli_parse_number(&following->left, count, 1, INT64_MAX)) {
-        zk_cli_complain(shell, "-n must be a number of events, at least 1");
+        zk_cli_refuse(shell, "-n must be a number of events, at least 1");
         return false;
     }
     if (seconds != NULL) {
         if (!zk_cli_parse_number(&number, seconds, 1, INT32_MAX)) {
-            zk_cli_complain(shell, "-t must be a number of seconds, at least 1");
+            zk_cli_refuse(shell, "-t must be a number of seconds, at least 1");
             return false;
         }
         *until_ms = plat_monotonic_ms() + number * 1000;

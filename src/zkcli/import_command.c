@@ -98,7 +98,7 @@ static int complain_of_znode(zk_cli_import_t *import)
     zk_buffer_printf(err, "import: stopped; ");
     print_counts(import, err);
     zk_buffer_printf(err, "\n");
-    return ZK_CLI_FAILED;
+    return zk_cli_fail_by_code(import->shell, import->failed_code);
 }
 
 /* Report what NOTE says about the line that was read last. */
@@ -341,23 +341,12 @@ static void leave_ephemeral(zk_cli_import_t *import, const char *path)
 /* With -p: create the missing parents of PATH. */
 static int32_t make_parents(zk_cli_import_t *import, const char *path)
 {
-    zk_shell_t *shell = import->shell;
-    const char *slash = path;
+    const char *where = path;
+    int32_t code = zk_cli_create_parents(import->shell, path, zk_client_acl_open(), &where);
 
-    while ((slash = strchr(slash + 1, '/')) != NULL) {
-        const char *parent = apr_pstrmemdup(shell->scratch, path, (size_t)(slash - path));
-        int32_t code;
-
-        zk_arena_reset(shell->arena);
-        code =
-            zk_client_create_node(shell->client, zk_str(parent), ZK_STR_NULL, zk_client_acl_open(),
-                                  ZK_CREATE_PERSISTENT, 0, NULL, shell->arena);
-        if (code != ZK_CODE_OK && code != ZK_CODE_NODE_EXISTS) {
-            zk_cli_import_fail(import, import->lines.number, code, parent);
-            return code;
-        }
-    }
-    return ZK_CODE_OK;
+    if (code != ZK_CODE_OK)
+        zk_cli_import_fail(import, import->lines.number, code, where);
+    return code;
 }
 
 /* The second pass over a file, or the only one over standard input. */
@@ -410,6 +399,8 @@ static int finish(zk_cli_import_t *import, bool is_understood)
     if (!is_understood)
         return complain_of_line(import, true);
     counters_are_kept = raise_counters(import);
+    if (counters_are_kept && import->shell->options.is_quiet && !plat_interrupt_seen())
+        return ZK_CLI_OK;
     zk_buffer_printf(err, plat_interrupt_seen() ? "import: interrupted; " : "Imported ");
     if (!plat_interrupt_seen())
         zk_buffer_printf(err, "%s: ", import->name);
@@ -426,8 +417,9 @@ static int run(zk_cli_import_t *import, const zk_cli_arguments_t *arguments)
         if (!check_file(import))
             return complain_of_line(import, false);
         if (only_checks) {
-            zk_buffer_printf(&import->shell->err, "%s: %" PRId64 " znodes below %s, all well\n",
-                             import->name, import->znodes, import->root);
+            if (!import->shell->options.is_quiet)
+                zk_buffer_printf(&import->shell->err, "%s: %" PRId64 " znodes below %s, all well\n",
+                                 import->name, import->znodes, import->root);
             return ZK_CLI_OK;
         }
         if (zk_cli_lines_rewind(&import->lines) != APR_SUCCESS)
@@ -450,12 +442,12 @@ static bool take_arguments(zk_cli_import_t *import, const zk_cli_arguments_t *ar
     }
     *file = words->count > 0 && strcmp(words->items[0], "-") != 0 ? words->items[0] : NULL;
     if (*file == NULL && shell->options.command.count == 0) {
-        zk_cli_complain(shell, "import: name a file (standard input is read here only by "
-                               "`zkcli import` with the command on zkcli's own command line)");
+        zk_cli_refuse(shell, "import: name a file (standard input is read here only by "
+                             "`zkcli import` with the command on zkcli's own command line)");
         return false;
     }
     if (gap != NULL && !zk_cli_parse_number(&gap_max, gap, 0, INT32_MAX)) {
-        zk_cli_complain(shell, "-g argument must be an int value");
+        zk_cli_refuse(shell, "-g argument must be an int value");
         return false;
     }
     import->skips = zk_cli_has(arguments, "s");
@@ -465,7 +457,7 @@ static bool take_arguments(zk_cli_import_t *import, const zk_cli_arguments_t *ar
     import->target = words->count > 1 ? words->items[1] : NULL;
     import->name = *file != NULL ? *file : "standard input";
     if (import->skips && import->overwrites) {
-        zk_cli_complain(shell, "import: -s and -o exclude each other");
+        zk_cli_refuse(shell, "import: -s and -o exclude each other");
         return false;
     }
     return import->target == NULL || zk_cli_path_is_valid(shell, import->target, false);

@@ -159,6 +159,15 @@ bool zk_cli_lines_next(zk_cli_lines_t *lines, zk_str_t *line)
     }
 }
 
+apr_status_t zk_cli_lines_read_all(zk_cli_lines_t *lines, size_t bytes_max)
+{
+    while (!lines->has_ended && zk_buffer_size(&lines->buffer) <= bytes_max)
+        read_more(lines);
+    if (plat_interrupt_seen())
+        return APR_EINTR;
+    return zk_buffer_size(&lines->buffer) > bytes_max ? APR_ENOSPC : lines->rv;
+}
+
 apr_status_t zk_cli_lines_rewind(zk_cli_lines_t *lines)
 {
     apr_off_t start = 0;

@@ -30,6 +30,9 @@ apr_status_t zk_cli_lines_open(zk_cli_lines_t *lines, zk_shell_t *shell, const c
  * status), for a line that is too long (rv is APR_ENOSPC), and after Ctrl+C. */
 bool zk_cli_lines_next(zk_cli_lines_t *lines, zk_str_t *line);
 
+/* Read all of the input into the buffer, instead of line by line; APR_ENOSPC if it has more than BYTES_MAX. */
+apr_status_t zk_cli_lines_read_all(zk_cli_lines_t *lines, size_t bytes_max);
+
 /* Start again at the beginning; for files only. */
 apr_status_t zk_cli_lines_rewind(zk_cli_lines_t *lines);
 

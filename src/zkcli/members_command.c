@@ -149,15 +149,15 @@ static void ask_members(zk_shell_t *shell, const zk_server_list_t *list,
 }
 
 /* Wait for a session until every server was tried twice, SESSION_MS_MAX at most. */
-static bool await_session(zk_client_t *client)
+static bool await_session(zk_shell_t *shell)
 {
+    zk_client_t *client = shell->client;
     int64_t end_ms = plat_monotonic_ms() + SESSION_MS_MAX;
 
     while (zk_client_state(client) == ZK_CLIENT_CONNECTING && zk_client_failed_rounds(client) < 2 &&
            plat_monotonic_ms() < end_ms)
         zk_client_step(client, STEP_MS);
-    return zk_client_state(client) == ZK_CLIENT_CONNECTED ||
-           zk_client_state(client) == ZK_CLIENT_CONNECTED_READ_ONLY;
+    return zk_cli_is_connected(shell);
 }
 
 /* Make a list of the servers given with -server.  Their ids are unknown, and they are entered as
@@ -197,16 +197,18 @@ static int show(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
         zk_cli_print_members_json(&shell->out, list, answers, shell->scratch);
     else
         zk_cli_print_members(&shell->out, list, answers, shell->scratch);
-    if (is_whole)
+    if (is_whole) {
         zk_cli_warn_of_members(&shell->err, list, answers);
-    return is_whole ? ZK_CLI_OK
-                    : zk_cli_complain(shell, "no session, so the list of servers is not known: "
-                                             "these are the servers that zkcli was given");
+        return ZK_CLI_OK;
+    }
+    zk_cli_complain(shell, "no session, so the list of servers is not known: "
+                           "these are the servers that zkcli was given");
+    return zk_cli_fail_unconnected(shell);
 }
 
 int zk_cli_run_members(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 {
-    bool has_session = await_session(shell->client);
+    bool has_session = await_session(shell);
     zk_server_list_t *list = NULL;
     zk_note_t note = {""};
     zk_str_t data;

@@ -10,11 +10,15 @@
 #include "zkcli/past.h"
 #include "zkcli/print.h"
 #include "zkcli/tools.h"
+#include "zkcli/value.h"
 #include "zkcli/walk.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
 
 #define TTL_MS_MAX INT64_C(1099511627775)
+
+/* Bytes of requests besides path, data and ACL; those of an entry of an ACL besides scheme and id. */
+enum { CREATE_BYTES = 24, SET_BYTES = 20, ACL_ENTRY_BYTES = 12 };
 
 /* ---- create, delete ---- */
 
@@ -49,61 +53,98 @@ static const char *take_create_mode(const zk_cli_arguments_t *arguments, int32_t
     return NULL;
 }
 
-/* Print the lines of create before or after the usual one. */
-static int finish_create(zk_shell_t *shell, int32_t code, const char *path, bool has_ttl)
+/* Report that REQUEST has failed with CODE at the znode WHERE. */
+static int report_create(zk_shell_t *shell, const zk_cli_arguments_t *arguments, const zk_create_ttl_request_t *request,
+                         int32_t code, const char *where)
 {
-    int exit_code;
+    size_t bytes = CREATE_BYTES + zk_str_size(request->path) + zk_str_size(request->data);
 
     if (code == ZK_CODE_EPHEMERAL_ON_LOCAL_SESSION)
         zk_cli_complain(shell, "Unable to create ephemeral node on a local session");
     if (code == ZK_CODE_INVALID_ACL) {
-        zk_cli_print_code(&shell->err, code, path);
+        zk_cli_print_code(&shell->err, code, where);
         zk_buffer_append(&shell->err, "\n", 1);
     }
-    exit_code = zk_cli_finish(shell, code, path);
-    if (code == ZK_CODE_NO_NODE)
-        zk_cli_hint_parent(shell, path);
-    if (code == ZK_CODE_UNIMPLEMENTED && has_ttl)
+    zk_cli_finish(shell, code, where);
+    if (code == ZK_CODE_NO_NODE && !zk_cli_has(arguments, "p"))
+        zk_cli_hint_parent(shell, where);
+    if (code == ZK_CODE_UNIMPLEMENTED && request->ttl > 0)
         zk_cli_complain(shell, "(server key extendedTypesEnabled=true is needed for TTL nodes)");
-    return exit_code;
+    for (int32_t i = 0; i < request->acl.count; i++)
+        bytes += ACL_ENTRY_BYTES + zk_str_size(request->acl.items[i].id.scheme) +
+                 zk_str_size(request->acl.items[i].id.id);
+    zk_cli_hint_size(shell, code, bytes);
+    return ZK_CLI_FAILED;
+}
+
+static int32_t send_create(zk_shell_t *shell, const zk_create_ttl_request_t *request, zk_str_t *created)
+{
+    return zk_client_create_node(shell->client, request->path, request->data, request->acl, request->flags,
+                                 request->ttl, created, shell->arena);
+}
+
+static bool lets_create(const zk_acl_vector_t *acl)
+{
+    for (int32_t i = 0; i < acl->count; i++)
+        if ((acl->items[i].perms & ZK_PERM_CREATE) != 0)
+            return true;
+    return false;
+}
+
+/* Send REQUEST, whose path a NUL follows.  With -p, missing parents get its ACL: with an open one, everybody could
+ * delete the znode. */
+static int create(zk_shell_t *shell, const zk_cli_arguments_t *arguments, const zk_create_ttl_request_t *request)
+{
+    const char *path = request->path.data;
+    zk_str_t created = ZK_STR_NULL;
+    int32_t code = send_create(shell, request, &created);
+
+    if (code == ZK_CODE_NO_NODE && zk_cli_has(arguments, "p")) {
+        const char *parent = path;
+
+        if (!lets_create(&request->acl))
+            return zk_cli_refuse(shell, "-p gives missing parents the same ACL, and this one lets nobody create a "
+                                        "child: add the permission c, or create the parent first");
+        code = zk_cli_create_parents(shell, path, request->acl, &parent);
+        if (code != ZK_CODE_OK)
+            return zk_cli_finish(shell, code, parent);
+        code = send_create(shell, request, &created);
+    }
+    if (code != ZK_CODE_OK)
+        return report_create(shell, arguments, request, code, path);
+    if (shell->options.is_quiet)
+        zk_buffer_printf(&shell->out, "%.*s\n", (int)created.length, created.data);
+    else
+        zk_buffer_printf(&shell->err, "Created %.*s\n", (int)created.length, created.data);
+    return ZK_CLI_OK;
 }
 
 int zk_cli_run_create(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 {
     const zk_command_words_t *words = &arguments->words;
-    zk_acl_vector_t acl = zk_client_acl_open();
+    zk_create_ttl_request_t request = {.acl = zk_client_acl_open()};
+    bool has_file = zk_cli_has(arguments, "file");
+    int acl_at = has_file ? 1 : 2;
     const char *sentence;
-    zk_str_t created;
-    int32_t flags;
-    int64_t ttl_ms;
-    int32_t code;
 
     if (words->count < 1)
         return zk_cli_usage(shell, "create");
-    sentence = take_create_mode(arguments, &flags, &ttl_ms);
+    if (has_file && (words->count > 2 || (words->count == 2 && strchr(words->items[1], ':') == NULL)))
+        return zk_cli_refuse(shell, "--file stands for the data: create --file file path [acl]");
+    sentence = take_create_mode(arguments, &request.flags, &request.ttl);
     if (sentence != NULL)
-        return zk_cli_complain(shell, sentence);
-    if (words->count > 2)
-        zk_cli_parse_acl(&acl, words->items[2], &shell->err, shell->arena);
-    if (!zk_cli_path_is_valid(shell, words->items[0], zk_cli_has(arguments, "s")))
+        return zk_cli_refuse(shell, sentence);
+    if ((words->count > acl_at && !zk_cli_take_acl(shell, &request.acl, words->items[acl_at])) ||
+        !zk_cli_path_is_valid(shell, words->items[0], zk_cli_has(arguments, "s")))
         return ZK_CLI_FAILED;
-    if (acl.count == 0) {
+    if (request.acl.count == 0) {
         zk_cli_complain(shell, "KeeperErrorCode = InvalidACL");
         return zk_cli_finish(shell, ZK_CODE_INVALID_ACL, "null");
     }
-    code = zk_client_create_node(shell->client, zk_str(words->items[0]),
-                                 zk_str(words->count > 1 ? words->items[1] : NULL), acl, flags,
-                                 ttl_ms, &created, shell->arena);
-    if (code != ZK_CODE_OK) {
-        int exit_code = finish_create(shell, code, words->items[0], zk_cli_has(arguments, "t"));
-
-        zk_cli_hint_size(shell, code,
-                         strlen(words->items[0]) +
-                             (words->count > 1 ? strlen(words->items[1]) : 0));
-        return exit_code;
-    }
-    zk_buffer_printf(&shell->err, "Created %.*s\n", (int)created.length, created.data);
-    return ZK_CLI_OK;
+    request.path = zk_str(words->items[0]);
+    if (!zk_cli_take_value(shell, arguments, false, &request.data))
+        return ZK_CLI_FAILED;
+    return create(shell, arguments, &request);
 }
 
 int zk_cli_run_delete(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
@@ -127,6 +168,14 @@ int zk_cli_run_delete(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 
 /* ---- data ---- */
 
+/* Does a line end follow the data of get?  With -q it would change the value; it stays where people read, and where
+ * more output may follow. */
+static bool ends_line(const zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+{
+    return !shell->options.is_quiet || shell->output.out_is_terminal || shell->options.command.count == 0 ||
+           zk_cli_has(arguments, "s");
+}
+
 /* Print DATA of PATH as the options say; STAT may be NULL. */
 static int print_data(zk_shell_t *shell, const zk_cli_arguments_t *arguments, const char *path,
                       zk_str_t data, const zk_stat_t *stat)
@@ -136,21 +185,22 @@ static int print_data(zk_shell_t *shell, const zk_cli_arguments_t *arguments, co
 
     if (zk_cli_has(arguments, "json")) {
         if (as_hex)
-            return zk_cli_complain(shell, "-x and --json exclude each other");
+            return zk_cli_refuse(shell, "-x and --json exclude each other");
         zk_cli_begin_json(&shell->out, path);
         zk_cli_json_data(&shell->out, data, as_bytes);
         zk_cli_end_json(&shell->out, stat);
         return ZK_CLI_OK;
     }
     if (zk_str_is_null(data))
-        data = zk_str("null");
+        data = zk_str(shell->options.is_quiet ? "" : "null");
     if (as_hex) {
         zk_cli_print_hex(&shell->out, data);
     } else if (as_bytes) {
         zk_cli_print_base64(&shell->out, data);
     } else {
         zk_buffer_append(&shell->out, data.data, zk_str_size(data));
-        zk_buffer_append(&shell->out, "\n", 1);
+        if (ends_line(shell, arguments))
+            zk_buffer_append(&shell->out, "\n", 1);
     }
     if (stat != NULL)
         zk_cli_print_stat_of_era(shell, arguments, stat);
@@ -197,31 +247,22 @@ int zk_cli_run_get(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 
 int zk_cli_run_set(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 {
+    bool has_file = zk_cli_has(arguments, "file");
     const char *path;
     zk_str_t data;
     zk_stat_t stat;
     int32_t version;
     int32_t code;
 
-    if (arguments->words.count < 2)
+    if (arguments->words.count < (has_file ? 1 : 2))
         return zk_cli_usage(shell, "set");
+    if (has_file && arguments->words.count > 1)
+        return zk_cli_refuse(shell, "--file stands for the data: set --file file path");
     if (arguments->words.count > 2)
         zk_cli_note_old_form(shell);
     path = arguments->words.items[0];
-    data = zk_str(arguments->words.items[1]);
-    if (zk_cli_has(arguments, "b")) {
-        zk_buffer_t decoded = ZK_BUFFER_INIT;
-        bool is_base64 = zk_cli_decode_base64(&decoded, data.data);
-
-        data = zk_str_n(
-            zk_arena_copy(shell->arena, zk_buffer_bytes(&decoded), zk_buffer_size(&decoded)),
-            zk_buffer_size(&decoded));
-        zk_buffer_free(&decoded);
-        if (!is_base64)
-            return zk_cli_complain(shell, "Invalid base64 data");
-    }
-    if (!zk_cli_take_version(shell, arguments, 2, &version) ||
-        !zk_cli_path_is_valid(shell, path, false))
+    if (!zk_cli_take_version(shell, arguments, 2, &version) || !zk_cli_path_is_valid(shell, path, false) ||
+        !zk_cli_take_value(shell, arguments, zk_cli_has(arguments, "b"), &data))
         return ZK_CLI_FAILED;
     code = zk_client_set_data(shell->client, zk_str(path), data, version, &stat, shell->arena);
     if (code == ZK_CODE_OK) {
@@ -229,7 +270,7 @@ int zk_cli_run_set(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         return ZK_CLI_OK;
     }
     zk_cli_finish(shell, code, path);
-    zk_cli_hint_size(shell, code, strlen(path) + zk_str_size(data));
+    zk_cli_hint_size(shell, code, SET_BYTES + strlen(path) + zk_str_size(data));
     return ZK_CLI_FAILED;
 }
 
@@ -272,6 +313,19 @@ static void print_path(zk_shell_t *shell, zk_str_t path, void *baton)
     zk_buffer_append(&shell->out, "\n", 1);
     if (zk_buffer_size(&shell->out) > LIST_BYTES_MAX)
         zk_shell_flush(shell);
+}
+
+/* Print NAMES in order: as upstream's list, or with -q one a line. */
+static void print_names(zk_shell_t *shell, zk_str_vector_t *names)
+{
+    if (!shell->options.is_quiet) {
+        zk_cli_print_list(&shell->out, names);
+        return;
+    }
+    if (names->count > 1)
+        qsort(names->items, (size_t)names->count, sizeof(zk_str_t), zk_cli_compare_names);
+    for (int32_t i = 0; i < names->count; i++)
+        print_path(shell, names->items[i], NULL);
 }
 
 static void add_path_json(zk_shell_t *shell, zk_str_t path, void *baton)
@@ -367,10 +421,10 @@ int zk_cli_run_ls(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         print_children_json(shell, path, &children, &stat);
         return ZK_CLI_OK;
     }
-    if (zk_dialect_has(shell->dialect, ZK_DIALECT_JAVA_ORDER))
+    if (zk_dialect_has(shell->dialect, ZK_DIALECT_JAVA_ORDER) && !shell->options.is_quiet)
         zk_cli_print_list_java(&shell->out, &children);
     else
-        zk_cli_print_list(&shell->out, &children);
+        print_names(shell, &children);
     zk_cli_print_stat_if_asked(shell, arguments, &stat);
     return ZK_CLI_OK;
 }
@@ -402,6 +456,6 @@ int zk_cli_run_get_ephemerals(zk_shell_t *shell, const zk_cli_arguments_t *argum
         return ZK_CLI_FAILED;
     code = zk_client_get_ephemerals(shell->client, zk_str(prefix), &paths, shell->arena);
     if (code == ZK_CODE_OK)
-        zk_cli_print_list(&shell->out, &paths);
+        print_names(shell, &paths);
     return zk_cli_finish(shell, code, prefix);
 }

@@ -152,6 +152,8 @@ static bool take_program_option(zk_cli_options_t *options, int argc, const char 
         options->read_only = true;
     else if (strcmp(name, "-waitforconnection") == 0)
         options->wait_for_connection = true;
+    else if (strcmp(name, "-q") == 0 || strcmp(name, "--quiet") == 0)
+        options->is_quiet = true;
     else if (strcmp(name, "-nocolor") == 0)
         options->no_colour = true;
     else if (strcmp(name, "-h") == 0 || strcmp(name, "--help") == 0)

@@ -30,6 +30,7 @@ typedef struct zk_cli_options {
     bool wait_for_connection;
     bool help;
     bool no_colour;
+    bool is_quiet; /* -q: results alone, and exit codes by the kind of failure */
     const char *configuration; /* a file, or NULL */
     zk_client_config_t properties;
     zk_cli_security_options_t security;

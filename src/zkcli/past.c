@@ -24,10 +24,12 @@ bool zk_cli_take_moment(zk_shell_t *shell, const char *option, const char *text,
 
     if (!zk_moment_read(&read, text, now_ms)) {
         zk_buffer_printf(&shell->err, "%s must be " ZK_MOMENT_EXAMPLES "\n", option);
+        zk_cli_fail(shell, ZK_CLI_USAGE);
         return false;
     }
     if (!read.is_zxid && read.time_ms > now_ms) {
         zk_buffer_printf(&shell->err, "%s: '%s' is in the future\n", option, text);
+        zk_cli_fail(shell, ZK_CLI_USAGE);
         return false;
     }
     moment->zxid = read.is_zxid ? read.zxid : -1;
@@ -81,10 +83,10 @@ static int32_t search_log(zk_cli_feed_t *feed, search_t *search)
     return code;
 }
 
-static int refuse(zk_shell_t *shell, const char *path, const char *why)
+static int refuse(zk_shell_t *shell, int kind, const char *path, const char *why)
 {
     zk_buffer_printf(&shell->err, "get: %s %s\n", path, why);
-    return ZK_CLI_FAILED;
+    return zk_cli_fail(shell, kind);
 }
 
 /* The log has no change up to the moment. */
@@ -94,7 +96,7 @@ static int find_older(zk_shell_t *shell, const char *path, const search_t *searc
     int32_t code;
 
     if (search->next == ZK_OP_CREATE)
-        return refuse(shell, path, "did not exist then");
+        return refuse(shell, ZK_CLI_NO_NODE, path, "did not exist then");
     if (search->next == 0) {
         code = zk_client_get_data(shell->client, zk_str(path), false, data, &stat, shell->arena);
         if (code != ZK_CODE_OK)
@@ -103,7 +105,7 @@ static int find_older(zk_shell_t *shell, const char *path, const search_t *searc
             return ZK_CLI_OK;
     }
     return refuse(
-        shell, path,
+        shell, ZK_CLI_FAILED, path,
         "had data that was written before the server's log begins; on the server's machine, "
         "`zktool get --at` looks into snapshots too");
 }
@@ -129,13 +131,14 @@ int zk_cli_find_past(zk_shell_t *shell, const char *path, const char *text, zk_s
         exit_code = zk_cli_feed_finish(&feed, code);
     } else if (search.last == 0 && search.next == ZK_OP_CREATE && feed.skipped_zxid > 0 &&
                search.moment.zxid < feed.skipped_zxid) {
-        exit_code = refuse(shell, path, "did not exist then, unless it was deleted before the server's log begins");
+        exit_code = refuse(shell, ZK_CLI_FAILED, path,
+                           "did not exist then, unless it was deleted before the server's log begins");
     } else if (search.last == 0) {
         exit_code = find_older(shell, path, &search, data);
     } else if (search.last == ZK_OP_DELETE) {
-        exit_code = refuse(shell, path, "did not exist then");
+        exit_code = refuse(shell, ZK_CLI_NO_NODE, path, "did not exist then");
     } else if (search.is_withheld) {
-        exit_code = refuse(shell, path,
+        exit_code = refuse(shell, ZK_CLI_NO_RIGHTS, path,
                            "had data that is withheld: it is only for who could read it from then until now");
     } else {
         size_t size = zk_buffer_size(&search.data);

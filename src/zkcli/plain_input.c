@@ -96,9 +96,7 @@ static void refuse_line(zk_shell_t *shell)
     zk_buffer_printf(&shell->err, "a line of more than %d bytes was passed over\n",
                      LINE_BYTES_MAX - 2);
     zk_shell_remember(shell, "");
-    shell->exit_code = ZK_CLI_FAILED;
-    shell->count++;
-    zk_shell_flush(shell);
+    zk_shell_end_line(shell, ZK_CLI_FAILED);
 }
 
 bool zk_plain_input_run(zk_shell_t *shell)

@@ -19,9 +19,9 @@ enum { FIRST_PROMPT_WAIT_MS = 1000 };
 
 static void greet(zk_shell_t *shell)
 {
-    zk_buffer_printf(&shell->out, "Welcome to ZooKeeper!\n");
-    if (shell->is_terminal)
-        zk_buffer_printf(&shell->out, "JLine support is enabled\n");
+    if (!shell->options.is_quiet)
+        zk_buffer_printf(&shell->out, "Welcome to ZooKeeper!\n%s",
+                         shell->is_terminal ? "JLine support is enabled\n" : "");
     zk_shell_flush(shell);
     if (shell->is_terminal)
         zk_client_wait_connected(shell->client, FIRST_PROMPT_WAIT_MS);
@@ -32,7 +32,7 @@ static void greet(zk_shell_t *shell)
 static bool has_lost_output(const zk_shell_t *shell)
 {
     return shell->output.has_failed &&
-           (!shell->output.has_no_reader || zk_cli_is_bare(&shell->options.command));
+           (!shell->output.has_no_reader || shell->options.is_quiet || zk_cli_is_bare(&shell->options.command));
 }
 
 /* Report that output was lost.  Returns the exit code. */
@@ -88,7 +88,7 @@ static int run_connected(zk_shell_t *shell)
     if (shell->options.wait_for_connection &&
         !zk_client_wait_connected(shell->client, shell->options.timeout_ms)) {
         zk_buffer_printf(&shell->err, "KeeperErrorCode = ConnectionLoss\n");
-        return ZK_CLI_FAILED;
+        return zk_cli_fail_unconnected(shell);
     }
     apr_pool_create(&shell->scratch, shell->pool);
     return shell->options.command.count > 0 ? run_words(shell) : run_lines(shell);
@@ -114,7 +114,7 @@ static zk_log_level_t choose_log_level(const zk_shell_t *shell)
 {
     if (shell->options.has_log_level)
         return shell->options.log_level;
-    return shell->is_terminal ? ZK_LOG_INFO : ZK_LOG_WARN;
+    return shell->is_terminal && !shell->options.is_quiet ? ZK_LOG_INFO : ZK_LOG_WARN;
 }
 
 static void clear_for_log(void *baton)
@@ -152,12 +152,14 @@ int zk_cli_main(int argc, const char *const *argv)
         shell.is_terminal = shell.options.command.count == 0 && plat_input_is_terminal();
         zk_log_setup(stderr, choose_log_level(&shell), -1);
         zk_log_announce(clear_for_log, &shell);
-        shell.print_watches = !zk_cli_is_bare(&shell.options.command);
-        if (shell.print_watches)
+        shell.print_watches =
+            shell.options.is_quiet ? shell.options.command.count == 0 : !zk_cli_is_bare(&shell.options.command);
+        if (shell.print_watches && !shell.options.is_quiet)
             zk_buffer_printf(&shell.out, "Connecting to %s\n", shell.options.connect);
         zk_shell_flush(&shell);
         exit_code =
             zk_shell_connect(&shell, shell.options.connect) ? run_connected(&shell) : ZK_CLI_FAILED;
+        exit_code = zk_cli_take_exit_code(&shell, exit_code);
     }
     zk_shell_flush(&shell);
     if (has_lost_output(&shell))

@@ -2,7 +2,7 @@
  *
  * A quota of /a is kept in znodes: /zookeeper/quota/a/zookeeper_limits holds the limits, and
  * zookeeper_stats next to it the usage, which the server updates.  Quotas cannot be nested.
- * Several messages here are not failures: the exit code stays 0, as in upstream.
+ * Several messages here are not failures: the exit code stays 0, as in upstream, unless -q is given.
  *
  * Facts: upstream SetQuotaCommand.java, ListQuotaCommand.java, DelQuotaCommand.java, Quotas.java.
  */
@@ -157,31 +157,18 @@ static int32_t ensure(zk_shell_t *shell, const char *path, zk_str_t data)
     return code == ZK_CODE_NODE_EXISTS ? ZK_CODE_OK : code;
 }
 
-/* Create the znodes above the limits of PATH. */
-static int32_t ensure_parents(zk_shell_t *shell, const char *path)
-{
-    const char *whole = quota_path(shell, path, "/");
-    const char *slash = whole;
-    int32_t code = ZK_CODE_OK;
-
-    while (code == ZK_CODE_OK && (slash = strchr(slash + 1, '/')) != NULL)
-        code = ensure(shell, apr_pstrmemdup(shell->scratch, whole, (apr_size_t)(slash - whole)),
-                      ZK_STR_NULL);
-    return code;
-}
-
 static void warn_of_use(zk_shell_t *shell, const zk_quota_t *limit, const zk_quota_t *use)
 {
     if ((limit->count > -1 && limit->count < use->count) ||
         (limit->count_hard > -1 && limit->count_hard < use->count))
         zk_buffer_printf(
-            &shell->out,
+            zk_cli_remarks(shell),
             "[Warning]: the count quota you create is less than the existing count:%" PRId64 "\n",
             use->count);
     if ((limit->bytes > -1 && limit->bytes < use->bytes) ||
         (limit->bytes_hard > -1 && limit->bytes_hard < use->bytes))
         zk_buffer_printf(
-            &shell->out,
+            zk_cli_remarks(shell),
             "[Warning]: the bytes quota you create is less than the existing bytes:%" PRId64 "\n",
             use->bytes);
 }
@@ -204,7 +191,9 @@ static int32_t write_quota(zk_shell_t *shell, const char *path, const zk_quota_t
         now.has_count_hard = now.has_count_hard || quota->count_hard > -1;
         now.has_bytes_hard = now.has_bytes_hard || quota->bytes_hard > -1;
     } else if (is_new) {
-        code = ensure_parents(shell, path);
+        const char *where;
+
+        code = zk_cli_create_parents(shell, limits, zk_client_acl_open(), &where);
         if (code == ZK_CODE_OK)
             code = ensure(shell, limits, quota_text(shell, &now));
         if (code == ZK_CODE_OK)
@@ -243,23 +232,25 @@ int zk_cli_run_set_quota(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
                    ? "cannot set a quota under the path: " QUOTA_ROOT
                    : take_limit(arguments, &quota);
     if (sentence != NULL) {
-        zk_cli_complain(shell, sentence);
+        zk_cli_refuse(shell, sentence);
         if (sentence == not_a_number)
             zk_cli_hint(shell, apr_psprintf(shell->scratch,
                                             "\"%.60s\" is not a whole number, or too large",
                                             arguments->options[0].value));
         return ZK_CLI_OK;
     }
-    if (zk_dialect_has(shell->dialect, ZK_DIALECT_QUOTA_COMMENT))
+    if (zk_dialect_has(shell->dialect, ZK_DIALECT_QUOTA_COMMENT) && !shell->options.is_quiet)
         zk_buffer_printf(&shell->err, "Comment: the parts are option -%s val %s path %s\n",
                          arguments->options[0].name, arguments->options[0].value, path);
     if (!zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
     code = zk_client_exists(shell->client, zk_str(path), false, &stat, shell->arena);
-    if (code == ZK_CODE_NO_NODE)
-        return zk_cli_complain(shell, apr_pstrcat(shell->scratch, path, " does not exist.", NULL));
+    if (code == ZK_CODE_NO_NODE) {
+        zk_buffer_printf(&shell->err, "%s does not exist.\n", path);
+        return zk_cli_fail(shell, ZK_CLI_NO_NODE);
+    }
     if (code == ZK_CODE_OK && strcmp(path, "/") == 0)
-        return zk_cli_complain(shell, "Path must not end with / character");
+        return zk_cli_refuse(shell, "Path must not end with / character");
     sentence = code == ZK_CODE_OK ? find_conflict(shell, path, &code) : NULL;
     if (sentence != NULL)
         return zk_cli_complain(shell, sentence);
@@ -282,11 +273,19 @@ static void hint_slash(zk_shell_t *shell, const char *path)
         zk_cli_hint(shell, apr_psprintf(shell->scratch, "paths begin with \"/\": /%s", path));
 }
 
+/* WHAT is "quota" or "stat", the usage. */
 static void print_quota(zk_shell_t *shell, const char *what, const char *path,
                         const zk_quota_t *quota)
 {
-    zk_buffer_printf(&shell->out, "Output %s for %s ", what, path);
-    zk_cli_quota_print(quota, &shell->out);
+    if (shell->options.is_quiet) {
+        zk_buffer_printf(&shell->out, "%s count=%" PRId64 " bytes=%" PRId64, what, quota->count, quota->bytes);
+        if (strcmp(what, "quota") == 0)
+            zk_buffer_printf(&shell->out, " countHardLimit=%" PRId64 " byteHardLimit=%" PRId64, quota->count_hard,
+                             quota->bytes_hard);
+    } else {
+        zk_buffer_printf(&shell->out, "Output %s for %s ", what, path);
+        zk_cli_quota_print(quota, &shell->out);
+    }
     zk_buffer_append(&shell->out, "\n", 1);
 }
 
@@ -302,7 +301,8 @@ int zk_cli_run_list_quota(zk_shell_t *shell, const zk_cli_arguments_t *arguments
         return zk_cli_usage(shell, "listquota");
     path = arguments->words.items[0];
     limits = quota_path(shell, path, "/zookeeper_limits");
-    zk_buffer_printf(&shell->err, "absolute path is %s\n", limits);
+    if (!shell->options.is_quiet)
+        zk_buffer_printf(&shell->err, "absolute path is %s\n", limits);
     zk_shell_flush(shell); /* before the results */
     if (!zk_cli_path_is_valid(shell, limits, false))
         return ZK_CLI_FAILED;
@@ -312,6 +312,7 @@ int zk_cli_run_list_quota(zk_shell_t *shell, const zk_cli_arguments_t *arguments
     if (code == ZK_CODE_NO_NODE) {
         zk_buffer_printf(&shell->err, "quota for %s does not exist.\n", path);
         hint_slash(shell, path);
+        zk_cli_fail(shell, ZK_CLI_NO_NODE);
         return ZK_CLI_OK;
     }
     if (code != ZK_CODE_OK)
@@ -371,8 +372,9 @@ int zk_cli_run_del_quota(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         return ZK_CLI_FAILED;
     code = read_quota(shell, &limit, limits);
     if (code == ZK_CODE_NO_NODE) {
-        zk_buffer_printf(&shell->out, "Quota does not exist for %s\n", path);
+        zk_buffer_printf(zk_cli_remarks(shell), "Quota does not exist for %s\n", path);
         hint_slash(shell, path);
+        zk_cli_fail(shell, ZK_CLI_NO_NODE);
         return ZK_CLI_OK;
     }
     if (code == ZK_CODE_OK && arguments->count == 0)

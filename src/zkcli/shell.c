@@ -27,12 +27,17 @@ static void on_event(void *baton, const zk_client_event_t *event)
     if (shell->tap != NULL && shell->tap(shell->tap_baton, event))
         return;
     if (!shell->print_watches ||
+        (shell->options.is_quiet && event->type == ZK_EVENT_TYPE_NONE) ||
         (is_closed && !zk_dialect_has(shell->dialect, ZK_DIALECT_CLOSED_EVENT)))
         return;
     if (shell->is_editing)
         zk_edit_leave(shell->edit, zk_dialect_has(shell->dialect, ZK_DIALECT_NO_REDRAW));
     zk_shell_flush(shell);
-    zk_cli_print_event(&shell->out, event, shell->dialect);
+    if (shell->options.is_quiet)
+        zk_buffer_printf(&shell->out, "%s %.*s\n", zk_cli_event_type_name(event->type), (int)zk_str_size(event->path),
+                         event->path.data);
+    else
+        zk_cli_print_event(&shell->out, event, shell->dialect);
     zk_shell_flush(shell);
     shell->event_printed = true;
 }
@@ -63,7 +68,8 @@ bool zk_shell_connect(zk_shell_t *shell, const char *connect)
     apr_pool_create(&pool, shell->pool);
     rv = zk_client_create(&client, connect, &options, pool, &note);
     if (rv != APR_SUCCESS) {
-        zk_buffer_printf(&shell->err, "%s\n", note.text);
+        zk_cli_complain(shell, note.text);
+        zk_cli_fail(shell, rv == ZK_E_USAGE ? ZK_CLI_USAGE : ZK_CLI_FAILED);
         apr_pool_destroy(pool);
         return false;
     }
@@ -90,9 +96,11 @@ static int run_unknown(zk_shell_t *shell, const char *name)
 {
     const zk_cli_command_t *guess = zk_cli_guess_command(name);
 
-    zk_cli_print_usage(&shell->err);
-    if (!zk_dialect_has(shell->dialect, ZK_DIALECT_NOT_FOUND))
-        return ZK_CLI_UNKNOWN;
+    if (!shell->options.is_quiet) {
+        zk_cli_print_usage(&shell->err);
+        if (!zk_dialect_has(shell->dialect, ZK_DIALECT_NOT_FOUND))
+            return ZK_CLI_UNKNOWN;
+    }
     zk_buffer_printf(&shell->err, "Command not found: Command not found %s", name);
     if (guess != NULL)
         zk_buffer_printf(&shell->err, " (did you mean %s?)", guess->name);
@@ -161,13 +169,13 @@ static int run_command_of(zk_shell_t *shell, const zk_command_words_t *words)
     if (command == NULL)
         return run_unknown(shell, words->items[0]);
     if (command->needs_session && !zk_client_is_alive(shell->client)) {
-        zk_buffer_printf(&shell->out, "Not connected\n");
+        zk_buffer_printf(zk_cli_remarks(shell), "Not connected\n");
+        zk_cli_fail_unconnected(shell);
         return ZK_CLI_OK;
     }
     if (!zk_cli_parse_arguments(&arguments, words, command->options, shell->scratch, &note)) {
         zk_buffer_printf(&shell->err, "%s\n", note.text);
-        zk_cli_print_command_usage(&shell->err, command);
-        return ZK_CLI_FAILED;
+        return zk_cli_usage(shell, command->name);
     }
     if (shell->is_terminal)
         zk_cli_drop_typed_slash(shell, command, &arguments);
@@ -180,7 +188,7 @@ int zk_shell_run(zk_shell_t *shell, const zk_command_words_t *words)
 
     if (exit_code == ZK_CLI_FAILED || exit_code == ZK_CLI_UNKNOWN)
         zk_cli_hint_typography(&shell->err, words);
-    return exit_code;
+    return zk_cli_take_exit_code(shell, exit_code);
 }
 
 const char *zk_shell_history(const zk_shell_t *shell, int number)
@@ -200,6 +208,17 @@ void zk_shell_remember(zk_shell_t *shell, const char *line)
     memcpy(*slot, line, size);
 }
 
+void zk_shell_end_line(zk_shell_t *shell, int exit_code)
+{
+    shell->exit_code = exit_code;
+    shell->count++;
+    if (exit_code != ZK_CLI_OK && shell->options.is_quiet && !shell->is_terminal) {
+        zk_buffer_printf(&shell->err, "command %d has failed; later ones are not run\n", shell->count);
+        shell->is_quitting = true;
+    }
+    zk_shell_flush(shell);
+}
+
 void zk_shell_run_line(zk_shell_t *shell, const char *line)
 {
     zk_command_words_t words;
@@ -209,9 +228,7 @@ void zk_shell_run_line(zk_shell_t *shell, const char *line)
     if (words.count == 0)
         return;
     zk_shell_remember(shell, line);
-    shell->exit_code = zk_shell_run(shell, &words);
-    shell->count++;
-    zk_shell_flush(shell);
+    zk_shell_end_line(shell, zk_shell_run(shell, &words));
 }
 
 static const char *state_name(zk_client_state_t state)

@@ -15,18 +15,10 @@
 #include "zkcli/arguments.h"
 #include "zkcli/dialect.h"
 #include "zkcli/edit.h"
+#include "zkcli/failure.h"
 #include "zkcli/options.h"
 #include "zkcli/output.h"
 #include "zkcli/security.h"
-
-/* Exit codes, equal to upstream's. */
-enum {
-    ZK_CLI_OK = 0,
-    ZK_CLI_FAILED = 1,
-    ZK_CLI_USAGE = 2,
-    ZK_CLI_UNKNOWN = 127,
-    ZK_CLI_INTERRUPTED = 130
-};
 
 /* Lines kept for history and redo. */
 enum { ZK_CLI_HISTORY_LINES = 1024 };
@@ -60,6 +52,7 @@ struct zk_shell {
     bool has_stray_thread; /* a thread that reads standard input and cannot be ended */
     bool is_gathering;     /* for tests: all output stays in out and err */
     bool event_printed;    /* since the prompt was printed */
+    int failure;           /* the kind of failure of the command that runs, or 0 */
     int exit_code;         /* of the last command */
     int count;             /* lines run */
     char *history[ZK_CLI_HISTORY_LINES];
@@ -77,6 +70,9 @@ int zk_shell_run(zk_shell_t *shell, const zk_command_words_t *words);
 
 /* Run LINE as typed, unless it is empty. */
 void zk_shell_run_line(zk_shell_t *shell, const char *line);
+
+/* End a line whose command has EXIT_CODE.  With -q, a failure ends lines that nobody types. */
+void zk_shell_end_line(zk_shell_t *shell, int exit_code);
 
 /* The prompt as it is now, in the scratch pool. */
 const char *zk_shell_prompt(zk_shell_t *shell);

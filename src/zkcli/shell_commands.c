@@ -30,7 +30,7 @@ int zk_cli_run_connect(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 int zk_cli_run_quit(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 {
     (void)arguments;
-    if (zk_dialect_has(shell->dialect, ZK_DIALECT_QUITTING))
+    if (zk_dialect_has(shell->dialect, ZK_DIALECT_QUITTING) && !shell->options.is_quiet)
         zk_buffer_printf(&shell->out, "Quitting...\n");
     shell->is_quitting = true;
     return shell->exit_code;
@@ -41,7 +41,7 @@ int zk_cli_run_compat(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     const char *name;
 
     if (arguments->words.count == 0) {
-        zk_buffer_printf(&shell->out, "compat is %s\n", shell->dialect_name);
+        zk_buffer_printf(&shell->out, "%s%s\n", shell->options.is_quiet ? "" : "compat is ", shell->dialect_name);
         return ZK_CLI_OK;
     }
     name = arguments->words.items[0];
@@ -66,7 +66,7 @@ int zk_cli_run_version(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 void zk_cli_tell_if_closed(zk_shell_t *shell)
 {
     if (shell->client != NULL && !zk_client_is_alive(shell->client))
-        zk_buffer_printf(&shell->out, "Not connected\n");
+        zk_buffer_printf(zk_cli_remarks(shell), "Not connected\n");
 }
 
 int zk_cli_run_history(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
@@ -99,10 +99,10 @@ int zk_cli_run_redo(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         return zk_cli_usage(shell, "redo");
     line = number >= 0 && number < shell->count ? zk_shell_history(shell, (int)number) : NULL;
     if (line == NULL)
-        return zk_cli_complain(shell, "Command index out of range");
+        return zk_cli_refuse(shell, "Command index out of range");
     zk_cli_split_typed(shell, &words, line);
     if (words.count > 0 && strcmp(words.items[0], "redo") == 0)
-        return zk_cli_complain(shell, "No redoing redos");
+        return zk_cli_refuse(shell, "No redoing redos");
     zk_shell_remember(shell, apr_pstrdup(shell->scratch, line));
     return words.count > 0 ? zk_shell_run(shell, &words) : ZK_CLI_OK;
 }

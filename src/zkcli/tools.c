@@ -11,19 +11,32 @@
 #include "zkcli/commands.h"
 #include "zkcli/print.h"
 #include "wire/code.h"
+#include "wire/codec.h"
+#include "wire/opcode.h"
 
 /* ---- messages ---- */
 
 int zk_cli_usage(zk_shell_t *shell, const char *name)
 {
     zk_cli_print_command_usage(&shell->err, zk_cli_find_command(name));
-    return ZK_CLI_FAILED;
+    return zk_cli_fail(shell, ZK_CLI_USAGE);
 }
 
 int zk_cli_complain(zk_shell_t *shell, const char *sentence)
 {
     zk_buffer_printf(&shell->err, "%s\n", sentence);
     return ZK_CLI_FAILED;
+}
+
+int zk_cli_refuse(zk_shell_t *shell, const char *sentence)
+{
+    zk_cli_complain(shell, sentence);
+    return zk_cli_fail(shell, ZK_CLI_USAGE);
+}
+
+zk_buffer_t *zk_cli_remarks(zk_shell_t *shell)
+{
+    return shell->options.is_quiet ? &shell->err : &shell->out;
 }
 
 void zk_cli_hint(zk_shell_t *shell, const char *sentence)
@@ -47,7 +60,7 @@ void zk_cli_hint_parent(zk_shell_t *shell, const char *path)
     const char *slash = strrchr(path, '/');
 
     if (slash != NULL && slash != path && !is_chroot_missing(shell))
-        zk_cli_hint(shell, apr_psprintf(shell->scratch, "create its parent %.*s first",
+        zk_cli_hint(shell, apr_psprintf(shell->scratch, "create its parent %.*s first, or use -p",
                                         (int)(slash - path), path));
 }
 
@@ -89,7 +102,7 @@ int zk_cli_finish(zk_shell_t *shell, int32_t code, const char *path)
                     apr_psprintf(shell->scratch,
                                  "the chroot %s does not exist; connect without it and create it",
                                  zk_client_chroot(shell->client)));
-    return ZK_CLI_FAILED;
+    return zk_cli_fail_by_code(shell, code);
 }
 
 bool zk_cli_path_is_valid(zk_shell_t *shell, const char *path, bool is_sequential)
@@ -100,7 +113,18 @@ bool zk_cli_path_is_valid(zk_shell_t *shell, const char *path, bool is_sequentia
         return true;
     if (zk_dialect_has(shell->dialect, ZK_DIALECT_COMMAND_FAILED))
         zk_buffer_printf(&shell->err, "Command failed: java.lang.IllegalArgumentException: ");
-    zk_cli_complain(shell, note.text);
+    zk_cli_refuse(shell, note.text);
+    return false;
+}
+
+bool zk_cli_take_acl(zk_shell_t *shell, zk_acl_vector_t *acl, const char *text)
+{
+    size_t reported = zk_buffer_size(&shell->err);
+
+    zk_cli_parse_acl(acl, text, &shell->err, shell->arena);
+    if (!shell->options.is_quiet || (zk_buffer_size(&shell->err) == reported && acl->count > 0))
+        return true;
+    zk_cli_refuse(shell, "the ACL is not valid; nothing was sent");
     return false;
 }
 
@@ -111,7 +135,7 @@ bool zk_cli_take_version(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
     int64_t number = -1;
 
     if (text != NULL && !zk_cli_parse_number(&number, text, INT32_MIN, INT32_MAX)) {
-        zk_cli_complain(shell, "-v must be an int value");
+        zk_cli_refuse(shell, "-v must be an int value");
         return false;
     }
     if (text == NULL && arguments->words.count > word)
@@ -152,7 +176,8 @@ void zk_cli_deprecate(zk_shell_t *shell, const char *sentence)
 void zk_cli_print_stat_of_era(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
                               const zk_stat_t *stat)
 {
-    if (zk_cli_has(arguments, "s") || zk_dialect_has(shell->dialect, ZK_DIALECT_STAT_ALWAYS))
+    if (zk_cli_has(arguments, "s") ||
+        (zk_dialect_has(shell->dialect, ZK_DIALECT_STAT_ALWAYS) && !shell->options.is_quiet))
         zk_cli_print_stat(&shell->out, stat);
 }
 
@@ -161,6 +186,70 @@ void zk_cli_print_stat_if_asked(zk_shell_t *shell, const zk_cli_arguments_t *arg
 {
     if (zk_cli_has(arguments, "s"))
         zk_cli_print_stat(&shell->out, stat);
+}
+
+/* ---- requests ---- */
+
+bool zk_cli_is_connected(const zk_shell_t *shell)
+{
+    zk_client_state_t state = zk_client_state(shell->client);
+
+    return state == ZK_CLIENT_CONNECTED || state == ZK_CLIENT_CONNECTED_READ_ONLY;
+}
+
+/* Looks upwards until a parent is there, then creates downwards.  A server checks the right to create before it looks
+ * whether the znode exists, so creating from the top would be refused wherever the root is protected. */
+int32_t zk_cli_create_parents(zk_shell_t *shell, const char *path, zk_acl_vector_t acl, const char **where)
+{
+    const char *last = strrchr(path, '/');
+    const char *end = last;
+    zk_arena_t *arena = zk_arena_create();
+    bool is_descending = false;
+    int32_t code = ZK_CODE_OK;
+
+    while (end != path) {
+        zk_str_t parent = zk_str_n(path, (size_t)(end - path));
+
+        zk_arena_reset(arena);
+        code = is_descending ? zk_client_create_node(shell->client, parent, ZK_STR_NULL, acl, ZK_CREATE_PERSISTENT, 0,
+                                                     NULL, arena)
+                             : zk_client_exists(shell->client, parent, false, NULL, arena);
+        if (code == ZK_CODE_NO_NODE && !is_descending) {
+            const char *above = end - 1;
+
+            while (*above != '/')
+                above--;
+            is_descending = above == path;
+            end = is_descending ? end : above;
+            continue;
+        }
+        if (code == ZK_CODE_NODE_EXISTS || (code == ZK_CODE_NO_AUTH && !is_descending))
+            code = ZK_CODE_OK; /* created by another client, or there and not to be read */
+        if (code != ZK_CODE_OK || end == last)
+            break;
+        is_descending = true;
+        end = strchr(end + 1, '/');
+    }
+    zk_arena_destroy(arena);
+    *where = apr_pstrmemdup(shell->scratch, path, (size_t)(end - path));
+    return code;
+}
+
+/* The entries of a failed multi are all errors, those before the failed operation with code 0. */
+int32_t zk_cli_multi_code(zk_str_t body)
+{
+    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
+    zk_multi_header_t header;
+    int32_t at_end = ZK_CODE_OK;
+
+    while (zk_record_decode(&zk_record_multi_header, &header, &reader, NULL)) {
+        if (header.done || header.type != ZK_OP_ERROR)
+            return at_end;
+        if (zk_read_int(&reader) != ZK_CODE_OK)
+            return header.err;
+        at_end = ZK_CODE_RUNTIME_INCONSISTENCY;
+    }
+    return ZK_CODE_MARSHALLING_ERROR;
 }
 
 /* ---- paths ---- */

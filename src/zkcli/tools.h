@@ -1,7 +1,8 @@
 /* tools.h -- declares functions that the commands share: errors, arguments, walking a tree.
  *
  * A command returns its exit code.  Results go to shell->out, "Created" and every error to
- * shell->err, as in upstream.  Paths are checked before a request is sent. */
+ * shell->err, as in upstream.  With -q, shell->out gets the result and nothing else.  Paths are checked before a
+ * request is sent. */
 #ifndef ZK_ZKCLI_TOOLS_H
 #define ZK_ZKCLI_TOOLS_H
 
@@ -23,6 +24,12 @@ int zk_cli_usage(zk_shell_t *shell, const char *name);
 /* Print SENTENCE as an error; returns the exit code of a failure. */
 int zk_cli_complain(zk_shell_t *shell, const char *sentence);
 
+/* The same for a SENTENCE about wrong arguments. */
+int zk_cli_refuse(zk_shell_t *shell, const char *sentence);
+
+/* The output for text that is no result, and that upstream prints to standard output: with -q, standard error. */
+zk_buffer_t *zk_cli_remarks(zk_shell_t *shell);
+
 /* Print a hint that upstream does not have, on a line of its own; not in dialects of 3.4. */
 void zk_cli_hint(zk_shell_t *shell, const char *sentence);
 
@@ -38,6 +45,13 @@ int zk_cli_finish(zk_shell_t *shell, int32_t code, const char *path);
 
 /* Check PATH; returns false after printing an error. */
 bool zk_cli_path_is_valid(zk_shell_t *shell, const char *path, bool is_sequential);
+
+/* Parse the ACL in TEXT.  Wrong parts are reported and left out, as in upstream; false if -q forbids that. */
+bool zk_cli_take_acl(zk_shell_t *shell, zk_acl_vector_t *acl, const char *text);
+
+/* Create the missing znodes above PATH, persistent, without data and with ACL; needs no rights at those that exist
+ * but for the lowest.  *WHERE is the znode of a code other than OK. */
+int32_t zk_cli_create_parents(zk_shell_t *shell, const char *path, zk_acl_vector_t acl, const char **where);
 
 /* The version to expect: option -v, else positional WORD (the form of 3.4) if it is a number, else
  * -1.  False after printing an error. */
@@ -64,10 +78,16 @@ void zk_cli_print_stat_of_era(zk_shell_t *shell, const zk_cli_arguments_t *argum
 void zk_cli_print_stat_if_asked(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
                                 const zk_stat_t *stat);
 
+/* Is there a connection with a session, also a read-only one? */
+bool zk_cli_is_connected(const zk_shell_t *shell);
+
 /* Print "Not connected" without a session (history and printwatches do, after their answer). */
 void zk_cli_tell_if_closed(zk_shell_t *shell);
 
 bool zk_cli_equal_ignoring_case(const char *a, const char *b);
+
+/* The result of a multi whose answer has BODY: the code of the operation that has failed, or ZK_CODE_OK. */
+int32_t zk_cli_multi_code(zk_str_t body);
 
 /* For qsort of zk_str_t. */
 int zk_cli_compare_names(const void *a, const void *b);

@@ -24,6 +24,7 @@ static bool take_number(zk_shell_t *shell, const zk_cli_arguments_t *arguments, 
     if (text == NULL || zk_cli_parse_number(value, text, 0, max))
         return true;
     zk_buffer_printf(&shell->err, "-%s must be a number from 0 to %" PRId64 "\n", name, max);
+    zk_cli_fail(shell, ZK_CLI_USAGE);
     return false;
 }
 
@@ -34,7 +35,7 @@ static int finish_walk(zk_shell_t *shell, int32_t code, const char *where, int64
         return zk_cli_complain(shell, "too many znodes; choose a smaller subtree");
     if (code != ZK_CODE_OK)
         return zk_cli_finish(shell, code, where);
-    return refused > 0 ? ZK_CLI_FAILED : ZK_CLI_OK;
+    return refused > 0 ? zk_cli_fail(shell, ZK_CLI_NO_RIGHTS) : ZK_CLI_OK;
 }
 
 /* ---- tree ---- */
@@ -121,7 +122,7 @@ int zk_cli_run_tree(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     drawing.lasts = ZK_BUFFER_INIT;
     code = zk_cli_walk(shell, root, &options, draw_znode, &drawing, &where);
     zk_buffer_free(&drawing.lasts);
-    if (code == ZK_CODE_OK && !plat_interrupt_seen()) {
+    if (code == ZK_CODE_OK && !plat_interrupt_seen() && !shell->options.is_quiet) {
         zk_buffer_printf(&shell->out, "\n%" PRId64 " znode%s", drawing.znodes,
                          drawing.znodes == 1 ? "" : "s");
         if (drawing.ephemerals > 0)
@@ -212,7 +213,7 @@ static bool take_kind(zk_shell_t *shell, const zk_cli_arguments_t *arguments, se
     else if (strcmp(kind, "persistent") == 0)
         search->kind = PERSISTENT_KIND;
     else
-        zk_cli_complain(shell, "-kind must be ephemeral or persistent");
+        zk_cli_refuse(shell, "-kind must be ephemeral or persistent");
     return search->kind != ANY_KIND;
 }
 

@@ -61,7 +61,8 @@ int zk_cli_run_remove_watches(zk_shell_t *shell, const zk_cli_arguments_t *argum
 int zk_cli_run_print_watches(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 {
     if (arguments->words.count == 0)
-        zk_buffer_printf(&shell->out, "printwatches is %s\n", shell->print_watches ? "on" : "off");
+        zk_buffer_printf(&shell->out, "%s%s\n", shell->options.is_quiet ? "" : "printwatches is ",
+                         shell->print_watches ? "on" : "off");
     else
         shell->print_watches = strcmp(arguments->words.items[0], "on") == 0;
     zk_cli_tell_if_closed(shell);
@@ -79,6 +80,8 @@ int zk_cli_run_sync(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     if (!zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
     code = zk_client_sync(shell->client, zk_str(path), shell->arena);
+    if (shell->options.is_quiet)
+        return zk_cli_finish(shell, code, path);
     if (zk_dialect_has(shell->dialect, ZK_DIALECT_SYNC_RETURNED))
         zk_buffer_printf(&shell->out, "Sync returned %d\n", (int)code);
     else if (code == ZK_CODE_OK)

@@ -25,7 +25,7 @@ from harness.waiting import PATIENCE, wait_for
 
 def test_a_missing_parent_is_named(cli):
     _, err = cli.run('create', cli.root + '/gone/x', '1', code=1)
-    assert err == 'Node does not exist: %s/gone/x\nhint: create its parent %s/gone first\n' % (cli.root, cli.root)
+    assert err == 'Node does not exist: {0}/gone/x\nhint: create its parent {0}/gone first, or use -p\n'.format(cli.root)
     _, err = cli.run('-compat', '3.4', 'create', cli.root + '/gone/x', '1', code=1)
     assert err == 'Node does not exist: %s/gone/x\n' % cli.root
 
