@@ -1,7 +1,7 @@
 /* complete.c -- finds completions of the word before the cursor: commands, options and paths.
  *
- * A request about a znode may be answered after its time limit of one second.  That answer is
- * dropped, and its callback frees the request. */
+ * The server is asked only while there is a connection.  Its answer is awaited as that of a command is: until it comes,
+ * or the connection is given up. */
 #include "zkcli/complete.h"
 
 #include <stdlib.h>
@@ -9,89 +9,21 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
-#include "base/plat.h"
-#include "client/client.h"
 #include "client/path.h"
+#include "client/requests.h"
 #include "zkcli/commands.h"
 #include "zkcli/spelling.h"
 #include "zkcli/tools.h"
 #include "wire/code.h"
-#include "wire/codec.h"
-#include "wire/opcode.h"
 
-enum {
-    PATIENCE_MS = 1000,
-    SPELLED = '$' /* instead of a quote: the path is written as in spelling.h */
-};
-
-typedef struct question {
-    bool is_answered;
-    bool is_abandoned; /* timed out: the callback of the answer frees this */
-    int32_t code;
-    zk_buffer_t body;
-} question_t;
-
-static void on_answer(void *baton, int32_t code, zk_str_t body)
-{
-    question_t *question = baton;
-
-    if (question->is_abandoned) {
-        zk_free(question);
-        return;
-    }
-    question->is_answered = true;
-    question->code = code;
-    if (code == ZK_CODE_OK)
-        zk_buffer_append(&question->body, body.data, zk_str_size(body));
-}
-
-/* Send a request of OPCODE for the znode PATH; NULL when it is not answered in time. */
-static question_t *ask(zk_shell_t *shell, int32_t opcode, const zk_record_desc_t *desc,
-                       const char *path)
-{
-    zk_get_children_request_t record = {
-        /* path and watch flag: exists has the same fields */
-        zk_client_path_absolute(zk_client_chroot(shell->client), zk_str(path), shell->arena),
-        false};
-    zk_client_request_t request = {opcode, desc, &record, ZK_STR_NULL, ZK_WATCH_NONE, ZK_STR_NULL};
-    int64_t until = plat_monotonic_ms() + PATIENCE_MS;
-    question_t *question = zk_calloc(1, sizeof(*question));
-
-    question->body = ZK_BUFFER_INIT;
-    zk_client_submit(shell->client, &request, on_answer, question);
-    while (!question->is_answered) {
-        int64_t left = until - plat_monotonic_ms();
-
-        if (left <= 0) {
-            question->is_abandoned = true;
-            return NULL;
-        }
-        zk_client_step(shell->client, left);
-    }
-    return question;
-}
-
-static void free_question(question_t *question)
-{
-    if (question == NULL)
-        return;
-    zk_buffer_free(&question->body);
-    zk_free(question);
-}
+enum { SPELLED = '$' }; /* instead of a quote: the path is written as in spelling.h */
 
 static bool has_children(zk_shell_t *shell, const char *path)
 {
-    question_t *question = ask(shell, ZK_OP_EXISTS, &zk_record_exists_request, path);
-    zk_exists_response_t answer = {{0}};
-    zk_reader_t reader;
+    zk_stat_t stat = {0};
 
-    if (question != NULL && question->code == ZK_CODE_OK) {
-        reader = zk_reader(zk_buffer_bytes(&question->body), zk_buffer_size(&question->body));
-        if (!zk_record_decode(&zk_record_exists_response, &answer, &reader, shell->arena))
-            answer.stat.num_children = 0;
-    }
-    free_question(question);
-    return answer.stat.num_children > 0;
+    return zk_client_exists(shell->client, zk_str(path), false, &stat, shell->arena) == ZK_CODE_OK &&
+           stat.num_children > 0;
 }
 
 static int compare_texts(const void *a, const void *b)
@@ -142,21 +74,18 @@ static bool fits(zk_shell_t *shell, const char *path, const char *typed, char qu
 
 /* Add the children of PARENT that begin with TYPED.  If there is only one, and it has children
  * itself, its path ends with a slash and can be continued. */
-static void add_children(zk_shell_t *shell, const question_t *question, const char *parent,
-                         const char *typed, char quoted_by, apr_array_header_t *found)
+static void add_children(zk_shell_t *shell, const char *parent, const char *typed, char quoted_by,
+                         apr_array_header_t *found)
 {
     const char *path = NULL;
     const char *text;
     char mark = '\0';
-    zk_reader_t reader =
-        zk_reader(zk_buffer_bytes(&question->body), zk_buffer_size(&question->body));
-    zk_get_children_response_t answer;
-    int32_t i;
+    zk_str_vector_t children;
 
-    if (!zk_record_decode(&zk_record_get_children_response, &answer, &reader, shell->arena))
+    if (zk_client_get_children(shell->client, zk_str(parent), false, &children, NULL, shell->arena) != ZK_CODE_OK)
         return;
-    for (i = 0; i < answer.children.count; i++) {
-        zk_str_t name = answer.children.items[i];
+    for (int32_t i = 0; i < children.count; i++) {
+        zk_str_t name = children.items[i];
         const char *child = apr_psprintf(shell->scratch, "%s/%.*s", parent[1] == '\0' ? "" : parent,
                                          (int)name.length, name.data);
 
@@ -178,7 +107,6 @@ static void complete_path(zk_shell_t *shell, const char *typed, char quoted_by,
 {
     const char *parent =
         apr_pstrmemdup(shell->scratch, typed, (size_t)(strrchr(typed, '/') - typed));
-    question_t *question;
     zk_note_t note;
 
     if (quoted_by == SPELLED)
@@ -188,14 +116,11 @@ static void complete_path(zk_shell_t *shell, const char *typed, char quoted_by,
         parent = apr_pstrmemdup(shell->scratch, parent, strlen(parent) - 1);
     if (parent != NULL && *parent == '\0')
         parent = "/";
-    if (parent == NULL || !zk_client_is_alive(shell->client) ||
+    if (parent == NULL || !zk_cli_is_connected(shell) ||
         !zk_client_path_check(zk_str(parent), false, &note))
         return;
     zk_arena_reset(shell->arena);
-    question = ask(shell, ZK_OP_GET_CHILDREN, &zk_record_get_children_request, parent);
-    if (question != NULL && question->code == ZK_CODE_OK)
-        add_children(shell, question, parent, typed, quoted_by, found);
-    free_question(question);
+    add_children(shell, parent, typed, quoted_by, found);
 }
 
 static void complete_command(const char *typed, apr_array_header_t *found)

@@ -7,8 +7,8 @@
 
 /* The choices for the word of LINE that ends at CURSOR, in SHELL's scratch pool.  The first word is
  * a command (the second too, after help); a word that begins with '-' an option of the command; one
- * that begins with '/' a znode, for which the server is asked, with a time limit of a second.
- * There are no choices for other words, nor if the server refuses. */
+ * that begins with '/' a znode, for which the server is asked.  There are no choices for other words, nor
+ * without a connection or if the server refuses. */
 void zk_cli_complete(zk_shell_t *shell, const char *line, size_t cursor,
                      zk_edit_choices_t *choices);
 
