@@ -27,7 +27,7 @@ SECTIONS = {
 }
 UNITS = (("_ms", "ms"), ("_ticks", "ticks"), ("_kb", "KiB"), ("_mb", "MiB"), ("_hours", "h"), ("bytes_max", "bytes"))
 OPPOSITE = {"yes": "no", "no": "yes", "true": "false", "false": "true"}
-WITHOUT_EFFECT = ("No effect", "Not supported yet")
+WITHOUT_EFFECT = "No effect"
 
 
 @dataclass
@@ -155,10 +155,9 @@ def keys_as_markdown(rows: list[Row]) -> str:
             define = " Only with `-D`." if key.only_define else ""
             out.append(f"| `{key.name}` | {in_table(key.default)} | {in_table(key.help)}{define} |")
         out.append("")
-    for title, start in (("Not supported yet", "Not supported yet"), ("Keys without effect", "No effect")):
-        out += [f"## {title}", "", "| keys | what happens |", "|---|---|"]
-        out += [f"| {code(group)} | {in_table(text)} |" for group, text in groups(keys, start)]
-        out.append("")
+    out += ["## Keys without effect", "", "| keys | what happens |", "|---|---|"]
+    out += [f"| {code(group)} | {in_table(text)} |" for group, text in groups(keys, WITHOUT_EFFECT)]
+    out.append("")
     later = [f"{name}*" for name in names(rows, "KNOWN_PREFIX") if name not in DESCRIBED] + \
         [name for name in names(rows, "KNOWN") if name != "observer.syncEnabled"]
     out += ["Also accepted without effect, because they tune what only a Java server has: "
@@ -194,10 +193,9 @@ def keys_as_man(rows: list[Row]) -> str:
         for key in members:
             notes = [key.default] if key.default else []
             out += man_entry(key.name, ", ".join(notes + ["only by -D"] * key.only_define), key.help)
-    for title, start in (("NOT SUPPORTED YET", "Not supported yet"), ("KEYS WITHOUT EFFECT", "No effect")):
-        out.append(f'.SH "{title}"')
-        for group, text in groups(keys, start):
-            out += man_entry(", ".join(group), "", text)
+    out.append('.SH "KEYS WITHOUT EFFECT"')
+    for group, text in groups(keys, WITHOUT_EFFECT):
+        out += man_entry(", ".join(group), "", text)
     return "\n".join(out)
 
 
@@ -255,7 +253,7 @@ def false_claims(rows: list[Row]) -> list[str]:
         claims = key.help.startswith(WITHOUT_EFFECT)
         if named and not claims and "No effect" not in key.help:
             findings.append(f"{CONFIG.relative_to(ROOT)}:1: {key.name} is in idle.c, and its help does not say so")
-        if key.help.startswith("No effect") and not named:
+        if claims and not named:
             findings.append(f"{CONFIG.relative_to(ROOT)}:1: {key.name} is not in idle.c, and its help says 'No effect'")
     return findings
 

@@ -3,8 +3,8 @@
  * States of our process [function that sets it]
  *   START_PENDING  the manager has called our entry             [service_entry]
  *   RUNNING        the server answers clients                    [plat_service_ready]
- *   STOP_PENDING   a stop was asked for, or the server ends      [on_control,
- * plat_service_stopping] STOPPED        the body has returned, with its exit code [service_entry]
+ *   STOP_PENDING   a stop was asked for, or the server ends      [on_control, plat_service_stopping]
+ *   STOPPED        the body has returned, with its exit code     [service_entry]
  *
  * While a state is pending, a thread increments the checkpoint each second, so that the manager
  * does not time out while a large snapshot is loaded.  The manager treats STOPPED with an exit code

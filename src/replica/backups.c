@@ -9,7 +9,7 @@
  *
  * Permission is decided when the snapshot is asked for: the caller keeps the file for that connection only.
  *
- * Protocol: docs/archive.md. */
+ * Protocol: docs/developing/client-protocol.md. */
 #include "replica/backups.h"
 
 #include "replica/actions.h"

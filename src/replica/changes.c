@@ -13,7 +13,7 @@
  *
  * What of a batch the client may see is decided by feed_view.c.
  *
- * Protocol: docs/change-feed.md. */
+ * Protocol: docs/developing/client-protocol.md. */
 #include "replica/changes.h"
 
 #include "base/mutation.h"

@@ -1,4 +1,4 @@
-"""changes.py -- asks a server for the changes after a zxid; docs/change-feed.md describes the operation."""
+"""changes.py -- asks a server for the changes after a zxid (docs/developing/client-protocol.md)."""
 
 import collections
 import struct
