@@ -72,9 +72,9 @@ bool zk_backups_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_re
     return false;
 }
 
-void zk_backups_read(zk_replica_t *replica, const zk_event_t *event)
+void zk_backups_read(zk_replica_t *replica, uint64_t handle, zk_str_t response)
 {
-    zk_replica_client_t *client = zk_replica_client_find(replica, event->client);
+    zk_replica_client_t *client = zk_replica_client_find(replica, handle);
     zk_request_t *request = client == NULL ? NULL : client->first;
     int64_t zxid = zk_replica_last_zxid(replica);
     size_t mark;
@@ -82,7 +82,7 @@ void zk_backups_read(zk_replica_t *replica, const zk_event_t *event)
     if (request == NULL || request->kind != ZK_REQUEST_BACKUP || !request->awaits_files)
         return;
     mark = zk_reply_begin(replica, request->xid, zxid, ZK_CODE_OK);
-    zk_buffer_append(&replica->actions->bytes, event->bytes.data, zk_str_size(event->bytes));
+    zk_buffer_append(&replica->actions->bytes, response.data, zk_str_size(response));
     zk_reply_end(replica, client, mark);
     zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
     zk_reply_order_done(replica, request);

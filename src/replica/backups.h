@@ -10,6 +10,6 @@ void zk_backups_receive(zk_replica_t *replica, zk_replica_client_t *client, int3
 /* Answer REQUEST, the head of CLIENT's queue.  False: files are read for it. */
 bool zk_backups_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_request_t *request);
 /* Handle a BACKUP_READ. */
-void zk_backups_read(zk_replica_t *replica, const zk_event_t *event);
+void zk_backups_read(zk_replica_t *replica, uint64_t handle, zk_str_t response);
 
 #endif

@@ -142,11 +142,10 @@ bool zk_changes_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_re
     return is_kept;
 }
 
-void zk_changes_read(zk_replica_t *replica, const zk_event_t *event)
+void zk_changes_read(zk_replica_t *replica, uint64_t handle, zk_feed_batch_t batch)
 {
-    zk_replica_client_t *client = zk_replica_client_find(replica, event->client);
+    zk_replica_client_t *client = zk_replica_client_find(replica, handle);
     zk_request_t *request = client == NULL ? NULL : client->first;
-    zk_feed_batch_t batch = *event->changes;
 
     if (request == NULL || request->kind != ZK_REQUEST_CHANGES || !request->awaits_files)
         return;

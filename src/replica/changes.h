@@ -10,6 +10,6 @@ void zk_changes_receive(zk_replica_t *replica, zk_replica_client_t *client, int3
 /* Answer REQUEST, the head of CLIENT's queue.  False: the log is being read for it. */
 bool zk_changes_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_request_t *request);
 /* Handle a CHANGES_READ. */
-void zk_changes_read(zk_replica_t *replica, const zk_event_t *event);
+void zk_changes_read(zk_replica_t *replica, uint64_t handle, zk_feed_batch_t batch);
 
 #endif

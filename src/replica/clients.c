@@ -77,33 +77,34 @@ static void make_room(zk_replica_clients_t *clients, uint32_t slot)
     clients->capacity = capacity;
 }
 
-void zk_replica_client_opened(zk_replica_t *replica, const zk_event_t *event)
+void zk_replica_client_opened(zk_replica_t *replica, uint64_t handle, zk_str_t address, uint16_t port,
+                              zk_origin_t origin)
 {
-    uint32_t slot = (uint32_t)event->client;
+    uint32_t slot = (uint32_t)handle;
     zk_replica_client_t *client;
 
     make_room(replica->clients, slot);
     ZK_ASSERT(replica->clients->slots[slot] == NULL);
     client = zk_calloc(1, sizeof(*client));
-    client->handle = event->client;
-    client->port = event->port;
-    client->origin = event->origin;
-    client->identities = zk_identities_for_address(event->bytes);
-    client->established_wall_ms = event->wall_ms;
-    client->last_response_mono_ms = client->answered_ms = event->mono_ms;
+    client->handle = handle;
+    client->port = port;
+    client->origin = origin;
+    client->identities = zk_identities_for_address(address);
+    client->established_wall_ms = replica->wall_ms;
+    client->last_response_mono_ms = client->answered_ms = replica->mono_ms;
     client->last_cxid = -1;
     client->last_zxid = -1;
     replica->clients->slots[slot] = client;
 }
 
-void zk_replica_client_proved(zk_replica_t *replica, const zk_event_t *event)
+void zk_replica_client_proved(zk_replica_t *replica, uint64_t handle, zk_str_t scheme, zk_str_t id)
 {
-    zk_replica_client_t *client = zk_replica_client_find(replica, event->client);
+    zk_replica_client_t *client = zk_replica_client_find(replica, handle);
 
     if (client == NULL || client->state == ZK_REPLICA_CLIENT_CLOSED)
         return;
-    if (zk_auth_prove(&replica->options.auth, &client->identities, event->scheme, event->bytes))
-        zk_log_message_proved(replica, client, event->scheme, event->bytes);
+    if (zk_auth_prove(&replica->options.auth, &client->identities, scheme, id))
+        zk_log_message_proved(replica, client, scheme, id);
     else
         zk_replica_client_finish(replica, client);
 }

@@ -118,9 +118,10 @@ static inline zk_str_t zk_replica_client_address(const zk_replica_client_t *clie
     return zk_identities_at(client->identities, 0).id;
 }
 
-void zk_replica_client_opened(zk_replica_t *replica, const zk_event_t *event);
+void zk_replica_client_opened(zk_replica_t *replica, uint64_t handle, zk_str_t address, uint16_t port,
+                              zk_origin_t origin);
 /* Give a client the identity that it has proved; without room for it the connection is closed. */
-void zk_replica_client_proved(zk_replica_t *replica, const zk_event_t *event);
+void zk_replica_client_proved(zk_replica_t *replica, uint64_t handle, zk_str_t scheme, zk_str_t id);
 /* SESSION, which has no client here, becomes that of CLIENT. */
 void zk_replica_client_attach(zk_replica_client_t *client, zk_session_t *session);
 void zk_replica_client_gone(zk_replica_t *replica, uint64_t handle);

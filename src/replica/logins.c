@@ -54,16 +54,15 @@ static void refuse(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t 
                                 stays ? ZK_CODE_OK : err, !stays);
 }
 
-void zk_logins_answered(zk_replica_t *replica, const zk_event_t *event)
+void zk_logins_answered(zk_replica_t *replica, uint64_t handle, zk_str_t token, const char *failure)
 {
-    zk_replica_client_t *client = zk_replica_client_find(replica, event->client);
+    zk_replica_client_t *client = zk_replica_client_find(replica, handle);
 
     if (client == NULL || !zk_pause_has(client, ZK_PAUSE_LOGIN))
         return;
-    if (event->failed)
-        refuse(replica, client, event->bytes);
+    if (failure != NULL)
+        refuse(replica, client, zk_str(failure));
     else
-        zk_reply_order_answer_token(replica, client, client->login_xid, event->bytes, ZK_CODE_OK,
-                                    false);
+        zk_reply_order_answer_token(replica, client, client->login_xid, token, ZK_CODE_OK, false);
     zk_pause_end(replica, client, ZK_PAUSE_LOGIN);
 }

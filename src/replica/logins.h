@@ -9,6 +9,6 @@
 void zk_logins_receive(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
                        zk_reader_t *reader);
 /* Handle a CLIENT_ANSWERED. */
-void zk_logins_answered(zk_replica_t *replica, const zk_event_t *event);
+void zk_logins_answered(zk_replica_t *replica, uint64_t handle, zk_str_t token, const char *failure);
 
 #endif

@@ -158,18 +158,18 @@ void zk_receive_again(zk_replica_t *replica, zk_replica_client_t *client, const 
     client->identities = identities;
 }
 
-void zk_receive_frame(zk_replica_t *replica, const zk_event_t *event)
+void zk_receive_frame(zk_replica_t *replica, uint64_t handle, zk_str_t frame)
 {
-    zk_replica_client_t *client = zk_replica_client_find(replica, event->client);
+    zk_replica_client_t *client = zk_replica_client_find(replica, handle);
 
     if (client == NULL || client->state == ZK_REPLICA_CLIENT_CLOSED || client->close_pending ||
         replica->shutting_down)
         return;
     client->received++;
     replica->stats.packets_received++;
-    replica->stats.bytes_received += (int64_t)zk_str_size(event->bytes);
-    if (!zk_throttle_queue_takes(replica, client, event->bytes))
-        zk_receive_waited(replica, client, event->bytes);
+    replica->stats.bytes_received += (int64_t)zk_str_size(frame);
+    if (!zk_throttle_queue_takes(replica, client, frame))
+        zk_receive_waited(replica, client, frame);
 }
 
 void zk_receive_waited(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)

@@ -5,7 +5,7 @@
 #include "replica/clients.h"
 
 /* Handle a CLIENT_FRAME. */
-void zk_receive_frame(zk_replica_t *replica, const zk_event_t *event);
+void zk_receive_frame(zk_replica_t *replica, uint64_t handle, zk_str_t frame);
 /* Handle FRAME of CLIENT, which may have waited in throttle_queue.c. */
 void zk_receive_waited(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame);
 /* Handle FRAME of CLIENT, which is connected and may have waited in held_frames.c. */

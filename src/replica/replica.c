@@ -355,37 +355,40 @@ void zk_replica_step(zk_replica_t *replica, const zk_event_t *event, zk_actions_
     zk_arena_reset(replica->arena);
     switch (event->type) {
     case ZK_EVENT_CLIENT_FRAME:
-        zk_receive_frame(replica, event);
+        zk_receive_frame(replica, event->client_frame.client, event->client_frame.frame);
         break;
     case ZK_EVENT_TICK:
         tick(replica);
         break;
     case ZK_EVENT_CLIENT_OPENED:
-        zk_replica_client_opened(replica, event);
+        zk_replica_client_opened(replica, event->client_opened.client, event->client_opened.address,
+                                 event->client_opened.port, event->client_opened.origin);
         break;
     case ZK_EVENT_CLIENT_PROVED:
-        zk_replica_client_proved(replica, event);
+        zk_replica_client_proved(replica, event->client_proved.client, event->client_proved.scheme,
+                                 event->client_proved.id);
         break;
     case ZK_EVENT_CLIENT_ANSWERED:
-        zk_logins_answered(replica, event);
+        zk_logins_answered(replica, event->client_answered.client, event->client_answered.token,
+                           event->client_answered.failure);
         break;
     case ZK_EVENT_CHANGES_READ:
-        zk_changes_read(replica, event);
+        zk_changes_read(replica, event->changes_read.client, *event->changes_read.batch);
         break;
     case ZK_EVENT_BACKUP_READ:
-        zk_backups_read(replica, event);
+        zk_backups_read(replica, event->backup_read.client, event->backup_read.response);
         break;
     case ZK_EVENT_CLIENT_GONE:
-        zk_replica_client_gone(replica, event->client);
+        zk_replica_client_gone(replica, event->client_gone.client);
         break;
     case ZK_EVENT_SNAPSHOT_ROOM:
         zk_snapshots_step(replica);
         break;
     case ZK_EVENT_SNAPSHOT_DONE:
-        zk_snapshots_done(replica, event);
+        zk_snapshots_done(replica, event->snapshot_done.zxid, event->snapshot_done.failed);
         break;
     case ZK_EVENT_SHED:
-        zk_shedding_now(replica, event->count);
+        zk_shedding_now(replica, event->shed.count);
         break;
     case ZK_EVENT_SNAPSHOT_WANTED:
         zk_snapshots_want(replica);

@@ -26,7 +26,7 @@
 #include "base/bytes.h"
 #include "base/histogram.h"
 #include "base/summary.h"
-#include "feed/batch.h"
+#include "replica/event.h"
 #include "session/session.h"
 #include "tree/tree.h"
 #include "tree/watch.h"
@@ -135,87 +135,6 @@ typedef struct zk_replica_options {
     bool local_sessions_upgrading; /* a local session becomes global with its first ephemeral */
     bool read_only_mode;           /* readonlymode.enabled */
 } zk_replica_options_t;
-
-/* ---- events ---- */
-
-typedef enum zk_origin {
-    ZK_ORIGIN_REMOTE,
-    ZK_ORIGIN_LOCAL,  /* a program on this machine */
-    ZK_ORIGIN_CONSOLE /* this server's console, which cannot use another server */
-} zk_origin_t;
-
-typedef enum zk_event_type {
-    ZK_EVENT_TICK,          /* time passed; the caller sends one at least every tick_ms / 4 */
-    ZK_EVENT_CLIENT_OPENED, /* a connection was accepted */
-    ZK_EVENT_CLIENT_PROVED, /* the client is `bytes` of `scheme`: its certificate says so, or a login that
-                             * succeeded; a certificate comes before the first frame */
-    ZK_EVENT_CLIENT_ANSWERED, /* the answer to a LOGIN: `bytes` is the next token, which may be null.  Where it
-                               * completes the login, CLIENT_PROVED comes before it.  `failed`: `bytes` says why,
-                               * for the log */
-    ZK_EVENT_CLIENT_FRAME,  /* one whole frame, without its length prefix */
-    ZK_EVENT_CHANGES_READ,  /* `changes`, the result of READ_CHANGES for `client` */
-    ZK_EVENT_BACKUP_READ,   /* `bytes`, a get_backup_response, for the READ_BACKUP of `client` */
-    ZK_EVENT_CLIENT_GONE,   /* the connection is closed; nothing may be sent to it any more */
-    ZK_EVENT_LOG_SYNCED,    /* every record up to `zxid` is durable */
-    ZK_EVENT_SNAPSHOT_ROOM, /* the snapshot writer can take more chunks */
-    ZK_EVENT_SNAPSHOT_DONE, /* the snapshot of `zxid` has its final name and is synced (or `failed`)
-                             */
-    ZK_EVENT_SHED,          /* close the connections of `count` clients */
-    ZK_EVENT_SNAPSHOT_WANTED, /* take a snapshot of the present state, as soon as none is under way */
-    ZK_EVENT_SHUTDOWN,      /* accept no more requests; finish those under way */
-    /* members of an ensemble only; see peer/peer.h for the links */
-    ZK_EVENT_PEER_NOTIFICATION, /* `bytes`, a frame of the election port, from server `sid` */
-    ZK_EVENT_PEER_REFUSED,      /* the election port of server `sid` refuses connections: no process
-                                 * listens
-                                 */
-    ZK_EVENT_PEER_CONNECTED,    /* the link that CONNECT_LEADER asked for is up, as `link` */
-    ZK_EVENT_PEER_CONNECT_FAILED, /* it could not be established */
-    ZK_EVENT_PEER_OPENED,         /* a learner connected, as `link`; `bytes`: its address */
-    ZK_EVENT_PEER_PACKET,         /* `bytes`, one whole QuorumPacket, on `link` */
-    ZK_EVENT_PEER_STREAM,         /* `bytes`, the next part of the snapshot body that follows a SNAP
-                                   * on `link`, up to and including its end mark, without the
-                                   * signature; `last`: the end mark is in this part and the
-                                   * signature was valid */
-    ZK_EVENT_PEER_DRAINED, /* everything sent on `link` up to a PEER_SEND with `tells_drained` is
-                            * written (also sent when that happened at once) */
-    ZK_EVENT_PEER_ADDRESS_LOST, /* the leader does not answer at the address of `link`, but does at
-                                 * another one */
-    ZK_EVENT_PEER_GONE,         /* `link` is closed and no longer valid */
-    ZK_EVENT_ORACLE, /* `is_granted`: this server may go on without the other one of two voters */
-    ZK_EVENT_HANDOVER, /* let voter `sid` lead instead of this server, -1: any.  zab/handover.h tells whether
-                        * that is possible, and how it went */
-    ZK_EVENT_EPOCH_SAVED, /* `epoch` is durable as acceptedEpoch or, `is_current`, currentEpoch */
-    ZK_EVENT_LOG_READ,    /* `log`, the result of READ_LOG for `link` */
-    ZK_EVENT_RELOADED /* TRUNCATE_LOG or INSTALL_SNAPSHOT is done and the new content of the disk is
-                       * loaded (zk_replica_load_*), up to `zxid`; or `failed`: no usable state is
-                       * left */
-} zk_event_type_t;
-
-typedef struct zk_event {
-    zk_event_type_t type;
-    int64_t wall_ms; /* ms since 1970, for the times in stats */
-    int64_t mono_ms; /* monotonic, for sessions and every timeout */
-    int64_t mono_us; /* the same clock, for figures only; may be 0 */
-    uint64_t
-        client; /* OPENED, FRAME, GONE: the connection: slot in the low 32 bits, generation above.
-                 * Slots are small and reused, so the replica indexes an array by them. */
-    uint16_t port;  /* OPENED: the peer's port */
-    zk_origin_t origin; /* OPENED */
-    int32_t count;      /* SHED */
-    zk_str_t bytes; /* FRAME: the frame; OPENED: the peer's address in Java's text form; PROVED: the
-                      * id; PEER_* */
-    zk_str_t scheme;              /* PROVED */
-    int64_t zxid;                 /* LOG_SYNCED, SNAPSHOT_DONE, RELOADED */
-    bool failed;                  /* SNAPSHOT_DONE, RELOADED, ANSWERED */
-    int64_t sid;                  /* PEER_NOTIFICATION, HANDOVER */
-    uint64_t link;                /* PEER_*, LOG_READ; never 0 */
-    bool last;                    /* PEER_STREAM */
-    int64_t epoch;                /* EPOCH_SAVED */
-    bool is_granted;              /* ORACLE */
-    bool is_current;              /* EPOCH_SAVED */
-    const zk_zab_log_part_t *log; /* LOG_READ */
-    const zk_feed_batch_t *changes; /* CHANGES_READ */
-} zk_event_t;
 
 /* ---- actions, to be carried out in order ---- */
 

@@ -158,20 +158,20 @@ void zk_snapshot_transfer_receive(zk_replica_t *replica, uint64_t link, int64_t 
     begin->is_received = true;
 }
 
-void zk_snapshot_transfer_part(zk_replica_t *replica, const zk_event_t *event)
+void zk_snapshot_transfer_part(zk_replica_t *replica, uint64_t link, zk_str_t part, bool is_last)
 {
     incoming_t *incoming = &replica->snapshot_transfer->incoming;
     zk_action_t *action;
 
-    if (incoming->phase != INCOMING_STREAM || incoming->link != event->link)
+    if (incoming->phase != INCOMING_STREAM || incoming->link != link)
         return;
-    if (zk_str_size(event->bytes) > 0) {
+    if (zk_str_size(part) > 0) {
         action = zk_action_add(replica, ZK_ACTION_SNAPSHOT_CHUNK, 0);
         action->zxid = incoming->zxid;
         action->is_received = true;
-        action->blob = zk_blob_copy(event->bytes.data, zk_str_size(event->bytes));
+        action->blob = zk_blob_copy(part.data, zk_str_size(part));
     }
-    if (!event->last)
+    if (!is_last)
         return;
     action = zk_action_add(replica, ZK_ACTION_SNAPSHOT_END, 0);
     action->zxid = incoming->zxid;
@@ -210,20 +210,22 @@ static void over(zk_replica_t *replica, bool failed)
     }
 }
 
-bool zk_snapshot_transfer_event(zk_replica_t *replica, const zk_event_t *event)
+bool zk_snapshot_transfer_reloaded(zk_replica_t *replica, bool failed)
+{
+    if (!zk_snapshot_transfer_is_installing(replica))
+        return false;
+    zk_role_state_loaded(replica, !failed);
+    over(replica, failed);
+    return true;
+}
+
+bool zk_snapshot_transfer_done(zk_replica_t *replica, bool failed)
 {
     incoming_t *incoming = &replica->snapshot_transfer->incoming;
 
-    if (event->type == ZK_EVENT_RELOADED) {
-        if (incoming->phase != INCOMING_INSTALL)
-            return false;
-        zk_role_state_loaded(replica, !event->failed);
-        over(replica, event->failed);
-        return true;
-    }
     if (incoming->phase != INCOMING_FINISH && incoming->phase != INCOMING_STREAM)
         return false;
-    if (event->failed || incoming->phase == INCOMING_STREAM) {
+    if (failed || incoming->phase == INCOMING_STREAM) {
         over(replica, true);
         return true;
     }

@@ -19,12 +19,12 @@ void zk_snapshot_transfer_stop(zk_replica_t *replica, uint64_t link);
 /* A snapshot of ZXID follows on LINK. */
 void zk_snapshot_transfer_receive(zk_replica_t *replica, uint64_t link, int64_t zxid);
 /* Handle a PEER_STREAM. */
-void zk_snapshot_transfer_part(zk_replica_t *replica, const zk_event_t *event);
+void zk_snapshot_transfer_part(zk_replica_t *replica, uint64_t link, zk_str_t part, bool is_last);
 /* LINK ends.  False: report that to zab only after the snapshot is installed. */
 bool zk_snapshot_transfer_link_ends(zk_replica_t *replica, uint64_t link, bool is_gone);
-/* Is EVENT, a SNAPSHOT_DONE or RELOADED, of a snapshot that came from the leader?  If so, it is
- * handled. */
-bool zk_snapshot_transfer_event(zk_replica_t *replica, const zk_event_t *event);
+/* Is this SNAPSHOT_DONE, or RELOADED, of a snapshot that came from the leader?  If so, it is handled. */
+bool zk_snapshot_transfer_done(zk_replica_t *replica, bool failed);
+bool zk_snapshot_transfer_reloaded(zk_replica_t *replica, bool failed);
 /* Is a received snapshot being loaded? */
 bool zk_snapshot_transfer_is_installing(const zk_replica_t *replica);
 

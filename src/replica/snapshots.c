@@ -281,26 +281,26 @@ void zk_snapshots_tick(zk_replica_t *replica)
     replica->snapshots->moved = false;
 }
 
-void zk_snapshots_done(zk_replica_t *replica, const zk_event_t *event)
+void zk_snapshots_done(zk_replica_t *replica, int64_t zxid, bool failed)
 {
     if (replica->snapshots->aborted > 0) {
         replica->snapshots->aborted--;
         replica->snapshots->has_given_up = false;
         return;
     }
-    if (zk_snapshot_transfer_event(replica, event))
+    if (zk_snapshot_transfer_done(replica, failed))
         return;
     replica->snapshots->awaits_done = false;
-    if (event->failed) {
-        zk_warn("snapshot of zxid 0x%" PRIx64 " failed", (uint64_t)event->zxid);
+    if (failed) {
+        zk_warn("snapshot of zxid 0x%" PRIx64 " failed", (uint64_t)zxid);
         if (replica->snapshots->walk != NULL)
             zk_walk_end(replica->snapshots->walk);
         replica->snapshots->walk = NULL;
         return;
     }
     replica->stats.snapshots++;
-    replica->stats.last_snapshot_zxid = event->zxid;
-    replica->stats.last_snapshot_wall_ms = event->wall_ms;
+    replica->stats.last_snapshot_zxid = zxid;
+    replica->stats.last_snapshot_wall_ms = replica->wall_ms;
 }
 
 void zk_snapshots_abort(zk_replica_t *replica)

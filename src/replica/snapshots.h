@@ -25,7 +25,7 @@ void zk_snapshots_want(zk_replica_t *replica);
 void zk_snapshots_step(zk_replica_t *replica);
 void zk_snapshots_tick(zk_replica_t *replica);
 /* Handle a SNAPSHOT_DONE. */
-void zk_snapshots_done(zk_replica_t *replica, const zk_event_t *event);
+void zk_snapshots_done(zk_replica_t *replica, int64_t zxid, bool failed);
 /* Abort the snapshot under way, if there is one. */
 void zk_snapshots_abort(zk_replica_t *replica);
 /* Is one being encoded? */

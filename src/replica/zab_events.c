@@ -260,92 +260,113 @@ void zk_zab_events_step(zk_replica_t *replica, zk_zab_event_t *event)
     zk_zab_events_carry_out(replica);
 }
 
-static void step_of(zk_replica_t *replica, zk_zab_event_type_t type, const zk_event_t *event)
+/* Pass on EVENT if zab alone has to know of it; false: it is another one. */
+static bool pass_on(zk_replica_t *replica, const zk_event_t *event)
 {
-    zk_zab_event_t step = {.type = type,
-                           .sid = event->sid,
-                           .link = event->link,
-                           .bytes = event->bytes,
-                           .zxid = event->zxid,
-                           .epoch = event->epoch,
-                           .is_current = event->is_current,
-                           .failed = event->failed,
-                           .last = event->last,
-                           .is_granted = event->is_granted,
-                           .log = event->log};
+    zk_zab_event_t step;
+
+    switch (event->type) {
+    case ZK_EVENT_LOG_SYNCED:
+        step = (zk_zab_event_t){.type = ZK_ZAB_LOG_SYNCED, .zxid = event->log_synced.zxid};
+        break;
+    case ZK_EVENT_PEER_NOTIFICATION:
+        step = (zk_zab_event_t){.type = ZK_ZAB_PEER_NOTIFICATION,
+                                .sid = event->peer_notification.sid,
+                                .bytes = event->peer_notification.frame};
+        break;
+    case ZK_EVENT_PEER_REFUSED:
+        step = (zk_zab_event_t){.type = ZK_ZAB_PEER_REFUSED, .sid = event->peer_refused.sid};
+        break;
+    case ZK_EVENT_PEER_CONNECTED:
+        step = (zk_zab_event_t){.type = ZK_ZAB_PEER_CONNECTED, .link = event->peer_connected.link};
+        break;
+    case ZK_EVENT_PEER_CONNECT_FAILED:
+        step = (zk_zab_event_t){.type = ZK_ZAB_PEER_CONNECT_FAILED};
+        break;
+    case ZK_EVENT_PEER_OPENED:
+        step = (zk_zab_event_t){
+            .type = ZK_ZAB_PEER_OPENED, .link = event->peer_opened.link, .bytes = event->peer_opened.address};
+        break;
+    case ZK_EVENT_PEER_PACKET:
+        step = (zk_zab_event_t){
+            .type = ZK_ZAB_PEER_PACKET, .link = event->peer_packet.link, .bytes = event->peer_packet.packet};
+        break;
+    case ZK_EVENT_PEER_ADDRESS_LOST:
+        step = (zk_zab_event_t){.type = ZK_ZAB_PEER_ADDRESS_LOST, .link = event->peer_address_lost.link};
+        break;
+    case ZK_EVENT_ORACLE:
+        step = (zk_zab_event_t){.type = ZK_ZAB_ORACLE, .is_granted = event->oracle.is_granted};
+        break;
+    case ZK_EVENT_HANDOVER:
+        step = (zk_zab_event_t){.type = ZK_ZAB_HANDOVER, .sid = event->handover.sid};
+        break;
+    case ZK_EVENT_EPOCH_SAVED:
+        step = (zk_zab_event_t){
+            .type = ZK_ZAB_EPOCH_SAVED, .epoch = event->epoch_saved.epoch, .is_current = event->epoch_saved.is_current};
+        break;
+    case ZK_EVENT_LOG_READ:
+        step = (zk_zab_event_t){.type = ZK_ZAB_LOG_READ, .link = event->log_read.link, .log = event->log_read.part};
+        break;
+    default:
+        return false;
+    }
+    zk_zab_events_step(replica, &step);
+    return true;
+}
+
+static void take_stream(zk_replica_t *replica, uint64_t link, zk_str_t part, bool is_last)
+{
+    zk_zab_event_t step = {.type = ZK_ZAB_STREAM_PART, .link = link, .last = is_last};
+
+    zk_snapshot_transfer_part(replica, link, part, is_last);
+    zk_zab_events_step(replica, &step);
+}
+
+static void link_drained(zk_replica_t *replica, uint64_t link)
+{
+    bool is_sent = zk_snapshot_transfer_drained(replica, link);
+    zk_zab_event_t step = {.type = is_sent ? ZK_ZAB_SNAPSHOT_SENT : ZK_ZAB_STREAM_PART, .link = link};
 
     zk_zab_events_step(replica, &step);
 }
 
-static void reloaded(zk_replica_t *replica, const zk_event_t *event)
+static void link_gone(zk_replica_t *replica, uint64_t link)
 {
-    if (zk_snapshot_transfer_event(replica, event))
+    zk_zab_event_t step = {.type = ZK_ZAB_PEER_GONE, .link = link};
+
+    learner_gone(replica, link);
+    if (zk_snapshot_transfer_link_ends(replica, link, true))
+        zk_zab_events_step(replica, &step);
+}
+
+static void reloaded(zk_replica_t *replica, int64_t zxid, bool failed)
+{
+    zk_zab_event_t step = {.type = ZK_ZAB_RELOADED, .zxid = zxid, .failed = failed};
+
+    if (zk_snapshot_transfer_reloaded(replica, failed))
         return;
     ZK_ASSERT(replica->truncating);
     replica->truncating = false;
-    zk_role_state_loaded(replica, !event->failed);
-    step_of(replica, ZK_ZAB_RELOADED, event);
+    zk_role_state_loaded(replica, !failed);
+    zk_zab_events_step(replica, &step);
 }
 
 bool zk_zab_events_handle(zk_replica_t *replica, const zk_event_t *event)
 {
     switch (event->type) {
-    case ZK_EVENT_PEER_NOTIFICATION:
-        step_of(replica, ZK_ZAB_PEER_NOTIFICATION, event);
-        return true;
-    case ZK_EVENT_PEER_REFUSED:
-        step_of(replica, ZK_ZAB_PEER_REFUSED, event);
-        return true;
-    case ZK_EVENT_PEER_CONNECTED:
-        step_of(replica, ZK_ZAB_PEER_CONNECTED, event);
-        return true;
-    case ZK_EVENT_PEER_CONNECT_FAILED:
-        step_of(replica, ZK_ZAB_PEER_CONNECT_FAILED, event);
-        return true;
-    case ZK_EVENT_PEER_OPENED:
-        step_of(replica, ZK_ZAB_PEER_OPENED, event);
-        return true;
-    case ZK_EVENT_PEER_PACKET:
-        step_of(replica, ZK_ZAB_PEER_PACKET, event);
-        return true;
     case ZK_EVENT_PEER_STREAM:
-        zk_snapshot_transfer_part(replica, event);
-        step_of(replica, ZK_ZAB_STREAM_PART, event);
+        take_stream(replica, event->peer_stream.link, event->peer_stream.part, event->peer_stream.is_last);
         return true;
     case ZK_EVENT_PEER_DRAINED:
-        step_of(replica,
-                zk_snapshot_transfer_drained(replica, event->link) ? ZK_ZAB_SNAPSHOT_SENT
-                                                                   : ZK_ZAB_STREAM_PART,
-                event);
-        return true;
-    case ZK_EVENT_PEER_ADDRESS_LOST:
-        step_of(replica, ZK_ZAB_PEER_ADDRESS_LOST, event);
+        link_drained(replica, event->peer_drained.link);
         return true;
     case ZK_EVENT_PEER_GONE:
-        zk_snapshot_transfer_stop(replica, event->link);
-        zk_leader_requests_link_gone(replica, event->link);
-        if (zk_snapshot_transfer_link_ends(replica, event->link, true))
-            step_of(replica, ZK_ZAB_PEER_GONE, event);
-        return true;
-    case ZK_EVENT_ORACLE:
-        step_of(replica, ZK_ZAB_ORACLE, event);
-        return true;
-    case ZK_EVENT_HANDOVER:
-        step_of(replica, ZK_ZAB_HANDOVER, event);
-        return true;
-    case ZK_EVENT_EPOCH_SAVED:
-        step_of(replica, ZK_ZAB_EPOCH_SAVED, event);
-        return true;
-    case ZK_EVENT_LOG_READ:
-        step_of(replica, ZK_ZAB_LOG_READ, event);
+        link_gone(replica, event->peer_gone.link);
         return true;
     case ZK_EVENT_RELOADED:
-        reloaded(replica, event);
-        return true;
-    case ZK_EVENT_LOG_SYNCED:
-        step_of(replica, ZK_ZAB_LOG_SYNCED, event);
+        reloaded(replica, event->reloaded.zxid, event->reloaded.failed);
         return true;
     default:
-        return false;
+        return pass_on(replica, event);
     }
 }

@@ -100,12 +100,12 @@ static void log_notification(int64_t sid, zk_str_t bytes)
 static void on_notification(void *baton, int64_t sid, zk_str_t bytes)
 {
     log_notification(sid, bytes);
-    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_NOTIFICATION, .sid = sid, .bytes = bytes});
+    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_NOTIFICATION, .peer_notification = {sid, bytes}});
 }
 
 static void on_connected(void *baton, uint64_t link)
 {
-    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_CONNECTED, .link = link});
+    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_CONNECTED, .peer_connected = {link}});
 }
 
 static void on_connect_failed(void *baton)
@@ -115,38 +115,37 @@ static void on_connect_failed(void *baton)
 
 static void on_opened(void *baton, uint64_t link, zk_str_t address)
 {
-    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_OPENED, .link = link, .bytes = address});
+    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_OPENED, .peer_opened = {link, address}});
 }
 
 static void on_packet(void *baton, uint64_t link, zk_str_t bytes)
 {
-    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_PACKET, .link = link, .bytes = bytes});
+    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_PACKET, .peer_packet = {link, bytes}});
 }
 
 static void on_stream(void *baton, uint64_t link, zk_str_t bytes, bool last)
 {
-    call(baton,
-         (zk_event_t){.type = ZK_EVENT_PEER_STREAM, .link = link, .bytes = bytes, .last = last});
+    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_STREAM, .peer_stream = {link, bytes, last}});
 }
 
 static void on_drained(void *baton, uint64_t link)
 {
-    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_DRAINED, .link = link});
+    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_DRAINED, .peer_drained = {link}});
 }
 
 static void on_refused(void *baton, int64_t sid)
 {
-    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_REFUSED, .sid = sid});
+    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_REFUSED, .peer_refused = {sid}});
 }
 
 static void on_address_lost(void *baton, uint64_t link)
 {
-    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_ADDRESS_LOST, .link = link});
+    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_ADDRESS_LOST, .peer_address_lost = {link}});
 }
 
 static void on_gone(void *baton, uint64_t link)
 {
-    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_GONE, .link = link});
+    call(baton, (zk_event_t){.type = ZK_EVENT_PEER_GONE, .peer_gone = {link}});
 }
 
 static int32_t ticks_ms(int32_t ticks, int32_t tick_ms)

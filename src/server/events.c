@@ -25,12 +25,11 @@
 static void client_opened(void *baton, uint64_t client, zk_str_t address, uint16_t port)
 {
     zk_server_t *server = baton;
-    zk_event_t event = {
-        .type = ZK_EVENT_CLIENT_OPENED, .client = client, .port = port, .bytes = address};
+    zk_origin_t origin = zk_net_is_inside(server->net, client)  ? ZK_ORIGIN_CONSOLE
+                         : zk_net_is_local(server->net, client) ? ZK_ORIGIN_LOCAL
+                                                                : ZK_ORIGIN_REMOTE;
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED, .client_opened = {client, address, port, origin}};
 
-    event.origin = zk_net_is_inside(server->net, client)  ? ZK_ORIGIN_CONSOLE
-                   : zk_net_is_local(server->net, client) ? ZK_ORIGIN_LOCAL
-                                                          : ZK_ORIGIN_REMOTE;
     if (zk_restore_is_freezing(server))
         zk_net_close(server->net, client);
     else
@@ -39,17 +38,16 @@ static void client_opened(void *baton, uint64_t client, zk_str_t address, uint16
 
 void zk_server_client_proved(void *baton, uint64_t client, const zk_proof_facts_t *facts)
 {
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_PROVED, .client = client, .scheme = zk_str("x509")};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_PROVED,
+                        .client_proved = {.client = client, .scheme = zk_str("x509"), .id = zk_str(facts->subject)}};
 
-    if (facts->subject == NULL) /* no certificate was shown */
-        return;
-    event.bytes = zk_str(facts->subject);
-    zk_server_step(baton, &event);
+    if (facts->subject != NULL) /* a certificate was shown */
+        zk_server_step(baton, &event);
 }
 
 static void client_frame(void *baton, uint64_t client, zk_str_t bytes)
 {
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_FRAME, .client = client, .bytes = bytes};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_FRAME, .client_frame = {client, bytes}};
 
     zk_server_step(baton, &event);
 }
@@ -78,7 +76,7 @@ static void log_gone(const zk_server_t *server, uint64_t client, zk_net_gone_t w
 static void client_gone(void *baton, uint64_t client, zk_net_gone_t why)
 {
     zk_server_t *server = baton;
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_GONE, .client = client};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_GONE, .client_gone = {client}};
 
     log_gone(server, client, why);
     if (server->logins != NULL)
@@ -104,37 +102,46 @@ zk_net_handlers_t zk_server_client_handlers(zk_server_t *server)
 
 /* ---- links to other servers ---- */
 
-/* Pass on an event of a link.  Reading pauses while the leader sends a snapshot or records faster than the disk writes
- * them.  If that lasts, the link ends as any silent one does. */
+/* The link of EVENT, if it brings a leader's snapshot or records faster than the disk writes them; else 0. */
+static uint64_t link_ahead_of_disk(zk_server_t *server, const zk_event_t *event)
+{
+    if (event->type == ZK_EVENT_PEER_STREAM && zk_snapshot_thread_is_behind(server->snapshots))
+        return event->peer_stream.link;
+    if (event->type == ZK_EVENT_PEER_PACKET && event->peer_packet.link == server->leader_link &&
+        zk_disk_thread_is_behind(server->disk))
+        return event->peer_packet.link;
+    return 0;
+}
+
+/* Pass on an event of a link.  Reading pauses while the link is ahead of the disk.  If that lasts, the link ends as any
+ * silent one does. */
 void zk_server_peer_event(void *baton, zk_event_t *event)
 {
     zk_server_t *server = baton;
+    uint64_t ahead;
 
     if (event->type == ZK_EVENT_PEER_CONNECTED)
-        server->leader_link = event->link;
+        server->leader_link = event->peer_connected.link;
     if (event->type == ZK_EVENT_PEER_NOTIFICATION)
-        zk_server_note_ports(server, event->sid, event->bytes);
+        zk_server_note_ports(server, event->peer_notification.sid, event->peer_notification.frame);
     zk_server_step(server, event);
-    if (event->type == ZK_EVENT_PEER_STREAM
-            ? zk_snapshot_thread_is_behind(server->snapshots)
-            : event->type == ZK_EVENT_PEER_PACKET && event->link == server->leader_link &&
-                  zk_disk_thread_is_behind(server->disk)) {
-        server->paused_link = event->link;
-        zk_peers_pause(server->peers, event->link);
+    ahead = link_ahead_of_disk(server, event);
+    if (ahead != 0) {
+        server->paused_link = ahead;
+        zk_peers_pause(server->peers, ahead);
     }
 }
 
 /* Tell the replica when the oracle says something else. */
 static void ask_oracle(zk_server_t *server)
 {
-    zk_event_t event = {.type = ZK_EVENT_ORACLE};
+    bool is_granted = server->oracle != NULL && zk_oracle_grants(server->oracle, server->mono_ms);
+    zk_event_t event = {.type = ZK_EVENT_ORACLE, .oracle = {is_granted}};
 
-    event.is_granted = server->oracle != NULL && zk_oracle_grants(server->oracle, server->mono_ms);
-    if (event.is_granted == server->is_granted)
+    if (is_granted == server->is_granted)
         return;
-    server->is_granted = event.is_granted;
-    zk_info("The oracle %s this server to go on without the other voter",
-            event.is_granted ? "allows" : "does not allow");
+    server->is_granted = is_granted;
+    zk_info("The oracle %s this server to go on without the other voter", is_granted ? "allows" : "does not allow");
     zk_server_step(server, &event);
 }
 
@@ -169,7 +176,7 @@ static void end_without_file(zk_server_t *server, const zk_note_t *note)
 /* The files were truncated or replaced for a leader: load their new content. */
 static void reload(zk_server_t *server, const zk_disk_report_t *report)
 {
-    zk_event_t event = {.type = ZK_EVENT_RELOADED, .zxid = report->zxid};
+    zk_event_t event = {.type = ZK_EVENT_RELOADED, .reloaded.zxid = report->zxid};
     zk_note_t note = report->note;
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_LOADING);
     apr_status_t rv = report->status;
@@ -184,12 +191,12 @@ static void reload(zk_server_t *server, const zk_disk_report_t *report)
     }
     zk_manager_loaded(&server->manager);
     zk_server_read_clocks(server);
-    event.failed = rv != APR_SUCCESS;
-    if (event.failed)
+    event.reloaded.failed = rv != APR_SUCCESS;
+    if (event.reloaded.failed)
         zk_error("Unable to load database on disk: %s; a leader has to give this server its state",
                  note.text);
     else
-        event.zxid = last_zxid;
+        event.reloaded.zxid = last_zxid;
     zk_server_step(server, &event);
 }
 
@@ -199,7 +206,7 @@ static void take_log_part(zk_server_t *server, const zk_disk_report_t *report)
                                     .payloads = report->payloads,
                                     .count = report->payloads_count,
                                     .usable = report->status == APR_SUCCESS};
-    zk_event_t event = {.type = ZK_EVENT_LOG_READ, .link = report->link, .log = &part};
+    zk_event_t event = {.type = ZK_EVENT_LOG_READ, .log_read = {report->link, &part}};
 
     if (!part.usable)
         zk_info("Sending a snapshot instead of the log: %s", report->status == ZK_E_TOO_LARGE
@@ -218,7 +225,7 @@ static bool is_survivable(const zk_disk_report_t *report)
 
 static void take_disk_report(zk_server_t *server, const zk_disk_report_t *report)
 {
-    zk_event_t event = {.zxid = report->zxid};
+    zk_event_t event;
     zk_note_t note;
 
     if (plat_status_is_in_use(report->status) && !is_survivable(report) && atomic_load(&server->stop_reason) != NULL) {
@@ -238,13 +245,11 @@ static void take_disk_report(zk_server_t *server, const zk_disk_report_t *report
     switch (report->kind) {
     case ZK_DISK_SYNCED:
         zk_source_log_synced(server->source, report);
-        event.type = ZK_EVENT_LOG_SYNCED;
+        event = (zk_event_t){.type = ZK_EVENT_LOG_SYNCED, .log_synced = {report->zxid}};
         zk_server_step(server, &event);
         break;
     case ZK_DISK_EPOCH_SAVED:
-        event.type = ZK_EVENT_EPOCH_SAVED;
-        event.epoch = report->epoch;
-        event.is_current = report->is_current;
+        event = (zk_event_t){.type = ZK_EVENT_EPOCH_SAVED, .epoch_saved = {report->epoch, report->is_current}};
         zk_server_step(server, &event);
         break;
     case ZK_DISK_TRUNCATED:
@@ -304,8 +309,7 @@ static void take_snapshot_reports(zk_server_t *server)
 
     while ((report = zk_snapshot_thread_report(server->snapshots)) != NULL) {
         zk_event_t event = {.type = ZK_EVENT_SNAPSHOT_DONE,
-                            .zxid = report->zxid,
-                            .failed = report->status != APR_SUCCESS};
+                            .snapshot_done = {.zxid = report->zxid, .failed = report->status != APR_SUCCESS}};
 
         zk_server_step(server, &event);
         take_snapshot_report(server, report);
@@ -324,13 +328,9 @@ static void take_login_answers(zk_server_t *server)
 
     while (server->logins != NULL && (answer = zk_login_thread_answer(server->logins)) != NULL) {
         zk_event_t proved = {.type = ZK_EVENT_CLIENT_PROVED,
-                             .client = answer->client,
-                             .scheme = zk_str("sasl"),
-                             .bytes = zk_str(answer->identity)};
+                             .client_proved = {answer->client, zk_str("sasl"), zk_str(answer->identity)}};
         zk_event_t answered = {.type = ZK_EVENT_CLIENT_ANSWERED,
-                               .client = answer->client,
-                               .failed = answer->why != NULL,
-                               .bytes = answer->why != NULL ? zk_str(answer->why) : answer->token};
+                               .client_answered = {answer->client, answer->token, answer->why}};
 
         if (answer->identity != NULL)
             zk_server_step(server, &proved);
@@ -341,8 +341,7 @@ static void take_login_answers(zk_server_t *server)
 
 static void pass_changes(zk_server_t *server, zk_feed_answer_t *answer)
 {
-    zk_event_t event = {
-        .type = ZK_EVENT_CHANGES_READ, .client = answer->client, .changes = &answer->batch};
+    zk_event_t event = {.type = ZK_EVENT_CHANGES_READ, .changes_read = {answer->client, &answer->batch}};
 
     zk_server_step(server, &event);
     zk_feed_answer_free(answer);
@@ -367,8 +366,7 @@ static void take_backup_parts(zk_server_t *server)
     zk_backup_part_t *part;
 
     while ((part = zk_backup_sender_answer(server->backups)) != NULL) {
-        zk_event_t event = {
-            .type = ZK_EVENT_BACKUP_READ, .client = part->client, .bytes = part->bytes};
+        zk_event_t event = {.type = ZK_EVENT_BACKUP_READ, .backup_read = {part->client, part->bytes}};
 
         zk_server_step(server, &event);
         zk_backup_part_free(part);

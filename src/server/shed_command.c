@@ -143,14 +143,14 @@ static bool shed(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer
     asked->is_local = asked->is_local && is_loopback(asked->request.address); /* a proxy may have named another */
     if (refuses(asked, facts))
         return false;
-    event.count = (int32_t)((zk_replica_count_clients(server->replica) * (int64_t)asked->percentage + 50) / 100);
-    if (event.count > 0)
+    event.shed.count = (int32_t)((zk_replica_count_clients(server->replica) * (int64_t)asked->percentage + 50) / 100);
+    if (event.shed.count > 0)
         zk_server_step(server, &event);
-    zk_info("Shed %d connections (%ld%%)", event.count, asked->percentage);
+    zk_info("Shed %d connections (%ld%%)", event.shed.count, asked->percentage);
     audit(&asked->request, ZK_AUDIT_SUCCESS);
     zk_json_begin(&json, &answer);
     zk_json_open_object(&json, NULL);
-    zk_json_integer(&json, "connections_shed", event.count);
+    zk_json_integer(&json, "connections_shed", event.shed.count);
     zk_json_integer(&json, "percentage_requested", asked->percentage);
     zk_json_text(&json, "command", NAME);
     zk_json_null(&json, "error");

@@ -220,9 +220,9 @@ void sim_ensemble_join(sim_t *sim, sim_server_t *server, sim_recovery_t recovery
 
 void sim_server_notified(sim_t *sim, sim_server_t *server, int from, zk_blob_t *bytes)
 {
-    zk_event_t event = {.type = ZK_EVENT_PEER_NOTIFICATION, .sid = from + 1};
+    zk_event_t event = {.type = ZK_EVENT_PEER_NOTIFICATION, .peer_notification.sid = from + 1};
 
-    event.bytes = zk_str_n((const char *)bytes->bytes, bytes->size);
+    event.peer_notification.frame = zk_str_n((const char *)bytes->bytes, bytes->size);
     sim_server_step(sim, server, &event);
 }
 
@@ -318,7 +318,7 @@ static sim_conn_t *link_of(sim_t *sim, const sim_server_t *server, uint64_t link
 static void link_drained(sim_t *sim, void *object, uint64_t life, uint64_t link)
 {
     sim_server_t *server = object;
-    zk_event_t event = {.type = ZK_EVENT_PEER_DRAINED, .link = link};
+    zk_event_t event = {.type = ZK_EVENT_PEER_DRAINED, .peer_drained.link = link};
 
     if (sim_server_is_not_now(sim, server, life, link_drained, link) ||
         link_of(sim, server, link) == NULL)
@@ -329,7 +329,7 @@ static void link_drained(sim_t *sim, void *object, uint64_t life, uint64_t link)
 static void link_gone(sim_t *sim, void *object, uint64_t life, uint64_t link)
 {
     sim_server_t *server = object;
-    zk_event_t event = {.type = ZK_EVENT_PEER_GONE, .link = link};
+    zk_event_t event = {.type = ZK_EVENT_PEER_GONE, .peer_gone.link = link};
 
     if (sim_server_is_not_now(sim, server, life, link_gone, link))
         return;
@@ -383,8 +383,7 @@ static void peer_close(sim_t *sim, sim_server_t *server, uint64_t link)
 
 static void opened(sim_t *sim, sim_server_t *server, sim_conn_t *conn)
 {
-    zk_event_t event = {
-        .type = ZK_EVENT_PEER_OPENED, .link = conn->id, .bytes = zk_str("127.0.0.1")};
+    zk_event_t event = {.type = ZK_EVENT_PEER_OPENED, .peer_opened = {conn->id, zk_str("127.0.0.1")}};
 
     conn->open[1] = true;
     if (!server->listens) {
@@ -397,17 +396,17 @@ static void opened(sim_t *sim, sim_server_t *server, sim_conn_t *conn)
 
 static void ended(sim_t *sim, sim_server_t *server, sim_conn_t *conn, int side)
 {
-    zk_event_t event = {.type = ZK_EVENT_PEER_GONE, .link = conn->id};
+    zk_event_t event = {.type = ZK_EVENT_PEER_GONE, .peer_gone.link = conn->id};
 
     if (!conn->open[side])
         return;
     if (sim->config.several_addresses && side == 0 && server->dialled != conn) {
         /* Before the link ends, the leader was found at another address; it may be gone by now. */
-        event.type = ZK_EVENT_PEER_ADDRESS_LOST;
+        event = (zk_event_t){.type = ZK_EVENT_PEER_ADDRESS_LOST, .peer_address_lost.link = conn->id};
         sim_server_step(sim, server, &event);
         if (!server->up || !conn->open[side])
             return;
-        event = (zk_event_t){.type = ZK_EVENT_PEER_GONE, .link = conn->id};
+        event = (zk_event_t){.type = ZK_EVENT_PEER_GONE, .peer_gone.link = conn->id};
     }
     sim_conn_close(sim, conn, side, true);
     if (server->dialled != conn) {
@@ -425,7 +424,7 @@ static void ended(sim_t *sim, sim_server_t *server, sim_conn_t *conn, int side)
 void sim_ensemble_receive(sim_t *sim, sim_server_t *server, sim_conn_t *conn, int side,
                           const sim_message_t *message)
 {
-    zk_event_t event = {.link = conn->id};
+    zk_event_t event = {.type = ZK_EVENT_PEER_CONNECTED, .peer_connected.link = conn->id};
 
     switch (message->kind) {
     case SIM_MESSAGE_OPEN:
@@ -436,7 +435,6 @@ void sim_ensemble_receive(sim_t *sim, sim_server_t *server, sim_conn_t *conn, in
             return;
         server->dialled = NULL;
         server->dial_number++;
-        event.type = ZK_EVENT_PEER_CONNECTED;
         sim_server_step(sim, server, &event);
         break;
     case SIM_MESSAGE_END:
@@ -466,7 +464,7 @@ static void disk_op(sim_t *sim, sim_server_t *server, sim_disk_op_kind_t kind,
 static void snapshot_aborted(sim_t *sim, void *object, uint64_t life, uint64_t zxid)
 {
     sim_server_t *server = object;
-    zk_event_t event = {.type = ZK_EVENT_SNAPSHOT_DONE, .zxid = (int64_t)zxid, .failed = true};
+    zk_event_t event = {.type = ZK_EVENT_SNAPSHOT_DONE, .snapshot_done = {.zxid = (int64_t)zxid, .failed = true}};
 
     if (!sim_server_is_not_now(sim, server, life, snapshot_aborted, zxid))
         sim_server_step(sim, server, &event);
@@ -537,8 +535,7 @@ void sim_ensemble_carry_out(sim_t *sim, sim_server_t *server, zk_action_t *actio
 static void epoch_saved(sim_t *sim, sim_server_t *server, const sim_disk_op_t *op)
 {
     sim_disk_t *disk = &server->disk;
-    zk_event_t event = {
-        .type = ZK_EVENT_EPOCH_SAVED, .epoch = op->epoch, .is_current = op->is_current};
+    zk_event_t event = {.type = ZK_EVENT_EPOCH_SAVED, .epoch_saved = {op->epoch, op->is_current}};
     int64_t *file = op->is_current ? &disk->current_epoch : &disk->accepted_epoch;
 
     if (op->epoch < *file)
@@ -564,9 +561,9 @@ static void reload(sim_t *sim, sim_server_t *server, bool usable)
     } else if (!usable) {
         zk_replica_load_begin(server->replica, 0);
     }
-    event.failed = !usable;
-    event.zxid = sim_server_delivered(server);
-    server->delivered = event.zxid;
+    event.reloaded.failed = !usable;
+    event.reloaded.zxid = sim_server_delivered(server);
+    server->delivered = event.reloaded.zxid;
     if (usable)
         sim_check_recovered(sim, server);
     sim_server_step(sim, server, &event);
@@ -603,8 +600,7 @@ static void log_read(sim_t *sim, sim_server_t *server, const sim_disk_op_t *op)
     int64_t *zxids = zk_calloc(disk->count + 1, sizeof(*zxids));
     zk_blob_t **payloads = zk_calloc(disk->count + 1, sizeof(*payloads));
     zk_zab_log_part_t part = {zxids, payloads, 0, true};
-    zk_event_t event = {
-        .type = ZK_EVENT_LOG_READ, .link = op->link, .zxid = op->zxid, .log = &part};
+    zk_event_t event = {.type = ZK_EVENT_LOG_READ, .log_read = {op->link, &part}};
     int64_t before = op->zxid;
 
     sim->stats.log_reads++;

@@ -54,7 +54,7 @@ static void read_disk(const sim_t *sim, const sim_disk_t *disk, int64_t upto,
 static void log_was_read(sim_t *sim, void *object, uint64_t life, uint64_t handle)
 {
     sim_server_t *server = object;
-    zk_event_t event = {.type = ZK_EVENT_CHANGES_READ, .client = handle};
+    zk_event_t event = {.type = ZK_EVENT_CHANGES_READ, .changes_read.client = handle};
     zk_blob_t *asked;
     zk_changes_request_t request;
     zk_feed_batch_t batch;
@@ -70,7 +70,7 @@ static void log_was_read(sim_t *sim, void *object, uint64_t life, uint64_t handl
     ZK_ASSERT(zk_record_decode(&zk_record_changes_request, &request, &reader, batch.arena));
     batch.zxid = request.after_zxid;
     read_disk(sim, &server->disk, upto, &request, &batch);
-    event.changes = &batch;
+    event.changes_read.batch = &batch;
     sim->stats.feed_reads++;
     sim_server_step(sim, server, &event);
     zk_feed_batch_free(&batch);

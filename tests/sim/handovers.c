@@ -12,7 +12,7 @@ bool sim_knows_handovers(const sim_t *sim, int index)
 
 void sim_hand_over(sim_t *sim, sim_server_t *server, int64_t sid)
 {
-    zk_event_t event = {.type = ZK_EVENT_HANDOVER, .sid = sid};
+    zk_event_t event = {.type = ZK_EVENT_HANDOVER, .handover.sid = sid};
 
     if (!sim_server_is_paused(sim, server) && sim_knows_handovers(sim, server->index))
         sim_server_step(sim, server, &event);

@@ -241,7 +241,7 @@ void sim_block(sim_t *sim, int from, int to, bool on)
 
 static void refusal_arrives(sim_t *sim, void *object, uint64_t life, uint64_t sid)
 {
-    zk_event_t event = {.type = ZK_EVENT_PEER_REFUSED, .sid = (int64_t)sid};
+    zk_event_t event = {.type = ZK_EVENT_PEER_REFUSED, .peer_refused.sid = (int64_t)sid};
 
     if (!sim_server_is_not_now(sim, object, life, refusal_arrives, sid))
         sim_server_step(sim, object, &event);

@@ -66,9 +66,7 @@ static void give_part(sim_t *sim, sim_server_t *server, sim_conn_t *conn, const 
                       size_t size, bool last)
 {
     zk_event_t event = {.type = ZK_EVENT_PEER_STREAM,
-                        .link = conn->id,
-                        .bytes = zk_str_n((const char *)bytes, size),
-                        .last = last};
+                        .peer_stream = {conn->id, zk_str_n((const char *)bytes, size), last}};
 
     sim_server_step(sim, server, &event);
 }
@@ -123,7 +121,7 @@ static bool take_packet(sim_t *sim, sim_server_t *server, sim_conn_t *conn, int 
     static const zk_store_sink_t nowhere;
     zk_buffer_t *inbox = &conn->inbox[side];
     size_t size = packet_bytes(zk_buffer_bytes(inbox), zk_buffer_size(inbox));
-    zk_event_t event = {.type = ZK_EVENT_PEER_PACKET, .link = conn->id};
+    zk_event_t event = {.type = ZK_EVENT_PEER_PACKET, .peer_packet.link = conn->id};
     zk_blob_t *copy;
 
     if (size == 0)
@@ -134,7 +132,7 @@ static bool take_packet(sim_t *sim, sim_server_t *server, sim_conn_t *conn, int 
         conn->stream[side] = zk_calloc(1, sizeof(zk_snapshot_body_t));
         zk_snapshot_body_init(conn->stream[side], &nowhere, 4 * 1024 * 1024);
     }
-    event.bytes = zk_str_n((const char *)copy->bytes, copy->size);
+    event.peer_packet.packet = zk_str_n((const char *)copy->bytes, copy->size);
     sim_server_step(sim, server, &event);
     zk_blob_release(copy);
     return true;

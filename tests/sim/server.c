@@ -159,7 +159,7 @@ static void synced(sim_t *sim, sim_server_t *server, const sim_disk_op_t *op)
         return; /* removed by a truncation meanwhile */
     if (op->covers > disk->synced)
         disk->synced = op->covers;
-    event.zxid = disk->records[op->covers - 1].zxid;
+    event.log_synced.zxid = disk->records[op->covers - 1].zxid;
     sim_server_step(sim, server, &event);
 }
 
@@ -179,7 +179,7 @@ static void snapshot_synced(sim_t *sim, void *object, uint64_t life, uint64_t zx
 
 static void snapshot_written(sim_t *sim, sim_server_t *server, sim_disk_op_t *op)
 {
-    zk_event_t event = {.type = ZK_EVENT_SNAPSHOT_DONE, .zxid = op->zxid};
+    zk_event_t event = {.type = ZK_EVENT_SNAPSHOT_DONE, .snapshot_done.zxid = op->zxid};
     sim_snapshot_t snapshot = {.zxid = op->zxid, .digest = op->digest, .body = op->body};
 
     /* The mutation: the snapshot is used before its bytes are on the disk. */
@@ -212,7 +212,7 @@ static void disk_failed(sim_t *sim, sim_server_t *server, const sim_disk_op_t *o
     server->disk.fails_next = false;
     if (op->kind == SIM_DISK_SYNC && op->covers > 0 && op->covers <= server->disk.count) {
         zk_event_t event = {.type = ZK_EVENT_LOG_SYNCED,
-                            .zxid = server->disk.records[op->covers - 1].zxid};
+                            .log_synced.zxid = server->disk.records[op->covers - 1].zxid};
 
         sim_server_step(sim, server, &event);
     }
@@ -330,7 +330,8 @@ static sim_conn_t *client_of(sim_server_t *server, uint64_t client)
 
 static void open_client(sim_t *sim, sim_server_t *server, sim_conn_t *conn)
 {
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED, .port = 4711, .bytes = zk_str("127.0.0.1")};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED,
+                        .client_opened = {.address = zk_str("127.0.0.1"), .port = 4711}};
     uint32_t slot = 0;
 
     while (slot < SIM_SLOTS_MAX && server->slots[slot] != NULL)
@@ -343,7 +344,7 @@ static void open_client(sim_t *sim, sim_server_t *server, sim_conn_t *conn)
     conn->open[1] = true;
     conn->slot[1] = slot;
     server->slots[slot] = conn;
-    event.client = (uint64_t)++server->generations[slot] << 32 | slot;
+    event.client_opened.client = (uint64_t)++server->generations[slot] << 32 | slot;
     sim_server_step(sim, server, &event);
 }
 
@@ -351,7 +352,7 @@ static void client_gone(sim_t *sim, sim_server_t *server, sim_conn_t *conn)
 {
     uint32_t slot = (uint32_t)conn->slot[1];
     zk_event_t event = {.type = ZK_EVENT_CLIENT_GONE,
-                        .client = (uint64_t)server->generations[slot] << 32 | slot};
+                        .client_gone.client = (uint64_t)server->generations[slot] << 32 | slot};
 
     server->slots[slot] = NULL;
     sim_server_step(sim, server, &event);
@@ -362,7 +363,7 @@ static void client_message(sim_t *sim, sim_server_t *server, sim_conn_t *conn,
 {
     uint32_t slot = (uint32_t)conn->slot[1];
     zk_event_t event = {.type = ZK_EVENT_CLIENT_FRAME,
-                        .client = (uint64_t)server->generations[slot] << 32 | slot};
+                        .client_frame.client = (uint64_t)server->generations[slot] << 32 | slot};
 
     if (message->kind == SIM_MESSAGE_OPEN) {
         open_client(sim, server, conn);
@@ -371,7 +372,7 @@ static void client_message(sim_t *sim, sim_server_t *server, sim_conn_t *conn,
         client_gone(sim, server, conn);
     } else {
         sim_belief_asked(sim, conn);
-        event.bytes = zk_str_n((const char *)message->bytes->bytes, message->bytes->size);
+        event.client_frame.frame = zk_str_n((const char *)message->bytes->bytes, message->bytes->size);
         sim_server_step(sim, server, &event);
     }
 }

@@ -302,19 +302,19 @@ static void stop_unanswered(sim_t *sim, int variant)
 static void request_ends_role(sim_t *sim, int variant)
 {
     sim_server_t *leader = begin(sim, variant);
-    zk_event_t event = {.type = ZK_EVENT_PEER_PACKET};
+    zk_event_t event = {.type = ZK_EVENT_PEER_PACKET, .peer_packet.link = 0};
     zk_buffer_t request = ZK_BUFFER_INIT, bytes = ZK_BUFFER_INIT;
     zk_quorum_packet_t packet = {.type = ZK_PACKET_REQUEST, .authinfo = {.count = -1}};
 
     for (size_t i = 0; i < sim->conns_count; i++)
         if (sim->conns[i]->kind == SIM_CONN_LEARNER && sim->conns[i]->end[0] == 0 && sim->conns[i]->open[1])
-            event.link = sim->conns[i]->id;
+            event.peer_packet.link = sim->conns[i]->id;
     zk_write_long(&request, sim->clients[0].session_id);
     zk_write_int(&request, sim->clients[0].next_xid);
     zk_write_int(&request, ZK_OP_CLOSE_SESSION);
     packet.data = zk_str_n((const char *)zk_buffer_bytes(&request), zk_buffer_size(&request));
     zk_record_encode(&zk_record_quorum_packet, &packet, &bytes);
-    event.bytes = zk_str_n((const char *)zk_buffer_bytes(&bytes), zk_buffer_size(&bytes));
+    event.peer_packet.packet = zk_str_n((const char *)zk_buffer_bytes(&bytes), zk_buffer_size(&bytes));
     sim_stop(sim, leader, FOR_GOOD_US);
     leader->clock.base_mono_us += SIM_SECOND;
     sim_server_step(sim, leader, &event);

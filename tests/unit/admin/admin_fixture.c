@@ -77,7 +77,7 @@ static void step(zk_event_t event)
     }
     zk_actions_clear(&actions);
     if (synced != 0)
-        step((zk_event_t){.type = ZK_EVENT_LOG_SYNCED, .zxid = synced});
+        step((zk_event_t){.type = ZK_EVENT_LOG_SYNCED, .log_synced.zxid = synced});
 }
 
 static void create_net(void)
@@ -177,16 +177,14 @@ uint64_t client_open(uint32_t slot)
     char address[24];
 
     snprintf(address, sizeof(address), "10.0.0.%u", slot);
-    step((zk_event_t){.type = ZK_EVENT_CLIENT_OPENED, .client = client, .bytes = zk_str(address)});
+    step((zk_event_t){.type = ZK_EVENT_CLIENT_OPENED, .client_opened = {.client = client, .address = zk_str(address)}});
     return client;
 }
 
 static void send_frame(uint64_t client, const zk_buffer_t *frame)
 {
     step((zk_event_t){.type = ZK_EVENT_CLIENT_FRAME,
-                      .client = client,
-                      .bytes =
-                          zk_str_n((const char *)zk_buffer_bytes(frame), zk_buffer_size(frame))});
+                      .client_frame = {client, zk_str_n((const char *)zk_buffer_bytes(frame), zk_buffer_size(frame))}});
 }
 
 uint64_t client_connect(uint32_t slot)

@@ -22,7 +22,7 @@ enum {
 typedef struct queued_event {
     zk_event_t event;
     uint8_t *bytes; /* owned */
-    zk_zab_log_part_t part;
+    zk_str_t copy;  /* the same, for the event */
 } queued_event_t;
 
 typedef struct record {
@@ -116,15 +116,13 @@ static queued_event_t *post(int number, zk_event_type_t type, const void *bytes,
     queued->bytes = zk_malloc(size + 1);
     if (size > 0)
         memcpy(queued->bytes, bytes, size);
-    queued->event.bytes = zk_str_n((const char *)queued->bytes, size);
+    queued->copy = zk_str_n((const char *)queued->bytes, size);
     return queued;
 }
 
 static void free_queued_event(queued_event_t *queued)
 {
     zk_free(queued->bytes);
-    zk_free((void *)(uintptr_t)queued->part.zxids);
-    zk_free((void *)(uintptr_t)queued->part.payloads);
 }
 
 /* ---- links ---- */
@@ -142,9 +140,9 @@ static void cut(uint64_t id)
         return;
     link->open = false;
     if (at(link->from)->up)
-        post(link->from, ZK_EVENT_PEER_GONE, "", 0)->event.link = id;
+        post(link->from, ZK_EVENT_PEER_GONE, "", 0)->event.peer_gone.link = id;
     if (at(link->to)->up)
-        post(link->to, ZK_EVENT_PEER_GONE, "", 0)->event.link = id;
+        post(link->to, ZK_EVENT_PEER_GONE, "", 0)->event.peer_gone.link = id;
 }
 
 static void cut_all(int number)
@@ -176,8 +174,9 @@ static bool dial(int number)
     member->dials = 0;
     id = (uint64_t)++ensemble.links_count;
     ensemble.links[id - 1] = (link_t){number, to, true};
-    post(to, ZK_EVENT_PEER_OPENED, "127.0.0.1", 9)->event.link = id;
-    post(number, ZK_EVENT_PEER_CONNECTED, "", 0)->event.link = id;
+    post(to, ZK_EVENT_PEER_OPENED, "", 0)->event =
+        (zk_event_t){.type = ZK_EVENT_PEER_OPENED, .peer_opened = {id, zk_str("127.0.0.1")}};
+    post(number, ZK_EVENT_PEER_CONNECTED, "", 0)->event.peer_connected.link = id;
     return true;
 }
 
@@ -191,10 +190,11 @@ static void deliver_part(int number, uint64_t id, const uint8_t *bytes, size_t s
     if (!link->open)
         return;
     queued = post(other_end(link, number), ZK_EVENT_PEER_STREAM, bytes, last ? size - 14 : size);
-    queued->event.link = id;
-    queued->event.last = last;
+    queued->event.peer_stream.link = id;
+    queued->event.peer_stream.part = queued->copy;
+    queued->event.peer_stream.is_last = last;
     if (!ensemble.streams_held)
-        post(number, ZK_EVENT_PEER_DRAINED, "", 0)->event.link = id;
+        post(number, ZK_EVENT_PEER_DRAINED, "", 0)->event.peer_drained.link = id;
 }
 
 static void send_part(int number, uint64_t id, const uint8_t *bytes, size_t size)
@@ -255,7 +255,8 @@ static void transmit(int number, const zk_action_t *action, const uint8_t *bytes
             zk_record_decode(&zk_record_quorum_packet, &packet, &reader, ensemble.arena));
         length = size - used - zk_reader_left(&reader);
         queued = post(other_end(link, number), ZK_EVENT_PEER_PACKET, bytes + used, length);
-        queued->event.link = action->link;
+        queued->event.peer_packet.link = action->link;
+        queued->event.peer_packet.packet = queued->copy;
         if (ensemble.tamper != NULL)
             ensemble.tamper(queued->bytes, length);
         used += length;
@@ -265,11 +266,14 @@ static void transmit(int number, const zk_action_t *action, const uint8_t *bytes
 static void notify(int number, const zk_action_t *action, const uint8_t *bytes)
 {
     int to = (int)action->sid - 1;
+    queued_event_t *queued;
 
     if (to < 0 || to >= ensemble.count || to == number || !at(to)->up || at(to)->isolated ||
         at(number)->isolated)
         return;
-    post(to, ZK_EVENT_PEER_NOTIFICATION, bytes, action->length)->event.sid = number + 1;
+    queued = post(to, ZK_EVENT_PEER_NOTIFICATION, bytes, action->length);
+    queued->event.peer_notification.sid = number + 1;
+    queued->event.peer_notification.frame = queued->copy;
 }
 
 /* ---- disk ---- */
@@ -365,8 +369,8 @@ static void snapshot_done(int number, int64_t zxid, bool failed)
 {
     queued_event_t *queued = post(number, ZK_EVENT_SNAPSHOT_DONE, "", 0);
 
-    queued->event.zxid = zxid;
-    queued->event.failed = failed;
+    queued->event.snapshot_done.zxid = zxid;
+    queued->event.snapshot_done.failed = failed;
 }
 
 static void sync_disk(int number)
@@ -382,7 +386,7 @@ static void sync_disk(int number)
     if (member->reported == member->synced)
         return;
     member->reported = member->synced;
-    post(number, ZK_EVENT_LOG_SYNCED, "", 0)->event.zxid = member->log[member->synced - 1].zxid;
+    post(number, ZK_EVENT_LOG_SYNCED, "", 0)->event.log_synced.zxid = member->log[member->synced - 1].zxid;
 }
 
 static void save_epoch(int number, const zk_action_t *action)
@@ -390,15 +394,15 @@ static void save_epoch(int number, const zk_action_t *action)
     queued_event_t *queued = post(number, ZK_EVENT_EPOCH_SAVED, "", 0);
 
     *(action->is_current ? &at(number)->current : &at(number)->accepted) = action->epoch;
-    queued->event.epoch = action->epoch;
-    queued->event.is_current = action->is_current;
+    queued->event.epoch_saved.epoch = action->epoch;
+    queued->event.epoch_saved.is_current = action->is_current;
 }
 
 static void reloaded(int number)
 {
     int64_t last = load(at(number));
 
-    post(number, ZK_EVENT_RELOADED, "", 0)->event.zxid = last;
+    post(number, ZK_EVENT_RELOADED, "", 0)->event.reloaded.zxid = last;
 }
 
 static void truncate_log(int number, int64_t zxid)
@@ -414,10 +418,11 @@ static void truncate_log(int number, int64_t zxid)
 
 static void read_log(int number, const zk_action_t *action)
 {
+    static const zk_zab_log_part_t unusable = {.usable = false};
     queued_event_t *queued = post(number, ZK_EVENT_LOG_READ, "", 0);
 
-    queued->event.link = action->link;
-    queued->part.usable = false;
+    queued->event.log_read.link = action->link;
+    queued->event.log_read.part = &unusable;
 }
 
 static void finish_snapshot(int number)
@@ -761,8 +766,6 @@ static bool handle_next_event(int number)
     if (member->queue_head == member->queue_tail)
         return false;
     queued = member->queue[member->queue_head++ % EVENTS_MAX];
-    if (queued.event.type == ZK_EVENT_LOG_READ)
-        queued.event.log = &queued.part;
     ensemble_step(number, &queued.event);
     free_queued_event(&queued);
     return true;
@@ -775,7 +778,7 @@ static void close_clients(void)
 
     for (i = 0; i < ensemble.clients_count; i++) {
         ensemble_client_t *client = &ensemble.clients[i];
-        zk_event_t event = {.type = ZK_EVENT_CLIENT_GONE, .client = client->handle};
+        zk_event_t event = {.type = ZK_EVENT_CLIENT_GONE, .client_gone.client = client->handle};
 
         if (!client->closed || client->gone)
             continue;

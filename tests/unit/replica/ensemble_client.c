@@ -4,20 +4,20 @@
 ensemble_client_t *ensemble_client_open(int number)
 {
     ensemble_client_t *client = ensemble_new_client(number);
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED, .client = client->handle};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED, .client_opened.client = client->handle};
 
-    event.bytes = zk_str("127.0.0.1");
+    event.client_opened.address = zk_str("127.0.0.1");
     ensemble_step(number, &event);
     return client;
 }
 
 static void send_frame(ensemble_client_t *client, const zk_buffer_t *frame)
 {
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_FRAME, .client = client->handle};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_FRAME, .client_frame.client = client->handle};
 
     if (client->closed || client->gone)
         return;
-    event.bytes = zk_str_n((const char *)zk_buffer_bytes(frame), zk_buffer_size(frame));
+    event.client_frame.frame = zk_str_n((const char *)zk_buffer_bytes(frame), zk_buffer_size(frame));
     ensemble_step(client->member, &event);
 }
 
@@ -111,7 +111,7 @@ bool ensemble_client_is_closed(const ensemble_client_t *client)
 
 void ensemble_client_leave(ensemble_client_t *client)
 {
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_GONE, .client = client->handle};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_GONE, .client_gone.client = client->handle};
 
     if (client->gone)
         return;

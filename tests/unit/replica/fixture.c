@@ -264,8 +264,7 @@ void fixture_teardown(void)
 
 bool fixture_read_backup(int64_t *from, const char *bytes)
 {
-    zk_event_t event = {
-        .type = ZK_EVENT_BACKUP_READ, .client = fixture.backup_client, .bytes = zk_str(bytes)};
+    zk_event_t event = {.type = ZK_EVENT_BACKUP_READ, .backup_read = {fixture.backup_client, zk_str(bytes)}};
 
     if (fixture.backup_client == 0)
         return false;
@@ -277,7 +276,7 @@ bool fixture_read_backup(int64_t *from, const char *bytes)
 
 bool fixture_read_changes(int64_t oldest_zxid)
 {
-    zk_event_t event = {.type = ZK_EVENT_CHANGES_READ, .client = fixture.follower};
+    zk_event_t event = {.type = ZK_EVENT_CHANGES_READ, .changes_read.client = fixture.follower};
     zk_reader_t reader =
         zk_reader(zk_buffer_bytes(&fixture.follows), zk_buffer_size(&fixture.follows));
     zk_changes_request_t request;
@@ -302,7 +301,7 @@ bool fixture_read_changes(int64_t oldest_zxid)
         batch.zxid = -1;
         batch.oldest_zxid = oldest_zxid;
     }
-    event.changes = &batch;
+    event.changes_read.batch = &batch;
     fixture_step(event);
     zk_feed_batch_free(&batch);
     return true;
@@ -363,7 +362,7 @@ void fixture_auto_sync(bool on)
 
 void fixture_sync_to(int64_t zxid)
 {
-    zk_event_t event = {.type = ZK_EVENT_LOG_SYNCED, .zxid = zxid};
+    zk_event_t event = {.type = ZK_EVENT_LOG_SYNCED, .log_synced.zxid = zxid};
 
     fixture.synced = zxid;
     step(event);
@@ -489,8 +488,7 @@ void fixture_snapshot_room(void)
 void fixture_snapshot_done(bool failed)
 {
     fixture.snapshot_waits = false;
-    step_and_sync((zk_event_t){
-        .type = ZK_EVENT_SNAPSHOT_DONE, .zxid = fixture.snapshot_zxid, .failed = failed});
+    step_and_sync((zk_event_t){.type = ZK_EVENT_SNAPSHOT_DONE, .snapshot_done = {fixture.snapshot_zxid, failed}});
 }
 
 const zk_buffer_t *fixture_snapshot_bytes(void)
@@ -524,7 +522,7 @@ client_t *client_open_from(zk_origin_t origin)
 {
     uint32_t slot = 0;
     client_t *client;
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED, .port = 4711, .origin = origin};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED, .client_opened = {.port = 4711, .origin = origin}};
 
     while (slot < CLIENTS_MAX && fixture.clients[slot].used)
         slot++;
@@ -534,8 +532,8 @@ client_t *client_open_from(zk_origin_t origin)
     client->used = true;
     client->handle = (uint64_t)++fixture.generation << 32 | slot;
     client->next_xid = 1;
-    event.client = client->handle;
-    event.bytes = zk_str("127.0.0.1");
+    event.client_opened.client = client->handle;
+    event.client_opened.address = zk_str("127.0.0.1");
     step_and_sync(event);
     return client;
 }
@@ -587,7 +585,7 @@ uint32_t client_slot(const client_t *client)
 
 void client_hang_up(client_t *client)
 {
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_GONE, .client = client->handle};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_GONE, .client_gone.client = client->handle};
 
     zk_buffer_free(&client->inbox);
     client->gone = true;
@@ -597,11 +595,11 @@ void client_hang_up(client_t *client)
 
 void client_send_bytes(client_t *client, const void *bytes, size_t size)
 {
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_FRAME, .client = client->handle};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_FRAME, .client_frame.client = client->handle};
     char *copy = zk_malloc(size); /* of this size, so that a sanitizer sees any overrun */
 
     memcpy(copy, bytes, size);
-    event.bytes = zk_str_n(copy, size);
+    event.client_frame.frame = zk_str_n(copy, size);
     step(event);
     memset(copy, 0xdd, size); /* and anything that is kept too long is garbage */
     zk_free(copy);

@@ -97,20 +97,18 @@ static void resetting_statistics_keeps_the_number_of_outstanding_requests(void)
 static void a_late_event_for_an_old_connection_does_not_reach_the_next_one_in_its_slot(void)
 {
     client_t *old = client_connect();
-    zk_event_t late = {.type = ZK_EVENT_CLIENT_FRAME};
+    uint64_t late = (uint64_t)1 << 32 | client_slot(old); /* the first generation of the slot */
     client_t *client;
     uint8_t close_session[8];
 
-    late.client = (uint64_t)1 << 32 | client_slot(old); /* the first generation of the slot */
     client_hang_up(old);
     client = client_connect();
-    CU_ASSERT_EQUAL(client_slot(client), (uint32_t)late.client);
+    CU_ASSERT_EQUAL(client_slot(client), (uint32_t)late);
     zk_put_u32(close_session, 1);
     zk_put_u32(close_session + 4, (uint32_t)ZK_OP_CLOSE_SESSION);
-    late.bytes = zk_str_n((const char *)close_session, sizeof(close_session));
-    fixture_step(late);
-    late.type = ZK_EVENT_CLIENT_GONE;
-    fixture_step(late);
+    fixture_step((zk_event_t){.type = ZK_EVENT_CLIENT_FRAME,
+                              .client_frame = {late, zk_str_n((const char *)close_session, sizeof(close_session))}});
+    fixture_step((zk_event_t){.type = ZK_EVENT_CLIENT_GONE, .client_gone = {late}});
     CU_ASSERT_FALSE(client_is_closed(client));
     CU_ASSERT_EQUAL(client_ping(client), ZK_CODE_OK);
 }
@@ -118,9 +116,7 @@ static void a_late_event_for_an_old_connection_does_not_reach_the_next_one_in_it
 static void prove(const client_t *client, const char *id)
 {
     fixture_step((zk_event_t){.type = ZK_EVENT_CLIENT_PROVED,
-                              .client = view_of(client)->client,
-                              .scheme = zk_str("x509"),
-                              .bytes = zk_str(id)});
+                              .client_proved = {view_of(client)->client, zk_str("x509"), zk_str(id)}});
 }
 
 static void a_proved_identity_admits_a_client_where_its_scheme_is_enforced(void)

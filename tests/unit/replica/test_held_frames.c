@@ -66,7 +66,7 @@ static void requests_for_files_have_their_turn_one_after_the_other(void)
 static void requests_after_a_login_wait_for_that_too(void)
 {
     const zk_get_sasl_request_t token = {zk_str("token")};
-    zk_event_t answered = {.type = ZK_EVENT_CLIENT_ANSWERED, .bytes = zk_str("done")};
+    zk_event_t answered = {.type = ZK_EVENT_CLIENT_ANSWERED, .client_answered.token = zk_str("done")};
     client_t *client;
     int32_t changes, login, write;
 
@@ -81,7 +81,7 @@ static void requests_after_a_login_wait_for_that_too(void)
     CU_ASSERT_EQUAL(client_answer(client, changes).err, ZK_CODE_OK);
     CU_ASSERT_PTR_NOT_NULL(client_take_login_token(client));
     CU_ASSERT_FALSE(client_has_frame(client));
-    answered.client = client_handle(client);
+    answered.client_answered.client = client_handle(client);
     fixture_step(answered);
     CU_ASSERT_EQUAL(client_answer(client, login).err, ZK_CODE_OK);
     CU_ASSERT_EQUAL(client_answer(client, write).err, ZK_CODE_OK);

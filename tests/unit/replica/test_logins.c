@@ -16,20 +16,16 @@ static client_t *connect_with(bool is_enforced, bool may_fail)
     return client_connect();
 }
 
-static void answer(const client_t *client, zk_str_t bytes, bool failed)
+static void answer(const client_t *client, zk_str_t token, const char *failure)
 {
     fixture_step((zk_event_t){.type = ZK_EVENT_CLIENT_ANSWERED,
-                              .client = client_handle(client),
-                              .bytes = bytes,
-                              .failed = failed});
+                              .client_answered = {client_handle(client), token, failure}});
 }
 
 static void prove(const client_t *client, const char *id)
 {
     fixture_step((zk_event_t){.type = ZK_EVENT_CLIENT_PROVED,
-                              .client = client_handle(client),
-                              .scheme = zk_str("sasl"),
-                              .bytes = zk_str(id)});
+                              .client_proved = {client_handle(client), zk_str("sasl"), zk_str(id)}});
 }
 
 static void tokens_are_passed_on_and_answered_byte_for_byte(void)
@@ -39,13 +35,13 @@ static void tokens_are_passed_on_and_answered_byte_for_byte(void)
     client_send_hex(client, "0000000c 00000001 00000066 00000000");
     CU_ASSERT_STRING_EQUAL(client_take_login_token(client), "");
     CU_ASSERT_FALSE(client_has_frame(client));
-    answer(client, zk_str("abc"), false);
+    answer(client, zk_str("abc"), NULL);
     CU_ASSERT_TRUE(
         client_next_is(client, "00000017 00000001 0000000000000000 00000000 00000003 616263"));
     client_send_hex(client, "0000000e 00000002 00000066 00000002 7878");
     CU_ASSERT_STRING_EQUAL(client_take_login_token(client), "xx");
     prove(client, "bob");
-    answer(client, ZK_STR_NULL, false);
+    answer(client, ZK_STR_NULL, NULL);
     CU_ASSERT_TRUE(client_next_is(client, "00000014 00000002 0000000000000000 00000000 ffffffff"));
     CU_ASSERT_EQUAL(client_create_as(client, ZK_OP_CREATE, "/a", acl_of(31, "auth", ""), 0, 0),
                     ZK_CODE_OK);
@@ -59,7 +55,7 @@ static void nothing_more_is_read_until_the_answer(void)
     CU_ASSERT_TRUE(client_is_paused(client));
     prove(client, "bob");
     CU_ASSERT_TRUE(client_is_paused(client));
-    answer(client, zk_str(""), false);
+    answer(client, zk_str(""), NULL);
     CU_ASSERT_FALSE(client_is_paused(client));
     CU_ASSERT_EQUAL(client_next(client).err, ZK_CODE_OK);
     CU_ASSERT_EQUAL(client_ping(client), ZK_CODE_OK);
@@ -81,7 +77,7 @@ static void a_failed_login_ends_the_connection_unless_that_is_allowed(void)
         client_t *client = connect_with(cases[i].is_enforced, cases[i].may_fail);
 
         client_send_hex(client, "0000000c 00000001 00000066 00000000");
-        answer(client, zk_str("wrong password"), true);
+        answer(client, ZK_STR_NULL, "wrong password");
         CU_ASSERT_TRUE(client_next_is(client, cases[i].bytes));
         CU_ASSERT_EQUAL(client_is_closed(client), !cases[i].stays);
     }
@@ -92,13 +88,13 @@ static void late_and_unasked_answers_change_nothing(void)
     client_t *client = connect_with(false, false);
     client_t *gone = client_connect();
 
-    answer(client, zk_str("abc"), false);
-    answer(client, zk_str("why"), true);
+    answer(client, zk_str("abc"), NULL);
+    answer(client, ZK_STR_NULL, "why");
     CU_ASSERT_FALSE(client_has_frame(client));
     client_send_hex(gone, "0000000c 00000001 00000066 00000000");
     client_hang_up(gone);
     prove(gone, "bob");
-    answer(gone, zk_str("abc"), false);
+    answer(gone, zk_str("abc"), NULL);
     CU_ASSERT_FALSE(client_has_frame(gone));
     CU_ASSERT_EQUAL(client_ping(client), ZK_CODE_OK);
 }

@@ -14,14 +14,14 @@ static ensemble_client_t *connect_operator(int member)
 {
     const zk_connect_request_t request = {.time_out = 10000, .passwd = zk_str(ZK_OPERATOR_PASSWORD)};
     ensemble_client_t *client = ensemble_new_client(member);
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED, .client = client->handle, .origin = ZK_ORIGIN_LOCAL};
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED,
+                        .client_opened = {client->handle, zk_str("127.0.0.1"), 0, ZK_ORIGIN_LOCAL}};
     zk_buffer_t frame = ZK_BUFFER_INIT;
 
-    event.bytes = zk_str("127.0.0.1");
     ensemble_step(member, &event);
     zk_record_encode(&zk_record_connect_request, &request, &frame);
-    event.type = ZK_EVENT_CLIENT_FRAME;
-    event.bytes = zk_str_n((const char *)zk_buffer_bytes(&frame), zk_buffer_size(&frame));
+    event = (zk_event_t){.type = ZK_EVENT_CLIENT_FRAME, .client_frame.client = client->handle};
+    event.client_frame.frame = zk_str_n((const char *)zk_buffer_bytes(&frame), zk_buffer_size(&frame));
     ensemble_step(member, &event);
     zk_buffer_free(&frame);
     (void)ensemble_client_is_welcome(client);

@@ -200,7 +200,7 @@ static void children_of_an_ephemeral_znode_are_deleted_with_it(void)
     for (event.mono_ms = 1000; event.mono_ms < 12000; event.mono_ms += 500)
         zk_replica_step(replica, &event, &actions);
     event.type = ZK_EVENT_LOG_SYNCED;
-    event.zxid = 6;
+    event.log_synced.zxid = 6;
     zk_replica_step(replica, &event, &actions);
     CU_ASSERT_PTR_NULL(zk_tree_find(zk_replica_tree(replica), zk_str("/f")));
     CU_ASSERT_EQUAL(zk_tree_ephemerals_count(zk_replica_tree(replica)), 0);

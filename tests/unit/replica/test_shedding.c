@@ -96,7 +96,7 @@ static void answers_are_awaited_for_a_second(void)
     begin();
     fixture_auto_sync(false);
     client_post_create(clients[0], "/a", "", 0);
-    fixture_step((zk_event_t){.type = ZK_EVENT_SHED, .count = COUNT});
+    fixture_step((zk_event_t){.type = ZK_EVENT_SHED, .shed.count = COUNT});
     CU_ASSERT_EQUAL(count_closed(), COUNT - 1);
     take_turns(10);
     CU_ASSERT_FALSE(client_is_closed(clients[0]));

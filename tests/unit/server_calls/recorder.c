@@ -64,46 +64,90 @@ void recorder_carry_out(zk_action_t *items, size_t count, const char *bytes)
 
 /* ---- replica ---- */
 
+static void record_client(const char *name, uint64_t client, zk_str_t text)
+{
+    zk_buffer_printf(&lines, "%s client %" PRIu64, name, client);
+    if (text.length > 0)
+        zk_buffer_printf(&lines, " '%.*s'", (int)text.length, text.data);
+}
+
+static void record_client_event(const zk_event_t *event)
+{
+    switch (event->type) {
+    case ZK_EVENT_CLIENT_OPENED:
+        zk_buffer_printf(&lines, "CLIENT_OPENED client %" PRIu64 " port %u '%.*s'", event->client_opened.client,
+                         event->client_opened.port, (int)event->client_opened.address.length,
+                         event->client_opened.address.data);
+        break;
+    case ZK_EVENT_CLIENT_PROVED:
+        record_client("CLIENT_PROVED", event->client_proved.client, event->client_proved.id);
+        break;
+    case ZK_EVENT_CLIENT_ANSWERED:
+        record_client("CLIENT_ANSWERED", event->client_answered.client, event->client_answered.token);
+        if (event->client_answered.failure != NULL)
+            zk_buffer_printf(&lines, " '%s' failed", event->client_answered.failure);
+        break;
+    case ZK_EVENT_CLIENT_FRAME:
+        record_client("CLIENT_FRAME", event->client_frame.client, event->client_frame.frame);
+        break;
+    case ZK_EVENT_CHANGES_READ:
+        record_client("CHANGES_READ", event->changes_read.client, ZK_STR_NULL);
+        break;
+    case ZK_EVENT_BACKUP_READ:
+        record_client("BACKUP_READ", event->backup_read.client, event->backup_read.response);
+        break;
+    case ZK_EVENT_CLIENT_GONE:
+        record_client("CLIENT_GONE", event->client_gone.client, ZK_STR_NULL);
+        break;
+    default:
+        zk_buffer_printf(&lines, "of type %d", (int)event->type);
+    }
+}
+
+static void record_zxid(const char *name, int64_t zxid, bool failed)
+{
+    zk_buffer_printf(&lines, "%s zxid %" PRId64 "%s", name, zxid, failed ? " failed" : "");
+}
+
+static void record_event(const zk_event_t *event)
+{
+    switch (event->type) {
+    case ZK_EVENT_LOG_SYNCED:
+        record_zxid("LOG_SYNCED", event->log_synced.zxid, false);
+        break;
+    case ZK_EVENT_SNAPSHOT_DONE:
+        record_zxid("SNAPSHOT_DONE", event->snapshot_done.zxid, event->snapshot_done.failed);
+        break;
+    case ZK_EVENT_RELOADED:
+        record_zxid("RELOADED", event->reloaded.zxid, event->reloaded.failed);
+        break;
+    case ZK_EVENT_EPOCH_SAVED:
+        zk_buffer_printf(&lines, "EPOCH_SAVED %s %" PRId64, event->epoch_saved.is_current ? "current" : "accepted",
+                         event->epoch_saved.epoch);
+        break;
+    case ZK_EVENT_LOG_READ:
+        zk_buffer_printf(&lines, "LOG_READ link %" PRIu64 " records %zu%s", event->log_read.link,
+                         event->log_read.part->count, event->log_read.part->usable ? "" : " not usable");
+        break;
+    case ZK_EVENT_PEER_STREAM:
+        zk_buffer_printf(&lines, "PEER_STREAM link %" PRIu64, event->peer_stream.link);
+        break;
+    case ZK_EVENT_PEER_PACKET:
+        zk_buffer_printf(&lines, "PEER_PACKET link %" PRIu64, event->peer_packet.link);
+        break;
+    case ZK_EVENT_ORACLE:
+        zk_buffer_printf(&lines, "ORACLE%s", event->oracle.is_granted ? " granted" : "");
+        break;
+    default:
+        record_client_event(event);
+    }
+}
+
 void zk_replica_step(zk_replica_t *replica, const zk_event_t *event, zk_actions_t *actions)
 {
-    static const char *const names[] = {
-        [ZK_EVENT_CLIENT_OPENED] = "CLIENT_OPENED",
-        [ZK_EVENT_CLIENT_FRAME] = "CLIENT_FRAME",
-        [ZK_EVENT_CLIENT_GONE] = "CLIENT_GONE",
-        [ZK_EVENT_CLIENT_PROVED] = "CLIENT_PROVED",
-        [ZK_EVENT_CLIENT_ANSWERED] = "CLIENT_ANSWERED",
-        [ZK_EVENT_CHANGES_READ] = "CHANGES_READ",
-        [ZK_EVENT_BACKUP_READ] = "BACKUP_READ",
-        [ZK_EVENT_LOG_SYNCED] = "LOG_SYNCED",
-        [ZK_EVENT_SNAPSHOT_DONE] = "SNAPSHOT_DONE",
-        [ZK_EVENT_PEER_PACKET] = "PEER_PACKET",
-        [ZK_EVENT_PEER_STREAM] = "PEER_STREAM",
-        [ZK_EVENT_EPOCH_SAVED] = "EPOCH_SAVED",
-        [ZK_EVENT_LOG_READ] = "LOG_READ",
-        [ZK_EVENT_RELOADED] = "RELOADED",
-        [ZK_EVENT_ORACLE] = "ORACLE",
-    };
-
-    zk_buffer_printf(&lines, "event %s", names[event->type]);
-    if (event->client != 0)
-        zk_buffer_printf(&lines, " client %" PRIu64, event->client);
-    if (event->port != 0)
-        zk_buffer_printf(&lines, " port %u", event->port);
-    if (event->bytes.length > 0)
-        zk_buffer_printf(&lines, " '%.*s'", (int)event->bytes.length, event->bytes.data);
-    if (event->link != 0)
-        zk_buffer_printf(&lines, " link %" PRIu64, event->link);
-    if (event->zxid != 0)
-        zk_buffer_printf(&lines, " zxid %" PRId64, event->zxid);
-    if (event->type == ZK_EVENT_EPOCH_SAVED)
-        zk_buffer_printf(&lines, " %s %" PRId64, event->is_current ? "current" : "accepted",
-                         event->epoch);
-    if (event->is_granted)
-        zk_buffer_printf(&lines, " granted");
-    if (event->log != NULL)
-        zk_buffer_printf(&lines, " records %zu%s", event->log->count,
-                         event->log->usable ? "" : " not usable");
-    zk_buffer_printf(&lines, "%s\n", event->failed ? " failed" : "");
+    zk_buffer_printf(&lines, "event ");
+    record_event(event);
+    zk_buffer_printf(&lines, "\n");
     CU_ASSERT_EQUAL(event->wall_ms, recorder.server.wall_ms);
     CU_ASSERT_EQUAL(event->mono_ms, recorder.server.mono_ms);
     (void)replica;

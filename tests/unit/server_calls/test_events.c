@@ -100,7 +100,9 @@ static void a_connection_ended_by_the_client_is_logged_with_its_session(void)
 
 static const char *stream_part(zk_event_type_t type)
 {
-    zk_event_t event = {.type = type, .link = 7};
+    zk_event_t event = type == ZK_EVENT_PEER_STREAM   ? (zk_event_t){.type = type, .peer_stream.link = 7}
+                       : type == ZK_EVENT_PEER_PACKET ? (zk_event_t){.type = type, .peer_packet.link = 7}
+                                                      : (zk_event_t){.type = type, .peer_connected.link = 7};
 
     zk_server_peer_event(&recorder.server, &event);
     return recorder_take();
@@ -218,7 +220,7 @@ static void a_full_disk_stops_the_server_with_advice(void)
 static void an_epoch_is_passed_to_the_replica_after_it_is_saved(void)
 {
     CU_ASSERT_STRING_EQUAL(report_disk(ZK_DISK_EPOCH_SAVED, APR_SUCCESS),
-                           "event EPOCH_SAVED zxid 6 accepted 2\ndisk_report_free\n");
+                           "event EPOCH_SAVED accepted 2\ndisk_report_free\n");
     CU_ASSERT_STRING_EQUAL(report_disk(ZK_DISK_EPOCH_SAVED, ZK_E_NO_SNAPSHOT),
                            "fail with 3 in SyncThread:1: cannot write\ndisk_report_free\n");
 }

@@ -7,7 +7,7 @@
 
 static void an_event_has_the_time_of_its_pass(void)
 {
-    zk_event_t event = {.type = ZK_EVENT_LOG_SYNCED, .zxid = 5};
+    zk_event_t event = {.type = ZK_EVENT_LOG_SYNCED, .log_synced.zxid = 5};
     int64_t before_ms = plat_monotonic_ms();
 
     zk_server_read_clocks(&recorder.server);
@@ -18,7 +18,7 @@ static void an_event_has_the_time_of_its_pass(void)
 
 static void actions_are_carried_out_directly_after_their_event(void)
 {
-    zk_event_t event = {.type = ZK_EVENT_LOG_SYNCED, .zxid = 5};
+    zk_event_t event = {.type = ZK_EVENT_LOG_SYNCED, .log_synced.zxid = 5};
     zk_action_t action = {.type = ZK_ACTION_CLOSE, .client = 3};
 
     recorder.server.actions.items = &action; /* as if the replica had returned it */
@@ -29,7 +29,7 @@ static void actions_are_carried_out_directly_after_their_event(void)
 
 static void no_event_is_handled_after_a_failure(void)
 {
-    zk_event_t event = {.type = ZK_EVENT_LOG_SYNCED, .zxid = 5};
+    zk_event_t event = {.type = ZK_EVENT_LOG_SYNCED, .log_synced.zxid = 5};
 
     recorder.server.failed = true;
     zk_server_step(&recorder.server, &event);
