@@ -89,7 +89,7 @@ static void retire(zk_net_t *net, zk_conn_t *conn, zk_net_gone_t why)
 {
     ZK_ASSERT(conn->state == ZK_CONN_OPEN || conn->state == ZK_CONN_CLOSING);
     zk_conn_count_out(net, conn);
-    if (conn->shaking && zk_handshake_end(net, conn, why) && why == ZK_NET_GONE_PEER)
+    if (conn->shaking && zk_net_handshake_end(net, conn, why) && why == ZK_NET_GONE_PEER)
         why = ZK_NET_GONE_HANDSHAKE;
     zk_buffers_give(net, &conn->in);
     zk_buffers_give(net, &conn->out);

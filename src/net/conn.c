@@ -102,7 +102,7 @@ apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_
     conn->checked = conn->word = conn->paused = conn->stalled = conn->blocked = false;
     conn->input_ended = conn->told = conn->heavy = conn->in_dirty = conn->in_ready = false;
     zk_conn_count_in(net, conn);
-    zk_handshake_begin(net, conn, has_handshake);
+    zk_net_handshake_begin(net, conn, has_handshake);
     if (net->options.sessionless_timeout_ms > 0)
         zk_conn_set_timer(conn, &net->sessionless,
                           net->now_ms + net->options.sessionless_timeout_ms);
@@ -247,7 +247,7 @@ static void read_open(zk_net_t *net, zk_conn_t *conn)
     apr_status_t rv = zk_stream_receive(&conn->stream, net->input, &size);
 
     if (conn->shaking)
-        zk_handshake_step(net, conn, rv == APR_SUCCESS);
+        zk_net_handshake_step(net, conn, rv == APR_SUCCESS);
     if (rv != APR_SUCCESS) {
         if (!APR_STATUS_IS_EAGAIN(rv) && !APR_STATUS_IS_EINTR(rv))
             zk_conn_drop(net, conn, ZK_NET_GONE_PEER);

@@ -73,7 +73,7 @@ bool zk_handshakes_admit(zk_net_t *net)
     return false;
 }
 
-void zk_handshake_begin(zk_net_t *net, zk_conn_t *conn, bool has_layer)
+void zk_net_handshake_begin(zk_net_t *net, zk_conn_t *conn, bool has_layer)
 {
     conn->shaking = has_layer;
     if (has_layer)
@@ -82,7 +82,7 @@ void zk_handshake_begin(zk_net_t *net, zk_conn_t *conn, bool has_layer)
         count_plain(net, conn);
 }
 
-void zk_handshake_step(zk_net_t *net, zk_conn_t *conn, bool has_input)
+void zk_net_handshake_step(zk_net_t *net, zk_conn_t *conn, bool has_input)
 {
     zk_proof_t *proof = zk_stream_proof(&conn->stream);
 
@@ -127,7 +127,7 @@ static void log_failure(zk_net_t *net, const zk_conn_t *conn, const char *cause)
              left_out);
 }
 
-bool zk_handshake_end(zk_net_t *net, zk_conn_t *conn, zk_net_gone_t why)
+bool zk_net_handshake_end(zk_net_t *net, zk_conn_t *conn, zk_net_gone_t why)
 {
     const char *cause = zk_stream_failure(&conn->stream);
 

@@ -331,12 +331,12 @@ bool zk_handshakes_end_slowest(zk_net_t *net);
 /* May another handshake begin? */
 bool zk_handshakes_admit(zk_net_t *net);
 /* CONN was accepted, at a port with a layer or without. */
-void zk_handshake_begin(zk_net_t *net, zk_conn_t *conn, bool has_layer);
+void zk_net_handshake_begin(zk_net_t *net, zk_conn_t *conn, bool has_layer);
 /* The stream of CONN, which is shaking, was read: has the handshake ended?  HAS_INPUT: there were bytes. */
-void zk_handshake_step(zk_net_t *net, zk_conn_t *conn, bool has_input);
+void zk_net_handshake_step(zk_net_t *net, zk_conn_t *conn, bool has_input);
 /* CONN, which is shaking, ends because of WHY; its stream is still open.  Returns whether its layer gave a reason,
  * which is then logged. */
-bool zk_handshake_end(zk_net_t *net, zk_conn_t *conn, zk_net_gone_t why);
+bool zk_net_handshake_end(zk_net_t *net, zk_conn_t *conn, zk_net_gone_t why);
 
 /* ---- threads.c ---- */
 /* Set *MADE to the layer with which threads serve connections that have LAYER (NULL: none), or to LAYER if

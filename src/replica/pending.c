@@ -30,7 +30,7 @@ void zk_pending_init(zk_pending_t *pending, zk_tree_t *tree, bool digest_enabled
     pending->tree = tree;
     pending->digest_enabled = digest_enabled;
     pending->digest = zk_tree_digest(tree);
-    pending->buckets = zk_calloc(FIRST_BUCKETS, sizeof(zk_change_t *));
+    pending->buckets = zk_calloc(FIRST_BUCKETS, sizeof(zk_pending_change_t *));
     pending->mask = FIRST_BUCKETS - 1;
     pending->owners = ZK_MAP64_INIT;
     pending->ends = ZK_MAP64_INIT;
@@ -58,14 +58,14 @@ void zk_pending_free(zk_pending_t *pending)
     zk_pending_drop_ends(pending, INT64_MAX);
     for (i = 0; i <= pending->mask; i++)
         while (pending->buckets[i] != NULL) {
-            zk_change_t *change = pending->buckets[i];
+            zk_pending_change_t *change = pending->buckets[i];
 
             pending->buckets[i] = change->chain;
             drop_acl(pending, &change->now);
             zk_free(change);
         }
     while (pending->spare != NULL) {
-        zk_change_t *change = pending->spare;
+        zk_pending_change_t *change = pending->spare;
 
         pending->spare = change->chain;
         zk_free(change);
@@ -85,11 +85,11 @@ static uint32_t hash_path(zk_str_t path)
     return (uint32_t)zk_hash_bytes(path.data, zk_str_size(path), 0);
 }
 
-static zk_change_t *find_change(const zk_pending_t *pending, zk_str_t path, uint32_t hash)
+static zk_pending_change_t *find_change(const zk_pending_t *pending, zk_str_t path, uint32_t hash)
 {
-    zk_change_t *change = pending->buckets[hash & pending->mask];
+    zk_pending_change_t *change = pending->buckets[hash & pending->mask];
 
-    while (change != NULL && (change->hash != hash || !zk_str_equal(zk_change_path(change), path)))
+    while (change != NULL && (change->hash != hash || !zk_str_equal(zk_pending_change_path(change), path)))
         change = change->chain;
     return change;
 }
@@ -121,7 +121,7 @@ bool zk_pending_look(const zk_pending_t *pending, zk_str_t path, zk_pending_znod
     zk_str_t key = canonical(path);
 
     if (pending->count > 0) {
-        const zk_change_t *change = find_change(pending, key, hash_path(key));
+        const zk_pending_change_t *change = find_change(pending, key, hash_path(key));
 
         if (change != NULL) {
             *znode = change->now;
@@ -134,7 +134,7 @@ bool zk_pending_look(const zk_pending_t *pending, zk_str_t path, zk_pending_znod
 
 /* ---- lists of owners ---- */
 
-static void unlink_owner(zk_pending_t *pending, zk_change_t *change)
+static void unlink_owner(zk_pending_t *pending, zk_pending_change_t *change)
 {
     uint64_t key = (uint64_t)change->linked_owner;
 
@@ -154,10 +154,10 @@ static void unlink_owner(zk_pending_t *pending, zk_change_t *change)
 }
 
 /* Put CHANGE into the list of the session that owns its znode now. */
-static void relink_owner(zk_pending_t *pending, zk_change_t *change)
+static void relink_owner(zk_pending_t *pending, zk_pending_change_t *change)
 {
     int64_t owner = change->now.exists ? change->now.stat.ephemeral_owner : 0;
-    zk_change_t *first;
+    zk_pending_change_t *first;
 
     if (owner == change->linked_owner)
         return;
@@ -174,9 +174,9 @@ static void relink_owner(zk_pending_t *pending, zk_change_t *change)
 
 /* ---- entries ---- */
 
-static zk_change_t *take_entry(zk_pending_t *pending, int32_t path_length)
+static zk_pending_change_t *take_entry(zk_pending_t *pending, int32_t path_length)
 {
-    zk_change_t *change = pending->spare;
+    zk_pending_change_t *change = pending->spare;
     int32_t capacity = path_length > SHORT_PATH_BYTES ? path_length : SHORT_PATH_BYTES;
 
     if (change != NULL && path_length <= SHORT_PATH_BYTES) {
@@ -193,7 +193,7 @@ static zk_change_t *take_entry(zk_pending_t *pending, int32_t path_length)
     return change;
 }
 
-static void give_entry(zk_pending_t *pending, zk_change_t *change)
+static void give_entry(zk_pending_t *pending, zk_pending_change_t *change)
 {
     if (change->path_capacity == SHORT_PATH_BYTES) {
         change->chain = pending->spare;
@@ -206,12 +206,12 @@ static void give_entry(zk_pending_t *pending, zk_change_t *change)
 static void grow_buckets(zk_pending_t *pending)
 {
     uint32_t mask = pending->mask * 2 + 1;
-    zk_change_t **buckets = zk_calloc((size_t)mask + 1, sizeof(zk_change_t *));
+    zk_pending_change_t **buckets = zk_calloc((size_t)mask + 1, sizeof(zk_pending_change_t *));
     uint32_t i;
 
     for (i = 0; i <= pending->mask; i++)
         while (pending->buckets[i] != NULL) {
-            zk_change_t *change = pending->buckets[i];
+            zk_pending_change_t *change = pending->buckets[i];
 
             pending->buckets[i] = change->chain;
             change->chain = buckets[change->hash & mask];
@@ -222,9 +222,9 @@ static void grow_buckets(zk_pending_t *pending)
     pending->mask = mask;
 }
 
-static zk_change_t *add_entry(zk_pending_t *pending, zk_str_t path, uint32_t hash)
+static zk_pending_change_t *add_entry(zk_pending_t *pending, zk_str_t path, uint32_t hash)
 {
-    zk_change_t *change = take_entry(pending, path.length);
+    zk_pending_change_t *change = take_entry(pending, path.length);
 
     if (pending->count > pending->mask)
         grow_buckets(pending);
@@ -237,9 +237,9 @@ static zk_change_t *add_entry(zk_pending_t *pending, zk_str_t path, uint32_t has
     return change;
 }
 
-static void remove_entry(zk_pending_t *pending, zk_change_t *change)
+static void remove_entry(zk_pending_t *pending, zk_pending_change_t *change)
 {
-    zk_change_t **link = &pending->buckets[change->hash & pending->mask];
+    zk_pending_change_t **link = &pending->buckets[change->hash & pending->mask];
 
     while (*link != change)
         link = &(*link)->chain;
@@ -250,7 +250,7 @@ static void remove_entry(zk_pending_t *pending, zk_change_t *change)
     give_entry(pending, change);
 }
 
-static void push_touch(zk_pending_t *pending, zk_change_t *change)
+static void push_touch(zk_pending_t *pending, zk_pending_change_t *change)
 {
     size_t used = pending->touches_tail - pending->touches_head;
 
@@ -272,7 +272,7 @@ static void push_touch(zk_pending_t *pending, zk_change_t *change)
     pending->touches_tail++;
 }
 
-static void save_undo(zk_pending_t *pending, zk_change_t *change, bool was_absent)
+static void save_undo(zk_pending_t *pending, zk_pending_change_t *change, bool was_absent)
 {
     zk_undo_t *undo;
 
@@ -289,11 +289,11 @@ static void save_undo(zk_pending_t *pending, zk_change_t *change, bool was_absen
         hold_acl(&undo->before);
 }
 
-zk_change_t *zk_pending_edit(zk_pending_t *pending, zk_str_t path)
+zk_pending_change_t *zk_pending_edit(zk_pending_t *pending, zk_str_t path)
 {
     zk_str_t key = canonical(path);
     uint32_t hash = hash_path(key);
-    zk_change_t *change = find_change(pending, key, hash);
+    zk_pending_change_t *change = find_change(pending, key, hash);
     bool was_absent = change == NULL;
 
     ZK_ASSERT(pending->zxid != 0);
@@ -342,7 +342,7 @@ void zk_pending_rollback(zk_pending_t *pending)
     pending->touches_tail -= pending->undo_count;
     while (pending->undo_count > 0) {
         zk_undo_t *undo = &pending->undo[--pending->undo_count];
-        zk_change_t *change = undo->change;
+        zk_pending_change_t *change = undo->change;
 
         if (undo->was_absent) {
             remove_entry(pending, change);
@@ -360,23 +360,23 @@ void zk_pending_rollback(zk_pending_t *pending)
 
 /* ---- edits ---- */
 
-void zk_pending_leave_digest(zk_pending_t *pending, const zk_change_t *change)
+void zk_pending_leave_digest(zk_pending_t *pending, const zk_pending_change_t *change)
 {
-    if (pending->digest_enabled && change->now.exists && zk_digest_counts(zk_change_path(change)))
+    if (pending->digest_enabled && change->now.exists && zk_digest_counts(zk_pending_change_path(change)))
         pending->digest -= zk_digest_znode(change->now.digest_base, &change->now.stat);
 }
 
-void zk_pending_enter_digest(zk_pending_t *pending, const zk_change_t *change)
+void zk_pending_enter_digest(zk_pending_t *pending, const zk_pending_change_t *change)
 {
-    if (pending->digest_enabled && change->now.exists && zk_digest_counts(zk_change_path(change)))
+    if (pending->digest_enabled && change->now.exists && zk_digest_counts(zk_pending_change_path(change)))
         pending->digest += zk_digest_znode(change->now.digest_base, &change->now.stat);
 }
 
 void zk_pending_create(zk_pending_t *pending, zk_str_t path, zk_str_t data,
                        const zk_acl_vector_t *acl, int64_t owner, int32_t parent_cversion)
 {
-    zk_change_t *parent = zk_pending_edit(pending, zk_path_parent(path));
-    zk_change_t *change;
+    zk_pending_change_t *parent = zk_pending_edit(pending, zk_path_parent(path));
+    zk_pending_change_t *change;
 
     ZK_ASSERT(parent->now.exists);
     zk_pending_leave_digest(pending, parent);
@@ -400,15 +400,15 @@ void zk_pending_create(zk_pending_t *pending, zk_str_t path, zk_str_t data,
     change->now.stat.ephemeral_owner = owner;
     change->now.acl = zk_acl_intern(zk_tree_acls(pending->tree), acl);
     if (pending->digest_enabled)
-        change->now.digest_base = zk_digest_base(zk_change_path(change), data);
+        change->now.digest_base = zk_digest_base(zk_pending_change_path(change), data);
     relink_owner(pending, change);
     zk_pending_enter_digest(pending, change);
 }
 
 void zk_pending_delete(zk_pending_t *pending, zk_str_t path)
 {
-    zk_change_t *parent = zk_pending_edit(pending, zk_path_parent(path));
-    zk_change_t *change;
+    zk_pending_change_t *parent = zk_pending_edit(pending, zk_path_parent(path));
+    zk_pending_change_t *change;
 
     ZK_ASSERT(parent->now.exists);
     zk_pending_leave_digest(pending, parent);
@@ -427,7 +427,7 @@ void zk_pending_delete(zk_pending_t *pending, zk_str_t path)
 
 void zk_pending_set_data(zk_pending_t *pending, zk_str_t path, zk_str_t data, int32_t version)
 {
-    zk_change_t *change = zk_pending_edit(pending, path);
+    zk_pending_change_t *change = zk_pending_edit(pending, path);
 
     ZK_ASSERT(change->now.exists);
     zk_pending_leave_digest(pending, change);
@@ -436,14 +436,14 @@ void zk_pending_set_data(zk_pending_t *pending, zk_str_t path, zk_str_t data, in
     change->now.stat.mzxid = pending->zxid;
     change->now.stat.mtime = pending->time_ms;
     if (pending->digest_enabled)
-        change->now.digest_base = zk_digest_base(zk_change_path(change), data);
+        change->now.digest_base = zk_digest_base(zk_pending_change_path(change), data);
     zk_pending_enter_digest(pending, change);
 }
 
 void zk_pending_set_acl(zk_pending_t *pending, zk_str_t path, const zk_acl_vector_t *acl,
                         int32_t aversion)
 {
-    zk_change_t *change = zk_pending_edit(pending, path);
+    zk_pending_change_t *change = zk_pending_edit(pending, path);
     zk_acl_list_t *list = zk_acl_intern(zk_tree_acls(pending->tree), acl);
 
     ZK_ASSERT(change->now.exists);
@@ -459,7 +459,7 @@ void zk_pending_set_acl(zk_pending_t *pending, zk_str_t path, const zk_acl_vecto
 bool zk_pending_digest_base(const zk_pending_t *pending, zk_str_t path, int64_t zxid, uint32_t *base)
 {
     zk_str_t key = canonical(path);
-    const zk_change_t *change = pending->count > 0 ? find_change(pending, key, hash_path(key)) : NULL;
+    const zk_pending_change_t *change = pending->count > 0 ? find_change(pending, key, hash_path(key)) : NULL;
 
     if (change == NULL || change->zxid != zxid || !change->now.exists || !pending->digest_enabled)
         return false;
@@ -489,7 +489,7 @@ const char *zk_pending_check(const zk_pending_t *pending, char *text, size_t siz
     uint32_t i;
 
     for (i = 0; i <= pending->mask; i++) {
-        const zk_change_t *change;
+        const zk_pending_change_t *change;
 
         for (change = pending->buckets[i]; change != NULL; change = change->chain) {
             int64_t owner = change->now.exists ? change->now.stat.ephemeral_owner : 0;

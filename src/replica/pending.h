@@ -34,17 +34,17 @@ typedef struct zk_pending_znode {
     const zk_acl_list_t *acl;
 } zk_pending_znode_t;
 
-typedef struct zk_change zk_change_t;
+typedef struct zk_pending_change zk_pending_change_t;
 
 typedef struct zk_session_end zk_session_end_t;
 
 typedef struct zk_touch {
-    zk_change_t *change;
+    zk_pending_change_t *change;
     int64_t zxid;
 } zk_touch_t;
 
 typedef struct zk_undo {
-    zk_change_t *change;
+    zk_pending_change_t *change;
     bool was_absent;
     int64_t zxid;
     zk_pending_znode_t before; /* holds a reference on its ACL */
@@ -61,13 +61,13 @@ typedef struct zk_pending {
     zk_undo_t *undo;
     size_t undo_count, undo_capacity;
     /* the overlay */
-    zk_change_t **buckets;
+    zk_pending_change_t **buckets;
     uint32_t mask;
     uint32_t count;
     zk_touch_t *touches; /* ring in zxid order */
     size_t touches_capacity, touches_head, touches_tail;
-    zk_map64_t owners;  /* session id -> first zk_change_t of its list */
-    zk_change_t *spare; /* freed entries with short paths */
+    zk_map64_t owners;  /* session id -> first zk_pending_change_t of its list */
+    zk_pending_change_t *spare; /* freed entries with short paths */
     zk_map64_t ends;    /* session id -> zk_session_end_t */
     zk_session_end_t *ends_first, *ends_last; /* in zxid order */
 } zk_pending_t;

@@ -85,7 +85,7 @@ static zk_str_t add_path(ending_t *ending, zk_str_t path)
 static void subtract_siblings(ending_t *ending)
 {
     zk_pending_t *pending = ending->pending;
-    zk_change_t *parent;
+    zk_pending_change_t *parent;
 
     if (ending->siblings == 0)
         return;
@@ -140,8 +140,8 @@ zk_str_vector_t zk_pending_end_session(zk_pending_t *pending, int64_t session_id
     ending_t ending = {.pending = pending, .session_id = session_id, .arena = arena, .path = ZK_BUFFER_INIT};
     bool has_ended = zk_map64_get(&pending->ends, (uint64_t)session_id) != NULL;
     size_t count = has_ended ? 0 : (size_t)zk_tree_session_ephemerals_count(pending->tree, session_id);
-    const zk_change_t *change = zk_map64_get(&pending->owners, (uint64_t)session_id);
-    const zk_change_t *at;
+    const zk_pending_change_t *change = zk_map64_get(&pending->owners, (uint64_t)session_id);
+    const zk_pending_change_t *at;
 
     ZK_ASSERT(pending->zxid != 0);
     for (at = change; at != NULL; at = at->owner_next)
@@ -151,7 +151,7 @@ zk_str_vector_t zk_pending_end_session(zk_pending_t *pending, int64_t session_id
         ending.left.items = zk_arena_calloc(arena, count, sizeof(zk_str_t));
     }
     for (; change != NULL; change = change->owner_next)
-        ending.left.items[ending.left.count++] = add_path(&ending, zk_change_path(change));
+        ending.left.items[ending.left.count++] = add_path(&ending, zk_pending_change_path(change));
     if (!has_ended)
         zk_tree_visit_ephemerals(pending->tree, session_id, end_in_tree, &ending);
     subtract_siblings(&ending);

@@ -4,10 +4,10 @@
 
 #include "replica/pending.h"
 
-struct zk_change {
-    zk_change_t *chain;
-    zk_change_t *owner_next;
-    zk_change_t *owner_prev;
+struct zk_pending_change {
+    zk_pending_change_t *chain;
+    zk_pending_change_t *owner_next;
+    zk_pending_change_t *owner_prev;
     int64_t linked_owner; /* the session in whose list it is; 0: none */
     int64_t zxid;
     zk_pending_znode_t now; /* holds a reference on its ACL while it exists */
@@ -24,7 +24,7 @@ struct zk_session_end {
     int64_t zxid;
 };
 
-static inline zk_str_t zk_change_path(const zk_change_t *change)
+static inline zk_str_t zk_pending_change_path(const zk_pending_change_t *change)
 {
     return zk_str_n(change->path, (size_t)change->path_length);
 }
@@ -33,10 +33,10 @@ static inline zk_str_t zk_change_path(const zk_change_t *change)
 
 bool zk_pending_has_entry(const zk_pending_t *pending, zk_str_t path);
 /* The entry of PATH, to be changed by the txn begun; its image is saved on the first touch. */
-zk_change_t *zk_pending_edit(zk_pending_t *pending, zk_str_t path);
+zk_pending_change_t *zk_pending_edit(zk_pending_t *pending, zk_str_t path);
 /* Take CHANGE's znode out of the digest before it changes, and put it back after. */
-void zk_pending_leave_digest(zk_pending_t *pending, const zk_change_t *change);
-void zk_pending_enter_digest(zk_pending_t *pending, const zk_change_t *change);
+void zk_pending_leave_digest(zk_pending_t *pending, const zk_pending_change_t *change);
+void zk_pending_enter_digest(zk_pending_t *pending, const zk_pending_change_t *change);
 
 /* ---- pending_end.c ---- */
 

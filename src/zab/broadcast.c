@@ -58,7 +58,7 @@ static bool is_committed(const zk_zab_t *zab, int64_t zxid)
 bool zk_broadcast_waits_for_disk(const zk_zab_t *zab)
 {
     return zab->options.disk_bytes_max > 0 && !ZK_MUTATION(commits_outrun_disk) &&
-           zk_history_undurable_bytes(&zab->history) > zab->options.disk_bytes_max;
+           zk_zab_history_undurable_bytes(&zab->history) > zab->options.disk_bytes_max;
 }
 
 /* Does PEER receive present commits? */
@@ -116,7 +116,7 @@ static void activate(zk_zab_t *zab, const zk_proposal_t *proposal, zk_zab_output
 void zk_broadcast_pass_on(zk_zab_t *zab, const zk_quorum_packet_t *packet,
                           zk_zab_outputs_t *outputs)
 {
-    const zk_proposal_t *proposal = zk_history_at(&zab->history, zab->history.committed - 1);
+    const zk_proposal_t *proposal = zk_zab_history_at(&zab->history, zab->history.committed - 1);
     zk_str_t txn = zk_str_n((const char *)proposal->payload->bytes, proposal->payload->size);
     int32_t type = ZK_PACKET_INFORM;
 
@@ -130,10 +130,10 @@ void zk_broadcast_pass_on(zk_zab_t *zab, const zk_quorum_packet_t *packet,
 
 void zk_broadcast_commit(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    zk_history_t *history = &zab->history;
+    zk_zab_history_t *history = &zab->history;
 
     while (history->committed < history->tail && zab->lead.replaced_ms == 0) {
-        const zk_proposal_t *oldest = zk_history_at(history, history->committed);
+        const zk_proposal_t *oldest = zk_zab_history_at(history, history->committed);
         const zk_blob_t *payload = oldest->payload;
 
         if (!is_committed(zab, oldest->zxid) || zk_broadcast_waits_for_disk(zab))
@@ -161,7 +161,7 @@ int64_t zk_zab_next_zxid(const zk_zab_t *zab)
 
 void zk_zab_propose(zk_zab_t *zab, int64_t zxid, zk_blob_t *payload, zk_zab_outputs_t *outputs)
 {
-    zk_history_t *history = &zab->history;
+    zk_zab_history_t *history = &zab->history;
     zk_span_t span = {0, 0};
     bool is_taken;
     size_t i;
@@ -171,7 +171,7 @@ void zk_zab_propose(zk_zab_t *zab, int64_t zxid, zk_blob_t *payload, zk_zab_outp
     is_taken = zk_reconfig_proposed(zab, zxid,
                                     zk_str_n((const char *)payload->bytes, payload->size), outputs);
     ZK_ASSERT(is_taken);
-    zk_history_push(history, zxid, payload);
+    zk_zab_history_push(history, zxid, payload);
     history->logged = history->tail;
     zab->lead.last_proposed = zxid;
     for (i = 0; i < zab->lead.count; i++) {

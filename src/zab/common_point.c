@@ -25,18 +25,18 @@ static zk_mark_t read_point(zk_str_t points, size_t number)
 }
 
 /* The latest transaction of HISTORY up to ZXID. */
-static zk_mark_t find_latest(const zk_history_t *history, int64_t zxid)
+static zk_mark_t find_latest(const zk_zab_history_t *history, int64_t zxid)
 {
-    size_t position = zk_history_above(history, zxid);
+    size_t position = zk_zab_history_above(history, zxid);
 
     if (position > history->first)
-        return zk_history_mark(zk_history_at(history, position - 1)->zxid,
-                               zk_history_at(history, position - 1)->payload);
+        return zk_zab_history_mark(zk_zab_history_at(history, position - 1)->zxid,
+                                   zk_zab_history_at(history, position - 1)->payload);
     /* If the whole history is in memory, there is certainly none. */
     return (zk_mark_t){history->base == 0 ? 0 : NOT_KNOWN, 0};
 }
 
-zk_str_t zk_common_points(const zk_history_t *history, int64_t zxid, const zk_blob_t *latest,
+zk_str_t zk_common_points(const zk_zab_history_t *history, int64_t zxid, const zk_blob_t *latest,
                           zk_points_t *points)
 {
     size_t count = 0, i = history->marks_count;
@@ -44,7 +44,7 @@ zk_str_t zk_common_points(const zk_history_t *history, int64_t zxid, const zk_bl
     if (zxid <= 0)
         return ZK_STR_NULL;
     write_point(points, &count,
-                latest == NULL ? find_latest(history, zxid) : zk_history_mark(zxid, latest));
+                latest == NULL ? find_latest(history, zxid) : zk_zab_history_mark(zxid, latest));
     for (; i > 0 && count < ZK_POINTS_MAX; i--)
         if (history->marks[i - 1].zxid <= zxid)
             write_point(points, &count, history->marks[i - 1]);
@@ -53,9 +53,9 @@ zk_str_t zk_common_points(const zk_history_t *history, int64_t zxid, const zk_bl
 
 /* Does this server have LATEST, the leader's latest transaction that is not above our last one?
  * True if that is too old to be compared. */
-static bool has_latest(const zk_history_t *history, zk_mark_t latest, int64_t epoch)
+static bool has_latest(const zk_zab_history_t *history, zk_mark_t latest, int64_t epoch)
 {
-    int64_t last = zk_history_before(history, history->logged);
+    int64_t last = zk_zab_history_before(history, history->logged);
     size_t position;
 
     if (latest.zxid == NOT_KNOWN)
@@ -65,13 +65,13 @@ static bool has_latest(const zk_history_t *history, zk_mark_t latest, int64_t ep
         return false;
     if (latest.zxid <= history->base)
         return true;
-    position = zk_history_above(history, latest.zxid);
-    return zk_history_before(history, position) == latest.zxid &&
-           zk_history_mark(latest.zxid, zk_history_at(history, position - 1)->payload).crc ==
+    position = zk_zab_history_above(history, latest.zxid);
+    return zk_zab_history_before(history, position) == latest.zxid &&
+           zk_zab_history_mark(latest.zxid, zk_zab_history_at(history, position - 1)->payload).crc ==
                latest.crc;
 }
 
-static bool has_mark(const zk_history_t *history, zk_mark_t mark)
+static bool has_mark(const zk_zab_history_t *history, zk_mark_t mark)
 {
     size_t i = history->marks_count;
 
@@ -81,11 +81,11 @@ static bool has_mark(const zk_history_t *history, zk_mark_t mark)
            history->marks[i - 1].crc == mark.crc;
 }
 
-bool zk_common_points_agree(const zk_history_t *history, zk_str_t points, int64_t epoch)
+bool zk_common_points_agree(const zk_zab_history_t *history, zk_str_t points, int64_t epoch)
 {
     size_t count = zk_str_size(points) / ZK_POINT_BYTES, i;
 
-    if (count == 0 || zk_history_before(history, history->logged) <= 0)
+    if (count == 0 || zk_zab_history_before(history, history->logged) <= 0)
         return true;
     for (i = 1; i < count; i++)
         if (!has_mark(history, read_point(points, i)))

@@ -23,11 +23,11 @@ typedef struct zk_points {
 
 /* Write the points of HISTORY up to ZXID, the last one of a learner, into POINTS.  LATEST: the
  * transaction ZXID if it came from the log because HISTORY no longer has it; else NULL. */
-zk_str_t zk_common_points(const zk_history_t *history, int64_t zxid, const zk_blob_t *latest,
+zk_str_t zk_common_points(const zk_zab_history_t *history, int64_t zxid, const zk_blob_t *latest,
                           zk_points_t *points);
 
 /* For a learner: could HISTORY and that of the leader of EPOCH, which sent POINTS, be the same?
  * True also when there is nothing to compare. */
-bool zk_common_points_agree(const zk_history_t *history, zk_str_t points, int64_t epoch);
+bool zk_common_points_agree(const zk_zab_history_t *history, zk_str_t points, int64_t epoch);
 
 #endif

@@ -37,7 +37,7 @@ static bool has_work(const zk_zab_t *zab)
 
 void zk_disk_watch_tick(zk_zab_t *zab)
 {
-    const zk_history_t *history = &zab->history;
+    const zk_zab_history_t *history = &zab->history;
 
     if (!has_work(zab) || history->durable != zab->disk_position)
         zab->disk_moved_ms = zab->now_ms;
@@ -183,7 +183,7 @@ void zk_disk_watch_begin(zk_zab_t *zab)
 void zk_disk_watch_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zk_disk_watch_t *watch = &zab->disk_watch;
-    const zk_history_t *history = &zab->history;
+    const zk_zab_history_t *history = &zab->history;
     int64_t step_ms = zab->now_ms - watch->counted_ms;
 
     if (zab->options.disk_timeout_ms <= 0)

@@ -358,7 +358,7 @@ void zk_heartbeat_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     if (zab->state == ZK_SERVER_LEADING)
         note_missed(zab, zab->options.self, zab->now_ms);
     /* Nothing is delivered in doubt, so a role must not wait for that to end, and what is committed gathers. */
-    if (zab->leaves || zk_history_undelivered_bytes(&zab->history) > zab->options.link_bytes_max) {
+    if (zab->leaves || zk_zab_history_undelivered_bytes(&zab->history) > zab->options.link_bytes_max) {
         zk_warn("The role ends, because committed transactions cannot wait for a confirmation any longer");
         zk_machine_leave(zab, outputs);
     }

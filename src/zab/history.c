@@ -13,7 +13,7 @@ enum {
     TXN_HEADER_BYTES = 32 /* of a payload */
 };
 
-void zk_history_init(zk_history_t *history, size_t count_max, int64_t bytes_max)
+void zk_zab_history_init(zk_zab_history_t *history, size_t count_max, int64_t bytes_max)
 {
     memset(history, 0, sizeof(*history));
     history->count_max = count_max;
@@ -23,15 +23,15 @@ void zk_history_init(zk_history_t *history, size_t count_max, int64_t bytes_max)
     history->marks = zk_malloc(ZK_MARKS_MAX * sizeof(*history->marks));
 }
 
-static void release_from(zk_history_t *history, size_t position)
+static void release_from(zk_zab_history_t *history, size_t position)
 {
     size_t i;
 
     for (i = position; i != history->tail; i++)
-        zk_blob_release(zk_history_at(history, i)->payload);
+        zk_blob_release(zk_zab_history_at(history, i)->payload);
 }
 
-void zk_history_free(zk_history_t *history)
+void zk_zab_history_free(zk_zab_history_t *history)
 {
     if (history->ring == NULL)
         return;
@@ -41,7 +41,7 @@ void zk_history_free(zk_history_t *history)
     history->ring = NULL;
 }
 
-void zk_history_reset(zk_history_t *history, int64_t zxid)
+void zk_zab_history_reset(zk_zab_history_t *history, int64_t zxid)
 {
     release_from(history, history->first);
     history->first = history->delivered = history->committed = 0;
@@ -51,38 +51,38 @@ void zk_history_reset(zk_history_t *history, int64_t zxid)
     history->marks_count = 0;
 }
 
-zk_proposal_t *zk_history_at(const zk_history_t *history, size_t position)
+zk_proposal_t *zk_zab_history_at(const zk_zab_history_t *history, size_t position)
 {
     ZK_ASSERT(position >= history->first && position < history->tail);
     return &history->ring[position & (history->capacity - 1)];
 }
 
-int64_t zk_history_before(const zk_history_t *history, size_t position)
+int64_t zk_zab_history_before(const zk_zab_history_t *history, size_t position)
 {
-    return position == history->first ? history->base : zk_history_at(history, position - 1)->zxid;
+    return position == history->first ? history->base : zk_zab_history_at(history, position - 1)->zxid;
 }
 
-static void grow(zk_history_t *history)
+static void grow(zk_zab_history_t *history)
 {
     size_t capacity = history->capacity * 2;
     zk_proposal_t *ring = zk_malloc(capacity * sizeof(*ring));
     size_t i;
 
     for (i = history->first; i != history->tail; i++)
-        ring[i & (capacity - 1)] = *zk_history_at(history, i);
+        ring[i & (capacity - 1)] = *zk_zab_history_at(history, i);
     zk_free(history->ring);
     history->ring = ring;
     history->capacity = capacity;
 }
 
-zk_mark_t zk_history_mark(int64_t zxid, const zk_blob_t *payload)
+zk_mark_t zk_zab_history_mark(int64_t zxid, const zk_blob_t *payload)
 {
     size_t size = payload->size < TXN_HEADER_BYTES ? payload->size : TXN_HEADER_BYTES;
 
     return (zk_mark_t){zxid, zk_crc32(0, payload->bytes, size)};
 }
 
-static void add_mark(zk_history_t *history, int64_t zxid, const zk_blob_t *payload)
+static void add_mark(zk_zab_history_t *history, int64_t zxid, const zk_blob_t *payload)
 {
     int64_t counter = zk_zxid_counter(zxid);
 
@@ -93,30 +93,30 @@ static void add_mark(zk_history_t *history, int64_t zxid, const zk_blob_t *paylo
         memmove(history->marks, history->marks + ZK_MARKS_MAX / 2,
                 history->marks_count * sizeof(*history->marks));
     }
-    history->marks[history->marks_count++] = zk_history_mark(zxid, payload);
+    history->marks[history->marks_count++] = zk_zab_history_mark(zxid, payload);
 }
 
-void zk_history_push(zk_history_t *history, int64_t zxid, zk_blob_t *payload)
+void zk_zab_history_push(zk_zab_history_t *history, int64_t zxid, zk_blob_t *payload)
 {
     ZK_ASSERT(payload != NULL);
-    ZK_ASSERT(zk_zxid_follows(zk_history_before(history, history->tail), zxid));
+    ZK_ASSERT(zk_zxid_follows(zk_zab_history_before(history, history->tail), zxid));
     if (history->tail - history->first == history->capacity)
         grow(history);
     history->tail++;
-    *zk_history_at(history, history->tail - 1) =
+    *zk_zab_history_at(history, history->tail - 1) =
         (zk_proposal_t){zxid, zk_blob_hold(payload), history->pushed_bytes};
     history->pushed_bytes += (int64_t)payload->size + ZK_BLOB_QUEUED_BYTES;
     add_mark(history, zxid, payload);
 }
 
-size_t zk_history_above(const zk_history_t *history, int64_t zxid)
+size_t zk_zab_history_above(const zk_zab_history_t *history, int64_t zxid)
 {
     size_t low = history->first, high = history->tail;
 
     while (low < high) {
         size_t middle = low + (high - low) / 2;
 
-        if (zk_history_at(history, middle)->zxid > zxid)
+        if (zk_zab_history_at(history, middle)->zxid > zxid)
             high = middle;
         else
             low = middle + 1;
@@ -124,12 +124,12 @@ size_t zk_history_above(const zk_history_t *history, int64_t zxid)
     return low;
 }
 
-static void trim(zk_history_t *history)
+static void trim(zk_zab_history_t *history)
 {
     while (history->first < history->delivered && history->first < history->durable &&
            (history->delivered - history->first > history->count_max ||
             history->kept_bytes > history->bytes_max)) {
-        zk_proposal_t *oldest = zk_history_at(history, history->first);
+        zk_proposal_t *oldest = zk_zab_history_at(history, history->first);
 
         history->kept_bytes -= (int64_t)oldest->payload->size;
         history->base = oldest->zxid;
@@ -138,9 +138,9 @@ static void trim(zk_history_t *history)
     }
 }
 
-void zk_history_deliver(zk_history_t *history, int64_t *zxid, zk_blob_t **payload)
+void zk_zab_history_deliver(zk_zab_history_t *history, int64_t *zxid, zk_blob_t **payload)
 {
-    zk_proposal_t *proposal = zk_history_at(history, history->delivered);
+    zk_proposal_t *proposal = zk_zab_history_at(history, history->delivered);
 
     ZK_ASSERT(history->delivered < history->committed);
     *zxid = proposal->zxid;
@@ -150,34 +150,34 @@ void zk_history_deliver(zk_history_t *history, int64_t *zxid, zk_blob_t **payloa
     trim(history);
 }
 
-int64_t zk_history_undurable_bytes(const zk_history_t *history)
+int64_t zk_zab_history_undurable_bytes(const zk_zab_history_t *history)
 {
     if (history->durable >= history->committed)
         return 0;
-    return zk_history_at(history, history->committed)->bytes_before -
-           zk_history_at(history, history->durable)->bytes_before;
+    return zk_zab_history_at(history, history->committed)->bytes_before -
+           zk_zab_history_at(history, history->durable)->bytes_before;
 }
 
-int64_t zk_history_undelivered_bytes(const zk_history_t *history)
+int64_t zk_zab_history_undelivered_bytes(const zk_zab_history_t *history)
 {
     if (history->delivered == history->tail)
         return 0;
-    return history->pushed_bytes - zk_history_at(history, history->delivered)->bytes_before;
+    return history->pushed_bytes - zk_zab_history_at(history, history->delivered)->bytes_before;
 }
 
-void zk_history_drop_unlogged(zk_history_t *history)
+void zk_zab_history_drop_unlogged(zk_zab_history_t *history)
 {
     ZK_ASSERT(history->delivered <= history->logged);
     release_from(history, history->logged);
     history->tail = history->logged;
     while (history->marks_count > 0 && history->marks[history->marks_count - 1].zxid >
-                                           zk_history_before(history, history->tail))
+                                           zk_zab_history_before(history, history->tail))
         history->marks_count--;
     if (history->committed > history->tail)
         history->committed = history->tail;
 }
 
-const char *zk_history_check(const zk_history_t *history, char *text, size_t size)
+const char *zk_zab_history_check(const zk_zab_history_t *history, char *text, size_t size)
 {
     int64_t before = history->base;
     size_t i;
@@ -189,7 +189,7 @@ const char *zk_history_check(const zk_history_t *history, char *text, size_t siz
         return text;
     }
     for (i = history->first; i != history->tail; i++) {
-        int64_t zxid = zk_history_at(history, i)->zxid;
+        int64_t zxid = zk_zab_history_at(history, i)->zxid;
 
         if (!zk_zxid_follows(before, zxid)) {
             snprintf(text, size, "proposal 0x%" PRIx64 " follows 0x%" PRIx64, (uint64_t)zxid,

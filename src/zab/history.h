@@ -9,7 +9,7 @@
  * briefly gets only the difference; the limits say how many.  `base` is the zxid before the first
  * one kept.
  *
- * Invariants (zk_history_check)
+ * Invariants (zk_zab_history_check)
  *   1. Within an epoch each zxid is the one before plus 1; an epoch begins above counter 0.
  *   2. first <= delivered <= committed <= tail, first <= durable <= logged <= tail. */
 #ifndef ZK_ZAB_HISTORY_H
@@ -36,7 +36,7 @@ typedef struct zk_mark {
 
 enum { ZK_MARKS_MAX = 1024 };
 
-typedef struct zk_history {
+typedef struct zk_zab_history {
     zk_proposal_t *ring;
     size_t capacity; /* a power of two */
     size_t first, delivered, committed, durable, logged, tail;
@@ -48,7 +48,7 @@ typedef struct zk_history {
     zk_mark_t
         *marks; /* ascending: counters 1, 2, 4, 8 and so on of each epoch since the last reset */
     size_t marks_count;
-} zk_history_t;
+} zk_zab_history_t;
 
 static inline int64_t zk_zxid_epoch(int64_t zxid)
 {
@@ -79,40 +79,40 @@ static inline bool zk_zxid_is_next(int64_t before, int64_t next, int64_t first_c
 }
 
 /* An empty history that keeps at most COUNT_MAX delivered proposals of BYTES_MAX in all. */
-void zk_history_init(zk_history_t *history, size_t count_max, int64_t bytes_max);
-void zk_history_free(zk_history_t *history);
+void zk_zab_history_init(zk_zab_history_t *history, size_t count_max, int64_t bytes_max);
+void zk_zab_history_free(zk_zab_history_t *history);
 
 /* Drop everything: the state is now that of a snapshot of ZXID. */
-void zk_history_reset(zk_history_t *history, int64_t zxid);
+void zk_zab_history_reset(zk_zab_history_t *history, int64_t zxid);
 
 /* Append PAYLOAD, taking a reference of its own. */
-void zk_history_push(zk_history_t *history, int64_t zxid, zk_blob_t *payload);
+void zk_zab_history_push(zk_zab_history_t *history, int64_t zxid, zk_blob_t *payload);
 
 /* The proposal at POSITION, first <= POSITION < tail. */
-zk_proposal_t *zk_history_at(const zk_history_t *history, size_t position);
+zk_proposal_t *zk_zab_history_at(const zk_zab_history_t *history, size_t position);
 
 /* Zxid of the last one before POSITION, first <= POSITION <= tail. */
-int64_t zk_history_before(const zk_history_t *history, size_t position);
+int64_t zk_zab_history_before(const zk_zab_history_t *history, size_t position);
 
 /* Position of the first one above ZXID, tail when there is none. */
-size_t zk_history_above(const zk_history_t *history, int64_t zxid);
+size_t zk_zab_history_above(const zk_zab_history_t *history, int64_t zxid);
 
 /* The mark of PAYLOAD as ZXID.  Its header has session, time and type of the request and is the same
  * on all servers; a Java server may have left out parts of what follows. */
-zk_mark_t zk_history_mark(int64_t zxid, const zk_blob_t *payload);
+zk_mark_t zk_zab_history_mark(int64_t zxid, const zk_blob_t *payload);
 
 /* Return the oldest one not yet delivered; the caller owns a reference of its payload. */
-void zk_history_deliver(zk_history_t *history, int64_t *zxid, zk_blob_t **payload);
+void zk_zab_history_deliver(zk_zab_history_t *history, int64_t *zxid, zk_blob_t **payload);
 
 /* The memory of the proposals that are committed and not durable; one must be outstanding. */
-int64_t zk_history_undurable_bytes(const zk_history_t *history);
+int64_t zk_zab_history_undurable_bytes(const zk_zab_history_t *history);
 
 /* The memory of the proposals that are not delivered. */
-int64_t zk_history_undelivered_bytes(const zk_history_t *history);
+int64_t zk_zab_history_undelivered_bytes(const zk_zab_history_t *history);
 
 /* Drop proposals that were never logged. */
-void zk_history_drop_unlogged(zk_history_t *history);
+void zk_zab_history_drop_unlogged(zk_zab_history_t *history);
 
-const char *zk_history_check(const zk_history_t *history, char *text, size_t size);
+const char *zk_zab_history_check(const zk_zab_history_t *history, char *text, size_t size);
 
 #endif

@@ -83,8 +83,8 @@ static bool is_doubtful(const zk_zab_t *zab, int64_t before, int64_t zxid)
 
 bool zk_learner_take(zk_zab_t *zab, int64_t zxid, zk_str_t payload, zk_zab_outputs_t *outputs)
 {
-    zk_history_t *history = &zab->history;
-    int64_t before = zk_history_before(history, history->tail);
+    zk_zab_history_t *history = &zab->history;
+    int64_t before = zk_zab_history_before(history, history->tail);
     zk_blob_t *blob;
 
     if (is_doubtful(zab, before, zxid)) {
@@ -118,18 +118,18 @@ bool zk_learner_take(zk_zab_t *zab, int64_t zxid, zk_str_t payload, zk_zab_outpu
         return false;
     }
     blob = zk_blob_copy(payload.data, zk_str_size(payload));
-    zk_history_push(history, zxid, blob);
+    zk_zab_history_push(history, zxid, blob);
     zk_blob_release(blob);
     return true;
 }
 
 static void commit(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
 {
-    zk_history_t *history = &zab->history;
+    zk_zab_history_t *history = &zab->history;
     int64_t zxid = packet->zxid;
     bool has_pending = history->committed < history->tail;
 
-    if (has_pending && zk_history_at(history, history->committed)->zxid == zxid) {
+    if (has_pending && zk_zab_history_at(history, history->committed)->zxid == zxid) {
         history->committed++;
         if (zab->is_observer_master)
             zk_broadcast_pass_on(zab, packet, outputs);
@@ -142,7 +142,7 @@ static void commit(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outpu
     zk_error("Committing zxid 0x%" PRIx64 " but next pending txn 0x%" PRIx64
              ": the link to the leader ends",
              (uint64_t)zxid,
-             has_pending ? (uint64_t)zk_history_at(history, history->committed)->zxid : 0);
+             has_pending ? (uint64_t)zk_zab_history_at(history, history->committed)->zxid : 0);
     zk_machine_leave(zab, outputs);
 }
 
@@ -168,15 +168,15 @@ static void begin_reload(zk_zab_t *zab, bool is_truncating, int64_t zxid, zk_zab
  * this is insisted on once. */
 static bool is_place(const zk_zab_t *zab, int64_t zxid)
 {
-    const zk_history_t *history = &zab->history;
-    size_t position = zk_history_above(history, zxid);
+    const zk_zab_history_t *history = &zab->history;
+    size_t position = zk_zab_history_above(history, zxid);
 
     if (zk_zxid_counter(zxid) != 0)
         return true; /* reading the log will show it */
     return zxid >= history->base &&
-           (zk_history_before(history, position) == zxid ||
+           (zk_zab_history_before(history, position) == zxid ||
             (position < history->tail &&
-             zk_zxid_epoch(zk_history_at(history, position)->zxid) == zk_zxid_epoch(zxid)));
+             zk_zxid_epoch(zk_zab_history_at(history, position)->zxid) == zk_zxid_epoch(zxid)));
 }
 
 static void begin_truncation(zk_zab_t *zab, int64_t zxid, zk_zab_outputs_t *outputs)

@@ -218,7 +218,7 @@ struct zk_zab {
     bool is_observer_master; /* a follower that observers follow; `lead` has them */
     int32_t masters_tried;   /* observer: followers tried since one served it */
     uint32_t next_master;    /* observer: modulo their number, the voter to try next */
-    zk_history_t history;
+    zk_zab_history_t history;
     zk_leader_t lead;
     zk_learner_t learner;
     zk_handover_t handover;

@@ -40,7 +40,7 @@ void zk_observer_choose_master(zk_zab_t *zab)
 
 void zk_observer_inform(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
 {
-    zk_history_t *history = &zab->history;
+    zk_zab_history_t *history = &zab->history;
     zk_str_t payload = packet->data;
 
     if (packet->type == ZK_PACKET_INFORM_AND_ACTIVATE) {

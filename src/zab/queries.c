@@ -56,22 +56,22 @@ int64_t zk_zab_current_epoch(const zk_zab_t *zab)
 
 int64_t zk_zab_last_logged(const zk_zab_t *zab)
 {
-    return zk_history_before(&zab->history, zab->history.logged);
+    return zk_zab_history_before(&zab->history, zab->history.logged);
 }
 
 int64_t zk_zab_last_durable(const zk_zab_t *zab)
 {
-    return zk_history_before(&zab->history, zab->history.durable);
+    return zk_zab_history_before(&zab->history, zab->history.durable);
 }
 
 int64_t zk_zab_last_committed(const zk_zab_t *zab)
 {
-    return zk_history_before(&zab->history, zab->history.committed);
+    return zk_zab_history_before(&zab->history, zab->history.committed);
 }
 
 int64_t zk_zab_last_delivered(const zk_zab_t *zab)
 {
-    return zk_history_before(&zab->history, zab->history.delivered);
+    return zk_zab_history_before(&zab->history, zab->history.delivered);
 }
 
 size_t zk_zab_outstanding(const zk_zab_t *zab)
@@ -91,7 +91,7 @@ int32_t zk_zab_heard(const zk_zab_t *zab)
 
 const char *zk_zab_check(const zk_zab_t *zab, char *text, size_t size)
 {
-    const char *fault = zk_history_check(&zab->history, text, size);
+    const char *fault = zk_zab_history_check(&zab->history, text, size);
     bool is_settled = zab->phase == ZK_ZAB_BROADCAST || zab->phase == ZK_ZAB_ELECTION;
 
     if (fault != NULL)

@@ -115,12 +115,12 @@ static void activate(zk_zab_t *zab, zk_server_list_t *list, zk_zab_outputs_t *ou
 /* Is the txn of the proposed list in our history, at FROM or after it? */
 static bool is_held(const zk_zab_t *zab, size_t from)
 {
-    const zk_history_t *history = &zab->history;
+    const zk_zab_history_t *history = &zab->history;
     int64_t zxid = zab->voters.next->version;
-    size_t position = zk_history_above(history, zxid - 1);
+    size_t position = zk_zab_history_above(history, zxid - 1);
 
     return position >= from && position < history->tail &&
-           zk_history_at(history, position)->zxid == zxid;
+           zk_zab_history_at(history, position)->zxid == zxid;
 }
 
 bool zk_reconfig_observes(const zk_zab_t *zab)

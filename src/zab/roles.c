@@ -48,7 +48,7 @@ void zk_machine_leave(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     if (zab->state == ZK_SERVER_OBSERVING && zab->appointed == -1 && !zab->handover.is_between)
         zab->look_ms = zab->now_ms + (int64_t)zk_random_below(&zab->random, OBSERVER_PAUSE_MS);
     zab->phase = ZK_ZAB_LEAVING;
-    zk_history_drop_unlogged(&zab->history);
+    zk_zab_history_drop_unlogged(&zab->history);
     zab->history.committed = zab->history.logged;
 }
 
@@ -114,7 +114,7 @@ static bool repair_epochs(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 static void finish_leaving(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    const zk_history_t *history = &zab->history;
+    const zk_zab_history_t *history = &zab->history;
 
     if (zab->is_stopped || zab->is_reloading || zab->saves_pending > 0 ||
         (history->durable < history->tail && !ZK_MUTATION(role_ends_without_drain)) ||

@@ -107,17 +107,17 @@ static void queue_new_leader(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *o
 /* Queue the rest of the history from POSITION on, and NEWLEADER. */
 static void queue_rest(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_outputs_t *outputs)
 {
-    const zk_history_t *history = &zab->history;
+    const zk_zab_history_t *history = &zab->history;
 
     if (ZK_MUTATION(newleader_before_history))
         queue_new_leader(zab, peer, outputs);
     for (; position < history->committed; position++) {
-        const zk_proposal_t *proposal = zk_history_at(history, position);
+        const zk_proposal_t *proposal = zk_zab_history_at(history, position);
 
         queue_committed(zab, peer, proposal->zxid, proposal->payload, outputs);
     }
     for (; position < history->tail && !peer->is_observer; position++) {
-        const zk_proposal_t *proposal = zk_history_at(history, position);
+        const zk_proposal_t *proposal = zk_zab_history_at(history, position);
 
         queue(zab, peer, ZK_PACKET_PROPOSAL, proposal->zxid, bytes_of(proposal->payload), outputs);
         peer->sent_zxid = proposal->zxid;
@@ -221,22 +221,22 @@ static void send_snap(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
  * is then the first one that it lacks. */
 static bool find_place(const zk_zab_t *zab, const zk_peer_t *peer, size_t *position)
 {
-    const zk_history_t *history = &zab->history;
+    const zk_zab_history_t *history = &zab->history;
     int64_t zxid = peer->last_zxid;
 
-    *position = zk_history_above(history, zxid);
+    *position = zk_zab_history_above(history, zxid);
     if (zxid < history->base)
         return false;
     /* After the beginning of an epoch without txns a Paddock learner expects a snapshot. */
-    if (zk_history_before(history, *position) == zxid)
+    if (zk_zab_history_before(history, *position) == zxid)
         return zxid == 0 || zk_zxid_counter(zxid) != 0 || *position == history->committed ||
-               zk_zxid_epoch(zxid) == zk_zxid_epoch(zk_history_at(history, *position)->zxid);
+               zk_zxid_epoch(zxid) == zk_zxid_epoch(zk_zab_history_at(history, *position)->zxid);
     if (zk_zxid_counter(zxid) != 0)
         return false;
     /* The beginning of an epoch: this leader's own, or one that has a proposal in our history. */
     return zk_zxid_epoch(zxid) == zab->lead.epoch ||
            (*position < history->committed &&
-            zk_zxid_epoch(zk_history_at(history, *position)->zxid) == zk_zxid_epoch(zxid));
+            zk_zxid_epoch(zk_zab_history_at(history, *position)->zxid) == zk_zxid_epoch(zxid));
 }
 
 /* Has the learner logged txns that are not committed yet, as a follower in this leader's epoch?  If
@@ -345,13 +345,13 @@ static int64_t bytes_sent(const zk_blob_t *payload)
     return 2 * PACKET_FIXED_BYTES + (int64_t)payload->size;
 }
 
-static int64_t history_bytes_sent(const zk_history_t *history)
+static int64_t history_bytes_sent(const zk_zab_history_t *history)
 {
     int64_t bytes = 0;
     size_t position;
 
     for (position = history->first; position < history->tail; position++)
-        bytes += bytes_sent(zk_history_at(history, position)->payload);
+        bytes += bytes_sent(zk_zab_history_at(history, position)->payload);
     return bytes;
 }
 

@@ -64,8 +64,8 @@ zk_zab_t *zk_zab_create(const zk_zab_options_t *options)
     zab->arena = zk_arena_create();
     zk_random_seed(&zab->random, own->random_seed);
     zab->next_master = (uint32_t)zk_random_below(&zab->random, ZK_VOTERS_MAX);
-    zk_history_init(&zab->history, own->is_alone ? 0 : (size_t)own->history_count_max,
-                    own->history_bytes_max);
+    zk_zab_history_init(&zab->history, own->is_alone ? 0 : (size_t)own->history_count_max,
+                        own->history_bytes_max);
     if (!own->is_alone)
         zab->election = zk_election_create(own, &zab->voters);
     if (options->next_servers != NULL)
@@ -102,14 +102,14 @@ void zk_zab_destroy(zk_zab_t *zab)
     zk_election_destroy(zab->election);
     zk_server_list_release(zab->announced);
     zk_voters_free(&zab->voters);
-    zk_history_free(&zab->history);
+    zk_zab_history_free(&zab->history);
     zk_arena_destroy(zab->arena);
     zk_free(zab);
 }
 
 void zk_zab_load_begin(zk_zab_t *zab, int64_t zxid)
 {
-    zk_history_reset(&zab->history, zxid);
+    zk_zab_history_reset(&zab->history, zxid);
     if (zab->is_reloading) {
         zk_reconfig_reload(zab, zxid);
         zab->standing = ZK_ZAB_MEMBER;
@@ -119,8 +119,8 @@ void zk_zab_load_begin(zk_zab_t *zab, int64_t zxid)
 
 void zk_zab_load_txn(zk_zab_t *zab, int64_t zxid, zk_blob_t *payload)
 {
-    zk_history_t *history = &zab->history;
-    int64_t before = zk_history_before(history, history->tail);
+    zk_zab_history_t *history = &zab->history;
+    int64_t before = zk_zab_history_before(history, history->tail);
     zk_blob_t *delivered;
 
     if (zxid <= before)
@@ -129,13 +129,13 @@ void zk_zab_load_txn(zk_zab_t *zab, int64_t zxid, zk_blob_t *payload)
         zk_warn("gap in the log between 0x%" PRIx64 " and 0x%" PRIx64
                 ": learners that need older transactions get a snapshot",
                 (uint64_t)before, (uint64_t)zxid);
-        zk_history_reset(history, zxid);
+        zk_zab_history_reset(history, zxid);
         return;
     }
     zk_reconfig_proposed(zab, zxid, zk_str_n((const char *)payload->bytes, payload->size), NULL);
-    zk_history_push(history, zxid, payload);
+    zk_zab_history_push(history, zxid, payload);
     history->committed = history->logged = history->durable = history->tail;
-    zk_history_deliver(history, &zxid, &delivered);
+    zk_zab_history_deliver(history, &zxid, &delivered);
     zk_blob_release(delivered);
 }
 
@@ -158,10 +158,10 @@ void zk_machine_save_epoch(zk_zab_t *zab, int64_t epoch, bool is_current, zk_zab
 
 void zk_machine_append(zk_zab_t *zab, size_t position, zk_zab_outputs_t *outputs)
 {
-    zk_history_t *history = &zab->history;
+    zk_zab_history_t *history = &zab->history;
 
     for (; history->logged < position; history->logged++) {
-        const zk_proposal_t *proposal = zk_history_at(history, history->logged);
+        const zk_proposal_t *proposal = zk_zab_history_at(history, history->logged);
         zk_zab_output_t *output;
 
         if (zab->options.is_observer && !zab->options.observer_logs)
@@ -213,11 +213,11 @@ static void receive_notification(zk_zab_t *zab, const zk_zab_event_t *event,
 
 static void log_synced(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *outputs)
 {
-    zk_history_t *history = &zab->history;
+    zk_zab_history_t *history = &zab->history;
 
     while (history->durable < history->logged &&
-           zk_history_at(history, history->durable)->zxid <= event->zxid) {
-        int64_t zxid = zk_history_at(history, history->durable)->zxid;
+           zk_zab_history_at(history, history->durable)->zxid <= event->zxid) {
+        int64_t zxid = zk_zab_history_at(history, history->durable)->zxid;
 
         history->durable++;
         if (zab->state == ZK_SERVER_FOLLOWING && zab->is_serving)
@@ -255,7 +255,7 @@ static void reloaded(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
     if (event->failed && (zab->is_truncating || zab->load_began)) {
         zk_error("no state is left to start from: this server has no vote until a leader has "
                  "given it one");
-        zk_history_reset(&zab->history, -1);
+        zk_zab_history_reset(&zab->history, -1);
         zab->may_vote = false;
     }
     if (zab->phase != ZK_ZAB_LEAVING)
@@ -358,7 +358,7 @@ void zk_zab_step(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *o
 
 bool zk_machine_is_deliverable(const zk_zab_t *zab)
 {
-    const zk_history_t *history = &zab->history;
+    const zk_zab_history_t *history = &zab->history;
 
     if (history->delivered == history->committed || history->delivered == history->logged)
         return false;
@@ -374,6 +374,6 @@ bool zk_zab_deliver(zk_zab_t *zab, int64_t *zxid, zk_blob_t **payload, zk_zab_ou
         zk_leader_sweep(zab);
         return false;
     }
-    zk_history_deliver(&zab->history, zxid, payload);
+    zk_zab_history_deliver(&zab->history, zxid, payload);
     return true;
 }
