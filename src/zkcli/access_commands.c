@@ -4,12 +4,12 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "cli/prompt.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
 #include "zkcli/json.h"
 #include "zkcli/print.h"
-#include "zkcli/security.h"
 #include "zkcli/tools.h"
 #include "zkcli/walk.h"
 #include "wire/code.h"
@@ -135,7 +135,7 @@ static const char *complete_auth(zk_shell_t *shell, const char *scheme, const ch
         strchr(auth, ':') != NULL)
         return auth;
     zk_shell_flush(shell);
-    password = zk_cli_ask_password(auth, shell->scratch);
+    password = zk_prompt_password(auth, shell->scratch);
     return password != NULL ? apr_pstrcat(shell->scratch, auth, ":", password, NULL) : NULL;
 }
 

@@ -52,7 +52,7 @@ static int32_t port_of(zk_shell_t *shell, const zk_server_list_t *list, const zk
         return member->sid < 0 ? member->client_port : own; /* below 0: as given with -server */
     if (zk_member_is_client_local(member))
         return 0;
-    return member->client_port > 0 ? member->client_port : shell->security.tls == NULL ? own : 0;
+    return member->client_port > 0 ? member->client_port : shell->connector.layer == NULL ? own : 0;
 }
 
 /* The port of MEMBER among those ANNOUNCED; 0 if that is unknown, or was tried already. */
@@ -86,7 +86,7 @@ static void ask_rest(zk_shell_t *shell, const zk_server_list_t *list, zk_member_
             shell->scratch, strchr(host, ':') != NULL ? "[%s]:%d" : "%s:%d", host, (int)port);
         asks[count].host = host;
         asks[count].port = (uint16_t)port;
-        asks[count].layer = by_tls ? zk_tls_layer(shell->security.tls) : NULL;
+        asks[count].layer = by_tls ? shell->connector.layer : NULL;
         places[count++] = i;
     }
     zk_ask_servers(asks, count, "srvr", ANSWER_MS_MAX, shell->scratch);
@@ -105,7 +105,7 @@ static void ask_rest(zk_shell_t *shell, const zk_server_list_t *list, zk_member_
 static bool learn_ports(zk_shell_t *shell, const zk_server_list_t *list, zk_client_ports_t *announced)
 {
     const zk_host_t *connected = zk_client_server(shell->client);
-    zk_ask_t first = {.layer = shell->security.tls != NULL ? zk_tls_layer(shell->security.tls) : NULL};
+    zk_ask_t first = {.layer = shell->connector.layer};
     zk_ask_t second;
 
     if (connected == NULL)
@@ -126,7 +126,7 @@ static bool may_find_more(const zk_shell_t *shell, const zk_server_list_t *list,
 {
     for (int32_t i = 0; i < list->count; i++)
         if (answers[i].mode == NULL && list->members[i].sid >= 0 &&
-            (list->members[i].client_port < 0 || shell->security.tls != NULL))
+            (list->members[i].client_port < 0 || shell->connector.layer != NULL))
             return true;
     return false;
 }
@@ -138,12 +138,12 @@ static void ask_members(zk_shell_t *shell, const zk_server_list_t *list,
 
     for (int32_t i = 0; i < list->count; i++)
         answers[i].why = "its line in the list has no address at which clients reach it";
-    if (shell->security.tls != NULL)
+    if (shell->connector.layer != NULL)
         ask_rest(shell, list, answers, NULL, true);
     ask_rest(shell, list, answers, NULL, false);
     if (!may_find_more(shell, list, answers) || !learn_ports(shell, list, &announced))
         return;
-    if (shell->security.tls != NULL)
+    if (shell->connector.layer != NULL)
         ask_rest(shell, list, answers, &announced, true);
     ask_rest(shell, list, answers, &announced, false);
 }

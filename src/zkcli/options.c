@@ -67,8 +67,6 @@ static bool take_environment(zk_cli_options_t *options, apr_pool_t *pool, zk_not
 {
     char *text;
 
-    if (!zk_client_config_read_environment(&options->properties, pool, note))
-        return false;
     if (apr_env_get(&text, "ZKCLI_COMPAT", pool) == APR_SUCCESS &&
         !take_dialect(options, "ZKCLI_COMPAT", text, note))
         return false;
@@ -77,7 +75,7 @@ static bool take_environment(zk_cli_options_t *options, apr_pool_t *pool, zk_not
 }
 
 /* Read ARGV[*AT] if it is an option for TLS or SASL; *IS_TAKEN tells whether it is. */
-static bool take_security_option(zk_cli_security_options_t *security, int argc,
+static bool take_security_option(zk_connect_options_t *security, int argc,
                                  const char *const *argv, int *at, bool *is_taken, zk_note_t *note)
 {
     const struct {
@@ -85,7 +83,8 @@ static bool take_security_option(zk_cli_security_options_t *security, int argc,
         const char **value;
     } rows[] = {{"-tls-ca", &security->ca},   {"-tls-cert", &security->cert},
                 {"-tls-key", &security->key}, {"-tls-password-file", &security->key_password_file},
-                {"-user", &security->user},   {"-password-file", &security->password_file}};
+                {"-user", &security->user},   {"-password-file", &security->password_file},
+                {"-auth", &security->auth_file}};
     const char *name = argv[*at] + (argv[*at][1] == '-' ? 1 : 0); /* one dash or two */
     size_t i;
 
@@ -130,7 +129,7 @@ static bool take_program_option(zk_cli_options_t *options, int argc, const char 
     const char *name = argv[*at];
     bool is_taken;
 
-    if (!take_security_option(&options->security, argc, argv, at, &is_taken, note))
+    if (!take_security_option(&options->connection, argc, argv, at, &is_taken, note))
         return false;
     if (is_taken)
         return true;
@@ -145,8 +144,8 @@ static bool take_program_option(zk_cli_options_t *options, int argc, const char 
     if (strcmp(name, "-log") == 0)
         return take_log_level(options, name, take_argument(argc, argv, at, note), note);
     if (strcmp(name, "-client-configuration") == 0 || strcmp(name, "-zk-tls-config-file") == 0) {
-        options->configuration = take_argument(argc, argv, at, note);
-        return options->configuration != NULL;
+        options->connection.configuration = take_argument(argc, argv, at, note);
+        return options->connection.configuration != NULL;
     }
     if (strcmp(name, "-r") == 0)
         options->read_only = true;
@@ -180,10 +179,6 @@ bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const
     for (at = 1; at < argc && argv[at][0] == '-'; at++)
         if (!take_program_option(options, argc, argv, &at, complaints, note))
             return false;
-    if (options->configuration != NULL &&
-        !zk_client_config_read_file(&options->properties, options->configuration, complaints, pool,
-                                    note))
-        return false;
     options->command.count = argc - at;
     options->command.items = apr_palloc(pool, sizeof(char *) * ((size_t)(argc - at) + 1));
     for (; at < argc; at++)

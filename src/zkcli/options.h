@@ -9,19 +9,9 @@
 #include "base/buffer.h"
 #include "base/log.h"
 #include "base/status.h"
-#include "config/client.h"
+#include "cli/connect.h"
 #include "zkcli/arguments.h"
 #include "zkcli/dialect.h"
-
-/* Options for TLS and SASL; NULL and false where they are not given. */
-typedef struct zk_cli_security_options {
-    bool tls;                      /* --tls, or any of the others that begin so */
-    bool any_host;                 /* the server's certificate may be for another name */
-    const char *ca, *cert, *key;   /* files */
-    const char *key_password_file; /* with the password of KEY or CERT */
-    const char *user;              /* to log in as, by DIGEST-MD5 */
-    const char *password_file;     /* with the user's password */
-} zk_cli_security_options_t;
 
 typedef struct zk_cli_options {
     const char *connect;
@@ -31,9 +21,7 @@ typedef struct zk_cli_options {
     bool help;
     bool no_colour;
     bool is_quiet; /* -q: results alone, and exit codes by the kind of failure */
-    const char *configuration; /* a file, or NULL */
-    zk_client_config_t properties;
-    zk_cli_security_options_t security;
+    zk_connect_options_t connection;
     zk_dialect_t dialect;
     const char *dialect_name;
     zk_log_level_t log_level;

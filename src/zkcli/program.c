@@ -100,7 +100,6 @@ static void destroy_shell(zk_shell_t *shell)
 
     if (shell->client != NULL)
         zk_client_destroy(shell->client);
-    zk_cli_security_free(&shell->security);
     for (i = 0; i < ZK_CLI_HISTORY_LINES; i++)
         zk_free(shell->history[i]);
     zk_arena_destroy(shell->arena);
@@ -141,8 +140,7 @@ int zk_cli_main(int argc, const char *const *argv)
         zk_buffer_append(&shell.out, "\n", 1);
         zk_cli_print_extras(&shell.out);
         exit_code = ZK_CLI_OK;
-    } else if (!zk_cli_security_prepare(&shell.security, &shell.options, &shell.err, shell.pool,
-                                        &note)) {
+    } else if (!zk_connector_prepare(&shell.connector, &shell.options.connection, &shell.err, shell.pool, &note)) {
         zk_cli_output_init(&shell, true);
         zk_buffer_printf(&shell.err, "%s\n", note.text);
     } else {

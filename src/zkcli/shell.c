@@ -55,18 +55,14 @@ bool zk_shell_connect(zk_shell_t *shell, const char *connect)
     zk_client_options_t options = {.timeout_ms = shell->options.timeout_ms,
                                    .read_only = shell->options.read_only,
                                    .event = on_event,
-                                   .event_baton = shell,
-                                   .initiator = shell->security.initiator};
+                                   .event_baton = shell};
     zk_client_t *client = NULL;
     zk_note_t note = {""};
     apr_pool_t *pool;
     apr_status_t rv;
 
-    plat_random_bytes(&options.seed, sizeof(options.seed));
-    if (shell->security.tls != NULL)
-        options.layer = zk_tls_layer(shell->security.tls);
     apr_pool_create(&pool, shell->pool);
-    rv = zk_client_create(&client, connect, &options, pool, &note);
+    rv = zk_connector_create_client(&client, &shell->connector, connect, options, pool, &note);
     if (rv != APR_SUCCESS) {
         zk_cli_complain(shell, note.text);
         zk_cli_fail(shell, rv == ZK_E_USAGE ? ZK_CLI_USAGE : ZK_CLI_FAILED);
@@ -74,7 +70,6 @@ bool zk_shell_connect(zk_shell_t *shell, const char *connect)
         return false;
     }
     zk_client_allow_frames(client, ZK_CLI_ANSWER_BYTES_MAX);
-    zk_client_allow_frames(client, shell->options.properties.frame_bytes_max);
     zk_shell_spell_log(shell, client);
     if (shell->client != NULL)
         zk_client_close(shell->client);

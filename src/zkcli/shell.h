@@ -11,14 +11,13 @@
 
 #include "base/arena.h"
 #include "base/buffer.h"
-#include "client/client.h"
+#include "cli/connect.h"
 #include "zkcli/arguments.h"
 #include "zkcli/dialect.h"
 #include "zkcli/edit.h"
 #include "zkcli/failure.h"
 #include "zkcli/options.h"
 #include "zkcli/output.h"
-#include "zkcli/security.h"
 
 /* Lines kept for history and redo. */
 enum { ZK_CLI_HISTORY_LINES = 1024 };
@@ -31,7 +30,7 @@ struct zk_shell {
     apr_pool_t *scratch; /* cleared before each command */
     zk_arena_t *arena;   /* reset before each command */
     zk_cli_options_t options;
-    zk_cli_security_t security;
+    zk_connector_t connector;
     const char *connect; /* of the last connect */
     apr_pool_t *client_pool;
     zk_client_t *client;

@@ -13,8 +13,7 @@
 /* The environment variable that may hold it. */
 #define ZK_CREDENTIAL_VARIABLE "ZKSERVER_AUTH"
 
-/* The first line of FILE ("-": of standard input); without FILE, that of the environment; NULL in
- * *CREDENTIAL where there is none.  A line without a colon is the password of `super`. */
+/* That of FILE (cli/auth_file.h); without FILE, that of the environment; NULL in *CREDENTIAL where there is none. */
 apr_status_t zk_credential_find(const char **credential, const char *file, apr_pool_t *pool,
                                 zk_note_t *note);
 

@@ -18,6 +18,7 @@
 #include "base/file_in_use.h"
 #include "base/plat.h"
 #include "base/value.h"
+#include "cli/prompt.h"
 #include "store/datadir.h"
 #include "zkserver/files.h"
 
@@ -142,14 +143,9 @@ static bool may_go_on(zk_verbs_t *verbs, const options_t *options, const zk_inst
             fprintf(verbs->err, "a server is using %s; stop it first\n", dirs[i]);
             return false;
         }
-        if (!options->yes && plat_input_is_terminal()) {
-            char answer[16];
-
-            fprintf(verbs->err, "Delete all data in %s? (yes/no) ", dirs[i]);
-            fflush(verbs->err);
-            if (!plat_input_read_line(answer, sizeof(answer)) || strcmp(answer, "yes") != 0)
-                return false;
-        }
+        if (!options->yes && plat_input_is_terminal() &&
+            !zk_prompt_confirm(apr_psprintf(verbs->pool, "Delete all data in %s?", dirs[i])))
+            return false;
     }
     return true;
 }

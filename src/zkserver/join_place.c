@@ -116,7 +116,7 @@ static int32_t choose_client_port(const zk_join_t *join)
 static const char *choose_client_host(const zk_join_t *join)
 {
     const char *given = join->instance->survey.config->client_address;
-    bool has_tls = (join->remote != NULL && join->remote->layer != NULL) ||
+    bool has_tls = (join->remote != NULL && join->remote->connector.layer != NULL) ||
                    zk_instance_value(join->instance, "secureClientPort") != NULL;
 
     if (given != NULL)

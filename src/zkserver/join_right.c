@@ -30,8 +30,8 @@ static apr_status_t find_credential(zk_verbs_t *verbs, zk_join_plan_t *plan, zk_
 static bool take_login(zk_remote_list_t *remote, FILE *err, zk_note_t *note)
 {
     zk_buffer_t complaints = ZK_BUFFER_INIT;
-    bool is_usable = zk_client_config_login(&remote->initiator, &remote->properties, NULL,
-                                            &complaints, remote->pool, note);
+    const zk_connect_options_t options = {NULL};
+    bool is_usable = zk_connector_log_in(&remote->connector, &options, &complaints, remote->pool, note);
 
     if (err != NULL && zk_buffer_size(&complaints) > 0)
         fwrite(zk_buffer_bytes(&complaints), 1, zk_buffer_size(&complaints), err);
@@ -51,7 +51,7 @@ static apr_status_t open_with_credential(zk_remote_list_t *remote, const char *c
     if (rv != ZK_E_CONFIG)
         return rv;
     remote->credential = NULL;
-    if (zk_client_config_login_as(&remote->initiator, user, colon + 1, NULL) != APR_SUCCESS)
+    if (!zk_connector_log_in_as(&remote->connector, user, colon + 1, remote->pool, NULL))
         return rv;
     return zk_remote_list_open(remote, note);
 }
@@ -65,8 +65,8 @@ static apr_status_t open_as_required(zk_verbs_t *verbs, zk_remote_list_t *remote
     zk_note_t ignored;
 
     if (own_file != NULL) {
-        zk_client_config_define(&remote->properties, JAAS_FILE, own_file, remote->pool);
-        if (take_login(remote, NULL, &ignored) && remote->initiator != NULL) {
+        zk_client_config_define(&remote->connector.properties, JAAS_FILE, own_file, remote->pool);
+        if (take_login(remote, NULL, &ignored) && remote->connector.initiator != NULL) {
             apr_status_t rv = zk_remote_list_open(remote, note);
 
             if (rv != ZK_E_CONFIG)
@@ -91,7 +91,7 @@ apr_status_t zk_join_open(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_
         return rv;
     if (!take_login(remote, verbs->err, note))
         return ZK_E_UNSUPPORTED;
-    if (remote->initiator != NULL) {
+    if (remote->connector.initiator != NULL) {
         zk_remote_list_close(remote);
         rv = zk_remote_list_open(remote, note);
     } else if (remote->requires_login) {
@@ -110,7 +110,7 @@ static const char *describe_login(zk_remote_list_t *remote)
 {
     zk_client_info_vector_t identities = {0};
 
-    if (remote->initiator == NULL)
+    if (remote->connector.initiator == NULL)
         return NULL;
     if (zk_client_whoami(remote->client, &identities, remote->arena) != ZK_CODE_OK)
         return "the user of this SASL login"; /* ZooKeeper before 3.7 does not tell */

@@ -53,7 +53,7 @@ static bool has_leader(const zk_remote_list_t *remote, apr_pool_t *pool)
     zk_ask_t *asks = apr_pcalloc(pool, (apr_size_t)(list->count + 1) * sizeof(*asks));
     int32_t i;
 
-    if (remote->layer != NULL)
+    if (remote->connector.layer != NULL)
         return zk_ask_line(zk_remote_list_ask(remote, "srvr", pool), "Mode: ", pool) != NULL;
     for (i = 0; i < list->count; i++) {
         asks[i].host = zk_member_client_host(&list->members[i]);

@@ -53,8 +53,9 @@ static bool find_port(zk_ask_t *ask, const zk_operator_t *op, const zk_member_t 
     if (own == NULL || zk_operator_shares_host(op->servers, member))
         return false;
     ask->port = own->port;
-    return op->remote->layer == NULL ||
-           zk_other_tls_create(&ask->layer, &op->remote->properties, op->instance, op->scratch, &note) == APR_SUCCESS;
+    return op->remote->connector.layer == NULL ||
+           zk_other_tls_create(&ask->layer, &op->remote->connector.properties, op->instance, op->scratch,
+                               &note) == APR_SUCCESS;
 }
 
 /* The same as judge_by_leader, by the answer of ITEM to `srvr`. */

@@ -11,6 +11,7 @@
 #include <apr_strings.h>
 
 #include "base/value.h"
+#include "cli/connect.h"
 
 /* The store of the server of INSTANCE whose keys begin with PREFIX. */
 static zk_tls_store_t read_store(const zk_instance_t *instance, const char *prefix)
@@ -52,25 +53,6 @@ static zk_tls_settings_t read_settings(const zk_client_config_t *client,
     return settings;
 }
 
-static apr_status_t destroy(void *tls)
-{
-    zk_tls_destroy(tls);
-    return APR_SUCCESS;
-}
-
-static apr_status_t create_layer(const zk_layer_t **layer, const zk_tls_settings_t *settings,
-                                 apr_pool_t *pool, zk_note_t *note)
-{
-    zk_tls_t *tls;
-    apr_status_t rv = zk_tls_create(&tls, settings, note);
-
-    if (rv != APR_SUCCESS)
-        return rv;
-    apr_pool_cleanup_register(pool, tls, destroy, apr_pool_cleanup_null);
-    *layer = zk_tls_layer(tls);
-    return APR_SUCCESS;
-}
-
 apr_status_t zk_own_tls_create(const zk_layer_t **layer, const zk_instance_t *instance,
                                apr_pool_t *pool, zk_note_t *note)
 {
@@ -88,7 +70,7 @@ apr_status_t zk_own_tls_create(const zk_layer_t **layer, const zk_instance_t *in
     if (given.trust.path == NULL || (is_servers(&given.key, instance, "ssl.keyStore") &&
                                      is_servers(&given.trust, instance, "ssl.trustStore")))
         settings.trust = read_store(instance, "ssl.keyStore");
-    return create_layer(layer, &settings, pool, note);
+    return zk_connect_make_layer(layer, &settings, pool, note);
 }
 
 apr_status_t zk_other_tls_create(const zk_layer_t **layer, const zk_client_config_t *client,
@@ -102,5 +84,5 @@ apr_status_t zk_other_tls_create(const zk_layer_t **layer, const zk_client_confi
     if (zk_client_config_property(client, "zookeeper.ssl.hostnameVerification") == NULL)
         settings.verifies_server = verifies == NULL || zk_value_same_word(verifies, "true");
     *layer = NULL;
-    return settings.trust.path != NULL ? create_layer(layer, &settings, pool, note) : APR_SUCCESS;
+    return settings.trust.path != NULL ? zk_connect_make_layer(layer, &settings, pool, note) : APR_SUCCESS;
 }

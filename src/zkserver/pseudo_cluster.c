@@ -24,6 +24,7 @@
 #include "base/plat.h"
 #include "base/plat_service.h"
 #include "base/value.h"
+#include "cli/prompt.h"
 #include "zkserver/cluster.h"
 #include "zkserver/cluster_change.h"
 #include "zkserver/cluster_run.h"
@@ -198,17 +199,13 @@ static int lay_out(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 /* Ask whether to do WHAT, unless the user has given --yes. */
 static bool is_agreed(zk_verbs_t *verbs, bool yes, const char *what)
 {
-    char answer[16];
-
     if (yes)
         return true;
     if (!plat_input_is_terminal()) {
         fprintf(verbs->err, "standard input is not a terminal: use --yes to %s\n", what);
         return false;
     }
-    fprintf(verbs->err, "%c%s? (yes/no) ", what[0] - 'a' + 'A', what + 1);
-    fflush(verbs->err);
-    return plat_input_read_line(answer, sizeof(answer)) && strcmp(answer, "yes") == 0;
+    return zk_prompt_confirm(apr_psprintf(verbs->pool, "%c%s?", what[0] - 'a' + 'A', what + 1));
 }
 
 /* Find the servers again and show them. */

@@ -17,8 +17,6 @@
 #include "zkserver/own_tls.h"
 
 enum {
-    SESSION_MS = 30000,
-    CONNECT_MS_MAX = 10000,
     ASK_MS_MAX = 3000,
     ORDER_MS_MAX = 10000,
     RESTART_MS_MAX = 1000,
@@ -37,19 +35,12 @@ static bool is_serving(const char *answer)
 
 /* ---- the session ---- */
 
-static void ignore_event(void *baton, const zk_client_event_t *event)
-{
-    (void)baton;
-    (void)event;
-}
-
 void zk_remote_list_forget_login(zk_remote_list_t *remote)
 {
     if (remote->client != NULL)
         zk_client_destroy(remote->client);
-    zk_sasl_initiator_destroy(remote->initiator);
     remote->client = NULL;
-    remote->initiator = NULL;
+    remote->connector.initiator = NULL;
 }
 
 static apr_status_t end_session(void *baton)
@@ -97,7 +88,7 @@ static const zk_ask_t *ask_servers(const zk_remote_list_t *remote, const zk_laye
 
 const char *zk_remote_list_ask(const zk_remote_list_t *remote, const char *word, apr_pool_t *pool)
 {
-    return ask_servers(remote, remote->layer, word, pool)->answer;
+    return ask_servers(remote, remote->connector.layer, word, pool)->answer;
 }
 
 bool zk_remote_list_lacks_leader(const zk_remote_list_t *remote)
@@ -130,7 +121,7 @@ static apr_status_t explain_silence(const zk_remote_list_t *remote, const zk_ask
 /* Why there is no session: asks the servers themselves. */
 static apr_status_t explain(const zk_remote_list_t *remote, zk_note_t *note)
 {
-    const zk_ask_t *ask = ask_servers(remote, remote->layer, "srvr", remote->pool);
+    const zk_ask_t *ask = ask_servers(remote, remote->connector.layer, "srvr", remote->pool);
 
     if (ask->answer == NULL)
         return explain_silence(remote, ask, note);
@@ -146,7 +137,7 @@ static apr_status_t explain(const zk_remote_list_t *remote, zk_note_t *note)
 static apr_status_t prepare_tls(const zk_layer_t **layer, const zk_remote_list_t *remote,
                                 const zk_instance_t *instance, bool is_demanded, zk_note_t *note)
 {
-    apr_status_t rv = zk_other_tls_create(layer, &remote->properties, instance, remote->pool, note);
+    apr_status_t rv = zk_other_tls_create(layer, &remote->connector.properties, instance, remote->pool, note);
 
     if (rv == APR_SUCCESS && *layer == NULL && is_demanded)
         return zk_note(note, ZK_E_CONFIG,
@@ -182,7 +173,7 @@ static apr_status_t await_answer(zk_remote_list_t *remote, const zk_instance_t *
         apr_sleep((apr_interval_time_t)PAUSE_MS * 1000);
     }
     remote->answer = ask->answer;
-    remote->layer = ask->layer;
+    remote->connector.layer = ask->layer;
     return APR_SUCCESS;
 }
 
@@ -193,22 +184,18 @@ static bool is_refused(const zk_remote_list_t *remote)
 
 static apr_status_t connect_client(zk_remote_list_t *remote, zk_note_t *note)
 {
-    zk_client_options_t options = {.timeout_ms = SESSION_MS,
-                                   .event = ignore_event,
-                                   .layer = remote->layer,
-                                   .initiator = remote->initiator};
+    const zk_client_options_t options = {.timeout_ms = ZK_CONNECT_SESSION_MS};
     apr_status_t rv;
 
-    plat_random_bytes(&options.seed, sizeof(options.seed));
     if (remote->client != NULL)
         zk_client_destroy(remote->client);
     remote->client = NULL;
-    rv = zk_client_create(&remote->client, remote->connect, &options, remote->pool, note);
+    rv = zk_connector_create_client(&remote->client, &remote->connector, remote->connect, options, remote->pool, note);
     if (rv != APR_SUCCESS)
         return rv;
     if (remote->is_operator)
         zk_client_resume(remote->client, 0, ZK_OPERATOR_PASSWORD);
-    if (!zk_client_wait_connected(remote->client, CONNECT_MS_MAX) && !is_refused(remote))
+    if (!zk_client_wait_connected(remote->client, ZK_CONNECT_WAIT_MS) && !is_refused(remote))
         return explain(remote, note);
     if (remote->is_operator && zk_client_session_id(remote->client) != 0)
         return zk_note(note, ZK_E_UNSUPPORTED, "%s " ZK_OPERATOR_FOREIGN, remote->connect);
@@ -223,6 +210,7 @@ static apr_status_t create(zk_remote_list_t **out, bool *is_demanded, const char
 {
     zk_remote_list_t *remote = apr_pcalloc(pool, sizeof(*remote));
     zk_buffer_t complaints = ZK_BUFFER_INIT; /* not told: TLS is tried wherever a port has it */
+    const zk_connect_options_t options = {NULL};
     bool is_usable;
     zk_hosts_t *hosts;
 
@@ -234,8 +222,7 @@ static apr_status_t create(zk_remote_list_t **out, bool *is_demanded, const char
     *out = remote;
     if (zk_hosts_parse(&hosts, connect, pool, note) != APR_SUCCESS)
         return ZK_E_USAGE;
-    is_usable = zk_client_config_read_environment(&remote->properties, pool, note) &&
-                zk_client_config_check(&remote->properties, is_demanded, &complaints, pool, note);
+    is_usable = zk_connector_read_properties(&remote->connector, is_demanded, &options, &complaints, pool, note);
     zk_buffer_free(&complaints);
     return is_usable ? APR_SUCCESS : ZK_E_USAGE;
 }
@@ -259,7 +246,7 @@ apr_status_t zk_remote_list_at(zk_remote_list_t **remote, const char *connect, c
     if (rv != APR_SUCCESS)
         return rv;
     ask = ask_servers(*remote, layer, "srvr", pool);
-    (*remote)->layer = layer;
+    (*remote)->connector.layer = layer;
     (*remote)->answer = ask->answer;
     return ask->answer != NULL ? rv : zk_note(note, ZK_E_CLOSED, "%s: %s", connect, ask->why.text);
 }
@@ -336,7 +323,7 @@ static zk_code_t ask_status(zk_remote_list_t *remote)
 
 apr_status_t zk_remote_list_read(zk_remote_list_t *remote, zk_note_t *note)
 {
-    int64_t end_ms = plat_monotonic_ms() + CONNECT_MS_MAX;
+    int64_t end_ms = plat_monotonic_ms() + ZK_CONNECT_WAIT_MS;
     zk_server_list_t *list = NULL;
     apr_status_t rv = APR_SUCCESS;
     zk_str_t data = ZK_STR_NULL;

@@ -12,8 +12,7 @@
 
 #include "base/arena.h"
 #include "base/status.h"
-#include "client/client.h"
-#include "config/client.h"
+#include "cli/connect.h"
 #include "membership/server_list.h"
 #include "wire/code.h"
 #include "zkserver/instance.h"
@@ -21,12 +20,10 @@
 typedef struct zk_remote_list {
     const char *connect;     /* the connect string */
     const char *answer;      /* of one of its servers to `srvr`, if possible one that serves */
-    const zk_layer_t *layer; /* of TLS; NULL: without */
+    zk_connector_t connector;
     zk_client_t *client;
     const zk_server_list_t *servers; /* as read last; lives as long as `pool` */
     const char *credential;          /* "user:password"; NULL: none */
-    zk_client_config_t properties;   /* of clients, from the environment */
-    zk_sasl_initiator_t *initiator;  /* logs in; NULL: no login.  Destroyed with `pool` */
     bool requires_login;             /* the servers turn away clients that have not authenticated */
     bool is_operator;                /* no session is wanted, and no list read: see operator.h */
     zk_arena_t *arena;
@@ -45,7 +42,7 @@ apr_status_t zk_remote_list_at(zk_remote_list_t **remote, const char *connect, c
 /* Does no server serve at present, for lack of a leader?  zk_remote_list_open then waits for one. */
 bool zk_remote_list_lacks_leader(const zk_remote_list_t *remote);
 
-/* Begin a session in place of a former one, with `initiator` and `credential`, and read the list.  On failure NOTE
+/* Begin a session in place of a former one, with `connector` and `credential`, and read the list.  On failure NOTE
  * names the cause and the way out; ZK_E_CONFIG if the servers want to know who this is, or refuse the login. */
 apr_status_t zk_remote_list_open(zk_remote_list_t *remote, zk_note_t *note);
 
@@ -55,7 +52,7 @@ const char *zk_remote_list_ask(const zk_remote_list_t *remote, const char *word,
 /* End the session. */
 void zk_remote_list_close(zk_remote_list_t *remote);
 
-/* End the session, and destroy `initiator`. */
+/* End the session, and let the next one have no login by SASL. */
 void zk_remote_list_forget_login(zk_remote_list_t *remote);
 
 /* Keep the session alive for MS milliseconds, while the caller waits for something else. */

@@ -8,32 +8,25 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include <apr_file_io.h>
 #include <apr_strings.h>
 
 #include "base/plat.h"
-#include "client/requests.h"
+#include "cli/connect.h"
+#include "cli/prompt.h"
 #include "history/past.h"
-#include "tls/tls.h"
-#include "zkcli/options.h"
-#include "zkcli/security.h"
 #include "zktool/at.h"
 #include "zktool/history_files.h"
+#include "zktool/history_words.h"
 #include "zktool/tool.h"
 
-enum { SESSION_MS = 30000, CONNECT_MS_MAX = 10000, AUTH_BYTES_MAX = 65536, LINES_MAX = 50 };
+enum { LINES_MAX = 50 };
 
 typedef struct words {
-    const char *at, *path, *into, *auth;
+    const char *at, *path, *into;
     bool dry_run, yes;
-    apr_array_header_t *connection; /* options of zkcli */
-    apr_array_header_t *sources;    /* configurations and folders */
+    zk_connect_options_t connection;
+    const apr_array_header_t *sources; /* configurations and folders */
 } words_t;
-
-typedef struct connection {
-    zk_client_t *client;
-    zk_cli_security_t security;
-} connection_t;
 
 static int fail(const zk_tool_t *tool, const zk_note_t *note)
 {
@@ -43,58 +36,29 @@ static int fail(const zk_tool_t *tool, const zk_note_t *note)
 
 /* ---- arguments ---- */
 
-/* Whether WORD is an option of zkcli for the connection; *HAS_VALUE if another word belongs to it. */
-static bool is_for_connection(const char *word, bool *has_value)
-{
-    static const char *const with_value[] = {
-        "--tls-ca", "--tls-cert", "--tls-key", "--tls-password-file", "--user", "--password-file"};
-    size_t i;
-
-    *has_value = false;
-    for (i = 0; i < sizeof(with_value) / sizeof(with_value[0]); i++)
-        if (strcmp(word, with_value[i]) == 0)
-            *has_value = true;
-    return *has_value || strcmp(word, "--tls") == 0 || strcmp(word, "--tls-any-host") == 0;
-}
-
-/* The place in WORDS for the value of OPTION; NULL for other words. */
-static const char **value_of(words_t *words, const char *option)
-{
-    if (strcmp(option, "--at") == 0)
-        return &words->at;
-    if (strcmp(option, "--path") == 0)
-        return &words->path;
-    if (strcmp(option, "--into") == 0)
-        return &words->into;
-    return strcmp(option, "--auth") == 0 ? &words->auth : NULL;
-}
-
 static bool take_words(words_t *words, int argc, const char *const *argv, apr_pool_t *pool)
 {
-    int i;
+    zk_connect_options_t *connection = &words->connection;
+    const zk_tool_option_t options[] = {
+        {"--at", &words->at, NULL},
+        {"--path", &words->path, NULL},
+        {"--into", &words->into, NULL},
+        {"--dry-run", NULL, &words->dry_run},
+        {"--yes", NULL, &words->yes},
+        {"--auth", &connection->auth_file, NULL},
+        {"--tls", NULL, &connection->tls},
+        {"--tls-any-host", NULL, &connection->any_host},
+        {"--tls-ca", &connection->ca, NULL},
+        {"--tls-cert", &connection->cert, NULL},
+        {"--tls-key", &connection->key, NULL},
+        {"--tls-password-file", &connection->key_password_file, NULL},
+        {"--user", &connection->user, NULL},
+        {"--password-file", &connection->password_file, NULL},
+        {NULL, NULL, NULL}};
 
-    *words = (words_t){.connection = apr_array_make(pool, 8, sizeof(const char *)),
-                       .sources = apr_array_make(pool, 4, sizeof(const char *))};
-    for (i = 0; i < argc; i++) {
-        const char **value = value_of(words, argv[i]);
-        bool has_value = value != NULL;
-
-        if (has_value && i + 1 < argc)
-            *value = argv[++i];
-        else if (strcmp(argv[i], "--dry-run") == 0)
-            words->dry_run = true;
-        else if (strcmp(argv[i], "--yes") == 0)
-            words->yes = true;
-        else if (is_for_connection(argv[i], &has_value) && i + has_value < argc) {
-            APR_ARRAY_PUSH(words->connection, const char *) = argv[i];
-            if (has_value)
-                APR_ARRAY_PUSH(words->connection, const char *) = argv[++i];
-        } else if (argv[i][0] == '-')
-            return false;
-        else
-            APR_ARRAY_PUSH(words->sources, const char *) = argv[i];
-    }
-    return !(words->dry_run && words->yes);
+    *words = (words_t){NULL};
+    words->sources = zk_tool_take_options(options, argc, argv, pool);
+    return words->sources != NULL && !(words->dry_run && words->yes);
 }
 
 /* The option that WORDS need and lack; NULL if all are there. */
@@ -105,95 +69,6 @@ static const char *missing_option(const words_t *words)
     if (words->path == NULL)
         return "--path PATH";
     return words->into == NULL ? "--into HOST:PORT" : NULL;
-}
-
-/* ---- the connection ---- */
-
-static void ignore_event(void *baton, const zk_client_event_t *event)
-{
-    (void)baton;
-    (void)event;
-}
-
-/* Add the credentials in the file PATH: a scheme and what belongs to it on each line. */
-static apr_status_t authenticate(zk_client_t *client, const char *path, apr_pool_t *pool,
-                                 zk_note_t *note)
-{
-    char *text = apr_pcalloc(pool, AUTH_BYTES_MAX + 1);
-    apr_size_t size = 0;
-    apr_file_t *file;
-    char *line;
-    char *state;
-    apr_status_t rv =
-        apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT, pool);
-
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot read '%s'", path);
-    rv = apr_file_read_full(file, text, AUTH_BYTES_MAX, &size);
-    apr_file_close(file);
-    if (!APR_STATUS_IS_EOF(rv))
-        return zk_note(note, rv, "cannot read '%s', or it is too long", path);
-    for (line = apr_strtok(text, "\r\n", &state); line != NULL;
-         line = apr_strtok(NULL, "\r\n", &state)) {
-        char *blank = strchr(line, ' ');
-
-        if (blank == NULL)
-            return zk_note(note, ZK_E_USAGE,
-                           "a line of '%s' is not a scheme, a blank and what belongs to it", path);
-        *blank = '\0';
-        zk_client_authenticate(client, line, zk_str(blank + 1));
-    }
-    return zk_client_state(client) == ZK_CLIENT_AUTH_FAILED
-               ? zk_note(note, ZK_E_USAGE, "the server refuses a credential in '%s'", path)
-               : APR_SUCCESS;
-}
-
-static apr_status_t open_connection(connection_t *connection, const words_t *words, FILE *err,
-                                    apr_pool_t *pool, zk_note_t *note)
-{
-    const char **argv = apr_pcalloc(pool, (size_t)(words->connection->nelts + 4) * sizeof(*argv));
-    zk_client_options_t options = {.timeout_ms = SESSION_MS, .event = ignore_event};
-    zk_buffer_t complaints = ZK_BUFFER_INIT;
-    zk_cli_options_t parsed;
-    bool is_ready;
-    apr_status_t rv;
-
-    argv[0] = "zktool";
-    argv[1] = "-server";
-    argv[2] = words->into;
-    memcpy((void *)(argv + 3), words->connection->elts,
-           (size_t)words->connection->nelts * sizeof(*argv));
-    is_ready = zk_cli_parse_options(&parsed, words->connection->nelts + 3, argv, &complaints, pool,
-                                    note) &&
-               zk_cli_security_prepare(&connection->security, &parsed, &complaints, pool, note);
-    if (zk_buffer_size(&complaints) > 0)
-        fwrite(zk_buffer_bytes(&complaints), 1, zk_buffer_size(&complaints), err);
-    zk_buffer_free(&complaints);
-    if (!is_ready)
-        return ZK_E_USAGE;
-    plat_random_bytes(&options.seed, sizeof(options.seed));
-    options.initiator = connection->security.initiator;
-    if (connection->security.tls != NULL)
-        options.layer = zk_tls_layer(connection->security.tls);
-    rv = zk_client_create(&connection->client, words->into, &options, pool, note);
-    if (rv != APR_SUCCESS)
-        return rv;
-    if (*zk_client_chroot(connection->client) != '\0')
-        return zk_note(note, ZK_E_USAGE, "--into takes servers, without a path after them");
-    if (!zk_client_wait_connected(connection->client, CONNECT_MS_MAX))
-        return zk_note(note, ZK_E_CLOSED, "no connection to '%s': %s", words->into,
-                       zk_client_last_failure(connection->client)->text);
-    return words->auth == NULL ? APR_SUCCESS
-                               : authenticate(connection->client, words->auth, pool, note);
-}
-
-static void close_connection(connection_t *connection)
-{
-    if (connection->client != NULL) {
-        zk_client_close(connection->client);
-        zk_client_destroy(connection->client);
-    }
-    zk_cli_security_free(&connection->security);
 }
 
 /* ---- what would change ---- */
@@ -249,17 +124,6 @@ static void show(const zk_tool_t *tool, zk_put_t *put, bool is_short)
                 put->low_counters, ZK_PUT_NUMBERS_MAX);
 }
 
-/* Ask at the terminal. */
-static bool is_agreed(const zk_tool_t *tool, const words_t *words)
-{
-    char answer[16] = "";
-
-    fprintf(tool->out, "Write this to %s? (y/N) ", words->into);
-    fflush(tool->out);
-    return fgets(answer, sizeof(answer), tool->in) != NULL &&
-           (answer[0] == 'y' || answer[0] == 'Y');
-}
-
 static int write_all(const zk_tool_t *tool, zk_put_t *put)
 {
     int64_t transactions = 0;
@@ -298,7 +162,8 @@ static int put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t
         if (!words->dry_run && !words->yes && !plat_input_is_terminal()) {
             fputs("nothing is written without --yes\n", tool->err);
             code = ZK_TOOL_FAILED;
-        } else if (words->yes || (!words->dry_run && is_agreed(tool, words))) {
+        } else if (words->yes ||
+                   (!words->dry_run && zk_prompt_confirm(apr_psprintf(tool->pool, "Write this to %s?", words->into)))) {
             code = write_all(tool, &put);
         }
     }
@@ -308,15 +173,25 @@ static int put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t
 
 static int connect_and_put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t *past)
 {
-    connection_t connection = {.client = NULL};
+    zk_buffer_t complaints = ZK_BUFFER_INIT;
+    zk_connector_t connector = {0};
+    zk_client_t *client = NULL;
     zk_note_t note = {""};
-    int code;
+    bool is_prepared = zk_connector_prepare(&connector, &words->connection, &complaints, tool->pool, &note);
+    int code = ZK_TOOL_FAILED;
 
-    if (open_connection(&connection, words, tool->err, tool->pool, &note) == APR_SUCCESS)
-        code = put_back(tool, words, past, connection.client);
-    else
-        code = fail(tool, &note);
-    close_connection(&connection);
+    if (zk_buffer_size(&complaints) > 0)
+        fwrite(zk_buffer_bytes(&complaints), 1, zk_buffer_size(&complaints), tool->err);
+    zk_buffer_free(&complaints);
+    if (strchr(words->into, '/') != NULL && strcmp(strchr(words->into, '/'), "/") != 0) {
+        fputs("--into takes servers, without a path after them\n", tool->err);
+        return code;
+    }
+    if (!is_prepared || zk_connector_open(&client, &connector, words->into, tool->pool, &note) != APR_SUCCESS)
+        return fail(tool, &note);
+    code = put_back(tool, words, past, client);
+    zk_client_close(client);
+    zk_client_destroy(client);
     return code;
 }
 

@@ -3,7 +3,7 @@
 
 extern const zk_test_suite_t suite_arguments, suite_dialect, suite_print, suite_commands,
     suite_quota, suite_shell, suite_line, suite_choices, suite_history, suite_spelling, suite_json,
-    suite_tools, suite_members, suite_security;
+    suite_tools, suite_members;
 
 int main(int argc, const char *const *argv)
 {
@@ -11,7 +11,7 @@ int main(int argc, const char *const *argv)
         &suite_arguments,     &suite_dialect,  &suite_print,    &suite_commands,
         &suite_quota,         &suite_shell,    &suite_line,     &suite_choices,
         &suite_history,       &suite_spelling, &suite_json,     &suite_tools,
-        &suite_members,  &suite_security, NULL};
+        &suite_members, NULL};
 
     return zk_test_run(argc, argv, suites);
 }

@@ -86,6 +86,12 @@ static void an_unknown_option_is_reported_and_skipped(void)
     CU_ASSERT_EQUAL(options.command.count, 2);
 }
 
+static void an_unknown_option_for_a_protection_is_refused(void)
+{
+    CU_ASSERT_FALSE(parse("-Dzookeeper.client.secure=true ls /"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "CLIENT_JVMFLAGS"));
+}
+
 static void an_option_without_its_argument_is_refused(void)
 {
     CU_ASSERT_FALSE(parse("-server"));
@@ -395,6 +401,7 @@ static void the_history_drops_the_oldest_lines(void)
 static const zk_test_t tests[] = {
     {"the defaults are those of upstream", the_defaults_are_those_of_upstream},
     {"options end at the command", options_end_at_the_command},
+    {"an unknown option for a protection is refused", an_unknown_option_for_a_protection_is_refused},
     {"an unknown option is reported and skipped", an_unknown_option_is_reported_and_skipped},
     {"an option without its argument is refused", an_option_without_its_argument_is_refused},
     {"dialect and log level can be chosen", dialect_and_log_level_can_be_chosen},

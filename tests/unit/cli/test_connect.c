@@ -1,5 +1,5 @@
-/* test_security.c -- tests what zkcli prepares for TLS and SASL, without a terminal to ask for passwords. */
-#include "zkcli/security.h"
+/* test_connect.c -- tests what is prepared for TLS and SASL, without a terminal to ask for passwords. */
+#include "cli/connect.h"
 
 #include <string.h>
 #include <apr_strings.h>
@@ -7,45 +7,45 @@
 #include "lib/texts.h"
 #include "lib/zk_test.h"
 
-static zk_cli_options_t options;
-static zk_cli_security_t security;
+static zk_connect_options_t options;
+static zk_connector_t connector;
 static zk_buffer_t complaints;
 static zk_note_t note;
 
 static void setup(void)
 {
     memset(&options, 0, sizeof(options));
+    memset(&connector, 0, sizeof(connector));
     complaints = ZK_BUFFER_INIT;
     note.text[0] = '\0';
 }
 
 static void teardown(void)
 {
-    zk_cli_security_free(&security);
     zk_buffer_free(&complaints);
 }
 
 static bool prepare(void)
 {
-    zk_cli_security_free(&security);
+    connector = (zk_connector_t){.properties = connector.properties};
     zk_buffer_clear(&complaints);
-    return zk_cli_security_prepare(&security, &options, &complaints, zk_test_pool(), &note);
+    return zk_connector_prepare(&connector, &options, &complaints, zk_test_pool(), &note);
 }
 
 /* Set NAME as an option for a JVM does. */
 static void set_property(const char *name, const char *value)
 {
-    zk_client_config_define(&options.properties, name, value, zk_test_pool());
+    zk_client_config_define(&connector.properties, name, value, zk_test_pool());
 }
 
 static void without_options_connections_are_plain(void)
 {
     CU_ASSERT_TRUE(prepare());
-    CU_ASSERT_PTR_NULL(security.tls);
-    CU_ASSERT_PTR_NULL(security.initiator);
+    CU_ASSERT_PTR_NULL(connector.layer);
+    CU_ASSERT_PTR_NULL(connector.initiator);
     set_property("zookeeper.ssl.trustStore.location", "/none"); /* matters only with TLS */
     CU_ASSERT_TRUE(prepare());
-    CU_ASSERT_PTR_NULL(security.tls);
+    CU_ASSERT_PTR_NULL(connector.layer);
 }
 
 static void tls_is_never_left_out_when_it_is_asked_for(void)
@@ -54,7 +54,7 @@ static void tls_is_never_left_out_when_it_is_asked_for(void)
     set_property("zookeeper.ssl.trustStore.location", "/none/ca.pem");
     CU_ASSERT_FALSE(prepare());
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, zk_tls_is_available() ? "/none/ca.pem" : "no TLS"));
-    options.security.ca = "/none/other.pem"; /* an option counts more than a property */
+    options.ca = "/none/other.pem"; /* an option counts more than a property */
     CU_ASSERT_FALSE(prepare());
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, zk_tls_is_available() ? "/none/other.pem" : "no TLS"));
 }
@@ -63,8 +63,8 @@ static void a_user_needs_a_password(void)
 {
     const char *path = zk_test_path("password");
 
-    options.security.user = "bob";
-    options.security.password_file = path;
+    options.user = "bob";
+    options.password_file = path;
     CU_ASSERT_FALSE(prepare());
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, path));
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "cannot read"));
@@ -73,7 +73,7 @@ static void a_user_needs_a_password(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "no password"));
     zk_test_write_text(path, "secret\n");
     CU_ASSERT_TRUE(prepare());
-    CU_ASSERT_PTR_NOT_NULL(security.initiator);
+    CU_ASSERT_PTR_NOT_NULL(connector.initiator);
     CU_ASSERT_PTR_NULL(strstr(note.text, "secret"));
 }
 
@@ -86,10 +86,10 @@ static void a_section_of_the_jaas_file_logs_in(void)
                        " username=\"bob\" password=\"secret\"; };\n");
     set_property("java.security.auth.login.config", path);
     CU_ASSERT_TRUE(prepare());
-    CU_ASSERT_PTR_NOT_NULL(security.initiator);
+    CU_ASSERT_PTR_NOT_NULL(connector.initiator);
     set_property("zookeeper.sasl.client", "false");
     CU_ASSERT_TRUE(prepare());
-    CU_ASSERT_PTR_NULL(security.initiator);
+    CU_ASSERT_PTR_NULL(connector.initiator);
 }
 
 static void without_a_usable_section_there_is_a_note_and_no_login(void)
@@ -103,7 +103,7 @@ static void without_a_usable_section_there_is_a_note_and_no_login(void)
                        "Server { org.apache.zookeeper.server.auth.DigestLoginModule required\n"
                        " user_bob=\"secret\"; };\n");
     CU_ASSERT_TRUE(prepare());
-    CU_ASSERT_PTR_NULL(security.initiator);
+    CU_ASSERT_PTR_NULL(connector.initiator);
     CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_buffer_text(&complaints), "'Client'"));
     CU_ASSERT_PTR_NULL(strstr(zk_test_buffer_text(&complaints), "secret"));
 }
@@ -121,18 +121,20 @@ static void a_login_that_is_asked_for_is_never_left_out(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "'Mine'"));
 }
 
-static void an_unknown_option_for_a_protection_is_refused(void)
+static void each_option_of_tls_demands_it(void)
 {
-    const char *const words[] = {"zkcli", "-Dzookeeper.client.secure=true", "ls", "/"};
+    const zk_connect_options_t each[] = {{.tls = true}, {.any_host = true}, {.ca = "f"},
+                                         {.cert = "f"}, {.key = "f"},       {.key_password_file = "f"}};
 
-    CU_ASSERT_FALSE(zk_cli_parse_options(&options, 4, words, &complaints, zk_test_pool(), &note));
-    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "CLIENT_JVMFLAGS"));
+    for (size_t i = 0; i < sizeof(each) / sizeof(each[0]); i++) {
+        options = each[i];
+        CU_ASSERT_TRUE(!prepare() || connector.layer != NULL);
+    }
 }
 
 static const zk_test_t tests[] = {
     {"a login that is asked for is never left out", a_login_that_is_asked_for_is_never_left_out},
-    {"an unknown option for a protection is refused",
-     an_unknown_option_for_a_protection_is_refused},
+    {"each option of TLS demands it", each_option_of_tls_demands_it},
     {"without options connections are plain", without_options_connections_are_plain},
     {"TLS is never left out when it is asked for", tls_is_never_left_out_when_it_is_asked_for},
     {"a user needs a password", a_user_needs_a_password},
@@ -141,4 +143,4 @@ static const zk_test_t tests[] = {
      without_a_usable_section_there_is_a_note_and_no_login},
     {NULL, NULL}};
 
-ZK_TEST_SUITE(suite_security, "zkcli/security", tests, setup, teardown);
+ZK_TEST_SUITE(suite_connect, "cli/connect", tests, setup, teardown);

@@ -1,0 +1,141 @@
+/* auth_file.c -- reads the files of --auth and --password-file. */
+#include "cli/auth_file.h"
+
+#include <string.h>
+#include <apr_strings.h>
+
+#include "base/decode.h"
+#include "base/plat.h"
+#include "base/value.h"
+#include "config/config.h"
+
+#define DIGEST "digest "
+
+enum { INPUT_BYTES_MAX = 1022 };
+
+/* ---- text ---- */
+
+/* The SIZE bytes at *TEXT, from PATH, as a string without a byte-order mark. */
+static apr_status_t decode(const char **text, size_t size, const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    bool is_utf16 = zk_encoding_of(*text, size) == ZK_ENCODING_UTF16;
+    size_t units = size / 2;
+
+    zk_decode_text(text, &size, pool);
+    if (is_utf16 && size > units) /* a character has become \uXXXX */
+        return zk_note(note, ZK_E_USAGE, "'%s' is in UTF-16 and has more than ASCII: save it as UTF-8", path);
+    *text = apr_pstrmemdup(pool, *text, size);
+    return APR_SUCCESS;
+}
+
+static apr_status_t read_file(const char **text, const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    char *whole = NULL;
+    size_t size = 0;
+    apr_status_t rv = zk_config_read_whole(path, &whole, &size, pool, note);
+
+    *text = whole;
+    return rv == APR_SUCCESS ? decode(text, size, path, pool, note) : rv;
+}
+
+static apr_status_t read_input(const char **text, apr_pool_t *pool, zk_note_t *note)
+{
+    char *line = apr_palloc(pool, INPUT_BYTES_MAX + 2);
+
+    *text = plat_input_read_secret(line, INPUT_BYTES_MAX + 2) ? line : "";
+    if (strlen(*text) > INPUT_BYTES_MAX)
+        return zk_note(note, ZK_E_USAGE, "the line of standard input has more than %d bytes", INPUT_BYTES_MAX);
+    return decode(text, strlen(*text), "-", pool, note);
+}
+
+static apr_status_t read_auth(const char **text, const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_status_t rv = strcmp(path, "-") == 0 ? read_input(text, pool, note) : read_file(text, path, pool, note);
+
+    return rv == APR_SUCCESS ? rv : zk_note_prefix(note, rv, "--auth");
+}
+
+/* The line at *TEXT, which moves past its end. */
+static const char *take_line(const char **text, apr_pool_t *pool)
+{
+    size_t length = strcspn(*text, "\r\n");
+    const char *line = apr_pstrmemdup(pool, *text, length);
+
+    *text += length;
+    *text += **text == '\r' ? 1 : 0;
+    *text += **text == '\n' ? 1 : 0;
+    return line;
+}
+
+apr_status_t zk_password_file_read(const char **password, const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *text = "";
+    apr_status_t rv = read_file(&text, path, pool, note);
+
+    if (rv != APR_SUCCESS)
+        return zk_note_prefix(note, rv, "--password-file");
+    *password = take_line(&text, pool);
+    return **password != '\0' ? rv : zk_note(note, ZK_E_USAGE, "there is no password in the first line of '%s'", path);
+}
+
+/* ---- credentials ---- */
+
+/* The USER:PASSWORD of a LINE that begins with the scheme digest; NULL for other lines. */
+static const char *after_digest(const char *line)
+{
+    line += strspn(line, " \t");
+    return strncmp(line, DIGEST, strlen(DIGEST)) == 0 && strchr(line, ':') != NULL ? line + strlen(DIGEST) : NULL;
+}
+
+const char *zk_auth_line_superuser(const char *line, apr_pool_t *pool)
+{
+    if (after_digest(line) != NULL)
+        return after_digest(line);
+    line = zk_value_trim(line, pool); /* editors leave blanks */
+    return strchr(line, ':') != NULL ? line : apr_pstrcat(pool, "super:", line, NULL);
+}
+
+apr_status_t zk_auth_file_read_superuser(const char **credential, const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *text = "";
+    const char *first;
+    apr_status_t rv = read_auth(&text, path, pool, note);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    first = take_line(&text, pool);
+    if (*zk_value_trim(first, pool) == '\0')
+        return zk_note(note, ZK_E_USAGE, "--auth: the first line of '%s' is empty; it must be super:PASSWORD", path);
+    *credential = zk_auth_line_superuser(first, pool);
+    while (after_digest(first) != NULL && strncmp(*credential, "super:", 6) != 0 && *text != '\0') {
+        const char *later = after_digest(take_line(&text, pool));
+
+        if (later != NULL && strncmp(later, "super:", 6) == 0)
+            *credential = later;
+    }
+    return APR_SUCCESS;
+}
+
+apr_status_t zk_auth_file_read(const apr_array_header_t **lines, const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_array_header_t *found = apr_array_make(pool, 2, sizeof(zk_auth_line_t));
+    const char *text = "";
+    apr_status_t rv = read_auth(&text, path, pool, note);
+
+    for (int number = 1; rv == APR_SUCCESS && *text != '\0'; number++) {
+        const char *line = take_line(&text, pool);
+        const char *trimmed = zk_value_trim(line, pool);
+        size_t word = strcspn(trimmed, " :");
+
+        if (trimmed[word] == ' ')
+            APR_ARRAY_PUSH(found, zk_auth_line_t) =
+                (zk_auth_line_t){apr_pstrmemdup(pool, trimmed, word), strstr(line, trimmed) + word + 1};
+        else if (trimmed[word] == ':' || (word > 0 && number == 1))
+            APR_ARRAY_PUSH(found, zk_auth_line_t) = (zk_auth_line_t){"digest", zk_auth_line_superuser(line, pool)};
+        else if (word > 0)
+            rv = zk_note(note, ZK_E_USAGE, "--auth: line %d of '%s' is no credential; " ZK_AUTH_FILE_FORMS, number,
+                         path);
+    }
+    *lines = found;
+    return rv;
+}
