@@ -1,132 +1,328 @@
-/* moment.c -- reads the moments that users type: a zxid, a local or UTC time, or a time ago.
+/* moment.c -- reads the moments that users type or paste: a zxid, a local or UTC time, or a time ago.
  *
- * Each form in which one of our programs prints a time is among them, so that it can be pasted. */
+ * Each form in which one of our programs prints a time is among them.  A date and a clock are read as parts in any
+ * order, each at most once.  Nothing is guessed, because a restore goes to the moment that was read. */
 #include "base/moment.h"
 
 #include <stdlib.h>
 #include <string.h>
-#include <apr_time.h>
+#include <apr_cstr.h>
+#include <apr_lib.h>
 
 #include "base/plat.h"
 
 #define DAY_MS INT64_C(86400000)
+#define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
+#define DIGITS "0123456789"
 
 enum {
-    /* Milliseconds since 1970 have so many digits from 2001 to 2286; no other number is a time. */
-    MS_DIGITS = 13,
-    NAME_CHARS = 3 /* of a weekday or month */
+    TEXT_BYTES_MAX = 128,
+    MS_DIGITS = 13, /* of the milliseconds since 1970, from 2001 to 2286 */
+    LEAP_YEARS_APART_MAX = 8
 };
+
+static const char no_time[] = "is not a time or a zxid; write it as " ZK_MOMENT_EXAMPLES;
+static const char bare_number[] = "is ambiguous: write a zxid in hexadecimal (0x100000005), seconds since 1970 after @ "
+                                  "(@1798080005), a time ago with its unit (-5m), a date as 2026-12-24";
+static const char bare_span[] = "is ambiguous: write a time ago as -2h or '2h ago', a time of day as 02:00";
+static const char bare_day[] = "is ambiguous: add the time of day, as in 'yesterday 14:00', or write -24h";
+static const char day_or_month[] = "is ambiguous, since day, month and year have another order in each country: write "
+                                   "the date as YYYY-MM-DD";
+static const char other_zone[] = "has no zone of this machine at that date, and names of zones are ambiguous: write "
+                                 "UTC or the UTC offset, as in 02:40+01:00";
+static const char repeated_hour[] = "is ambiguous, since the clock was set back and showed this twice: add the UTC "
+                                    "offset, as in 02:40+01:00, or the name of the zone";
 
 /* What a calendar and a clock show. */
 typedef struct shown {
-    int year, month, day;
-    int hour, minute, second, ms;
+    int year, month, day; /* 0: not given */
+    int days_ago;         /* of today and yesterday; -1: not given */
+    bool has_weekday;
+    bool has_clock;
+    int64_t clock_ms;
     bool has_offset;
     int minutes_east;           /* if HAS_OFFSET */
     char zone[PLAT_ZONE_BYTES]; /* else the name of the user's zone, or "" */
+    const char *why;            /* a part is ambiguous */
 } shown_t;
 
-/* ---- characters ---- */
+/* ---- characters: each function moves *AT past what it has read ---- */
 
-static bool is_digit(char c)
+/* Read all digits, which must be from FEWEST to MOST. */
+static bool take_number(const char **at, size_t fewest, size_t most, int *number)
 {
-    return c >= '0' && c <= '9';
+    size_t digits = strspn(*at, DIGITS);
+
+    if (digits < fewest || digits > most)
+        return false;
+    for (*number = 0; digits > 0; digits--)
+        *number = *number * 10 + (*(*at)++ - '0');
+    return true;
 }
 
-/* Read a number of exactly DIGITS digits at *AT, from MIN to MAX, and move past it. */
-static bool take_number(const char **at, int digits, int min, int max, int *number)
+static bool take_char(const char **at, const char *choices)
 {
-    *number = 0;
-    for (; digits > 0; digits--, (*at)++) {
-        if (!is_digit(**at))
-            return false;
-        *number = *number * 10 + (**at - '0');
-    }
-    return *number >= min && *number <= max;
-}
-
-static bool take_char(const char **at, char c)
-{
-    if (**at != c)
+    if (**at == '\0' || strchr(choices, **at) == NULL)
         return false;
     (*at)++;
     return true;
 }
 
-/* Read a number of one or two digits. */
-static bool take_short_number(const char **at, int min, int max, int *number)
+static size_t count_letters(const char *text)
 {
-    return is_digit(**at) && take_number(at, is_digit((*at)[1]) ? 2 : 1, min, max, number);
+    return strspn(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 }
 
-static bool take_text(const char **at, const char *text)
+/* Read all letters, perhaps after a blank, if they are one of WORDS, which blanks separate. */
+static bool take_word(const char **at, const char *words)
 {
-    if (strncmp(*at, text, strlen(text)) != 0)
-        return false;
-    *at += strlen(text);
+    const char *word = *at + (**at == ' ' ? 1 : 0);
+    size_t length = count_letters(word);
+
+    for (; *words != '\0'; words += strspn(words, " ")) {
+        if (count_letters(words) == length && apr_cstr_casecmpn(words, word, length) == 0) {
+            *at = word + length;
+            return true;
+        }
+        words += count_letters(words);
+    }
+    return false;
+}
+
+/* The bytes of the blank at TEXT; 0: there is none.  Java and browsers put no-break spaces into times. */
+static size_t count_blank(const char *text)
+{
+    if (strncmp(text, "\xc2\xa0", 2) == 0)
+        return 2;
+    return strncmp(text, "\xe2\x80\xaf", 3) == 0 ? 3 : apr_isspace(*text) ? 1 : 0;
+}
+
+/* Copy TEXT with single blanks, and without what was pasted around it. */
+static bool tidy(char to[TEXT_BYTES_MAX], const char *text)
+{
+    static const char around[] = " '\"[],";
+    size_t length = 0;
+
+    while (*text != '\0' && length < TEXT_BYTES_MAX - 1) {
+        size_t blank = count_blank(text);
+        char c = (char)(blank > 0 ? ' ' : *text);
+
+        text += blank > 0 ? blank : 1;
+        if (length == 0 ? strchr(around, c) == NULL : c != ' ' || to[length - 1] != ' ')
+            to[length++] = c;
+    }
+    while (length > 0 && strchr(around, to[length - 1]) != NULL)
+        length--;
+    to[length] = '\0';
+    return *text == '\0';
+}
+
+/* ---- lengths of time ---- */
+
+static bool take_span(const char **at, int64_t *span_ms)
+{
+    static const struct {
+        const char *words;
+        int64_t ms;
+    } units[] = {{"w week weeks", 7 * DAY_MS},           {"d day days", DAY_MS},
+                 {"h hr hrs hour hours", 3600000},       {"m min mins minute minutes", 60000},
+                 {"s sec secs second seconds", 1000},    {"ms", 1}};
+
+    *span_ms = 0;
+    do {
+        int number = 1, unit = 0;
+
+        if (!take_word(at, "a an") && !take_number(at, 1, 7, &number))
+            return false;
+        while (unit < COUNT(units) && !take_word(at, units[unit].words))
+            unit++;
+        if (unit == COUNT(units) || (*at)[-1] == 'M') /* which is a month to some programs */
+            return false;
+        *span_ms += number * units[unit].ms;
+    } while (apr_isdigit(**at) || (**at == ' ' && apr_isdigit((*at)[1]) && take_char(at, " ")));
     return true;
 }
 
-/* Read one of the COUNT NAMES; *NUMBER counts from 1. */
-static bool take_name(const char **at, const char names[][NAME_CHARS + 1], int count, int *number)
+bool zk_moment_read_span(int64_t *span_ms, const char *text)
 {
-    for (*number = 1; *number <= count; (*number)++)
-        if (take_text(at, names[*number - 1]))
+    return strlen(text) < TEXT_BYTES_MAX && take_span(&text, span_ms) && *text == '\0';
+}
+
+/* ---- the parts of a date and a clock; after false, *AT and *SHOWN are thrown away ---- */
+
+static bool lacks_date(const shown_t *shown)
+{
+    return shown->day == 0 && shown->days_ago < 0;
+}
+
+/* 2026-12-24, and the T before a clock. */
+static bool take_year_first(const char **at, shown_t *shown)
+{
+    if (!lacks_date(shown) || !take_number(at, 4, 4, &shown->year) || !take_char(at, "-/.") ||
+        !take_number(at, 1, 2, &shown->month) || !take_char(at, "-/.") || !take_number(at, 1, 2, &shown->day))
+        return false;
+    if (count_letters(*at) <= 1)
+        (void)take_char(at, "Tt_");
+    return shown->year > 0 && shown->day > 0;
+}
+
+/* 24.12.2026, 24/12/2026, 12/24/2026; 12/24/26 if the clock is American too. */
+static bool take_year_last(const char **at, shown_t *shown)
+{
+    const char *start = *at;
+    int first, second;
+    bool is_day_first = false;
+
+    if (!lacks_date(shown) || !take_number(at, 1, 2, &first) || !take_char(at, "-/.") ||
+        !take_number(at, 1, 2, &second) || !take_char(at, "-/."))
+        return false;
+    if (take_number(at, 4, 4, &shown->year)) {
+        is_day_first = start[strspn(start, DIGITS)] == '.' || first > 12;
+        if (!is_day_first && second <= 12 && first != second)
+            shown->why = day_or_month;
+    } else if (take_number(at, 2, 2, &shown->year)) {
+        shown->year += shown->year < 70 ? 2000 : 1900;
+        if (start[strspn(start, DIGITS)] != '/' || (strstr(*at, " AM") == NULL && strstr(*at, " PM") == NULL))
+            shown->why = day_or_month;
+    }
+    shown->day = is_day_first ? first : second;
+    shown->month = is_day_first ? second : first;
+    return shown->year > 0 && shown->day > 0;
+}
+
+static bool take_month(const char **at, shown_t *shown)
+{
+    static const char *const names[] = {"jan january",        "feb february", "mar march",    "apr april",
+                                        "may",                "jun june",     "jul july",     "aug august",
+                                        "sep sept september", "oct october",  "nov november", "dec december"};
+
+    for (shown->month = 1; shown->month <= COUNT(names); shown->month++)
+        if (take_word(at, names[shown->month - 1]))
             return true;
     return false;
 }
 
-/* ---- numbers ---- */
-
-static bool read_ms(zk_moment_t *moment, const char *text)
+/* Dec 24, or 24 Dec; the year is a part of its own, since Java puts it after the clock. */
+static bool take_named_date(const char **at, shown_t *shown)
 {
-    if (strlen(text) != MS_DIGITS || strspn(text, "0123456789") != MS_DIGITS)
+    if (!lacks_date(shown))
         return false;
-    moment->time_ms = strtoll(text, NULL, 10);
+    if (take_month(at, shown))
+        return take_char(at, " ") && take_number(at, 1, 2, &shown->day) && shown->day > 0;
+    return take_number(at, 1, 2, &shown->day) && shown->day > 0 && take_month(at, shown);
+}
+
+static bool take_year(const char **at, shown_t *shown)
+{
+    return shown->day > 0 && shown->year == 0 && take_number(at, 4, 4, &shown->year) && shown->year > 0;
+}
+
+static bool take_day_word(const char **at, shown_t *shown)
+{
+    if (!shown->has_weekday && take_word(at, "mon monday tue tuesday wed wednesday thu thursday fri friday "
+                                             "sat saturday sun sunday")) {
+        shown->has_weekday = true;
+        return true;
+    }
+    if (!lacks_date(shown))
+        return take_word(at, "at");
+    shown->days_ago = take_word(at, "yesterday") ? 1 : 0;
+    return shown->days_ago == 1 || take_word(at, "today");
+}
+
+/* The milliseconds of a fraction of a second, if there is one. */
+static int take_fraction(const char **at)
+{
+    int ms = 0;
+
+    if (**at == '\0' || !apr_isdigit((*at)[1]) || !take_char(at, ".,"))
+        return 0;
+    for (int scale = 100; apr_isdigit(**at); scale /= 10)
+        ms += (*(*at)++ - '0') * scale;
+    return ms;
+}
+
+/* [H]H:MM[:SS[.mmm]][ AM], or 2pm */
+static bool take_clock(const char **at, shown_t *shown)
+{
+    int hour, minute = 0, second = 0, ms = 0;
+    bool has_minute, is_afternoon;
+
+    if (shown->has_clock || !take_number(at, 1, 2, &hour))
+        return false;
+    has_minute = take_char(at, ":");
+    if (has_minute && !take_number(at, 2, 2, &minute))
+        return false;
+    if (has_minute && take_char(at, ":")) {
+        if (!take_number(at, 2, 2, &second))
+            return false;
+        ms = take_fraction(at);
+    }
+    is_afternoon = take_word(at, "pm");
+    if (is_afternoon || take_word(at, "am"))
+        hour = hour < 1 || hour > 12 ? 24 : hour % 12 + (is_afternoon ? 12 : 0);
+    else if (!has_minute)
+        return false;
+    shown->has_clock = true;
+    shown->clock_ms = ((hour * 60 + minute) * INT64_C(60) + second) * 1000 + ms;
+    return hour < 24 && minute < 60 && second < 60;
+}
+
+/* +01:00, +0100, +01 or +1 */
+static bool take_offset(const char **at, shown_t *shown)
+{
+    int sign = **at == '-' ? -1 : 1;
+    int hours, minutes = 0;
+
+    if (!take_char(at, "+-"))
+        return false;
+    if (take_number(at, 4, 4, &hours)) {
+        minutes = hours % 100;
+        hours /= 100;
+    } else if (!take_number(at, 1, 2, &hours) || (take_char(at, ":") && !take_number(at, 2, 2, &minutes))) {
+        return false;
+    }
+    shown->minutes_east = sign * (hours * 60 + minutes);
+    return hours <= 14 && minutes < 60;
+}
+
+/* Z, UTC, GMT, +01:00, GMT+01:00, or a name such as CET. */
+static bool take_zone(const char **at, shown_t *shown)
+{
+    size_t length = count_letters(*at);
+
+    if (!shown->has_clock || shown->has_offset || *shown->zone != '\0' || length >= sizeof(shown->zone))
+        return false;
+    shown->has_offset = length == 0 || take_word(at, "z utc gmt");
+    if (shown->has_offset)
+        return (length > 0 && **at != '+' && **at != '-') || take_offset(at, shown);
+    memcpy(shown->zone, *at, length);
+    *at += length;
     return true;
 }
 
-static bool read_zxid(zk_moment_t *moment, const char *text)
+static bool read_parts(shown_t *shown, const char *text)
 {
-    char *end;
+    static bool (*const parts[])(const char **, shown_t *) = {
+        take_year_first, take_year_last, take_named_date, take_clock, take_year, take_day_word, take_zone};
 
-    if (text[0] != '0' || (text[1] != 'x' && text[1] != 'X') || strlen(text) > 18)
-        return false;
-    moment->is_zxid = true;
-    moment->zxid = (int64_t)strtoull(text + 2, &end, 16);
-    return *end == '\0' && end > text + 2 && text[2] != '-' && text[2] != '+' &&
-           moment->zxid >= 0;
-}
+    *shown = (shown_t){.days_ago = -1};
+    for (int i = 0; *text != '\0';) {
+        shown_t more = *shown;
+        const char *at = text;
 
-/* "-1h30m" before NOW_MS. */
-static bool read_ago(zk_moment_t *moment, const char *text, int64_t now_ms)
-{
-    static const char units[] = "wdhms";
-    static const int64_t unit_ms[] = {7 * DAY_MS, DAY_MS, 3600000, 60000, 1000};
-    const char *at = text + 1;
-
-    if (text[0] != '-' || *at == '\0')
-        return false;
-    moment->time_ms = now_ms;
-    while (*at != '\0') {
-        const char *unit;
-        int64_t number = 0;
-
-        if (!is_digit(*at))
+        if (parts[i](&at, &more)) {
+            *shown = more;
+            text = at + strspn(at, " ,");
+            i = 0;
+        } else if (++i == COUNT(parts)) {
             return false;
-        for (; is_digit(*at); at++)
-            if ((number = number * 10 + (*at - '0')) > 1000000)
-                return false;
-        unit = *at != '\0' ? strchr(units, *at) : NULL;
-        if (unit == NULL)
-            return false;
-        moment->time_ms -= number * unit_ms[unit - units];
-        at++;
+        }
     }
-    return moment->time_ms >= 0;
+    return shown->day > 0 || (!shown->has_weekday && (shown->has_clock || shown->days_ago >= 0));
 }
 
-/* ---- dates and clocks ---- */
+/* ---- the calendar, and the user's clock ---- */
 
 /* Days from 1970 to a date of the Gregorian calendar. */
 static int64_t days_to(int year, int month, int day)
@@ -139,234 +335,139 @@ static int64_t days_to(int year, int month, int day)
            (is_leap && month > 2 ? 1 : 0) + day - 1;
 }
 
-static bool is_in_calendar(const shown_t *shown)
+static bool is_in_calendar(int year, int month, int day)
 {
-    int64_t next_month = days_to(shown->year + shown->month / 12, shown->month % 12 + 1, 1);
-
-    return days_to(shown->year, shown->month, shown->day) < next_month;
+    return year >= 1970 && month >= 1 && month <= 12 &&
+           days_to(year, month, day) < days_to(year + month / 12, month % 12 + 1, 1);
 }
-
-/* The milliseconds of SHOWN if its clock were in Greenwich. */
-static int64_t as_utc(const shown_t *shown)
-{
-    return days_to(shown->year, shown->month, shown->day) * DAY_MS +
-           ((shown->hour * 60 + shown->minute) * INT64_C(60) + shown->second) * 1000 + shown->ms;
-}
-
-static bool take_seconds(const char **at, shown_t *shown)
-{
-    int scale;
-
-    if (!take_number(at, 2, 0, 59, &shown->second))
-        return false;
-    if (!take_char(at, '.') && !take_char(at, ','))
-        return true;
-    if (!is_digit(**at))
-        return false;
-    for (scale = 100; is_digit(**at); scale /= 10, (*at)++)
-        shown->ms += (**at - '0') * scale;
-    return true;
-}
-
-/* [H]H:MM[:SS[.mmm]][ AM] */
-static bool take_clock(const char **at, shown_t *shown)
-{
-    bool is_afternoon;
-
-    if (!take_short_number(at, 0, 23, &shown->hour) || !take_char(at, ':') ||
-        !take_number(at, 2, 0, 59, &shown->minute) ||
-        (take_char(at, ':') && !take_seconds(at, shown)))
-        return false;
-    is_afternoon = take_text(at, " PM");
-    if (!is_afternoon && !take_text(at, " AM"))
-        return true;
-    if (shown->hour < 1 || shown->hour > 12)
-        return false;
-    shown->hour = shown->hour % 12 + (is_afternoon ? 12 : 0);
-    return true;
-}
-
-/* +01:00 or +0100 */
-static bool take_offset(const char **at, shown_t *shown)
-{
-    int sign = *(*at)++ == '-' ? -1 : 1;
-    int hours;
-    int minutes;
-
-    if (!take_number(at, 2, 0, 14, &hours))
-        return false;
-    (void)take_char(at, ':');
-    if (!take_number(at, 2, 0, 59, &minutes))
-        return false;
-    shown->has_offset = true;
-    shown->minutes_east = sign * (hours * 60 + minutes);
-    return true;
-}
-
-/* Z, UTC, GMT, +01:00, GMT+01:00, or a name such as CET; perhaps after a blank. */
-static bool take_zone(const char **at, shown_t *shown)
-{
-    size_t length;
-
-    (void)take_char(at, ' ');
-    length = strspn(*at, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
-    if (length >= sizeof(shown->zone))
-        return false;
-    memcpy(shown->zone, *at, length);
-    *at += length;
-    shown->has_offset = strcmp(shown->zone, "Z") == 0 || strcmp(shown->zone, "z") == 0 ||
-                        strcmp(shown->zone, "UTC") == 0 || strcmp(shown->zone, "GMT") == 0;
-    if ((length == 0 || shown->has_offset) && (**at == '+' || **at == '-'))
-        return take_offset(at, shown);
-    return length > 0;
-}
-
-/* The rest of a text: a clock, and perhaps a zone. */
-static bool read_clock_and_zone(const char *text, shown_t *shown)
-{
-    return take_clock(&text, shown) && (*text == '\0' || (take_zone(&text, shown) && *text == '\0'));
-}
-
-/* 2026-12-24[ 02:40:05[ ZONE]] */
-static bool read_iso(const char *text, shown_t *shown)
-{
-    if (!take_number(&text, 4, 1970, 9999, &shown->year) || !take_char(&text, '-') ||
-        !take_number(&text, 2, 1, 12, &shown->month) || !take_char(&text, '-') ||
-        !take_number(&text, 2, 1, 31, &shown->day))
-        return false;
-    if (*text != '\0' && !take_char(&text, 'T') && !take_char(&text, 't') && !take_char(&text, ' '))
-        return false;
-    return *text == '\0' || read_clock_and_zone(text, shown);
-}
-
-/* Thu Dec 24 02:40:05 CET 2026: Java's Date, and the program date. */
-static bool read_java(const char *text, shown_t *shown)
-{
-    int weekday;
-
-    if (!take_name(&text, apr_day_snames, 7, &weekday) || !take_char(&text, ' ') ||
-        !take_name(&text, apr_month_snames, 12, &shown->month) || !take_char(&text, ' '))
-        return false;
-    (void)take_char(&text, ' ');
-    return take_short_number(&text, 1, 31, &shown->day) && take_char(&text, ' ') &&
-           take_clock(&text, shown) && take_zone(&text, shown) && take_char(&text, ' ') &&
-           take_number(&text, 4, 1970, 9999, &shown->year) && *text == '\0';
-}
-
-/* Thu, 24 Dec 2026 02:40:05 GMT */
-static bool read_http(const char *text, shown_t *shown)
-{
-    int weekday;
-
-    return take_name(&text, apr_day_snames, 7, &weekday) && take_text(&text, ", ") &&
-           take_short_number(&text, 1, 31, &shown->day) && take_char(&text, ' ') &&
-           take_name(&text, apr_month_snames, 12, &shown->month) && take_char(&text, ' ') &&
-           take_number(&text, 4, 1970, 9999, &shown->year) && take_char(&text, ' ') &&
-           read_clock_and_zone(text, shown);
-}
-
-/* 12/24/26, 2:40:05 AM CET: the dump of a transaction log.  Without AM or PM the text is of another
- * country, where the day may come first. */
-static bool read_american(const char *text, shown_t *shown)
-{
-    if (!take_short_number(&text, 1, 12, &shown->month) || !take_char(&text, '/') ||
-        !take_short_number(&text, 1, 31, &shown->day) || !take_char(&text, '/') ||
-        !take_number(&text, 2, 0, 99, &shown->year) || !take_text(&text, ", "))
-        return false;
-    shown->year += shown->year < 70 ? 2000 : 1900;
-    return (strstr(text, " AM") != NULL || strstr(text, " PM") != NULL) &&
-           read_clock_and_zone(text, shown);
-}
-
-/* ---- the user's clock ---- */
 
 /* How far the user's clock is ahead of UTC at TIME_MS; LOCAL is what it shows. */
 static int64_t ahead_ms(plat_local_time_t *local, int64_t time_ms)
 {
-    shown_t shown = {0};
-
     if (!plat_local_time(local, time_ms)) {
-        *local->zone = '\0';
+        *local = (plat_local_time_t){.year = 1970};
         return 0;
     }
-    shown.year = local->year;
-    shown.month = local->month;
-    shown.day = local->day;
-    shown.hour = local->hour;
-    shown.minute = local->minute;
-    shown.second = local->second;
-    shown.ms = (int)((time_ms % 1000 + 1000) % 1000);
-    return as_utc(&shown) - time_ms;
+    return days_to(local->year, local->month, local->day) * DAY_MS +
+           ((local->hour * 60 + local->minute) * INT64_C(60) + local->second) * 1000 +
+           (time_ms % 1000 + 1000) % 1000 - time_ms;
 }
 
-/* When the clock showed SHOWN, DAYS_EARLIER before its date.  Of an hour that comes twice it is the
- * first, unless the zone's name says otherwise.  False for the name of another zone than the user's:
- * such names are ambiguous. */
-static bool find_time(int64_t *time_ms, const shown_t *shown, int days_earlier)
+/* Put into TIMES, in their order, when the clock showed SHOWN on day DAYS since 1970.  Returns their number: two in an
+ * hour that is repeated, none with the name of another zone than the user's. */
+static int find_times(int64_t times[2], const shown_t *shown, int64_t days)
 {
-    int64_t clock_ms = as_utc(shown) - days_earlier * DAY_MS;
+    int64_t clock_ms = days * DAY_MS + shown->clock_ms;
     plat_local_time_t local;
-    int side;
+    int count = 0;
 
-    if (shown->has_offset) {
-        *time_ms = clock_ms - shown->minutes_east * INT64_C(60000);
-        return true;
-    }
-    for (side = -1; side <= 1; side += 2) { /* before and after a change of the clock */
+    times[0] = clock_ms - shown->minutes_east * INT64_C(60000);
+    if (shown->has_offset)
+        return 1;
+    for (int side = -1; side <= 1; side += 2) { /* before and after a change of the clock */
         int64_t ahead = ahead_ms(&local, clock_ms + side * DAY_MS);
 
-        *time_ms = clock_ms - ahead;
-        if (ahead_ms(&local, *time_ms) == ahead &&
-            (*shown->zone == '\0' || strcmp(shown->zone, local.zone) == 0))
-            return true;
+        if (ahead_ms(&local, clock_ms - ahead) == ahead && (count == 0 || times[0] != clock_ms - ahead) &&
+            (*shown->zone == '\0' || apr_cstr_casecmp(shown->zone, local.zone) == 0))
+            times[count++] = clock_ms - ahead;
     }
-    *time_ms = clock_ms - ahead_ms(&local, clock_ms - DAY_MS); /* an hour that the clock skipped */
-    return *shown->zone == '\0';
+    if (count == 0 && *shown->zone == '\0') /* an hour that the clock skipped */
+        times[count++] = clock_ms - ahead_ms(&local, clock_ms - DAY_MS);
+    return count;
 }
 
-static bool read_date(zk_moment_t *moment, const char *text)
+/* This function and the next ones return why they fail, or NULL. */
+static const char *find_on_day(int64_t *time_ms, const shown_t *shown, int64_t days)
 {
-    static bool (*const forms[])(const char *, shown_t *) = {read_iso, read_java, read_http,
-                                                             read_american};
-    size_t i;
+    int64_t times[2];
+    int count = find_times(times, shown, days);
 
-    for (i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
-        shown_t shown = {0};
-
-        if (forms[i](text, &shown))
-            return is_in_calendar(&shown) && find_time(&moment->time_ms, &shown, 0);
-    }
-    return false;
+    *time_ms = times[0];
+    return count == 0 ? other_zone : count == 2 && shown->has_clock ? repeated_hour : NULL;
 }
 
-/* The last time before NOW_MS that the clock showed TEXT. */
-static bool read_clock(zk_moment_t *moment, const char *text, int64_t now_ms)
+/* The last time up to NOW_MS, which is on day TODAY, that the clock showed SHOWN. */
+static const char *find_last_clock(int64_t *time_ms, const shown_t *shown, int64_t today, int64_t now_ms)
 {
-    shown_t shown = {0};
-    plat_local_time_t today;
-    int days;
+    int64_t times[2];
 
-    if (!plat_local_time(&today, now_ms) || !read_clock_and_zone(text, &shown))
-        return false;
-    shown.year = today.year;
-    shown.month = today.month;
-    shown.day = today.day;
-    for (days = -1; days <= 2; days++) /* another zone may have another date */
-        if (find_time(&moment->time_ms, &shown, days) && moment->time_ms <= now_ms)
-            return true;
-    return false;
+    for (int64_t days = today; days >= today - 2; days--)
+        for (int i = find_times(times, shown, days) - 1; i >= 0; i--)
+            if (times[i] <= now_ms) {
+                *time_ms = times[i];
+                return NULL;
+            }
+    return other_zone;
+}
+
+static const char *find_time(int64_t *time_ms, const shown_t *shown, int64_t now_ms)
+{
+    plat_local_time_t local;
+    int64_t ahead = ahead_ms(&local, now_ms);
+    int64_t today = (now_ms + (shown->has_offset ? shown->minutes_east * INT64_C(60000) : ahead)) / DAY_MS;
+    int year = shown->year;
+
+    if (shown->why != NULL)
+        return shown->why;
+    if (shown->days_ago >= 0)
+        return shown->has_clock ? find_on_day(time_ms, shown, today - shown->days_ago) : bare_day;
+    if (shown->day == 0)
+        return find_last_clock(time_ms, shown, today, now_ms);
+    for (int last = local.year + 1; year == 0 && last >= local.year - LEAP_YEARS_APART_MAX; last--)
+        if (is_in_calendar(last, shown->month, shown->day) && days_to(last, shown->month, shown->day) <= today)
+            year = last;
+    return is_in_calendar(year, shown->month, shown->day)
+               ? find_on_day(time_ms, shown, days_to(year, shown->month, shown->day))
+               : no_time;
+}
+
+/* ---- all forms ---- */
+
+static bool is_all(const char *text, const char *digits, size_t most)
+{
+    return *text != '\0' && text[strspn(text, digits)] == '\0' && strlen(text) <= most;
+}
+
+static const char *read_time(int64_t *time_ms, const char *text, int64_t now_ms)
+{
+    const char *at = text;
+    bool is_ago = take_char(&at, "-");
+    int64_t span_ms = 0;
+    shown_t shown;
+
+    if (text[0] == '@' && is_all(text + 1, DIGITS, MS_DIGITS - 3)) {
+        *time_ms = strtoll(text + 1, NULL, 10) * 1000;
+        return NULL;
+    }
+    if (is_all(at, DIGITS, TEXT_BYTES_MAX)) {
+        *time_ms = strtoll(at, NULL, 10);
+        return !is_ago && strlen(at) == MS_DIGITS ? NULL : bare_number;
+    }
+    if (apr_cstr_casecmp(text, "now") == 0) {
+        *time_ms = now_ms;
+        return NULL;
+    }
+    if (take_span(&at, &span_ms)) {
+        is_ago = take_word(&at, "ago") || is_ago;
+        *time_ms = now_ms - span_ms;
+        return *at != '\0' || *time_ms < 0 ? no_time : is_ago ? NULL : bare_span;
+    }
+    return read_parts(&shown, text) ? find_time(time_ms, &shown, now_ms) : no_time;
 }
 
 bool zk_moment_read(zk_moment_t *moment, const char *text, int64_t now_ms)
 {
-    memset(moment, 0, sizeof(*moment));
-    if (strcmp(text, "now") == 0) {
-        moment->time_ms = now_ms;
-        return true;
+    char own[TEXT_BYTES_MAX];
+
+    *moment = (zk_moment_t){.why = no_time};
+    if (!tidy(own, text))
+        return false;
+    moment->is_zxid = apr_cstr_casecmpn(own, "0x", 2) == 0 && is_all(own + 2, DIGITS "abcdefABCDEF", 16);
+    if (moment->is_zxid) {
+        moment->zxid = (int64_t)strtoull(own + 2, NULL, 16);
+        moment->why = moment->zxid >= 0 ? NULL : no_time;
+    } else {
+        moment->why = read_time(&moment->time_ms, own, now_ms);
     }
-    if (read_zxid(moment, text))
-        return true;
-    moment->is_zxid = false;
-    return read_ms(moment, text) || read_ago(moment, text, now_ms) || read_date(moment, text) ||
-           read_clock(moment, text, now_ms);
+    return moment->why == NULL;
 }

@@ -1,4 +1,4 @@
-/* moment.h -- reads the moments that users type: a zxid, a local or UTC time, or a time ago. */
+/* moment.h -- reads the moments that users type or paste: a zxid, a local or UTC time, or a time ago. */
 #ifndef ZK_BASE_MOMENT_H
 #define ZK_BASE_MOMENT_H
 
@@ -9,27 +9,30 @@ typedef struct zk_moment {
     bool is_zxid;
     int64_t zxid;    /* if IS_ZXID */
     int64_t time_ms; /* else; since 1970 UTC */
+    const char *why; /* of a refusal: what follows the quoted text in a message, with the way to write it */
 } zk_moment_t;
 
-/* Read TEXT; NOW_MS is the present time.
+/* Read TEXT, in any letter case and also within quotes or brackets; NOW_MS is the present time.
  *
- *   0x100000005                    a zxid
- *   2026-12-24 02:40[:05[.123]]    local time; also with T in place of the blank
- *   2026-12-24T02:40:05Z           with a zone: Z, UTC, GMT, +01:00, GMT+01:00, or the name of the user's
- *   Thu Dec 24 02:40:05 CET 2026   as in a stat
- *   12/24/26, 2:40:05 AM CET       as in the dump of a log
- *   Thu, 24 Dec 2026 02:40:05 GMT  as in HTTP
- *   1798080005000                  milliseconds since 1970, as in JSON
- *   2026-12-24                     the beginning of that day
- *   [0]2:40[:05]                   the last time that the clock showed this
- *   -2h, -1h30m, now               before NOW_MS; units are w d h m s
+ *   0x100000005                     a zxid
+ *   1798080005000, @1798080005      milliseconds, as in JSON, and seconds since 1970
+ *   now, -1h30m, 2 hours ago        before NOW_MS
+ *   a date, a clock, or both, in either order:
+ *     date   2026-12-24, 2026/12/24, 24.12.2026, 24 Dec 2026, December 24, 2026; 24/12/2026 and 12/24/2026 if only
+ *            one order is possible; today and yesterday with a clock; 12/24/26 with AM or PM, as in the dump of a log
+ *     clock  2:40, 02:40:05.123, 02:40:05,123, 2:40 PM, 2pm
+ *     zone   after the clock: Z, UTC, GMT, +01:00, +0100, +01, UTC+1, or the name of the user's; else local time
  *
- * False if it is none of them. */
+ * A date without a clock is the beginning of that day.  Without a date or year it is the last such time.  A weekday
+ * beside a date is skipped.  False, with `why`, if TEXT is none of these, or has more than one meaning. */
 bool zk_moment_read(zk_moment_t *moment, const char *text, int64_t now_ms);
 
+/* Read a length of time, such as "90s", "1h30m" or "2 hours"; the units are w d h m s ms and their names. */
+bool zk_moment_read_span(int64_t *span_ms, const char *text);
+
 /* Examples for messages. */
-#define ZK_MOMENT_EXAMPLES                                                                         \
-    "'2026-12-24 02:40' (local time), 2026-12-24T02:40:05Z, 02:40, -2h (ago), now, or a zxid "     \
-    "such as 0x100000005"
+#define ZK_MOMENT_EXAMPLES                                                                                             \
+    "'2026-12-24 02:40' (local time), 2026-12-24T02:40:05Z, 02:40, 'yesterday 14:00', -2h, '10 min ago', now, or a "   \
+    "zxid such as 0x100000005"
 
 #endif

@@ -23,7 +23,7 @@ const zk_option_t zk_connect_option_list[] = {
     {"--tls-key", "FILE", "the key, if it has a file of its own", 0},
     {"--tls-password-file", "FILE", "has the password of the key; else it is asked for", 0},
     {"--tls-any-host", NULL, "accept a certificate that is for another name than the server's", 0},
-    {"--client-configuration -zk-tls-config-file", "FILE", "properties of ZooKeeper's client, such as those for TLS", 0},
+    {"--client-configuration -zk-tls-config-file", "FILE", "properties of ZooKeeper's client, as for TLS", 0},
     {NULL, NULL, NULL, 0}};
 
 zk_connect_options_t zk_connect_options_of(const zk_arguments_t *arguments)

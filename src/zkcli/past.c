@@ -23,7 +23,7 @@ bool zk_cli_take_moment(zk_shell_t *shell, const char *option, const char *text,
     zk_moment_t read;
 
     if (!zk_moment_read(&read, text, now_ms)) {
-        zk_buffer_printf(&shell->err, "%s must be " ZK_MOMENT_EXAMPLES "\n", option);
+        zk_buffer_printf(&shell->err, "%s '%s' %s\n", option, text, read.why);
         zk_cli_fail(shell, ZK_CLI_USAGE);
         return false;
     }

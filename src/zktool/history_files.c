@@ -185,8 +185,7 @@ apr_status_t zk_tool_read_moment(zk_moment_t *moment, const char *option, const 
     int64_t now_ms = plat_wall_ms();
 
     if (!zk_moment_read(moment, text, now_ms))
-        return zk_note(note, ZK_E_USAGE, "%s%s'%s' is no moment; write it as " ZK_MOMENT_EXAMPLES,
-                       option, blank, text);
+        return zk_note(note, ZK_E_USAGE, "%s%s'%s' %s", option, blank, text, moment->why);
     if (!moment->is_zxid && moment->time_ms > now_ms)
         return zk_note(note, ZK_E_USAGE, "%s%s'%s' is in the future: it is %s", option, blank, text,
                        zk_tool_time(now_ms, ZK_TIME_SECONDS, pool));

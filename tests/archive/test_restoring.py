@@ -12,6 +12,7 @@ from harness import wire as w
 from harness.client import Client
 from harness.data_files import logs, write_many, write_until
 from harness.processes import run
+from harness.screen import Terminal
 from harness.server import Server
 from harness.trees import read_tree
 
@@ -104,7 +105,22 @@ def test_a_large_subtree_comes_back_from_the_archive(ours, folder, restore):
     assert tree(server) == before
 
 
-def test_rights_are_needed(server, client, restore):
+def test_at_a_terminal_it_asks(build, server, client):
+    client.create('/app')
+    at = hex(server.zxid())
+    client.delete('/app')
+    for answer, is_written in ('', False), ('yep', False), ('Y', True):
+        terminal = Terminal(build.tool, 'restore', '--at', at, '--path', '/app', '--into', server.address,
+                            server.data_dir)
+        terminal.wait_for_output('Write this to %s? (yes/no) ' % server.address)
+        terminal.type(answer + '\n')
+        assert terminal.wait_for_exit() == 0
+        assert (client.exists('/app') is not None) == is_written
+
+
+@pytest.mark.parametrize('saved', [b'digest bob:secret\n', 'bob:secret\r\n'.encode('utf-16')],
+                         ids=['as-addauth', 'by-powershell'])
+def test_rights_are_needed(build, server, client, restore, saved):
     client.authenticate(b'bob:secret')
     for path in ('/own', '/own/child'):
         client.create(path, acl=w.READ_ACL + w.CREATOR_ACL)
@@ -114,9 +130,14 @@ def test_rights_are_needed(server, client, restore):
     assert "/own/child': NoAuth" in said and 'nothing was changed' in said
     assert client.exists('/own') is None
     credentials = Path(server.home, 'credentials')
-    credentials.write_text('digest bob:secret\n')
+    credentials.write_text('nosuch secret\n')
+    said = restore(server, at, '/own', ('--yes', '--auth', credentials), code=1)
+    assert 'refuses a credential of --auth' in said and 'secret' not in said
+    credentials.write_bytes(saved)
     assert 'secret' not in restore(server, at, '/own', ('--yes', '--auth', credentials))
     assert tree(server, '/own') == before
+    run(build.cli, '-server', server.address, '--auth', credentials, 'delete', '/own/child')
+    assert client.children('/own') == []
 
 
 @pytest.mark.parametrize('has_parent', [False, True], ids=['parent-missing', 'parent-created-again'])

@@ -104,9 +104,9 @@ def test_it_gets_the_data_of_an_earlier_moment(with_a_past, cli, moment, data):
 
 REFUSALS = {
     'get --at 0x1 /app': 'did not exist', 'get --at 0x4 /app': 'did not exist', 'get --at -1h /app': 'did not exist',
-    'get --at yesterday /app': '--at must be', 'get --at 6 /app': '--at must be',
+    'get --at yesterday /app': "--at 'yesterday' is ambiguous", 'get --at 6 /app': "--at '6' is ambiguous",
     'get --at 0xfffff /app': 'not reached', 'get --at 2999-01-01 /app': 'in the future',
-    'history --from 10 /': '--from must be', 'watch --from 0xfffff -t 100 /': 'not reached'}
+    'history --from 10 /': "--from '10' is ambiguous", 'watch --from 0xfffff -t 100 /': 'not reached'}
 
 
 @pytest.mark.parametrize('command', REFUSALS)

@@ -29,7 +29,7 @@ IMPURE = ("apr_poll.h", "apr_network_io.h", "apr_file_io.h", "apr_file_info.h", 
 # plat.h gives access to clocks and files; of the state machine's rooms only auth may use it, for
 # digests.
 PLAT_USERS = {"base", "auth", "store", "archive", "transport", "net", "http", "peer", "admin", "console", "server", "zkserver",
-              "client", "libpaddock", "zkcli", "zktool", "config", "tls", "sasl"}
+              "client", "cli", "libpaddock", "zkcli", "zktool", "config", "tls", "sasl"}
 
 BANNED = {
     "sprintf": "snprintf or zk_buffer_printf", "vsprintf": "vsnprintf", "strcpy": "memcpy with a length",

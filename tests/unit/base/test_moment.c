@@ -2,6 +2,7 @@
 #include "base/moment.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/plat.h"
 #include "lib/zk_test.h"
@@ -98,33 +99,89 @@ static void the_forms_that_our_programs_print_are_read(void)
     CU_ASSERT_EQUAL(time_of("9:30"), time_of("09:30"));
 }
 
+static void the_forms_that_people_type_are_read(void)
+{
+    static const char *const texts[] = {"2026/12/24 3:29:50 utc",
+                                        " 24.12.2026,  03:29:50 UTC\r\n",
+                                        "24/12/2026 03:29:50Z",
+                                        "12/24/2026 3:29:50am UTC",
+                                        "December 24, 2026 at 4:29:50 AM UTC+1",
+                                        "04:29:50+01 24 dec 2026",
+                                        "Thu 2026-12-24 03:29:50 UTC",
+                                        "Thu Dec 24 03:29:50 AM UTC 2026",
+                                        "Dec 24 03:29:50 UTC",
+                                        "12/24/26, 3:29:50\xe2\x80\xaf" "AM UTC",
+                                        "[2026-12-24 03:29:50,000 UTC]",
+                                        "\"2026-12-24_03:29:50Z\",",
+                                        "today 03:29:50 UTC",
+                                        "22:29:50 -05:00 today",
+                                        "@1798082990"};
+
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+        CU_ASSERT_EQUAL(time_of(texts[i]), NOW - 638);
+    CU_ASSERT_EQUAL(time_of("Yesterday 2pm UTC"), time_of("2026-12-23T14:00Z"));
+    CU_ASSERT_EQUAL(time_of("Dec 25 00:00 UTC"), time_of("2025-12-25T00:00Z"));
+    CU_ASSERT_EQUAL(time_of("Feb 29 00:00 UTC"), time_of("2024-02-29T00:00Z"));
+    CU_ASSERT_EQUAL(time_of("1.2.2026 00:00 UTC"), INT64_C(1769904000000));
+    CU_ASSERT_EQUAL(time_of("1 hour 30 minutes ago"), NOW - 5400000);
+    CU_ASSERT_EQUAL(time_of("an hour ago"), NOW - 3600000);
+    CU_ASSERT_EQUAL(time_of("-90min"), NOW - 5400000);
+    CU_ASSERT_EQUAL(time_of("-5ms"), NOW - 5);
+}
+
+static bool is_refused_with(const char *text, const char *advice)
+{
+    zk_moment_t moment;
+
+    return !zk_moment_read(&moment, text, NOW) && strstr(moment.why, advice) != NULL;
+}
+
+static void what_has_two_meanings_is_refused_with_advice(void)
+{
+    CU_ASSERT_TRUE(is_refused_with("01/02/2026", "YYYY-MM-DD"));
+    CU_ASSERT_TRUE(is_refused_with("12/11/26, 14:40:05 UTC", "YYYY-MM-DD"));
+    CU_ASSERT_TRUE(is_refused_with("12/11/26, 2:40 pm", "YYYY-MM-DD"));
+    CU_ASSERT_TRUE(is_refused_with("24.12.26", "YYYY-MM-DD"));
+    CU_ASSERT_TRUE(is_refused_with("1798082990", "after @"));
+    CU_ASSERT_TRUE(is_refused_with("100000005", "hexadecimal"));
+    CU_ASSERT_TRUE(is_refused_with("2h", "-2h"));
+    CU_ASSERT_TRUE(is_refused_with("yesterday", "time of day"));
+    CU_ASSERT_TRUE(is_refused_with("2026-12-24 03:29 NOWHERE", "UTC offset"));
+}
+
 static void everything_else_is_refused(void)
 {
     static const char *const texts[] = {"",
-                                        "yesterday",
                                         "2026",
                                         "2026-13-01",
+                                        "2026-00-01",
+                                        "2026-01-00 03:29",
                                         "2026-02-29",
                                         "2026-04-31",
+                                        "1969-12-31",
                                         "2026-12-24 24:00",
                                         "2026-12-24 03:60",
                                         "2026-12-24 03:29x",
+                                        "2026-12-24 03",
+                                        "2026-12-24-03:29",
                                         "2026-12-24T03:29:50.Z",
+                                        "2026-12-24 2026-12-23",
+                                        "yesterday 2026-12-24",
+                                        "03:29 03:30",
+                                        "Monday 03:29",
+                                        "Dec 2026",
                                         "3:2",
                                         "003:29",
                                         "13:00 PM",
                                         "0:10 AM",
+                                        "-1M",
+                                        "-1.5h",
                                         "179808299063",
                                         "17980829906380",
-                                        "2026-12-24 03:29 NOWHERE",
+                                        "@1798082990638",
                                         "2026-12-24 03:29 CET+01:00",
                                         "2026-12-24 03:29 ANAMETHATISLONGERTHANTHATOFANYZONE",
-                                        "Thu Dec 24 03:29:50 UTC",
-                                        "Thu Dec 24 03:29:50 2026",
-                                        "Mon Feb 30 03:29:50 UTC 2026",
-                                        "Thu, 24 Dec 2026",
-                                        "12/11/26, 14:40:05 UTC",
-                                        "03:29 "};
+                                        "Mon Feb 30 03:29:50 UTC 2026"};
     size_t i;
 
     for (i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
@@ -138,6 +195,8 @@ static const zk_test_t tests[] = {
     {"times without a zone are local", times_without_a_zone_are_local},
     {"a time without a date is the last such one", a_time_without_a_date_is_the_last_such_one},
     {"the forms that our programs print are read", the_forms_that_our_programs_print_are_read},
+    {"the forms that people type are read", the_forms_that_people_type_are_read},
+    {"what has two meanings is refused with advice", what_has_two_meanings_is_refused_with_advice},
     {"everything else is refused", everything_else_is_refused},
     {NULL, NULL}};
 

@@ -113,7 +113,7 @@ static void wrong_arguments_have_clear_messages(void)
     CU_ASSERT_EQUAL(run_tool("", "history", NULL).code, ZK_TOOL_INVALID);
     contains(run_tool("", "history", "--new", "/a", NULL).err, "usage: zktool history");
     contains(run_tool("", "history", "--from", "soon", "/a", dir, NULL).err,
-             "--from 'soon' is no moment; write it as '2026-12-24 02:40'");
+             "--from 'soon' is not a time or a zxid; write it as '2026-12-24 02:40'");
     contains(run_tool("", "history", "--to", "1999-01-01", "/a", dir, NULL).err,
              "--to '1999-01-01' is before all that the logs in '");
     contains(run_tool("", "history", "app", dir, NULL).err, "'app' is no path of a znode");

@@ -100,7 +100,7 @@ static void wrong_arguments_are_refused(void)
         run_tool("", "restore", "--at", "now", "--to", to, "--ids", "1,", from, NULL).code,
         ZK_TOOL_INVALID);
     contains(run_tool("", "restore", "--at", "later", "--to", to, from, NULL).err,
-             "--at 'later' is no moment");
+             "--at 'later' is not a time");
     CU_ASSERT_FALSE(zk_test_exists(to));
 }
 

@@ -1,0 +1,51 @@
+/* test_summer_time.c -- tests reading times around a change of the clock, for which only POSIX's TZ has rules. */
+#include <string.h>
+#include <time.h>
+#include <apr_env.h>
+
+#include "base/moment.h"
+#include "lib/zk_test.h"
+
+#define FIRST INT64_C(1792888200000) /* 2026-10-25 02:30 CEST */
+#define HOUR 3600000
+
+static zk_moment_t moment;
+
+static void setup(void)
+{
+    apr_env_set("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", zk_test_pool());
+    tzset();
+}
+
+static void teardown(void)
+{
+    apr_env_delete("TZ", zk_test_pool());
+    tzset();
+}
+
+static int64_t time_of(const char *text, int64_t now_ms)
+{
+    return zk_moment_read(&moment, text, now_ms) ? moment.time_ms : -1;
+}
+
+static void a_repeated_hour_needs_its_zone(void)
+{
+    CU_ASSERT_EQUAL_FATAL(time_of("2026-10-25 02:30", FIRST), -1);
+    CU_ASSERT_PTR_NOT_NULL(strstr(moment.why, "twice"));
+    CU_ASSERT_EQUAL(time_of("2026-10-25 02:30 CEST", FIRST), FIRST);
+    CU_ASSERT_EQUAL(time_of("2026-10-25 02:30 cet", FIRST), FIRST + HOUR);
+    CU_ASSERT_EQUAL(time_of("Sun Oct 25 03:30:00 2026", FIRST), FIRST + 2 * HOUR); /* as the log of a purge has it */
+}
+
+static void a_clock_alone_is_the_last_such_time(void)
+{
+    CU_ASSERT_EQUAL(time_of("02:30", FIRST + HOUR - 1), FIRST);
+    CU_ASSERT_EQUAL(time_of("02:30", FIRST + HOUR), FIRST + HOUR);
+    CU_ASSERT_EQUAL(time_of("yesterday 03:30", FIRST + 2 * HOUR), FIRST - 23 * HOUR);
+}
+
+static const zk_test_t tests[] = {{"a repeated hour needs its zone", a_repeated_hour_needs_its_zone},
+                                  {"a clock alone is the last such time", a_clock_alone_is_the_last_such_time},
+                                  {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_summer_time, "unix/summer_time", tests, setup, teardown);
