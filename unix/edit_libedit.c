@@ -26,7 +26,9 @@
 #include <wchar.h>
 
 #include "base/buffer.h"
+#include "base/plat_terminal.h"
 #include "base/status.h"
+#include "base/utf8.h"
 #include "zkcli/choices.h"
 
 enum { RECALLED_MAX = 1000 };
@@ -69,11 +71,6 @@ int zk_edit_columns(void)
     struct winsize size;
 
     return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
-}
-
-bool zk_edit_output_is_terminal(bool error)
-{
-    return isatty(error ? STDERR_FILENO : STDOUT_FILENO) != 0;
 }
 
 /* ---- screen contents ---- */
@@ -235,7 +232,7 @@ static int count_characters(const char *text, size_t size)
     size_t i;
 
     for (i = 0; i < size; i++)
-        count += ((unsigned char)text[i] & 0xc0) != 0x80;
+        count += !zk_utf8_is_continuation(text[i]);
     return count;
 }
 
@@ -344,7 +341,7 @@ zk_edit_t *zk_edit_open(const zk_edit_hooks_t *hooks, apr_pool_t *pool)
     zk_edit_t *edit;
     HistEvent event;
 
-    if (!zk_edit_output_is_terminal(false))
+    if (!plat_is_terminal(stdout))
         return NULL;
     choose_locale();
     edit = apr_pcalloc(pool, sizeof(*edit));

@@ -39,8 +39,3 @@ int zk_edit_columns(void)
 
     return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
 }
-
-bool zk_edit_output_is_terminal(bool error)
-{
-    return isatty(error ? STDERR_FILENO : STDOUT_FILENO) != 0;
-}

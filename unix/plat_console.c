@@ -6,11 +6,13 @@
  * is not an error. */
 #include "base/plat.h"
 
+#include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/plat_terminal.h"
 #include "base/status.h"
 
 enum { INSISTED = 130 };
@@ -65,6 +67,15 @@ void plat_output_keep_bytes(void)
 void plat_console_title(const char *text)
 {
     (void)text;
+}
+
+bool plat_is_terminal(FILE *file)
+{
+    int before = errno;
+    bool is_terminal = isatty(fileno(file)) == 1;
+
+    errno = before;
+    return is_terminal;
 }
 
 bool plat_output_takes_escapes(bool error)

@@ -7,6 +7,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "base/mask.h"
 #include "base/status.h"
 
 bool plat_input_is_terminal(void)
@@ -51,7 +52,7 @@ bool plat_input_ask_secret(const char *prompt, char *line, size_t size)
         silent.c_lflag |= ICANON;
         tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent);
     }
-    fputs(prompt, stderr);
+    zk_mask_write(stderr, prompt, strlen(prompt));
     fflush(stderr);
     got = plat_input_read_line(line, size);
     if (is_terminal)

@@ -22,6 +22,8 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/plat_terminal.h"
+#include "base/utf8.h"
 #include "zkcli/choices.h"
 #include "zkcli/line.h"
 
@@ -74,14 +76,6 @@ int zk_edit_columns(void)
     if (!get_screen(GetStdHandle(STD_OUTPUT_HANDLE), &info))
         return 80;
     return info.srWindow.Right - info.srWindow.Left + 1;
-}
-
-bool zk_edit_output_is_terminal(bool error)
-{
-    HANDLE handle = GetStdHandle(error ? STD_ERROR_HANDLE : STD_OUTPUT_HANDLE);
-    DWORD mode;
-
-    return handle != INVALID_HANDLE_VALUE && handle != NULL && GetConsoleMode(handle, &mode);
 }
 
 /* ---- painting ---- */
@@ -201,7 +195,7 @@ static void put_text(brush_t *brush, const char *text, size_t size)
     uint32_t code;
 
     while (size > 0) {
-        size_t length = zk_line_decode(text, size, &code);
+        size_t length = zk_utf8_next(text, size, &code);
 
         put_code(brush, code);
         text += length;
@@ -596,7 +590,7 @@ zk_edit_t *zk_edit_open(const zk_edit_hooks_t *hooks, apr_pool_t *pool)
     WSAEVENT ready;
     DWORD mode;
 
-    if (!zk_edit_output_is_terminal(false) || !GetConsoleMode(in, &mode))
+    if (!plat_is_terminal(stdout) || !GetConsoleMode(in, &mode))
         return NULL;
     ready = WSACreateEvent();
     if (ready == WSA_INVALID_EVENT)

@@ -11,6 +11,7 @@
 #include <io.h>
 #include <stdio.h>
 
+#include "base/plat_terminal.h"
 #include "base/status.h"
 
 #ifndef ENABLE_VIRTUAL_TERMINAL_PROCESSING
@@ -82,6 +83,14 @@ void plat_console_title(const char *text)
     if (wide != NULL)
         SetConsoleTitleW(wide);
     zk_free(wide);
+}
+
+bool plat_is_terminal(FILE *file)
+{
+    int number = _fileno(file); /* negative in a process without this stream */
+    DWORD mode;
+
+    return number >= 0 && GetConsoleMode((HANDLE)_get_osfhandle(number), &mode);
 }
 
 bool plat_output_takes_escapes(bool error)

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/mask.h"
 #include "base/status.h"
 
 static bool console_of_input(HANDLE *console)
@@ -81,7 +82,7 @@ bool plat_input_ask_secret(const char *prompt, char *line, size_t size)
     if (is_console)
         SetConsoleMode(console, (mode | ENABLE_LINE_INPUT | ENABLE_PROCESSED_INPUT) &
                                     ~(DWORD)ENABLE_ECHO_INPUT);
-    fputs(prompt, stderr);
+    zk_mask_write(stderr, prompt, strlen(prompt));
     fflush(stderr);
     got = plat_input_read_line(line, size);
     if (is_console)

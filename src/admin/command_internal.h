@@ -3,7 +3,7 @@
 #define ZK_ADMIN_COMMAND_INTERNAL_H
 
 #include "admin/command.h"
-#include "admin/json.h"
+#include "base/json.h"
 #include "admin/metrics_values.h"
 #include "tree/tree.h"
 #include "tree/watch.h"

@@ -22,6 +22,8 @@
 
 #include "base/buffer.h"
 #include "base/compiler.h"
+#include "base/mask.h"
+#include "base/utf8.h"
 
 #define MESSAGE_BYTES_MAX 16384
 #define MESSAGE_BYTES_USUAL 1024
@@ -102,14 +104,10 @@ static void append_origin(zk_buffer_t *line, const char *file)
 /* Length of the control character at TEXT, of SIZE bytes; 0: it is another one. */
 static size_t control_at(const char *text, size_t size, bool keeps_tabs)
 {
-    unsigned c = (uint8_t)text[0];
+    uint32_t c = (uint8_t)text[0];
+    size_t length = c < 0x80 ? 1 : zk_utf8_decode(text, size, &c);
 
-    if (c == 0xc2 && size > 1) { /* a C1 control in UTF-8 */
-        unsigned next = (uint8_t)text[1];
-
-        return next >= 0x80 && next < 0xa0 ? 2 : 0;
-    }
-    return (c < 0x20 && (c != '\t' || !keeps_tabs)) || c == 0x7f ? 1 : 0;
+    return (c < 0x20 && (c != '\t' || !keeps_tabs)) || (c >= 0x7f && c < 0xa0) ? length : 0;
 }
 
 void zk_log_escape(zk_buffer_t *line, const char *text, size_t size, bool keeps_tabs)
@@ -166,7 +164,7 @@ void zk_log_pass(const char *lines, size_t size)
     if (log_write != NULL) {
         log_write(log_write_baton, lines, size);
     } else {
-        fwrite(lines, 1, size, sink);
+        zk_mask_write(sink, lines, size);
         fflush(sink);
     }
 }

@@ -15,7 +15,9 @@
 #include <apr_thread_mutex.h>
 
 #include "base/buffer.h"
+#include "base/mask.h"
 #include "base/plat.h"
+#include "base/plat_terminal.h"
 
 enum {
     PIECE_BYTES = 4096, /* lines of one write, so that progress of a slow output can be seen */
@@ -234,6 +236,16 @@ static void write_file(void *baton, const char *bytes, size_t size)
     apr_file_write_full(baton, bytes, size, NULL);
 }
 
+static void write_terminal(void *baton, const char *bytes, size_t size)
+{
+    zk_buffer_t masked = ZK_BUFFER_INIT;
+
+    zk_mask(&masked, bytes, size);
+    if (size > 0)
+        write_file(baton, (const char *)zk_buffer_bytes(&masked), zk_buffer_size(&masked));
+    zk_buffer_free(&masked);
+}
+
 void zk_log_output_start(void)
 {
     apr_file_t *file = NULL;
@@ -245,8 +257,8 @@ void zk_log_output_start(void)
     if (apr_file_open_flags_stdout(&file, 0, pool) != APR_SUCCESS ||
         (apr_file_info_get(&info, APR_FINFO_TYPE, file) == APR_SUCCESS &&
          info.filetype == APR_REG) ||
-        zk_log_output_create(&standard, write_file, file, "standard output",
-                             ZK_LOG_OUTPUT_BYTES_MAX) != APR_SUCCESS) {
+        zk_log_output_create(&standard, plat_is_terminal(stdout) ? write_terminal : write_file, file,
+                             "standard output", ZK_LOG_OUTPUT_BYTES_MAX) != APR_SUCCESS) {
         apr_pool_destroy(pool);
         return;
     }

@@ -25,6 +25,7 @@
 #include "base/bytes.h"
 #include "base/decode.h"
 #include "base/map.h"
+#include "base/utf8.h"
 
 typedef struct scanner {
     const char *at;
@@ -128,26 +129,10 @@ static int hex_digit(char c)
 /* Append code point CODE as UTF-8, zero as C0 80. */
 static void append_utf8(zk_buffer_t *out, uint32_t code)
 {
-    uint8_t *at;
-
-    if (code > 0 && code < 0x80) {
-        *zk_buffer_extend(out, 1) = (uint8_t)code;
-    } else if (code < 0x800) {
-        at = zk_buffer_extend(out, 2);
-        at[0] = (uint8_t)(0xc0 | code >> 6);
-        at[1] = (uint8_t)(0x80 | (code & 0x3f));
-    } else if (code < 0x10000) {
-        at = zk_buffer_extend(out, 3);
-        at[0] = (uint8_t)(0xe0 | code >> 12);
-        at[1] = (uint8_t)(0x80 | (code >> 6 & 0x3f));
-        at[2] = (uint8_t)(0x80 | (code & 0x3f));
-    } else {
-        at = zk_buffer_extend(out, 4);
-        at[0] = (uint8_t)(0xf0 | code >> 18);
-        at[1] = (uint8_t)(0x80 | (code >> 12 & 0x3f));
-        at[2] = (uint8_t)(0x80 | (code >> 6 & 0x3f));
-        at[3] = (uint8_t)(0x80 | (code & 0x3f));
-    }
+    if (code == 0)
+        zk_buffer_append(out, "\xc0\x80", 2);
+    else
+        zk_utf8_append(out, code);
 }
 
 /* UTF-16 units become code points here: a high half waits for its low half, and a half without its
@@ -377,46 +362,32 @@ size_t zk_properties_line_size(const char *text, size_t size)
     return at;
 }
 
-/* Read the character at *TEXT, and advance *TEXT past it; an invalid byte counts as a character. */
-static uint32_t next_character(const unsigned char **text)
+void zk_properties_append(zk_buffer_t *out, uint32_t point)
 {
-    const unsigned char *at = *text;
-    int more = at[0] >= 0xf0 ? 3 : at[0] >= 0xe0 ? 2 : at[0] >= 0xc2 ? 1 : 0;
-    uint32_t character = more == 0 ? at[0] : at[0] & (0x3fu >> more);
-    int i;
+    uint32_t units[2];
+    int count = zk_utf16_encode(units, point);
 
-    for (i = 1; i <= more; i++) {
-        if ((at[i] & 0xc0) != 0x80) {
-            *text = at + 1;
-            return at[0];
-        }
-        character = character << 6 | (at[i] & 0x3fu);
-    }
-    *text = at + 1 + more;
-    return character;
+    for (int i = 0; i < count; i++)
+        zk_buffer_printf(out, point < 0x80 ? "%c" : "\\u%04x", (int)units[i]);
 }
 
 const char *zk_properties_escape(const char *value, apr_pool_t *pool)
 {
-    size_t left = strlen(value) * 6 + 1;
-    char *text = apr_palloc(pool, left);
-    char *to = text;
-    const unsigned char *at = (const unsigned char *)value;
+    zk_buffer_t out = ZK_BUFFER_INIT;
+    size_t size = strlen(value);
+    const char *text;
 
-    while (*at != '\0') {
-        uint32_t character = next_character(&at);
-        int length;
+    for (size_t at = 0; at < size;) {
+        uint32_t point;
+        size_t length = zk_utf8_decode(value + at, size - at, &point);
 
-        if (character >= 0x10000)
-            length = snprintf(to, left, "\\u%04" PRIx32 "\\u%04" PRIx32,
-                              0xd800 + ((character - 0x10000) >> 10), 0xdc00 + (character & 0x3ff));
-        else if (character >= 0x80)
-            length = snprintf(to, left, "\\u%04" PRIx32, character);
-        else
-            length = snprintf(to, left, character == '\\' ? "\\\\" : "%c", (char)character);
-        to += length;
-        left -= (size_t)length;
+        if (point == '\\')
+            zk_buffer_append(&out, "\\", 1);
+        zk_properties_append(&out, length > 0 ? point : (uint8_t)value[at]); /* else the byte is Latin-1 */
+        at += length > 0 ? length : 1;
     }
-    *to = '\0';
+    zk_buffer_append(&out, "", 1);
+    text = apr_pstrdup(pool, (const char *)zk_buffer_bytes(&out));
+    zk_buffer_free(&out);
     return text;
 }

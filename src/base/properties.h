@@ -12,6 +12,7 @@
 #include <apr_pools.h>
 #include <apr_tables.h>
 
+#include "base/buffer.h"
 #include "base/status.h"
 
 typedef struct zk_property {
@@ -36,6 +37,9 @@ apr_array_header_t *zk_properties_last(const apr_array_header_t *properties, apr
 
 /* The size of the first line of the SIZE bytes of TEXT, with the lines that continue it and its end. */
 size_t zk_properties_line_size(const char *text, size_t size);
+
+/* Append the character POINT as it is if it is ASCII, else as one or two \uXXXX. */
+void zk_properties_append(zk_buffer_t *out, uint32_t point);
 
 /* Escape VALUE, in UTF-8, for writing it after a key: backslashes are doubled, and a character beyond
  * ASCII, which readers of properties take for Latin-1, becomes \u and four hexadecimal digits.  In

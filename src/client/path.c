@@ -7,30 +7,7 @@
 
 #include <string.h>
 
-/* The character at AT and its bytes; U+FFFD and 1 where the bytes are not UTF-8. */
-static uint32_t decode_utf8(const unsigned char *at, size_t left, size_t *bytes)
-{
-    static const uint32_t smallest[] = {0, 0, 0x80, 0x800, 0x10000};
-    size_t size = at[0] < 0x80 ? 1 : at[0] >= 0xf0 ? 4 : at[0] >= 0xe0 ? 3 : at[0] >= 0xc0 ? 2 : 0;
-    uint32_t c;
-    size_t i;
-
-    *bytes = 1;
-    if (size == 1)
-        return at[0];
-    if (size == 0 || size > left || at[0] > 0xf4)
-        return 0xfffd;
-    c = at[0] & (0xffU >> (size + 1));
-    for (i = 1; i < size; i++) {
-        if ((at[i] & 0xc0) != 0x80)
-            return 0xfffd;
-        c = c << 6 | (at[i] & 0x3fU);
-    }
-    if (c < smallest[size] || c > 0x10ffff)
-        return 0xfffd;
-    *bytes = size;
-    return c;
-}
+#include "base/utf8.h"
 
 static bool is_refused(uint32_t c)
 {
@@ -63,8 +40,8 @@ static bool check_characters(zk_str_t path, bool is_sequential, zk_note_t *note)
     size_t at = 1;
 
     while (at < size) {
-        size_t bytes;
-        uint32_t c = decode_utf8((const unsigned char *)path.data + at, size - at, &bytes);
+        uint32_t c;
+        size_t bytes = zk_utf8_next(path.data + at, size - at, &c);
 
         if (c == 0)
             return refuse(note, path, "null character not allowed", unit);

@@ -11,6 +11,8 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "base/properties.h"
+#include "base/utf8.h"
 
 static bool is_letter(char c)
 {
@@ -63,56 +65,22 @@ static bool is_relative(const char *path, apr_pool_t *pool)
     return APR_STATUS_IS_ERELATIVE(rv);
 }
 
-/* The number of bytes after FIRST in a UTF-8 character; -1 if no character begins with it. */
-static int count_more(uint8_t first)
-{
-    if (first < 0x80)
-        return 0;
-    if (first < 0xc2 || first >= 0xf5)
-        return -1;
-    return first < 0xe0 ? 1 : first < 0xf0 ? 2 : 3;
-}
-
-/* Read the code point at *AT, and advance *AT past it; -1 if the bytes are not UTF-8. */
-static int32_t take_utf8(const char **at)
-{
-    const uint8_t *bytes = (const uint8_t *)*at;
-    int more = count_more(bytes[0]);
-    int32_t code = bytes[0];
-    int i;
-
-    if (more < 0)
-        return -1;
-    if (more > 0)
-        code &= 0x3f >> more;
-    for (i = 1; i <= more; i++) {
-        if ((bytes[i] & 0xc0) != 0x80)
-            return -1;
-        code = code << 6 | (bytes[i] & 0x3f);
-    }
-    *at += more + 1;
-    return code;
-}
-
 /* RAW, which is UTF-8, with \uXXXX for each letter beyond ASCII; NULL if it is not UTF-8. */
 static const char *spelled_in_ascii(const char *raw, apr_pool_t *pool)
 {
     zk_buffer_t out = ZK_BUFFER_INIT;
-    const char *text = NULL;
-    int32_t code = 0;
+    size_t size = strlen(raw);
+    const char *text;
 
-    while (*raw != '\0' && code >= 0) {
-        code = take_utf8(&raw);
-        if (code >= 0x10000)
-            zk_buffer_printf(&out, "\\u%04x\\u%04x", (unsigned)(0xd7c0 + (code >> 10)),
-                             (unsigned)(0xdc00 + (code & 0x3ff)));
-        else if (code >= 0x80)
-            zk_buffer_printf(&out, "\\u%04x", (unsigned)code);
-        else if (code >= 0)
-            zk_buffer_printf(&out, "%c", (char)code);
+    if (!zk_utf8_is_valid(raw, size))
+        return NULL;
+    for (size_t at = 0; at < size;) {
+        uint32_t point;
+
+        at += zk_utf8_next(raw + at, size - at, &point);
+        zk_properties_append(&out, point);
     }
-    if (code >= 0)
-        text = apr_pstrmemdup(pool, (const char *)zk_buffer_bytes(&out), zk_buffer_size(&out));
+    text = apr_pstrmemdup(pool, (const char *)zk_buffer_bytes(&out), zk_buffer_size(&out));
     zk_buffer_free(&out);
     return text;
 }

@@ -22,7 +22,7 @@
 #include <apr_thread_cond.h>
 #include <apr_thread_mutex.h>
 
-#include "admin/json.h"
+#include "base/json.h"
 #include "base/plat.h"
 #include "console/console.h"
 #include "console/session.h"

@@ -84,14 +84,6 @@ zk_console_server_t *zk_console_ask_server(zk_console_t *console)
 
 /* ---- the answer ---- */
 
-static void write_zxid(zk_json_writer_t *json, const char *key, int64_t zxid)
-{
-    char text[24];
-
-    snprintf(text, sizeof(text), "0x%" PRIx64, (uint64_t)zxid);
-    zk_json_text(json, key, text);
-}
-
 static void write_server(const zk_console_server_t *server, zk_json_writer_t *json)
 {
     zk_json_open_object(json, "server");
@@ -102,7 +94,7 @@ static void write_server(const zk_console_server_t *server, zk_json_writer_t *js
     zk_json_bool(json, "read_only", server->is_read_only);
     zk_json_integer(json, "time", server->wall_ms);
     zk_json_integer(json, "uptime_ms", server->uptime_ms);
-    write_zxid(json, "zxid", server->zxid);
+    zk_json_hex(json, "zxid", server->zxid);
     zk_json_integer(json, "znodes", server->znodes);
     zk_json_integer(json, "data_bytes", server->data_bytes);
     zk_json_integer(json, "ephemerals", server->ephemerals);
@@ -146,7 +138,7 @@ static void write_member(const zk_console_member_t *member, const zk_console_mem
     if (member->has_answered) {
         zk_json_text(json, "mode", member->mode);
         zk_json_text(json, "version", member->version);
-        write_zxid(json, "zxid", member->zxid);
+        zk_json_hex(json, "zxid", member->zxid);
         zk_json_integer(json, "behind", lag_of(member, leader));
         zk_json_integer(json, "connections", member->connections);
         zk_json_integer(json, "outstanding", member->outstanding);

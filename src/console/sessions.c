@@ -86,14 +86,6 @@ static void write_modes(zk_json_writer_t *json, unsigned modes)
     zk_json_bool(json, "persistent", (modes & ~(unsigned)(ZK_WATCH_DATA | ZK_WATCH_CHILD)) != 0);
 }
 
-static void write_id(zk_json_writer_t *json, const char *key, int64_t id)
-{
-    char text[24];
-
-    snprintf(text, sizeof(text), "0x%" PRIx64, (uint64_t)id);
-    zk_json_text(json, key, text);
-}
-
 static void end_list(listing_t *listing, const char *key)
 {
     zk_json_close(&listing->json);
@@ -121,7 +113,7 @@ static void write_client(listing_t *listing, const zk_admin_facts_t *facts,
     zk_json_writer_t *json = &listing->json;
 
     zk_json_open_object(json, NULL);
-    write_id(json, "session", view->session_id);
+    zk_json_hex(json, "session", view->session_id);
     zk_json_string(json, "address", view->address);
     zk_json_integer(json, "port", zk_net_peer_port(facts->net, view->client));
     zk_json_integer(json, "since", view->established_wall_ms);
@@ -277,7 +269,7 @@ void zk_console_answer_session(zk_console_t *console, zk_http_exchange_t *exchan
         return;
     listing = create(read_session);
     listing->session_id = listing->ephemerals.session_id = (int64_t)number;
-    write_id(&listing->json, "session", listing->session_id);
+    zk_json_hex(&listing->json, "session", listing->session_id);
     zk_json_open_array(&listing->json, "ephemerals");
     answer(console, exchange, listing);
 }
@@ -311,7 +303,7 @@ static void write_watcher(listing_t *listing, const zk_watch_table_t *table,
     if (listing->is_cut)
         return;
     zk_json_open_object(json, NULL);
-    write_id(json, "session", view->session_id);
+    zk_json_hex(json, "session", view->session_id);
     zk_json_string(json, "address", view->address);
     write_modes(json, zk_str_is_null(above) ? modes : modes | ZK_WATCH_RECURSIVE);
     if (!zk_str_is_null(above))

@@ -7,7 +7,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <apr_encode.h>
 
 #include "base/value.h"
 #include "wire/opcode.h"
@@ -99,24 +98,18 @@ const char *zk_console_path(zk_http_exchange_t *exchange)
 
 void zk_console_write_stat(zk_json_writer_t *json, const zk_stat_t *stat)
 {
-    char text[24];
-
     zk_json_open_object(json, "stat");
-#define ZXID(key, value)                                                                           \
-    snprintf(text, sizeof(text), "0x%" PRIx64, (uint64_t)(value));                                 \
-    zk_json_text(json, key, text)
-    ZXID("czxid", stat->czxid);
-    ZXID("mzxid", stat->mzxid);
-    ZXID("pzxid", stat->pzxid);
+    zk_json_hex(json, "czxid", stat->czxid);
+    zk_json_hex(json, "mzxid", stat->mzxid);
+    zk_json_hex(json, "pzxid", stat->pzxid);
     zk_json_integer(json, "ctime", stat->ctime);
     zk_json_integer(json, "mtime", stat->mtime);
     zk_json_integer(json, "version", stat->version);
     zk_json_integer(json, "cversion", stat->cversion);
     zk_json_integer(json, "aversion", stat->aversion);
-    ZXID("ephemeralOwner", stat->ephemeral_owner);
+    zk_json_hex(json, "ephemeralOwner", stat->ephemeral_owner);
     zk_json_integer(json, "dataLength", stat->data_length);
     zk_json_integer(json, "numChildren", stat->num_children);
-#undef ZXID
     zk_json_close(json);
 }
 
@@ -282,24 +275,6 @@ static void write_acl(reading_t *reading)
     zk_json_close(json);
 }
 
-/* DATA in base64, since it may be anything; null stays null. */
-static void write_data(zk_json_writer_t *json, zk_str_t data, zk_arena_t *arena)
-{
-    apr_size_t size = 0;
-    char *text;
-
-    if (zk_str_is_null(data)) {
-        zk_json_null(json, "data");
-        return;
-    }
-    (void)apr_encode_base64_binary(NULL, (const unsigned char *)data.data,
-                                   (apr_ssize_t)zk_str_size(data), APR_ENCODE_NONE, &size);
-    text = zk_arena_alloc(arena, size + 1);
-    (void)apr_encode_base64_binary(text, (const unsigned char *)data.data,
-                                   (apr_ssize_t)zk_str_size(data), APR_ENCODE_NONE, &size);
-    zk_json_text(json, "data", zk_str_size(data) > 0 ? text : "");
-}
-
 /* A stat does not tell a container or a time to live from a persistent znode; only the tree does. */
 typedef struct owner_question {
     zk_console_question_t question;
@@ -356,7 +331,7 @@ static zk_code_t write_znode(reading_t *reading)
 
     if (code != ZK_CODE_OK)
         return code;
-    write_data(&reading->json, reply.data, reading->arena);
+    zk_json_base64(&reading->json, "data", reply.data);
     zk_console_write_stat(&reading->json, &reply.stat);
     write_kind(reading, &reply.stat);
     write_acl(reading);

@@ -9,6 +9,8 @@
 #include <apr_strings.h>
 #include <apr_time.h>
 
+#include "base/json.h"
+
 void zk_http_lock(zk_http_t *http)
 {
     (void)apr_thread_mutex_lock(http->lock);
@@ -304,30 +306,20 @@ void zk_http_answer(zk_http_exchange_t *exchange, int status, const char *type, 
 
 /* ---- errors ---- */
 
-void zk_http_escape_json(zk_buffer_t *out, const char *text)
-{
-    for (; *text != '\0'; text++) {
-        if (*text == '"' || *text == '\\')
-            zk_buffer_printf(out, "\\%c", *text);
-        else if ((unsigned char)*text < 0x20 || *text == 0x7f)
-            zk_buffer_printf(out, "\\u%04x", (unsigned)*text);
-        else
-            zk_buffer_append(out, text, 1);
-    }
-}
-
 void zk_http_refuse(zk_http_exchange_t *exchange, int status, const char *format, ...)
 {
     char text[ZK_NOTE_BYTES];
     zk_buffer_t body = ZK_BUFFER_INIT;
+    zk_json_writer_t json;
     va_list arguments;
 
     va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    zk_buffer_printf(&body, "{\n  \"error\" : \"");
-    zk_http_escape_json(&body, text);
-    zk_buffer_printf(&body, "\"\n}");
+    zk_json_begin(&json, &body);
+    zk_json_open_object(&json, NULL);
+    zk_json_text(&json, "error", text);
+    zk_json_close(&json);
     zk_http_answer(exchange, status, "application/json", zk_buffer_bytes(&body),
                    zk_buffer_size(&body));
     zk_buffer_free(&body);

@@ -171,9 +171,6 @@ void zk_http_exchange_drop(zk_http_exchange_t *exchange);
 /* Tell the thread to look at EXCHANGE.  To be called with the lock. */
 void zk_http_post(zk_http_exchange_t *exchange);
 
-/* Append TEXT to OUT as the inside of a JSON string. */
-void zk_http_escape_json(zk_buffer_t *out, const char *text);
-
 void zk_http_lock(zk_http_t *http);
 void zk_http_unlock(zk_http_t *http);
 

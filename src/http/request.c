@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "base/utf8.h"
+
 /* ---- escapes ---- */
 
 static int hex_digit(char c)
@@ -11,35 +13,6 @@ static int hex_digit(char c)
         return c - '0';
     c = (char)(c | 0x20);
     return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
-/* The length of the UTF-8 character at TEXT; 0: there is none. */
-static size_t utf8_length(const unsigned char *text)
-{
-    size_t length = text[0] < 0x80 ? 1 : text[0] < 0xe0 ? 2 : text[0] < 0xf0 ? 3 : 4;
-
-    if ((text[0] >= 0x80 && text[0] < 0xc2) || text[0] > 0xf4)
-        return 0;
-    for (size_t i = 1; i < length; i++)
-        if ((text[i] & 0xc0) != 0x80)
-            return 0;
-    if ((text[0] == 0xe0 && text[1] < 0xa0) || (text[0] == 0xf0 && text[1] < 0x90))
-        return 0; /* longer than needed */
-    if ((text[0] == 0xed && text[1] > 0x9f) || (text[0] == 0xf4 && text[1] > 0x8f))
-        return 0; /* a surrogate, or beyond Unicode */
-    return length;
-}
-
-static bool is_utf8(const char *text)
-{
-    while (*text != '\0') {
-        size_t length = utf8_length((const unsigned char *)text);
-
-        if (length == 0)
-            return false;
-        text += length;
-    }
-    return true;
 }
 
 bool zk_http_decode(char *out, const char *text, size_t size, bool is_query)
@@ -59,7 +32,7 @@ bool zk_http_decode(char *out, const char *text, size_t size, bool is_query)
         i += 2;
     }
     *out = '\0';
-    return is_utf8(begun);
+    return zk_utf8_is_valid(begun, (size_t)(out - begun));
 }
 
 /* ---- reading ---- */

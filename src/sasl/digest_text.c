@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/plat.h"
+#include "base/utf8.h"
 
 enum { MD5_BYTES = 16 };
 
@@ -43,28 +44,16 @@ static void put(zk_buffer_t *text, zk_str_t part)
     zk_buffer_append(text, part.data, zk_str_size(part));
 }
 
-/* The next character of TEXT from *AT as a byte of ISO-8859-1; -1: it has none there. */
-static int next_latin(zk_str_t text, int32_t *at)
-{
-    uint8_t lead = (uint8_t)text.data[(*at)++];
-
-    if (lead < 0x80)
-        return lead;
-    if ((lead != 0xC2 && lead != 0xC3) || *at == text.length || (text.data[*at] & 0xC0) != 0x80)
-        return -1;
-    return (lead & 3) << 6 | (text.data[(*at)++] & 0x3F);
-}
-
 /* Append TEXT as it is hashed: in ISO-8859-1 if that has all its characters, else in UTF-8. */
 static void put_name(zk_buffer_t *out, zk_str_t text)
 {
     size_t before = zk_buffer_size(out);
-    int32_t at = 0;
 
-    while (at < text.length) {
-        int c = next_latin(text, &at);
+    for (size_t at = 0; at < zk_str_size(text);) {
+        uint32_t c;
 
-        if (c < 0) {
+        at += zk_utf8_next(text.data + at, zk_str_size(text) - at, &c);
+        if (c > 0xff) {
             out->length = out->start + before;
             put(out, text);
             return;

@@ -1,6 +1,7 @@
 /* initiator_scram.c -- proves a password by SCRAM-SHA-256, and lets the server prove that it knows it too. */
 #include <string.h>
 
+#include "base/base64.h"
 #include "base/value.h"
 #include "sasl/acceptor.h"
 #include "sasl/initiator_kinds.h"
@@ -71,7 +72,7 @@ static apr_status_t answer_challenge(login_t *login, zk_str_t challenge, zk_note
     if (rv != APR_SUCCESS)
         return rv;
     zk_buffer_printf(&login->token, ",p=");
-    zk_scram_write_base64(&login->token, login->proofs.client, sizeof(login->proofs.client));
+    zk_base64_encode(&login->token, login->proofs.client, sizeof(login->proofs.client));
     login->has_answered = true;
     return APR_SUCCESS;
 }

@@ -13,62 +13,21 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/utf8.h"
 
 #define END (-1)
-#define REPLACEMENT 0xFFFD
 
 /* ---- characters ---- */
 
-/* Length of the UTF-8 character that begins with LEAD; 0: none does.  *CODE has its first bits, *MIN and *MAX
- * bound its second byte. */
-static int length_of(uint8_t lead, int32_t *code, uint8_t *min, uint8_t *max)
-{
-    *min = 0x80;
-    *max = 0xBF;
-    if (lead >= 0xC2 && lead <= 0xDF) {
-        *code = lead & 0x1F;
-        return 2;
-    }
-    if (lead >= 0xE0 && lead <= 0xEF) {
-        *code = lead & 0x0F;
-        if (lead == 0xE0)
-            *min = 0xA0; /* shorter forms exist */
-        if (lead == 0xED)
-            *max = 0x9F; /* surrogates */
-        return 3;
-    }
-    if (lead >= 0xF0 && lead <= 0xF4) {
-        *code = lead & 0x07;
-        if (lead == 0xF0)
-            *min = 0x90;
-        if (lead == 0xF4)
-            *max = 0x8F;
-        return 4;
-    }
-    return 0;
-}
-
 static int32_t read_char(zk_jaas_words_t *words)
 {
-    int32_t code = 0;
-    uint8_t min, max;
-    int length;
+    uint32_t code;
+    bool is_valid;
 
     if (words->at == words->end)
         return END;
-    if (*words->at < 0x80)
-        return *words->at++;
-    length = length_of(*words->at++, &code, &min, &max);
-    if (length == 0)
-        return REPLACEMENT;
-    for (; length > 1; length--) {
-        if (words->at == words->end || *words->at < min || *words->at > max)
-            return REPLACEMENT;
-        code = code << 6 | (*words->at++ & 0x3F);
-        min = 0x80;
-        max = 0xBF;
-    }
-    return code;
+    words->at += zk_utf8_scan(words->at, (size_t)(words->end - words->at), &code, &is_valid);
+    return (int32_t)code;
 }
 
 /* The next character, which stays. */
@@ -81,24 +40,7 @@ static int32_t peek_char(const zk_jaas_words_t *words)
 
 static void put_char(zk_buffer_t *text, int32_t code)
 {
-    uint8_t bytes[4];
-    size_t size = 0;
-
-    if (code < 0x80) {
-        bytes[size++] = (uint8_t)code;
-    } else if (code < 0x800) {
-        bytes[size++] = (uint8_t)(0xC0 | code >> 6);
-    } else if (code < 0x10000) {
-        bytes[size++] = (uint8_t)(0xE0 | code >> 12);
-        bytes[size++] = (uint8_t)(0x80 | (code >> 6 & 0x3F));
-    } else {
-        bytes[size++] = (uint8_t)(0xF0 | code >> 18);
-        bytes[size++] = (uint8_t)(0x80 | (code >> 12 & 0x3F));
-        bytes[size++] = (uint8_t)(0x80 | (code >> 6 & 0x3F));
-    }
-    if (code >= 0x80)
-        bytes[size++] = (uint8_t)(0x80 | (code & 0x3F));
-    zk_buffer_append(text, bytes, size);
+    zk_utf8_append(text, (uint32_t)code);
 }
 
 /* Move what was gathered in TEXT to the pool; it may have been a password. */

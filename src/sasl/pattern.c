@@ -8,6 +8,8 @@
 #include <apr_cstr.h>
 #include <apr_lib.h>
 
+#include "base/utf8.h"
+
 enum { ANYWHERE = -1 };
 
 /* What is to be done when a sequence has matched. */
@@ -32,7 +34,7 @@ int zk_pattern_letter_bytes(const char *at)
 {
     int bytes = *at != '\0';
 
-    while (!apr_isascii(*at) && (at[bytes] & 0xc0) == 0x80)
+    while (!apr_isascii(*at) && zk_utf8_is_continuation(at[bytes]))
         bytes++;
     return bytes;
 }
@@ -60,7 +62,7 @@ static bool is_behind(search_t *search, const pattern_node_t *node, int at)
     const rest_t here = {.start = at};
 
     for (int from = at; from >= 0; from--)
-        if ((search->text[from] & 0xc0) != 0x80 && follow(search, node->inner, from, &here))
+        if (!zk_utf8_is_continuation(search->text[from]) && follow(search, node->inner, from, &here))
             return true;
     return false;
 }
@@ -112,7 +114,7 @@ static bool repeat_set(search_t *search, const pattern_node_t *node, int at, con
     for (; count >= node->min; count--) {
         if (follow(search, node->next, at, rest))
             return true;
-        while (at > 0 && (search->text[--at] & 0xc0) == 0x80)
+        while (at > 0 && zk_utf8_is_continuation(search->text[--at]))
             continue;
     }
     return false;

@@ -4,6 +4,7 @@
  * that nobody can find out who exists. */
 #include <string.h>
 
+#include "base/base64.h"
 #include "sasl/mechanism.h"
 #include "sasl/scram_text.h"
 
@@ -37,7 +38,7 @@ static bool take_header(login_t *login, zk_str_t *rest)
         *rest = zk_str_n(all.data + 3, zk_str_size(all) - 3);
     else if (!zk_scram_read_name(&login->wanted, zk_scram_take(rest, 'a')))
         return false;
-    zk_scram_write_base64(&login->binding, all.data, zk_str_size(all) - zk_str_size(*rest));
+    zk_base64_encode(&login->binding, all.data, zk_str_size(all) - zk_str_size(*rest));
     return true;
 }
 
@@ -46,7 +47,7 @@ static void write_challenge(zk_buffer_t *out, const login_t *login)
     zk_buffer_printf(out, "r=");
     zk_buffer_append(out, zk_buffer_bytes(&login->nonce), zk_buffer_size(&login->nonce));
     zk_buffer_printf(out, ",s=");
-    zk_scram_write_base64(out, zk_buffer_bytes(&login->salt), zk_buffer_size(&login->salt));
+    zk_base64_encode(out, zk_buffer_bytes(&login->salt), zk_buffer_size(&login->salt));
     zk_buffer_printf(out, ",i=%d", ZK_SCRAM_ITERATIONS);
 }
 
@@ -115,7 +116,7 @@ static apr_status_t take_last(zk_sasl_accept_t *accept, zk_str_t rest, zk_note_t
     if (!zk_scram_is_proof(proof, proofs.client) || !zk_secret_is_set(password))
         return refuse(note, zk_secret_is_set(password) ? "wrong password" : "unknown user");
     zk_buffer_printf(&accept->token, "v=");
-    zk_scram_write_base64(&accept->token, proofs.server, sizeof(proofs.server));
+    zk_base64_encode(&accept->token, proofs.server, sizeof(proofs.server));
     zk_sasl_accept_prove(accept, user, zk_scram_text(&login->wanted));
     return APR_SUCCESS;
 }

@@ -2,8 +2,8 @@
 #include "sasl/scram_text.h"
 
 #include <string.h>
-#include <apr_encode.h>
 
+#include "base/base64.h"
 #include "base/plat.h"
 
 enum { RANDOM_BYTES = 24 };
@@ -60,34 +60,19 @@ bool zk_scram_read_name(zk_buffer_t *out, zk_str_t text)
 
 /* ---- base64 ---- */
 
-void zk_scram_write_base64(zk_buffer_t *out, const void *bytes, size_t size)
-{
-    char *text = zk_malloc(size / 3 * 4 + 5);
-    apr_size_t length = 0;
-
-    ZK_ASSERT(apr_encode_base64_binary(text, bytes, (apr_ssize_t)size, APR_ENCODE_NONE, &length) ==
-              APR_SUCCESS);
-    zk_buffer_append(out, text, length);
-    zk_free(text);
-}
-
-/* APR's decoder passes over some mistakes, so the result has to give TEXT again. */
+/* Only the canonical form is taken: the bytes have to give TEXT again. */
 bool zk_scram_read_base64(zk_buffer_t *out, zk_str_t text)
 {
-    unsigned char *bytes = zk_malloc(zk_str_size(text) + 1);
     zk_buffer_t again = ZK_BUFFER_INIT;
-    apr_size_t size = 0;
-    bool is_valid = zk_str_size(text) > 0 && zk_str_size(text) % 4 == 0 &&
-                    apr_decode_base64_binary(bytes, text.data, text.length, APR_ENCODE_NONE,
-                                             &size) == APR_SUCCESS;
+    size_t before = zk_buffer_size(out);
+    bool is_valid = zk_str_size(text) > 0 && zk_base64_decode(out, text);
 
     if (is_valid)
-        zk_scram_write_base64(&again, bytes, size);
+        zk_base64_encode(&again, zk_buffer_bytes(out) + before, zk_buffer_size(out) - before);
     is_valid = is_valid && zk_str_equal(zk_scram_text(&again), text);
-    if (is_valid)
-        zk_buffer_append(out, bytes, size);
+    if (!is_valid)
+        out->length = out->start + before;
     zk_buffer_free(&again);
-    zk_free(bytes);
     return is_valid;
 }
 
@@ -98,7 +83,7 @@ apr_status_t zk_scram_write_random(zk_buffer_t *out, zk_note_t *note)
 
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "SCRAM-SHA-256: cannot make a nonce");
-    zk_scram_write_base64(out, bytes, sizeof(bytes));
+    zk_base64_encode(out, bytes, sizeof(bytes));
     return APR_SUCCESS;
 }
 

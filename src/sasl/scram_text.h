@@ -30,8 +30,7 @@ zk_str_t zk_scram_take(zk_str_t *rest, char letter);
 void zk_scram_write_name(zk_buffer_t *out, const char *name);
 bool zk_scram_read_name(zk_buffer_t *out, zk_str_t text);
 
-/* Append SIZE BYTES in base64, and the reverse; false: TEXT is empty or no base64. */
-void zk_scram_write_base64(zk_buffer_t *out, const void *bytes, size_t size);
+/* Append the bytes that TEXT stands for; false: TEXT is empty or no base64. */
 bool zk_scram_read_base64(zk_buffer_t *out, zk_str_t text);
 
 /* Append random bytes in base64, for a nonce or a salt. */

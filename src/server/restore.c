@@ -28,7 +28,7 @@
 #include "admin/access.h"
 #include "admin/command.h"
 #include "admin/command_http.h"
-#include "admin/json.h"
+#include "base/json.h"
 #include "audit/event.h"
 #include "base/log.h"
 #include "server/backup.h"

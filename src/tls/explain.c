@@ -7,6 +7,7 @@
 #include <openssl/err.h>
 
 #include "base/buffer.h"
+#include "base/utf8.h"
 #include "tls/names.h"
 #include "tls/stores.h"
 
@@ -22,9 +23,7 @@ static void cut(zk_buffer_t *text)
 {
     if (text->length <= SENTENCE_BYTES_MAX)
         return;
-    text->length = SENTENCE_BYTES_MAX;
-    while (text->length > 0 && (text->data[text->length] & 0xc0) == 0x80) /* within a character */
-        text->length--;
+    text->length = zk_utf8_boundary(text->data, SENTENCE_BYTES_MAX);
     zk_buffer_append(text, "...", 3);
 }
 

@@ -10,6 +10,7 @@
 #include <openssl/x509v3.h>
 
 #include "base/buffer.h"
+#include "base/utf8.h"
 
 enum { IP_BYTES = 64 };
 
@@ -65,34 +66,6 @@ static void print_encoded(zk_buffer_t *out, const ASN1_STRING *value)
     ASN1_TYPE_free(type);
 }
 
-static bool continues(const uint8_t *text, size_t left, size_t at)
-{
-    return at < left && (text[at] & 0xc0) == 0x80;
-}
-
-/* Bytes of the character at TEXT, of which LEFT exist; *IS_VALID: it is one in UTF-8.  If it is not, Java takes as many
- * bytes for one wrong character. */
-static size_t character_size(const uint8_t *text, size_t left, bool *is_valid)
-{
-    uint8_t first = text[0];
-    size_t size = first < 0x80                     ? 1
-                  : first >= 0xc2 && first <= 0xdf ? 2
-                  : (first & 0xf0) == 0xe0         ? 3
-                  : first >= 0xf0 && first <= 0xf4 ? 4
-                                                   : 0;
-    size_t have = 1;
-
-    *is_valid = false;
-    if (size == 0 || (size > 1 && left > 1 &&
-                      ((first == 0xe0 && text[1] < 0xa0) || (first == 0xf0 && text[1] < 0x90) ||
-                       (first == 0xf4 && text[1] > 0x8f))))
-        return 1;
-    while (have < size && continues(text, left, have))
-        have++;
-    *is_valid = have == size && !(first == 0xed && text[1] >= 0xa0); /* half of a pair in UTF-16 */
-    return have;
-}
-
 /* Java takes the bytes for UTF-8, whatever their type is. */
 static void print_text(zk_buffer_t *out, const ASN1_STRING *value)
 {
@@ -101,6 +74,7 @@ static void print_text(zk_buffer_t *out, const ASN1_STRING *value)
     size_t lead = 0;
     size_t trail = length;
     size_t size;
+    uint32_t point;
     bool is_valid;
 
     while (lead < length && (text[lead] == ' ' || text[lead] == '\r'))
@@ -108,17 +82,14 @@ static void print_text(zk_buffer_t *out, const ASN1_STRING *value)
     while (trail > 0 && (text[trail - 1] == ' ' || text[trail - 1] == '\r'))
         trail--;
     for (size_t i = 0; i < length; i += size) {
-        size = character_size(text + i, length - i, &is_valid);
+        size = zk_utf8_scan(text + i, length - i, &point, &is_valid);
         if (text[i] == '\0') {
             zk_buffer_append(out, "\\00", 3);
             continue;
         }
         if (i < lead || i >= trail || strchr(",=+<>#;\"\\", text[i]) != NULL)
             zk_buffer_append(out, "\\", 1);
-        if (is_valid)
-            zk_buffer_append(out, text + i, size);
-        else
-            zk_buffer_append(out, "\357\277\275", 3); /* the replacement character */
+        zk_utf8_append(out, point);
     }
 }
 

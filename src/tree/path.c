@@ -11,23 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Length of the UTF-8 sequence at AT (LEFT > 0 bytes) and its character, or 0 when it is malformed.
- */
-static size_t decode_character(const uint8_t *at, size_t left, uint32_t *character)
-{
-    size_t length = at[0] < 0x80 ? 1 : at[0] < 0xc2 ? 0 : at[0] < 0xe0 ? 2 : at[0] < 0xf0 ? 3 : 0;
-    size_t i;
-
-    if (length == 0 || length > left)
-        return 0;
-    *character = length == 1 ? at[0] : at[0] & (0xffU >> (length + 1));
-    for (i = 1; i < length; i++) {
-        if ((at[i] & 0xc0) != 0x80)
-            return 0;
-        *character = *character << 6 | (at[i] & 0x3fU);
-    }
-    return length == 3 && *character < 0x800 ? 0 : length;
-}
+#include "base/utf8.h"
 
 static bool is_forbidden(uint32_t c)
 {
@@ -61,7 +45,7 @@ bool zk_path_is_valid(zk_str_t path)
             at++; /* the common case */
         } else {
             uint32_t character = 0;
-            size_t length = decode_character(byte, size - at, &character);
+            size_t length = zk_utf8_decode(byte, size - at, &character);
 
             if (length == 0 || is_forbidden(character))
                 return false;

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/utf8.h"
 #include "zkcli/line.h"
 
 enum { COLUMN_GAP = 2 };
@@ -20,7 +21,7 @@ static size_t common_length(const zk_edit_choices_t *choices)
             same++;
         length = same;
     }
-    while (length > 0 && ((unsigned char)choices->items[0][length] & 0xc0) == 0x80)
+    while (length > 0 && zk_utf8_is_continuation(choices->items[0][length]))
         length--;
     return length;
 }
@@ -47,7 +48,7 @@ static int width_of(const char *text)
     int width = 0;
 
     while (size > 0) {
-        size_t length = zk_line_decode(text, size, &code);
+        size_t length = zk_utf8_next(text, size, &code);
 
         width += zk_line_width(code);
         text += length;

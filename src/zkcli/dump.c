@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/base64.h"
 #include "client/path.h"
 #include "zkcli/json.h"
 #include "zkcli/print.h"
@@ -117,7 +118,7 @@ static void read_base64(zk_cli_json_t *json, zk_str_t *data)
 
     if (json->has_failed)
         return;
-    if (strlen(text.data) != zk_str_size(text) || !zk_cli_decode_base64(&decoded, text.data))
+    if (!zk_base64_decode(&decoded, text))
         zk_cli_json_fail(json, "dataBase64 is not base64");
     else
         *data = zk_str_n(

@@ -72,7 +72,4 @@ void zk_edit_remember(zk_edit_t *edit, const char *line);
 /* Columns of the terminal on standard output; 80 if unknown. */
 int zk_edit_columns(void);
 
-/* Whether standard output, or else standard error, is a terminal. */
-bool zk_edit_output_is_terminal(bool error);
-
 #endif

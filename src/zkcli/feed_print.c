@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "base/base64.h"
 #include "wire/opcode.h"
 #include "zkcli/dump.h"
 #include "zkcli/json.h"
@@ -118,7 +119,7 @@ static void print_value(zk_buffer_t *out, zk_str_t data)
         zk_cli_json_string(out, data);
     } else {
         zk_buffer_printf(out, " base64:");
-        zk_cli_append_base64(out, data);
+        zk_base64_encode(out, data.data, zk_str_size(data));
     }
 }
 

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/base64.h"
 #include "base/plat.h"
 #include "client/path.h"
 #include "client/requests.h"
@@ -113,7 +114,7 @@ static void print_plain_line(zk_shell_t *shell, const line_t *line)
             zk_cli_json_string(out, data);
         else {
             zk_buffer_printf(out, "base64:");
-            zk_cli_append_base64(out, data);
+            zk_base64_encode(out, data.data, zk_str_size(data));
         }
     }
     zk_buffer_printf(out, "\n");

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "zkcli/output.h"
+#include "base/utf8.h"
 
 typedef enum place { AT_START, ANYWHERE } place_t;
 
@@ -50,8 +50,11 @@ void zk_cli_hint_typography(zk_buffer_t *out, const zk_command_words_t *words)
         size_t at;
 
         for (at = 0; at < size; at += length) {
-            const char *hint = judge(zk_cli_take_character(word + at, size - at, &length), at);
+            uint32_t point;
+            const char *hint;
 
+            length = zk_utf8_next(word + at, size - at, &point);
+            hint = judge(point, at);
             if (hint == NULL)
                 continue;
             zk_buffer_printf(out, "hint: \"%.60s\" %s\n", words->items[i], hint);

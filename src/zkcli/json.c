@@ -8,7 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "zkcli/output.h"
+#include "base/base64.h"
+#include "base/json.h"
+#include "base/utf8.h"
 #include "zkcli/print.h"
 
 /* ---- writing ---- */
@@ -21,9 +23,10 @@ bool zk_cli_is_text(zk_str_t data)
     size_t at;
 
     for (at = 0; at < size; at += length) {
-        uint32_t point = zk_cli_take_character(bytes + at, size - at, &length);
+        uint32_t point;
 
-        if (point == 0xfffd && length == 1)
+        length = zk_utf8_decode(bytes + at, size - at, &point);
+        if (length == 0)
             return false;
         if ((point < 0x20 && point != '\t' && point != '\n' && point != '\r') ||
             (point >= 0x7f && point <= 0x9f))
@@ -34,25 +37,7 @@ bool zk_cli_is_text(zk_str_t data)
 
 void zk_cli_json_string(zk_buffer_t *out, zk_str_t text)
 {
-    const uint8_t *bytes = (const uint8_t *)text.data;
-    size_t size = zk_str_size(text);
-    size_t length;
-    size_t at;
-
-    zk_buffer_append(out, "\"", 1);
-    for (at = 0; at < size; at += length) {
-        uint32_t point = zk_cli_take_character(bytes + at, size - at, &length);
-
-        if (point == '"' || point == '\\')
-            zk_buffer_printf(out, "\\%c", (int)point);
-        else if (point == '\n' || point == '\t' || point == '\r')
-            zk_buffer_printf(out, "\\%c", point == '\n' ? 'n' : point == '\t' ? 't' : 'r');
-        else if (zk_cli_is_masked(point) || (point == 0xfffd && length == 1))
-            zk_buffer_printf(out, "\\u%04x", (unsigned)point);
-        else
-            zk_buffer_append(out, bytes + at, length);
-    }
-    zk_buffer_append(out, "\"", 1);
+    zk_json_quote(out, text);
 }
 
 void zk_cli_json_bytes(zk_buffer_t *out, const char *name, zk_str_t data, bool as_bytes)
@@ -64,7 +49,7 @@ void zk_cli_json_bytes(zk_buffer_t *out, const char *name, zk_str_t data, bool a
         zk_cli_json_string(out, data);
     } else {
         zk_buffer_printf(out, "\"%sBase64\":\"", name);
-        zk_cli_append_base64(out, data);
+        zk_base64_encode(out, data.data, zk_str_size(data));
         zk_buffer_append(out, "\"", 1);
     }
 }
@@ -214,30 +199,6 @@ static bool take_hex(zk_cli_json_t *json, uint32_t *unit)
     return true;
 }
 
-static size_t put_character(uint8_t *to, uint32_t point)
-{
-    if (point < 0x80) {
-        to[0] = (uint8_t)point;
-        return 1;
-    }
-    if (point < 0x800) {
-        to[0] = (uint8_t)(0xc0 | point >> 6);
-        to[1] = (uint8_t)(0x80 | (point & 0x3f));
-        return 2;
-    }
-    if (point < 0x10000) {
-        to[0] = (uint8_t)(0xe0 | point >> 12);
-        to[1] = (uint8_t)(0x80 | (point >> 6 & 0x3f));
-        to[2] = (uint8_t)(0x80 | (point & 0x3f));
-        return 3;
-    }
-    to[0] = (uint8_t)(0xf0 | point >> 18);
-    to[1] = (uint8_t)(0x80 | (point >> 12 & 0x3f));
-    to[2] = (uint8_t)(0x80 | (point >> 6 & 0x3f));
-    to[3] = (uint8_t)(0x80 | (point & 0x3f));
-    return 4;
-}
-
 /* Read the part after \u, with the second half of a pair. */
 static bool take_escaped(zk_cli_json_t *json, uint32_t *point)
 {
@@ -286,8 +247,8 @@ static bool take_character(zk_cli_json_t *json, uint32_t *point)
         json->at++;
         return take_escape(json, point);
     }
-    *point = zk_cli_take_character(json->at, (size_t)(json->end - json->at), &length);
-    if (*point == 0xfffd && length == 1)
+    length = zk_utf8_decode(json->at, (size_t)(json->end - json->at), point);
+    if (length == 0)
         return zk_cli_json_fail(json, "bytes that are not UTF-8");
     if (*point < 0x20)
         return zk_cli_json_fail(json, "a control character in a string");
@@ -313,7 +274,7 @@ zk_str_t zk_cli_json_take_string(zk_cli_json_t *json)
 
         if (!take_character(json, &point))
             return ZK_STR_NULL;
-        size += put_character(text + size, point);
+        size += zk_utf8_encode(text + size, point);
     }
     if (!take(json, '"'))
         return ZK_STR_NULL;

@@ -7,31 +7,9 @@
 #include <string.h>
 
 #include "base/status.h"
+#include "base/utf8.h"
 
 /* ---- characters ---- */
-
-size_t zk_line_decode(const char *text, size_t size, uint32_t *code)
-{
-    const unsigned char *bytes = (const unsigned char *)text;
-    size_t length = bytes[0] < 0x80 ? 1 : bytes[0] < 0xc2 ? 0 : bytes[0] < 0xe0 ? 2 : 0;
-    size_t i;
-
-    ZK_ASSERT(size > 0);
-    if (length == 0 && bytes[0] >= 0xe0 && bytes[0] < 0xf5)
-        length = bytes[0] < 0xf0 ? 3 : 4;
-    *code = 0xfffd;
-    if (length == 0 || length > size)
-        return 1;
-    for (i = 1; i < length; i++)
-        if ((bytes[i] & 0xc0) != 0x80)
-            return 1;
-    *code = length == 1 ? bytes[0] : bytes[0] & (0xffU >> (length + 1));
-    for (i = 1; i < length; i++)
-        *code = *code << 6 | (bytes[i] & 0x3fU);
-    if ((*code & 0xfffff800U) == 0xd800)
-        *code = 0xfffd; /* half a character of UTF-16 */
-    return length;
-}
 
 typedef struct range {
     uint32_t first;
@@ -86,9 +64,9 @@ static size_t after(const zk_line_t *line, size_t at)
 {
     uint32_t code;
 
-    at += zk_line_decode(line->text + at, line->size - at, &code);
+    at += zk_utf8_next(line->text + at, line->size - at, &code);
     while (at < line->size) {
-        size_t length = zk_line_decode(line->text + at, line->size - at, &code);
+        size_t length = zk_utf8_next(line->text + at, line->size - at, &code);
 
         if (zk_line_width(code) != 0)
             break;
@@ -105,10 +83,8 @@ static size_t before(const zk_line_t *line, size_t at)
     do {
         size_t end = at;
 
-        do
-            at--;
-        while (at > 0 && end - at < 4 && ((unsigned char)line->text[at] & 0xc0) == 0x80);
-        if (zk_line_decode(line->text + at, end - at, &code) != end - at)
+        at = zk_utf8_boundary(line->text, end - 1);
+        if (zk_utf8_next(line->text + at, end - at, &code) != end - at)
             at = end - 1; /* not UTF-8: byte by byte */
     } while (at > 0 && zk_line_width(code) == 0);
     return at;

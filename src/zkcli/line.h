@@ -74,10 +74,6 @@ void zk_line_remember(zk_line_t *line, const char *text);
 bool zk_line_older(zk_line_t *line);
 bool zk_line_newer(zk_line_t *line);
 
-/* Bytes of the code point at the start of TEXT (SIZE at least 1), which goes to *CODE; bytes that
- * are not UTF-8 are each one U+FFFD. */
-size_t zk_line_decode(const char *text, size_t size, uint32_t *code);
-
 /* Columns of a terminal that CODE takes: 0, 1 or 2; control characters are shown as ^X. */
 int zk_line_width(uint32_t code);
 

@@ -7,7 +7,9 @@
 #include <string.h>
 #include <apr_env.h>
 
+#include "base/mask.h"
 #include "base/plat.h"
+#include "base/plat_terminal.h"
 #include "zkcli/edit.h"
 #include "zkcli/shell.h"
 
@@ -17,79 +19,6 @@ typedef struct mark {
     size_t at;
     zk_cli_colour_t colour;
 } mark_t;
-
-/* ---- masks ---- */
-
-/* The length of the UTF-8 sequence that begins with FIRST, and the lowest character of that
- * length. */
-static size_t sequence_bytes(uint8_t first, uint32_t *least)
-{
-    if (first < 0x80) {
-        *least = 0;
-        return 1;
-    }
-    if (first >= 0xc2 && first <= 0xdf) {
-        *least = 0x80;
-        return 2;
-    }
-    if (first >= 0xe0 && first <= 0xef) {
-        *least = 0x800;
-        return 3;
-    }
-    *least = 0x10000;
-    return first >= 0xf0 && first <= 0xf4 ? 4 : 0;
-}
-
-uint32_t zk_cli_take_character(const uint8_t *at, size_t left, size_t *bytes)
-{
-    uint32_t least;
-    size_t length = sequence_bytes(at[0], &least);
-    uint32_t point = length <= 1 ? at[0] : at[0] & (0x7fu >> length);
-    size_t i;
-
-    *bytes = 1;
-    if (length == 0 || length > left)
-        return 0xfffd;
-    for (i = 1; i < length; i++) {
-        if ((at[i] & 0xc0) != 0x80)
-            return 0xfffd;
-        point = point << 6 | (at[i] & 0x3fu);
-    }
-    if (point < least || point > 0x10ffff || (point >= 0xd800 && point <= 0xdfff))
-        return 0xfffd;
-    *bytes = length;
-    return point;
-}
-
-/* Characters that change the display of the text around them. */
-bool zk_cli_is_masked(uint32_t point)
-{
-    if (point < 0x20)
-        return point != '\n' && point != '\t';
-    return (point >= 0x7f && point <= 0x9f) || point == 0x61c || point == 0x200e ||
-           point == 0x200f || (point >= 0x2028 && point <= 0x202e) ||
-           (point >= 0x2066 && point <= 0x2069) || point == 0xfeff;
-}
-
-void zk_cli_mask(zk_buffer_t *to, const void *text, size_t size)
-{
-    const uint8_t *bytes = text;
-    size_t at;
-    size_t length;
-
-    for (at = 0; at < size; at += length) {
-        uint32_t point = zk_cli_take_character(bytes + at, size - at, &length);
-
-        if (point == '\r' && at + 1 < size && bytes[at + 1] == '\n')
-            zk_buffer_append(to, "\r", 1); /* a line end of Windows */
-        else if (zk_cli_is_masked(point))
-            zk_buffer_printf(to, point < 0x100 ? "\\x%02x" : "\\u%04x", (unsigned)point);
-        else if (point == 0xfffd)
-            zk_buffer_append(to, "\xef\xbf\xbd", 3);
-        else
-            zk_buffer_append(to, bytes + at, length);
-    }
-}
 
 /* ---- writing ---- */
 
@@ -111,7 +40,7 @@ static void write_masked(zk_shell_t *shell, FILE *file, const uint8_t *bytes, si
 {
     zk_buffer_t masked = ZK_BUFFER_INIT;
 
-    zk_cli_mask(&masked, bytes, size);
+    zk_mask(&masked, bytes, size);
     if (zk_buffer_size(&masked) > 0)
         write_bytes(shell, file, zk_buffer_bytes(&masked), zk_buffer_size(&masked));
     zk_buffer_free(&masked);
@@ -177,8 +106,8 @@ void zk_cli_output_init(zk_shell_t *shell, bool no_colour)
     char *text;
 
     plat_output_keep_bytes();
-    output->out_is_terminal = zk_edit_output_is_terminal(false);
-    output->err_is_terminal = zk_edit_output_is_terminal(true);
+    output->out_is_terminal = plat_is_terminal(stdout);
+    output->err_is_terminal = plat_is_terminal(stderr);
     if (apr_env_get(&text, "NO_COLOR", shell->pool) == APR_SUCCESS && text[0] != '\0')
         no_colour = true;
     output->has_colour = !no_colour && plat_output_takes_escapes(false);

@@ -64,14 +64,4 @@ void zk_cli_show_progress(zk_shell_t *shell, const char *format, ...) ZK_PRINTF(
 /* Erase the progress line; also done by zk_shell_flush. */
 void zk_cli_end_progress(zk_shell_t *shell);
 
-/* Append TEXT to TO in a form that is safe for a terminal: control characters, and those that
- * reorder text, as \xNN or \uNNNN, bytes that are not UTF-8 as U+FFFD. */
-void zk_cli_mask(zk_buffer_t *to, const void *text, size_t size);
-
-/* Whether POINT is a control character or reorders text; line feed and tab do not count. */
-bool zk_cli_is_masked(uint32_t point);
-
-/* The character at AT and its BYTES; 0xfffd and 1 where the bytes are not UTF-8.  LEFT > 0. */
-uint32_t zk_cli_take_character(const uint8_t *at, size_t left, size_t *bytes);
-
 #endif

@@ -5,7 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/base64.h"
 #include "base/plat.h"
+#include "base/utf8.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
 
@@ -98,36 +100,20 @@ void zk_cli_print_list(zk_buffer_t *out, zk_str_vector_t *items)
     append_list(out, items);
 }
 
-/* Read the code point at *AT, and advance *AT past it; a byte that is not UTF-8 counts as a
- * character. */
-static uint32_t take_code_point(const unsigned char **at, const unsigned char *end)
-{
-    uint32_t first = *(*at)++;
-    int more = first >= 0xf0 ? 3 : first >= 0xe0 ? 2 : first >= 0xc0 ? 1 : 0;
-    uint32_t point = more == 0 ? first : first & (0x3fu >> more);
-
-    if (end - *at < more)
-        return first;
-    while (more-- > 0)
-        point = point << 6 | (*(*at)++ & 0x3fu);
-    return point;
-}
-
 /* String.hashCode over UTF-16 units, spread as HashMap does. */
 static uint32_t java_hash(zk_str_t name)
 {
-    const unsigned char *at = (const unsigned char *)name.data;
-    const unsigned char *end = at + zk_str_size(name);
     uint32_t hash = 0;
 
-    while (at < end) {
-        uint32_t point = take_code_point(&at, end);
+    for (size_t at = 0; at < zk_str_size(name);) {
+        uint32_t units[2];
+        uint32_t point;
+        int count;
 
-        if (point >= 0x10000) {
-            hash = hash * 31 + 0xd800 + ((point - 0x10000) >> 10);
-            point = 0xdc00 + ((point - 0x10000) & 0x3ff);
-        }
-        hash = hash * 31 + point;
+        at += zk_utf8_next(name.data + at, zk_str_size(name) - at, &point);
+        count = zk_utf16_encode(units, point);
+        for (int i = 0; i < count; i++)
+            hash = hash * 31 + units[i];
     }
     return hash ^ hash >> 16;
 }
@@ -359,67 +345,10 @@ void zk_cli_print_hex(zk_buffer_t *out, zk_str_t data)
                           "----------------+\n");
 }
 
-static const char base64_digits[] =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-void zk_cli_append_base64(zk_buffer_t *out, zk_str_t data)
-{
-    size_t size = zk_str_size(data);
-    size_t at;
-
-    for (at = 0; at < size; at += 3) {
-        size_t left = size - at;
-        uint32_t bits = (uint32_t)(unsigned char)data.data[at] << 16;
-        char four[4];
-
-        if (left > 1)
-            bits |= (uint32_t)(unsigned char)data.data[at + 1] << 8;
-        if (left > 2)
-            bits |= (uint32_t)(unsigned char)data.data[at + 2];
-        four[0] = base64_digits[bits >> 18];
-        four[1] = base64_digits[bits >> 12 & 63];
-        four[2] = base64_digits[bits >> 6 & 63];
-        four[3] = base64_digits[bits & 63];
-        if (left < 3)
-            four[3] = '=';
-        if (left < 2)
-            four[2] = '=';
-        zk_buffer_append(out, four, 4);
-    }
-}
-
 void zk_cli_print_base64(zk_buffer_t *out, zk_str_t data)
 {
-    zk_cli_append_base64(out, data);
+    zk_base64_encode(out, data.data, zk_str_size(data));
     zk_buffer_append(out, "\n", 1);
-}
-
-bool zk_cli_decode_base64(zk_buffer_t *out, const char *text)
-{
-    size_t length = strlen(text);
-    uint32_t bits = 0;
-    int have = 0;
-    size_t i;
-
-    if (length >= 4 && length % 4 == 0 && text[length - 1] == '=')
-        length -= text[length - 2] == '=' ? 2 : 1;
-    if (length % 4 == 1)
-        return false;
-    for (i = 0; i < length; i++) {
-        const char *digit = memchr(base64_digits, text[i], 64);
-        uint8_t byte;
-
-        if (digit == NULL)
-            return false;
-        bits = bits << 6 | (uint32_t)(digit - base64_digits);
-        have += 6;
-        if (have >= 8) {
-            have -= 8;
-            byte = (uint8_t)(bits >> have);
-            zk_buffer_append(out, &byte, 1);
-        }
-    }
-    return true;
 }
 
 /* ---- errors ---- */

@@ -46,14 +46,8 @@ void zk_cli_print_event(zk_buffer_t *out, const zk_client_event_t *event, zk_dia
 /* Data in rows of 16 bytes, as `get -x` shows them; an empty line for no data. */
 void zk_cli_print_hex(zk_buffer_t *out, zk_str_t data);
 
-/* DATA in base64, without a line end. */
-void zk_cli_append_base64(zk_buffer_t *out, zk_str_t data);
-
-/* The same with a line end. */
+/* DATA in base64, with a line end. */
 void zk_cli_print_base64(zk_buffer_t *out, zk_str_t data);
-
-/* Decode base64 TEXT into OUT; false when it is not base64. */
-bool zk_cli_decode_base64(zk_buffer_t *out, const char *text);
 
 /* The name of event TYPE, such as NodeCreated. */
 const char *zk_cli_event_type_name(int32_t type);

@@ -6,13 +6,14 @@
 #include <string.h>
 #include <apr_strings.h>
 
-#include "zkcli/output.h"
+#include "base/mask.h"
+#include "base/utf8.h"
 
 static const char opening[] = "$'/";
 
 static bool is_escaped(uint32_t point)
 {
-    return zk_cli_is_masked(point) || point == '\n' || point == '\t' || point == ' ' ||
+    return zk_is_masked(point) || point == '\n' || point == '\t' || point == ' ' ||
            point == '\'';
 }
 
@@ -23,9 +24,10 @@ bool zk_cli_needs_spelling(const char *path)
     size_t length;
 
     for (; left > 0; at += length, left -= length) {
-        uint32_t point = zk_cli_take_character(at, left, &length);
+        uint32_t point;
 
-        if (point == '\n' || point == '\t' || zk_cli_is_masked(point))
+        length = zk_utf8_next(at, left, &point);
+        if (point == '\n' || point == '\t' || zk_is_masked(point))
             return true;
     }
     return strpbrk(path, " ") != NULL && strchr(path, '"') != NULL && strchr(path, '\'') != NULL;
@@ -39,8 +41,9 @@ void zk_cli_spell_path(zk_buffer_t *to, const char *path)
 
     zk_buffer_append(to, "$'", 2);
     for (; left > 0; at += length, left -= length) {
-        uint32_t point = zk_cli_take_character(at, left, &length);
+        uint32_t point;
 
+        length = zk_utf8_next(at, left, &point);
         if (is_escaped(point))
             zk_buffer_printf(to, point < 0x100 ? "\\x%02x" : "\\u%04x", (unsigned)point);
         else if (point == '\\')
@@ -67,22 +70,6 @@ static int32_t read_hex(const char *text, int digits)
     return number;
 }
 
-/* Write POINT, below 0x10000, as UTF-8; returns the end. */
-static char *put_character(char *to, int32_t point)
-{
-    if (point < 0x80) {
-        *to++ = (char)point;
-    } else if (point < 0x800) {
-        *to++ = (char)(0xc0 | point >> 6);
-        *to++ = (char)(0x80 | (point & 0x3f));
-    } else {
-        *to++ = (char)(0xe0 | point >> 12);
-        *to++ = (char)(0x80 | (point >> 6 & 0x3f));
-        *to++ = (char)(0x80 | (point & 0x3f));
-    }
-    return to;
-}
-
 const char *zk_cli_read_spelling(const char *word, apr_pool_t *pool)
 {
     const char *at = word + sizeof(opening) - 2; /* the slash */
@@ -99,7 +86,7 @@ const char *zk_cli_read_spelling(const char *word, apr_pool_t *pool)
         if (point <= 0 || (*at == '\\' && digits == 0 && at[1] != '\\'))
             return NULL;
         if (digits > 0)
-            to = put_character(to, point);
+            to += zk_utf8_encode(to, (uint32_t)point);
         else
             *to++ = *at;
         at += digits > 0 ? 2 + digits : *at == '\\' ? 2 : 1;

@@ -5,6 +5,7 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#include "base/base64.h"
 #include "base/plat.h"
 #include "zkcli/lines.h"
 #include "zkcli/print.h"
@@ -71,7 +72,7 @@ static zk_str_t unfold(zk_shell_t *shell, zk_str_t text)
 static bool decode(zk_shell_t *shell, zk_str_t *data)
 {
     zk_buffer_t decoded = ZK_BUFFER_INIT;
-    bool is_base64 = strlen(data->data) == zk_str_size(*data) && zk_cli_decode_base64(&decoded, data->data);
+    bool is_base64 = zk_base64_decode(&decoded, *data);
 
     if (is_base64)
         *data = keep(shell, &decoded);

@@ -6,8 +6,8 @@
 
 #include <string.h>
 
+#include "base/mask.h"
 #include "zkcli/dump.h"
-#include "zkcli/output.h"
 #include "wire/codec.h"
 
 static void check_mask(const uint8_t *data, size_t size)
@@ -15,7 +15,7 @@ static void check_mask(const uint8_t *data, size_t size)
     zk_buffer_t shown = ZK_BUFFER_INIT;
     size_t i;
 
-    zk_cli_mask(&shown, data, size);
+    zk_mask(&shown, data, size);
     for (i = 0; i < zk_buffer_size(&shown); i++) {
         uint8_t byte = zk_buffer_bytes(&shown)[i];
 

@@ -269,7 +269,7 @@ int64_t zk_json_get_int(const zk_json_t *object, const char *key)
     return zk_json_int(zk_json_get(object, key));
 }
 
-const uint8_t *zk_json_base64(const zk_json_t *string, size_t *size, apr_pool_t *pool)
+const uint8_t *zk_json_binary(const zk_json_t *string, size_t *size, apr_pool_t *pool)
 {
     static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     uint8_t *bytes = apr_palloc(pool, string->length + 1);

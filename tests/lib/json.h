@@ -48,6 +48,6 @@ int64_t zk_json_int(const zk_json_t *value);
 int64_t zk_json_get_int(const zk_json_t *object, const char *key);
 
 /* Decode base64 STRING into POOL; *SIZE receives its bytes. */
-const uint8_t *zk_json_base64(const zk_json_t *string, size_t *size, apr_pool_t *pool);
+const uint8_t *zk_json_binary(const zk_json_t *string, size_t *size, apr_pool_t *pool);
 
 #endif

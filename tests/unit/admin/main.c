@@ -2,13 +2,13 @@
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_command, suite_environment, suite_fourlw, suite_fourlw_dump,
-    suite_inquiry, suite_http_inquiry, suite_json, suite_metrics, suite_prometheus;
+    suite_inquiry, suite_http_inquiry, suite_metrics, suite_prometheus;
 
 int main(int argc, const char *const *argv)
 {
     static const zk_test_suite_t *const suites[] = {
         &suite_command,      &suite_environment, &suite_fourlw,  &suite_fourlw_dump, &suite_inquiry,
-        &suite_http_inquiry, &suite_json,        &suite_metrics, &suite_prometheus,  NULL};
+        &suite_http_inquiry, &suite_metrics, &suite_prometheus,  NULL};
 
     return zk_test_run(argc, argv, suites);
 }

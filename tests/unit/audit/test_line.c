@@ -60,7 +60,7 @@ static void expect_json(const char *path, const char *escaped)
 static void json_is_valid_whatever_a_path_holds(void)
 {
     expect_json("/\"\\/", "/\\\"\\\\/");
-    expect_json("/\t\n\x01\x7f", "/\\u0009\\u000a\\u0001\\u007f");
+    expect_json("/\t\n\x01\x7f", "/\\t\\n\\u0001\\u007f");
     expect_json("/\xc2\x85", "/\\u0085"); /* a C1 control */
     expect_json("/\xc3\xa4\xe4\xb8\xad\xf0\x9f\x98\x80", "/\xc3\xa4\xe4\xb8\xad\xf0\x9f\x98\x80");
     expect_json("/\xff", "/\\ufffd");

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/base64.h"
 #include "lib/zk_test.h"
 #include "sasl/acceptor.h"
 #include "sasl/initiator.h"
@@ -19,7 +20,7 @@ static const char *base64_of(const uint8_t proof[PLAT_HMAC_BYTES])
     zk_buffer_t out = ZK_BUFFER_INIT;
     const char *text;
 
-    zk_scram_write_base64(&out, proof, PLAT_HMAC_BYTES);
+    zk_base64_encode(&out, proof, PLAT_HMAC_BYTES);
     text = text_of(zk_scram_text(&out));
     zk_buffer_free(&out);
     return text;

@@ -452,7 +452,7 @@ static void compare_node(const view_t *view, const zk_json_t *expected, const ch
             differ(case_name, path, "null data");
     } else {
         size_t size;
-        const uint8_t *bytes = zk_json_base64(data, &size, view->pool);
+        const uint8_t *bytes = zk_json_binary(data, &size, view->pool);
 
         if (!zk_str_equal(node->data, zk_str_n((const char *)bytes, size)))
             differ(case_name, path, "data");

@@ -226,7 +226,7 @@ static bool data_matches(const zk_json_t *json, zk_str_t data)
 
     if (json->kind == ZK_JSON_NULL)
         return zk_str_is_null(data);
-    bytes = zk_json_base64(json, &size, zk_test_pool());
+    bytes = zk_json_binary(json, &size, zk_test_pool());
     return bytes != NULL && data.length == (int32_t)size &&
            (size == 0 || memcmp(bytes, data.data, size) == 0);
 }

@@ -6,7 +6,6 @@
 #include <apr_strings.h>
 
 #include "zkcli/dump.h"
-#include "zkcli/output.h"
 #include "lib/json.h"
 #include "lib/texts.h"
 #include "lib/zk_test.h"
@@ -247,33 +246,6 @@ static void the_next_sequence_number_is_computed_from_the_stat(void)
     }
 }
 
-/* ---- masks ---- */
-
-static void control_characters_are_not_sent_to_a_terminal(void)
-{
-    static const struct {
-        const char *bytes;
-        const char *shown;
-    } cases[] = {
-        {"plain\ttext\n", "plain\ttext\n"},
-        {"\x1b[31m", "\\x1b[31m"},
-        {"a\r\nb\rc", "a\r\nb\\x0dc"},
-        {"\x07\x08\x7f", "\\x07\\x08\\x7f"},
-        {"\xc2\x9b", "\\x9b"},
-        {"\x9b", "\xef\xbf\xbd"},
-        {"\xe2\x80\xae", "\\u202e"},
-        {"\xe6\x95\xb0\xf0\x9f\x98\x80", "\xe6\x95\xb0\xf0\x9f\x98\x80"},
-        {"\xe6\x95", "\xef\xbf\xbd\xef\xbf\xbd"},
-        {"\xef\xbf\xbd", "\xef\xbf\xbd"},
-    };
-    size_t i;
-
-    for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        zk_cli_mask(&out, cases[i].bytes, strlen(cases[i].bytes));
-        CU_ASSERT_STRING_EQUAL(zk_test_take_buffer(&out), cases[i].shown);
-    }
-}
-
 static const zk_test_t tests[] = {
     {"strings are escaped to printable characters", strings_are_escaped_to_printable_characters},
     {"data that is not text is written as base64", data_that_is_not_text_is_written_as_base64},
@@ -288,8 +260,6 @@ static const zk_test_t tests[] = {
     {"a damaged line is never read partly", a_damaged_line_is_never_read_partly},
     {"the next sequence number is computed from the stat",
      the_next_sequence_number_is_computed_from_the_stat},
-    {"control characters are not sent to a terminal",
-     control_characters_are_not_sent_to_a_terminal},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_json, "zkcli/json", tests, setup, teardown);

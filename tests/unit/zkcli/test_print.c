@@ -181,35 +181,6 @@ static void hex_dumps_have_a_frame_and_rows_of_sixteen(void)
     CU_ASSERT_STRING_EQUAL(printed(), "\n");
 }
 
-static void base64_is_written_and_read_and_other_text_refused(void)
-{
-    static const struct {
-        const char *data;
-        const char *text;
-    } cases[] = {{"", ""},
-                 {"f", "Zg=="},
-                 {"fo", "Zm8="},
-                 {"foo", "Zm9v"},
-                 {"foob", "Zm9vYg=="},
-                 {"fooba", "Zm9vYmE="},
-                 {"\xfb\xff", "+/8="}};
-    static const char *const refused[] = {"Z", "Z===", "Zg=", "Zm9v!", "not base64", "=", "===="};
-    size_t i;
-
-    for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        zk_cli_print_base64(&out, zk_str(cases[i].data));
-        CU_ASSERT_STRING_EQUAL(printed(), apr_pstrcat(zk_test_pool(), cases[i].text, "\n", NULL));
-        CU_ASSERT_TRUE(zk_cli_decode_base64(&out, cases[i].text));
-        CU_ASSERT_STRING_EQUAL(printed(), cases[i].data);
-    }
-    for (i = 0; i < sizeof(refused) / sizeof(refused[0]); i++) {
-        CU_ASSERT_FALSE(zk_cli_decode_base64(&out, refused[i]));
-        printed();
-    }
-    CU_ASSERT_TRUE(zk_cli_decode_base64(&out, "Zg")); /* padding may be left out */
-    CU_ASSERT_STRING_EQUAL(printed(), "f");
-}
-
 static void errors_have_upstreams_messages(void)
 {
     static const struct {
@@ -291,8 +262,6 @@ static const zk_test_t tests[] = {
     {"events are printed with upstream's empty lines",
      events_are_printed_with_upstreams_empty_lines},
     {"hex dumps have a frame and rows of sixteen", hex_dumps_have_a_frame_and_rows_of_sixteen},
-    {"base64 is written and read, and other text refused",
-     base64_is_written_and_read_and_other_text_refused},
     {"errors have upstream's messages", errors_have_upstreams_messages},
     {"older dialects have their own messages", older_dialects_have_their_own_messages},
     {"the old order of children is that of Java's hash table",

@@ -1,18 +1,35 @@
-/* json.c -- writes JSON piece by piece into a buffer, in the form that ZooKeeper's AdminServer uses. */
-#include "admin/json.h"
+/* json.c -- writes JSON piece by piece into a buffer, indented or as one line. */
+#include "base/json.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/base64.h"
+#include "base/mask.h"
 #include "base/status.h"
+#include "base/utf8.h"
 
 /* ---- structure ---- */
 
 void zk_json_begin(zk_json_writer_t *json, zk_buffer_t *out)
 {
     *json = (zk_json_writer_t){.out = out};
+}
+
+void zk_json_begin_line(zk_json_writer_t *json, zk_buffer_t *out)
+{
+    *json = (zk_json_writer_t){.out = out, .is_line = true};
+    zk_json_open_object(json, NULL);
+}
+
+void zk_json_end_line(zk_json_writer_t *json)
+{
+    zk_json_close(json);
+    ZK_ASSERT(json->depth == 0);
+    zk_buffer_append(json->out, "\n", 1);
 }
 
 static bool is_in_array(const zk_json_writer_t *json)
@@ -44,20 +61,22 @@ static void separate(zk_json_writer_t *json)
     if ((json->filled & bit) != 0)
         zk_buffer_append(json->out, ",", 1);
     json->filled |= bit;
+    if (json->is_line)
+        return;
     if (is_in_array(json))
         zk_buffer_append(json->out, " ", 1);
     else
         break_line(json);
 }
 
-static void put_string(zk_buffer_t *out, zk_str_t text);
+static void put_string(zk_buffer_t *out, zk_str_t text, bool is_line);
 
 void zk_json_key(zk_json_writer_t *json, zk_str_t key)
 {
     ZK_ASSERT(!json->has_key && json->depth > 0 && !is_in_array(json));
     separate(json);
-    put_string(json->out, key);
-    zk_buffer_append(json->out, " : ", 3);
+    put_string(json->out, key, json->is_line);
+    zk_buffer_append(json->out, json->is_line ? ":" : " : ", json->is_line ? 1 : 3);
     json->has_key = true;
 }
 
@@ -101,53 +120,30 @@ void zk_json_close(zk_json_writer_t *json)
     ZK_ASSERT(json->depth > 0 && !json->has_key);
     was_filled = (json->filled >> (json->depth - 1) & 1u) != 0;
     json->depth--;
-    if (was_filled && !was_array)
+    if (!json->is_line && was_filled && !was_array)
         break_line(json);
-    else
+    else if (!json->is_line)
         zk_buffer_append(json->out, " ", 1);
     zk_buffer_append(json->out, was_array ? "]" : "}", 1);
 }
 
 /* ---- strings ---- */
 
-/* The size of the UTF-8 character at TEXT, of which SIZE bytes are there; 0: it is none. */
-static size_t character_size(const uint8_t *text, size_t size)
-{
-    static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
-    size_t length = text[0] < 0x80                      ? 1
-                    : text[0] >= 0xc2 && text[0] < 0xe0 ? 2
-                    : text[0] >= 0xe0 && text[0] < 0xf0 ? 3
-                    : text[0] >= 0xf0 && text[0] < 0xf5 ? 4
-                                                        : 0;
-    uint32_t point = text[0] & (0xffu >> (length + 1));
-
-    if (length == 0 || length > size)
-        return 0;
-    if (length == 1)
-        return 1;
-    for (size_t i = 1; i < length; i++) {
-        if ((text[i] & 0xc0) != 0x80)
-            return 0;
-        point = point << 6 | (text[i] & 0x3fu);
-    }
-    return point < least[length] || (point >= 0xd800 && point <= 0xdfff) || point > 0x10ffff
-               ? 0
-               : length;
-}
-
-static void put_escape(zk_buffer_t *out, uint8_t byte)
+/* Append the escape of POINT: in an indented document as Jackson spells it. */
+static void put_escape(zk_buffer_t *out, uint32_t point, bool is_line)
 {
     static const char letters[] = "btn\0fr"; /* 8 to 13 */
+    int letter = point == '"' || point == '\\' ? (int)point : point >= 8 && point <= 13 ? letters[point - 8] : 0;
 
-    if (byte == '"' || byte == '\\')
-        zk_buffer_printf(out, "\\%c", byte);
-    else if (byte >= 8 && byte <= 13 && letters[byte - 8] != '\0')
-        zk_buffer_printf(out, "\\%c", letters[byte - 8]);
+    if (letter != 0 && !(is_line && (letter == 'b' || letter == 'f')))
+        zk_buffer_printf(out, "\\%c", letter);
+    else if (point == ZK_UTF8_REPLACEMENT && !is_line)
+        zk_utf8_append(out, point);
     else
-        zk_buffer_printf(out, "\\u%04X", byte);
+        zk_buffer_printf(out, is_line ? "\\u%04x" : "\\u%04X", (unsigned)point);
 }
 
-static void put_string(zk_buffer_t *out, zk_str_t text)
+static void put_string(zk_buffer_t *out, zk_str_t text, bool is_line)
 {
     const uint8_t *bytes = (const uint8_t *)text.data;
     size_t size = zk_str_size(text);
@@ -156,22 +152,27 @@ static void put_string(zk_buffer_t *out, zk_str_t text)
 
     zk_buffer_append(out, "\"", 1);
     while (at < size) {
-        size_t length = character_size(bytes + at, size - at);
+        uint32_t point = bytes[at];
+        size_t length = point < 0x80 ? 1 : zk_utf8_decode(bytes + at, size - at, &point);
 
-        if (length > 0 && bytes[at] >= 0x20 && bytes[at] != '"' && bytes[at] != '\\') {
+        if (length > 0 && point >= 0x20 && point != '"' && point != '\\' &&
+            !(point >= 0x7f && is_line && zk_is_masked(point))) {
             at += length;
             continue;
         }
         zk_buffer_append(out, bytes + start, at - start);
-        if (length == 0)
-            zk_buffer_append(out, "\xef\xbf\xbd", 3);
-        else
-            put_escape(out, bytes[at]);
-        start = ++at;
+        put_escape(out, point, is_line);
+        at += length > 0 ? length : 1;
+        start = at;
     }
     if (size > start)
         zk_buffer_append(out, bytes + start, size - start);
     zk_buffer_append(out, "\"", 1);
+}
+
+void zk_json_quote(zk_buffer_t *out, zk_str_t text)
+{
+    put_string(out, text, true);
 }
 
 /* ---- values ---- */
@@ -199,12 +200,29 @@ void zk_json_string(zk_json_writer_t *json, const char *key, zk_str_t value)
         return;
     }
     begin_value(json, key);
-    put_string(json->out, value);
+    put_string(json->out, value, json->is_line);
 }
 
 void zk_json_text(zk_json_writer_t *json, const char *key, const char *value)
 {
     zk_json_string(json, key, zk_str(value));
+}
+
+void zk_json_hex(zk_json_writer_t *json, const char *key, int64_t value)
+{
+    begin_value(json, key);
+    zk_buffer_printf(json->out, "\"0x%" PRIx64 "\"", (uint64_t)value);
+}
+
+void zk_json_base64(zk_json_writer_t *json, const char *key, zk_str_t value)
+{
+    if (zk_str_is_null(value)) {
+        zk_json_null(json, key);
+        return;
+    }
+    zk_json_raw(json, key, zk_str("\""));
+    zk_base64_encode(json->out, value.data, zk_str_size(value));
+    zk_buffer_append(json->out, "\"", 1);
 }
 
 /* By hand: a listing has millions of them, and printf takes several times as long. */

@@ -1,5 +1,5 @@
-/* test_json.c -- tests that JSON has the form of Jackson's pretty printer, whatever the strings hold. */
-#include "admin/json.h"
+/* test_json.c -- tests both forms of JSON, Jackson's indented one and the line, whatever the strings hold. */
+#include "base/json.h"
 
 #include <math.h>
 #include <string.h>
@@ -130,7 +130,31 @@ static void reals_are_printed_as_java_does(void)
     CU_ASSERT_STRING_EQUAL(real_of(-(double)INFINITY), "\"-Infinity\"");
 }
 
+static void a_line_has_no_blanks(void)
+{
+    zk_json_begin_line(&json, &out);
+    zk_json_hex(&json, "zxid", -1);
+    zk_json_open_array(&json, "all");
+    zk_json_base64(&json, NULL, zk_str("f"));
+    zk_json_base64(&json, NULL, ZK_STR_NULL);
+    zk_json_open_object(&json, NULL);
+    zk_json_close(&json);
+    zk_json_close(&json);
+    zk_json_end_line(&json);
+    CU_ASSERT_STRING_EQUAL(written(0, 0), "{\"zxid\":\"0xffffffffffffffff\",\"all\":[\"Zg==\",null,{}]}\n");
+}
+
+static void strings_of_a_line_are_printable(void)
+{
+    zk_json_quote(&out, zk_str("a\"b\\c/\n\t\r\b \x01\x7f\xc2\x9b\xe2\x80\xae\xff \xe6\x95\xb0"));
+    zk_json_quote(&out, ZK_STR_NULL);
+    CU_ASSERT_STRING_EQUAL(written(0, 0),
+                           "\"a\\\"b\\\\c/\\n\\t\\r\\u0008 \\u0001\\u007f\\u009b\\u202e\\ufffd \xe6\x95\xb0\"\"\"");
+}
+
 static const zk_test_t tests[] = {
+    {"a line has no blanks", a_line_has_no_blanks},
+    {"strings of a line are printable", strings_of_a_line_are_printable},
     {"objects have lines and arrays have none", objects_have_lines_and_arrays_have_none},
     {"empty objects and arrays hold a blank", empty_objects_and_arrays_hold_a_blank},
     {"strings hold any bytes", strings_hold_any_bytes},
@@ -140,4 +164,4 @@ static const zk_test_t tests[] = {
     {NULL, NULL},
 };
 
-ZK_TEST_SUITE(suite_json, "admin/json", tests, setup, teardown);
+ZK_TEST_SUITE(suite_json, "base/json", tests, setup, teardown);

@@ -1,4 +1,6 @@
-/* json.h -- writes JSON piece by piece into a buffer, in the form that ZooKeeper's AdminServer uses.
+/* json.h -- writes JSON piece by piece into a buffer, indented or as one line.
+ *
+ * The indented form is that of ZooKeeper's AdminServer:
  *
  *     {
  *       "command" : "watches_by_path",
@@ -12,11 +14,13 @@
  * another one), and those hold the whole document in memory, while an answer about a million watches is written
  * in steps; hence this file.
  *
+ * A line has no blanks, and its strings have printable characters only, so it is safe for a terminal.
+ *
  * A writer holds no memory and no pointer but the buffer, which may be another one in each step.
  *
  * Facts: upstream JsonOutputter.java; Jackson's DefaultPrettyPrinter. */
-#ifndef ZK_ADMIN_JSON_H
-#define ZK_ADMIN_JSON_H
+#ifndef ZK_BASE_JSON_H
+#define ZK_BASE_JSON_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -32,10 +36,18 @@ typedef struct zk_json_writer {
     uint32_t arrays; /* bit n: at depth n + 1 is an array */
     uint32_t filled; /* bit n: it has a member or element */
     bool has_key;    /* zk_json_key was called for the next value */
+    bool is_line;
 } zk_json_writer_t;
 
-/* Begin a document at the end of OUT. */
+/* Begin an indented document at the end of OUT. */
 void zk_json_begin(zk_json_writer_t *json, zk_buffer_t *out);
+
+/* Begin a line at the end of OUT, and open its object; close that object and end the line. */
+void zk_json_begin_line(zk_json_writer_t *json, zk_buffer_t *out);
+void zk_json_end_line(zk_json_writer_t *json);
+
+/* Append TEXT to OUT as a string of a line, with its quotes; null is empty. */
+void zk_json_quote(zk_buffer_t *out, zk_str_t text);
 
 /* KEY is the name of a member, and NULL for an element of an array, the whole document, or a value whose name
  * was given by zk_json_key. */
@@ -52,6 +64,10 @@ void zk_json_string(zk_json_writer_t *json, const char *key, zk_str_t value);
 /* The same for VALUE, which ends with NUL or is NULL. */
 void zk_json_text(zk_json_writer_t *json, const char *key, const char *value);
 void zk_json_integer(zk_json_writer_t *json, const char *key, int64_t value);
+/* VALUE as a string "0x...": for zxids and session ids, of which many readers would keep only 53 bits. */
+void zk_json_hex(zk_json_writer_t *json, const char *key, int64_t value);
+/* VALUE as a string in base64; null stays null. */
+void zk_json_base64(zk_json_writer_t *json, const char *key, zk_str_t value);
 void zk_json_bool(zk_json_writer_t *json, const char *key, bool value);
 void zk_json_null(zk_json_writer_t *json, const char *key);
 /* The fewest digits that identify VALUE, as Java prints them: 2.0, 14.6, 1.0E7; "NaN" and "Infinity" in
