@@ -32,7 +32,7 @@ int zk_tool_snapshot(zk_tool_t *tool, int argc, const char *const *argv);
 int zk_tool_cleanup(zk_tool_t *tool, int argc, const char *const *argv);
 int zk_tool_check(zk_tool_t *tool, int argc, const char *const *argv);
 int zk_tool_restore(zk_tool_t *tool, int argc, const char *const *argv);
-int zk_tool_restore_path(zk_tool_t *tool, int argc, const char *const *argv);
+int zk_tool_restore_subtree(zk_tool_t *tool, int argc, const char *const *argv);
 int zk_tool_backup(zk_tool_t *tool, int argc, const char *const *argv);
 /* `restore --at T --to DIR`, which zk_tool_restore passes on. */
 int zk_tool_restore_at(zk_tool_t *tool, int argc, const char *const *argv);

@@ -1,9 +1,9 @@
-/* restore_path.c -- zktool restore --path: puts one subtree of a running ensemble back to what it was
+/* restore_subtree.c -- zktool restore --path: puts one subtree of a running ensemble back to what it was
  * at some time.
  *
  * The subtree comes from logs and snapshots; the ensemble is changed by a client's ordinary writes.
  * What would change is shown first, and at a terminal nothing is written without a yes. */
-#include "zktool/restore_path.h"
+#include "zktool/restore_subtree.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -73,15 +73,15 @@ static const char *missing_option(const words_t *words)
 
 /* ---- what would change ---- */
 
-static void show_item(const zk_tool_t *tool, zk_put_t *put, const zk_put_item_t *item)
+static void show_item(const zk_tool_t *tool, zk_restore_t *put, const zk_restore_item_t *item)
 {
     zk_stat_persisted_t stat;
 
     if (item->is_missing)
-        fprintf(tool->out, "create %s (%zu bytes)\n", zk_put_path(put, item),
+        fprintf(tool->out, "create %s (%zu bytes)\n", zk_restore_path(put, item),
                 zk_str_size(zk_znode_data(item->znode)));
     else if (item->has_other_data || item->has_other_acl)
-        fprintf(tool->out, "change %s (%s%s%s)\n", zk_put_path(put, item),
+        fprintf(tool->out, "change %s (%s%s%s)\n", zk_restore_path(put, item),
                 item->has_other_data ? "data" : "",
                 item->has_other_data && item->has_other_acl ? ", " : "",
                 item->has_other_acl ? "ACL" : "");
@@ -89,17 +89,17 @@ static void show_item(const zk_tool_t *tool, zk_put_t *put, const zk_put_item_t 
         return;
     zk_znode_stat_persisted(item->znode, &stat);
     fprintf(tool->out, "number the next sequential child of %s %010" PRId32 "\n",
-            zk_put_path(put, item), stat.cversion);
+            zk_restore_path(put, item), stat.cversion);
 }
 
 /* Show the changes; at a terminal only the first ones. */
-static void show(const zk_tool_t *tool, zk_put_t *put, bool is_short)
+static void show(const zk_tool_t *tool, zk_restore_t *put, bool is_short)
 {
     int64_t shown = 0;
     size_t i;
 
     for (i = 0; i < put->count; i++) {
-        const zk_put_item_t *item = &put->items[i];
+        const zk_restore_item_t *item = &put->items[i];
 
         if (!item->is_missing && !item->has_other_data && !item->has_other_acl &&
             item->skipped_numbers == 0)
@@ -121,15 +121,15 @@ static void show(const zk_tool_t *tool, zk_put_t *put, bool is_short)
         fprintf(tool->out,
                 "%" PRId64 " znodes had more than %d children in their life: their next sequential "
                 "child gets a lower number than before\n",
-                put->low_counters, ZK_PUT_NUMBERS_MAX);
+                put->low_counters, ZK_RESTORE_NUMBERS_MAX);
 }
 
-static int write_all(const zk_tool_t *tool, zk_put_t *put)
+static int write_all(const zk_tool_t *tool, zk_restore_t *put)
 {
     int64_t transactions = 0;
     zk_note_t note = {""};
 
-    if (zk_put_write(put, &transactions, &note) == APR_SUCCESS) {
+    if (zk_restore_write(put, &transactions, &note) == APR_SUCCESS) {
         fprintf(tool->out, "restored in %" PRId64 " transaction%s\n", transactions,
                 transactions == 1 ? "" : "s");
         return ZK_TOOL_OK;
@@ -150,10 +150,10 @@ static int put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t
                     zk_client_t *client)
 {
     zk_note_t note = {""};
-    zk_put_t put;
+    zk_restore_t put;
     int code = ZK_TOOL_OK;
 
-    if (zk_put_compare(&put, past->tree, zk_str(words->path), client, &note) != APR_SUCCESS) {
+    if (zk_restore_compare(&put, past->tree, zk_str(words->path), client, &note) != APR_SUCCESS) {
         code = fail(tool, &note);
     } else if (put.missing + put.other_data + put.other_acl + put.raised == 0) {
         fprintf(tool->out, "'%s' is as it was\n", words->path);
@@ -167,7 +167,7 @@ static int put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t
             code = write_all(tool, &put);
         }
     }
-    zk_put_free(&put);
+    zk_restore_free(&put);
     return code;
 }
 
@@ -195,7 +195,7 @@ static int connect_and_put_back(const zk_tool_t *tool, const words_t *words, con
     return code;
 }
 
-int zk_tool_restore_path(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_restore_subtree(zk_tool_t *tool, int argc, const char *const *argv)
 {
     zk_past_t *past;
     zk_history_t *history;
@@ -213,7 +213,7 @@ int zk_tool_restore_path(zk_tool_t *tool, int argc, const char *const *argv)
         return fail(tool, &note);
     rv = zk_tool_open_history(&history, (const char *const *)(void *)words.sources->elts,
                               words.sources->nelts, tool->pool, &note);
-    scope = zk_put_scope(zk_str(words.path));
+    scope = zk_restore_scope(zk_str(words.path));
     if (rv == APR_SUCCESS)
         rv = zk_tool_open_past(&past, history, "--at", words.at,
                                apr_pstrmemdup(tool->pool, scope.data, zk_str_size(scope)), tool->pool, &note);

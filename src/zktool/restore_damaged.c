@@ -1,4 +1,4 @@
-/* restore.c -- zktool restore: restores a backup, or data files that a server put aside as damaged,
+/* restore_damaged.c -- zktool restore: restores a backup, or data files that a server put aside as damaged,
  * if they load.
  *
  * A member of an ensemble puts its files aside when they do not load.  If they were not damaged, or
@@ -137,7 +137,7 @@ int zk_tool_restore(zk_tool_t *tool, int argc, const char *const *argv)
     if (has_word(argc, argv, "--to"))
         return zk_tool_restore_at(tool, argc, argv);
     if (has_word(argc, argv, "--into") || has_word(argc, argv, "--path"))
-        return zk_tool_restore_path(tool, argc, argv);
+        return zk_tool_restore_subtree(tool, argc, argv);
     if (has_word(argc, argv, "--at"))
         return zk_tool_restore_use(tool, "--to DIR, or --path PATH --into HOST:PORT,");
     argc -= dry_run;

@@ -1,4 +1,4 @@
-/* test_restore.c -- tests zktool restore. */
+/* test_restore_damaged.c -- tests zktool restore. */
 #include "tool_fixture.h"
 
 #include <string.h>
@@ -68,4 +68,4 @@ static const zk_test_t tests[] = {
     {"wrong arguments are refused", wrong_arguments_are_refused},
     {NULL, NULL}};
 
-ZK_TEST_SUITE(suite_restore, "zktool/restore", tests, NULL, NULL);
+ZK_TEST_SUITE(suite_restore_damaged, "zktool/restore_damaged", tests, NULL, NULL);
