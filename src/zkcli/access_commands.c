@@ -28,22 +28,20 @@ static void print_acl_argument(zk_buffer_t *out, const zk_acl_vector_t *acl)
     zk_buffer_append(out, "\n", 1);
 }
 
-int zk_cli_run_get_acl(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_get_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_acl_vector_t acl;
     const char *path;
     zk_stat_t stat;
     int32_t code;
 
-    if (arguments->words.count < 1)
-        return zk_cli_usage(shell, "getAcl");
-    path = arguments->words.items[0];
+    path = arguments->words[0];
     if (!zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
     code = zk_client_get_acl(shell->client, zk_str(path), &acl, &stat, shell->arena);
     if (code != ZK_CODE_OK)
         return zk_cli_finish(shell, code, path);
-    if (zk_cli_has(arguments, "json")) {
+    if (zk_arguments_has(arguments, "json")) {
         zk_cli_begin_json(&shell->out, path);
         zk_buffer_printf(&shell->out, "\"acl\":");
         zk_cli_json_acl(&shell->out, &acl);
@@ -98,7 +96,7 @@ static int set_acl_below(zk_shell_t *shell, const char *path, const char *text, 
     return zk_cli_finish(shell, code, path);
 }
 
-int zk_cli_run_set_acl(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_set_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_acl_vector_t acl;
     const char *path;
@@ -106,20 +104,18 @@ int zk_cli_run_set_acl(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     int32_t version;
     int32_t code;
 
-    if (arguments->words.count < 2)
-        return zk_cli_usage(shell, "setAcl");
-    path = arguments->words.items[0];
-    if (!zk_cli_take_acl(shell, &acl, arguments->words.items[1]) ||
+    path = arguments->words[0];
+    if (!zk_cli_take_acl(shell, &acl, arguments->words[1]) ||
         !zk_cli_take_version(shell, arguments, 2, &version) || !zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
     if (acl.count == 0) {
         zk_cli_finish(shell, ZK_CODE_INVALID_ACL, "null");
-        if (arguments->words.count > 2)
+        if (arguments->count > 2)
             zk_cli_complain(shell, "hint: the ACL must be one argument: scheme:id:perm");
         return ZK_CLI_FAILED;
     }
-    if (zk_cli_has(arguments, "R"))
-        return set_acl_below(shell, path, arguments->words.items[1], version);
+    if (zk_arguments_has(arguments, "R"))
+        return set_acl_below(shell, path, arguments->words[1], version);
     code = zk_client_set_acl(shell->client, zk_str(path), acl, version, &stat, shell->arena);
     if (code == ZK_CODE_OK)
         zk_cli_print_stat_of_era(shell, arguments, &stat);
@@ -139,18 +135,15 @@ static const char *complete_auth(zk_shell_t *shell, const char *scheme, const ch
     return password != NULL ? apr_pstrcat(shell->scratch, auth, ":", password, NULL) : NULL;
 }
 
-int zk_cli_run_add_auth(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_add_auth(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    const zk_command_words_t *words = &arguments->words;
-    const char *given = words->count > 1 ? words->items[1] : NULL;
+    const char *given = arguments->count > 1 ? arguments->words[1] : NULL;
     const char *auth;
 
-    if (words->count < 1)
-        return zk_cli_usage(shell, "addauth");
-    auth = complete_auth(shell, words->items[0], given);
+    auth = complete_auth(shell, arguments->words[0], given);
     if (auth == NULL && given != NULL)
         return ZK_CLI_FAILED; /* no password was typed */
-    zk_client_authenticate(shell->client, words->items[0], zk_str(auth));
+    zk_client_authenticate(shell->client, arguments->words[0], zk_str(auth));
     if (shell->options.is_quiet && !zk_cli_is_connected(shell)) {
         bool is_refused = zk_client_state(shell->client) == ZK_CLIENT_AUTH_FAILED;
 
@@ -159,7 +152,7 @@ int zk_cli_run_add_auth(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     return ZK_CLI_OK;
 }
 
-int zk_cli_run_whoami(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_whoami(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_client_info_vector_t identities;
     int32_t code = zk_client_whoami(shell->client, &identities, shell->arena);

@@ -261,20 +261,18 @@ static bool may_write(zk_shell_t *shell, const char *name, bool replaces)
     return false;
 }
 
-int zk_cli_run_backup(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_backup(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     transfer_t *transfer;
     int exit_code;
 
-    if (arguments->words.count != 1)
-        return zk_cli_usage(shell, "backup");
-    if (!may_write(shell, arguments->words.items[0], zk_cli_has(arguments, "o")))
+    if (!may_write(shell, arguments->words[0], zk_arguments_has(arguments, "o")))
         return ZK_CLI_FAILED;
     /* a member that lags has every write that was acknowledged before */
     zk_client_sync(shell->client, zk_str("/"), shell->arena);
     transfer = zk_calloc(1, sizeof(*transfer));
     transfer->shell = shell;
-    transfer->name = arguments->words.items[0];
+    transfer->name = arguments->words[0];
     transfer->arena = zk_arena_create();
     ask(transfer, -1);
     while (!transfer->is_over && !plat_interrupt_seen()) {

@@ -1,231 +1,102 @@
-/* commands.c -- finds commands in the table made from commands.def, and prints their usage.
+/* commands.c -- finds the commands of zkcli in their table, parses their words, and prints their usage.
  *
- * The commands themselves are in X_commands.c, by subject. */
+ * The table is in command_table.c; the commands themselves are in X_commands.c, by subject. */
 #include "zkcli/commands.h"
 
 #include <string.h>
-#include <apr_lib.h>
 
-#include "zkcli/tools.h"
-
-const zk_cli_command_t zk_cli_commands[] = {
-#define ZK_CLI_COMMAND(name, function, syntax, options, help, needs_session, is_ours)              \
-    {name, zk_cli_run_##function, syntax, options, help, needs_session, is_ours},
-#include "zkcli/commands.def"
-#undef ZK_CLI_COMMAND
-    {NULL, NULL, NULL, NULL, NULL, false, false}};
+#include "base/value.h"
+#include "cli/help.h"
+#include "cli/nearest.h"
 
 const zk_cli_command_t *zk_cli_find_command(const char *name)
 {
-    const zk_cli_command_t *command;
-
-    for (command = zk_cli_commands; command->name != NULL; command++)
-        if (strcmp(command->name, name) == 0)
+    for (const zk_cli_command_t *command = zk_cli_commands; command->run != NULL; command++)
+        if (strcmp(command->syntax.name, name) == 0)
             return command;
     return NULL;
 }
 
-bool zk_cli_equal_ignoring_case(const char *a, const char *b)
+const char *zk_cli_guess_command(const char *name)
 {
-    while (*a != '\0' && apr_tolower(*a) == apr_tolower(*b)) {
-        a++;
-        b++;
-    }
-    return *a == *b;
-}
-
-enum { NAME_BYTES_MAX = 32, NO_GUESS = 99, HELP_COLUMNS = 80 };
-
-/* The number of letters to add, drop or change to turn A into B, ignoring case; NO_GUESS for names
- * too long to be commands. */
-static int letters_apart(const char *a, const char *b)
-{
-    int row[NAME_BYTES_MAX + 1];
-    int length = (int)strlen(b);
-    int i;
-    int j;
-
-    if (length > NAME_BYTES_MAX || strlen(a) > NAME_BYTES_MAX)
-        return NO_GUESS;
-    for (j = 0; j <= length; j++)
-        row[j] = j;
-    for (i = 1; a[i - 1] != '\0'; i++) {
-        int diagonal = row[0];
-
-        row[0] = i;
-        for (j = 1; j <= length; j++) {
-            int change = diagonal + (apr_tolower(a[i - 1]) != apr_tolower(b[j - 1]));
-            int least = row[j] < row[j - 1] ? row[j] + 1 : row[j - 1] + 1;
-
-            diagonal = row[j];
-            row[j] = change < least ? change : least;
-        }
-    }
-    return row[length];
-}
-
-/* Translate command names of other shells. */
-static const char *translate_foreign(const char *name)
-{
-    static const char *const words[][2] = {
+    static const char *const foreign[][2] = {
         {"exit", "quit"},  {"bye", "quit"},     {"cat", "get"},      {"rm", "delete"},
         {"del", "delete"}, {"mkdir", "create"}, {"touch", "create"}, {"dir", "ls"},
         {"list", "ls"},    {"put", "set"},      {"exists", "stat"},  {"rmdir", "delete"},
     };
-    size_t i;
+    zk_nearest_t nearest = {.typed = name};
 
-    for (i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-        if (zk_cli_equal_ignoring_case(words[i][0], name))
-            return words[i][1];
-    return NULL;
+    for (size_t i = 0; i < sizeof(foreign) / sizeof(foreign[0]); i++)
+        if (zk_value_same_word(foreign[i][0], name))
+            return foreign[i][1];
+    for (const zk_cli_command_t *command = zk_cli_commands; command->run != NULL; command++)
+        zk_nearest_offer(&nearest, command->syntax.name);
+    return nearest.name;
 }
 
-/* The distance between NAME and COMMAND: beginnings of names are near, and one letter in three may
- * be wrong. */
-static int distance(const char *name, const zk_cli_command_t *command)
+const zk_cli_command_t *zk_cli_parse_command(zk_arguments_t *arguments, const zk_command_words_t *words,
+                                             apr_pool_t *pool, zk_note_t *note)
 {
-    int length = (int)strlen(name);
-    int apart = letters_apart(name, command->name);
+    const zk_cli_command_t *command = words->count > 0 ? zk_cli_find_command(words->items[0]) : NULL;
 
-    if (length >= 3 && strncmp(command->name, name, (size_t)length) == 0)
-        return 1;
-    return apart <= length / 3 ? apart : NO_GUESS;
+    if (command != NULL)
+        zk_arguments_parse(arguments, &command->syntax, words->count - 1, words->items + 1, pool, note);
+    return command;
 }
 
-const zk_cli_command_t *zk_cli_guess_command(const char *name)
+bool zk_cli_is_ours(const zk_cli_command_t *command, const zk_arguments_t *arguments)
 {
-    const char *foreign = translate_foreign(name);
-    const zk_cli_command_t *guess = NULL;
-    const zk_cli_command_t *command;
-    int least = NO_GUESS;
+    return (command->traits & ZK_CLI_IS_OURS) != 0 || (command->run == zk_cli_run_history && arguments->count > 0);
+}
 
-    if (foreign != NULL)
-        return zk_cli_find_command(foreign);
-    for (command = zk_cli_commands; command->name != NULL; command++) {
-        int apart = distance(name, command);
+bool zk_cli_is_bare(const zk_command_words_t *words, apr_pool_t *scratch)
+{
+    zk_arguments_t arguments;
+    const zk_cli_command_t *command = zk_cli_parse_command(&arguments, words, scratch, NULL);
 
-        if (apart > least || apart == NO_GUESS)
-            continue;
-        guess = apart < least ? command : NULL; /* two are equally near: no guess */
-        least = apart;
-    }
-    return guess;
+    return command != NULL && (zk_cli_is_ours(command, &arguments) || zk_arguments_has(&arguments, "json") ||
+                               zk_arguments_has(&arguments, "at"));
+}
+
+/* ---- usage ---- */
+
+/* Print the name of COMMAND and the line at FORM; returns the next line, or NULL. */
+static const char *print_form(zk_buffer_t *out, const char *indent, const zk_cli_command_t *command, const char *form)
+{
+    size_t length = strcspn(form, "\n");
+
+    zk_buffer_printf(out, "%s%s %.*s\n", indent, command->syntax.name, (int)length, form);
+    return form[length] != '\0' ? form + length + 1 : NULL;
 }
 
 void zk_cli_print_usage(zk_buffer_t *out)
 {
-    const zk_cli_command_t *command;
-
-    zk_buffer_printf(
-        out, "ZooKeeper -server host:port -client-configuration properties-file cmd args\n");
-    for (command = zk_cli_commands; command->name != NULL; command++)
-        if (!command->is_ours)
-            zk_buffer_printf(out, "\t%s %s\n", command->name, command->syntax);
+    zk_buffer_printf(out, "ZooKeeper -server host:port -client-configuration properties-file cmd args\n");
+    for (const zk_cli_command_t *command = zk_cli_commands; command->run != NULL; command++)
+        if ((command->traits & ZK_CLI_IS_OURS) == 0)
+            print_form(out, "\t", command, command->syntax.usage);
 }
 
-/* Does COMMAND, one of upstream's, have the option --json here? */
-static bool has_json(const zk_cli_command_t *command)
+void zk_cli_print_extras(zk_buffer_t *out, apr_pool_t *scratch)
 {
-    return !command->is_ours && strstr(command->options, "json") != NULL;
-}
-
-void zk_cli_print_extras(zk_buffer_t *out)
-{
-    const zk_cli_command_t *command;
-
     zk_buffer_printf(out, "Beyond ZooKeeper's own zkCli:\n");
-    for (command = zk_cli_commands; command->name != NULL; command++)
-        if (command->is_ours)
-            zk_buffer_printf(out, "\t%s %s\n", command->name, command->syntax);
-    for (command = zk_cli_commands; command->name != NULL; command++)
-        if (has_json(command))
-            zk_buffer_printf(out, "\t%s --json %s\n", command->name, command->syntax);
-    zk_buffer_printf(
-        out, "Options before the command: -compat version, -log level, -nocolor,\n"
-             "\t--tls, --tls-ca file, --tls-cert file, --tls-key file, --tls-password-file file,\n"
-             "\t--tls-any-host, --user name, --password-file file\n");
-}
+    for (const zk_cli_command_t *command = zk_cli_commands; command->run != NULL; command++) {
+        const char *form = command->syntax.usage;
 
-bool zk_cli_is_ours(const zk_cli_command_t *command, int words_count)
-{
-    return command->is_ours || (command->run == zk_cli_run_history && words_count > 0);
-}
-
-/* Is WORD the option NAME, with one dash or two, and perhaps `=` and an argument? */
-static bool is_option(const char *word, const char *name)
-{
-    size_t length = strlen(name);
-
-    if (word[0] != '-')
-        return false;
-    word += word[1] == '-' ? 2 : 1;
-    return strncmp(word, name, length) == 0 && (word[length] == '\0' || word[length] == '=');
-}
-
-bool zk_cli_is_bare(const zk_command_words_t *words)
-{
-    const zk_cli_command_t *command =
-        words->count > 0 ? zk_cli_find_command(words->items[0]) : NULL;
-    int i;
-
-    if (command == NULL || zk_cli_is_ours(command, words->count - 1))
-        return command != NULL;
-    for (i = 1; i < words->count && strcmp(words->items[i], "--") != 0; i++)
-        if ((has_json(command) && is_option(words->items[i], "json")) ||
-            (command->run == zk_cli_run_get && is_option(words->items[i], "at")))
-            return true;
-    return false;
-}
-
-typedef struct help {
-    const char *name;
-    const char *summary;
-    const char *options; /* NULL: the table of commands.def */
-    const char *examples;
-} help_t;
-
-static const help_t helps[] = {
-#define ZK_CLI_HELP(name, summary, options, examples) {name, summary, options, examples},
-#include "zkcli/help.def"
-#undef ZK_CLI_HELP
-};
-
-/* Append TEXT in lines of at most COLUMNS characters, broken at blanks. */
-static void print_folded(zk_buffer_t *out, const char *text, size_t columns)
-{
-    while (strlen(text) > columns) {
-        size_t end = columns;
-
-        while (end > 0 && text[end] != ' ')
-            end--;
-        if (end == 0)
-            break;
-        zk_buffer_printf(out, "%.*s\n", (int)end, text);
-        text += end + 1;
+        if ((command->traits & ZK_CLI_IS_OURS) == 0)
+            form = strchr(form, '\n') != NULL ? strchr(form, '\n') + 1 : NULL;
+        while (form != NULL)
+            form = print_form(out, "\t", command, form);
     }
-    zk_buffer_printf(out, "%s", text);
+    zk_buffer_printf(out, "Options before the command:\n");
+    zk_help_write_options(out, zk_cli_program.syntax, scratch);
 }
 
-void zk_cli_print_command_usage(zk_buffer_t *out, const zk_cli_command_t *command)
+void zk_cli_print_command_usage(zk_buffer_t *out, const zk_cli_command_t *command, apr_pool_t *scratch)
 {
-    zk_buffer_printf(out, "%s %s\n", command->name, command->syntax);
-    if (command->help != NULL)
-        zk_buffer_printf(out, "%s\n", command->help);
-}
-
-void zk_cli_print_command_help(zk_buffer_t *out, const zk_cli_command_t *command)
-{
-    size_t i;
-
-    zk_cli_print_command_usage(out, command);
-    for (i = 0; i < sizeof(helps) / sizeof(helps[0]); i++) {
-        if (strcmp(helps[i].name, command->name) != 0)
-            continue;
-        if (command->help == NULL)
-            zk_buffer_printf(out, "\n");
-        print_folded(out, helps[i].summary, HELP_COLUMNS);
-        if (helps[i].options != NULL && *helps[i].options != '\0')
-            zk_buffer_printf(out, "\n%s", helps[i].options);
-        zk_buffer_printf(out, "\nFor example\n%s", helps[i].examples);
-    }
+    print_form(out, "", command, command->syntax.usage);
+    if ((command->traits & ZK_CLI_IS_OURS) != 0)
+        zk_help_write_options(out, &command->syntax, scratch);
+    else if (command->upstream_options != NULL)
+        zk_buffer_printf(out, "%s\n", command->upstream_options);
 }

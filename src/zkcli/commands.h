@@ -1,53 +1,65 @@
-/* commands.h -- declares the table of commands made from commands.def. */
+/* commands.h -- finds the commands of zkcli in their table, parses their words, and prints their usage. */
 #ifndef ZK_ZKCLI_COMMANDS_H
 #define ZK_ZKCLI_COMMANDS_H
 
 #include <stdbool.h>
 
+#include "cli/options.h"
 #include "zkcli/shell.h"
 
+/* Runs a command whose number of arguments fits its table; returns its exit code. */
+typedef int zk_cli_run_fn_t(zk_shell_t *shell, const zk_arguments_t *arguments);
+
+enum {
+    ZK_CLI_NEEDS_SESSION = 1,
+    ZK_CLI_IS_OURS = 2,      /* upstream lacks it: its usage text leaves it out; Ctrl+C ends the command, not zkcli */
+    ZK_CLI_TAKES_SURPLUS = 4 /* more arguments than the table has are no fault, unless -q is given */
+};
+
 typedef struct zk_cli_command {
-    const char *name;
-    int (*run)(zk_shell_t *shell, const zk_cli_arguments_t *arguments);
-    const char *syntax;
-    const char *options;
-    const char *help;
-    bool needs_session; /* else it also runs without a session */
-    bool is_ours;       /* upstream lacks it; not in the usage text */
+    zk_syntax_t syntax;
+    zk_cli_run_fn_t *run;
+    unsigned traits;
+    const char *upstream_options; /* what upstream prints below the usage after wrong arguments, or NULL */
 } zk_cli_command_t;
 
-#define ZK_CLI_COMMAND(name, function, syntax, options, help, needs_session, is_ours)              \
-    int zk_cli_run_##function(zk_shell_t *shell, const zk_cli_arguments_t *arguments);
-#include "zkcli/commands.def"
-#undef ZK_CLI_COMMAND
-
-/* In the order of commands.def, ended by a NULL name. */
+/* In the order of their names, ended by a row of zeros. */
 extern const zk_cli_command_t zk_cli_commands[];
+
+zk_cli_run_fn_t zk_cli_run_add_auth, zk_cli_run_add_watch, zk_cli_run_backup, zk_cli_run_close, zk_cli_run_compat,
+    zk_cli_run_config, zk_cli_run_connect, zk_cli_run_create, zk_cli_run_del_quota, zk_cli_run_delete,
+    zk_cli_run_delete_all, zk_cli_run_export, zk_cli_run_find, zk_cli_run_get, zk_cli_run_get_acl,
+    zk_cli_run_get_all_children_number, zk_cli_run_get_ephemerals, zk_cli_run_help, zk_cli_run_history,
+    zk_cli_run_import, zk_cli_run_list_quota, zk_cli_run_ls, zk_cli_run_members, zk_cli_run_print_watches,
+    zk_cli_run_quit, zk_cli_run_reconfig, zk_cli_run_redo, zk_cli_run_remove_watches, zk_cli_run_set,
+    zk_cli_run_set_acl, zk_cli_run_set_quota, zk_cli_run_stat, zk_cli_run_sync, zk_cli_run_tree, zk_cli_run_version,
+    zk_cli_run_watch, zk_cli_run_whoami;
 
 const zk_cli_command_t *zk_cli_find_command(const char *name);
 
-/* Guess the command meant by NAME, which does not exist: in another case, a beginning, with some
- * wrong letters, or a command of other shells.  NULL when there is no guess or more than one. */
-const zk_cli_command_t *zk_cli_guess_command(const char *name);
+/* The name of the command that NAME, which is none, may mean: a similar one, or what other shells call so.  NULL when
+ * there is no guess or more than one. */
+const char *zk_cli_guess_command(const char *name);
+
+/* Find the command of WORDS and parse the rest into ARGUMENTS, which may then have a fault that NOTE describes.  NULL
+ * if there is no such command. */
+const zk_cli_command_t *zk_cli_parse_command(zk_arguments_t *arguments, const zk_command_words_t *words,
+                                             apr_pool_t *pool, zk_note_t *note);
+
+/* Does upstream lack COMMAND, or its form with ARGUMENTS: history with a path? */
+bool zk_cli_is_ours(const zk_cli_command_t *command, const zk_arguments_t *arguments);
+
+/* Does the command of WORDS print only its result to standard output, without lines of zkcli itself?  True for
+ * commands that upstream lacks, and for all with --json or --at, because other programs read them. */
+bool zk_cli_is_bare(const zk_command_words_t *words, apr_pool_t *scratch);
 
 /* The usage text of all commands, exactly as upstream prints it. */
 void zk_cli_print_usage(zk_buffer_t *out);
 
-/* Print the commands that upstream's zkCli does not have. */
-void zk_cli_print_extras(zk_buffer_t *out);
+/* Print the commands, forms and options that upstream's zkCli does not have. */
+void zk_cli_print_extras(zk_buffer_t *out, apr_pool_t *scratch);
 
-/* Does upstream lack COMMAND, or its form with WORDS_COUNT words after it: history with a path? */
-bool zk_cli_is_ours(const zk_cli_command_t *command, int words_count);
-
-/* Does the command of WORDS print only its result to standard output, without lines of zkcli
- * itself?  True for commands that upstream lacks, and for all with --json, because other programs
- * read them. */
-bool zk_cli_is_bare(const zk_command_words_t *words);
-
-/* Print the usage line of one command, and its table of options, if any. */
-void zk_cli_print_command_usage(zk_buffer_t *out, const zk_cli_command_t *command);
-
-/* The same line, and below it what the command and each of its options do, with examples. */
-void zk_cli_print_command_help(zk_buffer_t *out, const zk_cli_command_t *command);
+/* Print what follows wrong arguments: the usage line of COMMAND, and its options unless upstream prints none. */
+void zk_cli_print_command_usage(zk_buffer_t *out, const zk_cli_command_t *command, apr_pool_t *scratch);
 
 #endif

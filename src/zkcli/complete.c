@@ -6,9 +6,11 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/value.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
@@ -123,30 +125,37 @@ static void complete_path(zk_shell_t *shell, const char *typed, char quoted_by,
     add_children(shell, parent, typed, quoted_by, found);
 }
 
-static void complete_command(const char *typed, apr_array_header_t *found)
+static void offer(const char *candidate, const char *typed, apr_array_header_t *found)
 {
-    const zk_cli_command_t *command;
-
-    for (command = zk_cli_commands; command->name != NULL; command++)
-        if (strncmp(command->name, typed, strlen(typed)) == 0)
-            APR_ARRAY_PUSH(found, const char *) = command->name;
+    if (strncmp(candidate, typed, strlen(typed)) == 0)
+        APR_ARRAY_PUSH(found, const char *) = candidate;
 }
 
-/* Add the options of the command NAME, from its row in commands.def. */
-static void complete_option(zk_shell_t *shell, const char *name, const char *typed,
+static void complete_command(const char *typed, apr_array_header_t *found)
+{
+    for (const zk_cli_command_t *command = zk_cli_commands; command->run != NULL; command++)
+        offer(command->syntax.name, typed, found);
+}
+
+/* Complete an option of the command of WORDS, or a value that the table lists for the option they end with. */
+static void complete_option(zk_shell_t *shell, const zk_command_words_t *words, const char *typed,
                             apr_array_header_t *found)
 {
-    const zk_cli_command_t *command = zk_cli_find_command(name);
-    const char *at = command != NULL ? command->options : "";
+    const zk_cli_command_t *command = zk_cli_find_command(words->items[0]);
+    const zk_option_t *option;
 
-    while (*at != '\0') {
-        size_t length = strcspn(at, " :+");
-        const char *option = apr_psprintf(shell->scratch, "-%.*s", (int)length, at);
+    for (int i = 0; command != NULL && (option = zk_syntax_option(&command->syntax, i)) != NULL; i++) {
+        const char *name = zk_option_name(option, shell->scratch);
+        bool has_choices = option->value != NULL && strchr(option->value, '|') != NULL;
 
-        if (strncmp(option, typed, strlen(typed)) == 0)
-            APR_ARRAY_PUSH(found, const char *) = option;
-        at += strcspn(at, " ");
-        at += strspn(at, " ");
+        if (typed[0] == '-' && option->help != NULL) {
+            offer(name[1] == '-' && apr_isalpha(typed[1]) ? name + 1 : name, typed, found); /* one dash will do */
+        } else if (has_choices && strcmp(name, words->items[words->count - 1]) == 0) {
+            const apr_array_header_t *choices = zk_value_split(option->value, '|', shell->scratch);
+
+            for (int c = 0; c < choices->nelts; c++)
+                offer(APR_ARRAY_IDX(choices, c, const char *), typed, found);
+        }
     }
 }
 
@@ -192,9 +201,9 @@ void zk_cli_complete(zk_shell_t *shell, const char *line, size_t cursor, zk_edit
         quoted_by = *typed++;
     if (words.count == 0 || (words.count == 1 && strcmp(words.items[0], "help") == 0))
         complete_command(typed, found);
-    else if (typed[0] == '-')
-        complete_option(shell, words.items[0], typed, found);
     else if (typed[0] == '/' || quoted_by == SPELLED)
         complete_path(shell, typed, quoted_by, found);
+    else
+        complete_option(shell, &words, typed, found);
     finish_choices(choices, found);
 }

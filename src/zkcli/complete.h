@@ -5,10 +5,9 @@
 #include "zkcli/edit.h"
 #include "zkcli/shell.h"
 
-/* The choices for the word of LINE that ends at CURSOR, in SHELL's scratch pool.  The first word is
- * a command (the second too, after help); a word that begins with '-' an option of the command; one
- * that begins with '/' a znode, for which the server is asked.  There are no choices for other words, nor
- * without a connection or if the server refuses. */
+/* The choices for the word of LINE that ends at CURSOR, in SHELL's scratch pool.  The first word is a command (the
+ * second too, after help); a word that begins with '/' is a znode, for which the server is asked if there is a
+ * connection; other words are options of the command, or values that its table lists. */
 void zk_cli_complete(zk_shell_t *shell, const char *line, size_t cursor,
                      zk_edit_choices_t *choices);
 

@@ -87,16 +87,16 @@ static void print_client_config(zk_shell_t *shell, zk_str_t data)
     zk_buffer_printf(&shell->out, "%s %s\n", version, list);
 }
 
-int zk_cli_run_config(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_config(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_str_t data;
     zk_stat_t stat;
     int32_t code =
-        zk_client_get_config(shell->client, zk_cli_has(arguments, "w"), &data, &stat, shell->arena);
+        zk_client_get_config(shell->client, zk_arguments_has(arguments, "w"), &data, &stat, shell->arena);
 
     if (code != ZK_CODE_OK)
         return zk_cli_finish(shell, code, "/zookeeper/config");
-    if (zk_cli_has(arguments, "c"))
+    if (zk_arguments_has(arguments, "c"))
         print_client_config(shell, data);
     else
         print_config(shell, zk_str_is_null(data) ? zk_str(shell->options.is_quiet ? "" : "null") : data);
@@ -156,12 +156,20 @@ static zk_str_t lower_case(zk_shell_t *shell, const char *text)
     return text != NULL ? zk_str(copy) : ZK_STR_NULL;
 }
 
-/* Return what is wrong with the combination of options, or NULL. */
-static const char *find_wrong_options(const zk_cli_arguments_t *arguments, int64_t *version)
+/* All values of option NAME, with commas between them; NULL if there is none. */
+static const char *join_values(zk_shell_t *shell, const zk_arguments_t *arguments, const char *name)
 {
-    bool is_whole = zk_cli_has(arguments, "file") || zk_cli_has(arguments, "members");
-    bool is_change = zk_cli_has(arguments, "add") || zk_cli_has(arguments, "remove");
-    const char *text = zk_cli_option(arguments, "v");
+    const apr_array_header_t *values = zk_arguments_values(arguments, name);
+
+    return values->nelts > 0 ? apr_array_pstrcat(shell->scratch, values, ',') : NULL;
+}
+
+/* Return what is wrong with the combination of options, or NULL. */
+static const char *find_wrong_options(const zk_arguments_t *arguments, int64_t *version)
+{
+    bool is_whole = zk_arguments_has(arguments, "file") || zk_arguments_has(arguments, "members");
+    bool is_change = zk_arguments_has(arguments, "add") || zk_arguments_has(arguments, "remove");
+    const char *text = zk_arguments_value(arguments, "v");
     char *end;
 
     *version = -1;
@@ -174,7 +182,7 @@ static const char *find_wrong_options(const zk_cli_arguments_t *arguments, int64
     if (is_whole && is_change)
         return "Can't use -file or -members together with -add or -remove (mixing incremental and "
                "non-incremental modes is not allowed)";
-    if (zk_cli_has(arguments, "file") && zk_cli_has(arguments, "members"))
+    if (zk_arguments_has(arguments, "file") && zk_arguments_has(arguments, "members"))
         return "Can't use -file and -members together (conflicting non-incremental modes)";
     return NULL;
 }
@@ -241,12 +249,12 @@ static int report_refusal(zk_shell_t *shell, int32_t code, const zk_reconfig_req
     return ZK_CLI_FAILED;
 }
 
-int zk_cli_run_reconfig(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_reconfig(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    const char *file = zk_cli_option(arguments, "file");
-    zk_str_t joining = lower_case(shell, zk_cli_option(arguments, "add"));
-    zk_str_t leaving = lower_case(shell, zk_cli_option(arguments, "remove"));
-    zk_str_t members = lower_case(shell, zk_cli_option(arguments, "members"));
+    const char *file = zk_arguments_value(arguments, "file");
+    zk_str_t joining = lower_case(shell, join_values(shell, arguments, "add"));
+    zk_str_t leaving = lower_case(shell, join_values(shell, arguments, "remove"));
+    zk_str_t members = lower_case(shell, zk_arguments_value(arguments, "members"));
     apr_array_header_t *lines = apr_array_make(shell->scratch, 8, sizeof(zk_property_t));
     const char *sentence;
     int64_t version;
@@ -257,9 +265,9 @@ int zk_cli_run_reconfig(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     if (file == NULL && zk_str_is_null(joining) && zk_str_is_null(leaving) &&
         zk_str_is_null(members))
         return zk_cli_usage(shell, "reconfig");
-    if (arguments->words.count > 0) /* refuse, instead of applying only a part of the request */
+    if (arguments->count > 0) /* refuse, instead of applying only a part of the request */
         return zk_cli_refuse(shell, apr_psprintf(shell->scratch, "Unexpected word: %s (options begin with a plain '-')",
-                                                 arguments->words.items[0]));
+                                                 arguments->words[0]));
     sentence = find_wrong_options(arguments, &version);
     if (sentence != NULL)
         return zk_cli_refuse(shell, sentence);

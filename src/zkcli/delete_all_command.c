@@ -8,6 +8,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/value.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
@@ -192,22 +193,20 @@ static int delete_tree(zk_shell_t *shell, deletion_t *deletion, const char *root
     return finish(shell, deletion, code, where);
 }
 
-int zk_cli_run_delete_all(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_delete_all(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_cli_walk_t options = {.depth_max = -1, .title = "deleteall"};
-    const char *text = zk_cli_option(arguments, "b");
+    const char *text = zk_arguments_value(arguments, "b");
     deletion_t deletion = {.batch = BATCH_DEFAULT};
     const char *where = "";
     const char *root;
     int32_t code;
 
-    if (arguments->words.count < 1)
-        return zk_cli_usage(shell, "deleteall");
-    if (text != NULL && !zk_cli_parse_number(&deletion.batch, text, INT32_MIN, INT32_MAX))
+    if (text != NULL && !zk_value_parse_int(text, &deletion.batch, INT32_MIN, INT32_MAX))
         return zk_cli_refuse(shell, "-b argument must be an int value");
     if (deletion.batch < 0)
         deletion.batch = 0;
-    root = arguments->words.items[0];
+    root = arguments->words[0];
     if (!zk_cli_path_is_valid(shell, root, false))
         return ZK_CLI_FAILED;
     code = zk_cli_walk(shell, root, &options, count_znode, &deletion, &where);

@@ -202,25 +202,22 @@ static int finish(zk_shell_t *shell, export_t *export, int32_t code, const char 
     return export->left_out > 0 ? zk_cli_fail(shell, ZK_CLI_NO_RIGHTS) : ZK_CLI_OK;
 }
 
-int zk_cli_run_export(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_export(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_cli_walk_t options = {
         .wants_data = true, .wants_acl = true, .depth_max = -1, .title = "export"};
-    const zk_command_words_t *words = &arguments->words;
     export_t export = {.skipped = ZK_BUFFER_INIT};
     const char *where = "";
     const char *root;
     int exit_code;
     int32_t code;
 
-    if (words->count < 1 || words->count > 2)
-        return zk_cli_usage(shell, "export");
-    root = words->items[0];
+    root = arguments->words[0];
     if (!zk_cli_path_is_valid(shell, root, false))
         return ZK_CLI_FAILED;
-    if (words->count > 1 && strcmp(words->items[1], "-") != 0)
-        export.name = words->items[1];
-    export.keeps_going = zk_cli_has(arguments, "k");
+    if (arguments->count > 1 && strcmp(arguments->words[1], "-") != 0)
+        export.name = arguments->words[1];
+    export.keeps_going = zk_arguments_has(arguments, "k");
     if (strcmp(root, "/") == 0 && zk_client_chroot(shell->client)[0] == '\0')
         options.without = "/zookeeper";                        /* znodes of the server itself */
     zk_client_sync(shell->client, zk_str(root), shell->arena); /* see all earlier writes */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/plat.h"
+#include "base/value.h"
 #include "client/client.h"
 #include "client/requests.h"
 #include "wire/code.h"
@@ -22,23 +23,23 @@ typedef struct request {
     int64_t printed;
 } request_t;
 
-static bool take_request(zk_cli_feed_t *feed, const zk_cli_arguments_t *arguments,
+static bool take_request(zk_cli_feed_t *feed, const zk_arguments_t *arguments,
                          request_t *request)
 {
     zk_shell_t *shell = feed->shell;
-    const char *count = zk_cli_option(arguments, "n");
-    const char *seconds = zk_cli_option(arguments, "t");
+    const char *count = zk_arguments_value(arguments, "n");
+    const char *seconds = zk_arguments_value(arguments, "t");
     int64_t number = 0;
 
     request->printer.shell = shell;
-    request->printer.as_json = zk_cli_has(arguments, "json");
+    request->printer.as_json = zk_arguments_has(arguments, "json");
     request->left = request->until_ms = INT64_MAX;
-    if (count != NULL && !zk_cli_parse_number(&request->left, count, 1, INT64_MAX)) {
+    if (count != NULL && !zk_value_parse_int(count, &request->left, 1, INT64_MAX)) {
         zk_cli_refuse(shell, "-n must be a number of changes, at least 1");
         return false;
     }
     if (seconds != NULL) {
-        if (!zk_cli_parse_number(&number, seconds, 1, INT32_MAX)) {
+        if (!zk_value_parse_int(seconds, &number, 1, INT32_MAX)) {
             zk_cli_refuse(shell, "-t must be a number of seconds, at least 1");
             return false;
         }
@@ -117,35 +118,35 @@ static int run(zk_cli_feed_t *feed, request_t *request, bool ends)
     return zk_cli_feed_finish(feed, code);
 }
 
-int zk_cli_follow_from(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_follow_from(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_cli_feed_t feed = {.shell = shell, .command = "watch", .oldest_zxid = -1};
-    request_t request = {.printer = {.wants_data = zk_cli_has(arguments, "d")}};
+    request_t request = {.printer = {.wants_data = zk_arguments_has(arguments, "d")}};
 
-    feed.path = arguments->words.items[0];
+    feed.path = arguments->words[0];
     if (!take_request(&feed, arguments, &request) ||
         !zk_cli_path_is_valid(shell, feed.path, false) ||
-        take_from(&feed, zk_cli_option(arguments, "from"), &request) != ZK_CLI_OK)
+        take_from(&feed, zk_arguments_value(arguments, "from"), &request) != ZK_CLI_OK)
         return ZK_CLI_FAILED;
     return run(&feed, &request, false);
 }
 
-int zk_cli_show_past(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_show_past(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_cli_feed_t feed = {
         .shell = shell, .command = "history", .may_begin_later = true, .oldest_zxid = -1};
     request_t request = {.printer = {.wants_data = true, .wants_old = true}};
     int exit_code;
 
-    feed.path = arguments->words.items[0];
+    feed.path = arguments->words[0];
     if (!take_request(&feed, arguments, &request) || !zk_cli_path_is_valid(shell, feed.path, false))
         return ZK_CLI_FAILED;
-    if (zk_cli_has(arguments, "from") &&
-        take_from(&feed, zk_cli_option(arguments, "from"), &request) != ZK_CLI_OK)
+    if (zk_arguments_has(arguments, "from") &&
+        take_from(&feed, zk_arguments_value(arguments, "from"), &request) != ZK_CLI_OK)
         return ZK_CLI_FAILED;
     exit_code = run(&feed, &request, true);
     if (exit_code == ZK_CLI_OK && request.printed == 0 && !plat_interrupt_seen())
         zk_buffer_printf(&shell->err, "history: the server's log has no change of %s%s that you may read\n",
-                         feed.path, zk_cli_has(arguments, "from") ? " since then" : "");
+                         feed.path, zk_arguments_has(arguments, "from") ? " since then" : "");
     return exit_code;
 }

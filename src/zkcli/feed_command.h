@@ -5,9 +5,9 @@
 #include "zkcli/shell.h"
 
 /* Run `watch --from ZXID PATH`: print the changes since then, and go on with new ones. */
-int zk_cli_follow_from(zk_shell_t *shell, const zk_cli_arguments_t *arguments);
+int zk_cli_follow_from(zk_shell_t *shell, const zk_arguments_t *arguments);
 
 /* Run `history PATH`: print the changes that the server's log holds. */
-int zk_cli_show_past(zk_shell_t *shell, const zk_cli_arguments_t *arguments);
+int zk_cli_show_past(zk_shell_t *shell, const zk_arguments_t *arguments);
 
 #endif

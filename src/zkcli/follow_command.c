@@ -14,6 +14,7 @@
 
 #include "base/base64.h"
 #include "base/plat.h"
+#include "base/value.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
@@ -305,21 +306,21 @@ static int32_t follow(following_t *following, int64_t until_ms)
     return code;
 }
 
-static bool take_limits(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
+static bool take_limits(zk_shell_t *shell, const zk_arguments_t *arguments,
                         following_t *following, int64_t *until_ms)
 {
-    const char *count = zk_cli_option(arguments, "n");
-    const char *seconds = zk_cli_option(arguments, "t");
+    const char *count = zk_arguments_value(arguments, "n");
+    const char *seconds = zk_arguments_value(arguments, "t");
     int64_t number = 0;
 
     following->left = INT64_MAX;
     *until_ms = INT64_MAX;
-    if (count != NULL && !zk_cli_parse_number(&following->left, count, 1, INT64_MAX)) {
+    if (count != NULL && !zk_value_parse_int(count, &following->left, 1, INT64_MAX)) {
         zk_cli_refuse(shell, "-n must be a number of events, at least 1");
         return false;
     }
     if (seconds != NULL) {
-        if (!zk_cli_parse_number(&number, seconds, 1, INT32_MAX)) {
+        if (!zk_value_parse_int(seconds, &number, 1, INT32_MAX)) {
             zk_cli_refuse(shell, "-t must be a number of seconds, at least 1");
             return false;
         }
@@ -328,20 +329,18 @@ static bool take_limits(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
     return true;
 }
 
-int zk_cli_run_watch(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_watch(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     following_t following = {.shell = shell};
     bool was_set;
     int64_t until_ms;
     int32_t code;
 
-    if (arguments->words.count != 1)
-        return zk_cli_usage(shell, "watch");
-    if (zk_cli_has(arguments, "from"))
+    if (zk_arguments_has(arguments, "from"))
         return zk_cli_follow_from(shell, arguments);
-    following.root = arguments->words.items[0];
-    following.wants_data = zk_cli_has(arguments, "d");
-    following.is_json = zk_cli_has(arguments, "json");
+    following.root = arguments->words[0];
+    following.wants_data = zk_arguments_has(arguments, "d");
+    following.is_json = zk_arguments_has(arguments, "json");
     following.end = &following.first;
     if (!take_limits(shell, arguments, &following, &until_ms) ||
         !zk_cli_path_is_valid(shell, following.root, false))

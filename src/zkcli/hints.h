@@ -4,7 +4,7 @@
 #define ZK_ZKCLI_HINTS_H
 
 #include "base/buffer.h"
-#include "zkcli/arguments.h"
+#include "zkcli/words.h"
 
 /* A command with WORDS has failed: append a line to OUT where a word looks like an option with a
  * typographic dash, like quoted text with typographic quotes, or has a special blank. */

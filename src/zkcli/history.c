@@ -15,6 +15,7 @@
 
 #include "base/plat.h"
 #include "base/status.h"
+#include "base/value.h"
 #include "zkcli/tools.h"
 
 enum { MODE_FILE = APR_FPROT_UREAD | APR_FPROT_UWRITE };
@@ -44,7 +45,7 @@ bool zk_history_is_secret(const char *line)
     line += strspn(line, " \t\"'");
     apr_cpystrn(word, line, sizeof(word));
     /* addauth digest USER:PASSWORD; setAcl PATH auth:USER:PASSWORD:PERMS; digests can be guessed */
-    return zk_cli_equal_ignoring_case(word, command) || strstr(line, "digest") != NULL ||
+    return zk_value_same_word(word, command) || strstr(line, "digest") != NULL ||
            strstr(line, "auth:") != NULL;
 }
 

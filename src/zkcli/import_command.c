@@ -16,6 +16,7 @@
 #include <apr_tables.h>
 
 #include "base/plat.h"
+#include "base/value.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
@@ -409,9 +410,9 @@ static int finish(zk_cli_import_t *import, bool is_understood)
     return counters_are_kept ? ZK_CLI_OK : ZK_CLI_FAILED;
 }
 
-static int run(zk_cli_import_t *import, const zk_cli_arguments_t *arguments)
+static int run(zk_cli_import_t *import, const zk_arguments_t *arguments)
 {
-    bool only_checks = zk_cli_has(arguments, "n");
+    bool only_checks = zk_arguments_has(arguments, "n");
 
     if (import->lines.file != NULL || only_checks) {
         if (!check_file(import))
@@ -425,36 +426,35 @@ static int run(zk_cli_import_t *import, const zk_cli_arguments_t *arguments)
         if (zk_cli_lines_rewind(&import->lines) != APR_SUCCESS)
             return zk_cli_complain(import->shell, "import: the file cannot be read twice");
     }
-    return finish(import, import_lines(import, zk_cli_has(arguments, "p")));
+    return finish(import, import_lines(import, zk_arguments_has(arguments, "p")));
 }
 
-static bool take_arguments(zk_cli_import_t *import, const zk_cli_arguments_t *arguments,
+static bool take_arguments(zk_cli_import_t *import, const zk_arguments_t *arguments,
                            const char **file)
 {
     zk_shell_t *shell = import->shell;
-    const zk_command_words_t *words = &arguments->words;
-    const char *gap = zk_cli_option(arguments, "g");
+    const char *gap = zk_arguments_value(arguments, "g");
     int64_t gap_max = GAP_DEFAULT;
 
-    if (words->count > 2 || (words->count == 0 && plat_input_is_terminal())) {
+    if (arguments->count == 0 && plat_input_is_terminal()) {
         zk_cli_usage(shell, "import");
         return false;
     }
-    *file = words->count > 0 && strcmp(words->items[0], "-") != 0 ? words->items[0] : NULL;
-    if (*file == NULL && shell->options.command.count == 0) {
-        zk_cli_refuse(shell, "import: name a file (standard input is read here only by "
-                             "`zkcli import` with the command on zkcli's own command line)");
+    *file = arguments->count > 0 && strcmp(arguments->words[0], "-") != 0 ? arguments->words[0] : NULL;
+    if (*file == NULL && zk_cli_input_holds(shell) != NULL) {
+        zk_cli_refuse(shell, apr_psprintf(shell->scratch, "import: standard input holds %s; name a file",
+                                          zk_cli_input_holds(shell)));
         return false;
     }
-    if (gap != NULL && !zk_cli_parse_number(&gap_max, gap, 0, INT32_MAX)) {
+    if (gap != NULL && !zk_value_parse_int(gap, &gap_max, 0, INT32_MAX)) {
         zk_cli_refuse(shell, "-g argument must be an int value");
         return false;
     }
-    import->skips = zk_cli_has(arguments, "s");
-    import->overwrites = zk_cli_has(arguments, "o");
-    import->takes_ephemerals = zk_cli_has(arguments, "e");
+    import->skips = zk_arguments_has(arguments, "s");
+    import->overwrites = zk_arguments_has(arguments, "o");
+    import->takes_ephemerals = zk_arguments_has(arguments, "e");
     import->gap_max = (int32_t)gap_max;
-    import->target = words->count > 1 ? words->items[1] : NULL;
+    import->target = arguments->count > 1 ? arguments->words[1] : NULL;
     import->name = *file != NULL ? *file : "standard input";
     if (import->skips && import->overwrites) {
         zk_cli_refuse(shell, "import: -s and -o exclude each other");
@@ -463,7 +463,7 @@ static bool take_arguments(zk_cli_import_t *import, const zk_cli_arguments_t *ar
     return import->target == NULL || zk_cli_path_is_valid(shell, import->target, false);
 }
 
-int zk_cli_run_import(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_import(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_cli_import_t import = {.shell = shell};
     const char *file;

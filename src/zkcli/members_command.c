@@ -186,14 +186,14 @@ static zk_server_list_t *list_connected(zk_shell_t *shell)
     return zk_server_list_create(members, hosts->count, false, 0);
 }
 
-static int show(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
+static int show(zk_shell_t *shell, const zk_arguments_t *arguments,
                 const zk_server_list_t *list, bool is_whole)
 {
     zk_member_answer_t *answers =
         apr_pcalloc(shell->scratch, (apr_size_t)(list->count + 1) * sizeof(*answers));
 
     ask_members(shell, list, answers);
-    if (zk_cli_has(arguments, "json"))
+    if (zk_arguments_has(arguments, "json"))
         zk_cli_print_members_json(&shell->out, list, answers, shell->scratch);
     else
         zk_cli_print_members(&shell->out, list, answers, shell->scratch);
@@ -206,7 +206,7 @@ static int show(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
     return zk_cli_fail_unconnected(shell);
 }
 
-int zk_cli_run_members(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_members(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     bool has_session = await_session(shell);
     zk_server_list_t *list = NULL;

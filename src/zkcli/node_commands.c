@@ -3,6 +3,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/value.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
@@ -23,18 +24,18 @@ enum { CREATE_BYTES = 24, SET_BYTES = 20, ACL_ENTRY_BYTES = 12 };
 /* ---- create, delete ---- */
 
 /* Check the modes of create and determine flags and TTL.  Returns an error message, or NULL. */
-static const char *take_create_mode(const zk_cli_arguments_t *arguments, int32_t *flags,
+static const char *take_create_mode(const zk_arguments_t *arguments, int32_t *flags,
                                     int64_t *ttl_ms)
 {
-    const char *ttl = zk_cli_option(arguments, "t");
-    bool is_ephemeral = zk_cli_has(arguments, "e");
-    bool is_sequential = zk_cli_has(arguments, "s");
-    bool is_container = zk_cli_has(arguments, "c");
+    const char *ttl = zk_arguments_value(arguments, "t");
+    bool is_ephemeral = zk_arguments_has(arguments, "e");
+    bool is_sequential = zk_arguments_has(arguments, "s");
+    bool is_container = zk_arguments_has(arguments, "c");
 
     *ttl_ms = 0;
     if (is_container && (is_ephemeral || is_sequential))
         return "-c cannot be combined with -s or -e. Containers cannot be ephemeral or sequential.";
-    if (ttl != NULL && !zk_cli_parse_number(ttl_ms, ttl, INT64_MIN, INT64_MAX))
+    if (ttl != NULL && !zk_value_parse_int(ttl, ttl_ms, INT64_MIN, INT64_MAX))
         return "-t argument must be a long value";
     if (ttl != NULL && is_ephemeral)
         return "TTLs cannot be used with Ephemeral znodes";
@@ -54,7 +55,7 @@ static const char *take_create_mode(const zk_cli_arguments_t *arguments, int32_t
 }
 
 /* Report that REQUEST has failed with CODE at the znode WHERE. */
-static int report_create(zk_shell_t *shell, const zk_cli_arguments_t *arguments, const zk_create_ttl_request_t *request,
+static int report_create(zk_shell_t *shell, const zk_arguments_t *arguments, const zk_create_ttl_request_t *request,
                          int32_t code, const char *where)
 {
     size_t bytes = CREATE_BYTES + zk_str_size(request->path) + zk_str_size(request->data);
@@ -66,7 +67,7 @@ static int report_create(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
         zk_buffer_append(&shell->err, "\n", 1);
     }
     zk_cli_finish(shell, code, where);
-    if (code == ZK_CODE_NO_NODE && !zk_cli_has(arguments, "p"))
+    if (code == ZK_CODE_NO_NODE && !zk_arguments_has(arguments, "p"))
         zk_cli_hint_parent(shell, where);
     if (code == ZK_CODE_UNIMPLEMENTED && request->ttl > 0)
         zk_cli_complain(shell, "(server key extendedTypesEnabled=true is needed for TTL nodes)");
@@ -93,13 +94,13 @@ static bool lets_create(const zk_acl_vector_t *acl)
 
 /* Send REQUEST, whose path a NUL follows.  With -p, missing parents get its ACL: with an open one, everybody could
  * delete the znode. */
-static int create(zk_shell_t *shell, const zk_cli_arguments_t *arguments, const zk_create_ttl_request_t *request)
+static int create(zk_shell_t *shell, const zk_arguments_t *arguments, const zk_create_ttl_request_t *request)
 {
     const char *path = request->path.data;
     zk_str_t created = ZK_STR_NULL;
     int32_t code = send_create(shell, request, &created);
 
-    if (code == ZK_CODE_NO_NODE && zk_cli_has(arguments, "p")) {
+    if (code == ZK_CODE_NO_NODE && zk_arguments_has(arguments, "p")) {
         const char *parent = path;
 
         if (!lets_create(&request->acl))
@@ -119,43 +120,38 @@ static int create(zk_shell_t *shell, const zk_cli_arguments_t *arguments, const 
     return ZK_CLI_OK;
 }
 
-int zk_cli_run_create(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_create(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    const zk_command_words_t *words = &arguments->words;
     zk_create_ttl_request_t request = {.acl = zk_client_acl_open()};
-    bool has_file = zk_cli_has(arguments, "file");
+    bool has_file = zk_arguments_has(arguments, "file");
     int acl_at = has_file ? 1 : 2;
     const char *sentence;
 
-    if (words->count < 1)
-        return zk_cli_usage(shell, "create");
-    if (has_file && (words->count > 2 || (words->count == 2 && strchr(words->items[1], ':') == NULL)))
+    if (has_file && (arguments->count > 2 || (arguments->count == 2 && strchr(arguments->words[1], ':') == NULL)))
         return zk_cli_refuse(shell, "--file stands for the data: create --file file path [acl]");
     sentence = take_create_mode(arguments, &request.flags, &request.ttl);
     if (sentence != NULL)
         return zk_cli_refuse(shell, sentence);
-    if ((words->count > acl_at && !zk_cli_take_acl(shell, &request.acl, words->items[acl_at])) ||
-        !zk_cli_path_is_valid(shell, words->items[0], zk_cli_has(arguments, "s")))
+    if ((arguments->count > acl_at && !zk_cli_take_acl(shell, &request.acl, arguments->words[acl_at])) ||
+        !zk_cli_path_is_valid(shell, arguments->words[0], zk_arguments_has(arguments, "s")))
         return ZK_CLI_FAILED;
     if (request.acl.count == 0) {
         zk_cli_complain(shell, "KeeperErrorCode = InvalidACL");
         return zk_cli_finish(shell, ZK_CODE_INVALID_ACL, "null");
     }
-    request.path = zk_str(words->items[0]);
+    request.path = zk_str(arguments->words[0]);
     if (!zk_cli_take_value(shell, arguments, false, &request.data))
         return ZK_CLI_FAILED;
     return create(shell, arguments, &request);
 }
 
-int zk_cli_run_delete(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_delete(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     const char *path;
     int32_t version;
 
-    if (arguments->words.count < 1)
-        return zk_cli_usage(shell, "delete");
-    path = arguments->words.items[0];
-    if (arguments->words.count > 1)
+    path = arguments->words[0];
+    if (arguments->count > 1)
         zk_cli_deprecate(shell,
                          "'delete path [version]' has been deprecated. Please use 'delete [-v "
                          "version] path' instead.");
@@ -170,20 +166,20 @@ int zk_cli_run_delete(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
 
 /* Does a line end follow the data of get?  With -q it would change the value; it stays where people read, and where
  * more output may follow. */
-static bool ends_line(const zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+static bool ends_line(const zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     return !shell->options.is_quiet || shell->output.out_is_terminal || shell->options.command.count == 0 ||
-           zk_cli_has(arguments, "s");
+           zk_arguments_has(arguments, "s");
 }
 
 /* Print DATA of PATH as the options say; STAT may be NULL. */
-static int print_data(zk_shell_t *shell, const zk_cli_arguments_t *arguments, const char *path,
+static int print_data(zk_shell_t *shell, const zk_arguments_t *arguments, const char *path,
                       zk_str_t data, const zk_stat_t *stat)
 {
-    bool as_hex = zk_cli_has(arguments, "x");
-    bool as_bytes = zk_cli_has(arguments, "b");
+    bool as_hex = zk_arguments_has(arguments, "x");
+    bool as_bytes = zk_arguments_has(arguments, "b");
 
-    if (zk_cli_has(arguments, "json")) {
+    if (zk_arguments_has(arguments, "json")) {
         if (as_hex)
             return zk_cli_refuse(shell, "-x and --json exclude each other");
         zk_cli_begin_json(&shell->out, path);
@@ -208,19 +204,19 @@ static int print_data(zk_shell_t *shell, const zk_cli_arguments_t *arguments, co
 }
 
 /* `get --at`: the stat of that time is not known. */
-static int get_past(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+static int get_past(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    const char *path = arguments->words.items[0];
+    const char *path = arguments->words[0];
     zk_str_t data = ZK_STR_NULL;
     int exit_code;
 
     if (!zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
-    exit_code = zk_cli_find_past(shell, path, zk_cli_option(arguments, "at"), &data);
+    exit_code = zk_cli_find_past(shell, path, zk_arguments_value(arguments, "at"), &data);
     return exit_code != ZK_CLI_OK ? exit_code : print_data(shell, arguments, path, data, NULL);
 }
 
-int zk_cli_run_get(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_get(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     const char *path;
     zk_stat_t stat;
@@ -228,11 +224,9 @@ int zk_cli_run_get(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     int32_t code;
     bool watch;
 
-    if (arguments->words.count < 1)
-        return zk_cli_usage(shell, "get");
-    if (zk_cli_has(arguments, "at"))
+    if (zk_arguments_has(arguments, "at"))
         return get_past(shell, arguments);
-    path = arguments->words.items[0];
+    path = arguments->words[0];
     watch =
         zk_cli_take_watch(shell, arguments,
                           "'get path [watch]' has been deprecated. Please use 'get [-s] [-w] path' "
@@ -245,24 +239,24 @@ int zk_cli_run_get(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     return print_data(shell, arguments, path, data, &stat);
 }
 
-int zk_cli_run_set(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_set(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    bool has_file = zk_cli_has(arguments, "file");
+    bool has_file = zk_arguments_has(arguments, "file");
     const char *path;
     zk_str_t data;
     zk_stat_t stat;
     int32_t version;
     int32_t code;
 
-    if (arguments->words.count < (has_file ? 1 : 2))
+    if (arguments->count < (has_file ? 1 : 2))
         return zk_cli_usage(shell, "set");
-    if (has_file && arguments->words.count > 1)
+    if (has_file && arguments->count > 1)
         return zk_cli_refuse(shell, "--file stands for the data: set --file file path");
-    if (arguments->words.count > 2)
+    if (arguments->count > 2)
         zk_cli_note_old_form(shell);
-    path = arguments->words.items[0];
+    path = arguments->words[0];
     if (!zk_cli_take_version(shell, arguments, 2, &version) || !zk_cli_path_is_valid(shell, path, false) ||
-        !zk_cli_take_value(shell, arguments, zk_cli_has(arguments, "b"), &data))
+        !zk_cli_take_value(shell, arguments, zk_arguments_has(arguments, "b"), &data))
         return ZK_CLI_FAILED;
     code = zk_client_set_data(shell->client, zk_str(path), data, version, &stat, shell->arena);
     if (code == ZK_CODE_OK) {
@@ -274,23 +268,21 @@ int zk_cli_run_set(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     return ZK_CLI_FAILED;
 }
 
-int zk_cli_run_stat(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_stat(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     const char *path;
     zk_stat_t stat;
     int32_t code;
     bool watch;
 
-    if (arguments->words.count < 1)
-        return zk_cli_usage(shell, "stat");
-    path = arguments->words.items[0];
+    path = arguments->words[0];
     watch = zk_cli_take_watch(
         shell, arguments,
         "'stat path [watch]' has been deprecated. Please use 'stat [-w] path' instead.");
     if (!zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
     code = zk_client_exists(shell->client, zk_str(path), watch, &stat, shell->arena);
-    if (code == ZK_CODE_OK && zk_cli_has(arguments, "json")) {
+    if (code == ZK_CODE_OK && zk_arguments_has(arguments, "json")) {
         zk_cli_begin_json(&shell->out, path);
         zk_buffer_printf(&shell->out, "\"stat\":");
         zk_cli_json_stat(&shell->out, &stat);
@@ -391,7 +383,7 @@ static int list_below(zk_shell_t *shell, const char *path, bool watch)
     return zk_cli_finish(shell, code, path);
 }
 
-int zk_cli_run_ls(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_ls(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_str_vector_t children;
     const char *path;
@@ -399,25 +391,25 @@ int zk_cli_run_ls(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     int32_t code;
     bool watch;
 
-    if (zk_cli_has(arguments, "?"))
+    if (zk_arguments_has(arguments, "?"))
         zk_buffer_printf(&shell->out, "usage: ls [options] path\n -?   help\n -R   recurse\n"
                                       " -s   stat\n -w   watch\n");
     watch = zk_cli_take_watch(
         shell, arguments,
         "'ls path [watch]' has been deprecated. Please use 'ls [-w] path' instead.");
-    if (arguments->words.count < 1)
+    if (arguments->count < 1)
         return zk_cli_usage(shell, "ls");
-    path = arguments->words.items[0];
+    path = arguments->words[0];
     if (!zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
-    if (zk_cli_has(arguments, "R"))
-        return zk_cli_has(arguments, "json") ? list_below_json(shell, path, watch)
+    if (zk_arguments_has(arguments, "R"))
+        return zk_arguments_has(arguments, "json") ? list_below_json(shell, path, watch)
                                              : list_below(shell, path, watch);
     code =
         zk_client_get_children(shell->client, zk_str(path), watch, &children, &stat, shell->arena);
     if (code != ZK_CODE_OK)
         return zk_cli_finish(shell, code, path);
-    if (zk_cli_has(arguments, "json")) {
+    if (zk_arguments_has(arguments, "json")) {
         print_children_json(shell, path, &children, &stat);
         return ZK_CLI_OK;
     }
@@ -429,15 +421,13 @@ int zk_cli_run_ls(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     return ZK_CLI_OK;
 }
 
-int zk_cli_run_get_all_children_number(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_get_all_children_number(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     const char *path;
     int32_t count;
     int32_t code;
 
-    if (arguments->words.count < 1)
-        return zk_cli_usage(shell, "getAllChildrenNumber");
-    path = arguments->words.items[0];
+    path = arguments->words[0];
     if (!zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
     code = zk_client_count_descendants(shell->client, zk_str(path), &count, shell->arena);
@@ -446,9 +436,9 @@ int zk_cli_run_get_all_children_number(zk_shell_t *shell, const zk_cli_arguments
     return zk_cli_finish(shell, code, path);
 }
 
-int zk_cli_run_get_ephemerals(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_get_ephemerals(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    const char *prefix = arguments->words.count > 0 ? arguments->words.items[0] : "/";
+    const char *prefix = arguments->count > 0 ? arguments->words[0] : "/";
     zk_str_vector_t paths;
     int32_t code;
 

@@ -1,106 +1,100 @@
-/* options.c -- reads the options of the program from its arguments and the environment. */
+/* options.c -- describes the options of the program, and reads them from its arguments and the environment. */
 #include "zkcli/options.h"
 
 #include <string.h>
 #include <apr_env.h>
-#include <apr_strings.h>
 
-#include "zkcli/tools.h"
+#include "base/value.h"
+#include "cli/nearest.h"
+#include "zkcli/commands.h"
 
-/* The argument of option ARGV[*AT], or NULL with a message in NOTE. */
-static const char *take_argument(int argc, const char *const *argv, int *at, zk_note_t *note)
+static const zk_syntax_t syntax = {
+    .name = "zkcli",
+    .arguments = "[COMMAND [ARGUMENT...]]",
+    .purpose = "read and change the znodes of a Paddock or ZooKeeper ensemble",
+    .details = "It runs COMMAND, or else the lines of standard input: at a terminal with editing and completion. Its "
+               "commands and their output are those of ZooKeeper's zkCli.sh. Its own options come before the command.\n"
+               "Exit codes: 0 done, 1 failed, 2 wrong options, 127 unknown command, 130 Ctrl+C. With -q also: 2 wrong "
+               "arguments, 3 no connection, 4 connection lost (a write may have been done), 5 login refused, 10 no "
+               "node, 11 node exists, 12 bad version, 13 not empty, 14 no rights, 15 quota exceeded, 16 read-only "
+               "server.\n"
+               "ZKCLI_HISTORY=on, or the name of a file, keeps typed lines for later runs. CLIENT_JVMFLAGS, JVMFLAGS, "
+               "KAFKA_OPTS and JAVA_TOOL_OPTIONS may hold properties of ZooKeeper's client as -DNAME=VALUE.",
+    .options = {ZK_OPTIONS({"-server", "SERVERS", "HOST:PORT[,...][/CHROOT]; localhost:2181 without it", 0},
+                           {"-q --quiet", NULL,
+                            "for scripts: print the result alone, refuse surplus words, stop at the first failure, and "
+                            "exit with a code for its kind",
+                            0},
+                           {"-timeout", "MS", "the session timeout; 30000 without it", 0},
+                           {"-r", NULL, "accept a server that is read-only", 0},
+                           {"-waitforconnection", NULL, "connect before the first command", 0},
+                           {"-compat", "VERSION", "print as that release of ZooKeeper did; or ZKCLI_COMPAT", 0},
+                           {"-log", "error|warn|info|debug|trace", "what to log to standard error; or ZKCLI_LOG", 0},
+                           {"-nocolor", NULL, "no colours at a terminal; or NO_COLOR", 0}),
+                zk_connect_option_list},
+    .examples = "zkcli -server 127.0.0.1:2181\n"
+                "zkcli -server 127.0.0.1:2181 create /hello world\n"
+                "zkcli -q -server 127.0.0.1:2181 get /hello\n",
+    .flags = ZK_SYNTAX_OPTIONS_FIRST | ZK_SYNTAX_KEEPS_UNKNOWN};
+
+static const zk_syntax_t *command_syntax(int index)
 {
-    if (*at + 1 < argc)
-        return argv[++*at];
-    zk_note(note, APR_SUCCESS, "Error: no argument found for option %s", argv[*at]);
-    return NULL;
+    return zk_cli_commands[index].run != NULL ? &zk_cli_commands[index].syntax : NULL;
 }
 
-static bool take_timeout(zk_cli_options_t *options, const char *text, zk_note_t *note)
-{
-    int64_t timeout_ms;
+const zk_program_t zk_cli_program = {&syntax, command_syntax};
 
-    if (text == NULL)
-        return false;
-    if (!zk_cli_parse_number(&timeout_ms, text, INT32_MIN, INT32_MAX)) {
-        zk_note(note, APR_SUCCESS, "Invalid value for -timeout: %s", text);
-        return false;
-    }
-    options->timeout_ms = (int32_t)timeout_ms;
-    return true;
+/* ---- values ---- */
+
+/* The value of OPTION, or else of VARIABLE, which may be NULL; *SOURCE is the one that has it. */
+static const char *find_value(const zk_arguments_t *arguments, const char *option, const char *variable,
+                              const char **source, apr_pool_t *pool)
+{
+    char *text = NULL;
+
+    *source = zk_arguments_has(arguments, option) || variable == NULL ? option : variable;
+    if (*source == option)
+        return zk_arguments_value(arguments, option);
+    return apr_env_get(&text, variable, pool) == APR_SUCCESS ? text : NULL;
 }
 
-static bool take_dialect(zk_cli_options_t *options, const char *name, const char *text,
-                         zk_note_t *note)
+static bool parse_log_level(zk_log_level_t *level, const char *text)
 {
-    if (text == NULL)
-        return false;
-    if (!zk_dialect_parse(&options->dialect, text)) {
-        zk_note(note, APR_SUCCESS, "Invalid value for %s: %s", name, text);
-        return false;
-    }
-    options->dialect_name = text;
-    return true;
-}
+    static const char *const names[] = {"trace", "debug", "info", "warn", "error"}; /* in the order of the levels */
 
-static bool take_log_level(zk_cli_options_t *options, const char *name, const char *text,
-                           zk_note_t *note)
-{
-    static const char *const names[] = {"trace", "debug", "info", "warn", "error"};
-    int i;
-
-    if (text == NULL)
-        return false;
-    for (i = 0; i < 5 && !zk_cli_equal_ignoring_case(names[i], text); i++)
-        ;
-    if (i == 5) {
-        zk_note(note, APR_SUCCESS, "Invalid value for %s: %s", name, text);
-        return false;
-    }
-    options->log_level = (zk_log_level_t)i; /* the names are in the order of the levels */
-    options->has_log_level = true;
-    return true;
-}
-
-/* Read options from the environment; those on the command line override them. */
-static bool take_environment(zk_cli_options_t *options, apr_pool_t *pool, zk_note_t *note)
-{
-    char *text;
-
-    if (apr_env_get(&text, "ZKCLI_COMPAT", pool) == APR_SUCCESS &&
-        !take_dialect(options, "ZKCLI_COMPAT", text, note))
-        return false;
-    return apr_env_get(&text, "ZKCLI_LOG", pool) != APR_SUCCESS ||
-           take_log_level(options, "ZKCLI_LOG", text, note);
-}
-
-/* Read ARGV[*AT] if it is an option for TLS or SASL; *IS_TAKEN tells whether it is. */
-static bool take_security_option(zk_connect_options_t *security, int argc,
-                                 const char *const *argv, int *at, bool *is_taken, zk_note_t *note)
-{
-    const struct {
-        const char *name;
-        const char **value;
-    } rows[] = {{"-tls-ca", &security->ca},   {"-tls-cert", &security->cert},
-                {"-tls-key", &security->key}, {"-tls-password-file", &security->key_password_file},
-                {"-user", &security->user},   {"-password-file", &security->password_file},
-                {"-auth", &security->auth_file}};
-    const char *name = argv[*at] + (argv[*at][1] == '-' ? 1 : 0); /* one dash or two */
-    size_t i;
-
-    *is_taken = true;
-    security->tls = security->tls || strcmp(name, "-tls") == 0 || strncmp(name, "-tls-", 5) == 0;
-    for (i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
-        if (strcmp(name, rows[i].name) == 0) {
-            *rows[i].value = take_argument(argc, argv, at, note);
-            return *rows[i].value != NULL;
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        if (zk_value_same_word(names[i], text)) {
+            *level = (zk_log_level_t)i;
+            return true;
         }
-    if (strcmp(name, "-tls-any-host") == 0)
-        security->any_host = true;
-    else
-        *is_taken = strcmp(name, "-tls") == 0;
-    return true;
+    return false;
 }
+
+static bool refuse_value(const char *source, const char *text, zk_note_t *note)
+{
+    zk_note(note, APR_SUCCESS, "Invalid value for %s: %s", source, text);
+    return false;
+}
+
+static bool take_values(zk_cli_options_t *options, const zk_arguments_t *arguments, apr_pool_t *pool, zk_note_t *note)
+{
+    int64_t timeout_ms = ZK_CONNECT_SESSION_MS;
+    const char *source;
+    const char *text = find_value(arguments, "-timeout", NULL, &source, pool);
+
+    if (text != NULL && !zk_value_parse_int(text, &timeout_ms, INT32_MIN, INT32_MAX))
+        return refuse_value(source, text, note);
+    options->timeout_ms = (int32_t)timeout_ms;
+    text = find_value(arguments, "-compat", "ZKCLI_COMPAT", &source, pool);
+    if (text != NULL && !zk_dialect_parse(&options->dialect, text))
+        return refuse_value(source, text, note);
+    options->dialect_name = text != NULL ? text : "3.9";
+    text = find_value(arguments, "-log", "ZKCLI_LOG", &source, pool);
+    options->has_log_level = text != NULL;
+    return text == NULL || parse_log_level(&options->log_level, text) || refuse_value(source, text, note);
+}
+
+/* ---- unknown options ---- */
 
 /* Is the unknown option NAME a misspelt one for TLS, or a property, which is no option? */
 static bool may_protect(const char *name)
@@ -113,75 +107,49 @@ static bool may_protect(const char *name)
     return false;
 }
 
-static bool refuse_unknown(const char *name, zk_note_t *note)
+/* Report the unknown option WORD; false with a sentence in NOTE if it cannot be ignored. */
+static bool pass_unknown(const char *word, bool is_quiet, zk_buffer_t *complaints, apr_pool_t *pool, zk_note_t *note)
 {
-    zk_note(note, APR_SUCCESS,
-            "Unknown option: %.*s; it seems to ask for a protection, so nothing is sent. --help "
-            "lists the options; properties belong in CLIENT_JVMFLAGS",
-            (int)strcspn(name, "="), name);
-    return false;
-}
+    const char *hint = zk_nearest_hint(zk_syntax_nearest_option(&syntax, word, pool), pool);
+    int length = (int)strcspn(word, "="); /* the rest may be a password */
 
-/* Read option ARGV[*AT] and its argument. */
-static bool take_program_option(zk_cli_options_t *options, int argc, const char *const *argv,
-                                int *at, zk_buffer_t *complaints, zk_note_t *note)
-{
-    const char *name = argv[*at];
-    bool is_taken;
-
-    if (!take_security_option(&options->connection, argc, argv, at, &is_taken, note))
-        return false;
-    if (is_taken)
-        return true;
-    if (strcmp(name, "-server") == 0) {
-        options->connect = take_argument(argc, argv, at, note);
-        return options->connect != NULL;
-    }
-    if (strcmp(name, "-timeout") == 0)
-        return take_timeout(options, take_argument(argc, argv, at, note), note);
-    if (strcmp(name, "-compat") == 0)
-        return take_dialect(options, name, take_argument(argc, argv, at, note), note);
-    if (strcmp(name, "-log") == 0)
-        return take_log_level(options, name, take_argument(argc, argv, at, note), note);
-    if (strcmp(name, "-client-configuration") == 0 || strcmp(name, "-zk-tls-config-file") == 0) {
-        options->connection.configuration = take_argument(argc, argv, at, note);
-        return options->connection.configuration != NULL;
-    }
-    if (strcmp(name, "-r") == 0)
-        options->read_only = true;
-    else if (strcmp(name, "-waitforconnection") == 0)
-        options->wait_for_connection = true;
-    else if (strcmp(name, "-q") == 0 || strcmp(name, "--quiet") == 0)
-        options->is_quiet = true;
-    else if (strcmp(name, "-nocolor") == 0)
-        options->no_colour = true;
-    else if (strcmp(name, "-h") == 0 || strcmp(name, "--help") == 0)
-        options->help = true;
-    else if (may_protect(name))
-        return refuse_unknown(name, note);
+    if (may_protect(word))
+        zk_note(note, APR_SUCCESS,
+                "Unknown option: %.*s; it seems to ask for a protection, so nothing is sent. --help lists the options; "
+                "properties belong in CLIENT_JVMFLAGS%s",
+                length, word, hint);
+    else if (is_quiet)
+        zk_note(note, APR_SUCCESS, "Unknown option: %.*s%s", length, word, hint);
     else
-        zk_buffer_printf(complaints, "Unknown option: %s\n", name);
-    return true;
+        zk_buffer_printf(complaints, "Unknown option: %.*s%s\n", length, word, hint);
+    return !may_protect(word) && !is_quiet;
 }
 
-bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const *argv,
-                          zk_buffer_t *complaints, apr_pool_t *pool, zk_note_t *note)
+bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const *argv, zk_buffer_t *complaints,
+                          apr_pool_t *pool, zk_note_t *note)
 {
-    int at;
+    zk_arguments_t arguments;
 
-    memset(options, 0, sizeof(*options));
-    options->connect = "localhost:2181";
-    options->timeout_ms = 30000;
-    options->dialect = ZK_DIALECT_DEFAULT;
-    options->dialect_name = "3.9";
-    if (!take_environment(options, pool, note))
+    if (!zk_arguments_parse(&arguments, &syntax, argc - 1, argv + 1, pool, note)) {
+        if (arguments.fault == ZK_ARGUMENTS_MISSING_VALUE) /* upstream's words */
+            zk_note(note, APR_SUCCESS, "Error: no argument found for option %s", arguments.wrong);
         return false;
-    for (at = 1; at < argc && argv[at][0] == '-'; at++)
-        if (!take_program_option(options, argc, argv, &at, complaints, note))
+    }
+    *options = (zk_cli_options_t){.connect = zk_arguments_value(&arguments, "-server"),
+                                  .read_only = zk_arguments_has(&arguments, "-r"),
+                                  .wait_for_connection = zk_arguments_has(&arguments, "-waitforconnection"),
+                                  .help = arguments.wants_help,
+                                  .no_colour = zk_arguments_has(&arguments, "-nocolor"),
+                                  .is_quiet = zk_arguments_has(&arguments, "-q"),
+                                  .connection = zk_connect_options_of(&arguments),
+                                  .dialect = ZK_DIALECT_DEFAULT,
+                                  .command = {arguments.count, arguments.words}};
+    if (options->connect == NULL)
+        options->connect = "localhost:2181";
+    if (options->help)
+        return true;
+    for (int i = 0; i < arguments.unknown->nelts; i++)
+        if (!pass_unknown(APR_ARRAY_IDX(arguments.unknown, i, const char *), options->is_quiet, complaints, pool, note))
             return false;
-    options->command.count = argc - at;
-    options->command.items = apr_palloc(pool, sizeof(char *) * ((size_t)(argc - at) + 1));
-    for (; at < argc; at++)
-        options->command.items[options->command.count - (argc - at)] = argv[at];
-    return true;
+    return take_values(options, &arguments, pool, note);
 }

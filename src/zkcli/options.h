@@ -1,4 +1,4 @@
-/* options.h -- reads the options of the program from its arguments and the environment. */
+/* options.h -- describes the options of the program, and reads them from its arguments and the environment. */
 #ifndef ZK_ZKCLI_OPTIONS_H
 #define ZK_ZKCLI_OPTIONS_H
 
@@ -10,8 +10,12 @@
 #include "base/log.h"
 #include "base/status.h"
 #include "cli/connect.h"
-#include "zkcli/arguments.h"
+#include "cli/program.h"
 #include "zkcli/dialect.h"
+#include "zkcli/words.h"
+
+/* The tables of zkcli and its commands. */
+extern const zk_program_t zk_cli_program;
 
 typedef struct zk_cli_options {
     const char *connect;
@@ -30,7 +34,7 @@ typedef struct zk_cli_options {
 } zk_cli_options_t;
 
 /* Parse ARGV[1...].  False with a sentence in NOTE; unknown options are named in COMPLAINTS and
- * ignored. */
+ * ignored, unless -q is given or they may ask for a protection. */
 bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const *argv,
                           zk_buffer_t *complaints, apr_pool_t *pool, zk_note_t *note);
 

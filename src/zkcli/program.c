@@ -32,7 +32,8 @@ static void greet(zk_shell_t *shell)
 static bool has_lost_output(const zk_shell_t *shell)
 {
     return shell->output.has_failed &&
-           (!shell->output.has_no_reader || shell->options.is_quiet || zk_cli_is_bare(&shell->options.command));
+           (!shell->output.has_no_reader || shell->options.is_quiet ||
+            zk_cli_is_bare(&shell->options.command, shell->pool));
 }
 
 /* Report that output was lost.  Returns the exit code. */
@@ -121,44 +122,67 @@ static void clear_for_log(void *baton)
     zk_cli_end_progress(baton);
 }
 
+/* Print the help that the program's or the command's --help asks for; false if there is neither. */
+static bool answer_help(zk_shell_t *shell)
+{
+    const zk_syntax_t *syntax = zk_cli_program.syntax;
+    zk_arguments_t arguments = {0};
+    const zk_cli_command_t *command = zk_cli_parse_command(&arguments, &shell->options.command, shell->pool, NULL);
+
+    if (!shell->options.help && !arguments.wants_help)
+        return false;
+    zk_program_print_help(&zk_cli_program, command != NULL ? &command->syntax : syntax, stdout, shell->pool);
+    return true;
+}
+
+static int connect_and_run(zk_shell_t *shell)
+{
+    const zk_cli_options_t *options = &shell->options;
+    int exit_code;
+
+    shell->dialect = options->dialect;
+    shell->dialect_name = options->dialect_name;
+    shell->is_terminal = options->command.count == 0 && plat_input_is_terminal();
+    zk_log_setup(stderr, choose_log_level(shell), -1);
+    zk_log_announce(clear_for_log, shell);
+    shell->print_watches =
+        options->is_quiet ? options->command.count == 0 : !zk_cli_is_bare(&options->command, shell->pool);
+    if (shell->print_watches && !options->is_quiet)
+        zk_buffer_printf(&shell->out, "Connecting to %s\n", options->connect);
+    zk_shell_flush(shell);
+    exit_code = zk_shell_connect(shell, options->connect) ? run_connected(shell) : ZK_CLI_FAILED;
+    return zk_cli_take_exit_code(shell, exit_code);
+}
+
+static int run(zk_shell_t *shell, int argc, const char *const *argv)
+{
+    zk_note_t note = {""};
+    bool is_understood;
+
+    if (zk_program_describe(&zk_cli_program, argc, argv, stdout, shell->pool))
+        return ZK_CLI_OK;
+    is_understood = zk_cli_parse_options(&shell->options, argc, argv, &shell->err, shell->pool, &note);
+    zk_cli_output_init(shell, shell->options.no_colour);
+    if (is_understood && answer_help(shell))
+        return ZK_CLI_OK;
+    if (is_understood &&
+        zk_connector_prepare(&shell->connector, &shell->options.connection, &shell->err, shell->pool, &note))
+        return connect_and_run(shell);
+    zk_buffer_printf(&shell->err, "%s\n", note.text);
+    return ZK_CLI_USAGE;
+}
+
 int zk_cli_main(int argc, const char *const *argv)
 {
     static zk_shell_t shell;
-    zk_note_t note = {""};
-    int exit_code = ZK_CLI_USAGE;
+    int exit_code;
 
     apr_pool_create(&shell.pool, NULL);
     apr_thread_mutex_create(&shell.client_lock, APR_THREAD_MUTEX_DEFAULT, shell.pool);
     shell.arena = zk_arena_create();
     shell.out = ZK_BUFFER_INIT;
     shell.err = ZK_BUFFER_INIT;
-    if (!zk_cli_parse_options(&shell.options, argc, argv, &shell.err, shell.pool, &note)) {
-        zk_cli_output_init(&shell, true);
-        zk_buffer_printf(&shell.err, "%s\n", note.text);
-    } else if (shell.options.help) {
-        zk_cli_print_usage(&shell.out);
-        zk_buffer_append(&shell.out, "\n", 1);
-        zk_cli_print_extras(&shell.out);
-        exit_code = ZK_CLI_OK;
-    } else if (!zk_connector_prepare(&shell.connector, &shell.options.connection, &shell.err, shell.pool, &note)) {
-        zk_cli_output_init(&shell, true);
-        zk_buffer_printf(&shell.err, "%s\n", note.text);
-    } else {
-        zk_cli_output_init(&shell, shell.options.no_colour);
-        shell.dialect = shell.options.dialect;
-        shell.dialect_name = shell.options.dialect_name;
-        shell.is_terminal = shell.options.command.count == 0 && plat_input_is_terminal();
-        zk_log_setup(stderr, choose_log_level(&shell), -1);
-        zk_log_announce(clear_for_log, &shell);
-        shell.print_watches =
-            shell.options.is_quiet ? shell.options.command.count == 0 : !zk_cli_is_bare(&shell.options.command);
-        if (shell.print_watches && !shell.options.is_quiet)
-            zk_buffer_printf(&shell.out, "Connecting to %s\n", shell.options.connect);
-        zk_shell_flush(&shell);
-        exit_code =
-            zk_shell_connect(&shell, shell.options.connect) ? run_connected(&shell) : ZK_CLI_FAILED;
-        exit_code = zk_cli_take_exit_code(&shell, exit_code);
-    }
+    exit_code = run(&shell, argc, argv);
     zk_shell_flush(&shell);
     if (has_lost_output(&shell))
         exit_code = tell_lost_output(&shell);

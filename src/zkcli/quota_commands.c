@@ -10,6 +10,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/value.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
 #include "zkcli/quota.h"
@@ -49,15 +50,31 @@ static zk_str_t quota_text(zk_shell_t *shell, const zk_quota_t *quota)
     return copy;
 }
 
-/* Refuse more than one limit at a time. */
-static int refuse_second_option(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
-                                const char *command)
+/* The first option of ARGUMENTS that is not BUT, which may be NULL; NULL if there is none. */
+static const zk_given_option_t *find_limit(const zk_arguments_t *arguments, const zk_given_option_t *but)
 {
+    for (int i = 0; i < arguments->given->nelts; i++) {
+        const zk_given_option_t *given = &APR_ARRAY_IDX(arguments->given, i, zk_given_option_t);
+
+        if (but == NULL || given->option != but->option)
+            return given;
+    }
+    return NULL;
+}
+
+/* Do ARGUMENTS name one limit at most?  False after printing an error. */
+static bool has_one_limit(zk_shell_t *shell, const zk_arguments_t *arguments)
+{
+    const zk_given_option_t *first = find_limit(arguments, NULL);
+    const zk_given_option_t *second = find_limit(arguments, first);
+
+    if (first == NULL || second == NULL)
+        return true;
     zk_buffer_printf(&shell->err,
-                     "The option '%s' was specified but an option from this group has already been "
-                     "selected: '%s'\n",
-                     arguments->options[1].name, arguments->options[0].name);
-    return zk_cli_usage(shell, command);
+                     "The option '%s' was specified but an option from this group has already been selected: '%s'\n",
+                     second->option->names + 1, first->option->names + 1);
+    zk_cli_usage(shell, arguments->syntax->name);
+    return false;
 }
 
 /* ---- setquota ---- */
@@ -65,19 +82,19 @@ static int refuse_second_option(zk_shell_t *shell, const zk_cli_arguments_t *arg
 static const char not_a_number[] = "NumberFormatException happens when parsing the option value";
 
 /* Read the one limit that was given into QUOTA.  Returns an error message, or NULL. */
-static const char *take_limit(const zk_cli_arguments_t *arguments, zk_quota_t *quota)
+static const char *take_limit(const zk_arguments_t *arguments, zk_quota_t *quota)
 {
-    const char *count = zk_cli_option(arguments, "n");
-    const char *bytes = zk_cli_option(arguments, "b");
+    const char *count = zk_arguments_value(arguments, "n");
+    const char *bytes = zk_arguments_value(arguments, "b");
     bool is_hard = count == NULL && bytes == NULL;
     int64_t value;
 
     *quota = (zk_quota_t){-1, -1, -1, -1, true, true};
     if (is_hard) {
-        count = zk_cli_option(arguments, "N");
-        bytes = zk_cli_option(arguments, "B");
+        count = zk_arguments_value(arguments, "N");
+        bytes = zk_arguments_value(arguments, "B");
     }
-    if (!zk_cli_parse_number(&value, count != NULL ? count : bytes,
+    if (!zk_value_parse_int(count != NULL ? count : bytes, &value,
                              count != NULL ? INT32_MIN : INT64_MIN,
                              count != NULL ? INT32_MAX : INT64_MAX))
         return not_a_number;
@@ -210,24 +227,25 @@ static int32_t write_quota(zk_shell_t *shell, const char *path, const zk_quota_t
                               shell->arena);
 }
 
-int zk_cli_run_set_quota(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_set_quota(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
+    const zk_given_option_t *limit = find_limit(arguments, NULL);
     const char *path;
     const char *sentence;
     zk_quota_t quota;
     zk_stat_t stat;
     int32_t code;
 
-    if (arguments->count == 0) {
+    if (limit == NULL) {
         zk_cli_complain(shell, "Missing required option: [-n num soft quota, -b bytes soft quota, "
                                "-N num hard quota, -B bytes hard quota]");
         return zk_cli_usage(shell, "setquota");
     }
-    if (arguments->count > 1)
-        return refuse_second_option(shell, arguments, "setquota");
-    if (arguments->words.count < 1)
+    if (!has_one_limit(shell, arguments))
+        return ZK_CLI_FAILED;
+    if (arguments->count < 1)
         return zk_cli_usage(shell, "setquota");
-    path = arguments->words.items[0];
+    path = arguments->words[0];
     sentence = strncmp(path, QUOTA_ROOT, strlen(QUOTA_ROOT)) == 0
                    ? "cannot set a quota under the path: " QUOTA_ROOT
                    : take_limit(arguments, &quota);
@@ -236,12 +254,12 @@ int zk_cli_run_set_quota(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         if (sentence == not_a_number)
             zk_cli_hint(shell, apr_psprintf(shell->scratch,
                                             "\"%.60s\" is not a whole number, or too large",
-                                            arguments->options[0].value));
+                                            limit->value));
         return ZK_CLI_OK;
     }
     if (zk_dialect_has(shell->dialect, ZK_DIALECT_QUOTA_COMMENT) && !shell->options.is_quiet)
         zk_buffer_printf(&shell->err, "Comment: the parts are option -%s val %s path %s\n",
-                         arguments->options[0].name, arguments->options[0].value, path);
+                         limit->option->names + 1, limit->value, path);
     if (!zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
     code = zk_client_exists(shell->client, zk_str(path), false, &stat, shell->arena);
@@ -289,7 +307,7 @@ static void print_quota(zk_shell_t *shell, const char *what, const char *path,
     zk_buffer_append(&shell->out, "\n", 1);
 }
 
-int zk_cli_run_list_quota(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_list_quota(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     const char *path;
     const char *limits;
@@ -297,9 +315,7 @@ int zk_cli_run_list_quota(zk_shell_t *shell, const zk_cli_arguments_t *arguments
     zk_quota_t use;
     int32_t code;
 
-    if (arguments->words.count < 1)
-        return zk_cli_usage(shell, "listquota");
-    path = arguments->words.items[0];
+    path = arguments->words[0];
     limits = quota_path(shell, path, "/zookeeper_limits");
     if (!shell->options.is_quiet)
         zk_buffer_printf(&shell->err, "absolute path is %s\n", limits);
@@ -355,18 +371,16 @@ static int32_t delete_quota(zk_shell_t *shell, const char *path)
     return code == ZK_CODE_OK ? trim(shell, parent) : code;
 }
 
-int zk_cli_run_del_quota(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_del_quota(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     const char *path;
     const char *limits;
     zk_quota_t limit;
     int32_t code;
 
-    if (arguments->count > 1)
-        return refuse_second_option(shell, arguments, "delquota");
-    if (arguments->words.count < 1)
-        return zk_cli_usage(shell, "delquota");
-    path = arguments->words.items[0];
+    if (!has_one_limit(shell, arguments))
+        return ZK_CLI_FAILED;
+    path = arguments->words[0];
     limits = quota_path(shell, path, "/zookeeper_limits");
     if (!zk_cli_path_is_valid(shell, limits, false))
         return ZK_CLI_FAILED;
@@ -377,14 +391,14 @@ int zk_cli_run_del_quota(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
         zk_cli_fail(shell, ZK_CLI_NO_NODE);
         return ZK_CLI_OK;
     }
-    if (code == ZK_CODE_OK && arguments->count == 0)
+    if (code == ZK_CODE_OK && arguments->given->nelts == 0)
         return zk_cli_finish(shell, delete_quota(shell, path), path);
-    limit.count = zk_cli_has(arguments, "n") ? -1 : limit.count;
-    limit.bytes = zk_cli_has(arguments, "b") ? -1 : limit.bytes;
-    limit.count_hard = zk_cli_has(arguments, "N") ? -1 : limit.count_hard;
-    limit.bytes_hard = zk_cli_has(arguments, "B") ? -1 : limit.bytes_hard;
-    limit.has_count_hard = limit.has_count_hard || zk_cli_has(arguments, "N");
-    limit.has_bytes_hard = limit.has_bytes_hard || zk_cli_has(arguments, "B");
+    limit.count = zk_arguments_has(arguments, "n") ? -1 : limit.count;
+    limit.bytes = zk_arguments_has(arguments, "b") ? -1 : limit.bytes;
+    limit.count_hard = zk_arguments_has(arguments, "N") ? -1 : limit.count_hard;
+    limit.bytes_hard = zk_arguments_has(arguments, "B") ? -1 : limit.bytes_hard;
+    limit.has_count_hard = limit.has_count_hard || zk_arguments_has(arguments, "N");
+    limit.has_bytes_hard = limit.has_bytes_hard || zk_arguments_has(arguments, "B");
     if (code == ZK_CODE_OK)
         code = zk_client_set_data(shell->client, zk_str(limits), quota_text(shell, &limit), -1,
                                   NULL, shell->arena);

@@ -9,6 +9,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "cli/help.h"
 #include "zkcli/commands.h"
 #include "zkcli/hints.h"
 #include "zkcli/print.h"
@@ -89,7 +90,7 @@ bool zk_shell_connect(zk_shell_t *shell, const char *connect)
 
 static int run_unknown(zk_shell_t *shell, const char *name)
 {
-    const zk_cli_command_t *guess = zk_cli_guess_command(name);
+    const char *guess = zk_cli_guess_command(name);
 
     if (!shell->options.is_quiet) {
         zk_cli_print_usage(&shell->err);
@@ -98,7 +99,7 @@ static int run_unknown(zk_shell_t *shell, const char *name)
     }
     zk_buffer_printf(&shell->err, "Command not found: Command not found %s", name);
     if (guess != NULL)
-        zk_buffer_printf(&shell->err, " (did you mean %s?)", guess->name);
+        zk_buffer_printf(&shell->err, " (did you mean %s?)", guess);
     else if (strpbrk(name, " \t") != NULL) /* zkcli "ls /" */
         zk_buffer_printf(&shell->err, " (a command and its arguments are words of their own)");
     zk_buffer_append(&shell->err, "\n", 1);
@@ -131,12 +132,12 @@ static const zk_command_words_t *translate_old(zk_shell_t *shell, const zk_comma
 
 /* Ctrl+C ends only the command if upstream lacks it, and zkcli itself during other commands. */
 static int run_command(zk_shell_t *shell, const zk_cli_command_t *command,
-                       const zk_cli_arguments_t *arguments)
+                       const zk_arguments_t *arguments)
 {
     int exit_code;
 
     zk_cli_begin_progress(shell);
-    if (!zk_cli_is_ours(command, arguments->words.count) || shell->is_gathering) {
+    if (!zk_cli_is_ours(command, arguments) || shell->is_gathering) {
         exit_code = command->run(shell, arguments);
     } else {
         plat_interrupt_hold();
@@ -152,26 +153,59 @@ static int run_command(zk_shell_t *shell, const zk_cli_command_t *command,
     return exit_code;
 }
 
+/* Point from the unknown option WORD to one that exists. */
+static void hint_option(zk_shell_t *shell, const zk_cli_command_t *command, const char *word)
+{
+    const char *nearest = zk_syntax_nearest_option(&command->syntax, word, shell->scratch);
+    const char *own = zk_syntax_nearest_option(zk_cli_program.syntax, word, shell->scratch);
+
+    if (nearest != NULL)
+        zk_cli_hint(shell, apr_psprintf(shell->scratch, "did you mean '%s'?", nearest));
+    else if (own != NULL)
+        zk_cli_hint(shell, apr_psprintf(shell->scratch, "'%s' is an option of zkcli, before the command", own));
+}
+
+/* Report the fault of ARGUMENTS in upstream's words, or else in those of NOTE. */
+static int refuse_arguments(zk_shell_t *shell, const zk_cli_command_t *command, const zk_arguments_t *arguments,
+                            const zk_note_t *note)
+{
+    const char *wrong = arguments->wrong;
+
+    if (arguments->fault == ZK_ARGUMENTS_MISSING_VALUE)
+        zk_buffer_printf(&shell->err, "Missing argument for option: %s\n", wrong + strspn(wrong, "-"));
+    else if (arguments->fault == ZK_ARGUMENTS_UNKNOWN_OPTION || arguments->fault == ZK_ARGUMENTS_SURPLUS_VALUE)
+        zk_buffer_printf(&shell->err, "Unrecognized option: %s\n", wrong);
+    else if (shell->options.is_quiet || zk_cli_is_ours(command, arguments)) /* upstream prints the usage alone */
+        zk_buffer_printf(&shell->err, "%s: %s\n", command->syntax.name, note->text);
+    if (arguments->fault == ZK_ARGUMENTS_UNKNOWN_OPTION)
+        hint_option(shell, command, wrong);
+    return zk_cli_usage(shell, command->syntax.name);
+}
+
 static int run_command_of(zk_shell_t *shell, const zk_command_words_t *words)
 {
     const zk_cli_command_t *command;
-    zk_cli_arguments_t arguments;
+    zk_arguments_t arguments;
     zk_note_t note = {""};
 
     zk_arena_reset(shell->arena);
-    words = translate_old(shell, words);
-    command = zk_cli_find_command(words->items[0]);
+    command = zk_cli_parse_command(&arguments, translate_old(shell, words), shell->scratch, &note);
     if (command == NULL)
         return run_unknown(shell, words->items[0]);
-    if (command->needs_session && !zk_client_is_alive(shell->client)) {
+    if (arguments.wants_help) {
+        zk_help_write(&shell->out, NULL, &command->syntax, shell->scratch);
+        return ZK_CLI_OK;
+    }
+    if ((command->traits & ZK_CLI_NEEDS_SESSION) != 0 && !zk_client_is_alive(shell->client)) {
         zk_buffer_printf(zk_cli_remarks(shell), "Not connected\n");
         zk_cli_fail_unconnected(shell);
         return ZK_CLI_OK;
     }
-    if (!zk_cli_parse_arguments(&arguments, words, command->options, shell->scratch, &note)) {
-        zk_buffer_printf(&shell->err, "%s\n", note.text);
-        return zk_cli_usage(shell, command->name);
-    }
+    if (arguments.fault == ZK_ARGUMENTS_SURPLUS_ARGUMENT && (command->traits & ZK_CLI_TAKES_SURPLUS) != 0 &&
+        !shell->options.is_quiet)
+        arguments.fault = ZK_ARGUMENTS_OK;
+    if (arguments.fault != ZK_ARGUMENTS_OK)
+        return refuse_arguments(shell, command, &arguments, &note);
     if (shell->is_terminal)
         zk_cli_drop_typed_slash(shell, command, &arguments);
     return run_command(shell, command, &arguments);

@@ -12,7 +12,6 @@
 #include "base/arena.h"
 #include "base/buffer.h"
 #include "cli/connect.h"
-#include "zkcli/arguments.h"
 #include "zkcli/dialect.h"
 #include "zkcli/edit.h"
 #include "zkcli/failure.h"

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "cli/help.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
@@ -13,21 +14,21 @@
 #include "wire/code.h"
 #include "wire/opcode.h"
 
-int zk_cli_run_close(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_close(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     (void)arguments;
     zk_client_close(shell->client);
     return ZK_CLI_OK;
 }
 
-int zk_cli_run_connect(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_connect(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    const char *connect = arguments->words.count > 0 ? arguments->words.items[0] : shell->connect;
+    const char *connect = arguments->count > 0 ? arguments->words[0] : shell->connect;
 
     return zk_shell_connect(shell, connect) ? ZK_CLI_OK : ZK_CLI_FAILED;
 }
 
-int zk_cli_run_quit(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_quit(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     (void)arguments;
     if (zk_dialect_has(shell->dialect, ZK_DIALECT_QUITTING) && !shell->options.is_quiet)
@@ -36,15 +37,15 @@ int zk_cli_run_quit(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     return shell->exit_code;
 }
 
-int zk_cli_run_compat(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_compat(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     const char *name;
 
-    if (arguments->words.count == 0) {
+    if (arguments->count == 0) {
         zk_buffer_printf(&shell->out, "%s%s\n", shell->options.is_quiet ? "" : "compat is ", shell->dialect_name);
         return ZK_CLI_OK;
     }
-    name = arguments->words.items[0];
+    name = arguments->words[0];
     if (!zk_dialect_parse(&shell->dialect, name))
         return zk_cli_usage(shell, "compat");
     shell->dialect_name = apr_pstrdup(shell->pool, name);
@@ -53,10 +54,9 @@ int zk_cli_run_compat(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     return ZK_CLI_OK;
 }
 
-int zk_cli_run_version(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_version(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    if (arguments->words.count > 0)
-        return zk_cli_usage(shell, "version");
+    (void)arguments;
     zk_buffer_printf(&shell->out, "ZooKeeper CLI version: 3.9.5 (Paddock %s)\n", PADDOCK_VERSION);
     return ZK_CLI_OK;
 }
@@ -69,11 +69,11 @@ void zk_cli_tell_if_closed(zk_shell_t *shell)
         zk_buffer_printf(zk_cli_remarks(shell), "Not connected\n");
 }
 
-int zk_cli_run_history(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_history(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     int i;
 
-    if (arguments->words.count > 0)
+    if (arguments->count > 0)
         return zk_cli_show_past(shell, arguments);
     for (i = shell->count > 10 ? shell->count - 10 : 0; i <= shell->count; i++) {
         const char *line = zk_shell_history(shell, i);
@@ -85,17 +85,17 @@ int zk_cli_run_history(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     return ZK_CLI_OK;
 }
 
-int zk_cli_run_redo(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_redo(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_command_words_t words;
     const char *line;
     char *end;
     long number;
 
-    if (arguments->words.count == 0)
+    if (arguments->count == 0)
         return ZK_CLI_OK;
-    number = strtol(arguments->words.items[0], &end, 0);
-    if (end == arguments->words.items[0] || *end != '\0')
+    number = strtol(arguments->words[0], &end, 0);
+    if (end == arguments->words[0] || *end != '\0')
         return zk_cli_usage(shell, "redo");
     line = number >= 0 && number < shell->count ? zk_shell_history(shell, (int)number) : NULL;
     if (line == NULL)
@@ -107,26 +107,26 @@ int zk_cli_run_redo(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     return words.count > 0 ? zk_shell_run(shell, &words) : ZK_CLI_OK;
 }
 
-int zk_cli_run_help(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_help(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     const zk_cli_command_t *command;
 
-    if (arguments->words.count == 0) {
+    if (arguments->count == 0) {
         zk_cli_print_usage(&shell->out);
         zk_buffer_append(&shell->out, "\n", 1);
-        zk_cli_print_extras(&shell->out);
+        zk_cli_print_extras(&shell->out, shell->scratch);
         return ZK_CLI_OK;
     }
-    if (strcmp(arguments->words.items[0], "extras") == 0) {
-        zk_cli_print_extras(&shell->out);
+    if (strcmp(arguments->words[0], "extras") == 0) {
+        zk_cli_print_extras(&shell->out, shell->scratch);
         return ZK_CLI_OK;
     }
-    command = zk_cli_find_command(arguments->words.items[0]);
+    command = zk_cli_find_command(arguments->words[0]);
     if (command == NULL) {
         zk_buffer_printf(&shell->err, "Command not found: Command not found %s\n",
-                         arguments->words.items[0]);
+                         arguments->words[0]);
         return ZK_CLI_UNKNOWN;
     }
-    zk_cli_print_command_help(&shell->out, command);
+    zk_help_write(&shell->out, NULL, &command->syntax, shell->scratch);
     return ZK_CLI_OK;
 }

@@ -6,6 +6,7 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/value.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
@@ -18,7 +19,7 @@
 
 int zk_cli_usage(zk_shell_t *shell, const char *name)
 {
-    zk_cli_print_command_usage(&shell->err, zk_cli_find_command(name));
+    zk_cli_print_command_usage(&shell->err, zk_cli_find_command(name), shell->scratch);
     return zk_cli_fail(shell, ZK_CLI_USAGE);
 }
 
@@ -117,6 +118,15 @@ bool zk_cli_path_is_valid(zk_shell_t *shell, const char *path, bool is_sequentia
     return false;
 }
 
+const char *zk_cli_input_holds(const zk_shell_t *shell)
+{
+    const char *auth_file = shell->options.connection.auth_file;
+
+    if (shell->options.command.count == 0)
+        return "the commands";
+    return auth_file != NULL && strcmp(auth_file, "-") == 0 ? "the login of --auth" : NULL;
+}
+
 bool zk_cli_take_acl(zk_shell_t *shell, zk_acl_vector_t *acl, const char *text)
 {
     size_t reported = zk_buffer_size(&shell->err);
@@ -128,30 +138,31 @@ bool zk_cli_take_acl(zk_shell_t *shell, zk_acl_vector_t *acl, const char *text)
     return false;
 }
 
-bool zk_cli_take_version(zk_shell_t *shell, const zk_cli_arguments_t *arguments, int word,
+bool zk_cli_take_version(zk_shell_t *shell, const zk_arguments_t *arguments, int word,
                          int32_t *version)
 {
-    const char *text = zk_cli_option(arguments, "v");
+    const char *text = zk_arguments_value(arguments, "v");
     int64_t number = -1;
 
-    if (text != NULL && !zk_cli_parse_number(&number, text, INT32_MIN, INT32_MAX)) {
+    if (text != NULL && !zk_value_parse_int(text, &number, INT32_MIN, INT32_MAX)) {
         zk_cli_refuse(shell, "-v must be an int value");
         return false;
     }
-    if (text == NULL && arguments->words.count > word)
-        zk_cli_parse_number(&number, arguments->words.items[word], INT32_MIN, INT32_MAX);
+    if (text == NULL && arguments->count > word &&
+        !zk_value_parse_int(arguments->words[word], &number, INT32_MIN, INT32_MAX))
+        number = -1;
     *version = (int32_t)number;
     return true;
 }
 
-bool zk_cli_take_watch(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
+bool zk_cli_take_watch(zk_shell_t *shell, const zk_arguments_t *arguments,
                        const char *deprecation)
 {
-    if (arguments->words.count > 1) {
+    if (arguments->count > 1) {
         zk_cli_deprecate(shell, deprecation);
         return true;
     }
-    return zk_cli_has(arguments, "w");
+    return zk_arguments_has(arguments, "w");
 }
 
 void zk_cli_note_old_form(zk_shell_t *shell)
@@ -173,18 +184,18 @@ void zk_cli_deprecate(zk_shell_t *shell, const char *sentence)
     zk_shell_flush(shell); /* before the results */
 }
 
-void zk_cli_print_stat_of_era(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
+void zk_cli_print_stat_of_era(zk_shell_t *shell, const zk_arguments_t *arguments,
                               const zk_stat_t *stat)
 {
-    if (zk_cli_has(arguments, "s") ||
+    if (zk_arguments_has(arguments, "s") ||
         (zk_dialect_has(shell->dialect, ZK_DIALECT_STAT_ALWAYS) && !shell->options.is_quiet))
         zk_cli_print_stat(&shell->out, stat);
 }
 
-void zk_cli_print_stat_if_asked(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
+void zk_cli_print_stat_if_asked(zk_shell_t *shell, const zk_arguments_t *arguments,
                                 const zk_stat_t *stat)
 {
-    if (zk_cli_has(arguments, "s"))
+    if (zk_arguments_has(arguments, "s"))
         zk_cli_print_stat(&shell->out, stat);
 }
 

@@ -55,12 +55,12 @@ int32_t zk_cli_create_parents(zk_shell_t *shell, const char *path, zk_acl_vector
 
 /* The version to expect: option -v, else positional WORD (the form of 3.4) if it is a number, else
  * -1.  False after printing an error. */
-bool zk_cli_take_version(zk_shell_t *shell, const zk_cli_arguments_t *arguments, int word,
+bool zk_cli_take_version(zk_shell_t *shell, const zk_arguments_t *arguments, int word,
                          int32_t *version);
 
 /* Is a watch requested, by option -w, or any second positional (the form of 3.4), for which
  * DEPRECATION is printed? */
-bool zk_cli_take_watch(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
+bool zk_cli_take_watch(zk_shell_t *shell, const zk_arguments_t *arguments,
                        const char *deprecation);
 
 /* The user typed a form of ZooKeeper 3.4: at a terminal, in a newer dialect, print once that there
@@ -71,20 +71,21 @@ void zk_cli_note_old_form(zk_shell_t *shell);
 void zk_cli_deprecate(zk_shell_t *shell, const char *sentence);
 
 /* Print the stat block if option -s was given, or if the dialect always shows it. */
-void zk_cli_print_stat_of_era(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
+void zk_cli_print_stat_of_era(zk_shell_t *shell, const zk_arguments_t *arguments,
                               const zk_stat_t *stat);
 
 /* Print the stat block if option -s was given. */
-void zk_cli_print_stat_if_asked(zk_shell_t *shell, const zk_cli_arguments_t *arguments,
+void zk_cli_print_stat_if_asked(zk_shell_t *shell, const zk_arguments_t *arguments,
                                 const zk_stat_t *stat);
+
+/* What standard input holds, so that a command cannot read it: "the commands", or a login; else NULL. */
+const char *zk_cli_input_holds(const zk_shell_t *shell);
 
 /* Is there a connection with a session, also a read-only one? */
 bool zk_cli_is_connected(const zk_shell_t *shell);
 
 /* Print "Not connected" without a session (history and printwatches do, after their answer). */
 void zk_cli_tell_if_closed(zk_shell_t *shell);
-
-bool zk_cli_equal_ignoring_case(const char *a, const char *b);
 
 /* The result of a multi whose answer has BODY: the code of the operation that has failed, or ZK_CODE_OK. */
 int32_t zk_cli_multi_code(zk_str_t body);

@@ -6,6 +6,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "base/value.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
 #include "zkcli/print.h"
@@ -16,12 +17,12 @@
 enum { DEPTH_MAX = 1000000 };
 
 /* Read option NAME as a number from 0 to MAX into *VALUE; false after printing an error. */
-static bool take_number(zk_shell_t *shell, const zk_cli_arguments_t *arguments, const char *name,
+static bool take_number(zk_shell_t *shell, const zk_arguments_t *arguments, const char *name,
                         int64_t max, int64_t *value)
 {
-    const char *text = zk_cli_option(arguments, name);
+    const char *text = zk_arguments_value(arguments, name);
 
-    if (text == NULL || zk_cli_parse_number(value, text, 0, max))
+    if (text == NULL || zk_value_parse_int(text, value, 0, max))
         return true;
     zk_buffer_printf(&shell->err, "-%s must be a number from 0 to %" PRId64 "\n", name, max);
     zk_cli_fail(shell, ZK_CLI_USAGE);
@@ -103,18 +104,15 @@ static bool draw_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *bat
     return true;
 }
 
-int zk_cli_run_tree(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_tree(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    const zk_command_words_t *words = &arguments->words;
-    const char *root = words->count > 0 ? words->items[0] : "/";
-    drawing_t drawing = {.shows_stat = zk_cli_has(arguments, "s")};
+    const char *root = arguments->count > 0 ? arguments->words[0] : "/";
+    drawing_t drawing = {.shows_stat = zk_arguments_has(arguments, "s")};
     zk_cli_walk_t options = {.depth_max = -1, .title = "tree"};
     const char *where = "";
     int64_t depth = -1;
     int32_t code;
 
-    if (words->count > 1)
-        return zk_cli_usage(shell, "tree");
     if (!take_number(shell, arguments, "d", DEPTH_MAX, &depth) ||
         !zk_cli_path_is_valid(shell, root, false))
         return ZK_CLI_FAILED;
@@ -202,9 +200,9 @@ static bool find_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *bat
     return search->left > 0;
 }
 
-static bool take_kind(zk_shell_t *shell, const zk_cli_arguments_t *arguments, search_t *search)
+static bool take_kind(zk_shell_t *shell, const zk_arguments_t *arguments, search_t *search)
 {
-    const char *kind = zk_cli_option(arguments, "kind");
+    const char *kind = zk_arguments_value(arguments, "kind");
 
     if (kind == NULL)
         return true;
@@ -217,9 +215,8 @@ static bool take_kind(zk_shell_t *shell, const zk_cli_arguments_t *arguments, se
     return search->kind != ANY_KIND;
 }
 
-int zk_cli_run_find(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
+int zk_cli_run_find(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    const zk_command_words_t *words = &arguments->words;
     zk_cli_walk_t options = {.depth_max = -1, .title = "find"};
     search_t search = {.larger = -1, .left = INT64_MAX};
     const char *where = "";
@@ -227,12 +224,10 @@ int zk_cli_run_find(zk_shell_t *shell, const zk_cli_arguments_t *arguments)
     const char *root;
     int32_t code;
 
-    if (words->count != 1)
-        return zk_cli_usage(shell, "find");
-    root = words->items[0];
-    search.name = zk_cli_option(arguments, "name");
-    search.path = zk_cli_option(arguments, "path");
-    search.text = zk_cli_option(arguments, "data");
+    root = arguments->words[0];
+    search.name = zk_arguments_value(arguments, "name");
+    search.path = zk_arguments_value(arguments, "path");
+    search.text = zk_arguments_value(arguments, "data");
     if (!take_number(shell, arguments, "d", DEPTH_MAX, &depth) ||
         !take_number(shell, arguments, "larger", INT32_MAX, &search.larger) ||
         !take_number(shell, arguments, "n", INT32_MAX, &search.left) ||

@@ -25,13 +25,13 @@ void zk_cli_split_typed(zk_shell_t *shell, zk_command_words_t *words, const char
 }
 
 void zk_cli_drop_typed_slash(zk_shell_t *shell, const zk_cli_command_t *command,
-                             zk_cli_arguments_t *arguments)
+                             zk_arguments_t *arguments)
 {
-    bool is_sequential = strcmp(command->name, "create") == 0 && zk_cli_has(arguments, "s");
-    const char *path = arguments->words.count > 0 ? arguments->words.items[0] : "";
+    bool is_sequential = strcmp(command->syntax.name, "create") == 0 && zk_arguments_has(arguments, "s");
+    const char *path = arguments->count > 0 ? arguments->words[0] : "";
     size_t size = strlen(path);
 
-    if (command->needs_session && !is_sequential && size > 1 && path[0] == '/' &&
+    if ((command->traits & ZK_CLI_NEEDS_SESSION) != 0 && !is_sequential && size > 1 && path[0] == '/' &&
         path[size - 1] == '/')
-        arguments->words.items[0] = apr_pstrmemdup(shell->scratch, path, size - 1);
+        arguments->words[0] = apr_pstrmemdup(shell->scratch, path, size - 1);
 }

@@ -12,6 +12,6 @@ void zk_cli_split_typed(zk_shell_t *shell, zk_command_words_t *words, const char
 /* Tab inserts a slash after a znode with children, and the user may press Enter then: remove it
  * from the path in ARGUMENTS of COMMAND, unless a sequential child is to be created there. */
 void zk_cli_drop_typed_slash(zk_shell_t *shell, const zk_cli_command_t *command,
-                             zk_cli_arguments_t *arguments);
+                             zk_arguments_t *arguments);
 
 #endif

@@ -34,8 +34,10 @@ static bool names_standard_input(const char *name, apr_pool_t *pool)
 /* Why the file NAME, NULL for standard input, cannot hold a value; NULL if it can. */
 static const char *find_obstacle(zk_shell_t *shell, const char *name)
 {
-    if (shell->options.command.count == 0 && (name == NULL || names_standard_input(name, shell->scratch)))
-        return "--file: standard input holds the commands; name a file, or put the command on zkcli's command line";
+    const char *content = zk_cli_input_holds(shell);
+
+    if (content != NULL && (name == NULL || names_standard_input(name, shell->scratch)))
+        return apr_psprintf(shell->scratch, "--file: standard input holds %s; name a file", content);
     if (name == NULL && plat_input_is_terminal())
         return "--file -: standard input is a terminal; send the value through a pipe, or name a file";
     return NULL;
@@ -116,12 +118,12 @@ static bool take_file(zk_shell_t *shell, const char *word, bool is_base64, zk_st
     return false;
 }
 
-bool zk_cli_take_value(zk_shell_t *shell, const zk_cli_arguments_t *arguments, bool is_base64, zk_str_t *data)
+bool zk_cli_take_value(zk_shell_t *shell, const zk_arguments_t *arguments, bool is_base64, zk_str_t *data)
 {
-    const char *file = zk_cli_option(arguments, "file");
+    const char *file = zk_arguments_value(arguments, "file");
 
     if (file != NULL)
         return take_file(shell, file, is_base64, data);
-    *data = zk_str(arguments->words.count > 1 ? arguments->words.items[1] : NULL);
+    *data = zk_str(arguments->count > 1 ? arguments->words[1] : NULL);
     return !is_base64 || zk_str_is_null(*data) || decode(shell, data);
 }

@@ -8,6 +8,6 @@
 
 /* The data that ARGUMENTS give, in the shell's arena: the bytes of the file of --file, where `-` is standard input,
  * or else the second word; null without both.  IS_BASE64: it is decoded.  False after printing an error. */
-bool zk_cli_take_value(zk_shell_t *shell, const zk_cli_arguments_t *arguments, bool is_base64, zk_str_t *data);
+bool zk_cli_take_value(zk_shell_t *shell, const zk_arguments_t *arguments, bool is_base64, zk_str_t *data);
 
 #endif

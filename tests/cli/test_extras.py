@@ -292,7 +292,14 @@ def test_help_lists_further_commands_after_upstreams_text(cli):
     assert cli.run('help', 'extras')[0].decode() == full[len(usage) + 1:]
     assert 'export' not in usage and 'json' not in usage
     assert '\n\tls --json [-s] [-w] [-R] path\n' in full
-    assert cli.run('help', 'ls')[0].startswith(b'ls [-s] [-w] [-R] path\n\n')
+    assert cli.run('help', 'ls')[0].startswith(b'usage: ls [-s] [-w] [-R] path\n')
+
+
+@not_on_java
+def test_help_of_a_command_needs_no_session(cli):
+    shown = cli.run('--user', 'bob', '-waitforconnection', 'create', '/a', '--help')[0]
+    assert shown.startswith(b'usage: zkcli create ') and b'\nExamples:\n' in shown
+    assert 'usage: create ' in cli.lines('close', 'create --help')[0]
 
 
 @not_on_java

@@ -111,6 +111,13 @@ def test_kinds_of_failure_have_exit_codes_of_their_own_with_q_only(cli):
         cli.run(*words, code=upstream)
 
 
+def test_words_that_upstream_ignores_are_refused(cli):
+    quiet(cli, 'create', cli.root, 'x')
+    assert "unexpected argument 'words'" in refused(cli, USAGE, 'set', cli.root, 'two', 'words')
+    assert "did you mean '-timeout'" in refused(cli, USAGE, '-timeuot', '5', 'delete', cli.root)
+    assert cli.data(cli.root) == 'x'
+
+
 def test_a_server_that_is_not_reached_has_its_exit_code(cli):
     closed = cleanup.enter(socket.socket())
     closed.bind(('127.0.0.1', 0))
@@ -201,6 +208,11 @@ def test_an_argument_never_names_a_file(cli):
 def test_standard_input_with_commands_gives_no_value(cli, name):
     out, err = cli.lines('create --file %s %s' % (name, cli.root), 'create --file %s %s' % (write(cli, b'x'), cli.root))
     assert 'standard input holds the commands' in err and cli.data(cli.root) == 'x'
+
+
+def test_standard_input_with_a_login_gives_no_value(cli):
+    for words in (['create', '--file', '-', cli.root], ['import', '-']):
+        assert 'holds the login' in refused(cli, USAGE, '--auth', '-', *words, input='a:b\nvalue')
 
 
 def test_a_terminal_and_a_missing_file_are_refused(cli):

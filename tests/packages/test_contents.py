@@ -74,7 +74,7 @@ def test_the_manual_page_of_zoo_cfg_explains_every_key(usr):
 
 
 def test_page_and_completion_of_zkcli_know_every_command(usr):
-    usage = run(usr / 'bin/zkcli', '--help', code=None, merged=True).stdout
+    usage = run(usr / 'bin/zkcli', 'help', code=None, merged=True).stdout
     words = set(re.findall(r'^\t(\w+)', usage, re.M))
     assert len(words) > 30 and 'export' in words
     words.update(re.findall(r'(?<![\w-])--?[a-z][\w-]*', usage.partition('Options before the command:')[2]))

@@ -88,6 +88,8 @@ def test_an_option_of_the_command_is_completed(zkcli):
     s.type('\t')
     s.sees('-a  -c  -d')
     s.shows('removewatches -')
+    s.types(ctrl('U') + 'get --j\t-a\t', 'get --json -at ')
+    s.types(ctrl('U') + 'find -kind e\t', 'find -kind ephemeral ')
 
 
 def test_a_path_of_the_live_tree_is_completed(zkcli, client):

@@ -1,14 +1,14 @@
 /* main.c -- runs the tests of the room zkcli, a suite per file. */
 #include "lib/zk_test.h"
 
-extern const zk_test_suite_t suite_arguments, suite_dialect, suite_print, suite_commands,
+extern const zk_test_suite_t suite_words, suite_dialect, suite_print, suite_commands,
     suite_quota, suite_shell, suite_line, suite_choices, suite_history, suite_spelling, suite_json,
     suite_tools, suite_members;
 
 int main(int argc, const char *const *argv)
 {
     static const zk_test_suite_t *const suites[] = {
-        &suite_arguments,     &suite_dialect,  &suite_print,    &suite_commands,
+        &suite_words,     &suite_dialect,  &suite_print,    &suite_commands,
         &suite_quota,         &suite_shell,    &suite_line,     &suite_choices,
         &suite_history,       &suite_spelling, &suite_json,     &suite_tools,
         &suite_members, NULL};

@@ -30,7 +30,7 @@ static bool is_bare(const char *line)
     zk_command_words_t words;
 
     zk_cli_split_line(&words, line, false, zk_test_pool());
-    return zk_cli_is_bare(&words);
+    return zk_cli_is_bare(&words, zk_test_pool());
 }
 
 static void results_for_programs_are_printed_without_other_text(void)
