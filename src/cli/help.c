@@ -53,11 +53,6 @@ void zk_help_write_row(zk_buffer_t *out, const char *title, int width, const cha
     write_wrapped(out, width + 4, text);
 }
 
-static bool is_shown(const zk_option_t *option)
-{
-    return option->help != NULL && zk_option_is_available(option);
-}
-
 /* NAMES, followed by the value of OPTION if it takes one. */
 static const char *with_value(const char *names, const zk_option_t *option, apr_pool_t *pool)
 {
@@ -90,7 +85,7 @@ apr_array_header_t *zk_help_forms(const zk_syntax_t *syntax, apr_pool_t *pool)
 
         if ((option->flags & ZK_OPTION_REQUIRED) != 0)
             required = apr_pstrcat(pool, required, text, more, NULL);
-        else if (is_shown(option))
+        else if (zk_option_is_shown(option))
             optional =
                 ++count > USAGE_OPTIONS_MAX ? "[OPTION...] " : apr_pstrcat(pool, optional, "[", text, "]", more, NULL);
     }
@@ -119,13 +114,13 @@ void zk_help_write_options(zk_buffer_t *out, const zk_syntax_t *syntax, apr_pool
     int width = 0;
 
     for (int i = 0; (option = zk_syntax_option(syntax, i)) != NULL; i++) {
-        int length = is_shown(option) ? (int)strlen(zk_help_option_title(option, scratch)) : 0;
+        int length = zk_option_is_shown(option) ? (int)strlen(zk_help_option_title(option, scratch)) : 0;
 
         if (length > width && length <= TITLE_COLUMNS_MAX)
             width = length;
     }
     for (int i = 0; (option = zk_syntax_option(syntax, i)) != NULL; i++)
-        if (is_shown(option))
+        if (zk_option_is_shown(option))
             zk_help_write_row(out, zk_help_option_title(option, scratch), width > 0 ? width : 4, option->help);
 }
 
@@ -134,7 +129,7 @@ static bool shows_options(const zk_syntax_t *syntax)
     const zk_option_t *option;
 
     for (int i = 0; (option = zk_syntax_option(syntax, i)) != NULL; i++)
-        if (is_shown(option))
+        if (zk_option_is_shown(option))
             return true;
     return false;
 }

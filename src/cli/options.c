@@ -26,9 +26,9 @@ const zk_option_t *zk_syntax_option(const zk_syntax_t *syntax, int index)
     return NULL;
 }
 
-bool zk_option_is_available(const zk_option_t *option)
+bool zk_option_is_shown(const zk_option_t *option)
 {
-    return (option->flags & ZK_OPTION_WINDOWS) == 0 || plat_service_can_install();
+    return option->help != NULL && ((option->flags & ZK_OPTION_WINDOWS) == 0 || plat_service_can_install());
 }
 
 const char *zk_option_name(const zk_option_t *option, apr_pool_t *pool)
@@ -64,7 +64,7 @@ static const zk_option_t *find_option(const zk_syntax_t *syntax, const char *nam
     const zk_option_t *option;
 
     for (int i = 0; (option = zk_syntax_option(syntax, i)) != NULL; i++)
-        if (is_spelled(option, name, length) && zk_option_is_available(option))
+        if (is_spelled(option, name, length))
             return option;
     option = is_commons_cli(syntax) ? &long_help_option : &help_option;
     return is_spelled(option, name, length) ? option : NULL;
@@ -77,7 +77,7 @@ const char *zk_syntax_nearest_option(const zk_syntax_t *syntax, const char *word
     const zk_option_t *option;
 
     for (int i = 0; (option = zk_syntax_option(syntax, i)) != NULL; i++)
-        if (option->help != NULL && zk_option_is_available(option))
+        if (zk_option_is_shown(option))
             zk_nearest_offer_each(&nearest, option->names, pool);
     zk_nearest_offer(&nearest, "--help");
     return nearest.name;
@@ -90,6 +90,7 @@ typedef struct parser {
     const zk_syntax_t *syntax;
     const char *const *next; /* the word after the current one */
     const char *const *end;
+    bool takes_options;
     apr_pool_t *pool;
 } parser_t;
 
@@ -146,6 +147,8 @@ static void add_option(parser_t *parser, const zk_option_t *option, const char *
         }
         value = *parser->next++;
     }
+    if (value != NULL && *value == '\0' && (option->flags & ZK_OPTION_NOT_EMPTY) != 0)
+        set_fault(parser, ZK_ARGUMENTS_MISSING_VALUE, zk_option_name(option, parser->pool));
     if (is_spelled(option, "help", 4))
         arguments->wants_help = true;
     if ((option->flags & ZK_OPTION_ONCE) != 0 && was_given(arguments, option))
@@ -179,6 +182,13 @@ static void take_cluster(parser_t *parser, const char *letters)
     }
 }
 
+static void take_argument(parser_t *parser, const char *word)
+{
+    parser->arguments->words[parser->arguments->count++] = word;
+    if ((parser->syntax->flags & ZK_SYNTAX_OPTIONS_FIRST) != 0)
+        parser->takes_options = false;
+}
+
 static void take_option(parser_t *parser, const char *word)
 {
     const zk_syntax_t *syntax = parser->syntax;
@@ -197,6 +207,8 @@ static void take_option(parser_t *parser, const char *word)
         take_cluster(parser, name);
     else if ((syntax->flags & ZK_SYNTAX_KEEPS_UNKNOWN) != 0)
         APR_ARRAY_PUSH(parser->arguments->unknown, const char *) = word;
+    else if ((syntax->flags & ZK_SYNTAX_UNKNOWN_IS_ARGUMENT) != 0)
+        take_argument(parser, word);
     else
         set_fault(parser, ZK_ARGUMENTS_UNKNOWN_OPTION, word);
 }
@@ -267,8 +279,7 @@ static void describe_fault(const zk_arguments_t *arguments, apr_pool_t *pool, zk
 bool zk_arguments_parse(zk_arguments_t *arguments, const zk_syntax_t *syntax, int argc, const char *const *argv,
                         apr_pool_t *pool, zk_note_t *note)
 {
-    parser_t parser = {arguments, syntax, argv, argc > 0 ? argv + argc : argv, pool};
-    bool takes_options = true;
+    parser_t parser = {arguments, syntax, argv, argc > 0 ? argv + argc : argv, true, pool};
 
     *arguments = (zk_arguments_t){.syntax = syntax,
                                   .words = apr_pcalloc(pool, ((size_t)argc + 1) * sizeof(const char *)),
@@ -277,14 +288,12 @@ bool zk_arguments_parse(zk_arguments_t *arguments, const zk_syntax_t *syntax, in
     while (parser.next != parser.end) {
         const char *word = *parser.next++;
 
-        if (takes_options && strcmp(word, "--") == 0) {
-            takes_options = false;
-        } else if (takes_options && is_option(syntax, word)) {
+        if (parser.takes_options && strcmp(word, "--") == 0)
+            parser.takes_options = false;
+        else if (parser.takes_options && is_option(syntax, word))
             take_option(&parser, word);
-        } else {
-            arguments->words[arguments->count++] = word;
-            takes_options = takes_options && (syntax->flags & ZK_SYNTAX_OPTIONS_FIRST) == 0;
-        }
+        else
+            take_argument(&parser, word);
     }
     check_required(&parser);
     if ((syntax->flags & ZK_SYNTAX_ANY_COUNT) == 0)

@@ -36,7 +36,8 @@ enum {
     ZK_OPTION_REPEATS = 2,  /* every value counts: zk_arguments_values */
     ZK_OPTION_ONCE = 4,     /* a second one is refused */
     ZK_OPTION_ATTACHED = 8, /* the value is the rest of the word: -Dname=value */
-    ZK_OPTION_WINDOWS = 16  /* unknown on other systems */
+    ZK_OPTION_WINDOWS = 16, /* shown on Windows only; elsewhere the command says why it cannot be used */
+    ZK_OPTION_NOT_EMPTY = 32 /* "" counts as a missing value: it is what an unset variable of a script gives */
 };
 
 typedef struct zk_option {
@@ -57,7 +58,8 @@ enum {
     ZK_SYNTAX_OPTIONS_FIRST = 4, /* the first argument ends the options: the rest is a command of its own */
     ZK_SYNTAX_KEEPS_UNKNOWN = 8, /* unknown options are no fault; they are collected in `unknown` */
     ZK_SYNTAX_HIDDEN = 16,       /* runs and has --help, but is in no list */
-    ZK_SYNTAX_WINDOWS = 32       /* listed on Windows only */
+    ZK_SYNTAX_WINDOWS = 32,      /* listed on Windows only */
+    ZK_SYNTAX_UNKNOWN_IS_ARGUMENT = 64 /* for a program whose commands may begin with a dash: --check */
 };
 
 enum { ZK_SYNTAX_OPTION_LISTS = 4 };
@@ -79,8 +81,8 @@ typedef struct zk_syntax {
 /* The option number INDEX of SYNTAX, over all its lists, without --help; NULL after the last. */
 const zk_option_t *zk_syntax_option(const zk_syntax_t *syntax, int index);
 
-/* Can OPTION be used on this system? */
-bool zk_option_is_available(const zk_option_t *option);
+/* Does help show OPTION on this system? */
+bool zk_option_is_shown(const zk_option_t *option);
 
 /* The first spelling of OPTION. */
 const char *zk_option_name(const zk_option_t *option, apr_pool_t *pool);

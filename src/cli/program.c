@@ -36,7 +36,7 @@ static const char *second_word(const zk_syntax_t *command, const char *word)
 static void note_unknown(const zk_program_t *program, const char *first, const char *second, apr_pool_t *scratch,
                          zk_note_t *note)
 {
-    zk_nearest_t as_first = {.typed = first + strspn(first, "-")};
+    zk_nearest_t as_first = {.typed = first + strspn(first, "-")}; /* --version for version */
     zk_nearest_t as_second = {.typed = second != NULL ? second : ""};
     const zk_syntax_t *command;
     const char *choices = NULL;
@@ -108,16 +108,23 @@ void zk_program_write_commands(zk_buffer_t *out, const zk_program_t *program)
             zk_help_write_row(out, command->name, NAME_COLUMNS, command->purpose);
 }
 
-void zk_program_print_help(const zk_program_t *program, const zk_syntax_t *syntax, FILE *out, apr_pool_t *scratch)
+void zk_program_write_help(zk_buffer_t *out, const zk_program_t *program, const zk_syntax_t *syntax,
+                           apr_pool_t *scratch)
 {
     const char *name = program->syntax->name;
+
+    zk_help_write(out, syntax == program->syntax ? NULL : name, syntax, scratch);
+    if (syntax == program->syntax) {
+        zk_buffer_printf(out, "\nCommands ('%s COMMAND --help' explains one):\n", name);
+        zk_program_write_commands(out, program);
+    }
+}
+
+void zk_program_print_help(const zk_program_t *program, const zk_syntax_t *syntax, FILE *out, apr_pool_t *scratch)
+{
     zk_buffer_t text = ZK_BUFFER_INIT;
 
-    zk_help_write(&text, syntax == program->syntax ? NULL : name, syntax, scratch);
-    if (syntax == program->syntax) {
-        zk_buffer_printf(&text, "\nCommands ('%s COMMAND --help' explains one):\n", name);
-        zk_program_write_commands(&text, program);
-    }
+    zk_program_write_help(&text, program, syntax, scratch);
     print_and_free(&text, out);
 }
 

@@ -34,7 +34,9 @@ bool zk_program_parse(zk_arguments_t *arguments, const zk_program_t *program, co
 void zk_program_refuse(const zk_program_t *program, const zk_syntax_t *syntax, const char *why, FILE *err,
                        apr_pool_t *scratch);
 
-/* Print the help of SYNTAX; that of the program's own table lists the commands, too. */
+/* Append or print the help of SYNTAX; that of the program's own table lists the commands, too. */
+void zk_program_write_help(zk_buffer_t *out, const zk_program_t *program, const zk_syntax_t *syntax,
+                           apr_pool_t *scratch);
 void zk_program_print_help(const zk_program_t *program, const zk_syntax_t *syntax, FILE *out, apr_pool_t *scratch);
 
 /* Append a row with the name and purpose of each command. */

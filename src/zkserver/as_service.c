@@ -96,13 +96,20 @@ static int body(void *baton)
 
 int zk_as_service_run(int argc, const char *const *argv, zk_verbs_serve_fn_t *serve)
 {
+    static const zk_option_t options[] = {{"-n", "NAME", NULL, ZK_OPTION_REQUIRED}, {NULL, NULL, NULL, 0}};
+    static const zk_syntax_t syntax = {.name = "--service", .options = {options}};
     int code = ZK_EXIT_UNEXPECTED;
+    zk_arguments_t given;
+    apr_pool_t *pool;
 
-    if (argc != 4 || strcmp(argv[2], "-n") != 0) {
+    apr_pool_create_ex(&pool, NULL, zk_pool_abort, NULL);
+    if (zk_arguments_parse(&given, &syntax, argc - 2, argv + 2, pool, NULL) && !given.wants_help)
+        me.name = zk_arguments_value(&given, "-n"); /* points into ARGV */
+    apr_pool_destroy(pool);
+    if (me.name == NULL) {
         fputs("Usage: zkserver --service -n NAME, for the service manager only\n", stderr);
         return ZK_EXIT_CONFIG;
     }
-    me.name = argv[3];
     me.serve = serve;
     if (plat_service_run(&code, me.name, body, NULL) != APR_SUCCESS) {
         fputs("--service is for the service manager; run zkServer.cmd instead\n", stderr);

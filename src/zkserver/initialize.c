@@ -29,71 +29,6 @@ typedef struct options {
     bool yes;
 } options_t;
 
-static int print_usage(zk_verbs_t *verbs, const zk_instance_t *instance, int code)
-{
-    const char *script = zk_instance_environment("ZOO_SCRIPT", verbs->pool);
-
-    fprintf(
-        verbs->out,
-        "usage: %s <parameters>\n"
-        "  Optional parameters:\n"
-        "     -h                                                    Display this message\n"
-        "     --help                                                Display this message\n"
-        "     --configfile=%-40s ZooKeeper config file\n"
-        "     --myid=#                                              Set the myid to be used, if "
-        "any (1-255)\n"
-        "     --force                                               Force creation of the "
-        "data/txnlog dirs\n"
-        "     --yes                                                 Do not ask before --force\n",
-        script != NULL ? script : "zkserver initialize", instance->config_file);
-    return code;
-}
-
-/* The value of option NAME at WORDS[*AT], which is `NAME=value` or `NAME value`; NULL when it is
- * another word. */
-static const char *value_of(const apr_array_header_t *words, int *at, const char *name)
-{
-    const char *word = APR_ARRAY_IDX(words, *at, const char *);
-    size_t length = strlen(name);
-
-    if (strncmp(word, name, length) != 0)
-        return NULL;
-    if (word[length] == '=' && word[length + 1] != '\0')
-        return word + length + 1;
-    if (word[length] != '\0' || *at + 1 >= words->nelts)
-        return NULL;
-    return APR_ARRAY_IDX(words, ++*at, const char *);
-}
-
-/* False for an invalid word, which is in *WRONG, and for a request for the usage (*WRONG is
- * NULL). */
-static bool take_options(options_t *options, const apr_array_header_t *words, const char **wrong)
-{
-    int i;
-
-    *wrong = NULL;
-    for (i = 0; i < words->nelts; i++) {
-        const char *word = APR_ARRAY_IDX(words, i, const char *);
-        const char *value;
-
-        if (strcmp(word, "--force") == 0) {
-            options->force = true;
-        } else if (strcmp(word, "--yes") == 0) {
-            options->yes = true;
-        } else if (strcmp(word, "-h") == 0 || strcmp(word, "--help") == 0) {
-            return false;
-        } else if ((value = value_of(words, &i, "--configfile")) != NULL) {
-            options->config_file = value;
-        } else if ((value = value_of(words, &i, "--myid")) != NULL) {
-            options->my_id = value;
-        } else {
-            *wrong = word;
-            return false;
-        }
-    }
-    return true;
-}
-
 /* ---- directories ---- */
 
 /* Create an empty version-2 in DIR, with the rights of the one that it replaces, and remove myid. */
@@ -179,16 +114,11 @@ static apr_status_t make_all(zk_verbs_t *verbs, const options_t *options,
 int zk_verb_initialize(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                        const zk_instance_t *instance)
 {
-    options_t options = {.config_file = NULL};
+    options_t options = {zk_arguments_value(words->given, "--configfile"), zk_arguments_value(words->given, "--myid"),
+                         zk_arguments_has(words->given, "--force"), zk_arguments_has(words->given, "--yes")};
     zk_note_t note = {""};
-    const char *wrong;
     int64_t number;
 
-    if (!take_options(&options, words->rest, &wrong)) {
-        if (wrong != NULL)
-            fprintf(verbs->out, "Unknown option: %s\n", wrong);
-        return print_usage(verbs, instance, wrong != NULL ? ZK_VERB_FAILED : ZK_VERB_OK);
-    }
     if (options.config_file != NULL)
         instance = zk_instance_at(options.config_file, verbs->pool);
     if (options.my_id != NULL && !zk_value_parse_int(options.my_id, &number, 0, INT64_MAX)) {

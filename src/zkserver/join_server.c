@@ -25,7 +25,6 @@ static void reload_instance(zk_join_t *join)
 bool zk_join_install_service(const zk_join_t *join)
 {
     zk_verb_arguments_t words = {.defines = join->words->defines,
-                                 .rest = apr_array_make(join->pool, 1, sizeof(const char *)),
                                  .service = join->plan->service};
 
     return words.service == NULL || zk_service_of_instance(join->instance, join->pool) != NULL ||

@@ -2,23 +2,84 @@
  * server would read it. */
 #include "zkserver/verbs_internal.h"
 
+#include <string.h>
+#include <apr_strings.h>
+
 #include "base/plat.h"
+#include "config/java_options.h"
+
+/* The command line of the server of INSTANCE, with PID_FILE unless that is NULL; ended by NULL. */
+static apr_array_header_t *make_command(const zk_verb_arguments_t *words, const zk_instance_t *instance,
+                                        const char *pid_file, apr_pool_t *pool)
+{
+    apr_array_header_t *argv = apr_array_make(pool, 8, sizeof(const char *));
+    const char *program = plat_process_path(pool);
+
+    APR_ARRAY_PUSH(argv, const char *) = program != NULL ? program : "zkserver";
+    if (pid_file != NULL) {
+        APR_ARRAY_PUSH(argv, const char *) = "--pidfile";
+        APR_ARRAY_PUSH(argv, const char *) = pid_file;
+    }
+    apr_array_cat(argv, words->defines);
+    if (instance->config_file[0] == '-')
+        APR_ARRAY_PUSH(argv, const char *) = "--";
+    APR_ARRAY_PUSH(argv, const char *) = instance->config_file;
+    APR_ARRAY_PUSH(argv, const char *) = NULL;
+    return argv;
+}
 
 const char *const *zk_verb_command(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                                    const zk_instance_t *instance)
 {
-    apr_array_header_t *argv = apr_array_make(verbs->pool, 8, sizeof(const char *));
-    const char *program = plat_process_path(verbs->pool);
+    return (const char *const *)make_command(words, instance, instance->pid_file, verbs->pool)->elts;
+}
 
-    APR_ARRAY_PUSH(argv, const char *) = program != NULL ? program : "zkserver";
-    if (instance->pid_file != NULL) {
-        APR_ARRAY_PUSH(argv, const char *) = "--pidfile";
-        APR_ARRAY_PUSH(argv, const char *) = instance->pid_file;
+int zk_verb_start_foreground(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    const apr_array_header_t *argv = make_command(words, instance, NULL, verbs->pool);
+
+    fflush(verbs->err);
+    return verbs->serve(argv->nelts - 1, (const char *const *)argv->elts);
+}
+
+/* Print WORD in double quotes, as a shell reads it. */
+static void print_quoted(FILE *to, const char *word)
+{
+    fputc('"', to);
+    for (; *word != '\0'; word++) {
+        if (strchr("\"$`", *word) != NULL || (*word == '\\' && strchr("\"$`\\", word[1]) != NULL))
+            fputc('\\', to);
+        fputc(*word, to);
     }
-    apr_array_cat(argv, words->defines);
-    APR_ARRAY_PUSH(argv, const char *) = instance->config_file;
-    APR_ARRAY_PUSH(argv, const char *) = NULL;
-    return (const char *const *)argv->elts;
+    fputc('"', to);
+}
+
+/* WORD, with *** for its value if it defines a property that may not be shown. */
+static const char *mask_secret(const char *word, apr_pool_t *pool)
+{
+    zk_java_option_t option;
+
+    if (!zk_java_option_parse(&option, word, pool) || *option.value == '\0' ||
+        zk_config_may_show(option.name))
+        return word;
+    return apr_pstrcat(pool, "-D", option.name, "=***", NULL);
+}
+
+/* Secrets are masked only on a terminal: a script may run what is printed. */
+int zk_verb_print_command(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    const char *const *argv = zk_verb_command(verbs, words, instance);
+    bool is_terminal = verbs->out == stdout && plat_output_takes_escapes(false);
+    size_t i;
+
+    for (i = 0; argv[i] != NULL; i++) {
+        print_quoted(verbs->out, is_terminal ? mask_secret(argv[i], verbs->pool) : argv[i]);
+        fputc(' ', verbs->out);
+    }
+    fputs(">> ", verbs->out);
+    print_quoted(verbs->out, instance->output_file);
+    fputs(" 2>&1 < /dev/null\n", verbs->out);
+    return ZK_VERB_OK;
 }
 
 zk_config_t *zk_verb_define(zk_verbs_t *verbs, const zk_verb_arguments_t *words)

@@ -62,41 +62,28 @@ static int give_up(int code, apr_status_t why, const zk_note_t *note)
     return code;
 }
 
-static apr_status_t load_plain(zk_config_t *config, int count, const char *const *plain,
-                               apr_pool_t *pool, zk_note_t *note)
+/* Give CONFIG the properties of the environment and of LINE. */
+static void define(zk_config_t *config, const zk_server_line_t *line)
 {
-    if (count == 0)
-        return zk_instance_load_default(config, pool, note);
-    if (count == 1)
-        return zk_config_load_file(config, plain[0], note);
-    return zk_config_load_arguments(config, count, plain, note);
+    zk_config_define_environment(config);
+    for (int i = 0; i < line->defines->nelts; i++)
+        (void)zk_config_define_argument(config, APR_ARRAY_IDX(line->defines, i, const char *));
 }
 
-/* The arguments after the -D ones determine the configuration.  --pidfile comes from `start`, which
- * waits for that file, and overrides the configuration. */
-static apr_status_t load_config(zk_config_t *config, const char **pid_file, int argc,
-                                const char *const *argv, apr_pool_t *pool, zk_note_t *note)
+/* --pidfile comes from `start`, which waits for that file, and overrides the configuration. */
+static apr_status_t load_config(zk_config_t *config, const zk_server_line_t *line, apr_pool_t *pool, zk_note_t *note)
 {
-    const char *plain[5];
-    int count = 0;
     apr_status_t rv;
-    int i;
 
-    zk_config_define_environment(config);
-    for (i = 1; i < argc; i++) {
-        if (zk_config_define_argument(config, argv[i]))
-            continue;
-        if (strcmp(argv[i], "--pidfile") == 0 && i + 1 < argc) {
-            *pid_file = argv[++i];
-            continue;
-        }
-        if (count == 4)
-            return zk_note(note, ZK_E_USAGE, "too many arguments: '%s' is the fifth", argv[i]);
-        plain[count++] = argv[i];
-    }
-    rv = load_plain(config, count, plain, pool, note);
-    if (*pid_file != NULL)
-        config->pid_file = *pid_file;
+    define(config, line);
+    if (line->count == 0)
+        rv = zk_instance_load_default(config, pool, note);
+    else if (line->count == 1)
+        rv = zk_config_load_file(config, line->words[0], note);
+    else
+        rv = zk_config_load_arguments(config, line->count, line->words, note);
+    if (line->pid_file != NULL)
+        config->pid_file = line->pid_file;
     return rv;
 }
 
@@ -104,8 +91,7 @@ static apr_status_t load_config(zk_config_t *config, const char **pid_file, int 
 static struct {
     const char *config_file; /* NULL: no file */
     const char *output;      /* NULL: our output is not a file */
-    int argc;                /* the command line, for its properties */
-    const char *const *argv;
+    zk_server_line_t line;   /* for its properties */
 } reloading;
 
 /* Open the log again, because it may have been renamed, let the server look for changed certificates,
@@ -131,9 +117,7 @@ static void on_reload(void *baton)
     if (reloading.config_file != NULL) {
         apr_pool_create_ex(&pool, NULL, zk_pool_abort, NULL);
         config = zk_config_create(pool);
-        zk_config_define_environment(config);
-        for (int i = 1; i < reloading.argc; i++)
-            (void)zk_config_define_argument(config, reloading.argv[i]);
+        define(config, &reloading.line);
         if (zk_config_load_file(config, reloading.config_file, &note) == APR_SUCCESS)
             zk_info("Reload: %s is in order; what has changed in it takes effect at the next start",
                     reloading.config_file);
@@ -223,7 +207,6 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
 static int run_server(int argc, const char *const *argv)
 {
     zk_note_t note = {""};
-    const char *pid_file = NULL;
     zk_config_t *config;
     apr_pool_t *pool;
     apr_status_t rv;
@@ -234,14 +217,14 @@ static int run_server(int argc, const char *const *argv)
     zk_log_use_journal(plat_service_has_journal());
     if (zk_as_service_log() == NULL)
         zk_log_output_start();
-    reloading.argc = argc;
-    reloading.argv = argv;
     reloading.output = plat_output_path(pool);
     zk_log_name_thread("main");
     plat_stop_listen(on_stop, NULL);
     zk_file_set_patience(ZK_PATIENCE_LOADING);
     config = zk_config_create(pool);
-    rv = load_config(config, &pid_file, argc, argv, pool, &note);
+    rv = zk_server_line_read(&reloading.line, argc, argv, pool, &note);
+    if (rv == APR_SUCCESS)
+        rv = load_config(config, &reloading.line, pool, &note);
     config->audit_file = zk_instance_audit_file(
         config->audit_file,
         zk_as_service_log() != NULL ? zk_log_file_path(zk_as_service_log()) : reloading.output,
@@ -253,18 +236,16 @@ static int run_server(int argc, const char *const *argv)
         fprintf(stderr, "Invalid arguments, exiting abnormally: %s\n", note.text);
         fputs("Usage: zkserver [configfile | port datadir [ticktime] [maxcnxns]], or see --help\n",
               stderr);
-        zk_log_output_stop();
-        return ZK_EXIT_CONFIG;
-    }
-    if (rv == APR_SUCCESS) {
-        code = serve(config, pid_file != NULL, pool);
+        code = ZK_EXIT_CONFIG;
+    } else if (rv == APR_SUCCESS) {
+        code = serve(config, reloading.line.pid_file != NULL, pool);
     } else {
         code = give_up(ZK_EXIT_CONFIG, rv, &note);
         zk_audit_log_start_failed(config);
     }
     zk_log_output_stop();
     fflush(stdout);
-    apr_pool_destroy(pool);
+    apr_pool_destroy(pool); /* its cleanups release pools that apr_terminate would destroy first */
     return code;
 }
 
@@ -278,7 +259,9 @@ static int run(int argc, const char *const *argv)
         return zk_as_service_run(argc, argv, run_server);
     }
     apr_pool_create_ex(&verbs.pool, NULL, zk_pool_abort, NULL);
-    if (zk_verbs_wanted(argc, argv, verbs.pool))
+    if (zk_program_describe(&zk_zkserver_program, argc, argv, stdout, verbs.pool))
+        code = ZK_EXIT_OK;
+    else if (zk_verbs_wanted(argc, argv, verbs.pool))
         code = zk_verbs_run(&verbs, argc, argv);
     else
         code = run_server(argc, argv);

@@ -318,8 +318,8 @@ static int protect_home(zk_verbs_t *verbs, const char *given)
 
 int zk_verb_protect(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
-    const char *const *rest = (const char *const *)(const void *)words->rest->elts;
-    int count = words->rest->nelts;
+    const char *config = zk_arguments_word(words->given, 0);
+    const char *home = zk_arguments_value(words->given, "--home");
     apr_array_header_t *all;
     bool is_done;
 
@@ -327,15 +327,13 @@ int zk_verb_protect(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
         fputs("protect: this is for Windows; here packages and the umask set the rights\n", verbs->err);
         return ZK_VERB_FAILED;
     }
-    if (count == 2 && strcmp(rest[0], "--home") == 0 && rest[1][0] != '\0')
-        return protect_home(verbs, rest[1]);
-    if (count > 1 || (count == 1 && rest[0][0] == '-')) {
-        fputs("usage: protect [CONFIG]\n       protect --home DIR\n", verbs->err);
-        return ZK_VERB_USAGE;
-    }
-    if (count == 1)
-        instance = zk_instance_find(words->config_dir, rest[0], verbs->pool);
-    if (count == 1 && instance->unreadable.text[0] != '\0') {
+    if (home != NULL && config != NULL)
+        return zk_verb_refuse(verbs, words, "give either --home or CONFIG");
+    if (home != NULL)
+        return protect_home(verbs, home);
+    if (config != NULL)
+        instance = zk_instance_find(words->config_dir, config, verbs->pool);
+    if (config != NULL && instance->unreadable.text[0] != '\0') {
         fprintf(verbs->err, "Invalid config: %s\n", instance->unreadable.text);
         return ZK_VERB_USAGE;
     }

@@ -1,14 +1,5 @@
 /* pseudo_cluster.c -- `pseudo-cluster`: runs an ensemble on one machine with one command.
  *
- *   pseudo-cluster N [DIR] [--port P] [--data DIR] [--no-start | --services]
- *                                                  create N servers, start them, show the leader
- *   pseudo-cluster start|stop|status [DIR]         all of them
- *   pseudo-cluster restart [ID] [DIR]              one of them, or one after the other
- *   pseudo-cluster add [DIR] [--port P] [--observer] one more, which joins them
- *   pseudo-cluster remove ID [DIR] [--yes]         take one out and remove its directory
- *   pseudo-cluster check [DIR | CONFIG CONFIG ...] mistakes in their configurations
- *   pseudo-cluster destroy [DIR] [--yes]           stop them and remove their directories
- *
  * --services, on Windows, makes each a service, Paddock-1 and so on, to which the verbs then apply.
  *
  * Each server is an ordinary instance: `start` and `stop` are applied to each, and `zkServer.sh
@@ -24,6 +15,7 @@
 #include "base/plat.h"
 #include "base/plat_service.h"
 #include "base/value.h"
+#include "cli/nearest.h"
 #include "cli/prompt.h"
 #include "zkserver/cluster.h"
 #include "zkserver/cluster_change.h"
@@ -38,7 +30,8 @@ static const char default_dir[] = "pseudo-cluster";
 typedef struct cluster_words {
     const char *what;           /* a number or a word */
     const char *id;             /* of restart and remove */
-    apr_array_header_t *places; /* of const char * */
+    const char *const *places;  /* DIR, or the files of check */
+    int places_count;
     const char *data_dir;
     int port;
     bool no_start;
@@ -52,23 +45,6 @@ static int fail(zk_verbs_t *verbs, const zk_note_t *note)
     fflush(verbs->out);
     fprintf(verbs->err, "%s\n", note->text);
     return ZK_VERB_FAILED;
-}
-
-static int usage(zk_verbs_t *verbs, const char *word, const char *why)
-{
-    if (word != NULL)
-        fprintf(verbs->err, "pseudo-cluster: '%s' %s\n", word, why);
-    fputs(
-        "usage: pseudo-cluster N [DIR] [--port P] [--data DIR] [--no-start | --services]\n"
-        "       pseudo-cluster {start|stop|status} [DIR]\n"
-        "       pseudo-cluster restart [ID] [DIR]\n"
-        "       pseudo-cluster add [DIR] [--port P] [--observer]\n"
-        "       pseudo-cluster remove ID [DIR] [--yes]\n"
-        "       pseudo-cluster check [DIR | CONFIG CONFIG ...]\n"
-        "       pseudo-cluster destroy [DIR] [--yes]\n"
-        "DIR is ./pseudo-cluster where it is not given; P, the client port of server 1, is 2181.\n",
-        verbs->err);
-    return ZK_VERB_USAGE;
 }
 
 /* ---- words ---- */
@@ -85,65 +61,86 @@ static bool take_number(const char *word, int *number)
     return true;
 }
 
-static bool takes_id(const char *what)
+/* What may follow `pseudo-cluster`, and the options that apply to it.  The first row is for a number. */
+static const struct {
+    const char *name;
+    const char *options;
+} actions[] = {{"N", " --port --data --no-start --services "},
+               {"start", ""},
+               {"stop", ""},
+               {"status", ""},
+               {"restart", ""},
+               {"add", " --port --observer "},
+               {"remove", " --yes "},
+               {"check", ""},
+               {"destroy", " --yes "}};
+
+/* The options that apply to WHAT; NULL, with a sentence in NOTE, if it is no action. */
+static const char *find_action(const char *what, apr_pool_t *scratch, zk_note_t *note)
 {
-    return strcmp(what, "restart") == 0 || strcmp(what, "remove") == 0;
-}
+    zk_nearest_t nearest = {.typed = what};
 
-/* Return NULL, or the invalid word. */
-static const char *take_words(cluster_words_t *words, const apr_array_header_t *rest)
-{
-    int i;
-
-    for (i = 0; i < rest->nelts; i++) {
-        const char *word = APR_ARRAY_IDX(rest, i, const char *);
-        const char *next = i + 1 < rest->nelts ? APR_ARRAY_IDX(rest, i + 1, const char *) : NULL;
-
-        if (strcmp(word, "--no-start") == 0) {
-            words->no_start = true;
-        } else if (strcmp(word, "--services") == 0) {
-            words->services = true;
-        } else if (strcmp(word, "--yes") == 0) {
-            words->yes = true;
-        } else if (strcmp(word, "--observer") == 0) {
-            words->observer = true;
-        } else if (strcmp(word, "--port") == 0 && next != NULL && take_number(next, &words->port)) {
-            i++;
-        } else if (strcmp(word, "--data") == 0 && next != NULL) {
-            words->data_dir = next;
-            i++;
-        } else if (word[0] == '-') {
-            return word;
-        } else if (words->what == NULL) {
-            words->what = word;
-        } else if (takes_id(words->what) && words->id == NULL) {
-            words->id = word;
-        } else if (words->places->nelts > 0 && strcmp(words->what, "check") != 0) {
-            return word;
-        } else {
-            APR_ARRAY_PUSH(words->places, const char *) = word;
-        }
+    if (take_number(what, NULL))
+        return actions[0].options;
+    for (size_t i = 1; i < sizeof(actions) / sizeof(actions[0]); i++) {
+        if (strcmp(actions[i].name, what) == 0)
+            return actions[i].options;
+        zk_nearest_offer(&nearest, actions[i].name);
     }
+    zk_note(note, APR_SUCCESS, "'%s' is neither a number of servers nor a verb of these%s", what,
+            zk_nearest_hint(nearest.name, scratch));
     return NULL;
 }
 
-/* A single word after `restart` is DIR, unless it is a number or names a server of the default one. */
-static void take_id_as_place(cluster_words_t *words, apr_pool_t *pool)
+static void warn_of_idle_options(zk_verbs_t *verbs, const zk_arguments_t *given, const char *applied)
 {
-    if (words->id == NULL || words->places->nelts > 0 || take_number(words->id, NULL) ||
-        (strpbrk(words->id, "/\\") == NULL && words->id[0] != '.' &&
-         zk_verb_is_directory(apr_pstrcat(pool, default_dir, "/", words->id, NULL), pool)))
-        return;
-    APR_ARRAY_PUSH(words->places, const char *) = words->id;
-    words->id = NULL;
+    for (const zk_option_t *option = given->syntax->options[0]; option->names != NULL; option++)
+        if (zk_arguments_has(given, option->names) &&
+            strstr(applied, apr_pstrcat(verbs->pool, " ", option->names, " ", NULL)) == NULL)
+            fprintf(verbs->err, "warning: %s has no effect on `pseudo-cluster %s`\n", option->names, given->words[0]);
+}
+
+/* Does the first of the COUNT WORDS after WHAT name a server?  A single word after `restart` is DIR, unless it is a
+ * number or names a server of the default one. */
+static bool begins_with_id(const char *what, const char *const *words, int count, apr_pool_t *pool)
+{
+    if (count == 0 || strcmp(what, "restart") != 0)
+        return count > 0 && strcmp(what, "remove") == 0;
+    return count > 1 || take_number(words[0], NULL) ||
+           (strpbrk(words[0], "/\\") == NULL && words[0][0] != '.' &&
+            zk_verb_is_directory(apr_pstrcat(pool, default_dir, "/", words[0], NULL), pool));
+}
+
+/* Fills NOTE. */
+static bool take_words(cluster_words_t *words, const zk_arguments_t *given, apr_pool_t *pool, zk_note_t *note)
+{
+    bool has_id = begins_with_id(given->words[0], given->words + 1, given->count - 1, pool);
+    int64_t port = 0;
+
+    if (!zk_arguments_number(&port, given, "--port", 0, 65535, note))
+        return false;
+    *words = (cluster_words_t){.what = given->words[0],
+                               .id = has_id ? given->words[1] : NULL,
+                               .places = given->words + 1 + has_id,
+                               .places_count = given->count - 1 - has_id,
+                               .data_dir = zk_arguments_value(given, "--data"),
+                               .port = (int)port,
+                               .no_start = zk_arguments_has(given, "--no-start"),
+                               .services = zk_arguments_has(given, "--services"),
+                               .yes = zk_arguments_has(given, "--yes"),
+                               .observer = zk_arguments_has(given, "--observer")};
+    if (strcmp(words->what, "remove") == 0 && !has_id)
+        zk_note(note, APR_SUCCESS, "'remove' needs the number of a server");
+    else if (strcmp(words->what, "check") != 0 && words->places_count > 1)
+        zk_note(note, APR_SUCCESS, "unexpected argument '%s'", words->places[1]);
+    else
+        return true;
+    return false;
 }
 
 static const char *place_of(const cluster_words_t *words, apr_pool_t *pool)
 {
-    const char *given =
-        words->places->nelts > 0 ? APR_ARRAY_IDX(words->places, 0, const char *) : default_dir;
-
-    return zk_verb_absolute(given, pool);
+    return zk_verb_absolute(words->places_count > 0 ? words->places[0] : default_dir, pool);
 }
 
 static int install_members(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
@@ -155,7 +152,6 @@ static int install_members(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         const zk_cluster_member_t *member =
             &APR_ARRAY_IDX(cluster->members, i, zk_cluster_member_t);
         zk_verb_arguments_t own = {.defines = words->defines,
-                                   .rest = apr_array_make(verbs->pool, 1, sizeof(const char *)),
                                    .service =
                                        apr_pstrcat(verbs->pool, "Paddock-", member->name, NULL)};
         int code = zk_verb_install(verbs, &own, member->instance);
@@ -320,16 +316,14 @@ static int check(zk_verbs_t *verbs, const zk_cluster_t *cluster)
 static int on_cluster(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                       const cluster_words_t *cluster_words)
 {
-    const apr_array_header_t *places = cluster_words->places;
+    const char *const *places = cluster_words->places;
     const char *what = cluster_words->what;
     zk_cluster_t *cluster;
     zk_note_t note = {""};
     int code;
 
-    if (strcmp(what, "check") == 0 && places->nelts > 0 &&
-        !zk_verb_is_directory(APR_ARRAY_IDX(places, 0, const char *), verbs->pool))
-        return check(verbs, zk_cluster_of_files((const char *const *)places->elts, places->nelts,
-                                                verbs->pool));
+    if (strcmp(what, "check") == 0 && cluster_words->places_count > 0 && !zk_verb_is_directory(places[0], verbs->pool))
+        return check(verbs, zk_cluster_of_files(places, cluster_words->places_count, verbs->pool));
     if (zk_cluster_find(&cluster, place_of(cluster_words, verbs->pool), verbs->pool, &note) !=
         APR_SUCCESS)
         return fail(verbs, &note);
@@ -355,34 +349,14 @@ static int on_cluster(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 int zk_verb_cluster(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                     const zk_instance_t *instance)
 {
-    static const char *const known[] = {"start", "stop",   "status", "restart",
-                                        "add",   "remove", "check",  "destroy"};
-    cluster_words_t cluster_words = {.port = 0};
-    const char *wrong;
-    size_t i;
+    zk_note_t note = {""};
+    const char *applied = find_action(words->given->words[0], verbs->pool, &note);
+    cluster_words_t cluster_words;
 
     (void)instance;
+    if (applied == NULL || !take_words(&cluster_words, words->given, verbs->pool, &note))
+        return zk_verb_refuse(verbs, words, "%s", note.text);
+    warn_of_idle_options(verbs, words->given, applied);
     (void)apr_env_delete("ZOO_LOG_DIR", verbs->pool); /* each server has its own, also for its audit log */
-    cluster_words.places = apr_array_make(verbs->pool, 3, sizeof(const char *));
-    wrong = take_words(&cluster_words, words->rest);
-    if (wrong != NULL)
-        return usage(verbs, wrong,
-                     strcmp(wrong, "--port") == 0   ? "needs a port's number behind it"
-                     : strcmp(wrong, "--data") == 0 ? "needs a directory behind it"
-                                                    : "has no meaning here");
-    if (cluster_words.what == NULL)
-        return usage(verbs, NULL, NULL);
-    if (take_number(cluster_words.what, NULL))
-        return lay_out(verbs, words, &cluster_words);
-    for (i = 0; i < sizeof(known) / sizeof(known[0]); i++)
-        if (strcmp(known[i], cluster_words.what) == 0)
-            break;
-    if (i == sizeof(known) / sizeof(known[0]))
-        return usage(verbs, cluster_words.what,
-                     "is neither a number of servers nor a verb of these");
-    if (strcmp(cluster_words.what, "restart") == 0)
-        take_id_as_place(&cluster_words, verbs->pool);
-    else if (takes_id(cluster_words.what) && cluster_words.id == NULL)
-        return usage(verbs, cluster_words.what, "needs the number of a server");
-    return on_cluster(verbs, words, &cluster_words);
+    return (take_number(cluster_words.what, NULL) ? lay_out : on_cluster)(verbs, words, &cluster_words);
 }

@@ -91,8 +91,8 @@ static int await_serving(const rolling_t *rolling)
 
 /* ---- one server ---- */
 
-static int run_verb(const rolling_t *rolling, const zk_rolling_server_t *server, zk_service_verb_fn_t *run,
-                    zk_service_verb_fn_t *of_service)
+static int run_verb(const rolling_t *rolling, const zk_rolling_server_t *server, zk_verb_fn_t *run,
+                    zk_verb_fn_t *of_service)
 {
     zk_verb_arguments_t named = *rolling->words;
 

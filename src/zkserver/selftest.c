@@ -73,8 +73,8 @@ static const char *choose_parent(const zk_verb_arguments_t *words, apr_pool_t *p
 {
     const char *of_services = plat_rights_service_folder(pool);
 
-    if (words->rest->nelts > 0)
-        return zk_verb_absolute(APR_ARRAY_IDX(words->rest, 0, const char *), pool);
+    if (words->given->count > 0)
+        return zk_verb_absolute(words->given->words[0], pool);
     return of_services != NULL ? zk_verb_directory_of(of_services, pool) : zk_verb_absolute(".", pool);
 }
 
@@ -92,7 +92,7 @@ int zk_verb_selftest(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const 
     (void)instance;
     if (!plat_service_can_install())
         return refuse(verbs, ZK_VERB_FAILED, "this tries the services and rights of Windows");
-    if (words->rest->nelts > 1 || words->defines->nelts > 0 || !zk_verb_is_directory(parent, verbs->pool))
+    if (words->defines->nelts > 0 || !zk_verb_is_directory(parent, verbs->pool))
         return refuse(verbs, ZK_VERB_USAGE, "it takes one folder that exists, or none: selftest [DIR]");
     if (!plat_inspect_is_elevated(verbs->pool))
         return refuse(verbs, ZK_VERB_FAILED, "it installs services: run it from an administrator's prompt");

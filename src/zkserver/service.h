@@ -30,11 +30,9 @@ const char *zk_service_of_instance(const zk_instance_t *instance, apr_pool_t *po
 int zk_service_may_run(zk_verbs_t *verbs, const char *name, const zk_instance_t *instance);
 
 /* Call RUN for INSTANCE, or OF_SERVICE if WORDS name a service or one runs it; returns the exit code. */
-typedef int zk_service_verb_fn_t(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                                 const zk_instance_t *instance);
 int zk_service_run(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                   const zk_instance_t *instance, zk_service_verb_fn_t *run,
-                   zk_service_verb_fn_t *of_service);
+                   const zk_instance_t *instance, zk_verb_fn_t *run,
+                   zk_verb_fn_t *of_service);
 
 /* The verbs of these names, for the service WORDS->service. */
 int zk_service_start(zk_verbs_t *verbs, const zk_verb_arguments_t *words,

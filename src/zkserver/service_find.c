@@ -112,11 +112,10 @@ int zk_service_find(zk_verbs_t *verbs, zk_verb_arguments_t *words, const zk_inst
 }
 
 int zk_service_run(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                   const zk_instance_t *instance, zk_service_verb_fn_t *run,
-                   zk_service_verb_fn_t *of_service)
+                   const zk_instance_t *instance, zk_verb_fn_t *run,
+                   zk_verb_fn_t *of_service)
 {
     zk_verb_arguments_t own = {.defines = apr_array_copy(verbs->pool, words->defines),
-                               .rest = apr_array_make(verbs->pool, 1, sizeof(const char *)),
                                .service = words->service};
     int code = zk_service_find(verbs, &own, &instance, false);
 

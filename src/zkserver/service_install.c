@@ -56,17 +56,19 @@ typedef struct wishes {
     const char *start, *user, *password, *recovery, *display;
 } wishes_t;
 
-static const char **field_of(wishes_t *wishes, const char *word)
+static wishes_t wishes_of(const zk_arguments_t *given)
 {
-    if (strcmp(word, "-start") == 0)
-        return &wishes->start;
-    if (strcmp(word, "-user") == 0)
-        return &wishes->user;
-    if (strcmp(word, "-password") == 0)
-        return &wishes->password;
-    if (strcmp(word, "-recovery") == 0)
-        return &wishes->recovery;
-    return strcmp(word, "-display") == 0 ? &wishes->display : NULL;
+    if (given == NULL)
+        return (wishes_t){NULL, NULL, NULL, NULL, NULL};
+    return (wishes_t){zk_arguments_value(given, "-start"), zk_arguments_value(given, "-user"),
+                      zk_arguments_value(given, "-password"), zk_arguments_value(given, "-recovery"),
+                      zk_arguments_value(given, "-display")};
+}
+
+static bool has_wishes(const wishes_t *wishes)
+{
+    return wishes->start != NULL || wishes->user != NULL || wishes->password != NULL || wishes->recovery != NULL ||
+           wishes->display != NULL;
 }
 
 /* NULL without one: an account with an empty password cannot run a service. */
@@ -92,21 +94,11 @@ static int wrong_word(zk_verbs_t *verbs, const char *word, const char *what)
     return ZK_VERB_USAGE;
 }
 
-/* Parse WORDS into WISHES and SERVICE; returns ZK_VERB_OK or the exit code for an error. */
-static int read_wishes(zk_verbs_t *verbs, wishes_t *wishes, plat_service_t *service,
-                       const zk_verb_arguments_t *words)
+/* Put WISHES into SERVICE; returns ZK_VERB_OK or the exit code for an error. */
+static int read_wishes(zk_verbs_t *verbs, const wishes_t *wishes, plat_service_t *service)
 {
     size_t i;
-    int at;
 
-    for (at = 0; at + 1 < words->rest->nelts; at += 2) {
-        const char *word = APR_ARRAY_IDX(words->rest, at, const char *);
-        const char **field = field_of(wishes, word);
-
-        if (field == NULL)
-            return wrong_word(verbs, word, "has no meaning here");
-        *field = APR_ARRAY_IDX(words->rest, at + 1, const char *);
-    }
     if (wishes->start != NULL) {
         for (i = 0; i < 4 && strcmp(wishes->start, start_words[i].word) != 0; i++)
             continue;
@@ -361,7 +353,7 @@ int zk_verb_install(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     const char *name = words->service != NULL ? words->service : ZK_SERVICE_DEFAULT_NAME;
     plat_service_t service = {.name = name, .recovery = true};
     plat_service_parameters_t parameters;
-    wishes_t wishes = {NULL, NULL, NULL, NULL, NULL};
+    wishes_t wishes = wishes_of(words->given);
     zk_instance_t *place;
     zk_config_t *config;
     zk_note_t note = {""};
@@ -370,7 +362,7 @@ int zk_verb_install(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     service.title = strcmp(name, ZK_SERVICE_DEFAULT_NAME) == 0
                         ? "Paddock coordination service"
                         : apr_psprintf(verbs->pool, "Paddock coordination service (%s)", name);
-    code = read_wishes(verbs, &wishes, &service, words);
+    code = read_wishes(verbs, &wishes, &service);
     if (code == ZK_VERB_OK)
         code = check_name(verbs, name);
     if (code != ZK_VERB_OK)
@@ -431,7 +423,7 @@ int zk_verb_config(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 {
     plat_service_t service = {.name = NULL};
     plat_service_parameters_t parameters;
-    wishes_t wishes = {NULL, NULL, NULL, NULL, NULL};
+    wishes_t wishes = wishes_of(words->given);
     bool recovery_known = false;
     plat_service_start_t start;
     const char *command = "";
@@ -447,13 +439,13 @@ int zk_verb_config(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         rv = plat_service_parameters(&parameters, words->service, verbs->pool, &note);
     if (rv != APR_SUCCESS)
         return zk_service_refused(verbs, rv, &note);
-    if (words->rest->nelts == 0 && words->config == NULL) {
+    if (!has_wishes(&wishes) && words->config == NULL) {
         show(verbs, &service, recovery_known, &parameters, command);
         return ZK_VERB_OK;
     }
     if (!recovery_known)
         service.recovery = true; /* as set by install; the system has not stored it */
-    code = read_wishes(verbs, &wishes, &service, words);
+    code = read_wishes(verbs, &wishes, &service);
     if (code != ZK_VERB_OK)
         return code;
     if (words->config != NULL)

@@ -338,34 +338,16 @@ static bool can_read(const char *path, apr_pool_t *pool)
     return is_file;
 }
 
-static int print_shadow_usage(FILE *to, int code)
-{
-    fputs(
-        "usage: shadow [--for TIME] [--data DIR] [CONFIG]\n"
-        "observes the ensemble of CONFIG, a member's zoo.cfg, and tells whether this server could "
-        "take over from it\n"
-        "  --for TIME   compare for this long, such as 90s or 1h30m (60s)\n"
-        "  --data DIR   keep data and log in DIR; else they are temporary\n"
-        "exit codes: 0 can take over, 1 cannot, 2 wrong arguments, 3 undecided\n",
-        to);
-    return code;
-}
-
 int zk_verb_shadow(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                    const zk_instance_t *instance)
 {
     zk_shadow_plan_t plan;
-    const char *wrong = zk_shadow_read(&plan, words->rest);
     zk_config_t *member;
     zk_note_t note = {""};
     apr_status_t rv;
 
-    if (wrong != NULL && (strcmp(wrong, "--help") == 0 || strcmp(wrong, "-h") == 0))
-        return print_shadow_usage(verbs->out, ZK_VERB_OK);
-    if (wrong != NULL) {
-        fprintf(verbs->err, "shadow: '%s' has no meaning here, or lacks a value\n", wrong);
-        return print_shadow_usage(verbs->err, ZK_VERB_USAGE);
-    }
+    if (!zk_shadow_read(&plan, words->given, &note))
+        return zk_verb_refuse(verbs, words, "%s", note.text);
     if (plan.config_file != NULL)
         instance = zk_instance_at(plan.config_file, verbs->pool);
     rv = zk_verb_load(&member, verbs, words, instance, &note);

@@ -20,8 +20,8 @@ typedef struct zk_shadow_plan {
     int64_t for_ms;          /* to compare, once it has the data */
 } zk_shadow_plan_t;
 
-/* Read REST into PLAN; returns NULL, or the invalid word. */
-const char *zk_shadow_read(zk_shadow_plan_t *plan, const apr_array_header_t *rest);
+/* Read GIVEN into PLAN; false, with a sentence in NOTE, if a value is invalid. */
+bool zk_shadow_read(zk_shadow_plan_t *plan, const zk_arguments_t *given, zk_note_t *note);
 
 /* ---- shadow_config.c ---- */
 

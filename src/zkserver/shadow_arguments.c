@@ -29,29 +29,13 @@ static bool read_span(int64_t *ms, const char *text)
     return *ms > 0;
 }
 
-const char *zk_shadow_read(zk_shadow_plan_t *plan, const apr_array_header_t *rest)
+bool zk_shadow_read(zk_shadow_plan_t *plan, const zk_arguments_t *given, zk_note_t *note)
 {
-    int i;
+    const char *span = zk_arguments_value(given, "--for");
 
-    *plan = (zk_shadow_plan_t){.for_ms = ZK_SHADOW_DEFAULT_MS};
-    for (i = 0; i < rest->nelts; i++) {
-        const char *word = APR_ARRAY_IDX(rest, i, const char *);
-        const char *next = i + 1 < rest->nelts ? APR_ARRAY_IDX(rest, i + 1, const char *) : "";
-
-        if (strcmp(word, "--for") == 0) {
-            if (!read_span(&plan->for_ms, next))
-                return *next == '\0' ? word : next;
-            i++;
-        } else if (strcmp(word, "--data") == 0) {
-            if (*next == '\0')
-                return word;
-            plan->data_dir = next;
-            i++;
-        } else if (word[0] == '-' || plan->config_file != NULL) {
-            return word;
-        } else {
-            plan->config_file = word;
-        }
-    }
-    return NULL;
+    *plan = (zk_shadow_plan_t){zk_arguments_word(given, 0), zk_arguments_value(given, "--data"), ZK_SHADOW_DEFAULT_MS};
+    if (span == NULL || read_span(&plan->for_ms, span))
+        return true;
+    zk_note(note, APR_SUCCESS, "option '--for' needs a time of up to 366 days, such as 90s or 1h30m, not '%s'", span);
+    return false;
 }

@@ -1,4 +1,4 @@
-/* start.c -- `start` and `stop`: runs a server in the background, and ends it.
+/* start.c -- `start`, `stop` and `restart`: runs a server in the background, and ends it.
  *
  *   start   check the configuration -> make directories -> spawn -> wait until the pid file has
  *           the new process id (it is ready), or the process ends (its output has the reason)
@@ -27,6 +27,7 @@
 #include "zkserver/own_address.h"
 #include "zkserver/pid_file.h"
 #include "zkserver/protect.h"
+#include "zkserver/service.h"
 
 enum {
     START_MS_MAX = 30000, /* after this it is still loading, which is printed */
@@ -440,4 +441,30 @@ int zk_verb_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO STOP", note.text);
     }
     return await_stop(verbs, instance, pid);
+}
+
+/* Upstream's order: the old server's lines, then the new one's, each with its header.  A server
+ * that would not start is not stopped, and one that does not stop is not started twice. */
+int zk_verb_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    bool service = words->service != NULL;
+    int code = zk_verb_check_restart(verbs, words, instance);
+
+    if (code != ZK_VERB_OK)
+        return code;
+    fprintf(verbs->err, "Using config: %s\n", instance->config_file);
+    fflush(verbs->err);
+    code = (service ? zk_service_stop : zk_verb_stop)(verbs, words, instance);
+    if (code != ZK_VERB_OK)
+        return code;
+    fprintf(verbs->err, "Using config: %s\n", instance->config_file);
+    fflush(verbs->err);
+    return (service ? zk_service_start : zk_verb_start)(verbs, words, instance);
+}
+
+/* As in init scripts: apply changes of the configuration, by a restart if the server runs;
+ * otherwise does nothing. */
+int zk_verb_force_reload(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    return (zk_instance_process(instance, NULL) == 0 ? zk_verb_stop : zk_verb_restart)(verbs, words, instance);
 }

@@ -1,4 +1,4 @@
-/* verbs.c -- finds and runs the verb of a command line; has the table of verbs and the short ones.
+/* verbs.c -- tells the command line of a server from that of a verb, reads both, and runs the verb.
  *
  * A first word that is not a verb may be a mistyped one.  `zkserver CONFIG` is allowed, so a word
  * counts as a mistyped verb only if it consists of small letters and no file has that name.
@@ -7,240 +7,132 @@
  * are written to standard error. */
 #include "zkserver/verbs.h"
 
-#include <stdlib.h>
+#include <stdarg.h>
 #include <string.h>
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
-#include "base/plat.h"
-#include "base/plat_service.h"
-#include "config/config.h"
-#include "config/java_options.h"
-#include "zkserver/protect.h"
-#include "zkserver/selftest.h"
+#include "cli/help.h"
 #include "zkserver/service.h"
 #include "zkserver/verbs_internal.h"
 
-typedef int run_fn_t(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                     const zk_instance_t *instance);
+enum { WAIT_SECONDS_MAX = 86400 };
 
-typedef struct verb {
-    const char *name;
-    run_fn_t *run;
-    bool header;          /* prints `Using config` first */
-    bool needs_data;      /* refuses to run without data directories when these must not be
-                           * created */
-    run_fn_t *of_service; /* for a server that is a service; NULL: the same function */
-} verb_t;
+/* ---- usage ---- */
 
-/* ---- verbs of a few lines ---- */
-
-static int print_version(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                         const zk_instance_t *instance)
+/* Upstream's line, with the name of the script that was called. */
+static void print_script_usage(FILE *to, apr_pool_t *scratch)
 {
-    (void)words;
+    const char *script = zk_instance_environment("ZOO_SCRIPT", scratch);
+
+    fprintf(to, "Usage: %s [--config <conf-dir>] {start|start-foreground|stop|version|restart|status|print-cmd}\n",
+            script != NULL ? script : "zkserver");
+}
+
+static int refuse_line(zk_verbs_t *verbs, const zk_note_t *note)
+{
+    fprintf(verbs->err, "zkserver: %s\n", note->text);
+    print_script_usage(verbs->err, verbs->pool);
+    fputs("--help lists all verbs.\n", verbs->err);
+    return ZK_VERB_USAGE;
+}
+
+/* The program's own forms continue upstream's line. */
+static int print_help(zk_verbs_t *verbs)
+{
+    const int indent = (int)strlen("usage: ");
+    zk_buffer_t text = ZK_BUFFER_INIT;
+
+    print_script_usage(verbs->out, verbs->pool);
+    zk_program_write_help(&text, &zk_zkserver_program, zk_zkserver_program.syntax, verbs->pool);
+    fprintf(verbs->out, "%*s%.*s", indent, "", (int)zk_buffer_size(&text) - indent,
+            (const char *)zk_buffer_bytes(&text) + indent);
+    zk_buffer_free(&text);
+    return ZK_VERB_OK;
+}
+
+int zk_verb_help(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    zk_note_t note = {""};
+    int taken;
+    int index;
+
     (void)instance;
-    fprintf(verbs->out, "Apache ZooKeeper, version 3.9.5 (Paddock %s)\n", PADDOCK_VERSION);
+    if (words->given->count == 0)
+        return print_help(verbs);
+    index = zk_program_find(&zk_zkserver_program, 1, words->given->words, &taken, verbs->pool, &note);
+    if (index < 0)
+        return refuse_line(verbs, &note);
+    zk_program_print_help(&zk_zkserver_program, &zk_verb_table[index].syntax, verbs->out, verbs->pool);
     return ZK_VERB_OK;
 }
 
-static int print_upgrade(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                         const zk_instance_t *instance)
+int zk_verb_refuse(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const char *format, ...)
 {
-    (void)words;
-    (void)instance;
-    fputs("upgrade is not needed: data of ZooKeeper 3.4 and later is read as it is\n", verbs->out);
-    return ZK_VERB_OK;
+    const char *why;
+    va_list values;
+
+    va_start(values, format);
+    why = apr_pvsprintf(verbs->pool, format, values);
+    va_end(values);
+    zk_program_refuse(&zk_zkserver_program, words->given->syntax, why, verbs->err, verbs->pool);
+    return ZK_VERB_USAGE;
 }
 
-/* On other systems packages install services, so this is printed only on Windows. */
-static const char *service_usage(zk_verbs_t *verbs, const char *script)
+/* Upstream's script answers a wrong word on standard output, and with 1. */
+static int refuse_as_initialize(zk_verbs_t *verbs, const zk_arguments_t *given, const zk_note_t *note)
 {
-    if (!plat_service_can_install())
-        return "";
-    return apr_pstrcat(verbs->pool, "       ", script,
-                       " {install|config} [-n NAME] [-start auto|delayed|demand|disabled] "
-                       "[-recovery on|off]\n"
-                       "           [-user ACCOUNT [-password -]] [-display TEXT] "
-                       "[-Dname=value ...] [CONFIG]\n       ",
-                       script, " {uninstall|start|stop|restart|status} [-n NAME] [CONFIG]\n       ",
-                       script, " {list|restart-services [--wait SECONDS]}\n       ", script,
-                       " protect [CONFIG]: close programs, data and keys to other users\n       ", script,
-                       " selftest [DIR]: try services, rights and open files on this Windows\n", NULL);
-}
+    zk_buffer_t text = ZK_BUFFER_INIT;
 
-static void print_usage(zk_verbs_t *verbs, FILE *to)
-{
-    const char *script = zk_instance_environment("ZOO_SCRIPT", verbs->pool);
-
-    if (script == NULL)
-        script = "zkserver";
-    fprintf(to,
-            "Usage: %s [--config <conf-dir>] "
-            "{start|start-foreground|stop|version|restart|status|print-cmd}\n"
-            "       %s [--config <conf-dir>] VERB [-Dname=value ...] [CONFIG]\n"
-            "       %s [--config <conf-dir>] status --wait SECONDS [CONFIG]\n"
-            "       %s initialize [--configfile=F] [--myid=N] [--force [--yes]]\n"
-            "       %s join HOST:PORT [CONFIG], leave [CONFIG]: change the ensemble; join --help\n"
-            "       %s {handover [ID]|drain|undrain|rebalance|ok-to-stop} [HOST:PORT] [CONFIG]: planned work\n"
-            "       %s shadow [--for TIME] [--data DIR] [CONFIG]: could this server take over?\n"
-            "       %s pseudo-cluster {N|start|stop|status|restart [ID]|add|remove ID|check|destroy} "
-            "[DIR]\n"
-            "%s"
-            "       zkserver {live|ready|--check} [CONFIG]\n"
-            "       zkserver [--pidfile F] [-Dname=value ...] "
-            "[CONFIG | port datadir [ticktime] [maxcnxns]]\n"
-            "\n"
-            "The last form runs a server in the foreground and logs to standard output; without "
-            "arguments it\nreads ../conf/zoo.cfg; where there is none its port is 2181 and its "
-            "data is below the user's state\ndirectory.  -Dname=value sets a property, as do the "
-            "environment's SERVER_JVMFLAGS.\n",
-            script, script, script, script, script, script, script, script, service_usage(verbs, script));
-}
-
-static int print_help(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                      const zk_instance_t *instance)
-{
-    (void)words;
-    (void)instance;
-    print_usage(verbs, verbs->out);
-    return ZK_VERB_OK;
-}
-
-/* Print WORD in double quotes, as a shell reads it. */
-static void print_quoted(FILE *to, const char *word)
-{
-    fputc('"', to);
-    for (; *word != '\0'; word++) {
-        if (strchr("\"$`", *word) != NULL || (*word == '\\' && strchr("\"$`\\", word[1]) != NULL))
-            fputc('\\', to);
-        fputc(*word, to);
-    }
-    fputc('"', to);
-}
-
-/* WORD, with *** for its value if it defines a property that may not be shown. */
-static const char *mask_secret(const char *word, apr_pool_t *pool)
-{
-    zk_java_option_t option;
-
-    if (!zk_java_option_parse(&option, word, pool) || *option.value == '\0' ||
-        zk_config_may_show(option.name))
-        return word;
-    return apr_pstrcat(pool, "-D", option.name, "=***", NULL);
-}
-
-/* Secrets are masked only on a terminal: a script may run what is printed. */
-static int print_command(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                         const zk_instance_t *instance)
-{
-    const char *const *argv = zk_verb_command(verbs, words, instance);
-    bool is_terminal = verbs->out == stdout && plat_output_takes_escapes(false);
-    size_t i;
-
-    for (i = 0; argv[i] != NULL; i++) {
-        print_quoted(verbs->out, is_terminal ? mask_secret(argv[i], verbs->pool) : argv[i]);
-        fputc(' ', verbs->out);
-    }
-    fputs(">> ", verbs->out);
-    print_quoted(verbs->out, instance->output_file);
-    fputs(" 2>&1 < /dev/null\n", verbs->out);
-    return ZK_VERB_OK;
-}
-
-static int start_foreground(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                            const zk_instance_t *instance)
-{
-    apr_array_header_t *argv = apr_array_make(verbs->pool, 4, sizeof(const char *));
-    const char *program = plat_process_path(verbs->pool);
-
-    APR_ARRAY_PUSH(argv, const char *) = program != NULL ? program : "zkserver";
-    apr_array_cat(argv, words->defines);
-    APR_ARRAY_PUSH(argv, const char *) = instance->config_file;
-    fflush(verbs->err);
-    return verbs->serve(argv->nelts, (const char *const *)argv->elts);
-}
-
-/* Upstream's order: the old server's lines, then the new one's, each with its header.  A server
- * that would not start is not stopped, and one that does not stop is not started twice. */
-static int restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                   const zk_instance_t *instance)
-{
-    bool service = words->service != NULL;
-    int code = zk_verb_check_restart(verbs, words, instance);
-
-    if (code != ZK_VERB_OK)
-        return code;
-    fprintf(verbs->err, "Using config: %s\n", instance->config_file);
-    fflush(verbs->err);
-    code = (service ? zk_service_stop : zk_verb_stop)(verbs, words, instance);
-    if (code != ZK_VERB_OK)
-        return code;
-    fprintf(verbs->err, "Using config: %s\n", instance->config_file);
-    fflush(verbs->err);
-    return (service ? zk_service_start : zk_verb_start)(verbs, words, instance);
-}
-
-/* As in init scripts: apply changes of the configuration, by a restart if the server runs;
- * otherwise does nothing. */
-static int force_reload(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                        const zk_instance_t *instance)
-{
-    return (zk_instance_process(instance, NULL) == 0 ? zk_verb_stop : restart)(verbs, words,
-                                                                               instance);
-}
-
-static const verb_t verb_table[] = {
-    {"start", zk_verb_start, true, true, zk_service_start},
-    {"start-foreground", start_foreground, true, true, NULL},
-    {"stop", zk_verb_stop, true, true, zk_service_stop},
-    {"restart", restart, true, true, restart},
-    {"force-reload", force_reload, true, true, restart},
-    {"status", zk_verb_status, true, true, zk_service_status},
-    {"install", zk_verb_install, false, false, NULL},
-    {"config", zk_verb_config, false, false, zk_verb_config},
-    {"list", zk_verb_list, false, false, NULL},
-    {"restart-services", zk_verb_restart_services, false, false, NULL},
-    {"uninstall", zk_verb_uninstall, false, false, zk_verb_uninstall},
-    {"protect", zk_verb_protect, false, false, NULL},
-    {"selftest", zk_verb_selftest, false, false, NULL},
-    {"join", zk_verb_join, false, false, NULL},
-    {"leave", zk_verb_leave, false, false, NULL},
-    {"handover", zk_verb_operate, false, false, NULL},
-    {"drain", zk_verb_operate, false, false, NULL},
-    {"undrain", zk_verb_operate, false, false, NULL},
-    {"rebalance", zk_verb_operate, false, false, NULL},
-    {"ok-to-stop", zk_verb_operate, false, false, NULL},
-    {"shadow", zk_verb_shadow, false, false, NULL},
-    {"pseudo-cluster", zk_verb_cluster, false, false, NULL},
-    {"live", zk_verb_live, false, false, NULL},
-    {"ready", zk_verb_ready, false, false, NULL},
-    {"print-cmd", print_command, true, true, NULL},
-    {"version", print_version, true, false, NULL},
-    {"--version", print_version, false, false, NULL},
-    {"initialize", zk_verb_initialize, false, false, NULL},
-    {"upgrade", print_upgrade, true, false, NULL},
-    {"--check", zk_verb_check, false, false, NULL},
-    {"help", print_help, false, false, NULL},
-    {"--help", print_help, false, false, NULL},
-    {"-h", print_help, false, false, NULL},
-};
-
-static const verb_t *find_verb(const char *word)
-{
-    size_t i;
-
-    for (i = 0; i < sizeof(verb_table) / sizeof(verb_table[0]); i++)
-        if (strcmp(verb_table[i].name, word) == 0)
-            return &verb_table[i];
-    return NULL;
+    zk_help_write_usage(&text, "zkserver", given->syntax, verbs->pool);
+    fprintf(verbs->err, "zkserver initialize: %s\n", note->text);
+    fprintf(verbs->out, "Unknown option: %s\n%.*s", given->wrong, (int)zk_buffer_size(&text),
+            (const char *)zk_buffer_bytes(&text));
+    zk_buffer_free(&text);
+    return ZK_VERB_FAILED;
 }
 
 /* ---- words ---- */
 
-static bool is_define(const char *word)
+/* Set *DEFINES to the -D words of GIVEN; false, with a sentence in NOTE, if one has no name. */
+static bool read_defines(apr_array_header_t **defines, const zk_arguments_t *given, zk_note_t *note)
 {
-    return strncmp(word, "-D", 2) == 0;
+    const apr_array_header_t *values = zk_arguments_values(given, "-D");
+
+    *defines = apr_array_make(values->pool, values->nelts + 1, sizeof(const char *));
+    for (int i = 0; i < values->nelts; i++) {
+        const char *value = APR_ARRAY_IDX(values, i, const char *);
+
+        if (strcspn(value, "=") == 0) {
+            zk_note(note, APR_SUCCESS, "option '-D' needs NAME=VALUE, without a blank before it");
+            return false;
+        }
+        APR_ARRAY_PUSH(*defines, const char *) = apr_pstrcat(values->pool, "-D", value, NULL);
+    }
+    return true;
+}
+
+apr_status_t zk_server_line_read(zk_server_line_t *line, int argc, const char *const *argv, apr_pool_t *pool,
+                                 zk_note_t *note)
+{
+    zk_arguments_t given;
+    bool fits = zk_arguments_parse(&given, zk_zkserver_program.syntax, argc - 1, argv + 1, pool, note);
+
+    *line = (zk_server_line_t){NULL, zk_arguments_value(&given, "--pidfile"), given.count, given.words};
+    if (!read_defines(&line->defines, &given, note) || !fits)
+        return ZK_E_USAGE;
+    if (zk_arguments_has(&given, "--config"))
+        return zk_note(note, ZK_E_USAGE, "option '--config' needs a verb");
+    return APR_SUCCESS;
+}
+
+/* Read the options before a verb; the words of LEADING begin with the verb.  Fills NOTE. */
+static bool read_leading(zk_arguments_t *leading, int argc, const char *const *argv, apr_pool_t *pool, zk_note_t *note)
+{
+    zk_syntax_t *syntax = apr_pmemdup(pool, zk_zkserver_program.syntax, sizeof(*syntax));
+
+    syntax->flags = ZK_SYNTAX_OPTIONS_FIRST | ZK_SYNTAX_ANY_COUNT | ZK_SYNTAX_UNKNOWN_IS_ARGUMENT;
+    return zk_arguments_parse(leading, syntax, argc - 1, argv + 1, pool, note);
 }
 
 /* Does WORD have only small letters and hyphens, as a verb, and is there no file of that name? */
@@ -252,78 +144,55 @@ static bool looks_like_a_verb(const char *word, apr_pool_t *scratch)
            apr_stat(&info, word, APR_FINFO_TYPE, scratch) != APR_SUCCESS;
 }
 
+/* Is --help among the arguments of a server? */
+static bool asks_server_for_help(int argc, const char *const *argv, apr_pool_t *scratch)
+{
+    zk_arguments_t given;
+
+    return zk_arguments_parse(&given, zk_zkserver_program.syntax, argc - 1, argv + 1, scratch, NULL) &&
+           given.wants_help;
+}
+
 bool zk_verbs_wanted(int argc, const char *const *argv, apr_pool_t *scratch)
 {
-    int i = 1;
+    zk_arguments_t leading;
+    int taken;
 
-    while (i < argc && is_define(argv[i]))
-        i++;
-    if (i >= argc)
-        return false;
-    if (strcmp(argv[i], "--config") == 0 || find_verb(argv[i]) != NULL)
+    (void)read_leading(&leading, argc, argv, scratch, NULL);
+    if (zk_arguments_has(&leading, "--config") || asks_server_for_help(argc, argv, scratch))
         return true;
-    return i + 1 == argc && looks_like_a_verb(argv[i], scratch);
-}
-
-static bool take_seconds(int *seconds, const char *text)
-{
-    char *end = NULL;
-    long value = strtol(text, &end, 10);
-
-    if (end == text || *end != '\0' || value < 0 || value > 86400)
+    if (leading.count == 0 || zk_arguments_has(&leading, "--pidfile"))
         return false;
-    *seconds = (int)value;
-    return true;
+    return zk_program_find(&zk_zkserver_program, 1, leading.words, &taken, scratch, NULL) >= 0 ||
+           looks_like_a_verb(leading.words[0], scratch);
 }
 
-/* Does VERB accept -n with the name of a service? */
-static bool takes_name(const verb_t *verb)
+/* Read into GIVEN all words of ARGV but the program's name and the verb, which is at AT.  Fills NOTE. */
+static bool read_around(zk_arguments_t *given, const zk_verb_t *verb, int at, int argc, const char *const *argv,
+                        apr_pool_t *pool, zk_note_t *note)
 {
-    return verb->of_service != NULL || verb->run == zk_verb_install;
+    const char **others = apr_pmemdup(pool, argv, (size_t)argc * sizeof(*argv));
+
+    memmove((void *)(others + 1), others, (size_t)at * sizeof(*argv));
+    return zk_arguments_parse(given, &verb->syntax, argc - 2, others + 2, pool, note);
 }
 
-static bool takes_wait(const verb_t *verb)
+/* Take from WORDS->given what many verbs have.  Fills NOTE. */
+static bool read_common(zk_verb_arguments_t *words, const zk_verb_t *verb, zk_note_t *note)
 {
-    return verb->run == zk_verb_status || verb->run == zk_verb_restart_services;
+    int64_t seconds = 0;
+
+    words->config_dir = zk_arguments_value(words->given, "--config");
+    words->service = zk_arguments_value(words->given, "-n");
+    if ((verb->flags & ZK_VERB_OWN_WORDS) == 0)
+        words->config = zk_arguments_word(words->given, 0);
+    if (!zk_arguments_number(&seconds, words->given, "--wait", 0, WAIT_SECONDS_MAX, note))
+        return false;
+    words->wait_seconds = (int)seconds;
+    return read_defines(&words->defines, words->given, note);
 }
 
-/* Does VERB parse its words itself? */
-static bool takes_rest(const verb_t *verb)
-{
-    return verb->run == zk_verb_initialize || verb->run == zk_verb_cluster ||
-           verb->run == zk_verb_join || verb->run == zk_verb_leave ||
-           verb->run == zk_verb_shadow || verb->run == zk_verb_operate || verb->run == zk_verb_protect ||
-           verb->run == zk_verb_selftest;
-}
-
-/* Parse the words after the verb; returns NULL, or the invalid one. */
-static const char *sort_words(zk_verb_arguments_t *words, const verb_t *verb, int argc,
-                              const char *const *argv)
-{
-    int i;
-
-    for (i = 0; i < argc; i++) {
-        if (is_define(argv[i])) {
-            APR_ARRAY_PUSH(words->defines, const char *) = argv[i];
-        } else if (takes_rest(verb)) {
-            APR_ARRAY_PUSH(words->rest, const char *) = argv[i];
-        } else if (takes_wait(verb) && strcmp(argv[i], "--wait") == 0 && i + 1 < argc) {
-            if (!take_seconds(&words->wait_seconds, argv[++i]))
-                return argv[i];
-        } else if (takes_name(verb) && strcmp(argv[i], "-n") == 0 && i + 1 < argc) {
-            words->service = argv[++i];
-        } else if ((verb->run == zk_verb_install || verb->run == zk_verb_config) &&
-                   argv[i][0] == '-' && i + 1 < argc) {
-            APR_ARRAY_PUSH(words->rest, const char *) = argv[i++];
-            APR_ARRAY_PUSH(words->rest, const char *) = argv[i];
-        } else if (argv[i][0] == '-' || words->config != NULL) {
-            return argv[i];
-        } else {
-            words->config = argv[i];
-        }
-    }
-    return NULL;
-}
+/* ---- running ---- */
 
 /* Do INSTANCE's data directories exist, if the environment forbids creating them? */
 static bool has_data(zk_verbs_t *verbs, const zk_instance_t *instance)
@@ -350,55 +219,52 @@ static bool has_data(zk_verbs_t *verbs, const zk_instance_t *instance)
     return true;
 }
 
-static int refuse(zk_verbs_t *verbs, const char *word, const char *what)
+static int run_verb(zk_verbs_t *verbs, const zk_verb_t *verb, zk_verb_arguments_t *words)
 {
-    if (word != NULL)
-        fprintf(verbs->err, "zkserver: '%s' %s\n", word, what);
-    print_usage(verbs, verbs->err);
-    return ZK_VERB_USAGE;
+    bool has_header = (verb->flags & ZK_VERB_HEADER) != 0;
+    const zk_instance_t *instance = verb->run == zk_verb_check && words->config != NULL
+                                        ? zk_instance_at(words->config, verbs->pool)
+                                        : zk_instance_find(words->config_dir, words->config, verbs->pool);
+
+    if (verb->of_service != NULL) {
+        int code = zk_service_find(verbs, words, &instance, verb->of_service == verb->run && !has_header);
+
+        if (code != ZK_VERB_OK)
+            return code;
+    }
+    if (has_header)
+        fprintf(verbs->err, "Using config: %s\n", instance->config_file);
+    fflush(verbs->err);
+    if ((verb->flags & ZK_VERB_NEEDS_DATA) != 0 && !has_data(verbs, instance))
+        return ZK_VERB_FAILED;
+    return (verb->of_service != NULL && words->service != NULL ? verb->of_service : verb->run)(verbs, words, instance);
 }
 
 int zk_verbs_run(zk_verbs_t *verbs, int argc, const char *const *argv)
 {
-    zk_verb_arguments_t words = {.config_dir = NULL};
-    const zk_instance_t *instance;
-    const verb_t *verb;
-    const char *wrong;
-    run_fn_t *run;
-    int at = 1;
-    int code;
+    zk_arguments_t leading;
+    zk_arguments_t given;
+    zk_verb_arguments_t words = {.given = &given};
+    zk_note_t note = {""};
+    const zk_verb_t *verb;
+    int index = -1;
+    int taken;
 
-    words.defines = apr_array_make(verbs->pool, 4, sizeof(const char *));
-    words.rest = apr_array_make(verbs->pool, 4, sizeof(const char *));
-    for (; at < argc && is_define(argv[at]); at++)
-        APR_ARRAY_PUSH(words.defines, const char *) = argv[at];
-    if (at + 1 < argc && strcmp(argv[at], "--config") == 0) {
-        words.config_dir = argv[at + 1];
-        at += 2;
+    if (read_leading(&leading, argc, argv, verbs->pool, &note))
+        index = zk_program_find(&zk_zkserver_program, leading.count, leading.words, &taken, verbs->pool, &note);
+    if (index < 0 && leading.count > 0 && looks_like_a_verb(leading.words[0], verbs->pool))
+        return refuse_line(verbs, &note);
+    if (index < 0)
+        return asks_server_for_help(argc, argv, verbs->pool) ? print_help(verbs) : refuse_line(verbs, &note);
+    verb = &zk_verb_table[index];
+    if (!read_around(&given, verb, argc - leading.count, argc, argv, verbs->pool, &note))
+        return verb->run == zk_verb_initialize ? refuse_as_initialize(verbs, &given, &note)
+                                               : zk_verb_refuse(verbs, &words, "%s", note.text);
+    if (given.wants_help) {
+        zk_program_print_help(&zk_zkserver_program, &verb->syntax, verbs->out, verbs->pool);
+        return ZK_VERB_OK;
     }
-    if (at >= argc)
-        return refuse(verbs, NULL, NULL);
-    verb = find_verb(argv[at]);
-    if (verb == NULL)
-        return refuse(verbs, argv[at], "is neither a verb nor a configuration file");
-    words.verb = verb->name;
-    wrong = sort_words(&words, verb, argc - at - 1, argv + at + 1);
-    if (wrong != NULL)
-        return refuse(verbs, wrong, "has no meaning here");
-    instance = verb->run == zk_verb_check && words.config != NULL
-                   ? zk_instance_at(words.config, verbs->pool)
-                   : zk_instance_find(words.config_dir, words.config, verbs->pool);
-    if (verb->of_service != NULL) {
-        code = zk_service_find(verbs, &words, &instance,
-                               verb->of_service == verb->run && !verb->header);
-        if (code != ZK_VERB_OK)
-            return code;
-    }
-    if (verb->header)
-        fprintf(verbs->err, "Using config: %s\n", instance->config_file);
-    fflush(verbs->err);
-    if (verb->needs_data && !has_data(verbs, instance))
-        return ZK_VERB_FAILED;
-    run = verb->of_service != NULL && words.service != NULL ? verb->of_service : verb->run;
-    return run(verbs, &words, instance);
+    if (!read_common(&words, verb, &note))
+        return zk_verb_refuse(verbs, &words, "%s", note.text);
+    return run_verb(verbs, verb, &words);
 }

@@ -2,6 +2,7 @@
 #ifndef ZK_ZKSERVER_VERBS_INTERNAL_H
 #define ZK_ZKSERVER_VERBS_INTERNAL_H
 
+#include "cli/program.h"
 #include "config/config.h"
 #include "transport/stream.h"
 #include "zkserver/instance.h"
@@ -11,40 +12,45 @@ enum { ZK_VERB_OK = 0, ZK_VERB_FAILED = 1, ZK_VERB_USAGE = 2 };
 
 /* The parsed arguments of one call. */
 typedef struct zk_verb_arguments {
-    const char *verb;
+    const zk_arguments_t *given; /* the command line; NULL if another verb calls this one */
     const char *config_dir;      /* of --config; NULL without */
     const char *config;          /* the CONFIG word; NULL without */
     apr_array_header_t *defines; /* of const char *: the -D words */
-    apr_array_header_t *rest;    /* of const char *: words for the verb itself */
     const char *service;         /* from -n, and then as found; NULL: not a service */
     int wait_seconds;            /* of --wait; 0 without */
 } zk_verb_arguments_t;
 
-/* Each runs its verb and returns the exit code.  The header line has been printed. */
-int zk_verb_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                  const zk_instance_t *instance);
-int zk_verb_start(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                  const zk_instance_t *instance);
-int zk_verb_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                 const zk_instance_t *instance);
-int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                   const zk_instance_t *instance);
-int zk_verb_live(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                 const zk_instance_t *instance);
-int zk_verb_ready(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                  const zk_instance_t *instance);
-int zk_verb_cluster(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                    const zk_instance_t *instance);
-int zk_verb_join(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                 const zk_instance_t *instance);
-int zk_verb_leave(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                  const zk_instance_t *instance);
-int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                    const zk_instance_t *instance);
-int zk_verb_shadow(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                   const zk_instance_t *instance);
-int zk_verb_initialize(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
-                       const zk_instance_t *instance);
+/* Runs a verb and returns the exit code.  The header line has been printed. */
+typedef int zk_verb_fn_t(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance);
+
+enum {
+    ZK_VERB_HEADER = 1,     /* prints `Using config` first */
+    ZK_VERB_NEEDS_DATA = 2, /* refuses to run without data directories when these must not be created */
+    ZK_VERB_OWN_WORDS = 4   /* finds CONFIG among its arguments itself */
+};
+
+typedef struct zk_verb {
+    zk_verb_fn_t *run;
+    zk_verb_fn_t *of_service; /* for a server that is a service; NULL: no service is looked for */
+    unsigned flags;
+    zk_syntax_t syntax;
+} zk_verb_t;
+
+/* ---- verb_table.c ---- */
+
+/* The verbs, in the order of zk_zkserver_program's commands. */
+extern const zk_verb_t zk_verb_table[];
+
+/* ---- verbs.c ---- */
+
+/* Print why the verb of WORDS cannot run with them, and its usage; returns ZK_VERB_USAGE. */
+int zk_verb_refuse(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const char *format, ...) ZK_PRINTF(3, 4);
+
+/* ---- the verbs ---- */
+
+zk_verb_fn_t zk_verb_help, zk_verb_check, zk_verb_start, zk_verb_start_foreground, zk_verb_stop, zk_verb_status,
+    zk_verb_live, zk_verb_ready, zk_verb_print_command, zk_verb_initialize, zk_verb_cluster, zk_verb_join,
+    zk_verb_leave, zk_verb_operate, zk_verb_shadow, zk_verb_restart, zk_verb_force_reload;
 
 /* Would the server of INSTANCE, if it runs, start again after a stop?  Else prints why; returns the exit code. */
 int zk_verb_check_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words,

@@ -83,8 +83,8 @@ def test_page_and_completion_of_zkcli_know_every_command(usr):
 
 
 def test_every_verb_of_zkserver_is_explained_and_completed(usr):
-    table = Path(options.ROOT, 'src/zkserver/verbs.c').read_text()
-    verbs = set(re.findall(r'^    \{"([\w-]+)", \w+, (?:true|false)', table, re.M))
+    table = Path(options.ROOT, 'src/zkserver/verb_table.c').read_text()
+    verbs = set(re.findall(r'^     \{\.name = "([\w-]+)"', table, re.M))
     assert {'start', 'live', '--check'} <= verbs
     # Verbs for Windows services, and other spellings of verbs.
     verbs -= {'install', 'uninstall', 'list', 'config', 'protect', 'selftest', 'upgrade', '--version', '--help', '-h'}

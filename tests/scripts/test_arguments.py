@@ -25,6 +25,7 @@ def test_the_configuration_is_found_as_upstream_finds_it(home):
     assert line_of('status') == found(beside_bin)
     assert line_of('--config', shown, 'status') == found(default)
     assert line_of('--config', shown, 'status', 'b.cfg') == found(named)
+    assert line_of('status', 'b.cfg', '--config', shown) == found(named)
     assert line_of('status', home.shown(other / 'b.cfg')) == found(named)
     assert line_of('status', ZOOCFGDIR=shown) == found(default)
     assert line_of('status', ZOOCFGDIR=shown, ZOOCFG='b.cfg') == found(named)
@@ -53,11 +54,23 @@ def test_print_cmd_prints_the_command_that_start_runs(home):
 
 
 @everywhere
-@pytest.mark.parametrize('words', ['begin', 'status --fast', 'start a.cfg b.cfg', '--config dir'])
-def test_wrong_arguments_print_the_usage(home, words):
+@pytest.mark.parametrize('words, usage', [('begin', USAGE), ('--config dir', USAGE),
+                                          ('status --fast', 'usage: zkserver status [--wait SECONDS]'),
+                                          ('start a.cfg b.cfg', 'usage: zkserver start ')],
+                         ids=['verb', 'no-verb', 'option', 'argument'])
+def test_wrong_arguments_print_the_usage(home, words, usage):
     home.configure()
     done = home.server(*words.split(), code=2)
-    assert done.stdout == '' and USAGE in done.stderr
+    assert done.stdout == '' and usage in done.stderr
+
+
+@everywhere
+@pytest.mark.parametrize('words, why', [('21x81 data', '21x81'), ('1 d 2 3 more', "unexpected argument 'more'"),
+                                        ('zoo.cfg --pidfil p', "did you mean '--pidfile'?")],
+                         ids=['port', 'too-many', 'option'])
+def test_wrong_arguments_of_a_server_end_it_with_2(home, words, why):
+    said = home.run(home.program, *words.split(), code=2).stderr
+    assert said.startswith('Invalid arguments, exiting abnormally: ') and why in said
 
 
 @everywhere

@@ -224,12 +224,18 @@ def test_the_check_takes_single_files(home, handwritten):
 
 @pytest.mark.parametrize('words, why', [
     ('', ''), ('three', "'three' is neither a number of servers nor a verb"),
-    ('remove', "'remove' needs the number of a server"), ('3 a b', "'b' has no meaning here"),
-    ('3 --fast', "'--fast' has no meaning"), ('3 --port x', "'--port' needs a port's number")],
-    ids=['none', 'word', 'no-server', 'too-many', 'option', 'port'])
+    ('remove', "'remove' needs the number of a server"), ('3 a b', "unexpected argument 'b'"),
+    ('3 --fast', "unknown option '--fast'"), ('3 --port x', "'--port' needs a number"),
+    ('stauts', "did you mean 'status'?")],
+    ids=['none', 'word', 'no-server', 'too-many', 'option', 'port', 'mistyped'])
 def test_wrong_arguments_print_the_usage(home, words, why):
     done = home.server('pseudo-cluster', *words.split(), code=2)
-    assert done.stdout == '' and 'usage: pseudo-cluster N [DIR]' in done.stderr and why in done.stderr
+    assert done.stdout == '' and 'usage: zkserver pseudo-cluster N [DIR]' in done.stderr and why in done.stderr
+
+
+def test_an_option_of_another_action_is_not_silently_ignored(home):
+    done = home.server('pseudo-cluster', '--observer', '3', home.root / 'three', '--no-start')
+    assert done.stderr == 'warning: --observer has no effect on `pseudo-cluster 3`\n'
 
 
 def test_what_cannot_be_laid_out_or_found_is_explained(cluster):

@@ -64,6 +64,6 @@ def test_wrong_arguments_are_explained_and_create_nothing(home):
     home.configure()
     assert initialize(home, '--x', code=1).stdout.startswith('Unknown option: --x\nusage: ')
     usage = initialize(home, '--help').stdout
-    assert usage.startswith('usage: ') and '--myid=#' in usage
+    assert usage.startswith('usage: ') and '--myid ID' in usage
     initialize(home, '--myid', 'one', code=1)
     assert not (home.root / 'data').exists()

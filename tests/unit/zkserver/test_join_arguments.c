@@ -28,10 +28,10 @@ static void a_join_needs_an_ensemble_or_begins_one(void)
     const char *const portless[] = {"zkserver", "join", "zk1"};
     const char *const help[] = {"zkserver", "join", "--help"};
 
-    CU_ASSERT_PTR_NOT_NULL(strstr(run(2, bare, 2), "usage: join HOST:PORT"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(run(2, bare, 2), "usage: zkserver join HOST:PORT"));
     CU_ASSERT_PTR_NOT_NULL(strstr(run(4, both, 2), "--first begins a new ensemble, and a:2181"));
     CU_ASSERT_PTR_NOT_NULL(strstr(run(3, portless, 2), "'zk1' has no port"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(run(3, help, 0), "usage: join HOST:PORT"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(run(3, help, 0), "usage: zkserver join HOST:PORT"));
 }
 
 static void an_argument_without_a_meaning_is_named(void)
@@ -40,9 +40,9 @@ static void an_argument_without_a_meaning_is_named(void)
     const char *const third[] = {"zkserver", "join", "a:2181", "a.cfg", "b.cfg"};
     const char *const leave[] = {"zkserver", "leave", "--observer"};
 
-    CU_ASSERT_PTR_NOT_NULL(strstr(run(5, port, 2), "'--port' needs a value after it"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(run(5, third, 2), "'b.cfg' has no meaning here"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(run(3, leave, 2), "usage: leave"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(run(5, port, 2), "'--port' needs a number from 1 to 65535"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(run(5, third, 2), "unexpected argument 'b.cfg'"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(run(3, leave, 2), "usage: zkserver leave"));
 }
 
 static const zk_test_t tests[] = {

@@ -16,16 +16,20 @@ static void setup(void)
 
 /* ---- arguments ---- */
 
-/* What zk_shadow_read returns for up to four words, ended by NULL. */
+/* Read up to four words, ended by NULL, into `plan`; returns NULL, or why they are refused. */
 static const char *read_words(const char *a, const char *b, const char *c, const char *d)
 {
-    const char *const words[] = {a, b, c, d, NULL};
-    apr_array_header_t *rest = apr_array_make(zk_test_pool(), 4, sizeof(const char *));
-    int i;
+    static zk_note_t note;
+    const char *const words[] = {"shadow", a, b, c, d, NULL};
+    int count = 0;
+    int index = zk_program_find(&zk_zkserver_program, 1, words, &count, zk_test_pool(), &note);
+    zk_arguments_t given;
 
-    for (i = 0; words[i] != NULL; i++)
-        APR_ARRAY_PUSH(rest, const char *) = words[i];
-    return zk_shadow_read(&plan, rest);
+    while (words[count] != NULL)
+        count++;
+    if (!zk_arguments_parse(&given, &zk_verb_table[index].syntax, count - 1, words + 1, zk_test_pool(), &note))
+        return note.text;
+    return zk_shadow_read(&plan, &given, &note) ? NULL : note.text;
 }
 
 static void a_time_is_seconds_or_has_units(void)
@@ -46,12 +50,15 @@ static void an_argument_without_a_meaning_is_returned(void)
                                         "0x5", "2026-12-24", "now", "999999d"};
     size_t i;
 
-    for (i = 0; i < sizeof(times) / sizeof(times[0]); i++)
-        CU_ASSERT_PTR_EQUAL(read_words("--for", times[i], NULL, NULL), times[i]);
-    CU_ASSERT_STRING_EQUAL(read_words("--for", NULL, NULL, NULL), "--for");
-    CU_ASSERT_STRING_EQUAL(read_words("--data", NULL, NULL, NULL), "--data");
-    CU_ASSERT_STRING_EQUAL(read_words("a.cfg", "b.cfg", NULL, NULL), "b.cfg");
-    CU_ASSERT_STRING_EQUAL(read_words("--port", NULL, NULL, NULL), "--port");
+    for (i = 0; i < sizeof(times) / sizeof(times[0]); i++) {
+        const char *why = read_words("--for", times[i], NULL, NULL);
+
+        CU_ASSERT_TRUE(why != NULL && strstr(why, apr_psprintf(zk_test_pool(), "not '%s'", times[i])) != NULL);
+    }
+    CU_ASSERT_STRING_EQUAL(read_words("--for", NULL, NULL, NULL), "option '--for' needs a value");
+    CU_ASSERT_STRING_EQUAL(read_words("--data", "", NULL, NULL), "option '--data' needs a value");
+    CU_ASSERT_STRING_EQUAL(read_words("a.cfg", "b.cfg", NULL, NULL), "unexpected argument 'b.cfg'");
+    CU_ASSERT_STRING_EQUAL(read_words("--port", NULL, NULL, NULL), "unknown option '--port'");
 }
 
 /* ---- the verb, as far as no ensemble is needed ---- */

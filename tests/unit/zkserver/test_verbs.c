@@ -47,6 +47,9 @@ static void verbs_are_recognised_and_other_arguments_are_left_to_the_server(void
     CU_ASSERT_TRUE(has_verb("--config", "dir"));
     CU_ASSERT_TRUE(has_verb("-Dx=y", "start"));
     CU_ASSERT_TRUE(has_verb("--help", NULL));
+    CU_ASSERT_TRUE(has_verb("zoo.cfg", "--help"));
+    CU_ASSERT_TRUE(has_verb("--check", "zoo.cfg"));
+    CU_ASSERT_FALSE(has_verb("--pidfile=p", "start"));
     CU_ASSERT_FALSE(has_verb(NULL, NULL));
     CU_ASSERT_FALSE(has_verb("zoo.cfg", NULL));
     CU_ASSERT_FALSE(has_verb("/etc/start", NULL));
@@ -54,12 +57,12 @@ static void verbs_are_recognised_and_other_arguments_are_left_to_the_server(void
     CU_ASSERT_FALSE(has_verb("-Dx=y", NULL));
 }
 
-static void a_single_word_in_small_letters_counts_as_a_mistyped_verb_unless_it_is_a_file(void)
+static void a_first_word_in_small_letters_counts_as_a_mistyped_verb_unless_it_is_a_file(void)
 {
     CU_ASSERT_TRUE(has_verb("begin", NULL));
     CU_ASSERT_FALSE(has_verb("Begin", NULL));
     CU_ASSERT_FALSE(has_verb(zk_test_path("begin"), NULL));
-    CU_ASSERT_FALSE(has_verb("begin", "data"));
+    CU_ASSERT_TRUE(has_verb("begin", "zoo.cfg"));
 }
 
 static int count_serve(int argc, const char *const *argv)
@@ -98,6 +101,7 @@ static void wrong_arguments_start_no_server(void)
     CU_ASSERT_EQUAL(run(4, two), 2);
     CU_ASSERT_EQUAL(run(3, option), 2);
     CU_ASSERT_EQUAL(run(3, bare), 2);
+    CU_ASSERT_EQUAL(run(4, (const char *const[]){"zkserver", "start-foreground", "-D", "a=b"}), 2);
     CU_ASSERT_EQUAL(served, 0);
 }
 
@@ -194,8 +198,8 @@ static void the_process_of_another_program_does_not_count_as_the_server(void)
 static const zk_test_t tests[] = {
     {"verbs are recognised, and other arguments are left to the server",
      verbs_are_recognised_and_other_arguments_are_left_to_the_server},
-    {"a single word in small letters counts as a mistyped verb unless it is a file",
-     a_single_word_in_small_letters_counts_as_a_mistyped_verb_unless_it_is_a_file},
+    {"a first word in small letters counts as a mistyped verb unless it is a file",
+     a_first_word_in_small_letters_counts_as_a_mistyped_verb_unless_it_is_a_file},
     {"start-foreground runs the server in this process and returns its exit code",
      start_foreground_runs_the_server_in_this_process_and_returns_its_exit_code},
     {"wrong arguments start no server", wrong_arguments_start_no_server},
