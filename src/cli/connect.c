@@ -112,13 +112,15 @@ apr_status_t zk_connect_make_layer(const zk_layer_t **layer, const zk_tls_settin
     return APR_SUCCESS;
 }
 
-static bool prepare_tls(zk_connector_t *connector, const zk_connect_options_t *options, apr_pool_t *pool,
-                        zk_note_t *note)
+static bool prepare_tls(zk_connector_t *connector, const zk_connect_options_t *options, zk_buffer_t *complaints,
+                        apr_pool_t *pool, zk_note_t *note)
 {
     zk_tls_settings_t settings;
 
     zk_client_config_tls(&settings, &connector->properties, pool);
     zk_connect_take_tls_options(&settings, options);
+    if (settings.key.path == NULL && (options->key != NULL || options->key_password_file != NULL))
+        zk_buffer_printf(complaints, "note: --tls-key and --tls-password-file have no effect without --tls-cert\n");
     settings.trusts_system = settings.trust.path == NULL;
     zk_connect_ask_tls_passwords(&settings, pool);
     return zk_connect_make_layer(&connector->layer, &settings, pool, note) == APR_SUCCESS;
@@ -199,7 +201,7 @@ bool zk_connector_prepare(zk_connector_t *connector, const zk_connect_options_t 
     bool uses_tls = false;
 
     return zk_connector_read_properties(connector, &uses_tls, options, complaints, pool, note) &&
-           (!uses_tls || prepare_tls(connector, options, pool, note)) &&
+           (!uses_tls || prepare_tls(connector, options, complaints, pool, note)) &&
            zk_connector_log_in(connector, options, complaints, pool, note) &&
            (options->auth_file == NULL ||
             zk_auth_file_read(&connector->credentials, options->auth_file, pool, note) == APR_SUCCESS);

@@ -5,7 +5,7 @@
  *
  * A start restores them by itself only if no data can be lost by that: no leader has sent this
  * server a state since, and no transaction was logged.  The effect is then as if the server had
- * been stopped in the meantime.  Otherwise an administrator decides, with `zktool restore`.
+ * been stopped in the meantime.  Otherwise an administrator decides, with `zktool restore-damaged`.
  *
  * The files that a start would load are restored: the newest good snapshot and the logs from there
  * on.  Older files are left, because they may have been put aside at an earlier time.
@@ -204,7 +204,7 @@ apr_status_t zk_store_take_back(zk_store_t *store, apr_pool_t *scratch, zk_note_
         return zk_store_restore(store, &aside, scratch, note);
     }
     if (rv == APR_SUCCESS)
-        zk_info("%d files are still there that were put aside as damaged: 'zktool restore "
+        zk_info("%d files are still there that were put aside as damaged: 'zktool restore-damaged "
                 "--dry-run %s %s' says whether they are whole; remove them when nobody needs them",
                 (int)(snapshots + logs), zk_store_word(store->options.data_dir, scratch),
                 zk_store_word(store->log_parent, scratch));

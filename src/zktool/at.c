@@ -14,7 +14,6 @@
 #include "base/plat.h"
 #include "zktool/history_progress.h"
 #include "zktool/history_text.h"
-#include "zktool/history_words.h"
 #include "zktool/text.h"
 
 /* ---- a moment ---- */
@@ -192,6 +191,26 @@ static bool list_path(void *baton, const zk_znode_t *znode, zk_str_t path)
     return true;
 }
 
+static bool list_path_json(void *baton, const zk_znode_t *znode, zk_str_t path)
+{
+    listing_t *listing = baton;
+
+    fputs(znode == listing->top ? "\"" : ",\"", listing->to);
+    zk_tool_put_json(listing->to, path);
+    putc('"', listing->to);
+    return true;
+}
+
+static void list_paths_json(FILE *to, const zk_past_t *past, const zk_znode_t *znode)
+{
+    listing_t listing = {to, znode, true, 0};
+
+    put_json_path(to, past->top);
+    fputs("\"paths\":[", to);
+    zk_tool_visit(znode, list_path_json, &listing);
+    fputs("]}\n", to);
+}
+
 /* A line as zkcli's export writes it, with the kind and the counter as they are stored. */
 static bool export_znode(void *baton, const zk_znode_t *znode, zk_str_t path)
 {
@@ -246,15 +265,17 @@ static void print(FILE *to, const at_words_t *words, const zk_past_t *past, cons
         get(to, past, znode, words->as_json);
     else if (strcmp(words->name, "export") == 0)
         export(to, past, znode);
+    else if (words->recurse && words->as_json)
+        list_paths_json(to, past, znode);
     else if (words->recurse)
         zk_tool_visit(znode, list_path, to);
     else
         list(to, past, znode, words->as_json);
 }
 
-static int run(const zk_tool_t *tool, const at_words_t *words, const apr_array_header_t *others)
+static int run(const zk_tool_t *tool, const at_words_t *words, const zk_arguments_t *arguments)
 {
-    const char *path = zk_tool_word(others, 0);
+    const char *path = arguments->words[0];
     zk_tool_progress_t progress = {.err = NULL};
     const zk_znode_t *znode;
     zk_history_t *history;
@@ -263,8 +284,7 @@ static int run(const zk_tool_t *tool, const at_words_t *words, const apr_array_h
     apr_status_t rv = zk_tool_take_path(&path, tool->pool, &note);
 
     if (rv == APR_SUCCESS)
-        rv = zk_tool_open_history(&history, (const char *const *)(void *)others->elts + 1,
-                                  others->nelts - 1, tool->pool, &note);
+        rv = zk_tool_open_history(&history, arguments->words + 1, arguments->count - 1, tool->pool, &note);
     if (rv == APR_SUCCESS) {
         zk_tool_progress_begin(&progress, tool, history);
         rv = zk_tool_open_past(&past, history, "--at", words->at, path, tool->pool, &note);
@@ -284,42 +304,12 @@ static int run(const zk_tool_t *tool, const at_words_t *words, const apr_array_h
     return ZK_TOOL_OK;
 }
 
-static int run_at(zk_tool_t *tool, const char *name, int argc, const char *const *argv)
+int zk_tool_print_at(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    at_words_t words = {.name = name};
-    const zk_tool_option_t at = {"--at", &words.at, NULL};
-    const zk_tool_option_t json = {"--json", NULL, &words.as_json};
-    const zk_tool_option_t recurse = {"-R", NULL, &words.recurse};
-    const zk_tool_option_t options[] = {
-        at,
-        strcmp(name, "export") != 0 ? json : (zk_tool_option_t){NULL, NULL, NULL},
-        strcmp(name, "ls") == 0 ? recurse : (zk_tool_option_t){NULL, NULL, NULL},
-        {NULL, NULL, NULL}};
-    const apr_array_header_t *others = zk_tool_take_options(options, argc, argv, tool->pool);
+    const at_words_t words = {.name = arguments->syntax->name,
+                              .at = zk_arguments_value(arguments, "--at"),
+                              .as_json = zk_arguments_has(arguments, "--json"),
+                              .recurse = zk_arguments_has(arguments, "-R")};
 
-    if (others != NULL && others->nelts > 0)
-        return run(tool, &words, others);
-    fprintf(tool->err,
-            "usage: zktool %s [--at T]%s PATH [CONFIG | DIR ...]\n"
-            "  T is " ZK_MOMENT_EXAMPLES "; without it, the last state\n",
-            name,
-            strcmp(name, "get") == 0  ? " [--json]"
-            : strcmp(name, "ls") == 0 ? " [-R] [--json]"
-                                      : "");
-    return ZK_TOOL_INVALID;
-}
-
-int zk_tool_get(zk_tool_t *tool, int argc, const char *const *argv)
-{
-    return run_at(tool, "get", argc, argv);
-}
-
-int zk_tool_ls(zk_tool_t *tool, int argc, const char *const *argv)
-{
-    return run_at(tool, "ls", argc, argv);
-}
-
-int zk_tool_export(zk_tool_t *tool, int argc, const char *const *argv)
-{
-    return run_at(tool, "export", argc, argv);
+    return run(tool, &words, arguments);
 }

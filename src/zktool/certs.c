@@ -1,11 +1,9 @@
-/* certs.c -- makes an authority, and certificates for servers and clients: `zktool certs`.
+/* certs.c -- makes an authority, and certificates for servers and clients: `zktool certs create`.
  *
  * All names are checked before the first file is written.  A folder that has an authority already gets more
  * certificates of the same one. */
-#include "zktool/certs.h"
+#include "zktool/tool.h"
 
-#include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 #include <apr_file_io.h>
 #include <apr_lib.h>
@@ -96,44 +94,25 @@ static int add_party(order_t *order, zk_tls_role_t role, const char *words)
     return ZK_TOOL_OK;
 }
 
-static int read_days(order_t *order, const char *text)
+static int read_arguments(order_t *order, const zk_arguments_t *arguments)
 {
-    char *end;
-    long days;
-
-    errno = 0;
-    days = strtol(text, &end, 10);
-    if (*text == '\0' || *end != '\0' || errno != 0 || days < 1 || days > DAYS_MAX)
-        return fail(order->tool, ZK_TOOL_INVALID, "--days %s is not a number from 1 to 36500",
-                    text);
-    order->days = (int)days;
-    return ZK_TOOL_OK;
-}
-
-static int read_arguments(order_t *order, int argc, const char *const *argv)
-{
+    int64_t days = DAYS;
+    zk_note_t note = {""};
     int code = ZK_TOOL_OK;
 
-    for (int i = 0; i < argc && code == ZK_TOOL_OK; i++) {
-        bool has_value = i + 1 < argc;
+    if (!zk_arguments_number(&days, arguments, "--days", 1, DAYS_MAX, &note))
+        return zk_tool_refuse(order->tool, arguments, "%s", note.text);
+    order->days = (int)days;
+    for (int is_client = 0; is_client < 2; is_client++) {
+        const apr_array_header_t *names = zk_arguments_values(arguments, is_client ? "--client" : "--server");
 
-        if (strcmp(argv[i], "--server") == 0 && has_value)
-            code = add_party(order, ZK_TLS_SERVER, argv[++i]);
-        else if (strcmp(argv[i], "--client") == 0 && has_value)
-            code = add_party(order, ZK_TLS_CLIENT, argv[++i]);
-        else if (strcmp(argv[i], "--days") == 0 && has_value)
-            code = read_days(order, argv[++i]);
-        else if (argv[i][0] != '-' && order->dir == NULL)
-            order->dir = argv[i];
-        else
-            code = fail(order->tool, ZK_TOOL_INVALID, "unexpected argument '%s'", argv[i]);
+        for (int i = 0; i < names->nelts && code == ZK_TOOL_OK; i++)
+            code = add_party(order, is_client ? ZK_TLS_CLIENT : ZK_TLS_SERVER, APR_ARRAY_IDX(names, i, const char *));
     }
-    if (code == ZK_TOOL_OK && (order->dir == NULL || order->parties->nelts == 0))
-        code = fail(order->tool, ZK_TOOL_INVALID, "%s",
-                    "usage: zktool certs create DIR --server NAME[,NAME|ADDRESS...] ... --client "
-                    "NAME ... [--days N]");
+    if (code == ZK_TOOL_OK && order->parties->nelts == 0)
+        return zk_tool_refuse(order->tool, arguments, "at least one --server or --client is needed");
     if (code == ZK_TOOL_OK && order->parties->nelts > PARTIES_MAX)
-        code = fail(order->tool, ZK_TOOL_INVALID, "%s", "more than 1000 certificates at once");
+        return fail(order->tool, ZK_TOOL_INVALID, "%s", "more than 1000 certificates at once");
     return code;
 }
 
@@ -321,12 +300,12 @@ static void print_use(const order_t *order)
     }
 }
 
-int zk_tool_certs_create(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_certs_create(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
     order_t order = {
-        .tool = tool, .parties = apr_array_make(tool->pool, 8, sizeof(party_t)), .days = DAYS};
+        .tool = tool, .dir = arguments->words[0], .parties = apr_array_make(tool->pool, 8, sizeof(party_t))};
     zk_tls_pair_t authority;
-    int code = read_arguments(&order, argc, argv);
+    int code = read_arguments(&order, arguments);
     char *full = NULL;
 
     if (code != ZK_TOOL_OK)
@@ -344,35 +323,4 @@ int zk_tool_certs_create(zk_tool_t *tool, int argc, const char *const *argv)
     if (code == ZK_TOOL_OK)
         print_use(&order);
     return code;
-}
-
-static int print_help(const zk_tool_t *tool)
-{
-    fprintf(tool->out,
-            "usage: zktool certs create DIR --server NAME[,NAME|ADDRESS...] ... --client NAME ... "
-            "[--days N]\n"
-            "       zktool certs check CONFIG\n\n"
-            "create  makes an authority in DIR, or uses the one there, and a file for each server "
-            "and client\n"
-            "  --server  all names and addresses by which others connect to one server\n"
-            "  --client  the name that ACLs give to one client\n"
-            "  --days    how long the certificates are valid: %d, unless given\n\n"
-            "check   reads the certificates that CONFIG, the zoo.cfg of a server, names, and tells "
-            "who would refuse\n"
-            "        them and when they expire\n",
-            DAYS);
-    return ZK_TOOL_OK;
-}
-
-int zk_tool_certs(zk_tool_t *tool, int argc, const char *const *argv)
-{
-    for (int i = 0; i < argc; i++)
-        if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0)
-            return print_help(tool);
-    if (argc > 0 && strcmp(argv[0], "create") == 0)
-        return zk_tool_certs_create(tool, argc - 1, argv + 1);
-    if (argc > 0 && strcmp(argv[0], "check") == 0)
-        return zk_tool_certs_check(tool, argc - 1, argv + 1);
-    return fail(tool, ZK_TOOL_INVALID, "%s",
-                "usage: zktool certs {create DIR ... | check CONFIG}; --help tells more");
 }

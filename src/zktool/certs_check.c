@@ -1,6 +1,6 @@
 /* certs_check.c -- tells what a server with a given zoo.cfg would accept, and which of its certificates others would
  * not: `zktool certs check`. */
-#include "zktool/certs.h"
+#include "zktool/tool.h"
 
 #include <stdbool.h>
 #include <string.h>
@@ -211,25 +211,21 @@ static bool is_store(const char *path, apr_pool_t *pool)
            memcmp(text, "\xfe\xed\xfe\xed", 4) == 0;
 }
 
-int zk_tool_certs_check(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_certs_check(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
     check_t check = {.tool = tool, .now_s = plat_wall_ms() / 1000, .code = ZK_TOOL_OK};
     bool has_clients;
     bool has_quorum;
     zk_note_t note;
 
-    if (argc != 1) {
-        fprintf(tool->err, "usage: zktool certs check CONFIG\n");
-        return ZK_TOOL_INVALID;
-    }
-    if (is_store(argv[0], tool->pool)) {
+    if (is_store(arguments->words[0], tool->pool)) {
         fprintf(tool->err,
                 "zktool: '%s' has certificates; give the zoo.cfg of the server that uses them, or "
                 "see a single one with: openssl x509 -noout -text -in FILE\n",
-                argv[0]);
+                arguments->words[0]);
         return ZK_TOOL_INVALID;
     }
-    if (zk_tool_read_config(&check.config, argv[0], tool->pool, &note) != APR_SUCCESS) {
+    if (zk_tool_read_config(&check.config, arguments->words[0], tool->pool, &note) != APR_SUCCESS) {
         fprintf(tool->err, "zktool: %s\n", note.text);
         return ZK_TOOL_INVALID;
     }

@@ -350,39 +350,31 @@ typedef struct check_words {
     zk_tool_config_t config;
 } check_words_t;
 
-static bool take_words(check_words_t *words, int argc, const char *const *argv)
+/* Take --for and --release; false after a refusal. */
+static bool take_release(const zk_tool_t *tool, const zk_arguments_t *arguments, int *release)
 {
-    const char *release = NULL;
-    int i;
+    const char *target = zk_arguments_value(arguments, "--for");
+    const char *text = zk_arguments_value(arguments, "--release");
 
-    for (i = 0; i < argc; i++) {
-        bool has_next = i + 1 < argc;
-
-        if (strcmp(argv[i], "--for") == 0 && has_next && strcmp(argv[i + 1], "java") == 0)
-            words->release = ZK_TOOL_JAVA_NEWEST;
-        else if (strcmp(argv[i], "--release") == 0 && has_next)
-            release = argv[i + 1];
-        else if (argv[i][0] != '-' && words->dirs_count < 2)
-            words->dirs[words->dirs_count++] = argv[i];
-        else
-            return false;
-        i += argv[i][0] == '-';
-    }
-    return words->dirs_count > 0 &&
-           (release == NULL ||
-            (words->release != 0 && zk_tool_java_release(release, &words->release)));
+    *release = target != NULL ? ZK_TOOL_JAVA_NEWEST : 0;
+    if (target != NULL && strcmp(target, "java") != 0)
+        zk_tool_refuse(tool, arguments, "option '--for' takes only java, not '%s'", target);
+    else if (text != NULL && target == NULL)
+        zk_tool_refuse(tool, arguments, "option '--release' needs --for java");
+    else if (text != NULL && !zk_tool_java_release(text, release))
+        zk_tool_refuse(tool, arguments, "option '--release' needs a release from 3.4 to 3.9, not '%s'", text);
+    else
+        return true;
+    return false;
 }
 
 /* The arguments are directories, or a configuration that has them. */
 static bool find_directories(zk_tool_t *tool, check_words_t *words)
 {
     zk_note_t note = {""};
-    apr_finfo_t info;
     int i;
 
-    if (words->dirs_count == 1 &&
-        apr_stat(&info, words->dirs[0], APR_FINFO_TYPE, tool->pool) == APR_SUCCESS &&
-        info.filetype == APR_REG) {
+    if (words->dirs_count == 1 && zk_tool_is_file(words->dirs[0], tool->pool)) {
         if (zk_tool_read_config(&words->config, words->dirs[0], tool->pool, &note) != APR_SUCCESS) {
             fprintf(tool->err, "%s\n", note.text);
             return false;
@@ -392,8 +384,7 @@ static bool find_directories(zk_tool_t *tool, check_words_t *words)
         words->dirs[1] = words->config.log_dir;
     }
     for (i = 0; i < 2 && words->dirs[i] != NULL; i++)
-        if (apr_stat(&info, words->dirs[i], APR_FINFO_TYPE, tool->pool) != APR_SUCCESS ||
-            info.filetype != APR_DIR) {
+        if (!zk_tool_is_dir(words->dirs[i], tool->pool)) {
             fprintf(tool->err, "'%s' is not a directory\n", words->dirs[i]);
             return false;
         }
@@ -438,20 +429,16 @@ static int check_archive(check_job_t *job, const char *dir)
     return end_check(job);
 }
 
-int zk_tool_check(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_check(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
     zk_store_options_t options = {.autocreate_db = true, .record_bytes_max = STRING_BYTES_MAX};
     check_job_t job = {.tool = tool};
-    check_words_t words = {.release = 0};
+    check_words_t words = {.dirs = {arguments->words[0], zk_arguments_word(arguments, 1)},
+                           .dirs_count = arguments->count};
     zk_note_t note = {""};
     apr_status_t rv;
 
-    if (!take_words(&words, argc, argv)) {
-        fprintf(tool->err, "usage: zktool check [--for java [--release 3.8]] "
-                           "{CONFIG | DATADIR [DATALOGDIR] | ARCHIVED}\n");
-        return ZK_TOOL_INVALID;
-    }
-    if (!find_directories(tool, &words))
+    if (!take_release(tool, arguments, &words.release) || !find_directories(tool, &words))
         return ZK_TOOL_INVALID;
     if (!words.has_config && words.dirs_count == 1 && words.release == 0) {
         if (zk_tool_enter_archive(&words.dirs[0], tool->pool, &note) != APR_SUCCESS) {

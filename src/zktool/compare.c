@@ -30,8 +30,6 @@ typedef struct side {
 
 typedef struct compare_job {
     zk_tool_t *tool;
-    const char *files[2];
-    const char *thresholds[2]; /* bytes, nodes */
     int64_t bytes;
     int64_t nodes;
     bool debug;
@@ -40,56 +38,6 @@ typedef struct compare_job {
     side_t right;
 } compare_job_t;
 
-/* ---- words ---- */
-
-static void print_usage(FILE *to)
-{
-    fputs("usage: zktool compare -l LEFT -r RIGHT -b BYTETHRESHOLD -n NODETHRESHOLD [-d] [-i]\n"
-          " -b,--bytes <BYTETHRESHOLD>   (Required) The node data delta size threshold, in bytes, "
-          "for "
-          "printing the node.\n"
-          " -d,--debug                   Use debug output.\n"
-          " -i,--interactive             Enter interactive mode.\n"
-          " -l,--left <LEFT>             (Required) The left snapshot file.\n"
-          " -n,--nodes <NODETHRESHOLD>   (Required) The descendant node delta size threshold, in "
-          "nodes, for printing the node.\n"
-          " -r,--right <RIGHT>           (Required) The right snapshot file.\n",
-          to);
-}
-
-static bool is_word(const char *word, const char *brief, const char *full)
-{
-    return strcmp(word, brief) == 0 || strcmp(word, full) == 0;
-}
-
-/* Returns the invalid word, or NULL. */
-static const char *take_words(compare_job_t *job, int argc, const char *const *argv)
-{
-    static const char *const names[4][2] = {
-        {"-l", "--left"}, {"-r", "--right"}, {"-b", "--bytes"}, {"-n", "--nodes"}};
-    const char **values[4] = {&job->files[0], &job->files[1], &job->thresholds[0],
-                              &job->thresholds[1]};
-    int i;
-    int k;
-
-    for (i = 0; i < argc; i++) {
-        if (is_word(argv[i], "-d", "--debug")) {
-            job->debug = true;
-            continue;
-        }
-        if (is_word(argv[i], "-i", "--interactive")) {
-            job->interactive = true;
-            continue;
-        }
-        for (k = 0; k < 4 && !is_word(argv[i], names[k][0], names[k][1]); k++)
-            ;
-        if (k == 4 || i + 1 == argc)
-            return argv[i];
-        *values[k] = argv[++i];
-    }
-    return NULL;
-}
-
 static bool parse_number(const char *text, int64_t *value)
 {
     char *end;
@@ -97,30 +45,6 @@ static bool parse_number(const char *text, int64_t *value)
     errno = 0;
     *value = (int64_t)strtoll(text, &end, 10);
     return *end == '\0' && end != text && errno == 0 && *value >= INT_MIN && *value <= INT_MAX;
-}
-
-/* Are all four required arguments present? */
-static bool has_all(const compare_job_t *job)
-{
-    const char *missing[4];
-    int count = 0;
-    int i;
-
-    if (job->files[0] == NULL)
-        missing[count++] = "l";
-    if (job->files[1] == NULL)
-        missing[count++] = "r";
-    if (job->thresholds[0] == NULL)
-        missing[count++] = "b";
-    if (job->thresholds[1] == NULL)
-        missing[count++] = "n";
-    if (count == 0)
-        return true;
-    fprintf(job->tool->err, "Missing required option%s: ", count > 1 ? "s" : "");
-    for (i = 0; i < count; i++)
-        fprintf(job->tool->err, "%s%s", i == 0 ? "" : ", ", missing[i]);
-    fputs("\n", job->tool->err);
-    return false;
 }
 
 /* ---- reading ---- */
@@ -365,27 +289,21 @@ static void compare_interactively(const compare_job_t *job, int depth_max)
     }
 }
 
-int zk_tool_compare(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_compare(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    compare_job_t job = {.tool = tool};
-    const char *bad = take_words(&job, argc, argv);
+    compare_job_t job = {.tool = tool,
+                         .debug = zk_arguments_has(arguments, "--debug"),
+                         .interactive = zk_arguments_has(arguments, "--interactive")};
+    zk_note_t note = {""};
     int depth_max;
     int i;
 
-    if (bad != NULL)
-        fprintf(tool->err, "Unrecognized option: %s\n", bad);
-    if (bad != NULL || !has_all(&job)) {
-        print_usage(tool->err);
-        return ZK_TOOL_INVALID;
-    }
-    if (!parse_number(job.thresholds[0], &job.bytes) ||
-        !parse_number(job.thresholds[1], &job.nodes)) {
-        fprintf(tool->err, "thresholds are numbers\n");
-        print_usage(tool->err);
-        return ZK_TOOL_INVALID;
-    }
+    if (!zk_arguments_number(&job.bytes, arguments, "--bytes", INT_MIN, INT_MAX, &note) ||
+        !zk_arguments_number(&job.nodes, arguments, "--nodes", INT_MIN, INT_MAX, &note))
+        return zk_tool_refuse(tool, arguments, "%s", note.text);
     fputs("Successfully parsed options!\n", tool->out);
-    if (!read_side(&job, &job.left, job.files[0]) || !read_side(&job, &job.right, job.files[1]))
+    if (!read_side(&job, &job.left, zk_arguments_value(arguments, "--left")) ||
+        !read_side(&job, &job.right, zk_arguments_value(arguments, "--right")))
         return ZK_TOOL_FAILED;
     print_side(&job, &job.left);
     print_side(&job, &job.right);

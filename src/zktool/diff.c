@@ -9,10 +9,8 @@
 
 #include <apr_strings.h>
 
-#include "base/moment.h"
 #include "zktool/history_progress.h"
 #include "zktool/history_text.h"
-#include "zktool/history_words.h"
 #include "zktool/text.h"
 
 enum { VALUE_BYTES_MAX = 200 };
@@ -157,44 +155,29 @@ static int print_differences(const zk_tool_t *tool, const zk_past_t *first, cons
     return found->nelts > 0 ? ZK_TOOL_FAILED : ZK_TOOL_OK;
 }
 
-int zk_tool_diff(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_diff(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    bool as_json = false;
-    const zk_tool_option_t options[] = {{"--json", NULL, &as_json}, {NULL, NULL, NULL}};
-    const apr_array_header_t *words = zk_tool_take_options(options, argc, argv, tool->pool);
     zk_tool_progress_t progress = {.err = NULL};
     zk_past_t *pasts[2] = {NULL, NULL};
     zk_history_t *history;
     zk_note_t note = {""};
-    const char *path;
+    const char *path = arguments->words[2];
     apr_status_t rv;
     int i;
 
-    if (words == NULL || words->nelts < 3) {
-        fputs("usage: zktool diff [--json] T1 T2 PATH [CONFIG | DIR ...]\n"
-              "  T1 and T2 are " ZK_MOMENT_EXAMPLES "\n"
-              "  exit code: 0 nothing differs, 1 something does, 2 trouble\n",
-              tool->err);
-        return ZK_TOOL_INVALID;
-    }
-    if (*zk_tool_word(words, 1) == '/') {
-        fputs("diff: two moments are needed: zktool diff T1 T2 PATH\n", tool->err);
-        return ZK_TOOL_INVALID;
-    }
-    path = zk_tool_word(words, 2);
+    if (*arguments->words[1] == '/')
+        return zk_tool_refuse(tool, arguments, "two times are needed before the path");
     rv = zk_tool_take_path(&path, tool->pool, &note);
     if (rv == APR_SUCCESS)
-        rv = zk_tool_open_history(&history, (const char *const *)(void *)words->elts + 3,
-                                  words->nelts - 3, tool->pool, &note);
+        rv = zk_tool_open_history(&history, arguments->words + 3, arguments->count - 3, tool->pool, &note);
     if (rv == APR_SUCCESS)
         zk_tool_progress_begin(&progress, tool, history);
     for (i = 0; rv == APR_SUCCESS && i < 2; i++)
-        rv = zk_tool_open_past(&pasts[i], history, "", zk_tool_word(words, i), path, tool->pool,
-                               &note);
+        rv = zk_tool_open_past(&pasts[i], history, "", arguments->words[i], path, tool->pool, &note);
     zk_tool_progress_clear(&progress);
     if (rv != APR_SUCCESS) {
         (void)zk_tool_fail(tool, "diff", rv, &note);
         return ZK_TOOL_INVALID;
     }
-    return print_differences(tool, pasts[0], pasts[1], path, as_json);
+    return print_differences(tool, pasts[0], pasts[1], path, zk_arguments_has(arguments, "--json"));
 }

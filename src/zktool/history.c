@@ -20,7 +20,6 @@
 #include "zktool/history_files.h"
 #include "zktool/history_progress.h"
 #include "zktool/history_text.h"
-#include "zktool/history_words.h"
 #include "zktool/text.h"
 
 /* Longer values are cut in the text form. */
@@ -44,15 +43,6 @@ typedef struct job {
     apr_pool_t *line_pool;
     int code;
 } job_t;
-
-static int use(const zk_tool_t *tool)
-{
-    fputs("usage: zktool history [--from T] [--to T] [--only] [--json] PATH [CONFIG | DIR ...]\n"
-          "  T is " ZK_MOMENT_EXAMPLES "\n"
-          "  PATH and everything below it is searched; with --only, just PATH\n",
-          tool->err);
-    return ZK_TOOL_INVALID;
-}
 
 /* ---- output ---- */
 
@@ -221,29 +211,22 @@ static apr_status_t find_end(job_t *job, const char *text, zk_note_t *note)
     return rv == ZK_E_CORRUPT ? APR_SUCCESS : rv;
 }
 
-int zk_tool_history(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_history(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    job_t job = {.tool = tool, .after = -1, .until = INT64_MAX};
-    const char *from = NULL;
-    const char *to = NULL;
-    const zk_tool_option_t options[] = {{"--from", &from, NULL},
-                                        {"--to", &to, NULL},
-                                        {"--only", NULL, &job.only},
-                                        {"--json", NULL, &job.as_json},
-                                        {NULL, NULL, NULL}};
-    const apr_array_header_t *words = zk_tool_take_options(options, argc, argv, tool->pool);
+    job_t job = {.tool = tool,
+                 .only = zk_arguments_has(arguments, "--only"),
+                 .as_json = zk_arguments_has(arguments, "--json"),
+                 .after = -1,
+                 .until = INT64_MAX};
+    const char *from = zk_arguments_value(arguments, "--from");
+    const char *to = zk_arguments_value(arguments, "--to");
+    const char *path = arguments->words[0];
     zk_note_t note = {""};
-    const char *path;
-    apr_status_t rv;
+    apr_status_t rv = zk_tool_take_path(&path, tool->pool, &note);
 
-    if (words == NULL || words->nelts == 0)
-        return use(tool);
-    path = zk_tool_word(words, 0);
-    rv = zk_tool_take_path(&path, tool->pool, &note);
     job.path = zk_str(path);
     if (rv == APR_SUCCESS)
-        rv = zk_tool_open_history(&job.history, (const char *const *)(void *)words->elts + 1,
-                                  words->nelts - 1, tool->pool, &note);
+        rv = zk_tool_open_history(&job.history, arguments->words + 1, arguments->count - 1, tool->pool, &note);
     if (rv == APR_SUCCESS)
         zk_tool_progress_begin(&job.progress, tool, job.history);
     if (rv == APR_SUCCESS && from != NULL)

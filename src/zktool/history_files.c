@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include <apr_env.h>
-#include <apr_file_info.h>
 #include <apr_strings.h>
 #include <apr_tables.h>
 
@@ -14,13 +13,6 @@
 #include "zktool/archive_files.h"
 #include "zktool/configured.h"
 #include "zktool/text.h"
-
-static bool is_kind(const char *path, apr_filetype_e kind, apr_pool_t *pool)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, path, APR_FINFO_TYPE, pool) == APR_SUCCESS && info.filetype == kind;
-}
 
 static const char *environment(const char *name, apr_pool_t *pool)
 {
@@ -45,11 +37,11 @@ static const char *find_config(apr_pool_t *pool)
     path = dir != NULL && zk_tool_base_name(name) == name ? apr_pstrcat(pool, dir, "/", name, NULL)
                                                           : name;
     if (dir != NULL || zk_tool_base_name(name) != name)
-        return is_kind(path, APR_REG, pool) ? path : NULL;
+        return zk_tool_is_file(path, pool) ? path : NULL;
     for (i = 0; program != NULL && i < sizeof(places) / sizeof(places[0]); i++) {
         path = apr_psprintf(pool, "%.*s%s/%s", (int)(zk_tool_base_name(program) - program), program,
                             places[i], name);
-        if (is_kind(path, APR_REG, pool))
+        if (zk_tool_is_file(path, pool))
             return path;
     }
     return NULL;
@@ -102,7 +94,7 @@ static apr_status_t add_word(sources_t *sources, const char *word, apr_pool_t *p
 {
     apr_status_t rv;
 
-    if (is_kind(word, APR_REG, pool))
+    if (zk_tool_is_file(word, pool))
         return add_config(sources, word, pool, note);
     rv = zk_tool_enter_archive(&word, pool, note);
     if (rv == APR_SUCCESS)

@@ -1,4 +1,4 @@
-/* restore_at.c -- zktool restore --at T --to DIR: makes the data directory of a new server, or those
+/* restore_at.c -- zktool restore-at: makes the data directory of a new server, or those
  * of a whole new ensemble, from the state at a moment.
  *
  * The restored state begins a new epoch, above all that the old servers have seen: no zxid is given
@@ -24,9 +24,8 @@
 #include "history/save.h"
 #include "store/datadir.h"
 #include "zktool/at.h"
-#include "zktool/backup.h"
 #include "zktool/history_progress.h"
-#include "zktool/history_words.h"
+#include "zktool/restore_backup.h"
 #include "zktool/text.h"
 
 #define UNFINISHED "tmp-restore"
@@ -41,6 +40,7 @@ typedef struct job {
     const char *ids; /* "1,2,3"; NULL: one server without an id */
     int id_list[IDS_MAX];
     int ids_count;
+    bool dry_run;
     bool made_dir; /* DIR did not exist */
     zk_past_t *past;
     int64_t epoch; /* of the new data */
@@ -78,6 +78,8 @@ static apr_status_t take_dir(job_t *job, zk_note_t *note)
     apr_dir_t *dir;
     apr_status_t rv = apr_dir_open(&dir, job->to, pool);
 
+    if (APR_STATUS_IS_ENOENT(rv) && job->dry_run)
+        return APR_SUCCESS;
     if (APR_STATUS_IS_ENOENT(rv)) {
         rv = apr_dir_make(job->to, APR_FPROT_OS_DEFAULT, pool);
         job->made_dir = rv == APR_SUCCESS;
@@ -218,13 +220,12 @@ static int64_t next_epoch(const zk_history_t *history, const zk_past_t *past, ap
     return zk_tool_restored_epoch(last >> 32 > epoch ? last >> 32 : epoch);
 }
 
-static apr_status_t load(job_t *job, const apr_array_header_t *words, zk_note_t *note)
+static apr_status_t load(job_t *job, const zk_arguments_t *arguments, zk_note_t *note)
 {
     zk_tool_progress_t progress;
     apr_pool_t *pool = job->tool->pool;
     zk_history_t *history;
-    apr_status_t rv = zk_tool_open_history(&history, (const char *const *)(void *)words->elts,
-                                           words->nelts, pool, note);
+    apr_status_t rv = zk_tool_open_history(&history, arguments->words, arguments->count, pool, note);
 
     if (rv != APR_SUCCESS)
         return rv;
@@ -250,8 +251,8 @@ static void say_done(const job_t *job)
     FILE *out = job->tool->out;
     int i;
 
-    fprintf(out, "restored %" PRId64 " znodes as of zxid 0x%" PRIx64, /* the root counts twice */
-            zk_tree_count(job->past->tree) - 1, (uint64_t)job->past->zxid);
+    fprintf(out, "%s %" PRId64 " znodes as of zxid 0x%" PRIx64, job->dry_run ? "would restore" : "restored",
+            zk_tree_count(job->past->tree) - 1 /* the root counts twice */, (uint64_t)job->past->zxid);
     if (job->past->time_ms > 0)
         fprintf(out, " (%s)", zk_tool_time(job->past->time_ms, ZK_TIME_ISO, job->tool->pool));
     fprintf(out, ", as the beginning of epoch %" PRId64 "\n", job->epoch);
@@ -261,30 +262,32 @@ static void say_done(const job_t *job)
         fprintf(out, "  server.%d: dataDir=%s/%d\n", job->id_list[i], job->to, job->id_list[i]);
 }
 
-int zk_tool_restore_at(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_restore_at(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    job_t job = {.tool = tool};
-    const zk_tool_option_t options[] = {{"--at", &job.at, NULL},
-                                        {"--to", &job.to, NULL},
-                                        {"--ids", &job.ids, NULL},
-                                        {NULL, NULL, NULL}};
-    const apr_array_header_t *words = zk_tool_take_options(options, argc, argv, tool->pool);
+    job_t job = {.tool = tool,
+                 .at = zk_arguments_value(arguments, "--at"),
+                 .to = zk_arguments_value(arguments, "--to"),
+                 .ids = zk_arguments_value(arguments, "--ids"),
+                 .dry_run = zk_arguments_has(arguments, "--dry-run")};
     zk_note_t note = {""};
     apr_status_t rv;
 
-    if (words == NULL || job.at == NULL || job.to == NULL || !read_ids(&job))
-        return zk_tool_restore_use(tool, words != NULL && job.at == NULL ? "--at T" : NULL);
+    if (!read_ids(&job))
+        return zk_tool_refuse(tool, arguments,
+                              "option '--ids' needs up to %d different numbers from 0 to %d, such as 1,2,3; not '%s'",
+                              IDS_MAX, ID_MAX, job.ids);
     rv = take_dir(&job, &note);
     if (rv != APR_SUCCESS)
         return zk_tool_fail(tool, "restore", rv, &note);
-    rv = load(&job, words, &note);
-    if (rv == APR_SUCCESS)
+    rv = load(&job, arguments, &note);
+    if (rv == APR_SUCCESS && !job.dry_run)
         rv = make_all(&job, &note);
     if (rv == APR_SUCCESS) {
         say_done(&job);
         return ZK_TOOL_OK;
     }
-    empty_dir(job.to, 4, tool->pool);
+    if (!job.dry_run)
+        empty_dir(job.to, 4, tool->pool);
     if (job.made_dir)
         apr_dir_remove(job.to, tool->pool);
     return zk_tool_fail(tool, "restore", rv, &note);

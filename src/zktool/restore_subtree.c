@@ -1,4 +1,4 @@
-/* restore_subtree.c -- zktool restore --path: puts one subtree of a running ensemble back to what it was
+/* restore_subtree.c -- zktool restore-subtree: puts one subtree of a running ensemble back to what it was
  * at some time.
  *
  * The subtree comes from logs and snapshots; the ensemble is changed by a client's ordinary writes.
@@ -16,7 +16,6 @@
 #include "history/past.h"
 #include "zktool/at.h"
 #include "zktool/history_files.h"
-#include "zktool/history_words.h"
 #include "zktool/tool.h"
 
 enum { LINES_MAX = 50 };
@@ -25,63 +24,19 @@ typedef struct words {
     const char *at, *path, *into;
     bool dry_run, yes;
     zk_connect_options_t connection;
-    const apr_array_header_t *sources; /* configurations and folders */
 } words_t;
-
-static int fail(const zk_tool_t *tool, const zk_note_t *note)
-{
-    fprintf(tool->err, "%s\n", note->text);
-    return ZK_TOOL_FAILED;
-}
-
-/* ---- arguments ---- */
-
-static bool take_words(words_t *words, int argc, const char *const *argv, apr_pool_t *pool)
-{
-    zk_connect_options_t *connection = &words->connection;
-    const zk_tool_option_t options[] = {
-        {"--at", &words->at, NULL},
-        {"--path", &words->path, NULL},
-        {"--into", &words->into, NULL},
-        {"--dry-run", NULL, &words->dry_run},
-        {"--yes", NULL, &words->yes},
-        {"--auth", &connection->auth_file, NULL},
-        {"--tls", NULL, &connection->tls},
-        {"--tls-any-host", NULL, &connection->any_host},
-        {"--tls-ca", &connection->ca, NULL},
-        {"--tls-cert", &connection->cert, NULL},
-        {"--tls-key", &connection->key, NULL},
-        {"--tls-password-file", &connection->key_password_file, NULL},
-        {"--user", &connection->user, NULL},
-        {"--password-file", &connection->password_file, NULL},
-        {NULL, NULL, NULL}};
-
-    *words = (words_t){NULL};
-    words->sources = zk_tool_take_options(options, argc, argv, pool);
-    return words->sources != NULL && !(words->dry_run && words->yes);
-}
-
-/* The option that WORDS need and lack; NULL if all are there. */
-static const char *missing_option(const words_t *words)
-{
-    if (words->at == NULL)
-        return "--at T";
-    if (words->path == NULL)
-        return "--path PATH";
-    return words->into == NULL ? "--into HOST:PORT" : NULL;
-}
 
 /* ---- what would change ---- */
 
-static void show_item(const zk_tool_t *tool, zk_restore_t *put, const zk_restore_item_t *item)
+static void show_item(const zk_tool_t *tool, zk_subtree_t *put, const zk_subtree_item_t *item)
 {
     zk_stat_persisted_t stat;
 
     if (item->is_missing)
-        fprintf(tool->out, "create %s (%zu bytes)\n", zk_restore_path(put, item),
+        fprintf(tool->out, "create %s (%zu bytes)\n", zk_subtree_path(put, item),
                 zk_str_size(zk_znode_data(item->znode)));
     else if (item->has_other_data || item->has_other_acl)
-        fprintf(tool->out, "change %s (%s%s%s)\n", zk_restore_path(put, item),
+        fprintf(tool->out, "change %s (%s%s%s)\n", zk_subtree_path(put, item),
                 item->has_other_data ? "data" : "",
                 item->has_other_data && item->has_other_acl ? ", " : "",
                 item->has_other_acl ? "ACL" : "");
@@ -89,17 +44,17 @@ static void show_item(const zk_tool_t *tool, zk_restore_t *put, const zk_restore
         return;
     zk_znode_stat_persisted(item->znode, &stat);
     fprintf(tool->out, "number the next sequential child of %s %010" PRId32 "\n",
-            zk_restore_path(put, item), stat.cversion);
+            zk_subtree_path(put, item), stat.cversion);
 }
 
 /* Show the changes; at a terminal only the first ones. */
-static void show(const zk_tool_t *tool, zk_restore_t *put, bool is_short)
+static void show(const zk_tool_t *tool, zk_subtree_t *put, bool is_short)
 {
     int64_t shown = 0;
     size_t i;
 
     for (i = 0; i < put->count; i++) {
-        const zk_restore_item_t *item = &put->items[i];
+        const zk_subtree_item_t *item = &put->items[i];
 
         if (!item->is_missing && !item->has_other_data && !item->has_other_acl &&
             item->skipped_numbers == 0)
@@ -121,15 +76,15 @@ static void show(const zk_tool_t *tool, zk_restore_t *put, bool is_short)
         fprintf(tool->out,
                 "%" PRId64 " znodes had more than %d children in their life: their next sequential "
                 "child gets a lower number than before\n",
-                put->low_counters, ZK_RESTORE_NUMBERS_MAX);
+                put->low_counters, ZK_SUBTREE_NUMBERS_MAX);
 }
 
-static int write_all(const zk_tool_t *tool, zk_restore_t *put)
+static int write_all(const zk_tool_t *tool, zk_subtree_t *put)
 {
     int64_t transactions = 0;
     zk_note_t note = {""};
 
-    if (zk_restore_write(put, &transactions, &note) == APR_SUCCESS) {
+    if (zk_subtree_write(put, &transactions, &note) == APR_SUCCESS) {
         fprintf(tool->out, "restored in %" PRId64 " transaction%s\n", transactions,
                 transactions == 1 ? "" : "s");
         return ZK_TOOL_OK;
@@ -150,11 +105,11 @@ static int put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t
                     zk_client_t *client)
 {
     zk_note_t note = {""};
-    zk_restore_t put;
+    zk_subtree_t put;
     int code = ZK_TOOL_OK;
 
-    if (zk_restore_compare(&put, past->tree, zk_str(words->path), client, &note) != APR_SUCCESS) {
-        code = fail(tool, &note);
+    if (zk_subtree_compare(&put, past->tree, zk_str(words->path), client, &note) != APR_SUCCESS) {
+        code = zk_tool_report(tool, &note);
     } else if (put.missing + put.other_data + put.other_acl + put.raised == 0) {
         fprintf(tool->out, "'%s' is as it was\n", words->path);
     } else {
@@ -167,7 +122,7 @@ static int put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t
             code = write_all(tool, &put);
         }
     }
-    zk_restore_free(&put);
+    zk_subtree_free(&put);
     return code;
 }
 
@@ -188,37 +143,39 @@ static int connect_and_put_back(const zk_tool_t *tool, const words_t *words, con
         return code;
     }
     if (!is_prepared || zk_connector_open(&client, &connector, words->into, tool->pool, &note) != APR_SUCCESS)
-        return fail(tool, &note);
+        return zk_tool_report(tool, &note);
     code = put_back(tool, words, past, client);
     zk_client_close(client);
     zk_client_destroy(client);
     return code;
 }
 
-int zk_tool_restore_subtree(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_restore_subtree(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
+    words_t words = {.at = zk_arguments_value(arguments, "--at"),
+                     .path = zk_arguments_value(arguments, "--path"),
+                     .into = zk_arguments_value(arguments, "--into"),
+                     .dry_run = zk_arguments_has(arguments, "--dry-run"),
+                     .yes = zk_arguments_has(arguments, "--yes"),
+                     .connection = zk_connect_options_of(arguments)};
     zk_past_t *past;
     zk_history_t *history;
     zk_note_t note = {""};
-    words_t words;
     zk_str_t scope;
     int code;
     apr_status_t rv;
 
-    if (!take_words(&words, argc, argv, tool->pool))
-        return zk_tool_restore_use(tool, NULL);
-    if (missing_option(&words) != NULL)
-        return zk_tool_restore_use(tool, missing_option(&words));
+    if (words.dry_run && words.yes)
+        return zk_tool_refuse(tool, arguments, "--dry-run and --yes exclude each other");
     if (zk_tool_take_path(&words.path, tool->pool, &note) != APR_SUCCESS)
-        return fail(tool, &note);
-    rv = zk_tool_open_history(&history, (const char *const *)(void *)words.sources->elts,
-                              words.sources->nelts, tool->pool, &note);
-    scope = zk_restore_scope(zk_str(words.path));
+        return zk_tool_report(tool, &note);
+    rv = zk_tool_open_history(&history, arguments->words, arguments->count, tool->pool, &note);
+    scope = zk_subtree_scope(zk_str(words.path));
     if (rv == APR_SUCCESS)
         rv = zk_tool_open_past(&past, history, "--at", words.at,
                                apr_pstrmemdup(tool->pool, scope.data, zk_str_size(scope)), tool->pool, &note);
     if (rv != APR_SUCCESS)
-        return fail(tool, &note);
+        return zk_tool_report(tool, &note);
     code = connect_and_put_back(tool, &words, past);
     zk_past_close(past);
     return code;

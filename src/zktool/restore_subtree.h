@@ -15,7 +15,7 @@
 #include "tree/tree.h"
 
 /* One znode of the past, and how the present one differs. */
-typedef struct zk_restore_item {
+typedef struct zk_subtree_item {
     const zk_znode_t *znode;
     size_t parent; /* index of its item; of the root: 0 */
     bool is_above; /* an ancestor of the subtree: created if it is missing, else left alone */
@@ -28,42 +28,42 @@ typedef struct zk_restore_item {
     int32_t counter;           /* children that it has ever had */
     int32_t created_children;  /* that will be created */
     int32_t skipped_numbers;   /* to be used up, so that sequential znodes go on where they were */
-} zk_restore_item_t;
+} zk_subtree_item_t;
 
-typedef struct zk_restore {
+typedef struct zk_subtree {
     zk_client_t *client;
-    zk_restore_item_t *items; /* parents first */
+    zk_subtree_item_t *items; /* parents first */
     size_t count;
     int64_t ephemerals; /* of the past, which are not restored */
     int64_t missing, other_data, other_acl;
     int64_t raised;       /* znodes with skipped_numbers */
     int64_t low_counters; /* those whose counter is too far behind */
     zk_buffer_t path;     /* for messages */
-} zk_restore_t;
+} zk_subtree_t;
 
 /* The most numbers that are used up for one znode: each costs two operations. */
-#define ZK_RESTORE_NUMBERS_MAX 1000000
+#define ZK_SUBTREE_NUMBERS_MAX 1000000
 
 /* The subtree of the past that is needed to restore TOP: the counter of a sequential znode's parent follows from all of
  * its siblings. */
-zk_str_t zk_restore_scope(zk_str_t top);
+zk_str_t zk_subtree_scope(zk_str_t top);
 
 /* List the znodes of TREE on the way to TOP, at it and below it, and compare each with the one that
- * CLIENT finds.  PUT is freed with zk_restore_free.  ZK_E_NOT_FOUND if there was no TOP; fails too
+ * CLIENT finds.  PUT is freed with zk_subtree_free.  ZK_E_NOT_FOUND if there was no TOP; fails too
  * if one of them is an ephemeral znode now. */
-apr_status_t zk_restore_compare(zk_restore_t *put, const zk_tree_t *tree, zk_str_t top, zk_client_t *client,
+apr_status_t zk_subtree_compare(zk_subtree_t *put, const zk_tree_t *tree, zk_str_t top, zk_client_t *client,
                             zk_note_t *note);
 
-void zk_restore_free(zk_restore_t *put);
+void zk_subtree_free(zk_subtree_t *put);
 
 /* The path of ITEM, until the next call. */
-const char *zk_restore_path(zk_restore_t *put, const zk_restore_item_t *item);
+const char *zk_subtree_path(zk_subtree_t *put, const zk_subtree_item_t *item);
 
 /* The permissions that ACL gives to anybody. */
-int32_t zk_restore_perms(const zk_acl_vector_t *acl);
+int32_t zk_subtree_perms(const zk_acl_vector_t *acl);
 
 /* Write the differences.  *TRANSACTIONS receives how many were written, also after a failure: only
  * if it is 0 nothing was changed. */
-apr_status_t zk_restore_write(zk_restore_t *put, int64_t *transactions, zk_note_t *note);
+apr_status_t zk_subtree_write(zk_subtree_t *put, int64_t *transactions, zk_note_t *note);
 
 #endif

@@ -18,7 +18,7 @@ enum { UNDER_WAY_MAX = 1000, STEP_MS = 1000, SEQUENCE_DIGITS = 10 };
 
 /* The questions that are under way. */
 typedef struct compare {
-    zk_restore_t *put;
+    zk_subtree_t *put;
     int under_way;
     int32_t code; /* of the first failure */
     size_t failed;
@@ -37,13 +37,13 @@ static bool is_ephemeral(const zk_znode_t *znode)
     return zk_owner_kind(zk_znode_owner(znode), false, NULL) == ZK_ZNODE_EPHEMERAL;
 }
 
-static void add(zk_restore_t *put, size_t *capacity, const zk_znode_t *znode, bool is_above)
+static void add(zk_subtree_t *put, size_t *capacity, const zk_znode_t *znode, bool is_above)
 {
     if (put->count == *capacity) {
         *capacity = *capacity == 0 ? 64 : *capacity * 2;
         put->items = zk_realloc(put->items, *capacity * sizeof(*put->items));
     }
-    put->items[put->count++] = (zk_restore_item_t){.znode = znode, .is_above = is_above};
+    put->items[put->count++] = (zk_subtree_item_t){.znode = znode, .is_above = is_above};
 }
 
 /* The znode after ZNODE in preorder, without those below it if IS_DONE; NULL after TOP. */
@@ -66,7 +66,7 @@ static bool is_system(const zk_znode_t *znode)
            zk_str_equal_c(zk_znode_name(znode), "zookeeper");
 }
 
-static void list(zk_restore_t *put, const zk_znode_t *top)
+static void list(zk_subtree_t *put, const zk_znode_t *top)
 {
     const zk_znode_t *znode;
     size_t capacity = 0;
@@ -75,7 +75,7 @@ static void list(zk_restore_t *put, const zk_znode_t *top)
     for (znode = zk_znode_parent(top); znode != NULL; znode = zk_znode_parent(znode))
         add(put, &capacity, znode, true);
     for (i = 0; i < put->count / 2; i++) { /* the root first */
-        zk_restore_item_t item = put->items[i];
+        zk_subtree_item_t item = put->items[i];
 
         put->items[i] = put->items[put->count - 1 - i];
         put->items[put->count - 1 - i] = item;
@@ -104,7 +104,7 @@ static void on_data(void *baton, int32_t code, zk_str_t body)
 {
     question_t *question = baton;
     compare_t *compare = question->compare;
-    zk_restore_item_t *item = &compare->put->items[question->item];
+    zk_subtree_item_t *item = &compare->put->items[question->item];
     zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
     zk_get_data_response_t answer;
 
@@ -154,7 +154,7 @@ static bool is_same_acl(const zk_acl_vector_t *was, const zk_acl_vector_t *is)
     return true;
 }
 
-int32_t zk_restore_perms(const zk_acl_vector_t *acl)
+int32_t zk_subtree_perms(const zk_acl_vector_t *acl)
 {
     int32_t perms = 0;
     int32_t i;
@@ -168,7 +168,7 @@ static void on_acl(void *baton, int32_t code, zk_str_t body)
 {
     question_t *question = baton;
     compare_t *compare = question->compare;
-    zk_restore_item_t *item = &compare->put->items[question->item];
+    zk_subtree_item_t *item = &compare->put->items[question->item];
     zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
     zk_get_acl_response_t answer;
 
@@ -181,7 +181,7 @@ static void on_acl(void *baton, int32_t code, zk_str_t body)
         failed(question, ZK_CODE_MARSHALLING_ERROR);
     } else {
         item->has_other_acl = !is_same_acl(&zk_znode_acl(item->znode)->acl, &answer.acl);
-        item->perms = zk_restore_perms(&answer.acl);
+        item->perms = zk_subtree_perms(&answer.acl);
         item->aversion = answer.stat.aversion;
     }
     zk_free(question);
@@ -201,11 +201,11 @@ static void ask(compare_t *compare, size_t i, int32_t opcode, const zk_record_de
 
 static void ask_all(compare_t *compare)
 {
-    zk_restore_t *put = compare->put;
+    zk_subtree_t *put = compare->put;
     size_t i;
 
     for (i = 0; i < put->count && compare->code == ZK_CODE_OK; i++) {
-        zk_str_t path = zk_str(zk_restore_path(put, &put->items[i]));
+        zk_str_t path = zk_str(zk_subtree_path(put, &put->items[i]));
         const zk_get_data_request_t data = {path, false};
         const zk_get_acl_request_t acl = {path};
 
@@ -222,7 +222,7 @@ static void ask_all(compare_t *compare)
 /* ---- the sum ---- */
 
 /* Items are in preorder, so the parent of each is the item before it, or an ancestor of that. */
-static void count_created(zk_restore_t *put)
+static void count_created(zk_subtree_t *put)
 {
     size_t i;
 
@@ -245,7 +245,7 @@ static bool is_sequential(zk_str_t name)
     return digits >= SEQUENCE_DIGITS;
 }
 
-zk_str_t zk_restore_scope(zk_str_t top)
+zk_str_t zk_subtree_scope(zk_str_t top)
 {
     zk_str_t scope = top;
     zk_str_t path;
@@ -258,20 +258,20 @@ zk_str_t zk_restore_scope(zk_str_t top)
 
 /* An ancestor keeps its counter, unless a sequential child comes back: the counter would reach that name, and stay
  * there. */
-static bool keeps_counter(const zk_restore_t *put, size_t i)
+static bool keeps_counter(const zk_subtree_t *put, size_t i)
 {
-    const zk_restore_item_t *item = &put->items[i];
+    const zk_subtree_item_t *item = &put->items[i];
 
     return item->is_above && (item->created_children == 0 || !is_sequential(zk_znode_name(put->items[i + 1].znode)));
 }
 
-static void sum(zk_restore_t *put)
+static void sum(zk_subtree_t *put)
 {
     size_t i;
 
     count_created(put);
     for (i = 0; i < put->count; i++) {
-        zk_restore_item_t *item = &put->items[i];
+        zk_subtree_item_t *item = &put->items[i];
         zk_stat_persisted_t stat;
         int64_t lacking;
 
@@ -282,7 +282,7 @@ static void sum(zk_restore_t *put)
             continue;
         zk_znode_stat_persisted(item->znode, &stat);
         lacking = (int64_t)stat.cversion - item->counter - item->created_children;
-        if (lacking > ZK_RESTORE_NUMBERS_MAX) {
+        if (lacking > ZK_SUBTREE_NUMBERS_MAX) {
             put->low_counters++;
         } else if (lacking > 0) {
             item->skipped_numbers = (int32_t)lacking;
@@ -292,7 +292,7 @@ static void sum(zk_restore_t *put)
 }
 
 /* What is written to an ephemeral znode would go with its session. */
-static apr_status_t refuse_ephemerals(zk_restore_t *put, zk_note_t *note)
+static apr_status_t refuse_ephemerals(zk_subtree_t *put, zk_note_t *note)
 {
     size_t i;
 
@@ -300,17 +300,17 @@ static apr_status_t refuse_ephemerals(zk_restore_t *put, zk_note_t *note)
         if (put->items[i].is_ephemeral_now)
             return zk_note(note, APR_EGENERAL,
                            "'%s' is an ephemeral znode now, unlike then: delete it, or wait until its session ends",
-                           zk_restore_path(put, &put->items[i]));
+                           zk_subtree_path(put, &put->items[i]));
     return APR_SUCCESS;
 }
 
-apr_status_t zk_restore_compare(zk_restore_t *put, const zk_tree_t *tree, zk_str_t top, zk_client_t *client,
+apr_status_t zk_subtree_compare(zk_subtree_t *put, const zk_tree_t *tree, zk_str_t top, zk_client_t *client,
                             zk_note_t *note)
 {
     const zk_znode_t *znode = zk_tree_find(tree, top);
     compare_t compare = {.put = put};
 
-    *put = (zk_restore_t){.client = client, .path = ZK_BUFFER_INIT};
+    *put = (zk_subtree_t){.client = client, .path = ZK_BUFFER_INIT};
     if (znode == NULL)
         return zk_note(note, ZK_E_NOT_FOUND, "there was no znode '%.*s' at that time",
                        (int)zk_str_size(top), top.data);
@@ -320,12 +320,12 @@ apr_status_t zk_restore_compare(zk_restore_t *put, const zk_tree_t *tree, zk_str
     zk_arena_destroy(compare.arena);
     if (compare.code != ZK_CODE_OK)
         return zk_note(note, APR_EGENERAL, "cannot read '%s': %s",
-                       zk_restore_path(put, &put->items[compare.failed]), zk_code_text(compare.code));
+                       zk_subtree_path(put, &put->items[compare.failed]), zk_code_text(compare.code));
     sum(put);
     return refuse_ephemerals(put, note);
 }
 
-const char *zk_restore_path(zk_restore_t *put, const zk_restore_item_t *item)
+const char *zk_subtree_path(zk_subtree_t *put, const zk_subtree_item_t *item)
 {
     zk_buffer_clear(&put->path);
     zk_znode_path(item->znode, &put->path);
@@ -333,9 +333,9 @@ const char *zk_restore_path(zk_restore_t *put, const zk_restore_item_t *item)
     return (const char *)zk_buffer_bytes(&put->path);
 }
 
-void zk_restore_free(zk_restore_t *put)
+void zk_subtree_free(zk_subtree_t *put)
 {
     zk_free(put->items);
     zk_buffer_free(&put->path);
-    *put = (zk_restore_t){.client = NULL};
+    *put = (zk_subtree_t){.client = NULL};
 }

@@ -27,7 +27,7 @@
 enum { STEP_MS = 1000, IMPOSSIBLE_VERSION = -2 };
 
 typedef struct writer {
-    zk_restore_t *put;
+    zk_subtree_t *put;
     zk_buffer_t body;
     zk_buffer_t owners; /* index of the item of each operation in BODY, a size_t */
     zk_buffer_t child;  /* path of the child that uses up numbers */
@@ -115,7 +115,7 @@ static apr_status_t flush(writer_t *writer, zk_note_t *note)
     zk_buffer_clear(&writer->body);
     zk_buffer_clear(&writer->owners);
     if (code != ZK_CODE_OK)
-        return explain(zk_restore_path(writer->put, &writer->put->items[owner]), code, note);
+        return explain(zk_subtree_path(writer->put, &writer->put->items[owner]), code, note);
     writer->transactions++;
     return APR_SUCCESS;
 }
@@ -136,13 +136,13 @@ static apr_status_t add(writer_t *writer, size_t item, int32_t type, const zk_re
 
 /* ---- ACLs ---- */
 
-static const zk_acl_vector_t *old_acl(const zk_restore_item_t *item)
+static const zk_acl_vector_t *old_acl(const zk_subtree_item_t *item)
 {
     return &zk_znode_acl(item->znode)->acl;
 }
 
 /* What the writes need on the znode of ITEM. */
-static int32_t needed_perms(const zk_restore_item_t *item)
+static int32_t needed_perms(const zk_subtree_item_t *item)
 {
     return (item->created_children > 0 ? ZK_PERM_CREATE : 0) |
            (item->skipped_numbers > 0 ? ZK_PERM_CREATE | ZK_PERM_DELETE : 0) |
@@ -150,9 +150,9 @@ static int32_t needed_perms(const zk_restore_item_t *item)
 }
 
 /* Is an interim ACL both necessary and possible? */
-static bool needs_interim_acl(const zk_restore_item_t *item)
+static bool needs_interim_acl(const zk_subtree_item_t *item)
 {
-    int32_t old = zk_restore_perms(old_acl(item));
+    int32_t old = zk_subtree_perms(old_acl(item));
     int32_t needed = needed_perms(item);
 
     if (item->is_above && !item->is_missing)
@@ -162,13 +162,13 @@ static bool needs_interim_acl(const zk_restore_item_t *item)
 }
 
 /* What the interim ACL of ITEM has to add to the old one; 0 without one. */
-static int32_t added_perms(const zk_restore_item_t *item)
+static int32_t added_perms(const zk_subtree_item_t *item)
 {
-    return needs_interim_acl(item) ? needed_perms(item) & ~zk_restore_perms(old_acl(item)) : 0;
+    return needs_interim_acl(item) ? needed_perms(item) & ~zk_subtree_perms(old_acl(item)) : 0;
 }
 
 /* The old ACL of ITEM with what an interim one adds, until the next call. */
-static zk_acl_vector_t interim_acl(writer_t *writer, const zk_restore_item_t *item)
+static zk_acl_vector_t interim_acl(writer_t *writer, const zk_subtree_item_t *item)
 {
     zk_acl_vector_t acl = *old_acl(item);
     size_t size = (size_t)acl.count * sizeof(*acl.items);
@@ -185,21 +185,21 @@ static zk_acl_vector_t interim_acl(writer_t *writer, const zk_restore_item_t *it
     return acl;
 }
 
-static int32_t call_set_acl(writer_t *writer, const zk_restore_item_t *item, zk_acl_vector_t acl, int32_t version)
+static int32_t call_set_acl(writer_t *writer, const zk_subtree_item_t *item, zk_acl_vector_t acl, int32_t version)
 {
-    const zk_set_acl_request_t record = {zk_str(zk_restore_path(writer->put, item)), acl, version};
+    const zk_set_acl_request_t record = {zk_str(zk_subtree_path(writer->put, item)), acl, version};
     const zk_client_request_t request = {
         .opcode = ZK_OP_SET_ACL, .desc = &zk_record_set_acl_request, .record = &record};
 
     return call(writer, &request, NULL);
 }
 
-static apr_status_t set_acl(writer_t *writer, zk_restore_item_t *item, zk_acl_vector_t acl, zk_note_t *note)
+static apr_status_t set_acl(writer_t *writer, zk_subtree_item_t *item, zk_acl_vector_t acl, zk_note_t *note)
 {
     int32_t code = call_set_acl(writer, item, acl, item->aversion);
 
     if (code != ZK_CODE_OK)
-        return explain(zk_restore_path(writer->put, item), code, note);
+        return explain(zk_subtree_path(writer->put, item), code, note);
     item->aversion++;
     writer->transactions++;
     return APR_SUCCESS;
@@ -211,14 +211,14 @@ static apr_status_t check_acl_rights(writer_t *writer, zk_note_t *note)
     size_t i;
 
     for (i = 0; i < writer->put->count; i++) {
-        const zk_restore_item_t *item = &writer->put->items[i];
+        const zk_subtree_item_t *item = &writer->put->items[i];
         int32_t code;
 
         if (item->is_missing || !(item->has_other_acl || needs_interim_acl(item)))
             continue;
         code = call_set_acl(writer, item, *old_acl(item), IMPOSSIBLE_VERSION);
         if (code != ZK_CODE_BAD_VERSION)
-            return explain(zk_restore_path(writer->put, item), code, note);
+            return explain(zk_subtree_path(writer->put, item), code, note);
     }
     return APR_SUCCESS;
 }
@@ -230,7 +230,7 @@ static apr_status_t set_interim_acls(writer_t *writer, zk_note_t *note)
     size_t i;
 
     for (i = 0; i < writer->put->count && rv == APR_SUCCESS; i++) {
-        zk_restore_item_t *item = &writer->put->items[i];
+        zk_subtree_item_t *item = &writer->put->items[i];
 
         if (!item->is_missing && needs_interim_acl(item))
             rv = set_acl(writer, item, interim_acl(writer, item), note);
@@ -244,7 +244,7 @@ static apr_status_t set_old_acls(writer_t *writer, zk_note_t *note)
     size_t i;
 
     for (i = 0; i < writer->put->count && rv == APR_SUCCESS; i++) {
-        zk_restore_item_t *item = &writer->put->items[i];
+        zk_subtree_item_t *item = &writer->put->items[i];
 
         if (needs_interim_acl(item) ? added_perms(item) != 0 : item->has_other_acl)
             rv = set_acl(writer, item, *old_acl(item), note);
@@ -258,7 +258,7 @@ static apr_status_t create(writer_t *writer, size_t i, zk_note_t *note)
 {
     const zk_znode_t *znode = writer->put->items[i].znode;
     zk_create_ttl_request_t request = {.path =
-                                           zk_str(zk_restore_path(writer->put, &writer->put->items[i])),
+                                           zk_str(zk_subtree_path(writer->put, &writer->put->items[i])),
                                        .data = zk_znode_data(znode),
                                        .acl = interim_acl(writer, &writer->put->items[i])};
     zk_create_request_t plain = {request.path, request.data, request.acl, ZK_CREATE_PERSISTENT};
@@ -280,7 +280,7 @@ static apr_status_t create(writer_t *writer, size_t i, zk_note_t *note)
 static apr_status_t use_up_numbers(writer_t *writer, size_t i, zk_note_t *note)
 {
     static const zk_acl_t everyone = {ZK_PERM_ALL, {{"world", 5}, {"anyone", 6}}};
-    const zk_restore_item_t *item = &writer->put->items[i];
+    const zk_subtree_item_t *item = &writer->put->items[i];
     zk_create_request_t create_request = {.acl = {1, (zk_acl_t *)(uintptr_t)&everyone}};
     zk_delete_request_t delete_request = {.version = -1};
     apr_status_t rv = APR_SUCCESS;
@@ -304,15 +304,15 @@ static apr_status_t use_up_numbers(writer_t *writer, size_t i, zk_note_t *note)
 
 static apr_status_t set_data(writer_t *writer, size_t i, zk_note_t *note)
 {
-    const zk_restore_item_t *item = &writer->put->items[i];
-    const zk_set_data_request_t request = {zk_str(zk_restore_path(writer->put, item)),
+    const zk_subtree_item_t *item = &writer->put->items[i];
+    const zk_set_data_request_t request = {zk_str(zk_subtree_path(writer->put, item)),
                                            zk_znode_data(item->znode), item->version};
 
     return add(writer, i, ZK_OP_SET_DATA, &zk_record_set_data_request, &request,
                zk_str_size(request.data), note);
 }
 
-apr_status_t zk_restore_write(zk_restore_t *put, int64_t *transactions, zk_note_t *note)
+apr_status_t zk_subtree_write(zk_subtree_t *put, int64_t *transactions, zk_note_t *note)
 {
     writer_t writer = {
         .put = put, .body = ZK_BUFFER_INIT, .owners = ZK_BUFFER_INIT, .child = ZK_BUFFER_INIT, .acl = ZK_BUFFER_INIT};

@@ -26,14 +26,6 @@ typedef struct printer {
     int inode;
 } printer_t;
 
-static void print_usage(FILE *to)
-{
-    fputs("USAGE: SnapshotFormatter [-d|-json] snapshot_file\n"
-          "       -d dump the data for each znode\n"
-          "       -json dump znode info in json format\n",
-          to);
-}
-
 /* Java's %#016x: sixteen characters with the 0x. */
 static void print_hex(FILE *out, const char *name, int64_t value)
 {
@@ -156,27 +148,14 @@ static int print_snapshot(zk_tool_t *tool, const char *file, bool with_data, boo
     return ZK_TOOL_OK;
 }
 
-int zk_tool_snapshot(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_snapshot(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    const char *file = NULL;
-    bool with_data = false;
-    bool as_json = false;
+    const char *file = arguments->words[0];
+    bool with_data = zk_arguments_has(arguments, "-d");
+    bool as_json = zk_arguments_has(arguments, "--json");
     apr_finfo_t info;
     char *full;
-    int i;
 
-    for (i = 0; i < argc && file == NULL; i++) {
-        if (strcmp(argv[i], "-d") == 0)
-            with_data = true;
-        else if (strcmp(argv[i], "-json") == 0)
-            as_json = true;
-        else
-            file = argv[i];
-    }
-    if (file == NULL || i != argc) {
-        print_usage(tool->err);
-        return ZK_TOOL_INVALID;
-    }
     if (apr_stat(&info, file, APR_FINFO_TYPE, tool->pool) != APR_SUCCESS) {
         if (apr_filepath_merge(&full, NULL, file, 0, tool->pool) != APR_SUCCESS)
             full = (char *)(uintptr_t)file;

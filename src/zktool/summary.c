@@ -4,25 +4,12 @@
  * Facts: SnapshotRecursiveSummary.java. */
 #include "zktool/tool.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
-#include <stdlib.h>
 
+#include "base/value.h"
 #include "zktool/snapshot_tree.h"
 #include "zktool/text.h"
-
-static void print_usage(FILE *to)
-{
-    fputs(
-        "USAGE:\n\n"
-        "SnapshotRecursiveSummary  <snapshot_file>  <starting_node>  <max_depth>\n\n"
-        "snapshot_file:    path to the zookeeper snapshot\n\n"
-        "starting_node:    the znode at which the summary begins\n\n"
-        "max_depth:        levels below it that are printed; 0: all. Sums are of everything below "
-        "in any case.\n",
-        to);
-}
 
 static void put_tab(FILE *out, int level)
 {
@@ -48,32 +35,22 @@ static void print_level(FILE *out, const zk_snapshot_node_t *node, int level, in
         print_level(out, node->children[i], level + 1, depth_max);
 }
 
-int zk_tool_summary(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_summary(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
+    const char *file = arguments->words[0];
+    const char *path = arguments->words[1];
     const zk_snapshot_node_t *start;
     zk_snapshot_tree_t *tree;
     zk_note_t note = {""};
-    char *end;
-    long depth_max;
+    int64_t depth_max = 0;
 
-    if (argc != 3) {
-        print_usage(tool->err);
-        return ZK_TOOL_INVALID;
-    }
-    errno = 0;
-    depth_max = strtol(argv[2], &end, 10);
-    if (*end != '\0' || end == argv[2] || errno != 0 || depth_max < INT_MIN ||
-        depth_max > INT_MAX) {
-        print_usage(tool->err);
-        return ZK_TOOL_INVALID;
-    }
-    if (zk_snapshot_tree_read(&tree, argv[0], false, tool->pool, &note) != APR_SUCCESS) {
-        fprintf(tool->err, "%s\n", note.text);
-        return ZK_TOOL_FAILED;
-    }
-    start = zk_snapshot_tree_find(tree, argv[1]);
+    if (!zk_value_parse_int(arguments->words[2], &depth_max, INT_MIN, INT_MAX))
+        return zk_tool_refuse(tool, arguments, "MAXDEPTH must be a number, not '%s'", arguments->words[2]);
+    if (zk_snapshot_tree_read(&tree, file, false, tool->pool, &note) != APR_SUCCESS)
+        return zk_tool_report(tool, &note);
+    start = zk_snapshot_tree_find(tree, path);
     if (start == NULL) {
-        fprintf(tool->err, "there is no znode '%s' in '%s'\n", argv[1], argv[0]);
+        fprintf(tool->err, "there is no znode '%s' in '%s'\n", path, file);
         return ZK_TOOL_FAILED;
     }
     print_level(tool->out, start, 0, (int)depth_max);

@@ -29,7 +29,6 @@
 #define PADDING_BYTES ((int64_t)64 << 20)
 
 typedef struct txnlog_words {
-    bool help;
     bool recover;
     bool verbose;
     bool yes;
@@ -53,98 +52,30 @@ typedef struct txnlog_job {
     zk_note_t note;
 } txnlog_job_t;
 
-static void print_usage(FILE *to)
-{
-    fputs("usage: TxnLogToolkit [-dhrvcy] <txn_log_file_name> (-z <zxid>)\n"
-          " -c,--chop           Chop mode. Chop txn file to a zxid.\n"
-          " -d,--dump           Dump mode. Print all entries of the log file (default)\n"
-          " -h,--help           Print help message\n"
-          " -r,--recover        Recovery mode. Re-calculate CRC for broken entries.\n"
-          "    --upstream-dates Print times as upstream's toolkit does\n"
-          " -v,--verbose        Be verbose in recovery mode: print all entries, not just fixed "
-          "ones.\n"
-          " -y,--yes            Non-interactive mode: repair all CRC errors without asking\n"
-          " -z,--zxid <arg>     Used with chop. Zxid to which to chop.\n",
-          to);
-}
-
 /* ---- words ---- */
 
-static bool set_flag(txnlog_words_t *words, char flag)
+static txnlog_words_t take_words(const zk_arguments_t *arguments)
 {
-    switch (flag) {
-    case 'd':
-        return true;
-    case 'h':
-        words->help = true;
-        return true;
-    case 'r':
-        words->recover = true;
-        return true;
-    case 'v':
-        words->verbose = true;
-        return true;
-    case 'y':
-        words->yes = true;
-        return true;
-    case 'c':
-        words->chop = true;
-        return true;
-    default:
-        return false;
-    }
+    return (txnlog_words_t){.recover = zk_arguments_has(arguments, "--recover"),
+                            .verbose = zk_arguments_has(arguments, "--verbose"),
+                            .yes = zk_arguments_has(arguments, "--yes"),
+                            .chop = zk_arguments_has(arguments, "--chop"),
+                            .form = zk_arguments_has(arguments, "--upstream-dates") ? ZK_TIME_UPSTREAM : ZK_TIME_ISO,
+                            .zxid_text = zk_arguments_value(arguments, "--zxid"),
+                            .file = zk_arguments_word(arguments, 0)};
 }
 
-/* One word with a flag or several; *NEXT advances when the value is the next word. */
-static bool take_option(txnlog_words_t *words, int argc, const char *const *argv, int *next)
+/* Upstream's toolkit accepts these words and ignores them, so they are no faults. */
+static void tell_idle_words(FILE *err, const txnlog_words_t *words, const zk_arguments_t *arguments)
 {
-    static const struct {
-        const char *name;
-        char flag;
-    } names[] = {{"--dump", 'd'},    {"--help", 'h'}, {"--recover", 'r'},
-                 {"--verbose", 'v'}, {"--yes", 'y'},  {"--chop", 'c'}};
-    const char *word = argv[*next];
-    size_t i;
-
-    if (strcmp(word, "-z") == 0 || strcmp(word, "--zxid") == 0) {
-        if (*next + 1 >= argc)
-            return false;
-        words->zxid_text = argv[++*next];
-        return true;
-    }
-    if (strncmp(word, "--zxid=", 7) == 0) {
-        words->zxid_text = word + 7;
-        return true;
-    }
-    if (strcmp(word, "--upstream-dates") == 0) {
-        words->form = ZK_TIME_UPSTREAM;
-        return true;
-    }
-    for (i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-        if (strcmp(word, names[i].name) == 0)
-            return set_flag(words, names[i].flag);
-    if (word[1] == '-')
-        return false;
-    for (i = 1; word[i] != '\0'; i++)
-        if (!set_flag(words, word[i]))
-            return false;
-    return true;
-}
-
-static bool take_words(txnlog_words_t *words, int argc, const char *const *argv, const char **bad)
-{
-    int i;
-
-    for (i = 0; i < argc; i++) {
-        *bad = argv[i];
-        if (argv[i][0] == '-' && argv[i][1] != '\0') {
-            if (!take_option(words, argc, argv, &i))
-                return false;
-        } else if (words->file == NULL) {
-            words->file = argv[i];
-        }
-    }
-    return true;
+    if (arguments->count > 1)
+        fprintf(err, "note: only the first of %d files is read\n", arguments->count);
+    if (words->chop && (words->recover || words->verbose || words->yes))
+        fputs("note: -r, -v and -y have no effect with -c\n", err);
+    else if (words->yes && !words->recover)
+        fputs("note: -y has no effect without -r\n", err);
+    if (zk_arguments_has(arguments, "--dump") && (words->chop || (words->recover && !words->verbose)))
+        fputs("note: -d has no effect with -c or -r\n", err);
 }
 
 /* Long.decode: decimal, 0x or # hex, leading 0 octal, a leading sign. */
@@ -454,30 +385,18 @@ static int chop(txnlog_job_t *job)
     return fail(job, ZK_TOOL_INVALID);
 }
 
-int zk_tool_txnlog(zk_tool_t *tool, int argc, const char *const *argv)
+int zk_tool_txnlog(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    txnlog_job_t job = {.tool = tool, .words = {.form = ZK_TIME_ISO}};
-    const char *bad = "";
-    apr_finfo_t info;
+    txnlog_job_t job = {.tool = tool, .words = take_words(arguments)};
     apr_status_t rv;
     int code;
 
-    if (!take_words(&job.words, argc, argv, &bad)) {
-        fprintf(tool->err, "Unrecognized option: %s\n\n", bad);
-        print_usage(tool->err);
-        return ZK_TOOL_FAILED;
-    }
-    if (job.words.help || job.words.file == NULL) {
-        print_usage(tool->out);
-        return job.words.help ? ZK_TOOL_OK : ZK_TOOL_FAILED;
-    }
-    if (job.words.chop != (job.words.zxid_text != NULL)) {
-        fprintf(tool->err, "-c and -z are used together\n\n");
-        print_usage(tool->err);
-        return ZK_TOOL_FAILED;
-    }
-    if (apr_stat(&info, job.words.file, APR_FINFO_TYPE, tool->pool) != APR_SUCCESS ||
-        info.filetype != APR_REG) {
+    if (job.words.file == NULL)
+        return zk_tool_refuse(tool, arguments, "FILE is missing");
+    if (job.words.chop != (job.words.zxid_text != NULL))
+        return zk_tool_refuse(tool, arguments, "-c and -z are used together");
+    tell_idle_words(tool->err, &job.words, arguments);
+    if (!zk_tool_is_file(job.words.file, tool->pool)) {
         fprintf(tool->err, "File doesn't exist or not readable: %s\n", job.words.file);
         return ZK_TOOL_FAILED;
     }

@@ -1,4 +1,4 @@
-"""Tests `zktool restore --path`, which puts a subtree of a running server back to what it was."""
+"""Tests `zktool restore-subtree`, which puts a subtree of a running server back to what it was."""
 
 import os
 import time
@@ -21,7 +21,7 @@ from harness.trees import read_tree
 def restore(build):
     """Runs the command, which has to end with CODE, and returns all that it prints. AT is a zxid or a text."""
     def command(server, at, path='/app', words=('--yes',), source=None, code=0):
-        return run(build.tool, 'restore', '--at', hex(at) if isinstance(at, int) else at, '--path', path,
+        return run(build.tool, 'restore-subtree', '--at', hex(at) if isinstance(at, int) else at, '--path', path,
                    '--into', server.address, *words, source or server.data_dir, merged=True, code=code).stdout
     return command
 

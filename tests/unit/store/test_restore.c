@@ -100,7 +100,7 @@ static void files_are_not_restored_if_newer_data_was_written(void)
     fixture_write_log(fixture_store(), 1, 2);
     zk_test_begin_log(ZK_LOG_INFO);
     CU_ASSERT_EQUAL(take_back(), APR_SUCCESS);
-    CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_end_log(), "zktool restore --dry-run"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_end_log(), "zktool restore-damaged --dry-run"));
     CU_ASSERT_EQUAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
     CU_ASSERT_EQUAL(result.loaded.last_zxid, 2);
 }

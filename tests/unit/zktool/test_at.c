@@ -31,6 +31,8 @@ static void ls_lists_the_children_of_that_moment(void)
                            "[n-0000000000, n-0000000001, n-0000000002]\n");
     CU_ASSERT_STRING_EQUAL(run_tool("", "ls", "-R", "--at", "0xf", "/seq", dir, NULL).out,
                            "/seq\n/seq/n-0000000000\n/seq/n-0000000001\n");
+    CU_ASSERT_STRING_EQUAL(run_tool("", "ls", "-R", "--at", "0xe", "/seq", dir, "--json", NULL).out,
+                           "{\"path\":\"/seq\",\"paths\":[\"/seq\",\"/seq/n-0000000000\"]}\n");
     contains(run_tool("", "ls", "--json", "--at", "0xe", "/seq", dir, NULL).out,
              "{\"path\":\"/seq\",\"children\":[\"n-0000000000\"],\"stat\":{");
 }
@@ -78,7 +80,7 @@ static void diff_prints_what_changed_in_both_directions(void)
              "{\"path\":\"/ver\",\"before\":{\"kind\":\"persistent\",\"data\":\"1\",");
     CU_ASSERT_EQUAL(run_tool("", "diff", "0x38", "0x38", "/", dir, NULL).code, ZK_TOOL_OK);
     CU_ASSERT_EQUAL(run_tool("", "diff", "0x38", "/", dir, NULL).code, ZK_TOOL_INVALID);
-    contains(run_tool("", "diff", "0x38", "/ver", dir, NULL).err, "two moments are needed");
+    contains(run_tool("", "diff", "0x38", "/ver", dir, NULL).err, "two times are needed");
     CU_ASSERT_EQUAL(run_tool("", "diff", "0x38", "-1x", "/", dir, NULL).code, ZK_TOOL_INVALID);
 }
 

@@ -40,9 +40,9 @@ static void check_round_trip(const char *name, const char *zxid)
     CU_ASSERT_STRING_EQUAL(ran.err, "");
     contains(ran.out, apr_pstrcat(zk_test_pool(), "at zxid 0x", zxid, NULL));
     CU_ASSERT_FALSE(zk_test_exists(zk_test_path("backup.gz.tmp")));
-    CU_ASSERT_EQUAL(run_tool("", "restore", "--dry-run", backup, again, NULL).code, ZK_TOOL_OK);
+    CU_ASSERT_EQUAL(run_tool("", "restore", backup, again, "--dry-run", NULL).code, ZK_TOOL_OK);
     CU_ASSERT_FALSE(zk_test_exists(again));
-    CU_ASSERT_EQUAL(run_tool("", "restore", backup, again, NULL).code, ZK_TOOL_OK);
+    CU_ASSERT_EQUAL(run_tool("", "restore-backup", backup, again, NULL).code, ZK_TOOL_OK);
     epoch = zk_test_read_text(join(again, "version-2/currentEpoch"));
     CU_ASSERT_STRING_EQUAL(zk_test_read_text(join(again, "version-2/acceptedEpoch")), epoch);
     CU_ASSERT_TRUE(strtoll(epoch, NULL, 10) > 0);
@@ -100,7 +100,11 @@ static void nothing_is_overwritten(void)
     contains(ran.err, "has data of a server");
     ran = run_tool("", "restore", dir, backup, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
-    contains(ran.err, "the backup comes first: zktool restore ");
+    contains(ran.err, "the backup comes first: zktool restore-backup ");
+    contains(run_tool("", "restore-backup", dir, backup, NULL).err, "the backup comes first");
+    contains(run_tool("", "restore-backup", dir, dir, NULL).err, "'zktool restore-at'");
+    CU_ASSERT_EQUAL(run_tool("", "restore-damaged", backup, zk_test_path("new"), NULL).code, ZK_TOOL_INVALID);
+    CU_ASSERT_FALSE(zk_test_exists(zk_test_path("new")));
     ran = run_tool("", "restore", backup, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
     contains(ran.err, "name the data directory to make of it");

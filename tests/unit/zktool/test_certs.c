@@ -1,5 +1,5 @@
 /* test_certs.c -- tests making certificates, and what is said about those of a configuration. */
-#include "zktool/certs.h"
+#include "zktool/tool.h"
 
 #include <apr_file_io.h>
 

@@ -64,7 +64,7 @@ static void wrong_arguments_are_refused(void)
     ran_t ran = run_tool("", "compare", "-l", left, NULL);
 
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
-    contains(ran.err, "Missing required options: r, b, n\n");
+    contains(ran.err, "option '--right' is missing\n");
     CU_ASSERT_EQUAL(run_tool("", "compare", "-q", NULL).code, ZK_TOOL_INVALID);
     CU_ASSERT_EQUAL(
         run_tool("", "compare", "-l", left, "-r", "nosuch", "-b", "1", "-n", "1", NULL).code,

@@ -1,4 +1,4 @@
-/* test_restore_at.c -- tests zktool restore --at --to. */
+/* test_restore_at.c -- tests zktool restore-at. */
 #include "tool_fixture.h"
 
 #include <string.h>
@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <apr_strings.h>
 
-#include "zktool/backup.h"
+#include "zktool/restore_backup.h"
 
 static const char *data_dir(void)
 {
@@ -81,17 +81,30 @@ static void nothing_is_overwritten_and_a_failure_leaves_nothing(void)
                     ZK_TOOL_OK);
 }
 
+static void a_dry_run_writes_and_removes_nothing(void)
+{
+    const char *from = data_dir();
+    const char *to = zk_test_path("new");
+
+    contains(run_tool("", "restore-at", from, "--at=now", "--to", to, "--dry-run", NULL).out, "would restore ");
+    CU_ASSERT_FALSE(zk_test_exists(to));
+    CU_ASSERT_EQUAL(run_tool("", "restore-at", "--at", "now", "--to", from, "--dry-run", from, NULL).code,
+                    ZK_TOOL_INVALID);
+    CU_ASSERT_TRUE(zk_test_exists(join(from, "version-2/log.4f")));
+}
+
 static void wrong_arguments_are_refused(void)
 {
     const char *from = data_dir();
     const char *to = zk_test_path("new");
 
-    contains(run_tool("", "restore", "--to", to, from, NULL).err, "usage: zktool restore --at T");
-    contains(run_tool("", "restore", "--to", to, from, NULL).err, "restore: --at T is missing");
+    contains(run_tool("", "restore", "--to", to, from, NULL).err, "usage: zktool restore-at --at TIME");
+    contains(run_tool("", "restore", "--to", to, from, NULL).err, "'--at' is missing");
     contains(run_tool("", "restore", "--at", "now", "--path", "/app", from, NULL).err,
-             "restore: --into HOST:PORT is missing");
+             "restore-subtree: option '--into' is missing");
     contains(run_tool("", "restore", "--at", "now", from, NULL).err,
              "restore: --to DIR, or --path");
+    contains(run_tool("", "restore", "--at", "now", "--to", to, "--yes", from, NULL).err, "unknown option '--yes'");
     contains(run_tool("", "restore", "--help", NULL).out, "[--dry-run] FILE DATADIR");
     CU_ASSERT_EQUAL(
         run_tool("", "restore", "--at", "now", "--to", to, "--ids", "1,1", from, NULL).code,
@@ -111,6 +124,7 @@ static const zk_test_t tests[] = {
     {"the epoch is above that of the old servers", the_epoch_is_above_that_of_the_old_servers},
     {"nothing is overwritten, and a failure leaves nothing",
      nothing_is_overwritten_and_a_failure_leaves_nothing},
+    {"a dry run writes and removes nothing", a_dry_run_writes_and_removes_nothing},
     {"wrong arguments are refused", wrong_arguments_are_refused},
     {NULL, NULL}};
 

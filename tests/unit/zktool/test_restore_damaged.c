@@ -1,4 +1,4 @@
-/* test_restore_damaged.c -- tests zktool restore. */
+/* test_restore_damaged.c -- tests zktool restore-damaged. */
 #include "tool_fixture.h"
 
 #include <string.h>
@@ -35,7 +35,7 @@ static void files_that_load_are_restored(void)
     contains(ran.out, "12 files were put aside, and they load: snapshot of zxid 0x4d and 15 "
                       "transactions, up to zxid 0x5c\n");
     CU_ASSERT_FALSE(zk_test_exists(join(dir, "log.4f")));
-    ran = run_tool("", "restore", dir, NULL);
+    ran = run_tool("", "restore-damaged", dir, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_OK);
     contains(run_tool("", "check", dir, NULL).out, "up to zxid 0x5c\n");
     contains(run_tool("", "restore", dir, NULL).out, "9 files were put aside");

@@ -79,8 +79,8 @@ static void wrong_arguments_are_refused(void)
     contains(ran.err, "Cannot specify both data dump (-d) and json mode (-json) in same call\n");
     ran = run_tool("", "snapshot", NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
-    contains(ran.err, "USAGE: SnapshotFormatter [-d|-json] snapshot_file\n");
-    CU_ASSERT_EQUAL(run_tool("", "snapshot", file, "-d", NULL).code, ZK_TOOL_INVALID);
+    contains(ran.err, "zktool snapshot: FILE is missing\n");
+    CU_ASSERT_EQUAL(run_tool("", "snapshot", file, file, NULL).code, ZK_TOOL_INVALID);
     ran = run_tool("", "snapshot", zk_test_path("nosuch"), NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
     contains(ran.err, "nosuch' does not exist.\n");

@@ -15,6 +15,14 @@ static void help_names_every_subcommand(void)
         contains(ran.out, names[i]);
 }
 
+static void help_explains_a_subcommand_or_a_group(void)
+{
+    contains(run_tool("", "help", "restore-at", NULL).out, "usage: zktool restore-at --at TIME --to DIR");
+    contains(run_tool("", "certs", "-h", NULL).out, "usage: zktool certs check CONFIG");
+    contains(run_tool("", "-h", NULL).out, "restore-subtree");
+    CU_ASSERT_EQUAL(run_tool("", "nosuch", "--help", NULL).code, ZK_TOOL_INVALID);
+}
+
 static void an_unknown_subcommand_is_refused(void)
 {
     ran_t ran = run_tool("", "nosuch", NULL);
@@ -34,6 +42,7 @@ static void the_version_is_printed(void)
 
 static const zk_test_t tests[] = {
     {"help names every subcommand", help_names_every_subcommand},
+    {"help explains a subcommand or a group", help_explains_a_subcommand_or_a_group},
     {"an unknown subcommand is refused", an_unknown_subcommand_is_refused},
     {"the version is printed", the_version_is_printed},
     {NULL, NULL}};

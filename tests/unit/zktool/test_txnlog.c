@@ -168,7 +168,9 @@ static void wrong_arguments_and_files_are_refused(void)
     ran_t ran = run_tool("", "txnlog", "-q", log, NULL);
 
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
-    contains(ran.err, "Unrecognized option: -q\n");
+    contains(ran.err, "unknown option '-q'");
+    contains(run_tool("", "txnlog", log, log, NULL).err, "only the first of 2 files");
+    contains(run_tool("", "txnlog", "-y", log, NULL).err, "-y has no effect without -r");
     CU_ASSERT_EQUAL(run_tool("", "txnlog", NULL).code, ZK_TOOL_FAILED);
     CU_ASSERT_EQUAL(run_tool("", "txnlog", "-h", NULL).code, ZK_TOOL_OK);
     ran = run_tool("", "txnlog", zk_test_path("nosuch"), NULL);

@@ -1,0 +1,396 @@
+/* commands.c -- describes the subcommands of zktool in tables, and runs the one that a command line names. */
+#include "zktool/tool.h"
+
+#include <stdarg.h>
+#include <string.h>
+#include <apr_strings.h>
+
+#include "base/moment.h"
+#include "cli/connect.h"
+#include "cli/program.h"
+
+#define TIMES "A TIME is " ZK_MOMENT_EXAMPLES ".\n"
+#define SOURCES                                                                                                        \
+    "CONFIG is the zoo.cfg of a server; a DIR has logs and snapshots: a data directory, an archive or a copy. "        \
+    "Without either, the zoo.cfg of this installation is read.\n"
+
+typedef struct command {
+    zk_syntax_t syntax;
+    zk_tool_command_fn_t *run;
+    bool fails_as_upstream;     /* wrong arguments end with ZK_TOOL_FAILED */
+    const char *upstream_usage; /* printed on standard output after wrong arguments; or NULL */
+} command_t;
+
+static const zk_option_t at_option[] = {
+    {"--at", "TIME", "as of this time or zxid; else the last state", ZK_OPTION_ONCE}, {NULL, NULL, NULL, 0}};
+static const zk_option_t json_option[] = {{"--json", NULL, "print JSON", 0}, {NULL, NULL, NULL, 0}};
+static const zk_option_t dry_run_option[] = {
+    {"--dry-run", NULL, "tell what would be done, and change nothing", 0}, {NULL, NULL, NULL, 0}};
+
+/* ---- the past ---- */
+
+static const command_t history = {
+    {.name = "history",
+     .arguments = "PATH [CONFIG|DIR...]",
+     .purpose = "print every change of a subtree, with old and new values",
+     .details = SOURCES TIMES,
+     .options = {ZK_OPTIONS({"--from", "TIME", "begin at this time or zxid", ZK_OPTION_ONCE},
+                            {"--to", "TIME", "end at this time or zxid", ZK_OPTION_ONCE},
+                            {"--only", NULL, "leave out the znodes below PATH", 0}),
+                 json_option},
+     .examples = "zktool history /app conf/zoo.cfg\n"
+                 "zktool history --from 'yesterday 14:00' --only /app/config\n"},
+    .run = zk_tool_history};
+
+static const command_t get = {{.name = "get",
+                               .arguments = "PATH [CONFIG|DIR...]",
+                               .purpose = "print the data that a znode had at a time",
+                               .details = SOURCES TIMES,
+                               .options = {at_option, json_option},
+                               .examples = "zktool get --at -2h /app/config conf/zoo.cfg\n"},
+                              .run = zk_tool_print_at};
+
+static const command_t ls = {
+    {.name = "ls",
+     .arguments = "PATH [CONFIG|DIR...]",
+     .purpose = "list the children that a znode had at a time",
+     .details = SOURCES TIMES,
+     .options = {at_option, ZK_OPTIONS({"-R --recursive", NULL, "list all paths of the subtree", 0}), json_option},
+     .examples = "zktool ls --at '2026-12-24 02:40' -R /app conf/zoo.cfg\n"},
+    .run = zk_tool_print_at};
+
+static const command_t export = {{.name = "export",
+                                  .arguments = "PATH [CONFIG|DIR...]",
+                                  .purpose = "write a subtree as it was at a time, for 'zkcli import'",
+                                  .details = SOURCES TIMES,
+                                  .options = {at_option},
+                                  .examples = "zktool export --at -2h /app conf/zoo.cfg > app.jsonl\n"},
+                                 .run = zk_tool_print_at};
+
+static const command_t diff = {{.name = "diff",
+                                .arguments = "TIME1 TIME2 PATH [CONFIG|DIR...]",
+                                .purpose = "print how a subtree changed from one time to another",
+                                .details = SOURCES TIMES "Exit code 0: no difference; 1: differences; 2: trouble.\n",
+                                .options = {json_option},
+                                .examples = "zktool diff -2h now /app conf/zoo.cfg\n"},
+                               .run = zk_tool_diff};
+
+/* ---- saving and restoring ---- */
+
+static const command_t backup = {{.name = "backup",
+                                  .arguments = "FILE [CONFIG|DIR...]",
+                                  .purpose = "write the state into one file, also while the server runs",
+                                  .details = "FILE must not exist. It is compressed if its name ends in .gz.\n" SOURCES,
+                                  .examples = "zktool backup monday.gz conf/zoo.cfg\n"},
+                                 .run = zk_tool_backup};
+
+static const command_t restore_backup = {
+    {.name = "restore-backup",
+     .arguments = "FILE DATADIR",
+     .purpose = "make a data directory of a backup",
+     .details = "FILE comes from 'zktool backup' or 'zkcli backup'. DATADIR must have no snapshots and logs.\n",
+     .options = {dry_run_option},
+     .examples = "zktool restore-backup monday.gz /var/lib/paddock/new\n"},
+    .run = zk_tool_restore_backup};
+
+static const command_t restore_at = {
+    {.name = "restore-at",
+     .arguments = "[CONFIG|DIR...]",
+     .purpose = "make data directories with the state of a point in time",
+     .details = "They are for a new server or ensemble; nothing is overwritten.\n" SOURCES TIMES,
+     .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
+                            {"--to", "DIR", "is empty, or does not exist", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
+                            {"--ids", "N,N...", "make DIR/N with its myid for each member of an ensemble",
+                             ZK_OPTION_ONCE}),
+                 dry_run_option},
+     .examples = "zktool restore-at --at '2026-12-24 02:40' --to new conf/zoo.cfg\n"
+                 "zktool restore-at --at now --to new --ids 1,2,3 /mnt/archive\n"},
+    .run = zk_tool_restore_at};
+
+static const command_t restore_subtree = {
+    {.name = "restore-subtree",
+     .arguments = "[CONFIG|DIR...]",
+     .purpose = "put a subtree of a running ensemble back to what it was",
+     .details = "It shows what would change, and asks. Znodes that are newer stay.\n" SOURCES TIMES,
+     .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", ZK_OPTION_REQUIRED},
+                            {"--path", "PATH", "the top of the subtree", ZK_OPTION_REQUIRED},
+                            {"--into", "HOST:PORT", "servers of the ensemble", ZK_OPTION_REQUIRED},
+                            {"--yes", NULL, "do not ask; needed unless standard input is a terminal", 0}),
+                 dry_run_option, zk_connect_option_list},
+     .examples = "zktool restore-subtree --at -10m --path /app --into zk1:2181 conf/zoo.cfg\n"},
+    .run = zk_tool_restore_subtree};
+
+static const command_t restore_damaged = {
+    {.name = "restore-damaged",
+     .arguments = "DATADIR [DATALOGDIR]",
+     .purpose = "put back files that a server put aside as damaged",
+     .details = "They get their names back only if they load. The server must be stopped.\n",
+     .options = {dry_run_option},
+     .examples = "zktool restore-damaged --dry-run /var/lib/paddock/default\n"},
+    .run = zk_tool_restore_damaged};
+
+/* Its line is parsed again, by the table of the restore that choose_restore finds. */
+static const command_t restore = {
+    {.name = "restore",
+     .arguments = "[ARGUMENT...]",
+     .purpose = "run the one of these four restores that the arguments fit",
+     .details = "In the order of the usage: restore-backup, restore-at, restore-subtree, restore-damaged. "
+                "The --help of each says more.\n",
+     .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", 0},
+                            {"--to", "DIR", "gets the data directories", 0},
+                            {"--ids", "N,N...", "the members of the new ensemble", 0},
+                            {"--path", "PATH", "the top of the subtree", 0},
+                            {"--into", "HOST:PORT", "servers of the running ensemble", 0},
+                            {"--yes", NULL, "write to them without asking", 0}),
+                 dry_run_option, zk_connect_option_list},
+     .examples = "zktool restore monday.gz /var/lib/paddock/new\n",
+     .usage = "[--dry-run] FILE DATADIR\n"
+              "--at TIME --to DIR [OPTION...] [CONFIG|DIR...]\n"
+              "--at TIME --path PATH --into HOST:PORT [OPTION...] [CONFIG|DIR...]\n"
+              "[--dry-run] DATADIR [DATALOGDIR]\n"},
+    .run = NULL};
+
+/* ---- files ---- */
+
+static const command_t check = {
+    {.name = "check",
+     .arguments = "CONFIG|DATADIR [DATALOGDIR]",
+     .purpose = "verify every file, and say what a server would do with them",
+     .details = "Of a folder of an archive it verifies the files, and that no transaction is missing between them.\n"
+                "Exit code 0: all is well; 1: a server would start, but there are findings; 2: it would refuse.\n",
+     .options = {ZK_OPTIONS({"--for", "java", "say what a Java server would delete, refuse or need", 0},
+                            {"--release", "VERSION", "of that Java server, from 3.4; else 3.9", 0})},
+     .examples = "zktool check conf/zoo.cfg\nzktool check --for java --release 3.8 conf/zoo.cfg\n"},
+    .run = zk_tool_check};
+
+static const command_t txnlog = {
+    {.name = "txnlog",
+     .arguments = "FILE",
+     .purpose = "print a transaction log, repair it, or chop it after a zxid",
+     .details = "As ZooKeeper's TxnLogToolkit. FILE is not changed: the result is FILE.fixed or FILE.choppedZXID.\n",
+     .options = {ZK_OPTIONS({"--dump -d", NULL, "print all records (the default)", 0},
+                            {"--recover -r", NULL, "compute wrong checksums again", 0},
+                            {"--verbose -v", NULL, "with -r: print all records, not only the repaired ones", 0},
+                            {"--yes -y", NULL, "with -r: repair all without asking", 0},
+                            {"--chop -c", NULL, "copy the log up to the zxid of -z", 0},
+                            {"--zxid -z", "ZXID", "the last transaction that -c keeps", 0},
+                            {"--upstream-dates", NULL, "print times as ZooKeeper's toolkit does", 0})},
+     .examples = "zktool txnlog data/version-2/log.1\nzktool txnlog -c -z 0x100000005 data/version-2/log.100000001\n",
+     .flags = ZK_SYNTAX_ANY_COUNT},
+    .run = zk_tool_txnlog,
+    .fails_as_upstream = true};
+
+static const command_t snapshot = {
+    {.name = "snapshot",
+     .arguments = "FILE",
+     .purpose = "print the znodes and sessions of a snapshot",
+     .details = "As ZooKeeper's SnapshotFormatter.\n",
+     .options = {ZK_OPTIONS({"-d", NULL, "print the data of each znode too", 0},
+                            {"--json", NULL, "print the sizes of znodes as JSON, for ncdu", 0})},
+     .examples = "zktool snapshot -d data/version-2/snapshot.0\n"},
+    .run = zk_tool_snapshot};
+
+static const command_t summary = {
+    {.name = "summary",
+     .arguments = "FILE STARTNODE MAXDEPTH",
+     .purpose = "count the znodes and bytes below each znode of a snapshot",
+     .details = "As ZooKeeper's SnapshotRecursiveSummary. MAXDEPTH levels below STARTNODE are printed, all for 0; "
+                "the sums are of everything below in any case.\n",
+     .examples = "zktool summary data/version-2/snapshot.0 / 2\n"},
+    .run = zk_tool_summary};
+
+static const command_t compare = {
+    {.name = "compare",
+     .purpose = "show where two snapshots differ in size",
+     .details = "As ZooKeeper's SnapshotComparer.\n",
+     .options = {ZK_OPTIONS({"--left -l", "FILE", "one snapshot", ZK_OPTION_REQUIRED},
+                            {"--right -r", "FILE", "the other", ZK_OPTION_REQUIRED},
+                            {"--bytes -b", "N", "show subtrees that differ by more bytes", ZK_OPTION_REQUIRED},
+                            {"--nodes -n", "N", "show subtrees that differ by more znodes", ZK_OPTION_REQUIRED},
+                            {"--debug -d", NULL, "tell of every znode that is compared", 0},
+                            {"--interactive -i", NULL, "ask which level or subtree comes next", 0})},
+     .examples = "zktool compare -l snapshot.100 -r snapshot.200 -b 1000 -n 10\n"},
+    .run = zk_tool_compare};
+
+static const command_t cleanup = {
+    {.name = "cleanup",
+     .arguments = "[DATALOGDIR [SNAPDIR]]",
+     .purpose = "remove old snapshots and logs",
+     .details = "As ZooKeeper's PurgeTxnLog; safe while the server runs.\n",
+     .options = {ZK_OPTIONS({"-n", "COUNT", "keep so many good snapshots, at least 3", ZK_OPTION_REQUIRED},
+                            {"--config", "FILE", "the zoo.cfg that names the directories", 0}),
+                 dry_run_option},
+     .examples = "zktool cleanup -n 3 --config conf/zoo.cfg\n",
+     .usage = "-n COUNT [--dry-run] DATALOGDIR [SNAPDIR]\n-n COUNT [--dry-run] --config FILE\n"},
+    .run = zk_tool_cleanup,
+    .fails_as_upstream = true,
+    .upstream_usage = "Usage:\n"
+                      "PurgeTxnLog dataLogDir [snapDir] -n count\n"
+                      "\tdataLogDir -- path to the txn log directory\n"
+                      "\tsnapDir -- path to the snapshot directory\n"
+                      "\tcount -- the number of old snaps/logs you want to keep, value should be greater than or "
+                      "equal to 3\n"};
+
+/* ---- certificates ---- */
+
+static const command_t certs_create = {
+    {.name = "certs create",
+     .arguments = "DIR",
+     .purpose = "make certificates for TLS",
+     .details = "It makes an authority in DIR, or uses the one there, and a file for each server and client.\n",
+     .options = {ZK_OPTIONS({"--server", "NAME,...", "all names and addresses by which others connect to one server",
+                             ZK_OPTION_REPEATS},
+                            {"--client", "NAME", "the name that ACLs give to one client", ZK_OPTION_REPEATS},
+                            {"--days", "N", "how long the certificates are valid; else 730", 0})},
+     .examples = "zktool certs create tls --server zk1,10.0.0.1 --server zk2 --client alice\n"},
+    .run = zk_tool_certs_create};
+
+static const command_t certs_check = {
+    {.name = "certs check",
+     .arguments = "CONFIG",
+     .purpose = "tell who would refuse a server's certificates, and when they expire",
+     .examples = "zktool certs check conf/zoo.cfg\n"},
+    .run = zk_tool_certs_check};
+
+/* ---- the program ---- */
+
+static zk_tool_command_fn_t print_help, print_version;
+
+static const command_t help = {{.name = "help",
+                                .arguments = "[COMMAND...]",
+                                .purpose = "list the commands, or explain one",
+                                .examples = "zktool help restore-at\n"},
+                               .run = print_help};
+
+static const command_t version = {{.name = "version",
+                                   .aliases = "--version",
+                                   .purpose = "print the version",
+                                   .examples = "zktool version\n",
+                                   .flags = ZK_SYNTAX_ANY_COUNT},
+                                  .run = print_version};
+
+static const command_t *const commands[] = {
+    &history, &get, &ls, &export, &diff,
+    &backup, &restore_backup, &restore_at, &restore_subtree, &restore_damaged, &restore,
+    &check, &txnlog, &snapshot, &summary, &compare, &cleanup,
+    &certs_create, &certs_check, &help, &version, NULL};
+
+static const zk_syntax_t *syntax_of(int index)
+{
+    return commands[index] != NULL ? &commands[index]->syntax : NULL;
+}
+
+static const zk_syntax_t own_syntax = {
+    .name = "zktool",
+    .arguments = "COMMAND [ARGUMENT...]",
+    .purpose = "examine, back up and restore the data of a server",
+    .details = "Exit code 0: done; 1: failed; 2: wrong arguments.\n",
+    .examples = "zktool check conf/zoo.cfg\nzktool history --from -2h /app conf/zoo.cfg\n",
+    .flags = ZK_SYNTAX_KEEPS_UNKNOWN};
+
+static const zk_program_t program = {&own_syntax, syntax_of};
+
+/* Print the help of each command whose name is WORD or begins with it; false if there is none. */
+static bool print_help_of(const zk_tool_t *tool, const char *word)
+{
+    size_t length = strlen(word);
+    int count = 0;
+
+    for (int i = 0; commands[i] != NULL; i++) {
+        const char *name = commands[i]->syntax.name;
+
+        if (strncmp(name, word, length) != 0 || (name[length] != '\0' && name[length] != ' '))
+            continue;
+        fputs(count++ > 0 ? "\n" : "", tool->out);
+        zk_program_print_help(&program, &commands[i]->syntax, tool->out, tool->pool);
+    }
+    return count > 0;
+}
+
+static int print_help(zk_tool_t *tool, const zk_arguments_t *arguments)
+{
+    if (arguments->count == 0 || !print_help_of(tool, arguments->words[0]))
+        zk_program_print_help(&program, &own_syntax, tool->out, tool->pool);
+    return ZK_TOOL_OK;
+}
+
+static int print_version(zk_tool_t *tool, const zk_arguments_t *arguments)
+{
+    (void)arguments;
+    fprintf(tool->out, "Paddock zktool version %s\n", PADDOCK_VERSION);
+    return ZK_TOOL_OK;
+}
+
+/* End COMMAND, whose arguments were refused. */
+static int end_refused(const zk_tool_t *tool, const command_t *command)
+{
+    if (command->upstream_usage != NULL)
+        fputs(command->upstream_usage, tool->out);
+    return command->fails_as_upstream ? ZK_TOOL_FAILED : ZK_TOOL_INVALID;
+}
+
+int zk_tool_refuse(const zk_tool_t *tool, const zk_arguments_t *arguments, const char *format, ...)
+{
+    char why[ZK_NOTE_BYTES];
+    va_list values;
+
+    va_start(values, format);
+    vsnprintf(why, sizeof(why), format, values);
+    va_end(values);
+    zk_program_refuse(&program, arguments->syntax, why, tool->err, tool->pool);
+    return end_refused(tool, (const command_t *)(const void *)arguments->syntax); /* its first member */
+}
+
+/* The restore that the ARGUMENTS of `restore` fit; NULL if they do not tell. */
+static const command_t *choose_restore(const zk_arguments_t *arguments, apr_pool_t *pool)
+{
+    if (zk_arguments_has(arguments, "--to"))
+        return &restore_at;
+    if (zk_arguments_has(arguments, "--path") || zk_arguments_has(arguments, "--into"))
+        return &restore_subtree;
+    if (zk_arguments_has(arguments, "--at") || arguments->count == 0)
+        return NULL;
+    return zk_tool_is_file(arguments->words[0], pool) && arguments->count == 2 ? &restore_backup : &restore_damaged;
+}
+
+static int run(zk_tool_t *tool, const command_t *command, int argc, const char *const *argv)
+{
+    zk_arguments_t arguments;
+
+    if (!zk_program_parse(&arguments, &program, &command->syntax, argc, argv, tool->out, tool->err, tool->pool))
+        return arguments.wants_help ? ZK_TOOL_OK : end_refused(tool, command);
+    if (command != &restore)
+        return command->run(tool, &arguments);
+    command = choose_restore(&arguments, tool->pool);
+    if (command != NULL)
+        return run(tool, command, argc, argv);
+    return zk_tool_refuse(tool, &arguments, "%s is missing",
+                          zk_arguments_has(&arguments, "--at") ? "--to DIR, or --path PATH --into HOST:PORT,"
+                                                               : "what to restore");
+}
+
+int zk_tool_run(zk_tool_t *tool, int argc, const char *const *argv)
+{
+    zk_arguments_t arguments;
+    zk_note_t note = {""};
+    int taken = 0;
+    int index;
+
+    if (zk_program_describe(&program, argc, argv, tool->out, tool->pool))
+        return ZK_TOOL_OK;
+    if (argc < 2) {
+        zk_program_print_help(&program, &own_syntax, tool->err, tool->pool);
+        return ZK_TOOL_INVALID;
+    }
+    index = zk_program_find(&program, argc - 1, argv + 1, &taken, tool->pool, &note);
+    if (index >= 0)
+        return run(tool, commands[index], argc - 1 - taken, argv + 1 + taken);
+    if (zk_arguments_parse(&arguments, &own_syntax, argc - 1, argv + 1, tool->pool, NULL) && arguments.wants_help) {
+        if (argv[1][0] == '-')
+            return print_help(tool, &arguments);
+        if (print_help_of(tool, argv[1])) /* certs --help */
+            return ZK_TOOL_OK;
+    }
+    zk_program_refuse(&program, &own_syntax, note.text, tool->err, tool->pool);
+    return ZK_TOOL_INVALID;
+}
