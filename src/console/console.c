@@ -37,6 +37,40 @@ static const request_t requests[] = {
 };
 #define REQUESTS_COUNT (sizeof(requests) / sizeof(requests[0]))
 
+/* ---- threads ---- */
+
+/* Do what is due once a second. */
+static void run_clock(void *baton)
+{
+    zk_console_t *console = baton;
+
+    plat_thread_set_name("zk-console-tick");
+    while (!atomic_load(&console->is_stopping)) {
+        zk_console_tend_ensemble(console);
+        zk_console_tend_visitors(console);
+        zk_console_lock(console);
+        if (!atomic_load(&console->is_stopping))
+            (void)apr_thread_cond_timedwait(console->changed, console->lock,
+                                            apr_time_from_msec(1000));
+        zk_console_unlock(console);
+    }
+}
+
+/* Start the threads that do not run yet.  The lock orders this with `stop`, which joins those that it finds. */
+static bool start_threads(zk_console_t *console)
+{
+    bool has_all;
+
+    zk_console_lock(console);
+    if (!console->has_clock && !atomic_load(&console->is_stopping) && zk_console_start_workers(console) == APR_SUCCESS)
+        console->has_clock = plat_thread_start(&console->clock, run_clock, console) == APR_SUCCESS;
+    has_all = console->has_clock;
+    zk_console_unlock(console);
+    return has_all;
+}
+
+/* ---- requests ---- */
+
 /* Does another site send EXCHANGE?  Browsers say so; other programs need not say anything. */
 static bool is_foreign(const zk_http_exchange_t *exchange)
 {
@@ -60,7 +94,9 @@ static void handle(void *baton, zk_http_exchange_t *exchange)
     for (size_t i = 0; i < REQUESTS_COUNT; i++) {
         if (strcmp(requests[i].path, path) != 0 || requests[i].method != method)
             continue;
-        if (requests[i].answer == NULL)
+        if (!start_threads(console))
+            zk_http_refuse(exchange, 503, "no thread could be started; try again later");
+        else if (requests[i].answer == NULL)
             zk_console_begin_live(console, exchange);
         else
             zk_console_give_job(console, exchange, requests[i].answer,
@@ -104,25 +140,6 @@ void zk_console_add_routes(zk_console_t *console, zk_http_t *http)
     zk_console_add_page(http);
 }
 
-/* ---- once a second ---- */
-
-static void run_clock(void *baton)
-{
-    zk_console_t *console = baton;
-
-    plat_thread_set_name("zk-console-tick");
-    while (!atomic_load(&console->is_stopping)) {
-        zk_console_tend_ensemble(console);
-        zk_console_tend_history(console);
-        zk_console_tend_visitors(console);
-        zk_console_lock(console);
-        if (!atomic_load(&console->is_stopping))
-            (void)apr_thread_cond_timedwait(console->changed, console->lock,
-                                            apr_time_from_msec(1000));
-        zk_console_unlock(console);
-    }
-}
-
 /* ---- beginning and end ---- */
 
 /* Called before anything else in the pool is destroyed: the threads use the net. */
@@ -164,10 +181,6 @@ apr_status_t zk_console_create(zk_console_t **made, const zk_config_t *config,
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot create the console");
     apr_pool_pre_cleanup_register(pool, console, stop);
-    rv = zk_console_start_workers(console);
-    if (rv == APR_SUCCESS)
-        rv = plat_thread_start(&console->clock, run_clock, console);
-    console->has_clock = rv == APR_SUCCESS;
     *made = console;
-    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot start the threads of the console");
+    return APR_SUCCESS;
 }

@@ -49,7 +49,6 @@ typedef struct zk_console_sample {
     int64_t requests;        /* answered */
     int64_t latency_us;      /* mean */
     int64_t sync_us;         /* mean time of one sync of the log */
-    int64_t slowest_sync_ms; /* since the last reset of the metrics */
     int64_t connections;
 } zk_console_sample_t;
 
@@ -93,6 +92,7 @@ struct zk_console {
     zk_inquiries_t *inquiries;
     apr_pool_t *pool;
     char cookie[32]; /* its name, which has the port: browsers do not keep ports apart */
+    zk_console_reading_t before; /* of the main thread */
     atomic_bool is_stopping;
     apr_thread_mutex_t *lock; /* for everything below */
     apr_thread_cond_t *changed;
@@ -102,7 +102,6 @@ struct zk_console {
     int workers_count;
     plat_thread_t clock;
     bool has_clock;
-    zk_console_reading_t before; /* of the clock's thread */
     zk_console_visitor_t *visitors;
     int visitors_count;
     int streams_count, streams_max;
@@ -121,6 +120,7 @@ void zk_console_unlock(zk_console_t *console);
 typedef void zk_console_answer_fn_t(zk_console_t *console, zk_http_exchange_t *exchange,
                                     zk_str_t body);
 
+/* Start those that do not run yet; the caller has the lock. */
 apr_status_t zk_console_start_workers(zk_console_t *console);
 void zk_console_stop_workers(zk_console_t *console);
 /* Let a worker answer EXCHANGE by ANSWER, after the body has come if HAS_BODY; called in a handler. */
@@ -172,7 +172,6 @@ void zk_console_read_member(zk_console_member_t *member, const char *answer, apr
 /* Keep a digest of the servers that the list TEXT of MEMBER has: who they are, where they reach each other, and who
  * votes. */
 void zk_console_note_servers(zk_console_member_t *member, const char *text);
-void zk_console_tend_history(zk_console_t *console);
 void zk_console_write_history(zk_console_t *console, zk_json_writer_t *json);
 
 /* ---- overview.c, problems.c ---- */
@@ -187,7 +186,6 @@ typedef struct zk_console_server {
     uint32_t sessions;
     int64_t latency_count, latency_total_ms, latency_max_ms;
     int64_t disk_free_bytes, disk_full_in_ms, archive_waiting_logs;
-    int64_t syncs, sync_total_ms, sync_max_ms;
     int32_t voters_heard, quorum_size;
     char *servers; /* the list in force; NULL: standalone */
     zk_client_ports_t client_ports;

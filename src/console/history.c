@@ -1,7 +1,9 @@
 /* history.c -- keeps statistics of the last hour: a sample every ten seconds, in a ring buffer.
  *
  * A sample is the difference of two readings of counters that the server keeps anyway.  After a reset of the
- * counters (`srst`) the next difference begins at zero. */
+ * counters (`srst`) the next difference begins at zero.
+ *
+ * The main thread takes the samples, so the first visitor sees the last hour although no thread ran for it. */
 #include "console/console_internal.h"
 
 static int64_t growth(int64_t now, int64_t before)
@@ -14,18 +16,17 @@ static int64_t mean_us(int64_t total_ms, int64_t count)
     return count > 0 ? total_ms * 1000 / count : 0;
 }
 
-static void add_sample(zk_console_t *console, const zk_console_server_t *server,
-                       const zk_console_reading_t *before)
+static void add_sample(zk_console_t *console, const zk_admin_facts_t *facts, const zk_console_reading_t *now)
 {
-    int64_t requests = growth(server->latency_count, before->requests);
-    int64_t syncs = growth(server->syncs, before->syncs);
+    const zk_console_reading_t *before = &console->before;
+    int64_t requests = growth(now->requests, before->requests);
+    int64_t syncs = growth(now->syncs, before->syncs);
     zk_console_sample_t sample = {
-        .wall_ms = server->wall_ms,
+        .wall_ms = facts->wall_ms,
         .requests = requests,
-        .latency_us = mean_us(growth(server->latency_total_ms, before->latency_total_ms), requests),
-        .sync_us = mean_us(growth(server->sync_total_ms, before->sync_total_ms), syncs),
-        .slowest_sync_ms = server->sync_max_ms,
-        .connections = server->connections,
+        .latency_us = mean_us(growth(now->latency_total_ms, before->latency_total_ms), requests),
+        .sync_us = mean_us(growth(now->sync_total_ms, before->sync_total_ms), syncs),
+        .connections = zk_net_count(facts->net),
     };
 
     zk_console_lock(console);
@@ -33,23 +34,19 @@ static void add_sample(zk_console_t *console, const zk_console_server_t *server,
     zk_console_unlock(console);
 }
 
-void zk_console_tend_history(zk_console_t *console)
+void zk_console_sample(zk_console_t *console, const zk_admin_facts_t *facts)
 {
-    static const int64_t late_ms = ZK_CONSOLE_SAMPLE_MS / 20;
-    zk_console_reading_t *before = &console->before;
-    int64_t now_ms = plat_monotonic_ms();
-    zk_console_server_t *server;
+    const zk_replica_stats_t *stats;
+    zk_console_reading_t now;
 
-    if (before->mono_ms != 0 && now_ms - before->mono_ms < ZK_CONSOLE_SAMPLE_MS - late_ms)
+    if (console->before.mono_ms != 0 && facts->mono_ms - console->before.mono_ms < ZK_CONSOLE_SAMPLE_MS)
         return;
-    server = zk_console_ask_server(console);
-    if (server == NULL)
-        return;
-    if (before->mono_ms != 0)
-        add_sample(console, server, before);
-    *before = (zk_console_reading_t){now_ms, server->latency_count, server->latency_total_ms,
-                                     server->syncs, server->sync_total_ms};
-    zk_console_release(&server->question);
+    stats = zk_replica_stats(facts->replica);
+    now = (zk_console_reading_t){facts->mono_ms, stats->latency_count, stats->latency_total_ms,
+                                 facts->metrics->fsynctime.count, facts->metrics->fsynctime.total};
+    if (console->before.mono_ms != 0)
+        add_sample(console, facts, &now);
+    console->before = now;
 }
 
 void zk_console_write_history(zk_console_t *console, zk_json_writer_t *json)

@@ -48,9 +48,6 @@ static bool read_server(zk_console_question_t *question, const zk_admin_facts_t 
     server->disk_free_bytes = facts->disk_free_bytes;
     server->disk_full_in_ms = facts->disk_full_in_ms;
     server->archive_waiting_logs = facts->archive_waiting_logs;
-    server->syncs = facts->metrics->fsynctime.count;
-    server->sync_total_ms = facts->metrics->fsynctime.total;
-    server->sync_max_ms = facts->metrics->fsynctime.max;
     server->quorum_size = facts->quorum_size;
     if (server->is_member) {
         zk_str_t text = zk_zab_servers(zab)->text;

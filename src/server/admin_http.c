@@ -38,6 +38,7 @@ enum {
 struct zk_admin_http {
     zk_server_t *server;
     zk_http_t *http;
+    zk_console_t *console; /* NULL: none */
     zk_access_rules_t rules;
     zk_prometheus_http_t metrics;
     atomic_int_least64_t passed_ms; /* when the main loop last began a pass; 0: it has not yet */
@@ -171,12 +172,11 @@ static void add_routes(zk_admin_http_t *admin)
 static void add_console(zk_admin_http_t *admin)
 {
     const zk_server_t *server = admin->server;
-    zk_console_t *console;
     zk_note_t note;
 
-    if (zk_console_create(&console, server->config, &admin->rules, server->net, server->inquiries,
+    if (zk_console_create(&admin->console, server->config, &admin->rules, server->net, server->inquiries,
                           server->pool, &note) == APR_SUCCESS)
-        zk_console_add_routes(console, admin->http);
+        zk_console_add_routes(admin->console, admin->http);
     else
         zk_warn("There is no console at the admin port: %s", note.text);
 }
@@ -311,6 +311,8 @@ void zk_admin_http_pass(zk_admin_http_t *admin, int64_t mono_ms)
         return;
     if (atomic_exchange(&admin->passed_ms, mono_ms > 0 ? mono_ms : 1) == 0)
         zk_http_set_ready(admin->http);
+    if (admin->console != NULL)
+        zk_console_sample(admin->console, zk_source_facts(admin->server->source));
     plain_requests = zk_http_plain_requests(admin->http);
     if (plain_requests != admin->plain_requests)
         zk_counter_add(&zk_source_facts(admin->server->source)->metrics->insecure_admin_count,

@@ -1,11 +1,13 @@
 """Tests the API of the console, without a browser."""
 
+from pathlib import Path
+
 import pytest
 
 from console import content
 from harness import certificates, web, wire as w
 from harness.server import SUPER_DIGEST
-from harness.waiting import wait_for_value
+from harness.waiting import let_pass, wait_for_value
 
 
 def ask(server, name, *arguments, **named):
@@ -27,6 +29,22 @@ def test_any_member_shows_the_whole_ensemble(ensemble, sid):
 
     leader = ensemble.leader()
     wait_for_value(modes, {one.sid: 'leader' if one is leader else 'follower' for one in ensemble}, 'the modes')
+
+
+def test_threads_start_with_the_first_request_which_finds_the_history(ours):
+    def threads():
+        names = (name.read_text().strip() for name in Path('/proc/%d/task' % server.proc.pid).glob('*/comm'))
+        return sorted(name for name in names if name.startswith('zk-console'))
+
+    server = content.consoles([ours], {'standaloneEnabled': 'false'})[1]
+    server.mntr()  # the loop runs, so the first reading is taken
+    let_pass(10)
+    server.mntr()  # a pass has read the clock, and the next one takes the sample
+    assert web.ask(server, '/commands/monitor').status == 200
+    assert threads() == []
+    assert ask(server, 'overview?history').json['history']['samples']
+    assert ask(server, 'me').status == 200
+    wait_for_value(threads, ['zk-console'] * 3 + ['zk-console-tick'], 'the threads of the console')
 
 
 def test_children_come_in_pages(server):
