@@ -16,8 +16,6 @@
 
 #include "base/file_in_use.h"
 #include "base/log.h"
-#include "base/plat.h"
-#include "base/queue.h"
 #include "wire/codec.h"
 
 enum {
@@ -40,7 +38,6 @@ typedef enum job_kind { JOB_OPEN, JOB_READ, JOB_CLOSE } job_kind_t;
 
 typedef struct job {
     zk_backup_part_t part; /* first, so that its address is the job's */
-    struct job *next;      /* in `refusals` */
     job_kind_t kind;
     sending_t *sending; /* NULL: a refusal */
     int64_t zxid;       /* OPEN */
@@ -52,17 +49,10 @@ typedef struct job {
 
 struct zk_backup_sender {
     const zk_store_t *store;
-    void (*wake)(void *baton);
-    void *baton;
-    apr_pool_t *pool;
-    zk_queue_t *jobs;    /* to the thread */
-    zk_queue_t *answers; /* from it */
-    bool has_thread;
-    plat_thread_t thread;
+    zk_worker_t worker;
     /* the main thread's */
     uint64_t begun, ended; /* snapshots */
     sending_t sendings[ZK_BACKUP_CLIENTS_MAX];
-    job_t *refusals; /* answers that need no file */
 };
 
 /* Encode the answer of JOB: the last part read, or its error. */
@@ -130,12 +120,9 @@ static void run(void *baton)
 {
     zk_backup_sender_t *sender = baton;
     uint8_t *space = zk_malloc(ZK_BACKUP_PART_BYTES);
-    void *item;
+    job_t *job;
 
-    plat_thread_set_name("zk-backup");
-    while (zk_queue_take_wait(sender->jobs, &item, 1) == 1) {
-        job_t *job = item;
-
+    while ((job = zk_worker_wait_job(&sender->worker)) != NULL) {
         if (job->kind == JOB_CLOSE) {
             close_file(job->sending);
         } else {
@@ -143,42 +130,31 @@ static void run(void *baton)
                 read_part(job, space);
             encode(job);
         }
-        /* there is room, because so many jobs are never under way */
-        ZK_ASSERT(zk_queue_put(sender->answers, job) == APR_SUCCESS);
+        zk_worker_reply(&sender->worker, job);
     }
     zk_free(space);
 }
 
 /* ---- the main thread ---- */
 
-zk_backup_sender_t *zk_backup_sender_create(const zk_store_t *store, void (*wake)(void *baton),
-                                            void *baton)
+static void free_part(void *part)
 {
-    zk_backup_sender_t *sender = zk_calloc(1, sizeof(*sender));
-
-    sender->store = store;
-    sender->wake = wake;
-    sender->baton = baton;
-    return sender;
+    zk_backup_part_free(part);
 }
 
-static bool start(zk_backup_sender_t *sender)
+zk_backup_sender_t *zk_backup_sender_create(const zk_store_t *store, zk_workers_t *workers)
 {
-    apr_status_t rv = APR_SUCCESS;
+    zk_backup_sender_t *sender = zk_calloc(1, sizeof(*sender));
+    const zk_worker_options_t options = {.name = "zk-backup",
+                                         .jobs_max = JOBS_MAX,
+                                         .results_max = JOBS_MAX,
+                                         .run = run,
+                                         .owner = sender,
+                                         .free_result = free_part};
 
-    if (sender->has_thread)
-        return true;
-    if (sender->pool == NULL) {
-        apr_pool_create_unmanaged_ex(&sender->pool, zk_pool_abort, NULL);
-        rv = zk_queue_create(&sender->jobs, JOBS_MAX, NULL, NULL, sender->pool);
-        if (rv == APR_SUCCESS)
-            rv = zk_queue_create(&sender->answers, JOBS_MAX, sender->wake, sender->baton,
-                                 sender->pool);
-    }
-    if (rv == APR_SUCCESS)
-        rv = plat_thread_start(&sender->thread, run, sender);
-    sender->has_thread = rv == APR_SUCCESS;
-    return sender->has_thread;
+    sender->store = store;
+    zk_worker_init(&sender->worker, workers, &options);
+    return sender;
 }
 
 static job_t *make_job(job_kind_t kind, sending_t *sending)
@@ -193,7 +169,7 @@ static job_t *make_job(job_kind_t kind, sending_t *sending)
 
 static void put(zk_backup_sender_t *sender, job_t *job)
 {
-    ZK_ASSERT(zk_queue_put(sender->jobs, job) == APR_SUCCESS);
+    ZK_ASSERT(zk_worker_put(&sender->worker, job) == APR_SUCCESS);
 }
 
 /* Answer CLIENT that WHY it gets no backup. */
@@ -204,8 +180,7 @@ static void refuse(zk_backup_sender_t *sender, uint64_t client, const char *why)
     job->part.client = client;
     zk_note(&job->error, APR_SUCCESS, "%s", why);
     encode(job);
-    job->next = sender->refusals;
-    sender->refusals = job;
+    zk_worker_add_result(&sender->worker, job);
 }
 
 /* What is sent to CLIENT; NULL: nothing.  0: a free place. */
@@ -237,7 +212,7 @@ void zk_backup_sender_ask(zk_backup_sender_t *sender, uint64_t client)
 
     zk_backup_sender_forget(sender, client); /* it begins again */
     sending = find(sender, 0);
-    if (sending == NULL || !start(sender)) {
+    if (sending == NULL || zk_worker_start(&sender->worker) != APR_SUCCESS) {
         refuse(sender, client,
                sending == NULL ? "this server sends as many backups as it can; try again later"
                                : "the server cannot start a thread to read the snapshot");
@@ -292,15 +267,11 @@ void zk_backup_sender_ended(zk_backup_sender_t *sender, const zk_snapshot_report
 
 zk_backup_part_t *zk_backup_sender_answer(zk_backup_sender_t *sender)
 {
-    job_t *job = sender->refusals;
-    void *item;
+    job_t *job;
 
-    if (job != NULL) {
-        sender->refusals = job->next;
-        return &job->part;
-    }
-    while (sender->has_thread && zk_queue_take_some(sender->answers, &item, 1) == 1) {
-        job = item;
+    while ((job = zk_worker_take_result(&sender->worker)) != NULL) {
+        if (job->sending == NULL)
+            return &job->part;
         if (job->kind != JOB_CLOSE) {
             if (job->is_last || job->error.text[0] != '\0')
                 zk_backup_sender_forget(sender, job->part.client);
@@ -320,33 +291,12 @@ void zk_backup_part_free(zk_backup_part_t *part)
     zk_free(job);
 }
 
-bool zk_backup_sender_may_sleep(zk_backup_sender_t *sender)
-{
-    return sender->refusals == NULL && (!sender->has_thread || zk_queue_sleep(sender->answers));
-}
-
 void zk_backup_sender_stop(zk_backup_sender_t *sender)
 {
-    void *item;
-    int i;
-
     if (sender == NULL)
         return;
-    if (sender->has_thread) {
-        zk_queue_close(sender->jobs);
-        plat_thread_join(sender->thread);
-        while (zk_queue_take_some(sender->answers, &item, 1) == 1)
-            zk_backup_part_free(item);
-    }
-    while (sender->refusals != NULL) {
-        job_t *next = sender->refusals->next;
-
-        zk_backup_part_free(&sender->refusals->part);
-        sender->refusals = next;
-    }
-    for (i = 0; i < ZK_BACKUP_CLIENTS_MAX; i++)
+    zk_worker_stop(&sender->worker);
+    for (int i = 0; i < ZK_BACKUP_CLIENTS_MAX; i++)
         close_file(&sender->sendings[i]);
-    if (sender->pool != NULL)
-        apr_pool_destroy(sender->pool);
     zk_free(sender);
 }

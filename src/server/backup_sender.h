@@ -10,6 +10,7 @@
 
 #include "base/bytes.h"
 #include "server/snapshot_thread.h"
+#include "server/worker.h"
 #include "store/store.h"
 
 /* Clients that wait for a snapshot or are sent one at the same time; others are told to come later. */
@@ -25,10 +26,8 @@ typedef struct zk_backup_part {
     zk_str_t bytes;
 } zk_backup_part_t;
 
-/* Send snapshots of STORE, which must outlive the sender.  WAKE(BATON) is called when an answer is ready and the main
- * thread may be asleep. */
-zk_backup_sender_t *zk_backup_sender_create(const zk_store_t *store, void (*wake)(void *baton),
-                                            void *baton);
+/* Send snapshots of STORE, which must outlive the sender, as one of WORKERS. */
+zk_backup_sender_t *zk_backup_sender_create(const zk_store_t *store, zk_workers_t *workers);
 
 /* CLIENT asks for a snapshot: it gets the first part of the next one that begins. */
 void zk_backup_sender_ask(zk_backup_sender_t *sender, uint64_t client);
@@ -44,9 +43,6 @@ void zk_backup_sender_forget(zk_backup_sender_t *sender, uint64_t client);
 /* The next answer, or NULL; free it with zk_backup_part_free. */
 zk_backup_part_t *zk_backup_sender_answer(zk_backup_sender_t *sender);
 void zk_backup_part_free(zk_backup_part_t *part);
-
-/* False when an answer is waiting; else the next one calls WAKE. */
-bool zk_backup_sender_may_sleep(zk_backup_sender_t *sender);
 
 /* End the thread and close the files.  NULL is allowed. */
 void zk_backup_sender_stop(zk_backup_sender_t *sender);

@@ -80,18 +80,19 @@ static apr_status_t start_threads(zk_server_t *server, zk_note_t *note)
 {
     apr_status_t rv;
 
-    rv = zk_disk_thread_start(&server->disk, server->store, wake, server, server->pool, note);
+    server->workers = (zk_workers_t){.wake = wake, .baton = server};
+    rv = zk_disk_thread_start(&server->disk, server->store, &server->workers, server->pool, note);
     if (rv == APR_SUCCESS)
         rv = zk_snapshot_thread_start(&server->snapshots, server->store,
-                                      zk_settings_retain_count(server->config), wake, server,
+                                      zk_settings_retain_count(server->config), &server->workers,
                                       server->pool, note);
     if (rv == APR_SUCCESS && server->config->sasl_acceptor != NULL)
         rv = zk_login_thread_start(&server->logins, server->config->sasl_acceptor,
-                                   server->config->sasl_rules, wake, server, server->pool, note);
-    server->feed = zk_feed_thread_create(zk_feed_log(server->store), wake, server);
+                                   server->config->sasl_rules, &server->workers, server->pool, note);
+    server->feed = zk_feed_thread_create(zk_feed_log(server->store), &server->workers);
     if (server->config->archive_dir != NULL)
-        server->feed_archive = zk_feed_thread_create(zk_feed_archive(server->store), wake, server);
-    server->backups = zk_backup_sender_create(server->store, wake, server);
+        server->feed_archive = zk_feed_thread_create(zk_feed_archive(server->store), &server->workers);
+    server->backups = zk_backup_sender_create(server->store, &server->workers);
     return rv == APR_SUCCESS ? watch_certificates(server, note) : rv;
 }
 

@@ -20,7 +20,6 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
-#include "base/queue.h"
 
 enum { QUEUE_ITEMS_MAX = 8192, GROUP_RECORDS_MAX = 1000, REPORTS_MAX = 65536 };
 
@@ -53,9 +52,7 @@ struct zk_disk_thread {
     zk_store_t *store;
     zk_txnlog_t *log; /* NULL: none could be opened again */
     apr_pool_t *log_pool;
-    zk_queue_t *records; /* main thread -> disk thread */
-    zk_queue_t *reports; /* disk thread -> main thread */
-    plat_thread_t thread;
+    zk_worker_t worker;
     apr_pool_t *pool;
     /* main thread only */
     uint8_t held[BATCH_RECORDS_MAX * (4 + SHORT_RECORD_BYTES)]; /* bytes of the next batch */
@@ -141,12 +138,6 @@ static void free_item(void *item)
     }
 }
 
-static void send_report(zk_disk_thread_t *thread, zk_disk_report_t *report)
-{
-    if (zk_queue_put_wait(thread->reports, report) != APR_SUCCESS)
-        zk_disk_report_free(report);
-}
-
 /* Write, sync and report one group. */
 static apr_status_t flush_group(zk_disk_thread_t *thread, void *const *items, size_t count)
 {
@@ -162,7 +153,7 @@ static apr_status_t flush_group(zk_disk_thread_t *thread, void *const *items, si
     }
     report->flush_ns = plat_monotonic_ns() - began_ns;
     report->status = rv;
-    send_report(thread, report);
+    zk_worker_reply(&thread->worker, report);
     return rv;
 }
 
@@ -272,7 +263,7 @@ static apr_status_t do_job(zk_disk_thread_t *thread, const disk_job_t *job)
     apr_pool_destroy(scratch);
     if (job->kind == ZK_DISK_LOG_READ || rv == ZK_E_NO_SNAPSHOT || rv == ZK_E_CORRUPT)
         rv = APR_SUCCESS;
-    send_report(thread, report);
+    zk_worker_reply(&thread->worker, report);
     return rv;
 }
 
@@ -298,13 +289,14 @@ static apr_status_t do_items(zk_disk_thread_t *thread, void *const *items, size_
 /* Wait for an item, and take it with as many more as surely fit into one group.  Returns 0 after a stop. */
 static size_t take_items(zk_disk_thread_t *thread, void **items)
 {
-    size_t taken = zk_queue_take_wait(thread->records, items, 1);
-    size_t count = 0, room = GROUP_RECORDS_MAX;
+    size_t taken, count = 0, room = GROUP_RECORDS_MAX;
 
+    items[0] = zk_worker_wait_job(&thread->worker);
+    taken = items[0] != NULL;
     while (taken > 0) {
         for (; taken > 0; taken--, count++)
             room -= is_batch(items[count]) ? ((const batch_t *)items[count])->records : 1;
-        taken = zk_queue_take_some(thread->records, items + count, room / BATCH_RECORDS_MAX);
+        taken = zk_worker_take_jobs(&thread->worker, items + count, room / BATCH_RECORDS_MAX);
     }
     return count;
 }
@@ -317,7 +309,6 @@ static void run(void *baton)
     size_t count;
 
     zk_log_name_thread(zk_store_sync_thread_name(thread->store));
-    plat_thread_set_name("zk-disk");
     zk_file_set_patience(ZK_PATIENCE_ENDLESS); /* to the replica that is a disk that hangs */
     while ((count = take_items(thread, items)) > 0) {
         if (rv == APR_SUCCESS)
@@ -327,32 +318,41 @@ static void run(void *baton)
     }
 }
 
+static void free_report(void *report)
+{
+    zk_disk_report_free(report);
+}
+
 static apr_status_t stop_cleanup(void *baton)
 {
     zk_disk_thread_stop(baton);
     return APR_SUCCESS;
 }
 
-apr_status_t zk_disk_thread_start(zk_disk_thread_t **out, zk_store_t *store,
-                                  void (*wake)(void *baton), void *baton, apr_pool_t *pool,
+apr_status_t zk_disk_thread_start(zk_disk_thread_t **out, zk_store_t *store, zk_workers_t *workers, apr_pool_t *pool,
                                   zk_note_t *note)
 {
     zk_disk_thread_t *thread = apr_pcalloc(pool, sizeof(*thread));
+    const zk_worker_options_t options = {.name = "zk-disk",
+                                         .jobs_max = QUEUE_ITEMS_MAX,
+                                         .results_max = REPORTS_MAX,
+                                         .run = run,
+                                         .owner = thread,
+                                         .free_result = free_report};
     apr_status_t rv;
 
     /* Its own pool for the log's files: APR pools belong to one thread. */
     rv = apr_pool_create_ex(&thread->pool, NULL, zk_pool_abort, NULL);
     thread->store = store;
+    zk_worker_init(&thread->worker, workers, &options);
     if (rv == APR_SUCCESS)
         rv = open_log(thread);
     if (rv == APR_SUCCESS)
-        rv = zk_queue_create(&thread->records, QUEUE_ITEMS_MAX, NULL, NULL, pool);
-    if (rv == APR_SUCCESS)
-        rv = zk_queue_create(&thread->reports, REPORTS_MAX, wake, baton, pool);
-    if (rv == APR_SUCCESS)
-        rv = plat_thread_start(&thread->thread, run, thread);
-    if (rv != APR_SUCCESS)
+        rv = zk_worker_start(&thread->worker);
+    if (rv != APR_SUCCESS) {
+        zk_worker_stop(&thread->worker);
         return zk_note(note, rv, "cannot start the disk thread");
+    }
     apr_pool_pre_cleanup_register(pool, thread, stop_cleanup);
     *out = thread;
     return APR_SUCCESS;
@@ -361,13 +361,13 @@ apr_status_t zk_disk_thread_start(zk_disk_thread_t **out, zk_store_t *store,
 /* ---- the main thread ---- */
 
 /* Move items of the overflow to the queue with PUT, as long as that takes them. */
-static void put_overflow(zk_disk_thread_t *thread, apr_status_t (*put)(zk_queue_t *queue, void *item))
+static void put_overflow(zk_disk_thread_t *thread, apr_status_t (*put)(zk_worker_t *worker, void *item))
 {
     void *item;
 
     while (zk_buffer_size(&thread->overflow) > 0) {
         memcpy(&item, zk_buffer_bytes(&thread->overflow), sizeof(item));
-        if (put(thread->records, item) != APR_SUCCESS)
+        if (put(&thread->worker, item) != APR_SUCCESS)
             return;
         zk_buffer_consume(&thread->overflow, sizeof(item));
     }
@@ -378,7 +378,7 @@ static void put_item(zk_disk_thread_t *thread, void *item)
 {
     if (thread->stopped)
         free_item(item);
-    else if (zk_buffer_size(&thread->overflow) > 0 || zk_queue_put(thread->records, item) != APR_SUCCESS)
+    else if (zk_buffer_size(&thread->overflow) > 0 || zk_worker_put(&thread->worker, item) != APR_SUCCESS)
         zk_buffer_append(&thread->overflow, &item, sizeof(item));
 }
 
@@ -418,7 +418,7 @@ void zk_disk_thread_submit(zk_disk_thread_t *thread)
 {
     if (thread->held_records > 0)
         put_batch(thread, NULL);
-    put_overflow(thread, zk_queue_put);
+    put_overflow(thread, zk_worker_put);
 }
 
 void zk_disk_thread_roll(zk_disk_thread_t *thread)
@@ -473,20 +473,13 @@ void zk_disk_report_free(zk_disk_report_t *report)
 
 zk_disk_report_t *zk_disk_thread_report(zk_disk_thread_t *thread)
 {
-    void *item;
-    zk_disk_report_t *report;
+    zk_disk_report_t *report = zk_worker_take_result(&thread->worker);
 
-    if (zk_queue_take_some(thread->reports, &item, 1) == 0)
+    if (report == NULL)
         return NULL;
-    report = item;
     thread->reported += report->records;
     thread->waiting_bytes -= report->bytes;
     return report;
-}
-
-bool zk_disk_thread_may_sleep(zk_disk_thread_t *thread)
-{
-    return zk_queue_sleep(thread->reports);
 }
 
 int64_t zk_disk_thread_queued(const zk_disk_thread_t *thread)
@@ -502,19 +495,13 @@ bool zk_disk_thread_is_behind(const zk_disk_thread_t *thread)
 
 void zk_disk_thread_stop(zk_disk_thread_t *thread)
 {
-    zk_disk_report_t *report;
-
     if (thread->stopped)
         return;
     zk_disk_thread_submit(thread);
-    put_overflow(thread, zk_queue_put_wait);
+    put_overflow(thread, zk_worker_put_wait);
     zk_buffer_free(&thread->overflow);
     thread->stopped = true;
-    zk_queue_close(thread->records);
-    plat_thread_join(thread->thread);
-    while ((report = zk_disk_thread_report(thread)) != NULL)
-        zk_disk_report_free(report);
-    zk_queue_close(thread->reports);
+    zk_worker_stop(&thread->worker);
     close_log(thread);
     apr_pool_destroy(thread->pool);
 }

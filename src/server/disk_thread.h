@@ -16,6 +16,7 @@
 
 #include "base/blob.h"
 #include "base/status.h"
+#include "server/worker.h"
 #include "store/store.h"
 
 typedef struct zk_disk_thread zk_disk_thread_t;
@@ -47,10 +48,8 @@ typedef struct zk_disk_report {
     zk_note_t note;   /* where status is a failure */
 } zk_disk_report_t;
 
-/* Start the thread on STORE.  WAKE(BATON) is called when a report is ready and the main thread may
- * be asleep.  The thread is joined when POOL is destroyed, or by zk_disk_thread_stop. */
-apr_status_t zk_disk_thread_start(zk_disk_thread_t **thread, zk_store_t *store,
-                                  void (*wake)(void *baton), void *baton, apr_pool_t *pool,
+/* Start the thread on STORE, as one of WORKERS.  It is joined when POOL is destroyed, or by zk_disk_thread_stop. */
+apr_status_t zk_disk_thread_start(zk_disk_thread_t **thread, zk_store_t *store, zk_workers_t *workers, apr_pool_t *pool,
                                   zk_note_t *note);
 
 /* Append RECORD (an encoded txn, whose reference is taken over).  Called by the main thread only;
@@ -79,9 +78,6 @@ void zk_disk_thread_read_log(zk_disk_thread_t *thread, int64_t zxid, uint64_t li
 /* The next report, or NULL; free it with zk_disk_report_free. */
 zk_disk_report_t *zk_disk_thread_report(zk_disk_thread_t *thread);
 void zk_disk_report_free(zk_disk_report_t *report);
-
-/* As zk_queue_sleep for the reports: false when one is waiting. */
-bool zk_disk_thread_may_sleep(zk_disk_thread_t *thread);
 
 /* Number of records queued and not yet reported. */
 int64_t zk_disk_thread_queued(const zk_disk_thread_t *thread);

@@ -5,15 +5,11 @@
  * calls nothing of the server's any more. */
 #include "server/feed_thread.h"
 
-#include <stdatomic.h>
 #include <string.h>
-#include <apr_time.h>
 
 #include "base/budget.h"
 #include "base/file_in_use.h"
 #include "base/log.h"
-#include "base/plat.h"
-#include "base/queue.h"
 #include "wire/codec.h"
 
 enum { STOP_MS_MAX = 2000 };
@@ -27,16 +23,8 @@ typedef struct job {
 
 struct zk_feed_thread {
     zk_feed_source_t source;
-    void (*wake)(void *baton);
-    void *baton;
-    apr_pool_t *pool;
-    zk_queue_t *jobs;    /* to the thread */
-    zk_queue_t *answers; /* from it */
-    size_t under_way;    /* in both */
-    bool has_thread;
-    _Atomic(bool) stops;
-    _Atomic(bool) has_ended;
-    plat_thread_t thread;
+    zk_worker_t worker;
+    size_t under_way; /* in its queues */
 };
 
 /* ---- the thread ---- */
@@ -61,32 +49,25 @@ static void read_for(zk_feed_thread_t *thread, job_t *job)
 static void run(void *baton)
 {
     zk_feed_thread_t *thread = baton;
-    void *job;
+    job_t *job;
 
-    plat_thread_set_name(thread->source.name);
     zk_file_set_patience(ZK_PATIENCE_ENDLESS); /* a log that cannot be read would be reported as a gap */
-    while (zk_queue_take_wait(thread->jobs, &job, 1) == 1) {
-        if (!atomic_load(&thread->stops))
+    while ((job = zk_worker_wait_job(&thread->worker)) != NULL) {
+        if (!zk_worker_is_cancelled(&thread->worker))
             read_for(thread, job);
-        if (atomic_load(&thread->stops) || zk_file_has_given_up() ||
-            zk_queue_put_wait(thread->answers, job) != APR_SUCCESS)
-            zk_feed_answer_free(&((job_t *)job)->answer);
+        if (zk_worker_is_cancelled(&thread->worker) || zk_file_has_given_up())
+            zk_feed_answer_free(&job->answer);
+        else
+            zk_worker_reply(&thread->worker, job);
     }
-    atomic_store(&thread->has_ended, true);
+}
+
+static void free_answer(void *answer)
+{
+    zk_feed_answer_free(answer);
 }
 
 /* ---- the main thread ---- */
-
-zk_feed_thread_t *zk_feed_thread_create(zk_feed_source_t source, void (*wake)(void *baton),
-                                        void *baton)
-{
-    zk_feed_thread_t *thread = zk_calloc(1, sizeof(*thread));
-
-    thread->source = source;
-    thread->wake = wake;
-    thread->baton = baton;
-    return thread;
-}
 
 /* The answers that may wait for the main thread; with more this thread waits.  A server has two such threads. */
 static size_t answers_max(void)
@@ -94,38 +75,35 @@ static size_t answers_max(void)
     return 1 + (size_t)(zk_budget_least_bytes(ZK_BUDGET_FEED) / 2 / ZK_FEED_BYTES_MAX);
 }
 
-static bool start(zk_feed_thread_t *thread)
+zk_feed_thread_t *zk_feed_thread_create(zk_feed_source_t source, zk_workers_t *workers)
 {
-    apr_status_t rv = APR_SUCCESS;
+    zk_feed_thread_t *thread = zk_calloc(1, sizeof(*thread));
+    const zk_worker_options_t options = {.name = source.name,
+                                         .jobs_max = ZK_FEED_REQUESTS_MAX,
+                                         .results_max = answers_max(),
+                                         .run = run,
+                                         .owner = thread,
+                                         .free_result = free_answer};
 
-    if (thread->has_thread)
-        return true;
-    if (thread->pool == NULL) {
-        apr_pool_create_unmanaged_ex(&thread->pool, zk_pool_abort, NULL);
-        rv = zk_queue_create(&thread->jobs, ZK_FEED_REQUESTS_MAX, NULL, NULL, thread->pool);
-        if (rv == APR_SUCCESS)
-            rv = zk_queue_create(&thread->answers, answers_max(), thread->wake, thread->baton, thread->pool);
-    }
-    if (rv == APR_SUCCESS)
-        rv = plat_thread_start(&thread->thread, run, thread);
-    thread->has_thread = rv == APR_SUCCESS;
-    return thread->has_thread;
+    thread->source = source;
+    zk_worker_init(&thread->worker, workers, &options);
+    return thread;
 }
 
 static bool can_take(zk_feed_thread_t *thread)
 {
-    if (thread->under_way < ZK_FEED_REQUESTS_MAX && start(thread))
+    if (thread->under_way < ZK_FEED_REQUESTS_MAX && zk_worker_start(&thread->worker) == APR_SUCCESS)
         return true;
     zk_warn("A client that follows changes cannot be answered: %s",
-            thread->has_thread ? "too many ask at the same time"
-                               : "no thread could be started to read for it");
+            zk_worker_has_thread(&thread->worker) ? "too many ask at the same time"
+                                                  : "no thread could be started to read for it");
     return false;
 }
 
 static void put(zk_feed_thread_t *thread, job_t *job)
 {
     thread->under_way++;
-    ZK_ASSERT(zk_queue_put(thread->jobs, job) == APR_SUCCESS);
+    ZK_ASSERT(zk_worker_put(&thread->worker, job) == APR_SUCCESS);
 }
 
 bool zk_feed_thread_take(zk_feed_thread_t *thread, uint64_t client, zk_str_t request,
@@ -156,12 +134,11 @@ bool zk_feed_thread_take_over(zk_feed_thread_t *thread, zk_feed_answer_t *answer
 
 zk_feed_answer_t *zk_feed_thread_answer(zk_feed_thread_t *thread)
 {
-    void *job;
+    zk_feed_answer_t *answer = zk_worker_take_result(&thread->worker);
 
-    if (!thread->has_thread || zk_queue_take_some(thread->answers, &job, 1) == 0)
-        return NULL;
-    thread->under_way--;
-    return &((job_t *)job)->answer;
+    if (answer != NULL)
+        thread->under_way--;
+    return answer;
 }
 
 void zk_feed_answer_free(zk_feed_answer_t *answer)
@@ -173,39 +150,10 @@ void zk_feed_answer_free(zk_feed_answer_t *answer)
     zk_free(job);
 }
 
-bool zk_feed_thread_may_sleep(zk_feed_thread_t *thread)
-{
-    return !thread->has_thread || zk_queue_sleep(thread->answers);
-}
-
-/* Wait for the thread to end; false if it does not. */
-static bool join(zk_feed_thread_t *thread)
-{
-    int64_t until_ms = plat_monotonic_ms() + STOP_MS_MAX;
-
-    atomic_store(&thread->stops, true);
-    zk_queue_close(thread->jobs);
-    zk_queue_close(thread->answers);
-    while (!atomic_load(&thread->has_ended) && plat_monotonic_ms() < until_ms)
-        apr_sleep(1000);
-    if (!atomic_load(&thread->has_ended)) {
-        plat_thread_detach(thread->thread);
-        return false;
-    }
-    plat_thread_join(thread->thread);
-    return true;
-}
-
 void zk_feed_thread_stop(zk_feed_thread_t *thread)
 {
-    zk_feed_answer_t *answer;
-
-    if (thread == NULL || (thread->has_thread && !join(thread)))
+    if (thread == NULL || !zk_worker_cancel(&thread->worker, STOP_MS_MAX))
         return;
-    while ((answer = zk_feed_thread_answer(thread)) != NULL)
-        zk_feed_answer_free(answer);
     thread->source.close(thread->source.state);
-    if (thread->pool != NULL)
-        apr_pool_destroy(thread->pool);
     zk_free(thread);
 }

@@ -11,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "feed/batch.h"
+#include "server/worker.h"
 #include "store/store.h"
 
 /* Requests that wait for a thread; a client has at most one.  With more, clients are disconnected, and come again. */
@@ -44,9 +45,8 @@ typedef struct zk_feed_answer {
     zk_feed_batch_t batch;
 } zk_feed_answer_t;
 
-/* WAKE(BATON) is called when an answer is ready and the main thread may be asleep. */
-zk_feed_thread_t *zk_feed_thread_create(zk_feed_source_t source, void (*wake)(void *baton),
-                                        void *baton);
+/* Read from SOURCE, as one of WORKERS. */
+zk_feed_thread_t *zk_feed_thread_create(zk_feed_source_t source, zk_workers_t *workers);
 
 /* Read what REQUEST, an encoded changes_request of CLIENT, asks for, up to UPTO_ZXID.  False: too many wait, or there
  * can be no thread. */
@@ -60,9 +60,6 @@ bool zk_feed_thread_take_over(zk_feed_thread_t *thread, zk_feed_answer_t *answer
 /* The next answer, or NULL; free it with zk_feed_answer_free. */
 zk_feed_answer_t *zk_feed_thread_answer(zk_feed_thread_t *thread);
 void zk_feed_answer_free(zk_feed_answer_t *answer);
-
-/* As zk_queue_sleep for the answers: false when one is waiting. */
-bool zk_feed_thread_may_sleep(zk_feed_thread_t *thread);
 
 /* End the thread; one that does not end within two seconds is left behind.  NULL is allowed. */
 void zk_feed_thread_stop(zk_feed_thread_t *thread);

@@ -12,7 +12,6 @@
 #include "base/log.h"
 #include "base/map.h"
 #include "base/plat.h"
-#include "base/queue.h"
 
 /* At least what a token costs beside its own length. */
 enum { TOKEN_BYTES = 1024, WARNING_MS = 60000 };
@@ -30,21 +29,16 @@ typedef struct job {
     login_t *login;
     apr_pool_t *pool; /* of the job and its texts */
     zk_str_t token;
-    struct job *next; /* in the list of those that were done at once */
 } job_t;
 
 struct zk_login_thread {
     const zk_sasl_acceptor_t *acceptor;
     const zk_sasl_rules_t *rules;
-    zk_map64_t logins;       /* by client */
-    job_t *done, **done_end; /* made at once */
-    bool has_thread;
-    zk_queue_t *jobs;    /* to the thread */
-    zk_queue_t *answers; /* from it */
-    size_t bytes;        /* of the tokens in both */
-    size_t bytes_max;    /* a client whose token exceeds it is disconnected, and comes again */
+    zk_map64_t logins; /* by client */
+    zk_worker_t worker;
+    size_t bytes;     /* of the tokens in its queues */
+    size_t bytes_max; /* a client whose token exceeds it is disconnected, and comes again */
     int64_t next_warning_ms;
-    plat_thread_t thread;
 };
 
 /* ---- one step, in either thread ---- */
@@ -80,47 +74,56 @@ static void step(const zk_login_thread_t *thread, job_t *job)
 static void run(void *baton)
 {
     zk_login_thread_t *thread = baton;
-    void *job;
+    job_t *job;
 
-    plat_thread_set_name("zk-login");
-    while (zk_queue_take_wait(thread->jobs, &job, 1) == 1) {
+    while ((job = zk_worker_wait_job(&thread->worker)) != NULL) {
         step(thread, job);
-        /* There is room, because so many tokens are never under way. */
-        ZK_ASSERT(zk_queue_put(thread->answers, job) == APR_SUCCESS);
+        zk_worker_reply(&thread->worker, job);
     }
 }
 
 /* ---- the main thread ---- */
 
-static apr_status_t start(zk_login_thread_t *thread, void (*wake)(void *baton), void *baton,
-                          apr_pool_t *pool)
+static void free_login(login_t *login)
 {
-    apr_status_t rv = zk_queue_create(&thread->jobs, thread->bytes_max / TOKEN_BYTES, NULL, NULL, pool);
+    zk_sasl_accept_end(login->accept);
+    zk_free(login);
+}
 
-    if (rv == APR_SUCCESS)
-        rv = zk_queue_create(&thread->answers, thread->bytes_max / TOKEN_BYTES, wake, baton, pool);
-    if (rv == APR_SUCCESS)
-        rv = plat_thread_start(&thread->thread, run, thread);
-    thread->has_thread = rv == APR_SUCCESS;
-    return rv;
+/* Free a job whose answer nobody gets, and its login if the client is gone. */
+static void drop_job(void *result)
+{
+    job_t *job = result;
+
+    if (job->login->is_gone)
+        free_login(job->login);
+    zk_login_answer_free(&job->answer);
 }
 
 apr_status_t zk_login_thread_start(zk_login_thread_t **out, const zk_sasl_acceptor_t *acceptor,
-                                   const zk_sasl_rules_t *rules, void (*wake)(void *baton),
-                                   void *baton, apr_pool_t *pool, zk_note_t *note)
+                                   const zk_sasl_rules_t *rules, zk_workers_t *workers, apr_pool_t *pool,
+                                   zk_note_t *note)
 {
     zk_login_thread_t *thread = apr_pcalloc(pool, sizeof(*thread));
-    apr_status_t rv = APR_SUCCESS;
+    size_t bytes_max = (size_t)zk_budget_least_bytes(ZK_BUDGET_LOGINS);
+    const zk_worker_options_t options = {.name = "zk-login",
+                                         .jobs_max = bytes_max / TOKEN_BYTES,
+                                         .results_max = bytes_max / TOKEN_BYTES,
+                                         .run = run,
+                                         .owner = thread,
+                                         .free_result = drop_job};
+    apr_status_t rv;
 
     thread->acceptor = acceptor;
     thread->rules = rules;
-    thread->bytes_max = (size_t)zk_budget_least_bytes(ZK_BUDGET_LOGINS);
+    thread->bytes_max = bytes_max;
     thread->logins = ZK_MAP64_INIT;
-    thread->done_end = &thread->done;
-    if (zk_sasl_acceptor_is_slow(acceptor))
-        rv = start(thread, wake, baton, pool);
-    if (rv != APR_SUCCESS)
+    zk_worker_init(&thread->worker, workers, &options);
+    rv = zk_sasl_acceptor_is_slow(acceptor) ? zk_worker_start(&thread->worker) : APR_SUCCESS;
+    if (rv != APR_SUCCESS) {
+        zk_worker_stop(&thread->worker);
         return zk_note(note, rv, "no thread could be started for logins");
+    }
     *out = thread;
     return APR_SUCCESS;
 }
@@ -136,12 +139,6 @@ static login_t *find_or_begin(zk_login_thread_t *thread, uint64_t client)
     login->accept = zk_sasl_accept_begin(thread->acceptor);
     zk_map64_set(&thread->logins, client, login);
     return login;
-}
-
-static void free_login(login_t *login)
-{
-    zk_sasl_accept_end(login->accept);
-    zk_free(login);
 }
 
 static job_t *create_job(login_t *login, zk_str_t token)
@@ -163,8 +160,7 @@ static bool is_full(zk_login_thread_t *thread, zk_str_t token)
 {
     int64_t now_ms = plat_monotonic_ms();
 
-    if (!thread->has_thread ||
-        thread->bytes + zk_str_size(token) + TOKEN_BYTES <= thread->bytes_max)
+    if (!zk_worker_has_thread(&thread->worker) || thread->bytes + zk_str_size(token) + TOKEN_BYTES <= thread->bytes_max)
         return false;
     if (now_ms >= thread->next_warning_ms) {
         zk_warn("Too many clients log in at the same time: some are disconnected, and come again");
@@ -184,43 +180,27 @@ bool zk_login_thread_take(zk_login_thread_t *thread, uint64_t client, zk_str_t t
     ZK_ASSERT(!login->is_busy);
     login->is_busy = true;
     job = create_job(login, token);
-    if (thread->has_thread) {
+    if (zk_worker_has_thread(&thread->worker)) {
         thread->bytes += zk_str_size(token) + TOKEN_BYTES;
-        ZK_ASSERT(zk_queue_put(thread->jobs, job) == APR_SUCCESS);
+        ZK_ASSERT(zk_worker_put(&thread->worker, job) == APR_SUCCESS);
     } else {
         step(thread, job);
-        *thread->done_end = job;
-        thread->done_end = &job->next;
+        zk_worker_add_result(&thread->worker, job);
     }
     return true;
-}
-
-static job_t *next_done(zk_login_thread_t *thread)
-{
-    job_t *job = thread->done;
-    void *item;
-
-    if (job != NULL) {
-        thread->done = job->next;
-        if (job->next == NULL)
-            thread->done_end = &thread->done;
-    } else if (thread->has_thread && zk_queue_take_some(thread->answers, &item, 1) == 1) {
-        job = item;
-        thread->bytes -= zk_str_size(job->token) + TOKEN_BYTES;
-    }
-    return job;
 }
 
 zk_login_answer_t *zk_login_thread_answer(zk_login_thread_t *thread)
 {
     job_t *job;
 
-    while ((job = next_done(thread)) != NULL) {
+    while ((job = zk_worker_take_result(&thread->worker)) != NULL) {
+        if (zk_worker_has_thread(&thread->worker))
+            thread->bytes -= zk_str_size(job->token) + TOKEN_BYTES;
         job->login->is_busy = false;
         if (!job->login->is_gone)
             return &job->answer;
-        free_login(job->login);
-        zk_login_answer_free(&job->answer);
+        drop_job(job);
     }
     return NULL;
 }
@@ -242,25 +222,14 @@ void zk_login_thread_forget(zk_login_thread_t *thread, uint64_t client)
         free_login(login);
 }
 
-bool zk_login_thread_may_sleep(zk_login_thread_t *thread)
-{
-    return thread->done == NULL && (!thread->has_thread || zk_queue_sleep(thread->answers));
-}
-
 void zk_login_thread_stop(zk_login_thread_t *thread)
 {
-    zk_login_answer_t *answer;
     zk_map64_entry_t *entry;
     uint32_t cursor = 0;
 
     if (thread == NULL)
         return;
-    if (thread->has_thread) {
-        zk_queue_close(thread->jobs);
-        plat_thread_join(thread->thread);
-    }
-    while ((answer = zk_login_thread_answer(thread)) != NULL)
-        zk_login_answer_free(answer);
+    zk_worker_stop(&thread->worker);
     while ((entry = zk_map64_next(&thread->logins, &cursor)) != NULL)
         free_login(entry->value);
     zk_map64_free(&thread->logins);

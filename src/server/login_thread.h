@@ -12,6 +12,7 @@
 #include "base/bytes.h"
 #include "sasl/acceptor.h"
 #include "sasl/rules.h"
+#include "server/worker.h"
 
 typedef struct zk_login_thread zk_login_thread_t;
 
@@ -25,10 +26,10 @@ typedef struct zk_login_answer {
 } zk_login_answer_t;
 
 /* ACCEPTOR and RULES, which make identities of Kerberos principals (NULL: names stay as they are), must
- * outlive the thread.  WAKE(BATON) is called when an answer is ready and the main thread may be asleep. */
+ * outlive the thread.  It joins WORKERS. */
 apr_status_t zk_login_thread_start(zk_login_thread_t **thread, const zk_sasl_acceptor_t *acceptor,
-                                   const zk_sasl_rules_t *rules, void (*wake)(void *baton),
-                                   void *baton, apr_pool_t *pool, zk_note_t *note);
+                                   const zk_sasl_rules_t *rules, zk_workers_t *workers, apr_pool_t *pool,
+                                   zk_note_t *note);
 
 /* Take TOKEN, the next one of CLIENT, whose previous one is answered.  False: too many wait. */
 bool zk_login_thread_take(zk_login_thread_t *thread, uint64_t client, zk_str_t token);
@@ -39,9 +40,6 @@ void zk_login_answer_free(zk_login_answer_t *answer);
 
 /* CLIENT is gone: end its login, if it has one. */
 void zk_login_thread_forget(zk_login_thread_t *thread, uint64_t client);
-
-/* As zk_queue_sleep for the answers: false when one is waiting. */
-bool zk_login_thread_may_sleep(zk_login_thread_t *thread);
 
 /* End the thread and all logins.  NULL is allowed. */
 void zk_login_thread_stop(zk_login_thread_t *thread);

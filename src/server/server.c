@@ -104,13 +104,7 @@ static int32_t pass_ms(zk_server_t *server, bool more)
     int64_t left = server->next_tick_ms - now_ms;
     int64_t reap_ms = zk_replica_tick_wait_ms(server->replica, server->wall_ms, now_ms);
 
-    if (more || !zk_inquiries_may_sleep(server->inquiries) ||
-        !zk_disk_thread_may_sleep(server->disk) ||
-        !zk_snapshot_thread_may_sleep(server->snapshots) ||
-        !zk_feed_thread_may_sleep(server->feed) ||
-        (server->feed_archive != NULL && !zk_feed_thread_may_sleep(server->feed_archive)) ||
-        !zk_backup_sender_may_sleep(server->backups) ||
-        (server->logins != NULL && !zk_login_thread_may_sleep(server->logins)))
+    if (more || !zk_inquiries_may_sleep(server->inquiries) || !zk_workers_may_sleep(&server->workers))
         return 0;
     if (left > reap_ms && !zk_restore_is_freezing(server))
         left = reap_ms;

@@ -60,6 +60,7 @@ struct zk_server {
     int32_t peers_due_ms;
     zk_oracle_t *oracle;       /* NULL: none */
     bool is_granted;           /* what the replica was last told that the oracle says */
+    zk_workers_t workers;      /* the next six */
     zk_login_thread_t *logins; /* NULL: clients cannot log in by SASL */
     zk_feed_thread_t *feed;         /* reads the log for clients that follow changes */
     zk_feed_thread_t *feed_archive; /* the same for the archive; NULL: there is none */

@@ -13,7 +13,6 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
-#include "base/queue.h"
 #include "server/space.h"
 #include "store/extra.h"
 
@@ -50,9 +49,7 @@ typedef struct news {
 struct zk_snapshot_thread {
     zk_store_t *store;
     int retain_count;
-    zk_queue_t *jobs;
-    zk_queue_t *back;
-    plat_thread_t thread;
+    zk_worker_t worker;
     apr_pool_t *pool;
     /* main thread */
     bool active;   /* begun and not ended */
@@ -77,12 +74,6 @@ struct zk_snapshot_thread {
     atomic_int looks; /* requested and not done */
     _Atomic(int64_t) free_bytes, full_in_ms;
 };
-
-static void send_back(zk_snapshot_thread_t *thread, news_t *news)
-{
-    if (zk_queue_put_wait(thread->back, news) != APR_SUCCESS)
-        zk_free(news);
-}
 
 static void drop_file(zk_snapshot_thread_t *thread)
 {
@@ -132,7 +123,7 @@ static void do_chunk(zk_snapshot_thread_t *thread, const job_t *job)
         thread->status =
             zk_snapshot_append(thread->writer, job->chunk->bytes, job->chunk->size, &thread->note);
     zk_blob_release(job->chunk);
-    send_back(thread, zk_calloc(1, sizeof(news_t)));
+    zk_worker_reply(&thread->worker, zk_calloc(1, sizeof(news_t)));
 }
 
 static void do_end(zk_snapshot_thread_t *thread, const job_t *job)
@@ -158,7 +149,7 @@ static void do_end(zk_snapshot_thread_t *thread, const job_t *job)
     drop_file(thread);
     if (news->report.status == APR_SUCCESS)
         zk_info("Snapshot taken in %" PRId64 " ms", news->report.took_ms);
-    send_back(thread, news);
+    zk_worker_reply(&thread->worker, news);
 }
 
 static void do_abort(zk_snapshot_thread_t *thread)
@@ -172,7 +163,7 @@ static void do_abort(zk_snapshot_thread_t *thread)
     news->report.zxid = thread->zxid;
     news->report.note = thread->note;
     drop_file(thread);
-    send_back(thread, news);
+    zk_worker_reply(&thread->worker, news);
 }
 
 static void purged(void *baton, const char *path, apr_time_t mtime)
@@ -305,14 +296,11 @@ static void do_look(zk_snapshot_thread_t *thread, const job_t *job)
 static void run(void *baton)
 {
     zk_snapshot_thread_t *thread = baton;
-    void *item;
+    job_t *job;
 
     zk_log_name_thread("Snapshot Thread");
-    plat_thread_set_name("zk-snapshot");
     zk_file_set_patience(ZK_PATIENCE_ENDLESS);
-    while (zk_queue_take_wait(thread->jobs, &item, 1) > 0) {
-        job_t *job = item;
-
+    while ((job = zk_worker_wait_job(&thread->worker)) != NULL) {
         switch (job->kind) {
         case JOB_BEGIN:
             do_begin(thread, job);
@@ -343,7 +331,7 @@ static void put_job(zk_snapshot_thread_t *thread, job_t proto)
     job_t *job = zk_malloc(sizeof(*job));
 
     *job = proto;
-    if (zk_queue_put_wait(thread->jobs, job) != APR_SUCCESS) {
+    if (zk_worker_put_wait(&thread->worker, job) != APR_SUCCESS) {
         zk_blob_release(job->chunk);
         zk_free(job);
     }
@@ -356,10 +344,15 @@ static apr_status_t stop_cleanup(void *baton)
 }
 
 apr_status_t zk_snapshot_thread_start(zk_snapshot_thread_t **out, zk_store_t *store,
-                                      int retain_count, void (*wake)(void *baton), void *baton,
-                                      apr_pool_t *pool, zk_note_t *note)
+                                      int retain_count, zk_workers_t *workers, apr_pool_t *pool, zk_note_t *note)
 {
     zk_snapshot_thread_t *thread = apr_pcalloc(pool, sizeof(*thread));
+    const zk_worker_options_t options = {.name = "zk-snapshot",
+                                         .jobs_max = JOBS_MAX,
+                                         .results_max = JOBS_MAX,
+                                         .run = run,
+                                         .owner = thread,
+                                         .free_result = zk_free};
     apr_status_t rv;
 
     thread->store = store;
@@ -367,16 +360,15 @@ apr_status_t zk_snapshot_thread_start(zk_snapshot_thread_t **out, zk_store_t *st
     thread->touched_ms = plat_monotonic_ms();
     atomic_init(&thread->free_bytes, -1);
     atomic_init(&thread->full_in_ms, -1);
+    zk_worker_init(&thread->worker, workers, &options);
     /* Its own pool: APR pools belong to one thread. */
     rv = apr_pool_create_ex(&thread->pool, NULL, zk_pool_abort, NULL);
     if (rv == APR_SUCCESS)
-        rv = zk_queue_create(&thread->jobs, JOBS_MAX, NULL, NULL, pool);
-    if (rv == APR_SUCCESS)
-        rv = zk_queue_create(&thread->back, JOBS_MAX, wake, baton, pool);
-    if (rv == APR_SUCCESS)
-        rv = plat_thread_start(&thread->thread, run, thread);
-    if (rv != APR_SUCCESS)
+        rv = zk_worker_start(&thread->worker);
+    if (rv != APR_SUCCESS) {
+        zk_worker_stop(&thread->worker);
         return zk_note(note, rv, "cannot start the snapshot thread");
+    }
     apr_pool_pre_cleanup_register(pool, thread, stop_cleanup);
     *out = thread;
     return APR_SUCCESS;
@@ -454,11 +446,9 @@ bool zk_snapshot_thread_is_behind(const zk_snapshot_thread_t *thread)
 zk_snapshot_report_t *zk_snapshot_thread_report(zk_snapshot_thread_t *thread)
 {
     zk_snapshot_report_t *report;
-    void *item;
+    news_t *news;
 
-    while (zk_queue_take_some(thread->back, &item, 1) > 0) {
-        news_t *news = item;
-
+    while ((news = zk_worker_take_result(&thread->worker)) != NULL) {
         if (!news->is_report) {
             thread->under_way--;
             zk_free(news);
@@ -472,22 +462,11 @@ zk_snapshot_report_t *zk_snapshot_thread_report(zk_snapshot_thread_t *thread)
     return NULL;
 }
 
-bool zk_snapshot_thread_may_sleep(zk_snapshot_thread_t *thread)
-{
-    return zk_queue_sleep(thread->back);
-}
-
 void zk_snapshot_thread_stop(zk_snapshot_thread_t *thread)
 {
-    void *item;
-
     if (thread->stopped)
         return;
     thread->stopped = true;
-    zk_queue_close(thread->jobs);
-    plat_thread_join(thread->thread);
-    while (zk_queue_take_some(thread->back, &item, 1) > 0)
-        zk_free(item);
-    zk_queue_close(thread->back);
+    zk_worker_stop(&thread->worker);
     apr_pool_destroy(thread->pool);
 }

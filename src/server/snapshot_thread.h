@@ -13,6 +13,7 @@
 
 #include "base/blob.h"
 #include "base/status.h"
+#include "server/worker.h"
 #include "store/store.h"
 
 typedef struct zk_snapshot_thread zk_snapshot_thread_t;
@@ -28,10 +29,10 @@ typedef struct zk_snapshot_report {
     zk_note_t note;
 } zk_snapshot_report_t;
 
-/* Start the thread.  WAKE as for the disk thread.  A purge keeps RETAIN_COUNT snapshots. */
+/* Start the thread, as one of WORKERS; written chunks wake the main thread too.
+ * A purge keeps RETAIN_COUNT snapshots. */
 apr_status_t zk_snapshot_thread_start(zk_snapshot_thread_t **thread, zk_store_t *store,
-                                      int retain_count, void (*wake)(void *baton), void *baton,
-                                      apr_pool_t *pool, zk_note_t *note);
+                                      int retain_count, zk_workers_t *workers, apr_pool_t *pool, zk_note_t *note);
 
 /* Begin a snapshot of about SIZE bytes (0: not known); it fails if the disk has no room for it.
  * IS_RECEIVED: the chunks come from a leader.  One report follows each begin, in order. */
@@ -68,9 +69,6 @@ bool zk_snapshot_thread_is_behind(const zk_snapshot_thread_t *thread);
 
 /* The next finished snapshot, or NULL; freed by the caller with zk_free. */
 zk_snapshot_report_t *zk_snapshot_thread_report(zk_snapshot_thread_t *thread);
-
-/* As zk_queue_sleep: false when a report waits.  Written chunks wake the main thread too. */
-bool zk_snapshot_thread_may_sleep(zk_snapshot_thread_t *thread);
 
 /* End the thread; an incomplete snapshot is dropped. */
 void zk_snapshot_thread_stop(zk_snapshot_thread_t *thread);

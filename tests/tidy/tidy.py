@@ -53,7 +53,8 @@ ACT_IN_CONFIG = {"secure_client_address", "election_algorithm", "dynamic_config_
 BUDGETED = {"zab", "feed", "replica", "transport", "net", "http", "peer", "admin", "console", "server"}
 BOUND_MB_MAX = 8
 BOUND_THE_DISK = {"server/space.h", "server/restore_thread.c"}
-HOLDS_MEMORY = re.compile(r"\bzk_(?:queue|log_output)_create\(|"
+BOUND_BY_OWNER = {"server/worker.c", "server/worker.h"}
+HOLDS_MEMORY = re.compile(r"\bzk_(?:queue_create|log_output_create|worker_init)\(|"
                           r"_BYTES(?:_MAX)?\b[ =]+[\w() ]*?\b(?:(\d+)\)? \* 1024 \* 1024|(\d+)\)? << 20)")
 INCLUDE = re.compile(r'^\s*#\s*include\s+([<"])([^>"]+)[>"]')
 CALL = re.compile(r"(?<![\w.>])(%s)\s*\(" % "|".join(BANNED))
@@ -190,7 +191,7 @@ class House:
         for name in sorted(named):
             if not (self.checkout / "src" / name).exists():
                 self.say("budget", table, 1, f"there is no {name}")
-        named |= BOUND_THE_DISK
+        named |= BOUND_THE_DISK | BOUND_BY_OWNER
         for path in sources(self.checkout):
             if path.parts[0] != "src" or path.parts[1] not in BUDGETED or "/".join(path.parts[1:]) in named:
                 continue

@@ -17,6 +17,8 @@ static void wake(void *baton)
     (void)baton;
 }
 
+static zk_workers_t workers = {.wake = wake};
+
 static void setup(void)
 {
     const zk_store_options_t options = {
@@ -26,7 +28,7 @@ static void setup(void)
 
     CU_ASSERT_EQUAL_FATAL(zk_store_open(&opened, &options, zk_test_pool(), &note), APR_SUCCESS);
     store = opened;
-    sender = zk_backup_sender_create(store, wake, NULL);
+    sender = zk_backup_sender_create(store, &workers);
 }
 
 static void teardown(void)
@@ -96,7 +98,7 @@ static void a_file_comes_in_parts_even_if_it_is_purged(void)
     const char *path = write_snapshot(7, 2 * ZK_BACKUP_PART_BYTES + 10);
     zk_get_backup_response_t response;
 
-    CU_ASSERT_TRUE(zk_backup_sender_may_sleep(sender));
+    CU_ASSERT_TRUE(zk_workers_may_sleep(&workers));
     zk_backup_sender_ask(sender, 5);
     zk_backup_sender_begun(sender);
     end_snapshot(7, APR_SUCCESS, "");
@@ -134,7 +136,7 @@ static void a_snapshot_that_fails_is_explained(void)
     zk_backup_sender_ask(sender, 5);
     zk_backup_sender_begun(sender);
     end_snapshot(7, APR_ENOSPC, "the disk is full");
-    CU_ASSERT_FALSE(zk_backup_sender_may_sleep(sender));
+    CU_ASSERT_FALSE(zk_workers_may_sleep(&workers));
     CU_ASSERT_TRUE(says(await(5), "the disk is full"));
     zk_backup_sender_ask(sender, 5);
     zk_backup_sender_begun(sender);
@@ -162,7 +164,7 @@ static void clients_that_are_gone_make_room(void)
     for (client = 2; client <= ZK_BACKUP_CLIENTS_MAX + 1; client++)
         CU_ASSERT_EQUAL(await(client == 2 ? ZK_BACKUP_CLIENTS_MAX + 1 : client - 1).zxid, 7);
     zk_backup_sender_forget(sender, 2); /* while it has an open file */
-    for (int i = 0; i < ZK_TEST_WAIT_MS && zk_backup_sender_may_sleep(sender); i++)
+    for (int i = 0; i < ZK_TEST_WAIT_MS && zk_workers_may_sleep(&workers); i++)
         apr_sleep(1000);
     CU_ASSERT_PTR_NULL(zk_backup_sender_answer(sender));
     zk_backup_sender_ask(sender, 99);

@@ -59,13 +59,15 @@ static void no_wake(void *baton)
     (void)baton;
 }
 
+static zk_workers_t workers = {.wake = no_wake};
+
 static zk_disk_thread_t *start(zk_store_t *store)
 {
     zk_disk_thread_t *thread = NULL;
     zk_note_t note;
 
     CU_ASSERT_EQUAL_FATAL(
-        zk_disk_thread_start(&thread, store, no_wake, NULL, zk_test_pool(), &note), APR_SUCCESS);
+        zk_disk_thread_start(&thread, store, &workers, zk_test_pool(), &note), APR_SUCCESS);
     return thread;
 }
 

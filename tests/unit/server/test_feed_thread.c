@@ -17,6 +17,8 @@ static void wake(void *baton)
     woken++;
 }
 
+static zk_workers_t workers = {.wake = wake};
+
 /* Write log.<FIRST> with setData of /n in the zxids from FIRST to LAST. */
 static void write_log(zk_store_t *store, int64_t first, int64_t last)
 {
@@ -103,10 +105,10 @@ static zk_feed_answer_t *wait_for(zk_feed_thread_t *thread)
 
 static void each_client_gets_what_it_asked_for(void)
 {
-    zk_feed_thread_t *thread = zk_feed_thread_create(zk_feed_log(store_with(9)), wake, NULL);
+    zk_feed_thread_t *thread = zk_feed_thread_create(zk_feed_log(store_with(9)), &workers);
     zk_feed_answer_t *answer;
 
-    CU_ASSERT_TRUE(zk_feed_thread_may_sleep(thread)); /* nobody follows */
+    CU_ASSERT_TRUE(zk_workers_may_sleep(&workers)); /* nobody follows */
     CU_ASSERT_PTR_NULL(zk_feed_thread_answer(thread));
     CU_ASSERT_TRUE(ask(thread, 5, 0, 9));
     CU_ASSERT_TRUE(ask(thread, 6, 4, 7));
@@ -122,7 +124,7 @@ static void each_client_gets_what_it_asked_for(void)
 
 static void a_log_that_does_not_lead_on_is_reported(void)
 {
-    zk_feed_thread_t *thread = zk_feed_thread_create(zk_feed_log(store_with(0)), wake, NULL);
+    zk_feed_thread_t *thread = zk_feed_thread_create(zk_feed_log(store_with(0)), &workers);
     zk_feed_answer_t *answer;
 
     CU_ASSERT_TRUE(ask(thread, 5, 0, 9));
@@ -135,8 +137,8 @@ static void a_log_that_does_not_lead_on_is_reported(void)
 static void what_the_log_lacks_is_read_from_the_archive(void)
 {
     zk_store_t *store = store_with(9);
-    zk_feed_thread_t *log = zk_feed_thread_create(zk_feed_log(store), wake, NULL);
-    zk_feed_thread_t *past = zk_feed_thread_create(zk_feed_archive(store), wake, NULL);
+    zk_feed_thread_t *log = zk_feed_thread_create(zk_feed_log(store), &workers);
+    zk_feed_thread_t *past = zk_feed_thread_create(zk_feed_archive(store), &workers);
     zk_feed_answer_t *answer;
     int64_t at;
 
@@ -164,7 +166,7 @@ static void what_the_log_lacks_is_read_from_the_archive(void)
 static void what_the_archive_lacks_too_is_told_with_the_oldest_zxid(void)
 {
     zk_store_t *store = store_with(0);
-    zk_feed_thread_t *past = zk_feed_thread_create(zk_feed_archive(store), wake, NULL);
+    zk_feed_thread_t *past = zk_feed_thread_create(zk_feed_archive(store), &workers);
     zk_feed_answer_t *answer;
 
     write_log(store, 6, 9);
@@ -179,7 +181,7 @@ static void what_the_archive_lacks_too_is_told_with_the_oldest_zxid(void)
 
 static void too_many_requests_are_refused_and_freed_at_the_end(void)
 {
-    zk_feed_thread_t *thread = zk_feed_thread_create(zk_feed_log(store_with(9)), wake, NULL);
+    zk_feed_thread_t *thread = zk_feed_thread_create(zk_feed_log(store_with(9)), &workers);
     int i;
 
     for (i = 0; i < ZK_FEED_REQUESTS_MAX; i++)

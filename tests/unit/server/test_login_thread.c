@@ -14,6 +14,8 @@ static void wake(void *baton)
     woken++;
 }
 
+static zk_workers_t workers = {.wake = wake};
+
 /* NULL: this build does not have MECHANISM. */
 static zk_login_thread_t *start(const char *mechanism)
 {
@@ -30,7 +32,7 @@ static zk_login_thread_t *start(const char *mechanism)
     CU_ASSERT_EQUAL_FATAL(zk_sasl_acceptor_create(&acceptor, &settings, zk_test_pool(), &note),
                           APR_SUCCESS);
     CU_ASSERT_EQUAL_FATAL(
-        zk_login_thread_start(&thread, acceptor, NULL, wake, NULL, zk_test_pool(), &note),
+        zk_login_thread_start(&thread, acceptor, NULL, &workers, zk_test_pool(), &note),
         APR_SUCCESS);
     return thread;
 }
@@ -72,7 +74,7 @@ static void each_client_has_a_login_of_its_own(void)
         CU_ASSERT_PTR_NULL(answer->identity);
         CU_ASSERT_TRUE(zk_str_is_null(answer->token));
         zk_login_answer_free(answer);
-        CU_ASSERT_TRUE(zk_login_thread_may_sleep(thread));
+        CU_ASSERT_TRUE(zk_workers_may_sleep(&workers));
         zk_login_thread_stop(thread);
     }
 }
@@ -126,7 +128,7 @@ static void an_answer_wakes_a_sleeping_server(void)
     if (thread == NULL)
         return;
     woken = 0;
-    CU_ASSERT_TRUE(zk_login_thread_may_sleep(thread));
+    CU_ASSERT_TRUE(zk_workers_may_sleep(&workers));
     CU_ASSERT_TRUE(zk_login_thread_take(thread, 1, zk_str("n,,n=bob,r=nonce")));
     zk_login_answer_free(wait_for(thread));
     zk_login_thread_stop(thread);

@@ -21,6 +21,8 @@ static void count_wake(void *baton)
     apr_atomic_inc32(&wakes);
 }
 
+static zk_workers_t workers = {.wake = count_wake};
+
 static void setup(void)
 {
     apr_atomic_set32(&wakes, 0);
@@ -40,7 +42,7 @@ static zk_snapshot_thread_t *start(const char *dir)
 
     CU_ASSERT_EQUAL_FATAL(zk_store_open(&store, &options, zk_test_pool(), &note), APR_SUCCESS);
     CU_ASSERT_EQUAL_FATAL(
-        zk_snapshot_thread_start(&thread, store, 3, count_wake, NULL, zk_test_pool(), &note),
+        zk_snapshot_thread_start(&thread, store, 3, &workers, zk_test_pool(), &note),
         APR_SUCCESS);
     return thread;
 }
@@ -156,12 +158,12 @@ static void the_main_thread_is_woken_when_a_chunk_was_written(void)
     int tries;
 
     zk_snapshot_thread_begin(thread, 1, 0, false);
-    CU_ASSERT_TRUE(zk_snapshot_thread_may_sleep(thread));
+    CU_ASSERT_TRUE(zk_workers_may_sleep(&workers));
     zk_snapshot_thread_chunk(thread, zk_blob_copy("chunk", 5));
     for (tries = 0; tries < ZK_TEST_WAIT_MS && apr_atomic_read32(&wakes) == 0; tries++)
         apr_sleep(1000);
     CU_ASSERT_EQUAL(apr_atomic_read32(&wakes), 1);
-    CU_ASSERT_FALSE(zk_snapshot_thread_may_sleep(thread));
+    CU_ASSERT_FALSE(zk_workers_may_sleep(&workers));
     zk_snapshot_thread_stop(thread);
 }
 
