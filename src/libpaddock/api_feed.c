@@ -1,8 +1,8 @@
 /* api_feed.c -- follows the changes of znodes for the calls of paddock/feed.h.
  *
- * A feed holds one answer of the server at a time and the zxid to go on after.  When the server has nothing newer, it
- * waits for an event of a recursive watch; its watcher has a number as context, so that an event that is still on its
- * way when the feed is closed touches no memory. */
+ * A feed holds one answer of the server at a time.  client/feed.h decides what to ask, and the I/O thread sends it.
+ * The watcher has a number as context, so that an event that is still on its way when the feed is closed touches no
+ * memory. */
 #include "libpaddock/build.h"
 
 #include <errno.h>
@@ -10,28 +10,24 @@
 
 #include <paddock/feed.h>
 
+#include "client/feed.h"
 #include "client/path.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
 
-enum {
-    REFRESH_MS = 10000, /* ACLs change without an event, and the zxid has to move on */
-    RETRY_MS = 50
-};
+enum { RETRY_MS = 50 };
+
+_Static_assert((int)PADDOCK_FEED_GONE == (int)ZK_CLIENT_FEED_GONE, "results are passed on as they are");
 
 struct paddock_feed {
     zhandle_t *zh;
     char *path;
     zk_watcher_t watcher;
-    bool has_watch;
-    int64_t zxid; /* to go on after the answer */
-    int64_t
-        done; /* the last transaction whose changes were all returned, or its place in the history */
-    int64_t oldest;
-    bool is_end;
-    uint64_t told;               /* events before the last request */
-    char lacks[ZK_SERVER_BYTES]; /* the first server whose log did not lead on; "": none */
-    zk_arena_t *arena;           /* of the answer */
+    zk_client_feed_t consumer; /* its zxid is -1 while it is to begin at the present */
+    int64_t done;              /* the last transaction whose changes were all returned, or its place in the history */
+    int64_t until_ms;          /* of the call under way */
+    uint64_t told;             /* events before the last request */
+    zk_arena_t *arena;         /* of the answer */
     zk_znode_change_vector_t changes;
     int32_t next; /* change to return */
 };
@@ -78,21 +74,30 @@ static void wait_for_event(zhandle_t *zh, uint64_t seen, int64_t timeout_ms)
     zk_api_unlock(zh);
 }
 
-/* ---- requests ---- */
+/* ---- what client/feed.h asks for ---- */
 
-/* Let the I/O thread go on with another server. */
-static void leave_server(zhandle_t *zh)
+static int32_t await_server(void *owner, bool is_retry)
 {
-    zk_api_request_t *errand = zk_api_request_create(zh, 0, ZK_REPLY_VOID);
+    const paddock_feed_t *feed = owner;
 
-    errand->errand = ZK_ERRAND_LEAVE_SERVER;
-    (void)zk_api_submit(zh, errand, NULL, NULL);
+    if (is_retry && plat_monotonic_ms() >= feed->until_ms)
+        return ZOPERATIONTIMEOUT;
+    if (is_retry)
+        wait_for_event(feed->zh, told(feed->zh), RETRY_MS);
+    return ZOK;
 }
 
-static int ask(paddock_feed_t *feed, zk_changes_response_t *response)
+/* A request that has timed out is sent again, as a lost one is. */
+static int32_t end_request(int rc)
 {
+    return rc == ZREQUESTTIMEOUT ? ZCONNECTIONLOSS : rc;
+}
+
+static int32_t get_changes(void *owner, int64_t after_zxid, zk_changes_response_t *response)
+{
+    paddock_feed_t *feed = owner;
     int rc = zk_api_request_check(feed->zh, feed->path, 0);
-    zk_changes_request_t record = {ZK_STR_NULL, true, feed->zxid, 0};
+    zk_changes_request_t record = {ZK_STR_NULL, true, after_zxid, 0};
     zk_api_request_t *request;
     zk_reader_t reader;
     char *owned;
@@ -116,51 +121,12 @@ static int ask(paddock_feed_t *feed, zk_changes_response_t *response)
             rc = ZMARSHALLINGERROR;
     }
     zk_api_request_free(request);
-    return rc;
+    return end_request(rc);
 }
 
-/* The server's log begins at OLDEST: go on with another one, unless all were asked. */
-static int try_another(paddock_feed_t *feed, int64_t oldest)
+static int32_t sync_server(void *owner, int64_t *last_zxid)
 {
-    char server[ZK_SERVER_BYTES];
-
-    if (oldest >= 0 && (feed->oldest < 0 || oldest < feed->oldest))
-        feed->oldest = oldest;
-    zk_api_lock(feed->zh);
-    memcpy(server, feed->zh->server, sizeof(server));
-    zk_api_unlock(feed->zh);
-    if (strcmp(feed->lacks, server) == 0)
-        return PADDOCK_FEED_GONE;
-    if (feed->lacks[0] == '\0')
-        memcpy(feed->lacks, server, sizeof(server));
-    leave_server(feed->zh);
-    return ZCONNECTIONLOSS;
-}
-
-/* Get the next answer of a server. */
-static int refill(paddock_feed_t *feed)
-{
-    zk_changes_response_t response;
-    int rc = ask(feed, &response);
-
-    feed->changes.count = feed->next = 0;
-    if (rc != ZOK)
-        return rc;
-    if (response.zxid < 0)
-        return try_another(feed, response.oldest_zxid);
-    feed->changes = response.changes;
-    feed->zxid = response.zxid;
-    feed->is_end = response.is_end;
-    feed->lacks[0] = '\0';
-    feed->oldest = -1;
-    if (feed->changes.count <= 0)
-        feed->done = feed->zxid;
-    return ZOK;
-}
-
-/* Begin at the last zxid of the server, which every answer names. */
-static int begin_now(paddock_feed_t *feed)
-{
+    const paddock_feed_t *feed = owner;
     zk_api_request_t *request;
     int rc = zk_build_path(feed->zh, ZK_OP_SYNC, ZK_REPLY_PATH, "/", &request);
 
@@ -168,15 +134,52 @@ static int begin_now(paddock_feed_t *feed)
         return rc;
     rc = zk_api_call(feed->zh, &request);
     if (rc == ZOK)
-        feed->zxid = feed->done = request->event_zxid;
+        *last_zxid = request->event_zxid;
     zk_api_request_free(request);
-    return rc;
+    return end_request(rc);
+}
+
+static int32_t add_watch(void *owner)
+{
+    const paddock_feed_t *feed = owner;
+
+    return end_request(
+        zoo_add_watch(feed->zh, feed->path, ZOO_ADD_WATCH_RECURSIVE, feed->watcher.fn, feed->watcher.context));
+}
+
+static void await_event(void *owner, int64_t timeout_ms)
+{
+    const paddock_feed_t *feed = owner;
+
+    wait_for_event(feed->zh, feed->told, timeout_ms);
+}
+
+static void name_server(void *owner, char name[ZK_CLIENT_FEED_SERVER_BYTES])
+{
+    zhandle_t *zh = ((paddock_feed_t *)owner)->zh;
+
+    _Static_assert(sizeof(zh->server) == ZK_CLIENT_FEED_SERVER_BYTES, "it is copied whole");
+    zk_api_lock(zh);
+    memcpy(name, zh->server, sizeof(zh->server));
+    zk_api_unlock(zh);
+}
+
+/* Let the I/O thread go on with another server. */
+static void leave_server(void *owner)
+{
+    zhandle_t *zh = ((paddock_feed_t *)owner)->zh;
+    zk_api_request_t *errand = zk_api_request_create(zh, 0, ZK_REPLY_VOID);
+
+    errand->errand = ZK_ERRAND_LEAVE_SERVER;
+    (void)zk_api_submit(zh, errand, NULL, NULL);
 }
 
 /* ---- the calls ---- */
 
 paddock_feed_t *paddock_feed_open(zhandle_t *zh, const char *path, int64_t after_zxid)
 {
+    static const zk_client_feed_calls_t calls = {await_server, get_changes, sync_server, add_watch,
+                                                 await_event,  name_server, leave_server};
     paddock_feed_t *feed;
     zk_note_t note;
 
@@ -188,8 +191,8 @@ paddock_feed_t *paddock_feed_open(zhandle_t *zh, const char *path, int64_t after
     feed = zk_calloc(1, sizeof(*feed));
     feed->zh = zh;
     feed->path = zk_own_text(path);
-    feed->zxid = feed->done = after_zxid;
-    feed->oldest = -1;
+    zk_client_feed_init(&feed->consumer, &calls, feed);
+    feed->consumer.zxid = feed->done = after_zxid;
     feed->arena = zk_arena_create();
     zk_api_lock(zh);
     feed->watcher = (zk_watcher_t){on_event, (void *)(uintptr_t)++zh->feeds_made};
@@ -218,46 +221,41 @@ static void take(paddock_feed_t *feed, paddock_change_t *change)
     change->ends_transaction =
         feed->next == feed->changes.count || feed->changes.items[feed->next].zxid != from->zxid;
     if (change->ends_transaction)
-        feed->done = feed->next == feed->changes.count ? feed->zxid : from->zxid;
+        feed->done = feed->next == feed->changes.count ? feed->consumer.zxid : from->zxid;
 }
 
-/* The server has nothing newer: set the watch first, and later wait for it. */
-static int wait_for_changes(paddock_feed_t *feed, int64_t timeout_ms)
+/* Get the next answer of a server, after waiting up to LEFT_MS if the last one had nothing newer. */
+static int refill(paddock_feed_t *feed, int64_t left_ms)
 {
-    int rc;
+    zk_client_feed_t *consumer = &feed->consumer;
+    zk_changes_response_t response;
+    int rc = ZOK;
 
-    if (feed->has_watch) {
-        wait_for_event(feed->zh, feed->told, timeout_ms < REFRESH_MS ? timeout_ms : REFRESH_MS);
-        return ZOK;
+    if (consumer->zxid < 0) {
+        rc = zk_client_feed_reach(consumer, 0, &feed->done);
+        consumer->zxid = feed->done;
+    } else if (consumer->is_end) {
+        rc = left_ms > 0 ? zk_client_feed_wait(consumer, left_ms) : ZOPERATIONTIMEOUT;
     }
-    rc = zoo_add_watch(feed->zh, feed->path, ZOO_ADD_WATCH_RECURSIVE, feed->watcher.fn,
-                       feed->watcher.context);
-    feed->has_watch = rc == ZOK;
-    feed->is_end = false; /* ask once more for what came before it */
-    return rc;
+    if (rc == ZOK)
+        rc = zk_client_feed_next(consumer, &response);
+    if (rc != ZOK)
+        return rc;
+    feed->changes = response.changes;
+    feed->next = 0;
+    if (feed->changes.count <= 0)
+        feed->done = consumer->zxid;
+    return ZOK;
 }
 
 int paddock_feed_next(paddock_feed_t *feed, paddock_change_t *change, int timeout_ms)
 {
-    int64_t until_ms = timeout_ms < 0 ? INT64_MAX : plat_monotonic_ms() + timeout_ms;
-    int rc = ZOK;
-
+    feed->until_ms = timeout_ms < 0 ? INT64_MAX : plat_monotonic_ms() + timeout_ms;
     while (feed->next >= feed->changes.count) {
-        int64_t left_ms = until_ms - plat_monotonic_ms();
+        int rc = refill(feed, feed->until_ms - plat_monotonic_ms());
 
-        if (feed->is_end && left_ms <= 0)
-            return ZOPERATIONTIMEOUT;
-        rc = feed->zxid < 0 ? begin_now(feed)
-             : feed->is_end ? wait_for_changes(feed, left_ms)
-                            : ZOK;
-        if (rc == ZOK && feed->zxid >= 0)
-            rc = refill(feed);
-        if (rc != ZOK && rc != ZCONNECTIONLOSS && rc != ZREQUESTTIMEOUT)
-            return rc;
-        if (rc != ZOK && plat_monotonic_ms() >= until_ms)
-            return ZOPERATIONTIMEOUT;
         if (rc != ZOK)
-            wait_for_event(feed->zh, told(feed->zh), RETRY_MS);
+            return rc;
     }
     take(feed, change);
     return ZOK;
@@ -270,14 +268,14 @@ int64_t paddock_feed_zxid(const paddock_feed_t *feed)
 
 int64_t paddock_feed_oldest(const paddock_feed_t *feed)
 {
-    return feed->oldest;
+    return feed->consumer.oldest_zxid;
 }
 
 void paddock_feed_close(paddock_feed_t *feed)
 {
     if (feed == NULL)
         return;
-    if (feed->has_watch)
+    if (feed->consumer.has_watch)
         (void)zoo_remove_watches(feed->zh, feed->path, ZWATCHTYPE_PERSISTENT_RECURSIVE,
                                  feed->watcher.fn, feed->watcher.context, 1);
     zk_arena_destroy(feed->arena);

@@ -1,13 +1,10 @@
-/* feed.c -- follows the changes below a path over lost connections and several servers.
+/* feed.c -- follows the changes below a path in the shell's session, which it replaces when that expires.
  *
- * The server keeps nothing about a follower: each request names the zxid to go on after, so after a loss the same
- * request is sent again, to any server.  Where a server's log does not reach back that far, the others are asked.
- *
- * New changes are told by the events of a recursive watch.  Changes of ACLs have no event, and the zxid has to move on
- * with what happens elsewhere, so that it does not fall behind the log: therefore REFRESH_MS. */
+ * client/feed.h decides what to ask; this file sends it, and prints why it cannot go on. */
 #include "zkcli/feed.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <apr_strings.h>
 
 #include "base/plat.h"
@@ -17,9 +14,9 @@
 #include "wire/opcode.h"
 #include "zkcli/tools.h"
 
-enum { STEP_MS = 100, REFRESH_MS = 10000, LAG_MS = 5000, LAG_PAUSE_MS = 500 };
+enum { STEP_MS = 100, POLL_MS = 500 };
 
-/* ---- sessions and servers ---- */
+/* ---- what client/feed.h asks for ---- */
 
 static bool on_event(void *baton, const zk_client_event_t *event)
 {
@@ -38,12 +35,14 @@ static bool is_over(const zk_cli_feed_t *feed)
     return plat_interrupt_seen() || (feed->until_ms != 0 && plat_monotonic_ms() >= feed->until_ms);
 }
 
-/* Wait for a session, which is a new one if the last has expired; false when it is over, or if there can be none. */
-static bool await_session(zk_cli_feed_t *feed)
+/* Wait for a session, which is a new one if the last has expired. */
+static int32_t await_session(void *owner, bool is_retry)
 {
+    zk_cli_feed_t *feed = owner;
     zk_shell_t *shell = feed->shell;
     int64_t since_ms = plat_monotonic_ms();
 
+    (void)is_retry;
     while (!is_over(feed)) {
         zk_client_state_t state = zk_client_state(shell->client);
         /* Servers whose data was restored refuse a session that has seen later changes, and never say that it has
@@ -53,136 +52,139 @@ static bool await_session(zk_cli_feed_t *feed)
                             plat_monotonic_ms() - since_ms > zk_client_timeout_ms(shell->client));
 
         if (state == ZK_CLIENT_CONNECTED || state == ZK_CLIENT_CONNECTED_READ_ONLY)
-            return true;
+            return ZK_CODE_OK;
         if (state == ZK_CLIENT_AUTH_FAILED)
-            return false;
+            break;
         if (has_expired) {
-            feed->has_watch = false;
-            feed->lacks = NULL;
+            feed->consumer.has_watch = false;
+            feed->consumer.lacking = 0; /* a new client has the servers in another order */
             if (!zk_shell_connect(shell, apr_pstrdup(shell->scratch, shell->connect)))
-                return false;
+                break;
         }
         zk_client_step(shell->client, STEP_MS);
     }
-    return false;
+    return is_over(feed) ? ZK_CODE_OPERATION_TIMEOUT : ZK_CODE_AUTH_FAILED;
 }
 
-/* ---- where the servers are ---- */
-
-static void tell_ahead(zk_cli_feed_t *feed, int64_t zxid, int64_t last)
+static zk_shell_t *begin_request(zk_cli_feed_t *feed)
 {
-    zk_buffer_printf(&feed->shell->err,
-                     "%s: the servers have not reached zxid 0x%" PRIx64
-                     ", their last one is 0x%" PRIx64
-                     "; after a restore from a backup, zxids from before it do not count\n",
-                     feed->command, (uint64_t)zxid, (uint64_t)last);
-    feed->has_complained = true;
+    zk_arena_reset(feed->shell->arena);
+    feed->has_news = false;
+    return feed->shell;
+}
+
+/* An expired session is replaced, so it is no worse than a lost connection. */
+static int32_t end_request(int32_t code)
+{
+    return code == ZK_CODE_SESSION_EXPIRED ? ZK_CODE_CONNECTION_LOSS : code;
+}
+
+static int32_t get_changes(void *owner, int64_t after_zxid, zk_changes_response_t *response)
+{
+    zk_cli_feed_t *feed = owner;
+    zk_shell_t *shell = begin_request(feed);
+
+    return end_request(
+        zk_client_get_changes(shell->client, zk_str(feed->path), !feed->is_single, after_zxid, response, shell->arena));
+}
+
+static int32_t sync_server(void *owner, int64_t *last_zxid)
+{
+    zk_shell_t *shell = begin_request(owner);
+    int32_t code = zk_client_sync(shell->client, zk_str("/"), shell->arena);
+
+    *last_zxid = zk_client_last_zxid(shell->client);
+    return end_request(code);
+}
+
+static int32_t add_watch(void *owner)
+{
+    zk_cli_feed_t *feed = owner;
+    zk_shell_t *shell = begin_request(feed);
+
+    shell->tap = on_event;
+    shell->tap_baton = feed;
+    return end_request(zk_client_add_watch(shell->client, zk_str(feed->path), ZK_ADD_WATCH_RECURSIVE, shell->arena));
+}
+
+static void await_event(void *owner, int64_t timeout_ms)
+{
+    const zk_cli_feed_t *feed = owner;
+    int64_t until_ms = plat_monotonic_ms() + timeout_ms;
+    int64_t left_ms;
+
+    while (!feed->has_news && zk_client_is_alive(feed->shell->client) && !is_over(feed) &&
+           (left_ms = until_ms - plat_monotonic_ms()) > 0)
+        zk_client_step(feed->shell->client, left_ms < STEP_MS ? left_ms : STEP_MS);
+}
+
+static void name_server(void *owner, char name[ZK_CLIENT_FEED_SERVER_BYTES])
+{
+    const zk_host_t *host = zk_client_server(((zk_cli_feed_t *)owner)->shell->client);
+
+    snprintf(name, ZK_CLIENT_FEED_SERVER_BYTES, "%s:%d", host != NULL ? host->name : "", host != NULL ? host->port : 0);
+}
+
+static void leave_server(void *owner)
+{
+    zk_client_leave_server(((zk_cli_feed_t *)owner)->shell->client, "its log does not reach back far enough");
+}
+
+/* ---- for the commands ---- */
+
+void zk_cli_feed_begin(zk_cli_feed_t *feed, zk_shell_t *shell, const char *command, const char *path)
+{
+    static const zk_client_feed_calls_t calls = {await_session, get_changes, sync_server, add_watch,
+                                                 await_event,   name_server, leave_server};
+
+    *feed = (zk_cli_feed_t){.shell = shell, .command = command, .path = path};
+    zk_client_feed_init(&feed->consumer, &calls, feed);
+}
+
+static int32_t ok_if_over(const zk_cli_feed_t *feed, int32_t code)
+{
+    return code == ZK_CODE_OPERATION_TIMEOUT && is_over(feed) ? ZK_CODE_OK : code;
 }
 
 int32_t zk_cli_feed_reach(zk_cli_feed_t *feed, int64_t zxid, int64_t *last)
 {
-    zk_shell_t *shell = feed->shell;
-    int64_t lag_ends_ms = plat_monotonic_ms() + LAG_MS;
+    int64_t reached = 0;
+    int32_t code = zk_client_feed_reach(&feed->consumer, zxid, &reached);
 
-    while (await_session(feed)) {
-        int64_t reached;
-        int64_t pause_ends_ms;
-        int32_t code;
-
-        zk_arena_reset(shell->arena);
-        code = zk_client_sync(shell->client, zk_str("/"), shell->arena);
-        if (code == ZK_CODE_CONNECTION_LOSS || code == ZK_CODE_SESSION_EXPIRED) {
-            lag_ends_ms = plat_monotonic_ms() + LAG_MS;
-            continue;
-        }
-        if (code != ZK_CODE_OK)
-            return code;
-        reached = zk_client_last_zxid(shell->client);
-        if (last != NULL)
-            *last = reached;
-        if (reached >= zxid)
-            return ZK_CODE_OK;
-        if (plat_monotonic_ms() >= lag_ends_ms) {
-            tell_ahead(feed, zxid, reached);
-            return ZK_CODE_BAD_ARGUMENTS;
-        }
-        pause_ends_ms = plat_monotonic_ms() + LAG_PAUSE_MS;
-        while (zk_client_is_alive(shell->client) && !is_over(feed) &&
-               plat_monotonic_ms() < pause_ends_ms)
-            zk_client_step(shell->client, STEP_MS);
-    }
-    return is_over(feed) ? ZK_CODE_OK : ZK_CODE_AUTH_FAILED;
+    if (code == ZK_CODE_OK && last != NULL)
+        *last = reached;
+    if (code == ZK_CLIENT_FEED_AHEAD)
+        zk_buffer_printf(&feed->shell->err,
+                         "%s: the servers have not reached zxid 0x%" PRIx64 ", their last one is 0x%" PRIx64
+                         "; after a restore from a backup, zxids from before it do not count\n",
+                         feed->command, (uint64_t)zxid, (uint64_t)reached);
+    return ok_if_over(feed, code);
 }
 
-/* ---- changes ---- */
-
-static void tell_lost(zk_cli_feed_t *feed)
+static void tell_gone(const zk_cli_feed_t *feed)
 {
     zk_buffer_t *err = &feed->shell->err;
 
     zk_buffer_printf(err, "%s: no server's log leads on from zxid 0x%" PRIx64, feed->command,
-                     (uint64_t)feed->zxid);
-    if (feed->oldest_zxid >= 0)
-        zk_buffer_printf(err, "; the oldest zxid to go on from is 0x%" PRIx64,
-                         (uint64_t)feed->oldest_zxid);
+                     (uint64_t)feed->consumer.zxid);
+    if (feed->consumer.oldest_zxid >= 0)
+        zk_buffer_printf(err, "; the oldest zxid to go on from is 0x%" PRIx64, (uint64_t)feed->consumer.oldest_zxid);
     zk_buffer_printf(err, "\n");
-    feed->has_complained = true;
-}
-
-/* The log of this server begins at OLDEST_ZXID: ask another one, until all were asked.  False: give up. */
-static bool try_another(zk_cli_feed_t *feed, int64_t oldest_zxid)
-{
-    const zk_host_t *server = zk_client_server(feed->shell->client);
-
-    if (oldest_zxid >= 0 && (feed->oldest_zxid < 0 || oldest_zxid < feed->oldest_zxid))
-        feed->oldest_zxid = oldest_zxid;
-    if (feed->may_begin_later && feed->oldest_zxid >= 0) {
-        feed->zxid = feed->skipped_zxid = oldest_zxid;
-        return true;
-    }
-    if (feed->lacks == server) {
-        tell_lost(feed);
-        return false;
-    }
-    if (feed->lacks == NULL)
-        feed->lacks = server;
-    zk_client_leave_server(feed->shell->client, "its log does not reach back far enough");
-    return true;
 }
 
 int32_t zk_cli_feed_next(zk_cli_feed_t *feed, zk_changes_response_t *response)
 {
-    zk_shell_t *shell = feed->shell;
     int32_t code;
 
-    response->changes.count = 0;
-    while (await_session(feed)) {
-        zk_arena_reset(shell->arena);
-        feed->has_news = false;
-        code = zk_client_get_changes(shell->client, zk_str(feed->path), !feed->is_single,
-                                     feed->zxid, response, shell->arena);
-        if (code == ZK_CODE_CONNECTION_LOSS || code == ZK_CODE_SESSION_EXPIRED)
-            continue;
+    while ((code = zk_client_feed_next(&feed->consumer, response)) == ZK_CODE_OK &&
+           zk_client_last_zxid(feed->shell->client) < feed->consumer.zxid) {
+        code = zk_cli_feed_reach(feed, feed->consumer.zxid, NULL);
         if (code != ZK_CODE_OK)
             return code;
-        if (response->zxid >= 0) {
-            feed->zxid = response->zxid;
-            feed->is_end = response->is_end;
-            feed->may_begin_later = false;
-            feed->lacks = NULL;
-            feed->oldest_zxid = -1;
-            if (zk_client_last_zxid(shell->client) >= feed->zxid)
-                return ZK_CODE_OK;
-            code = zk_cli_feed_reach(feed, feed->zxid, NULL);
-            if (code != ZK_CODE_OK)
-                return code;
-            continue;
-        }
-        if (!try_another(feed, response->oldest_zxid))
-            return ZK_CODE_BAD_ARGUMENTS;
     }
-    response->changes.count = 0;
-    return is_over(feed) ? ZK_CODE_OK : ZK_CODE_AUTH_FAILED;
+    if (code == ZK_CLIENT_FEED_GONE)
+        tell_gone(feed);
+    return ok_if_over(feed, code);
 }
 
 int zk_cli_feed_finish(zk_cli_feed_t *feed, int32_t code)
@@ -192,37 +194,22 @@ int zk_cli_feed_finish(zk_cli_feed_t *feed, int32_t code)
             feed->shell,
             "this server cannot tell past changes: it is ZooKeeper's, or an older Paddock, or it has "
             "feed.enabled=false");
-    if (feed->has_complained)
+    if (code == ZK_CLIENT_FEED_GONE || code == ZK_CLIENT_FEED_AHEAD)
         return ZK_CLI_FAILED;
     return zk_cli_finish(feed->shell, code, feed->path);
 }
 
-/* ---- waiting ---- */
-
 void zk_cli_feed_wait(zk_cli_feed_t *feed, int64_t timeout_ms)
 {
-    zk_shell_t *shell = feed->shell;
-    int64_t until_ms = plat_monotonic_ms() + (timeout_ms < REFRESH_MS ? timeout_ms : REFRESH_MS);
-    int64_t left_ms;
-
-    if (!feed->has_watch) { /* what came before it is asked for first */
-        shell->tap = on_event;
-        shell->tap_baton = feed;
-        zk_arena_reset(shell->arena);
-        feed->has_watch = zk_client_add_watch(shell->client, zk_str(feed->path),
-                                              ZK_ADD_WATCH_RECURSIVE, shell->arena) == ZK_CODE_OK;
-        return;
-    }
-    while (!feed->has_news && zk_client_is_alive(shell->client) && !plat_interrupt_seen() &&
-           (left_ms = until_ms - plat_monotonic_ms()) > 0)
-        zk_client_step(shell->client, left_ms < STEP_MS ? left_ms : STEP_MS);
+    if (zk_client_feed_wait(&feed->consumer, timeout_ms) != ZK_CODE_OK) /* the server refuses the watch */
+        await_event(feed, POLL_MS);
 }
 
 void zk_cli_feed_end(zk_cli_feed_t *feed)
 {
     zk_shell_t *shell = feed->shell;
 
-    if (feed->has_watch && zk_client_state(shell->client) == ZK_CLIENT_CONNECTED) {
+    if (feed->consumer.has_watch && zk_client_state(shell->client) == ZK_CLIENT_CONNECTED) {
         zk_arena_reset(shell->arena);
         zk_client_remove_watches(shell->client, zk_str(feed->path), ZK_WATCHER_PERSISTENT_RECURSIVE,
                                  true, shell->arena);

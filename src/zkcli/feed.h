@@ -1,7 +1,8 @@
-/* feed.h -- follows the changes below a path over lost connections and several servers. */
+/* feed.h -- follows the changes below a path in the shell's session. */
 #ifndef ZK_ZKCLI_FEED_H
 #define ZK_ZKCLI_FEED_H
 
+#include "client/feed.h"
 #include "zkcli/shell.h"
 
 typedef struct zk_cli_feed {
@@ -9,27 +10,21 @@ typedef struct zk_cli_feed {
     const char *command; /* its name, for messages */
     const char *path;    /* of the subtree */
     bool is_single;      /* only of the znode itself */
-    int64_t zxid;        /* to go on after */
-    bool
-        may_begin_later; /* where the log no longer reaches back to `zxid`, begin with the oldest change */
-    int64_t skipped_zxid; /* then: up to which one changes are missing; 0: none */
-    bool is_end;         /* the server had nothing newer */
-    bool has_watch;         /* of the session that is in use: a change is told by an event */
-    bool has_news;          /* such an event came since the last request */
-    const zk_host_t *lacks; /* the first server whose log did not lead on; NULL: none */
-    int64_t oldest_zxid;    /* the lowest one from which any of them does; -1: none */
-    int64_t until_ms;    /* when to stop waiting for a server, by the monotonic clock; 0: never */
-    bool has_complained; /* an error was printed */
+    zk_client_feed_t consumer;
+    bool has_news;    /* an event of its watch came since the last request */
+    int64_t until_ms; /* when to stop waiting for a server, by the monotonic clock; 0: never */
 } zk_cli_feed_t;
+
+/* Follow PATH and everything below it from the first change, for COMMAND.  Sends nothing yet. */
+void zk_cli_feed_begin(zk_cli_feed_t *feed, zk_shell_t *shell, const char *command, const char *path);
 
 /* Wait until the server has every change up to ZXID, which another one may have told: a member lags for a moment.
  * *LAST, unless it is NULL, is the server's last zxid then.  Goes on after lost connections.  OK also after Ctrl+C and
- * at feed->until_ms.  BAD_ARGUMENTS, after printing an error: the ensemble has not come so far. */
+ * at feed->until_ms.  ZK_CLIENT_FEED_AHEAD, after printing an error: the ensemble has not come so far. */
 int32_t zk_cli_feed_reach(zk_cli_feed_t *feed, int64_t zxid, int64_t *last);
 
-/* Get the next changes, in the shell's arena, and move feed->zxid.  Goes on after lost connections.  OK with no
- * changes after Ctrl+C and at feed->until_ms.  BAD_ARGUMENTS, after printing an error: no server can go on from
- * there. */
+/* Get the next changes, in the shell's arena.  OK with no changes after Ctrl+C and at feed->until_ms.
+ * ZK_CLIENT_FEED_GONE or _AHEAD, after printing an error: no server can go on from there. */
 int32_t zk_cli_feed_next(zk_cli_feed_t *feed, zk_changes_response_t *response);
 
 /* The exit code for CODE of zk_cli_feed_next, after printing why it is not OK. */

@@ -54,13 +54,13 @@ static int take_from(zk_cli_feed_t *feed, const char *text, request_t *request)
     zk_cli_moment_t from;
 
     if (strcmp(text, "end") == 0)
-        return zk_cli_feed_finish(feed, zk_cli_feed_reach(feed, 0, &feed->zxid));
+        return zk_cli_feed_finish(feed, zk_cli_feed_reach(feed, 0, &feed->consumer.zxid));
     if (strcmp(text, "0") == 0) /* the first change; the only zxid without 0x */
         return ZK_CLI_OK;
     if (!zk_cli_take_moment(feed->shell, "--from", text, &from))
         return ZK_CLI_FAILED;
-    feed->zxid = from.zxid >= 0 ? from.zxid : 0;
-    feed->may_begin_later = from.zxid < 0;
+    feed->consumer.zxid = from.zxid >= 0 ? from.zxid : 0;
+    feed->consumer.may_begin_later = from.zxid < 0;
     request->since_ms = from.zxid >= 0 ? 0 : from.time_ms;
     return ZK_CLI_OK;
 }
@@ -87,10 +87,10 @@ static void tell_skipped(zk_cli_feed_t *feed, const zk_changes_response_t *respo
 {
     bool begins_earlier = response->changes.count > 0 && response->changes.items[0].time < request->since_ms;
 
-    if (feed->skipped_zxid > 0 && !begins_earlier)
+    if (feed->consumer.skipped_zxid > 0 && !begins_earlier)
         zk_buffer_printf(&feed->shell->err, "%s: changes up to zxid 0x%" PRIx64 " are not in the server's log\n",
-                         feed->command, (uint64_t)feed->skipped_zxid);
-    feed->skipped_zxid = 0;
+                         feed->command, (uint64_t)feed->consumer.skipped_zxid);
+    feed->consumer.skipped_zxid = 0;
 }
 
 /* Print changes until REQUEST is fulfilled, or, if ENDS, there are no more. */
@@ -108,9 +108,9 @@ static int run(zk_cli_feed_t *feed, request_t *request, bool ends)
             break;
         tell_skipped(feed, &response, request);
         print_changes(shell, &response, request);
-        if (feed->is_end && ends)
+        if (feed->consumer.is_end && ends)
             break;
-        if (feed->is_end && request->left > 0)
+        if (feed->consumer.is_end && request->left > 0)
             zk_cli_feed_wait(feed, request->until_ms - plat_monotonic_ms());
     }
     zk_cli_feed_end(feed);
@@ -120,10 +120,10 @@ static int run(zk_cli_feed_t *feed, request_t *request, bool ends)
 
 int zk_cli_follow_from(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    zk_cli_feed_t feed = {.shell = shell, .command = "watch", .oldest_zxid = -1};
+    zk_cli_feed_t feed;
     request_t request = {.printer = {.wants_data = zk_arguments_has(arguments, "d")}};
 
-    feed.path = arguments->words[0];
+    zk_cli_feed_begin(&feed, shell, "watch", arguments->words[0]);
     if (!take_request(&feed, arguments, &request) ||
         !zk_cli_path_is_valid(shell, feed.path, false) ||
         take_from(&feed, zk_arguments_value(arguments, "from"), &request) != ZK_CLI_OK)
@@ -133,12 +133,12 @@ int zk_cli_follow_from(zk_shell_t *shell, const zk_arguments_t *arguments)
 
 int zk_cli_show_past(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    zk_cli_feed_t feed = {
-        .shell = shell, .command = "history", .may_begin_later = true, .oldest_zxid = -1};
+    zk_cli_feed_t feed;
     request_t request = {.printer = {.wants_data = true, .wants_old = true}};
     int exit_code;
 
-    feed.path = arguments->words[0];
+    zk_cli_feed_begin(&feed, shell, "history", arguments->words[0]);
+    feed.consumer.may_begin_later = true;
     if (!take_request(&feed, arguments, &request) || !zk_cli_path_is_valid(shell, feed.path, false))
         return ZK_CLI_FAILED;
     if (zk_arguments_has(arguments, "from") &&

@@ -73,7 +73,7 @@ static int32_t search_log(zk_cli_feed_t *feed, search_t *search)
     zk_changes_response_t response;
     int32_t code = ZK_CODE_OK;
 
-    while (code == ZK_CODE_OK && !feed->is_end && search->next == 0 && !plat_interrupt_seen()) {
+    while (code == ZK_CODE_OK && !feed->consumer.is_end && search->next == 0 && !plat_interrupt_seen()) {
         int32_t i;
 
         code = zk_cli_feed_next(feed, &response);
@@ -112,25 +112,22 @@ static int find_older(zk_shell_t *shell, const char *path, const search_t *searc
 
 int zk_cli_find_past(zk_shell_t *shell, const char *path, const char *text, zk_str_t *data)
 {
-    zk_cli_feed_t feed = {.shell = shell,
-                          .command = "get",
-                          .path = path,
-                          .is_single = true,
-                          .may_begin_later = true,
-                          .oldest_zxid = -1};
+    zk_cli_feed_t feed;
     search_t search = {.data = ZK_BUFFER_INIT};
     int exit_code;
     int32_t code;
 
     if (!zk_cli_take_moment(shell, "--at", text, &search.moment))
         return ZK_CLI_FAILED;
+    zk_cli_feed_begin(&feed, shell, "get", path);
+    feed.is_single = feed.consumer.may_begin_later = true;
     code = search.moment.zxid < 0 ? ZK_CODE_OK : zk_cli_feed_reach(&feed, search.moment.zxid, NULL);
     if (code == ZK_CODE_OK)
         code = search_log(&feed, &search);
     if (code != ZK_CODE_OK) {
         exit_code = zk_cli_feed_finish(&feed, code);
-    } else if (search.last == 0 && search.next == ZK_OP_CREATE && feed.skipped_zxid > 0 &&
-               search.moment.zxid < feed.skipped_zxid) {
+    } else if (search.last == 0 && search.next == ZK_OP_CREATE && feed.consumer.skipped_zxid > 0 &&
+               search.moment.zxid < feed.consumer.skipped_zxid) {
         exit_code = refuse(shell, ZK_CLI_FAILED, path,
                            "did not exist then, unless it was deleted before the server's log begins");
     } else if (search.last == 0) {

@@ -2,13 +2,13 @@
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_addresses, suite_ask, suite_balance, suite_hosts, suite_path,
-    suite_watches, suite_handle, suite_handle_layer, suite_login;
+    suite_watches, suite_handle, suite_handle_layer, suite_login, suite_feed;
 
 int main(int argc, const char *const *argv)
 {
     static const zk_test_suite_t *const suites[] = {
         &suite_addresses, &suite_ask,    &suite_balance,      &suite_hosts, &suite_path,
-        &suite_watches,   &suite_handle, &suite_handle_layer, &suite_login, NULL};
+        &suite_watches,   &suite_handle, &suite_handle_layer, &suite_login, &suite_feed, NULL};
 
     return zk_test_run(argc, argv, suites);
 }
