@@ -18,14 +18,15 @@ static zk_str_t keep(zk_shell_t *shell, const zk_buffer_t *bytes)
     return zk_str_n(zk_arena_copy(shell->arena, zk_buffer_bytes(bytes), size), size);
 }
 
-/* Is NAME another name of standard input, such as /dev/stdin? */
+/* Is NAME a device for standard input, such as /dev/stdin?  Other names are not compared: on Windows, a question about
+ * a pipe waits while another thread reads it. */
 static bool names_standard_input(const char *name, apr_pool_t *pool)
 {
     apr_finfo_t named;
     apr_finfo_t input;
     apr_file_t *file;
 
-    return apr_stat(&named, name, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
+    return strncmp(name, "/dev/", 5) == 0 && apr_stat(&named, name, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
            apr_file_open_stdin(&file, pool) == APR_SUCCESS &&
            apr_file_info_get(&input, APR_FINFO_IDENT, file) == APR_SUCCESS && named.device == input.device &&
            named.inode == input.inode;
