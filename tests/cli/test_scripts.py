@@ -4,14 +4,15 @@ import base64
 import os
 import socket
 from pathlib import Path
+from subprocess import DEVNULL
 
 import pytest
 
 from cli.shell import ESCAPES, Subtree, environment, not_on_java
-from harness import cleanup, wine
+from harness import cleanup, jaas, wine
 from harness.client import Client
 from harness.processes import run
-from harness.server import Server
+from harness.server import Server, command_of
 
 pytestmark = not_on_java
 
@@ -101,7 +102,8 @@ def test_kinds_of_failure_have_exit_codes_of_their_own_with_q_only(cli):
             ('create -c -e @/a', USAGE, 1), ('setquota -n x @', USAGE, 0), ('tree -d x', USAGE, 1),
             ('create @/a x world:anyone:rz', USAGE, 0), ('get --at never @', USAGE, 1), ('nonsense', 127, 127),
             ('get @/none', NO_NODE, 1), ('stat @/none', NO_NODE, 1), ('create @/none/a', NO_NODE, 1),
-            ('listquota @', NO_NODE, 0), ('delquota @', NO_NODE, 0), ('setquota -n 1 @/none', NO_NODE, 1),
+            ('get --at 0x0 @', NO_NODE, 1), ('listquota @', NO_NODE, 0),
+            ('delquota @', NO_NODE, 0), ('setquota -n 1 @/none', NO_NODE, 1),
             ('create @', NODE_EXISTS, 1), ('set -v 7 @ y', BAD_VERSION, 1), ('delete @', NOT_EMPTY, 1),
             ('get @/own', NO_RIGHTS, 1), ('find -name none @', NO_RIGHTS, 1), ('deleteall @/kept', NO_RIGHTS, 1),
             ('export @ FILE', NO_RIGHTS, 1), ('setAcl -R @/kept world:anyone:r', NO_RIGHTS, 0),
@@ -126,6 +128,21 @@ def test_a_server_that_is_not_reached_has_its_exit_code(cli):
                    code=NO_CONNECTION).stdout == ''
     assert 'Not connected' in refused(cli, NO_CONNECTION, input='close\nls /\n')
     run(cli.program, '-q', '-server', '127.0.0.1:port', 'ls', '/', code=USAGE)
+
+
+def test_one_server_that_answers_is_enough(cli):
+    closed = cleanup.enter(socket.socket())
+    closed.bind(('127.0.0.1', 0))
+    servers = ['127.0.0.1:%d' % closed.getsockname()[1]] * 9 + [cli.server.address]
+    assert run(cli.program, '-q', '-server', ','.join(servers), 'create', cli.root).stdout == cli.root + '\n'
+
+
+def test_a_login_that_is_refused_or_missing_has_its_exit_code(build, kind):
+    cli = Subtree(build.cli, jaas.with_sasl(Server(kind, {'sessionRequireClientSASLAuth': 'true'})).start())
+    refused(cli, LOGIN_REFUSED, 'ls', '/')
+    refused(cli, LOGIN_REFUSED, '--user', 'bob', '--password-file', write(cli, b'wrong'), 'ls', '/')
+    refused(cli, LOGIN_REFUSED, '--user', 'bob', '--password-file', cli.path('value'), '-waitforconnection', 'ls', '/')
+    assert quiet(cli, '--user', 'bob', '--password-file', write(cli, b'bob-secret'), 'ls', '/') == b'zookeeper\n'
 
 
 def test_a_hard_quota_has_its_exit_code(build, kind):
@@ -177,8 +194,10 @@ def test_every_byte_passes_through_files_and_pipes(build, kind, folder):
     name = wine.windows_path(folder + '/Zoë') if build.is_windows else folder + '/Zoë'
 
     def zkcli(*words, **options):
-        return (wine.run if build.is_windows else run)(build.cli, '-q', '-server', server.address, *words, text=False,
-                                                       **options).stdout
+        with open(folder + '/output', 'w+b') as output:  # a process of wine's own would keep a pipe open
+            run(*command_of(build.cli), '-q', '-server', server.address, *words, stdout=output, stderr=DEVNULL,
+                **options)
+        return Path(output.name).read_bytes()
 
     zkcli('create', '--file', name, '/a')
     assert zkcli('get', '/a') == EVERY_BYTE
@@ -191,7 +210,7 @@ def test_an_empty_file_is_empty_data_and_base64_may_have_lines(cli):
     assert cli.data(cli.root) == '' and quiet(cli, 'getAcl', cli.root) == b'world:anyone:rw\n'
     folded = b'\xef\xbb\xbf' + base64.encodebytes(EVERY_BYTE).replace(b'\n', b'\r\n')
     quiet(cli, 'set', '-b', '--file=' + write(cli, folded), cli.root)
-    assert cli.data(cli.root) == EVERY_BYTE
+    assert quiet(cli, 'get', cli.root) == EVERY_BYTE
     assert 'base64' in refused(cli, USAGE, 'set', '-b', '--file', '-', cli.root, input=b'AAAA\0AAA')
 
 
