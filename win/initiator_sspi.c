@@ -9,31 +9,31 @@
 #include "gssapi_sspi.h"
 #include "sasl/initiator_kinds.h"
 
-typedef struct initiator {
+typedef struct sspi_initiator {
     zk_sasl_initiator_t functions;
     char *service, *host, *user;
-} initiator_t;
+} sspi_initiator_t;
 
-typedef enum stage {
+typedef enum sspi_stage {
     TICKET,      /* the server has not proved who it is */
     ESTABLISHED, /* its offer of layers is next */
     CHOICE_SENT
-} stage_t;
+} sspi_stage_t;
 
-typedef struct login {
+typedef struct sspi_login {
     zk_sasl_login_t functions;
-    const initiator_t *initiator;
-    stage_t stage;
+    const sspi_initiator_t *initiator;
+    sspi_stage_t stage;
     zk_gssapi_t *context;
     zk_buffer_t target; /* SERVICE/HOST and a NUL */
     zk_buffer_t token;
-} login_t;
+} sspi_login_t;
 
 /* ---- a login ---- */
 
 /* A principal that was asked for has to be the account's; the realm may be left out.  A system that does not tell
  * the name leaves that to the server's ACLs. */
-static apr_status_t check_user(const login_t *login, zk_note_t *note)
+static apr_status_t check_user(const sspi_login_t *login, zk_note_t *note)
 {
     const char *user = login->initiator->user;
     zk_buffer_t own = ZK_BUFFER_INIT;
@@ -57,7 +57,7 @@ static apr_status_t check_user(const login_t *login, zk_note_t *note)
     return rv;
 }
 
-static apr_status_t establish(login_t *login, zk_str_t received, zk_note_t *note)
+static apr_status_t establish(sspi_login_t *login, zk_str_t received, zk_note_t *note)
 {
     bool is_established = false;
     apr_status_t rv =
@@ -70,7 +70,7 @@ static apr_status_t establish(login_t *login, zk_str_t received, zk_note_t *note
     return check_user(login, note);
 }
 
-static apr_status_t choose_layer(login_t *login, zk_str_t received, zk_note_t *note)
+static apr_status_t choose_layer(sspi_login_t *login, zk_str_t received, zk_note_t *note)
 {
     static const char choice[ZK_GSSAPI_LAYERS_BYTES] = {ZK_GSSAPI_NO_LAYER, 0, 0, 0};
     zk_buffer_t offer = ZK_BUFFER_INIT;
@@ -86,7 +86,7 @@ static apr_status_t choose_layer(login_t *login, zk_str_t received, zk_note_t *n
     return zk_gssapi_wrap(login->context, zk_str_n(choice, sizeof(choice)), &login->token, note);
 }
 
-static apr_status_t make_token(login_t *login, zk_str_t received, zk_str_t *token, zk_note_t *note)
+static apr_status_t make_token(sspi_login_t *login, zk_str_t received, zk_str_t *token, zk_note_t *note)
 {
     apr_status_t rv;
     size_t size;
@@ -109,7 +109,7 @@ static apr_status_t make_token(login_t *login, zk_str_t received, zk_str_t *toke
 static apr_status_t step(zk_sasl_login_t *functions, zk_str_t received, zk_str_t *token,
                          zk_note_t *note)
 {
-    login_t *login = (login_t *)functions;
+    sspi_login_t *login = (sspi_login_t *)functions;
 
     if (zk_str_size(received) > 0)
         return make_token(login, received, token, note);
@@ -119,7 +119,7 @@ static apr_status_t step(zk_sasl_login_t *functions, zk_str_t received, zk_str_t
 
 static void end(zk_sasl_login_t *functions)
 {
-    login_t *login = (login_t *)functions;
+    sspi_login_t *login = (sspi_login_t *)functions;
 
     zk_gssapi_destroy(login->context);
     zk_buffer_free(&login->target);
@@ -130,8 +130,8 @@ static void end(zk_sasl_login_t *functions)
 static apr_status_t begin(zk_sasl_login_t **login, const zk_sasl_initiator_t *functions,
                           const char *host, zk_str_t *token, zk_note_t *note)
 {
-    const initiator_t *initiator = (const initiator_t *)functions;
-    login_t *made = zk_calloc(1, sizeof(*made));
+    const sspi_initiator_t *initiator = (const sspi_initiator_t *)functions;
+    sspi_login_t *made = zk_calloc(1, sizeof(*made));
     apr_status_t rv;
 
     made->functions = (zk_sasl_login_t){step, end};
@@ -152,7 +152,7 @@ static apr_status_t begin(zk_sasl_login_t **login, const zk_sasl_initiator_t *fu
 
 static void destroy(zk_sasl_initiator_t *functions)
 {
-    initiator_t *initiator = (initiator_t *)functions;
+    sspi_initiator_t *initiator = (sspi_initiator_t *)functions;
 
     zk_free(initiator->service);
     zk_free(initiator->host);
@@ -163,7 +163,7 @@ static void destroy(zk_sasl_initiator_t *functions)
 apr_status_t zk_sasl_initiator_system(zk_sasl_initiator_t **initiator,
                                       const zk_sasl_initiator_settings_t *settings, zk_note_t *note)
 {
-    initiator_t *made;
+    sspi_initiator_t *made;
 
     if (strcmp(settings->mechanism, ZK_SASL_GSSAPI) != 0)
         return zk_note(note, ZK_E_UNSUPPORTED,

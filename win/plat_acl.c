@@ -274,15 +274,15 @@ SECURITY_ATTRIBUTES *plat_acl_attributes(const plat_acl_t *acl)
 
 /* ---- all below a folder ---- */
 
-typedef struct walk {
+typedef struct acl_walk {
     plat_acl_visit_fn_t *visit;
     void *baton;
     apr_status_t failure; /* the first */
     zk_note_t *note;
-} walk_t;
+} acl_walk_t;
 
 /* A running server deletes files meanwhile. */
-static void note_failure(walk_t *walk, apr_status_t rv, const char *path)
+static void note_failure(acl_walk_t *walk, apr_status_t rv, const char *path)
 {
     if (walk->failure == APR_SUCCESS && !APR_STATUS_IS_ENOENT(rv))
         walk->failure = zk_note(walk->note, rv, "cannot set the rights of '%s'", path);
@@ -297,7 +297,7 @@ static bool is_reparse_point(const char *path)
     return attributes != INVALID_FILE_ATTRIBUTES && (attributes & FILE_ATTRIBUTE_REPARSE_POINT) != 0;
 }
 
-static void walk_folder(walk_t *walk, const char *folder, int depth, apr_pool_t *scratch)
+static void walk_folder(acl_walk_t *walk, const char *folder, int depth, apr_pool_t *scratch)
 {
     const char *separator = strchr("/\\", folder[strlen(folder) - 1]) != NULL ? "" : "\\";
     apr_finfo_t info;
@@ -336,7 +336,7 @@ static void walk_folder(walk_t *walk, const char *folder, int depth, apr_pool_t 
 apr_status_t plat_acl_walk(const char *path, plat_acl_visit_fn_t *visit, void *baton, apr_pool_t *scratch,
                            zk_note_t *note)
 {
-    walk_t walk = {visit, baton, APR_SUCCESS, note};
+    acl_walk_t walk = {visit, baton, APR_SUCCESS, note};
 
     walk_folder(&walk, path, 0, scratch);
     return walk.failure;

@@ -26,17 +26,17 @@ typedef struct id_chunk {
     int64_t ids[IDS_PER_CHUNK];
 } id_chunk_t;
 
-typedef struct expiry {
+typedef struct command_expiry {
     int64_t mono_ms;
     id_chunk_t *chunks;
-} expiry_t;
+} command_expiry_t;
 
 struct zk_expiries {
-    expiry_t *items; /* sorted by time */
+    command_expiry_t *items; /* sorted by time */
     size_t count, capacity, next;
 };
 
-static void free_chunk(expiry_t *expiry)
+static void free_chunk(command_expiry_t *expiry)
 {
     id_chunk_t *chunk = expiry->chunks;
 
@@ -56,7 +56,7 @@ void zk_expiries_free(struct zk_expiries *expiries)
 }
 
 /* The entry of MONO_MS, which may be new. */
-static expiry_t *expiry_at(struct zk_expiries *expiries, int64_t mono_ms)
+static command_expiry_t *expiry_at(struct zk_expiries *expiries, int64_t mono_ms)
 {
     size_t low = 0;
     size_t high = expiries->count;
@@ -73,17 +73,17 @@ static expiry_t *expiry_at(struct zk_expiries *expiries, int64_t mono_ms)
         return &expiries->items[low];
     if (expiries->count == expiries->capacity) {
         expiries->capacity = expiries->capacity > 0 ? expiries->capacity * 2 : 64;
-        expiries->items = zk_realloc(expiries->items, expiries->capacity * sizeof(expiry_t));
+        expiries->items = zk_realloc(expiries->items, expiries->capacity * sizeof(command_expiry_t));
     }
     memmove(expiries->items + low + 1, expiries->items + low,
-            (expiries->count++ - low) * sizeof(expiry_t));
-    expiries->items[low] = (expiry_t){mono_ms, NULL};
+            (expiries->count++ - low) * sizeof(command_expiry_t));
+    expiries->items[low] = (command_expiry_t){mono_ms, NULL};
     return &expiries->items[low];
 }
 
 static void note_expiry(struct zk_expiries *expiries, const zk_session_t *session)
 {
-    expiry_t *expiry = expiry_at(expiries, session->expires_mono_ms);
+    command_expiry_t *expiry = expiry_at(expiries, session->expires_mono_ms);
     id_chunk_t *chunk = expiry->chunks;
 
     if (chunk == NULL || chunk->count == IDS_PER_CHUNK) {
@@ -120,7 +120,7 @@ static bool write_expiries(zk_command_t *command)
     uint32_t written = 0;
 
     for (; expiries->next < expiries->count; expiries->next++) {
-        expiry_t *expiry = &expiries->items[expiries->next];
+        command_expiry_t *expiry = &expiries->items[expiries->next];
 
         if (written >= IDS_PER_STEP)
             return true;

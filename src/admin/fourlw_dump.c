@@ -11,12 +11,12 @@
 #include "wire/opcode.h"
 #include "zab/disk_watch.h"
 
-typedef struct listing {
+typedef struct dump_listing {
     const zk_fourlw_t *fourlw;
     zk_buffer_t *out;
     bool brief;
     bool is_cut;
-} listing_t;
+} dump_listing_t;
 
 /* ---- srvr, stat, cons ---- */
 
@@ -59,7 +59,7 @@ static unsigned interest_of(const zk_fourlw_t *fourlw, const zk_replica_client_v
 
 static void list_client(void *baton, const zk_replica_client_view_t *view)
 {
-    listing_t *listing = baton;
+    dump_listing_t *listing = baton;
     const zk_fourlw_t *fourlw = listing->fourlw;
     bool asks = view->client == fourlw->client;
 
@@ -77,7 +77,7 @@ static void list_client(void *baton, const zk_replica_client_view_t *view)
 
 static void list_clients(zk_fourlw_t *fourlw, bool brief, zk_buffer_t *out)
 {
-    listing_t listing = {.fourlw = fourlw, .out = out, .brief = brief};
+    dump_listing_t listing = {.fourlw = fourlw, .out = out, .brief = brief};
 
     zk_replica_visit_clients(fourlw->source->replica, list_client, &listing);
     zk_buffer_append(out, "\n", 1);

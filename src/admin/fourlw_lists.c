@@ -103,15 +103,15 @@ static bool list_ephemerals(zk_fourlw_list_t *list)
 }
 
 /* One connection and the end of its interval. */
-typedef struct expiry {
+typedef struct word_expiry {
     int64_t mono_ms;
     uint64_t client;
     int64_t session_id;
-} expiry_t;
+} word_expiry_t;
 
 typedef struct expiries {
     const zk_fourlw_t *fourlw;
-    expiry_t *items;
+    word_expiry_t *items;
     size_t count, capacity;
 } expiries_t;
 
@@ -130,16 +130,16 @@ static void note_expiry(void *baton, const zk_replica_client_view_t *view)
     }
     if (expiries->count == expiries->capacity) {
         expiries->capacity = expiries->capacity > 0 ? expiries->capacity * 2 : 64;
-        expiries->items = zk_realloc(expiries->items, expiries->capacity * sizeof(expiry_t));
+        expiries->items = zk_realloc(expiries->items, expiries->capacity * sizeof(word_expiry_t));
     }
-    expiries->items[expiries->count++] = (expiry_t){
+    expiries->items[expiries->count++] = (word_expiry_t){
         ((since_ms + patience_ms) / interval_ms + 1) * interval_ms, view->client, view->session_id};
 }
 
 static int compare_expiries(const void *a, const void *b)
 {
-    const expiry_t *x = a;
-    const expiry_t *y = b;
+    const word_expiry_t *x = a;
+    const word_expiry_t *y = b;
 
     if (x->mono_ms != y->mono_ms)
         return x->mono_ms < y->mono_ms ? -1 : 1;
@@ -147,7 +147,7 @@ static int compare_expiries(const void *a, const void *b)
 }
 
 /* The number of items at the front of ITEMS with the same interval. */
-static size_t bucket_size(const expiry_t *items, size_t count)
+static size_t bucket_size(const word_expiry_t *items, size_t count)
 {
     size_t size = 1;
 
@@ -164,7 +164,7 @@ static void list_connections(zk_fourlw_list_t *list)
 
     zk_replica_visit_clients(list->fourlw->source->replica, note_expiry, &all);
     if (all.count > 0)
-        qsort(all.items, all.count, sizeof(expiry_t), compare_expiries);
+        qsort(all.items, all.count, sizeof(word_expiry_t), compare_expiries);
     for (size_t i = 0; i < all.count; i += bucket_size(all.items + i, all.count - i))
         buckets++;
     zk_buffer_printf(&list->out, "Connections dump:\nConnections Sets (%d)/(%d):\n", (int)buckets,

@@ -15,17 +15,17 @@ enum { MESSAGES_MAX = 4 * ZK_INQUIRIES_MAX, TAKEN_AT_ONCE = 64 };
 
 typedef enum message_type { BEGIN, GO_ON, CANCEL } message_type_t;
 
-typedef struct message {
+typedef struct inquiry_message {
     message_type_t type;
     uint64_t id;
     zk_inquiry_t *inquiry; /* BEGIN */
-} message_t;
+} inquiry_message_t;
 
-typedef struct entry {
+typedef struct inquiry_entry {
     uint64_t id;
     zk_inquiry_t *inquiry;
     bool rests; /* until its last part was used */
-} entry_t;
+} inquiry_entry_t;
 
 struct zk_inquiries {
     apr_pool_t *pool; /* of the queue, which must live until zk_inquiries_destroy has read it */
@@ -33,7 +33,7 @@ struct zk_inquiries {
     atomic_uint_least64_t last_id;
     atomic_int under_way;
     /* The rest belongs to the main thread. */
-    entry_t entries[ZK_INQUIRIES_MAX];
+    inquiry_entry_t entries[ZK_INQUIRIES_MAX];
     int count, next;
     zk_buffer_t part;
 };
@@ -58,10 +58,10 @@ apr_status_t zk_inquiries_create(zk_inquiries_t **inquiries, void (*wake)(void *
 static apr_status_t tell(zk_inquiries_t *inquiries, message_type_t type, uint64_t id,
                          zk_inquiry_t *inquiry)
 {
-    message_t *message = zk_malloc(sizeof(*message));
+    inquiry_message_t *message = zk_malloc(sizeof(*message));
     apr_status_t rv;
 
-    *message = (message_t){type, id, inquiry};
+    *message = (inquiry_message_t){type, id, inquiry};
     rv = zk_queue_put_wait(inquiries->messages, message);
     if (rv != APR_SUCCESS)
         zk_free(message);
@@ -100,7 +100,7 @@ apr_status_t zk_inquiries_begin(zk_inquiries_t *inquiries, zk_inquiry_t *inquiry
         atomic_fetch_sub(&inquiries->under_way, 1);
         return ZK_E_FULL;
     }
-    inquiries->entries[inquiries->count++] = (entry_t){id, inquiry, false};
+    inquiries->entries[inquiries->count++] = (inquiry_entry_t){id, inquiry, false};
     return APR_SUCCESS;
 }
 
@@ -114,12 +114,12 @@ static void end(zk_inquiries_t *inquiries, int index)
     atomic_fetch_sub(&inquiries->under_way, 1);
 }
 
-static void carry_out(zk_inquiries_t *inquiries, const message_t *message)
+static void carry_out(zk_inquiries_t *inquiries, const inquiry_message_t *message)
 {
     int i;
 
     if (message->type == BEGIN) {
-        inquiries->entries[inquiries->count++] = (entry_t){message->id, message->inquiry, false};
+        inquiries->entries[inquiries->count++] = (inquiry_entry_t){message->id, message->inquiry, false};
         return;
     }
     for (i = 0; i < inquiries->count && inquiries->entries[i].id != message->id; i++)

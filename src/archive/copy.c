@@ -25,7 +25,7 @@
 #define PIECE_BYTES ((size_t)256 << 10)
 
 /* One copy while it is written. */
-typedef struct writer {
+typedef struct copy_writer {
     const char *temp;
     apr_file_t *file;
     zk_gzip_t *gzip;
@@ -34,12 +34,12 @@ typedef struct writer {
     size_t packed_room;
     int64_t bytes, packed_bytes; /* so far */
     uint32_t sum;                /* CRC-32 of the packed bytes */
-} writer_t;
+} copy_writer_t;
 
 /* ---- writing ---- */
 
 /* Write SIZE bytes of the source, which are in writer->piece. */
-static apr_status_t add_piece(writer_t *writer, size_t size, zk_note_t *note)
+static apr_status_t add_piece(copy_writer_t *writer, size_t size, zk_note_t *note)
 {
     size_t length =
         zk_gzip_pack(writer->gzip, writer->piece, size, writer->packed, writer->packed_room);
@@ -54,7 +54,7 @@ static apr_status_t add_piece(writer_t *writer, size_t size, zk_note_t *note)
 }
 
 /* Copy all of SOURCE; RECORDS: it is a log, of which the padding is left out. */
-static apr_status_t pack_all(writer_t *writer, zk_snapshot_stream_t *source, zk_records_t *records,
+static apr_status_t pack_all(copy_writer_t *writer, zk_snapshot_stream_t *source, zk_records_t *records,
                              const atomic_bool *is_stopped, zk_note_t *note)
 {
     apr_status_t rv = APR_SUCCESS;
@@ -86,7 +86,7 @@ static apr_status_t sync_if_possible(apr_file_t *file)
     return rv == EINVAL || rv == ENOSYS || rv == ENOTSUP ? APR_SUCCESS : rv;
 }
 
-static apr_status_t write_copy(writer_t *writer, const char *path, zk_records_t *records,
+static apr_status_t write_copy(copy_writer_t *writer, const char *path, zk_records_t *records,
                                const atomic_bool *is_stopped, apr_pool_t *scratch, zk_note_t *note)
 {
     zk_snapshot_stream_t *source;
@@ -116,7 +116,7 @@ static apr_status_t write_copy(writer_t *writer, const char *path, zk_records_t 
 /* ---- checking ---- */
 
 /* Read the copy again and compare it with what was written. */
-static apr_status_t verify(writer_t *writer, const atomic_bool *is_stopped, apr_pool_t *scratch,
+static apr_status_t verify(copy_writer_t *writer, const atomic_bool *is_stopped, apr_pool_t *scratch,
                            zk_note_t *note)
 {
     apr_file_t *file;
@@ -157,7 +157,7 @@ static apr_status_t copy_file(zk_archive_copy_t *copy, const char *path, zk_reco
                               const char *folder, const char *name, const atomic_bool *is_stopped,
                               apr_pool_t *scratch, zk_note_t *note)
 {
-    writer_t writer = {.temp = apr_pstrcat(scratch, folder, "/" ZK_ARCHIVE_TEMP_PREFIX, name, NULL),
+    copy_writer_t writer = {.temp = apr_pstrcat(scratch, folder, "/" ZK_ARCHIVE_TEMP_PREFIX, name, NULL),
                        .gzip = zk_gzip_create(),
                        .piece = zk_malloc(PIECE_BYTES)};
     const char *place = apr_pstrcat(scratch, folder, "/", name, NULL);

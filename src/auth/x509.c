@@ -11,16 +11,16 @@
 #include "auth/provider.h"
 
 /* The text that is left; each function below moves AT over what it has read. */
-typedef struct text {
+typedef struct x509_text {
     const char *at, *end;
-} text_t;
+} x509_text_t;
 
 static bool is_blank(char c)
 {
     return c == ' ' || c == '\n';
 }
 
-static void skip_blanks(text_t *text)
+static void skip_blanks(x509_text_t *text)
 {
     while (text->at < text->end && is_blank(*text->at))
         text->at++;
@@ -94,7 +94,7 @@ static bool is_type(const char *text, size_t size)
 }
 
 /* The type and the `=` after it. */
-static bool read_type(text_t *text)
+static bool read_type(x509_text_t *text)
 {
     const char *equals;
     const char *end;
@@ -114,13 +114,13 @@ static bool read_type(text_t *text)
 /* ---- values ---- */
 
 /* Does a value end here? */
-static bool is_at_end(const text_t *text)
+static bool is_at_end(const x509_text_t *text)
 {
     return text->at == text->end || *text->at == ',' || *text->at == ';' || *text->at == '+';
 }
 
 /* One encoded ASN.1 value in hexadecimal digits, after the `#`: its length has to agree. */
-static bool read_hex(text_t *text)
+static bool read_hex(x509_text_t *text)
 {
     const char *begin = text->at;
     size_t bytes, head = 2, length;
@@ -145,7 +145,7 @@ static bool read_hex(text_t *text)
 }
 
 /* What follows a backslash: a special character, or two hexadecimal digits. */
-static bool read_escape(text_t *text)
+static bool read_escape(x509_text_t *text)
 {
     if (text->at == text->end)
         return false;
@@ -156,7 +156,7 @@ static bool read_escape(text_t *text)
     return memchr(",=\n+<>#;\\\" ", *text->at++, 11) != NULL;
 }
 
-static bool read_quoted(text_t *text)
+static bool read_quoted(x509_text_t *text)
 {
     while (text->at < text->end && *text->at != '"')
         if (*text->at++ == '\\' && !read_escape(text))
@@ -168,7 +168,7 @@ static bool read_quoted(text_t *text)
     return is_at_end(text);
 }
 
-static bool read_plain(text_t *text)
+static bool read_plain(x509_text_t *text)
 {
     while (!is_at_end(text)) {
         char c = *text->at++;
@@ -179,7 +179,7 @@ static bool read_plain(text_t *text)
     return true;
 }
 
-static bool read_value(text_t *text)
+static bool read_value(x509_text_t *text)
 {
     skip_blanks(text);
     if (text->at < text->end && *text->at == '#') {
@@ -195,7 +195,7 @@ static bool read_value(text_t *text)
 
 bool zk_x509_id_is_valid(zk_str_t id)
 {
-    text_t text = {id.data, id.data + zk_str_size(id)};
+    x509_text_t text = {id.data, id.data + zk_str_size(id)};
 
     if (zk_str_size(id) == 0)
         return true;

@@ -20,22 +20,22 @@
 #define KEEP_BYTES ((size_t)1024 * 1024)
 #define ALIGNMENT _Alignof(zk_max_align_t)
 
-typedef struct chunk {
-    struct chunk *next;
+typedef struct arena_chunk {
+    struct arena_chunk *next;
     size_t capacity;
     size_t used;
     _Alignas(zk_max_align_t) uint8_t bytes[];
-} chunk_t;
+} arena_chunk_t;
 
 struct zk_arena {
-    chunk_t *first;
-    chunk_t *current;
+    arena_chunk_t *first;
+    arena_chunk_t *current;
 };
 
-static chunk_t *create_chunk(size_t size)
+static arena_chunk_t *create_chunk(size_t size)
 {
     size_t capacity = size > CHUNK_BYTES ? size : CHUNK_BYTES;
-    chunk_t *chunk = zk_malloc(sizeof(*chunk) + capacity);
+    arena_chunk_t *chunk = zk_malloc(sizeof(*chunk) + capacity);
 
     chunk->next = NULL;
     chunk->capacity = capacity;
@@ -44,7 +44,7 @@ static chunk_t *create_chunk(size_t size)
     return chunk;
 }
 
-static void destroy_chunk(chunk_t *chunk)
+static void destroy_chunk(arena_chunk_t *chunk)
 {
     ZK_UNPOISON(chunk->bytes, chunk->capacity);
     zk_free(chunk);
@@ -61,13 +61,13 @@ zk_arena_t *zk_arena_create(void)
 
 void zk_arena_destroy(zk_arena_t *arena)
 {
-    chunk_t *chunk;
+    arena_chunk_t *chunk;
 
     if (arena == NULL)
         return;
     chunk = arena->first;
     while (chunk != NULL) {
-        chunk_t *next = chunk->next;
+        arena_chunk_t *next = chunk->next;
         destroy_chunk(chunk);
         chunk = next;
     }
@@ -77,7 +77,7 @@ void zk_arena_destroy(zk_arena_t *arena)
 /* Make a chunk with room for SIZE the current one. */
 static void next_chunk(zk_arena_t *arena, size_t size)
 {
-    chunk_t *next = arena->current->next;
+    arena_chunk_t *next = arena->current->next;
 
     if (next == NULL || next->capacity < size) {
         next = create_chunk(size);
@@ -90,7 +90,7 @@ static void next_chunk(zk_arena_t *arena, size_t size)
 
 void *zk_arena_alloc(zk_arena_t *arena, size_t size)
 {
-    chunk_t *chunk = arena->current;
+    arena_chunk_t *chunk = arena->current;
     size_t rounded = (size + ALIGNMENT - 1) & ~(ALIGNMENT - 1);
     void *memory;
 
@@ -131,11 +131,11 @@ char *zk_arena_copy(zk_arena_t *arena, const void *data, size_t size)
 
 void zk_arena_reset(zk_arena_t *arena)
 {
-    chunk_t **link = &arena->first;
+    arena_chunk_t **link = &arena->first;
     size_t kept = 0;
 
     while (*link != NULL) {
-        chunk_t *chunk = *link;
+        arena_chunk_t *chunk = *link;
 
         if (kept + chunk->capacity > KEEP_BYTES) { /* never the first one, because it is small */
             *link = chunk->next;

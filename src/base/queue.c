@@ -33,13 +33,13 @@
 
 enum { AWAKE = 0, ASLEEP_IN_POLL = 1, ASLEEP_IN_TAKE = 2 };
 
-typedef struct place {
+typedef struct queue_place {
     uint32_t stamp;
     void *item;
-} place_t;
+} queue_place_t;
 
 struct zk_queue {
-    place_t *ring;
+    queue_place_t *ring;
     uint32_t ring_mask;
     uint32_t capacity;
     void (*wake)(void *baton);
@@ -142,7 +142,7 @@ static apr_status_t claim(zk_queue_t *queue, uint32_t *position)
 apr_status_t zk_queue_put(zk_queue_t *queue, void *item)
 {
     uint32_t position;
-    place_t *place;
+    queue_place_t *place;
     apr_status_t rv;
 
     ZK_ASSERT(item != NULL);
@@ -196,7 +196,7 @@ size_t zk_queue_take_some(zk_queue_t *queue, void **items, size_t max)
     size_t taken = 0;
 
     while (taken < max) {
-        place_t *place = &queue->ring[head & queue->ring_mask];
+        queue_place_t *place = &queue->ring[head & queue->ring_mask];
 
         if (apr_atomic_read32(&place->stamp) != head + 1)
             break;

@@ -19,7 +19,7 @@ enum {
     LOOKUP_MS = 5  /* while names are being looked up */
 };
 
-typedef struct question {
+typedef struct word_question {
     zk_ask_t *ask;
     zk_lookup_t *lookup;
     const apr_sockaddr_t *address; /* connected to, or being tried */
@@ -29,9 +29,9 @@ typedef struct question {
     bool is_done;
     char *bytes;
     size_t size;
-} question_t;
+} word_question_t;
 
-static void end(question_t *question, apr_status_t rv, const char *what)
+static void end(word_question_t *question, apr_status_t rv, const char *what)
 {
     zk_ask_t *ask = question->ask;
     const char *failure = question->stream.is_open ? zk_stream_failure(&question->stream) : NULL;
@@ -49,7 +49,7 @@ static void end(question_t *question, apr_status_t rv, const char *what)
 }
 
 /* Connect to the address, or to the next one that can be tried. */
-static void connect_next(question_t *question, apr_pool_t *pool)
+static void connect_next(word_question_t *question, apr_pool_t *pool)
 {
     apr_status_t rv = APR_EGENERAL;
 
@@ -63,7 +63,7 @@ static void connect_next(question_t *question, apr_pool_t *pool)
     end(question, rv, "no connection");
 }
 
-static void take_addresses(question_t *question, apr_pool_t *pool)
+static void take_addresses(word_question_t *question, apr_pool_t *pool)
 {
     apr_sockaddr_t *addresses = NULL;
     apr_status_t rv;
@@ -79,7 +79,7 @@ static void take_addresses(question_t *question, apr_pool_t *pool)
     connect_next(question, pool);
 }
 
-static void send_word(question_t *question, const char *word, apr_pool_t *pool)
+static void send_word(word_question_t *question, const char *word, apr_pool_t *pool)
 {
     size_t size = strlen(word);
     apr_status_t rv = zk_stream_continue(&question->stream, question->ready);
@@ -102,7 +102,7 @@ static void send_word(question_t *question, const char *word, apr_pool_t *pool)
     connect_next(question, pool);
 }
 
-static void receive(question_t *question)
+static void receive(word_question_t *question)
 {
     apr_status_t rv = APR_SUCCESS;
 
@@ -116,7 +116,7 @@ static void receive(question_t *question)
         end(question, rv, "the connection is closed without an answer");
 }
 
-static void advance(question_t *question, const char *word, apr_pool_t *pool)
+static void advance(word_question_t *question, const char *word, apr_pool_t *pool)
 {
     if (question->address == NULL)
         take_addresses(question, pool);
@@ -127,7 +127,7 @@ static void advance(question_t *question, const char *word, apr_pool_t *pool)
 }
 
 /* Wait for one of the COUNT QUESTIONS, LEFT_MS at most. */
-static void wait_for_any(question_t *questions, int count, int64_t left_ms, apr_pollfd_t *fds)
+static void wait_for_any(word_question_t *questions, int count, int64_t left_ms, apr_pollfd_t *fds)
 {
     int64_t wait_ms = POLL_MS;
     apr_int32_t signalled;
@@ -135,7 +135,7 @@ static void wait_for_any(question_t *questions, int count, int64_t left_ms, apr_
     int i;
 
     for (i = 0; i < count; i++) {
-        question_t *question = &questions[i];
+        word_question_t *question = &questions[i];
 
         question->ready = 0;
         if (!question->is_done && question->address == NULL)
@@ -157,14 +157,14 @@ static void wait_for_any(question_t *questions, int count, int64_t left_ms, apr_
     if (apr_poll(fds, polled, &signalled, (apr_interval_time_t)wait_ms * 1000) != APR_SUCCESS)
         return;
     for (i = 0; i < polled; i++) {
-        question_t *question = fds[i].client_data;
+        word_question_t *question = fds[i].client_data;
 
         question->ready = zk_stream_ready(&question->stream, fds[i].rtnevents);
     }
 }
 
 /* Let each of the COUNT QUESTIONS go on; returns how many are not done. */
-static int advance_all(question_t *questions, int count, const char *word, apr_pool_t *pool)
+static int advance_all(word_question_t *questions, int count, const char *word, apr_pool_t *pool)
 {
     int open = 0;
     int i;
@@ -187,7 +187,7 @@ void zk_ask_servers(zk_ask_t *asks, int count, const char *word, int64_t timeout
 {
     int64_t end_ms = plat_monotonic_ms() + timeout_ms;
     zk_resolver_t *resolver = zk_resolver_create(LOOKUPS_MAX, ignore_wake, NULL);
-    question_t *questions = apr_pcalloc(pool, (apr_size_t)(count + 1) * sizeof(*questions));
+    word_question_t *questions = apr_pcalloc(pool, (apr_size_t)(count + 1) * sizeof(*questions));
     apr_pollfd_t *fds = apr_palloc(pool, (apr_size_t)(count + 1) * sizeof(*fds));
     int i;
 

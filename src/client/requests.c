@@ -16,16 +16,16 @@
 
 enum { STEP_MS = 1000 };
 
-typedef struct answer {
+typedef struct call_answer {
     bool arrived;
     int32_t code;
     zk_str_t body;
     zk_arena_t *arena;
-} answer_t;
+} call_answer_t;
 
 static void on_answer(void *baton, int32_t code, zk_str_t body)
 {
-    answer_t *answer = baton;
+    call_answer_t *answer = baton;
 
     answer->arrived = true;
     answer->code = code;
@@ -38,7 +38,7 @@ static void on_answer(void *baton, int32_t code, zk_str_t body)
 static int32_t call(zk_client_t *client, const zk_client_request_t *request,
                     const zk_record_desc_t *reply_desc, void *reply, zk_arena_t *arena)
 {
-    answer_t answer = {false, ZK_CODE_OK, {NULL, 0}, arena};
+    call_answer_t answer = {false, ZK_CODE_OK, {NULL, 0}, arena};
     zk_reader_t reader;
 
     zk_client_submit(client, request, on_answer, &answer);

@@ -22,7 +22,7 @@ typedef struct zk_client_config {
 } zk_client_config_t;
 
 /* Asks the user for the password of WHAT; NULL if there is no answer. */
-typedef const char *zk_client_ask_fn_t(const char *what, apr_pool_t *pool);
+typedef const char *zk_password_ask_fn_t(const char *what, apr_pool_t *pool);
 
 /* ---- client.c ---- */
 
@@ -59,7 +59,7 @@ void zk_client_config_tls(zk_tls_settings_t *settings, const zk_client_config_t 
 /* Make *INITIATOR of the JAAS file that the properties name; NULL without one.  ASK may be NULL.  False with a sentence
  * in NOTE if a login is asked for and cannot be made; COMPLAINTS tells of a file that has none for clients. */
 bool zk_client_config_login(zk_sasl_initiator_t **initiator, const zk_client_config_t *config,
-                            zk_client_ask_fn_t *ask, zk_buffer_t *complaints, apr_pool_t *pool,
+                            zk_password_ask_fn_t *ask, zk_buffer_t *complaints, apr_pool_t *pool,
                             zk_note_t *note);
 
 /* Make *INITIATOR for USER and PASSWORD, by DIGEST-MD5.  Fills NOTE. */

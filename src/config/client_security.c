@@ -94,7 +94,7 @@ static void name_server(zk_sasl_initiator_settings_t *settings, const zk_client_
 }
 
 static bool use_credentials(zk_sasl_initiator_t **initiator, const zk_sasl_credentials_t *found,
-                            const zk_client_config_t *config, zk_client_ask_fn_t *ask,
+                            const zk_client_config_t *config, zk_password_ask_fn_t *ask,
                             apr_pool_t *pool, zk_note_t *note)
 {
     zk_sasl_initiator_settings_t settings = {.mechanism = found->mechanism,
@@ -124,7 +124,7 @@ static const char *find_property(void *baton, const char *name)
  * out of the user's reach.  Then, like ZooKeeper's, this client goes on without a login, unless a property asks for
  * one. */
 bool zk_client_config_login(zk_sasl_initiator_t **initiator, const zk_client_config_t *config,
-                            zk_client_ask_fn_t *ask, zk_buffer_t *complaints, apr_pool_t *pool,
+                            zk_password_ask_fn_t *ask, zk_buffer_t *complaints, apr_pool_t *pool,
                             zk_note_t *note)
 {
     const char *path = text_of(config, "java.security.auth.login.config", "", pool);

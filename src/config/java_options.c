@@ -47,13 +47,13 @@ static const struct {
 };
 
 /* The reading of one variable. */
-typedef struct reading {
+typedef struct options_reading {
     apr_array_header_t *options;
     const char *variable;
     bool is_final;
     int depth; /* of files that name files */
     zk_note_t *note;
-} reading_t;
+} options_reading_t;
 
 /* ---- words ---- */
 
@@ -126,9 +126,9 @@ static bool is_misspelt(const char *word)
            memchr(word, ':', (size_t)(equals - word)) == NULL;
 }
 
-static apr_status_t take_text(reading_t *reading, const char *text, syntax_t syntax);
+static apr_status_t take_text(options_reading_t *reading, const char *text, syntax_t syntax);
 
-static apr_status_t take_file(reading_t *reading, const char *path, syntax_t syntax)
+static apr_status_t take_file(options_reading_t *reading, const char *path, syntax_t syntax)
 {
     char *text = NULL;
     size_t size = 0;
@@ -149,7 +149,7 @@ static apr_status_t take_file(reading_t *reading, const char *path, syntax_t syn
     return rv;
 }
 
-static apr_status_t take_word(reading_t *reading, const char *word)
+static apr_status_t take_word(options_reading_t *reading, const char *word)
 {
     apr_pool_t *pool = reading->options->pool;
     zk_java_option_t option = {.variable = reading->variable, .is_final = reading->is_final};
@@ -169,7 +169,7 @@ static apr_status_t take_word(reading_t *reading, const char *word)
     return APR_SUCCESS;
 }
 
-static apr_status_t take_text(reading_t *reading, const char *text, syntax_t syntax)
+static apr_status_t take_text(options_reading_t *reading, const char *text, syntax_t syntax)
 {
     char *word = apr_palloc(reading->options->pool, strlen(text) + 1);
     apr_status_t rv = APR_SUCCESS;
@@ -186,7 +186,7 @@ static apr_status_t take_text(reading_t *reading, const char *text, syntax_t syn
 
 /* ---- variables ---- */
 
-static apr_status_t take_variable(reading_t *reading, const char *text, syntax_t syntax)
+static apr_status_t take_variable(options_reading_t *reading, const char *text, syntax_t syntax)
 {
     apr_status_t rv = take_text(reading, text, syntax);
 
@@ -196,7 +196,7 @@ static apr_status_t take_variable(reading_t *reading, const char *text, syntax_t
 apr_status_t zk_java_options_split(apr_array_header_t *options, const char *text,
                                    const char *variable, zk_note_t *note)
 {
-    reading_t reading = {options, variable, false, 0, note};
+    options_reading_t reading = {options, variable, false, 0, note};
 
     return take_variable(&reading, text, SYNTAX_SCRIPT);
 }
@@ -206,7 +206,7 @@ apr_status_t zk_java_options_read(apr_array_header_t *options, zk_java_role_t ro
     apr_status_t rv = APR_SUCCESS;
 
     for (size_t i = 0; i < sizeof(variables) / sizeof(variables[0]) && rv == APR_SUCCESS; i++) {
-        reading_t reading = {options, variables[i].name, variables[i].is_final, 0, note};
+        options_reading_t reading = {options, variables[i].name, variables[i].is_final, 0, note};
         char *text = NULL;
 
         if ((variables[i].roles & (int)role) != 0 &&

@@ -9,17 +9,17 @@
 
 enum { CREDENTIAL_BYTES_MAX = 4096, PATH_BYTES_MAX = 8192 };
 
-typedef enum body { BODY_NONE, BODY_CREDENTIAL, BODY_VALUE } body_t;
+typedef enum body_kind { BODY_NONE, BODY_CREDENTIAL, BODY_VALUE } body_kind_t;
 
-typedef struct request {
+typedef struct api_request {
     const char *path;
     unsigned method;
-    body_t body;
+    body_kind_t body;
     zk_console_answer_fn_t *answer; /* NULL: a stream */
-} request_t;
+} api_request_t;
 
 /* Requests below /api/v1/; those with the same path stand together, because they share a route. */
-static const request_t requests[] = {
+static const api_request_t requests[] = {
     {"children", ZK_HTTP_GET, BODY_NONE, zk_console_answer_children},
     {"live", ZK_HTTP_GET, BODY_NONE, NULL},
     {"login", ZK_HTTP_POST, BODY_CREDENTIAL, zk_console_answer_login},

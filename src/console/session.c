@@ -16,17 +16,17 @@
 enum { SESSION_MS = 40000, CREDENTIALS_MAX = 8, PASSWORD_BYTES = 16 };
 enum { EVENTS_SHARE = 64 }; /* a quarter of the console's memory, for 16 streams */
 
-typedef struct credential {
+typedef struct session_credential {
     char *scheme;
     zk_buffer_t auth;
-} credential_t;
+} session_credential_t;
 
 struct zk_console_session {
     zk_net_t *net;
     const zk_access_rules_t *rules;
     char *address;
     zk_proof_t *proof; /* NULL: nothing was proved */
-    credential_t credentials[CREDENTIALS_MAX];
+    session_credential_t credentials[CREDENTIALS_MAX];
     int credentials_count;
     zk_inside_t *inside; /* NULL: not connected */
     int64_t id;
@@ -179,7 +179,7 @@ static zk_code_t log_in_by_sasl(zk_console_session_t *session, zk_str_t auth, zk
     return code;
 }
 
-static zk_code_t send_credential(zk_console_session_t *session, const credential_t *credential,
+static zk_code_t send_credential(zk_console_session_t *session, const session_credential_t *credential,
                                  zk_arena_t *arena)
 {
     zk_auth_packet_t packet = {0, zk_str(credential->scheme),
@@ -321,7 +321,7 @@ zk_code_t zk_console_session_exists(zk_console_session_t *session, const zk_str_
 zk_code_t zk_console_session_login(zk_console_session_t *session, const char *scheme, zk_str_t auth)
 {
     zk_arena_t *arena = zk_arena_create();
-    credential_t *credential = &session->credentials[session->credentials_count];
+    session_credential_t *credential = &session->credentials[session->credentials_count];
     zk_code_t code = ZK_CODE_AUTH_FAILED;
 
     if (session->credentials_count < CREDENTIALS_MAX) {

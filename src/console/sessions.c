@@ -20,7 +20,7 @@ enum {
 };
 
 /* A question to the main thread, and the answer as far as it is written. */
-typedef struct listing {
+typedef struct session_listing {
     zk_console_question_t question;
     zk_buffer_t out;
     zk_json_writer_t json;
@@ -36,20 +36,20 @@ typedef struct listing {
     zk_watch_place_t watches;
     const zk_watch_table_t *table;
     uint8_t modes[ENTRIES_MAX]; /* of the watches that were listed */
-} listing_t;
+} session_listing_t;
 
 static void clear(zk_console_question_t *question)
 {
-    listing_t *listing = (listing_t *)question;
+    session_listing_t *listing = (session_listing_t *)question;
 
     zk_buffer_free(&listing->out);
     zk_free(listing->word);
     zk_free(listing->path);
 }
 
-static listing_t *create(bool (*read)(zk_console_question_t *, const zk_admin_facts_t *))
+static session_listing_t *create(bool (*read)(zk_console_question_t *, const zk_admin_facts_t *))
 {
-    listing_t *listing = zk_calloc(1, sizeof(*listing));
+    session_listing_t *listing = zk_calloc(1, sizeof(*listing));
 
     listing->question.read = read;
     listing->question.clear = clear;
@@ -59,7 +59,7 @@ static listing_t *create(bool (*read)(zk_console_question_t *, const zk_admin_fa
 }
 
 /* Ask, answer EXCHANGE, and free LISTING. */
-static void answer(zk_console_t *console, zk_http_exchange_t *exchange, listing_t *listing)
+static void answer(zk_console_t *console, zk_http_exchange_t *exchange, session_listing_t *listing)
 {
     if (zk_console_ask(console, &listing->question))
         zk_console_answer_json(exchange, &listing->out);
@@ -86,7 +86,7 @@ static void write_modes(zk_json_writer_t *json, unsigned modes)
     zk_json_bool(json, "persistent", (modes & ~(unsigned)(ZK_WATCH_DATA | ZK_WATCH_CHILD)) != 0);
 }
 
-static void end_list(listing_t *listing, const char *key)
+static void end_list(session_listing_t *listing, const char *key)
 {
     zk_json_close(&listing->json);
     zk_json_bool(&listing->json, key, listing->is_cut);
@@ -96,7 +96,7 @@ static void end_list(listing_t *listing, const char *key)
 
 /* ---- connections ---- */
 
-static bool is_chosen(const listing_t *listing, const zk_replica_client_view_t *view)
+static bool is_chosen(const session_listing_t *listing, const zk_replica_client_view_t *view)
 {
     char text[160];
 
@@ -107,7 +107,7 @@ static bool is_chosen(const listing_t *listing, const zk_replica_client_view_t *
     return strstr(text, listing->word) != NULL;
 }
 
-static void write_client(listing_t *listing, const zk_admin_facts_t *facts,
+static void write_client(session_listing_t *listing, const zk_admin_facts_t *facts,
                          const zk_replica_client_view_t *view)
 {
     zk_json_writer_t *json = &listing->json;
@@ -135,7 +135,7 @@ static void write_client(listing_t *listing, const zk_admin_facts_t *facts,
 
 static bool read_clients(zk_console_question_t *question, const zk_admin_facts_t *facts)
 {
-    listing_t *listing = (listing_t *)question;
+    session_listing_t *listing = (session_listing_t *)question;
     zk_replica_client_view_t view;
 
     for (int i = 0; i < CLIENTS_PER_STEP; i++) {
@@ -163,7 +163,7 @@ void zk_console_answer_sessions(zk_console_t *console, zk_http_exchange_t *excha
 {
     const char *from = zk_http_query(exchange, "from", 0);
     const char *word = zk_http_query(exchange, "search", 0);
-    listing_t *listing = create(read_clients);
+    session_listing_t *listing = create(read_clients);
 
     (void)body;
     listing->slot = from != NULL ? (uint32_t)strtoul(from, NULL, 10) : 0;
@@ -175,7 +175,7 @@ void zk_console_answer_sessions(zk_console_t *console, zk_http_exchange_t *excha
 
 /* ---- one session ---- */
 
-static bool read_ephemerals(listing_t *listing, const zk_admin_facts_t *facts)
+static bool read_ephemerals(session_listing_t *listing, const zk_admin_facts_t *facts)
 {
     zk_buffer_t path = ZK_BUFFER_INIT;
     bool has_more = true;
@@ -203,7 +203,7 @@ static bool read_ephemerals(listing_t *listing, const zk_admin_facts_t *facts)
 
 static void write_watch(void *baton, uint32_t client, zk_str_t path)
 {
-    listing_t *listing = baton;
+    session_listing_t *listing = baton;
 
     listing->is_cut = listing->count >= ENTRIES_MAX;
     if (listing->is_cut)
@@ -213,7 +213,7 @@ static void write_watch(void *baton, uint32_t client, zk_str_t path)
 }
 
 /* End the list of watches, and add one with the kind of each. */
-static void end_watches(listing_t *listing)
+static void end_watches(session_listing_t *listing)
 {
     zk_json_close(&listing->json);
     zk_json_open_array(&listing->json, "watch_kinds");
@@ -227,7 +227,7 @@ static void end_watches(listing_t *listing)
 
 static bool read_session(zk_console_question_t *question, const zk_admin_facts_t *facts)
 {
-    listing_t *listing = (listing_t *)question;
+    session_listing_t *listing = (session_listing_t *)question;
     const zk_session_t *session =
         zk_session_find(zk_replica_sessions(facts->replica), listing->session_id);
 
@@ -256,7 +256,7 @@ static bool read_session(zk_console_question_t *question, const zk_admin_facts_t
 void zk_console_answer_session(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
     const char *id = zk_http_query(exchange, "id", 0);
-    listing_t *listing;
+    session_listing_t *listing;
     char *end;
     uint64_t number = id != NULL ? strtoull(id, &end, 16) : 0;
 
@@ -290,7 +290,7 @@ static zk_str_t watched_above(const zk_watch_table_t *table, uint32_t client, zk
 }
 
 /* Add the client of VIEW to the list if it watches the path. */
-static void write_watcher(listing_t *listing, const zk_watch_table_t *table,
+static void write_watcher(session_listing_t *listing, const zk_watch_table_t *table,
                           const zk_replica_client_view_t *view)
 {
     unsigned modes = zk_watch_modes(table, (uint32_t)view->client, zk_str(listing->path));
@@ -314,7 +314,7 @@ static void write_watcher(listing_t *listing, const zk_watch_table_t *table,
 
 static bool read_watchers(zk_console_question_t *question, const zk_admin_facts_t *facts)
 {
-    listing_t *listing = (listing_t *)question;
+    session_listing_t *listing = (session_listing_t *)question;
     zk_replica_client_view_t view;
     int lookups = 1; /* for each client */
 
@@ -334,7 +334,7 @@ static bool read_watchers(zk_console_question_t *question, const zk_admin_facts_
 void zk_console_answer_watchers(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
     const char *path = zk_console_path(exchange);
-    listing_t *listing;
+    session_listing_t *listing;
 
     (void)body;
     if (path == NULL || !may_see_names(console, exchange))

@@ -114,20 +114,20 @@ void zk_console_write_stat(zk_json_writer_t *json, const zk_stat_t *stat)
 }
 
 /* A request to read something of one znode, and the answer to it. */
-typedef struct reading {
+typedef struct znode_reading {
     zk_console_t *console;
     zk_console_session_t *session;
     zk_http_exchange_t *exchange;
     const char *path;
     zk_json_writer_t json;
     zk_arena_t *arena;
-} reading_t;
+} znode_reading_t;
 
 /* Answer EXCHANGE with an object that has the path and the members that WRITE writes. */
 static void answer_about(zk_console_t *console, zk_http_exchange_t *exchange,
-                         zk_code_t (*write)(reading_t *reading))
+                         zk_code_t (*write)(znode_reading_t *reading))
 {
-    reading_t reading = {.console = console, .exchange = exchange, .path = zk_console_path(exchange)};
+    znode_reading_t reading = {.console = console, .exchange = exchange, .path = zk_console_path(exchange)};
     zk_console_visitor_t *visitor =
         reading.path != NULL ? zk_console_enter(console, exchange) : NULL;
     zk_buffer_t out = ZK_BUFFER_INIT;
@@ -168,7 +168,7 @@ static zk_str_t join(const char *parent, zk_str_t name, zk_arena_t *arena)
 
 /* Write the COUNT children NAMES with what `exists` tells of them: nulls for those that the session may not read.
  * Those deleted meanwhile are left out. */
-static zk_code_t write_page(reading_t *reading, const zk_str_t *names, int32_t count)
+static zk_code_t write_page(znode_reading_t *reading, const zk_str_t *names, int32_t count)
 {
     zk_json_writer_t *json = &reading->json;
     zk_arena_t *arena = reading->arena;
@@ -199,7 +199,7 @@ static zk_code_t write_page(reading_t *reading, const zk_str_t *names, int32_t c
     return code;
 }
 
-static zk_code_t write_children(reading_t *reading)
+static zk_code_t write_children(znode_reading_t *reading)
 {
     const zk_get_children2_request_t request = {zk_str(reading->path), false};
     const char *limit = zk_http_query(reading->exchange, "limit", 0);
@@ -252,7 +252,7 @@ static void write_permissions(zk_json_writer_t *json, int32_t perms)
 }
 
 /* The ACL, if its own entries let the session read it. */
-static void write_acl(reading_t *reading)
+static void write_acl(znode_reading_t *reading)
 {
     const zk_get_acl_request_t request = {zk_str(reading->path)};
     zk_json_writer_t *json = &reading->json;
@@ -299,7 +299,7 @@ static bool read_owner(zk_console_question_t *question, const zk_admin_facts_t *
 }
 
 /* The kind of the znode that has STAT; null if it is gone meanwhile. */
-static void write_kind(reading_t *reading, const zk_stat_t *stat)
+static void write_kind(znode_reading_t *reading, const zk_stat_t *stat)
 {
     static const char *const names[] = {[ZK_ZNODE_PERSISTENT] = "persistent",
                                         [ZK_ZNODE_EPHEMERAL] = "ephemeral",
@@ -321,7 +321,7 @@ static void write_kind(reading_t *reading, const zk_stat_t *stat)
         zk_json_integer(&reading->json, "ttl_ms", ttl_ms);
 }
 
-static zk_code_t write_znode(reading_t *reading)
+static zk_code_t write_znode(znode_reading_t *reading)
 {
     const zk_get_data_request_t request = {zk_str(reading->path), false};
     zk_get_data_response_t reply;

@@ -62,10 +62,10 @@ static void remove_member(change_t *change, int64_t sid)
 
 /* ---- addresses ---- */
 
-typedef struct place {
+typedef struct member_place {
     const char *host;
     int32_t port;
-} place_t;
+} member_place_t;
 
 static bool may_repeat(const char *host)
 {
@@ -82,7 +82,7 @@ static bool may_repeat(const char *host)
 /* The addresses of MEMBER that no other server may have. */
 static apr_array_header_t *places_of(const change_t *change, const zk_member_t *member)
 {
-    apr_array_header_t *places = apr_array_make(change->pool, 3, sizeof(place_t));
+    apr_array_header_t *places = apr_array_make(change->pool, 3, sizeof(member_place_t));
     int32_t i;
 
     for (i = 0; i <= member->addresses_count; i++) {
@@ -95,11 +95,11 @@ static apr_array_header_t *places_of(const change_t *change, const zk_member_t *
         if (may_repeat(host))
             continue;
         if (is_client) {
-            APR_ARRAY_PUSH(places, place_t) = (place_t){host, member->client_port};
+            APR_ARRAY_PUSH(places, member_place_t) = (member_place_t){host, member->client_port};
             continue;
         }
-        APR_ARRAY_PUSH(places, place_t) = (place_t){host, member->addresses[i].quorum_port};
-        APR_ARRAY_PUSH(places, place_t) = (place_t){host, member->addresses[i].election_port};
+        APR_ARRAY_PUSH(places, member_place_t) = (member_place_t){host, member->addresses[i].quorum_port};
+        APR_ARRAY_PUSH(places, member_place_t) = (member_place_t){host, member->addresses[i].election_port};
     }
     return places;
 }
@@ -112,8 +112,8 @@ static bool is_conflict(const change_t *change, const zk_member_t *a, const zk_m
 
     for (i = 0; i < mine->nelts; i++)
         for (k = 0; k < others->nelts; k++) {
-            const place_t *x = &APR_ARRAY_IDX(mine, i, place_t);
-            const place_t *y = &APR_ARRAY_IDX(others, k, place_t);
+            const member_place_t *x = &APR_ARRAY_IDX(mine, i, member_place_t);
+            const member_place_t *y = &APR_ARRAY_IDX(others, k, member_place_t);
 
             if (x->port != y->port || !zk_value_same_word(x->host, y->host))
                 continue;

@@ -95,17 +95,17 @@ const char *zk_member_client_host(const zk_member_t *member)
                : member->addresses[0].host;
 }
 
-typedef struct reader {
+typedef struct member_reader {
     int64_t sid;       /* for messages, as the next */
     const char *whole; /* the value being read */
     bool multi_address;
     int role; /* so far: -1 none, 0 participant, 1 observer */
     apr_pool_t *pool;
     zk_note_t *note;
-} reader_t;
+} member_reader_t;
 
 /* Split TEXT at colons, an IPv6 address in brackets is one piece, without the brackets. */
-static apr_status_t host_and_ports(reader_t *reader, const char *text, apr_array_header_t **pieces)
+static apr_status_t host_and_ports(member_reader_t *reader, const char *text, apr_array_header_t **pieces)
 {
     const char *close;
     apr_array_header_t *rest;
@@ -138,7 +138,7 @@ static const char *piece(const apr_array_header_t *pieces, int i)
     return APR_ARRAY_IDX(pieces, i, const char *);
 }
 
-static apr_status_t read_port(reader_t *reader, const char *host, const char *text, int32_t *port)
+static apr_status_t read_port(member_reader_t *reader, const char *host, const char *text, int32_t *port)
 {
     int64_t number = 0;
 
@@ -154,7 +154,7 @@ static apr_status_t read_port(reader_t *reader, const char *host, const char *te
     return APR_SUCCESS;
 }
 
-static apr_status_t read_client(reader_t *reader, zk_member_t *member, const char *text)
+static apr_status_t read_client(member_reader_t *reader, zk_member_t *member, const char *text)
 {
     apr_array_header_t *pieces = NULL;
     apr_status_t rv = host_and_ports(reader, zk_value_trim(text, reader->pool), &pieces);
@@ -170,7 +170,7 @@ static apr_status_t read_client(reader_t *reader, zk_member_t *member, const cha
                      &member->client_port);
 }
 
-static apr_status_t read_role(reader_t *reader, const char *text, bool *observer)
+static apr_status_t read_role(member_reader_t *reader, const char *text, bool *observer)
 {
     const char *role = zk_value_trim(text, reader->pool);
 
@@ -184,7 +184,7 @@ static apr_status_t read_role(reader_t *reader, const char *text, bool *observer
 }
 
 /* Read TEXT, host:quorumPort:electionPort[:role]. */
-static apr_status_t read_address(reader_t *reader, zk_member_address_t *address, const char *text)
+static apr_status_t read_address(member_reader_t *reader, zk_member_address_t *address, const char *text)
 {
     apr_array_header_t *pieces = NULL;
     int32_t quorum_port = 0;
@@ -235,7 +235,7 @@ void zk_member_sort_addresses(zk_member_address_t *addresses, int32_t count)
     qsort(addresses, (size_t)count, sizeof(*addresses), by_host);
 }
 
-static apr_status_t read_addresses(reader_t *reader, zk_member_t *member, const char *text)
+static apr_status_t read_addresses(member_reader_t *reader, zk_member_t *member, const char *text)
 {
     apr_array_header_t *pieces = zk_value_split(text, '|', reader->pool);
     zk_member_address_t *addresses;
@@ -261,7 +261,7 @@ static apr_status_t read_addresses(reader_t *reader, zk_member_t *member, const 
 apr_status_t zk_member_parse(zk_member_t *member, int64_t sid, const char *text, bool multi_address,
                              apr_pool_t *pool, zk_note_t *note)
 {
-    reader_t reader = {sid, text, multi_address, -1, pool, note};
+    member_reader_t reader = {sid, text, multi_address, -1, pool, note};
     apr_array_header_t *halves = zk_value_split(text, ';', pool);
     apr_status_t rv = APR_SUCCESS;
 

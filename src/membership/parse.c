@@ -21,7 +21,7 @@ typedef struct share {
     const zk_property_t *line;
 } share_t;
 
-typedef struct reader {
+typedef struct list_reader {
     apr_array_header_t *members; /* of zk_member_t */
     apr_array_header_t *groups;  /* of share_t */
     apr_array_header_t *weights; /* of share_t */
@@ -31,7 +31,7 @@ typedef struct reader {
     const zk_property_t *line; /* being read; NULL: the list as a whole is checked */
     apr_pool_t *pool;          /* scratch: the list gets copies */
     zk_note_t *note;
-} reader_t;
+} list_reader_t;
 
 static bool starts_with(const char *text, const char *start)
 {
@@ -45,7 +45,7 @@ bool zk_server_list_is_key(const char *key)
 
 /* ---- the keys ---- */
 
-static apr_status_t read_number(reader_t *reader, const char *text, int64_t *number)
+static apr_status_t read_number(list_reader_t *reader, const char *text, int64_t *number)
 {
     const char *trimmed = zk_value_trim(text, reader->pool);
 
@@ -56,7 +56,7 @@ static apr_status_t read_number(reader_t *reader, const char *text, int64_t *num
 }
 
 /* The number in the key being read: N of server.N. */
-static apr_status_t read_key_number(reader_t *reader, int64_t *number)
+static apr_status_t read_key_number(list_reader_t *reader, int64_t *number)
 {
     const char *key = reader->line->key;
     const char *dot = strchr(key, '.');
@@ -64,7 +64,7 @@ static apr_status_t read_key_number(reader_t *reader, int64_t *number)
     return read_number(reader, dot != NULL ? dot + 1 : key, number);
 }
 
-static apr_status_t read_server(reader_t *reader)
+static apr_status_t read_server(list_reader_t *reader)
 {
     zk_member_t member;
     int64_t sid = 0;
@@ -98,7 +98,7 @@ static const share_t *find_share(const apr_array_header_t *shares, int64_t sid)
     return NULL;
 }
 
-static apr_status_t read_group(reader_t *reader)
+static apr_status_t read_group(list_reader_t *reader)
 {
     apr_array_header_t *sids = zk_value_split(reader->line->value, ':', reader->pool);
     share_t share = {0, 0, reader->line};
@@ -116,7 +116,7 @@ static apr_status_t read_group(reader_t *reader)
     return rv;
 }
 
-static apr_status_t read_weight(reader_t *reader)
+static apr_status_t read_weight(list_reader_t *reader)
 {
     share_t share = {0, 0, reader->line};
     apr_status_t rv = read_key_number(reader, &share.sid);
@@ -140,7 +140,7 @@ static int hex_value(char c)
     return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
 }
 
-static apr_status_t read_version(reader_t *reader)
+static apr_status_t read_version(list_reader_t *reader)
 {
     const char *at = reader->line->value;
 
@@ -157,7 +157,7 @@ static apr_status_t read_version(reader_t *reader)
     return APR_SUCCESS;
 }
 
-static apr_status_t read_line(reader_t *reader)
+static apr_status_t read_line(list_reader_t *reader)
 {
     const char *key = reader->line->key;
 
@@ -173,7 +173,7 @@ static apr_status_t read_line(reader_t *reader)
 
 /* ---- the list ---- */
 
-static apr_status_t assign_shares(reader_t *reader)
+static apr_status_t assign_shares(list_reader_t *reader)
 {
     int i;
 
@@ -194,7 +194,7 @@ static apr_status_t assign_shares(reader_t *reader)
 }
 
 /* Each server of a group must be in the list, or at least have a weight. */
-static apr_status_t check_groups(reader_t *reader)
+static apr_status_t check_groups(list_reader_t *reader)
 {
     int i, k;
 
@@ -214,7 +214,7 @@ static apr_status_t check_groups(reader_t *reader)
     return APR_SUCCESS;
 }
 
-static apr_status_t check_voters(const reader_t *reader)
+static apr_status_t check_voters(const list_reader_t *reader)
 {
     int32_t voters = 0;
     int i;
@@ -227,7 +227,7 @@ static apr_status_t check_voters(const reader_t *reader)
                    "%" PRId32 " voters are listed, and at most %d can be", voters, ZK_VOTERS_MAX);
 }
 
-static apr_status_t read_all(reader_t *reader, const apr_array_header_t *lines)
+static apr_status_t read_all(list_reader_t *reader, const apr_array_header_t *lines)
 {
     apr_status_t rv = APR_SUCCESS;
     int i;
@@ -252,7 +252,7 @@ static apr_status_t read_all(reader_t *reader, const apr_array_header_t *lines)
 apr_status_t zk_server_list_read(zk_server_list_t **list, const apr_array_header_t *lines,
                                  bool multi_address, const zk_property_t **culprit, zk_note_t *note)
 {
-    reader_t reader = {.multi_address = multi_address, .note = note};
+    list_reader_t reader = {.multi_address = multi_address, .note = note};
     apr_status_t rv;
 
     apr_pool_create_ex(&reader.pool, NULL, zk_pool_abort, NULL);

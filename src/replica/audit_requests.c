@@ -372,14 +372,14 @@ void zk_audit_order(zk_replica_t *replica, const zk_replica_client_t *client, co
 
 /* ---- ephemerals ---- */
 
-typedef struct ending {
+typedef struct audit_ending {
     zk_replica_t *replica;
     zk_audit_event_t event;
-} ending_t;
+} audit_ending_t;
 
 static void report_ephemeral(void *baton, zk_znode_t *znode)
 {
-    ending_t *ending = baton;
+    audit_ending_t *ending = baton;
     zk_buffer_t *text = &ending->replica->text;
 
     zk_buffer_clear(text);
@@ -391,7 +391,7 @@ static void report_ephemeral(void *baton, zk_znode_t *znode)
 
 void zk_audit_session_ends(zk_replica_t *replica, int64_t session_id)
 {
-    ending_t ending = {replica, zk_audit_event()};
+    audit_ending_t ending = {replica, zk_audit_event()};
 
     if (!replica->options.audited)
         return;

@@ -44,15 +44,15 @@ void zk_expired_znodes_begin_role(zk_replica_t *replica)
     expired->next_ms = replica->mono_ms + replica->options.container_check_ms;
 }
 
-typedef struct batch {
+typedef struct expired_batch {
     zk_replica_t *replica;
     zk_str_t paths[BATCH_MAX];
     int32_t count;
-} batch_t;
+} expired_batch_t;
 
 static void note(void *baton, const zk_znode_t *znode)
 {
-    batch_t *batch = baton;
+    expired_batch_t *batch = baton;
     zk_buffer_t *text = &batch->replica->text;
     size_t size;
 
@@ -148,7 +148,7 @@ void zk_expired_znodes_tick(zk_replica_t *replica)
 {
     zk_expired_znodes_t *expired = replica->expired_znodes;
     zk_reaper_limits_t limits = {replica->options.container_never_used_ms};
-    batch_t batch;
+    expired_batch_t batch;
     int32_t max;
     int32_t i;
 

@@ -10,19 +10,19 @@
 #include "base/status.h"
 #include "wire/opcode.h"
 
-typedef struct entry {
-    struct entry *older, *newer; /* of all paths, by zxid */
-    struct entry *before;        /* of the same path */
+typedef struct acl_entry {
+    struct acl_entry *older, *newer; /* of all paths, by zxid */
+    struct acl_entry *before;        /* of the same path */
     zk_acl_list_t *acl;
     int64_t zxid;
     size_t path_size;
     char path[];
-} entry_t;
+} acl_entry_t;
 
 struct zk_former_acls {
     zk_acl_table_t *lists;
     zk_map_str_t by_path; /* the newest entry */
-    entry_t *oldest, *newest;
+    acl_entry_t *oldest, *newest;
     size_t bytes, bytes_max;
     int64_t forgotten_zxid, last_zxid;
 };
@@ -41,7 +41,7 @@ void zk_former_acls_destroy(zk_former_acls_t *former)
     if (former == NULL)
         return;
     while (former->oldest != NULL) {
-        entry_t *entry = former->oldest;
+        acl_entry_t *entry = former->oldest;
 
         former->oldest = entry->newer;
         zk_free(entry);
@@ -52,7 +52,7 @@ void zk_former_acls_destroy(zk_former_acls_t *former)
 }
 
 /* The memory of ENTRY with its place in the map, and of its list if no other entry has that. */
-static size_t weigh(const entry_t *entry)
+static size_t weigh(const acl_entry_t *entry)
 {
     const zk_acl_vector_t *acl = &entry->acl->acl;
     size_t bytes = sizeof(*entry) + 2 * (sizeof(zk_map_str_entry_t) + entry->path_size);
@@ -65,10 +65,10 @@ static size_t weigh(const entry_t *entry)
     return bytes + sizeof(zk_acl_list_t);
 }
 
-static void drop(zk_former_acls_t *former, entry_t *entry)
+static void drop(zk_former_acls_t *former, acl_entry_t *entry)
 {
     zk_str_t path = zk_str_n(entry->path, entry->path_size);
-    entry_t *after = zk_map_str_get(&former->by_path, path);
+    acl_entry_t *after = zk_map_str_get(&former->by_path, path);
 
     if (after != entry) {
         while (after->before != entry)
@@ -86,16 +86,16 @@ static void drop(zk_former_acls_t *former, entry_t *entry)
     zk_free(entry);
 }
 
-static void forget_entry(zk_former_acls_t *former, entry_t *entry)
+static void forget_entry(zk_former_acls_t *former, acl_entry_t *entry)
 {
     zk_former_acls_forget(former, entry->zxid);
     drop(former, entry);
 }
 
 /* Drop the entry of the same path that NEWEST stands for, or the one too many. */
-static void trim_path(zk_former_acls_t *former, const entry_t *newest)
+static void trim_path(zk_former_acls_t *former, const acl_entry_t *newest)
 {
-    entry_t *entry = newest->before;
+    acl_entry_t *entry = newest->before;
 
     for (int count = 1; entry != NULL; entry = entry->before, count++) {
         if (entry->acl == newest->acl) {
@@ -112,7 +112,7 @@ static void trim_path(zk_former_acls_t *former, const entry_t *newest)
 void zk_former_acls_add(zk_former_acls_t *former, zk_str_t path, const zk_acl_list_t *acl,
                         int64_t zxid)
 {
-    entry_t *entry;
+    acl_entry_t *entry;
 
     if (former->bytes_max == 0) {
         zk_former_acls_forget(former, zxid);
@@ -157,7 +157,7 @@ int64_t zk_former_acls_last_zxid(const zk_former_acls_t *former)
 bool zk_former_acls_allow(const zk_former_acls_t *former, const zk_auth_config_t *config,
                           zk_str_t path, int64_t zxid, const zk_identities_t *identities)
 {
-    const entry_t *entry = zxid > former->last_zxid ? NULL : zk_map_str_get(&former->by_path, path);
+    const acl_entry_t *entry = zxid > former->last_zxid ? NULL : zk_map_str_get(&former->by_path, path);
 
     for (; entry != NULL && entry->zxid >= zxid; entry = entry->before)
         if (!zk_acl_allows(config, entry->acl, ZK_PERM_READ, identities))

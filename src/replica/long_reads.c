@@ -35,7 +35,7 @@ enum {
 
 #define COST_PER_WATCH 4 /* to set one, in the units of options.read_step_cost */
 
-typedef enum phase { PHASE_READ, PHASE_SEND } phase_t;
+typedef enum read_phase { PHASE_READ, PHASE_SEND } read_phase_t;
 
 typedef struct zk_long_read {
     struct zk_long_read *next;
@@ -44,7 +44,7 @@ typedef struct zk_long_read {
     zk_identities_t *identities;
     zk_arrival_t received;
     uint8_t *body; /* of the request */
-    phase_t phase;
+    read_phase_t phase;
     int32_t type;
     int32_t xid;
     int64_t zxid;

@@ -61,7 +61,7 @@ void zk_pending_take_back_end(zk_pending_t *pending)
 
 /* ---- the txn that ends a session ---- */
 
-typedef struct ending {
+typedef struct session_ending {
     zk_pending_t *pending;
     int64_t session_id;
     zk_arena_t *arena;
@@ -71,9 +71,9 @@ typedef struct ending {
     const zk_znode_t *parent; /* of the last one deleted */
     zk_str_t parent_path;
     int32_t siblings; /* deleted below it, and not yet subtracted from its children */
-} ending_t;
+} session_ending_t;
 
-static zk_str_t add_path(ending_t *ending, zk_str_t path)
+static zk_str_t add_path(session_ending_t *ending, zk_str_t path)
 {
     zk_str_t copy = zk_str_n(zk_arena_copy(ending->arena, path.data, zk_str_size(path)), zk_str_size(path));
 
@@ -82,7 +82,7 @@ static zk_str_t add_path(ending_t *ending, zk_str_t path)
 }
 
 /* Subtract the znodes deleted below the last parent, all at once because they mostly have the same one. */
-static void subtract_siblings(ending_t *ending)
+static void subtract_siblings(session_ending_t *ending)
 {
     zk_pending_t *pending = ending->pending;
     zk_pending_change_t *parent;
@@ -98,7 +98,7 @@ static void subtract_siblings(ending_t *ending)
     ending->siblings = 0;
 }
 
-static void delete_untouched(ending_t *ending, const zk_znode_t *znode, zk_str_t path)
+static void delete_untouched(session_ending_t *ending, const zk_znode_t *znode, zk_str_t path)
 {
     zk_stat_persisted_t stat;
 
@@ -117,7 +117,7 @@ static void delete_untouched(ending_t *ending, const zk_znode_t *znode, zk_str_t
 
 static void end_in_tree(void *baton, zk_znode_t *znode)
 {
-    ending_t *ending = baton;
+    session_ending_t *ending = baton;
     zk_str_t path;
 
     zk_buffer_clear(&ending->path);
@@ -137,7 +137,7 @@ static void end_in_tree(void *baton, zk_znode_t *znode)
 zk_str_vector_t zk_pending_end_session(zk_pending_t *pending, int64_t session_id, zk_str_vector_t *left,
                                        zk_arena_t *arena)
 {
-    ending_t ending = {.pending = pending, .session_id = session_id, .arena = arena, .path = ZK_BUFFER_INIT};
+    session_ending_t ending = {.pending = pending, .session_id = session_id, .arena = arena, .path = ZK_BUFFER_INIT};
     bool has_ended = zk_map64_get(&pending->ends, (uint64_t)session_id) != NULL;
     size_t count = has_ended ? 0 : (size_t)zk_tree_session_ephemerals_count(pending->tree, session_id);
     const zk_pending_change_t *change = zk_map64_get(&pending->owners, (uint64_t)session_id);

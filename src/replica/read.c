@@ -276,12 +276,12 @@ static void answer_get_acl(const zk_read_t *read, zk_str_t path)
 
 /* ---- getEphemerals, whoAmI, sync ---- */
 
-typedef struct listing {
+typedef struct reply_listing {
     const zk_read_t *read;
     zk_str_t prefix;
     size_t mark; /* of the reply */
     int32_t count;
-} listing_t;
+} reply_listing_t;
 
 static bool is_blank(zk_str_t text)
 {
@@ -301,7 +301,7 @@ bool zk_read_lists_ephemeral(zk_str_t path, zk_str_t prefix)
 
 static void list_ephemeral(void *baton, zk_znode_t *znode)
 {
-    listing_t *listing = baton;
+    reply_listing_t *listing = baton;
     zk_buffer_t *text = &listing->read->replica->text;
     zk_str_t path;
 
@@ -318,7 +318,7 @@ static void list_ephemeral(void *baton, zk_znode_t *znode)
 
 static void answer_ephemerals(zk_read_t *read, zk_str_t prefix)
 {
-    listing_t listing = {.read = read, .prefix = prefix};
+    reply_listing_t listing = {.read = read, .prefix = prefix};
     size_t mark;
     size_t at;
 

@@ -28,16 +28,16 @@
 #include "replica/sessions.h"
 #include "replica/throttle.h"
 
-typedef struct waiting {
-    struct waiting *next;
+typedef struct waiting_request {
+    struct waiting_request *next;
     uint64_t client;
     zk_arrival_t came;
     size_t size;
     uint8_t frame[];
-} waiting_t;
+} waiting_request_t;
 
 struct zk_throttle_queue {
-    waiting_t *first, *last;
+    waiting_request_t *first, *last;
     int64_t look_ms; /* when the first one is looked at again; 0: it was not found waiting yet */
     bool has_more;
 };
@@ -50,7 +50,7 @@ zk_throttle_queue_t *zk_throttle_queue_create(void)
 void zk_throttle_queue_destroy(zk_throttle_queue_t *queue)
 {
     while (queue->first != NULL) {
-        waiting_t *next = queue->first->next;
+        waiting_request_t *next = queue->first->next;
 
         zk_free(queue->first);
         queue->first = next;
@@ -74,7 +74,7 @@ static bool may_pass(int32_t type)
 static void add(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
 {
     zk_throttle_queue_t *queue = replica->throttle_queue;
-    waiting_t *waiting = zk_malloc(sizeof(*waiting) + zk_str_size(frame));
+    waiting_request_t *waiting = zk_malloc(sizeof(*waiting) + zk_str_size(frame));
 
     waiting->next = NULL;
     waiting->client = client->handle;
@@ -127,7 +127,7 @@ bool zk_throttle_queue_takes(zk_replica_t *replica, zk_replica_client_t *client,
 /* ---- handling ---- */
 
 /* Take WAITING, which follows BEFORE (NULL: it is the first), out of the queue.  The caller frees it. */
-static void take(zk_replica_t *replica, const waiting_t *waiting, waiting_t *before)
+static void take(zk_replica_t *replica, const waiting_request_t *waiting, waiting_request_t *before)
 {
     zk_throttle_queue_t *queue = replica->throttle_queue;
     zk_replica_client_t *client = zk_replica_client_find(replica, waiting->client);
@@ -144,7 +144,7 @@ static void take(zk_replica_t *replica, const waiting_t *waiting, waiting_t *bef
 }
 
 /* Handle WAITING of CLIENT, which was taken out of the queue. */
-static void handle(zk_replica_t *replica, zk_replica_client_t *client, const waiting_t *waiting)
+static void handle(zk_replica_t *replica, zk_replica_client_t *client, const waiting_request_t *waiting)
 {
     zk_reservoir_add(&replica->stats.throttle_time, replica->mono_ms - waiting->came.ms);
     replica->came = waiting->came;
@@ -154,7 +154,7 @@ static void handle(zk_replica_t *replica, zk_replica_client_t *client, const wai
 
 /* Has WAITING of CLIENT waited for longer than its session may be silent? */
 static bool is_late(const zk_replica_t *replica, const zk_replica_client_t *client,
-                    const waiting_t *waiting)
+                    const waiting_request_t *waiting)
 {
     return replica->options.stale_latency_check && client->timeout_ms > 0 &&
            replica->mono_ms - waiting->came.ms > client->timeout_ms;
@@ -163,7 +163,7 @@ static bool is_late(const zk_replica_t *replica, const zk_replica_client_t *clie
 /* Drop the first frame if it is stale, or its client was disconnected. */
 static bool drop_stale(zk_replica_t *replica)
 {
-    waiting_t *first = replica->throttle_queue->first;
+    waiting_request_t *first = replica->throttle_queue->first;
     zk_replica_client_t *client = zk_replica_client_find(replica, first->client);
     bool is_closed = client != NULL && client->state == ZK_REPLICA_CLIENT_CLOSED;
 
@@ -182,7 +182,7 @@ static bool drop_stale(zk_replica_t *replica)
 /* Handle the first frame, which is not stale. */
 static void handle_first(zk_replica_t *replica)
 {
-    waiting_t *first = replica->throttle_queue->first;
+    waiting_request_t *first = replica->throttle_queue->first;
     zk_replica_client_t *client = zk_replica_client_find(replica, first->client);
 
     replica->stats.stale_requests += is_late(replica, client, first) ? 1 : 0;
@@ -202,7 +202,7 @@ static bool is_blocked(const zk_replica_t *replica)
 
 static int32_t first_type(const zk_replica_t *replica)
 {
-    const waiting_t *first = replica->throttle_queue->first;
+    const waiting_request_t *first = replica->throttle_queue->first;
 
     return type_of(zk_replica_client_find(replica, first->client),
                    zk_str_n((const char *)first->frame, first->size));
@@ -258,8 +258,8 @@ void zk_throttle_queue_empty(zk_replica_t *replica)
 void zk_throttle_queue_client_gone(zk_replica_t *replica, zk_replica_client_t *client)
 {
     const zk_replica_options_t *options = &replica->options;
-    waiting_t *before = NULL;
-    waiting_t *at = replica->throttle_queue->first;
+    waiting_request_t *before = NULL;
+    waiting_request_t *at = replica->throttle_queue->first;
 
     if (client->waiting == 0 || client->state == ZK_REPLICA_CLIENT_CLOSED ||
         replica->actions == NULL ||
@@ -267,7 +267,7 @@ void zk_throttle_queue_client_gone(zk_replica_t *replica, zk_replica_client_t *c
         return; /* they are dropped when it is their turn */
     client->is_gone = true;
     while (client->waiting > 0) {
-        waiting_t *next = at->next;
+        waiting_request_t *next = at->next;
 
         if (at->client != client->handle) {
             before = at;
@@ -303,7 +303,7 @@ int64_t zk_throttle_queue_wait_ms(const zk_replica_t *replica, int64_t mono_ms)
 const char *zk_throttle_queue_check(const zk_replica_t *replica)
 {
     const zk_replica_client_t *client;
-    const waiting_t *at;
+    const waiting_request_t *at;
     int64_t known = 0;
     uint32_t slot = 0;
 

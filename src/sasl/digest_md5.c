@@ -21,9 +21,9 @@ enum {
     NONCE_CHARS = 2 * NONCE_BYTES /* as many as Java's */
 };
 
-typedef struct login {
+typedef struct digest_accept {
     char nonce[NONCE_CHARS + 1]; /* empty before the challenge */
-} login_t;
+} digest_accept_t;
 
 /* ---- the client's answer ---- */
 
@@ -135,12 +135,12 @@ static apr_status_t prepare(zk_sasl_acceptor_t *acceptor, zk_note_t *note)
 static void *begin(const zk_sasl_acceptor_t *acceptor)
 {
     (void)acceptor;
-    return zk_calloc(1, sizeof(login_t));
+    return zk_calloc(1, sizeof(digest_accept_t));
 }
 
 static apr_status_t step(zk_sasl_accept_t *accept, zk_str_t received, zk_note_t *note)
 {
-    login_t *login = accept->state;
+    digest_accept_t *login = accept->state;
     uint8_t bytes[NONCE_BYTES];
     zk_digest_t *answer;
     apr_status_t rv;

@@ -12,20 +12,20 @@
  * Facts: RFC 4752; the JDK's com.sun.security.sasl.gsskerb.GssKrb5Server. */
 #include "sasl/gssapi.h"
 
-typedef enum stage {
+typedef enum gssapi_stage {
     TICKET,     /* the context is not established yet */
     PROOF_SENT, /* the client has to answer our proof with an empty token */
     OFFER_SENT  /* it has to choose a layer */
-} stage_t;
+} gssapi_stage_t;
 
-typedef struct login {
-    stage_t stage;
+typedef struct gssapi_accept {
+    gssapi_stage_t stage;
     zk_gssapi_t *context;
-} login_t;
+} gssapi_accept_t;
 
 static void *begin(const zk_sasl_acceptor_t *acceptor)
 {
-    login_t *login = zk_calloc(1, sizeof(*login));
+    gssapi_accept_t *login = zk_calloc(1, sizeof(*login));
 
     (void)acceptor;
     login->context = zk_gssapi_create();
@@ -34,7 +34,7 @@ static void *begin(const zk_sasl_acceptor_t *acceptor)
 
 static void end(void *state)
 {
-    login_t *login = state;
+    gssapi_accept_t *login = state;
 
     zk_gssapi_destroy(login->context);
     zk_free(login);
@@ -44,7 +44,7 @@ static void end(void *state)
 static apr_status_t offer(zk_sasl_accept_t *accept, zk_note_t *note)
 {
     static const char layers[ZK_GSSAPI_LAYERS_BYTES] = {ZK_GSSAPI_NO_LAYER, 1, 0, 0};
-    login_t *login = accept->state;
+    gssapi_accept_t *login = accept->state;
     apr_status_t rv =
         zk_gssapi_wrap(login->context, zk_str_n(layers, sizeof(layers)), &accept->token, note);
 
@@ -54,7 +54,7 @@ static apr_status_t offer(zk_sasl_accept_t *accept, zk_note_t *note)
 
 static apr_status_t take_ticket(zk_sasl_accept_t *accept, zk_str_t received, zk_note_t *note)
 {
-    login_t *login = accept->state;
+    gssapi_accept_t *login = accept->state;
     bool is_established = false;
     apr_status_t rv = zk_gssapi_accept(login->context, accept->acceptor, received, &accept->token,
                                        &is_established, note);
@@ -70,7 +70,7 @@ static apr_status_t take_ticket(zk_sasl_accept_t *accept, zk_str_t received, zk_
 /* The client is the one whom the ticket names, and wants to be called WANTED. */
 static apr_status_t prove(zk_sasl_accept_t *accept, zk_str_t wanted, zk_note_t *note)
 {
-    login_t *login = accept->state;
+    gssapi_accept_t *login = accept->state;
     zk_buffer_t name = ZK_BUFFER_INIT;
     apr_status_t rv = zk_gssapi_client(login->context, &name, note);
 
@@ -87,7 +87,7 @@ static apr_status_t prove(zk_sasl_accept_t *accept, zk_str_t wanted, zk_note_t *
 
 static apr_status_t take_choice(zk_sasl_accept_t *accept, zk_str_t received, zk_note_t *note)
 {
-    login_t *login = accept->state;
+    gssapi_accept_t *login = accept->state;
     zk_buffer_t plain = ZK_BUFFER_INIT;
     apr_status_t rv = zk_gssapi_unwrap(login->context, received, &plain, note);
     const char *bytes = (const char *)zk_buffer_bytes(&plain);
@@ -106,7 +106,7 @@ static apr_status_t take_choice(zk_sasl_accept_t *accept, zk_str_t received, zk_
 
 static apr_status_t step(zk_sasl_accept_t *accept, zk_str_t received, zk_note_t *note)
 {
-    const login_t *login = accept->state;
+    const gssapi_accept_t *login = accept->state;
 
     switch (login->stage) {
     case TICKET:

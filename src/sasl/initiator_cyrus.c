@@ -15,27 +15,27 @@
 
 enum { CALLBACKS = 5 };
 
-typedef struct initiator {
+typedef struct cyrus_initiator {
     zk_sasl_initiator_t functions;
     char *mechanism, *service, *host, *user, *ticket_cache, *key_table;
     sasl_secret_t *password;
     sasl_callback_t own[CALLBACKS];
     const sasl_callback_t *callbacks;
-} initiator_t;
+} cyrus_initiator_t;
 
-typedef struct login {
+typedef struct cyrus_login {
     zk_sasl_login_t functions;
     sasl_conn_t *conn;
     void *ticket; /* from a named ticket cache or keytab; else NULL */
     const char *mechanism;
     bool is_done; /* the library needs no more tokens */
-} login_t;
+} cyrus_login_t;
 
 /* ---- what the library asks for ---- */
 
 static int give_name(void *context, int id, const char **result, unsigned *length)
 {
-    const initiator_t *initiator = context;
+    const cyrus_initiator_t *initiator = context;
 
     (void)id;
     *result = initiator->user != NULL ? initiator->user : "";
@@ -46,7 +46,7 @@ static int give_name(void *context, int id, const char **result, unsigned *lengt
 
 static int give_password(sasl_conn_t *conn, void *context, int id, sasl_secret_t **secret)
 {
-    const initiator_t *initiator = context;
+    const cyrus_initiator_t *initiator = context;
 
     (void)conn;
     (void)id;
@@ -69,7 +69,7 @@ typedef int callback_fn_t(void);
 /* The library keeps functions of several types in one. */
 #define CALLBACK(function) ((callback_fn_t *)(any_fn_t *)(function))
 
-static void set_callbacks(initiator_t *initiator)
+static void set_callbacks(cyrus_initiator_t *initiator)
 {
     const sasl_callback_t own[CALLBACKS] = {{SASL_CB_USER, CALLBACK(give_name), initiator},
                                             {SASL_CB_AUTHNAME, CALLBACK(give_name), initiator},
@@ -125,7 +125,7 @@ static apr_status_t check_settings(const zk_sasl_initiator_settings_t *settings,
 
 static void destroy(zk_sasl_initiator_t *functions)
 {
-    initiator_t *initiator = (initiator_t *)functions;
+    cyrus_initiator_t *initiator = (cyrus_initiator_t *)functions;
 
     if (initiator->password != NULL)
         explicit_bzero(initiator->password->data, initiator->password->len);
@@ -142,7 +142,7 @@ static void destroy(zk_sasl_initiator_t *functions)
 /* ---- a login ---- */
 
 /* What the library says about RESULT; it does not begin with the code. */
-static apr_status_t fail(const login_t *login, int result, zk_note_t *note)
+static apr_status_t fail(const cyrus_login_t *login, int result, zk_note_t *note)
 {
     const char *detail = sasl_errdetail(login->conn);
     const char *text = detail != NULL ? strstr(detail, "): ") : NULL;
@@ -157,7 +157,7 @@ static apr_status_t fail(const login_t *login, int result, zk_note_t *note)
 
 static void end(zk_sasl_login_t *functions)
 {
-    login_t *login = (login_t *)functions;
+    cyrus_login_t *login = (cyrus_login_t *)functions;
 
     if (login->conn != NULL)
         sasl_dispose(&login->conn);
@@ -168,7 +168,7 @@ static void end(zk_sasl_login_t *functions)
 static apr_status_t step(zk_sasl_login_t *functions, zk_str_t received, zk_str_t *token,
                          zk_note_t *note)
 {
-    login_t *login = (login_t *)functions;
+    cyrus_login_t *login = (cyrus_login_t *)functions;
     const char *bytes = NULL;
     unsigned size = 0;
     int result;
@@ -188,7 +188,7 @@ static apr_status_t step(zk_sasl_login_t *functions, zk_str_t received, zk_str_t
 }
 
 /* Make the connection of LOGIN, and the first token. */
-static apr_status_t start(login_t *login, const initiator_t *initiator, const char *host,
+static apr_status_t start(cyrus_login_t *login, const cyrus_initiator_t *initiator, const char *host,
                           zk_str_t *token, zk_note_t *note)
 {
     const char *mechanism = NULL;
@@ -221,8 +221,8 @@ static apr_status_t start(login_t *login, const initiator_t *initiator, const ch
 static apr_status_t begin(zk_sasl_login_t **login, const zk_sasl_initiator_t *functions,
                           const char *host, zk_str_t *token, zk_note_t *note)
 {
-    const initiator_t *initiator = (const initiator_t *)functions;
-    login_t *made = zk_calloc(1, sizeof(*made));
+    const cyrus_initiator_t *initiator = (const cyrus_initiator_t *)functions;
+    cyrus_login_t *made = zk_calloc(1, sizeof(*made));
     apr_status_t rv;
 
     made->functions = (zk_sasl_login_t){step, end};
@@ -239,7 +239,7 @@ apr_status_t zk_sasl_initiator_system(zk_sasl_initiator_t **initiator,
                                       const zk_sasl_initiator_settings_t *settings, zk_note_t *note)
 {
     apr_status_t rv = check_settings(settings, note);
-    initiator_t *made;
+    cyrus_initiator_t *made;
 
     if (rv != APR_SUCCESS)
         return rv;

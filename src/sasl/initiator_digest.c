@@ -15,24 +15,24 @@
 
 enum { CNONCE_BYTES = 20, CNONCE_CHARS = 2 * CNONCE_BYTES };
 
-typedef struct initiator {
+typedef struct digest_initiator {
     zk_sasl_initiator_t functions;
     char *service, *host, *user, *password;
-} initiator_t;
+} digest_initiator_t;
 
-typedef struct login {
+typedef struct digest_login {
     zk_sasl_login_t functions;
-    const initiator_t *initiator;
+    const digest_initiator_t *initiator;
     const char *host; /* NULL: that of the initiator */
     zk_buffer_t token;
     char proof[ZK_DIGEST_CHARS + 1]; /* the server's has to be this; empty before our answer */
-} login_t;
+} digest_login_t;
 
 /* ---- the initiator ---- */
 
 static void destroy(zk_sasl_initiator_t *functions)
 {
-    initiator_t *initiator = (initiator_t *)functions;
+    digest_initiator_t *initiator = (digest_initiator_t *)functions;
 
     zk_sasl_free_password(initiator->password);
     zk_free(initiator->service);
@@ -69,9 +69,9 @@ static void write_answer(zk_buffer_t *out, const zk_digest_t *answer, const char
 }
 
 /* Answer the CHALLENGE, which is changed into our answer. */
-static apr_status_t answer_challenge(login_t *login, zk_digest_t *challenge, zk_note_t *note)
+static apr_status_t answer_challenge(digest_login_t *login, zk_digest_t *challenge, zk_note_t *note)
 {
-    const initiator_t *initiator = login->initiator;
+    const digest_initiator_t *initiator = login->initiator;
     uint8_t bytes[CNONCE_BYTES];
     char cnonce[CNONCE_CHARS + 1], response[ZK_DIGEST_CHARS + 1];
     zk_buffer_t uri = ZK_BUFFER_INIT;
@@ -99,7 +99,7 @@ static apr_status_t step(zk_sasl_login_t *functions, zk_str_t received, zk_str_t
                          zk_note_t *note)
 {
     static const char proof[] = "rspauth=";
-    login_t *login = (login_t *)functions;
+    digest_login_t *login = (digest_login_t *)functions;
     zk_digest_t *challenge;
     apr_status_t rv;
 
@@ -131,7 +131,7 @@ static apr_status_t step(zk_sasl_login_t *functions, zk_str_t received, zk_str_t
 
 static void end(zk_sasl_login_t *functions)
 {
-    login_t *login = (login_t *)functions;
+    digest_login_t *login = (digest_login_t *)functions;
 
     zk_buffer_free(&login->token);
     zk_free(login);
@@ -140,8 +140,8 @@ static void end(zk_sasl_login_t *functions)
 static apr_status_t begin(zk_sasl_login_t **login, const zk_sasl_initiator_t *functions,
                           const char *host, zk_str_t *token, zk_note_t *note)
 {
-    const initiator_t *initiator = (const initiator_t *)functions;
-    login_t *made = zk_calloc(1, sizeof(*made));
+    const digest_initiator_t *initiator = (const digest_initiator_t *)functions;
+    digest_login_t *made = zk_calloc(1, sizeof(*made));
 
     (void)note;
     made->functions = (zk_sasl_login_t){step, end};
@@ -156,7 +156,7 @@ apr_status_t zk_sasl_initiator_digest(zk_sasl_initiator_t **initiator,
                                       const zk_sasl_initiator_settings_t *settings, zk_note_t *note)
 {
     uint8_t digest[PLAT_DIGEST_BYTES_MAX];
-    initiator_t *made;
+    digest_initiator_t *made;
     size_t size;
 
     if (settings->user == NULL || settings->password == NULL)

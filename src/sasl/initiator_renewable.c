@@ -18,12 +18,12 @@ typedef struct renewable {
     credentials_t *newest;
 } renewable_t;
 
-typedef struct login {
+typedef struct renewable_login {
     zk_sasl_login_t functions;
     renewable_t *renewable;
     credentials_t *credentials;
     zk_sasl_login_t *inner; /* NULL: it could not begin */
-} login_t;
+} renewable_login_t;
 
 static credentials_t *count(zk_sasl_initiator_t *initiator)
 {
@@ -52,12 +52,12 @@ static void release(renewable_t *renewable, credentials_t *credentials)
 static apr_status_t step(zk_sasl_login_t *functions, zk_str_t received, zk_str_t *token,
                          zk_note_t *note)
 {
-    return zk_sasl_login_step(((login_t *)functions)->inner, received, token, note);
+    return zk_sasl_login_step(((renewable_login_t *)functions)->inner, received, token, note);
 }
 
 static void end(zk_sasl_login_t *functions)
 {
-    login_t *login = (login_t *)functions;
+    renewable_login_t *login = (renewable_login_t *)functions;
 
     zk_sasl_login_end(login->inner);
     release(login->renewable, login->credentials);
@@ -68,7 +68,7 @@ static apr_status_t begin(zk_sasl_login_t **made, const zk_sasl_initiator_t *fun
                           const char *host, zk_str_t *token, zk_note_t *note)
 {
     renewable_t *renewable = (renewable_t *)(uintptr_t)functions;
-    login_t *login = zk_calloc(1, sizeof(*login));
+    renewable_login_t *login = zk_calloc(1, sizeof(*login));
 
     login->functions = (zk_sasl_login_t){step, end};
     login->renewable = renewable;

@@ -9,19 +9,19 @@
 
 #define LOGIN_FAILS "SASL login by SCRAM-SHA-256: "
 
-typedef struct initiator {
+typedef struct scram_initiator {
     zk_sasl_initiator_t functions;
     char *user, *password;
-} initiator_t;
+} scram_initiator_t;
 
-typedef struct login {
+typedef struct scram_login {
     zk_sasl_login_t functions;
-    const initiator_t *initiator;
+    const scram_initiator_t *initiator;
     zk_buffer_t nonce, salt, token;
     zk_buffer_t messages; /* so far, as zk_scram_prove takes them */
     bool has_answered;
     zk_scram_proofs_t proofs;
-} login_t;
+} scram_login_t;
 
 /* ---- a login ---- */
 
@@ -41,7 +41,7 @@ static bool continues(zk_str_t nonce, zk_str_t ours)
     return nonce.length > ours.length && memcmp(nonce.data, ours.data, zk_str_size(ours)) == 0;
 }
 
-static apr_status_t answer_challenge(login_t *login, zk_str_t challenge, zk_note_t *note)
+static apr_status_t answer_challenge(scram_login_t *login, zk_str_t challenge, zk_note_t *note)
 {
     zk_str_t rest = challenge;
     const zk_str_t nonce = zk_scram_take(&rest, 'r');
@@ -80,7 +80,7 @@ static apr_status_t answer_challenge(login_t *login, zk_str_t challenge, zk_note
 static apr_status_t step(zk_sasl_login_t *functions, zk_str_t received, zk_str_t *token,
                          zk_note_t *note)
 {
-    login_t *login = (login_t *)functions;
+    scram_login_t *login = (scram_login_t *)functions;
     apr_status_t rv;
 
     if (zk_str_is_null(received))
@@ -98,7 +98,7 @@ static apr_status_t step(zk_sasl_login_t *functions, zk_str_t received, zk_str_t
 
 static void end(zk_sasl_login_t *functions)
 {
-    login_t *login = (login_t *)functions;
+    scram_login_t *login = (scram_login_t *)functions;
 
     zk_buffer_free(&login->nonce);
     zk_buffer_free(&login->salt);
@@ -110,12 +110,12 @@ static void end(zk_sasl_login_t *functions)
 static apr_status_t begin(zk_sasl_login_t **login, const zk_sasl_initiator_t *functions,
                           const char *host, zk_str_t *token, zk_note_t *note)
 {
-    login_t *made = zk_calloc(1, sizeof(*made));
+    scram_login_t *made = zk_calloc(1, sizeof(*made));
     apr_status_t rv = zk_scram_write_random(&made->nonce, note);
 
     (void)host;
     made->functions = (zk_sasl_login_t){step, end};
-    made->initiator = (const initiator_t *)functions;
+    made->initiator = (const scram_initiator_t *)functions;
     if (rv != APR_SUCCESS) {
         end(&made->functions);
         return rv;
@@ -136,7 +136,7 @@ static apr_status_t begin(zk_sasl_login_t **login, const zk_sasl_initiator_t *fu
 
 static void destroy(zk_sasl_initiator_t *functions)
 {
-    initiator_t *initiator = (initiator_t *)functions;
+    scram_initiator_t *initiator = (scram_initiator_t *)functions;
 
     zk_sasl_free_password(initiator->password);
     zk_free(initiator->user);
@@ -146,7 +146,7 @@ static void destroy(zk_sasl_initiator_t *functions)
 apr_status_t zk_sasl_initiator_scram(zk_sasl_initiator_t **initiator,
                                      const zk_sasl_initiator_settings_t *settings, zk_note_t *note)
 {
-    initiator_t *made;
+    scram_initiator_t *made;
 
     if (settings->user == NULL || settings->password == NULL)
         return zk_note(note, ZK_E_CONFIG, "SCRAM-SHA-256 needs a user and a password");

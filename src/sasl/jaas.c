@@ -26,7 +26,7 @@ struct zk_jaas {
     apr_array_header_t *sections; /* of zk_jaas_section_t */
 };
 
-typedef struct parser {
+typedef struct jaas_parser {
     zk_jaas_words_t words;
     zk_jaas_word_t word; /* the next one */
     bool has_hash;       /* there was a '#' outside quotes */
@@ -37,9 +37,9 @@ typedef struct parser {
     void *baton;
     apr_pool_t *pool;
     zk_note_t *note;
-} parser_t;
+} jaas_parser_t;
 
-static void advance(parser_t *parser)
+static void advance(jaas_parser_t *parser)
 {
     parser->word = zk_jaas_words_next(&parser->words);
     if (parser->word.is_open)
@@ -47,7 +47,7 @@ static void advance(parser_t *parser)
     parser->has_hash |= parser->word.kind == ZK_JAAS_SIGN && parser->word.sign == '#';
 }
 
-static bool is_sign(const parser_t *parser, char sign)
+static bool is_sign(const jaas_parser_t *parser, char sign)
 {
     return parser->word.kind == ZK_JAAS_SIGN && parser->word.sign == (uint32_t)sign;
 }
@@ -55,7 +55,7 @@ static bool is_sign(const parser_t *parser, char sign)
 /* ---- messages ---- */
 
 /* What helps where the next word is not what the grammar wants. */
-static const char *cure(const parser_t *parser)
+static const char *cure(const jaas_parser_t *parser)
 {
     if (parser->open_line > 0)
         return apr_psprintf(parser->pool, "; the quote that begins in line %d is not closed there",
@@ -78,7 +78,7 @@ static const char *cure(const parser_t *parser)
 }
 
 /* Refuse the next word where WANTED is expected. */
-static apr_status_t unexpected(const parser_t *parser, const char *wanted)
+static apr_status_t unexpected(const jaas_parser_t *parser, const char *wanted)
 {
     const zk_jaas_word_t *word = &parser->word;
     const char *found = "a word";
@@ -97,7 +97,7 @@ static apr_status_t unexpected(const parser_t *parser, const char *wanted)
                    parser->jaas->file, word->line, wanted, found, cure(parser));
 }
 
-static apr_status_t want_sign(parser_t *parser, char sign, const char *wanted)
+static apr_status_t want_sign(jaas_parser_t *parser, char sign, const char *wanted)
 {
     if (!is_sign(parser, sign))
         return unexpected(parser, wanted);
@@ -105,7 +105,7 @@ static apr_status_t want_sign(parser_t *parser, char sign, const char *wanted)
     return APR_SUCCESS;
 }
 
-static apr_status_t want_word(parser_t *parser, const char **text, const char *wanted)
+static apr_status_t want_word(jaas_parser_t *parser, const char **text, const char *wanted)
 {
     if (parser->word.kind != ZK_JAAS_WORD && parser->word.kind != ZK_JAAS_QUOTED)
         return unexpected(parser, wanted);
@@ -120,7 +120,7 @@ static apr_status_t want_word(parser_t *parser, const char **text, const char *w
 /* ---- ${name} in values ---- */
 
 /* Append the value of the property whose name is the LENGTH bytes at NAME. */
-static apr_status_t expand_one(parser_t *parser, char **text, const char *name, size_t length,
+static apr_status_t expand_one(jaas_parser_t *parser, char **text, const char *name, size_t length,
                                int line)
 {
     const char *copy = apr_pstrmemdup(parser->pool, name, length);
@@ -139,7 +139,7 @@ static apr_status_t expand_one(parser_t *parser, char **text, const char *name, 
 }
 
 /* Replace ${NAME} in *VALUE; "${{...}}" and what is not closed stay. */
-static apr_status_t expand(parser_t *parser, const char **value, int line)
+static apr_status_t expand(jaas_parser_t *parser, const char **value, int line)
 {
     const char *rest = *value;
     const char *start = strstr(rest, "${");
@@ -193,7 +193,7 @@ static void set_option(apr_array_header_t *options, const char *name, const char
     APR_ARRAY_PUSH(options, zk_jaas_option_t) = option;
 }
 
-static apr_status_t parse_option(parser_t *parser, apr_array_header_t *options)
+static apr_status_t parse_option(jaas_parser_t *parser, apr_array_header_t *options)
 {
     const char *name = NULL;
     const char *value = NULL;
@@ -213,7 +213,7 @@ static apr_status_t parse_option(parser_t *parser, apr_array_header_t *options)
 }
 
 /* The flag says what other modules of the section are tried; with one module it has no effect. */
-static apr_status_t parse_flag(parser_t *parser)
+static apr_status_t parse_flag(jaas_parser_t *parser)
 {
     static const char *const flags[] = {"required", "requisite", "sufficient", "optional"};
     static const char wanted[] = "'required' after the class of a login module";
@@ -231,7 +231,7 @@ static apr_status_t parse_flag(parser_t *parser)
     return unexpected(parser, wanted);
 }
 
-static apr_status_t parse_module(parser_t *parser, apr_array_header_t *modules)
+static apr_status_t parse_module(jaas_parser_t *parser, apr_array_header_t *modules)
 {
     zk_jaas_module_t module = {.line = parser->word.line};
     apr_array_header_t *options = apr_array_make(parser->pool, 4, sizeof(zk_jaas_option_t));
@@ -255,7 +255,7 @@ static bool same_name(const char *a, const char *b)
     return a == b || (a != NULL && b != NULL && strcmp(a, b) == 0);
 }
 
-static apr_status_t add_section(parser_t *parser, const zk_jaas_section_t *section)
+static apr_status_t add_section(jaas_parser_t *parser, const zk_jaas_section_t *section)
 {
     apr_array_header_t *sections = parser->jaas->sections;
     int i;
@@ -275,7 +275,7 @@ static apr_status_t add_section(parser_t *parser, const zk_jaas_section_t *secti
 }
 
 /* Java takes anything for a name; a sign or number gives a section that no program can find. */
-static apr_status_t parse_section(parser_t *parser)
+static apr_status_t parse_section(jaas_parser_t *parser)
 {
     zk_jaas_section_t section = {
         .file = parser->jaas->file, .name = parser->word.text, .line = parser->word.line};
@@ -305,7 +305,7 @@ apr_status_t zk_jaas_parse(zk_jaas_t **jaas, const char *name, const char *text,
 {
     const uint8_t *bytes = (const uint8_t *)text;
     zk_jaas_t *made = apr_pcalloc(pool, sizeof(*made));
-    parser_t parser = {.words = {bytes, bytes + size, bytes, 1, pool},
+    jaas_parser_t parser = {.words = {bytes, bytes + size, bytes, 1, pool},
                        .jaas = made,
                        .property = property,
                        .baton = baton,

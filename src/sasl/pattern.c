@@ -20,15 +20,15 @@ typedef struct rest {
     const struct rest *then;
 } rest_t;
 
-typedef struct search {
+typedef struct pattern_search {
     const char *text;
     zk_pattern_match_t *match;
     int end; /* of the last match */
     int steps, depth;
     bool is_undecided;
-} search_t;
+} pattern_search_t;
 
-static bool follow(search_t *search, const pattern_node_t *node, int at, const rest_t *rest);
+static bool follow(pattern_search_t *search, const pattern_node_t *node, int at, const rest_t *rest);
 
 int zk_pattern_letter_bytes(const char *at)
 {
@@ -46,7 +46,7 @@ static bool is_word(char letter)
     return !apr_isascii(letter) || apr_isalnum(letter) || letter == '_';
 }
 
-static int match_reference(const search_t *search, const pattern_node_t *node, const char *here)
+static int match_reference(const pattern_search_t *search, const pattern_node_t *node, const char *here)
 {
     int start = search->match->start[node->group];
     size_t size = (size_t)(search->match->end[node->group] - start);
@@ -57,7 +57,7 @@ static int match_reference(const search_t *search, const pattern_node_t *node, c
     return (int)size;
 }
 
-static bool is_behind(search_t *search, const pattern_node_t *node, int at)
+static bool is_behind(pattern_search_t *search, const pattern_node_t *node, int at)
 {
     const rest_t here = {.start = at};
 
@@ -68,7 +68,7 @@ static bool is_behind(search_t *search, const pattern_node_t *node, int at)
 }
 
 /* How many bytes NODE takes at AT; -1: it does not match. */
-static int match_simple(search_t *search, const pattern_node_t *node, int at)
+static int match_simple(pattern_search_t *search, const pattern_node_t *node, int at)
 {
     static const rest_t anywhere = {.start = ANYWHERE};
     const char *here = search->text + at;
@@ -103,7 +103,7 @@ static int match_simple(search_t *search, const pattern_node_t *node, int at)
 /* ---- choices ---- */
 
 /* As many letters of a set as there are, then fewer: this needs no depth for each. */
-static bool repeat_set(search_t *search, const pattern_node_t *node, int at, const rest_t *rest)
+static bool repeat_set(pattern_search_t *search, const pattern_node_t *node, int at, const rest_t *rest)
 {
     int count = 0;
     int bytes;
@@ -121,7 +121,7 @@ static bool repeat_set(search_t *search, const pattern_node_t *node, int at, con
 }
 
 /* Go on with the repetition NODE after COUNT rounds. */
-static bool repeat(search_t *search, const pattern_node_t *node, int count, int at,
+static bool repeat(pattern_search_t *search, const pattern_node_t *node, int count, int at,
                    const rest_t *rest)
 {
     const rest_t again = {node, at, count + 1, rest};
@@ -134,7 +134,7 @@ static bool repeat(search_t *search, const pattern_node_t *node, int count, int 
            (may_end && !node->is_lazy && follow(search, node->next, at, rest));
 }
 
-static bool close_group(search_t *search, int at, const rest_t *rest)
+static bool close_group(pattern_search_t *search, int at, const rest_t *rest)
 {
     int group = rest->node->group;
     int start = search->match->start[group];
@@ -150,7 +150,7 @@ static bool close_group(search_t *search, int at, const rest_t *rest)
 }
 
 /* A sequence has matched up to AT.  A round that took nothing ends its repetition. */
-static bool go_on(search_t *search, int at, const rest_t *rest)
+static bool go_on(pattern_search_t *search, int at, const rest_t *rest)
 {
     if (rest->node == NULL) {
         search->end = at;
@@ -163,7 +163,7 @@ static bool go_on(search_t *search, int at, const rest_t *rest)
     return repeat(search, rest->node, rest->count, at, rest->then);
 }
 
-static bool follow_within_limits(search_t *search, const pattern_node_t *node, int at,
+static bool follow_within_limits(pattern_search_t *search, const pattern_node_t *node, int at,
                                  const rest_t *rest)
 {
     while (node != NULL) {
@@ -189,7 +189,7 @@ static bool follow_within_limits(search_t *search, const pattern_node_t *node, i
 }
 
 /* Does the sequence NODE match at AT, and REST after it? */
-static bool follow(search_t *search, const pattern_node_t *node, int at, const rest_t *rest)
+static bool follow(pattern_search_t *search, const pattern_node_t *node, int at, const rest_t *rest)
 {
     bool is_found;
 
@@ -207,7 +207,7 @@ static bool follow(search_t *search, const pattern_node_t *node, int at, const r
 /* ---- the interface ---- */
 
 /* Match at AT, and up to END. */
-static apr_status_t try_at(search_t *search, const zk_pattern_t *pattern, int at, int end)
+static apr_status_t try_at(pattern_search_t *search, const zk_pattern_t *pattern, int at, int end)
 {
     bool is_found;
 
@@ -222,7 +222,7 @@ static apr_status_t try_at(search_t *search, const zk_pattern_t *pattern, int at
 apr_status_t zk_pattern_find(const zk_pattern_t *pattern, const char *text, int from,
                              zk_pattern_match_t *match)
 {
-    search_t search = {.text = text, .match = match};
+    pattern_search_t search = {.text = text, .match = match};
     apr_status_t rv;
 
     while ((rv = try_at(&search, pattern, from, ANYWHERE)) == ZK_E_NOT_FOUND && text[from] != '\0')
@@ -233,7 +233,7 @@ apr_status_t zk_pattern_find(const zk_pattern_t *pattern, const char *text, int 
 apr_status_t zk_pattern_match_whole(const zk_pattern_t *pattern, const char *text)
 {
     zk_pattern_match_t match;
-    search_t search = {.text = text, .match = &match};
+    pattern_search_t search = {.text = text, .match = &match};
 
     return try_at(&search, pattern, 0, (int)strlen(text));
 }

@@ -12,24 +12,24 @@
 
 enum { NESTING_MAX = 50, COUNT_DIGITS_MAX = 6 };
 
-typedef struct parser {
+typedef struct pattern_parser {
     const char *at;
     zk_pattern_t *pattern;
     bool ignores_case;
     int nesting;
     const char *wrong; /* the first mistake; NULL: none */
     apr_pool_t *pool;
-} parser_t;
+} pattern_parser_t;
 
 /* Note WHAT, and pretend that the expression ends here. */
-static void fail(parser_t *parser, const char *what)
+static void fail(pattern_parser_t *parser, const char *what)
 {
     if (parser->wrong == NULL)
         parser->wrong = what;
     parser->at = "";
 }
 
-static bool take(parser_t *parser, const char *word)
+static bool take(pattern_parser_t *parser, const char *word)
 {
     bool is_there = strncmp(parser->at, word, strlen(word)) == 0;
 
@@ -39,7 +39,7 @@ static bool take(parser_t *parser, const char *word)
 }
 
 /* The text up to STOP, after which the parser goes on. */
-static const char *take_until(parser_t *parser, const char *stop)
+static const char *take_until(pattern_parser_t *parser, const char *stop)
 {
     const char *start = parser->at;
     const char *end = strstr(start, stop);
@@ -52,7 +52,7 @@ static const char *take_until(parser_t *parser, const char *stop)
     return apr_pstrmemdup(parser->pool, start, (size_t)(end - start));
 }
 
-static pattern_node_t *make(parser_t *parser, pattern_kind_t kind, pattern_node_t *inner)
+static pattern_node_t *make(pattern_parser_t *parser, pattern_kind_t kind, pattern_node_t *inner)
 {
     pattern_node_t *node = apr_pcalloc(parser->pool, sizeof(*node));
 
@@ -86,7 +86,7 @@ static const char *unquote(const char *text, apr_pool_t *pool)
 
 /* ---- sets of letters ---- */
 
-static void add_range(const parser_t *parser, pattern_set_t *set, int first, int last)
+static void add_range(const pattern_parser_t *parser, pattern_set_t *set, int first, int last)
 {
     for (int letter = first; letter <= last; letter++) {
         set->has[letter] = true;
@@ -101,7 +101,7 @@ static void add_set(pattern_set_t *set, const pattern_set_t *more, bool is_negat
         set->has[i] = set->has[i] || more->has[i] != is_negated;
 }
 
-static void add_named(parser_t *parser, pattern_set_t *set, const char *name, bool is_negated)
+static void add_named(pattern_parser_t *parser, pattern_set_t *set, const char *name, bool is_negated)
 {
     static const char *const classes[][2] = {/* the first and the last letter of each range */
                                              {"lower", "az"},       {"upper", "AZ"},
@@ -124,7 +124,7 @@ static void add_named(parser_t *parser, pattern_set_t *set, const char *name, bo
 }
 
 /* Add to SET what an escape such as \d stands for; false: none is next. */
-static bool take_class_escape(parser_t *parser, pattern_set_t *set)
+static bool take_class_escape(pattern_parser_t *parser, pattern_set_t *set)
 {
     const char *at = parser->at;
     int letter = at[0] == '\\' ? apr_tolower(at[1]) : 0;
@@ -145,7 +145,7 @@ static bool take_class_escape(parser_t *parser, pattern_set_t *set)
     return true;
 }
 
-static int take_code(parser_t *parser, size_t digits)
+static int take_code(pattern_parser_t *parser, size_t digits)
 {
     const char *text = apr_pstrndup(parser->pool, parser->at, digits);
     long code = strtol(text, NULL, 16);
@@ -159,7 +159,7 @@ static int take_code(parser_t *parser, size_t digits)
 }
 
 /* One letter of ASCII, perhaps escaped. */
-static int take_letter(parser_t *parser)
+static int take_letter(pattern_parser_t *parser)
 {
     static const char names[] = "tnrfae";
     bool is_escaped = take(parser, "\\");
@@ -181,9 +181,9 @@ static int take_letter(parser_t *parser)
     return 0;
 }
 
-static void parse_class(parser_t *parser, pattern_set_t *set);
+static void parse_class(pattern_parser_t *parser, pattern_set_t *set);
 
-static void parse_member(parser_t *parser, pattern_set_t *set)
+static void parse_member(pattern_parser_t *parser, pattern_set_t *set)
 {
     const char *at = parser->at;
     int first, last;
@@ -206,7 +206,7 @@ static void parse_member(parser_t *parser, pattern_set_t *set)
 }
 
 /* Add to SET the class whose '[' was taken: the letters that all its parts between "&&" have. */
-static void parse_class(parser_t *parser, pattern_set_t *set)
+static void parse_class(pattern_parser_t *parser, pattern_set_t *set)
 {
     bool is_negated = take(parser, "^");
     pattern_set_t lacking = {{false}};
@@ -229,10 +229,10 @@ static void parse_class(parser_t *parser, pattern_set_t *set)
 
 /* ---- groups ---- */
 
-static pattern_node_t *parse_choice(parser_t *parser);
+static pattern_node_t *parse_choice(pattern_parser_t *parser);
 
 /* Take flags such as "i-s"; those about line ends change nothing. */
-static void take_flags(parser_t *parser)
+static void take_flags(pattern_parser_t *parser)
 {
     bool is_on = true;
 
@@ -243,7 +243,7 @@ static void take_flags(parser_t *parser)
             parser->ignores_case = is_on;
 }
 
-static void number_group(parser_t *parser, pattern_node_t *node, const char *name)
+static void number_group(pattern_parser_t *parser, pattern_node_t *node, const char *name)
 {
     if (parser->pattern->groups == ZK_PATTERN_GROUPS_MAX) {
         fail(parser, "it has too many groups");
@@ -254,7 +254,7 @@ static void number_group(parser_t *parser, pattern_node_t *node, const char *nam
 }
 
 /* The group whose '(' was taken.  Flags hold until the end of the group that they are in. */
-static pattern_node_t *parse_group(parser_t *parser)
+static pattern_node_t *parse_group(pattern_parser_t *parser)
 {
     pattern_node_t *node = make(parser, PATTERN_GROUP, NULL);
     bool ignored_case = parser->ignores_case;
@@ -287,7 +287,7 @@ static pattern_node_t *parse_group(parser_t *parser)
 
 /* ---- sequences ---- */
 
-static pattern_node_t *parse_atom(parser_t *parser)
+static pattern_node_t *parse_atom(pattern_parser_t *parser)
 {
     const char *at = parser->at;
     pattern_node_t *node;
@@ -325,7 +325,7 @@ static pattern_node_t *parse_atom(parser_t *parser)
 }
 
 /* The number that is next; NONE without one. */
-static int take_count(parser_t *parser, int none)
+static int take_count(pattern_parser_t *parser, int none)
 {
     int count = 0;
     int digits = 0;
@@ -336,7 +336,7 @@ static int take_count(parser_t *parser, int none)
 }
 
 /* ATOM with the quantifier that follows, if any. */
-static pattern_node_t *parse_repeat(parser_t *parser, pattern_node_t *atom)
+static pattern_node_t *parse_repeat(pattern_parser_t *parser, pattern_node_t *atom)
 {
     char sign = *parser->at;
     pattern_node_t *node;
@@ -359,7 +359,7 @@ static pattern_node_t *parse_repeat(parser_t *parser, pattern_node_t *atom)
     return !node->is_lazy && take(parser, "+") ? make(parser, PATTERN_ATOMIC, node) : node;
 }
 
-static pattern_node_t *parse_sequence(parser_t *parser)
+static pattern_node_t *parse_sequence(pattern_parser_t *parser)
 {
     pattern_node_t *first = NULL;
 
@@ -368,7 +368,7 @@ static pattern_node_t *parse_sequence(parser_t *parser)
     return first;
 }
 
-static pattern_node_t *parse_choice(parser_t *parser)
+static pattern_node_t *parse_choice(pattern_parser_t *parser)
 {
     pattern_node_t *first = parse_sequence(parser);
 
@@ -383,7 +383,7 @@ apr_status_t zk_pattern_compile(const zk_pattern_t **pattern, const char *text, 
                                 zk_note_t *note)
 {
     zk_pattern_t *made = apr_pcalloc(pool, sizeof(*made));
-    parser_t parser = {.at = unquote(text, pool), .pattern = made, .pool = pool};
+    pattern_parser_t parser = {.at = unquote(text, pool), .pattern = made, .pool = pool};
 
     made->groups = 1;
     made->first = parse_choice(&parser);

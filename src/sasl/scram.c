@@ -8,7 +8,7 @@
 #include "sasl/mechanism.h"
 #include "sasl/scram_text.h"
 
-typedef struct login {
+typedef struct scram_accept {
     bool was_asked;       /* the client has begun with an empty token */
     zk_buffer_t user;     /* empty before its first message */
     zk_buffer_t wanted;   /* its authorization id */
@@ -16,7 +16,7 @@ typedef struct login {
     zk_buffer_t nonce;    /* and as "r" */
     zk_buffer_t salt;     /* the bytes */
     zk_buffer_t messages; /* so far, as zk_scram_prove takes them */
-} login_t;
+} scram_accept_t;
 
 static apr_status_t refuse(zk_note_t *note, const char *why)
 {
@@ -27,7 +27,7 @@ static apr_status_t refuse(zk_note_t *note, const char *why)
 
 /* Take the header "n,," or "n,a=NAME," off *REST.  With "y" the client could bind to the channel, and knows that we
  * cannot. */
-static bool take_header(login_t *login, zk_str_t *rest)
+static bool take_header(scram_accept_t *login, zk_str_t *rest)
 {
     const zk_str_t all = *rest;
 
@@ -42,7 +42,7 @@ static bool take_header(login_t *login, zk_str_t *rest)
     return true;
 }
 
-static void write_challenge(zk_buffer_t *out, const login_t *login)
+static void write_challenge(zk_buffer_t *out, const scram_accept_t *login)
 {
     zk_buffer_printf(out, "r=");
     zk_buffer_append(out, zk_buffer_bytes(&login->nonce), zk_buffer_size(&login->nonce));
@@ -53,7 +53,7 @@ static void write_challenge(zk_buffer_t *out, const login_t *login)
 
 static apr_status_t take_first(zk_sasl_accept_t *accept, zk_str_t rest, zk_note_t *note)
 {
-    login_t *login = accept->state;
+    scram_accept_t *login = accept->state;
     zk_str_t nonce;
     apr_status_t rv;
 
@@ -81,7 +81,7 @@ static apr_status_t take_first(zk_sasl_accept_t *accept, zk_str_t rest, zk_note_
 /* ---- the last message ---- */
 
 /* The proof, which ends MESSAGE; what is before it is added to the messages.  Null: there is none. */
-static zk_str_t take_proof(login_t *login, zk_str_t message)
+static zk_str_t take_proof(scram_accept_t *login, zk_str_t message)
 {
     size_t start = zk_str_size(message);
     zk_str_t last;
@@ -97,7 +97,7 @@ static zk_str_t take_proof(login_t *login, zk_str_t message)
 
 static apr_status_t take_last(zk_sasl_accept_t *accept, zk_str_t rest, zk_note_t *note)
 {
-    login_t *login = accept->state;
+    scram_accept_t *login = accept->state;
     const zk_str_t user = zk_scram_text(&login->user);
     const zk_secret_t password = zk_sasl_acceptor_password(accept->acceptor, user);
     const zk_str_t proof = take_proof(login, rest);
@@ -125,7 +125,7 @@ static apr_status_t take_last(zk_sasl_accept_t *accept, zk_str_t rest, zk_note_t
 
 static apr_status_t step(zk_sasl_accept_t *accept, zk_str_t received, zk_note_t *note)
 {
-    login_t *login = accept->state;
+    scram_accept_t *login = accept->state;
 
     if (zk_buffer_size(&login->user) > 0)
         return take_last(accept, received, note);
@@ -154,12 +154,12 @@ static apr_status_t prepare(zk_sasl_acceptor_t *acceptor, zk_note_t *note)
 static void *begin(const zk_sasl_acceptor_t *acceptor)
 {
     (void)acceptor;
-    return zk_calloc(1, sizeof(login_t));
+    return zk_calloc(1, sizeof(scram_accept_t));
 }
 
 static void end(void *state)
 {
-    login_t *login = state;
+    scram_accept_t *login = state;
 
     zk_buffer_free(&login->user);
     zk_buffer_free(&login->wanted);

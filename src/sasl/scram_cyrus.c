@@ -18,13 +18,13 @@
 
 enum { CALLBACKS = 3, RANDOM_BYTES = 32 };
 
-typedef struct login {
+typedef struct cyrus_accept {
     const zk_sasl_acceptor_t *acceptor;
     sasl_conn_t *conn;
     sasl_callback_t callbacks[CALLBACKS];
     bool is_started;
     char unknown[RANDOM_BYTES + 1]; /* the password of users who do not exist */
-} login_t;
+} cyrus_accept_t;
 
 /* ---- passwords ---- */
 
@@ -43,7 +43,7 @@ static apr_status_t make_random(char text[RANDOM_BYTES + 1])
 static int get_option(void *context, const char *plugin, const char *name, const char **result,
                       unsigned *length)
 {
-    const login_t *login = context;
+    const cyrus_accept_t *login = context;
     zk_secret_t password;
 
     *result = NULL;
@@ -159,7 +159,7 @@ typedef int callback_fn_t(void);
 
 static void *begin(const zk_sasl_acceptor_t *acceptor)
 {
-    login_t *login = zk_calloc(1, sizeof(*login));
+    cyrus_accept_t *login = zk_calloc(1, sizeof(*login));
     const sasl_callback_t callbacks[CALLBACKS] = {
         {SASL_CB_GETOPT, CALLBACK(get_option), login},
         {SASL_CB_PROXY_POLICY, CALLBACK(allow_any), login},
@@ -170,7 +170,7 @@ static void *begin(const zk_sasl_acceptor_t *acceptor)
     return login;
 }
 
-static int start(login_t *login, zk_str_t received, const char **token, unsigned *size)
+static int start(cyrus_accept_t *login, zk_str_t received, const char **token, unsigned *size)
 {
     const char *bytes = zk_str_size(received) > 0 ? received.data : NULL;
     int result;
@@ -187,7 +187,7 @@ static int start(login_t *login, zk_str_t received, const char **token, unsigned
 
 static apr_status_t step(zk_sasl_accept_t *accept, zk_str_t received, zk_note_t *note)
 {
-    login_t *login = accept->state;
+    cyrus_accept_t *login = accept->state;
     const char *token = NULL;
     const void *name = NULL;
     const void *wanted = NULL;
@@ -212,7 +212,7 @@ static apr_status_t step(zk_sasl_accept_t *accept, zk_str_t received, zk_note_t 
 
 static void end(void *state)
 {
-    login_t *login = state;
+    cyrus_accept_t *login = state;
 
     if (login->conn != NULL)
         sasl_dispose(&login->conn);

@@ -25,24 +25,24 @@
 enum { PIECE_BYTES = 64 * 1024 };
 
 /* A file on its way to a client, used by the main thread until the answer begins, then by that of HTTP. */
-typedef struct sending {
+typedef struct http_sending {
     atomic_int references;
     apr_pool_t *pool;
     apr_file_t *file; /* NULL: none is sent */
-} sending_t;
+} http_sending_t;
 
-typedef struct waiting {
+typedef struct waiting_backup {
     zk_backup_request_t request;
-    sending_t *sending;
+    http_sending_t *sending;
     bool wants_file; /* not only the headers */
     uint64_t number; /* of the snapshot */
-} waiting_t;
+} waiting_backup_t;
 
 struct zk_backup {
     zk_server_t *server;
     uint64_t begun, ended; /* snapshots */
     int64_t last_us;
-    waiting_t *waiting;
+    waiting_backup_t *waiting;
 };
 
 zk_backup_t *zk_backup_create(zk_server_t *server)
@@ -183,7 +183,7 @@ bool zk_backup_refuses(const zk_backup_request_t *request, const zk_admin_facts_
 
 /* ---- sending the file ---- */
 
-static void release_sending(sending_t *sending)
+static void release_sending(http_sending_t *sending)
 {
     if (atomic_fetch_sub(&sending->references, 1) > 1)
         return;
@@ -194,7 +194,7 @@ static void release_sending(sending_t *sending)
 /* HTTP has sent everything so far. */
 static void send_more(void *baton, zk_http_exchange_t *exchange)
 {
-    const sending_t *sending = baton;
+    const http_sending_t *sending = baton;
     char piece[PIECE_BYTES];
     apr_size_t size = sizeof(piece);
     apr_status_t rv;
@@ -217,9 +217,9 @@ static void sending_closed(void *baton, zk_http_exchange_t *exchange)
 }
 
 /* Answer with the file of the snapshot of ZXID, or only its headers. */
-static apr_status_t answer_with_file(const waiting_t *waiting, int64_t zxid)
+static apr_status_t answer_with_file(const waiting_backup_t *waiting, int64_t zxid)
 {
-    sending_t *sending = waiting->sending;
+    http_sending_t *sending = waiting->sending;
     const char *path = zk_snapshot_path(waiting->request.server->store, zxid, sending->pool);
     apr_file_t *file = NULL;
     apr_finfo_t info;
@@ -247,7 +247,7 @@ static apr_status_t answer_with_file(const waiting_t *waiting, int64_t zxid)
 
 /* ---- snapshots ---- */
 
-static void free_waiting(waiting_t *waiting)
+static void free_waiting(waiting_backup_t *waiting)
 {
     release_sending(waiting->sending);
     zk_backup_free_request(&waiting->request);
@@ -255,7 +255,7 @@ static void free_waiting(waiting_t *waiting)
 
 static void destroy_waiting(zk_inquiry_t *inquiry)
 {
-    waiting_t *waiting = (waiting_t *)inquiry;
+    waiting_backup_t *waiting = (waiting_backup_t *)inquiry;
 
     if (waiting->number == 0) /* else the list has it */
         free_waiting(waiting);
@@ -263,7 +263,7 @@ static void destroy_waiting(zk_inquiry_t *inquiry)
 
 static bool begin_snapshot(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer_t *out)
 {
-    waiting_t *waiting = (waiting_t *)inquiry;
+    waiting_backup_t *waiting = (waiting_backup_t *)inquiry;
     zk_server_t *server = waiting->request.server;
     zk_backup_t *backup = server->backup;
     const zk_backup_rules_t rules = {
@@ -298,18 +298,18 @@ bool zk_backup_is_busy(const zk_backup_t *backup)
 
 void zk_backup_ended(zk_backup_t *backup, const zk_snapshot_report_t *report)
 {
-    waiting_t **at = &backup->waiting;
+    waiting_backup_t **at = &backup->waiting;
 
     backup->ended++;
     while (*at != NULL) {
-        waiting_t *waiting = *at;
+        waiting_backup_t *waiting = *at;
         apr_status_t rv = report->status;
 
         if (waiting->number > backup->ended) {
-            at = (waiting_t **)&waiting->request.next;
+            at = (waiting_backup_t **)&waiting->request.next;
             continue;
         }
-        *at = (waiting_t *)waiting->request.next;
+        *at = (waiting_backup_t *)waiting->request.next;
         if (rv == APR_SUCCESS)
             rv = answer_with_file(waiting, report->zxid);
         if (rv != APR_SUCCESS) {
@@ -326,9 +326,9 @@ void zk_backup_ended(zk_backup_t *backup, const zk_snapshot_report_t *report)
 void zk_backup_destroy(zk_backup_t *backup)
 {
     while (backup->waiting != NULL) {
-        waiting_t *waiting = backup->waiting;
+        waiting_backup_t *waiting = backup->waiting;
 
-        backup->waiting = (waiting_t *)waiting->request.next;
+        backup->waiting = (waiting_backup_t *)waiting->request.next;
         free_waiting(waiting);
     }
 }
@@ -339,7 +339,7 @@ static void handle(void *baton, zk_http_exchange_t *exchange)
 {
     static const zk_http_events_t events = {send_more, NULL, sending_closed};
     zk_backup_t *backup = baton;
-    waiting_t *waiting = zk_calloc(1, sizeof(*waiting));
+    waiting_backup_t *waiting = zk_calloc(1, sizeof(*waiting));
     const char *streaming = zk_http_query(exchange, "streaming", 0);
 
     waiting->sending = zk_calloc(1, sizeof(*waiting->sending));

@@ -23,7 +23,7 @@ enum {
 };
 
 /* A file that is sent to a client. */
-typedef struct sending {
+typedef struct file_sending {
     /* the main thread's */
     uint64_t client;  /* 0: none */
     uint64_t awaited; /* the number of the snapshot; 0: it was taken */
@@ -32,31 +32,31 @@ typedef struct sending {
     apr_pool_t *pool; /* NULL: not open */
     apr_file_t *file;
     zk_get_backup_response_t response; /* of the last part */
-} sending_t;
+} file_sending_t;
 
-typedef enum job_kind { JOB_OPEN, JOB_READ, JOB_CLOSE } job_kind_t;
+typedef enum backup_job_kind { JOB_OPEN, JOB_READ, JOB_CLOSE } backup_job_kind_t;
 
-typedef struct job {
+typedef struct backup_job {
     zk_backup_part_t part; /* first, so that its address is the job's */
-    job_kind_t kind;
-    sending_t *sending; /* NULL: a refusal */
-    int64_t zxid;       /* OPEN */
-    int64_t from;       /* READ */
+    backup_job_kind_t kind;
+    file_sending_t *sending; /* NULL: a refusal */
+    int64_t zxid;            /* OPEN */
+    int64_t from;            /* READ */
     zk_note_t error;
     bool is_last; /* nothing more is to be read */
     zk_buffer_t bytes;
-} job_t;
+} backup_job_t;
 
 struct zk_backup_sender {
     const zk_store_t *store;
     zk_worker_t worker;
     /* the main thread's */
     uint64_t begun, ended; /* snapshots */
-    sending_t sendings[ZK_BACKUP_CLIENTS_MAX];
+    file_sending_t sendings[ZK_BACKUP_CLIENTS_MAX];
 };
 
 /* Encode the answer of JOB: the last part read, or its error. */
-static void encode(job_t *job)
+static void encode(backup_job_t *job)
 {
     zk_get_backup_response_t response = {.zxid = -1, .extension = {"", 0}, .data = ZK_STR_NULL};
 
@@ -70,7 +70,7 @@ static void encode(job_t *job)
 
 /* ---- the thread ---- */
 
-static void close_file(sending_t *sending)
+static void close_file(file_sending_t *sending)
 {
     if (sending->pool != NULL)
         apr_pool_destroy(sending->pool); /* closes the file */
@@ -78,9 +78,9 @@ static void close_file(sending_t *sending)
     sending->file = NULL;
 }
 
-static apr_status_t open_file(const zk_backup_sender_t *sender, job_t *job)
+static apr_status_t open_file(const zk_backup_sender_t *sender, backup_job_t *job)
 {
-    sending_t *sending = job->sending;
+    file_sending_t *sending = job->sending;
     const char *path, *name, *extension;
     apr_finfo_t info = {.size = 0};
     apr_status_t rv;
@@ -101,9 +101,9 @@ static apr_status_t open_file(const zk_backup_sender_t *sender, job_t *job)
 }
 
 /* Read the part that JOB asks for into SPACE. */
-static void read_part(job_t *job, uint8_t *space)
+static void read_part(backup_job_t *job, uint8_t *space)
 {
-    sending_t *sending = job->sending;
+    file_sending_t *sending = job->sending;
     apr_off_t from = job->from;
     apr_size_t size = 0;
     apr_status_t rv = apr_file_seek(sending->file, APR_SET, &from);
@@ -120,7 +120,7 @@ static void run(void *baton)
 {
     zk_backup_sender_t *sender = baton;
     uint8_t *space = zk_malloc(ZK_BACKUP_PART_BYTES);
-    job_t *job;
+    backup_job_t *job;
 
     while ((job = zk_worker_wait_job(&sender->worker)) != NULL) {
         if (job->kind == JOB_CLOSE) {
@@ -157,9 +157,9 @@ zk_backup_sender_t *zk_backup_sender_create(const zk_store_t *store, zk_workers_
     return sender;
 }
 
-static job_t *make_job(job_kind_t kind, sending_t *sending)
+static backup_job_t *make_job(backup_job_kind_t kind, file_sending_t *sending)
 {
-    job_t *job = zk_calloc(1, sizeof(*job));
+    backup_job_t *job = zk_calloc(1, sizeof(*job));
 
     job->kind = kind;
     job->sending = sending;
@@ -167,7 +167,7 @@ static job_t *make_job(job_kind_t kind, sending_t *sending)
     return job;
 }
 
-static void put(zk_backup_sender_t *sender, job_t *job)
+static void put(zk_backup_sender_t *sender, backup_job_t *job)
 {
     ZK_ASSERT(zk_worker_put(&sender->worker, job) == APR_SUCCESS);
 }
@@ -175,7 +175,7 @@ static void put(zk_backup_sender_t *sender, job_t *job)
 /* Answer CLIENT that WHY it gets no backup. */
 static void refuse(zk_backup_sender_t *sender, uint64_t client, const char *why)
 {
-    job_t *job = make_job(JOB_READ, NULL);
+    backup_job_t *job = make_job(JOB_READ, NULL);
 
     job->part.client = client;
     zk_note(&job->error, APR_SUCCESS, "%s", why);
@@ -184,9 +184,9 @@ static void refuse(zk_backup_sender_t *sender, uint64_t client, const char *why)
 }
 
 /* What is sent to CLIENT; NULL: nothing.  0: a free place. */
-static sending_t *find(zk_backup_sender_t *sender, uint64_t client)
+static file_sending_t *find(zk_backup_sender_t *sender, uint64_t client)
 {
-    sending_t *sending;
+    file_sending_t *sending;
 
     for (sending = sender->sendings; sending < sender->sendings + ZK_BACKUP_CLIENTS_MAX; sending++)
         if (sending->client == client && (client != 0 || !sending->is_closing))
@@ -196,7 +196,7 @@ static sending_t *find(zk_backup_sender_t *sender, uint64_t client)
 
 void zk_backup_sender_forget(zk_backup_sender_t *sender, uint64_t client)
 {
-    sending_t *sending = find(sender, client);
+    file_sending_t *sending = find(sender, client);
 
     if (sending == NULL)
         return;
@@ -208,7 +208,7 @@ void zk_backup_sender_forget(zk_backup_sender_t *sender, uint64_t client)
 
 void zk_backup_sender_ask(zk_backup_sender_t *sender, uint64_t client)
 {
-    sending_t *sending;
+    file_sending_t *sending;
 
     zk_backup_sender_forget(sender, client); /* it begins again */
     sending = find(sender, 0);
@@ -224,8 +224,8 @@ void zk_backup_sender_ask(zk_backup_sender_t *sender, uint64_t client)
 
 void zk_backup_sender_read(zk_backup_sender_t *sender, uint64_t client, int64_t from)
 {
-    sending_t *sending = find(sender, client);
-    job_t *job;
+    file_sending_t *sending = find(sender, client);
+    backup_job_t *job;
 
     if (sending == NULL) {
         refuse(sender, client, "this connection has not asked for a snapshot, or has all of it");
@@ -243,7 +243,7 @@ void zk_backup_sender_begun(zk_backup_sender_t *sender)
 
 void zk_backup_sender_ended(zk_backup_sender_t *sender, const zk_snapshot_report_t *report)
 {
-    sending_t *sending;
+    file_sending_t *sending;
 
     sender->ended++;
     for (sending = sender->sendings; sending < sender->sendings + ZK_BACKUP_CLIENTS_MAX;
@@ -251,7 +251,7 @@ void zk_backup_sender_ended(zk_backup_sender_t *sender, const zk_snapshot_report
         if (sending->client == 0 || sending->awaited == 0 || sending->awaited > sender->ended)
             continue;
         if (report->status == APR_SUCCESS) {
-            job_t *job = make_job(JOB_OPEN, sending);
+            backup_job_t *job = make_job(JOB_OPEN, sending);
 
             job->zxid = report->zxid;
             sending->awaited = 0;
@@ -267,7 +267,7 @@ void zk_backup_sender_ended(zk_backup_sender_t *sender, const zk_snapshot_report
 
 zk_backup_part_t *zk_backup_sender_answer(zk_backup_sender_t *sender)
 {
-    job_t *job;
+    backup_job_t *job;
 
     while ((job = zk_worker_take_result(&sender->worker)) != NULL) {
         if (job->sending == NULL)
@@ -285,7 +285,7 @@ zk_backup_part_t *zk_backup_sender_answer(zk_backup_sender_t *sender)
 
 void zk_backup_part_free(zk_backup_part_t *part)
 {
-    job_t *job = (job_t *)part;
+    backup_job_t *job = (backup_job_t *)part;
 
     zk_buffer_free(&job->bytes);
     zk_free(job);

@@ -34,12 +34,12 @@ _Static_assert(GROUP_RECORDS_MAX <= ZK_STORE_GROUP_RECORDS_MAX,
 /* Offset of the zxid in an encoded record: after the session (8 bytes) and the cxid (4). */
 enum { RECORD_ZXID_OFFSET = 12 };
 
-typedef struct batch {
+typedef struct record_batch {
     size_t records;
     zk_blob_t *last; /* a record that is not copied and follows the others, or NULL */
     size_t size;
     uint8_t bytes[]; /* short records, each after its length in 4 bytes */
-} batch_t;
+} record_batch_t;
 
 typedef struct disk_job {
     zk_disk_kind_t kind;
@@ -97,7 +97,7 @@ static apr_status_t append_record(zk_txnlog_t *log, const uint8_t *record, size_
     return rv;
 }
 
-static apr_status_t append_batch(zk_txnlog_t *log, const batch_t *batch, zk_disk_report_t *report)
+static apr_status_t append_batch(zk_txnlog_t *log, const record_batch_t *batch, zk_disk_report_t *report)
 {
     apr_status_t rv = APR_SUCCESS;
     size_t at = 0;
@@ -133,7 +133,7 @@ static void free_item(void *item)
     if (is_job(item)) {
         zk_free(job_of(item));
     } else if (is_batch(item)) {
-        zk_blob_release(((batch_t *)item)->last);
+        zk_blob_release(((record_batch_t *)item)->last);
         zk_free(item);
     }
 }
@@ -295,7 +295,7 @@ static size_t take_items(zk_disk_thread_t *thread, void **items)
     taken = items[0] != NULL;
     while (taken > 0) {
         for (; taken > 0; taken--, count++)
-            room -= is_batch(items[count]) ? ((const batch_t *)items[count])->records : 1;
+            room -= is_batch(items[count]) ? ((const record_batch_t *)items[count])->records : 1;
         taken = zk_worker_take_jobs(&thread->worker, items + count, room / BATCH_RECORDS_MAX);
     }
     return count;
@@ -385,7 +385,7 @@ static void put_item(zk_disk_thread_t *thread, void *item)
 /* Queue the held records, and after them LAST unless it is NULL. */
 static void put_batch(zk_disk_thread_t *thread, zk_blob_t *last)
 {
-    batch_t *batch = zk_malloc(sizeof(*batch) + thread->held_size);
+    record_batch_t *batch = zk_malloc(sizeof(*batch) + thread->held_size);
 
     batch->records = thread->held_records + (last != NULL);
     batch->last = last;

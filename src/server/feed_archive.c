@@ -9,16 +9,16 @@
 #include "history/history.h"
 #include "server/feed_thread.h"
 
-typedef struct state {
+typedef struct archive_source {
     char *snapshot_dir, *log_dir;
     apr_pool_t *pool; /* of the list */
     zk_history_t *history; /* NULL: there is no list */
     int64_t listed_zxid;   /* what was committed when it was made; later records may have been truncated since */
     zk_log_marks_t marks;
-} state_t;
+} archive_source_t;
 
 /* Snapshots are among the files, because they show where the logs do not lead on. */
-static apr_status_t list_files(state_t *state, int64_t upto_zxid, zk_note_t *note)
+static apr_status_t list_files(archive_source_t *state, int64_t upto_zxid, zk_note_t *note)
 {
     zk_store_archived_t archived;
     const char *dirs[3] = {NULL, state->snapshot_dir, state->log_dir};
@@ -36,7 +36,7 @@ static apr_status_t list_files(state_t *state, int64_t upto_zxid, zk_note_t *not
 
 /* Fill BATCH from the files of the list.  If nothing follows the zxid asked for, *OLDEST_ZXID is from where the
  * history goes on, or -1. */
-static apr_status_t read_listed(state_t *state, const zk_changes_request_t *request, int64_t upto_zxid,
+static apr_status_t read_listed(archive_source_t *state, const zk_changes_request_t *request, int64_t upto_zxid,
                                 zk_feed_batch_t *batch, int64_t *oldest_zxid, zk_note_t *note)
 {
     const zk_txnlog_item_t *item = NULL;
@@ -70,7 +70,7 @@ static apr_status_t read_listed(state_t *state, const zk_changes_request_t *requ
 static void read_archive(void *baton, const zk_changes_request_t *request, int64_t upto_zxid,
                          zk_feed_batch_t *batch)
 {
-    state_t *state = baton;
+    archive_source_t *state = baton;
     int64_t oldest_zxid = -1;
     zk_note_t note = {"its logs end before that zxid"};
     apr_status_t rv;
@@ -97,7 +97,7 @@ static void read_archive(void *baton, const zk_changes_request_t *request, int64
 
 static void close_state(void *baton)
 {
-    state_t *state = baton;
+    archive_source_t *state = baton;
 
     apr_pool_destroy(state->pool);
     zk_free(state->snapshot_dir);
@@ -114,7 +114,7 @@ static char *copy(const char *text)
 
 zk_feed_source_t zk_feed_archive(const zk_store_t *store)
 {
-    state_t *state = zk_calloc(1, sizeof(*state));
+    archive_source_t *state = zk_calloc(1, sizeof(*state));
 
     state->snapshot_dir = copy(zk_store_snapshot_dir(store));
     state->log_dir = copy(zk_store_log_dir(store));

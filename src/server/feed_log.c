@@ -4,19 +4,19 @@
 #include "store/log_range.h"
 #include "store/restored.h"
 
-typedef struct state {
+typedef struct log_source {
     const zk_store_t *store;
     zk_log_marks_t marks;
-} state_t;
+} log_source_t;
 
-typedef struct reading {
+typedef struct log_reading {
     const zk_changes_request_t *request;
     zk_feed_batch_t *batch;
-} reading_t;
+} log_reading_t;
 
 static bool take_txn(void *baton, const zk_txn_decoded_t *txn)
 {
-    reading_t *reading = baton;
+    log_reading_t *reading = baton;
 
     return zk_feed_batch_add(reading->batch, reading->request, txn);
 }
@@ -40,8 +40,8 @@ bool zk_feed_is_undone(const char *snapshot_dir, const zk_changes_request_t *req
 static void read_log(void *baton, const zk_changes_request_t *request, int64_t upto_zxid,
                      zk_feed_batch_t *batch)
 {
-    state_t *state = baton;
-    reading_t reading = {request, batch};
+    log_source_t *state = baton;
+    log_reading_t reading = {request, batch};
     const zk_log_range_t range = {.after_zxid = request->after_zxid,
                                   .upto_zxid = upto_zxid,
                                   .bytes_max = ZK_FEED_READ_BYTES_MAX,
@@ -63,7 +63,7 @@ static void read_log(void *baton, const zk_changes_request_t *request, int64_t u
 
 zk_feed_source_t zk_feed_log(const zk_store_t *store)
 {
-    state_t *state = zk_calloc(1, sizeof(*state));
+    log_source_t *state = zk_calloc(1, sizeof(*state));
 
     state->store = store;
     return (zk_feed_source_t){"zk-feed", read_log, zk_free, state};

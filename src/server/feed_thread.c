@@ -14,12 +14,12 @@
 
 enum { STOP_MS_MAX = 2000 };
 
-typedef struct job {
+typedef struct feed_job {
     zk_feed_answer_t answer; /* first, so that its address is the job's */
     int64_t upto_zxid;
     uint8_t *request; /* encoded */
     size_t size;
-} job_t;
+} feed_job_t;
 
 struct zk_feed_thread {
     zk_feed_source_t source;
@@ -29,7 +29,7 @@ struct zk_feed_thread {
 
 /* ---- the thread ---- */
 
-static void read_for(zk_feed_thread_t *thread, job_t *job)
+static void read_for(zk_feed_thread_t *thread, feed_job_t *job)
 {
     zk_reader_t reader = zk_reader(job->request, job->size);
     int64_t oldest_zxid = job->answer.batch.oldest_zxid; /* by the source that was asked before */
@@ -49,7 +49,7 @@ static void read_for(zk_feed_thread_t *thread, job_t *job)
 static void run(void *baton)
 {
     zk_feed_thread_t *thread = baton;
-    job_t *job;
+    feed_job_t *job;
 
     zk_file_set_patience(ZK_PATIENCE_ENDLESS); /* a log that cannot be read would be reported as a gap */
     while ((job = zk_worker_wait_job(&thread->worker)) != NULL) {
@@ -100,7 +100,7 @@ static bool can_take(zk_feed_thread_t *thread)
     return false;
 }
 
-static void put(zk_feed_thread_t *thread, job_t *job)
+static void put(zk_feed_thread_t *thread, feed_job_t *job)
 {
     thread->under_way++;
     ZK_ASSERT(zk_worker_put(&thread->worker, job) == APR_SUCCESS);
@@ -109,7 +109,7 @@ static void put(zk_feed_thread_t *thread, job_t *job)
 bool zk_feed_thread_take(zk_feed_thread_t *thread, uint64_t client, zk_str_t request,
                          int64_t upto_zxid)
 {
-    job_t *job;
+    feed_job_t *job;
 
     if (!can_take(thread))
         return false;
@@ -128,7 +128,7 @@ bool zk_feed_thread_take_over(zk_feed_thread_t *thread, zk_feed_answer_t *answer
 {
     if (!can_take(thread))
         return false;
-    put(thread, (job_t *)answer);
+    put(thread, (feed_job_t *)answer);
     return true;
 }
 
@@ -143,7 +143,7 @@ zk_feed_answer_t *zk_feed_thread_answer(zk_feed_thread_t *thread)
 
 void zk_feed_answer_free(zk_feed_answer_t *answer)
 {
-    job_t *job = (job_t *)answer;
+    feed_job_t *job = (feed_job_t *)answer;
 
     zk_feed_batch_free(&job->answer.batch);
     zk_free(job->request);

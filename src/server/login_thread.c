@@ -16,20 +16,20 @@
 /* At least what a token costs beside its own length. */
 enum { TOKEN_BYTES = 1024, WARNING_MS = 60000 };
 
-typedef struct login {
+typedef struct client_login {
     uint64_t client;
     zk_sasl_accept_t *accept;
     bool is_busy; /* the thread has a token of it */
     bool is_gone;
-} login_t;
+} client_login_t;
 
 /* A token on its way to the thread, and then the answer on its way back. */
-typedef struct job {
+typedef struct login_job {
     zk_login_answer_t answer; /* first, so that its address is the job's */
-    login_t *login;
+    client_login_t *login;
     apr_pool_t *pool; /* of the job and its texts */
     zk_str_t token;
-} job_t;
+} login_job_t;
 
 struct zk_login_thread {
     const zk_sasl_acceptor_t *acceptor;
@@ -52,7 +52,7 @@ static zk_str_t copy_token(zk_str_t token, apr_pool_t *pool)
 }
 
 /* Answer the token of JOB. */
-static void step(const zk_login_thread_t *thread, job_t *job)
+static void step(const zk_login_thread_t *thread, login_job_t *job)
 {
     zk_login_answer_t *answer = &job->answer;
     const char *name;
@@ -74,7 +74,7 @@ static void step(const zk_login_thread_t *thread, job_t *job)
 static void run(void *baton)
 {
     zk_login_thread_t *thread = baton;
-    job_t *job;
+    login_job_t *job;
 
     while ((job = zk_worker_wait_job(&thread->worker)) != NULL) {
         step(thread, job);
@@ -84,7 +84,7 @@ static void run(void *baton)
 
 /* ---- the main thread ---- */
 
-static void free_login(login_t *login)
+static void free_login(client_login_t *login)
 {
     zk_sasl_accept_end(login->accept);
     zk_free(login);
@@ -93,7 +93,7 @@ static void free_login(login_t *login)
 /* Free a job whose answer nobody gets, and its login if the client is gone. */
 static void drop_job(void *result)
 {
-    job_t *job = result;
+    login_job_t *job = result;
 
     if (job->login->is_gone)
         free_login(job->login);
@@ -128,9 +128,9 @@ apr_status_t zk_login_thread_start(zk_login_thread_t **out, const zk_sasl_accept
     return APR_SUCCESS;
 }
 
-static login_t *find_or_begin(zk_login_thread_t *thread, uint64_t client)
+static client_login_t *find_or_begin(zk_login_thread_t *thread, uint64_t client)
 {
-    login_t *login = zk_map64_get(&thread->logins, client);
+    client_login_t *login = zk_map64_get(&thread->logins, client);
 
     if (login != NULL)
         return login;
@@ -141,10 +141,10 @@ static login_t *find_or_begin(zk_login_thread_t *thread, uint64_t client)
     return login;
 }
 
-static job_t *create_job(login_t *login, zk_str_t token)
+static login_job_t *create_job(client_login_t *login, zk_str_t token)
 {
     apr_pool_t *pool;
-    job_t *job;
+    login_job_t *job;
 
     apr_pool_create_unmanaged_ex(&pool, zk_pool_abort, NULL); /* another thread may use it */
     job = apr_pcalloc(pool, sizeof(*job));
@@ -171,8 +171,8 @@ static bool is_full(zk_login_thread_t *thread, zk_str_t token)
 
 bool zk_login_thread_take(zk_login_thread_t *thread, uint64_t client, zk_str_t token)
 {
-    login_t *login;
-    job_t *job;
+    client_login_t *login;
+    login_job_t *job;
 
     if (is_full(thread, token))
         return false;
@@ -192,7 +192,7 @@ bool zk_login_thread_take(zk_login_thread_t *thread, uint64_t client, zk_str_t t
 
 zk_login_answer_t *zk_login_thread_answer(zk_login_thread_t *thread)
 {
-    job_t *job;
+    login_job_t *job;
 
     while ((job = zk_worker_take_result(&thread->worker)) != NULL) {
         if (zk_worker_has_thread(&thread->worker))
@@ -207,12 +207,12 @@ zk_login_answer_t *zk_login_thread_answer(zk_login_thread_t *thread)
 
 void zk_login_answer_free(zk_login_answer_t *answer)
 {
-    apr_pool_destroy(((job_t *)answer)->pool);
+    apr_pool_destroy(((login_job_t *)answer)->pool);
 }
 
 void zk_login_thread_forget(zk_login_thread_t *thread, uint64_t client)
 {
-    login_t *login = zk_map64_remove(&thread->logins, client);
+    client_login_t *login = zk_map64_remove(&thread->logins, client);
 
     if (login == NULL)
         return;

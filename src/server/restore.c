@@ -55,7 +55,7 @@ void zk_restore_release(zk_restore_t *restore)
 void zk_restore_order(zk_restore_t *restore, order_type_t type, int64_t zxid, const void *bytes,
                       size_t size)
 {
-    order_t *order = zk_malloc(sizeof(*order) + size);
+    restore_order_t *order = zk_malloc(sizeof(*order) + size);
 
     order->type = type;
     order->zxid = zxid;
@@ -85,7 +85,7 @@ bool zk_restore_is_freezing(const zk_server_t *server)
 
 bool zk_restore_freeze(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer_t *out)
 {
-    zk_restore_t *restore = ((message_t *)inquiry)->restore;
+    zk_restore_t *restore = ((restore_message_t *)inquiry)->restore;
 
     (void)out;
     zk_info("Before restore database. lastProcessedZxid=0x%" PRIx64 ", nodeCount=%" PRId64
@@ -126,7 +126,7 @@ void zk_restore_pass(zk_server_t *server)
 
 bool zk_restore_install(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer_t *out)
 {
-    zk_restore_t *restore = ((message_t *)inquiry)->restore;
+    zk_restore_t *restore = ((restore_message_t *)inquiry)->restore;
     const zk_disk_report_t in_place = {.status = restore->saved, .note = restore->note};
 
     (void)facts;
@@ -207,7 +207,7 @@ bool zk_restore_installed(zk_server_t *server, const zk_disk_report_t *report)
 
 bool zk_restore_conclude(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer_t *out)
 {
-    zk_restore_t *restore = ((message_t *)inquiry)->restore;
+    zk_restore_t *restore = ((restore_message_t *)inquiry)->restore;
     zk_server_t *server = restore->server;
 
     (void)out;

@@ -19,21 +19,21 @@ typedef enum order_type {
     ORDER_END
 } order_type_t;
 
-typedef struct order {
+typedef struct restore_order {
     order_type_t type;
     int64_t zxid;
     size_t size;
     uint8_t bytes[];
-} order_t;
+} restore_order_t;
 
-typedef enum phase {
+typedef enum restore_phase {
     PHASE_UPLOAD,
     PHASE_FREEZE,
     PHASE_ARCHIVE,
     PHASE_SAVE,
     PHASE_INSTALL,
     PHASE_OVER
-} phase_t;
+} restore_phase_t;
 
 struct zk_restore {
     atomic_int
@@ -43,7 +43,7 @@ struct zk_restore {
     zk_queue_t *orders;
     apr_pool_t *pool; /* of the queue; of the thread, once that runs */
     plat_thread_t thread;
-    phase_t phase;              /* main thread */
+    restore_phase_t phase;      /* main thread */
     int64_t began_ms;           /* main thread */
     int64_t archive_until_ms;   /* main thread */
     bool keeps_files;           /* of the replaced tree, for the archive */
@@ -57,10 +57,10 @@ struct zk_restore {
     atomic_bool is_stopped; /* the main thread takes no more messages */
 };
 
-typedef struct message {
+typedef struct restore_message {
     zk_inquiry_t inquiry;
     zk_restore_t *restore;
-} message_t;
+} restore_message_t;
 
 /* Release a reference; the last one frees RESTORE. */
 void zk_restore_release(zk_restore_t *restore);
@@ -73,7 +73,7 @@ void zk_restore_order(zk_restore_t *restore, order_type_t type, int64_t zxid, co
 /* The whole work of that thread, whose BATON is the restore. */
 void zk_restore_run(void *baton);
 
-/* ---- restore.c: what the restoring thread has the main thread do, each an inquiry that is a message_t ---- */
+/* ---- restore.c: what the restoring thread has the main thread do, each an inquiry that is a restore_message_t ---- */
 
 /* The upload is loaded: refuse clients, and have it saved when nothing is under way any more. */
 bool zk_restore_freeze(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer_t *out);

@@ -19,7 +19,7 @@
 #define SESSION_BYTES 256 /* of memory */
 
 /* The next order; NULL: the server ends. */
-static order_t *next_order(zk_restore_t *restore)
+static restore_order_t *next_order(zk_restore_t *restore)
 {
     void *order;
 
@@ -37,7 +37,7 @@ static void take_nothing(zk_inquiry_t *inquiry, zk_buffer_t *part, bool is_last)
 
 static void destroy_message(zk_inquiry_t *inquiry)
 {
-    zk_restore_release(((message_t *)inquiry)->restore);
+    zk_restore_release(((restore_message_t *)inquiry)->restore);
     zk_free(inquiry);
 }
 
@@ -46,11 +46,11 @@ static void tell(zk_restore_t *restore,
                  bool (*step)(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts,
                               zk_buffer_t *out))
 {
-    message_t *message = zk_malloc(sizeof(*message));
+    restore_message_t *message = zk_malloc(sizeof(*message));
     apr_status_t rv;
     uint64_t id;
 
-    *message = (message_t){{step, take_nothing, destroy_message}, restore};
+    *message = (restore_message_t){{step, take_nothing, destroy_message}, restore};
     atomic_fetch_add(&restore->references, 1);
     while ((rv = zk_inquiries_ask(restore->server->inquiries, &message->inquiry, &id)) ==
                ZK_E_FULL &&
@@ -81,7 +81,7 @@ static apr_status_t write_upload(zk_restore_t *restore, apr_file_t *file)
     int64_t written = 0;
 
     while (rv == APR_SUCCESS) {
-        order_t *order = next_order(restore);
+        restore_order_t *order = next_order(restore);
         order_type_t type = order == NULL ? ORDER_LOST : order->type;
 
         if (type == ORDER_PART &&
@@ -232,7 +232,7 @@ static apr_status_t take_effect(zk_restore_t *restore, apr_status_t rv)
 /* Save the second replica when the main thread has chosen the zxid. */
 static apr_status_t save(zk_restore_t *restore)
 {
-    order_t *order = next_order(restore);
+    restore_order_t *order = next_order(restore);
     apr_status_t rv = APR_SUCCESS;
 
     while (order != NULL &&
@@ -255,7 +255,7 @@ static apr_status_t save(zk_restore_t *restore)
 
 static void wait_for_end(zk_restore_t *restore)
 {
-    order_t *order;
+    restore_order_t *order;
     bool is_end = false;
 
     while (!is_end && (order = next_order(restore)) != NULL) {

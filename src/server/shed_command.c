@@ -24,11 +24,11 @@
 
 enum { BODY_BYTES_MAX = 1024 };
 
-typedef struct body {
+typedef struct shed_body {
     zk_server_t *server;
     size_t size;
     char text[BODY_BYTES_MAX + 1];
-} body_t;
+} shed_body_t;
 
 typedef struct shed_request {
     zk_backup_request_t request;
@@ -164,7 +164,7 @@ static bool shed(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer
 
 static bool take_part(void *baton, zk_http_exchange_t *exchange, const void *bytes, size_t size, bool is_last)
 {
-    body_t *body = baton;
+    shed_body_t *body = baton;
     shed_request_t *asked;
 
     ZK_ASSERT(size <= BODY_BYTES_MAX - body->size); /* the route's limit */
@@ -189,7 +189,7 @@ static void closed(void *baton, zk_http_exchange_t *exchange)
 static void handle(void *baton, zk_http_exchange_t *exchange)
 {
     static const zk_http_events_t events = {NULL, NULL, closed};
-    body_t *body = zk_calloc(1, sizeof(*body));
+    shed_body_t *body = zk_calloc(1, sizeof(*body));
 
     body->server = baton;
     zk_http_set_events(exchange, &events, body);

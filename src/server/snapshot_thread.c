@@ -25,10 +25,10 @@ enum {
     PURGE_RETRY_MS = 10000
 };
 
-typedef enum job_kind { JOB_BEGIN, JOB_CHUNK, JOB_END, JOB_ABORT, JOB_PURGE, JOB_LOOK } job_kind_t;
+typedef enum snapshot_job_kind { JOB_BEGIN, JOB_CHUNK, JOB_END, JOB_ABORT, JOB_PURGE, JOB_LOOK } snapshot_job_kind_t;
 
-typedef struct job {
-    job_kind_t kind;
+typedef struct snapshot_job {
+    snapshot_job_kind_t kind;
     int64_t zxid;
     uint64_t digest;
     zk_blob_t *chunk;
@@ -38,7 +38,7 @@ typedef struct job {
     bool may_purge;   /* JOB_LOOK */
     bool is_extra;    /* JOB_END */
     zk_extra_t extra;
-} job_t;
+} snapshot_job_t;
 
 /* A message to the main thread: a report, or only that a chunk is written. */
 typedef struct news {
@@ -104,7 +104,7 @@ static apr_status_t check_room(zk_snapshot_thread_t *thread, int64_t size)
         left, wanted);
 }
 
-static void do_begin(zk_snapshot_thread_t *thread, const job_t *job)
+static void do_begin(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
 {
     drop_file(thread);
     apr_pool_create_ex(&thread->file_pool, thread->pool, zk_pool_abort, NULL);
@@ -117,7 +117,7 @@ static void do_begin(zk_snapshot_thread_t *thread, const job_t *job)
             &thread->writer, thread->store, job->zxid, thread->file_pool, &thread->note);
 }
 
-static void do_chunk(zk_snapshot_thread_t *thread, const job_t *job)
+static void do_chunk(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
 {
     if (thread->status == APR_SUCCESS && thread->writer != NULL)
         thread->status =
@@ -126,7 +126,7 @@ static void do_chunk(zk_snapshot_thread_t *thread, const job_t *job)
     zk_worker_reply(&thread->worker, zk_calloc(1, sizeof(news_t)));
 }
 
-static void do_end(zk_snapshot_thread_t *thread, const job_t *job)
+static void do_end(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
 {
     news_t *news = zk_calloc(1, sizeof(*news));
     const char *name;
@@ -241,7 +241,7 @@ static void warn_of_space(zk_snapshot_thread_t *thread, const zk_space_t *space,
 
 /* Check the free space on the disk of DIR; purge, where allowed, before a warning. */
 static void look_and_warn(zk_snapshot_thread_t *thread, zk_space_t *space, const char *dir,
-                          const job_t *job)
+                          const snapshot_job_t *job)
 {
     look(space, dir);
     if (!zk_space_is_news(space, plat_monotonic_ms(), job->size))
@@ -263,7 +263,7 @@ static void look_and_warn(zk_snapshot_thread_t *thread, zk_space_t *space, const
     warn_of_space(thread, space, dir);
 }
 
-static void do_look(zk_snapshot_thread_t *thread, const job_t *job)
+static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
 {
     const char *snapshot_dir = zk_store_snapshot_dir(thread->store);
     const char *log_dir = zk_store_log_dir(thread->store);
@@ -296,7 +296,7 @@ static void do_look(zk_snapshot_thread_t *thread, const job_t *job)
 static void run(void *baton)
 {
     zk_snapshot_thread_t *thread = baton;
-    job_t *job;
+    snapshot_job_t *job;
 
     zk_log_name_thread("Snapshot Thread");
     zk_file_set_patience(ZK_PATIENCE_ENDLESS);
@@ -326,9 +326,9 @@ static void run(void *baton)
     drop_file(thread);
 }
 
-static void put_job(zk_snapshot_thread_t *thread, job_t proto)
+static void put_job(zk_snapshot_thread_t *thread, snapshot_job_t proto)
 {
-    job_t *job = zk_malloc(sizeof(*job));
+    snapshot_job_t *job = zk_malloc(sizeof(*job));
 
     *job = proto;
     if (zk_worker_put_wait(&thread->worker, job) != APR_SUCCESS) {
@@ -381,7 +381,7 @@ void zk_snapshot_thread_begin(zk_snapshot_thread_t *thread, int64_t zxid, int64_
     thread->received = is_received;
     thread->is_extra = false;
     put_job(thread,
-            (job_t){.kind = JOB_BEGIN, .zxid = zxid, .size = size, .is_received = is_received});
+            (snapshot_job_t){.kind = JOB_BEGIN, .zxid = zxid, .size = size, .is_received = is_received});
 }
 
 void zk_snapshot_thread_extra(zk_snapshot_thread_t *thread, int64_t records, int64_t bytes)
@@ -393,13 +393,13 @@ void zk_snapshot_thread_extra(zk_snapshot_thread_t *thread, int64_t records, int
 void zk_snapshot_thread_chunk(zk_snapshot_thread_t *thread, zk_blob_t *chunk)
 {
     thread->under_way++;
-    put_job(thread, (job_t){.kind = JOB_CHUNK, .chunk = chunk});
+    put_job(thread, (snapshot_job_t){.kind = JOB_CHUNK, .chunk = chunk});
 }
 
 void zk_snapshot_thread_end(zk_snapshot_thread_t *thread, uint64_t digest)
 {
     thread->active = false;
-    put_job(thread, (job_t){.kind = JOB_END,
+    put_job(thread, (snapshot_job_t){.kind = JOB_END,
                             .digest = digest,
                             .is_extra = thread->is_extra,
                             .extra = thread->extra});
@@ -410,12 +410,12 @@ void zk_snapshot_thread_abort(zk_snapshot_thread_t *thread)
     if (!thread->active)
         return;
     thread->active = false;
-    put_job(thread, (job_t){.kind = JOB_ABORT});
+    put_job(thread, (snapshot_job_t){.kind = JOB_ABORT});
 }
 
 void zk_snapshot_thread_purge(zk_snapshot_thread_t *thread, bool is_thorough)
 {
-    put_job(thread, (job_t){.kind = JOB_PURGE, .is_thorough = is_thorough});
+    put_job(thread, (snapshot_job_t){.kind = JOB_PURGE, .is_thorough = is_thorough});
 }
 
 void zk_snapshot_thread_look(zk_snapshot_thread_t *thread, int64_t size, bool may_purge)
@@ -423,7 +423,7 @@ void zk_snapshot_thread_look(zk_snapshot_thread_t *thread, int64_t size, bool ma
     if (atomic_load(&thread->looks) > 0)
         return;
     atomic_fetch_add(&thread->looks, 1);
-    put_job(thread, (job_t){.kind = JOB_LOOK, .size = size, .may_purge = may_purge});
+    put_job(thread, (snapshot_job_t){.kind = JOB_LOOK, .size = size, .may_purge = may_purge});
 }
 
 void zk_snapshot_thread_space(zk_snapshot_thread_t *thread, int64_t *free_bytes,

@@ -13,7 +13,7 @@
 
 #include "store/continuity.h"
 
-typedef struct part {
+typedef struct log_file_part {
     int64_t after;
     int64_t seen;  /* zxid of the highest record so far; -1: none */
     bool anchored; /* the learner's last record is in this log, or it has none of its epoch */
@@ -22,7 +22,7 @@ typedef struct part {
     zk_snapshot_list_t snapshots;
     bool (*record)(void *baton, int64_t zxid, zk_str_t payload);
     void *baton;
-} part_t;
+} log_file_part_t;
 
 /* Is AFTER the beginning of an epoch, before its first record? */
 static bool is_epoch_start(int64_t after)
@@ -31,7 +31,7 @@ static bool is_epoch_start(int64_t after)
 }
 
 /* Add one record; false when the part is not usable. */
-static bool take(part_t *part, const zk_txnlog_item_t *item, apr_pool_t *scratch)
+static bool take(log_file_part_t *part, const zk_txnlog_item_t *item, apr_pool_t *scratch)
 {
     int64_t before = part->seen;
     const zk_log_link_t link = {before, before > part->after ? before : part->after, item->zxid,
@@ -53,7 +53,7 @@ static bool take(part_t *part, const zk_txnlog_item_t *item, apr_pool_t *scratch
 }
 
 /* *USABLE false: there is a gap, or damage. */
-static apr_status_t read_file(zk_store_t *store, part_t *part, const char *path, bool *usable,
+static apr_status_t read_file(zk_store_t *store, log_file_part_t *part, const char *path, bool *usable,
                               apr_pool_t *scratch, zk_note_t *note)
 {
     zk_txnlog_reader_t *reader;
@@ -79,7 +79,7 @@ apr_status_t zk_store_read_log(zk_store_t *store, int64_t zxid,
                                bool (*record)(void *baton, int64_t zxid, zk_str_t payload),
                                void *baton, apr_pool_t *scratch, zk_note_t *note)
 {
-    part_t part = {.after = zxid, .seen = -1, .record = record, .baton = baton};
+    log_file_part_t part = {.after = zxid, .seen = -1, .record = record, .baton = baton};
     const zk_data_file_t *files;
     size_t count;
     size_t i;

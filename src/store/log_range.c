@@ -11,7 +11,7 @@
 
 #include "store/continuity.h"
 
-typedef struct part {
+typedef struct range_part {
     const zk_store_t *store;
     const zk_log_range_t *range;
     zk_log_marks_t *marks;
@@ -22,10 +22,10 @@ typedef struct part {
     zk_log_mark_t last;  /* of the last record passed on */
     zk_log_end_t end;
     bool ended;
-} part_t;
+} range_part_t;
 
 /* Handle one whole record. */
-static void take(part_t *part, const zk_txnlog_item_t *item, int64_t file_zxid, apr_pool_t *scratch)
+static void take(range_part_t *part, const zk_txnlog_item_t *item, int64_t file_zxid, apr_pool_t *scratch)
 {
     int64_t after = part->passed > 0 ? part->seen : part->range->after_zxid;
     const zk_log_link_t link = {part->seen, after, item->zxid, item->named_before, part->end};
@@ -52,7 +52,7 @@ static void take(part_t *part, const zk_txnlog_item_t *item, int64_t file_zxid, 
         !part->range->txn(part->range->baton, &item->txn) || part->bytes >= part->range->bytes_max;
 }
 
-static apr_status_t read_file(part_t *part, const zk_data_file_t *file, apr_pool_t *scratch,
+static apr_status_t read_file(range_part_t *part, const zk_data_file_t *file, apr_pool_t *scratch,
                               zk_note_t *note)
 {
     zk_txnlog_reader_t *reader;
@@ -96,7 +96,7 @@ apr_status_t zk_store_read_range(const zk_store_t *store, const zk_log_range_t *
                                  zk_log_marks_t *marks, int64_t *oldest_zxid, apr_pool_t *scratch,
                                  zk_note_t *note)
 {
-    part_t part = {.store = store, .range = range, .marks = marks, .seen = -1, .missed_zxid = -1};
+    range_part_t part = {.store = store, .range = range, .marks = marks, .seen = -1, .missed_zxid = -1};
     const zk_data_file_t *files;
     size_t count;
     size_t i;

@@ -20,7 +20,7 @@
 
 enum { SUM_BYTES = 20, TAG_KEY = 1, TAG_CERTIFICATE = 2, KEY_BYTES_MAX = 1 << 16 };
 
-typedef struct reader {
+typedef struct jks_reader {
     zk_reader_t in;
     uint32_t version;
     unsigned char *password; /* in UTF-16; NULL: none, and as in Java the sum is not compared */
@@ -30,10 +30,10 @@ typedef struct reader {
     int keys_seen;
     const char *wrong;     /* what does not decode; NULL: nothing */
     const char *wrong_key; /* the same of a key, which counts if no other one is of use */
-} reader_t;
+} jks_reader_t;
 
 /* SUM = SHA-1 of the password, MIDDLE and the SIZE bytes at DATA. */
-static bool digest(const reader_t *reader, const char *middle, const uint8_t *data, size_t size,
+static bool digest(const jks_reader_t *reader, const char *middle, const uint8_t *data, size_t size,
                    uint8_t sum[SUM_BYTES])
 {
     EVP_MD_CTX *context = EVP_MD_CTX_new();
@@ -50,7 +50,7 @@ static bool digest(const reader_t *reader, const char *middle, const uint8_t *da
 /* ---- keys ---- */
 
 /* Decrypt SIZE bytes at SEALED (salt, key, check) to KEY; false if the check fails. */
-static bool open_key(const reader_t *reader, const uint8_t *sealed, size_t size, uint8_t *key)
+static bool open_key(const jks_reader_t *reader, const uint8_t *sealed, size_t size, uint8_t *key)
 {
     size_t key_size = size - 2 * SUM_BYTES;
     uint8_t sum[SUM_BYTES];
@@ -70,7 +70,7 @@ static bool open_key(const reader_t *reader, const uint8_t *sealed, size_t size,
            memcmp(sum, sealed + size - SUM_BYTES, SUM_BYTES) == 0;
 }
 
-static const char *decode_key(reader_t *reader, zk_str_t der)
+static const char *decode_key(jks_reader_t *reader, zk_str_t der)
 {
     const unsigned char *at = (const unsigned char *)der.data;
     X509_SIG *sealed = der.length > 0 ? d2i_X509_SIG(NULL, &at, der.length) : NULL;
@@ -100,7 +100,7 @@ static const char *decode_key(reader_t *reader, zk_str_t der)
 
 /* ---- entries ---- */
 
-static void skip_string(reader_t *reader)
+static void skip_string(jks_reader_t *reader)
 {
     const uint8_t *length = zk_read_raw(&reader->in, 2);
 
@@ -108,7 +108,7 @@ static void skip_string(reader_t *reader)
         (void)zk_read_raw(&reader->in, (size_t)length[0] << 8 | length[1]);
 }
 
-static void read_certificate(reader_t *reader, bool is_wanted)
+static void read_certificate(jks_reader_t *reader, bool is_wanted)
 {
     const unsigned char *at;
     X509 *certificate;
@@ -128,7 +128,7 @@ static void read_certificate(reader_t *reader, bool is_wanted)
 }
 
 /* A trust store trusts the certificate of each key, as in Java, and the whole chain of the first one. */
-static void read_key(reader_t *reader)
+static void read_key(jks_reader_t *reader)
 {
     zk_str_t der = zk_read_str(&reader->in);
     int32_t count = zk_read_int(&reader->in);
@@ -140,7 +140,7 @@ static void read_key(reader_t *reader)
         read_certificate(reader, i == 0 || wants_chain);
 }
 
-static void read_entries(reader_t *reader)
+static void read_entries(jks_reader_t *reader)
 {
     int32_t count = zk_read_int(&reader->in);
 
@@ -158,7 +158,7 @@ static void read_entries(reader_t *reader)
     }
 }
 
-static const char *read_all(reader_t *reader, const unsigned char *bytes, size_t size)
+static const char *read_all(jks_reader_t *reader, const unsigned char *bytes, size_t size)
 {
     uint8_t sum[SUM_BYTES];
 
@@ -182,7 +182,7 @@ static const char *read_all(reader_t *reader, const unsigned char *bytes, size_t
 apr_status_t zk_tls_jks_read(zk_tls_content_t *content, const zk_tls_source_t *source,
                              zk_note_t *note)
 {
-    reader_t reader = {.content = content, .wants_keys = source->wants_keys};
+    jks_reader_t reader = {.content = content, .wants_keys = source->wants_keys};
     const char *name = source->name;
     const char *path = source->store->path;
     const char *wrong;

@@ -8,14 +8,14 @@
 
 #include <openssl/pkcs12.h>
 
-typedef struct reader {
+typedef struct pkcs12_reader {
     zk_tls_content_t *content;
     const char *password;
     bool wants_keys;
     bool has_locked_key; /* one that the password does not open */
-} reader_t;
+} pkcs12_reader_t;
 
-static void read_key(reader_t *reader, const PKCS12_SAFEBAG *bag)
+static void read_key(pkcs12_reader_t *reader, const PKCS12_SAFEBAG *bag)
 {
     const PKCS8_PRIV_KEY_INFO *plain = PKCS12_SAFEBAG_get0_p8inf(bag);
     PKCS8_PRIV_KEY_INFO *opened =
@@ -31,7 +31,7 @@ static void read_key(reader_t *reader, const PKCS12_SAFEBAG *bag)
 }
 
 /* The depth of bags in bags is bounded by OpenSSL's decoder. */
-static bool read_bags(reader_t *reader, const STACK_OF(PKCS12_SAFEBAG) * bags)
+static bool read_bags(pkcs12_reader_t *reader, const STACK_OF(PKCS12_SAFEBAG) * bags)
 {
     bool is_read = bags != NULL;
 
@@ -53,7 +53,7 @@ static bool read_bags(reader_t *reader, const STACK_OF(PKCS12_SAFEBAG) * bags)
     return is_read;
 }
 
-static bool read_safes(reader_t *reader, const PKCS12 *file)
+static bool read_safes(pkcs12_reader_t *reader, const PKCS12 *file)
 {
     STACK_OF(PKCS7) *safes = PKCS12_unpack_authsafes(file);
     bool is_read = safes != NULL;
@@ -72,7 +72,7 @@ static bool read_safes(reader_t *reader, const PKCS12 *file)
 }
 
 /* No password and an empty one are two in this format, and one in a configuration. */
-static bool check_password(reader_t *reader, PKCS12 *file)
+static bool check_password(pkcs12_reader_t *reader, PKCS12 *file)
 {
     if (!PKCS12_mac_present(file) || PKCS12_verify_mac(file, reader->password, -1) == 1)
         return true;
@@ -84,7 +84,7 @@ static bool check_password(reader_t *reader, PKCS12 *file)
 
 apr_status_t zk_tls_pkcs12_read(zk_tls_content_t *content, const zk_tls_source_t *source)
 {
-    reader_t reader = {content, source->password, source->wants_keys, false};
+    pkcs12_reader_t reader = {content, source->password, source->wants_keys, false};
     const unsigned char *at = source->bytes;
     PKCS12 *file = d2i_PKCS12(NULL, &at, (long)source->size);
     apr_status_t rv = ZK_E_MALFORMED;

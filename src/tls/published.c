@@ -21,7 +21,7 @@
 enum { URL_BYTES_MAX = 1000, IDLE_MS = 60000 };
 
 /* A document: a list, or the answer to a question, in the bytes that are sent. */
-typedef struct entry {
+typedef struct published_entry {
     char *url;
     unsigned char *question; /* NULL: this is a list */
     int question_size;
@@ -32,13 +32,13 @@ typedef struct entry {
     bool has_failed;   /* the last time */
     bool is_momentary; /* ANSWER names no time of the next one */
     int64_t used_ms;   /* when ANSWER was asked for last */
-} entry_t;
+} published_entry_t;
 
 struct zk_tls_published {
     apr_pool_t *pool;
     apr_thread_mutex_t *lock; /* of all below */
     apr_thread_cond_t *work;
-    entry_t **entries; /* only the thread removes any */
+    published_entry_t **entries; /* only the thread removes any */
     int count, capacity, lists;
     int owners; /* the creator and the thread */
     bool is_stopped;
@@ -46,7 +46,7 @@ struct zk_tls_published {
 
 /* ---- the thread ---- */
 
-static void free_entry(entry_t *entry)
+static void free_entry(published_entry_t *entry)
 {
     X509_CRL_free(entry->list);
     OPENSSL_free(entry->answer);
@@ -81,7 +81,7 @@ static int next_due(const zk_tls_published_t *published)
 }
 
 /* What the responder of ENTRY answers; NULL: nothing that is of use. */
-static OCSP_RESPONSE *ask(const entry_t *entry)
+static OCSP_RESPONSE *ask(const published_entry_t *entry)
 {
     char *host = NULL;
     char *port = NULL;
@@ -127,7 +127,7 @@ static int64_t lifetime_ms(int64_t usual_ms, const ASN1_TIME *next)
 }
 
 /* Keep LIST, of SIZE bytes, or the former one if it is NULL; returns for how long. */
-static int64_t keep_list(entry_t *entry, X509_CRL *list, size_t size)
+static int64_t keep_list(published_entry_t *entry, X509_CRL *list, size_t size)
 {
     if (list == NULL)
         return ZK_TLS_RETRY_MS;
@@ -139,7 +139,7 @@ static int64_t keep_list(entry_t *entry, X509_CRL *list, size_t size)
 
 /* The same for ANSWER.  It counts until the responder has another one; only for the moment if it does not say when
  * that is, and hardly at all if it does not know the certificate. */
-static int64_t keep_answer(entry_t *entry, OCSP_RESPONSE *answer)
+static int64_t keep_answer(published_entry_t *entry, OCSP_RESPONSE *answer)
 {
     OCSP_BASICRESP *basic = answer != NULL ? OCSP_response_get1_basic(answer) : NULL;
     OCSP_SINGLERESP *one = basic != NULL ? OCSP_resp_get0(basic, 0) : NULL;
@@ -163,7 +163,7 @@ static int64_t keep_answer(entry_t *entry, OCSP_RESPONSE *answer)
 }
 
 /* ENTRY stays as it is while LOCK is free, but for `used_ms`. */
-static void fetch(zk_tls_published_t *published, entry_t *entry)
+static void fetch(zk_tls_published_t *published, published_entry_t *entry)
 {
     X509_CRL *list = NULL;
     OCSP_RESPONSE *answer = NULL;
@@ -184,7 +184,7 @@ static void fetch(zk_tls_published_t *published, entry_t *entry)
 /* Fetch the document in place INDEX, or forget it if it is an answer that nobody needs. */
 static void renew(zk_tls_published_t *published, int index)
 {
-    entry_t *entry = published->entries[index];
+    published_entry_t *entry = published->entries[index];
 
     if (entry->question == NULL || entry->due_ms - entry->used_ms <= ZK_TLS_REFRESH_MS) {
         fetch(published, entry);
@@ -248,9 +248,9 @@ void zk_tls_published_destroy(zk_tls_published_t *published)
 
 /* ---- looking for documents ---- */
 
-static entry_t *add(zk_tls_published_t *published, const char *url)
+static published_entry_t *add(zk_tls_published_t *published, const char *url)
 {
-    entry_t *entry = zk_calloc(1, sizeof(*entry));
+    published_entry_t *entry = zk_calloc(1, sizeof(*entry));
 
     if (published->count == published->capacity) {
         published->capacity = published->capacity == 0 ? 16 : 2 * published->capacity;
@@ -266,10 +266,10 @@ static entry_t *add(zk_tls_published_t *published, const char *url)
 
 /* The answer to the SIZE bytes of QUESTION from URL, or without QUESTION the list there; a new one if there is none.
  * NULL: there are too many. */
-static entry_t *find_or_add(zk_tls_published_t *published, const char *url,
-                            const unsigned char *question, int size)
+static published_entry_t *find_or_add(zk_tls_published_t *published, const char *url,
+                                      const unsigned char *question, int size)
 {
-    entry_t *entry;
+    published_entry_t *entry;
 
     for (int i = 0; i < published->count; i++) {
         entry = published->entries[i];
@@ -292,7 +292,7 @@ static entry_t *find_or_add(zk_tls_published_t *published, const char *url,
 }
 
 /* Why the document of ENTRY (NULL: there are too many) is not here; it is WHAT, at URL. */
-static apr_status_t tell_missing(const entry_t *entry, const char *what, const char *url,
+static apr_status_t tell_missing(const published_entry_t *entry, const char *what, const char *url,
                                  zk_note_t *note)
 {
     if (entry == NULL)
@@ -308,7 +308,7 @@ static apr_status_t add_list(zk_tls_published_t *published, const GENERAL_NAME *
 {
     const char *url =
         place->type == GEN_URI ? (const char *)ASN1_STRING_get0_data(place->d.ia5) : "";
-    const entry_t *entry;
+    const published_entry_t *entry;
 
     if (!zk_tls_fetch_can(url) || strlen(url) >= URL_BYTES_MAX)
         return rv;
@@ -383,7 +383,7 @@ apr_status_t zk_tls_published_answer(zk_tls_published_t *published, OCSP_RESPONS
     unsigned char *question;
     const unsigned char *bytes;
     int size;
-    entry_t *entry;
+    published_entry_t *entry;
     apr_status_t rv = APR_SUCCESS;
 
     *answer = NULL;

@@ -75,10 +75,10 @@ static const char *read_thumbprint(const char *text, apr_pool_t *pool)
 
 /* ---- searching ---- */
 
-typedef struct search {
+typedef struct store_search {
     const char *thumbprint; /* NULL: every certificate that the system trusts and that has not expired */
     STACK_OF(X509) * found;
-} search_t;
+} store_search_t;
 
 static bool has_thumbprint(const unsigned char *der, size_t size, const char *thumbprint)
 {
@@ -106,7 +106,7 @@ static bool is_among(const STACK_OF(X509) * all, const X509 *certificate)
 
 static void consider(void *baton, const unsigned char *der, size_t size)
 {
-    const search_t *search = baton;
+    const store_search_t *search = baton;
     X509 *one;
 
     if (search->thumbprint != NULL && !has_thumbprint(der, size, search->thumbprint))
@@ -121,7 +121,7 @@ static void consider(void *baton, const unsigned char *der, size_t size)
 /* Add the certificates of KIND that have THUMBPRINT to FOUND. */
 static void collect(STACK_OF(X509) * found, const kind_t *kind, const char *thumbprint)
 {
-    search_t search = {thumbprint, found};
+    store_search_t search = {thumbprint, found};
 
     for (int i = 0; i < PLACES_MAX && kind->places[i].name != NULL; i++)
         (thumbprint != NULL ? plat_store_each : plat_store_each_trusted)(kind->places[i], consider, &search);

@@ -25,11 +25,11 @@ struct zk_resolver {
     void *baton;
 };
 
-typedef struct answer {
+typedef struct lookup_answer {
     zk_lookup_name_t name;
     apr_status_t status;
     apr_sockaddr_t *addresses;
-} answer_t;
+} lookup_answer_t;
 
 struct zk_lookup {
     atomic_int references; /* the caller's and the thread's */
@@ -38,7 +38,7 @@ struct zk_lookup {
     zk_resolver_t *resolver; /* for the thread alone */
     zk_lookup_ask_fn_t *ask;
     int count;
-    answer_t answers[]; /* only the thread uses them until it is done */
+    lookup_answer_t answers[]; /* only the thread uses them until it is done */
 };
 
 static apr_pool_t *make_pool(void)
@@ -112,7 +112,7 @@ static void look_up(zk_lookup_t *lookup)
     int i;
 
     for (i = 0; i < lookup->count; i++) {
-        answer_t *answer = &lookup->answers[i];
+        lookup_answer_t *answer = &lookup->answers[i];
 
         answer->status =
             lookup->ask(&answer->addresses, answer->name.host, answer->name.port, lookup->pool);
@@ -225,7 +225,7 @@ bool zk_lookup_is_done(const zk_lookup_t *lookup)
 
 apr_status_t zk_lookup_result(const zk_lookup_t *lookup, int index, apr_sockaddr_t **addresses)
 {
-    const answer_t *answer;
+    const lookup_answer_t *answer;
 
     ZK_ASSERT(zk_lookup_is_done(lookup) && index >= 0 && index < lookup->count);
     answer = &lookup->answers[index];

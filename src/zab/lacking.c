@@ -42,13 +42,13 @@ bool zk_lacking_complete(const zk_voters_t *voters, const bool *agrees, const zk
 
 /* ---- messages to the operator ---- */
 
-typedef struct text {
+typedef struct lacking_text {
     char bytes[1024];
     size_t used;
-} text_t;
+} lacking_text_t;
 
-static void add(text_t *text, const char *format, ...) ZK_PRINTF(2, 3);
-static void add(text_t *text, const char *format, ...)
+static void add(lacking_text_t *text, const char *format, ...) ZK_PRINTF(2, 3);
+static void add(lacking_text_t *text, const char *format, ...)
 {
     va_list arguments;
     int length;
@@ -63,7 +63,7 @@ static void add(text_t *text, const char *format, ...)
         text->used = sizeof(text->bytes) - 1;
 }
 
-static void describe(text_t *text, int64_t sid, const zk_lacking_t *lacking)
+static void describe(lacking_text_t *text, int64_t sid, const zk_lacking_t *lacking)
 {
     const char *before = text->used > 0 ? "; " : "";
 
@@ -87,7 +87,7 @@ static void describe(text_t *text, int64_t sid, const zk_lacking_t *lacking)
 void zk_lacking_log(const zk_voters_t *voters, const bool *heard, const zk_lacking_t *lacking,
                     int64_t peer_epoch, int64_t zxid)
 {
-    text_t why = {"", 0}, away = {"", 0}, ahead = {"", 0};
+    lacking_text_t why = {"", 0}, away = {"", 0}, ahead = {"", 0};
     int32_t i;
 
     for (i = 0; i < voters->count; i++) {

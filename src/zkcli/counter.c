@@ -19,14 +19,14 @@
 /* Pairs in one transaction, and bytes of their paths. */
 enum { PAIRS_MAX = 500, BATCH_BYTES_MAX = 256 * 1024, STEP_MS = 100 };
 
-typedef struct answer {
+typedef struct counter_answer {
     bool has_arrived;
     int32_t code;
-} answer_t;
+} counter_answer_t;
 
 static void on_answer(void *baton, int32_t code, zk_str_t body)
 {
-    answer_t *answer = baton;
+    counter_answer_t *answer = baton;
 
     answer->has_arrived = true;
     answer->code = code == ZK_CODE_OK ? zk_cli_multi_code(body) : code;
@@ -40,7 +40,7 @@ static int32_t create_and_delete(zk_shell_t *shell, zk_str_t child, int count)
     zk_create_request_t create = {child, zk_str(""), zk_client_acl_open(), ZK_CREATE_PERSISTENT};
     zk_delete_request_t delete_ = {child, -1};
     zk_buffer_t body = ZK_BUFFER_INIT;
-    answer_t answer = {false, ZK_CODE_OK};
+    counter_answer_t answer = {false, ZK_CODE_OK};
     int i;
 
     for (i = 0; i < count; i++) {

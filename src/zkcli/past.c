@@ -43,16 +43,16 @@ bool zk_cli_is_after(const zk_cli_moment_t *moment, int64_t zxid, int64_t time_m
 }
 
 /* What the changes of one znode say of it. */
-typedef struct search {
+typedef struct past_search {
     zk_cli_moment_t moment;
     int32_t last;     /* operation that decided its data last, up to the moment; 0: none */
     int32_t next;     /* the first one after it; 0: none */
     bool is_withheld; /* the data of `last` */
     zk_buffer_t data;
     bool is_null;
-} search_t;
+} past_search_t;
 
-static void look_at(search_t *search, const zk_znode_change_t *change)
+static void look_at(past_search_t *search, const zk_znode_change_t *change)
 {
     if (change->type == ZK_OP_SET_ACL && !change->withheld) /* else it stands for any change */
         return;
@@ -68,7 +68,7 @@ static void look_at(search_t *search, const zk_znode_change_t *change)
 }
 
 /* Look at the changes of the znode until one comes after the moment. */
-static int32_t search_log(zk_cli_feed_t *feed, search_t *search)
+static int32_t search_log(zk_cli_feed_t *feed, past_search_t *search)
 {
     zk_changes_response_t response;
     int32_t code = ZK_CODE_OK;
@@ -90,7 +90,7 @@ static int refuse(zk_shell_t *shell, int kind, const char *path, const char *why
 }
 
 /* The log has no change up to the moment. */
-static int find_older(zk_shell_t *shell, const char *path, const search_t *search, zk_str_t *data)
+static int find_older(zk_shell_t *shell, const char *path, const past_search_t *search, zk_str_t *data)
 {
     zk_stat_t stat;
     int32_t code;
@@ -113,7 +113,7 @@ static int find_older(zk_shell_t *shell, const char *path, const search_t *searc
 int zk_cli_find_past(zk_shell_t *shell, const char *path, const char *text, zk_str_t *data)
 {
     zk_cli_feed_t feed;
-    search_t search = {.data = ZK_BUFFER_INIT};
+    past_search_t search = {.data = ZK_BUFFER_INIT};
     int exit_code;
     int32_t code;
 

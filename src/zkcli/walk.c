@@ -490,15 +490,15 @@ int32_t zk_cli_walk(zk_shell_t *shell, const char *root, const zk_cli_walk_t *op
 
 /* ---- all descendants ---- */
 
-typedef struct listing {
+typedef struct walk_listing {
     zk_cli_visit_fn_t *visit;
     void *baton;
     const char *refused; /* a znode that may not be listed, or NULL */
-} listing_t;
+} walk_listing_t;
 
 static bool list_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
 {
-    listing_t *listing = baton;
+    walk_listing_t *listing = baton;
 
     if (znode->code != ZK_CODE_OK)
         listing->refused = apr_pstrdup(shell->scratch, znode->path.data);
@@ -507,7 +507,7 @@ static bool list_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *bat
 
 static void list_child(zk_shell_t *shell, zk_str_t path, void *baton)
 {
-    listing_t *listing = baton;
+    walk_listing_t *listing = baton;
 
     listing->visit(shell, path, listing->baton);
 }
@@ -517,7 +517,7 @@ int32_t zk_cli_visit_below(zk_shell_t *shell, const char *root, bool watch,
 {
     zk_cli_walk_t options = {
         .depth_max = -1, .title = "listing", .watches = watch, .child = list_child};
-    listing_t listing = {visit, baton, NULL};
+    walk_listing_t listing = {visit, baton, NULL};
     int32_t code = zk_cli_walk(shell, root, &options, list_znode, &listing, where);
 
     if (code == ZK_CODE_NO_NODE) /* the root does not exist, so there are no znodes below it */

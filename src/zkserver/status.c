@@ -39,10 +39,10 @@ typedef struct port {
 } port_t;
 
 /* Where messages about the search for the port go; NULL for none. */
-typedef struct search {
+typedef struct status_search {
     FILE *out;
     FILE *err;
-} search_t;
+} status_search_t;
 
 /* ---- client port ---- */
 
@@ -53,7 +53,7 @@ static void say(FILE *tell, const char *line)
 }
 
 /* Print upstream's messages about its search for a port that clientPort does not give. */
-static void tell_search(const search_t *search, const zk_config_survey_t *survey)
+static void tell_search(const status_search_t *search, const zk_config_survey_t *survey)
 {
     const zk_config_t *config = survey->config;
 
@@ -88,7 +88,7 @@ static const char *shown_host(const zk_instance_t *instance, bool has_key)
 }
 
 /* Fill PORT; false when the files have none.  Prints messages about the search as SEARCH says. */
-static bool find_port(const search_t *search, port_t *port, const zk_instance_t *instance)
+static bool find_port(const status_search_t *search, port_t *port, const zk_instance_t *instance)
 {
     const zk_config_t *config = instance->survey.config;
     const char *key = zk_instance_value(instance, "clientPort");
@@ -223,7 +223,7 @@ static const char *find_mode(const port_t *port, apr_pool_t *pool, zk_note_t *no
 
 const char *zk_verb_client_port(const zk_instance_t *instance)
 {
-    const search_t quiet = {NULL, NULL};
+    const status_search_t quiet = {NULL, NULL};
     port_t port;
 
     return find_port(&quiet, &port, instance) && !port.secure ? port.number : NULL;
@@ -232,7 +232,7 @@ const char *zk_verb_client_port(const zk_instance_t *instance)
 apr_status_t zk_verb_find_own(const char **connect, const zk_layer_t **layer, const zk_instance_t *instance,
                               apr_pool_t *pool, zk_note_t *note)
 {
-    const search_t quiet = {NULL, NULL};
+    const status_search_t quiet = {NULL, NULL};
     const char *host;
     port_t port;
     apr_status_t rv;
@@ -250,7 +250,7 @@ apr_status_t zk_verb_find_own(const char **connect, const zk_layer_t **layer, co
 
 const char *zk_verb_ask_mode(bool *answers, const zk_instance_t *instance, apr_pool_t *pool)
 {
-    const search_t quiet = {NULL, NULL};
+    const status_search_t quiet = {NULL, NULL};
     zk_note_t note = {""};
     const char *mode;
     char *reply = NULL;
@@ -287,7 +287,7 @@ static void explain(zk_verbs_t *verbs, const zk_instance_t *instance, const zk_n
 /* Wait until a server with port 0 has taken one, until END_MS at most. */
 static void await_bound_port(const zk_instance_t *instance, int64_t end_ms)
 {
-    const search_t quiet = {NULL, NULL};
+    const status_search_t quiet = {NULL, NULL};
     port_t port;
 
     while (find_port(&quiet, &port, instance) && strcmp(port.number, "0") == 0 &&
@@ -300,7 +300,7 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 {
     int64_t end_ms = plat_monotonic_ms() + (int64_t)words->wait_seconds * 1000;
     apr_pool_t *scratch;
-    const search_t search = {verbs->out, verbs->err};
+    const status_search_t search = {verbs->out, verbs->err};
     zk_note_t note = {""};
     const char *mode;
     port_t port;
@@ -351,7 +351,7 @@ static int finish_probe(zk_verbs_t *verbs, const char *what, bool good, const po
 static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_serve)
 {
     const char *what = must_serve ? "ready" : "live";
-    const search_t quiet = {NULL, NULL};
+    const status_search_t quiet = {NULL, NULL};
     zk_note_t note = {""};
     const char *mode;
     port_t port;

@@ -32,12 +32,12 @@ typedef struct party {
     const char *properties; /* of a client; NULL: of a server */
 } party_t;
 
-typedef struct order {
+typedef struct certs_order {
     zk_tool_t *tool;
     const char *dir;
     apr_array_header_t *parties; /* of party_t */
     int days;
-} order_t;
+} certs_order_t;
 
 static int fail(const zk_tool_t *tool, int code, const char *text, const char *detail)
 {
@@ -65,7 +65,7 @@ static const char *file_name(const char *name, const char *suffix, apr_pool_t *p
     return file;
 }
 
-static int add_party(order_t *order, zk_tls_role_t role, const char *words)
+static int add_party(certs_order_t *order, zk_tls_role_t role, const char *words)
 {
     apr_pool_t *pool = order->tool->pool;
     apr_array_header_t *hosts = apr_array_make(pool, 4, sizeof(const char *));
@@ -94,7 +94,7 @@ static int add_party(order_t *order, zk_tls_role_t role, const char *words)
     return ZK_TOOL_OK;
 }
 
-static int read_arguments(order_t *order, const zk_arguments_t *arguments)
+static int read_arguments(certs_order_t *order, const zk_arguments_t *arguments)
 {
     int64_t days = DAYS;
     zk_note_t note = {""};
@@ -118,7 +118,7 @@ static int read_arguments(order_t *order, const zk_arguments_t *arguments)
 
 /* ---- files ---- */
 
-static const char *path_of(const order_t *order, const char *file)
+static const char *path_of(const certs_order_t *order, const char *file)
 {
     char *path = NULL;
 
@@ -128,7 +128,7 @@ static const char *path_of(const order_t *order, const char *file)
     return path;
 }
 
-static bool exists(const order_t *order, const char *file)
+static bool exists(const certs_order_t *order, const char *file)
 {
     apr_finfo_t info;
     apr_status_t rv = apr_stat(&info, path_of(order, file), APR_FINFO_TYPE, order->tool->pool);
@@ -137,7 +137,7 @@ static bool exists(const order_t *order, const char *file)
 }
 
 /* No file may exist, nor be asked for twice. */
-static int check_files(const order_t *order)
+static int check_files(const certs_order_t *order)
 {
     const party_t *parties = (const party_t *)order->parties->elts;
 
@@ -154,7 +154,7 @@ static int check_files(const order_t *order)
     return ZK_TOOL_OK;
 }
 
-static apr_status_t write_file(const order_t *order, const char *file, const char *text,
+static apr_status_t write_file(const certs_order_t *order, const char *file, const char *text,
                                apr_fileperms_t mode)
 {
     const char *path = path_of(order, file);
@@ -179,7 +179,7 @@ static apr_status_t write_file(const order_t *order, const char *file, const cha
     return rv;
 }
 
-static const char *read_file(const order_t *order, const char *file)
+static const char *read_file(const certs_order_t *order, const char *file)
 {
     char *text = apr_pcalloc(order->tool->pool, PEM_BYTES_MAX + 1);
     apr_file_t *in;
@@ -193,7 +193,7 @@ static const char *read_file(const order_t *order, const char *file)
 }
 
 /* Java's client and ours read the same file. */
-static int write_properties(const order_t *order, const party_t *party)
+static int write_properties(const certs_order_t *order, const party_t *party)
 {
     apr_pool_t *pool = order->tool->pool;
     const char *text = apr_pstrcat(
@@ -212,7 +212,7 @@ static int write_properties(const order_t *order, const party_t *party)
 
 /* ---- certificates ---- */
 
-static int find_authority(order_t *order, zk_tls_pair_t *authority)
+static int find_authority(certs_order_t *order, zk_tls_pair_t *authority)
 {
     static const zk_tls_request_t request = {
         .role = ZK_TLS_AUTHORITY, .common_name = "ZooKeeper CA", .days = AUTHORITY_DAYS};
@@ -236,7 +236,7 @@ static int find_authority(order_t *order, zk_tls_pair_t *authority)
     return ZK_TOOL_OK;
 }
 
-static int issue(const order_t *order, party_t *party, const zk_tls_pair_t *authority)
+static int issue(const certs_order_t *order, party_t *party, const zk_tls_pair_t *authority)
 {
     apr_pool_t *pool = order->tool->pool;
     zk_tls_pair_t pair;
@@ -253,7 +253,7 @@ static int issue(const order_t *order, party_t *party, const zk_tls_pair_t *auth
 
 /* ---- what to do with them ---- */
 
-static void print_server(const order_t *order, const party_t *party)
+static void print_server(const certs_order_t *order, const party_t *party)
 {
     apr_pool_t *pool = order->tool->pool;
     const char *key = zk_properties_escape(path_of(order, party->file), pool);
@@ -271,7 +271,7 @@ static void print_server(const order_t *order, const party_t *party)
             party->request.common_name, key, trust, key, trust);
 }
 
-static void print_client(const order_t *order, const party_t *party, const char *server)
+static void print_client(const certs_order_t *order, const party_t *party, const char *server)
 {
     fprintf(order->tool->out,
             "\n# connect as %s, whom ACLs name x509:CN=%s\nzkcli -client-configuration %s -server "
@@ -280,7 +280,7 @@ static void print_client(const order_t *order, const party_t *party, const char 
             path_of(order, party->properties), server);
 }
 
-static void print_use(const order_t *order)
+static void print_use(const certs_order_t *order)
 {
     const party_t *parties = (const party_t *)order->parties->elts;
     const char *server = "SERVER";
@@ -302,7 +302,7 @@ static void print_use(const order_t *order)
 
 int zk_tool_certs_create(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    order_t order = {
+    certs_order_t order = {
         .tool = tool, .dir = arguments->words[0], .parties = apr_array_make(tool->pool, 8, sizeof(party_t))};
     zk_tls_pair_t authority;
     int code = read_arguments(&order, arguments);

@@ -32,7 +32,7 @@
 
 enum { ID_MAX = 255, IDS_MAX = 32 };
 
-typedef struct job {
+typedef struct restore_job {
     const char *source; /* a file that is read: what is written is as private */
     zk_tool_t *tool;
     const char *at;
@@ -44,11 +44,11 @@ typedef struct job {
     bool made_dir; /* DIR did not exist */
     zk_past_t *past;
     int64_t epoch; /* of the new data */
-} job_t;
+} restore_job_t;
 
 /* ---- arguments ---- */
 
-static bool read_ids(job_t *job)
+static bool read_ids(restore_job_t *job)
 {
     const char *at = job->ids;
 
@@ -71,7 +71,7 @@ static bool read_ids(job_t *job)
 }
 
 /* DIR must be empty, or not exist; then it is created. */
-static apr_status_t take_dir(job_t *job, zk_note_t *note)
+static apr_status_t take_dir(restore_job_t *job, zk_note_t *note)
 {
     apr_pool_t *pool = job->tool->pool;
     apr_finfo_t info;
@@ -121,7 +121,7 @@ static apr_status_t write_id(const char *dir, int id, apr_pool_t *pool)
 }
 
 /* Write the files of version-2 below DIR/tmp-restore. */
-static apr_status_t write_files(job_t *job, const char *dir, apr_pool_t *pool, zk_note_t *note)
+static apr_status_t write_files(restore_job_t *job, const char *dir, apr_pool_t *pool, zk_note_t *note)
 {
     const char *temp = apr_pstrcat(pool, dir, "/" UNFINISHED, NULL);
     const zk_store_options_t options = {.data_dir = temp, .force_sync = true};
@@ -138,7 +138,7 @@ static apr_status_t write_files(job_t *job, const char *dir, apr_pool_t *pool, z
 }
 
 /* Make DIR a data directory, with myid unless ID is negative. */
-static apr_status_t make_server(job_t *job, const char *dir, int id, zk_note_t *note)
+static apr_status_t make_server(restore_job_t *job, const char *dir, int id, zk_note_t *note)
 {
     apr_pool_t *pool = job->tool->pool;
     const char *temp = apr_pstrcat(pool, dir, "/" UNFINISHED, NULL);
@@ -185,7 +185,7 @@ static void empty_dir(const char *dir, int depth, apr_pool_t *pool)
     apr_dir_close(handle);
 }
 
-static apr_status_t make_all(job_t *job, zk_note_t *note)
+static apr_status_t make_all(restore_job_t *job, zk_note_t *note)
 {
     apr_pool_t *pool = job->tool->pool;
     apr_status_t rv = APR_SUCCESS;
@@ -220,7 +220,7 @@ static int64_t next_epoch(const zk_history_t *history, const zk_past_t *past, ap
     return zk_tool_restored_epoch(last >> 32 > epoch ? last >> 32 : epoch);
 }
 
-static apr_status_t load(job_t *job, const zk_arguments_t *arguments, zk_note_t *note)
+static apr_status_t load(restore_job_t *job, const zk_arguments_t *arguments, zk_note_t *note)
 {
     zk_tool_progress_t progress;
     apr_pool_t *pool = job->tool->pool;
@@ -246,7 +246,7 @@ static apr_status_t load(job_t *job, const zk_arguments_t *arguments, zk_note_t 
     return APR_SUCCESS;
 }
 
-static void say_done(const job_t *job)
+static void say_done(const restore_job_t *job)
 {
     FILE *out = job->tool->out;
     int i;
@@ -264,7 +264,7 @@ static void say_done(const job_t *job)
 
 int zk_tool_restore_at(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    job_t job = {.tool = tool,
+    restore_job_t job = {.tool = tool,
                  .at = zk_arguments_value(arguments, "--at"),
                  .to = zk_arguments_value(arguments, "--to"),
                  .ids = zk_arguments_value(arguments, "--ids"),
