@@ -7,7 +7,8 @@ Compares each #include with the table of rooms in src/CMakeLists.txt, and checks
 outside win/, no banned call, a comment at the top of each file that says what the file does, limits on the length
 of files and lines, no left-over marks, include guards named after their path, a test for each source file
 (covered.py), links between the pages of the manual (pages.py), and its generated lists (docs/generate.py), that
-every queue of a server is in the budget of memory, and that Python tests use the harness (own_ways.py).
+every queue of a server is in the budget of memory, that no two types have one name (type_names.py), and that Python
+tests use the harness (own_ways.py).
 Each finding is one line `file:line: what`; the last line counts the rules.
 """
 import re
@@ -18,6 +19,7 @@ from pathlib import Path
 import covered
 import own_ways
 import pages
+import type_names
 
 LINE_MAX = 120
 FILE_LINES_MAX = 900
@@ -92,6 +94,7 @@ class House:
         self.checkout = checkout
         self.table = rooms(checkout)
         self.findings = {}
+        self.product = []  # (path, code without comments)
 
     def say(self, rule, path, line, what):
         self.findings.setdefault(rule, []).append(f"{path}:{line}: {what}")
@@ -129,6 +132,8 @@ class House:
 
     def check_text(self, path, text, lines):
         code = strip_comments(text)
+        if path.parts[0] in ("src", "unix", "win"):
+            self.product.append((path, code))
         for number, line in enumerate(lines, 1):
             if len(line) > LINE_MAX:
                 self.say("width", path, number, f"{len(line)} columns, at most {LINE_MAX}")
@@ -219,11 +224,13 @@ class House:
             self.say("tests", path, line, what)
         for path, line, what in own_ways.findings(self.checkout):
             self.say("harness", path, line, what)
+        for path, line, what in type_names.findings(self.product):
+            self.say("types", path, line, what)
         self.check_keys()
         self.check_budget()
         self.check_generated()
         rules = ["keys", "includes", "purity", "platform", "calls", "formats", "essay", "size", "width", "tabs", "marks",
-                 "guards", "tests", "links", "generated", "budget", "harness"]
+                 "guards", "tests", "links", "generated", "budget", "harness", "types"]
         for rule in rules:
             for finding in self.findings.get(rule, []):
                 print(f"{finding} [{rule}]")
