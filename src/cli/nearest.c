@@ -51,12 +51,19 @@ static int score(const char *typed, const char *name)
     return edits <= (int)length / 3 ? SCORE_MAX - edits : 0;
 }
 
+static const char *without_dashes(const char *name)
+{
+    return name + strspn(name, "-");
+}
+
 void zk_nearest_offer(zk_nearest_t *nearest, const char *name)
 {
-    int its_score = score(nearest->typed, name + strspn(name, "-"));
+    int its_score = score(nearest->typed, without_dashes(name));
 
-    if (its_score == 0 || its_score < nearest->score || (nearest->name != NULL && strcmp(nearest->name, name) == 0))
+    if (its_score == 0 || its_score < nearest->score)
         return;
+    if (nearest->name != NULL && strcmp(without_dashes(nearest->name), without_dashes(name)) == 0)
+        return; /* version and --version are no two guesses */
     nearest->name = its_score > nearest->score ? name : NULL;
     nearest->score = its_score;
 }

@@ -156,16 +156,18 @@ static void add_option(parser_t *parser, const zk_option_t *option, const char *
     APR_ARRAY_PUSH(arguments->given, zk_given_option_t) = (zk_given_option_t){option, value != NULL ? value : ""};
 }
 
-/* Is LETTERS a row of options of one letter, of which only the last has a value? */
-static bool is_cluster(const zk_syntax_t *syntax, const char *letters)
+/* Is LETTERS a row of options of one letter, of which only the last has a value?  -dataa is not: it is a mistyped
+ * -data, even where -d takes a value. */
+static bool is_cluster(const zk_syntax_t *syntax, const char *letters, apr_pool_t *scratch)
 {
-    for (; *letters != '\0'; letters++) {
-        const zk_option_t *option = find_option(syntax, letters, 1);
+    for (const char *at = letters; *at != '\0'; at++) {
+        const zk_option_t *option = find_option(syntax, at, 1);
 
         if (option == NULL)
             return false;
         if (option->value != NULL)
-            return is_commons_cli(syntax) || letters[1 + strspn(letters + 1, "0123456789")] == '\0';
+            return at[1 + strspn(at + 1, "0123456789")] == '\0' ||
+                   (is_commons_cli(syntax) && zk_syntax_nearest_option(syntax, letters, scratch) == NULL);
     }
     return true;
 }
@@ -203,7 +205,7 @@ static void take_option(parser_t *parser, const char *word)
         set_fault(parser, ZK_ARGUMENTS_SURPLUS_VALUE, word);
     else if (option != NULL)
         add_option(parser, option, word, equals != NULL ? equals + 1 : NULL);
-    else if ((word[1] != '-' || is_commons_cli(syntax)) && is_cluster(syntax, name))
+    else if ((word[1] != '-' || is_commons_cli(syntax)) && is_cluster(syntax, name, parser->pool))
         take_cluster(parser, name);
     else if ((syntax->flags & ZK_SYNTAX_KEEPS_UNKNOWN) != 0)
         APR_ARRAY_PUSH(parser->arguments->unknown, const char *) = word;

@@ -1,6 +1,6 @@
 /* options.h -- describes a command in a table, and parses its command line by that table.
  *
- * The same table gives --help and the messages about wrong words (help.h), completion and the man pages (program.h).
+ * The same table gives --help (help.h), the man pages and completion (README.md).
  *
  *     static const zk_syntax_t syntax = {
  *         .name = "get",

@@ -40,6 +40,7 @@ static void note_unknown(const zk_program_t *program, const char *first, const c
     zk_nearest_t as_second = {.typed = second != NULL ? second : ""};
     const zk_syntax_t *command;
     const char *choices = NULL;
+    const char *option = first[0] == '-' ? zk_syntax_nearest_option(program->syntax, first, scratch) : NULL;
 
     for (int i = 0; (command = program->command(i)) != NULL; i++) {
         const char *word = second_word(command, first);
@@ -54,11 +55,7 @@ static void note_unknown(const zk_program_t *program, const char *first, const c
     }
     if (choices == NULL)
         zk_note(note, APR_SUCCESS, "unknown %s '%.*s'%s", first[0] == '-' ? "option" : "command",
-                (int)strcspn(first, "="), first,
-                zk_nearest_hint(first[0] == '-' && as_first.name == NULL
-                                    ? zk_syntax_nearest_option(program->syntax, first, scratch)
-                                    : as_first.name,
-                                scratch));
+                (int)strcspn(first, "="), first, zk_nearest_hint(option != NULL ? option : as_first.name, scratch));
     else if (as_second.name != NULL)
         zk_note(note, APR_SUCCESS, "unknown command '%s %s'%s", first, as_second.typed,
                 zk_nearest_hint(apr_pstrcat(scratch, first, " ", as_second.name, NULL), scratch));
@@ -153,17 +150,4 @@ bool zk_program_parse(zk_arguments_t *arguments, const zk_program_t *program, co
     if (arguments->wants_help)
         zk_program_print_help(program, syntax, out, pool);
     return !arguments->wants_help;
-}
-
-bool zk_program_describe(const zk_program_t *program, int argc, const char *const *argv, FILE *out,
-                         apr_pool_t *scratch)
-{
-    if (argc != 3 || strcmp(argv[1], "--describe") != 0 || strcmp(argv[2], "help") != 0)
-        return false;
-    zk_program_print_help(program, program->syntax, out, scratch);
-    for (int i = 0; program->command(i) != NULL; i++) {
-        fputc('\n', out);
-        zk_program_print_help(program, program->command(i), out, scratch);
-    }
-    return true;
 }

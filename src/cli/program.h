@@ -45,8 +45,8 @@ void zk_program_write_commands(zk_buffer_t *out, const zk_program_t *program);
 /* Is COMMAND shown in lists on this system? */
 bool zk_program_lists(const zk_syntax_t *command);
 
-/* If main's ARGV is `PROGRAM --describe FORM`, print all tables in that form and return true.  Every program calls this
- * first. */
+/* Answer main's ARGV and return true if it is `PROGRAM --describe`: a line of JSON for each table, the program's own
+ * first; or `PROGRAM --describe WORD...`: one line on how these words are parsed.  Every program calls this first. */
 bool zk_program_describe(const zk_program_t *program, int argc, const char *const *argv, FILE *out,
                          apr_pool_t *scratch);
 

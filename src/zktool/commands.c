@@ -124,7 +124,8 @@ static const command_t restore_damaged = {
     {.name = "restore-damaged",
      .arguments = "DATADIR [DATALOGDIR]",
      .purpose = "put back files that a server put aside as damaged",
-     .details = "They get their names back only if they load. The server must be stopped.\n",
+     .details = "They get their names back only if they load; a file that has such a name gets the ending .replaced. "
+                "The server must be stopped.\n",
      .options = {dry_run_option},
      .examples = "zktool restore-damaged --dry-run /var/lib/paddock/default\n"},
     .run = zk_tool_restore_damaged};
@@ -157,7 +158,8 @@ static const command_t check = {
      .arguments = "CONFIG|DATADIR [DATALOGDIR]",
      .purpose = "verify every file, and say what a server would do with them",
      .details = "Of a folder of an archive it verifies the files, and that no transaction is missing between them.\n"
-                "Exit code 0: all is well; 1: a server would start, but there are findings; 2: it would refuse.\n",
+                "Exit code 0: all is well; 1: a server would start, but there are findings; 2: it would refuse.\n"
+                "With --for java, 0: nothing is lost; 1: it would lose something; 2: it would not start.\n",
      .options = {ZK_OPTIONS({"--for", "java", "say what a Java server would delete, refuse or need", 0},
                             {"--release", "VERSION", "of that Java server, from 3.4; else 3.9", 0})},
      .examples = "zktool check conf/zoo.cfg\nzktool check --for java --release 3.8 conf/zoo.cfg\n"},

@@ -1,6 +1,7 @@
 """Tests the Debian packages as files: lintian's verdict, manual pages, completion, the development package."""
 
 import gzip
+import json
 import re
 from pathlib import Path
 
@@ -73,24 +74,16 @@ def test_the_manual_page_of_zoo_cfg_explains_every_key(usr):
     assert missing(keys, text_of(page(usr, 'zoo.cfg')), r'[\w.]') == []
 
 
-def test_page_and_completion_of_zkcli_know_every_command(usr):
-    usage = run(usr / 'bin/zkcli', 'help', code=None, merged=True).stdout
-    words = set(re.findall(r'^\t(\w+)', usage, re.M))
-    assert len(words) > 30 and 'export' in words
-    words.update(re.findall(r'(?<![\w-])--?[a-z][\w-]*', usage.partition('Options before the command:')[2]))
-    assert missing(words, text_of(page(usr, 'zkcli')), r'\w') == []
-    assert missing(words, completion(usr, 'zkcli'), r'\w') == []
-
-
-def test_every_verb_of_zkserver_is_explained_and_completed(usr):
-    table = Path(options.ROOT, 'src/zkserver/verb_table.c').read_text()
-    verbs = set(re.findall(r'^     \{\.name = "([\w-]+)"', table, re.M))
-    assert {'start', 'live', '--check'} <= verbs
-    # Verbs for Windows services, and other spellings of verbs.
-    verbs -= {'install', 'uninstall', 'list', 'config', 'protect', 'selftest', 'upgrade', '--version', '--help', '-h'}
-    verbs -= {'restart-services'}
-    assert missing(verbs, re.sub(r'\\f[BIR]', ' ', text_of(page(usr, 'zkserver'))), r'[\w-]') == []
-    assert missing(verbs, completion(usr, 'zkserver'), r'[\w-]') == []
+@pytest.mark.parametrize('path', ['sbin/zkserver', 'bin/zkcli', 'bin/zktool'])
+def test_page_and_completion_know_every_command_and_option(usr, path):
+    tables = [table for table in map(json.loads, run(usr / path, '--describe').stdout.splitlines()) if table['listed']]
+    words = {word for table in tables for word in table['name'].split()}
+    assert len(words) > 20
+    words.update(name for table in tables for option in table['options'] if option['help'] and not option['attached']
+                 for name in option['names'].split())
+    name = Path(path).name
+    assert missing(words, re.sub(r'\\f[BIR]', ' ', text_of(page(usr, name))), r'[\w-]') == []
+    assert missing(words, completion(usr, name), r'[\w-]') == []
 
 
 def test_a_program_builds_with_the_development_package_and_runs(debs, folder):

@@ -7,7 +7,7 @@
 #include "base/value.h"
 #include "lib/zk_test.h"
 
-static const zk_option_t shared[] = {{"-server", "HOST", "ask this one", 0}, {NULL, NULL, NULL, 0}};
+static const zk_option_t shared[] = {{"-server", "HOST", "ask this one", ZK_OPTION_NOT_EMPTY}, {NULL, NULL, NULL, 0}};
 
 static const zk_syntax_t sample = {
     .name = "sample",
@@ -90,6 +90,7 @@ static void a_fault_names_its_word(void)
     CU_ASSERT_STRING_EQUAL(parse(0, "/a -dn --json"), "option '-n' needs a value");
     CU_ASSERT_STRING_EQUAL(parse(0, "/a --json=1"), "option '--json' takes no value");
     CU_ASSERT_STRING_EQUAL(parse(0, "/a --at 1 -at 2"), "option '--at' is given twice");
+    CU_ASSERT_STRING_EQUAL(parse(0, "/a -server="), "option '-server' needs a value");
     CU_ASSERT_STRING_EQUAL(parse(0, ""), "PATH is missing");
     CU_ASSERT_STRING_EQUAL(parse(0, "a b c d"), "unexpected argument 'd'");
     CU_ASSERT_STRING_EQUAL(parse_as(&arguments, &strict, 0, "a"), "option '--to' is missing");
@@ -127,6 +128,7 @@ static void the_shells_commands_follow_commons_cli(void)
 
     CU_ASSERT_STRING_EQUAL(parse(ZK_SYNTAX_COMMONS_CLI, "-nx --dr -.5"), "-n=x --dump= -r= | -.5");
     CU_ASSERT_STRING_EQUAL(parse(ZK_SYNTAX_COMMONS_CLI, "/a -2h"), "unknown option '-2h'");
+    CU_ASSERT_STRING_EQUAL(parse(ZK_SYNTAX_COMMONS_CLI, "-nson"), "unknown option '-nson'; did you mean '--json'?");
     CU_ASSERT_STRING_EQUAL(parse(ZK_SYNTAX_COMMONS_CLI, "/a -h"), "unknown option '-h'");
     CU_ASSERT_STRING_EQUAL(parse(ZK_SYNTAX_COMMONS_CLI, "/a -n -rx"), "option '-n' needs a value");
     parse_as(&arguments, &sample, ZK_SYNTAX_COMMONS_CLI, "-n 1 -n 2 /a");
@@ -141,6 +143,8 @@ static void a_program_may_leave_the_rest_to_its_command(void)
     CU_ASSERT_STRING_EQUAL(parse_as(&arguments, &sample, flags, "-r -dx ls -r -- --help"), "-r= | ls -r -- --help");
     CU_ASSERT_EQUAL_FATAL(arguments.unknown->nelts, 1);
     CU_ASSERT_STRING_EQUAL(APR_ARRAY_IDX(arguments.unknown, 0, const char *), "-dx");
+    flags = ZK_SYNTAX_OPTIONS_FIRST | ZK_SYNTAX_UNKNOWN_IS_ARGUMENT;
+    CU_ASSERT_STRING_EQUAL(parse(flags, "-r --check -d"), "-r= | --check -d");
 }
 
 static const zk_test_t tests[] = {
