@@ -103,6 +103,16 @@ def test_a_path_of_the_live_tree_is_completed(zkcli, client):
     assert s.enter() == ['x']
 
 
+@pytest.mark.builds('native')
+def test_completion_waits_for_a_slow_server(zkcli, server):
+    s = zkcli()
+    s.types('get /zoo', 'get /zoo')
+    with server.paused():
+        s.type('\t')
+        let_pass(1.5)
+    s.shows('get /zookeeper/')
+
+
 def test_many_paths_complete_to_their_common_beginning_and_then_to_a_list(zkcli, client):
     create(client, '/many', '/many/worker-1', '/many/worker-2', '/many/writer-1')
     s = zkcli()
