@@ -26,6 +26,7 @@
 #include <wchar.h>
 
 #include "base/buffer.h"
+#include "base/mask.h"
 #include "base/plat_terminal.h"
 #include "base/status.h"
 #include "base/utf8.h"
@@ -265,7 +266,7 @@ static unsigned char complete(EditLine *el, int key)
     } else {
         fputc('\n', stdout);
         zk_choices_list(&text, &choices, zk_edit_columns());
-        fwrite(zk_buffer_bytes(&text), 1, zk_buffer_size(&text), stdout);
+        zk_mask_write(stdout, zk_buffer_bytes(&text), zk_buffer_size(&text));
         fflush(stdout);
         result = CC_REDISPLAY;
     }

@@ -22,6 +22,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/mask.h"
 #include "base/plat_terminal.h"
 #include "base/utf8.h"
 #include "zkcli/choices.h"
@@ -368,7 +369,7 @@ static void complete(zk_edit_t *edit)
         if (zk_edit_leave(edit, false))
             fputs("\n", stdout);
         zk_choices_list(&text, &choices, zk_edit_columns());
-        fwrite(zk_buffer_bytes(&text), 1, zk_buffer_size(&text), stdout);
+        zk_mask_write(stdout, zk_buffer_bytes(&text), zk_buffer_size(&text));
     }
     zk_buffer_free(&text);
     if (edit->has_left)

@@ -13,6 +13,7 @@
 
 #include "base/buffer.h"
 #include "cli/options.h"
+#include "cli/output.h"
 
 typedef struct zk_program {
     const zk_syntax_t *syntax;                /* its own name, purpose and examples, and the options before a command */

@@ -6,6 +6,7 @@
 
 #include "base/plat.h"
 #include "base/value.h"
+#include "cli/output.h"
 
 enum { LINE_BYTES_MAX = 1024 };
 

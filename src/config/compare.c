@@ -11,6 +11,7 @@
 #include <apr_strings.h>
 
 #include "base/buffer.h"
+#include "base/mask.h"
 
 typedef struct checker {
     const char *const *files;
@@ -27,13 +28,16 @@ static void complain(checker_t *checker, const char *format, ...) ZK_PRINTF(2, 3
 
 static void complain(checker_t *checker, const char *format, ...)
 {
+    zk_buffer_t line = ZK_BUFFER_INIT;
     va_list arguments;
 
     checker->mistakes++;
     va_start(arguments, format);
-    vfprintf(checker->out, format, arguments);
+    zk_buffer_vprintf(&line, format, arguments);
     va_end(arguments);
-    fputc('\n', checker->out);
+    zk_buffer_append(&line, "\n", 1);
+    zk_mask_write(checker->out, zk_buffer_bytes(&line), zk_buffer_size(&line));
+    zk_buffer_free(&line);
 }
 
 /* ---- one file ---- */

@@ -9,6 +9,8 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/mask.h"
+
 void zk_config_say(zk_config_t *config, zk_log_level_t level, const char *format, ...)
 {
     zk_config_message_t message = {level, NULL};
@@ -44,10 +46,13 @@ void zk_config_print_warnings(const zk_config_t *config, FILE *out)
     for (i = 0; i < config->messages->nelts; i++) {
         const zk_config_message_t *message =
             &APR_ARRAY_IDX(config->messages, i, zk_config_message_t);
+        const char *line;
 
-        if (message->level >= ZK_LOG_WARN)
-            fprintf(out, "%s: %s\n", message->level == ZK_LOG_WARN ? "warning" : "error",
-                    message->text);
+        if (message->level < ZK_LOG_WARN)
+            continue;
+        line = apr_pstrcat(config->pool, message->level == ZK_LOG_WARN ? "warning: " : "error: ", message->text, "\n",
+                           NULL);
+        zk_mask_write(out, line, strlen(line));
     }
 }
 

@@ -4,11 +4,11 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "cli/print.h"
 #include "cli/prompt.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
-#include "zkcli/json.h"
 #include "zkcli/print.h"
 #include "zkcli/tools.h"
 #include "zkcli/walk.h"
@@ -23,7 +23,7 @@ static void print_acl_argument(zk_buffer_t *out, const zk_acl_vector_t *acl)
 
         zk_buffer_printf(out, "%s%.*s:%.*s:", i > 0 ? "," : "", (int)zk_str_size(entry->id.scheme),
                          entry->id.scheme.data, (int)zk_str_size(entry->id.id), entry->id.id.data);
-        zk_cli_append_permissions(out, entry->perms);
+        zk_cli_print_permissions(out, entry->perms);
     }
     zk_buffer_append(out, "\n", 1);
 }
@@ -42,10 +42,11 @@ int zk_cli_run_get_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
     if (code != ZK_CODE_OK)
         return zk_cli_finish(shell, code, path);
     if (zk_arguments_has(arguments, "json")) {
-        zk_cli_begin_json(&shell->out, path);
-        zk_buffer_printf(&shell->out, "\"acl\":");
-        zk_cli_json_acl(&shell->out, &acl);
-        zk_cli_end_json(&shell->out, &stat);
+        zk_json_writer_t json;
+
+        zk_cli_begin_json(&json, &shell->out, zk_str(path));
+        zk_cli_json_acl(&json, "acl", &acl);
+        zk_cli_end_json(&json, &stat);
         return ZK_CLI_OK;
     }
     if (shell->options.is_quiet)

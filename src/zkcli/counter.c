@@ -7,9 +7,9 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "cli/export.h"
 #include "client/path.h"
 #include "client/requests.h"
-#include "zkcli/dump.h"
 #include "zkcli/tools.h"
 #include "wire/code.h"
 #include "wire/codec.h"

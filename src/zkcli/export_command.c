@@ -1,4 +1,4 @@
-/* export_command.c -- writes a subtree as lines of JSON (dump.h), to a file or standard output:
+/* export_command.c -- writes a subtree as lines of JSON (cli/export.h), to a file or standard output:
  * export.
  *
  * A file is either complete or does not exist: it gets its name only when its last line has been
@@ -13,9 +13,9 @@
 
 #include "base/plat.h"
 #include "base/file_in_use.h"
+#include "cli/export.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
-#include "zkcli/dump.h"
 #include "zkcli/print.h"
 #include "zkcli/tools.h"
 #include "zkcli/walk.h"
@@ -142,7 +142,7 @@ static bool refuse(zk_shell_t *shell, export_t *export, const zk_cli_znode_t *zn
 static bool export_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
 {
     export_t *export = baton;
-    zk_cli_dump_t dump = {.line = ZK_CLI_LINE_ZNODE};
+    zk_export_line_t dump = {.type = ZK_CLI_LINE_ZNODE};
     zk_str_t skipped =
         zk_str_n((const char *)zk_buffer_bytes(&export->skipped), zk_buffer_size(&export->skipped));
 
@@ -159,7 +159,7 @@ static bool export_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *b
     dump.data = znode->data;
     dump.acl = znode->acl;
     dump.next_sequence = zk_cli_next_sequence(&znode->stat);
-    zk_cli_dump_write(&export->lines, &dump);
+    zk_export_write(&export->lines, &dump);
     export->znodes++;
     write_lines(shell, export, WRITE_BYTES);
     return export->rv == APR_SUCCESS;
@@ -169,16 +169,16 @@ static bool export_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *b
 
 static void write_first(export_t *export, const char *root)
 {
-    zk_cli_dump_t dump = {.line = ZK_CLI_LINE_FIRST, .root = zk_str(root)};
+    zk_export_line_t dump = {.type = ZK_CLI_LINE_FIRST, .root = zk_str(root)};
 
-    zk_cli_dump_write(&export->lines, &dump);
+    zk_export_write(&export->lines, &dump);
 }
 
 static void write_last(zk_shell_t *shell, export_t *export)
 {
-    zk_cli_dump_t dump = {.line = ZK_CLI_LINE_LAST, .znodes = export->znodes};
+    zk_export_line_t dump = {.type = ZK_CLI_LINE_LAST, .znodes = export->znodes};
 
-    zk_cli_dump_write(&export->lines, &dump);
+    zk_export_write(&export->lines, &dump);
     write_lines(shell, export, 0);
 }
 

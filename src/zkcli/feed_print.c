@@ -3,14 +3,10 @@
  * A log has new data only, so what was there before is known if the change that wrote it was seen. */
 #include "zkcli/feed_print.h"
 
-#include <inttypes.h>
 #include <string.h>
 
-#include "base/base64.h"
+#include "cli/change.h"
 #include "wire/opcode.h"
-#include "zkcli/dump.h"
-#include "zkcli/json.h"
-#include "zkcli/print.h"
 
 /* ---- what was there before ---- */
 
@@ -77,87 +73,44 @@ static void remember(zk_cli_feed_printer_t *printer, const zk_znode_change_t *ch
 
 /* ---- printing ---- */
 
-static const char *kind_of(int32_t flags)
+static zk_cli_kind_t kind_of(int32_t flags)
 {
-    return zk_cli_kind_name(flags == ZK_CREATE_EPHEMERAL   ? ZK_CLI_KIND_EPHEMERAL
-                            : flags == ZK_CREATE_CONTAINER ? ZK_CLI_KIND_CONTAINER
-                            : flags == ZK_CREATE_TTL       ? ZK_CLI_KIND_TTL
-                                                           : ZK_CLI_KIND_PERSISTENT);
+    return flags == ZK_CREATE_EPHEMERAL   ? ZK_CLI_KIND_EPHEMERAL
+           : flags == ZK_CREATE_CONTAINER ? ZK_CLI_KIND_CONTAINER
+           : flags == ZK_CREATE_TTL       ? ZK_CLI_KIND_TTL
+                                          : ZK_CLI_KIND_PERSISTENT;
 }
 
-static void print_json(zk_buffer_t *out, const zk_znode_change_t *change, const value_t *old)
+static void print(const zk_cli_feed_printer_t *printer, const zk_znode_change_t *change)
 {
-    zk_buffer_printf(out,
-                     "{\"time\":%" PRId64 ",\"zxid\":\"0x%" PRIx64 "\",\"session\":\"0x%" PRIx64
-                     "\",\"op\":\"%s\",\"path\":",
-                     change->time, (uint64_t)change->zxid, (uint64_t)change->session_id,
-                     zk_opcode_name(change->type));
-    zk_cli_json_string(out, change->path);
-    if (change->type == ZK_OP_CREATE)
-        zk_buffer_printf(out, ",\"kind\":\"%s\"", kind_of(change->flags));
-    else if (change->type != ZK_OP_DELETE)
-        zk_buffer_printf(out, ",\"version\":%" PRId32, change->version);
-    if (old != NULL) {
-        zk_buffer_printf(out, ",");
-        zk_cli_json_bytes(out, "old", data_of(old), false);
-    }
-    if (change->withheld) {
-        zk_buffer_printf(out, ",\"withheld\":true");
-    } else if (has_data(change)) {
-        zk_buffer_printf(out, ",");
-        zk_cli_json_data(out, change->data, false);
-    }
-    zk_buffer_printf(out, "}\n");
-}
-
-static void print_value(zk_buffer_t *out, zk_str_t data)
-{
-    if (zk_str_is_null(data)) {
-        zk_buffer_printf(out, " null");
-    } else if (zk_cli_is_text(data)) { /* escaped as in JSON, so that it stays one line */
-        zk_buffer_printf(out, " ");
-        zk_cli_json_string(out, data);
-    } else {
-        zk_buffer_printf(out, " base64:");
-        zk_base64_encode(out, data.data, zk_str_size(data));
-    }
-}
-
-static void print_plain(const zk_cli_feed_printer_t *printer, const zk_znode_change_t *change,
-                        const value_t *old)
-{
+    const value_t *old = change->type == ZK_OP_SET_ACL ? NULL : zk_map_str_get(&printer->values, change->path);
+    zk_str_t old_data = old != NULL ? data_of(old) : ZK_STR_NULL;
+    bool shows_data = has_data(change) && !change->withheld && (printer->wants_data || printer->as_json);
     zk_shell_t *shell = printer->shell;
-    zk_buffer_t *out = &shell->out;
+    zk_cli_change_t shown = {.time_ms = change->time,
+                             .zxid = change->zxid,
+                             .session_id = change->session_id,
+                             .type = change->type,
+                             .path = change->path,
+                             .kind = kind_of(change->flags),
+                             .version = change->version,
+                             .old_data = old != NULL ? &old_data : NULL,
+                             .data = shows_data ? &change->data : NULL,
+                             .is_withheld = change->withheld};
 
-    zk_cli_print_time(out, change->time);
-    zk_buffer_printf(out, " 0x%" PRIx64 " 0x%" PRIx64 " ", (uint64_t)change->zxid,
-                     (uint64_t)change->session_id);
-    zk_cli_set_colour(shell, change->type == ZK_OP_CREATE   ? ZK_CLI_GREEN
-                             : change->type == ZK_OP_DELETE ? ZK_CLI_RED
-                                                            : ZK_CLI_YELLOW);
-    zk_buffer_printf(out, "%s", zk_opcode_name(change->type));
-    zk_cli_set_colour(shell, ZK_CLI_PLAIN);
-    zk_buffer_printf(out, " %.*s", (int)change->path.length, change->path.data);
-    if (old != NULL)
-        print_value(out, data_of(old));
-    if (old != NULL && has_data(change))
-        zk_buffer_printf(out, " ->");
-    if (change->withheld)
-        zk_buffer_printf(out, " (withheld)");
-    else if (printer->wants_data && has_data(change))
-        print_value(out, change->data);
-    zk_buffer_printf(out, "\n");
+    if (printer->as_json)
+        zk_cli_print_change_json(&shell->out, &shown, true);
+    else
+        zk_cli_colour_word(shell, zk_cli_print_change(&shell->out, &shown, 0, false),
+                           change->type == ZK_OP_CREATE   ? ZK_CLI_GREEN
+                           : change->type == ZK_OP_DELETE ? ZK_CLI_RED
+                                                          : ZK_CLI_YELLOW);
 }
 
 void zk_cli_feed_print(zk_cli_feed_printer_t *printer, const zk_znode_change_t *change,
                        bool is_silent)
 {
-    const value_t *old =
-        change->type == ZK_OP_SET_ACL ? NULL : zk_map_str_get(&printer->values, change->path);
-
-    if (!is_silent && printer->as_json)
-        print_json(&printer->shell->out, change, old);
-    else if (!is_silent)
-        print_plain(printer, change, old);
+    if (!is_silent)
+        print(printer, change);
     remember(printer, change);
 }

@@ -12,14 +12,13 @@
 #include <string.h>
 #include <apr_strings.h>
 
-#include "base/base64.h"
 #include "base/plat.h"
 #include "base/value.h"
+#include "cli/print.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
 #include "zkcli/feed_command.h"
-#include "zkcli/json.h"
 #include "zkcli/print.h"
 #include "zkcli/tools.h"
 #include "wire/code.h"
@@ -75,19 +74,19 @@ static void print_json_line(zk_buffer_t *out, const line_t *line)
 {
     bool is_known;
     zk_str_t data = data_of(line, &is_known);
+    zk_json_writer_t json;
 
-    zk_buffer_printf(out, "{\"time\":%" PRId64 ",\"zxid\":", line->wall_ms);
+    zk_json_begin_line(&json, out);
+    zk_json_integer(&json, "time", line->wall_ms);
     if (line->zxid >= 0)
-        zk_buffer_printf(out, "\"0x%" PRIx64 "\"", (uint64_t)line->zxid);
+        zk_json_hex(&json, "zxid", line->zxid);
     else
-        zk_buffer_printf(out, "null");
-    zk_buffer_printf(out, ",\"type\":\"%s\",\"path\":", zk_cli_event_type_name(line->type));
-    zk_cli_json_string(out, zk_str(line->path));
-    if (is_known) {
-        zk_buffer_printf(out, ",");
-        zk_cli_json_data(out, data, false);
-    }
-    zk_buffer_printf(out, "}\n");
+        zk_json_null(&json, "zxid");
+    zk_json_text(&json, "type", zk_cli_event_type_name(line->type));
+    zk_json_text(&json, "path", line->path);
+    if (is_known)
+        zk_cli_json_data(&json, "data", data, false);
+    zk_json_end_line(&json);
 }
 
 static void print_plain_line(zk_shell_t *shell, const line_t *line)
@@ -96,7 +95,7 @@ static void print_plain_line(zk_shell_t *shell, const line_t *line)
     bool is_known;
     zk_str_t data = data_of(line, &is_known);
 
-    zk_cli_print_time(out, line->wall_ms);
+    zk_buffer_printf(out, "%s", zk_cli_time(line->wall_ms, ZK_TIME_ISO).text);
     if (line->zxid >= 0)
         zk_buffer_printf(out, " 0x%" PRIx64 " ", (uint64_t)line->zxid);
     else
@@ -107,16 +106,9 @@ static void print_plain_line(zk_shell_t *shell, const line_t *line)
     zk_buffer_printf(out, "%s", zk_cli_event_type_name(line->type));
     zk_cli_set_colour(shell, ZK_CLI_PLAIN);
     zk_buffer_printf(out, " %s", line->path);
-    if (is_known) { /* escaped as in JSON, so that the event stays one line */
+    if (is_known) {
         zk_buffer_printf(out, " ");
-        if (zk_str_is_null(data))
-            zk_buffer_printf(out, "null");
-        else if (zk_cli_is_text(data))
-            zk_cli_json_string(out, data);
-        else {
-            zk_buffer_printf(out, "base64:");
-            zk_base64_encode(out, data.data, zk_str_size(data));
-        }
+        zk_cli_print_value(out, data, 0);
     }
     zk_buffer_printf(out, "\n");
 }

@@ -8,7 +8,7 @@
 #include <apr_tables.h>
 
 #include "base/arena.h"
-#include "zkcli/dump.h"
+#include "cli/export.h"
 #include "zkcli/lines.h"
 #include "zkcli/shell.h"
 
@@ -60,7 +60,7 @@ void zk_cli_import_fail(zk_cli_import_t *import, int64_t line, int32_t code, con
 
 /* Send the requests that create the znode of DUMP, whose text is LINE, at PATH; the answers are
  * counted in IMPORT. */
-void zk_cli_import_send(zk_cli_import_t *import, const zk_cli_dump_t *dump, const char *path,
+void zk_cli_import_send(zk_cli_import_t *import, const zk_export_line_t *dump, const char *path,
                         zk_str_t line);
 
 /* Send again a request that was lost with its connection and may have been longer than the server

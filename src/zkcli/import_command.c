@@ -1,4 +1,4 @@
-/* import_command.c -- creates znodes from the lines of an export (dump.h): import.
+/* import_command.c -- creates znodes from the lines of an export (cli/export.h): import.
  *
  * A file is read twice: first to check that every line is valid and that the last one is there, so
  * nothing is imported from a damaged file.  Standard input can only be read once; each of its lines
@@ -144,7 +144,7 @@ static const char *map_path(const zk_cli_import_t *import, zk_str_t path)
 }
 
 /* Check that DUMP, just read, is at a valid place in the file. */
-static bool place(zk_cli_import_t *import, const zk_cli_dump_t *dump)
+static bool place(zk_cli_import_t *import, const zk_export_line_t *dump)
 {
     zk_note_t *note = &import->note;
 
@@ -152,7 +152,7 @@ static bool place(zk_cli_import_t *import, const zk_cli_dump_t *dump)
         zk_note(note, APR_SUCCESS, "unexpected data after the last line");
         return false;
     }
-    switch (dump->line) {
+    switch (dump->type) {
     case ZK_CLI_LINE_FIRST:
         if (import->has_first || import->root != NULL) {
             zk_note(note, APR_SUCCESS, "a first line in the middle of the file");
@@ -181,7 +181,7 @@ static bool place(zk_cli_import_t *import, const zk_cli_dump_t *dump)
 }
 
 /* Read the next line that is not empty; false at the end or with a sentence in the note. */
-static bool next_dump(zk_cli_import_t *import, zk_cli_dump_t *dump, zk_str_t *line, bool *is_wrong)
+static bool next_dump(zk_cli_import_t *import, zk_export_line_t *dump, zk_str_t *line, bool *is_wrong)
 {
     *is_wrong = false;
     while (zk_cli_lines_next(&import->lines, line)) {
@@ -197,7 +197,7 @@ static bool next_dump(zk_cli_import_t *import, zk_cli_dump_t *dump, zk_str_t *li
         *line = zk_str_n(line->data + at, size - at);
         zk_arena_reset(import->arena);
         *is_wrong =
-            !zk_cli_dump_read(dump, *line, import->arena, &import->note) || !place(import, dump);
+            !zk_export_read(dump, *line, import->arena, &import->note) || !place(import, dump);
         return !*is_wrong;
     }
     return false;
@@ -236,7 +236,7 @@ static void begin_lines(zk_cli_import_t *import)
 /* The first pass over a file. */
 static bool check_file(zk_cli_import_t *import)
 {
-    zk_cli_dump_t dump;
+    zk_export_line_t dump;
     zk_str_t line;
     bool is_wrong;
 
@@ -353,7 +353,7 @@ static int32_t make_parents(zk_cli_import_t *import, const char *path)
 /* The second pass over a file, or the only one over standard input. */
 static bool import_lines(zk_cli_import_t *import, bool makes_parents)
 {
-    zk_cli_dump_t dump;
+    zk_export_line_t dump;
     zk_str_t line;
     bool is_wrong = false;
     bool is_large;
@@ -362,7 +362,7 @@ static bool import_lines(zk_cli_import_t *import, bool makes_parents)
     while (!import->has_failed && next_dump(import, &dump, &line, &is_wrong)) {
         const char *path;
 
-        if (dump.line != ZK_CLI_LINE_ZNODE)
+        if (dump.type != ZK_CLI_LINE_ZNODE)
             continue;
         path = map_path(import, dump.path);
         if (makes_parents && make_parents(import, path) != ZK_CODE_OK)

@@ -76,10 +76,10 @@ static void on_overwritten(void *baton, int32_t code, zk_str_t body)
 }
 
 /* Read the line of ITEM once more. */
-static void read_again(const zk_cli_import_item_t *item, zk_cli_dump_t *dump, zk_arena_t *arena)
+static void read_again(const zk_cli_import_item_t *item, zk_export_line_t *dump, zk_arena_t *arena)
 {
     zk_note_t note;
-    bool is_read = zk_cli_dump_read(
+    bool is_read = zk_export_read(
         dump, zk_str_n((const char *)zk_buffer_bytes(&item->text), zk_buffer_size(&item->text)),
         arena, &note);
 
@@ -99,7 +99,7 @@ static void overwrite(zk_cli_import_item_t *item)
     zk_str_t path = path_of(item, arena);
     zk_set_data_request_t data = {path, ZK_STR_NULL, -1};
     zk_set_acl_request_t acl = {path, {0, NULL}, -1};
-    zk_cli_dump_t dump;
+    zk_export_line_t dump;
 
     read_again(item, &dump, arena);
     data.data = dump.data;
@@ -151,7 +151,7 @@ static void fill(zk_cli_import_item_t *item)
 {
     zk_arena_t *arena = zk_arena_create();
     zk_set_data_request_t request = {path_of(item, arena), ZK_STR_NULL, 0};
-    zk_cli_dump_t dump;
+    zk_export_line_t dump;
 
     read_again(item, &dump, arena);
     request.data = dump.data;
@@ -184,7 +184,7 @@ void zk_cli_import_resend(zk_cli_import_t *import)
 {
     zk_cli_import_item_t *item = import->lost;
     zk_arena_t *arena;
-    zk_cli_dump_t dump;
+    zk_export_line_t dump;
 
     if (item == NULL)
         return;
@@ -228,7 +228,7 @@ static void on_created(void *baton, int32_t code, zk_str_t body)
 }
 
 /* The size of the frame that creates PATH with the values of DUMP. */
-static size_t create_bytes(const zk_cli_dump_t *dump, zk_str_t path)
+static size_t create_bytes(const zk_export_line_t *dump, zk_str_t path)
 {
     size_t bytes = 8 + 4 + zk_str_size(path) + 4 + zk_str_size(dump->data) + 4 + 4 + 8;
     int32_t i;
@@ -239,7 +239,7 @@ static size_t create_bytes(const zk_cli_dump_t *dump, zk_str_t path)
     return bytes;
 }
 
-void zk_cli_import_send(zk_cli_import_t *import, const zk_cli_dump_t *dump, const char *path,
+void zk_cli_import_send(zk_cli_import_t *import, const zk_export_line_t *dump, const char *path,
                         zk_str_t line)
 {
     zk_cli_import_item_t *item = zk_calloc(1, sizeof(*item));

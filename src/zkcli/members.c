@@ -6,8 +6,8 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/json.h"
 #include "client/ask.h"
-#include "zkcli/json.h"
 
 enum { COLUMNS = 6 };
 
@@ -114,40 +114,44 @@ void zk_cli_print_members(zk_buffer_t *out, const zk_server_list_t *list,
     }
 }
 
+static void write_member(zk_json_writer_t *json, const zk_member_t *member, const zk_member_answer_t *answer,
+                         const char *lag)
+{
+    if (member->sid < 0)
+        zk_json_null(json, "id");
+    else
+        zk_json_integer(json, "id", member->sid);
+    zk_json_text(json, "address", answer->address != NULL ? answer->address : member->addresses[0].host);
+    zk_json_bool(json, "voter", !member->is_observer);
+    zk_json_text(json, "mode", answer->mode);
+    if (answer->mode == NULL) {
+        zk_json_text(json, "reason", answer->why != NULL ? answer->why : "");
+        return;
+    }
+    zk_json_hex(json, "zxid", answer->zxid);
+    zk_json_raw(json, "behind", zk_str(*lag == '?' ? "null" : *lag == '-' ? "0" : lag));
+    zk_json_text(json, "version", answer->version != NULL ? answer->version : "");
+}
+
+/* One array, with a line for each member. */
 void zk_cli_print_members_json(zk_buffer_t *out, const zk_server_list_t *list,
                                const zk_member_answer_t *answers, apr_pool_t *scratch)
 {
     const zk_member_answer_t *leader = find_leader(list, answers);
     int32_t i;
 
+    zk_buffer_printf(out, "[");
     for (i = 0; i < list->count; i++) {
-        const zk_member_t *member = &list->members[i];
-        const zk_member_answer_t *answer = &answers[i];
+        zk_json_writer_t json;
 
-        zk_buffer_printf(
-            out, "%s{\"id\":%s,\"address\":", i == 0 ? "[" : ",\n ",
-            member->sid < 0 ? "null"
-                            : apr_psprintf(scratch, "%" APR_INT64_T_FMT, (apr_int64_t)member->sid));
-        zk_cli_json_string(
-            out, zk_str(answer->address != NULL ? answer->address : member->addresses[0].host));
-        zk_buffer_printf(out, ",\"voter\":%s,\"mode\":", member->is_observer ? "false" : "true");
-        if (answer->mode == NULL) {
-            zk_buffer_printf(out, "null,\"reason\":");
-            zk_cli_json_string(out, zk_str(answer->why));
-        } else {
-            const char *lag = describe_lag(answer, leader, scratch);
-
-            zk_cli_json_string(out, zk_str(answer->mode));
-            zk_buffer_printf(out, ",\"zxid\":\"0x%" PRIx64 "\",\"behind\":%s,\"version\":",
-                             (uint64_t)answer->zxid,
-                             *lag == '?'   ? "null"
-                             : *lag == '-' ? "0"
-                                           : lag);
-            zk_cli_json_string(out, zk_str(answer->version != NULL ? answer->version : ""));
-        }
-        zk_buffer_printf(out, "}");
+        if (i > 0)
+            zk_buffer_printf(out, ",\n ");
+        zk_json_begin_line(&json, out);
+        write_member(&json, &list->members[i], &answers[i],
+                     answers[i].mode != NULL ? describe_lag(&answers[i], leader, scratch) : "?");
+        zk_json_close(&json);
     }
-    zk_buffer_printf(out, "%s]\n", list->count == 0 ? "[" : "");
+    zk_buffer_printf(out, "]\n");
 }
 
 /* ---- weak points ---- */

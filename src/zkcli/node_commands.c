@@ -4,10 +4,10 @@
 #include <apr_strings.h>
 
 #include "base/value.h"
+#include "cli/print.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
-#include "zkcli/json.h"
 #include "zkcli/past.h"
 #include "zkcli/print.h"
 #include "zkcli/tools.h"
@@ -180,11 +180,13 @@ static int print_data(zk_shell_t *shell, const zk_arguments_t *arguments, const 
     bool as_bytes = zk_arguments_has(arguments, "b");
 
     if (zk_arguments_has(arguments, "json")) {
+        zk_json_writer_t json;
+
         if (as_hex)
             return zk_cli_refuse(shell, "-x and --json exclude each other");
-        zk_cli_begin_json(&shell->out, path);
-        zk_cli_json_data(&shell->out, data, as_bytes);
-        zk_cli_end_json(&shell->out, stat);
+        zk_cli_begin_json(&json, &shell->out, zk_str(path));
+        zk_cli_json_data(&json, "data", data, as_bytes);
+        zk_cli_end_json(&json, stat);
         return ZK_CLI_OK;
     }
     if (zk_str_is_null(data))
@@ -283,10 +285,10 @@ int zk_cli_run_stat(zk_shell_t *shell, const zk_arguments_t *arguments)
         return ZK_CLI_FAILED;
     code = zk_client_exists(shell->client, zk_str(path), watch, &stat, shell->arena);
     if (code == ZK_CODE_OK && zk_arguments_has(arguments, "json")) {
-        zk_cli_begin_json(&shell->out, path);
-        zk_buffer_printf(&shell->out, "\"stat\":");
-        zk_cli_json_stat(&shell->out, &stat);
-        zk_buffer_printf(&shell->out, "}\n");
+        zk_json_writer_t json;
+
+        zk_cli_begin_json(&json, &shell->out, zk_str(path));
+        zk_cli_end_json(&json, &stat);
     } else if (code == ZK_CODE_OK) {
         zk_cli_print_stat(&shell->out, &stat);
     }
@@ -322,31 +324,29 @@ static void print_names(zk_shell_t *shell, zk_str_vector_t *names)
 
 static void add_path_json(zk_shell_t *shell, zk_str_t path, void *baton)
 {
-    zk_buffer_t *paths = baton;
-
     (void)shell;
-    if (zk_buffer_size(paths) > 0)
-        zk_buffer_append(paths, ",", 1);
-    zk_cli_json_string(paths, path);
+    zk_json_string(baton, NULL, path);
 }
 
 /* ls -R --json: prints only after the whole list is known. */
 static int list_below_json(zk_shell_t *shell, const char *path, bool watch)
 {
     zk_buffer_t paths = ZK_BUFFER_INIT;
+    zk_json_writer_t json;
     zk_str_t data;
     int32_t code =
         zk_client_get_data(shell->client, zk_str(path), watch, &data, NULL, shell->arena);
 
     if (code == ZK_CODE_OK) {
-        add_path_json(shell, zk_str(path), &paths);
-        code = zk_cli_visit_below(shell, path, watch, add_path_json, &paths, &path);
+        zk_cli_begin_json(&json, &paths, zk_str(path));
+        zk_json_open_array(&json, "paths");
+        zk_json_text(&json, NULL, path);
+        code = zk_cli_visit_below(shell, path, watch, add_path_json, &json, &path);
     }
     if (code == ZK_CODE_OK) {
-        zk_cli_begin_json(&shell->out, path);
-        zk_buffer_printf(&shell->out, "\"paths\":[");
+        zk_json_close(&json);
+        zk_cli_end_json(&json, NULL);
         zk_buffer_append(&shell->out, zk_buffer_bytes(&paths), zk_buffer_size(&paths));
-        zk_buffer_printf(&shell->out, "]}\n");
     }
     zk_buffer_free(&paths);
     return zk_cli_finish(shell, code, path);
@@ -355,19 +355,17 @@ static int list_below_json(zk_shell_t *shell, const char *path, bool watch)
 static void print_children_json(zk_shell_t *shell, const char *path, zk_str_vector_t *children,
                                 const zk_stat_t *stat)
 {
+    zk_json_writer_t json;
     int32_t i;
 
     if (children->count > 1)
         qsort(children->items, (size_t)children->count, sizeof(zk_str_t), zk_cli_compare_names);
-    zk_cli_begin_json(&shell->out, path);
-    zk_buffer_printf(&shell->out, "\"children\":[");
-    for (i = 0; i < children->count; i++) {
-        if (i > 0)
-            zk_buffer_append(&shell->out, ",", 1);
-        zk_cli_json_string(&shell->out, children->items[i]);
-    }
-    zk_buffer_append(&shell->out, "]", 1);
-    zk_cli_end_json(&shell->out, stat);
+    zk_cli_begin_json(&json, &shell->out, zk_str(path));
+    zk_json_open_array(&json, "children");
+    for (i = 0; i < children->count; i++)
+        zk_json_string(&json, NULL, children->items[i]);
+    zk_json_close(&json);
+    zk_cli_end_json(&json, stat);
 }
 
 static int list_below(zk_shell_t *shell, const char *path, bool watch)

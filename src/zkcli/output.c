@@ -1,4 +1,4 @@
-/* output.c -- writes output: masked at a terminal, unchanged in a pipe; colours; progress. */
+/* output.c -- writes the output of commands, through cli/output.h; colours; progress. */
 #include "zkcli/output.h"
 
 #include <errno.h>
@@ -7,9 +7,9 @@
 #include <string.h>
 #include <apr_env.h>
 
-#include "base/mask.h"
 #include "base/plat.h"
 #include "base/plat_terminal.h"
+#include "cli/output.h"
 #include "zkcli/edit.h"
 #include "zkcli/shell.h"
 
@@ -36,22 +36,12 @@ static void write_bytes(zk_shell_t *shell, FILE *file, const void *bytes, size_t
         note_failure(shell, file);
 }
 
-static void write_masked(zk_shell_t *shell, FILE *file, const uint8_t *bytes, size_t size)
-{
-    zk_buffer_t masked = ZK_BUFFER_INIT;
-
-    zk_mask(&masked, bytes, size);
-    if (zk_buffer_size(&masked) > 0)
-        write_bytes(shell, file, zk_buffer_bytes(&masked), zk_buffer_size(&masked));
-    zk_buffer_free(&masked);
-}
-
-static void write_colour(zk_shell_t *shell, zk_cli_colour_t colour)
+static void write_colour(zk_cli_colour_t colour)
 {
     static const char *const sequences[ZK_CLI_COLOURS] = {"\x1b[0m",  "\x1b[2m",  "\x1b[31m",
                                                           "\x1b[32m", "\x1b[33m", "\x1b[34m"};
 
-    write_bytes(shell, stdout, sequences[colour], strlen(sequences[colour]));
+    zk_cli_send_control(stdout, sequences[colour]);
 }
 
 /* Write the output that waits for standard output, in pieces of one colour. */
@@ -66,24 +56,22 @@ static void write_coloured(zk_shell_t *shell)
 
         memcpy(&mark, zk_buffer_bytes(marks), sizeof(mark));
         zk_buffer_consume(marks, sizeof(mark));
-        write_masked(shell, stdout, bytes + at, mark.at - at);
-        write_colour(shell, mark.colour);
+        write_bytes(shell, stdout, bytes + at, mark.at - at);
+        write_colour(mark.colour);
         at = mark.at;
     }
-    write_masked(shell, stdout, bytes + at, zk_buffer_size(&shell->out) - at);
+    write_bytes(shell, stdout, bytes + at, zk_buffer_size(&shell->out) - at);
 }
 
-static void write_out(zk_shell_t *shell, zk_buffer_t *buffer, FILE *file, bool is_terminal)
+static void write_out(zk_shell_t *shell, zk_buffer_t *buffer, FILE *file)
 {
     if (zk_buffer_size(buffer) == 0)
         return;
     zk_cli_end_progress(shell);
-    if (!is_terminal)
-        write_bytes(shell, file, zk_buffer_bytes(buffer), zk_buffer_size(buffer));
-    else if (file == stdout)
+    if (file == stdout)
         write_coloured(shell);
     else
-        write_masked(shell, file, zk_buffer_bytes(buffer), zk_buffer_size(buffer));
+        write_bytes(shell, file, zk_buffer_bytes(buffer), zk_buffer_size(buffer));
     if (fflush(file) != 0)
         note_failure(shell, file);
     zk_buffer_clear(buffer);
@@ -93,9 +81,9 @@ void zk_shell_flush(zk_shell_t *shell)
 {
     if (shell->is_gathering)
         return;
-    write_out(shell, &shell->out, stdout, shell->output.out_is_terminal);
+    write_out(shell, &shell->out, stdout);
     zk_buffer_clear(&shell->output.marks);
-    write_out(shell, &shell->err, stderr, shell->output.err_is_terminal);
+    write_out(shell, &shell->err, stderr);
 }
 
 /* ---- colours ---- */
@@ -118,15 +106,28 @@ void zk_cli_output_free(zk_shell_t *shell)
     zk_buffer_free(&shell->output.marks);
 }
 
-void zk_cli_set_colour(zk_shell_t *shell, zk_cli_colour_t colour)
+static void add_mark(zk_shell_t *shell, size_t at, zk_cli_colour_t colour)
 {
-    mark_t mark = {zk_buffer_size(&shell->out), colour};
+    mark_t mark = {at, colour};
 
     ZK_ASSERT(colour < ZK_CLI_COLOURS);
     if (!shell->output.has_colour || colour == shell->output.colour)
         return;
     shell->output.colour = colour;
     zk_buffer_append(&shell->output.marks, &mark, sizeof(mark));
+}
+
+void zk_cli_set_colour(zk_shell_t *shell, zk_cli_colour_t colour)
+{
+    add_mark(shell, zk_buffer_size(&shell->out), colour);
+}
+
+void zk_cli_colour_word(zk_shell_t *shell, size_t at, zk_cli_colour_t colour)
+{
+    add_mark(shell, at, colour);
+    while (at < zk_buffer_size(&shell->out) && zk_buffer_bytes(&shell->out)[at] != ' ')
+        at++;
+    add_mark(shell, at, ZK_CLI_PLAIN);
 }
 
 /* ---- progress ---- */
@@ -168,7 +169,9 @@ void zk_cli_end_progress(zk_shell_t *shell)
 {
     if (shell->output.progress_columns == 0)
         return;
-    fprintf(stderr, "\r%*s\r", shell->output.progress_columns, "");
+    zk_cli_send_control(stderr, "\r"); /* blanks, for terminals without escape sequences */
+    fprintf(stderr, "%*s", shell->output.progress_columns, "");
+    zk_cli_send_control(stderr, "\r");
     fflush(stderr);
     shell->output.progress_columns = 0;
 }

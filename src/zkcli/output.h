@@ -1,4 +1,4 @@
-/* output.h -- writes output: masked at a terminal, unchanged in a pipe; colours; progress.
+/* output.h -- writes the output of commands, through cli/output.h; colours; progress.
  *
  * Invariants
  *   1. A terminal receives only printable characters, line feeds, tabs and the escape sequences of
@@ -53,6 +53,9 @@ void zk_shell_flush(zk_shell_t *shell);
 
 /* Text appended to shell->out from now on has COLOUR, if colours are used. */
 void zk_cli_set_colour(zk_shell_t *shell, zk_cli_colour_t colour);
+
+/* Give COLOUR to the word at the offset AT of shell->out, which is after all text that has a colour. */
+void zk_cli_colour_word(zk_shell_t *shell, size_t at, zk_cli_colour_t colour);
 
 /* To be called when a command begins: its progress is shown if it takes long. */
 void zk_cli_begin_progress(zk_shell_t *shell);

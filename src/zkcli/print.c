@@ -6,40 +6,12 @@
 #include <string.h>
 
 #include "base/base64.h"
-#include "base/plat.h"
 #include "base/utf8.h"
+#include "cli/print.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
 
 /* ---- stat ---- */
-
-void zk_cli_print_date(zk_buffer_t *out, int64_t time_ms)
-{
-    static const char *const days[] = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
-    static const char *const months[] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
-                                         "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
-    plat_local_time_t local;
-
-    if (!plat_local_time(&local, time_ms)) { /* beyond the range of the system's calendar */
-        zk_buffer_printf(out, "%" PRId64, time_ms);
-        return;
-    }
-    zk_buffer_printf(out, "%s %s %02d %02d:%02d:%02d %s %04d", days[local.weekday],
-                     months[local.month - 1], local.day, local.hour, local.minute, local.second,
-                     local.zone, local.year);
-}
-
-void zk_cli_print_time(zk_buffer_t *out, int64_t time_ms)
-{
-    plat_local_time_t local;
-
-    if (!plat_local_time(&local, time_ms)) {
-        zk_buffer_printf(out, "%" PRId64, time_ms);
-        return;
-    }
-    zk_buffer_printf(out, "%04d-%02d-%02d %02d:%02d:%02d.%03d", local.year, local.month, local.day,
-                     local.hour, local.minute, local.second, (int)(time_ms % 1000));
-}
 
 static void print_hex_line(zk_buffer_t *out, const char *name, int64_t value)
 {
@@ -48,9 +20,7 @@ static void print_hex_line(zk_buffer_t *out, const char *name, int64_t value)
 
 static void print_date_line(zk_buffer_t *out, const char *name, int64_t time_ms)
 {
-    zk_buffer_printf(out, "%s = ", name);
-    zk_cli_print_date(out, time_ms);
-    zk_buffer_append(out, "\n", 1);
+    zk_buffer_printf(out, "%s = %s\n", name, zk_cli_time(time_ms, ZK_TIME_DATE).text);
 }
 
 void zk_cli_print_stat(zk_buffer_t *out, const zk_stat_t *stat)
@@ -165,27 +135,6 @@ static void append_str(zk_buffer_t *out, zk_str_t str)
         zk_buffer_append(out, str.data, zk_str_size(str));
 }
 
-/* Letters in the order they are printed. */
-static const struct {
-    char letter;
-    int32_t bit;
-} permissions[] = {{'c', ZK_PERM_CREATE},
-                   {'d', ZK_PERM_DELETE},
-                   {'r', ZK_PERM_READ},
-                   {'w', ZK_PERM_WRITE},
-                   {'a', ZK_PERM_ADMIN}};
-
-enum { PERMISSIONS = sizeof(permissions) / sizeof(permissions[0]) };
-
-void zk_cli_append_permissions(zk_buffer_t *out, int32_t perms)
-{
-    int p;
-
-    for (p = 0; p < PERMISSIONS; p++)
-        if ((perms & permissions[p].bit) != 0)
-            zk_buffer_append(out, &permissions[p].letter, 1);
-}
-
 void zk_cli_print_acl(zk_buffer_t *out, const zk_acl_vector_t *acl)
 {
     int32_t i;
@@ -196,26 +145,9 @@ void zk_cli_print_acl(zk_buffer_t *out, const zk_acl_vector_t *acl)
         zk_buffer_append(out, ",'", 2);
         append_str(out, acl->items[i].id.id);
         zk_buffer_append(out, "\n: ", 3);
-        zk_cli_append_permissions(out, acl->items[i].perms);
+        zk_cli_print_permissions(out, acl->items[i].perms);
         zk_buffer_append(out, "\n", 1);
     }
-}
-
-int32_t zk_cli_parse_permissions(const char *text, size_t size, zk_buffer_t *complaints)
-{
-    int32_t bits = 0;
-    size_t i;
-    int p;
-
-    for (i = 0; i < size; i++) {
-        for (p = 0; p < PERMISSIONS && permissions[p].letter != text[i]; p++)
-            ;
-        if (p < PERMISSIONS)
-            bits |= permissions[p].bit;
-        else
-            zk_buffer_printf(complaints, "Unknown perm type: %c\n", text[i]);
-    }
-    return bits;
 }
 
 static const char *find_last(const char *text, size_t size, char c)

@@ -18,12 +18,6 @@
 /* The eleven lines of a stat block, dates in local time. */
 void zk_cli_print_stat(zk_buffer_t *out, const zk_stat_t *stat);
 
-/* TIME_MS since 1970 as `Sun Nov 22 18:22:03 CST 2026`. */
-void zk_cli_print_date(zk_buffer_t *out, int64_t time_ms);
-
-/* The same as `2026-11-22 18:22:03.123`. */
-void zk_cli_print_time(zk_buffer_t *out, int64_t time_ms);
-
 /* Append `[a, b, c]` and a line end, after sorting ITEMS. */
 void zk_cli_print_list(zk_buffer_t *out, zk_str_vector_t *items);
 
@@ -33,12 +27,6 @@ void zk_cli_print_list_java(zk_buffer_t *out, zk_str_vector_t *items);
 
 /* One `'scheme,'id` and one `: perms` line per entry. */
 void zk_cli_print_acl(zk_buffer_t *out, const zk_acl_vector_t *acl);
-
-/* PERMS as letters, in the order in which they are always printed. */
-void zk_cli_append_permissions(zk_buffer_t *out, int32_t perms);
-
-/* The bits of the SIZE letters at TEXT; unknown letters are reported and skipped. */
-int32_t zk_cli_parse_permissions(const char *text, size_t size, zk_buffer_t *complaints);
 
 /* An event with the empty lines around it. */
 void zk_cli_print_event(zk_buffer_t *out, const zk_client_event_t *event, zk_dialect_t dialect);

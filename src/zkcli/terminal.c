@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/log.h"
+#include "cli/output.h"
 #include "client/client.h"
 #include "zkcli/complete.h"
 #include "zkcli/history.h"

@@ -7,6 +7,7 @@
 
 #include "base/plat.h"
 #include "base/value.h"
+#include "cli/print.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
 #include "zkcli/print.h"
@@ -72,9 +73,8 @@ static void draw_branches(zk_shell_t *shell, drawing_t *drawing, const zk_cli_zn
 static void draw_stat(zk_shell_t *shell, const zk_stat_t *stat)
 {
     zk_cli_set_colour(shell, ZK_CLI_DIM);
-    zk_buffer_printf(&shell->out, "  [%" PRId32 " bytes, version %" PRId32 ", mtime ",
-                     stat->data_length, stat->version);
-    zk_cli_print_date(&shell->out, stat->mtime);
+    zk_buffer_printf(&shell->out, "  [%" PRId32 " bytes, version %" PRId32 ", mtime %s", stat->data_length,
+                     stat->version, zk_cli_time(stat->mtime, ZK_TIME_DATE).text);
     if (stat->ephemeral_owner != 0)
         zk_buffer_printf(&shell->out, ", ephemeral 0x%" PRIx64, (uint64_t)stat->ephemeral_owner);
     zk_buffer_printf(&shell->out, "]");

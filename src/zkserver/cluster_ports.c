@@ -13,6 +13,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "cli/output.h"
 #include "config/config.h"
 #include "zkserver/files.h"
 

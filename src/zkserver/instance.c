@@ -25,6 +25,7 @@
 #include "base/plat.h"
 #include "base/plat_in_use.h"
 #include "base/properties.h"
+#include "cli/output.h"
 #include "config/config.h"
 #include "store/datadir.h"
 #include "zkserver/pid_file.h"

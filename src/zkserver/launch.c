@@ -6,6 +6,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "base/plat_terminal.h"
 #include "config/java_options.h"
 
 /* The command line of the server of INSTANCE, with PID_FILE unless that is NULL; ended by NULL. */
@@ -45,13 +46,16 @@ int zk_verb_start_foreground(zk_verbs_t *verbs, const zk_verb_arguments_t *words
 /* Print WORD in double quotes, as a shell reads it. */
 static void print_quoted(FILE *to, const char *word)
 {
-    fputc('"', to);
+    zk_buffer_t text = ZK_BUFFER_INIT;
+
+    zk_buffer_append(&text, "\"", 1);
     for (; *word != '\0'; word++) {
         if (strchr("\"$`", *word) != NULL || (*word == '\\' && strchr("\"$`\\", word[1]) != NULL))
-            fputc('\\', to);
-        fputc(*word, to);
+            zk_buffer_append(&text, "\\", 1);
+        zk_buffer_append(&text, word, 1);
     }
-    fputc('"', to);
+    zk_buffer_append(&text, "\"", 1);
+    zk_cli_put_buffer(to, &text);
 }
 
 /* WORD, with *** for its value if it defines a property that may not be shown. */
@@ -69,7 +73,7 @@ static const char *mask_secret(const char *word, apr_pool_t *pool)
 int zk_verb_print_command(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
     const char *const *argv = zk_verb_command(verbs, words, instance);
-    bool is_terminal = verbs->out == stdout && plat_output_takes_escapes(false);
+    bool is_terminal = plat_is_terminal(verbs->out);
     size_t i;
 
     for (i = 0; argv[i] != NULL; i++) {

@@ -105,7 +105,7 @@ static void show(shadow_t *shadow)
 
     if (err != stderr || !plat_output_takes_escapes(true))
         return;
-    fputs("\r\033[K", err);
+    zk_cli_erase_line(err);
     if (seen->is_following)
         fprintf(err,
                 "leader %" PRId64 ": %" PRId64 " znodes, %" PRId64 " transactions, %" PRId64
@@ -287,7 +287,7 @@ static int finish(shadow_t *shadow, const zk_config_t *member, apr_status_t rv,
         .failure = rv != APR_SUCCESS ? note->text : shadow->failure};
 
     if (shadow->is_shown)
-        fputs("\r\033[K", shadow->verbs->err);
+        zk_cli_erase_line(shadow->verbs->err);
     if (result.failure == NULL && shadow->following_ms < 0)
         result.failure =
             apr_pstrcat(shadow->verbs->pool, "it was stopped before it had the data of a leader",

@@ -12,6 +12,7 @@
 
 #include "base/moment.h"
 #include "base/plat.h"
+#include "cli/export.h"
 #include "zktool/history_progress.h"
 #include "zktool/history_text.h"
 #include "zktool/text.h"
@@ -95,54 +96,38 @@ void zk_tool_visit(const zk_znode_t *top,
 
 /* ---- output ---- */
 
-static void put_json_stat(FILE *to, const zk_znode_t *znode)
+/* End the line of JSON about ZNODE, and write what is left of it. */
+static void end_json(FILE *to, zk_json_writer_t *json, const zk_znode_t *znode)
 {
     zk_stat_t stat;
 
     zk_znode_stat(znode, &stat);
-    fprintf(to,
-            "\"stat\":{\"czxid\":\"0x%" PRIx64 "\",\"mzxid\":\"0x%" PRIx64 "\",\"ctime\":%" PRId64
-            ",\"mtime\":%" PRId64 ",\"version\":%" PRId32 ",\"cversion\":%" PRId32
-            ",\"aversion\":%" PRId32 ",\"ephemeralOwner\":\"0x%" PRIx64 "\",\"dataLength\":%" PRId32
-            ",\"numChildren\":%" PRId32 ",\"pzxid\":\"0x%" PRIx64 "\"}",
-            (uint64_t)stat.czxid, (uint64_t)stat.mzxid, stat.ctime, stat.mtime, stat.version,
-            stat.cversion, stat.aversion, (uint64_t)stat.ephemeral_owner, stat.data_length,
-            stat.num_children, (uint64_t)stat.pzxid);
-}
-
-static void put_json_path(FILE *to, zk_str_t path)
-{
-    fputs("{\"path\":\"", to);
-    zk_tool_put_json(to, path);
-    fputs("\",", to);
+    zk_cli_end_json(json, &stat);
+    zk_cli_put_buffer(to, json->out);
 }
 
 static void get(FILE *to, const zk_past_t *past, const zk_znode_t *znode, bool as_json)
 {
     zk_str_t data = zk_znode_data(znode);
+    zk_buffer_t line = ZK_BUFFER_INIT;
+    zk_json_writer_t json;
 
     if (as_json) {
-        put_json_path(to, past->top);
-        zk_tool_put_json_data(to, "data", data);
-        fputs(",\"acl\":", to);
-        zk_tool_put_json_acl(to, &zk_znode_acl(znode)->acl);
-        putc(',', to);
-        put_json_stat(to, znode);
-        putc('}', to);
-    } else if (zk_str_is_null(data)) {
-        fputs("null", to);
-    } else if (to == stdout && plat_output_takes_escapes(false)) {
-        zk_tool_put_text(to, data); /* control characters could change the terminal */
-    } else {
-        fwrite(data.data, 1, zk_str_size(data), to);
+        zk_cli_begin_json(&json, &line, past->top);
+        zk_cli_json_data(&json, "data", data, false);
+        zk_cli_json_acl(&json, "acl", &zk_znode_acl(znode)->acl);
+        end_json(to, &json, znode);
+        return;
     }
+    data = zk_str_is_null(data) ? zk_str("null") : data;
+    fwrite(data.data, 1, zk_str_size(data), to);
     putc('\n', to);
 }
 
 typedef struct listing {
     FILE *to;
     const zk_znode_t *top;
-    bool as_json;
+    zk_json_writer_t *json; /* of `ls --json`; else NULL */
     int64_t count;
 } listing_t;
 
@@ -153,12 +138,11 @@ static bool list_child(void *baton, const zk_znode_t *znode, zk_str_t path)
     (void)path;
     if (znode == listing->top)
         return true;
-    fputs(listing->count++ > 0 ? (listing->as_json ? "," : ", ") : "", listing->to);
-    if (listing->as_json) {
-        putc('"', listing->to);
-        zk_tool_put_json(listing->to, zk_znode_name(znode));
-        putc('"', listing->to);
+    if (listing->json != NULL) {
+        zk_json_string(listing->json, NULL, zk_znode_name(znode));
+        zk_cli_put_buffer(listing->to, listing->json->out);
     } else {
+        fputs(listing->count++ > 0 ? ", " : "", listing->to);
         zk_tool_put_text(listing->to, zk_znode_name(znode));
     }
     return false;
@@ -166,21 +150,21 @@ static bool list_child(void *baton, const zk_znode_t *znode, zk_str_t path)
 
 static void list(FILE *to, const zk_past_t *past, const zk_znode_t *znode, bool as_json)
 {
-    listing_t listing = {to, znode, as_json, 0};
+    zk_buffer_t line = ZK_BUFFER_INIT;
+    zk_json_writer_t json;
+    listing_t listing = {to, znode, as_json ? &json : NULL, 0};
 
     if (as_json) {
-        put_json_path(to, past->top);
-        fputs("\"children\":", to);
+        zk_cli_begin_json(&json, &line, past->top);
+        zk_json_open_array(&json, "children");
+        zk_tool_visit(znode, list_child, &listing);
+        zk_json_close(&json);
+        end_json(to, &json, znode);
+    } else {
+        putc('[', to);
+        zk_tool_visit(znode, list_child, &listing);
+        fputs("]\n", to);
     }
-    putc('[', to);
-    zk_tool_visit(znode, list_child, &listing);
-    putc(']', to);
-    if (as_json) {
-        putc(',', to);
-        put_json_stat(to, znode);
-        putc('}', to);
-    }
-    putc('\n', to);
 }
 
 static bool list_path(void *baton, const zk_znode_t *znode, zk_str_t path)
@@ -195,59 +179,60 @@ static bool list_path_json(void *baton, const zk_znode_t *znode, zk_str_t path)
 {
     listing_t *listing = baton;
 
-    fputs(znode == listing->top ? "\"" : ",\"", listing->to);
-    zk_tool_put_json(listing->to, path);
-    putc('"', listing->to);
+    (void)znode;
+    zk_json_string(listing->json, NULL, path);
+    zk_cli_put_buffer(listing->to, listing->json->out);
     return true;
 }
 
 static void list_paths_json(FILE *to, const zk_past_t *past, const zk_znode_t *znode)
 {
-    listing_t listing = {to, znode, true, 0};
+    zk_buffer_t line = ZK_BUFFER_INIT;
+    zk_json_writer_t json;
+    listing_t listing = {to, znode, &json, 0};
 
-    put_json_path(to, past->top);
-    fputs("\"paths\":[", to);
+    zk_cli_begin_json(&json, &line, past->top);
+    zk_json_open_array(&json, "paths");
     zk_tool_visit(znode, list_path_json, &listing);
-    fputs("]}\n", to);
+    zk_json_close(&json);
+    zk_cli_end_json(&json, NULL);
+    zk_cli_put_buffer(to, &line);
 }
 
-/* A line as zkcli's export writes it, with the kind and the counter as they are stored. */
+static void put_line(FILE *to, const zk_export_line_t *line)
+{
+    zk_buffer_t text = ZK_BUFFER_INIT;
+
+    zk_export_write(&text, line);
+    zk_cli_put_buffer(to, &text);
+}
+
+/* The kind and the counter are as they are stored. */
 static bool export_znode(void *baton, const zk_znode_t *znode, zk_str_t path)
 {
-    int64_t owner = zk_znode_owner(znode);
+    zk_export_line_t line = {.type = ZK_CLI_LINE_ZNODE, .path = path, .owner = zk_znode_owner(znode)};
     listing_t *listing = baton;
     zk_stat_persisted_t stat;
-    int64_t ttl_ms = 0;
-    FILE *to = listing->to;
 
     if (zk_str_equal_c(path, "/zookeeper") && zk_str_equal_c(zk_znode_name(listing->top), ""))
         return false; /* znodes of the server itself */
     zk_znode_stat_persisted(znode, &stat);
-    put_json_path(to, path);
-    fprintf(to, "\"kind\":\"%s\",", zk_tool_kind_name(owner));
-    if (owner != 0 && zk_owner_kind(owner, false, &ttl_ms) == ZK_ZNODE_TTL)
-        fprintf(to, "\"ttlMs\":%" PRId64 ",", ttl_ms);
-    if (owner != 0 && zk_owner_kind(owner, false, NULL) == ZK_ZNODE_EPHEMERAL)
-        fprintf(to, "\"owner\":\"0x%" PRIx64 "\",", (uint64_t)owner);
-    zk_tool_put_json_data(to, "data", zk_znode_data(znode));
-    fputs(",\"acl\":", to);
-    zk_tool_put_json_acl(to, &zk_znode_acl(znode)->acl);
-    if (stat.cversion > 0)
-        fprintf(to, ",\"nextSequence\":%" PRId32, stat.cversion);
-    fputs("}\n", to);
+    line.kind = zk_tool_kind(line.owner, &line.ttl_ms);
+    line.data = zk_znode_data(znode);
+    line.acl = zk_znode_acl(znode)->acl;
+    line.next_sequence = stat.cversion;
+    put_line(listing->to, &line);
     listing->count++;
     return true;
 }
 
 static void export(FILE *to, const zk_past_t *past, const zk_znode_t *znode)
 {
-    listing_t listing = {to, znode, true, 0};
+    listing_t listing = {to, znode, NULL, 0};
 
-    fputs("{\"format\":\"paddock-export\",\"version\":1,\"root\":\"", to);
-    zk_tool_put_json(to, past->top);
-    fputs("\"}\n", to);
+    put_line(to, &(zk_export_line_t){.type = ZK_CLI_LINE_FIRST, .root = past->top});
     zk_tool_visit(znode, export_znode, &listing);
-    fprintf(to, "{\"end\":true,\"znodes\":%" PRId64 "}\n", listing.count);
+    put_line(to, &(zk_export_line_t){.type = ZK_CLI_LINE_LAST, .znodes = listing.count});
 }
 
 /* ---- the commands ---- */
@@ -300,6 +285,8 @@ static int run(const zk_tool_t *tool, const at_words_t *words, const zk_argument
                 words->name, path, (uint64_t)past->zxid, path);
         return ZK_TOOL_FAILED;
     }
+    if (tool->out == stdout)
+        plat_output_keep_bytes(); /* as zkcli does, so that both write the same bytes on Windows, too */
     print(tool->out, words, past, znode);
     return ZK_TOOL_OK;
 }

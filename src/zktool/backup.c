@@ -104,7 +104,7 @@ static void tell_written(const zk_tool_t *tool, const zk_past_t *past, const cha
     fprintf(tool->out, "%s: %" PRId64 " znodes at zxid 0x%" PRIx64, file,
             zk_tree_count(past->tree) - 1, (uint64_t)past->zxid);
     if (past->time_ms > 0)
-        fprintf(tool->out, " of %s", zk_tool_time(past->time_ms, ZK_TIME_SECONDS, tool->pool));
+        fprintf(tool->out, " of %s", zk_cli_time(past->time_ms, ZK_TIME_SECONDS).text);
     fprintf(tool->out, ", %" PRId64 " bytes\n", (int64_t)info.size);
 }
 

@@ -82,7 +82,7 @@ static void print_certificate(check_t *check, const char *role, const zk_tls_des
     int64_t days = (one->ends_s - check->now_s) / SECONDS_PER_DAY;
 
     fprintf(check->tool->out, "  %s '%s', until %s\n", role, one->subject,
-            zk_tool_time(one->ends_s * 1000, ZK_TIME_SECONDS, pool));
+            zk_cli_time(one->ends_s * 1000, ZK_TIME_SECONDS).text);
     if (one->ends_s <= check->now_s)
         warn(check, ZK_TOOL_FAILED,
              "it has expired: only who has it in the trust store accepts it");

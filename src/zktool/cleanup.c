@@ -21,7 +21,7 @@ static void print_removed(void *baton, const char *path, apr_time_t mtime)
     zk_tool_t *tool = baton;
 
     fprintf(tool->out, "Removing file: %s\t%s\n",
-            zk_tool_time((int64_t)(mtime / 1000), ZK_TIME_SECONDS, tool->pool), path);
+            zk_cli_time((int64_t)(mtime / 1000), ZK_TIME_SECONDS).text, path);
 }
 
 /* The directory version-2 in DIR, or DIR itself if that is its name. */

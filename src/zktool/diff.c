@@ -13,8 +13,6 @@
 #include "zktool/history_text.h"
 #include "zktool/text.h"
 
-enum { VALUE_BYTES_MAX = 200 };
-
 /* A znode that differs; NULL where it does not exist. */
 typedef struct difference {
     zk_str_t path;
@@ -44,7 +42,7 @@ static bool is_same_acl(const zk_znode_t *a, const zk_znode_t *b)
 
 static bool is_same_kind(const zk_znode_t *a, const zk_znode_t *b)
 {
-    return zk_tool_kind_name(zk_znode_owner(a)) == zk_tool_kind_name(zk_znode_owner(b));
+    return zk_tool_kind(zk_znode_owner(a), NULL) == zk_tool_kind(zk_znode_owner(b), NULL);
 }
 
 static bool compare(void *baton, const zk_znode_t *znode, zk_str_t path)
@@ -75,55 +73,59 @@ static int compare_paths(const void *left, const void *right)
 
 /* ---- output ---- */
 
-static void put_side(FILE *to, const zk_znode_t *znode, bool with_acl)
+static void print_side(zk_buffer_t *out, const zk_znode_t *znode, bool with_acl)
 {
-    const char *kind = zk_tool_kind_name(zk_znode_owner(znode));
+    zk_cli_kind_t kind = zk_tool_kind(zk_znode_owner(znode), NULL);
 
-    zk_tool_put_value(to, zk_znode_data(znode), VALUE_BYTES_MAX);
+    zk_cli_print_value(out, zk_znode_data(znode), ZK_TOOL_VALUE_BYTES_MAX);
     if (with_acl) {
-        putc(' ', to);
-        zk_tool_put_acl(to, &zk_znode_acl(znode)->acl);
+        zk_buffer_printf(out, " ");
+        zk_cli_print_acl_entries(out, &zk_znode_acl(znode)->acl);
     }
-    if (strcmp(kind, "persistent") != 0)
-        fprintf(to, " (%s)", kind);
+    if (kind != ZK_CLI_KIND_PERSISTENT)
+        zk_buffer_printf(out, " (%s)", zk_cli_kind_name(kind));
 }
 
 static void put_difference(FILE *to, const difference_t *found)
 {
     bool with_acl =
         found->before != NULL && found->after != NULL && !is_same_acl(found->before, found->after);
+    zk_buffer_t line = ZK_BUFFER_INIT;
 
-    fputs(found->before == NULL ? "create " : found->after == NULL ? "delete " : "change ", to);
-    zk_tool_put_text(to, found->path);
-    putc(' ', to);
+    zk_buffer_printf(&line, "%s ", found->before == NULL ? "create" : found->after == NULL ? "delete" : "change");
+    zk_cli_print_text(&line, found->path);
+    zk_buffer_printf(&line, " ");
     if (found->before != NULL)
-        put_side(to, found->before, with_acl);
+        print_side(&line, found->before, with_acl);
     if (found->before != NULL && found->after != NULL)
-        fputs(" -> ", to);
+        zk_buffer_printf(&line, " -> ");
     if (found->after != NULL)
-        put_side(to, found->after, with_acl);
-    putc('\n', to);
+        print_side(&line, found->after, with_acl);
+    zk_buffer_printf(&line, "\n");
+    zk_cli_put_buffer(to, &line);
 }
 
-static void put_json_side(FILE *to, const char *name, const zk_znode_t *znode)
+static void write_side(zk_json_writer_t *json, const char *key, const zk_znode_t *znode)
 {
     if (znode == NULL)
         return;
-    fprintf(to, ",\"%s\":{\"kind\":\"%s\",", name, zk_tool_kind_name(zk_znode_owner(znode)));
-    zk_tool_put_json_data(to, "data", zk_znode_data(znode));
-    fputs(",\"acl\":", to);
-    zk_tool_put_json_acl(to, &zk_znode_acl(znode)->acl);
-    putc('}', to);
+    zk_json_open_object(json, key);
+    zk_json_text(json, "kind", zk_cli_kind_name(zk_tool_kind(zk_znode_owner(znode), NULL)));
+    zk_cli_json_data(json, "data", zk_znode_data(znode), false);
+    zk_cli_json_acl(json, "acl", &zk_znode_acl(znode)->acl);
+    zk_json_close(json);
 }
 
 static void put_json_difference(FILE *to, const difference_t *found)
 {
-    fputs("{\"path\":\"", to);
-    zk_tool_put_json(to, found->path);
-    putc('"', to);
-    put_json_side(to, "before", found->before);
-    put_json_side(to, "after", found->after);
-    fputs("}\n", to);
+    zk_buffer_t line = ZK_BUFFER_INIT;
+    zk_json_writer_t json;
+
+    zk_cli_begin_json(&json, &line, found->path);
+    write_side(&json, "before", found->before);
+    write_side(&json, "after", found->after);
+    zk_cli_end_json(&json, NULL);
+    zk_cli_put_buffer(to, &line);
 }
 
 /* ---- the command ---- */

@@ -22,8 +22,7 @@
 #include "zktool/history_text.h"
 #include "zktool/text.h"
 
-/* Longer values are cut in the text form. */
-enum { VALUE_BYTES_MAX = 200, FLUSH_EVERY_MS = 200 };
+enum { FLUSH_EVERY_MS = 200 };
 
 typedef struct job {
     zk_tool_t *tool;
@@ -40,7 +39,6 @@ typedef struct job {
     zk_tool_progress_t progress;
     int64_t changes;
     int64_t flushed_ms;
-    apr_pool_t *line_pool;
     int code;
 } job_t;
 
@@ -55,12 +53,7 @@ static void print_change(void *baton, const zk_change_t *change)
     if (job->only && !zk_str_equal(change->path, job->path))
         return;
     zk_tool_progress_clear(&job->progress);
-    if (job->as_json) {
-        zk_tool_put_json_change(out, change);
-    } else {
-        apr_pool_clear(job->line_pool);
-        zk_tool_put_change(out, change, VALUE_BYTES_MAX, job->line_pool);
-    }
+    zk_tool_put_change(out, change, job->as_json);
     job->changes++;
     now_ms = plat_monotonic_ms();
     if (now_ms - job->flushed_ms >= FLUSH_EVERY_MS) {
@@ -175,7 +168,7 @@ static void say_what_is_missing(job_t *job)
     int64_t time_ms = zk_history_time_after(history, -1, job->tool->pool);
     const char *start = time_ms >= 0
                             ? apr_pstrcat(job->tool->pool, "the logs begin at ",
-                                          zk_tool_time(time_ms, ZK_TIME_ISO, job->tool->pool), NULL)
+                                          zk_cli_time(time_ms, ZK_TIME_ISO).text, NULL)
                             : "there are no logs yet, only a snapshot";
 
     if (!job->begins_before_logs)
@@ -193,7 +186,7 @@ static void say_what_is_missing(job_t *job)
 static apr_status_t find_start(job_t *job, const char *text, zk_note_t *note)
 {
     zk_moment_t moment;
-    apr_status_t rv = zk_tool_read_moment(&moment, "--from", text, job->tool->pool, note);
+    apr_status_t rv = zk_tool_read_moment(&moment, "--from", text, note);
 
     if (rv != APR_SUCCESS)
         return rv;
@@ -236,7 +229,6 @@ int zk_tool_history(zk_tool_t *tool, const zk_arguments_t *arguments)
     zk_tool_progress_clear(&job.progress);
     if (rv != APR_SUCCESS)
         return zk_tool_fail(tool, "history", rv, &note);
-    apr_pool_create(&job.line_pool, tool->pool);
     begin(&job);
     print_changes(&job);
     zk_tool_progress_clear(&job.progress);

@@ -166,12 +166,12 @@ static const char *describe_start(const zk_history_t *history, apr_pool_t *pool)
     int64_t time_ms = zk_history_time_after(history, -1, pool);
 
     return time_ms >= 0
-               ? apr_pstrcat(pool, "they begin at ", zk_tool_time(time_ms, ZK_TIME_ISO, pool), NULL)
+               ? apr_pstrcat(pool, "they begin at ", zk_cli_time(time_ms, ZK_TIME_ISO).text, NULL)
                : "there are no logs yet, only a snapshot";
 }
 
 apr_status_t zk_tool_read_moment(zk_moment_t *moment, const char *option, const char *text,
-                                 apr_pool_t *pool, zk_note_t *note)
+                                 zk_note_t *note)
 {
     const char *blank = *option != '\0' ? " " : "";
     int64_t now_ms = plat_wall_ms();
@@ -180,7 +180,7 @@ apr_status_t zk_tool_read_moment(zk_moment_t *moment, const char *option, const 
         return zk_note(note, ZK_E_USAGE, "%s%s'%s' %s", option, blank, text, moment->why);
     if (!moment->is_zxid && moment->time_ms > now_ms)
         return zk_note(note, ZK_E_USAGE, "%s%s'%s' is in the future: it is %s", option, blank, text,
-                       zk_tool_time(now_ms, ZK_TIME_SECONDS, pool));
+                       zk_cli_time(now_ms, ZK_TIME_SECONDS).text);
     return APR_SUCCESS;
 }
 
@@ -189,7 +189,7 @@ apr_status_t zk_tool_find_moment(int64_t *zxid, const zk_history_t *history, con
 {
     zk_moment_t moment;
     zk_note_t gap = {""};
-    apr_status_t rv = zk_tool_read_moment(&moment, option, text, pool, note);
+    apr_status_t rv = zk_tool_read_moment(&moment, option, text, note);
 
     if (rv != APR_SUCCESS)
         return rv;

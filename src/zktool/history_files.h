@@ -30,7 +30,7 @@ apr_status_t zk_tool_add_rest(const zk_history_t *history, apr_status_t rv, apr_
 
 /* Read a moment for OPTION; ZK_E_USAGE if TEXT is none or is in the future. */
 apr_status_t zk_tool_read_moment(zk_moment_t *moment, const char *option, const char *text,
-                                 apr_pool_t *pool, zk_note_t *note);
+                                 zk_note_t *note);
 
 /* Remove a slash at the end of *PATH, as typed.  ZK_E_USAGE if it cannot be a znode's. */
 apr_status_t zk_tool_take_path(const char **path, apr_pool_t *pool, zk_note_t *note);

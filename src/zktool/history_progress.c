@@ -18,13 +18,13 @@ static void show(void *baton, int64_t done, int64_t total, int64_t time_ms)
         return;
     progress->next_ms = now_ms + EVERY_MS;
     progress->is_shown = true;
-    apr_pool_clear(progress->pool);
+    zk_cli_erase_line(progress->err);
     if (total < 0)
-        fprintf(progress->err, "\r\033[Kreading a snapshot: %" PRId64 " znodes", done);
+        fprintf(progress->err, "reading a snapshot: %" PRId64 " znodes", done);
     else
-        fprintf(progress->err, "\r\033[Kreading logs: %" PRId64 " of %" PRId64 " MB, %s",
+        fprintf(progress->err, "reading logs: %" PRId64 " of %" PRId64 " MB, %s",
                 done / 1000000, total / 1000000,
-                zk_tool_time(time_ms, ZK_TIME_SECONDS, progress->pool));
+                zk_cli_time(time_ms, ZK_TIME_SECONDS).text);
     fflush(progress->err);
 }
 
@@ -35,7 +35,6 @@ void zk_tool_progress_begin(zk_tool_progress_t *progress, const zk_tool_t *tool,
     progress->err = tool->err;
     if (tool->err != stderr || !plat_output_takes_escapes(true))
         return;
-    apr_pool_create(&progress->pool, tool->pool);
     progress->next_ms = plat_monotonic_ms() + AFTER_MS;
     history->progress = show;
     history->progress_baton = progress;
@@ -45,7 +44,7 @@ void zk_tool_progress_clear(zk_tool_progress_t *progress)
 {
     if (!progress->is_shown)
         return;
-    fputs("\r\033[K", progress->err);
+    zk_cli_erase_line(progress->err);
     fflush(progress->err);
     progress->is_shown = false;
 }

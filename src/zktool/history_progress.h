@@ -9,7 +9,6 @@ typedef struct zk_tool_progress {
     FILE *err;
     int64_t next_ms; /* monotonic; when the line is written next */
     bool is_shown;
-    apr_pool_t *pool; /* cleared for each line */
 } zk_tool_progress_t;
 
 /* From now on show the progress of work on HISTORY in one line of standard error, if that is a

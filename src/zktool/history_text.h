@@ -1,36 +1,18 @@
-/* history_text.h -- prints changes of znodes, values and ACLs, as text or JSON.
- *
- * Both forms are those of `zkcli watch --from`, with the old values added: one line for each
- * change; zxids and session ids as 0x..., data that is not text as base64. */
+/* history_text.h -- describes changes and znodes of the past to the printers of cli. */
 #ifndef ZK_ZKTOOL_HISTORY_TEXT_H
 #define ZK_ZKTOOL_HISTORY_TEXT_H
 
-#include <stdio.h>
-#include <apr_pools.h>
-
+#include "cli/output.h"
+#include "cli/print.h"
 #include "history/past.h"
 
-/* "2026-12-24 02:40:05.123 0x5 0x100001c82df0000 setData /app "old" -> "new"".  Values above
- * VALUE_BYTES_MAX are cut; 0: none is. */
-void zk_tool_put_change(FILE *to, const zk_change_t *change, int32_t value_bytes_max,
-                        apr_pool_t *scratch);
+/* Longer values are cut in lines of text. */
+enum { ZK_TOOL_VALUE_BYTES_MAX = 200 };
 
-/* One JSON object in a line. */
-void zk_tool_put_json_change(FILE *to, const zk_change_t *change);
+/* Write CHANGE as a line (cli/change.h). */
+void zk_tool_put_change(FILE *to, const zk_change_t *change, bool as_json);
 
-/* DATA in quotes and escaped as in JSON, null, or base64:...  Cut as above. */
-void zk_tool_put_value(FILE *to, zk_str_t data, int32_t bytes_max);
-
-/* `"KEY":...` with text or null, or `"KEYBase64":...`. */
-void zk_tool_put_json_data(FILE *to, const char *key, zk_str_t data);
-
-/* world:anyone:cdrwa,... */
-void zk_tool_put_acl(FILE *to, const zk_acl_vector_t *acl);
-
-/* [{"scheme":"world","id":"anyone","perms":"cdrwa"},...] */
-void zk_tool_put_json_acl(FILE *to, const zk_acl_vector_t *acl);
-
-/* "persistent", "ephemeral", "container" or "ttl", for a stored ephemeralOwner. */
-const char *zk_tool_kind_name(int64_t owner);
+/* The kind of a znode with the stored ephemeralOwner OWNER; TTL_MS may be NULL. */
+zk_cli_kind_t zk_tool_kind(int64_t owner, int64_t *ttl_ms);
 
 #endif

@@ -254,7 +254,7 @@ static void say_done(const restore_job_t *job)
     fprintf(out, "%s %" PRId64 " znodes as of zxid 0x%" PRIx64, job->dry_run ? "would restore" : "restored",
             zk_tree_count(job->past->tree) - 1 /* the root counts twice */, (uint64_t)job->past->zxid);
     if (job->past->time_ms > 0)
-        fprintf(out, " (%s)", zk_tool_time(job->past->time_ms, ZK_TIME_ISO, job->tool->pool));
+        fprintf(out, " (%s)", zk_cli_time(job->past->time_ms, ZK_TIME_ISO).text);
     fprintf(out, ", as the beginning of epoch %" PRId64 "\n", job->epoch);
     if (job->ids_count == 0)
         fprintf(out, "  dataDir=%s\n", job->to);

@@ -13,6 +13,7 @@
 #include <apr_file_info.h>
 #include <apr_time.h>
 
+#include "base/base64.h"
 #include "base/plat.h"
 #include "store/datadir.h"
 #include "zktool/snapshot_tree.h"
@@ -20,7 +21,6 @@
 
 typedef struct printer {
     FILE *out;
-    apr_pool_t *scratch;
     bool with_data;
     int64_t last_zxid;
     int inode;
@@ -34,7 +34,7 @@ static void print_hex(FILE *out, const char *name, int64_t value)
 
 static void print_time(const printer_t *printer, const char *name, int64_t ms)
 {
-    fprintf(printer->out, "  %s = %s\n", name, zk_tool_time(ms, ZK_TIME_DATE, printer->scratch));
+    fprintf(printer->out, "  %s = %s\n", name, zk_cli_time(ms, ZK_TIME_DATE).text);
 }
 
 static void print_node(printer_t *printer, const zk_snapshot_node_t *node)
@@ -55,13 +55,15 @@ static void print_node(printer_t *printer, const zk_snapshot_node_t *node)
             stat->cversion, stat->version, stat->aversion);
     print_hex(out, "ephemeralOwner", stat->ephemeral_owner);
     if (printer->with_data) {
-        fputs("  data = ", out);
-        zk_tool_put_base64(out, node->data);
-        putc('\n', out);
+        zk_buffer_t line = ZK_BUFFER_INIT;
+
+        zk_buffer_printf(&line, "  data = ");
+        zk_base64_encode(&line, node->data.data, zk_str_size(node->data));
+        zk_buffer_printf(&line, "\n");
+        zk_cli_put_buffer(out, &line);
     } else {
         fprintf(out, "  dataLength = %" PRId32 "\n", node->data_length);
     }
-    apr_pool_clear(printer->scratch);
 }
 
 static void print_nodes(printer_t *printer, const zk_snapshot_node_t *node)
@@ -105,12 +107,19 @@ static void print_sessions(const printer_t *printer, const zk_snapshot_tree_t *t
 
 static void print_json(printer_t *printer, const zk_snapshot_node_t *node)
 {
+    zk_buffer_t text = ZK_BUFFER_INIT;
+    zk_json_writer_t json;
     uint32_t i;
 
-    fprintf(printer->out, ",%s{\"name\":\"", node->children_count > 0 ? "[" : "");
-    zk_tool_put_json(printer->out, zk_snapshot_node_name(node));
-    fprintf(printer->out, "\",\"asize\":%" PRId32 ",\"dsize\":%" PRId32 ",\"dev\":0,\"ino\":%d}",
-            node->data_length, node->data_length, ++printer->inode);
+    zk_buffer_printf(&text, ",%s", node->children_count > 0 ? "[" : "");
+    zk_json_begin_line(&json, &text);
+    zk_json_string(&json, "name", zk_snapshot_node_name(node));
+    zk_json_integer(&json, "asize", node->data_length);
+    zk_json_integer(&json, "dsize", node->data_length);
+    zk_json_integer(&json, "dev", 0);
+    zk_json_integer(&json, "ino", ++printer->inode);
+    zk_json_close(&json);
+    zk_cli_put_buffer(printer->out, &text);
     for (i = 0; i < node->children_count; i++)
         print_json(printer, node->children[i]);
     if (node->children_count > 0)
@@ -124,7 +133,6 @@ static int print_snapshot(zk_tool_t *tool, const char *file, bool with_data, boo
     zk_note_t note = {""};
     int64_t zxid;
 
-    apr_pool_create(&printer.scratch, tool->pool);
     if (zk_snapshot_tree_read(&tree, file, with_data, tool->pool, &note) != APR_SUCCESS) {
         fprintf(tool->err, "%s\n", note.text);
         return ZK_TOOL_FAILED;

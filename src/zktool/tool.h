@@ -11,6 +11,7 @@
 #include <apr_pools.h>
 
 #include "cli/options.h"
+#include "cli/output.h"
 
 typedef struct zk_tool {
     FILE *in;

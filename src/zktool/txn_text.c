@@ -190,13 +190,12 @@ static void put_body(FILE *to, int32_t type, const zk_txn_body_t *body)
     }
 }
 
-void zk_tool_put_txn(FILE *to, const zk_txn_decoded_t *txn, zk_time_form_t form,
-                     apr_pool_t *scratch)
+void zk_tool_put_txn(FILE *to, const zk_txn_decoded_t *txn, zk_time_form_t form)
 {
     const zk_txn_header_t *header = &txn->header;
 
     fprintf(to, "%s session 0x%" PRIx64 " cxid 0x%" PRIx32 " zxid 0x%" PRIx64 " ",
-            zk_tool_time(header->time, form, scratch), (uint64_t)header->client_id,
+            zk_cli_time(header->time, form).text, (uint64_t)header->client_id,
             (uint32_t)header->cxid, (uint64_t)header->zxid);
     put_type(to, header->type);
     putc(' ', to);

@@ -42,7 +42,6 @@ typedef struct txnlog_job {
     zk_tool_t *tool;
     txnlog_words_t words;
     zk_txnlog_reader_t *reader;
-    apr_pool_t *scratch;
     const char *output; /* path of the file being written, NULL: none */
     apr_file_t *file;
     int64_t written;
@@ -178,7 +177,7 @@ static void print_record(const txnlog_job_t *job, const zk_txnlog_item_t *item, 
 {
     fputs(prefix, job->tool->out);
     if (item->decoded) {
-        zk_tool_put_txn(job->tool->out, &item->txn, job->words.form, job->scratch);
+        zk_tool_put_txn(job->tool->out, &item->txn, job->words.form);
         return;
     }
     fprintf(job->tool->out, "record of zxid 0x%" PRIx64 " at offset %" PRId64 " does not decode\n",
@@ -242,7 +241,6 @@ static int take_records(txnlog_job_t *job)
     for (;;) {
         apr_status_t rv = zk_txnlog_next(job->reader, &item, &job->note);
 
-        apr_pool_clear(job->scratch);
         if (rv != APR_SUCCESS) {
             fprintf(job->tool->err, "%s\n", job->note.text);
             return ZK_TOOL_FAILED;
@@ -400,7 +398,6 @@ int zk_tool_txnlog(zk_tool_t *tool, const zk_arguments_t *arguments)
         fprintf(tool->err, "File doesn't exist or not readable: %s\n", job.words.file);
         return ZK_TOOL_FAILED;
     }
-    apr_pool_create(&job.scratch, tool->pool);
     rv = zk_txnlog_reader_open_packed(&job.reader, job.words.file, RECORD_BYTES_MAX, tool->pool,
                                       &job.note);
     if (rv == ZK_E_CORRUPT) {

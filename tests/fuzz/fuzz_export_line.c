@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/mask.h"
-#include "zkcli/dump.h"
+#include "cli/export.h"
 #include "wire/codec.h"
 
 static void check_mask(const uint8_t *data, size_t size)
@@ -25,12 +25,12 @@ static void check_mask(const uint8_t *data, size_t size)
     zk_buffer_free(&shown);
 }
 
-static void check_same(const zk_cli_dump_t *a, const zk_cli_dump_t *b)
+static void check_same(const zk_export_line_t *a, const zk_export_line_t *b)
 {
     int32_t i;
 
-    ZK_ASSERT(a->line == b->line);
-    if (a->line != ZK_CLI_LINE_ZNODE)
+    ZK_ASSERT(a->type == b->type);
+    if (a->type != ZK_CLI_LINE_ZNODE)
         return;
     ZK_ASSERT(zk_str_equal(a->path, b->path) && zk_str_equal(a->data, b->data));
     ZK_ASSERT(a->kind == b->kind && a->next_sequence == b->next_sequence);
@@ -43,14 +43,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     zk_arena_t *arena = zk_arena_create();
     zk_buffer_t line = ZK_BUFFER_INIT;
-    zk_cli_dump_t dump;
-    zk_cli_dump_t again;
+    zk_export_line_t dump;
+    zk_export_line_t again;
     zk_note_t note;
 
     check_mask(data, size);
-    if (zk_cli_dump_read(&dump, zk_str_n((const char *)data, size), arena, &note)) {
-        zk_cli_dump_write(&line, &dump);
-        ZK_ASSERT(zk_cli_dump_read(
+    if (zk_export_read(&dump, zk_str_n((const char *)data, size), arena, &note)) {
+        zk_export_write(&line, &dump);
+        ZK_ASSERT(zk_export_read(
             &again, zk_str_n((const char *)zk_buffer_bytes(&line), zk_buffer_size(&line)), arena,
             &note));
         check_same(&dump, &again);

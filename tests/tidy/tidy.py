@@ -58,6 +58,10 @@ BOUND_THE_DISK = {"server/space.h", "server/restore_thread.c"}
 BOUND_BY_OWNER = {"server/worker.c", "server/worker.h"}
 HOLDS_MEMORY = re.compile(r"\bzk_(?:queue_create|log_output_create|worker_init)\(|"
                           r"_BYTES(?:_MAX)?\b[ =]+[\w() ]*?\b(?:(\d+)\)? \* 1024 \* 1024|(\d+)\)? << 20)")
+# Output of stdio that cli/output.h passes through the mask for terminals, and ways past it.
+PRINTS = re.compile(r"(?<![\w.>])(?:(fprintf|vfprintf|fputs|fputc|putc|fwrite)|"
+                    r"printf|vprintf|puts|putchar|perror|apr_file_open_(?:flags_)?std(?:out|err))\s*\(")
+PRINT_THEMSELVES = {"base", "libpaddock"}
 INCLUDE = re.compile(r'^\s*#\s*include\s+([<"])([^>"]+)[>"]')
 CALL = re.compile(r"(?<![\w.>])(%s)\s*\(" % "|".join(BANNED))
 
@@ -167,6 +171,27 @@ class House:
             if f"#ifndef {guard}" not in text:
                 self.say("guards", path, 1, f"include guard {guard} is missing")
 
+    def includes_mask(self, name, seen):
+        """Does src/NAME include cli/output.h, also through other headers?"""
+        file = self.checkout / "src" / name
+        if name == "cli/output.h" or name in seen or not file.exists():
+            return name == "cli/output.h"
+        seen.add(name)
+        return any(self.includes_mask(other, seen)
+                   for other in re.findall(r'^#include "([^"]+)"', file.read_text(encoding="utf-8"), re.M))
+
+    def check_output(self, path, text):
+        """Nothing is printed without the mask for terminals."""
+        if path.parts[0] != "src" or path.parts[1] in PRINT_THEMSELVES:
+            return
+        code = strip_comments(text)
+        calls = list(PRINTS.finditer(code))
+        is_masked = calls and self.includes_mask("/".join(path.parts[1:]), set())
+        for match in calls:
+            if not (match[1] and is_masked):
+                self.say("calls", path, code.count("\n", 0, match.start()) + 1,
+                         "output without the mask for terminals: include cli/output.h, and use its functions")
+
     def check_keys(self):
         """Each key of config.def acts, or the table of idle.c names it."""
         room = self.checkout / "src/config"
@@ -218,6 +243,7 @@ class House:
             lines = text.splitlines()
             self.check_includes(path, lines)
             self.check_text(path, text, lines)
+            self.check_output(path, text)
         for path, line, what in pages.findings(self.checkout):
             self.say("links", path, line, what)
         for path, line, what in covered.findings(self.checkout):

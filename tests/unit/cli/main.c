@@ -4,6 +4,8 @@
 extern const zk_test_suite_t suite_auth_file;
 extern const zk_test_suite_t suite_connect;
 extern const zk_test_suite_t suite_options;
+extern const zk_test_suite_t suite_print;
+extern const zk_test_suite_t suite_export;
 extern const zk_test_suite_t suite_program;
 
 int main(int argc, const char *const *argv)
@@ -12,6 +14,8 @@ int main(int argc, const char *const *argv)
         &suite_auth_file,
         &suite_connect,
         &suite_options,
+        &suite_print,
+        &suite_export,
         &suite_program,
         NULL,
     };

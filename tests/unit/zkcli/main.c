@@ -2,7 +2,7 @@
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_words, suite_dialect, suite_print, suite_commands,
-    suite_quota, suite_shell, suite_line, suite_choices, suite_history, suite_spelling, suite_json,
+    suite_quota, suite_shell, suite_line, suite_choices, suite_history, suite_spelling,
     suite_tools, suite_members;
 
 int main(int argc, const char *const *argv)
@@ -10,7 +10,7 @@ int main(int argc, const char *const *argv)
     static const zk_test_suite_t *const suites[] = {
         &suite_words,     &suite_dialect,  &suite_print,    &suite_commands,
         &suite_quota,         &suite_shell,    &suite_line,     &suite_choices,
-        &suite_history,       &suite_spelling, &suite_json,     &suite_tools,
+        &suite_history,       &suite_spelling,     &suite_tools,
         &suite_members, NULL};
 
     return zk_test_run(argc, argv, suites);

@@ -6,6 +6,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "cli/print.h"
 #include "lib/texts.h"
 #include "lib/zk_test.h"
 
@@ -47,8 +48,7 @@ static void a_stat_block_has_its_eleven_lines(void)
 
     const char *created;
 
-    zk_cli_print_date(&out, stat.ctime);
-    created = printed();
+    created = apr_pstrdup(zk_test_pool(), zk_cli_time(stat.ctime, ZK_TIME_DATE).text);
     zk_cli_print_stat(&out, &stat);
     CU_ASSERT_STRING_EQUAL(printed(), apr_pstrcat(zk_test_pool(), "cZxid = 0x8\nctime = ", created,
                                                   "\nmZxid = 0xffa202d3af010001\nmtime = ", created,
@@ -60,35 +60,6 @@ static void a_stat_block_has_its_eleven_lines(void)
                                                   "dataLength = 24\n"
                                                   "numChildren = 2\n",
                                                   NULL));
-}
-
-static void dates_have_english_names_and_the_zone_before_the_year(void)
-{
-    static const struct {
-        int64_t time_ms;
-        const char *text;
-    } cases[] = {{-1, "Wed Dec 31 23:59:59 UTC 1969"},
-                 {0, "Thu Jan 01 00:00:00 UTC 1970"},
-                 {951782400999, "Tue Feb 29 00:00:00 UTC 2000"},
-                 {1795342923000, "Sun Nov 22 10:22:03 UTC 2026"}};
-    plat_local_time_t local;
-    size_t i;
-
-    if (!plat_local_time(&local, 0) || strcmp(local.zone, "UTC") != 0)
-        return; /* a system whose zone the environment does not set */
-    for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        zk_cli_print_date(&out, cases[i].time_ms);
-        CU_ASSERT_STRING_EQUAL(printed(), cases[i].text);
-    }
-}
-
-static void a_date_that_the_calendar_does_not_have_is_printed_as_a_number(void)
-{
-    const char *text;
-
-    zk_cli_print_date(&out, INT64_MAX);
-    text = printed();
-    CU_ASSERT_TRUE(strcmp(text, "9223372036854775807") == 0 || strlen(text) > 20);
 }
 
 static void lists_are_sorted_upper_case_first(void)
@@ -250,10 +221,6 @@ static void the_old_order_of_children_is_that_of_javas_hash_table(void)
 
 static const zk_test_t tests[] = {
     {"a stat block has its eleven lines", a_stat_block_has_its_eleven_lines},
-    {"dates have English names and the zone before the year",
-     dates_have_english_names_and_the_zone_before_the_year},
-    {"a date that the calendar does not have is printed as a number",
-     a_date_that_the_calendar_does_not_have_is_printed_as_a_number},
     {"lists are sorted, upper case first", lists_are_sorted_upper_case_first},
     {"each ACL entry is printed in two lines, with its permissions in a fixed order",
      each_acl_entry_is_printed_in_two_lines_with_its_permissions_in_a_fixed_order},

@@ -1,11 +1,10 @@
-/* test_json.c -- tests writing and reading JSON, the lines of an export, and masked control
- * characters. */
-#include "zkcli/json.h"
+/* test_export.c -- tests the reader of JSON, and the lines of an export. */
+#include "cli/export.h"
 
 #include <string.h>
 #include <apr_strings.h>
 
-#include "zkcli/dump.h"
+#include "cli/json_reader.h"
 #include "lib/json.h"
 #include "lib/texts.h"
 #include "lib/zk_test.h"
@@ -26,60 +25,6 @@ static void teardown(void)
 {
     zk_buffer_free(&out);
     zk_arena_destroy(arena);
-}
-
-static void strings_are_escaped_to_printable_characters(void)
-{
-    zk_cli_json_string(&out, zk_str("a\"b\\c/\n\t\r \x01\x7f\xc2\x9b\xe2\x80\xae\xff 数据"));
-    CU_ASSERT_STRING_EQUAL(
-        zk_test_take_buffer(&out),
-        "\"a\\\"b\\\\c/\\n\\t\\r \\u0001\\u007f\\u009b\\u202e\\ufffd \xe6\x95\xb0\xe6\x8d\xae\"");
-    zk_cli_json_string(&out, ZK_STR_NULL);
-    CU_ASSERT_STRING_EQUAL(zk_test_take_buffer(&out), "\"\"");
-}
-
-static void data_that_is_not_text_is_written_as_base64(void)
-{
-    static const struct {
-        const char *bytes;
-        size_t size;
-        const char *json;
-    } cases[] = {
-        {"", 0, "\"data\":\"\""},
-        {"a\nb", 3, "\"data\":\"a\\nb\""},
-        {"\xef\xbf\xbd", 3, "\"data\":\"\xef\xbf\xbd\""}, /* U+FFFD itself is text */
-        {"a\0b", 3, "\"dataBase64\":\"YQBi\""},
-        {"\x1b", 1, "\"dataBase64\":\"Gw==\""},
-        {"\xff", 1, "\"dataBase64\":\"/w==\""},
-        {"\xc2\x80", 2, "\"dataBase64\":\"woA=\""},
-        {"\xc0\x80", 2, "\"dataBase64\":\"wIA=\""},     /* overlong */
-        {"\xed\xa0\x80", 3, "\"dataBase64\":\"7aCA\""}, /* a surrogate */
-        {"\xf4\x90\x80\x80", 4, "\"dataBase64\":\"9JCAgA==\""},
-        {"\xe6\x95", 2, "\"dataBase64\":\"5pU=\""}, /* cut off */
-    };
-    size_t i;
-
-    for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        zk_cli_json_data(&out, zk_str_n(cases[i].bytes, cases[i].size), false);
-        CU_ASSERT_STRING_EQUAL(zk_test_take_buffer(&out), cases[i].json);
-    }
-    zk_cli_json_data(&out, ZK_STR_NULL, true);
-    CU_ASSERT_STRING_EQUAL(zk_test_take_buffer(&out), "\"data\":null");
-    zk_cli_json_data(&out, zk_str("x"), true);
-    CU_ASSERT_STRING_EQUAL(zk_test_take_buffer(&out), "\"dataBase64\":\"eA==\"");
-}
-
-static void numbers_of_64_bits_are_written_as_strings(void)
-{
-    zk_stat_t stat = {1, INT64_MIN, 3, 4, 5, 6, 7, -1, 9, 10, 11};
-
-    zk_cli_json_stat(&out, &stat);
-    CU_ASSERT_STRING_EQUAL(
-        zk_test_take_buffer(&out),
-        "{\"czxid\":\"0x1\",\"mzxid\":\"0x8000000000000000\",\"ctime\":3,\"mtime\":4,"
-        "\"version\":5,\"cversion\":6,\"aversion\":7,\"ephemeralOwner\":"
-        "\"0xffffffffffffffff\",\"dataLength\":9,\"numChildren\":10,\"pzxid\":"
-        "\"0xb\"}");
 }
 
 static bool read_string(const char *text, zk_str_t *value)
@@ -157,9 +102,9 @@ static void integers_are_decimal_and_have_limits(void)
 static zk_acl_t acl_entries[] = {{ZK_PERM_ALL, {{"world", 5}, {"anyone", 6}}},
                                  {ZK_PERM_READ, {{"digest", 6}, {"u:a,b=", 6}}}};
 
-static zk_cli_dump_t make_dump(void)
+static zk_export_line_t make_dump(void)
 {
-    zk_cli_dump_t dump = {.line = ZK_CLI_LINE_ZNODE, .kind = ZK_CLI_KIND_TTL, .ttl_ms = 77};
+    zk_export_line_t dump = {.type = ZK_CLI_LINE_ZNODE, .kind = ZK_CLI_KIND_TTL, .ttl_ms = 77};
 
     dump.path = zk_str("/a/\xe6\x95\xb0 \"q\"");
     dump.data = zk_str_n("\0\x01", 2);
@@ -171,12 +116,12 @@ static zk_cli_dump_t make_dump(void)
 
 static void a_line_of_an_export_is_read_to_the_same_values(void)
 {
-    zk_cli_dump_t dump = make_dump();
-    zk_cli_dump_t read;
+    zk_export_line_t dump = make_dump();
+    zk_export_line_t read;
 
-    zk_cli_dump_write(&out, &dump);
-    CU_ASSERT_TRUE_FATAL(zk_cli_dump_read(&read, zk_str(zk_test_take_buffer(&out)), arena, &note));
-    CU_ASSERT_EQUAL(read.line, ZK_CLI_LINE_ZNODE);
+    zk_export_write(&out, &dump);
+    CU_ASSERT_TRUE_FATAL(zk_export_read(&read, zk_str(zk_test_take_buffer(&out)), arena, &note));
+    CU_ASSERT_EQUAL(read.type, ZK_CLI_LINE_ZNODE);
     CU_ASSERT_TRUE(zk_str_equal(read.path, dump.path));
     CU_ASSERT_EQUAL(read.kind, ZK_CLI_KIND_TTL);
     CU_ASSERT_EQUAL(read.ttl_ms, 77);
@@ -189,13 +134,13 @@ static void a_line_of_an_export_is_read_to_the_same_values(void)
 
 static void other_json_parsers_can_read_a_line_of_an_export(void)
 {
-    zk_cli_dump_t dump = make_dump();
+    zk_export_line_t dump = make_dump();
     const zk_json_t *json;
 
     dump.kind = ZK_CLI_KIND_EPHEMERAL;
     dump.owner = 0x1000000000000001;
     dump.data = zk_str("x\ty");
-    zk_cli_dump_write(&out, &dump);
+    zk_export_write(&out, &dump);
     json = zk_json_parse((const char *)zk_buffer_bytes(&out), zk_buffer_size(&out) - 1,
                          zk_test_pool());
     CU_ASSERT_PTR_NOT_NULL_FATAL(json);
@@ -208,23 +153,23 @@ static void other_json_parsers_can_read_a_line_of_an_export(void)
 /* A line that is cut or changed in one byte is read completely or refused. */
 static void a_damaged_line_is_never_read_partly(void)
 {
-    zk_cli_dump_t dump = make_dump();
-    zk_cli_dump_t read;
+    zk_export_line_t dump = make_dump();
+    zk_export_line_t read;
     const char *text;
     size_t size;
     size_t i;
 
-    zk_cli_dump_write(&out, &dump);
+    zk_export_write(&out, &dump);
     text = zk_test_take_buffer(&out);
     size = strlen(text) - 1;
     for (i = 0; i < size; i++) {
         char *changed = apr_pstrdup(zk_test_pool(), text);
 
-        CU_ASSERT_FALSE(zk_cli_dump_read(&read, zk_str_n(text, i), arena, &note));
+        CU_ASSERT_FALSE(zk_export_read(&read, zk_str_n(text, i), arena, &note));
         changed[i] ^= 0x10;
-        if (!zk_cli_dump_read(&read, zk_str(changed), arena, &note))
+        if (!zk_export_read(&read, zk_str(changed), arena, &note))
             continue;
-        CU_ASSERT_EQUAL(read.line, ZK_CLI_LINE_ZNODE);
+        CU_ASSERT_EQUAL(read.type, ZK_CLI_LINE_ZNODE);
         CU_ASSERT_TRUE(read.path.length > 0 && read.acl.count > 0);
     }
 }
@@ -247,9 +192,6 @@ static void the_next_sequence_number_is_computed_from_the_stat(void)
 }
 
 static const zk_test_t tests[] = {
-    {"strings are escaped to printable characters", strings_are_escaped_to_printable_characters},
-    {"data that is not text is written as base64", data_that_is_not_text_is_written_as_base64},
-    {"numbers of 64 bits are written as strings", numbers_of_64_bits_are_written_as_strings},
     {"strings are read with their escapes", strings_are_read_with_their_escapes},
     {"malformed strings are refused", malformed_strings_are_refused},
     {"integers are decimal and have limits", integers_are_decimal_and_have_limits},
@@ -262,4 +204,4 @@ static const zk_test_t tests[] = {
      the_next_sequence_number_is_computed_from_the_stat},
     {NULL, NULL}};
 
-ZK_TEST_SUITE(suite_json, "zkcli/json", tests, setup, teardown);
+ZK_TEST_SUITE(suite_export, "cli/export", tests, setup, teardown);

@@ -1,26 +1,17 @@
-/* dump.c -- reads and writes the lines of an export: one znode each, as JSON, so that text tools
+/* export.c -- reads and writes the lines of an export: one znode each, as JSON, so that text tools
  * and people can edit them. */
-#include "zkcli/dump.h"
+#include "cli/export.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/base64.h"
+#include "cli/json_reader.h"
 #include "client/path.h"
-#include "zkcli/json.h"
-#include "zkcli/print.h"
 
 #define FORMAT "paddock-export"
 
 enum { VERSION = 1, ACL_ENTRIES_MAX = 10000 };
-
-static const char *const kind_names[ZK_CLI_KINDS] = {"persistent", "ephemeral", "container", "ttl"};
-
-const char *zk_cli_kind_name(zk_cli_kind_t kind)
-{
-    return kind_names[kind];
-}
 
 int32_t zk_cli_next_sequence(const zk_stat_t *stat)
 {
@@ -29,38 +20,40 @@ int32_t zk_cli_next_sequence(const zk_stat_t *stat)
 
 /* ---- writing ---- */
 
-static void write_znode(zk_buffer_t *out, const zk_cli_dump_t *dump)
+static void write_znode(zk_json_writer_t *json, const zk_export_line_t *line)
 {
-    zk_buffer_printf(out, "{\"path\":");
-    zk_cli_json_string(out, dump->path);
-    zk_buffer_printf(out, ",\"kind\":\"%s\",", kind_names[dump->kind]);
-    if (dump->kind == ZK_CLI_KIND_TTL)
-        zk_buffer_printf(out, "\"ttlMs\":%" PRId64 ",", dump->ttl_ms);
-    if (dump->kind == ZK_CLI_KIND_EPHEMERAL)
-        zk_buffer_printf(out, "\"owner\":\"0x%" PRIx64 "\",", (uint64_t)dump->owner);
-    zk_cli_json_data(out, dump->data, false);
-    zk_buffer_printf(out, ",\"acl\":");
-    zk_cli_json_acl(out, &dump->acl);
-    if (dump->next_sequence > 0)
-        zk_buffer_printf(out, ",\"nextSequence\":%" PRId32, dump->next_sequence);
-    zk_buffer_printf(out, "}\n");
+    zk_json_string(json, "path", line->path);
+    zk_json_text(json, "kind", zk_cli_kind_name(line->kind));
+    if (line->kind == ZK_CLI_KIND_TTL)
+        zk_json_integer(json, "ttlMs", line->ttl_ms);
+    if (line->kind == ZK_CLI_KIND_EPHEMERAL)
+        zk_json_hex(json, "owner", line->owner);
+    zk_cli_json_data(json, "data", line->data, false);
+    zk_cli_json_acl(json, "acl", &line->acl);
+    if (line->next_sequence > 0)
+        zk_json_integer(json, "nextSequence", line->next_sequence);
 }
 
-void zk_cli_dump_write(zk_buffer_t *out, const zk_cli_dump_t *dump)
+void zk_export_write(zk_buffer_t *out, const zk_export_line_t *line)
 {
-    switch (dump->line) {
+    zk_json_writer_t json;
+
+    zk_json_begin_line(&json, out);
+    switch (line->type) {
     case ZK_CLI_LINE_FIRST:
-        zk_buffer_printf(out, "{\"format\":\"" FORMAT "\",\"version\":%d,\"root\":", VERSION);
-        zk_cli_json_string(out, dump->root);
-        zk_buffer_printf(out, "}\n");
+        zk_json_text(&json, "format", FORMAT);
+        zk_json_integer(&json, "version", VERSION);
+        zk_json_string(&json, "root", line->root);
         break;
     case ZK_CLI_LINE_ZNODE:
-        write_znode(out, dump);
+        write_znode(&json, line);
         break;
     case ZK_CLI_LINE_LAST:
-        zk_buffer_printf(out, "{\"end\":true,\"znodes\":%" PRId64 "}\n", dump->znodes);
+        zk_json_bool(&json, "end", true);
+        zk_json_integer(&json, "znodes", line->znodes);
         break;
     }
+    zk_json_end_line(&json);
 }
 
 /* ---- reading ---- */
@@ -103,7 +96,7 @@ static void read_kind(zk_cli_json_t *json, zk_cli_kind_t *kind)
     zk_str_t name = zk_cli_json_take_string(json);
     int i;
 
-    for (i = 0; i < ZK_CLI_KINDS && !zk_str_equal_c(name, kind_names[i]); i++)
+    for (i = 0; i < ZK_CLI_KINDS && !zk_str_equal_c(name, zk_cli_kind_name((zk_cli_kind_t)i)); i++)
         ;
     if (i == ZK_CLI_KINDS)
         zk_cli_json_fail(json, "kind is one of persistent, ephemeral, container, ttl");
@@ -217,7 +210,7 @@ static void read_owner(zk_cli_json_t *json, int64_t *owner)
         *owner = (int64_t)strtoull(text.data, NULL, 16);
 }
 
-static void read_member(zk_cli_json_t *json, zk_cli_dump_t *dump, member_t member)
+static void read_member(zk_cli_json_t *json, zk_export_line_t *line, member_t member)
 {
     switch (member) {
     case MEMBER_FORMAT:
@@ -227,37 +220,37 @@ static void read_member(zk_cli_json_t *json, zk_cli_dump_t *dump, member_t membe
         zk_cli_json_take_integer(json, VERSION, VERSION);
         break;
     case MEMBER_ROOT:
-        read_path(json, &dump->root);
+        read_path(json, &line->root);
         break;
     case MEMBER_END:
         read_end(json);
         break;
     case MEMBER_ZNODES:
-        dump->znodes = zk_cli_json_take_integer(json, 0, INT64_MAX / 32);
+        line->znodes = zk_cli_json_take_integer(json, 0, INT64_MAX / 32);
         break;
     case MEMBER_PATH:
-        read_path(json, &dump->path);
+        read_path(json, &line->path);
         break;
     case MEMBER_KIND:
-        read_kind(json, &dump->kind);
+        read_kind(json, &line->kind);
         break;
     case MEMBER_TTL_MS:
-        dump->ttl_ms = zk_cli_json_take_integer(json, 1, ZK_CLI_TTL_MS_MAX);
+        line->ttl_ms = zk_cli_json_take_integer(json, 1, ZK_CLI_TTL_MS_MAX);
         break;
     case MEMBER_OWNER:
-        read_owner(json, &dump->owner);
+        read_owner(json, &line->owner);
         break;
     case MEMBER_DATA:
-        read_data(json, &dump->data);
+        read_data(json, &line->data);
         break;
     case MEMBER_DATA_BASE64:
-        read_base64(json, &dump->data);
+        read_base64(json, &line->data);
         break;
     case MEMBER_ACL:
-        read_acl(json, &dump->acl);
+        read_acl(json, &line->acl);
         break;
     case MEMBER_NEXT_SEQUENCE:
-        dump->next_sequence = (int32_t)zk_cli_json_take_integer(json, 0, INT32_MAX);
+        line->next_sequence = (int32_t)zk_cli_json_take_integer(json, 0, INT32_MAX);
         break;
     case MEMBERS:
         break;
@@ -265,16 +258,16 @@ static void read_member(zk_cli_json_t *json, zk_cli_dump_t *dump, member_t membe
 }
 
 /* Determine the kind of line from the members SEEN, and check that it is complete. */
-static void judge(zk_cli_json_t *json, zk_cli_dump_t *dump, unsigned seen)
+static void judge(zk_cli_json_t *json, zk_export_line_t *line, unsigned seen)
 {
     const unsigned first = BIT(MEMBER_FORMAT) | BIT(MEMBER_VERSION) | BIT(MEMBER_ROOT);
     const unsigned last = BIT(MEMBER_END) | BIT(MEMBER_ZNODES);
     const unsigned data = BIT(MEMBER_DATA) | BIT(MEMBER_DATA_BASE64);
 
     if (seen == first) {
-        dump->line = ZK_CLI_LINE_FIRST;
+        line->type = ZK_CLI_LINE_FIRST;
     } else if (seen == last) {
-        dump->line = ZK_CLI_LINE_LAST;
+        line->type = ZK_CLI_LINE_LAST;
     } else if ((seen & (first | last)) != 0) {
         zk_cli_json_fail(json, "the first line has format, version and root, the last one end and "
                                "znodes, and no line has more of them");
@@ -284,21 +277,21 @@ static void judge(zk_cli_json_t *json, zk_cli_dump_t *dump, unsigned seen)
         zk_cli_json_fail(json, "either data or dataBase64 is needed (no data is \"data\":null)");
     } else if ((seen & BIT(MEMBER_ACL)) == 0) {
         zk_cli_json_fail(json, "acl is missing");
-    } else if (((seen & BIT(MEMBER_TTL_MS)) != 0) != (dump->kind == ZK_CLI_KIND_TTL)) {
+    } else if (((seen & BIT(MEMBER_TTL_MS)) != 0) != (line->kind == ZK_CLI_KIND_TTL)) {
         zk_cli_json_fail(json, "ttlMs belongs to the kind ttl, and to no other");
     } else {
-        dump->line = ZK_CLI_LINE_ZNODE;
+        line->type = ZK_CLI_LINE_ZNODE;
     }
 }
 
-bool zk_cli_dump_read(zk_cli_dump_t *dump, zk_str_t text, zk_arena_t *arena, zk_note_t *note)
+bool zk_export_read(zk_export_line_t *line, zk_str_t text, zk_arena_t *arena, zk_note_t *note)
 {
     zk_cli_json_t json = zk_cli_json_reader(text, arena, note);
     bool is_first = true;
     unsigned seen = 0;
 
-    memset(dump, 0, sizeof(*dump));
-    dump->data = ZK_STR_NULL;
+    memset(line, 0, sizeof(*line));
+    line->data = ZK_STR_NULL;
     zk_cli_json_open(&json, '{');
     while (zk_cli_json_more(&json, '}', &is_first)) {
         zk_str_t key = zk_cli_json_key(&json);
@@ -313,9 +306,9 @@ bool zk_cli_dump_read(zk_cli_dump_t *dump, zk_str_t text, zk_arena_t *arena, zk_
         if (json.has_failed)
             break;
         seen |= BIT(member);
-        read_member(&json, dump, (member_t)member);
+        read_member(&json, line, (member_t)member);
     }
     if (zk_cli_json_finish(&json))
-        judge(&json, dump, seen);
+        judge(&json, line, seen);
     return !json.has_failed;
 }

@@ -1,111 +1,14 @@
-/* json.c -- writes JSON for --json and export, and reads it for import.
+/* json_reader.c -- reads JSON, for import.
  *
  * Format: RFC 8259. */
-#include "zkcli/json.h"
+#include "cli/json_reader.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "base/base64.h"
-#include "base/json.h"
 #include "base/utf8.h"
-#include "zkcli/print.h"
-
-/* ---- writing ---- */
-
-bool zk_cli_is_text(zk_str_t data)
-{
-    const uint8_t *bytes = (const uint8_t *)data.data;
-    size_t size = zk_str_size(data);
-    size_t length;
-    size_t at;
-
-    for (at = 0; at < size; at += length) {
-        uint32_t point;
-
-        length = zk_utf8_decode(bytes + at, size - at, &point);
-        if (length == 0)
-            return false;
-        if ((point < 0x20 && point != '\t' && point != '\n' && point != '\r') ||
-            (point >= 0x7f && point <= 0x9f))
-            return false;
-    }
-    return true;
-}
-
-void zk_cli_json_string(zk_buffer_t *out, zk_str_t text)
-{
-    zk_json_quote(out, text);
-}
-
-void zk_cli_json_bytes(zk_buffer_t *out, const char *name, zk_str_t data, bool as_bytes)
-{
-    if (zk_str_is_null(data)) {
-        zk_buffer_printf(out, "\"%s\":null", name);
-    } else if (!as_bytes && zk_cli_is_text(data)) {
-        zk_buffer_printf(out, "\"%s\":", name);
-        zk_cli_json_string(out, data);
-    } else {
-        zk_buffer_printf(out, "\"%sBase64\":\"", name);
-        zk_base64_encode(out, data.data, zk_str_size(data));
-        zk_buffer_append(out, "\"", 1);
-    }
-}
-
-void zk_cli_json_data(zk_buffer_t *out, zk_str_t data, bool as_bytes)
-{
-    zk_cli_json_bytes(out, "data", data, as_bytes);
-}
-
-void zk_cli_json_stat(zk_buffer_t *out, const zk_stat_t *stat)
-{
-    zk_buffer_printf(out,
-                     "{\"czxid\":\"0x%" PRIx64 "\",\"mzxid\":\"0x%" PRIx64 "\",\"ctime\":%" PRId64
-                     ",\"mtime\":%" PRId64 ",\"version\":%" PRId32 ",\"cversion\":%" PRId32
-                     ",\"aversion\":%" PRId32 ",\"ephemeralOwner\":\"0x%" PRIx64
-                     "\",\"dataLength\":%" PRId32 ",\"numChildren\":%" PRId32
-                     ",\"pzxid\":\"0x%" PRIx64 "\"}",
-                     (uint64_t)stat->czxid, (uint64_t)stat->mzxid, stat->ctime, stat->mtime,
-                     stat->version, stat->cversion, stat->aversion, (uint64_t)stat->ephemeral_owner,
-                     stat->data_length, stat->num_children, (uint64_t)stat->pzxid);
-}
-
-void zk_cli_json_acl(zk_buffer_t *out, const zk_acl_vector_t *acl)
-{
-    int32_t i;
-
-    zk_buffer_append(out, "[", 1);
-    for (i = 0; i < acl->count; i++) {
-        zk_buffer_printf(out, "%s{\"scheme\":", i > 0 ? "," : "");
-        zk_cli_json_string(out, acl->items[i].id.scheme);
-        zk_buffer_printf(out, ",\"id\":");
-        zk_cli_json_string(out, acl->items[i].id.id);
-        zk_buffer_printf(out, ",\"perms\":\"");
-        zk_cli_append_permissions(out, acl->items[i].perms);
-        zk_buffer_printf(out, "\"}");
-    }
-    zk_buffer_append(out, "]", 1);
-}
-
-void zk_cli_begin_json(zk_buffer_t *out, const char *path)
-{
-    zk_buffer_printf(out, "{\"path\":");
-    zk_cli_json_string(out, zk_str(path));
-    zk_buffer_append(out, ",", 1);
-}
-
-void zk_cli_end_json(zk_buffer_t *out, const zk_stat_t *stat)
-{
-    if (stat != NULL) {
-        zk_buffer_printf(out, ",\"stat\":");
-        zk_cli_json_stat(out, stat);
-    }
-    zk_buffer_printf(out, "}\n");
-}
-
-/* ---- reading ---- */
 
 zk_cli_json_t zk_cli_json_reader(zk_str_t text, zk_arena_t *arena, zk_note_t *note)
 {
