@@ -14,7 +14,8 @@ enum { HEAD_BYTES = 64 * 1024, STEP_MS = 100 };
 /* ---- options ---- */
 
 const zk_option_t zk_connect_option_list[] = {
-    {"--auth", "FILE", "log in with what FILE has: USER:PASSWORD, or what follows addauth; - is standard input", 0},
+    {"--auth", "FILE", "log in with what FILE has: USER:PASSWORD, or what follows addauth; - is standard input",
+     ZK_OPTION_NOT_EMPTY},
     {"--user", "NAME", "log in as NAME, by SASL", 0},
     {"--password-file", "FILE", "has the password of that user; else it is asked for", 0},
     {"--tls", NULL, "connect with TLS; each option that begins so implies it", 0},
@@ -38,6 +39,12 @@ zk_connect_options_t zk_connect_options_of(const zk_arguments_t *arguments)
                                   .user = zk_arguments_value(arguments, "--user"),
                                   .password_file = zk_arguments_value(arguments, "--password-file"),
                                   .auth_file = zk_arguments_value(arguments, "--auth")};
+}
+
+bool zk_connect_options_demand_tls(const zk_connect_options_t *options)
+{
+    return options->tls || options->any_host || options->ca != NULL || options->cert != NULL || options->key != NULL ||
+           options->key_password_file != NULL;
 }
 
 /* ---- TLS ---- */
@@ -66,7 +73,7 @@ static zk_tls_store_t store_of_file(const char *path)
     return (zk_tls_store_t){.path = path, .type = end != NULL && strcmp(end, ".jks") == 0 ? "JKS" : "PEM"};
 }
 
-void zk_connect_take_tls_options(zk_tls_settings_t *settings, const zk_connect_options_t *options)
+static void take_tls_options(zk_tls_settings_t *settings, const zk_connect_options_t *options)
 {
     if (options->cert != NULL)
         settings->key = store_of_file(options->cert);
@@ -85,12 +92,6 @@ static void ask_store_password(zk_tls_store_t *store, const char *key_path, apr_
 
     if (path != NULL && store->password == NULL && store->password_path == NULL && is_encrypted(path, pool))
         store->password = zk_prompt_password(path, pool);
-}
-
-void zk_connect_ask_tls_passwords(zk_tls_settings_t *settings, apr_pool_t *pool)
-{
-    ask_store_password(&settings->key, settings->key_path, pool);
-    ask_store_password(&settings->trust, NULL, pool);
 }
 
 static apr_status_t destroy_tls(void *tls)
@@ -112,18 +113,17 @@ apr_status_t zk_connect_make_layer(const zk_layer_t **layer, const zk_tls_settin
     return APR_SUCCESS;
 }
 
-static bool prepare_tls(zk_connector_t *connector, const zk_connect_options_t *options, zk_buffer_t *complaints,
-                        apr_pool_t *pool, zk_note_t *note)
+apr_status_t zk_connector_use_tls(zk_connector_t *connector, zk_tls_settings_t settings,
+                                  const zk_connect_options_t *options, zk_buffer_t *complaints, apr_pool_t *pool,
+                                  zk_note_t *note)
 {
-    zk_tls_settings_t settings;
-
-    zk_client_config_tls(&settings, &connector->properties, pool);
-    zk_connect_take_tls_options(&settings, options);
+    take_tls_options(&settings, options);
     if (settings.key.path == NULL && (options->key != NULL || options->key_password_file != NULL))
         zk_buffer_printf(complaints, "note: --tls-key and --tls-password-file have no effect without --tls-cert\n");
     settings.trusts_system = settings.trust.path == NULL;
-    zk_connect_ask_tls_passwords(&settings, pool);
-    return zk_connect_make_layer(&connector->layer, &settings, pool, note) == APR_SUCCESS;
+    ask_store_password(&settings.key, settings.key_path, pool);
+    ask_store_password(&settings.trust, NULL, pool);
+    return zk_connect_make_layer(&connector->layer, &settings, pool, note);
 }
 
 /* ---- SASL ---- */
@@ -187,8 +187,7 @@ bool zk_connector_read_properties(zk_connector_t *connector, bool *uses_tls, con
 {
     zk_client_config_t *properties = &connector->properties;
 
-    *uses_tls = options->tls || options->any_host || options->ca != NULL || options->cert != NULL ||
-                options->key != NULL || options->key_password_file != NULL;
+    *uses_tls = zk_connect_options_demand_tls(options);
     return zk_client_config_read_environment(properties, pool, note) &&
            (options->configuration == NULL ||
             zk_client_config_read_file(properties, options->configuration, complaints, pool, note)) &&
@@ -198,13 +197,24 @@ bool zk_connector_read_properties(zk_connector_t *connector, bool *uses_tls, con
 bool zk_connector_prepare(zk_connector_t *connector, const zk_connect_options_t *options, zk_buffer_t *complaints,
                           apr_pool_t *pool, zk_note_t *note)
 {
+    zk_tls_settings_t settings;
     bool uses_tls = false;
 
-    return zk_connector_read_properties(connector, &uses_tls, options, complaints, pool, note) &&
-           (!uses_tls || prepare_tls(connector, options, complaints, pool, note)) &&
-           zk_connector_log_in(connector, options, complaints, pool, note) &&
+    if (!zk_connector_read_properties(connector, &uses_tls, options, complaints, pool, note))
+        return false;
+    zk_client_config_tls(&settings, &connector->properties, pool);
+    if (uses_tls && zk_connector_use_tls(connector, settings, options, complaints, pool, note) != APR_SUCCESS)
+        return false;
+    return zk_connector_log_in(connector, options, complaints, pool, note) &&
            (options->auth_file == NULL ||
             zk_auth_file_read(&connector->credentials, options->auth_file, pool, note) == APR_SUCCESS);
+}
+
+void zk_connect_print_complaints(zk_buffer_t *complaints, FILE *err)
+{
+    if (err != NULL && zk_buffer_size(complaints) > 0)
+        fwrite(zk_buffer_bytes(complaints), 1, zk_buffer_size(complaints), err);
+    zk_buffer_free(complaints);
 }
 
 /* ---- clients ---- */

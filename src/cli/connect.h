@@ -5,6 +5,8 @@
 #ifndef ZK_CLI_CONNECT_H
 #define ZK_CLI_CONNECT_H
 
+#include <stdio.h>
+
 #include "cli/options.h"
 #include "client/client.h"
 #include "config/client.h"
@@ -27,6 +29,8 @@ typedef struct zk_connect_options {
 extern const zk_option_t zk_connect_option_list[];
 zk_connect_options_t zk_connect_options_of(const zk_arguments_t *arguments);
 
+bool zk_connect_options_demand_tls(const zk_connect_options_t *options);
+
 /* What all connections of a program share.  It begins zeroed.  Its parts live as long as the pool in which they were
  * made, which must outlive the clients. */
 typedef struct zk_connector {
@@ -40,6 +44,9 @@ typedef struct zk_connector {
  * missing or cannot be used; COMPLAINTS tells what is only ignored. */
 bool zk_connector_prepare(zk_connector_t *connector, const zk_connect_options_t *options, zk_buffer_t *complaints,
                           apr_pool_t *pool, zk_note_t *note);
+
+/* Print COMPLAINTS to ERR, unless that is NULL, and free them. */
+void zk_connect_print_complaints(zk_buffer_t *complaints, FILE *err);
 
 /* Create a client for the connect string SERVERS; it sends nothing before its first step.  The seed, the layer and the
  * login of OPTIONS are filled in here.  ZK_E_USAGE for a bad connect string. */
@@ -57,11 +64,10 @@ apr_status_t zk_connector_open(zk_client_t **client, const zk_connector_t *conne
 bool zk_connector_read_properties(zk_connector_t *connector, bool *uses_tls, const zk_connect_options_t *options,
                                   zk_buffer_t *complaints, apr_pool_t *pool, zk_note_t *note);
 
-/* Put the files of OPTIONS into SETTINGS, in place of those that are there. */
-void zk_connect_take_tls_options(zk_tls_settings_t *settings, const zk_connect_options_t *options);
-
-/* Ask for the passwords that encrypted files of SETTINGS lack. */
-void zk_connect_ask_tls_passwords(zk_tls_settings_t *settings, apr_pool_t *pool);
+/* Let later clients use TLS as OPTIONS say, and otherwise as SETTINGS do.  Without a trust store: the system's. */
+apr_status_t zk_connector_use_tls(zk_connector_t *connector, zk_tls_settings_t settings,
+                                  const zk_connect_options_t *options, zk_buffer_t *complaints, apr_pool_t *pool,
+                                  zk_note_t *note);
 
 /* Make *LAYER, which lives as long as POOL. */
 apr_status_t zk_connect_make_layer(const zk_layer_t **layer, const zk_tls_settings_t *settings, apr_pool_t *pool,

@@ -56,7 +56,8 @@ static apr_status_t open_remote(zk_join_t *join, zk_note_t *note)
 {
     const char *connect = join->plan->connect;
     const char *mode;
-    apr_status_t rv = zk_remote_list_find(&join->remote, connect, join->instance, join->pool, note);
+    apr_status_t rv =
+        zk_remote_list_find(&join->remote, connect, &join->plan->connection, join->instance, join->pool, note);
 
     if (rv != APR_SUCCESS)
         return rv;

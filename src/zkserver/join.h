@@ -5,7 +5,7 @@
 #include "zkserver/remote_list.h"
 #include "zkserver/verbs_internal.h"
 
-/* What the user wants of `join`; `leave` reads only connect, credential and auth_file.  NULL, 0 and
+/* What the user wants of `join`; `leave` reads only connect, credential and connection.  NULL, 0 and
  * false: not given. */
 typedef struct zk_join_plan {
     const char *connect;     /* servers of the ensemble */
@@ -15,7 +15,7 @@ typedef struct zk_join_plan {
     const char *service; /* of Windows, which is installed for it */
     const char *host; /* by which the other servers reach it */
     const char *credential;
-    const char *auth_file;
+    zk_connect_options_t connection;
     int64_t sid; /* its id, if that is free */
     int32_t client_port, quorum_port, election_port;
     bool is_observer; /* and stays one */

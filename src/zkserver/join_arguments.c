@@ -27,7 +27,7 @@ static bool read_plan(zk_join_plan_t *plan, const zk_arguments_t *given, zk_note
     *plan = (zk_join_plan_t){.host = zk_arguments_value(given, "--address"),
                              .data_dir = zk_arguments_value(given, "--data"),
                              .service = zk_arguments_value(given, "--service"),
-                             .auth_file = zk_arguments_value(given, "--auth"),
+                             .connection = zk_connect_options_of(given),
                              .is_observer = zk_arguments_has(given, "--observer"),
                              .is_first = zk_arguments_has(given, "--first"),
                              .sets_aside = zk_arguments_has(given, "--set-aside"),
@@ -58,6 +58,9 @@ int zk_verb_join(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
     if (plan.connect != NULL && plan.is_first)
         return zk_verb_refuse(verbs, words, "--first begins a new ensemble, and %s is one: give one of them",
                               plan.connect);
+    if (plan.is_first && (zk_remote_list_needs_address(&plan.connection) || plan.connection.user != NULL ||
+                          plan.connection.password_file != NULL))
+        return zk_verb_refuse(verbs, words, "--first connects to no server, so it takes no options for TLS or SASL");
     if (plan.connect != NULL || plan.is_first)
         return zk_join(verbs, words, instance, &plan);
     if (plan.config_file == NULL)

@@ -20,7 +20,7 @@ static bool find_super_digest(const zk_join_t *join, const char **digest)
     if (*digest != NULL)
         return true;
     if (credential == NULL &&
-        zk_credential_find(&credential, join->plan->auth_file, join->pool, &note) != APR_SUCCESS)
+        zk_credential_find(&credential, join->plan->connection.auth_file, join->pool, &note) != APR_SUCCESS)
         return zk_join_refuse(join, "%s", note.text);
     if (credential == NULL)
         credential = zk_credential_ask(join->verbs, "New password for the ensemble's superuser");

@@ -1,6 +1,6 @@
 /* join_right.c -- logs in to an ensemble, and gets the right to change its server list.
  *
- * The login is that of zkcli, if the environment names one.  Where the servers require one and it does not, these are
+ * The login is that of zkcli, if an option or a property names one.  Else, where the servers require one, these are
  * tried in turn: the section Client of this server's JAAS file, the superuser's credential by the scheme digest, and
  * the same by SASL. */
 #include "zkserver/join.h"
@@ -19,23 +19,20 @@ static apr_status_t find_credential(zk_verbs_t *verbs, zk_join_plan_t *plan, zk_
     apr_status_t rv = APR_SUCCESS;
 
     if (plan->credential == NULL)
-        rv = zk_credential_find(&plan->credential, plan->auth_file, verbs->pool, note);
+        rv = zk_credential_find(&plan->credential, plan->connection.auth_file, verbs->pool, note);
     if (rv == APR_SUCCESS && plan->credential == NULL)
         plan->credential = zk_credential_ask(verbs, "Password of the ensemble's superuser");
     return rv;
 }
 
-/* Let the next session of REMOTE have the login that its properties name, if any.  ERR, unless it is NULL, is told of a
- * JAAS file that has none. */
+/* Let the next session of REMOTE have the login that its options or properties name, if any.  ERR, unless it is NULL,
+ * is told of a JAAS file that has none. */
 static bool take_login(zk_remote_list_t *remote, FILE *err, zk_note_t *note)
 {
     zk_buffer_t complaints = ZK_BUFFER_INIT;
-    const zk_connect_options_t options = {NULL};
-    bool is_usable = zk_connector_log_in(&remote->connector, &options, &complaints, remote->pool, note);
+    bool is_usable = zk_connector_log_in(&remote->connector, &remote->options, &complaints, remote->pool, note);
 
-    if (err != NULL && zk_buffer_size(&complaints) > 0)
-        fwrite(zk_buffer_bytes(&complaints), 1, zk_buffer_size(&complaints), err);
-    zk_buffer_free(&complaints);
+    zk_connect_print_complaints(&complaints, err);
     return is_usable;
 }
 
@@ -100,8 +97,8 @@ apr_status_t zk_join_open(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_
     if (rv != ZK_E_CONFIG)
         return rv;
     return zk_note(note, ZK_E_UNSUPPORTED,
-                   "%s. Name a JAAS file with a section Client that its servers accept, as for "
-                   "zkcli: CLIENT_JVMFLAGS=-D" JAAS_FILE "=FILE",
+                   "%s. Log in as for zkcli: with --user NAME, or with a JAAS file whose section Client its servers "
+                   "accept: CLIENT_JVMFLAGS=-D" JAAS_FILE "=FILE",
                    apr_pstrdup(remote->pool, note->text));
 }
 
@@ -133,7 +130,7 @@ static void explain_refusal(FILE *err, zk_remote_list_t *remote, bool has_creden
             remote->is_operator ? "order planned work from here" : "change the server list",
             login != NULL && has_credential ? " (nor with this credential)" : "");
     if (login != NULL)
-        fputs("Log in as a user that `superUser` names in the servers' zoo.cfg, by "
+        fputs("Log in as a user that `superUser` names in the servers' zoo.cfg, by --user NAME or "
               "CLIENT_JVMFLAGS=-D" JAAS_FILE "=FILE, or have a superuser give this one the right with "
               "setAcl. ",
               err);

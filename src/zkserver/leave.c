@@ -152,7 +152,7 @@ int zk_leave(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_insta
                                         verbs->pool);
     if (*connect == '\0')
         return refuse(verbs, "this is the only server of its ensemble. `zkserver stop` stops it.");
-    if (zk_remote_list_find(&remote, connect, instance, verbs->pool, &note) != APR_SUCCESS)
+    if (zk_remote_list_find(&remote, connect, &plan->connection, instance, verbs->pool, &note) != APR_SUCCESS)
         return refuse(verbs, note.text);
     if (zk_join_open(verbs, remote, instance, &own, &note) != APR_SUCCESS)
         return refuse(verbs, note.text);

@@ -43,6 +43,7 @@ bool zk_operator_shares_host(const zk_server_list_t *list, const zk_member_t *me
 static bool find_port(zk_ask_t *ask, const zk_operator_t *op, const zk_member_t *member)
 {
     const zk_host_t *own = zk_client_server(op->remote->client);
+    zk_tls_settings_t settings;
     zk_note_t note;
 
     ask->host = zk_member_client_host(member);
@@ -53,9 +54,13 @@ static bool find_port(zk_ask_t *ask, const zk_operator_t *op, const zk_member_t 
     if (own == NULL || zk_operator_shares_host(op->servers, member))
         return false;
     ask->port = own->port;
-    return op->remote->connector.layer == NULL ||
-           zk_other_tls_create(&ask->layer, &op->remote->connector.properties, op->instance, op->scratch,
-                               &note) == APR_SUCCESS;
+    ask->layer = op->remote->connector.layer;
+    if (ask->layer == NULL || zk_remote_list_needs_address(&op->remote->options))
+        return true;
+    settings = zk_other_tls_settings(&op->remote->connector.properties, op->instance, op->scratch);
+    ask->layer = NULL; /* that of the connection may trust this server alone */
+    return settings.trust.path == NULL ||
+           zk_connect_make_layer(&ask->layer, &settings, op->scratch, &note) == APR_SUCCESS;
 }
 
 /* The same as judge_by_leader, by the answer of ITEM to `srvr`. */

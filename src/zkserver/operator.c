@@ -36,28 +36,30 @@ int zk_operator_lost(const zk_operator_t *op)
 
 /* ---- the connection ---- */
 
-static apr_status_t find_server(zk_operator_t *op, const char *connect, zk_note_t *note)
+static apr_status_t find_server(zk_operator_t *op, const zk_operator_plan_t *plan, zk_note_t *note)
 {
+    apr_pool_t *pool = op->verbs->pool;
+    const char *connect = plan->connect;
     const zk_layer_t *layer;
     apr_status_t rv;
 
     if (connect != NULL)
-        return zk_remote_list_find(&op->remote, connect, op->instance, op->verbs->pool, note);
-    rv = zk_verb_find_own(&connect, &layer, op->instance, op->verbs->pool, note);
-    return rv == APR_SUCCESS ? zk_remote_list_at(&op->remote, connect, layer, op->verbs->pool, note) : rv;
+        return zk_remote_list_find(&op->remote, connect, &plan->connection, op->instance, pool, note);
+    rv = zk_verb_find_own(&connect, &layer, op->instance, pool, note);
+    return rv == APR_SUCCESS ? zk_remote_list_at(&op->remote, connect, &plan->connection, layer, pool, note) : rv;
 }
 
 int zk_operator_open(zk_operator_t *op, zk_verbs_t *verbs, const zk_instance_t *instance,
                      const zk_operator_plan_t *plan)
 {
-    zk_join_plan_t login = {.auth_file = plan->auth_file};
+    zk_join_plan_t login = {.connection = plan->connection};
     zk_note_t note = {""};
 
     *op = (zk_operator_t){.verbs = verbs, .instance = instance};
     apr_pool_create(&op->scratch, verbs->pool);
-    if (zk_credential_find(&login.credential, plan->auth_file, verbs->pool, &note) != APR_SUCCESS)
+    if (zk_credential_find(&login.credential, plan->connection.auth_file, verbs->pool, &note) != APR_SUCCESS)
         return zk_operator_fail(op, ZK_VERB_USAGE, "%s", note.text);
-    if (find_server(op, plan->connect, &note) != APR_SUCCESS)
+    if (find_server(op, plan, &note) != APR_SUCCESS)
         return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s", note.text);
     op->remote->is_operator = true;
     if (zk_join_open(verbs, op->remote, instance, &login, &note) != APR_SUCCESS)

@@ -18,7 +18,7 @@ enum { ZK_VERB_UNDECIDED = 3 };
 typedef struct zk_operator_plan {
     const char *connect; /* HOST:PORT; NULL: the server of the configuration */
     const char *service; /* of Windows, whose configuration it is */
-    const char *auth_file;
+    zk_connect_options_t connection;
     bool has_successor;
     int64_t successor;
     bool is_forced;

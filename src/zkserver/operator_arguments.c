@@ -56,7 +56,7 @@ static const char *take_words(zk_operator_plan_t *plan, const char **config, boo
 
 int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
-    zk_operator_plan_t plan = {.auth_file = zk_arguments_value(words->given, "--auth"),
+    zk_operator_plan_t plan = {.connection = zk_connect_options_of(words->given),
                                .is_forced = zk_arguments_has(words->given, "--force"),
                                .service = words->service,
                                .wait_seconds = words->wait_seconds};
@@ -76,6 +76,9 @@ int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
         return zk_verb_refuse(verbs, words, "unexpected argument '%s'", wrong);
     if (sids != NULL && !take_sids(&plan, sids, verbs->pool))
         return zk_verb_refuse(verbs, words, "option '--servers' needs ids such as 1,2,3, not '%s'", sids);
+    if (plan.connect == NULL && zk_remote_list_needs_address(&plan.connection))
+        return zk_verb_refuse(verbs, words, "the options for TLS and --client-configuration need HOST:PORT; the server "
+                                            "of CONFIG is reached with its own certificate");
     if (plan.service != NULL && !plat_service_can_install())
         return zk_verb_refuse(verbs, words, "option '-n' names a service of Windows");
     if (config != NULL)

@@ -73,8 +73,8 @@ apr_status_t zk_own_tls_create(const zk_layer_t **layer, const zk_instance_t *in
     return zk_connect_make_layer(layer, &settings, pool, note);
 }
 
-apr_status_t zk_other_tls_create(const zk_layer_t **layer, const zk_client_config_t *client,
-                                 const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note)
+zk_tls_settings_t zk_other_tls_settings(const zk_client_config_t *client, const zk_instance_t *instance,
+                                        apr_pool_t *pool)
 {
     zk_tls_settings_t settings = read_settings(client, instance, pool);
     const char *verifies = zk_instance_value(instance, "ssl.hostnameVerification");
@@ -83,6 +83,5 @@ apr_status_t zk_other_tls_create(const zk_layer_t **layer, const zk_client_confi
         settings.trust = read_store(instance, "ssl.trustStore");
     if (zk_client_config_property(client, "zookeeper.ssl.hostnameVerification") == NULL)
         settings.verifies_server = verifies == NULL || zk_value_same_word(verifies, "true");
-    *layer = NULL;
-    return settings.trust.path != NULL ? zk_connect_make_layer(layer, &settings, pool, note) : APR_SUCCESS;
+    return settings;
 }

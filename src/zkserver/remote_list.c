@@ -103,8 +103,11 @@ static apr_status_t explain_silence(const zk_remote_list_t *remote, const zk_ask
     if (ask->is_there && ask->layer == NULL)
         return zk_note(note, ZK_E_CLOSED,
                        "%s:%d: %s. If that is its port for TLS, put ssl.keyStore.location and "
-                       "ssl.trustStore.location into zoo.cfg first, as the other servers have them",
+                       "ssl.trustStore.location into zoo.cfg first, as the other servers have them, or use "
+                       "--tls-ca and --tls-cert",
                        ask->host, ask->port, ask->why.text);
+    if (ask->layer != NULL && zk_connect_options_demand_tls(&remote->options))
+        return zk_note(note, ZK_E_CLOSED, "%s:%d does not answer with TLS: %s", ask->host, ask->port, ask->why.text);
     if (ask->layer != NULL)
         return zk_note(note, ZK_E_CLOSED,
                        "%s:%d does not answer without TLS, and not with the certificates of "
@@ -133,17 +136,32 @@ static apr_status_t explain(const zk_remote_list_t *remote, zk_note_t *note)
     return zk_note(note, ZK_E_CLOSED, "%s:%d gives no session", ask->host, ask->port);
 }
 
-/* The layer of TLS for REMOTE.  *LAYER is NULL if nothing names certificates and TLS is not demanded. */
-static apr_status_t prepare_tls(const zk_layer_t **layer, const zk_remote_list_t *remote,
-                                const zk_instance_t *instance, bool is_demanded, zk_note_t *note)
+bool zk_remote_list_needs_address(const zk_connect_options_t *options)
 {
-    apr_status_t rv = zk_other_tls_create(layer, &remote->connector.properties, instance, remote->pool, note);
+    return zk_connect_options_demand_tls(options) || options->configuration != NULL;
+}
 
-    if (rv == APR_SUCCESS && *layer == NULL && is_demanded)
+/* The layer of TLS for REMOTE.  *LAYER is NULL if nothing names certificates and TLS is not demanded. */
+static apr_status_t prepare_tls(const zk_layer_t **layer, zk_remote_list_t *remote, const zk_instance_t *instance,
+                                bool is_demanded, zk_note_t *note)
+{
+    zk_tls_settings_t settings = zk_other_tls_settings(&remote->connector.properties, instance, remote->pool);
+    zk_buffer_t complaints = ZK_BUFFER_INIT;
+    apr_status_t rv;
+
+    if (is_demanded && zk_remote_list_needs_address(&remote->options)) {
+        rv = zk_connector_use_tls(&remote->connector, settings, &remote->options, &complaints, remote->pool, note);
+        zk_connect_print_complaints(&complaints, stderr);
+        *layer = remote->connector.layer;
+        return rv;
+    }
+    if (settings.trust.path != NULL)
+        return zk_connect_make_layer(layer, &settings, remote->pool, note);
+    if (is_demanded)
         return zk_note(note, ZK_E_CONFIG,
                        "CLIENT_JVMFLAGS demand TLS (zookeeper.client.secure) and name no "
                        "certificates to trust: add -Dzookeeper.ssl.trustStore.location=FILE");
-    return rv;
+    return APR_SUCCESS;
 }
 
 /* Wait for an answer, without TLS unless that is demanded: a server may be restarting. */
@@ -205,42 +223,43 @@ static apr_status_t connect_client(zk_remote_list_t *remote, zk_note_t *note)
 }
 
 /* *IS_DEMANDED: the properties of clients demand TLS. */
-static apr_status_t create(zk_remote_list_t **out, bool *is_demanded, const char *connect, apr_pool_t *pool,
-                           zk_note_t *note)
+static apr_status_t create(zk_remote_list_t **out, bool *is_demanded, const char *connect,
+                           const zk_connect_options_t *options, apr_pool_t *pool, zk_note_t *note)
 {
     zk_remote_list_t *remote = apr_pcalloc(pool, sizeof(*remote));
-    zk_buffer_t complaints = ZK_BUFFER_INIT; /* not told: TLS is tried wherever a port has it */
-    const zk_connect_options_t options = {NULL};
+    zk_buffer_t complaints = ZK_BUFFER_INIT;
     bool is_usable;
     zk_hosts_t *hosts;
 
     zk_log_setup(stderr, ZK_LOG_ERROR, -1);
     remote->connect = connect;
+    remote->options = *options;
     remote->arena = zk_arena_create();
     remote->pool = pool;
     apr_pool_pre_cleanup_register(pool, remote, end_session);
     *out = remote;
     if (zk_hosts_parse(&hosts, connect, pool, note) != APR_SUCCESS)
         return ZK_E_USAGE;
-    is_usable = zk_connector_read_properties(&remote->connector, is_demanded, &options, &complaints, pool, note);
-    zk_buffer_free(&complaints);
+    is_usable = zk_connector_read_properties(&remote->connector, is_demanded, options, &complaints, pool, note);
+    /* That the properties of TLS have no effect would be untrue: TLS is tried wherever a port has it. */
+    zk_connect_print_complaints(&complaints, *is_demanded && options->configuration != NULL ? stderr : NULL);
     return is_usable ? APR_SUCCESS : ZK_E_USAGE;
 }
 
-apr_status_t zk_remote_list_find(zk_remote_list_t **remote, const char *connect,
+apr_status_t zk_remote_list_find(zk_remote_list_t **remote, const char *connect, const zk_connect_options_t *options,
                                  const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note)
 {
     bool is_demanded = false;
-    apr_status_t rv = create(remote, &is_demanded, connect, pool, note);
+    apr_status_t rv = create(remote, &is_demanded, connect, options, pool, note);
 
     return rv == APR_SUCCESS ? await_answer(*remote, instance, is_demanded, note) : rv;
 }
 
-apr_status_t zk_remote_list_at(zk_remote_list_t **remote, const char *connect, const zk_layer_t *layer,
-                               apr_pool_t *pool, zk_note_t *note)
+apr_status_t zk_remote_list_at(zk_remote_list_t **remote, const char *connect, const zk_connect_options_t *options,
+                               const zk_layer_t *layer, apr_pool_t *pool, zk_note_t *note)
 {
     bool is_demanded = false;
-    apr_status_t rv = create(remote, &is_demanded, connect, pool, note);
+    apr_status_t rv = create(remote, &is_demanded, connect, options, pool, note);
     const zk_ask_t *ask;
 
     if (rv != APR_SUCCESS)

@@ -20,6 +20,7 @@
 typedef struct zk_remote_list {
     const char *connect;     /* the connect string */
     const char *answer;      /* of one of its servers to `srvr`, if possible one that serves */
+    zk_connect_options_t options;
     zk_connector_t connector;
     zk_client_t *client;
     const zk_server_list_t *servers; /* as read last; lives as long as `pool` */
@@ -30,14 +31,17 @@ typedef struct zk_remote_list {
     apr_pool_t *pool;
 } zk_remote_list_t;
 
-/* Find out whether the servers of CONNECT answer without TLS, or else with the certificates that
- * INSTANCE has for it (own_tls.h).  On failure NOTE names the cause and the way out. */
-apr_status_t zk_remote_list_find(zk_remote_list_t **remote, const char *connect,
+/* Find out whether the servers of CONNECT answer without TLS, unless OPTIONS demand it, or else with their certificates
+ * or those that INSTANCE has for it (own_tls.h).  On failure NOTE names the cause and the way out. */
+apr_status_t zk_remote_list_find(zk_remote_list_t **remote, const char *connect, const zk_connect_options_t *options,
                                  const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note);
 
 /* The same for a server whose LAYER is known; NULL: it has none. */
-apr_status_t zk_remote_list_at(zk_remote_list_t **remote, const char *connect, const zk_layer_t *layer,
-                               apr_pool_t *pool, zk_note_t *note);
+apr_status_t zk_remote_list_at(zk_remote_list_t **remote, const char *connect, const zk_connect_options_t *options,
+                               const zk_layer_t *layer, apr_pool_t *pool, zk_note_t *note);
+
+/* Do OPTIONS have something that only zk_remote_list_find applies? */
+bool zk_remote_list_needs_address(const zk_connect_options_t *options);
 
 /* Does no server serve at present, for lack of a leader?  zk_remote_list_open then waits for one. */
 bool zk_remote_list_lacks_leader(const zk_remote_list_t *remote);

@@ -1,6 +1,7 @@
 /* verb_table.c -- describes the command line of the server and of each verb. */
 #include "zkserver/verbs_internal.h"
 
+#include "cli/connect.h"
 #include "zkserver/protect.h"
 #include "zkserver/selftest.h"
 #include "zkserver/service_internal.h"
@@ -32,12 +33,8 @@ static const zk_option_t of_all[] = {
 static const zk_option_t of_service[] = {
     {"-n", "NAME", "the service; otherwise the one that runs CONFIG", ZK_OPTION_WINDOWS}, {NULL, NULL, NULL, 0}};
 
-static const zk_option_t of_superuser[] = {
-    {"--auth", "FILE",
-     "has the superuser's credential, super:PASSWORD; - is standard input; otherwise the environment's ZKSERVER_AUTH "
-     "counts, or a question at the terminal",
-     ZK_OPTION_NOT_EMPTY},
-    {NULL, NULL, NULL, 0}};
+#define SUPERUSER \
+    "\nThe superuser's super:PASSWORD is in the file of --auth or in ZKSERVER_AUTH, or is asked for."
 
 static const zk_option_t of_installing[] = {
     {"-n", "NAME", "the name of the service (" ZK_SERVICE_DEFAULT_NAME ")", 0},
@@ -146,7 +143,7 @@ const zk_verb_t zk_verb_table[] = {
       .details = "Writes CONFIG and myid, starts the server, waits until it has the data, and gives it a vote. Run it "
                  "again to go on after an interruption.\n"
                  "The ensemble's tickTime, initLimit and syncLimit override those of CONFIG, and each such change is "
-                 "printed. Lines after the block that it writes stay in force.",
+                 "printed. Lines after the block that it writes stay in force." SUPERUSER,
       .options = {ZK_OPTIONS({"--first", NULL, "begin a new ensemble", 0},
                              {"--observer", NULL, "join without a vote", 0},
                              {"--address", "HOST", "how the other servers reach this machine", ZK_OPTION_NOT_EMPTY},
@@ -160,51 +157,53 @@ const zk_verb_t zk_verb_table[] = {
                               0},
                              {"--service", "NAME", "install it as that service, with its data below ProgramData",
                               ZK_OPTION_WINDOWS | ZK_OPTION_NOT_EMPTY}),
-                  of_superuser, of_all},
+                  zk_connect_option_list, of_all},
       .examples = "zkserver join --first\nzkserver join zk1:2181 --auth super.txt\n"}},
     {zk_verb_leave, NULL, ZK_VERB_OWN_WORDS,
      {.name = "leave",
       .arguments = "[HOST:PORT] [CONFIG]",
       .purpose = "remove this server from its ensemble and stop it",
       .details = "Its data stays. HOST:PORT is another server of the ensemble; without it, those in its files are "
-                 "asked.",
-      .options = {of_superuser, of_all},
+                 "asked." SUPERUSER,
+      .options = {zk_connect_option_list, of_all},
       .examples = "zkserver leave --auth super.txt\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "ok-to-stop",
       .arguments = "[HOST:PORT] [CONFIG]",
       .purpose = "tell whether the other voters are a quorum without a server",
-      .details = PLANNED_WORK,
-      .options = {ZK_OPTIONS({"--wait", "SECONDS", "wait so long for a yes", 0}), of_superuser, of_service, of_all},
+      .details = PLANNED_WORK SUPERUSER,
+      .options = {ZK_OPTIONS({"--wait", "SECONDS", "wait so long for a yes", 0}), zk_connect_option_list, of_service,
+                  of_all},
       .examples = "zkserver ok-to-stop --wait 60\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "drain",
       .arguments = "[HOST:PORT] [CONFIG]",
       .purpose = "move a server's clients to the others, and take no new ones",
-      .details = "Clients are moved a few at a time. " PLANNED_WORK,
-      .options = {ZK_OPTIONS({"--force", NULL, "also if no other voter takes clients", 0}), of_superuser, of_service,
-                  of_all},
+      .details = "Clients are moved a few at a time. " PLANNED_WORK SUPERUSER,
+      .options = {ZK_OPTIONS({"--force", NULL, "also if no other voter takes clients", 0}), zk_connect_option_list,
+                  of_service, of_all},
       .examples = "zkserver drain\nzkserver drain zk2:2181 --auth super.txt\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "undrain",
       .arguments = "[HOST:PORT] [CONFIG]",
       .purpose = "let a drained server take clients again, as a restart does",
-      .details = PLANNED_WORK,
-      .options = {of_superuser, of_service, of_all},
+      .details = PLANNED_WORK SUPERUSER,
+      .options = {zk_connect_option_list, of_service, of_all},
       .examples = "zkserver undrain\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "handover",
       .arguments = "[ID] [HOST:PORT] [CONFIG]",
       .purpose = "let server ID lead, or the one that the leader chooses",
-      .details = "Any member can be asked. " PLANNED_WORK,
-      .options = {of_superuser, of_service, of_all},
+      .details = "Any member can be asked. " PLANNED_WORK SUPERUSER,
+      .options = {zk_connect_option_list, of_service, of_all},
       .examples = "zkserver handover\nzkserver handover 2\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "rebalance",
       .arguments = "[HOST:PORT] [CONFIG]",
       .purpose = "even out the clients of the ensemble with the fewest moves",
-      .details = "Any member can be asked. " PLANNED_WORK,
-      .options = {ZK_OPTIONS({"--servers", "ID,ID...", "only among these", 0}), of_superuser, of_service, of_all},
+      .details = "Any member can be asked. " PLANNED_WORK SUPERUSER,
+      .options = {ZK_OPTIONS({"--servers", "ID,ID...", "only among these", 0}), zk_connect_option_list, of_service,
+                  of_all},
       .examples = "zkserver rebalance --servers 1,2,3\n"}},
     {zk_verb_shadow, NULL, ZK_VERB_OWN_WORDS,
      {.name = "shadow",

@@ -135,9 +135,7 @@ static int connect_and_put_back(const zk_tool_t *tool, const words_t *words, con
     bool is_prepared = zk_connector_prepare(&connector, &words->connection, &complaints, tool->pool, &note);
     int code = ZK_TOOL_FAILED;
 
-    if (zk_buffer_size(&complaints) > 0)
-        fwrite(zk_buffer_bytes(&complaints), 1, zk_buffer_size(&complaints), tool->err);
-    zk_buffer_free(&complaints);
+    zk_connect_print_complaints(&complaints, tool->err);
     if (strchr(words->into, '/') != NULL && strcmp(strchr(words->into, '/'), "/") != 0) {
         fputs("--into takes servers, without a path after them\n", tool->err);
         return code;

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from harness.certificates import Authority
 from harness.network import free_port, free_ports, is_listening
 from harness.server import SUPER_AUTH, SUPER_DIGEST, four_letter
 from harness.waiting import wait_for, wait_for_value
@@ -301,6 +302,30 @@ def test_join_and_leave_log_in_by_sasl(home, one, two, three):
     assert 'warning' not in three.join(one.address, CLIENT_JVMFLAGS=flag + 'both').stderr  # as zkcli does
     assert 'warning' not in three.leave().stderr  # with the superuser's password
     assert 'warning' not in two.leave().stderr  # by the file
+
+
+def test_the_verbs_connect_and_log_in_as_zkcli_does(home, one, two, folder):
+    authority, port = Authority(folder), free_port()
+    for name in ('server', 'client'):
+        authority.issue(name, '/CN=' + name, 'IP:127.0.0.1')
+    (home.base / 'jaas').write_text('Server { org.apache.zookeeper.server.auth.DigestLoginModule required '
+                                    'user_bob="word"; };\n')
+    (home.base / 'word').write_text('word\n')
+    (home.base / 'auth').write_text('digest bob:x\ndigest %s\n' % SUPER_AUTH.decode())
+    settings = {'secureClientPort': port, 'secureClientPortAddress': '127.0.0.1', **authority.settings(),
+                'sessionRequireClientSASLAuth': 'true', 'java.security.auth.login.config': home.base / 'jaas'}
+    one.write(''.join('%s=%s\n' % each for each in settings.items()))
+    tls = [f'127.0.0.1:{port}', '--tls-ca', authority.path('ca.pem'), '--tls-cert', authority.path('client.pem')]
+    user, auth = ['--user', 'bob', '--password-file', home.base / 'word'], ['--auth', home.base / 'auth']
+    assert 'no options for TLS or SASL' in one.join('--first', *user, code=2).stderr
+    one.join('--first')
+    assert_refused(two.join, *tls[:3], saying=['does not answer with TLS'])
+    assert_refused(two.join, *tls, *user, ZKSERVER_AUTH=None, saying=["the SASL user 'bob' may not"])
+    two.join(*tls, *user, *auth, '--observer', ZKSERVER_AUTH=None)
+    assert two.mode() == 'observer'
+    home.server('undrain', *tls, *user, *auth)
+    assert 'need HOST:PORT' in home.server('undrain', *tls[1:], code=2).stderr
+    two.leave(*tls, *user)
 
 
 def test_join_gives_its_credential_where_one_is_required(one, two):
