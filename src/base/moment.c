@@ -170,7 +170,7 @@ static bool take_year_first(const char **at, shown_t *shown)
 static bool take_year_last(const char **at, shown_t *shown)
 {
     const char *start = *at;
-    int first, second;
+    int first = 0, second = 0;
     bool is_day_first = false;
 
     if (!lacks_date(shown) || !take_number(at, 1, 2, &first) || !take_char(at, "-/.") ||
@@ -245,7 +245,7 @@ static int take_fraction(const char **at)
 /* [H]H:MM[:SS[.mmm]][ AM], or 2pm */
 static bool take_clock(const char **at, shown_t *shown)
 {
-    int hour, minute = 0, second = 0, ms = 0;
+    int hour = 0, minute = 0, second = 0, ms = 0;
     bool has_minute, is_afternoon;
 
     if (shown->has_clock || !take_number(at, 1, 2, &hour))
@@ -272,7 +272,7 @@ static bool take_clock(const char **at, shown_t *shown)
 static bool take_offset(const char **at, shown_t *shown)
 {
     int sign = **at == '-' ? -1 : 1;
-    int hours, minutes = 0;
+    int hours = 0, minutes = 0;
 
     if (!take_char(at, "+-"))
         return false;
@@ -379,7 +379,7 @@ static int find_times(int64_t times[2], const shown_t *shown, int64_t days)
 /* This function and the next ones return why they fail, or NULL. */
 static const char *find_on_day(int64_t *time_ms, const shown_t *shown, int64_t days)
 {
-    int64_t times[2];
+    int64_t times[2] = {0, 0};
     int count = find_times(times, shown, days);
 
     *time_ms = times[0];
@@ -389,7 +389,7 @@ static const char *find_on_day(int64_t *time_ms, const shown_t *shown, int64_t d
 /* The last time up to NOW_MS, which is on day TODAY, that the clock showed SHOWN. */
 static const char *find_last_clock(int64_t *time_ms, const shown_t *shown, int64_t today, int64_t now_ms)
 {
-    int64_t times[2];
+    int64_t times[2] = {0, 0};
 
     for (int64_t days = today; days >= today - 2; days--)
         for (int i = find_times(times, shown, days) - 1; i >= 0; i--)
