@@ -210,13 +210,6 @@ bool zk_connector_prepare(zk_connector_t *connector, const zk_connect_options_t 
             zk_auth_file_read(&connector->credentials, options->auth_file, pool, note) == APR_SUCCESS);
 }
 
-void zk_connect_print_complaints(zk_buffer_t *complaints, FILE *err)
-{
-    if (err != NULL && zk_buffer_size(complaints) > 0)
-        fwrite(zk_buffer_bytes(complaints), 1, zk_buffer_size(complaints), err);
-    zk_buffer_free(complaints);
-}
-
 /* ---- clients ---- */
 
 static void ignore_event(void *baton, const zk_client_event_t *event)

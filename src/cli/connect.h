@@ -5,8 +5,6 @@
 #ifndef ZK_CLI_CONNECT_H
 #define ZK_CLI_CONNECT_H
 
-#include <stdio.h>
-
 #include "cli/options.h"
 #include "client/client.h"
 #include "config/client.h"
@@ -44,9 +42,6 @@ typedef struct zk_connector {
  * missing or cannot be used; COMPLAINTS tells what is only ignored. */
 bool zk_connector_prepare(zk_connector_t *connector, const zk_connect_options_t *options, zk_buffer_t *complaints,
                           apr_pool_t *pool, zk_note_t *note);
-
-/* Print COMPLAINTS to ERR, unless that is NULL, and free them. */
-void zk_connect_print_complaints(zk_buffer_t *complaints, FILE *err);
 
 /* Create a client for the connect string SERVERS; it sends nothing before its first step.  The seed, the layer and the
  * login of OPTIONS are filled in here.  ZK_E_USAGE for a bad connect string. */

@@ -32,7 +32,9 @@ static bool take_login(zk_remote_list_t *remote, FILE *err, zk_note_t *note)
     zk_buffer_t complaints = ZK_BUFFER_INIT;
     bool is_usable = zk_connector_log_in(&remote->connector, &remote->options, &complaints, remote->pool, note);
 
-    zk_connect_print_complaints(&complaints, err);
+    if (err != NULL)
+        zk_cli_put_buffer(err, &complaints);
+    zk_buffer_free(&complaints);
     return is_usable;
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "cli/output.h"
 #include "client/ask.h"
 #include "client/requests.h"
 #include "wire/codec.h"
@@ -151,7 +152,7 @@ static apr_status_t prepare_tls(const zk_layer_t **layer, zk_remote_list_t *remo
 
     if (is_demanded && zk_remote_list_needs_address(&remote->options)) {
         rv = zk_connector_use_tls(&remote->connector, settings, &remote->options, &complaints, remote->pool, note);
-        zk_connect_print_complaints(&complaints, stderr);
+        zk_cli_put_buffer(stderr, &complaints);
         *layer = remote->connector.layer;
         return rv;
     }
@@ -242,7 +243,9 @@ static apr_status_t create(zk_remote_list_t **out, bool *is_demanded, const char
         return ZK_E_USAGE;
     is_usable = zk_connector_read_properties(&remote->connector, is_demanded, options, &complaints, pool, note);
     /* That the properties of TLS have no effect would be untrue: TLS is tried wherever a port has it. */
-    zk_connect_print_complaints(&complaints, *is_demanded && options->configuration != NULL ? stderr : NULL);
+    if (*is_demanded && options->configuration != NULL)
+        zk_cli_put_buffer(stderr, &complaints);
+    zk_buffer_free(&complaints);
     return is_usable ? APR_SUCCESS : ZK_E_USAGE;
 }
 

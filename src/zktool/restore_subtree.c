@@ -135,7 +135,7 @@ static int connect_and_put_back(const zk_tool_t *tool, const words_t *words, con
     bool is_prepared = zk_connector_prepare(&connector, &words->connection, &complaints, tool->pool, &note);
     int code = ZK_TOOL_FAILED;
 
-    zk_connect_print_complaints(&complaints, tool->err);
+    zk_cli_put_buffer(tool->err, &complaints);
     if (strchr(words->into, '/') != NULL && strcmp(strchr(words->into, '/'), "/") != 0) {
         fputs("--into takes servers, without a path after them\n", tool->err);
         return code;
