@@ -58,13 +58,14 @@ static const char *without_dashes(const char *name)
 
 void zk_nearest_offer(zk_nearest_t *nearest, const char *name)
 {
-    int its_score = score(nearest->typed, without_dashes(name));
+    int its_score = score(without_dashes(nearest->typed), without_dashes(name));
 
     if (its_score == 0 || its_score < nearest->score)
         return;
-    if (nearest->name != NULL && strcmp(without_dashes(nearest->name), without_dashes(name)) == 0)
-        return; /* version and --version are no two guesses */
-    nearest->name = its_score > nearest->score ? name : NULL;
+    if (nearest->name == NULL || strcmp(without_dashes(nearest->name), without_dashes(name)) != 0)
+        nearest->name = its_score > nearest->score ? name : NULL;
+    else if ((name[0] == '-') == (nearest->typed[0] == '-')) /* version and --version are one guess */
+        nearest->name = name;
     nearest->score = its_score;
 }
 

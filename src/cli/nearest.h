@@ -12,7 +12,7 @@ typedef struct zk_nearest {
 } zk_nearest_t;
 
 /* NAME is near if the typed word is its beginning, or if at most one letter in three is wrong, missing, surplus or
- * swapped with the next.  Case and NAME's leading dashes do not count. */
+ * swapped with the next.  Case and leading dashes do not count. */
 void zk_nearest_offer(zk_nearest_t *nearest, const char *name);
 
 /* The same for each of NAMES, which are separated by blanks. */

@@ -36,7 +36,7 @@ static const char *second_word(const zk_syntax_t *command, const char *word)
 static void note_unknown(const zk_program_t *program, const char *first, const char *second, apr_pool_t *scratch,
                          zk_note_t *note)
 {
-    zk_nearest_t as_first = {.typed = first + strspn(first, "-")}; /* --version for version */
+    zk_nearest_t as_first = {.typed = first};
     zk_nearest_t as_second = {.typed = second != NULL ? second : ""};
     const zk_syntax_t *command;
     const char *choices = NULL;

@@ -351,7 +351,7 @@ int zk_verb_cluster(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 {
     zk_note_t note = {""};
     const char *applied = find_action(words->given->words[0], verbs->pool, &note);
-    cluster_words_t cluster_words;
+    cluster_words_t cluster_words = {.what = NULL};
 
     (void)instance;
     if (applied == NULL || !take_words(&cluster_words, words->given, verbs->pool, &note))

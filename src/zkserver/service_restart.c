@@ -51,8 +51,8 @@ int zk_verb_restart_services(zk_verbs_t *verbs, const zk_verb_arguments_t *words
 
     if (rv != APR_SUCCESS)
         return zk_service_refused(verbs, rv, &note);
-    if (words->config != NULL || words->defines->nelts > 0) {
-        fputs("restart-services takes neither a configuration nor properties: each service has its own\n", verbs->err);
+    if (words->defines->nelts > 0) {
+        fputs("restart-services takes no properties: each service has its own\n", verbs->err);
         return ZK_VERB_USAGE;
     }
     for (; code == ZK_VERB_OK && *names != NULL; names++)
