@@ -1,5 +1,5 @@
-# The rooms, and which may include which.  Each room is one static library; its DEPENDS row is the row of the
-# table in docs/developing/architecture.md, and tests/tidy checks every #include against the same rows.
+# The rooms, and which may include which.  Each room is one static library; tests/tidy checks every #include
+# against its DEPENDS row.  docs/developing/architecture.md says what each room is.
 
 include(${PROJECT_SOURCE_DIR}/win/resources.cmake)
 

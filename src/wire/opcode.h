@@ -39,8 +39,8 @@ typedef enum zk_opcode {
     ZK_OP_SET_WATCHES2 = 105,
     ZK_OP_ADD_WATCH = 106,
     ZK_OP_WHO_AM_I = 107,
-    ZK_OP_CHANGES = 7001, /* Paddock's own: docs/change-feed.md */
-    ZK_OP_BACKUP = 7002,  /* the same: docs/archive.md */
+    ZK_OP_CHANGES = 7001, /* Paddock's own: docs/developing/client-protocol.md */
+    ZK_OP_BACKUP = 7002,  /* the same */
     ZK_OP_MAINTENANCE = 7003, /* the same: wire/maintenance.h */
     ZK_OP_ERROR = -1,
     ZK_OP_CREATE_SESSION = -10,
