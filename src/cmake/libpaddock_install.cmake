@@ -17,7 +17,7 @@ configure_package_config_file(${PROJECT_SOURCE_DIR}/src/cmake/paddock-config.cma
   ${PROJECT_BINARY_DIR}/paddock-config.cmake
   INSTALL_DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/paddock)
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/paddock-config-version.cmake
-  VERSION ${PROJECT_VERSION} COMPATIBILITY SameMinorVersion)
+  VERSION ${PROJECT_VERSION} COMPATIBILITY AnyNewerVersion)
 
 install(TARGETS paddock paddock_st EXPORT paddock-targets COMPONENT client
   RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR}

@@ -10,7 +10,7 @@ if(HOW STREQUAL "fetch")
 elseif(HOW STREQUAL "subdirectory")
   add_subdirectory(${PADDOCK} paddock)
 else()
-  find_package(paddock REQUIRED)
+  find_package(paddock 0.1 REQUIRED) # a project that was written for the first release
 endif()
 
 add_executable(program program.c)
