@@ -2,8 +2,10 @@
 #include "zkcli/terminal.h"
 
 #include <string.h>
+#include <apr_strings.h>
 
 #include "base/log.h"
+#include "base/mask.h"
 #include "cli/output.h"
 #include "client/client.h"
 #include "zkcli/complete.h"
@@ -11,9 +13,17 @@
 
 /* ---- hooks of the editor ---- */
 
+/* The editor draws the prompt itself, and the chroot in it is a path. */
 static const char *prompt_hook(void *baton)
 {
-    return zk_shell_prompt(baton);
+    zk_shell_t *shell = baton;
+    const char *prompt = zk_shell_prompt(shell);
+    zk_buffer_t masked = ZK_BUFFER_INIT;
+
+    zk_mask(&masked, prompt, strlen(prompt));
+    prompt = apr_pstrmemdup(shell->scratch, (const char *)zk_buffer_bytes(&masked), zk_buffer_size(&masked));
+    zk_buffer_free(&masked);
+    return prompt;
 }
 
 static bool interest_hook(void *baton, apr_os_sock_t *os_socket, bool *reads, bool *writes,

@@ -83,6 +83,12 @@ def test_zkcli_masks_what_a_session_prints(build, filled, folder, lines):
     assert_masked(terminal, lines)
 
 
+def test_zkcli_masks_the_chroot_in_its_prompt(build, filled):
+    terminal = Terminal(build.cli, '-server', filled.address + PATH, env=environment(TERM='xterm'))
+    terminal.wait_for_output(') 0] ')
+    assert b'/app/a\\u202eb\\u2066c(' in terminal.output and NAME.encode() not in terminal.output
+
+
 @pytest.mark.parametrize('form', [[], ['--json']], ids=['text', 'json'])
 def test_zkcli_masks_events_of_a_watch(build, filled, client, form):
     terminal = Terminal(build.cli, '-server', filled.address, 'watch', '-d', *form, '/app',
