@@ -28,6 +28,7 @@ static const char bare_span[] = "is ambiguous: write a time ago as -2h or '2h ag
 static const char bare_day[] = "is ambiguous: add the time of day, as in 'yesterday 14:00', or write -24h";
 static const char day_or_month[] = "is ambiguous, since day, month and year have another order in each country: write "
                                    "the date as YYYY-MM-DD";
+static const char other_day[] = "is ambiguous, since that date is on another day of the week: leave the weekday out";
 static const char other_zone[] = "has no zone of this machine at that date, and names of zones are ambiguous: write "
                                  "UTC or the UTC offset, as in 02:40+01:00";
 static const char repeated_hour[] = "is ambiguous, since the clock was set back and showed this twice: add the UTC "
@@ -37,7 +38,7 @@ static const char repeated_hour[] = "is ambiguous, since the clock was set back 
 typedef struct shown {
     int year, month, day; /* 0: not given */
     int days_ago;         /* of today and yesterday; -1: not given */
-    bool has_weekday;
+    int weekday;          /* Monday is 1; 0: not given */
     bool has_clock;
     int64_t clock_ms;
     bool has_offset;
@@ -219,11 +220,14 @@ static bool take_year(const char **at, shown_t *shown)
 
 static bool take_day_word(const char **at, shown_t *shown)
 {
-    if (!shown->has_weekday && take_word(at, "mon monday tue tuesday wed wednesday thu thursday fri friday "
-                                             "sat saturday sun sunday")) {
-        shown->has_weekday = true;
-        return true;
-    }
+    static const char *const weekdays[] = {"mon monday", "tue tuesday",  "wed wednesday", "thu thursday",
+                                           "fri friday", "sat saturday", "sun sunday"};
+
+    for (int i = 0; shown->weekday == 0 && i < COUNT(weekdays); i++)
+        if (take_word(at, weekdays[i])) {
+            shown->weekday = i + 1;
+            return true;
+        }
     if (!lacks_date(shown))
         return take_word(at, "at");
     shown->days_ago = take_word(at, "yesterday") ? 1 : 0;
@@ -319,7 +323,7 @@ static bool read_parts(shown_t *shown, const char *text)
             return false;
         }
     }
-    return shown->day > 0 || (!shown->has_weekday && (shown->has_clock || shown->days_ago >= 0));
+    return shown->day > 0 || (shown->weekday == 0 && (shown->has_clock || shown->days_ago >= 0));
 }
 
 /* ---- the calendar, and the user's clock ---- */
@@ -406,6 +410,7 @@ static const char *find_time(int64_t *time_ms, const shown_t *shown, int64_t now
     int64_t ahead = ahead_ms(&local, now_ms);
     int64_t today = (now_ms + (shown->has_offset ? shown->minutes_east * INT64_C(60000) : ahead)) / DAY_MS;
     int year = shown->year;
+    int64_t days;
 
     if (shown->why != NULL)
         return shown->why;
@@ -416,9 +421,10 @@ static const char *find_time(int64_t *time_ms, const shown_t *shown, int64_t now
     for (int last = local.year + 1; year == 0 && last >= local.year - LEAP_YEARS_APART_MAX; last--)
         if (is_in_calendar(last, shown->month, shown->day) && days_to(last, shown->month, shown->day) <= today)
             year = last;
-    return is_in_calendar(year, shown->month, shown->day)
-               ? find_on_day(time_ms, shown, days_to(year, shown->month, shown->day))
-               : no_time;
+    if (!is_in_calendar(year, shown->month, shown->day))
+        return no_time;
+    days = days_to(year, shown->month, shown->day); /* 1970 began on a Thursday */
+    return shown->weekday == 0 || shown->weekday == (days + 3) % 7 + 1 ? find_on_day(time_ms, shown, days) : other_day;
 }
 
 /* ---- all forms ---- */

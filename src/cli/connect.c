@@ -205,9 +205,15 @@ bool zk_connector_prepare(zk_connector_t *connector, const zk_connect_options_t 
     zk_client_config_tls(&settings, &connector->properties, pool);
     if (uses_tls && zk_connector_use_tls(connector, settings, options, complaints, pool, note) != APR_SUCCESS)
         return false;
-    return zk_connector_log_in(connector, options, complaints, pool, note) &&
-           (options->auth_file == NULL ||
-            zk_auth_file_read(&connector->credentials, options->auth_file, pool, note) == APR_SUCCESS);
+    if (!zk_connector_log_in(connector, options, complaints, pool, note))
+        return false;
+    if (options->auth_file == NULL)
+        return true;
+    if (zk_auth_file_read(&connector->credentials, options->auth_file, pool, note) != APR_SUCCESS)
+        return false;
+    if (connector->credentials->nelts == 0)
+        zk_buffer_printf(complaints, "note: --auth '%s' has no credential, so none is sent\n", options->auth_file);
+    return true;
 }
 
 /* ---- clients ---- */

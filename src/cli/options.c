@@ -120,11 +120,11 @@ static bool is_option(const zk_syntax_t *syntax, const char *word)
 static bool is_value(const zk_syntax_t *syntax, const char *word)
 {
     const char *name = skip_dashes(word);
+    const zk_option_t *option = find_option(syntax, name, strcspn(name, "="));
 
-    if (!is_option(syntax, word))
+    if (!is_option(syntax, word) || option == &long_help_option)
         return true;
-    return find_option(syntax, name, strcspn(name, "=")) == NULL &&
-           !(is_commons_cli(syntax) && *name != '\0' && find_option(syntax, name, 1) != NULL);
+    return option == NULL && !(is_commons_cli(syntax) && *name != '\0' && find_option(syntax, name, 1) != NULL);
 }
 
 static bool was_given(const zk_arguments_t *arguments, const zk_option_t *option)
@@ -336,12 +336,17 @@ apr_array_header_t *zk_arguments_values(const zk_arguments_t *arguments, const c
     return values;
 }
 
+bool zk_argument_read_number(int64_t *number, const char *word, int64_t min, int64_t max)
+{
+    return zk_value_parse_int(word + strspn(word, " \t"), number, min, max);
+}
+
 bool zk_arguments_number(int64_t *number, const zk_arguments_t *arguments, const char *name, int64_t min, int64_t max,
                          zk_note_t *note)
 {
     const char *text = zk_arguments_value(arguments, name);
 
-    if (text == NULL || zk_value_parse_int(text, number, min, max))
+    if (text == NULL || zk_argument_read_number(number, text, min, max))
         return true;
     zk_note(note, APR_SUCCESS, "option '%s' needs a number from %" PRId64 " to %" PRId64 ", not '%s'", name, min, max,
             text);

@@ -137,6 +137,9 @@ static inline bool zk_arguments_has(const zk_arguments_t *arguments, const char 
 /* All values of option NAME in their order, as const char *. */
 apr_array_header_t *zk_arguments_values(const zk_arguments_t *arguments, const char *name);
 
+/* Read WORD as a decimal number from MIN to MAX.  Blanks may come first, as some systems' wc prints them. */
+bool zk_argument_read_number(int64_t *number, const char *word, int64_t min, int64_t max);
+
 /* Set *NUMBER to the value of option NAME, if it was given.  False, with a sentence in NOTE, if that is no decimal
  * number from MIN to MAX. */
 bool zk_arguments_number(int64_t *number, const zk_arguments_t *arguments, const char *name, int64_t min, int64_t max,

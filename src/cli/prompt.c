@@ -10,7 +10,7 @@
 
 enum { LINE_BYTES_MAX = 1024 };
 
-bool zk_prompt_confirm(const char *question)
+static bool ask(const char *question, bool takes_letter)
 {
     char answer[LINE_BYTES_MAX];
 
@@ -20,7 +20,17 @@ bool zk_prompt_confirm(const char *question)
     fprintf(stderr, "%s (yes/no) ", question);
     fflush(stderr);
     return plat_input_read_line(answer, sizeof(answer)) &&
-           (zk_value_same_word(answer, "y") || zk_value_same_word(answer, "yes"));
+           (zk_value_same_word(answer, "yes") || (takes_letter && zk_value_same_word(answer, "y")));
+}
+
+bool zk_prompt_confirm(const char *question)
+{
+    return ask(question, true);
+}
+
+bool zk_prompt_confirm_deletion(const char *question)
+{
+    return ask(question, false);
 }
 
 const char *zk_prompt_secret(const char *prompt, apr_pool_t *pool)

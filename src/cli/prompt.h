@@ -11,6 +11,9 @@
 /* Ask QUESTION, which ends in a question mark; true for "y" or "yes", in any letter case. */
 bool zk_prompt_confirm(const char *question);
 
+/* The same before data is deleted for good: only the whole word counts. */
+bool zk_prompt_confirm_deletion(const char *question);
+
 /* Show PROMPT and read a line that is not shown; NULL if nothing is typed. */
 const char *zk_prompt_secret(const char *prompt, apr_pool_t *pool);
 

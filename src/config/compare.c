@@ -182,6 +182,9 @@ static void check_ports(checker_t *checker)
         use_port(checker, used, config->client_address != NULL ? config->client_address : "0.0.0.0",
                  config->client_port,
                  apr_pstrcat(checker->pool, "clientPort of ", checker->files[i], NULL));
+        use_port(checker, used, config->secure_client_address != NULL ? config->secure_client_address : "0.0.0.0",
+                 config->secure_client_port,
+                 apr_pstrcat(checker->pool, "secureClientPort of ", checker->files[i], NULL));
     }
     for (i = 0; lists != NULL && i < lists->servers->count; i++) {
         const zk_member_t *member = &lists->servers->members[i];

@@ -264,12 +264,15 @@ static bool may_write(zk_shell_t *shell, const char *name, bool replaces)
 int zk_cli_run_backup(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     transfer_t *transfer;
+    int32_t code;
     int exit_code;
 
     if (!may_write(shell, arguments->words[0], zk_arguments_has(arguments, "o")))
         return ZK_CLI_FAILED;
     /* a member that lags has every write that was acknowledged before */
-    zk_client_sync(shell->client, zk_str("/"), shell->arena);
+    code = zk_client_sync(shell->client, zk_str("/"), shell->arena);
+    if (code == ZK_CODE_AUTH_FAILED || code == ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH)
+        return zk_cli_finish(shell, code, "/");
     transfer = zk_calloc(1, sizeof(*transfer));
     transfer->shell = shell;
     transfer->name = arguments->words[0];

@@ -15,6 +15,7 @@
 #include "zkcli/tools.h"
 
 enum { STEP_MS = 100, POLL_MS = 500 };
+enum { NO_SERVER = -7100 }; /* a CONNECTION_LOSS after which the consumer does not try again */
 
 /* ---- what client/feed.h asks for ---- */
 
@@ -55,6 +56,13 @@ static int32_t await_session(void *owner, bool is_retry)
             return ZK_CODE_OK;
         if (state == ZK_CLIENT_AUTH_FAILED)
             break;
+        if (!feed->is_following && !has_expired && zk_client_session_id(shell->client) == 0) {
+            int32_t code = zk_client_sync(shell->client, zk_str("/"), shell->arena);
+
+            if (zk_client_session_id(shell->client) == 0)
+                return code == ZK_CODE_CONNECTION_LOSS ? NO_SERVER : code;
+            continue;
+        }
         if (has_expired) {
             feed->consumer.has_watch = false;
             feed->consumer.lacking = 0; /* a new client has the servers in another order */
@@ -196,7 +204,7 @@ int zk_cli_feed_finish(zk_cli_feed_t *feed, int32_t code)
             "feed.enabled=false");
     if (code == ZK_CLIENT_FEED_GONE || code == ZK_CLIENT_FEED_AHEAD)
         return ZK_CLI_FAILED;
-    return zk_cli_finish(feed->shell, code, feed->path);
+    return zk_cli_finish(feed->shell, code == NO_SERVER ? ZK_CODE_CONNECTION_LOSS : code, feed->path);
 }
 
 void zk_cli_feed_wait(zk_cli_feed_t *feed, int64_t timeout_ms)

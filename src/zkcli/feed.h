@@ -10,6 +10,7 @@ typedef struct zk_cli_feed {
     const char *command; /* its name, for messages */
     const char *path;    /* of the subtree */
     bool is_single;      /* only of the znode itself */
+    bool is_following;   /* it waits for a server; else it tries each once, as other commands do */
     zk_client_feed_t consumer;
     bool has_news;    /* an event of its watch came since the last request */
     int64_t until_ms; /* when to stop waiting for a server, by the monotonic clock; 0: never */

@@ -124,6 +124,7 @@ int zk_cli_follow_from(zk_shell_t *shell, const zk_arguments_t *arguments)
     request_t request = {.printer = {.wants_data = zk_arguments_has(arguments, "d")}};
 
     zk_cli_feed_begin(&feed, shell, "watch", arguments->words[0]);
+    feed.is_following = true;
     if (!take_request(&feed, arguments, &request) ||
         !zk_cli_path_is_valid(shell, feed.path, false) ||
         take_from(&feed, zk_arguments_value(arguments, "from"), &request) != ZK_CLI_OK)

@@ -175,6 +175,8 @@ static int refuse_arguments(zk_shell_t *shell, const zk_cli_command_t *command, 
         zk_buffer_printf(&shell->err, "Missing argument for option: %s\n", wrong + strspn(wrong, "-"));
     else if (arguments->fault == ZK_ARGUMENTS_UNKNOWN_OPTION || arguments->fault == ZK_ARGUMENTS_SURPLUS_VALUE)
         zk_buffer_printf(&shell->err, "Unrecognized option: %s\n", wrong);
+    else if (command->run == zk_cli_run_add_auth && arguments->fault == ZK_ARGUMENTS_SURPLUS_ARGUMENT)
+        zk_buffer_printf(&shell->err, "addauth: too many arguments\n"); /* the word may be a password */
     else if (shell->options.is_quiet || zk_cli_is_ours(command, arguments)) /* upstream prints the usage alone */
         zk_buffer_printf(&shell->err, "%s: %s\n", command->syntax.name, note->text);
     if (arguments->fault == ZK_ARGUMENTS_UNKNOWN_OPTION)

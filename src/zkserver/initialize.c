@@ -79,7 +79,7 @@ static bool may_go_on(zk_verbs_t *verbs, const options_t *options, const zk_inst
             return false;
         }
         if (!options->yes && plat_input_is_terminal() &&
-            !zk_prompt_confirm(apr_psprintf(verbs->pool, "Delete all data in %s?", dirs[i])))
+            !zk_prompt_confirm_deletion(apr_psprintf(verbs->pool, "Delete all data in %s?", dirs[i])))
             return false;
     }
     return true;
@@ -119,6 +119,10 @@ int zk_verb_initialize(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     zk_note_t note = {""};
     int64_t number;
 
+    if (options.config_file != NULL && zk_arguments_has(words->given, "--config")) {
+        fputs("--config and --configfile both name the configuration; give one of them\n", verbs->err);
+        return ZK_VERB_FAILED;
+    }
     if (options.config_file != NULL)
         instance = zk_instance_at(options.config_file, verbs->pool);
     if (options.my_id != NULL && !zk_value_parse_int(options.my_id, &number, 0, INT64_MAX)) {

@@ -201,7 +201,7 @@ static bool is_agreed(zk_verbs_t *verbs, bool yes, const char *what)
         fprintf(verbs->err, "standard input is not a terminal: use --yes to %s\n", what);
         return false;
     }
-    return zk_prompt_confirm(apr_psprintf(verbs->pool, "%c%s?", what[0] - 'a' + 'A', what + 1));
+    return zk_prompt_confirm_deletion(apr_psprintf(verbs->pool, "%c%s?", what[0] - 'a' + 'A', what + 1));
 }
 
 /* Find the servers again and show them. */

@@ -129,8 +129,8 @@ const zk_verb_t zk_verb_table[] = {
      {.name = "print-cmd",
       .arguments = "[CONFIG]",
       .purpose = "print the command that start would run",
-      .details = "On a terminal (unless TERM is unset or dumb), *** stands for the value of each -D word that is a "
-                 "secret or unknown. A pipe or a file gets the whole command, so that a script can run it.",
+      .details = "On a terminal, *** stands for the value of each -D word that is a secret or unknown. A pipe or a "
+                 "file gets the whole command, so that a script can run it.",
       .options = {of_all},
       .examples = "zkserver print-cmd\n"}},
 

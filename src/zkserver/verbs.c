@@ -61,8 +61,10 @@ int zk_verb_help(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
     if (words->given->count == 0)
         return print_help(verbs);
     index = zk_program_find(&zk_zkserver_program, 1, words->given->words, &taken, verbs->pool, &note);
-    if (index < 0)
-        return refuse_line(verbs, &note);
+    if (index < 0) {
+        fprintf(verbs->err, "zkserver: %s\n", note.text);
+        return print_help(verbs);
+    }
     zk_program_print_help(&zk_zkserver_program, &zk_verb_table[index].syntax, verbs->out, verbs->pool);
     return ZK_VERB_OK;
 }

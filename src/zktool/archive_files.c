@@ -154,7 +154,7 @@ apr_status_t zk_tool_enter_archive(const char **dir, apr_pool_t *pool, zk_note_t
     if (folders->nelts > 1)
         return zk_note(note, ZK_E_USAGE,
                        "'%s' has a folder for each server, or for each time that one was restored; "
-                       "name one of %s",
+                       "name one of %s (zktool check tells how far each reaches)",
                        *dir, quote(folders, pool));
     if (folders->nelts == 1)
         *dir = APR_ARRAY_IDX(folders, 0, const char *);

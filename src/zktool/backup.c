@@ -114,6 +114,8 @@ int zk_tool_backup(zk_tool_t *tool, const zk_arguments_t *arguments)
     zk_note_t note = {""};
     zk_past_t *past;
 
+    if (strcmp(file, "-") == 0)
+        return zk_tool_refuse(tool, arguments, "a backup is not written to standard output; write ./- for that name");
     if (zk_tool_is_file(file, tool->pool) || zk_tool_is_dir(file, tool->pool)) {
         fprintf(tool->err,
                 "'%s' exists, and is not overwritten; the new file comes first: zktool backup FILE [CONFIG|DIR...]\n",

@@ -48,7 +48,7 @@ static int purge(zk_tool_t *tool, const zk_arguments_t *arguments, const char *c
     for (int i = 0; i < 2; i++)
         if (apr_stat(&info, dirs[i], APR_FINFO_TYPE, tool->pool) != APR_SUCCESS)
             return zk_tool_refuse(tool, arguments, "Path '%s' does not exist. ", dirs[i]);
-    if (!zk_value_parse_int(count_text, &count, INT_MIN, INT_MAX))
+    if (!zk_argument_read_number(&count, count_text, INT_MIN, INT_MAX))
         return zk_tool_refuse(tool, arguments, "'%s' can not be parsed to integer.", count_text);
     if (count < 3)
         return zk_tool_refuse(tool, arguments, "count should be greater than or equal to 3");

@@ -104,7 +104,7 @@ static const command_t restore_at = {
                              ZK_OPTION_ONCE}),
                  dry_run_option},
      .examples = "zktool restore-at --at '2026-12-24 02:40' --to new conf/zoo.cfg\n"
-                 "zktool restore-at --at now --to new --ids 1,2,3 /mnt/archive\n"},
+                 "zktool restore-at --at now --to new --ids 1,2,3 /mnt/archive/server.1\n"},
     .run = zk_tool_restore_at};
 
 static const command_t restore_subtree = {

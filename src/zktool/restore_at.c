@@ -70,6 +70,14 @@ static bool read_ids(restore_job_t *job)
     return at == NULL;
 }
 
+static bool has_parent(const char *dir, apr_pool_t *pool)
+{
+    char *whole, *parent;
+
+    return apr_filepath_merge(&whole, NULL, dir, 0, pool) == APR_SUCCESS &&
+           apr_filepath_merge(&parent, whole, "..", 0, pool) == APR_SUCCESS && zk_tool_is_dir(parent, pool);
+}
+
 /* DIR must be empty, or not exist; then it is created. */
 static apr_status_t take_dir(restore_job_t *job, zk_note_t *note)
 {
@@ -79,7 +87,7 @@ static apr_status_t take_dir(restore_job_t *job, zk_note_t *note)
     apr_status_t rv = apr_dir_open(&dir, job->to, pool);
 
     if (APR_STATUS_IS_ENOENT(rv) && job->dry_run)
-        return APR_SUCCESS;
+        return has_parent(job->to, pool) ? APR_SUCCESS : zk_note(note, rv, "cannot create '%s'", job->to);
     if (APR_STATUS_IS_ENOENT(rv)) {
         rv = apr_dir_make(job->to, APR_FPROT_OS_DEFAULT, pool);
         job->made_dir = rv == APR_SUCCESS;

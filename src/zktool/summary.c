@@ -44,7 +44,7 @@ int zk_tool_summary(zk_tool_t *tool, const zk_arguments_t *arguments)
     zk_note_t note = {""};
     int64_t depth_max = 0;
 
-    if (!zk_value_parse_int(arguments->words[2], &depth_max, INT_MIN, INT_MAX))
+    if (!zk_argument_read_number(&depth_max, arguments->words[2], INT_MIN, INT_MAX))
         return zk_tool_refuse(tool, arguments, "MAXDEPTH must be a number, not '%s'", arguments->words[2]);
     if (zk_snapshot_tree_read(&tree, file, false, tool->pool, &note) != APR_SUCCESS)
         return zk_tool_report(tool, &note);

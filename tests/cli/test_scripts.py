@@ -113,9 +113,19 @@ def test_kinds_of_failure_have_exit_codes_of_their_own_with_q_only(cli):
         cli.run(*words, code=upstream)
 
 
+def test_an_empty_file_of_credentials_is_named(cli):
+    assert 'has no credential' in cli.run('-q', '--auth', '-', 'whoami', input=b'')[1]
+
+
+def test_help_can_be_the_value_of_an_option(cli):
+    quiet(cli, 'create', cli.root, 'see -help')
+    assert quiet(cli, 'find', '-data', '-help', cli.root) == cli.root.encode() + b'\n'
+
+
 def test_words_that_upstream_ignores_are_refused(cli):
     quiet(cli, 'create', cli.root, 'x')
     assert "unexpected argument 'words'" in refused(cli, USAGE, 'set', cli.root, 'two', 'words')
+    assert 'secret' not in refused(cli, USAGE, 'addauth', 'digest', 'alice', 'secret')
     assert "did you mean '-timeout'" in refused(cli, USAGE, '-timeuot', '5', 'delete', cli.root)
     assert cli.data(cli.root) == 'x'
 
@@ -123,7 +133,8 @@ def test_words_that_upstream_ignores_are_refused(cli):
 def test_a_server_that_is_not_reached_has_its_exit_code(cli):
     closed = cleanup.enter(socket.socket())
     closed.bind(('127.0.0.1', 0))
-    for words in (['set', '/a', 'x'], ['sync', '/'], ['-timeout', '1', '-waitforconnection', 'ls', '/']):
+    for words in (['set', '/a', 'x'], ['sync', '/'], ['-timeout', '1', '-waitforconnection', 'ls', '/'],
+                  ['history', '/a'], ['get', '--at', '-1s', '/a']):
         assert run(cli.program, '-q', '-server', '127.0.0.1:%d' % closed.getsockname()[1], *words,
                    code=NO_CONNECTION).stdout == ''
     assert 'Not connected' in refused(cli, NO_CONNECTION, input='close\nls /\n')
@@ -140,6 +151,7 @@ def test_one_server_that_answers_is_enough(cli):
 def test_a_login_that_is_refused_or_missing_has_its_exit_code(build, kind):
     cli = Subtree(build.cli, jaas.with_sasl(Server(kind, {'sessionRequireClientSASLAuth': 'true'})).start())
     refused(cli, LOGIN_REFUSED, 'ls', '/')
+    refused(cli, LOGIN_REFUSED, 'backup', cli.path('backup'))
     refused(cli, LOGIN_REFUSED, '--user', 'bob', '--password-file', write(cli, b'wrong'), 'ls', '/')
     refused(cli, LOGIN_REFUSED, '--user', 'bob', '--password-file', cli.path('value'), '-waitforconnection', 'ls', '/')
     assert quiet(cli, '--user', 'bob', '--password-file', write(cli, b'bob-secret'), 'ls', '/') == b'zookeeper\n'

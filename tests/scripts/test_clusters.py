@@ -5,6 +5,7 @@ import re
 import pytest
 
 from harness.network import free_port
+from harness.processes import run
 from harness.server import four_letter
 from harness.waiting import let_pass, wait_for, wait_for_value
 from scripts.cluster import PORT, Cluster, pids, roles, sorted_roles
@@ -216,6 +217,15 @@ def test_a_wrong_id_is_found_before_a_start(handwritten, my_id, sentence):
 def test_a_mistake_between_configurations_is_found_before_a_start(handwritten, sid, old, new, sentences):
     handwritten.change(sid, old, new)
     assert_mistakes(handwritten, *sentences)
+
+
+def test_a_port_for_tls_that_two_servers_share_is_found(build, handwritten, folder):
+    run(build.tool, 'certs', 'create', f'{folder}/tls', '--server', 'localhost')
+    for sid in (1, 2):
+        handwritten.change(sid, 'syncLimit=5', f'syncLimit=5\nsecureClientPort={PORT + 100}\n'
+                           f'ssl.keyStore.location={folder}/tls/localhost.pem\n'
+                           f'ssl.trustStore.location={folder}/tls/ca.pem')
+    assert_mistakes(handwritten, f'port {PORT + 100} is used twice: secureClientPort of ')
 
 
 def test_the_check_takes_single_files(home, handwritten):

@@ -145,6 +145,7 @@ static void what_has_two_meanings_is_refused_with_advice(void)
     CU_ASSERT_TRUE(is_refused_with("1798082990", "after @"));
     CU_ASSERT_TRUE(is_refused_with("100000005", "hexadecimal"));
     CU_ASSERT_TRUE(is_refused_with("2h", "-2h"));
+    CU_ASSERT_TRUE(is_refused_with("Mon Dec 24 02:40 2026", "day of the week"));
     CU_ASSERT_TRUE(is_refused_with("yesterday", "time of day"));
     CU_ASSERT_TRUE(is_refused_with("2026-12-24 03:29 NOWHERE", "UTC offset"));
 }

@@ -95,6 +95,7 @@ static void nothing_is_overwritten(void)
     ran = run_tool("", "backup", backup, dir, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
     contains(ran.err, "exists, and is not overwritten; the new file comes first");
+    CU_ASSERT_EQUAL(run_tool("", "backup", "-", dir, NULL).code, ZK_TOOL_INVALID);
     ran = run_tool("", "restore", backup, dir, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
     contains(ran.err, "has data of a server");

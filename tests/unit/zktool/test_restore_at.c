@@ -88,6 +88,8 @@ static void a_dry_run_writes_and_removes_nothing(void)
 
     contains(run_tool("", "restore-at", from, "--at=now", "--to", to, "--dry-run", NULL).out, "would restore ");
     CU_ASSERT_FALSE(zk_test_exists(to));
+    contains(run_tool("", "restore-at", from, "--at=now", "--to", join(to, "a"), "--dry-run", NULL).err,
+             "cannot create");
     CU_ASSERT_EQUAL(run_tool("", "restore-at", "--at", "now", "--to", from, "--dry-run", from, NULL).code,
                     ZK_TOOL_INVALID);
     CU_ASSERT_TRUE(zk_test_exists(join(from, "version-2/log.4f")));
