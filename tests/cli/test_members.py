@@ -34,7 +34,9 @@ def test_every_server_shows_all_servers(build, ours):
     ensemble = Ensemble([ours] * 4, observers=(4,), cfg={'4lw.commands.whitelist': None, 'syncLimit': 60})
     for member in ensemble:
         web.with_admin(member)
-    ensemble.start(leader=3)
+    for sid in (3, 1, 2):
+        ensemble[sid].launch()
+    ensemble.settle([1, 2, 3]).start()  # an observer announces its port to the voters that run
     for member in ensemble:
         wait_until_shown(build, member, all_of(ensemble))
         wait_for_value(lambda: shown_by_console(member), ensemble.roles(), 'the console of %s' % member)

@@ -169,7 +169,7 @@ def test_a_standalone_server_and_wrong_words_are_explained(server, ask):
     assert 'runs alone' in ask(server, 'rebalance')
     assert 'no other voter' in ask(server, 'drain', code=1)
     assert 'was not drained' in ask(server, 'undrain')
-    assert ask(server, 'drain', '--help').startswith('usage: zkserver drain [--force]')
+    assert ask(server, 'drain', '--help').startswith('usage: zkserver drain [OPTION...]')
     for words in 'drain 2', 'handover 1 2', 'handover --force', 'rebalance --servers 1,x', 'ok-to-stop --wait x', \
             'drain a:1,b:1':
         assert f"'{words.split()[-1]}'" in ask(server, *words.split(), code=2)
