@@ -110,7 +110,7 @@ static void the_forms_that_people_type_are_read(void)
                                         "Thu 2026-12-24 03:29:50 UTC",
                                         "Thu Dec 24 03:29:50 AM UTC 2026",
                                         "Dec 24 03:29:50 UTC",
-                                        "12/24/26, 3:29:50\xe2\x80\xaf" "AM UTC",
+                                        "12/24/26, 3:29:50\342\200\257AM UTC",
                                         "[2026-12-24 03:29:50,000 UTC]",
                                         "\"2026-12-24_03:29:50Z\",",
                                         "today 03:29:50 UTC",

@@ -55,7 +55,7 @@ static void every_form_means_the_same_to_all_programs(void)
 {
     static const char *const texts[] = {"super:secret",        "digest super:secret\n",
                                         "secret\n",            " super:secret \r\n\r\n",
-                                        "\xef\xbb\xbfsecret\r\n", "\xef\xbb\xbf" "digest super:secret\r\n"};
+                                        "\xef\xbb\xbfsecret\r\n", "\357\273\277digest super:secret\r\n"};
 
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         CU_ASSERT_STRING_EQUAL(all_of(file_with(texts[i])), "[digest|super:secret]");

@@ -30,7 +30,7 @@ static const char *refusal(const char *connect)
     zk_remote_list_t *remote;
     zk_note_t note = {""};
 
-    CU_ASSERT_NOT_EQUAL(zk_remote_list_find(&remote, connect, &(zk_connect_options_t){NULL},
+    CU_ASSERT_NOT_EQUAL(zk_remote_list_find(&remote, connect, &(zk_connect_options_t){0},
                                             zk_instance_at(zk_test_dir(), zk_test_pool()),
                                             zk_test_pool(), &note),
                         APR_SUCCESS);
