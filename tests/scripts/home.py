@@ -136,6 +136,9 @@ class Home:
     def call(self, script, *words, **more):
         return self.run(self.script(script), *words, **more)
 
+    def without_script(self, *words, **more):
+        return self.run(self.program, *words, **more)
+
     def server(self, *words, **more):
         return self.call('zkServer', *words, **more)
 
@@ -189,6 +192,9 @@ class WineHome(Home):
     def call(self, script, *words, code=0, **env):
         # /c accepts no quotes around its first word.
         return wine.run('cmd', '/c', script + self.suffix, *words, code=code, cwd=self.bin, env=self.environment(**env))
+
+    def without_script(self, *words, code=0):
+        return wine.run(self.program, *words, code=code, cwd=self.bin, env=self.environment())
 
     def alive(self, pid):
         """Pid files have wine's ids, so this counts the servers beside the one that the pid file names."""

@@ -69,7 +69,7 @@ def test_wrong_arguments_print_the_usage(home, words, usage):
                                         ('zoo.cfg --pidfil p', "did you mean '--pidfile'?")],
                          ids=['port', 'too-many', 'option'])
 def test_wrong_arguments_of_a_server_end_it_with_2(home, words, why):
-    said = home.run(home.program, *words.split(), code=2).stderr
+    said = home.without_script(*words.split(), code=2).stderr
     assert said.startswith('Invalid arguments, exiting abnormally: ') and why in said
 
 

@@ -175,7 +175,8 @@ def test_the_audit_log_has_a_new_znode(administered, folder):
 
 
 def test_programs_and_libraries_tell_their_version(build):
-    for file in (*Path(build.bin).glob('zk*.exe'), *Path(build.bin).glob('*.dll')):
+    programs = [file for file in Path(build.bin).glob('zk*.exe') if not file.stem.endswith('_completed')]  # of tests
+    for file in (*programs, *Path(build.bin).glob('*.dll')):
         image = file.read_bytes()
         texts = 'VS_VERSION_INFO', 'FileVersion', 'Paddock', file.name
         assert [text for text in texts if text.encode('utf-16-le') not in image] == [], file.name

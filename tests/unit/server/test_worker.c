@@ -151,6 +151,10 @@ static void a_thread_that_hangs_is_left_behind_and_wakes_nobody(void)
     await(&echo.done, 1);
     CU_ASSERT_EQUAL(atomic_load(&freed), 1);
     CU_ASSERT_EQUAL(atomic_load(&wakes), 0);
+    for (int i = 0; i < ZK_TEST_WAIT_MS && !atomic_load(&echo.worker.has_ended); i++)
+        apr_sleep(1000);
+    CU_ASSERT_TRUE_FATAL(atomic_load(&echo.worker.has_ended));
+    apr_pool_destroy(echo.worker.pool); /* a server leaves it to the end of the process */
 }
 
 static const zk_test_t tests[] = {
