@@ -20,6 +20,19 @@ function(zk_install_manual destination)
     FILES_MATCHING PATTERN "*.md" PATTERN "*.png" PATTERN "*.svg" PATTERN __pycache__ EXCLUDE)
 endfunction()
 
+# Install the man pages in MANDIR and bash's completion below DATADIR.  The other arguments are for install().
+function(zk_install_help mandir datadir)
+  foreach(section 1 5 8)
+    file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/unix/man/*.${section})
+    install(FILES ${pages} DESTINATION ${mandir}/man${section} ${ARGN})
+  endforeach()
+  set(completions ${datadir}/bash-completion/completions)
+  install(DIRECTORY ${PROJECT_SOURCE_DIR}/unix/completion/ DESTINATION ${completions} ${ARGN})
+  # bash looks for a file with the name of the command.
+  install(FILES ${PROJECT_SOURCE_DIR}/unix/completion/zkserver DESTINATION ${completions} RENAME zkServer.sh ${ARGN})
+  install(FILES ${PROJECT_SOURCE_DIR}/unix/completion/zkcli DESTINATION ${completions} RENAME zkCli.sh ${ARGN})
+endfunction()
+
 # Install NOTICES.txt in DESTINATION.  SEVERITY is that of the message if there are no texts; the other arguments are
 # for install().
 function(zk_install_notices destination severity)

@@ -4,9 +4,11 @@
 # An INPUT is a linker's map (NAME.map), which names the static libraries that code was taken from, or another file of a
 # package, such as a source that is compiled in.  A library that no package owns was built from the distribution's
 # sources (win/cross/build-deps.sh); the package with a library of the same name has its texts.  Fails if texts are
-# missing.
+# missing.  With SYSROOT the packages are those that archive/sysroot.sh has unpacked there.
 set -eu
 export LC_ALL=C
+root=${SYSROOT:-}
+[ -z "$root" ] || export DPKG_ADMINDIR="$root/var/lib/dpkg"
 
 fail()
 {
@@ -57,15 +59,15 @@ sort -u "$work/names" | xargs -r dpkg-query -W -f '${source:Package} ${source:Ve
     sed 's,.*,/usr/share/doc/&/copyright,' "$work/names"
     xargs -r dpkg-query -L <"$work/names" | grep '^/usr/share/doc/[^/]*/NOTICE' || true
 } | while read -r text; do
-    [ -s "$text" ] || fail "$text is missing: install its package again, without dpkg's path-exclude"
+    [ -s "$root$text" ] || fail "$text is missing: install its package again, without dpkg's path-exclude"
 done
 
 echo "Paddock is under the Apache License 2.0. Its programs contain code of the projects below, under their own terms."
 echo "A heading names the source package; \`apt-get source NAME\` fetches it."
 sort -u -k1,1 "$work/packages" | while read -r name version package; do
     heading "$name $version"
-    cat "/usr/share/doc/$package/copyright"
-    for notice in "/usr/share/doc/$package"/NOTICE*; do
+    cat "$root/usr/share/doc/$package/copyright"
+    for notice in "$root/usr/share/doc/$package"/NOTICE*; do
         [ ! -f "$notice" ] || { echo && gzip -dcf "$notice"; }
     done
 done >"$work/texts"

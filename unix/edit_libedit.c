@@ -331,10 +331,11 @@ static apr_status_t close_edit(void *baton)
     return APR_SUCCESS;
 }
 
-static void choose_locale(void)
+/* False if the system has no locale with UTF-8; the editor would then drop all letters beyond ASCII. */
+static bool choose_locale(void)
 {
-    if (setlocale(LC_CTYPE, "") == NULL || strcmp(nl_langinfo(CODESET), "UTF-8") != 0)
-        setlocale(LC_CTYPE, "C.UTF-8");
+    return (setlocale(LC_CTYPE, "") != NULL && strcmp(nl_langinfo(CODESET), "UTF-8") == 0) ||
+           setlocale(LC_CTYPE, "C.UTF-8") != NULL || setlocale(LC_CTYPE, "en_US.UTF-8") != NULL;
 }
 
 zk_edit_t *zk_edit_open(const zk_edit_hooks_t *hooks, apr_pool_t *pool)
@@ -342,9 +343,8 @@ zk_edit_t *zk_edit_open(const zk_edit_hooks_t *hooks, apr_pool_t *pool)
     zk_edit_t *edit;
     HistEvent event;
 
-    if (!plat_is_terminal(stdout))
+    if (!plat_is_terminal(stdout) || !choose_locale())
         return NULL;
-    choose_locale();
     edit = apr_pcalloc(pool, sizeof(*edit));
     edit->hooks = hooks;
     edit->prompt = "";

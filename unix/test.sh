@@ -78,10 +78,10 @@ step_build-thread() {
 
 step_build-windows() { STRICT=ON JOBS=$((cores + 1)) low win/cross/build.sh "$out/windows"; }
 
-# The packages as they are shipped.  Of the static server the tests ask whether it links and runs, not how fast.
+# The packages as they are shipped.  Of the static program the tests ask whether it links and runs, not how fast.
 step_build-packages() {
     CMAKE_GENERATOR=$generator low installer/deb/build.sh "$out/packages" &&
-        configure static -DCMAKE_BUILD_TYPE=None -DZK_STATIC=ON -DZK_TESTS=OFF -DCMAKE_EXE_LINKER_FLAGS= &&
+        CMAKE_GENERATOR=$generator CFLAGS=-O0 low installer/archive/build.sh "$out/static" &&
         compile static zkserver
 }
 
