@@ -21,7 +21,7 @@ test="$quick python3-pytest python3-pytest-xdist python3-pytest-timeout mold
     golang-go golang-github-samuel-go-zookeeper-dev
     mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools xvfb xdotool llvm ninja-build dpkg-dev xz-utils ca-certificates git procps
     lintian debootstrap iproute2 nftables faketime rclone fuse3 man-db bash-completion curl jq prometheus python3-yaml
-    cppcheck shellcheck python3-flake8 mypy"
+    umoci skopeo cppcheck shellcheck python3-flake8 mypy"
 
 bench="$build python3 zookeeper libzookeeper-java default-jdk-headless etcd-server redis-server redis-tools
     nghttp2-client python3-matplotlib iproute2 nftables strace"

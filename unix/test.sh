@@ -82,6 +82,7 @@ step_build-windows() { STRICT=ON JOBS=$((cores + 1)) low win/cross/build.sh "$ou
 step_build-packages() {
     CMAKE_GENERATOR=$generator low installer/deb/build.sh "$out/packages" &&
         CMAKE_GENERATOR=$generator CFLAGS=-O0 low installer/archive/build.sh "$out/static" &&
+        low installer/container/build.sh "$out"/static/paddock-*-linux-*.tar.gz "$out/image" &&
         compile static zkserver
 }
 

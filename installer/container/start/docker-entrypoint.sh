@@ -1,0 +1,194 @@
+#!/bin/bash
+# docker-entrypoint.sh COMMAND... -- writes a missing zoo.cfg and myid from the variables, and runs COMMAND.
+#
+# Exits as the server does: with 2 for a wrong setting, with 3 for a folder that cannot be used.
+# shellcheck source-path=SCRIPTDIR disable=SC2154 # the files below set the variables
+set -fu
+trap 'exit 143' TERM # the first process gets no signal for which it has no handler
+trap 'exit 130' INT
+[[ $# -gt 0 ]] || set -- zkServer.sh start-foreground
+case ${1##*/} in zkCli.sh | zkcli | zktool) exec "$@" ;; esac
+
+. /opt/paddock/start/variables.sh
+. /opt/paddock/start/logins.sh
+user=zookeeper
+heading='# Written by docker-entrypoint.sh from the variables of the container.'
+declare -A in_file=() # the values of an existing zoo.cfg, by key
+
+fail() { # CODE MESSAGE
+    refuse "$2"
+    exit "$1"
+}
+
+has_data() { [[ -d $1/version-2 ]]; }
+
+# Use a volume that is mounted where Bitnami's or Confluent's image has its data, or the server would start empty.
+find_volumes() {
+    local data log
+    export ZOO_DATA_DIR=${ZOO_DATA_DIR:-/data}
+    if [[ -d /bitnami ]]; then
+        data=/bitnami/zookeeper/data log=
+    elif [[ -d /var/lib/zookeeper ]]; then
+        data=/var/lib/zookeeper/data log=/var/lib/zookeeper/log
+    else
+        return 0
+    fi
+    [[ $ZOO_DATA_DIR = /data && ${ZOO_CFG_EXTRA:-} != *dataDir* ]] || return 0
+    if has_data /data; then
+        ! has_data $data || fail 3 "both /data and $data have data: mount only the one that is meant"
+        return 0
+    fi
+    ZOO_DATA_DIR=$data
+    [[ $log ]] || user=bitnami
+    # Without a volume for Confluent's logs they are safer beside the snapshots than in the container.
+    [[ -d $log || ! -d $data ]] || log=
+    [[ ${ZOO_DATA_LOG_DIR:-} != /datalog ]] || ZOO_DATA_LOG_DIR=$log
+}
+
+# Give the folders to the server's user.  Where that is not allowed, the server says what it cannot use.
+own_folders() {
+    local folder
+    for folder in "$ZOO_DATA_DIR" "${ZOO_DATA_LOG_DIR:-}" "${ZOO_LOG_DIR:-}"; do
+        [[ -z $folder ]] || { mkdir -p "$folder" && find "$folder/" ! -user $user -exec chown -h $user {} +; } ||
+            warn "$folder cannot be given to the user $user"
+    done
+}
+
+# Sets `config` to the file that the COMMAND will read, and `spare` if that is ours, beside the data.
+find_config() { # COMMAND...
+    local named=${ZOOCFG:-} folder word before=
+    folder=$(. /opt/paddock/start/locate.sh && echo "$ZOOCFGDIR")
+    [[ ${1##*/} =~ ^zk[sS]erver(.sh)?$ ]] || set -- "$1"
+    for word in "${@:2}"; do
+        if [[ $before = --config || $word = --config=* ]]; then
+            folder=${word#--config=} named=${named:-zoo.cfg}
+        elif [[ $word != -* && (-f $word || -f $folder/$word) && $before != --* ]]; then
+            named=$word
+            [[ $1 != *zkserver || $word != "$2" || $word = */* ]] || named=./$word
+        fi
+        before=$word
+    done
+    [[ ! ${2:-} =~ ^[0-9]+$ ]] || named=/dev/null # a port and a data directory
+    config=${named:-zoo.cfg} spare=
+    [[ $config = */* ]] || config=$folder/$config
+    [[ -e $config ]] || { mkdir -p "${config%/*}" 2>/dev/null && [[ -w ${config%/*} ]]; } || [[ $named ]] ||
+        config=$ZOO_DATA_DIR/paddock-conf/zoo.cfg spare=yes
+}
+
+read_file() {
+    local line
+    [[ -f $config && -r $config ]] || return 0
+    while read -r line || [[ $line ]]; do
+        if [[ ${line#$'\xef\xbb\xbf'} =~ ^([^#!=:[:space:]]+)[=:[:space:]]+(.*[^[:space:]]) ]]; then
+            in_file[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]}
+        fi
+    done <"$config"
+}
+
+# Give the server a property that every other source overrides.
+define() { export JAVA_TOOL_OPTIONS="-D$1=${2// /} ${JAVA_TOOL_OPTIONS:-}"; }
+
+# An existing file counts, as in the official image.  Variables may still say who can administer, where it does not.
+compare_with_file() {
+    local key administration='^(4lw.commands.whitelist|admin.enableServer|admin.serverAddress)$'
+    read_file
+    for key in "${keys[@]}"; do
+        if [[ $key = myid || $key = jute.maxbuffer || ${in_file[$key]:-} = "${value[$key]}" ]]; then
+            continue
+        elif [[ $key =~ $administration && -z ${in_file[$key]:-} ]]; then
+            define "zookeeper.$key" "${value[$key]}"
+        elif [[ ${in_file[dynamicConfigFile]:-} && $key =~ ^(secureC|c)lientPort ]] &&
+            grep -qxF "$heading" "$config"; then
+            continue # the server has moved it into its list
+        else
+            not_applied "$key of ${origin[$key]}" "$key" "${value[$key]}" \
+                "$config exists and does not have it; put it there, or remove that file or the variable"
+        fi
+    done
+}
+
+# The official image has its AdminServer on every address.  That shows no znodes, so the console stays off with it.
+open_admin_server() {
+    [[ -z ${value[admin.serverAddress]:-}${in_file[admin.serverAddress]:-}${imitated[bitnami]:-} ]] || return 0
+    [[ ${value[admin.enableServer]:-true} = true ]] || return 0
+    define zookeeper.admin.serverAddress 0.0.0.0
+    define zookeeper.admin.console.enabled false
+}
+
+write() { # PATH UMASK TEXT
+    (umask 022 && mkdir -p "${1%/*}" && rm -f "$1.new" && umask "$2" && printf %s "$3" >"$1.new" && sync "$1.new" &&
+        mv -f "$1.new" "$1") || fail 3 "user $EUID cannot write $1: mount a volume there that this user may write to"
+}
+
+# The server changes zoo.cfg when its list changes.  So one beside the data is replaced only for other variables, as one
+# in /conf is with its container.
+write_config() {
+    local key text=$heading$'\n' mask=022
+    for key in "${keys[@]}"; do
+        [[ $key = myid || $key = jute.maxbuffer ]] || text+=$key=${value[$key]}$'\n'
+        [[ ! ${key,,} =~ password$|digest$ ]] || mask=077
+    done
+    [[ ! -f $config || ! -r $config.first || $(<"$config.first")$'\n' != "$text" ]] || return 0
+    write "$config" $mask "$text"
+    [[ -z $spare ]] || write "$config.first" $mask "$text"
+}
+
+write_logins() {
+    local client=${config%/*}/client-of-variables.jaas
+    [[ -z $server_jaas ]] || write "$jaas" 077 "$server_jaas"
+    [[ -z $client_jaas ]] || write "$client" 077 "$client_jaas"
+    [[ $client_jaas || ! -e $client ]] || rm -f "$client"
+}
+
+write_id() {
+    local folder=${in_file[dataDir]:-${value[dataDir]:-$ZOO_DATA_DIR}}
+    if [[ ! -s $folder/myid ]]; then
+        [[ -z ${value[myid]:-} && $folder != "$ZOO_DATA_DIR" ]] || write "$folder/myid" 022 "$id"$'\n'
+    elif [[ ${value[myid]:-} && $(tr -dc 0-9 <"$folder/myid") != "$id" ]]; then
+        warn "${origin[myid]} is not applied: $folder/myid exists, with another id"
+    fi
+}
+
+# The server only warns of a secure port without stores, and serves the plain one.  They may be named in many places.
+check_stores() { # COMMAND...
+    local word variable=${origin[secureClientPort]:-${origin[client.portUnification]:-}}
+    local -a defines=()
+    [[ $variable ]] || return 0
+    for word; do [[ $word != -D* ]] || defines+=("$word"); done
+    if [[ $(zkServer.sh --check "${defines[@]}" "$config" 2>&1) =~ TLS\ needs\ [A-Za-z.]+ ]]; then
+        fail 2 "$variable asks for security and cannot be applied: ${BASH_REMATCH[0]}"
+    fi
+}
+
+find_volumes
+if [[ $EUID = 0 && ($1 = zkServer.sh || $1 = zkserver) ]]; then
+    own_folders
+    exec gosu $user "$0" "$@"
+fi
+[[ $ZOO_DATA_DIR != /bitnami/* ]] || imitated[bitnami]=1
+[[ ! -e /opt/bitnami/zookeeper/conf/zoo.cfg ]] ||
+    refuse '/opt/bitnami/zookeeper/conf/zoo.cfg would not be read: mount it at /conf/zoo.cfg'
+find_config "$@"
+jaas=${config%/*}/server-of-variables.jaas
+read_table
+read_lists
+read_logins "$jaas"
+read_free_keys
+pass_on
+name_the_rest
+id=${value[myid]:-1}
+[[ $id =~ ^[0-9]+$ ]] || refuse "${origin[myid]} must be a number"
+[[ -z ${value[jute.maxbuffer]:-} ]] || define jute.maxbuffer "${value[jute.maxbuffer]}"
+if [[ -e $config && -z $spare ]]; then
+    compare_with_file
+elif [[ -z $refused ]]; then
+    put_defaults "$id"
+    write_config
+fi
+[[ -z $refused ]] || exit 2
+write_logins
+write_id
+check_stores "$@"
+open_admin_server
+[[ -z $spare ]] || export ZOOCFG=$config
+exec "$@"

@@ -1,0 +1,18 @@
+#!/bin/sh
+# locate.sh -- finds the configuration of the container; the entry point, zkEnv.sh and the commands in PATH read it.
+#
+# Where /conf cannot be written, the entry point writes into a folder beside the data.  A process of `docker exec` has
+# none of the variables that the entry point sets, and looks there itself.
+[ "${ZOOCFGDIR:-/conf}" != /conf ] || export ZOOCFGDIR="${ZOO_CONF_DIR:-/conf}"
+paddock_written=$ZOOCFGDIR
+if [ -z "${ZOOCFG:-}" ] && [ ! -e "$ZOOCFGDIR/zoo.cfg" ]; then
+    for paddock_data in /var/lib/zookeeper/data /bitnami/zookeeper/data "${ZOO_DATA_DIR:-/data}"; do
+        if [ -e "$paddock_data/paddock-conf/zoo.cfg" ]; then
+            paddock_written=$paddock_data/paddock-conf
+            export ZOOCFG="$paddock_written/zoo.cfg"
+        fi
+    done
+fi
+paddock_login=$paddock_written/client-of-variables.jaas
+[ ! -r "$paddock_login" ] ||
+    export CLIENT_JVMFLAGS="-Djava.security.auth.login.config=$paddock_login ${CLIENT_JVMFLAGS:-}"
