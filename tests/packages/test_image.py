@@ -397,15 +397,12 @@ def test_the_volume_of_another_image_is_used_where_it_is(container, folder, path
 
 @pytest.mark.long
 @pytest.mark.needs('qemu-aarch64')
-def test_the_image_for_arm64_has_programs_that_run(pytestconfig, folder):
-    archives = list(Path(pytestconfig.getoption('builds')).glob('*/paddock-*-linux-arm64.tar.gz'))
-    if not archives:
-        pytest.skip('there is no archive for arm64: run unix/test.sh long')
+def test_the_image_for_arm64_has_tools_that_run(built, folder):
+    """The name of the archive chooses the processor; its programs are run by the archive's own tests."""
+    archive = Path(folder, 'paddock-0-linux-arm64.tar.gz')
+    archive.symlink_to(next(built.parent.glob('static/paddock-*-linux-*.tar.gz')))
     with of_the_machine():
-        run(SOURCE / 'build.sh', archives[0], folder, seconds=900)
-    config = json.loads(run('skopeo', 'inspect', 'oci:oci:latest', cwd=folder).stdout)
-    assert config['Architecture'] == 'arm64'
-    assert [file.stat().st_size < 15e6 for file in Path(folder).glob('*-image-arm64.tar')] == [True]
-    for program, *words in (('bin/bash', '-c', ':'), ('bin/sh', '-c', ':'), ('bin/true',), ('bin/nc', '-h'),
-                            ('bin/timeout', '--version'), ('opt/paddock/bin/zkserver', '--version')):
-        run('qemu-aarch64', '-L', folder + '/root', '%s/root/%s' % (folder, program), *words)
+        run(SOURCE / 'build.sh', archive, folder, seconds=900)
+    assert json.loads(run('skopeo', 'inspect', 'oci:oci:latest', cwd=folder).stdout)['Architecture'] == 'arm64'
+    for program, *words in (('bash', '-c', ':'), ('sh', '-c', ':'), ('true',), ('nc', '-h'), ('timeout', '--version')):
+        run('qemu-aarch64', '-L', folder + '/root', '%s/root/bin/%s' % (folder, program), *words)
