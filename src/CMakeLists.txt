@@ -3,6 +3,17 @@
 
 include(${PROJECT_SOURCE_DIR}/win/resources.cmake)
 
+# The ending of the file unix/kernel_*.c.
+if(APPLE)
+  set(ZK_KERNEL macos)
+elseif(CMAKE_SYSTEM_NAME MATCHES "^(Linux|Android)$")
+  set(ZK_KERNEL linux)
+elseif(CMAKE_SYSTEM_NAME STREQUAL FreeBSD)
+  set(ZK_KERNEL freebsd)
+else()
+  set(ZK_KERNEL other)
+endif()
+
 function(zk_room name)
   cmake_parse_arguments(ROOM "" "" "DEPENDS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.c)
@@ -24,6 +35,7 @@ function(zk_room name)
       file(GLOB platform CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/win/plat_*.c)
     else()
       file(GLOB platform CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/unix/plat_*.c)
+      list(APPEND platform ${PROJECT_SOURCE_DIR}/unix/kernel_${ZK_KERNEL}.c)
     endif()
     list(APPEND sources ${platform})
   endif()

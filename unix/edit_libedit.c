@@ -14,13 +14,13 @@
 #include <histedit.h>
 #include <langinfo.h>
 #include <locale.h>
-#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/select.h>
 #include <time.h>
 #include <unistd.h>
 #include <wchar.h>
@@ -153,40 +153,59 @@ static void follow_text(zk_edit_t *edit)
     edit->is_stale = true;
 }
 
+/* Wait for a key, the session or a signal, by pselect: macOS has no ppoll, and its poll does not take terminals.
+ * *SESSION: it has work, or its time has come.  Returns whether there is a key. */
+static bool wait_once(zk_edit_t *edit, bool *session)
+{
+    static const int64_t unwatched_ms = 20; /* for a socket whose number is too high for pselect */
+    apr_os_sock_t socket = -1;
+    bool reads = false, writes = false;
+    fd_set readable, writable;
+    struct timespec wait;
+    int64_t wait_ms = 0;
+    sigset_t none;
+    int count;
+
+    if (!edit->hooks->interest(edit->hooks->baton, &socket, &reads, &writes, &wait_ms))
+        socket = -1;
+    if (socket >= FD_SETSIZE) {
+        socket = -1;
+        wait_ms = wait_ms < unwatched_ms ? wait_ms : unwatched_ms;
+    }
+    FD_ZERO(&readable);
+    FD_ZERO(&writable);
+    FD_SET(STDIN_FILENO, &readable);
+    if (socket >= 0 && reads)
+        FD_SET(socket, &readable);
+    if (socket >= 0 && writes)
+        FD_SET(socket, &writable);
+    wait_ms = wait_ms > 0 ? wait_ms : 0;
+    wait.tv_sec = (time_t)(wait_ms / 1000);
+    wait.tv_nsec = (long)(wait_ms % 1000) * 1000000;
+    sigemptyset(&none);
+    count = pselect((socket > 0 ? socket : STDIN_FILENO) + 1, &readable, &writable, NULL, &wait, &none);
+    *session = count == 0 || (count > 0 && socket >= 0 && (FD_ISSET(socket, &readable) || FD_ISSET(socket, &writable)));
+    return count > 0 && FD_ISSET(STDIN_FILENO, &readable);
+}
+
 /* Wait until a byte can be read; false when interrupted.  Runs the session meanwhile. */
 static bool wait_for_key(zk_edit_t *edit)
 {
-    sigset_t none;
-
-    sigemptyset(&none);
     for (;;) {
-        struct pollfd fds[2] = {{STDIN_FILENO, POLLIN, 0}, {-1, 0, 0}};
-        struct timespec wait;
-        apr_os_sock_t os_socket;
-        int64_t wait_ms = 0;
-        bool reads;
-        bool writes;
-        int count;
+        bool session;
+        bool has_key = wait_once(edit, &session);
 
-        if (edit->hooks->interest(edit->hooks->baton, &os_socket, &reads, &writes, &wait_ms)) {
-            fds[1].fd = os_socket;
-            fds[1].events = (short)((reads ? POLLIN : 0) | (writes ? POLLOUT : 0));
-        }
-        wait_ms = wait_ms > 0 ? wait_ms : 0;
-        wait.tv_sec = (time_t)(wait_ms / 1000);
-        wait.tv_nsec = (long)(wait_ms % 1000) * 1000000;
-        count = ppoll(fds, 2, &wait, &none);
         if (got_interrupt != 0)
             return false;
         if (got_resize != 0) {
             got_resize = 0;
             el_resize(edit->el);
         }
-        if (count == 0 || (count > 0 && fds[1].revents != 0)) {
+        if (session) {
             edit->hooks->step(edit->hooks->baton);
             follow_text(edit);
         }
-        if (count > 0 && fds[0].revents != 0)
+        if (has_key)
             return true;
     }
 }

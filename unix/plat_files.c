@@ -8,18 +8,13 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
-#ifdef __linux__
-#include <sys/sysmacros.h>
-#endif
 
 #include <apr_portable.h>
-#include <apr_strings.h>
 
+#include "base/plat_sync.h"
 #include "base/status.h"
 
 static int descriptor_of(apr_file_t *file)
@@ -31,7 +26,7 @@ static int descriptor_of(apr_file_t *file)
     return descriptor;
 }
 
-/* Errors of file systems that cannot sync a directory; a failing disk returns EIO. */
+/* Errors of file systems that do not have a kind of sync; a failing disk returns EIO. */
 static bool means_no_such_sync(int error)
 {
     static const int answers[] = {EINVAL, ENOTSUP, EOPNOTSUPP, ENOSYS, EBADF, EISDIR};
@@ -43,6 +38,21 @@ static bool means_no_such_sync(int error)
     return false;
 }
 
+#ifdef F_FULLFSYNC
+/* The fsync of macOS leaves the bytes in the cache of the drive.  It serves only where the file system does not have
+ * the full one, as on some network mounts. */
+static int sync_all(int descriptor)
+{
+    if (fcntl(descriptor, F_FULLFSYNC) != -1)
+        return 0;
+    return errno == ENOTTY || means_no_such_sync(errno) ? fsync(descriptor) : -1;
+}
+#define sync_data sync_all
+#else
+#define sync_all fsync
+#define sync_data fdatasync
+#endif
+
 /* Sync directory PATH; *MISSING: its file system has no such call. */
 static apr_status_t sync_directory(const char *path, bool *missing)
 {
@@ -52,7 +62,7 @@ static apr_status_t sync_directory(const char *path, bool *missing)
     *missing = false;
     if (dir < 0)
         return errno;
-    if (fsync(dir) != 0)
+    if (sync_all(dir) != 0)
         rv = errno;
     *missing = means_no_such_sync(rv);
     close(dir);
@@ -76,16 +86,19 @@ bool plat_dir_has_sync(const char *path)
 apr_status_t plat_file_datasync(apr_file_t *file)
 {
     apr_status_t rv = apr_file_flush(file);
-    int failed;
 
     if (rv != APR_SUCCESS)
         return rv;
-#ifdef F_FULLFSYNC
-    failed = fcntl(descriptor_of(file), F_FULLFSYNC);
-#else
-    failed = fdatasync(descriptor_of(file));
-#endif
-    return failed != 0 ? errno : APR_SUCCESS;
+    return sync_data(descriptor_of(file)) != 0 ? errno : APR_SUCCESS;
+}
+
+apr_status_t plat_file_sync(apr_file_t *file)
+{
+    apr_status_t rv = apr_file_flush(file);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    return sync_all(descriptor_of(file)) != 0 ? errno : APR_SUCCESS;
 }
 
 void plat_file_begin_sync(apr_file_t *file, int64_t offset, int64_t size)
@@ -114,7 +127,7 @@ void plat_file_release_memory(apr_file_t *file, int64_t offset, int64_t size)
  * opens the file meanwhile: SIGURG is ignored by default, SIGIO would end this one. */
 bool plat_file_is_shared(apr_file_t *file)
 {
-#ifdef F_SETLEASE
+#ifdef __linux__
     int descriptor = descriptor_of(file);
     struct stat now;
 
@@ -152,34 +165,6 @@ apr_status_t plat_file_preallocate(apr_file_t *file, int64_t bytes)
 apr_status_t plat_file_replace(const char *from, const char *to)
 {
     return rename(from, to) != 0 ? errno : APR_SUCCESS;
-}
-
-const char *plat_mount_type(const char *path, apr_pool_t *pool)
-{
-    const char *type = "";
-#ifdef __linux__
-    struct stat info;
-    FILE *mounts = stat(path, &info) == 0 ? fopen("/proc/self/mountinfo", "re") : NULL;
-    char *line = NULL;
-    size_t room = 0;
-
-    if (mounts == NULL)
-        return type;
-    while (*type == '\0' && getline(&line, &room, mounts) > 0) { /* ID PARENT MAJOR:MINOR ... - TYPE ... */
-        const char *rest = strstr(line, " - ");
-        unsigned high, low;
-
-        if (rest != NULL && sscanf(line, "%*u %*u %u:%u", &high, &low) == 2 &&
-            makedev(high, low) == info.st_dev)
-            type = apr_pstrmemdup(pool, rest + 3, strcspn(rest + 3, " "));
-    }
-    free(line);
-    fclose(mounts);
-#else
-    (void)path;
-    (void)pool;
-#endif
-    return type;
 }
 
 apr_status_t plat_disk_space(const char *path, int64_t *free_bytes, int64_t *total_bytes)

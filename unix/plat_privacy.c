@@ -92,13 +92,18 @@ static bool take_group(int descriptor, const readers_t *readers)
            fchown(descriptor, (uid_t)-1, readers->source.st_gid) == 0;
 }
 
+static mode_t group_as_others(mode_t mode)
+{
+    return (mode_t)((mode & ~(mode_t)S_IRWXG) | (mode & S_IRWXO) << 3);
+}
+
 /* Open the new file DESCRIPTOR, which only its owner can read, to READERS. */
 static void open_to(int descriptor, const readers_t *readers)
 {
     mode_t mode = readers->is_beside ? readers->source.st_mode & 0777 : 0640;
 
     if (!take_group(descriptor, readers)) /* the members of its own group are others to the source */
-        mode = (mode & ~(mode_t)S_IRWXG) | (mode & S_IRWXO) << 3;
+        mode = group_as_others(mode);
     if (readers->is_beside && readers->source.st_uid != geteuid() &&
         fchown(descriptor, readers->source.st_uid, (gid_t)-1) != 0) /* only root may */
         mode |= S_IRUSR | S_IWUSR;
@@ -163,7 +168,7 @@ void plat_folder_take_rights(const char *path, const char *old)
         return;
     mode = readers.source.st_mode & 07777;
     if (!take_group(descriptor, &readers)) /* the members of its own group are others to the old one */
-        mode = (mode & ~(mode_t)S_IRWXG) | (mode & S_IRWXO) << 3;
+        mode = group_as_others(mode);
     if (fchown(descriptor, readers.source.st_uid, (gid_t)-1) != 0) /* only root may */
         mode |= S_IRWXU;
     (void)fchmod(descriptor, mode);

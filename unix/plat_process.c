@@ -3,17 +3,17 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <limits.h>
 #include <pwd.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <apr_strings.h>
+
+#include "kernel.h"
 
 static void ignore_signal(int number)
 {
@@ -50,30 +50,28 @@ int64_t plat_process_id(void)
     return (int64_t)getpid();
 }
 
-static const char *read_link(const char *name, apr_pool_t *pool)
+const char *plat_real_path(const char *path, apr_pool_t *pool)
 {
-    char path[PATH_MAX];
-    ssize_t length = readlink(name, path, sizeof(path));
+    char real[PATH_MAX];
 
-    if (length <= 0 || (size_t)length >= sizeof(path))
-        return NULL;
-    return apr_pstrmemdup(pool, path, (apr_size_t)length);
+    return path != NULL && realpath(path, real) != NULL ? apr_pstrdup(pool, real) : NULL;
 }
 
-const char *plat_process_path(apr_pool_t *pool)
-{
-    return read_link("/proc/self/exe", pool);
-}
-
+/* The variable is inherited, so it counts only if it names the file that is open. */
 const char *plat_output_path(apr_pool_t *pool)
 {
-    struct stat info;
+    struct stat output, named;
     const char *path;
 
-    if (fstat(STDOUT_FILENO, &info) != 0 || !S_ISREG(info.st_mode))
+    if (fstat(STDOUT_FILENO, &output) != 0 || !S_ISREG(output.st_mode))
         return NULL;
-    path = read_link("/proc/self/fd/1", pool);
-    return path != NULL && *path == '/' ? path : NULL;
+    path = plat_kernel_file_path(STDOUT_FILENO, pool);
+    if (path != NULL && *path == '/')
+        return path;
+    path = plat_real_path(getenv(PLAT_OUTPUT_VARIABLE), pool);
+    if (path == NULL || stat(path, &named) != 0 || named.st_dev != output.st_dev || named.st_ino != output.st_ino)
+        return NULL;
+    return path;
 }
 
 static bool is_same_file(int one, int other)
@@ -118,48 +116,11 @@ apr_status_t plat_process_kill(int64_t pid)
     return send_signal(pid, SIGKILL);
 }
 
-/* Has PID ended and only waits for its parent, which in a container may never collect it?
- *
- * The state is the letter after the name, which is in parentheses and may contain some itself.  It is that of the first
- * thread.  While others have not ended, sockets and files of the process are still open. */
-static bool is_zombie(int64_t pid)
-{
-    static const int threads_after_state = 17; /* number of threads: the field that far after it */
-    char text[512];
-    const char *state, *field;
-    size_t size;
-    FILE *file;
-    int i;
-
-    snprintf(text, sizeof(text), "/proc/%" PRId64 "/stat", pid);
-    file = fopen(text, "re");
-    if (file == NULL)
-        return false;
-    size = fread(text, 1, sizeof(text) - 1, file);
-    fclose(file);
-    text[size] = '\0';
-    state = strrchr(text, ')');
-    if (state == NULL || state[1] != ' ' || (state[2] != 'Z' && state[2] != 'X'))
-        return false;
-    field = state + 2;
-    for (i = 0; i < threads_after_state && field != NULL; i++)
-        field = strchr(field + 1, ' ');
-    return field == NULL || strtol(field, NULL, 10) <= 1;
-}
-
 bool plat_process_alive(int64_t pid)
 {
     apr_status_t rv = send_signal(pid, 0);
 
-    return rv == EPERM || (rv == APR_SUCCESS && !is_zombie(pid));
-}
-
-const char *plat_process_program(int64_t pid, apr_pool_t *pool)
-{
-    char name[64];
-
-    snprintf(name, sizeof(name), "/proc/%" PRId64 "/exe", pid);
-    return read_link(name, pool);
+    return rv == EPERM || (rv == APR_SUCCESS && !plat_kernel_is_zombie((pid_t)pid));
 }
 
 const char *plat_state_dir(const char *name, apr_pool_t *pool)

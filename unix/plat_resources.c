@@ -1,22 +1,21 @@
-/* plat_resources.c -- counts open files, memory and processors on POSIX systems, and raises limits. */
+/* plat_resources.c -- counts open files and processors on POSIX systems, and raises limits. */
 #include "base/plat.h"
 
 #include <dirent.h>
-#include <stdio.h>
 #include <sys/resource.h>
 #include <unistd.h>
 #ifdef __linux__
 #include <sched.h>
 #endif
 
-int64_t plat_open_files_count(void)
+#include "kernel.h"
+
+int64_t plat_count_descriptors(const char *folder)
 {
-    DIR *dir = opendir("/proc/self/fd");
+    DIR *dir = opendir(folder);
     const struct dirent *entry;
     int64_t count = 0;
 
-    if (dir == NULL)
-        dir = opendir("/dev/fd");
     if (dir == NULL)
         return -1;
     while ((entry = readdir(dir)) != NULL)
@@ -37,26 +36,14 @@ int64_t plat_open_files_max(void)
 
 int64_t plat_open_files_raise(void)
 {
+    int64_t most = plat_kernel_open_files_max();
     struct rlimit limit;
 
-    if (getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur != limit.rlim_max) {
-        limit.rlim_cur = limit.rlim_max;
+    if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
+        limit.rlim_cur = most > 0 && (rlim_t)most < limit.rlim_max ? (rlim_t)most : limit.rlim_max;
         setrlimit(RLIMIT_NOFILE, &limit); /* where refused, the old limit stays */
     }
     return plat_open_files_max();
-}
-
-int64_t plat_memory_resident_bytes(void)
-{
-    FILE *statm = fopen("/proc/self/statm", "re");
-    long long pages = -1;
-
-    if (statm == NULL)
-        return -1;
-    if (fscanf(statm, "%*s %lld", &pages) != 1)
-        pages = -1;
-    fclose(statm);
-    return pages < 0 ? -1 : (int64_t)pages * sysconf(_SC_PAGESIZE);
 }
 
 int plat_cpu_count(void)

@@ -16,6 +16,10 @@
 
 #include "base/plat.h"
 
+#ifndef SOCK_CLOEXEC /* macOS; the socket is closed again at once */
+#define SOCK_CLOEXEC 0
+#endif
+
 static void notify(const char *message)
 {
     const char *name = getenv("NOTIFY_SOCKET");

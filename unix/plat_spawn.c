@@ -4,11 +4,21 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdint.h>
+#include <string.h>
 #include <sys/types.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #ifdef __linux__
 #include <sys/syscall.h>
+#endif
+
+#include <apr_strings.h>
+#include <apr_tables.h>
+
+#include "kernel.h"
+
+#ifndef __linux__
+extern char **environ;
 #endif
 
 /* The number of descriptors that are marked one by one if the system cannot mark them all at once. */
@@ -30,8 +40,22 @@ static void mark_descriptors(void)
         fcntl(fd, F_SETFD, FD_CLOEXEC);
 }
 
+/* Our environment, and the variable that names OUTPUT: not every system tells a process the path of an open file. */
+static char **make_environment(const char *output, apr_pool_t *pool)
+{
+    static const char start[] = PLAT_OUTPUT_VARIABLE "=";
+    apr_array_header_t *all = apr_array_make(pool, 64, sizeof(char *));
+
+    for (char **one = environ; one != NULL && *one != NULL; one++)
+        if (strncmp(*one, start, sizeof(start) - 1) != 0)
+            APR_ARRAY_PUSH(all, char *) = *one;
+    APR_ARRAY_PUSH(all, char *) = apr_pstrcat(pool, start, output, NULL);
+    APR_ARRAY_PUSH(all, char *) = NULL;
+    return (char **)all->elts;
+}
+
 /* In the grandchild: a session of its own, outputs to OUTPUT, then ARGV.  Returns errno. */
-static int become(const char *const *argv, const char *output)
+static int become(const char *const *argv, char **environment, const char *output)
 {
     int in = open("/dev/null", O_RDONLY);
     int out = open(output, O_WRONLY | O_CREAT | O_APPEND, 0666);
@@ -45,7 +69,7 @@ static int become(const char *const *argv, const char *output)
     if (out > STDERR_FILENO)
         close(out);
     mark_descriptors();
-    execv(argv[0], (char *const *)(uintptr_t)argv);
+    execve(argv[0], (char *const *)(uintptr_t)argv, environment);
     return errno;
 }
 
@@ -85,11 +109,11 @@ static apr_status_t read_birth(int pipe_end, int64_t *pid)
 apr_status_t plat_process_spawn(int64_t *pid, const char *const *argv, const char *output,
                                 apr_pool_t *scratch)
 {
+    char **environment = make_environment(output, scratch);
     apr_status_t rv;
     int ends[2];
     pid_t child;
 
-    (void)scratch;
     if (pipe(ends) != 0)
         return errno;
     fcntl(ends[0], F_SETFD, FD_CLOEXEC);
@@ -105,7 +129,7 @@ apr_status_t plat_process_spawn(int64_t *pid, const char *const *argv, const cha
         child = fork();
         if (child == 0) {
             tell_birth(ends[1], 0);
-            tell_birth(ends[1], become(argv, output));
+            tell_birth(ends[1], become(argv, environment, output));
             _exit(127);
         }
         _exit(child < 0 ? 1 : 0);

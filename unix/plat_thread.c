@@ -7,6 +7,7 @@
 #include <apr_strings.h>
 
 #include "base/status.h"
+#include "kernel.h"
 
 /* The usual 8 MB count against `ulimit -d` and `-v` even if unused, and a server has dozens of threads. */
 enum { STACK_BYTES = 512 * 1024 };
@@ -65,14 +66,10 @@ bool plat_thread_is_current(plat_thread_t thread)
 
 void plat_thread_set_name(const char *name)
 {
-#ifdef __linux__
-    char cut[16]; /* the kernel refuses longer names */
+    char cut[16]; /* Linux refuses longer names */
 
     apr_cpystrn(cut, name, sizeof(cut));
-    pthread_setname_np(pthread_self(), cut);
-#else
-    (void)name;
-#endif
+    plat_kernel_name_thread(cut);
 }
 
 void plat_thread_set_background(void)

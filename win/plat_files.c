@@ -8,6 +8,7 @@
 
 #include <apr_portable.h>
 
+#include "base/plat_sync.h"
 #include "base/status.h"
 
 static HANDLE handle_of(apr_file_t *file)
@@ -77,6 +78,11 @@ apr_status_t plat_file_datasync(apr_file_t *file)
     if (rv != APR_SUCCESS)
         return rv;
     return FlushFileBuffers(handle_of(file)) ? APR_SUCCESS : plat_win_last_error();
+}
+
+apr_status_t plat_file_sync(apr_file_t *file)
+{
+    return plat_file_datasync(file);
 }
 
 void plat_file_begin_sync(apr_file_t *file, int64_t offset, int64_t size)

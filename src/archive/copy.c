@@ -17,6 +17,7 @@
 #include "archive/records.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
+#include "base/plat_sync.h"
 #include "checksum/checksum.h"
 #include "gzip/gzip.h"
 #include "store/snapshot_read.h"
@@ -81,7 +82,7 @@ static apr_status_t pack_all(copy_writer_t *writer, zk_snapshot_stream_t *source
 /* Some mounted object stores cannot sync, and store a file when it is closed. */
 static apr_status_t sync_if_possible(apr_file_t *file)
 {
-    apr_status_t rv = apr_file_sync(file);
+    apr_status_t rv = plat_file_sync(file);
 
     return rv == EINVAL || rv == ENOSYS || rv == ENOTSUP ? APR_SUCCESS : rv;
 }

@@ -102,7 +102,7 @@ apr_status_t plat_copy_create(apr_file_t **file, const char *path, apr_int32_t f
 void plat_copy_restrict(const char *path, const char *source, apr_pool_t *scratch);
 
 /* The type of the file system that holds PATH, such as "ext4" or "fuse.rclone", in POOL; "" where the system does not
- * tell, which is everywhere but on Linux. */
+ * tell, as Windows. */
 const char *plat_mount_type(const char *path, apr_pool_t *pool);
 
 /* Bytes that this user may still write to the file system that holds PATH, and its size. */
