@@ -22,6 +22,7 @@
 #include "base/plat.h"
 #include "client/addresses.h"
 #include "client/probe.h"
+#include "transport/poll.h"
 #include "wire/frame.h"
 #include "wire/opcode.h"
 
@@ -160,8 +161,7 @@ void zk_client_step(zk_client_t *client, int64_t timeout_ms)
         write_socket(client);
     if (client->connection.stream.is_open)
         watch_link(client);
-    if (apr_pollset_poll(client->pollset, time_to_wait_ms(client, timeout_ms) * 1000, &count,
-                         &ready) != APR_SUCCESS)
+    if (zk_poll(client->pollset, time_to_wait_ms(client, timeout_ms) * 1000, &count, &ready) != APR_SUCCESS)
         count = 0;
     for (i = 0; i < count; i++) {
         if (ready[i].desc.s == client->connection.stream.socket)

@@ -10,6 +10,7 @@
 
 #include "base/host.h"
 #include "base/log.h"
+#include "transport/poll.h"
 
 enum {
     BACKLOG = 128,
@@ -288,7 +289,7 @@ static bool wait_and_serve(zk_http_t *http)
     bool accepts = false;
     apr_status_t rv;
 
-    rv = apr_pollset_poll(http->pollset, fall_asleep(http) ? wait_us(http) : 0, &count, &found);
+    rv = zk_poll(http->pollset, fall_asleep(http) ? wait_us(http) : 0, &count, &found);
     if (rv != APR_SUCCESS)
         count = 0; /* the time is over, or another thread has woken this one */
     if (!wake_up(http))

@@ -23,6 +23,7 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "transport/poll.h"
 
 /* Cleanup of the pool: close all connections without calling handlers. */
 static apr_status_t destroy(void *data)
@@ -273,7 +274,7 @@ apr_status_t zk_net_pass(zk_net_t *net, int32_t timeout_ms)
         wait_ms = 1;
     else if (net->relay != NULL && wait_ms != 0 && !zk_relay_may_sleep(net->relay))
         wait_ms = 0;
-    rv = apr_pollset_poll(net->pollset, wait_ms < 0 ? -1 : wait_ms * 1000, &count, &found);
+    rv = zk_poll(net->pollset, wait_ms < 0 ? -1 : wait_ms * 1000, &count, &found);
     apr_atomic_xchg32(&net->woken, 0);
     net->pass_ns = plat_monotonic_ns();
     net->now_ms = net->pass_ns / 1000000;

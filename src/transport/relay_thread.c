@@ -4,6 +4,8 @@
  * one may cost a millisecond. */
 #include "transport/relay_internal.h"
 
+#include "transport/poll.h"
+
 enum {
     POLL_MAX = 32768,   /* descriptors of a pollset */
     USER_BUSY_US = 500, /* pause while too many reports wait */
@@ -109,7 +111,7 @@ static void wait_and_serve(zk_relay_thread_t *thread)
         return;
     }
     sleeps = thread->pending == NULL && zk_queue_sleep(thread->orders);
-    if (apr_pollset_poll(thread->pollset, sleeps ? -1 : 0, &count, &found) != APR_SUCCESS)
+    if (zk_poll(thread->pollset, sleeps ? -1 : 0, &count, &found) != APR_SUCCESS)
         count = 0;
     serve_pending(thread);
     for (apr_int32_t i = 0; i < count; i++) {

@@ -39,9 +39,10 @@ BANNED = {
     "atol": "a parser that reports errors", "strtok": "a scanner without hidden state",
     "rand": "zk_random_t", "srand": "zk_random_t", "alloca": "an arena", "malloc": "zk_malloc",
     "calloc": "zk_calloc", "realloc": "zk_realloc",
+    "apr_pollset_poll": "zk_poll: with kqueue a socket has several entries", "apr_file_sync": "plat_file_sync",
     "apr_thread_exit": "a return: it leaves the stack without telling the address sanitizer",
 }
-MAY_ALLOCATE = {"src/base/status.c"}
+MAY_CALL = {"src/base/status.c": ("malloc", "calloc", "realloc"), "src/transport/poll.c": ("apr_pollset_poll",)}
 MARKS = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")
 # APR formats 64-bit numbers in a dialect of its own, which happens to be stdio's on Linux.
 APR_FORMAT = re.compile(r"\bapr_(?:psprintf|pvsprintf|snprintf|vsnprintf|file_printf)\s*\([^;]*?"
@@ -153,7 +154,7 @@ class House:
             match = CALL.search(line)
             if match and path.parts[0] in ("src", "unix", "win"):
                 name = match.group(1)
-                if not (name.endswith("alloc") and str(path) in MAY_ALLOCATE):
+                if name not in MAY_CALL.get(str(path), ()):
                     self.say("calls", path, number, f"{name}(): use {BANNED[name]}")
         for match in STATUS_OF_CALL.finditer(code if path.parts[0] in ("src", "unix", "win") else ""):
             self.say("calls", path, code.count("\n", 0, match.start()) + 1,

@@ -1,0 +1,17 @@
+/* poll.h -- waits for sockets, with the same results on every system.
+ *
+ * With kqueue (macOS, the BSDs) APR reports input and output of a socket as two entries, and a peer that has only
+ * stopped sending as a hang-up.  Our loops may free a connection at its first entry, and answer such a peer. */
+#ifndef ZK_TRANSPORT_POLL_H
+#define ZK_TRANSPORT_POLL_H
+
+#include <apr_poll.h>
+
+/* As apr_pollset_poll, with one entry for each socket.  APR_POLLHUP means that it cannot be written either. */
+apr_status_t zk_poll(apr_pollset_t *pollset, apr_interval_time_t timeout_us, apr_int32_t *count,
+                     const apr_pollfd_t **found);
+
+/* Change the COUNT entries that kqueue has FOUND to that form; returns how many there are then. */
+apr_int32_t zk_poll_merge(apr_pollfd_t *found, apr_int32_t count);
+
+#endif
