@@ -1,4 +1,11 @@
 /* plat_time.c -- reads the monotonic clock and computes the local time on POSIX systems. */
+
+/* Dates after 2038 with a 32-bit glibc, since 2.34.  Only here: APR, OpenSSL and the users of libpaddock pass times of
+ * the size that their system has chosen. */
+#if defined(_FILE_OFFSET_BITS) && !defined(_TIME_BITS)
+#define _TIME_BITS 64
+#endif
+
 #include "base/plat.h"
 
 #include <ctype.h>
@@ -22,7 +29,7 @@ bool plat_local_time(plat_local_time_t *local, int64_t wall_ms)
     time_t when = (time_t)seconds;
     struct tm parts;
 
-    if (localtime_r(&when, &parts) == NULL)
+    if (when != seconds || localtime_r(&when, &parts) == NULL)
         return false;
     local->year = parts.tm_year + 1900;
     local->month = parts.tm_mon + 1;

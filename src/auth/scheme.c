@@ -302,7 +302,7 @@ static void drop_duplicates(zk_acl_vector_t *unique, const zk_acl_vector_t *list
     unique->items = zk_arena_alloc(arena, (size_t)list->count * sizeof(zk_acl_t));
     unique->count = 0;
     for (i = 0; i < list->count; i++) {
-        size_t at = entry_hash(&list->items[i]) & (places - 1);
+        size_t at = (size_t)entry_hash(&list->items[i]) & (places - 1);
 
         while (index[at] != 0 && !entry_equal(&unique->items[index[at] - 1], &list->items[i]))
             at = (at + 1) & (places - 1);

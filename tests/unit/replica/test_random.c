@@ -122,7 +122,7 @@ static void post_garbage(client_t *client)
 
     for (i = 0; i < sizeof(bytes); i++)
         bytes[i] = below(3) == 0 ? (uint8_t)below(256) : 0;
-    client_send_raw(client, ops[below(sizeof(ops) / sizeof(ops[0]))], bytes, below(sizeof(bytes)));
+    client_send_raw(client, ops[below(sizeof(ops) / sizeof(ops[0]))], bytes, (size_t)below(sizeof(bytes)));
 }
 
 static void act(actor_t *actor)

@@ -234,6 +234,11 @@ static void limits_of_requests_depend_on_the_memory(void)
     config = load("dataDir=/d\nclientPort=1\nmemoryLimitInMb=64000\n");
     zk_limits_open(config);
     zk_settings_replica(&replica, config);
+    if (sizeof(size_t) < 8) { /* the memory counts as 1 GiB */
+        CU_ASSERT_TRUE(replica.limits.reply_bytes <= (INT64_C(1) << 30) / 64 * 4);
+        CU_ASSERT_TRUE(replica.limits.in_process_bytes <= (INT64_C(1) << 30) / 64 * 4);
+        return;
+    }
     CU_ASSERT_EQUAL(replica.limits.reply_bytes, ZK_REPLY_BYTES_MAX);
     CU_ASSERT_EQUAL(replica.limits.in_process_bytes, ZK_IN_PROCESS_BYTES_MAX);
 }

@@ -111,7 +111,7 @@ static zk_str_t any_data(zk_random_t *random)
 {
     static const char bytes[70000] = "data";
     static const size_t sizes[] = {0, 1, 7, 8, 128, 129, 447, 448, 449, 512, 513, 65534, 65535, 65536};
-    size_t place = zk_random_below(random, sizeof(sizes) / sizeof(sizes[0]) + 1);
+    size_t place = (size_t)zk_random_below(random, sizeof(sizes) / sizeof(sizes[0]) + 1);
 
     return place == 0 ? ZK_STR_NULL : zk_str_n(bytes + zk_random_below(random, 9), sizes[place - 1]);
 }

@@ -218,7 +218,7 @@ static void damaged_bytes_never_load_into_an_inconsistent_tree(void)
         while (flips-- > 0)
             damaged.data[zk_random_below(&random, size)] = (uint8_t)zk_random_next(&random);
         tree =
-            fixture_load(damaged.data, size - (i % 3 == 0 ? zk_random_below(&random, size) : 0), 1);
+            fixture_load(damaged.data, size - (i % 3 == 0 ? (size_t)zk_random_below(&random, size) : 0), 1);
         if (tree == NULL)
             continue;
         loaded++;

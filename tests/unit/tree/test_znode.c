@@ -8,7 +8,7 @@
 
 static void the_slot_of_a_znode_takes_16_bytes(void)
 {
-    CU_ASSERT_EQUAL(sizeof(zk_znode_t), 16);
+    CU_ASSERT_EQUAL(sizeof(zk_znode_t), sizeof(void *) + 8);
 }
 
 static void each_of_fifty_thousand_znodes_is_found(void)

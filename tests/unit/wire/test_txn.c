@@ -241,7 +241,7 @@ static void random_txns_of_all_types_are_decoded_to_the_same_values(void)
     int round;
 
     for (round = 0; round < 2000; round++) {
-        size_t kind = zk_random_below(wire_random(), sizeof(kinds) / sizeof(kinds[0]));
+        size_t kind = (size_t)zk_random_below(wire_random(), sizeof(kinds) / sizeof(kinds[0]));
         zk_txn_decoded_t txn;
         zk_txn_decoded_t copy;
 
