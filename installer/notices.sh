@@ -8,6 +8,7 @@
 set -eu
 export LC_ALL=C
 root=${SYSROOT:-}
+unpacked=/usr/local/share/llhttp # by unix/setup-debian.sh, with its texts
 [ -z "$root" ] || export DPKG_ADMINDIR="$root/var/lib/dpkg"
 
 fail()
@@ -46,7 +47,8 @@ command -v dpkg-query >/dev/null || fail "the texts come from Debian's packages,
 rule=$(printf '%080d' 0 | tr 0 =)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-files "$@" | xargs -r -d '\n' realpath -m >"$work/files"
+files "$@" | xargs -r -d '\n' realpath -m >"$work/all"
+grep -v "^$unpacked/" "$work/all" >"$work/files" || true
 sed 's,.*/,*/,' "$work/files" | xargs -r -d '\n' dpkg-query -S >"$work/owners" 2>/dev/null || true # one slow search
 while read -r file; do
     package=$(package_of "$file")
@@ -71,6 +73,9 @@ sort -u -k1,1 "$work/packages" | while read -r name version package; do
         [ ! -f "$notice" ] || { echo && gzip -dcf "$notice"; }
     done
 done >"$work/texts"
+if grep -q "^$unpacked/" "$work/all"; then
+    { heading "llhttp $(cat $unpacked/version)" && cat $unpacked/copyright; } >>"$work/texts"
+fi
 cat "$work/texts"
 grep -o '/usr/share/common-licenses/[A-Za-z0-9.-]*[A-Za-z0-9]' "$work/texts" | sort -u | while read -r licence; do
     [ ! -f "$licence" ] || { heading "$licence" && cat "$licence"; }

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Build Paddock and start a server one can connect to, with one command on a fresh Debian or Ubuntu.
+# Build Paddock and start a server one can connect to, with one command on a fresh Linux, macOS or FreeBSD.
 #
-#   unix/quickstart.sh [PORT]        port of the clients, 2181 unless given
+#   unix/quickstart.sh [PORT] [-DNAME=VALUE...]    port of the clients, 2181 unless given; options for CMake
 #
 # Installs what is missing, builds into build/, starts a standalone server in the background with its
 # built-in configuration (data below the user's state directory), waits until it answers and says how
@@ -9,17 +9,24 @@
 set -eu
 
 here=$(cd "$(dirname "$0")/.." && pwd)
-port=${1:-2181}
-case "$port" in
-'' | *[!0-9]*)
-    echo "usage: $0 [PORT]: '$port' is not a port number" >&2
+refuse() {
+    echo "usage: $0 [PORT] [-DNAME=VALUE...]: $1" >&2
     exit 2
-    ;;
-esac
+}
 
-"$here/unix/setup-debian.sh" build
-cmake -S "$here" -B "$here/build" -DCMAKE_BUILD_TYPE=RelWithDebInfo -DZK_TESTS=OFF
-cmake --build "$here/build" -j "$(nproc)"
+port=2181
+case ${1:--D} in
+-D*) ;;
+*[!0-9]*) refuse "'$1' is not a port number" ;;
+*) port=$1 && shift ;;
+esac
+for option in "$@"; do
+    case $option in -D?*) ;; *) refuse "'$option' is not an option for CMake" ;; esac
+done
+
+"$here/unix/setup.sh"
+cmake -S "$here" -B "$here/build" -DCMAKE_BUILD_TYPE=RelWithDebInfo -DZK_TESTS=OFF "$@"
+cmake --build "$here/build" -j "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)"
 
 state=${XDG_STATE_HOME:-${HOME:-/tmp}/.local/state}/paddock
 data=$state/data-$port

@@ -5,10 +5,11 @@
 #   unix/setup-debian.sh quick    and CUnit, for unix/test.sh quick
 #   unix/setup-debian.sh test     all that the tests need too: sanitizers, real clients, the Java
 #                                 server to compare with, the cross compiler and wine
+#   unix/setup-debian.sh long     and what only unix/test.sh long needs: compilers for other processors, qemu, OpenRC
 #   unix/setup-debian.sh bench    what tests/bench/run.sh measures and draws with
 #
 # Installs only what is missing, so it needs neither root nor a network when nothing is.  The one list
-# of packages; README, unix/quickstart.sh, unix/test.sh and CI all come through here.
+# of packages; README, unix/setup.sh, unix/test.sh and CI all come through here.
 set -eu
 
 build="gcc make cmake pkg-config libc6-dev libapr1-dev zlib1g-dev libdeflate-dev libssl-dev libsasl2-dev libkrb5-dev libedit-dev"
@@ -23,19 +24,24 @@ test="$quick python3-pytest python3-pytest-xdist python3-pytest-timeout mold
     lintian debootstrap iproute2 nftables faketime rclone fuse3 man-db bash-completion curl jq prometheus python3-yaml
     umoci skopeo cppcheck shellcheck python3-flake8 mypy"
 
+long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user"
+
 bench="$build python3 zookeeper libzookeeper-java default-jdk-headless etcd-server redis-server redis-tools
     nghttp2-client python3-matplotlib iproute2 nftables strace"
 
-# For administration by HTTP, and for fast packing; where the system does not have them, programs are built without.
-optional="node-llhttp libisal-dev"
+# For HTTP, and for fast packing; not every release has them.  Debian 12 has llhttp only in node-llhttp, which depends on
+# Node.js: a build takes its sources out of that package, and only the tests install it.
+optional="libllhttp-dev libisal-dev"
+case "${1:-}" in test | long) optional="node-llhttp libisal-dev" ;; esac
 
 case "${1:-}" in
 build) wanted=$build ;;
 quick) wanted=$quick ;;
 test) wanted=$test ;;
+long) wanted=$long ;;
 bench) wanted=$bench ;;
 *)
-    echo "usage: $0 build|quick|test|bench" >&2
+    echo "usage: $0 build|quick|test|long|bench" >&2
     exit 2
     ;;
 esac
@@ -56,29 +62,62 @@ available() {
     apt-cache show "$1" >/dev/null 2>&1
 }
 
-missing=
-for package in $wanted; do
-    installed "$package" || missing="$missing $package"
-done
-for package in $optional; do
-    installed "$package" || ! available "$package" || missing="$missing $package"
-done
-[ -n "$missing" ] || exit 0
-
-as_root=
-if [ "$(id -u)" -ne 0 ]; then
-    if ! command -v sudo >/dev/null 2>&1; then
-        echo "$0: run as root, or install by hand:$missing" >&2
+as_root() {
+    if [ "$(id -u)" -eq 0 ]; then
+        "$@"
+    elif command -v sudo >/dev/null 2>&1; then
+        sudo "$@"
+    else
+        echo "$0: there is no sudo; run this script as root" >&2
         exit 1
     fi
-    as_root=sudo
+}
+
+install_packages() {
+    missing=
+    for package in $wanted; do
+        installed "$package" || missing="$missing $package"
+    done
+    for package in $optional; do
+        installed "$package" || ! available "$package" || missing="$missing $package"
+    done
+    [ -n "$missing" ] || return 0
+    echo "installing:$missing"
+    export DEBIAN_FRONTEND=noninteractive
+    as_root apt-get update -q
+    for package in $optional; do
+        available "$package" || missing=$(echo "$missing" | sed "s/ $package//")
+    done
+    # shellcheck disable=SC2086
+    as_root apt-get install -q -y --no-install-recommends $missing
+}
+
+# Puts the sources of llhttp where CMake looks, with their terms; again when the package has another version.
+unpack_llhttp() {
+    folder=/usr/local/share/llhttp
+    ! installed libllhttp-dev && [ ! -f /usr/share/llhttp/llhttp.c ] || return 0
+    version=$(LC_ALL=C apt-cache policy node-llhttp | sed -n 's/^ *Candidate: \([0-9].*\)/\1/p')
+    [ -n "$version" ] && [ "$(cat $folder/version 2>/dev/null)" != "$version" ] || return 0
+    echo "unpacking: llhttp $version, into $folder"
+    work=$(mktemp -d)
+    (cd "$work" && apt-get -q -o APT::Sandbox::User="$(id -un)" download node-llhttp && dpkg-deb -x ./*.deb .)
+    echo "$version" >"$work/version"
+    as_root install -D -m 644 -t $folder "$work"/usr/share/llhttp/*.c "$work/usr/share/include/llhttp/llhttp.h" \
+        "$work/usr/share/doc/node-llhttp/copyright" "$work/version"
+    rm -rf "$work"
+}
+
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/paddock
+
+# The headers of macOS and FreeBSD, for unix/cross/compile.sh.  Debian has none; without them those tests are skipped.
+fetch_headers() {
+    [ ! -d "$cache/zig/lib/zig/libc/include" ] && command -v micromamba >/dev/null 2>&1 || return 0
+    micromamba create -q -y -p "$cache/zig" -c conda-forge --no-deps zig_impl_linux-64=0.15
+}
+
+install_packages
+unpack_llhttp
+case $1 in test | long) fetch_headers ;; esac
+if [ "$1" = long ]; then # only unpacked: installed, it would take over the start of services
+    "$(dirname "$0")/../installer/archive/sysroot.sh" "$(dpkg --print-architecture)" "$cache/openrc" openrc librc1 libeinfo1
 fi
-echo "installing:$missing"
-export DEBIAN_FRONTEND=noninteractive
-# Services from packages must not start here and use the ports of tests or users.
-$as_root apt-get update -q
-for package in $optional; do
-    available "$package" || missing=$(echo "$missing" | sed "s/ $package//")
-done
-# shellcheck disable=SC2086
-$as_root apt-get install -q -y --no-install-recommends $missing

@@ -1,5 +1,6 @@
-# Finds the libraries that we need: APR, zlib, OpenSSL, CUnit for tests.  ZK_HAS_TLS: OpenSSL is 3.0 or later, without
-# which there is no TLS.  On Windows it serves for nothing else and may be missing.
+# Finds the libraries that we need: APR, zlib, OpenSSL, llhttp, CUnit for tests.  ZK_HAS_TLS and ZK_HAS_HTTP tell what
+# the build has; it lacks one of them only if ZK_TLS or ZK_HTTP is OFF.  On Windows OpenSSL serves for nothing but TLS.
+include(${CMAKE_CURRENT_LIST_DIR}/library_folders.cmake)
 if(ZK_STATIC AND NOT WIN32) # programs without libraries, for images that hold nothing else
   set(CMAKE_FIND_LIBRARY_SUFFIXES .a)
   set(OPENSSL_USE_STATIC_LIBS ON)
@@ -47,10 +48,34 @@ endif()
 if(OPENSSL_FOUND)
   target_link_libraries(zk_deps INTERFACE OpenSSL::SSL OpenSSL::Crypto)
 endif()
-if(OPENSSL_FOUND AND NOT OPENSSL_VERSION VERSION_LESS 3.0)
+set(ZK_HAS_TLS OFF)
+if(DEFINED ZK_TLS AND NOT ZK_TLS)
+  message(STATUS "Paddock is built without TLS, because ZK_TLS is OFF")
+elseif(OPENSSL_FOUND AND NOT OPENSSL_VERSION VERSION_LESS 3.0)
   set(ZK_HAS_TLS ON)
 else()
-  set(ZK_HAS_TLS OFF)
+  set(found "none")
+  if(OPENSSL_FOUND)
+    set(found "${OPENSSL_VERSION} in ${OPENSSL_INCLUDE_DIR}")
+  endif()
+  foreach(name OPENSSL_INCLUDE_DIR OPENSSL_SSL_LIBRARY OPENSSL_CRYPTO_LIBRARY) # the next attempt searches again
+    unset(${name} CACHE)
+  endforeach()
+  set(severity FATAL_ERROR)
+  if(ZK_IS_EMBEDDED) # the other project may have no use for TLS
+    set(severity WARNING)
+  endif()
+  message(${severity} "TLS needs OpenSSL 3 or later; found: ${found}.  Install it (RHEL 8: openssl3-devel, of EPEL), "
+    "name its folder with -DOPENSSL_ROOT_DIR=FOLDER, or build without TLS: -DZK_TLS=OFF")
+endif()
+
+# Some 32-bit processors have no instructions for 64-bit atomics.
+if(CMAKE_SIZEOF_VOID_P EQUAL 4 AND NOT MSVC)
+  include(CheckCSourceCompiles)
+  check_c_source_compiles("_Atomic long long n; int main(void) { return (int)++n; }" ZK_HAS_ATOMIC_INSTRUCTIONS)
+  if(NOT ZK_HAS_ATOMIC_INSTRUCTIONS)
+    target_link_libraries(zk_deps INTERFACE atomic)
+  endif()
 endif()
 
 # Which library computes checksums, and which one packs: the endings of the files in src/checksum and src/gzip.
@@ -63,19 +88,29 @@ if(ZK_IS_EMBEDDED) # the rest is for programs and tests
   return()
 endif()
 
-# llhttp, the HTTP parser of Node.js.  Debian has it as source, which serves for Windows too; other systems have a
-# library.  LLHTTP_SOURCE_DIR may name the folder of api.c, http.c and llhttp.c, LLHTTP_INCLUDE_DIR that of llhttp.h.
-find_path(LLHTTP_SOURCE_DIR llhttp.c PATHS /usr/share/llhttp NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH)
-if(LLHTTP_SOURCE_DIR)
-  find_path(LLHTTP_INCLUDE_DIR llhttp.h PATHS ${LLHTTP_SOURCE_DIR} ${LLHTTP_SOURCE_DIR}/../include/llhttp
-    NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH)
-else()
-  find_path(LLHTTP_INCLUDE_DIR llhttp.h)
-  find_library(LLHTTP_LIBRARY NAMES llhttp)
-endif()
+# llhttp, an HTTP parser.  Debian 12 has it as source, which serves for Windows too and which unix/setup-debian.sh
+# unpacks below /usr/local; other systems have a library.  LLHTTP_SOURCE_DIR may name the folder of api.c, http.c and
+# llhttp.c, LLHTTP_INCLUDE_DIR that of llhttp.h.
 set(ZK_HAS_HTTP OFF)
-if(LLHTTP_INCLUDE_DIR AND (LLHTTP_SOURCE_DIR OR LLHTTP_LIBRARY))
+if(ZK_HTTP)
+  find_path(LLHTTP_SOURCE_DIR llhttp.c PATHS /usr/share/llhttp /usr/local/share/llhttp
+    NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH)
+  if(LLHTTP_SOURCE_DIR)
+    find_path(LLHTTP_INCLUDE_DIR llhttp.h PATHS ${LLHTTP_SOURCE_DIR} ${LLHTTP_SOURCE_DIR}/../include/llhttp
+      ${LLHTTP_SOURCE_DIR}/../include NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH)
+  else()
+    find_path(LLHTTP_INCLUDE_DIR llhttp.h)
+    find_library(LLHTTP_LIBRARY NAMES llhttp)
+  endif()
+  if(NOT LLHTTP_INCLUDE_DIR OR NOT (LLHTTP_SOURCE_DIR OR LLHTTP_LIBRARY))
+    message(FATAL_ERROR "HTTP (console, admin port, metrics) needs llhttp, which was not found.  Install it with "
+      "unix/setup.sh, name the folder src of a release of it with -DLLHTTP_SOURCE_DIR=FOLDER, or build without HTTP: "
+      "-DZK_HTTP=OFF")
+  endif()
   set(ZK_HAS_HTTP ON)
+else()
+  message(STATUS "Paddock is built without HTTP, because ZK_HTTP is OFF")
+  set(LLHTTP_SOURCE_DIR "")
 endif()
 if(ZK_HAS_HTTP AND LLHTTP_SOURCE_DIR)
   add_library(zk_llhttp STATIC ${LLHTTP_SOURCE_DIR}/api.c ${LLHTTP_SOURCE_DIR}/http.c ${LLHTTP_SOURCE_DIR}/llhttp.c)
@@ -122,6 +157,10 @@ else()
   else()
     set(ZK_EDIT_SOURCE ${PROJECT_SOURCE_DIR}/unix/edit_none.c)
   endif()
+endif()
+
+if(NOT WIN32 AND NOT KERBEROS_FOUND)
+  message(STATUS "Paddock is built without Kerberos, which needs MIT's libraries and programs that are not static")
 endif()
 
 if(ZK_TESTS)

@@ -1,0 +1,94 @@
+#!/bin/sh
+# Install what building Paddock needs, with the system's own package manager: apt, dnf, zypper, apk, brew or pkg.
+#
+# Installs only what is missing, so it needs neither root nor a network when nothing is.  It adds no repository: a
+# package that the system does not have is named, and CMake says whether the build can do without it.
+# shellcheck disable=SC2086 # the lists have one word for each package
+set -eu
+
+[ $# -eq 0 ] || { echo "usage: $0" >&2 && exit 2; }
+
+has() { command -v "$1" >/dev/null 2>&1; }
+
+find_manager() {
+    if has apt-get && dpkg-query -W dpkg >/dev/null 2>&1; then # other systems have apt-get to build Debian's packages
+        echo apt
+    elif [ "$(uname -s)" = FreeBSD ]; then
+        echo pkg
+    else
+        for name in zypper dnf apk brew; do
+            ! has $name || { echo $name && break; }
+        done
+    fi
+}
+
+as_root() {
+    if [ "$(id -u)" -eq 0 ]; then
+        "$@"
+    elif has sudo; then
+        sudo "$@"
+    elif has doas; then
+        doas "$@"
+    else
+        echo "$0: there is neither sudo nor doas; run as root: $*" >&2
+        return 1
+    fi
+}
+
+manager=$(find_manager)
+hint=
+case $manager in
+apt) exec "$(dirname "$0")/setup-debian.sh" build ;;
+dnf)
+    needed="gcc make cmake pkgconf-pkg-config apr-devel zlib-devel openssl-devel cyrus-sasl-devel krb5-devel"
+    optional="llhttp-devel libedit-devel libdeflate-devel"
+    is_installed="rpm -q --whatprovides" install="as_root dnf install -y"
+    hint="; on RHEL and its rebuilds, look in the repositories CRB and EPEL"
+    ;;
+zypper)
+    needed="gcc make cmake pkg-config apr-devel zlib-devel libopenssl-devel cyrus-sasl-devel krb5-devel"
+    optional="llhttp-devel libedit-devel libdeflate-devel"
+    is_installed="rpm -q --whatprovides" install="as_root zypper --non-interactive install"
+    ;;
+apk)
+    needed="gcc musl-dev make cmake pkgconf apr-dev zlib-dev openssl-dev cyrus-sasl-dev krb5-dev"
+    optional="llhttp-dev libedit-dev libdeflate-dev"
+    is_installed="apk info -e" install="as_root apk add -U"
+    hint="; look in the repository community"
+    ;;
+brew) # refuses root; the compiler is Apple's, which it needs itself
+    needed="cmake pkgconf apr openssl@3 cyrus-sasl krb5"
+    optional="llhttp libedit libdeflate"
+    is_installed="brew list --versions" install="brew install"
+    ;;
+pkg) # compiler, zlib and OpenSSL are in the base system
+    needed="cmake-core pkgconf apr cyrus-sasl krb5"
+    optional="llhttp libedit libdeflate"
+    is_installed="pkg info -e" install="as_root env ASSUME_ALWAYS_YES=yes pkg install"
+    ;;
+*)
+    echo "$0: none of apt, dnf, zypper, apk, brew and pkg is here.  The build needs a C11 compiler, make, CMake 3.20," \
+        "pkg-config, and the headers of APR, zlib, OpenSSL 3 and llhttp." >&2
+    has cmake || exit 1 # with it, the build can tell what is missing
+    exit 0
+    ;;
+esac
+
+missing() { # PACKAGE...
+    for package in "$@"; do
+        $is_installed "$package" >/dev/null 2>&1 </dev/null || printf ' %s' "$package"
+    done
+}
+
+packages=$(missing $needed)
+if [ -n "$packages" ]; then
+    echo "installing:$packages"
+    $install $packages
+fi
+if [ "$manager" = dnf ] && ! pkg-config --atleast-version=3 openssl; then # RHEL 8
+    optional="openssl3-devel $optional"
+fi
+for package in $(missing $optional); do
+    echo "installing: $package"
+    $install "$package" || echo "$0: $package is not installed$hint" >&2
+done
