@@ -136,6 +136,13 @@ elseif(NOT MSVC)
   set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS -O0)
 endif()
 
+# Libraries for another processor (unix/cross) are not where they look for their plugins.
+if(ZK_CROSS_LIBRARIES)
+  get_property(names DIRECTORY PROPERTY TESTS)
+  set_property(TEST ${names} APPEND PROPERTY ENVIRONMENT
+    OPENSSL_MODULES=${ZK_CROSS_LIBRARIES}/ossl-modules SASL_PATH=${ZK_CROSS_LIBRARIES}/sasl2)
+endif()
+
 # A first `ctest -j` starts with the longest.
 foreach(name server store replica peer peer_threads)
   if(TEST unit.${name})

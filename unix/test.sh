@@ -13,6 +13,7 @@
 #   fuzz                                    the decoders, with libFuzzer
 #   native address thread windows packages  pytest, with the tests that have this mark
 #   together                                pytest --together, with the tests that have this mark; long: with all
+#   unit-i386 i386 unit-s390x s390x         only in long: unit tests and some of pytest, with 32 bits and big-endian
 #
 # Installs what is missing first (unix/setup-debian.sh).  Builds are in build-test/NAME, and what a step printed is in
 # build-test/logs/STEP.log.  The last line is "N passed, N failed".
@@ -86,6 +87,15 @@ step_build-packages() {
         compile static zkserver
 }
 
+# Without optimisation, which takes a third of the time.
+cross_build() { # PROCESSOR
+    CMAKE_GENERATOR=$generator JOBS=$((cores + 1)) low unix/cross/build.sh "$1" "$out/$1" -DZK_STRICT=ON \
+        -DCMAKE_BUILD_TYPE=None
+}
+
+step_build-i386() { cross_build i386; }
+step_build-s390x() { cross_build s390x; }
+
 # ---- steps
 
 builds_for() { # STEP
@@ -93,7 +103,8 @@ builds_for() { # STEP
     tidy | lint | build-*) ;;
     unit-address | fuzz) echo address ;;
     unit-thread) echo thread ;;
-    address | thread | windows | packages) echo native "$1" ;;
+    address | thread | windows | packages | i386 | s390x) echo native "$1" ;;
+    unit-i386 | unit-s390x) echo "${1#unit-}" ;;
     *) echo native ;;
     esac
 }
@@ -110,11 +121,11 @@ step_tidy() {
 step_lint() { low tests/tidy/lint.sh "$(by_size --changed --all --all)"; }
 
 # Some unit tests have fixed ports, so a run has a network of its own, or else waits for its turn.
-unit_tests() { # BUILD
+unit_tests() { # BUILD [EMULATOR]
     local alone=(flock "$out/ports.lock") code
     # shellcheck disable=SC2016 # the inner shell expands it
     ! unshare -n ip link set lo up 2>/dev/null || alone=(unshare -n sh -c 'ip link set lo up && exec "$@"' sh)
-    "${alone[@]}" ctest --test-dir "$out/$1" -j "$((2 * cores))" --output-on-failure --timeout 1800
+    "${alone[@]}" "${@:2}" ctest --test-dir "$out/$1" -j "$((2 * cores))" --output-on-failure --timeout 1800
     code=$?
     awk '$1 == "tests" && NF == 6 { passed += $4; failed += $5 } END { printf "%d passed, %d failed\n", passed, failed }' \
         "$out/$1/Testing/Temporary/LastTest.log" # CUnit's summaries
@@ -124,6 +135,8 @@ unit_tests() { # BUILD
 step_unit() { unit_tests native; }
 step_unit-address() { unit_tests address; }
 step_unit-thread() { unit_tests thread; }
+step_unit-i386() { unit_tests i386; }
+step_unit-s390x() { unit_tests s390x unix/cross/emulate.sh; }
 
 step_sim() {
     local arguments passed=0 failed=0
@@ -160,6 +173,8 @@ step_address() { python_tests "$cores" -m address; }
 step_thread() { python_tests "$cores" -m thread; }
 step_windows() { python_tests "$((cores + 1))" -m windows; }
 step_packages() { python_tests "$cores" -m packages; }
+step_i386() { "$python" -m pytest -n "$cores" --long -m i386; }
+step_s390x() { unix/cross/emulate.sh "$python" -m pytest -n "$cores" --long -m s390x; }
 
 # ---- running and reporting
 
@@ -256,6 +271,7 @@ plan_everything() {
     in_turn unit-address address &
     in_turn mutants fuzz &
     in_turn lint sim
+    [ "$size" != long ] || in_turn build-i386 unit-i386 i386 build-s390x unit-s390x s390x
     wait
 }
 
@@ -277,6 +293,7 @@ if [ $# -eq 0 ] && [ "$size" = quick ]; then
 elif [ $# -eq 0 ]; then
     plan=everything
     set -- tidy lint unit unit-address unit-thread sim mutants fuzz native together address thread windows packages
+    [ "$size" != long ] || set -- "$@" unit-i386 i386 unit-s390x s390x
 fi
 
 steps=()
@@ -285,13 +302,14 @@ for step in "$@"; do
         echo "no step '$step'; see the head of $0" >&2
         exit 2
     fi
-    for needed in $(builds_for "$step" | sed -E 's/[a-z]+/build-&/g') "$step"; do
+    for needed in $(builds_for "$step" | sed -E 's/[a-z0-9]+/build-&/g') "$step"; do
         [[ " ${steps[*]} " == *" $needed "* ]] || steps+=("$needed")
     done
 done
 
 case "$size: ${steps[*]}" in
 quick:* | "default: build-native" | "default: build-native unit") unix/setup-debian.sh quick ;;
+long:* | *i386* | *s390x*) unix/setup-debian.sh long ;;
 *) unix/setup-debian.sh test ;;
 esac || exit 1
 mkdir -p "$logs"

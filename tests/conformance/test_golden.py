@@ -16,7 +16,7 @@ from harness.client import Client
 from harness.processes import run
 from harness.server import command_of
 
-pytestmark = pytest.mark.builds('native', 'windows')
+pytestmark = pytest.mark.builds('native', 'windows', 'i386', 's390x')
 
 OPENED_ELSEWHERE = 'paddock-35c3186'  # by tests/promises
 NAMES = [str(path.relative_to(GOLDEN)).removesuffix('.tar.gz') for path in sorted(GOLDEN.glob('*/*.tar.gz'))

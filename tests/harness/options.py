@@ -4,7 +4,7 @@ import os
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 TESTS = ROOT + '/tests'
-BUILDS = ('native', 'address', 'thread', 'windows')
+BUILDS = ('native', 'address', 'thread', 'windows', 'i386', 's390x')
 
 long = False
 together = False
