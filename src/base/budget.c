@@ -5,7 +5,8 @@
 #include <stddef.h>
 
 #define MIB (INT64_C(1) << 20)
-#define MEMORY_UNKNOWN ((int64_t)(SIZE_MAX / 4))
+/* Also the most that is counted: 1 GiB with 32 bits. */
+#define MEMORY_UNKNOWN ((int64_t)(SIZE_MAX / 4) + 1)
 /* A server works with this; a lower limit is taken for it. */
 #define MEMORY_MIN (64 * MIB)
 /* What is divided among the uses, however large the tree is. */

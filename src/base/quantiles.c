@@ -50,6 +50,7 @@ int64_t zk_quantiles_read(const zk_quantiles_t *quantiles, double quantile)
     const uint32_t *before;
     uint64_t total = 0;
     uint64_t below = 0;
+    double rank; /* a variable, so that it is rounded where the processor computes with more bits */
     int32_t place;
 
     if (quantiles->size == 0)
@@ -59,9 +60,10 @@ int64_t zk_quantiles_read(const zk_quantiles_t *quantiles, double quantile)
         total += quantiles->counts[place] - before[place];
     if (total == 0)
         return -1;
+    rank = quantile * (double)total;
     for (place = 0; place < quantiles->size - 1; place++) {
         below += quantiles->counts[place] - before[place];
-        if ((double)below >= quantile * (double)total && below > 0)
+        if ((double)below >= rank && below > 0)
             break;
     }
     return value_at(place);

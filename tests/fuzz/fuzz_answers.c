@@ -19,7 +19,7 @@ static size_t read_answer(const zk_api_request_t *request, const zk_answer_t *an
     int k;
 
     if (answer->text != NULL)
-        sum += strlen(answer->text) + (size_t)answer->text[answer->bytes];
+        sum += strlen(answer->text) + (uint8_t)answer->text[answer->bytes];
     for (i = 0; i < answer->strings.count; i++)
         sum += strlen(answer->strings.data[i]);
     for (i = 0; i < answer->acl.count; i++)
@@ -28,7 +28,7 @@ static size_t read_answer(const zk_api_request_t *request, const zk_answer_t *an
         sum += answer->infos.data[i].user != NULL ? strlen(answer->infos.data[i].user) : 0;
     for (i = 0; answer->reads != NULL && i < request->count; i++) {
         if (answer->reads[i].data != NULL)
-            sum += (size_t)answer->reads[i].data[answer->reads[i].data_len];
+            sum += (uint8_t)answer->reads[i].data[answer->reads[i].data_len];
         for (k = 0; k < answer->reads[i].children.count; k++)
             sum += strlen(answer->reads[i].children.data[k]);
     }

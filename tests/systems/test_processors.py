@@ -55,7 +55,7 @@ def test_tls_and_http_work(build, folder):
     server = with_admin(with_tls(Server(build.server), authority)).start()
     Client(server.secure_port, tls=authority.context()).create('/a', b'x')
     assert Client(server).get('/a') == b'x'
-    assert ask(server, '/commands/ruok').json()['error'] is None
+    assert ask(server, '/commands/ruok').json['error'] is None
 
 
 @pytest.mark.needs(FAKETIME)

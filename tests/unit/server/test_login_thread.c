@@ -4,6 +4,7 @@
 #include <string.h>
 #include <apr_time.h>
 
+#include "base/budget.h"
 #include "lib/zk_test.h"
 
 static int woken;
@@ -108,13 +109,14 @@ static void tokens_under_way_have_a_limit(void)
 {
     static char token[ZK_SASL_TOKEN_BYTES_MAX * 8];
     zk_login_thread_t *thread = start(ZK_SASL_SCRAM_SHA_256);
-    uint64_t client = 1;
+    uint64_t client = 1, in_32_mib;
 
     if (thread == NULL)
         return;
     while (client < 2000 && zk_login_thread_take(thread, client, zk_str_n(token, sizeof(token))))
         client++;
-    CU_ASSERT_TRUE(client > 900 && client < 1100);
+    in_32_mib = (client << 25) / (uint64_t)zk_budget_least_bytes(ZK_BUDGET_LOGINS); /* it is less with 32 bits */
+    CU_ASSERT_TRUE(in_32_mib > 900 && in_32_mib < 1100);
     for (; client > 1; client--)
         zk_login_answer_free(wait_for(thread));
     CU_ASSERT_TRUE(zk_login_thread_take(thread, 5000, zk_str("")));

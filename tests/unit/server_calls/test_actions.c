@@ -179,10 +179,11 @@ static void a_learner_gets_a_mebibyte_of_log_however_small_the_snapshot_is(void)
 /* The queue of a link has room for no more. */
 static void a_learner_gets_128_mebibytes_of_log_however_large_the_snapshot_is(void)
 {
-    CU_ASSERT_STRING_EQUAL(read_log(256 * MIB + 2, 0.5),
-                           "disk_read_log above 3 link 8 at most 134217728\n");
-    CU_ASSERT_STRING_EQUAL(read_log(INT64_MAX, 1000),
-                           "disk_read_log above 3 link 8 at most 134217728\n");
+    const char *expected = sizeof(size_t) < 8 ? "disk_read_log above 3 link 8 at most 25165824\n" /* of 1 GiB */
+                                              : "disk_read_log above 3 link 8 at most 134217728\n";
+
+    CU_ASSERT_STRING_EQUAL(read_log(256 * MIB + 2, 0.5), expected);
+    CU_ASSERT_STRING_EQUAL(read_log(INT64_MAX, 1000), expected);
 }
 
 static void a_negative_factor_switches_reading_off(void)
