@@ -30,6 +30,9 @@ elseif(CMAKE_C_COMPILER_ID MATCHES "GNU|Clang")
   if(ZK_STRICT)
     target_compile_options(zk_flags INTERFACE -Werror)
   endif()
+  if(APPLE) # APR's formats are for long there, and int64_t is a long long of the same size
+    target_compile_options(zk_flags INTERFACE -Wno-format)
+  endif()
   if(MINGW) # its isfinite() and isnan() warn of themselves
     target_compile_options(zk_flags INTERFACE -Wno-float-conversion)
   endif()

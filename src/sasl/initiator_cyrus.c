@@ -7,6 +7,7 @@
  * clients in whose login has failed, answer with no token at all: a failure here, because the session would have no
  * identity. */
 #include <string.h>
+#include <openssl/crypto.h>
 #include <sasl/sasl.h>
 
 #include "sasl/initiator_kinds.h"
@@ -128,7 +129,7 @@ static void destroy(zk_sasl_initiator_t *functions)
     cyrus_initiator_t *initiator = (cyrus_initiator_t *)functions;
 
     if (initiator->password != NULL)
-        explicit_bzero(initiator->password->data, initiator->password->len);
+        OPENSSL_cleanse(initiator->password->data, initiator->password->len);
     zk_free(initiator->password);
     zk_free(initiator->mechanism);
     zk_free(initiator->service);

@@ -1,7 +1,7 @@
 #!/bin/sh
 # compile.sh macos|freebsd [--all | FILE...] -- compiles for that system on Debian, with warnings as errors.
 #
-# Without FILE: the sources that can differ, which are those of unix/ and those that include a header of the system.
+# Without FILE: the sources that can differ, which are those of unix/ and the others that are only for POSIX.
 # The system's headers are those that Zig distributes (unix/setup-debian.sh test fetches them; PADDOCK_ZIG_HEADERS names
 # another lib/zig/libc/include), the libraries' headers are Debian's.  Nothing is linked.  Needs clang.
 set -eu
@@ -28,14 +28,16 @@ done
 # What APR's configure finds there.
 sed -E -i 's/^typedef +off64_t/typedef off_t/
     s/^(#define APR_HAVE_(CRYPT_H|SYS_SENDFILE_H|NETINET_SCTP_H|NETINET_SCTP_UIO_H)) +1/\1 0/' "$headers/apr.h"
-[ "$system" != macos ] || sed -E -i 's/^(#define APR_(U?INT64|OFF)_T_(HEX_)?FMT) +"l/\1 "ll/' "$headers/apr.h"
+formats=-Wformat
+[ "$system" != macos ] || formats=-Wno-format # as in src/cmake/flags.cmake
 
 sources() { # of the room folders: all, or those that can differ
     if [ "$1" = --all ]; then
         printf '%s\n' src/*/*.c
     else
         grep -lE '#include <(sys/|netinet/|arpa/|(unistd|pthread|fcntl|poll|netdb|signal)\.h)' src/*/*.c
-    fi | grep -v '_isal\.c$'
+        printf '%s\n' src/*/*_cyrus.c src/*/*_mit.c # Windows does not compile them
+    fi | sort -u | grep -v '_isal\.c$'
     printf '%s\n' unix/*.c | grep -v '^unix/\(kernel_.*\|static\)\.c$'
     echo "unix/kernel_$system.c"
 }
@@ -43,7 +45,7 @@ sources() { # of the room folders: all, or those that can differ
 # shellcheck disable=SC2046 # the names have no blanks
 [ "${1:---all}" != --all ] || set -- $(sources "${1:-}")
 printf '%s\0' "$@" | xargs -0 -n 16 -P "${JOBS:-2}" clang --target="$target" -std=c11 -fsyntax-only -nostdlibinc \
-    -Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla -Werror \
+    -Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla "$formats" -Werror \
     -isystem "$zig/$first" -isystem "$zig/$second" -isystem "$headers" -Isrc -Isrc/libpaddock/include \
     -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -D__FreeBSD_version=1400000 -DPADDOCK_VERSION='"0"' -DZK_BUILD_DATE='"0"' \
     -DZK_BUILD_SYSTEM='"0"' -DZK_BUILD_PROCESSOR='"0"'
