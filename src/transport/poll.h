@@ -1,7 +1,9 @@
 /* poll.h -- waits for sockets, with the same results on every system.
  *
  * With kqueue (macOS, the BSDs) APR reports input and output of a socket as two entries, and a peer that has only
- * stopped sending as a hang-up.  Our loops may free a connection at its first entry, and answer such a peer. */
+ * stopped sending as a hang-up.  Our loops may free a connection at its first entry, and answer such a peer.
+ *
+ * One difference stays: kqueue reports nothing about a socket that is polled for no event, not even a break. */
 #ifndef ZK_TRANSPORT_POLL_H
 #define ZK_TRANSPORT_POLL_H
 
