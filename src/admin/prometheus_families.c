@@ -31,6 +31,11 @@ static void write_paddock_server_state(zk_prometheus_text_t *text, const zk_admi
     }
 }
 
+static void write_paddock_audit_events_lost_total(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    zk_prometheus_integer(text, facts->audit_lost_events);
+}
+
 /* ---- the ensemble ---- */
 
 static bool is_leader(const zk_admin_facts_t *facts)

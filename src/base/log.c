@@ -7,8 +7,8 @@
  * Invariants
  *   1. One call writes exactly one line, ended by LF, of at most MESSAGE_BYTES_MAX characters of
  *      message.
- *   2. The settings change only before other threads exist; afterwards they are read without a
- *      lock.
+ *   2. The settings other than the level change only before other threads exist; afterwards they are read
+ *      without a lock.
  *
  * Layout: conf/logback.xml of upstream, pattern `%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] -
  * %m%n`.
@@ -16,23 +16,29 @@
 #include "base/log.h"
 
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <apr_time.h>
 
 #include "base/buffer.h"
 #include "base/compiler.h"
+#include "base/json.h"
+#include "base/log_settings.h"
 #include "base/mask.h"
 #include "base/utf8.h"
+#include "base/value.h"
 
 #define MESSAGE_BYTES_MAX 16384
 #define MESSAGE_BYTES_USUAL 1024
 #define PATH_BYTES 128
 
 static FILE *log_sink; /* NULL until set up: then stdout */
-static zk_log_level_t log_lowest = ZK_LOG_INFO;
+static atomic_int log_lowest = ZK_LOG_INFO;
 static int64_t log_my_id = -1;
 static bool log_has_journal;
+static bool log_is_json;
 static void (*log_before)(void *baton);
 static void *log_before_baton;
 static zk_log_write_fn_t *log_write;
@@ -45,8 +51,41 @@ static const int level_priorities[] = {7, 7, 6, 4, 3}; /* syslog's */
 void zk_log_setup(FILE *sink, zk_log_level_t lowest, int64_t my_id)
 {
     log_sink = sink;
-    log_lowest = lowest;
     log_my_id = my_id;
+    zk_log_set_level(lowest);
+}
+
+zk_log_level_t zk_log_level(void)
+{
+    return (zk_log_level_t)atomic_load(&log_lowest);
+}
+
+void zk_log_set_level(zk_log_level_t lowest)
+{
+    atomic_store(&log_lowest, (int)lowest);
+}
+
+const char *zk_log_level_name(zk_log_level_t level)
+{
+    return (unsigned)level <= ZK_LOG_ERROR ? level_names[level] : "OFF";
+}
+
+bool zk_log_level_parse(zk_log_level_t *level, const char *text)
+{
+    static const char *const others[] = {"ALL", NULL, NULL, "WARNING", "FATAL"};
+
+    for (int i = ZK_LOG_TRACE; i <= ZK_LOG_ERROR; i++)
+        if (zk_value_same_word(text, level_names[i]) || (others[i] != NULL && zk_value_same_word(text, others[i])) ||
+            (i == ZK_LOG_ERROR && zk_value_same_word(text, "OFF"))) {
+            *level = (zk_log_level_t)i;
+            return true;
+        }
+    return false;
+}
+
+void zk_log_use_json(bool json)
+{
+    log_is_json = json;
 }
 
 void zk_log_announce(void (*before)(void *baton), void *baton)
@@ -73,7 +112,7 @@ void zk_log_name_thread(const char *text)
 
 bool zk_log_enabled(zk_log_level_t level)
 {
-    return level >= log_lowest;
+    return level >= zk_log_level();
 }
 
 static bool is_separator(char c)
@@ -130,29 +169,66 @@ void zk_log_escape(zk_buffer_t *line, const char *text, size_t size, bool keeps_
     zk_buffer_append(line, text + begin, size - begin);
 }
 
-static void append_date(zk_buffer_t *line)
+void zk_log_time(char text[ZK_LOG_TIME_BYTES], int64_t wall_ms, bool is_json)
 {
-    apr_time_exp_t now = {0};
+    apr_time_exp_t at = {0};
+    int zone;
 
-    apr_time_exp_lt(&now, apr_time_now());
-    zk_buffer_printf(line, "%04d-%02d-%02d %02d:%02d:%02d,%03d ", now.tm_year + 1900,
-                     now.tm_mon + 1, now.tm_mday, now.tm_hour, now.tm_min, now.tm_sec,
-                     now.tm_usec / 1000);
+    apr_time_exp_lt(&at, apr_time_from_msec(wall_ms));
+    zone = abs(at.tm_gmtoff / 60);
+    if (is_json)
+        snprintf(text, ZK_LOG_TIME_BYTES, "%04d-%02d-%02dT%02d:%02d:%02d.%03d%c%02d:%02d", at.tm_year + 1900,
+                 at.tm_mon + 1, at.tm_mday, at.tm_hour, at.tm_min, at.tm_sec, at.tm_usec / 1000,
+                 at.tm_gmtoff < 0 ? '-' : '+', zone / 60, zone % 60);
+    else
+        snprintf(text, ZK_LOG_TIME_BYTES, "%04d-%02d-%02d %02d:%02d:%02d,%03d", at.tm_year + 1900, at.tm_mon + 1,
+                 at.tm_mday, at.tm_hour, at.tm_min, at.tm_sec, at.tm_usec / 1000);
 }
 
-static void append_head(zk_buffer_t *line, zk_log_level_t level, const char *file, int number)
+static void format_text(zk_buffer_t *out, zk_log_level_t level, const char *file, int line, const char *message)
+{
+    char time[ZK_LOG_TIME_BYTES];
+
+    if (!log_has_journal) {
+        zk_log_time(time, apr_time_as_msec(apr_time_now()), false);
+        zk_buffer_printf(out, "%s ", time);
+    }
+    zk_buffer_printf(out, "[myid:");
+    if (log_my_id >= 0)
+        zk_buffer_printf(out, "%" PRId64, log_my_id);
+    zk_buffer_printf(out, "] - %-5s [%s:", level_names[level], thread_name != NULL ? thread_name : "main");
+    append_origin(out, file);
+    zk_buffer_printf(out, "@%d] - ", line);
+    zk_log_escape(out, message, strlen(message), true);
+    *zk_buffer_extend(out, 1) = '\n';
+}
+
+static void format_json(zk_buffer_t *out, zk_log_level_t level, const char *file, int line, const char *message)
+{
+    char time[ZK_LOG_TIME_BYTES];
+    zk_buffer_t source = ZK_BUFFER_INIT;
+    zk_json_writer_t json;
+
+    zk_log_time(time, apr_time_as_msec(apr_time_now()), true);
+    append_origin(&source, file);
+    zk_buffer_printf(&source, "@%d", line);
+    zk_json_begin_line(&json, out);
+    zk_json_text(&json, "time", time);
+    zk_json_text(&json, "level", level_names[level]);
+    if (log_my_id >= 0)
+        zk_json_integer(&json, "myid", log_my_id);
+    zk_json_text(&json, "thread", thread_name != NULL ? thread_name : "main");
+    zk_json_string(&json, "source", zk_str_n((const char *)zk_buffer_bytes(&source), zk_buffer_size(&source)));
+    zk_json_text(&json, "message", message);
+    zk_json_end_line(&json);
+    zk_buffer_free(&source);
+}
+
+void zk_log_format(zk_buffer_t *out, zk_log_level_t level, const char *file, int line, const char *message)
 {
     if (log_has_journal)
-        zk_buffer_printf(line, "<%d>", level_priorities[level]);
-    else
-        append_date(line);
-    zk_buffer_printf(line, "[myid:");
-    if (log_my_id >= 0)
-        zk_buffer_printf(line, "%" PRId64, log_my_id);
-    zk_buffer_printf(line, "] - %-5s [%s:", level_names[level],
-                     thread_name != NULL ? thread_name : "main");
-    append_origin(line, file);
-    zk_buffer_printf(line, "@%d] - ", number);
+        zk_buffer_printf(out, "<%d>", level_priorities[level]);
+    (log_is_json ? format_json : format_text)(out, level, file, line, message);
 }
 
 void zk_log_pass(const char *lines, size_t size)
@@ -188,9 +264,7 @@ void zk_log_write(zk_log_level_t level, const char *file, int line, const char *
         vsnprintf(message, (size_t)size + 1, format, arguments);
         va_end(arguments);
     }
-    append_head(&out, level, file, line);
-    zk_log_escape(&out, message, size > 0 ? (size_t)size : 0, true);
-    *zk_buffer_extend(&out, 1) = '\n';
+    zk_log_format(&out, level, file, line, size > 0 ? message : "");
     zk_log_pass((const char *)zk_buffer_bytes(&out), zk_buffer_size(&out));
     zk_buffer_free(&out);
     if (message != usual)

@@ -7,6 +7,8 @@
  *   3. WRITE is called by the thread only, without the lock. */
 #include "base/log_output.h"
 
+#include <errno.h>
+#include <inttypes.h>
 #include <string.h>
 #include <apr_allocator.h>
 #include <apr_file_info.h>
@@ -15,6 +17,7 @@
 #include <apr_thread_mutex.h>
 
 #include "base/buffer.h"
+#include "base/log_settings.h"
 #include "base/mask.h"
 #include "base/plat.h"
 #include "base/plat_terminal.h"
@@ -22,6 +25,7 @@
 enum {
     PIECE_BYTES = 4096, /* lines of one write, so that progress of a slow output can be seen */
     BYTES_KEPT = 65536,
+    FULL_WAIT_MS = 10, /* at an output that was left non-blocking */
     STALL_MS_MAX = 2000 /* at the end of the process */
 };
 
@@ -30,6 +34,7 @@ struct zk_log_output {
     void *baton;
     const char *name; /* of the output, for the log */
     size_t bytes_max;
+    bool reports_inline;
     plat_thread_t thread;
     apr_allocator_t *allocator; /* of POOL, into which leak checkers do not look */
     apr_pool_t *pool;
@@ -75,6 +80,20 @@ static void write_all(zk_log_output_t *output, zk_buffer_t *buffer)
     }
 }
 
+static void report_dropped(zk_log_output_t *output, int64_t dropped)
+{
+    zk_buffer_t line = ZK_BUFFER_INIT;
+    zk_note_t note;
+
+    zk_note(&note, APR_SUCCESS, "%" PRId64 " lines were dropped while %s took none", dropped, output->name);
+    zk_log_format(&line, ZK_LOG_WARN, __FILE__, __LINE__, note.text);
+    if (output->reports_inline)
+        write_all(output, &line);
+    else
+        zk_log_pass((const char *)zk_buffer_bytes(&line), zk_buffer_size(&line));
+    zk_buffer_free(&line);
+}
+
 static void run(void *baton)
 {
     zk_log_output_t *output = baton;
@@ -91,7 +110,9 @@ static void run(void *baton)
             apr_thread_cond_wait(output->changed, output->mutex);
         is_nudged = output->is_nudged;
         output->is_nudged = false;
-        more = is_nudged || zk_buffer_size(&output->waiting) > 0;
+        dropped = output->dropped - output->dropped_told;
+        output->dropped_told = output->dropped;
+        more = is_nudged || dropped > 0 || zk_buffer_size(&output->waiting) > 0;
         if (more) {
             zk_buffer_t empty = taken;
 
@@ -107,12 +128,8 @@ static void run(void *baton)
         write_all(output, &taken);
         zk_buffer_clear(&taken);
         zk_buffer_shrink(&taken, BYTES_KEPT);
-        apr_thread_mutex_lock(output->mutex);
-        dropped = output->dropped - output->dropped_told;
-        output->dropped_told = output->dropped;
-        apr_thread_mutex_unlock(output->mutex);
         if (dropped > 0)
-            zk_warn("%" PRId64 " lines were dropped while %s took none", dropped, output->name);
+            report_dropped(output, dropped);
     }
     zk_buffer_free(&taken);
 }
@@ -148,6 +165,26 @@ apr_status_t zk_log_output_create(zk_log_output_t **out, zk_log_write_fn_t *writ
         apr_pool_destroy(output->pool);
     zk_free(output);
     return rv;
+}
+
+static void write_errors(void *file, const char *bytes, size_t size)
+{
+    (void)apr_file_write_full(file, bytes, size, NULL);
+}
+
+zk_log_output_t *zk_log_output_for_errors(size_t bytes_max, apr_pool_t *pool)
+{
+    zk_log_output_t *output = NULL;
+    apr_file_t *file;
+
+    if (apr_file_open_flags_stderr(&file, 0, pool) == APR_SUCCESS)
+        (void)zk_log_output_create(&output, write_errors, file, "standard error", bytes_max);
+    return output;
+}
+
+void zk_log_output_report_inline(zk_log_output_t *output)
+{
+    output->reports_inline = true;
 }
 
 static int64_t count_lines(const char *bytes, size_t size)
@@ -231,19 +268,56 @@ void zk_log_output_free(zk_log_output_t *output)
 
 static zk_log_output_t *standard; /* its thread is still running; else NULL */
 
-static void write_file(void *baton, const char *bytes, size_t size)
+/* Standard output, if it may block; set before other threads exist. */
+static struct {
+    apr_file_t *file; /* NULL: it is written by stdio, or not at all */
+    bool is_terminal;
+    apr_thread_mutex_t *mutex; /* a pipe mixes long writes of two threads */
+} blocking;
+
+static apr_status_t write_blocking(const char *bytes, size_t size)
 {
-    apr_file_write_full(baton, bytes, size, NULL);
+    apr_status_t rv = APR_SUCCESS;
+
+    apr_thread_mutex_lock(blocking.mutex);
+    while (size > 0 && (rv == APR_SUCCESS || APR_STATUS_IS_EAGAIN(rv) || APR_STATUS_IS_TIMEUP(rv))) {
+        apr_size_t written = size;
+
+        if (rv != APR_SUCCESS)
+            apr_sleep(apr_time_from_msec(FULL_WAIT_MS));
+        rv = apr_file_write(blocking.file, bytes, &written);
+        if (rv == APR_SUCCESS) {
+            bytes += written;
+            size -= written;
+        }
+    }
+    apr_thread_mutex_unlock(blocking.mutex);
+    return rv;
 }
 
-static void write_terminal(void *baton, const char *bytes, size_t size)
+apr_status_t zk_log_output_write_through(const char *lines, size_t size)
 {
     zk_buffer_t masked = ZK_BUFFER_INIT;
+    apr_status_t rv;
 
-    zk_mask(&masked, bytes, size);
-    if (size > 0)
-        write_file(baton, (const char *)zk_buffer_bytes(&masked), zk_buffer_size(&masked));
+    if (blocking.file == NULL) {
+        clearerr(stdout);
+        errno = 0;
+        zk_log_pass(lines, size);
+        return !ferror(stdout) ? APR_SUCCESS : errno != 0 ? errno : APR_EGENERAL;
+    }
+    if (!blocking.is_terminal)
+        return write_blocking(lines, size);
+    zk_mask(&masked, lines, size);
+    rv = write_blocking((const char *)zk_buffer_bytes(&masked), zk_buffer_size(&masked));
     zk_buffer_free(&masked);
+    return rv;
+}
+
+static void write_standard(void *baton, const char *bytes, size_t size)
+{
+    (void)baton;
+    (void)zk_log_output_write_through(bytes, size);
 }
 
 void zk_log_output_start(void)
@@ -255,13 +329,16 @@ void zk_log_output_start(void)
     if (standard != NULL || apr_pool_create_unmanaged_ex(&pool, zk_pool_abort, NULL) != APR_SUCCESS)
         return;
     if (apr_file_open_flags_stdout(&file, 0, pool) != APR_SUCCESS ||
-        (apr_file_info_get(&info, APR_FINFO_TYPE, file) == APR_SUCCESS &&
-         info.filetype == APR_REG) ||
-        zk_log_output_create(&standard, plat_is_terminal(stdout) ? write_terminal : write_file, file,
-                             "standard output", ZK_LOG_OUTPUT_BYTES_MAX) != APR_SUCCESS) {
+        (apr_file_info_get(&info, APR_FINFO_TYPE, file) == APR_SUCCESS && info.filetype == APR_REG) ||
+        apr_thread_mutex_create(&blocking.mutex, APR_THREAD_MUTEX_DEFAULT, pool) != APR_SUCCESS ||
+        zk_log_output_create(&standard, write_standard, NULL, "standard output", ZK_LOG_OUTPUT_BYTES_MAX) !=
+            APR_SUCCESS) {
         apr_pool_destroy(pool);
         return;
     }
+    blocking.file = file;
+    blocking.is_terminal = plat_is_terminal(stdout);
+    zk_log_output_report_inline(standard);
     zk_log_send(zk_log_output_write, standard);
     zk_before_abort(zk_log_output_stop);
 }

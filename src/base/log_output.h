@@ -3,11 +3,12 @@
  *
  * A pipe without a reader, a terminal after Ctrl+S and a Windows console in which text is marked
  * all block their writer.  Meanwhile lines wait in memory; lines for which there is no room are
- * dropped and counted, and the count is logged once the output accepts lines again. */
+ * dropped and counted, and the count is logged, whatever the level, once the output has taken the lines before them. */
 #ifndef ZK_BASE_LOG_OUTPUT_H
 #define ZK_BASE_LOG_OUTPUT_H
 
 #include <stdint.h>
+#include <apr_pools.h>
 
 #include "base/log.h"
 
@@ -20,6 +21,12 @@ typedef struct zk_log_output zk_log_output_t;
  * outlive it. */
 apr_status_t zk_log_output_create(zk_log_output_t **output, zk_log_write_fn_t *write, void *baton,
                                   const char *name, size_t bytes_max);
+
+/* The same for standard error, and lines of zk_log_format; NULL: there is none.  POOL has to outlive the thread. */
+zk_log_output_t *zk_log_output_for_errors(size_t bytes_max, apr_pool_t *pool);
+
+/* Before the first line: pass the line about dropped ones to WRITE, not to the log, where it might be dropped too. */
+void zk_log_output_report_inline(zk_log_output_t *output);
 
 /* A zk_log_write_fn_t whose baton is a zk_log_output_t.  Never blocks.  Several lines may come at once. */
 void zk_log_output_write(void *output, const char *bytes, size_t size);
@@ -43,5 +50,8 @@ void zk_log_output_free(zk_log_output_t *output);
  * and end the thread before the process ends. */
 void zk_log_output_start(void);
 void zk_log_output_stop(void);
+
+/* Write whole LINES where the log of this process goes, between its lines; blocks until they are taken. */
+apr_status_t zk_log_output_write_through(const char *lines, size_t size);
 
 #endif

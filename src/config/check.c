@@ -209,19 +209,6 @@ static apr_status_t check_threads(zk_config_t *config, const char *name, zk_note
     return APR_SUCCESS;
 }
 
-static apr_status_t check_audit(zk_config_t *config, const char *name, zk_note_t *note)
-{
-    const config_place_t file = zk_config_place(config, name, "audit.file");
-    const config_place_t format = zk_config_place(config, name, "audit.format");
-
-    if (*config->audit_file == '\0')
-        return zk_config_refuse(&file, note, "the name of a file is expected");
-    if (strcmp(config->audit_format, "text") != 0 && strcmp(config->audit_format, "json") != 0)
-        return zk_config_refuse(&format, note, "Invalid option %s ('text' or 'json' is expected)",
-                                config->audit_format);
-    return APR_SUCCESS;
-}
-
 /* Values of fractions were without effect in earlier releases, so a wrong one does not refuse a start. */
 static void correct_fraction(zk_config_t *config, const char *key, double *value)
 {
@@ -315,7 +302,7 @@ apr_status_t zk_config_check(zk_config_t *config, const char *name, zk_note_t *n
     if (rv == APR_SUCCESS)
         rv = check_threads(config, name, note);
     if (rv == APR_SUCCESS)
-        rv = check_audit(config, name, note);
+        rv = zk_config_check_logs(config, name, note);
     if (rv == APR_SUCCESS)
         rv = zk_config_check_archive(config, name, note);
     if (rv == APR_SUCCESS)

@@ -29,6 +29,7 @@ zk_config_t *zk_config_create(apr_pool_t *pool)
     config->entries = apr_array_make(pool, 16, sizeof(zk_property_t));
     config->messages = apr_array_make(pool, 16, sizeof(zk_config_message_t));
     config->server_id = -1;
+    config->log_lowest = ZK_LOG_INFO;
     zk_config_set_servers(config, zk_server_list_create(NULL, 0, false, 0));
     zk_config_set_defaults(config);
     return config;
@@ -83,7 +84,7 @@ static void define_options(zk_config_t *config, const apr_array_header_t *option
         const zk_java_option_t *option = &APR_ARRAY_IDX(options, i, zk_java_option_t);
 
         if (option->name == NULL) {
-            if (option->value[0] == '-')
+            if (option->value[0] == '-' && !zk_config_take_exporter(config, option->value))
                 APR_ARRAY_PUSH(passed, const char *) =
                     apr_pstrmemdup(config->pool, option->value, strcspn(option->value, "="));
             continue;
@@ -119,6 +120,7 @@ void zk_config_define_environment(zk_config_t *config)
     if (apr_env_get(&value, "ZOO_DATADIR_AUTOCREATE_DISABLE", config->pool) == APR_SUCCESS &&
         *value != '\0')
         zk_config_define(config, "zookeeper.datadir.autocreate", "false");
+    zk_config_define_log_variables(config);
     if (zk_java_options_read(options, ZK_JAVA_SERVER, &note) != APR_SUCCESS)
         config->bad_options = apr_pstrdup(config->pool, note.text);
     define_options(config, options);
@@ -212,6 +214,7 @@ static apr_status_t apply_entry(zk_config_t *config, const char *name, const zk_
     }
     if (ends_with(entry->key, ".location") || ends_with(entry->key, "Path") ||
         (strcmp(entry->key, "audit.file") == 0 && /* which may be a name alone */
+         strcmp(entry->value, ZK_CONFIG_STDOUT) != 0 &&
          (entry->has_single_backslash || strpbrk(entry->value, "/\\") != NULL))) {
         rv = zk_config_check_path(config, entry->value, &place, note);
         if (rv != APR_SUCCESS)

@@ -59,6 +59,16 @@ typedef struct zk_config_stamp {
     apr_time_t changed;
 } zk_config_stamp_t;
 
+/* The port that the JMX exporter's agent would open. */
+typedef struct zk_config_exporter {
+    int32_t port; /* 0: none */
+    const char *host;
+    bool has_lower_names, has_lower_labels; /* in small letters */
+} zk_config_exporter_t;
+
+/* As audit.file: standard output. */
+#define ZK_CONFIG_STDOUT "/dev/stdout"
+
 typedef struct zk_config {
 /* One field per key; see config.def for meaning, unit and default. */
 #define ZK_CONFIG_INT(source, key, field, default_value, min, max, help) int32_t field;
@@ -79,6 +89,9 @@ typedef struct zk_config {
     const char *data_dir_absolute; /* data_dir and data_log_dir with the system's own separators */
     const char *data_log_dir_absolute;
     zk_config_compression_t compression;  /* of new snapshots */
+    zk_log_level_t log_lowest;            /* log_level, wherever it was set */
+    const char *log_level_variable;       /* ZOO_LOG_LEVEL; NULL: not set */
+    zk_config_exporter_t exporter;
     int64_t archive_keep_ms;              /* INT64_MAX: forever */
     const zk_server_list_t *servers;      /* server.N; empty on a plain standalone server */
     const zk_server_list_t *next_servers; /* proposed when this server ended; NULL: none */
@@ -129,8 +142,8 @@ bool zk_config_define_argument(zk_config_t *config, const char *argument);
  * a JVM and are ignored, with one message. */
 void zk_config_define_flags(zk_config_t *config, const char *flags);
 
-/* The same for ZOO_DATADIR_AUTOCREATE_DISABLE and the variables of java_options.h.  If a JVM would refuse them, loading
- * fails. */
+/* The same for ZOO_DATADIR_AUTOCREATE_DISABLE, the variables for the log's level, and those of java_options.h.  If a
+ * JVM would refuse them, loading fails. */
 void zk_config_define_environment(zk_config_t *config);
 
 /* ---- afterwards ---- */
@@ -195,6 +208,9 @@ void zk_config_say_beside(zk_config_t *config, const char *path);
 int zk_config_compare(const char *const *files, int count, FILE *out, apr_pool_t *pool);
 
 /* ---- afterwards ---- */
+
+/* Is the log to be JSON?  Also after a load that has failed. */
+bool zk_config_logs_json(const zk_config_t *config);
 
 /* Write the collected messages to the log and remove them. */
 void zk_config_log(zk_config_t *config);

@@ -129,6 +129,16 @@ apr_status_t zk_config_check_collisions(zk_config_t *config, const char *name, z
 /* Check archive.dir, and compute archive_keep_ms. */
 apr_status_t zk_config_check_archive(zk_config_t *config, const char *name, zk_note_t *note);
 
+/* ---- log.c ---- */
+/* Take ZOO_LOG4J_PROP and ZOO_LOG_LEVEL. */
+void zk_config_define_log_variables(zk_config_t *config);
+/* Check the keys of the log and the audit log, and compute log_lowest. */
+apr_status_t zk_config_check_logs(zk_config_t *config, const char *name, zk_note_t *note);
+
+/* ---- jmx_exporter.c ---- */
+/* Is OPTION, for a JVM, the JMX exporter's agent?  Then set config->exporter, or say why not. */
+bool zk_config_take_exporter(zk_config_t *config, const char *option);
+
 /* ---- support.c ---- */
 /* Refuse a configuration that requires a feature missing in this version. */
 apr_status_t zk_config_check_support(zk_config_t *config, const char *name, zk_note_t *note);

@@ -16,6 +16,7 @@ typedef enum port_kind {
     PORT_ADMIN,
     PORT_ELECTION,
     PORT_METRICS, /* with TLS and without: they may share a number */
+    PORT_EXPORTER,
     PORT_LEARNERS /* of a leader and of an observer master: a server is never both */
 } port_kind_t;
 
@@ -92,6 +93,8 @@ static const apr_array_header_t *list_ports(const zk_config_t *config)
         add(ports, PORT_METRICS, "metricsProvider.httpsPort", NULL, config->metrics_host,
             config->metrics_https_port);
     }
+    add(ports, PORT_EXPORTER, "-javaagent", "the port of the JMX exporter", config->exporter.host,
+        config->exporter.port);
     if (config->distributed && me != NULL && zk_member_is_reached(me))
         add_member(ports, config, me);
     return ports;

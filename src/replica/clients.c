@@ -220,6 +220,7 @@ bool zk_replica_next_client(const zk_replica_t *replica, uint32_t *slot,
         .total_latency_ms = client->total_latency_ms,
         .latency_count = client->latency_count,
         .paused = zk_pause_has_any(client),
+        .is_connecting = client->state == ZK_REPLICA_CLIENT_CONNECTING,
     };
     return true;
 }

@@ -12,6 +12,7 @@
 #include "replica/maintenance.h"
 
 #include "audit/event.h"
+#include "base/log_settings.h"
 #include "replica/actions.h"
 #include "replica/audit_requests.h"
 #include "replica/replica_internal.h"
@@ -91,8 +92,8 @@ static void describe_learners(zk_replica_t *replica, zk_maintenance_status_t *st
                                         zk_buffer_size(list));
 }
 
-/* The encoded status of this server, valid until the next one is made. */
-static zk_str_t describe(zk_replica_t *replica, const char *refusal)
+/* Encode the status of this server into `body`. */
+static void describe(zk_replica_t *replica, const char *refusal)
 {
     bool has_leader = replica->role == ZK_ROLE_LEADER || replica->role == ZK_ROLE_LEARNER;
     zk_buffer_t *body = &replica->maintenance->body;
@@ -113,7 +114,6 @@ static zk_str_t describe(zk_replica_t *replica, const char *refusal)
     }
     zk_buffer_clear(body);
     zk_record_encode(&zk_record_maintenance_status, &status, body);
-    return content(body);
 }
 
 /* ---- orders ---- */
@@ -129,12 +129,30 @@ static const char *order_handover(zk_replica_t *replica, int64_t successor)
     return NULL;
 }
 
+static bool is_log_level(int64_t number)
+{
+    return number >= ZK_LOG_TRACE && number <= ZK_LOG_ERROR;
+}
+
+static const char *order_log_level(int64_t level)
+{
+    if (!is_log_level(level))
+        return "there is no such level";
+    zk_log_write(ZK_LOG_INFO, __FILE__, __LINE__, "An administrator changes the level of this log from %s to %s",
+                 zk_log_level_name(zk_log_level()), zk_log_level_name((zk_log_level_t)level));
+    zk_log_set_level((zk_log_level_t)level);
+    return NULL;
+}
+
 /* Carry out REQUEST, which is for this server; returns why not, or NULL. */
 static const char *carry_out(zk_replica_t *replica, const zk_maintenance_request_t *request)
 {
     switch (request->order) {
     case ZK_ORDER_STATUS:
+    case ZK_ORDER_GET_LOG_LEVEL:
         return NULL;
+    case ZK_ORDER_SET_LOG_LEVEL:
+        return order_log_level(request->argument);
     case ZK_ORDER_HANDOVER:
         return order_handover(replica, request->argument);
     case ZK_ORDER_DRAIN:
@@ -158,6 +176,17 @@ static const char *carry_out(zk_replica_t *replica, const zk_maintenance_request
     default:
         return "this release does not know the order";
     }
+}
+
+/* Carry out REQUEST, and make its answer, which is valid until the next status is made. */
+static zk_str_t obey(zk_replica_t *replica, const zk_maintenance_request_t *request)
+{
+    const char *log_level = zk_log_level_name(zk_log_level());
+
+    describe(replica, carry_out(replica, request));
+    if (request->order == ZK_ORDER_GET_LOG_LEVEL || request->order == ZK_ORDER_SET_LOG_LEVEL)
+        zk_buffer_printf(&replica->maintenance->body, "%s", log_level);
+    return content(&replica->maintenance->body);
 }
 
 void zk_maintenance_run(zk_replica_t *replica)
@@ -222,7 +251,7 @@ static void route_order(zk_replica_t *replica, const zk_maintenance_message_t *m
     zk_maintenance_message_t answer = *message;
 
     if (message->request.sid == replica->options.server_id)
-        answer.status = describe(replica, carry_out(replica, &message->request));
+        answer.status = obey(replica, &message->request);
     else if ((answer.code = pass_on(replica, message, may_go_up)) == ZK_CODE_OK)
         return;
     answer.is_answer = true;
@@ -271,9 +300,25 @@ static const char *operation_of(int32_t order)
     static const char *const names[] = {[ZK_ORDER_HANDOVER] = "handover",
                                         [ZK_ORDER_DRAIN] = "drain",
                                         [ZK_ORDER_UNDRAIN] = "undrain",
-                                        [ZK_ORDER_LIMIT] = "rebalance"};
+                                        [ZK_ORDER_LIMIT] = "rebalance",
+                                        [ZK_ORDER_SET_LOG_LEVEL] = "logLevel"};
 
     return order >= 0 && (size_t)order < sizeof(names) / sizeof(names[0]) ? names[order] : NULL;
+}
+
+/* Every user of this machine may order planned work, but only an administrator may hide lines of the log. */
+static bool may_order(const zk_replica_t *replica, const zk_replica_client_t *client,
+                      const zk_maintenance_request_t *request)
+{
+    const zk_replica_options_t *options = &replica->options;
+
+    if (zk_replica_may_reconfigure(replica, client->identities))
+        return true;
+    if (client->origin != ZK_ORIGIN_LOCAL || !options->trusts_local)
+        return false;
+    return request->order != ZK_ORDER_SET_LOG_LEVEL ||
+           (request->sid == ZK_NO_SERVER && is_log_level(request->argument) && options->take_log_permit != NULL &&
+            options->take_log_permit(options->log_permit_baton, (zk_log_level_t)request->argument));
 }
 
 static zk_code_t take_order(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid, zk_reader_t *reader)
@@ -288,8 +333,7 @@ static zk_code_t take_order(zk_replica_t *replica, zk_replica_client_t *client, 
     if (!zk_record_decode(&zk_record_maintenance_request, &message.request, reader, replica->arena))
         return ZK_CODE_MARSHALLING_ERROR;
     operation = operation_of(message.request.order);
-    if (!(client->origin == ZK_ORIGIN_LOCAL && replica->options.trusts_local) &&
-        !zk_replica_may_reconfigure(replica, client->identities)) {
+    if (!may_order(replica, client, &message.request)) {
         zk_audit_order(replica, client, operation != NULL ? operation : "maintenance", ZK_AUDIT_FAILURE);
         return ZK_CODE_NO_AUTH;
     }

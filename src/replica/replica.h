@@ -25,6 +25,7 @@
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/histogram.h"
+#include "base/log.h"
 #include "base/summary.h"
 #include "replica/event.h"
 #include "session/session.h"
@@ -95,6 +96,9 @@ typedef struct zk_replica_options {
     bool enforce_quota;
     bool has_no_feed; /* feed.enabled=false */
     bool trusts_local; /* maintenance.trustLocal */
+    /* Has an administrator of this machine permitted one change of the log to LEVEL?  NULL: never. */
+    bool (*take_log_permit)(const void *baton, zk_log_level_t level);
+    const void *log_permit_baton;
     bool reconfig_enabled;
     int32_t voters_min; /* that a reconfiguration must leave: 2; 1 with standaloneEnabled=false */
     bool multi_address; /* a server may have several addresses */
@@ -331,6 +335,7 @@ typedef struct zk_replica_client_view {
     int64_t last_response_mono_ms;
     int64_t last_latency_ms, min_latency_ms, max_latency_ms, total_latency_ms, latency_count;
     bool paused;
+    bool is_connecting; /* its ConnectRequest is not answered yet */
 } zk_replica_client_view_t;
 
 /* Requests whose time is measured: by opcode, with those of sessions in gaps, and 0 for rare ones. */

@@ -159,6 +159,7 @@ zk_source_t *zk_source_create(const zk_config_t *config, zk_store_t *store, zk_r
         .quorum_size = config->distributed ? config->servers->voters_count : 0,
         .peer_state = config->distributed ? "looking" : NULL,
         .sessionless_timeout_ms = config->sessionless_timeout_ms,
+        .last_sync_ms = -1,
         .disk_free_bytes = -1,
         .disk_full_in_ms = -1,
         .archive_waiting_logs = -1,
@@ -220,6 +221,11 @@ void zk_source_set_peers(zk_source_t *source, zk_peers_t *peers, const zk_client
 void zk_source_set_quorum_size(zk_source_t *source, int32_t voters)
 {
     source->admin.quorum_size = voters;
+}
+
+void zk_source_set_audit_lost(zk_source_t *source, int64_t events)
+{
+    source->admin.audit_lost_events = events;
 }
 
 void zk_source_set_serving(zk_source_t *source, bool serving)
@@ -355,6 +361,7 @@ void zk_source_log_synced(zk_source_t *source, const zk_disk_report_t *report)
 {
     zk_metrics_t *metrics = source->admin.metrics;
 
+    source->admin.last_sync_ms = report->sync_ns / NS_PER_MS;
     source->admin.slow_syncs_count +=
         report->sync_ns / NS_PER_MS > source->config->fsync_warning_ms;
     zk_summary_add(&metrics->fsynctime, report->sync_ns / NS_PER_MS);

@@ -28,6 +28,8 @@ const struct zk_admin_facts *zk_source_facts(const zk_source_t *source);
 
 /* The number of voters in the server list. */
 void zk_source_set_quorum_size(zk_source_t *source, int32_t voters);
+/* The EVENTS that the audit log has lost so far. */
+void zk_source_set_audit_lost(zk_source_t *source, int64_t events);
 
 void zk_source_set_clocks(zk_source_t *source, int64_t wall_ms, int64_t mono_ms);
 /* The ports that clients connect to without TLS and with it; 0: none. */

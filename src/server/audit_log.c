@@ -6,14 +6,15 @@
  * Invariants
  *   1. Only the thread that writes opens or touches the file: its folder may hang, and the server starts, serves and
  *      stops all the same.  So that thread uses no memory of others.
- *   2. An event is missing only if the log of the server says so.
+ *   2. An event is missing only if the log of the server says so, and zk_audit_log_lost counts it.  Where events and
+ *      log share standard output, standard error tells of what hangs or fails there.
  *   3. `file` and `failure` belong to the thread that writes. */
 #include "server/audit_log.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdatomic.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <apr_allocator.h>
 #include <apr_strings.h>
@@ -25,13 +26,13 @@
 #include "base/log.h"
 #include "base/log_file.h"
 #include "base/log_output.h"
+#include "base/log_settings.h"
 #include "base/plat.h"
 
 enum {
     STALL_MS_MAX = 2000, /* at the end of the process */
     REPEAT_MS = 60000,   /* between two messages that the file cannot be written */
     HUNG_MS = 10000,     /* of one write, before the log says so */
-    TIME_BYTES = 64,
     LINES_BYTES = 65536 /* made before the thread gets them */
 };
 
@@ -41,21 +42,45 @@ struct zk_audit_log {
     int64_t bytes_max;
     int kept;
     bool is_json;
+    bool is_stdout;
     const char *user; /* who the server is, for its own events */
     apr_pool_t *pool;
     zk_log_file_t *file; /* NULL before the first write */
     zk_log_output_t *output;
+    zk_log_output_t *errors;     /* standard error, if events go to standard output; else NULL */
+    _Atomic(int64_t) unwritten;  /* events that standard output has refused */
     atomic_bool must_reopen;
     _Atomic(int64_t) writing_since_ms; /* 0: the thread is not in a write */
     int64_t told_hung_ms;              /* that time, of the write that the log has warned of */
     zk_buffer_t lines; /* since the last zk_audit_log_flush */
     int64_t time_ms;
-    char time[TIME_BYTES]; /* time_ms, as the lines show it */
+    char time[ZK_LOG_TIME_BYTES]; /* time_ms, as the lines show it */
     struct {
-        int64_t passed; /* events in the log of the server, since the file could be written last */
+        int64_t passed; /* events that were not written, since the last ones that were */
         int64_t told_ms; /* 0: the file works */
     } failure;
 };
+
+/* Log an error where it can be read although the events cannot be written.  Never blocks. */
+static void complain(zk_audit_log_t *log, const char *format, ...) ZK_PRINTF(2, 3);
+
+static void complain(zk_audit_log_t *log, const char *format, ...)
+{
+    zk_buffer_t message = ZK_BUFFER_INIT, line = ZK_BUFFER_INIT;
+    va_list arguments;
+
+    va_start(arguments, format);
+    zk_buffer_vprintf(&message, format, arguments);
+    va_end(arguments);
+    zk_buffer_append(&message, "", 1);
+    zk_log_format(&line, ZK_LOG_ERROR, __FILE__, __LINE__, (const char *)zk_buffer_bytes(&message));
+    if (log->errors != NULL)
+        zk_log_output_write(log->errors, (const char *)zk_buffer_bytes(&line), zk_buffer_size(&line));
+    else
+        zk_log_pass((const char *)zk_buffer_bytes(&line), zk_buffer_size(&line));
+    zk_buffer_free(&line);
+    zk_buffer_free(&message);
+}
 
 /* ---- the thread ---- */
 
@@ -83,7 +108,7 @@ static apr_status_t write_file(zk_audit_log_t *log, const char *bytes, size_t si
     return size > 0 ? zk_log_file_append(log->file, bytes, size) : APR_SUCCESS;
 }
 
-/* Lines that the file does not take, for the reason RV, go to the log of the server. */
+/* Lines that are not taken, for the reason RV, go to the log of the server, unless that is where they have failed. */
 static void pass_on(zk_audit_log_t *log, apr_status_t rv, const char *bytes, size_t size)
 {
     int64_t now_ms = plat_monotonic_ms();
@@ -91,11 +116,14 @@ static void pass_on(zk_audit_log_t *log, apr_status_t rv, const char *bytes, siz
 
     if (log->failure.told_ms == 0 || now_ms - log->failure.told_ms >= REPEAT_MS) {
         zk_note(&note, rv, "cannot write the audit log '%s'", log->path);
-        zk_error("%s; its events are in this log until it can be written. audit.file names another place",
-                 note.text);
+        complain(log, "%s; its events are %s until it can be written. audit.file names another place", note.text,
+                 log->is_stdout ? "lost" : "in this log");
         log->failure.told_ms = now_ms;
     }
-    zk_log_pass(bytes, size);
+    if (log->is_stdout)
+        atomic_fetch_add(&log->unwritten, count_lines(bytes, size));
+    else
+        zk_log_pass(bytes, size);
     log->failure.passed += count_lines(bytes, size);
 }
 
@@ -104,15 +132,17 @@ static void write_lines(void *baton, const char *bytes, size_t size)
     zk_audit_log_t *log = baton;
     apr_status_t rv;
 
+    if (log->is_stdout && size == 0)
+        return;
     atomic_store(&log->writing_since_ms, plat_monotonic_ms());
-    rv = write_file(log, bytes, size);
+    rv = log->is_stdout ? zk_log_output_write_through(bytes, size) : write_file(log, bytes, size);
     atomic_store(&log->writing_since_ms, 0);
     if (rv != APR_SUCCESS) {
         pass_on(log, rv, bytes, size);
     } else if (size > 0 && log->failure.passed > 0) {
-        zk_warn("The audit log '%s' can be written again; up to %" PRId64
-                " events are missing there, and are in this log",
-                log->path, log->failure.passed);
+        zk_log_write(ZK_LOG_WARN, __FILE__, __LINE__,
+                     "The audit log '%s' can be written again; up to %" PRId64 " events are missing there%s", log->path,
+                     log->failure.passed, log->is_stdout ? "" : ", and are in this log");
         log->failure.passed = log->failure.told_ms = 0;
     }
 }
@@ -134,6 +164,14 @@ static const char *user_name(const zk_config_t *config, apr_pool_t *pool)
     return name;
 }
 
+/* Standard error may be the same pipe, so it has a thread too.  Without one, errors go to the log. */
+static void use_stdout(zk_audit_log_t *log)
+{
+    zk_log_output_report_inline(log->output);
+    log->errors = zk_log_output_for_errors(LINES_BYTES, log->pool);
+    zk_info("The audit log is written to standard output");
+}
+
 static apr_status_t start_thread(zk_audit_log_t *log, const zk_config_t *config, zk_note_t *note)
 {
     log->path = apr_pstrdup(log->pool, config->audit_file);
@@ -141,11 +179,15 @@ static apr_status_t start_thread(zk_audit_log_t *log, const zk_config_t *config,
     log->bytes_max = (int64_t)config->audit_file_mb << 20;
     log->kept = config->audit_old_files;
     log->is_json = strcmp(config->audit_format, "json") == 0;
+    log->is_stdout = strcmp(config->audit_file, ZK_CONFIG_STDOUT) == 0;
     log->user = user_name(config, log->pool);
     if (zk_log_output_create(&log->output, write_lines, log, "the audit log",
                              (size_t)zk_budget_least_bytes(ZK_BUDGET_AUDIT)) != APR_SUCCESS)
         return zk_note(note, APR_EGENERAL, "no thread could be started for the audit log");
-    zk_log_output_nudge(log->output); /* it opens the file */
+    if (log->is_stdout)
+        use_stdout(log);
+    else
+        zk_log_output_nudge(log->output); /* it opens the file */
     return APR_SUCCESS;
 }
 
@@ -180,17 +222,28 @@ apr_status_t zk_audit_log_start(zk_audit_log_t **out, const zk_config_t *config,
 
 void zk_audit_log_stop(zk_audit_log_t *log)
 {
+    bool has_ended;
+
     if (log == NULL)
         return;
     zk_audit_log_flush(log);
     zk_buffer_free(&log->lines);
-    if (!zk_log_output_close(log->output, STALL_MS_MAX)) {
-        zk_error("The audit log '%s' takes no more lines: the last ones are missing",
-                 log->path);
-        return; /* the thread still uses the memory */
-    }
+    has_ended = zk_log_output_close(log->output, STALL_MS_MAX);
+    if (!has_ended)
+        complain(log, "The audit log '%s' takes no more lines: the last ones are missing", log->path);
+    if (log->errors != NULL && !zk_log_output_close(log->errors, STALL_MS_MAX))
+        has_ended = false;
+    if (!has_ended)
+        return; /* a thread still uses the memory */
+    if (log->errors != NULL)
+        zk_log_output_free(log->errors);
     zk_log_output_free(log->output);
     apr_pool_destroy(log->pool);
+}
+
+int64_t zk_audit_log_lost(zk_audit_log_t *log)
+{
+    return log == NULL ? 0 : zk_log_output_dropped(log->output) + atomic_load(&log->unwritten);
 }
 
 void zk_audit_log_reopen(zk_audit_log_t *log)
@@ -206,22 +259,9 @@ void zk_audit_log_reopen(zk_audit_log_t *log)
 /* Let lines show WALL_MS from now on, as local time. */
 static void set_time(zk_audit_log_t *log, int64_t wall_ms)
 {
-    char *text = log->time;
-    apr_time_exp_t at;
-    int zone;
-
-    if (wall_ms == log->time_ms)
-        return;
+    if (wall_ms != log->time_ms)
+        zk_log_time(log->time, wall_ms, log->is_json);
     log->time_ms = wall_ms;
-    apr_time_exp_lt(&at, apr_time_from_msec(wall_ms));
-    zone = abs(at.tm_gmtoff / 60);
-    if (log->is_json)
-        snprintf(text, TIME_BYTES, "%04d-%02d-%02dT%02d:%02d:%02d.%03d%c%02d:%02d",
-                 at.tm_year + 1900, at.tm_mon + 1, at.tm_mday, at.tm_hour, at.tm_min, at.tm_sec,
-                 at.tm_usec / 1000, at.tm_gmtoff < 0 ? '-' : '+', zone / 60, zone % 60);
-    else
-        snprintf(text, TIME_BYTES, "%04d-%02d-%02d %02d:%02d:%02d,%03d", at.tm_year + 1900,
-                 at.tm_mon + 1, at.tm_mday, at.tm_hour, at.tm_min, at.tm_sec, at.tm_usec / 1000);
 }
 
 static void write_event(zk_audit_log_t *log, zk_audit_event_t *event)
@@ -243,9 +283,10 @@ static void tell_hung(zk_audit_log_t *log)
     if (since_ms == 0 || since_ms == log->told_hung_ms || plat_monotonic_ms() - since_ms < HUNG_MS)
         return;
     log->told_hung_ms = since_ms;
-    zk_error("The audit log '%s' has taken nothing for %d s; is its folder on a mount that hangs? The server goes "
-             "on; up to %d MiB of events wait, and further ones are missing",
-             log->path, HUNG_MS / 1000, (int)((zk_budget_least_bytes(ZK_BUDGET_AUDIT) + (1 << 20) - 1) >> 20));
+    complain(log, "The audit log '%s' has taken nothing for %d s; %s? The server goes on; up to %d MiB of events wait, "
+             "and further ones are missing", log->path, HUNG_MS / 1000,
+             log->is_stdout ? "has its reader stopped" : "is its folder on a mount that hangs",
+             (int)((zk_budget_least_bytes(ZK_BUDGET_AUDIT) + (1 << 20) - 1) >> 20));
 }
 
 void zk_audit_log_flush(zk_audit_log_t *log)

@@ -1,7 +1,8 @@
 /* audit_log.h -- writes the audit log: a file with each change, and who made it.
  *
  * A thread of its own writes the file, so a slow disk does not stop the server.  If it cannot be
- * written, the server goes on, and its log says so and gets the events. */
+ * written, the server goes on, and its log says so and gets the events.  In place of a file the events may go to
+ * standard output, between the lines of the log. */
 #ifndef ZK_SERVER_AUDIT_LOG_H
 #define ZK_SERVER_AUDIT_LOG_H
 
@@ -18,6 +19,9 @@ apr_status_t zk_audit_log_start(zk_audit_log_t **log, const zk_config_t *config,
 
 /* Write what the lines so far need, for a limited time, and end the thread. */
 void zk_audit_log_stop(zk_audit_log_t *log);
+
+/* The events that are in no log, because there was no room for them or standard output failed. */
+int64_t zk_audit_log_lost(zk_audit_log_t *log);
 
 /* Write the EVENTS that a ZK_ACTION_AUDIT has, which happened at WALL_MS. */
 void zk_audit_log_write(zk_audit_log_t *log, zk_str_t events, int64_t wall_ms);

@@ -1,4 +1,5 @@
-/* metrics_ports.c -- serves the metrics to Prometheus, at the ports that metricsProvider.* name.
+/* metrics_ports.c -- serves the metrics to Prometheus, at the ports that metricsProvider.* name, and at that of the
+ * JMX exporter.
  *
  * Facts: upstream PrometheusMetricsProvider.java, whose server ends if a port is taken.  This one goes on: clients
  * are not to suffer from monitoring. */
@@ -9,6 +10,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "http/http.h"
+#include "server/jmx_names.h"
 
 enum {
     /* Prometheus keeps its connection from one scrape to the next. */
@@ -19,14 +21,14 @@ enum {
 struct zk_metrics_ports {
     zk_prometheus_http_t source;
     zk_http_t *plain, *encrypted; /* NULL: none; ENCRYPTED may be both */
+    zk_jmx_names_t names;
+    zk_http_t *exporter; /* NULL: none */
 };
 
-/* Listen on PORT, through LAYER unless it is NULL; NULL: the reason was logged. */
-static zk_http_t *listen_on(const zk_metrics_ports_t *ports, const zk_config_t *config,
-                            int32_t port, const zk_layer_t *layer)
+static apr_status_t create(zk_http_t **http, const char *host, int32_t port, const zk_layer_t *layer, zk_note_t *note)
 {
     const zk_http_options_t options = {
-        .address = zk_host_is_wildcard(config->metrics_host) ? NULL : config->metrics_host,
+        .address = zk_host_is_wildcard(host) ? NULL : host,
         .port = (uint16_t)port,
         .layer = layer,
         .thread_name = "zk-metrics",
@@ -35,9 +37,17 @@ static zk_http_t *listen_on(const zk_metrics_ports_t *ports, const zk_config_t *
         .idle_timeout_ms = IDLE_TIMEOUT_MS,
         .connections_max = CONNECTIONS_MAX,
     };
+
+    return zk_http_create(http, &options, note);
+}
+
+/* Listen on PORT, through LAYER unless it is NULL; NULL: the reason was logged. */
+static zk_http_t *listen_on(const zk_metrics_ports_t *ports, const zk_config_t *config,
+                            int32_t port, const zk_layer_t *layer)
+{
     zk_http_t *http = NULL;
     zk_note_t note;
-    apr_status_t rv = zk_http_create(&http, &options, &note);
+    apr_status_t rv = create(&http, config->metrics_host, port, layer, &note);
 
     if (rv == APR_SUCCESS) {
         zk_prometheus_http_add_routes(http, &ports->source);
@@ -60,16 +70,33 @@ static zk_http_t *listen_on(const zk_metrics_ports_t *ports, const zk_config_t *
     return http;
 }
 
-zk_metrics_ports_t *zk_metrics_ports_start(const zk_config_t *config, zk_inquiries_t *inquiries,
-                                           apr_pool_t *pool)
+/* The same for the port of the JMX exporter. */
+static zk_http_t *listen_as_exporter(const zk_jmx_names_t *names)
 {
-    zk_metrics_ports_t *ports;
+    const zk_config_exporter_t *exporter = &names->config->exporter;
+    zk_http_t *http = NULL;
+    zk_note_t note;
+    apr_status_t rv = create(&http, exporter->host, exporter->port, NULL, &note);
+
+    if (rv == APR_SUCCESS) {
+        zk_jmx_names_add_routes(http, names);
+        rv = zk_http_start(http, &note);
+        if (rv != APR_SUCCESS)
+            zk_http_destroy(http);
+    }
+    if (rv != APR_SUCCESS) {
+        zk_error("This server runs without port %d of the JMX exporter: %s", exporter->port, note.text);
+        return NULL;
+    }
+    zk_info("Serving the names of the JMX exporter at host: %s, port: %d", exporter->host, exporter->port);
+    return http;
+}
+
+static void start_provider(zk_metrics_ports_t *ports, const zk_config_t *config, zk_inquiries_t *inquiries)
+{
     int32_t port = zk_config_metrics_port(config);
     bool is_shared = config->metrics_https_port == port;
 
-    if (!zk_config_has_prometheus(config))
-        return NULL;
-    ports = apr_pcalloc(pool, sizeof(*ports));
     ports->source = (zk_prometheus_http_t){inquiries, config->metrics_process_info};
     if (config->metrics_tls != NULL)
         ports->encrypted = listen_on(ports, config, config->metrics_https_port,
@@ -77,12 +104,29 @@ zk_metrics_ports_t *zk_metrics_ports_start(const zk_config_t *config, zk_inquiri
                                                : zk_tls_layer(config->metrics_tls));
     if (port >= 0 && (config->metrics_tls == NULL || !is_shared))
         ports->plain = listen_on(ports, config, port, NULL);
+}
+
+zk_metrics_ports_t *zk_metrics_ports_start(const zk_config_t *config, zk_inquiries_t *inquiries,
+                                           apr_pool_t *pool)
+{
+    zk_metrics_ports_t *ports;
+
+    if (zk_metrics_ports_connections(config) == 0)
+        return NULL;
+    ports = apr_pcalloc(pool, sizeof(*ports));
+    if (zk_config_has_prometheus(config))
+        start_provider(ports, config, inquiries);
+    ports->names = (zk_jmx_names_t){inquiries, config};
+    if (config->exporter.port != 0)
+        ports->exporter = listen_as_exporter(&ports->names);
     return ports;
 }
 
 int32_t zk_metrics_ports_connections(const zk_config_t *config)
 {
-    return zk_config_has_prometheus(config) ? CONNECTIONS_MAX * (config->metrics_tls != NULL ? 2 : 1) : 0;
+    int32_t count = !zk_config_has_prometheus(config) ? 0 : config->metrics_tls != NULL ? 2 : 1;
+
+    return CONNECTIONS_MAX * (count + (config->exporter.port != 0));
 }
 
 void zk_metrics_ports_stop(zk_metrics_ports_t *ports)
@@ -91,4 +135,5 @@ void zk_metrics_ports_stop(zk_metrics_ports_t *ports)
         return;
     zk_http_destroy(ports->plain);
     zk_http_destroy(ports->encrypted);
+    zk_http_destroy(ports->exporter);
 }

@@ -1,4 +1,5 @@
-/* metrics_ports.h -- serves the metrics to Prometheus, at the ports that metricsProvider.* name. */
+/* metrics_ports.h -- serves the metrics to Prometheus, at the ports that metricsProvider.* name, and at that of the
+ * JMX exporter. */
 #ifndef ZK_SERVER_METRICS_PORTS_H
 #define ZK_SERVER_METRICS_PORTS_H
 
@@ -9,7 +10,7 @@
 
 typedef struct zk_metrics_ports zk_metrics_ports_t;
 
-/* Listen, if CONFIG has the provider for Prometheus; else the result is NULL.  A port that cannot be had is logged, and
+/* Listen, if CONFIG has such ports; else the result is NULL.  A port that cannot be had is logged, and
  * the server runs without it. */
 zk_metrics_ports_t *zk_metrics_ports_start(const zk_config_t *config, zk_inquiries_t *inquiries,
                                            apr_pool_t *pool);

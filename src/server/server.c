@@ -201,6 +201,7 @@ static void one_pass(zk_server_t *server)
         zk_net_refuse_handshakes(server->net, !zk_replica_is_serving(server->replica));
     zk_disk_thread_submit(server->disk);
     zk_audit_log_flush(server->audit);
+    zk_source_set_audit_lost(server->source, zk_audit_log_lost(server->audit));
     zk_net_flush(server->net);
     if (server->peers != NULL)
         zk_peers_flush(server->peers);

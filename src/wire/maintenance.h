@@ -18,7 +18,10 @@ typedef enum zk_order {
     ZK_ORDER_LIMIT = 4,      /* take sessions that move only up to `argument` clients, for ZK_LIMIT_MS */
     ZK_ORDER_SHED = 5,       /* let go the clients above that limit */
     ZK_ORDER_KEEP_LIMIT = 6, /* for another ZK_LIMIT_MS */
-    ZK_ORDER_END_LIMIT = 7
+    ZK_ORDER_END_LIMIT = 7,
+    /* The status is followed by the name of the level that the log had before, to the end of the answer. */
+    ZK_ORDER_GET_LOG_LEVEL = 8,
+    ZK_ORDER_SET_LOG_LEVEL = 9 /* `argument`: 0 for TRACE, up to 4 for ERROR */
 } zk_order_t;
 
 /* A limit ends by itself, so that a `rebalance` that is killed leaves nothing behind. */

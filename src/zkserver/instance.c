@@ -141,6 +141,8 @@ const char *zk_instance_audit_file(const char *name, const char *log_file, apr_p
     const char *dir = zk_instance_environment("ZOO_LOG_DIR", pool);
     char *path = NULL;
 
+    if (strcmp(name, ZK_CONFIG_STDOUT) == 0)
+        return name;
     if (!has_directory(name) && dir != NULL)
         name = join(dir, name, pool);
     else if (!has_directory(name) && log_file != NULL && has_directory(log_file))

@@ -8,12 +8,15 @@
 
 #include <apr_general.h>
 #include <apr_file_io.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "base/log.h"
 #include "base/file_in_use.h"
 #include "base/log_output.h"
+#include "base/log_settings.h"
 #include "base/plat.h"
+#include "base/plat_replace.h"
 #include "base/plat_service.h"
 #include "config/config.h"
 #include "server/audit_log.h"
@@ -22,6 +25,7 @@
 #include "server/stop_request.h"
 #include "zkserver/as_service.h"
 #include "zkserver/bound_port.h"
+#include "zkserver/files.h"
 #include "zkserver/instance.h"
 #include "zkserver/pid_file.h"
 #include "zkserver/protect.h"
@@ -229,7 +233,8 @@ static int run_server(int argc, const char *const *argv)
         config->audit_file,
         zk_as_service_log() != NULL ? zk_log_file_path(zk_as_service_log()) : reloading.output,
         pool);
-    zk_log_setup(stdout, ZK_LOG_INFO, config->server_id);
+    zk_log_setup(stdout, config->log_lowest, config->server_id);
+    zk_log_use_json(zk_config_logs_json(config));
     zk_config_log(config);
     if (rv == ZK_E_USAGE) {
         zk_error("Invalid arguments, exiting abnormally: %s", note.text);
@@ -249,9 +254,57 @@ static int run_server(int argc, const char *const *argv)
     return code;
 }
 
+/* The command line that this process has. */
+static struct {
+    int count;
+    const char *const *words;
+} own_line;
+
+/* The configuration file of a server with ARGV; NULL: none. */
+static const char *find_config_file(int argc, const char *const *argv, apr_pool_t *pool)
+{
+    zk_server_line_t line;
+    zk_note_t note;
+    const char *file;
+
+    if (zk_server_line_read(&line, argc, argv, pool, &note) != APR_SUCCESS || line.count > 1)
+        return NULL;
+    file = line.count == 1 ? line.words[0] : zk_instance_default_file(pool);
+    return file != NULL && zk_verb_is_there(file, pool) ? file : NULL;
+}
+
+/* People find their servers with ps, by the path of the configuration.  If the command line lacks it, begin again
+ * with ARGV, the server's arguments, and the path.  Under a loader that was run by hand the program is not this one. */
+static void show_config_file(int argc, const char *const *argv, apr_pool_t *pool)
+{
+    const char *file = find_config_file(argc, argv, pool);
+    const char *program = plat_process_path(pool);
+    const char **words = apr_pcalloc(pool, ((size_t)argc + 2) * sizeof(*words));
+
+    if (file == NULL || *file == '-' || program == NULL || strcmp(apr_filepath_name_get(program), "zkserver") != 0)
+        return;
+    for (int i = 1; i < own_line.count; i++)
+        if (strcmp(own_line.words[i], file) == 0)
+            return;
+    memcpy((void *)words, argv, (size_t)argc * sizeof(*words));
+    if (strcmp(argv[argc - 1], file) != 0)
+        words[argc] = file;
+    plat_process_replace(program, words);
+}
+
+static int run_in_foreground(int argc, const char *const *argv)
+{
+    apr_pool_t *scratch;
+
+    apr_pool_create_ex(&scratch, NULL, zk_pool_abort, NULL);
+    show_config_file(argc, argv, scratch);
+    apr_pool_destroy(scratch);
+    return run_server(argc, argv);
+}
+
 static int run(int argc, const char *const *argv)
 {
-    zk_verbs_t verbs = {stdout, stderr, run_server, NULL};
+    zk_verbs_t verbs = {stdout, stderr, run_in_foreground, NULL};
     int code;
 
     if (zk_as_service_wanted(argc, argv)) {
@@ -264,7 +317,7 @@ static int run(int argc, const char *const *argv)
     else if (zk_verbs_wanted(argc, argv, verbs.pool))
         code = zk_verbs_run(&verbs, argc, argv);
     else
-        code = run_server(argc, argv);
+        code = run_in_foreground(argc, argv);
     apr_pool_destroy(verbs.pool);
     if (fflush(stdout) != 0 && code == ZK_EXIT_OK)
         code = ZK_EXIT_UNEXPECTED;
@@ -280,6 +333,8 @@ int main(int argc, const char *const *argv, const char *const *env)
         fputs("zkserver: cannot initialise APR\n", stderr);
         return ZK_EXIT_UNEXPECTED;
     }
+    own_line.count = argc;
+    own_line.words = argv;
     code = run(argc, argv);
     apr_terminate();
     return code;

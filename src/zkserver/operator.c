@@ -59,6 +59,7 @@ int zk_operator_open(zk_operator_t *op, zk_verbs_t *verbs, const zk_instance_t *
     apr_pool_create(&op->scratch, verbs->pool);
     if (zk_credential_find(&login.credential, plan->connection.auth_file, verbs->pool, &note) != APR_SUCCESS)
         return zk_operator_fail(op, ZK_VERB_USAGE, "%s", note.text);
+    op->credential = login.credential;
     if (find_server(op, plan, &note) != APR_SUCCESS)
         return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s", note.text);
     op->remote->is_operator = true;

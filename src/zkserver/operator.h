@@ -21,6 +21,8 @@ typedef struct zk_operator_plan {
     zk_connect_options_t connection;
     bool has_successor;
     int64_t successor;
+    bool has_log_level;
+    zk_log_level_t log_level;
     bool is_forced;
     int64_t wait_seconds;
     const apr_array_header_t *sids; /* of int64_t: the servers to rebalance */
@@ -42,6 +44,7 @@ typedef struct zk_operator {
     zk_verbs_t *verbs;
     const zk_instance_t *instance;
     zk_remote_list_t *remote;
+    const char *credential; /* of --auth or the environment, sent or not; NULL: none */
     /* The last survey, in `scratch` and the arena of `remote`. */
     zk_maintenance_status_t own;
     const zk_server_list_t *servers; /* NULL: standalone */
@@ -79,7 +82,7 @@ int zk_operator_lost(const zk_operator_t *op);
 
 typedef int zk_operator_fn_t(zk_operator_t *op, const zk_operator_plan_t *plan);
 
-zk_operator_fn_t zk_handover, zk_drain, zk_undrain, zk_rebalance, zk_ok_to_stop;
+zk_operator_fn_t zk_handover, zk_drain, zk_undrain, zk_rebalance, zk_ok_to_stop, zk_log_level_command;
 
 /* Would the quorum of the last survey need the server of the connection even if all others ran? */
 bool zk_operator_is_indispensable(const zk_operator_t *op);

@@ -1,8 +1,10 @@
-/* operator_arguments.c -- reads the arguments of `handover`, `drain`, `undrain`, `rebalance` and `ok-to-stop`. */
+/* operator_arguments.c -- reads the arguments of `handover`, `drain`, `undrain`, `rebalance`, `ok-to-stop` and
+ * `log-level`. */
 #include "zkserver/operator.h"
 
 #include <string.h>
 
+#include "base/log_settings.h"
 #include "base/plat_service.h"
 #include "base/value.h"
 #include "zkserver/files.h"
@@ -16,7 +18,8 @@ static const struct {
                 {"drain", zk_drain},
                 {"undrain", zk_undrain},
                 {"rebalance", zk_rebalance},
-                {"ok-to-stop", zk_ok_to_stop}};
+                {"ok-to-stop", zk_ok_to_stop},
+                {"log-level", zk_log_level_command}};
 
 static bool take_sids(zk_operator_plan_t *plan, const char *text, apr_pool_t *pool)
 {
@@ -31,14 +34,16 @@ static bool take_sids(zk_operator_plan_t *plan, const char *text, apr_pool_t *po
 }
 
 /* Sort the arguments of GIVEN into PLAN and *CONFIG by their forms; returns NULL, or the one that is too much. */
-static const char *take_words(zk_operator_plan_t *plan, const char **config, bool takes_id,
+static const char *take_words(zk_operator_plan_t *plan, const char **config, zk_operator_fn_t *run,
                               const zk_arguments_t *given, apr_pool_t *pool)
 {
     for (int i = 0; i < given->count; i++) {
         const char *word = given->words[i];
 
-        if (zk_value_parse_int(word, &plan->successor, INT64_MIN, INT64_MAX)) {
-            if (!takes_id || plan->has_successor || plan->successor < 0)
+        if (run == zk_log_level_command && !plan->has_log_level && zk_log_level_parse(&plan->log_level, word)) {
+            plan->has_log_level = true;
+        } else if (zk_value_parse_int(word, &plan->successor, INT64_MIN, INT64_MAX)) {
+            if (run != zk_handover || plan->has_successor || plan->successor < 0)
                 return word;
             plan->has_successor = true;
         } else if (zk_join_names_servers(word)) {
@@ -71,9 +76,12 @@ int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
     for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
         if (strcmp(commands[i].name, words->given->syntax->name) == 0)
             run = commands[i].run;
-    wrong = take_words(&plan, &config, run == zk_handover, words->given, verbs->pool);
+    wrong = take_words(&plan, &config, run, words->given, verbs->pool);
     if (wrong != NULL)
         return zk_verb_refuse(verbs, words, "unexpected argument '%s'", wrong);
+    if (run == zk_log_level_command && config != NULL && strpbrk(config, "./\\") == NULL &&
+        !zk_verb_is_there(zk_instance_find(words->config_dir, config, verbs->pool)->config_file, verbs->pool))
+        return zk_verb_refuse(verbs, words, "'%s' is no level (" ZK_LOG_LEVEL_NAMES ") and no configuration", config);
     if (sids != NULL && !take_sids(&plan, sids, verbs->pool))
         return zk_verb_refuse(verbs, words, "option '--servers' needs ids such as 1,2,3, not '%s'", sids);
     if (plan.connect == NULL && zk_remote_list_needs_address(&plan.connection))

@@ -409,7 +409,8 @@ static void add_logs(list_t *list, const char *log_file)
         return;
     audit = zk_instance_audit_file(audit != NULL ? zk_value_trim(audit, list->pool) : list->config->audit_file,
                                    log_file, list->pool);
-    add_written(list, audit, true);
+    if (strcmp(audit, ZK_CONFIG_STDOUT) != 0)
+        add_written(list, audit, true);
 }
 
 /* Servers share an archive, and each closes its folder in it; one that is missing may be a disk that is. */

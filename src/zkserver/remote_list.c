@@ -299,6 +299,7 @@ void zk_remote_list_wait(zk_remote_list_t *remote, int64_t ms)
 typedef struct order {
     zk_arena_t *arena;
     zk_maintenance_status_t status;
+    zk_str_t rest;
     zk_code_t code;
     bool is_done;
 } order_t;
@@ -306,12 +307,15 @@ typedef struct order {
 static void take_status(void *baton, int32_t code, zk_str_t body)
 {
     order_t *order = baton;
-    zk_reader_t reader = zk_reader(zk_arena_copy(order->arena, body.data, zk_str_size(body)), zk_str_size(body));
+    const char *bytes = zk_arena_copy(order->arena, body.data, zk_str_size(body));
+    zk_reader_t reader = zk_reader(bytes, zk_str_size(body));
 
     order->is_done = true;
     order->code = (zk_code_t)code;
     if (code == ZK_CODE_OK && !zk_record_decode(&zk_record_maintenance_status, &order->status, &reader, order->arena))
         order->code = ZK_CODE_MARSHALLING_ERROR;
+    if (order->code == ZK_CODE_OK)
+        order->rest = zk_str_n(bytes + zk_str_size(body) - zk_reader_left(&reader), zk_reader_left(&reader));
 }
 
 zk_code_t zk_remote_list_order(zk_remote_list_t *remote, const zk_maintenance_request_t *request,
@@ -330,6 +334,7 @@ zk_code_t zk_remote_list_order(zk_remote_list_t *remote, const zk_maintenance_re
     }
     if (order.code == ZK_CODE_OK)
         *status = order.status;
+    remote->after_status = order.rest;
     return order.code;
 }
 

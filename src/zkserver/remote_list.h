@@ -27,6 +27,7 @@ typedef struct zk_remote_list {
     const char *credential;          /* "user:password"; NULL: none */
     bool requires_login;             /* the servers turn away clients that have not authenticated */
     bool is_operator;                /* no session is wanted, and no list read: see operator.h */
+    zk_str_t after_status;           /* the rest of the last answer to an order, in `arena` */
     zk_arena_t *arena;
     apr_pool_t *pool;
 } zk_remote_list_t;

@@ -45,7 +45,8 @@ static const char *read_end(const char *path, apr_pool_t *pool)
 static void forget_variables(apr_pool_t *pool)
 {
     static const char *const names[] = {"ZOOCFG",       "ZOOCFGDIR",  "ZOOBINDIR",  "ZOO_LOG_DIR",
-                                        "ZOO_LOG_FILE", "ZOOPIDFILE", "ZOO_SCRIPT", "ZOO_DATADIR_AUTOCREATE_DISABLE"};
+                                        "ZOO_LOG_FILE", "ZOOPIDFILE", "ZOO_SCRIPT", "ZOO_DATADIR_AUTOCREATE_DISABLE",
+                                        "ZOO_LOG_LEVEL", "ZOO_LOG4J_PROP"};
     apr_array_header_t *options = apr_array_make(pool, 8, sizeof(zk_java_option_t));
     zk_note_t note;
 

@@ -177,9 +177,14 @@ static const char *describe(const zk_config_t *config, apr_pool_t *pool)
 /* A service has the environment of the system, not that of this prompt. */
 static void warn_of_variables(zk_verbs_t *verbs)
 {
+    static const char *const levels[] = {"ZOO_LOG_LEVEL", "ZOO_LOG4J_PROP"};
     apr_array_header_t *options = apr_array_make(verbs->pool, 8, sizeof(zk_java_option_t));
     zk_note_t note;
 
+    for (size_t i = 0; i < sizeof(levels) / sizeof(levels[0]); i++)
+        if (zk_instance_environment(levels[i], verbs->pool) != NULL)
+            fprintf(verbs->err, "warning: %s reaches the service only if it is a variable of the system; put log.level "
+                                "into zoo.cfg\n", levels[i]);
     (void)zk_java_options_read(options, ZK_JAVA_SERVER, &note);
     for (int i = 0; i < options->nelts; i++) {
         const zk_java_option_t *option = &APR_ARRAY_IDX(options, i, zk_java_option_t);
@@ -189,6 +194,9 @@ static void warn_of_variables(zk_verbs_t *verbs)
                     "warning: -D%s in %s reaches the service only if that is a variable of the "
                     "system; put it into zoo.cfg, or after this verb\n",
                     option->name, option->variable);
+        else if (strncmp(option->value, "-javaagent:", 11) == 0)
+            fprintf(verbs->err, "warning: -javaagent in %s reaches the service only if that is a variable of the "
+                                "system\n", option->variable);
     }
 }
 

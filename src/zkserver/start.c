@@ -22,6 +22,7 @@
 #include "base/log_file.h"
 #include "base/plat.h"
 #include "base/plat_in_use.h"
+#include "cli/json_reader.h"
 #include "config/config.h"
 #include "zkserver/credential.h"
 #include "zkserver/own_address.h"
@@ -104,12 +105,29 @@ static apr_status_t try_file(const char *path, apr_pool_t *pool, zk_note_t *note
 
 /* ---- the reason of a failed start ---- */
 
+/* The message of LINE, a log line of JSON, in POOL; NULL: it has none. */
+static const char *message_of_json(const char *line, apr_pool_t *pool)
+{
+    const char *member = strstr(line, "\"message\":"); /* within a string its quotes would be escaped */
+    zk_arena_t *arena = zk_arena_create();
+    zk_note_t note;
+    zk_cli_json_t json = zk_cli_json_reader(zk_str(member != NULL ? member : ""), arena, &note);
+    const char *message;
+
+    (void)zk_cli_json_key(&json);
+    message = apr_pstrdup(pool, zk_cli_json_take_string(&json).data);
+    zk_arena_destroy(arena);
+    return message;
+}
+
 /* The message of LINE when it is a log line of level ERROR, else NULL. */
-static const char *error_of(const char *line)
+static const char *error_of(const char *line, apr_pool_t *pool)
 {
     const char *level = strstr(line, "] - ERROR [");
     const char *message = level != NULL ? strstr(level + 11, "] - ") : NULL;
 
+    if (*line == '{')
+        return strstr(line, "\"level\":\"ERROR\"") != NULL ? message_of_json(line, pool) : NULL;
     return message != NULL ? message + 4 : NULL;
 }
 
@@ -135,7 +153,7 @@ const char *zk_verb_find_reason(const char *path, int64_t from, apr_pool_t *pool
     text[size] = '\0';
     for (line = apr_strtok(text, "\r\n", &state); line != NULL;
          line = apr_strtok(NULL, "\r\n", &state)) {
-        const char *message = error_of(line);
+        const char *message = error_of(line, pool);
 
         if (message == NULL && strstr(line, GAVE_UP) != NULL)
             return line;

@@ -257,6 +257,11 @@ def migration(reader, box):
     Load(addresses(2181), count=1, pause=0.1, timeout=40)
 
 
+@scene('logs.md')
+def logs(reader, box):
+    standalone(box)
+
+
 @scene('monitoring.md')
 def monitoring(reader, box):
     standalone(box, reader.page.block('metricsProvider'))

@@ -26,7 +26,8 @@ FAILED = 'Starting zookeeper ... FAILED TO START\n'
 NOT_RUNNING = 'Error contacting service. It is probably not running.\n'
 # Variables that would make the scripts use other files.
 FOREIGN = ('ZOOBINDIR', 'ZOOCFGDIR', 'ZOOCFG', 'ZOO_LOG_DIR', 'ZOO_LOG_FILE', 'ZOOPIDFILE', 'SERVER_JVMFLAGS',
-           'JVMFLAGS', 'CLIENT_JVMFLAGS', 'ZOO_ENV_READ', 'ZOO_DATADIR_AUTOCREATE_DISABLE')
+           'JVMFLAGS', 'CLIENT_JVMFLAGS', 'ZOO_ENV_READ', 'ZOO_DATADIR_AUTOCREATE_DISABLE', 'ZOO_LOG_LEVEL',
+           'ZOO_LOG4J_PROP')
 
 everywhere = pytest.mark.builds('native', 'windows')
 

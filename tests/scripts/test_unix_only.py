@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import socket
 from pathlib import Path
 
 import pytest
@@ -10,7 +11,7 @@ from harness import cleanup
 from harness.processes import spawn, wait_for_exit
 from harness.screen import Terminal
 from harness.waiting import let_pass, wait_for
-from scripts.home import NOT_RUNNING, STARTED, STOPPED, found, mode_at
+from scripts.home import NOT_RUNNING, STARTED, STOPPED, command_line, found, mode_at
 
 
 def test_a_started_server_keeps_neither_pipes_nor_the_terminal_of_its_caller(home):
@@ -53,6 +54,24 @@ def test_a_server_in_the_foreground_is_the_process_of_the_script(home):
     assert wait_for_exit(process) == 0
     output = Path(process.log_path).read_text()
     assert f'Using config: {home.config()}\n' in output and 'Shutting down (SIGTERM)' in output
+
+
+@pytest.mark.parametrize('words', [['zkServer.sh', 'start-foreground', '-Dzookeeper.maxCnxns=7'],
+                                   ['zkserver', '-Dzookeeper.maxCnxns=7']], ids=['verb', 'bare'])
+def test_ps_shows_the_configuration_of_a_server(home, words):
+    port = home.configure()
+    process = spawn(home.bin / words[0], *words[1:], cwd=home.cwd, env=home.environment())
+    wait_for(lambda: mode_at(port) == 'standalone', 'the server to serve')
+    _, define, config, _ = command_line(process.pid).decode().split('\0')
+    assert define == words[-1] and os.path.samefile(config, home.conf / 'zoo.cfg')
+    assert Path(process.log_path).read_text().count('Using config') == (len(words) == 3)
+
+
+def test_start_prints_the_reason_of_a_failure_from_a_log_of_json(home):
+    taken = cleanup.enter(socket.create_server(('127.0.0.1', 0)))
+    home.configure(lines=['log.format=json'], port=taken.getsockname()[1])
+    assert home.server('start', code=1).stderr.splitlines()[1].startswith('Unexpected exception, exiting abnormally: ')
+    assert '"level":"ERROR"' in home.log()
 
 
 def test_a_server_can_be_stopped_with_a_damaged_configuration(home):

@@ -5,7 +5,8 @@ extern const zk_test_suite_t suite_check, suite_compare, suite_config, suite_fil
     suite_keys, suite_metrics_provider, suite_path, suite_print, suite_quorum_sasl,
     suite_quorum_tls, suite_sasl, suite_save, suite_servers, suite_show, suite_support, suite_tls,
     suite_value;
-extern const zk_test_suite_t suite_client, suite_java_options, suite_survey, suite_unapplied;
+extern const zk_test_suite_t suite_client, suite_java_options, suite_jmx_exporter, suite_log, suite_survey,
+    suite_unapplied;
 
 int main(int argc, const char *const *argv)
 {
@@ -29,6 +30,8 @@ int main(int argc, const char *const *argv)
                                                     &suite_value,
                                                     &suite_client,
                                                     &suite_java_options,
+                                                    &suite_jmx_exporter,
+                                                    &suite_log,
                                                     &suite_survey,
                                                     &suite_unapplied,
                                                     NULL};

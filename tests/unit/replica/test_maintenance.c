@@ -1,6 +1,8 @@
 /* test_maintenance.c -- tests who may give an operator's orders, and what its connection can do. */
 #include "operator.h"
 
+#include "base/log_settings.h"
+
 static void each_order_needs_the_rights_or_this_machine(void)
 {
     for (int trusts = 0; trusts < 2; trusts++) {
@@ -11,7 +13,7 @@ static void each_order_needs_the_rights_or_this_machine(void)
         fixture_restart();
         remote = operator_connect(ZK_ORIGIN_REMOTE);
         local = operator_connect(ZK_ORIGIN_LOCAL);
-        for (int32_t order = -1; order <= ZK_ORDER_END_LIMIT + 1; order++)
+        for (int32_t order = -1; order <= ZK_ORDER_SET_LOG_LEVEL + 1; order++)
             CU_ASSERT_EQUAL(operator_order(remote, order, 0, NULL), ZK_CODE_NO_AUTH);
         CU_ASSERT_FALSE(zk_replica_is_drained(fixture_replica()));
         CU_ASSERT_EQUAL(operator_order(local, ZK_ORDER_STATUS, 0, NULL), trusts ? ZK_CODE_OK : ZK_CODE_NO_AUTH);
@@ -19,6 +21,35 @@ static void each_order_needs_the_rights_or_this_machine(void)
         CU_ASSERT_EQUAL(operator_order(remote, ZK_ORDER_DRAIN, 0, NULL), ZK_CODE_OK);
         CU_ASSERT_TRUE(zk_replica_is_drained(fixture_replica()));
     }
+}
+
+static bool permits_warn(const void *baton, zk_log_level_t level)
+{
+    (void)baton;
+    return level == ZK_LOG_WARN;
+}
+
+static void the_log_level_needs_the_rights_or_a_permit_on_this_machine(void)
+{
+    zk_log_level_t before = zk_log_level();
+    zk_maintenance_status_t status;
+    client_t *remote, *local;
+
+    fixture_options()->trusts_local = true;
+    fixture_options()->take_log_permit = permits_warn;
+    fixture_options()->auth.super_digest = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
+    fixture_restart();
+    remote = operator_connect(ZK_ORIGIN_REMOTE);
+    local = operator_connect(ZK_ORIGIN_LOCAL);
+    CU_ASSERT_EQUAL(operator_order(remote, ZK_ORDER_SET_LOG_LEVEL, ZK_LOG_WARN, NULL), ZK_CODE_NO_AUTH);
+    CU_ASSERT_EQUAL(operator_order(local, ZK_ORDER_SET_LOG_LEVEL, ZK_LOG_DEBUG, NULL), ZK_CODE_NO_AUTH);
+    CU_ASSERT_EQUAL(zk_log_level(), before);
+    CU_ASSERT_EQUAL(operator_order(local, ZK_ORDER_SET_LOG_LEVEL, ZK_LOG_WARN, NULL), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(client_auth(remote, "digest", "super:secret"), ZK_CODE_OK);
+    operator_order(remote, ZK_ORDER_SET_LOG_LEVEL, ZK_LOG_ERROR + 1, &status);
+    CU_ASSERT_FALSE(zk_str_is_null(status.refusal));
+    CU_ASSERT_EQUAL(zk_log_level(), ZK_LOG_WARN);
+    zk_log_set_level(before);
 }
 
 static void orders_and_refusals_are_audited(void)
@@ -66,6 +97,8 @@ static void a_silent_operator_is_disconnected(void)
 
 static const zk_test_t tests[] = {
     {"each order needs the rights or this machine", each_order_needs_the_rights_or_this_machine},
+    {"the log level needs the rights, or a permit on this machine",
+     the_log_level_needs_the_rights_or_a_permit_on_this_machine},
     {"orders and refusals are audited", orders_and_refusals_are_audited},
     {"an operator reaches no znodes, and bad orders are refused",
      an_operator_reaches_no_znodes_and_bad_orders_are_refused},
