@@ -285,6 +285,11 @@ const char *zoo_get_current_server(zhandle_t *zh)
     return zh->server_shown;
 }
 
+const char *zoo_version_str(void)
+{
+    return ZOO_VERSION;
+}
+
 int64_t zoo_event_zxid(zhandle_t *zh)
 {
     return zh->event_zxid;

@@ -112,6 +112,10 @@ const zk_cli_command_t zk_cli_commands[] = {
                          "delquota -b /app\n"
                          "delquota -N /app\n"
                          "delquota -B /app\n")},
+    {COMMAND(quit, ZK_CLI_IS_OURS | ZK_CLI_TAKES_SURPLUS, "exit", /* upstream has it from 3.10 on */
+             .usage = "",
+             .purpose = "the same as quit",
+             .examples = "exit\n")},
     {COMMAND(export, OURS, "export",
              .usage = "[-k] path [file]",
              .arguments = "PATH [FILE]",

@@ -20,9 +20,9 @@ const zk_cli_command_t *zk_cli_find_command(const char *name)
 const char *zk_cli_guess_command(const char *name)
 {
     static const char *const foreign[][2] = {
-        {"exit", "quit"},  {"bye", "quit"},     {"cat", "get"},      {"rm", "delete"},
-        {"del", "delete"}, {"mkdir", "create"}, {"touch", "create"}, {"dir", "ls"},
-        {"list", "ls"},    {"put", "set"},      {"exists", "stat"},  {"rmdir", "delete"},
+        {"bye", "quit"},     {"cat", "get"},      {"rm", "delete"},    {"del", "delete"},
+        {"mkdir", "create"}, {"touch", "create"}, {"dir", "ls"},       {"list", "ls"},
+        {"put", "set"},      {"exists", "stat"},  {"rmdir", "delete"},
     };
     zk_nearest_t nearest = {.typed = name};
 

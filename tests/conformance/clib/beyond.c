@@ -194,6 +194,7 @@ static void check_session(const char *hosts)
     assert(zoo_set_servers(zh, ",") == ZBADARGUMENTS);
     assert(zoo_sync(zh, "/") == ZOK || zoo_sync(zh, "/") == ZOK); /* the first may fail after a reconnect */
     assert(strncmp(zoo_get_current_server(zh), "127.0.0.1:", 10) == 0);
+    assert(strcmp(zoo_version_str(), ZOO_VERSION) == 0);
 }
 
 int main(int argc, char **argv)

@@ -27,7 +27,7 @@ static void for_typing_errors_beginnings_and_names_of_other_shells_a_command_is_
         {"crate", "create"},
         {"print", "printwatches"},
         {"hist", "history"},
-        {"exit", "quit"},
+        {"bye", "quit"},
         {"mkdir", "create"},
         {"geta", "get"},
         {"addwach", "addWatch"},

@@ -252,6 +252,8 @@ static void a_dialect_is_shown_and_switched_within_a_session(void)
                            "with / character\n");
     CU_ASSERT_EQUAL(run("foo"), 127);
     CU_ASSERT_PTR_NULL(strstr(zk_test_buffer_text(&shell.err), "Command not found"));
+    CU_ASSERT_EQUAL(run("exit"), 0);
+    CU_ASSERT_TRUE(shell.is_quitting);
     CU_ASSERT_EQUAL(run("quit"), 0);
     CU_ASSERT_STRING_EQUAL(zk_test_buffer_text(&shell.out), "Quitting...\n");
     CU_ASSERT_EQUAL(run("compat x"), 1);

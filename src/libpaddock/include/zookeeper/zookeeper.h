@@ -378,6 +378,9 @@ ZOOAPI void zoo_cycle_next_server(zhandle_t *zh);
  * function for ZH. */
 ZOOAPI const char *zoo_get_current_server(zhandle_t *zh);
 
+/* ZOO_VERSION of the library that is loaded, such as "3.9.5": the ZooKeeper whose C API it offers. */
+ZOOAPI const char *zoo_version_str(void);
+
 /* 1: handles created from now on try servers in the order of their list, 0: in random order. */
 ZOOAPI void zoo_deterministic_conn_order(int yesOrNo);
 
