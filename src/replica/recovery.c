@@ -60,7 +60,8 @@ static int64_t mark_snapshot(void *baton)
 void zk_recovery_make_tree(zk_replica_t *replica)
 {
     zk_tree_options_t options = {.emulate_353_ttl = replica->options.emulate_353_ttl,
-                                 .hash_seed = zk_random_next(&replica->random)};
+                                 .hash_seed = zk_random_next(&replica->random),
+                                 .ttl_counts = &replica->stats.ttls};
     zk_tree_listener_t listener = {replica,  zk_replica_watch_changed, count_write, zk_replica_watch_fetch,
                                    keep_acl, mark_snapshot};
 

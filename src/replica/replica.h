@@ -340,6 +340,8 @@ typedef struct zk_replica_client_view {
 
 /* Requests whose time is measured: by opcode, with those of sessions in gaps, and 0 for rare ones. */
 enum { ZK_REQUEST_TIMES = ZK_OP_MULTI_READ + 1 };
+/* The opcodes of requests that are counted. */
+enum { ZK_EXECUTED_FIRST = ZK_OP_CLOSE_SESSION, ZK_EXECUTED_LAST = ZK_OP_WHO_AM_I };
 
 typedef struct zk_replica_stats {
     int64_t packets_received, packets_sent;
@@ -350,6 +352,8 @@ typedef struct zk_replica_stats {
         connections_rejected, digest_mismatches, stale_requests, stale_dropped, stale_replies,
         throttle_waits, throttled_ops, large_rejected,
         quota_exceeded, tree_full_refusals, response_bytes, watch_bytes, bytes_received;
+    int64_t executed[ZK_EXECUTED_LAST - ZK_EXECUTED_FIRST + 1]; /* requests that were not refused, by opcode */
+    zk_tree_ttl_counts_t ttls;
     int64_t watch_fired[5];                      /* by event type 1..4 */
     zk_summary_t watch_told[5];                  /* clients told of one event, by type */
     zk_reservoir_t read_latency, update_latency; /* ms */

@@ -83,8 +83,8 @@ static bool is_logged(int32_t type)
     }
 }
 
-void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
-                    int64_t zxid, zk_arrival_t received)
+static void count_answer(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
+                         int64_t zxid, zk_arrival_t received)
 {
     zk_replica_stats_t *stats = &replica->stats;
     int64_t latency_ms = replica->mono_ms - received.ms;
@@ -107,6 +107,19 @@ void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t 
         client->last_zxid = zxid;
     client->last_response_mono_ms = replica->mono_ms;
     count_client(client, latency_ms < INT32_MAX ? (int32_t)latency_ms : INT32_MAX);
+}
+
+void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
+                    int64_t zxid, zk_arrival_t received)
+{
+    if (type >= ZK_EXECUTED_FIRST && type <= ZK_EXECUTED_LAST)
+        replica->stats.executed[type - ZK_EXECUTED_FIRST]++;
+    count_answer(replica, client, type, xid, zxid, received);
+}
+
+void zk_reply_count_refused(zk_replica_t *replica, const zk_request_t *request, int64_t zxid)
+{
+    count_answer(replica, request->client, request->type, request->xid, zxid, request->received);
 }
 
 /* ---- replies to writes ---- */
@@ -186,8 +199,10 @@ void zk_reply_write(zk_replica_t *replica, zk_request_t *request, const zk_txn_d
     if (err == ZK_CODE_OK)
         put_record(replica, request->type, txn);
     end_reply(replica, request, mark);
-    zk_reply_count(replica, request->client, request->type, request->xid, txn->header.zxid,
-                   request->received);
+    if (txn->header.type == ZK_OP_ERROR)
+        zk_reply_count_refused(replica, request, txn->header.zxid);
+    else
+        zk_reply_count(replica, request->client, request->type, request->xid, txn->header.zxid, request->received);
 }
 
 static void put_op(zk_buffer_t *bytes, const zk_op_result_t *result, bool wants_stat)

@@ -19,6 +19,8 @@ void zk_reply_plain(zk_replica_t *replica, zk_replica_client_t *client, int32_t 
 /* Count CLIENT's request TYPE (XID, answered with ZXID), which came at RECEIVED, as answered now. */
 void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
                     int64_t zxid, zk_arrival_t received);
+/* The same for REQUEST, which was refused and not executed.  A read that fails is executed. */
+void zk_reply_count_refused(zk_replica_t *replica, const zk_request_t *request, int64_t zxid);
 
 /* Append STAT, 68 bytes. */
 void zk_reply_put_stat(zk_buffer_t *buffer, const zk_stat_t *stat);

@@ -148,7 +148,10 @@ static void answer_done(zk_replica_t *replica, zk_replica_client_t *client,
                          ? zk_str_n((const char *)request->frame, (size_t)request->frame_bytes)
                          : ZK_STR_NULL);
     zk_reply_end(replica, client, mark);
-    zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
+    if (request->err != ZK_CODE_OK)
+        zk_reply_count_refused(replica, request, zxid);
+    else
+        zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
 }
 
 static void answer_read(zk_replica_t *replica, zk_replica_client_t *client,
@@ -161,11 +164,10 @@ static void answer_read(zk_replica_t *replica, zk_replica_client_t *client,
     if (zk_throttle_is_overdue(replica, request->type, request->received.ms)) {
         replica->stats.throttled_ops++;
         zk_reply_plain(replica, client, request->xid, zxid, ZK_CODE_THROTTLED_OP);
-    } else if (!zk_replica_read_answer(replica, client, request->identities, request->xid,
-                                       request->type, &reader)) {
-        return;
+        zk_reply_count_refused(replica, request, zxid);
+    } else if (zk_replica_read_answer(replica, client, request->identities, request->xid, request->type, &reader)) {
+        zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
     }
-    zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
 }
 
 static void answer_kept(zk_replica_t *replica, zk_replica_client_t *client,

@@ -138,6 +138,9 @@ static zk_code_t create_znode(zk_tree_t *tree, const zk_txn_header_t *header,
     }
     note_creation(tree, parent, parent_path, creation->parent_cversion, header->zxid);
     zk_tree_add_znode(tree, parent, path, creation->data, acl, &stat);
+    if (tree->options.ttl_counts != NULL &&
+        zk_owner_kind(creation->owner, tree->options.emulate_353_ttl, NULL) == ZK_ZNODE_TTL)
+        tree->options.ttl_counts->created++;
     zk_quota_after_create(tree, path, (int64_t)zk_str_size(creation->data));
     count_write(tree, path, zk_str_size(creation->data));
     tell(tree, ZK_EVENT_TYPE_CREATED, path, acl, header->zxid);

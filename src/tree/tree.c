@@ -137,6 +137,8 @@ static void account_out(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path)
         ZK_ASSERT(removed == znode);
     }
     tree->ttls_count -= kind == ZK_ZNODE_TTL;
+    if (kind == ZK_ZNODE_TTL && tree->options.ttl_counts != NULL)
+        tree->options.ttl_counts->deleted++;
 }
 
 zk_znode_t *zk_tree_add_znode(zk_tree_t *tree, zk_znode_t *parent, zk_str_t path, zk_str_t data,

@@ -51,10 +51,16 @@ typedef struct zk_tree_listener {
     int64_t (*mark)(void *baton);
 } zk_tree_listener_t;
 
+/* Znodes with a time to live that txns have created and deleted; those of a snapshot are not counted. */
+typedef struct zk_tree_ttl_counts {
+    int64_t created, deleted;
+} zk_tree_ttl_counts_t;
+
 typedef struct zk_tree_options {
     bool emulate_353_ttl; /* zookeeper.emulate353TTLNodes */
     uint64_t hash_seed; /* any value, preferably one that clients cannot guess; does not affect any
                          * result */
+    zk_tree_ttl_counts_t *ttl_counts; /* to add to; it outlives the tree.  NULL: none */
 } zk_tree_options_t;
 
 /* Create a tree with "/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config". */
