@@ -25,7 +25,7 @@ SECTIONS = {
     "TLS between servers": "TLS between servers",
     "authentication": "Authentication", "administration": "Administration", "experimental": "Read-only mode",
 }
-UNITS = (("_ms", "ms"), ("_ticks", "ticks"), ("_kb", "KiB"), ("_mb", "MiB"), ("_hours", "h"), ("bytes_max", "bytes"))
+UNITS = (("_ms", "ms"), ("_ticks", "ticks"), ("_kb", "KiB"), ("_mb", "MiB"), ("bytes_max", "bytes"))
 OPPOSITE = {"yes": "no", "no": "yes", "true": "false", "false": "true"}
 WITHOUT_EFFECT = "No effect"
 
@@ -83,6 +83,8 @@ def read_rows(path: Path, prefix: str) -> list[Row]:
 def default_text(row: Row) -> str:
     value, field, help_text = row.arguments[3], row.arguments[2], row.arguments[-1]
     unit = next((unit for end, unit in UNITS if field.endswith(end)), "")
+    if row.kind == "INTERVAL":
+        return f"{value} h"
     if row.kind == "EXACT":
         word, meaning = row.arguments[4:6]
         return word if value == meaning else OPPOSITE[word]

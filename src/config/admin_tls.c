@@ -25,7 +25,7 @@ void zk_config_open_admin_tls(zk_config_t *config, const char *name)
     zk_config_quorum_tls_settings(&settings, config);
     settings.client_auth = config->admin_client_auth ? ZK_TLS_AUTH_NEED : ZK_TLS_AUTH_NONE;
     settings.client_auth_cause = "admin.needClientAuth is true";
-    if (zk_config_client_auth(config->ssl_client_auth) != ZK_TLS_AUTH_NONE)
+    if (zk_config_serves_tls(config) && zk_config_client_auth(config->ssl_client_auth) != ZK_TLS_AUTH_NONE)
         settings.names_by = config->client_tls; /* an identity is one that a client could have */
     if (settings.key.path == NULL || settings.trust.path == NULL)
         zk_note(&note, APR_SUCCESS, "ssl.quorum.%s.location is not set",

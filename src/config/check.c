@@ -350,27 +350,38 @@ static bool is_any_address(const char *host)
            strcmp(host, "0:0:0:0:0:0:0:0") == 0;
 }
 
-apr_status_t zk_config_join_client_ports(zk_config_t *config, const zk_member_t *me,
-                                         const char *name, zk_note_t *note)
+/* Take the SECURE or plain port for clients from ME, if that has it and the keys of the file do not contradict. */
+static apr_status_t join_port(zk_config_t *config, const zk_member_t *me, bool secure, const char *name,
+                              zk_note_t *note)
 {
-    const config_place_t place = zk_config_place(config, name, "clientPort");
+    const char *key = secure ? "secureClientPort" : "clientPort";
+    const char *what = secure ? "secure client address" : "client address";
+    const char *listed_host = secure ? me->secure_host : me->client_host;
+    int32_t listed_port = secure ? me->secure_port : me->client_port;
+    const char **host = secure ? &config->secure_client_address : &config->client_address;
+    int32_t *port = secure ? &config->secure_client_port : &config->client_port;
+    const config_place_t place = zk_config_place(config, name, key);
 
-    if (me->client_port < 0)
+    if (!zk_member_has_port(me, secure))
         return APR_SUCCESS;
-    if (config->client_port >= 0 && (config->client_port != me->client_port ||
-                                     (!is_any_address(config->client_address) &&
-                                      strcmp(config->client_address, me->client_host) != 0)))
-        return zk_config_refuse(
-            &place, note,
-            "client address for this server (id = %" PRId64 ") in static config file is %s:%" PRId32
-            " is different from client address found in dynamic file: "
-            "%s:%" PRId32 "; remove clientPort and clientPortAddress, and change the part after the "
-            "semicolon of this server's line (in a running ensemble: zkcli reconfig -add)",
-            me->sid, config->client_address != NULL ? config->client_address : "0.0.0.0",
-            config->client_port, me->client_host, me->client_port);
-    config->client_port = me->client_port;
-    config->client_address = is_any_address(me->client_host) ? NULL : me->client_host;
+    if (*port >= 0 && (*port != listed_port || (!is_any_address(*host) && strcmp(*host, listed_host) != 0)))
+        return zk_config_refuse(&place, note,
+                                "%s for this server (id = %" PRId64 ") in static config file is %s:%" PRId32
+                                " is different from %s found in dynamic file: %s:%" PRId32
+                                "; remove %s and %sAddress, and change the part after the %ssemicolon of this "
+                                "server's line (in a running ensemble: zkcli reconfig -add)",
+                                what, me->sid, *host != NULL ? *host : "0.0.0.0", *port, what, listed_host,
+                                listed_port, key, key, secure ? "second " : "");
+    *port = listed_port;
+    *host = is_any_address(listed_host) ? NULL : listed_host;
     return APR_SUCCESS;
+}
+
+apr_status_t zk_config_join_client_ports(zk_config_t *config, const zk_member_t *me, const char *name, zk_note_t *note)
+{
+    apr_status_t rv = join_port(config, me, false, name, note);
+
+    return rv == APR_SUCCESS ? join_port(config, me, true, name, note) : rv;
 }
 
 static void settle_role(zk_config_t *config, const zk_member_t *me)

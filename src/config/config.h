@@ -73,6 +73,7 @@ typedef struct zk_config {
 /* One field per key; see config.def for meaning, unit and default. */
 #define ZK_CONFIG_INT(source, key, field, default_value, min, max, help) int32_t field;
 #define ZK_CONFIG_LONG(source, key, field, default_value, min, max, help) int64_t field;
+#define ZK_CONFIG_INTERVAL(source, key, field, default_hours, help) int64_t field;
 #define ZK_CONFIG_DECODED(source, key, field, default_value, min, max, help) int32_t field;
 #define ZK_CONFIG_DECODED_LONG(source, key, field, default_value, min, max, help) int64_t field;
 #define ZK_CONFIG_REAL(source, key, field, default_value, help) double field;
@@ -282,9 +283,12 @@ bool zk_config_allows_word(const zk_config_t *config, const char *word);
 /* ---- while the server runs ---- */
 
 /* Make the list SERVERS, which is in force now, durable in a file of its own, which zoo.cfg then
- * names.  Does nothing for a configuration without a file.  Fills NOTE. */
-apr_status_t zk_config_save_servers(const zk_config_t *config, const zk_server_list_t *servers,
-                                    apr_pool_t *pool, zk_note_t *note);
+ * names instead of the list BEFORE.  Does nothing for a configuration without a file.  Fills NOTE. */
+apr_status_t zk_config_save_servers(const zk_config_t *config, const zk_server_list_t *before,
+                                    const zk_server_list_t *servers, apr_pool_t *pool, zk_note_t *note);
+/* Does this server close its SECURE or plain port for clients when the list AFTER replaces BEFORE? */
+bool zk_config_closes_port(const zk_config_t *config, const zk_server_list_t *before, const zk_server_list_t *after,
+                           bool secure);
 /* The same for the proposed list NEXT, which the next start reads as config->next_servers; NULL:
  * there is none any more. */
 apr_status_t zk_config_save_next(const zk_config_t *config, const zk_server_list_t *next,

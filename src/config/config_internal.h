@@ -18,6 +18,7 @@ typedef enum config_source {
 typedef enum config_type {
     CONFIG_TYPE_INT,
     CONFIG_TYPE_LONG,
+    CONFIG_TYPE_INTERVAL,
     CONFIG_TYPE_DECODED,
     CONFIG_TYPE_DECODED_LONG,
     CONFIG_TYPE_REAL,
@@ -28,6 +29,8 @@ typedef enum config_type {
     CONFIG_TYPE_TEXT,
     CONFIG_TYPE_PATH
 } config_type_t;
+
+#define CONFIG_HOUR_MS INT64_C(3600000)
 
 /* A row of config.def that has a field. */
 typedef struct config_key {

@@ -54,6 +54,8 @@ static const config_key_t keys[] = {
     NUMBER_KEY(INT, source, key, field, def, min, max)
 #define ZK_CONFIG_LONG(source, key, field, def, min, max, help)                                    \
     NUMBER_KEY(LONG, source, key, field, def, min, max)
+#define ZK_CONFIG_INTERVAL(source, key, field, def, help)                                          \
+    NUMBER_KEY(INTERVAL, source, key, field, (def) * CONFIG_HOUR_MS, INT32_MIN, INT32_MAX)
 #define ZK_CONFIG_DECODED(source, key, field, def, min, max, help)                                 \
     NUMBER_KEY(DECODED, source, key, field, def, min, max)
 #define ZK_CONFIG_DECODED_LONG(source, key, field, def, min, max, help)                            \
@@ -208,6 +210,7 @@ static void store_number(zk_config_t *config, const config_key_t *key, int64_t v
         *(int32_t *)(void *)field = (int32_t)value;
         break;
     case CONFIG_TYPE_LONG:
+    case CONFIG_TYPE_INTERVAL:
     case CONFIG_TYPE_DECODED_LONG:
         *(int64_t *)(void *)field = value;
         break;
@@ -293,6 +296,30 @@ static apr_status_t set_strict(zk_config_t *config, const config_key_t *key, con
                             key->min, key->max);
 }
 
+/* Facts: upstream Time.parseTimeInterval at 3.10. */
+static apr_status_t set_interval(zk_config_t *config, const config_key_t *key, const char *value,
+                                 const config_place_t *place, zk_note_t *note)
+{
+    static const struct {
+        const char *name;
+        int64_t ms;
+    } units[] = {{"", CONFIG_HOUR_MS}, {"ms", 1}, {"s", 1000}, {"m", 60000}, {"h", CONFIG_HOUR_MS},
+                 {"d", 24 * CONFIG_HOUR_MS}};
+    size_t length = strspn(value, "+-0123456789");
+    int64_t number = 0;
+
+    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
+        if (zk_value_same_word(value + length, units[i].name) &&
+            zk_value_parse_int(apr_pstrmemdup(config->pool, value, length), &number, key->min, key->max)) {
+            store_number(config, key, number * units[i].ms);
+            return APR_SUCCESS;
+        }
+    return zk_config_refuse(place, note,
+                            "For input string: \"%s\" (a whole number up to %" PRId64 " is expected: of hours, or "
+                            "with ms, s, m, h or d right after it%s)",
+                            value, key->max, explain_value(value));
+}
+
 static void set_decoded(zk_config_t *config, const config_key_t *key, const char *value)
 {
     bool is_long = key->type == CONFIG_TYPE_DECODED_LONG;
@@ -373,6 +400,8 @@ apr_status_t zk_config_set(zk_config_t *config, const config_key_t *key, const c
     case CONFIG_TYPE_INT:
     case CONFIG_TYPE_LONG:
         return set_strict(config, key, value, place, note);
+    case CONFIG_TYPE_INTERVAL:
+        return set_interval(config, key, value, place, note);
     case CONFIG_TYPE_DECODED:
     case CONFIG_TYPE_DECODED_LONG:
         set_decoded(config, key, value);

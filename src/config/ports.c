@@ -83,8 +83,11 @@ static const apr_array_header_t *list_ports(const zk_config_t *config)
                                  (apr_int64_t)me->sid)
                   : NULL,
         config->client_address, config->client_port);
-    add(ports, PORT_SECURE, "secureClientPort", NULL, config->secure_client_address,
-        config->secure_client_port);
+    add(ports, PORT_SECURE, "secureClientPort",
+        me != NULL && me->secure_host != NULL
+            ? apr_psprintf(config->pool, "the secure client port of server.%" APR_INT64_T_FMT, (apr_int64_t)me->sid)
+            : NULL,
+        config->secure_client_address, config->secure_client_port);
     if (config->admin_enabled)
         add(ports, PORT_ADMIN, "admin.serverPort", NULL, config->admin_address, config->admin_port);
     if (zk_config_has_prometheus(config)) {

@@ -102,36 +102,87 @@ static const char *sort_lines(const zk_server_list_t *list, bool with_version, a
 
 /* ---- zoo.cfg ---- */
 
-/* The lines that take the place of clientPort and clientPortAddress in the SIZE bytes of TEXT, beside SELF, the line of
- * this server; NULL: they stay.  Upstream drops them.  A file of `join` keeps what agrees with SELF, and gets an
- * address that SELF restricts: a server that leaves and joins again would otherwise take clients from everywhere. */
-static const char *port_lines(const char *text, size_t size, const zk_member_t *self,
-                              apr_pool_t *pool)
+/* A line without any port for clients closes none.  Nor does the first list of an ensemble close a secure port: it is
+ * from the file of the leader, which may be a server that cannot have such lines. */
+bool zk_config_closes_port(const zk_config_t *config, const zk_server_list_t *before, const zk_server_list_t *after,
+                           bool secure)
 {
-    zk_config_t *file = zk_config_create(pool);
-    const char *port, *host;
-    int64_t number;
-    zk_note_t note;
-    bool is_open;
+    const zk_member_t *was = zk_server_list_find(before, config->server_id);
+    const zk_member_t *self = zk_server_list_find(after, config->server_id);
 
-    if (self == NULL || self->client_port < 0)
-        return NULL;
-    if (strstr(apr_pstrmemdup(pool, text, size), ZK_CONFIG_JOIN_MARK) == NULL ||
-        zk_properties_parse(&file->entries, text, size, pool, &note) != APR_SUCCESS)
-        return "";
-    port = zk_config_text(file, "clientPort");
-    host = zk_config_text(file, "clientPortAddress");
-    is_open = zk_host_is_wildcard(self->client_host);
-    if (port != NULL && zk_value_parse_int(port, &number, self->client_port, self->client_port) &&
-        (host != NULL ? strcmp(zk_host_plain(host, pool), self->client_host) == 0 : is_open))
-        return NULL;
-    return is_open ? ""
-                   : apr_psprintf(pool, "clientPort=%d\nclientPortAddress=%s\n",
-                                  (int)self->client_port, self->client_host);
+    if (secure && (before->version == 0 || zk_config_text(config, "secureClientPort") != NULL))
+        return false;
+    return was != NULL && self != NULL && zk_member_has_port(was, secure) && !zk_member_has_port(self, secure) &&
+           zk_member_has_port(self, !secure);
 }
 
-/* Does the dynamic file replace the key of LINE? */
-static bool is_replaced(const char *line, size_t size, bool has_client, apr_pool_t *pool)
+/* The two keys of one port for clients in zoo.cfg. */
+typedef struct port_keys {
+    bool secure;
+    const char *port, *host; /* their names */
+    const char *lines;       /* that take their place; NULL: they stay */
+} port_keys_t;
+
+/* The lines of KEYS for the port that MEMBER has. */
+static const char *print_keys(const port_keys_t *keys, const zk_member_t *member, apr_pool_t *pool)
+{
+    const char *host = keys->secure ? member->secure_host : member->client_host;
+    const char *line =
+        apr_psprintf(pool, "%s=%d\n", keys->port, (int)(keys->secure ? member->secure_port : member->client_port));
+
+    return zk_host_is_wildcard(host) ? line : apr_pstrcat(pool, line, keys->host, "=", host, "\n", NULL);
+}
+
+/* The `lines` of KEYS, which FILE has or lacks, beside SELF, the line of this server, which has that port.  Upstream
+ * drops the keys.  A file of `join` keeps what agrees with SELF, and gets a plain address that SELF restricts: a
+ * server that leaves and joins again would otherwise take clients from everywhere.  Every file keeps the keys of a
+ * secure port, with the values of SELF: Java before 3.10 knows only those. */
+static const char *beside_line(const port_keys_t *keys, const zk_config_t *file, bool is_of_join,
+                               const zk_member_t *self, apr_pool_t *pool)
+{
+    const char *port = zk_config_text(file, keys->port);
+    const char *host = zk_config_text(file, keys->host);
+    const char *listed_host = keys->secure ? self->secure_host : self->client_host;
+    int32_t listed_port = keys->secure ? self->secure_port : self->client_port;
+    bool is_open = zk_host_is_wildcard(listed_host);
+    int64_t number;
+
+    if (keys->secure ? port == NULL : !is_of_join)
+        return "";
+    if (port != NULL && zk_value_parse_int(port, &number, listed_port, listed_port) &&
+        (host != NULL ? strcmp(zk_host_plain(host, pool), listed_host) == 0 : is_open))
+        return NULL;
+    return is_open && !keys->secure ? "" : print_keys(keys, self, pool);
+}
+
+/* Set the `lines` of KEYS for the zoo.cfg TEXT, so that a start with the list AFTER opens the ports that are open when
+ * it has replaced BEFORE. */
+static void choose_lines(port_keys_t *keys, const zk_config_t *config, const char *text, const zk_server_list_t *before,
+                         const zk_server_list_t *after, apr_pool_t *pool)
+{
+    const zk_member_t *was = zk_server_list_find(before, config->server_id);
+    const zk_member_t *self = zk_server_list_find(after, config->server_id);
+    zk_config_t *file = zk_config_create(pool);
+    zk_note_t note;
+
+    if (self == NULL || zk_properties_parse(&file->entries, text, strlen(text), pool, &note) != APR_SUCCESS)
+        return;
+    if (zk_member_has_port(self, keys->secure))
+        keys->lines = beside_line(keys, file, strstr(text, ZK_CONFIG_JOIN_MARK) != NULL, self, pool);
+    else if (zk_config_closes_port(config, before, after, keys->secure))
+        keys->lines = keys->secure ? NULL : "";
+    else if (was != NULL && zk_member_has_port(was, keys->secure) && zk_config_text(file, keys->port) == NULL)
+        keys->lines = print_keys(keys, was, pool);
+}
+
+static bool is_key_of(const port_keys_t *keys, const char *key)
+{
+    return keys->lines != NULL && (strcmp(key, keys->port) == 0 || strcmp(key, keys->host) == 0);
+}
+
+/* Does the dynamic file, or the `lines` of PLAIN or SECURE, replace the key of LINE? */
+static bool is_replaced(const char *line, size_t size, const port_keys_t *plain, const port_keys_t *secure,
+                        apr_pool_t *pool)
 {
     static const char *const starts[] = {"server.", "group", "weight", "dynamicConfigFile",
                                          "peerType"};
@@ -146,14 +197,15 @@ static bool is_replaced(const char *line, size_t size, bool has_client, apr_pool
     for (i = 0; i < sizeof(starts) / sizeof(starts[0]); i++)
         if (strncmp(key, starts[i], strlen(starts[i])) == 0)
             return true;
-    return strcmp(key, "version") == 0 || (has_client && (strcmp(key, "clientPort") == 0 ||
-                                                          strcmp(key, "clientPortAddress") == 0));
+    return strcmp(key, "version") == 0 || is_key_of(plain, key) || is_key_of(secure, key);
 }
 
-/* Let the file of CONFIG name the dynamic file PATH instead of listing servers itself. */
-static apr_status_t name_dynamic(const zk_config_t *config, const char *path,
-                                 const zk_member_t *self, apr_pool_t *pool, zk_note_t *note)
+/* Let the file of CONFIG name the dynamic file PATH, which has SERVERS, instead of the list BEFORE. */
+static apr_status_t name_dynamic(const zk_config_t *config, const char *path, const zk_server_list_t *before,
+                                 const zk_server_list_t *servers, apr_pool_t *pool, zk_note_t *note)
 {
+    port_keys_t plain = {false, "clientPort", "clientPortAddress", NULL};
+    port_keys_t secure = {true, "secureClientPort", "secureClientPortAddress", NULL};
     zk_buffer_t out = ZK_BUFFER_INIT;
     const char *text;
     char *whole = NULL;
@@ -162,7 +214,6 @@ static apr_status_t name_dynamic(const zk_config_t *config, const char *path,
     size_t size = 0;
     size_t whole_size;
     bool lists_servers = false;
-    const char *ports;
     apr_status_t rv = zk_config_read_whole(config->file, &whole, &size, pool, note);
 
     if (rv != APR_SUCCESS)
@@ -170,11 +221,13 @@ static apr_status_t name_dynamic(const zk_config_t *config, const char *path,
     text = whole;
     whole_size = size;
     zk_decode_text(&text, &size, pool);
-    ports = port_lines(text, size, self, pool);
+    text = apr_pstrmemdup(pool, text, size);
+    choose_lines(&plain, config, text, before, servers, pool);
+    choose_lines(&secure, config, text, before, servers, pool);
     while (size > 0) {
         size_t length = zk_properties_line_size(text, size);
 
-        if (!is_replaced(text, length, ports != NULL, pool))
+        if (!is_replaced(text, length, &plain, &secure, pool))
             zk_buffer_append(&out, text, length);
         lists_servers = lists_servers || (length > 7 && memcmp(text, "server.", 7) == 0);
         text += length;
@@ -185,8 +238,8 @@ static apr_status_t name_dynamic(const zk_config_t *config, const char *path,
     for (at = name; *at != '\0'; at++) /* a backslash would be an escape */
         if (*at == '\\')
             *at = '/';
-    zk_buffer_printf(&out, "%sdynamicConfigFile=%s\n", ports != NULL ? ports : "",
-                     zk_properties_escape(name, pool));
+    zk_buffer_printf(&out, "%s%sdynamicConfigFile=%s\n", plain.lines != NULL ? plain.lines : "",
+                     secure.lines != NULL ? secure.lines : "", zk_properties_escape(name, pool));
     if (lists_servers)
         rv = write_file(config, apr_pstrcat(pool, config->file, ".bak", NULL), whole, whole_size,
                         pool, note);
@@ -206,10 +259,9 @@ static const char *name_beside(const zk_config_t *config, const char *end, apr_p
     return apr_pstrcat(pool, path, ".dynamic.", end, NULL);
 }
 
-apr_status_t zk_config_save_servers(const zk_config_t *config, const zk_server_list_t *servers,
-                                    apr_pool_t *pool, zk_note_t *note)
+apr_status_t zk_config_save_servers(const zk_config_t *config, const zk_server_list_t *before,
+                                    const zk_server_list_t *servers, apr_pool_t *pool, zk_note_t *note)
 {
-    const zk_member_t *self = zk_server_list_find(servers, config->server_id);
     const char *text = sort_lines(servers, false, pool);
     const char *path;
     apr_status_t rv;
@@ -219,7 +271,7 @@ apr_status_t zk_config_save_servers(const zk_config_t *config, const zk_server_l
     path = name_beside(
         config, apr_psprintf(pool, "%" APR_UINT64_T_HEX_FMT, (apr_uint64_t)servers->version), pool);
     rv = write_list(config, path, text, pool, note);
-    return rv == APR_SUCCESS ? name_dynamic(config, path, self, pool, note) : rv;
+    return rv == APR_SUCCESS ? name_dynamic(config, path, before, servers, pool, note) : rv;
 }
 
 apr_status_t zk_config_save_next(const zk_config_t *config, const zk_server_list_t *next,

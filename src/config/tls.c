@@ -152,6 +152,8 @@ apr_status_t zk_config_check_tls(zk_config_t *config, const char *name, zk_note_
     const char *missing = find_missing_store(config);
     apr_status_t rv;
 
+    if (zk_server_list_has_secure_ports(config->servers))
+        config->x509_provider = true; /* as in close_ports */
     if (!zk_config_serves_tls(config)) {
         say_unused(config);
         return APR_SUCCESS;
@@ -302,12 +304,31 @@ apr_status_t zk_config_create_tls(zk_config_t *config, zk_tls_t **tls,
     return APR_SUCCESS;
 }
 
+/* A reconfiguration can give a server a secure port that it has not at its start.  Stores that cannot be used for that
+ * do not end the start. */
+static void prepare_tls(zk_config_t *config, const char *name)
+{
+    zk_tls_settings_t settings;
+    zk_note_t note = {""};
+
+    if (!config->distributed || !config->reconfig_enabled || find_missing_store(config) != NULL)
+        return;
+    zk_config_tls_settings(&settings, config);
+    if (check_client_auth(config, name, &note) != APR_SUCCESS || check_provider(config, name, &note) != APR_SUCCESS ||
+        check_scheme(config, name, &note) != APR_SUCCESS ||
+        zk_config_create_tls(config, &config->client_tls, &settings, name, "ssl.keyStore.location", &note) !=
+            APR_SUCCESS)
+        zk_config_say(config, ZK_LOG_WARN, "a reconfiguration cannot open a secure client port here: %s", note.text);
+}
+
 apr_status_t zk_config_open_tls(zk_config_t *config, const char *name, zk_note_t *note)
 {
     zk_tls_settings_t settings;
 
-    if (!zk_config_serves_tls(config))
+    if (!zk_config_serves_tls(config)) {
+        prepare_tls(config, name);
         return APR_SUCCESS;
+    }
     zk_config_tls_settings(&settings, config);
     if (settings.key.path == NULL) {
         const config_place_t place = zk_config_place(config, name, "ssl.keyStore.location");

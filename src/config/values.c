@@ -4,6 +4,17 @@
 #include <string.h>
 #include <apr_strings.h>
 
+/* MS as zoo.cfg may have it: whole hours without a unit. */
+static const char *interval_text(apr_int64_t ms, apr_pool_t *pool)
+{
+    if (ms % CONFIG_HOUR_MS == 0)
+        return apr_psprintf(pool, "%" APR_INT64_T_FMT, (apr_int64_t)(ms / CONFIG_HOUR_MS));
+    if (ms % 60000 == 0)
+        return apr_psprintf(pool, "%" APR_INT64_T_FMT "m", ms / 60000);
+    return ms % 1000 == 0 ? apr_psprintf(pool, "%" APR_INT64_T_FMT "s", ms / 1000)
+                          : apr_psprintf(pool, "%" APR_INT64_T_FMT "ms", ms);
+}
+
 /* The value of KEY in the fields of CONFIG, in POOL; NULL: none. */
 static const char *text_of(const zk_config_t *config, const config_key_t *key, apr_pool_t *pool)
 {
@@ -16,6 +27,8 @@ static const char *text_of(const zk_config_t *config, const config_key_t *key, a
     case CONFIG_TYPE_LONG:
     case CONFIG_TYPE_DECODED_LONG:
         return apr_psprintf(pool, "%" APR_INT64_T_FMT, (apr_int64_t) * (const int64_t *)field);
+    case CONFIG_TYPE_INTERVAL:
+        return interval_text(*(const int64_t *)field, pool);
     case CONFIG_TYPE_REAL:
     case CONFIG_TYPE_REAL_LENIENT:
         return apr_psprintf(pool, "%g", *(const double *)field);

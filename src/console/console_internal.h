@@ -64,6 +64,7 @@ typedef struct zk_console_member {
     int64_t sid; /* -1: it has none, a standalone server */
     char host[256];
     int32_t port; /* for clients; 0: not known */
+    bool is_secure; /* that port takes only TLS */
     bool is_self, is_voter;
     bool has_answered;
     char why[256]; /* it did not */

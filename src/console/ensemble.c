@@ -4,7 +4,8 @@
  * which tells the server's own list of members, is often forbidden; without it the lists cannot be compared.
  *
  * A line of the list need not have the client port.  Then the one that the member has announced is taken
- * (membership/client_ports.h), else that of this server, unless another member has the same host. */
+ * (membership/client_ports.h), else that of this server, unless another member has the same host.  A member whose
+ * line leaves only its secure port is asked there, with this server's certificate for clients. */
 #include "console/console_internal.h"
 
 #include <inttypes.h>
@@ -117,12 +118,16 @@ static void add_member(zk_console_ensemble_t *ensemble, const zk_server_list_t *
     member->is_voter = !from->is_observer;
     copy_text(member->host, sizeof(member->host), zk_member_client_host(from));
     member->port = from->client_port;
-    if (zk_member_is_client_local(from) && !member->is_self)
+    if (zk_member_needs_tls(from) && (announced == 0 || from->client_port >= 0)) {
+        copy_text(member->host, sizeof(member->host), zk_member_secure_host(from));
+        member->port = from->secure_port;
+        member->is_secure = true;
+    } else if (zk_member_is_client_local(from) && !member->is_self)
         member->port = 0;
     else if (member->port <= 0 && announced != 0)
         member->port = announced;
     else if (member->port <= 0)
-        member->port = member->is_self || is_alone(list, from) ? own_port : 0;
+        member->port = own_port > 0 && (member->is_self || is_alone(list, from)) ? own_port : 0;
 }
 
 /* Enter the members of the list in force. */
@@ -171,7 +176,8 @@ static void describe_self(zk_console_member_t *member, const zk_console_server_t
         member->latency_ms = (double)server->latency_total_ms / (double)server->latency_count;
 }
 
-static void ask_others(zk_console_ensemble_t *ensemble, bool compares, apr_pool_t *pool)
+/* TLS (NULL: none) is for the secure ports. */
+static void ask_others(zk_console_ensemble_t *ensemble, zk_tls_t *tls, bool compares, apr_pool_t *pool)
 {
     zk_ask_t asks[ZK_CONSOLE_MEMBERS_MAX];
     zk_console_member_t *asked[ZK_CONSOLE_MEMBERS_MAX];
@@ -186,6 +192,11 @@ static void ask_others(zk_console_ensemble_t *ensemble, bool compares, apr_pool_
                       "its line in the list of servers has no port at which clients reach it");
         if (member->port == 0 || (member->is_self && ensemble->count == 1))
             continue;
+        if (member->is_secure && tls == NULL) {
+            copy_text(member->why, sizeof(member->why), "it takes only TLS, for which this server has no certificate");
+            continue;
+        }
+        asks[count].layer = member->is_secure ? zk_tls_layer(tls) : NULL;
         asks[count].host = member->host;
         asks[count].port = (uint16_t)member->port;
         asked[count++] = member;
@@ -235,7 +246,7 @@ void zk_console_ask_ensemble(zk_console_t *console)
     if (server != NULL) {
         apr_pool_create_unmanaged_ex(&pool, zk_pool_abort, NULL);
         list_members(console, server, ensemble);
-        ask_others(ensemble, must_compare(console, ensemble), pool);
+        ask_others(ensemble, console->config->client_tls, must_compare(console, ensemble), pool);
         for (int32_t i = 0; i < ensemble->count; i++)
             if (ensemble->members[i].is_self)
                 describe_self(&ensemble->members[i], server);

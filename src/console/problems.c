@@ -144,7 +144,7 @@ static void compare_servers(const zk_console_ensemble_t *ensemble, zk_json_write
 static const char *disk_help(const zk_config_t *config, const zk_console_server_t *server)
 {
 #define STOPS " A server whose disk is full stops."
-    if (config->purge_interval_hours <= 0)
+    if (config->purge_interval_ms <= 0)
         return "Free space, or set autopurge.purgeInterval, which deletes old snapshots and logs." STOPS;
     if (server->archive_waiting_logs > 1)
         return "Free space, and look at the archive: logs are not purged before it has them." STOPS;

@@ -79,28 +79,24 @@ static bool may_repeat(const char *host)
     return strncmp(host, "127.", 4) == 0;
 }
 
+/* Add PORT at HOST (NULL: none) to PLACES, unless several servers may have it. */
+static void add_place(apr_array_header_t *places, const char *host, int32_t port)
+{
+    if (host != NULL && !may_repeat(zk_host_in_full(host, places->pool)))
+        APR_ARRAY_PUSH(places, member_place_t) = (member_place_t){zk_host_in_full(host, places->pool), port};
+}
+
 /* The addresses of MEMBER that no other server may have. */
 static apr_array_header_t *places_of(const change_t *change, const zk_member_t *member)
 {
-    apr_array_header_t *places = apr_array_make(change->pool, 3, sizeof(member_place_t));
-    int32_t i;
+    apr_array_header_t *places = apr_array_make(change->pool, 4, sizeof(member_place_t));
 
-    for (i = 0; i <= member->addresses_count; i++) {
-        bool is_client = i == member->addresses_count;
-        const char *host = is_client ? member->client_host : member->addresses[i].host;
-
-        if (host == NULL)
-            continue;
-        host = zk_host_in_full(host, change->pool);
-        if (may_repeat(host))
-            continue;
-        if (is_client) {
-            APR_ARRAY_PUSH(places, member_place_t) = (member_place_t){host, member->client_port};
-            continue;
-        }
-        APR_ARRAY_PUSH(places, member_place_t) = (member_place_t){host, member->addresses[i].quorum_port};
-        APR_ARRAY_PUSH(places, member_place_t) = (member_place_t){host, member->addresses[i].election_port};
+    for (int32_t i = 0; i < member->addresses_count; i++) {
+        add_place(places, member->addresses[i].host, member->addresses[i].quorum_port);
+        add_place(places, member->addresses[i].host, member->addresses[i].election_port);
     }
+    add_place(places, member->client_host, member->client_port);
+    add_place(places, member->secure_host, member->secure_port);
     return places;
 }
 
@@ -146,7 +142,7 @@ static zk_code_t join(change_t *change, const char *text)
     if (zk_member_parse(&member, sid, APR_ARRAY_IDX(halves, 1, const char *),
                         change->rules->multi_address, change->pool, change->note) != APR_SUCCESS)
         return ZK_CODE_BAD_ARGUMENTS;
-    if (member.client_port < 0) {
+    if (member.client_port < 0 && member.secure_host == NULL) {
         zk_note(change->note, APR_SUCCESS,
                 "Wrong format of server string - each server should have 3 ports specified");
         return ZK_CODE_BAD_ARGUMENTS;
@@ -232,6 +228,22 @@ static zk_code_t check_voters(const change_t *change, const zk_server_list_t *ne
     return ZK_CODE_BAD_ARGUMENTS;
 }
 
+/* A server whose two ports for clients are one would not start again. */
+static zk_code_t check_client_ports(const change_t *change, const zk_server_list_t *next)
+{
+    for (int32_t i = 0; i < next->count; i++) {
+        const zk_member_t *member = &next->members[i];
+
+        if (member->secure_port == 0 || member->secure_port != member->client_port)
+            continue;
+        zk_note(change->note, APR_SUCCESS,
+                "the client port and the secure client port of server.%" PRId64 " are both %" PRId32, member->sid,
+                member->client_port);
+        return ZK_CODE_BAD_ARGUMENTS;
+    }
+    return ZK_CODE_OK;
+}
+
 static zk_code_t apply(change_t *change, const zk_server_list_t *list,
                        const zk_reconfig_request_t *request, int64_t zxid, zk_server_list_t **next)
 {
@@ -265,6 +277,8 @@ zk_code_t zk_change_apply(zk_server_list_t **next, const zk_server_list_t *list,
     code = apply(&change, list, request, zxid, &made);
     if (code == ZK_CODE_OK)
         code = check_voters(&change, made);
+    if (code == ZK_CODE_OK)
+        code = check_client_ports(&change, made);
     if (code == ZK_CODE_OK)
         *next = made;
     else

@@ -1,6 +1,6 @@
 /* client_ports.h -- keeps the ports for clients that servers have announced, because their lines lack them.
  *
- * A line `server.1=localhost:2888:3888` does not say where clients connect, and no line has the secure port.  Servers
+ * A line `server.1=localhost:2888:3888` does not say where clients connect, and few have the secure port.  Servers
  * announce theirs with their votes (server/port_notice.c).  A client that sends ZK_CLIENT_PORTS_QUESTION gets the
  * answer to `srvr` with one more line, which other servers and earlier releases leave out:
  *

@@ -1,7 +1,7 @@
-/* member.c -- parses the addresses, role and client port of one server.
+/* member.c -- parses the addresses, role and client ports of one server.
  *
  * Unlike upstream, blanks around a value are dropped; everything else that upstream refuses is
- * refused with the same text.
+ * refused with the same text.  The secure client port is that of upstream's 3.10.
  *
  * Facts: QuorumPeer.QuorumServer, ConfigUtils.getHostAndPort. */
 #include "membership/member.h"
@@ -18,7 +18,7 @@
 #define WRONG_FORM                                                                                 \
     "%s does not have the form server_config or server_config;client_config where server_config "  \
     "is the pipe separated list of host:port:port or host:port:port:type and client_config is "    \
-    "port or host:port"
+    "port or host:port; a secure client port may follow after a second semicolon"
 
 bool zk_member_is_reached(const zk_member_t *member)
 {
@@ -95,6 +95,25 @@ const char *zk_member_client_host(const zk_member_t *member)
                : member->addresses[0].host;
 }
 
+const char *zk_member_secure_host(const zk_member_t *member)
+{
+    const char *host = member->secure_host;
+
+    if (host == NULL || (zk_host_is_loopback(host) && !zk_host_is_loopback(member->addresses[0].host)))
+        return NULL;
+    return zk_host_is_wildcard(host) ? member->addresses[0].host : host;
+}
+
+bool zk_member_has_port(const zk_member_t *member, bool secure)
+{
+    return secure ? member->secure_host != NULL : member->client_port >= 0;
+}
+
+bool zk_member_needs_tls(const zk_member_t *member)
+{
+    return zk_member_secure_host(member) != NULL && (member->client_port < 0 || zk_member_is_client_local(member));
+}
+
 typedef struct member_reader {
     int64_t sid;       /* for messages, as the next */
     const char *whole; /* the value being read */
@@ -154,7 +173,8 @@ static apr_status_t read_port(member_reader_t *reader, const char *host, const c
     return APR_SUCCESS;
 }
 
-static apr_status_t read_client(member_reader_t *reader, zk_member_t *member, const char *text)
+/* Read TEXT, [host:]port. */
+static apr_status_t read_client(member_reader_t *reader, const char **host, int32_t *port, const char *text)
 {
     apr_array_header_t *pieces = NULL;
     apr_status_t rv = host_and_ports(reader, zk_value_trim(text, reader->pool), &pieces);
@@ -163,11 +183,8 @@ static apr_status_t read_client(member_reader_t *reader, zk_member_t *member, co
         return rv;
     if (pieces->nelts > 2)
         return zk_note(reader->note, ZK_E_CONFIG, WRONG_FORM, reader->whole);
-    member->client_host = pieces->nelts == 2 && *piece(pieces, 0) != '\0'
-                              ? zk_host_plain(piece(pieces, 0), reader->pool)
-                              : "0.0.0.0";
-    return read_port(reader, member->client_host, piece(pieces, pieces->nelts - 1),
-                     &member->client_port);
+    *host = pieces->nelts == 2 && *piece(pieces, 0) != '\0' ? zk_host_plain(piece(pieces, 0), reader->pool) : "0.0.0.0";
+    return read_port(reader, *host, piece(pieces, pieces->nelts - 1), port);
 }
 
 static apr_status_t read_role(member_reader_t *reader, const char *text, bool *observer)
@@ -262,16 +279,18 @@ apr_status_t zk_member_parse(zk_member_t *member, int64_t sid, const char *text,
                              apr_pool_t *pool, zk_note_t *note)
 {
     member_reader_t reader = {sid, text, multi_address, -1, pool, note};
-    apr_array_header_t *halves = zk_value_split(text, ';', pool);
+    apr_array_header_t *parts = zk_value_split(text, ';', pool);
     apr_status_t rv = APR_SUCCESS;
 
     *member = (zk_member_t){.sid = sid, .client_port = -1, .weight = 1};
-    if (halves->nelts > 2)
+    if (parts->nelts > 3)
         return zk_note(note, ZK_E_CONFIG, WRONG_FORM, text);
-    if (halves->nelts == 2)
-        rv = read_client(&reader, member, piece(halves, 1));
+    if (parts->nelts == 2 || (parts->nelts == 3 && *zk_value_trim(piece(parts, 1), pool) != '\0'))
+        rv = read_client(&reader, &member->client_host, &member->client_port, piece(parts, 1));
+    if (rv == APR_SUCCESS && parts->nelts == 3)
+        rv = read_client(&reader, &member->secure_host, &member->secure_port, piece(parts, 2));
     if (rv == APR_SUCCESS)
-        rv = read_addresses(&reader, member, piece(halves, 0));
+        rv = read_addresses(&reader, member, piece(parts, 0));
     member->is_observer = reader.role == 1;
     return rv;
 }

@@ -21,6 +21,8 @@ typedef struct zk_member {
     const zk_member_address_t *addresses; /* sorted by host */
     const char *client_host;              /* NULL: client address unknown */
     int32_t client_port;                  /* -1 with it */
+    const char *secure_host;              /* of the port for clients with TLS; NULL: the line has none */
+    int32_t secure_port;                  /* 0 with it */
     bool has_group, has_weight;           /* a line of the list names this server */
     int64_t group;
     int64_t weight; /* 1 unless set; a server with weight 0 is never elected */
@@ -50,9 +52,19 @@ bool zk_member_is_client_local(const zk_member_t *member);
  * is unknown, or only its own machine reaches it. */
 const char *zk_member_client_host(const zk_member_t *member);
 
+/* The same for the secure client address, if MEMBER has one that other machines reach; else NULL. */
+const char *zk_member_secure_host(const zk_member_t *member);
+
+/* Does the line of MEMBER have the SECURE, or else the plain, port for clients? */
+bool zk_member_has_port(const zk_member_t *member, bool secure);
+
+/* Can clients of other machines reach MEMBER only with TLS, as far as its line tells? */
+bool zk_member_needs_tls(const zk_member_t *member);
+
 /* Parse TEXT, the value of server.SID, into MEMBER, with memory from POOL:
  *
- *   ADDRESS[|ADDRESS...][;[CLIENTHOST:]CLIENTPORT]    ADDRESS = host:quorumPort:electionPort[:role]
+ *   ADDRESS[|ADDRESS...][;[CLIENT][;SECURECLIENT]]    ADDRESS = host:quorumPort:electionPort[:role]
+ *                                                     CLIENT, SECURECLIENT = [host:]port
  *
  * Several addresses are refused unless MULTI_ADDRESS.  Fails with ZK_E_CONFIG and upstream's text in
  * NOTE. */

@@ -51,16 +51,25 @@ static void print_addresses(zk_buffer_t *out, const zk_member_t *member, apr_poo
     }
 }
 
+/* A semicolon, and the address for clients unless HOST is NULL. */
+static void print_client(zk_buffer_t *out, const char *host, int32_t port, apr_pool_t *pool)
+{
+    zk_buffer_printf(out, ";");
+    if (host == NULL)
+        return;
+    print_host(out, zk_host_in_full(host, pool));
+    zk_buffer_printf(out, ":%" PRId32, port);
+}
+
 static void print_member(zk_buffer_t *out, const zk_member_t *member, apr_pool_t *pool)
 {
     zk_buffer_printf(out, "server.%" PRId64 "=", member->sid);
     print_addresses(out, member, pool);
     zk_buffer_printf(out, ":%s", member->is_observer ? "observer" : "participant");
-    if (member->client_port >= 0) {
-        zk_buffer_printf(out, ";");
-        print_host(out, zk_host_in_full(member->client_host, pool));
-        zk_buffer_printf(out, ":%" PRId32, member->client_port);
-    }
+    if (member->client_port >= 0 || member->secure_host != NULL)
+        print_client(out, member->client_host, member->client_port, pool);
+    if (member->secure_host != NULL)
+        print_client(out, member->secure_host, member->secure_port, pool);
     zk_buffer_printf(out, "\n");
 }
 

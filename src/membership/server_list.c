@@ -26,6 +26,7 @@ static void own(zk_member_t *member, apr_pool_t *pool)
     }
     member->addresses = addresses;
     member->client_host = apr_pstrdup(pool, member->client_host);
+    member->secure_host = apr_pstrdup(pool, member->secure_host);
 }
 
 static void find_voters(zk_server_list_t *list)
@@ -113,4 +114,12 @@ const zk_member_t *zk_server_list_find(const zk_server_list_t *list, int64_t sid
             high = middle - 1;
     }
     return NULL;
+}
+
+bool zk_server_list_has_secure_ports(const zk_server_list_t *list)
+{
+    for (int32_t i = 0; i < list->count; i++)
+        if (list->members[i].secure_host != NULL)
+            return true;
+    return false;
 }

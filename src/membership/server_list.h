@@ -62,6 +62,10 @@ void zk_server_list_release(const zk_server_list_t *list);
 /* The member with SID, or NULL. */
 const zk_member_t *zk_server_list_find(const zk_server_list_t *list, int64_t sid);
 
+/* Does a line of LIST have a secure client port?  Neither Paddock 0.1.0 nor ZooKeeper before 3.10 can parse such a
+ * list. */
+bool zk_server_list_has_secure_ports(const zk_server_list_t *list);
+
 /* ---- wildcards.c ---- */
 
 /* LIST with the hosts that KNOWN has for its wildcard addresses.  Server *SELF (NULL: none) keeps the addresses that it

@@ -8,6 +8,8 @@
  * Facts: upstream ZKDatabase.initConfigInZKDatabase, PrepRequestProcessor (reconfig). */
 #include "replica/config_node.h"
 
+#include <inttypes.h>
+
 #include "base/log.h"
 #include "base/mutation.h"
 #include "membership/change.h"
@@ -56,6 +58,30 @@ bool zk_replica_may_reconfigure(const zk_replica_t *replica, const zk_identities
                          : zk_acl_allows(&replica->options.auth, zk_znode_acl(znode), ZK_PERM_WRITE, identities);
 }
 
+/* May NEXT have its secure client ports?  Neither Paddock 0.1.0 nor Java before 3.10 can parse such a list, and the
+ * first would ack it and go on with the old one.  They offer no features, which does not tell them from Java 3.10.  The
+ * first such list needs word from every voter; an observer that is not connected here cannot be asked. */
+static bool admits_secure_ports(const zk_replica_t *replica, const zk_server_list_t *next, zk_note_t *note)
+{
+    bool is_first = !zk_server_list_has_secure_ports(zk_zab_servers(replica->zab));
+
+    if (!zk_server_list_has_secure_ports(next))
+        return true;
+    for (int32_t i = 0; i < next->count; i++) {
+        const zk_member_t *member = &next->members[i];
+        uint32_t features = 0;
+        uint64_t link;
+        bool follows = zk_zab_find_learner(replica->zab, member->sid, &link, &features);
+
+        if (member->sid == replica->options.zab.self || (follows ? features != 0 : !is_first || member->is_observer))
+            continue;
+        zk_note(note, APR_SUCCESS, "server %" PRId64 " %s, so it may not understand secure client ports in the list",
+                member->sid, follows ? "is not Paddock 0.2.0 or later" : "does not follow this leader");
+        return false;
+    }
+    return true;
+}
+
 /* Check that the ensemble can change to NEXT now, and fill the txn's BODY. */
 static zk_code_t approve(zk_replica_t *replica, const zk_requester_t *requester,
                          const zk_server_list_t *next, zk_txn_body_t *body, zk_note_t *note)
@@ -77,6 +103,8 @@ static zk_code_t approve(zk_replica_t *replica, const zk_requester_t *requester,
         zk_note(note, APR_SUCCESS, "no permission to write %s", config_path);
         return ZK_CODE_NO_AUTH;
     }
+    if (!admits_secure_ports(replica, next, note))
+        return ZK_CODE_BAD_ARGUMENTS;
     body->set_data.path = zk_str(config_path);
     body->set_data.data = zk_str_n(zk_arena_copy(replica->arena, next->text.data, size), size);
     body->set_data.version = -1;

@@ -21,6 +21,7 @@
 #include "server/limits.h"
 #include "server/load.h"
 #include "server/member_epochs.h"
+#include "server/server_list.h"
 #include "server/settings.h"
 #include "server/space.h"
 #include "store/held.h"
@@ -56,10 +57,8 @@ static apr_status_t open_port(zk_server_t *server, zk_note_t *note)
         return rv;
     zk_net_set_woke(server->net, woke);
     zk_net_set_proved(server->net, zk_server_client_proved);
-    server->client_port = server->config->client_port;
-    server->client_host = server->config->client_address;
-    if (server->client_host != NULL && zk_host_is_wildcard(server->client_host))
-        server->client_host = NULL;
+    server->plain = zk_server_address(server->config->client_address, server->config->client_port);
+    server->secure = zk_server_address(server->config->secure_client_address, server->config->secure_client_port);
     return zk_settings_listen(server->net, server->config, &server->port, &server->secure_port,
                               note);
 }
@@ -230,6 +229,7 @@ static apr_status_t release(void *baton)
     zk_audit_log_stop(server->audit);
     zk_actions_free(&server->actions);
     zk_server_list_release(server->servers);
+    zk_server_list_release(server->saved);
     return APR_SUCCESS;
 }
 
@@ -271,7 +271,7 @@ static apr_status_t put_together(zk_server_t *server, int *exit_code, zk_note_t 
     server->source =
         zk_source_create(config, server->store, server->replica, server->net, server->pool);
     zk_source_set_ports(server->source, server->port, server->secure_port);
-    zk_source_set_client_host(server->source, server->client_host);
+    zk_source_set_client_host(server->source, server->plain.host);
     log_created(server, &replica_options);
     zk_server_read_clocks(server);
     rv = zk_inquiries_create(&server->inquiries, wake, server, server->pool);
@@ -301,7 +301,7 @@ apr_status_t zk_server_create(zk_server_t **out, const zk_config_t *config, int 
     zk_limits_open(config);
     server->config = config;
     server->servers = zk_server_list_hold(config->servers);
-    server->saved_version = config->servers->version;
+    server->saved = zk_server_list_hold(config->servers);
     server->pool = pool;
     server->backup = zk_backup_create(server);
     zk_actions_init(&server->actions);

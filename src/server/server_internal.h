@@ -40,6 +40,12 @@
 #include "server/admin_facts.h"
 #include "store/store.h"
 
+/* A port for clients, as configured or in the list. */
+typedef struct zk_server_address {
+    const char *host; /* NULL: every address */
+    int32_t port;     /* -1: there is none; 0: any */
+} zk_server_address_t;
+
 struct zk_server {
     const zk_config_t *config;
     apr_pool_t *pool;
@@ -48,9 +54,8 @@ struct zk_server {
     zk_net_t *net;
     zk_peers_t *peers;         /* NULL: standalone */
     zk_server_list_t *servers; /* the list in force */
-    const char *client_host;   /* where clients are accepted; NULL: every address */
-    int32_t client_port;       /* as configured, or in the list */
-    int64_t saved_version;     /* of the list that the configuration's files have */
+    zk_server_address_t plain, secure; /* where clients are accepted */
+    zk_server_list_t *saved;   /* the list that the configuration's files have */
     int32_t save_pause_ms;     /* before they are written again; 0: they were not in use */
     int64_t next_save_ms;
     uint64_t leader_link;      /* the last one that was made */

@@ -1,5 +1,5 @@
 /* server_list.c -- takes over another list of servers while the server runs: links, files and the
- * port for clients. */
+ * ports for clients. */
 #include "server/server_list.h"
 
 #include <string.h>
@@ -32,10 +32,13 @@ static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_
     apr_pool_t *scratch;
 
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
-    if (servers->version != server->saved_version)
-        rv = zk_config_save_servers(server->config, servers, scratch, &note);
+    if (servers->version != server->saved->version)
+        rv = zk_config_save_servers(server->config, server->saved, servers, scratch, &note);
     if (rv == APR_SUCCESS) {
-        server->saved_version = servers->version;
+        zk_server_list_t *saved = zk_server_list_hold(servers);
+
+        zk_server_list_release(server->saved);
+        server->saved = saved;
         rv = zk_config_save_next(server->config, next, scratch, &note);
     }
     apr_pool_destroy(scratch);
@@ -58,51 +61,114 @@ void zk_server_save_servers(zk_server_t *server)
 {
     if (server->save_pause_ms == 0)
         return;
-    if (server->servers->version != server->saved_version && plat_file_is_in_use(server->config->file))
+    if (server->servers->version != server->saved->version && plat_file_is_in_use(server->config->file))
         put_off_saving(server);
     else
         save(server, server->servers, zk_zab_next_servers(zk_replica_zab(server->replica)));
 }
 
-/* ---- the port for clients ---- */
+/* ---- the ports for clients ---- */
 
-static apr_status_t listen_at(zk_server_t *server, const char *host, int32_t port, zk_note_t *note)
+zk_server_address_t zk_server_address(const char *host, int32_t port)
 {
-    return zk_net_listen(server->net, host, (uint16_t)port, server->config->listen_backlog,
-                         zk_settings_client_layer(server->config), &server->port, note);
+    return (zk_server_address_t){host == NULL || zk_host_is_wildcard(host) ? NULL : host, port};
 }
 
-/* Do A and B name the same listening address?  NULL means all addresses of this machine. */
-static bool is_same_host(const char *a, const char *b)
+/* One of the two ports, while the list changes. */
+typedef struct port_move {
+    const char *name;
+    const zk_layer_t *layer;
+    zk_server_address_t *address; /* the server's */
+    uint16_t *bound;              /* the same; 0: it is closed */
+    zk_server_address_t wanted;
+} port_move_t;
+
+static bool moves(const port_move_t *move)
 {
-    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+    const char *a = move->address->host, *b = move->wanted.host;
+
+    return move->address->port != move->wanted.port || (a == NULL || b == NULL ? a != b : strcmp(a, b) != 0);
 }
 
-/* Accept clients at the address that the list gives this server, SELF, if that is another one than
- * before.  Present connections stay. */
-static void move_client_port(zk_server_t *server, const zk_member_t *self)
+static void close_old(zk_server_t *server, const port_move_t *move)
+{
+    if (!moves(move))
+        return;
+    if (move->wanted.port < 0)
+        zk_info("The %s for clients is closed: the server list has it no longer", move->name);
+    else
+        zk_info("The %s for clients moves to %s:%d", move->name,
+                move->wanted.host != NULL ? move->wanted.host : "0.0.0.0", move->wanted.port);
+    if (*move->bound != 0)
+        zk_net_close_port(server->net, *move->bound);
+    *move->bound = 0;
+}
+
+static bool listen_at(zk_server_t *server, const port_move_t *move, zk_server_address_t address, zk_note_t *note)
+{
+    return address.port < 0 || zk_net_listen(server->net, address.host, (uint16_t)address.port,
+                                             server->config->listen_backlog, move->layer, move->bound,
+                                             note) == APR_SUCCESS;
+}
+
+static void open_new(zk_server_t *server, const port_move_t *move)
 {
     zk_note_t note = {""};
-    const char *host;
 
-    if (self == NULL || self->client_port < 0)
+    if (!moves(move))
         return;
-    host = zk_host_is_wildcard(self->client_host) ? NULL : self->client_host;
-    if (self->client_port == server->client_port && is_same_host(host, server->client_host))
-        return;
-    zk_info("The port for clients moves to %s:%d", self->client_host, self->client_port);
-    if (server->port != 0)
-        zk_net_close_port(server->net, server->port);
-    if (listen_at(server, host, self->client_port, &note) == APR_SUCCESS) {
-        server->client_host = apr_pstrdup(server->pool, host);
-        server->client_port = self->client_port;
+    if (listen_at(server, move, move->wanted, &note)) {
+        *move->address = (zk_server_address_t){apr_pstrdup(server->pool, move->wanted.host), move->wanted.port};
+    } else if (move->address->port < 0) {
+        zk_error("%s: the %s for clients stays closed", note.text, move->name);
     } else {
-        zk_error("%s; clients are accepted at port %d as before", note.text, server->client_port);
-        if (listen_at(server, server->client_host, server->client_port, &note) != APR_SUCCESS)
+        zk_error("%s; clients are accepted at port %d as before", note.text, move->address->port);
+        if (!listen_at(server, move, *move->address, &note))
             zk_error("%s: no client can connect", note.text);
     }
+}
+
+/* Where the SECURE or plain port is to be under the list SERVERS, which has SELF for this server. */
+static zk_server_address_t wanted_address(const zk_server_t *server, const zk_server_list_t *servers,
+                                          const zk_member_t *self, bool secure)
+{
+    if (zk_member_has_port(self, secure))
+        return secure ? zk_server_address(self->secure_host, self->secure_port)
+                      : zk_server_address(self->client_host, self->client_port);
+    if (zk_config_closes_port(server->config, server->servers, servers, secure))
+        return zk_server_address(NULL, -1);
+    return secure ? server->secure : server->plain;
+}
+
+/* Accept clients where the list SERVERS says.  Present connections stay.  Both ports are closed before one is opened,
+ * since one may get the number of the other. */
+static void move_client_ports(zk_server_t *server, const zk_server_list_t *servers)
+{
+    const zk_config_t *config = server->config;
+    const zk_member_t *self = zk_server_list_find(servers, config->server_id);
+    port_move_t plain = {"port", zk_settings_client_layer(config), &server->plain, &server->port, server->plain};
+    port_move_t secure = {"secure port", NULL, &server->secure, &server->secure_port, server->secure};
+
+    if (self == NULL)
+        return;
+    if (self->secure_host != NULL && config->client_tls == NULL) {
+        zk_error("The server list gives this server the secure client port %d, which stays closed: set "
+                 "ssl.keyStore.location and ssl.trustStore.location, and restart it",
+                 self->secure_port);
+        if (self->client_port < 0)
+            return; /* it would have no port at all */
+    }
+    plain.wanted = wanted_address(server, servers, self, false);
+    if (config->client_tls != NULL) {
+        secure.layer = zk_tls_layer(config->client_tls);
+        secure.wanted = wanted_address(server, servers, self, true);
+    }
+    close_old(server, &plain);
+    close_old(server, &secure);
+    open_new(server, &plain);
+    open_new(server, &secure);
     zk_source_set_ports(server->source, server->port, server->secure_port);
-    zk_source_set_client_host(server->source, server->client_host);
+    zk_source_set_client_host(server->source, server->plain.host);
 }
 
 /* Links and files get the lists with the hosts that this server knows: a wildcard address in the line of another server
@@ -119,7 +185,7 @@ void zk_server_use_servers(zk_server_t *server)
 
     zk_peers_use_servers(server->peers, servers, next);
     save(server, servers, proposed);
-    move_client_port(server, zk_server_list_find(servers, self));
+    move_client_ports(server, servers);
     zk_source_set_quorum_size(server->source, servers->voters_count);
     zk_server_list_release(next);
     zk_server_list_release(server->servers);

@@ -11,4 +11,7 @@ void zk_server_use_servers(zk_server_t *server);
 /* Write the lists to the files of the configuration, if another program has prevented that. */
 void zk_server_save_servers(zk_server_t *server);
 
+/* PORT at HOST, which may be NULL or a wildcard. */
+zk_server_address_t zk_server_address(const char *host, int32_t port);
+
 #endif

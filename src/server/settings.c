@@ -238,8 +238,7 @@ int zk_settings_retain_count(const zk_config_t *config)
 
 int64_t zk_settings_purge_interval_ms(const zk_config_t *config)
 {
-    return config->purge_interval_hours <= 0 ? 0
-                                             : (int64_t)config->purge_interval_hours * 3600 * 1000;
+    return config->purge_interval_ms > 0 ? config->purge_interval_ms : 0;
 }
 
 bool zk_settings_purges_often(const zk_config_t *config)

@@ -61,7 +61,7 @@ static void print_config(zk_shell_t *shell, zk_str_t data)
     zk_buffer_append(&shell->out, "\n", 1);
 }
 
-/* `VERSION HOST:PORT,...`: where clients connect. */
+/* `VERSION HOST:PORT,...`: where clients connect without TLS. */
 static void print_client_config(zk_shell_t *shell, zk_str_t data)
 {
     apr_array_header_t *lines = sort_lines(shell, data);
@@ -78,7 +78,7 @@ static void print_client_config(zk_shell_t *shell, zk_str_t data)
             version = line + 8;
         if (strncmp(line, "server.", 7) != 0)
             continue;
-        client = client == NULL ? "" : client + 1;
+        client = client == NULL ? "" : apr_pstrndup(shell->scratch, client + 1, strcspn(client + 1, ";"));
         if (*client != '\0' && strchr(client, ':') == NULL)
             client = apr_pstrcat(shell->scratch, "0.0.0.0:", client, NULL);
         list = apr_pstrcat(shell->scratch, list, is_first ? "" : ",", client, NULL);
@@ -213,6 +213,7 @@ static const char *find_wrong_change(zk_shell_t *shell, zk_reconfig_request_t re
     static const char *const remedies[] = {"", " (one is enough with standaloneEnabled=false)",
                                            " (several need multiAddress.enabled=true)"};
     const char *cause = NULL;
+    bool has_secure_ports = false;
     zk_server_list_t *list = NULL;
     zk_note_t note = {""};
     zk_str_t text;
@@ -227,9 +228,14 @@ static const char *find_wrong_change(zk_shell_t *shell, zk_reconfig_request_t re
 
             if (zk_change_apply(&next, list, &request, &rules[i], 0, &note) != ZK_CODE_OK)
                 cause = apr_pstrcat(shell->scratch, note.text, remedies[i], NULL);
+            else
+                has_secure_ports = zk_server_list_has_secure_ports(next);
             zk_server_list_release(next);
         }
     zk_server_list_release(list);
+    if (cause == NULL && has_secure_ports)
+        return "secure client ports in the list need Paddock 0.2.0 or later on all servers, and the first one needs "
+               "all voters running; the log of the leader says more";
     return cause != NULL ? cause : "the log of the leader says why";
 }
 

@@ -22,8 +22,7 @@
 
 enum { ANSWER_MS_MAX = 1000, SESSION_MS_MAX = 3000, STEP_MS = 100 };
 
-/* Can no server but MEMBER have PORT on its host?  BY_TLS: the ports in the list are for plain
- * connections, and do not tell servers apart. */
+/* Can no server but MEMBER have PORT on its host?  BY_TLS: it is a secure one. */
 static bool is_alone(const zk_server_list_t *list, const zk_member_t *member, int32_t port,
                      bool by_tls)
 {
@@ -31,7 +30,8 @@ static bool is_alone(const zk_server_list_t *list, const zk_member_t *member, in
 
     for (i = 0; i < list->count; i++) {
         const zk_member_t *other = &list->members[i];
-        bool is_elsewhere = !by_tls && other->client_port > 0 && other->client_port != port;
+        int32_t listed = by_tls ? other->secure_port : other->client_port;
+        bool is_elsewhere = listed > 0 && listed != port;
 
         if (other != member && !is_elsewhere &&
             strcmp(other->addresses[0].host, member->addresses[0].host) == 0)
@@ -48,9 +48,11 @@ static int32_t port_of(zk_shell_t *shell, const zk_server_list_t *list, const zk
     int32_t own =
         connected != NULL && is_alone(list, member, connected->port, by_tls) ? connected->port : 0;
 
+    if (by_tls && member->secure_port > 0)
+        return zk_member_secure_host(member) != NULL ? member->secure_port : 0;
     if (by_tls)
         return member->sid < 0 ? member->client_port : own; /* below 0: as given with -server */
-    if (zk_member_is_client_local(member))
+    if (zk_member_is_client_local(member) || zk_member_needs_tls(member))
         return 0;
     return member->client_port > 0 ? member->client_port : shell->connector.layer == NULL ? own : 0;
 }
@@ -61,7 +63,7 @@ static int32_t announced_port_of(zk_shell_t *shell, const zk_server_list_t *list
 {
     int32_t port = zk_client_ports_find(announced, list, member, by_tls);
 
-    if (!by_tls && member->client_port > 0)
+    if ((by_tls ? member->secure_port : member->client_port) > 0)
         return 0;
     return port != port_of(shell, list, member, by_tls) ? port : 0;
 }
@@ -76,7 +78,8 @@ static void ask_rest(zk_shell_t *shell, const zk_server_list_t *list, zk_member_
     int32_t i;
 
     for (i = 0; i < list->count; i++) {
-        const char *host = zk_member_client_host(&list->members[i]);
+        const char *secure_host = by_tls ? zk_member_secure_host(&list->members[i]) : NULL;
+        const char *host = secure_host != NULL ? secure_host : zk_member_client_host(&list->members[i]);
         int32_t port = announced != NULL ? announced_port_of(shell, list, &list->members[i], announced, by_tls)
                                          : port_of(shell, list, &list->members[i], by_tls);
 
@@ -137,7 +140,9 @@ static void ask_members(zk_shell_t *shell, const zk_server_list_t *list,
     zk_client_ports_t announced;
 
     for (int32_t i = 0; i < list->count; i++)
-        answers[i].why = "its line in the list has no address at which clients reach it";
+        answers[i].why = zk_member_needs_tls(&list->members[i])
+                             ? "its line in the list has only a secure port; ask with --tls"
+                             : "its line in the list has no address at which clients reach it";
     if (shell->connector.layer != NULL)
         ask_rest(shell, list, answers, NULL, true);
     ask_rest(shell, list, answers, NULL, false);

@@ -23,8 +23,8 @@ static const char *port_of(const zk_instance_t *instance)
 {
     const char *port = zk_verb_client_port(instance);
 
-    if (port == NULL)
-        port = zk_instance_value(instance, "secureClientPort");
+    if (port == NULL && instance->survey.config->secure_client_port >= 0)
+        port = apr_itoa(instance->pool, instance->survey.config->secure_client_port);
     return port != NULL ? port : "?";
 }
 

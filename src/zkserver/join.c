@@ -103,7 +103,7 @@ static bool prepare(zk_join_t *join)
         return false;
     zk_join_say(join, "this is server %" PRId64 " at %s (ports %d and %d, clients %d)",
                 join->self.sid, join->self.host, join->self.quorum_port, join->self.election_port,
-                join->self.client_port);
+                join->self.client_port >= 0 ? join->self.client_port : join->self.secure_port);
     zk_join_tell_clients(join);
     if (zk_instance_process(join->instance, NULL) != 0 ||
         zk_instance_holds_lock(join->data_dir, join->pool))
@@ -209,10 +209,10 @@ static bool find_membership(zk_join_t *join)
         .host = listed->addresses[0].host,
         .quorum_port = listed->addresses[0].quorum_port,
         .election_port = listed->addresses[0].election_port,
-        .client_host = zk_joiner_client_host(listed->client_port > 0 ? listed->client_host
-                                                                     : config->client_address),
-        .client_port = listed->client_port > 0 ? listed->client_port : config->client_port,
+        .client_host = zk_joiner_client_host(config->client_address),
+        .client_port = config->client_port,
         .is_observer = join->plan->is_observer};
+    zk_joiner_take_ports(&join->self, listed);
     zk_join_say(join, "this is server %" PRId64 " of the ensemble already", listed->sid);
     return true;
 }

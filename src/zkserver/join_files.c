@@ -84,6 +84,7 @@ static const char *config_lines(const zk_join_t *join, const char *list_lines, c
     const char *answer =
         join->remote != NULL ? zk_remote_list_ask(join->remote, "conf", join->pool) : NULL;
     const char *client_host = join->self.client_host;
+    bool has_port = join->self.client_port >= 0;
     bool ran_alone = join->remote == NULL && join->instance->survey.config->entries->nelts > 0;
     /* A server that ran alone keeps its tickTime, which is 3000 if its file has none. */
     const char *tick_ms = ran_alone ? "3000" : "2000";
@@ -93,10 +94,10 @@ static const char *config_lines(const zk_join_t *join, const char *list_lines, c
                     common_line(join, answer, "initLimit", "10"),
                     common_line(join, answer, "syncLimit", "5"), NULL);
 
-    if (zk_instance_value(join->instance, "clientPort") != NULL || !is_port_listed(join))
+    if (has_port && (zk_instance_value(join->instance, "clientPort") != NULL || !is_port_listed(join)))
         text = apr_psprintf(join->pool, "%sclientPort=%d\n", text, join->self.client_port);
-    if (zk_instance_value(join->instance, "clientPortAddress") != NULL ||
-        (client_host != NULL && !is_port_listed(join)))
+    if (has_port && (zk_instance_value(join->instance, "clientPortAddress") != NULL ||
+                     (client_host != NULL && !is_port_listed(join))))
         text =
             apr_pstrcat(join->pool, text,
                         "clientPortAddress=", client_host != NULL ? client_host : "", "\n", NULL);

@@ -33,14 +33,19 @@ bool zk_join_refuse(const zk_join_t *join, const char *format, ...)
 /* The port for TLS, if no other one takes clients of other machines; NULL: another one does, or none. */
 static const char *only_port(const zk_join_t *join)
 {
-    return join->self.client_host != NULL && zk_own_address_is_loopback(join->self.client_host)
-               ? zk_instance_value(join->instance, "secureClientPort")
-               : NULL;
+    const zk_joiner_t *self = &join->self;
+
+    if (self->client_port >= 0 && (self->client_host == NULL || !zk_own_address_is_loopback(self->client_host)))
+        return NULL;
+    return self->secure_port > 0 ? apr_itoa(join->pool, self->secure_port)
+                                 : zk_instance_value(join->instance, "secureClientPort");
 }
 
 void zk_join_tell_clients(const zk_join_t *join)
 {
-    if (only_port(join) != NULL)
+    if (only_port(join) != NULL && join->self.client_port < 0)
+        zk_join_say(join, "clients connect with TLS to port %s", only_port(join));
+    else if (only_port(join) != NULL)
         zk_join_say(join,
                     "clients connect with TLS to port %s; port %d is for those of this machine",
                     only_port(join), join->self.client_port);

@@ -117,11 +117,25 @@ static const char *choose_client_host(const zk_join_t *join)
 {
     const char *given = join->instance->survey.config->client_address;
     bool has_tls = (join->remote != NULL && join->remote->connector.layer != NULL) ||
-                   zk_instance_value(join->instance, "secureClientPort") != NULL;
+                   join->instance->survey.config->secure_client_port >= 0;
 
     if (given != NULL)
         return zk_joiner_client_host(zk_host_plain(given, join->pool));
     return has_tls && zk_verb_client_port(join->instance) == NULL ? "127.0.0.1" : NULL;
+}
+
+/* The secure port of this server's file goes into its line only where the list has such ports: some servers and clients
+ * cannot read them. */
+static void choose_secure_port(zk_join_t *join)
+{
+    const zk_config_t *config = join->instance->survey.config;
+    const char *host = config->secure_client_address;
+
+    if (join->remote == NULL || !zk_server_list_has_secure_ports(join->remote->servers) ||
+        config->secure_client_port <= 0)
+        return;
+    join->self.secure_host = host != NULL ? zk_joiner_client_host(zk_host_plain(host, join->pool)) : NULL;
+    join->self.secure_port = config->secure_client_port;
 }
 
 static const char *guess_host(const zk_join_t *join)
@@ -147,6 +161,7 @@ bool zk_join_choose_place(zk_join_t *join, bool tests_client)
     join->self.is_observer = plan->is_observer;
     join->self.client_host = choose_client_host(join);
     join->self.client_port = choose_client_port(join);
+    choose_secure_port(join);
     join->self.quorum_port = plan->quorum_port != 0 ? plan->quorum_port : QUORUM_PORT_DEFAULT;
     join->self.election_port =
         plan->election_port != 0 ? plan->election_port : ELECTION_PORT_DEFAULT;
@@ -169,10 +184,7 @@ bool zk_join_choose_id(zk_join_t *join)
         join->self.sid = replaced->sid;
         join->self.host = replaced->addresses[0].host;
         join->self.is_observer = replaced->is_observer;
-        if (replaced->client_port > 0) {
-            join->self.client_host = zk_joiner_client_host(replaced->client_host);
-            join->self.client_port = replaced->client_port;
-        }
+        zk_joiner_take_ports(&join->self, replaced);
         return true;
     }
     if (join->plan->replaces)

@@ -53,6 +53,8 @@ static const char *ask_role(const zk_join_t *join)
 {
     zk_ask_t *ask = apr_pcalloc(join->pool, sizeof(*ask));
 
+    if (join->self.client_port < 0)
+        return zk_verb_mode(join->instance, join->pool); /* with TLS */
     ask->host = join->self.client_host != NULL ? join->self.client_host : join->self.host;
     ask->port = (uint16_t)join->self.client_port;
     zk_ask_servers(ask, 1, "srvr", ASK_MS_MAX, join->pool);

@@ -46,14 +46,17 @@ static const char *explain(const zk_remote_list_t *remote, int64_t sid, zk_code_
     return apr_pstrdup(remote->pool, note->text);
 }
 
-/* Does one of the servers of REMOTE lead?  The list has no ports for TLS: there, one that serves is enough. */
+/* Does one of the servers of REMOTE lead?  Where some need TLS, one that serves is enough. */
 static bool has_leader(const zk_remote_list_t *remote, apr_pool_t *pool)
 {
     const zk_server_list_t *list = remote->servers;
     zk_ask_t *asks = apr_pcalloc(pool, (apr_size_t)(list->count + 1) * sizeof(*asks));
+    bool needs_tls = remote->connector.layer != NULL;
     int32_t i;
 
-    if (remote->connector.layer != NULL)
+    for (i = 0; i < list->count; i++)
+        needs_tls = needs_tls || zk_member_needs_tls(&list->members[i]);
+    if (needs_tls)
         return zk_ask_line(zk_remote_list_ask(remote, "srvr", pool), "Mode: ", pool) != NULL;
     for (i = 0; i < list->count; i++) {
         asks[i].host = zk_member_client_host(&list->members[i]);

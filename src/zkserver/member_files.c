@@ -35,14 +35,27 @@ static const char *before_port(const char *host, apr_pool_t *pool)
     return apr_psprintf(pool, strchr(host, ':') != NULL ? "[%s]:" : "%s:", host);
 }
 
+void zk_joiner_take_ports(zk_joiner_t *joiner, const zk_member_t *member)
+{
+    joiner->secure_host = zk_joiner_client_host(member->secure_host);
+    joiner->secure_port = member->secure_port;
+    if (member->client_port > 0 || member->secure_port > 0) {
+        joiner->client_host = zk_joiner_client_host(member->client_host);
+        joiner->client_port = member->client_port;
+    }
+}
+
+static const char *client_part(const char *host, int32_t port, apr_pool_t *pool)
+{
+    return apr_psprintf(pool, ";%s%d", host != NULL ? before_port(host, pool) : "", port);
+}
+
 const char *zk_joiner_line(const zk_joiner_t *joiner, bool is_observer, apr_pool_t *pool)
 {
-    const char *client_host = joiner->client_host;
-
-    return apr_psprintf(
-        pool, "%s%d:%d:%s;%s%d", before_port(joiner->host, pool), joiner->quorum_port,
-        joiner->election_port, is_observer ? "observer" : "participant",
-        client_host != NULL ? before_port(client_host, pool) : "", joiner->client_port);
+    return apr_psprintf(pool, "%s%d:%d:%s%s%s", before_port(joiner->host, pool), joiner->quorum_port,
+                        joiner->election_port, is_observer ? "observer" : "participant",
+                        joiner->client_port >= 0 ? client_part(joiner->client_host, joiner->client_port, pool) : ";",
+                        joiner->secure_port > 0 ? client_part(joiner->secure_host, joiner->secure_port, pool) : "");
 }
 
 apr_status_t zk_joiner_save(const zk_joiner_t *joiner, const char *data_dir, apr_pool_t *scratch,
@@ -84,8 +97,7 @@ bool zk_joiner_find(zk_joiner_t *joiner, const char *data_dir, apr_pool_t *pool)
     joiner->host = member.addresses[0].host;
     joiner->quorum_port = member.addresses[0].quorum_port;
     joiner->election_port = member.addresses[0].election_port;
-    joiner->client_host = zk_joiner_client_host(member.client_host);
-    joiner->client_port = member.client_port;
+    zk_joiner_take_ports(joiner, &member);
     joiner->is_observer = member.is_observer;
     return true;
 }

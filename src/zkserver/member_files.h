@@ -20,12 +20,17 @@ typedef struct zk_joiner {
     int64_t sid;
     const char *host;
     const char *client_host; /* at which it takes clients; NULL: every address */
-    int32_t client_port, quorum_port, election_port;
+    int32_t client_port, quorum_port, election_port; /* the first is -1 if it has only a secure one */
+    const char *secure_host; /* as `client_host` */
+    int32_t secure_port;     /* 0: its line has none */
     bool is_observer; /* the role it is to get */
 } zk_joiner_t;
 
 /* HOST of a list or a configuration as `client_host`. */
 const char *zk_joiner_client_host(const char *host);
+
+/* Give JOINER the ports for clients that the line of MEMBER has, if it has any. */
+void zk_joiner_take_ports(zk_joiner_t *joiner, const zk_member_t *member);
 
 /* The value of server.SID for JOINER, as an observer or as a voter. */
 const char *zk_joiner_line(const zk_joiner_t *joiner, bool is_observer, apr_pool_t *pool);

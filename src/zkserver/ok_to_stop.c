@@ -51,11 +51,16 @@ static bool find_port(zk_ask_t *ask, const zk_operator_t *op, const zk_member_t 
         ask->port = (uint16_t)member->client_port;
         return true;
     }
-    if (own == NULL || zk_operator_shares_host(op->servers, member))
+    if (zk_member_needs_tls(member)) {
+        ask->host = zk_member_secure_host(member);
+        ask->port = (uint16_t)member->secure_port;
+    } else if (own == NULL || zk_operator_shares_host(op->servers, member)) {
         return false;
-    ask->port = own->port;
+    } else {
+        ask->port = own->port;
+    }
     ask->layer = op->remote->connector.layer;
-    if (ask->layer == NULL || zk_remote_list_needs_address(&op->remote->options))
+    if (ask->layer == NULL ? !zk_member_needs_tls(member) : zk_remote_list_needs_address(&op->remote->options))
         return true;
     settings = zk_other_tls_settings(&op->remote->connector.properties, op->instance, op->scratch);
     ask->layer = NULL; /* that of the connection may trust this server alone */

@@ -403,6 +403,10 @@ const char *zk_remote_list_others(const zk_server_list_t *list, int64_t sid, int
                                ? member->client_port
                                : port;
 
+        if (zk_member_needs_tls(member)) {
+            host = zk_member_secure_host(member);
+            own_port = member->secure_port;
+        }
         if (member->sid == sid || own_port == 0)
             continue;
         text = apr_psprintf(pool, strchr(host, ':') != NULL ? "%s%s[%s]:%d" : "%s%s%s:%d", text,

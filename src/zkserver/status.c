@@ -76,9 +76,13 @@ static const char *shown_host(const zk_instance_t *instance, bool has_key)
 {
     const zk_config_survey_t *survey = &instance->survey;
     const char *part = survey->own_line != NULL && !has_key ? strchr(survey->own_line, ';') : NULL;
-    const char *colon = part != NULL ? strrchr(part, ':') : NULL;
     apr_pool_t *pool = instance->pool;
+    const char *colon = NULL;
 
+    if (part != NULL) {
+        part = apr_pstrndup(pool, part, 1 + strcspn(part + 1, ";")); /* without the secure port */
+        colon = strrchr(part, ':');
+    }
     if (survey->config->client_address != NULL)
         return survey->config->client_address;
     if (colon == NULL || colon == part + 1)

@@ -229,7 +229,8 @@ int zk_tool_certs_check(zk_tool_t *tool, const zk_arguments_t *arguments)
         fprintf(tool->err, "zktool: %s\n", note.text);
         return ZK_TOOL_INVALID;
     }
-    has_clients = zk_tool_config_value(&check.config, "secureClientPort") != NULL ||
+    has_clients = check.config.server->secure_client_port >= 0 ||
+                  zk_tool_config_value(&check.config, "secureClientPort") != NULL ||
                   zk_tool_config_value(&check.config, "secureClientPortAddress") != NULL ||
                   is_true(&check, "client.portUnification");
     has_quorum = is_true(&check, "sslQuorum") || is_true(&check, "portUnification");

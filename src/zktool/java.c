@@ -26,6 +26,7 @@
 
 #include "base/map.h"
 #include "base/properties.h"
+#include "config/config.h"
 #include "store/datadir.h"
 #include "store/recover.h"
 #include "wire/opcode.h"
@@ -312,11 +313,28 @@ static void check_unfinished(java_job_t *job, const zk_store_t *store,
             "once, and stop it when it follows a leader");
 }
 
+/* Check for what only 3.10 reads. */
+static void check_newer_forms(java_job_t *job)
+{
+    const zk_server_list_t *servers = job->config->server->servers;
+    const char *interval = zk_tool_config_value(job->config, "autopurge.purgeInterval");
+
+    if (job->release >= 31000)
+        return;
+    if (interval != NULL && strpbrk(interval, "smhdSMHD") != NULL)
+        say(job, ZK_TOOL_INVALID, "it refuses the unit in autopurge.purgeInterval=%s; write a number of hours",
+            interval);
+    if (servers != NULL && zk_server_list_has_secure_ports(servers))
+        say(job, ZK_TOOL_INVALID,
+            "it refuses secure client ports in the lines server.N; set secureClientPort, and remove them there");
+}
+
 /* Check keys that a Java server reads differently. */
 static void check_keys(java_job_t *job)
 {
     const zk_tool_config_t *config = job->config;
 
+    check_newer_forms(job);
     if (config->has_mark)
         say(job, ZK_TOOL_INVALID,
             "it does not know the byte-order mark that zoo.cfg begins with, and ignores the first "

@@ -35,6 +35,8 @@ static void print_truth(const char *rule, const char *source, const char *key, b
     NUMBER("int", source, key, value, min, max)
 #define ZK_CONFIG_LONG(source, key, field, value, min, max, ...)                                   \
     NUMBER("long", source, key, value, min, max)
+#define ZK_CONFIG_INTERVAL(source, key, field, hours, ...)                                         \
+    NUMBER("interval", source, key, hours, INT32_MIN, INT32_MAX)
 #define ZK_CONFIG_DECODED(source, key, field, value, min, max, ...)                                \
     NUMBER("decoded", source, key, value, min, max)
 #define ZK_CONFIG_DECODED_LONG(source, key, field, value, min, max, ...)                           \

@@ -7,7 +7,7 @@ from harness.processes import run
 from promises.tables import FOLDER
 
 # A value that one rule accepts is accepted by the other too.
-WIDER = {'int': 'long', 'decoded': 'decoded_long'}
+WIDER = {'int': ('long', 'interval'), 'decoded': ('decoded_long',)}
 # A key that can be set in one source can be set in the other too.
 SOURCES = {'FILE': ('ANYWHERE',), 'PROPERTY': ('ANYWHERE', 'EITHER'), 'DEFINE': ('EITHER',)}
 # Keys whose default may grow, because it only allows more.
@@ -39,7 +39,7 @@ def is_larger_limit(now: str, was: str, key: str) -> bool:
 def difference(key: str, was: tuple[str, str, str, list[int]], now: tuple[str, str, str, list[int]]) -> str:
     if was[0] in WITHOUT_EFFECT:
         return ''
-    if now[0] not in (was[0], WIDER.get(was[0])):
+    if now[0] not in (was[0], *WIDER.get(was[0], ())):
         return 'values are read by rule %s, no longer by %s' % (now[0], was[0])
     if now[1] != was[1] and now[1] not in SOURCES.get(was[1], ()):
         return 'it comes from %s, no longer from %s' % (now[1], was[1])

@@ -123,7 +123,7 @@ static void at_least_three_snapshots_are_retained(void)
 {
     config_accepted("autopurge.snapRetainCount=2\nautopurge.purgeInterval=0");
     CU_ASSERT_EQUAL(config->snap_retain_count, 3);
-    CU_ASSERT_EQUAL(config->purge_interval_hours, 0);
+    CU_ASSERT_EQUAL(config->purge_interval_ms, 0);
     CU_ASSERT_EQUAL(
         config_logged(ZK_LOG_WARN, "Invalid autopurge.snapRetainCount: 2. Defaulting to 3"), 1);
 }
@@ -207,7 +207,29 @@ static void the_format_and_the_file_of_the_audit_log_are_checked(void)
                    "a whole number from 1 to 1000 is expected");
 }
 
+static void the_purge_interval_may_have_a_unit(void)
+{
+    static const struct {
+        const char *line;
+        int64_t ms;
+    } cases[] = {{"autopurge.purgeInterval=2", 7200000},    {"autopurge.purgeInterval=500ms", 500},
+                 {"autopurge.purgeInterval=30S", 30000},    {"autopurge.purgeInterval=10m", 600000},
+                 {"autopurge.purgeInterval=5h", 18000000},  {"autopurge.purgeInterval=-1", -3600000},
+                 {"autopurge.purgeInterval=30d", INT64_C(2592000000)}};
+    static const char *const wrong[] = {"autopurge.purgeInterval=1w", "autopurge.purgeInterval=h",
+                                        "autopurge.purgeInterval=1.5h", "autopurge.purgeInterval=1 h",
+                                        "autopurge.purgeInterval=2147483648d", "autopurge.purgeInterval="};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        config_accepted(cases[i].line);
+        CU_ASSERT_EQUAL(config->purge_interval_ms, cases[i].ms);
+    }
+    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
+        config_refused(wrong[i], "key 'autopurge.purgeInterval'", "ms, s, m, h or d");
+}
+
 static const zk_test_t tests[] = {
+    {"the purge interval may have a unit", the_purge_interval_may_have_a_unit},
     {"a wrong value of the connection throttle is corrected with a warning",
      a_wrong_value_of_the_connection_throttle_is_corrected_with_a_warning},
     {"the format and the file of the audit log are checked",

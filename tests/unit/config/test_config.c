@@ -32,7 +32,7 @@ static void the_smallest_file_gets_every_default(void)
 static void defaults_are_safe_where_upstream_s_are_not(void)
 {
     config_accepted("");
-    CU_ASSERT_EQUAL(config->purge_interval_hours, 1);
+    CU_ASSERT_EQUAL(config->purge_interval_ms, 3600000);
     CU_ASSERT_EQUAL(config->snap_retain_count, 3);
     CU_ASSERT_STRING_EQUAL(config->admin_address, "127.0.0.1");
     CU_ASSERT_TRUE(config->extended_types_enabled);

@@ -16,7 +16,7 @@ static void for_a_mistyped_key_the_right_one_is_suggested(void)
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "did you mean 'server.1'?"), 1);
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "did you mean 'server.2'?"), 1);
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "did you mean 'superUser'?"), 1);
-    CU_ASSERT_EQUAL(config->purge_interval_hours, 1);
+    CU_ASSERT_EQUAL(config->purge_interval_ms, 3600000);
     CU_ASSERT_EQUAL(config->snap_count, 100000);
     CU_ASSERT_EQUAL(config->tick_ms, 3000);
 }

@@ -8,6 +8,7 @@
 #include <apr_strings.h>
 
 #include "config/config.h"
+#include "config/survey.h"
 
 #define LIST                                                                                       \
     "server.1=a:2888:3888:participant;0.0.0.0:2181\n"                                              \
@@ -48,7 +49,7 @@ static void the_list_moves_to_a_file_of_its_own(void)
     const char *before = text_of("zoo.cfg");
 
     CU_ASSERT_EQUAL_FATAL(zk_config_load_file(config, zk_test_path("zoo.cfg"), &note), APR_SUCCESS);
-    CU_ASSERT_EQUAL(zk_config_save_servers(config, list, zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_config_save_servers(config, config->servers, list, zk_test_pool(), &note), APR_SUCCESS);
     CU_ASSERT_STRING_EQUAL(text_of("zoo.cfg.dynamic.10000000a"),
                            "server.1=a:2888:3888:participant;0.0.0.0:2181\n"
                            "server.2=b:2888:3888:participant;0.0.0.0:2181");
@@ -61,7 +62,7 @@ static void the_list_moves_to_a_file_of_its_own(void)
     CU_ASSERT_EQUAL(config->servers->version, 0x10000000a);
     CU_ASSERT_EQUAL(config->servers->count, 2);
     CU_ASSERT_EQUAL(config->client_port, 2181);
-    CU_ASSERT_EQUAL(zk_config_save_servers(config, zk_test_servers(LIST "version=10000000b"),
+    CU_ASSERT_EQUAL(zk_config_save_servers(config, config->servers, zk_test_servers(LIST "version=10000000b"),
                                            zk_test_pool(), &note),
                     APR_SUCCESS);
     CU_ASSERT_STRING_EQUAL(text_of("zoo.cfg.bak"), before);
@@ -81,7 +82,7 @@ static void the_files_beside_zoo_cfg_are_as_private(void)
     if (apr_file_perms_set(zk_test_path("zoo.cfg"), mode) != APR_SUCCESS)
         return; /* Windows has no modes */
     CU_ASSERT_EQUAL_FATAL(zk_config_load_file(config, zk_test_path("zoo.cfg"), &note), APR_SUCCESS);
-    CU_ASSERT_EQUAL(zk_config_save_servers(config, list, zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_config_save_servers(config, config->servers, list, zk_test_pool(), &note), APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_config_save_next(config, list, zk_test_pool(), &note), APR_SUCCESS);
     for (i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         CU_ASSERT_EQUAL_FATAL(apr_stat(&info, zk_test_path(names[i]), APR_FINFO_PROT, zk_test_pool()),
@@ -99,7 +100,7 @@ static void the_directory_may_have_letters_beyond_ascii(void)
     apr_dir_make(zk_test_path("Zo\xc3\xab"), APR_FPROT_OS_DEFAULT, zk_test_pool());
     zk_test_write_text(file, text_of("zoo.cfg"));
     CU_ASSERT_EQUAL_FATAL(zk_config_load_file(config, file, &note), APR_SUCCESS);
-    CU_ASSERT_EQUAL(zk_config_save_servers(config, zk_test_servers(LIST "version=10000000a"),
+    CU_ASSERT_EQUAL(zk_config_save_servers(config, config->servers, zk_test_servers(LIST "version=10000000a"),
                                            zk_test_pool(), &note),
                     APR_SUCCESS);
     config = zk_config_create(zk_test_pool());
@@ -113,8 +114,8 @@ static void a_client_port_outside_the_list_stays(void)
 
     CU_ASSERT_EQUAL_FATAL(zk_config_load_file(config, zk_test_path("zoo.cfg"), &note), APR_SUCCESS);
     CU_ASSERT_EQUAL(
-        zk_config_save_servers(config, zk_test_servers("server.1=a:1:2\nserver.2=b:1:2\nversion=5"),
-                               zk_test_pool(), &note),
+        zk_config_save_servers(config, config->servers,
+                               zk_test_servers("server.1=a:1:2\nserver.2=b:1:2\nversion=5"), zk_test_pool(), &note),
         APR_SUCCESS);
     CU_ASSERT_PTR_NOT_NULL(strstr(text_of("zoo.cfg"), "clientPort=2181\n"));
 }
@@ -146,16 +147,33 @@ static void a_directory_that_cannot_be_written_is_named(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "zoo.cfg.dynamic.next'"));
 }
 
+/* The configuration after server 1 has saved a list in which its line ends with PORTS. */
+static const zk_config_t *after_saving(const char *ports)
+{
+    zk_config_survey_t survey; /* which needs no certificate */
+    const char *list;
+
+    CU_ASSERT_EQUAL_FATAL(zk_config_survey(&survey, zk_test_path("zoo.cfg"), zk_test_pool(), &note), APR_SUCCESS);
+    list = apr_psprintf(zk_test_pool(), "server.1=a:1:2%s\nserver.2=b:1:2\nversion=%x", ports,
+                        (unsigned)survey.config->servers->version + 1);
+    CU_ASSERT_EQUAL(
+        zk_config_save_servers(survey.config, survey.config->servers, zk_test_servers(list), zk_test_pool(), &note),
+        APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(zk_config_survey(&survey, zk_test_path("zoo.cfg"), zk_test_pool(), &note), APR_SUCCESS);
+    return survey.config;
+}
+
 static void a_file_of_join_keeps_a_client_port_that_agrees(void)
 {
     zk_config_t *config = load("clientPort=2181\n# C:\\\nserver.1=a:1:2\n" ZK_CONFIG_JOIN_MARK "\n");
 
     CU_ASSERT_EQUAL_FATAL(zk_config_load_file(config, zk_test_path("zoo.cfg"), &note), APR_SUCCESS);
     CU_ASSERT_EQUAL(
-        zk_config_save_servers(config, zk_test_servers(LIST "version=5"), zk_test_pool(), &note),
+        zk_config_save_servers(config, config->servers, zk_test_servers(LIST "version=5"), zk_test_pool(), &note),
         APR_SUCCESS);
     CU_ASSERT_PTR_NOT_NULL(strstr(text_of("zoo.cfg"), "clientPort=2181\n"));
-    CU_ASSERT_EQUAL(zk_config_save_servers(load_again(),
+    config = load_again();
+    CU_ASSERT_EQUAL(zk_config_save_servers(config, config->servers,
                                            zk_test_servers("server.1=a:1:2;[::1]:2182\nversion=6"),
                                            zk_test_pool(), &note),
                     APR_SUCCESS);
@@ -163,7 +181,42 @@ static void a_file_of_join_keeps_a_client_port_that_agrees(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(text_of("zoo.cfg"), "clientPort=2182\nclientPortAddress=::1\n"));
 }
 
+static void ports_that_the_list_of_the_leader_lacks_become_keys(void)
+{
+    load("server.1=a:1:2;2181;[::1]:2281\nserver.2=b:1:2\n");
+    CU_ASSERT_EQUAL(after_saving("")->client_port, 2181);
+    CU_ASSERT_PTR_NOT_NULL(strstr(text_of("zoo.cfg"), "secureClientPort=2281\nsecureClientPortAddress=::1\n"));
+}
+
+static void a_port_that_a_change_closes_stays_closed(void)
+{
+    load("clientPort=2181\nserver.1=a:1:2;2181;2281\nserver.2=b:1:2\n" ZK_CONFIG_JOIN_MARK "\n");
+    CU_ASSERT_EQUAL(after_saving(";;2281")->client_port, -1);
+    CU_ASSERT_EQUAL(after_saving(";2181")->secure_client_port, -1);
+}
+
+static void the_key_of_a_secure_port_follows_the_line_and_outlasts_it(void)
+{
+    load("secureClientPort=2281\nserver.1=a:1:2;2181\nserver.2=b:1:2\n");
+    CU_ASSERT_EQUAL(after_saving(";2181;2282")->secure_client_port, 2282);
+    CU_ASSERT_EQUAL(after_saving(";2181")->secure_client_port, 2282);
+}
+
+static void a_secure_port_must_agree_with_its_key(void)
+{
+    zk_config_t *config = load("secureClientPort=2281\nserver.1=a:1:2;2181;2282\nserver.2=b:1:2\n");
+
+    CU_ASSERT_EQUAL(zk_config_load_file(config, zk_test_path("zoo.cfg"), &note), ZK_E_CONFIG);
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "is different from secure client address found in dynamic file"));
+}
+
 static const zk_test_t tests[] = {
+    {"a secure port must agree with its key", a_secure_port_must_agree_with_its_key},
+    {"the key of a secure port follows the line and outlasts it",
+     the_key_of_a_secure_port_follows_the_line_and_outlasts_it},
+    {"a port that a change closes stays closed", a_port_that_a_change_closes_stays_closed},
+    {"ports that the list of the leader lacks become keys",
+     ports_that_the_list_of_the_leader_lacks_become_keys},
     {"the files beside zoo.cfg are as private", the_files_beside_zoo_cfg_are_as_private},
     {"a file of join keeps a client port that agrees",
      a_file_of_join_keeps_a_client_port_that_agrees},

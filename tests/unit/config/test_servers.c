@@ -71,7 +71,7 @@ static void a_malformed_server_line_is_refused_with_upstreams_text(void)
     refused_server("a", "a does not have the form server_config or server_config;client_config");
     refused_server("a:2888", "a:2888 does not have the form");
     refused_server("a:1:2:participant:x", "does not have the form");
-    refused_server("a:1:2;1;2", "does not have the form");
+    refused_server("a:1:2;1;2;3", "does not have the form");
     refused_server("a:1:2;h:1:2", "does not have the form");
     refused_server(":1:2", "does not have the form");
     refused_server("", "does not have the form");

@@ -137,7 +137,7 @@ static void advice_on_the_disk_is_what_is_not_done_yet(void)
     CU_ASSERT_TRUE(is_advised("autopurge.snapRetainCount"));
     server.archive_waiting_logs = 9;
     CU_ASSERT_TRUE(is_advised("archive"));
-    config->purge_interval_hours = 0;
+    config->purge_interval_ms = 0;
     CU_ASSERT_TRUE(is_advised("autopurge.purgeInterval"));
 }
 

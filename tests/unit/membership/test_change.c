@@ -160,7 +160,20 @@ static void a_list_with_groups_can_only_be_replaced_by_a_new_list(void)
                                                                "version=100000005");
 }
 
+static void a_secure_port_is_enough_and_must_be_free(void)
+{
+    const char *text = "";
+
+    CU_ASSERT_EQUAL(change(three, increment("5=h:1:2;;3", NULL), &text), ZK_CODE_OK);
+    CU_ASSERT_PTR_NOT_NULL(strstr(text, "server.5=h:1:2:participant;;0.0.0.0:3\n"));
+    check_refused("5=h:1:2;;h:3,6=h:4:5;h:3", ZK_CODE_BAD_ARGUMENTS, "conflicts");
+    check_refused("5=h:1:2;3;3", ZK_CODE_BAD_ARGUMENTS, "are both 3");
+    check_refused("5=h:1:2;3;x", ZK_CODE_BAD_ARGUMENTS, "Address unresolved");
+    check_refused("5=h:1:2;;", ZK_CODE_BAD_ARGUMENTS, "3 ports");
+}
+
 static const zk_test_t tests[] = {
+    {"a secure port is enough and must be free", a_secure_port_is_enough_and_must_be_free},
     {"servers can join and leave in one change", servers_can_join_and_leave_in_one_change},
     {"a joining server replaces one with the same number",
      a_joining_server_replaces_one_with_the_same_number},

@@ -51,7 +51,23 @@ static void groups_come_before_weights(void)
     CU_ASSERT_STRING_EQUAL(print(text), text);
 }
 
+static void a_secure_port_follows_a_second_semicolon(void)
+{
+    CU_ASSERT_STRING_EQUAL(print("server.1=a:1:2;2181;2281\n"
+                                 "server.2=b:1:2:observer;;[::1]:2281\n"
+                                 "server.3=c:1:2;c:2181;\n"
+                                 "server.4=d:1:2; ; d:2281\n"
+                                 "server.5=e:1:2;;\n"),
+                           "server.1=a:1:2:participant;0.0.0.0:2181;0.0.0.0:2281\n"
+                           "server.2=b:1:2:observer;;[0:0:0:0:0:0:0:1]:2281\n"
+                           "server.3=c:1:2:participant;c:2181\n"
+                           "server.4=d:1:2:participant;;d:2281\n"
+                           "server.5=e:1:2:participant\n"
+                           "version=0");
+}
+
 static const zk_test_t tests[] = {
+    {"a secure port follows a second semicolon", a_secure_port_follows_a_second_semicolon},
     {"members are printed as Java prints them", members_are_printed_as_java_prints_them},
     {"addresses of a member are sorted by host", addresses_of_a_member_are_sorted_by_host},
     {"groups come before weights", groups_come_before_weights},

@@ -140,7 +140,19 @@ static void releases_and_arguments_are_checked(void)
     CU_ASSERT_EQUAL(run_tool("", "check", "--for", "etcd", "/", NULL).code, ZK_TOOL_INVALID);
 }
 
+static void forms_of_a_later_release_are_reported(void)
+{
+    const char *dir = zk_untar_golden("java-3.8/small");
+    const char *path = config_for(dir, "autopurge.purgeInterval=10m\nserver.1=a:1:2;;3\n");
+    ran_t ran = check("3.9", path);
+
+    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
+    contains(ran.out, "it refuses the unit in autopurge.purgeInterval=10m");
+    contains(ran.out, "it refuses secure client ports");
+}
+
 static const zk_test_t tests[] = {
+    {"forms of a later release are reported", forms_of_a_later_release_are_reported},
     {"a directory without special data needs no settings",
      a_directory_without_special_data_needs_no_settings},
     {"TTL znodes need a setting", ttl_znodes_need_a_setting},

@@ -1,0 +1,210 @@
+"""Tests secure client ports in the lines of the server list: `;2181;2281` and `;;2281`."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from ensemble import lists
+from ensemble.test_growing import Place
+from harness import web, wire as w
+from harness.client import Client
+from harness.network import free_port
+from harness.processes import run
+from harness.server import FOLLOWER, LEADER, SUPER_AUTH
+from harness.waiting import wait_for, wait_for_value
+
+pytestmark = pytest.mark.apart('the ports are those of the server list')
+
+
+class Member(lists.Listed):
+    """`has_plain` and `has_secure` say which ports its line has."""
+
+    has_plain, has_secure = True, False
+
+    def __init__(self, *arguments):
+        super().__init__(*arguments)
+        self.secure_port = free_port()
+
+    def server_line(self):
+        return '%s:%d:%d:participant;%s%s' % (self.host, self.quorum_port, self.election_port,
+                                              self.address if self.has_plain else '',
+                                              ';%s:%d' % (self.host, self.secure_port) if self.has_secure else '')
+
+    def role(self):
+        if self.has_plain:
+            return super().role()
+        found = run(self.kind, 'status', self.config_path, code=None).stdout.partition('Mode: ')[2].strip()
+        return found or None
+
+
+class Ensemble(lists.Reconfigurable):
+    member_class = Member
+
+    def __init__(self, kinds, authority, has_secure):
+        super().__init__(kinds, cfg=authority.settings())
+        for member in self:
+            member.has_secure = has_secure
+
+    def ask_for(self, member, at):
+        """The code with which the server AT answers a change to the present line of MEMBER."""
+        return lists.reconfigure(at, w.reconfig(self.line(member.sid)))
+
+
+def takes(port, tls=None):
+    """Whether PORT gives a session; a server that is starting may refuse it for a while."""
+    try:
+        Client(port, tls).close()
+    except OSError:
+        return False
+    return True
+
+
+def assert_ports(member, authority, plain, secure):
+    """Waits until MEMBER serves at just these of its two ports."""
+    wait_for_value(lambda: (takes(member.port), takes(member.secure_port, authority.context())), (plain, secure),
+                   'the ports of %s' % member)
+
+
+def tls_options(authority):
+    return '--tls-ca', authority.path('ca.pem'), '--tls-cert', authority.path('client.pem')
+
+
+def test_the_ports_follow_the_line_and_a_restart_agrees(ours, authority):
+    ensemble = Ensemble([ours] * 3, authority, has_secure=False).start(leader=3)
+    member = ensemble[1]
+    assert_ports(member, authority, True, False)
+    for member.has_plain, member.has_secure in ((True, True), (False, True), (True, True), (True, False)):
+        assert ensemble.ask_for(member, ensemble[3]) == w.OK
+        assert ensemble.line(1) in lists.read_list(ensemble[3])
+        assert_ports(member, authority, member.has_plain, member.has_secure)
+        member.kill()
+        member.launch()
+        ensemble.settle()
+        assert_ports(member, authority, member.has_plain, member.has_secure)
+
+
+def test_a_secure_port_may_get_the_number_of_the_plain_one(ours, authority):
+    ensemble = Ensemble([ours] * 3, authority, has_secure=True).start(leader=3)
+    member = ensemble[1]
+    member.port, member.secure_port = member.secure_port, member.port
+    assert ensemble.ask_for(member, ensemble[3]) == w.OK
+    assert_ports(member, authority, True, True)
+
+
+def test_a_server_without_a_certificate_keeps_its_plain_port(ours, authority):
+    ensemble = Ensemble([ours] * 3, authority, has_secure=False)
+    member = ensemble[1]
+    member.cfg['ssl.keyStore.location'] = None
+    ensemble.start(leader=3)
+    member.has_plain, member.has_secure = False, True
+    assert ensemble.ask_for(member, ensemble[3]) == w.OK
+    member.wait_for_log('secure client port %d, which stays closed' % member.secure_port)
+    assert_ports(member, authority, True, False)
+
+
+def test_the_tools_find_members_that_have_only_a_secure_port(build, authority):
+    ensemble = Ensemble([build.server] * 3, authority, has_secure=True)
+    ensemble[2].has_plain = False
+    first = web.with_admin(ensemble[1])
+    ensemble.start(leader=3)
+    modes = {1: FOLLOWER, 2: FOLLOWER, 3: LEADER}
+
+    def members(*words):
+        found = json.loads(run(build.cli, '-q', *words, 'members', '--json', code=None).stdout)
+        return {one['id']: one.get('mode') for one in found}
+
+    def console():
+        return {one['id']: one['mode'] for one in web.ask(first, '/api/v1/overview').json['members'] if one['answers']}
+
+    wait_for_value(lambda: members('-server', '127.0.0.1:%d' % first.secure_port, *tls_options(authority)), modes,
+                   'members')
+    wait_for(lambda: 'has only a secure port' in run(build.cli, '-server', first.address, 'members', code=None).stdout,
+             'members without TLS to say why')
+    wait_for_value(console, modes, 'the console')
+    shown = run(build.cli, '-q', '-server', first.address, 'config', '-c').stdout
+    assert shown.split()[1] == '%s,,%s' % (first.address, ensemble[3].address)
+    assert 'Client port found: %d. Client address: 127.0.0.1. Client SSL: false' % first.port in \
+        run(build.server, 'status', first.config_path).stdout
+
+
+def test_join_lists_its_secure_port_only_among_such_lines(ours, authority):
+    for has_secure in (False, True):
+        ensemble = Ensemble([ours] * 2, authority, has_secure).start()
+        place, secure_port = Place(ours, 3), free_port()
+        place.home.mkdir()
+        settings = {'secureClientPort': secure_port, 'secureClientPortAddress': place.host, **authority.settings()}
+        place.config.write_text(''.join('%s=%s\n' % item for item in settings.items()))
+        place.join(ensemble[1].address)
+        line, = [one for one in lists.read_list(ensemble[1]) if one.startswith('server.3=')]
+        assert line.split(';')[1:] == [place.address] + ['127.0.0.1:%d' % secure_port] * has_secure
+        wait_for(lambda: takes(secure_port, authority.context()), 'the secure port')
+        place.call('leave')
+        assert 'secureClientPort=%d\n' % secure_port in place.config.read_text()
+        ensemble.kill_all()
+
+
+def test_a_member_with_only_a_secure_port_is_replaced_and_leaves(ours, authority):
+    ensemble = Ensemble([ours] * 3, authority, has_secure=True)
+    lost, place = ensemble[1], Place(ours, 1)
+    lost.has_plain = False
+    ensemble[2].launch()
+    ensemble[3].launch()
+    ensemble.settle()
+    place.home.mkdir()
+    place.config.write_text(''.join('%s=%s\n' % item for item in authority.settings().items()))
+    place.call('join', ensemble[2].address, '--replace', '--address', lost.host, '--port', lost.port, '--quorum-port',
+               lost.quorum_port, '--election-port', lost.election_port)
+    assert ensemble.line(1) in lists.read_list(ensemble[2])
+    assert_ports(lost, authority, False, True)
+    place.call('leave')
+    wait_for(lambda: lists.without_version(lists.read_list(ensemble[2])) == ensemble.lines()[1:], 'a list without it')
+
+
+def test_the_first_secure_port_needs_all_voters(build, authority):
+    ensemble = Ensemble([build.server] * 3, authority, has_secure=False).start(leader=3)
+    ensemble[2].stop()
+    ensemble[1].has_secure = True
+    auth = Path(ensemble.home, 'auth')
+    auth.write_bytes(SUPER_AUTH)
+    wait_for_value(lambda: ensemble[3].mntr()['learners'], '1', 'the leader to miss server 2')
+    assert ensemble.ask_for(ensemble[1], ensemble[3]) == w.BAD_ARGUMENTS
+    ensemble[3].wait_for_log('server 2 does not follow this leader')
+    refused = run(build.cli, '--auth', auth, '-server', ensemble[3].address, 'reconfig', '-add', ensemble.line(1),
+                  code=None, merged=True)
+    assert 'the first one needs all voters running' in refused.stdout
+
+
+def beside_java(kinds, authority, **cfg):
+    """An ensemble led by server 3, in which the files of our servers have a secure port for server 2."""
+    ensemble = Ensemble(kinds, authority, has_secure=False)
+    for member in ensemble:
+        member.cfg.update(cfg, **{'server.2': ensemble[2].server_line()} if member.is_java else {})
+    ensemble[2].has_secure = True
+    return ensemble.start(leader=3)
+
+
+@pytest.mark.long
+def test_a_secure_port_that_the_list_of_a_java_leader_lacks_stays_open(ours, java, authority):
+    member = beside_java([ours, ours, java], authority)[2]
+    wait_for(lambda: 'dynamicConfigFile' in Path(member.config_path).read_text(), 'the list to be saved')
+    assert not any(line.count(';') > 1 for line in lists.read_list(member))
+    assert_ports(member, authority, True, True)
+    member.restart()
+    assert_ports(member, authority, True, True)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize('enabled', ['false', 'true'])
+def test_a_java_server_follows_a_leader_whose_list_it_cannot_parse(ours, java, authority, enabled):
+    ensemble = beside_java([java, ours, ours], authority, reconfigEnabled=enabled)
+    Client(ensemble[1]).create('/a')
+    assert ensemble.ask_for(ensemble[3], ensemble[3]) == (w.BAD_ARGUMENTS if enabled == 'true' else w.RECONFIG_DISABLED)
+
+
+@pytest.mark.long
+def test_no_secure_port_is_added_beside_a_java_server(ours, java, authority):
+    ensemble = Ensemble([java, ours, ours], authority, has_secure=False).start(leader=3)
+    ensemble[2].has_secure = True
+    assert ensemble.ask_for(ensemble[2], ensemble[3]) == w.BAD_ARGUMENTS
+    ensemble[3].wait_for_log('server 1 is not Paddock 0.2.0 or later')
