@@ -139,6 +139,7 @@ string(TIMESTAMP today "%Y-%m-%d %H:%M" UTC)
 set(ZK_BUILD_DATE "${today}" CACHE STRING "date in the version line, UTC")
 set_source_files_properties(admin/environment.c PROPERTIES COMPILE_DEFINITIONS
   "ZK_BUILD_DATE=\"${ZK_BUILD_DATE}\"")
+include(${PROJECT_SOURCE_DIR}/src/cmake/unit_template.cmake)
 target_sources(zk_zkcli PRIVATE ${ZK_EDIT_SOURCE})
 if(LIBEDIT_FOUND)
   target_link_libraries(zk_zkcli PRIVATE PkgConfig::LIBEDIT)

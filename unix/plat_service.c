@@ -137,8 +137,7 @@ bool plat_service_has_journal(void)
     return strcmp(stream, ours) == 0;
 }
 
-/* --- service manager
- * ---------------------------------------------------------------------------- */
+/* --- what only the service manager of Windows does; plat_unit.c has the rest --- */
 
 bool plat_service_can_install(void)
 {
@@ -147,7 +146,8 @@ bool plat_service_can_install(void)
 
 static apr_status_t not_here(zk_note_t *note)
 {
-    zk_note(note, APR_SUCCESS, "services are installed by packages on this system");
+    zk_note(note, APR_SUCCESS,
+            "this is for services of Windows; `systemctl cat` shows a unit, `systemctl edit` changes it");
     return APR_ENOTIMPL;
 }
 
@@ -156,35 +156,6 @@ apr_status_t plat_service_install(const plat_service_t *service, apr_pool_t *scr
 {
     (void)service;
     (void)scratch;
-    return not_here(note);
-}
-
-apr_status_t plat_service_remove(const char *name, zk_note_t *note)
-{
-    (void)name;
-    return not_here(note);
-}
-
-apr_status_t plat_service_start(const char *name, int within_ms, zk_note_t *note)
-{
-    (void)name;
-    (void)within_ms;
-    return not_here(note);
-}
-
-apr_status_t plat_service_stop(const char *name, int within_ms, zk_note_t *note)
-{
-    (void)name;
-    (void)within_ms;
-    return not_here(note);
-}
-
-apr_status_t plat_service_query(plat_service_state_t *state, int64_t *pid, const char *name,
-                                zk_note_t *note)
-{
-    (void)state;
-    (void)pid;
-    (void)name;
     return not_here(note);
 }
 
@@ -200,16 +171,6 @@ bool plat_service_sees(const char *path)
     return true;
 }
 
-apr_status_t plat_service_settings(plat_service_t *settings, bool *recovery_known, const char *name,
-                                   apr_pool_t *pool, zk_note_t *note)
-{
-    (void)settings;
-    (void)recovery_known;
-    (void)name;
-    (void)pool;
-    return not_here(note);
-}
-
 apr_status_t plat_service_set_parameters(const char *name,
                                          const plat_service_parameters_t *parameters,
                                          apr_pool_t *scratch, zk_note_t *note)
@@ -220,30 +181,12 @@ apr_status_t plat_service_set_parameters(const char *name,
     return not_here(note);
 }
 
-apr_status_t plat_service_parameters(plat_service_parameters_t *parameters, const char *name,
-                                     apr_pool_t *pool, zk_note_t *note)
-{
-    (void)parameters;
-    (void)name;
-    (void)pool;
-    return not_here(note);
-}
-
 apr_status_t plat_service_config(const char **command, plat_service_start_t *start,
                                  const char *name, apr_pool_t *pool, zk_note_t *note)
 {
     (void)command;
     (void)start;
     (void)name;
-    (void)pool;
-    return not_here(note);
-}
-
-apr_status_t plat_service_list(const char *const **names, const char *path, apr_pool_t *pool,
-                               zk_note_t *note)
-{
-    (void)names;
-    (void)path;
     (void)pool;
     return not_here(note);
 }

@@ -6,7 +6,7 @@
  *   Windows   the manager calls our entry on a thread of its own; states are reported to it
  *   systemd   Type=notify: datagrams to the socket that $NOTIFY_SOCKET names, otherwise nothing
  *
- * The program can install a service on Windows only; elsewhere packages bring unit files. */
+ * plat_unit.h installs a unit of systemd; the functions here then query, start, stop and remove it. */
 #ifndef ZK_BASE_PLAT_SERVICE_H
 #define ZK_BASE_PLAT_SERVICE_H
 
@@ -77,10 +77,10 @@ void plat_service_reloaded(void);
  * reads its level from a number before it. */
 bool plat_service_has_journal(void);
 
-/* --- service manager, Windows only: APR_ENOTIMPL elsewhere
- * -------------------------------------------- */
+/* --- service manager ---
+ * APR_ENOTIMPL without one.  Outside Windows also from _install, _allow_logon, _set_parameters and _config. */
 
-/* Can this program install services, with the functions below? */
+/* Can this program install services of Windows, with plat_service_install? */
 bool plat_service_can_install(void);
 
 /* The kind of a service's account, by its name. */

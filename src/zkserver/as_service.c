@@ -17,6 +17,7 @@
 #include "base/plat_in_use.h"
 #include "base/plat_service.h"
 #include "server/server.h"
+#include "zkserver/files.h"
 
 /* A process runs at most one service. */
 static struct {
@@ -38,8 +39,12 @@ zk_log_file_t *zk_as_service_log(void)
 apr_status_t zk_as_service_enter_home(apr_pool_t *scratch, zk_note_t *note)
 {
     const char *home = plat_config_root(scratch);
-    apr_status_t rv = home != NULL ? apr_filepath_set(home, scratch) : APR_ENOENT;
+    const char *program = plat_process_path(scratch);
+    apr_status_t rv;
 
+    if (home == NULL && program != NULL && !plat_service_can_install())
+        home = zk_verb_absolute(apr_pstrcat(scratch, program, "/../..", NULL), scratch);
+    rv = home != NULL ? apr_filepath_set(home, scratch) : APR_ENOENT;
     return rv == APR_SUCCESS ? rv
                              : zk_note(note, rv, "cannot enter the folder '%s'",
                                        home != NULL ? home : "of this program");

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/log_settings.h"
-#include "base/plat_service.h"
 #include "base/value.h"
 #include "zkserver/files.h"
 #include "zkserver/join.h"
@@ -87,8 +86,6 @@ int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
     if (plan.connect == NULL && zk_remote_list_needs_address(&plan.connection))
         return zk_verb_refuse(verbs, words, "the options for TLS and --client-configuration need HOST:PORT; the server "
                                             "of CONFIG is reached with its own certificate");
-    if (plan.service != NULL && !plat_service_can_install())
-        return zk_verb_refuse(verbs, words, "option '-n' names a service of Windows");
     if (config != NULL)
         instance = zk_instance_find(words->config_dir, config, verbs->pool);
     if (plan.service != NULL && zk_service_find(verbs, &named, &instance, true) != ZK_VERB_OK)

@@ -173,7 +173,7 @@ static int lay_out(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     int code;
 
     if (cluster_words->services && !plat_service_can_install()) {
-        zk_note(&note, APR_SUCCESS, "services are installed by packages on this system");
+        zk_note(&note, APR_SUCCESS, "--services is for Windows; here use --no-start, and `install` for each server");
         return fail(verbs, &note);
     }
     take_number(cluster_words->what, &plan.count);

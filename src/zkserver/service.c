@@ -1,7 +1,7 @@
-/* service.c -- runs `list`, `start`, `stop`, `restart` and `status` for a Windows service.
+/* service.c -- runs `list`, `start`, `stop`, `restart` and `status` for a service of Windows or systemd.
  *
  * service_find.c decides whether a verb applies to a service, and service_install.c installs and
- * removes services.  On other systems the platform functions return an error that says so. */
+ * removes services. */
 #include "zkserver/service_internal.h"
 
 #include <apr_file_info.h>
@@ -93,7 +93,7 @@ int zk_service_start(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         return ZK_VERB_OK;
     }
     fputs("FAILED TO START\n", verbs->out);
-    if (APR_STATUS_IS_EACCES(rv))
+    if (APR_STATUS_IS_EACCES(rv) || !plat_service_can_install()) /* systemd names the journal */
         return zk_service_refused(verbs, rv, &note);
     fflush(verbs->out);
     fprintf(verbs->err, "%s\n%s\n(more in %s)\n", note.text,

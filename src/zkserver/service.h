@@ -1,5 +1,4 @@
-/* service.h -- runs the verbs for Windows services; on other systems they print that there are
- * none. */
+/* service.h -- runs the verbs for services of Windows and units of systemd. */
 #ifndef ZK_ZKSERVER_SERVICE_H
 #define ZK_ZKSERVER_SERVICE_H
 

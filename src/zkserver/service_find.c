@@ -1,7 +1,7 @@
-/* service_find.c -- finds the Windows service that a verb applies to:
+/* service_find.c -- finds the service that a verb applies to:
  *
  *   that of -n NAME; else the one that runs this configuration; else none, and the verb applies to a
- *   server in the background, as on other systems */
+ *   server in the background */
 #include "zkserver/service_internal.h"
 
 #include <apr_cstr.h>
@@ -16,7 +16,7 @@
 int zk_service_refused(zk_verbs_t *verbs, apr_status_t rv, const zk_note_t *note)
 {
     fflush(verbs->out);
-    if (APR_STATUS_IS_EACCES(rv))
+    if (APR_STATUS_IS_EACCES(rv) && plat_service_can_install())
         fputs("Failed to open the Windows service manager: access denied. Run this from an "
               "Administrator prompt.\n",
               verbs->err);
@@ -44,6 +44,18 @@ const char *zk_service_absolute(const char *path, apr_pool_t *pool)
     return full;
 }
 
+/* A unit may name its configuration by way of a link. */
+static bool is_same_file(const char *a, const char *b, apr_pool_t *pool)
+{
+    apr_finfo_t of_a, of_b;
+
+    if (plat_service_can_install())
+        return apr_cstr_casecmp(a, b) == 0;
+    return strcmp(a, b) == 0 || (apr_stat(&of_a, a, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
+                                 apr_stat(&of_b, b, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
+                                 of_a.device == of_b.device && of_a.inode == of_b.inode);
+}
+
 /* The service of this installation that runs the configuration FILE (absolute); NULL if there is
  * none. */
 const char *zk_service_of(const char *file, apr_pool_t *pool)
@@ -56,7 +68,7 @@ const char *zk_service_of(const char *file, apr_pool_t *pool)
         return NULL;
     for (; *names != NULL; names++)
         if (plat_service_parameters(&parameters, *names, pool, NULL) == APR_SUCCESS &&
-            apr_cstr_casecmp(parameters.config_file, file) == 0)
+            is_same_file(parameters.config_file, file, pool))
             return *names;
     return NULL;
 }

@@ -1,5 +1,5 @@
-/* service_install.c -- `install`, `config` and `uninstall`: creates, changes and removes a Windows
- * service.
+/* service_install.c -- `install`, `config` and `uninstall`: creates, changes and removes a service.
+ * With systemd, unit_install.c does the steps of `install` after the test.
  *
  *   install          test the configuration -> make directories -> create the service -> keep what
  *                    it runs -> give its account rights on those directories
@@ -20,6 +20,7 @@
 
 #include "base/plat.h"
 #include "base/plat_service.h"
+#include "base/plat_unit.h"
 #include "config/java_options.h"
 #include "zkserver/as_service.h"
 #include "zkserver/protect.h"
@@ -94,30 +95,10 @@ static int wrong_word(zk_verbs_t *verbs, const char *word, const char *what)
     return ZK_VERB_USAGE;
 }
 
-/* Put WISHES into SERVICE; returns ZK_VERB_OK or the exit code for an error. */
-static int read_wishes(zk_verbs_t *verbs, const wishes_t *wishes, plat_service_t *service)
+/* Complete the account of SERVICE as Windows names it, and read its password. */
+static int read_account(zk_verbs_t *verbs, const wishes_t *wishes, plat_service_t *service)
 {
-    size_t i;
-
-    if (wishes->start != NULL) {
-        for (i = 0; i < 4 && strcmp(wishes->start, start_words[i].word) != 0; i++)
-            continue;
-        if (i == 4)
-            return wrong_word(verbs, wishes->start,
-                              "is no way to start: auto, delayed, demand or disabled");
-        service->start = start_words[i].start;
-    }
-    if (wishes->recovery != NULL) {
-        service->recovery = strcmp(wishes->recovery, "on") == 0;
-        if (!service->recovery && strcmp(wishes->recovery, "off") != 0)
-            return wrong_word(verbs, wishes->recovery, "is neither on nor off");
-    }
-    if (wishes->display != NULL)
-        service->title = wishes->display;
-    service->account = NULL;
-    if (wishes->user != NULL)
-        service->account = wishes->user;
-    for (i = 0; wishes->user != NULL && i < sizeof(account_words) / sizeof(account_words[0]); i++)
+    for (size_t i = 0; wishes->user != NULL && i < sizeof(account_words) / sizeof(account_words[0]); i++)
         if (apr_cstr_casecmp(wishes->user, account_words[i].word) == 0)
             service->account = account_words[i].account;
     if (service->account != NULL && strpbrk(service->account, "\\@") == NULL &&
@@ -143,9 +124,47 @@ static int read_wishes(zk_verbs_t *verbs, const wishes_t *wishes, plat_service_t
                                      : wrong_word(verbs, "-password", "read an empty line");
 }
 
+static int check_for_unit(zk_verbs_t *verbs, const wishes_t *wishes, const plat_service_t *service)
+{
+    if (service->start == PLAT_SERVICE_DELAYED || service->start == PLAT_SERVICE_DISABLED)
+        return wrong_word(verbs, wishes->start, "is for Windows; a unit starts with auto or demand");
+    return wishes->password == NULL ? ZK_VERB_OK : wrong_word(verbs, "-password", "is for Windows; a unit needs none");
+}
+
+/* Put WISHES into SERVICE; returns ZK_VERB_OK or the exit code for an error. */
+static int read_wishes(zk_verbs_t *verbs, const wishes_t *wishes, plat_service_t *service)
+{
+    size_t i;
+
+    if (wishes->start != NULL) {
+        for (i = 0; i < 4 && strcmp(wishes->start, start_words[i].word) != 0; i++)
+            continue;
+        if (i == 4)
+            return wrong_word(verbs, wishes->start,
+                              "is no way to start: auto, delayed, demand or disabled");
+        service->start = start_words[i].start;
+    }
+    if (wishes->recovery != NULL) {
+        service->recovery = strcmp(wishes->recovery, "on") == 0;
+        if (!service->recovery && strcmp(wishes->recovery, "off") != 0)
+            return wrong_word(verbs, wishes->recovery, "is neither on nor off");
+    }
+    if (wishes->display != NULL)
+        service->title = wishes->display;
+    service->account = NULL;
+    if (wishes->user != NULL)
+        service->account = wishes->user;
+    return plat_service_can_install() ? read_account(verbs, wishes, service) : check_for_unit(verbs, wishes, service);
+}
+
 /* Check a name, which is also used in names of files and keys. */
 static int check_name(zk_verbs_t *verbs, const char *name)
 {
+    zk_note_t note = {""};
+
+    if (!plat_service_can_install())
+        return plat_unit_check(name, &note) == APR_SUCCESS ? ZK_VERB_OK
+                                                           : zk_service_refused(verbs, APR_EGENERAL, &note);
     if (*name == '\0' || strlen(name) > NAME_BYTES_MAX || strpbrk(name, "\\/:*?\"<>|%") != NULL)
         return wrong_word(verbs, name,
                           "is no name for a service: up to 80 bytes, none of "
@@ -179,6 +198,8 @@ static void warn_of_variables(zk_verbs_t *verbs)
 {
     static const char *const levels[] = {"ZOO_LOG_LEVEL", "ZOO_LOG4J_PROP"};
     apr_array_header_t *options = apr_array_make(verbs->pool, 8, sizeof(zk_java_option_t));
+    const char *condition =
+        plat_service_can_install() ? "that is a variable of the system" : "zookeeper-env.sh or java.env sets it";
     zk_note_t note;
 
     for (size_t i = 0; i < sizeof(levels) / sizeof(levels[0]); i++)
@@ -191,12 +212,11 @@ static void warn_of_variables(zk_verbs_t *verbs)
 
         if (option->name != NULL)
             fprintf(verbs->err,
-                    "warning: -D%s in %s reaches the service only if that is a variable of the "
-                    "system; put it into zoo.cfg, or after this verb\n",
-                    option->name, option->variable);
+                    "warning: -D%s in %s reaches the service only if %s; put it into zoo.cfg, or after this verb\n",
+                    option->name, option->variable, condition);
         else if (strncmp(option->value, "-javaagent:", 11) == 0)
-            fprintf(verbs->err, "warning: -javaagent in %s reaches the service only if that is a variable of the "
-                                "system\n", option->variable);
+            fprintf(verbs->err, "warning: -javaagent in %s reaches the service only if %s\n", option->variable,
+                    condition);
     }
 }
 
@@ -274,8 +294,14 @@ static int check_free(zk_verbs_t *verbs, const char *name, const char *file)
 int zk_service_may_run(zk_verbs_t *verbs, const char *name, const zk_instance_t *instance)
 {
     const char *present = zk_service_of_instance(instance, verbs->pool);
-    int code = check_name(verbs, name);
+    int code;
 
+    if (!plat_service_can_install()) {
+        fputs("--service is for Windows; here join with --no-start, run `install` and `start`, and join again\n",
+              verbs->err);
+        return ZK_VERB_FAILED;
+    }
+    code = check_name(verbs, name);
     if (code != ZK_VERB_OK || (present != NULL && apr_cstr_casecmp(present, name) == 0))
         return code;
     return check_free(verbs, name, zk_service_absolute(instance->config_file, verbs->pool));
@@ -364,6 +390,7 @@ int zk_verb_install(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     wishes_t wishes = wishes_of(words->given);
     zk_instance_t *place;
     zk_config_t *config;
+    zk_unit_t unit = {.name = name};
     zk_note_t note = {""};
     int code;
 
@@ -383,6 +410,8 @@ int zk_verb_install(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     code = check_free(verbs, name, parameters.config_file);
     if (code != ZK_VERB_OK)
         return code;
+    if (!plat_service_can_install())
+        zk_unit_begin(&unit, &service, &parameters, words->defines, verbs->pool);
     if (zk_as_service_enter_home(verbs->pool, &note) != APR_SUCCESS)
         return zk_service_refused(verbs, APR_EGENERAL, &note);
     place = zk_instance_at(parameters.config_file, verbs->pool);
@@ -391,7 +420,8 @@ int zk_verb_install(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         return ZK_VERB_FAILED;
     fprintf(verbs->out, "Installing the '%s' service\n", name);
     fflush(verbs->out);
-    code = apply(verbs, &service, config, &parameters);
+    code = plat_service_can_install() ? apply(verbs, &service, config, &parameters)
+                                      : zk_unit_install(verbs, &unit, config, service.start == PLAT_SERVICE_AUTOMATIC);
     if (code == ZK_VERB_OK)
         fprintf(verbs->out, "The '%s' service is successfully installed.\n", name);
     return code;
@@ -488,6 +518,8 @@ static int remove_service(plat_service_parameters_t *parameters, const char **da
 
     *data_dir = instance->data_dir;
     rv = plat_service_parameters(parameters, name, verbs->pool, &note);
+    if (rv == APR_SUCCESS && !plat_service_can_install())
+        rv = plat_unit_check(name, &note);
     if (rv != APR_SUCCESS)
         return zk_service_refused(verbs, rv, &note);
     fprintf(verbs->out, "Removing the '%s' service\n", name);

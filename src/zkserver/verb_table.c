@@ -31,17 +31,18 @@ static const zk_option_t of_all[] = {
     {"--config", "DIR", NULL, 0}, {"-D", "NAME=VALUE", NULL, DEFINE}, {NULL, NULL, NULL, 0}};
 
 static const zk_option_t of_service[] = {
-    {"-n", "NAME", "the service; otherwise the one that runs CONFIG", ZK_OPTION_WINDOWS}, {NULL, NULL, NULL, 0}};
+    {"-n", "NAME", "the service; otherwise the one that runs CONFIG", 0}, {NULL, NULL, NULL, 0}};
 
 #define SUPERUSER \
     "\nThe superuser's super:PASSWORD is in the file of --auth or in ZKSERVER_AUTH, or is asked for."
 
 static const zk_option_t of_installing[] = {
-    {"-n", "NAME", "the name of the service (" ZK_SERVICE_DEFAULT_NAME ")", 0},
-    {"-start", "auto|delayed|demand|disabled", "when Windows starts it", 0},
-    {"-recovery", "on|off", "whether Windows restarts it after a failure", 0},
+    {"-n", "NAME", "the name of the service (paddock; on Windows, Paddock)", 0},
+    {"-start", "auto|delayed|demand|disabled",
+     "whether it starts with the system; delayed and disabled are for Windows", 0},
+    {"-recovery", "on|off", "whether it is restarted after a failure", 0},
     {"-user", "ACCOUNT", "the account that it runs as", 0},
-    {"-password", "-", "read that account's password from standard input", 0},
+    {"-password", "-", "read that account's password from standard input", ZK_OPTION_WINDOWS},
     {"-display", "TEXT", "its name in lists of services", 0},
     {NULL, NULL, NULL, 0}};
 
@@ -245,14 +246,14 @@ const zk_verb_t zk_verb_table[] = {
       .examples = "zkserver pseudo-cluster 3\nzkserver pseudo-cluster restart 2\n"
                   "zkserver pseudo-cluster destroy --yes\n"}},
 
-    /* ---- services of Windows; on other systems packages install them ---- */
+    /* ---- services ---- */
     {zk_verb_install, NULL, 0,
      {.name = "install",
       .arguments = "[CONFIG]",
       .purpose = "install a server as a service",
+      .details = "A service of Windows, or a unit of systemd. start, stop, restart and status then act on the service.",
       .options = {of_installing, of_all},
-      .examples = "zkserver install -n Paddock-2 -start delayed conf\\zoo2.cfg\n",
-      .flags = ZK_SYNTAX_WINDOWS}},
+      .examples = "zkserver install\nzkserver install -n Paddock-2 -start demand conf/zoo2.cfg\n"}},
     {zk_verb_config, zk_verb_config, 0,
      {.name = "config",
       .arguments = "[CONFIG]",
@@ -265,16 +266,14 @@ const zk_verb_t zk_verb_table[] = {
       .arguments = "[CONFIG]",
       .purpose = "stop and remove a service; its data stays",
       .options = {of_service, of_all},
-      .examples = "zkserver uninstall -n Paddock-2\n",
-      .flags = ZK_SYNTAX_WINDOWS}},
+      .examples = "zkserver uninstall -n Paddock-2\n"}},
     {zk_verb_list, NULL, 0,
      {.name = "list",
       .arguments = "[CONFIG]",
       .usage = "",
       .purpose = "list the services of this installation",
       .options = {of_all},
-      .examples = "zkserver list\n",
-      .flags = ZK_SYNTAX_WINDOWS}},
+      .examples = "zkserver list\n"}},
     {zk_verb_restart_services, NULL, 0,
      {.name = "restart-services",
       .purpose = "restart the running services one after the other",

@@ -21,3 +21,12 @@ def debs(pytestconfig):
 def booted(debs):
     """A Machine that the tests of a file share."""
     return Machine(debs)
+
+
+@pytest.fixture(scope='session')
+def archive(pytestconfig):
+    """The archive for this machine's processor."""
+    folder = Path(pytestconfig.getoption('builds'), 'static').absolute()
+    for path in folder.glob('paddock-*-linux-*.tar.gz'):
+        return path
+    pytest.skip('there is no archive in %s: run installer/archive/build.sh' % folder)

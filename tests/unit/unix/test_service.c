@@ -150,12 +150,12 @@ static void the_watchdog_interval_is_halved_and_ignored_if_it_is_for_another_pro
     CU_ASSERT_EQUAL(plat_service_watchdog_ms(), 0);
 }
 
-static void a_service_cannot_be_installed_packages_do_that(void)
+static void a_name_that_no_unit_of_ours_can_have_is_refused(void)
 {
     zk_note_t note;
 
-    CU_ASSERT_TRUE(APR_STATUS_IS_ENOTIMPL(plat_service_start("paddock", 0, &note)));
-    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "packages"));
+    CU_ASSERT_TRUE(plat_service_start("../no unit", 0, &note) == ZK_E_USAGE);
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "no name for a service"));
 }
 
 static const zk_test_t tests[] = {
@@ -171,8 +171,7 @@ static const zk_test_t tests[] = {
     {"without systemd no message is sent", without_systemd_no_message_is_sent},
     {"the watchdog interval is halved, and ignored if it is for another process",
      the_watchdog_interval_is_halved_and_ignored_if_it_is_for_another_process},
-    {"a service cannot be installed: packages do that",
-     a_service_cannot_be_installed_packages_do_that},
+    {"a name that no unit of ours can have is refused", a_name_that_no_unit_of_ours_can_have_is_refused},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_service, "unix/service", tests, setup, teardown);

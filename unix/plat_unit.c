@@ -1,0 +1,321 @@
+/* plat_unit.c -- installs and controls units of systemd, by their files and `systemctl`.
+ *
+ * Only options that systemd 239 has are used. */
+#include "base/plat_unit.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <apr_file_io.h>
+#include <apr_fnmatch.h>
+#include <apr_strings.h>
+
+#include "base/plat_service.h"
+#include "base/plat_sync.h"
+
+#define UNITS "/etc/systemd/system"
+#define SUFFIX ".service"
+
+enum { NAME_BYTES_MAX = 80 };
+
+extern char **environ;
+
+/* ---- programs of the system ---- */
+
+static void read_output(int from, zk_note_t *said)
+{
+    size_t size = 0;
+
+    for (;;) {
+        char dropped[512];
+        size_t room = sizeof(said->text) - 1 - size;
+        ssize_t got = room > 0 ? read(from, said->text + size, room) : read(from, dropped, sizeof(dropped));
+
+        if (got == 0 || (got < 0 && errno != EINTR))
+            break;
+        if (got > 0 && room > 0)
+            size += (size_t)got;
+    }
+    while (size > 0 && said->text[size - 1] == '\n')
+        size--;
+    said->text[size] = '\0';
+}
+
+apr_status_t plat_unit_run(const char *const *argv, zk_note_t *said)
+{
+    posix_spawn_file_actions_t actions;
+    int status = -1;
+    int ends[2];
+    pid_t pid = 0;
+    int error;
+
+    if (pipe(ends) != 0)
+        return zk_note(said, APR_FROM_OS_ERROR(errno), "cannot run %s", argv[0]);
+    posix_spawn_file_actions_init(&actions);
+    posix_spawn_file_actions_addclose(&actions, ends[0]);
+    posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
+    posix_spawn_file_actions_adddup2(&actions, ends[1], STDERR_FILENO);
+    posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    error = posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)(uintptr_t)argv, environ);
+    posix_spawn_file_actions_destroy(&actions);
+    close(ends[1]);
+    read_output(ends[0], said);
+    close(ends[0]);
+    if (error != 0)
+        return zk_note(said, APR_FROM_OS_ERROR(error), "cannot run %s", argv[0]);
+    while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
+        continue;
+    return status == 0 ? APR_SUCCESS : APR_EGENERAL;
+}
+
+static apr_status_t check_systemd(zk_note_t *note)
+{
+    if (access("/run/systemd/system", F_OK) == 0)
+        return APR_SUCCESS;
+    zk_note(note, APR_SUCCESS, "services are units of systemd, and this system does not run systemd");
+    return APR_ENOTIMPL;
+}
+
+static apr_status_t check_name(const char *name, zk_note_t *note)
+{
+    size_t length = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-");
+
+    if (length == 0 || length > NAME_BYTES_MAX || name[length] != '\0' || name[0] == '-')
+        return zk_note(note, ZK_E_USAGE,
+                       "'%s' is no name for a service: up to %d letters, digits, _ and -, without " SUFFIX, name,
+                       NAME_BYTES_MAX);
+    return check_systemd(note);
+}
+
+static apr_status_t check_root(zk_note_t *note)
+{
+    return geteuid() == 0 ? APR_SUCCESS
+                          : zk_note(note, ZK_E_USAGE, "only root installs and removes services: run this with sudo");
+}
+
+/* Run `systemctl VERB OPTION` for the unit NAME; OPTION may be NULL.  SAID is as in plat_unit_run. */
+static apr_status_t systemctl(const char *verb, const char *option, const char *name, zk_note_t *said)
+{
+    char unit[NAME_BYTES_MAX + sizeof(SUFFIX)];
+    apr_status_t rv = check_name(name, said);
+
+    snprintf(unit, sizeof(unit), "%s" SUFFIX, name);
+    return rv != APR_SUCCESS ? rv : PLAT_UNIT_RUN(said, "systemctl", "--no-ask-password", verb, unit, option);
+}
+
+static apr_status_t control(const char *verb, const char *name, zk_note_t *note)
+{
+    zk_note_t said = {""};
+    apr_status_t rv = systemctl(verb, NULL, name, &said);
+
+    if (rv != APR_SUCCESS)
+        zk_note(note, APR_SUCCESS, "%s", said.text);
+    return rv;
+}
+
+static apr_status_t reload_units(zk_note_t *note)
+{
+    zk_note_t said = {""};
+    apr_status_t rv = PLAT_UNIT_RUN(&said, "systemctl", "daemon-reload");
+
+    if (rv != APR_SUCCESS)
+        zk_note(note, APR_SUCCESS, "%s", said.text);
+    return rv;
+}
+
+/* ---- the files ---- */
+
+apr_status_t plat_unit_check(const char *name, zk_note_t *note)
+{
+    apr_status_t rv = check_name(name, note);
+
+    return rv != APR_SUCCESS ? rv : check_root(note);
+}
+
+apr_status_t plat_unit_install(const char *name, const char *text, bool is_enabled, apr_pool_t *scratch,
+                               zk_note_t *note)
+{
+    const char *path = apr_pstrcat(scratch, UNITS "/", name, SUFFIX, NULL);
+    apr_file_t *file;
+    apr_status_t rv = apr_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL, 0x644, scratch);
+
+    if (rv != APR_SUCCESS)
+        return zk_note(note, rv, "cannot create '%s'", path);
+    rv = apr_file_write_full(file, text, strlen(text), NULL);
+    if (rv == APR_SUCCESS)
+        rv = apr_file_perms_set(path, 0x644); /* whatever the umask: every user's `status` reads it */
+    if (rv == APR_SUCCESS)
+        rv = plat_file_sync(file);
+    apr_file_close(file);
+    rv = rv != APR_SUCCESS ? zk_note(note, rv, "cannot write '%s'", path) : reload_units(note);
+    if (rv == APR_SUCCESS && is_enabled)
+        rv = control("enable", name, note);
+    if (rv != APR_SUCCESS)
+        unlink(path);
+    return rv;
+}
+
+apr_status_t plat_service_remove(const char *name, zk_note_t *note)
+{
+    char path[sizeof(UNITS "/" SUFFIX) + NAME_BYTES_MAX];
+    apr_status_t rv = plat_unit_check(name, note);
+
+    if (rv == APR_SUCCESS)
+        rv = control("disable", name, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    (void)control("reset-failed", name, NULL);
+    snprintf(path, sizeof(path), UNITS "/%s" SUFFIX, name);
+    return unlink(path) == 0 ? reload_units(note) : zk_note(note, APR_FROM_OS_ERROR(errno), "cannot remove '%s'", path);
+}
+
+/* The lines of our section in the unit NAME; NULL if it has none. */
+static char *read_section(const char *name, apr_pool_t *pool)
+{
+    static char text[PLAT_UNIT_BYTES_MAX + 1];
+    FILE *file = fopen(apr_pstrcat(pool, UNITS "/", name, SUFFIX, NULL), "r");
+
+    if (file == NULL)
+        return NULL;
+    text[fread(text, 1, PLAT_UNIT_BYTES_MAX, file)] = '\0';
+    fclose(file);
+    return apr_pstrdup(pool, strstr(text, "\n" PLAT_UNIT_SECTION));
+}
+
+/* Read the unit NAME into PARAMETERS; returns its program, NULL if it is not ours. */
+static const char *read_unit(plat_service_parameters_t *parameters, const char *name, apr_pool_t *pool)
+{
+    apr_array_header_t *args = apr_array_make(pool, 4, sizeof(const char *));
+    char *rest = read_section(name, pool);
+    const char *program = NULL;
+    const char *config = NULL;
+    const char *line;
+
+    while (rest != NULL && (line = apr_strtok(NULL, "\r\n", &rest)) != NULL) {
+        if (strncmp(line, PLAT_UNIT_PROGRAM, strlen(PLAT_UNIT_PROGRAM)) == 0)
+            program = line + strlen(PLAT_UNIT_PROGRAM);
+        else if (strncmp(line, PLAT_UNIT_CONFIG, strlen(PLAT_UNIT_CONFIG)) == 0)
+            config = line + strlen(PLAT_UNIT_CONFIG);
+        else if (strncmp(line, PLAT_UNIT_ARGUMENT, strlen(PLAT_UNIT_ARGUMENT)) == 0)
+            APR_ARRAY_PUSH(args, const char *) = line + strlen(PLAT_UNIT_ARGUMENT);
+    }
+    if (program == NULL || config == NULL)
+        return NULL;
+    APR_ARRAY_PUSH(args, const char *) = NULL;
+    *parameters = (plat_service_parameters_t){config, NULL, (const char *const *)(void *)args->elts};
+    return program;
+}
+
+apr_status_t plat_service_parameters(plat_service_parameters_t *parameters, const char *name, apr_pool_t *pool,
+                                     zk_note_t *note)
+{
+    apr_status_t rv = check_name(name, note);
+
+    if (rv != APR_SUCCESS || read_unit(parameters, name, pool) != NULL)
+        return rv;
+    zk_note(note, APR_SUCCESS, "the unit '%s' was not made by `install`: use systemctl for it", name);
+    return APR_ENOENT;
+}
+
+static bool is_same_file(const char *a, const char *b)
+{
+    struct stat of_a, of_b;
+
+    return stat(a, &of_a) == 0 && stat(b, &of_b) == 0 && of_a.st_dev == of_b.st_dev && of_a.st_ino == of_b.st_ino;
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+apr_status_t plat_service_list(const char *const **names, const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_array_header_t *found = apr_array_make(pool, 4, sizeof(const char *));
+    apr_array_header_t *files;
+    apr_status_t rv = check_systemd(note);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    rv = apr_match_glob(UNITS "/*" SUFFIX, &files, pool);
+    if (rv != APR_SUCCESS)
+        return zk_note(note, rv, "cannot list '" UNITS "'");
+    for (int i = 0; i < files->nelts; i++) {
+        const char *file = APR_ARRAY_IDX(files, i, const char *);
+        const char *name = apr_pstrndup(pool, file, strlen(file) - strlen(SUFFIX));
+        plat_service_parameters_t parameters;
+        const char *program = read_unit(&parameters, name, pool);
+
+        if (program != NULL && is_same_file(program, path))
+            APR_ARRAY_PUSH(found, const char *) = name;
+    }
+    qsort(found->elts, (size_t)found->nelts, sizeof(const char *), compare_names);
+    APR_ARRAY_PUSH(found, const char *) = NULL;
+    *names = (const char *const *)(void *)found->elts;
+    return APR_SUCCESS;
+}
+
+/* ---- states ---- */
+
+/* The unit has time limits of its own. */
+apr_status_t plat_service_start(const char *name, int within_ms, zk_note_t *note)
+{
+    (void)within_ms;
+    return control("start", name, note);
+}
+
+apr_status_t plat_service_stop(const char *name, int within_ms, zk_note_t *note)
+{
+    (void)within_ms;
+    return control("stop", name, note);
+}
+
+apr_status_t plat_service_query(plat_service_state_t *state, int64_t *pid, const char *name, zk_note_t *note)
+{
+    static const struct {
+        const char *line;
+        plat_service_state_t state;
+    } states[] = {{"LoadState=not-found", PLAT_SERVICE_ABSENT},
+                  {"ActiveState=active", PLAT_SERVICE_RUNNING},
+                  {"ActiveState=reloading", PLAT_SERVICE_RUNNING},
+                  {"ActiveState=activating", PLAT_SERVICE_STARTING},
+                  {"ActiveState=deactivating", PLAT_SERVICE_STOPPING},
+                  {"", PLAT_SERVICE_STOPPED}};
+    zk_note_t said = {""};
+    apr_status_t rv = systemctl("show", "--property=LoadState,ActiveState,MainPID", name, &said);
+    const char *main_pid = strstr(said.text, "MainPID=");
+    size_t i = 0;
+
+    if (rv != APR_SUCCESS) {
+        zk_note(note, APR_SUCCESS, "%s", said.text);
+        return rv;
+    }
+    while (strstr(said.text, states[i].line) == NULL)
+        i++;
+    *state = states[i].state;
+    if (pid != NULL)
+        *pid = main_pid != NULL ? apr_atoi64(main_pid + strlen("MainPID=")) : 0;
+    return APR_SUCCESS;
+}
+
+apr_status_t plat_service_settings(plat_service_t *settings, bool *recovery_known, const char *name, apr_pool_t *pool,
+                                   zk_note_t *note)
+{
+    apr_status_t rv = check_name(name, note);
+
+    (void)pool;
+    if (rv != APR_SUCCESS)
+        return rv;
+    *settings = (plat_service_t){.name = name, .start = PLAT_SERVICE_DEMAND};
+    if (control("is-enabled", name, NULL) == APR_SUCCESS)
+        settings->start = PLAT_SERVICE_AUTOMATIC;
+    if (recovery_known != NULL)
+        *recovery_known = false;
+    return APR_SUCCESS;
+}
