@@ -72,15 +72,12 @@ file(WRITE ${zk_deb_stage}/changelog "paddock (${PROJECT_VERSION}) unstable; urg
 install(TARGETS zkserver RUNTIME DESTINATION sbin COMPONENT deb_server EXCLUDE_FROM_ALL)
 zk_deb_install(server bin PROGRAMS ${zk_unix}/scripts/zkServer.sh
   ${zk_unix}/scripts/zkServer-initialize.sh)
-file(READ ${zk_unix}/paddock@.service zk_unit)
-string(REGEX REPLACE "^# One server[^\n]*\n[^\n]*\n" "# The instance `default` of paddock@.service.\n"
-  zk_unit "${zk_unit}")
-string(REPLACE "SyslogIdentifier=paddock@%i" "SyslogIdentifier=paddock" zk_unit "${zk_unit}")
-string(REPLACE "%i" "default" zk_unit "${zk_unit}")
-file(WRITE ${zk_deb_stage}/paddock.service "${zk_unit}")
+execute_process(COMMAND ${zk_deb}/../default-unit.sh OUTPUT_FILE ${zk_deb_stage}/paddock.service
+  COMMAND_ERROR_IS_FATAL ANY)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${zk_unix}/paddock@.service)
 zk_deb_install(server lib/systemd/system ${zk_deb_stage}/paddock.service ${zk_unix}/paddock@.service
   ${zk_unix}/paddock.target)
+zk_deb_install(server libexec/paddock PROGRAMS ${zk_deb}/../restart-instances)
 zk_deb_install(server lib/sysusers.d ${zk_unix}/paddock.sysusers RENAME paddock.conf)
 zk_deb_install(server /etc/paddock/default ${zk_deb}/server/zoo.cfg)
 file(GLOB zk_samples CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/conf/*.cfg)

@@ -1,0 +1,97 @@
+# paddock.spec -- packs the archive's programs with the units and the layout of the Debian packages.
+#
+# build.sh defines the version and the release.  No macro of a distribution is used, so that any rpmbuild makes it.
+%global debug_package %{nil}
+%global __os_install_post %{nil}
+%global _build_id_links none
+%global _binary_payload w6.gzdio
+%global _binary_filedigest_algorithm 8
+%global units /usr/lib/systemd/system
+
+Name:           paddock
+Version:        %{paddock_version}
+Release:        %{paddock_release}
+Summary:        Coordination server compatible with ZooKeeper
+# NOTICES.txt says which is whose.
+License:        Apache-2.0 AND LGPL-2.1-or-later AND MIT AND BSD-3-Clause AND Zlib
+Group:          System/Daemons
+Packager:       Paddock maintainers <paddock@paddock-coordination.org>
+AutoReq:        no
+Requires:       /bin/sh
+Requires:       systemd >= 239
+Requires:       util-linux
+Requires(pre):  systemd >= 239
+Provides:       user(paddock)
+Provides:       group(paddock)
+
+%description
+Paddock speaks the protocol of Apache ZooKeeper and reads and writes its
+files, in a few megabytes and without a Java virtual machine. This package
+holds the server, as a service with any number of instances, the command
+line, and the tools for snapshots and logs.
+
+%install
+cd %{buildroot}
+from='%{paddock_tree}'
+source='%{paddock_source}'
+install -D -m 755 "$from/bin/zkserver" usr/sbin/zkserver
+install -D -m 755 -t usr/bin "$from"/bin/*.sh
+ln -s ../sbin/zkserver usr/bin/zkcli
+ln -s ../sbin/zkserver usr/bin/zktool
+install -D -m 755 -t usr/libexec/paddock "$source/installer/restart-instances"
+install -D -m 644 -t .%{units} "$source/unix/paddock@.service" "$source/unix/paddock.target"
+"$source/installer/default-unit.sh" >.%{units}/paddock.service
+install -D -m 644 "$source/unix/paddock.sysusers" usr/lib/sysusers.d/paddock.conf
+install -D -m 644 -t etc/paddock/default "$source/installer/deb/server/zoo.cfg"
+install -D -m 644 -t usr/share/licenses/paddock "$from/LICENSE.txt" "$from/NOTICES.txt"
+install -D -m 644 -t usr/share/doc/paddock/examples "$source"/conf/*.cfg
+cp -R "$from/manual" usr/share/doc/paddock
+cp -R "$from/share/man" "$from/share/bash-completion" usr/share
+gzip -9n usr/share/man/man?/*
+
+%pre
+systemd-sysusers --replace=/usr/lib/sysusers.d/paddock.conf - <<'USERS'
+%(grep -v '^#' '%{paddock_source}/unix/paddock.sysusers')
+USERS
+
+# As is usual with rpm, no server is enabled or started.  The target starts those that the administrator enables.
+%post
+if [ "$1" -eq 1 ]; then
+    systemctl --quiet --no-reload enable paddock.target || :
+fi
+if [ -d /run/systemd/system ]; then
+    systemctl daemon-reload || :
+    /usr/libexec/paddock/restart-instances || :
+fi
+
+%preun
+if [ "$1" -eq 0 ]; then
+    if [ -d /run/systemd/system ]; then
+        systemctl stop paddock.target paddock.service 'paddock@*.service' || :
+    fi
+    systemctl --quiet --no-reload disable paddock.target paddock.service paddock@.service || :
+fi
+
+%postun
+if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then
+    systemctl daemon-reload || :
+fi
+
+# systemd creates /var/lib/paddock, so a removal leaves the data.  A reconfiguration writes zoo.cfg and its dynamic file.
+%files
+/usr/sbin/zkserver
+/usr/bin/zk*
+/usr/libexec/paddock
+%{units}/paddock*
+/usr/lib/sysusers.d/paddock.conf
+%dir /etc/paddock
+%dir %attr(0755, paddock, paddock) /etc/paddock/default
+%config(noreplace) %attr(0644, paddock, paddock) /etc/paddock/default/zoo.cfg
+%license /usr/share/licenses/paddock
+%doc /usr/share/doc/paddock
+%doc /usr/share/man/man?/*
+/usr/share/bash-completion/completions/*
+
+%changelog
+* %{paddock_date} Paddock maintainers <paddock@paddock-coordination.org> - %{version}-%{release}
+- See CHANGELOG.md in the manual.
