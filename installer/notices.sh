@@ -17,12 +17,16 @@ fail()
     exit 1
 }
 
-# The files of the INPUTs.  The map names the libraries of this build by relative paths.
+# The files of the INPUTs.  The map names the libraries of this build by relative paths, and so those of a SYSROOT in
+# the build folder.
 files()
 {
     for input in "$@"; do
         case $input in
-        *.map) grep -F '.a(' "$input" | cut -d '(' -f 1 | sed -n '/\.a$/{ s,^[^/]*[[:space:]]/,/,; /^\//p; }' ;;
+        *.map)
+            grep -F '.a(' "$input" | cut -d '(' -f 1 |
+                sed -n "s,^${root##*/}/,$root/,; "'/\.a$/{ s,^[^/]*[[:space:]]/,/,; /^\//p; }'
+            ;;
         *) echo "$input" ;;
         esac
     done | sort -u

@@ -20,11 +20,13 @@ test="$quick python3-pytest python3-pytest-xdist python3-pytest-timeout mold
     clang libclang-rt-dev python3 python3-kazoo netcat-openbsd
     zookeeper zookeeper-bin python3-zookeeper libzookeeper-java libjetty9-java libjackson2-databind-java libzookeeper-mt-dev libcurator-recipes-java default-jdk-headless
     golang-go golang-github-samuel-go-zookeeper-dev
+    rpm rpmlint busybox-static musl
     mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools xvfb xdotool llvm ninja-build dpkg-dev xz-utils ca-certificates git procps
     lintian debootstrap iproute2 nftables faketime rclone fuse3 man-db bash-completion curl jq prometheus python3-yaml
     umoci skopeo cppcheck shellcheck python3-flake8 mypy"
 
-long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user"
+long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user
+    gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
 
 bench="$build python3 zookeeper libzookeeper-java default-jdk-headless etcd-server redis-server redis-tools
     nghttp2-client python3-matplotlib iproute2 nftables strace"
@@ -115,8 +117,15 @@ fetch_headers() {
     micromamba create -q -y -p "$cache/zig" -c conda-forge --no-deps zig_impl_linux-64=0.15
 }
 
+# The C library of RHEL 8, for a root in which the archive is tried.  Likewise.
+fetch_old_glibc() {
+    [ ! -d "$cache/glibc-2.28/conda-meta" ] && command -v micromamba >/dev/null 2>&1 || return 0
+    micromamba create -q -y -p "$cache/glibc-2.28" -c conda-forge --no-deps sysroot_linux-64=2.28
+}
+
 install_packages
 unpack_llhttp
+[ "$1" != long ] || fetch_old_glibc
 case $1 in test | long) fetch_headers ;; esac
 if [ "$1" = long ]; then # only unpacked: installed, it would take over the start of services
     "$(dirname "$0")/../installer/archive/sysroot.sh" "$(dpkg --print-architecture)" "$cache/openrc" openrc librc1 libeinfo1
