@@ -108,6 +108,14 @@ static bool is_from_other_site(const zk_http_exchange_t *exchange)
            (target == NULL || strcmp(target, "document") != 0);
 }
 
+static bool is_for_any_host(const zk_http_exchange_t *exchange)
+{
+    for (const char *const *path = exchange->http->options.paths_for_any_host; path != NULL && *path != NULL; path++)
+        if (strcmp(*path, exchange->path) == 0)
+            return true;
+    return false;
+}
+
 bool zk_http_guard(zk_http_exchange_t *exchange)
 {
     const char *host = zk_http_header(exchange, "Host");
@@ -120,7 +128,7 @@ bool zk_http_guard(zk_http_exchange_t *exchange)
         zk_http_refuse(exchange, 400, "The request has no Host header");
         return false;
     }
-    if (!zk_http_is_host_allowed(host, http->machine, http->options.allowed_hosts)) {
+    if (!is_for_any_host(exchange) && !zk_http_is_host_allowed(host, http->machine, http->options.allowed_hosts)) {
         zk_http_refuse(
             exchange, 403,
             "Requests for the host %s are not served: ask for an address, or add the name to %s",

@@ -55,6 +55,7 @@ typedef struct zk_http_options {
     /* Names, separated by commas, that requests may be for beside those that nobody else can have (guard.h); "*":
      * all; NULL: none.  The key that sets them in the configuration is for messages. */
     const char *allowed_hosts, *allowed_hosts_key;
+    const char *const *paths_for_any_host; /* are served whatever name a request is for; ends with NULL, or is NULL */
     /* Without a request, or while the client takes nothing of an answer. */
     int32_t idle_timeout_ms;
     /* The one that has waited longest for its client makes room for another. */

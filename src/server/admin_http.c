@@ -1,21 +1,13 @@
 /* admin_http.c -- connects the HTTP server with the configuration, and with the rooms that serve something by it.
  *
- *   /livez    200 while the main loop passes, and while data is loaded; else 503
- *   /readyz   200 while this server serves clients with a quorum, and its disk does not hang; else 503
- *
- * Both answer with a line of text that says why.  Orchestrators restart a server that is not live, and send no
- * clients to one that is not ready.
- *
  * Facts: upstream JettyAdminServer.java, ZooKeeperServerMain.java, QuorumPeer.java. */
 #include "server/admin_http.h"
 
-#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 #include <apr_strings.h>
 
 #include "admin/command_http.h"
-#include "admin/http_inquiry.h"
 #include "admin/prometheus_http.h"
 #include "base/budget.h"
 #include "base/host.h"
@@ -28,12 +20,6 @@
 #include "server/server_internal.h"
 #include "server/settings.h"
 #include "server/shed_command.h"
-#include "zab/disk_watch.h"
-
-enum {
-    /* The main loop sleeps for a second at most, and answers large requests within another. */
-    ALIVE_MS = 10 * 1000
-};
 
 struct zk_admin_http {
     zk_server_t *server;
@@ -41,87 +27,9 @@ struct zk_admin_http {
     zk_console_t *console; /* NULL: none */
     zk_access_rules_t rules;
     zk_prometheus_http_t metrics;
-    atomic_int_least64_t passed_ms; /* when the main loop last began a pass; 0: it has not yet */
-    int64_t plain_requests;         /* of zk_http_plain_requests, those that the metrics have */
+    bool has_passed;        /* the main loop has begun */
+    int64_t plain_requests; /* of zk_http_plain_requests, those that the metrics have */
 };
-
-/* ---- health ---- */
-
-static void answer_health(zk_http_exchange_t *exchange, int status, const char *text)
-{
-    char line[ZK_MANAGER_TEXT_BYTES + 2];
-
-    snprintf(line, sizeof(line), "%s\n", text);
-    zk_http_answer(exchange, status, "text/plain; charset=utf-8", line, strlen(line));
-}
-
-/* Answer EXCHANGE with 503 if the main loop does not pass. */
-static bool refuse_if_stuck(const zk_admin_http_t *admin, zk_http_exchange_t *exchange)
-{
-    int64_t passed_ms = atomic_load(&admin->passed_ms);
-    int64_t age_ms = plat_monotonic_ms() - passed_ms;
-    char text[100];
-
-    if (passed_ms == 0 || age_ms < ALIVE_MS)
-        return false;
-    snprintf(text, sizeof(text), "the main loop has been busy for %d s", (int)(age_ms / 1000));
-    answer_health(exchange, 503, text);
-    return true;
-}
-
-static void answer_livez(void *baton, zk_http_exchange_t *exchange)
-{
-    const zk_admin_http_t *admin = baton;
-
-    if (!refuse_if_stuck(admin, exchange))
-        answer_health(exchange, 200, atomic_load(&admin->passed_ms) != 0 ? "ok" : "loading data");
-}
-
-typedef struct ready_inquiry {
-    zk_http_inquiry_t http;
-    const zk_source_t *source;
-} ready_inquiry_t;
-
-static bool describe_readiness(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts,
-                               zk_buffer_t *out)
-{
-    ready_inquiry_t *ready = (ready_inquiry_t *)inquiry;
-    bool is_ready = facts->is_serving && !facts->is_read_only && !zk_replica_is_drained(facts->replica);
-    char text[ZK_MANAGER_TEXT_BYTES];
-
-    if (zk_zab_is_in_doubt(zk_replica_zab(facts->replica), facts->mono_ms))
-        is_ready = false;
-    if (zk_disk_watch_health(zk_replica_zab(facts->replica)) == ZK_DISK_HEALTH_HUNG)
-        is_ready = false;
-    zk_source_describe(ready->source, text, sizeof(text));
-    ready->http.type = "text/plain; charset=utf-8";
-    ready->http.status = is_ready ? 200 : 503;
-    zk_buffer_printf(out, "%s%s\n", is_ready ? "ok: " : "not ready: ", text);
-    return false;
-}
-
-static void free_inquiry(zk_inquiry_t *inquiry)
-{
-    zk_free(inquiry);
-}
-
-static void answer_readyz(void *baton, zk_http_exchange_t *exchange)
-{
-    const zk_admin_http_t *admin = baton;
-    ready_inquiry_t *ready;
-
-    if (atomic_load(&admin->passed_ms) == 0) {
-        answer_health(exchange, 503, "not ready: loading data");
-        return;
-    }
-    if (refuse_if_stuck(admin, exchange))
-        return;
-    ready = zk_calloc(1, sizeof(*ready));
-    ready->source = admin->server->source;
-    ready->http.inquiry.step = describe_readiness;
-    ready->http.inquiry.destroy = free_inquiry;
-    zk_http_inquire(&ready->http, admin->server->inquiries, exchange);
-}
 
 /* ---- routes ---- */
 
@@ -155,10 +63,7 @@ static void add_routes(zk_admin_http_t *admin)
     zk_server_t *server = admin->server;
     const zk_config_t *config = server->config;
 
-    zk_http_add_early(admin->http,
-                      &(zk_http_route_t){"/livez", ZK_HTTP_GET, false, 0, answer_livez, admin});
-    zk_http_add_early(admin->http,
-                      &(zk_http_route_t){"/readyz", ZK_HTTP_GET, false, 0, answer_readyz, admin});
+    zk_probes_add_routes(&server->probes, admin->http);
     zk_command_add_routes(admin->http, config->admin_command_url, server->inquiries, &admin->rules,
                           server->pool);
     zk_backup_add_routes(server->backup, admin->http, config->admin_command_url);
@@ -226,6 +131,7 @@ static void explain_taken(zk_note_t *note, const zk_config_t *config, apr_pool_t
 
 static apr_status_t open_port(zk_admin_http_t *admin, zk_note_t *note)
 {
+    static const char *const for_any_host[] = {"/livez", "/readyz", "/metrics", NULL};
     const zk_config_t *config = admin->server->config;
     const zk_http_options_t options = {
         .address = zk_host_is_wildcard(config->admin_address) ? NULL : config->admin_address,
@@ -237,6 +143,8 @@ static apr_status_t open_port(zk_admin_http_t *admin, zk_note_t *note)
         .thread_name = "zk-admin",
         .allowed_hosts = allowed_hosts(config, admin->server->pool),
         .allowed_hosts_key = "admin.allowedHosts",
+        /* Other machines ask these under the names of services and balancers.  On loopback only a page would. */
+        .paths_for_any_host = zk_host_is_loopback(config->admin_address) ? NULL : for_any_host,
         .not_ready = "This server is starting: it loads its data",
         .idle_timeout_ms = config->admin_idle_timeout_ms,
         .connections_max = zk_budget_port_connections(plat_open_files_max()),
@@ -303,14 +211,15 @@ zk_admin_http_t *zk_admin_http_start(zk_server_t *server)
     return admin;
 }
 
-void zk_admin_http_pass(zk_admin_http_t *admin, int64_t mono_ms)
+void zk_admin_http_pass(zk_admin_http_t *admin)
 {
     int64_t plain_requests;
 
     if (admin == NULL)
         return;
-    if (atomic_exchange(&admin->passed_ms, mono_ms > 0 ? mono_ms : 1) == 0)
+    if (!admin->has_passed)
         zk_http_set_ready(admin->http);
+    admin->has_passed = true;
     if (admin->console != NULL)
         zk_console_sample(admin->console, zk_source_facts(admin->server->source));
     plain_requests = zk_http_plain_requests(admin->http);

@@ -17,8 +17,8 @@ const zk_access_rules_t *zk_admin_http_rules(const zk_admin_http_t *admin);
 
 /* The functions below accept NULL. */
 
-/* The main thread has begun a pass of its loop, at MONO_MS.  The first call ends the time of loading. */
-void zk_admin_http_pass(zk_admin_http_t *admin, int64_t mono_ms);
+/* The main thread has begun a pass of its loop.  The first call ends the time of loading. */
+void zk_admin_http_pass(zk_admin_http_t *admin);
 
 /* To be called before the inquiries of the server are destroyed. */
 void zk_admin_http_stop(zk_admin_http_t *admin);

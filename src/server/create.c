@@ -287,7 +287,7 @@ static apr_status_t put_together(zk_server_t *server, int *exit_code, zk_note_t 
         rv = zk_server_start_archive(server, note);
     if (rv != APR_SUCCESS)
         return rv;
-    server->metrics_ports = zk_metrics_ports_start(server->config, server->inquiries, server->pool);
+    server->metrics_ports = zk_metrics_ports_start(server->config, server->inquiries, &server->probes, server->pool);
     *exit_code = ZK_EXIT_OK;
     return rv;
 }
@@ -303,6 +303,7 @@ apr_status_t zk_server_create(zk_server_t **out, const zk_config_t *config, int 
     server->servers = zk_server_list_hold(config->servers);
     server->saved = zk_server_list_hold(config->servers);
     server->pool = pool;
+    server->probes.server = server;
     server->backup = zk_backup_create(server);
     zk_actions_init(&server->actions);
     apr_pool_pre_cleanup_register(pool, server, release); /* before its parts' own: queues, locks */

@@ -1,5 +1,5 @@
 /* metrics_ports.c -- serves the metrics to Prometheus, at the ports that metricsProvider.* name, and at that of the
- * JMX exporter.
+ * JMX exporter; the former answer the probes too.
  *
  * Facts: upstream PrometheusMetricsProvider.java, whose server ends if a port is taken.  This one goes on: clients
  * are not to suffer from monitoring. */
@@ -20,6 +20,7 @@ enum {
 
 struct zk_metrics_ports {
     zk_prometheus_http_t source;
+    zk_probes_t *probes;
     zk_http_t *plain, *encrypted; /* NULL: none; ENCRYPTED may be both */
     zk_jmx_names_t names;
     zk_http_t *exporter; /* NULL: none */
@@ -51,6 +52,7 @@ static zk_http_t *listen_on(const zk_metrics_ports_t *ports, const zk_config_t *
 
     if (rv == APR_SUCCESS) {
         zk_prometheus_http_add_routes(http, &ports->source);
+        zk_probes_add_routes(ports->probes, http);
         rv = zk_http_start(http, &note);
         if (rv != APR_SUCCESS)
             zk_http_destroy(http);
@@ -107,13 +109,14 @@ static void start_provider(zk_metrics_ports_t *ports, const zk_config_t *config,
 }
 
 zk_metrics_ports_t *zk_metrics_ports_start(const zk_config_t *config, zk_inquiries_t *inquiries,
-                                           apr_pool_t *pool)
+                                           zk_probes_t *probes, apr_pool_t *pool)
 {
     zk_metrics_ports_t *ports;
 
     if (zk_metrics_ports_connections(config) == 0)
         return NULL;
     ports = apr_pcalloc(pool, sizeof(*ports));
+    ports->probes = probes;
     if (zk_config_has_prometheus(config))
         start_provider(ports, config, inquiries);
     ports->names = (zk_jmx_names_t){inquiries, config};

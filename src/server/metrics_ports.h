@@ -1,5 +1,5 @@
 /* metrics_ports.h -- serves the metrics to Prometheus, at the ports that metricsProvider.* name, and at that of the
- * JMX exporter. */
+ * JMX exporter; the former answer the probes too. */
 #ifndef ZK_SERVER_METRICS_PORTS_H
 #define ZK_SERVER_METRICS_PORTS_H
 
@@ -7,13 +7,14 @@
 
 #include "admin/inquiry.h"
 #include "config/config.h"
+#include "server/probes.h"
 
 typedef struct zk_metrics_ports zk_metrics_ports_t;
 
 /* Listen, if CONFIG has such ports; else the result is NULL.  A port that cannot be had is logged, and
  * the server runs without it. */
 zk_metrics_ports_t *zk_metrics_ports_start(const zk_config_t *config, zk_inquiries_t *inquiries,
-                                           apr_pool_t *pool);
+                                           zk_probes_t *probes, apr_pool_t *pool);
 
 /* The connections that those ports may have together. */
 int32_t zk_metrics_ports_connections(const zk_config_t *config);

@@ -196,7 +196,8 @@ static void one_pass(zk_server_t *server)
     int64_t woke_us;
 
     zk_limits_follow(server);
-    zk_admin_http_pass(server->admin, server->mono_ms);
+    zk_probes_pass(&server->probes, server->mono_ms);
+    zk_admin_http_pass(server->admin);
     if (server->config->drops_handshakes)
         zk_net_refuse_handshakes(server->net, !zk_replica_is_serving(server->replica));
     zk_disk_thread_submit(server->disk);

@@ -33,6 +33,7 @@
 #include "server/limits.h"
 #include "server/login_thread.h"
 #include "server/metrics_ports.h"
+#include "server/probes.h"
 #include "server/oracle.h"
 #include "server/service_notify.h"
 #include "server/server.h"
@@ -81,6 +82,7 @@ struct zk_server {
     struct zk_restore *restore;      /* under way; NULL: none */
     int64_t restored_us;             /* when the last one began that did not fail; 0: never */
     bool is_frozen;                  /* see zk_restore_is_freezing */
+    zk_probes_t probes;
     zk_admin_http_t *admin;          /* NULL: no administration by HTTP */
     zk_metrics_ports_t *metrics_ports; /* NULL: none */
     zk_comparison_t *comparison;       /* with the leader; NULL: none */

@@ -12,7 +12,7 @@ from harness.ensemble import Ensemble
 from harness.network import is_listening
 from harness.server import Server
 from harness.waiting import PATIENCE, wait_for
-from harness.web import with_admin
+from harness.web import with_admin, with_metrics
 
 CLOSE = 'Host: localhost\r\nConnection: close\r\n\r\n'
 PORT_IN_USE = 'runs without administration by HTTP: port %d is in use by process %d ('
@@ -75,6 +75,15 @@ def test_a_bad_request_is_refused_with_json_and_the_server_goes_on(server, text,
     pytest.param({'Host': 'localhost', 'Sec-Fetch-Site': 'cross-site', 'Sec-Fetch-Dest': 'image'}, 403, id='image')])
 def test_only_foreign_host_names_and_pages_are_refused(server, headers, status):
     assert web.ask(server, '/livez', headers=headers).status == status
+
+
+def test_probes_and_metrics_answer_under_the_name_of_a_service_and_nothing_else_does(ours, own_network):
+    server = with_metrics(with_admin(Server(ours, {'admin.serverAddress': '0.0.0.0'}))).start()
+    wait_for(lambda: web.ask(server.metrics_port, '/readyz').status == 200, 'the port for Prometheus', ignore=OSError)
+    for port, refusal in ((server.admin_port, 403), (server.metrics_port, 404)):
+        statuses = [web.ask(port, path, headers={'Host': 'zk.default.svc'}).status
+                    for path in ('/livez', '/readyz', '/metrics', '/', '/commands/stat', '/livez/../commands/stat')]
+        assert statuses[:5] == [200, 200, 200, refusal, refusal] and statuses[5] >= 400
 
 
 def test_a_chosen_port_in_use_ends_no_server_and_its_process_is_named(ours, server):

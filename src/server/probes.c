@@ -1,0 +1,97 @@
+/* probes.c -- answers /livez and /readyz. */
+#include "server/probes.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "admin/http_inquiry.h"
+#include "base/plat.h"
+#include "server/server_internal.h"
+#include "zab/disk_watch.h"
+
+enum {
+    /* The main loop sleeps for a second at most, and answers large requests within another. */
+    ALIVE_MS = 10 * 1000
+};
+
+static void answer_health(zk_http_exchange_t *exchange, int status, const char *text)
+{
+    char line[ZK_MANAGER_TEXT_BYTES + 2];
+
+    snprintf(line, sizeof(line), "%s\n", text);
+    zk_http_answer(exchange, status, "text/plain; charset=utf-8", line, strlen(line));
+}
+
+/* Answer EXCHANGE with 503 if the main loop does not pass. */
+static bool refuse_if_stuck(const zk_probes_t *probes, zk_http_exchange_t *exchange)
+{
+    int64_t passed_ms = atomic_load(&probes->passed_ms);
+    int64_t age_ms = plat_monotonic_ms() - passed_ms;
+    char text[100];
+
+    if (passed_ms == 0 || age_ms < ALIVE_MS)
+        return false;
+    snprintf(text, sizeof(text), "the main loop has been busy for %d s", (int)(age_ms / 1000));
+    answer_health(exchange, 503, text);
+    return true;
+}
+
+static void answer_livez(void *baton, zk_http_exchange_t *exchange)
+{
+    const zk_probes_t *probes = baton;
+
+    if (!refuse_if_stuck(probes, exchange))
+        answer_health(exchange, 200, atomic_load(&probes->passed_ms) != 0 ? "ok" : "loading data");
+}
+
+typedef struct ready_inquiry {
+    zk_http_inquiry_t http;
+    const zk_source_t *source;
+} ready_inquiry_t;
+
+static bool describe_readiness(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts,
+                               zk_buffer_t *out)
+{
+    ready_inquiry_t *ready = (ready_inquiry_t *)inquiry;
+    bool is_ready = facts->is_serving && !facts->is_read_only && !zk_replica_is_drained(facts->replica);
+    char text[ZK_MANAGER_TEXT_BYTES];
+
+    if (zk_zab_is_in_doubt(zk_replica_zab(facts->replica), facts->mono_ms))
+        is_ready = false;
+    if (zk_disk_watch_health(zk_replica_zab(facts->replica)) == ZK_DISK_HEALTH_HUNG)
+        is_ready = false;
+    zk_source_describe(ready->source, text, sizeof(text));
+    ready->http.type = "text/plain; charset=utf-8";
+    ready->http.status = is_ready ? 200 : 503;
+    zk_buffer_printf(out, "%s%s\n", is_ready ? "ok: " : "not ready: ", text);
+    return false;
+}
+
+static void free_inquiry(zk_inquiry_t *inquiry)
+{
+    zk_free(inquiry);
+}
+
+static void answer_readyz(void *baton, zk_http_exchange_t *exchange)
+{
+    const zk_probes_t *probes = baton;
+    ready_inquiry_t *ready;
+
+    if (atomic_load(&probes->passed_ms) == 0) {
+        answer_health(exchange, 503, "not ready: loading data");
+        return;
+    }
+    if (refuse_if_stuck(probes, exchange))
+        return;
+    ready = zk_calloc(1, sizeof(*ready));
+    ready->source = probes->server->source;
+    ready->http.inquiry.step = describe_readiness;
+    ready->http.inquiry.destroy = free_inquiry;
+    zk_http_inquire(&ready->http, probes->server->inquiries, exchange);
+}
+
+void zk_probes_add_routes(zk_probes_t *probes, zk_http_t *http)
+{
+    zk_http_add_early(http, &(zk_http_route_t){"/livez", ZK_HTTP_GET, false, 0, answer_livez, probes});
+    zk_http_add_early(http, &(zk_http_route_t){"/readyz", ZK_HTTP_GET, false, 0, answer_readyz, probes});
+}
