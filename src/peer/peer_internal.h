@@ -169,6 +169,7 @@ typedef struct zk_peer_port {
     int32_t tries_left; /* -1: for ever */
     int64_t next_try_ms;
     bool warned;
+    bool lacked_name;    /* the host had no address at the last try */
     zk_lookup_t *lookup; /* of the host, and its result for as long as it can be bound */
     apr_pool_t *pool;    /* of the listener; NULL: not bound */
     zk_listener_t listener;

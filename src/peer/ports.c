@@ -154,6 +154,47 @@ static apr_status_t bind_port(zk_peer_port_t *port)
                              : rv;
 }
 
+static bool lacks_name(const zk_peer_port_t *port)
+{
+    apr_sockaddr_t *addresses;
+
+    return port->host != NULL && !zk_host_is_numeric(port->host) &&
+           zk_lookup_result(port->lookup, 0, &addresses) != APR_SUCCESS;
+}
+
+/* Orchestrators publish a name only after its server has started, so this uses up no try. */
+static void await_name(zk_peer_port_t *port, int64_t now_ms)
+{
+    if (!port->lacked_name)
+        zk_warn("The name of this server, %s, has no address (%s port): waiting until it has one", port->host,
+                port->kind);
+    port->lacked_name = true;
+    zk_peer_port_end(port);
+    port->next_try_ms = now_ms + ZK_PEER_BIND_PAUSE_MS;
+}
+
+/* The closed ports among PORTS have looked up the host of LATE before it had its address. */
+static void look_up_again(zk_peer_port_t *ports, const zk_peer_port_t *late)
+{
+    for (; ports != NULL; ports = ports->next) {
+        if (ports->listener.socket != NULL || ports->host == NULL || late->host == NULL ||
+            strcmp(ports->host, late->host) != 0)
+            continue;
+        zk_peer_port_end(ports);
+        zk_peer_port_look_up(ports);
+    }
+}
+
+static void finish_opening(zk_peer_port_t *port)
+{
+    log_bound(port);
+    if (port->warned || port->lacked_name) {
+        look_up_again(port->peers->quorum_ports, port);
+        look_up_again(port->peers->observer_ports, port);
+    }
+    port->warned = port->lacked_name = false;
+}
+
 bool zk_peer_port_open(zk_peer_port_t *port, int64_t now_ms)
 {
     apr_status_t rv;
@@ -165,14 +206,17 @@ bool zk_peer_port_open(zk_peer_port_t *port, int64_t now_ms)
     zk_peer_port_look_up(port);
     if (port->lookup != NULL && !zk_lookup_is_done(port->lookup))
         return false;
+    if (lacks_name(port)) {
+        await_name(port, now_ms);
+        return false;
+    }
     port->pool = zk_peers_subpool(port->peers);
     rv = bind_port(port);
     if (rv == APR_SUCCESS)
         rv = zk_net_guest_listen(&port->guest, port->peers->net, port->listener.socket, ready, port,
                                  NULL);
     if (rv == APR_SUCCESS) {
-        log_bound(port);
-        port->warned = false;
+        finish_opening(port);
         return true;
     }
     log_failure(port, rv);

@@ -22,23 +22,15 @@
 #include "server/audit_log.h"
 #include "server/banner.h"
 #include "server/server.h"
-#include "server/stop_request.h"
 #include "zkserver/as_service.h"
 #include "zkserver/bound_port.h"
 #include "zkserver/files.h"
 #include "zkserver/instance.h"
+#include "zkserver/own_address.h"
 #include "zkserver/pid_file.h"
 #include "zkserver/protect.h"
+#include "zkserver/stop_signal.h"
 #include "zkserver/verbs.h"
-
-static zk_stopper_t stopper = ZK_STOPPER_INIT; /* a signal may come after all pools are destroyed */
-
-static void on_stop(void *baton, const char *reason)
-{
-    (void)baton;
-    zk_stopper_stop(&stopper, reason);
-    zk_file_set_stopping(true);
-}
 
 /* End with CODE because of WHY: prints one line on stderr, and logs the reason. */
 static int give_up(int code, apr_status_t why, const zk_note_t *note)
@@ -117,7 +109,7 @@ static void on_reload(void *baton)
         zk_log_file_reopen(zk_as_service_log());
     if (rv != APR_SUCCESS)
         zk_warn("%s cannot be opened anew: the log goes on where it was", reloading.output);
-    zk_stopper_reload(&stopper);
+    zk_stopper_reload(zk_stop_signal_stopper());
     if (reloading.config_file != NULL) {
         apr_pool_create_ex(&pool, NULL, zk_pool_abort, NULL);
         config = zk_config_create(pool);
@@ -176,6 +168,8 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
     else
         zk_info("Starting server");
     show_title(config, pool);
+    if (!zk_own_address_await(config, pool))
+        return ZK_EXIT_OK;
     plat_open_files_raise();
     if (zk_as_service_log() == NULL) /* a service has been given its rights, and may not change them */
         zk_protect_start(config, NULL, NULL, NULL, pool);
@@ -190,11 +184,11 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
     rv = write_pid_file(config, pid_file_needed, pool, &note);
     if (rv != APR_SUCCESS)
         zk_server_stop(server, "no pid file");
-    zk_stopper_set_server(&stopper, server);
+    zk_stopper_set_server(zk_stop_signal_stopper(), server);
     reloading.config_file = config->file;
     plat_reload_listen(on_reload, NULL);
     code = zk_server_run(server);
-    zk_stopper_set_server(&stopper, NULL);
+    zk_stopper_set_server(zk_stop_signal_stopper(), NULL);
     zk_bound_port_remove(config, pool);
     apr_pool_destroy(server_pool);
     if (config->pid_file != NULL)
@@ -223,7 +217,7 @@ static int run_server(int argc, const char *const *argv)
         zk_log_output_start();
     reloading.output = plat_output_path(pool);
     zk_log_name_thread("main");
-    plat_stop_listen(on_stop, NULL);
+    zk_stop_signal_listen();
     zk_file_set_patience(ZK_PATIENCE_LOADING);
     config = zk_config_create(pool);
     rv = zk_server_line_read(&reloading.line, argc, argv, pool, &note);
@@ -308,7 +302,7 @@ static int run(int argc, const char *const *argv)
     int code;
 
     if (zk_as_service_wanted(argc, argv)) {
-        plat_stop_listen(on_stop, NULL); /* a stop may be requested before there is a server */
+        zk_stop_signal_listen(); /* a stop may be requested before there is a server */
         return zk_as_service_run(argc, argv, run_server);
     }
     apr_pool_create_ex(&verbs.pool, NULL, zk_pool_abort, NULL);

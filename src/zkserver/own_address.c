@@ -4,9 +4,14 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/host.h"
+#include "base/log.h"
 #include "base/plat.h"
 #include "base/value.h"
 #include "transport/listener.h"
+#include "zkserver/stop_signal.h"
+
+enum { NAME_PAUSE_MS = 1000 };
 
 const char *zk_own_address_towards(const apr_sockaddr_t *peer, apr_pool_t *pool)
 {
@@ -83,4 +88,43 @@ apr_status_t zk_own_address_test(const char *host, int32_t port, const char *opt
     return zk_note(note, rv,
                    "this machine cannot listen on %s:%d; --address must be an address of its own",
                    host, port);
+}
+
+/* Is HOST, which may be NULL, a name in the line of the server of CONFIG? */
+static bool is_own_name(const zk_config_t *config, const char *host)
+{
+    const zk_member_t *self = config->distributed ? zk_server_list_find(config->servers, config->server_id) : NULL;
+
+    for (int32_t i = 0; self != NULL && host != NULL && i < self->addresses_count; i++)
+        if (zk_value_same_word(self->addresses[i].host, host))
+            return !zk_host_is_numeric(host);
+    return false;
+}
+
+static bool await_name(const char *host, apr_pool_t *pool)
+{
+    apr_sockaddr_t *address;
+    apr_pool_t *scratch;
+    bool goes_on = true, has_warned = false;
+
+    apr_pool_create(&scratch, pool);
+    while (goes_on && apr_sockaddr_info_get(&address, host, APR_UNSPEC, 0, 0, scratch) != APR_SUCCESS) {
+        if (!has_warned)
+            zk_warn("The name of this server, %s, has no address (client port): waiting until it has one", host);
+        has_warned = true;
+        apr_pool_clear(scratch);
+        goes_on = zk_stop_signal_pause(NAME_PAUSE_MS);
+    }
+    apr_pool_destroy(scratch);
+    return goes_on;
+}
+
+bool zk_own_address_await(const zk_config_t *config, apr_pool_t *pool)
+{
+    const char *const hosts[] = {config->client_address, config->secure_client_address};
+
+    for (size_t i = 0; i < sizeof(hosts) / sizeof(hosts[0]); i++)
+        if (is_own_name(config, hosts[i]) && !await_name(hosts[i], pool))
+            return false;
+    return true;
 }

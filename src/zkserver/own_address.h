@@ -8,6 +8,7 @@
 #include <apr_pools.h>
 
 #include "base/status.h"
+#include "config/config.h"
 
 /* The address from which this machine reaches PEER, in digits; NULL if unknown.  Sends nothing. */
 const char *zk_own_address_towards(const apr_sockaddr_t *peer, apr_pool_t *pool);
@@ -25,5 +26,9 @@ bool zk_own_address_is_same(const char *a, const char *b, apr_pool_t *pool);
  * OPTION for the port. */
 apr_status_t zk_own_address_test(const char *host, int32_t port, const char *option,
                                  apr_pool_t *pool, zk_note_t *note);
+
+/* Where the server of CONFIG takes clients at the name that its own line of the list has, wait until that name has an
+ * address; false if the process is asked to stop first. */
+bool zk_own_address_await(const zk_config_t *config, apr_pool_t *pool);
 
 #endif
