@@ -14,6 +14,7 @@
 #include "wire/opcode.h"
 #include "wire/records.h"
 #include "zkserver/credential.h"
+#include "zkserver/member_files.h"
 #include "zkserver/operator.h"
 #include "zkserver/own_tls.h"
 
@@ -505,6 +506,21 @@ static bool is_changed(const zk_remote_list_t *remote, int64_t sid, const zk_mem
            zk_member_has_same_addresses(member, wanted);
 }
 
+/* The list of REMOTE with the line JOINING for server SID, as a request names a whole list. */
+static const char *whole_list(const zk_remote_list_t *remote, int64_t sid, const char *joining)
+{
+    const char *own = apr_psprintf(remote->pool, "server.%" APR_INT64_T_FMT "=", (apr_int64_t)sid);
+    const char *text = joining;
+    char *state = NULL;
+    char *lines = apr_pstrdup(remote->pool, zk_member_list_lines(remote->servers, remote->pool));
+
+    for (char *line = apr_strtok(lines, "\n", &state); line != NULL; line = apr_strtok(NULL, "\n", &state))
+        if (strncmp(line, own, strlen(own)) != 0)
+            text = apr_pstrcat(remote->pool, text, ",", line, NULL);
+    return text;
+}
+
+/* A line without a port for clients can be added only as part of a whole list. */
 static zk_code_t request_change(zk_remote_list_t *remote, int64_t sid, const char *member)
 {
     const char *leaving = apr_psprintf(remote->pool, "%" APR_INT64_T_FMT, sid);
@@ -513,6 +529,10 @@ static zk_code_t request_change(zk_remote_list_t *remote, int64_t sid, const cha
 
     zk_str_t config;
 
+    if (member != NULL && strchr(member, ';') == NULL)
+        return (zk_code_t)zk_client_reconfig(remote->client, ZK_STR_NULL, ZK_STR_NULL,
+                                             zk_str(whole_list(remote, sid, joining)), remote->servers->version,
+                                             &config, NULL, remote->arena);
     return (zk_code_t)zk_client_reconfig(
         remote->client, joining != NULL ? zk_str(joining) : ZK_STR_NULL,
         joining != NULL ? ZK_STR_NULL : zk_str(leaving), ZK_STR_NULL, remote->servers->version,

@@ -226,6 +226,16 @@ const zk_verb_t zk_verb_table[] = {
                               ZK_OPTION_NOT_EMPTY}),
                   of_all},
       .examples = "zkserver shadow --for 10m /etc/zookeeper/conf/zoo.cfg\n"}},
+    {zk_verb_pod, NULL, ZK_VERB_OWN_WORDS,
+     {.name = "pod",
+      .arguments = "run|watch|stop CONFIG",
+      .purpose = "be a pod of the Helm chart in Kubernetes",
+      .details = "run writes CONFIG and runs the server. watch runs beside it and gets it a vote. stop is the hook "
+                 "before its end: it hands over, drains, and leaves the list if the replicas are fewer.\n"
+                 "The chart sets PADDOCK_POD_HOST, PADDOCK_POD_API, PADDOCK_POD_ACCOUNT, PADDOCK_POD_SETTINGS, "
+                 "PADDOCK_POD_TLS and ZKSERVER_AUTH for them.",
+      .options = {of_all},
+      .examples = "zkserver pod run /data/conf/zoo.cfg\n"}},
     {zk_verb_cluster, NULL, ZK_VERB_OWN_WORDS,
      {.name = "pseudo-cluster",
       .arguments = "N|start|stop|status|restart|add|remove|check|destroy [ID|DIR|CONFIG...]",

@@ -27,6 +27,16 @@ def from_conda_forge(package, version):
     return _once('%s-%s' % (package, version), fill) / 'root/lib/python3.11/site-packages'
 
 
+def programs_from_conda_forge(name, *packages):
+    """The folder bin of an environment with these packages."""
+    def fill(folder):
+        need('micromamba')
+        run('micromamba', 'create', '--yes', '--prefix', folder / 'root', '--channel', 'conda-forge', *packages,
+            seconds=SECONDS)
+
+    return _once(name, fill) / 'root/bin'
+
+
 def from_debian(package):
     """A root directory with this package, and with those of its dependencies that the machine does not have."""
     def fill(folder):

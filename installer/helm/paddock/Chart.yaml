@@ -1,0 +1,9 @@
+# Describes the chart; docs/kubernetes.md says how to use it.
+apiVersion: v2
+name: paddock
+description: An ensemble of Paddock, a coordination service compatible with Apache ZooKeeper
+type: application
+version: 0.2.0
+appVersion: "0.2.0"
+kubeVersion: ">=1.25.0-0"
+keywords: [zookeeper, coordination]

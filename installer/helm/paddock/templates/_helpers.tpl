@@ -1,0 +1,123 @@
+{{/* Defines the names, labels and settings that several templates share. */}}
+
+{{/* The names of a StatefulSet's revisions are labels, which leaves 52 characters. */}}
+{{- define "paddock.name" -}}
+{{- $name := contains "paddock" .Release.Name | ternary .Release.Name (printf "%s-paddock" .Release.Name) -}}
+{{- if or (gt (len $name) 52) (not (regexMatch "^[a-z][a-z0-9-]*$" $name)) -}}
+{{- fail (printf "%s is no name for pods and services: at most 52 letters, digits and dashes, a letter first" $name) -}}
+{{- end -}}
+{{- $name -}}
+{{- end -}}
+
+{{- define "paddock.domain" -}}
+{{ include "paddock.name" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{- define "paddock.selector" -}}
+app.kubernetes.io/name: paddock
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "paddock.labels" -}}
+{{ include "paddock.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- end -}}
+
+{{- define "paddock.superuser" -}}
+{{ .Values.superuser.existingSecret | default (printf "%s-superuser" (include "paddock.name" .)) }}
+{{- end -}}
+
+{{/* Not empty if other pods reach port 2181. */}}
+{{- define "paddock.hasPlainPort" -}}
+{{ if or (not .Values.tls.secret) .Values.tls.plainClients }}true{{ end }}
+{{- end -}}
+
+{{/* The ports for clients, as a service lists them. */}}
+{{- define "paddock.clientPorts" -}}
+{{- if include "paddock.hasPlainPort" . }}
+- {name: client, port: 2181, targetPort: client}
+{{- end }}
+{{- if .Values.tls.secret }}
+- {name: client-tls, port: 2281, targetPort: client-tls}
+{{- end }}
+{{- end -}}
+
+{{/* zoo.cfg without the list of servers. It does not depend on the replicas, so scaling restarts no pod. */}}
+{{- define "paddock.settings" -}}
+dataDir=/data
+clientPort=2181
+quorumListenOnAllIPs=true
+maintenance.trustLocal=false
+metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
+metricsProvider.httpPort=7000
+{{- with .Values.tls }}
+{{- if .secret }}
+{{- if not .plainClients }}
+clientPortAddress=127.0.0.1
+{{- end }}
+secureClientPort=2281
+ssl.keyStore.location=/run/paddock/server.pem
+ssl.trustStore.location=/etc/paddock/tls/ca.crt
+ssl.quorum.keyStore.location=/run/paddock/server.pem
+ssl.quorum.trustStore.location=/etc/paddock/tls/ca.crt
+sslQuorum={{ ne .servers "accept" }}
+portUnification={{ ne .servers "require" }}
+{{- else if or .plainClients (ne .servers "require") }}
+{{- fail "tls.plainClients and tls.servers have no effect without tls.secret" }}
+{{- end }}
+{{- end }}
+{{- $own := list
+  "dataDir" "dataLogDir" "(secureC|c)lientPort(Address)?" "quorumListenOnAllIPs" "maintenance\\.trustLocal"
+  "metricsProvider\\.(className|httpHost|https?Port)" "ssl\\.(quorum\\.)?(key|trust)Store\\..*" "sslQuorum"
+  "portUnification" "(server|group|weight)\\..*" "peerType" "dynamicConfigFile" "reconfigEnabled" "standaloneEnabled"
+  "db\\.autocreate" "DigestAuthenticationProvider\\..*" }}
+{{- range $key, $value := .Values.config }}
+{{- $text := kindIs "string" $value | ternary $value (toJson $value) }}
+{{- if regexMatch (printf "^(%s)$" (join "|" $own)) $key }}
+{{- fail (printf "config.%s cannot be set: the chart decides that key" $key) }}
+{{- else if regexMatch "[\r\n]|\\\\$" $text }}
+{{- fail (printf "config.%s has a line break, or ends in a backslash" $key) }}
+{{- end }}
+{{ $key }}={{ $text }}
+{{- end }}
+{{- end -}}
+
+{{/* What both containers have. */}}
+{{- define "paddock.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+env:
+  - name: POD_NAME
+    valueFrom:
+      fieldRef: {fieldPath: metadata.name}
+  - {name: PADDOCK_POD_HOST, value: "$(POD_NAME).{{ include "paddock.domain" . }}"}
+  - {name: PADDOCK_POD_API, value: {{ .Values.apiServer | quote }}}
+  - {name: PADDOCK_POD_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
+  - {name: PADDOCK_POD_SETTINGS, value: /etc/paddock/settings/zoo.cfg}
+  {{- if .Values.tls.secret }}
+  - {name: PADDOCK_POD_TLS, value: /etc/paddock/tls}
+  {{- end }}
+  - {name: ZOOCFGDIR, value: /data/conf}
+  - name: ZKSERVER_AUTH
+    valueFrom:
+      secretKeyRef: {name: {{ include "paddock.superuser" . | quote }}, key: auth}
+  {{- with .Values.env }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+volumeMounts:
+  - {name: data, mountPath: /data}
+  - {name: settings, mountPath: /etc/paddock/settings, readOnly: true}
+  {{- if .Values.tls.secret }}
+  - {name: tls, mountPath: /etc/paddock/tls, readOnly: true}
+  - {name: key-store, mountPath: /run/paddock}
+  {{- end }}
+  {{- with .Values.volumeMounts }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end -}}

@@ -1,0 +1,72 @@
+# Sets the defaults of the chart; docs/kubernetes.md explains them.
+
+# Servers, at most 9. With 0 all stop, and keep their data and their list.
+replicas: 3
+
+image:
+  repository: paddock
+  tag: ""  # empty: the version of the chart
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Keys of zoo.cfg.
+config:
+  tickTime: 2000
+  initLimit: 10
+  syncLimit: 5
+
+superuser:
+  # A secret whose key `auth` is super:PASSWORD. Empty: the chart makes one.
+  existingSecret: ""
+
+tls:
+  # A secret with tls.key, tls.crt and ca.crt. Empty: no TLS.
+  secret: ""
+  # Port 2181 takes clients from other pods too, beside 2281.
+  plainClients: false
+  # Between servers. A running ensemble goes through accept, connect and require, with an upgrade for each.
+  servers: require
+
+persistence:
+  size: 8Gi
+  storageClass: ""  # empty: the default of the cluster
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+serviceMonitor:
+  enabled: false
+  interval: 30s
+  labels: {}
+
+resources:
+  requests: {cpu: 100m, memory: 512Mi}
+  limits: {memory: 512Mi}
+
+# A rolling update waits so long after each pod, so that no cache of names has its former address.
+minReadySeconds: 30
+
+clusterDomain: cluster.local
+apiServer: kubernetes.default.svc
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+# Empty: pods prefer different nodes, and different zones.
+affinity: {}
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podAnnotations: {}
+podLabels: {}
+
+# Variables and volumes for both containers, such as SERVER_JVMFLAGS and a JAAS file.
+env: []
+volumes: []
+volumeMounts: []
