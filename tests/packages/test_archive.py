@@ -24,6 +24,7 @@ NAME = 'zk1.example.test'
 LIBRARIES = 'apr', 'openssl', 'zlib', 'libdeflate', 'libedit', 'glibc'
 # Where the C library and OpenSSL of the program look for the modules that a system's configuration names.
 MODULES = '/lib/libnss_sss.so.2', '/lib/libnss_myhostname.so.2', '/usr/lib/{}/ossl-modules/legacy.so'
+QEMU = 'qemu-aarch64', '-cpu', 'cortex-a72'  # without pointer authentication, which is slow to emulate
 TLS = f'zkCli.sh -server {NAME}:2281 --tls-cert tls/alice.pem'
 
 
@@ -187,9 +188,10 @@ def test_the_archive_for_arm64_joins_an_ensemble_with_tls(archive, folder):
     assert_complete(arm.parents[1], *LIBRARIES)
     authority = certificates.Authority(cleanup.folder())
     authority.issue('server', '/CN=zk', certificates.HERE)
+    patient = {'cnxTimeout': '600000', 'initLimit': '1200', 'syncLimit': '1200'}  # an emulated handshake takes seconds
     ensemble = Ensemble([str(ours), str(ours), str(arm)],
-                        cfg={'sslQuorum': 'true', **authority.settings(prefix='ssl.quorum.')})
-    ensemble[3].prefix = ['qemu-aarch64']
+                        cfg={'sslQuorum': 'true', **patient, **authority.settings(prefix='ssl.quorum.')})
+    ensemble[3].prefix = list(QEMU)
     for member in ensemble.listed([1, 2]):
         member.launch()
     Client(ensemble.settle([1, 2])[1]).create('/before', b'x86')
@@ -197,8 +199,8 @@ def test_the_archive_for_arm64_joins_an_ensemble_with_tls(archive, folder):
     assert 'os.arch=aarch64' in ensemble[3].word('envi')
     ensemble[2].kill()  # a write needs the vote of the third
     ensemble.settle([1, 3])
-    assert run('qemu-aarch64', arm.with_name('zkcli'), '-server', ensemble[3].address, 'get', '/before').stdout.count('x86')
-    run('qemu-aarch64', arm.with_name('zkcli'), '-server', ensemble[3].address, 'create', '/after', 'arm')
+    assert run(*QEMU, arm.with_name('zkcli'), '-server', ensemble[3].address, 'get', '/before').stdout.count('x86')
+    run(*QEMU, arm.with_name('zkcli'), '-server', ensemble[3].address, 'create', '/after', 'arm')
     client = Client(ensemble[1])
     client.sync()
     assert client.get('/after') == b'arm'
