@@ -93,7 +93,7 @@ int32_t zk_contenders_order(zk_contender_t *contenders, const zk_str_vector_t *c
         if (last != NULL && is_same_contender(last->name, next.name))
             continue;
         next.holds = last == NULL || (last->holds && last->number == next.number) ||
-                     (last->holds && last->is_reader && next.is_reader);
+                     (last->holds && contenders[0].is_reader && next.is_reader);
         contenders[count++] = next;
     }
     return count;

@@ -2,12 +2,12 @@
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_code, suite_opcode, suite_codec, suite_frame, suite_multi,
-    suite_txn;
+    suite_txn, suite_contenders;
 
 int main(int argc, const char *const *argv)
 {
     static const zk_test_suite_t *const suites[] = {
-        &suite_code, &suite_opcode, &suite_codec, &suite_frame, &suite_multi, &suite_txn, NULL};
+        &suite_code, &suite_opcode, &suite_codec, &suite_frame, &suite_multi, &suite_txn, &suite_contenders, NULL};
 
     return zk_test_run(argc, argv, suites);
 }
