@@ -15,8 +15,8 @@ zk_audit_event_t zk_audit_event(void)
 
 const char *zk_audit_field_name(zk_audit_field_t field)
 {
-    static const char *const names[] = {"session", "user",       "ip",  "operation",
-                                        "znode",   "znode_type", "acl", "result"};
+    static const char *const names[] = {"session",    "user", "ip",     "operation", "znode",
+                                        "znode_type", "acl",  "target", "result"};
 
     ZK_ASSERT((unsigned)field < ZK_AUDIT_FIELDS_COUNT);
     return names[field];

@@ -19,6 +19,7 @@ typedef enum zk_audit_field {
     ZK_AUDIT_ZNODE,
     ZK_AUDIT_ZNODE_TYPE,
     ZK_AUDIT_ACL,
+    ZK_AUDIT_TARGET, /* Paddock's own: the session that is kicked */
     ZK_AUDIT_RESULT,
     ZK_AUDIT_FIELDS_COUNT
 } zk_audit_field_t;

@@ -52,6 +52,14 @@ static int32_t call(zk_client_t *client, const zk_client_request_t *request,
     return ZK_CODE_OK;
 }
 
+int32_t zk_client_call(zk_client_t *client, int32_t opcode, const zk_record_desc_t *desc, const void *record,
+                       const zk_record_desc_t *reply_desc, void *reply, zk_arena_t *arena)
+{
+    const zk_client_request_t request = {opcode, desc, record, ZK_STR_NULL, ZK_WATCH_NONE, ZK_STR_NULL};
+
+    return call(client, &request, reply_desc, reply, arena);
+}
+
 /* A request without a watch. */
 static zk_client_request_t plain(int32_t opcode, const zk_record_desc_t *desc, const void *record)
 {

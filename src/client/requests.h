@@ -11,6 +11,11 @@
 #include "base/arena.h"
 #include "client/client.h"
 
+/* Any operation without a watch: send RECORD of kind DESC, and decode the answer as REPLY_DESC (NULL: not at all).  The
+ * chroot does not apply. */
+int32_t zk_client_call(zk_client_t *client, int32_t opcode, const zk_record_desc_t *desc, const void *record,
+                       const zk_record_desc_t *reply_desc, void *reply, zk_arena_t *arena);
+
 /* The ACL that allows everything to everyone. */
 zk_acl_vector_t zk_client_acl_open(void);
 

@@ -356,17 +356,39 @@ void zk_audit_request_refused(zk_replica_t *replica, const zk_replica_client_t *
     report_failure(replica, &audit, type);
 }
 
-void zk_audit_order(zk_replica_t *replica, const zk_replica_client_t *client, const char *operation,
-                    const char *result)
+static zk_audit_event_t order_event(zk_replica_t *replica, const zk_replica_client_t *client, const char *operation,
+                                    const char *result)
 {
     zk_audit_event_t event = zk_audit_event();
 
-    if (!replica->options.audited)
-        return;
     event.fields[ZK_AUDIT_USER] = users_text(replica, client->identities);
     event.fields[ZK_AUDIT_IP] = zk_replica_client_address(client);
     event.fields[ZK_AUDIT_OPERATION] = zk_str(operation);
     event.fields[ZK_AUDIT_RESULT] = zk_str(result);
+    return event;
+}
+
+void zk_audit_order(zk_replica_t *replica, const zk_replica_client_t *client, const char *operation,
+                    const char *result)
+{
+    zk_audit_event_t event;
+
+    if (!replica->options.audited)
+        return;
+    event = order_event(replica, client, operation, result);
+    report(replica, &event);
+}
+
+void zk_audit_kick(zk_replica_t *replica, const zk_replica_client_t *client, const char *operation, int64_t target,
+                   const char *result)
+{
+    zk_audit_event_t event;
+
+    if (!replica->options.audited)
+        return;
+    event = order_event(replica, client, operation, result);
+    event.fields[ZK_AUDIT_SESSION] = session_text(replica, client->session_id);
+    event.fields[ZK_AUDIT_TARGET] = session_text(replica, target);
     report(replica, &event);
 }
 

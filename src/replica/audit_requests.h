@@ -27,6 +27,10 @@ void zk_audit_request_refused(zk_replica_t *replica, const zk_replica_client_t *
 void zk_audit_order(zk_replica_t *replica, const zk_replica_client_t *client, const char *operation,
                     const char *result);
 
+/* CLIENT has asked for OPERATION on the session TARGET, with RESULT. */
+void zk_audit_kick(zk_replica_t *replica, const zk_replica_client_t *client, const char *operation, int64_t target,
+                   const char *result);
+
 /* The session ends: report each of its ephemerals, which are about to be deleted. */
 void zk_audit_session_ends(zk_replica_t *replica, int64_t session_id);
 

@@ -14,26 +14,10 @@
 
 #include "replica/actions.h"
 #include "replica/clients.h"
-#include "replica/held_frames.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/snapshots.h"
 #include "wire/codec.h"
-
-void zk_backups_receive(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
-                        zk_reader_t *reader, size_t frame_bytes)
-{
-    zk_request_t *request =
-        zk_reply_order_add(replica, client, ZK_REQUEST_BACKUP, xid, ZK_OP_BACKUP, frame_bytes);
-
-    request->identities = zk_identities_hold(client->identities);
-    request->frame_bytes = (int32_t)zk_reader_left(reader);
-    request->frame = zk_malloc((size_t)request->frame_bytes + 1);
-    memcpy(request->frame, reader->at, (size_t)request->frame_bytes);
-    zk_held_frames_begin(client);
-    if (client->first == request)
-        zk_reply_order_run(replica, client);
-}
 
 static void refuse(zk_replica_t *replica, zk_replica_client_t *client, const zk_request_t *request,
                    zk_code_t code)

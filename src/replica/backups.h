@@ -4,9 +4,6 @@
 
 #include "replica/reply_order.h"
 
-/* CLIENT asks as XID for what the get_backup_request in READER describes. */
-void zk_backups_receive(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
-                        zk_reader_t *reader, size_t frame_bytes);
 /* Answer REQUEST, the head of CLIENT's queue.  False: files are read for it. */
 bool zk_backups_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_request_t *request);
 /* Handle a BACKUP_READ. */

@@ -20,27 +20,10 @@
 #include "replica/actions.h"
 #include "replica/clients.h"
 #include "replica/feed_view.h"
-#include "replica/held_frames.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/throttle.h"
 #include "wire/codec.h"
-
-void zk_changes_receive(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
-                        zk_reader_t *reader, size_t frame_bytes)
-{
-    zk_request_t *request =
-        zk_reply_order_add(replica, client, ZK_REQUEST_CHANGES, xid, ZK_OP_CHANGES, frame_bytes);
-
-    request->identities = zk_identities_hold(client->identities);
-    request->frame_bytes = (int32_t)zk_reader_left(reader);
-    request->frame = zk_malloc((size_t)request->frame_bytes + 1);
-    memcpy(request->frame, reader->at, (size_t)request->frame_bytes);
-    zk_throttle_expect(replica, request, ZK_FEED_BYTES_DEFAULT);
-    zk_held_frames_begin(client);
-    if (client->first == request)
-        zk_reply_order_run(replica, client);
-}
 
 /* ---- answers ---- */
 

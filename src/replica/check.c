@@ -53,8 +53,7 @@ static const char *client_fault(const zk_replica_t *replica, const zk_replica_cl
     if (!client->is_backlogged && client->first != NULL &&
         (client->first->kind == ZK_REQUEST_READ || client->first->kind == ZK_REQUEST_DONE ||
          client->first->kind == ZK_REQUEST_ANSWERED ||
-         ((client->first->kind == ZK_REQUEST_CHANGES || client->first->kind == ZK_REQUEST_BACKUP) &&
-          !client->first->awaits_files)))
+         (zk_request_is_slow(client->first) && !client->first->awaits_files)))
         return "waits for an answer that could be given";
     return zk_held_frames_check(client);
 }

@@ -220,6 +220,11 @@ void zk_learner_requests_close_session(zk_replica_t *replica, zk_replica_client_
     send_request(replica, session->id, xid, ZK_OP_CLOSE_SESSION, client->identities, "", 0);
 }
 
+void zk_learner_requests_end_session(zk_replica_t *replica, int64_t session_id)
+{
+    send_request(replica, session_id, 0, ZK_OP_CLOSE_SESSION, NULL, "", 0);
+}
+
 void zk_learner_requests_sync(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
                               zk_reader_t reader)
 {

@@ -19,6 +19,8 @@ void zk_learner_requests_create_session(zk_replica_t *replica, zk_request_t *req
                                         zk_session_t *session);
 void zk_learner_requests_close_session(zk_replica_t *replica, zk_replica_client_t *client,
                                        zk_session_t *session, int32_t xid);
+/* Have the leader close a session that has not asked for it; its txn is applied as one of another server. */
+void zk_learner_requests_end_session(zk_replica_t *replica, int64_t session_id);
 void zk_learner_requests_sync(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
                               zk_reader_t reader);
 /* Ask the leader whether the session that CLIENT renews exists. */

@@ -222,12 +222,8 @@ static zk_code_t pass_on(zk_replica_t *replica, const zk_maintenance_message_t *
     uint64_t link = 0;
     uint32_t features;
 
-    if (!zk_zab_find_learner(replica->zab, message->request.sid, &link, &features) &&
-        !zk_zab_find_learner(replica->zab, message->request.via, &link, &features)) {
-        if (!may_go_up || replica->role != ZK_ROLE_LEARNER)
-            return ZK_CODE_NO_NODE;
-        features = zk_zab_leader_features(replica->zab);
-    }
+    if (!zk_zab_events_find_way(replica, message->request.sid, message->request.via, may_go_up, &link, &features))
+        return ZK_CODE_NO_NODE;
     if ((features & ZK_ZAB_FEATURE_MAINTENANCE) == 0)
         return ZK_CODE_UNIMPLEMENTED;
     zk_buffer_clear(packet);

@@ -9,8 +9,6 @@
 #include "replica/receive.h"
 
 #include "base/mutation.h"
-#include "replica/backups.h"
-#include "replica/changes.h"
 #include "replica/clients.h"
 #include "replica/handshake.h"
 #include "replica/held_frames.h"
@@ -133,9 +131,12 @@ static void dispatch(zk_replica_t *replica, zk_replica_client_t *client, int32_t
     } else if (type == ZK_OP_CLOSE_SESSION) {
         receive_close(replica, client, xid);
     } else if (type == ZK_OP_CHANGES && !replica->options.has_no_feed) {
-        zk_changes_receive(replica, client, xid, reader, frame_bytes);
+        zk_reply_order_add_slow(replica, client, ZK_REQUEST_CHANGES, xid, type, *reader, frame_bytes,
+                                ZK_FEED_BYTES_DEFAULT);
     } else if (type == ZK_OP_BACKUP) {
-        zk_backups_receive(replica, client, xid, reader, frame_bytes);
+        zk_reply_order_add_slow(replica, client, ZK_REQUEST_BACKUP, xid, type, *reader, frame_bytes, 0);
+    } else if (type == ZK_OP_SURVEY) {
+        zk_reply_order_add_slow(replica, client, ZK_REQUEST_SURVEY, xid, type, *reader, frame_bytes, 0);
     } else {
         zk_reply_order_answer(replica, client, xid, type, -1, ZK_CODE_UNIMPLEMENTED, true);
     }

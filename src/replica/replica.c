@@ -31,6 +31,7 @@
 #include "replica/snapshot_transfer.h"
 #include "replica/snapshots.h"
 #include "replica/stats.h"
+#include "replica/surveys.h"
 #include "replica/syncs.h"
 #include "replica/throttle.h"
 #include "replica/throttle_connections.h"
@@ -108,6 +109,7 @@ static void make_parts(zk_replica_t *replica)
     replica->expired_znodes = zk_expired_znodes_create();
     replica->shedding = zk_shedding_create();
     replica->maintenance = zk_maintenance_create();
+    replica->surveys = zk_surveys_create();
     replica->hold = zk_hold_create();
     replica->syncs = zk_syncs_create();
     replica->snapshot_transfer = zk_snapshot_transfer_create();
@@ -136,6 +138,7 @@ static void free_parts(zk_replica_t *replica)
     zk_expired_znodes_destroy(replica->expired_znodes);
     zk_shedding_destroy(replica->shedding);
     zk_maintenance_destroy(replica->maintenance);
+    zk_surveys_destroy(replica->surveys);
     zk_syncs_destroy(replica->syncs);
     zk_snapshot_transfer_destroy(replica->snapshot_transfer);
     zk_learner_requests_destroy(replica->learner_requests);
@@ -287,6 +290,7 @@ static void tick(zk_replica_t *replica)
     zk_shedding_tick(replica);
     zk_maintenance_tick(replica);
     zk_long_reads_run(replica);
+    zk_surveys_run(replica);
     zk_watch_remove_leaving(replica->watches, (uint32_t)replica->options.apply_step_cost);
     replica->last_tick_ms = replica->mono_ms;
 }
@@ -308,7 +312,7 @@ bool zk_replica_has_more(const zk_replica_t *replica)
 {
     return replica->answers_wait || replica->deliveries_wait || zk_long_reads_has_more(replica) ||
            zk_throttle_queue_has_more(replica) || zk_held_frames_has_more(replica) ||
-           zk_hold_has_more(replica) || zk_watch_has_leaving(replica->watches);
+           zk_hold_has_more(replica) || zk_surveys_has_more(replica) || zk_watch_has_leaving(replica->watches);
 }
 
 void zk_replica_report_drained(zk_replica_t *replica)

@@ -96,6 +96,7 @@ typedef struct zk_replica_options {
     bool enforce_quota;
     bool has_no_feed; /* feed.enabled=false */
     bool trusts_local; /* maintenance.trustLocal */
+    bool needs_certificate; /* no port serves a client without one */
     /* Has an administrator of this machine permitted one change of the log to LEVEL?  NULL: never. */
     bool (*take_log_permit)(const void *baton, zk_log_level_t level);
     const void *log_permit_baton;

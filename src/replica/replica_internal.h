@@ -89,6 +89,7 @@ struct zk_replica {
     struct zk_expired_znodes *expired_znodes;
     struct zk_shedding *shedding;
     struct zk_maintenance *maintenance;
+    struct zk_surveys *surveys;
     /* members of an ensemble */
     struct zk_hold *hold;
     struct zk_syncs *syncs;

@@ -24,6 +24,7 @@
 #include "replica/receive.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
+#include "replica/surveys.h"
 #include "replica/throttle.h"
 
 struct zk_reply_order {
@@ -82,6 +83,22 @@ zk_request_t *zk_reply_order_add(zk_replica_t *replica, zk_replica_client_t *cli
     return request;
 }
 
+void zk_reply_order_add_slow(zk_replica_t *replica, zk_replica_client_t *client, zk_request_kind_t kind, int32_t xid,
+                             int32_t type, zk_reader_t body, size_t frame_bytes, int32_t answer_bytes)
+{
+    zk_request_t *request = zk_reply_order_add(replica, client, kind, xid, type, frame_bytes);
+
+    request->identities = zk_identities_hold(client->identities);
+    request->frame_bytes = (int32_t)zk_reader_left(&body);
+    request->frame = zk_malloc((size_t)request->frame_bytes + 1);
+    memcpy(request->frame, body.at, (size_t)request->frame_bytes);
+    if (answer_bytes > 0)
+        zk_throttle_expect(replica, request, answer_bytes);
+    zk_held_frames_begin(client);
+    if (client->first == request)
+        zk_reply_order_run(replica, client);
+}
+
 void zk_reply_order_pause(zk_replica_t *replica, zk_request_t *request)
 {
     request->pauses_reading = true;
@@ -128,7 +145,7 @@ void zk_reply_order_done(zk_replica_t *replica, zk_request_t *request)
         client->answer_bytes -= request->answer_bytes;
         if (request->pauses_reading)
             zk_pause_end(replica, client, ZK_PAUSE_LEADER);
-        if (request->kind == ZK_REQUEST_CHANGES || request->kind == ZK_REQUEST_BACKUP)
+        if (zk_request_is_slow(request))
             zk_held_frames_end(replica, client);
     }
     zk_reply_order_free_request(replica, request);
@@ -194,6 +211,11 @@ static bool answer_head(zk_replica_t *replica, zk_replica_client_t *client, zk_r
     case ZK_REQUEST_BACKUP:
         if (!(request->kind == ZK_REQUEST_CHANGES ? zk_changes_answer : zk_backups_answer)(
                 replica, client, request))
+            return false;
+        zk_reply_order_done(replica, request);
+        return true;
+    case ZK_REQUEST_SURVEY:
+        if (request->awaits_files || zk_surveys_begin(replica, client, request))
             return false;
         zk_reply_order_done(replica, request);
         return true;

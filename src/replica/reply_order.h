@@ -17,6 +17,7 @@ typedef enum zk_request_kind {
     ZK_REQUEST_SYNC,    /* a sync that is under way; becomes a READ when it is done */
     ZK_REQUEST_CHANGES,  /* `frame` waits for its turn, and then for the log */
     ZK_REQUEST_BACKUP,   /* the same for a snapshot */
+    ZK_REQUEST_SURVEY,   /* the same for the answers of all members */
     ZK_REQUEST_LOST,     /* a WRITE or SYNC that an election has ended: it is submitted again */
     ZK_REQUEST_ANSWERED /* a WRITE applied while an earlier sync waits: `frame` is sent in its
                          * turn */
@@ -34,7 +35,7 @@ typedef struct zk_request {
     zk_arrival_t received;
     zk_identities_t *identities; /* READ: as they were when the request was read; holds a
                                   * reference */
-    uint8_t *frame;              /* READ, CHANGES, BACKUP: body after the header; multi: one byte per op */
+    uint8_t *frame;              /* READ, and slow ones: body after the header; multi: one byte per op */
     zk_blob_t *body;             /* WRITE: after the header, to submit it again; may be NULL */
     int32_t frame_bytes;
     int32_t bytes;        /* size of its frame and of a READ's expected answer, as throttle.c counts
@@ -48,9 +49,16 @@ typedef struct zk_request {
     struct zk_audit_request *audit; /* what the audit log needs; NULL: nothing */
     bool closes;   /* the connection ends with this answer */
     bool awaits_leader;  /* RENEW: the leader has not answered yet whether the session exists */
-    bool awaits_files;   /* CHANGES, BACKUP: the caller reads files for it */
+    bool awaits_files;   /* a slow one is begun: files are read for it, or members are asked */
     bool pauses_reading; /* RENEW, SYNC: its client has ZK_PAUSE_LEADER until it is done */
 } zk_request_t;
+
+/* Can the answer take long?  Meanwhile pings are answered, and other frames wait (held_frames.c). */
+static inline bool zk_request_is_slow(const zk_request_t *request)
+{
+    return request->kind == ZK_REQUEST_CHANGES || request->kind == ZK_REQUEST_BACKUP ||
+           request->kind == ZK_REQUEST_SURVEY;
+}
 
 typedef struct zk_reply_order zk_reply_order_t;
 
@@ -61,6 +69,9 @@ void zk_reply_order_destroy(zk_reply_order_t *order);
 zk_request_t *zk_reply_order_add(zk_replica_t *replica, zk_replica_client_t *client,
                                  zk_request_kind_t kind, int32_t xid, int32_t type,
                                  size_t frame_bytes);
+/* The same for a slow one with BODY, whose answer may have ANSWER_BYTES; it is begun if it is the first. */
+void zk_reply_order_add_slow(zk_replica_t *replica, zk_replica_client_t *client, zk_request_kind_t kind, int32_t xid,
+                             int32_t type, zk_reader_t body, size_t frame_bytes, int32_t answer_bytes);
 /* CLIENT renews a session: its ConnectResponse waits for the outstanding txn TXN_NUMBER and, if
  * ASKS_LEADER, for the leader's answer. */
 void zk_reply_order_add_renewal(zk_replica_t *replica, zk_replica_client_t *client,

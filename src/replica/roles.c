@@ -29,6 +29,7 @@
 #include "replica/replica_internal.h"
 #include "replica/sessions.h"
 #include "replica/snapshot_transfer.h"
+#include "replica/surveys.h"
 #include "replica/syncs.h"
 
 enum { READ_ONLY_GRACE_MS = 2000 };
@@ -124,6 +125,7 @@ void zk_role_ends(zk_replica_t *replica)
     zk_hold_begin(replica);
     zk_learner_loads_forget(replica, 0);
     zk_syncs_drop(replica);
+    zk_surveys_end_role(replica->surveys);
     zk_snapshot_transfer_stop(replica, 0);
     zk_pending_free(&replica->pending);
     zk_session_end_role(replica->sessions);

@@ -96,6 +96,32 @@ static void expired(void *baton, zk_session_t *session)
         zk_prepare_close_session(replica, NULL, session, 0);
 }
 
+bool zk_replica_session_end(zk_replica_t *replica, int64_t id)
+{
+    zk_session_t *session = zk_session_find(replica->sessions, id);
+
+    if (session == NULL || session->closing)
+        return session != NULL;
+    if (session->local)
+        zk_local_session_expired(replica, session);
+    else if (zk_prepare_is_possible(replica))
+        zk_prepare_close_session(replica, NULL, session, 0);
+    else if (replica->role == ZK_ROLE_LEARNER)
+        zk_learner_requests_end_session(replica, id);
+    else
+        return false;
+    return true;
+}
+
+bool zk_replica_session_disconnect(zk_replica_t *replica, int64_t id)
+{
+    zk_replica_client_t *client = zk_replica_client_of(replica, zk_session_find(replica->sessions, id));
+
+    if (client != NULL)
+        zk_replica_client_cut(replica, client);
+    return client != NULL;
+}
+
 static void wake(void *baton, const zk_session_t *session)
 {
     zk_replica_t *replica = baton;

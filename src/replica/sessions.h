@@ -18,4 +18,10 @@ void zk_replica_session_expire_due(zk_replica_t *replica, int64_t gap_ms);
 /* Give every session that this server expires its full timeout. */
 void zk_replica_session_wake_all(zk_replica_t *replica);
 
+/* End the session ID as if it had expired; any member can, a local one only its own.  False: there is no such session,
+ * or no leader. */
+bool zk_replica_session_end(zk_replica_t *replica, int64_t id);
+/* Close the connection that the session ID has to this server; false: it has none. */
+bool zk_replica_session_disconnect(zk_replica_t *replica, int64_t id);
+
 #endif

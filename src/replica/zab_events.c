@@ -18,6 +18,7 @@
 #include "replica/roles.h"
 #include "replica/snapshot_transfer.h"
 #include "replica/snapshots.h"
+#include "replica/surveys.h"
 #include "replica/syncs.h"
 
 /* ---- outputs ---- */
@@ -119,6 +120,8 @@ static void pass_packet(zk_replica_t *replica, const zk_zab_output_t *output)
         return; /* the role has ended in the step that brought it, and its link with it */
     if (output->packet->type == ZK_PACKET_MAINTENANCE)
         zk_maintenance_packet(replica, output->link, output->packet->data);
+    else if (output->packet->type == ZK_PACKET_QUESTION || output->packet->type == ZK_PACKET_ANSWER)
+        zk_surveys_packet(replica, output->link, output->packet);
     else if (zk_zab_state(replica->zab) == ZK_SERVER_LEADING)
         zk_leader_requests_packet(replica, output->sid, output->link, output->packet);
     else if (output->link != 0)
@@ -232,6 +235,17 @@ void zk_zab_events_carry_out(zk_replica_t *replica)
 }
 
 /* ---- packets ---- */
+
+bool zk_zab_events_find_way(const zk_replica_t *replica, int64_t sid, int64_t via, bool may_go_up, uint64_t *link,
+                            uint32_t *features)
+{
+    if (zk_zab_find_learner(replica->zab, sid, link, features) ||
+        zk_zab_find_learner(replica->zab, via, link, features))
+        return true;
+    *link = 0;
+    *features = zk_zab_leader_features(replica->zab);
+    return may_go_up && replica->role == ZK_ROLE_LEARNER;
+}
 
 void zk_zab_events_send(zk_replica_t *replica, uint64_t link, int32_t type, int64_t zxid,
                         zk_str_t data, const zk_id_vector_t *authinfo)

@@ -15,4 +15,9 @@ bool zk_zab_events_handle(zk_replica_t *replica, const zk_event_t *event);
 void zk_zab_events_send(zk_replica_t *replica, uint64_t link, int32_t type, int64_t zxid,
                         zk_str_t data, const zk_id_vector_t *authinfo);
 
+/* The next *LINK, and its *FEATURES, on the way to the member SID, which observes VIA.  Link 0 leads to the server that
+ * this one follows, and is taken only if MAY_GO_UP.  False: there is no way. */
+bool zk_zab_events_find_way(const zk_replica_t *replica, int64_t sid, int64_t via, bool may_go_up, uint64_t *link,
+                            uint32_t *features);
+
 #endif

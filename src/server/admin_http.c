@@ -37,11 +37,9 @@ static void find_rules(zk_access_rules_t *rules, const zk_server_t *server)
 {
     static const char *const words[] = {"dump", "wchc", "wchp"};
     const zk_config_t *config = server->config;
-    zk_tls_settings_t tls;
 
-    zk_config_tls_settings(&tls, config);
     rules->auth = *zk_replica_auth(server->replica);
-    rules->needs_certificate = config->client_port < 0 && tls.client_auth == ZK_TLS_AUTH_NEED;
+    rules->needs_certificate = zk_settings_needs_certificate(config);
     if (config->sasl_acceptor != NULL &&
         strcmp(zk_sasl_acceptor_mechanism(config->sasl_acceptor), ZK_SASL_GSSAPI) != 0) {
         rules->acceptor = config->sasl_acceptor;

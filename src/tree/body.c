@@ -346,6 +346,17 @@ void zk_body_free(zk_cells_t *cells, zk_body_t *body)
     free_shell(cells, body);
 }
 
+int64_t zk_body_memory(const zk_body_t *body)
+{
+    int64_t bytes = zk_cells_bytes_of(size_of(body));
+
+    if ((body->parts & ZK_BODY_DATA_APART) != 0)
+        bytes += zk_cells_bytes_of(zk_str_size(zk_body_data(body)));
+    if ((body->parts & ZK_BODY_CHANGE_APART) != 0)
+        bytes += zk_cells_bytes_of(CHANGE_APART_BYTES);
+    return bytes;
+}
+
 /* Replace BODY by one with CONTENT.  Data in a piece of their own are not copied unless they are new. */
 static zk_body_t *replace(zk_cells_t *cells, zk_body_t *body, const content_t *content)
 {

@@ -113,6 +113,11 @@ static zk_cell_page_t *open_page(zk_cells_t *cells, unsigned class_number)
     return page;
 }
 
+int64_t zk_cells_bytes_of(size_t size)
+{
+    return size > ZK_CELL_BYTES_MAX ? (int64_t)size + MALLOC_BYTES : ((int64_t)class_of(size) + 1) * 8;
+}
+
 void *zk_cells_alloc(zk_cells_t *cells, size_t size)
 {
     unsigned class_number = class_of(size);

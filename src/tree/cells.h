@@ -35,6 +35,9 @@ void *zk_cells_alloc(zk_cells_t *cells, size_t size);
 /* Whether PIECE, which was allocated with SIZE, has room for NEW_SIZE bytes; then that is its size from now on. */
 bool zk_cells_resize(void *piece, size_t size, size_t new_size);
 
+/* The memory that a piece of SIZE bytes takes. */
+int64_t zk_cells_bytes_of(size_t size);
+
 /* Free PIECE (may be NULL), which was allocated with SIZE. */
 void zk_cells_free(zk_cells_t *cells, void *piece, size_t size);
 

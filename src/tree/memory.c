@@ -19,6 +19,11 @@ zk_tree_memory_t zk_tree_memory(const zk_tree_t *tree)
         .idle_bytes = zk_cells_pages_bytes(cells, &spare_bytes) - cells->cells_bytes};
 }
 
+int64_t zk_znode_memory(const zk_znode_t *znode)
+{
+    return zk_body_memory(znode->body) + SLOT_BYTES + (zk_body_owner(znode->body) != 0 ? ENTRY_BYTES : 0);
+}
+
 bool zk_tree_has_room(const zk_tree_t *tree, int64_t bytes_max, size_t size)
 {
     zk_tree_memory_t memory = zk_tree_memory(tree);

@@ -114,6 +114,8 @@ typedef struct zk_tree_memory {
     int64_t idle_bytes; /* left by small znodes that are gone, and of use to small ones only */
 } zk_tree_memory_t;
 zk_tree_memory_t zk_tree_memory(const zk_tree_t *tree);
+/* The part of `used_bytes` that is ZNODE's: all but its ACL, which it shares. */
+int64_t zk_znode_memory(const zk_znode_t *znode);
 /* Do they use less than BYTES_MAX?  The idle memory that a name and data of SIZE bytes cannot have counts too, as far
  * as it is above an eighth of BYTES_MAX. */
 bool zk_tree_has_room(const zk_tree_t *tree, int64_t bytes_max, size_t size);

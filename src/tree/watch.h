@@ -63,6 +63,7 @@ int32_t zk_watch_trigger(zk_watch_table_t *table, int event_type, zk_str_t path,
 /* ---- counts and listings (four-letter words) ---- */
 int64_t zk_watch_count(const zk_watch_table_t *table); /* both tables, as upstream's watch_count */
 int64_t zk_watch_data_count(const zk_watch_table_t *table); /* data table */
+int32_t zk_watch_client_count(const zk_watch_table_t *table, uint32_t client); /* the paths that it watches */
 int64_t zk_watch_data_paths(const zk_watch_table_t *table);
 int64_t zk_watch_data_clients(const zk_watch_table_t *table);
 /* Data-table watches by client and by path; visit is called once per pair, grouped. */

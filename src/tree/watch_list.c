@@ -15,6 +15,13 @@ int64_t zk_watch_data_count(const zk_watch_table_t *table)
     return table->data_count;
 }
 
+int32_t zk_watch_client_count(const zk_watch_table_t *table, uint32_t client)
+{
+    const client_t *found = zk_watch_find_client(table, client);
+
+    return found == NULL ? 0 : (int32_t)found->count;
+}
+
 int64_t zk_watch_data_paths(const zk_watch_table_t *table)
 {
     return table->data_paths;

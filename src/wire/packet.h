@@ -31,7 +31,10 @@ typedef enum zk_packet_type {
     ZK_PACKET_HANDOVER_READY = 111,
     ZK_PACKET_HANDOVER = 112,
     /* with ZK_ZAB_FEATURE_HEARTBEAT */
-    ZK_PACKET_HEARTBEAT = 120
+    ZK_PACKET_HEARTBEAT = 120,
+    /* with ZK_ZAB_FEATURE_SURVEY */
+    ZK_PACKET_QUESTION = 130,
+    ZK_PACKET_ANSWER = 131
 } zk_packet_type_t;
 
 #endif

@@ -346,6 +346,8 @@ static void served_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet
         break;
     case ZK_PACKET_REQUEST:
     case ZK_PACKET_MAINTENANCE:
+    case ZK_PACKET_QUESTION:
+    case ZK_PACKET_ANSWER:
     case ZK_PACKET_REVALIDATE:
         zk_machine_upward(peer->sid, peer->link, packet, outputs);
         break;

@@ -35,19 +35,31 @@ void zk_zab_visit_learners(const zk_zab_t *zab,
     }
 }
 
-bool zk_zab_find_learner(const zk_zab_t *zab, int64_t sid, uint64_t *link, uint32_t *features)
+bool zk_zab_next_learner(const zk_zab_t *zab, size_t *index, int64_t *sid, uint64_t *link, uint32_t *features)
 {
     if (zab->state != ZK_SERVER_LEADING && !zab->is_observer_master)
         return false;
-    for (size_t i = 0; i < zab->lead.count; i++) {
-        const zk_peer_t *peer = zab->lead.peers[i];
+    while (*index < zab->lead.count) {
+        const zk_peer_t *peer = zab->lead.peers[(*index)++];
 
-        if (peer->is_gone || peer->stage != ZK_PEER_SERVED || peer->sid != sid)
+        if (peer->is_gone || peer->stage != ZK_PEER_SERVED)
             continue;
+        *sid = peer->sid;
         *link = peer->link;
         *features = peer->features;
         return true;
     }
+    return false;
+}
+
+bool zk_zab_find_learner(const zk_zab_t *zab, int64_t sid, uint64_t *link, uint32_t *features)
+{
+    size_t index = 0;
+    int64_t found;
+
+    while (zk_zab_next_learner(zab, &index, &found, link, features))
+        if (found == sid)
+            return true;
     return false;
 }
 

@@ -79,7 +79,8 @@ typedef enum zk_zab_standing {
 enum {
     ZK_ZAB_FEATURE_HEARTBEAT = 1 << 0, /* a silent leader is noticed before sync_limit */
     ZK_ZAB_FEATURE_HANDOVER = 1 << 1,  /* a leader names its successor */
-    ZK_ZAB_FEATURE_MAINTENANCE = 1 << 2 /* an operator's orders are passed on */
+    ZK_ZAB_FEATURE_MAINTENANCE = 1 << 2, /* an operator's orders are passed on */
+    ZK_ZAB_FEATURE_SURVEY = 1 << 3       /* so are questions to all members, and their answers */
 };
 
 typedef struct zk_zab_options {
@@ -366,6 +367,8 @@ void zk_zab_visit_learners(const zk_zab_t *zab,
                            void *baton);
 /* The *LINK of learner SID, which this leader or observer master serves, and its *FEATURES; false: there is none. */
 bool zk_zab_find_learner(const zk_zab_t *zab, int64_t sid, uint64_t *link, uint32_t *features);
+/* All such learners, one at a time: the first one from *INDEX on, which becomes the index after it. */
+bool zk_zab_next_learner(const zk_zab_t *zab, size_t *index, int64_t *sid, uint64_t *link, uint32_t *features);
 /* Learner: the features of its link to the server that it follows. */
 uint32_t zk_zab_leader_features(const zk_zab_t *zab);
 /* Leader: does the ensemble stop if one more voter fails, itself included? */

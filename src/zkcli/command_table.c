@@ -10,6 +10,7 @@
 
 /* Upstream's commands ignore surplus arguments, or read them as ZooKeeper 3.4 did. */
 enum { UPSTREAM = ZK_CLI_NEEDS_SESSION | ZK_CLI_TAKES_SURPLUS, OURS = ZK_CLI_NEEDS_SESSION | ZK_CLI_IS_OURS };
+enum { SURVEY = OURS | ZK_CLI_ENDS_SESSION };
 
 /* The fields of zk_syntax_t follow the name; all commands are parsed as upstream's are. */
 #define COMMAND(function, its_traits, its_name, ...)                                                                   \
@@ -17,6 +18,7 @@ enum { UPSTREAM = ZK_CLI_NEEDS_SESSION | ZK_CLI_TAKES_SURPLUS, OURS = ZK_CLI_NEE
     .syntax = {.name = (its_name), .flags = ZK_SYNTAX_COMMONS_CLI, __VA_ARGS__}
 
 #define FILE_OPTION VALUE("--file", "FILE", "take the data from that file, byte for byte; - is standard input")
+#define RIGHTS "A server that is closed answers only an administrator."
 #define STAT_OPTION FLAG("-s", "print the stat, too")
 
 const zk_cli_command_t zk_cli_commands[] = {
@@ -116,6 +118,16 @@ const zk_cli_command_t zk_cli_commands[] = {
              .usage = "",
              .purpose = "the same as quit",
              .examples = "exit\n")},
+    {COMMAND(du, SURVEY, "du",
+             .usage = "[--sort memory|znodes|bytes] [-n rows] [--json] [path]",
+             .arguments = "[PATH]",
+             .purpose = "print the znodes, bytes and server's memory of each subtree below a znode, the largest first",
+             .details = "The last column names the subtree further down that makes up most of a row. " RIGHTS,
+             OPTIONS(VALUE("--sort", "memory|znodes|bytes", "what counts as large; memory by default"),
+                     VALUE("-n", "ROWS", "print so many subtrees, 20 by default, and the sum of the others"),
+                     FLAG("--json", "print one JSON object")),
+             .examples = "du /\n"
+                         "du --sort znodes -n 5 --json /app\n")},
     {COMMAND(export, OURS, "export",
              .usage = "[-k] path [file]",
              .arguments = "PATH [FILE]",
@@ -210,11 +222,31 @@ const zk_cli_command_t zk_cli_commands[] = {
                          "import -p -s app.json\n"
                          "import -o -e app.json /copy\n"
                          "import -g 5000000 app.json\n")},
+    {COMMAND(kick, SURVEY, "kick",
+             .usage = "[--connection] [--json] session",
+             .arguments = "SESSION",
+             .purpose = "end a session, at whichever server it is",
+             .details = "The session expires at once: its ephemerals are deleted, and its locks pass on. SESSION is "
+                        "an id as sessions and locks print it. " RIGHTS,
+             OPTIONS(FLAG("--connection", "only close its connection; its client may connect again and go on"),
+                     FLAG("--json", "print one JSON object")),
+             .examples = "kick 0x1000a3c5e7f0002\n"
+                         "kick --connection --json 0x1000a3c5e7f0002\n")},
     {COMMAND(list_quota, UPSTREAM, "listquota",
              .usage = "path",
              .arguments = "PATH",
              .purpose = "print the quota of a znode and how much of it is used",
              .examples = "listquota /app\n")},
+    {COMMAND(locks, SURVEY, "locks",
+             .usage = "[-n locks] [--json] [path]",
+             .arguments = "[PATH]",
+             .purpose = "print who holds and who waits for the locks at or below a znode, the longest wait first",
+             .details = "It knows the locks and elections of Curator, kazoo, go-zookeeper, ZooKeeper's recipes and "
+                        "Paddock. " RIGHTS,
+             OPTIONS(VALUE("-n", "LOCKS", "print so many locks, 20 by default"),
+                     FLAG("--json", "print one JSON object")),
+             .examples = "locks /\n"
+                         "locks -n 1 --json /app\n")},
     {COMMAND(ls, UPSTREAM, "ls",
              .usage = "[-s] [-w] [-R] path\n"
                       "--json [-s] [-w] [-R] path",
@@ -276,6 +308,16 @@ const zk_cli_command_t zk_cli_commands[] = {
                          "removewatches /app -p\n"
                          "removewatches /app -r\n"
                          "removewatches /app -a -l\n")},
+    {COMMAND(sessions, SURVEY, "sessions",
+             .usage = "[--sort watches|ephemerals|outstanding|age] [-n rows] [--json] [word]",
+             .arguments = "[WORD]",
+             .purpose = "print the sessions of all servers, those with the most watches first",
+             .details = "With WORD, only those that have it in their id, address or identity. " RIGHTS,
+             OPTIONS(VALUE("--sort", "watches|ephemerals|outstanding|age", "what comes first; watches by default"),
+                     VALUE("-n", "ROWS", "print so many sessions, 20 by default"),
+                     FLAG("--json", "print one JSON object")),
+             .examples = "sessions\n"
+                         "sessions --sort ephemerals -n 5 --json 10.0.3.17\n")},
     {COMMAND(set, UPSTREAM, "set",
              .usage = "path data [-s] [-v version] [-b]\n"
                       "--file file path [-s] [-v version] [-b]",

@@ -13,7 +13,8 @@ typedef int zk_cli_run_fn_t(zk_shell_t *shell, const zk_arguments_t *arguments);
 enum {
     ZK_CLI_NEEDS_SESSION = 1,
     ZK_CLI_IS_OURS = 2,      /* upstream lacks it: its usage text leaves it out; Ctrl+C ends the command, not zkcli */
-    ZK_CLI_TAKES_SURPLUS = 4 /* more arguments than the table has are no fault, unless -q is given */
+    ZK_CLI_TAKES_SURPLUS = 4, /* more arguments than the table has are no fault, unless -q is given */
+    ZK_CLI_ENDS_SESSION = 8   /* as the only command, it does not leave its session to expire as upstream's do */
 };
 
 typedef struct zk_cli_command {
@@ -34,6 +35,7 @@ zk_cli_run_fn_t zk_cli_run_add_auth, zk_cli_run_add_watch, zk_cli_run_backup, zk
     zk_cli_run_quit, zk_cli_run_reconfig, zk_cli_run_redo, zk_cli_run_remove_watches, zk_cli_run_set,
     zk_cli_run_set_acl, zk_cli_run_set_quota, zk_cli_run_stat, zk_cli_run_sync, zk_cli_run_tree, zk_cli_run_version,
     zk_cli_run_watch, zk_cli_run_whoami;
+zk_cli_run_fn_t zk_cli_run_du, zk_cli_run_kick, zk_cli_run_locks, zk_cli_run_sessions;
 
 const zk_cli_command_t *zk_cli_find_command(const char *name);
 

@@ -77,9 +77,10 @@ static int run_lines(zk_shell_t *shell)
 
 static int run_words(zk_shell_t *shell)
 {
+    const zk_cli_command_t *command = zk_cli_find_command(shell->options.command.items[0]);
     int exit_code = zk_shell_run(shell, &shell->options.command);
 
-    if (shell->is_quitting)
+    if (shell->is_quitting || (command != NULL && (command->traits & ZK_CLI_ENDS_SESSION) != 0))
         zk_client_close(shell->client);
     return exit_code;
 }

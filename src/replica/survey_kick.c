@@ -1,0 +1,85 @@
+/* survey_kick.c -- ends a session, or closes its connection, for an administrator.
+ *
+ * The origin ends a global session, with a closeSession that every leader accepts, also a Java one.  A local session
+ * and a connection exist at one member only, which has to get the question.
+ *
+ * Who is no administrator may ask an open server, but may only end a session whose ephemerals it could delete. */
+#include "replica/survey_kinds.h"
+
+#include <inttypes.h>
+
+#include "audit/event.h"
+#include "replica/audit_requests.h"
+#include "replica/replica_internal.h"
+#include "replica/sessions.h"
+#include "wire/codec.h"
+
+typedef struct kick_check {
+    const zk_survey_task_t *task;
+    bool is_allowed;
+} kick_check_t;
+
+static void check_ephemeral(void *baton, zk_znode_t *znode)
+{
+    kick_check_t *check = baton;
+
+    check->is_allowed = check->is_allowed &&
+                        zk_acl_allows(&check->task->replica->options.auth, zk_znode_acl(zk_znode_parent(znode)),
+                                      ZK_PERM_DELETE, check->task->identities);
+}
+
+static bool may_kick(const zk_survey_task_t *task, int64_t session_id)
+{
+    kick_check_t check = {task, true};
+
+    if (!task->is_administrator)
+        zk_tree_visit_ephemerals(task->replica->tree, session_id, check_ephemeral, &check);
+    return check.is_allowed;
+}
+
+static void audit(const zk_survey_task_t *task, const zk_kick_question_t *question, const char *result)
+{
+    if (task->asker != NULL)
+        zk_audit_kick(task->replica, task->asker, question->ends_session ? "kickSession" : "kickConnection",
+                      question->session_id, result);
+}
+
+void zk_kick_refused(zk_survey_task_t *task)
+{
+    zk_kick_question_t question;
+
+    if (zk_record_decode(&zk_record_kick_question, &question, &task->argument, NULL))
+        audit(task, &question, ZK_AUDIT_FAILURE);
+}
+
+static bool act(const zk_survey_task_t *task, const zk_kick_question_t *question)
+{
+    const zk_session_t *session = zk_session_find(task->replica->sessions, question->session_id);
+
+    if (!question->ends_session)
+        return zk_replica_session_disconnect(task->replica, question->session_id);
+    return session != NULL && (session->local || task->is_origin) &&
+           zk_replica_session_end(task->replica, question->session_id);
+}
+
+zk_code_t zk_kick_answer(zk_survey_task_t *task)
+{
+    zk_str_t address = zk_identities_at(task->identities, 0).id;
+    zk_kick_question_t question;
+    zk_kick_answer_t answer;
+
+    if (!zk_record_decode(&zk_record_kick_question, &question, &task->argument, NULL))
+        return ZK_CODE_MARSHALLING_ERROR;
+    if (!may_kick(task, question.session_id)) {
+        audit(task, &question, ZK_AUDIT_FAILURE);
+        return ZK_CODE_NO_AUTH;
+    }
+    audit(task, &question, ZK_AUDIT_INVOKED);
+    answer.has_acted = act(task, &question);
+    if (answer.has_acted)
+        zk_info("%s session 0x%" PRIx64 ": it was kicked from %.*s",
+                question.ends_session ? "Ending" : "Closing the connection of", (uint64_t)question.session_id,
+                (int)zk_str_size(address), address.data);
+    zk_record_encode(&zk_record_kick_answer, &answer, &task->answer);
+    return ZK_CODE_OK;
+}

@@ -1,0 +1,157 @@
+/* survey_kinds.c -- checks who may ask the question of a survey, and finds the function that answers it.
+ *
+ * Each member checks for itself, by its own configuration.  On a server that is open, everybody can take all rights by
+ * changing the ACL of the root, so everybody may ask.  Being on the server's machine gives no right here, unlike for
+ * planned work: answers tell who the other clients are and what they do. */
+#include "replica/survey_kinds.h"
+
+#include "base/utf8.h"
+#include "replica/replica_internal.h"
+#include "tree/path.h"
+
+typedef struct survey_kind_row {
+    zk_code_t (*answer)(zk_survey_task_t *task);
+    void (*end)(void *state);                /* may be NULL */
+    void (*refused)(zk_survey_task_t *task); /* may be NULL: the asker lacks the rights */
+} kind_row_t;
+
+static const kind_row_t kinds[] = {
+    [ZK_SURVEY_SESSIONS] = {zk_sessions_answer, zk_sessions_end, NULL},
+    [ZK_SURVEY_KICK] = {zk_kick_answer, NULL, zk_kick_refused},
+    [ZK_SURVEY_DU] = {zk_du_answer, zk_du_end, NULL},
+    [ZK_SURVEY_LOCKS] = {zk_locks_answer, zk_locks_end, NULL},
+};
+
+static const kind_row_t *kind_of(const zk_survey_task_t *task)
+{
+    bool is_known = task->kind >= 0 && (size_t)task->kind < sizeof(kinds) / sizeof(kinds[0]);
+
+    return is_known && kinds[task->kind].answer != NULL ? &kinds[task->kind] : NULL;
+}
+
+/* ---- rights ---- */
+
+static bool owns_root(const zk_replica_t *replica, const zk_identities_t *identities)
+{
+    const zk_znode_t *root = zk_tree_find(replica->tree, zk_str("/"));
+    bool owns = root != NULL;
+
+    for (int32_t perm = 1; owns && perm <= ZK_PERM_ALL; perm <<= 1)
+        owns = zk_acl_allows(&replica->options.auth, zk_znode_acl(root), perm, identities);
+    return owns;
+}
+
+static bool admits(zk_survey_task_t *task)
+{
+    const zk_replica_t *replica = task->replica;
+    zk_identities_t *anybody = zk_identities_for_address(zk_str(""));
+    bool is_root_open = owns_root(replica, anybody);
+
+    zk_identities_release(anybody);
+    task->is_administrator = zk_replica_may_reconfigure(replica, task->identities) ||
+                             (!is_root_open && owns_root(replica, task->identities));
+    return task->is_administrator ||
+           (is_root_open && !replica->options.auth.enforce_enabled && !replica->options.needs_certificate);
+}
+
+bool zk_survey_may_read(const zk_survey_task_t *task, const zk_znode_t *znode)
+{
+    return zk_acl_allows(&task->replica->options.auth, zk_znode_acl(znode), ZK_PERM_READ, task->identities);
+}
+
+bool zk_survey_may_list(const zk_survey_task_t *task, zk_str_t path)
+{
+    const zk_znode_t *above;
+
+    if (zk_str_equal_c(path, "/") || zk_identities_is_super(task->identities))
+        return true;
+    above = zk_str_starts_with(path, "/") ? zk_tree_find(task->replica->tree, zk_path_parent(path)) : NULL;
+    if (above == NULL)
+        return false;
+    while (above != NULL && zk_survey_may_read(task, above))
+        above = zk_znode_parent(above);
+    return above == NULL;
+}
+
+zk_code_t zk_survey_find(const zk_survey_task_t *task, zk_str_t path, const zk_znode_t **znode)
+{
+    *znode = NULL;
+    if (zk_str_is_null(path) || !zk_path_is_valid(path))
+        return ZK_CODE_BAD_ARGUMENTS;
+    *znode = zk_tree_find(task->replica->tree, path);
+    if (*znode == NULL)
+        return ZK_CODE_NO_NODE;
+    return zk_survey_may_read(task, *znode) ? ZK_CODE_OK : ZK_CODE_NO_AUTH;
+}
+
+void zk_survey_identity(const zk_identities_t *identities, zk_buffer_t *text)
+{
+    size_t begin = zk_buffer_size(text);
+
+    for (int32_t i = 1; i < zk_identities_count(identities); i++) {
+        zk_id_t id = zk_identities_at(identities, i);
+        zk_str_t name = zk_auth_user_name(&id);
+        size_t size = zk_str_size(name);
+
+        if (size == 0 || zk_str_equal_c(id.scheme, "ip"))
+            continue;
+        zk_buffer_printf(text, "%s%.*s:", zk_buffer_size(text) > begin ? ", " : "", (int)id.scheme.length,
+                         id.scheme.data);
+        zk_buffer_append(text, name.data, size < ZK_SURVEY_IDENTITY_BYTES_MAX ? size : ZK_SURVEY_IDENTITY_BYTES_MAX);
+        if (zk_buffer_size(text) - begin > ZK_SURVEY_IDENTITY_BYTES_MAX) {
+            size = zk_utf8_boundary((const char *)zk_buffer_bytes(text) + begin, ZK_SURVEY_IDENTITY_BYTES_MAX - 3);
+            text->length = text->start + begin + size;
+            zk_buffer_append(text, "...", 3);
+            return;
+        }
+    }
+}
+
+/* ---- tasks ---- */
+
+void zk_survey_task_begin(zk_survey_task_t *task, zk_replica_t *replica, const zk_survey_request_t *request,
+                          zk_identities_t *identities)
+{
+    size_t size = zk_str_size(request->argument), share = (size_t)replica->options.limits.reply_bytes / 4;
+
+    *task = (zk_survey_task_t){
+        .replica = replica,
+        .identities = zk_identities_hold(identities),
+        .answer_bytes_max = share < ZK_SURVEY_ANSWER_BYTES_MAX ? share : ZK_SURVEY_ANSWER_BYTES_MAX,
+        .kind = request->kind,
+        .question = zk_blob_copy(size > 0 ? request->argument.data : "", size)};
+}
+
+zk_str_t zk_survey_task_argument(const zk_survey_task_t *task)
+{
+    return zk_str_n((const char *)task->question->bytes, task->question->size);
+}
+
+int32_t zk_survey_task_step(zk_survey_task_t *task)
+{
+    const kind_row_t *kind = kind_of(task);
+    zk_code_t code;
+
+    if (kind == NULL)
+        return ZK_CODE_UNIMPLEMENTED;
+    task->argument = zk_reader(task->question->bytes, task->question->size);
+    task->has_more = false;
+    if (!task->has_begun && !admits(task)) {
+        if (kind->refused != NULL)
+            kind->refused(task);
+        return ZK_CODE_NO_AUTH;
+    }
+    task->has_begun = true;
+    code = kind->answer(task);
+    return code == ZK_CODE_OK && zk_buffer_size(&task->answer) > task->answer_bytes_max ? ZK_SURVEY_TOO_LONG
+                                                                                        : (int32_t)code;
+}
+
+void zk_survey_task_end(zk_survey_task_t *task)
+{
+    if (task->state != NULL)
+        kind_of(task)->end(task->state);
+    zk_identities_release(task->identities);
+    zk_blob_release(task->question);
+    zk_buffer_free(&task->answer);
+}

@@ -1,0 +1,448 @@
+/* surveys.c -- puts a client's question to all members of the ensemble, and replies with their answers.
+ *
+ * The server of the client, the origin, answers first: if it refuses, nobody else is asked.  Then the question spreads
+ * over the links (survey_links.c).  Each member says with its answer to whom it has passed the question, so the origin
+ * knows whom to wait for, and does not wait for a member that is down.  The code of a member's part goes
+ *
+ *     NOT_CONNECTED --- a neighbour has asked it ---> SILENT --- its last piece comes ---> its own code
+ *                   --- a neighbour cannot ask it --> UNABLE
+ *
+ * A task is the making of one member's answer.  Its first step is taken at once, further ones one per tick, in turn.
+ *
+ * Protocol: docs/developing/client-protocol.md, quorum-protocol.md. */
+#include "replica/surveys.h"
+
+#include "replica/actions.h"
+#include "replica/reply.h"
+#include "replica/survey_kinds.h"
+#include "replica/survey_links.h"
+#include "wire/codec.h"
+#include "wire/packet.h"
+
+/* Of the answers that wait here, together; clients read replies of up to 64 MiB. */
+#define COLLECTED_BYTES_MAX (INT64_C(48) * 1024 * 1024)
+
+enum { PARTS_MAX = 4096 };
+
+typedef struct member_share {
+    int64_t sid;
+    int32_t code;
+    bool is_too_long;
+    zk_buffer_t answer;
+} member_share_t;
+
+typedef struct open_survey {
+    bool is_open; /* else this place is free */
+    uint64_t client;
+    int64_t number; /* 0: it is not started */
+    int64_t until_ms;
+    bool is_unsent;     /* the question does not fit a packet */
+    zk_buffer_t shares; /* of member_share_t; this server's is the first */
+} survey_t;
+
+typedef struct survey_job {
+    struct survey_job *next;
+    zk_survey_task_t task;
+    zk_survey_origin_t origin;
+    zk_buffer_t neighbours; /* of zk_survey_neighbour_t */
+} survey_job_t;
+
+struct zk_surveys {
+    survey_t open[ZK_SURVEYS_MAX];
+    int32_t open_count;
+    survey_job_t *jobs;             /* the next one first */
+    int64_t collected_bytes; /* in all shares */
+};
+
+/* ---- shares ---- */
+
+static member_share_t *share_at(const survey_t *survey, size_t index)
+{
+    size_t count = zk_buffer_size(&survey->shares) / sizeof(member_share_t);
+
+    return index < count ? (member_share_t *)(void *)survey->shares.data + index : NULL;
+}
+
+/* The share of member SID, which is added if it is new; NULL: there are too many. */
+static member_share_t *share_of(survey_t *survey, int64_t sid)
+{
+    const member_share_t added = {.sid = sid, .code = ZK_SURVEY_NOT_CONNECTED};
+    member_share_t *share;
+    size_t i;
+
+    for (i = 0; (share = share_at(survey, i)) != NULL; i++)
+        if (share->sid == sid)
+            return share;
+    if (i < PARTS_MAX)
+        zk_buffer_append(&survey->shares, &added, sizeof(added));
+    return share_at(survey, i);
+}
+
+static void drop_answer(zk_surveys_t *surveys, member_share_t *share)
+{
+    surveys->collected_bytes -= (int64_t)zk_buffer_size(&share->answer);
+    zk_buffer_free(&share->answer);
+}
+
+static void note_neighbours(survey_t *survey, const zk_survey_neighbour_vector_t *neighbours)
+{
+    for (int32_t i = 0; i < neighbours->count; i++) {
+        member_share_t *share = share_of(survey, neighbours->items[i].sid);
+
+        if (share != NULL && share->code == ZK_SURVEY_NOT_CONNECTED)
+            share->code = neighbours->items[i].is_asked ? ZK_SURVEY_SILENT : ZK_SURVEY_UNABLE;
+    }
+}
+
+static survey_t *find_survey(zk_surveys_t *surveys, int64_t number)
+{
+    for (int i = 0; i < ZK_SURVEYS_MAX && number != 0; i++)
+        if (surveys->open[i].number == number)
+            return &surveys->open[i];
+    return NULL;
+}
+
+static void collect(zk_replica_t *replica, const zk_survey_piece_t *piece)
+{
+    zk_surveys_t *surveys = replica->surveys;
+    survey_t *survey = find_survey(surveys, piece->origin.number);
+    member_share_t *share = survey == NULL ? NULL : share_of(survey, piece->sid);
+    int64_t size = (int64_t)zk_str_size(piece->bytes), collected = surveys->collected_bytes + size;
+
+    if (share == NULL || (share->code != ZK_SURVEY_SILENT && share->code != ZK_SURVEY_NOT_CONNECTED))
+        return;
+    if (!share->is_too_long && (size_t)piece->offset != zk_buffer_size(&share->answer))
+        return; /* a piece was lost with a link */
+    share->is_too_long |= collected > COLLECTED_BYTES_MAX || collected > replica->options.limits.reply_bytes;
+    if (share->is_too_long) {
+        drop_answer(surveys, share);
+    } else {
+        zk_write_raw(&share->answer, piece->bytes.data, (size_t)size);
+        surveys->collected_bytes = collected;
+    }
+    if (!piece->is_last)
+        return;
+    share->code = share->is_too_long ? ZK_SURVEY_TOO_LONG : piece->code;
+    note_neighbours(survey, &piece->neighbours);
+}
+
+/* ---- this server's answers ---- */
+
+static survey_job_t *create_job(zk_replica_t *replica, const zk_survey_origin_t *origin,
+                                const zk_survey_request_t *request, zk_identities_t *identities)
+{
+    survey_job_t *job = zk_calloc(1, sizeof(*job));
+
+    job->origin = *origin;
+    zk_survey_task_begin(&job->task, replica, request, identities);
+    return job;
+}
+
+static void free_job(survey_job_t *job)
+{
+    zk_survey_task_end(&job->task);
+    zk_buffer_free(&job->neighbours);
+    zk_free(job);
+}
+
+static zk_survey_neighbour_vector_t neighbours_of(const survey_job_t *job)
+{
+    return (zk_survey_neighbour_vector_t){(int32_t)(zk_buffer_size(&job->neighbours) / sizeof(zk_survey_neighbour_t)),
+                                          (zk_survey_neighbour_t *)(void *)job->neighbours.data};
+}
+
+/* A step of JOB has returned CODE: queue it for the next, or bring its answer to the origin. */
+static void go_on(zk_replica_t *replica, survey_job_t *job, int32_t code)
+{
+    const zk_buffer_t *answer = &job->task.answer;
+    const zk_survey_piece_t whole = {
+        .origin = job->origin,
+        .sid = replica->options.server_id,
+        .bytes = zk_str_n((const char *)zk_buffer_bytes(answer), code == ZK_CODE_OK ? zk_buffer_size(answer) : 0),
+        .is_last = true,
+        .code = code,
+        .neighbours = neighbours_of(job)};
+    survey_job_t **end = &replica->surveys->jobs;
+
+    if (code == ZK_CODE_OK && job->task.has_more) {
+        while (*end != NULL)
+            end = &(*end)->next;
+        job->next = NULL;
+        *end = job;
+        return;
+    }
+    if (job->origin.sid == whole.sid)
+        collect(replica, &whole);
+    else
+        zk_survey_links_answer(replica, &whole);
+    free_job(job);
+}
+
+static void take_question(zk_replica_t *replica, uint64_t link, const zk_survey_question_t *question, zk_str_t encoded)
+{
+    bool has_all;
+    zk_identities_t *identities = zk_identities_of(question->identities.items, question->identities.count, &has_all);
+    survey_job_t *job = create_job(replica, &question->origin, &question->request, identities);
+    int32_t foreign = 0;
+
+    zk_identities_release(identities);
+    for (const survey_job_t *other = replica->surveys->jobs; other != NULL; other = other->next)
+        foreign += !other->task.is_origin;
+    zk_survey_links_spread(replica, encoded, &link, &job->neighbours);
+    go_on(replica, job, foreign < ZK_SURVEYS_MAX ? zk_survey_task_step(&job->task) : ZK_CODE_THROTTLED_OP);
+}
+
+void zk_surveys_packet(zk_replica_t *replica, uint64_t link, const zk_quorum_packet_t *packet)
+{
+    zk_reader_t reader = zk_reader(packet->data.data, zk_str_size(packet->data));
+    zk_survey_question_t question;
+    zk_survey_piece_t piece;
+
+    if (packet->type == ZK_PACKET_QUESTION &&
+        zk_record_decode(&zk_record_survey_question, &question, &reader, replica->arena)) {
+        if (question.origin.sid != replica->options.server_id)
+            take_question(replica, link, &question, packet->data);
+    } else if (packet->type == ZK_PACKET_ANSWER &&
+               zk_record_decode(&zk_record_survey_piece, &piece, &reader, replica->arena)) {
+        if (piece.origin.sid == replica->options.server_id)
+            collect(replica, &piece);
+        else
+            zk_survey_links_pass_on(replica, &piece.origin, packet->data, link != 0);
+    } else {
+        zk_warn("A packet of a survey does not decode, and is ignored");
+    }
+}
+
+/* ---- the surveys of this server's clients ---- */
+
+/* Make SURVEY one that is not started. */
+static void reset(zk_surveys_t *surveys, survey_t *survey)
+{
+    member_share_t *share;
+
+    for (survey_job_t **at = &surveys->jobs; *at != NULL; at = &(*at)->next) {
+        survey_job_t *job = *at;
+
+        if (job->task.is_origin && job->origin.number == survey->number) {
+            *at = job->next;
+            free_job(job);
+            break;
+        }
+    }
+    for (size_t i = 0; (share = share_at(survey, i)) != NULL; i++)
+        drop_answer(surveys, share);
+    zk_buffer_free(&survey->shares);
+    *survey = (survey_t){.is_open = survey->is_open, .client = survey->client};
+}
+
+static void close_survey(zk_surveys_t *surveys, survey_t *survey)
+{
+    reset(surveys, survey);
+    survey->is_open = false;
+    surveys->open_count--;
+}
+
+/* The client of SURVEY, whose first request it is; NULL: it is gone or closed. */
+static zk_replica_client_t *asker_of(const zk_replica_t *replica, const survey_t *survey)
+{
+    zk_replica_client_t *client = zk_replica_client_find(replica, survey->client);
+
+    return client != NULL && client->first != NULL ? client : NULL;
+}
+
+static void reply_error(zk_replica_t *replica, zk_replica_client_t *client, const zk_request_t *request, int32_t code)
+{
+    zk_reply_plain(replica, client, request->xid, zk_replica_last_zxid(replica), code);
+    zk_reply_count_refused(replica, request, zk_replica_last_zxid(replica));
+}
+
+bool zk_surveys_begin(zk_replica_t *replica, zk_replica_client_t *client, zk_request_t *request)
+{
+    zk_surveys_t *surveys = replica->surveys;
+
+    for (int i = 0; i < ZK_SURVEYS_MAX; i++) {
+        if (surveys->open[i].is_open)
+            continue;
+        surveys->open[i] = (survey_t){.is_open = true, .client = client->handle};
+        surveys->open_count++;
+        request->awaits_files = true;
+        return true;
+    }
+    reply_error(replica, client, request, ZK_CODE_THROTTLED_OP);
+    return false;
+}
+
+static void ask_others(zk_replica_t *replica, survey_t *survey, survey_job_t *job, const zk_survey_request_t *request)
+{
+    const zk_server_list_t *list = zk_zab_servers(replica->zab);
+    zk_survey_neighbour_vector_t neighbours;
+
+    for (int32_t i = 0; i < list->count; i++)
+        (void)share_of(survey, list->members[i].sid);
+    survey->is_unsent = !zk_survey_links_ask(replica, &job->origin, request, job->task.identities, &job->neighbours);
+    neighbours = neighbours_of(job);
+    note_neighbours(survey, &neighbours);
+}
+
+static void start(zk_replica_t *replica, survey_t *survey, zk_replica_client_t *client)
+{
+    zk_reader_t reader = zk_reader(client->first->frame, (size_t)client->first->frame_bytes);
+    zk_survey_origin_t origin = {replica->options.server_id, zk_zab_master(replica->zab), 0};
+    zk_survey_request_t request;
+    int32_t code;
+    survey_job_t *job;
+
+    origin.number = survey->number = (int64_t)(zk_random_next(&replica->random) | 1);
+    survey->until_ms = replica->mono_ms + ZK_SURVEY_WAIT_MS;
+    if (!zk_record_decode(&zk_record_survey_request, &request, &reader, replica->arena)) {
+        share_of(survey, origin.sid)->code = ZK_CODE_MARSHALLING_ERROR;
+        return;
+    }
+    share_of(survey, origin.sid)->code = ZK_SURVEY_SILENT;
+    job = create_job(replica, &origin, &request, client->first->identities);
+    request.argument = zk_survey_task_argument(&job->task); /* a client that kicks itself loses its request */
+    job->task.is_origin = true;
+    job->task.asker = client;
+    code = zk_survey_task_step(&job->task);
+    job->task.asker = NULL;
+    if (code == ZK_CODE_OK && replica->options.in_ensemble && !request.is_here_only)
+        ask_others(replica, survey, job, &request);
+    go_on(replica, job, code);
+}
+
+/* This server's own answer is awaited however long it takes. */
+static bool is_complete(const zk_replica_t *replica, const survey_t *survey)
+{
+    const member_share_t *share;
+
+    for (size_t i = 0; (share = share_at(survey, i)) != NULL; i++)
+        if (share->code == ZK_SURVEY_SILENT && (i == 0 || replica->mono_ms < survey->until_ms))
+            return false;
+    return true;
+}
+
+/* May member SID, which nobody has named as a neighbour, be connected to a server that has not answered? */
+static bool may_be_cut_off(const zk_replica_t *replica, const survey_t *survey, int64_t sid)
+{
+    const zk_member_t *member = zk_server_list_find(zk_zab_servers(replica->zab), sid);
+    bool may_follow_any = member != NULL && member->is_observer, has_leader = false;
+    const member_share_t *share;
+
+    for (size_t i = 0; (share = share_at(survey, i)) != NULL; i++) {
+        bool is_mute = share->code == ZK_SURVEY_SILENT || share->code == ZK_SURVEY_UNABLE;
+
+        if (is_mute && may_follow_any)
+            return true;
+        if (share->sid == zk_zab_leader(replica->zab))
+            has_leader = !is_mute && share->code != ZK_SURVEY_NOT_CONNECTED;
+    }
+    return !has_leader || replica->role == ZK_ROLE_READ_ONLY;
+}
+
+static void reply(zk_replica_t *replica, zk_replica_client_t *client, const survey_t *survey)
+{
+    int64_t zxid = zk_replica_last_zxid(replica);
+    const zk_request_t *request = client->first;
+    size_t mark = zk_reply_begin(replica, request->xid, zxid, ZK_CODE_OK);
+    const member_share_t *share;
+
+    zk_write_int(&replica->actions->bytes, (int32_t)(zk_buffer_size(&survey->shares) / sizeof(member_share_t)));
+    for (size_t i = 0; (share = share_at(survey, i)) != NULL; i++) {
+        zk_survey_part_t part = {share->sid, share->code, ZK_STR_NULL};
+
+        if (part.code == ZK_CODE_OK)
+            part.answer = zk_str_n((const char *)zk_buffer_bytes(&share->answer), zk_buffer_size(&share->answer));
+        else if (part.code == ZK_SURVEY_NOT_CONNECTED && survey->is_unsent)
+            part.code = ZK_SURVEY_TOO_LONG;
+        else if (part.code == ZK_SURVEY_NOT_CONNECTED && may_be_cut_off(replica, survey, part.sid))
+            part.code = ZK_SURVEY_CUT_OFF;
+        zk_record_encode(&zk_record_survey_part, &part, &replica->actions->bytes);
+    }
+    zk_reply_end(replica, client, mark);
+    zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
+}
+
+static void finish(zk_replica_t *replica, survey_t *survey, zk_replica_client_t *client)
+{
+    int32_t own = share_at(survey, 0)->code;
+
+    if (own < 0)
+        reply_error(replica, client, client->first, own);
+    else
+        reply(replica, client, survey);
+    close_survey(replica->surveys, survey);
+    zk_reply_order_done(replica, client->first);
+    zk_reply_order_run(replica, client);
+}
+
+/* Can SURVEY be started, answered or dropped?  A reply while the lease is in doubt would make the client trust its
+ * session. */
+static bool is_due(const zk_replica_t *replica, const survey_t *survey)
+{
+    const zk_replica_client_t *client = survey->is_open ? asker_of(replica, survey) : NULL;
+
+    if (client == NULL)
+        return survey->is_open;
+    return replica->role != ZK_ROLE_NONE && client->held == NULL &&
+           !zk_zab_is_in_doubt(replica->zab, replica->mono_ms) && is_complete(replica, survey);
+}
+
+void zk_surveys_run(zk_replica_t *replica)
+{
+    zk_surveys_t *surveys = replica->surveys;
+    survey_job_t *job = surveys->jobs;
+
+    if (replica->shutting_down)
+        return;
+    if (job != NULL) {
+        surveys->jobs = job->next;
+        go_on(replica, job, zk_survey_task_step(&job->task));
+    }
+    for (int i = 0; i < ZK_SURVEYS_MAX && surveys->open_count > 0; i++) {
+        survey_t *survey = &surveys->open[i];
+
+        while (is_due(replica, survey) && !zk_actions_are_full(replica)) {
+            zk_replica_client_t *client = asker_of(replica, survey);
+
+            if (client == NULL)
+                close_survey(surveys, survey);
+            else if (survey->number == 0)
+                start(replica, survey, client);
+            else
+                finish(replica, survey, client);
+        }
+    }
+}
+
+bool zk_surveys_has_more(const zk_replica_t *replica)
+{
+    const zk_surveys_t *surveys = replica->surveys;
+    bool has_more = surveys->jobs != NULL;
+
+    for (int i = 0; i < ZK_SURVEYS_MAX && surveys->open_count > 0 && !has_more; i++)
+        has_more = is_due(replica, &surveys->open[i]);
+    return has_more && !replica->shutting_down;
+}
+
+void zk_surveys_end_role(zk_surveys_t *surveys)
+{
+    while (surveys->jobs != NULL) {
+        survey_job_t *job = surveys->jobs;
+
+        surveys->jobs = job->next;
+        free_job(job);
+    }
+    for (int i = 0; i < ZK_SURVEYS_MAX; i++)
+        reset(surveys, &surveys->open[i]);
+}
+
+zk_surveys_t *zk_surveys_create(void)
+{
+    return zk_calloc(1, sizeof(zk_surveys_t));
+}
+
+void zk_surveys_destroy(zk_surveys_t *surveys)
+{
+    zk_surveys_end_role(surveys);
+    zk_free(surveys);
+}
