@@ -33,6 +33,7 @@ static bool begins_with_path(int32_t type)
     case ZK_OP_SET_ACL:
     case ZK_OP_GET_CHILDREN:
     case ZK_OP_GET_CHILDREN2:
+    case ZK_OP_CHILDREN_PAGE:
         return true;
     default:
         return false;

@@ -12,7 +12,10 @@
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/watches.h"
+#include "tree/sorted.h"
+#include "wire/codec.h"
 #include "wire/multi.h"
+#include "wire/pages.h"
 
 enum { STAT_BYTES = 68 };
 
@@ -35,6 +38,7 @@ bool zk_replica_read_is(int32_t type)
     case ZK_OP_GET_ALL_CHILDREN_NUMBER:
     case ZK_OP_ADD_WATCH:
     case ZK_OP_WHO_AM_I:
+    case ZK_OP_CHILDREN_PAGE:
         return true;
     default:
         return false;
@@ -102,6 +106,12 @@ static void answer_exists(const zk_read_t *read, zk_str_t path, bool wants_watch
         return;
     }
     znode = find(read, path, ZK_PERM_READ, &code);
+    if (znode == NULL && zk_str_equal_c(path, ZK_PAGES_QUESTION)) {
+        mark = begin(read);
+        zk_reply_put_stat(read->bytes, &(zk_stat_t){0});
+        end(read, mark);
+        return;
+    }
     if (wants_watch && (znode != NULL || code == ZK_CODE_NO_NODE))
         watch(read, path, ZK_WATCH_DATA);
     if (znode == NULL) {
@@ -225,6 +235,76 @@ static void answer_all_children_number(zk_read_t *read, zk_str_t path)
     /* the root's second name counts the root as well */
     zk_write_int(read->bytes, count + (zk_str_size(path) == 0 ? 1 : 0));
     end(read, mark);
+}
+
+/* ---- children by pages ---- */
+
+enum {
+    COST_PER_SORTED = 10,          /* to sort one child, in the units of options.read_step_cost */
+    SORTED_KEPT_MS = 5 * 60 * 1000 /* an unused list is kept this long, and up to twice as long */
+};
+
+typedef struct reply_page {
+    zk_buffer_t *bytes;
+    int32_t count, count_max;
+    size_t names_bytes; /* without their lengths */
+} reply_page_t;
+
+static int32_t sorted_per_step(const zk_replica_t *replica)
+{
+    return (replica->options.read_step_cost - 1) / COST_PER_SORTED + 1;
+}
+
+static bool add_to_page(void *baton, zk_str_t name)
+{
+    reply_page_t *page = baton;
+    size_t names_bytes = page->names_bytes + zk_str_size(name);
+
+    if (page->count == page->count_max ||
+        (page->count > 0 && names_bytes + sizeof(int32_t) * ((size_t)page->count + 1) > ZK_PAGE_BYTES_MAX))
+        return false;
+    zk_write_str(page->bytes, name);
+    page->names_bytes = names_bytes;
+    page->count++;
+    return true;
+}
+
+static void answer_page(const zk_read_t *read, zk_reader_t *reader)
+{
+    zk_replica_t *replica = read->replica;
+    reply_page_t page = {.bytes = read->bytes, .count_max = replica->options.read_step_cost};
+    zk_code_t code = ZK_CODE_MARSHALLING_ERROR;
+    zk_children_page_request_t request;
+    const zk_znode_t *znode = NULL;
+    size_t mark, count_at;
+    int32_t left;
+
+    if (zk_record_decode(&zk_record_children_page_request, &request, reader, NULL))
+        znode = find(read, request.path, ZK_PERM_READ, &code);
+    if (znode == NULL || request.count_max < 0) {
+        fail(read, znode == NULL ? code : ZK_CODE_BAD_ARGUMENTS);
+        return;
+    }
+    if (request.count_max > 0 && request.count_max < page.count_max)
+        page.count_max = request.count_max;
+    if (request.watch)
+        watch(read, request.path, ZK_WATCH_CHILD);
+    mark = begin(read);
+    count_at = zk_buffer_size(read->bytes);
+    zk_write_int(read->bytes, 0);
+    left = zk_sorted_visit(replica->tree, znode, request.after, sorted_per_step(replica), add_to_page, &page);
+    zk_put_u32(zk_buffer_bytes(read->bytes) + count_at, (uint32_t)page.count);
+    zk_reply_put_znode(read->bytes, znode);
+    zk_write_int(read->bytes, left);
+    end(read, mark);
+    zk_read_count(replica, request.path, page.names_bytes);
+}
+
+void zk_replica_read_tick(zk_replica_t *replica)
+{
+    zk_sorted_step(replica->tree, sorted_per_step(replica));
+    if (replica->mono_ms / SORTED_KEPT_MS != replica->last_tick_ms / SORTED_KEPT_MS)
+        zk_sorted_drop_unused(replica->tree);
 }
 
 /* ---- getACL ---- */
@@ -493,6 +573,9 @@ bool zk_replica_read_answer(zk_replica_t *replica, zk_replica_client_t *client,
         break;
     case ZK_OP_WHO_AM_I:
         answer_who_am_i(&read);
+        break;
+    case ZK_OP_CHILDREN_PAGE:
+        answer_page(&read, reader);
         break;
     case ZK_OP_MULTI_READ:
         answer_multi_read(&read, reader);

@@ -21,6 +21,7 @@
 #include "replica/maintenance.h"
 #include "replica/outstanding_txns.h"
 #include "replica/proposals.h"
+#include "replica/read.h"
 #include "replica/receive.h"
 #include "replica/recovery.h"
 #include "replica/replica_internal.h"
@@ -37,6 +38,7 @@
 #include "replica/throttle_connections.h"
 #include "replica/throttle_queue.h"
 #include "replica/zab_events.h"
+#include "tree/sorted.h"
 #include "zab/heartbeat.h"
 
 /* The ephemerals of a session are deleted in one step; a slow machine manages so many.  A leader that was replaced for
@@ -291,6 +293,7 @@ static void tick(zk_replica_t *replica)
     zk_maintenance_tick(replica);
     zk_long_reads_run(replica);
     zk_surveys_run(replica);
+    zk_replica_read_tick(replica);
     zk_watch_remove_leaving(replica->watches, (uint32_t)replica->options.apply_step_cost);
     replica->last_tick_ms = replica->mono_ms;
 }
@@ -312,7 +315,8 @@ bool zk_replica_has_more(const zk_replica_t *replica)
 {
     return replica->answers_wait || replica->deliveries_wait || zk_long_reads_has_more(replica) ||
            zk_throttle_queue_has_more(replica) || zk_held_frames_has_more(replica) ||
-           zk_hold_has_more(replica) || zk_surveys_has_more(replica) || zk_watch_has_leaving(replica->watches);
+           zk_hold_has_more(replica) || zk_surveys_has_more(replica) || zk_watch_has_leaving(replica->watches) ||
+           zk_sorted_has_more(replica->tree);
 }
 
 void zk_replica_report_drained(zk_replica_t *replica)

@@ -114,6 +114,8 @@ void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t 
 {
     if (type >= ZK_EXECUTED_FIRST && type <= ZK_EXECUTED_LAST)
         replica->stats.executed[type - ZK_EXECUTED_FIRST]++;
+    else if (type == ZK_OP_CHILDREN_PAGE)
+        replica->stats.executed[ZK_OP_GET_CHILDREN2 - ZK_EXECUTED_FIRST]++;
     count_answer(replica, client, type, xid, zxid, received);
 }
 

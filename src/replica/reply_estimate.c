@@ -3,6 +3,7 @@
 
 #include "replica/read.h"
 #include "replica/replica_internal.h"
+#include "wire/pages.h"
 
 enum { ANSWER_BYTES = 128, CHILD_BYTES = 64 }; /* of a small answer; of a name in a list */
 
@@ -49,6 +50,9 @@ int64_t zk_reply_estimate(zk_replica_t *replica, const zk_replica_client_t *clie
     case ZK_OP_GET_CHILDREN:
     case ZK_OP_GET_CHILDREN2:
         return estimate_at(replica, type, zk_read_str(&reader));
+    case ZK_OP_CHILDREN_PAGE:
+        bytes = estimate_at(replica, type, zk_read_str(&reader));
+        return bytes < ZK_PAGE_BYTES_MAX ? bytes : ZK_PAGE_BYTES_MAX;
     case ZK_OP_GET_EPHEMERALS:
         return ANSWER_BYTES +
                (int64_t)zk_tree_session_ephemerals_count(replica->tree, client->session_id) *

@@ -15,7 +15,7 @@ zk_tree_memory_t zk_tree_memory(const zk_tree_t *tree)
 
     return (zk_tree_memory_t){
         .used_bytes = cells->cells_bytes + cells->large_bytes + zk_tree_count(tree) * SLOT_BYTES +
-                      entries * ENTRY_BYTES + zk_acl_table_bytes(tree->acls),
+                      entries * ENTRY_BYTES + zk_acl_table_bytes(tree->acls) + tree->sorted_bytes,
         .idle_bytes = zk_cells_pages_bytes(cells, &spare_bytes) - cells->cells_bytes};
 }
 

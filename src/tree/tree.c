@@ -157,6 +157,7 @@ zk_znode_t *zk_tree_add_znode(zk_tree_t *tree, zk_znode_t *parent, zk_str_t path
     account_in(tree, znode, path);
     zk_walk_after_birth(tree, znode);
     zk_scan_after_birth(tree, znode);
+    zk_sorted_after_birth(tree, znode);
     return znode;
 }
 
@@ -165,6 +166,7 @@ void zk_tree_remove_znode(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path)
     ZK_ASSERT(znode != tree->root && zk_body_first_child(znode->body) == 0);
     zk_walk_before_change(tree, znode, true);
     zk_scan_before_removal(tree, znode);
+    zk_sorted_before_removal(tree, znode);
     account_out(tree, znode, path);
     zk_acl_release(tree->acls, zk_acl_at(tree->acls, zk_body_acl(znode->body)));
     zk_index_remove(tree, znode);
@@ -241,6 +243,7 @@ static void clear(zk_tree_t *tree)
     tree->quotas = ZK_MAP_STR_INIT;
     for (znode = zk_znode_from(tree, 1); znode != NULL; znode = zk_znode_from(tree, zk_znode_slot(znode) + 1))
         zk_acl_release(tree->acls, zk_acl_at(tree->acls, zk_body_acl(znode->body)));
+    zk_sorted_clear(tree);
     zk_index_clear(tree);
     zk_znode_slab_clear(tree);
     zk_acl_load_end(tree->acls);

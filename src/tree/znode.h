@@ -94,6 +94,9 @@ struct zk_tree {
     size_t history_count;
     struct zk_walk *walks; /* running walks, NULL without any */
     struct zk_scan *scans; /* running scans, NULL without any */
+    zk_map64_t sorted;     /* slot of a parent -> its children by name (sorted.c) */
+    int32_t sorting_count; /* of those lists that are not complete */
+    int64_t sorted_bytes;
 };
 
 /* ---- slots ---- */
@@ -201,6 +204,11 @@ void zk_walk_after_birth(zk_tree_t *tree, const zk_znode_t *znode);
 void zk_scan_before_removal(zk_tree_t *tree, const zk_znode_t *znode);
 /* ZNODE was created: running scans will skip it. */
 void zk_scan_after_birth(zk_tree_t *tree, const zk_znode_t *znode);
+
+/* ZNODE was created, or is about to be deleted: update the sorted list of its parent, if there is one. */
+void zk_sorted_after_birth(zk_tree_t *tree, const zk_znode_t *znode);
+void zk_sorted_before_removal(zk_tree_t *tree, const zk_znode_t *znode);
+void zk_sorted_clear(zk_tree_t *tree);
 
 /* Update quota usage after a change at PATH was applied; BYTES is the size of its data, or its
  * growth. */

@@ -40,6 +40,7 @@
     X(ZK_OP_WHO_AM_I, "whoAmI", "HOMI")                                                            \
     X(ZK_OP_CHANGES, "changes", "CHAN")                                                            \
     X(ZK_OP_BACKUP, "backup", "BACK")                                                              \
+    X(ZK_OP_CHILDREN_PAGE, "getChildrenPage", "GETC")                                              \
     X(ZK_OP_SURVEY, "survey", "SURV")                                                              \
     X(ZK_OP_ERROR, "error", "NA")                                                                  \
     X(ZK_OP_CREATE_SESSION, "createSession", "SESS")                                               \

@@ -42,6 +42,7 @@ typedef enum zk_opcode {
     ZK_OP_CHANGES = 7001, /* Paddock's own: docs/developing/client-protocol.md */
     ZK_OP_BACKUP = 7002,  /* the same */
     ZK_OP_MAINTENANCE = 7003, /* the same: wire/maintenance.h */
+    ZK_OP_CHILDREN_PAGE = 7004, /* the same: wire/pages.h */
     ZK_OP_SURVEY = 7005,      /* the same: wire/survey.h */
     ZK_OP_ERROR = -1,
     ZK_OP_CREATE_SESSION = -10,

@@ -21,6 +21,7 @@ CREATE_CONTAINER, DELETE_CONTAINER, CREATE_TTL, MULTI_READ = range(19, 23)
 AUTH, SET_WATCHES, SASL, GET_EPHEMERALS, ALL_CHILDREN, SET_WATCHES2, ADD_WATCH, WHO_AM_I = \
     range(100, 108)
 CREATE_SESSION, CLOSE_SESSION, ERROR = -10, -11, -1
+CHILDREN_PAGE = 7004  # Paddock's own
 
 NAMES = {v: k.lower() for k, v in list(globals().items())
          if isinstance(v, int) and k.isupper()}
@@ -121,6 +122,10 @@ def path_version(path, version=-1):
 
 def path_watch(path, watch=False):
     return ustr(path) + boolean(watch)
+
+
+def children_page(path, after=None, count=0, watch=False):
+    return path_watch(path, watch) + ustr(after) + i32(count)
 
 
 def set_data(path, data, version=-1):
@@ -247,6 +252,7 @@ _BODIES = {
     GET_ACL: lambda d: (d.vector(d.acl), d.stat()),
     GET_CHILDREN: lambda d: (d.sorted_strings(),),
     GET_CHILDREN2: lambda d: (d.sorted_strings(), d.stat()),
+    CHILDREN_PAGE: lambda d: (d.vector(d.ustr), d.stat(), d.i32()),
     SYNC: lambda d: (d.ustr(),),
     GET_EPHEMERALS: lambda d: (d.sorted_strings(),),
     ALL_CHILDREN: lambda d: (d.i32(),),

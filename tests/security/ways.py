@@ -90,6 +90,7 @@ def has(text, *words):
 def reads(person):
     yield has(person.ask(w.GET_DATA, w.path_watch(NAME)))
     yield has(person.ask(w.GET_CHILDREN, w.path_watch('/vault')))
+    yield has(person.ask(w.CHILDREN_PAGE, w.children_page('/vault')))
     yield has(person.ask(w.MULTI_READ, w.multi([(w.GET_DATA, w.path_watch(NAME))])))
     yield person.ask(w.GET_ACL, w.ustr(NAME)) is not None
 

@@ -15,6 +15,7 @@
 #include "wire/opcode.h"
 #include "sim/client_check.h"
 #include "sim/follow.h"
+#include "sim/pages.h"
 
 static void think(sim_t *sim, void *object, uint64_t life, uint64_t b);
 static void go_on(sim_t *sim, sim_client_t *client);
@@ -176,12 +177,16 @@ static void ask_read(sim_t *sim, sim_client_t *client, sim_op_t *op)
     int32_t opcode = op->kind == SIM_OP_EXISTS     ? ZK_OP_EXISTS
                      : op->kind == SIM_OP_CHILDREN ? ZK_OP_GET_CHILDREN
                                                    : ZK_OP_GET_DATA;
+    zk_children_page_request_t page;
 
     /* A standalone server always answers reads from the latest state; in an ensemble that is
      * guaranteed only after a sync. */
     if (sim->config.in_ensemble)
         op->floor_zxid = client->synced_floor;
-    send_request(sim, client, op->xid, opcode, &zk_record_get_data_request, &request);
+    if (op->kind == SIM_OP_CHILDREN && sim_pages_ask(client, op, &page))
+        send_request(sim, client, op->xid, ZK_OP_CHILDREN_PAGE, &zk_record_children_page_request, &page);
+    else
+        send_request(sim, client, op->xid, opcode, &zk_record_get_data_request, &request);
 }
 
 static void ask_sync(sim_t *sim, sim_client_t *client, sim_op_t *op)

@@ -11,6 +11,7 @@
  *   sessions  a client gets the expired event only if a transaction closed its session */
 #include "sim/client_check.h"
 #include "sim/follow.h"
+#include "sim/pages.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -385,6 +386,8 @@ static void read_answered(sim_t *sim, sim_client_t *client, const sim_op_t *op, 
         get_answered(sim, client, op, zxid, body);
     else if (op->kind == SIM_OP_EXISTS)
         exists_answered(sim, client, op, zxid, body);
+    else if (op->is_page)
+        sim_pages_answered(sim, client, op, zxid, body);
     else
         children_answered(sim, client, op, zxid, body);
     if (op->watch)

@@ -453,6 +453,7 @@ typedef struct sim_op {
     int32_t xid;
     char path[SIM_PATH_BYTES], path2[SIM_PATH_BYTES];
     bool watch;
+    bool is_page; /* of a listing; path2 is the cursor */
     int32_t mode;
     int64_t
         floor_zxid; /* the answer must have at least this zxid, which was acknowledged before the
@@ -506,6 +507,7 @@ struct sim_client {
     int64_t values;        /* written so far */
     int64_t followed_zxid; /* up to which it has received the changes of the tree */
     int follow_turn;
+    char cursors[3][SIM_PATH_BYTES]; /* pages.c */
     bool stopping;   /* sends no more requests */
     bool only_reads; /* and syncs before them */
     int avoids;      /* index + 1 of the server that it does not connect to; 0: none */

@@ -254,7 +254,65 @@ static void a_list_of_watches_that_does_not_decode_is_refused(void)
     CU_ASSERT_EQUAL(client_set(other, "/p/00", "later", -1), ZK_CODE_OK);
 }
 
+/* The page of /p after AFTER; `left` is the error if there is one. */
+static zk_children_page_response_t page_after(const char *after, int32_t count_max, bool watch)
+{
+    zk_children_page_request_t request = {zk_str("/p"), watch, zk_str(after), count_max};
+    frame_t frame =
+        client_answer(client, client_send(client, ZK_OP_CHILDREN_PAGE, &zk_record_children_page_request, &request));
+    zk_children_page_response_t page = {.left = frame.err};
+
+    if (frame.err == ZK_CODE_OK)
+        CU_ASSERT_TRUE(zk_record_decode(&zk_record_children_page_response, &page, &frame.body, fixture_arena()));
+    return page;
+}
+
+static void pages_are_empty_until_their_parent_is_sorted(void)
+{
+    zk_children_page_response_t page = page_after("", 0, false);
+
+    CU_ASSERT_TRUE(page.children.count == 0 && page.left == CHILDREN && page.stat.num_children == CHILDREN);
+    run();
+    page = page_after("09", 100, false);
+    CU_ASSERT_TRUE_FATAL(page.children.count == 4 && page.left == 16); /* what a step may read */
+    CU_ASSERT_TRUE(zk_str_equal_c(page.children.items[0], "10") && zk_str_equal_c(page.children.items[3], "13"));
+    CU_ASSERT_EQUAL(page_after("", 1, false).left, CHILDREN - 1);
+    CU_ASSERT_EQUAL(page_after("29", 0, false).left, 0);
+}
+
+static void a_parent_stays_sorted_for_five_to_ten_minutes(void)
+{
+    (void)page_after("", 0, false);
+    run();
+    for (int i = 0; i < 3; i++) {
+        fixture_pass(299 * 1000);
+        client = client_connect();
+        CU_ASSERT_EQUAL(page_after("", 0, false).children.count, 4);
+    }
+    fixture_pass(601 * 1000);
+    client = client_connect();
+    CU_ASSERT_EQUAL(page_after("", 0, false).children.count, 0);
+}
+
+static void each_page_needs_the_permission_and_may_set_a_watch(void)
+{
+    CU_ASSERT_EQUAL(page_after("", -1, true).left, ZK_CODE_BAD_ARGUMENTS);
+    CU_ASSERT_EQUAL(client_answer(client, client_send_raw(client, ZK_OP_CHILDREN_PAGE, "\0\0\0\1/\0", 6)).err,
+                    ZK_CODE_MARSHALLING_ERROR);
+    (void)page_after("", 0, false);
+    client_delete(other, "/p/00", -1);
+    CU_ASSERT_FALSE(client_has_frame(client));
+    (void)page_after("", 0, true);
+    client_delete(other, "/p/01", -1);
+    CU_ASSERT_TRUE(client_next_is_event(client, ZK_EVENT_TYPE_CHILDREN_CHANGED, "/p"));
+    client_set_acl(other, "/p", acl_of(ZK_PERM_ALL & ~ZK_PERM_READ, "world", "anyone"), -1);
+    CU_ASSERT_EQUAL(page_after("05", 0, false).left, ZK_CODE_NO_AUTH);
+}
+
 static const zk_test_t tests[] = {
+    {"pages are empty until their parent is sorted", pages_are_empty_until_their_parent_is_sorted},
+    {"a parent stays sorted for five to ten minutes", a_parent_stays_sorted_for_five_to_ten_minutes},
+    {"each page needs the permission, and may set a watch", each_page_needs_the_permission_and_may_set_a_watch},
     {"a long list is that of its zxid", a_long_list_is_that_of_its_zxid},
     {"what is sent later waits for the answer", what_is_sent_later_waits_for_the_answer},
     {"requests that were sent together are answered in order",
