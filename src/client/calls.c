@@ -16,7 +16,8 @@
  * Invariants
  *   1. Pending requests are in the order of their xids; an answer that is not for the first of them
  *      is invalid.
- *   2. Frames are sent in the order of submission: no request waits while the link is up.
+ *   2. Frames are sent in the order of submission.  While the link is up, requests wait only from the first one for
+ *      a page of children on, until the server has said whether it has pages (pages.h).
  *   3. The callback of a request is called exactly once, unless the client is destroyed before. */
 #include "client/handle.h"
 
@@ -26,6 +27,7 @@
 #include "wire/codec.h"
 #include "wire/frame.h"
 #include "wire/opcode.h"
+#include "wire/pages.h"
 
 struct call {
     call_t *next;
@@ -127,11 +129,43 @@ int32_t zk_calls_take_xid(zk_client_t *client)
     return xid;
 }
 
+/* Send the question under the xid of CALL, which waits for the answer. */
+static void ask_about_pages(zk_client_t *client, const call_t *call)
+{
+    const zk_exists_request_t question = {zk_str(ZK_PAGES_QUESTION), false};
+
+    zk_frame_append_request(&client->out, call->xid, ZK_OP_EXISTS, &zk_record_exists_request, &question);
+    client->pages = PAGES_ASKED;
+}
+
+/* Make getChildren2 of CALL, a request for a page. */
+static void ask_for_all(call_t *call)
+{
+    zk_buffer_t page = call->frame;
+    zk_reader_t reader = zk_reader(zk_buffer_bytes(&page), zk_buffer_size(&page));
+    zk_get_children2_request_t request;
+
+    (void)zk_read_int(&reader);  /* length */
+    (void)zk_read_long(&reader); /* xid and operation */
+    request.path = zk_read_str(&reader);
+    request.watch = zk_read_bool(&reader);
+    call->frame = ZK_BUFFER_INIT;
+    zk_frame_append_request(&call->frame, call->xid, ZK_OP_GET_CHILDREN2, &zk_record_get_children2_request, &request);
+    zk_buffer_free(&page);
+}
+
 void zk_calls_send(zk_client_t *client)
 {
     call_t *call;
 
-    while ((call = pop_call(&client->waiting)) != NULL) {
+    while (client->pages != PAGES_ASKED && (call = client->waiting.first) != NULL) {
+        if (call->opcode == ZK_OP_CHILDREN_PAGE && client->pages == PAGES_UNKNOWN) {
+            ask_about_pages(client, call);
+            return;
+        }
+        if (call->opcode == ZK_OP_CHILDREN_PAGE && client->pages == PAGES_MISSING)
+            ask_for_all(call);
+        pop_call(&client->waiting);
         zk_buffer_append(&client->out, zk_buffer_bytes(&call->frame), zk_buffer_size(&call->frame));
         zk_buffer_free(&call->frame);
         push_call(&client->pending, call);
@@ -186,11 +220,32 @@ static void remember_watch(zk_client_t *client, const call_t *call, int32_t code
         zk_watches_add(&client->watches, ZK_WATCH_EXIST, path);
 }
 
+/* HEADER answers the question about pages.  A refusal, such as that of a client without a login, is the result of the
+ * request that has waited. */
+static bool learn_about_pages(zk_client_t *client, const zk_reply_header_t *header)
+{
+    if (client->waiting.first == NULL || client->waiting.first->xid != header->xid)
+        return false;
+    if (header->err == ZK_CODE_OK) {
+        client->pages = PAGES_OFFERED;
+    } else if (header->err == ZK_CODE_NO_NODE || header->err == ZK_CODE_BAD_ARGUMENTS) {
+        client->pages = PAGES_MISSING;
+    } else {
+        client->pages = PAGES_UNKNOWN;
+        finish_call(pop_call(&client->waiting), header->err, zk_str(""));
+    }
+    if (client->phase == LINK_UP)
+        zk_calls_send(client);
+    return true;
+}
+
 bool zk_calls_answer(zk_client_t *client, const zk_reply_header_t *header, zk_reader_t *reader)
 {
     call_t *call = client->pending.first;
     zk_str_t body = zk_str("");
 
+    if (call == NULL && client->pages == PAGES_ASKED)
+        return learn_about_pages(client, header);
     if (call == NULL || call->xid != header->xid)
         return false;
     pop_call(&client->pending);

@@ -43,6 +43,9 @@ typedef enum link_phase {
     LINK_UP
 } link_phase_t;
 
+/* Does the server of the link list children by pages? */
+typedef enum link_pages { PAGES_UNKNOWN, PAGES_ASKED, PAGES_OFFERED, PAGES_MISSING } link_pages_t;
+
 typedef struct call call_t; /* calls.c */
 
 typedef struct call_list {
@@ -103,6 +106,7 @@ struct zk_client {
 
     /* the link */
     link_phase_t phase;
+    link_pages_t pages;
     zk_host_t *host;     /* in hosts; NULL before the first, and after its removal from the list */
     zk_lookup_t *lookup; /* that found the address; NULL before there is one */
     apr_sockaddr_t *address; /* the one of host in use */
@@ -207,7 +211,7 @@ void zk_calls_init(zk_client_t *client);
 /* The number of the next request. */
 int32_t zk_calls_take_xid(zk_client_t *client);
 
-/* Queue all waiting requests for output; the link must be up. */
+/* Queue the waiting requests for output; the link must be up. */
 void zk_calls_send(zk_client_t *client);
 
 /* Handle an answer: HEADER, and the body in READER.  Calls back.  Does nothing and returns false

@@ -139,6 +139,7 @@ void zk_link_close(zk_client_t *client)
 {
     zk_connection_close(client, &client->connection);
     client->phase = LINK_DOWN;
+    client->pages = PAGES_UNKNOWN;
     zk_addresses_end(client);
     zk_lookup_drop(client->lookup);
     client->lookup = NULL;

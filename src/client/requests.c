@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/plat.h"
+#include "client/pages.h"
 #include "client/path.h"
 #include "wire/code.h"
 #include "wire/codec.h"
@@ -33,17 +34,24 @@ static void on_answer(void *baton, int32_t code, zk_str_t body)
         zk_str_n(zk_arena_copy(answer->arena, body.data, zk_str_size(body)), zk_str_size(body));
 }
 
+static call_answer_t send_and_wait(zk_client_t *client, const zk_client_request_t *request, zk_arena_t *arena)
+{
+    call_answer_t answer = {false, ZK_CODE_OK, {NULL, 0}, arena};
+
+    zk_client_submit(client, request, on_answer, &answer);
+    while (!answer.arrived)
+        zk_client_step(client, STEP_MS);
+    return answer;
+}
+
 /* Send REQUEST and wait.  When the answer is OK, decode it as REPLY_DESC into REPLY (NULL: nothing
  * to decode). */
 static int32_t call(zk_client_t *client, const zk_client_request_t *request,
                     const zk_record_desc_t *reply_desc, void *reply, zk_arena_t *arena)
 {
-    call_answer_t answer = {false, ZK_CODE_OK, {NULL, 0}, arena};
+    call_answer_t answer = send_and_wait(client, request, arena);
     zk_reader_t reader;
 
-    zk_client_submit(client, request, on_answer, &answer);
-    while (!answer.arrived)
-        zk_client_step(client, STEP_MS);
     if (answer.code != ZK_CODE_OK || reply_desc == NULL)
         return answer.code;
     reader = zk_reader(answer.body.data, zk_str_size(answer.body));
@@ -199,6 +207,19 @@ int32_t zk_client_get_children(zk_client_t *client, zk_str_t path, bool watch,
         put_stat(stat, &reply.stat);
     }
     return code;
+}
+
+int32_t zk_client_get_page(zk_client_t *client, zk_str_t path, bool watch, zk_str_t after,
+                           zk_children_page_response_t *page, zk_arena_t *arena)
+{
+    zk_children_page_request_t record = {absolute(client, path, arena), watch, after, 0};
+    zk_client_request_t request =
+        watching(ZK_OP_CHILDREN_PAGE, &zk_record_children_page_request, &record, watch, ZK_WATCH_CHILD, record.path);
+    call_answer_t answer = send_and_wait(client, &request, arena);
+
+    if (answer.code != ZK_CODE_OK)
+        return answer.code;
+    return zk_client_decode_page(page, answer.body, after, arena) ? ZK_CODE_OK : ZK_CODE_MARSHALLING_ERROR;
 }
 
 int32_t zk_client_get_acl(zk_client_t *client, zk_str_t path, zk_acl_vector_t *acl, zk_stat_t *stat,

@@ -33,6 +33,9 @@ int32_t zk_client_set_data(zk_client_t *client, zk_str_t path, zk_str_t data, in
                            zk_stat_t *stat, zk_arena_t *arena);
 int32_t zk_client_get_children(zk_client_t *client, zk_str_t path, bool watch,
                                zk_str_vector_t *children, zk_stat_t *stat, zk_arena_t *arena);
+/* The children after the name AFTER (null: the first ones); client/pages.h. */
+int32_t zk_client_get_page(zk_client_t *client, zk_str_t path, bool watch, zk_str_t after,
+                           zk_children_page_response_t *page, zk_arena_t *arena);
 int32_t zk_client_get_acl(zk_client_t *client, zk_str_t path, zk_acl_vector_t *acl, zk_stat_t *stat,
                           zk_arena_t *arena);
 int32_t zk_client_set_acl(zk_client_t *client, zk_str_t path, zk_acl_vector_t acl, int32_t version,

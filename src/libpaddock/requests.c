@@ -6,6 +6,9 @@
 
 #include <string.h>
 
+#include <paddock/children.h>
+
+#include "client/pages.h"
 #include "client/path.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
@@ -213,6 +216,20 @@ zk_reader_t zk_api_request_reader(const zk_api_request_t *request)
     return zk_reader(size > 0 ? (const void *)zk_buffer_bytes(&request->answer) : "", size);
 }
 
+static int decode_page(const zk_api_request_t *request, zk_answer_t *answer, zk_arena_t *arena)
+{
+    zk_reader_t reader = zk_api_request_reader(request);
+    zk_children_page_response_t page;
+
+    if (!zk_client_decode_page(&page, zk_str_n((const char *)reader.at, zk_reader_left(&reader)),
+                               request->text != NULL ? zk_str(request->text) : ZK_STR_NULL, arena))
+        return ZMARSHALLINGERROR;
+    answer->strings = zk_copy_strings(&page.children, NULL, arena);
+    zk_copy_stat(&answer->stat, &page.stat);
+    answer->number = page.left;
+    return ZOK;
+}
+
 void zk_api_request_decode(zk_api_request_t *request, zk_answer_t *answer, zk_arena_t *arena)
 {
     const zk_record_desc_t *desc = record_of(request->kind);
@@ -225,6 +242,8 @@ void zk_api_request_decode(zk_api_request_t *request, zk_answer_t *answer, zk_ar
         answer->rc = zk_multi_answer(request);
     } else if (request->kind == ZK_REPLY_READS) {
         answer->rc = zk_reads_answer(request, answer, arena);
+    } else if (request->code == ZOK && request->kind == ZK_REPLY_PAGE) {
+        answer->rc = decode_page(request, answer, arena);
     } else if (request->code == ZOK && desc != NULL) {
         if (zk_record_decode(desc, &reply, &reader, arena))
             convert(answer, request, &reply, arena);
@@ -261,6 +280,9 @@ static void call(const zk_api_request_t *request, zk_answer_t *answer)
         break;
     case ZK_REPLY_STRINGS_STAT:
         ((strings_stat_completion_t)request->completion)(rc, strings, stat, data);
+        break;
+    case ZK_REPLY_PAGE:
+        ((paddock_page_completion_t *)request->completion)(rc, strings, stat, answer->number, data);
         break;
     case ZK_REPLY_PATH:
     case ZK_REPLY_PATH_OF_STAT:

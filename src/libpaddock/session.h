@@ -57,6 +57,7 @@ typedef enum zk_reply_kind {
     ZK_REPLY_READS,        /* reads_completion_t */
     ZK_REPLY_NUMBER,       /* number_completion_t */
     ZK_REPLY_CLIENT_INFOS, /* client_infos_completion_t */
+    ZK_REPLY_PAGE,         /* paddock_page_completion_t; the request's text is the cursor */
     ZK_REPLY_EVENT         /* not an answer: an event for watchers */
 } zk_reply_kind_t;
 

@@ -1,0 +1,53 @@
+/* children.h -- lists the children of a znode by pages, in the order of their names, however many there are.
+ *
+ * Paddock's own.  The cursor is the last name that the caller has:
+ *
+ *     struct String_vector page = {0, NULL}, before;
+ *     int left = 1, rc = ZOK;
+ *
+ *     while (rc == ZOK && left > 0) {
+ *         before = page;
+ *         rc = paddock_get_children_page(zh, "/jobs", before.count > 0 ? before.data[before.count - 1] : NULL, 0,
+ *                                        NULL, NULL, &page, NULL, &left);
+ *         deallocate_String_vector(&before);
+ *         use(&page);
+ *     }
+ *     deallocate_String_vector(&page);
+ *
+ * A child that exists from the first page to the last is listed exactly once, any other at most once.  The server keeps
+ * nothing about the caller: after ZCONNECTIONLOSS repeat the call, also with another session.  A server without pages,
+ * such as ZooKeeper's, is asked for the whole list, and all names after the cursor are one page, whatever COUNT_MAX. */
+#ifndef PADDOCK_CHILDREN_H
+#define PADDOCK_CHILDREN_H
+
+#include <zookeeper/zookeeper.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* NAMES and STAT are valid during the call, and NULL unless RC is ZOK.  LEFT children follow the page; 0: it is the
+ * last.  While the server sorts a large parent NAMES is empty and LEFT counts all: ask again with the same cursor. */
+typedef void paddock_page_completion_t(int rc, const struct String_vector *names, const struct Stat *stat, int left,
+                                       const void *data);
+
+/* Get up to COUNT_MAX (0: as many as the server sends at once) children of PATH whose names are greater than AFTER by
+ * strcmp; NULL: the first ones.  No child has to have that name.  Permissions, errors and WATCHER, which may be NULL,
+ * are those of zoo_awget_children2; a watch that is set with the first page tells of any change during the listing. */
+ZOOAPI int paddock_aget_children_page(zhandle_t *zh, const char *path, const char *after, int count_max,
+                                      watcher_fn watcher, void *watcher_context, paddock_page_completion_t *completion,
+                                      const void *data);
+
+#ifdef THREADED
+/* The same, and wait: NAMES is empty only if *LEFT is 0 or the call fails.  Free it with deallocate_String_vector.
+ * STAT, that of PATH, may be NULL. */
+ZOOAPI int paddock_get_children_page(zhandle_t *zh, const char *path, const char *after, int count_max,
+                                     watcher_fn watcher, void *watcher_context, struct String_vector *names,
+                                     struct Stat *stat, int *left);
+#endif
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
