@@ -201,10 +201,16 @@ zk_console_answer_fn_t zk_console_answer_overview;
 
 /* ---- names.c ---- */
 
-/* Keep those NAMES that contain WORD, in any case of the letters A to Z, and sort them; NULL: all. */
-void zk_console_choose_names(zk_str_vector_t *names, const char *word);
-/* The number of NAMES, which are sorted, up to AFTER; NULL: none. */
-int32_t zk_console_skip_names(const zk_str_vector_t *names, const char *after);
+typedef struct zk_console_names {
+    const char *word; /* only names that contain it, in any case of the letters A to Z; NULL: all */
+    zk_str_t after;   /* null: from the first */
+    zk_str_t *items;  /* the first ones after it */
+    int32_t count, count_max;
+    int32_t found, from; /* names with the word: all, and those up to `after` */
+} zk_console_names_t;
+
+/* Count NAMES, which come after those of earlier calls, and copy those that are CHOSEN into ARENA. */
+void zk_console_choose_names(zk_console_names_t *chosen, const zk_str_vector_t *names, zk_arena_t *arena);
 
 /* ---- znodes.c, changes.c, live.c, sessions.c, settings.c ---- */
 

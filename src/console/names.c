@@ -1,13 +1,7 @@
-/* names.c -- selects and sorts the names of children, so that they can be shown in pages. */
+/* names.c -- selects the names that a page of the console shows from the server's pages of children. */
 #include "console/console_internal.h"
 
-#include <stdlib.h>
 #include <string.h>
-
-static int compare_names(const void *a, const void *b)
-{
-    return zk_str_compare(*(const zk_str_t *)a, *(const zk_str_t *)b);
-}
 
 static char lower(char c)
 {
@@ -30,30 +24,18 @@ static bool contains(zk_str_t name, const char *word)
     return size == 0;
 }
 
-void zk_console_choose_names(zk_str_vector_t *names, const char *word)
+void zk_console_choose_names(zk_console_names_t *chosen, const zk_str_vector_t *names, zk_arena_t *arena)
 {
-    int32_t kept = 0;
+    for (int32_t i = 0; i < names->count; i++) {
+        zk_str_t name = names->items[i];
 
-    for (int32_t i = 0; i < names->count; i++)
-        if (word == NULL || contains(names->items[i], word))
-            names->items[kept++] = names->items[i];
-    names->count = kept;
-    if (kept > 0)
-        qsort(names->items, (size_t)kept, sizeof(*names->items), compare_names);
-}
-
-int32_t zk_console_skip_names(const zk_str_vector_t *names, const char *after)
-{
-    int32_t low = 0;
-    int32_t high = after == NULL ? 0 : names->count;
-
-    while (low < high) {
-        int32_t middle = low + (high - low) / 2;
-
-        if (zk_str_compare(names->items[middle], zk_str(after)) <= 0)
-            low = middle + 1;
-        else
-            high = middle;
+        if (chosen->word != NULL && !contains(name, chosen->word))
+            continue;
+        chosen->found++;
+        if (zk_str_compare(name, chosen->after) <= 0)
+            chosen->from++;
+        else if (chosen->count < chosen->count_max)
+            chosen->items[chosen->count++] =
+                zk_str_n(zk_arena_copy(arena, name.data, zk_str_size(name)), zk_str_size(name));
     }
-    return low;
 }

@@ -199,34 +199,68 @@ static zk_code_t write_page(znode_reading_t *reading, const zk_str_t *names, int
     return code;
 }
 
+/* Fill CHOSEN from the server's pages, of which a search reads all.  *TOTAL is the number of children. */
+static zk_code_t read_names(znode_reading_t *reading, zk_console_names_t *chosen, int32_t *total)
+{
+    bool searches = chosen->word != NULL;
+    zk_children_page_request_t request = {zk_str(reading->path), false, searches ? ZK_STR_NULL : chosen->after, 0};
+    zk_children_page_response_t page = {.left = 1};
+    zk_arena_t *arena = zk_arena_create();
+    zk_buffer_t last = ZK_BUFFER_INIT;
+    zk_code_t code = ZK_CODE_OK;
+
+    while (page.left > 0 && (searches || chosen->count < chosen->count_max)) {
+        request.count_max = searches ? 0 : chosen->count_max - chosen->count;
+        zk_arena_reset(arena);
+        code = zk_console_session_call(reading->session, ZK_OP_CHILDREN_PAGE, &zk_record_children_page_request,
+                                       &request, &zk_record_children_page_response, &page, arena);
+        if (code != ZK_CODE_OK)
+            break;
+        zk_console_choose_names(chosen, &page.children, reading->arena);
+        if (page.children.count > 0) {
+            request.after = page.children.items[page.children.count - 1];
+            zk_buffer_clear(&last);
+            zk_buffer_append(&last, request.after.data, zk_str_size(request.after));
+            request.after.data = (const char *)zk_buffer_bytes(&last);
+        }
+    }
+    *total = page.stat.num_children;
+    if (!searches) {
+        chosen->found = *total;
+        chosen->from = *total - page.left > chosen->count ? *total - page.left - chosen->count : 0;
+    }
+    zk_buffer_free(&last);
+    zk_arena_destroy(arena);
+    return code;
+}
+
 static zk_code_t write_children(znode_reading_t *reading)
 {
-    const zk_get_children2_request_t request = {zk_str(reading->path), false};
     const char *limit = zk_http_query(reading->exchange, "limit", 0);
+    const char *after = zk_http_query(reading->exchange, "after", 0);
+    const char *word = zk_http_query(reading->exchange, "search", 0);
+    zk_str_t items[PAGE_MAX];
+    zk_console_names_t chosen = {.word = word != NULL && *word != '\0' ? word : NULL,
+                                 .after = after != NULL ? zk_str(after) : ZK_STR_NULL,
+                                 .items = items};
     zk_json_writer_t *json = &reading->json;
-    zk_get_children2_response_t reply;
     int64_t page = PAGE;
     zk_code_t code;
-    int32_t from;
+    int32_t total;
 
-    code = zk_console_session_call(reading->session, ZK_OP_GET_CHILDREN2,
-                                   &zk_record_get_children2_request, &request,
-                                   &zk_record_get_children2_response, &reply, reading->arena);
-    if (code != ZK_CODE_OK)
-        return code;
     if (limit != NULL && !zk_value_parse_int(limit, &page, 1, PAGE_MAX))
         page = PAGE_MAX;
-    zk_json_integer(json, "total", reply.children.count);
-    zk_console_choose_names(&reply.children, zk_http_query(reading->exchange, "search", 0));
-    from = zk_console_skip_names(&reply.children, zk_http_query(reading->exchange, "after", 0));
-    zk_json_integer(json, "found", reply.children.count);
-    zk_json_integer(json, "from", from);
+    chosen.count_max = (int32_t)page;
+    code = read_names(reading, &chosen, &total);
+    if (code != ZK_CODE_OK)
+        return code;
+    zk_json_integer(json, "total", total);
+    zk_json_integer(json, "found", chosen.found);
+    zk_json_integer(json, "from", chosen.from);
     zk_json_open_array(json, "children");
-    code = write_page(reading, reply.children.items + from,
-                      reply.children.count - from < page ? reply.children.count - from
-                                                         : (int32_t)page);
+    code = write_page(reading, items, chosen.count);
     zk_json_close(json);
-    zk_json_bool(json, "more", from + page < reply.children.count);
+    zk_json_bool(json, "more", chosen.from + chosen.count < chosen.found);
     return code;
 }
 

@@ -1,59 +1,71 @@
-/* test_names.c -- tests which names of children a page has, and in which order. */
+/* test_names.c -- tests which names of children a page has. */
 #include "console/console_internal.h"
 
 #include "lib/zk_test.h"
 
-static zk_str_t items[5];
-static zk_str_vector_t names;
+static zk_str_t items[2];
+static zk_console_names_t chosen;
+static zk_arena_t *arena;
 
 static void setup(void)
 {
-    static const char *const texts[] = {"orders", "Billing", "search", "order-10", "order-9"};
+    arena = zk_arena_create();
+}
 
-    names = (zk_str_vector_t){5, items};
-    for (int i = 0; i < 5; i++)
-        items[i] = zk_str(texts[i]);
+static void teardown(void)
+{
+    zk_arena_destroy(arena);
+}
+
+/* Choose from two pages of the server. */
+static void choose(const char *word, const char *after)
+{
+    zk_str_t names[] = {zk_str("Billing"), zk_str("order-10"), zk_str("order-9"), zk_str("orders"), zk_str("search")};
+
+    chosen = (zk_console_names_t){
+        .word = word, .after = after != NULL ? zk_str(after) : ZK_STR_NULL, .items = items, .count_max = 2};
+    zk_console_choose_names(&chosen, &(zk_str_vector_t){2, names}, arena);
+    zk_console_choose_names(&chosen, &(zk_str_vector_t){3, names + 2}, arena);
 }
 
 static bool has(int32_t place, const char *name)
 {
-    return place < names.count && zk_str_equal_c(names.items[place], name);
+    return place < chosen.count && zk_str_equal_c(items[place], name);
 }
 
-static void all_names_are_sorted_by_their_bytes(void)
+static void the_first_names_are_kept_and_all_are_counted(void)
 {
-    zk_console_choose_names(&names, NULL);
-    CU_ASSERT_EQUAL(names.count, 5);
-    CU_ASSERT_TRUE(has(0, "Billing") && has(1, "order-10") && has(2, "order-9") &&
-                   has(3, "orders") && has(4, "search"));
+    choose(NULL, NULL);
+    CU_ASSERT_TRUE(chosen.found == 5 && chosen.from == 0 && chosen.count == 2);
+    CU_ASSERT_TRUE(has(0, "Billing") && has(1, "order-10"));
 }
 
 static void a_word_selects_names_that_have_it_in_any_case(void)
 {
-    zk_console_choose_names(&names, "ORDER");
-    CU_ASSERT_EQUAL(names.count, 3);
-    setup();
-    zk_console_choose_names(&names, "ill");
-    CU_ASSERT_TRUE(names.count == 1 && has(0, "Billing"));
-    zk_console_choose_names(&names, "billings");
-    CU_ASSERT_EQUAL(names.count, 0);
+    choose("ORDER", NULL);
+    CU_ASSERT_TRUE(chosen.found == 3 && has(0, "order-10") && has(1, "order-9"));
+    choose("ill", NULL);
+    CU_ASSERT_TRUE(chosen.found == 1 && has(0, "Billing"));
+    choose("billings", NULL);
+    CU_ASSERT_TRUE(chosen.found == 0 && chosen.count == 0);
 }
 
 static void a_page_begins_after_the_last_name_although_that_was_deleted(void)
 {
-    zk_console_choose_names(&names, NULL);
-    CU_ASSERT_EQUAL(zk_console_skip_names(&names, NULL), 0);
-    CU_ASSERT_EQUAL(zk_console_skip_names(&names, "order-9"), 3);
-    CU_ASSERT_EQUAL(zk_console_skip_names(&names, "order-5"), 2);
-    CU_ASSERT_EQUAL(zk_console_skip_names(&names, "zoo"), 5);
+    choose(NULL, "order-9");
+    CU_ASSERT_TRUE(chosen.from == 3 && has(0, "orders"));
+    choose("order", "order-5");
+    CU_ASSERT_TRUE(chosen.from == 1 && has(0, "order-9"));
+    choose(NULL, "zoo");
+    CU_ASSERT_TRUE(chosen.from == 5 && chosen.count == 0);
 }
 
 static const zk_test_t tests[] = {
-    {"all names are sorted by their bytes", all_names_are_sorted_by_their_bytes},
+    {"the first names are kept, and all are counted", the_first_names_are_kept_and_all_are_counted},
     {"a word selects names that have it in any case",
      a_word_selects_names_that_have_it_in_any_case},
     {"a page begins after the last name although that was deleted",
      a_page_begins_after_the_last_name_although_that_was_deleted},
     {NULL, NULL}};
 
-ZK_TEST_SUITE(suite_names, "console/names", tests, setup, NULL);
+ZK_TEST_SUITE(suite_names, "console/names", tests, setup, teardown);
