@@ -120,6 +120,12 @@ static bool is_masked_acl(const zk_acl_vector_t *acl)
     return false;
 }
 
+static void skip(export_t *export, const zk_cli_znode_t *znode)
+{
+    zk_buffer_clear(&export->skipped);
+    zk_buffer_append(&export->skipped, znode->path.data, zk_str_size(znode->path));
+}
+
 /* ZNODE cannot be exported because of WHY: skip it with all below it, or end. */
 static bool refuse(zk_shell_t *shell, export_t *export, const zk_cli_znode_t *znode,
                    const char *why)
@@ -127,8 +133,7 @@ static bool refuse(zk_shell_t *shell, export_t *export, const zk_cli_znode_t *zn
     if (export->keeps_going) {
         zk_buffer_printf(&shell->err, "export: %s is left out, with all below it: %s\n",
                          znode->path.data, why);
-        zk_buffer_clear(&export->skipped);
-        zk_buffer_append(&export->skipped, znode->path.data, zk_str_size(znode->path));
+        skip(export, znode);
         export->left_out++;
         return true;
     }
@@ -137,6 +142,19 @@ static bool refuse(zk_shell_t *shell, export_t *export, const zk_cli_znode_t *zn
                      znode->path.data, why);
     export->is_refused = true;
     return false;
+}
+
+/* Did ZNODE get its number after the counter of its parent was exported?  A later page may have such a child; after
+ * an import the counter would give its number again. */
+static bool is_beyond_counter(const zk_cli_znode_t *znode)
+{
+    enum { DIGITS = 10 };
+    const char *number;
+
+    if (znode->parent == NULL || znode->stat.czxid <= znode->parent->pzxid || znode->path.length <= DIGITS)
+        return false;
+    number = znode->path.data + znode->path.length - DIGITS;
+    return strspn(number, "0123456789") == DIGITS && apr_atoi64(number) >= zk_cli_next_sequence(znode->parent);
 }
 
 static bool export_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
@@ -150,6 +168,10 @@ static bool export_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *b
         return true;
     if (znode->code != ZK_CODE_OK)
         return refuse(shell, export, znode, "reading it is not permitted");
+    if (is_beyond_counter(znode)) {
+        skip(export, znode);
+        return true;
+    }
     if (is_masked_acl(&znode->acl))
         return refuse(shell, export, znode,
                       "its ACL is not shown in full to who may not administer it");

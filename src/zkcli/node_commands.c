@@ -1,4 +1,4 @@
-/* node_commands.c -- runs create, delete, get, set, stat, ls and the commands that count znodes. */
+/* node_commands.c -- runs create, delete, get, set, stat and the commands that count znodes. */
 #include <stdlib.h>
 #include <string.h>
 #include <apr_strings.h>
@@ -12,7 +12,6 @@
 #include "zkcli/print.h"
 #include "zkcli/tools.h"
 #include "zkcli/value.h"
-#include "zkcli/walk.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
 
@@ -297,18 +296,6 @@ int zk_cli_run_stat(zk_shell_t *shell, const zk_arguments_t *arguments)
 
 /* ---- children ---- */
 
-/* Lists may be long, so they are written in pieces. */
-enum { LIST_BYTES_MAX = 64 * 1024 };
-
-static void print_path(zk_shell_t *shell, zk_str_t path, void *baton)
-{
-    (void)baton;
-    zk_buffer_append(&shell->out, path.data, zk_str_size(path));
-    zk_buffer_append(&shell->out, "\n", 1);
-    if (zk_buffer_size(&shell->out) > LIST_BYTES_MAX)
-        zk_shell_flush(shell);
-}
-
 /* Print NAMES in order: as upstream's list, or with -q one a line. */
 static void print_names(zk_shell_t *shell, zk_str_vector_t *names)
 {
@@ -319,104 +306,7 @@ static void print_names(zk_shell_t *shell, zk_str_vector_t *names)
     if (names->count > 1)
         qsort(names->items, (size_t)names->count, sizeof(zk_str_t), zk_cli_compare_names);
     for (int32_t i = 0; i < names->count; i++)
-        print_path(shell, names->items[i], NULL);
-}
-
-static void add_path_json(zk_shell_t *shell, zk_str_t path, void *baton)
-{
-    (void)shell;
-    zk_json_string(baton, NULL, path);
-}
-
-/* ls -R --json: prints only after the whole list is known. */
-static int list_below_json(zk_shell_t *shell, const char *path, bool watch)
-{
-    zk_buffer_t paths = ZK_BUFFER_INIT;
-    zk_json_writer_t json;
-    zk_str_t data;
-    int32_t code =
-        zk_client_get_data(shell->client, zk_str(path), watch, &data, NULL, shell->arena);
-
-    if (code == ZK_CODE_OK) {
-        zk_cli_begin_json(&json, &paths, zk_str(path));
-        zk_json_open_array(&json, "paths");
-        zk_json_text(&json, NULL, path);
-        code = zk_cli_visit_below(shell, path, watch, add_path_json, &json, &path);
-    }
-    if (code == ZK_CODE_OK) {
-        zk_json_close(&json);
-        zk_cli_end_json(&json, NULL);
-        zk_buffer_append(&shell->out, zk_buffer_bytes(&paths), zk_buffer_size(&paths));
-    }
-    zk_buffer_free(&paths);
-    return zk_cli_finish(shell, code, path);
-}
-
-static void print_children_json(zk_shell_t *shell, const char *path, zk_str_vector_t *children,
-                                const zk_stat_t *stat)
-{
-    zk_json_writer_t json;
-    int32_t i;
-
-    if (children->count > 1)
-        qsort(children->items, (size_t)children->count, sizeof(zk_str_t), zk_cli_compare_names);
-    zk_cli_begin_json(&json, &shell->out, zk_str(path));
-    zk_json_open_array(&json, "children");
-    for (i = 0; i < children->count; i++)
-        zk_json_string(&json, NULL, children->items[i]);
-    zk_json_close(&json);
-    zk_cli_end_json(&json, stat);
-}
-
-static int list_below(zk_shell_t *shell, const char *path, bool watch)
-{
-    zk_str_t data;
-    int32_t code =
-        zk_client_get_data(shell->client, zk_str(path), watch, &data, NULL, shell->arena);
-
-    if (code == ZK_CODE_OK) {
-        print_path(shell, zk_str(path), NULL);
-        code = zk_cli_visit_below(shell, path, watch, print_path, NULL, &path);
-    }
-    return zk_cli_finish(shell, code, path);
-}
-
-int zk_cli_run_ls(zk_shell_t *shell, const zk_arguments_t *arguments)
-{
-    zk_str_vector_t children;
-    const char *path;
-    zk_stat_t stat;
-    int32_t code;
-    bool watch;
-
-    if (zk_arguments_has(arguments, "?"))
-        zk_buffer_printf(&shell->out, "usage: ls [options] path\n -?   help\n -R   recurse\n"
-                                      " -s   stat\n -w   watch\n");
-    watch = zk_cli_take_watch(
-        shell, arguments,
-        "'ls path [watch]' has been deprecated. Please use 'ls [-w] path' instead.");
-    if (arguments->count < 1)
-        return zk_cli_usage(shell, "ls");
-    path = arguments->words[0];
-    if (!zk_cli_path_is_valid(shell, path, false))
-        return ZK_CLI_FAILED;
-    if (zk_arguments_has(arguments, "R"))
-        return zk_arguments_has(arguments, "json") ? list_below_json(shell, path, watch)
-                                             : list_below(shell, path, watch);
-    code =
-        zk_client_get_children(shell->client, zk_str(path), watch, &children, &stat, shell->arena);
-    if (code != ZK_CODE_OK)
-        return zk_cli_finish(shell, code, path);
-    if (zk_arguments_has(arguments, "json")) {
-        print_children_json(shell, path, &children, &stat);
-        return ZK_CLI_OK;
-    }
-    if (zk_dialect_has(shell->dialect, ZK_DIALECT_JAVA_ORDER) && !shell->options.is_quiet)
-        zk_cli_print_list_java(&shell->out, &children);
-    else
-        print_names(shell, &children);
-    zk_cli_print_stat_if_asked(shell, arguments, &stat);
-    return ZK_CLI_OK;
+        zk_cli_print_line(shell, names->items[i]);
 }
 
 int zk_cli_run_get_all_children_number(zk_shell_t *shell, const zk_arguments_t *arguments)

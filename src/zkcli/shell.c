@@ -19,6 +19,17 @@
 
 /* ---- events ---- */
 
+enum { HELD_EVENTS_BYTES_MAX = 16 * 1024 * 1024 };
+
+static void print_events(zk_shell_t *shell)
+{
+    zk_shell_flush(shell);
+    zk_buffer_append(&shell->out, zk_buffer_bytes(&shell->held_events), zk_buffer_size(&shell->held_events));
+    zk_buffer_free(&shell->held_events);
+    zk_shell_flush(shell);
+    shell->event_printed = true;
+}
+
 static void on_event(void *baton, const zk_client_event_t *event)
 {
     zk_shell_t *shell = baton;
@@ -33,14 +44,20 @@ static void on_event(void *baton, const zk_client_event_t *event)
         return;
     if (shell->is_editing)
         zk_edit_leave(shell->edit, zk_dialect_has(shell->dialect, ZK_DIALECT_NO_REDRAW));
-    zk_shell_flush(shell);
     if (shell->options.is_quiet)
-        zk_buffer_printf(&shell->out, "%s %.*s\n", zk_cli_event_type_name(event->type), (int)zk_str_size(event->path),
-                         event->path.data);
+        zk_buffer_printf(&shell->held_events, "%s %.*s\n", zk_cli_event_type_name(event->type),
+                         (int)zk_str_size(event->path), event->path.data);
     else
-        zk_cli_print_event(&shell->out, event, shell->dialect);
-    zk_shell_flush(shell);
-    shell->event_printed = true;
+        zk_cli_print_event(&shell->held_events, event, shell->dialect);
+    if (!shell->holds_events || zk_buffer_size(&shell->held_events) > HELD_EVENTS_BYTES_MAX)
+        print_events(shell);
+}
+
+void zk_shell_release_events(zk_shell_t *shell)
+{
+    shell->holds_events = false;
+    if (zk_buffer_size(&shell->held_events) > 0)
+        print_events(shell);
 }
 
 /* ---- the client ---- */

@@ -42,6 +42,8 @@ struct zk_shell {
     bool print_watches;
     zk_cli_tap_fn_t *tap; /* or NULL */
     void *tap_baton;
+    bool holds_events;   /* a result is printed in pieces: events wait in held_events */
+    zk_buffer_t held_events;
     bool old_form_noted; /* the hint about the dialect 3.4 was printed */
     bool is_terminal;    /* standard input is a terminal */
     zk_edit_t *edit;     /* the line editor, or NULL */
@@ -59,6 +61,9 @@ struct zk_shell {
 /* Close the session, if any, and start another with the servers of CONNECT.  False with a sentence
  * on ERR. */
 bool zk_shell_connect(zk_shell_t *shell, const char *connect);
+
+/* Print the events that were held, and hold no more. */
+void zk_shell_release_events(zk_shell_t *shell);
 
 /* Make CLIENT write its log lines as in the dialect. */
 void zk_shell_spell_log(const zk_shell_t *shell, zk_client_t *client);

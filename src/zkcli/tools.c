@@ -265,6 +265,16 @@ int32_t zk_cli_multi_code(zk_str_t body)
 
 /* ---- paths ---- */
 
+void zk_cli_print_line(zk_shell_t *shell, zk_str_t text)
+{
+    enum { PIECE_BYTES = 64 * 1024 };
+
+    zk_buffer_append(&shell->out, text.data, zk_str_size(text));
+    zk_buffer_append(&shell->out, "\n", 1);
+    if (zk_buffer_size(&shell->out) > PIECE_BYTES)
+        zk_shell_flush(shell);
+}
+
 int zk_cli_compare_names(const void *a, const void *b)
 {
     return zk_str_compare(*(const zk_str_t *)a, *(const zk_str_t *)b);

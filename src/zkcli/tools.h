@@ -90,6 +90,9 @@ void zk_cli_tell_if_closed(zk_shell_t *shell);
 /* The result of a multi whose answer has BODY: the code of the operation that has failed, or ZK_CODE_OK. */
 int32_t zk_cli_multi_code(zk_str_t body);
 
+/* Print TEXT as a line of a list, which may be long and is written in pieces. */
+void zk_cli_print_line(zk_shell_t *shell, zk_str_t text);
+
 /* For qsort of zk_str_t. */
 int zk_cli_compare_names(const void *a, const void *b);
 

@@ -1,21 +1,22 @@
 /* walk.c -- visits a subtree znode by znode, with many requests under way.
  *
- * Entries form a list in the order of visits.  When the list of a znode's children arrives, one
- * entry with all their names is inserted after it; children get entries of their own only shortly
- * before their visit, so a million children need memory for their names only.  The head is visited
- * once all its answers have arrived.  Requests are sent for the first WINDOW entries, unless the
- * data of znodes that wait for their visit is too large.
+ * Entries form a list in the order of visits.  When the first page of a znode's children arrives,
+ * one entry with their names, a rest, is inserted after it; children get entries of their own only
+ * shortly before their visit, and the rest asks for the next page when it has one name left.  The
+ * head is visited once all its answers have arrived.  Requests are sent for the first WINDOW
+ * entries, unless the data of znodes that wait for their visit is too large.
  *
  * Callbacks of answers may come after the walk has ended: then the last one frees it. */
 #include "zkcli/walk.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "client/pages.h"
 #include "client/path.h"
 #include "client/requests.h"
+#include "zkcli/children.h"
 #include "zkcli/tools.h"
 #include "wire/code.h"
 #include "wire/codec.h"
@@ -26,7 +27,6 @@ enum {
     HELD_BYTES_MAX = 32 * 1024 * 1024,
     LISTED_MAX = 10 * 1000 * 1000, /* znodes known and not yet visited */
     OUT_BYTES_MAX = 64 * 1024,     /* waiting output */
-    RETRIES_MAX = 30,              /* of one znode, about a second each */
     STEP_MS = 100,
     PATIENCE_MS = 5000 /* wait for answers that are no longer needed */
 };
@@ -36,8 +36,10 @@ typedef struct walk walk_t;
 typedef struct entry {
     struct entry *next;
     walk_t *walk;
-    zk_buffer_t names; /* with a NUL each: children of `path` that have no entry yet, at least one;
-                        * empty: the entry is the znode at `path` */
+    bool is_rest;      /* the entry stands for children of `path`; else for the znode at `path` */
+    bool has_pages;    /* a rest: more names are to be asked for */
+    zk_buffer_t names; /* a rest: of the children that have no entry yet, with a NUL each */
+    zk_buffer_t after; /* a rest: the last name that has arrived; empty: none */
     int depth;
     int waiting; /* answers still to come */
     int retries;
@@ -45,6 +47,8 @@ typedef struct entry {
     bool is_asked;
     bool is_listed; /* its children are in the list */
     bool is_cut;
+    bool has_parent; /* as in zk_cli_znode_t; of a rest: for its children */
+    zk_stat_t parent;
     int32_t code; /* the first failure */
     zk_stat_t stat;
     zk_buffer_t data; /* bodies of answers */
@@ -74,6 +78,7 @@ static entry_t *make_entry(walk_t *walk, zk_str_t path, int depth)
     entry->walk = walk;
     entry->depth = depth;
     entry->names = ZK_BUFFER_INIT;
+    entry->after = ZK_BUFFER_INIT;
     entry->data = ZK_BUFFER_INIT;
     entry->acl = ZK_BUFFER_INIT;
     entry->size = zk_str_size(path);
@@ -86,19 +91,22 @@ static zk_str_t path_of(const entry_t *entry)
     return zk_str_n(entry->path, entry->size);
 }
 
-static bool is_znode(const entry_t *entry)
+static zk_str_t cursor_of(const entry_t *entry)
 {
-    return zk_buffer_size(&entry->names) == 0;
+    size_t size = zk_buffer_size(&entry->after);
+
+    return size == 0 ? ZK_STR_NULL : zk_str_n((const char *)zk_buffer_bytes(&entry->after), size);
 }
 
 /* Write the path of the child NAME of PARENT into TEXT, with a NUL. */
-static zk_str_t join(zk_buffer_t *text, zk_str_t parent, const char *name)
+static zk_str_t join(zk_buffer_t *text, zk_str_t parent, zk_str_t name)
 {
     zk_buffer_clear(text);
     if (parent.length > 1)
         zk_buffer_append(text, parent.data, zk_str_size(parent));
     zk_buffer_append(text, "/", 1);
-    zk_buffer_append(text, name, strlen(name) + 1);
+    zk_buffer_append(text, name.data, zk_str_size(name));
+    zk_buffer_append(text, "", 1);
     return zk_str_n((const char *)zk_buffer_bytes(text), zk_buffer_size(text) - 1);
 }
 
@@ -108,6 +116,7 @@ static void free_entry(entry_t *entry)
 
     walk->held_bytes -= zk_buffer_size(&entry->data) + zk_buffer_size(&entry->acl);
     zk_buffer_free(&entry->names);
+    zk_buffer_free(&entry->after);
     zk_buffer_free(&entry->data);
     zk_buffer_free(&entry->acl);
     zk_free(entry);
@@ -163,73 +172,101 @@ static bool is_left_out(const walk_t *walk, zk_str_t parent, zk_str_t name)
            memcmp(without + prefix + 1, name.data, zk_str_size(name)) == 0;
 }
 
-/* Put CHILDREN after ENTRY in the order of their names. */
-static void insert_children(entry_t *entry, zk_str_vector_t *children)
+static void add_names(entry_t *rest, const zk_children_page_response_t *page)
 {
-    walk_t *walk = entry->walk;
+    const zk_str_vector_t *names = &page->children;
+    walk_t *walk = rest->walk;
+
+    rest->has_pages = page->left > 0;
+    rest->is_asked = !rest->has_pages;
+    rest->retries = 0;
+    if (names->count > LISTED_MAX - walk->listed) {
+        walk->is_too_large = rest->has_pages = rest->is_asked = true; /* it waits until the walk ends */
+        return;
+    }
+    for (int32_t i = 0; i < names->count; i++) {
+        if (is_left_out(walk, path_of(rest), names->items[i]))
+            continue;
+        zk_buffer_append(&rest->names, names->items[i].data, zk_str_size(names->items[i]));
+        zk_buffer_append(&rest->names, "", 1);
+        walk->listed++;
+    }
+    if (names->count > 0 && rest->has_pages) {
+        zk_str_t last = names->items[names->count - 1];
+
+        zk_buffer_clear(&rest->after);
+        zk_buffer_append(&rest->after, last.data, zk_str_size(last));
+    }
+}
+
+/* Put the first PAGE of its children after ENTRY. */
+static void insert_children(entry_t *entry, const zk_children_page_response_t *page)
+{
     entry_t *rest;
-    int32_t i;
 
     if (entry->is_listed)
         return; /* requested again after the connection was lost */
     entry->is_listed = true;
-    if (walk->listed + children->count > LISTED_MAX) {
-        walk->is_too_large = true;
+    if (page->children.count == 0 && page->left == 0)
         return;
-    }
-    if (children->count > 1)
-        qsort(children->items, (size_t)children->count, sizeof(zk_str_t), zk_cli_compare_names);
-    rest = make_entry(walk, path_of(entry), entry->depth + 1);
-    for (i = 0; i < children->count; i++) {
-        if (is_left_out(walk, path_of(entry), children->items[i]))
-            continue;
-        zk_buffer_append(&rest->names, children->items[i].data, zk_str_size(children->items[i]));
-        zk_buffer_append(&rest->names, "", 1);
-        walk->listed++;
-    }
-    if (is_znode(rest)) { /* no names: no children to visit */
-        free_entry(rest);
-        return;
-    }
+    rest = make_entry(entry->walk, path_of(entry), entry->depth + 1);
+    rest->is_rest = true;
+    rest->has_parent = page->left > 0;
+    rest->parent = page->stat;
     rest->next = entry->next;
     entry->next = rest;
+    add_names(rest, page);
 }
 
-/* *LINK points to an entry with names: make a separate entry of the first one. */
-static void unfold(walk_t *walk, entry_t **link)
+/* *LINK points to a rest: make a separate entry of its first name, unless the next page has to tell whether that is
+ * the last one.  A rest without names and pages is removed.  False: nothing has changed. */
+static bool unfold(walk_t *walk, entry_t **link)
 {
     entry_t *rest = *link;
-    const char *name = (const char *)zk_buffer_bytes(&rest->names);
-    zk_buffer_t path = ZK_BUFFER_INIT;
-    entry_t *child = make_entry(walk, join(&path, path_of(rest), name), rest->depth);
+    size_t size = zk_buffer_size(&rest->names);
+    zk_str_t name = zk_str(size == 0 ? "" : (const char *)zk_buffer_bytes(&rest->names));
+    bool is_last = size <= zk_str_size(name) + 1;
 
-    zk_buffer_free(&path);
-    zk_buffer_consume(&rest->names, strlen(name) + 1);
-    *link = child;
-    child->next = rest;
-    if (!is_znode(rest))
-        return;
-    child->is_last = true;
-    child->next = rest->next;
-    free_entry(rest);
+    if (is_last && rest->has_pages)
+        return false;
+    if (size > 0) {
+        zk_buffer_t path = ZK_BUFFER_INIT;
+        entry_t *child = make_entry(walk, join(&path, path_of(rest), name), rest->depth);
+
+        zk_buffer_free(&path);
+        zk_buffer_consume(&rest->names, zk_str_size(name) + 1);
+        child->is_last = is_last;
+        child->has_parent = rest->has_parent;
+        child->parent = rest->parent;
+        child->next = rest;
+        *link = child;
+        link = &child->next;
+    }
+    if (is_last) {
+        *link = rest->next;
+        free_entry(rest);
+    }
+    return true;
 }
 
 static void on_children(void *baton, int32_t code, zk_str_t body)
 {
     entry_t *entry = baton;
-    zk_get_children2_response_t answer;
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
+    zk_children_page_response_t page;
 
+    if (entry->is_rest && code == ZK_CODE_NO_NODE)
+        entry->has_pages = false; /* the parent was deleted, and so were all its children */
     if (!take_answer(entry, code))
         return;
     zk_arena_reset(entry->walk->arena);
-    if (!zk_record_decode(&zk_record_get_children2_response, &answer, &reader,
-                          entry->walk->arena)) {
+    if (!zk_client_decode_page(&page, body, cursor_of(entry), entry->walk->arena)) {
         entry->code = ZK_CODE_MARSHALLING_ERROR;
-        return;
+    } else if (entry->is_rest) {
+        add_names(entry, &page);
+    } else {
+        entry->stat = page.stat;
+        insert_children(entry, &page);
     }
-    entry->stat = answer.stat;
-    insert_children(entry, &answer.children);
 }
 
 /* At the deepest level only the stat is requested. */
@@ -295,19 +332,19 @@ static void ask(entry_t *entry)
     entry->code = ZK_CODE_OK;
     entry->waiting++; /* an answer may come at once, but not the last one */
     walk->waiting++;
-    if (options->depth_max >= 0 && entry->depth >= options->depth_max) {
+    if (!entry->is_rest && options->depth_max >= 0 && entry->depth >= options->depth_max) {
         zk_exists_request_t exists = {path, false};
 
         submit(entry, ZK_OP_EXISTS, &zk_record_exists_request, &exists, on_exists, ZK_STR_NULL);
     } else {
-        zk_get_children2_request_t children = {path, options->watches};
+        zk_children_page_request_t page = {path, options->watches && !entry->is_rest, cursor_of(entry), 0};
 
-        submit(entry, ZK_OP_GET_CHILDREN2, &zk_record_get_children2_request, &children, on_children,
-               options->watches ? path : ZK_STR_NULL);
+        submit(entry, ZK_OP_CHILDREN_PAGE, &zk_record_children_page_request, &page, on_children,
+               page.watch ? path : ZK_STR_NULL);
     }
-    if (options->wants_data)
+    if (options->wants_data && !entry->is_rest)
         submit(entry, ZK_OP_GET_DATA, &zk_record_get_data_request, &request, on_data, ZK_STR_NULL);
-    if (options->wants_acl) {
+    if (options->wants_acl && !entry->is_rest) {
         zk_get_acl_request_t acl = {path};
 
         submit(entry, ZK_OP_GET_ACL, &zk_record_get_acl_request, &acl, on_acl, ZK_STR_NULL);
@@ -322,8 +359,10 @@ static void ask_ahead(walk_t *walk)
     int i;
 
     for (i = 0; i < WINDOW && *link != NULL; i++, link = &(*link)->next) {
-        if (!is_znode(*link))
-            unfold(walk, link);
+        while (*link != NULL && (*link)->is_rest && unfold(walk, link))
+            continue;
+        if (*link == NULL)
+            return;
         if (!(*link)->is_asked && (i == 0 || walk->held_bytes < HELD_BYTES_MAX))
             ask(*link);
     }
@@ -341,6 +380,7 @@ static int32_t fill_znode(entry_t *entry, zk_cli_znode_t *znode)
     znode->depth = entry->depth;
     znode->is_last = entry->is_last;
     znode->is_cut = entry->is_cut;
+    znode->parent = entry->has_parent ? &entry->parent : NULL;
     znode->code = entry->code;
     znode->stat = entry->stat;
     znode->data = ZK_STR_NULL;
@@ -368,11 +408,27 @@ static int32_t fill_znode(entry_t *entry, zk_cli_znode_t *znode)
     return ZK_CODE_OK;
 }
 
-/* Call `child` for the children of ENTRY.  Entries may be inserted between them meanwhile, but none
- * is removed. */
-static void tell_children(walk_t *walk, const entry_t *entry, void *baton)
+typedef struct walk_telling {
+    zk_cli_visit_fn_t *child;
+    void *baton;
+    zk_str_t parent;
+    zk_buffer_t path;
+} walk_telling_t;
+
+static void tell_page(zk_shell_t *shell, const zk_children_page_response_t *page, void *baton)
 {
-    zk_buffer_t path = ZK_BUFFER_INIT;
+    walk_telling_t *telling = baton;
+
+    for (int32_t i = 0; i < page->children.count; i++)
+        telling->child(shell, join(&telling->path, telling->parent, page->children.items[i]), telling->baton);
+}
+
+/* Call `child` for the children of ENTRY.  Entries may be inserted between them meanwhile, but none is removed.  Pages
+ * that have not arrived are read for this alone, and again for the visits. */
+static int32_t tell_children(walk_t *walk, const entry_t *entry, void *baton)
+{
+    walk_telling_t telling = {walk->options->child, baton, path_of(entry), ZK_BUFFER_INIT};
+    int32_t code = ZK_CODE_OK;
     const entry_t *at;
 
     for (at = entry->next; at != NULL && at->depth > entry->depth; at = at->next) {
@@ -380,16 +436,19 @@ static void tell_children(walk_t *walk, const entry_t *entry, void *baton)
 
         if (at->depth != entry->depth + 1)
             continue;
-        if (is_znode(at))
-            walk->options->child(walk->shell, path_of(at), baton);
+        if (!at->is_rest)
+            telling.child(walk->shell, path_of(at), baton);
         while (told < zk_buffer_size(&at->names)) {
-            const char *name = (const char *)zk_buffer_bytes(&at->names) + told;
+            zk_str_t name = zk_str((const char *)zk_buffer_bytes(&at->names) + told);
 
-            told += strlen(name) + 1;
-            walk->options->child(walk->shell, join(&path, path_of(at), name), baton);
+            told += zk_str_size(name) + 1;
+            telling.child(walk->shell, join(&telling.path, telling.parent, name), baton);
         }
+        if (at->has_pages)
+            code = zk_cli_list_children(walk->shell, telling.parent, cursor_of(at), false, tell_page, &telling);
     }
-    zk_buffer_free(&path);
+    zk_buffer_free(&telling.path);
+    return code == ZK_CODE_NO_NODE ? ZK_CODE_OK : code;
 }
 
 /* The answers for the head are complete: visit it.  False ends the walk, with a failure in
@@ -401,7 +460,7 @@ static bool visit_first(walk_t *walk, zk_cli_walk_fn_t *visit, void *baton, int3
 
     if (entry->code == ZK_CODE_NO_NODE && entry->depth > 0)
         return true;
-    if (entry->code != ZK_CODE_OK && entry->code != ZK_CODE_NO_AUTH) {
+    if (entry->code != ZK_CODE_OK && (entry->code != ZK_CODE_NO_AUTH || entry->is_rest)) {
         *code = entry->code;
         return false;
     }
@@ -409,16 +468,8 @@ static bool visit_first(walk_t *walk, zk_cli_walk_fn_t *visit, void *baton, int3
     if (*code != ZK_CODE_OK || !visit(walk->shell, &znode, baton))
         return false;
     if (walk->options->child != NULL)
-        tell_children(walk, entry, baton);
-    return true;
-}
-
-/* Must the requests for the head be repeated because the connection was lost? */
-static bool must_ask_again(const walk_t *walk, int visited)
-{
-    return visited > 0 && walk->first->code == ZK_CODE_CONNECTION_LOSS &&
-           zk_client_last_failure(walk->shell->client)->refused_bytes == 0 &&
-           walk->first->retries < RETRIES_MAX && zk_client_is_alive(walk->shell->client);
+        *code = tell_children(walk, entry, baton);
+    return *code == ZK_CODE_OK;
 }
 
 static void leave(walk_t *walk)
@@ -458,6 +509,8 @@ int32_t zk_cli_walk(zk_shell_t *shell, const char *root, const zk_cli_walk_t *op
     walk->listed = 1;
     while (walk->first != NULL && !plat_interrupt_seen() && !shell->output.has_failed) {
         ask_ahead(walk);
+        if (walk->first == NULL)
+            break;
         if (walk->first->waiting > 0) {
             zk_shell_flush(shell);
             if (options->title != NULL)
@@ -465,7 +518,7 @@ int32_t zk_cli_walk(zk_shell_t *shell, const char *root, const zk_cli_walk_t *op
             zk_client_step(shell->client, STEP_MS);
             continue;
         }
-        if (must_ask_again(walk, visited)) {
+        if (visited > 0 && zk_cli_reads_again(shell, walk->first->code, walk->first->retries)) {
             walk->first->retries++;
             walk->first->is_asked = false;
             continue;

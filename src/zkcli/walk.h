@@ -5,7 +5,8 @@
  * the server needs to answer, not a round trip for each znode.
  *
  * It is not a snapshot: other clients may change the tree meanwhile.  A znode that is deleted
- * before its visit is skipped, except the root. */
+ * before its visit is skipped, except the root.  Children come in pages, so one that is created after the visit of
+ * a large parent may be visited. */
 #ifndef ZK_ZKCLI_WALK_H
 #define ZK_ZKCLI_WALK_H
 
@@ -24,6 +25,9 @@ typedef struct zk_cli_znode {
     zk_stat_t stat;
     zk_str_t data;       /* if requested */
     zk_acl_vector_t acl; /* if requested */
+    /* If its siblings take several pages, the parent's stat with the first one, which may be older than this znode;
+     * else NULL. */
+    const zk_stat_t *parent;
 } zk_cli_znode_t;
 
 /* Everything in ZNODE is valid during the call.  False ends the walk. */
