@@ -99,7 +99,7 @@ def default_text(row: Row) -> str:
 
 
 # Keys with any ending, which the help of others explains.
-DESCRIBED = ("authProvider.", "superUser.", "kerberos.")
+DESCRIBED = ("authProvider.", "superUser.", "kerberos.", "rateLimit.")
 
 
 def read_keys(rows: list[Row]) -> list[Key]:

@@ -110,7 +110,7 @@ if(ZK_HAS_HTTP)
 endif()
 zk_room(peer     DEPENDS net transport sasl store membership wire base)
 # the server and its programs
-zk_room(config   DEPENDS membership sasl tls transport base)
+zk_room(config   DEPENDS membership auth sasl tls transport wire base)
 zk_room(admin    DEPENDS replica zab membership session tree auth store http net sasl wire base)
 zk_room(console  DEPENDS config admin survey client replica zab membership session tree auth store http net sasl tls transport wire base)
 include(${PROJECT_SOURCE_DIR}/src/cmake/console_page.cmake)

@@ -36,6 +36,28 @@ static void write_paddock_audit_events_lost_total(zk_prometheus_text_t *text, co
     zk_prometheus_integer(text, facts->audit_lost_events);
 }
 
+static void write_rate_limits(zk_prometheus_text_t *text, const zk_admin_facts_t *facts, bool is_total)
+{
+    int32_t count;
+    const zk_rate_figures_t *figures = zk_replica_rate_figures(facts->replica, &count);
+
+    text->label = "limit";
+    for (int32_t i = 0; i < count; i++) {
+        text->label_value = zk_str(figures[i].name);
+        zk_prometheus_integer(text, is_total ? figures[i].waits : figures[i].slowed);
+    }
+}
+
+static void write_paddock_rate_limit_slowed_connections(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    write_rate_limits(text, facts, false);
+}
+
+static void write_paddock_rate_limit_waits_total(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    write_rate_limits(text, facts, true);
+}
+
 /* ---- the ensemble ---- */
 
 static bool is_leader(const zk_admin_facts_t *facts)

@@ -306,6 +306,8 @@ apr_status_t zk_config_check(zk_config_t *config, const char *name, zk_note_t *n
     if (rv == APR_SUCCESS)
         rv = zk_config_check_archive(config, name, note);
     if (rv == APR_SUCCESS)
+        rv = zk_config_check_rate_limits(config, name, note);
+    if (rv == APR_SUCCESS)
         correct_values(config);
     return rv;
 }

@@ -16,6 +16,7 @@
 #include <apr_env.h>
 #include <apr_strings.h>
 
+#include "auth/rate_rule.h"
 #include "base/decode.h"
 #include "config/java_options.h"
 
@@ -25,6 +26,7 @@ zk_config_t *zk_config_create(apr_pool_t *pool)
 
     config->pool = pool;
     config->text = ZK_STR_NULL;
+    config->rate_rules = apr_array_make(pool, 0, sizeof(zk_rate_rule_t));
     config->properties = apr_array_make(pool, 16, sizeof(zk_config_property_t));
     config->entries = apr_array_make(pool, 16, sizeof(zk_property_t));
     config->messages = apr_array_make(pool, 16, sizeof(zk_config_message_t));

@@ -94,6 +94,7 @@ typedef struct zk_config {
     const char *log_level_variable;       /* ZOO_LOG_LEVEL; NULL: not set */
     zk_config_exporter_t exporter;
     int64_t archive_keep_ms;              /* INT64_MAX: forever */
+    apr_array_header_t *rate_rules;       /* of zk_rate_rule_t: rateLimit.NAME */
     const zk_server_list_t *servers;      /* server.N; empty on a plain standalone server */
     const zk_server_list_t *next_servers; /* proposed when this server ended; NULL: none */
     bool distributed;                     /* the server is a member of an ensemble */

@@ -132,6 +132,10 @@ apr_status_t zk_config_check_collisions(zk_config_t *config, const char *name, z
 /* Check archive.dir, and compute archive_keep_ms. */
 apr_status_t zk_config_check_archive(zk_config_t *config, const char *name, zk_note_t *note);
 
+/* ---- rate_limits.c ---- */
+/* Check the keys rateLimit.NAME, and make config->rate_rules of them. */
+apr_status_t zk_config_check_rate_limits(zk_config_t *config, const char *name, zk_note_t *note);
+
 /* ---- log.c ---- */
 /* Take ZOO_LOG4J_PROP and ZOO_LOG_LEVEL. */
 void zk_config_define_log_variables(zk_config_t *config);

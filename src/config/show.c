@@ -47,7 +47,7 @@ static bool has_unknown_end(const char *name)
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
         if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)
             return strcmp(prefixes[i], "authProvider.") != 0 &&
-                   strcmp(prefixes[i], "superUser.") != 0;
+                   strcmp(prefixes[i], "superUser.") != 0 && strcmp(prefixes[i], "rateLimit.") != 0;
     return false;
 }
 

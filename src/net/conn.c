@@ -100,7 +100,7 @@ apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_
     conn->address = *address;
     conn->port = port;
     conn->checked = conn->word = conn->paused = conn->stalled = conn->blocked = false;
-    conn->input_ended = conn->told = conn->heavy = conn->in_dirty = conn->in_ready = false;
+    conn->input_ended = conn->told = conn->heavy = conn->is_cut = conn->in_dirty = conn->in_ready = false;
     zk_conn_count_in(net, conn);
     zk_net_handshake_begin(net, conn, has_handshake);
     if (net->options.sessionless_timeout_ms > 0)
@@ -166,11 +166,23 @@ static bool may_deliver(const zk_conn_t *conn)
     return conn->state == ZK_CONN_OPEN && !conn->paused && !conn->stalled && !conn->word;
 }
 
-/* Has this pass taken so long that what is left of many requests waits for the next one?  Requests differ much in what
- * they cost, so the clock decides; it is read once in many of them. */
-static bool is_pass_long(const zk_net_t *net)
+typedef struct conn_turn {
+    uint64_t begun_bytes;
+    int64_t begun_ns;
+    unsigned frames;
+    unsigned timed_frames; /* with so many the clock is read again */
+} conn_turn_t;
+
+/* Requests differ much in what they cost, so the clock decides too.  It is read ever less often, and not at all for a
+ * few requests of a connection that had no more than that last time. */
+static bool is_over(const zk_net_t *net, conn_turn_t *turn)
 {
-    return plat_monotonic_ns() - net->pass_ns >= ZK_NET_PASS_NS_MAX;
+    if (net->handled_bytes - turn->begun_bytes > ZK_NET_TURN_BYTES_MAX)
+        return true;
+    if (turn->frames < turn->timed_frames)
+        return false;
+    turn->timed_frames += turn->frames < ZK_NET_AHEAD_FRAMES ? turn->frames : ZK_NET_AHEAD_FRAMES;
+    return turn->frames >= ZK_NET_TURN_FRAMES_MAX || plat_monotonic_ns() - turn->begun_ns >= ZK_NET_TURN_NS;
 }
 
 /* Deliver the complete frames among SIZE bytes at DATA, as many as one turn allows; returns the
@@ -178,11 +190,11 @@ static bool is_pass_long(const zk_net_t *net)
 static size_t deliver(zk_net_t *net, zk_conn_t *conn, const uint8_t *data, size_t size)
 {
     uint64_t client = zk_conn_number(conn);
-    uint64_t begun = net->handled_bytes;
+    conn_turn_t turn = {net->handled_bytes, plat_monotonic_ns(), 0, conn->is_cut ? 1 : ZK_NET_AHEAD_FRAMES};
     size_t used = 0;
-    unsigned number = 0;
     zk_frame_t frame;
 
+    conn->is_cut = false;
     if (!conn->checked && may_deliver(conn) && !check_word(net, conn, data, size))
         return 0;
     while (used < size && may_deliver(conn)) {
@@ -191,8 +203,8 @@ static size_t deliver(zk_net_t *net, zk_conn_t *conn, const uint8_t *data, size_
 
         if (found == ZK_FRAME_PARTIAL)
             break;
-        if (net->handled_bytes - begun > ZK_NET_TURN_BYTES_MAX ||
-            (number > 0 && number % ZK_NET_AHEAD_FRAMES == 0 && is_pass_long(net))) {
+        if (is_over(net, &turn)) {
+            conn->is_cut = conn->heavy = true;
             zk_conn_mark_ready(net, conn);
             break;
         }
@@ -200,7 +212,7 @@ static size_t deliver(zk_net_t *net, zk_conn_t *conn, const uint8_t *data, size_
             refuse_frame(net, conn, frame.length);
             return size;
         }
-        if (number++ % ZK_NET_AHEAD_FRAMES == 0 && net->handlers.ahead != NULL)
+        if (turn.frames++ % ZK_NET_AHEAD_FRAMES == 0 && net->handlers.ahead != NULL)
             net->handlers.ahead(net->handlers.baton, zk_str_n((const char *)data + used, size - used));
         used += frame.bytes;
         net->handled_bytes += ZK_NET_FRAME_COST;

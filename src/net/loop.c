@@ -9,6 +9,10 @@
  * whose last turn was expensive have a queue of their own, and those with small requests for a
  * while hardly ever wait.
  *
+ * A turn is short, and those of the expensive connections come last, when the answers to the others are written.  So a
+ * quiet client waits for at most one turn of each busy one.  A write to a socket costs as much as half a turn, so the
+ * answers of a connection that has more requests waiting are gathered.
+ *
  * Waking: the thread that finds the flag clear sets it and writes to the pollset's pipe; others
  * find it set and do nothing.  The flag is cleared after the wait and before the caller checks its
  * queues, so no earlier item is missed.
@@ -126,7 +130,7 @@ static void serve(zk_net_t *net, zk_conn_t *conn, apr_int16_t events, bool is_wa
         zk_conn_event(net, conn, events);
     if (net->frames == frames)
         return; /* only an old answer was written, or a part of a request came */
-    conn->heavy = net->handled_bytes - begun > ZK_NET_TURN_HEAVY;
+    conn->heavy = conn->is_cut || net->handled_bytes - begun > ZK_NET_TURN_HEAVY;
     if (conn->heavy)
         conn->light_turns = 0;
     else if (conn->light_turns < ZK_NET_LIGHT_TURNS)
@@ -159,13 +163,13 @@ static void serve_waiting(zk_net_t *net, zk_net_list_t *list)
     list->count -= done;
 }
 
-/* The socket of CONN reported EVENTS.  It waits if the pass is full; connections with small
+/* The socket of CONN reported EVENTS.  It waits if it is heavy or the pass is full; connections with small
  * requests for a while have a higher limit. */
 static void serve_or_queue(zk_net_t *net, zk_conn_t *conn, apr_int16_t events)
 {
     uint64_t most = ZK_NET_PASS_BYTES_MAX * (conn->light_turns == ZK_NET_LIGHT_TURNS ? 4 : 1);
 
-    if (!conn->in_ready && net->handled_bytes - net->pass_bytes < most) {
+    if (!conn->in_ready && !conn->heavy && net->handled_bytes - net->pass_bytes < most) {
         serve(net, conn, events, false);
         return;
     }
@@ -173,18 +177,34 @@ static void serve_or_queue(zk_net_t *net, zk_conn_t *conn, apr_int16_t events)
     zk_conn_mark_ready(net, conn);
 }
 
+/* Will the next turn of CONN add to its output, which is still small? */
+static bool gathers(const zk_conn_t *conn)
+{
+    return conn->is_cut && conn->in_ready && conn->state == ZK_CONN_OPEN &&
+           zk_buffer_size(&conn->out) < ZK_NET_GATHER_BYTES;
+}
+
 void zk_net_flush(zk_net_t *net)
 {
+    bool may_gather = net->now_ms - net->gathered_ms < ZK_NET_GATHER_MS;
+    size_t left = 0;
+
+    if (!may_gather)
+        net->gathered_ms = net->now_ms;
     for (size_t i = 0; i < net->dirty.count; i++) {
         zk_conn_t *conn = zk_conn_find(net, net->dirty.items[i]);
 
         if (conn == NULL)
             continue;
+        if (may_gather && gathers(conn)) {
+            net->dirty.items[left++] = net->dirty.items[i];
+            continue;
+        }
         conn->in_dirty = false;
         if (!conn->blocked)
             zk_conn_flush(net, conn);
     }
-    net->dirty.count = 0;
+    net->dirty.count = left;
     if (net->relay == NULL)
         return;
     zk_relay_flush(net->relay);
@@ -276,8 +296,7 @@ apr_status_t zk_net_pass(zk_net_t *net, int32_t timeout_ms)
         wait_ms = 0;
     rv = zk_poll(net->pollset, wait_ms < 0 ? -1 : wait_ms * 1000, &count, &found);
     apr_atomic_xchg32(&net->woken, 0);
-    net->pass_ns = plat_monotonic_ns();
-    net->now_ms = net->pass_ns / 1000000;
+    net->now_ms = plat_monotonic_ms();
     if (rv != APR_SUCCESS) {
         count = 0;
         if (APR_STATUS_IS_EINTR(rv) || APR_STATUS_IS_TIMEUP(rv))
@@ -286,16 +305,18 @@ apr_status_t zk_net_pass(zk_net_t *net, int32_t timeout_ms)
     if (net->woke != NULL)
         net->woke(net->handlers.baton);
     net->pass_bytes = net->handled_bytes;
-    if (!is_behind) {
-        serve_waiting(net, &net->ready_heavy);
+    if (!is_behind)
         serve_waiting(net, &net->ready);
-    }
     zk_guest_serve_pending(net);
     for (int32_t i = 0; i < count; i++)
         hand_out(net, found[i].client_data, found[i].rtnevents);
     if (net->relay != NULL && !is_behind)
         serve_relayed(net);
     zk_insides_serve(net);
+    if (net->ready_heavy.count > 0 && !is_behind) {
+        zk_net_flush(net);
+        serve_waiting(net, &net->ready_heavy);
+    }
     zk_guest_bury(net);
     zk_net_flush(net);
     tell_gone(net);

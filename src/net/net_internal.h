@@ -59,13 +59,16 @@
  * A frame counts as ZK_NET_FRAME_COST bytes more. */
 #define ZK_NET_PASS_BYTES_MAX ((uint64_t)4 * 1024 * 1024)
 #define ZK_NET_FRAME_COST 256
-/* When a pass has taken this long, a connection has no more than ZK_NET_AHEAD_FRAMES requests handled in it. */
-#define ZK_NET_PASS_NS_MAX ((int64_t)2 * 1000 * 1000)
-/* The same for one connection, which is called its turn.  After a heavy turn it waits longer; after
- * a few light ones in a row it hardly ever waits. */
-#define ZK_NET_TURN_BYTES_MAX ((uint64_t)512 * 1024)
+/* The same for one connection, which is called its turn; it also ends with a number of frames, or a time.  After a
+ * heavy turn the connection waits longer; after a few light ones in a row it hardly ever waits. */
+#define ZK_NET_TURN_BYTES_MAX ((uint64_t)128 * 1024)
+#define ZK_NET_TURN_FRAMES_MAX 128
+#define ZK_NET_TURN_NS ((int64_t)25 * 1000)
 #define ZK_NET_TURN_HEAVY ((uint64_t)64 * 1024)
 #define ZK_NET_LIGHT_TURNS 3
+/* The answers of several turns are written together, up to this size and for this time. */
+#define ZK_NET_GATHER_BYTES ((size_t)48 * 1024)
+#define ZK_NET_GATHER_MS 4
 
 /* If the buffers of all connections hold more than this, a connection with unread answers is not
  * read until it has read them. */
@@ -137,7 +140,8 @@ typedef struct zk_conn {
     bool shaking : 1;                /* the handshake of its layer is under way */
     bool local : 1;                  /* see zk_net_is_local */
     bool told : 1;                   /* `gone` was called */
-    bool heavy : 1;                  /* its last turn cost more than ZK_NET_TURN_HEAVY */
+    bool heavy : 1;                  /* its last turn cost more than ZK_NET_TURN_HEAVY, or was cut */
+    bool is_cut : 1;                 /* its last turn left whole frames in `in` */
     unsigned light_turns : 2;        /* turns since then, up to ZK_NET_LIGHT_TURNS */
     bool in_dirty : 1, in_ready : 1; /* in these work lists */
 } zk_conn_t;
@@ -232,7 +236,7 @@ struct zk_net {
     uint64_t handled_bytes; /* read, answered and written so far, with ZK_NET_FRAME_COST */
     uint64_t frames;        /* delivered so far */
     uint64_t pass_bytes;    /* handled_bytes when this pass began to serve */
-    int64_t pass_ns;        /* monotonic, then */
+    int64_t gathered_ms;    /* since when answers of several turns may have been gathered */
     zk_conn_t *delivering;  /* its own buffer is being read by a handler */
     int64_t bytes_received;
     int64_t rejected;

@@ -50,6 +50,9 @@ static const char *client_fault(const zk_replica_t *replica, const zk_replica_cl
     }
     if (last != client->last || outstanding != client->outstanding)
         return "has miscounted its queue";
+    if (client->state != ZK_REPLICA_CLIENT_CLOSED && outstanding + client->waiting == 0 &&
+        (client->share_bytes != 0 || client->pauses[ZK_PAUSE_SHARE] > 0))
+        return "uses its share without a request";
     if (!client->is_backlogged && client->first != NULL &&
         (client->first->kind == ZK_REQUEST_READ || client->first->kind == ZK_REQUEST_DONE ||
          client->first->kind == ZK_REQUEST_ANSWERED ||

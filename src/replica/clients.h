@@ -19,6 +19,7 @@ typedef enum zk_replica_client_state {
 typedef enum zk_pause_reason {
     ZK_PAUSE_IN_PROCESS,  /* throttle.c: too many requests of all clients are in process */
     ZK_PAUSE_ANSWERS,     /* throttle.c: the answers to its waiting reads are too large */
+    ZK_PAUSE_SHARE,       /* shares.c: it has its share of requests under way */
     ZK_PAUSE_HELD_FRAMES, /* held_frames.c: too many of its frames wait */
     /* From here on its next request depends on what is awaited. */
     ZK_PAUSE_LEADER,    /* syncs.c, handshake.c: the answer to a sync or a renewal */
@@ -70,6 +71,12 @@ struct zk_replica_client {
     /* throttle_queue.c */
     int32_t waiting; /* its frames that wait */
     bool is_gone;    /* its last requests are carried out, and nothing can be sent to it */
+
+    /* rate_limits.c */
+    struct zk_rate_client *rate; /* NULL: the server has no limits of rate */
+    bool is_slowed;              /* the first of its held frames waits for one */
+
+    int64_t share_bytes; /* shares.c: of its requests in process, and of those in throttle_queue.c */
 
     int32_t pauses[ZK_PAUSE_REASONS]; /* pauses.c: how often it has each reason */
 

@@ -23,6 +23,7 @@
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/reply_order.h"
+#include "replica/shares.h"
 #include "replica/stats.h"
 #include "replica/zab_events.h"
 #include "tree/digest.h"
@@ -305,6 +306,8 @@ static void deliver(zk_replica_t *replica, int64_t zxid, const zk_blob_t *payloa
     replica->stats.commits++;
     if (is_ours)
         zk_stats_applied(replica, proposed.proposed_us);
+    if (proposed.request == NULL)
+        zk_shares_note(replica, header.client_id);
     if (replica->wall_ms >= txn.header.time)
         zk_reservoir_add(&replica->stats.propagation_latency, replica->wall_ms - txn.header.time);
 }

@@ -58,7 +58,7 @@ typedef struct zk_event {
     zk_event_type_t type;
     int64_t wall_ms; /* ms since 1970, for the times in stats */
     int64_t mono_ms; /* monotonic, for sessions and every timeout */
-    int64_t mono_us; /* the same clock, for figures only; may be 0 */
+    int64_t mono_us; /* the same clock, for figures and the size of shares; may be 0 */
     union {
         struct {
             uint64_t client;

@@ -1,10 +1,10 @@
-/* held_frames.h -- keeps what a client sends while files are read for it, and answers its pings. */
+/* held_frames.h -- keeps what a client sends while files are read for it or it is slowed, and answers its pings. */
 #ifndef ZK_REPLICA_HELD_FRAMES_H
 #define ZK_REPLICA_HELD_FRAMES_H
 
 #include "replica/clients.h"
 
-/* Bytes kept for one client; with more, nothing is read from it until the files are read. */
+/* Bytes kept for one client; with more, nothing is read from it until they go on. */
 #define ZK_HELD_BYTES_MAX ((size_t)64 * 1024)
 
 typedef struct zk_held_frames zk_held_frames_t;
@@ -21,6 +21,9 @@ void zk_held_frames_go_on(zk_replica_t *replica, zk_replica_client_t *client);
 
 /* Take FRAME, a request of CLIENT's session, if it has to wait, or is a ping that came meanwhile.  False: handle it. */
 bool zk_held_frames_take(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame);
+
+/* Keep the session of CLIENT alive, and answer a ping that it may have sent.  False: this server cannot answer now. */
+bool zk_held_frames_reassure(zk_replica_t *replica, zk_replica_client_t *client);
 
 /* Handle the waiting requests of clients for which no file is being read any more.  Returns whether there were any. */
 bool zk_held_frames_run(zk_replica_t *replica);

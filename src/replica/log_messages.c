@@ -25,6 +25,7 @@ enum {
 typedef enum line_kind {
     LINE_AHEAD,
     LINE_THROTTLED,
+    LINE_SLOWED,
     LINE_PASSWORD,
     LINE_INVALID,
     LINE_AUTH_PACKET,
@@ -122,6 +123,21 @@ void zk_log_message_throttled(zk_replica_t *replica)
 
     if (may_log(replica, LINE_THROTTLED, tail))
         zk_warn("Closing session 0x0: Connection throttle rejected connection%s", tail);
+}
+
+bool zk_log_message_slowed(zk_replica_t *replica, const zk_replica_client_t *client, const zk_id_t *identity,
+                           const char *name)
+{
+    zk_str_t user = zk_auth_user_name(identity);
+    char from[CLIENT_BYTES];
+    char tail[LEFT_OUT_BYTES];
+
+    if (!may_log(replica, LINE_SLOWED, tail))
+        return false;
+    zk_warn("Slowing down %.*s:%.*s, which has used up rateLimit.%s: session 0x%" PRIx64 " of %s waits%s",
+            shown(identity->scheme, SCHEME_BYTES), identity->scheme.data, shown(user, PATH_BYTES), user.data, name,
+            (uint64_t)client->session_id, name_client(from, client), tail);
+    return true;
 }
 
 void zk_log_message_wrong_password(zk_replica_t *replica, const zk_replica_client_t *client,

@@ -17,6 +17,9 @@ void zk_log_message_ahead(zk_replica_t *replica, const zk_replica_client_t *clie
 void zk_log_message_not_read_only(zk_replica_t *replica, const zk_replica_client_t *client);
 /* A new connection was refused because no tokens are left. */
 void zk_log_message_throttled(zk_replica_t *replica);
+/* CLIENT waits, because IDENTITY has used up the limit NAME.  False: the line was left out. */
+bool zk_log_message_slowed(zk_replica_t *replica, const zk_replica_client_t *client, const zk_id_t *identity,
+                           const char *name);
 void zk_log_message_wrong_password(zk_replica_t *replica, const zk_replica_client_t *client,
                                    int64_t session_id);
 void zk_log_message_invalid(zk_replica_t *replica, const zk_replica_client_t *client,

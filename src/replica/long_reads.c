@@ -371,7 +371,7 @@ static void answered(zk_long_read_t *read)
     zk_buffer_t *bytes = &replica->actions->bytes;
     size_t mark = zk_buffer_size(bytes);
 
-    zk_reply_count_bytes(replica, sets_watches(read) ? HEADER_BYTES : read->reply.bytes);
+    zk_reply_count_bytes(replica, client, sets_watches(read) ? HEADER_BYTES : read->reply.bytes);
     zk_reply_count(replica, client, read->type, read->xid, read->zxid, read->received);
     if (zk_buffer_size(&read->held) > 0) {
         zk_buffer_append(bytes, zk_buffer_bytes(&read->held), zk_buffer_size(&read->held));

@@ -25,6 +25,7 @@
 #include "replica/reply_order.h"
 #include "replica/roles.h"
 #include "replica/sessions.h"
+#include "replica/shares.h"
 #include "replica/syncs.h"
 #include "replica/throttle.h"
 #include "replica/throttle_queue.h"
@@ -221,5 +222,7 @@ void zk_receive_request(zk_replica_t *replica, zk_replica_client_t *client, zk_s
     if (client->session == NULL || client->session->closing)
         return; /* its session ends; later requests are not answered */
     zk_replica_session_alive(replica, client->session);
+    if (type != ZK_OP_PING)
+        zk_shares_note(replica, client->session_id);
     dispatch(replica, client, xid, type, &reader, frame_bytes);
 }

@@ -21,6 +21,7 @@
 #include "replica/maintenance.h"
 #include "replica/outstanding_txns.h"
 #include "replica/proposals.h"
+#include "replica/rate_limits.h"
 #include "replica/read.h"
 #include "replica/receive.h"
 #include "replica/recovery.h"
@@ -28,6 +29,7 @@
 #include "replica/reply_order.h"
 #include "replica/roles.h"
 #include "replica/sessions.h"
+#include "replica/shares.h"
 #include "replica/shedding.h"
 #include "replica/snapshot_transfer.h"
 #include "replica/snapshots.h"
@@ -101,6 +103,8 @@ static void make_parts(zk_replica_t *replica)
     replica->reply_order = zk_reply_order_create();
     replica->held_frames = zk_held_frames_create();
     replica->long_reads = zk_long_reads_create();
+    replica->rate_limits = zk_rate_limits_create(&replica->options);
+    replica->shares = zk_shares_create();
     replica->throttle = zk_throttle_create();
     replica->throttle_queue = zk_throttle_queue_create();
     replica->throttle_connections = zk_throttle_connections_create(&replica->options);
@@ -130,6 +134,8 @@ static void free_parts(zk_replica_t *replica)
     zk_reply_order_destroy(replica->reply_order);
     zk_held_frames_destroy(replica->held_frames);
     zk_long_reads_destroy(replica->long_reads);
+    zk_rate_limits_destroy(replica->rate_limits);
+    zk_shares_destroy(replica->shares);
     zk_throttle_destroy(replica->throttle);
     zk_throttle_queue_destroy(replica->throttle_queue);
     zk_throttle_connections_destroy(replica->throttle_connections);
@@ -291,6 +297,7 @@ static void tick(zk_replica_t *replica)
     zk_snapshots_tick(replica);
     zk_shedding_tick(replica);
     zk_maintenance_tick(replica);
+    zk_rate_limits_tick(replica);
     zk_long_reads_run(replica);
     zk_surveys_run(replica);
     zk_replica_read_tick(replica);
@@ -417,7 +424,9 @@ int64_t zk_replica_tick_wait_ms(const zk_replica_t *replica, int64_t wall_ms, in
     int64_t delete_ms = zk_expired_znodes_wait_ms(replica, wall_ms, mono_ms);
     int64_t throttle_ms = zk_throttle_queue_wait_ms(replica, mono_ms);
     int64_t shed_ms = zk_shedding_wait_ms(replica, mono_ms);
+    int64_t rate_ms = zk_rate_limits_wait_ms(replica, mono_ms);
 
+    throttle_ms = rate_ms < throttle_ms ? rate_ms : throttle_ms;
     delete_ms = shed_ms < delete_ms ? shed_ms : delete_ms;
     return delete_ms < throttle_ms ? delete_ms : throttle_ms;
 }

@@ -68,6 +68,9 @@
 #define ZK_APPLY_STEP_COST 800
 #define ZK_APPLY_BYTES_PER_COST 512
 
+/* Requests that a client may always have under way; shares.c allows more. */
+#define ZK_SHARE_LEAST 32
+
 /* The bounds that follow the memory.  0: the constant above, zab's own option, or no limit. */
 typedef struct zk_replica_limits {
     int64_t tree_bytes;       /* of the znodes, from which on a leader refuses writes that add to them */
@@ -104,6 +107,7 @@ typedef struct zk_replica_options {
     int32_t voters_min; /* that a reconfiguration must leave: 2; 1 with standaloneEnabled=false */
     bool multi_address; /* a server may have several addresses */
     int32_t outstanding_max;      /* globalOutstandingLimit */
+    int32_t share_least;          /* ZK_SHARE_LEAST; 0: one client may have all of that under way */
     int32_t record_bytes_max;     /* largest log record that every reader accepts */
     int64_t proposal_bytes_max;   /* largest that our own reader accepts; 0: no limit */
     int32_t read_step_cost;       /* 0: ZK_READ_STEP_COST */
@@ -127,6 +131,8 @@ typedef struct zk_replica_options {
     struct {
         int32_t global, local, renewed; /* tokens that a session costs; 0: one */
     } connection_weights;
+    const struct zk_rate_rule *rate_rules; /* rateLimit.NAME */
+    int32_t rate_rules_count;
     bool audited; /* writes are reported by ZK_ACTION_AUDIT */
     zk_auth_config_t auth;
     /* ensemble; all of it off for a standalone server */
@@ -370,6 +376,16 @@ typedef struct zk_replica_stats {
     int64_t held_resumed, held_closed; /* connections that were held when a role ended */
     int64_t pending_syncs; /* in an ensemble: asked for and not answered yet */
 } zk_replica_stats_t;
+
+/* What one limit of rate does. */
+typedef struct zk_rate_figures {
+    const char *name;
+    int64_t slowed; /* connections that wait for it */
+    int64_t waits;  /* how often one has had to */
+} zk_rate_figures_t;
+
+/* Those of each rule in the options; *COUNT receives their number. */
+const zk_rate_figures_t *zk_replica_rate_figures(const zk_replica_t *replica, int32_t *count);
 
 /* The live counters; the caller may reset them with zk_replica_reset_stats (srst). */
 const zk_replica_stats_t *zk_replica_stats(const zk_replica_t *replica);

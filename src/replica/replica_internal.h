@@ -79,6 +79,8 @@ struct zk_replica {
     struct zk_reply_order *reply_order;
     struct zk_held_frames *held_frames;
     struct zk_long_reads *long_reads;
+    struct zk_shares *shares;
+    struct zk_rate_limits *rate_limits;
     struct zk_throttle *throttle;
     struct zk_throttle_queue *throttle_queue;
     struct zk_throttle_connections *throttle_connections;

@@ -7,6 +7,7 @@
 
 #include "replica/actions.h"
 #include "replica/prepare.h"
+#include "replica/rate_limits.h"
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
 #include "replica/stats.h"
@@ -36,10 +37,10 @@ void zk_reply_end(zk_replica_t *replica, zk_replica_client_t *client, size_t mar
     zk_action_send(replica, client, mark, length);
     if (client->held == NULL)
         client->answered_ms = replica->mono_ms;
-    zk_reply_count_bytes(replica, (int64_t)length);
+    zk_reply_count_bytes(replica, client, (int64_t)length);
 }
 
-void zk_reply_count_bytes(zk_replica_t *replica, int64_t length)
+void zk_reply_count_bytes(zk_replica_t *replica, zk_replica_client_t *client, int64_t length)
 {
     zk_replica_stats_t *stats = &replica->stats;
 
@@ -49,6 +50,8 @@ void zk_reply_count_bytes(zk_replica_t *replica, int64_t length)
         stats->response_min_bytes = stats->response_last_bytes;
     if (stats->response_last_bytes > stats->response_max_bytes)
         stats->response_max_bytes = stats->response_last_bytes;
+    if (client->rate != NULL)
+        zk_rate_limits_answered(replica, client, stats->response_last_bytes);
 }
 
 void zk_reply_plain(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid, int64_t zxid,

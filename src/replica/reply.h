@@ -12,7 +12,7 @@
 size_t zk_reply_begin(zk_replica_t *replica, int32_t xid, int64_t zxid, int32_t err);
 void zk_reply_end(zk_replica_t *replica, zk_replica_client_t *client, size_t mark);
 /* Count the LENGTH of a reply, prefix included; zk_reply_end does. */
-void zk_reply_count_bytes(zk_replica_t *replica, int64_t length);
+void zk_reply_count_bytes(zk_replica_t *replica, zk_replica_client_t *client, int64_t length);
 /* Send a reply without a record. */
 void zk_reply_plain(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid, int64_t zxid,
                     int32_t err);

@@ -375,6 +375,7 @@ void zk_reply_order_submit_lost(zk_replica_t *replica, zk_replica_client_t *clie
     }
     client->close_pending |= close_pending;
     zk_reply_order_run(replica, client);
+    zk_throttle_eased(replica, client);
 }
 
 void zk_reply_order_drop(zk_replica_t *replica, zk_replica_client_t *client)

@@ -33,6 +33,7 @@ typedef struct zk_request {
     int64_t zxid;        /* DONE */
     uint64_t txn_number; /* WRITE, CONNECT, RENEW: done when this outstanding txn is */
     zk_arrival_t received;
+    int64_t begun_us; /* shares.c: when it stopped waiting for a throttle */
     zk_identities_t *identities; /* READ: as they were when the request was read; holds a
                                   * reference */
     uint8_t *frame;              /* READ, and slow ones: body after the header; multi: one byte per op */
@@ -51,6 +52,8 @@ typedef struct zk_request {
     bool awaits_leader;  /* RENEW: the leader has not answered yet whether the session exists */
     bool awaits_files;   /* a slow one is begun: files are read for it, or members are asked */
     bool pauses_reading; /* RENEW, SYNC: its client has ZK_PAUSE_LEADER until it is done */
+    bool is_extra;       /* shares.c: it began above the least share */
+    bool is_measured;    /* shares.c: it tells how long a commit takes */
 } zk_request_t;
 
 /* Can the answer take long?  Meanwhile pings are answered, and other frames wait (held_frames.c). */

@@ -15,6 +15,7 @@
 
 #include "replica/pauses.h"
 #include "replica/replica_internal.h"
+#include "replica/shares.h"
 
 /* Size of the answers to the waiting reads of one client: as much as it may leave unread. */
 #define CLIENT_ANSWERS_MAX (INT64_C(4) * 1024 * 1024)
@@ -88,6 +89,7 @@ void zk_throttle_begin(zk_replica_t *replica, zk_request_t *request, size_t byte
     replica->throttle->write_bytes += request->write_bytes;
     replica->throttle->large_bytes += request->large_bytes;
     pause_if_full(replica, request->client);
+    zk_shares_begin(replica, request);
 }
 
 void zk_throttle_end(zk_replica_t *replica, const zk_request_t *request)
@@ -95,19 +97,30 @@ void zk_throttle_end(zk_replica_t *replica, const zk_request_t *request)
     replica->throttle->bytes -= request->bytes;
     replica->throttle->write_bytes -= request->write_bytes;
     replica->throttle->large_bytes -= request->large_bytes;
+    zk_shares_end(replica, request);
+}
+
+void zk_throttle_hold_begins(zk_replica_t *replica, zk_replica_client_t *client, size_t bytes)
+{
+    replica->throttle->bytes += (int64_t)bytes;
+    pause_if_full(replica, client);
+}
+
+void zk_throttle_hold_ends(zk_replica_t *replica, size_t bytes)
+{
+    replica->throttle->bytes -= (int64_t)bytes;
 }
 
 void zk_throttle_wait_begins(zk_replica_t *replica, zk_replica_client_t *client, size_t bytes)
 {
     replica->throttle->waiting++;
-    replica->throttle->bytes += (int64_t)bytes;
-    pause_if_full(replica, client);
+    zk_throttle_hold_begins(replica, client, bytes);
 }
 
 void zk_throttle_wait_ends(zk_replica_t *replica, size_t bytes)
 {
     replica->throttle->waiting--;
-    replica->throttle->bytes -= (int64_t)bytes;
+    zk_throttle_hold_ends(replica, bytes);
 }
 
 void zk_throttle_expect(zk_replica_t *replica, zk_request_t *request, int64_t bytes)
@@ -121,6 +134,7 @@ void zk_throttle_expect(zk_replica_t *replica, zk_request_t *request, int64_t by
     replica->throttle->bytes += bytes;
     client->answer_bytes += bytes;
     pause_if_full(replica, client);
+    zk_shares_add(replica, client, bytes);
     if (client->answer_bytes > CLIENT_ANSWERS_MAX && !zk_pause_has(client, ZK_PAUSE_ANSWERS))
         zk_pause_begin(replica, client, ZK_PAUSE_ANSWERS);
 }
@@ -151,6 +165,8 @@ void zk_throttle_eased(zk_replica_t *replica, zk_replica_client_t *client)
         return;
     if (client != NULL && zk_pause_has(client, ZK_PAUSE_ANSWERS) && client->answer_bytes <= CLIENT_ANSWERS_MAX / 2)
         zk_pause_end(replica, client, ZK_PAUSE_ANSWERS);
+    if (client != NULL && zk_pause_has(client, ZK_PAUSE_SHARE))
+        zk_shares_eased(replica, client);
     if (replica->throttle->paused_first == NULL)
         return;
     if (client != NULL && zk_pause_has(client, ZK_PAUSE_IN_PROCESS) && client->outstanding == 0 && client->waiting == 0)

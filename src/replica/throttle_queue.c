@@ -26,6 +26,7 @@
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
 #include "replica/sessions.h"
+#include "replica/shares.h"
 #include "replica/throttle.h"
 
 typedef struct waiting_request {
@@ -89,6 +90,7 @@ static void add(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t fra
     queue->last = waiting;
     client->waiting++;
     zk_throttle_wait_begins(replica, client, waiting->size);
+    zk_shares_add(replica, client, (int64_t)waiting->size);
 }
 
 /* Is there no room for a request of TYPE among those in process? */
@@ -138,8 +140,10 @@ static void take(zk_replica_t *replica, const waiting_request_t *waiting, waitin
         queue->first = waiting->next;
     if (queue->last == waiting)
         queue->last = before;
-    if (client != NULL)
+    if (client != NULL) {
         client->waiting--;
+        client->share_bytes -= (int64_t)waiting->size;
+    }
     zk_throttle_wait_ends(replica, waiting->size);
 }
 
@@ -195,9 +199,7 @@ static void handle_first(zk_replica_t *replica)
 /* Does what its client has asked for allow no other request now, as a sync does? */
 static bool is_blocked(const zk_replica_t *replica)
 {
-    const zk_replica_client_t *client = zk_replica_client_find(replica, replica->throttle_queue->first->client);
-
-    return zk_pause_blocks(client) || zk_pause_has(client, ZK_PAUSE_HELD_FRAMES);
+    return zk_pause_blocks(zk_replica_client_find(replica, replica->throttle_queue->first->client));
 }
 
 static int32_t first_type(const zk_replica_t *replica)

@@ -9,6 +9,7 @@
 #include <apr_cstr.h>
 #include <apr_strings.h>
 
+#include "auth/rate_rule.h"
 #include "base/budget.h"
 #include "base/log.h"
 #include "base/plat.h"
@@ -138,6 +139,27 @@ static int64_t proposal_bytes_max(const zk_config_t *config)
     return store.record_bytes_max;
 }
 
+static bool has_logins_by(const zk_auth_config_t *auth, zk_str_t scheme)
+{
+    return zk_str_equal_c(scheme, "sasl")     ? auth->sasl_enabled
+           : zk_str_equal_c(scheme, "x509")   ? auth->x509_enabled
+           : zk_str_equal_c(scheme, "digest") ? auth->digest_enabled
+                                              : true;
+}
+
+static void rate_settings(zk_replica_options_t *options, const zk_config_t *config)
+{
+    options->rate_rules = (const void *)config->rate_rules->elts;
+    options->rate_rules_count = config->rate_rules->nelts;
+    for (int32_t i = 0; i < options->rate_rules_count; i++) {
+        const zk_rate_rule_t *rule = &options->rate_rules[i];
+
+        if (!has_logins_by(&options->auth, rule->who.scheme))
+            zk_warn("rateLimit.%s has no effect: clients of this server cannot authenticate by %.*s", rule->name,
+                    (int)rule->who.scheme.length, rule->who.scheme.data);
+    }
+}
+
 void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *config)
 {
     uint64_t seed = 0;
@@ -168,6 +190,7 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         .voters_min = config->standalone_enabled ? 2 : 1,
         .multi_address = config->multi_address_enabled,
         .outstanding_max = config->outstanding_max,
+        .share_least = ZK_SHARE_LEAST,
         .record_bytes_max = record_bytes_max(config),
         .proposal_bytes_max = proposal_bytes_max(config),
         .limits = zk_limits_of_replica(config, config->distributed ? config->servers->count : 0),
@@ -197,6 +220,7 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         options->connection_weights.renewed = config->connection_weight_renew;
     }
     auth_settings(&options->auth, config);
+    rate_settings(options, config);
     if (config->distributed)
         zk_ensemble_settings(options, config);
 }

@@ -31,11 +31,11 @@ class Place:
             os.sync()  # else the disk frees the blocks of the removed files while the next server syncs its log
 
     @contextlib.contextmanager
-    def beside(self, port, options, seconds=None, warmup=0.3):
+    def beside(self, port, options, seconds=None, warmup=0.3, prefix=()):
         """Loads the servers at PORT; begins with the measured time, and afterwards `result` is what zkload printed."""
         hosts = loads.hosts_of(port)
         seconds = seconds or self.seconds
-        process = subprocess.Popen([self.zkload, "--servers", hosts, "--seconds", str(seconds), "--warmup",
+        process = subprocess.Popen([*prefix, self.zkload, "--servers", hosts, "--seconds", str(seconds), "--warmup",
                                     str(warmup), "--json", "--announce", *options], stdout=subprocess.PIPE, text=True)
         load = Beside()
         try:

@@ -368,6 +368,18 @@ static void ask(sim_t *sim, sim_client_t *client)
     }
 }
 
+bool sim_client_set(sim_t *sim, sim_client_t *client)
+{
+    sim_op_t *op;
+
+    if (client->state != SIM_CLIENT_CONNECTED || client->ops_count == SIM_OPS_MAX)
+        return false;
+    op = begin_op(sim, client, SIM_OP_SET_ANY);
+    draw_paths(sim, op);
+    ask_set(sim, client, op, -1);
+    return true;
+}
+
 /* ---- timers ---- */
 
 static void look_after(sim_t *sim, sim_client_t *client)

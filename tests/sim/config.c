@@ -132,6 +132,9 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
     if (config->throttle_max == 1 && config->session_timeout_ms <= 1000)
         config->throttle_max = 5; /* clients would give up before it is their turn */
     config->follows = seed % 3 == 0;
+    config->share_least = seed % 7 >= 5 ? 2 : ZK_SHARE_LEAST;
+    if (seed % 7 == 4 || seed % 7 == 5) /* about half of what they would ask for */
+        sim_config_limit_rate(config, 10 + config->clients * SIM_SECOND / config->think_us / 2 / config->voters);
     config->read_step_cost = PICK(&random, 0, 1, 2, 5);
     config->apply_step_cost = PICK(&random, 0, 1, 1, 3);
     config->disk_bytes = PICK(&random, 0, 0, 300, 4000);
@@ -146,6 +149,11 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
         config->plain_sid = sim_percent(&random, 10) ? PICK(&random, 1, 2, 3, 4) : 0;
         draw_handovers(config, &random);
     }
+}
+
+void sim_config_limit_rate(sim_config_t *config, int64_t per_second)
+{
+    config->rate = (zk_rate_rule_t){"all", {zk_str("ip"), zk_str("*")}, {[ZK_RATE_REQUESTS] = per_second}};
 }
 
 void sim_config_alone(sim_config_t *config)

@@ -588,6 +588,9 @@ static void make_options(sim_t *sim, sim_server_t *server, zk_replica_options_t 
     options->limits.disk_bytes = sim->config.disk_bytes;
     options->limits.write_bytes = sim->config.write_bytes;
     options->throttle_requests_max = sim->config.throttle_max;
+    options->share_least = sim->config.share_least;
+    options->rate_rules = &sim->config.rate;
+    options->rate_rules_count = sim->config.rate.name != NULL;
     options->read_step_cost = sim->config.read_step_cost;
     options->apply_step_cost = sim->config.apply_step_cost;
     options->throttle_stall_ms = 100;

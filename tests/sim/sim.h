@@ -19,6 +19,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "auth/rate_rule.h"
 #include "base/random.h"
 #include "base/status.h"
 #include "base/blob.h"
@@ -62,6 +63,8 @@ typedef struct sim_config {
     int32_t notification_max_ms, epoch_wait_max_ms;
     int32_t hold_ms;      /* holdClientsMs */
     int32_t throttle_max; /* requests that a server has in process; 0: no limit */
+    int32_t share_least;  /* see zk_replica_options_t; it does not grow here */
+    zk_rate_rule_t rate;  /* for all clients of a server together; without a name: none */
     int32_t read_step_cost; /* what a read may cost in one step; 0: as usual */
     int32_t apply_step_cost; /* the same for txns that are applied */
     bool observer_logs, observer_masters, several_addresses, trunc_peers, force_snapshot_sync,
@@ -517,6 +520,8 @@ struct sim_client {
 };
 
 void sim_client_create(sim_t *sim, int index);
+/* CLIENT sets a register, if it is connected and has room for a request; returns whether it does. */
+bool sim_client_set(sim_t *sim, sim_client_t *client);
 void sim_client_free(sim_client_t *client);
 void sim_client_receive(sim_t *sim, sim_client_t *client, sim_conn_t *conn,
                         const sim_message_t *message);
@@ -728,6 +733,8 @@ static inline bool sim_begins_epoch(const sim_t *sim, int64_t zxid)
 void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers);
 /* Make it a run of one standalone server. */
 void sim_config_alone(sim_config_t *config);
+/* Each server allows its clients together PER_SECOND requests. */
+void sim_config_limit_rate(sim_config_t *config, int64_t per_second);
 void sim_config_print(const sim_config_t *config, char *text, size_t size);
 /* Make the schedule. */
 void sim_faults_draw(sim_t *sim);

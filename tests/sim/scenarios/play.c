@@ -60,7 +60,8 @@ static void play(const void *what, const sim_run_options_t *options, uint64_t va
 static const story_t *const lists[] = {sim_stories_restores, sim_stories_holding, sim_stories_draining,
                                        sim_stories_silence, sim_stories_leases, sim_stories_handovers,
                                        sim_stories_sync, sim_stories_disk, sim_stories_leading,
-                                       sim_stories_histories, sim_stories_changes, sim_stories_lists};
+                                       sim_stories_histories, sim_stories_changes, sim_stories_lists,
+                                       sim_stories_fairness};
 
 typedef bool each_t(const sim_run_options_t *options, const story_t *story);
 

@@ -5,6 +5,7 @@
 #include <apr_time.h>
 
 #include "base/plat.h"
+#include "net/net_internal.h"
 #include "net_fixture.h"
 
 static void *APR_THREAD_FUNC wake_later(apr_thread_t *thread, void *data)
@@ -213,6 +214,81 @@ static void many_slow_requests_of_one_client_leave_turns_to_others(void)
     }
 }
 
+enum { FLOOD = 5000 };
+
+/* A client whose FLOOD requests of one byte are on their way, and the first of them delivered. */
+static apr_socket_t *flooding_client(void)
+{
+    static char bytes[FLOOD * 5];
+    apr_socket_t *busy = client_connect();
+    int64_t frames = fixture.frames;
+    apr_size_t size = sizeof(bytes);
+
+    for (int i = 0; i < FLOOD; i++)
+        memcpy(bytes + i * 5, "\0\0\0\1b", 5);
+    CU_ASSERT_EQUAL(apr_socket_send(busy, bytes, &size), APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(size, sizeof(bytes));
+    CU_ASSERT_TRUE_FATAL(pump_until_frames(frames + 1));
+    return busy;
+}
+
+/* The clock stands, so only their number ends a turn.  The quiet request is read beforehand, since a socket or a thread
+ * may be late. */
+static void a_quiet_request_comes_before_the_next_turn_of_a_flood(void)
+{
+    uint64_t quiet;
+    size_t before;
+
+    fixture_start();
+    fixture.pause_each = true;
+    client_write(client_connect(), "\0\0\0\1-\0\0\0\1q", 10);
+    CU_ASSERT_TRUE_FATAL(pump_until_frames(1));
+    quiet = fixture.last_opened;
+    fixture.pause_each = false;
+    flooding_client();
+    for (int i = 0; i < 5; i++) {
+        int64_t frames = fixture.frames;
+
+        pump(1);
+        CU_ASSERT_TRUE(fixture.frames - frames <= 2 * ZK_NET_TURN_FRAMES_MAX);
+    }
+    before = strlen(received_text());
+    zk_net_resume(fixture.net, quiet);
+    CU_ASSERT_TRUE(pump_until_frames(FLOOD + 2));
+    CU_ASSERT_EQUAL(received_text()[before], 'q');
+}
+
+static void slow_requests_of_a_flood_have_a_turn_each(void)
+{
+    fixture.busy_ms = 1;
+    fixture_start();
+    flooding_client();
+    for (int i = 0; i < 5; i++) {
+        int64_t frames = fixture.frames;
+
+        pump(1);
+        CU_ASSERT_TRUE(fixture.frames - frames <= 1);
+    }
+}
+
+static void answers_of_several_turns_are_written_together_for_a_short_time(void)
+{
+    static char replies[FLOOD];
+    apr_socket_t *busy;
+
+    fixture.echo_bytes = 1;
+    fixture_start();
+    busy = flooding_client();
+    pump(1);
+    CU_ASSERT_EQUAL(zk_net_interest(fixture.net, fixture.last_opened) & 2, 2);
+    zk_test_clock_advance(ZK_NET_GATHER_MS);
+    fixture.echo_bytes = 0;
+    pump(1);
+    CU_ASSERT_EQUAL(zk_net_interest(fixture.net, fixture.last_opened) & 2, 0);
+    fixture.echo_bytes = 1;
+    CU_ASSERT_TRUE(client_read(busy, replies, FLOOD - ZK_NET_TURN_FRAMES_MAX)); /* the last ones wait for nothing */
+}
+
 static const zk_test_t tests[] = {
     {"another thread ends the wait", another_thread_ends_the_wait},
     {"a wake before a pass ends only that pass", a_wake_before_a_pass_ends_only_that_pass},
@@ -226,6 +302,10 @@ static const zk_test_t tests[] = {
      a_new_client_is_served_while_long_replies_are_sent},
     {"many slow requests of one client leave turns to others",
      many_slow_requests_of_one_client_leave_turns_to_others},
+    {"a quiet request comes before the next turn of a flood", a_quiet_request_comes_before_the_next_turn_of_a_flood},
+    {"slow requests of a flood have a turn each", slow_requests_of_a_flood_have_a_turn_each},
+    {"answers of several turns are written together for a short time",
+     answers_of_several_turns_are_written_together_for_a_short_time},
     {NULL, NULL},
 };
 

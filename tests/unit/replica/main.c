@@ -10,6 +10,7 @@ extern const zk_test_suite_t suite_backups, suite_changes, suite_held_frames, su
     suite_watches, suite_audit_requests, suite_throttle_connections, suite_throttle_queue,
     suite_long_reads, suite_hold;
 extern const zk_test_suite_t suite_maintenance, suite_maintenance_members, suite_shedding;
+extern const zk_test_suite_t suite_rate_limits, suite_shares;
 
 int main(int argc, const char *const *argv)
 {
@@ -38,12 +39,14 @@ int main(int argc, const char *const *argv)
                                                     &suite_prepare_multi,
                                                     &suite_proposals,
                                                     &suite_random,
+                                                    &suite_rate_limits,
                                                     &suite_read,
                                                     &suite_recovery,
                                                     &suite_regressions,
                                                     &suite_reply_order,
                                                     &suite_roles,
                                                     &suite_sessions,
+                                                    &suite_shares,
                                                     &suite_snapshot_transfer,
                                                     &suite_snapshots,
                                                     &suite_stats,

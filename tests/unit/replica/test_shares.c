@@ -1,0 +1,169 @@
+/* test_shares.c -- tests how much one client may have under way. */
+#include "fixture.h"
+
+enum { LEAST = 4, ALONE = 32 * LEAST - 2 /* for their bytes */ };
+
+static client_t *busy, *quiet;
+
+static void start(void)
+{
+    fixture_options()->share_least = LEAST;
+    fixture_options()->outstanding_max = 20000;
+    fixture_restart();
+    fixture_auto_sync(true);
+    busy = client_connect();
+    quiet = client_connect();
+    CU_ASSERT_EQUAL(client_create(quiet, "/a", "", 0), ZK_CODE_OK);
+    fixture_auto_sync(false);
+}
+
+static void setup(void)
+{
+    fixture_setup();
+    start();
+}
+
+/* How many writes of DATA are read from the busy client. */
+static int flood_with(const char *data)
+{
+    int count = 0;
+
+    for (; !client_is_paused(busy) && count < 10000; count++)
+        client_post_set(busy, "/a", data, -1);
+    return count;
+}
+
+static int flood(void)
+{
+    return flood_with("");
+}
+
+/* Commit what is under way, TAKES_MS from now, when the quiet client reads. */
+static void commit_after(int64_t takes_ms)
+{
+    fixture_sleep(takes_ms);
+    fixture_sync();
+    while (client_has_frame(quiet))
+        client_next(quiet);
+    CU_ASSERT_EQUAL(client_exists(quiet, "/a", false, NULL), ZK_CODE_OK);
+}
+
+static void a_write_waits_for_one_share_of_a_busy_client(void)
+{
+    int64_t before = fixture_logged();
+    int32_t xid;
+
+    CU_ASSERT_EQUAL(flood(), LEAST);
+    xid = client_post_set(quiet, "/a", "", -1);
+    CU_ASSERT_FALSE(client_is_paused(quiet));
+    fixture_sync_to(before + 1);
+    CU_ASSERT_EQUAL(flood(), 1);
+    fixture_sync();
+    CU_ASSERT_EQUAL(client_answer(quiet, xid).zxid, before + LEAST + 1);
+    CU_ASSERT_FALSE(client_is_paused(busy));
+}
+
+static void a_client_that_is_alone_has_more_and_pings_are_no_company(void)
+{
+    fixture_pass(1000);
+    CU_ASSERT_EQUAL(client_ping(quiet), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(flood(), ALONE);
+    commit_after(0);
+    CU_ASSERT_EQUAL(flood(), LEAST);
+}
+
+static void large_writes_and_reads_behind_writes_count(void)
+{
+    char data[2049];
+
+    memset(data, 'x', sizeof(data) - 1);
+    data[sizeof(data) - 1] = '\0';
+    CU_ASSERT_EQUAL(flood_with(data), 2);
+    commit_after(0);
+    client_post_set(busy, "/a", data, -1);
+    CU_ASSERT_FALSE(client_is_paused(busy));
+    client_post_get(busy, "/a", false);
+    CU_ASSERT_TRUE(client_is_paused(busy));
+    commit_after(0);
+    CU_ASSERT_EQUAL(flood(), LEAST);
+}
+
+/* Commits take 2 ms, which is the time for 500 writes. */
+static int learn_slow_commits(void)
+{
+    int share;
+
+    for (int i = 0; i < 50; i++) {
+        client_post_set(quiet, "/a", "", -1);
+        commit_after(2);
+    }
+    share = flood();
+    CU_ASSERT_TRUE(share > 480 && share <= 500);
+    return share;
+}
+
+static void a_share_grows_with_the_time_of_a_commit(void)
+{
+    learn_slow_commits();
+    commit_after(2);
+    client_post_set(quiet, "/a", "", -1);
+    commit_after(0);
+    CU_ASSERT_EQUAL(flood(), LEAST);
+}
+
+/* The queue of the busy client is never empty, and each of its writes takes long. */
+static void a_long_queue_does_not_make_the_share_grow(void)
+{
+    int share = learn_slow_commits();
+    int64_t synced = fixture_synced() + LEAST;
+
+    fixture_sleep(2);
+    fixture_sync_to(synced);
+    for (int i = 0; i < 9; i++) {
+        flood();
+        fixture_sleep(100);
+        fixture_sync_to(synced += 100);
+        CU_ASSERT_EQUAL(client_exists(quiet, "/a", false, NULL), ZK_CODE_OK);
+        CU_ASSERT_TRUE(flood() > 0 && fixture_logged() - synced <= share + 1);
+    }
+    /* After a second the time is measured again, without that queue. */
+    commit_after(100);
+    CU_ASSERT_EQUAL(flood(), LEAST);
+    commit_after(2);
+    CU_ASSERT_TRUE(flood() > 480);
+}
+
+static void requests_that_wait_for_the_throttle_count(void)
+{
+    fixture_options()->throttle_requests_max = 1;
+    fixture_options()->throttle_stall_ms = 100;
+    start();
+    CU_ASSERT_EQUAL(flood(), LEAST);
+    fixture_sync();
+    CU_ASSERT_EQUAL(flood(), LEAST);
+}
+
+static void writes_of_a_client_that_is_gone_leave_nothing_behind(void)
+{
+    fixture_pass(1000);
+    CU_ASSERT_EQUAL(flood(), ALONE);
+    client_hang_up(busy);
+    fixture_auto_sync(true);
+    fixture_sync();
+    busy = client_connect();
+    fixture_auto_sync(false);
+    learn_slow_commits();
+}
+
+static const zk_test_t tests[] = {
+    {"a write waits for one share of a busy client", a_write_waits_for_one_share_of_a_busy_client},
+    {"a client that is alone has more, and pings are no company",
+     a_client_that_is_alone_has_more_and_pings_are_no_company},
+    {"large writes and reads behind writes count", large_writes_and_reads_behind_writes_count},
+    {"a share grows with the time of a commit", a_share_grows_with_the_time_of_a_commit},
+    {"a long queue does not make the share grow", a_long_queue_does_not_make_the_share_grow},
+    {"requests that wait for the throttle count", requests_that_wait_for_the_throttle_count},
+    {"writes of a client that is gone leave nothing behind", writes_of_a_client_that_is_gone_leave_nothing_behind},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_shares, "replica/shares", tests, setup, fixture_teardown);
