@@ -17,6 +17,7 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
+#include "store/disk.h"
 #include "store/restored.h"
 
 /* Long.parseLong(text, 16) for values that are not negative. */
@@ -273,7 +274,7 @@ static apr_status_t ensure_directory(const char *dir, const char *parent, const 
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot create directory '%s'", dir);
     plat_copy_restrict(dir, like, scratch);
-    rv = plat_dir_sync(parent);
+    rv = zk_disk_sync_dir(parent, NULL);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot sync directory '%s'", parent);
     return APR_SUCCESS;
@@ -404,11 +405,11 @@ apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options
         return rv;
     }
     remove_temporaries(made->snapshot_dir, scratch);
-    if (!plat_dir_has_sync(made->snapshot_dir) || !plat_dir_has_sync(made->log_dir))
+    if (zk_disk_lacks_dir_sync(made->snapshot_dir) || zk_disk_lacks_dir_sync(made->log_dir))
         zk_warn(
             "The file system of '%s' cannot sync directories: after a power cut the newest files "
             "may be missing",
-            plat_dir_has_sync(made->snapshot_dir) ? made->log_dir : made->snapshot_dir);
+            zk_disk_lacks_dir_sync(made->snapshot_dir) ? made->snapshot_dir : made->log_dir);
     apr_pool_destroy(scratch);
     *store = made;
     return APR_SUCCESS;

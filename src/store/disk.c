@@ -6,6 +6,13 @@
 #include "base/file_in_use.h"
 #include "base/plat.h"
 
+static bool omits_syncs;
+
+void zk_disk_omit_syncs(void)
+{
+    omits_syncs = true;
+}
+
 static apr_status_t fault(zk_disk_faults_t *faults)
 {
     if (faults == NULL)
@@ -43,7 +50,9 @@ apr_status_t zk_disk_sync(apr_file_t *file, zk_disk_faults_t *faults)
 {
     apr_status_t rv = fault(faults);
 
-    return rv != APR_SUCCESS ? rv : plat_file_datasync(file);
+    if (rv != APR_SUCCESS)
+        return rv;
+    return omits_syncs ? apr_file_flush(file) : plat_file_datasync(file);
 }
 
 apr_status_t zk_disk_cut(apr_file_t *file, int64_t bytes, zk_disk_faults_t *faults)
@@ -67,9 +76,14 @@ apr_status_t zk_disk_remove(const char *path, zk_disk_faults_t *faults, apr_pool
     return rv != APR_SUCCESS ? rv : zk_file_remove(path, pool);
 }
 
+bool zk_disk_lacks_dir_sync(const char *path)
+{
+    return !omits_syncs && !plat_dir_has_sync(path);
+}
+
 apr_status_t zk_disk_sync_dir(const char *path, zk_disk_faults_t *faults)
 {
     apr_status_t rv = fault(faults);
 
-    return rv != APR_SUCCESS ? rv : plat_dir_sync(path);
+    return rv != APR_SUCCESS || omits_syncs ? rv : plat_dir_sync(path);
 }

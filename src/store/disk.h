@@ -6,6 +6,7 @@
 #ifndef ZK_STORE_DISK_H
 #define ZK_STORE_DISK_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <apr_file_io.h>
@@ -15,6 +16,12 @@ typedef struct zk_disk_faults {
     int64_t calls;     /* made so far */
     apr_status_t status;
 } zk_disk_faults_t;
+
+/* For a process whose data ends with it, before it has threads: the syncs below make nothing durable. */
+void zk_disk_omit_syncs(void);
+
+/* Is the folder PATH to be synced, and cannot be?  Finds out by a sync. */
+bool zk_disk_lacks_dir_sync(const char *path);
 
 /* FAULTS may be NULL in all of these functions, and always is outside tests. */
 apr_status_t zk_disk_open(apr_file_t **file, const char *path, apr_int32_t flags,
