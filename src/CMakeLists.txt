@@ -119,7 +119,7 @@ zk_room(server   DEPENDS archive history feed console audit config admin peer re
 zk_room(client   DEPENDS sasl transport wire base)
 zk_room(survey   DEPENDS client wire base)
 zk_room(cli      DEPENDS client config sasl tls transport wire base)
-zk_room(zkserver DEPENDS server cli client config membership http sasl tls transport store auth wire base)
+zk_room(zkserver DEPENDS server survey cli client config membership http sasl tls transport store auth wire base)
 zk_room(libpaddock DEPENDS client sasl tls transport wire base)
 target_include_directories(zk_libpaddock PUBLIC ${PROJECT_SOURCE_DIR}/src/libpaddock/include)
 target_compile_definitions(zk_libpaddock PUBLIC USE_STATIC_LIB)

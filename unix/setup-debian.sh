@@ -19,7 +19,7 @@ test="$quick python3-pytest python3-pytest-xdist python3-pytest-timeout mold
     chromium chromium-driver python3-selenium
     clang libclang-rt-dev python3 python3-kazoo netcat-openbsd
     zookeeper zookeeper-bin python3-zookeeper libzookeeper-java libjetty9-java libjackson2-databind-java libzookeeper-mt-dev libcurator-recipes-java default-jdk-headless
-    golang-go golang-github-samuel-go-zookeeper-dev
+    junit5 golang-go golang-github-samuel-go-zookeeper-dev
     rpm rpmlint busybox-static musl
     mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools xvfb xdotool llvm ninja-build dpkg-dev xz-utils ca-certificates git procps
     lintian debootstrap iproute2 nftables faketime rclone fuse3 man-db bash-completion curl jq prometheus python3-yaml

@@ -34,6 +34,7 @@ typedef enum zk_event_type {
     ZK_EVENT_SNAPSHOT_ROOM,   /* the snapshot writer can take more chunks */
     ZK_EVENT_SNAPSHOT_DONE,   /* the snapshot has its final name and is synced, or has failed */
     ZK_EVENT_SHED,            /* close the connections of some clients */
+    ZK_EVENT_KICK,            /* end a session, or close its connection here */
     ZK_EVENT_SNAPSHOT_WANTED, /* take a snapshot of the present state, as soon as none is under way */
     ZK_EVENT_SHUTDOWN,        /* accept no more requests; finish those under way */
     /* members of an ensemble only */
@@ -100,6 +101,10 @@ typedef struct zk_event {
         struct {
             int32_t count;
         } shed;
+        struct {
+            int64_t session_id;
+            bool ends_session;
+        } kick;
         struct {
             int64_t sid;
             zk_str_t frame; /* of the election port */

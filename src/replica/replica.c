@@ -405,6 +405,10 @@ void zk_replica_step(zk_replica_t *replica, const zk_event_t *event, zk_actions_
     case ZK_EVENT_SHED:
         zk_shedding_now(replica, event->shed.count);
         break;
+    case ZK_EVENT_KICK:
+        (void)(event->kick.ends_session ? zk_replica_session_end
+                                        : zk_replica_session_disconnect)(replica, event->kick.session_id);
+        break;
     case ZK_EVENT_SNAPSHOT_WANTED:
         zk_snapshots_want(replica);
         break;

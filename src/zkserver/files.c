@@ -8,6 +8,7 @@
 #include <apr_strings.h>
 
 #include "base/file_in_use.h"
+#include "base/plat.h"
 #include "base/plat_folder.h"
 #include "base/plat_rights.h"
 
@@ -102,6 +103,24 @@ apr_status_t zk_verb_make_directory_like(const char *path, const char *old, apr_
     if (rv == APR_SUCCESS)
         plat_folder_take_rights(path, old);
     return rv;
+}
+
+apr_status_t zk_verb_make_temporary(const char **path, const char *prefix, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *parent = NULL;
+    uint64_t random = 0;
+    apr_status_t rv = apr_temp_dir_get(&parent, pool);
+
+    if (rv == APR_SUCCESS)
+        rv = plat_random_bytes(&random, sizeof(random));
+    if (rv != APR_SUCCESS)
+        return zk_note(note, rv, "cannot create a temporary directory");
+    *path = apr_psprintf(pool, "%s/%s%" APR_UINT64_T_HEX_FMT, parent, prefix, (apr_uint64_t)random);
+    rv = apr_dir_make(*path, APR_FPROT_UREAD | APR_FPROT_UWRITE | APR_FPROT_UEXECUTE, pool);
+    if (rv != APR_SUCCESS)
+        return zk_note(note, rv, "cannot create a temporary directory in %s", parent);
+    plat_copy_restrict(*path, NULL, pool);
+    return APR_SUCCESS;
 }
 
 apr_status_t zk_verb_write_file(const char *path, const char *text, apr_pool_t *scratch,

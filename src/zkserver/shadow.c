@@ -23,7 +23,6 @@
 enum {
     FIND_MS_MAX = 60000, /* to find a leader; the message has it too */
     LOADS_MAX = 3,       /* attempts to get its data */
-    TEMPORARY_TRIES = 8,
     TAIL_BYTES = 65536 /* of the log, that are searched for a reason */
 };
 
@@ -181,30 +180,6 @@ static apr_status_t follow(shadow_t *shadow, const zk_config_t *config, apr_pool
 
 /* ---- its directory ---- */
 
-static apr_status_t make_temporary(const char **dir, apr_pool_t *pool, zk_note_t *note)
-{
-    const char *parent = NULL;
-    apr_status_t rv = apr_temp_dir_get(&parent, pool);
-    int i;
-
-    for (i = 0; rv == APR_SUCCESS && i < TEMPORARY_TRIES; i++) {
-        uint64_t random = 0;
-
-        rv = plat_random_bytes(&random, sizeof(random));
-        if (rv != APR_SUCCESS)
-            break;
-        *dir = apr_psprintf(pool, "%s/zkserver-shadow-%" APR_UINT64_T_HEX_FMT, parent,
-                            (apr_uint64_t)random);
-        rv = apr_dir_make(*dir, DIRECTORY_PROTECTION, pool);
-        if (rv == APR_SUCCESS)
-            return rv;
-        if (APR_STATUS_IS_EEXIST(rv) && i + 1 < TEMPORARY_TRIES)
-            rv = APR_SUCCESS;
-    }
-    return zk_note(note, rv, "cannot create a temporary directory%s%s; name one with --data",
-                   parent != NULL ? " in " : "", parent != NULL ? parent : "");
-}
-
 /* Is DIR empty? */
 static bool is_empty(const char *dir, apr_pool_t *pool)
 {
@@ -229,7 +204,9 @@ static apr_status_t make_place(shadow_t *shadow, zk_note_t *note)
     apr_status_t rv;
 
     if (given == NULL) {
-        rv = make_temporary(&shadow->data_dir, pool, note);
+        rv = zk_verb_make_temporary(&shadow->data_dir, "zkserver-shadow-", pool, note);
+        if (rv != APR_SUCCESS)
+            zk_note(note, APR_SUCCESS, "%s; name one with --data", apr_pstrdup(pool, note->text));
     } else {
         shadow->data_dir = zk_verb_absolute(given, pool);
         rv = zk_verb_is_there(shadow->data_dir, pool)
@@ -238,14 +215,16 @@ static apr_status_t make_place(shadow_t *shadow, zk_note_t *note)
         if (rv != APR_SUCCESS)
             return zk_note(note, rv, "cannot create the directory '%s'", given);
     }
+    if (rv != APR_SUCCESS)
+        return rv;
     shadow->log_path = apr_pstrcat(pool, shadow->data_dir, "/" LOG_NAME, NULL);
-    if (rv == APR_SUCCESS && given != NULL && !zk_verb_is_there(shadow->log_path, pool) &&
+    if (given != NULL && !zk_verb_is_there(shadow->log_path, pool) &&
         !is_empty(shadow->data_dir, pool))
         return zk_note(note, ZK_E_USAGE,
                        "'%s' is not empty, and not from an earlier `shadow`: --data needs a "
                        "directory of its own",
                        given);
-    if (rv == APR_SUCCESS)
+    if (given != NULL)
         plat_copy_restrict(shadow->data_dir, NULL, pool);
     return rv;
 }

@@ -255,6 +255,27 @@ const zk_verb_t zk_verb_table[] = {
                   of_all},
       .examples = "zkserver pseudo-cluster 3\nzkserver pseudo-cluster restart 2\n"
                   "zkserver pseudo-cluster destroy --yes\n"}},
+    {zk_verb_test, NULL, ZK_VERB_OWN_WORDS,
+     {.name = "test",
+      .arguments = "[N] [KEY=VALUE...]",
+      .purpose = "run temporary servers for a test",
+      .details = "Starts one server, or an ensemble of N, on free ports of 127.0.0.1, and prints a line of JSON when "
+                 "they serve. KEY=VALUE is a line of their zoo.cfg, and -DNAME=VALUE a property. They end, and their "
+                 "data is deleted, when standard input or the parent process ends.\n"
+                 "Each line of input is answered by a line of JSON when it has taken effect:\n"
+                 "  expire SESSION|all    end sessions\n"
+                 "  cut SESSION|all       close their connections\n"
+                 "  stop SERVER|all       stop servers in order\n"
+                 "  kill SERVER|all       end them at once\n"
+                 "  start SERVER|all      start them again, with their ports and data\n"
+                 "  elect [SERVER]        let another server lead\n"
+                 "  status                only answer\n"
+                 "SERVER is a number, leader or follower. Exit code 1: they do not start; 2: wrong arguments or "
+                 "settings.",
+      .options = {ZK_OPTIONS({"--log", "FILE", "append their log to FILE, which stays", ZK_OPTION_NOT_EMPTY},
+                             {"--wait", "SECONDS", "give up a start or a command after so long (120)", 0},
+                             {"-D", "NAME=VALUE", NULL, DEFINE})},
+      .examples = "zkserver test\nzkserver test 3 tickTime=100 --log servers.log\n"}},
 
     /* ---- services ---- */
     {zk_verb_install, NULL, 0,

@@ -54,10 +54,12 @@ def compile_java(source, *java_options, classpath=JAVA_CLASSPATH, lint='all,-pat
 
 
 def compile_go(source):
-    """All tests share one cache, because compiling Go's standard library takes longer than they do."""
+    """All tests share one cache, because compiling Go's standard library takes longer than they do. The program of a
+    SOURCE named *_test.go runs its tests."""
     need('go', GOPATH + '/src/github.com/samuel/go-zookeeper/zk')
     program = _output(source)
-    run('go', 'build', '-o', program, source, seconds=COMPILER_SECONDS, env=environment(
+    verb = ('test', '-c', '-vet=off') if str(source).endswith('_test.go') else ('build',)
+    run('go', *verb, '-o', program, source, seconds=COMPILER_SECONDS, env=environment(
         GO111MODULE='off', GOPATH=GOPATH, GOFLAGS='', GOPROXY='off', GOTOOLCHAIN='local',
         GOCACHE='%s/paddock-go-cache-%d' % (tempfile.gettempdir(), os.getuid())))
     return [program]

@@ -11,7 +11,7 @@ ROOT = Path(options.ROOT)
 NAMES = ['README.md', *sorted(str(path.relative_to(ROOT)) for path in ROOT.glob('docs/**/*.md'))]
 
 SCRIPTS = ('sh', 'bat', 'powershell')  # every line is a command
-OTHER_LANGUAGES = ('text', 'properties', 'ini', 'yaml', 'json', 'c', 'cmake', 'python', 'dockerfile')
+OTHER_LANGUAGES = ('text', 'properties', 'ini', 'yaml', 'json', 'c', 'cmake', 'python', 'go', 'java', 'dockerfile')
 BLOCK = re.compile(r'^( *)```(\w*)\n(.*?)^\1```$', re.S | re.M)
 PROMPT = re.compile(r'\$ |(?=\w+\$ |\[zk: |[A-Z]:\\\S*> )')  # the prompt of another shell or host stays in the command
 PROGRAM = re.compile(r'(zk(server|cli|tool|load)|zk\w+(-initialize)?\.(sh|cmd)|pseudo-cluster|[\w/.-]+/[\w-]+\.(sh|py)|sudo|'
