@@ -10,7 +10,7 @@ import time
 from dataclasses import dataclass
 from typing import Callable
 
-from bench import ensemble, loads, pauses, snapshot_times, systems, threads, tls, turns
+from bench import ensemble, loads, pauses, snapshot_times, systems, testbed, threads, tls, turns
 from harness.disruptions import DISRUPTIONS
 
 ZOOKEEPERS = ("paddock", "before", "java")
@@ -341,4 +341,5 @@ MEASUREMENTS = [
     *(disrupted(way, 1000000) for way in ("killed", "handed over")),
     Measurement("TLS", ZOOKEEPERS, over_tls, (), True),
     Measurement("threads for sockets", OURS, io_threads, (), True),
+    Measurement("servers for tests", ("paddock",), testbed.measure),
 ]

@@ -93,6 +93,15 @@ TLS = [
     Row("reads per second, one by one", "TLS", "reads, one by one"),
     Row("new connections per second", "TLS", "new connections"),
 ]
+FOR_TESTS = [Row(label, "servers for tests", part, figure, time_ms, True) for label, part, figure in (
+    ("one server, until a client has written", "one", "start_ms"),
+    ("the slowest of 21 starts", "one", "slowest_start_ms"),
+    ("three servers, until a client has written", "three", "start_ms"),
+    ("the slowest of 21 starts of three", "three", "slowest_start_ms"),
+    ("`elect`", "three", "elect_ms"),
+    ("`kill leader`", "three", "kill_ms"),
+    ("the end, with the deletion of the data", "three", "end_ms"),
+)]
 HEADLINE = [
     Row("synced writes per second, one server", "writes", "set"),
     Row("synced writes per second, three servers", "three servers, writes", "load"),
@@ -239,6 +248,7 @@ SECTIONS = {
     "loss of the leader": [pauses],
     "TLS": [table(TLS)],
     "threads": [socket_threads],
+    "servers for tests": [table(FOR_TESTS)],
 }
 
 
