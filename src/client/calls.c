@@ -23,6 +23,7 @@
 
 #include <string.h>
 
+#include "base/plat.h"
 #include "wire/code.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
@@ -166,6 +167,7 @@ void zk_calls_send(zk_client_t *client)
         if (call->opcode == ZK_OP_CHILDREN_PAGE && client->pages == PAGES_MISSING)
             ask_for_all(call);
         pop_call(&client->waiting);
+        zk_contacts_send(&client->contacts, call->xid, client->timeout_ms, plat_monotonic_ms());
         zk_buffer_append(&client->out, zk_buffer_bytes(&call->frame), zk_buffer_size(&call->frame));
         zk_buffer_free(&call->frame);
         push_call(&client->pending, call);

@@ -28,6 +28,7 @@
 #include "base/buffer.h"
 #include "base/random.h"
 #include "client/client.h"
+#include "client/contacts.h"
 #include "client/hosts.h"
 #include "transport/resolver.h"
 #include "transport/stream.h"
@@ -127,6 +128,7 @@ struct zk_client {
     int64_t retry_at_ms;
     int64_t heard_at_ms;
     int64_t sent_at_ms;
+    zk_contacts_t contacts;
     zk_client_failure_t failure;
     zk_probe_t probe;
 };

@@ -47,6 +47,7 @@ static void begin_handshake(zk_client_t *client)
     client->phase = LINK_HANDSHAKE;
     client->heard_at_ms = plat_monotonic_ms();
     client->sent_at_ms = client->heard_at_ms;
+    zk_contacts_begin(&client->contacts, client->heard_at_ms);
     zk_client_greet(client);
 }
 

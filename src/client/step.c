@@ -94,6 +94,12 @@ static int64_t ping_at_ms(const zk_client_t *client)
     return client->sent_at_ms + (idle_ms < PING_MS_MAX ? idle_ms : PING_MS_MAX);
 }
 
+static void send_ping(zk_client_t *client, int64_t now_ms)
+{
+    zk_contacts_send(&client->contacts, ZK_XID_PING, client->timeout_ms, now_ms);
+    zk_frame_append_request(&client->out, ZK_XID_PING, ZK_OP_PING, NULL, NULL);
+}
+
 /* Run the timers of an open link. */
 static void check_timers(zk_client_t *client)
 {
@@ -110,7 +116,7 @@ static void check_timers(zk_client_t *client)
     else if (now >= silent_at_ms(client))
         zk_link_lose(client, "the server has been silent too long");
     else if (client->phase == LINK_UP && now >= ping_at_ms(client))
-        zk_frame_append_request(&client->out, ZK_XID_PING, ZK_OP_PING, NULL, NULL);
+        send_ping(client, now);
 }
 
 static int64_t time_to_wait_ms(const zk_client_t *client, int64_t timeout_ms)

@@ -18,7 +18,14 @@ static bool is_paddocks(zk_str_t name)
            ends_with(zk_str_n(name.data, ZK_CONTENDER_PREFIX_BYTES), ZK_CONTENDER_AFTER_UUID);
 }
 
-/* STEM is a name without its number. */
+/* STEM is a name without its number.  Is it WORD, alone or after a GUID? */
+static bool has_word(zk_str_t stem, const char *word)
+{
+    size_t size = strlen(word);
+
+    return ends_with(stem, word) && (zk_str_size(stem) == size || stem.data[zk_str_size(stem) - size - 1] == '-');
+}
+
 static const char *layout_of(zk_str_t stem)
 {
     if (is_paddocks(stem))
@@ -29,8 +36,8 @@ static const char *layout_of(zk_str_t stem)
         return "curator";
     if (zk_str_starts_with(stem, "_c_") && stem.length == GO_STEM_BYTES && ends_with(stem, "-lock-"))
         return "go";
-    if (zk_str_starts_with(stem, "x-") || ends_with(stem, "n_") || ends_with(stem, "lock-") ||
-        ends_with(stem, "read-") || ends_with(stem, "write-"))
+    if (zk_str_starts_with(stem, "x-") || has_word(stem, "n_") || ends_with(stem, "lock-") ||
+        has_word(stem, "read-") || has_word(stem, "write-"))
         return "zookeeper";
     return "other";
 }
@@ -52,8 +59,7 @@ bool zk_contender_parse(zk_contender_t *contender, zk_str_t name)
     contender->name = name;
     contender->number = number;
     contender->layout = layout_of(stem);
-    contender->is_reader = ends_with(stem, "__READ__") || ends_with(stem, "__rlock__") || ends_with(stem, "-read-") ||
-                           zk_str_equal_c(stem, "read-");
+    contender->is_reader = ends_with(stem, "__READ__") || ends_with(stem, "__rlock__") || has_word(stem, "read-");
     contender->holds = false;
     return true;
 }

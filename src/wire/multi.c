@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "base/status.h"
+#include "wire/code.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
 
@@ -220,4 +221,21 @@ void zk_multi_error_encode(zk_buffer_t *buffer, int32_t err)
 {
     zk_multi_header_encode(buffer, ZK_OP_ERROR, false, err);
     zk_write_int(buffer, err);
+}
+
+/* The entries of a failed multi are all errors, those before the failed operation with code 0. */
+int32_t zk_multi_code(zk_str_t body)
+{
+    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
+    zk_multi_header_t header;
+    int32_t at_end = ZK_CODE_OK;
+
+    while (zk_record_decode(&zk_record_multi_header, &header, &reader, NULL)) {
+        if (header.done || header.type != ZK_OP_ERROR)
+            return at_end;
+        if (zk_read_int(&reader) != ZK_CODE_OK)
+            return header.err;
+        at_end = ZK_CODE_RUNTIME_INCONSISTENCY;
+    }
+    return ZK_CODE_MARSHALLING_ERROR;
 }

@@ -29,7 +29,7 @@ static void on_answer(void *baton, int32_t code, zk_str_t body)
     counter_answer_t *answer = baton;
 
     answer->has_arrived = true;
-    answer->code = code == ZK_CODE_OK ? zk_cli_multi_code(body) : code;
+    answer->code = code == ZK_CODE_OK ? zk_multi_code(body) : code;
 }
 
 /* Create and delete CHILD, a path with the chroot, COUNT times. */

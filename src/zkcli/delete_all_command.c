@@ -71,7 +71,7 @@ static void on_deleted(void *baton, int32_t code, zk_str_t body)
 
     deletion->waiting--;
     if (deletion->code == ZK_CODE_OK)
-        deletion->code = code == ZK_CODE_OK ? zk_cli_multi_code(body) : code;
+        deletion->code = code == ZK_CODE_OK ? zk_multi_code(body) : code;
 }
 
 /* One transaction for the whole batch. */

@@ -246,23 +246,6 @@ int32_t zk_cli_create_parents(zk_shell_t *shell, const char *path, zk_acl_vector
     return code;
 }
 
-/* The entries of a failed multi are all errors, those before the failed operation with code 0. */
-int32_t zk_cli_multi_code(zk_str_t body)
-{
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
-    zk_multi_header_t header;
-    int32_t at_end = ZK_CODE_OK;
-
-    while (zk_record_decode(&zk_record_multi_header, &header, &reader, NULL)) {
-        if (header.done || header.type != ZK_OP_ERROR)
-            return at_end;
-        if (zk_read_int(&reader) != ZK_CODE_OK)
-            return header.err;
-        at_end = ZK_CODE_RUNTIME_INCONSISTENCY;
-    }
-    return ZK_CODE_MARSHALLING_ERROR;
-}
-
 /* ---- paths ---- */
 
 void zk_cli_print_line(zk_shell_t *shell, zk_str_t text)

@@ -87,9 +87,6 @@ bool zk_cli_is_connected(const zk_shell_t *shell);
 /* Print "Not connected" without a session (history and printwatches do, after their answer). */
 void zk_cli_tell_if_closed(zk_shell_t *shell);
 
-/* The result of a multi whose answer has BODY: the code of the operation that has failed, or ZK_CODE_OK. */
-int32_t zk_cli_multi_code(zk_str_t body);
-
 /* Print TEXT as a line of a list, which may be long and is written in pieces. */
 void zk_cli_print_line(zk_shell_t *shell, zk_str_t text);
 

@@ -1,0 +1,56 @@
+/* test_contacts.c -- tests from when a session's timeout is taken to count. */
+#include "client/contacts.h"
+
+#include "lib/zk_test.h"
+#include "wire/opcode.h"
+
+enum { TIMEOUT_MS = 16000 };
+
+static void a_request_counts_a_quarter_of_the_timeout_after_its_answer(void)
+{
+    zk_contacts_t contacts;
+
+    zk_contacts_begin(&contacts, 500);
+    zk_contacts_send(&contacts, 1, TIMEOUT_MS, 2000);
+    CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 9000), 500);
+    zk_contacts_answer(&contacts, 1, 9000);
+    CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 12999), 500);
+    CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 13000), 2000);
+    zk_contacts_begin(&contacts, 13000);
+    CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 20000), 13000);
+}
+
+static void many_requests_do_not_push_out_those_that_count(void)
+{
+    zk_contacts_t contacts;
+
+    zk_contacts_begin(&contacts, 0);
+    for (int32_t now_ms = 1; now_ms <= 20000; now_ms++) {
+        zk_contacts_send(&contacts, now_ms, TIMEOUT_MS, now_ms);
+        zk_contacts_answer(&contacts, now_ms, now_ms);
+    }
+    CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 20000), 16000);
+}
+
+static void the_answer_to_a_ping_is_not_taken_for_that_of_a_later_one(void)
+{
+    zk_contacts_t contacts;
+
+    zk_contacts_begin(&contacts, 0);
+    zk_contacts_send(&contacts, ZK_XID_PING, TIMEOUT_MS, 5000);
+    zk_contacts_send(&contacts, ZK_XID_PING, TIMEOUT_MS, 10000);
+    zk_contacts_answer(&contacts, ZK_XID_PING, 10001);
+    zk_contacts_send(&contacts, ZK_XID_PING, TIMEOUT_MS, 15000);
+    zk_contacts_answer(&contacts, ZK_XID_PING, 15001);
+    CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 30000), 5000);
+}
+
+static const zk_test_t tests[] = {
+    {"a request counts a quarter of the timeout after its answer",
+     a_request_counts_a_quarter_of_the_timeout_after_its_answer},
+    {"many requests do not push out those that count", many_requests_do_not_push_out_those_that_count},
+    {"the answer to a ping is not taken for that of a later one",
+     the_answer_to_a_ping_is_not_taken_for_that_of_a_later_one},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_contacts, "client/contacts", tests, NULL, NULL);
