@@ -26,6 +26,9 @@ int64_t plat_kernel_open_files_max(void);
 /* Give the calling thread NAME, of at most 15 bytes, for debuggers and `top`. */
 void plat_kernel_name_thread(const char *name);
 
+/* Was SIGHUP ignored before plat_process_init, as under nohup? */
+bool plat_was_hangup_ignored(void);
+
 /* PATH without links, in POOL; NULL if PATH is NULL or missing. */
 const char *plat_real_path(const char *path, apr_pool_t *pool);
 

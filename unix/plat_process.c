@@ -15,14 +15,17 @@
 
 #include "kernel.h"
 
-static void ignore_signal(int number)
+static bool was_hangup_ignored;
+
+/* Returns whether it was ignored before. */
+static bool ignore_signal(int number)
 {
-    struct sigaction action;
+    struct sigaction action, before;
 
     memset(&action, 0, sizeof(action));
     action.sa_handler = SIG_IGN;
     sigemptyset(&action.sa_mask);
-    sigaction(number, &action, NULL);
+    return sigaction(number, &action, &before) == 0 && before.sa_handler == SIG_IGN;
 }
 
 /* The parent may have closed a standard input or output.  The next file that we open, a transaction
@@ -42,7 +45,12 @@ void plat_process_init(void)
 {
     fill_standard_descriptors();
     ignore_signal(SIGPIPE);
-    ignore_signal(SIGHUP);
+    was_hangup_ignored = ignore_signal(SIGHUP);
+}
+
+bool plat_was_hangup_ignored(void)
+{
+    return was_hangup_ignored;
 }
 
 int64_t plat_process_id(void)

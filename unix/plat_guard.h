@@ -1,0 +1,51 @@
+/* plat_guard.h -- declares the guard of a command (base/plat_command.h), and the messages on its two pipes. */
+#ifndef ZK_UNIX_PLAT_GUARD_H
+#define ZK_UNIX_PLAT_GUARD_H
+
+#include <signal.h>
+#include <sys/types.h>
+
+#include "base/plat_command.h"
+
+typedef enum plat_guard_word {
+    /* orders */
+    PLAT_GUARD_DEADLINE,
+    PLAT_GUARD_SIGNAL,
+    /* the first report */
+    PLAT_GUARD_STARTED, /* the command's process group */
+    PLAT_GUARD_FAILED,  /* errno */
+    /* the second, with the exit code */
+    PLAT_GUARD_ENDED,
+    PLAT_GUARD_STOPPED
+} plat_guard_word_t;
+
+typedef struct plat_guard_message {
+    int64_t word;
+    int64_t value;
+} plat_guard_message_t;
+
+/* A pipe that exec closes. */
+apr_status_t plat_guard_pipe(int ends[2]);
+
+/* May be called in a signal handler. */
+void plat_guard_send(int pipe_end, plat_guard_word_t word, int64_t value);
+
+/* False, with MESSAGE as it was, when the other process has ended. */
+bool plat_guard_receive(int pipe_end, plat_guard_message_t *message);
+
+/* Be the guard, in a process that was forked with all signals blocked.  The command gets the default action for the
+ * signals of DEFAULTS. */
+_Noreturn void plat_guard_run(const plat_command_options_t *options, const sigset_t *defaults, int orders, int reports);
+
+/* ---- plat_orphans.c; these do nothing where the system cannot ---- */
+
+/* Become the parent of every descendant whose own parent ends. */
+void plat_orphans_adopt(void);
+
+/* Be killed when the parent of this process ends. */
+void plat_orphans_end_with_parent(void);
+
+/* Send the signal NUMBER to the children of this process that are not in GROUP. */
+void plat_orphans_signal(int number, pid_t group);
+
+#endif
