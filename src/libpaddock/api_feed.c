@@ -61,16 +61,10 @@ static uint64_t told(zhandle_t *zh)
 static void wait_for_event(zhandle_t *zh, uint64_t seen, int64_t timeout_ms)
 {
     int64_t until_ms = plat_monotonic_ms() + timeout_ms;
-    int64_t left_ms;
 
     zk_api_lock(zh);
-    zh->callers++;
-    while (zh->changes_told == seen && !zh->is_closing && !zk_state_is_final(zh->state) &&
-           (left_ms = until_ms - plat_monotonic_ms()) > 0)
-        apr_thread_cond_timedwait(zh->calls, zh->lock, left_ms * 1000);
-    zh->callers--;
-    if (zh->is_closing)
-        apr_thread_cond_broadcast(zh->calls);
+    while (zh->changes_told == seen && !zk_state_is_final(zh->state) && zk_api_wait(zh, until_ms))
+        continue;
     zk_api_unlock(zh);
 }
 
@@ -250,7 +244,7 @@ static int refill(paddock_feed_t *feed, int64_t left_ms)
 
 int paddock_feed_next(paddock_feed_t *feed, paddock_change_t *change, int timeout_ms)
 {
-    feed->until_ms = timeout_ms < 0 ? INT64_MAX : plat_monotonic_ms() + timeout_ms;
+    feed->until_ms = zk_api_deadline_ms(timeout_ms);
     while (feed->next >= feed->changes.count) {
         int rc = refill(feed, feed->until_ms - plat_monotonic_ms());
 

@@ -50,17 +50,32 @@ static bool is_full(const zhandle_t *zh)
     return zh->outstanding_max > 0 && zh->outstanding >= zh->outstanding_max;
 }
 
-/* Wait for a change of the calls under way.  IS_PRESSING: answers must be read meanwhile.  Under
- * the lock. */
-static void wait_inside(zhandle_t *zh, bool is_pressing)
+/* Wait for a change of the calls under way, TIMEOUT_MS at most unless that is -1.  IS_PRESSING: answers must be read
+ * meanwhile.  Under the lock. */
+static void wait_inside(zhandle_t *zh, bool is_pressing, int64_t timeout_ms)
 {
     zh->callers++;
     zh->callers_pressing += is_pressing;
     if (is_pressing && zh->is_held)
         zk_client_wake(zh->client);
-    apr_thread_cond_wait(zh->calls, zh->lock);
+    if (timeout_ms < 0)
+        apr_thread_cond_wait(zh->calls, zh->lock);
+    else
+        apr_thread_cond_timedwait(zh->calls, zh->lock, timeout_ms * 1000);
     zh->callers_pressing -= is_pressing;
     zh->callers--;
+}
+
+bool zk_api_wait(zhandle_t *zh, int64_t until_ms)
+{
+    int64_t left_ms = until_ms - plat_monotonic_ms();
+
+    if (left_ms <= 0 || zh->is_closing)
+        return false;
+    wait_inside(zh, plat_thread_is_current(zh->deliverer), until_ms == INT64_MAX ? -1 : left_ms);
+    if (zh->is_closing)
+        apr_thread_cond_broadcast(zh->calls); /* the closing thread may wait for this one */
+    return !zh->is_closing;
 }
 
 /* Is there room for another request?  On a threaded handle, waits until there is.  Under the
@@ -71,7 +86,7 @@ static int wait_for_room(zhandle_t *zh)
     int rc;
 
     while (zh->is_threaded && is_full(zh) && !zh->is_closing && !zk_state_is_final(zh->state))
-        wait_inside(zh, is_callback);
+        wait_inside(zh, is_callback, -1);
     if (zh->is_closing)
         apr_thread_cond_broadcast(zh->calls); /* the closing thread may wait for this one */
     if (zk_state_is_final(zh->state)) {
@@ -123,7 +138,7 @@ int zk_api_submit(zhandle_t *zh, zk_api_request_t *request, zk_completion_fn_t *
 static void wait_for_answer(zhandle_t *zh, zk_api_request_t *const *request)
 {
     while (!(*request)->is_done)
-        wait_inside(zh, true);
+        wait_inside(zh, true, -1);
     if (zh->is_closing)
         apr_thread_cond_broadcast(zh->calls);
 }
@@ -331,6 +346,9 @@ static void run_errand(zhandle_t *zh, zk_api_request_t *request)
     case ZK_ERRAND_LEAVE_SERVER:
         zk_client_leave_server(zh->client, "its log does not reach back far enough");
         break;
+    case ZK_ERRAND_UNWATCH_CACHE:
+        zk_api_unwatch_cache(zh, request->text);
+        break;
     case ZK_ERRAND_RECHECK:
         zk_client_recheck_names(zh->client, request->count);
         break;
@@ -438,6 +456,7 @@ void zk_api_on_event(void *baton, const zk_client_event_t *from)
     zk_api_request_t *event;
     char *path;
 
+    zk_api_tell_locks(zh, from);
     if (from->type == ZK_EVENT_TYPE_NONE) {
         on_session_event(zh, from->state);
         return;
@@ -463,18 +482,16 @@ void zk_api_on_event(void *baton, const zk_client_event_t *from)
 
 /* Decide whether to continue reading, or to wait until more has been delivered.  A thread that
  * waits for room may block a callback, for example by a lock of the program: if nothing has been
- * delivered for a while, reading continues for that thread, too. */
+ * delivered for a while, reading continues for that thread, too.  Under the lock. */
 static void hold_or_read(zhandle_t *zh)
 {
     int64_t now = plat_monotonic_ms();
 
-    zk_api_lock(zh);
     zh->is_held =
         zh->is_threaded && !zh->is_closing && zh->callers_pressing == 0 &&
         zh->outbox_bytes > (zh->is_held ? ZK_OUTBOX_BYTES_MAX / 2 : ZK_OUTBOX_BYTES_MAX) &&
         (zh->callers == 0 || now - zh->delivered_at_ms < STUCK_MS);
     zk_client_pause(zh->client, zh->is_held);
-    zk_api_unlock(zh);
 }
 
 /* After a connection was lost or not made: log the reason, and read files for TLS that have changed. */
@@ -493,11 +510,18 @@ static void check_failures(zhandle_t *zh)
 
 void zk_api_turn(zhandle_t *zh, int64_t wait_ms)
 {
+    int64_t due_ms;
+
     empty_inbox(zh);
+    zk_api_lock(zh);
     hold_or_read(zh);
+    due_ms = zk_api_step_locks(zh);
+    zk_api_unlock(zh);
     check_deadlines(zh);
-    if (zh->deadline_next_ms != 0) {
-        int64_t left = zh->deadline_next_ms - plat_monotonic_ms();
+    if (zh->deadline_next_ms != 0 && zh->deadline_next_ms < due_ms)
+        due_ms = zh->deadline_next_ms;
+    if (due_ms != INT64_MAX) {
+        int64_t left = due_ms - plat_monotonic_ms();
 
         wait_ms = left < 0 ? 0 : left < wait_ms ? left : wait_ms;
     }
@@ -512,6 +536,10 @@ void zk_api_end(zhandle_t *zh)
     empty_inbox(zh);
     zh->is_ending = true;
     zk_client_close(zh->client);
+    zk_api_lock(zh);
+    zh->locks_have_orders = true;
+    zk_api_step_locks(zh); /* frees those that were still being released */
+    zk_api_unlock(zh);
 }
 
 /* ---- deliverer thread ---- */
@@ -564,6 +592,7 @@ void zk_api_free(zhandle_t *zh)
         zh->tls.destroy(zh->tls.state);
     zk_sasl_initiator_destroy(zh->initiator);
     zk_watchers_free(zh);
+    zk_map64_free(&zh->caches);
     zk_free(zh->chroot);
     apr_pool_destroy(zh->pool);
     zk_free(zh);

@@ -90,12 +90,14 @@ typedef enum zk_errand {
     ZK_ERRAND_SERVERS, /* use hosts */
     ZK_ERRAND_NEXT_SERVER,
     ZK_ERRAND_LEAVE_SERVER, /* and go on with the next one */
+    ZK_ERRAND_UNWATCH_CACHE, /* text is its path */
     ZK_ERRAND_RECHECK       /* look up names every count ms */
 } zk_errand_t;
 
 typedef void zk_completion_fn_t(void); /* cast to the type for the kind of reply */
 
 typedef struct zk_api_request zk_api_request_t;
+typedef struct zk_api_claim zk_api_claim_t; /* api_lock.c */
 
 struct zk_api_request {
     zk_api_request_t *next; /* in inbox or outbox */
@@ -161,6 +163,8 @@ struct _zhandle {
     int failures_told;     /* of the client's failures, in the log */
     int failures_returned; /* by zookeeper_process */
     bool is_ending;
+    bool locks_have_news;
+    int64_t locks_due_ms;
 
     /* used by the deliverer thread only */
     int64_t event_zxid;
@@ -191,7 +195,10 @@ struct _zhandle {
     clientid_t client_id_shown; /* the copy that zoo_client_id returns */
     int timeout_ms;
     uint64_t changes_told; /* events for feeds: api_feed.c */
-    uint64_t feeds_made;
+    uint64_t feeds_made;   /* and caches */
+    zk_map64_t caches;     /* by their numbers: api_cache.c */
+    zk_api_claim_t *claims;
+    bool locks_have_orders;
     char server[ZK_SERVER_BYTES];
     char server_shown[ZK_SERVER_BYTES];
     struct sockaddr_storage address;
@@ -223,7 +230,29 @@ void zk_api_init_library(void);
 /* Read CERT, as zookeeper_init_ssl takes it.  False with errno and a line in the log. */
 bool zk_api_read_cert(zk_api_tls_t *tls, const char *cert, int flags, log_callback_fn log);
 
+/* ---- api_lock.c: I/O thread ---- */
+
+/* Let the locks do what is due; returns when to call it again.  Under the lock. */
+int64_t zk_api_step_locks(zhandle_t *zh);
+
+void zk_api_tell_locks(zhandle_t *zh, const zk_client_event_t *event);
+
+/* ---- api_cache.c: I/O thread ---- */
+
+/* Remove the session's recursive watch of PATH, unless a watcher or cache needs it. */
+void zk_api_unwatch_cache(zhandle_t *zh, const char *path);
+
 /* ---- session.c ---- */
+
+/* Wait for a broadcast of `calls`, until UNTIL_MS at most.  False if that time has come or the handle is closing.
+ * Under the lock. */
+bool zk_api_wait(zhandle_t *zh, int64_t until_ms);
+
+/* The time TIMEOUT_MS from now; INT64_MAX if that is negative. */
+static inline int64_t zk_api_deadline_ms(int timeout_ms)
+{
+    return timeout_ms < 0 ? INT64_MAX : plat_monotonic_ms() + timeout_ms;
+}
 
 /* Queue REQUEST, taking it over, and call COMPLETION(DATA) when it ends.  When the result is not
  * ZOK, REQUEST is freed and COMPLETION is not called. */
@@ -341,6 +370,7 @@ struct String_vector zk_copy_strings(const zk_str_vector_t *from, const char *ch
 
 /* Copies from malloc, which the caller of a synchronous call frees. */
 char *zk_own_text(const char *text);
+char *zk_own_child_path(const char *parent, const char *name);
 void zk_own_strings(struct String_vector *to, const struct String_vector *from);
 void zk_own_acl(struct ACL_vector *to, const struct ACL_vector *from);
 void zk_own_infos(struct ClientInfo_vector *to, const struct ClientInfo_vector *from);

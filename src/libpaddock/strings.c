@@ -1,6 +1,7 @@
 /* strings.c -- allocates, copies and frees the structures of the API. */
 #include "libpaddock/session.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "client/path.h"
@@ -174,6 +175,15 @@ char *zk_own_text(const char *text)
     copy = zk_malloc(size);
     memcpy(copy, text, size);
     return copy;
+}
+
+char *zk_own_child_path(const char *parent, const char *name)
+{
+    size_t size = strlen(parent) + strlen(name) + 2;
+    char *path = zk_malloc(size);
+
+    snprintf(path, size, "%s/%s", strcmp(parent, "/") != 0 ? parent : "", name);
+    return path;
 }
 
 void zk_own_strings(struct String_vector *to, const struct String_vector *from)

@@ -19,6 +19,15 @@ enum { SURVEY = OURS | ZK_CLI_ENDS_SESSION };
 
 #define FILE_OPTION VALUE("--file", "FILE", "take the data from that file, byte for byte; - is standard input")
 #define RIGHTS "A server that is closed answers only an administrator."
+#define LOCK_OPTIONS                                                                                                   \
+    VALUE("-t", "SECONDS", "give up if others hold it for so long; 0: do not wait"),                                   \
+        VALUE("--name", "TEXT", "what others see as the data of its znodes; HOST:PID without it"),                     \
+        VALUE("--acl", "ACL", "of its znodes, and of missing parents")
+#define LOCK_DETAILS                                                                                                   \
+    "COMMAND gets the fencing token in PADDOCK_FENCING_TOKEN, and the signals that zkcli gets. It is stopped with "    \
+    "its children before the session can have expired, also if zkcli is killed.\n"                                     \
+    "Exit codes: that of COMMAND; 124 the time of -t is over, 125 lost while COMMAND ran, 126 COMMAND cannot be run, " \
+    "127 it was not found."
 #define STAT_OPTION FLAG("-s", "print the stat, too")
 
 const zk_cli_command_t zk_cli_commands[] = {
@@ -114,10 +123,6 @@ const zk_cli_command_t zk_cli_commands[] = {
                          "delquota -b /app\n"
                          "delquota -N /app\n"
                          "delquota -B /app\n")},
-    {COMMAND(quit, ZK_CLI_IS_OURS | ZK_CLI_TAKES_SURPLUS, "exit", /* upstream has it from 3.10 on */
-             .usage = "",
-             .purpose = "the same as quit",
-             .examples = "exit\n")},
     {COMMAND(du, SURVEY, "du",
              .usage = "[--sort memory|znodes|bytes] [-n rows] [--json] [path]",
              .arguments = "[PATH]",
@@ -128,6 +133,19 @@ const zk_cli_command_t zk_cli_commands[] = {
                      FLAG("--json", "print one JSON object")),
              .examples = "du /\n"
                          "du --sort znodes -n 5 --json /app\n")},
+    {COMMAND(elect, OURS, "elect",
+             .usage = "[-t seconds] [--again] [--name text] [--acl acl] path -- command...",
+             .arguments = "PATH COMMAND...",
+             .purpose = "stand in an election, and run a command while being the leader",
+             .details = LOCK_DETAILS,
+             OPTIONS(FLAG("--again", "after the lead was lost, stand again, and run COMMAND again when elected"),
+                     LOCK_OPTIONS),
+             .examples = "elect --again /app/leader -- ./scheduler\n"
+                         "elect -t 60 --name zoo1 --acl auth::cdrwa /app/leader -- ./scheduler\n")},
+    {COMMAND(quit, ZK_CLI_IS_OURS | ZK_CLI_TAKES_SURPLUS, "exit", /* upstream has it from 3.10 on */
+             .usage = "",
+             .purpose = "the same as quit",
+             .examples = "exit\n")},
     {COMMAND(export, OURS, "export",
              .usage = "[-k] path [file]",
              .arguments = "PATH [FILE]",
@@ -237,6 +255,17 @@ const zk_cli_command_t zk_cli_commands[] = {
              .arguments = "PATH",
              .purpose = "print the quota of a znode and how much of it is used",
              .examples = "listquota /app\n")},
+    {COMMAND(lock, OURS, "lock",
+             .usage = "[-t seconds] [--read|--write] [--name text] [--acl acl] path -- command...",
+             .arguments = "PATH COMMAND...",
+             .purpose = "wait for a lock, and run a command while holding it",
+             .details = LOCK_DETAILS,
+             OPTIONS(FLAG("--read", "take a read-write lock, together with other readers"),
+                     FLAG("--write", "take a read-write lock alone"), LOCK_OPTIONS),
+             .examples = "lock /locks/report -- ./report.sh\n"
+                         "lock -t 0 --name nightly --acl auth::cdrwa /locks/report -- ./report.sh\n"
+                         "lock --read /locks/index -- ./search.sh\n"
+                         "lock --write /locks/index -- ./rebuild.sh\n")},
     {COMMAND(locks, SURVEY, "locks",
              .usage = "[-n locks] [--json] [path]",
              .arguments = "[PATH]",

@@ -146,7 +146,7 @@ def test_an_unknown_option_is_named_with_the_nearest_known_one(program):
 def test_an_unknown_command_is_named_with_the_nearest_known_one(program):
     listed = [table['name'] for table in program.tables[1:] if table['listed'] and len(table['name']) > 2]
     for name in listed[::size(8, 1)]:
-        wrong = name + name[-1]
+        wrong = name[0] + name if name + 's' in listed else name + name[-1]  # lockk is as near to locks
         done = program.call({'name': wrong}, code=127 if program.name == 'zkcli' else 2)
         assert re.search(f"{wrong}\\b.*did you mean '?{name}'?\\?", done.stderr), name
 

@@ -173,6 +173,17 @@ def change_feed(reader, box):
     reader.interrupt('zkcli', after='"data":"y"}')
 
 
+@scene('recipes.md')
+def recipes(reader, box):
+    standalone(box)
+    for name in ('report.sh', 'scheduler'):
+        box.write('./' + name, '#!/bin/sh\necho "$0 $PADDOCK_FENCING_TOKEN" >> ran\n')
+        box.run('chmod +x ' + name)
+    reader.read_on()
+    reader.try_mention('zkcli locks')
+    box.run('grep -q "report.sh [1-9]" ran && grep -q "scheduler [1-9]" ran')
+
+
 @scene('configuration.md')
 def configuration(reader, box):
     box.write('zoo.cfg', reader.page.block('dataDir').replace('dataDir', 'datadir'))

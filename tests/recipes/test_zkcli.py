@@ -1,0 +1,191 @@
+"""Tests `zkcli lock` and `zkcli elect`."""
+
+import os
+import signal
+import uuid
+from pathlib import Path
+
+import pytest
+
+from harness import wine
+from harness.processes import run, spawn, wait_for_exit
+from harness.screen import Terminal
+from harness.waiting import let_pass, wait_for, wait_for_value
+from recipes.programs import EXCLUSIVE, LONG_MS, OK, READ, Gate, library, processes_with
+
+TIMED_OUT, LOST = 124, 125
+
+
+def zkcli(build, servers, *words, timeout_ms=LONG_MS):
+    return [build.cli, '-server', servers, '-timeout', timeout_ms, *words]
+
+
+class Family:
+    """A command that ignores SIGTERM, with a child that does so too and one in a session of its own."""
+
+    def __init__(self, folder):
+        self.started, self.number = Path(folder, 'started'), '600.%d' % uuid.uuid4().int
+        self.script = Path(folder, 'family.sh')
+        self.script.write_text('trap "" TERM; sleep {0} & (setsid sleep {0} &); echo $PADDOCK_FENCING_TOKEN >> {1}\n'
+                               'exec sleep {0}\n'.format(self.number, self.started))
+        self.words = ['--', 'sh', self.script]
+
+    def starts(self):
+        """The token of each."""
+        return list(map(int, self.started.read_text().split())) if self.started.exists() else []
+
+    def wait_until_running(self, holder):
+        """Or until a stall has cost HOLDER its short session."""
+        wait_for(lambda: len(processes_with(self.number)) == 3 or holder.poll() == LOST, 'the command')
+
+    def wait_until_gone(self):
+        wait_for_value(lambda: processes_with(self.number), [], 'the processes of the command')
+
+
+@pytest.mark.builds('native', 'address', 'thread')
+def test_the_command_gets_the_token_our_input_and_gives_its_exit_code(build, server, client, path):
+    script = 'cat; echo $PADDOCK_FENCING_TOKEN "$@"; $0 -q -server %s stat $PADDOCK_LOCK_ZNODE; exit 7' % server.address
+    done = run(*zkcli(build, server.address, 'lock', path, '--', 'sh', '-c', script, build.cli, '-t', '--help', 'a b'),
+               input='in\n', code=7)
+    lines = done.stdout.splitlines()
+    assert (lines[:2], done.stderr) == (['in', '%d -t --help a b' % int(lines[2].split()[-1], 16)], '')
+    assert client.children(path) == []
+    run(*zkcli(build, server.address, 'elect', path, '--', 'sh', '-c', 'kill -9 $$'), code=137)
+
+
+def test_wrong_lines_and_programs_are_refused(build, server, client, path):
+    for words, code, text in [(['true'], 2, 'put -- between'), (['--', '/no/such'], 127, "cannot run '/no/such'"),
+                              (['--', '/'], 126, 'cannot run'), (['-t', 'x', '--', 'true'], 2, '-t'),
+                              (['--read', '--write', '--', 'true'], 2, 'exclude each other'),
+                              (['--acl', 'world:anyone:w', '--', 'true'], 14, 'permission')]:
+        assert text in run(*zkcli(build, server.address, '-q', 'lock', path, *words), code=code).stderr
+    assert client.children(path) == []
+    assert 'command line' in run(*zkcli(build, server.address, '-q'), input='lock /a -- true\n', code=2).stderr
+    gate = Gate(server)
+    gate.close()
+    run(*zkcli(build, gate.address, '-q', 'lock', path, '--', 'true'), code=3)
+
+
+def test_it_waits_gives_up_and_shares_as_told(build, server, client, path):
+    other = library(build, server.address)
+    other('open', READ, path, 'other')
+    assert other('acquire', -1) == OK
+    run(*zkcli(build, server.address, 'lock', '--read', '-t', '0', path, '--', 'true'))
+    for words in (['lock'], ['lock', '--write'], ['elect']):
+        assert 'is held by' in run(*zkcli(build, server.address, *words, '-t', '0', path, '--', 'true'),
+                                   code=TIMED_OUT).stderr
+    ended, waiter = (spawn(*zkcli(build, server.address, 'lock', '--name', 'w', path, '--', 'true')) for _ in range(2))
+    wait_for_value(lambda: sorted(client.get(path + '/' + name) for name in client.children(path)),
+                   [b'other'] * 2 + [b'w'] * 4, 'the contenders')
+    ended.terminate()
+    assert (wait_for_exit(ended), waiter.poll(), len(client.children(path))) == (143, None, 4)
+    other('release')
+    assert wait_for_exit(waiter) == 0
+
+
+def test_a_waiter_whose_session_expires_queues_again(build, server, client, path):
+    other = library(build, server.address)
+    other('open', EXCLUSIVE, path, 'other')
+    assert other('acquire', -1) == OK
+    waiter = spawn(*zkcli(build, server.address, 'lock', path, '--', 'true', timeout_ms=1000))
+    wait_for(lambda: len(client.children(path)) == 4, 'the waiter')
+    waiter.send_signal(signal.SIGSTOP)
+    wait_for(lambda: len(client.children(path)) == 2, 'the end of its session')
+    waiter.send_signal(signal.SIGCONT)
+    wait_for(lambda: len(client.children(path)) == 4, 'the waiter again')
+    other('release')
+    assert wait_for_exit(waiter) in (0, LOST)  # a stall may end so short a session
+
+
+@pytest.mark.parametrize('name', ['HUP', 'INT', 'TERM', 'USR1'])
+def test_signals_are_passed_on(build, server, client, path, name):
+    script = 'trap "exit 9" %s; echo ready; while sleep 0.05; do :; done; exit 1' % name
+    holder = spawn('env', '--default-signal', *zkcli(build, server.address, 'lock', path, '--', 'sh', '-c', script))
+    wait_for(lambda: 'ready' in Path(holder.log_path).read_text(), 'the command')
+    holder.send_signal(getattr(signal, 'SIG' + name))
+    assert wait_for_exit(holder) == 9 and client.children(path) == []
+
+
+def test_children_that_outlive_the_command_end_before_the_lock_is_free(build, server, path):
+    number = '600.%d' % uuid.uuid4().int
+    run(*zkcli(build, server.address, 'lock', path, '--', 'sh', '-c', 'sleep $0 & setsid sleep $0 &', number))
+    assert processes_with(number) == []
+
+
+@pytest.mark.parametrize('fault', ['killed', 'suspended', 'cut off', 'deleted'])
+def test_the_command_is_stopped_with_its_children(build, server, client, path, folder, fault):
+    """That this happens in time is the subject of test_contest.py."""
+    gate, family = Gate(server), Family(folder)
+    holder = spawn(*zkcli(build, gate.address, 'lock', path, *family.words,
+                          timeout_ms=LONG_MS if fault == 'deleted' else 1000))
+    family.wait_until_running(holder)
+    if fault == 'deleted':
+        client.delete(path + '/' + min(client.children(path), key=lambda name: name[-10:]))
+    else:
+        {'killed': holder.kill, 'suspended': lambda: holder.send_signal(signal.SIGSTOP), 'cut off': gate.close}[fault]()
+    family.wait_until_gone()
+    gate.open()
+    holder.send_signal(signal.SIGCONT)
+    if fault != 'killed':
+        assert wait_for_exit(holder) == LOST and path + ' is lost' in Path(holder.log_path).read_text()
+
+
+def test_the_command_ends_if_its_guard_is_killed(build, server, path, folder):
+    number = '600.%d' % uuid.uuid4().int
+    script = Path(folder, 'script')
+    script.write_text('sleep %s & echo $PPID; wait' % number)
+    holder = spawn(*zkcli(build, server.address, 'lock', path, '--', 'sh', script))
+    os.kill(int(wait_for(Path(holder.log_path).read_text, 'the command')), signal.SIGKILL)
+    assert wait_for_exit(holder) == 137
+    wait_for_value(lambda: processes_with(number), [], 'the child of the command')
+
+
+def test_a_candidate_stands_again(build, server, client, path, folder):
+    family = Family(folder)
+    holder = spawn(*zkcli(build, server.address, 'elect', '--again', path, *family.words))
+    for count in (1, 2):
+        wait_for(lambda count=count: len(family.starts()) == count, 'the command')
+        if count == 2:
+            holder.terminate()
+        client.delete(path + '/' + min(client.children(path), key=lambda name: name[-10:]))
+    assert family.starts()[0] < family.starts()[1] and wait_for_exit(holder) == 143
+    family.wait_until_gone()
+
+
+def test_a_command_reads_the_terminal_and_gives_it_back(build, server, path):
+    lock = ' '.join(map(str, zkcli(build, server.address, 'lock', path, '--')))
+    terminal = Terminal('sh', '-c', lock + """ sh -c 'read a; echo "<$a>"; read a'; echo "free"; read b; echo "<$b>" """)
+    for keys, output in (('one\n', '<one>'), ('\x1a\n', 'free'), ('two\n', '<two>')):  # Ctrl+Z changes nothing
+        terminal.type(keys)
+        terminal.wait_for_output(output)
+    assert terminal.wait_for_exit() == 0
+
+
+@pytest.mark.long
+def test_a_lock_is_kept_over_many_timeouts_and_a_dead_server(build, ensemble):
+    holder = spawn(*zkcli(build, ensemble.hosts(), 'lock', '/kept', '--', 'sh', '-c', 'echo ready; exec sleep 600',
+                          timeout_ms=8000))
+    wait_for(lambda: 'ready' in Path(holder.log_path).read_text(), 'the command')
+    for member in ensemble:
+        with member.paused():
+            let_pass(9)
+        ensemble.settle()
+    assert holder.poll() is None
+
+
+@pytest.mark.builds('windows')
+def test_on_windows_a_job_ends_with_the_lock_and_with_zkcli(build, server, client, path):
+    script = 'echo %PADDOCK_FENCING_TOKEN% & exit 7'
+    done = wine.run(*zkcli(build, server.address, 'lock', path, '--', 'cmd', '/c', script), code=7)
+    assert int(done.stdout) > 0 and client.children(path) == []
+    wine.run(*zkcli(build, server.address, 'lock', path, '--', 'no-such-program'), code=127)
+    for fault in ('deleted', 'killed'):
+        word = '/' + uuid.uuid4().hex
+        holder = spawn(*wine.command(*zkcli(build, server.address, 'lock', path, '--', 'cmd', '/c',
+                                            wine.windows_path(build.cli), '-server', server.address, 'watch', word)))
+        wait_for(lambda word=word: len(processes_with(word)) >= 3, 'the grandchild')
+        if fault == 'deleted':
+            client.delete(path + '/' + min(client.children(path), key=lambda name: name[-10:]))
+            assert wait_for_exit(holder) == LOST
+        holder.kill()
+        wait_for_value(lambda word=word: processes_with(word), [], 'the processes of the command')
