@@ -6,7 +6,7 @@ import pytest
 
 from harness.client import Client
 from harness.server import Server
-from recipes.programs import compile_curator
+from recipes.programs import KEPT, compile_curator
 
 _numbers = itertools.count()
 
@@ -20,7 +20,7 @@ def curator():
 @pytest.fixture(scope='module')
 def server(native):
     """Its sessions may be as short as half a second."""
-    return Server(native.server, {'tickTime': '100', 'minSessionTimeout': '500'}).start()
+    return Server(native.server, {'tickTime': '100', 'minSessionTimeout': '500', **KEPT}).start()
 
 
 @pytest.fixture

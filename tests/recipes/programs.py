@@ -18,6 +18,7 @@ HERE = Path(__file__).parent
 EXCLUSIVE, READ, WRITE, ELECTION = range(4)
 OK, CONNECTION_LOSS, TIMED_OUT, BAD_ARGUMENTS, INVALID_STATE = 0, -4, -7, -8, -9
 NO_NODE, NO_AUTH, NODE_EXISTS, EXPIRED, CLOSING, CACHE_FULL = -101, -102, -110, -112, -116, -7002
+KEPT = {'znode.container.checkIntervalMs': '2000000000'}  # the path of a free lock stays, so that tests can list it
 LONG_MS = 10 * PATIENCE * 1000  # a session that no stall ends
 
 

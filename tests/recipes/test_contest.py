@@ -25,6 +25,7 @@ def paused(contest, ensemble, holder, token):
     go_on = holder.pause()
     contest.wait_for_handover(token)
     go_on()
+    let_pass(0.2)  # it works on with its old token
 
 
 def cut_off(contest, ensemble, holder, token):

@@ -11,7 +11,7 @@ from harness.programs import INCLUDE
 from harness.server import JAVA, Server
 from harness.waiting import wait_for, wait_for_value
 from recipes.programs import (BAD_ARGUMENTS, CLOSING, CONNECTION_LOSS, ELECTION, EXCLUSIVE, EXPIRED, INVALID_STATE,
-                              LONG_MS, NO_AUTH, NO_NODE, NODE_EXISTS, OK, READ, TIMED_OUT, WRITE, Dialogue, Gate,
+                              KEPT, LONG_MS, NO_AUTH, NO_NODE, NODE_EXISTS, OK, READ, TIMED_OUT, WRITE, Dialogue, Gate,
                               library)
 
 
@@ -67,7 +67,7 @@ def test_threads_of_one_handle_take_turns_and_leave_nothing(build, server, clien
 
 @pytest.mark.parametrize('servers', ['ours', pytest.param('java', marks=[pytest.mark.long, pytest.mark.java])])
 def test_a_lost_request_or_answer_at_any_step_leaves_one_contender(build, servers):
-    server = Server(JAVA if servers == 'java' else build.server).start()
+    server = Server(JAVA if servers == 'java' else build.server, KEPT).start()
     gate, client = Gate(server), Client(server)
     asks = [(library(build, gate.address), what) for what in ('request', 'answer')]
     for ask, what in asks:

@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 
 from harness import wine
+from harness.certificates import HERE, Authority, with_tls
+from harness.ensemble import Ensemble
 from harness.processes import run, spawn, wait_for_exit
 from harness.screen import Terminal
 from harness.waiting import let_pass, wait_for, wait_for_value
@@ -171,6 +173,22 @@ def test_a_lock_is_kept_over_many_timeouts_and_a_dead_server(build, ensemble):
             let_pass(9)
         ensemble.settle()
     assert holder.poll() is None
+
+
+@pytest.mark.long
+def test_a_local_session_at_an_observer_takes_a_private_lock_over_tls(build, folder):
+    ensemble = Ensemble([build.server] * 4, observers=(4,),
+                        cfg={'localSessionsEnabled': 'true', 'localSessionsUpgradingEnabled': 'true'})
+    authority = Authority(folder)
+    authority.issue('server', '/CN=server', HERE)
+    with_tls(ensemble[4], authority).cfg['ssl.clientAuth'] = 'none'
+    ensemble.start()
+    Path(folder, 'auth').write_text('alice:secret\n')
+    words = zkcli(build, '127.0.0.1:%d' % ensemble[4].secure_port, '--tls-ca', authority.path('ca.pem'),
+                  '--auth', folder + '/auth', 'lock', '--acl', 'auth::cdrwa', '/private')
+    inner = [build.cli, '-server', ensemble[1].address, '--auth', folder + '/auth', 'lock', '-t', '0', '/private']
+    run(*words, '--', *inner, '--', 'true', code=TIMED_OUT)
+    run(*inner, '--', 'true')
 
 
 @pytest.mark.builds('windows')
