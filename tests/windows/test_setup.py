@@ -169,3 +169,6 @@ def test_a_program_built_with_the_client_library_of_the_archive_runs(unpacked, s
     assert 'holds: hello' in wine.run(client / 'bin/sample.exe', f'localhost:{server.port}').stdout
     symbols = run('x86_64-w64-mingw32-nm', client / 'lib/paddock.lib').stdout.split()
     assert {'__imp_zookeeper_init', '__imp_zoo_create', '__imp_ZOO_OPEN_ACL_UNSAFE'} <= set(symbols)
+    assert '__imp_paddock_lock_open' in symbols
+    run('x86_64-w64-mingw32-gcc', '-Wall', '-Werror', '-fsyntax-only', '-Iinclude', 'include/paddock/recipes.h',
+        cwd=client)

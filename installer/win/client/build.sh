@@ -14,7 +14,7 @@ all=$dest.all
 rm -rf "$all" "$dest"
 cmake --install "$build" --component client --strip --prefix "$all" >/dev/null
 mkdir -p "$dest/bin" "$dest/lib" "$dest/include"
-cp -R "$all/include/zookeeper" "$dest/include/"
+cp -R "$all/include/zookeeper" "$all/include/paddock" "$dest/include/"
 for name in paddock paddock_st; do
     dll=lib$name.dll
     cp "$all/bin/$dll" "$dest/bin/"
