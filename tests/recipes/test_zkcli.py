@@ -9,6 +9,7 @@ import pytest
 
 from harness import wine
 from harness.certificates import HERE, Authority, with_tls
+from harness.disruptions import USUAL_TIMES
 from harness.ensemble import Ensemble
 from harness.processes import run, spawn, wait_for_exit
 from harness.screen import Terminal
@@ -164,13 +165,14 @@ def test_a_command_reads_the_terminal_and_gives_it_back(build, server, path):
 
 
 @pytest.mark.long
-def test_a_lock_is_kept_over_many_timeouts_and_a_dead_server(build, ensemble):
+def test_a_lock_is_kept_over_many_timeouts_and_a_dead_server(build):
+    ensemble = Ensemble([build.server] * 3, cfg=USUAL_TIMES).start()  # a silent leader is replaced soon
     holder = spawn(*zkcli(build, ensemble.hosts(), 'lock', '/kept', '--', 'sh', '-c', 'echo ready; exec sleep 600',
-                          timeout_ms=8000))
+                          timeout_ms=12000))
     wait_for(lambda: 'ready' in Path(holder.log_path).read_text(), 'the command')
     for member in ensemble:
         with member.paused():
-            let_pass(9)
+            let_pass(13)
         ensemble.settle()
     assert holder.poll() is None
 
