@@ -17,7 +17,7 @@ typedef struct survey_kind_row {
 
 static const kind_row_t kinds[] = {
     [ZK_SURVEY_SESSIONS] = {zk_sessions_answer, zk_sessions_end, NULL},
-    [ZK_SURVEY_KICK] = {zk_kick_answer, NULL, zk_kick_refused},
+    [ZK_SURVEY_KICK] = {zk_kick_answer, zk_free, zk_kick_refused},
     [ZK_SURVEY_DU] = {zk_du_answer, zk_du_end, NULL},
     [ZK_SURVEY_LOCKS] = {zk_locks_answer, zk_locks_end, NULL},
 };
@@ -135,7 +135,7 @@ int32_t zk_survey_task_step(zk_survey_task_t *task)
     if (kind == NULL)
         return ZK_CODE_UNIMPLEMENTED;
     task->argument = zk_reader(task->question->bytes, task->question->size);
-    task->has_more = false;
+    task->has_more = task->waits = false;
     if (!task->has_begun && !admits(task)) {
         if (kind->refused != NULL)
             kind->refused(task);

@@ -19,6 +19,7 @@ typedef struct zk_survey_task {
     size_t answer_bytes_max; /* a longer answer becomes ZK_SURVEY_TOO_LONG */
     /* Work of more than a millisecond goes in steps, between which sessions, watches and znodes change. */
     bool has_more; /* false before each step; set it to be called again */
+    bool waits;    /* with has_more: for something to happen, so not at once but with the next tick */
     void *state;   /* NULL at first; unless it still is, the kind's `end` frees it */
 
     /* private to survey_kinds.c */

@@ -387,17 +387,31 @@ static bool is_due(const zk_replica_t *replica, const survey_t *survey)
            !zk_zab_is_in_doubt(replica->zab, replica->mono_ms) && is_complete(replica, survey);
 }
 
-void zk_surveys_run(zk_replica_t *replica)
+/* Take a step of the next job that works, and of those before it that wait. */
+static void step_jobs(zk_replica_t *replica)
 {
     zk_surveys_t *surveys = replica->surveys;
-    survey_job_t *job = surveys->jobs;
+    bool has_worked = false;
+    int32_t left = 0;
 
-    if (replica->shutting_down)
-        return;
-    if (job != NULL) {
+    for (const survey_job_t *job = surveys->jobs; job != NULL; job = job->next)
+        left++;
+    for (; left > 0 && !has_worked; left--) {
+        survey_job_t *job = surveys->jobs;
+
+        has_worked = !job->task.waits;
         surveys->jobs = job->next;
         go_on(replica, job, zk_survey_task_step(&job->task));
     }
+}
+
+void zk_surveys_run(zk_replica_t *replica)
+{
+    zk_surveys_t *surveys = replica->surveys;
+
+    if (replica->shutting_down)
+        return;
+    step_jobs(replica);
     for (int i = 0; i < ZK_SURVEYS_MAX && surveys->open_count > 0; i++) {
         survey_t *survey = &surveys->open[i];
 
@@ -417,8 +431,10 @@ void zk_surveys_run(zk_replica_t *replica)
 bool zk_surveys_has_more(const zk_replica_t *replica)
 {
     const zk_surveys_t *surveys = replica->surveys;
-    bool has_more = surveys->jobs != NULL;
+    bool has_more = false;
 
+    for (const survey_job_t *job = surveys->jobs; job != NULL; job = job->next)
+        has_more |= !job->task.waits;
     for (int i = 0; i < ZK_SURVEYS_MAX && surveys->open_count > 0 && !has_more; i++)
         has_more = is_due(replica, &surveys->open[i]);
     return has_more && !replica->shutting_down;

@@ -6,8 +6,6 @@
 
 #include <stdlib.h>
 
-#include "wire/opcode.h"
-
 bool zk_survey_parse_session(const char *text, int64_t *id)
 {
     size_t digits = strncmp(text, "0x", 2) == 0 ? strspn(text + 2, "0123456789abcdefABCDEF") : 0;
@@ -18,23 +16,6 @@ bool zk_survey_parse_session(const char *text, int64_t *id)
     return true;
 }
 
-/* The end of a global session is a txn, which an election may lose: look whether it was applied. */
-static int32_t check_end(const zk_survey_asker_t *asker, zk_survey_kick_t *result)
-{
-    zk_session_number_t id = {result->session_id};
-    const zk_sessions_question_t question = {.limit = 1, .search = ZK_STR_NULL, .ids = {1, &id}};
-    const zk_sync_request_t sync = {zk_str("/")};
-    int32_t code = asker->call(asker->baton, ZK_OP_SYNC, &zk_record_sync_request, &sync, NULL, NULL, asker->arena);
-    zk_survey_t here = {NULL, 0};
-
-    if (code == ZK_CODE_OK)
-        code = zk_survey_ask_here(asker, ZK_SURVEY_SESSIONS, &zk_record_sessions_question, &question,
-                                  &zk_record_sessions_answer, &here);
-    if (code == ZK_CODE_OK)
-        result->is_ended = ((const zk_sessions_answer_t *)here.members[0].answer)->rows.count <= 0;
-    return code;
-}
-
 int32_t zk_survey_kick(const zk_survey_asker_t *asker, const zk_kick_question_t *question, zk_survey_kick_t *result)
 {
     zk_session_number_t id = {question->session_id};
@@ -42,7 +23,7 @@ int32_t zk_survey_kick(const zk_survey_asker_t *asker, const zk_kick_question_t 
     int32_t code = zk_survey_sessions_by_id(asker, &id, 1, &found);
     const zk_survey_session_t *session = zk_survey_sessions_find(&found, id.id);
     bool is_here = session == NULL || (question->ends_session && !session->row.is_local), has_acted = false;
-    zk_survey_t kicked;
+    zk_survey_t kicked = {NULL, 0};
 
     *result = (zk_survey_kick_t){.session_id = id.id, .session = session, .survey = found.survey};
     if (code != ZK_CODE_OK && code != ZK_CODE_NO_AUTH)
@@ -53,10 +34,7 @@ int32_t zk_survey_kick(const zk_survey_asker_t *asker, const zk_kick_question_t 
         result->survey = kicked;
     for (int32_t i = 0; i < kicked.count; i++)
         has_acted |= kicked.members[i].answer != NULL && ((zk_kick_answer_t *)kicked.members[i].answer)->has_acted;
-    if (has_acted && question->ends_session && is_here)
-        code = check_end(asker, result);
-    else
-        result->is_ended = has_acted && question->ends_session;
+    result->is_ended = has_acted && question->ends_session;
     result->is_closed = question->ends_session
                             ? result->is_ended && session != NULL && !zk_str_is_null(session->row.address)
                             : has_acted;

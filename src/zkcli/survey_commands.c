@@ -203,7 +203,7 @@ static const char *why_not_kicked(const zk_kick_question_t *question, const zk_s
     if (result->session == NULL)
         return is_whole(&result->survey) ? "does not exist" : "is known to none of the servers that have answered";
     if (question->ends_session)
-        return "was not ended: there is no leader, or it has just changed; try again";
+        return "may not have ended: the leader is missing, slow or new; try again";
     return is_whole(&result->survey) ? "has no connection" : "has no connection to a server that has answered";
 }
 

@@ -126,6 +126,16 @@ def planned_work(person):
     yield person.ask(MAINTENANCE, undrain, password=b'paddock-operator') is not None
 
 
+def incidents(person):
+    def survey(kind, question):
+        return person.ask(7005, w.i32(kind) + w.boolean(False) + w.buf(question))
+
+    yield survey(1, w.i32(0) + w.i32(20) + w.ustr('') + w.i32(0)) is not None
+    yield survey(2, w.i64(1) + w.boolean(True)) is not None
+    yield has(survey(3, w.ustr('/vault') + w.i32(0) + w.i32(1000)))
+    yield survey(4, w.ustr('/vault')) is not None
+
+
 def shed(person):
     yield person.http('/commands/shed_connections', 'POST', '{"percentage": 0}', person.authorization).status == 200
 
@@ -201,5 +211,6 @@ def monitoring(person):
 WAYS = {'reads': reads, 'writes': writes, 'watches': watches, 'feed': feed, 'backup': backup,
         'four-letter words': words, 'console, reads': console_reads, 'console, writes': console_writes,
         'console, sessions': console_sessions, 'commands that list': commands, 'monitoring': monitoring,
+        'incidents': incidents,
         'planned work': planned_work, 'shedding': shed, 'snapshot': snapshot, 'restore': restore}
-CLIENT_WAYS = ('reads', 'writes', 'watches', 'feed', 'backup', 'planned work')
+CLIENT_WAYS = ('incidents', 'reads', 'writes', 'watches', 'feed', 'backup', 'planned work')

@@ -291,6 +291,21 @@ static bool ask_changes(sim_t *sim, sim_client_t *client)
     return true;
 }
 
+static bool ask_survey(sim_t *sim, sim_client_t *client)
+{
+    zk_buffer_t argument = ZK_BUFFER_INIT;
+    zk_survey_request_t request;
+    sim_op_t *op;
+
+    if (!sim_survey_asks(sim, &request, &argument))
+        return false;
+    op = begin_op(sim, client, SIM_OP_SURVEY);
+    op->mode = request.kind;
+    send_request(sim, client, op->xid, ZK_OP_SURVEY, &zk_record_survey_request, &request);
+    zk_buffer_free(&argument);
+    return true;
+}
+
 static void ask(sim_t *sim, sim_client_t *client)
 {
     int kind = !client->only_reads                    ? draw_kind(sim)
@@ -419,7 +434,7 @@ static void think(sim_t *sim, void *object, uint64_t life, uint64_t b)
     if (client->state == SIM_CLIENT_CONNECTED &&
         client->ops_count < sim->config.outstanding_max && client->ops_count < SIM_OPS_MAX &&
         (client->ops_count == 0 || client->ops[client->ops_count - 1].kind != SIM_OP_CLOSE) &&
-        !ask_changes(sim, client) && !client->stopping)
+        !ask_changes(sim, client) && !client->stopping && !ask_survey(sim, client))
         ask(sim, client);
     go_on(sim, client);
 }

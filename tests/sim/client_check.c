@@ -400,6 +400,9 @@ void sim_client_answered(sim_t *sim, sim_client_t *client, const sim_op_t *op, i
 {
     zk_arena_reset(sim->arena);
     switch (op->kind) {
+    case SIM_OP_SURVEY:
+        sim_survey_answered(sim, client, op->mode, err, body);
+        return;
     case SIM_OP_CHANGES:
         sim_follow_answered(sim, client, zxid, err, body);
         return;

@@ -33,7 +33,8 @@ static void usage(void)
         stderr,
         "usage: sim --seed N [--trace] [--without I,J] | --seeds A..B [--jobs N] | --shrink N | "
         "--twice N | --scenarios | --scenario NAME [--trace]\n"
-        "       sim_mutants --prove\n       [--alone | --together | --changes] [--brief] [--mutation "
+        "       sim_mutants --prove\n       [--alone | --together | --changes] [--surveys] [--brief] "
+        "[--mutation "
         "NAME]\n");
 }
 
@@ -85,6 +86,8 @@ int main(int argc, char **argv)
             options.only_alone = true;
         } else if (strcmp(argv[i], "--brief") == 0) {
             options.is_brief = true;
+        } else if (strcmp(argv[i], "--surveys") == 0) {
+            options.surveys = true;
         } else if (strcmp(argv[i], "--changes") == 0) {
             options.changes_servers = true;
         } else if (strcmp(argv[i], "--together") == 0) {

@@ -49,6 +49,7 @@ static void run(const void *what, const sim_run_options_t *options, uint64_t see
 
     (void)what;
     sim_config_draw(&config, seed, options->changes_servers);
+    config.surveys = options->surveys;
     if (options->only_alone)
         sim_config_alone(&config);
     sim = sim_create(&config, seed);
@@ -181,9 +182,9 @@ static void print_stats(const sim_stats_t *stats)
 static void print_failure(const sim_run_options_t *options, uint64_t seed, const char *failure)
 {
     printf("FAILED: seed %" PRIu64 ": %s\n", seed, failure);
-    printf("replay: sim --seed %" PRIu64 " --trace%s%s%s%s%s\n", seed,
+    printf("replay: sim --seed %" PRIu64 " --trace%s%s%s%s%s%s\n", seed,
            options->only_alone ? " --alone" : "", options->only_together ? " --together" : "",
-           options->changes_servers ? " --changes" : "",
+           options->changes_servers ? " --changes" : "", options->surveys ? " --surveys" : "",
            options->mutation != NULL ? " --mutation " : "",
            options->mutation != NULL ? options->mutation : "");
 }

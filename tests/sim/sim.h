@@ -52,6 +52,7 @@ typedef struct sim_config {
     bool refuses;               /* a machine whose server has ended refuses votes */
     int joiners;                /* servers that are in no list at first */
     int change_percent;         /* of the requests */
+    bool surveys;               /* clients also ask all members; not drawn */
     bool follows;               /* clients also follow the changes of the tree */
     int single_changes_percent; /* of the reconfigurations: one server joins or leaves */
     int32_t tick_ms, init_limit, sync_limit;
@@ -446,7 +447,8 @@ typedef enum sim_op_kind {
     SIM_OP_CLOSE, /* the session */
     SIM_OP_KINDS,
     SIM_OP_RECONFIG = SIM_OP_KINDS, /* not drawn by weight: only with config.changes_servers */
-    SIM_OP_CHANGES                  /* the same, with config.follows */
+    SIM_OP_CHANGES,                 /* the same, with config.follows */
+    SIM_OP_SURVEY                   /* with config.surveys; `mode` is its kind */
 } sim_op_kind_t;
 
 enum { SIM_PATH_BYTES = 48, SIM_OPS_MAX = 16, SIM_WATCHES_MAX = 40, SIM_OWN_MAX = 12 };
@@ -754,6 +756,12 @@ bool sim_may_empty_disk(const sim_t *sim, const sim_server_t *server);
 bool sim_may_set_disk_back(const sim_t *sim, const sim_server_t *server);
 /* Would a loss of SERVER's data be the last one that the others tolerate, or more? */
 bool sim_is_last_loss(const sim_t *sim, const sim_server_t *server);
+
+/* ---- surveys.c ---- */
+
+/* Is it time for a survey?  Then REQUEST is one, with its bytes in ARGUMENT. */
+bool sim_survey_asks(sim_t *sim, zk_survey_request_t *request, zk_buffer_t *argument);
+void sim_survey_answered(sim_t *sim, sim_client_t *client, int32_t kind, int32_t err, zk_reader_t *body);
 
 /* ---- changes.c ---- */
 

@@ -11,6 +11,7 @@ extern const zk_test_suite_t suite_backups, suite_changes, suite_held_frames, su
     suite_long_reads, suite_hold;
 extern const zk_test_suite_t suite_maintenance, suite_maintenance_members, suite_shedding;
 extern const zk_test_suite_t suite_rate_limits, suite_shares;
+extern const zk_test_suite_t suite_surveys, suite_survey_du;
 
 int main(int argc, const char *const *argv)
 {
@@ -31,6 +32,8 @@ int main(int argc, const char *const *argv)
                                                     &suite_maintenance,
                                                     &suite_maintenance_members,
                                                     &suite_shedding,
+                                                    &suite_surveys,
+                                                    &suite_survey_du,
                                                     &suite_moves,
                                                     &suite_observer_requests,
                                                     &suite_outstanding_txns,
