@@ -3,10 +3,11 @@
  * Writes are logged and applied in the order in which they begin.  So whatever a client has under way is ahead of the
  * next write of every other client, at every server.  When that fills its share, nothing more is read from it.
  *
- * A share is about as much work as can be done while one write is committed: others then wait two or three times as
- * long as on an idle server, and with a slow disk or distant members the busy client still has enough under way.  The
- * time of a commit is measured by writes that began while no client had more than the least share under way.  If there
- * was no such write for a while, all have the least share until there is one.
+ * The time of a commit is measured by writes during which no client had more than the least share under way.  If there
+ * was no such write for a while, all have the least share until that much is measured.  The share grows while the
+ * writes of busy clients take at most a quarter longer, and shrinks otherwise.  So others wait two or three times as
+ * long as on an idle server, and with a slow disk or distant members the busy client still has enough under way.  In
+ * case of a wrong measurement, the share stays between what a fast and a slow server can do in the time of a commit.
  *
  * A client that is the only active one has a much larger share.
  *
@@ -19,7 +20,9 @@
 
 enum {
     BYTES_PER_REQUEST = 1024, /* so many count as one more request */
-    REQUEST_US = 4,           /* what a small write costs */
+    FAST_US = 4,              /* what a small write costs on a fast server */
+    SLOW_US = 32,
+    PARTS = 4,                /* a share changes by one of so many parts in the time of a commit */
     ALONE_MS = 1000,          /* without a request of another session */
     ALONE_FACTOR = 32,
     MEASURE_MS = 1000, /* between two measurements; and this many commits, since each costs the time of one */
@@ -32,6 +35,8 @@ struct zk_shares {
     int64_t others_until_ms;   /* the same for all others */
     int64_t commit_us;         /* falls at once, and rises slowly */
     int64_t measured_until_ms; /* until when that holds */
+    int64_t measured;          /* requests that were measured since then */
+    int64_t share_parts;       /* the share of a client that is not alone, times PARTS */
     int64_t extras;            /* requests in process that began above the least share */
 };
 
@@ -71,17 +76,32 @@ static bool is_alone(const zk_replica_t *replica, const zk_replica_client_t *cli
            (client->session_id == shares->last_session ? shares->others_until_ms : shares->last_until_ms);
 }
 
+/* What a server does in the time of a commit, at REQUEST_US for each; at least the least share. */
+static int64_t work_of_a_commit(const zk_replica_t *replica, int64_t request_us)
+{
+    int64_t work = replica->shares->commit_us / request_us;
+
+    return work > replica->options.share_least ? work : replica->options.share_least;
+}
+
+static void change_share(const zk_replica_t *replica, int64_t parts)
+{
+    int64_t least = work_of_a_commit(replica, SLOW_US) * PARTS, most = work_of_a_commit(replica, FAST_US) * PARTS;
+
+    parts += replica->shares->share_parts;
+    replica->shares->share_parts = parts < least ? least : parts > most ? most : parts;
+}
+
 static bool is_full(const zk_replica_t *replica, const zk_replica_client_t *client)
 {
     const zk_shares_t *shares = replica->shares;
-    int64_t least = replica->options.share_least, load = load_of(client), share;
+    int64_t least = replica->options.share_least, load = load_of(client);
 
     if (load < least || least == 0 || ZK_MUTATION(shares_without_bound))
         return false;
-    share = shares->commit_us / REQUEST_US > least ? shares->commit_us / REQUEST_US : least;
     if (is_alone(replica, client))
-        return load >= share * ALONE_FACTOR;
-    return load >= share || replica->mono_ms >= shares->measured_until_ms;
+        return load >= work_of_a_commit(replica, FAST_US) * ALONE_FACTOR;
+    return load >= shares->share_parts / PARTS || replica->mono_ms >= shares->measured_until_ms;
 }
 
 void zk_shares_begin(zk_replica_t *replica, zk_request_t *request)
@@ -94,19 +114,36 @@ void zk_shares_begin(zk_replica_t *replica, zk_request_t *request)
     zk_shares_add(replica, request->client, request->bytes);
 }
 
+/* The first of many writes may have a sync to itself, so one write does not renew a measurement that has run out. */
+static void measure(const zk_replica_t *replica, int64_t took_us, int64_t weight)
+{
+    zk_shares_t *shares = replica->shares;
+    int64_t lasts_ms;
+
+    shares->commit_us = took_us < shares->commit_us ? took_us : shares->commit_us + (took_us - shares->commit_us) / 8;
+    shares->measured += weight;
+    if (replica->mono_ms >= shares->measured_until_ms && shares->measured < replica->options.share_least)
+        return;
+    shares->measured = 0;
+    lasts_ms = shares->commit_us * MEASURE_COMMITS / 1000;
+    shares->measured_until_ms = replica->mono_ms + (lasts_ms > MEASURE_MS ? lasts_ms : MEASURE_MS);
+}
+
 void zk_shares_end(zk_replica_t *replica, const zk_request_t *request)
 {
     zk_shares_t *shares = replica->shares;
-    int64_t took_us = replica->mono_us - request->begun_us, lasts_ms;
+    zk_replica_client_t *client = request->client;
+    int64_t took_us = replica->mono_us - request->begun_us, weight = 1 + request->bytes / BYTES_PER_REQUEST;
 
     shares->extras -= request->is_extra;
-    if (request->client != NULL)
-        request->client->share_bytes -= request->bytes;
-    if (!request->is_measured)
-        return;
-    shares->commit_us = took_us < shares->commit_us ? took_us : shares->commit_us + (took_us - shares->commit_us) / 8;
-    lasts_ms = shares->commit_us * MEASURE_COMMITS / 1000;
-    shares->measured_until_ms = replica->mono_ms + (lasts_ms > MEASURE_MS ? lasts_ms : MEASURE_MS);
+    if (client != NULL)
+        client->share_bytes -= request->bytes;
+    if (request->is_measured && shares->extras == 0)
+        measure(replica, took_us, weight);
+    if (request->is_extra || (client != NULL && zk_pause_has(client, ZK_PAUSE_SHARE)))
+        change_share(replica, took_us <= shares->commit_us + shares->commit_us / 4 ? weight : -weight);
+    else if (request->is_measured)
+        change_share(replica, 0);
 }
 
 /* ---- pausing ---- */

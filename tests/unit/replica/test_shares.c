@@ -88,7 +88,17 @@ static void large_writes_and_reads_behind_writes_count(void)
     CU_ASSERT_EQUAL(flood(), LEAST);
 }
 
-/* Commits take 2 ms, which is the time for 500 writes. */
+/* The share after ROUNDS floods that take TAKES_MS each. */
+static int share_after(int rounds, int64_t takes_ms)
+{
+    for (int i = 0; i < rounds; i++) {
+        flood();
+        commit_after(takes_ms);
+    }
+    return flood();
+}
+
+/* Commits take 2 ms, the time for 62 writes on a slow server and 500 on a fast one. */
 static int learn_slow_commits(void)
 {
     int share;
@@ -98,8 +108,19 @@ static int learn_slow_commits(void)
         commit_after(2);
     }
     share = flood();
+    CU_ASSERT_TRUE(share > 58 && share <= 62);
+    share = share_after(15, 2);
     CU_ASSERT_TRUE(share > 480 && share <= 500);
     return share;
+}
+
+static void a_share_shrinks_while_it_makes_commits_slower(void)
+{
+    int share;
+
+    learn_slow_commits();
+    share = share_after(15, 3);
+    CU_ASSERT_TRUE(share > 58 && share <= 62);
 }
 
 static void a_share_grows_with_the_time_of_a_commit(void)
@@ -122,15 +143,15 @@ static void a_long_queue_does_not_make_the_share_grow(void)
     for (int i = 0; i < 9; i++) {
         flood();
         fixture_sleep(100);
-        fixture_sync_to(synced += 100);
+        fixture_sync_to(synced += 20);
         CU_ASSERT_EQUAL(client_exists(quiet, "/a", false, NULL), ZK_CODE_OK);
-        CU_ASSERT_TRUE(flood() > 0 && fixture_logged() - synced <= share + 1);
+        flood();
+        CU_ASSERT_TRUE(fixture_logged() - synced <= share + 1);
     }
     /* After a second the time is measured again, without that queue. */
     commit_after(100);
     CU_ASSERT_EQUAL(flood(), LEAST);
-    commit_after(2);
-    CU_ASSERT_TRUE(flood() > 480);
+    CU_ASSERT_TRUE(share_after(15, 2) > 480);
 }
 
 static void requests_that_wait_for_the_throttle_count(void)
@@ -161,6 +182,7 @@ static const zk_test_t tests[] = {
      a_client_that_is_alone_has_more_and_pings_are_no_company},
     {"large writes and reads behind writes count", large_writes_and_reads_behind_writes_count},
     {"a share grows with the time of a commit", a_share_grows_with_the_time_of_a_commit},
+    {"a share shrinks while it makes commits slower", a_share_shrinks_while_it_makes_commits_slower},
     {"a long queue does not make the share grow", a_long_queue_does_not_make_the_share_grow},
     {"requests that wait for the throttle count", requests_that_wait_for_the_throttle_count},
     {"writes of a client that is gone leave nothing behind", writes_of_a_client_that_is_gone_leave_nothing_behind},
