@@ -10,6 +10,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "base/plat_terminal.h"
@@ -76,6 +77,13 @@ bool plat_is_terminal(FILE *file)
 
     errno = before;
     return is_terminal;
+}
+
+int plat_terminal_rows(void)
+{
+    struct winsize size;
+
+    return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 0 ? size.ws_row : 24;
 }
 
 bool plat_output_takes_escapes(bool error)

@@ -29,7 +29,7 @@ long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-de
     gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
 
 bench="$build python3 zookeeper libzookeeper-java default-jdk-headless etcd-server redis-server redis-tools
-    nghttp2-client python3-matplotlib iproute2 nftables strace"
+    nghttp2-client python3-matplotlib iproute2 nftables strace valgrind"
 
 # For HTTP, and for fast packing; not every release has them.  Debian 12 has llhttp only in node-llhttp, which depends on
 # Node.js: a build takes its sources out of that package, and only the tests install it.

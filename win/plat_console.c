@@ -93,6 +93,15 @@ bool plat_is_terminal(FILE *file)
     return number >= 0 && GetConsoleMode((HANDLE)_get_osfhandle(number), &mode);
 }
 
+int plat_terminal_rows(void)
+{
+    CONSOLE_SCREEN_BUFFER_INFO info;
+
+    if (!GetConsoleScreenBufferInfo(GetStdHandle(STD_OUTPUT_HANDLE), &info))
+        return 24;
+    return info.srWindow.Bottom - info.srWindow.Top + 1;
+}
+
 bool plat_output_takes_escapes(bool error)
 {
     HANDLE handle = GetStdHandle(error ? STD_ERROR_HANDLE : STD_OUTPUT_HANDLE);

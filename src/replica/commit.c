@@ -215,8 +215,8 @@ static void commit_one(zk_replica_t *replica, zk_request_t *request, const zk_tx
         zk_audit_request_done(replica, request, txn, code);
         if (client != NULL && request->kind == ZK_REQUEST_CONNECT) {
             zk_handshake_welcome(replica, client);
-            zk_reply_count(replica, client, request->type, request->xid, txn->header.zxid,
-                           request->received);
+            zk_reply_count_executed(replica, client, request->type, request->xid, txn->header.zxid,
+                                    request->received);
         } else if (client != NULL)
             zk_reply_write(replica, request, txn, (int32_t)code);
     }

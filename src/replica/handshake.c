@@ -37,6 +37,7 @@
 #include "replica/shedding.h"
 #include "replica/syncs.h"
 #include "replica/throttle_connections.h"
+#include "replica/traffic.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
 
@@ -46,6 +47,8 @@ static void put_response(zk_replica_t *replica, zk_replica_client_t *client, int
     zk_buffer_t *bytes = &replica->actions->bytes;
     zk_connect_response_t response;
     size_t mark = zk_frame_begin(bytes);
+    const zk_request_t *request = client->first;
+    bool has_waited = request != NULL && request->kind == ZK_REQUEST_CONNECT;
 
     response.protocol_version = 0;
     response.time_out = timeout_ms;
@@ -54,6 +57,10 @@ static void put_response(zk_replica_t *replica, zk_replica_client_t *client, int
     response.read_only = replica->role == ZK_ROLE_READ_ONLY;
     zk_connect_response_encode(&response, client->has_read_only, bytes);
     zk_reply_end(replica, client, mark);
+    zk_traffic_count(replica, (zk_exchange_t){client, ZK_OP_CREATE_SESSION,
+                                              session_id == 0 ? ZK_CODE_SESSION_EXPIRED : ZK_CODE_OK, ZK_STR_NULL,
+                                              replica->stats.response_last_bytes,
+                                              has_waited ? request->received.us : replica->mono_us});
 }
 
 void zk_handshake_welcome(zk_replica_t *replica, zk_replica_client_t *client)

@@ -26,6 +26,7 @@
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
 #include "replica/syncs.h"
+#include "replica/traffic.h"
 #include "replica/zab_events.h"
 #include "wire/codec.h"
 
@@ -194,6 +195,7 @@ void zk_learner_requests_write(zk_replica_t *replica, zk_replica_client_t *clien
     }
     zk_audit_request_begin(replica, request, type, *reader);
     zk_hold_keep_write(replica, request, *reader);
+    zk_traffic_hold_path(request, *reader);
     push(replica, request, session, xid, type);
     body = body_to_send(replica, type, *reader);
     send_request(replica, session->id, xid, type, client->identities, body.data, zk_str_size(body));

@@ -21,6 +21,7 @@
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/reply_parts.h"
+#include "replica/traffic.h"
 #include "replica/watches.h"
 #include "tree/scan.h"
 #include "wire/frame.h"
@@ -44,6 +45,7 @@ typedef struct zk_long_read {
     zk_identities_t *identities;
     zk_arrival_t received;
     uint8_t *body; /* of the request */
+    size_t body_bytes;
     read_phase_t phase;
     int32_t type;
     int32_t xid;
@@ -363,6 +365,18 @@ static void end(zk_replica_t *replica, zk_long_read_t *read)
     zk_free(read);
 }
 
+static void count_answered(const zk_long_read_t *read)
+{
+    zk_replica_t *replica = read->replica;
+    zk_str_t body = zk_str_n((const char *)read->body, read->body_bytes);
+    int32_t code = read->is_too_long || read->is_broken ? ZK_CODE_MARSHALLING_ERROR : ZK_CODE_OK;
+
+    zk_reply_count_bytes(replica, read->client, sets_watches(read) ? HEADER_BYTES : read->reply.bytes);
+    zk_reply_count_executed(replica, read->client, read->type, read->xid, read->zxid, read->received);
+    zk_traffic_count(replica, (zk_exchange_t){read->client, read->type, code, zk_traffic_path_in(read->type, body),
+                                              body.length + read->reply.bytes, read->received.us});
+}
+
 /* The answer is sent: send what came after it. */
 static void answered(zk_long_read_t *read)
 {
@@ -371,8 +385,7 @@ static void answered(zk_long_read_t *read)
     zk_buffer_t *bytes = &replica->actions->bytes;
     size_t mark = zk_buffer_size(bytes);
 
-    zk_reply_count_bytes(replica, client, sets_watches(read) ? HEADER_BYTES : read->reply.bytes);
-    zk_reply_count(replica, client, read->type, read->xid, read->zxid, read->received);
+    count_answered(read);
     if (zk_buffer_size(&read->held) > 0) {
         zk_buffer_append(bytes, zk_buffer_bytes(&read->held), zk_buffer_size(&read->held));
         zk_action_send_part(replica, client, mark, zk_buffer_size(bytes) - mark);
@@ -454,6 +467,7 @@ void zk_long_reads_begin(const zk_read_t *asked, int32_t type, zk_reader_t body)
     read->xid = asked->xid;
     read->zxid = asked->zxid;
     read->body = zk_malloc(size);
+    read->body_bytes = size;
     memcpy(read->body, body.at, size);
     zk_pause_begin(replica, read->client, ZK_PAUSE_LONG_READ);
     body = zk_reader(read->body, size);

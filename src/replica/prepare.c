@@ -20,6 +20,7 @@
 #include "replica/reply_order.h"
 #include "replica/sessions.h"
 #include "replica/snapshots.h"
+#include "replica/traffic.h"
 #include "replica/zab_events.h"
 #include "tree/digest.h"
 #include "tree/path.h"
@@ -241,6 +242,8 @@ void zk_prepare_write(zk_replica_t *replica, zk_replica_client_t *client, int32_
         keep_kinds(request, &txn, kinds);
     zk_audit_request_begin(replica, request, type, body);
     zk_hold_keep_write(replica, request, body);
+    if (code != ZK_CODE_OK || type == ZK_OP_MULTI)
+        zk_traffic_hold_path(request, body);
     propose(replica, &txn.header, request, session);
 }
 

@@ -29,6 +29,7 @@
 #include "replica/syncs.h"
 #include "replica/throttle.h"
 #include "replica/throttle_queue.h"
+#include "replica/traffic.h"
 #include "wire/codec.h"
 
 enum { REQUEST_HEADER_BYTES = 8 };
@@ -76,9 +77,12 @@ static void receive_read(zk_replica_t *replica, zk_replica_client_t *client, int
         return;
     }
     if (client->first == NULL || ZK_MUTATION(read_overtakes_write)) {
-        if (zk_replica_read_answer(replica, client, client->identities, xid, type, reader))
-            zk_reply_count(replica, client, type, xid, zk_replica_last_zxid(replica),
-                           replica->came);
+        zk_str_t body = zk_str_n((const char *)reader->at, zk_reader_left(reader));
+
+        if (zk_replica_read_answer(replica, client, client->identities, xid, type, reader)) {
+            zk_traffic_count_reply(replica, client, type, replica->came.us, body);
+            zk_reply_count_executed(replica, client, type, xid, zk_replica_last_zxid(replica), replica->came);
+        }
         return;
     }
     request = zk_reply_order_add(replica, client, ZK_REQUEST_READ, xid, type, frame_bytes);

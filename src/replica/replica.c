@@ -39,6 +39,7 @@
 #include "replica/throttle.h"
 #include "replica/throttle_connections.h"
 #include "replica/throttle_queue.h"
+#include "replica/traffic.h"
 #include "replica/zab_events.h"
 #include "tree/sorted.h"
 #include "zab/heartbeat.h"
@@ -116,6 +117,7 @@ static void make_parts(zk_replica_t *replica)
     replica->shedding = zk_shedding_create();
     replica->maintenance = zk_maintenance_create();
     replica->surveys = zk_surveys_create();
+    replica->traffic = zk_traffic_create(~replica->options.random_seed);
     replica->hold = zk_hold_create();
     replica->syncs = zk_syncs_create();
     replica->snapshot_transfer = zk_snapshot_transfer_create();
@@ -147,6 +149,7 @@ static void free_parts(zk_replica_t *replica)
     zk_shedding_destroy(replica->shedding);
     zk_maintenance_destroy(replica->maintenance);
     zk_surveys_destroy(replica->surveys);
+    zk_traffic_destroy(replica->traffic);
     zk_syncs_destroy(replica->syncs);
     zk_snapshot_transfer_destroy(replica->snapshot_transfer);
     zk_learner_requests_destroy(replica->learner_requests);
@@ -298,6 +301,7 @@ static void tick(zk_replica_t *replica)
     zk_shedding_tick(replica);
     zk_maintenance_tick(replica);
     zk_rate_limits_tick(replica);
+    zk_traffic_tick(replica);
     zk_long_reads_run(replica);
     zk_surveys_run(replica);
     zk_replica_read_tick(replica);

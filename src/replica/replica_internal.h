@@ -43,6 +43,7 @@ struct zk_replica {
     int64_t mono_ms;
     int64_t mono_us;
     zk_arrival_t came; /* when the frame came that is being handled */
+    int32_t reply_code; /* of the reply that was begun last */
     bool zab_moved;    /* zab was stepped in it */
     bool carrying_out; /* zab's outputs are being carried out */
 
@@ -92,6 +93,7 @@ struct zk_replica {
     struct zk_shedding *shedding;
     struct zk_maintenance *maintenance;
     struct zk_surveys *surveys;
+    struct zk_traffic *traffic;
     /* members of an ensemble */
     struct zk_hold *hold;
     struct zk_syncs *syncs;

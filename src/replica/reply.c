@@ -11,6 +11,7 @@
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
 #include "replica/stats.h"
+#include "replica/traffic.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
 
@@ -25,6 +26,7 @@ size_t zk_reply_begin(zk_replica_t *replica, int32_t xid, int64_t zxid, int32_t 
     zk_put_u32(at + 4, (uint32_t)xid);
     zk_put_u64(at + 8, (uint64_t)zxid);
     zk_put_u32(at + 16, (uint32_t)err);
+    replica->reply_code = err;
     return mark;
 }
 
@@ -112,8 +114,8 @@ static void count_answer(zk_replica_t *replica, zk_replica_client_t *client, int
     count_client(client, latency_ms < INT32_MAX ? (int32_t)latency_ms : INT32_MAX);
 }
 
-void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
-                    int64_t zxid, zk_arrival_t received)
+void zk_reply_count_executed(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
+                             int64_t zxid, zk_arrival_t received)
 {
     if (type >= ZK_EXECUTED_FIRST && type <= ZK_EXECUTED_LAST)
         replica->stats.executed[type - ZK_EXECUTED_FIRST]++;
@@ -122,8 +124,18 @@ void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t 
     count_answer(replica, client, type, xid, zxid, received);
 }
 
+void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
+                    int64_t zxid, zk_arrival_t received)
+{
+    zk_traffic_count_reply(replica, client, type, received.us, zk_str(""));
+    zk_reply_count_executed(replica, client, type, xid, zxid, received);
+}
+
 void zk_reply_count_refused(zk_replica_t *replica, const zk_request_t *request, int64_t zxid)
 {
+    zk_str_t body = {(const char *)request->frame, request->kind == ZK_REQUEST_READ ? request->frame_bytes : 0};
+
+    zk_traffic_count_reply(replica, request->client, request->type, request->received.us, body);
     count_answer(replica, request->client, request->type, request->xid, zxid, request->received);
 }
 
@@ -196,6 +208,7 @@ static void end_reply(zk_replica_t *replica, zk_request_t *request, size_t mark)
 void zk_reply_write(zk_replica_t *replica, zk_request_t *request, const zk_txn_decoded_t *txn,
                     int32_t err)
 {
+    bool has_path = txn->header.type != ZK_OP_ERROR && txn->header.type != ZK_OP_CLOSE_SESSION;
     size_t mark;
 
     if (txn->header.type == ZK_OP_ERROR)
@@ -203,11 +216,13 @@ void zk_reply_write(zk_replica_t *replica, zk_request_t *request, const zk_txn_d
     mark = zk_reply_begin(replica, request->xid, txn->header.zxid, err);
     if (err == ZK_CODE_OK)
         put_record(replica, request->type, txn);
+    zk_traffic_count_write(replica, request, mark, err, has_path ? &txn->body.create.path : NULL);
     end_reply(replica, request, mark);
     if (txn->header.type == ZK_OP_ERROR)
-        zk_reply_count_refused(replica, request, txn->header.zxid);
+        count_answer(replica, request->client, request->type, request->xid, txn->header.zxid, request->received);
     else
-        zk_reply_count(replica, request->client, request->type, request->xid, txn->header.zxid, request->received);
+        zk_reply_count_executed(replica, request->client, request->type, request->xid, txn->header.zxid,
+                                request->received);
 }
 
 static void put_op(zk_buffer_t *bytes, const zk_op_result_t *result, bool wants_stat)
@@ -233,12 +248,16 @@ void zk_reply_multi(zk_replica_t *replica, zk_request_t *request, int64_t zxid,
 {
     zk_buffer_t *bytes = &replica->actions->bytes;
     size_t mark = zk_reply_begin(replica, request->xid, zxid, ZK_CODE_OK);
+    int32_t code = ZK_CODE_OK;
     int32_t i;
 
     ZK_ASSERT(request->frame_bytes == count);
-    for (i = 0; i < count; i++)
+    for (i = 0; i < count; i++) {
         put_op(bytes, &results[i], request->frame[i] != 0);
+        code = code == ZK_CODE_OK ? results[i].err : code;
+    }
     zk_multi_end_encode(bytes);
+    zk_traffic_count_write(replica, request, mark, code, NULL);
     end_reply(replica, request, mark);
-    zk_reply_count(replica, request->client, request->type, request->xid, zxid, request->received);
+    zk_reply_count_executed(replica, request->client, request->type, request->xid, zxid, request->received);
 }

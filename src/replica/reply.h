@@ -16,10 +16,13 @@ void zk_reply_count_bytes(zk_replica_t *replica, zk_replica_client_t *client, in
 /* Send a reply without a record. */
 void zk_reply_plain(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid, int64_t zxid,
                     int32_t err);
-/* Count CLIENT's request TYPE (XID, answered with ZXID), which came at RECEIVED, as answered now. */
+/* Count CLIENT's request TYPE (XID, answered with ZXID), which came at RECEIVED, as answered by the last reply. */
 void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
                     int64_t zxid, zk_arrival_t received);
-/* The same for REQUEST, which was refused and not executed.  A read that fails is executed. */
+/* The same without its traffic, which the caller counts with the path or bytes that it knows (traffic.h). */
+void zk_reply_count_executed(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
+                             int64_t zxid, zk_arrival_t received);
+/* The same as zk_reply_count for REQUEST, which was refused and not executed.  A read that fails is executed. */
 void zk_reply_count_refused(zk_replica_t *replica, const zk_request_t *request, int64_t zxid);
 
 /* Append STAT, 68 bytes. */

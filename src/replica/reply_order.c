@@ -26,6 +26,7 @@
 #include "replica/reply.h"
 #include "replica/surveys.h"
 #include "replica/throttle.h"
+#include "replica/traffic.h"
 
 struct zk_reply_order {
     zk_replica_client_t *backlog_first; /* clients with answers for the next step */
@@ -125,6 +126,8 @@ void zk_reply_order_free_request(zk_replica_t *replica, zk_request_t *request)
         zk_identities_release(request->identities);
     zk_free(request->frame);
     zk_blob_release(request->body);
+    if (request->path != NULL)
+        zk_blob_release(request->path);
     zk_audit_request_free(request->audit);
     zk_throttle_end(replica, request);
     replica->stats.outstanding--;
@@ -174,8 +177,8 @@ static void answer_done(zk_replica_t *replica, zk_replica_client_t *client,
 static void answer_read(zk_replica_t *replica, zk_replica_client_t *client,
                         const zk_request_t *request)
 {
-    zk_reader_t reader = zk_reader(request->frame == NULL ? (const uint8_t *)"" : request->frame,
-                                   (size_t)request->frame_bytes);
+    zk_str_t body = {request->frame == NULL ? "" : (const char *)request->frame, request->frame_bytes};
+    zk_reader_t reader = zk_reader(body.data, (size_t)request->frame_bytes);
     int64_t zxid = zk_replica_last_zxid(replica);
 
     if (zk_throttle_is_overdue(replica, request->type, request->received.ms)) {
@@ -183,7 +186,8 @@ static void answer_read(zk_replica_t *replica, zk_replica_client_t *client,
         zk_reply_plain(replica, client, request->xid, zxid, ZK_CODE_THROTTLED_OP);
         zk_reply_count_refused(replica, request, zxid);
     } else if (zk_replica_read_answer(replica, client, request->identities, request->xid, request->type, &reader)) {
-        zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
+        zk_traffic_count_reply(replica, client, request->type, request->received.us, body);
+        zk_reply_count_executed(replica, client, request->type, request->xid, zxid, request->received);
     }
 }
 

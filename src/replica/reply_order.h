@@ -38,6 +38,7 @@ typedef struct zk_request {
                                   * reference */
     uint8_t *frame;              /* READ, and slow ones: body after the header; multi: one byte per op */
     zk_blob_t *body;             /* WRITE: after the header, to submit it again; may be NULL */
+    zk_blob_t *path;             /* WRITE without `body`: for traffic.c; may be NULL */
     int32_t frame_bytes;
     int32_t bytes;        /* size of its frame and of a READ's expected answer, as throttle.c counts
                            * it */

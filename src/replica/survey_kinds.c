@@ -20,6 +20,7 @@ static const kind_row_t kinds[] = {
     [ZK_SURVEY_KICK] = {zk_kick_answer, zk_free, zk_kick_refused},
     [ZK_SURVEY_DU] = {zk_du_answer, zk_du_end, NULL},
     [ZK_SURVEY_LOCKS] = {zk_locks_answer, zk_locks_end, NULL},
+    [ZK_SURVEY_TOP] = {zk_top_answer, NULL, NULL},
 };
 
 static const kind_row_t *kind_of(const zk_survey_task_t *task)
@@ -95,8 +96,10 @@ void zk_survey_identity(const zk_identities_t *identities, zk_buffer_t *text)
 
         if (size == 0 || zk_str_equal_c(id.scheme, "ip"))
             continue;
-        zk_buffer_printf(text, "%s%.*s:", zk_buffer_size(text) > begin ? ", " : "", (int)id.scheme.length,
-                         id.scheme.data);
+        if (zk_buffer_size(text) > begin)
+            zk_buffer_append(text, ", ", 2);
+        zk_buffer_append(text, id.scheme.data, zk_str_size(id.scheme));
+        zk_buffer_append(text, ":", 1);
         zk_buffer_append(text, name.data, size < ZK_SURVEY_IDENTITY_BYTES_MAX ? size : ZK_SURVEY_IDENTITY_BYTES_MAX);
         if (zk_buffer_size(text) - begin > ZK_SURVEY_IDENTITY_BYTES_MAX) {
             size = zk_utf8_boundary((const char *)zk_buffer_bytes(text) + begin, ZK_SURVEY_IDENTITY_BYTES_MAX - 3);

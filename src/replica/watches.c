@@ -14,6 +14,7 @@
 #include "replica/hold.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
+#include "replica/traffic.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
 
@@ -73,6 +74,8 @@ static void fire(void *baton, uint32_t slot)
     zk_action_send(replica, client, firing->offset, firing->length);
     replica->stats.watch_fired[firing->event_type]++;
     replica->stats.watch_bytes += (int64_t)firing->length - ZK_FRAME_PREFIX_BYTES;
+    zk_traffic_count(replica, (zk_exchange_t){client, ZK_OP_NOTIFICATION, ZK_CODE_OK, firing->path,
+                                              (int64_t)firing->length - ZK_FRAME_PREFIX_BYTES, replica->mono_us});
 }
 
 void zk_replica_watch_changed(void *baton, int event_type, zk_str_t path, const zk_acl_list_t *acl,

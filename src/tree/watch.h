@@ -78,6 +78,18 @@ void zk_watch_visit_by_path(const zk_watch_table_t *table,
 void zk_watch_visit_all(const zk_watch_table_t *table,
                         void (*visit)(void *baton, uint32_t client, zk_str_t path, unsigned modes), void *baton);
 
+typedef struct zk_watch_sample {
+    uint32_t client;
+    zk_str_t path;
+    double weight;      /* how many pairs of client and path it stands for */
+    bool is_of_counted; /* the weights of its client's samples add up to exactly that client's pairs */
+} zk_watch_sample_t;
+
+/* Visit up to MOST pairs of client and path as a random sample of all, a client's one after the other.  The time
+ * depends on MOST and on the number of clients. */
+void zk_watch_sample(const zk_watch_table_t *table, uint32_t most,
+                     void (*visit)(void *baton, const zk_watch_sample_t *sample), void *baton);
+
 /* Where a listing of data-table watches is that is made in steps, between which the table may change; {0} at
  * first. */
 typedef struct zk_watch_place {

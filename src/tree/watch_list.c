@@ -69,6 +69,36 @@ void zk_watch_visit_by_path(const zk_watch_table_t *table,
     }
 }
 
+/* A client's records are in the order of a salted hash, so the first ones are as good as any. */
+void zk_watch_sample(const zk_watch_table_t *table, uint32_t most,
+                     void (*visit)(void *baton, const zk_watch_sample_t *sample), void *baton)
+{
+    uint32_t stride = (uint32_t)(zk_watch_count(table) / most) + 1;
+    uint32_t passed = 0; /* records of clients that have less than a stride */
+    uint32_t cursor = 0;
+    zk_map64_entry_t *entry;
+
+    while ((entry = zk_map64_next(&table->clients, &cursor)) != NULL) {
+        const client_t *client = entry->value;
+        zk_watch_sample_t sample = {.client = client->number, .is_of_counted = client->count >= stride};
+        uint32_t count = client->count / stride;
+        uint32_t place = 0;
+
+        if (sample.is_of_counted) {
+            sample.weight = (double)client->count / count;
+        } else {
+            passed += client->count;
+            count = passed / stride;
+            passed %= stride;
+            sample.weight = stride;
+        }
+        for (; count > 0; count--) {
+            sample.path = text_of(path_at(table, path_of(record_at(table, zk_watch_next_record(client, &place)))));
+            visit(baton, &sample);
+        }
+    }
+}
+
 void zk_watch_visit_all(const zk_watch_table_t *table,
                         void (*visit)(void *baton, uint32_t client, zk_str_t path, unsigned modes), void *baton)
 {

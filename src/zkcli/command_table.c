@@ -398,6 +398,20 @@ const zk_cli_command_t zk_cli_commands[] = {
              .arguments = "PATH",
              .purpose = "wait until this server has every change that was committed before",
              .examples = "sync /\n")},
+    {COMMAND(top, SURVEY, "top",
+             .usage = "[--sort measure] [-n rows] [--once|--every seconds] [--json] [table]",
+             .arguments = "[TABLE]",
+             .purpose = "print the busiest clients, addresses, identities and paths, and the slowest requests",
+             .details = "Figures are for all servers and the last 10 seconds. TABLE is clients, addresses, identities, "
+                        "paths or slowest. A terminal is painted again every 2 seconds, until Ctrl+C. " RIGHTS,
+             OPTIONS(VALUE("--sort", "requests|bytes|errors|events|watches", "what comes first; requests by default"),
+                     VALUE("-n", "ROWS", "print so many rows of each table, 10 by default"),
+                     FLAG("--once", "print once, also at a terminal"),
+                     VALUE("--every", "SECONDS", "print again so often, also into a pipe or file"),
+                     FLAG("--json", "print one JSON object each time")),
+             .examples = "top\n"
+                         "top --once --sort errors -n 5 paths\n"
+                         "top --every 10 --json\n")},
     {COMMAND(tree, OURS, "tree",
              .usage = "[-d depth] [-s] [path]",
              .arguments = "[PATH]",

@@ -86,6 +86,14 @@ void zk_shell_flush(zk_shell_t *shell)
     write_out(shell, &shell->err, stderr);
 }
 
+void zk_shell_repaint(zk_shell_t *shell)
+{
+    zk_cli_send_control(stdout, "\x1b[H\x1b[J\x1b[?7l"); /* home, erase, do not wrap */
+    zk_shell_flush(shell);
+    zk_cli_send_control(stdout, "\x1b[?7h");
+    fflush(stdout);
+}
+
 /* ---- colours ---- */
 
 void zk_cli_output_init(zk_shell_t *shell, bool no_colour)

@@ -51,6 +51,9 @@ void zk_cli_output_free(zk_shell_t *shell);
 /* Write the content of OUT to standard output, then that of ERR to standard error. */
 void zk_shell_flush(zk_shell_t *shell);
 
+/* The same, in place of what the terminal shows; for one that takes escape sequences.  Long lines are cut. */
+void zk_shell_repaint(zk_shell_t *shell);
+
 /* Text appended to shell->out from now on has COLOUR, if colours are used. */
 void zk_cli_set_colour(zk_shell_t *shell, zk_cli_colour_t colour);
 

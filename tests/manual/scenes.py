@@ -131,7 +131,7 @@ def readme(reader, box):
     box.run('PATH=/usr/bin:/bin')
 
 
-@scene('admin-http.md', 'metrics.md', 'incidents.md')
+@scene('admin-http.md', 'metrics.md', 'incidents.md', 'top.md')
 def with_a_server(reader, box):
     standalone(box)
     box.repeat('curl -f localhost:8080/readyz')

@@ -134,6 +134,7 @@ def incidents(person):
     yield survey(2, w.i64(1) + w.boolean(True)) is not None
     yield has(survey(3, w.ustr('/vault') + w.i32(0) + w.i32(1000)))
     yield survey(4, w.ustr('/vault')) is not None
+    yield survey(5, w.i32(0) + w.i32(100)) is not None
 
 
 def shed(person):

@@ -12,6 +12,7 @@ extern const zk_test_suite_t suite_backups, suite_changes, suite_held_frames, su
 extern const zk_test_suite_t suite_maintenance, suite_maintenance_members, suite_shedding;
 extern const zk_test_suite_t suite_rate_limits, suite_shares;
 extern const zk_test_suite_t suite_surveys, suite_survey_du;
+extern const zk_test_suite_t suite_samples, suite_survey_top;
 
 int main(int argc, const char *const *argv)
 {
@@ -48,6 +49,7 @@ int main(int argc, const char *const *argv)
                                                     &suite_regressions,
                                                     &suite_reply_order,
                                                     &suite_roles,
+                                                    &suite_samples,
                                                     &suite_sessions,
                                                     &suite_shares,
                                                     &suite_snapshot_transfer,
@@ -57,6 +59,7 @@ int main(int argc, const char *const *argv)
                                                     &suite_audit_requests,
                                                     &suite_throttle_connections,
                                                     &suite_throttle_queue,
+                                                    &suite_survey_top,
                                                     &suite_watches,
                                                     NULL};
 
