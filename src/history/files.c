@@ -129,6 +129,7 @@ apr_status_t zk_history_open(zk_history_t **history, const char *const *dirs, si
     *history = NULL;
     made->pool = pool;
     made->folders = "";
+    made->dirs = apr_pcalloc(pool, (count + 1) * sizeof(*made->dirs));
     for (i = 0; i < count; i++) {
         const char *dir = dirs[i] != NULL ? files_dir(dirs[i], pool) : NULL;
         apr_finfo_t info;
@@ -143,6 +144,7 @@ apr_status_t zk_history_open(zk_history_t **history, const char *const *dirs, si
             return zk_note(note, rv, "cannot look into '%s'", dir);
         if (!is_new(seen, &info))
             continue;
+        made->dirs[made->dirs_count++] = dir;
         made->folders =
             apr_pstrcat(pool, made->folders, *made->folders == '\0' ? "'" : ", '", dir, "'", NULL);
         rv = add_folder(logs, snapshots, all, dir, pool, note);

@@ -23,6 +23,8 @@
  * have written it. */
 #define ZK_HISTORY_RECORD_BYTES_MAX ((int64_t)1 << 30)
 
+struct zk_tree;
+
 typedef struct zk_history_file {
     const char *path;
     int64_t zxid;      /* in the name: of a log's first record, of a snapshot's state */
@@ -41,12 +43,17 @@ typedef struct zk_history {
     const zk_history_file_t *snapshots; /* the same order */
     size_t snapshots_count;
     zk_snapshot_list_t all_beside; /* of all folders together */
+    const char **dirs;             /* in which the files were looked for */
+    size_t dirs_count;
     int64_t epoch;       /* the highest one in the folders' epoch files; 0 without any */
     const char *folders; /* their names for messages, "'a', 'b'" */
     const char *unread;  /* set by the caller: why files that belong to it are not read, or NULL */
     const char *older;   /* set by the caller: other folders that may have earlier files, or NULL */
     zk_history_progress_fn_t *progress; /* NULL, or set by the caller */
     void *progress_baton;
+    /* NULL, or set by the caller: asked with that baton for each znode and record from which TREE is built.  Once it
+     * has said no, it has to go on so; the building then fails. */
+    bool (*may_go_on)(void *baton, const struct zk_tree *tree);
     apr_pool_t *pool;
 } zk_history_t;
 

@@ -52,6 +52,11 @@ bool zk_past_covers(const zk_past_t *past, zk_str_t path)
     return zk_path_is_within(path, past->top);
 }
 
+static bool may_go_on(const zk_past_t *past, const zk_history_t *history)
+{
+    return history->may_go_on == NULL || history->may_go_on(history->progress_baton, past->tree);
+}
+
 /* ---- snapshots ---- */
 
 typedef struct loading {
@@ -104,6 +109,8 @@ static apr_status_t on_node(void *baton, zk_str_t path, zk_str_t data, int64_t a
     int64_t newest = stat->mzxid > stat->pzxid ? stat->mzxid : stat->pzxid;
 
     expect_znodes(loading);
+    if (!may_go_on(past, loading->history))
+        return APR_EINTR;
     if (++loading->znodes % ZK_HISTORY_PROGRESS_EVERY == 0 && loading->history->progress != NULL)
         loading->history->progress(loading->history->progress_baton, loading->znodes, -1, 0);
     if (newest > past->settled && !is_config(path))
@@ -193,13 +200,13 @@ static void look_at_last(zk_past_t *past, const zk_history_t *history, apr_pool_
 static apr_status_t replay(zk_past_t *past, const zk_history_t *history, int64_t zxid,
                            apr_pool_t *pool, zk_note_t *note)
 {
-    const zk_txnlog_item_t *item;
+    const zk_txnlog_item_t *item = NULL;
     zk_history_reader_t *reader;
     apr_status_t rv = APR_SUCCESS;
 
     zk_history_reader_open(&reader, history, past->zxid, false, pool);
     while (past->zxid < zxid) {
-        rv = zk_history_next(reader, &item, note);
+        rv = may_go_on(past, history) ? zk_history_next(reader, &item, note) : APR_EINTR;
         if (rv != APR_SUCCESS || item == NULL || item->zxid > zxid)
             break;
         zk_past_apply(past, &item->txn, NULL, NULL);

@@ -3,7 +3,7 @@
  *
  * The subtree comes from logs and snapshots; the ensemble is changed by a client's ordinary writes.
  * What would change is shown first, and at a terminal nothing is written without a yes. */
-#include "zktool/restore_subtree.h"
+#include "zktool/tool.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -13,12 +13,13 @@
 #include "base/plat.h"
 #include "cli/connect.h"
 #include "cli/prompt.h"
+#include "client/client.h"
 #include "history/past.h"
+#include "history/subtree.h"
 #include "zktool/at.h"
 #include "zktool/history_files.h"
-#include "zktool/tool.h"
 
-enum { LINES_MAX = 50 };
+enum { LINES_MAX = 50, STEP_MS = 1000 };
 
 typedef struct words {
     const char *at, *path, *into;
@@ -56,8 +57,7 @@ static void show(const zk_tool_t *tool, zk_subtree_t *put, bool is_short)
     for (i = 0; i < put->count; i++) {
         const zk_subtree_item_t *item = &put->items[i];
 
-        if (!item->is_missing && !item->has_other_data && !item->has_other_acl &&
-            item->skipped_numbers == 0)
+        if (!zk_subtree_differs(item))
             continue;
         if (!is_short || shown < LINES_MAX)
             show_item(tool, put, item);
@@ -79,6 +79,15 @@ static void show(const zk_tool_t *tool, zk_subtree_t *put, bool is_short)
                 put->low_counters, ZK_SUBTREE_NUMBERS_MAX);
 }
 
+static const char *help_for(const zk_subtree_t *put)
+{
+    if (zk_subtree_was_overtaken(put))
+        return ": a client changed it meanwhile; the same command compares again";
+    if (put->refusal == ZK_CODE_NO_AUTH)
+        return ": credentials that may write there are needed, or the superuser's; see --auth";
+    return "";
+}
+
 static int write_all(const zk_tool_t *tool, zk_subtree_t *put)
 {
     int64_t transactions = 0;
@@ -89,7 +98,7 @@ static int write_all(const zk_tool_t *tool, zk_subtree_t *put)
                 transactions == 1 ? "" : "s");
         return ZK_TOOL_OK;
     }
-    fprintf(tool->err, "%s\n", note.text);
+    fprintf(tool->err, "%s%s\n", note.text, help_for(put));
     if (transactions == 0)
         fputs("nothing was changed\n", tool->err);
     else
@@ -101,6 +110,18 @@ static int write_all(const zk_tool_t *tool, zk_subtree_t *put)
 
 /* ---- the command ---- */
 
+static void submit(void *client, int32_t opcode, zk_str_t body, zk_subtree_done_fn_t *done, void *baton)
+{
+    const zk_client_request_t request = {.opcode = opcode, .raw = body};
+
+    zk_client_submit(client, &request, done, baton);
+}
+
+static void step(void *client)
+{
+    zk_client_step(client, STEP_MS);
+}
+
 static int put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t *past,
                     zk_client_t *client)
 {
@@ -108,7 +129,8 @@ static int put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t
     zk_subtree_t put;
     int code = ZK_TOOL_OK;
 
-    if (zk_subtree_compare(&put, past->tree, zk_str(words->path), client, &note) != APR_SUCCESS) {
+    if (zk_subtree_list(&put, past->tree, zk_str(words->path), &note) != APR_SUCCESS ||
+        zk_subtree_compare(&put, (zk_subtree_session_t){submit, step, client}, &note) != APR_SUCCESS) {
         code = zk_tool_report(tool, &note);
     } else if (put.missing + put.other_data + put.other_acl + put.raised == 0) {
         fprintf(tool->out, "'%s' is as it was\n", words->path);

@@ -1,0 +1,359 @@
+/* subtree_compare.c -- finds what differs between a subtree as it was and the running ensemble.
+ *
+ * Data and ACL of each znode are asked for, many at a time.  Ephemeral znodes are left out: the
+ * sessions that they belonged to are over. */
+#include "history/subtree.h"
+
+#include <string.h>
+
+#include <apr_lib.h>
+
+#include "base/arena.h"
+#include "tree/path.h"
+#include "wire/code.h"
+#include "wire/codec.h"
+#include "wire/opcode.h"
+
+enum { UNDER_WAY_MAX = 1000, SEQUENCE_DIGITS = 10 };
+
+/* The questions that are under way. */
+typedef struct compare {
+    zk_subtree_t *put;
+    int under_way;
+    int32_t code; /* of the first failure */
+    size_t failed;
+    zk_arena_t *arena;
+} compare_t;
+
+typedef struct question {
+    compare_t *compare;
+    size_t item;
+} question_t;
+
+/* ---- the list ---- */
+
+static bool is_ephemeral(const zk_znode_t *znode)
+{
+    return zk_owner_kind(zk_znode_owner(znode), false, NULL) == ZK_ZNODE_EPHEMERAL;
+}
+
+static void add(zk_subtree_t *put, size_t *capacity, const zk_znode_t *znode, bool is_above)
+{
+    if (put->count == *capacity) {
+        *capacity = *capacity == 0 ? 64 : *capacity * 2;
+        put->items = zk_realloc(put->items, *capacity * sizeof(*put->items));
+    }
+    put->items[put->count++] = (zk_subtree_item_t){.znode = znode, .is_above = is_above};
+}
+
+/* The znode after ZNODE in preorder, without those below it if IS_DONE; NULL after TOP. */
+static const zk_znode_t *next_of(const zk_znode_t *znode, const zk_znode_t *top, bool is_done)
+{
+    const zk_znode_t *child = is_done ? NULL : zk_znode_first_child(znode);
+
+    if (child != NULL)
+        return child;
+    while (znode != top && zk_znode_next_sibling(znode) == NULL)
+        znode = zk_znode_parent(znode);
+    return znode == top ? NULL : zk_znode_next_sibling(znode);
+}
+
+static bool is_system(const zk_znode_t *znode)
+{
+    const zk_znode_t *parent = zk_znode_parent(znode);
+
+    return parent != NULL && zk_znode_parent(parent) == NULL &&
+           zk_str_equal_c(zk_znode_name(znode), "zookeeper");
+}
+
+static void list(zk_subtree_t *put, const zk_znode_t *top)
+{
+    const zk_znode_t *znode;
+    size_t capacity = 0;
+    size_t i;
+
+    for (znode = zk_znode_parent(top); znode != NULL; znode = zk_znode_parent(znode))
+        add(put, &capacity, znode, true);
+    for (i = 0; i < put->count / 2; i++) { /* the root first */
+        zk_subtree_item_t item = put->items[i];
+
+        put->items[i] = put->items[put->count - 1 - i];
+        put->items[put->count - 1 - i] = item;
+    }
+    for (znode = top; znode != NULL; znode = next_of(znode, top, is_system(znode))) {
+        if (is_ephemeral(znode))
+            put->ephemerals++;
+        else if (!is_system(znode))
+            add(put, &capacity, znode, false);
+    }
+}
+
+/* ---- answers ---- */
+
+static void failed(const question_t *question, int32_t code)
+{
+    compare_t *compare = question->compare;
+
+    if (compare->code != ZK_CODE_OK)
+        return;
+    compare->code = code;
+    compare->failed = question->item;
+}
+
+static void on_data(void *baton, int32_t code, zk_str_t body)
+{
+    question_t *question = baton;
+    compare_t *compare = question->compare;
+    zk_subtree_item_t *item = &compare->put->items[question->item];
+    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
+    zk_get_data_response_t answer;
+
+    compare->under_way--;
+    zk_arena_reset(compare->arena);
+    if (code == ZK_CODE_NO_NODE) {
+        item->is_missing = true;
+    } else if (code != ZK_CODE_OK) {
+        failed(question, code);
+    } else if (!zk_record_decode(&zk_record_get_data_response, &answer, &reader, compare->arena)) {
+        failed(question, ZK_CODE_MARSHALLING_ERROR);
+    } else {
+        item->has_other_data =
+            !item->is_above && !zk_str_equal(answer.data, zk_znode_data(item->znode));
+        item->is_ephemeral_now = zk_owner_kind(answer.stat.ephemeral_owner, false, NULL) == ZK_ZNODE_EPHEMERAL;
+        item->version = answer.stat.version;
+        item->mzxid = answer.stat.mzxid;
+        /* Clients see twice the number of creations, less the present children. */
+        item->counter = (answer.stat.cversion + answer.stat.num_children) / 2;
+    }
+    zk_free(question);
+}
+
+/* A server shows the hash of a password as "x" to those who may not administer the znode. */
+static bool is_same_id(const zk_id_t *was, const zk_id_t *is)
+{
+    size_t known = zk_str_size(is->id) - 1;
+
+    if (!zk_str_equal(was->scheme, is->scheme))
+        return false;
+    if (zk_str_equal(was->id, is->id))
+        return true;
+    return zk_str_equal_c(is->scheme, "digest") && zk_str_size(is->id) > 2 &&
+           memcmp(is->id.data + known - 1, ":x", 2) == 0 && zk_str_size(was->id) > known &&
+           memcmp(was->id.data, is->id.data, known) == 0;
+}
+
+static bool is_same_acl(const zk_acl_vector_t *was, const zk_acl_vector_t *is)
+{
+    int32_t i;
+
+    if (was->count != is->count)
+        return false;
+    for (i = 0; i < was->count; i++)
+        if (was->items[i].perms != is->items[i].perms ||
+            !is_same_id(&was->items[i].id, &is->items[i].id))
+            return false;
+    return true;
+}
+
+int32_t zk_subtree_perms(const zk_acl_vector_t *acl)
+{
+    int32_t perms = 0;
+    int32_t i;
+
+    for (i = 0; i < acl->count; i++)
+        perms |= acl->items[i].perms;
+    return perms;
+}
+
+static void on_acl(void *baton, int32_t code, zk_str_t body)
+{
+    question_t *question = baton;
+    compare_t *compare = question->compare;
+    zk_subtree_item_t *item = &compare->put->items[question->item];
+    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
+    zk_get_acl_response_t answer;
+
+    compare->under_way--;
+    zk_arena_reset(compare->arena);
+    if (code != ZK_CODE_OK) {
+        if (code != ZK_CODE_NO_NODE)
+            failed(question, code);
+    } else if (!zk_record_decode(&zk_record_get_acl_response, &answer, &reader, compare->arena)) {
+        failed(question, ZK_CODE_MARSHALLING_ERROR);
+    } else {
+        item->has_other_acl = !is_same_acl(&zk_znode_acl(item->znode)->acl, &answer.acl);
+        item->perms = zk_subtree_perms(&answer.acl);
+        item->aversion = answer.stat.aversion;
+    }
+    zk_free(question);
+}
+
+void zk_subtree_submit(zk_subtree_t *put, int32_t opcode, const zk_record_desc_t *desc, const void *record,
+                       zk_subtree_done_fn_t *done, void *baton)
+{
+    zk_buffer_t *body = &put->request;
+
+    zk_buffer_clear(body);
+    zk_record_encode(desc, record, body);
+    put->session.submit(put->session.owner, opcode, zk_str_n((const char *)zk_buffer_bytes(body), zk_buffer_size(body)),
+                        done, baton);
+}
+
+static void ask(compare_t *compare, size_t i, int32_t opcode, const zk_record_desc_t *desc,
+                const void *record, zk_subtree_done_fn_t *done)
+{
+    question_t *question = zk_malloc(sizeof(*question));
+
+    *question = (question_t){compare, i};
+    compare->under_way++;
+    zk_subtree_submit(compare->put, opcode, desc, record, done, question);
+}
+
+static void ask_all(compare_t *compare)
+{
+    zk_subtree_t *put = compare->put;
+    size_t i;
+
+    for (i = 0; i < put->count && compare->code == ZK_CODE_OK; i++) {
+        zk_str_t path = zk_str(zk_subtree_path(put, &put->items[i]));
+        const zk_get_data_request_t data = {path, false};
+        const zk_get_acl_request_t acl = {path};
+
+        ask(compare, i, ZK_OP_GET_DATA, &zk_record_get_data_request, &data, on_data);
+        if (!put->items[i].is_above)
+            ask(compare, i, ZK_OP_GET_ACL, &zk_record_get_acl_request, &acl, on_acl);
+        while (compare->under_way >= UNDER_WAY_MAX)
+            put->session.step(put->session.owner);
+    }
+    while (compare->under_way > 0)
+        put->session.step(put->session.owner);
+}
+
+/* ---- the sum ---- */
+
+/* Items are in preorder, so the parent of each is the item before it, or an ancestor of that. */
+static void count_created(zk_subtree_t *put)
+{
+    size_t i;
+
+    for (i = 1; i < put->count; i++) {
+        size_t parent = i - 1;
+
+        while (parent > 0 && put->items[parent].znode != zk_znode_parent(put->items[i].znode))
+            parent = put->items[parent].parent;
+        put->items[i].parent = parent;
+        put->items[parent].created_children += put->items[i].is_missing;
+    }
+}
+
+static bool is_sequential(zk_str_t name)
+{
+    int32_t digits = 0;
+
+    while (digits < name.length && apr_isdigit(name.data[name.length - 1 - digits]))
+        digits++;
+    return digits >= SEQUENCE_DIGITS;
+}
+
+zk_str_t zk_subtree_scope(zk_str_t top)
+{
+    zk_str_t scope = top;
+    zk_str_t path;
+
+    for (path = top; path.length > 1; path = zk_path_parent(path))
+        if (is_sequential(path))
+            scope = zk_path_parent(path);
+    return scope.length > 0 ? scope : zk_str("/");
+}
+
+/* An ancestor keeps its counter, unless a sequential child comes back: the counter would reach that name, and stay
+ * there. */
+static bool keeps_counter(const zk_subtree_t *put, size_t i)
+{
+    const zk_subtree_item_t *item = &put->items[i];
+
+    return item->is_above && (item->created_children == 0 || !is_sequential(zk_znode_name(put->items[i + 1].znode)));
+}
+
+static void sum(zk_subtree_t *put)
+{
+    size_t i;
+
+    count_created(put);
+    for (i = 0; i < put->count; i++) {
+        zk_subtree_item_t *item = &put->items[i];
+        zk_stat_persisted_t stat;
+        int64_t lacking;
+
+        put->missing += item->is_missing;
+        put->other_data += item->has_other_data;
+        put->other_acl += item->has_other_acl;
+        if (keeps_counter(put, i))
+            continue;
+        zk_znode_stat_persisted(item->znode, &stat);
+        lacking = (int64_t)stat.cversion - item->counter - item->created_children;
+        if (lacking > ZK_SUBTREE_NUMBERS_MAX) {
+            put->low_counters++;
+        } else if (lacking > 0) {
+            item->skipped_numbers = (int32_t)lacking;
+            put->raised++;
+        }
+    }
+}
+
+/* What is written to an ephemeral znode would go with its session. */
+static apr_status_t refuse_ephemerals(zk_subtree_t *put, zk_note_t *note)
+{
+    size_t i;
+
+    for (i = 0; i < put->count; i++)
+        if (put->items[i].is_ephemeral_now)
+            return zk_note(note, APR_EGENERAL,
+                           "'%s' is an ephemeral znode now, unlike then: delete it, or wait until its session ends",
+                           zk_subtree_path(put, &put->items[i]));
+    return APR_SUCCESS;
+}
+
+apr_status_t zk_subtree_list(zk_subtree_t *put, const zk_tree_t *tree, zk_str_t top, zk_note_t *note)
+{
+    const zk_znode_t *znode = zk_tree_find(tree, top);
+
+    *put = (zk_subtree_t){.path = ZK_BUFFER_INIT, .request = ZK_BUFFER_INIT};
+    if (znode == NULL)
+        return zk_note(note, ZK_E_NOT_FOUND, "there was no znode '%.*s' at that time",
+                       (int)zk_str_size(top), top.data);
+    list(put, znode);
+    return APR_SUCCESS;
+}
+
+apr_status_t zk_subtree_compare(zk_subtree_t *put, zk_subtree_session_t session, zk_note_t *note)
+{
+    compare_t compare = {.put = put};
+
+    put->session = session;
+    compare.arena = zk_arena_create();
+    ask_all(&compare);
+    zk_arena_destroy(compare.arena);
+    put->refusal = compare.code;
+    if (compare.code != ZK_CODE_OK)
+        return zk_note(note, APR_EGENERAL, "cannot read '%s': %s",
+                       zk_subtree_path(put, &put->items[compare.failed]), zk_code_text(compare.code));
+    sum(put);
+    return refuse_ephemerals(put, note);
+}
+
+const char *zk_subtree_path(zk_subtree_t *put, const zk_subtree_item_t *item)
+{
+    zk_buffer_clear(&put->path);
+    zk_znode_path(item->znode, &put->path);
+    zk_buffer_append(&put->path, "", 1);
+    return (const char *)zk_buffer_bytes(&put->path);
+}
+
+void zk_subtree_free(zk_subtree_t *put)
+{
+    zk_free(put->items);
+    zk_buffer_free(&put->path);
+    zk_buffer_free(&put->request);
+    *put = (zk_subtree_t){.items = NULL};
+}

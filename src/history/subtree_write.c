@@ -1,0 +1,339 @@
+/* subtree_write.c -- writes the differences of a subtree, in as few transactions as possible.
+ *
+ * Operations are collected in multi requests: what fits into one is restored as a whole or not at
+ * all.  Existing znodes are changed only if they still have the version that was compared, so
+ * nothing that a client wrote meanwhile is lost.  ACLs of existing znodes follow one by one, because
+ * a multi cannot change them; the right to do so is checked before the first write.
+ *
+ * If no entry of an ACL grants a permission that the writes need, such as CREATE, the entries with ADMIN get it until
+ * all is written.  They could grant it to themselves anyway.
+ *
+ * The number of the next sequential znode is that of the children ever created.  Where it would be
+ * lower than it was, a child is created and deleted as often as necessary, in the transaction that
+ * creates the parent as far as there is room. */
+#include "history/subtree.h"
+
+#include <string.h>
+
+#include "wire/code.h"
+#include "wire/codec.h"
+#include "wire/multi.h"
+#include "wire/opcode.h"
+
+/* The default of jute.maxbuffer is 1 MB; the transaction is a little longer than the request. */
+#define MULTI_BYTES_MAX ((size_t)700 << 10)
+#define COUNTER_CHILD "zktool-counter"
+
+enum { IMPOSSIBLE_VERSION = -2 };
+
+typedef struct writer {
+    zk_subtree_t *put;
+    zk_buffer_t body;
+    zk_buffer_t owners; /* index of the item of each operation in BODY, a size_t */
+    zk_buffer_t child;  /* path of the child that uses up numbers */
+    zk_buffer_t acl;    /* entries of the last interim ACL */
+    int64_t transactions;
+} writer_t;
+
+typedef struct answer {
+    bool has_arrived;
+    int32_t code;
+    int32_t failed_code; /* of the operation that made a multi fail */
+    size_t failed;       /* its index */
+} answer_t;
+
+/* ---- requests ---- */
+
+/* Find the operation that made a multi fail: the others have RuntimeInconsistency or Ok. */
+static void find_failure(answer_t *answer, zk_str_t body)
+{
+    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
+    zk_multi_header_t header;
+    size_t i;
+
+    for (i = 0; zk_record_decode(&zk_record_multi_header, &header, &reader, NULL) && !header.done;
+         i++) {
+        (void)zk_read_int(&reader); /* the code again */
+        if (header.err == ZK_CODE_OK || header.err == ZK_CODE_RUNTIME_INCONSISTENCY)
+            continue;
+        answer->failed_code = header.err;
+        answer->failed = i;
+        return;
+    }
+}
+
+static void on_answer(void *baton, int32_t code, zk_str_t body)
+{
+    answer_t *answer = baton;
+
+    answer->has_arrived = true;
+    answer->code = code;
+    if (code == ZK_CODE_OK && zk_str_size(body) >= 4 &&
+        zk_get_u32((const uint8_t *)body.data) == UINT32_MAX) /* an error comes first */
+        find_failure(answer, body);
+}
+
+/* Wait for ANSWER; returns its code, or that of the operation that failed. */
+static int32_t await(writer_t *writer, const answer_t *answer)
+{
+    while (!answer->has_arrived)
+        writer->put->session.step(writer->put->session.owner);
+    return answer->code != ZK_CODE_OK ? answer->code : answer->failed_code;
+}
+
+static apr_status_t explain(writer_t *writer, const zk_subtree_item_t *item, int32_t code, zk_note_t *note)
+{
+    writer->put->refusal = code;
+    return zk_note(note, APR_EGENERAL, "cannot write '%s': %s", zk_subtree_path(writer->put, item), zk_code_text(code));
+}
+
+bool zk_subtree_was_overtaken(const zk_subtree_t *put)
+{
+    return put->refusal == ZK_CODE_NODE_EXISTS || put->refusal == ZK_CODE_BAD_VERSION ||
+           put->refusal == ZK_CODE_NO_NODE;
+}
+
+/* Send the operations collected so far. */
+static apr_status_t flush(writer_t *writer, zk_note_t *note)
+{
+    const zk_subtree_session_t *session = &writer->put->session;
+    answer_t answer = {.code = ZK_CODE_OK};
+    size_t owner;
+    int32_t code;
+
+    if (zk_buffer_size(&writer->body) == 0)
+        return APR_SUCCESS;
+    zk_multi_end_encode(&writer->body);
+    session->submit(session->owner, ZK_OP_MULTI,
+                    zk_str_n((const char *)zk_buffer_bytes(&writer->body), zk_buffer_size(&writer->body)), on_answer,
+                    &answer);
+    code = await(writer, &answer);
+    memcpy(&owner, zk_buffer_bytes(&writer->owners) + answer.failed * sizeof(owner), sizeof(owner));
+    zk_buffer_clear(&writer->body);
+    zk_buffer_clear(&writer->owners);
+    if (code != ZK_CODE_OK)
+        return explain(writer, &writer->put->items[owner], code, note);
+    writer->transactions++;
+    return APR_SUCCESS;
+}
+
+/* Add an operation of ITEM that takes about SIZE bytes more than usual. */
+static apr_status_t add(writer_t *writer, size_t item, int32_t type, const zk_record_desc_t *desc,
+                        const void *record, size_t size, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+
+    if (zk_buffer_size(&writer->body) + size > MULTI_BYTES_MAX)
+        rv = flush(writer, note);
+    zk_buffer_append(&writer->owners, &item, sizeof(item));
+    zk_multi_header_encode(&writer->body, type, false, -1);
+    zk_record_encode(desc, record, &writer->body);
+    return rv;
+}
+
+/* ---- ACLs ---- */
+
+static const zk_acl_vector_t *old_acl(const zk_subtree_item_t *item)
+{
+    return &zk_znode_acl(item->znode)->acl;
+}
+
+/* What the writes need on the znode of ITEM. */
+static int32_t needed_perms(const zk_subtree_item_t *item)
+{
+    return (item->created_children > 0 ? ZK_PERM_CREATE : 0) |
+           (item->skipped_numbers > 0 ? ZK_PERM_CREATE | ZK_PERM_DELETE : 0) |
+           (item->has_other_data ? ZK_PERM_WRITE : 0);
+}
+
+/* Is an interim ACL both necessary and possible? */
+static bool needs_interim_acl(const zk_subtree_item_t *item)
+{
+    int32_t old = zk_subtree_perms(old_acl(item));
+    int32_t needed = needed_perms(item);
+
+    if (item->is_above && !item->is_missing)
+        return false;
+    return (needed & ~(item->is_missing ? old : item->perms)) != 0 &&
+           ((needed & ~old) == 0 || (old & ZK_PERM_ADMIN) != 0);
+}
+
+/* What the interim ACL of ITEM has to add to the old one; 0 without one. */
+static int32_t added_perms(const zk_subtree_item_t *item)
+{
+    return needs_interim_acl(item) ? needed_perms(item) & ~zk_subtree_perms(old_acl(item)) : 0;
+}
+
+/* The old ACL of ITEM with what an interim one adds, until the next call. */
+static zk_acl_vector_t interim_acl(writer_t *writer, const zk_subtree_item_t *item)
+{
+    zk_acl_vector_t acl = *old_acl(item);
+    size_t size = (size_t)acl.count * sizeof(*acl.items);
+    int32_t added = added_perms(item);
+    int32_t i;
+
+    if (added == 0)
+        return acl;
+    zk_buffer_clear(&writer->acl);
+    acl.items = memcpy(zk_buffer_extend(&writer->acl, size), acl.items, size);
+    for (i = 0; i < acl.count; i++)
+        if ((acl.items[i].perms & ZK_PERM_ADMIN) != 0)
+            acl.items[i].perms |= added;
+    return acl;
+}
+
+static int32_t call_set_acl(writer_t *writer, const zk_subtree_item_t *item, zk_acl_vector_t acl, int32_t version)
+{
+    const zk_set_acl_request_t record = {zk_str(zk_subtree_path(writer->put, item)), acl, version};
+    answer_t answer = {.code = ZK_CODE_OK};
+
+    zk_subtree_submit(writer->put, ZK_OP_SET_ACL, &zk_record_set_acl_request, &record, on_answer, &answer);
+    return await(writer, &answer);
+}
+
+static apr_status_t set_acl(writer_t *writer, zk_subtree_item_t *item, zk_acl_vector_t acl, zk_note_t *note)
+{
+    int32_t code = call_set_acl(writer, item, acl, item->aversion);
+
+    if (code != ZK_CODE_OK)
+        return explain(writer, item, code, note);
+    item->aversion++;
+    writer->transactions++;
+    return APR_SUCCESS;
+}
+
+/* May all ACLs that exist be changed?  Servers check the right before the version. */
+static apr_status_t check_acl_rights(writer_t *writer, zk_note_t *note)
+{
+    size_t i;
+
+    for (i = 0; i < writer->put->count; i++) {
+        const zk_subtree_item_t *item = &writer->put->items[i];
+        int32_t code;
+
+        if (item->is_missing || !(item->has_other_acl || needs_interim_acl(item)))
+            continue;
+        code = call_set_acl(writer, item, *old_acl(item), IMPOSSIBLE_VERSION);
+        if (code != ZK_CODE_BAD_VERSION)
+            return explain(writer, item, code, note);
+    }
+    return APR_SUCCESS;
+}
+
+/* Give an interim ACL to the znodes that exist and need one. */
+static apr_status_t set_interim_acls(writer_t *writer, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+    size_t i;
+
+    for (i = 0; i < writer->put->count && rv == APR_SUCCESS; i++) {
+        zk_subtree_item_t *item = &writer->put->items[i];
+
+        if (!item->is_missing && needs_interim_acl(item))
+            rv = set_acl(writer, item, interim_acl(writer, item), note);
+    }
+    return rv;
+}
+
+static apr_status_t set_old_acls(writer_t *writer, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+    size_t i;
+
+    for (i = 0; i < writer->put->count && rv == APR_SUCCESS; i++) {
+        zk_subtree_item_t *item = &writer->put->items[i];
+
+        if (needs_interim_acl(item) ? added_perms(item) != 0 : item->has_other_acl)
+            rv = set_acl(writer, item, *old_acl(item), note);
+    }
+    return rv;
+}
+
+/* ---- one znode ---- */
+
+static apr_status_t create(writer_t *writer, size_t i, zk_note_t *note)
+{
+    const zk_znode_t *znode = writer->put->items[i].znode;
+    zk_create_ttl_request_t request = {.path =
+                                           zk_str(zk_subtree_path(writer->put, &writer->put->items[i])),
+                                       .data = zk_znode_data(znode),
+                                       .acl = interim_acl(writer, &writer->put->items[i])};
+    zk_create_request_t plain = {request.path, request.data, request.acl, ZK_CREATE_PERSISTENT};
+    zk_znode_kind_t kind = zk_owner_kind(zk_znode_owner(znode), false, &request.ttl);
+    size_t size = zk_str_size(request.data);
+
+    if (kind == ZK_ZNODE_TTL) {
+        request.flags = ZK_CREATE_TTL;
+        return add(writer, i, ZK_OP_CREATE_TTL, &zk_record_create_ttl_request, &request, size,
+                   note);
+    }
+    if (kind == ZK_ZNODE_CONTAINER)
+        plain.flags = ZK_CREATE_CONTAINER;
+    return add(writer, i, kind == ZK_ZNODE_CONTAINER ? ZK_OP_CREATE_CONTAINER : ZK_OP_CREATE,
+               &zk_record_create_request, &plain, size, note);
+}
+
+/* Create and delete children until the next sequential one gets the number that it would have. */
+static apr_status_t use_up_numbers(writer_t *writer, size_t i, zk_note_t *note)
+{
+    static const zk_acl_t everyone = {ZK_PERM_ALL, {{"world", 5}, {"anyone", 6}}};
+    const zk_subtree_item_t *item = &writer->put->items[i];
+    zk_create_request_t create_request = {.acl = {1, (zk_acl_t *)(uintptr_t)&everyone}};
+    zk_delete_request_t delete_request = {.version = -1};
+    apr_status_t rv = APR_SUCCESS;
+    int32_t n;
+
+    zk_buffer_clear(&writer->child);
+    zk_znode_path(item->znode, &writer->child);
+    if (zk_buffer_size(&writer->child) > 1)
+        zk_buffer_append(&writer->child, "/", 1);
+    zk_buffer_append(&writer->child, COUNTER_CHILD, sizeof(COUNTER_CHILD) - 1);
+    create_request.path = delete_request.path =
+        zk_str_n((const char *)zk_buffer_bytes(&writer->child), zk_buffer_size(&writer->child));
+    for (n = 0; n < item->skipped_numbers && rv == APR_SUCCESS; n++) {
+        rv = add(writer, i, ZK_OP_CREATE, &zk_record_create_request, &create_request,
+                 4 * zk_str_size(create_request.path) + 256, note);
+        if (rv == APR_SUCCESS)
+            rv = add(writer, i, ZK_OP_DELETE, &zk_record_delete_request, &delete_request, 0, note);
+    }
+    return rv;
+}
+
+static apr_status_t set_data(writer_t *writer, size_t i, zk_note_t *note)
+{
+    const zk_subtree_item_t *item = &writer->put->items[i];
+    const zk_set_data_request_t request = {zk_str(zk_subtree_path(writer->put, item)),
+                                           zk_znode_data(item->znode), item->version};
+
+    return add(writer, i, ZK_OP_SET_DATA, &zk_record_set_data_request, &request,
+               zk_str_size(request.data), note);
+}
+
+apr_status_t zk_subtree_write(zk_subtree_t *put, int64_t *transactions, zk_note_t *note)
+{
+    writer_t writer = {
+        .put = put, .body = ZK_BUFFER_INIT, .owners = ZK_BUFFER_INIT, .child = ZK_BUFFER_INIT, .acl = ZK_BUFFER_INIT};
+    apr_status_t rv = check_acl_rights(&writer, note);
+    size_t i;
+
+    if (rv == APR_SUCCESS)
+        rv = set_interim_acls(&writer, note);
+    for (i = 0; i < put->count && rv == APR_SUCCESS; i++) {
+        if (put->items[i].is_missing)
+            rv = create(&writer, i, note);
+        else if (put->items[i].has_other_data)
+            rv = set_data(&writer, i, note);
+        if (rv == APR_SUCCESS)
+            rv = use_up_numbers(&writer, i, note);
+    }
+    if (rv == APR_SUCCESS)
+        rv = flush(&writer, note);
+    if (rv == APR_SUCCESS)
+        rv = set_old_acls(&writer, note);
+    *transactions = writer.transactions;
+    zk_buffer_free(&writer.body);
+    zk_buffer_free(&writer.owners);
+    zk_buffer_free(&writer.child);
+    zk_buffer_free(&writer.acl);
+    return rv;
+}
