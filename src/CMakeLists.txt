@@ -112,19 +112,19 @@ zk_room(peer     DEPENDS net transport sasl store membership wire base)
 # the server and its programs
 zk_room(config   DEPENDS membership auth sasl tls transport wire base)
 zk_room(admin    DEPENDS replica zab membership session tree auth store http net sasl wire base)
-zk_room(console  DEPENDS config admin survey client replica zab membership session tree auth store http net sasl tls transport wire base)
+zk_room(console  DEPENDS history feed audit config admin survey client replica zab membership session tree auth store http net sasl tls transport wire base)
 include(${PROJECT_SOURCE_DIR}/src/cmake/console_page.cmake)
 zk_room(server   DEPENDS archive history feed console audit config admin peer replica zab membership session tree auth store http net sasl tls transport wire base)
 # clients and tools
 zk_room(client   DEPENDS sasl transport wire base)
-zk_room(survey   DEPENDS client wire base)
+zk_room(survey   DEPENDS audit client wire base)
 zk_room(cli      DEPENDS client config sasl tls transport wire base)
 zk_room(zkserver DEPENDS server survey cli client config membership http sasl tls transport store auth wire base)
 zk_room(libpaddock DEPENDS client sasl tls transport wire base)
 target_include_directories(zk_libpaddock PUBLIC ${PROJECT_SOURCE_DIR}/src/libpaddock/include)
 target_compile_definitions(zk_libpaddock PUBLIC USE_STATIC_LIB)
-zk_room(zkcli    DEPENDS cli survey client config store membership sasl tls transport wire base)
-zk_room(zktool   DEPENDS cli client config membership history sasl tls transport store tree auth wire base)
+zk_room(zkcli    DEPENDS cli survey audit client config store membership sasl tls transport wire base)
+zk_room(zktool   DEPENDS cli audit client config membership history sasl tls transport store tree auth wire base)
 
 string(REGEX REPLACE "^(x86_64|AMD64)$" "amd64" processor "${CMAKE_SYSTEM_PROCESSOR}") # Java's name
 set_source_files_properties(base/host_facts.c PROPERTIES COMPILE_DEFINITIONS

@@ -38,6 +38,14 @@ size_t zk_cli_print_change(zk_buffer_t *out, const zk_cli_change_t *change, int3
         zk_buffer_printf(out, " (%s)", change->cause);
     if (shows_kind && change->type == ZK_OP_CREATE && change->kind != ZK_CLI_KIND_PERSISTENT)
         zk_buffer_printf(out, " (%s)", zk_cli_kind_name(change->kind));
+    if (change->identity.length > 0) {
+        zk_buffer_printf(out, " by ");
+        zk_cli_print_text(out, change->identity);
+    }
+    if (change->address.length > 0) {
+        zk_buffer_printf(out, " from ");
+        zk_cli_print_text(out, change->address);
+    }
     zk_buffer_append(out, "\n", 1);
     return operation_at;
 }
@@ -50,6 +58,10 @@ void zk_cli_print_change_json(zk_buffer_t *out, const zk_cli_change_t *change, b
     zk_json_integer(&json, "time", change->time_ms);
     zk_json_hex(&json, "zxid", change->zxid);
     zk_json_hex(&json, "session", change->session_id);
+    if (change->address.length > 0) {
+        zk_json_string(&json, "address", change->address);
+        zk_json_string(&json, "identity", change->identity.length > 0 ? change->identity : ZK_STR_NULL);
+    }
     zk_json_text(&json, "op", zk_opcode_name(change->type));
     zk_json_string(&json, "path", change->path);
     if (change->cause != NULL)

@@ -4,6 +4,8 @@
  *   {"time":1798080005123,"zxid":"0x5","session":"0x100001c82df0000","op":"setData","path":"/app","version":1,
  *    "oldData":"old","data":"new"}
  *
+ * Where the client is known, the line ends in " by digest:bob from 10.0.0.5", and JSON has `address` and `identity`.
+ *
  * zkcli has its changes from a server's feed, zktool from the files, which know more; what is not known is left out. */
 #ifndef ZK_CLI_CHANGE_H
 #define ZK_CLI_CHANGE_H
@@ -19,6 +21,8 @@ typedef struct zk_cli_change {
     zk_cli_kind_t kind; /* of a create */
     int32_t version;    /* after a setData or setACL */
     const char *cause;  /* why the server itself deleted the znode, or NULL */
+    zk_str_t address;   /* of the client; empty: it is not known, or not shown */
+    zk_str_t identity;  /* empty: it had none */
     /* Each may be NULL.  A setACL has ACLs, the others have data. */
     const zk_str_t *old_data;
     const zk_str_t *data;

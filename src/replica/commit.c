@@ -25,6 +25,7 @@
 #include "replica/reply_order.h"
 #include "replica/shares.h"
 #include "replica/stats.h"
+#include "replica/writer_notes.h"
 #include "replica/zab_events.h"
 #include "tree/digest.h"
 #include "wire/codec.h"
@@ -296,6 +297,7 @@ static void deliver(zk_replica_t *replica, int64_t zxid, const zk_blob_t *payloa
     welcome_first(replica, proposed.request);
     ZK_ASSERT(zk_txn_decode(&txn, payload->bytes, payload->size, replica->arena));
     zk_hold_note_write(replica, &txn, proposed.request);
+    zk_writer_notes_own(replica, proposed.request, &txn.header);
     commit_one(replica, proposed.request, &txn);
     if (replica->role == ZK_ROLE_LEADER)
         zk_pending_applied(&replica->pending, zxid);

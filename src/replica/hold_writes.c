@@ -15,7 +15,6 @@ void zk_hold_keep_write(const zk_replica_t *replica, zk_request_t *request, zk_r
 {
     if (replica->options.hold_ms <= 0)
         return;
-    request->identities = zk_identities_hold(request->client->identities);
     request->body = zk_blob_copy(body.at, zk_reader_left(&body));
 }
 

@@ -193,6 +193,7 @@ void zk_learner_requests_write(zk_replica_t *replica, zk_replica_client_t *clien
         request->frame = zk_malloc((size_t)count);
         memcpy(request->frame, kinds, (size_t)count);
     }
+    request->identities = zk_identities_hold(client->identities);
     zk_audit_request_begin(replica, request, type, *reader);
     zk_hold_keep_write(replica, request, *reader);
     zk_traffic_hold_path(request, *reader);

@@ -21,6 +21,7 @@
 #include "replica/sessions.h"
 #include "replica/snapshots.h"
 #include "replica/traffic.h"
+#include "replica/writer_notes.h"
 #include "replica/zab_events.h"
 #include "tree/digest.h"
 #include "tree/path.h"
@@ -240,6 +241,7 @@ void zk_prepare_write(zk_replica_t *replica, zk_replica_client_t *client, int32_
     request = zk_reply_order_add(replica, client, ZK_REQUEST_WRITE, xid, type, frame_bytes);
     if (code == ZK_CODE_OK)
         keep_kinds(request, &txn, kinds);
+    request->identities = zk_identities_hold(client->identities);
     zk_audit_request_begin(replica, request, type, body);
     zk_hold_keep_write(replica, request, body);
     if (code != ZK_CODE_OK || type == ZK_OP_MULTI)
@@ -264,6 +266,8 @@ void zk_prepare_forwarded(zk_replica_t *replica, const zk_requester_t *requester
     if (code != ZK_CODE_OK)
         build_error(replica, &txn, type, path, code);
     propose(replica, &txn.header, NULL, session);
+    if (code == ZK_CODE_OK)
+        zk_writer_notes_forwarded(replica, requester->identities, &txn.header);
 }
 
 /* ---- sessions and reaping ---- */

@@ -40,6 +40,7 @@
 #include "replica/throttle_connections.h"
 #include "replica/throttle_queue.h"
 #include "replica/traffic.h"
+#include "replica/writer_notes.h"
 #include "replica/zab_events.h"
 #include "tree/sorted.h"
 #include "zab/heartbeat.h"
@@ -147,6 +148,7 @@ static void free_parts(zk_replica_t *replica)
     zk_snapshots_destroy(replica->snapshots);
     zk_expired_znodes_destroy(replica->expired_znodes);
     zk_shedding_destroy(replica->shedding);
+    zk_writer_notes_destroy(replica);
     zk_maintenance_destroy(replica->maintenance);
     zk_surveys_destroy(replica->surveys);
     zk_traffic_destroy(replica->traffic);

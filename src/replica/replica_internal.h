@@ -87,6 +87,7 @@ struct zk_replica {
     struct zk_throttle_connections *throttle_connections;
     struct zk_outstanding_txns *outstanding_txns;
     struct zk_log_messages *log_messages;
+    struct zk_writer_notes *writer_notes; /* NULL: none are taken */
     struct zk_recovery *recovery;
     struct zk_snapshots *snapshots;
     struct zk_expired_znodes *expired_znodes;

@@ -16,6 +16,7 @@ typedef struct survey_kind_row {
 } kind_row_t;
 
 static const kind_row_t kinds[] = {
+    [ZK_SURVEY_WRITERS] = {zk_writers_answer, zk_free, NULL},
     [ZK_SURVEY_SESSIONS] = {zk_sessions_answer, zk_sessions_end, NULL},
     [ZK_SURVEY_KICK] = {zk_kick_answer, zk_free, zk_kick_refused},
     [ZK_SURVEY_DU] = {zk_du_answer, zk_du_end, NULL},

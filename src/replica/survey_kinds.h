@@ -56,6 +56,7 @@ void zk_survey_identity(const zk_identities_t *identities, zk_buffer_t *text);
 
 zk_code_t zk_sessions_answer(zk_survey_task_t *task);
 void zk_sessions_end(void *state);
+zk_code_t zk_writers_answer(zk_survey_task_t *task); /* in writer_notes.c */
 zk_code_t zk_kick_answer(zk_survey_task_t *task);
 void zk_kick_refused(zk_survey_task_t *task);
 zk_code_t zk_du_answer(zk_survey_task_t *task);

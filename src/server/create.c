@@ -24,6 +24,7 @@
 #include "server/server_list.h"
 #include "server/settings.h"
 #include "server/space.h"
+#include "server/writers_thread.h"
 #include "store/held.h"
 
 /* A member checks its timers at least this often. */
@@ -92,6 +93,9 @@ static apr_status_t start_threads(zk_server_t *server, zk_note_t *note)
     if (server->config->archive_dir != NULL)
         server->feed_archive = zk_feed_thread_create(zk_feed_archive(server->store), &server->workers);
     server->backups = zk_backup_sender_create(server->store, &server->workers);
+    if (server->config->history_names_clients)
+        server->writers =
+            zk_writers_thread_create(server->replica, zk_store_snapshot_dir(server->store), &server->workers);
     return rv == APR_SUCCESS ? watch_certificates(server, note) : rv;
 }
 
@@ -214,6 +218,7 @@ static apr_status_t release(void *baton)
 
     zk_admin_http_stop(server->admin);
     zk_metrics_ports_stop(server->metrics_ports);
+    zk_writers_thread_stop(server->writers);
     if (server->replica != NULL)
         zk_replica_destroy(server->replica);
     zk_oracle_stop(server->oracle);

@@ -21,6 +21,7 @@
 #include "server/restore.h"
 #include "server/server_list.h"
 #include "server/settings.h"
+#include "server/writers_thread.h"
 
 enum {
     /* Longest sleep of the loop: the tick needs one event per quarter. */
@@ -202,6 +203,7 @@ static void one_pass(zk_server_t *server)
         zk_net_refuse_handshakes(server->net, !zk_replica_is_serving(server->replica));
     zk_disk_thread_submit(server->disk);
     zk_audit_log_flush(server->audit);
+    zk_writers_thread_flush(server->writers);
     zk_source_set_audit_lost(server->source, zk_audit_log_lost(server->audit));
     zk_net_flush(server->net);
     if (server->peers != NULL)

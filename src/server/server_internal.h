@@ -66,11 +66,12 @@ struct zk_server {
     int32_t peers_due_ms;
     zk_oracle_t *oracle;       /* NULL: none */
     bool is_granted;           /* what the replica was last told that the oracle says */
-    zk_workers_t workers;      /* the next six */
+    zk_workers_t workers;      /* the next seven */
     zk_login_thread_t *logins; /* NULL: clients cannot log in by SASL */
     zk_feed_thread_t *feed;         /* reads the log for clients that follow changes */
     zk_feed_thread_t *feed_archive; /* the same for the archive; NULL: there is none */
     zk_backup_sender_t *backups;    /* sends snapshots to clients */
+    struct zk_writers_thread *writers; /* saves who has written; NULL: that is not noted */
     zk_disk_thread_t *disk;
     zk_snapshot_thread_t *snapshots;
     zk_certificates_t *certificates; /* NULL: none */

@@ -29,6 +29,7 @@ enum {
     ZK_SURVEY_WAIT_MS = 5000,
     ZK_SURVEY_ANSWER_BYTES_MAX = 4 * 1024 * 1024, /* of one member */
     ZK_SURVEY_ROWS_MAX = 10000,
+    ZK_SURVEY_CHANGES_MAX = 1000, /* whose writers are asked for */
     ZK_SURVEY_SEARCH_BYTES_MAX = 256
 };
 

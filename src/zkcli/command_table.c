@@ -217,13 +217,15 @@ const zk_cli_command_t zk_cli_commands[] = {
                          "help extras\n")},
     {COMMAND(history, ZK_CLI_TAKES_SURPLUS, "history",
              .usage = "\n"
-                      "[-n count] [--from zxid] [--json] path",
+                      "[-n count] [--from zxid] [--clients] [--json] path",
              .arguments = "[PATH]",
              .purpose = "print the last lines of this session, or the changes of a subtree",
              .details = "With a path it prints every change of that znode and below it which the server's log still "
-                        "holds: time, zxid, session, operation, path, old and new data.",
+                        "holds: time, zxid, session, operation, path, old and new data. An administrator at a terminal "
+                        "also sees the identity and address of the client, where a server knows them.",
              OPTIONS(VALUE("-n", "COUNT", "end after so many changes"),
                      VALUE("--from", "TIME", "only what came after a zxid, a time, or how long ago"),
+                     FLAG("--clients", "name the clients in a pipe too"),
                      FLAG("--json", "print each change as JSON")),
              .examples = "history\n"
                          "history /app\n"

@@ -6,12 +6,14 @@
 #include "base/value.h"
 #include "client/client.h"
 #include "client/requests.h"
+#include "survey/writers.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
 #include "zkcli/feed.h"
 #include "zkcli/feed_command.h"
 #include "zkcli/feed_print.h"
 #include "zkcli/past.h"
+#include "zkcli/survey_commands.h"
 #include "zkcli/tools.h"
 
 /* What the options say. */
@@ -21,6 +23,8 @@ typedef struct request {
     int64_t until_ms; /* when to end, by the monotonic clock */
     int64_t since_ms; /* older changes are left out */
     int64_t printed;
+    bool names_clients;
+    bool wants_clients; /* by --clients: say why some are not named */
 } request_t;
 
 static bool take_request(zk_cli_feed_t *feed, const zk_arguments_t *arguments,
@@ -65,9 +69,36 @@ static int take_from(zk_cli_feed_t *feed, const char *text, request_t *request)
     return ZK_CLI_OK;
 }
 
+/* Who has made the COUNT CHANGES; NULL: the server does not tell.  One that never will is not asked again. */
+static const zk_writer_t *find_writers(zk_shell_t *shell, const zk_znode_change_t *changes, int32_t count,
+                                       request_t *request)
+{
+    zk_survey_asker_t asker = zk_cli_asker(shell);
+    zk_change_id_t *ids = zk_arena_calloc(asker.arena, (size_t)count, sizeof(*ids));
+    zk_writer_t *writers = zk_arena_calloc(asker.arena, (size_t)count, sizeof(*writers));
+    zk_survey_t survey;
+    int32_t code;
+
+    for (int32_t i = 0; i < count; i++)
+        ids[i] = (zk_change_id_t){changes[i].session_id, changes[i].zxid};
+    code = zk_survey_writers(&asker, ids, count, writers, &survey);
+    if (code == ZK_CODE_NO_AUTH || code == ZK_CODE_UNIMPLEMENTED)
+        request->names_clients = false;
+    if (request->wants_clients && code != ZK_CODE_OK)
+        zk_buffer_printf(&shell->err, "history: clients are not named: the server %s\n",
+                         code == ZK_CODE_CONNECTION_LOSS ? "was lost" : zk_survey_why(code));
+    for (int32_t i = 0; request->wants_clients && request->printed == 0 && i < survey.count; i++)
+        if (survey.members[i].answer == NULL)
+            zk_buffer_printf(&shell->err, "history: some clients may not be named: server %" PRId64 " %s\n",
+                             survey.members[i].sid, zk_survey_why(survey.members[i].code));
+    return code == ZK_CODE_OK ? writers : NULL;
+}
+
 static void print_changes(zk_shell_t *shell, const zk_changes_response_t *response,
                           request_t *request)
 {
+    const zk_writer_t *writers = NULL;
+    int32_t first = 0, end = 0; /* of the changes that they are of */
     int32_t i;
 
     for (i = 0; i < response->changes.count && request->left > 0; i++) {
@@ -75,7 +106,13 @@ static void print_changes(zk_shell_t *shell, const zk_changes_response_t *respon
         bool is_notice = i == 0 && change->type == ZK_OP_SET_ACL && change->withheld; /* for all of the answer */
         bool is_older = change->time < request->since_ms && !is_notice;
 
-        zk_cli_feed_print(&request->printer, change, is_older);
+        if (request->names_clients && !is_older && i >= end) {
+            first = i;
+            end = response->changes.count - i < ZK_SURVEY_CHANGES_MAX ? response->changes.count
+                                                                      : i + ZK_SURVEY_CHANGES_MAX;
+            writers = find_writers(shell, change, end - first, request);
+        }
+        zk_cli_feed_print(&request->printer, change, writers != NULL && i < end ? &writers[i - first] : NULL, is_older);
         request->left -= is_older ? 0 : 1;
         request->printed += is_older ? 0 : 1;
     }
@@ -142,6 +179,8 @@ int zk_cli_show_past(zk_shell_t *shell, const zk_arguments_t *arguments)
     feed.consumer.may_begin_later = true;
     if (!take_request(&feed, arguments, &request) || !zk_cli_path_is_valid(shell, feed.path, false))
         return ZK_CLI_FAILED;
+    request.wants_clients = zk_arguments_has(arguments, "clients");
+    request.names_clients = request.wants_clients || request.printer.as_json || shell->output.out_is_terminal;
     if (zk_arguments_has(arguments, "from") &&
         take_from(&feed, zk_arguments_value(arguments, "from"), &request) != ZK_CLI_OK)
         return ZK_CLI_FAILED;

@@ -81,7 +81,7 @@ static zk_cli_kind_t kind_of(int32_t flags)
                                           : ZK_CLI_KIND_PERSISTENT;
 }
 
-static void print(const zk_cli_feed_printer_t *printer, const zk_znode_change_t *change)
+static void print(const zk_cli_feed_printer_t *printer, const zk_znode_change_t *change, const zk_writer_t *writer)
 {
     const value_t *old = change->type == ZK_OP_SET_ACL ? NULL : zk_map_str_get(&printer->values, change->path);
     zk_str_t old_data = old != NULL ? data_of(old) : ZK_STR_NULL;
@@ -94,6 +94,8 @@ static void print(const zk_cli_feed_printer_t *printer, const zk_znode_change_t 
                              .path = change->path,
                              .kind = kind_of(change->flags),
                              .version = change->version,
+                             .address = writer != NULL ? writer->address : ZK_STR_NULL,
+                             .identity = writer != NULL ? writer->identity : ZK_STR_NULL,
                              .old_data = old != NULL ? &old_data : NULL,
                              .data = shows_data ? &change->data : NULL,
                              .is_withheld = change->withheld};
@@ -107,10 +109,10 @@ static void print(const zk_cli_feed_printer_t *printer, const zk_znode_change_t 
                                                           : ZK_CLI_YELLOW);
 }
 
-void zk_cli_feed_print(zk_cli_feed_printer_t *printer, const zk_znode_change_t *change,
+void zk_cli_feed_print(zk_cli_feed_printer_t *printer, const zk_znode_change_t *change, const zk_writer_t *writer,
                        bool is_silent)
 {
     if (!is_silent)
-        print(printer, change);
+        print(printer, change, writer);
     remember(printer, change);
 }

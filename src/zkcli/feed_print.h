@@ -2,6 +2,7 @@
 #ifndef ZK_ZKCLI_FEED_PRINT_H
 #define ZK_ZKCLI_FEED_PRINT_H
 
+#include "audit/writers.h"
 #include "base/map.h"
 #include "zkcli/shell.h"
 
@@ -17,8 +18,8 @@ typedef struct zk_cli_feed_printer {
     size_t bytes;        /* of paths and data in it */
 } zk_cli_feed_printer_t;
 
-/* Print CHANGE, which comes after those of earlier calls; IS_SILENT: only remember its data. */
-void zk_cli_feed_print(zk_cli_feed_printer_t *printer, const zk_znode_change_t *change,
+/* Print CHANGE, which comes after those of earlier calls; WRITER may be NULL.  IS_SILENT: only remember its data. */
+void zk_cli_feed_print(zk_cli_feed_printer_t *printer, const zk_znode_change_t *change, const zk_writer_t *writer,
                        bool is_silent);
 
 void zk_cli_feed_printer_free(zk_cli_feed_printer_t *printer);

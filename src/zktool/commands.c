@@ -36,7 +36,8 @@ static const command_t history = {
      .details = SOURCES TIMES,
      .options = {ZK_OPTIONS({"--from", "TIME", "begin at this time or zxid", ZK_OPTION_ONCE},
                             {"--to", "TIME", "end at this time or zxid", ZK_OPTION_ONCE},
-                            {"--only", NULL, "leave out the znodes below PATH", 0}),
+                            {"--only", NULL, "leave out the znodes below PATH", 0},
+                            {"--clients", NULL, "name the clients in a pipe too, as at a terminal", 0}),
                  json_option},
      .examples = "zktool history /app conf/zoo.cfg\n"
                  "zktool history --from 'yesterday 14:00' --only /app/config\n"},

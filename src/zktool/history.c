@@ -16,10 +16,12 @@
 
 #include "base/moment.h"
 #include "base/plat.h"
+#include "base/plat_terminal.h"
 #include "history/past.h"
 #include "zktool/history_files.h"
 #include "zktool/history_progress.h"
 #include "zktool/history_text.h"
+#include "zktool/history_writers.h"
 #include "zktool/text.h"
 
 enum { FLUSH_EVERY_MS = 200 };
@@ -37,6 +39,7 @@ typedef struct job {
     zk_past_t *next;      /* from a snapshot, to replace a partial one; NULL: none */
     size_t next_snapshot; /* the first one that may do so */
     zk_tool_progress_t progress;
+    zk_tool_writers_t writers; /* empty: clients are not named */
     int64_t changes;
     int64_t flushed_ms;
     int code;
@@ -48,12 +51,14 @@ static void print_change(void *baton, const zk_change_t *change)
 {
     job_t *job = baton;
     FILE *out = job->tool->out;
+    zk_writer_t writer;
     int64_t now_ms;
 
     if (job->only && !zk_str_equal(change->path, job->path))
         return;
     zk_tool_progress_clear(&job->progress);
-    zk_tool_put_change(out, change, job->as_json);
+    writer = zk_tool_find_writer(&job->writers, change->header->client_id, change->header->zxid);
+    zk_tool_put_change(out, change, &writer, job->as_json);
     job->changes++;
     now_ms = plat_monotonic_ms();
     if (now_ms - job->flushed_ms >= FLUSH_EVERY_MS) {
@@ -229,6 +234,9 @@ int zk_tool_history(zk_tool_t *tool, const zk_arguments_t *arguments)
     zk_tool_progress_clear(&job.progress);
     if (rv != APR_SUCCESS)
         return zk_tool_fail(tool, "history", rv, &note);
+    if ((job.as_json || zk_arguments_has(arguments, "--clients") || plat_is_terminal(tool->out)) &&
+        zk_tool_read_writers(&job.writers, job.history, tool->pool, &note) != APR_SUCCESS)
+        complain(&job, note.text);
     begin(&job);
     print_changes(&job);
     zk_tool_progress_clear(&job.progress);

@@ -28,7 +28,7 @@ static const char *cause_of(const zk_change_t *change)
     return NULL;
 }
 
-void zk_tool_put_change(FILE *to, const zk_change_t *change, bool as_json)
+void zk_tool_put_change(FILE *to, const zk_change_t *change, const zk_writer_t *writer, bool as_json)
 {
     static const int32_t types[] = {[ZK_CHANGE_CREATE] = ZK_OP_CREATE,
                                     [ZK_CHANGE_DELETE] = ZK_OP_DELETE,
@@ -45,6 +45,8 @@ void zk_tool_put_change(FILE *to, const zk_change_t *change, bool as_json)
                              .kind = zk_tool_kind(change->owner, NULL),
                              .version = change->version,
                              .cause = cause_of(change),
+                             .address = writer->address,
+                             .identity = writer->identity,
                              .is_old_lost = change->before != NULL && !change->is_before_known};
 
     if (change->kind == ZK_CHANGE_SET_ACL) {

@@ -2,6 +2,7 @@
 #ifndef ZK_ZKTOOL_HISTORY_TEXT_H
 #define ZK_ZKTOOL_HISTORY_TEXT_H
 
+#include "audit/writers.h"
 #include "cli/output.h"
 #include "cli/print.h"
 #include "history/past.h"
@@ -9,8 +10,8 @@
 /* Longer values are cut in lines of text. */
 enum { ZK_TOOL_VALUE_BYTES_MAX = 200 };
 
-/* Write CHANGE as a line (cli/change.h). */
-void zk_tool_put_change(FILE *to, const zk_change_t *change, bool as_json);
+/* Write CHANGE, which WRITER has made, as a line (cli/change.h). */
+void zk_tool_put_change(FILE *to, const zk_change_t *change, const zk_writer_t *writer, bool as_json);
 
 /* The kind of a znode with the stored ephemeralOwner OWNER; TTL_MS may be NULL. */
 zk_cli_kind_t zk_tool_kind(int64_t owner, int64_t *ttl_ms);

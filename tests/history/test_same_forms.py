@@ -9,6 +9,7 @@ from harness import wire as w
 from harness.client import Client
 from harness.processes import run
 from harness.server import Server
+from harness.waiting import wait_for
 from harness.wine import command, windows_path
 
 VALUES = [None, b'', b'plain', b'two\nlines\r\n\ttab', '"\\ \u202e \u6570 \U0001f434 \ufffd'.encode(), b'\x1b[2J',
@@ -67,6 +68,7 @@ def test_only_the_files_tell_a_container_and_a_time_to_live(build, server, clien
 
 
 def test_both_histories_have_one_form_and_zkcli_keeps_its_first_names(build, filled):
+    wait_for(lambda: b'"address"' in of_zktool(build, filled, 'history', '--json', '/app'), 'the note of the client')
     printed = [printer(build, filled, 'history', '--json', '/app') for printer in (of_zkcli, of_zktool)]
     from_server, from_files = ([json.loads(line) for line in lines.splitlines()] for lines in printed)
     for change in from_server:

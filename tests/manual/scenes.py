@@ -215,6 +215,7 @@ def history(reader, box):
     standalone(box)
     client = connect('127.0.0.1:2181')
     client.create('/app', b'one')
+    client.add_auth('digest', 'bob:secret')
     client.set('/app', b'two')
     client.create('/app/cfg', b'\0\xff')
     client.create('/app/lock-', b'host1', ephemeral=True, sequence=True)
@@ -225,6 +226,7 @@ def history(reader, box):
     client.delete('/app/cfg')
     disconnect(client)
     box.repeat("zktool history /app data | grep 'session closed'")
+    box.repeat('zktool history --clients /app data | grep digest:bob')
     reader.type('zktool diff', code=1)
     assert '"two" -> "three"' in reader.try_mention('zkcli history PATH', PATH='/app')
 
