@@ -1,4 +1,4 @@
-/* changes.c -- creates, changes and deletes znodes for a browser that has logged in, if the configuration allows it.
+/* changes.c -- creates, changes and deletes znodes, and sets their ACLs, for a browser that may change them.
  *
  * Requests to change or delete a znode carry the version that the browser has shown.  They fail if the znode has
  * another one by then, so that nobody overwrites a change that they have not seen. */
@@ -8,21 +8,6 @@
 #include <string.h>
 
 #include "wire/opcode.h"
-
-/* The visitor who sent EXCHANGE, and in *PATH the znode; NULL: the visitor may not change it, and EXCHANGE is
- * answered. */
-static zk_console_visitor_t *enter(zk_console_t *console, zk_http_exchange_t *exchange,
-                                   const char **path)
-{
-    zk_console_visitor_t *visitor;
-
-    *path = zk_console_path(exchange);
-    visitor = *path != NULL ? zk_console_enter(console, exchange) : NULL;
-    if (visitor == NULL || zk_console_may_write(console, visitor, exchange))
-        return visitor;
-    zk_console_leave(console, visitor);
-    return NULL;
-}
 
 /* The version that EXCHANGE asks for; false: there is none, and EXCHANGE is answered. */
 static bool read_version(zk_http_exchange_t *exchange, int32_t *version)
@@ -60,7 +45,7 @@ static void answer(zk_http_exchange_t *exchange, zk_code_t code, const char *pat
 void zk_console_answer_create(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
     const char *path;
-    zk_console_visitor_t *visitor = enter(console, exchange, &path);
+    zk_console_visitor_t *visitor = zk_console_enter_to_write(console, exchange, &path);
     zk_acl_t acl = {ZK_PERM_ALL, {{"world", 5}, {"anyone", 6}}};
     zk_arena_t *arena;
     zk_create_request_t request;
@@ -84,7 +69,7 @@ void zk_console_answer_create(zk_console_t *console, zk_http_exchange_t *exchang
 void zk_console_answer_set(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
     const char *path;
-    zk_console_visitor_t *visitor = enter(console, exchange, &path);
+    zk_console_visitor_t *visitor = zk_console_enter_to_write(console, exchange, &path);
     zk_arena_t *arena = zk_arena_create();
     zk_set_data_response_t reply;
     int32_t version;
@@ -105,7 +90,7 @@ void zk_console_answer_set(zk_console_t *console, zk_http_exchange_t *exchange, 
 void zk_console_answer_delete(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
     const char *path;
-    zk_console_visitor_t *visitor = enter(console, exchange, &path);
+    zk_console_visitor_t *visitor = zk_console_enter_to_write(console, exchange, &path);
     zk_arena_t *arena = zk_arena_create();
     int32_t version;
 
@@ -117,6 +102,27 @@ void zk_console_answer_delete(zk_console_t *console, zk_http_exchange_t *exchang
                zk_console_session_call(zk_console_session_of(visitor), ZK_OP_DELETE,
                                        &zk_record_delete_request, &request, NULL, NULL, arena),
                path, NULL);
+    }
+    zk_arena_destroy(arena);
+    if (visitor != NULL)
+        zk_console_leave(console, visitor);
+}
+
+void zk_console_answer_set_acl(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
+{
+    const char *path;
+    zk_console_visitor_t *visitor = zk_console_enter_to_write(console, exchange, &path);
+    zk_arena_t *arena = zk_arena_create();
+    zk_set_acl_request_t request = {.version = 0};
+    zk_set_acl_response_t reply;
+
+    if (visitor != NULL && read_version(exchange, &request.version) &&
+        zk_console_read_acl(exchange, body, &request.acl, arena)) {
+        request.path = zk_str(path);
+        answer(exchange,
+               zk_console_session_call(zk_console_session_of(visitor), ZK_OP_SET_ACL, &zk_record_set_acl_request,
+                                       &request, &zk_record_set_acl_response, &reply, arena),
+               path, &reply.stat);
     }
     zk_arena_destroy(arena);
     if (visitor != NULL)

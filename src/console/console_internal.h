@@ -10,9 +10,13 @@
  *   ensemble.c   asks all servers of the ensemble for their state
  *   history.c    statistics of the last hour
  *   znodes.c     reads znodes          changes.c   writes them
+ *   acls.c       shows and changes their ACLs
+ *   past_changes.c  lists what has happened to them
+ *   past_tree.c  builds a subtree as it was      restore.c   brings it back
  *   names.c      selects and sorts the names of children
  *   live.c       streams changes below a path
  *   sessions.c   the clients of this server, their ephemerals and watches
+ *   surveys.c    asks all members: top, sizes, locks, sessions, kick, who has written
  *   settings.c   the configuration with the source of each value
  *   page.c       the HTML, scripts and styles */
 #ifndef ZK_CONSOLE_CONSOLE_INTERNAL_H
@@ -106,6 +110,8 @@ struct zk_console {
     zk_console_visitor_t *visitors;
     int visitors_count;
     int streams_count, streams_max;
+    bool is_restoring;  /* a worker has a tree of the past */
+    int restores_count; /* that one, and one that waits for its turn */
     zk_console_ensemble_t ensemble;
     int64_t looked_ms;                               /* when somebody last looked at it */
     zk_console_sample_t samples[ZK_CONSOLE_SAMPLES]; /* a ring */
@@ -157,6 +163,8 @@ zk_console_session_t *zk_console_session_like(zk_console_t *console, zk_console_
 /* May EXCHANGE change znodes?  If not, it is answered. */
 bool zk_console_may_write(zk_console_t *console, zk_console_visitor_t *visitor,
                           zk_http_exchange_t *exchange);
+/* zk_console_enter for a change of the znode that is stored in *PATH; NULL: EXCHANGE is answered. */
+zk_console_visitor_t *zk_console_enter_to_write(zk_console_t *console, zk_http_exchange_t *exchange, const char **path);
 zk_console_answer_fn_t zk_console_answer_me, zk_console_answer_login, zk_console_answer_logout;
 /* Keep sessions alive, and end idle ones. */
 void zk_console_tend_visitors(zk_console_t *console);
@@ -212,7 +220,7 @@ typedef struct zk_console_names {
 /* Count NAMES, which come after those of earlier calls, and copy those that are CHOSEN into ARENA. */
 void zk_console_choose_names(zk_console_names_t *chosen, const zk_str_vector_t *names, zk_arena_t *arena);
 
-/* ---- znodes.c, changes.c, live.c, sessions.c, settings.c ---- */
+/* ---- znodes.c, changes.c, sessions.c, settings.c ---- */
 
 /* Answer EXCHANGE with the failure CODE of a request for PATH. */
 void zk_console_refuse_code(zk_http_exchange_t *exchange, zk_code_t code, const char *path);
@@ -227,6 +235,26 @@ zk_console_answer_fn_t zk_console_answer_create, zk_console_answer_set, zk_conso
 zk_console_answer_fn_t zk_console_answer_sessions, zk_console_answer_session,
     zk_console_answer_watchers;
 zk_console_answer_fn_t zk_console_answer_settings;
+
+/* ---- acls.c, past_changes.c, restore.c ---- */
+
+/* Write ACL as the member KEY; with HIDES_HASHES an id of digest is only the name of its user. */
+void zk_console_write_acl(zk_json_writer_t *json, const char *key, const zk_acl_vector_t *acl, bool hides_hashes);
+/* Read TEXT, with a line SCHEME:ID:PERMISSIONS for each entry; false: it has another form, and EXCHANGE is answered. */
+bool zk_console_read_acl(zk_http_exchange_t *exchange, zk_str_t text, zk_acl_vector_t *acl, zk_arena_t *arena);
+/* Does this server tell of the past?  If not, EXCHANGE is answered. */
+bool zk_console_has_past(const zk_console_t *console, zk_http_exchange_t *exchange);
+/* Read "0x..." at the beginning of TEXT; returns what follows, NULL: there is no such number. */
+const char *zk_console_read_hex(const char *text, int64_t *value);
+
+zk_console_answer_fn_t zk_console_answer_set_acl, zk_console_answer_history, zk_console_answer_restore;
+
+/* ---- surveys.c ---- */
+
+zk_console_answer_fn_t zk_console_answer_top, zk_console_answer_du, zk_console_answer_locks;
+zk_console_answer_fn_t zk_console_answer_all_sessions, zk_console_answer_kick, zk_console_answer_writers;
+
+/* ---- live.c ---- */
 
 /* Begin a stream of changes in a thread of its own; called in a handler. */
 void zk_console_begin_live(zk_console_t *console, zk_http_exchange_t *exchange);

@@ -283,6 +283,22 @@ zk_code_t zk_console_session_call(zk_console_session_t *session, int32_t opcode,
                                                                : ZK_CODE_MARSHALLING_ERROR;
 }
 
+zk_code_t zk_console_session_send(zk_console_session_t *session, int32_t opcode, zk_str_t request, zk_str_t *answer,
+                                  zk_arena_t *arena)
+{
+    zk_code_t code = connect_again(session, arena);
+    size_t mark;
+
+    if (code != ZK_CODE_OK)
+        return code;
+    mark = zk_frame_begin(&session->output);
+    zk_record_encode(&zk_record_request_header, &(zk_request_header_t){next_xid(session), opcode}, &session->output);
+    zk_buffer_append(&session->output, request.data, zk_str_size(request));
+    zk_frame_end(&session->output, mark);
+    send_output(session);
+    return await_answer(session, session->xid, answer, arena);
+}
+
 zk_code_t zk_console_session_exists(zk_console_session_t *session, const zk_str_t *paths,
                                     int32_t count, zk_code_t *codes, zk_stat_t *stats,
                                     zk_arena_t *arena)

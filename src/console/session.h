@@ -36,6 +36,10 @@ zk_code_t zk_console_session_call(zk_console_session_t *session, int32_t opcode,
                                   const zk_record_desc_t *reply_desc, void *reply,
                                   zk_arena_t *arena);
 
+/* Send the encoded REQUEST once; *ANSWER, in ARENA, is what follows the header of the reply. */
+zk_code_t zk_console_session_send(zk_console_session_t *session, int32_t opcode, zk_str_t request, zk_str_t *answer,
+                                  zk_arena_t *arena);
+
 /* Ask for the COUNT znodes at PATHS at once, and store the answer for each in CODES and, where that is OK, in STATS.
  * Returns CONNECTION_LOSS if an answer is missing. */
 zk_code_t zk_console_session_exists(zk_console_session_t *session, const zk_str_t *paths,

@@ -292,6 +292,18 @@ bool zk_console_may_write(zk_console_t *console, zk_console_visitor_t *visitor,
     return false;
 }
 
+zk_console_visitor_t *zk_console_enter_to_write(zk_console_t *console, zk_http_exchange_t *exchange, const char **path)
+{
+    zk_console_visitor_t *visitor;
+
+    *path = zk_console_path(exchange);
+    visitor = *path != NULL ? zk_console_enter(console, exchange) : NULL;
+    if (visitor == NULL || zk_console_may_write(console, visitor, exchange))
+        return visitor;
+    zk_console_leave(console, visitor);
+    return NULL;
+}
+
 /* ---- logins ---- */
 
 static void write_identities(zk_console_visitor_t *visitor, zk_json_writer_t *json)

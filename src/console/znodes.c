@@ -63,6 +63,11 @@ void zk_console_refuse_code(zk_http_exchange_t *exchange, zk_code_t code, const 
                        "characters that znodes cannot have",
                        path);
         break;
+    case ZK_CODE_INVALID_ACL:
+        zk_http_refuse(exchange, 400,
+                       "the ACL has a scheme that this server does not know, or an id that does not fit its scheme: "
+                       "world:anyone, ip:ADDRESS[/BITS], digest:USER:HASH, sasl:USER, x509:SUBJECT, auth:");
+        break;
     case ZK_CODE_NOT_READ_ONLY:
         zk_http_refuse(exchange, 503, "this server has no quorum, so it only reads now");
         break;
@@ -272,19 +277,6 @@ void zk_console_answer_children(zk_console_t *console, zk_http_exchange_t *excha
 
 /* ---- one znode ---- */
 
-static void write_permissions(zk_json_writer_t *json, int32_t perms)
-{
-    static const char letters[] = "rwcda"; /* by bit */
-    char text[sizeof(letters)];
-    size_t size = 0;
-
-    for (size_t i = 0; i < sizeof(letters) - 1; i++)
-        if ((perms & 1 << i) != 0)
-            text[size++] = letters[i];
-    text[size] = '\0';
-    zk_json_text(json, "permissions", text);
-}
-
 /* The ACL, if its own entries let the session read it. */
 static void write_acl(znode_reading_t *reading)
 {
@@ -298,15 +290,7 @@ static void write_acl(znode_reading_t *reading)
         zk_json_null(json, "acl");
         return;
     }
-    zk_json_open_array(json, "acl");
-    for (int32_t i = 0; i < reply.acl.count; i++) {
-        zk_json_open_object(json, NULL);
-        zk_json_string(json, "scheme", reply.acl.items[i].id.scheme);
-        zk_json_string(json, "id", reply.acl.items[i].id.id);
-        write_permissions(json, reply.acl.items[i].perms);
-        zk_json_close(json);
-    }
-    zk_json_close(json);
+    zk_console_write_acl(json, "acl", &reply.acl, false);
 }
 
 /* A stat does not tell a container or a time to live from a persistent znode; only the tree does. */

@@ -75,6 +75,13 @@ class Browser:
         element.clear()
         element.send_keys(text)
 
+    def log_in(self, name='alice', password='wonder'):
+        self.click('#login', 'Log in')
+        self.type('dialog [name=name]', name)
+        self.type('dialog [name=password]', password)
+        self.click('dialog button.main')
+        self.find('#login', 'Log out ' + name)
+
     def picture(self, path):
         self.driver.save_screenshot(path)
 

@@ -1,11 +1,12 @@
 """content.py -- starts ensembles with a console, and fills them with znodes and clients as a real one has them."""
 
 import json
+from urllib.parse import urlencode
 
-from harness import wire as w
+from harness import cleanup, wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
-from harness.web import with_admin
+from harness.web import ask, with_admin
 
 IN_MULTI = 1000
 ORDERS = json.dumps({'database': {'host': 'db-2.internal', 'port': 5432, 'pool': 40},
@@ -24,6 +25,21 @@ def consoles(kinds, cfg=None):
 
 def url(server, view=''):
     return 'http://%s:%d/%s' % (server.host, server.admin_port, view)
+
+
+class Visitor:
+    """Asks the API of SERVER, after a LOGIN by digest unless that is None."""
+
+    def __init__(self, server, login=None):
+        self.server, self.headers = server, {}
+        if login is not None:
+            answer = self.ask('POST', 'login', login, scheme='digest')
+            self.headers = {'Cookie': answer.headers['Set-Cookie'].partition(';')[0],
+                            'X-Console-Token': answer.json['token']}
+            cleanup.at_end(lambda: server.alive() and self.ask('POST', 'logout'))  # a console has room for 24
+
+    def ask(self, method, name, body=None, **query):
+        return ask(self.server, '/api/v1/%s?%s' % (name, urlencode(query)), method, body, self.headers)
 
 
 def create_all(client, nodes, flags=w.PERSISTENT, acl=w.OPEN_ACL):

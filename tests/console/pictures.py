@@ -1,17 +1,19 @@
 """pictures.py -- takes pictures of the console as an operator sees it, to be looked at by a person.
 
-    PYTHONPATH=tests /usr/bin/python3 -m console.pictures FOLDER [--server PATH]
+    PYTHONPATH=tests /usr/bin/python3 -m console.pictures FOLDER [--server PATH] [--incidents]
 
 They show an ensemble of three in light and dark, on a desktop and a phone, with 100,000 children, and with a member
-down. Two of them, made smaller, are in docs/console.
+down; or, with --incidents, history and the answers of all servers, with plain and with odd names. Three of them, made
+smaller, are in docs/console.
 """
 
 import argparse
+import functools
 import itertools
 import os
 import threading
 
-from console import content
+from console import content, incidents
 from console.browser import Browser
 from harness import cleanup
 from harness.client import Client
@@ -29,15 +31,58 @@ def work(client, stop):
             return
 
 
-def take(browser, ensemble, folder, minutes):
-    def show(name, view, wait, width=1280, height=820, dark=False, scale=1):
-        browser.look(width, height, dark, scale)
-        browser.open('about:blank')
-        browser.open(content.url(ensemble[1], view))
-        browser.find(*wait)
-        let_pass(0.7)
-        browser.picture(os.path.join(folder, name + '.png'))
+def picture(browser, server, folder, name, view, wait, width=1280, height=820, dark=False, scale=1, clicks=()):
+    """Of VIEW, after CLICKS on it, once the element WAIT is there."""
+    browser.look(width, height, dark, scale)
+    browser.open('about:blank')
+    browser.open(content.url(server, view))
+    for click in clicks:
+        browser.click(*click)
+    browser.find(*wait)
+    let_pass(0.7)
+    browser.picture(os.path.join(folder, name + '.png'))
 
+
+def take_incidents(browser, ensemble, folder, is_odd):
+    def show(name, *arguments, **named):
+        picture(browser, ensemble[1], folder, name + ('-odd' if is_odd else ''), *arguments, dark=is_odd, **named)
+
+    top, user, name = ('/odd', incidents.ODD_USER, incidents.ODD_NAME) if is_odd else ('/shop', 'report', 'invoices')
+    (incidents.make_odd_past if is_odd else incidents.make_past)(ensemble, top)
+    holder, *_ = incidents.make_lock(ensemble, '/locks/' + name, [user] + ['worker'] * 7)
+    content.create_all(holder, [('/' + name, b'')] + [('/%s/%d' % (name, i), b'x' * 200) for i in range(3000)])
+    for number in range(120):
+        holder.get('/%s/%d' % (name, number), watch=True)
+    incidents.keep_busy(incidents.logged_in(ensemble[2], user), '/' + name + '/missing', 0.05)
+    incidents.keep_busy(Client(ensemble[3]), '/config/orders', 0.3)
+    show('history', '#/history' + top, ('.past .by b',), height=1500 if is_odd else 820)
+    show('restore', '#/history' + top, ('dialog .past',), clicks=[('.past .delete button',)])
+    show('value', '#/history' + top, ('dialog .diff',), clicks=[('.past button', 'this value')])
+    show('acl', '#/tree%s/payments' % top, ('.entry',), clicks=[('.znode button', 'Edit the ACL')])
+    show('sizes', '#/sizes/', ('.survey',))
+    show('sessions', '#/sessions', ('.survey',))
+    show('locks', '#/locks/', ('.survey',), height=1000)
+    show('kick', '#/locks/', ('dialog .option',), clicks=[('.lock button',)])
+    show('top', '#/top', ('.survey',), height=2300)
+    for view, wait in ('history' + top, '.past .by b'), ('top', '.survey'), ('locks/', '.survey'):
+        show(view.partition('/')[0] + '-phone', '#/' + view, (wait,), 390, 1000)
+
+
+def take_all_incidents(browser, ensemble, folder):
+    browser.open(content.url(ensemble[1], '#/settings'))
+    browser.log_in('deploy', 'secret')
+    take_incidents(browser, ensemble, folder, False)
+    take_incidents(browser, ensemble, folder, True)
+
+
+def take(browser, ensemble, folder, minutes):
+    show = functools.partial(picture, browser, ensemble[1], folder)
+    client, stop = Client(ensemble[1]), threading.Event()
+    content.create_all(client, [('/queue', b'')] + [('/queue/job-%010d' % i, b'') for i in range(100000)])
+    worker = threading.Thread(target=work, args=(client, stop))
+    worker.start()
+    cleanup.at_end(worker.join)
+    cleanup.at_end(stop.set)
     let_pass(minutes * 60)
     show('overview-light', '#/', ('.members', 'leads'))
     show('overview-dark', '#/', ('.members', 'leads'), dark=True)
@@ -54,8 +99,6 @@ def take(browser, ensemble, folder, minutes):
     let_pass(4)
     show('down-light', '#/', ('.members', 'does not answer'))
     show('down-phone', '#/', ('.members', 'does not answer'), 390, 844, dark=True, scale=2)
-    for error in browser.errors():
-        print('the browser complains: ' + error)
 
 
 def main():
@@ -63,18 +106,19 @@ def main():
     parser.add_argument('folder')
     parser.add_argument('--server', default=ROOT + '/build/bin/zkserver')
     parser.add_argument('--minutes', type=float, default=0.5, help='of work before the first picture')
+    parser.add_argument('--incidents', action='store_true', help='take the other pictures')
     options = parser.parse_args()
     os.makedirs(options.folder, exist_ok=True)
     with cleanup.program:
         ensemble = content.consoles([os.path.abspath(options.server)] * 3)
         content.fill(ensemble[1])
-        client, stop = Client(ensemble[1]), threading.Event()
-        content.create_all(client, [('/queue', b'')] + [('/queue/job-%010d' % i, b'') for i in range(100000)])
-        worker = threading.Thread(target=work, args=(client, stop))
-        worker.start()
-        cleanup.at_end(worker.join)
-        cleanup.at_end(stop.set)
-        take(Browser(), ensemble, options.folder, options.minutes)
+        browser = Browser()
+        if options.incidents:
+            take_all_incidents(browser, ensemble, options.folder)
+        else:
+            take(browser, ensemble, options.folder, options.minutes)
+        for error in browser.errors():
+            print('the browser complains: ' + error)
 
 
 if __name__ == '__main__':

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from console import content
+from console import content, incidents
 from console.browser import Browser
 from console.content import url
 from harness import wire as w
@@ -29,14 +29,6 @@ def browser(chromium):
     chromium.open('about:blank')
     chromium.driver.execute_cdp_cmd('Network.clearBrowserCookies', {})
     assert chromium.errors() == []
-
-
-def log_in(browser, name='alice', password='wonder'):
-    browser.click('#login', 'Log in')
-    browser.type('dialog [name=name]', name)
-    browser.type('dialog [name=password]', password)
-    browser.click('dialog button.main')
-    browser.find('#login', 'Log out ' + name)
 
 
 # ---- the overview
@@ -184,7 +176,7 @@ def test_a_required_login_is_asked_for(browser, ours, folder):
     browser.open(url(server, '#/tree/'))
     browser.find('.znode .error', 'logged in by SASL')
     browser.find('.znode button', 'Log in')
-    log_in(browser)
+    browser.log_in()
     browser.find('.browser .name', 'zookeeper')
 
 
@@ -197,7 +189,7 @@ def test_a_browser_without_login_changes_nothing(browser, server):
 def test_somebody_logs_in_and_edits(browser, ensemble):
     other = Client(ensemble[2])
     browser.open(url(ensemble[1], '#/'))
-    log_in(browser)
+    browser.log_in()
     browser.open('about:blank')
     browser.open(url(ensemble[1], '#/tree/config/search'))
     browser.click('.znode button', 'Change')
@@ -217,11 +209,83 @@ def test_somebody_logs_in_and_edits(browser, ensemble):
 
 def test_an_acl_refuses_what_it_forbids(browser, server):
     browser.open(url(server, '#/'))
-    log_in(browser)
+    browser.log_in()
     browser.open(url(server, '#/tree/guarded'))
     browser.find('.error', 'The ACL of /guarded does not allow this')
     browser.find('.browser [aria-label=guarded]', 'no access')
     browser.click('#login', 'Log out')
-    log_in(browser, 'keeper', 'of-secrets')
+    browser.log_in('keeper', 'of-secrets')
     browser.find('.value', 'for the keeper')
     browser.until(lambda: 'no access' not in browser.find('.browser [aria-label=guarded]').text, "the keeper's tree")
+
+
+# ---- the past, and ACLs
+
+def open_logged_in(browser, server, view):
+    browser.open(url(server, '#/settings'))
+    browser.log_in('deploy', 'secret')
+    browser.open(url(server, view))
+
+
+def test_history_shows_differences_and_brings_back(browser, ensemble):
+    deploy = incidents.make_past(ensemble)
+    open_logged_in(browser, ensemble[1], '#/history/shop')
+    browser.find('.past .delete', 'digest:cleanup-job from 127.0.0.1')
+    assert [text.strip() for text in browser.texts('.past li:first-child :is(del, ins)')] == ['"pool": 40', '"pool": 4']
+    assert browser.texts('.past li:nth-child(3) :is(del, ins)') == ['retries=3', 'retries=5', 'timeout=2s']
+    browser.click('.past .delete button', 'Go back to before this')
+    browser.find('dialog', '3 to create, 1 with other data')
+    deploy.set('/shop/orders', b'meanwhile')
+    browser.click('dialog button.main', 'Bring back')
+    browser.find('dialog .error', 'has changed since the preview')
+    browser.click('dialog button', 'Preview again')
+    browser.find('dialog del', 'meanwhile')
+    browser.click('dialog button.main', 'Bring back')
+    browser.find('.past .setData del', 'meanwhile')
+    assert (deploy.get('/shop/routes/us'), deploy.get('/shop/orders')) == (b'db-7.internal', content.ORDERS.encode())
+    browser.click('.past button', 'Bring this value back')
+    browser.find('dialog ins', 'meanwhile')
+    browser.click('dialog button.main', 'Bring back')
+    wait_for(lambda: deploy.get('/shop/orders') == b'meanwhile', 'the value')
+
+
+def test_odd_names_and_values_of_the_past_stay_text(browser, ensemble):
+    incidents.make_odd_past(ensemble, '/odd')
+    browser.open(url(ensemble[1], '#/history/odd'))
+    browser.find('.past .by', '<b>root<i>\\x1b')
+    browser.find('.past .name', '\\u202egpj.exe')
+    browser.find('.past ins mark', 'changed')
+    assert browser.all('main :is(img, script, i)') == [] and '\u202e' not in browser.text()
+
+
+def test_an_acl_is_edited(browser, server, client):
+    client.create('/edited')
+    open_logged_in(browser, server, '#/tree/edited')
+    browser.click('.znode button', 'Edit the ACL')
+    browser.click('dialog [value=a]')
+    browser.find('dialog .note', 'Nobody has admin')
+    browser.click('dialog button', 'Add an entry')
+    browser.click('dialog button.main')
+    browser.find('.znode', 'anyone may read, write, create, delete')
+    acl, _ = client.do(w.GET_ACL, w.ustr('/edited')).body
+    assert [entry[:2] for entry in acl] == [(w.ALL - w.ADMIN, 'world'), (w.ALL, 'digest')]
+
+
+# ---- answers of all servers
+
+def test_the_views_of_all_servers_lead_to_a_kick(browser, ensemble):
+    holder, _ = incidents.make_lock(ensemble, '/locks/page', ['stuck', 'waiting'])
+    for number in range(50):
+        holder.get('/numbers/n%04d' % number, watch=True)
+    open_logged_in(browser, ensemble[2], '#/top')
+    browser.click('.forms button', 'watches')
+    browser.find('.survey tr:first-child', 'digest:stuck')
+    browser.open(url(ensemble[2], '#/sizes/'))
+    browser.find('.survey tr', '/numbers')
+    browser.open(url(ensemble[2], '#/sessions'))
+    browser.find('.all tr:first-child', 'digest:stuck')
+    browser.open(url(ensemble[2], '#/locks/locks/page'))
+    browser.click('.lock tr:first-child button', 'Kick')
+    browser.click('dialog button.danger')
+    browser.find('.lock', 'nobody waits')
+    assert holder.frame() is None

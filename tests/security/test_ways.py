@@ -55,6 +55,7 @@ def enforced(schemes):
 def fill(server, owner, acl=w.OPEN_ACL):
     """Creates what is to be found; the session stays, with its ephemeral and its watch."""
     client = server.owner = owner.session()
+    server.acl = acl
     client.create('/last')
     client.create('/vault', b'', acl)
     client.create(NAME, VALUE, acl, w.EPHEMERAL)

@@ -157,6 +157,8 @@ def words(person):
 def console_reads(person):
     yield has(person.console('znode?path=' + NAME))
     yield has(person.console('children?path=/vault'))
+    if person.server.cfg.get('feed.enabled') != 'false':
+        yield has(person.console('history?subtree&path=/'))
     with web.begin(person.server, '/api/v1/live?path=/', headers=person.console_headers(), tls=person.tls) as stream:
         if stream.status != 200:
             yield False
@@ -175,11 +177,21 @@ def console_writes(person):
     person.server.owner.ask(w.CREATE, w.create('/vault/old'))
     yield person.console('znode?path=/vault/old&version=0', 'DELETE') is not None
     yield person.console('znode?path=/vault/%d' % next(_numbers), 'POST', b'x') is not None
+    path = person.server.owner.create('/vault/%d' % next(_numbers), acl=person.server.acl)
+    yield person.console('acl?version=0&path=' + path, 'PUT', 'world:anyone:r') is not None
+    yield person.console('restore?at=now&path=/vault', 'POST') is not None
 
 
 def console_sessions(person):
     yield has(person.console('session?id=%#x' % person.server.owner_id))
     yield has(person.console('watchers?path=' + NAME), b'"session"')
+
+
+def console_incidents(person):
+    yield has(person.console('du?path=/vault&limit=1000'))
+    for request in 'top', 'locks?path=/vault', 'all_sessions', 'writers?changes=0x1@0x1':
+        yield person.console(request) is not None
+    yield person.console('kick?id=0x1', 'POST') is not None
 
 
 def commands(person):
@@ -211,6 +223,7 @@ def monitoring(person):
 # `restore` comes last: it ends the connections.
 WAYS = {'reads': reads, 'writes': writes, 'watches': watches, 'feed': feed, 'backup': backup,
         'four-letter words': words, 'console, reads': console_reads, 'console, writes': console_writes,
+        'console, incidents': console_incidents,
         'console, sessions': console_sessions, 'commands that list': commands, 'monitoring': monitoring,
         'incidents': incidents,
         'planned work': planned_work, 'shedding': shed, 'snapshot': snapshot, 'restore': restore}

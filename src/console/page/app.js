@@ -2,13 +2,17 @@
 import * as api from "./api.js";
 import * as overview from "./overview.js";
 import * as tree from "./tree.js";
+import * as history from "./history.js";
+import * as top from "./top.js";
+import * as sizes from "./sizes.js";
+import * as locks from "./locks.js";
 import * as sessions from "./sessions.js";
 import * as changes from "./changes.js";
 import * as settings from "./settings.js";
 import { openLogin } from "./dialogs.js";
 
-const views = { overview, tree, sessions, changes, settings };
-const titles = { overview: "Overview", tree: "Tree", sessions: "Sessions", changes: "Changes", settings: "Settings" };
+const views = { overview, tree, history, top, sizes, locks, sessions, changes, settings };
+const titles = { overview: "Overview", tree: "Tree", history: "History", top: "Top", sizes: "Sizes", locks: "Locks", sessions: "Sessions", changes: "Changes", settings: "Settings" };
 const main = document.getElementById("main");
 const trouble = document.getElementById("trouble");
 let current = null;

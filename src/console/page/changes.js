@@ -1,20 +1,18 @@
 // changes.js -- shows changes below a path as they happen, the newest first.
-import { h, clock, plural, treeLink } from "./dom.js";
+import { h, clock, pathForm, plural, treeLink } from "./dom.js";
 import { sentence } from "./dialogs.js";
 
 const ROWS_MAX = 500;
 const words = { created: "created", deleted: "deleted", changed: "changed", children: "children changed" };
 
 export function open(main, firstPath) {
-    const input = h("input", { type: "text", class: "find", "aria-label": "Path", spellcheck: "false", autocapitalize: "none" });
+    const { form, input } = pathForm("changes", "Follow");
     const state = h("p", { role: "status" });
     const rows = h("ol", { class: "changes", "aria-label": "Changes" });
     let source = null;
     let timer = null;
     let count = 0;
-    main.append(h("h1", {}, "Changes as they happen"), h("section", { class: "card" },
-        h("form", { class: "line", onsubmit: (event) => { event.preventDefault(); location.hash = "#/changes" + treeLink(input.value || "/").slice(6); } },
-            input, h("button", { type: "submit" }, "Follow")), state, rows));
+    main.append(h("h1", {}, "Changes as they happen"), h("section", { class: "card" }, form, state, rows));
 
     function stop() {
         clearTimeout(timer);

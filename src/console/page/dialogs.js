@@ -4,8 +4,9 @@ import * as api from "./api.js";
 
 const dialog = document.getElementById("dialog");
 
-/** Open a dialog with a form. SUBMIT(form data) may throw: its message is shown, and the dialog stays. */
-export function openForm(title, fields, button, submit, danger = false) {
+/** Open a dialog with a form. SUBMIT(form data) may throw: its message is shown, and the dialog stays. It stays too
+ * if SUBMIT has opened another one. Returns its button. */
+export function openForm(title, fields, button, submit, { danger = false, wide = false } = {}) {
     const error = h("p", { class: "error", role: "alert" });
     const action = h("button", { type: "submit", class: danger ? "danger" : "main" }, button);
     const form = h("form", {
@@ -16,18 +17,20 @@ export function openForm(title, fields, button, submit, danger = false) {
             action.disabled = true;
             try {
                 await submit(new FormData(form));
-                dialog.close();
+                if (form.isConnected) dialog.close();
             } catch (refusal) {
                 error.textContent = sentence(refusal.message);
             }
             action.disabled = false;
         },
     }, h("h2", { id: "dialog-title" }, title), fields, error,
-    h("div", { class: "buttons" }, h("button", { type: "button", onclick: () => dialog.close() }, "Cancel"), action));
+    h("div", { class: "buttons" }, button === "Close" ? null : h("button", { type: "button", onclick: () => dialog.close() }, "Cancel"), action));
     dialog.replaceChildren(form);
-    dialog.showModal();
+    dialog.classList.toggle("broad", wide);
+    if (!dialog.open) dialog.showModal();
     const first = form.querySelector("input, textarea");
-    (first || action).focus();
+    (first || (wide ? action.previousSibling : action)).focus(); // a key that is still down confirms no preview
+    return action;
 }
 
 export function sentence(text) {

@@ -26,9 +26,17 @@ function set(element, props) {
     }
 }
 
+/** TEXT with control characters, and those that reorder text, spelt out: no name can pass for another. */
+function masked(text) {
+    return text.replace(/[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u206f\ufeff]/g, (character) => {
+        const code = character.charCodeAt(0).toString(16);
+        return code.length > 2 ? `\\u${code.padStart(4, "0")}` : `\\x${code.padStart(2, "0")}`;
+    });
+}
+
 function flat(children) {
     return children.flat(Infinity).filter((child) => child !== null && child !== undefined && child !== false).map((child) =>
-        child instanceof Node ? child : document.createTextNode(String(child)));
+        child instanceof Node ? child : document.createTextNode(masked(String(child))));
 }
 
 /** Replace the content of ELEMENT, but only if KEY differs from the last one, so that nothing moves or loses focus. */
@@ -92,7 +100,37 @@ export function watched({ data, children, recursive, persistent, above }) {
         + (persistent ? " (persistent)" : "");
 }
 
-/** The address of a znode's view in this page. */
+/** The address of VIEW for PATH in this page. */
+export function viewLink(view, path) {
+    return `#/${view}` + path.split("/").map(encodeURIComponent).join("/");
+}
+
 export function treeLink(path) {
-    return "#/tree" + path.split("/").map(encodeURIComponent).join("/");
+    return viewLink("tree", path);
+}
+
+/** TEXT, cut in its middle if it is longer than MAX; the whole of it is the tooltip. */
+export function short(text, max = 90) {
+    const characters = [...text];
+    if (characters.length <= max) return text;
+    return h("span", { title: text }, characters.slice(0, max / 2).join(""), "…", characters.slice(-max / 2).join(""));
+}
+
+export function pathLink(path, view = "tree") {
+    return h("a", { class: "name", href: viewLink(view, path) }, short(path));
+}
+
+/** A form with a field for a path, which leads to VIEW of it. */
+export function pathForm(view, button, ...more) {
+    const input = h("input", { type: "text", class: "find", "aria-label": "Path", spellcheck: "false", autocapitalize: "none" });
+    const form = h("form", {
+        class: "line",
+        onsubmit: (event) => {
+            event.preventDefault();
+            const link = viewLink(view, input.value.replace(/^\/?/, "/"));
+            if (link === location.hash) window.dispatchEvent(new Event("hashchange"));
+            else location.hash = link;
+        },
+    }, input, more, h("button", { type: "submit" }, button));
+    return { form, input };
 }

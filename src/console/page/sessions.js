@@ -1,7 +1,9 @@
-// sessions.js -- lists who is connected to this server, and what a session holds.
+// sessions.js -- lists the sessions at all servers and the connections of this one, and shows what a session holds.
 import { h, number, span, milliseconds, plural, treeLink, watched } from "./dom.js";
 import * as api from "./api.js";
 import { sentence } from "./dialogs.js";
+import { openAll } from "./all_sessions.js";
+import { kickButton } from "./survey.js";
 
 function row(session, now) {
     return h("tr", {}, h("th", { scope: "row" }, session.session === "0x0" ? "none yet" : h("a", { href: `#/sessions/${session.session}` }, session.session)),
@@ -25,7 +27,9 @@ export function open(main, path) {
     const more = h("div", {});
     const detail = h("section", { class: "card", "aria-label": "Session", hidden: true });
     let timer = null;
-    main.append(h("h1", {}, "Sessions at this server"), detail, h("section", { class: "card" }, find, count,
+    const everywhere = h("section", { class: "card all" });
+    const all = openAll(everywhere);
+    main.append(h("h1", {}, "Sessions"), detail, everywhere, h("section", { class: "card" }, h("h2", {}, "Connections of this server"), find, count,
         h("table", {}, h("caption", { class: "hidden" }, "Sessions"), h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "Session"), h("th", { scope: "col" }, "Address"),
             h("th", { scope: "col", class: "number" }, "Ephemerals"), h("th", { scope: "col", class: "number wide" }, "Requests"),
             h("th", { scope: "col", class: "number wide" }, "Latency"), h("th", { scope: "col", class: "wide" }, "Last request"))), rows), more));
@@ -41,7 +45,7 @@ export function open(main, path) {
             const lines = page.sessions.map((session) => row(session, Date.now()));
             if (from === 0) rows.replaceChildren(...lines);
             else rows.append(...lines);
-            count.textContent = `${plural(page.connections, "connection")}${find.value.trim() ? `, ${rows.children.length} shown` : ""}. Sessions at other servers are in their consoles.`;
+            count.textContent = `${plural(page.connections, "connection")}${find.value.trim() ? `, ${rows.children.length} shown` : ""}.`;
             more.replaceChildren(...(page.next === null ? [] : [h("button", { type: "button", onclick: () => list(page.next) }, "Show more")]));
         } catch (refusal) {
             count.textContent = sentence(refusal.message);
@@ -56,7 +60,7 @@ export function open(main, path) {
         detail.replaceChildren(h("h2", {}, `Session ${id}`));
         try {
             const session = await api.get("session", { id });
-            detail.append(h("h3", {}, "Ephemerals"), paths(session.ephemerals, session.more_ephemerals), h("h3", {}, "Watches"),
+            detail.append(h("div", {}, kickButton({ session: id }, refresh)), h("h3", {}, "Ephemerals"), paths(session.ephemerals, session.more_ephemerals), h("h3", {}, "Watches"),
                 session.here ? paths(session.watches, session.more_watches, session.watch_kinds) : h("p", { class: "empty" }, "It is not connected to this server; its watches are where it is."));
         } catch (refusal) {
             detail.append(h("p", { class: "error" }, sentence(refusal.message)));
@@ -64,7 +68,13 @@ export function open(main, path) {
         detail.scrollIntoView({ block: "nearest" });
     }
 
+    function refresh() {
+        all.load();
+        list(0);
+        choose(path);
+    }
+
     list(0);
     choose(path);
-    return { move: choose, refresh: () => choose(path), close: () => clearTimeout(timer) };
+    return { move: choose, refresh, close: () => { clearTimeout(timer); all.close(); } };
 }

@@ -1,62 +1,9 @@
 // znode.js -- shows one znode: value as text, JSON or hex, stat, ACL, who watches it; and changes it where that is allowed.
-import { h, number, bytes, date, span, treeLink, watched } from "./dom.js";
+import { h, number, bytes, date, span, treeLink, viewLink, watched } from "./dom.js";
 import * as api from "./api.js";
 import { field, openForm, openLogin, sentence } from "./dialogs.js";
-
-const SHOWN_MAX = 200000; // bytes of a value that are shown
-const INDENTS_MAX = 40;
-
-function decode(base64) {
-    const text = atob(base64);
-    return Uint8Array.from(text, (c) => c.charCodeAt(0));
-}
-
-/** The text of BYTES, or null if they are not UTF-8 or hold control characters. */
-export function textOf(value) {
-    try {
-        const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(value);
-        return /[\u0000-\u0008\u000e-\u001f]/.test(text) ? null : text;
-    } catch {
-        return null;
-    }
-}
-
-/** TEXT with lines and indentation if it is JSON, else null. Only white space changes: parsed and printed again, a number
- * would be rounded, and keys would be sorted or merged. */
-function jsonOf(text) {
-    if (text === null || text.length > SHOWN_MAX || !/^\s*[[{]/.test(text)) return null;
-    try {
-        JSON.parse(text);
-    } catch {
-        return null;
-    }
-    let depth = 0;
-    const line = () => "\n" + "  ".repeat(Math.min(depth, INDENTS_MAX));
-    return text.replace(/"(?:[^"\\]|\\.)*"|\[\s*\]|\{\s*\}|[[\]{},:]|\s+/g, (token) => {
-        if (token[0] === '"') return token;
-        if (token === "[" || token === "{") {
-            depth++;
-            return token + line();
-        }
-        if (token === "]" || token === "}") {
-            depth--;
-            return line() + token;
-        }
-        return token === "," ? "," + line() : token === ":" ? ": " : token.replace(/\s/g, "");
-    });
-}
-
-/** Lines of 16 bytes: offset, bytes, and characters where they are printable. */
-export function hexOf(value) {
-    const lines = [];
-    for (let i = 0; i < value.length; i += 16) {
-        const part = [...value.slice(i, i + 16)];
-        const codes = part.map((byte) => byte.toString(16).padStart(2, "0"));
-        lines.push(`${i.toString(16).padStart(6, "0")}  ${codes.slice(0, 8).join(" ").padEnd(23)}  ${codes.slice(8).join(" ").padEnd(23)}  `
-            + part.map((byte) => (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : ".")).join(""));
-    }
-    return lines.join("\n");
-}
+import { aclList, editAcl } from "./acl.js";
+import { SHOWN_MAX, decode, hexOf, jsonOf, textOf } from "./values.js";
 
 /** The bytes that a text of hexadecimal digits stands for. */
 function bytesOfHex(text) {
@@ -101,13 +48,10 @@ function statPart({ stat, kind, ttl_ms: ttl }) {
     return h("dl", { class: "stat" }, rows.map(([name, value, more]) => h("div", {}, h("dt", {}, name), h("dd", {}, value, " ", h("small", {}, more)))));
 }
 
-const permissions = { r: "read", w: "write", c: "create", d: "delete", a: "admin" };
-
-function aclPart({ acl }) {
-    if (acl === null) return h("p", {}, "It does not let you read it.");
-    return h("ul", { class: "plain" }, acl.map((entry) => h("li", {},
-        entry.scheme === "world" ? "anyone" : h("code", {}, `${entry.scheme}:${entry.id}`), " may ",
-        entry.permissions.length === 5 ? "do everything" : [...entry.permissions].map((letter) => permissions[letter]).join(", ") || "do nothing")));
+function aclPart(znode, show) {
+    if (znode.acl === null) return h("p", {}, "It does not let you read it.");
+    return h("div", {}, aclList(znode.acl),
+        api.mayWrite() ? h("button", { type: "button", onclick: () => editAcl(znode, show) }, "Edit the ACL") : null);
 }
 
 async function watcherPart(path) {
@@ -148,12 +92,12 @@ function create(znode, show, tree) {
 }
 
 function drop(znode, tree) {
-    openForm(`Delete ${znode.path}?`, h("p", {}, `Its value has ${bytes(znode.stat.dataLength)}. This cannot be undone.`), "Delete", async () => {
+    openForm(`Delete ${znode.path}?`, h("p", {}, `Its value has ${bytes(znode.stat.dataLength)}. It can be brought back only as long as the logs have it.`), "Delete", async () => {
         await api.remove("znode", { path: znode.path, version: String(znode.stat.version) });
         const parent = znode.path.slice(0, znode.path.lastIndexOf("/")) || "/";
         location.hash = treeLink(parent);
         await tree.reload(parent);
-    }, true);
+    }, { danger: true });
 }
 
 function actions(znode, show, tree) {
@@ -182,11 +126,13 @@ export async function openZnode(element, path, tree) {
             const watchers = h("div", {}, "…");
             watcherPart(path).then((part) => watchers.replaceChildren(part), (refusal) => watchers.replaceChildren(sentence(refusal.message)));
             content = [title(path), actions(znode, show, tree), valuePart(znode), statPart(znode),
-                h("h2", {}, "Who may do what"), aclPart(znode), h("h2", {}, "Who watches it"), watchers,
-                h("p", {}, h("a", { href: "#/changes" + treeLink(path).slice(6) }, `Follow changes below ${path}`))];
+                h("h2", {}, "Who may do what"), aclPart(znode, show), h("h2", {}, "Who watches it"), watchers,
+                h("p", { class: "links" }, [["history", "History"], ["sizes", "Sizes"], ["locks", "Locks"], ["changes", "Follow changes"]].map(
+                    ([view, words]) => h("a", { href: viewLink(view, path) }, words)))];
         } catch (refusal) {
             isThere = refusal.status !== 404;
             content = [title(path), h("p", { class: "error" }, sentence(refusal.message)),
+                refusal.status === 404 ? h("p", {}, h("a", { href: viewLink("history", path) }, "Was there one? Look at its history")) : null,
                 refusal.status === 401 ? h("button", { type: "button", class: "main", onclick: () => api.refreshMe().then(openLogin) }, "Log in") : null,
                 refusal.status === 403 && !api.me.login && !api.me.refusal ? h("p", {}, "This browser is known to the server by its address only.") : null,
                 refusal.status === 0 ? h("button", { type: "button", onclick: show }, "Try again") : null];

@@ -1,0 +1,175 @@
+// history.js -- shows what has happened to a znode and below it, the newest change first, with differences.
+//
+// The server tells the oldest change first, and new values only. So the whole log is read, and the last rows are kept.
+import { h, date, number, pathForm, pathLink, plural, short } from "./dom.js";
+import * as api from "./api.js";
+import { openLogin, sentence } from "./dialogs.js";
+import { diff } from "./diff.js";
+import { restoreMoment, restoreSubtree, restoreValue } from "./restore.js";
+
+const ROWS_MAX = 100;
+const VALUES_BYTES_MAX = 64000000; // that are remembered as the old ones
+const RUN_GAP_MS = 5000; // deletes of one session that follow each other this closely are one row
+const RUN_PATHS_MAX = 5;
+const words = { create: "created", delete: "deleted", setData: "changed", setACL: "new ACL" };
+
+/** Collects rows from changes: each is a change with `old`, the value before it if that is known. */
+class Story {
+    rows = [];
+    count = 0;
+    hasOlder = false;
+    znodes = new Map(); // by path: {data, ephemeral}
+    bytes = 0;
+
+    forget() {
+        this.znodes.clear();
+        this.bytes = 0;
+    }
+
+    remember(change, known) {
+        const size = (znode) => (znode ? change.path.length + (znode.data?.length || 0) + 100 : 0);
+        const znode = change.op === "delete" ? null : { data: change.data, ephemeral: change.ephemeral };
+        if (change.op === "setACL") {
+            if (change.withheld) this.forget(); // it stands for changes that are not told
+            return;
+        }
+        this.bytes += size(znode) - size(known);
+        if (this.bytes > VALUES_BYTES_MAX) this.forget();
+        else if (znode) this.znodes.set(change.path, znode);
+        else this.znodes.delete(change.path);
+    }
+
+    add(change) {
+        const known = this.znodes.get(change.path);
+        const last = this.rows.at(-1);
+        const row = { ...change, old: known?.data, ephemeral: change.ephemeral ?? known?.ephemeral, count: 1, paths: [change.path], until: change.time };
+        this.count++;
+        this.remember(row, known);
+        if (row.op === "delete" && last?.op === "delete" && last.session === row.session && row.time - last.until < RUN_GAP_MS) {
+            Object.assign(last, { path: row.path, until: row.time, count: last.count + 1, ephemeral: last.ephemeral && row.ephemeral,
+                paths: [row.path, ...last.paths.slice(0, RUN_PATHS_MAX - 1)] });
+            return;
+        }
+        this.rows.push(row);
+        if (this.rows.length > ROWS_MAX) {
+            this.rows.shift();
+            this.hasOlder = true;
+        }
+    }
+}
+
+function isNotice(row) {
+    return row.op === "setACL" && row.withheld;
+}
+
+function content(row) {
+    if (isNotice(row)) return h("p", { class: "by" }, "Changes are withheld here: the server cannot tell whether their ACLs let you read them.");
+    if (row.count > 1) return h("ul", { class: "plain" }, row.paths.slice(1).map((path) => h("li", {}, pathLink(path, "history"))),
+        row.count > row.paths.length ? h("li", { class: "empty" }, `and ${number(row.count - row.paths.length)} more`) : null);
+    if (row.withheld) return h("p", { class: "by" }, "The value is withheld: an ACL has hidden it from you, or may have.");
+    if (row.op === "setACL" || (row.op === "delete" && row.old === undefined)) return null;
+    return [diff(row.old, row.data), row.op === "setData" && row.old === undefined ? h("p", { class: "by" }, "The value before is not known.") : null];
+}
+
+function buttons(row, path, story, reload) {
+    if (!api.mayWrite() || row.ephemeral || isNotice(row)) return null;
+    const present = story.znodes.get(row.path);
+    const isValueOld = row.data !== undefined && (story.isCut || (present && present.data !== row.data));
+    const before = "0x" + (BigInt(row.zxid) - 1n).toString(16);
+    return [isValueOld ? h("button", { type: "button", onclick: () => restoreValue(row.path, row.data, reload) }, "Bring this value back") : null,
+        row.op === "create" ? null : h("button", { type: "button", onclick: () => restoreSubtree(path, before, reload) }, "Go back to before this")];
+}
+
+function item(row, path, story, reload) {
+    const facts = [date(row.time), `zxid ${row.zxid}`, row.op === "setData" && `version ${row.version}`, row.ephemeral && "ephemeral",
+        !isNotice(row) && (row.session === "0x0" ? "by the server" : `session ${row.session}`)];
+    row.client = h("span", {});
+    return h("li", { class: row.op },
+        h("div", { class: "head" }, h("span", { class: "tag" }, isNotice(row) ? "withheld" : row.count > 1 ? `${number(row.count)} deleted` : words[row.op]),
+            pathLink(row.path, "history"), buttons(row, path, story, reload)),
+        h("p", { class: "by" }, row.client, facts.filter(Boolean).join(" · ")), content(row));
+}
+
+/** Add to ROWS who has made them; returns what is to be said of that. */
+async function nameClients(rows) {
+    const made = rows.filter((row) => row.session !== "0x0");
+    if (made.length === 0) return "";
+    try {
+        const { writers, missing } = await api.get("writers", { changes: made.map((row) => `${row.session}@${row.zxid}`).join(",") });
+        writers.forEach((writer, i) => writer && made[i].client.append(
+            h("b", {}, writer.identity ? [short(writer.identity, 60), " from "] : null, writer.address), " · "));
+        return writers.includes(null) ? missing.map((one) => ` Clients of server ${one.server} may be unnamed: ${one.reason}.`).join("") : "";
+    } catch (refusal) {
+        return refusal.status === 403 ? " Addresses and identities are shown to administrators." : "";
+    }
+}
+
+export function open(main, path) {
+    const only = h("input", { type: "checkbox", onchange: () => load() });
+    const { form, input } = pathForm("history", "Show", h("label", { class: "check" }, only, "Only this znode"));
+    const state = h("p", { role: "status" });
+    const actions = h("div", { class: "buttons" });
+    const list = h("ol", { class: "past", "aria-label": "Changes" });
+    const more = h("div", { class: "buttons" });
+    let current = null;
+    main.append(h("h1", {}, "History"), h("section", { class: "card" }, form, state, actions, list, more));
+
+    /** Read the changes before the zxid UNTIL into STORY; false: another reading has begun. */
+    async function read(story, until) {
+        for (let after = "0x0", isAtEnd = false; !isAtEnd && !story.isCut;) {
+            const page = await api.get("history", { path, after, subtree: only.checked ? "" : "1" });
+            if (current !== story) return false;
+            if (page.skipped) story.forget();
+            story.skipped = page.skipped || story.skipped;
+            for (const change of page.changes) {
+                if (until !== null && BigInt(change.zxid) >= until) story.isCut = true;
+                else story.add(change);
+            }
+            after = page.next;
+            isAtEnd = page.end;
+            state.textContent = `Reading the log: ${plural(story.count, "change")} up to zxid ${after} …`;
+        }
+        return true;
+    }
+
+    function describe(story) {
+        return (story.count === 0 ? "The log has no change here that you may read" : plural(story.count, "change"))
+            + (story.isCut && story.count > 0 ? ` up to ${date(story.rows.at(-1).until)}` : "")
+            + (story.hasOlder ? ", of which the last ones are shown." : ".")
+            + (story.skipped ? ` The log begins after zxid ${story.skipped}.` : "");
+    }
+
+    async function show(story) {
+        const rows = [...story.rows].reverse();
+        const button = (text, onclick) => h("button", { type: "button", onclick }, text);
+        list.replaceChildren(...rows.map((row) => item(row, path, story, () => load())));
+        actions.replaceChildren(...[api.mayWrite() && button("Go back to a time …", () => restoreMoment(path, () => load())),
+            story.isCut && button("Show the newest", () => load())].filter(Boolean));
+        // Of a transaction that is partly shown the next page has all, unless it would be that page again.
+        const until = story.hasOlder && BigInt(rows.at(-1).zxid) + (rows.at(-1).zxid === rows[0].zxid ? 0n : 1n);
+        more.replaceChildren(...(story.hasOlder ? [button("Show older", () => load(until))] : []));
+        state.textContent = describe(story);
+        const note = await nameClients(rows);
+        if (current === story) state.append(note);
+    }
+
+    async function load(until = null) {
+        const story = new Story();
+        current = story;
+        input.value = path;
+        state.textContent = "Reading the log …";
+        list.replaceChildren();
+        more.replaceChildren();
+        actions.replaceChildren(h("button", { type: "button", onclick: () => { story.isCut = true; } }, "Stop"));
+        try {
+            if (await read(story, until)) await show(story);
+        } catch (refusal) {
+            if (current !== story) return;
+            state.replaceChildren(h("span", { class: "error" }, sentence(refusal.message)));
+            actions.replaceChildren(...(refusal.status === 401 ? [h("button", { type: "button", class: "main", onclick: openLogin }, "Log in")] : []));
+        }
+    }
+
+    load();
+    return { move: (next) => { path = next; load(); }, refresh: () => load(), close: () => { current = null; } };
+}

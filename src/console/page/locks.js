@@ -1,0 +1,40 @@
+// locks.js -- shows who holds the locks at or below a znode and who waits for them, the longest wait first.
+import { h, number, pathForm, pathLink, plural, short, span } from "./dom.js";
+import * as api from "./api.js";
+import { clientCell, kickButton, shown, table } from "./survey.js";
+
+const CONTENDERS_MAX = 5; // of a lock among others
+
+function lockPart(lock, isAlone, reload) {
+    const contenders = lock.contenders.slice(0, isAlone ? undefined : CONTENDERS_MAX);
+    const left = lock.waiters - contenders.filter((one) => !one.holds).length;
+    const readers = lock.contenders.slice(contenders.length).filter((one) => one.holds).length;
+    const state = (one) => h("span", { class: one.holds ? "state leads" : "state faint" }, one.holds ? "holds" : "waits", one.mode === "read" ? h("small", {}, "to read") : null);
+    return h("section", { class: "card lock" },
+        h("h2", {}, pathLink(lock.path, isAlone ? "tree" : "locks"), " ",
+            h("small", {}, lock.waiters === 0 ? "nobody waits" : `${number(lock.waiters)} waiting, the first for ${span(lock.wait_ms)}`)),
+        table("Holders and waiters, in order", [["State", state, "narrow"],
+            ["Client", (one) => [clientCell(one), h("small", { class: "phone" }, `asked ${span(one.age_ms)} ago`)]],
+            ["Asked", (one) => `${span(one.age_ms)} ago`, "number wide"],
+            ["Znode", (one) => [h("code", {}, short(one.name, 30)), h("small", {}, one.layout)], "wide text"], ["", (one) => kickButton(one, reload), "action"]], contenders),
+        left > 0 || readers > 0 ? h("p", { class: "empty" }, "and ", [readers > 0 && "more that hold it", left > 0 && `${number(left)} more waiting`].filter(Boolean).join(", ")) : null);
+}
+
+function draw({ locks, total, hidden }, path, reload) {
+    return [h("p", { role: "status" }, total === 0 ? "Nobody holds a lock here" : plural(total, "lock"),
+        total > locks.length ? `; the ${locks.length} with the longest wait are shown.` : ".",
+        hidden > 0 ? ` ACLs hide ${plural(hidden, "contender")} from you.` : null),
+    locks.map((lock) => lockPart(lock, lock.path === path, reload))];
+}
+
+export function open(main, path) {
+    const { form, input } = pathForm("locks", "Show");
+    const content = h("div", {});
+    main.append(h("h1", {}, "Locks"), h("section", { class: "card" }, form), content);
+    const view = shown(content, async () => {
+        const asked = path;
+        input.value = path;
+        return { ...await api.get("locks", { path }), asked };
+    }, (answer) => draw(answer, answer.asked, () => view.load()));
+    return { move: (next) => { path = next; view.load(); }, refresh: view.load, close: view.close };
+}

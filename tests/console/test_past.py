@@ -1,0 +1,229 @@
+"""Tests the requests of the console for a znode's history, for bringing a subtree back, and for ACLs."""
+
+import base64
+import os
+
+import pytest
+
+from console import content
+from console.content import Visitor
+from harness import wire as w
+from harness.client import Client
+from harness.data_files import logs, write_many, write_until
+from harness.ensemble import Ensemble
+from harness.server import SUPER_AUTH, Server
+from harness.trees import read_tree
+from harness.web import with_admin
+
+
+def alone(program, cfg=None):
+    return with_admin(Server(program, {'admin.console.write': 'true', **(cfg or {})})).start()
+
+
+def tree(server, top):
+    return {path: (data, acl) for path, ((data, _), acl) in read_tree(server, top).items()}
+
+
+def bring_back(visitor, path, at):
+    """The answer to the confirmed request, or to the preview if that is refused."""
+    preview = visitor.ask('POST', 'restore', path=path, at=at)
+    if preview.status != 200:
+        return preview
+    return visitor.ask('POST', 'restore', path=path, at=preview.json['at'], confirm=preview.json['preview'])
+
+
+def now(client, path):
+    return hex(client.exists(path).mzxid)
+
+
+@pytest.fixture
+def alice(ensemble):
+    return Visitor(ensemble.followers()[0], 'alice:wonder')
+
+
+@pytest.fixture
+def owner(ensemble):
+    return Client(ensemble.followers()[0]).authenticate(b'alice:wonder')
+
+
+# ---- history
+
+def test_history_has_what_the_visitor_may_read(alice, owner):
+    owner.create('/told', b'\0one')
+    owner.create('/told/secret', b'mine', w.CREATOR_ACL)
+    owner.set('/told', None)
+    changes = alice.ask('GET', 'history', path='/told', subtree=1).json['changes']
+    assert [(one['op'], one['path'], one['data']) for one in changes] == [
+        ('create', '/told', 'AG9uZQ=='), ('create', '/told/secret', 'bWluZQ=='), ('setData', '/told', None)]
+    assert Visitor(alice.server).ask('GET', 'history', path='/told', subtree=1).json['changes'] == changes[::2]
+    assert alice.ask('GET', 'history', path='/told', after=changes[0]['zxid']).json['changes'] == changes[2:]
+    asked = '%(session)s@%(zxid)s,0x1@0x1' % changes[0]
+    assert alice.ask('GET', 'writers', changes=asked).json['writers'] == [
+        {'address': '127.0.0.1', 'identity': 'digest:alice'}, None]
+
+
+# ---- bringing back
+
+@pytest.mark.builds('native', 'address', 'thread')
+def test_a_subtree_comes_back_as_the_preview_said(ours):
+    server = alone(ours)
+    alice, owner = Visitor(server, 'alice:wonder'), Client(server).authenticate(b'alice:wonder')
+    for path, acl in ('/app', w.OPEN_ACL), ('/app/gone', w.CREATOR_ACL), ('/app/same', w.OPEN_ACL):
+        owner.create(path, b'then', acl)
+    owner.delete(owner.create('/app/gone/job-', flags=w.SEQUENTIAL))
+    owner.create('/app/own', flags=w.EPHEMERAL)
+    at = now(owner, '/app/own')
+    owner.delete('/app/own')
+    before = tree(server, '/app')
+    owner.delete('/app/gone')
+    owner.set('/app', b'now')
+    owner.do(w.SET_ACL, w.set_acl('/app', [*w.CREATOR_ACL, *w.READ_ACL]))
+    changed = tree(server, '/app')
+    preview = alice.ask('POST', 'restore', path='/app', at=at).json
+    then, anyone = {'bytes': 4, 'data': 'dGhlbg=='}, {'scheme': 'world', 'id': 'anyone'}
+    mine = {'scheme': 'digest', 'id': 'alice', 'permissions': 'rwcda'}
+    assert (preview['total'], preview['ephemerals']) == (2, 1) and preview['changes'] == [
+        {'path': '/app', 'create': False, 'value': then, 'present_value': {'bytes': 3, 'data': 'bm93'},
+         'acl': [{**anyone, 'permissions': 'rwcda'}], 'present_acl': [mine, {**anyone, 'permissions': 'r'}]},
+        {'path': '/app/gone', 'create': True, 'value': then, 'acl': [mine], 'next_sequence': 1}]
+    assert tree(server, '/app') == changed
+    assert alice.ask('POST', 'restore', path='/app', at=at, confirm=preview['preview']).status == 200
+    assert tree(server, '/app') == before
+    assert owner.create('/app/gone/job-', flags=w.SEQUENTIAL).endswith('0000000001')
+    assert server.stop() == 0
+
+
+@pytest.mark.parametrize('change', ['set', 'replace', 'create', 'another'])
+def test_nothing_is_written_if_it_has_changed_since_the_preview(alice, owner, change):
+    top = '/stale-' + change
+    content.create_all(owner, [(top + name, b'then') for name in ('', '/changed', '/gone', '/same')])
+    at = now(owner, top)
+    owner.delete(top + '/gone')
+    owner.set(top + '/changed', b'now')
+    preview = alice.ask('POST', 'restore', path=top, at=at).json['preview']
+    if change == 'replace':  # with the same version and value
+        owner.delete(top + '/changed')
+        owner.create(top + '/changed')
+    if change == 'create':
+        owner.create(top + '/gone', b'then')
+    else:
+        owner.set(top + ('/same' if change == 'another' else '/changed'), b'now')
+    before = tree(alice.server, top)
+    answer = alice.ask('POST', 'restore', path=top, at=at, confirm=preview)
+    assert answer.status == 409 and 'has changed since the preview' in answer.json['error']
+    assert tree(alice.server, top) == before
+
+
+@pytest.mark.parametrize('closed', ['then', 'since', 'above'])
+def test_the_past_is_for_those_who_could_read_it_all_the_time(alice, owner, closed):
+    top = '/closed-' + closed
+    owner.create(top)
+    owner.create(top + '/box', acl=w.CREATOR_ACL if closed == 'then' else w.OPEN_ACL)
+    owner.create(top + '/box/hidden-name', b'x')
+    at = now(owner, top + '/box/hidden-name')
+    if closed != 'then':
+        owner.do(w.SET_ACL, w.set_acl(top + ('/box' if closed == 'since' else ''), w.CREATOR_ACL))
+    owner.delete(top + '/box/hidden-name')
+    for path in top + '/box', top:
+        owner.do(w.SET_ACL, w.set_acl(path, w.OPEN_ACL))
+    eve = Visitor(alice.server, 'eve:any')
+    answers = [bring_back(eve, top + below, at) for below in ('/box', '/box/hidden-name', '/box/never')]
+    assert {(answer.status, answer.text) for answer in answers} == {(403, answers[0].text)}
+    assert 'hidden-name' not in answers[0].text
+    assert bring_back(alice, top + '/box/never', at).status == 404
+    assert bring_back(alice, top + '/box', at).status == 200
+    assert owner.get(top + '/box/hidden-name') == b'x'
+
+
+def test_the_writes_are_the_visitors(alice, owner):
+    owner.create('/readable', b'then', [*w.CREATOR_ACL, *w.READ_ACL])
+    at = now(owner, '/readable')
+    owner.set('/readable', b'now')
+    assert bring_back(Visitor(alice.server), '/readable', at).status == 401
+    answer = bring_back(Visitor(alice.server, 'eve:any'), '/readable', at)
+    assert answer.status == 403 and "cannot write '/readable'" in answer.text and 'nothing was written' in answer.text
+    assert bring_back(alice, '/readable', at).json['transactions'] == 1
+    assert owner.get('/readable') == b'then'
+
+
+@pytest.mark.parametrize('at, status', [('', 400), ('10', 400), ('0x7fffffffffff', 400), ('2020-01-01', 410),
+                                        ('now', 200)])
+def test_a_moment_is_a_zxid_or_a_time_that_the_logs_have(alice, at, status):
+    assert alice.ask('POST', 'restore', path='/config', at=at).status == status
+
+
+def test_without_the_feed_there_is_no_past(ours):
+    root = Visitor(alone(ours, {'feed.enabled': 'false'}), SUPER_AUTH.decode())
+    for answer in root.ask('GET', 'history', path='/'), bring_back(root, '/', 'now'):
+        assert answer.status == 403 and 'feed.enabled=false' in answer.text
+
+
+def test_a_subtree_above_the_limit_is_refused_and_its_parts_are_not(ours):
+    server = alone(ours, {'memoryLimitInMb': '256'})
+    client, alice = Client(server), Visitor(server, 'alice:wonder')
+    client.create('/app')
+    for number in range(5):
+        client.create('/app/%d' % number, b'x' * 600000)
+    at = now(client, '/app/4')
+    client.delete('/app/4')
+    answer = bring_back(alice, '/app', at)
+    assert answer.status == 413 and 'restore-subtree' in answer.text
+    assert bring_back(alice, '/app/4', at).status == 200
+    assert client.get('/app/4') == b'x' * 600000
+
+
+@pytest.mark.long
+def test_a_subtree_comes_back_from_the_archive_in_several_transactions(ours, folder):
+    server = alone(ours, {'archive.dir': folder, 'snapCount': '1000'})
+    client = Client(server)
+    nodes = [('/app', b'')] + [('/app/n%04d' % number, os.urandom(300)) for number in range(5000)]
+    content.create_all(client, nodes)
+    at, before, log = hex(server.zxid()), tree(server, '/app'), logs(server)[0]
+    client.do_all(w.DELETE, [w.path_version(path) for path, _ in reversed(nodes)])
+    write_many(client, 20000)
+    write_until(client, lambda: not log.exists(), 'the purge of the first log', 10)
+    alice = Visitor(server, 'alice:wonder')
+    first = alice.ask('GET', 'history', path='/app/n0000').json['changes'][0]
+    assert base64.b64decode(first['data']) == nodes[1][1]
+    assert bring_back(alice, '/app', at).json['transactions'] > 1
+    assert tree(server, '/app') == before
+
+
+@pytest.mark.long
+def test_an_observer_with_local_sessions_brings_back_right_after_an_election(ours):
+    ensemble = Ensemble([ours] * 4, observers=[4], cfg={
+        'admin.console.write': 'true', 'localSessionsEnabled': 'true', 'ioThreads': '2'})
+    observer = with_admin(ensemble[4])
+    ensemble.start()
+    client = Client(observer).authenticate(b'bob:secret')
+    client.create('/app', b'then')
+    at = now(client, '/app')
+    client.delete('/app')
+    ensemble.leader().kill()
+    ensemble.settle()
+    alice = Visitor(observer, 'alice:wonder')
+    assert bring_back(alice, '/app', at).status == 200
+    changes = alice.ask('GET', 'history', path='/app').json['changes']
+    writers = alice.ask('GET', 'writers', changes=','.join('%(session)s@%(zxid)s' % one for one in changes)).json
+    assert [one['identity'] for one in writers['writers']] == ['digest:bob', 'digest:bob', 'digest:alice']
+
+
+# ---- ACLs
+
+def test_an_acl_is_set_if_it_is_still_the_one_that_was_shown(alice, owner):
+    owner.create('/acl')
+    lines = 'auth::rwcda\r\nip:::1/128:\nworld:anyone:r'
+    assert alice.ask('PUT', 'acl', lines, path='/acl', version=1).status == 409
+    assert alice.ask('PUT', 'acl', lines, path='/acl', version=0).json['stat']['aversion'] == 1
+    acl = alice.ask('GET', 'znode', path='/acl').json['acl']
+    assert [(one['scheme'], one['id'][:6], one['permissions']) for one in acl] == [
+        ('digest', 'alice:', 'rwcda'), ('ip', '::1/12', ''), ('world', 'anyone', 'r')]
+    assert Visitor(alice.server, 'eve:any').ask('PUT', 'acl', lines, path='/acl', version=1).status == 403
+    assert Visitor(alice.server).ask('PUT', 'acl', lines, path='/acl', version=1).status == 401
+
+
+@pytest.mark.parametrize('lines', ['\n', 'world', 'world:r', 'world:anyone:x', 'ip:here:r', 'none:x:r',
+                                   pytest.param('world:anyone:r\n' * 1001, id='long')])
+def test_a_wrong_acl_is_refused(alice, lines):
+    answer = alice.ask('PUT', 'acl', lines, path='/election', version=0)
+    assert answer.status == 400 and answer.json['error']
