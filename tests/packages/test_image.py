@@ -395,6 +395,21 @@ def test_the_volume_of_another_image_is_used_where_it_is(container, folder, path
     assert 'both /data and %s/data have data' % path in zoo.finish(3)
 
 
+def test_the_logs_stay_on_bitnamis_volume_when_a_variable_names_it(container):
+    output = container({'ZOO_DATA_DIR': '/bitnami/zookeeper/data'}, SHOW, {'/bitnami/zookeeper': volume()}).finish()
+    assert keys_of(output)['dataDir'] == '/bitnami/zookeeper/data' and 'dataLogDir' not in output
+
+
+def test_confluents_snapshots_are_refused_without_their_logs(container, folder):
+    unpack(GOLDEN / 'quorum1.tar.gz', folder)
+    refused = container(mounts={'/var/lib/zookeeper/data': Path(folder, 'data')}).finish(3)
+    assert 'mount /var/lib/zookeeper/log' in refused
+    own = volume(files={'zoo.cfg': 'dataDir=/var/lib/zookeeper/data\ndataLogDir=/elsewhere\n'}) / 'zoo.cfg'
+    container(command=SHOW, mounts={'/var/lib/zookeeper/data': Path(folder, 'data'), '/conf/zoo.cfg': own}).finish()
+    new = container(mounts={'/var/lib/zookeeper/data': volume()}, read_only=True)
+    assert [new.start().stop(), new.start().stop()] == [0, 0]
+
+
 @pytest.mark.long
 @pytest.mark.needs('qemu-aarch64')
 def test_the_image_for_arm64_has_tools_that_run(built, folder):

@@ -21,6 +21,7 @@ fail() { # CODE MESSAGE
 }
 
 has_data() { [[ -d $1/version-2 ]]; }
+has_file() { compgen -G "$1/version-2/$2.*" >/dev/null; } # FOLDER KIND
 
 # Use a volume that is mounted where Bitnami's or Confluent's image has its data, or the server would start empty.
 find_volumes() {
@@ -33,8 +34,8 @@ find_volumes() {
     else
         return 0
     fi
-    [[ $ZOO_DATA_DIR = /data && ${ZOO_CFG_EXTRA:-} != *dataDir* ]] || return 0
-    if has_data /data; then
+    [[ ($ZOO_DATA_DIR = /data || ${ZOO_DATA_DIR%/} = "$data") && ${ZOO_CFG_EXTRA:-} != *dataDir* ]] || return 0
+    if [[ $ZOO_DATA_DIR = /data ]] && has_data /data; then
         ! has_data $data || fail 3 "both /data and $data have data: mount only the one that is meant"
         return 0
     fi
@@ -133,6 +134,14 @@ write_config() {
     [[ -z $spare ]] || write "$config.first" $mask "$text"
 }
 
+# Confluent's image has its logs in a second volume, which is often anonymous.  The server would start without them.
+check_logs() {
+    local data=/var/lib/zookeeper/data
+    [[ ${value[dataDir]} = "$data" && -z ${value[dataLogDir]:-} ]] || return 0
+    ! has_file $data snapshot || has_file $data log || has_file $data paddock ||
+        fail 3 "$data has snapshots, and the logs with the later writes are missing: mount /var/lib/zookeeper/log"
+}
+
 write_logins() {
     local client=${config%/*}/client-of-variables.jaas
     [[ -z $server_jaas ]] || write "$jaas" 077 "$server_jaas"
@@ -183,6 +192,7 @@ if [[ -e $config && -z $spare ]]; then
     compare_with_file
 elif [[ -z $refused ]]; then
     put_defaults "$id"
+    check_logs
     write_config
 fi
 [[ -z $refused ]] || exit 2
