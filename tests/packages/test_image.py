@@ -370,6 +370,15 @@ def test_bitnamis_variables_give_tls_and_logins_for_clients_and_servers(containe
     assert warnings_of(one.start().log()) == []
 
 
+@pytest.mark.parametrize('variables', [
+    {'ALLOW_ANONYMOUS_LOGIN': 'yes'}, {'ZOO_ENABLE_AUTH': 'yes', 'ZOO_SERVER_USERS': 'a', 'ZOO_SERVER_PASSWORDS': 'b'}],
+    ids=['anonymous', 'logins'])
+def test_bitnamis_variables_for_logins_alone_keep_the_admin_port_local(container, variables):
+    zoo = container(variables).start()
+    zoo.exec('nc', '-z', 'localhost', '8080')
+    assert not is_listening(8080, zoo.host)
+
+
 def test_confluents_variables_give_a_server_with_tls_alone(container, authority):
     zoo = container({'ZOOKEEPER_SECURE_CLIENT_PORT': 2281, 'ZOOKEEPER_SSL_KEYSTORE_LOCATION': '/tls/server.p12',
                      'ZOOKEEPER_SSL_KEYSTORE_PASSWORD': PASSWORD, 'ZOOKEEPER_SSL_TRUSTSTORE_LOCATION': '/tls/ca.pem',

@@ -2,7 +2,7 @@
 # logins.sh -- turns Bitnami's variables for users and passwords into JAAS files and the keys that require logins.
 #
 # Bitnami's image keeps others out by an ACL that it sets on the root at the first start.  Here they get no session.
-# shellcheck disable=SC2034 # the entry point writes the texts
+# shellcheck disable=SC2034,SC2154 # the entry point writes the texts, and has `imitated`
 
 server_jaas='' client_jaas=''
 
@@ -71,4 +71,6 @@ read_server_logins() {
 read_logins() { # PATH_OF_THE_SERVER'S_FILE
     read_client_logins "$1"
     read_server_logins "$1"
+    # Often these are the only variables of that image.
+    if take ALLOW_ANONYMOUS_LOGIN || [[ $server_jaas ]]; then imitated[bitnami]=1; fi
 }
