@@ -303,6 +303,13 @@ def test_variables_are_applied_or_named(container, variables, expected, named):
     assert warnings_of(output) == named
 
 
+@pytest.mark.parametrize('name', ['SERVER_JVMFLAGS', 'KAFKA_OPTS'])
+def test_flags_are_read_from_a_file(container, name):
+    secrets = volume(files={'flags': '-Dzookeeper.4lw.commands.whitelist=isro,srvr\n'})
+    zoo = container({name + '_FILE': '/secrets/flags'}, mounts={'/secrets': secrets}).start()
+    assert 'not in the whitelist' in four_letter(2181, 'ruok', host=zoo.host)
+
+
 SECURITY = ' asks for security and cannot be applied'
 
 

@@ -179,7 +179,7 @@ read_free_keys() {
 # What the programs read themselves.
 pass_on() {
     local name
-    for name in JVMFLAGS ZOO_LOG_LEVEL; do
+    for name in JVMFLAGS SERVER_JVMFLAGS KAFKA_OPTS ZOO_LOG_LEVEL; do
         ! take "$name" || export "$name=$REPLY"
     done
     if take ZOOKEEPER_LOG4J_ROOT_LOGLEVEL; then
