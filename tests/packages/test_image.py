@@ -310,6 +310,11 @@ def test_flags_are_read_from_a_file(container, name):
     assert 'not in the whitelist' in four_letter(2181, 'ruok', host=zoo.host)
 
 
+def test_a_second_start_finds_values_that_begin_like_a_separator(container):
+    zoo = container({'ZOOKEEPER_SSL_KEYSTORE_PASSWORD': '=hush', 'ZOOKEEPER_CLIENT_PORT_ADDRESS': '::'}, SHOW)
+    assert zoo.finish() == zoo.finish()
+
+
 SECURITY = ' asks for security and cannot be applied'
 
 

@@ -77,11 +77,11 @@ find_config() { # COMMAND...
 }
 
 read_file() {
-    local line
+    local line form='^([^#!=:[:space:]]+)([[:space:]]*[=:]|[[:space:]])[[:space:]]*(.*[^[:space:]])?'
     [[ -f $config && -r $config ]] || return 0
     while read -r line || [[ $line ]]; do
-        if [[ ${line#$'\xef\xbb\xbf'} =~ ^([^#!=:[:space:]]+)[=:[:space:]]+(.*[^[:space:]]) ]]; then
-            in_file[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]}
+        if [[ ${line#$'\xef\xbb\xbf'} =~ $form ]]; then
+            in_file[${BASH_REMATCH[1]}]=${BASH_REMATCH[3]}
         fi
     done <"$config"
 }
