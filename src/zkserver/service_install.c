@@ -204,8 +204,8 @@ static void warn_of_variables(zk_verbs_t *verbs)
 
     for (size_t i = 0; i < sizeof(levels) / sizeof(levels[0]); i++)
         if (zk_instance_environment(levels[i], verbs->pool) != NULL)
-            fprintf(verbs->err, "warning: %s reaches the service only if it is a variable of the system; put log.level "
-                                "into zoo.cfg\n", levels[i]);
+            fprintf(verbs->err, "warning: %s reaches the service only if %s; put log.level into zoo.cfg\n", levels[i],
+                    condition);
     (void)zk_java_options_read(options, ZK_JAVA_SERVER, &note);
     for (int i = 0; i < options->nelts; i++) {
         const zk_java_option_t *option = &APR_ARRAY_IDX(options, i, zk_java_option_t);

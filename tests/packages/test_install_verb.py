@@ -95,7 +95,8 @@ def test_an_upgrade_points_the_link_to_another_folder(machine):
 
 def test_the_server_runs_where_systemd_refuses_the_newer_system_calls(machine):
     configure(machine, '/tmp/zookeeper')
-    assert 'the system empties /tmp' in machine.says(f'{SERVER} install')
+    said = machine.says(f'ZOO_LOG_LEVEL=WARN {SERVER} install')
+    assert 'the system empties /tmp' in said and 'ZOO_LOG_LEVEL reaches the service only if zookeeper-env.sh' in said
     machine.write(UNITS + '/paddock.service.d/old.conf', AS_IN_239)
     machine.run(f'systemctl daemon-reload && {SERVER} start')
     cli(machine, 'create /a')
