@@ -72,8 +72,8 @@ static const char *common_line(const zk_join_t *join, const char *answer, const 
 /* Does the ensemble's list give this server's port for clients?  Our own line in it does. */
 static bool is_port_listed(const zk_join_t *join)
 {
-    const zk_member_t *member =
-        join->remote != NULL ? zk_server_list_find(join->remote->servers, join->self.sid) : NULL;
+    const zk_server_list_t *list = join->remote != NULL ? join->remote->servers : NULL; /* none without a quorum */
+    const zk_member_t *member = list != NULL ? zk_server_list_find(list, join->self.sid) : NULL;
 
     return member == NULL || member->client_port > 0;
 }

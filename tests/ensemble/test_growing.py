@@ -178,6 +178,17 @@ def test_a_join_that_was_killed_at_any_moment_is_finished_by_the_next(places):
         wait_for_value(first.role, LEADER, 'the role of the first server')
 
 
+def test_a_join_goes_on_when_its_server_ended_as_the_second_voter(places):
+    first, second = places[:2]
+    first.join('--first')
+    second.join(first.address)
+    (second.home / 'data/joining').write_text(second.line() + '\n')  # as before the last step
+    second.kill()
+    wait_for_value(second.role, None, 'the role of the killed server')
+    second.join(first.address)
+    assert {first.role(), second.role()} == {LEADER, FOLLOWER}
+
+
 def test_a_server_joins_three_java_servers_and_leaves_them(java, places):
     ensemble = steps.patient([java] * 3, cfg={'reconfigEnabled': 'true'}).start()
     place, load = places[0], steps.load_on(ensemble)
