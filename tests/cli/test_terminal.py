@@ -72,14 +72,14 @@ def import_slowly(kind, build, *prefix):
 
 def test_progress_is_shown_and_erased(kind, build):
     shown = import_slowly(kind, build)
-    last = list(re.finditer(rb'import: raising a counter, \d+ of 6000', shown))[-1]
+    last = list(re.finditer(rb'import: (1 lines|raising a counter, \d+ of 6000)', shown))[-1]
     assert re.match(rb'\r {%d}\r[^\r]*znodes created\r\n' % len(last[0]), shown[last.end():])
 
 
 def test_progress_is_not_sent_to_a_file(kind, build, folder):
     import_slowly(kind, build, 'sh', '-c', 'exec "$@" 2>"$0"', folder + '/err')
     err = Path(folder, 'err').read_text()
-    assert 'znodes created' in err and 'raising' not in err
+    assert 'znodes created' in err and 'import: ' not in err
 
 
 def test_ctrl_c_ends_the_command_and_not_the_program(cli):
