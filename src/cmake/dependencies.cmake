@@ -19,6 +19,17 @@ if(NOT WIN32 AND NOT ZK_STATIC) # the mechanisms of Cyrus SASL are plugins
   unset(KERBEROS_INCLUDE_DIRS)
   unset(KERBEROS_CFLAGS_OTHER)
   pkg_check_modules(KERBEROS IMPORTED_TARGET krb5-gssapi krb5)
+  # Debian has links to these libraries in a folder of their own.  That would give the programs of a build a RUNPATH,
+  # which CMake ends with an empty entry: they would look for libraries in the current directory.
+  if(KERBEROS_FOUND)
+    set_property(TARGET PkgConfig::KERBEROS PROPERTY INTERFACE_LINK_LIBRARIES)
+    foreach(library IN LISTS KERBEROS_LINK_LIBRARIES)
+      if(IS_SYMLINK "${library}")
+        get_filename_component(library "${library}" REALPATH)
+      endif()
+      set_property(TARGET PkgConfig::KERBEROS APPEND PROPERTY INTERFACE_LINK_LIBRARIES "${library}")
+    endforeach()
+  endif()
 endif()
 
 add_library(zk_deps INTERFACE)

@@ -1,5 +1,6 @@
 """Tests that a build lacks TLS or HTTP only on request, and that libraries are found where other systems keep them."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -58,3 +59,10 @@ def test_a_missing_llhttp_stops_the_build_until_it_is_named_or_http_is_switched_
         Path(folder, name).parent.mkdir(exist_ok=True)
         Path(folder, name).touch()
     assert 'TLS ON, HTTP ON' in configure(folder, '-DZK_HTTP=ON', f'-DLLHTTP_SOURCE_DIR={folder}/src')
+
+
+@pytest.mark.needs('readelf')
+def test_the_programs_of_a_build_seek_no_library_in_the_current_directory(build):
+    for name in ('zkserver', 'zkcli', 'zktool'):
+        for path in re.findall(r'R(?:UN)?PATH.*\[(.*)\]', run('readelf', '-d', build.bin + '/' + name).stdout):
+            assert '' not in path.split(':'), name
