@@ -49,7 +49,8 @@ static bool hand_over(zk_operator_t *op)
 
 static bool take_steps(zk_pod_t *pod, zk_operator_t *op, bool leaves)
 {
-    const zk_operator_plan_t plan = {.wait_seconds = OTHERS_SECONDS_MAX};
+    /* Pods that leave at once cause elections, during which no voter seems to take clients. */
+    const zk_operator_plan_t plan = {.wait_seconds = OTHERS_SECONDS_MAX, .is_forced = leaves};
     bool is_good;
 
     if (op->count == 1 && op->members[0].member->sid == op->own.sid)

@@ -15,4 +15,5 @@ while [ "$1" != -- ]; do
     shift 3
 done
 shift
-exec chroot --userspec="$user" "$root" "$@"
+# A change of the user would clear the signal by which the command ends with unshare.
+exec chroot "$root" /usr/bin/setpriv --reuid "${user%:*}" --regid "${user#*:}" --clear-groups --pdeathsig keep "$@"
