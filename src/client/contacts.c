@@ -15,6 +15,9 @@ void zk_contacts_begin(zk_contacts_t *contacts, int64_t now_ms)
 
 void zk_contacts_send(zk_contacts_t *contacts, int32_t xid, int32_t timeout_ms, int64_t now_ms)
 {
+    contacts->is_ping_last = xid == ZK_XID_PING;
+    if (xid != ZK_XID_PING)
+        contacts->request = xid;
     if (xid == ZK_XID_PING && contacts->pings++ > 0)
         return; /* its answer could not be told from that of the earlier one */
     if (now_ms - contacts->sent_ms < timeout_ms / (contacts->xid != 0 ? REPORT_PART : SAMPLE_PART))
@@ -23,8 +26,15 @@ void zk_contacts_send(zk_contacts_t *contacts, int32_t xid, int32_t timeout_ms, 
     contacts->sent_ms = now_ms;
 }
 
-void zk_contacts_answer(zk_contacts_t *contacts, int32_t xid, int64_t now_ms)
+void zk_contacts_answer(zk_contacts_t *contacts, int32_t xid, int64_t zxid, int64_t now_ms)
 {
+    if (xid == ZK_XID_PING && zxid == 0 && contacts->request != 0)
+        return; /* a server that slows a request down sends these unasked */
+    if (xid == contacts->request && xid != 0) {
+        contacts->request = 0;
+        if (!contacts->is_ping_last)
+            contacts->pings = 0; /* all were sent before it */
+    }
     if (xid == ZK_XID_PING && contacts->pings > 0)
         contacts->pings--;
     if (xid != contacts->xid || xid == 0)

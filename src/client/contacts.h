@@ -24,16 +24,18 @@ typedef struct zk_contacts {
     int64_t greeted_ms;
     int64_t sent_ms; /* of the last sample, answered or not */
     int32_t xid;     /* of that one while it is not answered; else 0 */
-    int32_t pings;   /* under way */
+    int32_t pings;   /* under way, at most */
+    int32_t request; /* the xid of the last request while it is not answered; else 0 */
+    bool is_ping_last;
     int count;
 } zk_contacts_t;
 
 /* The handshake of a new connection is about to be sent. */
 void zk_contacts_begin(zk_contacts_t *contacts, int64_t now_ms);
 
-/* The request or ping XID is about to be sent in a session with TIMEOUT_MS; it has been answered. */
+/* The request or ping XID is about to be sent in a session with TIMEOUT_MS; it has been answered with ZXID. */
 void zk_contacts_send(zk_contacts_t *contacts, int32_t xid, int32_t timeout_ms, int64_t now_ms);
-void zk_contacts_answer(zk_contacts_t *contacts, int32_t xid, int64_t now_ms);
+void zk_contacts_answer(zk_contacts_t *contacts, int32_t xid, int64_t zxid, int64_t now_ms);
 
 /* If a write that is sent now succeeds, the session does not expire before this time plus its timeout. */
 int64_t zk_contacts_reported_ms(const zk_contacts_t *contacts, int32_t timeout_ms, int64_t now_ms);

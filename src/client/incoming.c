@@ -53,7 +53,7 @@ static void on_frame(zk_client_t *client, zk_reader_t *reader)
         zk_login_continue(client, &header, reader);
         return;
     }
-    zk_contacts_answer(&client->contacts, header.xid, client->heard_at_ms);
+    zk_contacts_answer(&client->contacts, header.xid, header.zxid, client->heard_at_ms);
     switch (header.xid) {
     case ZK_XID_NOTIFICATION:
         zk_events_take(client, header.zxid, reader);

@@ -13,7 +13,7 @@ static void a_request_counts_a_quarter_of_the_timeout_after_its_answer(void)
     zk_contacts_begin(&contacts, 500);
     zk_contacts_send(&contacts, 1, TIMEOUT_MS, 2000);
     CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 9000), 500);
-    zk_contacts_answer(&contacts, 1, 9000);
+    zk_contacts_answer(&contacts, 1, 7, 9000);
     CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 12999), 500);
     CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 13000), 2000);
     zk_contacts_begin(&contacts, 13000);
@@ -27,7 +27,7 @@ static void many_requests_do_not_push_out_those_that_count(void)
     zk_contacts_begin(&contacts, 0);
     for (int32_t now_ms = 1; now_ms <= 20000; now_ms++) {
         zk_contacts_send(&contacts, now_ms, TIMEOUT_MS, now_ms);
-        zk_contacts_answer(&contacts, now_ms, now_ms);
+        zk_contacts_answer(&contacts, now_ms, 7, now_ms);
     }
     CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 20000), 16000);
 }
@@ -39,10 +39,27 @@ static void the_answer_to_a_ping_is_not_taken_for_that_of_a_later_one(void)
     zk_contacts_begin(&contacts, 0);
     zk_contacts_send(&contacts, ZK_XID_PING, TIMEOUT_MS, 5000);
     zk_contacts_send(&contacts, ZK_XID_PING, TIMEOUT_MS, 10000);
-    zk_contacts_answer(&contacts, ZK_XID_PING, 10001);
+    zk_contacts_answer(&contacts, ZK_XID_PING, 7, 10001);
     zk_contacts_send(&contacts, ZK_XID_PING, TIMEOUT_MS, 15000);
-    zk_contacts_answer(&contacts, ZK_XID_PING, 15001);
+    zk_contacts_answer(&contacts, ZK_XID_PING, 7, 15001);
     CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 30000), 5000);
+}
+
+static void an_answer_to_a_ping_that_may_be_unasked_does_not_count(void)
+{
+    zk_contacts_t contacts;
+
+    zk_contacts_begin(&contacts, 0);
+    zk_contacts_send(&contacts, 1, TIMEOUT_MS, 1);
+    zk_contacts_send(&contacts, ZK_XID_PING, TIMEOUT_MS, 5000);
+    zk_contacts_answer(&contacts, ZK_XID_PING, 0, 5001);
+    zk_contacts_answer(&contacts, 1, 7, 5002);
+    CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 10000), 0);
+    zk_contacts_send(&contacts, 2, TIMEOUT_MS, 10000); /* after its answer pings count again */
+    zk_contacts_answer(&contacts, 2, 7, 10001);
+    zk_contacts_send(&contacts, ZK_XID_PING, TIMEOUT_MS, 15000);
+    zk_contacts_answer(&contacts, ZK_XID_PING, 0, 15001);
+    CU_ASSERT_EQUAL(zk_contacts_reported_ms(&contacts, TIMEOUT_MS, 20000), 15000);
 }
 
 static const zk_test_t tests[] = {
@@ -51,6 +68,7 @@ static const zk_test_t tests[] = {
     {"many requests do not push out those that count", many_requests_do_not_push_out_those_that_count},
     {"the answer to a ping is not taken for that of a later one",
      the_answer_to_a_ping_is_not_taken_for_that_of_a_later_one},
+    {"an answer to a ping that may be unasked does not count", an_answer_to_a_ping_that_may_be_unasked_does_not_count},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_contacts, "client/contacts", tests, NULL, NULL);
