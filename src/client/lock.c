@@ -16,7 +16,7 @@
 #include "wire/multi.h"
 #include "wire/opcode.h"
 
-enum { ZNODES_MAX = 3, RETRY_MS = 100, NUMBER_MAX = INT32_MAX - ZNODES_MAX };
+enum { ZNODES_MAX = 3, RETRY_MS = 100, DIGITS = 10, NUMBER_MAX = INT32_MAX - ZNODES_MAX };
 
 /* Parts of the session timeout: between two checks; left over for clocks that differ and for stopping the work. */
 enum { CHECK_PART = 8, MARGIN_PART = 16 };
@@ -173,6 +173,17 @@ static void forget_list(zk_lock_t *lock)
     lock->watches_blocker = false;
 }
 
+/* Is NAME, one of its own, an ending and digits?  A counter that has overflowed puts a minus sign between them. */
+static bool has_plain_number(const zk_lock_t *lock, zk_str_t name)
+{
+    zk_str_t ending = {name.data + ZK_CONTENDER_PREFIX_BYTES, name.length - ZK_CONTENDER_PREFIX_BYTES - DIGITS};
+
+    for (const char *const *known = endings[lock->options.kind]; *known != NULL; known++)
+        if (ending.length > 0 && zk_str_equal_c(ending, *known))
+            return true;
+    return false;
+}
+
 /* Put the first of its znodes in front, and find the blocker among CHILDREN. */
 static void find_place(zk_lock_t *lock, const zk_str_vector_t *children, zk_arena_t *scratch)
 {
@@ -183,7 +194,7 @@ static void find_place(zk_lock_t *lock, const zk_str_vector_t *children, zk_aren
 
     while (place < count && !zk_str_starts_with(queue[place].name, lock->prefix))
         place++;
-    if (place == count || queue[place].number > NUMBER_MAX) {
+    if (place == count || queue[place].number > NUMBER_MAX || !has_plain_number(lock, queue[place].name)) {
         fail(lock, ZK_CODE_NODE_EXISTS); /* the numbers do not rise any more */
         return;
     }

@@ -153,14 +153,24 @@ static void after_a_lost_create_it_writes_before_it_lists(void)
     end();
 }
 
-static void it_leaves_when_the_sequence_numbers_are_used_up(void)
+static void leave_with(const char *number)
 {
-    begin("2147483647");
+    begin(number);
     confirm();
     list_own();
     expect_multi(ZK_OP_DELETE);
     CU_ASSERT(status->state == ZK_LOCK_LEAVING && status->code == ZK_CODE_NODE_EXISTS);
     end();
+}
+
+static void it_leaves_when_the_sequence_numbers_are_used_up(void)
+{
+    leave_with("2147483647");
+}
+
+static void it_leaves_when_its_number_is_negative(void)
+{
+    leave_with("-2147483640");
 }
 
 static const zk_test_t tests[] = {
@@ -170,6 +180,7 @@ static const zk_test_t tests[] = {
      a_late_check_does_not_bring_the_lock_back_nor_delete_it},
     {"after a lost create it writes before it lists", after_a_lost_create_it_writes_before_it_lists},
     {"it leaves when the sequence numbers are used up", it_leaves_when_the_sequence_numbers_are_used_up},
+    {"it leaves when its number is negative", it_leaves_when_its_number_is_negative},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_lock, "client/lock", tests, setup, teardown);
