@@ -128,7 +128,10 @@ static void fail(zk_lock_t *lock, int32_t code)
                                            [ZK_LOCK_LOST] = ZK_LOCK_LOST,       [ZK_LOCK_LEAVING] = ZK_LOCK_GONE,
                                            [ZK_LOCK_GONE] = ZK_LOCK_GONE};
 
-    enter(lock, next[lock->status.state], code);
+    if (lock->status.state == ZK_LOCK_LEAVING && lock->own_count > 0)
+        lock->must_list = false; /* that was not the delete, which is still to be tried */
+    else
+        enter(lock, next[lock->status.state], code);
 }
 
 static void check_time(zk_lock_t *lock, int64_t now_ms)

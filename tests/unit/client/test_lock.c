@@ -46,11 +46,16 @@ static zk_multi_request_t expect_multi(int32_t type)
     return request;
 }
 
-static void reply(const zk_record_desc_t *desc, const void *record)
+static void reply_with(int32_t code, const zk_record_desc_t *desc, const void *record)
 {
-    server_reply(xid, 1, ZK_CODE_OK, desc, record);
+    server_reply(xid, 1, code, desc, record);
     for (int64_t deadline = zk_test_deadline(); status->asked_ms != 0 && zk_test_is_before(deadline);)
         zk_client_step(client, 10);
+}
+
+static void reply(const zk_record_desc_t *desc, const void *record)
+{
+    reply_with(ZK_CODE_OK, desc, record);
 }
 
 /* A multi has succeeded; the results of its operations are left out. */
@@ -173,6 +178,20 @@ static void it_leaves_when_its_number_is_negative(void)
     leave_with("-2147483640");
 }
 
+static void a_refusal_that_follows_the_release_leaves_no_znodes(void)
+{
+    begin("0000000000");
+    confirm();
+    list_own();
+    expect(ZK_OP_GET_DATA);
+    zk_lock_release(lock);
+    reply_with(ZK_CODE_NO_AUTH, NULL, NULL);
+    CU_ASSERT_EQUAL(expect_multi(ZK_OP_DELETE).count, 2);
+    reply_with(ZK_CODE_NO_AUTH, NULL, NULL);
+    CU_ASSERT(status->state == ZK_LOCK_GONE && status->code == ZK_CODE_NO_AUTH);
+    end();
+}
+
 static const zk_test_t tests[] = {
     {"a check extends the lock only from what the leader has heard",
      a_check_extends_the_lock_only_from_what_the_leader_has_heard},
@@ -181,6 +200,7 @@ static const zk_test_t tests[] = {
     {"after a lost create it writes before it lists", after_a_lost_create_it_writes_before_it_lists},
     {"it leaves when the sequence numbers are used up", it_leaves_when_the_sequence_numbers_are_used_up},
     {"it leaves when its number is negative", it_leaves_when_its_number_is_negative},
+    {"a refusal that follows the release leaves no znodes", a_refusal_that_follows_the_release_leaves_no_znodes},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_lock, "client/lock", tests, setup, teardown);
