@@ -26,6 +26,7 @@ typedef struct holding {
     zk_lock_options_t options;
     zk_lock_t *lock;
     const zk_lock_status_t *status;
+    int64_t patience_ms; /* -t; negative: no limit */
     bool stands_again;
     bool had_session;
     bool is_repeated; /* this attempt is to be followed by another */
@@ -34,6 +35,11 @@ typedef struct holding {
 static int64_t parts_ms(const holding_t *holding, int parts)
 {
     return (int64_t)zk_client_timeout_ms(holding->shell->client) * parts / 16;
+}
+
+static void begin_patience(holding_t *holding)
+{
+    holding->options.give_up_ms = holding->patience_ms < 0 ? INT64_MAX : plat_monotonic_ms() + holding->patience_ms;
 }
 
 static bool on_event(void *baton, const zk_client_event_t *event)
@@ -110,6 +116,7 @@ static int fail_holding(holding_t *holding)
 
     zk_buffer_printf(&holding->shell->err, "%s is lost: %s; the command was stopped\n", holding->options.path, why);
     holding->is_repeated = holding->stands_again;
+    begin_patience(holding);
     return EXIT_LOST;
 }
 
@@ -230,7 +237,8 @@ static int hold(zk_shell_t *shell, const zk_arguments_t *arguments, zk_lock_kind
     if (!zk_cli_path_is_valid(shell, holding.options.path, false) ||
         (acl != NULL && !zk_cli_take_acl(shell, &holding.options.acl, acl)))
         return ZK_CLI_FAILED;
-    holding.options.give_up_ms = seconds < 0 ? INT64_MAX : plat_monotonic_ms() + seconds * 1000;
+    holding.patience_ms = seconds * 1000;
+    begin_patience(&holding);
     plat_command_catch_signals();
     do
         exit_code = attempt(&holding);

@@ -2,6 +2,7 @@
 
 import os
 import signal
+import time
 import uuid
 from pathlib import Path
 
@@ -153,6 +154,20 @@ def test_a_candidate_stands_again(build, server, client, path, folder):
         client.delete(path + '/' + min(client.children(path), key=lambda name: name[-10:]))
     assert family.starts()[0] < family.starts()[1] and wait_for_exit(holder) == 143
     family.wait_until_gone()
+
+
+def test_a_candidate_that_stands_again_waits_its_whole_time_again(build, server, client, path, folder):
+    family = Family(folder)
+    holder = spawn(*zkcli(build, server.address, 'elect', '--again', '-t', '1', path, *family.words))
+    wait_for(family.starts, 'the command')
+    first = min(client.children(path), key=lambda name: name[-10:])
+    other = library(build, server.address)
+    other('open', EXCLUSIVE, path, 'other')
+    assert other('acquire', 1000) != OK  # the first second is over
+    client.create(path + '/lock-0000000000')
+    began = time.monotonic()
+    client.delete(path + '/' + first)
+    assert wait_for_exit(holder) == TIMED_OUT and time.monotonic() - began > 0.99
 
 
 def test_a_command_reads_the_terminal_and_gives_it_back(build, server, path):
