@@ -87,15 +87,16 @@ zk_request_t *zk_reply_order_add(zk_replica_t *replica, zk_replica_client_t *cli
 void zk_reply_order_add_slow(zk_replica_t *replica, zk_replica_client_t *client, zk_request_kind_t kind, int32_t xid,
                              int32_t type, zk_reader_t body, size_t frame_bytes, int32_t answer_bytes)
 {
-    zk_request_t *request = zk_reply_order_add(replica, client, kind, xid, type, frame_bytes);
+    zk_request_t *request;
 
+    zk_held_frames_begin(client); /* first, so that its share does not pause it */
+    request = zk_reply_order_add(replica, client, kind, xid, type, frame_bytes);
     request->identities = zk_identities_hold(client->identities);
     request->frame_bytes = (int32_t)zk_reader_left(&body);
     request->frame = zk_malloc((size_t)request->frame_bytes + 1);
     memcpy(request->frame, body.at, (size_t)request->frame_bytes);
     if (answer_bytes > 0)
         zk_throttle_expect(replica, request, answer_bytes);
-    zk_held_frames_begin(client);
     if (client->first == request)
         zk_reply_order_run(replica, client);
 }

@@ -99,6 +99,8 @@ static bool is_full(const zk_replica_t *replica, const zk_replica_client_t *clie
 
     if (load < least || least == 0 || ZK_MUTATION(shares_without_bound))
         return false;
+    if (client->file_requests > 0) /* its further requests are held, and its pings have to be read */
+        return false;
     if (is_alone(replica, client))
         return load >= work_of_a_commit(replica, FAST_US) * ALONE_FACTOR;
     return load >= shares->share_parts / PARTS || replica->mono_ms >= shares->measured_until_ms;

@@ -176,7 +176,21 @@ static void writes_of_a_client_that_is_gone_leave_nothing_behind(void)
     learn_slow_commits();
 }
 
+static void pings_are_read_while_files_are(void)
+{
+    const zk_changes_request_t request = {zk_str("/"), true, 0, 0};
+    int32_t xid = client_send(busy, ZK_OP_CHANGES, &zk_record_changes_request, &request);
+
+    CU_ASSERT_FALSE_FATAL(client_is_paused(busy));
+    CU_ASSERT_EQUAL(client_ping(busy), ZK_CODE_OK);
+    CU_ASSERT_TRUE(fixture_read_changes(0));
+    CU_ASSERT_EQUAL(client_answer(busy, xid).err, ZK_CODE_OK);
+    commit_after(0);
+    CU_ASSERT_EQUAL(flood(), LEAST);
+}
+
 static const zk_test_t tests[] = {
+    {"pings are read while files are", pings_are_read_while_files_are},
     {"a write waits for one share of a busy client", a_write_waits_for_one_share_of_a_busy_client},
     {"a client that is alone has more, and pings are no company",
      a_client_that_is_alone_has_more_and_pings_are_no_company},
