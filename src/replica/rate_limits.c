@@ -30,6 +30,7 @@
 
 enum {
     TURNS_PER_STEP = 128,
+    PING_ANSWER_BYTES = 16,
     PINGS_PER_TIMEOUT = 8, /* kazoo waits for less than a third of it */
     PING_ROUND_MS = 50,    /* how often slowed clients are looked at for that */
     LOG_MS = 60 * 1000     /* between two lines about one account */
@@ -234,6 +235,8 @@ static void pay(const zk_replica_t *replica, rate_client_t *rate)
 
 void zk_rate_limits_answered(zk_replica_t *replica, zk_replica_client_t *client, int64_t bytes)
 {
+    if (bytes <= PING_ANSWER_BYTES) /* else those to many waiting clients could take all of a rate, for ever */
+        return;
     for (int32_t i = 0; i < client->rate->count; i++)
         charge(replica, client->rate->accounts[i], ZK_RATE_BYTES, bytes);
 }

@@ -241,6 +241,29 @@ static void clients_that_are_not_read_keep_connection_and_session(void)
     CU_ASSERT_EQUAL(zk_replica_stats(fixture_replica())->sessions_expired, 0);
 }
 
+/* The answers to the pings of so many clients are more bytes than the rate allows. */
+static void answers_to_pings_do_not_use_the_rate(void)
+{
+    enum { CLIENTS = 30, PINGS = 50 };
+    client_t *clients[CLIENTS];
+
+    limit("1KB/s ip:*", NULL);
+    fixture_check_every_step(false);
+    for (int i = 0; i < CLIENTS; i++) {
+        clients[i] = client_connect();
+        post(clients[i], 1);
+    }
+    CU_ASSERT_TRUE(figures(0).slowed > 0);
+    for (int round = 0; round < 4; round++) {
+        for (int i = 0; i < CLIENTS * PINGS; i++) {
+            answers(clients[i % CLIENTS]);
+            CU_ASSERT_EQUAL(client_ping(clients[i % CLIENTS]), ZK_CODE_OK);
+        }
+        pass(1000);
+    }
+    CU_ASSERT_EQUAL(figures(0).slowed, 0);
+}
+
 static void slowed_clients_do_not_hold_up_others(void)
 {
     client_t *slowed, *other;
@@ -275,6 +298,7 @@ static const zk_test_t tests[] = {
     {"connecting again gives no new second", connecting_again_gives_no_new_second},
     {"unused accounts take bounded memory", unused_accounts_take_bounded_memory},
     {"clients that are not read keep connection and session", clients_that_are_not_read_keep_connection_and_session},
+    {"answers to pings do not use the rate", answers_to_pings_do_not_use_the_rate},
     {"slowed clients do not hold up others", slowed_clients_do_not_hold_up_others},
     {NULL, NULL}};
 
