@@ -61,12 +61,14 @@ static void pass_on(zk_replica_t *replica, const zk_quorum_packet_t *packet)
 
 /* Was the session of REQUEST, which came on LINK, renewed elsewhere?  An observer waits for the txn
  * of each request, and this one must not have one.  So the link ends, and with it all that the
- * observer waits for. */
+ * observer waits for.  A closeSession counts from anywhere, as at the leader: a kick sends one. */
 static bool is_late(zk_replica_t *replica, int64_t sid, uint64_t link, zk_str_t request)
 {
     int64_t id = (int64_t)zk_get_u64(request.data);
     zk_session_t *session = zk_session_find(replica->sessions, id);
 
+    if ((int32_t)zk_get_u32(request.data + TYPE_AT) == ZK_OP_CLOSE_SESSION)
+        return false;
     if (session != NULL && session->through == 0) /* it was not renewed since an election */
         session->through = link;
     if (session == NULL || session->through == link)

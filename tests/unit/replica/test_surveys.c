@@ -254,6 +254,25 @@ static void any_member_ends_a_session_of_any_other(void)
     }
 }
 
+static void an_observer_ends_a_session_of_the_follower_that_it_follows(void)
+{
+    ensemble_client_t *victim, *asker;
+    int master;
+
+    ensemble_options()->zab.observer_masters = true;
+    ensemble_start_all();
+    master = (int)zk_zab_master(zk_replica_zab(ensemble_replica(3))) - 1;
+    CU_ASSERT_TRUE_FATAL(master >= 0);
+    victim = ensemble_client_renew(master, ensemble_client_connect(ensemble_leader()));
+    CU_ASSERT_TRUE(ensemble_client_is_welcome(victim));
+    asker = ensemble_client_connect(3);
+    CU_ASSERT_EQUAL(ensemble_client_create(victim, "/e", "", ZK_CREATE_EPHEMERAL).err, ZK_CODE_OK);
+    post(asker, ZK_SURVEY_KICK, &zk_record_kick_question, &(zk_kick_question_t){ensemble_client_session(victim), true});
+    ensemble_run(2000);
+    CU_ASSERT_TRUE_FATAL(ensemble_client_is_closed(victim) && !ensemble_has(3, "/e"));
+    CU_ASSERT_TRUE(part_of(take_parts(asker), 3)->answer.data[0]);
+}
+
 static void a_client_may_kick_itself(void)
 {
     ensemble_start_all();
@@ -278,6 +297,8 @@ static const zk_test_t tests[] = {
     {"a survey is made again after an election", a_survey_is_made_again_after_an_election},
     {"no packet is longer than a record", no_packet_is_longer_than_a_record},
     {"any member ends a session of any other", any_member_ends_a_session_of_any_other},
+    {"an observer ends a session of the follower that it follows",
+     an_observer_ends_a_session_of_the_follower_that_it_follows},
     {"a client may kick itself", a_client_may_kick_itself},
     {NULL, NULL}};
 
