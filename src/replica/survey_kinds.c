@@ -131,24 +131,31 @@ zk_str_t zk_survey_task_argument(const zk_survey_task_t *task)
     return zk_str_n((const char *)task->question->bytes, task->question->size);
 }
 
-int32_t zk_survey_task_step(zk_survey_task_t *task)
+int32_t zk_survey_task_check(zk_survey_task_t *task)
 {
     const kind_row_t *kind = kind_of(task);
-    zk_code_t code;
 
     if (kind == NULL)
         return ZK_CODE_UNIMPLEMENTED;
+    if (admits(task))
+        return ZK_CODE_OK;
+    task->argument = zk_reader(task->question->bytes, task->question->size);
+    if (kind->refused != NULL)
+        kind->refused(task);
+    return ZK_CODE_NO_AUTH;
+}
+
+int32_t zk_survey_task_step(zk_survey_task_t *task)
+{
+    int32_t code = task->has_begun ? ZK_CODE_OK : zk_survey_task_check(task);
+
     task->argument = zk_reader(task->question->bytes, task->question->size);
     task->has_more = task->waits = false;
-    if (!task->has_begun && !admits(task)) {
-        if (kind->refused != NULL)
-            kind->refused(task);
-        return ZK_CODE_NO_AUTH;
-    }
+    if (code != ZK_CODE_OK)
+        return code;
     task->has_begun = true;
-    code = kind->answer(task);
-    return code == ZK_CODE_OK && zk_buffer_size(&task->answer) > task->answer_bytes_max ? ZK_SURVEY_TOO_LONG
-                                                                                        : (int32_t)code;
+    code = (int32_t)kind_of(task)->answer(task);
+    return code == ZK_CODE_OK && zk_buffer_size(&task->answer) > task->answer_bytes_max ? ZK_SURVEY_TOO_LONG : code;
 }
 
 void zk_survey_task_end(zk_survey_task_t *task)

@@ -33,6 +33,8 @@ typedef struct zk_survey_task {
 void zk_survey_task_begin(zk_survey_task_t *task, zk_replica_t *replica, const zk_survey_request_t *request,
                           zk_identities_t *identities);
 zk_str_t zk_survey_task_argument(const zk_survey_task_t *task);
+/* 0 if the kind is known and the asker has the rights, else the error.  The first step checks this too. */
+int32_t zk_survey_task_check(zk_survey_task_t *task);
 /* Take the next step.  Returns a code as in a survey_part; unless that is 0, the task is over. */
 int32_t zk_survey_task_step(zk_survey_task_t *task);
 void zk_survey_task_end(zk_survey_task_t *task);

@@ -256,11 +256,35 @@ static void reply_error(zk_replica_t *replica, zk_replica_client_t *client, cons
     zk_reply_count_refused(replica, request, zk_replica_last_zxid(replica));
 }
 
+static bool decode_request(const zk_replica_t *replica, const zk_request_t *request, zk_survey_request_t *decoded)
+{
+    zk_reader_t reader = zk_reader(request->frame, (size_t)request->frame_bytes);
+
+    return zk_record_decode(&zk_record_survey_request, decoded, &reader, replica->arena);
+}
+
+/* Checked before REQUEST has a place, else clients without rights could keep all places from an administrator. */
+static int32_t refusal(zk_replica_t *replica, const zk_replica_client_t *client, const zk_request_t *request)
+{
+    zk_survey_request_t decoded;
+    zk_survey_task_t task;
+    int32_t code;
+
+    if (!decode_request(replica, request, &decoded))
+        return ZK_CODE_MARSHALLING_ERROR;
+    zk_survey_task_begin(&task, replica, &decoded, request->identities);
+    task.asker = client;
+    code = zk_survey_task_check(&task);
+    zk_survey_task_end(&task);
+    return code;
+}
+
 bool zk_surveys_begin(zk_replica_t *replica, zk_replica_client_t *client, zk_request_t *request)
 {
     zk_surveys_t *surveys = replica->surveys;
+    int32_t code = refusal(replica, client, request);
 
-    for (int i = 0; i < ZK_SURVEYS_MAX; i++) {
+    for (int i = 0; i < ZK_SURVEYS_MAX && code == ZK_CODE_OK; i++) {
         if (surveys->open[i].is_open)
             continue;
         surveys->open[i] = (survey_t){.is_open = true, .client = client->handle};
@@ -268,7 +292,7 @@ bool zk_surveys_begin(zk_replica_t *replica, zk_replica_client_t *client, zk_req
         request->awaits_files = true;
         return true;
     }
-    reply_error(replica, client, request, ZK_CODE_THROTTLED_OP);
+    reply_error(replica, client, request, code == ZK_CODE_OK ? ZK_CODE_THROTTLED_OP : code);
     return false;
 }
 
@@ -286,7 +310,6 @@ static void ask_others(zk_replica_t *replica, survey_t *survey, survey_job_t *jo
 
 static void start(zk_replica_t *replica, survey_t *survey, zk_replica_client_t *client)
 {
-    zk_reader_t reader = zk_reader(client->first->frame, (size_t)client->first->frame_bytes);
     zk_survey_origin_t origin = {replica->options.server_id, zk_zab_master(replica->zab), 0};
     zk_survey_request_t request;
     int32_t code;
@@ -294,10 +317,7 @@ static void start(zk_replica_t *replica, survey_t *survey, zk_replica_client_t *
 
     origin.number = survey->number = (int64_t)(zk_random_next(&replica->random) | 1);
     survey->until_ms = replica->mono_ms + ZK_SURVEY_WAIT_MS;
-    if (!zk_record_decode(&zk_record_survey_request, &request, &reader, replica->arena)) {
-        share_of(survey, origin.sid)->code = ZK_CODE_MARSHALLING_ERROR;
-        return;
-    }
+    ZK_ASSERT(decode_request(replica, client->first, &request));
     share_of(survey, origin.sid)->code = ZK_SURVEY_SILENT;
     job = create_job(replica, &origin, &request, client->first->identities);
     request.argument = zk_survey_task_argument(&job->task); /* a client that kicks itself loses its request */

@@ -181,6 +181,21 @@ static void surveys_are_limited_and_end_with_their_clients(void)
     CU_ASSERT_EQUAL(sessions_of(ask(0), 0).connected, ZK_SURVEYS_MAX + 1);
 }
 
+static void clients_without_rights_take_no_place(void)
+{
+    ensemble_client_t *clients[ZK_SURVEYS_MAX + 1];
+
+    ensemble_options()->needs_certificate = true;
+    ensemble_start_all();
+    for (int i = 0; i <= ZK_SURVEYS_MAX; i++)
+        clients[i] = ensemble_client_connect(0);
+    for (int i = 0; i <= ZK_SURVEYS_MAX; i++)
+        post_sessions(clients[i]);
+    ensemble_run(1000);
+    for (int i = 0; i <= ZK_SURVEYS_MAX; i++)
+        CU_ASSERT_EQUAL(ensemble_client_next(clients[i]).err, ZK_CODE_NO_AUTH);
+}
+
 static void a_survey_is_made_again_after_an_election(void)
 {
     ensemble_client_t *client;
@@ -294,6 +309,7 @@ static const zk_test_t tests[] = {
     {"a closed member refuses by itself", a_closed_member_refuses_by_itself},
     {"silent members are named and pings answered meanwhile", silent_members_are_named_and_pings_answered_meanwhile},
     {"surveys are limited and end with their clients", surveys_are_limited_and_end_with_their_clients},
+    {"clients without rights take no place", clients_without_rights_take_no_place},
     {"a survey is made again after an election", a_survey_is_made_again_after_an_election},
     {"no packet is longer than a record", no_packet_is_longer_than_a_record},
     {"any member ends a session of any other", any_member_ends_a_session_of_any_other},
