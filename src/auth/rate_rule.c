@@ -33,7 +33,7 @@ static const char *parse_rate(zk_rate_rule_t *rule, zk_str_t word)
         rule->per_second[units[i].measure] = amount * units[i].factor;
         return NULL;
     }
-    return "a rate ends in /s, KB/s or MB/s";
+    return "a rate is a whole number, and ends in /s, KB/s or MB/s";
 }
 
 static const char *parse_who(zk_id_t *who, const char *text)
@@ -43,6 +43,8 @@ static const char *parse_who(zk_id_t *who, const char *text)
     if (colon == NULL || colon[1] == '\0')
         return "it does not end in SCHEME:ID";
     *who = (zk_id_t){zk_str_n(text, (size_t)(colon - text)), zk_str(colon + 1)};
+    if (zk_str_equal_c(who->scheme, "x509") ? strstr(colon, "x509:") != NULL : strpbrk(colon, BLANKS ",") != NULL)
+        return "it has more than one address or identity, or something after it; each needs a key of its own";
     if (zk_str_equal_c(who->scheme, "ip"))
         return zk_str_equal_c(who->id, "*") || zk_ip_is_valid(who->id) ? NULL : "ip: needs ADDRESS, ADDRESS/BITS or *";
     if (zk_str_equal_c(who->scheme, "digest"))

@@ -20,7 +20,8 @@ static void anything_else_is_refused(void)
     static const char *const texts[] = {
         "", "5/s", "unlimited", "ip:*", "5 ip:*", "0/s ip:*", "-5/s ip:*", "5/m ip:*", "1.5MB/s ip:*", "5/s 6/s ip:*",
         "10000001/s ip:*", "99999999999999999999/s ip:*", "5/s unlimited ip:*", "unlimited 5/s ip:*", "5/s ip:",
-        "5/s ip:host", "5/s ip:10.0.0.0/33", "5/s world:anyone", "5/s digest:bob:hash", "5/s 10.0.0.1", "5/s :x"};
+        "5/s ip:host", "5/s ip:10.0.0.0/33", "5/s world:anyone", "5/s digest:bob:hash", "5/s 10.0.0.1", "5/s :x",
+        "5/s sasl:a sasl:b", "5/s sasl:a,b", "5/s digest:a 1MB/s", "5/s x509:CN=a x509:CN=b"};
     zk_rate_rule_t rule;
 
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)

@@ -14,7 +14,7 @@ static void each_key_is_a_rule_that_may_be_shown(void)
 
 static void a_wrong_rule_ends_the_start(void)
 {
-    config_refused("rateLimit.all=100 ip:*\n", "rateLimit.all", "a rate ends in /s");
+    config_refused("rateLimit.all=100 ip:*\n", "rateLimit.all", "ends in /s");
     config_refused("rateLimit.all=\n", "rateLimit.all", "does not begin with a rate");
     config_refused("rateLimit.=1/s ip:*\n", "rateLimit.", "the name of a limit");
     config_refused("rateLimit.a\"b=1/s ip:*\n", "rateLimit.a", "the name of a limit");
