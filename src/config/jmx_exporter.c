@@ -131,7 +131,7 @@ bool zk_config_take_exporter(zk_config_t *config, const char *option)
         return false;
     path = option[size] == '=' ? read_address(&exporter, option + size + 1, config->pool) : NULL;
     if (path == NULL)
-        zk_note(&note, APR_SUCCESS, "it is not followed by =[HOST:]PORT:FILE");
+        zk_note(&note, APR_SUCCESS, "it is not followed by =[HOST:]PORT:FILE, with a port from 1 to 65535");
     else if (config->exporter.port != 0)
         zk_note(&note, APR_SUCCESS, "an earlier one has port %d, and there is only one", (int)config->exporter.port);
     else if (read_file(config, &exporter, path, &note)) {
