@@ -70,12 +70,13 @@ static zk_survey_part_vector_t ask(int member)
 
 static const zk_survey_part_t *part_of(zk_survey_part_vector_t parts, int member)
 {
+    const zk_survey_part_t *items = parts.items;
     int32_t i = 0;
 
-    while (i < parts.count && parts.items[i].sid != member + 1)
+    while (i < parts.count && items[i].sid != member + 1)
         i++;
     CU_ASSERT_TRUE_FATAL(i < parts.count);
-    return &parts.items[i];
+    return items + i;
 }
 
 static zk_sessions_answer_t sessions_of(zk_survey_part_vector_t parts, int member)
