@@ -99,7 +99,7 @@ apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_
     conn->light_turns = 0;
     conn->address = *address;
     conn->port = port;
-    conn->checked = conn->word = conn->paused = conn->stalled = conn->blocked = false;
+    conn->checked = conn->has_long_xids = conn->word = conn->paused = conn->stalled = conn->blocked = false;
     conn->input_ended = conn->told = conn->heavy = conn->is_cut = conn->in_dirty = conn->in_ready = false;
     zk_conn_count_in(net, conn);
     zk_net_handshake_begin(net, conn, has_handshake);
@@ -114,10 +114,11 @@ apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_
 
 /* ---- reading ---- */
 
-/* The first four bytes: a four-letter word, or the length of a frame.  Returns false when more
- * bytes are needed to decide. */
-static bool check_word(zk_net_t *net, zk_conn_t *conn, const uint8_t *data, size_t size)
+/* The first four bytes: a four-letter word, or the length of a frame, which then begins at *USED.  Returns false when
+ * more bytes are needed to decide. */
+static bool check_word(zk_net_t *net, zk_conn_t *conn, uint8_t *data, size_t size, size_t *used)
 {
+    zk_opening_t opening;
     uint32_t word;
     size_t argument;
 
@@ -132,10 +133,21 @@ static bool check_word(zk_net_t *net, zk_conn_t *conn, const uint8_t *data, size
         conn->word = true;
         return true;
     }
-    if (word == WORD_SET_TRACE_MASK && argument < WORD_ARGUMENT_BYTES)
+    if ((word == WORD_SET_TRACE_MASK && argument < WORD_ARGUMENT_BYTES) || !zk_long_xids_open(&opening, data, size))
         return false;
     conn->checked = true;
+    conn->has_long_xids = opening.has_long_xids;
+    conn->xids = (zk_long_xids_t){.last = 0};
+    *used = opening.skipped;
     return true;
+}
+
+/* The request in the LENGTH bytes at BODY, as an ordinary client would have sent it. */
+static zk_str_t request_of(zk_conn_t *conn, uint8_t *body, size_t length)
+{
+    size_t skipped = conn->has_long_xids ? zk_long_xids_request(&conn->xids, body, length) : 0;
+
+    return zk_str_n((const char *)body + skipped, length - skipped);
 }
 
 /* What a client speaks that takes this port for another one, by the four bytes that it began with. */
@@ -187,7 +199,7 @@ static bool is_over(const zk_net_t *net, conn_turn_t *turn)
 
 /* Deliver the complete frames among SIZE bytes at DATA, as many as one turn allows; returns the
  * number of bytes used. */
-static size_t deliver(zk_net_t *net, zk_conn_t *conn, const uint8_t *data, size_t size)
+static size_t deliver(zk_net_t *net, zk_conn_t *conn, uint8_t *data, size_t size)
 {
     uint64_t client = zk_conn_number(conn);
     conn_turn_t turn = {net->handled_bytes, plat_monotonic_ns(), 0, conn->is_cut ? 1 : ZK_NET_AHEAD_FRAMES};
@@ -195,7 +207,7 @@ static size_t deliver(zk_net_t *net, zk_conn_t *conn, const uint8_t *data, size_
     zk_frame_t frame;
 
     conn->is_cut = false;
-    if (!conn->checked && may_deliver(conn) && !check_word(net, conn, data, size))
+    if (!conn->checked && may_deliver(conn) && !check_word(net, conn, data, size, &used))
         return 0;
     while (used < size && may_deliver(conn)) {
         zk_frame_scan_t found =
@@ -218,7 +230,7 @@ static size_t deliver(zk_net_t *net, zk_conn_t *conn, const uint8_t *data, size_
         net->handled_bytes += ZK_NET_FRAME_COST;
         net->frames++;
         net->handlers.frame(net->handlers.baton, client,
-                            zk_str_n((const char *)frame.body, (size_t)frame.length));
+                            request_of(conn, data + used - (size_t)frame.length, (size_t)frame.length));
     }
     if (used > 0 && conn->timers == &net->sessionless) /* its first frame asked for a session */
         zk_conn_set_timer(conn, NULL, 0);

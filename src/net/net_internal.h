@@ -46,6 +46,7 @@
 #include "transport/listener.h"
 #include "transport/relay.h"
 #include "transport/stream.h"
+#include "wire/long_xids.h"
 
 #define ZK_NET_READ_BYTES ((size_t)64 * 1024) /* shared read buffer: most bytes of one recv */
 #define ZK_NET_POLL_MAX 32768      /* descriptors of a pollset (results per pass on epoll) */
@@ -127,11 +128,13 @@ typedef struct zk_conn {
     uint32_t drained_bytes;  /* while closing */
     apr_int16_t wanted;      /* APR_POLLIN to read, APR_POLLOUT to write; poll.reqevents serves them */
     apr_int16_t events;      /* of the socket, while the connection waits in `ready` */
+    zk_long_xids_t xids;     /* with has_long_xids */
     zk_net_address_t address;
     zk_net_gone_t why;
     uint16_t port;
     bool registered : 1;             /* in the pollset, with poll.reqevents */
     bool checked : 1;                /* the first four bytes are known to be a length */
+    bool has_long_xids : 1;          /* its frames are translated: wire/long_xids.h */
     bool word : 1;                   /* a four-letter word was answered: further input is ignored */
     bool paused : 1;                 /* by zk_net_pause */
     bool stalled : 1;                /* paused because its output is above the limit */

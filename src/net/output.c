@@ -90,15 +90,8 @@ static void send_large(zk_net_t *net, zk_conn_t *conn, const void *bytes, size_t
     zk_net_relieve(net);
 }
 
-void zk_net_send(zk_net_t *net, uint64_t client, const void *bytes, size_t size)
+static inline void send_open(zk_net_t *net, zk_conn_t *conn, const void *bytes, size_t size)
 {
-    zk_conn_t *conn = zk_conn_find(net, client);
-
-    if (conn == NULL || conn->state != ZK_CONN_OPEN || size == 0) {
-        if (conn != NULL && conn->state == ZK_CONN_INSIDE && size > 0)
-            zk_inside_answer(net, conn, bytes, size);
-        return;
-    }
     if (conn->stalled || zk_buffer_size(&conn->out) + size > net->small_bytes) {
         send_large(net, conn, bytes, size);
         return;
@@ -116,12 +109,40 @@ void zk_net_send(zk_net_t *net, uint64_t client, const void *bytes, size_t size)
         zk_conn_mark_dirty(net, conn);
 }
 
+typedef struct translated_output {
+    zk_net_t *net;
+    zk_conn_t *conn;
+} translated_output_t;
+
+static void send_translated(void *baton, const void *bytes, size_t size)
+{
+    const translated_output_t *output = baton;
+
+    if (output->conn->state == ZK_CONN_OPEN) /* an earlier piece may have been too much */
+        send_open(output->net, output->conn, bytes, size);
+}
+
+void zk_net_send(zk_net_t *net, uint64_t client, const void *bytes, size_t size)
+{
+    zk_conn_t *conn = zk_conn_find(net, client);
+
+    if (conn == NULL || size == 0)
+        return;
+    if (conn->state == ZK_CONN_OPEN && !conn->has_long_xids)
+        send_open(net, conn, bytes, size);
+    else if (conn->state == ZK_CONN_OPEN)
+        zk_long_xids_replies(&conn->xids, bytes, size, send_translated, &(translated_output_t){net, conn});
+    else if (conn->state == ZK_CONN_INSIDE)
+        zk_inside_answer(net, conn, bytes, size);
+}
+
 void zk_net_expect(zk_net_t *net, uint64_t client, size_t size)
 {
     zk_conn_t *conn = zk_conn_find(net, client);
 
     if (conn == NULL || conn->state != ZK_CONN_OPEN || size > ZK_NET_OUTPUT_HARD_MAX)
         return;
+    size += conn->has_long_xids ? ZK_LONG_XID_EXTRA_BYTES : 0;
     conn->expected_bytes = (uint32_t)size;
     if (size >= ZK_NET_LARGE_BYTES && zk_buffer_size(&conn->out) == 0) {
         zk_buffer_take_large(&conn->out, size);

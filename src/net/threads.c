@@ -59,8 +59,15 @@ bool zk_net_completes_frame(const void *baton, zk_relay_place_t *place, const ui
     bool any = place->is_lost;
 
     while (size > 0 && !place->is_lost) {
+        bool is_head = place->head_bytes < (int)sizeof(place->head);
+
+        if (is_head) {
+            place->head = place->head << 8 | *bytes;
+            if (++place->head_bytes == (int)sizeof(place->head))
+                place->missing += zk_long_xids_uncounted(place->head);
+        }
         if (place->missing > 0) {
-            size_t part = size < place->missing ? size : place->missing;
+            size_t part = is_head ? 1 : size < place->missing ? size : place->missing;
 
             bytes += part;
             size -= part;

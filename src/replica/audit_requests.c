@@ -12,6 +12,8 @@
 #include "audit/event.h"
 #include "replica/actions.h"
 #include "replica/hold.h"
+#include "replica/keeper.h"
+#include "replica/prepare.h"
 #include "replica/replica_internal.h"
 #include "wire/codec.h"
 #include "wire/multi.h"
@@ -137,8 +139,10 @@ static const char *operation_of(int32_t type)
     case ZK_OP_CREATE2:
     case ZK_OP_CREATE_CONTAINER:
     case ZK_OP_CREATE_TTL:
+    case ZK_OP_CREATE_IF_NOT_EXISTS:
         return "create";
     case ZK_OP_DELETE:
+    case ZK_OP_REMOVE_RECURSIVE:
         return "delete";
     case ZK_OP_SET_DATA:
         return "setData";
@@ -160,13 +164,13 @@ static uint8_t mode_of(int32_t flags)
     return flags >= 0 && flags < MODE_NONE ? (uint8_t)flags : MODE_NONE;
 }
 
-static void read_multi(zk_replica_t *replica, zk_audit_request_t *audit, zk_reader_t body)
+static void read_multi(zk_replica_t *replica, zk_audit_request_t *audit, int32_t request_type, zk_reader_t body)
 {
     zk_multi_request_t multi;
     uint8_t *modes;
     int32_t i;
 
-    if (!zk_multi_decode(&multi, ZK_MULTI_WRITE, NULL, &body, replica->arena))
+    if (!zk_keeper_decode_writes(replica, request_type, body, &multi))
         return;
     modes = zk_arena_alloc(replica->arena, (size_t)multi.count + 1);
     for (i = 0; i < multi.count; i++) {
@@ -214,8 +218,8 @@ static void read_request(zk_replica_t *replica, zk_audit_request_t *audit,
     audit->ip = zk_replica_client_address(client);
     audit->path = type == ZK_OP_MULTI || type == ZK_OP_RECONFIG ? ZK_STR_NULL : zk_read_str(&path);
     audit->acl = ZK_STR_NULL;
-    if (type == ZK_OP_MULTI)
-        read_multi(replica, audit, body);
+    if (zk_prepare_txn_type(type) == ZK_OP_MULTI)
+        read_multi(replica, audit, type, body);
     else if (type == ZK_OP_SET_ACL &&
              zk_record_decode(&zk_record_set_acl_request, &set_acl, &body, replica->arena))
         audit->acl = acl_text(replica, &set_acl.acl);
@@ -241,7 +245,7 @@ void zk_audit_request_begin(zk_replica_t *replica, zk_request_t *request, int32_
     zk_audit_request_t *audit;
     char *at;
 
-    if (!replica->options.audited)
+    if (!replica->options.audited || type == ZK_OP_CHECK_NOT_EXISTS)
         return;
     read_request(replica, &read, request->client, type, body);
     audit = zk_malloc(sizeof(*audit) + zk_str_size(read.ip) + zk_str_size(read.path) +
@@ -328,9 +332,9 @@ void zk_audit_request_multi_done(zk_replica_t *replica, const zk_request_t *requ
                                  const zk_op_result_t *results, int32_t count)
 {
     const zk_audit_request_t *audit = request->audit;
-    int32_t i;
+    int32_t i, done = 0;
 
-    if (audit == NULL || audit->count != count)
+    if (audit == NULL || audit->count != request->frame_bytes)
         return;
     for (i = 0; i < count; i++)
         if (results[i].type == ZK_OP_ERROR) {
@@ -341,7 +345,8 @@ void zk_audit_request_multi_done(zk_replica_t *replica, const zk_request_t *requ
         const char *operation = operation_of(results[i].type);
 
         if (operation != NULL)
-            report_client(replica, audit, operation, results[i].path, audit->modes[i], true);
+            report_client(replica, audit, operation, results[i].path, audit->modes[done], true);
+        done += zk_prepare_ends_operation(request->frame[done], results[i].type) ? 1 : 0;
     }
 }
 

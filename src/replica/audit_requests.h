@@ -16,7 +16,7 @@ void zk_audit_request_free(zk_audit_request_t *audit);
 /* TXN, which REQUEST (may be NULL) waited for, is applied with CODE. */
 void zk_audit_request_done(zk_replica_t *replica, const zk_request_t *request,
                            const zk_txn_decoded_t *txn, zk_code_t code);
-/* The same for a multi with the COUNT RESULTS of its operations. */
+/* The same for a multi with the COUNT RESULTS of its entries. */
 void zk_audit_request_multi_done(zk_replica_t *replica, const zk_request_t *request,
                                  const zk_op_result_t *results, int32_t count);
 /* A write of CLIENT is refused before it becomes a txn. */

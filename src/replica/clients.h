@@ -42,6 +42,7 @@ struct zk_replica_client {
     int32_t login_xid;  /* of the SASL token that the caller has */
     uint16_t port;      /* the peer's, for log lines */
     bool has_read_only; /* the ConnectRequest had the byte: the reply mirrors it */
+    bool knows_keeper;  /* it has read the feature flags of ClickHouse Keeper */
 
     /* reply_order.c: the queue of its requests that are not answered */
     struct zk_request *first;

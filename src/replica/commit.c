@@ -19,6 +19,7 @@
 #include "replica/log_messages.h"
 #include "replica/long_reads.h"
 #include "replica/outstanding_txns.h"
+#include "replica/prepare.h"
 #include "replica/recovery.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
@@ -81,6 +82,21 @@ static void apply_op(zk_replica_t *replica, const zk_txn_header_t *header, const
     zk_znode_stat(znode, &result->stat);
 }
 
+/* TXN is a multi of other operations than REQUEST asked for. */
+static bool is_another_multi(const zk_request_t *request, const zk_txn_decoded_t *txn)
+{
+    int32_t done = 0;
+
+    if (txn->header.type != ZK_OP_MULTI)
+        return false;
+    for (int32_t i = 0; i < txn->body.multi.txns.count; i++) {
+        if (done == request->frame_bytes)
+            return true;
+        done += zk_prepare_ends_operation(request->frame[done], txn->body.multi.txns.items[i].type) ? 1 : 0;
+    }
+    return done != request->frame_bytes;
+}
+
 static void commit_multi(zk_replica_t *replica, zk_request_t *request, const zk_txn_decoded_t *txn)
 {
     const zk_multi_txn_t *multi = &txn->body.multi;
@@ -95,8 +111,10 @@ static void commit_multi(zk_replica_t *replica, zk_request_t *request, const zk_
             apply_op(replica, &txn->header, &multi->txns.items[i], &results[i]);
     }
     zk_tree_applied(replica->tree, txn->header.zxid);
+    if (is_another_multi(request, txn))
+        return;
     zk_audit_request_multi_done(replica, request, results, count);
-    if (request->client != NULL && request->frame_bytes == count)
+    if (request->client != NULL)
         zk_reply_multi(replica, request, txn->header.zxid, results, count);
 }
 
@@ -171,14 +189,6 @@ static void commit_moved(zk_replica_t *replica, zk_request_t *request, zk_replic
     zk_audit_request_done(replica, request, txn, ZK_CODE_OK);
     zk_replica_client_finish(replica, client);
     zk_reply_order_done(replica, request);
-}
-
-/* TXN is a multi of other operations than REQUEST asked for. */
-static bool is_another_multi(const zk_request_t *request, const zk_txn_decoded_t *txn)
-{
-    int32_t count = txn->body.multi.txns.count;
-
-    return txn->header.type == ZK_OP_MULTI && request->frame_bytes != (count > 0 ? count : 0);
 }
 
 /* Of large data the leader has the checksum since it prepared TXN; of small ones it is computed faster than found. */

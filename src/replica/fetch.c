@@ -34,6 +34,7 @@ static bool begins_with_path(int32_t type)
     case ZK_OP_GET_CHILDREN:
     case ZK_OP_GET_CHILDREN2:
     case ZK_OP_CHILDREN_PAGE:
+    case ZK_OP_FILTERED_LIST:
         return true;
     default:
         return false;

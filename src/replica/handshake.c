@@ -40,6 +40,7 @@
 #include "replica/traffic.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
+#include "wire/keeper.h"
 
 static void put_response(zk_replica_t *replica, zk_replica_client_t *client, int32_t timeout_ms,
                          int64_t session_id, const uint8_t password[16])
@@ -75,14 +76,19 @@ void zk_handshake_welcome(zk_replica_t *replica, zk_replica_client_t *client)
     zk_log_message_established(client);
 }
 
-/* There is no session SESSION_ID (any more): answer that and close. */
-static void refuse(zk_replica_t *replica, zk_replica_client_t *client, int64_t session_id)
+static void answer_without_session(zk_replica_t *replica, zk_replica_client_t *client)
 {
     static const uint8_t zeros[16];
 
-    zk_log_message_invalid(replica, client, session_id);
     put_response(replica, client, 0, 0, zeros);
     zk_replica_client_finish(replica, client);
+}
+
+/* There is no session SESSION_ID (any more): answer that and close. */
+static void refuse(zk_replica_t *replica, zk_replica_client_t *client, int64_t session_id)
+{
+    zk_log_message_invalid(replica, client, session_id);
+    answer_without_session(replica, client);
 }
 
 void zk_handshake_renewed(zk_replica_t *replica, zk_replica_client_t *client)
@@ -229,6 +235,12 @@ void zk_handshake_connect(zk_replica_t *replica, zk_replica_client_t *client, zk
         return;
     }
     replica->stats.connection_requests++;
+    if (zk_str_size(frame) == ZK_KEEPER_CONNECT_BYTES &&
+        (request.protocol_version == ZK_PROTOCOL_COMPRESSION || request.protocol_version == ZK_PROTOCOL_TRACING)) {
+        zk_log_message_protocol(replica, client, request.protocol_version == ZK_PROTOCOL_TRACING);
+        answer_without_session(replica, client); /* ClickHouse sees the lower version in it */
+        return;
+    }
     if (zk_zab_is_in_doubt(replica->zab, replica->mono_ms) && !ZK_MUTATION(welcomes_in_doubt)) {
         zk_replica_client_finish(replica, client); /* another server may have a lease */
         return;

@@ -16,6 +16,7 @@
 #include "base/mutation.h"
 #include "replica/clients.h"
 #include "replica/hold.h"
+#include "replica/keeper.h"
 #include "replica/learner_loads.h"
 #include "replica/learner_requests.h"
 #include "replica/outstanding_txns.h"
@@ -53,6 +54,7 @@ static void prepare(zk_replica_t *replica, int64_t sid, const zk_quorum_packet_t
     zk_session_t *session = zk_session_find(replica->sessions, session_id);
     zk_requester_t requester = {session_id, session, NULL};
     zk_identities_t *identities;
+    zk_code_t refusal;
     bool has_all;
 
     if (type == ZK_OP_CREATE_SESSION) {
@@ -69,9 +71,10 @@ static void prepare(zk_replica_t *replica, int64_t sid, const zk_quorum_packet_t
                 ", more than one can have: some do not count",
                 sid, packet->authinfo.count, (uint64_t)requester.session_id);
     requester.identities = identities;
-    zk_prepare_forwarded(replica, &requester,
-                         zk_replica_session_may_write(replica, session_id, session, sid), cxid,
-                         type, reader);
+    refusal = zk_replica_session_may_write(replica, session_id, session, sid);
+    if (refusal == ZK_CODE_OK && !zk_keeper_suits_learner(replica, sid, type, *reader))
+        refusal = ZK_CODE_UNIMPLEMENTED;
+    zk_prepare_forwarded(replica, &requester, refusal, cxid, type, reader);
     zk_identities_release(identities);
 }
 

@@ -20,6 +20,7 @@
 #include "replica/audit_requests.h"
 #include "replica/handshake.h"
 #include "replica/hold.h"
+#include "replica/keeper.h"
 #include "replica/observer_requests.h"
 #include "replica/outstanding_txns.h"
 #include "replica/prepare.h"
@@ -62,20 +63,19 @@ static bool op_decodes(int32_t type, const zk_multi_op_t *op)
            !zk_str_is_null(op->request.create.path); /* all these requests begin with the path */
 }
 
-static bool multi_decodes(zk_replica_t *replica, zk_reader_t *reader, uint8_t **kinds,
-                          int32_t *count)
+static bool multi_decodes(zk_replica_t *replica, int32_t type, zk_reader_t reader, uint8_t **kinds, int32_t *count)
 {
     zk_multi_request_t multi;
     int32_t i;
 
-    if (!zk_multi_decode(&multi, ZK_MULTI_WRITE, NULL, reader, replica->arena))
+    if (!zk_keeper_decode_writes(replica, type, reader, &multi))
         return false;
     *kinds = zk_arena_calloc(replica->arena, (size_t)multi.count + 1, 1);
     *count = multi.count;
     for (i = 0; i < multi.count; i++) {
         if (!op_decodes(multi.ops[i].type, &multi.ops[i]))
             return false;
-        (*kinds)[i] = zk_prepare_wants_stat(multi.ops[i].type);
+        (*kinds)[i] = zk_prepare_result_kind(multi.ops[i].type);
     }
     return true;
 }
@@ -94,9 +94,9 @@ static bool decodes(zk_replica_t *replica, int32_t type, zk_reader_t reader, uin
         zk_reconfig_request_t reconfig;
     } request;
 
-    switch (type) {
+    switch (zk_prepare_txn_type(type)) {
     case ZK_OP_MULTI:
-        return multi_decodes(replica, &reader, kinds, count);
+        return multi_decodes(replica, type, reader, kinds, count);
     case ZK_OP_DELETE:
         return zk_record_decode(&zk_record_delete_request, &request, &reader, replica->arena) &&
                !zk_str_is_null(request.delete_.path);
@@ -197,7 +197,7 @@ void zk_learner_requests_write(zk_replica_t *replica, zk_replica_client_t *clien
     zk_audit_request_begin(replica, request, type, *reader);
     zk_hold_keep_write(replica, request, *reader);
     zk_traffic_hold_path(request, *reader);
-    push(replica, request, session, xid, type);
+    push(replica, request, session, xid, zk_prepare_txn_type(type));
     body = body_to_send(replica, type, *reader);
     send_request(replica, session->id, xid, type, client->identities, body.data, zk_str_size(body));
 }

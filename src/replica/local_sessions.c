@@ -11,6 +11,7 @@
 #include "replica/audit_requests.h"
 #include "replica/clients.h"
 #include "replica/handshake.h"
+#include "replica/keeper.h"
 #include "replica/learner_requests.h"
 #include "replica/prepare.h"
 #include "replica/replica_internal.h"
@@ -40,11 +41,11 @@ static bool wants_ephemeral(zk_replica_t *replica, int32_t type, zk_reader_t rea
     if (type == ZK_OP_CREATE || type == ZK_OP_CREATE2)
         return zk_record_decode(&zk_record_create_request, &create, &reader, replica->arena) &&
                is_ephemeral(create.flags);
-    if (type != ZK_OP_MULTI ||
-        !zk_multi_decode(&multi, ZK_MULTI_WRITE, NULL, &reader, replica->arena))
+    if (zk_prepare_txn_type(type) != ZK_OP_MULTI || !zk_keeper_decode_writes(replica, type, reader, &multi))
         return false;
     for (i = 0; i < multi.count; i++)
-        if ((multi.ops[i].type == ZK_OP_CREATE || multi.ops[i].type == ZK_OP_CREATE2) &&
+        if ((multi.ops[i].type == ZK_OP_CREATE || multi.ops[i].type == ZK_OP_CREATE2 ||
+             multi.ops[i].type == ZK_OP_CREATE_IF_NOT_EXISTS) &&
             is_ephemeral(multi.ops[i].request.create.flags))
             return true;
     return false;

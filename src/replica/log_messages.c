@@ -28,6 +28,9 @@ typedef enum line_kind {
     LINE_SLOWED,
     LINE_PASSWORD,
     LINE_INVALID,
+    LINE_COMPRESSION,
+    LINE_TRACING,
+    LINE_UNABLE_LEADER,
     LINE_AUTH_PACKET,
     LINE_AUTH_OK,
     LINE_AUTH_FAILED,
@@ -105,6 +108,29 @@ void zk_log_message_ahead(zk_replica_t *replica, const zk_replica_client_t *clie
                 " our last zxid is 0x%" PRIx64 " client must try another server%s",
                 (uint64_t)request->session_id, name_client(name, client),
                 (uint64_t)request->last_zxid_seen, (uint64_t)zk_replica_last_zxid(replica), tail);
+}
+
+void zk_log_message_protocol(zk_replica_t *replica, const zk_replica_client_t *client, bool is_tracing)
+{
+    char name[CLIENT_BYTES];
+    char tail[LEFT_OUT_BYTES];
+
+    if (may_log(replica, is_tracing ? LINE_TRACING : LINE_COMPRESSION, tail))
+        zk_warn("Refusing client %s: it asks for ClickHouse Keeper's %s in ClickHouse%s", name_client(name, client),
+                is_tracing ? "tracing, which this server lacks; turn off pass_opentelemetry_tracing_context"
+                           : "compression, which this server lacks; to save it these attempts turn off use_compression",
+                tail);
+}
+
+void zk_log_message_unable_leader(zk_replica_t *replica, const zk_replica_client_t *client)
+{
+    char name[CLIENT_BYTES];
+    char tail[LEFT_OUT_BYTES];
+
+    if (may_log(replica, LINE_UNABLE_LEADER, tail))
+        zk_warn("Closing the connection of %s: it sends a write of ClickHouse Keeper, and the leader, or the follower "
+                "in between, does not run Paddock with keeper.extensions=true%s",
+                name_client(name, client), tail);
 }
 
 void zk_log_message_not_read_only(zk_replica_t *replica, const zk_replica_client_t *client)

@@ -16,6 +16,7 @@
 #include "replica/long_reads.h"
 
 #include "replica/actions.h"
+#include "replica/keeper.h"
 #include "replica/pauses.h"
 #include "replica/read.h"
 #include "replica/replica_internal.h"
@@ -54,6 +55,8 @@ typedef struct zk_long_read {
     zk_str_t path; /* in `body`; for getEphemerals a prefix */
     int32_t count; /* names or znodes so far */
     bool is_too_long;
+    bool is_forbidden; /* the filter has met a child that may not be read */
+    uint8_t filter;
     bool wants_stat;
     zk_stat_t stat;
     zk_reply_parts_t reply;
@@ -69,6 +72,8 @@ typedef struct zk_long_read {
     /* multiRead */
     zk_reader_t ops; /* at the next one, in `body` */
     int32_t ops_left;
+    int32_t list_type;  /* of the operation whose list is read */
+    size_t count_at;    /* of that list, in the last of the kept parts */
     size_t kept_parts;  /* what the answer had before the list that is read */
     size_t kept_size;   /* of the last of them */
     int32_t invalid_at; /* of the request, as zk_multi_decode returned it */
@@ -132,7 +137,14 @@ static void add_text(zk_long_read_t *read, zk_str_t text)
 
 static void add_name(void *baton, const zk_znode_t *znode)
 {
-    add_text(baton, zk_znode_name(znode));
+    zk_long_read_t *read = baton;
+    zk_code_t code = ZK_CODE_OK;
+
+    if (read->filter != ZK_FILTER_ALL)
+        code = zk_read_filter(read->replica, read->identities, read->filter, znode);
+    read->is_forbidden |= code == ZK_CODE_NO_AUTH;
+    if (code == ZK_CODE_OK && !read->is_forbidden)
+        add_text(read, zk_znode_name(znode));
 }
 
 static void add_path(void *baton, const zk_znode_t *znode)
@@ -177,7 +189,9 @@ static void begin_list(zk_long_read_t *read, zk_reader_t reader)
     if (zk_read_bool(&reader))
         zk_watch_add(replica->watches, zk_replica_client_slot(read->client), read->path,
                      ZK_WATCH_CHILD);
-    read->wants_stat = read->type == ZK_OP_GET_CHILDREN2;
+    if (read->type == ZK_OP_FILTERED_LIST)
+        read->filter = zk_keeper_read_filter(&reader);
+    read->wants_stat = read->type != ZK_OP_GET_CHILDREN;
     zk_znode_stat(znode, &read->stat);
     read->scan = zk_scan_children(replica->tree, znode, add_name, read);
 }
@@ -188,7 +202,7 @@ static void end_list(zk_long_read_t *read)
     size_t size = zk_buffer_size(part);
 
     zk_reply_parts_put(&read->reply, COUNT_OFFSET, read->count);
-    if (read->type == ZK_OP_GET_CHILDREN || read->type == ZK_OP_GET_CHILDREN2)
+    if (read->type == ZK_OP_GET_CHILDREN || read->wants_stat)
         zk_read_count(read->replica, read->path,
                       (size_t)read->reply.bytes - COUNT_OFFSET -
                           sizeof(int32_t) * ((size_t)read->count + 1));
@@ -202,7 +216,8 @@ static void end_list(zk_long_read_t *read)
 static void begin_multi(zk_long_read_t *read, zk_reader_t reader)
 {
     read->ops = reader;
-    read->is_broken = !zk_multi_check_reads(&read->ops_left, &read->invalid_at, reader, read->arena);
+    read->is_broken = !zk_multi_check_reads(&read->ops_left, zk_keeper_multi_kind(read->replica, ZK_MULTI_READ),
+                                            &read->invalid_at, reader, read->arena);
     if (read->is_broken)
         read->ops_left = 0;
 }
@@ -214,6 +229,7 @@ static int64_t add_operation(zk_long_read_t *read)
     zk_buffer_t *part = zk_reply_parts_open(&read->reply);
     size_t size = zk_buffer_size(part);
     zk_read_t one = {.replica = read->replica,
+                     .client = read->client,
                      .identities = read->identities,
                      .bytes = part,
                      .mark = size,
@@ -223,14 +239,38 @@ static int64_t add_operation(zk_long_read_t *read)
     zk_multi_next_read(&op, &read->ops);
     if (!zk_read_put_operation(&one, &op))
         return -1;
-    zk_reply_parts_count(&read->reply, part, size);
     if (one.long_list != NULL) {
+        read->list_type = op.type;
+        read->filter = op.filter;
+        read->count = 0;
+        read->count_at = zk_buffer_size(part);
+        zk_write_int(part, 0);
+        zk_znode_stat(one.long_list, &read->stat);
         read->scan = zk_scan_children(read->replica->tree, one.long_list, add_name, read);
         read->kept_parts = read->reply.count;
         read->kept_size = size;
     }
+    zk_reply_parts_count(&read->reply, part, size);
     read->ops_left--;
     return one.cost;
+}
+
+/* The scan of an operation's list is over: complete its result, or take it back. */
+static void end_operation(zk_long_read_t *read)
+{
+    zk_reply_parts_t *reply = &read->reply;
+
+    zk_scan_end(read->scan);
+    read->scan = NULL;
+    zk_put_u32(zk_buffer_bytes(&reply->parts[read->kept_parts - 1]) + read->count_at, (uint32_t)read->count);
+    if (read->is_too_long || read->is_forbidden)
+        zk_reply_parts_cut(reply, read->kept_parts, read->kept_size);
+    else if (read->list_type != ZK_OP_GET_CHILDREN)
+        zk_reply_put_stat(zk_reply_parts_open(reply), &read->stat);
+    if (read->is_forbidden && !read->is_too_long)
+        zk_read_put_failure(zk_reply_parts_open(reply), read->client, read->list_type, ZK_CODE_NO_AUTH);
+    read->is_forbidden = false;
+    zk_reply_parts_sum(reply);
 }
 
 /* Returns whether there is more to read. */
@@ -241,10 +281,7 @@ static bool read_multi(zk_long_read_t *read)
     if (read->scan != NULL) {
         if (zk_scan_step(read->scan, (uint32_t)left))
             return true;
-        zk_scan_end(read->scan);
-        read->scan = NULL;
-        if (read->is_too_long) /* remove the list */
-            zk_reply_parts_cut(&read->reply, read->kept_parts, read->kept_size);
+        end_operation(read);
         return !read->is_too_long;
     }
     while (read->ops_left > 0 && left > 0 && read->scan == NULL) {
@@ -309,10 +346,10 @@ static void complete(zk_long_read_t *read)
     }
     if (read->type == ZK_OP_MULTI_READ && !read->is_broken) {
         end_multi(read);
-    } else if (read->is_too_long || read->is_broken) {
+    } else if (read->is_too_long || read->is_broken || read->is_forbidden) {
         zk_reply_parts_clear(&read->reply);
         put_header(read);
-        zk_reply_parts_put(&read->reply, ERR_OFFSET, ZK_CODE_MARSHALLING_ERROR);
+        zk_reply_parts_put(&read->reply, ERR_OFFSET, read->is_forbidden ? ZK_CODE_NO_AUTH : ZK_CODE_MARSHALLING_ERROR);
     } else {
         end_list(read);
     }

@@ -94,9 +94,9 @@ static zk_pending_change_t *find_change(const zk_pending_t *pending, zk_str_t pa
     return change;
 }
 
-bool zk_pending_has_entry(const zk_pending_t *pending, zk_str_t path)
+const zk_pending_change_t *zk_pending_find(const zk_pending_t *pending, zk_str_t path)
 {
-    return pending->count > 0 && find_change(pending, path, hash_path(path)) != NULL;
+    return pending->count > 0 ? find_change(pending, path, hash_path(path)) : NULL;
 }
 
 static void look_in_tree(const zk_pending_t *pending, zk_str_t path, zk_pending_znode_t *znode)
@@ -188,6 +188,8 @@ static zk_pending_change_t *take_entry(zk_pending_t *pending, int32_t path_lengt
     change->chain = NULL;
     change->owner_next = NULL;
     change->owner_prev = NULL;
+    change->created = change->sibling_next = NULL;
+    change->sibling_link = NULL;
     change->linked_owner = 0;
     change->zxid = 0;
     return change;
@@ -245,6 +247,9 @@ static void remove_entry(zk_pending_t *pending, zk_pending_change_t *change)
         link = &(*link)->chain;
     *link = change->chain;
     pending->count--;
+    zk_pending_leave_parent(change);
+    while (change->created != NULL)
+        zk_pending_leave_parent(change->created);
     unlink_owner(pending, change);
     drop_acl(pending, &change->now);
     give_entry(pending, change);
@@ -389,6 +394,7 @@ void zk_pending_create(zk_pending_t *pending, zk_str_t path, zk_str_t data,
 
     change = zk_pending_edit(pending, path);
     ZK_ASSERT(!change->now.exists);
+    zk_pending_join_parent(change, parent);
     memset(&change->now, 0, sizeof(change->now));
     change->now.exists = true;
     change->now.data_length = (int32_t)zk_str_size(data);

@@ -78,6 +78,11 @@ void zk_pending_free(zk_pending_t *pending);
 /* Look up what will be at PATH ("" and "/" are the root).  Returns ZNODE->exists. */
 bool zk_pending_look(const zk_pending_t *pending, zk_str_t path, zk_pending_znode_t *znode);
 
+/* Visit the paths of the COUNT children that PATH, which is not the root, will have; TEXT is scratch memory.  False:
+ * VISIT has ended it by returning false. */
+bool zk_pending_visit_children(const zk_pending_t *pending, zk_str_t path, int32_t count, zk_buffer_t *text,
+                               bool (*visit)(void *baton, zk_str_t path), void *baton);
+
 void zk_pending_begin(zk_pending_t *pending, int64_t zxid, int64_t time_ms);
 void zk_pending_keep(zk_pending_t *pending);
 void zk_pending_rollback(zk_pending_t *pending);

@@ -123,7 +123,7 @@ static void end_in_tree(void *baton, zk_znode_t *znode)
     zk_buffer_clear(&ending->path);
     zk_znode_path(znode, &ending->path);
     path = zk_str_n((const char *)zk_buffer_bytes(&ending->path), zk_buffer_size(&ending->path));
-    if (zk_pending_has_entry(ending->pending, path))
+    if (zk_pending_find(ending->pending, path) != NULL)
         return; /* if it will exist, it is in the list of its owner */
     path = add_path(ending, path);
     if (zk_znode_num_children(znode) == 0 && zk_znode_owner(zk_znode_parent(znode)) != ending->session_id) {

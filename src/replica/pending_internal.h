@@ -1,4 +1,4 @@
-/* pending_internal.h -- the entries of the pending changes, shared by pending.c and pending_end.c. */
+/* pending_internal.h -- the entries of the pending changes, shared by pending*.c. */
 #ifndef ZK_REPLICA_PENDING_INTERNAL_H
 #define ZK_REPLICA_PENDING_INTERNAL_H
 
@@ -8,6 +8,9 @@ struct zk_pending_change {
     zk_pending_change_t *chain;
     zk_pending_change_t *owner_next;
     zk_pending_change_t *owner_prev;
+    zk_pending_change_t *created;       /* the list of its children that proposed txns create */
+    zk_pending_change_t *sibling_next;  /* in such a list */
+    zk_pending_change_t **sibling_link; /* what points to it there; NULL: it is in none */
     int64_t linked_owner; /* the session in whose list it is; 0: none */
     int64_t zxid;
     zk_pending_znode_t now; /* holds a reference on its ACL while it exists */
@@ -31,12 +34,19 @@ static inline zk_str_t zk_pending_change_path(const zk_pending_change_t *change)
 
 /* ---- pending.c ---- */
 
-bool zk_pending_has_entry(const zk_pending_t *pending, zk_str_t path);
+/* The entry of PATH, or NULL. */
+const zk_pending_change_t *zk_pending_find(const zk_pending_t *pending, zk_str_t path);
 /* The entry of PATH, to be changed by the txn begun; its image is saved on the first touch. */
 zk_pending_change_t *zk_pending_edit(zk_pending_t *pending, zk_str_t path);
 /* Take CHANGE's znode out of the digest before it changes, and put it back after. */
 void zk_pending_leave_digest(zk_pending_t *pending, const zk_pending_change_t *change);
 void zk_pending_enter_digest(zk_pending_t *pending, const zk_pending_change_t *change);
+
+/* ---- pending_children.c ---- */
+
+/* Put CHANGE first into the list of PARENT; take it out of its list, if it is in one. */
+void zk_pending_join_parent(zk_pending_change_t *change, zk_pending_change_t *parent);
+void zk_pending_leave_parent(zk_pending_change_t *change);
 
 /* ---- pending_end.c ---- */
 

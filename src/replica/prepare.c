@@ -14,6 +14,7 @@
 #include "replica/clients.h"
 #include "replica/config_node.h"
 #include "replica/hold.h"
+#include "replica/keeper.h"
 #include "replica/log_messages.h"
 #include "replica/outstanding_txns.h"
 #include "replica/replica_internal.h"
@@ -39,10 +40,18 @@ bool zk_prepare_is_write(int32_t type)
     case ZK_OP_SET_ACL:
     case ZK_OP_MULTI:
     case ZK_OP_RECONFIG:
+    case ZK_OP_CHECK_NOT_EXISTS:
+    case ZK_OP_CREATE_IF_NOT_EXISTS:
+    case ZK_OP_REMOVE_RECURSIVE:
         return true;
     default:
         return false;
     }
+}
+
+int32_t zk_prepare_txn_type(int32_t type)
+{
+    return zk_opcode_is_keeper(type) ? ZK_OP_MULTI : type;
 }
 
 /* ---- proposing ---- */
@@ -118,14 +127,14 @@ static zk_code_t prepare_any_create(zk_replica_t *replica, const zk_requester_t 
     return zk_prepare_create(replica, requester, type, &ttl, &txn->body, &txn->header.type);
 }
 
-static zk_code_t prepare_multi(zk_replica_t *replica, const zk_requester_t *requester,
+static zk_code_t prepare_multi(zk_replica_t *replica, const zk_requester_t *requester, int32_t type,
                                zk_reader_t *reader, zk_txn_decoded_t *txn, uint8_t **kinds)
 {
     zk_multi_request_t multi;
 
-    if (!zk_multi_decode(&multi, ZK_MULTI_WRITE, NULL, reader, replica->arena))
+    if (!zk_keeper_decode_writes(replica, type, *reader, &multi))
         return ZK_CODE_MARSHALLING_ERROR;
-    return zk_prepare_multi(replica, requester, &multi, txn, kinds);
+    return zk_prepare_multi(replica, requester, type, &multi, txn, kinds);
 }
 
 /* Decode the body of TYPE, check it, do it in the pending state, and fill TXN. */
@@ -138,8 +147,8 @@ static zk_code_t prepare_body(zk_replica_t *replica, const zk_requester_t *reque
         zk_set_acl_request_t set_acl;
     } request;
 
-    txn->header.type = type;
-    switch (type) {
+    txn->header.type = zk_prepare_txn_type(type);
+    switch (txn->header.type) {
     case ZK_OP_DELETE:
         if (!zk_record_decode(&zk_record_delete_request, &request, reader, replica->arena))
             return ZK_CODE_MARSHALLING_ERROR;
@@ -155,7 +164,7 @@ static zk_code_t prepare_body(zk_replica_t *replica, const zk_requester_t *reque
     case ZK_OP_RECONFIG:
         return zk_config_node_change(replica, requester, reader, &txn->body);
     case ZK_OP_MULTI:
-        return prepare_multi(replica, requester, reader, txn, kinds);
+        return prepare_multi(replica, requester, type, reader, txn, kinds);
     default:
         return prepare_any_create(replica, requester, type, reader, txn);
     }
@@ -163,11 +172,11 @@ static zk_code_t prepare_body(zk_replica_t *replica, const zk_requester_t *reque
 
 /* Keep one byte per operation of a multi with REQUEST: the reply depends on the operation that was
  * asked for. */
-static void keep_kinds(zk_request_t *request, const zk_txn_decoded_t *txn, const uint8_t *kinds)
+static void keep_kinds(zk_request_t *request, const uint8_t *kinds)
 {
-    if (kinds == NULL || txn->body.multi.txns.count <= 0)
+    if (kinds == NULL || kinds[0] == 0)
         return;
-    request->frame_bytes = txn->body.multi.txns.count;
+    request->frame_bytes = (int32_t)strlen((const char *)kinds);
     request->frame = zk_malloc((size_t)request->frame_bytes);
     memcpy(request->frame, kinds, (size_t)request->frame_bytes);
 }
@@ -240,11 +249,11 @@ void zk_prepare_write(zk_replica_t *replica, zk_replica_client_t *client, int32_
         build_error(replica, &txn, type, path, code);
     request = zk_reply_order_add(replica, client, ZK_REQUEST_WRITE, xid, type, frame_bytes);
     if (code == ZK_CODE_OK)
-        keep_kinds(request, &txn, kinds);
+        keep_kinds(request, kinds);
     request->identities = zk_identities_hold(client->identities);
     zk_audit_request_begin(replica, request, type, body);
     zk_hold_keep_write(replica, request, body);
-    if (code != ZK_CODE_OK || type == ZK_OP_MULTI)
+    if (code != ZK_CODE_OK || txn.header.type == ZK_OP_MULTI)
         zk_traffic_hold_path(request, body);
     propose(replica, &txn.header, request, session);
 }

@@ -9,6 +9,8 @@
 /* Is TYPE a request that becomes a txn: a change of the tree that a client asks for?  The leader
  * accepts only these from learners, and a read-only server accepts none of them. */
 bool zk_prepare_is_write(int32_t type);
+/* The type of the txn that a write of TYPE becomes if it succeeds. */
+int32_t zk_prepare_txn_type(int32_t type);
 /* Can a txn be proposed at all (this server leads, and its epoch has zxids left)? */
 bool zk_prepare_is_possible(const zk_replica_t *replica);
 
@@ -59,13 +61,44 @@ zk_code_t zk_prepare_check(zk_replica_t *replica, const zk_requester_t *requeste
 /* Is ZNODE the ephemeral of a session? */
 bool zk_prepare_is_ephemeral(const zk_replica_t *replica, const zk_pending_znode_t *znode);
 
+/* ---- prepare_keeper.c: one operation of ClickHouse Keeper, in the same way ---- */
+
+zk_code_t zk_prepare_check_not_exists(zk_replica_t *replica, const zk_requester_t *requester,
+                                      const zk_check_version_request_t *request, zk_txn_body_t *body,
+                                      int32_t *txn_type);
+zk_code_t zk_prepare_create_if_not_exists(zk_replica_t *replica, const zk_requester_t *requester,
+                                          const zk_create_request_t *request, zk_txn_body_t *body, int32_t *txn_type);
+/* *DELETED receives the paths, parents first, whose deletes come before BODY.  All together take no more than BYTES_MAX
+ * of the record. */
+zk_code_t zk_prepare_remove_recursive(zk_replica_t *replica, const zk_requester_t *requester,
+                                      const zk_delete_request_t *request, int64_t bytes_max, zk_str_vector_t *deleted,
+                                      zk_txn_body_t *body, int32_t *txn_type);
+
 /* ---- prepare_multi.c: several operations ---- */
 
-/* Prepare a multi; called by zk_prepare_write after zk_pending_begin.  Returns -5 where all of it
- * is refused. *KINDS receives one byte per operation (1: answered with a Stat), in the arena. */
-zk_code_t zk_prepare_multi(zk_replica_t *replica, const zk_requester_t *requester,
+/* What an entry of a multi takes in the record besides its body: type and length. */
+enum { ZK_MULTI_ENTRY_BYTES = 8 };
+
+/* What the reply has for an operation, beyond what its entry in the txn tells. */
+typedef enum zk_result_kind {
+    ZK_RESULT_PLAIN = 1,
+    ZK_RESULT_WITH_STAT,
+    ZK_RESULT_CHECK_NOT_EXISTS, /* these three are in the order of their opcodes */
+    ZK_RESULT_CREATE_IF_NOT_EXISTS,
+    ZK_RESULT_REMOVE_RECURSIVE
+} zk_result_kind_t;
+
+/* Prepare the MULTI of a request of TYPE; called by zk_prepare_write after zk_pending_begin.  Returns -5 where all of
+ * it is refused, and the error of an operation that stands alone.  *KINDS receives a zk_result_kind_t for each
+ * operation and a 0, in the arena. */
+zk_code_t zk_prepare_multi(zk_replica_t *replica, const zk_requester_t *requester, int32_t type,
                            const zk_multi_request_t *multi, zk_txn_decoded_t *txn, uint8_t **kinds);
-/* Is an operation of TYPE in a multi answered with a Stat? */
-uint8_t zk_prepare_wants_stat(int32_t type);
+uint8_t zk_prepare_result_kind(int32_t type);
+
+/* Is an entry of ENTRY_TYPE the last one of its operation, whose result is of KIND? */
+static inline bool zk_prepare_ends_operation(uint8_t kind, int32_t entry_type)
+{
+    return kind != ZK_RESULT_REMOVE_RECURSIVE || entry_type != ZK_OP_DELETE;
+}
 
 #endif

@@ -6,12 +6,77 @@
  * an error.  create2 is logged as create, which has the same body and which old readers know; the
  * reply is built from what the client asked.
  *
+ * Each operation has one entry, but a recursive remove has its deletes before that.  In a failed multi they would be
+ * logged for nothing, so there all operations before the failure are errors of code 0, as upstream rewrites them.
+ *
  * Facts: upstream PrepRequestProcessor.pRequest (multi), DataTree.processTxn. */
 #include "replica/log_messages.h"
 #include "replica/prepare.h"
 #include "replica/replica_internal.h"
 
-static zk_code_t prepare_op(zk_replica_t *replica, const zk_requester_t *requester,
+/* What a record has besides the entries: header, their number, digest. */
+enum { RECORD_FRAME_BYTES = 32 + 4 + 12 };
+
+/* The entries so far; their bodies are in replica->parts. */
+typedef struct multi_entries {
+    zk_txn_t *items;
+    int32_t count, capacity;
+} multi_entries_t;
+
+uint8_t zk_prepare_result_kind(int32_t type)
+{
+    if (type >= ZK_OP_CHECK_NOT_EXISTS && type <= ZK_OP_REMOVE_RECURSIVE)
+        return (uint8_t)(ZK_RESULT_CHECK_NOT_EXISTS + type - ZK_OP_CHECK_NOT_EXISTS);
+    return type == ZK_OP_CREATE2 || type == ZK_OP_CREATE_CONTAINER || type == ZK_OP_CREATE_TTL ? ZK_RESULT_WITH_STAT
+                                                                                               : ZK_RESULT_PLAIN;
+}
+
+static zk_txn_t *add_entry(zk_replica_t *replica, multi_entries_t *entries)
+{
+    if (entries->count == entries->capacity) {
+        zk_txn_t *items = zk_arena_calloc(replica->arena, (size_t)entries->capacity * 2, sizeof(*items));
+
+        entries->items = memcpy(items, entries->items, (size_t)entries->count * sizeof(*items));
+        entries->capacity *= 2;
+    }
+    return &entries->items[entries->count++];
+}
+
+static void append_error(zk_replica_t *replica, multi_entries_t *entries, int32_t err)
+{
+    zk_txn_t *entry = add_entry(replica, entries);
+
+    entry->type = ZK_OP_ERROR;
+    entry->data.length = 4;
+    zk_write_int(&replica->parts, err);
+}
+
+static void append_body(zk_replica_t *replica, multi_entries_t *entries, int32_t type, const zk_txn_body_t *body)
+{
+    zk_txn_t *entry = add_entry(replica, entries);
+    size_t before = zk_buffer_size(&replica->parts);
+
+    entry->type = type == ZK_OP_CREATE2 ? ZK_OP_CREATE : type;
+    zk_txn_encode_body(body, type, &replica->parts);
+    entry->data.length = (int32_t)(zk_buffer_size(&replica->parts) - before);
+}
+
+/* Append the deletes of a recursive remove; its last entry goes to BODY and TXN_TYPE. */
+static zk_code_t prepare_removal(zk_replica_t *replica, const zk_requester_t *requester, multi_entries_t *entries,
+                                 const zk_delete_request_t *request, zk_txn_body_t *body, int32_t *txn_type)
+{
+    int64_t limit = replica->options.record_bytes_max > 0 ? replica->options.record_bytes_max : INT32_MAX;
+    int64_t used =
+        RECORD_FRAME_BYTES + (int64_t)entries->count * ZK_MULTI_ENTRY_BYTES + (int64_t)zk_buffer_size(&replica->parts);
+    zk_str_vector_t deleted;
+    zk_code_t code = zk_prepare_remove_recursive(replica, requester, request, limit - used, &deleted, body, txn_type);
+
+    while (code == ZK_CODE_OK && deleted.count > 0)
+        append_body(replica, entries, ZK_OP_DELETE, &(zk_txn_body_t){.delete_ = {deleted.items[--deleted.count]}});
+    return code;
+}
+
+static zk_code_t prepare_op(zk_replica_t *replica, const zk_requester_t *requester, multi_entries_t *entries,
                             const zk_multi_op_t *op, zk_txn_body_t *body, int32_t *txn_type)
 {
     zk_create_ttl_request_t ttl;
@@ -25,6 +90,12 @@ static zk_code_t prepare_op(zk_replica_t *replica, const zk_requester_t *request
         return zk_prepare_set_data(replica, requester, &op->request.set_data, body);
     case ZK_OP_CHECK:
         return zk_prepare_check(replica, requester, &op->request.check, body);
+    case ZK_OP_CHECK_NOT_EXISTS:
+        return zk_prepare_check_not_exists(replica, requester, &op->request.check, body, txn_type);
+    case ZK_OP_CREATE_IF_NOT_EXISTS:
+        return zk_prepare_create_if_not_exists(replica, requester, create, body, txn_type);
+    case ZK_OP_REMOVE_RECURSIVE:
+        return prepare_removal(replica, requester, entries, &op->request.delete_, body, txn_type);
     case ZK_OP_CREATE_TTL:
         return zk_prepare_create(replica, requester, op->type, &op->request.create_ttl, body,
                                  txn_type);
@@ -32,28 +103,6 @@ static zk_code_t prepare_op(zk_replica_t *replica, const zk_requester_t *request
         ttl = (zk_create_ttl_request_t){create->path, create->data, create->acl, create->flags, -1};
         return zk_prepare_create(replica, requester, op->type, &ttl, body, txn_type);
     }
-}
-
-uint8_t zk_prepare_wants_stat(int32_t type)
-{
-    return type == ZK_OP_CREATE2 || type == ZK_OP_CREATE_CONTAINER || type == ZK_OP_CREATE_TTL;
-}
-
-static void append_error(zk_replica_t *replica, zk_txn_t *entry, int32_t err)
-{
-    entry->type = ZK_OP_ERROR;
-    entry->data.length = 4;
-    zk_write_int(&replica->parts, err);
-}
-
-static void append_body(zk_replica_t *replica, zk_txn_t *entry, int32_t type,
-                        const zk_txn_body_t *body)
-{
-    size_t before = zk_buffer_size(&replica->parts);
-
-    entry->type = type == ZK_OP_CREATE2 ? ZK_OP_CREATE : type;
-    zk_txn_encode_body(body, type, &replica->parts);
-    entry->data.length = (int32_t)(zk_buffer_size(&replica->parts) - before);
 }
 
 /* The parts lie one after the other; point each entry at its own, now that the buffer no longer
@@ -81,56 +130,65 @@ static bool is_too_much(const zk_replica_t *replica)
 /* Do the operations one by one; stops at the first that fails and returns its code, with the number
  * of those before it in *DONE. */
 static zk_code_t prepare_ops(zk_replica_t *replica, const zk_requester_t *requester,
-                             const zk_multi_request_t *multi, zk_txn_t *entries, uint8_t *kinds,
-                             int32_t *done)
+                             const zk_multi_request_t *multi, multi_entries_t *entries, int32_t *done)
 {
     for (*done = 0; *done < multi->count; (*done)++) {
-        const zk_multi_op_t *op = &multi->ops[*done];
         zk_txn_body_t body;
         int32_t type;
-        zk_code_t code = prepare_op(replica, requester, op, &body, &type);
+        zk_code_t code = prepare_op(replica, requester, entries, &multi->ops[*done], &body, &type);
 
         if (code != ZK_CODE_OK)
             return code;
-        kinds[*done] = zk_prepare_wants_stat(op->type);
-        append_body(replica, &entries[*done], type, &body);
+        append_body(replica, entries, type, &body);
         if (is_too_much(replica)) {
-            replica->parts.length -= zk_str_size(entries[*done].data);
+            replica->parts.length -= zk_str_size(entries->items[--entries->count].data);
             return ZK_CODE_BAD_ARGUMENTS;
         }
     }
     return ZK_CODE_OK;
 }
 
-zk_code_t zk_prepare_multi(zk_replica_t *replica, const zk_requester_t *requester,
+/* Operation DONE of COUNT has failed with CODE: complete the entries, and take back what the others did. */
+static void fail_at(zk_replica_t *replica, multi_entries_t *entries, int32_t done, int32_t count, zk_code_t code)
+{
+    int64_t zxid = replica->pending.zxid;
+    int64_t time_ms = replica->pending.time_ms;
+
+    if (entries->count > done) {
+        zk_buffer_clear(&replica->parts);
+        for (entries->count = 0; entries->count < done;)
+            append_error(replica, entries, ZK_CODE_OK);
+    }
+    append_error(replica, entries, (int32_t)code);
+    while (entries->count < count)
+        append_error(replica, entries, ZK_CODE_RUNTIME_INCONSISTENCY);
+    zk_pending_rollback(&replica->pending);
+    zk_pending_begin(&replica->pending, zxid, time_ms);
+}
+
+zk_code_t zk_prepare_multi(zk_replica_t *replica, const zk_requester_t *requester, int32_t type,
                            const zk_multi_request_t *multi, zk_txn_decoded_t *txn, uint8_t **kinds)
 {
     size_t count = (size_t)multi->count;
-    zk_txn_t *entries = zk_arena_calloc(replica->arena, count + 1, sizeof(*entries));
+    multi_entries_t entries = {zk_arena_calloc(replica->arena, count + 1, sizeof(zk_txn_t)), 0, multi->count + 1};
     int32_t done;
-    int32_t i;
     zk_code_t code;
 
     *kinds = zk_arena_calloc(replica->arena, count + 1, 1);
+    for (size_t i = 0; i < count; i++)
+        (*kinds)[i] = zk_prepare_result_kind(multi->ops[i].type);
     zk_buffer_clear(&replica->parts);
-    code = prepare_ops(replica, requester, multi, entries, *kinds, &done);
-    if (code == ZK_CODE_MARSHALLING_ERROR)
+    code = prepare_ops(replica, requester, multi, &entries, &done);
+    if (code == ZK_CODE_MARSHALLING_ERROR || (code != ZK_CODE_OK && type != ZK_OP_MULTI))
         return code;
     if (code != ZK_CODE_OK) {
-        int64_t zxid = replica->pending.zxid;
-        int64_t time_ms = replica->pending.time_ms;
-
         /* all its requests begin with the path */
         zk_log_message_multi_failed(replica, &txn->header, multi->ops[done].request.create.path,
                                     code);
-        for (i = done; i < multi->count; i++)
-            append_error(replica, &entries[i],
-                         i == done ? (int32_t)code : ZK_CODE_RUNTIME_INCONSISTENCY);
-        zk_pending_rollback(&replica->pending);
-        zk_pending_begin(&replica->pending, zxid, time_ms);
+        fail_at(replica, &entries, done, multi->count, code);
     }
-    point_at_parts(replica, entries, multi->count);
-    txn->body.multi.txns.count = multi->count;
-    txn->body.multi.txns.items = entries;
+    point_at_parts(replica, entries.items, entries.count);
+    txn->body.multi.txns.count = entries.count;
+    txn->body.multi.txns.items = entries.items;
     return ZK_CODE_OK;
 }

@@ -12,6 +12,7 @@
 
 #include <stdio.h>
 
+#include "replica/keeper.h"
 #include "replica/log_messages.h"
 #include "replica/replica_internal.h"
 #include "tree/path.h"
@@ -130,7 +131,7 @@ static zk_code_t check_create(zk_replica_t *replica, const zk_requester_t *reque
 
     if (zk_str_is_null(create->path))
         return ZK_CODE_MARSHALLING_ERROR;
-    if (!zk_path_has_parent_form(create->path))
+    if (!zk_path_has_parent_form(create->path) || zk_keeper_reserves(replica, create->path))
         return ZK_CODE_BAD_ARGUMENTS;
     code = zk_auth_fix_acl(&replica->options.auth, acl, &create->acl, requester->identities,
                            replica->arena);

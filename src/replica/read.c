@@ -8,6 +8,7 @@
 #include "replica/read.h"
 
 #include "replica/clients.h"
+#include "replica/keeper.h"
 #include "replica/long_reads.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
@@ -29,6 +30,7 @@ bool zk_replica_read_is(int32_t type)
     case ZK_OP_SYNC:
     case ZK_OP_PING:
     case ZK_OP_GET_CHILDREN2:
+    case ZK_OP_FILTERED_LIST:
     case ZK_OP_CHECK_WATCHES:
     case ZK_OP_REMOVE_WATCHES:
     case ZK_OP_MULTI_READ:
@@ -124,6 +126,26 @@ static void answer_exists(const zk_read_t *read, zk_str_t path, bool wants_watch
     zk_read_count(read->replica, path, 0);
 }
 
+/* Answer a getData of what is no znode, but announces Keeper's operations; false: PATH is an ordinary one. */
+static bool answer_announcement(const zk_read_t *read, zk_str_t path)
+{
+    zk_str_t data;
+    size_t mark;
+
+    if (!zk_keeper_serves(read->replica, path, &data))
+        return false;
+    if (zk_str_is_null(data)) {
+        fail(read, ZK_CODE_NO_NODE);
+        return true;
+    }
+    read->client->knows_keeper = true;
+    mark = begin(read);
+    zk_write_str(read->bytes, data);
+    zk_reply_put_stat(read->bytes, &(zk_stat_t){.data_length = data.length});
+    end(read, mark);
+    return true;
+}
+
 static void answer_get_data(const zk_read_t *read, zk_str_t path, bool wants_watch)
 {
     zk_code_t code;
@@ -168,30 +190,59 @@ static bool is_long(zk_read_t *read, int64_t cost)
     return read->is_long;
 }
 
-/* False, and nothing written, when the list is too long for the reply that began at MARK. */
-static bool put_children(const zk_read_t *read, size_t mark, const zk_znode_t *znode)
+zk_code_t zk_read_filter(const zk_replica_t *replica, const zk_identities_t *identities, uint8_t filter,
+                         const zk_znode_t *child)
 {
-    zk_buffer_t *bytes = read->bytes;
-    size_t begin_at = zk_buffer_size(bytes);
-    const zk_znode_t *child;
+    bool is_ephemeral =
+        zk_owner_kind(zk_znode_owner(child), replica->options.emulate_353_ttl, NULL) == ZK_ZNODE_EPHEMERAL;
 
-    zk_write_int(bytes, zk_znode_num_children(znode));
-    for (child = zk_znode_first_child(znode); child != NULL; child = zk_znode_next_sibling(child)) {
-        zk_write_str(bytes, zk_znode_name(child));
-        if (is_too_long(read, mark)) {
-            take_back(read, begin_at);
-            return false;
-        }
-    }
-    return true;
+    if (!zk_acl_allows(&replica->options.auth, zk_znode_acl(child), ZK_PERM_READ, identities))
+        return ZK_CODE_NO_AUTH;
+    return is_ephemeral == (filter == ZK_FILTER_EPHEMERAL) ? ZK_CODE_OK : ZK_CODE_NO_NODE;
 }
 
-static void answer_children(zk_read_t *read, zk_str_t path, bool wants_watch, bool wants_stat)
+/* The znode at PATH if the client may list it with FILTER; otherwise NULL and the error in *CODE. */
+static const zk_znode_t *find_listed(const zk_read_t *read, zk_str_t path, uint8_t filter, zk_code_t *code)
+{
+    *code = ZK_CODE_BAD_ARGUMENTS;
+    return filter > ZK_FILTER_EPHEMERAL ? NULL : find(read, path, ZK_PERM_READ, code);
+}
+
+/* Append the children that pass FILTER, whose number goes to *COUNT.  The caller takes them back after an error: -5 if
+ * the list is too long for the reply that began at MARK. */
+static zk_code_t put_children(const zk_read_t *read, size_t mark, const zk_znode_t *znode, uint8_t filter,
+                              int32_t *count)
+{
+    zk_buffer_t *bytes = read->bytes;
+    size_t count_at = zk_buffer_size(bytes);
+    const zk_znode_t *child;
+
+    *count = 0;
+    zk_write_int(bytes, 0);
+    for (child = zk_znode_first_child(znode); child != NULL; child = zk_znode_next_sibling(child)) {
+        zk_code_t code =
+            filter == ZK_FILTER_ALL ? ZK_CODE_OK : zk_read_filter(read->replica, read->identities, filter, child);
+
+        if (code == ZK_CODE_NO_NODE)
+            continue;
+        if (code != ZK_CODE_OK)
+            return code;
+        zk_write_str(bytes, zk_znode_name(child));
+        (*count)++;
+        if (is_too_long(read, mark))
+            return ZK_CODE_MARSHALLING_ERROR;
+    }
+    zk_put_u32(zk_buffer_bytes(bytes) + count_at, (uint32_t)*count);
+    return ZK_CODE_OK;
+}
+
+static void answer_children(zk_read_t *read, zk_str_t path, bool wants_watch, bool wants_stat, uint8_t filter)
 {
     zk_code_t code;
-    const zk_znode_t *znode = find(read, path, ZK_PERM_READ, &code);
+    const zk_znode_t *znode = find_listed(read, path, filter, &code);
     size_t mark;
     size_t names_at;
+    int32_t count;
 
     if (znode == NULL) {
         fail(read, code);
@@ -201,14 +252,13 @@ static void answer_children(zk_read_t *read, zk_str_t path, bool wants_watch, bo
         return;
     mark = begin(read);
     names_at = zk_buffer_size(read->bytes);
-    if (!put_children(read, mark, znode)) {
+    code = put_children(read, mark, znode, filter, &count);
+    if (code != ZK_CODE_OK) {
         take_back(read, mark);
-        fail(read, ZK_CODE_MARSHALLING_ERROR);
+        fail(read, code);
         return;
     }
-    zk_read_count(read->replica, path,
-               zk_buffer_size(read->bytes) - names_at -
-                   sizeof(int32_t) * ((size_t)zk_znode_num_children(znode) + 1));
+    zk_read_count(read->replica, path, zk_buffer_size(read->bytes) - names_at - sizeof(int32_t) * ((size_t)count + 1));
     if (wants_watch)
         watch(read, path, ZK_WATCH_CHILD);
     if (wants_stat)
@@ -446,9 +496,40 @@ static void answer_sync(const zk_read_t *read, zk_str_t path)
 
 enum { ERR_OFFSET = 16 }; /* of the error in a reply: prefix, xid and zxid come before it */
 
+/* Keeper gives a failed read its own type and no body, which ZooKeeper's clients could not read. */
+void zk_read_put_failure(zk_buffer_t *bytes, const zk_replica_client_t *client, int32_t type, zk_code_t code)
+{
+    if (client->knows_keeper || (type != ZK_OP_GET_DATA && type != ZK_OP_GET_CHILDREN))
+        zk_multi_header_encode(bytes, type, false, (int32_t)code);
+    else
+        zk_multi_error_encode(bytes, (int32_t)code);
+}
+
+/* Append the body of the result of OP, which reads ZNODE. */
+static zk_code_t put_result(zk_read_t *read, const zk_multi_op_t *op, const zk_znode_t *znode)
+{
+    zk_code_t code = ZK_CODE_OK;
+    int32_t count;
+
+    if (op->type == ZK_OP_GET_DATA) {
+        zk_write_str(read->bytes, zk_znode_data(znode));
+        read->cost += (int64_t)zk_str_size(zk_znode_data(znode)) / ZK_READ_BYTES_PER_COST;
+    } else if (op->type != ZK_OP_EXISTS) {
+        if (zk_znode_num_children(znode) > read->replica->options.read_step_cost) {
+            read->long_list = znode;
+            return ZK_CODE_OK;
+        }
+        read->cost += zk_znode_num_children(znode);
+        code = put_children(read, read->mark, znode, op->filter, &count);
+    }
+    if (op->type != ZK_OP_GET_CHILDREN)
+        zk_reply_put_znode(read->bytes, znode);
+    return code;
+}
+
 bool zk_read_put_operation(zk_read_t *read, const zk_multi_op_t *op)
 {
-    zk_str_t path = op->request.get_data.path; /* both requests begin with the path */
+    zk_str_t path = op->request.get_data.path; /* all these requests begin with the path */
     size_t begin_at = zk_buffer_size(read->bytes);
     const zk_znode_t *znode;
     zk_code_t code;
@@ -456,28 +537,18 @@ bool zk_read_put_operation(zk_read_t *read, const zk_multi_op_t *op)
     if (zk_str_is_null(path) || read->earlier_bytes + (int64_t)(begin_at - read->mark) > ZK_MULTI_READ_BYTES_MAX)
         return false;
     read->cost++;
-    znode = find(read, path, ZK_PERM_READ, &code);
-    if (znode == NULL) {
-        zk_multi_error_encode(read->bytes, (int32_t)code);
-        return true;
+    znode = find_listed(read, path, op->filter, &code);
+    if (znode != NULL) {
+        zk_multi_header_encode(read->bytes, op->type, false, 0);
+        code = put_result(read, op, znode);
     }
-    zk_multi_header_encode(read->bytes, op->type, false, 0);
-    if (op->type == ZK_OP_GET_DATA) {
-        zk_write_str(read->bytes, zk_znode_data(znode));
-        zk_reply_put_znode(read->bytes, znode);
-        read->cost += (int64_t)zk_str_size(zk_znode_data(znode)) / ZK_READ_BYTES_PER_COST;
-        return true;
-    }
-    if (zk_znode_num_children(znode) > read->replica->options.read_step_cost) {
-        zk_write_int(read->bytes, zk_znode_num_children(znode));
-        read->long_list = znode;
-        return true;
-    }
-    read->cost += zk_znode_num_children(znode);
-    if (put_children(read, read->mark, znode))
+    if (code == ZK_CODE_OK)
         return true;
     take_back(read, begin_at);
-    return false;
+    if (code == ZK_CODE_MARSHALLING_ERROR)
+        return false;
+    zk_read_put_failure(read->bytes, read->client, op->type, code);
+    return true;
 }
 
 static void answer_multi_read(zk_read_t *read, zk_reader_t *reader)
@@ -490,7 +561,8 @@ static void answer_multi_read(zk_read_t *read, zk_reader_t *reader)
         zk_reader_left(reader) / ZK_READ_OPERATION_BYTES_MIN > (size_t)read->replica->options.read_step_cost;
     if (read->is_long)
         return;
-    if (!zk_multi_decode(&multi, ZK_MULTI_READ, &invalid_at, reader, read->replica->arena)) {
+    if (!zk_multi_decode(&multi, zk_keeper_multi_kind(read->replica, ZK_MULTI_READ), &invalid_at, reader,
+                         read->replica->arena)) {
         fail(read, ZK_CODE_MARSHALLING_ERROR);
         return;
     }
@@ -519,11 +591,14 @@ static void answer_multi_read(zk_read_t *read, zk_reader_t *reader)
 static void answer_path(zk_read_t *read, int32_t type, zk_reader_t *reader)
 {
     zk_str_t path = zk_read_str(reader);
+    uint8_t filter = ZK_FILTER_ALL;
     bool flag = false;
 
     if (type == ZK_OP_EXISTS || type == ZK_OP_GET_DATA || type == ZK_OP_GET_CHILDREN ||
-        type == ZK_OP_GET_CHILDREN2)
+        type == ZK_OP_GET_CHILDREN2 || type == ZK_OP_FILTERED_LIST)
         flag = zk_read_bool(reader);
+    if (type == ZK_OP_FILTERED_LIST)
+        filter = zk_keeper_read_filter(reader);
     if (reader->failed) {
         fail(read, ZK_CODE_MARSHALLING_ERROR);
         return;
@@ -533,11 +608,13 @@ static void answer_path(zk_read_t *read, int32_t type, zk_reader_t *reader)
         answer_exists(read, path, flag);
         break;
     case ZK_OP_GET_DATA:
-        answer_get_data(read, path, flag);
+        if (!read->replica->options.has_keeper_extensions || !answer_announcement(read, path))
+            answer_get_data(read, path, flag);
         break;
     case ZK_OP_GET_CHILDREN:
     case ZK_OP_GET_CHILDREN2:
-        answer_children(read, path, flag, type == ZK_OP_GET_CHILDREN2);
+    case ZK_OP_FILTERED_LIST:
+        answer_children(read, path, flag, type != ZK_OP_GET_CHILDREN, filter);
         break;
     case ZK_OP_GET_ACL:
         answer_get_acl(read, path);

@@ -34,12 +34,19 @@ typedef struct zk_read {
     int64_t earlier_bytes;       /* of the answer, which are elsewhere */
     int64_t cost;                /* so far, in the units of options.read_step_cost */
     bool is_long;                /* it costs more than one step may */
-    const zk_znode_t *long_list; /* multiRead: the names of its children have to follow */
+    const zk_znode_t *long_list; /* multiRead: the list of its children has to follow */
 } zk_read_t;
 
 /* Append the result of OP, part of a multiRead.  False, and nothing appended, if the multiRead ends here with an
  * error. */
 bool zk_read_put_operation(zk_read_t *read, const zk_multi_op_t *op);
+
+/* Append the result of an operation of TYPE in a multiRead of CLIENT that has failed with CODE. */
+void zk_read_put_failure(zk_buffer_t *bytes, const zk_replica_client_t *client, int32_t type, zk_code_t code);
+
+/* Does a list with FILTER, which is not ZK_FILTER_ALL, have CHILD?  -101 if not; -102: the list is refused. */
+zk_code_t zk_read_filter(const zk_replica_t *replica, const zk_identities_t *identities, uint8_t filter,
+                         const zk_znode_t *child);
 
 /* Does getEphemerals with PREFIX list PATH? */
 bool zk_read_lists_ephemeral(zk_str_t path, zk_str_t prefix);

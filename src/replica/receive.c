@@ -12,6 +12,7 @@
 #include "replica/clients.h"
 #include "replica/handshake.h"
 #include "replica/held_frames.h"
+#include "replica/keeper.h"
 #include "replica/learner_requests.h"
 #include "replica/local_sessions.h"
 #include "replica/log_messages.h"
@@ -98,6 +99,8 @@ static void receive_read(zk_replica_t *replica, zk_replica_client_t *client, int
 static void receive_write(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
                           int32_t type, zk_reader_t *reader, size_t frame_bytes)
 {
+    if (replica->role == ZK_ROLE_LEARNER && !zk_keeper_admit(replica, client, type, *reader))
+        return;
     if (client->session->local && !zk_local_session_admit(replica, client, xid, type, *reader))
         return;
     if (replica->role == ZK_ROLE_LEARNER)
@@ -124,6 +127,8 @@ static void dispatch(zk_replica_t *replica, zk_replica_client_t *client, int32_t
         replica->stats.throttled_ops++;
         zk_reply_order_answer(replica, client, xid, type, ZK_ZXID_LAST_APPLIED,
                               ZK_CODE_THROTTLED_OP, false);
+    } else if (zk_opcode_is_keeper(type) && !replica->options.has_keeper_extensions) {
+        zk_reply_order_answer(replica, client, xid, type, -1, ZK_CODE_UNIMPLEMENTED, true);
     } else if (replica->role == ZK_ROLE_READ_ONLY &&
                (zk_prepare_is_write(type) || type == ZK_OP_SYNC || type == ZK_OP_CHANGES ||
                 type == ZK_OP_BACKUP)) {

@@ -12,6 +12,7 @@
 #include "replica/expired_znodes.h"
 #include "replica/held_frames.h"
 #include "replica/hold.h"
+#include "replica/keeper.h"
 #include "replica/learner_loads.h"
 #include "replica/learner_requests.h"
 #include "replica/observer_requests.h"
@@ -90,6 +91,8 @@ static void make_zab(zk_replica_t *replica)
     options.accepts_baton = replica->proposals;
     options.servers_in = zk_config_node_list_in;
     options.session_timeout_min_ms = replica->options.session_timeout_min_ms;
+    if (replica->options.has_keeper_extensions)
+        options.features |= ZK_ZAB_FEATURE_KEEPER;
     if (!replica->options.in_ensemble) {
         memset(&options, 0, sizeof(options));
         options.self = replica->options.server_id;
@@ -117,6 +120,7 @@ static void make_parts(zk_replica_t *replica)
     replica->expired_znodes = zk_expired_znodes_create();
     replica->shedding = zk_shedding_create();
     replica->maintenance = zk_maintenance_create();
+    replica->keeper = zk_keeper_create();
     replica->surveys = zk_surveys_create();
     replica->traffic = zk_traffic_create(~replica->options.random_seed);
     replica->hold = zk_hold_create();
@@ -150,6 +154,7 @@ static void free_parts(zk_replica_t *replica)
     zk_shedding_destroy(replica->shedding);
     zk_writer_notes_destroy(replica);
     zk_maintenance_destroy(replica->maintenance);
+    zk_keeper_destroy(replica->keeper);
     zk_surveys_destroy(replica->surveys);
     zk_traffic_destroy(replica->traffic);
     zk_syncs_destroy(replica->syncs);
@@ -304,6 +309,7 @@ static void tick(zk_replica_t *replica)
     zk_maintenance_tick(replica);
     zk_rate_limits_tick(replica);
     zk_traffic_tick(replica);
+    zk_keeper_tick(replica);
     zk_long_reads_run(replica);
     zk_surveys_run(replica);
     zk_replica_read_tick(replica);

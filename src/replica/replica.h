@@ -98,6 +98,7 @@ typedef struct zk_replica_options {
     bool digest_enabled; /* write digests into txns */
     bool enforce_quota;
     bool has_no_feed; /* feed.enabled=false */
+    bool has_keeper_extensions; /* keeper.extensions */
     bool trusts_local; /* maintenance.trustLocal */
     bool needs_certificate; /* no port serves a client without one */
     /* Has an administrator of this machine permitted one change of the log to LEVEL?  NULL: never. */

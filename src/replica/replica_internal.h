@@ -93,6 +93,7 @@ struct zk_replica {
     struct zk_expired_znodes *expired_znodes;
     struct zk_shedding *shedding;
     struct zk_maintenance *maintenance;
+    struct zk_keeper *keeper;
     struct zk_surveys *surveys;
     struct zk_traffic *traffic;
     /* members of an ensemble */

@@ -14,6 +14,7 @@
 #include "replica/traffic.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
+#include "wire/keeper.h"
 
 /* ---- any reply ---- */
 
@@ -117,10 +118,14 @@ static void count_answer(zk_replica_t *replica, zk_replica_client_t *client, int
 void zk_reply_count_executed(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
                              int64_t zxid, zk_arrival_t received)
 {
+    static const int32_t plain_types[] = {ZK_OP_GET_CHILDREN2, ZK_OP_CHECK, ZK_OP_CREATE, ZK_OP_DELETE};
+
     if (type >= ZK_EXECUTED_FIRST && type <= ZK_EXECUTED_LAST)
         replica->stats.executed[type - ZK_EXECUTED_FIRST]++;
     else if (type == ZK_OP_CHILDREN_PAGE)
         replica->stats.executed[ZK_OP_GET_CHILDREN2 - ZK_EXECUTED_FIRST]++;
+    else if (zk_opcode_is_keeper(type))
+        replica->stats.executed[plain_types[type - ZK_OP_FILTERED_LIST] - ZK_EXECUTED_FIRST]++;
     count_answer(replica, client, type, xid, zxid, received);
 }
 
@@ -225,13 +230,20 @@ void zk_reply_write(zk_replica_t *replica, zk_request_t *request, const zk_txn_d
                                 request->received);
 }
 
-static void put_op(zk_buffer_t *bytes, const zk_op_result_t *result, bool wants_stat)
+static void put_op(zk_buffer_t *bytes, const zk_op_result_t *result, uint8_t kind)
 {
+    bool wants_stat = kind == ZK_RESULT_WITH_STAT;
     bool is_create = result->type != ZK_OP_DELETE && result->type != ZK_OP_CHECK &&
                      result->type != ZK_OP_SET_DATA;
 
     if (result->err != ZK_CODE_OK || result->type == ZK_OP_ERROR) {
         zk_multi_error_encode(bytes, result->err);
+        return;
+    }
+    if (kind >= ZK_RESULT_CHECK_NOT_EXISTS) {
+        zk_multi_header_encode(bytes, ZK_OP_CHECK_NOT_EXISTS + kind - ZK_RESULT_CHECK_NOT_EXISTS, false, 0);
+        if (kind == ZK_RESULT_CREATE_IF_NOT_EXISTS)
+            zk_write_str(bytes, result->path);
         return;
     }
     zk_multi_header_encode(bytes, is_create && wants_stat ? ZK_OP_CREATE2 : result->type, false, 0);
@@ -249,14 +261,17 @@ void zk_reply_multi(zk_replica_t *replica, zk_request_t *request, int64_t zxid,
     zk_buffer_t *bytes = &replica->actions->bytes;
     size_t mark = zk_reply_begin(replica, request->xid, zxid, ZK_CODE_OK);
     int32_t code = ZK_CODE_OK;
-    int32_t i;
 
-    ZK_ASSERT(request->frame_bytes == count);
-    for (i = 0; i < count; i++) {
-        put_op(bytes, &results[i], request->frame[i] != 0);
-        code = code == ZK_CODE_OK ? results[i].err : code;
+    if (request->type == ZK_OP_MULTI) {
+        for (int32_t i = 0, done = 0; i < count; i++) {
+            if (zk_prepare_ends_operation(request->frame[done], results[i].type))
+                put_op(bytes, &results[i], request->frame[done++]);
+            code = code == ZK_CODE_OK ? results[i].err : code;
+        }
+        zk_multi_end_encode(bytes);
+    } else if (request->type == ZK_OP_CREATE_IF_NOT_EXISTS) {
+        zk_write_str(bytes, results[0].path);
     }
-    zk_multi_end_encode(bytes);
     zk_traffic_count_write(replica, request, mark, code, NULL);
     end_reply(replica, request, mark);
     zk_reply_count_executed(replica, request->client, request->type, request->xid, zxid, request->received);

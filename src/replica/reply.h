@@ -42,7 +42,7 @@ typedef struct zk_op_result {
  * its client are not answered. */
 void zk_reply_write(zk_replica_t *replica, zk_request_t *request, const zk_txn_decoded_t *txn,
                     int32_t err);
-/* The same for a multi, with the COUNT RESULTS of its operations. */
+/* The same for a txn that is a multi, with the COUNT RESULTS of its entries. */
 void zk_reply_multi(zk_replica_t *replica, zk_request_t *request, int64_t zxid,
                     const zk_op_result_t *results, int32_t count);
 

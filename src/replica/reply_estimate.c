@@ -1,6 +1,7 @@
 /* reply_estimate.c -- estimates the sizes of replies to reads that wait for writes. */
 #include "replica/reply_estimate.h"
 
+#include "replica/keeper.h"
 #include "replica/read.h"
 #include "replica/replica_internal.h"
 #include "wire/pages.h"
@@ -27,7 +28,7 @@ static int64_t estimate_at(zk_replica_t *replica, int32_t type, zk_str_t path)
 {
     zk_pending_znode_t znode;
 
-    if (zk_str_is_null(path))
+    if (zk_str_is_null(path) || type == ZK_OP_EXISTS)
         return ANSWER_BYTES;
     if (replica->role != ZK_ROLE_LEADER) /* only a leader has the pending changes */
         return estimate_in_tree(replica, type, path);
@@ -49,6 +50,7 @@ int64_t zk_reply_estimate(zk_replica_t *replica, const zk_replica_client_t *clie
     case ZK_OP_GET_DATA:
     case ZK_OP_GET_CHILDREN:
     case ZK_OP_GET_CHILDREN2:
+    case ZK_OP_FILTERED_LIST:
         return estimate_at(replica, type, zk_read_str(&reader));
     case ZK_OP_CHILDREN_PAGE:
         bytes = estimate_at(replica, type, zk_read_str(&reader));
@@ -60,7 +62,7 @@ int64_t zk_reply_estimate(zk_replica_t *replica, const zk_replica_client_t *clie
     case ZK_OP_MULTI_READ:
         if (zk_reader_left(&reader) / ZK_READ_OPERATION_BYTES_MIN > ESTIMATED_MAX)
             return (int64_t)zk_reader_left(&reader) * 8;
-        if (!zk_multi_decode(&multi, ZK_MULTI_READ, &i, &reader, replica->arena))
+        if (!zk_multi_decode(&multi, zk_keeper_multi_kind(replica, ZK_MULTI_READ), &i, &reader, replica->arena))
             return ANSWER_BYTES;
         for (i = 0; i < multi.count && bytes < ZK_MULTI_READ_BYTES_MAX; i++)
             bytes += estimate_at(replica, multi.ops[i].type, multi.ops[i].request.get_data.path);

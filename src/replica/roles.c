@@ -21,6 +21,7 @@
 #include "replica/config_node.h"
 #include "replica/expired_znodes.h"
 #include "replica/hold.h"
+#include "replica/keeper.h"
 #include "replica/learner_loads.h"
 #include "replica/learner_requests.h"
 #include "replica/observer_requests.h"
@@ -118,6 +119,7 @@ void zk_role_comes(zk_replica_t *replica)
     } else {
         replica->role = ZK_ROLE_LEARNER;
     }
+    zk_keeper_begin_role(replica);
 }
 
 void zk_role_ends(zk_replica_t *replica)

@@ -10,6 +10,7 @@
 #include "base/mutation.h"
 #include "replica/actions.h"
 #include "replica/hold.h"
+#include "replica/keeper.h"
 #include "replica/leader_requests.h"
 #include "replica/learner_requests.h"
 #include "replica/maintenance.h"
@@ -122,6 +123,8 @@ static void pass_packet(zk_replica_t *replica, const zk_zab_output_t *output)
         zk_maintenance_packet(replica, output->link, output->packet->data);
     else if (output->packet->type == ZK_PACKET_QUESTION || output->packet->type == ZK_PACKET_ANSWER)
         zk_surveys_packet(replica, output->link, output->packet);
+    else if (output->packet->type == ZK_PACKET_KEEPER)
+        zk_keeper_packet(replica, output->link, output->packet->data);
     else if (zk_zab_state(replica->zab) == ZK_SERVER_LEADING)
         zk_leader_requests_packet(replica, output->sid, output->link, output->packet);
     else if (output->link != 0)

@@ -186,6 +186,7 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         .take_log_permit = zk_log_permit_take,
         .log_permit_baton = config->data_dir_absolute,
         .has_no_feed = !config->feed_enabled,
+        .has_keeper_extensions = config->keeper_extensions,
         .reconfig_enabled = config->reconfig_enabled,
         .voters_min = config->standalone_enabled ? 2 : 1,
         .multi_address = config->multi_address_enabled,

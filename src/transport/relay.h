@@ -29,6 +29,8 @@ typedef struct zk_relay_place {
     uint32_t missing; /* bytes until the message ends */
     uint32_t prefix;  /* the part of its length that has come */
     int prefix_bytes;
+    uint64_t head; /* the first bytes of the stream */
+    int head_bytes;
     bool is_lost; /* no message begins here */
 } zk_relay_place_t;
 

@@ -17,7 +17,7 @@
 #include "base/status.h"
 #include "wire/code.h"
 #include "wire/codec.h"
-#include "wire/opcode.h"
+#include "wire/keeper.h"
 
 enum { FIRST_CAPACITY = 8 };
 
@@ -66,11 +66,36 @@ static bool decode_create_ttl(zk_multi_op_t *op, zk_reader_t *reader, zk_arena_t
     return true;
 }
 
+/* The same as decode_op for an operation that only ClickHouse Keeper allows in a list. */
+static bool decode_keeper_op(zk_multi_op_t *op, zk_multi_kind_t *kind, zk_reader_t *reader, zk_arena_t *arena)
+{
+    switch (op->type) {
+    case ZK_OP_CHECK_NOT_EXISTS:
+        return zk_record_decode(&zk_record_check_version_request, &op->request.check, reader, arena);
+    case ZK_OP_CREATE_IF_NOT_EXISTS:
+        return zk_record_decode(&zk_record_create_request, &op->request.create, reader, arena);
+    case ZK_OP_REMOVE_RECURSIVE:
+        return zk_record_decode(&zk_record_delete_request, &op->request.delete_, reader, arena);
+    case ZK_OP_EXISTS:
+    case ZK_OP_GET_CHILDREN2:
+    case ZK_OP_FILTERED_LIST:
+        *kind = ZK_MULTI_READ;
+        op->request.get_data = (zk_get_data_request_t){zk_read_str(reader), false};
+        (void)zk_read_bool(reader);
+        if (op->type == ZK_OP_FILTERED_LIST)
+            op->filter = zk_keeper_read_filter(reader);
+        return !reader->failed;
+    default:
+        return false;
+    }
+}
+
 /* Decode the record of OP->type.  *KIND receives which of the two opcodes allows the operation. */
-static bool decode_op(zk_multi_op_t *op, zk_multi_kind_t *kind, zk_reader_t *reader,
+static bool decode_op(zk_multi_op_t *op, bool is_keeper, zk_multi_kind_t *kind, zk_reader_t *reader,
                       zk_arena_t *arena)
 {
     *kind = ZK_MULTI_WRITE;
+    op->filter = ZK_FILTER_ALL;
     switch (op->type) {
     case ZK_OP_CREATE:
     case ZK_OP_CREATE2:
@@ -99,7 +124,7 @@ static bool decode_op(zk_multi_op_t *op, zk_multi_kind_t *kind, zk_reader_t *rea
         op->request.get_children.watch = false;
         return true;
     default:
-        return false;
+        return is_keeper && decode_keeper_op(op, kind, reader, arena);
     }
 }
 
@@ -131,8 +156,8 @@ static zk_multi_op_t *next_op(zk_multi_request_t *request, int32_t *capacity, zk
 }
 
 /* Decode all operations, and keep them unless IS_CHECK. */
-static bool decode_list(zk_multi_request_t *request, bool is_check, zk_multi_kind_t *kind, zk_reader_t *reader,
-                        zk_arena_t *arena)
+static bool decode_list(zk_multi_request_t *request, bool is_check, bool is_keeper, zk_multi_kind_t *kind,
+                        zk_reader_t *reader, zk_arena_t *arena)
 {
     zk_multi_op_t checked;
     int32_t capacity = 0;
@@ -150,7 +175,7 @@ static bool decode_list(zk_multi_request_t *request, bool is_check, zk_multi_kin
             return true;
         op = is_check ? &checked : next_op(request, &capacity, arena);
         op->type = type;
-        if (!decode_op(op, &op_kind, reader, arena))
+        if (!decode_op(op, is_keeper, &op_kind, reader, arena))
             return false;
         if (request->count > 0 && op_kind != *kind)
             return false;
@@ -162,13 +187,17 @@ static bool decode_list(zk_multi_request_t *request, bool is_check, zk_multi_kin
 bool zk_multi_decode(zk_multi_request_t *request, zk_multi_kind_t kind, int32_t *invalid_at,
                      zk_reader_t *reader, zk_arena_t *arena)
 {
-    zk_multi_kind_t found = kind;
+    bool is_keeper = kind == ZK_MULTI_KEEPER_WRITE || kind == ZK_MULTI_KEEPER_READ;
+    zk_multi_kind_t found;
 
+    if (is_keeper)
+        kind = kind == ZK_MULTI_KEEPER_READ ? ZK_MULTI_READ : ZK_MULTI_WRITE;
+    found = kind;
     request->count = 0;
     request->ops = NULL;
     if (invalid_at != NULL)
         *invalid_at = -1;
-    if (decode_list(request, false, &found, reader, arena)) {
+    if (decode_list(request, false, is_keeper, &found, reader, arena)) {
         if (found == kind && (kind == ZK_MULTI_READ || !has_null_path(request)))
             return true;
         if (kind == ZK_MULTI_READ && invalid_at != NULL) {
@@ -181,12 +210,23 @@ bool zk_multi_decode(zk_multi_request_t *request, zk_multi_kind_t kind, int32_t 
     return false;
 }
 
-bool zk_multi_check_reads(int32_t *count, int32_t *invalid_at, zk_reader_t reader, zk_arena_t *arena)
+bool zk_multi_decode_one(zk_multi_request_t *request, int32_t type, zk_reader_t *reader, zk_arena_t *arena)
+{
+    zk_multi_kind_t kind;
+
+    request->count = 1;
+    request->ops = zk_arena_alloc(arena, sizeof(*request->ops));
+    request->ops->type = type;
+    return decode_op(request->ops, true, &kind, reader, arena) && kind == ZK_MULTI_WRITE && !has_null_path(request);
+}
+
+bool zk_multi_check_reads(int32_t *count, zk_multi_kind_t kind, int32_t *invalid_at, zk_reader_t reader,
+                          zk_arena_t *arena)
 {
     zk_multi_request_t request = {0, NULL};
     zk_multi_kind_t found = ZK_MULTI_READ;
 
-    if (!decode_list(&request, true, &found, &reader, arena))
+    if (!decode_list(&request, true, kind == ZK_MULTI_KEEPER_READ, &found, &reader, arena))
         return false;
     *invalid_at = found == ZK_MULTI_READ ? -1 : 0;
     *count = found == ZK_MULTI_READ ? request.count : 0;
@@ -200,7 +240,7 @@ void zk_multi_next_read(zk_multi_op_t *op, zk_reader_t *reader)
     op->type = zk_read_int(reader);
     (void)zk_read_bool(reader);
     (void)zk_read_int(reader);
-    ZK_ASSERT(decode_op(op, &kind, reader, NULL) && kind == ZK_MULTI_READ); /* it was checked */
+    ZK_ASSERT(decode_op(op, true, &kind, reader, NULL) && kind == ZK_MULTI_READ); /* it was checked */
 }
 
 void zk_multi_header_encode(zk_buffer_t *buffer, int32_t type, bool done, int32_t err)

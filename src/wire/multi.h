@@ -17,13 +17,14 @@
 /* One operation of a multi, with the record of its type. */
 typedef struct zk_multi_op {
     int32_t type; /* a zk_opcode_t, normalised as upstream's reader does */
+    uint8_t filter; /* of a filtered list: ZK_FILTER_*, or any other number; else ZK_FILTER_ALL */
     union {
-        zk_create_request_t create; /* types 1, 15, 19 */
+        zk_create_request_t create; /* types 1, 15, 19, 502 */
         zk_create_ttl_request_t create_ttl;
-        zk_delete_request_t delete_;
+        zk_delete_request_t delete_; /* also 503, with its limit as the version */
         zk_set_data_request_t set_data;
-        zk_check_version_request_t check;
-        zk_get_data_request_t get_data; /* multiRead */
+        zk_check_version_request_t check; /* also 501 */
+        zk_get_data_request_t get_data; /* multiRead: also 3, 12, 500 */
         zk_get_children_request_t get_children;
     } request;
 } zk_multi_op_t;
@@ -33,7 +34,12 @@ typedef struct zk_multi_request {
     zk_multi_op_t *ops; /* in the arena */
 } zk_multi_request_t;
 
-typedef enum zk_multi_kind { ZK_MULTI_WRITE, ZK_MULTI_READ } zk_multi_kind_t;
+typedef enum zk_multi_kind {
+    ZK_MULTI_WRITE,
+    ZK_MULTI_READ,
+    ZK_MULTI_KEEPER_WRITE, /* with the operations that ClickHouse Keeper allows there too */
+    ZK_MULTI_KEEPER_READ
+} zk_multi_kind_t;
 
 /* Decode the body of opcode 14 (KIND write) or 22 (KIND read).  Sub-requests are normalised: create and
  * create2 with flag 4 become createContainer, createTTL with a non-TTL flag becomes create; TTL flags under
@@ -43,9 +49,13 @@ typedef enum zk_multi_kind { ZK_MULTI_WRITE, ZK_MULTI_READ } zk_multi_kind_t;
 bool zk_multi_decode(zk_multi_request_t *request, zk_multi_kind_t kind, int32_t *invalid_at,
                      zk_reader_t *reader, zk_arena_t *arena);
 
+/* Decode the body of a write of TYPE that stands alone as a list of one operation. */
+bool zk_multi_decode_one(zk_multi_request_t *request, int32_t type, zk_reader_t *reader, zk_arena_t *arena);
+
 /* As zk_multi_decode for a multiRead, but keeps no operation: *COUNT receives their number.  READER stays where it is;
  * zk_multi_next_read then decodes one after the other, so that a long list needs no memory. */
-bool zk_multi_check_reads(int32_t *count, int32_t *invalid_at, zk_reader_t reader, zk_arena_t *arena);
+bool zk_multi_check_reads(int32_t *count, zk_multi_kind_t kind, int32_t *invalid_at, zk_reader_t reader,
+                          zk_arena_t *arena);
 void zk_multi_next_read(zk_multi_op_t *op, zk_reader_t *reader);
 
 /* Append one header of the list: TYPE, not done, ERR. */

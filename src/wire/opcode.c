@@ -38,6 +38,10 @@
     X(ZK_OP_SET_WATCHES2, "setWatches2", "STW2")                                                   \
     X(ZK_OP_ADD_WATCH, "addWatch", "ADDW")                                                         \
     X(ZK_OP_WHO_AM_I, "whoAmI", "HOMI")                                                            \
+    X(ZK_OP_FILTERED_LIST, "filteredList", "GETC")                                                 \
+    X(ZK_OP_CHECK_NOT_EXISTS, "checkNotExists", "CHEC")                                            \
+    X(ZK_OP_CREATE_IF_NOT_EXISTS, "createIfNotExists", "CREA")                                     \
+    X(ZK_OP_REMOVE_RECURSIVE, "removeRecursive", "DELE")                                           \
     X(ZK_OP_CHANGES, "changes", "CHAN")                                                            \
     X(ZK_OP_BACKUP, "backup", "BACK")                                                              \
     X(ZK_OP_CHILDREN_PAGE, "getChildrenPage", "GETC")                                              \

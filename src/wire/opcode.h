@@ -39,6 +39,10 @@ typedef enum zk_opcode {
     ZK_OP_SET_WATCHES2 = 105,
     ZK_OP_ADD_WATCH = 106,
     ZK_OP_WHO_AM_I = 107,
+    ZK_OP_FILTERED_LIST = 500, /* this and the next three are ClickHouse Keeper's: wire/keeper.h */
+    ZK_OP_CHECK_NOT_EXISTS = 501,
+    ZK_OP_CREATE_IF_NOT_EXISTS = 502,
+    ZK_OP_REMOVE_RECURSIVE = 503,
     ZK_OP_CHANGES = 7001, /* Paddock's own: docs/developing/client-protocol.md */
     ZK_OP_BACKUP = 7002,  /* the same */
     ZK_OP_MAINTENANCE = 7003, /* the same: wire/maintenance.h */

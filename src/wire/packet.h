@@ -34,7 +34,9 @@ typedef enum zk_packet_type {
     ZK_PACKET_HEARTBEAT = 120,
     /* with ZK_ZAB_FEATURE_SURVEY */
     ZK_PACKET_QUESTION = 130,
-    ZK_PACKET_ANSWER = 131
+    ZK_PACKET_ANSWER = 131,
+    /* with ZK_ZAB_FEATURE_KEEPER */
+    ZK_PACKET_KEEPER = 140
 } zk_packet_type_t;
 
 #endif

@@ -348,6 +348,7 @@ static void served_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet
     case ZK_PACKET_MAINTENANCE:
     case ZK_PACKET_QUESTION:
     case ZK_PACKET_ANSWER:
+    case ZK_PACKET_KEEPER:
     case ZK_PACKET_REVALIDATE:
         zk_machine_upward(peer->sid, peer->link, packet, outputs);
         break;

@@ -78,6 +78,7 @@ void zk_observer_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_
     case ZK_PACKET_MAINTENANCE:
     case ZK_PACKET_QUESTION:
     case ZK_PACKET_ANSWER:
+    case ZK_PACKET_KEEPER:
     case ZK_PACKET_SYNC:
         zk_machine_upward(0, 0, packet, outputs);
         break;

@@ -80,7 +80,8 @@ enum {
     ZK_ZAB_FEATURE_HEARTBEAT = 1 << 0, /* a silent leader is noticed before sync_limit */
     ZK_ZAB_FEATURE_HANDOVER = 1 << 1,  /* a leader names its successor */
     ZK_ZAB_FEATURE_MAINTENANCE = 1 << 2, /* an operator's orders are passed on */
-    ZK_ZAB_FEATURE_SURVEY = 1 << 3       /* so are questions to all members, and their answers */
+    ZK_ZAB_FEATURE_SURVEY = 1 << 3,      /* so are questions to all members, and their answers */
+    ZK_ZAB_FEATURE_KEEPER = 1 << 4       /* the leader carries out the writes of ClickHouse Keeper */
 };
 
 typedef struct zk_zab_options {

@@ -37,6 +37,16 @@ def programs_from_conda_forge(name, *packages):
     return _once(name, fill) / 'root/bin'
 
 
+def from_npm(package, version):
+    """The folder node_modules with this package; none of its scripts is run."""
+    def fill(folder):
+        need('npm')
+        run('npm', 'install', '--ignore-scripts', '--no-audit', '--no-fund', '--prefix', folder,
+            '%s@%s' % (package, version), seconds=SECONDS)
+
+    return _once('%s-%s' % (package, version), fill) / 'node_modules'
+
+
 def from_debian(package):
     """A root directory with this package, and with those of its dependencies that the machine does not have."""
     def fill(folder):

@@ -75,6 +75,32 @@ MULTI = {
     "write_as_read": "01 " + CREATE + END,
     "empty": "00 " + END,
 }
+
+
+def framed(*bodies):
+    """Frames in hex, one for each body."""
+    return "".join("%08x%s" % (len(bytes.fromhex(body)), body) for body in bodies)
+
+
+A, A_B, A_C, IN_LIST = "00000002 2f61 ", "00000004 2f612f62 ", "00000004 2f612f63 ", " 00 ffffffff "
+NEW = "00000000 " + WORLD + " 00000000 "
+FILL = ("00000002 000001f6" + A + NEW, "00000004 000001f6" + A_B + NEW, "00000005 000001f6" + A_C + NEW)
+KEEPER = {
+    "filtered_list": framed(*FILL, "00000006 000001f4" + A + "01 01"),
+    "multi_read": framed(*FILL, "00000006 00000003" + A + "00",
+                         "00000008 000001f6 00000004 2f612f64 00000000" + WORLD + "00000001",
+                         "0000000a 00000016 00000003" + IN_LIST + A + "00 000001f4" + IN_LIST + A + "00 02 "
+                         "0000000c" + IN_LIST + A_B + "00" + END),
+    "check_not_exists": framed(*FILL, "00000006 000001f5" + A + "ffffffff", "00000008 000001f5" + A + "00000001"),
+    "remove_recursive": framed(*FILL, "00000007 000001f7" + A + "00000002", "00000008 000001f7" + A + "00000003"),
+    "multi": framed(*FILL, "00000006 0000000e 000001f7" + IN_LIST + A + "00000009 000001f5" + IN_LIST + A +
+                    "ffffffff 000001f6" + IN_LIST + A + NEW + END),
+}
+LONG_XIDS = {
+    "session": "0000002d 0000000b 00 0000000000000000 00007530 0000000000000000 00000010" + "00" * 16 + "01" +
+               framed("0000000000000001 00000003" + A + "00", "fffffffffffffffe 0000000b",
+                      "0000000080000000 00000003" + A + "00", "7fffffffffffffff fffffff5", "00" * 7 + "02"),
+}
 HEADER = "0100003374630000 00000001 0000000000000002 000001a202e733bd "
 DIGEST = " 00000002 00000000b6480ef6"
 TXN = {
@@ -266,6 +292,7 @@ def main():
     for name, text in RECORDS.items():
         write("records", name, bytes([order.index(name)]) + bytes.fromhex(text))
     for target, seeds in (("frame", FRAMES), ("multi", MULTI), ("txn", TXN),
+                          ("keeper", KEEPER), ("long_xids", LONG_XIDS),
                           ("answers", ANSWERS), ("links", LINKS), ("zab", ZAB)):
         for name, text in seeds.items():
             write(target, name, bytes.fromhex(text))

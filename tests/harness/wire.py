@@ -22,6 +22,7 @@ AUTH, SET_WATCHES, SASL, GET_EPHEMERALS, ALL_CHILDREN, SET_WATCHES2, ADD_WATCH, 
     range(100, 108)
 CREATE_SESSION, CLOSE_SESSION, ERROR = -10, -11, -1
 CHILDREN_PAGE = 7004  # Paddock's own
+FILTERED_LIST, CHECK_NOT_EXISTS, CREATE_IF_NOT_EXISTS, REMOVE_RECURSIVE = range(500, 504)  # ClickHouse Keeper's
 
 NAMES = {v: k.lower() for k, v in list(globals().items())
          if isinstance(v, int) and k.isupper()}
@@ -132,6 +133,11 @@ def set_data(path, data, version=-1):
     return ustr(path) + buf(data) + i32(version)
 
 
+def filtered_list(path, kind=0, watch=False):
+    """KIND is 0 for all children, 1 for persistent and 2 for ephemeral ones."""
+    return path_watch(path, watch) + bytes([kind])
+
+
 def set_acl(path, acl, version=-1):
     return ustr(path) + acls(acl) + i32(version)
 
@@ -219,14 +225,14 @@ class Decoder:
             if done:
                 results.append(('end', kind, err))
                 return tuple(results)
-            results.append((kind, err) + self._multi_record(kind))
+            results.append((kind, err) + (self._multi_record(kind) if err == OK or kind == ERROR else ()))
 
     def _multi_record(self, kind):
-        if kind == CREATE:
+        if kind in (CREATE, CREATE_IF_NOT_EXISTS):
             return (self.ustr(),)
         if kind in (CREATE2, CREATE_CONTAINER, CREATE_TTL):
             return (self.ustr(), self.stat())
-        if kind == SET_DATA:
+        if kind in (SET_DATA, EXISTS):
             return (self.stat(),)
         if kind == ERROR:
             return (self.i32(),)
@@ -234,7 +240,9 @@ class Decoder:
             return (self.buf(), self.stat())
         if kind == GET_CHILDREN:
             return (self.sorted_strings(),)
-        if kind in (DELETE, CHECK):
+        if kind in (GET_CHILDREN2, FILTERED_LIST):
+            return (self.sorted_strings(), self.stat())
+        if kind in (DELETE, CHECK, CHECK_NOT_EXISTS, REMOVE_RECURSIVE):
             return ()
         raise ValueError('multi result type %d' % kind)
 
@@ -253,6 +261,8 @@ _BODIES = {
     GET_CHILDREN: lambda d: (d.sorted_strings(),),
     GET_CHILDREN2: lambda d: (d.sorted_strings(), d.stat()),
     CHILDREN_PAGE: lambda d: (d.vector(d.ustr), d.stat(), d.i32()),
+    CREATE_IF_NOT_EXISTS: lambda d: (d.ustr(),),
+    FILTERED_LIST: lambda d: (d.sorted_strings(), d.stat()),
     SYNC: lambda d: (d.ustr(),),
     GET_EPHEMERALS: lambda d: (d.sorted_strings(),),
     ALL_CHILDREN: lambda d: (d.i32(),),

@@ -36,7 +36,7 @@ def serve(ours, authority):
             'admin.console.write': 'true', 'admin.snapshot.enabled': 'true', 'admin.restore.enabled': 'true',
             'admin.rateLimiterIntervalInMS': '0', 'admin.portUnification': 'true', 'admin.needClientAuth': 'true',
             '4lw.commands.whitelist': 'wchp', 'ssl.crl': 'true', 'maintenance.trustLocal': 'false',
-            'ssl.trustStore.location': authority.path('with-list.pem'),
+            'keeper.extensions': 'true', 'ssl.trustStore.location': authority.path('with-list.pem'),
             'ssl.quorum.keyStore.location': authority.path('server.pem'),
             'ssl.quorum.trustStore.location': authority.path('both.pem'), **cfg})), authority)
         server.authority = authority

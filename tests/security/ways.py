@@ -93,11 +93,16 @@ def reads(person):
     yield has(person.ask(w.CHILDREN_PAGE, w.children_page('/vault')))
     yield has(person.ask(w.MULTI_READ, w.multi([(w.GET_DATA, w.path_watch(NAME))])))
     yield person.ask(w.GET_ACL, w.ustr(NAME)) is not None
+    yield has(person.ask(w.FILTERED_LIST, w.filtered_list('/vault', 2)))
+    yield has(person.ask(w.MULTI_READ, w.multi([(w.FILTERED_LIST, w.filtered_list('/vault'))])))
+    yield person.ask(w.CHECK_NOT_EXISTS, w.path_version(NAME, 2 ** 30)) is not None
 
 
 def writes(person):
     yield person.ask(w.SET_DATA, w.set_data('/vault', b'')) is not None
     yield person.ask(w.CREATE, w.create('/vault/new', flags=w.SEQUENTIAL)) is not None
+    yield person.ask(w.CREATE_IF_NOT_EXISTS, w.create(NAME)) is not None
+    yield person.ask(w.REMOVE_RECURSIVE, w.path_int('/vault/none', 1)) is not None
 
 
 def watches(person):

@@ -16,6 +16,7 @@
 #include "sim/client_check.h"
 #include "sim/follow.h"
 #include "sim/pages.h"
+#include "sim/keeper.h"
 
 static void think(sim_t *sim, void *object, uint64_t life, uint64_t b);
 static void go_on(sim_t *sim, sim_client_t *client);
@@ -306,6 +307,21 @@ static bool ask_survey(sim_t *sim, sim_client_t *client)
     return true;
 }
 
+/* Ask for an operation of ClickHouse Keeper, if that is drawn. */
+static bool ask_keeper(sim_t *sim, sim_client_t *client)
+{
+    zk_buffer_t frame = ZK_BUFFER_INIT;
+    sim_op_t *op;
+
+    if (!sim_keeper_asks(sim, client))
+        return false;
+    op = begin_op(sim, client, SIM_OP_KEEPER_WRITE);
+    zk_write_int(&frame, op->xid);
+    sim_keeper_draw(sim, op, &frame);
+    send_frame(sim, client, &frame);
+    return true;
+}
+
 static void ask(sim_t *sim, sim_client_t *client)
 {
     int kind = !client->only_reads                    ? draw_kind(sim)
@@ -434,7 +450,7 @@ static void think(sim_t *sim, void *object, uint64_t life, uint64_t b)
     if (client->state == SIM_CLIENT_CONNECTED &&
         client->ops_count < sim->config.outstanding_max && client->ops_count < SIM_OPS_MAX &&
         (client->ops_count == 0 || client->ops[client->ops_count - 1].kind != SIM_OP_CLOSE) &&
-        !ask_changes(sim, client) && !client->stopping && !ask_survey(sim, client))
+        !ask_changes(sim, client) && !client->stopping && !ask_survey(sim, client) && !ask_keeper(sim, client))
         ask(sim, client);
     go_on(sim, client);
 }

@@ -12,6 +12,7 @@
 #include "sim/client_check.h"
 #include "sim/follow.h"
 #include "sim/pages.h"
+#include "sim/keeper.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -405,6 +406,13 @@ void sim_client_answered(sim_t *sim, sim_client_t *client, const sim_op_t *op, i
         return;
     case SIM_OP_CHANGES:
         sim_follow_answered(sim, client, zxid, err, body);
+        return;
+    case SIM_OP_KEEPER_WRITE:
+        check_write(sim, client, op, zxid, err);
+        sim_keeper_written(sim, op, zxid, err, body);
+        return;
+    case SIM_OP_KEEPER_READ:
+        sim_keeper_read(sim, op, zxid, err, body);
         return;
     case SIM_OP_GET:
     case SIM_OP_EXISTS:

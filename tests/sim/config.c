@@ -135,6 +135,8 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
     config->share_least = seed % 7 >= 5 ? 2 : ZK_SHARE_LEAST;
     if (seed % 7 == 4 || seed % 7 == 5) /* about half of what they would ask for */
         sim_config_limit_rate(config, 10 + config->clients * SIM_SECOND / config->think_us / 2 / config->voters);
+    config->keyless_sid = config->in_ensemble && seed % 8 == 7 ? (int)(seed / 8 % 4) + 1 : 0;
+    config->keeper_percent = seed % 2 == 0 ? 0 : config->keyless_sid != 0 ? 5 : 30;
     config->read_step_cost = PICK(&random, 0, 1, 2, 5);
     config->apply_step_cost = PICK(&random, 0, 1, 1, 3);
     config->disk_bytes = PICK(&random, 0, 0, 300, 4000);
@@ -160,6 +162,7 @@ void sim_config_alone(sim_config_t *config)
 {
     config->in_ensemble = config->changes_servers = false;
     config->voters = 1;
+    config->keyless_sid = 0;
     config->observers = config->joiners = 0;
     config->first_zxid = config->first_counter = 0;
     config->checks_majority = false;

@@ -13,6 +13,7 @@
 #include "base/mutation.h"
 #include "sim/ensemble.h"
 #include "sim/follow.h"
+#include "sim/keeper.h"
 
 static void disk_start(sim_t *sim, sim_server_t *server, uint64_t lane);
 static void tick(sim_t *sim, void *object, uint64_t life, uint64_t b);
@@ -583,6 +584,7 @@ static void make_options(sim_t *sim, sim_server_t *server, zk_replica_options_t 
     options->session_timeout_max_ms = 20 * sim->config.tick_ms;
     options->snap_count = sim->config.snap_count;
     options->extended_types_enabled = true;
+    options->has_keeper_extensions = sim_keeper_has_key(sim, server->sid);
     options->digest_enabled = true;
     options->outstanding_max = 1000;
     options->limits.disk_bytes = sim->config.disk_bytes;

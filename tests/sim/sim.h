@@ -79,6 +79,8 @@ typedef struct sim_config {
     int64_t think_us; /* mean pause of a client between requests */
     int32_t outstanding_max;
     int op_weights[16];
+    int keeper_percent; /* of the requests are ClickHouse Keeper's; 0: no server has the key for them */
+    int keyless_sid;    /* a server without that key; 0: none */
     int64_t net_min_us, net_max_us;
     int64_t sync_min_us, sync_max_us;
     int32_t election_loss_percent, election_copy_percent;
@@ -448,7 +450,9 @@ typedef enum sim_op_kind {
     SIM_OP_KINDS,
     SIM_OP_RECONFIG = SIM_OP_KINDS, /* not drawn by weight: only with config.changes_servers */
     SIM_OP_CHANGES,                 /* the same, with config.follows */
-    SIM_OP_SURVEY                   /* with config.surveys; `mode` is its kind */
+    SIM_OP_SURVEY,                  /* with config.surveys; `mode` is its kind */
+    SIM_OP_KEEPER_WRITE,            /* these two with config.keeper_percent */
+    SIM_OP_KEEPER_READ
 } sim_op_kind_t;
 
 enum { SIM_PATH_BYTES = 48, SIM_OPS_MAX = 16, SIM_WATCHES_MAX = 40, SIM_OWN_MAX = 12 };
@@ -460,6 +464,7 @@ typedef struct sim_op {
     bool watch;
     bool is_page; /* of a listing; path2 is the cursor */
     int32_t mode;
+    bool is_alone; /* keeper.c: not in a multi */
     int64_t
         floor_zxid; /* the answer must have at least this zxid, which was acknowledged before the
                      * request */

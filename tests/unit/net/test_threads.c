@@ -10,6 +10,16 @@ static bool completes(zk_relay_place_t *place, const char *bytes, size_t size)
     return zk_net_completes_frame(fixture.net, place, (const uint8_t *)bytes, size);
 }
 
+static void the_flag_in_a_handshake_for_long_xids_belongs_to_its_frame(void)
+{
+    static const char stream[50 + 5] = {[3] = 45, [7] = 11, [49] = 1, [53] = 1, 'x'};
+    zk_relay_place_t place = {0};
+
+    fixture_start();
+    for (size_t at = 0; at < sizeof(stream); at++)
+        CU_ASSERT_EQUAL(completes(&place, stream + at, 1), at == 49 || at == 54);
+}
+
 static void the_end_of_a_request_is_found_in_parts_of_any_size(void)
 {
     static const char two[] = "\0\0\0\3one\0\0\0\1x";
@@ -70,6 +80,8 @@ static void a_layer_gets_a_thread_unless_that_is_forbidden(void)
 static const zk_test_t tests[] = {
     {"the end of a request is found in parts of any size",
      the_end_of_a_request_is_found_in_parts_of_any_size},
+    {"the flag in a handshake for long xids belongs to its frame",
+     the_flag_in_a_handshake_for_long_xids_belongs_to_its_frame},
     {"a word or a wrong length is reported at once", a_word_or_a_wrong_length_is_reported_at_once},
     {"without threads a layer stays as it is", without_threads_a_layer_stays_as_it_is},
     {"a layer gets a thread unless that is forbidden",

@@ -26,7 +26,7 @@ static void compare_reads(const zk_multi_request_t *request, bool decoded, int32
     int32_t at = -2;
     int32_t i;
 
-    CU_ASSERT_EQUAL(zk_multi_check_reads(&count, &at, reader, wire_arena()), decoded);
+    CU_ASSERT_EQUAL(zk_multi_check_reads(&count, ZK_MULTI_READ, &at, reader, wire_arena()), decoded);
     if (!decoded)
         return;
     CU_ASSERT_EQUAL_FATAL(count, request->count);
