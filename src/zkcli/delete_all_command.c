@@ -3,11 +3,15 @@
  * The subtree is walked twice.  The first walk only counts, and checks that all of it may be
  * listed: if not, nothing is deleted.  The second one deletes each znode once all below it has been
  * visited.  It keeps in memory the path visited last, whose parents must still wait, one batch, and
- * a few requests under way. */
+ * a few requests under way.
+ *
+ * A server that announces the recursive remove of ClickHouse Keeper gets that in the place of the second walk, if the
+ * subtree fits one transaction. */
 #include <inttypes.h>
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/plat.h"
 #include "base/value.h"
 #include "client/path.h"
 #include "client/requests.h"
@@ -16,12 +20,14 @@
 #include "zkcli/walk.h"
 #include "wire/code.h"
 #include "wire/codec.h"
+#include "wire/keeper.h"
 #include "wire/multi.h"
 #include "wire/opcode.h"
 
 enum {
     BATCH_DEFAULT = 1000,         /* znodes in one request unless -b sets another number */
     BATCH_BYTES_MAX = 512 * 1024, /* bytes of their paths in one request */
+    ENTRY_BYTES = 12,             /* what a delete takes in a transaction besides its path */
     REQUESTS_MAX = 10,            /* requests under way */
     STEP_MS = 100
 };
@@ -29,6 +35,7 @@ enum {
 typedef struct deletion {
     int64_t batch;       /* znodes in one request; 0: one by one, without a transaction */
     int64_t found;       /* znodes found by the first walk */
+    int64_t found_bytes; /* what their deletes take in a transaction */
     int64_t deleted;     /* including those under way */
     const char *refused; /* a znode whose children may not be listed, or NULL */
     zk_buffer_t last;    /* the path visited last, without a NUL */
@@ -47,6 +54,7 @@ static bool count_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *ba
     deletion_t *deletion = baton;
 
     deletion->found++;
+    deletion->found_bytes += ENTRY_BYTES + (int64_t)zk_str_size(znode->path);
     if (znode->code != ZK_CODE_OK)
         deletion->refused = apr_pstrdup(shell->scratch, znode->path.data);
     return deletion->refused == NULL;
@@ -193,6 +201,36 @@ static int delete_tree(zk_shell_t *shell, deletion_t *deletion, const char *root
     return finish(shell, deletion, code, where);
 }
 
+/* ---- the recursive remove ---- */
+
+/* A znode that somebody has copied to that path has a zxid, and promises nothing. */
+static bool has_recursive_remove(zk_shell_t *shell)
+{
+    zk_get_data_request_t request = {zk_str(ZK_KEEPER_FLAGS_PATH), false};
+    zk_get_data_response_t flags;
+
+    return zk_client_call(shell->client, ZK_OP_GET_DATA, &zk_record_get_data_request, &request,
+                          &zk_record_get_data_response, &flags, shell->arena) == ZK_CODE_OK &&
+           flags.stat.czxid == 0 && flags.data.length > 0 && (flags.data.data[0] & ZK_KEEPER_REMOVE_RECURSIVE) != 0;
+}
+
+/* Delete ROOT in one transaction of at most LIMIT znodes, with the result *CODE.  False: it is left to batches, which
+ * have no such limit and need no right on the leaves. */
+static bool remove_at_once(zk_shell_t *shell, const deletion_t *deletion, const char *root, int64_t limit,
+                           int32_t *code)
+{
+    zk_delete_request_t request = {ZK_STR_NULL, (int32_t)limit};
+
+    zk_arena_reset(shell->arena);
+    if (deletion->found > limit || deletion->found_bytes > BATCH_BYTES_MAX || !has_recursive_remove(shell) ||
+        plat_interrupt_seen()) /* Ctrl+C may have ended the first walk */
+        return false;
+    request.path = zk_client_path_absolute(zk_client_chroot(shell->client), zk_str(root), shell->arena);
+    *code = zk_client_call(shell->client, ZK_OP_REMOVE_RECURSIVE, &zk_record_delete_request, &request, NULL, NULL,
+                           shell->arena);
+    return *code != ZK_CODE_NOT_EMPTY && *code != ZK_CODE_NO_AUTH && *code != ZK_CODE_BAD_ARGUMENTS;
+}
+
 int zk_cli_run_delete_all(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_cli_walk_t options = {.depth_max = -1, .title = "deleteall"};
@@ -214,5 +252,7 @@ int zk_cli_run_delete_all(zk_shell_t *shell, const zk_arguments_t *arguments)
         return zk_cli_finish(shell, code, where);
     if (deletion.refused != NULL)
         return zk_cli_finish(shell, ZK_CODE_NO_AUTH, deletion.refused);
+    if (remove_at_once(shell, &deletion, root, text != NULL ? deletion.batch : INT32_MAX, &code))
+        return zk_cli_finish(shell, code, root);
     return delete_tree(shell, &deletion, root);
 }

@@ -219,26 +219,26 @@ def test_the_audit_log_and_the_feed_have_each_change(server, client, top):
 
 
 def deleteall(build, server, *words, root=''):
-    """The number of transactions that it makes, without the two of its session; one other session stays."""
-    before = server.zxid()
+    """How many recursive removes and how many batches it has carried out."""
+    before = server.mntr()
     run(build.cli, '-server', server.address + root, 'deleteall', *words)
-    wait_for(lambda: server.mntr()['global_sessions'] == '1', 'the end of its session')
-    return server.zxid() - before - 2
+    return tuple(int(server.mntr()[name]) - int(before[name]) for name in ('op_count_delete', 'op_count_multi'))
 
 
 @pytest.mark.apart('zkcli would need the logins')
 def test_deleteall_removes_in_one_transaction_where_it_can(build):
     server = Server(build.server, KEY).start()
     client, names = Client(server), list(map(str, range(2500)))
-    for words, transactions in ((), 1), (('-b', '1000'), 3):
+    for words, requests in ((), (1, 0)), (('-b', '1000'), (0, 3)):
         fill(client, '/a', names)
-        assert deleteall(build, server, '/a', *words) == transactions and not client.exists('/a')
+        assert deleteall(build, server, '/a', *words) == requests and not client.exists('/a')
     fill(client, '/a', ['b'])
     fill(client, '/b', ['c'])
     fill(client, '/a/b/c', names)
-    assert deleteall(build, server, '/b', root='/a') == 1 and client.children('/a') == [] and client.exists('/b/c')
+    assert deleteall(build, server, '/b', root='/a') == (1, 0)
+    assert client.children('/a') == [] and client.exists('/b/c')
     client.create('/b/leaf', acl=w.READ_ACL)
-    assert deleteall(build, server, '/b') == 2 and not client.exists('/b')  # the recursive remove is refused
+    assert deleteall(build, server, '/b') == (0, 1) and not client.exists('/b')  # the recursive remove is refused
 
 
 @pytest.mark.apart('zkcli would need the logins')
@@ -247,7 +247,7 @@ def test_deleteall_does_not_believe_a_copy_of_the_flags(build):
     client = Client(server)
     client.create('/keeper')
     client.create(FLAGS_PATH, FLAGS)
-    assert deleteall(build, server, '/keeper') == 1 and not client.exists('/keeper')
+    assert deleteall(build, server, '/keeper') == (0, 1) and not client.exists('/keeper')
 
 
 # ---- the key, and /keeper
