@@ -26,6 +26,10 @@ static const zk_option_t at_option[] = {
 static const zk_option_t json_option[] = {{"--json", NULL, "print JSON", 0}, {NULL, NULL, NULL, 0}};
 static const zk_option_t dry_run_option[] = {
     {"--dry-run", NULL, "tell what would be done, and change nothing", 0}, {NULL, NULL, NULL, 0}};
+static const zk_option_t new_dirs_options[] = {
+    {"--to", "DIR", "is empty, or does not exist", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
+    {"--ids", "N,N...", "make DIR/N with its myid for each member of an ensemble", ZK_OPTION_ONCE},
+    {NULL, NULL, NULL, 0}};
 
 /* ---- the past ---- */
 
@@ -99,11 +103,8 @@ static const command_t restore_at = {
      .arguments = "[CONFIG|DIR...]",
      .purpose = "make data directories with the state of a point in time",
      .details = "They are for a new server or ensemble; nothing is overwritten.\n" SOURCES TIMES,
-     .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
-                            {"--to", "DIR", "is empty, or does not exist", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
-                            {"--ids", "N,N...", "make DIR/N with its myid for each member of an ensemble",
-                             ZK_OPTION_ONCE}),
-                 dry_run_option},
+     .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE}),
+                 new_dirs_options, dry_run_option},
      .examples = "zktool restore-at --at '2026-12-24 02:40' --to new conf/zoo.cfg\n"
                  "zktool restore-at --at now --to new --ids 1,2,3 /mnt/archive/server.1\n"},
     .run = zk_tool_restore_at};
@@ -151,6 +152,17 @@ static const command_t restore = {
               "--at TIME --path PATH --into HOST:PORT [OPTION...] [CONFIG|DIR...]\n"
               "[--dry-run] DATADIR [DATALOGDIR]\n"},
     .run = NULL};
+
+static const command_t import = {
+    {.name = "import",
+     .purpose = "make data directories from a running server of any kind",
+     .details = "The source may be ZooKeeper, ClickHouse Keeper or RaftKeeper. Stop its clients first: it must not "
+                "change. Data, ACLs, versions, times and zxids are kept; ephemeral znodes are not.\n",
+     .options = {ZK_OPTIONS({"--from", "HOST:PORT", "servers of the source", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
+                            {"--leave-out", "PATH", "do not import this subtree", ZK_OPTION_REPEATS}),
+                 new_dirs_options, zk_connect_option_list},
+     .examples = "zktool import --from keeper1:9181 --to new --ids 1,2,3\n"},
+    .run = zk_tool_import};
 
 /* ---- files ---- */
 
@@ -274,7 +286,7 @@ static const command_t version = {{.name = "version",
 
 static const command_t *const commands[] = {
     &history, &get, &ls, &export, &diff,
-    &backup, &restore_backup, &restore_at, &restore_subtree, &restore_damaged, &restore,
+    &backup, &restore_backup, &restore_at, &restore_subtree, &restore_damaged, &restore, &import,
     &check, &txnlog, &snapshot, &summary, &compare, &cleanup,
     &certs_create, &certs_check, &help, &version, NULL};
 

@@ -12,9 +12,12 @@ typedef struct zk_tool_progress {
 } zk_tool_progress_t;
 
 /* From now on show the progress of work on HISTORY in one line of standard error, if that is a
- * terminal and the work takes longer than a moment. */
+ * terminal and the work takes longer than a moment.  HISTORY may be NULL. */
 void zk_tool_progress_begin(zk_tool_progress_t *progress, const zk_tool_t *tool,
                             zk_history_t *history);
+
+/* Show that WORK has come to so many ZNODES. */
+void zk_tool_progress_count(zk_tool_progress_t *progress, const char *work, int64_t znodes);
 
 /* Remove the line, before other output and at the end. */
 void zk_tool_progress_clear(zk_tool_progress_t *progress);

@@ -368,3 +368,11 @@ def zktool(reader, box):
     reader.try_mention('zktool compare -l LEFT -r RIGHT -b BYTES -n NODES', LEFT=snapshot, RIGHT=snapshot, BYTES=1, NODES=1)
     box.run('cat >>zoo.cfg', input='\n'.join(SECURE_PORT))
     reader.try_mention('zktool certs check zoo.cfg')
+
+
+@scene('import.md')
+def importing(reader, box):
+    standalone(box)
+    box.run('zkcli -q create -p /clickhouse/tables/events moved')
+    reader.read_on()
+    assert value(box, 2182, '/clickhouse/tables/events') == 'moved'
