@@ -69,8 +69,11 @@ static void send_large(zk_net_t *net, zk_conn_t *conn, const void *bytes, size_t
     }
     taken = send_directly(net, conn, bytes, size);
     take_expected(conn, taken);
-    if (taken == size)
+    if (taken == size) {
+        if (conn->out.data != NULL) /* made for a long reply: the flush gives it back */
+            zk_conn_mark_dirty(net, conn);
         return;
+    }
     bytes = (const uint8_t *)bytes + taken;
     size -= taken;
     zk_buffers_take(net, &conn->out);
@@ -96,6 +99,7 @@ static inline void send_open(zk_net_t *net, zk_conn_t *conn, const void *bytes, 
         send_large(net, conn, bytes, size);
         return;
     }
+    take_expected(conn, size);
     if (conn->out.capacity - conn->out.length < size) {
         zk_buffers_take(net, &conn->out);
         zk_buffer_append(&conn->out, bytes, size);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "net_fixture.h"
+#include "wire/keeper.h"
 
 enum { MB = 1024 * 1024, CLIENTS = 24 };
 
@@ -162,6 +163,59 @@ static void a_long_reply_may_come_in_parts(void)
     zk_free(reply);
 }
 
+static void check_buffers_are_given_back(void)
+{
+    for (int i = 0; i < ZK_TEST_WAIT_MS && zk_net_buffers_bytes(fixture.net) >= MB; i++)
+        pump(1);
+    CU_ASSERT_TRUE(zk_net_buffers_bytes(fixture.net) < MB);
+}
+
+static void a_long_reply_with_a_short_last_part_leaves_no_buffer(void)
+{
+    size_t part = 2 * MB;
+    char *reply = zk_calloc(1, part);
+    apr_socket_t *client = client_connect();
+
+    CU_ASSERT_TRUE(pump_until(&fixture.opened, 1));
+    zk_net_expect(fixture.net, fixture.last_opened, part + 4);
+    zk_net_send(fixture.net, fixture.last_opened, reply, part);
+    CU_ASSERT_TRUE(client_read(client, reply, part));
+    zk_net_send(fixture.net, fixture.last_opened, "last", 4);
+    CU_ASSERT_TRUE(client_read(client, reply, 4));
+    check_buffers_are_given_back();
+    zk_free(reply);
+}
+
+/* A client that has asked for long xids, and has read the answer. */
+static apr_socket_t *connect_with_long_xids(void)
+{
+    char request[4 + ZK_KEEPER_CONNECT_BYTES + 1] = {0}, welcome[8] = {0, 0, 0, 4};
+    apr_socket_t *client = client_connect();
+
+    zk_put_u32(request, ZK_KEEPER_CONNECT_BYTES);
+    zk_put_u32(request + 4, ZK_PROTOCOL_LONG_XIDS);
+    client_write(client, request, sizeof(request));
+    CU_ASSERT_TRUE(pump_until_frames(1));
+    zk_net_send(fixture.net, fixture.last_opened, welcome, sizeof(welcome));
+    CU_ASSERT_TRUE(client_read(client, welcome, sizeof(welcome)));
+    CU_ASSERT_EQUAL(zk_get_u32(welcome + 4), ZK_PROTOCOL_LONG_XIDS);
+    return client;
+}
+
+static void a_long_reply_with_a_long_xid_leaves_no_buffer(void)
+{
+    size_t size = 2 * MB;
+    char *reply = zk_calloc(1, size + 4);
+    apr_socket_t *client = connect_with_long_xids();
+
+    zk_put_u32(reply, (uint32_t)size - 4);
+    zk_net_expect(fixture.net, fixture.last_opened, size);
+    zk_net_send(fixture.net, fixture.last_opened, reply, size);
+    CU_ASSERT_TRUE(client_read(client, reply, size + 4));
+    check_buffers_are_given_back();
+    zk_free(reply);
+}
+
 static void one_pass_answers_a_bounded_number_of_large_requests(void)
 {
     int64_t before;
@@ -261,6 +315,8 @@ static const zk_test_t tests[] = {
      a_client_that_reads_its_events_slowly_stays_connected},
     {"a reply longer than all limits arrives", a_reply_longer_than_all_limits_arrives},
     {"a long reply may come in parts", a_long_reply_may_come_in_parts},
+    {"a long reply with a short last part leaves no buffer", a_long_reply_with_a_short_last_part_leaves_no_buffer},
+    {"a long reply with a long xid leaves no buffer", a_long_reply_with_a_long_xid_leaves_no_buffer},
     {"one pass answers a bounded number of large requests",
      one_pass_answers_a_bounded_number_of_large_requests},
     {"a small request does not wait until all large ones are answered",
