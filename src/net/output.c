@@ -113,17 +113,21 @@ static inline void send_open(zk_net_t *net, zk_conn_t *conn, const void *bytes, 
         zk_conn_mark_dirty(net, conn);
 }
 
-typedef struct translated_output {
-    zk_net_t *net;
-    zk_conn_t *conn;
-} translated_output_t;
-
-static void send_translated(void *baton, const void *bytes, size_t size)
+static void append_translated(void *baton, const void *bytes, size_t size)
 {
-    const translated_output_t *output = baton;
+    zk_buffer_append(baton, bytes, size);
+}
 
-    if (output->conn->state == ZK_CONN_OPEN) /* an earlier piece may have been too much */
-        send_open(output->net, output->conn, bytes, size);
+/* Sent as one piece: of several, those after the first above the limit would count as output that nobody asked for. */
+static void send_translated(zk_net_t *net, zk_conn_t *conn, const void *bytes, size_t size)
+{
+    zk_buffer_t translated = ZK_BUFFER_INIT;
+
+    zk_buffers_take(net, &translated);
+    zk_long_xids_replies(&conn->xids, bytes, size, append_translated, &translated);
+    if (zk_buffer_size(&translated) > 0)
+        send_open(net, conn, zk_buffer_bytes(&translated), zk_buffer_size(&translated));
+    zk_buffers_give(net, &translated);
 }
 
 void zk_net_send(zk_net_t *net, uint64_t client, const void *bytes, size_t size)
@@ -135,7 +139,7 @@ void zk_net_send(zk_net_t *net, uint64_t client, const void *bytes, size_t size)
     if (conn->state == ZK_CONN_OPEN && !conn->has_long_xids)
         send_open(net, conn, bytes, size);
     else if (conn->state == ZK_CONN_OPEN)
-        zk_long_xids_replies(&conn->xids, bytes, size, send_translated, &(translated_output_t){net, conn});
+        send_translated(net, conn, bytes, size);
     else if (conn->state == ZK_CONN_INSIDE)
         zk_inside_answer(net, conn, bytes, size);
 }

@@ -202,6 +202,21 @@ static apr_socket_t *connect_with_long_xids(void)
     return client;
 }
 
+static void many_replies_at_once_arrive_with_long_xids_too(void)
+{
+    size_t each = 32 * 1024, count = 7 * MB / each, translated = count * (each + 4);
+    char *replies = zk_calloc(1, translated);
+    apr_socket_t *client = connect_with_long_xids();
+
+    for (size_t i = 0; i < count; i++)
+        zk_put_u32(replies + i * each, (uint32_t)each - 4);
+    zk_net_send(fixture.net, fixture.last_opened, replies, count * each);
+    CU_ASSERT_TRUE(client_read(client, replies, translated));
+    CU_ASSERT_EQUAL(zk_get_u32(replies + translated - each - 4), each);
+    CU_ASSERT_EQUAL(fixture.gone, 0);
+    zk_free(replies);
+}
+
 static void a_long_reply_with_a_long_xid_leaves_no_buffer(void)
 {
     size_t size = 2 * MB;
@@ -316,6 +331,7 @@ static const zk_test_t tests[] = {
     {"a reply longer than all limits arrives", a_reply_longer_than_all_limits_arrives},
     {"a long reply may come in parts", a_long_reply_may_come_in_parts},
     {"a long reply with a short last part leaves no buffer", a_long_reply_with_a_short_last_part_leaves_no_buffer},
+    {"many replies at once arrive with long xids too", many_replies_at_once_arrive_with_long_xids_too},
     {"a long reply with a long xid leaves no buffer", a_long_reply_with_a_long_xid_leaves_no_buffer},
     {"one pass answers a bounded number of large requests",
      one_pass_answers_a_bounded_number_of_large_requests},
