@@ -13,11 +13,11 @@ void zk_log_messages_destroy(zk_log_messages_t *messages);
 /* CLIENT has seen a higher zxid than this server has. */
 void zk_log_message_ahead(zk_replica_t *replica, const zk_replica_client_t *client,
                           const zk_connect_request_t *request);
-/* CLIENT does not accept read-only mode. */
 /* CLIENT asks for ClickHouse Keeper's tracing, or else for its compression. */
 void zk_log_message_protocol(zk_replica_t *replica, const zk_replica_client_t *client, bool is_tracing);
 /* CLIENT sends a write of ClickHouse Keeper that the leader cannot carry out. */
 void zk_log_message_unable_leader(zk_replica_t *replica, const zk_replica_client_t *client);
+/* CLIENT does not accept read-only mode. */
 void zk_log_message_not_read_only(zk_replica_t *replica, const zk_replica_client_t *client);
 /* A new connection was refused because no tokens are left. */
 void zk_log_message_throttled(zk_replica_t *replica);
