@@ -42,7 +42,7 @@ struct zk_replica_client {
     int32_t login_xid;  /* of the SASL token that the caller has */
     uint16_t port;      /* the peer's, for log lines */
     bool has_read_only; /* the ConnectRequest had the byte: the reply mirrors it */
-    bool knows_keeper;  /* it has read the feature flags of ClickHouse Keeper */
+    bool knows_keeper;  /* its first request has read the feature flags of ClickHouse Keeper */
 
     /* reply_order.c: the queue of its requests that are not answered */
     struct zk_request *first;
@@ -52,6 +52,7 @@ struct zk_replica_client {
     int32_t outstanding;  /* requests in the queue */
     bool renewal_pending; /* a RENEW is in its queue */
     bool close_pending;   /* a reply that closes the connection is queued: later frames are ignored */
+    uint8_t asked;        /* its requests so far without pings and logins, counted up to 2 */
     bool is_backlogged;   /* answers that are ready wait for the next step */
 
     /* held_frames.c */

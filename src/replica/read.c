@@ -138,7 +138,8 @@ static bool answer_announcement(const zk_read_t *read, zk_str_t path)
         fail(read, ZK_CODE_NO_NODE);
         return true;
     }
-    read->client->knows_keeper = true;
+    if (read->client->asked == 1) /* ClickHouse begins with it; a client that comes across it stays ZooKeeper's */
+        read->client->knows_keeper = true;
     mark = begin(read);
     zk_write_str(read->bytes, data);
     zk_reply_put_stat(read->bytes, &(zk_stat_t){.data_length = data.length});

@@ -231,7 +231,10 @@ void zk_receive_request(zk_replica_t *replica, zk_replica_client_t *client, zk_s
     if (client->session == NULL || client->session->closing)
         return; /* its session ends; later requests are not answered */
     zk_replica_session_alive(replica, client->session);
-    if (type != ZK_OP_PING)
+    if (type != ZK_OP_PING) {
         zk_shares_note(replica, client->session_id);
+        if (client->asked < 2)
+            client->asked++;
+    }
     dispatch(replica, client, xid, type, &reader, frame_bytes);
 }

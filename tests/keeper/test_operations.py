@@ -153,12 +153,17 @@ def test_a_removal_that_does_not_fit_one_transaction_deletes_nothing(client, ask
     assert ask(remove(top + '/a')) == ask(remove(top)) == (w.OK,)
 
 
-def test_a_failed_read_has_keepers_form_only_for_a_client_that_has_read_the_flags(client, top):
+def test_a_failed_read_has_keepers_form_only_for_a_client_that_begins_with_the_flags(server, client, top):
     reads = [(op, w.path_watch(top + '/none')) for op in (w.GET_DATA, w.GET_CHILDREN, w.EXISTS, w.GET_CHILDREN2)]
     keepers = [(op, w.NO_NODE) for op, _ in reads]
+    assert client.get(FLAGS_PATH) == FLAGS  # as a browser of the tree may
     assert results(client, *reads, op=w.MULTI_READ) == [(w.ERROR, w.NO_NODE, w.NO_NODE)] * 2 + keepers[2:]
+    client = Client(server)
+    client.do(w.AUTH, w.auth('digest', b'bob:secret'), w.AUTH_XID)
+    client.do(w.PING, xid=w.PING_XID)
     assert client.get(FLAGS_PATH) == FLAGS
     assert results(client, *reads, op=w.MULTI_READ) == keepers
+    assert client.get(FLAGS_PATH) == FLAGS
     client.create(top + '/none', acl=lacking(w.READ))
     assert results(client, *reads, op=w.MULTI_READ) == [(op, w.NO_AUTH) for op, _ in reads]
 
