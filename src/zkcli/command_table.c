@@ -228,7 +228,7 @@ const zk_cli_command_t zk_cli_commands[] = {
                      FLAG("--clients", "name the clients in a pipe too"),
                      FLAG("--json", "print each change as JSON")),
              .examples = "history\n"
-                         "history /app\n"
+                         "history --clients /app\n"
                          "history -n 10 --from 0x1a --json /app\n")},
     {COMMAND(import, OURS, "import",
              .usage = "[-s|-o] [-e] [-p] [-n] [-g gap] [file [path]]",
