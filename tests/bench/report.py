@@ -99,7 +99,7 @@ FOR_TESTS = [Row(label, "servers for tests", part, figure, time_ms, True) for la
     ("three servers, until a client has written", "three", "start_ms"),
     ("the slowest of 21 starts of three", "three", "slowest_start_ms"),
     ("`elect`", "three", "elect_ms"),
-    ("`kill leader`", "three", "kill_ms"),
+    ("`kill` of the leader", "three", "kill_ms"),
     ("the end, with the deletion of the data", "three", "end_ms"),
 )]
 HEADLINE = [
