@@ -214,7 +214,7 @@ def test_the_audit_log_and_the_feed_have_each_change(server, client, top):
     assert [change[1:] for change in changes.ask(client, top, begun).changes] == [
         (w.CREATE, 0, top + '/a'), (w.CREATE, 0, top + '/a/b'), (w.DELETE, 0, top + '/a/b'),
         (w.DELETE, 0, top + '/a'), (w.CREATE, 0, top + '/e')]
-    log = Path(server.home, 'zookeeper_audit.log')
+    log, = Path(server.home).glob('*audit.log')  # --together gives it another name
     wait_for(lambda: 'znode=%s/e\t' % top in log.read_text(), 'the last line of the audit log')
     line = r'operation=(\w+)\tznode=%s(/\S+)\t(?:znode_type=(\w+)\t)?result=(\w+)' % top
     assert re.findall(line, log.read_text()) == [
