@@ -9,16 +9,16 @@
 #include <apr_thread_mutex.h>
 
 #include "base/plat_parent.h"
-#include "base/queue.h"
 
-enum { LINES_MAX = 16, READ_BYTES = 1024 };
+enum { READ_BYTES = 1024 };
 
 static struct {
     apr_pool_t *pool;
+    apr_allocator_t *allocator; /* of the pool, in whose memory LeakSanitizer does not look for it */
     apr_thread_mutex_t *lock;
-    apr_thread_cond_t *signal;
+    apr_thread_cond_t *signal, *taken;
     bool is_woken; /* under the lock */
-    zk_queue_t *lines;
+    char *line;    /* the same; NULL: the reader may put the next one here */
     atomic_bool has_input_ended, has_stop_come;
 } inbox;
 
@@ -52,7 +52,11 @@ static void pass_on(const char *line, size_t length)
 {
     size_t mark = length >= 3 && memcmp(line, "\xef\xbb\xbf", 3) == 0 && length <= ZK_TESTBED_LINE_BYTES_MAX ? 3 : 0;
 
-    (void)zk_queue_put_wait(inbox.lines, memcpy(zk_calloc(1, length + 1), line + mark, length - mark));
+    apr_thread_mutex_lock(inbox.lock);
+    while (inbox.line != NULL)
+        apr_thread_cond_wait(inbox.taken, inbox.lock);
+    inbox.line = memcpy(zk_calloc(1, length + 1), line + mark, length - mark);
+    apr_thread_mutex_unlock(inbox.lock);
     zk_testbed_wake();
 }
 
@@ -85,11 +89,12 @@ apr_status_t zk_testbed_listen(void)
 
     plat_parent_attach();
     apr_pool_create_unmanaged_ex(&inbox.pool, zk_pool_abort, NULL);
+    inbox.allocator = apr_pool_allocator_get(inbox.pool);
     rv = apr_thread_mutex_create(&inbox.lock, APR_THREAD_MUTEX_DEFAULT, inbox.pool);
     if (rv == APR_SUCCESS)
         rv = apr_thread_cond_create(&inbox.signal, inbox.pool);
     if (rv == APR_SUCCESS)
-        rv = zk_queue_create(&inbox.lines, LINES_MAX, NULL, NULL, inbox.pool);
+        rv = apr_thread_cond_create(&inbox.taken, inbox.pool);
     if (rv == APR_SUCCESS)
         rv = plat_stop_listen(on_stop, NULL);
     if (rv != APR_SUCCESS || !plat_parent_has_input())
@@ -108,9 +113,11 @@ bool zk_testbed_must_end(void)
 bool zk_testbed_take_line(char **line)
 {
     bool has_ended = atomic_load(&inbox.has_input_ended); /* read first: the last line comes before it */
-    void *item = NULL;
 
-    (void)zk_queue_take_some(inbox.lines, &item, 1);
-    *line = item;
-    return item != NULL || !has_ended;
+    apr_thread_mutex_lock(inbox.lock);
+    *line = inbox.line;
+    inbox.line = NULL;
+    apr_thread_cond_signal(inbox.taken);
+    apr_thread_mutex_unlock(inbox.lock);
+    return *line != NULL || !has_ended;
 }
