@@ -6,7 +6,8 @@ The build must be optimised and have debugging information (RelWithDebInfo). Its
 says how many instructions each line has taken. The counting is the lines of replica/traffic.* and replica/samples.*,
 also where they are inlined, with all that they call. That misses the few instructions that pass arguments to them;
 --before shows the whole difference to a server that does not count. Callgrind slows the server, so more of the
-requests are samples than would be otherwise.
+requests are samples than would be otherwise. It also makes each turn of a connection short, which nearly doubles the
+instructions of a read: the real share is up to twice the one that is printed.
 
 It fails if a share reaches SHARE_MAX, or the memory BYTES_MAX.
 """
