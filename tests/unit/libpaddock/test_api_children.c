@@ -26,7 +26,7 @@ static void put_page(zk_reader_t *reader, zk_buffer_t *body)
     zk_children_page_request_t request;
 
     ZK_ASSERT(zk_record_decode(&zk_record_children_page_request, &request, reader, NULL));
-    ZK_ASSERT(zk_str_equal_c(request.path, "/root/p"));
+    ZK_ASSERT(zk_str_equal_c(request.path, "/shop/p"));
     watches += request.watch;
     if (empty_pages-- <= 0) {
         while (page.left > 0 && !ignores_cursor && zk_str_compare(names[3 - page.left], request.after) <= 0)
@@ -48,7 +48,7 @@ static script_verdict_t serve(int32_t opcode, zk_reader_t *reader, int32_t *code
     if (opcode == ZK_OP_CHILDREN_PAGE) {
         put_page(reader, body);
     } else if (opcode == ZK_OP_GET_CHILDREN2) {
-        ZK_ASSERT(zk_str_equal_c(zk_read_str(reader), "/root/p"));
+        ZK_ASSERT(zk_str_equal_c(zk_read_str(reader), "/shop/p"));
         watches += zk_read_bool(reader);
         zk_record_encode(&zk_record_get_children2_response, &all, body);
     } else if (opcode == ZK_OP_EXISTS) {
@@ -79,7 +79,7 @@ static void setup(void)
     zoo_set_debug_level(ZOO_LOG_LEVEL_ERROR);
     question_code = empty_pages = questions = watches = events = connections = completions = 0;
     ignores_cursor = false;
-    snprintf(hosts, sizeof(hosts), "127.0.0.1:%d/root", script_start(&options));
+    snprintf(hosts, sizeof(hosts), "127.0.0.1:%d/shop", script_start(&options));
     zh = zookeeper_init(hosts, on_event, SCRIPT_TIMEOUT_MS, NULL, NULL, 0);
     CU_ASSERT_PTR_NOT_NULL_FATAL(zh);
 }
@@ -125,7 +125,7 @@ static bool has_three_completions(void)
 static void assert_watched(void)
 {
     CU_ASSERT_EQUAL(watches, 1);
-    script_event(ZK_EVENT_TYPE_CHILDREN_CHANGED, "/root/p");
+    script_event(ZK_EVENT_TYPE_CHILDREN_CHANGED, "/shop/p");
     CU_ASSERT_TRUE(script_wait(has_event));
 }
 
