@@ -190,6 +190,8 @@ static void fetch_counters(const zk_admin_facts_t *source)
     metrics->digest_mismatches_count = stats->digest_mismatches;
     metrics->response_bytes = stats->response_bytes;
     metrics->watch_bytes = stats->watch_bytes;
+    metrics->response_packet_get_children_cache_hits = stats->lists_found_kept;
+    metrics->response_packet_get_children_cache_misses = stats->lists_encoded;
     metrics->ttl_node_created_count = stats->ttls.created;
     metrics->ttl_node_deleted_count = stats->ttls.deleted;
     fetch_op_counts(metrics, stats);

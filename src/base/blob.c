@@ -41,6 +41,16 @@ zk_blob_t *zk_blob_hold(zk_blob_t *blob)
     return blob;
 }
 
+bool zk_blob_is_shared(const zk_blob_t *blob)
+{
+    /* An addition of nothing, because APR's read does not order the caller's writes after other threads' reads. */
+    uint32_t *references = (uint32_t *)(uintptr_t)&blob->references;
+    bool is_shared = apr_atomic_add32(references, 0) > 1;
+
+    ZK_ORDER_ACQUIRE(references);
+    return is_shared;
+}
+
 void zk_blob_release(zk_blob_t *blob)
 {
     if (blob == NULL)

@@ -2,11 +2,12 @@
  * references.
  *
  * A log record is passed from the main thread to the disk thread and is kept with the proposal; a
- * snapshot chunk is passed from the main thread to the writer.  The count is atomic; the bytes
- * never change once shared. */
+ * snapshot chunk is passed from the main thread to the writer; large data and lists of children are
+ * in the tree and in replies.  The count is atomic; the bytes never change while they are shared. */
 #ifndef ZK_BASE_BLOB_H
 #define ZK_BASE_BLOB_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -28,6 +29,16 @@ zk_blob_t *zk_blob_hold(zk_blob_t *blob);
 
 /* Release a reference; the last one frees BLOB.  NULL is accepted. */
 void zk_blob_release(zk_blob_t *blob);
+
+/* Has BLOB another owner than the caller?  If not, the caller may change its bytes. */
+bool zk_blob_is_shared(const zk_blob_t *blob);
+
+/* Bytes that are the contents of blobs, one after the other. */
+typedef struct zk_blobs {
+    zk_blob_t **items;
+    uint32_t count;
+    size_t bytes;
+} zk_blobs_t;
 
 /* What a blob that waits in queues takes beside its bytes: its head, and its places there. */
 enum { ZK_BLOB_QUEUED_BYTES = 128 };

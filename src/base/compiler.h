@@ -3,6 +3,7 @@
 #ifndef ZK_BASE_COMPILER_H
 #define ZK_BASE_COMPILER_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 #if defined(_MSC_VER) && !defined(__clang__)
@@ -40,6 +41,14 @@ static inline void zk_prefetch(const void *address)
     __builtin_prefetch(address);
     __asm__ volatile(""); /* else GCC removes calls of functions that do nothing but this */
 #endif
+}
+
+/* The same for SIZE bytes from ADDRESS on. */
+static inline void zk_prefetch_all(const void *address, size_t size)
+{
+    for (size_t done = 0; done < size; done += ZK_CACHE_LINE_BYTES)
+        zk_prefetch((const char *)address + done);
+    zk_prefetch((const char *)address + size - 1);
 }
 
 /* max_align_t: Microsoft's <stddef.h> has it for C++ only. */

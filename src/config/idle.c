@@ -22,7 +22,6 @@ static const char no_workers[] = "metrics are counted where they arise, without 
 static const char any_learner[] =
     "any number of learners is brought up to date, each as fast as it reads";
 static const char syncs_at_once[] = "records are synced as they come, many at a time";
-static const char no_cache[] = "replies are made again for each request";
 static const char always_at_once[] = "small packets are always sent at once";
 static const char no_pause[] = "there is no JVM that pauses";
 static const char no_tracker[] = "packets between servers are not recorded";
@@ -56,8 +55,8 @@ static const idle_t idle_keys[] = {
     {"request_throttler.shutdownTimeout", "10000", ZK_LOG_WARN,
      "a stop answers all requests that were accepted"},
     {"enableEagerACLCheck", "false", ZK_LOG_WARN, "ACLs are checked where writes are ordered"},
-    {"maxResponseCacheSize", "400 0 -1", ZK_LOG_WARN, no_cache},
-    {"maxGetChildrenResponseCacheSize", "400 0 -1", ZK_LOG_WARN, no_cache},
+    {"maxResponseCacheSize", "400 0 -1", ZK_LOG_WARN, "data are sent from the tree, and need no cache"},
+    {"maxGetChildrenResponseCacheSize", "400 0 -1", ZK_LOG_WARN, "lists are kept up to a size, not a number"},
     {"flushDelay", "0", ZK_LOG_WARN, syncs_at_once},
     {"maxWriteQueuePollTime", NULL, ZK_LOG_WARN, syncs_at_once},
     {"maxBatchSize", "1000", ZK_LOG_WARN, syncs_at_once},

@@ -27,11 +27,18 @@ void zk_buffers_give(zk_net_t *net, zk_buffer_t *buffer)
     zk_buffer_free(buffer);
 }
 
+void zk_buffers_give_output(zk_net_t *net, zk_conn_t *conn)
+{
+    if (conn->out.blobs != NULL)
+        zk_outbox_clear(&conn->out, &net->account);
+    zk_buffers_give(net, &conn->out.copied);
+}
+
 /* ---- memory of all buffers ---- */
 
 void zk_buffers_count(zk_net_t *net, zk_conn_t *conn)
 {
-    size_t held = conn->in.capacity + conn->out.capacity;
+    size_t held = conn->in.capacity + zk_outbox_memory(&conn->out);
 
     if (held == conn->held_bytes)
         return;
@@ -51,9 +58,18 @@ size_t zk_buffers_output_max(const zk_net_t *net)
     return max > 0 && max < ZK_NET_TIGHT_OUTPUT_MAX ? max : ZK_NET_TIGHT_OUTPUT_MAX;
 }
 
+ptrdiff_t zk_buffers_repeated(const zk_net_t *net)
+{
+    return (ptrdiff_t)net->account.waiting_bytes - (ptrdiff_t)net->account.held_bytes +
+           (net->relay != NULL ? zk_relay_repeated(net->relay) : 0);
+}
+
 size_t zk_net_buffers_bytes(const zk_net_t *net)
 {
-    return net->held_bytes + (net->relay != NULL ? zk_relay_held(net->relay) : 0);
+    /* The two figures of the threads are not of one moment. */
+    ptrdiff_t relayed = net->relay != NULL ? (ptrdiff_t)zk_relay_held(net->relay) - zk_relay_repeated(net->relay) : 0;
+
+    return net->held_bytes + net->account.held_bytes + (relayed > 0 ? (size_t)relayed : 0);
 }
 
 void zk_net_set_buffers_max(zk_net_t *net, size_t bytes)

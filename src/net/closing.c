@@ -15,7 +15,7 @@ apr_status_t zk_conn_watch(zk_net_t *net, zk_conn_t *conn, apr_int16_t wanted)
     apr_status_t rv;
 
     conn->wanted = wanted;
-    if (zk_conn_is_relayed(net, conn)) {
+    if (zk_conn_is_relayed(conn)) {
         zk_relay_watch(&conn->stream, conn, wanted);
         conn->registered = true;
         return APR_SUCCESS;
@@ -35,7 +35,7 @@ apr_status_t zk_conn_watch(zk_net_t *net, zk_conn_t *conn, apr_int16_t wanted)
 
 static void unwatch(zk_net_t *net, zk_conn_t *conn)
 {
-    if (zk_conn_is_relayed(net, conn))
+    if (zk_conn_is_relayed(conn))
         zk_relay_watch(&conn->stream, NULL, 0);
     else if (conn->registered)
         (void)apr_pollset_remove(net->pollset, &conn->poll);
@@ -46,7 +46,7 @@ void zk_conn_set_interest(zk_net_t *net, zk_conn_t *conn, apr_int16_t add, apr_i
 {
     apr_int16_t wanted = (apr_int16_t)((conn->wanted | add) & ~drop);
 
-    if (conn->registered && conn->wanted == wanted && conn->stream.layer == NULL)
+    if (conn->registered && conn->wanted == wanted && (conn->stream.layer == NULL || conn->is_relayed))
         return; /* the usual case */
     if (zk_conn_watch(net, conn, wanted) != APR_SUCCESS)
         zk_conn_abandon(net, conn);
@@ -73,8 +73,8 @@ void zk_conn_abandon(zk_net_t *net, zk_conn_t *conn)
 {
     if (conn->state != ZK_CONN_OPEN && conn->state != ZK_CONN_CLOSING)
         return;
-    zk_buffers_give(net, &conn->out);
-    if (zk_conn_is_relayed(net, conn))
+    zk_buffers_give_output(net, conn);
+    if (zk_conn_is_relayed(conn))
         zk_relay_discard(&conn->stream);
     if (conn != net->delivering) /* else a handler still uses it: the next flush frees it */
         zk_buffers_give(net, &conn->in);
@@ -92,7 +92,7 @@ static void retire(zk_net_t *net, zk_conn_t *conn, zk_net_gone_t why)
     if (conn->shaking && zk_net_handshake_end(net, conn, why) && why == ZK_NET_GONE_PEER)
         why = ZK_NET_GONE_HANDSHAKE;
     zk_buffers_give(net, &conn->in);
-    zk_buffers_give(net, &conn->out);
+    zk_buffers_give_output(net, conn);
     zk_buffers_count(net, conn);
     zk_conn_set_timer(conn, NULL, 0);
     conn->why = why;

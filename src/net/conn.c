@@ -55,6 +55,7 @@ static apr_status_t open_stream(zk_net_t *net, zk_conn_t *conn, apr_socket_t *ac
     rv = zk_stream_open(&conn->stream, socket, layer, NULL);
     if (rv != APR_SUCCESS)
         return rv;
+    conn->is_relayed = zk_relay_of(&conn->stream) != NULL;
     conn->poll.p = net->pool;
     conn->poll.desc_type = APR_POLL_SOCKET;
     conn->poll.desc.s = socket;
@@ -86,7 +87,7 @@ apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_
     zk_conn_t *conn = zk_conn_take_slot(net);
     apr_status_t rv;
 
-    ZK_ASSERT(conn->state == ZK_CONN_FREE && conn->in.data == NULL && conn->out.data == NULL);
+    ZK_ASSERT(conn->state == ZK_CONN_FREE && conn->in.data == NULL && conn->out.copied.data == NULL);
     conn->local = comes_from_here(accepted, address);
     rv = open_stream(net, conn, accepted, layer);
     if (rv != APR_SUCCESS) {
@@ -197,12 +198,21 @@ static bool is_over(const zk_net_t *net, conn_turn_t *turn)
     return turn->frames >= ZK_NET_TURN_FRAMES_MAX || plat_monotonic_ns() - turn->begun_ns >= ZK_NET_TURN_NS;
 }
 
+/* INPUT has more than one frame: only such a TURN can become too long, and only then it pays to fetch memory ahead. */
+static void look_ahead(const zk_net_t *net, conn_turn_t *turn, uint64_t client, zk_str_t input)
+{
+    if (turn->frames == 1)
+        turn->begun_ns = plat_monotonic_ns();
+    if (net->handlers.ahead != NULL)
+        net->handlers.ahead(net->handlers.baton, &client, &input, 1);
+}
+
 /* Deliver the complete frames among SIZE bytes at DATA, as many as one turn allows; returns the
  * number of bytes used. */
 static size_t deliver(zk_net_t *net, zk_conn_t *conn, uint8_t *data, size_t size)
 {
     uint64_t client = zk_conn_number(conn);
-    conn_turn_t turn = {net->handled_bytes, plat_monotonic_ns(), 0, conn->is_cut ? 1 : ZK_NET_AHEAD_FRAMES};
+    conn_turn_t turn = {net->handled_bytes, 0, 0, conn->is_cut ? 1 : ZK_NET_AHEAD_FRAMES};
     size_t used = 0;
     zk_frame_t frame;
 
@@ -224,8 +234,8 @@ static size_t deliver(zk_net_t *net, zk_conn_t *conn, uint8_t *data, size_t size
             refuse_frame(net, conn, frame.length);
             return size;
         }
-        if (turn.frames++ % ZK_NET_AHEAD_FRAMES == 0 && net->handlers.ahead != NULL)
-            net->handlers.ahead(net->handlers.baton, zk_str_n((const char *)data + used, size - used));
+        if (turn.frames++ % ZK_NET_AHEAD_FRAMES == 0 && used + frame.bytes < size)
+            look_ahead(net, &turn, client, zk_str_n((const char *)data + used, size - used));
         used += frame.bytes;
         net->handled_bytes += ZK_NET_FRAME_COST;
         net->frames++;
@@ -337,8 +347,7 @@ void zk_conn_event(zk_net_t *net, zk_conn_t *conn, apr_int16_t events)
         on_readable(net, conn);
     else if ((events & broken) != 0 && conn->state != ZK_CONN_BROKEN)
         zk_conn_drop(net, conn, ZK_NET_GONE_PEER);
-    if (conn->stream.layer != NULL &&
-        conn->registered) /* it may have to wait for other events now */
+    if (conn->stream.layer != NULL && !conn->is_relayed && conn->registered) /* it may have to wait for other events now */
         zk_conn_set_interest(net, conn, 0, 0);
 }
 
@@ -431,7 +440,7 @@ unsigned zk_net_interest(const zk_net_t *net, uint64_t client)
         return conn->paused ? 0 : 1;
     if (may_deliver(conn))
         interest |= 1u;
-    if (zk_buffer_size(&conn->out) > 0)
+    if (zk_outbox_size(&conn->out) > 0)
         interest |= 2u;
     return interest;
 }

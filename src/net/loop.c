@@ -25,6 +25,7 @@
 
 #include <apr_atomic.h>
 
+#include "base/compiler.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "transport/poll.h"
@@ -38,7 +39,8 @@ static apr_status_t destroy(void *data)
         zk_conn_t *conn = net->slots[i];
         zk_stream_close(&conn->stream);
         zk_buffer_free(&conn->in);
-        zk_buffer_free(&conn->out);
+        zk_outbox_clear(&conn->out, &net->account);
+        zk_buffer_free(&conn->out.copied);
         zk_free(conn);
     }
     if (net->relay != NULL)
@@ -53,6 +55,7 @@ static apr_status_t destroy(void *data)
     zk_free(net->gone.items);
     zk_free(net->input);
     zk_map_str_free(&net->by_address);
+    zk_map64_free(&net->account.holders);
     zk_guest_free_all(net);
     zk_insides_free(net);
     return APR_SUCCESS;
@@ -181,7 +184,7 @@ static void serve_or_queue(zk_net_t *net, zk_conn_t *conn, apr_int16_t events)
 static bool gathers(const zk_conn_t *conn)
 {
     return conn->is_cut && conn->in_ready && conn->state == ZK_CONN_OPEN &&
-           zk_buffer_size(&conn->out) < ZK_NET_GATHER_BYTES;
+           zk_outbox_size(&conn->out) < ZK_NET_GATHER_BYTES;
 }
 
 void zk_net_flush(zk_net_t *net)
@@ -225,7 +228,7 @@ static int64_t run_timers(zk_net_t *net)
     while ((conn = net->lingering.first) != NULL && conn->deadline_ms <= net->now_ms)
         zk_conn_end_linger(net, conn);
     while ((conn = net->closing.first) != NULL && conn->deadline_ms <= net->now_ms) {
-        if (zk_conn_is_relayed(net, conn) && zk_relay_has_moved(&conn->stream))
+        if (zk_conn_is_relayed(conn) && zk_relay_has_moved(&conn->stream))
             zk_conn_set_timer(conn, &net->closing, net->now_ms + ZK_NET_CLOSE_STALL_MS);
         else
             zk_conn_drop(net, conn, ZK_NET_GONE_OURS);
@@ -256,13 +259,38 @@ static void hand_out(zk_net_t *net, void *data, apr_int16_t events)
     }
 }
 
+/* With one request each, connections mostly wait for their memory: fetch that of the next ones all at once. */
+static void look_ahead(zk_net_t *net)
+{
+    void *data[ZK_NET_AHEAD_FRAMES];
+    uint64_t clients[ZK_NET_AHEAD_FRAMES];
+    zk_str_t inputs[ZK_NET_AHEAD_FRAMES];
+    size_t count = zk_relay_ahead(net->relay, data, inputs, ZK_NET_AHEAD_FRAMES), ready = 0;
+
+    if (count < 2)
+        return;
+    for (size_t i = 0; i < count; i++)
+        zk_prefetch_all(data[i], sizeof(zk_conn_t));
+    for (size_t i = 0; i < count; i++) {
+        const zk_conn_t *conn = data[i];
+
+        if (*(const zk_net_kind_t *)data[i] != ZK_NET_KIND_CONN || zk_buffer_size(&conn->in) > 0)
+            continue;
+        zk_prefetch(&net->slots[conn->slot]);
+        clients[ready] = zk_conn_number(conn);
+        inputs[ready++] = inputs[i];
+    }
+    if (ready > 1 && net->handlers.ahead != NULL)
+        net->handlers.ahead(net->handlers.baton, clients, inputs, ready);
+}
+
 /* Hand out what the threads have reported. */
 static void serve_relayed(zk_net_t *net)
 {
     apr_int16_t events;
     void *data;
 
-    while (zk_relay_next(net->relay, &data, &events))
+    for (look_ahead(net); zk_relay_next(net->relay, &data, &events); look_ahead(net))
         hand_out(net, data, events);
 }
 
@@ -365,7 +393,7 @@ bool zk_net_is_idle(const zk_net_t *net)
 
         if (conn->state == ZK_CONN_CLOSING || conn->state == ZK_CONN_LINGER)
             return false;
-        if (conn->state == ZK_CONN_OPEN && zk_buffer_size(&conn->out) > 0)
+        if (conn->state == ZK_CONN_OPEN && zk_outbox_size(&conn->out) > 0)
             return false;
     }
     return true;

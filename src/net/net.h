@@ -45,9 +45,9 @@ typedef struct zk_net_handlers {
     bool (*word)(void *baton, uint64_t client, uint32_t word, zk_str_t argument);
     /* The connection is gone; its number is invalid from now on. */
     void (*gone)(void *baton, uint64_t client, zk_net_gone_t why);
-    /* May be NULL: FRAMES, each after its length, are delivered next; the last may be incomplete.  Called again after
-     * ZK_NET_AHEAD_FRAMES of them. */
-    void (*ahead)(void *baton, zk_str_t frames);
+    /* May be NULL: the INPUTS of COUNT CLIENTS are delivered next.  An input is frames, each after its length; the last
+     * may be incomplete.  Called again after ZK_NET_AHEAD_FRAMES clients, or frames of one. */
+    void (*ahead)(void *baton, const uint64_t *clients, const zk_str_t *inputs, size_t count);
 } zk_net_handlers_t;
 
 #define ZK_NET_AHEAD_FRAMES 16
@@ -92,6 +92,9 @@ void zk_net_wake(zk_net_t *net);
 /* Queue BYTES for CLIENT; ignored when it is gone.  Written at the end of the pass, or by
  * zk_net_flush. */
 void zk_net_send(zk_net_t *net, uint64_t client, const void *bytes, size_t size);
+
+/* The same for the bytes of BLOB, which are within an answer, after its header.  They are not copied. */
+void zk_net_send_blob(zk_net_t *net, uint64_t client, zk_blob_t *blob);
 
 /* The next SIZE bytes for CLIENT are one answer, which zk_net_send gets in parts: make room for it, so that none of
  * them waits while earlier ones are copied, and count all as asked for. */

@@ -44,6 +44,7 @@
 #include "base/buffer.h"
 #include "base/map.h"
 #include "transport/listener.h"
+#include "transport/outbox.h"
 #include "transport/relay.h"
 #include "transport/stream.h"
 #include "wire/long_xids.h"
@@ -116,7 +117,7 @@ typedef struct zk_conn {
         stream;        /* its socket object belongs to the slot, the descriptor to the connection */
     apr_pollfd_t poll; /* the pollset keeps a pointer to it */
     zk_buffer_t in;    /* bytes of frames not yet delivered */
-    zk_buffer_t out;   /* bytes not yet written; at most ZK_NET_OUTPUT_HARD_MAX */
+    zk_outbox_t out;   /* bytes not yet written; at most ZK_NET_OUTPUT_HARD_MAX */
     struct zk_conn *timer_prev, *timer_next;
     struct zk_conn_timers *timers; /* the list it is in, or NULL */
     struct zk_inside *inside;      /* while INSIDE */
@@ -133,6 +134,7 @@ typedef struct zk_conn {
     zk_net_gone_t why;
     uint16_t port;
     bool registered : 1;             /* in the pollset, with poll.reqevents */
+    bool is_relayed : 1;             /* its stream, while open, is served by a thread */
     bool checked : 1;                /* the first four bytes are known to be a length */
     bool has_long_xids : 1;          /* its frames are translated: wire/long_xids.h */
     bool word : 1;                   /* a four-letter word was answered: further input is ignored */
@@ -234,6 +236,7 @@ struct zk_net {
     int64_t now_ms; /* as of this pass */
     bool in_pass;
     size_t held_bytes;      /* memory of the buffers of all connections */
+    zk_outbox_account_t account; /* of the blobs in their output */
     size_t small_bytes;     /* output of a connection below this is under every limit */
     size_t tight_bytes;     /* above it connections must read their answers first; 0: no limit */
     uint64_t handled_bytes; /* read, answered and written so far, with ZK_NET_FRAME_COST */
@@ -255,9 +258,9 @@ struct zk_net {
 };
 
 /* Is CONN served by a thread? */
-static inline bool zk_conn_is_relayed(const zk_net_t *net, const zk_conn_t *conn)
+static inline bool zk_conn_is_relayed(const zk_conn_t *conn)
 {
-    return net->relay != NULL && zk_relay_of(&conn->stream) != NULL;
+    return conn->is_relayed && conn->stream.is_open;
 }
 
 /* ---- slots.c ---- */
@@ -288,6 +291,10 @@ void zk_conn_mark_ready(zk_net_t *net, zk_conn_t *conn);
 
 /* The buffers of CONN have changed: count their memory. */
 void zk_buffers_count(zk_net_t *net, zk_conn_t *conn);
+/* By so much all connections together hold less than the sum of what each one does, because they share blobs. */
+ptrdiff_t zk_buffers_repeated(const zk_net_t *net);
+/* Empty the output of CONN, and keep its memory as a spare. */
+void zk_buffers_give_output(zk_net_t *net, zk_conn_t *conn);
 /* Output that may wait for one connection before reading from it stops. */
 size_t zk_buffers_output_max(const zk_net_t *net);
 /* Give an empty BUFFER spare memory if there is some; empty BUFFER and keep its memory as a

@@ -24,9 +24,10 @@ static int by_weight(const void *a, const void *b)
     return first > second ? -1 : first < second ? 1 : 0;
 }
 
-static size_t held_by(const zk_net_t *net, const zk_conn_t *conn)
+static size_t held_by(const zk_conn_t *conn)
 {
-    return conn->held_bytes + (zk_conn_is_relayed(net, conn) ? zk_relay_held_of(&conn->stream) : 0);
+    return conn->held_bytes + conn->out.blob_bytes +
+           (zk_conn_is_relayed(conn) ? zk_relay_held_of(&conn->stream) : 0);
 }
 
 /* List the connections that hold memory, the highest weight first; *COUNT receives their number, *HELD
@@ -39,7 +40,7 @@ static debtor_t *find_debtors(const zk_net_t *net, size_t *count, size_t *held)
     *held = 0;
     for (uint32_t i = 0; i < net->slots_used; i++) {
         const zk_conn_t *conn = net->slots[i];
-        size_t bytes = held_by(net, conn);
+        size_t bytes = held_by(conn);
 
         if (bytes == 0)
             continue;
@@ -57,8 +58,9 @@ static debtor_t *find_debtors(const zk_net_t *net, size_t *count, size_t *held)
 void zk_net_relieve(zk_net_t *net)
 {
     size_t limit = net->options.buffers_bytes_max;
-    size_t held;
-    size_t left;
+    size_t owed;
+    ptrdiff_t held;
+    double left;
     char worst[ZK_NET_ADDRESS_BYTES];
     size_t closed = 0;
     size_t count;
@@ -66,16 +68,17 @@ void zk_net_relieve(zk_net_t *net)
 
     if (limit == 0 || zk_net_buffers_bytes(net) <= limit)
         return;
-    debtors = find_debtors(net, &count, &held);
-    if (held <= limit) {
+    debtors = find_debtors(net, &count, &owed);
+    held = (ptrdiff_t)owed - zk_buffers_repeated(net);
+    if (count == 0 || held <= (ptrdiff_t)limit) {
         zk_free(debtors);
         return;
     }
     zk_net_address_print(&zk_conn_find(net, debtors[0].client)->address, worst);
-    left = held;
-    for (size_t i = 0; i < count && left > limit / 4 * 3; i++) {
+    left = (double)held;
+    for (size_t i = 0; i < count && left > (double)(limit / 4 * 3); i++) {
         zk_conn_abandon(net, zk_conn_find(net, debtors[i].client));
-        left -= debtors[i].bytes;
+        left -= (double)debtors[i].bytes * (double)held / (double)owed; /* others may have the same blobs */
         closed++;
     }
     zk_free(debtors);
@@ -83,5 +86,5 @@ void zk_net_relieve(zk_net_t *net)
     zk_warn(
         "Closed %zu connections, the first from /%s, that did not read their answers or did not "
         "finish their requests: the buffers of all connections held %zu MB, the limit is %zu MB",
-        closed, worst, held >> 20, limit >> 20);
+        closed, worst, (size_t)held >> 20, limit >> 20);
 }

@@ -93,3 +93,10 @@ void zk_action_send_part(zk_replica_t *replica, zk_replica_client_t *client, siz
     last->offset = offset;
     last->length = length;
 }
+
+void zk_action_send_blob(zk_replica_t *replica, zk_replica_client_t *client, zk_blob_t *blob)
+{
+    ZK_ASSERT(zk_action_may_share(client));
+    replica->actions->sent_bytes += blob->size;
+    zk_action_add(replica, ZK_ACTION_SEND_BLOB, client->handle)->blob = zk_blob_hold(blob);
+}

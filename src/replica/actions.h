@@ -17,6 +17,15 @@ void zk_action_send_part(zk_replica_t *replica, zk_replica_client_t *client, siz
                          size_t length);
 void zk_action_count_packet(zk_replica_t *replica, zk_replica_client_t *client);
 
+/* Does what is sent to CLIENT leave in this step?  Only then may it be a blob. */
+static inline bool zk_action_may_share(const zk_replica_client_t *client)
+{
+    return client->held == NULL && client->long_read == NULL && !client->is_gone;
+}
+
+/* Send BLOB as a part of a packet. */
+void zk_action_send_blob(zk_replica_t *replica, zk_replica_client_t *client, zk_blob_t *blob);
+
 static inline bool zk_actions_are_full(const zk_replica_t *replica)
 {
     size_t max = (size_t)replica->options.limits.step_bytes;

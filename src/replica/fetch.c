@@ -1,6 +1,8 @@
 /* fetch.c -- fetches the memory of znodes that the next requests or log records name, for many of them at once.
  *
  * It changes nothing but time: in a tree of millions, a request mostly waits for the memory of its znode. */
+#include "base/compiler.h"
+#include "replica/clients.h"
 #include "replica/replica_internal.h"
 #include "tree/path.h"
 #include "wire/frame.h"
@@ -57,28 +59,52 @@ static void add_operation(paths_t *paths, zk_reader_t reader)
         paths->list[paths->count++] = zk_path_parent(path);
 }
 
-void zk_replica_fetch_requests(const zk_replica_t *replica, zk_str_t frames)
+/* Add the paths of up to COUNT requests in INPUT. */
+static void add_requests(paths_t *paths, zk_str_t input, int count)
 {
-    const uint8_t *at = (const uint8_t *)frames.data;
-    size_t left = zk_str_size(frames);
-    paths_t paths = {.count = 0};
+    const uint8_t *at = (const uint8_t *)input.data;
+    size_t left = zk_str_size(input);
     zk_frame_t frame;
-    int i;
 
-    if (!zk_tree_is_large(replica->tree))
-        return;
-    for (i = 0; i < ZK_REPLICA_FETCH_MAX; i++) {
-        zk_reader_t reader;
+    for (; count > 0 && zk_frame_scan(&frame, at, left, INT32_MAX) == ZK_FRAME_WHOLE; count--) {
+        zk_reader_t reader = zk_frame_reader(&frame);
 
-        if (zk_frame_scan(&frame, at, left, INT32_MAX) != ZK_FRAME_WHOLE)
-            break;
-        reader = zk_frame_reader(&frame);
         (void)zk_read_int(&reader); /* xid */
-        add_operation(&paths, reader);
+        add_operation(paths, reader);
         at += frame.bytes;
         left -= frame.bytes;
     }
+}
+
+/* Begin to fetch what the COUNT CLIENTS refer to; their own memory is on its way. */
+static void fetch_sessions(zk_replica_client_t *const *clients, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        zk_prefetch(clients[i]->identities);
+        if (clients[i]->session != NULL)
+            zk_prefetch_all(clients[i]->session, sizeof(zk_session_t));
+    }
+}
+
+void zk_replica_fetch_requests(const zk_replica_t *replica, const uint64_t *handles, const zk_str_t *inputs,
+                               size_t count)
+{
+    zk_replica_client_t *clients[ZK_REPLICA_FETCH_MAX];
+    size_t found = 0;
+    paths_t paths;
+
+    ZK_ASSERT(count <= ZK_REPLICA_FETCH_MAX);
+    if (count == 1 && !zk_tree_is_large(replica->tree))
+        return;
+    paths.count = 0;
+    for (size_t i = 0; i < count; i++) {
+        clients[found] = zk_replica_client_by_slot(replica, (uint32_t)handles[i]);
+        if (clients[found] != NULL)
+            zk_prefetch_all(clients[found++], sizeof(zk_replica_client_t));
+        add_requests(&paths, inputs[i], count == 1 ? ZK_REPLICA_FETCH_MAX : 1);
+    }
     zk_tree_fetch(replica->tree, paths.list, paths.count);
+    fetch_sessions(clients, found);
 }
 
 void zk_replica_fetch_txns(const zk_replica_t *replica, const zk_str_t *payloads, size_t count)

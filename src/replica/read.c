@@ -7,12 +7,14 @@
  * Facts: upstream FinalRequestProcessor.java; docs/developing/client-protocol.md. */
 #include "replica/read.h"
 
+#include "replica/actions.h"
 #include "replica/clients.h"
 #include "replica/keeper.h"
 #include "replica/long_reads.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/watches.h"
+#include "tree/kept_list.h"
 #include "tree/sorted.h"
 #include "wire/codec.h"
 #include "wire/multi.h"
@@ -94,6 +96,19 @@ void zk_read_count(zk_replica_t *replica, zk_str_t path, size_t bytes)
                            (int64_t)(zk_str_size(path) + bytes) + STAT_BYTES);
 }
 
+/* Answer with COUNT, the bytes of SHARED without a copy, and the stat of ZNODE unless that is NULL. */
+static void answer_shared(const zk_read_t *read, int32_t count, const zk_blobs_t *shared, const zk_znode_t *znode)
+{
+    size_t mark = begin(read);
+    size_t at;
+
+    zk_write_int(read->bytes, count);
+    at = zk_buffer_size(read->bytes);
+    if (znode != NULL)
+        zk_reply_put_znode(read->bytes, znode);
+    zk_reply_end_around(read->replica, read->client, mark, at, shared);
+}
+
 /* ---- exists, getData ---- */
 
 static void answer_exists(const zk_read_t *read, zk_str_t path, bool wants_watch)
@@ -151,6 +166,7 @@ static void answer_get_data(const zk_read_t *read, zk_str_t path, bool wants_wat
 {
     zk_code_t code;
     const zk_znode_t *znode = find(read, path, ZK_PERM_READ, &code);
+    zk_blob_t *shared;
     zk_str_t data;
     size_t mark;
 
@@ -160,15 +176,32 @@ static void answer_get_data(const zk_read_t *read, zk_str_t path, bool wants_wat
     }
     if (wants_watch)
         watch(read, path, ZK_WATCH_DATA);
-    mark = begin(read);
     data = zk_znode_data(znode);
-    zk_write_str(read->bytes, data);
-    zk_reply_put_znode(read->bytes, znode);
-    end(read, mark);
+    shared = zk_data_blob(data);
+    if (shared != NULL && zk_action_may_share(read->client)) {
+        answer_shared(read, data.length, &(zk_blobs_t){&shared, 1, shared->size}, znode);
+    } else {
+        mark = begin(read);
+        zk_write_str(read->bytes, data);
+        zk_reply_put_znode(read->bytes, znode);
+        end(read, mark);
+    }
     zk_read_count(read->replica, path, zk_str_size(data));
 }
 
 /* ---- children ---- */
+
+enum {
+    LIST_HEAD_BYTES = 24,         /* of a reply, before the first name */
+    SHARED_LIST_BYTES_MIN = 4096, /* a shorter list is copied as fast as it is shared */
+    COST_PER_KEPT = 2,            /* to add one child to a kept list, in the units of options.read_step_cost */
+    KEPT_MS = 30 * 1000           /* an unused list is kept this long, and up to twice as long */
+};
+
+static int32_t kept_per_step(const zk_replica_t *replica)
+{
+    return (replica->options.read_step_cost - 1) / COST_PER_KEPT + 1;
+}
 
 /* Is the reply that began at MARK longer than the limit? */
 static bool is_too_long(const zk_read_t *read, size_t mark)
@@ -209,17 +242,36 @@ static const zk_znode_t *find_listed(const zk_read_t *read, zk_str_t path, uint8
     return filter > ZK_FILTER_EPHEMERAL ? NULL : find(read, path, ZK_PERM_READ, code);
 }
 
-/* Append the children that pass FILTER, whose number goes to *COUNT.  The caller takes them back after an error: -5 if
- * the list is too long for the reply that began at MARK. */
+/* The children of ZNODE that pass FILTER, if they are kept. */
+static const zk_blobs_t *find_kept(const zk_read_t *read, const zk_znode_t *znode, uint8_t filter)
+{
+    zk_replica_t *replica = read->replica;
+    const zk_blobs_t *kept =
+        filter == ZK_FILTER_ALL ? zk_kept_list_of(replica->tree, znode, kept_per_step(replica)) : NULL;
+
+    if (kept != NULL)
+        replica->stats.lists_found_kept++;
+    else if (replica->options.limits.kept_bytes > 0)
+        replica->stats.lists_encoded++;
+    return kept;
+}
+
+/* Append the children that pass FILTER, which KEPT has unless it is NULL; their number goes to *COUNT.  The caller takes
+ * them back after an error: -5 if the list is too long for the reply that began at MARK. */
 static zk_code_t put_children(const zk_read_t *read, size_t mark, const zk_znode_t *znode, uint8_t filter,
-                              int32_t *count)
+                              const zk_blobs_t *kept, int32_t *count)
 {
     zk_buffer_t *bytes = read->bytes;
     size_t count_at = zk_buffer_size(bytes);
     const zk_znode_t *child;
 
-    *count = 0;
-    zk_write_int(bytes, 0);
+    *count = kept != NULL ? zk_znode_num_children(znode) : 0;
+    zk_write_int(bytes, *count);
+    if (kept != NULL) {
+        for (uint32_t i = 0; i < kept->count && !is_too_long(read, mark); i++)
+            zk_buffer_append(bytes, kept->items[i]->bytes, kept->items[i]->size);
+        return is_too_long(read, mark) ? ZK_CODE_MARSHALLING_ERROR : ZK_CODE_OK;
+    }
     for (child = zk_znode_first_child(znode); child != NULL; child = zk_znode_next_sibling(child)) {
         zk_code_t code =
             filter == ZK_FILTER_ALL ? ZK_CODE_OK : zk_read_filter(read->replica, read->identities, filter, child);
@@ -237,31 +289,51 @@ static zk_code_t put_children(const zk_read_t *read, size_t mark, const zk_znode
     return ZK_CODE_OK;
 }
 
+/* Is KEPT sent without a copy?  A list that is too long is refused where it is copied. */
+static bool is_shared(const zk_read_t *read, const zk_blobs_t *kept)
+{
+    return kept != NULL && zk_action_may_share(read->client) &&
+           (kept->count > 1 || kept->bytes >= SHARED_LIST_BYTES_MIN) &&
+           (int64_t)kept->bytes + LIST_HEAD_BYTES <= read->replica->options.limits.reply_bytes;
+}
+
+/* PATH is listed: COUNT names, which take BYTES with their lengths. */
+static void note_list(const zk_read_t *read, zk_str_t path, bool wants_watch, int32_t count, size_t bytes)
+{
+    zk_read_count(read->replica, path, bytes - sizeof(int32_t) * (size_t)count);
+    if (wants_watch)
+        watch(read, path, ZK_WATCH_CHILD);
+}
+
 static void answer_children(zk_read_t *read, zk_str_t path, bool wants_watch, bool wants_stat, uint8_t filter)
 {
     zk_code_t code;
     const zk_znode_t *znode = find_listed(read, path, filter, &code);
+    const zk_blobs_t *kept;
     size_t mark;
-    size_t names_at;
     int32_t count;
 
     if (znode == NULL) {
         fail(read, code);
         return;
     }
-    if (is_long(read, zk_znode_num_children(znode)))
+    count = zk_znode_num_children(znode);
+    kept = find_kept(read, znode, filter);
+    if (is_shared(read, kept)) {
+        note_list(read, path, wants_watch, count, kept->bytes);
+        answer_shared(read, count, kept, wants_stat ? znode : NULL);
+        return;
+    }
+    if (is_long(read, count))
         return;
     mark = begin(read);
-    names_at = zk_buffer_size(read->bytes);
-    code = put_children(read, mark, znode, filter, &count);
+    code = put_children(read, mark, znode, filter, kept, &count);
     if (code != ZK_CODE_OK) {
         take_back(read, mark);
         fail(read, code);
         return;
     }
-    zk_read_count(read->replica, path, zk_buffer_size(read->bytes) - names_at - sizeof(int32_t) * ((size_t)count + 1));
-    if (wants_watch)
-        watch(read, path, ZK_WATCH_CHILD);
+    note_list(read, path, wants_watch, count, zk_buffer_size(read->bytes) - mark - LIST_HEAD_BYTES);
     if (wants_stat)
         zk_reply_put_znode(read->bytes, znode);
     end(read, mark);
@@ -356,6 +428,9 @@ void zk_replica_read_tick(zk_replica_t *replica)
     zk_sorted_step(replica->tree, sorted_per_step(replica));
     if (replica->mono_ms / SORTED_KEPT_MS != replica->last_tick_ms / SORTED_KEPT_MS)
         zk_sorted_drop_unused(replica->tree);
+    zk_kept_lists_step(replica->tree, kept_per_step(replica));
+    if (replica->mono_ms / KEPT_MS != replica->last_tick_ms / KEPT_MS)
+        zk_kept_lists_drop_unused(replica->tree);
 }
 
 /* ---- getACL ---- */
@@ -521,7 +596,7 @@ static zk_code_t put_result(zk_read_t *read, const zk_multi_op_t *op, const zk_z
             return ZK_CODE_OK;
         }
         read->cost += zk_znode_num_children(znode);
-        code = put_children(read, read->mark, znode, op->filter, &count);
+        code = put_children(read, read->mark, znode, op->filter, find_kept(read, znode, op->filter), &count);
     }
     if (op->type != ZK_OP_GET_CHILDREN)
         zk_reply_put_znode(read->bytes, znode);

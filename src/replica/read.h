@@ -17,7 +17,7 @@ bool zk_replica_read_is(int32_t type);
 bool zk_replica_read_answer(zk_replica_t *replica, zk_replica_client_t *client,
                             zk_identities_t *identities, int32_t xid, int32_t type,
                             zk_reader_t *reader);
-/* Go on sorting the children of parents whose pages were asked for, and forget those that nobody asks for. */
+/* Go on with the lists of children that are being sorted or encoded, and forget those that nobody asks for. */
 void zk_replica_read_tick(zk_replica_t *replica);
 
 /* ---- shared with long_reads.c ---- */

@@ -13,6 +13,7 @@
 #include "replica/snapshots.h"
 #include "replica/watches.h"
 #include "tree/digest.h"
+#include "tree/kept_list.h"
 
 struct zk_recovery {
     bool has_znodes;     /* of the snapshot being loaded, one was read */
@@ -61,7 +62,8 @@ void zk_recovery_make_tree(zk_replica_t *replica)
 {
     zk_tree_options_t options = {.emulate_353_ttl = replica->options.emulate_353_ttl,
                                  .hash_seed = zk_random_next(&replica->random),
-                                 .ttl_counts = &replica->stats.ttls};
+                                 .ttl_counts = &replica->stats.ttls,
+                                 .kept_part_bytes = replica->options.kept_part_bytes};
     zk_tree_listener_t listener = {replica,  zk_replica_watch_changed, count_write, zk_replica_watch_fetch,
                                    keep_acl, mark_snapshot};
 
@@ -70,6 +72,7 @@ void zk_recovery_make_tree(zk_replica_t *replica)
         zk_former_acls_create(replica->options.has_no_feed ? 0 : ZK_FORMER_ACLS_BYTES_MAX);
     replica->tree = zk_tree_create(&options);
     zk_tree_listen(replica->tree, &listener);
+    zk_kept_lists_limit(replica->tree, replica->options.limits.kept_bytes);
 }
 
 /* ---- loading ---- */

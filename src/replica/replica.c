@@ -43,6 +43,7 @@
 #include "replica/traffic.h"
 #include "replica/writer_notes.h"
 #include "replica/zab_events.h"
+#include "tree/kept_list.h"
 #include "tree/sorted.h"
 #include "zab/heartbeat.h"
 
@@ -75,6 +76,7 @@ void zk_replica_set_limits(zk_replica_t *replica, const zk_replica_limits_t *lim
         own->step_bytes = ZK_STEP_BYTES_MAX;
     if (own->in_process_bytes <= 0)
         own->in_process_bytes = ZK_IN_PROCESS_BYTES_MAX;
+    zk_kept_lists_limit(replica->tree, own->kept_bytes);
     zk_zab_set_limits(replica->zab, own->history_bytes, own->link_bytes, own->disk_bytes);
 }
 
@@ -335,7 +337,7 @@ bool zk_replica_has_more(const zk_replica_t *replica)
     return replica->answers_wait || replica->deliveries_wait || zk_long_reads_has_more(replica) ||
            zk_throttle_queue_has_more(replica) || zk_held_frames_has_more(replica) ||
            zk_hold_has_more(replica) || zk_surveys_has_more(replica) || zk_watch_has_leaving(replica->watches) ||
-           zk_sorted_has_more(replica->tree);
+           zk_sorted_has_more(replica->tree) || zk_kept_lists_has_more(replica->tree);
 }
 
 void zk_replica_report_drained(zk_replica_t *replica)

@@ -76,6 +76,7 @@ typedef struct zk_replica_limits {
     int64_t tree_bytes;       /* of the znodes, from which on a leader refuses writes that add to them */
     int64_t reply_bytes;      /* a longer list is refused, -5 */
     int64_t step_bytes;       /* of the answers of one step */
+    int64_t kept_bytes;       /* of the lists of children that are kept; 0: none is */
     int64_t in_process_bytes; /* of requests, above which reading pauses */
     int64_t write_bytes;      /* of writes in process, above which further ones wait */
     int64_t refuse_bytes;     /* of requests, above which a large one ends its connection */
@@ -113,6 +114,7 @@ typedef struct zk_replica_options {
     int64_t proposal_bytes_max;   /* largest that our own reader accepts; 0: no limit */
     int32_t read_step_cost;       /* 0: ZK_READ_STEP_COST */
     int32_t apply_step_cost;      /* 0: ZK_APPLY_STEP_COST */
+    int32_t kept_part_bytes;      /* see zk_tree_options_t */
     zk_replica_limits_t limits;
     int32_t throttled_op_wait_ms; /* 0: off */
     int64_t large_request_threshold; /* -1: off */
@@ -152,6 +154,7 @@ typedef struct zk_replica_options {
 
 typedef enum zk_action_type {
     ZK_ACTION_SEND,       /* send bytes[offset, offset + length) of actions->bytes to `client` */
+    ZK_ACTION_SEND_BLOB,  /* the same for `blob`, which is the middle of a reply; it stays the action's */
     ZK_ACTION_SEND_LONG,  /* the next SENDs to `client` are the parts of one answer of `size` bytes */
     ZK_ACTION_CLOSE,      /* flush what was sent to `client`, then close it */
     ZK_ACTION_PAUSE,      /* stop reading from `client` */
@@ -267,9 +270,10 @@ bool zk_replica_load_snapshot_end(zk_replica_t *replica, int64_t zxid, int64_t d
 bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_str_t payload);
 /* The snapshot that was loaded is an extra one, after RECORDS of BYTES: these count towards the next regular one. */
 void zk_replica_load_extra(zk_replica_t *replica, int64_t records, int64_t bytes);
-/* FRAMES are requests of clients, each after its length, which zk_replica_step gets next: fetch the memory of their
- * znodes. */
-void zk_replica_fetch_requests(const zk_replica_t *replica, zk_str_t frames);
+/* zk_replica_step gets the INPUTS of COUNT CLIENTS next, requests each after its length: fetch the memory that they
+ * need.  COUNT is at most ZK_REPLICA_FETCH_MAX. */
+void zk_replica_fetch_requests(const zk_replica_t *replica, const uint64_t *clients, const zk_str_t *inputs,
+                               size_t count);
 /* The same for the log records with the COUNT PAYLOADS, which are replayed next. */
 void zk_replica_fetch_txns(const zk_replica_t *replica, const zk_str_t *payloads, size_t count);
 /* After a load: let the state count as that of ZXID, which is not below any zxid in it. */
@@ -360,6 +364,7 @@ typedef struct zk_replica_stats {
         connections_rejected, digest_mismatches, stale_requests, stale_dropped, stale_replies,
         throttle_waits, throttled_ops, large_rejected,
         quota_exceeded, tree_full_refusals, response_bytes, watch_bytes, bytes_received;
+    int64_t lists_found_kept, lists_encoded;
     int64_t executed[ZK_EXECUTED_LAST - ZK_EXECUTED_FIRST + 1]; /* requests that were not refused, by opcode */
     zk_tree_ttl_counts_t ttls;
     int64_t watch_fired[5];                      /* by event type 1..4 */

@@ -43,6 +43,22 @@ void zk_reply_end(zk_replica_t *replica, zk_replica_client_t *client, size_t mar
     zk_reply_count_bytes(replica, client, (int64_t)length);
 }
 
+void zk_reply_end_around(zk_replica_t *replica, zk_replica_client_t *client, size_t mark, size_t at,
+                         const zk_blobs_t *middle)
+{
+    zk_buffer_t *bytes = &replica->actions->bytes;
+    size_t length = zk_buffer_size(bytes) - mark + middle->bytes;
+
+    zk_put_u32(zk_buffer_bytes(bytes) + mark, (uint32_t)(length - ZK_FRAME_PREFIX_BYTES));
+    zk_action_send(replica, client, mark, at - mark);
+    for (uint32_t i = 0; i < middle->count; i++)
+        zk_action_send_blob(replica, client, middle->items[i]);
+    if (zk_buffer_size(bytes) > at)
+        zk_action_send_part(replica, client, at, zk_buffer_size(bytes) - at);
+    client->answered_ms = replica->mono_ms;
+    zk_reply_count_bytes(replica, client, (int64_t)length);
+}
+
 void zk_reply_count_bytes(zk_replica_t *replica, zk_replica_client_t *client, int64_t length)
 {
     zk_replica_stats_t *stats = &replica->stats;

@@ -11,6 +11,9 @@
  * zk_reply_end; between the two no action may be added. */
 size_t zk_reply_begin(zk_replica_t *replica, int32_t xid, int64_t zxid, int32_t err);
 void zk_reply_end(zk_replica_t *replica, zk_replica_client_t *client, size_t mark);
+/* The same for a reply that has MIDDLE in it, before what was written from AT on; see zk_action_may_share. */
+void zk_reply_end_around(zk_replica_t *replica, zk_replica_client_t *client, size_t mark, size_t at,
+                         const zk_blobs_t *middle);
 /* Count the LENGTH of a reply, prefix included; zk_reply_end does. */
 void zk_reply_count_bytes(zk_replica_t *replica, zk_replica_client_t *client, int64_t length);
 /* Send a reply without a record. */

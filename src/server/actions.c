@@ -106,6 +106,9 @@ void zk_server_carry_out(zk_server_t *server)
             zk_net_send(server->net, action->client, actions->bytes.data + action->offset,
                         action->length);
             break;
+        case ZK_ACTION_SEND_BLOB:
+            zk_net_send_blob(server->net, action->client, action->blob);
+            break;
         case ZK_ACTION_SEND_LONG:
             zk_net_expect(server->net, action->client, (size_t)action->size);
             break;

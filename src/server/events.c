@@ -52,11 +52,11 @@ static void client_frame(void *baton, uint64_t client, zk_str_t bytes)
     zk_server_step(baton, &event);
 }
 
-static void client_ahead(void *baton, zk_str_t frames)
+static void client_ahead(void *baton, const uint64_t *clients, const zk_str_t *inputs, size_t count)
 {
     const zk_server_t *server = baton;
 
-    zk_replica_fetch_requests(server->replica, frames);
+    zk_replica_fetch_requests(server->replica, clients, inputs, count);
 }
 
 /* Log the two reasons for a closed connection that operators look for. */

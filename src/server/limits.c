@@ -97,6 +97,7 @@ zk_replica_limits_t zk_limits_of_replica(const zk_config_t *config, int32_t memb
         .tree_bytes = tree_bytes_max(config),
         .reply_bytes = answers,
         .step_bytes = lesser(answers / 2 / GROWTH, ZK_STEP_BYTES_MAX),
+        .kept_bytes = config->children_cache_entries > 0 ? zk_budget_bytes(ZK_BUDGET_LISTS) : 0,
         .in_process_bytes = in_process_bytes(),
         .write_bytes = write_bytes(members),
         .refuse_bytes = zk_budget_bytes(ZK_BUDGET_REQUESTS),

@@ -8,19 +8,24 @@
 
 /* ---- orders ---- */
 
-zk_relay_item_t *zk_relay_order(zk_relayed_t *conn, zk_relay_what_t what, size_t size)
+zk_relay_batch_t *zk_relay_orders_for(const zk_relayed_t *conn)
 {
-    zk_relay_thread_t *thread = conn->thread;
+    zk_relay_thread_t *thread = conn->user.thread;
 
     if (thread->unsent_orders == NULL)
         thread->unsent_orders = zk_relay_batch_get(&thread->relay->spares);
-    return zk_relay_batch_add(thread->unsent_orders, conn, what, size);
+    return thread->unsent_orders;
+}
+
+zk_relay_item_t *zk_relay_order(zk_relayed_t *conn, zk_relay_what_t what, size_t size)
+{
+    return zk_relay_batch_add(zk_relay_orders_for(conn), conn, what, size);
 }
 
 /* Count SIZE bytes of CONN as accepted by its socket. */
 static void count_written(zk_relayed_t *conn, size_t size)
 {
-    zk_relay_t *relay = conn->thread->relay;
+    zk_relay_t *relay = conn->user.thread->relay;
 
     atomic_fetch_add_explicit(&conn->written, size, memory_order_relaxed);
     atomic_fetch_sub_explicit(&relay->unsent, size, memory_order_relaxed);
@@ -49,8 +54,18 @@ static bool send_single(zk_relay_batch_t *batch)
     return left == 0;
 }
 
+static void count_ordered(zk_relay_t *relay)
+{
+    if (relay->ordered == 0)
+        return;
+    atomic_fetch_add_explicit(&relay->unsent, relay->ordered, memory_order_relaxed);
+    atomic_fetch_add_explicit(&relay->queued, relay->ordered, memory_order_relaxed);
+    relay->ordered = 0;
+}
+
 void zk_relay_flush(zk_relay_t *relay)
 {
+    count_ordered(relay);
     for (int i = 0; i < relay->threads_count; i++) {
         zk_relay_thread_t *thread = &relay->threads[i];
 
@@ -68,7 +83,7 @@ void zk_relay_flush(zk_relay_t *relay)
 
 void zk_relay_list(zk_relayed_t *conn)
 {
-    zk_relay_t *relay = conn->thread->relay;
+    zk_relay_t *relay = conn->user.thread->relay;
 
     if (conn->user.is_listed)
         return;
@@ -91,10 +106,12 @@ static zk_relayed_t *next_conn(zk_relay_t *relay)
     }
     while (relay->batch < relay->batches_count) {
         item = zk_relay_batch_take(relay->batches[relay->batch]);
-        if (item == NULL)
+        if (item == NULL) {
             zk_relay_batch_give(&relay->spares, relay->batches[relay->batch++]);
-        else if ((conn = zk_relay_apply(item)) != NULL)
+            relay->foreseen = 0;
+        } else if ((conn = zk_relay_apply(item)) != NULL) {
             return conn;
+        }
     }
     return NULL;
 }
@@ -141,6 +158,33 @@ bool zk_relay_next(zk_relay_t *relay, void **data, apr_int16_t *events)
     return false;
 }
 
+size_t zk_relay_ahead(zk_relay_t *relay, void **data, zk_str_t *inputs, size_t count_max)
+{
+    const zk_relay_batch_t *batch;
+    zk_relay_item_t *item;
+    size_t count = 0, watched = 0;
+
+    if (!relay->is_in_pass)
+        begin_pass(relay);
+    if (relay->batch == relay->batches_count || relay->batches[relay->batch]->items.start < relay->foreseen)
+        return 0;
+    batch = relay->batches[relay->batch];
+    relay->foreseen = batch->items.start;
+    while (count < count_max && (item = zk_relay_batch_next(batch, &relay->foreseen)) != NULL) {
+        if (item->what != ZK_REPORT_INPUT)
+            continue;
+        zk_prefetch_all(&item->conn->user, sizeof(item->conn->user));
+        data[count] = item->conn;
+        inputs[count++] = zk_str_n((const char *)zk_relay_item_bytes(item), item->size);
+    }
+    for (size_t i = 0; i < count; i++) {
+        data[watched] = ((const zk_relayed_t *)data[i])->user.data;
+        inputs[watched] = inputs[i];
+        watched += data[watched] != NULL;
+    }
+    return watched;
+}
+
 bool zk_relay_may_sleep(zk_relay_t *relay)
 {
     if (relay->listed != NULL)
@@ -153,14 +197,23 @@ bool zk_relay_may_sleep(zk_relay_t *relay)
 
 bool zk_relay_is_behind(const zk_relay_t *relay)
 {
-    return atomic_load_explicit(&relay->queued, memory_order_relaxed) > ZK_RELAY_QUEUED_MAX;
+    return atomic_load_explicit(&relay->queued, memory_order_relaxed) + relay->ordered > ZK_RELAY_QUEUED_MAX;
 }
 
 /* ---- memory ---- */
 
 size_t zk_relay_unsent(const zk_relay_t *relay)
 {
-    return atomic_load_explicit(&relay->unsent, memory_order_relaxed);
+    return atomic_load_explicit(&relay->unsent, memory_order_relaxed) + relay->ordered;
+}
+
+ptrdiff_t zk_relay_repeated(const zk_relay_t *relay)
+{
+    ptrdiff_t bytes = 0;
+
+    for (int i = 0; i < relay->threads_count; i++)
+        bytes += atomic_load_explicit(&relay->threads[i].repeated, memory_order_relaxed);
+    return bytes;
 }
 
 size_t zk_relay_held(const zk_relay_t *relay)
@@ -215,6 +268,7 @@ void zk_relay_destroy(zk_relay_t *relay)
 {
     void *batch;
 
+    count_ordered(relay);
     zk_queue_close(relay->reports); /* no thread waits for room there */
     for (int i = 0; i < relay->threads_count; i++)
         stop_thread(relay, &relay->threads[i]);
@@ -233,8 +287,10 @@ void zk_relay_destroy(zk_relay_t *relay)
         zk_proof_release(conn->proof);
         zk_free(conn);
     }
-    for (int i = 0; i < relay->threads_count; i++)
+    for (int i = 0; i < relay->threads_count; i++) {
+        zk_map64_free(&relay->threads[i].account.holders);
         apr_pool_destroy(relay->threads[i].pool);
+    }
     zk_relay_spares_free(&relay->spares);
     apr_pool_destroy(relay->pool);
     zk_free(relay);

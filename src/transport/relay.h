@@ -17,6 +17,7 @@
 #ifndef ZK_TRANSPORT_RELAY_H
 #define ZK_TRANSPORT_RELAY_H
 
+#include "base/bytes.h"
 #include "base/status.h"
 #include "transport/stream.h"
 
@@ -70,6 +71,10 @@ bool zk_relay_may_sleep(zk_relay_t *relay);
  * called until then.  Bytes that were received and not read are kept. */
 bool zk_relay_next(zk_relay_t *relay, void **data, apr_int16_t *events);
 
+/* May be called before each zk_relay_next, so that the user can fetch memory ahead: from time to time it returns the
+ * DATA and INPUTS of up to COUNT_MAX streams that come next.  Returns their number. */
+size_t zk_relay_ahead(zk_relay_t *relay, void **data, zk_str_t *inputs, size_t count_max);
+
 /* Have the threads so much left to write that the user should serve nobody for a millisecond? */
 bool zk_relay_is_behind(const zk_relay_t *relay);
 
@@ -80,6 +85,9 @@ size_t zk_relay_unsent(const zk_relay_t *relay);
 /* The memory of these and of received bytes that were not read, of all streams or of STREAM. */
 size_t zk_relay_held(const zk_relay_t *relay);
 size_t zk_relay_held_of(const zk_stream_t *stream);
+/* By so much zk_relay_held is too high, because the unsent bytes of several streams are one blob; negative where a blob
+ * is held for the last part of it. */
+ptrdiff_t zk_relay_repeated(const zk_relay_t *relay);
 /* Forget what was sent on STREAM and not yet accepted by its socket. */
 void zk_relay_discard(const zk_stream_t *stream);
 /* Has the socket of STREAM accepted anything since the last call? */

@@ -53,8 +53,22 @@ zk_relay_item_t *zk_relay_batch_add(zk_relay_batch_t *batch, zk_relayed_t *conn,
 {
     zk_relay_item_t *item = (void *)zk_buffer_extend(&batch->items, sizeof(*item) + aligned(size));
 
+    batch->last = (size_t)((uint8_t *)item - batch->items.data);
     *item = (zk_relay_item_t){.conn = conn, .what = what, .size = (uint32_t)size};
     return item;
+}
+
+uint8_t *zk_relay_batch_send(zk_relay_batch_t *batch, zk_relayed_t *conn, size_t size)
+{
+    zk_relay_item_t *last = batch->items.length > batch->last ? (void *)(batch->items.data + batch->last) : NULL;
+    size_t before;
+
+    if (last == NULL || last->conn != conn || last->what != ZK_ORDER_SEND)
+        return zk_relay_item_bytes(zk_relay_batch_add(batch, conn, ZK_ORDER_SEND, size));
+    before = last->size;
+    last->size += (uint32_t)size;
+    (void)zk_buffer_extend(&batch->items, aligned(before + size) - aligned(before));
+    return batch->items.data + batch->last + sizeof(*last) + before;
 }
 
 void zk_relay_batch_cut(zk_relay_batch_t *batch, zk_relay_item_t *item, size_t size)
@@ -66,14 +80,20 @@ void zk_relay_batch_cut(zk_relay_batch_t *batch, zk_relay_item_t *item, size_t s
         batch->items.length -= sizeof(*item);
 }
 
+zk_relay_item_t *zk_relay_batch_next(const zk_relay_batch_t *batch, size_t *at)
+{
+    zk_relay_item_t *item;
+
+    if (*at >= batch->items.length)
+        return NULL;
+    item = (void *)(batch->items.data + *at);
+    *at += sizeof(*item) + aligned(item->size);
+    return item;
+}
+
 zk_relay_item_t *zk_relay_batch_take(zk_relay_batch_t *batch)
 {
-    zk_relay_item_t *item = (void *)zk_buffer_bytes(&batch->items);
-
-    if (zk_buffer_size(&batch->items) == 0)
-        return NULL;
-    batch->items.start += sizeof(*item) + aligned(item->size);
-    return item;
+    return zk_relay_batch_next(batch, &batch->items.start);
 }
 
 bool zk_relay_batch_is_single(const zk_relay_batch_t *batch)

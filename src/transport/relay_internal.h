@@ -25,8 +25,10 @@
 #include <apr_portable.h>
 
 #include "base/buffer.h"
+#include "base/compiler.h"
 #include "base/plat.h"
 #include "base/queue.h"
+#include "transport/outbox.h"
 
 /* Most bytes of one read. */
 #define ZK_RELAY_READ_BYTES ((size_t)64 * 1024)
@@ -50,7 +52,8 @@ typedef enum zk_relay_what {
     /* orders */
     ZK_ORDER_OPEN,
     ZK_ORDER_SEND,
-    ZK_ORDER_SEND_LAST, /* and report ROOM when all is written */
+    ZK_ORDER_SEND_BLOB, /* its bytes are a zk_relay_slice_t */
+    ZK_ORDER_TELL_ROOM, /* report ROOM when all is written */
     ZK_ORDER_READ,
     ZK_ORDER_PAUSE,
     ZK_ORDER_DISCARD,
@@ -78,8 +81,14 @@ typedef struct zk_relay_item {
     apr_status_t status;
 } zk_relay_item_t;
 
+typedef struct zk_relay_slice {
+    zk_blob_t *blob; /* one reference */
+    uint32_t from, size;
+} zk_relay_slice_t;
+
 typedef struct zk_relay_batch {
     zk_buffer_t items;
+    size_t last;                 /* where the item begins that was added last */
     struct zk_relay_batch *next; /* of the spare ones */
 } zk_relay_batch_t;
 
@@ -105,7 +114,7 @@ typedef struct zk_relay_thread {
     zk_queue_t *orders;
     zk_relay_batch_t *unsent_orders; /* the user's; NULL: none */
     zk_relayed_t *free;              /* the user's: connections to use again */
-    /* the rest is the thread's own */
+    char gap[ZK_CACHE_LINE_BYTES];   /* the rest is the thread's own, but for the last */
     zk_relay_batch_t *reports; /* not handed over yet; NULL: none */
     zk_relay_spares_t spares;
     zk_relayed_t *pending; /* their layers hold input that poll does not report */
@@ -113,17 +122,16 @@ typedef struct zk_relay_thread {
     size_t taken;          /* to be taken off relay->queued */
     bool is_due;           /* `reports` are worth a wake-up */
     bool is_stopping;
+    zk_outbox_account_t account;
+    _Atomic(ptrdiff_t) repeated; /* see zk_relay_repeated */
+    char end_gap[ZK_CACHE_LINE_BYTES];
 } zk_relay_thread_t;
 
+/* What each side writes is in cache lines of its own: to take one from another processor costs as much as a small
+ * request. */
 struct zk_relayed {
-    zk_relay_thread_t *thread;
-    zk_relayed_t *next_of_all;
-    const zk_relay_layer_t *layer;
-    char *name; /* that we connect to; NULL: the other side does */
-    apr_os_sock_t descriptor;
-    _Atomic(uint64_t) written; /* bytes that the socket accepted, or that were given up */
-
     struct {
+        zk_relay_thread_t *thread;
         apr_socket_t *socket; /* for its options; the thread has an object of its own */
         void *data;           /* NULL: not watched */
         apr_int16_t wanted;
@@ -132,6 +140,7 @@ struct zk_relayed {
         const uint8_t *fresh; /* received after `unread`, in the batch that is being read */
         size_t fresh_size;
         uint64_t sent, moved; /* so far; `written` at the last call of zk_relay_has_moved */
+        uint64_t seen;        /* `written`, when it was last read */
         apr_status_t input_status, output_status; /* APR_SUCCESS: open */
         bool is_handed_over, is_secured,
             is_proved; /* the thread has it; it can be used; see `proof` */
@@ -141,16 +150,26 @@ struct zk_relayed {
         bool is_listed; /* to be looked at in the next pass */
         zk_relayed_t *next;
     } user;
+    char user_gap[ZK_CACHE_LINE_BYTES];
+
+    zk_relay_thread_t *thread;
+    zk_relayed_t *next_of_all;
+    const zk_relay_layer_t *layer;
+    char *name; /* that we connect to; NULL: the other side does */
+    apr_os_sock_t descriptor;
+    _Atomic(uint64_t) written; /* bytes that the socket accepted, or that were given up */
 
     struct {
         apr_socket_t *socket; /* its memory is used again */
         zk_stream_t stream;
         apr_pollfd_t poll;
-        zk_buffer_t out;
+        zk_outbox_t out;
+        uint32_t sends_left; /* in the batch that is being carried out */
         zk_relay_place_t place;
         bool is_registered;
         bool is_secured; /* the handshake is over */
         bool is_read, is_ended, is_broken, is_hung_up;
+        bool is_blocked; /* the socket has not accepted all of `out` */
         bool is_asked_for_room, is_ending;
         bool is_pending;
         zk_relayed_t *next_pending;
@@ -160,6 +179,7 @@ struct zk_relayed {
      * afterwards. */
     zk_proof_t *proof;
     char *failure;
+    char end_gap[ZK_CACHE_LINE_BYTES];
 };
 
 struct zk_relay {
@@ -170,7 +190,8 @@ struct zk_relay {
     _Atomic(size_t) unsent; /* bytes that no socket has accepted */
     _Atomic(size_t) reported;
     _Atomic(size_t) queued; /* those in orders that were not carried out */
-    /* the user's */
+    char gap[ZK_CACHE_LINE_BYTES]; /* the rest is the user's */
+    size_t ordered; /* bytes that were sent since the last flush, and are not yet in the sums above */
     size_t unread; /* memory of what was received and not read */
     int next_thread;
     zk_relayed_t *all;
@@ -180,6 +201,7 @@ struct zk_relay {
     bool is_in_pass;
     zk_relay_batch_t *batches[ZK_RELAY_THREADS_MAX];
     size_t batches_count, batch;
+    size_t foreseen; /* up to here in that batch zk_relay_ahead has looked */
     zk_relay_spares_t spares;
 };
 
@@ -193,10 +215,15 @@ void zk_relay_spares_free(zk_relay_spares_t *spares);
 /* Append an item with room for SIZE bytes, and return it. */
 zk_relay_item_t *zk_relay_batch_add(zk_relay_batch_t *batch, zk_relayed_t *conn,
                                     zk_relay_what_t what, size_t size);
+/* Room for SIZE more bytes to send to CONN, in the last item if that is such an order, else in a new one. */
+uint8_t *zk_relay_batch_send(zk_relay_batch_t *batch, zk_relayed_t *conn, size_t size);
 /* Shorten ITEM, the last of BATCH, to SIZE bytes; remove it if that is 0. */
 void zk_relay_batch_cut(zk_relay_batch_t *batch, zk_relay_item_t *item, size_t size);
 /* Take the first item out of BATCH; valid until BATCH is changed.  NULL: there is none. */
 zk_relay_item_t *zk_relay_batch_take(zk_relay_batch_t *batch);
+
+/* The item at the offset *AT of BATCH's memory, which moves on to the next.  NULL: there is none. */
+zk_relay_item_t *zk_relay_batch_next(const zk_relay_batch_t *batch, size_t *at);
 
 /* Does BATCH have one item? */
 bool zk_relay_batch_is_single(const zk_relay_batch_t *batch);
@@ -208,7 +235,8 @@ static inline uint8_t *zk_relay_item_bytes(zk_relay_item_t *item)
 
 /* ---- relay.c ---- */
 
-/* Add an order for the thread of CONN with room for SIZE bytes. */
+/* The batch of orders for the thread of CONN; add one with room for SIZE bytes. */
+zk_relay_batch_t *zk_relay_orders_for(const zk_relayed_t *conn);
 zk_relay_item_t *zk_relay_order(zk_relayed_t *conn, zk_relay_what_t what, size_t size);
 /* Look at CONN again in the next pass. */
 void zk_relay_list(zk_relayed_t *conn);
@@ -236,6 +264,8 @@ void zk_relay_hand_over(zk_relay_thread_t *thread);
 
 /* ---- relay_socket.c ---- */
 
+/* Note the orders of BATCH, before they are carried out: those that send to one connection become one write. */
+void zk_relay_expect(const zk_relay_batch_t *batch);
 /* Carry out the order ITEM for its connection. */
 void zk_relay_carry_out(zk_relay_item_t *item);
 /* The socket of CONN can do EVENTS. */

@@ -18,7 +18,7 @@ enum { READS_PER_TURN = 4 }; /* while a layer holds more */
 
 static apr_int16_t wanted(const zk_relayed_t *conn)
 {
-    bool writes = zk_buffer_size(&conn->own.out) > 0 || conn->own.is_ending;
+    bool writes = conn->own.is_blocked || conn->own.is_ending;
     apr_int16_t events = 0;
 
     if (conn->name != NULL && !conn->own.is_secured)
@@ -69,8 +69,10 @@ static void count_written(zk_relayed_t *conn, size_t size)
 
 static void discard(zk_relayed_t *conn)
 {
-    count_written(conn, zk_buffer_size(&conn->own.out));
-    zk_buffer_free(&conn->own.out);
+    count_written(conn, zk_outbox_size(&conn->own.out));
+    zk_outbox_clear(&conn->own.out, &conn->thread->account);
+    zk_buffer_free(&conn->own.out.copied);
+    conn->own.is_blocked = false;
 }
 
 /* Keep why the layer has ended the connection, for zk_stream_failure. */
@@ -167,22 +169,13 @@ static void read_conn(zk_relayed_t *conn)
 
 /* ---- writing ---- */
 
-/* Offer SIZE bytes to the socket as long as it takes some; returns how many it took. */
-static size_t offer(zk_relayed_t *conn, const uint8_t *bytes, size_t size)
+/* SIZE bytes were written, with the status RV. */
+static void wrote(zk_relayed_t *conn, size_t size, apr_status_t rv)
 {
-    size_t taken = 0;
-    apr_status_t rv = APR_SUCCESS;
-
-    while (taken < size && rv == APR_SUCCESS) {
-        size_t part = size - taken;
-
-        rv = zk_stream_send(&conn->own.stream, bytes + taken, &part);
-        taken += part;
-    }
-    count_written(conn, taken);
+    count_written(conn, size);
+    conn->own.is_blocked = zk_outbox_size(&conn->own.out) > 0;
     if (rv != APR_SUCCESS && !APR_STATUS_IS_EAGAIN(rv) && !APR_STATUS_IS_EINTR(rv))
         break_output(conn, rv);
-    return taken;
 }
 
 /* All output is written: tell the user if it waits for that, and carry out an end. */
@@ -204,41 +197,46 @@ static void finish_output(zk_relayed_t *conn)
 
 static void write_conn(zk_relayed_t *conn)
 {
-    zk_buffer_t *out = &conn->own.out;
+    size_t size;
+    apr_status_t rv = zk_outbox_write(&conn->own.out, &conn->thread->account, &conn->own.stream, &size);
 
-    if (zk_buffer_size(out) > 0) {
-        size_t taken = offer(conn, zk_buffer_bytes(out), zk_buffer_size(out));
-
-        if (conn->own.is_broken)
-            return;
-        zk_buffer_consume(out, taken);
-        zk_buffer_shrink(out, 0);
-    }
-    if (zk_buffer_size(out) == 0)
+    zk_buffer_shrink(&conn->own.out.copied, 0);
+    wrote(conn, size, rv);
+    if (!conn->own.is_blocked && !conn->own.is_broken)
         finish_output(conn);
+}
+
+/* Write SIZE BYTES, which are all that CONN has to send, from where they are. */
+static void write_in_place(zk_relayed_t *conn, const uint8_t *bytes, size_t size)
+{
+    size_t taken = size;
+    apr_status_t rv = zk_stream_send(&conn->own.stream, bytes, &taken);
+
+    zk_buffer_append(&conn->own.out.copied, bytes + taken, size - taken);
+    wrote(conn, taken, rv);
 }
 
 static void send_item(zk_relayed_t *conn, zk_relay_item_t *item)
 {
     const uint8_t *bytes = zk_relay_item_bytes(item);
-    size_t taken = 0;
+    zk_relay_slice_t slice = {.size = item->size};
+    bool is_last = --conn->own.sends_left == 0;
 
-    conn->thread->taken += item->size;
-    if (conn->own.is_broken) {
-        count_written(conn, item->size);
+    if (item->what == ZK_ORDER_SEND_BLOB)
+        memcpy(&slice, bytes, sizeof(slice));
+    conn->thread->taken += slice.size;
+    if (slice.blob != NULL) {
+        zk_outbox_add_blob(&conn->own.out, &conn->thread->account, slice.blob, slice.from, slice.size);
+    } else if (is_last && !conn->own.is_broken && zk_outbox_size(&conn->own.out) == 0) {
+        write_in_place(conn, bytes, item->size);
         return;
+    } else {
+        zk_buffer_append(&conn->own.out.copied, bytes, item->size);
     }
-    if (item->what == ZK_ORDER_SEND_LAST)
-        conn->own.is_asked_for_room = true;
-    if (zk_buffer_size(&conn->own.out) == 0)
-        taken = offer(conn, bytes, item->size);
-    if (conn->own.is_broken) {
-        count_written(conn, item->size - taken);
-        return;
-    }
-    zk_buffer_append(&conn->own.out, bytes + taken, item->size - taken);
-    if (zk_buffer_size(&conn->own.out) == 0 && conn->own.is_asked_for_room)
-        finish_output(conn);
+    if (conn->own.is_broken)
+        discard(conn);
+    else if (is_last && !conn->own.is_blocked)
+        write_conn(conn);
 }
 
 /* ---- orders ---- */
@@ -247,9 +245,11 @@ static void open_conn(zk_relayed_t *conn)
 {
     zk_relay_thread_t *thread = conn->thread;
     apr_socket_t *socket = conn->own.socket;
+    uint32_t sends_left = conn->own.sends_left;
     apr_status_t rv;
 
     memset(&conn->own, 0, sizeof(conn->own));
+    conn->own.sends_left = sends_left;
     conn->own.is_read = true;
     rv = apr_os_sock_put(&socket, &conn->descriptor, thread->pool);
     if (rv == APR_SUCCESS)
@@ -285,6 +285,16 @@ static void close_conn(zk_relayed_t *conn)
     zk_relay_report(conn, ZK_REPORT_CLOSED, 0);
 }
 
+void zk_relay_expect(const zk_relay_batch_t *batch)
+{
+    const zk_relay_item_t *item;
+    size_t at = 0;
+
+    while ((item = zk_relay_batch_next(batch, &at)) != NULL)
+        if (item->what == ZK_ORDER_SEND || item->what == ZK_ORDER_SEND_BLOB)
+            item->conn->own.sends_left++;
+}
+
 void zk_relay_carry_out(zk_relay_item_t *item)
 {
     zk_relayed_t *conn = item->conn;
@@ -297,8 +307,13 @@ void zk_relay_carry_out(zk_relay_item_t *item)
         close_conn(conn);
         return;
     case ZK_ORDER_SEND:
-    case ZK_ORDER_SEND_LAST:
+    case ZK_ORDER_SEND_BLOB:
         send_item(conn, item);
+        break;
+    case ZK_ORDER_TELL_ROOM:
+        conn->own.is_asked_for_room = true;
+        if (!conn->own.is_broken && zk_outbox_size(&conn->own.out) == 0)
+            finish_output(conn);
         break;
     case ZK_ORDER_READ:
         conn->own.is_read = true;
@@ -314,7 +329,7 @@ void zk_relay_carry_out(zk_relay_item_t *item)
         break;
     case ZK_ORDER_END:
         conn->own.is_ending = !conn->own.is_broken;
-        if (conn->own.is_ending && zk_buffer_size(&conn->own.out) == 0)
+        if (conn->own.is_ending && zk_outbox_size(&conn->own.out) == 0)
             finish_output(conn);
         break;
     default:
@@ -364,5 +379,5 @@ void zk_relay_serve(zk_relayed_t *conn, apr_int16_t events)
 void zk_relay_forget(zk_relayed_t *conn)
 {
     zk_stream_close(&conn->own.stream);
-    zk_buffer_free(&conn->own.out);
+    discard(conn);
 }

@@ -20,7 +20,7 @@ static size_t unsent(const zk_relayed_t *conn)
 /* The unread input of CONN has changed: free its memory if it is empty, and count it. */
 static void count_unread(zk_relayed_t *conn)
 {
-    zk_relay_t *relay = conn->thread->relay;
+    zk_relay_t *relay = conn->user.thread->relay;
 
     zk_buffer_shrink(&conn->user.unread, 0);
     relay->unread += conn->user.unread.capacity - conn->user.counted;
@@ -83,10 +83,11 @@ static zk_relayed_t *make_conn(zk_relay_t *relay)
     if (conn != NULL) {
         thread->free = conn->user.next;
         memset(&conn->user, 0, sizeof(conn->user));
+        conn->user.thread = thread;
         return conn;
     }
     conn = zk_calloc(1, sizeof(*conn));
-    conn->thread = thread;
+    conn->thread = conn->user.thread = thread;
     conn->next_of_all = relay->all;
     relay->all = conn;
     return conn;
@@ -101,8 +102,8 @@ static void recycle(zk_relayed_t *conn)
     zk_proof_release(conn->proof);
     conn->name = conn->failure = NULL;
     conn->proof = NULL;
-    conn->user.next = conn->thread->free;
-    conn->thread->free = conn;
+    conn->user.next = conn->user.thread->free;
+    conn->user.thread->free = conn;
 }
 
 static void hand_over_socket(zk_relayed_t *conn)
@@ -168,25 +169,51 @@ static apr_status_t receive(zk_stream_t *stream, void *bytes, size_t *size)
     return APR_SUCCESS;
 }
 
-static apr_status_t send_bytes(zk_stream_t *stream, const void *bytes, size_t *size)
+/* Cut *SIZE down to what CONN has room for, and count that as sent. */
+static apr_status_t take_room(zk_relayed_t *conn, size_t *size)
 {
-    zk_relayed_t *conn = stream->state;
-    size_t room = ZK_RELAY_UNSENT_MAX - unsent(conn);
-    size_t taken = *size < room ? *size : room;
+    size_t wanted = *size, room;
 
     *size = 0;
     if (conn->user.output_status != APR_SUCCESS)
         return conn->user.output_status;
     if (conn->user.is_full || !conn->user.is_secured)
         return APR_EAGAIN;
-    conn->user.is_full = taken == room;
-    memcpy(zk_relay_item_bytes(
-               zk_relay_order(conn, taken == room ? ZK_ORDER_SEND_LAST : ZK_ORDER_SEND, taken)),
-           bytes, taken);
-    conn->user.sent += taken;
-    atomic_fetch_add_explicit(&conn->thread->relay->unsent, taken, memory_order_relaxed);
-    atomic_fetch_add_explicit(&conn->thread->relay->queued, taken, memory_order_relaxed);
-    *size = taken;
+    if (conn->user.sent - conn->user.seen + wanted >= ZK_RELAY_UNSENT_MAX)
+        conn->user.seen = conn->user.sent - unsent(conn);
+    room = ZK_RELAY_UNSENT_MAX - (size_t)(conn->user.sent - conn->user.seen);
+    *size = wanted < room ? wanted : room;
+    conn->user.is_full = *size == room;
+    conn->user.sent += *size;
+    conn->user.thread->relay->ordered += *size;
+    return APR_SUCCESS;
+}
+
+static apr_status_t send_bytes(zk_stream_t *stream, const void *bytes, size_t *size)
+{
+    zk_relayed_t *conn = stream->state;
+    apr_status_t rv = take_room(conn, size);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    memcpy(zk_relay_batch_send(zk_relay_orders_for(conn), conn, *size), bytes, *size);
+    if (conn->user.is_full)
+        zk_relay_order(conn, ZK_ORDER_TELL_ROOM, 0);
+    return APR_SUCCESS;
+}
+
+static apr_status_t send_blob(zk_stream_t *stream, zk_blob_t *blob, size_t from, size_t *size)
+{
+    zk_relayed_t *conn = stream->state;
+    apr_status_t rv = take_room(conn, size);
+    zk_relay_slice_t slice;
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    slice = (zk_relay_slice_t){zk_blob_hold(blob), (uint32_t)from, (uint32_t)*size};
+    memcpy(zk_relay_item_bytes(zk_relay_order(conn, ZK_ORDER_SEND_BLOB, sizeof(slice))), &slice, sizeof(slice));
+    if (conn->user.is_full)
+        zk_relay_order(conn, ZK_ORDER_TELL_ROOM, 0);
     return APR_SUCCESS;
 }
 
@@ -207,8 +234,8 @@ static void close_stream(zk_stream_t *stream)
     zk_relayed_t *conn = stream->state;
     apr_os_sock_t none = (apr_os_sock_t)-1;
 
-    if (conn->thread->relay->current == conn)
-        conn->thread->relay->current = NULL;
+    if (conn->user.thread->relay->current == conn)
+        conn->user.thread->relay->current = NULL;
     conn->user.is_closed = true;
     conn->user.data = NULL;
     conn->user.fresh_size = 0;
@@ -245,7 +272,7 @@ const zk_layer_t *zk_relay_layer(zk_relay_t *relay, const zk_layer_t *inner,
     zk_relay_layer_t *made = apr_palloc(relay->pool, sizeof(*made));
 
     *made = (zk_relay_layer_t){
-        .layer = {begin, handshake, receive, send_bytes, end, close_stream, proof, failure},
+        .layer = {begin, handshake, receive, send_bytes, end, close_stream, proof, failure, send_blob},
         .relay = relay,
         .inner = inner,
         .completes = completes,
@@ -258,7 +285,7 @@ zk_relay_t *zk_relay_of(const zk_stream_t *stream)
     const zk_relayed_t *conn = stream->state;
 
     return stream->layer != NULL && stream->layer->begin == begin && conn->user.is_handed_over
-               ? conn->thread->relay
+               ? conn->user.thread->relay
                : NULL;
 }
 

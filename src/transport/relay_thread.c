@@ -60,6 +60,16 @@ static void count_off(_Atomic(size_t) *total, size_t *bytes)
     *bytes = 0;
 }
 
+/* Tell the user how much has left our memory. */
+static void count_off_written(zk_relay_thread_t *thread)
+{
+    ptrdiff_t repeated = (ptrdiff_t)thread->account.waiting_bytes - (ptrdiff_t)thread->account.held_bytes;
+
+    if (repeated != atomic_load_explicit(&thread->repeated, memory_order_relaxed))
+        atomic_store_explicit(&thread->repeated, repeated, memory_order_relaxed);
+    count_off(&thread->relay->unsent, &thread->written);
+}
+
 /* ---- orders ---- */
 
 static void take_orders(zk_relay_thread_t *thread)
@@ -70,6 +80,7 @@ static void take_orders(zk_relay_thread_t *thread)
     while (zk_queue_take_some(thread->orders, &taken, 1) > 0) {
         zk_relay_batch_t *batch = taken;
 
+        zk_relay_expect(batch);
         while ((item = zk_relay_batch_take(batch)) != NULL) {
             if (item->what == ZK_ORDER_STOP)
                 thread->is_stopping = true;
@@ -77,7 +88,7 @@ static void take_orders(zk_relay_thread_t *thread)
                 zk_relay_carry_out(item);
         }
         zk_relay_batch_give(&thread->spares, batch);
-        count_off(&thread->relay->unsent, &thread->written);
+        count_off_written(thread);
         count_off(&thread->relay->queued, &thread->taken);
     }
 }
@@ -144,7 +155,7 @@ static void run(void *baton)
         zk_relay_hand_over(thread);
         if (!thread->is_stopping)
             wait_and_serve(thread);
-        count_off(&thread->relay->unsent, &thread->written);
+        count_off_written(thread);
         zk_relay_hand_over(thread);
     }
     zk_relay_batch_free(thread->reports);

@@ -55,11 +55,36 @@ apr_status_t zk_socket_send(apr_socket_t *socket, const void *bytes, size_t *siz
     *size = sent > 0 ? (size_t)sent : 0;
     return rv;
 }
+
+apr_status_t zk_socket_send_pieces(apr_socket_t *socket, struct iovec *pieces, int count, size_t *size)
+{
+    struct msghdr message = {.msg_iov = pieces, .msg_iovlen = (uint16_t)count}; /* its type differs among systems */
+    apr_os_sock_t os_socket;
+    apr_status_t rv;
+    ssize_t sent;
+
+    apr_os_sock_get(&os_socket, socket);
+    do {
+        sent = sendmsg(os_socket, &message, MSG_NOSIGNAL);
+        rv = sent < 0 ? apr_get_netos_error() : APR_SUCCESS;
+    } while (APR_STATUS_IS_EINTR(rv));
+    *size = sent > 0 ? (size_t)sent : 0;
+    return rv;
+}
 #else
 apr_status_t zk_socket_send(apr_socket_t *socket, const void *bytes, size_t *size)
 {
     apr_size_t length = *size;
     apr_status_t rv = apr_socket_send(socket, bytes, &length);
+
+    *size = rv == APR_SUCCESS ? length : 0;
+    return rv;
+}
+
+apr_status_t zk_socket_send_pieces(apr_socket_t *socket, struct iovec *pieces, int count, size_t *size)
+{
+    apr_size_t length = 0;
+    apr_status_t rv = apr_socket_sendv(socket, pieces, count, &length);
 
     *size = rv == APR_SUCCESS ? length : 0;
     return rv;

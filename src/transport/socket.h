@@ -6,6 +6,8 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <apr_network_io.h>
+#define APR_WANT_IOVEC
+#include <apr_want.h>
 
 #include "base/budget.h"
 
@@ -25,6 +27,8 @@ apr_status_t zk_socket_move(apr_socket_t **to, apr_socket_t *from, apr_pool_t *p
 
 /* Write up to *SIZE bytes, as zk_stream_send on a plain socket; raises no signal. */
 apr_status_t zk_socket_send(apr_socket_t *socket, const void *bytes, size_t *size);
+/* The same for COUNT PIECES, in one system call; *SIZE only receives. */
+apr_status_t zk_socket_send_pieces(apr_socket_t *socket, struct iovec *pieces, int count, size_t *size);
 
 /* The address and port of the other side of SOCKET; "" and 0 if unknown. */
 void zk_socket_remote(apr_socket_t *socket, char ip[ZK_IP_BYTES], uint16_t *port);

@@ -28,6 +28,7 @@
 #include <apr_network_io.h>
 #include <apr_poll.h>
 
+#include "base/blob.h"
 #include "transport/proof.h"
 
 typedef struct zk_stream zk_stream_t;
@@ -62,6 +63,8 @@ struct zk_layer {
     void (*close)(zk_stream_t *stream);
     zk_proof_t *(*proof)(const zk_stream_t *stream);   /* NULL: this layer has none */
     const char *(*failure)(const zk_stream_t *stream); /* the same */
+    /* As `send`, for bytes of BLOB from FROM on, which it holds instead of copying them.  NULL: it cannot. */
+    apr_status_t (*send_blob)(zk_stream_t *stream, zk_blob_t *blob, size_t from, size_t *size);
 };
 
 /* Make STREAM of the connected SOCKET, through LAYER (NULL: none), which must live as long as the

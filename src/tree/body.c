@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/status.h"
+#include "tree/tree.h"
 
 #define DATA_NULL UINT16_MAX
 #define ACL_IN_PART UINT8_MAX
@@ -109,6 +110,26 @@ static bool is_apart(zk_str_t data)
     return zk_str_size(data) > ZK_BODY_DATA_MAX;
 }
 
+static uint8_t *make_piece(zk_cells_t *cells, size_t size)
+{
+    if (size < ZK_SHARED_DATA_BYTES_MIN)
+        return zk_cells_alloc(cells, size);
+    cells->large_bytes += zk_cells_bytes_of(size);
+    return zk_blob_create(size)->bytes;
+}
+
+static void free_piece(zk_cells_t *cells, zk_str_t data)
+{
+    zk_blob_t *blob = zk_data_blob(data);
+
+    if (blob == NULL) {
+        zk_cells_free(cells, (char *)data.data, zk_str_size(data));
+        return;
+    }
+    cells->large_bytes -= zk_cells_bytes_of(blob->size);
+    zk_blob_release(blob);
+}
+
 /* Write DATA into a body with room for them, where no other data need be freed. */
 static void put_data(zk_cells_t *cells, zk_body_t *body, zk_str_t data)
 {
@@ -117,7 +138,7 @@ static void put_data(zk_cells_t *cells, zk_body_t *body, zk_str_t data)
     uint8_t *piece;
 
     if (is_apart(data)) {
-        piece = zk_cells_alloc(cells, size);
+        piece = make_piece(cells, size);
         memcpy(piece, data.data, size);
         memcpy(at, &piece, sizeof(piece));
         zk_put_u32(at + sizeof(piece), (uint32_t)size);
@@ -133,9 +154,10 @@ static bool replace_data(zk_cells_t *cells, zk_body_t *body, zk_str_t data)
 {
     zk_str_t old = zk_body_data(body);
     bool was_apart = (body->parts & ZK_BODY_DATA_APART) != 0;
+    const zk_blob_t *blob = zk_data_blob(old);
     size_t size;
 
-    if (old.length == data.length) {
+    if (old.length == data.length && (blob == NULL || !zk_blob_is_shared(blob))) {
         if (data.length > 0)
             memmove((char *)old.data, data.data, zk_str_size(data));
         return true;
@@ -149,7 +171,7 @@ static bool replace_data(zk_cells_t *cells, zk_body_t *body, zk_str_t data)
     }
     put_data(cells, body, data);
     if (was_apart)
-        zk_cells_free(cells, (char *)old.data, zk_str_size(old));
+        free_piece(cells, old);
     return true;
 }
 
@@ -342,7 +364,7 @@ static void free_shell(zk_cells_t *cells, zk_body_t *body)
 void zk_body_free(zk_cells_t *cells, zk_body_t *body)
 {
     if ((body->parts & ZK_BODY_DATA_APART) != 0)
-        zk_cells_free(cells, piece_at(data_at(body)), zk_str_size(zk_body_data(body)));
+        free_piece(cells, zk_body_data(body));
     free_shell(cells, body);
 }
 

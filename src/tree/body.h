@@ -19,7 +19,7 @@
  * the version replace czxid and ctime in the body.  A body that is made later, such as by a load, has the part CHANGE.
  *
  * Data above ZK_BODY_DATA_MAX bytes are in a piece of their own (DATA_APART), with its address and size in their
- * place. */
+ * place.  That of large data is the content of a blob (zk_data_blob), so that replies need no copy. */
 #ifndef ZK_TREE_BODY_H
 #define ZK_TREE_BODY_H
 

@@ -138,6 +138,8 @@ static void check_sums(proof_t *proof)
                                                           * well */
         fail(proof, "ACL lists are used %" PRIu64 " times and counted %" PRIu64, proof->acl_uses,
              zk_acl_references(tree->acls));
+    if (!proof->broken && zk_kept_lists_check(tree) != NULL)
+        fail(proof, "%s", zk_kept_lists_check(tree));
 }
 
 const char *zk_tree_check(const zk_tree_t *tree, char *text, size_t size)

@@ -158,6 +158,7 @@ zk_znode_t *zk_tree_add_znode(zk_tree_t *tree, zk_znode_t *parent, zk_str_t path
     zk_walk_after_birth(tree, znode);
     zk_scan_after_birth(tree, znode);
     zk_sorted_after_birth(tree, znode);
+    zk_kept_list_after_birth(tree, znode);
     return znode;
 }
 
@@ -167,6 +168,7 @@ void zk_tree_remove_znode(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path)
     zk_walk_before_change(tree, znode, true);
     zk_scan_before_removal(tree, znode);
     zk_sorted_before_removal(tree, znode);
+    zk_kept_list_before_removal(tree, znode);
     account_out(tree, znode, path);
     zk_acl_release(tree->acls, zk_acl_at(tree->acls, zk_body_acl(znode->body)));
     zk_index_remove(tree, znode);
@@ -244,6 +246,7 @@ static void clear(zk_tree_t *tree)
     for (znode = zk_znode_from(tree, 1); znode != NULL; znode = zk_znode_from(tree, zk_znode_slot(znode) + 1))
         zk_acl_release(tree->acls, zk_acl_at(tree->acls, zk_body_acl(znode->body)));
     zk_sorted_clear(tree);
+    zk_kept_lists_clear(tree);
     zk_index_clear(tree);
     zk_znode_slab_clear(tree);
     zk_acl_load_end(tree->acls);

@@ -23,6 +23,7 @@
 #include <stdint.h>
 
 #include "auth/scheme.h"
+#include "base/blob.h"
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "tree/acl.h"
@@ -61,6 +62,7 @@ typedef struct zk_tree_options {
     uint64_t hash_seed; /* any value, preferably one that clients cannot guess; does not affect any
                          * result */
     zk_tree_ttl_counts_t *ttl_counts; /* to add to; it outlives the tree.  NULL: none */
+    int32_t kept_part_bytes; /* 0: as in kept_list.h; tests choose a few bytes, and then short lists are kept too */
 } zk_tree_options_t;
 
 /* Create a tree with "/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config". */
@@ -99,6 +101,16 @@ zk_znode_t *zk_znode_first_child(const zk_znode_t *znode);
 zk_znode_t *zk_znode_next_sibling(const zk_znode_t *znode);
 /* Append the full path ("/" for the root) to BUFFER. */
 void zk_znode_path(const zk_znode_t *znode, zk_buffer_t *buffer);
+
+#define ZK_SHARED_DATA_BYTES_MIN (8 * 1024)
+
+/* The blob whose content is DATA of a znode; whoever holds it keeps them as they are.  NULL: they are too short. */
+static inline zk_blob_t *zk_data_blob(zk_str_t data)
+{
+    if (data.length < ZK_SHARED_DATA_BYTES_MIN)
+        return NULL;
+    return (zk_blob_t *)((uintptr_t)data.data - offsetof(zk_blob_t, bytes));
+}
 
 /* CRC-32 over path and data, the part of a znode's digest that does not depend on its stat. */
 uint32_t zk_znode_digest_base(const zk_znode_t *znode);

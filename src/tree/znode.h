@@ -72,6 +72,17 @@ typedef struct zk_ephemeral_set {
 #define ZK_DIGEST_HISTORY_MAX 1024
 #define ZK_DIGEST_HISTORY_INTERVAL 128
 
+#define ZK_KEPT_MARKS 4096
+
+/* The state of kept_list.c. */
+typedef struct zk_kept_lists {
+    zk_map64_t lists; /* by the slot of their parent */
+    int64_t bytes, bytes_max;
+    int32_t incomplete_count;
+    int32_t misfit_children;       /* of the last list that found no room; 0: none lately */
+    uint32_t marks[ZK_KEPT_MARKS]; /* slots of parents that were listed once, each in the place of its hash */
+} zk_kept_lists_t;
+
 struct zk_tree {
     uint32_t known_digest_base; /* of the next data to be set, if knows_digest_base */
     bool knows_digest_base;
@@ -97,6 +108,7 @@ struct zk_tree {
     zk_map64_t sorted;     /* slot of a parent -> its children by name (sorted.c) */
     int32_t sorting_count; /* of those lists that are not complete */
     int64_t sorted_bytes;
+    zk_kept_lists_t kept;
 };
 
 /* ---- slots ---- */
@@ -209,6 +221,13 @@ void zk_scan_after_birth(zk_tree_t *tree, const zk_znode_t *znode);
 void zk_sorted_after_birth(zk_tree_t *tree, const zk_znode_t *znode);
 void zk_sorted_before_removal(zk_tree_t *tree, const zk_znode_t *znode);
 void zk_sorted_clear(zk_tree_t *tree);
+
+/* The same for the kept list of its parent. */
+void zk_kept_list_after_birth(zk_tree_t *tree, const zk_znode_t *znode);
+void zk_kept_list_before_removal(zk_tree_t *tree, const zk_znode_t *znode);
+void zk_kept_lists_clear(zk_tree_t *tree);
+/* NULL, or a sentence about the first broken invariant. */
+const char *zk_kept_lists_check(const zk_tree_t *tree);
 
 /* Update quota usage after a change at PATH was applied; BYTES is the size of its data, or its
  * growth. */

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/status.h"
 #include "wire/frame.h"
 #include "wire/keeper.h"
 
@@ -125,4 +126,10 @@ void zk_long_xids_replies(zk_long_xids_t *xids, const uint8_t *bytes, size_t siz
         bytes += taken;
         size -= taken;
     }
+}
+
+void zk_long_xids_pass(zk_long_xids_t *xids, uint32_t size)
+{
+    ZK_ASSERT(size <= xids->left);
+    xids->left -= size;
 }

@@ -43,4 +43,7 @@ size_t zk_long_xids_request(zk_long_xids_t *xids, uint8_t *body, size_t size);
 void zk_long_xids_replies(zk_long_xids_t *xids, const uint8_t *bytes, size_t size,
                           void (*send)(void *baton, const void *bytes, size_t size), void *baton);
 
+/* SIZE bytes from the middle of a reply go to the client as they are. */
+void zk_long_xids_pass(zk_long_xids_t *xids, uint32_t size);
+
 #endif
