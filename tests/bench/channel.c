@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <openssl/err.h>
@@ -65,6 +66,15 @@ ssize_t channel_read(int fd, void *bytes, size_t size)
         return read(fd, bytes, size);
     ERR_clear_error();
     return judge(channels[fd], SSL_read(channels[fd], bytes, (int)size));
+}
+
+ssize_t channel_drop(int fd, size_t size)
+{
+    char record[SSL3_RT_MAX_PLAIN_LENGTH];
+
+    if (context == NULL)
+        return recv(fd, NULL, size, MSG_TRUNC);
+    return channel_read(fd, record, size < sizeof record ? size : sizeof record);
 }
 
 ssize_t channel_write(int fd, const void *bytes, size_t size)

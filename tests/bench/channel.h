@@ -17,6 +17,9 @@ void channel_open(int fd);
 ssize_t channel_read(int fd, void *bytes, size_t size);
 ssize_t channel_write(int fd, const void *bytes, size_t size);
 
+/* As read, of up to SIZE bytes that nobody needs.  Without TLS they are not copied. */
+ssize_t channel_drop(int fd, size_t size);
+
 /* Has FD received bytes that the system does not report? */
 bool channel_has_more(int fd);
 

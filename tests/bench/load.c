@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #include "channel.h"
+#include "inbox.h"
 #include "session.h"
 #include "wire.h"
 
@@ -40,8 +41,9 @@ typedef struct conn {
     uint64_t state_until; /* CLOSED: when to try again; HELLO: when to give up */
     uint32_t xid;
     uint64_t random;
-    uint8_t *in, *out;
-    size_t in_size, in_room, out_size, out_sent, out_room;
+    inbox_t inbox;
+    uint8_t *out;
+    size_t out_size, out_sent, out_room;
     bool waits_to_write;
     pending_t *pending; /* a ring of WINDOW */
     int first, count;
@@ -159,7 +161,8 @@ static void lose(worker_t *worker, conn_t *conn)
     conn->state = CLOSED;
     conn->state_until = now_ns() + RETRY_NS;
     conn->server = (conn->server + 1) % worker->run->options->servers_count;
-    conn->in_size = conn->out_size = conn->out_sent = 0;
+    inbox_clear(&conn->inbox);
+    conn->out_size = conn->out_sent = 0;
     conn->first = conn->count = 0;
     conn->deletes_next = false; /* the ephemeral znode ends with the session */
     conn->churned++;
@@ -291,42 +294,24 @@ static void take_frame(worker_t *worker, conn_t *conn, const uint8_t *frame, siz
 
 static void take_frames(worker_t *worker, conn_t *conn)
 {
-    size_t at = 0;
     uint64_t now = now_ns();
+    const uint8_t *frame;
+    size_t size;
 
-    while (conn->in_size - at >= 4) {
-        size_t size = get32(conn->in + at);
-        if (conn->in_size - at - 4 < size) {
-            if (size + 4 > conn->in_room) {
-                conn->in_room = size + IN_BYTES;
-                conn->in = realloc(conn->in, conn->in_room);
-                if (conn->in == NULL)
-                    die("zkload: memory");
-            }
-            break;
-        }
-        take_frame(worker, conn, conn->in + at + 4, size, now);
-        if (conn->state == CLOSED)
-            return;
-        at += 4 + size;
-    }
-    conn->in_size -= at;
-    memmove(conn->in, conn->in + at, conn->in_size);
+    while (conn->state != CLOSED && (frame = inbox_next(&conn->inbox, &size)) != NULL)
+        take_frame(worker, conn, frame, size, now);
 }
 
 static void receive(worker_t *worker, conn_t *conn)
 {
     do {
-        ssize_t got =
-            channel_read(conn->fd, conn->in + conn->in_size, conn->in_room - conn->in_size);
+        ssize_t got = inbox_receive(&conn->inbox, conn->fd);
         if (got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR)) {
             lose(worker, conn);
             return;
         }
-        if (got > 0) {
-            conn->in_size += (size_t)got;
+        if (got > 0)
             take_frames(worker, conn);
-        }
     } while (conn->state != CLOSED && channel_has_more(conn->fd));
 }
 
@@ -444,8 +429,7 @@ static conn_t *open_connections(const options_t *options)
         conn->fd = session_open(&options->servers[conn->server], options->timeout_ms);
         conn->random = (options->seed + (uint64_t)i + 1) * 0x9E3779B97F4A7C15ull;
         conn->id = i;
-        conn->in_room = IN_BYTES;
-        conn->in = malloc(conn->in_room);
+        inbox_init(&conn->inbox, options->weights[KIND_LS] > 0 && options->window == 1 ? INBOX_LIST_BYTES : IN_BYTES);
         conn->out_room = REQUEST_BYTES_MAX;
         conn->out = malloc(conn->out_room);
         conn->pending = calloc((size_t)options->window, sizeof *conn->pending);
@@ -464,8 +448,10 @@ static slot_t *new_slots(const options_t *options, size_t *count)
 
 static void add_result(result_t *all, const result_t *one)
 {
-    for (int kind = 0; kind < KINDS; kind++)
+    for (int kind = 0; kind < KINDS; kind++) {
         latencies_merge(&all->kinds[kind], &one->kinds[kind]);
+        latencies_merge(&all->all, &one->kinds[kind]);
+    }
     all->errors += one->errors;
     all->lost += one->lost;
     if (one->longest_gap_ns > all->longest_gap_ns)
@@ -483,6 +469,7 @@ void load_run(const options_t *options, result_t *result)
     worker_t *workers = calloc((size_t)options->threads, sizeof *workers);
     conn_t *conns = open_connections(options);
     run_t run = {.options = options, .phase = WARM_UP};
+    usage_t before;
 
     for (int kind = 0; kind < KINDS; kind++)
         run.weights_total += options->weights[kind];
@@ -497,8 +484,7 @@ void load_run(const options_t *options, result_t *result)
         pthread_create(&worker->thread, NULL, work, worker);
     }
     sleep_seconds(options->warmup);
-    if (options->watched != 0)
-        usage_read(&result->before, options->watched);
+    usage_read(&before, options);
     run.started_ns = now_ns();
     atomic_store_explicit(&run.phase, MEASURED, memory_order_release);
     if (options->announces) {
@@ -506,8 +492,7 @@ void load_run(const options_t *options, result_t *result)
         fflush(stdout);
     }
     sleep_seconds(options->seconds);
-    if (options->watched != 0)
-        usage_read(&result->after, options->watched);
+    usage_add_since(&result->used, &before, options);
     atomic_store_explicit(&run.phase, OVER, memory_order_release);
     result->started_ns = run.started_ns;
     result->seconds = (double)(now_ns() - run.started_ns) / (double)SECOND_NS;

@@ -14,7 +14,8 @@ typedef struct slot {
 } slot_t;
 
 typedef struct result {
-    latencies_t kinds[KINDS]; /* of answers without an error */
+    latencies_t all;          /* of answers without an error */
+    latencies_t kinds[KINDS]; /* the same by kind; none of a shape */
     uint64_t errors;          /* answers with an error */
     int first_error;
     uint64_t lost;           /* requests whose connection was lost */
@@ -23,7 +24,7 @@ typedef struct result {
     double seconds;          /* its length */
     slot_t *slots;           /* NULL without a timeline */
     size_t slots_count;
-    usage_t before, after; /* of the process to watch, at both ends of the measured time */
+    usage_t used; /* by the processes to watch, in the measured time */
 } result_t;
 
 /* Open the connections, load the servers, and fill RESULT, which begins with zeros.  Ends the program if a connection

@@ -20,10 +20,11 @@ typedef struct options {
     int weights[KINDS];     /* of the mix */
     double seconds, warmup; /* measured time, and the time before it */
     double rate;    /* operations per second of all connections; 0: as fast as answers come */
-    int watched;    /* process whose threads are measured; 0: none */
     int slot_ms;    /* length of one slot of the timeline; 0: none */
     bool reconnect; /* replace lost connections, at the next server */
     bool announces; /* print a line when the measured time begins */
+    int watched[SERVERS_MAX]; /* processes whose threads are measured */
+    int watched_count;
     uint64_t seed;
     const char *root;
     const uint8_t *data; /* SIZE bytes */

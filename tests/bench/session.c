@@ -11,7 +11,7 @@
 #include "channel.h"
 #include "wire.h"
 
-enum { FILL_CHILDREN = 1000, ERROR_NODE_EXISTS = -110, IN_BYTES = 1 << 20 };
+enum { FILL_CHILDREN = 1000, IN_BYTES = 1 << 20 };
 
 void die(const char *what)
 {
@@ -19,7 +19,16 @@ void die(const char *what)
     exit(2);
 }
 
-static void write_all(int fd, const uint8_t *bytes, size_t size)
+void *resized(void *memory, size_t size)
+{
+    void *moved = realloc(memory, size);
+
+    if (moved == NULL)
+        die("zkload: memory");
+    return moved;
+}
+
+void session_write(int fd, const uint8_t *bytes, size_t size)
 {
     while (size > 0) {
         ssize_t written = channel_write(fd, bytes, size);
@@ -76,17 +85,24 @@ bool session_is_accepted(const uint8_t *answer, size_t size)
     return size >= 8 && get32(answer + 4) != 0; /* the timeout of a refused session is 0 */
 }
 
-int session_open(const struct sockaddr_in *server, int timeout_ms)
+int session_connect(const struct sockaddr_in *server)
 {
     int fd = socket(AF_INET, SOCK_STREAM, 0), one = 1;
-    uint8_t hello[HELLO_BYTES], answer[1024];
 
     if (fd < 0 || connect(fd, (const struct sockaddr *)server, sizeof *server) < 0)
         die("zkload: connect");
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
+    return fd;
+}
+
+int session_open(const struct sockaddr_in *server, int timeout_ms)
+{
+    int fd = session_connect(server);
+    uint8_t hello[HELLO_BYTES], answer[1024];
+
     channel_open(fd);
     session_put_hello(hello, timeout_ms);
-    write_all(fd, hello, sizeof hello);
+    session_write(fd, hello, sizeof hello);
     read_all(fd, answer, 4);
     uint32_t size = get32(answer);
     if (size <= sizeof answer) {
@@ -98,14 +114,12 @@ int session_open(const struct sockaddr_in *server, int timeout_ms)
     exit(2);
 }
 
-size_t session_put_request(uint8_t *to, uint32_t xid, int op, const char *path, const uint8_t *data,
-                           size_t size, uint32_t flags)
+uint8_t *session_put_body(uint8_t *to, int op, const char *path, const uint8_t *data, size_t size, uint32_t flags)
 {
-    uint8_t *p = put32(put32(to + 4, xid), (uint32_t)op);
+    uint8_t *p = put_string(to, path);
 
-    p = put_string(p, path);
-    if (op == OP_GET || op == OP_EXISTS || op == OP_CHILDREN2)
-        *p++ = 0; /* no watch */
+    if (op == OP_GET || op == OP_EXISTS || op == OP_CHILDREN || op == OP_CHILDREN2)
+        *p++ = flags == READ_WATCH;
     if (op == OP_SET || op == OP_CREATE)
         p = put_bytes(p, data, size);
     if (op == OP_SET || op == OP_DELETE)
@@ -115,13 +129,20 @@ size_t session_put_request(uint8_t *to, uint32_t xid, int op, const char *path, 
         p = put_string(put_string(p, "world"), "anyone");
         p = put32(p, flags);
     }
+    return p;
+}
+
+size_t session_put_request(uint8_t *to, uint32_t xid, int op, const char *path, const uint8_t *data,
+                           size_t size, uint32_t flags)
+{
+    uint8_t *p = session_put_body(put32(put32(to + 4, xid), (uint32_t)op), op, path, data, size, flags);
+
     put32(to, (uint32_t)(p - to - 4));
     return (size_t)(p - to);
 }
 
-/* Write PREFIX and NUMBER, with at least WIDTH digits, to TO; returns the end of the text.  snprintf would take a sixth
- * of a load's processor time, which a server on the same machine then lacks. */
-static char *put_name(char *to, const char *prefix, long number, int width)
+/* snprintf would take a sixth of a load's processor time, which a server on the same machine then lacks. */
+char *put_name(char *to, const char *prefix, long number, int width)
 {
     char digits[20];
     int count = 0;
@@ -192,7 +213,7 @@ long session_create_all(int fd, const options_t *options, long count, int window
             out_size +=
                 session_put_request(out + out_size, 1, OP_CREATE, path, options->data, size, 0);
         }
-        write_all(fd, out, out_size);
+        session_write(fd, out, out_size);
         in_size += read_some(fd, in + in_size, IN_BYTES - in_size);
         taken = count_answers(in, in_size, &answered, &refused);
         in_size -= taken;

@@ -1,4 +1,4 @@
-/* usage.c -- measures the processor time that each thread of another process uses. */
+/* usage.c -- measures the processor time that each thread of other processes uses. */
 #define _GNU_SOURCE
 #include "usage.h"
 
@@ -23,12 +23,11 @@ static int read_line(char *to, int room, int pid, int thread, const char *file)
     return is_read;
 }
 
-void usage_read(usage_t *usage, int pid)
+static void add_process(usage_t *usage, int pid)
 {
     char path[64], times[96];
     DIR *folder;
 
-    usage->count = 0;
     snprintf(path, sizeof path, "/proc/%d/task", pid);
     folder = opendir(path);
     if (folder == NULL)
@@ -47,15 +46,43 @@ void usage_read(usage_t *usage, int pid)
     closedir(folder);
 }
 
-void usage_print(const usage_t *before, const usage_t *after)
+void usage_read(usage_t *usage, const options_t *options)
+{
+    usage->count = 0;
+    for (int i = 0; i < options->watched_count; i++)
+        add_process(usage, options->watched[i]);
+}
+
+/* The position of the thread ID in USAGE, or its count. */
+static int position_of(const usage_t *usage, int id)
+{
+    int at = 0;
+
+    while (at < usage->count && usage->threads[at].id != id)
+        at++;
+    return at;
+}
+
+void usage_add_since(usage_t *used, const usage_t *before, const options_t *options)
+{
+    usage_t now;
+
+    usage_read(&now, options);
+    for (int i = 0; i < now.count; i++) {
+        int then = position_of(before, now.threads[i].id), at = position_of(used, now.threads[i].id);
+        if (then < before->count)
+            now.threads[i].ns -= before->threads[then].ns;
+        if (at < used->count)
+            used->threads[at].ns += now.threads[i].ns;
+        else if (at < USAGE_THREADS_MAX)
+            used->threads[used->count++] = now.threads[i];
+    }
+}
+
+void usage_print(const usage_t *used)
 {
     printf("[");
-    for (int i = 0; i < after->count; i++) {
-        uint64_t ns = after->threads[i].ns;
-        for (int k = 0; k < before->count; k++)
-            if (before->threads[k].id == after->threads[i].id)
-                ns -= before->threads[k].ns;
-        printf("%s[\"%s\",%" PRIu64 "]", i > 0 ? "," : "", after->threads[i].name, ns);
-    }
+    for (int i = 0; i < used->count; i++)
+        printf("%s[\"%s\",%" PRIu64 "]", i > 0 ? "," : "", used->threads[i].name, used->threads[i].ns);
     printf("]");
 }

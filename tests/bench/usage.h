@@ -1,8 +1,8 @@
-/* usage.h -- measures the processor time that each thread of another process uses. */
+/* usage.h -- measures the processor time that each thread of other processes uses. */
 #ifndef ZK_BENCH_USAGE_H
 #define ZK_BENCH_USAGE_H
 
-#include <stdint.h>
+#include "options.h"
 
 enum { USAGE_THREADS_MAX = 512 };
 typedef struct usage {
@@ -14,10 +14,13 @@ typedef struct usage {
     } threads[USAGE_THREADS_MAX];
 } usage_t;
 
-/* The times of the threads of the process PID until now; none if it does not exist. */
-void usage_read(usage_t *usage, int pid);
+/* The times until now of the threads of the processes that OPTIONS watch; none of one that does not exist. */
+void usage_read(usage_t *usage, const options_t *options);
 
-/* Print [["name",nanoseconds],...] for the time from BEFORE to AFTER. */
-void usage_print(const usage_t *before, const usage_t *after);
+/* Add to USED what these threads have used since BEFORE was read. */
+void usage_add_since(usage_t *used, const usage_t *before, const options_t *options);
+
+/* Print [["name",nanoseconds],...]. */
+void usage_print(const usage_t *used);
 
 #endif

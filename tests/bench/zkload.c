@@ -15,14 +15,17 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "ceiling.h"
 #include "channel.h"
 #include "limits.h"
 #include "load.h"
 #include "session.h"
+#include "shapes.h"
 
 static const char *const usage_text =
     "usage: zkload --servers HOST:PORT[,HOST:PORT...] [OPTION...]\n"
     "  --mix get=9,set=1      shares of get, set, create, churn, exists, ls (default get=1)\n"
+    "  --shape NAME           instead of a mix: herd, registry, storm, lock or multi, of --conns sessions\n"
     "  --conns 32             connections, over all servers in turn\n"
     "  --window 16            requests under way on each\n"
     "  --rate N               operations per second; latency counts from when each is due "
@@ -36,7 +39,7 @@ static const char *const usage_text =
     "  --reconnect            replace lost connections\n"
     "  --announce             print \"measuring\" when the measured time begins\n"
     "  --timeline MS          answers and longest latency for each MS milliseconds; with --json\n"
-    "  --watch PID            processor time of each thread of the server PID; with --json\n"
+    "  --watch PID            processor time of each thread of the server PID, or of several; with --json\n"
     "  --seed 1               of the order of operations\n"
     "  --json                 one line of JSON\n"
     "  --tls FILE --authority FILE   use TLS: our certificate with its key, and the certificates "
@@ -45,13 +48,14 @@ static const char *const usage_text =
     "  --fill N               create N znodes, 1000 to a parent, and end\n"
     "  --fill N --flat        create N znodes below --root, and end\n"
     "  --idle N               open N sessions, and keep them for --seconds\n"
-    "  --limit PORT           serve PORT with fixed answers, without a tree and a log\n"
+    "  --limit PORT           serve PORT without a tree and a log: values of --size, lists of --keys\n"
     "  --fsync FOLDER         measure appends with fdatasync, --seconds for each size\n";
 
 const char *const kind_names[KINDS] = {"get", "set", "create", "churn", "exists", "ls"};
 
-/* What to do instead of a load. */
+/* What to do instead of a mix. */
 typedef struct modes {
+    const shape_t *shape;
     long fill;
     int idle, limit;
     bool is_flat, is_json;
@@ -112,6 +116,20 @@ static void parse_mix(options_t *options, char *list)
     }
 }
 
+static void parse_watch(options_t *options, const char *pid)
+{
+    if (options->watched_count == SERVERS_MAX)
+        refuse("too many of", "--watch");
+    options->watched[options->watched_count++] = (int)number("--watch", pid, 1);
+}
+
+static void parse_shape(modes_t *modes, const char *name)
+{
+    modes->shape = shapes_find(name);
+    if (modes->shape == NULL)
+        refuse("unknown shape", name);
+}
+
 static bool parse_flag(options_t *options, modes_t *modes, const char *name)
 {
     if (strcmp(name, "--json") == 0)
@@ -135,7 +153,7 @@ static void parse_value(options_t *options, modes_t *modes, const char *name, ch
     } const integers[] = {{"--conns", &options->conns, 1},      {"--threads", &options->threads, 1},
                           {"--window", &options->window, 1},    {"--size", &options->size, 0},
                           {"--timeline", &options->slot_ms, 1}, {"--idle", &modes->idle, 1},
-                          {"--limit", &modes->limit, 1},        {"--watch", &options->watched, 1}};
+                          {"--limit", &modes->limit, 1}};
     struct {
         const char *name, **to;
     } const texts[] = {{"--root", &options->root},
@@ -157,6 +175,10 @@ static void parse_value(options_t *options, modes_t *modes, const char *name, ch
         parse_servers(options, value);
     else if (strcmp(name, "--mix") == 0)
         parse_mix(options, value);
+    else if (strcmp(name, "--shape") == 0)
+        parse_shape(modes, value);
+    else if (strcmp(name, "--watch") == 0)
+        parse_watch(options, value);
     else if (strcmp(name, "--keys") == 0)
         options->keys = (long)number(name, value, 1);
     else if (strcmp(name, "--filled") == 0)
@@ -197,6 +219,9 @@ static void parse(options_t *options, modes_t *modes, int argc, char **argv)
         refuse("missing", modes->tls == NULL ? "--tls" : "--authority");
     if (options->reconnect && modes->tls != NULL)
         refuse("cannot be used with --tls:", "--reconnect");
+    if (modes->shape != NULL &&
+        (modes->tls != NULL || options->reconnect || options->rate > 0 || options->slot_ms > 0 || options->threads > 1))
+        refuse("cannot be used with --tls, --reconnect, --rate, --timeline or --threads:", "--shape");
 }
 
 static uint8_t *new_data(int size)
@@ -232,8 +257,10 @@ static int fill(const options_t *options, int fd, const modes_t *modes)
     return refused != 0;
 }
 
-static void print_json(const options_t *options, const result_t *result, const latencies_t *all)
+static void print_json(const options_t *options, const result_t *result)
 {
+    const latencies_t *all = &result->all;
+
     printf("{\"ops_per_s\":%.0f,\"answered\":%llu,\"errors\":%llu,\"first_error\":%d,\"lost\":%llu,"
            "\"p50_us\":%llu,"
            "\"p99_us\":%llu,"
@@ -255,15 +282,17 @@ static void print_json(const options_t *options, const result_t *result, const l
                    (unsigned long long)result->slots[i].max_us);
         printf("]");
     }
-    if (options->watched != 0) {
+    if (options->watched_count > 0) {
         printf(",\"threads\":");
-        usage_print(&result->before, &result->after);
+        usage_print(&result->used);
     }
     printf("}\n");
 }
 
-static void print_text(const result_t *result, const latencies_t *all)
+static void print_text(const result_t *result)
 {
+    const latencies_t *all = &result->all;
+
     printf("%.0f ops/s  p50 %llu us  p99 %llu us  p99.9 %llu us  max %llu us  errors %llu\n",
            (double)all->count / result->seconds, (unsigned long long)latencies_percentile(all, 50),
            (unsigned long long)latencies_percentile(all, 99),
@@ -279,20 +308,21 @@ static void print_text(const result_t *result, const latencies_t *all)
                    (unsigned long long)latencies_percentile(&result->kinds[kind], 99));
 }
 
-static int measure(const options_t *options, int fd, bool is_json)
+static int measure(const options_t *options, int fd, const modes_t *modes)
 {
     static result_t result;
-    static latencies_t all;
 
-    if (options->filled == 0)
-        session_create_all(fd, options, options->keys, 256, key_path);
-    load_run(options, &result);
-    for (int kind = 0; kind < KINDS; kind++)
-        latencies_merge(&all, &result.kinds[kind]);
-    if (is_json)
-        print_json(options, &result, &all);
+    if (modes->shape != NULL) {
+        shapes_run(modes->shape, options, fd, &result);
+    } else {
+        if (options->filled == 0)
+            session_create_all(fd, options, options->keys, 256, key_path);
+        load_run(options, &result);
+    }
+    if (modes->is_json)
+        print_json(options, &result);
     else
-        print_text(&result, &all);
+        print_text(&result);
     return result.errors != 0;
 }
 
@@ -332,7 +362,7 @@ int main(int argc, char **argv)
     options.data = new_data(options.size);
     allow_many_sockets();
     if (modes.limit > 0)
-        limits_serve(&options, modes.limit);
+        ceiling_serve(&options, modes.limit);
     if (modes.fsync_folder != NULL) {
         limits_measure_disk(&options, modes.fsync_folder);
         return 0;
@@ -345,5 +375,5 @@ int main(int argc, char **argv)
     }
     int fd = session_open(&options.servers[0], options.timeout_ms);
     session_create_all(fd, &options, 1, 1, root_path);
-    return modes.fill > 0 ? fill(&options, fd, &modes) : measure(&options, fd, modes.is_json);
+    return modes.fill > 0 ? fill(&options, fd, &modes) : measure(&options, fd, &modes);
 }
