@@ -4,14 +4,15 @@ import json
 import os
 import re
 import shutil
+import socket
 import subprocess
 import tempfile
-import time
 from pathlib import Path
 
 from harness import cleanup
 from harness.network import free_port
 from harness.server import Server, four_letter
+from harness.waiting import wait_for
 
 HERE = Path(__file__).resolve().parent
 
@@ -128,10 +129,15 @@ def answered(port):
 class Limit:
     """Runs zkload --limit, with the few methods of a server that are used here."""
 
-    def __init__(self, program):
+    def __init__(self, program, options=()):
         self.port = free_port()
-        self.proc = subprocess.Popen([program, "--limit", str(self.port)])
-        time.sleep(0.3)
+        self.proc = subprocess.Popen([program, "--limit", str(self.port), *options])
+        cleanup.at_end(self.close)
+        wait_for(self.listens, "zkload --limit to listen")
+
+    def listens(self):
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", self.port)) == 0
 
     def close(self):
         self.proc.kill()

@@ -3,19 +3,24 @@
 A measurement starts a system, loads it, and returns {part: {figure: value}}.  Those of a curve differ only in x, which
 plots.py draws from left to right.  Loads are 32 connections with 16 requests under way on each and data of 128 bytes,
 unless a name says otherwise.
+
+One that has `start` is taken in turns: all of its systems are started once, and `measure` loads one of them for a turn.
+That spares a start and a warm-up in each round, and figures that are compared are seconds apart.
 """
 import os
-import tempfile
 import time
 from dataclasses import dataclass
 from typing import Callable
 
-from bench import ensemble, loads, pauses, snapshot_times, systems, testbed, threads, tls, turns
+from bench import ensemble, loads, pauses, shapes, snapshot_times, systems, testbed, threads, turns
 from harness.disruptions import DISRUPTIONS
 
 ZOOKEEPERS = ("paddock", "before", "java")
 ALL = (*ZOOKEEPERS, "etcd", "redis")
 OURS = ("paddock", "before")
+READS, WRITES, MIX = (["--mix", shares] for shares in ("get=1", "set=1", "get=9,set=1"))
+ONE_BY_ONE = ["--conns", "1", "--window", "1"]
+HEADLINE_TURNS = 5  # at least, for a figure of the README
 
 
 @dataclass
@@ -30,6 +35,22 @@ class Measurement:
     curve: str = ""
     x: float = 0
     needs_rest: bool = True  # before it begins, if it is long
+    start: Callable = None  # for turns: (place, system) -> a context with its server
+    is_asked_for: bool = False  # only with --only
+
+
+def one_server(place, system):
+    return place.start(system)
+
+
+def servers_of(kind):
+    """The `start` of KIND, a class of systems.py."""
+    return lambda place, system: place.running(kind(place, system))
+
+
+def turns_of(name, names, options, start=one_server, **more):
+    """The measurement NAME of the systems NAMES, which take turns under the load OPTIONS."""
+    return Measurement(name, names, lambda server: {"load": server.load(options)}, start=start, **more)
 
 
 def count_name(count):
@@ -230,12 +251,8 @@ def around_snapshot(place, system):
 
 # ---- three servers -----------------------------------------------------------------------------
 
-def three(*options):
-    def measure(place, system):
-        with ensemble.new_ensemble(place.kinds[system]) as members:
-            got = loads.zkload(place.zkload, members.hosts(), list(options), place.seconds, place.warmup_of(system))
-            return {"load": systems.figures(got)}
-    return measure
+def three(name, options, **more):
+    return turns_of("three servers, " + name, ZOOKEEPERS, options, servers_of(systems.Three), **more)
 
 
 def around_kill(place, system):
@@ -259,7 +276,9 @@ def disrupted(way, znode_count=0):
     """The measurement of the leader's disruption WAY. Java's servers take 10 s to miss a leader, so they get it less
     often."""
     def measure(place, system):
-        times = (1 if system == "java" else 3) if place.is_quick else (5 if system == "java" else 15)
+        times = HEADLINE_TURNS if system == "java" or place.is_brief else 15
+        if place.is_quick:
+            times = 1 if system == "java" else 3
         return {"pause": pauses.measure(place, system, DISRUPTIONS[way], times, znode_count, java_heap(znode_count))}
 
     name = "pause: leader " + way + (", %s znodes" % count_name(znode_count) if znode_count else "")
@@ -270,22 +289,43 @@ def disrupted(way, znode_count=0):
 
 # ---- TLS and threads ---------------------------------------------------------------------------
 
-def over_tls(place, system):
-    """The loads of tls.py, where all clients show a certificate."""
-    with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:
-        got = tls.measure(tls.Place(folder, place.zkload), (place.kinds[system], None, True), place.seconds,
-                          place.warmup_of(system))
-    return {name: {"rate": rate} for name, rate in got.items()}
+def over_tls(name, options):
+    return turns_of("TLS, " + name, ZOOKEEPERS, options, servers_of(systems.Secure), quick=())
 
 
-def io_threads(place, system):
-    """The loads of threads.py, with and without a thread for sockets."""
-    result = {}
-    for load, options in threads.LOADS:
-        for count in ("0", "1"):
-            with place.start(system, {"ioThreads": count}) as server:
-                result["%s, ioThreads=%s" % (load, count)] = server.load(options)
-    return result
+def new_connections(place, system):
+    with place.running(systems.Secure(place, system)) as server:
+        server.load(READS)  # the warm-up
+        return {"load": {"rate": server.connect()}}
+
+
+def threads_name(load):
+    return "%sthreads: %s" % (shapes.PREFIX if load in dict(threads.SHAPED) else "", load)
+
+
+def io_threads(load, options):
+    """A load of threads.py, with and without a thread for sockets."""
+    return Measurement(threads_name(load), OURS, lambda servers: servers.load(options), (),
+                       start=servers_of(systems.ThreadCounts))
+
+
+# ---- shapes, and two builds --------------------------------------------------------------------
+
+def shaped(shape):
+    return Measurement(shape.name, (*ZOOKEEPERS, "ceiling"), shape.load, (*OURS, "ceiling"), start=shape.start)
+
+
+def costs():
+    """The main loads once more, all in turns and without other systems: what a change costs in processor time."""
+    def both(name, options=(), start=one_server):
+        return [(name + "reads", [*READS, *options], start), (name + "writes", [*WRITES, *options], start)]
+
+    for name, options, start in (
+            *both(""), ("creates and deletes", ["--mix", "churn=1"], one_server), ("90 % reads", MIX, one_server),
+            *both("4 KB values, ", ["--size", "4096"]), *both("64 KB values, ", ["--size", "65536"]),
+            *both("1000 connections, ", ["--conns", "1000"]), *both("TLS, ", start=servers_of(systems.Secure)),
+            *both("three servers, ", start=servers_of(systems.Three))):
+        yield turns_of("cost: " + name, OURS, options, start, is_asked_for=True)
 
 
 # ---- the list ----------------------------------------------------------------------------------
@@ -306,13 +346,15 @@ def paced_writes(rate):
 
 
 MEASUREMENTS = [
-    Measurement("reads", ALL, operation("get")),
-    Measurement("writes", ALL, operation("set")),
+    Measurement("reads", ALL, lambda server: {"get": server.operate("get")}, start=one_server),
+    Measurement("writes", ALL, lambda server: {"set": server.operate("set")}, start=one_server),
     Measurement("writes of 16 clients", ALL, operation("set", conns=16), ()),
     Measurement("creates and deletes", ZOOKEEPERS, mix("--mix", "churn=1")),
     Measurement("reads one by one", ALL, operation("get", conns=1, window=1)),
     Measurement("writes one by one", ALL, operation("set", conns=1, window=1)),
     Measurement("empty server", ALL, empty),
+    *map(shaped, shapes.SHAPES),
+    *(io_threads(*load) for load in threads.LOADS),
     *curve("read share", "% reads", mix_of_reads, (0, 50, 75, 90, 99, 100), (50, 90), quick_java=(50, 90)),
     Measurement("4 KB values", (*ZOOKEEPERS, "redis"), values(4096), OURS),
     Measurement("64 KB values", (*ZOOKEEPERS, "redis"), values(65536), OURS),
@@ -331,15 +373,17 @@ MEASUREMENTS = [
     # Long enough for several snapshots of the large tree, each of which halves its rate for seconds.
     Measurement("turns: znodes with snapshots", OURS, znodes_in_turns(("set",), None, 60), (), True),
     Measurement("turns: beside Java", OURS, mix_in_turns, ()),
-    Measurement("three servers, writes", ZOOKEEPERS, three("--mix", "set=1")),
-    Measurement("three servers, reads", ZOOKEEPERS, three("--mix", "get=1"), ()),
-    Measurement("three servers, 90 % reads", ZOOKEEPERS, three("--mix", "get=9,set=1"), ()),
-    Measurement("three servers, writes one by one", ZOOKEEPERS,
-                three("--mix", "set=1", "--conns", "1", "--window", "1"), ()),
+    three("writes", WRITES),
+    three("reads", READS, quick=()),
+    three("90 % reads", MIX, quick=()),
+    three("writes one by one", WRITES + ONE_BY_ONE, quick=()),
+    over_tls("reads", READS),
+    over_tls("writes", WRITES),
+    over_tls("reads one by one", READS + ONE_BY_ONE),
+    Measurement("TLS, new connections", ZOOKEEPERS, new_connections, (), True, needs_rest=False),
     Measurement("around a leader kill", ZOOKEEPERS, around_kill),
     *map(disrupted, DISRUPTIONS),
     *(disrupted(way, 1000000) for way in ("killed", "handed over")),
-    Measurement("TLS", ZOOKEEPERS, over_tls, (), True),
-    Measurement("threads for sockets", OURS, io_threads, (), True),
     Measurement("servers for tests", ("paddock",), testbed.measure),
+    *costs(),
 ]

@@ -1,29 +1,38 @@
 """place.py -- what all measurements of a run share: programs, durations, and how to start systems and loads."""
 import contextlib
+import functools
 import json
 import os
 import re
 import subprocess
 
-from bench import loads, systems
+from bench import loads, systems, tls
 
 
 class Place:
-    """KINDS is {"paddock": path of the server, "java": "java"}; FOLDER is for programs, not for data."""
+    """KINDS is {"paddock": path of the server, "java": "java"}; FOLDER is for programs, not for data.
+    IS_BRIEF: nothing is repeated more often than a headline figure needs."""
 
-    def __init__(self, folder, kinds, seconds, is_quick):
+    def __init__(self, folder, kinds, seconds, is_quick, is_brief=False):
         self.kinds, self.seconds, self.is_quick = kinds, seconds, is_quick
+        self.folder, self.is_brief = folder, is_brief
         self.zkload = loads.build_zkload(folder)
         self.data = os.environ.get("ZK_BENCH_DIR")
         # Java compiles its hot paths during the first seconds.
         self.warmup, self.java_warmup = (0.3, 1.5) if is_quick else (1, loads.JAVA_WARMUP_SECONDS)
 
     def warmup_of(self, system):
-        return self.java_warmup if system == "java" else self.warmup
+        return {"java": self.java_warmup, "ceiling": systems.WARMUP_AGAIN_SECONDS}.get(system, self.warmup)
+
+    @functools.cached_property
+    def tls(self):
+        return tls.Place(self.folder, self.zkload)
+
+    def start(self, system, cfg=None, heap=None):
+        return self.running(systems.start(self, system, cfg, heap))
 
     @contextlib.contextmanager
-    def start(self, system, cfg=None, heap=None):
-        server = systems.start(self, system, cfg, heap)
+    def running(self, server):
         try:
             yield server
         finally:

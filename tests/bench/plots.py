@@ -13,6 +13,7 @@ from matplotlib import pyplot  # noqa: E402
 from matplotlib.ticker import FuncFormatter, LogLocator, NullFormatter  # noqa: E402
 
 from bench.measurements import MEASUREMENTS  # noqa: E402
+from bench.report import all_threads  # noqa: E402
 from bench.systems import NAMES  # noqa: E402
 
 INK, GRID, PAPER = "#24292f", "#d0d7de", "#ffffff"
@@ -85,11 +86,6 @@ def lines(axis, results, curve, parts, figure, suffix=""):
                 axis.plot(*zip(*found), style, marker="o", color=colour, label=" ".join((NAMES[system], label)).strip())
 
 
-def processor_time(load):
-    """Microseconds of all threads for one operation."""
-    return sum(load["cpu_us"].values()) if "cpu_us" in load else None
-
-
 # ---- curves ------------------------------------------------------------------------------------
 
 def read_share(results):
@@ -116,7 +112,7 @@ def connections(results):
     figure, axes = panels(2, ["Operations per second", "Processor time of one operation, µs"])
     parts = {"get": ("-", "reads"), "set": ("--", "writes")}
     lines(axes[0], results, "connections", parts, "rate")
-    lines(axes[1], results, "connections", parts, processor_time)
+    lines(axes[1], results, "connections", parts, all_threads)
     for axis in axes:
         number_axes(axis, True, True)
         axis.set_xlabel("connections")
@@ -125,7 +121,7 @@ def connections(results):
 
 def znodes(results):
     figure, axes = panels(2, ["Processor time of one operation, µs", "Memory of the server, MB"])
-    lines(axes[0], results, "znodes", {"get": ("-", "reads"), "set": ("--", "writes")}, processor_time)
+    lines(axes[0], results, "znodes", {"get": ("-", "reads"), "set": ("--", "writes")}, all_threads)
     lines(axes[1], results, "znodes", {"tree": ("-", "")}, "resident_mb")
     for axis in axes:
         number_axes(axis, True, True)
@@ -135,7 +131,7 @@ def znodes(results):
 
 def children(results):
     figure, axes = panels(2, ["Processor time of a create or delete, µs", "A client lists all children, ms"])
-    lines(axes[0], results, "children", {"churn": ("-", "")}, processor_time)
+    lines(axes[0], results, "children", {"churn": ("-", "")}, all_threads)
     lines(axes[1], results, "children", {"list": ("-", "list")}, lambda load: load["p50_us"] / 1000)
     lines(axes[1], results, "children", {"others": (":", "longest wait of others")}, lambda load: load["max_us"] / 1000)
     for axis in axes:

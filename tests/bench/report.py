@@ -4,7 +4,8 @@ import re
 import statistics
 from dataclasses import dataclass
 
-from bench import threads
+from bench import shapes, threads
+from bench.measurements import threads_name
 from bench.systems import NAMES
 
 COLUMNS = ("paddock", "before", "java", "etcd", "redis")
@@ -88,10 +89,10 @@ THREE_SERVERS = [
 ]
 PAUSE = "pause: leader "
 TLS = [
-    Row("reads per second", "TLS", "reads"),
-    Row("synced writes per second", "TLS", "writes"),
-    Row("reads per second, one by one", "TLS", "reads, one by one"),
-    Row("new connections per second", "TLS", "new connections"),
+    Row("reads per second", "TLS, reads", "load"),
+    Row("synced writes per second", "TLS, writes", "load"),
+    Row("reads per second, one by one", "TLS, reads one by one", "load"),
+    Row("new connections per second", "TLS, new connections", "load"),
 ]
 FOR_TESTS = [Row(label, "servers for tests", part, figure, time_ms, True) for label, part, figure in (
     ("one server, until a client has written", "one", "start_ms"),
@@ -103,12 +104,16 @@ FOR_TESTS = [Row(label, "servers for tests", part, figure, time_ms, True) for la
     ("the end, with the deletion of the data", "three", "end_ms"),
 )]
 HEADLINE = [
-    Row("synced writes per second, one server", "writes", "set"),
-    Row("synced writes per second, three servers", "three servers, writes", "load"),
-    Row("reads per second, one server", "reads", "get"),
+    Row("reads per second, 400 clients with one request under way", shapes.PREFIX + "reads", "load"),
+    Row("the same, 32 clients with 16 under way", "reads", "get"),
+    Row("the same over TLS", "TLS, reads", "load"),
+    Row("synced writes per second, 400 clients with one under way", shapes.PREFIX + "writes", "load"),
+    Row("the same, 32 clients with 16 under way", "writes", "set"),
+    Row("the same on three servers", "three servers, writes", "load"),
+    Row("lists of 100 children per second, 32 clients with one under way", shapes.PREFIX + "lists of 100", "load"),
+    Row("the same with 10,000 children", shapes.PREFIX + "lists of 10,000", "load"),
     Row("pause of writes when the leader is killed, median", PAUSE + "killed", "pause", "median_ms", time_ms, True),
     Row("the same when its machine falls silent", PAUSE + "cut off", "pause", "median_ms", time_ms, True),
-    Row("reads per second over TLS", "TLS", "reads"),
     Row("memory of an empty server", "empty server", "empty", "resident_mb", megabytes, True),
 ]
 TURNS = [
@@ -119,12 +124,33 @@ TURNS = [
     Row("90 % reads, 10 % writes: Paddock, and ZooKeeper", "turns: beside Java", "load"),
 ]
 PROCESSOR = ("reads", "writes", "creates and deletes", "90 % reads", "4 KB values", "1000 connections")
+HEADLINE_NAMES = [row.name for row in HEADLINE]
+SHAPE_NAMES = [shape.name for shape in shapes.SHAPES]
+THREADS_NAMES = [threads_name(load) for load, _ in threads.LOADS]
+# What --headline measures, and the sections of docs/performance.md that it writes beside the README's table.
+BRIEF_NAMES = [*HEADLINE_NAMES, *SHAPE_NAMES, *THREADS_NAMES]
+BRIEF_SECTIONS = ("shapes", "threads")
+
+
+def all_threads(load):
+    """Microseconds of processor time for one operation."""
+    return sum(load["cpu_us"].values()) if "cpu_us" in load else None
+
+
+def main_thread(load):
+    return load.get("cpu_us", {}).get("zkserver")
+
+
+def values(results, name, system, part, figure="rate"):
+    """The FIGURE of each round: a key of the part, or a function of it."""
+    parts = [sample[part] for sample in results["samples"].get(name, {}).get(system, []) if part in sample]
+    found = [figure(one) if callable(figure) else one.get(figure) for one in parts]
+    return [one for one in found if one is not None]
 
 
 def value(results, name, system, part, figure="rate"):
     """The median of the rounds, None without any."""
-    found = [sample[part][figure] for sample in results["samples"].get(name, {}).get(system, [])
-             if figure in sample.get(part, {})]
+    found = values(results, name, system, part, figure)
     return statistics.median(found) if found else None
 
 
@@ -204,28 +230,93 @@ def socket_threads(results):
     """What a thread for sockets takes from the main thread, and what it costs a client that asks one by one."""
     rows = []
     for load, _ in threads.LOADS:
-        found = [[sample[part] for sample in results["samples"].get("threads for sockets", {}).get("paddock", [])
-                  if part in sample] for part in (load + ", ioThreads=0", load + ", ioThreads=1")]
-        if all(found):
-            rows.append([load, *("%.2f µs" % min(sample["cpu_us"]["zkserver"] for sample in samples)
-                                 for samples in found),
-                         *(time_us(statistics.median(sample["p50_us"] for sample in samples)) for samples in found)])
+        found = [value(results, threads_name(load), "paddock", "ioThreads=" + count, figure)
+                 for figure in (main_thread, "p50_us") for count in "01"]
+        if None not in found:
+            rows.append([load, *("%.2f µs" % us for us in found[:2]), *map(time_us, found[2:])])
     return markdown(["", "main thread for one, `ioThreads=0`", "`ioThreads=1`", "median latency, `ioThreads=0`",
                      "`ioThreads=1`"], rows)
 
 
+def quotient(one, other, text=rounded):
+    return text(one / other) if one and other else "–"
+
+
+def shape_table(results, corner, figure, more_heads, more_cells):
+    """FIGURE of each shape and system; MORE_CELLS makes further ones of those of Paddock, ZooKeeper and the ceiling."""
+    systems = ("paddock", "before", "java", "ceiling")
+    found = {shape.label: {system: value(results, shape.name, system, "load", figure) for system in systems}
+             for shape in shapes.SHAPES}
+    used = [system for system in systems if any(row[system] for row in found.values())]
+    return markdown([corner, *(NAMES[system] for system in used), *more_heads],
+                    [[label, *(rounded(row[system]) if row[system] else "–" for system in used),
+                      *more_cells(row["paddock"], row["java"], row["ceiling"])]
+                     for label, row in found.items() if any(row.values())])
+
+
+def shape_rates(results):
+    return shape_table(results, "operations per second", "rate", ["Paddock to ZooKeeper", "of the ceiling"],
+                       lambda ours, java, ceiling: [
+                           quotient(ours, java), quotient(ours, ceiling, lambda share: "%.0f %%" % (100 * share))])
+
+
+def shape_times(results):
+    return shape_table(results, "µs of all threads for one", all_threads, ["ZooKeeper to Paddock"],
+                       lambda ours, java, ceiling: [quotient(java, ours)])
+
+
+def two_builds(results):
+    """Processor time for one operation, beside that of --before.  Changes are those from turn to turn."""
+    def cells(name, part, figure):
+        before, now = (values(results, name, system, part, figure) for system in ("before", "paddock"))
+        changes = sorted(100 * (one / other - 1) for one, other in zip(now, before) if other)
+        if not changes:
+            return ["–"] * 3
+        quarter = len(changes) // 4
+        return [rounded(statistics.median(before)), rounded(statistics.median(now)),
+                "%+.1f %% (%+.0f to %+.0f)" % (statistics.median(changes), changes[quarter], changes[-1 - quarter])]
+
+    rows = [[name + (", " + part if len(found["before"][0]) > 1 else ""), *cells(name, part, all_threads),
+             *cells(name, part, main_thread), *cells(name, part, "rate")[2:]]
+            for name, found in results["samples"].items() if found.get("before") and found.get("paddock")
+            for part, load in found["before"][0].items() if "cpu_us" in load]
+    return markdown(["µs for one operation", "all threads, before", "now", "median change (middle half)",
+                     "main thread, before", "now", "change", "change of the rate"], rows)
+
+
+def where(results, systems):
+    """The sentence with the day, the machine and the versions of SYSTEMS."""
+    machine, versions = results["machine"], results["versions"]
+    programs = ", ".join("%s %s" % (NAMES[system], versions[system]) for system in systems if system in versions)
+    return "Measured on %s: %d cores (%s), %d GB of memory, %s; %s." % (
+        results["date"], machine["cores"], machine["processor"], machine["memory_gb"], machine["system"], programs)
+
+
+def span(counts):
+    return str(max(counts)) if len(counts) == 1 else "%d to %d" % (min(counts), max(counts))
+
+
 def method(results):
     """The machine, versions and settings."""
-    machine, settings, versions = results["machine"], results["settings"], results["versions"]
-    programs = ", ".join("%s %s" % (NAMES[system], versions[system]) for system in COLUMNS if system in versions)
     disk = value(results, "disk", "machine", "append", "mb_per_s")
-    taken = {len(found) for systems in results["samples"].values() for found in systems.values()} or {0}
-    span = str(max(taken)) if len(taken) == 1 else "%d to %d" % (min(taken), max(taken))
-    rounds = "one round" if max(taken) == 1 else span + " rounds, of which the medians count"
-    text = "Measured on %s: %d cores (%s), %d GB of memory, %s; %s. Each load was measured for %g s in %s." % (
-        results["date"], machine["cores"], machine["processor"], machine["memory_gb"], machine["system"], programs,
-        settings["seconds"], rounds)
+    taken = {len(found) for systems in results["samples"].values() for found in systems.values() if found} or {0}
+    rounds = "one round" if max(taken) == 1 else span(taken) + " rounds, of which the medians count"
+    text = "%s Each load was measured for %g s in %s." % (where(results, COLUMNS), results["settings"]["seconds"], rounds)
     return text + (" The disk takes %s MB/s in synced appends of 2 MB." % rounded(disk) if disk else "")
+
+
+def own_method(names, systems):
+    """The same for the table of the measurements NAMES, which may be written without the rest of its page.  Each
+    disruption of a leader counts as a turn."""
+    def make(results):
+        taken = {found[0]["pause"]["times"] if name.startswith(PAUSE) else len(found) for name in names
+                 for system, found in results["samples"].get(name, {}).items() if found and system in systems}
+        if not taken:
+            return ""
+        turns_taken = "of one turn" if taken == {1} else "the median of %s turns" % span(taken)
+        return "%s Each figure is %s; a turn under load has %g s." % (
+            where(results, systems), turns_taken, results["settings"]["seconds"])
+    return make
 
 
 def plot(name, alternative):
@@ -237,6 +328,7 @@ def plot(name, alternative):
 SECTIONS = {
     "method": [method],
     "one server": [table(ONE_SERVER), plot("read-share", "Operations per second against the share of reads")],
+    "shapes": [shape_rates, shape_times, own_method(SHAPE_NAMES, ("paddock", "java"))],
     "load": [plot("latency", "Latency of writes against their rate")],
     "processor": [processor],
     "connections": [plot("connections", "Rate and processor time against the number of connections")],
@@ -247,7 +339,7 @@ SECTIONS = {
     "three servers": [table(THREE_SERVERS), plot("leader-kill", "Writes per second before and after a leader is killed")],
     "loss of the leader": [pauses],
     "TLS": [table(TLS)],
-    "threads": [socket_threads],
+    "threads": [socket_threads, own_method(THREADS_NAMES, ("paddock",))],
     "servers for tests": [table(FOR_TESTS)],
 }
 
@@ -258,7 +350,7 @@ def section(results, name):
 
 def whole(results):
     """All sections that have figures, as one page."""
-    parts = [(name, section(results, name)) for name in SECTIONS]
+    parts = [*((name, section(results, name)) for name in SECTIONS), ("two builds", two_builds(results))]
     return "\n\n".join("## %s\n\n%s" % (name[0].upper() + name[1:], text) for name, text in parts if text) + "\n"
 
 
@@ -276,14 +368,18 @@ def replace(path, texts):
     path.write_text(page)
 
 
-def write_manual(results, root):
-    """Fills the generated parts of docs/performance.md and the README, which has the headline figures and a plot."""
+def write_manual(results, root, is_brief=False):
+    """Fills the generated parts of docs/performance.md and the README, which has the headline figures and a plot.  If
+    IS_BRIEF, only the tables that name their own method."""
     results = {**results, "pictures": "performance/"}
-    texts = {name: section(results, name) for name in SECTIONS}
+    texts = {name: section(results, name) for name in (BRIEF_SECTIONS if is_brief else SECTIONS)}
     replace(root / "docs/performance.md", texts)
     if not all(texts.values()):
         print("docs/performance.md has no figures below: %s; --resume takes what is missing" % ", ".join(
             name for name, text in texts.items() if not text))
-    figures = [table(HEADLINE, ("paddock", "java"), ratio=False)(results),
-               SECTIONS["one server"][1]({**results, "pictures": "docs/performance/"})]
-    replace(root / "README.md", {"figures": "\n\n".join(text for text in figures if text)})
+    systems = ("paddock", "java")
+    figures = [part(results) for part in (table(HEADLINE, systems, ratio=False), own_method(HEADLINE_NAMES, systems))]
+    pages = {"figures": "\n\n".join(text for text in figures if text)}
+    if not is_brief:
+        pages["plot"] = SECTIONS["one server"][1]({**results, "pictures": "docs/performance/"})
+    replace(root / "README.md", pages)

@@ -4,6 +4,7 @@ results.json is written after each measurement, so that a run can be cut and res
 {measurement: {system: [{part: {figure: value}} of each round]}}.
 """
 import argparse
+import contextlib
 import json
 import os
 import platform
@@ -15,14 +16,15 @@ import time
 from pathlib import Path
 from unittest import SkipTest
 
-from bench import report, systems
+from bench import report, systems, turns
 from bench.loads import HERE
-from bench.measurements import MEASUREMENTS
+from bench.measurements import HEADLINE_TURNS, MEASUREMENTS
 from bench.place import Place
 from harness.server import need_java
 
 ROOT = HERE.parent.parent
 EVERY = ",".join((*systems.NAMES, "machine"))
+BRIEF_SYSTEMS = "paddock,before,java,ceiling"
 SETTLE_SECONDS = 10
 
 
@@ -35,12 +37,14 @@ def parse():
     parser.add_argument("--systems", default=EVERY)
     parser.add_argument("--seconds", type=float)
     parser.add_argument("--rounds", type=int)
-    for flag in ("quick", "resume", "docs", "list"):
+    for flag in ("quick", "headline", "resume", "docs", "list"):
         parser.add_argument("--" + flag, action="store_true")
     options = parser.parse_args()
     for name in options.systems.split(","):
         if name not in (*systems.NAMES, "machine"):
             parser.error("no system %s; there are %s" % (name, ", ".join(systems.NAMES)))
+    if options.headline and (options.only or options.systems != EVERY):
+        parser.error("--headline chooses the measurements and systems, so it needs a run without --only and --systems")
     return options
 
 
@@ -49,7 +53,7 @@ def chosen(only, is_quick):
     names = {one.name for one in MEASUREMENTS}
     patterns = [re.escape(word) + "$" if word in names else r".*(?<!\w)" + re.escape(word) for word in only]
     for one in MEASUREMENTS:
-        if not only:
+        if not only and not one.is_asked_for:
             yield one, [system for system in one.systems if not is_quick or system in one.quick]
         elif any(re.match(pattern, one.name, re.I) for pattern in patterns):
             yield one, one.systems
@@ -67,7 +71,7 @@ def describe(place, options):
                         "system": "%s %s" % (platform.system(), platform.release().split("-")[0])},
             "versions": systems.versions(place, options.systems.split(",")), "date": time.strftime("%Y-%m-%d"),
             "settings": {"quick": options.quick, "seconds": options.seconds, "rounds": options.rounds,
-                         "only": options.only, "systems": options.systems,
+                         "only": options.only, "systems": options.systems, "headline": options.headline,
                          "server_bytes": os.path.getsize(options.server)}}
 
 
@@ -82,7 +86,7 @@ def load_results(options):
     settings = results["settings"]
     if settings["server_bytes"] != os.path.getsize(options.server):
         sys.exit("run.sh: %s is of another build of the server; start a new run without --resume" % path)
-    for name in ("quick", "seconds", "rounds", "only", "systems"):
+    for name in ("quick", "seconds", "rounds", "only", "systems", "headline"):
         setattr(options, name, settings[name])
     return results
 
@@ -111,39 +115,79 @@ def let_machine_settle():
     time.sleep(SETTLE_SECONDS)
 
 
-def measure(place, options, results):
-    """Takes what RESULTS has not, round by round."""
-    wanted = list(chosen(options.only, options.quick))
-    if not wanted:
-        sys.exit("run.sh: no measurement is called %s; --list names all" % " or ".join(options.only))
-    missing, failed = {}, 0
-    for number in range(options.rounds):
-        for one, names in wanted:
+class Run:
+    """Takes the measurements that RESULTS has not."""
+
+    def __init__(self, place, options, results):
+        self.place, self.options, self.results = place, options, results
+        self.missing, self.failed = {}, 0
+
+    def rounds_of(self, one):
+        if one.is_long:
+            return 1
+        is_headline = one.name in report.HEADLINE_NAMES and not self.options.quick
+        return max(self.options.rounds, HEADLINE_TURNS) if is_headline else self.options.rounds
+
+    def is_present(self, system):
+        return system in self.options.systems.split(",") and system not in self.missing and (
+            system in (*self.place.kinds, "etcd", "redis", "ceiling", "machine"))
+
+    def samples(self, one, system):
+        return self.results["samples"].setdefault(one.name, {}).setdefault(system, [])
+
+    @contextlib.contextmanager
+    def attempt(self, one, system):
+        """One failure does not end a run of an hour."""
+        try:
+            yield
+        except systems.Missing as reason:
+            self.missing[system] = reason
+        except SkipTest as reason:
+            print("left out: %s, %s: %s" % (one.name, systems.NAMES.get(system, system), reason), flush=True)
+        except Exception as reason:
+            print("FAILED: %s, %s: %s: %s" % (one.name, system, type(reason).__name__, reason), flush=True)
+            self.failed += 1
+
+    def take_round(self, one, system):
+        if one.is_long and one.needs_rest and not self.options.quick:
+            let_machine_settle()
+        with self.attempt(one, system):
+            sample = one.measure(self.place, system)
+            self.samples(one, system).append(sample)
+            save(self.options, self.results)
+            show(one.name, system, sample)
+
+    def take_turns(self, one, names):
+        """All turns of all systems, which replace those of an earlier attempt."""
+        servers = {}
+        with contextlib.ExitStack() as running:
             for system in names:
-                if system not in options.systems.split(",") or system not in (*place.kinds, "etcd", "redis", "machine"):
-                    continue
-                samples = results["samples"].setdefault(one.name, {}).setdefault(system, [])
-                if len(samples) > number or system in missing or (one.is_long and number > 0):
-                    continue
-                if one.is_long and one.needs_rest and not options.quick:
-                    let_machine_settle()
-                try:
-                    samples.append(one.measure(place, system))
-                except systems.Missing as reason:
-                    missing[system] = reason
-                    continue
-                except SkipTest as reason:
-                    print("left out: %s, %s: %s" % (one.name, systems.NAMES[system], reason), flush=True)
-                    continue
-                except Exception as reason:  # one failure does not end a run of an hour
-                    print("FAILED: %s, %s: %s: %s" % (one.name, system, type(reason).__name__, reason), flush=True)
-                    failed += 1
-                    continue
-                save(options, results)
-                show(one.name, system, samples[-1])
-    for system, reason in missing.items():
-        print("left out: %s: %s" % (systems.NAMES[system], reason))
-    return failed
+                with self.attempt(one, system):
+                    servers[system] = running.enter_context(one.start(self.place, system))
+            with self.attempt(one, " and ".join(servers)):
+                for system, samples in turns.alternate(servers, one.measure, self.rounds_of(one)).items():
+                    self.samples(one, system)[:] = samples
+                    for sample in samples:
+                        show(one.name, system, sample)
+                save(self.options, self.results)
+
+    def take_all(self):
+        """Round by round; all turns are in the first.  Returns how many measurements failed."""
+        wanted = list(chosen(self.options.only, self.options.quick))
+        if not wanted:
+            sys.exit("run.sh: no measurement is called %s; --list names all" % " or ".join(self.options.only))
+        for number in range(max(self.rounds_of(one) for one, _ in wanted)):
+            for one, names in wanted:
+                names = list(filter(self.is_present, names))
+                lacking = [system for system in names if len(self.samples(one, system)) <= number < self.rounds_of(one)]
+                if one.start is None:
+                    for system in lacking:
+                        self.take_round(one, system)
+                elif lacking and number == 0:
+                    self.take_turns(one, names)
+        for system, reason in self.missing.items():
+            print("left out: %s: %s" % (systems.NAMES[system], reason))
+        return self.failed
 
 
 def write_reports(options, results):
@@ -155,7 +199,9 @@ def write_reports(options, results):
         plots = None
     results["plots"] = plots.draw_all(results, options.out) if plots else []
     (options.out / "results.md").write_text(report.whole(results))
-    if options.docs:
+    if options.docs and options.headline:
+        report.write_manual(results, ROOT, is_brief=True)
+    elif options.docs:
         folder = ROOT / "docs/performance"
         folder.mkdir(exist_ok=True)
         for old in folder.glob("*.svg"):
@@ -190,16 +236,18 @@ def main():
             sys.exit("run.sh: no server program at %s" % path)
     options.out.mkdir(parents=True, exist_ok=True)
     results = load_results(options)
-    if options.docs and (options.only or options.systems != EVERY):
+    if options.headline:
+        options.only, options.systems = report.BRIEF_NAMES, BRIEF_SYSTEMS
+    elif options.docs and (options.only or options.systems != EVERY):
         sys.exit("run.sh: --docs replaces all figures of the manual, so it needs a run without --only and --systems")
-    options.seconds = options.seconds or (1 if options.quick else 3)
+    options.seconds = options.seconds or (1 if options.quick or options.headline else 3)
     options.rounds = options.rounds or (1 if options.quick else 3)
     with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:
-        place = Place(folder, find_servers(options, folder), options.seconds, options.quick)
+        place = Place(folder, find_servers(options, folder), options.seconds, options.quick, options.headline)
         if results is None:
             results = {**describe(place, options), "samples": {}}
         try:
-            failed = measure(place, options, results)
+            failed = Run(place, options, results).take_all()
         except KeyboardInterrupt:
             print("interrupted; --resume continues")
             failed = 0

@@ -1,17 +1,21 @@
 #!/bin/bash
 # run.sh -- measures Paddock beside ZooKeeper, etcd and Redis in one run, and writes a table and plots.
 #
-#   tests/bench/run.sh [--quick] [--only WORD]... [--resume] [--docs] [OPTION...]
+#   tests/bench/run.sh [--quick] [--headline] [--only WORD]... [--resume] [--docs] [OPTION...]
 #
 #   --quick          all kinds of figures in a few minutes, with fewer points and smaller trees
-#   --only WORD      only measurements in whose name a word begins so, or the one with this name; --list names all
-#   --systems A,B    only these of paddock, java, etcd, redis
-#   --seconds N      measured time of a load (default 3; with --quick 1)
-#   --rounds N       how often all but the long ones is measured (default 3; with --quick 1); the median counts
+#   --headline       only the README's table, the shapes and the threads, in about ten minutes; --docs then leaves
+#                    all other tables and the plots as they are
+#   --only WORD      only measurements in whose name a word begins so, or the one with this name; --list names all.
+#                    `shapes` are the loads of applications; `cost`, which no other run has, is for --before
+#   --systems A,B    only these of paddock, java, etcd, redis, before, ceiling
+#   --seconds N      measured time of a load (default 3; with --quick and --headline 1)
+#   --rounds N       how often all but the long ones is measured (default 3; with --quick 1); the median counts.
+#                    A figure of the README has at least five, except with --quick
 #   --resume         continue the run that --out holds, with its options; Ctrl+C ends a run and writes what it has
 #   --docs           also write the tables and plots into docs/performance.md and the README
 #   --server PATH    the server to measure (default: build/bin/zkserver, built if it is missing)
-#   --before PATH    another build of it, measured beside
+#   --before PATH    another build of it, measured beside; the last table compares their processor times
 #   --out FOLDER     results (default: build-bench): results.json, results.md, *.svg
 #
 # Every server is started here, on 127.0.0.1 and a free port, with its data below ZK_BENCH_DIR (default: /tmp), which

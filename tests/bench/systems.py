@@ -4,6 +4,7 @@ Every system is a class with the same methods, so that one measurement runs on a
 
   operate(operation, ...)  "get" or "set" over many connections; returns rate, latencies and processor times
   pid, close()
+  suspendable              the processes that may be suspended between two loads
 
 ZooKeeper's protocol is loaded by zkload (here), etcd's gRPC by h2load (Debian: nghttp2-client), Redis by its own
 redis-benchmark.  All three are C programs with one thread, so that they leave the servers about the same share of the
@@ -19,12 +20,14 @@ import time
 import urllib.request
 from pathlib import Path
 
-from bench import loads
+from bench import ensemble, loads, tls
 from harness.network import free_port
 from harness.server import JAVA
 
-NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "etcd": "etcd", "redis": "Redis"}
+NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "etcd": "etcd", "redis": "Redis",
+         "ceiling": "ceiling"}
 START_SECONDS = 30
+WARMUP_AGAIN_SECONDS = 0.2  # of a load that a server has had
 KEY = "/zkload/k0000001"
 
 
@@ -37,15 +40,50 @@ def since(before, after):
     return after + [[name, -ns] for name, ns in before]
 
 
-class ZooKeeper:
+class Loaded:
+    """What zkload loads: the servers HOSTS, with the options CONNECTING.  A subclass has started them as `server`."""
+
+    def __init__(self, place, system, hosts, connecting=()):
+        self.place, self.system, self.hosts, self.connecting = place, system, hosts, connecting
+        self.is_java = place.kinds.get(system) == JAVA
+        self.had = []
+
+    @property
+    def procs(self):
+        return [self.server.proc]
+
+    @property
+    def suspendable(self):
+        return self.procs
+
+    def has_had(self, options):
+        return options in self.had
+
+    def load(self, options, seconds=None, warmup=None):
+        """Runs zkload with OPTIONS."""
+        if warmup is None:
+            warmup = WARMUP_AGAIN_SECONDS if self.has_had(options) else self.place.warmup_of(self.system)
+        self.had.append(options)
+        watched = [word for proc in self.procs for word in ("--watch", str(proc.pid))]
+        return figures(loads.zkload(self.place.zkload, self.hosts, [*options, *self.connecting, *watched],
+                                    seconds or self.place.seconds, warmup))
+
+    def operate(self, operation, conns=32, window=16, size=128):
+        return self.load(["--mix", operation + "=1", "--conns", str(conns), "--window", str(window),
+                          "--size", str(size)])
+
+    def close(self):
+        self.server.close()
+
+
+class ZooKeeper(Loaded):
     """A server of ZooKeeper's protocol: Paddock or Java."""
 
     def __init__(self, place, system, cfg=None, heap=None):
-        kind = place.kinds[system]
-        self.place, self.is_java = place, kind == JAVA
-        self.server = loads.new_server(kind, cfg)
+        self.server = loads.new_server(place.kinds[system], cfg)
         self.server.java_heap = heap or self.server.java_heap
         self.server.start(seconds=600)
+        super().__init__(place, system, self.server.address)
 
     @property
     def pid(self):
@@ -55,19 +93,54 @@ class ZooKeeper:
     def port(self):
         return self.server.port
 
-    def load(self, options, seconds=None, warmup=None):
-        """Runs zkload with OPTIONS."""
-        seconds = seconds or self.place.seconds
-        if warmup is None:
-            warmup = self.place.java_warmup if self.is_java else self.place.warmup
-        return figures(loads.zkload(self.place.zkload, self.port, options + ["--watch", str(self.pid)], seconds, warmup))
 
-    def operate(self, operation, conns=32, window=16, size=128):
-        return self.load(["--mix", operation + "=1", "--conns", str(conns), "--window", str(window),
-                          "--size", str(size)])
+class Secure(Loaded):
+    """The same over TLS, where all clients show a certificate."""
+
+    def __init__(self, place, system):
+        self.server = place.tls.start(place.kinds[system], None)
+        super().__init__(place, system, loads.hosts_of(self.server.secure), place.tls.options())
+
+    def connect(self):
+        """Sessions opened per second."""
+        return tls.connect(self.place.tls, self.server.secure, self.connecting)
+
+
+class Three(Loaded):
+    """An ensemble, whose members all have clients."""
+
+    suspendable = ()  # they would elect a new leader
+
+    def __init__(self, place, system):
+        self.server = ensemble.new_ensemble(place.kinds[system])
+        super().__init__(place, system, self.server.hosts())
+
+    @property
+    def procs(self):
+        return [member.proc for member in self.server]
+
+
+class Ceiling(Loaded):
+    """zkload --limit, whose list has CHILDREN."""
+
+    def __init__(self, place, children):
+        self.server = loads.Limit(place.zkload, ["--keys", str(children or 1)])
+        super().__init__(place, "ceiling", loads.hosts_of(self.server.port))
+
+
+class ThreadCounts:
+    """Two servers of one build, without and with a thread for sockets."""
+
+    def __init__(self, place, system):
+        self.servers = {count: ZooKeeper(place, system, {"ioThreads": count}) for count in ("0", "1")}
+        self.suspendable = [server.server.proc for server in self.servers.values()]
+
+    def load(self, options):
+        return {"ioThreads=" + count: server.load(options) for count, server in self.servers.items()}
 
     def close(self):
-        self.server.close()
+        for server in self.servers.values():
+            server.close()
 
 
 def figures(got):
@@ -109,6 +182,10 @@ class Process:
     @property
     def pid(self):
         return self.proc.pid
+
+    @property
+    def suspendable(self):
+        return [self.proc]
 
     def close(self):
         self.proc.kill()

@@ -6,7 +6,7 @@ threads for sockets (ioThreads).
 
 Needs Linux, whose /proc tells the time of each thread.  The servers take turns in each round, so that a slow minute
 affects all.  Medians of the rounds are printed, and their ratios to the first column; of processor times the least,
-because other programs can only add to them.  --before adds a column for another build, without ioThreads.
+because other programs can only add to them.  --before adds the same columns for another build.
 """
 import argparse
 import os
@@ -17,8 +17,17 @@ from pathlib import Path
 
 from bench import loads
 
+MANY = ["--conns", "400", "--window", "1"]
+READS_OF_MANY = ["--mix", "get=1", *MANY]
+WRITES_OF_MANY = ["--mix", "set=1", *MANY]
+MIX_OF_MANY = ["--mix", "get=45,ls=45,set=10", "--keys", "100", *MANY]
+SHAPED = [
+    ("reads, 400 clients, one by one", READS_OF_MANY),
+    ("writes, 400 clients, one by one", WRITES_OF_MANY),
+    ("mix 45/45/10 with lists of 100, 400 clients, one by one", MIX_OF_MANY),
+]
 LOADS = [
-    ("reads, 256 clients, one by one", ["--mix", "get=1", "--conns", "256", "--window", "1"]),
+    *SHAPED,
     ("reads, 32 clients, 16 at a time", ["--mix", "get=1"]),
     ("writes, 32 clients, 16 at a time", ["--mix", "set=1"]),
     ("mix 90/10, 32 clients, 16 at a time", ["--mix", "get=9,set=1"]),
@@ -32,10 +41,7 @@ def main_thread_ns(pid):
 
 def measure(program, path, threads, options, seconds):
     """Returns operations per second, microseconds of the main thread for one, and the median latency."""
-    server = loads.new_server(path)
-    if threads is not None:
-        server.cfg["ioThreads"] = str(threads)
-    server.start()
+    server = loads.new_server(path, {"ioThreads": threads}).start()
     try:
         before, used = loads.answered(server.port), main_thread_ns(server.proc.pid)
         result = loads.zkload(program, server.port, options, seconds)
@@ -52,7 +58,7 @@ def show(name, columns, samples):
         rate, latency = (statistics.median(sample[i] for sample in samples[column]) for i in (0, 2))
         cost = min(sample[1] for sample in samples[column])
         first = first or (rate, cost)
-        print("  %-16s %9.0f/s (%3.0f%%)   main thread %6.2f us each (%3.0f%%)   median latency %5d us" % (
+        print("  %-20s %9.0f/s (%3.0f%%)   main thread %6.2f us each (%3.0f%%)   median latency %5d us" % (
             column, rate, 100 * rate / first[0], cost, 100 * cost / first[1], latency))
 
 
@@ -65,10 +71,8 @@ def main():
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--loads", default="", help="only loads whose name contains this")
     options = parser.parse_args()
-    columns = {"ioThreads=" + value: (os.path.abspath(options.server), int(value))
-               for value in options.threads.split(",")}
-    if options.before:
-        columns = {"before": (os.path.abspath(options.before), None), **columns}
+    columns = {"%sioThreads=%s" % (build, value): (os.path.abspath(path), value) for value in options.threads.split(",")
+               for build, path in (("before, ", options.before), ("", options.server)) if path}
     with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:
         program = loads.build_zkload(folder)
         for name, load in LOADS:

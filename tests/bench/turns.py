@@ -48,6 +48,29 @@ def take(servers, seconds):
     return ran
 
 
+def send_signal(server, number):
+    for proc in server.suspendable:
+        proc.send_signal(number)
+
+
+def alternate(servers, load, count):
+    """Gives each of SERVERS {system: a server of systems.py} COUNT turns of LOAD(server), and returns {system: what it
+    returned in each}.  Every other time the order is reversed, so that a machine which slows down favours none."""
+    samples = {system: [] for system in servers}
+    try:
+        for server in servers.values():
+            send_signal(server, signal.SIGSTOP)
+        for number in range(count):
+            for system in reversed(servers) if number % 2 else servers:
+                send_signal(servers[system], signal.SIGCONT)
+                samples[system].append(load(servers[system]))
+                send_signal(servers[system], signal.SIGSTOP)
+    finally:
+        for server in servers.values():
+            send_signal(server, signal.SIGCONT)
+    return samples
+
+
 def rates(servers, seconds):
     """Requests a second that each of SERVERS takes in its turns."""
     before = [loads.answered(server.port) for server in servers]
