@@ -43,12 +43,12 @@ static inline void zk_prefetch(const void *address)
 #endif
 }
 
-/* The same for SIZE bytes from ADDRESS on. */
+/* The same for SIZE bytes from ADDRESS on, which need not all exist. */
 static inline void zk_prefetch_all(const void *address, size_t size)
 {
     for (size_t done = 0; done < size; done += ZK_CACHE_LINE_BYTES)
-        zk_prefetch((const char *)address + done);
-    zk_prefetch((const char *)address + size - 1);
+        zk_prefetch((const void *)((uintptr_t)address + done));
+    zk_prefetch((const void *)((uintptr_t)address + size - 1));
 }
 
 /* max_align_t: Microsoft's <stddef.h> has it for C++ only. */

@@ -339,23 +339,13 @@ static int32_t deliver_next(zk_replica_t *replica)
     return cost;
 }
 
-/* What was in the processor's caches when a txn was prepared may have left them since. */
-static void fetch_next(const zk_replica_t *replica)
-{
-    zk_str_t payloads[ZK_REPLICA_FETCH_MAX];
-
-    if (zk_tree_is_large(replica->tree))
-        zk_replica_fetch_txns(replica, payloads,
-                              zk_zab_next_payloads(replica->zab, payloads, ZK_REPLICA_FETCH_MAX));
-}
-
 void zk_commit_all(zk_replica_t *replica)
 {
     unsigned number = 0;
 
     do {
         if (number++ % ZK_REPLICA_FETCH_MAX == 0)
-            fetch_next(replica);
+            zk_replica_fetch_commits(replica);
     } while (deliver_next(replica) > 0);
     zk_zab_events_carry_out(replica);
 }
@@ -369,7 +359,7 @@ bool zk_commit_delivered(zk_replica_t *replica)
         int32_t cost;
 
         if (number++ % ZK_REPLICA_FETCH_MAX == 0)
-            fetch_next(replica);
+            zk_replica_fetch_commits(replica);
         cost = deliver_next(replica);
         if (cost == 0)
             return true;

@@ -1,16 +1,20 @@
-/* fetch.c -- fetches the memory of znodes that the next requests or log records name, for many of them at once.
+/* fetch.c -- fetches the memory that the next requests or log records need, for many of them at once.
  *
- * It changes nothing but time: in a tree of millions, a request mostly waits for the memory of its znode. */
+ * It changes nothing but time.  In a tree of millions, a request mostly waits for the memory of its znode; among
+ * hundreds of clients with one request each, for that of its client too. */
 #include "base/compiler.h"
 #include "replica/clients.h"
+#include "replica/outstanding_txns.h"
 #include "replica/replica_internal.h"
+#include "replica/reply_order.h"
 #include "tree/path.h"
 #include "wire/frame.h"
 #include "wire/opcode.h"
 
 enum {
     PATHS_MAX = 2 * ZK_REPLICA_FETCH_MAX /* a creation needs its parent too */,
-    TXN_TYPE_AT = 28
+    TXN_TYPE_AT = 28,
+    TXN_FETCHED_BYTES = 256 /* a txn with short data */
 };
 
 typedef struct paths {
@@ -107,17 +111,52 @@ void zk_replica_fetch_requests(const zk_replica_t *replica, const uint64_t *hand
     fetch_sessions(clients, found);
 }
 
-void zk_replica_fetch_txns(const zk_replica_t *replica, const zk_str_t *payloads, size_t count)
+static void fetch_znodes_of(const zk_replica_t *replica, const zk_str_t *payloads, size_t count)
 {
-    paths_t paths = {.count = 0};
-    size_t i;
+    paths_t paths;
 
     ZK_ASSERT(count <= ZK_REPLICA_FETCH_MAX);
-    if (!zk_tree_is_large(replica->tree))
-        return;
-    for (i = 0; i < count; i++)
+    paths.count = 0;
+    for (size_t i = 0; i < count; i++)
         if (zk_str_size(payloads[i]) > TXN_TYPE_AT)
             add_operation(&paths, zk_reader(payloads[i].data + TXN_TYPE_AT,
                                             zk_str_size(payloads[i]) - TXN_TYPE_AT));
     zk_tree_fetch(replica->tree, paths.list, paths.count);
+}
+
+void zk_replica_fetch_txns(const zk_replica_t *replica, const zk_str_t *payloads, size_t count)
+{
+    if (zk_tree_is_large(replica->tree))
+        fetch_znodes_of(replica, payloads, count);
+}
+
+/* Are the next txns the writes of many clients, with one each? */
+static bool are_of_many(const zk_outstanding_txns_t *txns)
+{
+    return zk_outstanding_txns_count(txns) > 2 &&
+           zk_outstanding_txns_at(txns, 0)->session_id != zk_outstanding_txns_at(txns, 1)->session_id &&
+           zk_outstanding_txns_at(txns, 1)->session_id != zk_outstanding_txns_at(txns, 2)->session_id;
+}
+
+void zk_replica_fetch_commits(const zk_replica_t *replica)
+{
+    const zk_request_t *requests[ZK_REPLICA_FETCH_MAX];
+    zk_str_t payloads[ZK_REPLICA_FETCH_MAX];
+    size_t count, own = 0;
+
+    if (!zk_tree_is_large(replica->tree) && !are_of_many(replica->outstanding_txns))
+        return;
+    count = zk_zab_next_payloads(replica->zab, payloads, ZK_REPLICA_FETCH_MAX);
+    for (size_t i = 0; i < count; i++) {
+        zk_prefetch_all(payloads[i].data, TXN_FETCHED_BYTES);
+        if (i < zk_outstanding_txns_count(replica->outstanding_txns) &&
+            (requests[own] = zk_outstanding_txns_at(replica->outstanding_txns, i)->request) != NULL)
+            zk_prefetch_all(requests[own++], sizeof(zk_request_t));
+    }
+    for (size_t i = 0; i < own; i++) {
+        zk_prefetch(requests[i]->identities);
+        if (requests[i]->client != NULL)
+            zk_prefetch_all(requests[i]->client, sizeof(zk_replica_client_t));
+    }
+    fetch_znodes_of(replica, payloads, count);
 }

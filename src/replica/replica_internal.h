@@ -126,6 +126,10 @@ static inline void zk_replica_count_usage(const zk_replica_t *replica, zk_usage_
         replica->meter(replica->meter_baton, usage, path, bytes);
 }
 
+/* Fetch the memory that the next ZK_REPLICA_FETCH_MAX deliveries need: it may have left the processor's caches since
+ * their txns were prepared. */
+void zk_replica_fetch_commits(const zk_replica_t *replica);
+
 /* Everything accepted before the shutdown is durable and answered: report that, once. */
 void zk_replica_report_drained(zk_replica_t *replica);
 
