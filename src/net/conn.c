@@ -55,7 +55,7 @@ static apr_status_t open_stream(zk_net_t *net, zk_conn_t *conn, apr_socket_t *ac
     rv = zk_stream_open(&conn->stream, socket, layer, NULL);
     if (rv != APR_SUCCESS)
         return rv;
-    conn->is_relayed = zk_relay_of(&conn->stream) != NULL;
+    conn->is_relayed = conn->passes_on = zk_relay_of(&conn->stream) != NULL;
     conn->poll.p = net->pool;
     conn->poll.desc_type = APR_POLL_SOCKET;
     conn->poll.desc.s = socket;
@@ -198,12 +198,18 @@ static bool is_over(const zk_net_t *net, conn_turn_t *turn)
     return turn->frames >= ZK_NET_TURN_FRAMES_MAX || plat_monotonic_ns() - turn->begun_ns >= ZK_NET_TURN_NS;
 }
 
-/* INPUT has more than one frame: only such a TURN can become too long, and only then it pays to fetch memory ahead. */
-static void look_ahead(const zk_net_t *net, conn_turn_t *turn, uint64_t client, zk_str_t input)
+/* INPUT is next in TURN, with a first frame of FRAME_BYTES.  Only if more follows can the turn become too long, and does
+ * it pay to collect its answers and to fetch memory ahead. */
+static void look_ahead(const zk_net_t *net, zk_conn_t *conn, conn_turn_t *turn, zk_str_t input, size_t frame_bytes)
 {
+    bool has_more = zk_str_size(input) > frame_bytes;
+    uint64_t client = zk_conn_number(conn);
+
     if (turn->frames == 1)
+        conn->passes_on = conn->is_relayed && !has_more;
+    if (turn->frames == 1 && has_more)
         turn->begun_ns = plat_monotonic_ns();
-    if (net->handlers.ahead != NULL)
+    if (has_more && net->handlers.ahead != NULL)
         net->handlers.ahead(net->handlers.baton, &client, &input, 1);
 }
 
@@ -234,8 +240,8 @@ static size_t deliver(zk_net_t *net, zk_conn_t *conn, uint8_t *data, size_t size
             refuse_frame(net, conn, frame.length);
             return size;
         }
-        if (turn.frames++ % ZK_NET_AHEAD_FRAMES == 0 && used + frame.bytes < size)
-            look_ahead(net, &turn, client, zk_str_n((const char *)data + used, size - used));
+        if (turn.frames++ % ZK_NET_AHEAD_FRAMES == 0)
+            look_ahead(net, conn, &turn, zk_str_n((const char *)data + used, size - used), frame.bytes);
         used += frame.bytes;
         net->handled_bytes += ZK_NET_FRAME_COST;
         net->frames++;

@@ -135,6 +135,7 @@ typedef struct zk_conn {
     uint16_t port;
     bool registered : 1;             /* in the pollset, with poll.reqevents */
     bool is_relayed : 1;             /* its stream, while open, is served by a thread */
+    bool passes_on : 1;              /* and its last turn had one request: its output is not collected */
     bool checked : 1;                /* the first four bytes are known to be a length */
     bool has_long_xids : 1;          /* its frames are translated: wire/long_xids.h */
     bool word : 1;                   /* a four-letter word was answered: further input is ignored */

@@ -1,7 +1,8 @@
 /* output.c -- collects answers and events in a connection's buffer and writes them once per pass.
  *
- * A stream that a thread serves is a buffer itself, and gets its output at once, unless that is to be gathered for several
- * passes.  The pollset watches for writing only after a write was cut short.  Above a limit nothing more is
+ * A stream that a thread serves is a buffer itself: a client with one request at a time needs no other.
+ *
+ * The pollset watches for writing only after a write was cut short.  Above a limit nothing more is
  * read from a peer that does not read its answers.  Output that is still added, events and the
  * answers to writes under way, has a higher limit, above which the connection is closed. */
 #include "net/net_internal.h"
@@ -42,7 +43,7 @@ static bool is_clear(const zk_conn_t *conn)
 /* Is it also the cheapest way for the output, however small? */
 static bool passes_on(const zk_conn_t *conn)
 {
-    return conn->is_relayed && !conn->heavy && is_clear(conn);
+    return conn->passes_on && is_clear(conn);
 }
 
 static uint32_t least(size_t size, uint32_t limit)

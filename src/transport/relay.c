@@ -8,18 +8,13 @@
 
 /* ---- orders ---- */
 
-zk_relay_batch_t *zk_relay_orders_for(const zk_relayed_t *conn)
+zk_relay_item_t *zk_relay_order(zk_relayed_t *conn, zk_relay_what_t what, size_t size)
 {
     zk_relay_thread_t *thread = conn->user.thread;
 
     if (thread->unsent_orders == NULL)
         thread->unsent_orders = zk_relay_batch_get(&thread->relay->spares);
-    return thread->unsent_orders;
-}
-
-zk_relay_item_t *zk_relay_order(zk_relayed_t *conn, zk_relay_what_t what, size_t size)
-{
-    return zk_relay_batch_add(zk_relay_orders_for(conn), conn, what, size);
+    return zk_relay_batch_add(thread->unsent_orders, conn, what, size);
 }
 
 /* Count SIZE bytes of CONN as accepted by its socket. */

@@ -53,22 +53,8 @@ zk_relay_item_t *zk_relay_batch_add(zk_relay_batch_t *batch, zk_relayed_t *conn,
 {
     zk_relay_item_t *item = (void *)zk_buffer_extend(&batch->items, sizeof(*item) + aligned(size));
 
-    batch->last = (size_t)((uint8_t *)item - batch->items.data);
     *item = (zk_relay_item_t){.conn = conn, .what = what, .size = (uint32_t)size};
     return item;
-}
-
-uint8_t *zk_relay_batch_send(zk_relay_batch_t *batch, zk_relayed_t *conn, size_t size)
-{
-    zk_relay_item_t *last = batch->items.length > batch->last ? (void *)(batch->items.data + batch->last) : NULL;
-    size_t before;
-
-    if (last == NULL || last->conn != conn || last->what != ZK_ORDER_SEND)
-        return zk_relay_item_bytes(zk_relay_batch_add(batch, conn, ZK_ORDER_SEND, size));
-    before = last->size;
-    last->size += (uint32_t)size;
-    (void)zk_buffer_extend(&batch->items, aligned(before + size) - aligned(before));
-    return batch->items.data + batch->last + sizeof(*last) + before;
 }
 
 void zk_relay_batch_cut(zk_relay_batch_t *batch, zk_relay_item_t *item, size_t size)

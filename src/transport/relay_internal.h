@@ -88,7 +88,6 @@ typedef struct zk_relay_slice {
 
 typedef struct zk_relay_batch {
     zk_buffer_t items;
-    size_t last;                 /* where the item begins that was added last */
     struct zk_relay_batch *next; /* of the spare ones */
 } zk_relay_batch_t;
 
@@ -215,8 +214,6 @@ void zk_relay_spares_free(zk_relay_spares_t *spares);
 /* Append an item with room for SIZE bytes, and return it. */
 zk_relay_item_t *zk_relay_batch_add(zk_relay_batch_t *batch, zk_relayed_t *conn,
                                     zk_relay_what_t what, size_t size);
-/* Room for SIZE more bytes to send to CONN, in the last item if that is such an order, else in a new one. */
-uint8_t *zk_relay_batch_send(zk_relay_batch_t *batch, zk_relayed_t *conn, size_t size);
 /* Shorten ITEM, the last of BATCH, to SIZE bytes; remove it if that is 0. */
 void zk_relay_batch_cut(zk_relay_batch_t *batch, zk_relay_item_t *item, size_t size);
 /* Take the first item out of BATCH; valid until BATCH is changed.  NULL: there is none. */
@@ -235,8 +232,7 @@ static inline uint8_t *zk_relay_item_bytes(zk_relay_item_t *item)
 
 /* ---- relay.c ---- */
 
-/* The batch of orders for the thread of CONN; add one with room for SIZE bytes. */
-zk_relay_batch_t *zk_relay_orders_for(const zk_relayed_t *conn);
+/* Add an order for the thread of CONN with room for SIZE bytes. */
 zk_relay_item_t *zk_relay_order(zk_relayed_t *conn, zk_relay_what_t what, size_t size);
 /* Look at CONN again in the next pass. */
 void zk_relay_list(zk_relayed_t *conn);

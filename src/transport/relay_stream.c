@@ -196,7 +196,7 @@ static apr_status_t send_bytes(zk_stream_t *stream, const void *bytes, size_t *s
 
     if (rv != APR_SUCCESS)
         return rv;
-    memcpy(zk_relay_batch_send(zk_relay_orders_for(conn), conn, *size), bytes, *size);
+    memcpy(zk_relay_item_bytes(zk_relay_order(conn, ZK_ORDER_SEND, *size)), bytes, *size);
     if (conn->user.is_full)
         zk_relay_order(conn, ZK_ORDER_TELL_ROOM, 0);
     return APR_SUCCESS;
