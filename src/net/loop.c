@@ -274,7 +274,7 @@ static void look_ahead(zk_net_t *net)
     for (size_t i = 0; i < count; i++) {
         const zk_conn_t *conn = data[i];
 
-        if (*(const zk_net_kind_t *)data[i] != ZK_NET_KIND_CONN || zk_buffer_size(&conn->in) > 0)
+        if (*(const zk_net_kind_t *)data[i] != ZK_NET_KIND_CONN || !conn->passes_on || zk_buffer_size(&conn->in) > 0)
             continue;
         zk_prefetch(&net->slots[conn->slot]);
         clients[ready] = zk_conn_number(conn);
