@@ -5,6 +5,8 @@ import gzip
 import select
 import socket
 
+import pytest
+
 from budget.limited import LARGE, assert_alive, assert_same_tree, changes, limit, three
 from harness import cleanup, web, wire as w
 from harness.client import Client
@@ -12,6 +14,8 @@ from harness.server import SUPER_AUTH, Server
 from harness.waiting import PATIENCE
 
 WRITES = 300  # of LARGE: more than the memory of a server
+UNREAD = 6  # answers of a megabyte: more than sockets hold
+RELIEF = 'that did not read their answers'
 
 
 def roles(ensemble):
@@ -90,6 +94,54 @@ def test_many_ask_for_changes_at_once_and_read_nothing(ours):
     client.send(changes(zxid))  # they are answered in turn
     client.frame()
     server.assert_alive()
+
+
+def ask_and_read_nothing(server, op):
+    """A new client whose first answer about /a is on its way."""
+    client = Client(server)
+    client.send(w.request(1, op, w.path_watch('/a')) * UNREAD)
+    assert select.select([client], [], [], PATIENCE)[0]
+    return client
+
+
+def with_a_megabyte_of_data_and_of_names(server):
+    """Returns a client that has made /a so, and has listed it."""
+    client = Client(limit(server, 128).start())
+    client.create('/a', LARGE * 2)
+    client.do_all(w.CREATE, (w.create('/a/%01000d' % number) for number in range(1000)))
+    client.children('/a')
+    return client
+
+
+@pytest.mark.parametrize('threads', [0, 1])
+@pytest.mark.parametrize('op', [w.GET_CHILDREN, w.GET_DATA], ids=['list', 'value'])
+def test_many_who_do_not_read_the_same_answer_stay_connected(ours, op, threads):
+    server = Server(ours, {'ioThreads': threads})
+    client = with_a_megabyte_of_data_and_of_names(server)
+    client.send(w.request(1, op, w.path_watch('/a')))
+    body = client.frame()[16:]
+    for reader in [ask_and_read_nothing(server, op) for _ in range(50)]:
+        assert all((reader.frame() or b'')[16:] == body for _ in range(UNREAD))
+    assert RELIEF not in server.assert_alive().log()
+
+
+def test_as_many_who_do_not_read_copies_of_a_list_are_disconnected(ours):
+    server = Server(ours, {'maxGetChildrenResponseCacheSize': 0})
+    client = with_a_megabyte_of_data_and_of_names(server)
+    for _ in range(50):
+        ask_and_read_nothing(server, w.GET_CHILDREN)
+    server.wait_for_log(RELIEF)
+    assert len(client.children('/a')) == 1000
+
+
+@pytest.mark.parametrize('threads', [0, 1])
+def test_former_values_that_only_unread_answers_hold_count_for_their_connections(ours, threads):
+    server = Server(ours, {'ioThreads': threads, 'forceSync': 'no'})
+    client = with_a_megabyte_of_data_and_of_names(server)
+    for _ in range(140):  # more than the memory of the server
+        ask_and_read_nothing(server, w.GET_DATA)
+        client.set('/a', LARGE * 2)
+    server.assert_alive().wait_for_log(RELIEF)
 
 
 def test_a_full_tree_does_not_grow_and_can_be_made_smaller(ours):

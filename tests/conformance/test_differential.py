@@ -159,3 +159,73 @@ def test_replies_events_and_trees_equal_those_of_java(ours, java, seed):
 @pytest.mark.parametrize('seed', [1, 2, 3])
 def test_other_builds_answer_as_java_does(build, ours, java, seed):
     assert_same_replies(ours, java, seed, 500 if build.is_windows else 2000)
+
+
+# ---- lists that are kept, and values that are sent without a copy
+
+PARENTS = {'/few': (15, 10), '/copied': (40, 10), '/one-part': (60, 100), '/parts': (150, 400)}  # children, name bytes
+VALUE_BYTES = (100, 8191, 8192, 8192, 70000, 70000)
+
+
+def operation(op, body, text):
+    return schedule.Op(op, body, '%s %s' % (w.NAMES[op], text), False, False, False, (), None)
+
+
+class Family:
+    """Makes the operations on one parent."""
+
+    def __init__(self, rng, path, name_bytes):
+        self.rng, self.path, self.name_bytes = rng, path, name_bytes
+        self.children = []  # the persistent ones
+
+    def create(self, flags=w.PERSISTENT):
+        path = '%s/%s' % (self.path, ('%x' % self.rng.getrandbits(40)).rjust(self.name_bytes, 'n'))
+        self.children += [path] * (flags == w.PERSISTENT)
+        return w.CREATE, w.create(path, flags=flags)
+
+    def delete(self):
+        return w.DELETE, w.path_version(self.children.pop(self.rng.randrange(len(self.children))))
+
+    def overwrite(self):
+        return w.SET_DATA, w.set_data(self.path, self.rng.randbytes(self.rng.choice(VALUE_BYTES)))
+
+    def writes(self):
+        """The last multi fails."""
+        return [operation(*write, self.path) for write in (
+            self.create(), self.delete(), self.create(w.EPHEMERAL_SEQUENTIAL), self.overwrite(),
+            (w.MULTI, w.multi([self.create(), self.delete(), self.overwrite(), self.delete(), self.create()])),
+            (w.MULTI, w.multi([self.create(w.EPHEMERAL), self.overwrite(), (w.CHECK, w.path_version('/none'))])))]
+
+    def reads(self):
+        both = w.multi((op, w.path_watch(self.path)) for op in (w.GET_CHILDREN, w.GET_DATA))
+        return [operation(w.MULTI_READ, both, self.path),
+                *(operation(op, w.path_watch(self.path, self.rng.random() < 0.5), self.path)
+                  for op in (w.GET_CHILDREN, w.GET_CHILDREN2, w.GET_DATA))]
+
+    def allow(self, permissions):
+        return operation(w.SET_ACL, w.set_acl(self.path, [(permissions, 'world', 'anyone')]), self.path)
+
+
+@pytest.mark.builds('native', 'address', 'thread')
+@pytest.mark.together
+def test_lists_and_large_values_that_are_read_again_and_again_equal_those_of_java(ours, java):
+    run = Run((java, ours), 1)
+    for number in range(SESSIONS):
+        run.open(number)
+    for path, (count, name_bytes) in PARENTS.items():
+        family = Family(run.rng, path, name_bytes)
+        run.exchange(0, [operation(w.CREATE, w.create(path), path),
+                         operation(w.MULTI, w.multi(family.create() for _ in range(count)), path)])
+        for _ in range(options.size(3, 100)):
+            writer, reader = run.rng.sample(range(SESSIONS), 2)
+            for write in family.writes():
+                run.exchange(reader, family.reads())
+                run.exchange(writer, [write, *family.reads()])
+            run.exchange(writer, [family.allow(w.ALL ^ w.READ)])
+            run.exchange(reader, family.reads())
+            run.exchange(writer, [family.allow(w.ALL)])
+            run.close_session(writer)
+            run.exchange(reader, family.reads())
+    assert trees.differences(*(side.normal_tree() for side in run.sides)) == []
+    figures = run.sides[1].server.mntr()
+    assert int(figures['response_packet_get_children_cache_hits']) > 400

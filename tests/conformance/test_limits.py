@@ -25,11 +25,14 @@ def server(ours):
     return Server(ours, {'forceSync': 'no'}, prefix=limited_to(500)).start()
 
 
-def test_answers_that_many_clients_do_not_read_leave_the_server_serving(server, client):
+@pytest.mark.parametrize('op, body', [(w.GET_DATA, w.path_watch('/large')),
+                                      (w.MULTI_READ, w.multi([(w.GET_DATA, w.path_watch('/large'))]))],
+                         ids=['shared', 'copied'])
+def test_answers_that_many_clients_do_not_read_leave_the_server_serving(server, client, op, body):
     data = b'x' * 1000000
     client.create('/large', data)
     for silent in [Client(server) for _ in range(100)]:
-        silent.send(b''.join(w.request(xid, w.GET_DATA, w.path_watch('/large')) for xid in range(1, 21)))
+        silent.send(b''.join(w.request(xid, op, body) for xid in range(1, 21)))
     assert all(client.get('/large') == data for _ in range(20))
     assert_serving(server)
 

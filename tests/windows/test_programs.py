@@ -54,6 +54,17 @@ def test_a_client_creates_reads_and_watches(start, port):
     assert len(wait_for(lambda: fired, 'the watch')) == 1
 
 
+def test_long_lists_and_large_values_arrive_whole_at_a_client_that_reads_late(start, port):
+    """They are written in pieces, by a call that other answers do not use."""
+    start()
+    client, data, names = Client(port), bytes(range(251)) * 2000, tuple('%0500d' % i for i in range(100))
+    client.create('/a', data)
+    client.do_all(w.CREATE, (w.create('/a/' + name) for name in names))
+    client.send((w.request(1, w.GET_CHILDREN2, w.path_watch('/a')) + w.request(2, w.GET_DATA, w.path_watch('/a'))) * 12)
+    assert all((client.reply(w.GET_CHILDREN2).body[0], client.reply(w.GET_DATA).body[0]) == (names, data)
+               for _ in range(12))
+
+
 def test_a_second_server_is_refused_the_port_and_the_directory(start, build, port, data):
     start()
     assert wine.run(build.server, port, windows_path(data.parent / 'other'), code=None).returncode != 0
