@@ -146,7 +146,7 @@ def test_a_restore_replaces_a_kept_list(ours):
 
 @pytest.mark.together
 def test_a_follower_keeps_lists_before_and_after_a_snapshot_from_its_leader(ours):
-    ensemble = Ensemble([ours] * 3, cfg={**QUICK, 'commitLogCount': 5, 'snapshotSizeFactor': -1}).start()
+    ensemble = Ensemble([ours] * 3, cfg={**QUICK, 'forceSnapshotSync': 'true'}).start()
     leader, follower = ensemble.leader(), ensemble.followers()[0]
     others = [member.sid for member in ensemble if member is not follower]
     parent = Parent(Client(leader))
