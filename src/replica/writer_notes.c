@@ -29,6 +29,13 @@ zk_buffer_t *zk_writer_notes_unsaved(zk_replica_t *replica)
     return replica->writer_notes != NULL ? &replica->writer_notes->unsaved : NULL;
 }
 
+void zk_writer_notes_move(zk_replica_t *to, zk_replica_t *from)
+{
+    ZK_ASSERT(to->writer_notes == NULL);
+    to->writer_notes = from->writer_notes;
+    from->writer_notes = NULL;
+}
+
 void zk_writer_notes_destroy(zk_replica_t *replica)
 {
     if (replica->writer_notes == NULL)

@@ -14,6 +14,9 @@ void zk_writer_notes_start(zk_replica_t *replica, zk_str_t lines);
 /* The lines of the notes that are not saved yet; the caller empties it.  NULL: no notes are taken. */
 zk_buffer_t *zk_writer_notes_unsaved(zk_replica_t *replica);
 
+/* TO replaces FROM, and goes on with its notes; zk_writer_notes_unsaved stays the same buffer. */
+void zk_writer_notes_move(zk_replica_t *to, zk_replica_t *from);
+
 /* ---- for the replica ---- */
 
 void zk_writer_notes_destroy(zk_replica_t *replica);

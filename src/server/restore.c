@@ -31,6 +31,7 @@
 #include "base/json.h"
 #include "audit/event.h"
 #include "base/log.h"
+#include "replica/writer_notes.h"
 #include "server/backup.h"
 #include "server/server_internal.h"
 
@@ -187,6 +188,7 @@ bool zk_restore_installed(zk_server_t *server, const zk_disk_report_t *report)
     }
     server->replica = restore->replica;
     restore->replica = former;
+    zk_writer_notes_move(server->replica, former);
     zk_source_use_replica(server->source, server->replica);
     zk_replica_start(server->replica, server->wall_ms, server->mono_ms);
     zk_source_set_serving(server->source, true);
