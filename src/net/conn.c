@@ -198,8 +198,8 @@ static bool is_over(const zk_net_t *net, conn_turn_t *turn)
     return turn->frames >= ZK_NET_TURN_FRAMES_MAX || plat_monotonic_ns() - turn->begun_ns >= ZK_NET_TURN_NS;
 }
 
-/* INPUT is next in TURN, with a first frame of FRAME_BYTES.  Only if more follows can the turn become too long, and does
- * it pay to collect its answers and to fetch memory ahead. */
+/* INPUT is next in TURN, with a first frame of FRAME_BYTES.  Only if more follows can the turn become too long, and
+ * does it pay to collect its answers and to fetch memory ahead. */
 static void look_ahead(const zk_net_t *net, zk_conn_t *conn, conn_turn_t *turn, zk_str_t input, size_t frame_bytes)
 {
     bool has_more = zk_str_size(input) > frame_bytes;
@@ -353,7 +353,7 @@ void zk_conn_event(zk_net_t *net, zk_conn_t *conn, apr_int16_t events)
         on_readable(net, conn);
     else if ((events & broken) != 0 && conn->state != ZK_CONN_BROKEN)
         zk_conn_drop(net, conn, ZK_NET_GONE_PEER);
-    if (conn->stream.layer != NULL && !conn->is_relayed && conn->registered) /* it may have to wait for other events now */
+    if (conn->stream.layer != NULL && !conn->is_relayed && conn->registered) /* it may wait for other events now */
         zk_conn_set_interest(net, conn, 0, 0);
 }
 

@@ -256,8 +256,8 @@ static const zk_blobs_t *find_kept(const zk_read_t *read, const zk_znode_t *znod
     return kept;
 }
 
-/* Append the children that pass FILTER, which KEPT has unless it is NULL; their number goes to *COUNT.  The caller takes
- * them back after an error: -5 if the list is too long for the reply that began at MARK. */
+/* Append the children that pass FILTER, which KEPT has unless it is NULL; their number goes to *COUNT.  The caller
+ * takes them back after an error: -5 if the list is too long for the reply that began at MARK. */
 static zk_code_t put_children(const zk_read_t *read, size_t mark, const zk_znode_t *znode, uint8_t filter,
                               const zk_blobs_t *kept, int32_t *count)
 {

@@ -324,4 +324,5 @@ static const char *failure(const zk_stream_t *stream)
     return side->failure;
 }
 
-const zk_layer_t zk_tls_layer_functions = {begin, handshake, receive, send_records, end, close_side, proof, failure, NULL};
+const zk_layer_t zk_tls_layer_functions = {
+    begin, handshake, receive, send_records, end, close_side, proof, failure, NULL};
