@@ -205,5 +205,4 @@ static void close_side(zk_stream_t *stream)
     test_layer_open--;
 }
 
-const zk_layer_t test_layer = {begin, handshake,  receive, send_records,
-                               end,   close_side, NULL,    NULL};
+const zk_layer_t test_layer = {begin, handshake, receive, send_records, end, close_side, NULL, NULL, NULL};

@@ -21,13 +21,19 @@ static void on_opened(void *baton, uint64_t client, zk_str_t address, uint16_t p
     fixture.address[address.length] = '\0';
 }
 
-/* FRAMES begin with a length below 256. */
-static void on_ahead(void *baton, zk_str_t frames)
+/* INPUTS begin with a length below 256. */
+static void on_ahead(void *baton, const uint64_t *clients, const zk_str_t *inputs, size_t count)
 {
-    size_t size = (uint8_t)frames.data[3];
+    zk_str_t frames = inputs[0];
+    size_t size = frames.length >= 4 ? (uint8_t)frames.data[3] : 0;
 
     (void)baton;
+    CU_ASSERT_TRUE(count >= 1 && count <= ZK_NET_AHEAD_FRAMES);
     fixture.aheads++;
+    for (size_t i = 0; i < count && count > 1 && fixture.announced_count < FIXTURE_ANNOUNCED_MAX; i++) {
+        fixture.announced[fixture.announced_count] = clients[i];
+        fixture.announced_ends[fixture.announced_count++] = inputs[i].data[inputs[i].length - 1];
+    }
     if (size < sizeof(fixture.next) && zk_str_size(frames) >= 4 + size)
         memcpy(fixture.next, frames.data + 4, size);
 }

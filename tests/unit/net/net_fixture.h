@@ -15,6 +15,7 @@
 #include "lib/zk_test.h"
 
 #define FIXTURE_CLIENTS_MAX 4096
+#define FIXTURE_ANNOUNCED_MAX 64
 
 typedef struct net_fixture {
     zk_net_t *net;
@@ -39,6 +40,10 @@ typedef struct net_fixture {
     char next[32];     /* that one; empty: it has come */
     int words;         /* four-letter words that were answered */
     char argument[16];
+    /* clients that were announced together with others, and the last byte of each one's input */
+    uint64_t announced[FIXTURE_ANNOUNCED_MAX];
+    char announced_ends[FIXTURE_ANNOUNCED_MAX];
+    int announced_count;
 } net_fixture_t;
 
 extern net_fixture_t fixture;

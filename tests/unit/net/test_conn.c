@@ -426,13 +426,13 @@ static void frames_are_announced_before_they_are_delivered(void)
     int i;
 
     client = client_connect();
-    for (i = 0; i < 2 * ZK_NET_AHEAD_FRAMES + 1; i++) {
+    for (i = 0; i < 2 * ZK_NET_AHEAD_FRAMES + 2; i++) {
         zk_write_int(&frames, 3);
         zk_buffer_printf(&frames, "f%02d", i);
     }
     client_write(client, zk_buffer_bytes(&frames), zk_buffer_size(&frames));
     zk_buffer_free(&frames);
-    CU_ASSERT_TRUE(pump_until_frames(2 * ZK_NET_AHEAD_FRAMES + 1));
+    CU_ASSERT_TRUE(pump_until_frames(2 * ZK_NET_AHEAD_FRAMES + 2));
     CU_ASSERT_TRUE(fixture.aheads >= 3); /* more if they came in several parts */
     CU_ASSERT_EQUAL(fixture.foreseen, fixture.aheads);
 }

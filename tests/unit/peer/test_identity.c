@@ -72,8 +72,8 @@ static const char *tell_failure(const zk_stream_t *stream)
     return failure;
 }
 
-static const zk_layer_t labels = {begin,     handshake,    receive, send_bytes,
-                                  handshake, close_stream, proof,   tell_failure};
+static const zk_layer_t labels = {begin,        handshake, receive,      send_bytes, handshake,
+                                  close_stream, proof,     tell_failure, NULL};
 
 static void setup(void)
 {

@@ -504,6 +504,10 @@ static void carry_out(int number, zk_action_t *action)
                         ensemble_client_of(action->client)->gone);
         zk_buffer_append(&ensemble_client_of(action->client)->inbox, bytes, action->length);
         break;
+    case ZK_ACTION_SEND_BLOB:
+        CU_ASSERT_FALSE(ensemble_client_of(action->client)->closed || ensemble_client_of(action->client)->gone);
+        zk_buffer_append(&ensemble_client_of(action->client)->inbox, action->blob->bytes, action->blob->size);
+        break;
     case ZK_ACTION_CLOSE:
         ensemble_client_of(action->client)->closed = true;
         break;

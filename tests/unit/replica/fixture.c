@@ -16,6 +16,7 @@ struct client {
     uint64_t handle;
     bool used, closed, gone, paused;
     int32_t next_xid;
+    int blobs;
     int64_t session_id;
     const char *login_token;
     zk_buffer_t inbox;
@@ -87,6 +88,12 @@ static void carry_out(zk_action_t *action)
         CU_ASSERT_FALSE_FATAL(client->closed || client->gone);
         zk_buffer_append(&client->inbox, zk_buffer_bytes(&fixture.actions.bytes) + action->offset,
                          action->length);
+        break;
+    case ZK_ACTION_SEND_BLOB:
+        client = client_of(action->client);
+        CU_ASSERT_FALSE_FATAL(client->closed || client->gone);
+        zk_buffer_append(&client->inbox, action->blob->bytes, action->blob->size);
+        client->blobs++;
         break;
     case ZK_ACTION_SEND_LONG:
         CU_ASSERT_FALSE(client_of(action->client)->closed);
@@ -576,6 +583,14 @@ bool client_is_paused(const client_t *client)
 int64_t client_session(const client_t *client)
 {
     return client->session_id;
+}
+
+int client_take_blobs(client_t *client)
+{
+    int blobs = client->blobs;
+
+    client->blobs = 0;
+    return blobs;
 }
 
 uint32_t client_slot(const client_t *client)

@@ -83,6 +83,7 @@ void client_hang_up(client_t *client); /* the client disconnects */
 int64_t client_session(const client_t *client);
 uint32_t client_slot(const client_t *client);
 uint64_t client_handle(const client_t *client); /* as in events */
+int client_take_blobs(client_t *client);        /* how many were sent to it since the last call */
 /* The token of its last LOGIN, taken once; NULL: there was none. */
 const char *client_take_login_token(client_t *client);
 

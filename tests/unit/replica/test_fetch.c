@@ -63,6 +63,8 @@ static void requests_may_be_looked_at_whatever_their_bytes_are(void)
 {
     zk_buffer_t frames = ZK_BUFFER_INIT;
     uint64_t digest = zk_tree_digest(zk_replica_tree(fixture_replica()));
+    uint64_t handles[ZK_REPLICA_FETCH_MAX];
+    zk_str_t inputs[ZK_REPLICA_FETCH_MAX];
     size_t size;
 
     put_frames(&frames);
@@ -70,7 +72,12 @@ static void requests_may_be_looked_at_whatever_their_bytes_are(void)
         uint8_t *exact = zk_malloc(size); /* a sanitizer notices a read after its end */
 
         memcpy(exact, zk_buffer_bytes(&frames), size);
-        zk_replica_fetch_requests(fixture_replica(), zk_str_n((const char *)exact, size));
+        for (size_t i = 0; i < ZK_REPLICA_FETCH_MAX; i++) {
+            handles[i] = client_handle(client) + i * i * i; /* all but the first are unknown */
+            inputs[i] = zk_str_n((const char *)exact, size);
+        }
+        zk_replica_fetch_requests(fixture_replica(), handles, inputs, 1);
+        zk_replica_fetch_requests(fixture_replica(), handles, inputs, ZK_REPLICA_FETCH_MAX);
         zk_free(exact);
     }
     zk_buffer_free(&frames);

@@ -154,10 +154,12 @@ void zk_replica_step(zk_replica_t *replica, const zk_event_t *event, zk_actions_
     (void)actions;
 }
 
-void zk_replica_fetch_requests(const zk_replica_t *replica, zk_str_t frames)
+void zk_replica_fetch_requests(const zk_replica_t *replica, const uint64_t *clients, const zk_str_t *inputs,
+                               size_t count)
 {
     (void)replica;
-    zk_buffer_printf(&lines, "fetch for '%.*s'\n", (int)frames.length, frames.data);
+    for (size_t i = 0; i < count; i++)
+        zk_buffer_printf(&lines, "fetch for %" PRIu64 " '%.*s'\n", clients[i], (int)inputs[i].length, inputs[i].data);
 }
 
 int64_t zk_replica_session_of(const zk_replica_t *replica, uint32_t client_slot)
@@ -178,6 +180,12 @@ void zk_net_send(zk_net_t *net, uint64_t client, const void *bytes, size_t size)
 {
     zk_buffer_printf(&lines, "net_send %" PRIu64 " '%.*s'\n", client, (int)size,
                      (const char *)bytes);
+    (void)net;
+}
+
+void zk_net_send_blob(zk_net_t *net, uint64_t client, zk_blob_t *blob)
+{
+    zk_buffer_printf(&lines, "net_send_blob %" PRIu64 " '%.*s'\n", client, (int)blob->size, (const char *)blob->bytes);
     (void)net;
 }
 

@@ -12,13 +12,15 @@
 static void events_of_clients_are_passed_to_the_replica(void)
 {
     zk_net_handlers_t handlers = zk_server_client_handlers(&recorder.server);
+    const uint64_t clients[] = {5, 6};
+    const zk_str_t inputs[] = {zk_str("frame and more"), zk_str("other")};
 
     handlers.opened(handlers.baton, 5, zk_str("/10.0.0.1"), 99);
-    handlers.ahead(handlers.baton, zk_str("frame and more"));
+    handlers.ahead(handlers.baton, clients, inputs, 2);
     handlers.frame(handlers.baton, 5, zk_str("frame"));
     handlers.gone(handlers.baton, 5, ZK_NET_GONE_OURS);
     CU_ASSERT_STRING_EQUAL(recorder_take(), "event CLIENT_OPENED client 5 port 99 '/10.0.0.1'\n"
-                                            "fetch for 'frame and more'\n"
+                                            "fetch for 5 'frame and more'\nfetch for 6 'other'\n"
                                             "event CLIENT_FRAME client 5 'frame'\n"
                                             "login_forget 5\nevent CLIENT_GONE client 5\n");
 }

@@ -391,8 +391,8 @@ static const char *slow_failure(const zk_stream_t *stream)
     return "the certificate is from yesterday";
 }
 
-static const zk_layer_t slow_layer = {slow_begin, slow_end,   slow_receive, slow_send,
-                                      slow_end,   slow_close, slow_proof,   slow_failure};
+static const zk_layer_t slow_layer = {slow_begin, slow_end,   slow_receive, slow_send, slow_end,
+                                      slow_close, slow_proof, slow_failure, NULL};
 
 /* A heartbeat that comes during many handshakes waits for a few of them only. */
 static void a_storm_of_handshakes_does_not_hold_up_other_connections(void)
