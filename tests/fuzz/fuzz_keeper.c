@@ -62,6 +62,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                     .outstanding_max = 1000,
                                     .record_bytes_max = RECORD_BYTES,
                                     .read_step_cost = 2,
+                                    .kept_part_bytes = 16,
+                                    .limits.kept_bytes = 1200,
                                     .large_request_threshold = -1,
                                     .container_check_ms = 60000,
                                     .container_max_per_minute = 1,

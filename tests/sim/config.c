@@ -67,6 +67,18 @@ static void draw_handovers(sim_config_t *config, zk_random_t *random)
     config->fault_weights[SIM_FAULT_STOP] = PICK(random, 0, 1, 3, 8);
 }
 
+/* From numbers of their own, so that the other parameters of a seed do not depend on these. */
+static void draw_kept_lists(sim_config_t *config, uint64_t seed)
+{
+    zk_random_t random;
+
+    zk_random_seed(&random, ~seed);
+    if (sim_percent(&random, 50))
+        return;
+    config->kept_bytes = PICK(&random, 500, 1200, 1 << 20, 1 << 20); /* in the first two not every list finds room */
+    config->kept_part_bytes = PICK(&random, 16, 24, 40, 64);
+}
+
 /* At most some thousand requests: more seeds find more faults than longer runs. */
 static void limit_requests(sim_config_t *config)
 {
@@ -141,6 +153,7 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
     config->apply_step_cost = PICK(&random, 0, 1, 1, 3);
     config->disk_bytes = PICK(&random, 0, 0, 300, 4000);
     config->write_bytes = PICK(&random, 0, 0, 1000, 5000);
+    draw_kept_lists(config, seed);
     if (config->in_ensemble) {
         config->checks_majority = true;
         config->fault_weights[SIM_FAULT_HUNG_DISK] = PICK(&random, 0, 1, 3, 8);

@@ -15,6 +15,7 @@ static const mutant_t mutants[] = {
     {"read_overtakes_write", "a read that does not wait for the writes before it", true, 40},
     {"missed_event_not_told", "a client that reconnects gets no event for a change it missed", true,
      40},
+    {"kept_list_keeps_deleted", "a deleted child that stays in the kept list of its parent", true, 40},
     {"ack_before_sync", "an ACK that is sent before the sync", false, 60},
     {"ackepoch_before_saved", "an accepted epoch that is not saved", false, 60},
     {"committed_by_leader_alone", "commits without a quorum", false, 60},

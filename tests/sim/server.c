@@ -428,6 +428,9 @@ static void carry_out_client(sim_t *sim, sim_server_t *server, const zk_action_t
         sim_conn_send(sim, conn, 1, SIM_MESSAGE_BYTES,
                       zk_blob_copy(server->actions.bytes.data + action->offset, action->length));
         break;
+    case ZK_ACTION_SEND_BLOB: /* held, so that a change of it on the way shows */
+        sim_conn_send(sim, conn, 1, SIM_MESSAGE_BYTES, zk_blob_hold(action->blob));
+        break;
     case ZK_ACTION_CLOSE:
         sim_at(sim, sim->now_us, close_later, server, server->life, conn->id);
         break;
@@ -444,6 +447,7 @@ static void carry_out(sim_t *sim, sim_server_t *server, zk_action_t *action)
 {
     switch (action->type) {
     case ZK_ACTION_SEND:
+    case ZK_ACTION_SEND_BLOB:
     case ZK_ACTION_CLOSE:
     case ZK_ACTION_PAUSE:
     case ZK_ACTION_RESUME:
@@ -589,6 +593,8 @@ static void make_options(sim_t *sim, sim_server_t *server, zk_replica_options_t 
     options->outstanding_max = 1000;
     options->limits.disk_bytes = sim->config.disk_bytes;
     options->limits.write_bytes = sim->config.write_bytes;
+    options->limits.kept_bytes = sim->config.kept_bytes;
+    options->kept_part_bytes = sim->config.kept_part_bytes;
     options->throttle_requests_max = sim->config.throttle_max;
     options->share_least = sim->config.share_least;
     options->rate_rules = &sim->config.rate;

@@ -61,6 +61,8 @@ typedef struct sim_config {
     int32_t snap_count, history_count_max;
     int64_t link_bytes_max;
     int64_t disk_bytes, write_bytes; /* see zk_replica_limits_t; 0: no limit */
+    int64_t kept_bytes;              /* the same; 0: no list of children is kept */
+    int kept_part_bytes;             /* see zk_tree_options_t */
     int32_t notification_max_ms, epoch_wait_max_ms;
     int32_t hold_ms;      /* holdClientsMs */
     int32_t throttle_max; /* requests that a server has in process; 0: no limit */
