@@ -77,7 +77,33 @@ static void a_layer_gets_a_thread_unless_that_is_forbidden(void)
     CU_ASSERT_PTR_NOT_NULL(layer_with(1, NULL));
 }
 
+static void clients_whose_requests_came_together_are_announced_together(void)
+{
+    enum { CLIENTS = ZK_NET_AHEAD_FRAMES + 4 };
+    apr_socket_t *clients[CLIENTS];
+    uint64_t numbers[CLIENTS];
+
+    fixture.options.io_threads = 1;
+    fixture.keep = false;
+    fixture_start();
+    for (int i = 0; i < CLIENTS; i++) {
+        clients[i] = client_connect();
+        CU_ASSERT_TRUE_FATAL(pump_until(&fixture.opened, i + 1));
+        numbers[i] = fixture.last_opened;
+    }
+    for (int round = 1; round <= 1000 && fixture.announced_count <= CLIENTS; round++) { /* the thread may part them */
+        for (int i = 0; i < CLIENTS; i++)
+            client_write(clients[i], (char[]){0, 0, 0, 1, (char)('a' + i)}, 5);
+        CU_ASSERT_TRUE_FATAL(pump_until_frames((int64_t)round * CLIENTS));
+    }
+    CU_ASSERT_TRUE(fixture.announced_count > 1);
+    for (int i = 0; i < fixture.announced_count; i++)
+        CU_ASSERT_EQUAL(fixture.announced[i], numbers[fixture.announced_ends[i] - 'a']);
+}
+
 static const zk_test_t tests[] = {
+    {"clients whose requests came together are announced together",
+     clients_whose_requests_came_together_are_announced_together},
     {"the end of a request is found in parts of any size",
      the_end_of_a_request_is_found_in_parts_of_any_size},
     {"the flag in a handshake for long xids belongs to its frame",

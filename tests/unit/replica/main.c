@@ -10,7 +10,7 @@ extern const zk_test_suite_t suite_backups, suite_changes, suite_held_frames, su
     suite_watches, suite_audit_requests, suite_throttle_connections, suite_throttle_queue,
     suite_long_reads, suite_hold;
 extern const zk_test_suite_t suite_maintenance, suite_maintenance_members, suite_shedding;
-extern const zk_test_suite_t suite_rate_limits, suite_shares;
+extern const zk_test_suite_t suite_rate_limits, suite_shared_replies, suite_shares;
 extern const zk_test_suite_t suite_surveys, suite_survey_du;
 extern const zk_test_suite_t suite_samples, suite_survey_top;
 
@@ -51,6 +51,7 @@ int main(int argc, const char *const *argv)
                                                     &suite_roles,
                                                     &suite_samples,
                                                     &suite_sessions,
+                                                    &suite_shared_replies,
                                                     &suite_shares,
                                                     &suite_snapshot_transfer,
                                                     &suite_snapshots,
