@@ -17,10 +17,11 @@ void zk_action_send_part(zk_replica_t *replica, zk_replica_client_t *client, siz
                          size_t length);
 void zk_action_count_packet(zk_replica_t *replica, zk_replica_client_t *client);
 
-/* Does what is sent to CLIENT leave in this step?  Only then may it be a blob. */
+/* Does what is sent to CLIENT leave in this step?  Only then may it be a blob.  Not for the console, whose connection
+ * takes a long reply only in one piece (net/inside.c). */
 static inline bool zk_action_may_share(const zk_replica_client_t *client)
 {
-    return client->held == NULL && client->long_read == NULL && !client->is_gone;
+    return client->held == NULL && client->long_read == NULL && !client->is_gone && client->origin != ZK_ORIGIN_CONSOLE;
 }
 
 /* Send BLOB as a part of a packet. */

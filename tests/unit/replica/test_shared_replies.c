@@ -219,7 +219,23 @@ static void shared_replies_do_not_overtake_a_long_read(void)
     check_large_data(client_answer(client, xids[2]));
 }
 
+/* Its connection takes a long answer only while nothing is unread, not even the head of that answer. */
+static void the_console_gets_each_reply_in_one_piece(void)
+{
+    zk_connect_response_t response;
+    client_t *console;
+
+    start(0, 0);
+    client_set(other, "/p", large_data(), -1);
+    console = client_open_from(ZK_ORIGIN_CONSOLE);
+    client_send_connect(console, 0, NULL, 10000, 0);
+    CU_ASSERT_TRUE_FATAL(client_next_response(console, &response));
+    check_large_data(client_answer(console, client_post_get(console, "/p", false)));
+    CU_ASSERT_EQUAL(client_take_blobs(console), 0);
+}
+
 static const zk_test_t tests[] = {
+    {"the console gets each reply in one piece", the_console_gets_each_reply_in_one_piece},
     {"replies are the same with and without kept lists", replies_are_the_same_with_and_without_kept_lists},
     {"rights are checked for each request", rights_are_checked_for_each_request},
     {"a watch is set for those who ask for it", a_watch_is_set_for_those_who_ask_for_it},
