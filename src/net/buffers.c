@@ -58,12 +58,6 @@ size_t zk_buffers_output_max(const zk_net_t *net)
     return max > 0 && max < ZK_NET_TIGHT_OUTPUT_MAX ? max : ZK_NET_TIGHT_OUTPUT_MAX;
 }
 
-ptrdiff_t zk_buffers_repeated(const zk_net_t *net)
-{
-    return (ptrdiff_t)net->account.waiting_bytes - (ptrdiff_t)net->account.held_bytes +
-           (net->relay != NULL ? zk_relay_repeated(net->relay) : 0);
-}
-
 size_t zk_net_buffers_bytes(const zk_net_t *net)
 {
     /* The two figures of the threads are not of one moment. */

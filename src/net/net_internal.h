@@ -291,8 +291,6 @@ void zk_conn_mark_ready(zk_net_t *net, zk_conn_t *conn);
 
 /* The buffers of CONN have changed: count their memory. */
 void zk_buffers_count(zk_net_t *net, zk_conn_t *conn);
-/* By so much all connections together hold less than the sum of what each one does, because they share blobs. */
-ptrdiff_t zk_buffers_repeated(const zk_net_t *net);
 /* Empty the output of CONN, and keep its memory as a spare. */
 void zk_buffers_give_output(zk_net_t *net, zk_conn_t *conn);
 /* Output that may wait for one connection before reading from it stops. */

@@ -24,10 +24,19 @@ static int by_weight(const void *a, const void *b)
     return first > second ? -1 : first < second ? 1 : 0;
 }
 
-static size_t held_by(const zk_conn_t *conn)
+/* The memory for each byte that waits in the threads; they tell only in sum how much of it is shared. */
+static double relayed_share(const zk_net_t *net)
 {
-    return conn->held_bytes + conn->out.blob_bytes +
-           (zk_conn_is_relayed(conn) ? zk_relay_held_of(&conn->stream) : 0);
+    double held = net->relay != NULL ? (double)zk_relay_held(net->relay) : 0;
+    double repeated = net->relay != NULL ? (double)zk_relay_repeated(net->relay) : 0;
+
+    return held > 0 && held > repeated ? (held - repeated) / held : 0;
+}
+
+static size_t held_by(const zk_net_t *net, const zk_conn_t *conn, double share)
+{
+    return conn->held_bytes + zk_outbox_share(&conn->out, &net->account) +
+           (zk_conn_is_relayed(conn) ? (size_t)((double)zk_relay_held_of(&conn->stream) * share) : 0);
 }
 
 /* List the connections that hold memory, the highest weight first; *COUNT receives their number, *HELD
@@ -35,12 +44,13 @@ static size_t held_by(const zk_conn_t *conn)
 static debtor_t *find_debtors(const zk_net_t *net, size_t *count, size_t *held)
 {
     debtor_t *debtors = zk_malloc(((size_t)net->slots_used + 1) * sizeof(*debtors));
+    double share = relayed_share(net);
 
     *count = 0;
     *held = 0;
     for (uint32_t i = 0; i < net->slots_used; i++) {
         const zk_conn_t *conn = net->slots[i];
-        size_t bytes = held_by(conn);
+        size_t bytes = held_by(net, conn, share);
 
         if (bytes == 0)
             continue;
@@ -58,9 +68,8 @@ static debtor_t *find_debtors(const zk_net_t *net, size_t *count, size_t *held)
 void zk_net_relieve(zk_net_t *net)
 {
     size_t limit = net->options.buffers_bytes_max;
-    size_t owed;
-    ptrdiff_t held;
-    double left;
+    size_t held;
+    size_t left;
     char worst[ZK_NET_ADDRESS_BYTES];
     size_t closed = 0;
     size_t count;
@@ -68,17 +77,16 @@ void zk_net_relieve(zk_net_t *net)
 
     if (limit == 0 || zk_net_buffers_bytes(net) <= limit)
         return;
-    debtors = find_debtors(net, &count, &owed);
-    held = (ptrdiff_t)owed - zk_buffers_repeated(net);
-    if (count == 0 || held <= (ptrdiff_t)limit) {
+    debtors = find_debtors(net, &count, &held);
+    if (held <= limit) {
         zk_free(debtors);
         return;
     }
     zk_net_address_print(&zk_conn_find(net, debtors[0].client)->address, worst);
-    left = (double)held;
-    for (size_t i = 0; i < count && left > (double)(limit / 4 * 3); i++) {
+    left = held;
+    for (size_t i = 0; i < count && left > limit / 4 * 3; i++) {
         zk_conn_abandon(net, zk_conn_find(net, debtors[i].client));
-        left -= (double)debtors[i].bytes * (double)held / (double)owed; /* others may have the same blobs */
+        left -= debtors[i].bytes;
         closed++;
     }
     zk_free(debtors);
@@ -86,5 +94,5 @@ void zk_net_relieve(zk_net_t *net)
     zk_warn(
         "Closed %zu connections, the first from /%s, that did not read their answers or did not "
         "finish their requests: the buffers of all connections held %zu MB, the limit is %zu MB",
-        closed, worst, (size_t)held >> 20, limit >> 20);
+        closed, worst, held >> 20, limit >> 20);
 }

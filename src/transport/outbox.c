@@ -47,6 +47,22 @@ size_t zk_outbox_memory(const zk_outbox_t *outbox)
     return outbox->copied.capacity + (outbox->blobs != NULL ? outbox->blobs->capacity * sizeof(waiting_blob_t) : 0);
 }
 
+size_t zk_outbox_share(const zk_outbox_t *outbox, const zk_outbox_account_t *account)
+{
+    const zk_outbox_blobs_t *blobs = outbox->blobs;
+    size_t bytes = 0;
+
+    if (blobs == NULL)
+        return 0;
+    for (size_t i = blobs->first; i < blobs->end; i++) {
+        const zk_blob_t *blob = blobs->items[i].blob;
+        size_t holders = (uintptr_t)zk_map64_get(&account->holders, (uintptr_t)blob);
+
+        bytes += (blob->size + holders - 1) / holders;
+    }
+    return bytes;
+}
+
 /* ---- the content ---- */
 
 static zk_outbox_blobs_t *with_room(zk_outbox_blobs_t *blobs)

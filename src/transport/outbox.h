@@ -32,6 +32,9 @@ static inline size_t zk_outbox_size(const zk_outbox_t *outbox)
 /* The memory of OUTBOX, without that of the blobs themselves. */
 size_t zk_outbox_memory(const zk_outbox_t *outbox);
 
+/* Its share of the memory of the blobs: those who have one divide it evenly. */
+size_t zk_outbox_share(const zk_outbox_t *outbox, const zk_outbox_account_t *account);
+
 /* Append SIZE bytes of BLOB, from FROM on; they are not 0.  The outbox takes over a reference. */
 void zk_outbox_add_blob(zk_outbox_t *outbox, zk_outbox_account_t *account, zk_blob_t *blob, size_t from, size_t size);
 

@@ -120,6 +120,37 @@ static void slow_readers_of_different_blobs_are_closed(void)
     CU_ASSERT_TRUE(zk_net_dropped(fixture.net) < CLIENTS);
 }
 
+/* Readers of the same blobs wait, when one more connection passes the limit alone, with bytes or a blob. */
+static void check_only_the_cause_is_closed(bool is_blob)
+{
+    zk_blob_t *own = zk_blob_create(2 * LIMIT);
+
+    memset(own->bytes, 0, own->size);
+    connect_clients(CLIENTS);
+    for (int i = 1; i < CLIENTS; i++)
+        answer(numbers[i]);
+    zk_test_clock_advance(20); /* so each of them outweighs it, if the blobs count whole for each */
+    pump(1);
+    if (is_blob)
+        zk_net_send_blob(fixture.net, numbers[0], own);
+    else
+        zk_net_send(fixture.net, numbers[0], own->bytes, own->size);
+    zk_blob_release(own);
+    CU_ASSERT_TRUE(pump_until(&fixture.gone, 1));
+    CU_ASSERT_EQUAL(zk_net_dropped(fixture.net), 1);
+    CU_ASSERT_EQUAL(fixture.last_gone, numbers[0]);
+}
+
+static void readers_of_the_same_blobs_are_not_closed_for_the_bytes_of_another(void)
+{
+    check_only_the_cause_is_closed(false);
+}
+
+static void readers_of_the_same_blobs_are_not_closed_for_the_blob_of_another(void)
+{
+    check_only_the_cause_is_closed(true);
+}
+
 static void blobs_are_sent_before_a_connection_is_closed(void)
 {
     connect_clients(1);
@@ -171,6 +202,10 @@ static void a_connection_without_a_socket_gets_a_copy(void)
 static const zk_test_t tests[] = {
     {"slow readers of the same blobs stay connected", slow_readers_of_the_same_blobs_stay_connected},
     {"slow readers of different blobs are closed", slow_readers_of_different_blobs_are_closed},
+    {"readers of the same blobs are not closed for the bytes of another",
+     readers_of_the_same_blobs_are_not_closed_for_the_bytes_of_another},
+    {"readers of the same blobs are not closed for the blob of another",
+     readers_of_the_same_blobs_are_not_closed_for_the_blob_of_another},
     {"blobs are sent before a connection is closed", blobs_are_sent_before_a_connection_is_closed},
     {"blobs arrive with long xids", blobs_arrive_with_long_xids},
     {"a connection without a socket gets a copy", a_connection_without_a_socket_gets_a_copy},
