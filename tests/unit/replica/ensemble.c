@@ -500,13 +500,10 @@ static void carry_out(int number, zk_action_t *action)
 
     switch (action->type) {
     case ZK_ACTION_SEND:
-        CU_ASSERT_FALSE(ensemble_client_of(action->client)->closed ||
-                        ensemble_client_of(action->client)->gone);
-        zk_buffer_append(&ensemble_client_of(action->client)->inbox, bytes, action->length);
-        break;
     case ZK_ACTION_SEND_BLOB:
         CU_ASSERT_FALSE(ensemble_client_of(action->client)->closed || ensemble_client_of(action->client)->gone);
-        zk_buffer_append(&ensemble_client_of(action->client)->inbox, action->blob->bytes, action->blob->size);
+        zk_buffer_append(&ensemble_client_of(action->client)->inbox, action->blob ? action->blob->bytes : bytes,
+                         action->blob ? action->blob->size : action->length);
         break;
     case ZK_ACTION_CLOSE:
         ensemble_client_of(action->client)->closed = true;

@@ -226,7 +226,8 @@ static void limits_of_requests_depend_on_the_memory(void)
     zk_limits_open(config);
     zk_settings_net(&net, config);
     zk_settings_replica(&replica, config);
-    CU_ASSERT_EQUAL(net.buffers_bytes_max, ((size_t)400 << 20) / 64 * 13);
+    CU_ASSERT_EQUAL(net.buffers_bytes_max, ((size_t)400 << 20) / 64 * 12);
+    CU_ASSERT_EQUAL(replica.limits.kept_bytes, (400 << 20) / 64);
     CU_ASSERT_TRUE(net.events_bytes_max <= net.buffers_bytes_max / 8);
     CU_ASSERT_TRUE((size_t)replica.limits.reply_bytes <= net.buffers_bytes_max / 3);
     CU_ASSERT_TRUE(replica.limits.in_process_bytes < replica.limits.refuse_bytes);
