@@ -348,8 +348,8 @@ static void a_reply_after_the_pass_is_sent_by_a_flush(void)
     apr_size_t length = 5;
 
     CU_ASSERT_TRUE(pump_until(&fixture.opened, 1));
-    zk_net_send(fixture.net, fixture.last_opened, "later", 5);
-    CU_ASSERT_EQUAL(zk_net_interest(fixture.net, fixture.last_opened), 3);
+    zk_net_send(fixture.net, fixture.last_opened, "later", 5); /* with threads it waits in their batch */
+    CU_ASSERT_EQUAL(zk_net_interest(fixture.net, fixture.last_opened), fixture.options.io_threads > 0 ? 1 : 3);
     zk_net_flush(fixture.net);
     CU_ASSERT_EQUAL(zk_net_interest(fixture.net, fixture.last_opened), 1);
     apr_socket_timeout_set(client, apr_time_from_msec(ZK_TEST_WAIT_MS));

@@ -170,6 +170,9 @@ int64_t zk_replica_session_of(const zk_replica_t *replica, uint32_t client_slot)
 
 void zk_actions_clear(zk_actions_t *actions)
 {
+    for (size_t i = 0; i < actions->count; i++)
+        if (actions->items[i].type == ZK_ACTION_SEND_BLOB)
+            zk_blob_release(actions->items[i].blob);
     actions->count = 0;
     zk_buffer_clear(&actions->bytes);
 }
