@@ -57,9 +57,9 @@ static int draw(int bound)
 
 static void apply(int32_t type, zk_txn_body_t body)
 {
-    zk_txn_decoded_t txn = {.header = {.client_id = 1, .cxid = 1, .zxid = ++zxid, .time = 1, .type = type},
-                            .body = body};
+    zk_txn_decoded_t txn = {.header = {.client_id = 1, .cxid = 1, .time = 1, .type = type}, .body = body};
 
+    txn.header.zxid = ++zxid;
     CU_ASSERT_EQUAL_FATAL(zk_tree_apply(tree, &txn, fixture_arena()), ZK_CODE_OK);
 }
 
