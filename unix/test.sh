@@ -81,10 +81,12 @@ step_build-windows() { STRICT=ON JOBS=$((cores + 1)) low win/cross/build.sh "$ou
 
 # The packages as they are shipped.  Of the static program the tests ask whether it links and runs, not how fast.
 step_build-packages() {
+    local server=zkserver
+    [ "$generator" != Ninja ] || server=bin/zkserver # there the name alone is that of the archive's program
     CMAKE_GENERATOR=$generator low installer/deb/build.sh "$out/packages" &&
         CMAKE_GENERATOR=$generator CFLAGS=-O0 low installer/archive/build.sh "$out/static" &&
         low installer/container/build.sh "$out"/static/paddock-*-linux-*.tar.gz "$out/image" &&
-        compile static zkserver
+        compile static "$server"
 }
 
 # Without optimisation, which takes a third of the time.
