@@ -11,11 +11,12 @@ from pathlib import Path
 
 import pytest
 
-from ensemble.steps import other_voters
+from ensemble.steps import other_voters, wait_until_logged
 from feed import changes
 from harness import web, wire as w
 from harness.client import Client
 from harness.data_files import logs, snapshots, zxid_of
+from harness.disk import Disk
 from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
@@ -170,13 +171,17 @@ def test_a_leader_has_a_log_truncated(three):
     client.send(w.request(1, w.SET_DATA, w.set_data('/a', b'undone')))
     wait_for(lambda: any(b'undone' in log.read_bytes() for log in logs(old)), 'the write in the log of the leader')
     three.kill_all()
+    disk = Disk(old)
     for group in (others, [old]):
         for member in group:
             member.launch()
         three.settle()
-    write(old, b'later')
-    assert follow(old, 0) in (3, GONE)
-    for history in (cli(old, 'history', '/a', code=None), tool(old, 'history', '/a', code=None)):
+    with disk.hangs():  # the other two servers commit the write
+        write(old, b'later')
+        assert follow(old, 0) in (3, GONE)
+        online = cli(old, 'history', '/a', code=None)
+    wait_until_logged(old, 'later')
+    for history in (online, tool(old, 'history', '/a', code=None)):
         assert 'later' in history and '"undone"' not in history
 
 
