@@ -10,6 +10,8 @@ from pathlib import Path
 
 from applications import fetching
 from applications.scene import MARKS, Scene
+import pytest
+
 from harness import cleanup, web
 from harness.client import Client
 from harness.ensemble import Ensemble
@@ -70,6 +72,7 @@ class Replica:
         return list(map(int, self.ask('SELECT n FROM numbers ORDER BY n').split()))
 
 
+@pytest.mark.no_retry('checks for lost writes')
 def test_no_session_is_lost_and_no_insert_fails(ours):
     scene = Scene(ours)
     replicas, inserted, halt = [Replica(server) for server in scene.staying], [], threading.Event()

@@ -24,6 +24,7 @@ def stop(ensemble, *sids):
         ensemble[sid].stop()
 
 
+@pytest.mark.no_retry('checks for lost writes')
 def test_a_server_with_all_data_does_not_serve_with_two_that_began_again(ensemble):
     create(ensemble[1], '/old-0')
     stop(ensemble, 1, 2, 3)
@@ -58,6 +59,7 @@ def damage(member):
 
 
 @pytest.mark.together
+@pytest.mark.no_retry('checks for lost writes')
 def test_two_servers_with_a_damaged_log_recover_from_the_third(ensemble):
     create(ensemble[1], *HUNDRED)
     for member in ensemble:
@@ -68,6 +70,7 @@ def test_two_servers_with_a_damaged_log_recover_from_the_third(ensemble):
     assert set(same_tree(ensemble.start())) >= set(HUNDRED)
 
 
+@pytest.mark.no_retry('checks for lost writes')
 def test_a_server_with_an_empty_disk_does_not_elect_one_that_missed_the_last_writes(ensemble):
     create(ensemble[1], '/before')
     stop(ensemble, 3)
@@ -107,6 +110,7 @@ def assert_3_replaces_nothing(ensemble):
 
 
 @pytest.mark.together
+@pytest.mark.no_retry('checks for lost writes')
 def test_members_that_were_restored_at_different_times_agree_and_the_last_replaces_nothing(build, ensemble):
     backup = back_up(build, ensemble)
     stop(ensemble, 1, 2)
@@ -116,6 +120,7 @@ def test_members_that_were_restored_at_different_times_agree_and_the_last_replac
     assert_3_replaces_nothing(ensemble)
 
 
+@pytest.mark.no_retry('checks for lost writes')
 def test_a_member_with_an_old_backup_joins_two_java_servers_and_replaces_nothing(build, ours, java):
     ensemble = steps.patient([java, java, ours]).start()
     backup = back_up(build, ensemble)

@@ -17,6 +17,7 @@ from harness.waiting import let_pass, wait_for
 
 @pytest.mark.java
 @pytest.mark.parametrize('words', ['ours-java-ours', 'java-ours-java'])
+@pytest.mark.no_retry('checks for lost writes')
 def test_one_server_grows_to_three_and_shrinks_to_another_one(ours, words):
     first, *added = steps.kinds_of(words, ours)
     ensemble = Reconfigurable([first], cfg={'standaloneEnabled': 'false'}).start()
@@ -34,6 +35,7 @@ def common_list(ensemble):
     return others == [first] * len(others) and without_version(first)
 
 
+@pytest.mark.no_retry('checks for lost writes')
 def test_the_old_list_or_the_new_is_in_force_after_a_leader_was_killed_during_a_change(ours, java):
     chance = random.Random(1)
     ensemble = Reconfigurable([ours, java, ours, ours, java]).start()

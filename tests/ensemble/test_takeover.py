@@ -7,6 +7,7 @@ from harness.client import Client
 from harness.trees import same_tree
 
 
+@pytest.mark.no_retry('checks for lost writes')
 def test_three_java_servers_are_replaced_under_load_and_put_back(ours, java):
     ensemble = steps.patient([java] * 3).start()
     load = steps.load_on(ensemble)

@@ -12,6 +12,8 @@ import re
 import sys
 import threading
 
+import pytest
+
 from harness import cleanup, options, processes, wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
@@ -157,6 +159,7 @@ def replay(changes):
     return versions
 
 
+@pytest.mark.no_retry('checks for lost writes')
 def test_every_change_comes_once_and_in_order_while_servers_and_consumers_are_killed(ours):
     ensemble = Ensemble([ours] * 3, cfg={'snapCount': CHANGES // 20, 'commitLogCount': '500', 'syncLimit': '120',
                                          'autopurge.purgeInterval': '1'}).start()

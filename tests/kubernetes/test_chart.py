@@ -93,6 +93,7 @@ def test_a_wrong_value_is_refused(cluster, value, reason):
 # ---- the pods
 
 
+@pytest.mark.no_retry('checks for lost writes')
 def test_scaling_and_a_rolling_update_lose_no_write_and_no_session(release):
     install(release, 1, '--wait')
     load, first = release.load(), release[0]
@@ -148,6 +149,7 @@ def test_other_pods_reach_probes_and_metrics_and_evictions_go_one_at_a_time(rele
     assert evict(2) == 429
 
 
+@pytest.mark.no_retry('checks for lost writes')
 def test_lost_pods_and_volumes_never_make_a_second_ensemble(release):
     install(release, 3)
     release[0].execute('zkcli', 'create', '/kept', 'value')

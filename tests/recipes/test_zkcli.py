@@ -70,6 +70,7 @@ def test_wrong_lines_and_programs_are_refused(build, server, client, path):
     run(*zkcli(build, gate.address, '-q', 'lock', path, '--', 'true'), code=3)
 
 
+@pytest.mark.no_retry('checks mutual exclusion')
 def test_it_waits_gives_up_and_shares_as_told(build, server, client, path):
     other = library(build, server.address)
     other('open', READ, path, 'other')
@@ -87,6 +88,7 @@ def test_it_waits_gives_up_and_shares_as_told(build, server, client, path):
     assert wait_for_exit(waiter) == 0
 
 
+@pytest.mark.no_retry('checks mutual exclusion')
 def test_a_waiter_whose_session_expires_queues_again(build, server, client, path):
     other = library(build, server.address)
     other('open', EXCLUSIVE, path, 'other')
@@ -110,6 +112,7 @@ def test_signals_are_passed_on(build, server, client, path, name):
     assert wait_for_exit(holder) == 9 and client.children(path) == []
 
 
+@pytest.mark.no_retry('checks mutual exclusion')
 def test_children_that_outlive_the_command_end_before_the_lock_is_free(build, server, path):
     number = '600.%d' % uuid.uuid4().int
     run(*zkcli(build, server.address, 'lock', path, '--', 'sh', '-c', 'sleep $0 & setsid sleep $0 &', number))
@@ -117,6 +120,7 @@ def test_children_that_outlive_the_command_end_before_the_lock_is_free(build, se
 
 
 @pytest.mark.parametrize('fault', ['killed', 'suspended', 'cut off', 'deleted'])
+@pytest.mark.no_retry('checks mutual exclusion')
 def test_the_command_is_stopped_with_its_children(build, server, client, path, folder, fault):
     """That this happens in time is the subject of test_contest.py."""
     gate, family = Gate(server), Family(folder)
@@ -134,6 +138,7 @@ def test_the_command_is_stopped_with_its_children(build, server, client, path, f
         assert wait_for_exit(holder) == LOST and path + ' is lost' in Path(holder.log_path).read_text()
 
 
+@pytest.mark.no_retry('checks mutual exclusion')
 def test_the_command_ends_if_its_guard_is_killed(build, server, path, folder):
     number = '600.%d' % uuid.uuid4().int
     script = Path(folder, 'script')
@@ -180,6 +185,7 @@ def test_a_command_reads_the_terminal_and_gives_it_back(build, server, path):
 
 
 @pytest.mark.long
+@pytest.mark.no_retry('checks mutual exclusion')
 def test_a_lock_is_kept_over_many_timeouts_and_a_dead_server(build):
     ensemble = Ensemble([build.server] * 3, cfg=USUAL_TIMES).start()  # a silent leader is replaced soon
     holder = spawn(*zkcli(build, ensemble.hosts(), 'lock', '/kept', '--', 'sh', '-c', 'echo ready; exec sleep 600',
@@ -209,6 +215,7 @@ def test_a_local_session_at_an_observer_takes_a_private_lock_over_tls(build, fol
 
 
 @pytest.mark.builds('windows')
+@pytest.mark.no_retry('checks mutual exclusion')
 def test_on_windows_a_job_ends_with_the_lock_and_with_zkcli(build, server, client, path):
     script = 'echo %PADDOCK_FENCING_TOKEN% & exit 7'
     done = wine.run(*zkcli(build, server.address, 'lock', path, '--', 'cmd', '/c', script), code=7)

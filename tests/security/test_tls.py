@@ -306,6 +306,7 @@ def test_status_and_probes_work_with_a_secure_port_only(only_secure, ours, autho
     verb('stop')
 
 
+@pytest.mark.no_retry('checks for lost writes')
 def test_a_certificate_is_replaced_under_load_and_no_session_ends(serve, authority, folder):
     def subject():
         return secure.s_client().partition('\nsubject=')[2].partition('\n')[0]

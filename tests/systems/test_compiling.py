@@ -59,6 +59,7 @@ def test_on_any_other_system_a_program_finds_itself_by_its_first_argument(build,
 
 @pytest.mark.long
 @pytest.mark.parametrize('room', ['net', 'http', 'client'])  # transport expects a break of an idle socket
+@pytest.mark.no_retry('runs unit tests')
 def test_the_loops_work_with_the_results_of_kqueue(build, own_network, room):
     flags = run('pkg-config', '--cflags', 'apr-1').stdout.split()
     library = compile_c(HERE + '/kqueue.c', '-D_GNU_SOURCE', '-shared', '-fPIC', *flags, '-ldl')[0]

@@ -14,6 +14,7 @@ OPTIONAL = ('http', 'tls')  # built where their libraries are
 
 
 @pytest.mark.parametrize('room', ROOMS)
+@pytest.mark.no_retry('runs unit tests')
 def test_the_unit_tests_pass(build, own_network, folder, room):
     program = build.program('test_' + room)
     if room in OPTIONAL and not os.path.exists(program):
@@ -21,5 +22,6 @@ def test_the_unit_tests_pass(build, own_network, folder, room):
     wine.run(program, cwd=folder, merged=True, seconds=wine.SLOW)
 
 
+@pytest.mark.no_retry('runs unit tests')
 def test_no_program_of_unit_tests_is_left_out(build):
     assert {path.stem[len('test_'):] for path in Path(build.bin).glob('test_*.exe')} <= set(ROOMS)
