@@ -17,6 +17,7 @@ pytest.register_assert_rewrite(*(path.name for path in Path(__file__).parent.ite
 from harness import cleanup, network, options, processes, together  # noqa: E402
 from harness.client import Client  # noqa: E402
 from harness.ensemble import Ensemble  # noqa: E402
+from harness.failures import FailureList  # noqa: E402
 from harness.server import JAVA, Server, need_java  # noqa: E402
 from harness.wine import Wine, restart as restart_wine  # noqa: E402
 
@@ -35,10 +36,13 @@ def pytest_addoption(parser):
     add('--minutes', type=float, default=20, metavar='N',
         help='for how long tests watch that there is no election (default: 20)')
     add('--keep', action='store_true', help='do not remove the directories of servers')
+    add('--failures', metavar='FILE', help='list the failed tests in FILE, and whether each may be retried')
 
 
 def pytest_configure(config):
     config.pluginmanager.register(FixtureScopes())
+    if config.getoption('failures'):
+        config.pluginmanager.register(FailureList(config.getoption('failures')))
     options.long, options.together, options.keep = map(config.getoption, ('long', 'together', 'keep'))
     options.rounds, options.minutes = map(config.getoption, ('rounds', 'minutes'))
     # A run in the background of a shell ignores Ctrl+C, and so would the programs that it starts.

@@ -3,8 +3,8 @@
 #
 #   unix/setup-debian.sh build    compiler and libraries to build and run the server
 #   unix/setup-debian.sh quick    and CUnit, for unix/test.sh quick
-#   unix/setup-debian.sh test     all that the tests need too: sanitizers, real clients, the Java
-#                                 server to compare with, the cross compiler and wine
+#   unix/setup-debian.sh core     and pytest, real clients and the Java server, for unix/test.sh
+#   unix/setup-debian.sh test     and sanitizers, linters, a browser, the cross compiler and wine, for unix/test.sh extended
 #   unix/setup-debian.sh long     and what only unix/test.sh long needs: compilers for other processors, qemu, OpenRC
 #   unix/setup-debian.sh bench    what tests/bench/run.sh measures and draws with
 #
@@ -14,15 +14,17 @@ set -eu
 
 build="gcc make cmake pkg-config libc6-dev libapr1-dev zlib1g-dev libdeflate-dev libssl-dev libsasl2-dev libkrb5-dev libedit-dev"
 quick="$build libcunit1-dev"
-test="$quick python3-pytest python3-pytest-xdist python3-pytest-timeout mold
-    libsasl2-modules libsasl2-modules-gssapi-mit krb5-kdc krb5-admin-server krb5-user python3-gssapi python3-pure-sasl
+core="$quick ninja-build mold python3 python3-pytest python3-pytest-xdist python3-pytest-timeout python3-kazoo
+    zookeeper zookeeper-bin python3-zookeeper libzookeeper-java libzookeeper-mt-dev libcurator-recipes-java default-jdk-headless
+    golang-go golang-github-samuel-go-zookeeper-dev
+    libsasl2-modules openssl netcat-openbsd procps iproute2 nftables faketime man-db bash-completion"
+test="$core
+    libsasl2-modules-gssapi-mit krb5-kdc krb5-admin-server krb5-user python3-gssapi python3-pure-sasl
     chromium chromium-driver python3-selenium
-    clang libclang-rt-dev python3 python3-kazoo netcat-openbsd
-    zookeeper zookeeper-bin python3-zookeeper libzookeeper-java libjetty9-java libjackson2-databind-java libzookeeper-mt-dev libcurator-recipes-java default-jdk-headless
-    junit5 golang-go golang-github-samuel-go-zookeeper-dev
+    clang libclang-rt-dev libjetty9-java libjackson2-databind-java junit5
     rpm rpmlint busybox-static musl
-    mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools xvfb xdotool llvm ninja-build dpkg-dev xz-utils ca-certificates git procps
-    lintian debootstrap iproute2 nftables faketime rclone fuse3 man-db bash-completion curl jq prometheus python3-yaml
+    mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools xvfb xdotool llvm dpkg-dev xz-utils ca-certificates git
+    lintian debootstrap rclone fuse3 curl jq prometheus python3-yaml
     umoci skopeo cppcheck shellcheck python3-flake8 mypy"
 
 long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user
@@ -39,11 +41,12 @@ case "${1:-}" in test | long) optional="node-llhttp libisal-dev" ;; esac
 case "${1:-}" in
 build) wanted=$build ;;
 quick) wanted=$quick ;;
+core) wanted=$core ;;
 test) wanted=$test ;;
 long) wanted=$long ;;
 bench) wanted=$bench ;;
 *)
-    echo "usage: $0 build|quick|test|long|bench" >&2
+    echo "usage: $0 build|quick|core|test|long|bench" >&2
     exit 2
     ;;
 esac

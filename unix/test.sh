@@ -2,21 +2,24 @@
 # Test Paddock: the one command that decides whether a change is good.
 #
 #   unix/test.sh quick            unit tests, the simulator, linters on changed files; needs only CUnit
-#   unix/test.sh                  every step; what CI runs
+#   unix/test.sh                  unit tests, a short simulation, the process tests of the main features
+#   unix/test.sh extended         everything else; CI runs the default and the extended run
 #   unix/test.sh long             every step, with many seeds, large sizes and the heavy applications
 #   unix/test.sh [long] STEP...   only these steps, after the builds that they need
 #   unix/test.sh build [NAME...]  only build: native address thread windows packages
 #
 #   tidy lint                               rules of the source; cppcheck, shellcheck, flake8, mypy
 #   unit unit-address unit-thread           unit tests, and with each sanitizer
-#   sim mutants                             the simulator; the proof that it notices known faults
+#   sim sim-short mutants                   the simulator; the same with few seeds; the proof that it notices known faults
 #   fuzz                                    the decoders, with libFuzzer
 #   native address thread windows packages  pytest, with the tests that have this mark
+#   core non-core                           the two parts of native: the main features, and the others
 #   together                                pytest --together, with the tests that have this mark; long: with all
 #   unit-i386 i386 unit-s390x s390x         only in long: unit tests and some of pytest, with 32 bits and big-endian
 #
 # Installs what is missing first (unix/setup-debian.sh).  Builds are in build-test/NAME, and what a step printed is in
-# build-test/logs/STEP.log.  The last line is "N passed, N failed".
+# build-test/logs/STEP.log.  The last line is "N passed, N failed".  ZK_STEP_SECONDS overrides the time limit of each
+# step.  docs/developing/testing.md explains which failed tests are retried.
 # shellcheck disable=SC2317 # steps and plans are called by their names
 set -u
 cd "$(dirname "$0")/.." || exit 2
@@ -26,6 +29,13 @@ logs=$out/logs
 cores=$(nproc)
 python=/usr/bin/python3 # the one that sees the distribution's modules
 builds=(native windows packages thread address)
+# The process tests of the default run, slowest first.  They may need only what `unix/setup-debian.sh core` installs.
+core_tests=(
+    tests/ensemble/test_{quorums,promises,partition,takeover,growing,maintenance,catching_up,lost_disks,handover,silence}.py
+    tests/security/test_{quorum_tls,tls}.py
+    tests/{conformance,scripts,cli,tutorials,promises}
+)
+retries_max=5
 export ASAN_OPTIONS=detect_leaks=1:abort_on_error=1
 export UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1
 export TSAN_OPTIONS=halt_on_error=1:second_deadlock_stack=1
@@ -41,18 +51,31 @@ by_size() { # QUICK DEFAULT LONG
 
 has() { command -v "$1" >/dev/null; }
 
+# Runs a program, and terminates it with its children at the deadline of the current step.
+limited() (
+    timeout --kill-after 30 "$((deadline > SECONDS ? deadline - SECONDS : 1))" "$@" &
+    trap 'kill $!' TERM # timeout has its own process group, which Ctrl+C would miss
+    wait $!
+)
+
 # What only computes gives way to tests with real timers.  Not much lower, or it starves on a busy machine.
-low() { nice -n 5 "$@"; }
+low() { limited nice -n 5 "$@"; }
 
 # ---- builds
 
-generator="Unix Makefiles" # of a new build folder
-! has ninja || generator=Ninja
-linker=
-! has mold || linker=-fuse-ld=mold
+find_build_tools() {
+    generator="Unix Makefiles" # of a new build folder
+    ! has ninja || generator=Ninja
+    linker=
+    ! has mold || linker=-fuse-ld=mold
+    launcher=
+    ! has ccache || launcher=ccache
+    export CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1 # without absolute paths, checkouts share cache entries
+}
 
 configure() { # NAME OPTION...
-    CMAKE_GENERATOR=$generator low cmake -S . -B "$out/$1" -DZK_STRICT=ON -DCMAKE_EXE_LINKER_FLAGS=$linker "${@:2}"
+    CMAKE_GENERATOR=$generator low cmake -S . -B "$out/$1" -DZK_STRICT=ON -DCMAKE_EXE_LINKER_FLAGS="$linker" \
+        -DCMAKE_C_COMPILER_LAUNCHER="$launcher" "${@:2}"
 }
 
 compile() { # NAME TARGET...
@@ -77,7 +100,11 @@ step_build-thread() {
         -DCMAKE_C_COMPILER=gcc -DZK_SANITIZE=thread && compile thread all
 }
 
-step_build-windows() { STRICT=ON JOBS=$((cores + 1)) low win/cross/build.sh "$out/windows"; }
+# ccache needs the sloppiness setting for precompiled headers.
+step_build-windows() {
+    CMAKE_C_COMPILER_LAUNCHER=$launcher CCACHE_SLOPPINESS=pch_defines,time_macros STRICT=ON JOBS=$((cores + 1)) \
+        low win/cross/build.sh "$out/windows"
+}
 
 # The packages as they are shipped.  Of the static program the tests ask whether it links and runs, not how fast.
 step_build-packages() {
@@ -92,7 +119,7 @@ step_build-packages() {
 # Without optimisation, which takes a third of the time.
 cross_build() { # PROCESSOR
     CMAKE_GENERATOR=$generator JOBS=$((cores + 1)) low unix/cross/build.sh "$1" "$out/$1" -DZK_STRICT=ON \
-        -DCMAKE_BUILD_TYPE=None
+        -DCMAKE_BUILD_TYPE=None -DCMAKE_C_COMPILER_LAUNCHER="$launcher"
 }
 
 step_build-i386() { cross_build i386; }
@@ -111,12 +138,15 @@ builds_for() { # STEP
     esac
 }
 
+skip() { printf 'SKIPPED %s\n0 passed, 0 failed\n' "$1"; }
+
 step_tidy() {
-    if has "$python"; then
-        low "$python" tests/tidy/tidy.py .
+    if ! has "$python"; then
+        skip "tidy.py: there is no $python"
+    elif [ ! -e .git ] || ! has git; then
+        skip "tidy.py: it needs a git checkout to list the files"
     else
-        echo "SKIPPED tidy.py: there is no $python"
-        echo "0 passed, 0 failed"
+        low "$python" tests/tidy/tidy.py .
     fi
 }
 
@@ -127,7 +157,7 @@ unit_tests() { # BUILD [EMULATOR]
     local alone=(flock "$out/ports.lock") code
     # shellcheck disable=SC2016 # the inner shell expands it
     ! unshare -n ip link set lo up 2>/dev/null || alone=(unshare -n sh -c 'ip link set lo up && exec "$@"' sh)
-    "${alone[@]}" "${@:2}" ctest --test-dir "$out/$1" -j "$((2 * cores))" --output-on-failure --timeout 1800
+    limited "${alone[@]}" "${@:2}" ctest --test-dir "$out/$1" -j "$((2 * cores))" --output-on-failure --timeout 1800
     code=$?
     awk '$1 == "tests" && NF == 6 { passed += $4; failed += $5 } END { printf "%d passed, %d failed\n", passed, failed }' \
         "$out/$1/Testing/Temporary/LastTest.log" # CUnit's summaries
@@ -156,6 +186,8 @@ step_sim() {
     [ "$failed" -eq 0 ]
 }
 
+step_sim-short() { size=quick step_sim; }
+
 step_mutants() {
     # shellcheck disable=SC2046 # one word or none
     compile native sim_mutants && low "$out/native/bin/sim_mutants" --prove $(by_size --brief --brief '')
@@ -163,21 +195,34 @@ step_mutants() {
 
 step_fuzz() { ZK_FUZZ_BUILD=$out/address low tests/fuzz/run.sh "$(by_size 1 10 120)"; }
 
-# Tests mostly wait, so there are more processes than cores.
-python_tests() { # PROCESSES OPTION...
-    local long=()
-    [ "$size" != long ] || long=(--long)
-    "$python" -m pytest -n "$1" --dist loadscope --durations 15 "${long[@]}" "${@:2}"
+# Runs pytest with the settings of the current step, which a retry needs too.
+run_pytest() { # OPTION...
+    local command=("$python" -m pytest)
+    [ "$step" != s390x ] || command=(unix/cross/emulate.sh "${command[@]}")
+    [ "$step" != together ] || command+=(--together)
+    case $size:$step in long:* | *:i386 | *:s390x) command+=(--long) ;; esac
+    limited "${command[@]}" "$@"
 }
 
-step_native() { python_tests "$((2 * cores + 1))" -m 'native and not packages'; }
-step_together() { python_tests "$((cores + 1))" --together -m "$(by_size - 'native and together' native)"; }
+# Tests mostly wait, so there are more processes than cores.
+python_tests() { # PROCESSES OPTION...
+    if ! $is_installed && ! "$python" -c 'import kazoo, pytest_timeout, xdist'; then
+        skip "all process tests: they need pytest, pytest-xdist, pytest-timeout and kazoo"
+    else
+        run_pytest -n "$1" --dist loadscope --durations 15 --failures="$logs/$step.failures" "${@:2}"
+    fi
+}
+
+step_native() { python_tests "$((2 * cores + 1))" -m 'native and not packages' "$@"; }
+step_core() { step_native "${core_tests[@]}"; }
+step_non-core() { step_native "${core_tests[@]/#/--ignore=}"; }
+step_together() { python_tests "$((cores + 1))" -m "$(by_size - 'native and together' native)"; }
 step_address() { python_tests "$cores" -m address; }
 step_thread() { python_tests "$cores" -m thread; }
 step_windows() { python_tests "$((cores + 1))" -m windows; }
 step_packages() { python_tests "$cores" -m packages; }
-step_i386() { "$python" -m pytest -n "$cores" --long -m i386; }
-step_s390x() { unix/cross/emulate.sh "$python" -m pytest -n "$cores" --long -m s390x; }
+step_i386() { python_tests "$cores" --dist load -m i386; }
+step_s390x() { python_tests "$cores" --dist load -m s390x; }
 
 # ---- running and reporting
 
@@ -194,13 +239,17 @@ count() { # STEP EXIT_CODE
 
 # Runs a step and leaves STEP.result: "PASSED FAILED WALL_SECONDS USER_SECONDS SYSTEM_SECONDS".
 play() { # STEP
-    local step=$1 build seconds code passed failed TIMEFORMAT='%0R %0U %0S'
+    local step=$1 build seconds code passed failed deadline=$((SECONDS + step_seconds)) TIMEFORMAT='%0R %0U %0S'
     for build in $(builds_for "$step"); do
         has_passed "build-$build" || return
     done
     seconds=$({ time "step_$step" >"$logs/$step.log" 2>&1; } 2>&1)
     code=$?
     read -r passed failed < <(count "$step" "$code")
+    if [ "$code" -ne 0 ] && [ "$SECONDS" -ge "$deadline" ]; then
+        printf '\nFAILED %s: exceeded its time limit of %d s\n' "$step" "$step_seconds" >>"$logs/$step.log"
+        rm -f "$logs/$step.failures"
+    fi
     echo "$passed $failed $seconds" >"$logs/$step.result"
     {
         flock 9 # steps end side by side
@@ -219,9 +268,48 @@ result_line() { # STEP
         ($2 ? "FAILED" : "ok"), step, $1, $2, $3, $4 + $5 }' "$logs/$1.result"
 }
 
+# Runs one failed test of the current step alone.  If it passes, STEP.result counts it as passed.
+retry() { # TEST
+    local deadline=$((SECONDS + step_seconds)) log=$logs/$step-retry.log passed failed seconds
+    run_pytest "$1" </dev/null >>"$log" 2>&1 && tail -n 1 "$log" | grep -q ' 1 passed' || return
+    read -r passed failed seconds <"$logs/$step.result"
+    echo "$((passed + 1)) $((failed - 1)) $seconds" >"$logs/$step.result"
+}
+
+# Turns each STEP.failures (tests/harness/failures.py) into STEP.verdicts, the lines for the summary.
+retry_failures() {
+    local step total test decision message
+    total=$(cat "$logs"/*.failures 2>/dev/null | wc -l)
+    for step in "${steps[@]}"; do
+        [ -s "$logs/$step.failures" ] || continue
+        while IFS=$'\t' read -r test decision message; do
+            [ "$total" -le "$retries_max" ] || decision="more than $retries_max tests failed"
+            if [ "$decision" != retry ]; then
+                echo "FAILED $test (not retried: $decision)"
+            elif retry "$test"; then
+                echo "FLAKY $test"
+            else
+                echo "FAILED $test (also when retried: see $step-retry.log)"
+            fi
+            echo "    first failure: ${message:0:200}"
+        done <"$logs/$step.failures" >"$logs/$step.verdicts"
+    done
+}
+
+# Lists what failed, was flaky or was skipped.
+details() { # STEP
+    local pattern='^(FAILED|SKIPPED|ERROR tests/)|^[[:space:]]+[0-9]+ - unit\.'
+    if [ -f "$logs/$1.verdicts" ]; then
+        cat "$logs/$1.verdicts"
+        pattern='^(SKIPPED|ERROR tests/[^:]*( |$))' # errors of whole files have no verdict
+    fi
+    grep -aE "$pattern" "$logs/$1.log" | cut -c 1-200 | sed 's/^\s*//'
+}
+
 summary() { # STEP...
     local step passed=0 failed=0 processor=0 good bad user system
     printf '\n==== summary\n'
+    $is_installed || echo "SKIPPED installing packages: run unix/setup-debian.sh $packages as root"
     for step in "$@"; do
         if [ ! -f "$logs/$step.result" ]; then
             echo "FAILED $step: not run, or not to its end"
@@ -229,7 +317,7 @@ summary() { # STEP...
             continue
         fi
         result_line "$step"
-        grep -E '^(FAILED|SKIPPED|ERROR tests/)|^[[:space:]]+[0-9]+ - unit\.' "$logs/$step.log" | cut -c 1-200 | sed 's/^\s*/         /'
+        details "$step" | sed 's/^/         /'
         read -r good bad _ user system <"$logs/$step.result"
         passed=$((passed + good)) failed=$((failed + bad)) processor=$((processor + user + system))
     done
@@ -240,10 +328,11 @@ summary() { # STEP...
 
 # ---- plans
 
+# Leaves out steps that do not belong to this run.
 in_turn() { # STEP...
     local step
     for step in "$@"; do
-        play "$step"
+        [[ " ${steps[*]} " != *" $step "* ]] || play "$step"
     done
 }
 
@@ -257,13 +346,20 @@ plan_quick() {
     wait
 }
 
+plan_default() {
+    play build-native
+    play core &
+    in_turn unit sim-short
+    wait
+}
+
 # One build at a time, and its tests beside the next ones.  What never waits comes last, to fill the gaps that the last
 # tests leave.
-plan_everything() {
+plan_extended() {
     play tidy &
     play build-native
-    in_turn native together &
-    play unit &
+    in_turn native non-core together &
+    in_turn unit &
     play build-windows
     play windows &
     play build-packages
@@ -274,7 +370,7 @@ plan_everything() {
     in_turn unit-address address &
     in_turn mutants fuzz &
     in_turn lint sim
-    [ "$size" != long ] || in_turn build-i386 unit-i386 i386 build-s390x unit-s390x s390x
+    in_turn build-i386 unit-i386 i386 build-s390x unit-s390x s390x
     wait
 }
 
@@ -290,13 +386,18 @@ build)
     set -- "${@/#/build-}"
     ;;
 esac
-if [ $# -eq 0 ] && [ "$size" = quick ]; then
-    plan=quick
-    set -- tidy lint unit sim
-elif [ $# -eq 0 ]; then
-    plan=everything
-    set -- tidy lint unit unit-address unit-thread sim mutants fuzz native together address thread windows packages
-    [ "$size" != long ] || set -- "$@" unit-i386 i386 unit-s390x s390x
+extended=(tidy lint unit-address unit-thread sim mutants fuzz together address thread windows packages)
+case $size:$* in
+quick:) plan=quick && set -- tidy lint unit sim ;;
+default:) plan=default && set -- unit sim-short core ;;
+default:extended) plan=extended && set -- non-core "${extended[@]}" ;;
+long:) plan=extended && set -- unit native "${extended[@]}" unit-i386 i386 unit-s390x s390x ;;
+esac
+
+step_seconds=${ZK_STEP_SECONDS:-$(by_size 2400 2400 86400)}
+if [[ ! $step_seconds =~ ^[1-9][0-9]{0,8}$ ]]; then
+    echo "ZK_STEP_SECONDS must be a positive number of seconds, not '$step_seconds'" >&2
+    exit 2
 fi
 
 steps=()
@@ -310,16 +411,31 @@ for step in "$@"; do
     done
 done
 
-case "$size: ${steps[*]}" in
-quick:* | "default: build-native" | "default: build-native unit") unix/setup-debian.sh quick ;;
-long:* | *i386* | *s390x*) unix/setup-debian.sh long ;;
-*) unix/setup-debian.sh test ;;
-esac || exit 1
+packages=quick
+for step in "${steps[@]}"; do
+    case $size:$step in
+    long:* | default:*i386 | default:*s390x) packages=long && break ;;
+    quick:* | *:build-native | *:unit | *:sim | *:sim-short | *:mutants) ;;
+    *:core) [ "$packages" != quick ] || packages=core ;;
+    *) packages="test" ;;
+    esac
+done
+
+is_installed=true
+if ! unix/setup-debian.sh "$packages"; then
+    [ "$(id -u)" -ne 0 ] || exit 1
+    echo "$0: continuing without the missing packages" >&2
+    is_installed=false
+fi
+find_build_tools
 mkdir -p "$logs"
-rm -f "$logs"/*.result
+rm -f "$logs"/*{.result,.failures,.verdicts,-retry.log}
 
 set -m # a process group, so that Ctrl+C ends all steps
-"plan_$plan" </dev/null &
+{
+    "plan_$plan"
+    retry_failures
+} </dev/null &
 set +m
 trap 'kill -- -$!; exit 130' INT TERM HUP
 wait

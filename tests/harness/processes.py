@@ -7,7 +7,7 @@ import shutil
 import subprocess
 from unittest import SkipTest
 
-from harness import cleanup
+from harness import cleanup, crashes
 from harness.waiting import PATIENCE, wait_for
 
 
@@ -41,6 +41,7 @@ def run(*command, code=0, input=None, text=True, merged=False, seconds=PATIENCE,
     popen.setdefault('stderr', subprocess.STDOUT if merged else subprocess.PIPE)
     done = subprocess.run(command, input=input, timeout=seconds, **popen)
     out, err = ((part or b'').decode('utf-8', 'surrogateescape') for part in (done.stdout, done.stderr))
+    crashes.check(done.returncode, out[-20000:] + err)
     if code is not None and done.returncode != code:
         raise AssertionError('%s\nexit code %d, not %d:\n%s%s' % (
             shlex.join(map(os.fsdecode, command)), done.returncode, code, out[-3000:], err[-3000:]))
@@ -57,6 +58,7 @@ def spawn(*command, log=None, **popen):
         process = subprocess.Popen(list(map(str, command)),
                                    **{'stdin': subprocess.DEVNULL, 'stdout': file, 'stderr': file, **popen})
     process.log_path = log
+    crashes.watch(process)
     cleanup.show_on_failure(log)
     cleanup.at_end(kill, process)
     return process
@@ -66,7 +68,8 @@ def kill(process):
     """Ends PROCESS by SIGKILL unless it has ended; returns its exit code."""
     if process.poll() is None:
         process.kill()
-    return process.wait()
+    crashes.check(process.wait())
+    return process.returncode
 
 
 def is_suspended(pid):

@@ -17,7 +17,7 @@ import signal
 import socket
 import subprocess
 
-from harness import cleanup, options, processes, together, wine
+from harness import cleanup, crashes, options, processes, together, wine
 from harness.network import free_port
 from harness.waiting import PATIENCE, wait_for
 
@@ -33,7 +33,6 @@ LEADER, FOLLOWER, OBSERVER, STANDALONE = 'leader', 'follower', 'observer', 'stan
 
 # Java properties without the "zookeeper." prefix cannot be written into zoo.cfg.
 _SYSTEM_ONLY = ('jute.maxbuffer', 'readonlymode.enabled', 'znode.container.')
-_SANITIZER_REPORT = re.compile(r'(?:ERROR|WARNING): \w+Sanitizer|: runtime error: ')
 
 
 def four_letter(port, word, timeout=PATIENCE, host='127.0.0.1'):
@@ -176,6 +175,7 @@ class Server:
                 self.prefix + command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.home,
                 env=processes.environment(**{'JAVA_TOOL_OPTIONS': None, **variables, **self.env}),
                 start_new_session=self.is_windows)
+        crashes.watch(self.proc)
         return self
 
     def start(self, kind=None, keep_config=False):
@@ -246,7 +246,7 @@ class Server:
     def _end(self):
         self._reap()
         log = self.log()
-        found = _SANITIZER_REPORT.search(log)
+        found = crashes.SANITIZER_REPORT.search(log)
         assert not found, log[found.start():found.start() + 6000]
 
     def pause(self):

@@ -11,7 +11,7 @@ import tempfile
 from pathlib import Path
 from unittest import mock
 
-from harness import cleanup, once, processes
+from harness import cleanup, crashes, once, processes
 
 VARIABLES = {
     'WINEARCH': 'win64',
@@ -51,6 +51,7 @@ def run(*words, code=0, merged=False, **more):
         done = processes.run(*command(*words), code=None, stdout=out, stderr=out if merged else err, **more)
         done.stdout, done.stderr = (os.pread(file.fileno(), os.fstat(file.fileno()).st_size, 0)
                                     .decode('utf-8', 'replace').replace('\r', '') for file in (out, err))
+    crashes.check(output=done.stdout[-20000:] + done.stderr)
     assert code in (None, done.returncode), '%s\n%s%s' % (words, done.stdout[-3000:], done.stderr[-3000:])
     return done
 

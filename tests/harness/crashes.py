@@ -1,0 +1,55 @@
+"""crashes.py -- detects crashes and sanitizer reports of the programs that tests run."""
+
+import contextlib
+import re
+import signal
+import weakref
+from pathlib import Path
+
+from harness import cleanup
+
+SANITIZER_REPORT = re.compile(r'(?:ERROR|WARNING): \w+Sanitizer|: runtime error: ')
+_CRASH_MESSAGE = re.compile('|'.join([
+    SANITIZER_REPORT.pattern,
+    r': assertion failed: ',
+    r'Segmentation fault|core dumped',  # a shell
+    r'wine: Unhandled ',
+    r'\(ours\) has ended, exit code',  # Server.assert_alive
+]))
+_SIGNALS = (signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGILL, signal.SIGSEGV, signal.SIGSYS, signal.SIGTRAP)
+# A shell reports the signal of its child as 128 + N.
+_SIGNAL_OF_CODE = {code: number for number in _SIGNALS for code in (-number, 128 + number)}
+
+_processes = weakref.WeakSet()
+_evidence = []
+
+
+def watch(process):
+    """Makes `find` check a background process."""
+    _processes.add(process)
+
+
+def check(code=None, output=''):
+    """Records a crash if a program's exit code or output shows one."""
+    if code in _SIGNAL_OF_CODE:
+        _evidence.append(_SIGNAL_OF_CODE[code].name)
+    elif found := _CRASH_MESSAGE.search(output):
+        _evidence.append(found[0].strip(': '))
+
+
+def reset():
+    """Discards the recorded crashes."""
+    _evidence.clear()
+
+
+def find(failure):
+    """Returns the first sign of a crash since `reset`, or None. Also searches the text of FAILURE and all logs."""
+    for process in list(_processes):
+        check(process.poll())
+    check(output=failure)
+    for scope in cleanup.open_scopes:
+        for path, read in scope.logs.items():
+            check(output=read() or '')
+            with contextlib.suppress(OSError):
+                check(output=Path(path).read_text(errors='replace'))
+    return _evidence[0] if _evidence else None

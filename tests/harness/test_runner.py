@@ -1,0 +1,179 @@
+"""Tests the retries, time limits and skips of unix/test.sh, in a small source tree with planted tests."""
+
+import os
+import shutil
+from pathlib import Path
+
+import pytest
+
+from harness import options
+from harness.processes import environment, run, spawn, wait_for_exit
+from harness.waiting import wait_for
+
+PRELUDE = '''
+import os, signal, time, pytest
+from pathlib import Path
+from harness import options, processes, trees
+
+def is_first_attempt():
+    name = os.environ['PYTEST_CURRENT_TEST'].split('::')[1]
+    with open('attempts', 'a') as file:
+        print(name, file=file)
+    return Path('attempts').read_text().splitlines().count(name) == 1
+'''
+FLAKY = '''
+@pytest.mark.together
+@pytest.mark.parametrize('case', ['a $b %%d' %% number for number in range(%d)])
+def test_once(case):
+    assert not is_first_attempt(), 'bad luck'
+    assert options.together
+'''
+CRASHES = '''
+def test_server_crash(server):
+    if is_first_attempt():
+        server.proc.send_signal(signal.SIGSEGV)
+        server.proc.wait()
+        assert False
+
+def test_server_crash_before_restart(server):
+    if is_first_attempt():
+        server.proc.send_signal(signal.SIGSEGV)
+        server.wait_for_exit()
+        assert not server.start()
+
+def test_command_crash():
+    if is_first_attempt():
+        processes.run('sh', '-c', 'kill -ABRT $$')
+
+def test_sanitizer_report():
+    if is_first_attempt():
+        processes.spawn('sh', '-c', 'echo WARNING: ThreadSanitizer; seq 9999').wait()
+        assert False
+
+def test_pytest_crash():
+    if is_first_attempt():
+        os._exit(1)
+'''
+OTHER_FINAL_FAILURES = '''
+@pytest.mark.no_retry('checks mutual exclusion')
+def test_marked():
+    assert not is_first_attempt()
+
+def test_checker():
+    if is_first_attempt():
+        trees.same_tree([])
+
+@pytest.mark.timeout(1, func_only=True)
+def test_timeout():
+    time.sleep(600)
+
+def test_teardown(request):
+    if is_first_attempt():
+        request.addfinalizer(lambda: 1 / 0)
+'''
+HANGING_BUILD = 'exec 9>lock; flock 9; sleep 600 & touch started; wait'
+
+
+class SourceTree:
+    """A tree without .git in which installing and building do nothing."""
+
+    def __init__(self, folder, native):
+        self.root = Path(folder)
+        for name in ('unix', 'tests', 'bin', 'build-test'):
+            (self.root / name).mkdir()
+        for name in ('unix/test.sh', 'pytest.ini', 'tests/conftest.py'):
+            shutil.copy(Path(options.ROOT, name), self.root / name)
+        (self.root / 'build-test/native').symlink_to(native.folder)
+        self.add_script('unix/setup-debian.sh', 'true')
+        self.add_script('bin/cmake', 'true')
+        self.add_script('bin/nproc', 'echo 1')
+        self.command = self.root / 'unix/test.sh'
+        self.env = environment(PATH=f'{folder}/bin:{os.environ["PATH"]}', ZK_STEP_SECONDS=None, PYTEST_ADDOPTS=None)
+
+    def add_script(self, name, text):
+        """Writes an executable shell script."""
+        (self.root / name).write_text(f'#!/bin/sh\n{text}\n')
+        (self.root / name).chmod(0o755)
+
+    def summary(self, *arguments, code, tests=''):
+        """Plants TESTS, runs unix/test.sh and returns its summary."""
+        (self.root / 'tests/test_planted.py').write_text(PRELUDE + tests)
+        return run(self.command, *arguments, code=code, env=self.env, seconds=600).stdout.partition('==== summary\n')[2]
+
+    def attempts(self):
+        """How often planted tests have run."""
+        return len((self.root / 'attempts').read_text().splitlines())
+
+
+@pytest.fixture
+def tree(folder, native):
+    return SourceTree(folder, native)
+
+
+def test_five_tests_that_fail_once_are_flaky_and_keep_the_options_of_their_step(tree):
+    summary = tree.summary('together', tests=FLAKY % 5, code=0)
+    assert 'FLAKY tests/test_planted.py::test_once[a $b 4]\n' in summary
+    assert summary.count('first failure: AssertionError: bad luck') == 5
+    assert 'FAILED' not in summary and summary.endswith('\n6 passed, 0 failed\n')
+
+
+def test_six_failures_are_not_retried(tree):
+    assert 'more than 5 tests failed' in tree.summary('together', tests=FLAKY % 6, code=1)
+    assert tree.attempts() == 6
+
+
+@pytest.mark.parametrize('second_attempt', ['assert False', 'pytest.skip()'])
+def test_a_test_that_does_not_pass_its_retry_fails_the_run(tree, second_attempt):
+    tests = f'def test_always():\n    assert not is_first_attempt()\n    {second_attempt}\n'
+    summary = tree.summary('native', tests=tests, code=1)
+    assert 'FAILED tests/test_planted.py::test_always (also when retried' in summary
+    assert tree.attempts() == 2
+
+
+def test_a_flaky_test_does_not_hide_a_file_that_cannot_be_imported(tree):
+    (tree.root / 'tests/test_broken.py').write_text('import no_such_module\n')
+    assert 'ERROR tests/test_broken.py' in tree.summary('together', tests=FLAKY % 1, code=1)
+
+
+@pytest.mark.parametrize('tests, reasons', [
+    (CRASHES, ['SIGSEGV', 'SIGABRT', 'ThreadSanitizer', 'pytest crashed']),
+    (OTHER_FINAL_FAILURES, ['mutual exclusion', 'lost writes', 'time limit', 'teardown']),
+], ids=['crashes', 'others'])
+def test_some_failures_are_never_retried(tree, tests, reasons):
+    summary = tree.summary('native', tests=tests, code=1)
+    assert summary.count('(not retried: ') == tests.count('def test_'), summary
+    assert [reason for reason in reasons if reason + ')' not in summary] == [], summary
+    assert not (tree.root / 'build-test/logs/native-retry.log').exists()
+
+
+def test_a_step_that_hangs_is_named_and_terminated(tree):
+    tree.add_script('bin/cmake', HANGING_BUILD)
+    tree.env['ZK_STEP_SECONDS'] = '1'
+    assert 'FAILED build-native: exceeded its time limit of 1 s' in tree.summary('build', 'native', code=1)
+    run('flock', tree.root / 'lock', 'true')
+
+
+def test_an_interrupted_run_terminates_its_steps(tree):
+    tree.add_script('bin/cmake', HANGING_BUILD)
+    process = spawn(tree.command, env=tree.env)
+    wait_for((tree.root / 'started').exists, 'the build to start')
+    process.terminate()
+    assert wait_for_exit(process) == 130
+    run('flock', tree.root / 'lock', 'true')
+
+
+@pytest.mark.parametrize('arguments, packages', [
+    ('', 'core'), ('quick', 'quick'), ('sim', 'quick'), ('extended', 'test'), ('lint core', 'test'), ('long', 'long'),
+])
+def test_a_run_installs_only_its_packages_and_root_stops_if_that_fails(tree, arguments, packages):
+    tree.add_script('unix/setup-debian.sh', 'echo "$1" >packages; exit 1')
+    tree.add_script('bin/id', 'echo 0')
+    assert tree.summary(*arguments.split(), code=1) == ''
+    assert (tree.root / 'packages').read_text().strip() == packages
+
+
+def test_a_run_without_root_and_git_names_what_it_skips(tree):
+    tree.add_script('unix/setup-debian.sh', 'exit 1')
+    tree.add_script('bin/id', 'echo 1000')
+    summary = tree.summary('tidy', code=0)
+    assert 'SKIPPED installing packages' in summary and 'SKIPPED tidy.py' in summary
