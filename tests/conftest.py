@@ -92,7 +92,7 @@ def pytest_runtest_setup(item):
     if together.has_java:
         need_java()
     if item.get_closest_marker('root') and not network.is_isolated():
-        pytest.skip('needs root, with the right to create namespaces')
+        pytest.skip('needs root and namespaces: ' + item.nodeid)
     for mark in item.iter_markers('needs'):
         processes.need(*mark.args)
 

@@ -346,10 +346,11 @@ plan_quick() {
     wait
 }
 
+# Without root there are no network namespaces, and process tests could take the fixed ports of the unit tests.
 plan_default() {
     play build-native
-    play core &
-    in_turn unit sim-short
+    play sim-short &
+    in_turn unit core
     wait
 }
 
