@@ -157,7 +157,8 @@ unit_tests() { # BUILD [EMULATOR]
     local alone=(flock "$out/ports.lock") code
     # shellcheck disable=SC2016 # the inner shell expands it
     ! unshare -n ip link set lo up 2>/dev/null || alone=(unshare -n sh -c 'ip link set lo up && exec "$@"' sh)
-    limited "${alone[@]}" "${@:2}" ctest --test-dir "$out/$1" -j "$((2 * cores))" --output-on-failure --timeout 1800
+    limited "${alone[@]}" "${@:2}" ctest --test-dir "$out/$1" -j "$((2 * cores))" --output-on-failure --timeout 1800 \
+        --no-tests=error
     code=$?
     awk '$1 == "tests" && NF == 6 { passed += $4; failed += $5 } END { printf "%d passed, %d failed\n", passed, failed }' \
         "$out/$1/Testing/Temporary/LastTest.log" # CUnit's summaries
@@ -208,9 +209,15 @@ run_pytest() { # OPTION...
 python_tests() { # PROCESSES OPTION...
     if ! $is_installed && ! "$python" -c 'import kazoo, pytest_timeout, xdist'; then
         skip "all process tests: they need pytest, pytest-xdist, pytest-timeout and kazoo"
-    else
-        run_pytest -n "$1" --dist loadscope --durations 15 --failures="$logs/$step.failures" "${@:2}"
+        return
     fi
+    # xdist can hang after it has replaced a crashed worker.
+    run_pytest -n "$1" --dist loadscope --max-worker-restart 0 --durations 15 --failures="$logs/$step.failures" "${@:2}"
+    local code=$?
+    grep -aq 'INTERNALERROR>' "$logs/$step.log" || return "$code"
+    echo "FAILED $step: internal error of pytest" # xdist may still exit with 0
+    rm -f "$logs/$step.failures"
+    return 1
 }
 
 step_native() { python_tests "$((2 * cores + 1))" -m 'native and not packages' "$@"; }
@@ -264,7 +271,7 @@ has_passed() { # STEP
 }
 
 result_line() { # STEP
-    awk -v step="$1" '{ printf "%-6s %-15s %5d passed %3d failed %5d s, %4d s of processor time\n",
+    awk -v step="$1" '{ printf "%-6s %-15s %5d passed %3d failed %5d s, %4d s of CPU time\n",
         ($2 ? "FAILED" : "ok"), step, $1, $2, $3, $4 + $5 }' "$logs/$1.result"
 }
 
@@ -321,7 +328,7 @@ summary() { # STEP...
         read -r good bad _ user system <"$logs/$step.result"
         passed=$((passed + good)) failed=$((failed + bad)) processor=$((processor + user + system))
     done
-    printf '\n%d s, %d s of processor time; logs are in %s\n' "$SECONDS" "$processor" "$logs"
+    printf '\n%d s, %d s of CPU time; logs are in %s\n' "$SECONDS" "$processor" "$logs"
     printf '%d passed, %d failed\n' "$passed" "$failed"
     [ "$failed" -eq 0 ]
 }
@@ -393,6 +400,7 @@ quick:) plan=quick && set -- tidy lint unit sim ;;
 default:) plan=default && set -- unit sim-short core ;;
 default:extended) plan=extended && set -- non-core "${extended[@]}" ;;
 long:) plan=extended && set -- unit native "${extended[@]}" unit-i386 i386 unit-s390x s390x ;;
+*extended*) echo "'extended' takes no other arguments; see the head of $0" >&2 && exit 2 ;;
 esac
 
 step_seconds=${ZK_STEP_SECONDS:-$(by_size 2400 2400 86400)}

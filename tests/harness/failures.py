@@ -17,7 +17,7 @@ CHECKERS = {Path(__file__).with_name(name) for name in ('load.py', 'trees.py')}
 def decide(item, call, report):
     """Returns RETRY, or the reason why a successful retry would not excuse this failure."""
     if mark := item.get_closest_marker('no_retry'):
-        return mark.args[0]
+        return mark.args[0] if mark.args else mark.kwargs.get('reason', 'marked no_retry')
     if evidence := crashes.find(report.longreprtext + report.capstdout + report.capstderr):
         return 'crash or sanitizer report: ' + evidence
     if call.excinfo and any(entry.path in CHECKERS for entry in call.excinfo.traceback):
@@ -42,11 +42,14 @@ class FailureList:
     def __init__(self, path):
         self.path = Path(path)
         self.lines = {}
+        self.module = None
 
     @pytest.hookimpl(tryfirst=True)
-    def pytest_runtest_setup(self):
-        """Separates the crashes of one test from those of the next."""
-        crashes.reset()
+    def pytest_runtest_setup(self, item):
+        """A crash counts for the rest of its module, whose tests may share servers."""
+        if item.path != self.module:
+            self.module = item.path
+            crashes.reset()
 
     @pytest.hookimpl(hookwrapper=True)
     def pytest_runtest_makereport(self, item, call):

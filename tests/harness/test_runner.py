@@ -13,7 +13,7 @@ from harness.waiting import wait_for
 PRELUDE = '''
 import os, signal, time, pytest
 from pathlib import Path
-from harness import options, processes, trees
+from harness import cleanup, options, processes, trees
 
 def is_first_attempt():
     name = os.environ['PYTEST_CURRENT_TEST'].split('::')[1]
@@ -49,13 +49,9 @@ def test_sanitizer_report():
     if is_first_attempt():
         processes.spawn('sh', '-c', 'echo WARNING: ThreadSanitizer; seq 9999').wait()
         assert False
-
-def test_pytest_crash():
-    if is_first_attempt():
-        os._exit(1)
 '''
 OTHER_FINAL_FAILURES = '''
-@pytest.mark.no_retry('checks mutual exclusion')
+@pytest.mark.no_retry(reason='checks mutual exclusion')
 def test_marked():
     assert not is_first_attempt()
 
@@ -96,8 +92,9 @@ class SourceTree:
         (self.root / name).chmod(0o755)
 
     def summary(self, *arguments, code, tests=''):
-        """Plants TESTS, runs unix/test.sh and returns its summary."""
-        (self.root / 'tests/test_planted.py').write_text(PRELUDE + tests)
+        """Plants each paragraph of TESTS as a module, runs unix/test.sh and returns its summary."""
+        for number, text in enumerate(tests.split('\n\n')):
+            (self.root / f'tests/test_{number}.py').write_text(PRELUDE + text)
         return run(self.command, *arguments, code=code, env=self.env, seconds=600).stdout.partition('==== summary\n')[2]
 
     def attempts(self):
@@ -112,7 +109,7 @@ def tree(folder, native):
 
 def test_five_tests_that_fail_once_are_flaky_and_keep_the_options_of_their_step(tree):
     summary = tree.summary('together', tests=FLAKY % 5, code=0)
-    assert 'FLAKY tests/test_planted.py::test_once[a $b 4]\n' in summary
+    assert 'FLAKY tests/test_0.py::test_once[a $b 4]\n' in summary
     assert summary.count('first failure: AssertionError: bad luck') == 5
     assert 'FAILED' not in summary and summary.endswith('\n6 passed, 0 failed\n')
 
@@ -126,7 +123,7 @@ def test_six_failures_are_not_retried(tree):
 def test_a_test_that_does_not_pass_its_retry_fails_the_run(tree, second_attempt):
     tests = f'def test_always():\n    assert not is_first_attempt()\n    {second_attempt}\n'
     summary = tree.summary('native', tests=tests, code=1)
-    assert 'FAILED tests/test_planted.py::test_always (also when retried' in summary
+    assert 'FAILED tests/test_0.py::test_always (also when retried' in summary
     assert tree.attempts() == 2
 
 
@@ -135,10 +132,21 @@ def test_a_flaky_test_does_not_hide_a_file_that_cannot_be_imported(tree):
     assert 'ERROR tests/test_broken.py' in tree.summary('together', tests=FLAKY % 1, code=1)
 
 
+def test_an_internal_error_of_pytest_fails_the_run(tree):
+    tests = "def test_it():\n    cleanup.show_on_failure('log', lambda: 1 / 0)\n    assert False\n"
+    assert 'FAILED native: internal error of pytest' in tree.summary('native', tests=tests, code=1)
+
+
+def test_a_crash_in_an_earlier_test_of_the_module_prevents_a_retry(tree):
+    tests = "@pytest.mark.together\ndef test_crash():\n    processes.run('sh', '-c', 'kill -ABRT $$', code=None)" + FLAKY % 1
+    assert 'SIGABRT)' in tree.summary('together', tests=tests, code=1)
+
+
 @pytest.mark.parametrize('tests, reasons', [
-    (CRASHES, ['SIGSEGV', 'SIGABRT', 'ThreadSanitizer', 'pytest crashed']),
+    (CRASHES, ['SIGSEGV', 'SIGABRT', 'ThreadSanitizer']),
+    ('def test_pytest_crash():\n    os._exit(1)\n', ['pytest crashed']),
     (OTHER_FINAL_FAILURES, ['mutual exclusion', 'lost writes', 'time limit', 'teardown']),
-], ids=['crashes', 'others'])
+], ids=['crashes', 'worker', 'others'])
 def test_some_failures_are_never_retried(tree, tests, reasons):
     summary = tree.summary('native', tests=tests, code=1)
     assert summary.count('(not retried: ') == tests.count('def test_'), summary
