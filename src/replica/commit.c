@@ -303,7 +303,7 @@ static void deliver(zk_replica_t *replica, int64_t zxid, const zk_blob_t *payloa
     zk_arena_reset(replica->arena);
     ZK_ASSERT(zk_record_decode(&zk_record_txn_header, &header, &reader, replica->arena));
     ZK_ASSERT(header.zxid == zxid);
-    is_ours = take_outstanding(replica, &header, &proposed) || zk_hold_take_txn(replica, &header, payload, &proposed);
+    is_ours = take_outstanding(replica, &header, &proposed) || zk_hold_take_txn(replica, &header, &proposed);
     welcome_first(replica, proposed.request);
     ZK_ASSERT(zk_txn_decode(&txn, payload->bytes, payload->size, replica->arena));
     zk_hold_note_write(replica, &txn, proposed.request);

@@ -15,8 +15,8 @@
  * that session is closed, which upstream does first.  A renewed session gets its ConnectResponse
  * when its outstanding writes from the old connection are applied, so that it reads what it wrote.
  *
- * On a learner no request is read from it before that: its writes here are matched with their txns
- * by session, cxid and type, and must not be confused with those it sent to another server.
+ * On a learner no request is read from it before that, because the leader must first make this
+ * server the owner of the session.
  *
  * Facts: upstream ZooKeeperServer.processConnectRequest, reopenSession, finishSessionInit;
  * docs/developing/client-protocol.md. */

@@ -256,6 +256,8 @@ void zk_hold_before_reload(zk_replica_t *replica, bool is_snapshot, int64_t zxid
     uint32_t slot = 0;
 
     zk_buffer_free(&hold->audit);
+    if (zxid < hold->zxid) /* a busy Java leader sends committed txns again, and their events would be repeated */
+        zk_hold_give_up(replica, "the leader has rolled this server back to before what they have seen");
     while ((client = next_held(replica, &slot)) != NULL) {
         if (!survives_reload(replica, client)) {
             zk_replica_client_finish(replica, client);
@@ -353,10 +355,13 @@ void zk_hold_synced(zk_replica_t *replica)
 static bool may_go_on(const zk_replica_t *replica, const zk_replica_client_t *client)
 {
     const zk_session_t *session = client->session;
+    const zk_request_t *write = zk_hold_first_write(client);
 
     if (client->held->is_lost || is_overdue(replica, client) || session == NULL || session->closing)
         return false;
-    if (zk_hold_has_writes(client) && !client->held->is_fenced && !ZK_MUTATION(same_epoch_without_claims) &&
+    if (write != NULL && write->is_resubmitted) /* it may be what makes leaders fail */
+        return false;
+    if (write != NULL && !client->held->is_fenced && !ZK_MUTATION(same_epoch_without_claims) &&
         (replica->hold->has_snapshot || is_same_epoch(replica)))
         return false;
     return !zk_hold_has_moved(replica, client) && (session->through == 0 || session->through == ZK_SESSION_HERE);

@@ -51,9 +51,8 @@ void zk_hold_forget(zk_replica_t *replica, zk_replica_client_t *client);
 
 /* Keep with REQUEST, a write with BODY, what is needed to submit it again. */
 void zk_hold_keep_write(const zk_replica_t *replica, zk_request_t *request, zk_reader_t body);
-/* Is the txn with HEADER and PAYLOAD that of a held write?  It is then removed into *TAKEN. */
-bool zk_hold_take_txn(zk_replica_t *replica, const zk_txn_header_t *header, const zk_blob_t *payload,
-                      zk_outstanding_txn_t *taken);
+/* Is the txn with HEADER that of a held write?  It is then removed into *TAKEN. */
+bool zk_hold_take_txn(zk_replica_t *replica, const zk_txn_header_t *header, zk_outstanding_txn_t *taken);
 /* TXN is applied next, for REQUEST of this server or, with NULL, for another's. */
 void zk_hold_note_write(zk_replica_t *replica, const zk_txn_decoded_t *txn, const zk_request_t *request);
 /* No write of SESSION that this server has applied has a higher zxid. */

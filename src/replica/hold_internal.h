@@ -43,7 +43,8 @@ struct zk_hold {
 void zk_hold_writes_begin(zk_replica_t *replica);
 /* No txn can come any more for those that are left: they are lost. */
 void zk_hold_writes_end(zk_replica_t *replica);
-bool zk_hold_has_writes(const zk_replica_client_t *client);
+/* The oldest write of CLIENT that has no txn yet, or NULL. */
+const zk_request_t *zk_hold_first_write(const zk_replica_client_t *client);
 /* May the session of CLIENT have written on another connection since it did on this one? */
 bool zk_hold_has_moved(const zk_replica_t *replica, const zk_replica_client_t *client);
 

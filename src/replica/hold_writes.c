@@ -2,14 +2,13 @@
  *
  * The former leader made txns of them in the order in which it got them, and the next leader's history has a beginning
  * of those txns.  So the oldest write belongs to the next txn that fits it, and those that are left when all txns of
- * that epoch are applied are lost: they can be submitted again.
+ * that epoch are applied are lost: they can be submitted again, once.
  *
- * Clients restart their cxids on a new connection.  A txn fits only if it is of the epoch that has ended and has the
- * path and data of the request; any other txn of the session shows that it has moved. */
+ * A txn fits only if it is of the epoch that has ended, and has the cxid that this server chose as a learner or the
+ * zxid that it chose as the leader.  Any other txn of the session shows that the session has moved. */
 #include "replica/hold_internal.h"
 
 #include "base/mutation.h"
-#include "wire/codec.h"
 
 void zk_hold_keep_write(const zk_replica_t *replica, zk_request_t *request, zk_reader_t body)
 {
@@ -48,12 +47,13 @@ void zk_hold_writes_end(zk_replica_t *replica)
     }
 }
 
-bool zk_hold_has_writes(const zk_replica_client_t *client)
+const zk_request_t *zk_hold_first_write(const zk_replica_client_t *client)
 {
-    for (const zk_request_t *request = client->first; request != NULL; request = request->next)
-        if (request->kind == ZK_REQUEST_WRITE)
-            return true;
-    return false;
+    const zk_request_t *request = client->first;
+
+    while (request != NULL && request->kind != ZK_REQUEST_WRITE)
+        request = request->next;
+    return request;
 }
 
 size_t zk_hold_count_abandoned(const zk_replica_t *replica)
@@ -67,56 +67,14 @@ size_t zk_hold_count_abandoned(const zk_replica_t *replica)
 
 /* ---- txns of held writes ---- */
 
-static bool begins_with(zk_str_t whole, zk_str_t part)
-{
-    return zk_str_size(part) == 0 ||
-           (zk_str_size(whole) >= zk_str_size(part) && memcmp(whole.data, part.data, zk_str_size(part)) == 0);
-}
-
-static bool is_same(zk_str_t a, zk_str_t b)
-{
-    return zk_str_size(a) == zk_str_size(b) && begins_with(a, b);
-}
-
-/* Has TXN, of the type of REQUEST or an error, its path and data?  Requests and txns begin with these. */
-static bool has_content(const zk_txn_decoded_t *txn, const zk_request_t *request)
-{
-    zk_reader_t reader;
-    zk_str_t path;
-
-    if (request->body == NULL)
-        return true;
-    reader = zk_reader(request->body->bytes, request->body->size);
-    path = zk_read_str(&reader);
-    switch (txn->header.type) {
-    case ZK_OP_CREATE:
-    case ZK_OP_CREATE2:
-    case ZK_OP_CREATE_CONTAINER:
-    case ZK_OP_CREATE_TTL: /* a sequential znode has a longer path */
-        return begins_with(txn->body.create.path, path) && is_same(txn->body.create.data, zk_read_str(&reader));
-    case ZK_OP_SET_DATA:
-        return is_same(txn->body.set_data.path, path) && is_same(txn->body.set_data.data, zk_read_str(&reader));
-    case ZK_OP_DELETE:
-    case ZK_OP_SET_ACL:
-        return is_same(txn->body.create.path, path);
-    default:
-        return true;
-    }
-}
-
-bool zk_hold_take_txn(zk_replica_t *replica, const zk_txn_header_t *header, const zk_blob_t *payload,
-                      zk_outstanding_txn_t *taken)
+bool zk_hold_take_txn(zk_replica_t *replica, const zk_txn_header_t *header, zk_outstanding_txn_t *taken)
 {
     zk_hold_t *hold = replica->hold;
     const zk_outstanding_txn_t *first = zk_outstanding_txns_first(hold->writes);
     zk_replica_client_t *client;
-    zk_txn_decoded_t txn;
 
     if (first == NULL || hold->has_snapshot || header->zxid >> 32 != hold->epoch ||
         !zk_outstanding_txn_matches(first, header) || ZK_MUTATION(held_writes_never_match))
-        return false;
-    ZK_ASSERT(zk_txn_decode(&txn, payload->bytes, payload->size, replica->arena));
-    if (!has_content(&txn, first->request))
         return false;
     *taken = *first;
     zk_outstanding_txns_remove_first(hold->writes);
@@ -137,10 +95,12 @@ void zk_hold_note_write(zk_replica_t *replica, const zk_txn_decoded_t *txn, cons
         (type == ZK_OP_ERROR && txn->body.error.err == ZK_CODE_SESSION_MOVED))
         return;
     session = zk_session_find(replica->sessions, txn->header.client_id);
-    if (session != NULL)
-        session->written_zxid = txn->header.zxid;
-    if (request != NULL && request->client != NULL)
+    if (session == NULL)
+        return;
+    /* A later txn of the connection must not hide a move: a Java leader logs a rejected multi as a multi. */
+    if (request != NULL && request->client != NULL && session->written_zxid <= request->client->written_zxid)
         request->client->written_zxid = txn->header.zxid;
+    session->written_zxid = txn->header.zxid;
 }
 
 int64_t zk_hold_last_write(const zk_replica_t *replica, const zk_session_t *session)

@@ -3,9 +3,8 @@
  * A write is decoded here to its end, so that the leader never gets one that it could not propose,
  * and sent on as a REQUEST with the identities of its client.  The leader makes exactly one txn of
  * each, in the order in which they arrive, so the oldest request here belongs to the next txn with
- * its session, cxid and type; txns of other servers lie between them.  Clients restart their
- * request numbers after they reconnect, so a txn that this server had logged before it forwarded a
- * request cannot be that request's txn.
+ * its session, cxid and type; txns of other servers lie between them.  The cxid is this server's
+ * own: a client may repeat both the xid and the content of a request on another connection.
  *
  * Each answer to the leader's ping lists the sessions that were active here, as many as fit a
  * packet that any leader reads; the others wait for the next.
@@ -17,6 +16,7 @@
  * validateSession), LearnerSessionTracker.java; docs/developing/quorum-protocol.md. */
 #include "replica/learner_requests.h"
 
+#include "base/mutation.h"
 #include "replica/audit_requests.h"
 #include "replica/handshake.h"
 #include "replica/hold.h"
@@ -31,11 +31,12 @@
 #include "replica/zab_events.h"
 #include "wire/codec.h"
 
-enum { TOUCH_BYTES = 12 };
+enum { TOUCH_BYTES = 12, CXID_COUNTER_BITS = 22 };
 
 struct zk_learner_requests {
     zk_buffer_t touched; /* {long session, int timeout} of those active since the last ping */
     zk_buffer_t packet;  /* being encoded */
+    uint32_t forwarded;  /* counts the writes */
 };
 
 zk_learner_requests_t *zk_learner_requests_create(void)
@@ -117,6 +118,19 @@ static bool decodes(zk_replica_t *replica, int32_t type, zk_reader_t reader, uin
 
 /* ---- forwarding ---- */
 
+/* The cxid under which the write with the client's XID is forwarded: the bits 10, the server id as in session ids, and a
+ * counter.  The xids of clients, which leaders and Java servers use as cxids, are positive.  The counter starts at a
+ * random value, because the leader may still have requests from before a restart. */
+static int32_t next_cxid(zk_replica_t *replica, int32_t xid)
+{
+    uint64_t counter = zk_hash_u64(replica->options.random_seed) + replica->learner_requests->forwarded++;
+    int32_t server = (int32_t)(replica->options.server_id & 0xff);
+
+    if (ZK_MUTATION(forwards_client_xid))
+        return xid;
+    return INT32_MIN + (server << CXID_COUNTER_BITS) + (int32_t)(counter % (1U << CXID_COUNTER_BITS));
+}
+
 /* Send a REQUEST; IDENTITIES may be NULL. */
 static void send_request(zk_replica_t *replica, int64_t session_id, int32_t cxid, int32_t type,
                          const zk_identities_t *identities, const void *body, size_t size)
@@ -179,7 +193,7 @@ void zk_learner_requests_write(zk_replica_t *replica, zk_replica_client_t *clien
     zk_session_t *session = client->session;
     zk_request_t *request;
     uint8_t *kinds = NULL;
-    int32_t count = 0;
+    int32_t count = 0, cxid = next_cxid(replica, xid);
     zk_str_t body;
 
     if (!decodes(replica, type, *reader, &kinds, &count)) {
@@ -197,9 +211,9 @@ void zk_learner_requests_write(zk_replica_t *replica, zk_replica_client_t *clien
     zk_audit_request_begin(replica, request, type, *reader);
     zk_hold_keep_write(replica, request, *reader);
     zk_traffic_hold_path(request, *reader);
-    push(replica, request, session, xid, zk_prepare_txn_type(type));
+    push(replica, request, session, cxid, zk_prepare_txn_type(type));
     body = body_to_send(replica, type, *reader);
-    send_request(replica, session->id, xid, type, client->identities, body.data, zk_str_size(body));
+    send_request(replica, session->id, cxid, type, client->identities, body.data, zk_str_size(body));
 }
 
 void zk_learner_requests_create_session(zk_replica_t *replica, zk_request_t *request,
@@ -217,10 +231,11 @@ void zk_learner_requests_close_session(zk_replica_t *replica, zk_replica_client_
 {
     zk_request_t *request =
         zk_reply_order_add(replica, client, ZK_REQUEST_WRITE, xid, ZK_OP_CLOSE_SESSION, 0);
+    int32_t cxid = next_cxid(replica, xid);
 
     zk_session_set_closing(replica->sessions, session);
-    push(replica, request, session, xid, ZK_OP_CLOSE_SESSION);
-    send_request(replica, session->id, xid, ZK_OP_CLOSE_SESSION, client->identities, "", 0);
+    push(replica, request, session, cxid, ZK_OP_CLOSE_SESSION);
+    send_request(replica, session->id, cxid, ZK_OP_CLOSE_SESSION, client->identities, "", 0);
 }
 
 void zk_learner_requests_end_session(zk_replica_t *replica, int64_t session_id)

@@ -373,6 +373,8 @@ void zk_reply_order_submit_lost(zk_replica_t *replica, zk_replica_client_t *clie
         if (client->state != ZK_REPLICA_CLIENT_CLOSED) {
             client->outstanding--;
             zk_receive_again(replica, client, request);
+            if (client->last != NULL)
+                client->last->is_resubmitted = true;
         }
         if (request->pauses_reading)
             zk_pause_end(replica, client, ZK_PAUSE_LEADER);

@@ -53,6 +53,7 @@ typedef struct zk_request {
     bool awaits_leader;  /* RENEW: the leader has not answered yet whether the session exists */
     bool awaits_files;   /* a slow one is begun: files are read for it, or members are asked */
     bool pauses_reading; /* RENEW, SYNC: its client has ZK_PAUSE_LEADER until it is done */
+    bool is_resubmitted; /* WRITE: it was already lost in one election */
     bool is_extra;       /* shares.c: it began above the least share */
     bool is_measured;    /* shares.c: it tells how long a commit takes */
 } zk_request_t;

@@ -15,6 +15,7 @@
 #include "wire/opcode.h"
 #include "sim/client_check.h"
 #include "sim/follow.h"
+#include "sim/origins.h"
 #include "sim/pages.h"
 #include "sim/keeper.h"
 
@@ -38,6 +39,7 @@ int sim_register_of(zk_str_t path)
 static void send_frame(sim_t *sim, sim_client_t *client, zk_buffer_t *frame)
 {
     client->sent_us = sim->now_us;
+    sim_origin_append(client, frame);
     sim_conn_send(sim, client->conn, 0, SIM_MESSAGE_BYTES,
                   zk_blob_copy(zk_buffer_bytes(frame), zk_buffer_size(frame)));
     zk_buffer_free(frame);
@@ -93,6 +95,8 @@ static void dial(sim_t *sim, sim_client_t *client)
         sim_connect(sim, SIM_CONN_CLIENT, sim_client_place(client->index), client->server);
     client->state = SIM_CLIENT_CONNECTING;
     client->heard_us = sim->now_us;
+    if (client->index % 2 == 0) /* like kazoo; the Java client keeps counting */
+        client->next_xid = 1;
     send_handshake(sim, client);
 }
 
@@ -105,6 +109,7 @@ static sim_op_t *begin_op(sim_t *sim, sim_client_t *client, sim_op_kind_t kind)
     memset(op, 0, sizeof(*op));
     op->kind = kind;
     op->xid = client->next_xid++;
+    op->number = ++client->requests;
     op->asked_us = sim->now_us;
     op->floor_zxid = sim->history.acknowledged;
     return op;

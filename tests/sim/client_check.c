@@ -208,7 +208,7 @@ static void check_write(sim_t *sim, sim_client_t *client, const sim_op_t *op, in
 {
     const sim_txn_t *txn = sim_history_find(&sim->history, zxid);
 
-    if (txn == NULL || txn->client_id != client->session_id || txn->cxid != op->xid) {
+    if (txn == NULL || txn->client_id != client->session_id || txn->request != op->number) {
         if (err == ZK_CODE_SESSION_EXPIRED || err == ZK_CODE_SESSION_MOVED)
             return;
         sim_fail(sim,

@@ -10,6 +10,7 @@
 
 #include "wire/opcode.h"
 #include "wire/txn.h"
+#include "sim/origins.h"
 
 static uint64_t hash_blob(const zk_blob_t *blob)
 {
@@ -114,6 +115,7 @@ void sim_history_free(sim_history_t *history)
     free_map64(&history->proposals);
     free_map64(&history->begins);
     zk_map64_free(&history->installed);
+    zk_map64_free(&history->requests);
     zk_map64_free(&history->leaders);
     zk_map64_free(&history->digests);
     zk_tree_destroy(history->tree);
@@ -213,6 +215,7 @@ void sim_history_proposed(sim_t *sim, sim_server_t *server, int64_t zxid, zk_blo
     if (proposal == NULL) {
         proposal = zk_calloc(1, sizeof(*proposal));
         proposal->hash = hash;
+        proposal->request = sim_origin_of(sim, server, blob);
         proposal->blob = zk_blob_hold(blob);
         zk_map64_set(&sim->history.proposals, (uint64_t)zxid + 1, proposal);
     } else if (proposal->hash != hash && sim->config.in_ensemble) {
@@ -224,6 +227,8 @@ void sim_history_proposed(sim_t *sim, sim_server_t *server, int64_t zxid, zk_blo
         zk_blob_release(proposal->blob);
         proposal->blob = zk_blob_hold(blob);
         proposal->hash = hash;
+        if (!sim->config.in_ensemble)
+            proposal->request = sim_origin_of(sim, server, blob);
     }
 }
 
@@ -275,20 +280,20 @@ static void check_session(sim_t *sim, const zk_txn_decoded_t *txn)
 /* Check that a session's requests take effect in its order, whatever servers it moves to (I14).
  * Requests through a server that it has left, or after its end, are refused; but requests sent
  * after a closeSession are still carried out if they arrive in time. */
-static void check_order(sim_t *sim, const zk_txn_decoded_t *txn, int32_t err)
+static void check_order(sim_t *sim, const zk_txn_decoded_t *txn, int32_t request, int32_t err)
 {
     sim_session_t *session = session_of(&sim->history, txn->header.client_id);
 
-    if (txn->header.cxid <= 0 || txn->header.type == ZK_OP_CLOSE_SESSION ||
+    if (txn->header.cxid == 0 || sim->history.is_replayed || txn->header.type == ZK_OP_CLOSE_SESSION ||
         err == ZK_CODE_SESSION_MOVED || err == ZK_CODE_SESSION_EXPIRED)
         return;
-    if (txn->header.cxid <= session->last_cxid)
+    if (request <= session->last_request)
         sim_fail(sim,
                  "I14: request %" PRId32 " of session 0x%" PRIx64 ", type %" PRId32
                  ", takes effect at 0x%" PRIx64 " behind its request %" PRId32 " with %" PRId32,
-                 txn->header.cxid, (uint64_t)txn->header.client_id, txn->header.type,
-                 (uint64_t)txn->header.zxid, session->last_cxid, err);
-    session->last_cxid = txn->header.cxid;
+                 request, (uint64_t)txn->header.client_id, txn->header.type,
+                 (uint64_t)txn->header.zxid, session->last_request, err);
+    session->last_request = request;
 }
 
 static void check_next(sim_t *sim, const sim_server_t *server, int64_t zxid)
@@ -325,6 +330,7 @@ void sim_history_commit(sim_t *sim, sim_server_t *server, const sim_record_t *re
 {
     sim_history_t *history = &sim->history;
     const sim_txn_t *known = sim_history_find(history, record->zxid);
+    const sim_proposal_t *proposal = zk_map64_get(&history->proposals, (uint64_t)record->zxid + 1);
     sim_txn_t entry = {.zxid = record->zxid, .hash = hash_blob(record->blob)};
     zk_txn_decoded_t txn;
 
@@ -341,7 +347,7 @@ void sim_history_commit(sim_t *sim, sim_server_t *server, const sim_record_t *re
         return;
     }
     entry.client_id = txn.header.client_id;
-    entry.cxid = txn.header.cxid;
+    entry.request = proposal != NULL ? proposal->request : 0;
     entry.type = txn.header.type;
     entry.err = txn.header.type == ZK_OP_ERROR ? txn.body.error.err : 0;
     check_session(sim, &txn);
@@ -351,7 +357,7 @@ void sim_history_commit(sim_t *sim, sim_server_t *server, const sim_record_t *re
         if (entry.type == ZK_OP_MULTI)
             entry.err = result;
     }
-    check_order(sim, &txn, entry.err);
+    check_order(sim, &txn, entry.request, entry.err);
     entry.digest = zk_tree_digest(history->tree);
     append(history, &entry);
     sim->stats.commits++;
@@ -359,8 +365,8 @@ void sim_history_commit(sim_t *sim, sim_server_t *server, const sim_record_t *re
         sim_check_durable(sim, server, record->zxid);
     if (entry.type == ZK_OP_RECONFIG && !sim->failed)
         sim_ensemble_reconfigured(sim, server, txn.body.set_data.data, record->zxid);
-    sim_trace(sim, "  committed 0x%" PRIx64 " type %d session 0x%" PRIx64 " cxid %d err %d",
-              (uint64_t)entry.zxid, entry.type, (uint64_t)entry.client_id, entry.cxid, entry.err);
+    sim_trace(sim, "  committed 0x%" PRIx64 " type %d session 0x%" PRIx64 " request %d err %d",
+              (uint64_t)entry.zxid, entry.type, (uint64_t)entry.client_id, entry.request, entry.err);
 }
 
 /* The zxid that comes before ZXID in the one history that leads to it: in its epoch, or the last

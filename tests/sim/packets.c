@@ -5,6 +5,7 @@
 
 #include "store/snapshot_body.h"
 #include "wire/codec.h"
+#include "sim/origins.h"
 
 #define PACKET_ACK 3
 #define PACKET_SNAP 15
@@ -128,6 +129,7 @@ static bool take_packet(sim_t *sim, sim_server_t *server, sim_conn_t *conn, int 
         return false;
     copy = zk_blob_copy(zk_buffer_bytes(inbox), size);
     zk_buffer_consume(inbox, size);
+    sim_origin_packet(sim, server, conn->end[1 - side], copy);
     if (zk_get_u32(copy->bytes) == PACKET_SNAP) {
         conn->stream[side] = zk_calloc(1, sizeof(zk_snapshot_body_t));
         zk_snapshot_body_init(conn->stream[side], &nowhere, 4 * 1024 * 1024);

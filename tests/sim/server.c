@@ -14,6 +14,7 @@
 #include "sim/ensemble.h"
 #include "sim/follow.h"
 #include "sim/keeper.h"
+#include "sim/origins.h"
 
 static void disk_start(sim_t *sim, sim_server_t *server, uint64_t lane);
 static void tick(sim_t *sim, void *object, uint64_t life, uint64_t b);
@@ -373,6 +374,7 @@ static void client_message(sim_t *sim, sim_server_t *server, sim_conn_t *conn,
         client_gone(sim, server, conn);
     } else {
         sim_belief_asked(sim, conn);
+        sim_origin_client_frame(sim, server, message->bytes);
         event.client_frame.frame = zk_str_n((const char *)message->bytes->bytes, message->bytes->size);
         sim_server_step(sim, server, &event);
     }

@@ -462,6 +462,7 @@ enum { SIM_PATH_BYTES = 48, SIM_OPS_MAX = 16, SIM_WATCHES_MAX = 40, SIM_OWN_MAX 
 typedef struct sim_op {
     sim_op_kind_t kind;
     int32_t xid;
+    int32_t number; /* counts the requests of its client over all connections */
     char path[SIM_PATH_BYTES], path2[SIM_PATH_BYTES];
     bool watch;
     bool is_page; /* of a listing; path2 is the cursor */
@@ -505,7 +506,7 @@ struct sim_client {
     int64_t last_zxid, last_txn_zxid, heard_us, sent_us;
     int64_t ping_us, touched_us; /* when the newest answered request was sent */
     int64_t believed_id, believes_until_us; /* checkers/belief.c */
-    int32_t next_xid;
+    int32_t next_xid, requests;
     sim_op_t ops[SIM_OPS_MAX];
     int ops_count;
     sim_watch_t watches[SIM_WATCHES_MAX];
@@ -547,7 +548,8 @@ enum { SIM_REGISTERS = 6 };
 
 typedef struct sim_txn {
     int64_t zxid, client_id;
-    int32_t cxid, type, err;
+    int32_t request; /* the number of the request that caused it; 0: none */
+    int32_t type, err;
     uint64_t hash;
     uint64_t digest;
     bool has_digest;
@@ -570,13 +572,14 @@ typedef struct sim_changes {
 
 typedef struct sim_session {
     int64_t created_zxid, closed_zxid; /* 0: not yet */
-    int32_t last_cxid;                 /* of its latest request */
+    int32_t last_request;              /* the number of the latest that took effect */
     bool told_expired;
 } sim_session_t;
 
 typedef struct sim_proposal {
     uint64_t hash;
     zk_blob_t *blob;
+    int32_t request;
 } sim_proposal_t;
 
 typedef struct sim_history {
@@ -587,6 +590,7 @@ typedef struct sim_history {
     zk_map_str_t changes; /* path -> sim_changes_t */
     zk_map64_t sessions;  /* id -> sim_session_t */
     zk_map64_t proposals; /* zxid + 1 -> sim_proposal_t */
+    zk_map64_t requests;  /* origins.c: server, session and cxid -> request number */
     zk_map64_t leaders;   /* epoch + 1 -> sid + 1 */
     zk_map64_t begins;    /* epoch + 1 -> last zxid of its leader's initial history */
     zk_map64_t digests;   /* zxid + 1 -> digest + 1 of states without a txn of their own */

@@ -182,6 +182,16 @@ static void watchers_wait(sim_t *sim, int variant)
         sim_fail(sim, "no connection of server %" PRId64 " has outlived a snapshot", follower->sid);
 }
 
+static void rejoin_under_new_leader(sim_t *sim, sim_server_t *leader, const sim_server_t *follower)
+{
+    sim_server_crash(sim, leader, false, 3600 * SIM_SECOND);
+    while (!sim->failed && sim_server_serves(sim, follower))
+        story_pass(sim, 10);
+    story_cut(sim, follower, false);
+    story_leader(sim, 2);
+    story_pass(sim, 100);
+}
+
 /* A client leaves a follower that is cut off with its writes, and which does not notice.  It writes elsewhere, and then
  * an election makes the ensemble forget where its session is. */
 static void client_has_left(sim_t *sim, int variant)
@@ -200,13 +210,40 @@ static void client_has_left(sim_t *sim, int variant)
     client_at(sim, other); /* where it need not renew its session after the election */
     story_hush(sim, true);
     story_pass(sim, 50);
-    sim_server_crash(sim, leader, false, 3600 * SIM_SECOND);
-    while (!sim->failed && sim_server_serves(sim, follower))
-        story_pass(sim, 10);
-    story_cut(sim, follower, false);
-    story_leader(sim, 2);
-    story_pass(sim, 100);
+    rejoin_under_new_leader(sim, leader, follower);
     client->avoids = 0;
+    story_hush(sim, false);
+    story_on(sim, leader);
+}
+
+/* CLIENT opens a new connection to SERVER.  Its old server does not notice. */
+static void reconnect_to(sim_t *sim, sim_client_t *client, const sim_server_t *server)
+{
+    client->only_knows = server->index + 1;
+    sim_client_drop(sim, client, true);
+    story_pass(sim, 100);
+    if (!story_is_at(client, server))
+        sim_fail(sim, "the client cannot connect to server %" PRId64, server->sid);
+    client->only_knows = 0;
+}
+
+/* As client_has_left, but the only write on the new connection has the xid of the first held write. */
+static void client_restarts_xids(sim_t *sim, int variant)
+{
+    sim_server_t *leader = story_leader(sim, 3), *follower = story_follower(sim, variant % 2);
+    const sim_server_t *other = story_follower(sim, 1 - variant % 2);
+    sim_client_t *client = client_at(sim, follower);
+
+    story_hush(sim, true);
+    reconnect_to(sim, client, follower);
+    story_cut(sim, follower, true);
+    sim_client_set(sim, client);
+    sim_client_set(sim, client);
+    story_pass(sim, 30);
+    reconnect_to(sim, client, other);
+    sim_client_set(sim, client);
+    story_pass(sim, 50);
+    rejoin_under_new_leader(sim, leader, follower);
     story_hush(sim, false);
     story_on(sim, leader);
 }
@@ -248,6 +285,8 @@ const story_t sim_stories_holding[] = {
      writing, client_has_left, 4},
     {"moved unseen", "the same if a snapshot hides the later ones", "claim_ignores_writes", writing_by_snapshots,
      client_has_left, 4},
+    {"same xid", "a txn of another connection resolves no held write, even if the xids are equal",
+     "forwards_client_xid", writing, client_restarts_xids, 4},
     {"overdue", "a held client is closed before it would give up by itself", "held_until_timeout", holding_long,
      no_leader_comes, 2},
     {NULL, NULL, NULL, NULL, NULL, 0}};

@@ -113,6 +113,36 @@ static void lost_writes_and_syncs_are_submitted_again_in_order(void)
     CU_ASSERT_TRUE(ensemble_has(other, "/a") && ensemble_has(other, "/b"));
 }
 
+static int requests_dropped;
+
+/* Turn each forwarded write into a packet that the leader ignores. */
+static void drop_writes(uint8_t *packet, size_t size)
+{
+    if (size >= 32 && zk_get_u32(packet) == ZK_PACKET_REQUEST && zk_get_u32(packet + 28) != ZK_OP_SYNC) {
+        zk_put_u32(packet, ZK_PACKET_PING);
+        requests_dropped++;
+    }
+}
+
+static void a_write_is_resubmitted_only_once(void)
+{
+    ensemble_client_t *client;
+
+    start();
+    client = connect_to(follower);
+    requests_dropped = 0;
+    ensemble_tamper(drop_writes);
+    ensemble_client_post_create(client, "/a", "", 0);
+    ensemble_move();
+    leave();
+    come_back(3);
+    expect_silence(client);
+    leave();
+    come_back(3);
+    CU_ASSERT_TRUE(ensemble_client_is_closed(client));
+    CU_ASSERT_EQUAL(requests_dropped, 2);
+}
+
 static void a_ping_waits_until_the_server_serves_again(void)
 {
     ensemble_client_t *client;
@@ -143,7 +173,7 @@ static void without_a_leader_connections_end_after_the_hold(void)
     CU_ASSERT_EQUAL(zk_replica_stats(ensemble_replica(follower))->held_closed, 1);
 }
 
-/* The session writes on a second connection with the cxid of a write that waits on the first. */
+/* The session writes on a second connection with the xid and content of a write that waits on the first. */
 static void the_txn_of_another_connection_is_no_answer(void)
 {
     ensemble_client_t *client, *moved;
@@ -152,7 +182,8 @@ static void the_txn_of_another_connection_is_no_answer(void)
     start();
     client = connect_to(follower);
     ensemble_isolate(follower);
-    xid = ensemble_client_post_create(client, "/old", "", 0);
+    xid = ensemble_client_post_create(client, "/new", "", 0);
+    ensemble_client_post_create(client, "/old", "", 0);
     ensemble_move();
     moved = ensemble_client_renew(other, client);
     CU_ASSERT_TRUE_FATAL(ensemble_client_is_welcome(moved));
@@ -289,6 +320,36 @@ static void an_election_is_no_change_of_the_server_list(void)
     expect_silence(client);
 }
 
+static int64_t repeated_zxid;
+
+/* Make the leader truncate and resend a committed txn, as a busy Java leader does. */
+static void repeat_last_txn(uint8_t *packet, size_t size)
+{
+    uint32_t type = zk_get_u32(packet);
+
+    if (size >= 12 && (type == ZK_PACKET_ACKEPOCH || type == ZK_PACKET_DIFF))
+        zk_put_u64(packet + 4, (uint64_t)repeated_zxid - 1);
+    if (type == ZK_PACKET_DIFF) {
+        zk_put_u32(packet, ZK_PACKET_TRUNC);
+        memset(packet + 12, 0xff, size - 12); /* no checksums */
+    }
+}
+
+static void a_truncation_below_what_a_client_has_seen_closes_it(void)
+{
+    ensemble_client_t *watcher;
+
+    start();
+    watch(watcher = connect_to(follower), "/", ZK_ADD_WATCH_RECURSIVE);
+    repeated_zxid = ensemble_client_create(connect_to(other), "/a", "", 0).zxid;
+    CU_ASSERT_STRING_EQUAL(events_of(watcher), "1 /a ");
+    leave();
+    ensemble_tamper(repeat_last_txn);
+    come_back(3);
+    CU_ASSERT_STRING_EQUAL(events_of(watcher), "");
+    CU_ASSERT_TRUE(ensemble_client_is_closed(watcher));
+}
+
 static void a_snapshot_fires_watches_for_the_difference(void)
 {
     ensemble_client_t *recursive, *persistent, *writer;
@@ -365,6 +426,7 @@ static void a_snapshot_tells_of_no_znode_that_the_client_may_not_read(void)
 static const zk_test_t tests[] = {
     {"a write that the next leader has is answered once", a_write_that_the_next_leader_has_is_answered_once},
     {"lost writes and syncs are submitted again, in order", lost_writes_and_syncs_are_submitted_again_in_order},
+    {"a write is resubmitted only once", a_write_is_resubmitted_only_once},
     {"a ping waits until the server serves again", a_ping_waits_until_the_server_serves_again},
     {"without a leader connections end after the hold", without_a_leader_connections_end_after_the_hold},
     {"the txn of another connection is no answer", the_txn_of_another_connection_is_no_answer},
@@ -373,6 +435,7 @@ static const zk_test_t tests[] = {
     {"a held write is audited once", a_held_write_is_audited_once},
     {"output beyond the bound ends its connection only", output_beyond_the_bound_ends_its_connection_only},
     {"an election is no change of the server list", an_election_is_no_change_of_the_server_list},
+    {"a truncation below what a client has seen closes it", a_truncation_below_what_a_client_has_seen_closes_it},
     {"a snapshot fires watches for the difference", a_snapshot_fires_watches_for_the_difference},
     {"a znode that a snapshot hides ends the connections that watch it",
      a_znode_that_a_snapshot_hides_ends_the_connections_that_watch_it},
