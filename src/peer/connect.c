@@ -3,7 +3,11 @@
  * Each name is looked up by itself, so that one without an answer does not hold up the others.
  * Addresses are tried one after the other, the next one when the last failed or has not answered for
  * a quarter of a second; the first that answers is used and the others are abandoned.  Mostly the
- * first address works, so trying all at once would open connections that are closed unused. */
+ * first address works, so trying all at once would open connections that are closed unused.
+ *
+ * If a lookup fails or is slow, the last known addresses are tried.  They may be outdated, so lookups are repeated
+ * while the dial lasts, and new addresses are added.  When all addresses have failed, the dial does not wait for
+ * such a lookup: the next dial uses its result. */
 #include "peer/peer_internal.h"
 
 #include "base/log.h"
@@ -11,7 +15,7 @@
 
 typedef struct attempt {
     struct zk_dial *dial;
-    const apr_sockaddr_t *address; /* belongs to the lookup */
+    const apr_sockaddr_t *address; /* in the pool of the dial */
     int target;
     apr_pool_t *pool; /* NULL: not begun, or abandoned */
     zk_stream_t stream;
@@ -25,8 +29,9 @@ struct zk_dial {
     int targets_count;
     bool keepalive;
     int64_t deadline_ms;
-    zk_lookup_t *lookups[ZK_PEER_ADDRESSES_MAX]; /* by target */
-    bool is_taken[ZK_PEER_ADDRESSES_MAX];        /* its result is among the attempts */
+    apr_pool_t *pool;
+    zk_lookup_cache_t unlisted[ZK_PEER_ADDRESSES_MAX]; /* by target, for hosts that hostnames.c does not keep */
+    unsigned taken[ZK_PEER_ADDRESSES_MAX]; /* by target: the cache generation among the attempts; 0: none */
     attempt_t attempts[ZK_PEER_ADDRESSES_MAX];
     int attempts_count; /* known addresses */
     int begun;          /* number of addresses already tried */
@@ -133,16 +138,31 @@ static bool begin_next(zk_dial_t *dial)
     return false;
 }
 
-/* Add the addresses of TARGET that are of IPv4, or the others. */
+static bool has_attempt(const zk_dial_t *dial, int target, const apr_sockaddr_t *address)
+{
+    for (int i = 0; i < dial->attempts_count; i++)
+        if (dial->attempts[i].target == target && apr_sockaddr_equal(dial->attempts[i].address, address))
+            return true;
+    return false;
+}
+
+/* Add the new addresses of TARGET that are of IPv4, or the others. */
 static void add_addresses(zk_dial_t *dial, int target, const apr_sockaddr_t *address, bool v4)
 {
     for (; address != NULL && dial->attempts_count < ZK_PEER_ADDRESSES_MAX; address = address->next)
-        if ((address->family == APR_INET) == v4)
+        if ((address->family == APR_INET) == v4 && !has_attempt(dial, target, address))
             dial->attempts[dial->attempts_count++] =
                 (attempt_t){.dial = dial, .address = address, .target = target};
 }
 
-/* Take the results of finished lookups; returns whether others are still under way. */
+static zk_lookup_cache_t *cache_of(zk_dial_t *dial, int target)
+{
+    zk_lookup_cache_t *cache = zk_hostnames_find(dial->peers, dial->targets[target].host);
+
+    return cache != NULL ? cache : &dial->unlisted[target];
+}
+
+/* Add the addresses that are available now; returns whether a target still waits for its first ones. */
 static bool take_lookups(zk_dial_t *dial)
 {
     apr_sockaddr_t *addresses;
@@ -150,17 +170,20 @@ static bool take_lookups(zk_dial_t *dial)
     int i;
 
     for (i = 0; i < dial->targets_count; i++) {
-        if (dial->is_taken[i])
-            continue;
-        if (!zk_lookup_is_done(dial->lookups[i])) {
-            any_left = true;
+        zk_lookup_cache_t *cache = cache_of(dial, i);
+
+        if (!zk_lookup_cache_is_ready(cache, dial->peers->now_ms)) {
+            any_left = any_left || dial->taken[i] == 0;
             continue;
         }
-        dial->is_taken[i] = true;
-        if (zk_lookup_result(dial->lookups[i], 0, &addresses) != APR_SUCCESS)
-            continue;
-        add_addresses(dial, i, addresses, true);
-        add_addresses(dial, i, addresses, false);
+        if (dial->taken[i] != cache->generation &&
+            zk_lookup_cache_copy(cache, dial->targets[i].port, &addresses, dial->pool) == APR_SUCCESS) {
+            dial->taken[i] = cache->generation;
+            add_addresses(dial, i, addresses, true);
+            add_addresses(dial, i, addresses, false);
+        }
+        if (dial->taken[i] != 0 && dial->peers->now_ms - cache->started_ms >= ZK_PEER_RESOLVE_DIAL_MS)
+            zk_hostnames_resolve(dial->peers, dial->targets[i].host, cache);
     }
     if (!any_left && dial->attempts_count == 0)
         dial->status = ZK_E_NOT_FOUND;
@@ -220,13 +243,12 @@ zk_dial_t *zk_dial_start(zk_peers_t *peers, int64_t sid, const zk_endpoint_t *ta
 
     ZK_ASSERT(count > 0);
     dial->peers = peers;
+    dial->pool = zk_peers_subpool(peers);
     dial->sid = sid;
     dial->targets_count = count < ZK_PEER_ADDRESSES_MAX ? count : ZK_PEER_ADDRESSES_MAX;
     for (i = 0; i < dial->targets_count; i++) {
-        const zk_lookup_name_t name = {targets[i].host, targets[i].port};
-
         dial->targets[i] = targets[i];
-        dial->lookups[i] = zk_lookup_start(peers->resolver, zk_lookup_ask_system, &name, 1);
+        zk_hostnames_resolve(peers, targets[i].host, cache_of(dial, i));
     }
     dial->keepalive = keepalive;
     dial->deadline_ms = deadline_ms;
@@ -294,6 +316,7 @@ void zk_dial_drop(zk_dial_t *dial)
     for (i = 0; i < dial->attempts_count; i++)
         give_up(&dial->attempts[i]);
     for (i = 0; i < dial->targets_count; i++)
-        zk_lookup_drop(dial->lookups[i]);
+        zk_lookup_cache_clear(&dial->unlisted[i]);
+    apr_pool_destroy(dial->pool);
     zk_free(dial);
 }

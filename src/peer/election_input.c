@@ -51,6 +51,8 @@ static void welcome(zk_election_link_t *link, const zk_hello_t *hello)
     }
     if (remote->member == NULL)
         log_unlisted(link, hello);
+    else
+        zk_hostnames_resolve_member(peers, remote->member); /* it may have restarted at another address */
     remote->is_told_anew = true;
     remote->told_count = hello->from_count;
     for (i = 0; i < hello->from_count; i++)

@@ -24,6 +24,7 @@
 #include "net/net.h"
 #include "sasl/acceptor.h"
 #include "sasl/initiator.h"
+#include "transport/resolver.h"
 
 /* How servers prove by SASL who they are. */
 typedef struct zk_peers_sasl {
@@ -63,6 +64,7 @@ typedef struct zk_peers_options {
     bool checks_dialled, checks_accepted;
     zk_peers_sasl_t sasl;
     bool asks_reverse_dns; /* where the list has an address, its name counts as well */
+    zk_lookup_ask_fn_t *resolve; /* resolves the hosts of other servers; NULL: the system resolver */
 } zk_peers_options_t;
 
 /* Callbacks for events; called from zk_net_pass and zk_peers_tick only, never from the calls

@@ -3,6 +3,7 @@
  *   peers.c            creation, timers, flushing: the parts in their order
  *   endpoint.c         prints addresses
  *   connect.c          connects to a server, at any of its addresses
+ *   hostnames.c        keeps the last known addresses of the other servers
  *   identity.c         compares certificates with the server list
  *   login.c            lets servers log in to each other by SASL
  *   principal.c        compares Kerberos principals with the server list
@@ -36,13 +37,15 @@
 #include "base/buffer.h"
 #include "store/snapshot_body.h"
 #include "transport/listener.h"
-#include "transport/resolver.h"
+#include "transport/lookup_cache.h"
 #include "transport/socket.h"
 #include "transport/stream.h"
 
 enum {
     ZK_PEER_ADDRESSES_MAX = 16, /* of one server, names resolved */
     ZK_PEER_STAGGER_MS = 250,   /* before the next address is tried in parallel */
+    ZK_PEER_RESOLVE_IDLE_MS = 30000, /* between lookups of all hostnames in the lists */
+    ZK_PEER_RESOLVE_DIAL_MS = 1000,  /* between lookups of a host while connecting to it */
     ZK_PEER_BIND_PAUSE_MS = 1000,
     ZK_PEER_NAMES_WAIT_MS = 1000, /* at most, for our own names at the start */
     ZK_PEER_CLOSE_MS = 1000, /* timeout for the output of a link that we end, and for the peer to
@@ -95,6 +98,20 @@ int zk_endpoints_of(const zk_peers_t *peers, zk_endpoint_t to[ZK_PEER_ADDRESSES_
 const char *zk_endpoint_show(char text[ZK_PEER_SHOWN_BYTES], const char *host, const char *ip,
                              uint16_t port);
 
+/* ---- hostnames.c ---- */
+
+typedef struct zk_peer_hostname zk_peer_hostname_t;
+
+/* Start lookups of the hostnames of all other listed servers, and forget those that are no longer listed. */
+void zk_hostnames_refresh(zk_peers_t *peers);
+/* The cache of HOST, valid until the next refresh; NULL if HOST is numeric or not listed. */
+zk_lookup_cache_t *zk_hostnames_find(zk_peers_t *peers, const char *host);
+/* Start a lookup of HOST for CACHE, unless one is in progress. */
+void zk_hostnames_resolve(zk_peers_t *peers, const char *host, zk_lookup_cache_t *cache);
+/* The same for each hostname of MEMBER. */
+void zk_hostnames_resolve_member(zk_peers_t *peers, const zk_member_t *member);
+void zk_hostnames_free(zk_peer_hostname_t *list);
+
 /* ---- connect.c ---- */
 
 typedef struct zk_dial zk_dial_t;
@@ -134,8 +151,7 @@ bool zk_peer_is_server(zk_peers_t *peers, const zk_stream_t *stream, int64_t sid
 /* The name of an address in the server list. */
 typedef struct zk_reverse_name {
     char ip[ZK_PEER_HOST_BYTES];
-    zk_lookup_t *lookup;
-    int64_t asked_ms;
+    zk_lookup_cache_t cache;
     struct zk_reverse_name *next;
 } zk_reverse_name_t;
 
@@ -393,6 +409,8 @@ struct zk_peers {
     bool learner_dirty;
     zk_leader_dial_t leader;
     zk_address_check_t check; /* of our link to the leader */
+    zk_peer_hostname_t *hostnames;
+    int64_t hostnames_due_ms; /* of the next periodic refresh */
     zk_reverse_name_t *reverse_names;
     atomic_int login_threads;
     zk_peer_refusal_t refusals[ZK_PEER_REFUSALS_MAX];

@@ -33,6 +33,7 @@ static apr_status_t release(void *baton)
     zk_peers_election_destroy(peers);
     zk_peers_learner_destroy(peers);
     zk_peers_free_names(peers);
+    zk_hostnames_free(peers->hostnames);
     zk_peers_await_logins(peers);
     zk_resolver_destroy(peers->resolver);
     zk_buffer_free(&peers->hello);
@@ -135,6 +136,7 @@ apr_status_t zk_peers_create(zk_peers_t **out, const zk_peers_options_t *options
     peers->input = zk_malloc(ZK_PEER_READ_BYTES);
     peers->now_ms = plat_monotonic_ms();
     peers->next_number = 1;
+    zk_hostnames_refresh(peers);
     zk_peers_ask_names(peers, options->servers);
     zk_peers_ask_names(peers, options->next_servers);
     zk_hello_write(&peers->hello, options->self, self->addresses, self->addresses_count,
@@ -190,6 +192,7 @@ void zk_peers_use_servers(zk_peers_t *peers, const zk_server_list_t *servers,
 
     peers->options.servers = zk_server_list_hold(servers);
     peers->options.next_servers = next != NULL ? zk_server_list_hold(next) : NULL;
+    zk_hostnames_refresh(peers);
     zk_peers_ask_names(peers, servers);
     zk_peers_ask_names(peers, next);
     zk_peers_election_refresh(peers);
@@ -213,6 +216,8 @@ int32_t zk_peers_tick(zk_peers_t *peers, int64_t mono_ms)
     bool busy;
 
     peers->now_ms = mono_ms;
+    if (mono_ms >= peers->hostnames_due_ms)
+        zk_hostnames_refresh(peers);
     busy = zk_peers_election_tick(peers);
     busy = zk_peers_learner_tick(peers) || busy;
     if (peers->leader.active && peers->leader.dial == NULL &&

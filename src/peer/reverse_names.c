@@ -2,7 +2,7 @@
  *
  * Only for ssl.quorum.allowReverseDnsLookup.  The addresses are those of the list, never that of a connection, so
  * that a name server which lies can not make another host a member; and a name counts only if it leads back to
- * the address. */
+ * the address.  The last known name stays valid until a lookup returns another one. */
 #include "peer/peer_internal.h"
 
 #include <string.h>
@@ -22,11 +22,9 @@ static zk_reverse_name_t *find(const zk_peers_t *peers, const char *ip)
 /* Ask for the name of the address IP, unless that was done within the last minute. */
 static void ask(zk_peers_t *peers, const char *ip)
 {
-    const zk_lookup_name_t name = {ip, 0};
     zk_reverse_name_t *one = find(peers, ip);
 
-    if (one != NULL &&
-        (!zk_lookup_is_done(one->lookup) || peers->now_ms - one->asked_ms < ZK_PEER_REVERSE_MS))
+    if (one != NULL && peers->now_ms - one->cache.started_ms < ZK_PEER_REVERSE_MS)
         return;
     if (one == NULL) {
         one = zk_calloc(1, sizeof(*one));
@@ -34,9 +32,7 @@ static void ask(zk_peers_t *peers, const char *ip)
         one->next = peers->reverse_names;
         peers->reverse_names = one;
     }
-    zk_lookup_drop(one->lookup);
-    one->lookup = zk_lookup_start(peers->resolver, zk_lookup_ask_reverse, &name, 1);
-    one->asked_ms = peers->now_ms;
+    zk_lookup_cache_refresh(&one->cache, peers->resolver, zk_lookup_ask_reverse, ip);
 }
 
 void zk_peers_ask_names(zk_peers_t *peers, const zk_server_list_t *list)
@@ -54,13 +50,14 @@ void zk_peers_ask_names(zk_peers_t *peers, const zk_server_list_t *list)
 
 const char *zk_peers_reverse_name(const zk_peers_t *peers, const char *host)
 {
-    const zk_reverse_name_t *one = find(peers, host);
-    apr_sockaddr_t *address;
+    zk_reverse_name_t *one = find(peers, host);
+    const apr_sockaddr_t *address;
 
-    if (one == NULL || !zk_lookup_is_done(one->lookup) ||
-        zk_lookup_result(one->lookup, 0, &address) != APR_SUCCESS)
+    if (one == NULL)
         return NULL;
-    return address->hostname;
+    (void)zk_lookup_cache_poll(&one->cache);
+    address = zk_lookup_cache_peek(&one->cache);
+    return address != NULL ? address->hostname : NULL;
 }
 
 void zk_peers_free_names(zk_peers_t *peers)
@@ -69,7 +66,7 @@ void zk_peers_free_names(zk_peers_t *peers)
         zk_reverse_name_t *one = peers->reverse_names;
 
         peers->reverse_names = one->next;
-        zk_lookup_drop(one->lookup);
+        zk_lookup_cache_clear(&one->cache);
         zk_free(one);
     }
 }

@@ -223,6 +223,11 @@ bool zk_lookup_is_done(const zk_lookup_t *lookup)
     return atomic_load(&lookup->is_done);
 }
 
+const char *zk_lookup_host(const zk_lookup_t *lookup, int index)
+{
+    return lookup->answers[index].name.host;
+}
+
 apr_status_t zk_lookup_result(const zk_lookup_t *lookup, int index, apr_sockaddr_t **addresses)
 {
     const lookup_answer_t *answer;

@@ -48,6 +48,9 @@ zk_lookup_t *zk_lookup_wait(zk_lookup_ask_fn_t *ask, const zk_lookup_name_t *nam
 
 bool zk_lookup_is_done(const zk_lookup_t *lookup);
 
+/* The host of the name with INDEX. */
+const char *zk_lookup_host(const zk_lookup_t *lookup, int index);
+
 /* When done: the addresses of the name with INDEX, a list that lives as long as LOOKUP, or the
  * error. */
 apr_status_t zk_lookup_result(const zk_lookup_t *lookup, int index, apr_sockaddr_t **addresses);

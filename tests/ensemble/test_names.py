@@ -1,9 +1,10 @@
-"""Tests members whose host names get their addresses late, or other ones."""
+"""Tests members whose host names get their addresses late, get other ones, or stop resolving."""
 
 from pathlib import Path
 
 import pytest
 
+from harness.certificates import Authority
 from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.network import is_listening
@@ -30,6 +31,7 @@ def named(ours, folder):
             member.cfg['server.%d' % each.sid] = 'zk%d.test:%d:%d' % (each.sid, each.quorum_port, each.election_port)
     publish(2, '127.0.0.2')
     ensemble.publish = publish
+    ensemble.unpublish_all = lambda: hosts.write_text('')
     return ensemble
 
 
@@ -45,6 +47,21 @@ def test_a_member_waits_for_its_name_and_is_found_at_a_new_address(named):
     first.launch()
     named.settle([1, 2])  # the server with the larger id has made the connection
     assert is_listening(first.election_port, '127.0.0.12') and Client(second).get('/a') == b'x'
+
+
+@pytest.mark.parametrize('transport', ['plain', 'tls'])
+def test_a_leader_is_elected_during_a_dns_outage(named, folder, transport):
+    if transport == 'tls':
+        authority = Authority(str(Path(folder, 'authority')))
+        authority.issue('server', '/CN=server', 'DNS:zk1.test,DNS:zk2.test,DNS:zk3.test')
+        for member in named:
+            member.cfg.update(authority.settings(prefix='ssl.quorum.'), sslQuorum='true')
+    for member in named:
+        named.publish(member.sid, '127.0.0.%d' % member.sid)
+    leader = named.start().leader()
+    named.unpublish_all()
+    leader.kill()
+    Client(named.settle().leader()).create('/a', b'x')
 
 
 def test_a_member_that_takes_clients_at_its_name_waits_for_it_and_can_be_stopped(named):

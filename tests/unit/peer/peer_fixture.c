@@ -15,6 +15,7 @@
 
 fixture_server_t servers[FIXTURE_SERVERS + 1];
 static const zk_layer_t *layer;
+static zk_lookup_ask_fn_t *resolve;
 static zk_peers_sasl_t sasl;
 static bool checks_hosts, asks_reverse_dns;
 static int64_t pass_ms; /* that the clock advances by in a pass */
@@ -155,6 +156,7 @@ void peer_setup(void)
 {
     memset(servers, 0, sizeof(servers));
     layer = NULL;
+    resolve = NULL;
     sasl = (zk_peers_sasl_t){0};
     checks_hosts = asks_reverse_dns = false;
     zk_test_clock_stop();
@@ -189,6 +191,11 @@ void peer_ask_reverse_dns(void)
     asks_reverse_dns = true;
 }
 
+void peer_resolve_with(zk_lookup_ask_fn_t *ask)
+{
+    resolve = ask;
+}
+
 static void start(int sid, const zk_server_list_t *list, int32_t check_ms)
 {
     fixture_server_t *server = &servers[sid];
@@ -212,6 +219,7 @@ static void start(int sid, const zk_server_list_t *list, int32_t check_ms)
                                         .dial_layer = layer,
                                         .accept_layer = layer,
                                         .sasl = sasl,
+                                        .resolve = resolve,
                                         .asks_reverse_dns = asks_reverse_dns,
                                         .checks_dialled = checks_hosts,
                                         .checks_accepted = checks_hosts};

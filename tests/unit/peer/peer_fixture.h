@@ -39,6 +39,8 @@ void peer_setup_with(const zk_layer_t *layer);
 void peer_log_in_with(const zk_peers_sasl_t *sasl);
 /* With the layer above: servers that start from now on ask reverse DNS. */
 void peer_ask_reverse_dns(void);
+/* Servers that start from now on resolve the hosts of the others with ASK. */
+void peer_resolve_with(zk_lookup_ask_fn_t *ask);
 void peer_teardown(void);
 /* Start server SID; its list has the first LISTED servers. */
 void peer_start(int sid, int listed);
