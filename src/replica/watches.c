@@ -3,6 +3,7 @@
  * An event is encoded once and sent to every client that watches and may READ the znode at the
  * moment of the change: its own ACL for created, deleted and changed, the parent's for a change of
  * children. A client without READ gets no event, but its one-shot watch is used up all the same.
+ * Events that a client missed before a reconnect are checked against the current ACL.
  *
  * Facts: upstream DataTree.setWatches, WatchManager.java, NIOServerCnxn.process;
  * docs/developing/client-protocol.md. */
@@ -27,6 +28,11 @@ static const unsigned all_modes = ZK_WATCH_DATA | ZK_WATCH_CHILD | ZK_WATCH_PERS
 static zk_str_t shown_path(zk_str_t path)
 {
     return zk_str_size(path) == 0 ? zk_str("/") : path;
+}
+
+static bool may_read(const zk_replica_t *replica, const zk_replica_client_t *client, const zk_acl_list_t *acl)
+{
+    return acl == NULL || zk_acl_allows(&replica->options.auth, acl, ZK_PERM_READ, client->identities);
 }
 
 /* Append the frame of an event; returns where it begins. */
@@ -60,8 +66,7 @@ static void fire(void *baton, uint32_t slot)
     zk_replica_client_t *client = zk_replica_client_by_slot(replica, slot);
 
     ZK_ASSERT(client != NULL && client->state != ZK_REPLICA_CLIENT_CLOSED);
-    if (firing->acl != NULL &&
-        !zk_acl_allows(&replica->options.auth, firing->acl, ZK_PERM_READ, client->identities)) {
+    if (!may_read(replica, client, firing->acl)) {
         if (client->held != NULL)
             zk_hold_output(replica, client, 0, 0);
         return;
@@ -128,12 +133,9 @@ typedef enum list_kind {
     LIST_RECURSIVE
 } list_kind_t;
 
-/* The event for PATH that a reconnecting client missed; 0: none, register MODES. */
-static int missed_event(const zk_replica_t *replica, list_kind_t kind, zk_str_t path,
-                        int64_t relative_zxid, unsigned *modes)
+/* The event for ZNODE (NULL if it does not exist) that a reconnecting client missed; 0: none, register MODES. */
+static int missed_event(const zk_znode_t *znode, list_kind_t kind, int64_t relative_zxid, unsigned *modes)
 {
-    const zk_znode_t *znode = zk_tree_find(replica->tree, path);
-
     switch (kind) {
     case LIST_DATA:
         *modes = ZK_WATCH_DATA;
@@ -181,15 +183,20 @@ static void set_next(zk_replica_t *replica, zk_replica_client_t *client, zk_watc
                      list_kind_t kind, const zk_str_vector_t *paths, zk_buffer_t *later)
 {
     zk_str_t path = paths->items[setting->place];
+    const zk_znode_t *znode;
     unsigned modes = 0;
     int event_type;
 
     zk_tree_fetch_from(replica->tree, paths->items, paths->count, setting->place);
-    event_type = missed_event(replica, kind, path, setting->set.relative_zxid, &modes);
-    if (event_type != 0 && !ZK_MUTATION(missed_event_not_told))
-        replay(replica, client, event_type, path, later);
-    else if (client->state != ZK_REPLICA_CLIENT_CLOSED)
+    znode = zk_tree_find(replica->tree, path);
+    event_type = missed_event(znode, kind, setting->set.relative_zxid, &modes);
+    if (event_type != 0 && !ZK_MUTATION(missed_event_not_told)) {
+        /* A deleted znode has no ACL, and `exists` reveals its absence to any client. */
+        if (znode == NULL || may_read(replica, client, zk_znode_acl(znode)))
+            replay(replica, client, event_type, path, later);
+    } else if (client->state != ZK_REPLICA_CLIENT_CLOSED) {
         zk_watch_add(replica->watches, zk_replica_client_slot(client), path, modes);
+    }
     setting->place++;
 }
 

@@ -19,12 +19,13 @@ Profile = collections.namedtuple('Profile', (
     'top_level_check',      # D7  check outside a multi is an unknown opcode (else no answer)
     'ipv6_acl',             # D8  ip ACLs may hold IPv6 addresses
     'own_watches_only',     # D11 checkWatches ignores the watches of other connections
+    'replay_checks_read',   # D19 events of setWatches need READ on the node
     'keeps_java_faults',    # D10 accepts what the faults list of the description names
 ))
 
-JAVA_38 = Profile('java 3.8', False, False, False, False, False, False, False, False, False, True)
-JAVA_39 = Profile('java 3.9', True, True, True, True, True, True, True, True, True, True)
-OURS = Profile('ours', True, True, True, True, True, True, True, True, True, False)
+JAVA_38 = Profile('java 3.8', False, False, False, False, False, False, False, False, False, False, True)
+JAVA_39 = Profile('java 3.9', True, True, True, True, True, True, True, True, True, False, True)
+OURS = Profile('ours', True, True, True, True, True, True, True, True, True, True, False)
 
 
 def profile_of(server):

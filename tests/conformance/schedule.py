@@ -374,6 +374,8 @@ class Schedule:
     def op_set_watches(self, session, op=w.SET_WATCHES):
         kinds = self.kinds_of_watch(session)
         lists = [self.path_list('standard' in kinds) for _ in range(3)]
+        if not self.profile.replay_checks_read:  # D19
+            lists = [tuple(p for p in paths if p not in self.known.special_acl) for paths in lists]
         if op == w.SET_WATCHES2:
             lists += [self.path_list('persistent' in kinds), self.path_list('recursive' in kinds)]
         back = self.rng.choice((0, 0, 5, 50, 1000000))

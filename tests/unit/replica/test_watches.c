@@ -245,6 +245,22 @@ static void set_watches_sends_the_events_that_were_missed(void)
     CU_ASSERT_EQUAL(zk_watch_count(zk_replica_watches(fixture_replica())), 0);
 }
 
+static void set_watches_sends_missed_events_only_with_read_permission(void)
+{
+    int32_t xid;
+
+    client_auth(other, "digest", "owner:password");
+    client_create_as(other, ZK_OP_CREATE, "/private", acl_of(ZK_PERM_ALL, "auth", ""), 0, 0);
+    xid = set_watches(0, "/private", "/private", "/private", NULL, NULL);
+    CU_ASSERT_EQUAL_FATAL(client_next(client).xid, xid);
+    CU_ASSERT_EQUAL(zk_watch_count(zk_replica_watches(fixture_replica())), 0);
+    client_auth(client, "digest", "owner:password");
+    set_watches(0, "/private", "/private", "/private", NULL, NULL);
+    CU_ASSERT_TRUE(client_next_is_event(client, ZK_EVENT_TYPE_DATA_CHANGED, "/private"));
+    CU_ASSERT_TRUE(client_next_is_event(client, ZK_EVENT_TYPE_CREATED, "/private"));
+    CU_ASSERT_TRUE(client_next_is_event(client, ZK_EVENT_TYPE_CHILDREN_CHANGED, "/private"));
+}
+
 static void set_watches_sets_watches_on_unchanged_znodes_without_an_event(void)
 {
     int64_t seen;
@@ -342,6 +358,8 @@ static const zk_test_t tests[] = {
     {"watches are checked and removed by type", watches_are_checked_and_removed_by_type},
     {"addWatch accepts two modes and all paths", add_watch_accepts_two_modes_and_all_paths},
     {"setWatches sends the events that were missed", set_watches_sends_the_events_that_were_missed},
+    {"setWatches sends missed events only with READ permission",
+     set_watches_sends_missed_events_only_with_read_permission},
     {"setWatches sets watches on unchanged znodes without an event",
      set_watches_sets_watches_on_unchanged_znodes_without_an_event},
     {"a null list is a marshalling error after the lists before it",
