@@ -298,7 +298,8 @@ typedef struct owner_question {
     zk_console_question_t question;
     int64_t czxid;
     bool is_found;
-    int64_t owner;
+    zk_znode_kind_t kind;
+    int64_t ttl_ms;
     char path[];
 } owner_question_t;
 
@@ -312,7 +313,7 @@ static bool read_owner(zk_console_question_t *question, const zk_admin_facts_t *
         return false;
     zk_znode_stat_persisted(znode, &stat);
     asked->is_found = stat.czxid == asked->czxid;
-    asked->owner = stat.ephemeral_owner;
+    asked->kind = zk_znode_kind(znode, &asked->ttl_ms);
     return false;
 }
 
@@ -331,8 +332,10 @@ static void write_kind(znode_reading_t *reading, const zk_stat_t *stat)
     asked->question.read = read_owner;
     asked->czxid = stat->czxid;
     memcpy(asked->path, reading->path, size);
-    if (zk_console_ask(reading->console, &asked->question) && asked->is_found)
-        name = names[zk_owner_kind(asked->owner, reading->console->config->emulate_353_ttl, &ttl_ms)];
+    if (zk_console_ask(reading->console, &asked->question) && asked->is_found) {
+        name = names[asked->kind];
+        ttl_ms = asked->ttl_ms;
+    }
     zk_console_release(&asked->question);
     zk_json_text(&reading->json, "kind", name);
     if (ttl_ms > 0)

@@ -92,15 +92,15 @@ static void report_create(const applying_t *applying, int32_t type, const zk_txn
     if (type == ZK_OP_CREATE_CONTAINER) {
         change.data = body->create_container.data;
         change.acl = &body->create_container.acl;
-        change.owner = ZK_OWNER_CONTAINER;
+        change.znode_kind = ZK_ZNODE_CONTAINER;
     } else if (type == ZK_OP_CREATE_TTL) {
         change.data = body->create_ttl.data;
         change.acl = &body->create_ttl.acl;
-        change.owner = zk_owner_for_ttl(body->create_ttl.ttl);
+        change.znode_kind = ZK_ZNODE_TTL;
     } else {
         change.data = body->create.data;
         change.acl = &body->create.acl;
-        change.owner = body->create.ephemeral ? applying->header->client_id : 0;
+        change.znode_kind = body->create.ephemeral ? ZK_ZNODE_EPHEMERAL : ZK_ZNODE_PERSISTENT;
     }
     report(applying, &change);
 }
@@ -201,6 +201,7 @@ void zk_past_apply(zk_past_t *past, const zk_txn_decoded_t *txn, zk_change_fn_t 
         apply_multi(&applying, &txn->body.multi);
         break;
     case ZK_OP_CREATE_SESSION:
+        zk_tree_add_session(past->tree, txn->header.client_id);
         if (txn->body.create_session.time_out >= 0)
             zk_map64_set(&past->sessions, (uint64_t)txn->header.client_id,
                          (void *)((uintptr_t)txn->body.create_session.time_out + 1));

@@ -76,6 +76,7 @@ static apr_status_t on_session(void *baton, int64_t session_id, int32_t timeout_
         return ZK_E_CORRUPT;
     zk_map64_set(&loading->past->sessions, (uint64_t)session_id,
                  (void *)((uintptr_t)timeout_ms + 1));
+    zk_tree_add_session(loading->past->tree, session_id);
     return APR_SUCCESS;
 }
 

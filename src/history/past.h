@@ -46,7 +46,7 @@ typedef struct zk_change {
     zk_str_t data;              /* new, of CREATE and SET_DATA */
     const zk_acl_vector_t *acl; /* new, of CREATE and SET_ACL */
     int32_t version;            /* new, of SET_DATA and SET_ACL */
-    int64_t owner;              /* stored ephemeralOwner, of CREATE */
+    zk_znode_kind_t znode_kind; /* of CREATE */
 } zk_change_t;
 
 typedef void zk_change_fn_t(void *baton, const zk_change_t *change);

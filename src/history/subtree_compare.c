@@ -34,7 +34,7 @@ typedef struct question {
 
 static bool is_ephemeral(const zk_znode_t *znode)
 {
-    return zk_owner_kind(zk_znode_owner(znode), false, NULL) == ZK_ZNODE_EPHEMERAL;
+    return zk_znode_kind(znode, NULL) == ZK_ZNODE_EPHEMERAL;
 }
 
 static void add(zk_subtree_t *put, size_t *capacity, const zk_znode_t *znode, bool is_above)
@@ -119,7 +119,7 @@ static void on_data(void *baton, int32_t code, zk_str_t body)
     } else {
         item->has_other_data =
             !item->is_above && !zk_str_equal(answer.data, zk_znode_data(item->znode));
-        item->is_ephemeral_now = zk_owner_kind(answer.stat.ephemeral_owner, false, NULL) == ZK_ZNODE_EPHEMERAL;
+        item->is_ephemeral_now = answer.stat.ephemeral_owner != 0;
         item->version = answer.stat.version;
         item->mzxid = answer.stat.mzxid;
         /* Clients see twice the number of creations, less the present children. */

@@ -259,7 +259,7 @@ static apr_status_t create(writer_t *writer, size_t i, zk_note_t *note)
                                        .data = zk_znode_data(znode),
                                        .acl = interim_acl(writer, &writer->put->items[i])};
     zk_create_request_t plain = {request.path, request.data, request.acl, ZK_CREATE_PERSISTENT};
-    zk_znode_kind_t kind = zk_owner_kind(zk_znode_owner(znode), false, &request.ttl);
+    zk_znode_kind_t kind = zk_znode_kind(znode, &request.ttl);
     size_t size = zk_str_size(request.data);
 
     if (kind == ZK_ZNODE_TTL) {

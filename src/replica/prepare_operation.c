@@ -49,6 +49,14 @@ static bool is_ephemeral(int32_t flags)
     return flags == ZK_CREATE_EPHEMERAL || flags == ZK_CREATE_EPHEMERAL_SEQUENTIAL;
 }
 
+/* The session table also has the sessions whose createSession is proposed but not yet applied to the tree. */
+static bool is_session_id(const zk_replica_t *replica, int64_t owner)
+{
+    zk_znode_kind_t kind = zk_tree_owner_kind(replica->tree, owner, NULL);
+
+    return kind == ZK_ZNODE_EPHEMERAL || (kind == ZK_ZNODE_TTL && zk_session_find(replica->sessions, owner) != NULL);
+}
+
 /* Do FLAGS and TTL fit opcode TYPE?  Only a TTL needs its own opcode.  Otherwise the opcode decides
  * what is made, whatever the flags say: `create` with the container flag, which Go's client sends,
  * makes a persistent znode, and `createContainer` always a container. */
@@ -60,7 +68,7 @@ static zk_code_t check_mode(const zk_replica_t *replica, int32_t type, int32_t f
         return ZK_CODE_UNIMPLEMENTED;
     if (is_ttl_mode(flags) != (type == ZK_OP_CREATE_TTL))
         return ZK_CODE_BAD_ARGUMENTS;
-    if (is_ttl_mode(flags) && (ttl < 1 || ttl > ZK_TTL_MAX_MS))
+    if (is_ttl_mode(flags) && (ttl < 1 || ttl > ZK_TTL_MAX_MS || is_session_id(replica, zk_owner_for_ttl(ttl))))
         return ZK_CODE_BAD_ARGUMENTS;
     return ZK_CODE_OK;
 }
@@ -116,8 +124,7 @@ static zk_code_t check_memory(zk_replica_t *replica, size_t bytes, bool is_acl)
 
 bool zk_prepare_is_ephemeral(const zk_replica_t *replica, const zk_pending_znode_t *znode)
 {
-    return zk_owner_kind(znode->stat.ephemeral_owner, replica->options.emulate_353_ttl, NULL) ==
-           ZK_ZNODE_EPHEMERAL;
+    return is_session_id(replica, znode->stat.ephemeral_owner);
 }
 
 /* All checks after that of the mode; *PATH becomes the final path. */

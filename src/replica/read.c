@@ -227,8 +227,7 @@ static bool is_long(zk_read_t *read, int64_t cost)
 zk_code_t zk_read_filter(const zk_replica_t *replica, const zk_identities_t *identities, uint8_t filter,
                          const zk_znode_t *child)
 {
-    bool is_ephemeral =
-        zk_owner_kind(zk_znode_owner(child), replica->options.emulate_353_ttl, NULL) == ZK_ZNODE_EPHEMERAL;
+    bool is_ephemeral = zk_znode_kind(child, NULL) == ZK_ZNODE_EPHEMERAL;
 
     if (!zk_acl_allows(&replica->options.auth, zk_znode_acl(child), ZK_PERM_READ, identities))
         return ZK_CODE_NO_AUTH;

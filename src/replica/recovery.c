@@ -108,6 +108,7 @@ bool zk_replica_load_session(zk_replica_t *replica, int64_t session_id, int32_t 
     if (session_id == 0 || timeout_ms < 0)
         return false;
     zk_session_add(replica->sessions, session_id, timeout_ms);
+    zk_tree_add_session(replica->tree, session_id);
     return true;
 }
 

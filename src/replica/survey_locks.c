@@ -83,8 +83,7 @@ static void visit(void *baton, const zk_znode_t *znode)
     if (!zk_contender_parse(&contender, zk_znode_name(znode)) || is_lease(contender.name) ||
         zk_buffer_size(&task->answer) > task->answer_bytes_max)
         return;
-    is_ephemeral =
-        zk_owner_kind(zk_znode_owner(znode), task->replica->options.emulate_353_ttl, NULL) == ZK_ZNODE_EPHEMERAL;
+    is_ephemeral = zk_znode_kind(znode, NULL) == ZK_ZNODE_EPHEMERAL;
     if (strcmp(contender.layout, "other") != 0 || (is_ephemeral && zk_znode_parent(znode) == locks->top))
         write_contender(locks, znode, is_ephemeral ? zk_znode_owner(znode) : 0);
 }

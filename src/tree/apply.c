@@ -138,8 +138,7 @@ static zk_code_t create_znode(zk_tree_t *tree, const zk_txn_header_t *header,
     }
     note_creation(tree, parent, parent_path, creation->parent_cversion, header->zxid);
     zk_tree_add_znode(tree, parent, path, creation->data, acl, &stat);
-    if (tree->options.ttl_counts != NULL &&
-        zk_owner_kind(creation->owner, tree->options.emulate_353_ttl, NULL) == ZK_ZNODE_TTL)
+    if (tree->options.ttl_counts != NULL && zk_tree_owner_kind(tree, creation->owner, NULL) == ZK_ZNODE_TTL)
         tree->options.ttl_counts->created++;
     zk_quota_after_create(tree, path, (int64_t)zk_str_size(creation->data));
     count_write(tree, path, zk_str_size(creation->data));
@@ -322,6 +321,7 @@ static void delete_ephemerals(zk_tree_t *tree, int64_t session_id, int64_t zxid)
             (void)delete_znode(tree, paths[i], zxid);
     }
     zk_buffer_free(&text);
+    zk_tree_remove_session(tree, session_id);
 }
 
 static void close_session(zk_tree_t *tree, const zk_txn_header_t *header,
@@ -330,6 +330,12 @@ static void close_session(zk_tree_t *tree, const zk_txn_header_t *header,
     const zk_str_vector_t *paths = &txn->paths2_delete;
     int32_t i;
 
+    /* This matters only if the session id looks like a TTL.  A leader of an earlier release treats the session's znodes
+     * as TTL znodes, lists none and keeps them.  Keep them too, or the replicas would diverge. */
+    if (paths->count == 0)
+        zk_tree_remove_session(tree, header->client_id);
+    else
+        zk_tree_add_session(tree, header->client_id);
     for (i = 0; i < paths->count; i++) {
         int32_t left = paths->count - i;
 
@@ -373,6 +379,8 @@ static zk_code_t apply_create(zk_tree_t *tree, const zk_txn_header_t *header, in
         creation.data = body->create.data;
         creation.acl = &body->create.acl;
         creation.owner = body->create.ephemeral ? header->client_id : 0;
+        if (body->create.ephemeral)
+            zk_tree_add_session(tree, header->client_id); /* a partial history can lack its createSession */
         creation.parent_cversion = body->create.parent_cversion;
         break;
     }
@@ -448,6 +456,9 @@ zk_code_t zk_tree_apply_op(zk_tree_t *tree, const zk_txn_header_t *header, int32
                         header->zxid, header->time);
     case ZK_OP_SET_ACL:
         return set_acl(tree, &body->set_acl, header->zxid);
+    case ZK_OP_CREATE_SESSION:
+        zk_tree_add_session(tree, header->client_id);
+        return ZK_CODE_OK;
     case ZK_OP_CLOSE_SESSION:
         close_session(tree, header, &body->close_session);
         return ZK_CODE_OK;
@@ -455,7 +466,7 @@ zk_code_t zk_tree_apply_op(zk_tree_t *tree, const zk_txn_header_t *header, int32
         return (zk_code_t)body->error.err;
     case ZK_OP_MULTI:
         return apply_multi(tree, header, &body->multi, arena);
-    default: /* check, createSession, types of a newer server: the tree does not change */
+    default: /* check, types of a newer server: the tree does not change */
         return ZK_CODE_OK;
     }
 }

@@ -41,7 +41,7 @@ static void check_owner(proof_t *proof, zk_znode_t *znode, zk_str_t path)
     uint32_t slot = zk_znode_slot(znode);
     int64_t owner = zk_znode_owner(znode);
     zk_ephemeral_set_t *set = zk_map64_get(&tree->owners, (uint64_t)owner);
-    zk_znode_kind_t kind = zk_owner_kind(owner, tree->options.emulate_353_ttl, NULL);
+    zk_znode_kind_t kind = zk_znode_kind(znode, NULL);
 
     proof->ttls += kind == ZK_ZNODE_TTL;
     switch (kind) {

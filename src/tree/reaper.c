@@ -25,7 +25,7 @@ static int64_t due_ms(const zk_tree_t *tree, const zk_reaper_limits_t *limits,
     if (zk_znode_first_child(znode) != NULL)
         return INT64_MAX;
     zk_znode_stat_persisted(znode, &stat);
-    kind = zk_owner_kind(stat.ephemeral_owner, tree->options.emulate_353_ttl, &wait_ms);
+    kind = zk_tree_owner_kind(tree, stat.ephemeral_owner, &wait_ms);
     if (kind == ZK_ZNODE_CONTAINER) {
         if (stat.cversion > 0)
             return INT64_MIN;

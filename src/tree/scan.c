@@ -74,6 +74,8 @@ static uint32_t next_of(zk_scan_t *scan, bool skip_children)
         znode = zk_znode_preorder(tree, znode, zk_znode_at(tree, scan->top), skip_children);
         return znode == NULL ? 0 : zk_znode_slot(znode);
     }
+    if (ephemerals_of(scan) == NULL)
+        return 0; /* zk_tree_remove_session has dissolved the set */
     zk_map64_resume(ephemerals_of(scan), scan->cursor, &scan->entry_next);
     entry = zk_map64_next(ephemerals_of(scan), &scan->entry_next);
     return entry == NULL ? 0 : (uint32_t)entry->key;

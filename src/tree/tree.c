@@ -55,9 +55,20 @@ int64_t zk_owner_for_ttl(int64_t ttl_ms)
     return (int64_t)(OWNER_TOP_BYTE | (uint64_t)ttl_ms);
 }
 
-static zk_znode_kind_t kind_of(const zk_tree_t *tree, const zk_znode_t *znode)
+zk_znode_kind_t zk_tree_owner_kind(const zk_tree_t *tree, int64_t owner, int64_t *ttl_ms)
 {
-    return zk_owner_kind(zk_znode_owner(znode), tree->options.emulate_353_ttl, NULL);
+    zk_znode_kind_t kind = zk_owner_kind(owner, tree->options.emulate_353_ttl, ttl_ms);
+
+    if (kind != ZK_ZNODE_TTL || zk_map64_get(&tree->ttl_like_sessions, (uint64_t)owner) == NULL)
+        return kind;
+    if (ttl_ms != NULL)
+        *ttl_ms = 0;
+    return ZK_ZNODE_EPHEMERAL;
+}
+
+zk_znode_kind_t zk_znode_kind(const zk_znode_t *znode, int64_t *ttl_ms)
+{
+    return zk_tree_owner_kind(zk_znode_tree(znode), zk_znode_owner(znode), ttl_ms);
 }
 
 static void own(zk_tree_t *tree, zk_znode_t *znode)
@@ -90,6 +101,39 @@ static void disown(zk_tree_t *tree, zk_znode_t *znode)
     zk_free(set);
 }
 
+void zk_tree_add_session(zk_tree_t *tree, int64_t session_id)
+{
+    const zk_map64_entry_t *entry;
+    uint32_t cursor = 0;
+
+    if (zk_tree_owner_kind(tree, session_id, NULL) != ZK_ZNODE_TTL)
+        return;
+    zk_map64_set(&tree->ttl_like_sessions, (uint64_t)session_id, tree);
+    /* A fuzzy snapshot can contain ephemerals without their session.  They were loaded as TTL znodes. */
+    while (tree->ttls_count > 0 && (entry = zk_map64_next(&tree->reaped, &cursor)) != NULL) {
+        if (zk_znode_owner(entry->value) == session_id) {
+            own(tree, zk_map64_remove(&tree->reaped, entry->key));
+            tree->ttls_count--;
+        }
+    }
+}
+
+void zk_tree_remove_session(zk_tree_t *tree, int64_t session_id)
+{
+    const zk_ephemeral_set_t *set;
+    uint32_t cursor = 0;
+
+    if (zk_map64_remove(&tree->ttl_like_sessions, (uint64_t)session_id) == NULL)
+        return;
+    while ((set = zk_map64_get(&tree->owners, (uint64_t)session_id)) != NULL) {
+        zk_znode_t *znode = zk_map64_next(&set->znodes, &cursor)->value;
+
+        disown(tree, znode);
+        zk_map64_set(&tree->reaped, zk_znode_slot(znode), znode);
+        tree->ttls_count++;
+    }
+}
+
 /* ---- adding and removing znodes ---- */
 
 uint64_t zk_znode_digest(const zk_znode_t *znode)
@@ -109,7 +153,7 @@ static int64_t bytes_of(const zk_znode_t *znode, zk_str_t path)
 
 static void account_in(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path)
 {
-    zk_znode_kind_t kind = kind_of(tree, znode);
+    zk_znode_kind_t kind = zk_znode_kind(znode, NULL);
 
     znode->body->digest_base = zk_digest_base(path, zk_znode_data(znode));
     if (zk_digest_counts(path))
@@ -124,7 +168,7 @@ static void account_in(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path)
 
 static void account_out(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path)
 {
-    zk_znode_kind_t kind = kind_of(tree, znode);
+    zk_znode_kind_t kind = zk_znode_kind(znode, NULL);
     void *removed;
 
     if (zk_digest_counts(path))
@@ -264,6 +308,7 @@ void zk_tree_destroy(zk_tree_t *tree)
     if (tree == NULL)
         return;
     clear(tree);
+    zk_map64_free(&tree->ttl_like_sessions);
     zk_acl_table_destroy(tree->acls);
     zk_free(tree);
 }
@@ -359,7 +404,7 @@ void zk_znode_stat(const zk_znode_t *znode, zk_stat_t *stat)
 
     zk_body_stat(znode->body, &stored);
     owner = stored.ephemeral_owner;
-    if (owner != 0 && kind_of(zk_znode_tree(znode), znode) != ZK_ZNODE_EPHEMERAL)
+    if (owner != 0 && zk_znode_kind(znode, NULL) != ZK_ZNODE_EPHEMERAL)
         owner = 0;
     stat->czxid = stored.czxid;
     stat->mzxid = stored.mzxid;

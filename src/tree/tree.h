@@ -153,9 +153,18 @@ typedef enum zk_znode_kind {
 #define ZK_OWNER_CONTAINER INT64_MIN
 #define ZK_TTL_MAX_MS INT64_C(0xFFFFFFFFFF)
 
-/* Kind of a stored owner; *TTL_MS for TTL znodes (may be NULL). */
+/* The kind that the bits of a stored owner suggest; *TTL_MS for TTL znodes (may be NULL).  Some session ids look like
+ * a TTL, so use zk_tree_owner_kind or zk_znode_kind wherever there is a tree. */
 zk_znode_kind_t zk_owner_kind(int64_t owner, bool emulate_353, int64_t *ttl_ms);
 int64_t zk_owner_for_ttl(int64_t ttl_ms);
+
+/* As zk_owner_kind, except that the id of an open session always means an ephemeral. */
+zk_znode_kind_t zk_tree_owner_kind(const zk_tree_t *tree, int64_t owner, int64_t *ttl_ms);
+zk_znode_kind_t zk_znode_kind(const zk_znode_t *znode, int64_t *ttl_ms);
+
+/* Record that SESSION_ID is open.  Call it for each session of a snapshot, before or after zk_tree_load_begin;
+ * zk_tree_apply tracks the sessions of txns. */
+void zk_tree_add_session(zk_tree_t *tree, int64_t session_id);
 
 /* Visit the ephemerals of SESSION in order of creation (the znode must not be changed during the
  * walk). */
@@ -180,8 +189,8 @@ const zk_znode_t *zk_tree_next_ephemeral(const zk_tree_t *tree, zk_ephemerals_pl
 
 /* Apply TXN (header, decoded body) and set last_zxid and digest.  Never fails on content: a txn
  * that does not apply (NoNode, NodeExists on replay) changes nothing.  Returns the result of the
- * txn (of the failing operation of a multi; otherwise 0).  The caller handles createSession and the
- * session part of closeSession. */
+ * txn (of the failing operation of a multi; otherwise 0).  The caller updates the session table for
+ * createSession and closeSession. */
 zk_code_t zk_tree_apply(zk_tree_t *tree, const zk_txn_decoded_t *txn, zk_arena_t *arena);
 
 /* As zk_tree_apply for one op of a multi (BODY of TYPE under HEADER): so that the caller can read

@@ -96,6 +96,7 @@ struct zk_tree {
     uint64_t digest;
     int64_t last_zxid;
     zk_map64_t owners; /* session id -> zk_ephemeral_set_t */
+    zk_map64_t ttl_like_sessions; /* ids of open sessions that look like a TTL; the value is not used */
     int64_t ephemerals_count;
     zk_map64_t reaped;   /* containers and TTL znodes by slot */
     int64_t ttls_count;  /* TTL znodes among them */
@@ -202,6 +203,9 @@ zk_znode_t *zk_tree_add_znode(zk_tree_t *tree, zk_znode_t *parent, zk_str_t path
 
 /* Take ZNODE at PATH, without children, out of all sets and sums, and free it. */
 void zk_tree_remove_znode(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path);
+
+/* Undo zk_tree_add_session. */
+void zk_tree_remove_session(zk_tree_t *tree, int64_t session_id);
 
 /* Create /zookeeper/config and its ancestors if missing (as in an old snapshot); returns the
  * znode. */

@@ -217,7 +217,7 @@ static bool export_znode(void *baton, const zk_znode_t *znode, zk_str_t path)
     if (zk_str_equal_c(path, "/zookeeper") && zk_str_equal_c(zk_znode_name(listing->top), ""))
         return false; /* znodes of the server itself */
     zk_znode_stat_persisted(znode, &stat);
-    line.kind = zk_tool_kind(line.owner, &line.ttl_ms);
+    line.kind = zk_tool_kind(zk_znode_kind(znode, &line.ttl_ms));
     line.data = zk_znode_data(znode);
     line.acl = zk_znode_acl(znode)->acl;
     line.next_sequence = stat.cversion;

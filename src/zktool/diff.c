@@ -42,7 +42,7 @@ static bool is_same_acl(const zk_znode_t *a, const zk_znode_t *b)
 
 static bool is_same_kind(const zk_znode_t *a, const zk_znode_t *b)
 {
-    return zk_tool_kind(zk_znode_owner(a), NULL) == zk_tool_kind(zk_znode_owner(b), NULL);
+    return zk_znode_kind(a, NULL) == zk_znode_kind(b, NULL);
 }
 
 static bool compare(void *baton, const zk_znode_t *znode, zk_str_t path)
@@ -75,7 +75,7 @@ static int compare_paths(const void *left, const void *right)
 
 static void print_side(zk_buffer_t *out, const zk_znode_t *znode, bool with_acl)
 {
-    zk_cli_kind_t kind = zk_tool_kind(zk_znode_owner(znode), NULL);
+    zk_cli_kind_t kind = zk_tool_kind(zk_znode_kind(znode, NULL));
 
     zk_cli_print_value(out, zk_znode_data(znode), ZK_TOOL_VALUE_BYTES_MAX);
     if (with_acl) {
@@ -110,7 +110,7 @@ static void write_side(zk_json_writer_t *json, const char *key, const zk_znode_t
     if (znode == NULL)
         return;
     zk_json_open_object(json, key);
-    zk_json_text(json, "kind", zk_cli_kind_name(zk_tool_kind(zk_znode_owner(znode), NULL)));
+    zk_json_text(json, "kind", zk_cli_kind_name(zk_tool_kind(zk_znode_kind(znode, NULL))));
     zk_cli_json_data(json, "data", zk_znode_data(znode), false);
     zk_cli_json_acl(json, "acl", &zk_znode_acl(znode)->acl);
     zk_json_close(json);

@@ -4,14 +4,14 @@
 #include "cli/change.h"
 #include "wire/opcode.h"
 
-zk_cli_kind_t zk_tool_kind(int64_t owner, int64_t *ttl_ms)
+zk_cli_kind_t zk_tool_kind(zk_znode_kind_t kind)
 {
     static const zk_cli_kind_t kinds[] = {[ZK_ZNODE_PERSISTENT] = ZK_CLI_KIND_PERSISTENT,
                                           [ZK_ZNODE_EPHEMERAL] = ZK_CLI_KIND_EPHEMERAL,
                                           [ZK_ZNODE_CONTAINER] = ZK_CLI_KIND_CONTAINER,
                                           [ZK_ZNODE_TTL] = ZK_CLI_KIND_TTL};
 
-    return kinds[zk_owner_kind(owner, false, ttl_ms)];
+    return kinds[kind];
 }
 
 /* Why the server itself deleted a znode; NULL when a client asked for it.  A session that a client
@@ -21,8 +21,7 @@ static const char *cause_of(const zk_change_t *change)
     if (change->type == ZK_OP_CLOSE_SESSION)
         return change->header->cxid == 0 ? "session expired" : "session closed";
     if (change->type == ZK_OP_DELETE_CONTAINER)
-        return change->before != NULL &&
-                       zk_owner_kind(zk_znode_owner(change->before), false, NULL) == ZK_ZNODE_TTL
+        return change->before != NULL && zk_znode_kind(change->before, NULL) == ZK_ZNODE_TTL
                    ? "time to live ended"
                    : "empty container";
     return NULL;
@@ -42,7 +41,7 @@ void zk_tool_put_change(FILE *to, const zk_change_t *change, const zk_writer_t *
                              .session_id = change->header->client_id,
                              .type = types[change->kind],
                              .path = change->path,
-                             .kind = zk_tool_kind(change->owner, NULL),
+                             .kind = zk_tool_kind(change->znode_kind),
                              .version = change->version,
                              .cause = cause_of(change),
                              .address = writer->address,

@@ -13,7 +13,7 @@ enum { ZK_TOOL_VALUE_BYTES_MAX = 200 };
 /* Write CHANGE, which WRITER has made, as a line (cli/change.h). */
 void zk_tool_put_change(FILE *to, const zk_change_t *change, const zk_writer_t *writer, bool as_json);
 
-/* The kind of a znode with the stored ephemeralOwner OWNER; TTL_MS may be NULL. */
-zk_cli_kind_t zk_tool_kind(int64_t owner, int64_t *ttl_ms);
+/* Convert KIND for the printers of cli. */
+zk_cli_kind_t zk_tool_kind(zk_znode_kind_t kind);
 
 #endif

@@ -178,7 +178,7 @@ static void visit(const source_task_t *task, const zk_get_data_response_t *got, 
         {.czxid = stat->czxid, .mzxid = stat->mzxid, .pzxid = stat->pzxid, .ctime = stat->ctime, .mtime = stat->mtime,
          .version = stat->version, .aversion = stat->aversion, .cversion = next_number(reading->source, stat)}};
 
-    if (zk_owner_kind(stat->ephemeral_owner, false, NULL) == ZK_ZNODE_EPHEMERAL)
+    if (stat->ephemeral_owner != 0)
         visitor->ephemeral(visitor->baton, task->path);
     else if (hides_password(&acl))
         visitor->obstacle(visitor->baton, task->path, "the digests in its ACL are hidden from a client without ADMIN");

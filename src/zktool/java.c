@@ -52,6 +52,7 @@ enum {
 typedef struct contents {
     zk_map_str_t ttls;       /* paths */
     zk_map_str_t containers; /* paths */
+    zk_map64_t sessions;     /* ids in the snapshot, some of which may look like a TTL */
     int64_t longest;         /* size of the longest record or data */
     int64_t heap_bytes;      /* approximate need of a Java server */
     int64_t create2_in_multi;
@@ -75,10 +76,21 @@ static apr_status_t on_begin(void *baton, int64_t zxid)
     (void)zxid;
     zk_map_str_free(&contents->ttls);
     zk_map_str_free(&contents->containers);
+    zk_map64_free(&contents->sessions);
+    contents->sessions = ZK_MAP64_INIT;
     contents->ttls = ZK_MAP_STR_INIT;
     contents->containers = ZK_MAP_STR_INIT;
     contents->longest = 0;
     contents->heap_bytes = 0;
+    return APR_SUCCESS;
+}
+
+static apr_status_t on_session(void *baton, int64_t session_id, int32_t timeout_ms)
+{
+    contents_t *contents = baton;
+
+    (void)timeout_ms;
+    zk_map64_set(&contents->sessions, (uint64_t)session_id, contents);
     return APR_SUCCESS;
 }
 
@@ -98,7 +110,8 @@ static apr_status_t on_node(void *baton, zk_str_t path, zk_str_t data, int64_t a
     contents->heap_bytes += HEAP_BYTES_ZNODE + path.length + (data.length > 0 ? data.length : 0);
     if (stat->ephemeral_owner == CONTAINER_OWNER)
         zk_map_str_set(&contents->containers, path, contents);
-    else if (((uint64_t)stat->ephemeral_owner & TTL_MASK) == TTL_BITS)
+    else if (((uint64_t)stat->ephemeral_owner & TTL_MASK) == TTL_BITS &&
+             zk_map64_get(&contents->sessions, (uint64_t)stat->ephemeral_owner) == NULL)
         zk_map_str_set(&contents->ttls, path, contents);
     return APR_SUCCESS;
 }
@@ -372,7 +385,7 @@ static apr_status_t take_contents(java_job_t *job, zk_store_t *store, contents_t
                                   zk_store_loaded_t *loaded, zk_note_t *note)
 {
     const zk_store_sink_t sink = {
-        .baton = contents, .begin = on_begin, .node = on_node, .txn = on_txn};
+        .baton = contents, .begin = on_begin, .session = on_session, .node = on_node, .txn = on_txn};
     apr_status_t rv = zk_store_check_misplaced(store, job->tool->pool, note);
 
     if (rv == APR_SUCCESS)
@@ -411,6 +424,7 @@ int zk_tool_check_java(zk_tool_t *tool, zk_store_t *store, int release,
         fputs("  it loses nothing, and nothing has to be set for it\n", tool->out);
     zk_map_str_free(&contents.ttls);
     zk_map_str_free(&contents.containers);
+    zk_map64_free(&contents.sessions);
     zk_arena_destroy(contents.arena);
     return job.code;
 }

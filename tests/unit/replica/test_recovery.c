@@ -210,6 +210,49 @@ static void children_of_an_ephemeral_znode_are_deleted_with_it(void)
     zk_replica_destroy(replica);
 }
 
+static void the_sessions_of_a_snapshot_distinguish_ephemerals_from_ttl_znodes(void)
+{
+    const int64_t id = zk_session_first_id(255, 600000);
+    zk_replica_t *replica;
+    bool digest_ok;
+
+    fixture_options()->extended_types_enabled = false;
+    replica = zk_replica_create(fixture_options());
+    zk_replica_load_begin(replica, 5);
+    zk_replica_load_session(replica, id, 6000);
+    below_the_ephemeral(replica, "", 0);
+    below_the_ephemeral(replica, "/lock", id);
+    below_the_ephemeral(replica, "/ttl", id + 1);
+    CU_ASSERT_TRUE(zk_replica_load_snapshot_end(replica, 5, 0, 0, 0, &digest_ok));
+    zk_replica_start(replica, 1000, 1000);
+    CU_ASSERT_EQUAL(zk_tree_session_ephemerals_count(zk_replica_tree(replica), id), 1);
+    CU_ASSERT_EQUAL(zk_tree_ttls_count(zk_replica_tree(replica)), 1);
+    zk_replica_destroy(replica);
+}
+
+static void a_session_whose_id_looks_like_a_ttl_owns_its_ephemerals(void)
+{
+    zk_stat_t stat;
+    int64_t id;
+
+    fixture_options()->server_id = 255;
+    fixture_set_wall(600000);
+    fixture_recover();
+    client = client_connect();
+    id = client_session(client);
+    CU_ASSERT_EQUAL_FATAL(zk_owner_kind(id, false, NULL), ZK_ZNODE_TTL);
+    client_create(client, "/lock", "", ZK_CREATE_EPHEMERAL);
+    CU_ASSERT_EQUAL(client_create(client, "/lock/child", "", 0), ZK_CODE_NO_CHILDREN_FOR_EPHEMERALS);
+    CU_ASSERT_EQUAL(client_create_as(client, ZK_OP_CREATE_TTL, "/ttl", acl_open(), ZK_CREATE_TTL, id & ZK_TTL_MAX_MS),
+                    ZK_CODE_BAD_ARGUMENTS);
+    fixture_recover();
+    client = renew(id);
+    CU_ASSERT_EQUAL(client_exists(client, "/lock", false, &stat), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(stat.ephemeral_owner, id);
+    client_post_close(client);
+    CU_ASSERT_EQUAL(client_exists(client_connect(), "/lock", false, NULL), ZK_CODE_NO_NODE);
+}
+
 static void a_snapshot_without_the_root_or_a_parent_is_reported_as_damaged(void)
 {
     zk_replica_t *replica = zk_replica_create(fixture_options());
@@ -318,6 +361,10 @@ static const zk_test_t tests[] = {
     {"values that no server writes are reported as damage",
      values_that_no_server_writes_are_reported_as_damage},
     {"invalid sessions in a log cause no error", invalid_sessions_in_a_log_cause_no_error},
+    {"the sessions of a snapshot distinguish ephemerals from TTL znodes",
+     the_sessions_of_a_snapshot_distinguish_ephemerals_from_ttl_znodes},
+    {"a session whose id looks like a TTL owns its ephemerals",
+     a_session_whose_id_looks_like_a_ttl_owns_its_ephemerals},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_recovery, "replica/recovery", tests, setup, fixture_teardown);

@@ -237,6 +237,49 @@ static void applying_a_log_twice_gives_the_same_tree(void)
     zk_buffer_free(&twice);
 }
 
+/* Load a snapshot without sessions, in which the owner of /lock is a session id that looks like a TTL. */
+static int64_t load_lock_of_server_255(void)
+{
+    const int64_t session_id = (int64_t)UINT64_C(0xff00000927c00000);
+
+    load_begin();
+    load("/lock", -1, 0, 1, session_id);
+    load("/ttl", -1, 0, 1, zk_owner_for_ttl(60000));
+    load_end(4);
+    fixture_set_session(session_id);
+    return session_id;
+}
+
+static void a_replayed_session_claims_ephemerals_that_look_like_ttl_znodes(void)
+{
+    int64_t session_id = load_lock_of_server_255();
+    zk_txn_header_t header = fixture_header(ZK_OP_CREATE_SESSION);
+    zk_txn_body_t body = {.create_session = {6000}};
+
+    fixture_apply(&header, &body);
+    CU_ASSERT_EQUAL(fixture_stat("/lock").ephemeral_owner, session_id);
+    CU_ASSERT_EQUAL(zk_tree_ttls_count(fixture_tree()), 1);
+}
+
+static void a_close_without_a_list_deletes_ephemerals_that_look_like_ttl_znodes(void)
+{
+    load_lock_of_server_255();
+    fixture_close_session(NULL);
+    CU_ASSERT_FALSE(fixture_exists("/lock"));
+    CU_ASSERT_TRUE(fixture_exists("/ttl"));
+}
+
+static void znodes_that_an_earlier_release_kept_remain_ttl_znodes(void)
+{
+    static const char *const no_paths[] = {NULL};
+
+    load_lock_of_server_255();
+    fixture_create_ephemeral("/second");
+    CU_ASSERT_EQUAL(zk_tree_ephemerals_count(fixture_tree()), 2);
+    fixture_close_session(no_paths);
+    CU_ASSERT_EQUAL(zk_tree_ttls_count(fixture_tree()), 3);
+}
+
 static const zk_test_t tests[] = {
     {"ZOOKEEPER-3125: a replay never decreases pzxid",
      zookeeper_3125_a_replay_never_decreases_pzxid},
@@ -261,6 +304,11 @@ static const zk_test_t tests[] = {
     {"deleting a znode with children deletes them too",
      deleting_a_znode_with_children_deletes_them_too},
     {"applying a log twice gives the same tree", applying_a_log_twice_gives_the_same_tree},
+    {"a replayed session claims ephemerals that look like TTL znodes",
+     a_replayed_session_claims_ephemerals_that_look_like_ttl_znodes},
+    {"a close without a list deletes ephemerals that look like TTL znodes",
+     a_close_without_a_list_deletes_ephemerals_that_look_like_ttl_znodes},
+    {"znodes that an earlier release kept remain TTL znodes", znodes_that_an_earlier_release_kept_remain_ttl_znodes},
     {NULL, NULL},
 };
 
