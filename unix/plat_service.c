@@ -12,6 +12,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/plat.h"
@@ -111,9 +112,11 @@ void plat_service_alive(void)
 void plat_service_reloading(void)
 {
     char message[64];
+    struct timespec now = {0};
 
+    clock_gettime(CLOCK_MONOTONIC, &now); /* systemd's clock, which stops in suspend */
     snprintf(message, sizeof(message), "RELOADING=1\nMONOTONIC_USEC=%lld",
-             (long long)plat_monotonic_ns() / 1000);
+             (long long)now.tv_sec * 1000000 + now.tv_nsec / 1000);
     notify(message);
 }
 

@@ -13,10 +13,17 @@
 
 #include "base/status.h"
 
+/* Linux stops CLOCK_MONOTONIC while the machine is suspended. */
+#ifdef __linux__
+#define ELAPSED_CLOCK CLOCK_BOOTTIME
+#else
+#define ELAPSED_CLOCK CLOCK_MONOTONIC
+#endif
+
 int64_t plat_monotonic_ns(void)
 {
     struct timespec now;
-    int failed = clock_gettime(CLOCK_MONOTONIC, &now);
+    int failed = clock_gettime(ELAPSED_CLOCK, &now);
 
     ZK_ASSERT(failed == 0);
     return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;

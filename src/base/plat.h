@@ -26,7 +26,8 @@
 
 /* --- time ----------------------------------------------------------------------------------- */
 
-/* A clock that only goes forward, from an arbitrary start, unaffected by changes of the date. */
+/* A clock that only goes forward, from an arbitrary start, unaffected by changes of the date.  It counts the time in
+ * which the machine is suspended, because leases and sessions expire meanwhile. */
 int64_t plat_monotonic_ns(void);
 int64_t plat_monotonic_ms(void);
 
