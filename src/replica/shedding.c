@@ -9,6 +9,7 @@
  * Invariants
  *   1. No session is lost for it.  One that is refused and comes back after a round over its servers has no other:
  *      it is taken, and stays.  A local session, which no other server knows, is neither let go nor refused.
+ *      Each disconnect and each rejection restarts the session's timeout, because clients sleep before they retry.
  *   2. A client that is let go gets the answers to the requests under way, unless they take too long.
  *   3. Without a leader no client is let go, and read-only mode refuses none. */
 #include "replica/shedding.h"
@@ -16,6 +17,7 @@
 #include "base/mutation.h"
 #include "replica/replica_internal.h"
 #include "replica/roles.h"
+#include "replica/sessions.h"
 #include "wire/maintenance.h"
 
 enum {
@@ -83,6 +85,7 @@ static void let_go(zk_replica_t *replica, zk_replica_client_t *client)
 {
     int32_t patience_ms = client->timeout_ms / 6 < ANSWERS_MS_MAX ? client->timeout_ms / 6 : ANSWERS_MS_MAX;
 
+    zk_replica_session_alive(replica, client->session);
     if (is_idle(client) || ZK_MUTATION(drain_cuts_requests)) {
         zk_replica_client_finish(replica, client);
         return;
@@ -232,8 +235,11 @@ bool zk_shedding_admits(zk_replica_t *replica, zk_replica_client_t *client, cons
         return true;
     if ((shedding->is_drained && !ZK_MUTATION(drained_takes_clients)) || (is_full && !ZK_MUTATION(limit_takes_any))) {
         session = zk_session_find(replica->sessions, request->session_id);
-        if (session == NULL || !zk_session_password_matches(session->id, request->passwd))
+        if (request->session_id == 0 || !zk_session_password_matches(request->session_id, request->passwd))
             return false;
+        if (session == NULL || session->closing)
+            return true; /* the handshake reports the expiry */
+        zk_replica_session_alive(replica, session);
         if (!session->local && !comes_back(replica, session, client->timeout_ms))
             return false;
         client->came_back = true;

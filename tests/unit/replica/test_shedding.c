@@ -127,6 +127,34 @@ static void a_session_that_finds_no_other_server_is_taken_back_and_stays(void)
     CU_ASSERT_FALSE(is_taken(clients[1]));
 }
 
+static void a_disconnect_and_a_rejection_restart_the_session_timeout(void)
+{
+    begin();
+    for (int second = 0; second < 8; second++) {
+        take_turns(10);
+        order(ZK_ORDER_STATUS, 0);
+    }
+    order(ZK_ORDER_DRAIN, 0);
+    take_turns(80);
+    CU_ASSERT_FALSE(is_taken(clients[0]));
+    take_turns(80);
+    CU_ASSERT_TRUE(is_taken(clients[0]));
+}
+
+static void a_drained_server_reports_an_expired_session(void)
+{
+    client_t *late;
+    uint8_t password[16];
+
+    begin();
+    order(ZK_ORDER_DRAIN, 0);
+    take_turns(150);
+    late = client_open();
+    zk_session_password(client_session(clients[0]), password);
+    client_send_connect(late, client_session(clients[0]), password, 10000, 0);
+    CU_ASSERT_TRUE(client_has_frame(late) && client_is_closed(late));
+}
+
 static void local_sessions_and_the_console_stay(void)
 {
     client_t *console;
@@ -182,6 +210,9 @@ static const zk_test_t tests[] = {
     {"answers are awaited for a second", answers_are_awaited_for_a_second},
     {"a session that finds no other server is taken back and stays",
      a_session_that_finds_no_other_server_is_taken_back_and_stays},
+    {"a disconnect and a rejection restart the session timeout",
+     a_disconnect_and_a_rejection_restart_the_session_timeout},
+    {"a drained server reports an expired session", a_drained_server_reports_an_expired_session},
     {"local sessions and the console stay", local_sessions_and_the_console_stay},
     {"a limit lets go the surplus and takes only what is missing",
      a_limit_lets_go_the_surplus_and_takes_only_what_is_missing},
