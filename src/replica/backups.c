@@ -67,8 +67,5 @@ void zk_backups_read(zk_replica_t *replica, uint64_t handle, zk_str_t response)
         return;
     mark = zk_reply_begin(replica, request->xid, zxid, ZK_CODE_OK);
     zk_buffer_append(&replica->actions->bytes, response.data, zk_str_size(response));
-    zk_reply_end(replica, client, mark);
-    zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
-    zk_reply_order_done(replica, request);
-    zk_reply_order_run(replica, client);
+    zk_reply_end_slow(replica, request, mark);
 }

@@ -129,12 +129,13 @@ void zk_changes_read(zk_replica_t *replica, uint64_t handle, zk_feed_batch_t bat
 {
     zk_replica_client_t *client = zk_replica_client_find(replica, handle);
     zk_request_t *request = client == NULL ? NULL : client->first;
+    size_t mark;
 
     if (request == NULL || request->kind != ZK_REQUEST_CHANGES || !request->awaits_files)
         return;
     if (batch.zxid < 0 && batch.oldest_zxid < 0)
         batch.oldest_zxid = zk_zab_delivered_from(replica->zab); /* only memory has anything */
-    answer(replica, client, request, &batch);
-    zk_reply_order_done(replica, request);
-    zk_reply_order_run(replica, client);
+    mark = zk_reply_begin(replica, request->xid, zk_replica_last_zxid(replica), ZK_CODE_OK);
+    put_changes(replica, request, &batch);
+    zk_reply_end_slow(replica, request, mark);
 }

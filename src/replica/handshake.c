@@ -241,7 +241,7 @@ void zk_handshake_connect(zk_replica_t *replica, zk_replica_client_t *client, zk
         answer_without_session(replica, client); /* ClickHouse sees the lower version in it */
         return;
     }
-    if (zk_zab_is_in_doubt(replica->zab, replica->mono_ms) && !ZK_MUTATION(welcomes_in_doubt)) {
+    if (zk_replica_lacks_lease(replica) && !ZK_MUTATION(welcomes_in_doubt)) {
         zk_replica_client_finish(replica, client); /* another server may have a lease */
         return;
     }

@@ -16,6 +16,8 @@
  * Invariants
  *   1. Nothing is sent to a held client, and none of its frames is handled.
  *   2. A held client has its session, except while the state is reloaded.
+ *   3. Outside a hold no client, output or write is held.
+ *   4. A client goes on only under a lease, and never in a state older than the one that it has seen.
  *
  * Protocol of claims: docs/developing/quorum-protocol.md. */
 #include "replica/hold_internal.h"
@@ -66,12 +68,14 @@ static zk_replica_client_t *next_held(const zk_replica_t *replica, uint32_t *slo
 
 static void drop_output(zk_hold_t *hold, zk_held_client_t *held)
 {
+    ZK_ASSERT(hold->output_bytes >= zk_buffer_size(&held->output));
     hold->output_bytes -= zk_buffer_size(&held->output);
     zk_buffer_free(&held->output);
 }
 
 static void let_go(zk_hold_t *hold, zk_replica_client_t *client)
 {
+    ZK_ASSERT(hold->clients > 0);
     drop_output(hold, client->held);
     zk_free(client->held);
     client->held = NULL;
@@ -119,7 +123,7 @@ static bool is_overdue(const zk_replica_t *replica, const zk_replica_client_t *c
 /* This server has a role in which it cannot take requests now: its lease has run out, or its epoch is full. */
 static bool is_stalled(const zk_replica_t *replica)
 {
-    return zk_zab_is_in_doubt(replica->zab, replica->mono_ms) ||
+    return zk_replica_lacks_lease(replica) ||
            (replica->options.hold_ms > 0 && replica->role == ZK_ROLE_LEADER && !zk_prepare_is_possible(replica));
 }
 
@@ -147,6 +151,7 @@ static bool can_be_held(const zk_replica_t *replica, const zk_replica_client_t *
 /* The session table is about to change under CLIENT. */
 static void detach(zk_replica_client_t *client)
 {
+    ZK_ASSERT(client->session != NULL && client->session->attached);
     client->held->is_local = client->session->local;
     client->session->attached = false;
     client->session = NULL;
@@ -159,6 +164,7 @@ void zk_hold_begin(zk_replica_t *replica)
     uint32_t slot = 0;
 
     zk_hold_give_up(replica, "the next role has ended too");
+    ZK_ASSERT(hold->clients == 0 && hold->output_bytes == 0 && zk_outstanding_txns_count(hold->writes) == 0);
     while ((client = zk_replica_client_next(replica, &slot)) != NULL) {
         if (!can_be_held(replica, client)) {
             zk_replica_client_cut(replica, client);
@@ -221,6 +227,23 @@ void zk_hold_give_up(zk_replica_t *replica, const char *why)
     end(replica);
 }
 
+/* The other servers may be working, and a client tries them only when its connection is closed. */
+static void disconnect_all(zk_replica_t *replica)
+{
+    zk_replica_client_t *client;
+    uint32_t slot = 0;
+    int32_t count = 0;
+
+    while ((client = zk_replica_client_next(replica, &slot)) != NULL) {
+        if (client->session == NULL && client->long_read == NULL)
+            continue;
+        zk_replica_client_cut(replica, client);
+        count++;
+    }
+    if (count > 0)
+        zk_warn("Closing %" PRId32 " connections: this server has had no lease for holdClientsMs", count);
+}
+
 void zk_hold_tick(zk_replica_t *replica)
 {
     const zk_hold_t *hold = replica->hold;
@@ -228,6 +251,8 @@ void zk_hold_tick(zk_replica_t *replica)
     zk_replica_client_t *client;
     uint32_t slot = 0;
 
+    if (zk_zab_is_isolated(replica->zab, replica->options.hold_ms) && !ZK_MUTATION(isolated_server_keeps_clients))
+        disconnect_all(replica);
     if (hold->phase == ZK_HOLD_OFF && !hold->has_stalled)
         return;
     while ((client = zk_replica_client_next(replica, &slot)) != NULL)
@@ -372,6 +397,7 @@ static void go_on(zk_replica_t *replica, zk_replica_client_t *client)
     const zk_buffer_t *output = &client->held->output;
     size_t offset = replica->actions->bytes.length, length = zk_buffer_size(output);
 
+    ZK_ASSERT(!replica->hold->is_reloading && zk_hold_first_write(client) == NULL);
     if (length > 0)
         zk_buffer_append(&replica->actions->bytes, zk_buffer_bytes(output), length);
     let_go(replica->hold, client);
@@ -393,6 +419,9 @@ static void release(zk_replica_t *replica)
     zk_replica_client_t *client;
     uint32_t slot = 0;
 
+    ZK_ASSERT(hold->phase == ZK_HOLD_READY && hold->claims_open == 0 && !zk_replica_lacks_lease(replica));
+    if (zk_replica_last_zxid(replica) < hold->zxid)
+        zk_hold_give_up(replica, "the new state is older than what they have seen");
     while ((client = next_held(replica, &slot)) != NULL)
         if (!may_go_on(replica, client))
             zk_replica_client_finish(replica, client);

@@ -76,6 +76,7 @@ bool zk_hold_take_txn(zk_replica_t *replica, const zk_txn_header_t *header, zk_o
     if (first == NULL || hold->has_snapshot || header->zxid >> 32 != hold->epoch ||
         !zk_outstanding_txn_matches(first, header) || ZK_MUTATION(held_writes_never_match))
         return false;
+    ZK_ASSERT(header->zxid > hold->zxid && first->request->kind == ZK_REQUEST_WRITE);
     *taken = *first;
     zk_outstanding_txns_remove_first(hold->writes);
     client = taken->request->client;

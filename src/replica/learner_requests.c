@@ -118,7 +118,7 @@ static bool decodes(zk_replica_t *replica, int32_t type, zk_reader_t reader, uin
 
 /* ---- forwarding ---- */
 
-/* The cxid under which the write with the client's XID is forwarded: the bits 10, the server id as in session ids, and a
+/* The cxid under which a write with the client's XID is forwarded: the bits 10, the server id as in session ids, and a
  * counter.  The xids of clients, which leaders and Java servers use as cxids, are positive.  The counter starts at a
  * random value, because the leader may still have requests from before a restart. */
 static int32_t next_cxid(zk_replica_t *replica, int32_t xid)

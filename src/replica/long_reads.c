@@ -15,6 +15,7 @@
  *   3. Nothing more is read from a client that has a read here. */
 #include "replica/long_reads.h"
 
+#include "base/mutation.h"
 #include "replica/actions.h"
 #include "replica/keeper.h"
 #include "replica/pauses.h"
@@ -471,7 +472,8 @@ void zk_long_reads_run(zk_replica_t *replica)
 {
     zk_long_read_t *read = replica->long_reads->first;
 
-    if (read == NULL || zk_actions_are_full(replica))
+    if (read == NULL || zk_actions_are_full(replica) ||
+        (zk_replica_lacks_lease(replica) && !ZK_MUTATION(long_read_ignores_lease)))
         return;
     while (replica->long_reads->frozen_count > 0 && !freezes(read))
         read = read->next;

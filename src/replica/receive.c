@@ -206,6 +206,7 @@ void zk_receive_request(zk_replica_t *replica, zk_replica_client_t *client, zk_s
     int32_t xid;
     int32_t type;
 
+    ZK_ASSERT(client->held == NULL);
     if (frame_bytes < REQUEST_HEADER_BYTES || !zk_throttle_admits(replica, frame_bytes)) {
         zk_replica_client_finish(replica, client);
         return;

@@ -222,7 +222,7 @@ void zk_replica_destroy(zk_replica_t *replica)
 static void deliver(zk_replica_t *replica)
 {
     /* An answer or an event would make a client trust its session.  The step that ends the doubt comes here again. */
-    bool is_in_doubt = zk_zab_is_in_doubt(replica->zab, replica->mono_ms) && !ZK_MUTATION(delivers_in_doubt);
+    bool is_in_doubt = zk_replica_lacks_lease(replica) && !ZK_MUTATION(delivers_in_doubt);
 
     replica->deliveries_wait = !is_in_doubt && !zk_commit_delivered(replica);
     zk_zab_events_carry_out(replica);
@@ -334,7 +334,9 @@ static void shut_down(zk_replica_t *replica)
 
 bool zk_replica_has_more(const zk_replica_t *replica)
 {
-    return replica->answers_wait || replica->deliveries_wait || zk_long_reads_has_more(replica) ||
+    bool has_responses = replica->answers_wait || zk_long_reads_has_more(replica);
+
+    return (has_responses && !zk_replica_lacks_lease(replica)) || replica->deliveries_wait ||
            zk_throttle_queue_has_more(replica) || zk_held_frames_has_more(replica) ||
            zk_hold_has_more(replica) || zk_surveys_has_more(replica) || zk_watch_has_leaving(replica->watches) ||
            zk_sorted_has_more(replica->tree) || zk_kept_lists_has_more(replica->tree);

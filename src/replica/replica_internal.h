@@ -111,6 +111,12 @@ static inline int64_t zk_replica_last_zxid(const zk_replica_t *replica)
     return zk_tree_last_zxid(replica->tree);
 }
 
+/* Without a lease nothing is sent to a session: it may have expired elsewhere. */
+static inline bool zk_replica_lacks_lease(const zk_replica_t *replica)
+{
+    return zk_zab_is_in_doubt(replica->zab, replica->mono_ms);
+}
+
 /* The last txn that was applied or logged. */
 static inline int64_t zk_replica_last_known_zxid(const zk_replica_t *replica)
 {

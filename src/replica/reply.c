@@ -208,21 +208,44 @@ static void put_record(zk_replica_t *replica, int32_t type, const zk_txn_decoded
         zk_reply_put_znode(bytes, znode);
 }
 
-/* The reply to REQUEST, begun at MARK: sent, or kept until the earlier requests are answered. */
-static void end_reply(zk_replica_t *replica, zk_request_t *request, size_t mark)
+/* Move the reply that begins at MARK into REQUEST, to be sent later. */
+static void keep_reply(zk_replica_t *replica, zk_request_t *request, size_t mark)
 {
     zk_buffer_t *bytes = &replica->actions->bytes;
     size_t size = zk_buffer_size(bytes) - mark;
 
-    if (request->client->first == request) {
-        zk_reply_end(replica, request->client, mark);
-        return;
-    }
     zk_free(request->frame);
     request->frame = zk_malloc(size);
     request->frame_bytes = (int32_t)size;
     memcpy(request->frame, zk_buffer_bytes(bytes) + mark, size);
     bytes->length = mark;
+}
+
+void zk_reply_end_slow(zk_replica_t *replica, zk_request_t *request, size_t mark)
+{
+    zk_replica_client_t *client = request->client;
+
+    if (zk_reply_order_awaits_lease(replica, client)) {
+        keep_reply(replica, request, mark);
+        request->has_response = true;
+        request->awaits_files = false;
+    } else {
+        zk_reply_end(replica, client, mark);
+    }
+    zk_reply_count(replica, client, request->type, request->xid, zk_replica_last_zxid(replica), request->received);
+    if (!request->has_response)
+        zk_reply_order_done(replica, request);
+    zk_reply_order_run(replica, client);
+}
+
+/* The reply to REQUEST, begun at MARK: sent, or kept until the earlier requests are answered. */
+static void end_reply(zk_replica_t *replica, zk_request_t *request, size_t mark)
+{
+    if (request->client->first == request) {
+        zk_reply_end(replica, request->client, mark);
+        return;
+    }
+    keep_reply(replica, request, mark);
     request->kind = ZK_REQUEST_ANSWERED;
 }
 

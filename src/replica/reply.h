@@ -48,5 +48,7 @@ void zk_reply_write(zk_replica_t *replica, zk_request_t *request, const zk_txn_d
 /* The same for a txn that is a multi, with the COUNT RESULTS of its entries. */
 void zk_reply_multi(zk_replica_t *replica, zk_request_t *request, int64_t zxid,
                     const zk_op_result_t *results, int32_t count);
+/* Finish REQUEST, for which files were read, with the reply at MARK, and continue with its client's queue. */
+void zk_reply_end_slow(zk_replica_t *replica, zk_request_t *request, size_t mark);
 
 #endif

@@ -404,7 +404,7 @@ static bool is_due(const zk_replica_t *replica, const survey_t *survey)
     if (client == NULL)
         return survey->is_open;
     return replica->role != ZK_ROLE_NONE && client->held == NULL &&
-           !zk_zab_is_in_doubt(replica->zab, replica->mono_ms) && is_complete(replica, survey);
+           !zk_replica_lacks_lease(replica) && is_complete(replica, survey);
 }
 
 /* Take a step of the next job that works, and of those before it that wait. */

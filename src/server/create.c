@@ -43,7 +43,10 @@ static void wake(void *baton)
  * last pass. */
 static void woke(void *baton)
 {
-    zk_server_read_clocks(baton);
+    zk_server_t *server = baton;
+
+    zk_server_read_clocks(server);
+    server->woke_us = server->mono_us;
 }
 
 static apr_status_t open_port(zk_server_t *server, zk_note_t *note)

@@ -194,7 +194,6 @@ static void one_pass(zk_server_t *server)
 {
     bool more_snapshot = feed_snapshot(server);
     bool more_inquiries = zk_inquiries_pass(server->inquiries, zk_source_facts(server->source));
-    int64_t woke_us;
 
     zk_limits_follow(server);
     zk_probes_pass(&server->probes, server->mono_ms);
@@ -212,9 +211,8 @@ static void one_pass(zk_server_t *server)
         zk_server_fail(server, ZK_EXIT_UNEXPECTED, PLAT_SERVICE_EVENT_FAILED, "main",
                        "the poll of sockets failed");
     zk_disk_thread_submit(server->disk);
-    woke_us = server->mono_us;
     zk_server_read_clocks(server);
-    zk_replica_answers_sent(server->replica, server->mono_us - woke_us);
+    zk_replica_answers_sent(server->replica, server->mono_us - server->woke_us);
     zk_server_tick_peers(server);
     take_up_rest(server);
     zk_server_take_reports(server);

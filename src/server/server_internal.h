@@ -92,6 +92,7 @@ struct zk_server {
     uint16_t port, secure_port; /* bound for clients; 0: none */
     int64_t wall_ms, mono_ms;   /* of this pass */
     int64_t mono_us;
+    int64_t woke_us; /* when this pass began to handle sockets */
     int32_t tick_quarter_ms;
     int64_t next_tick_ms, next_purge_ms, purge_interval_ms, next_look_ms;
     bool purges_often;                 /* after each snapshot too */

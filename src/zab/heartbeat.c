@@ -19,19 +19,24 @@
  * Invariants
  *   1. The confirmation of a learner is not later than that of its leader, nor than its last packet that the leader
  *      has read.
- *   2. No promise is made: any quorum may elect at any time, and commits do not depend on a clock. */
+ *   2. No promise is made: any quorum may elect at any time, and commits do not depend on a clock.
+ *   3. A confirmation is never in the future.
+ *   4. A pause that the leader announces delays only its replacement.  It changes neither lease nor interval. */
 #include "zab/heartbeat.h"
 
 #include <inttypes.h>
 
 #include "base/log.h"
 #include "base/mutation.h"
+#include "base/status.h"
 #include "zab/machine.h"
 
 enum {
     BEATS_PER_TIMEOUT = 5,
     AGES_WINDOW_MS = 5000,
-    BEAT_BYTES = 21,
+    PAUSES_WINDOW_MS = 10000, /* learners apply a large txn later than their leader */
+    BEAT_BYTES_MIN = 21,      /* earlier releases end with the flags */
+    BEAT_BYTES = 25,
     /* flags, to the learner */
     IS_EARLY = 1,
     /* to the leader */
@@ -47,6 +52,7 @@ typedef struct beat {
     int64_t answer; /* a time of the receiver */
     int32_t timeout_ms;
     uint8_t flags;
+    int32_t pause_ms;
 } beat_t;
 
 static void send_beat(uint64_t link, const beat_t *beat, zk_zab_outputs_t *outputs)
@@ -57,16 +63,18 @@ static void send_beat(uint64_t link, const beat_t *beat, zk_zab_outputs_t *outpu
     zk_put_u64(bytes + 8, (uint64_t)beat->answer);
     zk_put_u32(bytes + 16, (uint32_t)beat->timeout_ms);
     bytes[20] = (char)beat->flags;
+    zk_put_u32(bytes + 21, (uint32_t)beat->pause_ms);
     zk_machine_send(link, zk_machine_encode(outputs, ZK_PACKET_HEARTBEAT, 0, zk_str_n(bytes, sizeof(bytes))), outputs);
 }
 
 /* False if DATA is short, or answers a time after LATEST. */
 static bool decode_beat(beat_t *beat, zk_str_t data, int64_t latest)
 {
-    if (zk_str_size(data) < BEAT_BYTES)
+    if (zk_str_size(data) < BEAT_BYTES_MIN)
         return false;
     *beat = (beat_t){(int64_t)zk_get_u64(data.data), (int64_t)zk_get_u64(data.data + 8),
-                     (int32_t)zk_get_u32(data.data + 16), (uint8_t)data.data[20]};
+                     (int32_t)zk_get_u32(data.data + 16), (uint8_t)data.data[20],
+                     zk_str_size(data) >= BEAT_BYTES ? (int32_t)zk_get_u32(data.data + 21) : 0};
     return beat->stamp >= 0 && beat->stamp < TIME_MAX && beat->answer > -TIME_MAX && beat->answer <= latest;
 }
 
@@ -87,8 +95,16 @@ void zk_heartbeat_begin(zk_zab_t *zab)
 
 void zk_heartbeat_allow_pause(zk_zab_t *zab, int64_t pause_ms)
 {
-    if (zab->options.leader_timeout_ms > 0 && pause_ms > zab->heartbeat.timeout_ms && pause_ms < INT32_MAX)
-        zab->heartbeat.timeout_ms = (int32_t)pause_ms;
+    zk_heartbeat_t *heartbeat = &zab->heartbeat;
+
+    ZK_ASSERT(pause_ms >= 0 && pause_ms <= INT32_MAX);
+    zk_recent_add(&heartbeat->pauses, pause_ms, zab->now_ms, PAUSES_WINDOW_MS);
+    heartbeat->pause_ms = (int32_t)zk_recent_max(&heartbeat->pauses);
+}
+
+int64_t zk_heartbeat_suspicion_ms(const zk_zab_t *zab)
+{
+    return zab->heartbeat.pause_ms > zab->heartbeat.timeout_ms ? zab->heartbeat.pause_ms : zab->heartbeat.timeout_ms;
 }
 
 int64_t zk_heartbeat_interval_ms(const zk_zab_t *zab)
@@ -125,14 +141,23 @@ bool zk_zab_is_in_doubt(const zk_zab_t *zab, int64_t mono_ms)
     return mono_ms - zab->heartbeat.confirmed_ms > zk_zab_lease_ms(zab);
 }
 
+bool zk_zab_is_isolated(const zk_zab_t *zab, int64_t for_ms)
+{
+    int64_t timeout_ms = zab->state == ZK_SERVER_LEADING ? zk_heartbeat_suspicion_ms(zab) : zk_silence_timeout_ms(zab);
+
+    return zab->is_serving && zab->heartbeat.unconfirmed_ms > (for_ms > timeout_ms ? for_ms : timeout_ms);
+}
+
 /* Returns whether CONFIRMED_MS is news. */
 static bool confirm(zk_zab_t *zab, int64_t confirmed_ms)
 {
     zk_heartbeat_t *heartbeat = &zab->heartbeat;
 
+    ZK_ASSERT(confirmed_ms <= zab->now_ms);
     if (heartbeat->confirmed_ms != NO_LEASE && confirmed_ms <= heartbeat->confirmed_ms)
         return false;
     heartbeat->confirmed_ms = confirmed_ms;
+    heartbeat->unconfirmed_ms = 0;
     zk_recent_add(&heartbeat->ages, confirmed_ms - zab->now_ms, zab->now_ms, AGES_WINDOW_MS);
     return true;
 }
@@ -143,6 +168,7 @@ static void note_missed(zk_zab_t *zab, int64_t sid, int64_t heard_ms)
 {
     int64_t *missed_ms = &zab->heartbeat.missed_ms[(uint64_t)sid % ZK_HEARTBEAT_BITS];
 
+    ZK_ASSERT(heard_ms <= zab->now_ms);
     if (heard_ms <= *missed_ms)
         return;
     *missed_ms = heard_ms;
@@ -258,12 +284,14 @@ bool zk_heartbeat_is_overdue(const zk_zab_t *zab)
 void zk_heartbeat_send(const zk_zab_t *zab, const zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
     const zk_heartbeat_t *heartbeat = &zab->heartbeat;
-    beat_t beat = {zab->now_ms, peer->heartbeat.stamp, heartbeat->timeout_ms, heartbeat->is_early ? IS_EARLY : 0};
+    beat_t beat = {zab->now_ms, peer->heartbeat.stamp, heartbeat->timeout_ms, heartbeat->is_early ? IS_EARLY : 0,
+                   heartbeat->pause_ms};
 
     if (!has_heartbeats(peer))
         return;
     if (heartbeat->confirmed_ms < peer->heartbeat.came_ms && !ZK_MUTATION(unconfirmed_leader_confirms))
         beat.answer -= peer->heartbeat.came_ms - heartbeat->confirmed_ms;
+    ZK_ASSERT(beat.answer <= peer->heartbeat.stamp);
     send_beat(peer->link, &beat, outputs);
 }
 
@@ -315,6 +343,7 @@ bool zk_heartbeat_answer(zk_zab_t *zab, zk_str_t data, zk_zab_outputs_t *outputs
         return false;
     if (beat.timeout_ms > heartbeat->timeout_ms)
         heartbeat->timeout_ms = beat.timeout_ms;
+    heartbeat->pause_ms = beat.pause_ms;
     heartbeat->is_early = (beat.flags & IS_EARLY) != 0;
     if (confirm(zab, ZK_MUTATION(old_heartbeat_confirms) ? zab->now_ms : heartbeat->greeted_ms + beat.answer))
         zk_silence_confirmed(zab);
@@ -343,6 +372,15 @@ static void log_doubt(zk_zab_t *zab, bool is_in_doubt)
         zk_info("Leader %" PRId64 " is confirmed: clients get answers again", zab->leader_sid);
 }
 
+static void count_unconfirmed(zk_zab_t *zab, bool is_in_doubt)
+{
+    zk_heartbeat_t *heartbeat = &zab->heartbeat;
+    int64_t step_ms = zk_silence_running_ms(zab->now_ms - heartbeat->ticked_ms);
+
+    heartbeat->unconfirmed_ms = is_in_doubt ? heartbeat->unconfirmed_ms + step_ms : 0;
+    heartbeat->ticked_ms = zab->now_ms;
+}
+
 void zk_heartbeat_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     bool is_in_doubt;
@@ -353,6 +391,7 @@ void zk_heartbeat_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         beat_all(zab, outputs);
     is_in_doubt = zk_zab_is_in_doubt(zab, zab->now_ms);
     log_doubt(zab, is_in_doubt);
+    count_unconfirmed(zab, is_in_doubt);
     if (!is_in_doubt)
         return;
     if (zab->state == ZK_SERVER_LEADING)

@@ -19,6 +19,9 @@ typedef struct zk_heartbeat {
     int64_t confirmed_ms; /* no later leader began before this time; INT64_MAX: this server needs no lease */
     zk_recent_t ages;     /* how old confirmations were when they came, negated */
     int32_t timeout_ms;   /* leader_timeout_ms; the leader's, if that is longer */
+    int32_t pause_ms;     /* how long one step of the leader may take; never part of the lease */
+    zk_recent_t pauses;   /* leader: recent estimates of that */
+    int64_t unconfirmed_ms, ticked_ms; /* running time without a lease since the last confirmation, as of a tick */
     int64_t next_beat_ms;
     int64_t greeted_ms; /* learner: when it sent its first packet; its stamps count from then */
     bool is_early;      /* the leader may be replaced before sync_limit */
@@ -32,6 +35,8 @@ struct zk_peer;
 /* A role begins. */
 void zk_heartbeat_begin(zk_zab_t *zab);
 void zk_heartbeat_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+/* The shortest time without a heartbeat after which the leader is suspected. */
+int64_t zk_heartbeat_suspicion_ms(const zk_zab_t *zab);
 /* How often they are sent. */
 int64_t zk_heartbeat_interval_ms(const zk_zab_t *zab);
 /* The least time that a confirmation has lately needed to come here: about a round trip. */
@@ -57,7 +62,8 @@ bool zk_heartbeat_is_overdue(const zk_zab_t *zab);
 /* Take one from the leader and answer it; false: it does not decode. */
 bool zk_heartbeat_answer(zk_zab_t *zab, zk_str_t data, zk_zab_outputs_t *outputs);
 
-/* Leader: one of its steps may take PAUSE_MS.  Its learners wait at least that long, for the rest of this role. */
+/* Leader: one of its steps may take PAUSE_MS.  Its learners wait at least that long, until later calls have named
+ * less for some seconds. */
 void zk_heartbeat_allow_pause(zk_zab_t *zab, int64_t pause_ms);
 
 #endif

@@ -37,21 +37,30 @@ void zk_silence_begin(zk_zab_t *zab)
     zab->silence = (zk_silence_t){.counted_ms = zab->now_ms};
 }
 
+int64_t zk_silence_running_ms(int64_t elapsed_ms)
+{
+    return elapsed_ms < STEP_MS_MAX || ZK_MUTATION(own_pause_counts) ? elapsed_ms : STEP_MS_MAX;
+}
+
 static void count_time(zk_zab_t *zab)
 {
     zk_silence_t *silence = &zab->silence;
-    int64_t step_ms = zab->now_ms - silence->counted_ms;
 
-    silence->running_ms += step_ms < STEP_MS_MAX || ZK_MUTATION(own_pause_counts) ? step_ms : STEP_MS_MAX;
+    silence->running_ms += zk_silence_running_ms(zab->now_ms - silence->counted_ms);
     silence->counted_ms = zab->now_ms;
 }
 
 static int64_t patience_ms(const zk_zab_t *zab)
 {
     int64_t measured_ms = 2 * zk_recent_max(&zab->silence.gaps) + zk_heartbeat_round_trip_ms(zab);
+    int64_t least_ms = zk_heartbeat_suspicion_ms(zab);
 
-    return measured_ms > zab->heartbeat.timeout_ms && !ZK_MUTATION(patience_is_fixed) ? measured_ms
-                                                                                      : zab->heartbeat.timeout_ms;
+    return measured_ms > least_ms && !ZK_MUTATION(patience_is_fixed) ? measured_ms : least_ms;
+}
+
+int64_t zk_silence_timeout_ms(const zk_zab_t *zab)
+{
+    return patience_ms(zab);
 }
 
 static int64_t silent_ms(const zk_zab_t *zab)

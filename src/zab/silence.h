@@ -23,6 +23,10 @@ void zk_silence_begin(zk_zab_t *zab);
 /* A packet of the leader has come; and it had a newer confirmation. */
 void zk_silence_heard(zk_zab_t *zab);
 void zk_silence_confirmed(zk_zab_t *zab);
+/* For how much of ELAPSED_MS, the time between two ticks, this process counts as running. */
+int64_t zk_silence_running_ms(int64_t elapsed_ms);
+/* How long this learner waits for its leader at present. */
+int64_t zk_silence_timeout_ms(const zk_zab_t *zab);
 /* As learner. */
 void zk_silence_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* In any state: BYTES have come from server SID on the election port.  Answer a question, and count an answer. */

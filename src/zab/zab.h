@@ -337,6 +337,9 @@ size_t zk_zab_outstanding(const zk_zab_t *zab); /* proposals not yet delivered *
 /* Does this server serve, but has no quorum confirmed its leader within the lease (heartbeat.c)?  Then another leader
  * may expire sessions: the caller must send nothing to clients, and so must not deliver.  Only a step ends it. */
 bool zk_zab_is_in_doubt(const zk_zab_t *zab, int64_t mono_ms);
+/* True if this server has been in doubt for FOR_MS, and for longer than a leader may pause, without even a late
+ * confirmation.  Pauses of this process do not count. */
+bool zk_zab_is_isolated(const zk_zab_t *zab, int64_t for_ms);
 /* How long a confirmation lasts at present; 0: this server has no lease, and answers until its role ends. */
 int64_t zk_zab_lease_ms(const zk_zab_t *zab);
 /* A bit that stands for server SID, and for some others. */

@@ -284,7 +284,7 @@ static void check_order(sim_t *sim, const zk_txn_decoded_t *txn, int32_t request
 {
     sim_session_t *session = session_of(&sim->history, txn->header.client_id);
 
-    if (txn->header.cxid == 0 || sim->history.is_replayed || txn->header.type == ZK_OP_CLOSE_SESSION ||
+    if (request == 0 || sim->history.is_replayed || txn->header.type == ZK_OP_CLOSE_SESSION ||
         err == ZK_CODE_SESSION_MOVED || err == ZK_CODE_SESSION_EXPIRED)
         return;
     if (request <= session->last_request)

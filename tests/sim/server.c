@@ -425,6 +425,8 @@ static void carry_out_client(sim_t *sim, sim_server_t *server, const zk_action_t
         sim_fail(sim, "server %" PRId64 " speaks to a client that is gone", server->sid);
         return;
     }
+    if (action->type == ZK_ACTION_SEND || action->type == ZK_ACTION_SEND_BLOB)
+        sim_check_lease(sim, server, action);
     switch (action->type) {
     case ZK_ACTION_SEND:
         sim_conn_send(sim, conn, 1, SIM_MESSAGE_BYTES,

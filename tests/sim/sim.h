@@ -666,6 +666,8 @@ void sim_belief_asked(const sim_t *sim, sim_conn_t *conn);
 /* Until when what SERVER sends on CONN now must arrive to make its client believe in the session; 0: it does not. */
 int64_t sim_belief_deadline(const sim_t *sim, const sim_server_t *server, const sim_conn_t *conn);
 void sim_belief_received(const sim_t *sim, sim_client_t *client, const sim_message_t *message);
+/* SERVER sends something to a client. */
+void sim_check_lease(sim_t *sim, const sim_server_t *server, const zk_action_t *send);
 /* The expiry of SESSION_ID is committed. */
 void sim_check_belief(sim_t *sim, int64_t session_id);
 void sim_check_promised(sim_t *sim, const sim_server_t *server);

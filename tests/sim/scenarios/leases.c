@@ -3,6 +3,8 @@
  * checkers/belief.c notices if the client could still believe in the session then. */
 #include "sim/scenarios/story.h"
 
+#include "replica/long_reads.h"
+
 /* Short ticks, because expiry is rounded up to one. */
 static void three(sim_config_t *config)
 {
@@ -197,6 +199,69 @@ static void dead_client_at_flapping_member(sim_t *sim, int variant)
     sim->clients[0].stopping = false;
 }
 
+static void with_long_reads(sim_config_t *config)
+{
+    three(config);
+    config->read_step_cost = 1;
+    config->op_weights[SIM_OP_CHILDREN] = 100;
+}
+
+static void lease_expires_during_long_read(sim_t *sim, int variant)
+{
+    sim_server_t *follower;
+    int64_t end_us;
+
+    story_leader(sim, 3);
+    follower = story_follower(sim, variant % 2);
+    sim->clients[0].only_knows = follower->index + 1;
+    sim_client_drop(sim, &sim->clients[0], false);
+    end_us = sim->now_us + 60 * SIM_SECOND;
+    while (!sim->failed && !zk_long_reads_has_more(follower->replica)) {
+        sim_run_until(sim, sim->now_us + 40);
+        if (sim->now_us > end_us)
+            sim_fail(sim, "no long read begins");
+    }
+    story_cut(sim, follower, true);
+    sim_server_pause(sim, follower, 1200 * SIM_MS);
+    story_pass(sim, 1500);
+    story_cut(sim, follower, false);
+    sim->clients[0].only_knows = 0;
+}
+
+static void with_long_sessions(sim_config_t *config)
+{
+    three(config);
+    config->session_timeout_ms = 30000;
+    config->tick_ms = 2000;
+    config->init_limit = config->sync_limit = 5;
+}
+
+/* A follower or the leader is cut off, or a follower hears its leader but is not heard. */
+static void isolated_server_disconnects(sim_t *sim, int variant)
+{
+    sim_server_t *leader = story_leader(sim, 3), *server = variant == 1 ? leader : story_follower(sim, 0);
+    const sim_conn_t *conn;
+
+    settle_at(sim, server);
+    conn = sim->clients[0].conn;
+    for (int i = 0; i < sim->servers_count; i++)
+        sim_block(sim, server->index, i, true);
+    if (variant < 2)
+        story_cut(sim, server, true);
+    story_pass(sim, 2500);
+    if (sim->clients[0].conn != conn)
+        sim_fail(sim, "an isolated server disconnects its client before holdClientsMs");
+    story_pass(sim, 1000);
+    if (sim->clients[0].conn == conn)
+        sim_fail(sim, "an isolated server keeps its client");
+    for (int i = 0; i < sim->servers_count; i++)
+        sim_block(sim, server->index, i, false);
+    if (variant < 2)
+        story_cut(sim, server, false);
+    confine(sim, server, false);
+    sim->clients[0].stopping = false;
+}
+
 const story_t sim_stories_leases[] = {
     {"lease-leader", "a leader without a quorum stops answering before its successor expires a session",
      "leader_without_lease", three, leader_cut_off, 1},
@@ -207,6 +272,10 @@ const story_t sim_stories_leases[] = {
     {"lease-events", "a server without a lease sends no watch events", "delivers_in_doubt", watching,
      events_of_unheard_follower, 2},
     {"lease-renewal", "nor does it renew a session", "welcomes_in_doubt", three, renewals_at_cut_off_leader, 1},
+    {"lease-long", "nor does it finish a long read", "long_read_ignores_lease", with_long_reads,
+     lease_expires_during_long_read, 2},
+    {"isolated", "a server that stays without a lease disconnects its clients", "isolated_server_keeps_clients",
+     with_long_sessions, isolated_server_disconnects, 3},
     {"reprieve", "sessions of a silent follower last until its clients must have noticed",
      "silent_learner_loses_sessions", three, follower_cut_off, 2},
     {"reprieve-obs", "the same for an observer of a follower", "silent_observer_not_told", with_observer_master,

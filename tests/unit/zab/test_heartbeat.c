@@ -2,6 +2,7 @@
 #include "lib/zk_test.h"
 
 #include "cluster.h"
+#include "zab/heartbeat.h"
 
 enum { TIMEOUT_MS = 250, LEASE_MS = 2 * TIMEOUT_MS };
 
@@ -46,6 +47,22 @@ static void a_learner_has_its_lease_before_it_serves(void)
     CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[4].zab), LEASE_MS);
     CU_ASSERT_FALSE(is_in_doubt(4));
     CU_ASSERT_TRUE(zk_zab_is_in_doubt(cluster_servers[4].zab, cluster_ms + LEASE_MS + 1));
+}
+
+static void an_announced_pause_does_not_extend_leases(void)
+{
+    zk_zab_t *leader = cluster_servers[start(3, 3, 0)].zab;
+
+    zk_heartbeat_allow_pause(leader, 8 * TIMEOUT_MS);
+    cluster_run(TIMEOUT_MS);
+    CU_ASSERT_EQUAL(zk_zab_lease_ms(leader), LEASE_MS);
+    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[1].zab), LEASE_MS);
+    CU_ASSERT_EQUAL(zk_heartbeat_suspicion_ms(cluster_servers[1].zab), 8 * TIMEOUT_MS);
+    for (int second = 0; second < 22; second++) {
+        zk_heartbeat_allow_pause(leader, 0);
+        cluster_run(1000);
+    }
+    CU_ASSERT_EQUAL(zk_heartbeat_suspicion_ms(cluster_servers[1].zab), TIMEOUT_MS);
 }
 
 static void an_idle_link_has_five_heartbeats_in_a_timeout(void)
@@ -168,6 +185,7 @@ static void flags_follow_the_other_fields_of_a_notification(void)
 
 static const zk_test_t tests[] = {
     {"a learner has its lease before it serves", a_learner_has_its_lease_before_it_serves},
+    {"an announced pause does not extend leases", an_announced_pause_does_not_extend_leases},
     {"an idle link has five heartbeats in a timeout", an_idle_link_has_five_heartbeats_in_a_timeout},
     {"a server without heartbeats gets none, and its leader has no lease",
      a_server_without_heartbeats_gets_none_and_its_leader_has_no_lease},
