@@ -44,6 +44,12 @@ void channel_open(int fd)
         fail("the handshake failed");
 }
 
+void channel_read_ahead(int fd)
+{
+    if (context != NULL)
+        SSL_set_read_ahead(channels[fd], 1);
+}
+
 /* RESULT of a call of OpenSSL, as read and write return theirs. */
 static ssize_t judge(const SSL *ssl, int result)
 {
@@ -87,5 +93,5 @@ ssize_t channel_write(int fd, const void *bytes, size_t size)
 
 bool channel_has_more(int fd)
 {
-    return context != NULL && SSL_pending(channels[fd]) > 0;
+    return context != NULL && SSL_has_pending(channels[fd]) && !SSL_want_read(channels[fd]);
 }

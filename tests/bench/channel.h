@@ -13,6 +13,9 @@ void channel_use_tls(const char *file, const char *authority);
 /* Carry out the handshake of the connected socket FD, which waits.  Does nothing without TLS. */
 void channel_open(int fd);
 
+/* Receive many TLS records with one system call.  The caller must then read while channel_has_more is true. */
+void channel_read_ahead(int fd);
+
 /* As read and write. */
 ssize_t channel_read(int fd, void *bytes, size_t size);
 ssize_t channel_write(int fd, const void *bytes, size_t size);

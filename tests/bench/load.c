@@ -391,6 +391,7 @@ static void *work(void *argument)
     worker->began_ns = now_ns();
     for (int i = 0; i < worker->conns_count; i++) {
         fcntl(worker->conns[i].fd, F_SETFL, O_NONBLOCK);
+        channel_read_ahead(worker->conns[i].fd);
         watch(worker, &worker->conns[i], EPOLL_CTL_ADD);
         handle(worker, &worker->conns[i], 0);
     }
