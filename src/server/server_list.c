@@ -160,7 +160,7 @@ static void move_client_ports(zk_server_t *server, const zk_server_list_t *serve
     }
     plain.wanted = wanted_address(server, servers, self, false);
     if (config->client_tls != NULL) {
-        secure.layer = zk_tls_layer(config->client_tls);
+        secure.layer = zk_tls_framed_layer(config->client_tls, false);
         secure.wanted = wanted_address(server, servers, self, true);
     }
     close_old(server, &plain);

@@ -246,7 +246,7 @@ static apr_status_t listen_on(zk_net_t *net, const zk_config_t *config, const ch
 const zk_layer_t *zk_settings_client_layer(const zk_config_t *config)
 {
     return config->client_port_unification && config->client_tls != NULL
-               ? zk_tls_layer_or_plain(config->client_tls)
+               ? zk_tls_framed_layer(config->client_tls, true)
                : NULL;
 }
 
@@ -260,7 +260,7 @@ apr_status_t zk_settings_listen(zk_net_t *net, const zk_config_t *config, uint16
                        zk_settings_client_layer(config), port, note);
     if (rv == APR_SUCCESS && config->secure_client_port >= 0)
         rv = listen_on(net, config, config->secure_client_address, config->secure_client_port,
-                       zk_tls_layer(config->client_tls), secure_port, note);
+                       zk_tls_framed_layer(config->client_tls, false), secure_port, note);
     return rv;
 }
 

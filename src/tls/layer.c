@@ -14,7 +14,7 @@
 #include "transport/socket.h"
 
 enum {
-    RECORD_BYTES_MAX = 16384,
+    BATCH_BYTES_MAX = 16384, /* of plaintext: one full record */
     KIND_HANDSHAKE = 0x16,
     VERSION_MAJOR = 3,
     DRAIN_BYTES = 4096,
@@ -57,6 +57,7 @@ static void close_side(zk_stream_t *stream)
     zk_tls_side_t *side = stream->state;
 
     SSL_free(side->ssl);
+    zk_buffer_free(&side->batch);
     zk_proof_release(side->proof);
     zk_free(side->failure);
     zk_free(side);
@@ -74,6 +75,7 @@ static apr_status_t begin(const zk_layer_t *functions, zk_stream_t *stream, cons
     side->socket = stream->socket;
     side->is_accepted = name == NULL;
     side->is_undecided = side->is_accepted && layer->may_be_plain;
+    side->is_framed = layer->is_framed;
     stream->state = side;
     if (!side->is_undecided)
         rv = start_tls(side, name);
@@ -251,24 +253,87 @@ static void look_for_alert(zk_tls_side_t *side)
         zk_tls_explain_error(side);
 }
 
-/* A record that was begun has to be offered again as it was. */
-static apr_status_t send_record(zk_stream_t *stream, zk_tls_side_t *side, const char *bytes,
-                                size_t *size)
+/* Advance CURSOR over at most SIZE BYTES, stopping at the end of a frame.  Returns the number of bytes passed. */
+static size_t advance_in_frame(zk_tls_frame_cursor_t *cursor, const uint8_t *bytes, size_t size)
 {
-    size_t part = *size < RECORD_BYTES_MAX ? *size : RECORD_BYTES_MAX;
-    apr_status_t rv;
-    int result;
+    size_t count = 0;
 
-    if (side->offered > 0) {
-        ZK_ASSERT(side->offered <= *size);
-        part = side->offered;
+    for (; cursor->prefix_bytes < sizeof(cursor->length); cursor->prefix_bytes++) {
+        if (count == size)
+            return size;
+        cursor->length = cursor->length << 8 | bytes[count++];
     }
-    *size = 0;
-    result = SSL_write_ex(side->ssl, bytes, part, size);
-    rv = result == 1 ? APR_SUCCESS : judge(side, result, &stream->write_events);
-    side->offered = APR_STATUS_IS_EAGAIN(rv) ? part : 0;
-    if (rv != APR_SUCCESS && !APR_STATUS_IS_EAGAIN(rv) && side->failure == NULL)
-        look_for_alert(side);
+    if (cursor->length > size - count) {
+        cursor->length -= (uint32_t)(size - count);
+        return size;
+    }
+    count += cursor->length;
+    *cursor = (zk_tls_frame_cursor_t){0, 0};
+    return count;
+}
+
+/* Encrypt SIZE BYTES into the batch, so that all their records need only one system call. */
+static apr_status_t fill_batch(zk_stream_t *stream, zk_tls_side_t *side, const uint8_t *bytes, size_t size)
+{
+    int result = 1;
+
+    zk_buffer_grow(&side->batch, size + SSL3_RT_MAX_ENCRYPTED_OVERHEAD);
+    side->is_batching = true;
+    SSL_clear_mode(side->ssl, SSL_MODE_RELEASE_BUFFERS); /* OpenSSL reuses its buffer until the last record */
+    while (result == 1 && side->batched < size) {
+        const uint8_t *next = bytes + side->batched;
+        zk_tls_frame_cursor_t ahead = side->cursor;
+        size_t part = size - side->batched;
+        size_t written = 0; /* less than PART if the other side has negotiated smaller records */
+
+        if (side->is_framed)
+            part = advance_in_frame(&ahead, next, part);
+        if (side->batched + part == size)
+            SSL_set_mode(side->ssl, SSL_MODE_RELEASE_BUFFERS);
+        result = SSL_write_ex(side->ssl, next, part, &written);
+        if (side->is_framed)
+            (void)advance_in_frame(&side->cursor, next, written);
+        side->batched += written;
+    }
+    side->is_batching = false;
+    return result == 1 ? APR_SUCCESS : judge(side, result, &stream->write_events);
+}
+
+/* Write the batch to the socket.  EAGAIN: part of it remains. */
+static apr_status_t flush_batch(zk_stream_t *stream, zk_tls_side_t *side)
+{
+    while (zk_buffer_size(&side->batch) > 0) {
+        size_t size = zk_buffer_size(&side->batch);
+        apr_status_t rv = zk_socket_send(side->socket, zk_buffer_bytes(&side->batch), &size);
+
+        if (APR_STATUS_IS_EAGAIN(rv)) {
+            stream->write_events = APR_POLLOUT;
+            return rv;
+        }
+        if (rv != APR_SUCCESS) {
+            side->status = rv;
+            look_for_alert(side);
+            return rv;
+        }
+        zk_buffer_consume(&side->batch, size);
+    }
+    zk_buffer_free(&side->batch);
+    return APR_SUCCESS;
+}
+
+/* Send the first of *SIZE BYTES as one batch.  They count as sent only when the socket has taken the whole batch; until
+ * then the caller keeps polling and offers them again. */
+static apr_status_t send_batch(zk_stream_t *stream, zk_tls_side_t *side, const uint8_t *bytes, size_t *size)
+{
+    apr_status_t rv = APR_SUCCESS;
+
+    ZK_ASSERT(side->batched <= *size);
+    if (side->batched == 0)
+        rv = fill_batch(stream, side, bytes, *size < BATCH_BYTES_MAX ? *size : BATCH_BYTES_MAX);
+    if (rv == APR_SUCCESS)
+        rv = flush_batch(stream, side);
+    *size = rv == APR_SUCCESS ? side->batched : 0;
+    side->batched -= *size;
     return rv;
 }
 
@@ -284,7 +349,7 @@ static apr_status_t send_records(zk_stream_t *stream, const void *bytes, size_t 
     while (rv == APR_SUCCESS && *size < wanted) {
         size_t part = wanted - *size;
 
-        rv = send_record(stream, side, (const char *)bytes + *size, &part);
+        rv = send_batch(stream, side, (const uint8_t *)bytes + *size, &part);
         *size += part;
     }
     return *size > 0 ? APR_SUCCESS : rv;
@@ -299,7 +364,7 @@ static apr_status_t end(zk_stream_t *stream)
     apr_status_t rv;
     int result;
 
-    if (side->proof == NULL || side->status != APR_SUCCESS || side->is_ended || side->offered > 0)
+    if (side->proof == NULL || side->status != APR_SUCCESS || side->is_ended || zk_buffer_size(&side->batch) > 0)
         return APR_SUCCESS; /* no message can follow half a record */
     result = SSL_shutdown(side->ssl);
     rv = result >= 0 ? APR_SUCCESS : judge(side, result, &events);

@@ -8,6 +8,7 @@
 #include <apr_thread_mutex.h>
 #include <openssl/ssl.h>
 
+#include "base/buffer.h"
 #include "tls/published.h"
 #include "tls/stamp.h"
 #include "tls/tls.h"
@@ -17,10 +18,11 @@ typedef struct zk_tls_layer {
     zk_layer_t functions;
     zk_tls_t *tls;
     bool may_be_plain;
+    bool is_framed; /* see zk_tls_framed_layer */
 } zk_tls_layer_t;
 
 struct zk_tls {
-    zk_tls_layer_t layer, layer_or_plain;
+    zk_tls_layer_t layer, layer_or_plain, framed, framed_or_plain;
     zk_tls_settings_t settings;   /* copies in POOL */
     apr_array_header_t *warnings; /* about them and the files that were read first */
     apr_pool_t *pool;
@@ -35,6 +37,12 @@ struct zk_tls {
 /* Bytes that tell a TLS record from other protocols. */
 enum { ZK_TLS_HEAD_BYTES = 5 };
 
+/* A position in a sequence of length-prefixed frames; all zeros between two frames. */
+typedef struct zk_tls_frame_cursor {
+    uint32_t length;      /* the prefix as far as it is known, then the bytes left of the body */
+    uint8_t prefix_bytes; /* how much of the prefix is known */
+} zk_tls_frame_cursor_t;
+
 typedef struct zk_tls_side {
     const zk_tls_t *tls;
     SSL *ssl;
@@ -42,7 +50,11 @@ typedef struct zk_tls_side {
     zk_proof_t *proof;    /* NULL: the handshake is not complete */
     char *failure;        /* why the connection is lost; NULL: it is not, or nobody knows */
     apr_status_t status;  /* the same */
-    size_t offered;       /* bytes of the record that the socket has not taken */
+    zk_buffer_t batch;    /* encrypted records that the socket has not taken */
+    size_t batched;       /* plaintext bytes of the batch; reported as sent when all of it is */
+    zk_tls_frame_cursor_t cursor; /* after the last encrypted byte */
+    bool is_framed;
+    bool is_batching; /* OpenSSL's output goes to BATCH */
     uint8_t head[ZK_TLS_HEAD_BYTES];
     uint8_t head_size, head_at;  /* first bytes, read to tell whether the connection is plain */
     bool is_undecided, is_plain; /* whether it is */

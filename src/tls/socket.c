@@ -12,9 +12,15 @@ static int write_socket(BIO *bio, const char *bytes, size_t size, size_t *writte
 
     BIO_clear_retry_flags(bio);
     *written = size;
-    rv = zk_socket_send(side->socket, bytes, written);
+    if (side->is_batching) {
+        zk_buffer_append(&side->batch, bytes, size);
+        return 1;
+    }
+    /* An alert must not overtake the records of a batch. */
+    rv = zk_buffer_size(&side->batch) > 0 ? APR_EAGAIN : zk_socket_send(side->socket, bytes, written);
     if (rv == APR_SUCCESS)
         return 1;
+    *written = 0;
     if (APR_STATUS_IS_EAGAIN(rv))
         BIO_set_retry_write(bio);
     else

@@ -46,11 +46,12 @@ static void copy_settings(zk_tls_settings_t *copy, const zk_tls_settings_t *sett
 
 /* ---- creating ---- */
 
-static void init_layer(zk_tls_layer_t *layer, zk_tls_t *tls, bool may_be_plain)
+static void init_layer(zk_tls_layer_t *layer, zk_tls_t *tls, bool may_be_plain, bool is_framed)
 {
     layer->functions = zk_tls_layer_functions;
     layer->tls = tls;
     layer->may_be_plain = may_be_plain;
+    layer->is_framed = is_framed;
 }
 
 /* Read the files, and again if they have changed meanwhile: a key and its certificate may be exchanged one after the
@@ -94,8 +95,10 @@ apr_status_t zk_tls_create(zk_tls_t **made, const zk_tls_settings_t *settings, z
     tls = apr_pcalloc(pool, sizeof(*tls));
     tls->pool = pool;
     copy_settings(&tls->settings, settings, pool);
-    init_layer(&tls->layer, tls, false);
-    init_layer(&tls->layer_or_plain, tls, true);
+    init_layer(&tls->layer, tls, false, false);
+    init_layer(&tls->layer_or_plain, tls, true, false);
+    init_layer(&tls->framed, tls, false, true);
+    init_layer(&tls->framed_or_plain, tls, true, true);
     rv = apr_thread_mutex_create(&tls->lock, APR_THREAD_MUTEX_DEFAULT, pool);
     if (rv == APR_SUCCESS)
         rv = load(&tls->context, &tls->expires, tls, note);
@@ -137,6 +140,11 @@ const zk_layer_t *zk_tls_layer(const zk_tls_t *tls)
 const zk_layer_t *zk_tls_layer_or_plain(const zk_tls_t *tls)
 {
     return &tls->layer_or_plain.functions;
+}
+
+const zk_layer_t *zk_tls_framed_layer(const zk_tls_t *tls, bool may_be_plain)
+{
+    return may_be_plain ? &tls->framed_or_plain.functions : &tls->framed.functions;
 }
 
 int64_t zk_tls_expires(const zk_tls_t *tls)

@@ -71,6 +71,12 @@ const zk_layer_t *zk_tls_layer(const zk_tls_t *tls);
  * any more, no proof and no failure. */
 const zk_layer_t *zk_tls_layer_or_plain(const zk_tls_t *tls);
 
+/* The layer for a client port, whose output consists of frames with a 4-byte length prefix.  A record never contains
+ * bytes of two frames: kazoo polls its socket after each frame, and would not notice a second one that is already
+ * decrypted.  Other output, such as the response to a four-letter word, is delivered unchanged too.
+ * MAY_BE_PLAIN: as zk_tls_layer_or_plain. */
+const zk_layer_t *zk_tls_framed_layer(const zk_tls_t *tls, bool may_be_plain);
+
 /* If a file has changed, read all again for new connections; *HAS_CHANGED tells whether.  On failure the former ones
  * stay in use, and the next call does nothing until a file changes again.  One call at a time. */
 apr_status_t zk_tls_reload(zk_tls_t *tls, bool *has_changed, zk_note_t *note);

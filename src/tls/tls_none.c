@@ -33,6 +33,13 @@ const zk_layer_t *zk_tls_layer_or_plain(const zk_tls_t *tls)
     return NULL;
 }
 
+const zk_layer_t *zk_tls_framed_layer(const zk_tls_t *tls, bool may_be_plain)
+{
+    (void)tls;
+    (void)may_be_plain;
+    return NULL;
+}
+
 apr_status_t zk_tls_reload(zk_tls_t *tls, bool *has_changed, zk_note_t *note)
 {
     (void)tls;

@@ -15,8 +15,9 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import AuthFailedError
 from kazoo.security import make_acl
 
-from harness import certificates, cleanup, kazoo_client, programs
+from harness import certificates, cleanup, kazoo_client, programs, wire as w
 from harness.certificates import PASSWORD, with_tls
+from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.load import Load
 from harness.processes import environment, run, spawn
@@ -68,6 +69,20 @@ def test_the_shell_of_java_is_the_subject_of_its_certificate(secure, stores):
 @pytest.mark.parametrize('protocol', [None, 'TLSv1.2'], ids=['default', 'TLSv1.2'])
 def test_kazoo_is_the_subject_of_its_certificate(serve, protocol):
     assert identities(serve({'ssl.protocol': protocol}).kazoo()) == [('x509', ALICE)]
+
+
+@pytest.mark.parametrize('threads', [0, 2])
+@pytest.mark.parametrize('unified', [False, True], ids=['secure', 'unified'])
+def test_each_frame_has_its_own_record(serve, authority, threads, unified):
+    """kazoo polls its socket after each frame, so a second frame in a record would wait for the next ping."""
+    secure = serve({'ioThreads': threads, 'client.portUnification': str(unified).lower()})
+    client = Client(secure.server.port if unified else secure.port, tls=authority.context())
+    client.get(client.create('/a'), watch=True)
+    client.send(w.request(10, w.SET_DATA, w.set_data('/a', b'x', -1)) +
+                w.request(11, w.GET_DATA, w.path_watch('/a', False)))
+    for _ in ('event', 'setData', 'getData'):
+        record = client.sock.recv(65536)  # OpenSSL returns one record at a time
+        assert len(record) == 4 + int.from_bytes(record[:4], 'big')
 
 
 def test_the_server_reads_pkcs12_and_jks(serve, stores):

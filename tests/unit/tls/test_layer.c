@@ -5,11 +5,13 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
+#include "base/bytes.h"
 #include "base/plat.h"
 #include "connection.h"
 #include "lib/stream_pair.h"
 #include "lib/zk_test.h"
 #include "tls/issue.h"
+#include "tls/side.h"
 #include "transport/socket.h"
 
 static void setup(void)
@@ -300,6 +302,73 @@ static void the_same_where_plain_connections_are_allowed(void)
     check_pair(zk_tls_layer_or_plain);
 }
 
+static const zk_layer_t *framed_layer(const zk_tls_t *tls)
+{
+    return zk_tls_framed_layer(tls, false);
+}
+
+static void a_framed_layer_delivers_output_that_has_no_frames(void)
+{
+    check_pair(framed_layer);
+}
+
+/* Send FRAMES, STEP more bytes per call, and read a record only when nothing can be sent.  True if all arrive and no
+ * record continues past the end of a frame. */
+static bool records_end_with_frames(const zk_buffer_t *frames, size_t step)
+{
+    const uint8_t *bytes = zk_buffer_bytes(frames);
+    size_t total = zk_buffer_size(frames), offered = 0, sent = 0, received = 0, frame_end = 0;
+    int64_t deadline = zk_test_deadline();
+    zk_tls_side_t *reader = ours.state;
+    uint8_t record[SSL3_RT_MAX_PLAIN_LENGTH];
+
+    while (received < total && zk_test_is_before(deadline)) {
+        size_t size;
+
+        offered = offered + step < total ? offered + step : total;
+        size = offered - sent;
+        (void)zk_stream_send(&theirs, bytes + sent, &size);
+        sent += size;
+        reader->is_drained = false;
+        if (size > 0 || SSL_read_ex(reader->ssl, record, sizeof(record), &size) != 1)
+            continue;
+        if (received == frame_end)
+            frame_end += 4 + zk_get_u32(bytes + received);
+        if (received + size > frame_end || memcmp(record, bytes + received, size) != 0)
+            return false;
+        received += size;
+    }
+    return sent == total && received == total;
+}
+
+static void append_frame(zk_buffer_t *frames, uint32_t length)
+{
+    zk_put_u32(zk_buffer_extend(frames, 4), length);
+    memset(zk_buffer_extend(frames, length), (int)(length % 251), length);
+}
+
+static void a_record_never_contains_two_frames(void)
+{
+    zk_tls_settings_t settings = test_settings(&test_certificates()->server);
+    zk_buffer_t frames = ZK_BUFFER_INIT;
+    zk_note_t note = {""};
+    zk_tls_t *tls;
+
+    CU_ASSERT_EQUAL_FATAL(zk_tls_create(&tls, &settings, &note), APR_SUCCESS);
+    pair_setup();
+    pair_connect(framed_layer(tls));
+    for (uint32_t length = 0; length < 20; length++)
+        append_frame(&frames, length);
+    for (size_t step = 1; step < 10; step++) /* splits the prefixes at every position */
+        CU_ASSERT_TRUE_FATAL(records_end_with_frames(&frames, step));
+    for (uint32_t i = 0; i < 4000; i++) /* more than the socket holds */
+        append_frame(&frames, i % 100 == 0 ? 40000 : i);
+    CU_ASSERT_TRUE(records_end_with_frames(&frames, 50000));
+    zk_buffer_free(&frames);
+    pair_teardown();
+    zk_tls_destroy(tls);
+}
+
 static void a_connection_may_end_within_a_record(void)
 {
     static const char much[100000] = "x";
@@ -362,6 +431,8 @@ static const zk_test_t tests[] = {
     {"much data passes in both directions until the end",
      much_data_passes_in_both_directions_until_the_end},
     {"the same where plain connections are allowed", the_same_where_plain_connections_are_allowed},
+    {"a framed layer delivers output that has no frames", a_framed_layer_delivers_output_that_has_no_frames},
+    {"a record never contains two frames", a_record_never_contains_two_frames},
     {"a connection may end within a record", a_connection_may_end_within_a_record},
     {"a plain connection passes where it is allowed",
      a_plain_connection_passes_where_it_is_allowed},
