@@ -183,6 +183,7 @@ void zk_server_use_servers(zk_server_t *server)
     zk_server_list_t *next =
         proposed != NULL ? zk_server_list_with_hosts(proposed, server->servers, &self) : NULL;
 
+    zk_peers_flush(server->peers); /* the heartbeats that announce this pause */
     zk_peers_use_servers(server->peers, servers, next);
     save(server, servers, proposed);
     move_client_ports(server, servers);

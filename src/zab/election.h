@@ -21,8 +21,9 @@ typedef struct zk_vote {
 
 /* Flags of a notification; see silence.c. */
 enum {
-    ZK_NOTIFICATION_ASKS = 1,  /* the sender wants an answer, though it has a leader */
-    ZK_NOTIFICATION_MISSES = 2 /* that leader is silent */
+    ZK_NOTIFICATION_ASKS = 1,   /* the sender wants an answer, though it has a leader */
+    ZK_NOTIFICATION_MISSES = 2, /* that leader is silent */
+    ZK_NOTIFICATION_WAITS = 4   /* the same, but the sender's backoff has not run out */
 };
 
 /* One message of the election port. */

@@ -332,6 +332,18 @@ static void beat_all(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     }
 }
 
+void zk_heartbeat_announce_fsync(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    int64_t limit_ms = zk_machine_ms(zab, zab->options.sync_limit);
+    int32_t usual_ms = zab->heartbeat.pause_ms;
+
+    zab->heartbeat.pause_ms = limit_ms < INT32_MAX ? (int32_t)limit_ms : INT32_MAX;
+    for (size_t i = 0; i < zab->lead.count; i++)
+        if (!zab->lead.peers[i]->is_gone && zab->lead.peers[i]->stage == ZK_PEER_SERVED)
+            zk_heartbeat_send(zab, zab->lead.peers[i], outputs);
+    zab->heartbeat.pause_ms = usual_ms;
+}
+
 /* ---- the learner's side ---- */
 
 bool zk_heartbeat_answer(zk_zab_t *zab, zk_str_t data, zk_zab_outputs_t *outputs)

@@ -15,6 +15,7 @@
  *   standing.c         restored data, and data of another history
  *   heartbeat.c        heartbeats, and the lease that they give
  *   silence.c          a leader that has fallen silent
+ *   backoff.c          a longer timeout after a fast failover
  *   disk_watch.c       a disk that hangs or is slow
  *   handover.c         a leader that names its successor
  *   reconfig.c         changes of the server list
@@ -25,6 +26,7 @@
 #include "base/arena.h"
 #include "base/random.h"
 #include "wire/packet.h"
+#include "zab/backoff.h"
 #include "zab/common_point.h"
 #include "zab/disk_watch.h"
 #include "zab/election.h"
@@ -224,6 +226,7 @@ struct zk_zab {
     zk_handover_t handover;
     zk_heartbeat_t heartbeat;
     zk_silence_t silence;
+    zk_backoff_t backoff;
     zk_disk_watch_t disk_watch;
 };
 

@@ -69,10 +69,12 @@ static void replace(zk_zab_t *zab, const zk_server_list_t *servers, const zk_ser
         if (moves.before[place] < 0)
             admit_voter(zab, place);
     zk_election_move_voters(zab->election, &moves);
-    if (outputs != NULL)
-        zk_zab_output(outputs, ZK_ZAB_SERVERS);
-    else
+    if (outputs == NULL) {
         zab->lists_loaded = true;
+        return;
+    }
+    zk_heartbeat_announce_fsync(zab, outputs);
+    zk_zab_output(outputs, ZK_ZAB_SERVERS);
 }
 
 /* Propose LIST, which is newer than all before.  False if it does not fit: the caller ends the

@@ -12,7 +12,8 @@
  *
  * The patience is leader_timeout_ms, or twice the longest recent gap between confirmations and a round trip.  Pauses
  * of this process do not count, because the leader's packets wait in the socket meanwhile.  sync_limit ends the role
- * in any case (learner.c).
+ * in any case (learner.c).  During a backoff (backoff.c) a learner asks as early as ever, so that it follows a quorum
+ * of the others, but gives its own agreement later.
  *
  * Questions and answers are notifications with the sender's true state and vote, and a byte that others do not read.
  * They may be lost or late, like all notifications: the worst result is a needless synchronisation. */
@@ -60,6 +61,8 @@ static int64_t patience_ms(const zk_zab_t *zab)
 
 int64_t zk_silence_timeout_ms(const zk_zab_t *zab)
 {
+    if (zab->silence.running_ms < zab->silence.delayed_until_ms && !ZK_MUTATION(backoff_looks_like_isolation))
+        return zk_machine_ms(zab, zab->options.sync_limit);
     return patience_ms(zab);
 }
 
@@ -84,6 +87,8 @@ void zk_silence_confirmed(zk_zab_t *zab)
     zk_silence_t *silence = &zab->silence;
     int64_t gap_ms = silence->running_ms - silence->confirmed_ms;
 
+    if (gap_ms > zk_heartbeat_suspicion_ms(zab))
+        zk_backoff_extend(&zab->backoff, zab->now_ms);
     zk_recent_add(&silence->gaps, gap_ms < patience_ms(zab) ? gap_ms : patience_ms(zab), silence->running_ms,
                   GAPS_WINDOW_MS);
     silence->useful_ms = silence->confirmed_ms = silence->running_ms;
@@ -105,9 +110,21 @@ static bool misses(const zk_zab_t *zab)
     return is_watching(zab) && zab->silence.misses && silent_ms(zab) >= patience_ms(zab);
 }
 
+static bool agrees_to_replace(const zk_zab_t *zab)
+{
+    return misses(zab) && silent_ms(zab) >= zk_backoff_timeout_ms(&zab->backoff, zab->now_ms);
+}
+
+static uint8_t own_flags(const zk_zab_t *zab)
+{
+    if (!misses(zab))
+        return 0;
+    return agrees_to_replace(zab) ? ZK_NOTIFICATION_MISSES : ZK_NOTIFICATION_WAITS;
+}
+
 static void ask(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    uint8_t flags = ZK_NOTIFICATION_ASKS | (zab->silence.misses ? ZK_NOTIFICATION_MISSES : 0);
+    uint8_t flags = ZK_NOTIFICATION_ASKS | own_flags(zab);
     int32_t i;
 
     zab->silence.next_question_ms = zab->silence.running_ms + patience_ms(zab) / 2;
@@ -128,11 +145,13 @@ static void leave_if_agreed(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
     for (i = 0; i < zab->voters.count; i++)
         agrees[i] = zab->voters.sids[i] == zab->options.self
-                        ? zab->state == ZK_SERVER_FOLLOWING
+                        ? zab->state == ZK_SERVER_FOLLOWING && agrees_to_replace(zab)
                         : silence->agreed_ms[i] != 0 && silence->running_ms - silence->agreed_ms[i] <= patience_ms(zab);
     if (!zk_voters_reached(&zab->voters, agrees) && !ZK_MUTATION(leaves_without_asking))
         return;
     zk_warn("leader %" PRId64 " is silent, and a quorum agrees: looking for another one", zab->leader_sid);
+    zk_backoff_leave(&zab->backoff, zab->leader_sid, silent_ms(zab), zk_machine_ms(zab, zab->options.sync_limit),
+                     zab->now_ms);
     zab->silent_sid = ZK_MUTATION(election_waits_for_silent_leader) ? -1 : zab->leader_sid;
     zk_machine_leave(zab, outputs);
 }
@@ -152,7 +171,6 @@ static void begin_to_miss(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     silence->misses = true;
     memset(silence->agreed_ms, 0, sizeof(silence->agreed_ms));
     ask(zab, outputs);
-    leave_if_agreed(zab, outputs); /* its own weight may be a quorum */
 }
 
 void zk_silence_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
@@ -167,6 +185,8 @@ void zk_silence_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         begin_to_miss(zab, outputs);
     else if (silent_ms(zab) >= patience_ms(zab) / 2 && silence->running_ms >= silence->next_question_ms)
         ask(zab, outputs);
+    if (misses(zab)) /* its own agreement may complete a quorum */
+        leave_if_agreed(zab, outputs);
 }
 
 /* ---- answers ---- */
@@ -194,6 +214,9 @@ static void take_answer(zk_zab_t *zab, int64_t sid, const zk_notification_t *not
         zk_silence_heard(zab);
         silence->useful_ms = silence->running_ms;
     } else if (place >= 0 && misses(zab)) {
+        if ((notification->flags & ZK_NOTIFICATION_WAITS) != 0 ||
+            (is_agreement(zab, notification) && !agrees_to_replace(zab)))
+            silence->delayed_until_ms = silence->running_ms + 2 * patience_ms(zab);
         silence->agreed_ms[place] = is_agreement(zab, notification) ? silence->running_ms : 0;
         leave_if_agreed(zab, outputs);
     }
@@ -203,10 +226,11 @@ void zk_silence_receive(zk_zab_t *zab, int64_t sid, zk_str_t bytes, zk_zab_outpu
 {
     zk_notification_t notification;
 
+    zk_backoff_heard(&zab->backoff, sid, zab->now_ms);
     if (zab->phase == ZK_ZAB_LEAVING || !zk_notification_decode(&notification, bytes))
         return;
     if ((notification.flags & ZK_NOTIFICATION_ASKS) != 0 && !zab->options.is_observer)
-        zk_election_tell(zab->election, sid, misses(zab) ? ZK_NOTIFICATION_MISSES : 0, outputs);
+        zk_election_tell(zab->election, sid, own_flags(zab), outputs);
     if (is_watching(zab))
         take_answer(zab, sid, &notification, outputs);
 }

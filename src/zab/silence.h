@@ -15,6 +15,7 @@ typedef struct zk_silence {
     zk_recent_t gaps; /* between confirmations */
     int64_t next_question_ms;
     bool misses;                       /* the voters are being asked */
+    int64_t delayed_until_ms;          /* until then: another voter misses it too, and a backoff delays them */
     int64_t agreed_ms[ZK_VOTERS_MAX];  /* by place: when that voter last had no leader, either; 0: it has ours */
 } zk_silence_t;
 

@@ -12,7 +12,7 @@ import time
 from bench import etcd, loads
 from harness import cleanup, network, wire as w
 from harness.client import Client
-from harness.disruptions import USUAL_TIMES, Disruptable
+from harness.disruptions import USUAL_TIMES, Disruptable, cut_off, suspended
 from harness.waiting import wait_for
 
 WRITERS_PER_SERVER = 2
@@ -110,10 +110,13 @@ def start(place, system, znodes, heap):
 
 
 def measure(place, system, disruption, times, znodes, heap):
-    """The figures of TIMES disruptions of one ensemble."""
-    with cleanup.scope():
-        ensemble = start(place, system, znodes, heap)
-        pauses, shares, replaced = zip(*(disrupt_once(ensemble, disruption) for _ in range(times)))
+    """The figures of TIMES disruptions. Paddock backs off after an unresponsive leader, so each of those gets a new ensemble."""
+    results = []
+    for rounds in [1] * times if disruption in (suspended, cut_off) else [times]:
+        with cleanup.scope():
+            ensemble = start(place, system, znodes, heap)
+            results += [disrupt_once(ensemble, disruption) for _ in range(rounds)]
+    pauses, shares, replaced = zip(*results)
     return {"median_ms": statistics.median(pauses), "worst_ms": max(pauses), "times": times,
             "disconnected_percent": 100 * statistics.mean(shares),
             **({} if None in replaced else {"replaced_ms": statistics.median(replaced)})}

@@ -6,9 +6,12 @@ syncLimit is so long that no test would end by it. A busy machine may cause furt
 import pytest
 
 from ensemble import steps
+from ensemble.lists import Reconfigurable
 from harness import web, wire as w
 from harness.client import Client
+from harness.disk import Disk
 from harness.ensemble import Ensemble
+from harness.network import free_port
 from harness.waiting import wait_for
 
 CFG = {'leaderTimeoutMs': None, 'syncLimit': '7200'}
@@ -41,6 +44,18 @@ def test_a_leader_without_a_quorum_is_not_ready_and_keeps_its_clients(ours):
             Client(leader)
     client.create('/afterwards')
     wait_for(lambda: web.ask(leader, '/readyz').status == 200, 'the leader to be ready')
+
+
+def test_saving_a_server_list_on_a_slow_disk_causes_no_election(ours):
+    """The timeout is long enough for a busy machine, and shorter than the syncs."""
+    ensemble = Reconfigurable([ours] * 3, cfg={**CFG, 'leaderTimeoutMs': '1500'})
+    disks = {member: Disk(member) for member in ensemble}
+    leader = ensemble.start().leader()
+    epoch, follower = steps.epoch_of(ensemble), ensemble.followers()[0]
+    disks[leader].slow_down()
+    follower.port = free_port()
+    ensemble.change(joining=(follower.sid,), at=leader)
+    assert steps.epoch_of(ensemble) == epoch
 
 
 @pytest.mark.parametrize('words', ['ours-ours-ours', pytest.param('java-ours-ours', marks=pytest.mark.java)])

@@ -13,6 +13,8 @@
  *
  * ZK_HANG_FILE names a file: while it exists, fdatasync does not return.
  *
+ * ZK_SLOW_FILE names a file: while it exists, fsync takes three seconds.
+ *
  * ZK_DISK_JOURNAL names a file that receives a line for each write to a log and each sync of one: "W OFFSET SIZE PATH",
  * "S 0 0 PATH", or "F 0 0 PATH" for a sync that failed.  From it a test knows what the disk contains after a power cut:
  * the kernel marks pages that it could not write as clean, so only a later write and sync write them to the disk.
@@ -193,6 +195,10 @@ int fdatasync(int fd)
 
 int fsync(int fd)
 {
+    const char *slow = getenv("ZK_SLOW_FILE");
+
+    if (slow != NULL && access(slow, F_OK) == 0)
+        sleep(3);
     if (is_directory(fd) && must_fail_fd("dirsync", fd)) {
         errno = EINVAL;
         return -1;

@@ -23,12 +23,17 @@ class Disk:
 
     def __init__(self, server, journal=False):
         self._fault, self._hang, self._journal = (Path(server.home, name) for name in ('fault', 'hang', 'journal'))
-        server.env.update(LD_PRELOAD=library(), ZK_FAULT_FILE=self._fault, ZK_HANG_FILE=self._hang,
+        self._slow = Path(server.home, 'slow')
+        server.env.update(LD_PRELOAD=library(), ZK_FAULT_FILE=self._fault, ZK_HANG_FILE=self._hang, ZK_SLOW_FILE=self._slow,
                           ZK_DISK_JOURNAL=self._journal if journal else None)
 
     def fail(self, kind, part, after=1):
         """Call number AFTER of KIND on files with PART in their path fails, and all later ones; disk.c has the kinds."""
         self._fault.write_text('%s %s %d\n' % (kind, part, after))
+
+    def slow_down(self):
+        """From now on each fsync takes three seconds; the fdatasync of a log is unchanged."""
+        self._slow.touch()
 
     def repair(self):
         """Ends the fault for the next start: a server that has met it keeps it."""

@@ -169,6 +169,65 @@ static void replaced_leader_wakes(sim_t *sim, int variant)
         sim_fail(sim, "the replaced leader does not follow 200 ms after its pause");
 }
 
+/* ---- one election ---- */
+
+static void expect_one_election(sim_t *sim, int64_t epoch)
+{
+    int64_t elections = epoch_of(story_leader(sim, sim->servers_count)) - epoch;
+
+    if (elections != 1)
+        sim_fail(sim, "the stalls have caused %" PRId64 " elections", elections);
+}
+
+static void repeated_stalls(sim_t *sim, int variant)
+{
+    int64_t epoch = epoch_of(begin(sim, variant));
+
+    for (int i = 0; i < 4 && !sim->failed; i++) {
+        sim_server_pause(sim, story_leader(sim, sim->servers_count), 900 * SIM_MS);
+        story_pass(sim, variant == 0 ? 6000 : 70000); /* or until the measured gaps are forgotten */
+    }
+    expect_one_election(sim, epoch);
+}
+
+/* As when a resubmitted write stalls the next leader too. */
+static void successor_stalls_at_once(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    int64_t epoch = epoch_of(leader);
+
+    sim_server_pause(sim, leader, 2500 * SIM_MS);
+    expect_write_after(sim, epoch, 1000);
+    story_pass(sim, 200);
+    for (int i = 0; i < sim->servers_count; i++)
+        if (i != leader->index && sim_server_leads(sim, &sim->servers[i]))
+            sim_server_pause(sim, &sim->servers[i], 2500 * SIM_MS);
+    story_pass(sim, 4000);
+    expect_one_election(sim, epoch);
+}
+
+/* The former leader has no backoff of its own, but learns that the other follower has one. */
+static void clients_stay_during_backoff(sim_t *sim, int variant)
+{
+    sim_server_t *former = begin(sim, variant);
+    sim_client_t *client = &sim->clients[0];
+    const sim_conn_t *conn;
+
+    story_hush(sim, true);
+    sim_server_pause(sim, former, 4 * SIM_SECOND);
+    story_pass(sim, 5000);
+    client->only_knows = former->index + 1;
+    sim_client_drop(sim, client, false);
+    story_pass(sim, 1000);
+    conn = client->conn;
+    sim_server_pause(sim, story_leader(sim, 3), 4 * SIM_SECOND);
+    story_pass(sim, 5000);
+    if (conn == NULL || client->conn != conn)
+        sim_fail(sim, "a follower disconnects its clients during a backoff");
+    client->only_knows = 0;
+    story_hush(sim, false);
+}
+
 /* ---- no election ---- */
 
 /* Each server has begun to serve once, and still does. */
@@ -306,6 +365,12 @@ const story_t sim_stories_silence[] = {
      master_with_snapshots, observer_is_ahead, 2},
     {"deserted", "a leader that was replaced during a pause follows at once", "deserted_leader_waits_for_tick", three,
      replaced_leader_wakes, 3},
+    {"stalls", "only the first of repeated stalls causes an election", "stall_is_forgotten", three_quiet,
+     repeated_stalls, 2},
+    {"stalls-next", "the same if the successor stalls before the old leader is back", "no_backoff_before_return", five,
+     successor_stalls_at_once, 2},
+    {"stalls-stay", "followers keep their clients while a backoff delays the election", "backoff_looks_like_isolation",
+     three_quiet, clients_stay_during_backoff, 1},
     {"flapping", "one flapping member causes no election, and keeps its role", "leaves_without_asking", three_quiet,
      flapping_member, 5},
     {"all-pause", "a pause of all servers causes no election", "own_pause_counts", three, all_pause, 2},

@@ -3,7 +3,7 @@
 
 extern const zk_test_suite_t suite_vote, suite_election, suite_zab, suite_packets, suite_learner,
     suite_leader, suite_sync, suite_reconfig, suite_lost_disks, suite_lacking, suite_learners,
-    suite_handover, suite_heartbeat, suite_silence, suite_observer_master, suite_sole_voter;
+    suite_handover, suite_heartbeat, suite_silence, suite_observer_master, suite_sole_voter, suite_backoff;
 
 int main(int argc, const char *const *argv)
 {
@@ -14,7 +14,8 @@ int main(int argc, const char *const *argv)
                                                     &suite_lost_disks, &suite_lacking,
                                                     &suite_learners,   &suite_observer_master,
                                                     &suite_handover,   &suite_heartbeat,
-                                                    &suite_silence,    &suite_sole_voter, NULL};
+                                                    &suite_silence,    &suite_sole_voter,
+                                                    &suite_backoff,    NULL};
 
     return zk_test_run(argc, argv, suites);
 }
