@@ -12,7 +12,8 @@
  *
  * A learner that falls silent answers its clients until its lease ends, and cannot report them.  So their sessions get
  * their whole timeout from its last packet, twice at most for each sign of life: a flapping member must not keep the
- * sessions of dead clients for ever.
+ * sessions of dead clients for ever.  A learner with a congested link reports late, so its sessions expire only when
+ * its reports cover their whole timeout.
  *
  * Facts: upstream SessionTrackerImpl, LeaderSessionTracker, PrepRequestProcessor.java. */
 #include "replica/sessions.h"
@@ -52,11 +53,17 @@ zk_code_t zk_replica_session_may_write(zk_replica_t *replica, int64_t id, zk_ses
 
 /* ---- expiry ---- */
 
+static void restart_timeout(zk_replica_t *replica, zk_session_t *session, int64_t from_ms)
+{
+    session->alive_ms = from_ms;
+    zk_session_touch(replica->sessions, session, from_ms);
+}
+
 void zk_replica_session_alive_at(zk_replica_t *replica, zk_session_t *session, int64_t sid)
 {
     session->seen_at |= zk_zab_server_bit(sid);
     session->reprieves = 0;
-    zk_session_touch(replica->sessions, session, replica->mono_ms);
+    restart_timeout(replica, session, replica->mono_ms);
 }
 
 void zk_replica_session_alive(zk_replica_t *replica, zk_session_t *session)
@@ -67,18 +74,33 @@ void zk_replica_session_alive(zk_replica_t *replica, zk_session_t *session)
         zk_learner_requests_touch(replica, session);
 }
 
+/* The servers to which the client of SESSION may be connected. */
+static uint32_t servers_of(const zk_replica_t *replica, const zk_session_t *session)
+{
+    return session->seen_at != 0 ? session->seen_at | zk_zab_server_bit(replica->options.server_id) : UINT32_MAX;
+}
+
+/* If a report about SESSION, which is due, may be waiting on a congested link, check it again at the next tick. */
+static bool await_reports(zk_replica_t *replica, zk_session_t *session)
+{
+    if (session->local || ZK_MUTATION(expiry_ignores_late_reports) ||
+        zk_zab_reported_ms(replica->zab, servers_of(replica, session)) >= session->alive_ms + session->touch_ms)
+        return false;
+    zk_session_touch(replica->sessions, session, replica->mono_ms + 1 - session->touch_ms);
+    return true;
+}
+
 /* Put off the expiry of SESSION, which is due, if its client may have had answers that this leader has not heard of. */
 static bool reprieve(zk_replica_t *replica, zk_session_t *session)
 {
-    uint32_t servers = session->seen_at | zk_zab_server_bit(replica->options.server_id);
-    int64_t missed_ms = zk_zab_missed_ms(replica->zab, session->seen_at != 0 ? servers : UINT32_MAX);
+    int64_t missed_ms = zk_zab_missed_ms(replica->zab, servers_of(replica, session));
 
     if (session->local || missed_ms == 0 || missed_ms + session->touch_ms <= replica->mono_ms ||
         (session->reprieves == REPRIEVES_MAX && !ZK_MUTATION(reprieves_without_end)) ||
         ZK_MUTATION(silent_learner_loses_sessions))
         return false;
     session->reprieves++;
-    zk_session_touch(replica->sessions, session, missed_ms);
+    restart_timeout(replica, session, missed_ms);
     return true;
 }
 
@@ -86,7 +108,7 @@ static void expired(void *baton, zk_session_t *session)
 {
     zk_replica_t *replica = baton;
 
-    if (reprieve(replica, session))
+    if (await_reports(replica, session) || reprieve(replica, session))
         return;
     zk_log_message_expiring(session);
     replica->stats.sessions_expired++;
@@ -127,8 +149,7 @@ static void wake(void *baton, const zk_session_t *session)
     zk_replica_t *replica = baton;
 
     if (session->local || replica->role == ZK_ROLE_LEADER)
-        zk_session_touch(replica->sessions, zk_session_find(replica->sessions, session->id),
-                         replica->mono_ms);
+        restart_timeout(replica, zk_session_find(replica->sessions, session->id), replica->mono_ms);
 }
 
 void zk_replica_session_wake_all(zk_replica_t *replica)

@@ -2,7 +2,7 @@
  *
  * A server that starts sends a notification to every voter, and each answers.  So all voters know each other's ports,
  * and observers and voters too, without a packet of its own.  The notice follows the last field that any release reads,
- * the flags; Java servers stop before that.  No decision depends on it.
+ * the flags or a heartbeat; Java servers stop before that.  No decision depends on it.
  *
  * Protocol: docs/developing/quorum-protocol.md, "What Paddock adds". */
 #include "server/port_notice.h"
@@ -21,9 +21,11 @@ static bool write_all_fields(zk_buffer_t *out, zk_str_t vote)
     if (!zk_notification_decode(&notification, vote) || zk_str_is_null(notification.config_text))
         return false;
     flags = notification.flags;
-    notification.flags = UINT8_MAX; /* 0 is not written */
+    if (flags == 0) /* 0 is not written */
+        notification.flags = ZK_NOTIFICATION_ASKS;
     zk_notification_encode(&notification, out);
-    zk_buffer_bytes(out)[zk_buffer_size(out) - 1] = flags;
+    if (flags == 0)
+        zk_buffer_bytes(out)[zk_buffer_size(out) - 1] = 0;
     return true;
 }
 

@@ -211,6 +211,9 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
     peer->features = common_features(zab, packet->data, INFO_BYTES);
     if (zab->is_observer_master && (zab->learner.features & ZK_ZAB_FEATURE_KEEPER) == 0)
         peer->features &= ~(uint32_t)ZK_ZAB_FEATURE_KEEPER; /* a follower can only pass such writes on */
+    if (zab->is_observer_master && (zab->learner.features & ZK_ZAB_FEATURE_HEARTBEAT) != 0 &&
+        (zab->learner.features & ZK_ZAB_FEATURE_BYPASS) == 0)
+        peer->features &= ~(uint32_t)ZK_ZAB_FEATURE_BYPASS; /* this leader would not wait for lagging reports */
     zk_heartbeat_welcome(zab, peer);
     peer->accepted_epoch = zk_zxid_epoch(packet->zxid);
     if (reader.failed || !is_welcome(zab, peer, config_version)) {

@@ -106,7 +106,7 @@ static zk_str_t told_list(const zk_election_t *election)
     return self != NULL && !zk_member_is_reached(self) ? ZK_STR_NULL : servers->text;
 }
 
-static void notify(zk_election_t *election, int64_t sid, const zk_vote_t *vote, uint8_t flags,
+static void notify(zk_election_t *election, int64_t sid, const zk_vote_t *vote, uint8_t flags, zk_str_t heartbeat,
                    zk_zab_outputs_t *outputs)
 {
     zk_notification_t notification = {.state = election->state,
@@ -114,7 +114,8 @@ static void notify(zk_election_t *election, int64_t sid, const zk_vote_t *vote, 
                                       .config_text = told_list(election),
                                       .held_zxid = election->held_zxid,
                                       .next_text = ZK_STR_NULL,
-                                      .flags = flags};
+                                      .flags = flags,
+                                      .heartbeat = heartbeat};
     zk_zab_output_t *output = zk_zab_output(outputs, ZK_ZAB_NOTIFY);
 
     if (needs_next(election, vote))
@@ -127,13 +128,18 @@ static void notify(zk_election_t *election, int64_t sid, const zk_vote_t *vote, 
 
 static void tell(zk_election_t *election, int64_t sid, const zk_vote_t *vote, zk_zab_outputs_t *outputs)
 {
-    notify(election, sid, vote, 0, outputs);
+    notify(election, sid, vote, 0, ZK_STR_NULL, outputs);
 }
 
 void zk_election_tell(zk_election_t *election, int64_t sid, uint8_t flags, zk_zab_outputs_t *outputs)
 {
     notify(election, sid, election->state == ZK_SERVER_LOOKING ? &election->proposal : &election->current, flags,
-           outputs);
+           ZK_STR_NULL, outputs);
+}
+
+void zk_election_send_heartbeat(zk_election_t *election, int64_t sid, zk_str_t heartbeat, zk_zab_outputs_t *outputs)
+{
+    notify(election, sid, &election->current, ZK_NOTIFICATION_HEARTBEAT, heartbeat, outputs);
 }
 
 /* Send our vote to every voter, unless OUTPUTS is NULL, and count it here. */

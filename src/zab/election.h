@@ -23,7 +23,8 @@ typedef struct zk_vote {
 enum {
     ZK_NOTIFICATION_ASKS = 1,   /* the sender wants an answer, though it has a leader */
     ZK_NOTIFICATION_MISSES = 2, /* that leader is silent */
-    ZK_NOTIFICATION_WAITS = 4   /* the same, but the sender's backoff has not run out */
+    ZK_NOTIFICATION_WAITS = 4,  /* the same, but the sender's backoff has not run out */
+    ZK_NOTIFICATION_HEARTBEAT = 8 /* it only carries a heartbeat; see heartbeat.c */
 };
 
 /* One message of the election port. */
@@ -38,7 +39,8 @@ typedef struct zk_notification {
     /* Of a sender that is LOOKING and has a state: the proposed list, if its txn is in the log of the
      * sender or of the server it votes for, at the same place; null if it is absent. */
     zk_str_t next_text;
-    uint8_t flags; /* the last byte, after one of those two */
+    uint8_t flags;      /* after one of those two */
+    zk_str_t heartbeat; /* after the flags, with ZK_NOTIFICATION_HEARTBEAT */
 } zk_notification_t;
 
 /* Decode a frame body in any of the forms that upstream accepts; false: ignore it. */
@@ -106,6 +108,9 @@ void zk_election_do_without(zk_election_t *election, int64_t sid);
 
 /* Send SID this server's state and vote, with FLAGS. */
 void zk_election_tell(zk_election_t *election, int64_t sid, uint8_t flags, zk_zab_outputs_t *outputs);
+
+/* The same with a HEARTBEAT, from a server that has a role. */
+void zk_election_send_heartbeat(zk_election_t *election, int64_t sid, zk_str_t heartbeat, zk_zab_outputs_t *outputs);
 
 /* Resend votes, and decide when no better vote has come for a moment. */
 void zk_election_tick(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t *outputs);

@@ -13,6 +13,9 @@
  * learner is confirmed for the last time that it told, less the age that the leader's confirmation had when that came.
  * Only differences of one clock are used.  A follower passes its confirmation on to observers in the same way.
  *
+ * On the quorum link heartbeats wait behind proposals.  While the answers there are late, the same exchange also runs
+ * on the election link (the bypass), so that congestion does not stop reads.
+ *
  * A learner without heartbeats answers its clients until its link ends.  While one is connected the leader is not
  * replaced early (silence.c), and needs no lease.
  *
@@ -27,16 +30,19 @@
 #include <inttypes.h>
 
 #include "base/log.h"
+#include "base/map.h"
 #include "base/mutation.h"
 #include "base/status.h"
 #include "zab/machine.h"
+#include "zab/session_reports.h"
 
 enum {
     BEATS_PER_TIMEOUT = 5,
+    LATE_AFTER_BEATS = 2,
     AGES_WINDOW_MS = 5000,
     PAUSES_WINDOW_MS = 10000, /* learners apply a large txn later than their leader */
     BEAT_BYTES_MIN = 21,      /* earlier releases end with the flags */
-    BEAT_BYTES = 25,
+    BEAT_BYTES = 33,
     /* flags, to the learner */
     IS_EARLY = 1,
     /* to the leader */
@@ -52,19 +58,33 @@ typedef struct beat {
     int64_t answer; /* a time of the receiver */
     int32_t timeout_ms;
     uint8_t flags;
-    int32_t pause_ms;
+    int32_t delay_ms; /* to the learner: how long the leader may pause; to the leader: how far observers lag */
+    uint64_t link_id; /* chosen by the leader; ties a heartbeat on the election link to one quorum link */
 } beat_t;
+
+static zk_str_t encode_beat(char bytes[BEAT_BYTES], const beat_t *beat)
+{
+    zk_put_u64(bytes, (uint64_t)beat->stamp);
+    zk_put_u64(bytes + 8, (uint64_t)beat->answer);
+    zk_put_u32(bytes + 16, (uint32_t)beat->timeout_ms);
+    bytes[20] = (char)beat->flags;
+    zk_put_u32(bytes + 21, (uint32_t)beat->delay_ms);
+    zk_put_u64(bytes + 25, beat->link_id);
+    return zk_str_n(bytes, BEAT_BYTES);
+}
 
 static void send_beat(uint64_t link, const beat_t *beat, zk_zab_outputs_t *outputs)
 {
     char bytes[BEAT_BYTES];
 
-    zk_put_u64(bytes, (uint64_t)beat->stamp);
-    zk_put_u64(bytes + 8, (uint64_t)beat->answer);
-    zk_put_u32(bytes + 16, (uint32_t)beat->timeout_ms);
-    bytes[20] = (char)beat->flags;
-    zk_put_u32(bytes + 21, (uint32_t)beat->pause_ms);
-    zk_machine_send(link, zk_machine_encode(outputs, ZK_PACKET_HEARTBEAT, 0, zk_str_n(bytes, sizeof(bytes))), outputs);
+    zk_machine_send(link, zk_machine_encode(outputs, ZK_PACKET_HEARTBEAT, 0, encode_beat(bytes, beat)), outputs);
+}
+
+static void send_bypass(const zk_zab_t *zab, int64_t sid, const beat_t *beat, zk_zab_outputs_t *outputs)
+{
+    char bytes[BEAT_BYTES];
+
+    zk_election_send_heartbeat(zab->election, sid, encode_beat(bytes, beat), outputs);
 }
 
 /* False if DATA is short, or answers a time after LATEST. */
@@ -73,9 +93,13 @@ static bool decode_beat(beat_t *beat, zk_str_t data, int64_t latest)
     if (zk_str_size(data) < BEAT_BYTES_MIN)
         return false;
     *beat = (beat_t){(int64_t)zk_get_u64(data.data), (int64_t)zk_get_u64(data.data + 8),
-                     (int32_t)zk_get_u32(data.data + 16), (uint8_t)data.data[20],
-                     zk_str_size(data) >= BEAT_BYTES ? (int32_t)zk_get_u32(data.data + 21) : 0};
-    return beat->stamp >= 0 && beat->stamp < TIME_MAX && beat->answer > -TIME_MAX && beat->answer <= latest;
+                     (int32_t)zk_get_u32(data.data + 16), (uint8_t)data.data[20], 0, 0};
+    if (zk_str_size(data) >= BEAT_BYTES) {
+        beat->delay_ms = (int32_t)zk_get_u32(data.data + 21);
+        beat->link_id = zk_get_u64(data.data + 25);
+    }
+    return beat->stamp >= 0 && beat->stamp < TIME_MAX && beat->answer > -TIME_MAX && beat->answer <= latest &&
+           beat->delay_ms >= 0;
 }
 
 static bool has_heartbeats(const zk_peer_t *peer)
@@ -162,46 +186,14 @@ static bool confirm(zk_zab_t *zab, int64_t confirmed_ms)
     return true;
 }
 
-/* ---- learners that fell silent ---- */
-
-static void note_missed(zk_zab_t *zab, int64_t sid, int64_t heard_ms)
-{
-    int64_t *missed_ms = &zab->heartbeat.missed_ms[(uint64_t)sid % ZK_HEARTBEAT_BITS];
-
-    ZK_ASSERT(heard_ms <= zab->now_ms);
-    if (heard_ms <= *missed_ms)
-        return;
-    *missed_ms = heard_ms;
-    zab->heartbeat.has_lost_observer = zab->is_observer_master && !ZK_MUTATION(silent_observer_not_told);
-}
-
-void zk_heartbeat_lose(zk_zab_t *zab, const zk_peer_t *peer)
-{
-    if (has_heartbeats(peer) && peer->stage == ZK_PEER_SERVED)
-        note_missed(zab, peer->sid, peer->heard_ms);
-}
-
-uint32_t zk_zab_server_bit(int64_t sid)
-{
-    return UINT32_C(1) << ((uint64_t)sid % ZK_HEARTBEAT_BITS);
-}
-
-int64_t zk_zab_missed_ms(const zk_zab_t *zab, uint32_t servers)
-{
-    int64_t latest_ms = 0;
-    int i;
-
-    for (i = 0; i < ZK_HEARTBEAT_BITS; i++)
-        if ((servers >> i & 1) != 0 && zab->heartbeat.missed_ms[i] > latest_ms)
-            latest_ms = zab->heartbeat.missed_ms[i];
-    return latest_ms;
-}
-
 /* ---- the leader's side ---- */
 
 void zk_heartbeat_welcome(const zk_zab_t *zab, zk_peer_t *peer)
 {
-    peer->heartbeat = (zk_peer_heartbeat_t){.followed_ms = zab->now_ms, .came_ms = zab->now_ms};
+    peer->heartbeat = (zk_peer_heartbeat_t){.followed_ms = zab->now_ms,
+                                            .link_followed_ms = zab->now_ms,
+                                            .came_ms = zab->now_ms,
+                                            .link_id = zk_hash_u64(zab->options.random_seed + peer->link) | 1};
 }
 
 /* A learner that has no heartbeats, or is followed by such an observer; NULL: there is none. */
@@ -281,11 +273,19 @@ bool zk_heartbeat_is_overdue(const zk_zab_t *zab)
     return zab->heartbeat.confirmed_ms < zab->now_ms - zab->heartbeat.timeout_ms;
 }
 
+/* Is PEER's quorum link late, and can its election link be used instead? */
+static bool needs_bypass(const zk_zab_t *zab, const zk_peer_t *peer)
+{
+    return (peer->features & ZK_ZAB_FEATURE_BYPASS) != 0 && !ZK_MUTATION(heartbeats_wait_behind_proposals) &&
+           zab->now_ms - peer->heartbeat.link_followed_ms > LATE_AFTER_BEATS * zk_heartbeat_interval_ms(zab) &&
+           peer->sid != zab->options.self && zk_server_list_find(zab->voters.servers, peer->sid) != NULL;
+}
+
 void zk_heartbeat_send(const zk_zab_t *zab, const zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
     const zk_heartbeat_t *heartbeat = &zab->heartbeat;
     beat_t beat = {zab->now_ms, peer->heartbeat.stamp, heartbeat->timeout_ms, heartbeat->is_early ? IS_EARLY : 0,
-                   heartbeat->pause_ms};
+                   heartbeat->pause_ms, peer->heartbeat.link_id};
 
     if (!has_heartbeats(peer))
         return;
@@ -293,6 +293,24 @@ void zk_heartbeat_send(const zk_zab_t *zab, const zk_peer_t *peer, zk_zab_output
         beat.answer -= peer->heartbeat.came_ms - heartbeat->confirmed_ms;
     ZK_ASSERT(beat.answer <= peer->heartbeat.stamp);
     send_beat(peer->link, &beat, outputs);
+    if (needs_bypass(zab, peer))
+        send_bypass(zab, peer->sid, &beat, outputs);
+}
+
+/* Answers from the two links overtake each other: only the newest counts. */
+static void count_answer(zk_zab_t *zab, zk_peer_t *peer, const beat_t *beat)
+{
+    zk_peer_heartbeat_t *heartbeat = &peer->heartbeat;
+
+    if (beat->answer > heartbeat->followed_ms)
+        heartbeat->followed_ms = beat->answer;
+    if (beat->stamp >= heartbeat->stamp) {
+        heartbeat->stamp = beat->stamp;
+        heartbeat->came_ms = zab->now_ms;
+        heartbeat->has_plain_observers = (beat->flags & HAS_PLAIN_OBSERVERS) != 0;
+    }
+    if (!peer->is_observer)
+        zk_heartbeat_count(zab);
 }
 
 bool zk_heartbeat_take_answer(zk_zab_t *zab, zk_peer_t *peer, zk_str_t data)
@@ -301,13 +319,39 @@ bool zk_heartbeat_take_answer(zk_zab_t *zab, zk_peer_t *peer, zk_str_t data)
 
     if (!has_heartbeats(peer) || !decode_beat(&beat, data, zab->now_ms))
         return false;
-    peer->heartbeat =
-        (zk_peer_heartbeat_t){beat.answer, beat.stamp, zab->now_ms, (beat.flags & HAS_PLAIN_OBSERVERS) != 0};
+    peer->heartbeat.link_followed_ms = beat.answer;
+    peer->heartbeat.link_stamp = beat.stamp;
+    peer->heartbeat.observer_lag_ms = beat.delay_ms;
+    peer->heartbeat.has_lagging_observer |= beat.delay_ms > 0;
     if ((beat.flags & HAS_LOST_OBSERVER) != 0)
-        note_missed(zab, peer->sid, zab->now_ms);
-    if (!peer->is_observer)
-        zk_heartbeat_count(zab);
+        zk_session_reports_missed(zab, peer->sid, zab->now_ms);
+    count_answer(zab, peer, &beat);
     return true;
+}
+
+static void take_bypass_answer(zk_zab_t *zab, int64_t sid, zk_str_t data)
+{
+    beat_t beat;
+
+    if (!decode_beat(&beat, data, zab->now_ms))
+        return;
+    for (size_t i = 0; i < zab->lead.count; i++) {
+        zk_peer_t *peer = zab->lead.peers[i];
+
+        if (peer->is_gone || peer->stage != ZK_PEER_SERVED || peer->sid != sid ||
+            peer->heartbeat.link_id != beat.link_id)
+            continue;
+        peer->heartbeat.bypassed_ms = zab->now_ms;
+        count_answer(zab, peer, &beat);
+    }
+}
+
+void zk_heartbeat_lose(zk_zab_t *zab, const zk_peer_t *peer)
+{
+    int64_t came_ms = peer->heartbeat.came_ms;
+
+    if (has_heartbeats(peer) && peer->stage == ZK_PEER_SERVED)
+        zk_session_reports_missed(zab, peer->sid, came_ms > peer->heard_ms ? came_ms : peer->heard_ms);
 }
 
 static void beat_all(zk_zab_t *zab, zk_zab_outputs_t *outputs)
@@ -327,7 +371,7 @@ static void beat_all(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         if (peer->is_gone || peer->stage != ZK_PEER_SERVED || !has_heartbeats(peer))
             continue;
         if (zab->now_ms - peer->heartbeat.came_ms > heartbeat->timeout_ms)
-            note_missed(zab, peer->sid, peer->heartbeat.came_ms);
+            zk_session_reports_missed(zab, peer->sid, peer->heartbeat.came_ms);
         zk_heartbeat_send(zab, peer, outputs);
     }
 }
@@ -346,26 +390,70 @@ void zk_heartbeat_announce_fsync(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 /* ---- the learner's side ---- */
 
+static bool decode_leaders_beat(const zk_zab_t *zab, beat_t *beat, zk_str_t data)
+{
+    return (zab->learner.features & ZK_ZAB_FEATURE_HEARTBEAT) != 0 &&
+           decode_beat(beat, data, zab->now_ms - zab->heartbeat.greeted_ms);
+}
+
+/* Take BEAT, from either link, and return the answer. */
+static beat_t take_beat(zk_zab_t *zab, const beat_t *beat)
+{
+    zk_heartbeat_t *heartbeat = &zab->heartbeat;
+    uint8_t flags = zab->is_observer_master && find_plain(zab) != NULL ? HAS_PLAIN_OBSERVERS : 0;
+
+    if (beat->timeout_ms > heartbeat->timeout_ms)
+        heartbeat->timeout_ms = beat->timeout_ms;
+    if (beat->stamp >= heartbeat->leader_stamp) {
+        heartbeat->leader_stamp = beat->stamp;
+        heartbeat->pause_ms = beat->delay_ms;
+        heartbeat->is_early = (beat->flags & IS_EARLY) != 0;
+    }
+    if (confirm(zab, ZK_MUTATION(old_heartbeat_confirms) ? zab->now_ms : heartbeat->greeted_ms + beat->answer))
+        zk_silence_confirmed(zab);
+    return (beat_t){zab->now_ms - heartbeat->greeted_ms, beat->stamp, heartbeat->timeout_ms, flags,
+                    zk_session_reports_lag_ms(zab), beat->link_id};
+}
+
 bool zk_heartbeat_answer(zk_zab_t *zab, zk_str_t data, zk_zab_outputs_t *outputs)
 {
     zk_heartbeat_t *heartbeat = &zab->heartbeat;
-    beat_t beat, answer = {.stamp = zab->now_ms - heartbeat->greeted_ms, .timeout_ms = heartbeat->timeout_ms};
+    beat_t beat, answer;
 
-    if ((zab->learner.features & ZK_ZAB_FEATURE_HEARTBEAT) == 0 || !decode_beat(&beat, data, answer.stamp))
+    if (!decode_leaders_beat(zab, &beat, data))
         return false;
-    if (beat.timeout_ms > heartbeat->timeout_ms)
-        heartbeat->timeout_ms = beat.timeout_ms;
-    heartbeat->pause_ms = beat.pause_ms;
-    heartbeat->is_early = (beat.flags & IS_EARLY) != 0;
-    if (confirm(zab, ZK_MUTATION(old_heartbeat_confirms) ? zab->now_ms : heartbeat->greeted_ms + beat.answer))
-        zk_silence_confirmed(zab);
-    answer.answer = beat.stamp;
-    if (zab->is_observer_master && find_plain(zab) != NULL)
-        answer.flags |= HAS_PLAIN_OBSERVERS;
-    if (heartbeat->has_lost_observer)
+    heartbeat->link_id = beat.link_id;
+    answer = take_beat(zab, &beat);
+    if (heartbeat->has_lost_observer) /* only here: the election link may lose messages */
         answer.flags |= HAS_LOST_OBSERVER;
     heartbeat->has_lost_observer = false;
     send_beat(zab->learner.link, &answer, outputs);
+    return true;
+}
+
+static void answer_bypass(zk_zab_t *zab, zk_str_t data, zk_zab_outputs_t *outputs)
+{
+    beat_t beat, answer;
+
+    if (!decode_leaders_beat(zab, &beat, data) || beat.link_id == 0 || beat.link_id != zab->heartbeat.link_id)
+        return;
+    zk_silence_heard(zab);
+    answer = take_beat(zab, &beat);
+    send_bypass(zab, zab->learner.master, &answer, outputs);
+}
+
+/* ---- the election link ---- */
+
+bool zk_heartbeat_receive(zk_zab_t *zab, int64_t sid, zk_str_t bytes, zk_zab_outputs_t *outputs)
+{
+    zk_notification_t notification;
+
+    if (!zk_notification_decode(&notification, bytes) || (notification.flags & ZK_NOTIFICATION_HEARTBEAT) == 0)
+        return false;
+    if (zab->is_serving && zab->state != ZK_SERVER_LEADING && sid == zab->learner.master)
+        answer_bypass(zab, notification.heartbeat, outputs);
+    else if (zab->is_serving)
+        take_bypass_answer(zab, sid, notification.heartbeat);
     return true;
 }
 
@@ -407,7 +495,7 @@ void zk_heartbeat_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     if (!is_in_doubt)
         return;
     if (zab->state == ZK_SERVER_LEADING)
-        note_missed(zab, zab->options.self, zab->now_ms);
+        zk_session_reports_missed(zab, zab->options.self, zab->now_ms);
     /* Nothing is delivered in doubt, so a role must not wait for that to end, and what is committed gathers. */
     if (zab->leaves || zk_zab_history_undelivered_bytes(&zab->history) > zab->options.link_bytes_max) {
         zk_warn("The role ends, because committed transactions cannot wait for a confirmation any longer");

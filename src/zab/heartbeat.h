@@ -12,6 +12,12 @@ typedef struct zk_peer_heartbeat {
     int64_t followed_ms;      /* it followed this server at this time or later */
     int64_t stamp, came_ms;   /* the last time that it told, by its clock, and when that came */
     bool has_plain_observers; /* observers without heartbeats follow it */
+    uint64_t link_id;
+    int64_t link_followed_ms, link_stamp; /* followed_ms and stamp by the quorum link alone */
+    int64_t bypassed_ms;                  /* when its last answer on the election link came */
+    int64_t reported_stamp;               /* it has reported all sessions that were active before this stamp */
+    int32_t observer_lag_ms;              /* how far the reports of its observers lag */
+    bool has_lagging_observer;            /* at its last report, or since then */
 } zk_peer_heartbeat_t;
 
 /* Of one role. */
@@ -24,6 +30,8 @@ typedef struct zk_heartbeat {
     int64_t unconfirmed_ms, ticked_ms; /* running time without a lease since the last confirmation, as of a tick */
     int64_t next_beat_ms;
     int64_t greeted_ms; /* learner: when it sent its first packet; its stamps count from then */
+    int64_t leader_stamp; /* learner: of the newest heartbeat */
+    uint64_t link_id;     /* learner: as its leader has chosen it */
     bool is_early;      /* the leader may be replaced before sync_limit */
     bool is_mode_logged, is_doubt_logged;
     bool has_lost_observer;               /* to be told to the leader */
@@ -35,6 +43,8 @@ struct zk_peer;
 /* A role begins. */
 void zk_heartbeat_begin(zk_zab_t *zab);
 void zk_heartbeat_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+/* If the notification BYTES from server SID carries a heartbeat, handle it and return true. */
+bool zk_heartbeat_receive(zk_zab_t *zab, int64_t sid, zk_str_t bytes, zk_zab_outputs_t *outputs);
 /* The shortest time without a heartbeat after which the leader is suspected. */
 int64_t zk_heartbeat_suspicion_ms(const zk_zab_t *zab);
 /* How often they are sent. */

@@ -23,6 +23,7 @@
 #include "base/log.h"
 #include "base/status.h"
 #include "zab/machine.h"
+#include "zab/session_reports.h"
 
 enum { LEARNERS_MAX = 1024 };
 
@@ -335,6 +336,7 @@ static void served_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet
     case ZK_PACKET_PING:
         if (peer->pings_answered < peer->pings_sent)
             peer->pings_answered++;
+        zk_session_reports_received(peer);
         zk_machine_upward(peer->sid, peer->link, packet, outputs);
         end_round(zab, outputs);
         break;

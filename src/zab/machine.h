@@ -14,6 +14,7 @@
  *   sole_voter.c       one of two voters that leads without the other
  *   standing.c         restored data, and data of another history
  *   heartbeat.c        heartbeats, and the lease that they give
+ *   session_reports.c  reports of active sessions that are missing or late
  *   silence.c          a leader that has fallen silent
  *   backoff.c          a longer timeout after a fast failover
  *   disk_watch.c       a disk that hangs or is slow

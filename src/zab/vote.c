@@ -34,7 +34,12 @@ static void read_extension(zk_notification_t *notification, zk_reader_t reader)
         notification->next_text = reader.failed ? ZK_STR_NULL : text;
     }
     if (!reader.failed && zk_reader_left(&reader) > 0)
-        notification->flags = reader.at[0];
+        notification->flags = *(const uint8_t *)zk_read_raw(&reader, 1);
+    if ((notification->flags & ZK_NOTIFICATION_HEARTBEAT) != 0) {
+        zk_str_t heartbeat = zk_read_str(&reader);
+
+        notification->heartbeat = reader.failed ? ZK_STR_NULL : heartbeat;
+    }
 }
 
 static void read_config_text(zk_notification_t *notification, zk_reader_t *reader)
@@ -56,7 +61,7 @@ bool zk_notification_decode(zk_notification_t *notification, zk_str_t bytes)
 
     if (size < OLDEST_BYTES || (size > OLDEST_BYTES && size < EPOCH_BYTES))
         return false;
-    notification->config_text = notification->next_text = ZK_STR_NULL;
+    notification->config_text = notification->next_text = notification->heartbeat = ZK_STR_NULL;
     notification->held_zxid = ZK_HELD_UNKNOWN;
     notification->version = 0;
     notification->flags = 0;
@@ -99,6 +104,8 @@ void zk_notification_encode(const zk_notification_t *notification, zk_buffer_t *
         zk_write_str(buffer, notification->next_text);
     if (has_flags)
         zk_write_raw(buffer, &notification->flags, 1);
+    if ((notification->flags & ZK_NOTIFICATION_HEARTBEAT) != 0)
+        zk_write_str(buffer, notification->heartbeat);
 }
 
 bool zk_vote_has_next(const zk_voters_t *voters, const zk_vote_t *vote)

@@ -198,7 +198,9 @@ static void progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 static void receive_notification(zk_zab_t *zab, const zk_zab_event_t *event,
                                  zk_zab_outputs_t *outputs)
 {
-    if (zab->election == NULL || zab->shuts_down || zk_handover_hear(zab, event->sid, event->bytes))
+    if (zab->election == NULL || zk_heartbeat_receive(zab, event->sid, event->bytes, outputs))
+        return;
+    if (zab->shuts_down || zk_handover_hear(zab, event->sid, event->bytes))
         return;
     if (zab->phase == ZK_ZAB_LEAVING && zk_disk_watch_hangs(zab))
         return; /* its answer would name a role that has ended */

@@ -81,7 +81,8 @@ enum {
     ZK_ZAB_FEATURE_HANDOVER = 1 << 1,  /* a leader names its successor */
     ZK_ZAB_FEATURE_MAINTENANCE = 1 << 2, /* an operator's orders are passed on */
     ZK_ZAB_FEATURE_SURVEY = 1 << 3,      /* so are questions to all members, and their answers */
-    ZK_ZAB_FEATURE_KEEPER = 1 << 4       /* the leader carries out the writes of ClickHouse Keeper */
+    ZK_ZAB_FEATURE_KEEPER = 1 << 4,      /* the leader carries out the writes of ClickHouse Keeper */
+    ZK_ZAB_FEATURE_BYPASS = 1 << 5       /* late heartbeats are also exchanged on the election link */
 };
 
 typedef struct zk_zab_options {
@@ -347,6 +348,9 @@ uint32_t zk_zab_server_bit(int64_t sid);
 /* Leader: when one of SERVERS, a set of such bits, last fell silent or lost its link in this role; 0: never.  That
  * server may have answered clients for the time of a lease more, without reporting their sessions. */
 int64_t zk_zab_missed_ms(const zk_zab_t *zab, uint32_t servers);
+/* Leader: up to when those of SERVERS whose links are congested have reported their active sessions; INT64_MAX: no link
+ * is congested. */
+int64_t zk_zab_reported_ms(const zk_zab_t *zab, uint32_t servers);
 
 /* Replace the options history_bytes_max, link_bytes_max and disk_bytes_max, each unless it is given as 0. */
 void zk_zab_set_limits(zk_zab_t *zab, int64_t history_bytes, int64_t link_bytes, int64_t disk_bytes);

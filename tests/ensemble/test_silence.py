@@ -11,8 +11,8 @@ from harness import web, wire as w
 from harness.client import Client
 from harness.disk import Disk
 from harness.ensemble import Ensemble
-from harness.network import free_port
-from harness.waiting import wait_for
+from harness.network import Hosts, free_port
+from harness.waiting import let_pass, wait_for
 
 CFG = {'leaderTimeoutMs': None, 'syncLimit': '7200'}
 EARLY = 'if this leader falls silent, leaderTimeoutMs counts'
@@ -44,6 +44,17 @@ def test_a_leader_without_a_quorum_is_not_ready_and_keeps_its_clients(ours):
             Client(leader)
     client.create('/afterwards')
     wait_for(lambda: web.ask(leader, '/readyz').status == 200, 'the leader to be ready')
+
+
+@pytest.mark.root
+def test_all_servers_serve_reads_while_only_the_quorum_links_are_stuck(ours):
+    cfg = {**CFG, 'leaderTimeoutMs': '1500', 'holdClientsMs': '600000', 'minSessionTimeout': '4000'}
+    ensemble = Ensemble([ours] * 4, [4], cfg, network=Hosts(4)).start()
+    leader = ensemble.leader()
+    clients = [Client(member) for member in ensemble]
+    ensemble.network.cut_port(leader.sid, leader.quorum_port)
+    let_pass(4)  # longer than a lease
+    assert all(client.exists('/') for client in clients)
 
 
 def test_saving_a_server_list_on_a_slow_disk_causes_no_election(ours):

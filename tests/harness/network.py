@@ -150,6 +150,10 @@ class Hosts:
         """Drops packets from SENDER, which may be HUB, to RECEIVER."""
         self._nft(receiver, 'add rule inet cut in ip saddr %s drop' % address(sender))
 
+    def cut_port(self, receiver, port):
+        """Drops packets to one TCP port of RECEIVER."""
+        self._nft(receiver, 'add rule inet cut in tcp dport %d drop' % port)
+
     def cut_both(self, a, b):
         self.cut(a, b)
         self.cut(b, a)

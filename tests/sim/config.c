@@ -163,6 +163,7 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
         config->leader_timeout_ms = PICK(&random, 0, 0, 250, 500, 500, 500);
         config->plain_sid = sim_percent(&random, 10) ? PICK(&random, 1, 2, 3, 4) : 0;
         draw_handovers(config, &random);
+        config->fault_weights[SIM_FAULT_CONGESTION] = PICK(&random, 0, 0, 3, 20);
     }
 }
 

@@ -40,7 +40,8 @@ const char *const sim_fault_names[SIM_FAULT_KINDS] = {"crash",
                                                       "old backup",
                                                       "restore of all",
                                                       "handover",
-                                                      "stop"};
+                                                      "stop",
+                                                      "congestion"};
 
 static int kind_of(const sim_config_t *config, uint64_t drawn)
 {
@@ -246,6 +247,18 @@ static void slow_again(sim_t *sim, void *object, uint64_t a, uint64_t b)
     sim->slow_net--;
 }
 
+static void congest(sim_t *sim, void *object, uint64_t is_on, uint64_t b)
+{
+    const sim_fault_t *fault = object;
+    int64_t delay_us = fault->lasts_us / (int64_t)(1 + fault->b / 6 % 3);
+
+    (void)b;
+    for (int i = 0; i < sim->servers_count; i++)
+        for (uint64_t side = 0; side < 2; side++)
+            if ((fault->b % 2 == 0 || fault->a % (uint64_t)sim->servers_count == (uint64_t)i) && fault->b % 3 != side)
+                sim->congestion_us[i][side] = is_on ? delay_us : 0;
+}
+
 static void hit_server(sim_t *sim, const sim_fault_t *fault, sim_server_t *server)
 {
     switch (fault->kind) {
@@ -362,6 +375,10 @@ static void hit(sim_t *sim, void *object, uint64_t number, uint64_t b)
         sim->slow_net++;
         sim_at(sim, sim->now_us + fault->lasts_us, slow_again, NULL, 0, 0);
         break;
+    case SIM_FAULT_CONGESTION:
+        congest(sim, fault, true, 0);
+        sim_at(sim, sim->now_us + fault->lasts_us, congest, fault, false, 0);
+        break;
     case SIM_FAULT_CLIENT_RESET:
         sim_client_drop(sim, client, fault->b % 2 == 0);
         break;
@@ -398,6 +415,7 @@ void sim_faults_end(sim_t *sim)
 
     sim->calm = true;
     sim->calm_since_us = sim->now_us;
+    memset(sim->congestion_us, 0, sizeof(sim->congestion_us));
     for (i = 0; i < sim->servers_count; i++) {
         sim_server_t *server = &sim->servers[i];
 

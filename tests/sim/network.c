@@ -77,6 +77,8 @@ static void push(sim_t *sim, sim_conn_t *conn, int side, sim_message_kind_t kind
     message->kind = kind;
     message->bytes = bytes;
     message->ready_us = sim->now_us + route_delay(sim, conn->end[0], conn->end[1]);
+    if (conn->kind == SIM_CONN_LEARNER)
+        message->ready_us += sim->congestion_us[conn->end[0]][side];
     if (conn->kind == SIM_CONN_CLIENT && side == 0 && kind == SIM_MESSAGE_BYTES)
         message->counts_until_us = sim_belief_deadline(sim, &sim->servers[conn->end[1]], conn);
     if (message->ready_us < direction->last_ready_us)

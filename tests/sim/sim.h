@@ -132,6 +132,7 @@ typedef enum sim_fault_kind {
     SIM_FAULT_RESTORE_ALL, /* all get the same, and start in any order */
     SIM_FAULT_HANDOVER,    /* to any server, or to none in particular; another fault may follow at once */
     SIM_FAULT_STOP,        /* of any server, or of the leader; the same */
+    SIM_FAULT_CONGESTION,  /* delays only quorum links: those of one learner or of all, one way or both */
     SIM_FAULT_KINDS
 } sim_fault_kind_t;
 
@@ -710,6 +711,7 @@ struct sim {
     int64_t votes_second; /* the last second in which one was sent, and how many then */
     int votes_count;
     int slow_net;
+    int64_t congestion_us[SIM_SERVERS_MAX][2]; /* extra delay on a learner's quorum link: toward it, and from it */
     int64_t far_us; /* messages between servers take this much longer, give or take a half */
     sim_fault_t *faults;
     int faults_count;

@@ -1,0 +1,100 @@
+/* congestion.c -- scenarios in which quorum links are delayed for seconds, while all other links are fast. */
+#include "sim/scenarios/story.h"
+
+#include <string.h>
+
+enum { SERVERS = 4, OBSERVER = 3, DELAY_MS = 8000 /* two session timeouts, and less than syncLimit */ };
+
+static void with_observer(sim_config_t *config)
+{
+    story_with_heartbeats(config);
+    config->hand_over = UINT32_MAX; /* all servers offer all features */
+    config->observers = 1;
+    config->clients = SERVERS;
+    config->think_us = 100 * SIM_MS;
+}
+
+static void with_observer_master(sim_config_t *config)
+{
+    with_observer(config);
+    config->observer_masters = true;
+}
+
+/* Each server gets one client, which only pings. */
+static void spread_clients(sim_t *sim)
+{
+    story_leader(sim, SERVERS);
+    story_hush(sim, true);
+    story_pass(sim, 500);
+    for (int i = 0; i < SERVERS; i++) {
+        sim->clients[i].only_knows = i + 1;
+        sim_client_drop(sim, &sim->clients[i], false);
+    }
+    story_pass(sim, 3000);
+}
+
+static void end_congestion(sim_t *sim)
+{
+    memset(sim->congestion_us, 0, sizeof(sim->congestion_us));
+    story_pass(sim, DELAY_MS);
+    story_hush(sim, false);
+}
+
+/* The links of the servers from index FIRST on are congested in the direction SIDE. */
+static void expect_service(sim_t *sim, int first, int side)
+{
+    const sim_conn_t *conns[SERVERS];
+
+    spread_clients(sim);
+    for (int i = 0; i < SERVERS; i++) {
+        conns[i] = sim->clients[i].conn;
+        sim->congestion_us[i][side] = i >= first ? DELAY_MS * SIM_MS : 0;
+    }
+    for (int ms = 0; ms < 3 * DELAY_MS && !sim->failed; ms += 50) {
+        story_pass(sim, 50);
+        for (int i = 0; i < SERVERS; i++)
+            if (sim_server_is_in_doubt(sim, &sim->servers[i]))
+                sim_fail(sim, "server %d stops serving reads", i + 1);
+            else if (zk_zab_lease_ms(zk_replica_zab(sim->servers[i].replica)) > sim->config.session_timeout_ms / 4)
+                sim_fail(sim, "the lease of server %d grows with the congestion", i + 1);
+            else if (conns[i] == NULL || sim->clients[i].conn != conns[i])
+                sim_fail(sim, "the client of server %d is disconnected", i + 1);
+    }
+    end_congestion(sim);
+}
+
+static void all_links_congested(sim_t *sim, int variant)
+{
+    expect_service(sim, 0, variant % 2);
+}
+
+static void observer_link_congested(sim_t *sim, int variant)
+{
+    expect_service(sim, OBSERVER, variant % 2);
+}
+
+static void client_dies_behind_congestion(sim_t *sim, int variant)
+{
+    const sim_session_t *session;
+
+    spread_clients(sim);
+    session = zk_map64_get(&sim->history.sessions, (uint64_t)sim->clients[OBSERVER].session_id);
+    sim->congestion_us[OBSERVER][variant % 2] = DELAY_MS * SIM_MS;
+    sim_client_forget(sim, &sim->clients[OBSERVER]);
+    story_pass(sim, 2 * DELAY_MS + 3 * sim->config.session_timeout_ms);
+    if (session == NULL || session->closed_zxid == 0)
+        sim_fail(sim, "congestion keeps the session of a dead client");
+    end_congestion(sim);
+}
+
+const story_t sim_stories_congestion[] = {
+    {"congested", "all servers keep their leases while the quorum links are congested",
+     "heartbeats_wait_behind_proposals", with_observer_master, all_links_congested, 2},
+    {"late-reports", "no session expires while its report waits on a congested link", "expiry_ignores_late_reports",
+     with_observer, observer_link_congested, 2},
+    {"late-obs", "the same for an observer of a follower", "lagging_observer_not_told", with_observer_master,
+     observer_link_congested, 2},
+    /* This limits the rule of late-reports, and needs no rule of its own. */
+    {"late-dead", "the session of a dead client expires although the congestion lasts", NULL, with_observer_master,
+     client_dies_behind_congestion, 2},
+    {NULL, NULL, NULL, NULL, NULL, 0}};
