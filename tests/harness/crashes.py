@@ -29,10 +29,15 @@ def watch(process):
     _processes.add(process)
 
 
+def signal_of(code):
+    """The name of the signal if the exit code is that of a crash, else None."""
+    return _SIGNAL_OF_CODE[code].name if code in _SIGNAL_OF_CODE else None
+
+
 def check(code=None, output=''):
     """Records a crash if a program's exit code or output shows one."""
-    if code in _SIGNAL_OF_CODE:
-        _evidence.append(_SIGNAL_OF_CODE[code].name)
+    if name := signal_of(code):
+        _evidence.append(name)
     elif found := _CRASH_MESSAGE.search(output):
         _evidence.append(found[0].strip(': '))
 

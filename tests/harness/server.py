@@ -81,6 +81,8 @@ class Server:
     java_options = JAVA_FOR_SHORT_RUNS
     java_jars = ()  # beside JAVA_CLASSPATH
 
+    _crash = None  # the signal of its first crash, which fails the test even if all assertions pass
+
     def __init__(self, kind, cfg=None, props=None, env=None, prefix=(), home=None, split=False):
         self.kind = kind
         self.home = str(home or cleanup.folder())
@@ -237,6 +239,8 @@ class Server:
     def _reap(self):
         code = self.proc and processes.kill(self.proc)
         self.proc = None
+        if not self.is_java:
+            self._crash = self._crash or crashes.signal_of(code)
         return code
 
     def restart(self):
@@ -248,6 +252,7 @@ class Server:
         log = self.log()
         found = crashes.SANITIZER_REPORT.search(log)
         assert not found, log[found.start():found.start() + 6000]
+        assert not self._crash, '%s crashed with %s:\n%s' % (self, self._crash, log[-3000:])
 
     def pause(self):
         """Suspends the process, and returns when all its threads have stopped."""

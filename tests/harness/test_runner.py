@@ -33,13 +33,12 @@ def test_server_crash(server):
     if is_first_attempt():
         server.proc.send_signal(signal.SIGSEGV)
         server.proc.wait()
-        assert False
 
 def test_server_crash_before_restart(server):
     if is_first_attempt():
         server.proc.send_signal(signal.SIGSEGV)
         server.wait_for_exit()
-        assert not server.start()
+        server.start()
 
 def test_command_crash():
     if is_first_attempt():
