@@ -25,6 +25,7 @@
 #include "replica/reply.h"
 #include "replica/reply_order.h"
 #include "replica/shares.h"
+#include "replica/snapshots.h"
 #include "replica/stats.h"
 #include "replica/writer_notes.h"
 #include "replica/zab_events.h"
@@ -164,6 +165,7 @@ static void commit_close(zk_replica_t *replica, zk_request_t *request, const zk_
     const zk_session_t *session = zk_session_find(replica->sessions, txn->header.client_id);
     zk_replica_client_t *client = zk_replica_client_of(replica, session);
 
+    zk_snapshots_before_close(replica, txn->header.client_id);
     zk_audit_session_ends(replica, txn->header.client_id);
     zk_tree_apply(replica->tree, txn, replica->arena);
     if (request != NULL && request->client != NULL)

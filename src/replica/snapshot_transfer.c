@@ -30,7 +30,8 @@
 
 typedef struct outgoing {
     uint64_t link;
-    zk_walk_t *walk; /* NULL: everything is sent, waiting for PEER_DRAINED */
+    zk_walk_t *walk; /* NULL: everything is sent or cancelled, waiting for PEER_DRAINED */
+    bool is_cancelled;
     struct outgoing *next;
 } outgoing_t;
 
@@ -130,6 +131,24 @@ bool zk_snapshot_transfer_drained(zk_replica_t *replica, uint64_t link)
     encode_part(replica, *at);
     send_part(replica, link, mark);
     return false;
+}
+
+void zk_snapshot_transfer_cancel(zk_replica_t *replica)
+{
+    for (outgoing_t *at = replica->snapshot_transfer->outgoing; at != NULL; at = at->next) {
+        at->is_cancelled |= at->walk != NULL;
+        zk_walk_end(at->walk);
+        at->walk = NULL;
+    }
+}
+
+bool zk_snapshot_transfer_is_cancelled(const zk_replica_t *replica, uint64_t link)
+{
+    const outgoing_t *at = replica->snapshot_transfer->outgoing;
+
+    while (at != NULL && at->link != link)
+        at = at->next;
+    return at != NULL && at->is_cancelled;
 }
 
 void zk_snapshot_transfer_stop(zk_replica_t *replica, uint64_t link)

@@ -13,6 +13,9 @@ void zk_snapshot_transfer_destroy(zk_snapshot_transfer_t *transfer);
 void zk_snapshot_transfer_send(zk_replica_t *replica, uint64_t link);
 /* Everything sent on LINK is written.  Returns true when the whole snapshot is sent. */
 bool zk_snapshot_transfer_drained(zk_replica_t *replica, uint64_t link);
+/* Free the snapshots that are still being encoded.  The caller closes each such link when it has drained. */
+void zk_snapshot_transfer_cancel(zk_replica_t *replica);
+bool zk_snapshot_transfer_is_cancelled(const zk_replica_t *replica, uint64_t link);
 /* Stop sending on LINK; 0: on all links. */
 void zk_snapshot_transfer_stop(zk_replica_t *replica, uint64_t link);
 

@@ -176,23 +176,44 @@ void zk_snapshots_replayed(zk_replica_t *replica, size_t bytes)
     replica->snapshots->bytes += (int64_t)bytes + RECORD_FRAMING_BYTES;
 }
 
+static bool exceed_limit(const zk_replica_t *replica, int64_t images)
+{
+    int64_t max = replica->options.limits.tree_bytes, used;
+
+    if (max <= 0 || images <= max / 4)
+        return false;
+    used = zk_tree_memory(replica->tree).used_bytes;
+    return images > used / 4 && used + images - max / 4 > max;
+}
+
 /* A snapshot whose disk stalls keeps the old image of every znode that changes, up to a second tree.  The log has
  * everything, so it can be given up. */
 static void give_up_if_too_costly(zk_replica_t *replica)
 {
-    int64_t max = replica->options.limits.tree_bytes;
-    int64_t images = zk_walk_images_bytes(replica->tree), used;
+    int64_t images = zk_walk_images_bytes(replica->tree);
 
-    if (max <= 0 || images <= max / 4)
-        return;
-    used = zk_tree_memory(replica->tree).used_bytes;
-    if (images <= used / 4 || used + images - max / 4 <= max)
+    if (!exceed_limit(replica, images))
         return;
     zk_warn("The snapshot of zxid 0x%" PRIx64 " is given up: the znodes that have changed since it began take %" PRId64
             " MB more; is the disk of dataDir slow, or does it hang?",
             (uint64_t)replica->snapshots->zxid, images >> 20);
     zk_snapshots_abort(replica);
     replica->snapshots->has_given_up = true;
+}
+
+void zk_snapshots_before_close(zk_replica_t *replica, int64_t session_id)
+{
+    int64_t added = zk_walk_ephemerals_bytes(replica->tree, session_id);
+
+    if (added == 0 || !exceed_limit(replica, zk_walk_images_bytes(replica->tree) + added))
+        return;
+    zk_warn("Snapshots in progress are cancelled: closing session 0x%" PRIx64 " would make them keep %" PRId64
+            " MB of deleted ephemerals in memory", (uint64_t)session_id, added >> 20);
+    zk_snapshot_transfer_cancel(replica);
+    if (replica->snapshots->walk != NULL) {
+        zk_snapshots_abort(replica);
+        replica->snapshots->has_given_up = true;
+    }
 }
 
 void zk_replica_load_extra(zk_replica_t *replica, int64_t records, int64_t bytes)

@@ -28,6 +28,9 @@ void zk_snapshots_tick(zk_replica_t *replica);
 void zk_snapshots_done(zk_replica_t *replica, int64_t zxid, bool failed);
 /* Abort the snapshot under way, if there is one. */
 void zk_snapshots_abort(zk_replica_t *replica);
+/* Cancel the snapshots for the disk and for learners if they have no memory for the ephemerals of SESSION_ID, which
+ * are about to be deleted. */
+void zk_snapshots_before_close(zk_replica_t *replica, int64_t session_id);
 /* Is one being encoded? */
 bool zk_snapshots_is_encoding(const zk_replica_t *replica);
 

@@ -341,9 +341,14 @@ static void take_stream(zk_replica_t *replica, uint64_t link, zk_str_t part, boo
 
 static void link_drained(zk_replica_t *replica, uint64_t link)
 {
-    bool is_sent = zk_snapshot_transfer_drained(replica, link);
-    zk_zab_event_t step = {.type = is_sent ? ZK_ZAB_SNAPSHOT_SENT : ZK_ZAB_STREAM_PART, .link = link};
+    zk_zab_event_t step = {.type = ZK_ZAB_PEER_GONE, .link = link};
 
+    if (zk_snapshot_transfer_is_cancelled(replica, link)) {
+        close_link(replica, link);
+        learner_gone(replica, link);
+    } else {
+        step.type = zk_snapshot_transfer_drained(replica, link) ? ZK_ZAB_SNAPSHOT_SENT : ZK_ZAB_STREAM_PART;
+    }
     zk_zab_events_step(replica, &step);
 }
 

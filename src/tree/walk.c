@@ -242,6 +242,29 @@ int64_t zk_walk_images_bytes(const zk_tree_t *tree)
     return bytes;
 }
 
+typedef struct ghost_estimate {
+    const zk_walk_t *walk;
+    int64_t bytes;
+} ghost_estimate_t;
+
+static void estimate_ghost(void *baton, zk_znode_t *znode)
+{
+    ghost_estimate_t *estimate = baton;
+    image_t image = {.data_length = zk_znode_data(znode).length, .path_length = (int32_t)zk_znode_path_size(znode)};
+
+    if (!is_done(estimate->walk, zk_znode_slot(znode)))
+        estimate->bytes += bytes_of(&image);
+}
+
+int64_t zk_walk_ephemerals_bytes(const zk_tree_t *tree, int64_t session_id)
+{
+    ghost_estimate_t estimate = {tree->walks, 0};
+
+    for (; estimate.walk != NULL; estimate.walk = estimate.walk->next)
+        zk_tree_visit_ephemerals(tree, session_id, estimate_ghost, &estimate);
+    return estimate.bytes;
+}
+
 int64_t zk_walk_zxid(const zk_walk_t *walk)
 {
     return walk->zxid;

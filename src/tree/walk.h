@@ -32,6 +32,9 @@ uint64_t zk_walk_digest(const zk_walk_t *walk);
 /* The memory of the old images that all walks of TREE keep. */
 int64_t zk_walk_images_bytes(const zk_tree_t *tree);
 
+/* At most how much deleting the ephemerals of SESSION_ID would add to that. */
+int64_t zk_walk_ephemerals_bytes(const zk_tree_t *tree, int64_t session_id);
+
 /* End the walk, finished or not. */
 void zk_walk_end(zk_walk_t *walk);
 

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "tree/walk.h"
+
 enum { PART_MS = 6000 }; /* four parts: more than the initLimit of 10 s */
 
 static void begin_with_snapshots(void)
@@ -133,7 +135,32 @@ static void a_snapshot_from_the_leader_ends_a_periodic_snapshot(void)
     CU_ASSERT_TRUE(zk_replica_stats(ensemble_replica(follower))->snapshots > 0);
 }
 
+static void closing_a_large_session_restarts_a_transfer(void)
+{
+    static char data[100000];
+    ensemble_client_t *owner;
+    int fresh;
+
+    ensemble_options()->limits.tree_bytes = 4000000;
+    fresh = with_an_empty_member();
+    owner = ensemble_client_connect(ensemble_leader());
+    memset(data, 'x', sizeof(data) - 1);
+    for (int i = 0; i < 28; i++)
+        CU_ASSERT_EQUAL(ensemble_client_create(owner, "/e", data, ZK_CREATE_EPHEMERAL_SEQUENTIAL).err, ZK_CODE_OK);
+    ensemble_slow_streams(2000);
+    ensemble_start(fresh);
+    ensemble_run(1500);
+    ensemble_client_post_close(owner);
+    ensemble_run(100);
+    CU_ASSERT_EQUAL(zk_walk_images_bytes(zk_replica_tree(ensemble_replica(ensemble_leader()))), 0);
+    CU_ASSERT_TRUE_FATAL(ensemble_settle(3));
+    CU_ASSERT_EQUAL(ensemble_snapshots_aborted(fresh), 1);
+    CU_ASSERT_TRUE(ensemble_all_have("/much39"));
+}
+
 static const zk_test_t tests[] = {
+    {"closing a large session restarts a transfer",
+     closing_a_large_session_restarts_a_transfer},
     {"a learner does not end a long transfer that makes progress",
      a_learner_does_not_end_a_long_transfer_that_makes_progress},
     {"a new leader does not end a long transfer that makes progress",

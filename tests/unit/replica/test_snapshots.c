@@ -429,7 +429,24 @@ static void a_snapshot_whose_disk_hangs_takes_no_second_tree(void)
     CU_ASSERT_TRUE(fixture_snapshot_running());
 }
 
+static void closing_a_large_session_cancels_a_snapshot(void)
+{
+    static char large[300000];
+
+    memset(large, 'x', sizeof(large) - 1);
+    fixture_options()->limits.tree_bytes = 3100000;
+    restart_with(1000000);
+    for (int i = 0; i < 10; i++)
+        CU_ASSERT_EQUAL(client_create(client, "/e", large, ZK_CREATE_EPHEMERAL_SEQUENTIAL), ZK_CODE_OK);
+    fixture_event(ZK_EVENT_SNAPSHOT_WANTED);
+    client_post_close(client);
+    CU_ASSERT_FALSE(fixture_snapshot_running());
+    CU_ASSERT_EQUAL(zk_walk_images_bytes(zk_replica_tree(fixture_replica())), 0);
+}
+
 static const zk_test_t tests[] = {
+    {"closing a large session cancels a snapshot",
+     closing_a_large_session_cancels_a_snapshot},
     {"a snapshot whose disk hangs takes no second tree",
      a_snapshot_whose_disk_hangs_takes_no_second_tree},
     {"snapshots that are asked for do not put off the regular one",
