@@ -9,7 +9,10 @@
  * Facts: upstream AuditHelper.java, DataTree.deleteNodes, AuthUtil.getUsers. */
 #include "replica/audit_requests.h"
 
+#include <inttypes.h>
+
 #include "audit/event.h"
+#include "base/log.h"
 #include "replica/actions.h"
 #include "replica/hold.h"
 #include "replica/keeper.h"
@@ -402,6 +405,8 @@ void zk_audit_kick(zk_replica_t *replica, const zk_replica_client_t *client, con
 typedef struct audit_ending {
     zk_replica_t *replica;
     zk_audit_event_t event;
+    size_t bytes_max; /* of the actions; further events are only counted */
+    int64_t lost;
 } audit_ending_t;
 
 static void report_ephemeral(void *baton, zk_znode_t *znode)
@@ -409,6 +414,10 @@ static void report_ephemeral(void *baton, zk_znode_t *znode)
     audit_ending_t *ending = baton;
     zk_buffer_t *text = &ending->replica->text;
 
+    if (zk_buffer_size(&ending->replica->actions->bytes) > ending->bytes_max) {
+        ending->lost++;
+        return;
+    }
     zk_buffer_clear(text);
     zk_znode_path(znode, text);
     ending->event.fields[ZK_AUDIT_ZNODE] =
@@ -418,13 +427,19 @@ static void report_ephemeral(void *baton, zk_znode_t *znode)
 
 void zk_audit_session_ends(zk_replica_t *replica, int64_t session_id)
 {
-    audit_ending_t ending = {replica, zk_audit_event()};
+    audit_ending_t ending = {replica, zk_audit_event(), 0, 0};
 
     if (!replica->options.audited)
         return;
+    ending.bytes_max = zk_buffer_size(&replica->actions->bytes) + (size_t)replica->options.limits.reply_bytes / 2;
     ending.event.fields[ZK_AUDIT_SESSION] = session_text(replica, session_id);
     ending.event.fields[ZK_AUDIT_OPERATION] =
         zk_str("ephemeralZNodeDeletionOnSessionCloseOrExpire");
     ending.event.fields[ZK_AUDIT_RESULT] = zk_str(ZK_AUDIT_SUCCESS);
     zk_tree_visit_ephemerals(replica->tree, session_id, report_ephemeral, &ending);
+    if (ending.lost == 0)
+        return;
+    zk_warn("The audit log omits %" PRId64 " deleted ephemerals of session 0x%" PRIx64 ": their events exceed the "
+            "memory limit", ending.lost, (uint64_t)session_id);
+    zk_action_add(replica, ZK_ACTION_AUDIT, 0)->size = ending.lost;
 }

@@ -162,7 +162,7 @@ typedef enum zk_action_type {
     ZK_ACTION_LOGIN,      /* bytes[offset, offset + length): the next token of a login by SASL; then
                            * CLIENT_ANSWERED.  Only with options.auth.sasl_enabled */
     ZK_ACTION_AUDIT,      /* bytes[offset, offset + length): events for the audit log (audit/event.h).
-                           * Only with options.audited */
+                           * `size` more were omitted.  Only with options.audited */
     ZK_ACTION_READ_CHANGES, /* bytes[offset, offset + length): a changes_request.  Read what it asks for from the
                              * log, up to `zxid` and no further; then CHANGES_READ */
     ZK_ACTION_READ_BACKUP,  /* read `client`'s snapshot from byte `from` on, -1: choose the next one that begins, as

@@ -141,6 +141,7 @@ void zk_server_carry_out(zk_server_t *server)
                 zk_backup_sender_read(server->backups, action->client, action->from);
             break;
         case ZK_ACTION_AUDIT:
+            zk_audit_log_count_lost(server->audit, action->size);
             zk_audit_log_write(
                 server->audit,
                 zk_str_n((const char *)actions->bytes.data + action->offset, action->length),

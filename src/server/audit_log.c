@@ -48,7 +48,7 @@ struct zk_audit_log {
     zk_log_file_t *file; /* NULL before the first write */
     zk_log_output_t *output;
     zk_log_output_t *errors;     /* standard error, if events go to standard output; else NULL */
-    _Atomic(int64_t) unwritten;  /* events that standard output has refused */
+    _Atomic(int64_t) unwritten;  /* events that standard output has refused, or the replica has omitted */
     atomic_bool must_reopen;
     _Atomic(int64_t) writing_since_ms; /* 0: the thread is not in a write */
     int64_t told_hung_ms;              /* that time, of the write that the log has warned of */
@@ -244,6 +244,12 @@ void zk_audit_log_stop(zk_audit_log_t *log)
 int64_t zk_audit_log_lost(zk_audit_log_t *log)
 {
     return log == NULL ? 0 : zk_log_output_dropped(log->output) + atomic_load(&log->unwritten);
+}
+
+void zk_audit_log_count_lost(zk_audit_log_t *log, int64_t events)
+{
+    if (log != NULL && events > 0)
+        atomic_fetch_add(&log->unwritten, events);
 }
 
 void zk_audit_log_reopen(zk_audit_log_t *log)

@@ -23,6 +23,8 @@ void zk_audit_log_stop(zk_audit_log_t *log);
 /* The events that are in no log, because there was no room for them or standard output failed. */
 int64_t zk_audit_log_lost(zk_audit_log_t *log);
 
+/* Count EVENTS that the replica has omitted. */
+void zk_audit_log_count_lost(zk_audit_log_t *log, int64_t events);
 /* Write the EVENTS that a ZK_ACTION_AUDIT has, which happened at WALL_MS. */
 void zk_audit_log_write(zk_audit_log_t *log, zk_str_t events, int64_t wall_ms);
 

@@ -415,6 +415,13 @@ bool zk_restore_installed(zk_server_t *server, const zk_disk_report_t *report)
 
 /* ---- the audit log ---- */
 
+void zk_audit_log_count_lost(zk_audit_log_t *log, int64_t events)
+{
+    if (events > 0)
+        zk_buffer_printf(&lines, "audit lost %" PRId64 "\n", events);
+    (void)log;
+}
+
 void zk_audit_log_write(zk_audit_log_t *log, zk_str_t events, int64_t wall_ms)
 {
     zk_buffer_printf(&lines, "audit %" PRId64 " '%.*s'\n", wall_ms, events.length, events.data);

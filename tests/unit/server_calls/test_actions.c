@@ -59,10 +59,10 @@ static void parts_of_a_backup_are_asked_for(void)
 
 static void events_for_the_audit_log_are_passed_on_with_their_time(void)
 {
-    zk_action_t items[] = {{.type = ZK_ACTION_AUDIT, .offset = 1, .length = 2}};
+    zk_action_t items[] = {{.type = ZK_ACTION_AUDIT, .offset = 1, .length = 2, .size = 3}};
 
     recorder_carry_out(items, 1, "abcd");
-    CU_ASSERT_STRING_EQUAL(recorder_take(), "audit 1000 'bc'\n");
+    CU_ASSERT_STRING_EQUAL(recorder_take(), "audit lost 3\naudit 1000 'bc'\n");
 }
 
 static void a_record_is_passed_to_the_disk_thread_together_with_its_reference(void)
