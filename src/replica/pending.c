@@ -114,6 +114,8 @@ static void look_in_tree(const zk_pending_t *pending, zk_str_t path, zk_pending_
     znode->digest_base = zk_znode_digest_base(found);
     zk_znode_stat_persisted(found, &znode->stat);
     znode->acl = zk_znode_acl(found);
+    if (zk_map64_count(&pending->ends) > 0)
+        zk_pending_subtract_ended(pending, found, path, znode);
 }
 
 bool zk_pending_look(const zk_pending_t *pending, zk_str_t path, zk_pending_znode_t *znode)
@@ -365,13 +367,14 @@ void zk_pending_rollback(zk_pending_t *pending)
 
 /* ---- edits ---- */
 
-void zk_pending_leave_digest(zk_pending_t *pending, const zk_pending_change_t *change)
+/* Take CHANGE's znode out of the digest before it changes; enter_digest puts it back. */
+static void leave_digest(zk_pending_t *pending, const zk_pending_change_t *change)
 {
     if (pending->digest_enabled && change->now.exists && zk_digest_counts(zk_pending_change_path(change)))
         pending->digest -= zk_digest_znode(change->now.digest_base, &change->now.stat);
 }
 
-void zk_pending_enter_digest(zk_pending_t *pending, const zk_pending_change_t *change)
+static void enter_digest(zk_pending_t *pending, const zk_pending_change_t *change)
 {
     if (pending->digest_enabled && change->now.exists && zk_digest_counts(zk_pending_change_path(change)))
         pending->digest += zk_digest_znode(change->now.digest_base, &change->now.stat);
@@ -384,13 +387,13 @@ void zk_pending_create(zk_pending_t *pending, zk_str_t path, zk_str_t data,
     zk_pending_change_t *change;
 
     ZK_ASSERT(parent->now.exists);
-    zk_pending_leave_digest(pending, parent);
+    leave_digest(pending, parent);
     parent->now.num_children++;
     if (parent_cversion > parent->now.stat.cversion) {
         parent->now.stat.cversion = parent_cversion;
         parent->now.stat.pzxid = pending->zxid;
     }
-    zk_pending_enter_digest(pending, parent);
+    enter_digest(pending, parent);
 
     change = zk_pending_edit(pending, path);
     ZK_ASSERT(!change->now.exists);
@@ -408,7 +411,7 @@ void zk_pending_create(zk_pending_t *pending, zk_str_t path, zk_str_t data,
     if (pending->digest_enabled)
         change->now.digest_base = zk_digest_base(zk_pending_change_path(change), data);
     relink_owner(pending, change);
-    zk_pending_enter_digest(pending, change);
+    enter_digest(pending, change);
 }
 
 void zk_pending_delete(zk_pending_t *pending, zk_str_t path)
@@ -417,15 +420,15 @@ void zk_pending_delete(zk_pending_t *pending, zk_str_t path)
     zk_pending_change_t *change;
 
     ZK_ASSERT(parent->now.exists);
-    zk_pending_leave_digest(pending, parent);
+    leave_digest(pending, parent);
     parent->now.num_children--;
     if (pending->zxid > parent->now.stat.pzxid)
         parent->now.stat.pzxid = pending->zxid;
-    zk_pending_enter_digest(pending, parent);
+    enter_digest(pending, parent);
 
     change = zk_pending_edit(pending, path);
     ZK_ASSERT(change->now.exists);
-    zk_pending_leave_digest(pending, change);
+    leave_digest(pending, change);
     drop_acl(pending, &change->now);
     change->now.exists = false;
     relink_owner(pending, change);
@@ -436,14 +439,14 @@ void zk_pending_set_data(zk_pending_t *pending, zk_str_t path, zk_str_t data, in
     zk_pending_change_t *change = zk_pending_edit(pending, path);
 
     ZK_ASSERT(change->now.exists);
-    zk_pending_leave_digest(pending, change);
+    leave_digest(pending, change);
     change->now.data_length = (int32_t)zk_str_size(data);
     change->now.stat.version = version;
     change->now.stat.mzxid = pending->zxid;
     change->now.stat.mtime = pending->time_ms;
     if (pending->digest_enabled)
         change->now.digest_base = zk_digest_base(zk_pending_change_path(change), data);
-    zk_pending_enter_digest(pending, change);
+    enter_digest(pending, change);
 }
 
 void zk_pending_set_acl(zk_pending_t *pending, zk_str_t path, const zk_acl_vector_t *acl,
@@ -453,11 +456,11 @@ void zk_pending_set_acl(zk_pending_t *pending, zk_str_t path, const zk_acl_vecto
     zk_acl_list_t *list = zk_acl_intern(zk_tree_acls(pending->tree), acl);
 
     ZK_ASSERT(change->now.exists);
-    zk_pending_leave_digest(pending, change);
+    leave_digest(pending, change);
     drop_acl(pending, &change->now);
     change->now.acl = list;
     change->now.stat.aversion = aversion;
-    zk_pending_enter_digest(pending, change);
+    enter_digest(pending, change);
 }
 
 /* ---- while and after applying ---- */
@@ -522,7 +525,7 @@ const char *zk_pending_check(const zk_pending_t *pending, char *text, size_t siz
         snprintf(text, size, "pending changes: %u counted, %u found", pending->count, seen);
         return text;
     }
-    if (pending->count == 0 && pending->touches_head == pending->touches_tail &&
+    if (pending->count == 0 && pending->touches_head == pending->touches_tail && pending->ends_first == NULL &&
         pending->digest_enabled && pending->digest != zk_tree_digest(pending->tree)) {
         snprintf(text, size, "pending digest differs from the tree's with nothing outstanding");
         return text;

@@ -70,6 +70,7 @@ typedef struct zk_pending {
     zk_pending_change_t *spare; /* freed entries with short paths */
     zk_map64_t ends;    /* session id -> zk_session_end_t */
     zk_session_end_t *ends_first, *ends_last; /* in zxid order */
+    int64_t listed_bytes;                     /* of the paths in their records */
 } zk_pending_t;
 
 void zk_pending_init(zk_pending_t *pending, zk_tree_t *tree, bool digest_enabled);
@@ -103,10 +104,16 @@ bool zk_pending_digest_base(const zk_pending_t *pending, zk_str_t path, int64_t 
 /* Everything up to ZXID has been applied to the tree. */
 void zk_pending_applied(zk_pending_t *pending, int64_t zxid);
 
-/* Delete the ephemerals of SESSION_ID in the current txn, apart from *LEFT: those that proposed txns have touched, or
- * that have children, which the caller deletes.  Returns the paths of all, each once; both lists are in ARENA. */
-zk_str_vector_t zk_pending_end_session(zk_pending_t *pending, int64_t session_id, zk_str_vector_t *left,
-                                       zk_arena_t *arena);
+typedef struct zk_ended_ephemerals {
+    zk_str_vector_t listed; /* the paths for the record, with space for one more */
+    bool is_truncated;      /* not all of them fit */
+    zk_str_vector_t left;   /* touched by proposed txns, or nested; valid until the txn is applied or rolled back */
+} zk_ended_ephemerals_t;
+
+/* Delete the ephemerals of SESSION_ID in the current txn, except those `left`, which the caller deletes.  The listed
+ * paths take at most BYTES_MAX when encoded.  Both vectors are in ARENA. */
+zk_ended_ephemerals_t zk_pending_end_session(zk_pending_t *pending, int64_t session_id, int64_t bytes_max,
+                                             zk_arena_t *arena);
 
 const char *zk_pending_check(const zk_pending_t *pending, char *text, size_t size);
 

@@ -1,12 +1,15 @@
 /* pending_end.c -- deletes a session's ephemerals in the pending state, of which there may be a million.
  *
  * An entry for each would cost more than applying the txn does.  So an ephemeral that no proposed txn has touched gets
- * none: its session is listed as ended, and whatever the tree then finds of it counts as deleted.  The parents get
- * entries, because the number of their children changes. */
+ * none: its session is listed as ended, and whatever the tree then finds of it counts as deleted.  A parent with many
+ * children gets an entry, because their number changes.  A parent with few gets none, as there may be as many parents
+ * as ephemerals: a lookup checks its children instead. */
 #include "replica/pending_internal.h"
 
 #include "tree/digest.h"
 #include "tree/path.h"
+
+enum { LENGTH_BYTES = 4 }; /* before each path in a record */
 
 /* ---- sessions that have ended ---- */
 
@@ -15,11 +18,34 @@ bool zk_pending_has_ended(const zk_pending_t *pending, const zk_znode_t *znode)
     return zk_map64_get(&pending->ends, (uint64_t)zk_znode_owner(znode)) != NULL;
 }
 
-static void add_end(zk_pending_t *pending, int64_t session_id)
+/* An entry contains the path, so a longer path needs more children to justify one. */
+static bool has_few_children(const zk_znode_t *znode, zk_str_t path)
+{
+    return zk_znode_num_children(znode) <= 32 + path.length / 8;
+}
+
+void zk_pending_subtract_ended(const zk_pending_t *pending, const zk_znode_t *parent, zk_str_t path,
+                               zk_pending_znode_t *state)
+{
+    if (!has_few_children(parent, path))
+        return;
+    for (const zk_znode_t *child = zk_znode_first_child(parent); child != NULL; child = zk_znode_next_sibling(child)) {
+        const zk_session_end_t *end = zk_map64_get(&pending->ends, (uint64_t)zk_znode_owner(child));
+
+        if (end == NULL)
+            continue;
+        state->num_children--;
+        if (end->zxid > state->stat.pzxid)
+            state->stat.pzxid = end->zxid;
+    }
+}
+
+static void add_end(zk_pending_t *pending, int64_t session_id, int64_t listed_bytes)
 {
     zk_session_end_t *end = zk_malloc(sizeof(*end));
 
-    *end = (zk_session_end_t){NULL, session_id, pending->zxid};
+    *end = (zk_session_end_t){NULL, session_id, pending->zxid, listed_bytes};
+    pending->listed_bytes += listed_bytes;
     if (pending->ends_last == NULL)
         pending->ends_first = end;
     else
@@ -37,6 +63,7 @@ void zk_pending_drop_ends(zk_pending_t *pending, int64_t zxid)
         if (pending->ends_first == NULL)
             pending->ends_last = NULL;
         (void)zk_map64_remove(&pending->ends, (uint64_t)end->session_id);
+        pending->listed_bytes -= end->listed_bytes;
         zk_free(end);
     }
 }
@@ -51,6 +78,7 @@ void zk_pending_take_back_end(zk_pending_t *pending)
     for (; end->next != NULL; end = end->next)
         before = end;
     (void)zk_map64_remove(&pending->ends, (uint64_t)end->session_id);
+    pending->listed_bytes -= end->listed_bytes;
     zk_free(end);
     pending->ends_last = before;
     if (before == NULL)
@@ -66,98 +94,139 @@ typedef struct session_ending {
     int64_t session_id;
     zk_arena_t *arena;
     zk_buffer_t path;
-    zk_str_vector_t all, left;
-    bool has_deleted;
-    const zk_znode_t *parent; /* of the last one deleted */
-    zk_str_t parent_path;
-    int32_t siblings; /* deleted below it, and not yet subtracted from its children */
+    zk_str_vector_t listed;
+    int64_t bytes, bytes_max; /* of `listed` when encoded */
+    bool is_truncated;
+    const zk_znode_t *parent;          /* of the last ephemeral deleted; NULL: none was */
+    zk_pending_change_t *parent_entry; /* NULL: it has none */
 } session_ending_t;
 
-static zk_str_t add_path(session_ending_t *ending, zk_str_t path)
+/* The result is valid until the next call. */
+static zk_str_t path_of(session_ending_t *ending, const zk_znode_t *znode)
 {
-    zk_str_t copy = zk_str_n(zk_arena_copy(ending->arena, path.data, zk_str_size(path)), zk_str_size(path));
-
-    ending->all.items[ending->all.count++] = copy;
-    return copy;
+    zk_buffer_clear(&ending->path);
+    zk_znode_path(znode, &ending->path);
+    return zk_str_n((const char *)zk_buffer_bytes(&ending->path), zk_buffer_size(&ending->path));
 }
 
-/* Subtract the znodes deleted below the last parent, all at once because they mostly have the same one. */
-static void subtract_siblings(session_ending_t *ending)
+static void list_path(session_ending_t *ending, zk_str_t path)
+{
+    ending->is_truncated |= ending->bytes + LENGTH_BYTES + path.length > ending->bytes_max;
+    if (ending->is_truncated)
+        return;
+    ending->bytes += LENGTH_BYTES + path.length;
+    ending->listed.items[ending->listed.count++] =
+        zk_str_n(zk_arena_copy(ending->arena, path.data, zk_str_size(path)), zk_str_size(path));
+}
+
+/* Record in STATE, the znode at PATH, and in the digest that the current txn changes its children. */
+static void advance_pzxid(zk_pending_t *pending, zk_str_t path, zk_pending_znode_t *state)
+{
+    zk_stat_persisted_t before = state->stat;
+
+    if (pending->zxid <= before.pzxid)
+        return;
+    state->stat.pzxid = pending->zxid;
+    if (!pending->digest_enabled || !state->exists || !zk_digest_counts(path))
+        return;
+    pending->digest -= zk_digest_znode(state->digest_base, &before);
+    pending->digest += zk_digest_znode(state->digest_base, &state->stat);
+}
+
+static bool is_first_sibling_of_its_owner(const zk_znode_t *znode)
+{
+    const zk_znode_t *sibling = zk_znode_first_child(zk_znode_parent(znode));
+
+    while (zk_znode_owner(sibling) != zk_znode_owner(znode))
+        sibling = zk_znode_next_sibling(sibling);
+    return sibling == znode;
+}
+
+static void remove_from_parent(session_ending_t *ending, const zk_znode_t *znode, zk_str_t parent_path)
 {
     zk_pending_t *pending = ending->pending;
-    zk_pending_change_t *parent;
-
-    if (ending->siblings == 0)
-        return;
-    parent = zk_pending_edit(pending, ending->parent_path);
-    zk_pending_leave_digest(pending, parent);
-    parent->now.num_children -= ending->siblings;
-    if (pending->zxid > parent->now.stat.pzxid)
-        parent->now.stat.pzxid = pending->zxid;
-    zk_pending_enter_digest(pending, parent);
-    ending->siblings = 0;
-}
-
-static void delete_untouched(session_ending_t *ending, const zk_znode_t *znode, zk_str_t path)
-{
-    zk_stat_persisted_t stat;
+    zk_pending_znode_t state;
 
     if (zk_znode_parent(znode) != ending->parent) {
-        subtract_siblings(ending);
         ending->parent = zk_znode_parent(znode);
-        ending->parent_path = zk_path_parent(path);
+        ending->parent_entry = NULL;
+        if (!has_few_children(ending->parent, parent_path) || zk_pending_find(pending, parent_path) != NULL)
+            ending->parent_entry = zk_pending_edit(pending, parent_path);
     }
-    ending->siblings++;
-    ending->has_deleted = true;
+    if (ending->parent_entry != NULL) {
+        ending->parent_entry->now.num_children--;
+        advance_pzxid(pending, parent_path, &ending->parent_entry->now);
+    } else if (is_first_sibling_of_its_owner(znode) && zk_pending_look(pending, parent_path, &state)) {
+        advance_pzxid(pending, parent_path, &state); /* only the digest changes, once for each parent */
+    }
+}
+
+static void delete_if_untouched(void *baton, zk_znode_t *znode)
+{
+    session_ending_t *ending = baton;
+    zk_str_t path = path_of(ending, znode);
+    zk_stat_persisted_t stat;
+
+    if (zk_pending_find(ending->pending, path) != NULL)
+        return; /* if it will exist, it is in the list of its owner */
+    list_path(ending, path);
+    remove_from_parent(ending, znode, zk_path_parent(path));
     if (!ending->pending->digest_enabled || !zk_digest_counts(path))
         return;
     zk_znode_stat_persisted(znode, &stat);
     ending->pending->digest -= zk_digest_znode(zk_znode_digest_base(znode), &stat);
 }
 
-static void end_in_tree(void *baton, zk_znode_t *znode)
+/* Nested ephemerals get an entry, which leaves them to the caller. */
+static void touch_if_nested(void *baton, zk_znode_t *znode)
 {
     session_ending_t *ending = baton;
-    zk_str_t path;
 
-    zk_buffer_clear(&ending->path);
-    zk_znode_path(znode, &ending->path);
-    path = zk_str_n((const char *)zk_buffer_bytes(&ending->path), zk_buffer_size(&ending->path));
-    if (zk_pending_find(ending->pending, path) != NULL)
-        return; /* if it will exist, it is in the list of its owner */
-    path = add_path(ending, path);
-    if (zk_znode_num_children(znode) == 0 && zk_znode_owner(zk_znode_parent(znode)) != ending->session_id) {
-        delete_untouched(ending, znode, path);
-        return;
-    }
-    ending->left.items[ending->left.count++] = path;
-    (void)zk_pending_edit(ending->pending, path); /* else it would count as deleted already */
+    if (zk_znode_num_children(znode) > 0 || zk_znode_owner(zk_znode_parent(znode)) == ending->session_id)
+        (void)zk_pending_edit(ending->pending, path_of(ending, znode));
 }
 
-zk_str_vector_t zk_pending_end_session(zk_pending_t *pending, int64_t session_id, zk_str_vector_t *left,
-                                       zk_arena_t *arena)
+/* The paths of the ephemerals of SESSION_ID that have entries. */
+static zk_str_vector_t touched_paths(const zk_pending_t *pending, int64_t session_id, zk_arena_t *arena)
 {
-    session_ending_t ending = {.pending = pending, .session_id = session_id, .arena = arena, .path = ZK_BUFFER_INIT};
-    bool has_ended = zk_map64_get(&pending->ends, (uint64_t)session_id) != NULL;
-    size_t count = has_ended ? 0 : (size_t)zk_tree_session_ephemerals_count(pending->tree, session_id);
-    const zk_pending_change_t *change = zk_map64_get(&pending->owners, (uint64_t)session_id);
-    const zk_pending_change_t *at;
+    const zk_pending_change_t *first = zk_map64_get(&pending->owners, (uint64_t)session_id);
+    zk_str_vector_t paths = {0, NULL};
+    size_t count = 0;
 
-    ZK_ASSERT(pending->zxid != 0);
-    for (at = change; at != NULL; at = at->owner_next)
+    for (const zk_pending_change_t *at = first; at != NULL; at = at->owner_next)
         count++;
-    if (count > 0) {
-        ending.all.items = zk_arena_calloc(arena, count, sizeof(zk_str_t));
-        ending.left.items = zk_arena_calloc(arena, count, sizeof(zk_str_t));
-    }
-    for (; change != NULL; change = change->owner_next)
-        ending.left.items[ending.left.count++] = add_path(&ending, zk_pending_change_path(change));
+    paths.items = zk_arena_calloc(arena, count + 1, sizeof(zk_str_t));
+    for (const zk_pending_change_t *at = first; at != NULL; at = at->owner_next)
+        paths.items[paths.count++] = zk_pending_change_path(at);
+    return paths;
+}
+
+zk_ended_ephemerals_t zk_pending_end_session(zk_pending_t *pending, int64_t session_id, int64_t bytes_max,
+                                             zk_arena_t *arena)
+{
+    session_ending_t ending = {
+        .pending = pending, .session_id = session_id, .arena = arena, .path = ZK_BUFFER_INIT, .bytes_max = bytes_max};
+    bool has_ended = zk_map64_get(&pending->ends, (uint64_t)session_id) != NULL;
+    zk_str_vector_t left;
+    int64_t count;
+
+    ZK_ASSERT(pending->zxid != 0 && bytes_max >= 0);
     if (!has_ended)
-        zk_tree_visit_ephemerals(pending->tree, session_id, end_in_tree, &ending);
-    subtract_siblings(&ending);
-    if (ending.has_deleted)
-        add_end(pending, session_id);
+        zk_tree_visit_ephemerals(pending->tree, session_id, touch_if_nested, &ending);
+    left = touched_paths(pending, session_id, arena);
+    count = (int64_t)left.count + zk_tree_session_ephemerals_count(pending->tree, session_id);
+    if (count > bytes_max / LENGTH_BYTES)
+        count = bytes_max / LENGTH_BYTES;
+    ending.listed.items = zk_arena_calloc(arena, (size_t)count + 1, sizeof(zk_str_t));
+    for (int32_t i = 0; i < left.count; i++) {
+        list_path(&ending, left.items[i]);
+        /* An entry made after add_end would already lack the child that the caller deletes. */
+        (void)zk_pending_edit(pending, zk_path_parent(left.items[i]));
+    }
+    if (!has_ended)
+        zk_tree_visit_ephemerals(pending->tree, session_id, delete_if_untouched, &ending);
+    if (ending.parent != NULL)
+        add_end(pending, session_id, ending.bytes);
     zk_buffer_free(&ending.path);
-    *left = ending.left;
-    return ending.all;
+    return (zk_ended_ephemerals_t){ending.listed, ending.is_truncated, left};
 }

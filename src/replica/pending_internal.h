@@ -25,6 +25,7 @@ struct zk_session_end {
     zk_session_end_t *next;
     int64_t session_id;
     int64_t zxid;
+    int64_t listed_bytes; /* of the paths in its record */
 };
 
 static inline zk_str_t zk_pending_change_path(const zk_pending_change_t *change)
@@ -38,9 +39,6 @@ static inline zk_str_t zk_pending_change_path(const zk_pending_change_t *change)
 const zk_pending_change_t *zk_pending_find(const zk_pending_t *pending, zk_str_t path);
 /* The entry of PATH, to be changed by the txn begun; its image is saved on the first touch. */
 zk_pending_change_t *zk_pending_edit(zk_pending_t *pending, zk_str_t path);
-/* Take CHANGE's znode out of the digest before it changes, and put it back after. */
-void zk_pending_leave_digest(zk_pending_t *pending, const zk_pending_change_t *change);
-void zk_pending_enter_digest(zk_pending_t *pending, const zk_pending_change_t *change);
 
 /* ---- pending_children.c ---- */
 
@@ -52,6 +50,9 @@ void zk_pending_leave_parent(zk_pending_change_t *change);
 
 /* Is ZNODE, which has no entry, deleted by the proposed end of its session? */
 bool zk_pending_has_ended(const zk_pending_t *pending, const zk_znode_t *znode);
+/* Remove such children from STATE, which was read from PARENT at PATH.  PARENT has no entry. */
+void zk_pending_subtract_ended(const zk_pending_t *pending, const zk_znode_t *parent, zk_str_t path,
+                               zk_pending_znode_t *state);
 /* The ends of sessions up to ZXID are applied. */
 void zk_pending_drop_ends(zk_pending_t *pending, int64_t zxid);
 /* The current txn is rolled back: remove the end that it has proposed, if there is one. */

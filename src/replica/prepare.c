@@ -293,20 +293,18 @@ void zk_prepare_create_session(zk_replica_t *replica, zk_request_t *request, zk_
     propose(replica, &txn.header, request, session);
 }
 
-/* Encode the closeSession TXN with as many of its paths as a record may hold: the others are
- * deleted as well when the txn is applied, because the session owns them. */
-static void encode_close(zk_replica_t *replica, zk_txn_decoded_t *txn)
+/* How many bytes of paths the next closeSession may list.  All in flight share one limit, because many sessions can
+ * expire at once.  Applying the txn also deletes the ephemerals that it does not list. */
+static int64_t listed_bytes_max(const zk_replica_t *replica)
 {
-    zk_str_vector_t *paths = &txn->body.close_session.paths2_delete;
-    int64_t left = replica->options.record_bytes_max;
-    int32_t fitting = 0;
+    enum { SHARED_BYTES_MIN = 1 << 20, OVERHEAD_BYTES = 64 /* header, count, ZK_TXN_MORE_PATHS and digest */ };
+    int64_t shared = replica->options.limits.reply_bytes / 2;
+    int64_t record = replica->options.record_bytes_max;
+    int64_t bytes = (shared > SHARED_BYTES_MIN ? shared : SHARED_BYTES_MIN) - replica->pending.listed_bytes;
 
-    while (fitting < paths->count && left > 0)
-        left -= (int64_t)sizeof(int32_t) + (int64_t)zk_str_size(paths->items[fitting++]);
-    if (replica->options.record_bytes_max > 0)
-        paths->count = fitting;
-    while (!encode_record(replica, txn) && paths->count > 0) /* the header needs room too */
-        paths->count -= paths->count / 16 + 1;
+    if (record > 0 && bytes > record - OVERHEAD_BYTES)
+        bytes = record - OVERHEAD_BYTES;
+    return bytes > 0 ? bytes : 0;
 }
 
 static int longer_first(const void *a, const void *b)
@@ -348,7 +346,7 @@ static void end_descendants(zk_replica_t *replica, zk_str_t path)
     }
 }
 
-/* Delete the ephemerals LEFT, which are some of PATHS, in the pending state, as applying the txn will.  No server
+/* Delete the ephemerals LEFT in the pending state, as applying a txn that lists PATHS will.  No server
  * creates children of an ephemeral, but a snapshot or a log may hold some: they are deleted with it. */
 static void end_ephemerals(zk_replica_t *replica, zk_str_vector_t *paths, zk_str_vector_t *left)
 {
@@ -374,19 +372,20 @@ static void close_session(zk_replica_t *replica, int64_t session_id, int32_t cxi
                           zk_request_t *request, zk_session_t *session)
 {
     zk_txn_decoded_t txn;
-    zk_str_vector_t paths;
-    zk_str_vector_t left;
+    zk_ended_ephemerals_t ended;
 
     memset(&txn.header, 0, sizeof(txn.header));
     txn.header.client_id = session_id;
     txn.header.cxid = cxid;
     txn.header.type = ZK_OP_CLOSE_SESSION;
     begin(replica);
-    paths = zk_pending_end_session(&replica->pending, session_id, &left, replica->arena);
-    end_ephemerals(replica, &paths, &left);
+    ended = zk_pending_end_session(&replica->pending, session_id, listed_bytes_max(replica), replica->arena);
+    end_ephemerals(replica, &ended.listed, &ended.left);
     zk_pending_keep(&replica->pending);
-    txn.body.close_session.paths2_delete = paths;
-    encode_close(replica, &txn);
+    if (ended.is_truncated)
+        ended.listed.items[ended.listed.count++] = zk_str(ZK_TXN_MORE_PATHS);
+    txn.body.close_session.paths2_delete = ended.listed;
+    encode_record(replica, &txn);
     propose(replica, &txn.header, request, session);
 }
 

@@ -17,6 +17,10 @@
  * incremented. */
 #define ZK_ZXID_MAX INT64_C(0x7ffffffeffffffff)
 
+/* The last entry of a closeSession that lists only some of the session's ephemerals.  It is not an absolute path, so
+ * ZooKeeper and earlier releases find no znode to delete.  ZooKeeper's DataTree.deleteNode requires the slash. */
+#define ZK_TXN_MORE_PATHS ".../more"
+
 /* The body of a transaction, depending on its type. */
 typedef union zk_txn_body {
     zk_create_txn_t create; /* 1, 15; parent_cversion -1 if a V0 record had none */

@@ -65,11 +65,11 @@ static void apply_create(int64_t zxid, const char *path, int64_t owner, int32_t 
 /* All that the end of SESSION_ID would delete. */
 static zk_str_vector_t ephemerals_of(int64_t session_id)
 {
-    zk_str_vector_t paths, left;
+    zk_str_vector_t paths;
     uint64_t digest = pending.digest;
 
     zk_pending_begin(&pending, 1000, 100);
-    paths = zk_pending_end_session(&pending, session_id, &left, arena);
+    paths = zk_pending_end_session(&pending, session_id, 1000, arena).listed;
     zk_pending_rollback(&pending);
     CU_ASSERT_EQUAL(pending.digest, digest);
     return paths;
@@ -192,7 +192,7 @@ static void ephemeral_znodes_in_the_tree_and_pending_ones_are_each_listed_once(v
 static void the_end_of_a_session_deletes_its_ephemerals_without_an_entry_for_each(void)
 {
     zk_pending_znode_t znode;
-    zk_str_vector_t paths, left;
+    zk_ended_ephemerals_t ended;
     uint64_t foreseen;
 
     create(1, "/e1", 77);
@@ -202,11 +202,11 @@ static void the_end_of_a_session_deletes_its_ephemerals_without_an_entry_for_eac
     create(3, "/other", 78);
     apply_create(3, "/other", 78, 3);
     zk_pending_begin(&pending, 4, 200);
-    paths = zk_pending_end_session(&pending, 77, &left, arena);
+    ended = zk_pending_end_session(&pending, 77, 1000, arena);
     zk_pending_keep(&pending);
-    CU_ASSERT_EQUAL(paths.count, 2);
-    CU_ASSERT_EQUAL(left.count, 0);
-    CU_ASSERT_EQUAL(pending.count, 1); /* the parent */
+    CU_ASSERT_EQUAL(ended.listed.count, 2);
+    CU_ASSERT_EQUAL(ended.left.count, 0);
+    CU_ASSERT_EQUAL(pending.count, 0);
     CU_ASSERT_FALSE(zk_pending_look(&pending, zk_str("/e1"), &znode));
     CU_ASSERT_TRUE(zk_pending_look(&pending, zk_str("/other"), &znode));
     CU_ASSERT_TRUE(zk_pending_look(&pending, zk_str("/"), &znode));
@@ -224,7 +224,7 @@ static void the_end_of_a_session_deletes_its_ephemerals_without_an_entry_for_eac
 
 static void ephemerals_that_proposed_transactions_touch_are_left_to_the_caller(void)
 {
-    zk_str_vector_t paths, left;
+    zk_ended_ephemerals_t ended;
 
     create(1, "/e1", 77);
     apply_create(1, "/e1", 77, 1);
@@ -235,9 +235,9 @@ static void ephemerals_that_proposed_transactions_touch_are_left_to_the_caller(v
     zk_pending_keep(&pending);
     create(4, "/e3", 77);
     zk_pending_begin(&pending, 5, 200);
-    paths = zk_pending_end_session(&pending, 77, &left, arena);
-    CU_ASSERT_EQUAL(paths.count, 3);
-    CU_ASSERT_EQUAL(left.count, 2);
+    ended = zk_pending_end_session(&pending, 77, 1000, arena);
+    CU_ASSERT_EQUAL(ended.listed.count, 3);
+    CU_ASSERT_EQUAL(ended.left.count, 2);
     zk_pending_rollback(&pending);
     CU_ASSERT_EQUAL(ephemerals_of(77).count, 3);
 }
@@ -277,7 +277,40 @@ static void many_changes_with_long_paths_are_distinguished(void)
     CU_ASSERT_EQUAL(pending.count, 590);
 }
 
+static void parents_with_few_or_many_children_reflect_several_closing_sessions(void)
+{
+    int64_t zxid = 0;
+    int32_t cversion = 0;
+
+    for (int children = 3; children < 60; children++) {
+        zk_pending_znode_t before, root;
+        char path[16];
+
+        zk_pending_look(&pending, zk_str("/"), &before);
+        for (int i = 0; i < children; i++) {
+            snprintf(path, sizeof(path), "/e%d", i);
+            create(++zxid, path, 77 + i % 3);
+            apply_create(zxid, path, 77 + i % 3, ++cversion);
+        }
+        for (int i = 0; i < 3; i++) {
+            zk_pending_begin(&pending, zxid + 1 + i, 200);
+            CU_ASSERT_TRUE(zk_pending_end_session(&pending, 77 + i, 20, arena).listed.count <= 2);
+            zk_pending_keep(&pending);
+        }
+        for (int i = 0; i < 3; i++) {
+            zk_pending_look(&pending, zk_str("/"), &root);
+            CU_ASSERT_TRUE(root.num_children == before.num_children && root.stat.pzxid == zxid + 3);
+            apply_end(zxid + 1 + i, 77 + i);
+        }
+        zxid += 3;
+        CU_ASSERT_EQUAL(pending.digest, zk_tree_digest(tree));
+        CU_ASSERT_EQUAL(pending.listed_bytes, 0);
+    }
+}
+
 static const zk_test_t tests[] = {
+    {"parents with few or many children reflect several closing sessions",
+     parents_with_few_or_many_children_reflect_several_closing_sessions},
     {"a path without pending changes is read from the tree",
      a_path_without_pending_changes_is_read_from_the_tree},
     {"both names of the root have the same pending change",

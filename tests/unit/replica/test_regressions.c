@@ -101,7 +101,7 @@ static void zk4541_no_ephemeral_outlives_its_session(void)
     CU_ASSERT_EQUAL(zk_tree_ephemerals_count(zk_replica_tree(fixture_replica())), 0);
 }
 
-/* When the list of paths would make the record of a closeSession too large, the record has no list
+/* When the list of paths would make the record of a closeSession too large, the record lists only some
  * and deletes all of them, also when it is replayed. */
 static void zk3496_no_record_is_larger_than_its_readers_take(void)
 {
