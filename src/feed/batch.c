@@ -27,6 +27,7 @@ void zk_feed_batch_free(zk_feed_batch_t *batch)
     if (batch->arena != NULL)
         zk_arena_destroy(batch->arena);
     zk_free(batch->changes);
+    zk_map64_free(&batch->empty_sessions);
     memset(batch, 0, sizeof(*batch));
 }
 
@@ -138,6 +139,8 @@ static void add_create(zk_feed_batch_t *batch, const zk_changes_request_t *reque
 {
     zk_feed_change_t *change = begin(batch, request, header, ZK_OP_CREATE, path);
 
+    if (flags == ZK_CREATE_EPHEMERAL) /* on any path, or a gap notice would reveal a hidden name */
+        (void)zk_map64_remove(&batch->empty_sessions, (uint64_t)header->client_id);
     add_above(batch, request, ZK_OP_CREATE, path, acl, 0);
     if (change == NULL)
         return;
@@ -227,16 +230,36 @@ static void add_multi(zk_feed_batch_t *batch, const zk_changes_request_t *reques
     }
 }
 
+/* Add the deletes that the closeSession TXN lists, and a gap notice if there may be others.  ZooKeeper before 3.6
+ * writes no list. */
+static void add_close(zk_feed_batch_t *batch, const zk_changes_request_t *request, const zk_txn_decoded_t *txn)
+{
+    const zk_str_vector_t *paths = &txn->body.close_session.paths2_delete;
+    bool was_empty = zk_map64_remove(&batch->empty_sessions, (uint64_t)txn->header.client_id) != NULL;
+    bool has_gap = paths->count < 0 && !was_empty;
+    zk_feed_change_t *notice;
+
+    for (int32_t i = 0; i < paths->count; i++)
+        if (zk_str_equal_c(paths->items[i], ZK_TXN_MORE_PATHS))
+            has_gap = true;
+        else
+            add_delete(batch, request, &txn->header, paths->items[i]);
+    notice = has_gap ? begin(batch, request, &txn->header, ZK_OP_SET_ACL, request->path) : NULL;
+    if (notice != NULL) {
+        notice->record.version = -1;
+        notice->record.withheld = true;
+    }
+}
+
 bool zk_feed_batch_add(zk_feed_batch_t *batch, const zk_changes_request_t *request,
                        const zk_txn_decoded_t *txn)
 {
-    int32_t i;
-
     if (txn->header.type == ZK_OP_MULTI) {
         add_multi(batch, request, txn);
     } else if (txn->header.type == ZK_OP_CLOSE_SESSION) {
-        for (i = 0; i < txn->body.close_session.paths2_delete.count; i++)
-            add_delete(batch, request, &txn->header, txn->body.close_session.paths2_delete.items[i]);
+        add_close(batch, request, txn);
+    } else if (txn->header.type == ZK_OP_CREATE_SESSION) {
+        (void)zk_map64_set(&batch->empty_sessions, (uint64_t)txn->header.client_id, batch->arena /* any pointer */);
     } else {
         add_operation(batch, request, &txn->header, txn->header.type, &txn->body);
     }

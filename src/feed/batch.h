@@ -10,6 +10,7 @@
 #include <stdint.h>
 
 #include "base/arena.h"
+#include "base/map.h"
 #include "wire/records.h"
 #include "wire/txn.h"
 
@@ -19,7 +20,7 @@
 #define ZK_FEED_BYTES_MAX ((int32_t)4 * 1024 * 1024)
 
 typedef struct zk_feed_change {
-    zk_znode_change_t record;   /* as it is sent, `withheld` not decided yet */
+    zk_znode_change_t record;   /* as it is sent, `withheld` so far only in a gap notice */
     const zk_acl_vector_t *acl; /* that the same transaction gave the znode; NULL: none */
 } zk_feed_change_t;
 
@@ -42,6 +43,7 @@ typedef struct zk_feed_batch {
         zxid; /* the last transaction that was looked at; -1: the log does not lead on from the one
                     * asked for */
     int64_t oldest_zxid; /* then: from which one it does; -1: from none */
+    zk_map64_t empty_sessions; /* created within the batch, and without ephemerals so far */
 } zk_feed_batch_t;
 
 /* An empty batch of what comes after AFTER_ZXID. */

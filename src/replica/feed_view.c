@@ -57,7 +57,7 @@ static void continue_story(view_t *view, const zk_feed_change_t *change, size_t 
 {
     story_t *story;
 
-    if (change->record.type == ZK_OP_SET_DATA)
+    if (change->record.type == ZK_OP_SET_DATA || change->record.withheld)
         return;
     story = zk_map_str_get(&view->stories, change->record.path);
     if (story == NULL) {
@@ -264,7 +264,8 @@ uint32_t zk_feed_view_encode(zk_replica_t *replica, const zk_identities_t *ident
     }
     for (size_t place = 0; place < batch->count; place++) {
         zk_znode_change_t change = batch->changes[place].record;
-        verdict_t verdict = sees_all ? READABLE : judge_change(&view, place, &change);
+        /* A gap notice names only the path of the request. */
+        verdict_t verdict = sees_all || change.withheld ? READABLE : judge_change(&view, place, &change);
 
         if (verdict == HIDDEN || (verdict == UNKNOWN && (has_doubt || notice.zxid == change.zxid)))
             continue;

@@ -103,7 +103,8 @@ static void print_changes(zk_shell_t *shell, const zk_changes_response_t *respon
 
     for (i = 0; i < response->changes.count && request->left > 0; i++) {
         const zk_znode_change_t *change = &response->changes.items[i];
-        bool is_notice = i == 0 && change->type == ZK_OP_SET_ACL && change->withheld; /* for all of the answer */
+        bool is_notice = i == 0 && change->type == ZK_OP_SET_ACL && change->withheld &&
+                         !zk_cli_feed_is_gap(change); /* for all of the answer */
         bool is_older = change->time < request->since_ms && !is_notice;
 
         if (request->names_clients && !is_older && i >= end) {

@@ -73,6 +73,11 @@ static void remember(zk_cli_feed_printer_t *printer, const zk_znode_change_t *ch
 
 /* ---- printing ---- */
 
+bool zk_cli_feed_is_gap(const zk_znode_change_t *change)
+{
+    return change->type == ZK_OP_SET_ACL && change->withheld && change->session_id != 0;
+}
+
 static zk_cli_kind_t kind_of(int32_t flags)
 {
     return flags == ZK_CREATE_EPHEMERAL   ? ZK_CLI_KIND_EPHEMERAL
@@ -83,7 +88,8 @@ static zk_cli_kind_t kind_of(int32_t flags)
 
 static void print(const zk_cli_feed_printer_t *printer, const zk_znode_change_t *change, const zk_writer_t *writer)
 {
-    const value_t *old = change->type == ZK_OP_SET_ACL ? NULL : zk_map_str_get(&printer->values, change->path);
+    bool has_old = change->type == ZK_OP_SET_DATA || change->type == ZK_OP_DELETE;
+    const value_t *old = has_old ? zk_map_str_get(&printer->values, change->path) : NULL;
     zk_str_t old_data = old != NULL ? data_of(old) : ZK_STR_NULL;
     bool shows_data = has_data(change) && !change->withheld && (printer->wants_data || printer->as_json);
     zk_shell_t *shell = printer->shell;
@@ -100,6 +106,8 @@ static void print(const zk_cli_feed_printer_t *printer, const zk_znode_change_t 
                              .data = shows_data ? &change->data : NULL,
                              .is_withheld = change->withheld};
 
+    if (zk_cli_feed_is_gap(change))
+        shown.cause = "session closed; deletes of its ephemerals may be missing";
     if (printer->as_json)
         zk_cli_print_change_json(&shell->out, &shown, true);
     else

@@ -24,4 +24,7 @@ void zk_cli_feed_print(zk_cli_feed_printer_t *printer, const zk_znode_change_t *
 
 void zk_cli_feed_printer_free(zk_cli_feed_printer_t *printer);
 
+/* Does CHANGE stand for ephemerals that were deleted with its session, and that the log does not list? */
+bool zk_cli_feed_is_gap(const zk_znode_change_t *change);
+
 #endif

@@ -14,6 +14,7 @@
 #include "wire/code.h"
 #include "wire/opcode.h"
 #include "zkcli/feed.h"
+#include "zkcli/feed_print.h"
 #include "zkcli/tools.h"
 
 bool zk_cli_take_moment(zk_shell_t *shell, const char *option, const char *text,
@@ -50,17 +51,36 @@ typedef struct past_search {
     bool is_withheld; /* the data of `last` */
     zk_buffer_t data;
     bool is_null;
+    bool knows_owner; /* the log has the creation */
+    int64_t owner;    /* 0: it is not ephemeral */
+    bool has_gap;     /* a session that may have owned it was closed between `last` and `next` */
 } past_search_t;
 
 static void look_at(past_search_t *search, const zk_znode_change_t *change)
 {
-    if (change->type == ZK_OP_SET_ACL && !change->withheld) /* else it stands for any change */
+    int32_t type = change->type;
+
+    if (type == ZK_OP_SET_ACL && !change->withheld) /* else it stands for any change */
         return;
+    if (zk_cli_feed_is_gap(change)) {
+        bool is_after = zk_cli_is_after(&search->moment, change->zxid, change->time);
+
+        /* A later close matters only if nothing shows that the znode existed; an earlier one only if it did. */
+        search->has_gap |= !search->knows_owner && search->next == 0 && is_after == (search->last == 0);
+        if (change->session_id != search->owner)
+            return;
+        type = ZK_OP_DELETE;
+    }
     if (zk_cli_is_after(&search->moment, change->zxid, change->time)) {
-        search->next = search->next == 0 ? change->type : search->next;
+        search->next = search->next == 0 ? type : search->next;
         return;
     }
-    search->last = change->type;
+    if (type != ZK_OP_SET_DATA) {
+        search->knows_owner = true;
+        search->owner = change->flags == ZK_CREATE_EPHEMERAL ? change->session_id : 0;
+    }
+    search->has_gap = false;
+    search->last = type;
     search->is_withheld = change->withheld;
     search->is_null = zk_str_is_null(change->data);
     zk_buffer_clear(&search->data);
@@ -87,6 +107,19 @@ static int refuse(zk_shell_t *shell, int kind, const char *path, const char *why
 {
     zk_buffer_printf(&shell->err, "get: %s %s\n", path, why);
     return zk_cli_fail(shell, kind);
+}
+
+/* Could the znode have been an ephemeral whose deletion is not in the log? */
+static bool may_be_deleted_in_gap(zk_shell_t *shell, const char *path, const past_search_t *search)
+{
+    zk_str_t data;
+    zk_stat_t stat;
+
+    if (!search->has_gap)
+        return false;
+    if (search->next != 0)
+        return search->next == ZK_OP_CREATE;
+    return zk_client_get_data(shell->client, zk_str(path), false, &data, &stat, shell->arena) == ZK_CODE_NO_NODE;
 }
 
 /* The log has no change up to the moment. */
@@ -130,6 +163,10 @@ int zk_cli_find_past(zk_shell_t *shell, const char *path, const char *text, zk_s
                search.moment.zxid < feed.consumer.skipped_zxid) {
         exit_code = refuse(shell, ZK_CLI_FAILED, path,
                            "did not exist then, unless it was deleted before the server's log begins");
+    } else if (feed.consumer.skipped_zxid > 0 && may_be_deleted_in_gap(shell, path, &search)) {
+        exit_code = refuse(shell, ZK_CLI_FAILED, path,
+                           "may have been deleted with a session whose ephemerals the log does not list; "
+                           "use `zktool get --at` on the server's machine");
     } else if (search.last == 0) {
         exit_code = find_older(shell, path, &search, data);
     } else if (search.last == ZK_OP_DELETE) {

@@ -201,3 +201,15 @@ def test_a_restart_neither_closes_an_open_past_nor_opens_a_closed_one(ours, cli)
         write_a_snapshot(server)
         server.restart()
         assert told(after) == ('/app', None, True)
+
+
+def test_ephemerals_that_do_not_fit_the_record_of_their_session_are_reported_as_a_gap(cli, server, client):
+    owner, paths = Client(server), ['/app/%d%s' % (i, 'x' * 50000) for i in range(30)]
+    owner.create('/app', b'kept')
+    owner.do_all(w.CREATE, (w.create(path, flags=w.EPHEMERAL) for path in [*paths, '/app/last']))
+    owner.end_session()
+    *_, deleted, gap = cli.json(server, 'history', '/app')
+    assert (deleted['op'], gap['op'], gap['path'], gap.get('withheld')) == ('delete', 'setACL', '/app', True)
+    assert (gap['zxid'], gap['session']) == (deleted['zxid'], deleted['session'])
+    assert cli.run(server, 'get', '--at', gap['zxid'], '/app').stdout.split() == ['kept']
+    assert 'did not exist then' in cli.refusal(server, 'get', '--at', gap['zxid'], '/app/last')

@@ -63,6 +63,7 @@ function isNotice(row) {
 }
 
 function content(row) {
+    if (isNotice(row) && row.session !== "0x0") return h("p", { class: "by" }, `Session ${row.session} was closed. Deletes of its ephemerals may be missing here.`);
     if (isNotice(row)) return h("p", { class: "by" }, "Changes are withheld here: the server cannot tell whether their ACLs let you read them.");
     if (row.count > 1) return h("ul", { class: "plain" }, row.paths.slice(1).map((path) => h("li", {}, pathLink(path, "history"))),
         row.count > row.paths.length ? h("li", { class: "empty" }, `and ${number(row.count - row.paths.length)} more`) : null);

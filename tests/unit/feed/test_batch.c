@@ -172,7 +172,27 @@ static void an_answer_has_a_size_that_the_server_limits(void)
                     ZK_FEED_BYTES_MAX);
 }
 
+static void a_close_without_a_list_is_a_gap_unless_the_session_had_no_ephemerals(void)
+{
+    zk_txn_decoded_t opened = txn_of(1, ZK_OP_CREATE_SESSION), created = create(2, "/elsewhere");
+    zk_txn_decoded_t closed = txn_of(3, ZK_OP_CLOSE_SESSION);
+
+    created.body.create.ephemeral = true;
+    closed.body.close_session.paths2_delete.count = -1;
+    begin();
+    CU_ASSERT_TRUE(add("/a", true, &opened) && add("/a", true, &closed));
+    CU_ASSERT_EQUAL(batch.count, 0);
+    CU_ASSERT_TRUE(add("/a", true, &opened) && add("/a", true, &created) && add("/a", true, &closed));
+    CU_ASSERT_EQUAL_FATAL(batch.count, 1);
+    CU_ASSERT_TRUE(batch.changes[0].record.withheld && batch.changes[0].record.session_id == 7);
+    CU_ASSERT_TRUE(add("/a", true, &closed)); /* of a session that is older than the batch */
+    CU_ASSERT_EQUAL(batch.count, 2);
+    end();
+}
+
 static const zk_test_t tests[] = {
+    {"a close without a list is a gap unless the session had no ephemerals",
+     a_close_without_a_list_is_a_gap_unless_the_session_had_no_ephemerals},
     {"only the path and what is below it count", only_the_path_and_what_is_below_it_count},
     {"a change has what the log knows", a_change_has_what_the_log_knows},
     {"a multi is taken whole, even if it fills the batch",

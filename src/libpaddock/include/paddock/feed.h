@@ -45,7 +45,7 @@ typedef struct paddock_change {
     const char *path;
     const char *data; /* after a create or setData, with a NUL after it; else NULL */
     int data_length;  /* -1: there is no data */
-    int is_withheld;  /* there was data that this client may not read */
+    int is_withheld;  /* there was data that this client may not read; with PADDOCK_SET_ACL: changes may be missing */
     int ends_transaction;
 } paddock_change_t;
 
