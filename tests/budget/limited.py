@@ -11,18 +11,18 @@ CHANGES = 7001
 LARGE = b'x' * 500000
 
 
-def limit(server, megabytes):
-    """Gives SERVER that memory, 256 descriptors, an admin port and a `disk` that hangs on command; returns it."""
+def limit(server, megabytes, descriptors=256):
+    """Gives SERVER that memory, those descriptors, an admin port and a `disk` that hangs on command; returns it."""
     need('prlimit')
-    server.prefix = ['prlimit', '--data=%d' % (megabytes << 20), '--nofile=256', '--core=0']
+    server.prefix = ['prlimit', '--data=%d' % (megabytes << 20), '--nofile=%d' % descriptors, '--core=0']
     server.disk = Disk(server)
     return web.with_admin(server)
 
 
-def three(ours, megabytes, **cfg):
+def three(ours, megabytes, descriptors=256, **cfg):
     ensemble = Ensemble([ours] * 3, cfg={'syncLimit': 120, 'initLimit': 120, **cfg})
     for member in ensemble:
-        limit(member, megabytes)
+        limit(member, megabytes, descriptors)
     return ensemble
 
 
