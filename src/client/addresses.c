@@ -42,7 +42,8 @@ apr_status_t zk_addresses_begin(zk_client_t *client)
 {
     zk_addresses_t *addresses = &client->addresses;
     apr_sockaddr_t *found;
-    apr_status_t rv = zk_lookup_result(client->lookup, 0, &found);
+    const zk_lookup_cache_t *cache = &client->host->cache;
+    apr_status_t rv = zk_lookup_cache_copy(cache, client->host->port, &found, client->link_pool);
 
     if (rv != APR_SUCCESS)
         return rv;
@@ -52,6 +53,7 @@ apr_status_t zk_addresses_begin(zk_client_t *client)
     if (!client->options.keeps_order)
         mix_families(client);
     addresses->turn = 0;
+    addresses->are_unconfirmed = cache->pending != NULL || cache->status != APR_SUCCESS;
     client->address = *item(client, 0);
     return rv;
 }
@@ -70,8 +72,7 @@ void zk_addresses_end(zk_client_t *client)
 {
     client->address = NULL;
     client->addresses.items = NULL;
-    zk_lookup_drop(client->addresses.lookup);
-    client->addresses.lookup = NULL;
+    client->addresses.is_rechecking = false;
     client->addresses.due_ms = 0;
 }
 
@@ -93,28 +94,24 @@ void zk_addresses_step(zk_client_t *client)
 {
     zk_addresses_t *addresses = &client->addresses;
     int64_t now = plat_monotonic_ms();
-    apr_sockaddr_t *found;
-    bool is_gone;
 
     if (!is_checked(client))
         return;
     if (addresses->due_ms == 0)
         addresses->due_ms = now + addresses->pause_ms;
-    if (addresses->lookup == NULL && now >= addresses->due_ms)
-        addresses->lookup = zk_client_lookup_start(client, client->host);
-    if (addresses->lookup == NULL || !zk_lookup_is_done(addresses->lookup))
+    if (!addresses->is_rechecking && now >= addresses->due_ms) {
+        zk_client_lookup_start(client, client->host);
+        addresses->is_rechecking = true;
+    }
+    if (!addresses->is_rechecking || !zk_lookup_cache_poll(&client->host->cache))
         return;
-    is_gone = zk_lookup_result(addresses->lookup, 0, &found) == APR_SUCCESS &&
-              !zk_client_lookup_has(addresses->lookup, client->address);
-    zk_lookup_drop(addresses->lookup);
-    addresses->lookup = NULL;
+    addresses->is_rechecking = false;
     addresses->due_ms = plat_monotonic_ms() + addresses->pause_ms;
-    if (is_gone)
+    if (client->host->cache.status == APR_SUCCESS && !zk_host_has_address(client->host, client->address))
         zk_link_lose(client, "the name of the server has other addresses now");
 }
 
 int64_t zk_addresses_due_ms(const zk_client_t *client)
 {
-    return is_checked(client) && client->addresses.lookup == NULL ? client->addresses.due_ms
-                                                                  : INT64_MAX;
+    return is_checked(client) && !client->addresses.is_rechecking ? client->addresses.due_ms : INT64_MAX;
 }

@@ -7,8 +7,8 @@
 
 #include "client/handle.h"
 
-/* Let client->address be the first address that client->lookup has found; fails with the status of the
- * lookup. */
+/* Let client->address be the first known address of client->host; without one, fails with the status of the
+ * last lookup. */
 apr_status_t zk_addresses_begin(zk_client_t *client);
 
 /* Let client->address be the next one; false if there is none. */

@@ -64,8 +64,7 @@ typedef struct zk_connection {
 
 /* A probe: asks another server whether it is read-write, see probe.h. */
 typedef struct zk_probe {
-    apr_pool_t *pool;
-    zk_lookup_t *lookup; /* NULL: no probe is under way */
+    apr_pool_t *pool; /* NULL: no probe is under way */
     zk_connection_t connection;
     bool is_asked;    /* the question was sent */
     int turn;         /* the probed server, as an index in hosts */
@@ -79,7 +78,8 @@ typedef struct zk_addresses {
     int turn;                  /* the one in use */
     int64_t pause_ms;          /* between lookups while connected; 0: there are none */
     int64_t due_ms;            /* when to begin the next lookup; 0: not known */
-    zk_lookup_t *lookup;       /* the one under way, or NULL */
+    bool is_rechecking;        /* such a lookup is in progress */
+    bool are_unconfirmed;      /* the items are the last known addresses: the lookup failed or was slow */
 } zk_addresses_t;
 
 struct zk_client {
@@ -109,7 +109,6 @@ struct zk_client {
     link_phase_t phase;
     link_pages_t pages;
     zk_host_t *host;     /* in hosts; NULL before the first, and after its removal from the list */
-    zk_lookup_t *lookup; /* that found the address; NULL before there is one */
     apr_sockaddr_t *address; /* the one of host in use */
     zk_addresses_t addresses;
     apr_pool_t *link_pool;
@@ -140,6 +139,9 @@ void zk_link_open(zk_client_t *client);
 
 /* Begin to connect if the name of the server has been looked up.  May lose the link. */
 void zk_link_finish_lookup(zk_client_t *client);
+
+/* Begin to connect to the known addresses of the server, without waiting for a lookup.  May lose the link. */
+void zk_link_connect_first(zk_client_t *client);
 
 /* Continue to connect after poll reported EVENTS, which may be 0.  May lose the link. */
 void zk_link_continue(zk_client_t *client, apr_int16_t events);

@@ -133,7 +133,8 @@ void zk_hosts_free(zk_hosts_t *hosts)
 {
     if (hosts == NULL)
         return;
-    zk_hosts_drop_lookups(hosts);
+    for (int i = 0; i < hosts->count; i++)
+        zk_lookup_cache_clear(&hosts->items[i].cache);
     if (hosts->pool != NULL)
         apr_pool_destroy(hosts->pool);
 }
@@ -170,12 +171,16 @@ zk_host_t *zk_hosts_take(zk_hosts_t *hosts)
     return host;
 }
 
-void zk_hosts_drop_lookups(zk_hosts_t *hosts)
+void zk_hosts_inherit_addresses(zk_hosts_t *hosts, zk_hosts_t *before)
 {
-    int i;
+    for (int i = 0; i < hosts->count; i++) {
+        zk_host_t *host = &hosts->items[i];
+        zk_host_t *old = zk_hosts_find(before, host);
 
-    for (i = 0; i < hosts->count; i++) {
-        zk_lookup_drop(hosts->items[i].lookup);
-        hosts->items[i].lookup = NULL;
+        if (old == NULL || host->cache.known != NULL)
+            continue;
+        zk_lookup_cache_clear(&host->cache);
+        host->cache = old->cache;
+        old->cache = (zk_lookup_cache_t){0};
     }
 }

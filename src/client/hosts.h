@@ -13,14 +13,14 @@
 
 #include "base/random.h"
 #include "base/status.h"
-#include "transport/resolver.h"
+#include "transport/lookup_cache.h"
 
 #define ZK_CLIENT_PORT_DEFAULT 2181
 
 typedef struct zk_host {
     const char *name; /* as written; an IPv6 literal without its brackets */
     uint16_t port;
-    zk_lookup_t *lookup; /* under way, or done and not yet used; else NULL */
+    zk_lookup_cache_t cache;
     bool is_new;         /* of the last change of the list, see balance.h */
     bool is_tried;       /* since that change */
 } zk_host_t;
@@ -58,7 +58,7 @@ zk_host_t *zk_hosts_find(const zk_hosts_t *hosts, const zk_host_t *wanted);
 /* Return the next server, and advance to the one after it. */
 zk_host_t *zk_hosts_take(zk_hosts_t *hosts);
 
-/* Drop all lookups, before HOSTS is freed. */
-void zk_hosts_drop_lookups(zk_hosts_t *hosts);
+/* Move the caches of BEFORE to the same servers in HOSTS, unless those have addresses already. */
+void zk_hosts_inherit_addresses(zk_hosts_t *hosts, zk_hosts_t *before);
 
 #endif

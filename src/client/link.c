@@ -3,6 +3,7 @@
  *   link      from -> to                          [function]
  *   DOWN      -> RESOLVING   next server chosen    [zk_link_open]
  *   RESOLVING -> CONNECTING  name resolved         [zk_link_finish_lookup]
+ *   RESOLVING -> CONNECTING  last known address    [zk_link_connect_first]
  *   RESOLVING -> DOWN        not resolved          [zk_link_lose]
  *   CONNECTING-> HANDSHAKE   connection opened     [begin_handshake]
  *   CONNECTING-> DOWN        no address answers    [zk_link_lose]
@@ -16,6 +17,8 @@
  * other, before the next server.  A lookup that takes longer than the limit for a server continues
  * while others are tried, and its result is used in the next attempt at its server: so there is
  * never more than one per server, and a slow name server is given enough time in the end.
+ * If a lookup fails or is slow, the last known addresses are used.  They may be outdated and drop all
+ * packets, so their TCP connection gets a short timeout, which grows with each failed round.
  *
  * The pause before the next attempt is short and random, so that the clients of a failed server do
  * not all connect to another one at once; after a round without success it is a second.  calls.c
@@ -33,13 +36,19 @@
 #include "client/probe.h"
 #include "wire/code.h"
 
-enum { ROUND_DELAY_MS = 1000 };
+enum { ROUND_DELAY_MS = 1000, UNCONFIRMED_CONNECT_MS = 1000 };
 
 /* ---- opening ---- */
 
 int64_t zk_link_connect_timeout_ms(const zk_client_t *client)
 {
-    return client->timeout_ms / client->hosts->count;
+    const zk_stream_t *stream = &client->connection.stream;
+    int64_t share_ms = client->timeout_ms / client->hosts->count;
+    int64_t short_ms = UNCONFIRMED_CONNECT_MS * ((int64_t)client->failed_rounds + 1);
+
+    if (client->addresses.are_unconfirmed && stream->is_open && stream->is_connecting && short_ms < share_ms)
+        return short_ms;
+    return share_ms;
 }
 
 static void begin_handshake(zk_client_t *client)
@@ -104,19 +113,23 @@ void zk_link_open(zk_client_t *client)
     client->failure.is_layers = false;
     client->phase = LINK_RESOLVING;
     client->heard_at_ms = plat_monotonic_ms();
-    if (host->lookup == NULL)
-        host->lookup = zk_client_lookup_start(client, host);
+    zk_client_lookup_start(client, host);
+    if (client->tried == 1)
+        zk_client_lookup_others(client);
     zk_link_finish_lookup(client);
 }
 
 void zk_link_finish_lookup(zk_client_t *client)
 {
+    if (zk_lookup_cache_poll(&client->host->cache))
+        zk_link_connect_first(client);
+}
+
+void zk_link_connect_first(zk_client_t *client)
+{
     apr_status_t rv;
 
-    if (!zk_lookup_is_done(client->host->lookup))
-        return;
-    client->lookup = client->host->lookup;
-    client->host->lookup = NULL;
+    (void)zk_lookup_cache_poll(&client->host->cache);
     rv = zk_addresses_begin(client);
     if (rv == APR_SUCCESS)
         rv = connect_address(client);
@@ -142,8 +155,6 @@ void zk_link_close(zk_client_t *client)
     client->phase = LINK_DOWN;
     client->pages = PAGES_UNKNOWN;
     zk_addresses_end(client);
-    zk_lookup_drop(client->lookup);
-    client->lookup = NULL;
     client->judged_next = NULL;
     client->auth_waiting = 0;
     zk_sasl_login_end(client->login);
@@ -191,8 +202,7 @@ static zk_host_t *find_used(const zk_client_t *client, const zk_hosts_t *hosts)
     int i;
 
     for (i = 0; host == NULL && client->address != NULL && i < hosts->count; i++)
-        if (hosts->items[i].lookup != NULL &&
-            zk_client_lookup_has(hosts->items[i].lookup, client->address))
+        if (zk_host_has_address(&hosts->items[i], client->address))
             host = &hosts->items[i];
     return host;
 }
@@ -207,14 +217,10 @@ void zk_client_set_servers(zk_client_t *client, zk_hosts_t *hosts)
         zk_hosts_shuffle(hosts, &client->random);
     hosts->chroot = apr_pstrdup(hosts->pool, before->chroot);
     host = find_used(client, hosts);
-    zk_hosts_drop_lookups(hosts); /* the next attempt looks up again */
     moves = zk_balance_begin(hosts, before, client->host, host, &client->random);
     if (client->phase != LINK_DOWN && moves)
         zk_link_lose(client, "the list of servers has changed");
-    if (client->phase == LINK_RESOLVING) {
-        host->lookup = client->host->lookup;
-        client->host->lookup = NULL;
-    }
+    zk_hosts_inherit_addresses(hosts, before);
     zk_probe_reset(client); /* its index was for the old list */
     client->probe.turn = 0;
     client->hosts = hosts;

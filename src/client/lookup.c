@@ -1,6 +1,8 @@
 /* lookup.c -- looks up the addresses of a server without blocking the session. */
 #include "client/lookup.h"
 
+#include "base/host.h"
+
 zk_client_ask_fn_t *zk_client_ask = zk_lookup_ask_system;
 
 bool zk_hosts_look_up(zk_hosts_t *hosts)
@@ -10,31 +12,36 @@ bool zk_hosts_look_up(zk_hosts_t *hosts)
 
     for (i = 0; i < hosts->count; i++) {
         zk_host_t *host = &hosts->items[i];
-        const zk_lookup_name_t name = {host->name, host->port};
-        apr_sockaddr_t *addresses;
 
-        host->lookup = zk_lookup_wait(zk_client_ask, &name, 1);
-        is_found = zk_lookup_result(host->lookup, 0, &addresses) == APR_SUCCESS || is_found;
+        zk_lookup_cache_refresh(&host->cache, NULL, zk_client_ask, host->name);
+        is_found = is_found || host->cache.known != NULL;
     }
     return is_found;
 }
 
-bool zk_client_lookup_has(const zk_lookup_t *lookup, const apr_sockaddr_t *address)
+bool zk_host_has_address(const zk_host_t *host, const apr_sockaddr_t *address)
 {
-    apr_sockaddr_t *found = NULL;
+    const apr_sockaddr_t *found = zk_lookup_cache_peek(&host->cache);
 
-    if (zk_lookup_result(lookup, 0, &found) != APR_SUCCESS)
-        return false;
-    while (found != NULL && (found->port != address->port || !apr_sockaddr_equal(found, address)))
+    while (found != NULL && !apr_sockaddr_equal(found, address))
         found = found->next;
-    return found != NULL;
+    return found != NULL && host->port == address->port;
 }
 
-zk_lookup_t *zk_client_lookup_start(zk_client_t *client, const zk_host_t *host)
+void zk_client_lookup_start(zk_client_t *client, zk_host_t *host)
 {
-    const zk_lookup_name_t name = {host->name, host->port};
+    zk_resolver_t *resolver = client->options.blocks_in_lookup ? NULL : client->resolver;
 
-    return client->options.blocks_in_lookup
-               ? zk_lookup_wait(zk_client_ask, &name, 1)
-               : zk_lookup_start(client->resolver, zk_client_ask, &name, 1);
+    zk_lookup_cache_refresh(&host->cache, resolver, zk_client_ask, host->name);
+}
+
+void zk_client_lookup_others(zk_client_t *client)
+{
+    for (int i = 0; i < client->hosts->count; i++) {
+        zk_host_t *host = &client->hosts->items[i];
+        bool is_first = host->cache.known == NULL && host->cache.status == APR_SUCCESS;
+
+        if (host != client->host && !zk_host_is_numeric(host->name) && (is_first || !client->options.blocks_in_lookup))
+            zk_client_lookup_start(client, host);
+    }
 }

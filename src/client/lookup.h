@@ -10,11 +10,15 @@ typedef zk_lookup_ask_fn_t zk_client_ask_fn_t;
 /* The function that resolves names; tests set a slow one. */
 extern zk_client_ask_fn_t *zk_client_ask;
 
-/* Begin to look up HOST.  When it is done, a waiting step of CLIENT returns.  A client with
+/* Begin to refresh the cache of HOST.  When the lookup is done, a waiting step of CLIENT returns.  A client with
  * blocks_in_lookup waits here. */
-zk_lookup_t *zk_client_lookup_start(zk_client_t *client, const zk_host_t *host);
+void zk_client_lookup_start(zk_client_t *client, zk_host_t *host);
 
-/* Has LOOKUP, which is done, found ADDRESS with its port? */
-bool zk_client_lookup_has(const zk_lookup_t *lookup, const apr_sockaddr_t *address);
+/* The same for all servers except the one in use, so that their addresses are known if DNS fails later.  A client
+ * with blocks_in_lookup does this only once for each server. */
+void zk_client_lookup_others(zk_client_t *client);
+
+/* Is ADDRESS, with its port, among the last known addresses of HOST? */
+bool zk_host_has_address(const zk_host_t *host, const apr_sockaddr_t *address);
 
 #endif

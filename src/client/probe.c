@@ -19,13 +19,16 @@ static bool is_wanted(const zk_client_t *client)
            client->hosts->count > 1 && !client->is_closing;
 }
 
+static zk_host_t *probed_host(const zk_client_t *client)
+{
+    return &client->hosts->items[client->probe.turn];
+}
+
 static void end_question(zk_client_t *client)
 {
     zk_probe_t *probe = &client->probe;
 
     zk_connection_close(client, &probe->connection);
-    zk_lookup_drop(probe->lookup);
-    probe->lookup = NULL;
     if (probe->pool != NULL)
         apr_pool_destroy(probe->pool);
     probe->pool = NULL;
@@ -58,18 +61,18 @@ static void begin_question(zk_client_t *client)
     apr_pool_create(&probe->pool, client->pool);
     probe->due_ms = plat_monotonic_ms() + QUESTION_MS;
     probe->is_asked = false;
-    probe->lookup = zk_client_lookup_start(client, &client->hosts->items[probe->turn]);
+    zk_client_lookup_start(client, probed_host(client));
 }
 
 static apr_status_t connect_probe(zk_client_t *client)
 {
     zk_probe_t *probe = &client->probe;
     apr_sockaddr_t *address;
-    apr_status_t rv = zk_lookup_result(probe->lookup, 0, &address);
+    const zk_host_t *host = probed_host(client);
+    apr_status_t rv = zk_lookup_cache_copy(&host->cache, host->port, &address, probe->pool);
 
     if (rv == APR_SUCCESS)
-        rv = zk_stream_connect(&probe->connection.stream, address, client->options.layer,
-                               client->hosts->items[probe->turn].name, probe->pool);
+        rv = zk_stream_connect(&probe->connection.stream, address, client->options.layer, host->name, probe->pool);
     return rv == APR_SUCCESS ? zk_connection_watch(client, &probe->connection, APR_POLLOUT) : rv;
 }
 
@@ -116,12 +119,12 @@ void zk_probe_step(zk_client_t *client, bool ready)
         end_question(client);
         return;
     }
-    if (probe->lookup == NULL) {
+    if (probe->pool == NULL) {
         if (plat_monotonic_ms() < probe->due_ms)
             return;
         begin_question(client);
     }
-    if (!probe->connection.stream.is_open && zk_lookup_is_done(probe->lookup))
+    if (!probe->connection.stream.is_open && zk_lookup_cache_is_ready(&probed_host(client)->cache, plat_monotonic_ms()))
         goes_on = connect_probe(client) == APR_SUCCESS;
     else if (probe->connection.stream.is_open && ready)
         goes_on = go_on(client, &writes);
@@ -138,5 +141,12 @@ void zk_probe_step(zk_client_t *client, bool ready)
 
 int64_t zk_probe_due_ms(const zk_client_t *client)
 {
-    return is_wanted(client) ? client->probe.due_ms : INT64_MAX;
+    const zk_probe_t *probe = &client->probe;
+    int64_t fallback_ms = INT64_MAX;
+
+    if (!is_wanted(client))
+        return INT64_MAX;
+    if (probe->pool != NULL && !probe->connection.stream.is_open)
+        fallback_ms = zk_lookup_cache_fallback_ms(&probed_host(client)->cache);
+    return fallback_ms < probe->due_ms ? fallback_ms : probe->due_ms;
 }

@@ -79,11 +79,16 @@ static bool has_pending(const zk_client_t *client)
 
 /* ---- timers ---- */
 
-/* When the link is closed if no frame comes. */
+/* When to stop waiting for a lookup, a connection or a frame. */
 static int64_t silent_at_ms(const zk_client_t *client)
 {
-    if (client->phase != LINK_UP)
-        return client->heard_at_ms + zk_link_connect_timeout_ms(client);
+    if (client->phase != LINK_UP) {
+        int64_t limit_ms = client->heard_at_ms + zk_link_connect_timeout_ms(client);
+        int64_t fallback_ms =
+            client->phase == LINK_RESOLVING ? zk_lookup_cache_fallback_ms(&client->host->cache) : INT64_MAX;
+
+        return fallback_ms < limit_ms ? fallback_ms : limit_ms;
+    }
     return client->heard_at_ms + client->timeout_ms * (int64_t)2 / 3;
 }
 
@@ -109,7 +114,9 @@ static void check_timers(zk_client_t *client)
         return;
     if (client->is_paused && client->phase == LINK_UP)
         client->heard_at_ms = now;
-    if (now >= silent_at_ms(client) && client->phase == LINK_RESOLVING)
+    if (now >= silent_at_ms(client) && client->phase == LINK_RESOLVING && client->host->cache.known != NULL)
+        zk_link_connect_first(client);
+    else if (now >= silent_at_ms(client) && client->phase == LINK_RESOLVING)
         zk_link_lose(client, "its name has not been resolved in time");
     else if (now >= silent_at_ms(client) && client->phase == LINK_CONNECTING)
         zk_link_connect_next(client, APR_TIMEUP);
@@ -206,7 +213,7 @@ bool zk_client_interest(zk_client_t *client, apr_os_sock_t *os_socket, bool *rea
     *wait_ms = time_to_wait_ms(client, client->timeout_ms);
     if (client->phase == LINK_RESOLVING && *wait_ms > LOOKUP_POLL_MS)
         *wait_ms = LOOKUP_POLL_MS; /* the lookup wakes our pollset, not the caller's */
-    if (client->probe.lookup != NULL && *wait_ms > LOOKUP_POLL_MS)
+    if (client->probe.pool != NULL && *wait_ms > LOOKUP_POLL_MS)
         *wait_ms = LOOKUP_POLL_MS; /* nor can the caller wait for the socket of a probe */
     events = wanted(client);
     if (client->phase == LINK_UP)

@@ -29,6 +29,7 @@ function(zk_shared_client name)
     SOVERSION ${PADDOCK_SOVERSION} C_VISIBILITY_PRESET hidden)
   if(NOT WIN32 AND NOT APPLE)
     target_link_options(${name} PRIVATE -Wl,--exclude-libs,ALL -Wl,--as-needed) # only what a client calls
+    target_link_options(${name} PRIVATE -Wl,-z,nodelete) # a DNS lookup thread may outlive dlclose
   endif()
 endfunction()
 
