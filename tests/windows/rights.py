@@ -35,7 +35,7 @@ def service_sid(name):
 
 def documented():
     """The table of rights: for the first word of each row, the words of its last four columns."""
-    section = Path(options.ROOT, 'docs/windows.md').read_text().split('\n## Rights\n')[1]
+    section = Path(options.ROOT, 'docs/windows.md').read_text().split('\n## Permissions\n')[1]
     rows = re.search(r'(^\|.*\n)+', section, re.M).group().splitlines()[2:]
     cells = [[cell.strip() for cell in row.strip('|').split('|')] for row in rows]
     return {row[0].split()[0].strip(','): tuple(row[-4:]) for row in cells}
