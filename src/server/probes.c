@@ -6,6 +6,8 @@
 
 #include "admin/http_inquiry.h"
 #include "base/plat.h"
+#include "server/backup.h"
+#include "server/restore.h"
 #include "server/server_internal.h"
 #include "zab/disk_watch.h"
 
@@ -13,6 +15,16 @@ enum {
     /* The main loop sleeps for a second at most, and answers large requests within another. */
     ALIVE_MS = 10 * 1000
 };
+
+void zk_probes_pass(zk_probes_t *probes, int64_t mono_ms)
+{
+    atomic_store(&probes->passed_ms, mono_ms > 0 ? mono_ms : 1);
+    /* A restore also waits for a snapshot in progress, which can take minutes on a healthy server. */
+    if (!zk_restore_is_draining(probes->server) || zk_backup_is_busy(probes->server->backup))
+        atomic_store_explicit(&probes->drain_began_ms, 0, memory_order_relaxed);
+    else if (atomic_load(&probes->drain_began_ms) == 0)
+        atomic_store(&probes->drain_began_ms, mono_ms);
+}
 
 static void answer_health(zk_http_exchange_t *exchange, int status, const char *text)
 {
@@ -39,14 +51,17 @@ static bool refuse_if_stuck(const zk_probes_t *probes, zk_http_exchange_t *excha
 static void answer_livez(void *baton, zk_http_exchange_t *exchange)
 {
     const zk_probes_t *probes = baton;
+    int64_t drain_began_ms = atomic_load(&probes->drain_began_ms);
 
-    if (!refuse_if_stuck(probes, exchange))
+    if (drain_began_ms != 0 && plat_monotonic_ms() - drain_began_ms >= ALIVE_MS)
+        answer_health(exchange, 503, "a restore is waiting for writes that do not complete");
+    else if (!refuse_if_stuck(probes, exchange))
         answer_health(exchange, 200, atomic_load(&probes->passed_ms) != 0 ? "ok" : "loading data");
 }
 
 typedef struct ready_inquiry {
     zk_http_inquiry_t http;
-    const zk_source_t *source;
+    const zk_server_t *server;
 } ready_inquiry_t;
 
 static bool describe_readiness(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts,
@@ -60,7 +75,11 @@ static bool describe_readiness(zk_inquiry_t *inquiry, const zk_admin_facts_t *fa
         is_ready = false;
     if (zk_disk_watch_health(zk_replica_zab(facts->replica)) == ZK_DISK_HEALTH_HUNG)
         is_ready = false;
-    zk_source_describe(ready->source, text, sizeof(text));
+    zk_source_describe(ready->server->source, text, sizeof(text));
+    if (zk_restore_is_freezing(ready->server)) {
+        is_ready = false;
+        snprintf(text, sizeof(text), "restoring a snapshot");
+    }
     ready->http.type = "text/plain; charset=utf-8";
     ready->http.status = is_ready ? 200 : 503;
     zk_buffer_printf(out, "%s%s\n", is_ready ? "ok: " : "not ready: ", text);
@@ -84,7 +103,7 @@ static void answer_readyz(void *baton, zk_http_exchange_t *exchange)
     if (refuse_if_stuck(probes, exchange))
         return;
     ready = zk_calloc(1, sizeof(*ready));
-    ready->source = probes->server->source;
+    ready->server = probes->server;
     ready->http.inquiry.step = describe_readiness;
     ready->http.inquiry.destroy = free_inquiry;
     zk_http_inquire(&ready->http, probes->server->inquiries, exchange);

@@ -84,6 +84,11 @@ bool zk_restore_is_freezing(const zk_server_t *server)
     return server->is_frozen;
 }
 
+bool zk_restore_is_draining(const zk_server_t *server)
+{
+    return server->restore != NULL && server->restore->phase == PHASE_FREEZE;
+}
+
 bool zk_restore_freeze(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer_t *out)
 {
     zk_restore_t *restore = ((restore_message_t *)inquiry)->restore;
@@ -112,6 +117,8 @@ void zk_restore_pass(zk_server_t *server)
         return;
     last = zk_zab_last_logged(zab);
     if (restore->phase == PHASE_FREEZE) {
+        if (zk_replica_has_more(server->replica))
+            return;
         restore->phase = PHASE_ARCHIVE;
         restore->archive_until_ms = server->mono_ms + ARCHIVE_MS_MAX;
         restore->keeps_files = server->archive != NULL;

@@ -15,8 +15,10 @@ void zk_restore_add_routes(zk_server_t *server, zk_http_t *http, const char *url
 
 /* ---- the main thread ---- */
 
-/* Are clients refused at present, because the tree is about to be replaced?  Then nothing may change it. */
+/* Are clients refused at present, because the tree is about to be replaced?  Then no timer may change it. */
 bool zk_restore_is_freezing(const zk_server_t *server);
+/* True in the first part of that time, while the replica finishes the work that it has accepted. */
+bool zk_restore_is_draining(const zk_server_t *server);
 /* To be called once a pass. */
 void zk_restore_pass(zk_server_t *server);
 /* If REPORT is about the uploaded snapshot, begin to serve it.  False: it is not. */

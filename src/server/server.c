@@ -52,7 +52,8 @@ static bool feed_snapshot(zk_server_t *server)
 /* Did the last steps leave something that can go on? */
 static bool has_rest(const zk_server_t *server)
 {
-    return zk_replica_has_more(server->replica) && !zk_restore_is_freezing(server);
+    return zk_replica_has_more(server->replica) &&
+           (!zk_restore_is_freezing(server) || zk_restore_is_draining(server));
 }
 
 /* Continue what the last steps could not finish: once between two polls of the sockets, so that clients wait for one

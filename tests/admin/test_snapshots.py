@@ -2,6 +2,7 @@
 
 import gzip
 import os
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -9,8 +10,9 @@ from kazoo.retry import KazooRetry
 
 from harness import kazoo_client, web, wire as w
 from harness.client import Client
+from harness.disk import Disk
 from harness.server import SUPER_AUTH, SUPER_DIGEST, Server
-from harness.waiting import PATIENCE, let_pass, wait_for_value
+from harness.waiting import PATIENCE, let_pass, wait_for, wait_for_value
 from harness.web import with_admin
 
 SUPER = 'digest ' + SUPER_AUTH.decode()
@@ -95,6 +97,25 @@ def test_only_a_whole_snapshot_replaces_the_tree_and_a_restart_keeps_it(ours):
     wait_for_value(lambda: restores_in_the_audit_log(server), [
         'user=super\tip=127.0.0.1\toperation=restore\tresult=' + result for result in ['failure'] * 5 + ['success']],
         'the audit log')
+
+
+def test_a_restore_waits_for_writes_in_flight_and_the_probes_report_a_long_wait(ours):
+    server = with_admin(Server(ours, RESTORES))
+    disk = Disk(server)
+    writers = [Client(server.start())] + [Client(server) for _ in range(39)]
+    saved = snapshot(server).body
+    with ThreadPoolExecutor() as pool:
+        with disk.hangs():  # more writes are then committed at once than one step applies
+            for writer in writers:
+                writer.send(w.request(1, w.SET_DATA, w.set_data('/', bytes(100000))))
+            wait_for(lambda: 'Outstanding: 40\n' in server.word('srvr'), 'the writes to be in flight')
+            restored = pool.submit(restore, server, saved)
+            server.wait_for_log('Before restore')
+            assert web.ask(server, '/readyz').status == 503
+            wait_for(lambda: web.ask(server, '/livez').status == 503, '/livez to fail')
+        assert restored.result().status == 200
+    assert not Client(server).get('/')
+    assert [web.ask(server, probe).status for probe in ('/livez', '/readyz')] == [200, 200]
 
 
 def test_packed_snapshots_are_restored(ours, server):
