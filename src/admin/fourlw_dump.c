@@ -106,7 +106,7 @@ static void put_figures(zk_fourlw_t *fourlw, zk_buffer_t *out)
         zk_buffer_printf(out, "Drained: true\n");
     if (zk_zab_is_in_doubt(zk_replica_zab(source->replica), source->mono_ms))
         zk_buffer_printf(out, "Lease: none\n");
-    if (zk_disk_watch_health(zk_replica_zab(source->replica)) == ZK_DISK_HEALTH_HUNG)
+    if (source->is_log_stalled || zk_disk_watch_health(zk_replica_zab(source->replica)) == ZK_DISK_HEALTH_HUNG)
         zk_buffer_printf(out, "Disk: hangs\n");
     if (strcmp(source->server_state, "leader") != 0)
         return;

@@ -32,7 +32,11 @@ struct zk_source {
     int64_t next_turn_ms; /* of the metrics' quantiles */
     zk_peers_t *peers; /* NULL: none */
     int64_t trace_mask;
+    int64_t durable_zxid, log_moved_ms; /* standalone: when the log was last idle or made progress */
 };
+
+/* A standalone server has no syncLimit; this is its usual value. */
+enum { LOG_STALL_MS = 10000 };
 
 /* Upstream's default: client requests, sessions and warnings. */
 enum { TRACE_MASK_DEFAULT = 306 };
@@ -303,11 +307,22 @@ static void describe_role(const zk_source_t *source, char *text, size_t size)
         snprintf(text, size, "leading, waiting for followers");
 }
 
+void zk_source_watch_log(zk_source_t *source)
+{
+    const zk_zab_t *zab = zk_replica_zab(source->admin.replica);
+    int64_t durable = zk_zab_last_durable(zab);
+
+    if (source->log_moved_ms == 0 || durable != source->durable_zxid || durable == zk_zab_last_logged(zab))
+        source->log_moved_ms = source->admin.mono_ms;
+    source->durable_zxid = durable;
+    source->admin.is_log_stalled = source->admin.mono_ms - source->log_moved_ms >= LOG_STALL_MS;
+}
+
 void zk_source_describe(const zk_source_t *source, char *text, size_t size)
 {
     const zk_admin_facts_t *admin = &source->admin;
     const zk_zab_t *zab = zk_replica_zab(admin->replica);
-    zk_disk_health_t health = zk_disk_watch_health(zab);
+    zk_disk_health_t health = admin->is_log_stalled ? ZK_DISK_HEALTH_HUNG : zk_disk_watch_health(zab);
 
     if (admin->is_serving && admin->is_read_only)
         snprintf(text, size, "read-only: %d of %d servers", zk_zab_heard(zab), admin->quorum_size);

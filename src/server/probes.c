@@ -73,7 +73,7 @@ static bool describe_readiness(zk_inquiry_t *inquiry, const zk_admin_facts_t *fa
 
     if (zk_zab_is_in_doubt(zk_replica_zab(facts->replica), facts->mono_ms))
         is_ready = false;
-    if (zk_disk_watch_health(zk_replica_zab(facts->replica)) == ZK_DISK_HEALTH_HUNG)
+    if (facts->is_log_stalled || zk_disk_watch_health(zk_replica_zab(facts->replica)) == ZK_DISK_HEALTH_HUNG)
         is_ready = false;
     zk_source_describe(ready->server->source, text, sizeof(text));
     if (zk_restore_is_freezing(ready->server)) {

@@ -29,7 +29,7 @@ enum {
     RESTORE_PASS_MS = 10,
     /* After a stop: how long connections may take to receive their last bytes. */
     DRAIN_MS_MAX = 5000,
-    /* After a stop: how long a member of an ensemble may take to leave its role. */
+    /* After a stop: how long the server may take to finish its requests and leave its role. */
     LEAVE_MS_MAX = 20000,
     /* Between two checks of the free space on the disk. */
     LOOK_MS = 1000
@@ -165,10 +165,10 @@ static void begin_stop(zk_server_t *server)
     zk_server_step(server, &event);
 }
 
-/* Has a stopping member waited longer than LEAVE_MS_MAX for the others? */
+/* Has a stopping server waited longer than LEAVE_MS_MAX? */
 static bool is_leaving_too_long(const zk_server_t *server)
 {
-    return server->stopping && server->peers != NULL && server->mono_ms >= server->leave_by_ms;
+    return server->stopping && server->mono_ms >= server->leave_by_ms;
 }
 
 /* Send the last answers, for a limited time. */
@@ -222,6 +222,8 @@ static void one_pass(zk_server_t *server)
     if (server->peers != NULL) {
         zk_source_update(server->source);
         tell_quorum(server);
+    } else {
+        zk_source_watch_log(server->source);
     }
     tell_manager(server);
     if (!server->stopping && atomic_load(&server->stop_reason) != NULL)
@@ -241,8 +243,8 @@ int zk_server_run(zk_server_t *server)
     while (!server->drained && !server->failed && !is_leaving_too_long(server))
         one_pass(server);
     if (is_leaving_too_long(server) && !server->drained)
-        zk_warn("The role in the ensemble did not end within %d s: stopping without it",
-                LEAVE_MS_MAX / 1000);
+        zk_warn("%s did not end within %d s: stopping without it",
+                server->peers != NULL ? "The role in the ensemble" : "The work in progress", LEAVE_MS_MAX / 1000);
     if (!server->failed)
         flush_connections(server);
     zk_file_set_stopping(true); /* also after a failure: threads are joined */

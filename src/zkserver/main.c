@@ -217,6 +217,8 @@ static int run_server(int argc, const char *const *argv)
         zk_log_output_start();
     reloading.output = plat_output_path(pool);
     zk_log_name_thread("main");
+    if (zk_as_service_log() == NULL) /* a Windows service has its own watchdog */
+        zk_stop_signal_enable_timeout();
     zk_stop_signal_listen();
     zk_file_set_patience(ZK_PATIENCE_LOADING);
     config = zk_config_create(pool);

@@ -7,6 +7,9 @@
 /* From now on a signal to stop does not end the process.  May be called again. */
 void zk_stop_signal_listen(void);
 
+/* From now on, terminate the process if it is still running 40 seconds after a stop request. */
+void zk_stop_signal_enable_timeout(void);
+
 /* What passes the request on to a server. */
 zk_stopper_t *zk_stop_signal_stopper(void);
 

@@ -8,7 +8,7 @@ import contextlib
 
 import pytest
 
-from harness import wire as w
+from harness import web, wire as w
 from harness.client import Client
 from harness.disk import Disk
 from harness.server import Server
@@ -92,3 +92,24 @@ def test_a_server_goes_on_without_a_snapshot_that_does_not_fit(writes):
     assert writes.acknowledged == writes.sent
     assert 'snapshot.' in writes.server.log()[-3000:]
     writes.assert_kept()
+
+
+def test_a_standalone_server_is_not_ready_while_its_disk_hangs(ours):
+    server = web.with_admin(Server(ours))
+    disk = Disk(server)
+    client = Client(server.start())
+    with disk.hangs():
+        client.send(w.request(1, w.CREATE, w.create('/a', b'')))
+        wait_for(lambda: 'Disk: hangs' in server.word('srvr'), 'srvr to report the disk')
+        assert web.ask(server, '/readyz').text == 'not ready: standalone; its disk hangs\n'
+        assert web.ask(server, '/livez').status == 200
+    wait_for(lambda: web.ask(server, '/readyz').status == 200, 'the server to be ready')
+
+
+@pytest.mark.long
+def test_sigterm_terminates_a_server_whose_disk_hangs(writes):
+    with writes.disk.hangs():
+        writes.client.send(w.request(1, w.CREATE, w.create('/a', b'')))
+        wait_for(lambda: 'Outstanding: 1\n' in writes.server.word('srvr'), 'the write to be in flight')
+        assert writes.server.stop() == 1
+    assert 'The shutdown did not finish' in writes.server.log()
