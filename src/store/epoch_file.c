@@ -7,6 +7,9 @@
  * Where another program prevents the rename and allows writing, a number of the same length is written over the old
  * one, so that an election need not wait.  That changes one sector and no size, so it is as atomic as the rename.
  *
+ * A full disk has no space for <name>.tmp, so the number is written in place there too.  If it needs another digit, the
+ * file is first extended with newlines inside the block that it already has.  Readers use only the first line.
+ *
  * Facts: QuorumPeer.java (readLongFromFile, writeLongToFile), AtomicFileWritingIdiom.java. */
 #include "store/datadir.h"
 
@@ -20,6 +23,8 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
+
+enum { FILE_BYTES_MAX = 64 };
 
 /* Long.parseLong(text): an optional sign and digits, nothing else. */
 static bool parse_long(const char *text, size_t length, int64_t *value)
@@ -50,7 +55,7 @@ apr_status_t zk_epoch_read(int64_t *epoch, const zk_store_t *store, const char *
 {
     const char *path = apr_pstrcat(scratch, store->snapshot_dir, "/", name, NULL);
     apr_file_t *file;
-    char text[64];
+    char text[FILE_BYTES_MAX];
     apr_size_t length = sizeof(text);
     apr_size_t line;
     apr_status_t rv;
@@ -85,6 +90,31 @@ static bool overwrite(const zk_store_t *store, const char *path, const char *tex
               zk_disk_write(file, text, strlen(text), store->faults) == APR_SUCCESS &&
               zk_disk_sync(file, store->faults) == APR_SUCCESS;
     return apr_file_close(file) == APR_SUCCESS && is_done;
+}
+
+/* Like overwrite, for any length: pads the file or TEXT with newlines, whichever is shorter. */
+static bool overwrite_padded(const zk_store_t *store, const char *path, const char *text, apr_pool_t *scratch)
+{
+    char padded[FILE_BYTES_MAX];
+    size_t length = strlen(text), size;
+    apr_finfo_t info;
+    apr_file_t *file;
+    bool is_extended;
+
+    if (apr_stat(&info, path, APR_FINFO_SIZE, scratch) != APR_SUCCESS || info.size >= FILE_BYTES_MAX)
+        return false;
+    size = (size_t)info.size;
+    memset(padded, '\n', sizeof(padded));
+    if (size < length) {
+        if (zk_disk_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_APPEND, store->faults, scratch) != APR_SUCCESS)
+            return false;
+        is_extended = zk_disk_write(file, padded, length - size, store->faults) == APR_SUCCESS &&
+                      zk_disk_sync(file, store->faults) == APR_SUCCESS;
+        return apr_file_close(file) == APR_SUCCESS && is_extended && overwrite(store, path, text, scratch);
+    }
+    memcpy(padded, text, length);
+    padded[size] = '\0';
+    return overwrite(store, path, padded, scratch);
 }
 
 /* Give PATH the TEXT that the file TEMP has. */
@@ -124,6 +154,10 @@ apr_status_t zk_epoch_save(const zk_store_t *store, const char *name, int64_t ep
     }
     if (rv == APR_SUCCESS)
         rv = put_in_place(store, temp, path, text, scratch);
+    if (APR_STATUS_IS_ENOSPC(rv) && overwrite_padded(store, path, text, scratch)) {
+        (void)apr_file_remove(temp, scratch);
+        rv = APR_SUCCESS;
+    }
     if (rv == APR_SUCCESS)
         rv = zk_disk_sync_dir(store->snapshot_dir,
                               store->faults); /* the new name is durable only after this */

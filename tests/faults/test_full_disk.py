@@ -1,0 +1,38 @@
+"""Tests servers on small file systems that are full or nearly full."""
+
+from pathlib import Path
+
+import pytest
+
+from archive import mounts
+from harness.client import Client
+from harness.ensemble import Ensemble
+
+pytestmark = pytest.mark.root
+
+
+def fill(disk):
+    with pytest.raises(OSError, match='No space left'), open(disk / 'filler', 'ab', buffering=0) as filler:
+        for _ in range(1000):
+            filler.write(bytes(1 << 20))
+
+
+@pytest.mark.parametrize('epoch', ['9', '9\n'], ids=['another-digit', 'crash-after-padding'])
+def test_members_with_full_data_disks_start_and_elect_a_leader(ours, epoch):
+    disk = mounts.tmpfs('1m')
+    ensemble = Ensemble([ours] * 3)
+    for member in ensemble:
+        member.cfg['dataLogDir'] = member.home + '/datalog'
+        (disk / str(member.sid)).mkdir()
+        Path(member.data_dir, 'version-2').symlink_to(disk / str(member.sid))
+    Client(ensemble.start().leader()).create('/before')
+    ensemble.wait_for_same_zxid()
+    for member in ensemble:
+        member.stop()
+    for file in disk.glob('*/*Epoch'):
+        file.write_text(epoch)
+    fill(disk)
+    leader = ensemble.start().leader()
+    Client(leader).create('/before/after')
+    assert len(ensemble.up()) == 3
+    assert [int(file.read_text()) >= 10 for file in disk.glob('*/*Epoch*')] == [True] * 6
