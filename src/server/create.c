@@ -295,6 +295,8 @@ static apr_status_t put_together(zk_server_t *server, int *exit_code, zk_note_t 
         rv = zk_server_start_archive(server, note);
     if (rv != APR_SUCCESS)
         return rv;
+    if (server->purge_interval_ms > 0)
+        zk_snapshot_thread_make_space(server->snapshots);
     server->metrics_ports = zk_metrics_ports_start(server->config, server->inquiries, &server->probes, server->pool);
     *exit_code = ZK_EXIT_OK;
     return rv;

@@ -65,10 +65,9 @@ static void tell(zk_restore_t *restore,
 static apr_status_t check_room(zk_restore_t *restore, int64_t size)
 {
     const char *dir = zk_store_snapshot_dir(restore->server->store);
-    int64_t free_bytes, total_bytes;
+    int64_t free_bytes;
 
-    if (plat_disk_space(dir, &free_bytes, &total_bytes) != APR_SUCCESS || total_bytes <= 0 ||
-        free_bytes >= size + ZK_SPACE_LOG_BYTES)
+    if (zk_space_fits_snapshot(restore->server->store, size, &free_bytes))
         return APR_SUCCESS;
     return zk_note(&restore->note, APR_ENOSPC,
                    "the disk of '%s' has too little room for the snapshot and the log", dir);

@@ -22,7 +22,9 @@ enum {
     /* Between two updates of the marker in the data directory that shows that this server runs. */
     TOUCH_MS = 600000,
     /* Between two purges while another program has a file open that is to be removed. */
-    PURGE_RETRY_MS = 10000
+    PURGE_RETRY_MS = 10000,
+    /* How long a start on a full disk waits for its purge. */
+    START_PURGE_MS_MAX = 20000
 };
 
 typedef enum snapshot_job_kind { JOB_BEGIN, JOB_CHUNK, JOB_END, JOB_ABORT, JOB_PURGE, JOB_LOOK } snapshot_job_kind_t;
@@ -90,11 +92,10 @@ static void drop_file(zk_snapshot_thread_t *thread)
 static apr_status_t check_room(zk_snapshot_thread_t *thread, int64_t size)
 {
     const char *dir = zk_store_snapshot_dir(thread->store);
-    int64_t free_bytes, total_bytes;
+    int64_t free_bytes;
     char wanted[24], left[24];
 
-    if (plat_disk_space(dir, &free_bytes, &total_bytes) != APR_SUCCESS || total_bytes <= 0 ||
-        free_bytes >= size + ZK_SPACE_LOG_BYTES)
+    if (zk_space_fits_snapshot(thread->store, size, &free_bytes))
         return APR_SUCCESS;
     zk_space_print_bytes(size, wanted, sizeof(wanted));
     zk_space_print_bytes(free_bytes, left, sizeof(left));
@@ -263,6 +264,19 @@ static void look_and_warn(zk_snapshot_thread_t *thread, zk_space_t *space, const
     warn_of_space(thread, space, dir);
 }
 
+/* Give up the files that are kept for a day (store/keep.c) if the server has no space without that. */
+static void purge_kept_files(zk_snapshot_thread_t *thread, int64_t snapshot_bytes)
+{
+    if (!zk_store_is_keeping(thread->store) || !zk_space_is_exhausted(thread->store, snapshot_bytes))
+        return;
+    do_purge(thread, ZK_PURGE_THOROUGH);
+    if (!zk_space_is_exhausted(thread->store, snapshot_bytes))
+        return;
+    zk_warn("Disk space is low: snapshots and logs from before purging was enabled are no longer kept for 24 hours");
+    zk_store_stop_keeping(thread->store);
+    do_purge(thread, ZK_PURGE_THOROUGH);
+}
+
 static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
 {
     const char *snapshot_dir = zk_store_snapshot_dir(thread->store);
@@ -272,6 +286,8 @@ static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
 
     if (thread->purge_retry_ms != 0 && plat_monotonic_ms() >= thread->purge_retry_ms)
         repeat_purge(thread, job->size);
+    if (job->may_purge)
+        purge_kept_files(thread, job->size);
     look_and_warn(thread, &thread->spaces[0], snapshot_dir, job);
     if (strcmp(snapshot_dir, log_dir) != 0) {
         look(&thread->spaces[1], log_dir);
@@ -424,6 +440,17 @@ void zk_snapshot_thread_look(zk_snapshot_thread_t *thread, int64_t size, bool ma
         return;
     atomic_fetch_add(&thread->looks, 1);
     put_job(thread, (snapshot_job_t){.kind = JOB_LOOK, .size = size, .may_purge = may_purge});
+}
+
+void zk_snapshot_thread_make_space(zk_snapshot_thread_t *thread)
+{
+    int64_t until_ms = plat_monotonic_ms() + START_PURGE_MS_MAX;
+
+    if (!zk_space_is_exhausted(thread->store, 0))
+        return;
+    zk_snapshot_thread_look(thread, 0, true);
+    while (atomic_load(&thread->looks) > 0 && plat_monotonic_ms() < until_ms)
+        apr_sleep(1000);
 }
 
 void zk_snapshot_thread_space(zk_snapshot_thread_t *thread, int64_t *free_bytes,

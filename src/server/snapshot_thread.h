@@ -55,6 +55,10 @@ void zk_snapshot_thread_purge(zk_snapshot_thread_t *thread, bool is_thorough);
  * snapshot; MAY_PURGE: purge first.  To be called every second. */
 void zk_snapshot_thread_look(zk_snapshot_thread_t *thread, int64_t size, bool may_purge);
 
+/* At a start with purging enabled: if the log has no space, purge and wait for that for a limited time.  Otherwise the
+ * first write could fail before the purge has run. */
+void zk_snapshot_thread_make_space(zk_snapshot_thread_t *thread);
+
 /* The result of the last check for the fuller disk; both are -1 before the first, and *FULL_IN_MS
  * is -1 if that disk does not fill up. */
 void zk_snapshot_thread_space(zk_snapshot_thread_t *thread, int64_t *free_bytes,

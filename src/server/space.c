@@ -17,6 +17,8 @@
 #include <apr_strings.h>
 #include <apr_time.h>
 
+#include "base/plat.h"
+
 enum {
     SAMPLE_MS = 10000,
     RATE_MS_MIN = 60000,
@@ -89,6 +91,36 @@ bool zk_space_is_news(zk_space_t *space, int64_t mono_ms, int64_t need_bytes)
     space->told_ms = mono_ms;
     space->told_free_bytes = space->free_bytes;
     return true;
+}
+
+/* ---- what fits now ---- */
+
+static bool read_free_bytes(const char *dir, int64_t *free_bytes)
+{
+    int64_t total_bytes;
+
+    return plat_disk_space(dir, free_bytes, &total_bytes) == APR_SUCCESS && total_bytes > 0;
+}
+
+bool zk_space_fits_snapshot(const zk_store_t *store, int64_t size, int64_t *free_bytes)
+{
+    int64_t log_free_bytes;
+    bool is_separate;
+
+    if (!read_free_bytes(zk_store_snapshot_dir(store), free_bytes))
+        return true;
+    /* Device numbers cannot tell: ZFS datasets and Btrfs subvolumes have their own, but share the free space. */
+    is_separate = read_free_bytes(zk_store_log_dir(store), &log_free_bytes) &&
+                  imaxabs(log_free_bytes - *free_bytes) > ZK_SPACE_LOG_BYTES;
+    return *free_bytes >= size + (is_separate ? 0 : ZK_SPACE_LOG_BYTES);
+}
+
+bool zk_space_is_exhausted(const zk_store_t *store, int64_t size)
+{
+    int64_t free_bytes;
+
+    return !zk_space_fits_snapshot(store, size, &free_bytes) ||
+           (read_free_bytes(zk_store_log_dir(store), &free_bytes) && free_bytes < ZK_SPACE_LOG_BYTES);
 }
 
 /* ---- messages ---- */

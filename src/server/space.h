@@ -40,6 +40,13 @@ bool zk_space_is_short(const zk_space_t *space, int64_t need_bytes);
  * once an hour. */
 bool zk_space_is_news(zk_space_t *space, int64_t mono_ms, int64_t need_bytes);
 
+/* Whether a snapshot of SIZE bytes fits in STORE, and leaves space for the log if that shares the disk.  True if
+ * the free space is unknown; otherwise *FREE_BYTES receives it. */
+bool zk_space_fits_snapshot(const zk_store_t *store, int64_t size, int64_t *free_bytes);
+
+/* Whether STORE lacks the space for a snapshot of SIZE bytes or for the log now, regardless of any forecast. */
+bool zk_space_is_exhausted(const zk_store_t *store, int64_t size);
+
 /* "1.4 GB" */
 void zk_space_print_bytes(int64_t bytes, char *text, size_t size);
 

@@ -170,3 +170,13 @@ int64_t zk_store_kept_zxid(const zk_store_t *store, int64_t now_ms)
 {
     return now_ms < store->kept_until_ms ? store->kept_zxid : -1;
 }
+
+bool zk_store_is_keeping(const zk_store_t *store)
+{
+    return zk_store_kept_zxid(store, plat_wall_ms()) >= 0;
+}
+
+void zk_store_stop_keeping(zk_store_t *store)
+{
+    store->kept_until_ms = 0;
+}

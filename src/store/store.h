@@ -332,6 +332,11 @@ typedef struct zk_store_kept {
 apr_status_t zk_store_keep(zk_store_t *store, bool purges, int64_t now_ms, zk_store_kept_t *kept,
                            apr_pool_t *scratch, zk_note_t *note);
 
+/* Whether zk_store_keep protects files at present; and end that protection until the next start.  Both are for the
+ * thread that purges. */
+bool zk_store_is_keeping(const zk_store_t *store);
+void zk_store_stop_keeping(zk_store_t *store);
+
 /* Record that all files written up to now are ours.  To be called at least every ten minutes, and
  * at the end. */
 void zk_store_keep_touch(const zk_store_t *store, apr_pool_t *scratch);

@@ -6,7 +6,9 @@ import pytest
 
 from archive import mounts
 from harness.client import Client
+from harness.data_files import snapshots, write_until
 from harness.ensemble import Ensemble
+from harness.server import Server
 
 pytestmark = pytest.mark.root
 
@@ -36,3 +38,20 @@ def test_members_with_full_data_disks_start_and_elect_a_leader(ours, epoch):
     Client(leader).create('/before/after')
     assert len(ensemble.up()) == 3
     assert [int(file.read_text()) >= 10 for file in disk.glob('*/*Epoch*')] == [True] * 6
+
+
+def test_enabling_purging_recovers_from_a_full_disk(ours):
+    disk = mounts.tmpfs('80m')
+    server = Server(ours, {'dataDir': str(disk), 'autopurge.purgeInterval': 0, 'snapCount': 4}).start()
+    write_until(Client(server), lambda: len(snapshots(server)) > 10, 'eleven snapshots')
+    server.stop()
+    fill(disk)
+    server.cfg['autopurge.purgeInterval'] = 1
+    Client(server.start()).create('/after')
+    assert len(snapshots(server)) < 10 and 'no longer kept for 24 hours' in server.log()
+
+
+def test_a_snapshot_leaves_no_space_for_a_log_on_another_disk(ours):
+    server = Server(ours, {'dataDir': str(mounts.tmpfs('8m')), 'snapCount': 4}, split=True).start()
+    write_until(Client(server), lambda: len(snapshots(server)) > 1 or 'too little' in server.log(), 'a snapshot')
+    assert len(snapshots(server)) > 1
