@@ -7,6 +7,8 @@
 
 #define NEWER "/paddock.writers"
 #define OLDER "/paddock.writers.1"
+/* Terminates a partly written line.  The control character makes readers skip it: its identity may be truncated. */
+#define CANCEL_LINE "\x18\n"
 
 enum { PIECE_BYTES = 16384, OVERRUN = 2 /* times the limit: the last append is not split */ };
 
@@ -15,6 +17,17 @@ static int64_t bytes_of(const char *path, apr_pool_t *scratch)
     apr_finfo_t info;
 
     return apr_stat(&info, path, APR_FINFO_SIZE, scratch) == APR_SUCCESS ? info.size : 0;
+}
+
+static apr_status_t cancel_torn_line(apr_file_t *file)
+{
+    apr_off_t offset = -1;
+    char last;
+
+    if (apr_file_seek(file, APR_END, &offset) != APR_SUCCESS || apr_file_getc(&last, file) != APR_SUCCESS ||
+        last == '\n')
+        return APR_SUCCESS;
+    return zk_disk_write(file, CANCEL_LINE, sizeof(CANCEL_LINE) - 1, NULL);
 }
 
 apr_status_t zk_writers_file_append(const char *dir, zk_str_t lines, int64_t bytes_max, apr_pool_t *scratch,
@@ -28,9 +41,12 @@ apr_status_t zk_writers_file_append(const char *dir, zk_str_t lines, int64_t byt
     if (bytes >= bytes_max)
         rv = zk_disk_replace(path, apr_pstrcat(scratch, dir, OLDER, NULL), NULL);
     if (rv == APR_SUCCESS || bytes + lines.length <= OVERRUN * bytes_max) /* a viewer may have it open */
-        rv = zk_disk_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_APPEND, NULL, scratch);
+        rv = zk_disk_open(&file, path, APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_APPEND, NULL,
+                          scratch);
     if (rv == APR_SUCCESS) {
-        rv = zk_disk_write(file, lines.data, zk_str_size(lines), NULL);
+        rv = cancel_torn_line(file);
+        if (rv == APR_SUCCESS)
+            rv = zk_disk_write(file, lines.data, zk_str_size(lines), NULL);
         (void)apr_file_close(file);
     }
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot write '%s'", path);
@@ -49,6 +65,8 @@ static apr_status_t read_one(zk_buffer_t *lines, const char *path, int64_t bytes
         rv = apr_file_read_full(file, piece, sizeof(piece), &size);
         zk_buffer_append(lines, piece, size);
     }
+    if (zk_buffer_size(lines) > 0 && zk_buffer_bytes(lines)[zk_buffer_size(lines) - 1] != '\n')
+        zk_buffer_append(lines, CANCEL_LINE, sizeof(CANCEL_LINE) - 1);
     if (file != NULL)
         (void)apr_file_close(file);
     if (rv == APR_SUCCESS || APR_STATUS_IS_EOF(rv) || APR_STATUS_IS_ENOENT(rv))

@@ -66,6 +66,17 @@ def test_a_full_file_is_followed_by_another(build, native):
     assert writers_file(server).read_bytes().count(b'\n') == 1
 
 
+@pytest.mark.parametrize('name', ['paddock.writers', 'paddock.writers.1'])
+def test_a_torn_line_is_skipped_and_the_next_line_is_read(build, server, client, name):
+    client.authenticate(b'bobby:secret').create('/app', b'torn')
+    server.stop()
+    file = writers_file(server).rename(writers_file(server).with_name(name))
+    file.write_bytes(file.read_bytes()[:-3])
+    Client(server.start()).set('/app', b'next')
+    server.stop()
+    assert by_zktool(build, server) == {'torn': None, 'next': (HERE, None)}
+
+
 def test_text_names_clients_at_a_terminal_and_in_a_pipe_if_asked(build, server, client):
     client.authenticate(b'bo\nb\x1b[2J:secret').create('/app', b'x')
     wait_for(lambda: by_zktool(build, server)['x'], 'the note')
