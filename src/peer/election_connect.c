@@ -88,6 +88,7 @@ void zk_remote_connect(zk_remote_t *remote)
         zk_warn("Invalid server id: %" PRId64, remote->sid);
         return;
     }
+    remote->dialled_ms = peers->now_ms;
     remote->dial =
         zk_dial_start(peers, remote->sid, targets, count, peers->options.tcp_keepalive,
                       peers->now_ms + peers->options.connect_timeout_ms, dial_done, remote);
@@ -96,8 +97,15 @@ void zk_remote_connect(zk_remote_t *remote)
 /* Was REMOTE, with a larger id, just asked to connect to us? */
 static bool will_dial_us(const zk_remote_t *remote)
 {
-    return remote->greeted_ms != 0 &&
-           remote->peers->now_ms - remote->greeted_ms < ZK_PEER_ANSWER_MS;
+    return remote->peers->now_ms < remote->awaited_until_ms;
+}
+
+/* REMOTE's connection to us needs about as long as ours did, and our initial message is still in flight. */
+void zk_remote_await(zk_remote_t *remote)
+{
+    int64_t now_ms = remote->peers->now_ms;
+
+    remote->awaited_until_ms = now_ms + ZK_PEER_ANSWER_MS + 2 * (now_ms - remote->dialled_ms);
 }
 
 void zk_remote_want_link(zk_remote_t *remote)
@@ -122,7 +130,7 @@ void zk_election_link_reconnect(zk_election_link_t *link, bool is_refused)
 
 void zk_remote_went_down(zk_remote_t *remote)
 {
-    remote->greeted_ms = 0;
+    remote->awaited_until_ms = 0;
     if (remote->link != NULL || remote->peers->now_ms - remote->notified_ms >= ZK_PEER_REDIAL_MS)
         return;
     remote->notified_ms -= ZK_PEER_REDIAL_MS; /* once, as above */

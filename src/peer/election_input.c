@@ -129,7 +129,7 @@ static void settle_dialled(zk_election_link_t *link)
 
     remote->pending = NULL;
     if (link->only_hello)
-        remote->greeted_ms = link->base.peers->now_ms;
+        zk_remote_await(remote);
     else
         zk_election_link_settle(link, remote);
     zk_election_link_write(link);

@@ -37,13 +37,12 @@ struct zk_remote {
     bool has_queued, has_last;
     bool is_asked;       /* our last message to it was of a server that looks for a leader */
     bool unreachable;    /* the last attempt failed */
-    bool wanted;         /* make a link after ZK_PEER_ANSWER_MS, unless the server with the larger
+    bool wanted;         /* make a link at awaited_until_ms, unless the server with the larger
                           * id connects first */
     int64_t notified_ms; /* time of the last message to it */
-    int64_t asked_ms;    /* when we, looking for a leader, sent it the first vote that it has not
-                          * answered; 0: none, or a new link was made because of it */
-    int64_t greeted_ms;  /* when a server with a larger id was last asked to connect to us; 0:
-                          * never */
+    int64_t asked_ms;    /* since when our current vote has had no response on this link; 0: none is expected */
+    int64_t dialled_ms;  /* start of the last connection attempt */
+    int64_t awaited_until_ms; /* a server with a larger id has until then to connect to us */
     struct zk_remote *next;
 };
 
@@ -65,7 +64,9 @@ void zk_election_link_close(zk_election_link_t *link);
 
 /* Connect to REMOTE, unless that is under way. */
 void zk_remote_connect(zk_remote_t *remote);
-/* Make a link to REMOTE, which has none: connect, or wait for a server that was just asked to connect to us. */
+/* REMOTE has a larger id and was asked to connect to us: give it time to do so. */
+void zk_remote_await(zk_remote_t *remote);
+/* Make a new link to REMOTE: connect, or wait for a server that was just asked to connect to us. */
 void zk_remote_want_link(zk_remote_t *remote);
 /* LINK broke, so a recent message may not have arrived: connect again to send it once more, or to
  * find out that the server is down.  If the layer ended it, it would do so again.  A server that has sent

@@ -12,10 +12,16 @@
  * After a link ends, a new one is made only when there is a message to send.  When a link comes up,
  * the queued message is sent, or else the last one again, since it may not have arrived.
  *
+ * After a partition, TCP may not retransmit for minutes.  So a link is replaced when a vote is repeated that has had no
+ * response for connect_timeout_ms.  The old link stays in use meanwhile.  A timer would not do: the last vote of an
+ * election gets no response.
+ *
  * Connecting is in election_connect.c, the handling of input in election_input.c.
  *
  * Facts: QuorumCnxManager.java; docs/developing/quorum-protocol.md. */
 #include "peer/election_internal.h"
+
+#include <string.h>
 
 #include "base/log.h"
 
@@ -115,6 +121,8 @@ void zk_election_link_settle(zk_election_link_t *link, zk_remote_t *remote)
         zk_info("Channel to %" PRId64 " is open", remote->sid);
     remote->unreachable = false;
     remote->wanted = false;
+    if (remote->asked_ms != 0)
+        remote->asked_ms = link->base.peers->now_ms;
     if (!remote->has_queued && remote->has_last)
         queue_frame(link, &remote->last);
     link->base.peers->election_dirty = true;
@@ -228,6 +236,11 @@ static bool asks(const void *bytes, size_t size)
     return size >= sizeof(int32_t) && zk_get_u32(bytes) == LOOKING;
 }
 
+static bool is_repeated(const zk_remote_t *remote, const void *bytes, size_t size)
+{
+    return size == zk_buffer_size(&remote->queued) && memcmp(bytes, zk_buffer_bytes(&remote->queued), size) == 0;
+}
+
 void zk_peers_notify(zk_peers_t *peers, int64_t sid, const void *bytes, size_t size)
 {
     zk_remote_t *remote;
@@ -237,15 +250,16 @@ void zk_peers_notify(zk_peers_t *peers, int64_t sid, const void *bytes, size_t s
     remote = zk_remote_get(peers, sid);
     if (remote == NULL)
         return;
+    remote->is_asked = asks(bytes, size);
+    if (remote->is_asked && (remote->asked_ms == 0 || !is_repeated(remote, bytes, size)))
+        remote->asked_ms = peers->now_ms;
     zk_buffer_clear(&remote->queued);
     zk_buffer_append(&remote->queued, bytes, size);
     remote->has_queued = true;
     remote->notified_ms = peers->now_ms;
-    remote->is_asked = asks(bytes, size);
-    if (remote->asked_ms == 0 && remote->is_asked)
-        remote->asked_ms = peers->now_ms;
     peers->election_dirty = true;
-    if (remote->link == NULL)
+    if (remote->link == NULL ||
+        (remote->is_asked && peers->now_ms - remote->asked_ms >= peers->options.connect_timeout_ms))
         zk_remote_want_link(remote);
 }
 

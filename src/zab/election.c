@@ -37,8 +37,7 @@
 enum {
     WARN_WAIT_MS = 3000, /* missing votes are logged once the pauses between messages are this
                           * long */
-    ASKING_PAUSES = 16   /* the longest pause of a server that has to ask, as a multiple of the
-                          * shortest */
+    LONGEST_PAUSE = 16   /* between votes, as a multiple of the shortest */
 };
 
 zk_election_t *zk_election_create(const zk_zab_options_t *options, const zk_voters_t *voters)
@@ -478,17 +477,15 @@ void zk_election_do_without(zk_election_t *election, int64_t sid)
         election->is_absent[place] = true;
 }
 
-/* Voters with the same list inform each other when an election has ended, and when they start; all others have to
- * ask. */
-static int64_t longest_wait_ms(const zk_election_t *election, int64_t mono_ms)
+/* Only a repeated vote detects the end of a partition, or a leader that does not know this server. */
+static int64_t longest_wait_ms(const zk_election_t *election)
 {
     const zk_zab_options_t *options = election->options;
-    int64_t asking_ms = ASKING_PAUSES * (int64_t)options->notification_min_ms;
-    bool asks = !zk_election_has_vote(election) || own_place(election) < 0 ||
-                zk_election_lists_may_differ(election, mono_ms);
+    int64_t wait_ms = LONGEST_PAUSE * (int64_t)options->notification_min_ms;
 
-    return asks && asking_ms < options->notification_max_ms ? asking_ms
-                                                            : options->notification_max_ms;
+    return wait_ms < options->notification_max_ms && !ZK_MUTATION(sleepers_called_seldom)
+               ? wait_ms
+               : options->notification_max_ms;
 }
 
 /* Send our vote to the servers with another list that have no vote in ours.  They may hold this election back, and
@@ -539,8 +536,8 @@ void zk_election_tick(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t
     if (mono_ms < election->resend_mono_ms)
         return;
     election->resend_wait_ms *= 2;
-    if (election->resend_wait_ms > longest_wait_ms(election, mono_ms))
-        election->resend_wait_ms = longest_wait_ms(election, mono_ms);
+    if (election->resend_wait_ms > longest_wait_ms(election))
+        election->resend_wait_ms = longest_wait_ms(election);
     election->resend_mono_ms = mono_ms + election->resend_wait_ms;
     zk_info("Notification time out: %" PRId64 " ms", election->resend_wait_ms);
     if (election->resend_wait_ms >= WARN_WAIT_MS)

@@ -81,7 +81,4 @@ bool zk_election_has_other_list(const zk_election_t *election, int64_t sid, int6
 /* Is our list the result of a reconfiguration?  A member that slept through it may know none of the others. */
 bool zk_election_is_reconfigured(const zk_election_t *election);
 
-/* Is there such a server, or such a list?  Then not all who matter to this election write to us by themselves. */
-bool zk_election_lists_may_differ(const zk_election_t *election, int64_t mono_ms);
-
 #endif

@@ -175,16 +175,6 @@ bool zk_election_has_other_list(const zk_election_t *election, int64_t sid, int6
     return list != NULL && differs(election, list, mono_ms);
 }
 
-bool zk_election_lists_may_differ(const zk_election_t *election, int64_t mono_ms)
-{
-    int32_t i;
-
-    for (i = 0; i < election->foreign.count; i++)
-        if (differs(election, &election->foreign.items[i], mono_ms))
-            return true;
-    return zk_election_is_reconfigured(election) && !ZK_MUTATION(sleepers_called_seldom);
-}
-
 bool zk_election_may_be_skipped(const zk_election_t *election, int64_t mono_ms)
 {
     int32_t i;

@@ -67,6 +67,51 @@ static void the_smaller_id_connects_once_and_then_waits_for_the_larger_one(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(servers[2].received, "1:and more;"));
 }
 
+/* After DELAY_MS, server FROM looks for a leader and sends server TO a vote for CANDIDATE. */
+static void vote_after(int delay_ms, int from, int to, char candidate)
+{
+    const char vote[] = {0, 0, 0, 0, candidate};
+    int wanted = servers[to].notifications + 1;
+
+    zk_test_clock_advance(delay_ms);
+    peer_pump();
+    zk_peers_notify(servers[from].peers, to, vote, sizeof(vote));
+    CU_ASSERT_TRUE(peer_pump_until(&servers[to].notifications, wanted));
+    peer_pump_for(20);
+}
+
+static void start_two(void)
+{
+    zk_test_begin_log(ZK_LOG_INFO);
+    peer_hold_time();
+    peer_start(1, 3);
+    peer_start(2, 3);
+}
+
+static void a_link_is_replaced_when_a_repeated_vote_has_no_response(void)
+{
+    start_two();
+    for (int from = 1; from <= 2; from++) {
+        int to = 3 - from, before;
+
+        vote_after(0, from, to, 'a');
+        before = servers[to].notifications;
+        vote_after(PEER_LIMIT_MS, from, to, 'a');
+        CU_ASSERT_TRUE(peer_pump_until(&servers[to].notifications, before + 2)); /* once on each link */
+    }
+}
+
+static void a_link_is_kept_after_a_slow_response_and_between_elections(void)
+{
+    start_two();
+    vote_after(0, 2, 1, 'a');
+    vote_after(PEER_LIMIT_MS - 1, 2, 1, 'a');
+    vote_after(0, 1, 2, 'a');
+    vote_after(1, 2, 1, 'a');
+    vote_after(PEER_LIMIT_MS, 2, 1, 'b');
+    CU_ASSERT_EQUAL(count_accepted(), 1);
+}
+
 static void a_later_message_replaces_one_that_waits(void)
 {
     peer_start(1, 3);
@@ -181,6 +226,26 @@ static void a_server_that_ends_while_we_connect_is_reported(void)
     apr_socket_close(first);
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].refused, 1));
     CU_ASSERT_EQUAL(servers[1].refused_sid, 3);
+}
+
+static void the_smaller_id_waits_longer_after_a_slow_handshake(void)
+{
+    apr_socket_t *listener = listen_at(ELECTION_PORT(3));
+    apr_socket_t *accepted;
+
+    zk_test_begin_log(ZK_LOG_DEBUG);
+    peer_hold_time();
+    peer_start_in(1, "server.1=127.0.0.1:22001:22011\nserver.3=127.0.0.1:22003:22013\n", 0);
+    peer_notify(1, 3, "vote");
+    zk_test_clock_advance(3000);
+    zk_peers_tick(servers[1].peers, plat_monotonic_ms());
+    CU_ASSERT_TRUE(peer_pump_until_logged("Have smaller server identifier"));
+    CU_ASSERT_EQUAL(apr_socket_accept(&accepted, listener, zk_test_pool()), APR_SUCCESS);
+    zk_test_clock_advance(3000);
+    peer_notify(1, 3, "vote");
+    peer_pump_for(50);
+    CU_ASSERT_NOT_EQUAL(apr_socket_accept(&accepted, listener, zk_test_pool()), APR_SUCCESS);
+    apr_socket_close(listener);
 }
 
 /* One that accepts only TLS, for example. */
@@ -359,6 +424,11 @@ static const zk_test_t tests[] = {
     {"a connection from the larger id is kept", a_connection_from_the_larger_id_is_kept},
     {"the smaller id connects once and then waits for the larger one",
      the_smaller_id_connects_once_and_then_waits_for_the_larger_one},
+    {"the smaller id waits longer after a slow handshake", the_smaller_id_waits_longer_after_a_slow_handshake},
+    {"a link is replaced when a repeated vote has no response",
+     a_link_is_replaced_when_a_repeated_vote_has_no_response},
+    {"a link is kept after a slow response and between elections",
+     a_link_is_kept_after_a_slow_response_and_between_elections},
     {"a later message replaces one that waits", a_later_message_replaces_one_that_waits},
     {"a server that ends while we connect is reported",
      a_server_that_ends_while_we_connect_is_reported},

@@ -300,6 +300,21 @@ static void an_observer_that_has_waited_long_finds_a_new_leader_soon(void)
     CU_ASSERT_EQUAL(leader_of(3), 2);
 }
 
+static void voters_elect_a_leader_soon_after_a_long_partition(void)
+{
+    add_three();
+    zk_random_seed(&fixture.random, 1);
+    fixture.loss_percent = 100;
+    for (int64_t sid = 1; sid <= 3; sid++) {
+        fixture.options[sid].notification_max_ms = 60000;
+        start_looking(sid, 0, 0);
+    }
+    run_ms(60000);
+    fixture.loss_percent = 0;
+    run_ms(4000);
+    CU_ASSERT_EQUAL(leader_of(1), 3);
+}
+
 static void an_election_succeeds_although_messages_are_lost(void)
 {
     uint64_t seed;
@@ -606,6 +621,7 @@ static const zk_test_t tests[] = {
      with_contradicting_lists_no_leader_is_elected_instead_of_two},
     {"lists that differ by one server can elect a leader",
      lists_that_differ_by_one_server_can_elect_a_leader},
+    {"voters elect a leader soon after a long partition", voters_elect_a_leader_soon_after_a_long_partition},
     {NULL, NULL},
 };
 
