@@ -109,6 +109,7 @@ static void count_probe(zk_zab_t *zab)
     int64_t weight_ms = took_ms < least_ms ? least_ms : took_ms > timeout_ms / 2 ? timeout_ms / 2 : took_ms;
     bool was_slow = watch->is_slow;
 
+    watch->write_ms = took_ms;
     watch->slow_ms += took_ms >= least_ms && is_outrun(watch, took_ms, SLOW_FACTOR) ? weight_ms : -2 * weight_ms;
     if (watch->slow_ms <= 0 || watch->slow_ms >= SLOW_TIMEOUTS * timeout_ms) {
         watch->is_slow = watch->slow_ms > 0;

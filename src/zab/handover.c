@@ -183,12 +183,15 @@ static void tell_learners(zk_zab_t *zab, int32_t type, int64_t number, zk_zab_ou
     }
 }
 
-/* Servers that may stall for long without being replaced get more time, up to sync_limit. */
+/* Servers that may stall for long without being replaced, or whose disks are slow, get more time, up to sync_limit. */
 static int64_t successor_ms(const zk_zab_t *zab)
 {
     int64_t stalls_ms = 3 * (int64_t)zab->options.leader_timeout_ms;
+    int64_t writes_ms = 3 * zab->disk_watch.write_ms;
     int64_t sync_ms = zk_machine_ms(zab, zab->options.sync_limit);
 
+    if (stalls_ms < writes_ms && !ZK_MUTATION(handover_ignores_write_latency))
+        stalls_ms = writes_ms;
     if (stalls_ms > sync_ms)
         stalls_ms = sync_ms;
     return stalls_ms > SUCCESSOR_MS ? stalls_ms : SUCCESSOR_MS;
@@ -411,12 +414,16 @@ int64_t zk_handover_end(zk_zab_t *zab)
 }
 
 /* Nobody waits long for the new epoch.  A voter that has missed HANDOVER cannot join a leader without a quorum, the
- * successor may fall silent, and in an idle ensemble the epoch may be the first write to a disk that hangs. */
+ * successor may fall silent, and in an idle ensemble the epoch may be the first write to a disk that hangs.  Once the
+ * successor has saved the epoch, the usual timeouts apply: an election would only repeat the remaining writes. */
 static void await_epoch(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     bool leads = zab->state == ZK_SERVER_LEADING;
+    bool is_saved = leads ? zab->lead.is_epoch_fixed : zab->learner.stage > ZK_LEARNER_GREETED;
     int64_t limit_ms = (leads && !zab->lead.is_epoch_chosen ? 1 : 2) * successor_ms(zab);
 
+    if (is_saved && !ZK_MUTATION(saved_epoch_times_out))
+        return;
     if (zab->now_ms - zab->look_began_ms <= limit_ms ||
         (leads ? ZK_MUTATION(successor_waits_for_quorum) : ZK_MUTATION(silent_successor_awaited)))
         return;

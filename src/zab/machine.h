@@ -174,6 +174,7 @@ typedef struct zk_disk_watch {
     zk_disk_probe_t own, others;
     zk_disk_probe_t others_done; /* their last finished one */
     int64_t others_worst_ms;     /* their longest one since `own` began */
+    int64_t write_ms;            /* duration of our last finished probe */
     int64_t slow_ms;
     int64_t next_slow_ms; /* no handover for a slow disk before */
     bool is_hung, is_slow;

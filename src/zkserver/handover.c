@@ -41,7 +41,7 @@ static int await_successor(zk_operator_t *op, const zk_operator_plan_t *plan, in
 
     while (!zk_operator_look(op) || op->own.leader == former || op->own.leader == ZK_NO_SERVER) {
         if (has_given_up(op, former))
-            return zk_operator_fail(op, ZK_VERB_FAILED, "server %" PRId64 " still leads: no successor was ready in "
+            return zk_operator_fail(op, ZK_VERB_FAILED, "server %" PRId64 " still leads: no successor took over in "
                                     "time", former);
         if (plat_monotonic_ms() >= end_ms)
             return zk_operator_fail(op, ZK_VERB_FAILED, "server %" PRId64 " knows of no new leader after %d s",

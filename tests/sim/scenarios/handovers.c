@@ -346,6 +346,36 @@ static void disks_together(sim_t *sim, int variant)
     expect_no_pause(sim, leader);
 }
 
+/* All disks take WRITE_MS for a write from LEAD_MS before the handover on.  A new epoch needs four writes in a row. */
+static void hand_over_slowly(sim_t *sim, sim_server_t *leader, int64_t write_ms, int64_t lead_ms)
+{
+    const sim_config_t before = sim->config;
+    sim_server_t *named = story_follower(sim, 0);
+
+    sim->config.sync_min_us = sim->config.sync_max_us = write_ms * SIM_MS;
+    story_pass(sim, lead_ms);
+    sim_hand_over(sim, leader, named->sid);
+    await_leaving(sim, leader);
+    if (expect_successor(sim, leader, 3, 6 * write_ms + 500) != named)
+        sim_fail(sim, "server %" PRId64 " does not take over", named->sid);
+    sim->config = before;
+}
+
+static void idle_slow_disks(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+
+    story_hush(sim, true);
+    story_pass(sim, 500);
+    hand_over_slowly(sim, leader, 2000, 0);
+    story_hush(sim, false);
+}
+
+static void busy_slow_disks(sim_t *sim, int variant)
+{
+    hand_over_slowly(sim, begin(sim, variant), 2000, 6000 + 700 * variant);
+}
+
 /* A disk that all share stops after the followers' last write, and before the leader's. */
 static void last_write_hangs(sim_t *sim, int variant)
 {
@@ -432,6 +462,9 @@ const story_t sim_stories_handovers[] = {
     {"disk blocks", "... also when commits wait for that disk", "hung_leader_keeps_role", little_memory, disk_hangs, 2},
     {"all disks", "disks that hang and are slow together cause no handover", "disks_not_compared", impatient,
      disks_together, 2},
+    {"slow epoch", "a handover succeeds although all disks save the epoch slowly", "saved_epoch_times_out", all_know,
+     idle_slow_disks, 2},
+    {"slow logs", "... also with writes in flight", "handover_ignores_write_latency", all_know, busy_slow_disks, 3},
     {"last write", "one write that only the followers finish causes no handover", "one_write_shows_hang", all_know,
      last_write_hangs, 2},
     {"all pause", "a pause of the process is not counted against its disk", "pause_counts_for_disk", all_know,
