@@ -29,6 +29,7 @@ struct zk_dial {
     int targets_count;
     bool keepalive;
     int64_t deadline_ms;
+    int64_t first_ms; /* when the first address was tried */
     apr_pool_t *pool;
     zk_lookup_cache_t unlisted[ZK_PEER_ADDRESSES_MAX]; /* by target, for hosts that hostnames.c does not keep */
     unsigned taken[ZK_PEER_ADDRESSES_MAX]; /* by target: the cache generation among the attempts; 0: none */
@@ -121,6 +122,8 @@ static bool begin_next(zk_dial_t *dial)
         attempt_t *one = &dial->attempts[dial->begun++];
         apr_status_t rv;
 
+        if (dial->begun == 1)
+            dial->first_ms = dial->peers->now_ms;
         dial->shown = dial->begun - 1;
         one->pool = zk_peers_subpool(dial->peers);
         rv = zk_stream_connect(&one->stream, one->address, dial->peers->options.dial_layer,
@@ -264,6 +267,15 @@ zk_dial_t *zk_dial_start(zk_peers_t *peers, int64_t sid, const zk_endpoint_t *ta
 zk_dial_state_t zk_dial_state(const zk_dial_t *dial)
 {
     return dial->state;
+}
+
+bool zk_dial_is_unanswered(const zk_dial_t *dial)
+{
+    for (int i = 0; i < dial->begun; i++)
+        if (dial->attempts[i].pool != NULL && !dial->attempts[i].stream.is_connecting)
+            return false;
+    return dial->begun > 0 && dial->begun == dial->attempts_count &&
+           dial->peers->now_ms - dial->first_ms >= dial->peers->options.connect_timeout_ms;
 }
 
 zk_stream_t zk_dial_take(zk_dial_t *dial, apr_pool_t **pool)

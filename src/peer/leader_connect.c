@@ -103,6 +103,18 @@ void zk_peers_connect(zk_peers_t *peers, int64_t sid, bool for_observers)
     try_leader(peers);
 }
 
+/* A TLS or SASL handshake may take until the deadline, because a busy leader delays it.  TCP connects regardless. */
+static void give_up_if_unanswered(zk_leader_dial_t *leader)
+{
+    char shown[ZK_PEER_SHOWN_BYTES];
+
+    if (leader->dial == NULL || !zk_dial_is_unanswered(leader->dial))
+        return;
+    zk_warn("Cannot connect to %s: no response within cnxTimeout", zk_dial_show(leader->dial, shown));
+    zk_leader_dial_end(leader);
+    leader->failed = true;
+}
+
 bool zk_leader_dial_tick(zk_peers_t *peers)
 {
     zk_leader_dial_t *leader = &peers->leader;
@@ -111,6 +123,7 @@ bool zk_leader_dial_tick(zk_peers_t *peers)
         zk_dial_tick(leader->dial, peers->now_ms);
     else if (leader->active && peers->now_ms >= leader->next_try_ms)
         try_leader(peers);
+    give_up_if_unanswered(leader);
     if (leader->pending != NULL && peers->now_ms >= leader->deadline_ms)
         zk_learner_link_break(leader->pending);
     if (leader->failed) {

@@ -48,7 +48,7 @@ typedef struct zk_peers_options {
     bool multi_address;                   /* multiAddress.enabled: initial message of version 2 */
     int32_t ping_wait_ms;                 /* a leader that sends nothing for this time is silent */
     int32_t address_check_ms;     /* within it a silent leader's address must answer; 0: no check */
-    int32_t connect_timeout_ms;   /* cnxTimeout, election port */
+    int32_t connect_timeout_ms;   /* cnxTimeout: election port, and TCP connect to the leader */
     int32_t handshake_timeout_ms; /* quorumCnxnTimeoutMs, election port */
     int32_t leader_connect_ms;    /* total time for connecting to the leader */
     int32_t leader_retry_delay_ms; /* leaderConnectDelayDuringRetryMs, between at most 5 tries */

@@ -132,6 +132,8 @@ const char *zk_dial_host(const zk_dial_t *dial);
 /* The address that answered, or was tried last, and why that failed. */
 const char *zk_dial_show(const zk_dial_t *dial, char text[ZK_PEER_SHOWN_BYTES]);
 apr_status_t zk_dial_status(const zk_dial_t *dial);
+/* True if no address has accepted the TCP connection within connect_timeout_ms. */
+bool zk_dial_is_unanswered(const zk_dial_t *dial);
 /* If a layer or a certificate made an attempt fail, log that and return true. */
 bool zk_dial_log_refusal(const zk_dial_t *dial);
 /* Allowed inside DONE. */

@@ -68,6 +68,7 @@ void zk_election_move_voters(zk_election_t *election, const zk_voters_moves_t *m
     zk_voters_move(moves, election->is_absent, sizeof(election->is_absent[0]));
     zk_voters_move(moves, election->is_answered, sizeof(election->is_answered[0]));
     zk_voters_move(moves, election->lacking, sizeof(election->lacking[0]));
+    zk_voters_move(moves, election->is_unreachable, sizeof(election->is_unreachable[0]));
     zk_voters_move(moves, election->offers, sizeof(election->offers[0]));
     zk_voters_move(moves, election->shunned_until_ms, sizeof(election->shunned_until_ms[0]));
 }
@@ -345,6 +346,10 @@ static void hear(zk_election_t *election, int64_t sid, const zk_notification_t *
     }
     if (!has_none && mono_ms < election->shunned_until_ms[candidate])
         return;
+    if (!has_none && election->is_unreachable[candidate]) {
+        election->votes[place].is_set = election->settled[place].is_set = false; /* its earlier vote is withdrawn */
+        return;
+    }
     switch (notification->state) {
     case ZK_SERVER_LOOKING:
         hear_looking(election, place, notification, mono_ms, outputs);
@@ -524,6 +529,21 @@ static void log_lacking(zk_election_t *election)
                    election->proposal.zxid);
 }
 
+static void end_exclusions(zk_election_t *election)
+{
+    memset(election->is_unreachable, 0, sizeof(election->is_unreachable));
+    election->excluded_until_ms = 0;
+}
+
+/* No leader was elected without the excluded servers.  A new round makes all voters send the ignored votes again. */
+static void retry_with_all(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t *outputs)
+{
+    end_exclusions(election);
+    election->round++;
+    memset(election->votes, 0, sizeof(election->votes));
+    take_over(election, &election->own, mono_ms, outputs);
+}
+
 void zk_election_tick(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t *outputs)
 {
     if (election->state != ZK_SERVER_LOOKING)
@@ -532,6 +552,11 @@ void zk_election_tick(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t
         zk_election_settle(election, mono_ms);
         if (election->is_decided)
             return;
+    }
+    if (election->excluded_until_ms != 0 && mono_ms >= election->excluded_until_ms &&
+        mono_ms >= election->settle_mono_ms && !ZK_MUTATION(exclusion_never_ends)) {
+        retry_with_all(election, mono_ms, outputs);
+        return;
     }
     if (mono_ms < election->resend_mono_ms)
         return;
@@ -605,8 +630,25 @@ void zk_election_shun(zk_election_t *election, int64_t sid, int64_t until_ms)
         election->shunned_until_ms[place] = until_ms;
 }
 
+void zk_election_exclude(zk_election_t *election, int64_t sid, int64_t until_ms)
+{
+    int32_t place = zk_voters_place(election->voters, sid);
+    bool remains[ZK_VOTERS_MAX] = {false};
+
+    for (int32_t i = 0; i < election->voters->count; i++)
+        remains[i] = i != place && !election->is_unreachable[i];
+    if (place < 0 || !zk_voters_reached(election->voters, remains)) {
+        end_exclusions(election);
+        return;
+    }
+    zk_info("Trying to elect a leader other than server %" PRId64 ", whose quorum port is unreachable", sid);
+    election->is_unreachable[place] = true;
+    election->excluded_until_ms = until_ms;
+}
+
 void zk_election_synced(zk_election_t *election, int64_t epoch)
 {
+    end_exclusions(election);
     election->current.peer_epoch = epoch;
 }
 

@@ -133,6 +133,10 @@ bool zk_election_offer(const zk_election_t *election, int64_t sid, zk_vote_t *of
 /* Server SID has another history: votes for it are ignored until UNTIL_MS. */
 void zk_election_shun(zk_election_t *election, int64_t sid, int64_t until_ms);
 
+/* This server could not connect to its leader SID.  If the remaining voters are a quorum, ignore votes for SID and for
+ * servers excluded before, until this server serves or UNTIL_MS. */
+void zk_election_exclude(zk_election_t *election, int64_t sid, int64_t until_ms);
+
 /* This server serves in EPOCH: include that in its answers to servers that are LOOKING. */
 void zk_election_synced(zk_election_t *election, int64_t epoch);
 

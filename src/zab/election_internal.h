@@ -34,6 +34,8 @@ struct zk_election {
                                           * have no state */
     ballot_t offers[ZK_VOTERS_MAX];      /* the last vote of each voter for itself */
     int64_t shunned_until_ms[ZK_VOTERS_MAX];
+    bool is_unreachable[ZK_VOTERS_MAX]; /* see zk_election_exclude */
+    int64_t excluded_until_ms;          /* for all of those; 0: there are none */
     bool is_new;            /* never had a state */
     int64_t refused_epoch;  /* see zk_election_set_refused; 0: it was not */
     int64_t held_zxid;      /* while this server may not vote */

@@ -28,7 +28,11 @@
 #include "base/status.h"
 #include "zab/machine.h"
 
-enum { REFUSED_PAUSE_MS = 100 /* after a leader closed the link without an answer */ };
+enum {
+    REFUSED_PAUSE_MS = 100,  /* after a leader closed the link without an answer */
+    QUICK_FAILURE_MS = 2000, /* a refused connection fails sooner, with all retries */
+    ELECTION_MS = 1000       /* for an election without an unreachable leader */
+};
 
 void zk_learner_send(zk_zab_t *zab, int32_t type, int64_t zxid, zk_str_t data,
                      zk_zab_outputs_t *outputs)
@@ -53,10 +57,30 @@ void zk_learner_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     connect->for_observers = learner->is_through_follower;
 }
 
+/* The leader may still send votes, and would win again.  Other voters may have only just begun to connect to it, so
+ * the exclusion lasts as long as our attempt did.  A member with restored or refused data must see all votes, because
+ * it gives up its own vote for them (standing.c). */
+static void exclude_leader(zk_zab_t *zab)
+{
+    int64_t tried_ms = zab->now_ms - zab->learner.heard_ms;
+    int64_t sync_ms = zk_machine_ms(zab, zab->options.sync_limit);
+    bool is_first = !zab->connect_failed;
+
+    zab->connect_failed = true;
+    if (is_first && tried_ms < QUICK_FAILURE_MS)
+        return; /* the leader may not have finished its election */
+    if (zab->state == ZK_SERVER_FOLLOWING && zab->may_vote && zab->standing == ZK_ZAB_MEMBER && !zab->shuts_down &&
+        !ZK_MUTATION(unreachable_leader_reelected))
+        zk_election_exclude(zab->election, zab->leader_sid,
+                            zab->now_ms + (tried_ms < sync_ms ? tried_ms : sync_ms) + ELECTION_MS);
+}
+
 void zk_learner_end(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zk_learner_t *learner = &zab->learner;
 
+    if (learner->stage == ZK_LEARNER_CONNECTING)
+        exclude_leader(zab);
     if (learner->link != 0 || learner->stage == ZK_LEARNER_CONNECTING)
         zk_machine_close(learner->link, outputs);
     learner->link = 0;
@@ -460,6 +484,7 @@ static void connected(zk_zab_t *zab, uint64_t link, zk_zab_outputs_t *outputs)
         zk_machine_close(link, outputs);
         return;
     }
+    zab->connect_failed = false;
     zab->learner.link = link;
     zab->learner.heard_ms = zab->now_ms;
     zk_discovery_greet(zab, outputs);

@@ -215,6 +215,7 @@ struct zk_zab {
     bool leaves;             /* the role ends as soon as all that is committed is delivered */
     int64_t appointed;       /* the leader from then on, without an election; -1: none */
     int64_t silent_sid;      /* the leader whose vote the next election does not wait for; -1: none */
+    bool connect_failed;     /* the last attempt to connect to a leader failed */
     bool is_granted;         /* the oracle lets this server go on alone */
     bool is_sole;            /* it leads, or is about to, because of that */
     bool has_served;         /* since its start */

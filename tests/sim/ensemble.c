@@ -16,7 +16,7 @@
 #include "sim/packets.h"
 #include "wire/codec.h"
 
-enum { CONNECT_TRIES = 5, CONNECT_PAUSE_MS = 100 };
+enum { CONNECT_TRIES = 5, CONNECT_PAUSE_MS = 100, CNX_TIMEOUT_MS = 5000 };
 
 /* ---- options ---- */
 
@@ -291,10 +291,12 @@ static void dial_failed(sim_t *sim, void *object, uint64_t life, uint64_t number
 
 static void connect_leader(sim_t *sim, sim_server_t *server, int64_t sid)
 {
+    int64_t init_ms = (int64_t)sim->config.init_limit * sim->config.tick_ms;
+
     stop_dialling(sim, server);
     server->dial_sid = sid;
     server->dial_tries = 0;
-    sim_at(sim, sim->now_us + (int64_t)sim->config.init_limit * sim->config.tick_ms * SIM_MS,
+    sim_at(sim, sim->now_us + (init_ms < CNX_TIMEOUT_MS ? init_ms : CNX_TIMEOUT_MS) * SIM_MS,
            dial_failed, server, server->life, server->dial_number);
     dial(sim, server);
 }
@@ -387,6 +389,8 @@ static void opened(sim_t *sim, sim_server_t *server, sim_conn_t *conn)
     zk_event_t event = {.type = ZK_EVENT_PEER_OPENED, .peer_opened = {conn->id, zk_str("127.0.0.1")}};
 
     conn->open[1] = true;
+    if (server->drops_connects)
+        return;
     if (!server->listens) {
         sim_conn_close(sim, conn, 1, false);
         return;

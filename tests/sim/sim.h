@@ -378,6 +378,7 @@ struct sim_server {
     uint32_t generations[SIM_SLOTS_MAX];
     zk_blob_t *asked[SIM_SLOTS_MAX]; /* follow.c: what to read from the log for that client */
     bool listens;
+    bool drops_connects; /* its quorum port does not respond; votes still pass */
     sim_conn_t *dialled; /* the attempt to connect that is under way */
     int64_t dial_sid;
     int dial_tries;

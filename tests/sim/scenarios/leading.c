@@ -173,6 +173,61 @@ static void bridge(sim_t *sim, int variant)
     story_leader(sim, 5);
 }
 
+static void shipped(sim_config_t *config)
+{
+    story_with_heartbeats(config);
+    config->epoch_wait_max_ms = 4000;
+    config->hand_over = UINT32_MAX;
+}
+
+static void five_shipped(sim_config_t *config)
+{
+    shipped(config);
+    five(config);
+}
+
+static void expect_service(sim_t *sim, int wanted, int64_t limit_ms)
+{
+    int64_t began_us = sim->now_us;
+
+    story_leader(sim, wanted);
+    if (sim->now_us - began_us > limit_ms * SIM_MS)
+        sim_fail(sim, "%d servers serve only after %" PRId64 " ms", wanted, (sim->now_us - began_us) / SIM_MS);
+}
+
+/* The two best candidates are unreachable, and server 1 starts late.  In the last variant it misses the first attempt,
+ * so the voters exclude different servers for a while. */
+static void unreachable_candidates(sim_t *sim, int variant)
+{
+    sim->servers[3].drops_connects = sim->servers[4].drops_connects = true;
+    sim_server_crash(sim, &sim->servers[0], false, (1 + variant * 1500) * SIM_MS);
+    expect_service(sim, 3, variant < 3 ? 20000 : 60000);
+    sim->servers[3].drops_connects = sim->servers[4].drops_connects = false;
+}
+
+static void unreachable_successor(sim_t *sim, int variant)
+{
+    sim_server_t *third = story_leader(sim, 3);
+
+    sim_hand_over(sim, third, 1 + variant);
+    story_pass(sim, 1000);
+    third->drops_connects = true;
+    sim_hand_over(sim, story_leader(sim, 3), third->sid);
+    story_pass(sim, 100);
+    expect_service(sim, 2, 3500);
+    expect_service(sim, 3, 3500);
+    third->drops_connects = false;
+}
+
+static void excluded_server_is_needed(sim_t *sim, int variant)
+{
+    story_off(sim, &sim->servers[variant]);
+    sim->servers[2].drops_connects = true;
+    story_pass(sim, 6000);
+    sim->servers[2].drops_connects = false;
+    expect_service(sim, 2, 6500);
+}
+
 static void five_by_snapshots(sim_config_t *config)
 {
     config->voters = 5;
@@ -213,6 +268,11 @@ const story_t sim_stories_leading[] = {
      "no_early_handover", beyond_the_early_end, handed_over_early, 8},
     {"J10", "a leader without followers soon looks for a leader again", "epoch_wait_for_ever",
      long_patience, elected_in_vain, 12},
+    {"unreachable", "servers whose quorum ports are unreachable are not elected again", "unreachable_leader_reelected",
+     five_shipped, unreachable_candidates, 4},
+    {"stale name", "... also after a handover", "unreachable_leader_reelected", shipped, unreachable_successor, 2},
+    {"reachable", "such a server is tried again if the others elect nobody", "exclusion_never_ends", shipped,
+     excluded_server_is_needed, 2},
     {"lost ack", "a snapshot cancels its receiver's ACKs of later transactions",
      "acks_kept_over_snap", five_by_snapshots, acked_and_overwritten, 40},
     /* There is no code for this case alone that a mutation could remove: two leaders would break

@@ -211,7 +211,7 @@ static void start(int sid, const zk_server_list_t *list, int32_t check_ms)
                                         .ping_wait_ms = 100,
                                         .connect_timeout_ms = PEER_LIMIT_MS,
                                         .handshake_timeout_ms = PEER_LIMIT_MS,
-                                        .leader_connect_ms = PEER_LIMIT_MS,
+                                        .leader_connect_ms = LEADER_LIMIT_MS,
                                         .leader_retry_delay_ms = 20,
                                         .bind_retries = 3,
                                         .record_bytes_max = 1 << 20,

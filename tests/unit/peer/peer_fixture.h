@@ -8,7 +8,7 @@
 
 enum { FIXTURE_SERVERS = 3 };
 /* The time limit for connecting and for a handshake: no test reaches it by waiting. */
-enum { PEER_LIMIT_MS = 10 * ZK_TEST_WAIT_MS };
+enum { PEER_LIMIT_MS = 10 * ZK_TEST_WAIT_MS, LEADER_LIMIT_MS = 2 * PEER_LIMIT_MS };
 
 typedef struct fixture_server {
     zk_net_t *net;

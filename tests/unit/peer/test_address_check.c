@@ -126,6 +126,41 @@ static void an_address_that_does_not_answer_delays_a_connection_only(void)
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].connected, 1));
 }
 
+static void connect_to_single_address(void)
+{
+    peer_hold_time();
+    peer_start_in(1, first_has_two, CHECK_MS);
+    peer_pump();
+    zk_peers_connect(servers[1].peers, 2, false);
+    peer_pump_for(20);
+}
+
+static void the_connect_timeout_applies_to_an_unreachable_leader(void)
+{
+    first = listen_at("127.0.0.1", 0);
+    fill("127.0.0.1");
+    connect_to_single_address();
+    zk_test_clock_advance(PEER_LIMIT_MS);
+    CU_ASSERT_TRUE(peer_pump_until(&servers[1].connect_failed, 1));
+}
+
+static void the_connect_timeout_does_not_apply_to_a_handshake_with_the_leader(void)
+{
+    apr_socket_t *accepted;
+    char byte;
+
+    peer_setup_layer();
+    first = listen_at("127.0.0.1", 5);
+    connect_to_single_address();
+    accepted = accept_at(first);
+    CU_ASSERT_PTR_NOT_NULL_FATAL(accepted);
+    apr_socket_timeout_set(accepted, 0);
+    CU_ASSERT_EQUAL(peer_plain_read(accepted, &byte, 1), 1);
+    zk_test_clock_advance(PEER_LIMIT_MS);
+    peer_pump_for(20);
+    CU_ASSERT_EQUAL(servers[1].connect_failed + servers[1].connected, 0);
+}
+
 static void a_name_without_an_address_delays_nothing(void)
 {
     first = listen_at("127.0.0.3", 5);
@@ -164,6 +199,9 @@ static const zk_test_t tests[] = {
     {"when no address answers, the link stays", when_no_address_answers_the_link_stays},
     {"an address that does not answer only delays a connection",
      an_address_that_does_not_answer_delays_a_connection_only},
+    {"the connect timeout applies to an unreachable leader", the_connect_timeout_applies_to_an_unreachable_leader},
+    {"the connect timeout does not apply to a handshake with the leader",
+     the_connect_timeout_does_not_apply_to_a_handshake_with_the_leader},
     {"a name without an address delays nothing", a_name_without_an_address_delays_nothing},
     {"a vote without an answer is sent again on a new link, once",
      a_vote_without_an_answer_goes_to_another_address},

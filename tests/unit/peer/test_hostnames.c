@@ -95,7 +95,7 @@ static void a_lookup_that_outlasts_its_connection_attempt_updates_the_address(vo
     published = CURRENT_IP;
     hangs = true;
     zk_peers_connect(servers[1].peers, 2, false);
-    zk_test_clock_advance(PEER_LIMIT_MS);
+    zk_test_clock_advance(LEADER_LIMIT_MS);
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].connect_failed, 1));
     check_connects_without_dns();
 }

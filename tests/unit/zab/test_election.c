@@ -337,6 +337,19 @@ static void an_election_succeeds_although_messages_are_lost(void)
     }
 }
 
+static void a_vote_for_an_excluded_server_withdraws_the_earlier_vote(void)
+{
+    add_three();
+    zk_election_exclude(fixture.elections[2], 3, INT64_MAX);
+    start_looking(1, 0, 0);
+    start_looking(2, 0, 0);
+    pump();
+    start_looking(3, 0, 0);
+    run_ms(1000);
+    CU_ASSERT_EQUAL(leader_of(1), 3);
+    CU_ASSERT_EQUAL(leader_of(2), 0);
+}
+
 static void after_a_partition_servers_with_different_rounds_elect_a_leader(void)
 {
     int i;
@@ -622,6 +635,8 @@ static const zk_test_t tests[] = {
     {"lists that differ by one server can elect a leader",
      lists_that_differ_by_one_server_can_elect_a_leader},
     {"voters elect a leader soon after a long partition", voters_elect_a_leader_soon_after_a_long_partition},
+    {"a vote for an excluded server withdraws the earlier vote",
+     a_vote_for_an_excluded_server_withdraws_the_earlier_vote},
     {NULL, NULL},
 };
 
