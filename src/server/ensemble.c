@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "server/limits.h"
+#include "zab/election.h"
 
 enum {
     /* A new leader that has lost one of its voters gives up after this, not only after
@@ -100,7 +101,10 @@ static void log_notification(int64_t sid, zk_str_t bytes)
 
 static void on_notification(void *baton, int64_t sid, zk_str_t bytes)
 {
-    log_notification(sid, bytes);
+    zk_notification_t notification;
+
+    if (!zk_notification_decode(&notification, bytes) || (notification.flags & ZK_NOTIFICATION_HEARTBEAT) == 0)
+        log_notification(sid, bytes);
     call(baton, (zk_event_t){.type = ZK_EVENT_PEER_NOTIFICATION, .peer_notification = {sid, bytes}});
 }
 
