@@ -35,6 +35,7 @@ def pytest_addoption(parser):
     add('--rounds', type=int, metavar='N', help='how often tests disrupt a leader in each way')
     add('--minutes', type=float, default=20, metavar='N',
         help='for how long tests watch that there is no election (default: 20)')
+    add('--zookeeper', action='store_true', help='run the workloads of tests/applications on ZooKeeper, for comparison')
     add('--keep', action='store_true', help='do not remove the directories of servers')
     add('--failures', metavar='FILE', help='list the failed tests in FILE, and whether each may be retried')
 
@@ -44,7 +45,7 @@ def pytest_configure(config):
     if config.getoption('failures'):
         config.pluginmanager.register(FailureList(config.getoption('failures')))
     options.long, options.together, options.keep = map(config.getoption, ('long', 'together', 'keep'))
-    options.rounds, options.minutes = map(config.getoption, ('rounds', 'minutes'))
+    options.rounds, options.minutes, options.zookeeper = map(config.getoption, ('rounds', 'minutes', 'zookeeper'))
     # A run in the background of a shell ignores Ctrl+C, and so would the programs that it starts.
     if threading.current_thread() is threading.main_thread():  # now and then xdist runs a worker in another one
         for number in (signal.SIGINT, signal.SIGTERM):
@@ -135,7 +136,7 @@ def repeating_command(item):
         value = item.config.getoption(name)
         if value and os.path.abspath(value) != options.ROOT + '/build-test':
             words.append('--%s=%s' % (name, os.path.abspath(value)))
-    words += ['--' + name for name in ('long', 'together') if item.config.getoption(name)]
+    words += ['--' + name for name in ('long', 'together', 'zookeeper') if item.config.getoption(name)]
     words += ['--rounds=%d' % options.rounds] if options.rounds else []
     return '/usr/bin/python3 -m ' + shlex.join(words)
 

@@ -21,7 +21,7 @@ core="$quick ninja-build mold python3 python3-pytest python3-pytest-xdist python
 test="$core
     libsasl2-modules-gssapi-mit krb5-kdc krb5-admin-server krb5-user python3-gssapi python3-pure-sasl
     chromium chromium-driver python3-selenium
-    clang libclang-rt-dev libjetty9-java libjackson2-databind-java junit5
+    clang libclang-rt-dev libjetty9-java libjackson2-databind-java junit5 maven
     rpm rpmlint busybox-static musl
     mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools xvfb xdotool llvm dpkg-dev xz-utils ca-certificates git
     lintian debootstrap rclone fuse3 curl jq prometheus python3-yaml

@@ -1,12 +1,18 @@
 """fetching.py -- unpacks the packages of applications below the folder of builds, once; nothing is installed."""
 
+import hashlib
+import os
 from pathlib import Path
+from subprocess import TimeoutExpired
+from unittest import SkipTest
 
 from harness import network, once, options
 from harness.processes import need, run
+from harness.server import JAVA_FOR_SHORT_RUNS
 
 FOLDER = Path(options.ROOT, 'build-test', 'applications')
 SECONDS = 1800
+DOWNLOAD_SECONDS = 600  # leaves time for the test within pytest's timeout
 
 
 def _once(name, fill):
@@ -58,3 +64,29 @@ def from_debian(package):
             run('dpkg', '--extract', archive, folder / 'root', seconds=SECONDS)
 
     return _once(package, fill) / 'root'
+
+
+def _download(what, *command, **popen):
+    """Runs a package manager, and skips the test if it fails."""
+    try:
+        done = run(*command, code=None, merged=True, seconds=DOWNLOAD_SECONDS, **popen)
+    except TimeoutExpired:
+        raise SkipTest('cannot download %s within %d s' % (what, DOWNLOAD_SECONDS)) from None
+    if done.returncode != 0:
+        raise SkipTest('cannot download %s: %s' % (what, ' '.join(done.stdout.split())[:500]))
+
+
+def _name_for(file):
+    """A directory name that changes with the content of FILE."""
+    return '%s-%s' % (file.parent.name, hashlib.sha256(file.read_bytes()).hexdigest()[:12])
+
+
+def from_maven(pom):
+    """The class path of the dependencies in the file POM. The jars stay in Maven's local repository."""
+    def fill(folder):
+        need('mvn')
+        _download(pom.parent.name, 'mvn', '--batch-mode', '--quiet', '--file', pom,
+                  'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath',
+                  '-Dmdep.outputFile=%s/classpath' % folder, env={'MAVEN_OPTS': ' '.join(JAVA_FOR_SHORT_RUNS), **os.environ})
+
+    return (_once(_name_for(pom), fill) / 'classpath').read_text().strip()

@@ -93,6 +93,16 @@ def enter_that_of(pid):
         cleanup.enter(_inside(namespace.fileno()))
 
 
+def enter_new():
+    """For the rest of the test this thread, and all that it starts, is in a new namespace that has only loopback."""
+    before = _present_namespace()
+    cleanup.at_end(os.close, before)
+    if _libc.unshare(CLONE_NEWNET) != 0:
+        raise OSError(ctypes.get_errno(), 'cannot create a network namespace')
+    cleanup.at_end(_move_to, before)
+    run('ip', 'link', 'set', 'lo', 'up')
+
+
 def address(host, network=0):
     """The address of a host of Hosts on NETWORK."""
     return '10.78.%d.%d' % (network, host)

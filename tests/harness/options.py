@@ -9,6 +9,7 @@ BUILDS = ('native', 'address', 'thread', 'windows', 'i386', 's390x')
 long = False
 together = False
 keep = False
+zookeeper = False
 rounds = None
 minutes = None
 

@@ -79,7 +79,8 @@ class Server:
 
     java_heap = '512m'
     java_options = JAVA_FOR_SHORT_RUNS
-    java_jars = ()  # beside JAVA_CLASSPATH
+    java_classpath = JAVA_CLASSPATH
+    java_jars = ()  # beside java_classpath
 
     _crash = None  # the signal of its first crash, which fails the test even if all assertions pass
 
@@ -161,7 +162,7 @@ class Server:
         need_java()
         return ['java', '-Xmx' + self.java_heap, *self.java_options, '-Dfile.encoding=UTF-8',
                 '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn', *flags,
-                '-cp', ':'.join([JAVA_CLASSPATH, *self.java_jars]),
+                '-cp', ':'.join([self.java_classpath, *self.java_jars]),
                 'org.apache.zookeeper.server.quorum.QuorumPeerMain', self.config_path], {}
 
     def launch(self, kind=None, keep_config=False):
