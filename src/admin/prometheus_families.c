@@ -181,6 +181,11 @@ static void write_paddock_tree_full_refusals_total(zk_prometheus_text_t *text, c
     zk_prometheus_integer(text, zk_replica_stats(facts->replica)->tree_full_refusals);
 }
 
+static void write_paddock_memory_disconnects_total(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    zk_prometheus_integer(text, zk_replica_stats(facts->replica)->memory_disconnects);
+}
+
 /* ---- durations ---- */
 
 static void write_paddock_request_duration_seconds(zk_prometheus_text_t *text,

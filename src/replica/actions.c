@@ -1,6 +1,7 @@
 /* actions.c -- collects what the server has to do after one event: send, log, close.
  *
- * Consecutive replies to one client become one SEND, so a pipelining client costs one write. */
+ * Consecutive replies to one client become one SEND, so a pipelining client costs one write.  So do
+ * consecutive events, even if other clients get them too: a large txn needs one action for each watcher. */
 #include "replica/actions.h"
 
 #include "base/mutation.h"
@@ -9,7 +10,7 @@
 #include "replica/long_reads.h"
 #include "replica/replica_internal.h"
 
-enum { FIRST_ACTIONS = 64, BYTES_KEPT = 4 * 1024 * 1024 };
+enum { FIRST_ACTIONS = 64, ACTIONS_KEPT = 32 * 1024, BYTES_KEPT = 4 * 1024 * 1024 };
 
 void zk_actions_init(zk_actions_t *actions)
 {
@@ -25,6 +26,11 @@ void zk_actions_clear(zk_actions_t *actions)
         zk_blob_release(actions->items[i].blob);
     actions->count = 0;
     actions->sent_bytes = 0;
+    actions->sends_from = 0;
+    if (actions->capacity > ACTIONS_KEPT) {
+        actions->capacity = ACTIONS_KEPT;
+        actions->items = zk_realloc(actions->items, ACTIONS_KEPT * sizeof(*actions->items));
+    }
     zk_buffer_clear(&actions->bytes);
     zk_buffer_shrink(&actions->bytes, BYTES_KEPT);
 }
@@ -49,12 +55,14 @@ zk_action_t *zk_action_add(zk_replica_t *replica, zk_action_type_t type, uint64_
     }
     action = &actions->items[actions->count++];
     *action = (zk_action_t){.type = type, .client = client};
+    if (type != ZK_ACTION_SEND)
+        actions->sends_from = actions->count;
     return action;
 }
 
 void zk_action_count_packet(zk_replica_t *replica, zk_replica_client_t *client)
 {
-    if (client->is_gone)
+    if (client->is_muted)
         return;
     client->sent++;
     replica->stats.packets_sent++;
@@ -75,20 +83,23 @@ void zk_action_send_part(zk_replica_t *replica, zk_replica_client_t *client, siz
                          size_t length)
 {
     zk_actions_t *actions = replica->actions;
-    zk_action_t *last = actions->count == 0 ? NULL : &actions->items[actions->count - 1];
+    zk_action_t *last;
 
-    if (client->is_gone)
+    if (client->is_muted)
         return;
     if (client->held != NULL && !ZK_MUTATION(held_output_sent)) {
         zk_hold_output(replica, client, offset, length);
         return;
     }
     actions->sent_bytes += length;
-    if (last != NULL && last->type == ZK_ACTION_SEND && last->client == client->handle &&
-        last->offset + last->length == offset) {
-        last->length += length;
-        return;
+    if (client->last_send < actions->count && client->last_send >= actions->sends_from) {
+        last = &actions->items[client->last_send];
+        if (last->client == client->handle && last->offset + last->length == offset) {
+            last->length += length;
+            return;
+        }
     }
+    client->last_send = (uint32_t)actions->count;
     last = zk_action_add(replica, ZK_ACTION_SEND, client->handle);
     last->offset = offset;
     last->length = length;

@@ -7,7 +7,7 @@
 
 /* Add an action of TYPE, for CLIENT where it concerns one.  Valid until the next is added. */
 zk_action_t *zk_action_add(zk_replica_t *replica, zk_action_type_t type, uint64_t client);
-/* Send bytes[OFFSET, OFFSET + LENGTH) to CLIENT; merged with the previous SEND where they are
+/* Send bytes[OFFSET, OFFSET + LENGTH) to CLIENT; merged with its previous SEND where they are
  * adjacent. */
 void zk_action_send(zk_replica_t *replica, zk_replica_client_t *client, size_t offset,
                     size_t length);
@@ -21,7 +21,8 @@ void zk_action_count_packet(zk_replica_t *replica, zk_replica_client_t *client);
  * takes a long reply only in one piece (net/inside.c). */
 static inline bool zk_action_may_share(const zk_replica_client_t *client)
 {
-    return client->held == NULL && client->long_read == NULL && !client->is_gone && client->origin != ZK_ORIGIN_CONSOLE;
+    return client->held == NULL && client->long_read == NULL && !client->is_muted &&
+           client->origin != ZK_ORIGIN_CONSOLE;
 }
 
 /* Send BLOB as a part of a packet. */

@@ -50,6 +50,8 @@ static const char *client_fault(const zk_replica_t *replica, const zk_replica_cl
     }
     if (last != client->last || outstanding != client->outstanding)
         return "has miscounted its queue";
+    if (client->is_muted && (client->state != ZK_REPLICA_CLIENT_CLOSED || client->long_read != NULL))
+        return "has missed output and is still connected";
     if (client->state != ZK_REPLICA_CLIENT_CLOSED && outstanding + client->waiting == 0 &&
         (client->share_bytes != 0 || client->pauses[ZK_PAUSE_SHARE] > 0))
         return "uses its share without a request";

@@ -72,7 +72,11 @@ struct zk_replica_client {
 
     /* throttle_queue.c */
     int32_t waiting; /* its frames that wait */
-    bool is_gone;    /* its last requests are carried out, and nothing can be sent to it */
+
+    /* actions.c, client_memory.c */
+    uint32_t last_send;    /* the index of its last SEND, if the current actions have one */
+    uint32_t excess_bytes; /* the memory for its events since this step exceeded the limit */
+    bool is_muted;         /* its output is discarded: it is gone, or is disconnected at the end of this step */
 
     /* rate_limits.c */
     struct zk_rate_client *rate; /* NULL: the server has no limits of rate */

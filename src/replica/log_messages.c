@@ -42,6 +42,7 @@ typedef enum line_kind {
     LINE_IDLE_QUOTA,
     LINE_SEQUENCE,
     LINE_DIGEST,
+    LINE_OUTPUT_LIMIT,
     LINE_KINDS
 } line_kind_t;
 
@@ -368,4 +369,16 @@ void zk_log_message_digest(zk_replica_t *replica, int64_t zxid, uint64_t expecte
                  (uint64_t)zxid, expected, zk_tree_digest(replica->tree));
     if (may_log(replica, LINE_DIGEST, tail))
         zk_warn("Message:Digests are not matching. Value is Zxid. Value:%" PRId64 "%s", zxid, tail);
+}
+
+/* ---- memory limits ---- */
+
+void zk_log_message_output_limit(zk_replica_t *replica, const zk_replica_client_t *client)
+{
+    char name[CLIENT_BYTES];
+    char tail[LEFT_OUT_BYTES];
+
+    if (may_log(replica, LINE_OUTPUT_LIMIT, tail))
+        zk_warn("Disconnecting client %s, session 0x%" PRIx64 ": pending watch events and responses exceed their "
+                "memory limit%s", name_client(name, client), (uint64_t)client->session_id, tail);
 }

@@ -24,6 +24,8 @@ void zk_log_message_throttled(zk_replica_t *replica);
 /* CLIENT waits, because IDENTITY has used up the limit NAME.  False: the line was left out. */
 bool zk_log_message_slowed(zk_replica_t *replica, const zk_replica_client_t *client, const zk_id_t *identity,
                            const char *name);
+/* CLIENT is disconnected because its events or responses do not fit in memory. */
+void zk_log_message_output_limit(zk_replica_t *replica, const zk_replica_client_t *client);
 void zk_log_message_wrong_password(zk_replica_t *replica, const zk_replica_client_t *client,
                                    int64_t session_id);
 void zk_log_message_invalid(zk_replica_t *replica, const zk_replica_client_t *client,

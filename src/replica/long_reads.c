@@ -17,6 +17,7 @@
 
 #include "base/mutation.h"
 #include "replica/actions.h"
+#include "replica/client_memory.h"
 #include "replica/keeper.h"
 #include "replica/pauses.h"
 #include "replica/read.h"
@@ -64,6 +65,7 @@ typedef struct zk_long_read {
     bool has_begun_to_send;
     zk_buffer_t held; /* what is sent to the client after the answer */
     zk_buffer_t text; /* scratch */
+    int64_t waiting_bytes; /* of the output that was added while it waited for its turn */
 
     zk_arena_t *arena; /* the decoded request, if it is a multiRead or setWatches */
     bool is_broken;    /* it does not decode */
@@ -84,6 +86,7 @@ struct zk_long_reads {
     zk_long_read_t *first; /* in the order in which they came */
     zk_long_read_t *last;
     int32_t frozen_count; /* those that make txns wait, and are not read to their end */
+    int64_t waiting_bytes; /* of all reads */
 };
 
 zk_long_reads_t *zk_long_reads_create(void)
@@ -106,6 +109,20 @@ static bool sets_watches(const zk_long_read_t *read)
 static bool freezes(const zk_long_read_t *read)
 {
     return read->phase == PHASE_READ && (read->type == ZK_OP_MULTI_READ || sets_watches(read));
+}
+
+/* Count SIZE more bytes of output that READ keeps while it waits.  Returns false if its client is muted instead. */
+static bool reserve(zk_long_read_t *read, size_t size)
+{
+    zk_replica_t *replica = read->replica;
+
+    if (replica->long_reads->waiting_bytes + (int64_t)size > replica->options.limits.reply_bytes)
+        zk_client_memory_overflow(replica, read->client, (size_t)read->waiting_bytes + size);
+    if (read->client->is_muted)
+        return false;
+    read->waiting_bytes += (int64_t)size;
+    replica->long_reads->waiting_bytes += (int64_t)size;
+    return true;
 }
 
 static void put_header(zk_long_read_t *read)
@@ -393,6 +410,7 @@ static void end(zk_replica_t *replica, zk_long_read_t *read)
         read->client->long_read = NULL;
     if (freezes(read))
         reads->frozen_count--;
+    reads->waiting_bytes -= read->waiting_bytes;
     zk_identities_release(read->identities);
     zk_free(read->body);
     zk_scan_end(read->scan);
@@ -447,7 +465,7 @@ static void send_on(zk_long_read_t *read)
     if (!read->has_begun_to_send) {
         read->has_begun_to_send = true;
         zk_action_count_packet(replica, read->client);
-        if (reply->bytes > (int64_t)SENT_PER_STEP && !read->client->is_gone)
+        if (reply->bytes > (int64_t)SENT_PER_STEP && !read->client->is_muted)
             zk_action_add(replica, ZK_ACTION_SEND_LONG, read->client->handle)->size = reply->bytes;
     }
     while (left > 0 && reply->sent < reply->count) {
@@ -538,7 +556,8 @@ bool zk_long_reads_freeze(const zk_replica_t *replica)
 void zk_long_reads_hold(const zk_replica_t *replica, zk_replica_client_t *client, size_t offset,
                         size_t length)
 {
-    zk_buffer_append(&client->long_read->held, replica->actions->bytes.data + offset, length);
+    if (reserve(client->long_read, length))
+        zk_buffer_append(&client->long_read->held, replica->actions->bytes.data + offset, length);
 }
 
 void zk_long_reads_drop(zk_replica_t *replica, zk_replica_client_t *client)

@@ -74,7 +74,7 @@
 /* The bounds that follow the memory.  0: the constant above, zab's own option, or no limit. */
 typedef struct zk_replica_limits {
     int64_t tree_bytes;       /* of the znodes, from which on a leader refuses writes that add to them */
-    int64_t reply_bytes;      /* a longer list is refused, -5 */
+    int64_t reply_bytes;      /* a longer list is refused, -5; also limits events and waiting output */
     int64_t step_bytes;       /* of the answers of one step */
     int64_t kept_bytes;       /* of the lists of children that are kept; 0: none is */
     int64_t in_process_bytes; /* of requests, above which reading pauses */
@@ -234,6 +234,7 @@ typedef struct zk_actions {
     zk_buffer_t bytes;
     size_t sent_bytes; /* of all SENDs: an event is in `bytes` once even if it is sent to many
                         * clients */
+    size_t sends_from; /* the items from this index on are all SENDs */
 } zk_actions_t;
 
 void zk_actions_init(zk_actions_t *actions);
@@ -364,6 +365,7 @@ typedef struct zk_replica_stats {
         connections_rejected, digest_mismatches, stale_requests, stale_dropped, stale_replies,
         throttle_waits, throttled_ops, large_rejected,
         quota_exceeded, tree_full_refusals, response_bytes, watch_bytes, bytes_received;
+    int64_t memory_disconnects; /* by client_memory.c */
     int64_t lists_found_kept, lists_encoded;
     int64_t executed[ZK_EXECUTED_LAST - ZK_EXECUTED_FIRST + 1]; /* requests that were not refused, by opcode */
     zk_tree_ttl_counts_t ttls;

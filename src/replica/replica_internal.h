@@ -75,6 +75,7 @@ struct zk_replica {
     int64_t next_session_id; /* handshake.c */
     int64_t loaded_zxid;     /* recovery.c: the state up to here was loaded, not delivered */
     bool answers_wait; /* reply_order.c: the next step sends them, and applies nothing before */
+    bool output_overflows; /* client_memory.c: output has exceeded a limit in this step */
 
     struct zk_replica_clients *clients;
     struct zk_reply_order *reply_order;

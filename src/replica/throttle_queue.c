@@ -267,7 +267,7 @@ void zk_throttle_queue_client_gone(zk_replica_t *replica, zk_replica_client_t *c
         replica->actions == NULL ||
         (options->throttle_drops_stale && options->stale_connection_check))
         return; /* they are dropped when it is their turn */
-    client->is_gone = true;
+    client->is_muted = true;
     while (client->waiting > 0) {
         waiting_request_t *next = at->next;
 

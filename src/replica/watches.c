@@ -11,6 +11,7 @@
 
 #include "base/mutation.h"
 #include "replica/actions.h"
+#include "replica/client_memory.h"
 #include "replica/clients.h"
 #include "replica/hold.h"
 #include "replica/replica_internal.h"
@@ -55,8 +56,10 @@ typedef struct firing {
     const zk_acl_list_t *acl;
     int64_t zxid;
     bool encoded;
+    bool overflows; /* the step had exceeded the limit for events before this one */
     size_t offset;
     size_t length;
+    const zk_replica_client_t *muted; /* one of the watchers that are muted, or NULL */
 } firing_t;
 
 static void fire(void *baton, uint32_t slot)
@@ -69,6 +72,16 @@ static void fire(void *baton, uint32_t slot)
     if (!may_read(replica, client, firing->acl)) {
         if (client->held != NULL)
             zk_hold_output(replica, client, 0, 0);
+        return;
+    }
+    if (!firing->encoded)
+        firing->overflows = zk_client_memory_events_overflow(replica);
+    if (firing->overflows) {
+        client->excess_bytes += (uint32_t)(sizeof(zk_action_t) + zk_str_size(firing->path));
+        zk_client_memory_overflow(replica, client, client->excess_bytes);
+    }
+    if (client->is_muted) {
+        firing->muted = client;
         return;
     }
     if (!firing->encoded) {
@@ -87,7 +100,7 @@ void zk_replica_watch_changed(void *baton, int event_type, zk_str_t path, const 
                               int64_t zxid)
 {
     zk_replica_t *replica = baton;
-    firing_t firing = {replica, event_type, shown_path(path), acl, zxid, false, 0, 0};
+    firing_t firing = {replica, event_type, shown_path(path), acl, zxid, false, false, 0, 0, NULL};
     int32_t told;
 
     if (replica->actions == NULL)
@@ -95,6 +108,9 @@ void zk_replica_watch_changed(void *baton, int event_type, zk_str_t path, const 
     told = zk_watch_trigger(replica->watches, event_type, firing.path, fire, &firing);
     if (told > 0)
         zk_summary_add(&replica->stats.watch_told[event_type], told);
+    if (firing.muted != NULL) /* so that the remaining events of a large txn do not visit it */
+        zk_watch_remove_client(replica->watches, zk_replica_client_slot(firing.muted),
+                               (uint32_t)replica->options.apply_step_cost);
 }
 
 void zk_replica_watch_fetch(void *baton, const zk_str_t *paths, size_t count)

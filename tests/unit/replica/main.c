@@ -12,12 +12,13 @@ extern const zk_test_suite_t suite_backups, suite_changes, suite_held_frames, su
 extern const zk_test_suite_t suite_maintenance, suite_maintenance_members, suite_shedding;
 extern const zk_test_suite_t suite_rate_limits, suite_shared_replies, suite_shares;
 extern const zk_test_suite_t suite_surveys, suite_survey_du;
-extern const zk_test_suite_t suite_samples, suite_survey_top;
+extern const zk_test_suite_t suite_client_memory, suite_samples, suite_survey_top;
 
 int main(int argc, const char *const *argv)
 {
     static const zk_test_suite_t *const suites[] = {&suite_backups,
                                                     &suite_changes,
+                                                    &suite_client_memory,
                                                     &suite_clients,
                                                     &suite_config_node,
                                                     &suite_ensemble,
