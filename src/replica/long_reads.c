@@ -9,6 +9,9 @@
  * multiRead makes them wait, because it reads many znodes as of one zxid, and a long setWatches, because events must
  * come in the order of changes; they are carried out before the others.
  *
+ * If their responses take too much memory, the first ones are sent while txns still wait.  Those clients stay paused
+ * until txns are applied again; otherwise their next multiReads could delay writes forever.
+ *
  * Invariants
  *   1. Answers are sent in the order in which the reads began.
  *   2. client->long_read is the client's last read here; what is sent to the client is held by it.
@@ -24,6 +27,7 @@
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/reply_parts.h"
+#include "replica/throttle.h"
 #include "replica/traffic.h"
 #include "replica/watches.h"
 #include "tree/scan.h"
@@ -39,7 +43,7 @@ enum {
 
 #define COST_PER_WATCH 4 /* to set one, in the units of options.read_step_cost */
 
-typedef enum read_phase { PHASE_READ, PHASE_SEND } read_phase_t;
+typedef enum read_phase { PHASE_READ, PHASE_SEND, PHASE_SENT } read_phase_t;
 
 typedef struct zk_long_read {
     struct zk_long_read *next;
@@ -62,12 +66,13 @@ typedef struct zk_long_read {
     bool wants_stat;
     zk_stat_t stat;
     zk_reply_parts_t reply;
+    bool is_running; /* it has had its first turn */
     bool has_begun_to_send;
     zk_buffer_t held; /* what is sent to the client after the answer */
     zk_buffer_t text; /* scratch */
     int64_t waiting_bytes; /* of the output that was added while it waited for its turn */
 
-    zk_arena_t *arena; /* the decoded request, if it is a multiRead or setWatches */
+    zk_arena_t *arena; /* the decoded request of a setWatches, while it is carried out */
     bool is_broken;    /* it does not decode */
 
     zk_watch_setting_t setting;
@@ -145,6 +150,9 @@ static void add_text(zk_long_read_t *read, zk_str_t text)
 
     read->is_too_long |= read->reply.bytes > read->replica->options.limits.reply_bytes;
     if (read->is_too_long)
+        return;
+    /* A txn adds the znodes that it deletes to all lists that wait. */
+    if (!read->is_running && !reserve(read, sizeof(int32_t) + zk_str_size(text)))
         return;
     part = zk_reply_parts_open(&read->reply);
     size = zk_buffer_size(part);
@@ -233,9 +241,12 @@ static void end_list(zk_long_read_t *read)
 
 static void begin_multi(zk_long_read_t *read, zk_reader_t reader)
 {
+    zk_arena_t *arena = zk_arena_create();
+
     read->ops = reader;
     read->is_broken = !zk_multi_check_reads(&read->ops_left, zk_keeper_multi_kind(read->replica, ZK_MULTI_READ),
-                                            &read->invalid_at, reader, read->arena);
+                                            &read->invalid_at, reader, arena);
+    zk_arena_destroy(arena);
     if (read->is_broken)
         read->ops_left = 0;
 }
@@ -331,6 +342,12 @@ static bool set_on(zk_long_read_t *read)
     int32_t count = read->replica->options.read_step_cost / COST_PER_WATCH + 1;
     zk_buffer_t *part = zk_reply_parts_open(&read->reply);
 
+    if (read->arena == NULL) {
+        zk_reader_t body = zk_reader(read->body, read->body_bytes);
+
+        read->arena = zk_arena_create();
+        read->is_broken = !zk_watch_setting_begin(&read->setting, read->type, &body, read->arena);
+    }
     return !read->is_broken &&
            zk_watch_setting_step(read->replica, read->client, &read->setting, count, part);
 }
@@ -346,6 +363,8 @@ static void end_setting(zk_long_read_t *read)
     zk_write_int(part, read->is_broken ? ZK_CODE_MARSHALLING_ERROR : (int32_t)read->setting.code);
     zk_frame_end(part, mark);
     zk_reply_parts_sum(&read->reply);
+    zk_arena_destroy(read->arena);
+    read->arena = NULL;
 }
 
 /* ---- the phases ---- */
@@ -378,6 +397,7 @@ static void read_on(zk_long_read_t *read)
 {
     bool has_more;
 
+    read->is_running = true;
     if (read->type == ZK_OP_MULTI_READ)
         has_more = read_multi(read);
     else if (sets_watches(read))
@@ -411,6 +431,8 @@ static void end(zk_replica_t *replica, zk_long_read_t *read)
     if (freezes(read))
         reads->frozen_count--;
     reads->waiting_bytes -= read->waiting_bytes;
+    zk_throttle_hold_ends(replica, read->body_bytes);
+    zk_throttle_eased(replica, read->client);
     zk_identities_release(read->identities);
     zk_free(read->body);
     zk_scan_end(read->scan);
@@ -434,18 +456,26 @@ static void count_answered(const zk_long_read_t *read)
 }
 
 /* The answer is sent: send what came after it. */
+static void send_held(zk_long_read_t *read)
+{
+    zk_replica_t *replica = read->replica;
+    zk_buffer_t *bytes = &replica->actions->bytes;
+    size_t mark = zk_buffer_size(bytes);
+
+    if (zk_buffer_size(&read->held) > 0) {
+        zk_buffer_append(bytes, zk_buffer_bytes(&read->held), zk_buffer_size(&read->held));
+        zk_action_send_part(replica, read->client, mark, zk_buffer_size(bytes) - mark);
+        zk_buffer_free(&read->held);
+    }
+}
+
+/* Everything is sent: resume or close the client. */
 static void answered(zk_long_read_t *read)
 {
     zk_replica_t *replica = read->replica;
     zk_replica_client_t *client = read->client;
-    zk_buffer_t *bytes = &replica->actions->bytes;
-    size_t mark = zk_buffer_size(bytes);
 
     count_answered(read);
-    if (zk_buffer_size(&read->held) > 0) {
-        zk_buffer_append(bytes, zk_buffer_bytes(&read->held), zk_buffer_size(&read->held));
-        zk_action_send_part(replica, client, mark, zk_buffer_size(bytes) - mark);
-    }
     if (client->held == NULL)
         client->answered_ms = replica->mono_ms;
     end(replica, read);
@@ -482,8 +512,26 @@ static void send_on(zk_long_read_t *read)
             reply->sent++;
         }
     }
-    if (reply->sent == reply->count)
+    if (reply->sent < reply->count)
+        return;
+    send_held(read);
+    read->phase = PHASE_SENT;
+    if (!zk_long_reads_freeze(replica))
         answered(read);
+}
+
+/* The read to work on while txns wait: the first that makes them wait, unless responses must be sent to free memory. */
+static zk_long_read_t *next_while_frozen(const zk_replica_t *replica)
+{
+    zk_long_read_t *oldest = replica->long_reads->first;
+    zk_long_read_t *read;
+    int64_t bytes = 0;
+
+    while (oldest->phase == PHASE_SENT && zk_buffer_size(&oldest->held) == 0)
+        oldest = oldest->next;
+    for (read = oldest; !freezes(read); read = read->next)
+        bytes += read->phase == PHASE_SEND ? read->reply.bytes : 0;
+    return bytes > replica->options.limits.reply_bytes / 2 ? oldest : read;
 }
 
 void zk_long_reads_run(zk_replica_t *replica)
@@ -493,8 +541,8 @@ void zk_long_reads_run(zk_replica_t *replica)
     if (read == NULL || zk_actions_are_full(replica) ||
         (zk_replica_lacks_lease(replica) && !ZK_MUTATION(long_read_ignores_lease)))
         return;
-    while (replica->long_reads->frozen_count > 0 && !freezes(read))
-        read = read->next;
+    if (zk_long_reads_freeze(replica))
+        read = next_while_frozen(replica);
     if (read->phase == PHASE_READ)
         read_on(read);
     else
@@ -527,15 +575,12 @@ void zk_long_reads_begin(const zk_read_t *asked, int32_t type, zk_reader_t body)
     read->body_bytes = size;
     memcpy(read->body, body.at, size);
     zk_pause_begin(replica, read->client, ZK_PAUSE_LONG_READ);
+    zk_throttle_hold_begins(replica, read->client, size);
     body = zk_reader(read->body, size);
-    if (freezes(read)) {
-        read->arena = zk_arena_create();
+    if (freezes(read))
         reads->frozen_count++;
-    }
-    if (sets_watches(read)) {
-        read->is_broken = !zk_watch_setting_begin(&read->setting, type, &body, read->arena);
+    if (sets_watches(read))
         return;
-    }
     put_header(read);
     if (type == ZK_OP_MULTI_READ)
         begin_multi(read, body);

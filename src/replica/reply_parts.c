@@ -26,7 +26,8 @@ zk_buffer_t *zk_reply_parts_open(zk_reply_parts_t *reply)
         reply->parts = zk_realloc(reply->parts, reply->capacity * sizeof(*reply->parts));
     }
     reply->parts[reply->count] = ZK_BUFFER_INIT;
-    zk_buffer_take_large(&reply->parts[count], part_bytes(count) + PART_SPARE_BYTES);
+    if (count > 0) /* the first part grows on demand: thousands of replies may wait with only a header */
+        zk_buffer_take_large(&reply->parts[count], part_bytes(count) + PART_SPARE_BYTES);
     return &reply->parts[reply->count++];
 }
 

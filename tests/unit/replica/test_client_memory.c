@@ -100,10 +100,90 @@ static void events_behind_long_reads_are_limited(void)
         CU_ASSERT_TRUE(client_is_closed(clients[i]) && !client_has_frame(clients[i]));
 }
 
+static void names_deleted_from_waiting_lists_are_limited(void)
+{
+    limit_output(100000);
+    for (int i = 0; i < CLIENTS; i++)
+        post_list(clients[i]);
+    fixture_event(ZK_EVENT_TICK);
+    client_post_close(owner);
+    run();
+    CU_ASSERT_EQUAL(client_next(clients[0]).size, 20 + EPHEMERALS * 21);
+    CU_ASSERT_TRUE(client_is_closed(clients[1]) && !client_has_frame(clients[1]));
+}
+
+/* Each of the COUNT operations has 16 bytes, and its result 81. */
+static int32_t post_multi_read(client_t *client, int count)
+{
+    zk_buffer_t body = ZK_BUFFER_INIT;
+    int32_t xid;
+
+    for (int i = 0; i < count; i++) {
+        zk_multi_header_encode(&body, ZK_OP_GET_DATA, false, -1);
+        zk_write_str(&body, zk_str("/p"));
+        zk_write_bool(&body, false);
+    }
+    zk_multi_end_encode(&body);
+    xid = client_send_raw(client, ZK_OP_MULTI_READ, body.data, zk_buffer_size(&body));
+    zk_buffer_free(&body);
+    return xid;
+}
+
+static void multi_reads_are_sent_early_and_do_not_starve_writes(void)
+{
+    limit_output(20000);
+    for (int step = 0; step < 200 && !client_has_frame(owner); step++) {
+        for (int i = 0; i < CLIENTS; i++)
+            if (!client_is_paused(clients[i]))
+                post_multi_read(clients[i], 200);
+        if (step == 0)
+            client_post_set(owner, "/p", "new", -1);
+        fixture_event(ZK_EVENT_TICK);
+    }
+    CU_ASSERT_TRUE(client_has_frame(owner));
+    CU_ASSERT_TRUE(client_has_frame(clients[CLIENTS - 2]));
+    run();
+    for (int i = 0; i < CLIENTS; i++) {
+        CU_ASSERT_EQUAL(client_next(clients[i]).size, 16 + 200 * 81 + 9);
+        CU_ASSERT_FALSE(client_is_paused(clients[i]));
+    }
+}
+
+static void responses_that_are_sent_early_keep_their_order(void)
+{
+    int32_t xids[7];
+
+    limit_output(20000);
+    fixture_auto_sync(false);
+    xids[0] = client_post_create(owner, "/first", "", 0);
+    for (int i = 1; i < 7; i++)
+        xids[i] = i % 2 == 1 ? post_multi_read(owner, 200) : client_post_get(owner, "/p", false);
+    fixture_sync();
+    run();
+    for (int i = 0; i < 7; i++)
+        CU_ASSERT_EQUAL(client_next(owner).xid, xids[i]);
+}
+
+static void long_reads_count_as_requests_in_flight(void)
+{
+    zk_replica_set_limits(fixture_replica(), &(zk_replica_limits_t){.in_process_bytes = 50000, .refuse_bytes = 100000});
+    post_multi_read(clients[0], 5000);
+    post_multi_read(clients[1], 5000);
+    CU_ASSERT_TRUE(client_is_closed(clients[1]));
+    run();
+    CU_ASSERT_FALSE(client_is_paused(clients[0]));
+    post_multi_read(clients[0], 5000);
+    CU_ASSERT_FALSE(client_is_closed(clients[0]));
+}
+
 static const zk_test_t tests[] = {
     {"watchers share the events of a txn", watchers_share_the_events_of_a_txn},
     {"a client that misses an event gets no response", a_client_that_misses_an_event_gets_no_response},
     {"events behind long reads are limited", events_behind_long_reads_are_limited},
+    {"names deleted from waiting lists are limited", names_deleted_from_waiting_lists_are_limited},
+    {"multiReads are sent early and do not starve writes", multi_reads_are_sent_early_and_do_not_starve_writes},
+    {"responses that are sent early keep their order", responses_that_are_sent_early_keep_their_order},
+    {"long reads count as requests in flight", long_reads_count_as_requests_in_flight},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_client_memory, "replica/client_memory", tests, setup, fixture_teardown);
