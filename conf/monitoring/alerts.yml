@@ -63,6 +63,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses writes, because the znodes have no more memory"
+      - alert: WatchesFillMemory
+        expr: max_over_time(paddock_watch_memory_bytes[5m]) > 0.8 * paddock_watch_memory_limit_bytes
+        labels: {severity: warning}
+        annotations:
+          summary: "Watches on {{ $labels.instance }} use over 80 % of their memory: find the client with zkcli sessions"
       - alert: CertificateExpires
         expr: paddock_certificate_expiry_timestamp_seconds > 0 and paddock_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 1h

@@ -181,6 +181,16 @@ static void write_paddock_tree_full_refusals_total(zk_prometheus_text_t *text, c
     zk_prometheus_integer(text, zk_replica_stats(facts->replica)->tree_full_refusals);
 }
 
+static void write_paddock_watch_memory_bytes(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    zk_prometheus_integer(text, zk_watch_bytes(zk_replica_watches(facts->replica)));
+}
+
+static void write_paddock_watch_memory_limit_bytes(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    zk_prometheus_integer(text, zk_replica_limits(facts->replica)->watches_bytes);
+}
+
 static void write_paddock_memory_disconnects_total(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
 {
     zk_prometheus_integer(text, zk_replica_stats(facts->replica)->memory_disconnects);

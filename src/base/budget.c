@@ -75,6 +75,11 @@ int64_t zk_budget_tree_bytes_max(void)
     return greater((all - MEMORY_MIN) / 4 * 3, MEMORY_MIN - SHARED_MIN);
 }
 
+int64_t zk_budget_watches_bytes_max(void)
+{
+    return greater(atomic_load(&all_bytes) - MEMORY_MIN, MEMORY_MIN) / 8;
+}
+
 void zk_budget_set_tree(int64_t bytes)
 {
     atomic_store(&tree_bytes, bytes);

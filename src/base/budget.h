@@ -1,7 +1,7 @@
 /* budget.h -- divides the memory and the descriptors of the process among their uses.
  *
- * Memory: the znodes come first, up to a bound.  What they leave is divided as budget.def says, so every queue and
- * buffer becomes smaller as the tree grows, and all of them can be full at the same time.
+ * Memory: znodes and watches come first, each up to a limit.  What they leave is divided as budget.def says, so every
+ * queue and buffer becomes smaller as the tree grows, and all of them can be full at the same time.
  *
  * Descriptors: the system assigns the lowest free number.  A connection is kept only if its number leaves the higher
  * ones to those who come before it.  So every open descriptor counts, whoever has opened it.
@@ -30,7 +30,10 @@ void zk_budget_open(int64_t system_bytes, int64_t traffic_bytes);
 /* The memory that znodes may take. */
 int64_t zk_budget_tree_bytes_max(void);
 
-/* The znodes take BYTES. */
+/* The memory that watches may take.  It fits beside the largest tree. */
+int64_t zk_budget_watches_bytes_max(void);
+
+/* The znodes and watches take BYTES. */
 void zk_budget_set_tree(int64_t bytes);
 
 /* A second tree, which is to replace the first, takes BYTES (0: it is gone).  False, without effect: there is not so

@@ -22,7 +22,7 @@ static inline bool zk_client_memory_events_overflow(const zk_replica_t *replica)
 /* The output of all clients exceeds a limit, and CLIENT is responsible for BYTES.  Mute it unless that is little. */
 void zk_client_memory_overflow(zk_replica_t *replica, zk_replica_client_t *client, size_t bytes);
 
-/* Disconnect the clients that exceed a limit.  Call at the end of every step. */
+/* Disconnect the clients that exceed a limit.  Call at the end of a step that added watches or too much output. */
 void zk_client_memory_enforce(zk_replica_t *replica);
 
 #endif

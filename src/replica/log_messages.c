@@ -43,6 +43,7 @@ typedef enum line_kind {
     LINE_SEQUENCE,
     LINE_DIGEST,
     LINE_OUTPUT_LIMIT,
+    LINE_WATCH_LIMIT,
     LINE_KINDS
 } line_kind_t;
 
@@ -381,4 +382,27 @@ void zk_log_message_output_limit(zk_replica_t *replica, const zk_replica_client_
     if (may_log(replica, LINE_OUTPUT_LIMIT, tail))
         zk_warn("Disconnecting client %s, session 0x%" PRIx64 ": pending watch events and responses exceed their "
                 "memory limit%s", name_client(name, client), (uint64_t)client->session_id, tail);
+}
+
+void zk_log_message_many_watches(const zk_replica_t *replica, const zk_replica_client_t *client)
+{
+    char name[CLIENT_BYTES];
+
+    zk_warn("Watches use %" PRId64 " MB of their memory limit of %" PRId64 " MB; client %s, session 0x%" PRIx64
+            ", uses the most with %" PRId32 " watches and will be disconnected at the limit",
+            zk_watch_bytes(replica->watches) >> 20, replica->options.limits.watches_bytes >> 20,
+            name_client(name, client), (uint64_t)client->session_id,
+            zk_watch_client_count(replica->watches, zk_replica_client_slot(client)));
+}
+
+void zk_log_message_watch_limit(zk_replica_t *replica, const zk_replica_client_t *client)
+{
+    char name[CLIENT_BYTES];
+    char tail[LEFT_OUT_BYTES];
+
+    if (may_log(replica, LINE_WATCH_LIMIT, tail))
+        zk_warn("Disconnecting client %s, session 0x%" PRIx64 ": watches exceed their memory limit of %" PRId64
+                " MB, and its %" PRId32 " watches use the most%s",
+                name_client(name, client), (uint64_t)client->session_id, replica->options.limits.watches_bytes >> 20,
+                zk_watch_client_count(replica->watches, zk_replica_client_slot(client)), tail);
 }

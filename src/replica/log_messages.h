@@ -26,6 +26,9 @@ bool zk_log_message_slowed(zk_replica_t *replica, const zk_replica_client_t *cli
                            const char *name);
 /* CLIENT is disconnected because its events or responses do not fit in memory. */
 void zk_log_message_output_limit(zk_replica_t *replica, const zk_replica_client_t *client);
+/* Watches are near their memory limit, or above it, and those of CLIENT take the most. */
+void zk_log_message_many_watches(const zk_replica_t *replica, const zk_replica_client_t *client);
+void zk_log_message_watch_limit(zk_replica_t *replica, const zk_replica_client_t *client);
 void zk_log_message_wrong_password(zk_replica_t *replica, const zk_replica_client_t *client,
                                    int64_t session_id);
 void zk_log_message_invalid(zk_replica_t *replica, const zk_replica_client_t *client,

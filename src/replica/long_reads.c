@@ -213,8 +213,7 @@ static void begin_list(zk_long_read_t *read, zk_reader_t reader)
         return;
     }
     if (zk_read_bool(&reader))
-        zk_watch_add(replica->watches, zk_replica_client_slot(read->client), read->path,
-                     ZK_WATCH_CHILD);
+        zk_replica_watch_add(replica, read->client, read->path, ZK_WATCH_CHILD);
     if (read->type == ZK_OP_FILTERED_LIST)
         read->filter = zk_keeper_read_filter(&reader);
     read->wants_stat = read->type != ZK_OP_GET_CHILDREN;

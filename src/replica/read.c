@@ -71,7 +71,7 @@ static bool allows(const zk_read_t *read, const zk_znode_t *znode, int32_t perm)
 
 static void watch(const zk_read_t *read, zk_str_t path, unsigned modes)
 {
-    zk_watch_add(read->replica->watches, zk_replica_client_slot(read->client), path, modes);
+    zk_replica_watch_add(read->replica, read->client, path, modes);
 }
 
 /* The znode at PATH if the client has permission PERM; otherwise NULL and the error in *CODE. */

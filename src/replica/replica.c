@@ -367,7 +367,8 @@ static void finish_step(zk_replica_t *replica, bool is_tick)
     if (zk_held_frames_run(replica) && !replica->deliveries_wait)
         deliver(replica);
     zk_role_settle(replica);
-    zk_client_memory_enforce(replica);
+    if (replica->output_overflows || replica->watches_added)
+        zk_client_memory_enforce(replica);
     if (replica->shutting_down && !replica->options.in_ensemble && /* zab tells it in an ensemble */
         !replica->answers_wait && !zk_long_reads_has_more(replica) && zk_zab_outstanding(replica->zab) == 0)
         zk_replica_report_drained(replica);

@@ -74,6 +74,7 @@
 /* The bounds that follow the memory.  0: the constant above, zab's own option, or no limit. */
 typedef struct zk_replica_limits {
     int64_t tree_bytes;       /* of the znodes, from which on a leader refuses writes that add to them */
+    int64_t watches_bytes;    /* of all watches, above which the client with the most is disconnected */
     int64_t reply_bytes;      /* a longer list is refused, -5; also limits events and waiting output */
     int64_t step_bytes;       /* of the answers of one step */
     int64_t kept_bytes;       /* of the lists of children that are kept; 0: none is */

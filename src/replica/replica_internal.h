@@ -45,6 +45,7 @@ struct zk_replica {
     zk_arrival_t came; /* when the frame came that is being handled */
     int32_t reply_code; /* of the reply that was begun last */
     bool zab_moved;    /* zab was stepped in it */
+    bool watches_added;
     bool carrying_out; /* zab's outputs are being carried out */
 
     /* scratch memory: the arena is emptied at each step and each delivery, a buffer by whoever uses
@@ -76,6 +77,7 @@ struct zk_replica {
     int64_t loaded_zxid;     /* recovery.c: the state up to here was loaded, not delivered */
     bool answers_wait; /* reply_order.c: the next step sends them, and applies nothing before */
     bool output_overflows; /* client_memory.c: output has exceeded a limit in this step */
+    int64_t next_watch_warning_ms; /* client_memory.c */
 
     struct zk_replica_clients *clients;
     struct zk_reply_order *reply_order;

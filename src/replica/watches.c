@@ -24,6 +24,12 @@ static const unsigned persistent_modes = ZK_WATCH_PERSISTENT_DATA | ZK_WATCH_PER
 static const unsigned all_modes = ZK_WATCH_DATA | ZK_WATCH_CHILD | ZK_WATCH_PERSISTENT_DATA |
                                   ZK_WATCH_PERSISTENT_CHILD | ZK_WATCH_RECURSIVE;
 
+void zk_replica_watch_add(zk_replica_t *replica, const zk_replica_client_t *client, zk_str_t path, unsigned modes)
+{
+    zk_watch_add(replica->watches, zk_replica_client_slot(client), path, modes);
+    replica->watches_added = true;
+}
+
 /* ---- events ---- */
 
 static zk_str_t shown_path(zk_str_t path)
@@ -211,7 +217,7 @@ static void set_next(zk_replica_t *replica, zk_replica_client_t *client, zk_watc
         if (znode == NULL || may_read(replica, client, zk_znode_acl(znode)))
             replay(replica, client, event_type, path, later);
     } else if (client->state != ZK_REPLICA_CLIENT_CLOSED) {
-        zk_watch_add(replica->watches, zk_replica_client_slot(client), path, modes);
+        zk_replica_watch_add(replica, client, path, modes);
     }
     setting->place++;
 }
@@ -269,8 +275,8 @@ static zk_code_t add_watch(zk_replica_t *replica, zk_replica_client_t *client, z
         return ZK_CODE_MARSHALLING_ERROR;
     if (request.mode != ZK_ADD_WATCH_PERSISTENT && request.mode != ZK_ADD_WATCH_RECURSIVE)
         return ZK_CODE_MARSHALLING_ERROR;
-    zk_watch_add(replica->watches, zk_replica_client_slot(client), request.path,
-                 request.mode == ZK_ADD_WATCH_PERSISTENT ? persistent_modes : ZK_WATCH_RECURSIVE);
+    zk_replica_watch_add(replica, client, request.path,
+                         request.mode == ZK_ADD_WATCH_PERSISTENT ? persistent_modes : ZK_WATCH_RECURSIVE);
     return ZK_CODE_OK;
 }
 

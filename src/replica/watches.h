@@ -4,6 +4,9 @@
 
 #include "replica/clients.h"
 
+/* Add a watch.  The memory limit is enforced at the end of the step. */
+void zk_replica_watch_add(zk_replica_t *replica, const zk_replica_client_t *client, zk_str_t path, unsigned modes);
+
 /* Answer a request of TYPE: setWatches, addWatch, checkWatches or removeWatches. */
 void zk_replica_watch_answer(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
                              int32_t type, zk_reader_t *reader);

@@ -95,6 +95,7 @@ zk_replica_limits_t zk_limits_of_replica(const zk_config_t *config, int32_t memb
         history = lesser(config->observer_master_bytes_max, zk_limits_link_bytes() / 2);
     return (zk_replica_limits_t){
         .tree_bytes = tree_bytes_max(config),
+        .watches_bytes = zk_budget_watches_bytes_max(),
         .reply_bytes = answers,
         .step_bytes = lesser(answers / 2 / GROWTH, ZK_STEP_BYTES_MAX),
         .kept_bytes = config->children_cache_entries > 0 ? zk_budget_bytes(ZK_BUDGET_LISTS) : 0,
@@ -130,12 +131,13 @@ void zk_limits_follow(zk_server_t *server)
 {
     zk_tree_memory_t tree = zk_tree_memory(zk_replica_tree(server->replica));
     int64_t images = zk_walk_images_bytes(zk_replica_tree(server->replica));
+    int64_t watches = zk_watch_allocated_bytes(zk_replica_watches(server->replica));
     int32_t members = members_of(server->config, server->servers);
     zk_replica_limits_t limits;
     int64_t buffers;
 
     warn_of_tree(server, tree.used_bytes);
-    zk_budget_set_tree((tree.used_bytes + tree.idle_bytes + images) / MIB * MIB);
+    zk_budget_set_tree((tree.used_bytes + tree.idle_bytes + images + watches) / MIB * MIB);
     buffers = zk_budget_bytes(ZK_BUDGET_CONNECTIONS);
     if (buffers == server->limits.buffers_bytes && members == server->limits.members)
         return;

@@ -93,6 +93,8 @@ void zk_watch_add(zk_watch_table_t *table, uint32_t client_number, zk_str_t text
         record->path_modes = path << MODE_BITS;
         record->client = client->place;
         append_to_path(table, path_at(table, path), number);
+        table->records_count++;
+        client->text_bytes += path_at(table, path)->length;
         zk_watch_keep_record(table, client, number);
         set_modes(table, client, record, modes);
         return;
@@ -113,10 +115,12 @@ static void free_record(zk_watch_table_t *table, uint32_t number)
         zk_watch_remove_path(table, path_number);
     record->next = table->records.free;
     table->records.free = number;
+    table->records_count--;
 }
 
 static void drop_record(zk_watch_table_t *table, client_t *client, uint32_t number)
 {
+    client->text_bytes -= path_at(table, path_of(record_at(table, number)))->length;
     zk_watch_forget_record(table, client, number);
     free_record(table, number);
     if (client->count == 0) {

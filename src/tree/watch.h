@@ -60,6 +60,15 @@ void zk_watch_fetch(const zk_watch_table_t *table, const zk_str_t *paths, size_t
 int32_t zk_watch_trigger(zk_watch_table_t *table, int event_type, zk_str_t path,
                          void (*fired)(void *baton, uint32_t client), void *baton);
 
+/* ---- memory ---- */
+
+/* The memory of all watches, including those that await removal. */
+int64_t zk_watch_bytes(const zk_watch_table_t *table);
+/* The same plus the memory of removed watches that only new watches can reuse. */
+int64_t zk_watch_allocated_bytes(const zk_watch_table_t *table);
+/* The memory that the watches of CLIENT would take if no other client watched their paths. */
+int64_t zk_watch_client_bytes(const zk_watch_table_t *table, uint32_t client);
+
 /* ---- counts and listings (four-letter words) ---- */
 int64_t zk_watch_count(const zk_watch_table_t *table); /* both tables, as upstream's watch_count */
 int64_t zk_watch_data_count(const zk_watch_table_t *table); /* data table */

@@ -16,6 +16,10 @@
 #define RECORDS_PER_CHUNK 4096u
 #define PATHS_PER_CHUNK 1024u
 
+/* The memory of a record and of a path without its text, each with its part of a hash table. */
+#define RECORD_BYTES INT64_C(24)
+#define PATH_BYTES INT64_C(40)
+
 typedef struct record {
     uint32_t path_modes; /* path << MODE_BITS | modes */
     uint32_t client;     /* its place in `members` of the table */
@@ -44,6 +48,7 @@ typedef struct client {
     uint32_t place;  /* in `members` */
     uint32_t count;
     uint32_t data_count;
+    int64_t text_bytes; /* of the paths that it watches; not updated after it has left */
     places_t places;
     places_t old;   /* while the places are replaced by more or fewer: those that are not moved yet; may hold GONE */
     uint32_t moved; /* old places below this are moved */
@@ -64,6 +69,7 @@ typedef struct numbered {
 struct zk_watch_table {
     numbered_t records;
     numbered_t paths;
+    uint32_t records_count;
     uint32_t paths_count;
     zk_cells_t texts;
     uint32_t *buckets;

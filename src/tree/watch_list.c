@@ -3,6 +3,29 @@
 
 #include <stdio.h>
 
+/* ---- memory ---- */
+
+int64_t zk_watch_bytes(const zk_watch_table_t *table)
+{
+    return table->records_count * RECORD_BYTES + table->paths_count * PATH_BYTES + table->texts.cells_bytes +
+           table->texts.large_bytes;
+}
+
+int64_t zk_watch_allocated_bytes(const zk_watch_table_t *table)
+{
+    int64_t spare_bytes;
+
+    return table->records.used * RECORD_BYTES + table->paths.used * PATH_BYTES +
+           zk_cells_pages_bytes(&table->texts, &spare_bytes) + table->texts.large_bytes;
+}
+
+int64_t zk_watch_client_bytes(const zk_watch_table_t *table, uint32_t client)
+{
+    const client_t *found = zk_watch_find_client(table, client);
+
+    return found == NULL ? 0 : found->count * (RECORD_BYTES + PATH_BYTES) + found->text_bytes;
+}
+
 /* ---- counts and listings ---- */
 
 int64_t zk_watch_count(const zk_watch_table_t *table)
@@ -275,13 +298,17 @@ static const char *check_client(const zk_watch_table_t *table, const client_t *c
 {
     uint32_t count = 0;
     uint32_t data = 0;
+    int64_t text_bytes = 0;
     uint32_t cursor = client->cursor;
     uint32_t number;
 
     while ((number = zk_watch_next_record(client, &cursor)) != 0) {
         count++;
         data += (modes_of(record_at(table, number)) & MODES_DATA) != 0;
+        text_bytes += path_at(table, path_of(record_at(table, number)))->length;
     }
+    if (!client->has_left && text_bytes != client->text_bytes)
+        return "a client's memory is miscounted";
     sums->records -= count;
     sums->data_clients += data > 0;
     return count == 0 || count != client->count || data != client->data_count
@@ -301,6 +328,8 @@ const char *zk_watch_check(const zk_watch_table_t *table, char *text, size_t siz
     for (i = 1; i < table->paths.used && broken == NULL; i++)
         if (path_at(table, i)->text != NULL)
             broken = check_path(table, i, &sums);
+    if (broken == NULL && sums.records != table->records_count)
+        broken = "the table's records are miscounted";
     while (broken == NULL && (entry = zk_map64_next(&table->clients, &cursor)) != NULL)
         broken = check_client(table, entry->value, &sums);
     for (client = table->leaving; client != NULL && broken == NULL; client = client->leaving_next)

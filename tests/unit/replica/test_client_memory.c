@@ -176,6 +176,28 @@ static void long_reads_count_as_requests_in_flight(void)
     CU_ASSERT_FALSE(client_is_closed(clients[0]));
 }
 
+static void only_the_largest_watcher_is_disconnected(void)
+{
+    const zk_watch_table_t *watches = zk_replica_watches(fixture_replica());
+    int64_t limit;
+
+    fixture_check_every_step(false);
+    for (int i = 0; i < 3000; i++)
+        client_exists(clients[1], child(i), true, NULL);
+    limit = zk_watch_bytes(watches);
+    zk_replica_set_limits(fixture_replica(), &(zk_replica_limits_t){.watches_bytes = limit});
+    for (int i = 3000; i < 5000; i++) { /* without a tick, which would remove the watches of closed clients */
+        client_exists(clients[0], child(i), true, NULL);
+        CU_ASSERT_TRUE_FATAL(zk_watch_bytes(watches) <= limit);
+    }
+    fixture_check_every_step(true);
+    CU_ASSERT_TRUE(client_is_closed(clients[1]));
+    CU_ASSERT_FALSE(client_is_closed(clients[0]));
+    client_hang_up(clients[0]);
+    run();
+    CU_ASSERT_EQUAL(zk_watch_bytes(watches), 0);
+}
+
 static const zk_test_t tests[] = {
     {"watchers share the events of a txn", watchers_share_the_events_of_a_txn},
     {"a client that misses an event gets no response", a_client_that_misses_an_event_gets_no_response},
@@ -184,6 +206,7 @@ static const zk_test_t tests[] = {
     {"multiReads are sent early and do not starve writes", multi_reads_are_sent_early_and_do_not_starve_writes},
     {"responses that are sent early keep their order", responses_that_are_sent_early_keep_their_order},
     {"long reads count as requests in flight", long_reads_count_as_requests_in_flight},
+    {"only the largest watcher is disconnected", only_the_largest_watcher_is_disconnected},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_client_memory, "replica/client_memory", tests, setup, fixture_teardown);
