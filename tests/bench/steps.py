@@ -129,6 +129,23 @@ def create_one(path):
     return lambda server, client, count: ask(client, wire.CREATE, wire.create(path))
 
 
+def large_multi(server, client, count):
+    creates = [(wire.CREATE, wire.create("/own/m%05d" % i)) for i in range(15000)]
+    reading(wire.MULTI, wire.multi(creates))(server, client, count)
+
+
+def watched_close(ephemerals_count, watchers_count):
+    def measure(server, client, count):
+        owner, watchers = connect(server.port), [connect(server.port) for _ in range(watchers_count)]
+        ephemerals(server, owner, ephemerals_count)
+        for watcher in watchers:
+            ask(watcher, wire.ADD_WATCH, wire.path_int("/own", 1))
+        close_session(server, owner, count)
+        for watcher in watchers:
+            watcher.close()
+    return measure
+
+
 # In this order: later ones need the ephemerals and watches of earlier ones.
 CASES = [
     ("one small read", reading(wire.GET_DATA, wire.path_watch("/"))),
@@ -139,6 +156,9 @@ CASES = [
     ("multiRead of 40,000 values", many_reads),
     ("setting a quota", quota),
     ("create /own", create_one("/own")),
+    ("txn: multi of 15,000 creates", large_multi),
+    ("txn: 20,000 ephemerals, 120 watchers", watched_close(20000, 120)),
+    ("txn: 200,000 ephemerals, 120 watchers", watched_close(200000, 120)),
     ("creating ephemerals", ephemerals),
     ("getEphemerals", reading(wire.GET_EPHEMERALS, wire.ustr(""))),
     ("dump", word("dump")),
