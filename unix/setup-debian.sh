@@ -5,7 +5,7 @@
 #   unix/setup-debian.sh quick    and CUnit, for unix/test.sh quick
 #   unix/setup-debian.sh core     and pytest, real clients and the Java server, for unix/test.sh
 #   unix/setup-debian.sh test     and sanitizers, linters, a browser, the cross compiler and wine, for unix/test.sh extended
-#   unix/setup-debian.sh long     and what only unix/test.sh long needs: compilers for other processors, qemu, OpenRC
+#   unix/setup-debian.sh long     and what only unix/test.sh long needs: compilers for other processors, qemu, OpenRC, PostgreSQL
 #   unix/setup-debian.sh bench    what tests/bench/run.sh measures and draws with
 #
 # Installs only what is missing, so it needs neither root nor a network when nothing is.  The one list
@@ -28,7 +28,7 @@ test="$core
     umoci skopeo cppcheck shellcheck python3-flake8 mypy"
 
 long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user
-    gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
+    gcc-aarch64-linux-gnu libc6-dev-arm64-cross postgresql python3-pip"
 
 bench="$build python3 zookeeper libzookeeper-java default-jdk-headless etcd-server redis-server redis-tools
     nghttp2-client python3-matplotlib iproute2 nftables strace valgrind"

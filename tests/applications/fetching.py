@@ -2,6 +2,7 @@
 
 import hashlib
 import os
+import sys
 from pathlib import Path
 from subprocess import TimeoutExpired
 from unittest import SkipTest
@@ -90,3 +91,13 @@ def from_maven(pom):
                   '-Dmdep.outputFile=%s/classpath' % folder, env={'MAVEN_OPTS': ' '.join(JAVA_FOR_SHORT_RUNS), **os.environ})
 
     return (_once(_name_for(pom), fill) / 'classpath').read_text().strip()
+
+
+def from_pypi(requirements):
+    """A directory for PYTHONPATH with the packages in the file REQUIREMENTS."""
+    def fill(folder):
+        need('module:pip')
+        _download(requirements.parent.name, sys.executable, '-m', 'pip', 'install', '--quiet', '--target', folder / 'root',
+                  '--requirement', requirements)
+
+    return _once(_name_for(requirements), fill) / 'root'
