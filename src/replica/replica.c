@@ -11,6 +11,7 @@
 #include "replica/commit.h"
 #include "replica/config_node.h"
 #include "replica/expired_znodes.h"
+#include "replica/handshake.h"
 #include "replica/held_frames.h"
 #include "replica/hold.h"
 #include "replica/keeper.h"
@@ -295,6 +296,7 @@ static void tick(zk_replica_t *replica)
 {
     zk_zab_event_t step = {.type = ZK_ZAB_TICK};
 
+    zk_handshake_tick(replica);
     if (replica->options.in_ensemble)
         zk_zab_events_step(replica, &step);
     if (!replica->shutting_down) {

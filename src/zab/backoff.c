@@ -31,7 +31,7 @@ void zk_backoff_heard(zk_backoff_t *backoff, int64_t sid, int64_t now_ms)
     backoff->undecided_until_ms = 0;
     backoff->learned_ms = 2 * stall_ms < backoff->limit_ms ? 2 * stall_ms : backoff->limit_ms;
     backoff->learned_until_ms = now_ms + LEARNED_FOR_MS;
-    zk_warn("Former leader %" PRId64 " was unresponsive for only %" PRId64 " ms: the leader timeout is %" PRId64
+    zk_warn("Former leader %" PRId64 " was unresponsive for %" PRId64 " ms: the leader timeout is %" PRId64
             " ms until no leader has stalled for 10 minutes",
             sid, stall_ms, backoff->learned_ms);
 }

@@ -40,6 +40,7 @@ enum {
     BEATS_PER_TIMEOUT = 5,
     LATE_AFTER_BEATS = 2,
     AGES_WINDOW_MS = 5000,
+    NEEDED_WINDOW_MS = 30000,
     PAUSES_WINDOW_MS = 10000, /* learners apply a large txn later than their leader */
     BEAT_BYTES_MIN = 21,      /* earlier releases end with the flags */
     BEAT_BYTES = 33,
@@ -143,6 +144,18 @@ int64_t zk_heartbeat_round_trip_ms(const zk_zab_t *zab)
     return -zk_recent_max(&zab->heartbeat.ages);
 }
 
+/* A queue in the network delays both links.  After such delays the lease grows, as far as the sessions that are
+ * connected allow.  A learner needs a leader that waits for its late reports. */
+static int64_t adaptive_lease_ms(const zk_zab_t *zab)
+{
+    int64_t wanted_ms = 3 * zk_recent_max(&zab->heartbeat.needed), safe_ms = zab->shortest_session_ms / 4;
+
+    if ((zab->state != ZK_SERVER_LEADING && (zab->learner.features & ZK_ZAB_FEATURE_BYPASS) == 0) ||
+        ZK_MUTATION(lease_ignores_delays))
+        return 0;
+    return wanted_ms < safe_ms ? wanted_ms : safe_ms;
+}
+
 /* A quarter of the shortest session timeout leaves a twelfth for the way to the client and for clocks that drift.  A
  * lease that is too short to be renewed in time would let this server answer nothing, so there are lower limits. */
 int64_t zk_zab_lease_ms(const zk_zab_t *zab)
@@ -152,6 +165,8 @@ int64_t zk_zab_lease_ms(const zk_zab_t *zab)
 
     if (zab->heartbeat.confirmed_ms == NO_LEASE || zab->options.is_alone)
         return 0;
+    if (lease_ms < adaptive_lease_ms(zab))
+        lease_ms = adaptive_lease_ms(zab);
     if (lease_ms < 2 * (int64_t)zab->heartbeat.timeout_ms)
         lease_ms = 2 * (int64_t)zab->heartbeat.timeout_ms;
     return lease_ms > renewal_ms || ZK_MUTATION(lease_ignores_round_trips) ? lease_ms : renewal_ms;
@@ -163,6 +178,23 @@ bool zk_zab_is_in_doubt(const zk_zab_t *zab, int64_t mono_ms)
         (zab->state == ZK_SERVER_LEADING ? ZK_MUTATION(leader_without_lease) : ZK_MUTATION(learner_without_lease)))
         return false;
     return mono_ms - zab->heartbeat.confirmed_ms > zk_zab_lease_ms(zab);
+}
+
+void zk_heartbeat_set_shortest_session(zk_zab_t *zab, int32_t timeout_ms)
+{
+    zab->shortest_session_ms = timeout_ms;
+}
+
+bool zk_heartbeat_admit_session(zk_zab_t *zab, int32_t timeout_ms, int64_t mono_ms)
+{
+    int32_t before_ms = zab->shortest_session_ms;
+
+    if (timeout_ms < before_ms && !ZK_MUTATION(new_session_keeps_long_lease))
+        zab->shortest_session_ms = timeout_ms;
+    if (!zk_zab_is_in_doubt(zab, mono_ms))
+        return true;
+    zab->shortest_session_ms = before_ms;
+    return false;
 }
 
 bool zk_zab_is_isolated(const zk_zab_t *zab, int64_t for_ms)
@@ -180,6 +212,8 @@ static bool confirm(zk_zab_t *zab, int64_t confirmed_ms)
     ZK_ASSERT(confirmed_ms <= zab->now_ms);
     if (heartbeat->confirmed_ms != NO_LEASE && confirmed_ms <= heartbeat->confirmed_ms)
         return false;
+    if (heartbeat->confirmed_ms != NO_LEASE)
+        zk_recent_add(&heartbeat->needed, zab->now_ms - heartbeat->confirmed_ms, zab->now_ms, NEEDED_WINDOW_MS);
     heartbeat->confirmed_ms = confirmed_ms;
     heartbeat->unconfirmed_ms = 0;
     zk_recent_add(&heartbeat->ages, confirmed_ms - zab->now_ms, zab->now_ms, AGES_WINDOW_MS);

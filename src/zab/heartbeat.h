@@ -24,6 +24,7 @@ typedef struct zk_peer_heartbeat {
 typedef struct zk_heartbeat {
     int64_t confirmed_ms; /* no later leader began before this time; INT64_MAX: this server needs no lease */
     zk_recent_t ages;     /* how old confirmations were when they came, negated */
+    zk_recent_t needed;   /* how old they were when the next one came: the lease that would have sufficed */
     int32_t timeout_ms;   /* leader_timeout_ms; the leader's, if that is longer */
     int32_t pause_ms;     /* how long one step of the leader may take; never part of the lease */
     zk_recent_t pauses;   /* leader: recent estimates of that */
@@ -47,6 +48,10 @@ void zk_heartbeat_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 bool zk_heartbeat_receive(zk_zab_t *zab, int64_t sid, zk_str_t bytes, zk_zab_outputs_t *outputs);
 /* The shortest time without a heartbeat after which the leader is suspected. */
 int64_t zk_heartbeat_suspicion_ms(const zk_zab_t *zab);
+/* No client of this server has a session timeout below TIMEOUT_MS. */
+void zk_heartbeat_set_shortest_session(zk_zab_t *zab, int32_t timeout_ms);
+/* May a session with TIMEOUT_MS get responses at MONO_MS?  If so, the lease respects that timeout from now on. */
+bool zk_heartbeat_admit_session(zk_zab_t *zab, int32_t timeout_ms, int64_t mono_ms);
 /* How often they are sent. */
 int64_t zk_heartbeat_interval_ms(const zk_zab_t *zab);
 /* The least time that a confirmation has lately needed to come here: about a round trip. */

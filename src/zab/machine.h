@@ -228,6 +228,7 @@ struct zk_zab {
     zk_learner_t learner;
     zk_handover_t handover;
     zk_heartbeat_t heartbeat;
+    int32_t shortest_session_ms; /* among the clients of this server; 0: unknown */
     zk_silence_t silence;
     zk_backoff_t backoff;
     zk_disk_watch_t disk_watch;

@@ -1,4 +1,4 @@
-/* congestion.c -- scenarios in which quorum links are delayed for seconds, while all other links are fast. */
+/* congestion.c -- scenarios in which links between servers are congested, while those of clients are fast. */
 #include "sim/scenarios/story.h"
 
 #include <string.h>
@@ -87,6 +87,35 @@ static void client_dies_behind_congestion(sim_t *sim, int variant)
     end_congestion(sim);
 }
 
+static void with_long_sessions(sim_config_t *config)
+{
+    with_observer(config);
+    config->session_timeout_ms = 20000;
+}
+
+/* A queue in a router fills within seconds, and delays the election links too.  Then a short session connects. */
+static void network_queue_fills(sim_t *sim, int variant)
+{
+    sim_client_t *client = &sim->clients[variant];
+
+    spread_clients(sim);
+    for (; sim->far_us < 500 * SIM_MS && !sim->failed; sim->far_us += 5 * SIM_MS) {
+        story_pass(sim, 40);
+        for (int i = 0; i < SERVERS; i++)
+            if (sim_server_is_in_doubt(sim, &sim->servers[i]))
+                sim_fail(sim, "server %d stops serving reads", i + 1);
+    }
+    sim->far_us = 0;
+    story_pass(sim, 2000);
+    sim->config.session_timeout_ms = 4000;
+    sim_client_drop(sim, client, false);
+    for (int ms = 0; ms < 1000 && client->state != SIM_CLIENT_CONNECTED; ms++)
+        story_pass(sim, 1);
+    if (zk_zab_lease_ms(zk_replica_zab(sim->servers[variant].replica)) > 1000)
+        sim_fail(sim, "the lease is too long for a new session");
+    story_hush(sim, false);
+}
+
 const story_t sim_stories_congestion[] = {
     {"congested", "all servers keep their leases while the quorum links are congested",
      "heartbeats_wait_behind_proposals", with_observer_master, all_links_congested, 2},
@@ -94,6 +123,10 @@ const story_t sim_stories_congestion[] = {
      with_observer, observer_link_congested, 2},
     {"late-obs", "the same for an observer of a follower", "lagging_observer_not_told", with_observer_master,
      observer_link_congested, 2},
+    {"queue", "leases grow with a queue in the network", "lease_ignores_delays", with_long_sessions,
+     network_queue_fills, 1},
+    {"queue-short", "and shrink as soon as a short session connects", "new_session_keeps_long_lease",
+     with_long_sessions, network_queue_fills, 3},
     /* This limits the rule of late-reports, and needs no rule of its own. */
     {"late-dead", "the session of a dead client expires although the congestion lasts", NULL, with_observer_master,
      client_dies_behind_congestion, 2},
