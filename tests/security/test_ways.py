@@ -21,7 +21,7 @@ ELSEWHERE = {'ports between servers': 'test_quorum_tls.py, test_quorum_sasl.py',
 
 def table():
     """The rows by the words before the colon in their first cell; each is a dict by the heads of the columns."""
-    section = Path(options.ROOT, 'docs/security.md').read_text().partition('## Ways to the data')[2]
+    section = Path(options.ROOT, 'docs/security.md').read_text().partition('## Access paths')[2]
     heads, _, *rows = [[cell.strip() for cell in line.strip('|').split('|')]
                        for line in section.partition('\n## ')[0].splitlines() if line.startswith('|')]
     return {row[0].partition(':')[0]: dict(zip(heads, row)) for row in rows}
@@ -93,7 +93,7 @@ def test_each_row_has_an_attempt():
 
 
 def test_each_request_of_the_console_has_a_row():
-    named = re.findall(r'`(\w+)`', ' '.join(row['way'] for row in table().values()))
+    named = re.findall(r'`(\w+)`', ' '.join(row['access path'] for row in table().values()))
     requests = re.findall(r'\{"(\w+)", ZK_HTTP_', Path(options.ROOT, 'src/console/console.c').read_text())
     assert set(requests) - set(named) == {'login', 'logout'}
 
