@@ -1,4 +1,4 @@
-"""Walks the table of ways to the data in docs/security.md, under each way of closing a server.
+"""Walks the table of access paths in docs/security.md, under each way of closing a server.
 
 For each row, somebody who lacks what closes the server must get nothing, unless the table says `no`; somebody who has
 it must get through. A row without an attempt in ways.py fails, and so does a request of the console that no row names.
