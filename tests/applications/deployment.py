@@ -75,9 +75,10 @@ class Deployment:
     def start(self):
         """Starts the servers. The effect of a disruption depends on the server that a client has picked at random, so
         the leader rejects connections until the workload runs."""
-        port = self.ensemble.start().leader().port
+        leader = self.ensemble.start().leader()
+        self._reachable = self._others(leader)[0]
         run('nft', 'add table inet start; add chain inet start in { type filter hook input priority 0 ; }; '
-            'add rule inet start in tcp dport %d reject with tcp reset' % port)
+            'add rule inet start in tcp dport %d reject with tcp reset' % leader.port)
         return self
 
     # ---- files; the directory conf is on the class path
@@ -141,7 +142,7 @@ class Deployment:
     @contextlib.contextmanager
     def client(self):
         """A short session, so that `connections` counts only those of the application."""
-        with Client(self.ensemble.followers()[0]) as client:
+        with Client(self._reachable) as client:
             yield client.sync()
             client.end_session()
 
@@ -195,6 +196,7 @@ class Deployment:
     @contextlib.contextmanager
     def recording(self, disruption):
         """Records what the workload sees from now until it has made progress after the context."""
+        self.command('progress')  # so that an operation delayed by an earlier step does not count
         self.command('statistics')
         effect, start = {'disruption': disruption}, time.monotonic()
         yield effect
