@@ -325,11 +325,12 @@ static bool read_multi(zk_long_read_t *read)
 
 static void end_multi(zk_long_read_t *read)
 {
-    zk_buffer_t *part = zk_reply_parts_open(&read->reply);
-
+    /* Clients ignore the results of a failed request, and these might not fit the connection. */
+    if (read->is_too_long && read->reply.bytes > read->replica->options.limits.reply_bytes)
+        zk_reply_parts_cut(&read->reply, 1, ERR_OFFSET + sizeof(int32_t));
     if (read->invalid_at >= 0 || read->is_too_long)
         zk_reply_parts_put(&read->reply, ERR_OFFSET, ZK_CODE_MARSHALLING_ERROR);
-    zk_multi_end_encode(part);
+    zk_multi_end_encode(zk_reply_parts_open(&read->reply));
     zk_reply_parts_sum(&read->reply); /* a list may have been taken back */
 }
 

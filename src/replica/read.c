@@ -602,6 +602,15 @@ static zk_code_t put_result(zk_read_t *read, const zk_multi_op_t *op, const zk_z
     return code;
 }
 
+/* The response is copied into its connection, so it must fit the share of all connections: three times that of
+ * responses. */
+static int64_t multi_read_bytes_max(const zk_read_t *read)
+{
+    int64_t bytes = 3 * read->replica->options.limits.reply_bytes;
+
+    return bytes < ZK_MULTI_READ_BYTES_MAX ? bytes : ZK_MULTI_READ_BYTES_MAX;
+}
+
 bool zk_read_put_operation(zk_read_t *read, const zk_multi_op_t *op)
 {
     zk_str_t path = op->request.get_data.path; /* all these requests begin with the path */
@@ -609,7 +618,7 @@ bool zk_read_put_operation(zk_read_t *read, const zk_multi_op_t *op)
     const zk_znode_t *znode;
     zk_code_t code;
 
-    if (zk_str_is_null(path) || read->earlier_bytes + (int64_t)(begin_at - read->mark) > ZK_MULTI_READ_BYTES_MAX)
+    if (zk_str_is_null(path) || read->earlier_bytes + (int64_t)(begin_at - read->mark) > multi_read_bytes_max(read))
         return false;
     read->cost++;
     znode = find_listed(read, path, op->filter, &code);

@@ -184,3 +184,11 @@ def test_snapshots_of_200_mb_are_not_restored(ours):
         assert 'does not fit into the memory' in answer.text
     Client(server).create('/after', LARGE)
     server.assert_alive()
+
+
+def test_one_multi_read_cannot_exhaust_the_memory(ours):
+    client = Client(limit(Server(ours), 64).start())
+    client.create('/large', LARGE)
+    client.send(w.request(1, w.MULTI_READ, w.multi([(w.GET_DATA, w.path_watch('/large'))] * 120)))
+    assert w.decode_header(client.frame())[2] == w.MARSHALLING
+    assert client.get('/large') == LARGE
