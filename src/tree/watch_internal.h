@@ -5,7 +5,6 @@
 #include "tree/watch.h"
 
 #include "base/map.h"
-#include "tree/cells.h"
 
 #define MODE_BITS 5
 #define MODES_ALL 31u
@@ -16,9 +15,9 @@
 #define RECORDS_PER_CHUNK 4096u
 #define PATHS_PER_CHUNK 1024u
 
-/* The memory of a record and of a path without its text, each with its part of a hash table. */
+/* The memory of a record and of a path without its text, with their parts of hash tables and allocator overhead. */
 #define RECORD_BYTES INT64_C(24)
-#define PATH_BYTES INT64_C(40)
+#define PATH_BYTES INT64_C(56)
 
 typedef struct record {
     uint32_t path_modes; /* path << MODE_BITS | modes */
@@ -71,7 +70,7 @@ struct zk_watch_table {
     numbered_t paths;
     uint32_t records_count;
     uint32_t paths_count;
-    zk_cells_t texts;
+    int64_t text_bytes; /* from malloc: with size classes, a few lasting watches would pin the pages of leaked ones */
     uint32_t *buckets;
     uint32_t buckets_capacity;
     uint32_t mask; /* as in the index of znodes: buckets in use are mask + 1 + split */

@@ -7,16 +7,12 @@
 
 int64_t zk_watch_bytes(const zk_watch_table_t *table)
 {
-    return table->records_count * RECORD_BYTES + table->paths_count * PATH_BYTES + table->texts.cells_bytes +
-           table->texts.large_bytes;
+    return table->records_count * RECORD_BYTES + table->paths_count * PATH_BYTES + table->text_bytes;
 }
 
 int64_t zk_watch_allocated_bytes(const zk_watch_table_t *table)
 {
-    int64_t spare_bytes;
-
-    return table->records.used * RECORD_BYTES + table->paths.used * PATH_BYTES +
-           zk_cells_pages_bytes(&table->texts, &spare_bytes) + table->texts.large_bytes;
+    return table->records.used * RECORD_BYTES + table->paths.used * PATH_BYTES + table->text_bytes;
 }
 
 int64_t zk_watch_client_bytes(const zk_watch_table_t *table, uint32_t client)

@@ -90,7 +90,8 @@ void zk_watch_seed(zk_watch_table_t *table, uint64_t seed)
 
 static void free_text(zk_watch_table_t *table, path_t *path)
 {
-    zk_cells_free(&table->texts, path->text, (size_t)path->length);
+    table->text_bytes -= path->length;
+    zk_free(path->text);
 }
 
 void zk_watch_free_client(zk_watch_table_t *table, client_t *client)
@@ -122,7 +123,6 @@ void zk_watch_destroy(zk_watch_table_t *table)
     zk_free(table->free_members);
     for (i = 1; i < table->paths.used; i++)
         free_text(table, path_at(table, i));
-    zk_cells_clear(&table->texts);
     free_chunks(&table->paths, PATHS_PER_CHUNK);
     free_chunks(&table->records, RECORDS_PER_CHUNK);
     zk_free(table->buckets);
@@ -217,7 +217,8 @@ uint32_t zk_watch_add_path(zk_watch_table_t *table, zk_str_t text)
     if (table->paths_count > table->mask + table->split)
         split_bucket(table);
     memset(path, 0, sizeof(*path));
-    path->text = zk_cells_alloc(&table->texts, zk_str_size(text));
+    path->text = zk_malloc(zk_str_size(text) + 1);
+    table->text_bytes += (int64_t)zk_str_size(text);
     if (zk_str_size(text) > 0)
         memcpy(path->text, text.data, zk_str_size(text));
     path->length = (int32_t)zk_str_size(text);

@@ -20,3 +20,15 @@ def test_a_client_that_leaks_watches_is_named_and_disconnected(ours):
     assert '\npaddock_memory_disconnects_total 1' in web.ask(server, '/metrics').text
     assert server.mntr()['watch_count'] == '1'
     other.ping()
+
+
+def test_lasting_watches_do_not_pin_the_memory_of_leaked_ones(ours):
+    server = limit(Server(ours), 64).start()
+    keeper = Client(server)
+    for length in range(504, 400, -8):
+        with Client(server) as leaker:
+            for first in range(0, 9000, 30):
+                paths = ['/%0*d' % (length - 1, number) for number in range(first, first + 30)]
+                leaker.do(w.SET_WATCHES, w.set_watches(0, [], paths, []), w.SET_WATCHES_XID)
+                keeper.exists(paths[0], watch=True)
+    assert int(server.mntr()['watch_count']) >= 13 * 300
