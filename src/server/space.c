@@ -104,6 +104,8 @@ static bool read_free_bytes(const char *dir, int64_t *free_bytes)
 
 bool zk_space_fits_snapshot(const zk_store_t *store, int64_t size, int64_t *free_bytes)
 {
+    /* Without a new snapshot no log can be purged, so a small one needs only a small reserve. */
+    int64_t reserve = size < ZK_SPACE_LOG_BYTES / 4 ? 4 * size : ZK_SPACE_LOG_BYTES;
     int64_t log_free_bytes;
     bool is_separate;
 
@@ -112,7 +114,7 @@ bool zk_space_fits_snapshot(const zk_store_t *store, int64_t size, int64_t *free
     /* Device numbers cannot tell: ZFS datasets and Btrfs subvolumes have their own, but share the free space. */
     is_separate = read_free_bytes(zk_store_log_dir(store), &log_free_bytes) &&
                   imaxabs(log_free_bytes - *free_bytes) > ZK_SPACE_LOG_BYTES;
-    return *free_bytes >= size + (is_separate ? 0 : ZK_SPACE_LOG_BYTES);
+    return *free_bytes >= size + (is_separate ? 0 : reserve);
 }
 
 bool zk_space_is_exhausted(const zk_store_t *store, int64_t size)

@@ -155,7 +155,7 @@ static void make_padding(zk_txnlog_t *log)
             zk_status_text(rv, text, sizeof(text)));
 }
 
-/* How many zeros to write after SIZE bytes of records.  They neither extend the file nor need disk space. */
+/* How many zeros to write after SIZE bytes of records.  They do not extend the file. */
 static size_t zeros_after(const zk_txnlog_t *log, size_t size)
 {
     int64_t end = log->written + (int64_t)size;

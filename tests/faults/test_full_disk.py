@@ -51,7 +51,17 @@ def test_enabling_purging_recovers_from_a_full_disk(ours):
     assert len(snapshots(server)) < 10 and 'no longer kept for 24 hours' in server.log()
 
 
-def test_a_snapshot_leaves_no_space_for_a_log_on_another_disk(ours):
-    server = Server(ours, {'dataDir': str(mounts.tmpfs('8m')), 'snapCount': 4}, split=True).start()
+def test_restarts_do_not_fill_a_small_disk_with_padding(ours):
+    disk = mounts.tmpfs('256m')
+    server = Server(ours, {'dataDir': str(disk), 'preAllocSize': None})
+    for _ in range(3):
+        Client(server.start()).set('/', b'x')
+        server.kill()
+    assert 0 < sum(log.stat().st_blocks * 512 for log in disk.glob('*/log.*')) < 16 << 20
+
+
+@pytest.mark.parametrize('split', [False, True], ids=['with the log', 'without the log'])
+def test_a_small_snapshot_fits_a_small_disk(ours, split):
+    server = Server(ours, {'dataDir': str(mounts.tmpfs('8m')), 'snapCount': 4}, split=split).start()
     write_until(Client(server), lambda: len(snapshots(server)) > 1 or 'too little' in server.log(), 'a snapshot')
     assert len(snapshots(server)) > 1
