@@ -262,6 +262,9 @@ void zk_hold_tick(zk_replica_t *replica)
     if (hold->phase == ZK_HOLD_WAITS && (phase == ZK_ZAB_LEAVING || phase == ZK_ZAB_ELECTION) &&
         replica->mono_ms - hold->began_ms > replica->options.hold_ms)
         zk_hold_give_up(replica, "there was no leader within holdClientsMs");
+    if (hold->phase == ZK_HOLD_WAITS && phase == ZK_ZAB_DISCOVERY && !ZK_MUTATION(held_while_leader_unreachable) &&
+        replica->mono_ms - hold->began_ms > 2 * (int64_t)replica->options.hold_ms)
+        zk_hold_give_up(replica, "there was no connection to a leader within twice holdClientsMs");
 }
 
 /* ---- another state ---- */

@@ -116,6 +116,29 @@ static void network_queue_fills(sim_t *sim, int variant)
     story_hush(sim, false);
 }
 
+static void with_longest_sessions(sim_config_t *config)
+{
+    with_observer(config);
+    config->session_timeout_ms = 40000;
+}
+
+/* The follower loses its role after syncLimit, finds the same leader at once, and cannot join it. */
+static void quorum_link_is_stuck(sim_t *sim, int variant)
+{
+    const sim_server_t *follower;
+    const sim_conn_t *conn;
+
+    spread_clients(sim);
+    follower = story_follower(sim, variant);
+    conn = sim->clients[follower->index].conn;
+    sim->congestion_us[follower->index][0] = sim->congestion_us[follower->index][1] = 30 * SIM_SECOND;
+    story_pass(sim, 15000);
+    if (sim->clients[follower->index].conn == conn)
+        sim_fail(sim, "a follower that cannot join its leader keeps its client");
+    end_congestion(sim);
+    story_pass(sim, 30000);
+}
+
 const story_t sim_stories_congestion[] = {
     {"congested", "all servers keep their leases while the quorum links are congested",
      "heartbeats_wait_behind_proposals", with_observer_master, all_links_congested, 2},
@@ -127,6 +150,8 @@ const story_t sim_stories_congestion[] = {
      network_queue_fills, 1},
     {"queue-short", "and shrink as soon as a short session connects", "new_session_keeps_long_lease",
      with_long_sessions, network_queue_fills, 3},
+    {"stuck", "a follower that reaches only the election port releases its clients", "held_while_leader_unreachable",
+     with_longest_sessions, quorum_link_is_stuck, 1},
     /* This limits the rule of late-reports, and needs no rule of its own. */
     {"late-dead", "the session of a dead client expires although the congestion lasts", NULL, with_observer_master,
      client_dies_behind_congestion, 2},
