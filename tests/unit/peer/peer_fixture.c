@@ -318,6 +318,21 @@ apr_socket_t *peer_plain(uint16_t port)
     return socket;
 }
 
+apr_socket_t *peer_plain_accept(apr_socket_t *listener)
+{
+    int64_t deadline = zk_test_deadline();
+    apr_socket_t *accepted;
+
+    while (zk_test_is_before(deadline)) {
+        if (apr_socket_accept(&accepted, listener, zk_test_pool()) == APR_SUCCESS) {
+            apr_socket_timeout_set(accepted, 0);
+            return accepted;
+        }
+        peer_pump();
+    }
+    return NULL;
+}
+
 size_t peer_plain_read(apr_socket_t *socket, void *bytes, size_t size)
 {
     int64_t deadline = zk_test_deadline();

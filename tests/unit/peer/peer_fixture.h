@@ -58,6 +58,8 @@ bool peer_pump_until_logged(const char *text);
 void peer_notify(int from, int to, const char *text);
 /* Return a plain connection to PORT on loopback, with a time limit. */
 apr_socket_t *peer_plain(uint16_t port);
+/* Accept a connection at LISTENER, and run passes meanwhile; NULL if none arrives in time. */
+apr_socket_t *peer_plain_accept(apr_socket_t *listener);
 /* Read SIZE bytes, or fewer when the other side closes, and run passes meanwhile; return how
  * many. */
 size_t peer_plain_read(apr_socket_t *socket, void *bytes, size_t size);

@@ -55,20 +55,6 @@ static void fill(const char *ip)
     }
 }
 
-/* Accept a connection of server 1 at LISTENER; NULL if none comes in time. */
-static apr_socket_t *accept_at(apr_socket_t *listener)
-{
-    int64_t deadline = zk_test_deadline();
-    apr_socket_t *accepted;
-
-    while (zk_test_is_before(deadline)) {
-        if (apr_socket_accept(&accepted, listener, zk_test_pool()) == APR_SUCCESS)
-            return accepted;
-        peer_pump();
-    }
-    return NULL;
-}
-
 /* Server 1 follows server 2 at its first address, and has received UPTODATE. */
 static void follow(void)
 {
@@ -80,7 +66,7 @@ static void follow(void)
     second = listen_at("127.0.0.3", 5);
     peer_start_in(1, second_has_two, CHECK_MS);
     zk_peers_connect(servers[1].peers, 2, false);
-    leader = accept_at(first);
+    leader = peer_plain_accept(first);
     CU_ASSERT_PTR_NOT_NULL_FATAL(leader);
     CU_ASSERT_TRUE_FATAL(peer_pump_until(&servers[1].connected, 1));
     zk_put_u32(up_to_date, ZK_PACKET_UPTODATE);
@@ -100,8 +86,8 @@ static void a_silent_address_is_reported_when_another_one_answers(void)
 static void a_silent_leader_that_answers_at_its_address_is_slow(void)
 {
     follow();
-    CU_ASSERT_PTR_NOT_NULL(accept_at(first)); /* a first check, and the next one */
-    CU_ASSERT_PTR_NOT_NULL(accept_at(first));
+    CU_ASSERT_PTR_NOT_NULL(peer_plain_accept(first)); /* a first check, and the next one */
+    CU_ASSERT_PTR_NOT_NULL(peer_plain_accept(first));
     CU_ASSERT_EQUAL(servers[1].addresses_lost, 0);
 }
 
@@ -122,7 +108,7 @@ static void an_address_that_does_not_answer_delays_a_connection_only(void)
     fill("127.0.0.2");
     peer_start_in(1, second_has_two, CHECK_MS);
     zk_peers_connect(servers[1].peers, 2, false);
-    CU_ASSERT_PTR_NOT_NULL(accept_at(second));
+    CU_ASSERT_PTR_NOT_NULL(peer_plain_accept(second));
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].connected, 1));
 }
 
@@ -152,9 +138,8 @@ static void the_connect_timeout_does_not_apply_to_a_handshake_with_the_leader(vo
     peer_setup_layer();
     first = listen_at("127.0.0.1", 5);
     connect_to_single_address();
-    accepted = accept_at(first);
+    accepted = peer_plain_accept(first);
     CU_ASSERT_PTR_NOT_NULL_FATAL(accepted);
-    apr_socket_timeout_set(accepted, 0);
     CU_ASSERT_EQUAL(peer_plain_read(accepted, &byte, 1), 1);
     zk_test_clock_advance(PEER_LIMIT_MS);
     peer_pump_for(20);
@@ -169,7 +154,7 @@ static void a_name_without_an_address_delays_nothing(void)
                   "server.2=127.0.0.3:22002:22012|no..name:22002:22012\n",
                   CHECK_MS);
     zk_peers_connect(servers[1].peers, 2, false);
-    CU_ASSERT_PTR_NOT_NULL(accept_at(first));
+    CU_ASSERT_PTR_NOT_NULL(peer_plain_accept(first));
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].connected, 1));
     CU_ASSERT_FALSE(zk_peers_listen_failed(servers[1].peers));
 }

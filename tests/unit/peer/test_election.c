@@ -80,30 +80,12 @@ static void vote_after(int delay_ms, int from, int to, char candidate)
     peer_pump_for(20);
 }
 
-static void start_two(void)
+static void a_link_is_kept_after_a_slow_response_and_between_elections(void)
 {
     zk_test_begin_log(ZK_LOG_INFO);
     peer_hold_time();
     peer_start(1, 3);
     peer_start(2, 3);
-}
-
-static void a_link_is_replaced_when_a_repeated_vote_has_no_response(void)
-{
-    start_two();
-    for (int from = 1; from <= 2; from++) {
-        int to = 3 - from, before;
-
-        vote_after(0, from, to, 'a');
-        before = servers[to].notifications;
-        vote_after(PEER_LIMIT_MS, from, to, 'a');
-        CU_ASSERT_TRUE(peer_pump_until(&servers[to].notifications, before + 2)); /* once on each link */
-    }
-}
-
-static void a_link_is_kept_after_a_slow_response_and_between_elections(void)
-{
-    start_two();
     vote_after(0, 2, 1, 'a');
     vote_after(PEER_LIMIT_MS - 1, 2, 1, 'a');
     vote_after(0, 1, 2, 'a');
@@ -245,6 +227,73 @@ static void the_smaller_id_waits_longer_after_a_slow_handshake(void)
     peer_notify(1, 3, "vote");
     peer_pump_for(50);
     CU_ASSERT_NOT_EQUAL(apr_socket_accept(&accepted, listener, zk_test_pool()), APR_SUCCESS);
+    apr_socket_close(listener);
+}
+
+/* The frame of a vote from a server that looks for a leader: length, state, candidate. */
+static const char vote_frame[] = {0, 0, 0, 5, 0, 0, 0, 0, 'a'};
+
+static void send_vote(int from, int to)
+{
+    peer_pump(); /* reads the clock */
+    zk_peers_notify(servers[from].peers, to, vote_frame + 4, sizeof(vote_frame) - 4);
+}
+
+static bool receives_vote(apr_socket_t *socket)
+{
+    char frame[sizeof(vote_frame)];
+
+    return peer_plain_read(socket, frame, sizeof(frame)) == sizeof(frame) &&
+           memcmp(frame, vote_frame, sizeof(frame)) == 0;
+}
+
+/* Accept a server's connection and read its initial message. */
+static apr_socket_t *accept_hello(apr_socket_t *listener)
+{
+    apr_socket_t *socket = peer_plain_accept(listener);
+    char hello[8 + 8 + 4 + sizeof("localhost:22012") - 1];
+
+    CU_ASSERT_PTR_NOT_NULL_FATAL(socket);
+    CU_ASSERT_EQUAL(peer_plain_read(socket, hello, sizeof(hello)), sizeof(hello));
+    return socket;
+}
+
+/* Only the new link has to deliver the repeated vote: closing the old link can discard its copy. */
+static void the_larger_id_replaces_a_link_without_responses(void)
+{
+    apr_socket_t *listener = listen_at(ELECTION_PORT(1));
+
+    peer_hold_time();
+    peer_start(2, 3);
+    send_vote(2, 1);
+    CU_ASSERT_TRUE(receives_vote(accept_hello(listener)));
+    zk_test_clock_advance(PEER_LIMIT_MS);
+    send_vote(2, 1);
+    CU_ASSERT_TRUE(receives_vote(accept_hello(listener)));
+    apr_socket_close(listener);
+}
+
+static void the_smaller_id_asks_to_replace_a_link_without_responses(void)
+{
+    apr_socket_t *listener = listen_at(ELECTION_PORT(2));
+    apr_socket_t *old_link, *new_link;
+    apr_size_t size = sizeof(vote_frame);
+
+    peer_hold_time();
+    peer_start(1, 3);
+    old_link = peer_plain(ELECTION_PORT(1));
+    send_hello(old_link, 2, "127.0.0.1:22012");
+    apr_socket_send(old_link, vote_frame, &size);
+    CU_ASSERT_TRUE(peer_pump_until(&servers[1].notifications, 1));
+    send_vote(1, 2);
+    CU_ASSERT_TRUE(receives_vote(old_link));
+    zk_test_clock_advance(PEER_LIMIT_MS);
+    send_vote(1, 2);
+    apr_socket_close(accept_hello(listener));
+    CU_ASSERT_TRUE(receives_vote(old_link)); /* it stays in use until it is replaced */
+    new_link = peer_plain(ELECTION_PORT(1));
+    send_hello(new_link, 2, "127.0.0.1:22012");
+    CU_ASSERT_TRUE(receives_vote(new_link));
     apr_socket_close(listener);
 }
 
@@ -425,8 +474,9 @@ static const zk_test_t tests[] = {
     {"the smaller id connects once and then waits for the larger one",
      the_smaller_id_connects_once_and_then_waits_for_the_larger_one},
     {"the smaller id waits longer after a slow handshake", the_smaller_id_waits_longer_after_a_slow_handshake},
-    {"a link is replaced when a repeated vote has no response",
-     a_link_is_replaced_when_a_repeated_vote_has_no_response},
+    {"the larger id replaces a link without responses", the_larger_id_replaces_a_link_without_responses},
+    {"the smaller id asks to replace a link without responses",
+     the_smaller_id_asks_to_replace_a_link_without_responses},
     {"a link is kept after a slow response and between elections",
      a_link_is_kept_after_a_slow_response_and_between_elections},
     {"a later message replaces one that waits", a_later_message_replaces_one_that_waits},
