@@ -60,10 +60,7 @@ size_t zk_buffers_output_max(const zk_net_t *net)
 
 size_t zk_net_buffers_bytes(const zk_net_t *net)
 {
-    /* The two figures of the threads are not of one moment. */
-    ptrdiff_t relayed = net->relay != NULL ? (ptrdiff_t)zk_relay_held(net->relay) - zk_relay_repeated(net->relay) : 0;
-
-    return net->held_bytes + net->account.held_bytes + (relayed > 0 ? (size_t)relayed : 0);
+    return net->held_bytes + net->account.held_bytes + (net->relay != NULL ? zk_relay_memory(net->relay) : 0);
 }
 
 void zk_net_set_buffers_max(zk_net_t *net, size_t bytes)

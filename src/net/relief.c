@@ -28,9 +28,8 @@ static int by_weight(const void *a, const void *b)
 static double relayed_share(const zk_net_t *net)
 {
     double held = net->relay != NULL ? (double)zk_relay_held(net->relay) : 0;
-    double repeated = net->relay != NULL ? (double)zk_relay_repeated(net->relay) : 0;
 
-    return held > 0 && held > repeated ? (held - repeated) / held : 0;
+    return held > 0 ? (double)zk_relay_memory(net->relay) / held : 0;
 }
 
 static size_t held_by(const zk_net_t *net, const zk_conn_t *conn, double share)

@@ -25,6 +25,7 @@ static void count_written(zk_relayed_t *conn, size_t size)
     atomic_fetch_add_explicit(&conn->written, size, memory_order_relaxed);
     atomic_fetch_sub_explicit(&relay->unsent, size, memory_order_relaxed);
     atomic_fetch_sub_explicit(&relay->queued, size, memory_order_relaxed);
+    relay->copied_total -= size;
 }
 
 /* If the only order of BATCH is to send a little on a plain socket, write it here: that costs no more than
@@ -202,12 +203,12 @@ size_t zk_relay_unsent(const zk_relay_t *relay)
     return atomic_load_explicit(&relay->unsent, memory_order_relaxed) + relay->ordered;
 }
 
-ptrdiff_t zk_relay_repeated(const zk_relay_t *relay)
+size_t zk_relay_memory(const zk_relay_t *relay)
 {
-    ptrdiff_t bytes = 0;
+    size_t bytes = relay->unread + relay->copied_total;
 
     for (int i = 0; i < relay->threads_count; i++)
-        bytes += atomic_load_explicit(&relay->threads[i].repeated, memory_order_relaxed);
+        bytes += atomic_load_explicit(&relay->threads[i].memory_offset, memory_order_relaxed);
     return bytes;
 }
 

@@ -82,12 +82,12 @@ bool zk_relay_is_behind(const zk_relay_t *relay);
 
 /* Bytes sent on all streams, and not yet accepted by their sockets. */
 size_t zk_relay_unsent(const zk_relay_t *relay);
-/* The memory of these and of received bytes that were not read, of all streams or of STREAM. */
+/* These plus the memory of received bytes that were not read, of all streams or of STREAM. */
 size_t zk_relay_held(const zk_relay_t *relay);
 size_t zk_relay_held_of(const zk_stream_t *stream);
-/* By so much zk_relay_held is too high, because the unsent bytes of several streams are one blob; negative where a blob
- * is held for the last part of it. */
-ptrdiff_t zk_relay_repeated(const zk_relay_t *relay);
+/* The memory that these bytes occupy.  A blob counts once for each thread, however many streams send it, and only when
+ * the thread has taken it from its queue; zk_relay_is_behind limits that queue. */
+size_t zk_relay_memory(const zk_relay_t *relay);
 /* Forget what was sent on STREAM and not yet accepted by its socket. */
 void zk_relay_discard(const zk_stream_t *stream);
 /* Has the socket of STREAM accepted anything since the last call? */

@@ -122,7 +122,11 @@ typedef struct zk_relay_thread {
     bool is_due;           /* `reports` are worth a wake-up */
     bool is_stopping;
     zk_outbox_account_t account;
-    _Atomic(ptrdiff_t) repeated; /* see zk_relay_repeated */
+    size_t blob_total;    /* blob bytes taken from orders so far; wraps around */
+    size_t written_total; /* bytes written or discarded so far; wraps around */
+    /* The memory of its blobs minus the copied bytes that it has written so far.  It is a single value, so that the
+     * user never sees half of an update. */
+    _Atomic(size_t) memory_offset;
     char end_gap[ZK_CACHE_LINE_BYTES];
 } zk_relay_thread_t;
 
@@ -191,6 +195,7 @@ struct zk_relay {
     _Atomic(size_t) queued; /* those in orders that were not carried out */
     char gap[ZK_CACHE_LINE_BYTES]; /* the rest is the user's */
     size_t ordered; /* bytes that were sent since the last flush, and are not yet in the sums above */
+    size_t copied_total; /* bytes copied for the threads so far; wraps around */
     size_t unread; /* memory of what was received and not read */
     int next_thread;
     zk_relayed_t *all;

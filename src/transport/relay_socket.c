@@ -226,6 +226,7 @@ static void send_item(zk_relayed_t *conn, zk_relay_item_t *item)
         memcpy(&slice, bytes, sizeof(slice));
     conn->thread->taken += slice.size;
     if (slice.blob != NULL) {
+        conn->thread->blob_total += slice.size;
         zk_outbox_add_blob(&conn->own.out, &conn->thread->account, slice.blob, slice.from, slice.size);
     } else if (is_last && !conn->own.is_broken && zk_outbox_size(&conn->own.out) == 0) {
         write_in_place(conn, bytes, item->size);

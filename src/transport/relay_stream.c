@@ -197,6 +197,7 @@ static apr_status_t send_bytes(zk_stream_t *stream, const void *bytes, size_t *s
     if (rv != APR_SUCCESS)
         return rv;
     memcpy(zk_relay_item_bytes(zk_relay_order(conn, ZK_ORDER_SEND, *size)), bytes, *size);
+    conn->user.thread->relay->copied_total += *size;
     if (conn->user.is_full)
         zk_relay_order(conn, ZK_ORDER_TELL_ROOM, 0);
     return APR_SUCCESS;

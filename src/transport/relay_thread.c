@@ -63,10 +63,13 @@ static void count_off(_Atomic(size_t) *total, size_t *bytes)
 /* Tell the user how much has left our memory. */
 static void count_off_written(zk_relay_thread_t *thread)
 {
-    ptrdiff_t repeated = (ptrdiff_t)thread->account.waiting_bytes - (ptrdiff_t)thread->account.held_bytes;
+    size_t blobs_written = thread->blob_total - thread->account.waiting_bytes;
+    size_t offset;
 
-    if (repeated != atomic_load_explicit(&thread->repeated, memory_order_relaxed))
-        atomic_store_explicit(&thread->repeated, repeated, memory_order_relaxed);
+    thread->written_total += thread->written;
+    offset = thread->account.held_bytes - (thread->written_total - blobs_written);
+    if (offset != atomic_load_explicit(&thread->memory_offset, memory_order_relaxed))
+        atomic_store_explicit(&thread->memory_offset, offset, memory_order_relaxed);
     count_off(&thread->relay->unsent, &thread->written);
 }
 

@@ -106,16 +106,31 @@ static void slow_readers_of_the_same_blobs_stay_connected(void)
     check_nothing_is_held();
 }
 
+static void a_blob_is_not_counted_for_each_reader_before_it_is_flushed(void)
+{
+    connect_clients(CLIENTS);
+    zk_net_set_buffers_max(fixture.net, 4 * PART);
+    for (int i = 0; i < CLIENTS; i++)
+        zk_net_send_blob(fixture.net, numbers[i], parts[0]);
+    CU_ASSERT_TRUE(zk_net_buffers_bytes(fixture.net) < 2 * PART);
+    pump(1);
+    CU_ASSERT_EQUAL(zk_net_dropped(fixture.net), 0);
+}
+
 static void slow_readers_of_different_blobs_are_closed(void)
 {
+    size_t held = SIZE_MAX;
+
     connect_clients(CLIENTS);
     for (int i = 0; i < CLIENTS; i++) {
         make_parts();
         answer(numbers[i]);
     }
-    for (int i = 0; i < ZK_TEST_WAIT_MS && zk_net_buffers_bytes(fixture.net) > LIMIT + 4 * MB; i++)
+    for (int i = 0; i < ZK_TEST_WAIT_MS && held > LIMIT + 4 * MB; i++) {
         pump(1);
-    CU_ASSERT_TRUE(zk_net_buffers_bytes(fixture.net) <= LIMIT + 4 * MB); /* threads count a part whole later */
+        held = zk_net_buffers_bytes(fixture.net);
+    }
+    CU_ASSERT_TRUE(held <= LIMIT + 4 * MB); /* threads count a part whole later */
     CU_ASSERT_TRUE(zk_net_dropped(fixture.net) > 0);
     CU_ASSERT_TRUE(zk_net_dropped(fixture.net) < CLIENTS);
 }
@@ -201,6 +216,8 @@ static void a_connection_without_a_socket_gets_a_copy(void)
 
 static const zk_test_t tests[] = {
     {"slow readers of the same blobs stay connected", slow_readers_of_the_same_blobs_stay_connected},
+    {"a blob is not counted for each reader before it is flushed",
+     a_blob_is_not_counted_for_each_reader_before_it_is_flushed},
     {"slow readers of different blobs are closed", slow_readers_of_different_blobs_are_closed},
     {"readers of the same blobs are not closed for the bytes of another",
      readers_of_the_same_blobs_are_not_closed_for_the_bytes_of_another},

@@ -250,6 +250,26 @@ static void wake(void *baton)
     (void)baton;
 }
 
+/* Send one blob repeatedly to a peer that does not read, until the thread has to keep it. */
+static void check_a_blocked_blob_counts_once(void)
+{
+    zk_blob_t *blob = zk_blob_create(100000);
+    int64_t deadline = zk_test_deadline();
+    size_t memory;
+
+    memset(blob->bytes, 'b', blob->size);
+    while ((memory = zk_relay_memory(relay)) == 0 && zk_test_is_before(deadline)) {
+        size_t size = blob->size;
+
+        if (theirs.layer->send_blob(&theirs, blob, 0, &size) != APR_SUCCESS) {
+            run_relay();
+            apr_sleep(1000);
+        }
+    }
+    CU_ASSERT_EQUAL(memory, blob->size);
+    zk_blob_release(blob);
+}
+
 static void check_relay(const zk_layer_t *inner)
 {
     int64_t deadline = zk_test_deadline();
@@ -271,10 +291,11 @@ static void check_relay(const zk_layer_t *inner)
     CU_ASSERT_EQUAL_FATAL(rv, APR_SUCCESS);
     check_transfer(&theirs, &ours);
     deadline = zk_test_deadline();
-    while (zk_relay_unsent(relay) > 0 && zk_test_is_before(deadline))
+    while (zk_relay_unsent(relay) + zk_relay_memory(relay) > 0 && zk_test_is_before(deadline))
         apr_sleep(1000);
     CU_ASSERT_EQUAL(zk_relay_unsent(relay), 0);
-    CU_ASSERT_EQUAL(zk_relay_repeated(relay), 0);
+    CU_ASSERT_EQUAL(zk_relay_memory(relay), 0);
+    check_a_blocked_blob_counts_once();
 }
 
 static void pieces_arrive_through_a_relay(void)
