@@ -317,7 +317,7 @@ bool zk_dial_log_refusal(const zk_dial_t *dial)
     if (dial->refusal.text[0] == '\0')
         return false;
     snprintf(who, sizeof(who), "server %" PRId64, dial->sid);
-    zk_peers_log_refusal(dial->peers, who, zk_dial_show(dial, shown), false, dial->refusal.text);
+    zk_peers_log_refusal(dial->peers, who, true, zk_dial_show(dial, shown), false, dial->refusal.text);
     return true;
 }
 

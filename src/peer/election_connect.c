@@ -50,6 +50,7 @@ static void dial_done(void *baton)
     link = zk_election_link_make(peers, stream, pool);
     if (link == NULL)
         return;
+    link->base.dialled = true;
     link->base.checks_host = peers->options.checks_dialled;
     link->deadline_ms = peers->now_ms + peers->options.handshake_timeout_ms;
     link->only_hello = remote->sid > peers->options.self;

@@ -63,7 +63,7 @@ static bool is_whom_it_claims(zk_learner_link_t *link, const uint8_t *packet, si
     const zk_endpoint_t *known;
     int count;
 
-    if (link->dialled || (type != ZK_PACKET_FOLLOWERINFO && type != ZK_PACKET_OBSERVERINFO) ||
+    if (link->base.dialled || (type != ZK_PACKET_FOLLOWERINFO && type != ZK_PACKET_OBSERVERINFO) ||
         size < DATA_AT + SID_BYTES)
         return true;
     link->sid = (int64_t)zk_get_u64(packet + DATA_AT);
@@ -91,7 +91,7 @@ static size_t deliver_packet(zk_learner_link_t *link, const uint8_t *data, size_
         zk_learner_link_break(link);
         return size;
     }
-    if (link->dialled && zk_get_u32(data) == ZK_PACKET_SNAP) {
+    if (link->base.dialled && zk_get_u32(data) == ZK_PACKET_SNAP) {
         zk_peer_snapshot_begin(&link->snapshot, peers->options.record_bytes_max);
         link->in_snapshot = true;
     }

@@ -26,7 +26,6 @@ struct zk_learner_link {
     zk_learner_state_t state;
     zk_buffer_t in;
     size_t needed; /* bytes needed in `in` for the next packet */
-    bool dialled;
     bool paused;
     bool awaited; /* call `drained` when the output is written */
     bool waiting; /* the next tick reads `in` again */

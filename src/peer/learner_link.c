@@ -116,7 +116,7 @@ zk_learner_link_t *zk_learner_link_make(zk_peers_t *peers, zk_stream_t stream, a
 {
     zk_learner_link_t *link = zk_calloc(1, sizeof(*link));
 
-    link->dialled = dialled;
+    link->base.dialled = dialled;
     link->sid = dialled ? peers->leader.sid : -1;
     link->base.checks_host =
         dialled ? peers->options.checks_dialled : peers->options.checks_accepted;
@@ -376,7 +376,7 @@ bool zk_peers_learner_tick(zk_peers_t *peers)
             link->awaited = false;
             peers->handlers.drained(peers->handlers.baton, link->number);
         }
-        if (link->dialled && link->state == ZK_LEARNER_OPEN)
+        if (link->base.dialled && link->state == ZK_LEARNER_OPEN)
             busy = zk_address_check_tick(peers, link) || busy;
         if (link->state != ZK_LEARNER_CLOSING && link->state != ZK_LEARNER_LINGER)
             continue;

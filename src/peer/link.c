@@ -89,7 +89,7 @@ void zk_peer_link_refuse(const zk_peer_link_t *link, int64_t sid, const char *po
 
     snprintf(who, sizeof(who), "server %" PRId64, sid);
     snprintf(where, sizeof(where), "/%s:%u, %s port", link->ip, (unsigned)link->port, port);
-    zk_peers_log_refusal(link->peers, sid >= 0 ? who : link->ip, where, is_kept, why);
+    zk_peers_log_refusal(link->peers, sid >= 0 ? who : link->ip, link->dialled, where, is_kept, why);
 }
 
 bool zk_peer_link_log_refusal(const zk_peer_link_t *link, int64_t sid, const char *port)

@@ -62,7 +62,7 @@ enum {
     ZK_PEER_QUICK_PAUSE_MS =
         10, /* first pause between quick tries, doubling: a new leader listens shortly after its
              * election */
-    ZK_PEER_REFUSALS_MAX = 64, /* peers whose refusal was logged within the last minute */
+    ZK_PEER_REFUSALS_MAX = 64, /* refusals that were logged within the last minute */
     ZK_PEER_REFUSAL_MS = 60000,
     ZK_PEER_SILENCE_MS =
         500, /* after this, a server that need not log in is taken as one that does not */
@@ -167,12 +167,14 @@ void zk_peers_free_names(zk_peers_t *peers);
 
 typedef struct zk_peer_refusal {
     char who[ZK_IP_BYTES];
+    bool dialled;
     int64_t until_ms; /* no further line about it is logged before */
 } zk_peer_refusal_t;
 
-/* Log WHY a connection with WHO, "server N" or an address, is refused, unless one with it was logged
- * within the last minute.  WHERE is its address or our port.  IS_KEPT: it is accepted all the same. */
-void zk_peers_log_refusal(zk_peers_t *peers, const char *who, const char *where, bool is_kept,
+/* Log WHY a connection with WHO, "server N" or an address, is refused, unless one with it in the same direction
+ * was logged within the last minute.  DIALLED: this server opened it.  WHERE is its address or our port.
+ * IS_KEPT: it is accepted all the same. */
+void zk_peers_log_refusal(zk_peers_t *peers, const char *who, bool dialled, const char *where, bool is_kept,
                           const char *why);
 
 /* ---- ports.c ---- */
@@ -218,6 +220,7 @@ typedef struct zk_peer_link {
     zk_buffer_t out;
     struct zk_peer_login *login; /* under way; NULL: none is */
     char *principal;             /* what the other side has proved by SASL to be; NULL: nothing */
+    bool dialled;                /* this server opened the connection */
     bool has_received;
     bool is_blocked;  /* the stream accepts no more output at present */
     bool checks_host; /* a certificate has to be for a host of the server that we are linked with */

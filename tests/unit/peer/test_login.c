@@ -108,6 +108,19 @@ static void a_wrong_password_is_refused_and_logged_on_both_sides(void)
     CU_ASSERT_EQUAL(servers[3].gone, 0);
 }
 
+static void a_rejected_login_of_ours_does_not_hide_why_we_reject_theirs(void)
+{
+    start(2, initiators[1], true, false);
+    start(3, initiators[1], true, false);
+    peer_notify(2, 3, "vote");
+    CU_ASSERT_TRUE(peer_pump_until_logged("it refuses our login by SASL"));
+    (void)zk_test_end_log();
+    zk_test_begin_log(ZK_LOG_WARN);
+    peer_notify(3, 2, "vote");
+    CU_ASSERT_TRUE(peer_pump_until_logged("Connection with server 3 (/127.0.0.1"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_logged(), "wrong password"));
+}
+
 static void a_server_without_a_login_is_refused_where_one_is_required(void)
 {
     start(2, initiators[0], true, false);
@@ -136,6 +149,8 @@ static const zk_test_t tests[] = {
     {"a login may take its time in a thread", a_login_may_take_its_time_in_a_thread},
     {"a wrong password is refused and logged on both sides",
      a_wrong_password_is_refused_and_logged_on_both_sides},
+    {"a rejected login of ours does not hide why we reject theirs",
+     a_rejected_login_of_ours_does_not_hide_why_we_reject_theirs},
     {"a server without a login is refused where one is required",
      a_server_without_a_login_is_refused_where_one_is_required},
     {"while logins are not required, servers with and without them are linked",
