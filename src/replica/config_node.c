@@ -9,6 +9,7 @@
 #include "replica/config_node.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "base/log.h"
 #include "base/mutation.h"
@@ -19,12 +20,37 @@
 
 static const char config_path[] = "/zookeeper/config";
 
+/* Returns a reference to SERVERS as clients see it.  A static list that has the client port of every other server gets
+ * this server's too: Solr fails on a list with only some ports, and Curator drops a server without one. */
+static zk_server_list_t *published_list(const zk_replica_t *replica, const zk_server_list_t *servers)
+{
+    const zk_member_t *self = zk_server_list_find(servers, replica->options.zab.self);
+    bool adds_port = self != NULL && servers->version == 0 && servers->count > 1 && replica->options.client_port > 0;
+    size_t size = (size_t)servers->count * sizeof(zk_member_t);
+    zk_server_list_t *list;
+    zk_member_t *members;
+
+    for (int32_t i = 0; adds_port && i < servers->count; i++)
+        adds_port = zk_member_has_port(&servers->members[i], false) == (&servers->members[i] != self);
+    if (!adds_port)
+        return zk_server_list_hold(servers);
+    members = memcpy(zk_malloc(size), servers->members, size);
+    members[self - servers->members].client_host = "0.0.0.0";
+    members[self - servers->members].client_port = replica->options.client_port;
+    list = zk_server_list_create(members, servers->count, servers->is_hierarchical, servers->version);
+    zk_free(members);
+    return list;
+}
+
 void zk_config_node_write(zk_replica_t *replica)
 {
-    const zk_server_list_t *servers = zk_zab_servers(replica->zab);
+    zk_server_list_t *servers;
 
-    if (replica->options.in_ensemble)
-        zk_tree_set_config(replica->tree, servers->text, servers->version, replica->wall_ms);
+    if (!replica->options.in_ensemble)
+        return;
+    servers = published_list(replica, zk_zab_servers(replica->zab));
+    zk_tree_set_config(replica->tree, servers->text, servers->version, replica->wall_ms);
+    zk_server_list_release(servers);
 }
 
 void zk_config_node_loaded(zk_replica_t *replica)

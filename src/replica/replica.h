@@ -141,6 +141,7 @@ typedef struct zk_replica_options {
     zk_auth_config_t auth;
     /* ensemble; all of it off for a standalone server */
     bool in_ensemble;
+    int32_t client_port;          /* for /zookeeper/config; <= 0: unknown */
     zk_zab_options_t zab;         /* self, voters, limits; read when in_ensemble */
     bool leader_serves;           /* leaderServes: the leader takes clients */
     int32_t hold_ms;              /* holdClientsMs; 0: connections end with a role */

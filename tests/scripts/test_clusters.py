@@ -42,6 +42,8 @@ def test_one_command_gives_an_ensemble(home, cluster):
     for address in cluster.hosts.split(','):
         home.cli(address, 'sync', '/here')
         assert 'x' in home.cli(address, 'get', '/here').stdout.splitlines()
+        published = home.cli(address, 'get', '/zookeeper/config').stdout  # Solr and Curator need every port
+        assert re.findall(r';0\.0\.0\.0:(\d+)', published) == [str(PORT + n) for n in range(3)]
     assert '[here, zookeeper]' in home.cli(cluster.hosts, 'ls', '/').stdout
 
 
@@ -118,6 +120,7 @@ def test_servers_are_added_and_removed_while_it_runs(home, cluster):
     assert 'Created' in home.cli(cluster.hosts, 'create', '/kept', 'x').stderr
     done = cluster.call('add')
     assert 'server 4 is a voter now' in done.stdout and sorted_roles(done) == ['follower'] * 3 + ['leader']
+    assert home.cli(cluster.hosts, 'get', '/zookeeper/config').stdout.count(':participant;') == 4
     assert 'use --yes to stop server 1 and delete its data' in refusal(cluster, 'remove', '1')
     assert sorted(roles(cluster.call('remove', '1', '--yes'))) == [2, 3, 4] and not (cluster.dir / '1').exists()
     assert 'x' in home.cli(f'localhost:{PORT + 3}', 'get', '/kept').stdout
