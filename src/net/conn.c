@@ -18,6 +18,7 @@
 #include "base/plat.h"
 #include "transport/socket.h"
 #include "wire/frame.h"
+#include "wire/opcode.h"
 
 /* The only four-letter word with an argument: "stmk" and eight bytes. */
 #define WORD_SET_TRACE_MASK 0x73746d6bu
@@ -174,6 +175,15 @@ static void refuse_frame(zk_net_t *net, zk_conn_t *conn, int32_t length)
     zk_conn_drop(net, conn, ZK_NET_GONE_BAD_FRAME);
 }
 
+/* Is the frame that starts with the SIZE bytes at DATA a multiRead, or too incomplete to tell? */
+static bool may_be_multi_read(const zk_net_t *net, const zk_conn_t *conn, const uint8_t *data, size_t size)
+{
+    size_t opcode_at = ZK_FRAME_PREFIX_BYTES + (conn->has_long_xids ? sizeof(int64_t) : sizeof(int32_t));
+
+    return conn->timers != &net->sessionless &&
+           (size < opcode_at + sizeof(int32_t) || zk_get_u32(data + opcode_at) == ZK_OP_MULTI_READ);
+}
+
 static bool may_deliver(const zk_conn_t *conn)
 {
     return conn->state == ZK_CONN_OPEN && !conn->paused && !conn->stalled && !conn->word;
@@ -229,6 +239,8 @@ static size_t deliver(zk_net_t *net, zk_conn_t *conn, uint8_t *data, size_t size
         zk_frame_scan_t found =
             zk_frame_scan(&frame, data + used, size - used, net->options.frame_bytes_max);
 
+        if (found == ZK_FRAME_REFUSED && may_be_multi_read(net, conn, data + used, size - used))
+            found = zk_frame_scan(&frame, data + used, size - used, net->options.multi_read_bytes_max);
         if (found == ZK_FRAME_PARTIAL)
             break;
         if (is_over(net, &turn)) {

@@ -54,6 +54,7 @@ typedef struct zk_net_handlers {
 
 typedef struct zk_net_options {
     int32_t frame_bytes_max; /* jute.maxbuffer */
+    int32_t multi_read_bytes_max; /* a higher limit for multiRead requests; 0: none */
     int32_t per_address_max; /* maxClientCnxns; 0: none */
     int32_t connections_max; /* maxCnxns; 0: none */
     int32_t sessionless_timeout_ms; /* nio.sessionlessCnxnTimeout: until the first frame */

@@ -18,6 +18,7 @@
  *   3. Nothing more is read from a client that has a read here. */
 #include "replica/long_reads.h"
 
+#include "base/log.h"
 #include "base/mutation.h"
 #include "replica/actions.h"
 #include "replica/client_memory.h"
@@ -326,8 +327,12 @@ static bool read_multi(zk_long_read_t *read)
 static void end_multi(zk_long_read_t *read)
 {
     /* Clients ignore the results of a failed request, and these might not fit the connection. */
-    if (read->is_too_long && read->reply.bytes > read->replica->options.limits.reply_bytes)
+    if (read->is_too_long && read->reply.bytes > read->replica->options.limits.reply_bytes) {
+        if (read->client->knows_keeper)
+            zk_warn("A multi-read of ClickHouse failed: its response exceeds %d MiB. Give the server more memory, or "
+                    "remove keeper.extensions", (int)(read->reply.bytes >> 20));
         zk_reply_parts_cut(&read->reply, 1, ERR_OFFSET + sizeof(int32_t));
+    }
     if (read->invalid_at >= 0 || read->is_too_long)
         zk_reply_parts_put(&read->reply, ERR_OFFSET, ZK_CODE_MARSHALLING_ERROR);
     zk_multi_end_encode(zk_reply_parts_open(&read->reply));

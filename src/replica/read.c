@@ -607,8 +607,9 @@ static zk_code_t put_result(zk_read_t *read, const zk_multi_op_t *op, const zk_z
 static int64_t multi_read_bytes_max(const zk_read_t *read)
 {
     int64_t bytes = 3 * read->replica->options.limits.reply_bytes;
+    int64_t limit = read->client->knows_keeper ? ZK_KEEPER_READ_BYTES_MAX : ZK_MULTI_READ_BYTES_MAX;
 
-    return bytes < ZK_MULTI_READ_BYTES_MAX ? bytes : ZK_MULTI_READ_BYTES_MAX;
+    return bytes < limit ? bytes : limit;
 }
 
 bool zk_read_put_operation(zk_read_t *read, const zk_multi_op_t *op)

@@ -7,6 +7,8 @@
 
 /* A multiRead stops when its answer exceeds this. */
 #define ZK_MULTI_READ_BYTES_MAX (INT64_C(64) * 1024 * 1024)
+/* The same for ClickHouse, which never splits a read; below the limit on the output of one connection. */
+#define ZK_KEEPER_READ_BYTES_MAX (INT64_C(896) * 1024 * 1024)
 /* The shortest operation of a multiRead: header, path of one byte, flag. */
 #define ZK_READ_OPERATION_BYTES_MIN 15
 

@@ -71,12 +71,16 @@ void zk_settings_store(zk_store_options_t *options, const zk_config_t *config)
     }
 }
 
+/* ClickHouse puts any number of paths into one multiRead.  Reads are not logged, so jute.maxbuffer need not apply. */
+enum { KEEPER_MULTI_READ_BYTES_MAX = 256 * 1024 * 1024 };
+
 void zk_settings_net(zk_net_options_t *options, const zk_config_t *config)
 {
     int64_t buffers = zk_budget_bytes(ZK_BUDGET_CONNECTIONS);
 
     *options = (zk_net_options_t){
         .frame_bytes_max = config->frame_bytes_max,
+        .multi_read_bytes_max = config->keeper_extensions ? KEEPER_MULTI_READ_BYTES_MAX : 0,
         .per_address_max = config->connections_per_ip_max,
         .connections_max = config->connections_max,
         .sessionless_timeout_ms = config->sessionless_timeout_ms,
@@ -184,6 +188,7 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         .trusts_local = config->maintenance_trusts_local,
         .needs_certificate = zk_settings_needs_certificate(config),
         .take_log_permit = zk_log_permit_take,
+        .client_port = config->client_port,
         .log_permit_baton = config->data_dir_absolute,
         .has_no_feed = !config->feed_enabled,
         .has_keeper_extensions = config->keeper_extensions,
