@@ -34,7 +34,7 @@ typedef struct import_job {
     int left_out_count;
     zk_past_t *past;
     int64_t zxid; /* the highest of the source */
-    int64_t znodes, compared, ephemerals, obstacles, large;
+    int64_t znodes, compared, ephemerals, obstacles, large, overflowed;
     size_t data_bytes_max;
     bool has_zookeeper, has_quota;
     zk_note_t *note;
@@ -102,6 +102,9 @@ static bool keep_znode(void *baton, const zk_source_znode_t *znode)
     raise_zxid(job, znode->stat.pzxid);
     if (size > MAXBUFFER_BYTES)
         name_path(job, &job->large, "large znode", znode->path, "its data exceed the default of jute.maxbuffer");
+    if (znode->has_overflowed)
+        name_path(job, &job->overflowed, "estimated the next sequence number of", znode->path,
+                  "its cversion has overflowed");
     job->data_bytes_max = size > job->data_bytes_max ? size : job->data_bytes_max;
     job->has_zookeeper = job->has_zookeeper || zk_str_equal_c(znode->path, "/zookeeper");
     job->has_quota = job->has_quota || zk_str_equal_c(znode->path, "/zookeeper/quota");
@@ -111,8 +114,8 @@ static bool keep_znode(void *baton, const zk_source_znode_t *znode)
 /* Add the znodes that each ZooKeeper has, and end the loading. */
 static bool complete_tree(import_job_t *job)
 {
-    const zk_source_znode_t zookeeper = {zk_str("/zookeeper"), zk_str(""), zk_client_acl_open(), {0}};
-    const zk_source_znode_t quota = {zk_str("/zookeeper/quota"), zk_str(""), zk_client_acl_open(), {0}};
+    const zk_source_znode_t zookeeper = {zk_str("/zookeeper"), zk_str(""), zk_client_acl_open(), {0}, false};
+    const zk_source_znode_t quota = {zk_str("/zookeeper/quota"), zk_str(""), zk_client_acl_open(), {0}, false};
     zk_tree_t *tree = job->past->tree;
 
     if (!(job->has_zookeeper || load(tree, &zookeeper)) || !(job->has_quota || load(tree, &quota)) ||
@@ -233,6 +236,8 @@ static void say_done(const import_job_t *job, int64_t epoch, bool is_quiet)
                 job->left_out[i]);
     if (job->source.has_keeper_znodes)
         fputs("left out '/keeper': it describes the source\n", err);
+    if (!job->source.counts_as_keeper)
+        fputs("left out '/zookeeper/config' with its ACL: only a superuser may reconfigure the new servers\n", err);
     if (job->ephemerals > 0)
         fprintf(err, "warning: %" PRId64 " ephemeral znodes are left out; their clients may still write to the "
                      "source\n", job->ephemerals);

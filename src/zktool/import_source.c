@@ -7,6 +7,7 @@
 #include "zktool/import_source.h"
 
 #include <string.h>
+#include <apr_lib.h>
 
 #include "client/pages.h"
 #include "client/requests.h"
@@ -18,6 +19,9 @@
 
 /* Each answer may have a megabyte, and the server keeps them until they are read. */
 enum { UNDER_WAY_MAX = 128, STEP_MS = 1000 };
+
+/* Keeper counts in 64 bits; longer runs of digits are hashes. */
+enum { SEQUENCE_DIGITS_MIN = 10, SEQUENCE_DIGITS_MAX = 12 };
 
 typedef struct source_reading {
     const zk_import_source_t *source;
@@ -31,11 +35,17 @@ typedef struct source_reading {
     zk_note_t *note;
 } source_reading_t;
 
+typedef struct source_counter {
+    int32_t next;        /* the number for the next sequential child */
+    bool has_overflowed; /* Keeper's cversion has, so that number is an estimate */
+} source_counter_t;
+
 /* Reads a znode, or a page of its children. */
 typedef struct source_task {
     struct source_task *next;
     source_reading_t *reading;
     bool is_page;
+    source_counter_t counter; /* for a page: of the parent */
     zk_str_t path, after; /* in `bytes` */
     char bytes[];
 } source_task_t;
@@ -113,21 +123,40 @@ apr_status_t zk_source_sync(const zk_import_source_t *source, int64_t *zxid, zk_
 
 /* ---- a znode ---- */
 
-/* The number for the next sequential child; negative if it is not known.
+/* Derives the number for the next sequential child.
  *
  * ZooKeeper and RaftKeeper show twice that number, less the present children, in 32 bits.  Keeper shows creations,
  * deletions and changes of children, but only the creations from the time before a conversion from ZooKeeper's files:
  * no less than the whole cversion is safe. */
-static int32_t next_number(const zk_import_source_t *source, const zk_stat_t *stat)
+static source_counter_t counter_of(const zk_import_source_t *source, const zk_stat_t *stat)
 {
     uint32_t twice = (uint32_t)stat->cversion + (uint32_t)stat->num_children;
     int32_t half = (int32_t)((twice + 1) / 2);
 
     if (!source->counts_as_keeper)
-        return half;
+        return (source_counter_t){half, false};
     if ((int64_t)stat->cversion + stat->num_children < 0)
-        return -1;
-    return stat->cversion > half ? stat->cversion : half;
+        return (source_counter_t){half, true};
+    return (source_counter_t){stat->cversion > half ? stat->cversion : half, false};
+}
+
+/* Does the child NAME prove that COUNTER is too low?  A cversion that has wrapped around looks like an ordinary one,
+ * and many names end in digits, so without a visible overflow only ClickHouse's sequential names count. */
+static bool contradicts(source_counter_t counter, zk_str_t name)
+{
+    static const char *const prefixes[] = {"log-", "queue-", "block-", "query-"};
+    bool is_sequential = counter.has_overflowed;
+    int64_t number = 0, scale = 1;
+    int digits = 0;
+
+    for (; name.length > 0 && apr_isdigit(name.data[name.length - 1]); scale *= 10) {
+        if (++digits > SEQUENCE_DIGITS_MAX)
+            return false;
+        number += scale * (name.data[--name.length] - '0');
+    }
+    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
+        is_sequential = is_sequential || zk_str_equal_c(name, prefixes[i]);
+    return is_sequential && digits >= SEQUENCE_DIGITS_MIN && number >= counter.next;
 }
 
 static bool hides_password(const zk_acl_vector_t *acl)
@@ -148,8 +177,8 @@ static source_task_t *push(source_reading_t *reading, zk_str_t first, const char
     size_t second_at = zk_str_size(first) + strlen(separator);
     source_task_t *task = zk_malloc(sizeof(*task) + second_at + zk_str_size(second));
 
-    *task = (source_task_t){reading->stack, reading, false, zk_str_n(task->bytes, second_at + zk_str_size(second)),
-                            ZK_STR_NULL};
+    *task = (source_task_t){.next = reading->stack, .reading = reading, .after = ZK_STR_NULL,
+                            .path = zk_str_n(task->bytes, second_at + zk_str_size(second))};
     memcpy(task->bytes, first.data, zk_str_size(first));
     memcpy(task->bytes + zk_str_size(first), separator, strlen(separator));
     if (second.length > 0)
@@ -158,11 +187,12 @@ static source_task_t *push(source_reading_t *reading, zk_str_t first, const char
     return task;
 }
 
-static void push_page(source_reading_t *reading, zk_str_t path, zk_str_t after)
+static void push_page(source_reading_t *reading, zk_str_t path, zk_str_t after, source_counter_t counter)
 {
     source_task_t *task = push(reading, path, "", after);
 
     task->is_page = true;
+    task->counter = counter;
     task->path.length = path.length;
     if (!zk_str_is_null(after))
         task->after = zk_str_n(task->bytes + path.length, zk_str_size(after));
@@ -173,21 +203,23 @@ static void visit(const source_task_t *task, const zk_get_data_response_t *got, 
     source_reading_t *reading = task->reading;
     const zk_source_visitor_t *visitor = reading->visitor;
     const zk_stat_t *stat = &got->stat;
+    const source_counter_t counter = counter_of(reading->source, stat);
     const zk_source_znode_t znode = {
         task->path, got->data, acl.count > 0 ? acl : zk_client_acl_open(), /* Keeper's "no ACL" */
         {.czxid = stat->czxid, .mzxid = stat->mzxid, .pzxid = stat->pzxid, .ctime = stat->ctime, .mtime = stat->mtime,
-         .version = stat->version, .aversion = stat->aversion, .cversion = next_number(reading->source, stat)}};
+         .version = stat->version, .aversion = stat->aversion, .cversion = counter.next},
+        counter.has_overflowed};
 
     if (stat->ephemeral_owner != 0)
         visitor->ephemeral(visitor->baton, task->path);
     else if (hides_password(&acl))
         visitor->obstacle(visitor->baton, task->path, "the digests in its ACL are hidden from a client without ADMIN");
-    else if (znode.stat.cversion < 0)
+    else if (counter.has_overflowed && stat->num_children == 0) /* as the parent of ClickHouse's block numbers */
         visitor->obstacle(visitor->baton, task->path, "its cversion has overflowed, so its sequence number is unknown");
     else if (!visitor->znode(visitor->baton, &znode))
         reading->status = zk_source_note_change(reading->note, task->path);
     else if (stat->num_children != 0 || task->path.length == 1)
-        push_page(reading, task->path, ZK_STR_NULL);
+        push_page(reading, task->path, ZK_STR_NULL, counter);
 }
 
 static int32_t take_znode(const source_task_t *task, zk_str_t body)
@@ -225,14 +257,21 @@ static void push_child(source_reading_t *reading, zk_str_t parent, zk_str_t name
 
 static int32_t take_page(const source_task_t *task, zk_str_t body)
 {
+    const zk_source_visitor_t *visitor = task->reading->visitor;
     zk_children_page_response_t page;
     int32_t count;
 
     if (!zk_client_decode_page(&page, body, task->after, task->reading->arena))
         return ZK_CODE_MARSHALLING_ERROR;
     count = page.children.count;
+    for (int32_t i = 0; i < count && task->reading->source->counts_as_keeper; i++)
+        if (contradicts(task->counter, page.children.items[i])) {
+            visitor->obstacle(visitor->baton, task->path, "its cversion has overflowed, and its sequence numbers "
+                              "cannot continue above those of its children");
+            return ZK_CODE_OK;
+        }
     if (page.left > 0)
-        push_page(task->reading, task->path, count > 0 ? page.children.items[count - 1] : task->after);
+        push_page(task->reading, task->path, count > 0 ? page.children.items[count - 1] : task->after, task->counter);
     while (count > 0)
         push_child(task->reading, task->path, page.children.items[--count]);
     return ZK_CODE_OK;

@@ -9,6 +9,7 @@ typedef struct zk_source_znode {
     zk_str_t data;
     zk_acl_vector_t acl; /* never empty */
     zk_stat_persisted_t stat;
+    bool has_overflowed; /* the source's cversion has; the next sequence number is an estimate */
 } zk_source_znode_t;
 
 /* Each callback gets `baton`, and arguments that are valid during the call. */

@@ -165,6 +165,21 @@ def test_what_only_keeper_can_hold_is_named(build, ours, new):
     assert Client(target).exists('/large').length == 3 << 20
 
 
+@pytest.mark.parametrize('cversion, child', [(701, 'log-2147483999'), (701, 'query-10000000000'), (5 - 2 ** 31, 'n1500000000')])
+def test_a_counter_below_a_sequential_child_is_rejected(build, new, cversion, child):
+    source = StandIn({'/p': (b'', cversion), '/p/' + child: (b'', 0)})
+    assert "cannot import '/p': its cversion" in refusal(build, source.address, new)
+
+
+def test_overflowed_counters_and_names_that_only_end_in_digits_are_imported(build, ours, new):
+    source = StandIn({'/replica': (b'', 5000 - 2 ** 31), '/replica/log_pointer': (b'7', 0),
+                      '/log': (b'', 1 - 2 ** 31), '/log/log-%d' % 2 ** 30: (b'', 0),
+                      '/partitions': (b'', 1), '/partitions/4102444800': (b'', 0)})
+    assert "estimated the next sequence number of '/replica'" in imported(build, source.address, new).stderr
+    client = Client(Server(ours, {'dataDir': str(new)}).start())
+    assert client.get('/replica/log_pointer') == b'7' and next_number(client, '/log') == 2 ** 30 + 1
+
+
 def test_a_lost_connection_leaves_nothing(build, new):
     assert 'cannot read' in refusal(build, StandIn({'/a': (b'', 0)}, lambda op, path: path != '/a').address, new)
 
