@@ -212,9 +212,10 @@ def metrics_as_markdown(rows: list[Row], families: list[Row]) -> str:
          "Five lines each: `zk_avg_NAME`, `zk_min_NAME`, `zk_max_NAME`, `zk_cnt_NAME`, `zk_sum_NAME`."),
         ("Summaries with percentiles", ("RESERVOIR", "RESERVOIR_SET"),
          "The same, and `zk_p50_NAME`, `zk_p95_NAME`, `zk_p99_NAME`, `zk_p999_NAME`."),
-        ("Summaries without values here", tuple(f"{kind}_IDLE" for kind in
-                                                ("SUMMARY", "SUMMARY_SET", "RESERVOIR", "RESERVOIR_SET")),
+        ("Summaries without values here", ("SUMMARY_IDLE", "RESERVOIR_IDLE"),
          "Most measure queues and threads that only a Java server has: `mntr` prints 0, and Prometheus gets no samples."),
+        ("Summaries that `mntr` omits", ("SUMMARY_SET_IDLE", "RESERVOIR_SET_IDLE"),
+         "ZooKeeper reports these for each learner. Paddock does not measure them; Prometheus gets the names without samples."),
     )
     where = {"ALL": "", "LEADER": " (only on a leader)",
              "MASTER": " (only on a leader, and on a follower with `observerMasterPort`)", "ENSEMBLE": " (only in an ensemble)"}
