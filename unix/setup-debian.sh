@@ -24,11 +24,11 @@ test="$core
     clang libclang-rt-dev libjetty9-java libjackson2-databind-java junit5 maven
     rpm rpmlint busybox-static musl
     mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools xvfb xdotool llvm dpkg-dev xz-utils ca-certificates git
-    lintian debootstrap rclone fuse3 curl jq prometheus python3-yaml
+    lintian debootstrap rclone fuse3 curl jq prometheus python3-yaml python3-pip
     umoci skopeo cppcheck shellcheck python3-flake8 mypy"
 
 long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user
-    gcc-aarch64-linux-gnu libc6-dev-arm64-cross postgresql python3-pip"
+    gcc-aarch64-linux-gnu libc6-dev-arm64-cross postgresql"
 
 bench="$build python3 zookeeper libzookeeper-java default-jdk-headless etcd-server redis-server redis-tools
     nghttp2-client python3-matplotlib iproute2 nftables strace valgrind"

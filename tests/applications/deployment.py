@@ -68,7 +68,7 @@ class Deployment:
         network.enter_new()
         self.ensemble = Ensemble([JAVA if options.zookeeper else ours] * 3, cfg={**SERVER_DEFAULTS, **(cfg or {})})
         self.hosts = self.ensemble.hosts()
-        if options.zookeeper:
+        if self.ensemble[1].is_java:
             for member in self.ensemble:
                 member.java_classpath = fetching.from_maven(HERE / 'zookeeper/pom.xml')
 
@@ -78,7 +78,7 @@ class Deployment:
         leader = self.ensemble.start().leader()
         self._reachable = self._others(leader)[0]
         run('nft', 'add table inet start; add chain inet start in { type filter hook input priority 0 ; }; '
-            'add rule inet start in tcp dport %d reject with tcp reset' % leader.port)
+            'add rule inet start in tcp dport %d reject with tcp reset' % getattr(leader, 'secure_port', leader.port))
         return self
 
     # ---- files; the directory conf is on the class path
@@ -257,6 +257,16 @@ class Deployment:
         with self._keeping_sessions('rolling restart') as leader:
             for member in *self._others(leader), leader:
                 self._restart(member)
+
+    def replace_servers(self, disruption, kind, while_stopped=lambda member: None):
+        """A rolling restart in which each server returns as KIND."""
+        with self._keeping_sessions(disruption) as leader:
+            for member in *self._others(leader), leader:
+                member.stop()
+                while_stopped(member)
+                member.start(kind)
+                self._wait_for_clients(self.ensemble)
+                self.command('progress')
 
     def disrupt(self, while_down=lambda: None):
         """Runs every disruption of the ensemble. Calls WHILE_DOWN while the killed leader is down."""

@@ -94,10 +94,10 @@ def from_maven(pom):
 
 
 def from_pypi(requirements):
-    """A directory for PYTHONPATH with the packages in the file REQUIREMENTS."""
+    """A directory for PYTHONPATH with exactly the packages in the file REQUIREMENTS."""
     def fill(folder):
         need('module:pip')
-        _download(requirements.parent.name, sys.executable, '-m', 'pip', 'install', '--quiet', '--target', folder / 'root',
+        _download(requirements.parent.name, sys.executable, '-m', 'pip', 'install', '--quiet', '--no-deps', '--target', folder / 'root',
                   '--requirement', requirements)
 
     return _once(_name_for(requirements), fill) / 'root'
