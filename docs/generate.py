@@ -1,7 +1,7 @@
 #!/usr/bin/python3
-"""generate.py -- writes the lists of keys and metrics into the manual, from the tables that the server is built of.
+"""generate.py -- writes the references of settings, metrics and the C API into the manual, from the source.
 
-    docs/generate.py             after a change of src/config/config.def, src/admin/metrics.def or prometheus.def
+    docs/generate.py             after a change of src/config/config.def, src/admin/*.def or a public header
     docs/generate.py --check     exit code 1 and a line for each page that is not up to date (tests/tidy runs this)
 
 Pages keep their own text: only what is between the marks `generated` and `end of generated` is replaced.
@@ -12,6 +12,8 @@ import re
 import sys
 from dataclasses import dataclass
 from pathlib import Path
+
+import c_api
 
 ROOT = Path(__file__).resolve().parent.parent
 CONFIG = ROOT / "src/config/config.def"
@@ -264,6 +266,7 @@ def false_claims(rows: list[Row]) -> list[str]:
 def main() -> int:
     config, metrics = read_rows(CONFIG, "ZK_CONFIG_"), read_rows(METRICS, "ZK_")
     pages = {ROOT / "docs/configuration.md": keys_as_markdown(config),
+             ROOT / "docs/c-api.md": c_api.reference(ROOT / "src/libpaddock/include"),
              ROOT / "unix/man/zoo.cfg.5": keys_as_man(config),
              ROOT / "docs/metrics.md": metrics_as_markdown(metrics, read_rows(FAMILIES, "ZK_"))}
     findings = false_claims(config)

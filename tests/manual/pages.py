@@ -8,7 +8,7 @@ from pathlib import Path
 from harness import options
 
 ROOT = Path(options.ROOT)
-NAMES = ['README.md', *sorted(str(path.relative_to(ROOT)) for path in ROOT.glob('docs/**/*.md'))]
+NAMES = ['README.md', 'README.zh-CN.md', *sorted(str(path.relative_to(ROOT)) for path in ROOT.glob('docs/**/*.md'))]
 
 SCRIPTS = ('sh', 'bat', 'powershell')  # every line is a command
 OTHER_LANGUAGES = ('text', 'properties', 'ini', 'yaml', 'json', 'c', 'cmake', 'python', 'go', 'java', 'dockerfile')

@@ -20,7 +20,7 @@ SUPERUSER = ('DigestAuthenticationProvider.superDigest=super:' +
 
 def scene(*names):
     def register(function):
-        SCENES.update({name if name == 'README.md' else 'docs/' + name: function for name in names})
+        SCENES.update({name if name.startswith('README') else 'docs/' + name: function for name in names})
         return function
     return register
 
@@ -131,7 +131,14 @@ def readme(reader, box):
     box.run('PATH=/usr/bin:/bin')
 
 
-@scene('admin-http.md', 'metrics.md', 'incidents.md', 'top.md')
+@scene('README.zh-CN.md')
+def chinese_readme(reader, box):
+    readme(reader, box)
+    reader.type('zkServer.sh pseudo-cluster status')
+    box.run('zkServer.sh stop zk/1/zoo.cfg')
+
+
+@scene('admin-http.md', 'metrics.md', 'incidents.md')
 def with_a_server(reader, box):
     standalone(box)
     box.repeat('curl -f localhost:8080/readyz')
@@ -287,6 +294,11 @@ def operations(reader, box):
     box.run('cp conf/zoo_sample.cfg conf/zoo.cfg && cp conf/zoo.cfg .')
     reader.read_to('echo srvr')
     box.run('zkServer.sh --config conf start')
+
+
+@scene('troubleshooting.md')
+def troubleshooting(reader, box):
+    standalone(box)
     assert 'zk_max_fsynctime' in reader.try_mention('echo mntr | nc HOST 2181 | grep fsynctime', HOST='zk1')
 
 

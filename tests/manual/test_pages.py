@@ -1,5 +1,6 @@
 """Tests that no command of the manual escapes test_commands.py, and that a reader finds each page."""
 
+import os
 import re
 
 import pytest
@@ -47,9 +48,10 @@ def test_the_readme_links_to_an_answer_whose_commands_are_all_run(question):
     assert [command for command in page.commands for mark in MARKS if mark.fits(page, command)] == []
 
 
-def test_the_readme_lists_every_page():
-    table = PAGES['README.md'].text.partition('\n## Manual\n')[2]
-    assert [name for name in NAMES[1:] if '(%s)' % name not in table] == []
+def test_the_index_lists_every_page():
+    index = PAGES['docs/index.md'].text
+    assert [name for name in NAMES if '(%s)' % os.path.relpath(name, 'docs') not in index] == ['docs/index.md']
+    assert '(docs/index.md)' in PAGES['README.md'].text
 
 
 def test_the_architecture_has_a_row_for_every_room():
