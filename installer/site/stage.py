@@ -18,6 +18,8 @@ ROOT_PAGES = {
 }
 LINK = re.compile(r"\[([^\]]*)\]\(([\w./-]+)(#[^)\s]*)?\)")
 FENCED_BLOCK = re.compile(r"(^ *```.*?^ *```)", re.M | re.S)
+TABLE_ROW = re.compile(r"^\|.*", re.M)
+CODE = re.compile(r"`[^`]*`")
 NUMBERED_ITEM = re.compile(r"^\d\. .*\n(?:(?: {3}.*)?\n)*", re.M)
 
 
@@ -43,7 +45,7 @@ def convert(page: Path, site: dict[Path, str]) -> str:
     parts[::2] = [LINK.sub(relink, part) for part in parts[::2]]
     # Python-Markdown needs four spaces inside a list item, and keeps the backslash of `a\|b` in a table.
     text = NUMBERED_ITEM.sub(lambda item: item[0].replace("\n   ", "\n    "), "".join(parts))
-    text = re.sub(r"(?m)^\|.*", lambda row: re.sub(r"`[^`]*`", lambda code: code[0].replace("\\|", "|"), row[0]), text)
+    text = TABLE_ROW.sub(lambda row: CODE.sub(lambda code: code[0].replace("\\|", "|"), row[0]), text)
     if site[page].startswith(("developing/", "changelog", "index", "c-api", "differences")):
         return "---\nsearch:\n  boost: 0.3\n---\n" + text  # rank the task pages first
     return text
