@@ -1,12 +1,15 @@
 """Tests that Kafka keeps its records, topics and ACLs while the ensemble is disrupted."""
 
 import json
+import re
 
 import pytest
 
 from applications.deployment import MARKS, Deployment
-from harness import jaas, wire
+from harness import certificates, jaas, wire
 from harness.ensemble import PATIENT_TIMES
+from harness.processes import run
+from harness.server import JAVA
 from harness.waiting import PATIENCE
 
 pytestmark = MARKS
@@ -71,6 +74,79 @@ def test_three_brokers(ours):
         start_brokers(kafka, [former], on_zookeeper(kafka))
         kafka.command('in-sync 3')
     kafka.verify()
+
+
+@pytest.mark.long
+def test_tls(ours):
+    kafka = Deployment(ours, 'kafka')
+    authority = certificates.Authority(str(kafka.home))
+    authority.issue('server', '/CN=zookeeper', certificates.HERE)
+    authority.issue('client', '/CN=kafka')
+    for member in kafka.ensemble:
+        certificates.with_tls(member, authority).cfg.update(sslQuorum='true', **authority.settings(prefix='ssl.quorum.'))
+    kafka.hosts = ','.join('localhost:%d' % member.secure_port for member in kafka.ensemble)
+    start_brokers(kafka.start(), BROKERS, {
+        **on_zookeeper(kafka), 'zookeeper.set.acl': 'true', 'zookeeper.ssl.client.enable': 'true',
+        'zookeeper.clientCnxnSocket': 'org.apache.zookeeper.ClientCnxnSocketNetty',
+        'zookeeper.ssl.keystore.location': authority.write_pkcs12('client'),
+        'zookeeper.ssl.keystore.password': certificates.PASSWORD,
+        'zookeeper.ssl.truststore.location': authority.write_trust('JKS'),
+        'zookeeper.ssl.truststore.password': certificates.PASSWORD})
+    kafka.start_workload()
+    assert_protected(kafka)
+    kafka.disrupt()
+    kafka.verify('tls')
+
+
+@pytest.mark.long
+def test_migration_from_zookeeper_and_rollback(build):
+    """Follows docs/migration.md. The controller and all sessions survive both directions."""
+    kafka = Deployment(JAVA, 'kafka').start()
+    start_brokers(kafka, BROKERS, on_zookeeper(kafka))
+    kafka.start_workload()
+    epoch = kafka.get('/kafka/controller_epoch')
+    assert run(build.server, 'shadow', '--for', '10s', kafka.ensemble[1].config_path).stdout.startswith('can take over')
+    kafka.replace_servers('migration', build.server)
+    kafka.command('reassign 3')
+    kafka.replace_servers('rollback', JAVA, lambda member: run(build.tool, 'check', '--for', 'java', member.config_path))
+    assert kafka.get('/kafka/controller_epoch') == epoch
+    kafka.verify('migration')
+
+
+def partition_states(kafka, topic, count):
+    with kafka.client() as client:
+        return [json.loads(client.get('/kafka/brokers/topics/%s/partitions/%d/state' % (topic, n))) for n in range(count)]
+
+
+def logged_at(log, text):
+    """The time of the last line with TEXT, in milliseconds since the start of the broker."""
+    return int(re.findall(r'(?m)^(\d+) .*' + text, log)[-1])
+
+
+@pytest.mark.long
+def test_controller_failover_with_3000_partitions(ours):
+    """Records how long a new controller takes to load all partitions and to move their leaders."""
+    kafka, count, ready = Deployment(ours, 'kafka').start(), 3000, 'Ready to serve as the new controller'
+    kafka.java_options += ['-Dorg.slf4j.simpleLogger.log.%s=warn' % name for name in ('state', 'kafka.log', 'kafka.cluster')]
+    settings = {**on_zookeeper(kafka), 'log.index.size.max.bytes': 65536}
+    start_brokers(kafka, BROKERS, settings)
+    kafka.start_workload()
+    kafka.command('reassign 3')
+    kafka.command('create many %d' % count)
+    for _ in range(3):
+        kafka.command('progress')
+        kafka.until(lambda: all(len(state['isr']) == 2 for state in partition_states(kafka, 'many', count)), 'replicas in sync')
+        former, offsets = controller(kafka), {n: len(kafka.log('kafka%d' % n)) for n in BROKERS}
+        with kafka.recording('controller killed') as effect:
+            kafka.kill('kafka%d' % former)
+            successor = kafka.until(lambda: (found := controller(kafka)) != former and found, 'another controller')
+            kafka.wait_for_log('kafka%d' % successor, ready, offsets[successor])
+            log = kafka.log('kafka%d' % successor)
+            effect['takeover_ms'] = logged_at(log, ready) - logged_at(log, 'successfully elected as the controller')
+            assert {state['leader'] for state in partition_states(kafka, 'many', count)} <= set(BROKERS) - {former}
+            start_brokers(kafka, [former], settings)
+            kafka.command('in-sync 3')
+    kafka.verify('partitions')
 
 
 def restart_brokers(kafka, ids, settings):

@@ -98,10 +98,11 @@ public class Workload extends Driver {
         }
     }
 
-    /** "reassign N" moves each partition to N replicas; "in-sync N" only waits for them; "create TOPIC". */
+    /** "reassign N" moves each partition to N replicas; "in-sync N" only waits for them; "create TOPIC [PARTITIONS]". */
     void command(String[] words) throws Exception {
         if (words[0].equals("create")) {
-            admin.createTopics(List.of(new NewTopic(words[1], 1, (short) REPLICAS))).all().get();
+            int partitions = words.length > 2 ? Integer.parseInt(words[2]) : 1;
+            admin.createTopics(List.of(new NewTopic(words[1], partitions, (short) REPLICAS))).all().get();
             return;
         }
         int count = Integer.parseInt(words[1]);

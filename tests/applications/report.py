@@ -1,0 +1,40 @@
+"""Writes the results of the application tests, on Paddock and on ZooKeeper, into docs/applications.md."""
+
+import json
+import re
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+APPLICATIONS = {
+    'Kafka 3.9.2': 'three brokers', 'Solr 9.10.1': 'two nodes', 'HBase 2.6.4': 'two masters, two region servers',
+    'Hadoop 3.5.0': 'two NameNodes', 'BookKeeper 4.18.2': 'three bookies', 'Pulsar 4.2.4': 'a broker, a bookie',
+    'Dubbo 3.3.7': 'a consumer, two providers', 'Patroni 4.1.5': 'a primary, a standby',
+}
+DISRUPTIONS = ('leader suspended, clients on followers', 'leader suspended, clients on leader', 'leader killed',
+               'followers restarted', 'rolling restart')
+
+
+def cell(effect):
+    counts = {'errors': sum(effect['errors'].values()), 'lost sessions': effect['sessions_lost']}
+    seconds = max(effect['longest_write_ms'], effect['longest_admin_ms'] or 0) / 1000
+    return '%.1f s' % seconds + ''.join('; %s: %d' % item for item in counts.items() if item[1])
+
+
+def row(application, server):
+    name = ('%s-%s.json' % (application.split()[0], server)).lower()
+    results = json.loads((ROOT / 'build-test/applications/results' / name).read_text())
+    effects = {effect['disruption']: effect for effect in results['effects']}
+    title = '%s: %s' % (application, APPLICATIONS[application]) if server == 'Paddock' else ''
+    return [title, server, *(cell(effects[disruption]) for disruption in DISRUPTIONS)]
+
+
+def main():
+    rows = [['application', 'servers', *DISRUPTIONS], ['---'] * (len(DISRUPTIONS) + 2),
+            *(row(application, server) for application in APPLICATIONS for server in ('Paddock', 'ZooKeeper'))]
+    table = ''.join('| %s |\n' % ' | '.join(cells) for cells in rows)
+    page = ROOT / 'docs/applications.md'
+    page.write_text(re.sub(r'(?s)(?<=report\.py -->\n).*?(?=<!-- end)', '\n%s\n' % table, page.read_text()))
+
+
+if __name__ == '__main__':
+    main()
