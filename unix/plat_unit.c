@@ -28,26 +28,32 @@ extern char **environ;
 
 /* ---- programs of the system ---- */
 
-static void read_output(int from, zk_note_t *said)
+static void read_output(int from, char *text, size_t capacity)
 {
     size_t size = 0;
 
     for (;;) {
         char dropped[512];
-        size_t room = sizeof(said->text) - 1 - size;
-        ssize_t got = room > 0 ? read(from, said->text + size, room) : read(from, dropped, sizeof(dropped));
+        size_t room = capacity - 1 - size;
+        ssize_t got = room > 0 ? read(from, text + size, room) : read(from, dropped, sizeof(dropped));
 
         if (got == 0 || (got < 0 && errno != EINTR))
             break;
         if (got > 0 && room > 0)
             size += (size_t)got;
     }
-    while (size > 0 && said->text[size - 1] == '\n')
+    while (size > 0 && text[size - 1] == '\n')
         size--;
-    said->text[size] = '\0';
+    text[size] = '\0';
 }
 
-apr_status_t plat_unit_run(const char *const *argv, zk_note_t *said)
+static apr_status_t cannot_run(const char *program, int error, char *text, size_t capacity)
+{
+    snprintf(text, capacity, "cannot run %s: %s", program, strerror(error));
+    return APR_FROM_OS_ERROR(error);
+}
+
+static apr_status_t run(const char *const *argv, char *text, size_t capacity)
 {
     posix_spawn_file_actions_t actions;
     int status = -1;
@@ -56,7 +62,7 @@ apr_status_t plat_unit_run(const char *const *argv, zk_note_t *said)
     int error;
 
     if (pipe(ends) != 0)
-        return zk_note(said, APR_FROM_OS_ERROR(errno), "cannot run %s", argv[0]);
+        return cannot_run(argv[0], errno, text, capacity);
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_addclose(&actions, ends[0]);
     posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
@@ -65,13 +71,18 @@ apr_status_t plat_unit_run(const char *const *argv, zk_note_t *said)
     error = posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)(uintptr_t)argv, environ);
     posix_spawn_file_actions_destroy(&actions);
     close(ends[1]);
-    read_output(ends[0], said);
+    read_output(ends[0], text, capacity);
     close(ends[0]);
     if (error != 0)
-        return zk_note(said, APR_FROM_OS_ERROR(error), "cannot run %s", argv[0]);
+        return cannot_run(argv[0], error, text, capacity);
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
         continue;
     return status == 0 ? APR_SUCCESS : APR_EGENERAL;
+}
+
+apr_status_t plat_unit_run(const char *const *argv, zk_note_t *said)
+{
+    return run(argv, said->text, sizeof(said->text));
 }
 
 static apr_status_t check_systemd(zk_note_t *note)
@@ -318,4 +329,46 @@ apr_status_t plat_service_settings(plat_service_t *settings, bool *recovery_know
     if (recovery_known != NULL)
         *recovery_known = false;
     return APR_SUCCESS;
+}
+
+/* ---- running units ---- */
+
+apr_status_t plat_unit_restart(const char *name, zk_note_t *note)
+{
+    return PLAT_UNIT_RUN(note, "systemctl", "--no-ask-password", "restart", "--", name);
+}
+
+/* Add the running units that match PATTERN; unless PATH is NULL, only those that were started from that binary. */
+static apr_status_t add_running(apr_array_header_t *processes, const char *pattern, const char *path, zk_note_t *note)
+{
+    const char *const list[] = {"systemctl", "show", "--value", "--property=Id", pattern, NULL};
+    char *names = apr_palloc(processes->pool, PLAT_UNIT_BYTES_MAX);
+    apr_status_t rv = run(list, names, PLAT_UNIT_BYTES_MAX);
+    plat_unit_process_t process;
+
+    if (rv != APR_SUCCESS)
+        zk_note(note, APR_SUCCESS, "%s", names);
+    while (rv == APR_SUCCESS && (process.name = apr_strtok(NULL, "\n", &names)) != NULL) {
+        rv = PLAT_UNIT_RUN(note, "systemctl", "show", "--value", "--property=MainPID", process.name);
+        if (rv != APR_SUCCESS || strcmp(note->text, "0") == 0)
+            continue;
+        rv = plat_unit_inspect(&process, apr_atoi64(note->text), processes->pool, note);
+        if (rv == APR_SUCCESS && (path == NULL || process.argv[0][0] != '/' || is_same_file(process.argv[0], path)))
+            APR_ARRAY_PUSH(processes, plat_unit_process_t) = process;
+    }
+    return rv;
+}
+
+apr_status_t plat_unit_list_running(apr_array_header_t *processes, const char *path, zk_note_t *note)
+{
+    const char *const *names = NULL;
+    apr_status_t rv = plat_service_list(&names, path, processes->pool, note);
+
+    if (rv == APR_SUCCESS && geteuid() != 0)
+        rv = zk_note(note, ZK_E_USAGE, "only root can restart services: run this with sudo");
+    for (; rv == APR_SUCCESS && *names != NULL; names++)
+        rv = add_running(processes, apr_pstrcat(processes->pool, *names, SUFFIX, NULL), NULL, note);
+    if (rv == APR_SUCCESS && read_section("paddock", processes->pool) == NULL)
+        rv = add_running(processes, "paddock" SUFFIX, path, note);
+    return rv == APR_SUCCESS ? add_running(processes, "paddock@*" SUFFIX, path, note) : rv;
 }

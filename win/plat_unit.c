@@ -19,3 +19,22 @@ apr_status_t plat_unit_run(const char *const *argv, zk_note_t *said)
 {
     return plat_unit_check(argv[0], said);
 }
+
+apr_status_t plat_unit_list_running(apr_array_header_t *processes, const char *path, zk_note_t *note)
+{
+    (void)processes;
+    return plat_unit_check(path, note);
+}
+
+apr_status_t plat_unit_restart(const char *name, zk_note_t *note)
+{
+    return plat_unit_check(name, note);
+}
+
+int plat_unit_call(const plat_unit_process_t *process, int (*fn)(void *), void *baton)
+{
+    (void)process;
+    (void)fn;
+    (void)baton;
+    return -1;
+}

@@ -12,7 +12,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer"
       - alert: NoLeader
-        expr: sum by (job) (paddock_server_state{state=~"leader|standalone"}) < 1
+        expr: sum by (job, namespace, service) (paddock_server_state{state=~"leader|standalone"}) < 1
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -77,7 +77,6 @@ execute_process(COMMAND ${zk_deb}/../default-unit.sh OUTPUT_FILE ${zk_deb_stage}
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${zk_unix}/paddock@.service)
 zk_deb_install(server lib/systemd/system ${zk_deb_stage}/paddock.service ${zk_unix}/paddock@.service
   ${zk_unix}/paddock.target)
-zk_deb_install(server libexec/paddock PROGRAMS ${zk_deb}/../restart-instances)
 zk_deb_install(server lib/sysusers.d ${zk_unix}/paddock.sysusers RENAME paddock.conf)
 zk_deb_install(server /etc/paddock/default ${zk_deb}/server/zoo.cfg)
 file(GLOB zk_samples CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/conf/*.cfg)

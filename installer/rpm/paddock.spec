@@ -38,7 +38,6 @@ install -D -m 755 "$from/bin/zkserver" usr/sbin/zkserver
 install -D -m 755 -t usr/bin "$from"/bin/*.sh
 ln -s ../sbin/zkserver usr/bin/zkcli
 ln -s ../sbin/zkserver usr/bin/zktool
-install -D -m 755 -t usr/libexec/paddock "$source/installer/restart-instances"
 install -D -m 644 -t .%{units} "$source/unix/paddock@.service" "$source/unix/paddock.target"
 "$source/installer/default-unit.sh" >.%{units}/paddock.service
 install -D -m 644 "$source/unix/paddock.sysusers" usr/lib/sysusers.d/paddock.conf
@@ -61,7 +60,10 @@ if [ "$1" -eq 1 ]; then
 fi
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || :
-    /usr/libexec/paddock/restart-instances || :
+    if [ "$1" -gt 1 ] && ! /usr/sbin/zkserver restart-services </dev/null; then
+        echo "Fix the cause, then complete the upgrade with: zkserver restart-services" >&2
+        exit 1
+    fi
 fi
 
 %preun
@@ -81,7 +83,6 @@ fi
 %files
 /usr/sbin/zkserver
 /usr/bin/zk*
-/usr/libexec/paddock
 %{units}/paddock*
 /usr/lib/sysusers.d/paddock.conf
 %dir /etc/paddock

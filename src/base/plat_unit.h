@@ -5,7 +5,8 @@
 #define ZK_BASE_PLAT_UNIT_H
 
 #include <stdbool.h>
-#include <apr_pools.h>
+#include <stdint.h>
+#include <apr_tables.h>
 
 #include "base/status.h"
 
@@ -28,5 +29,26 @@ apr_status_t plat_unit_install(const char *name, const char *text, bool is_enabl
 apr_status_t plat_unit_run(const char *const *argv, zk_note_t *said);
 
 #define PLAT_UNIT_RUN(said, ...) plat_unit_run((const char *const[]){__VA_ARGS__, NULL}, said)
+
+/* The main process of a running unit, as it was when it was inspected. */
+typedef struct plat_unit_process {
+    const char *name;                        /* of the unit, with its suffix */
+    const char *const *argv;                 /* terminated by NULL */
+    const struct plat_unit_context *context; /* user, groups, environment and working directory */
+} plat_unit_process_t;
+
+/* Append a plat_unit_process_t for each running unit of the binary PATH, whether `install` or a package created the
+ * unit.  Requires root.  Fills NOTE. */
+apr_status_t plat_unit_list_running(apr_array_header_t *processes, const char *path, zk_note_t *note);
+
+/* Fill PROCESS, except for its name, from the process PID.  Not on Windows.  Fills NOTE. */
+apr_status_t plat_unit_inspect(plat_unit_process_t *process, int64_t pid, apr_pool_t *pool, zk_note_t *note);
+
+/* Run FN(BATON) in a child process with the context of PROCESS, whose variables are added to ours.  The caller must
+ * have only one thread.  Returns the result of FN, from 0 to 254, or -1 if FN did not complete. */
+int plat_unit_call(const plat_unit_process_t *process, int (*fn)(void *), void *baton);
+
+/* Unlike a stop and a start, this leaves the units that require the unit NAME running.  Fills NOTE. */
+apr_status_t plat_unit_restart(const char *name, zk_note_t *note);
 
 #endif

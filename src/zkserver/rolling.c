@@ -1,7 +1,10 @@
 /* rolling.c -- restarts the servers of one machine one after the other; see rolling.h.
  *
  * The servers may belong to several ensembles, and these may have members elsewhere.  The next one is chosen again for
- * each turn, because a leader may change meanwhile. */
+ * each turn, because a leader may change meanwhile.
+ *
+ * Root never reads the configuration of a systemd unit, which the unit's user can write.  Each step that needs it runs
+ * with that user and the unit's environment, and so also sees what the restarted server will see. */
 #include "zkserver/rolling.h"
 
 #include <string.h>
@@ -25,9 +28,53 @@ typedef struct rolling {
     apr_pool_t *scratch;
 } rolling_t;
 
+/* ---- steps that read a server's configuration ---- */
+
+typedef int step_fn_t(const rolling_t *rolling, const zk_rolling_server_t *server);
+
+typedef struct step {
+    step_fn_t *run;
+    const rolling_t *rolling;
+    const zk_rolling_server_t *server;
+} step_t;
+
+/* The last argument that is no option; NULL if the unit uses the default configuration. */
+static const char *config_of(const plat_unit_process_t *unit)
+{
+    const char *config = NULL;
+
+    for (const char *const *word = unit->argv + 1; *word != NULL; word++)
+        if (**word != '-')
+            config = *word;
+    return config;
+}
+
+static int run_in_child(void *baton)
+{
+    const step_t *step = baton;
+    apr_pool_t *pool = step->rolling->verbs->pool;
+
+    for (int i = 0; i < step->rolling->count; i++) {
+        zk_rolling_server_t *server = &step->rolling->servers[i];
+        const char *config = config_of(server->unit);
+
+        server->instance = config != NULL ? zk_instance_at(config, pool) : zk_instance_find(NULL, NULL, pool);
+    }
+    return step->run(step->rolling, step->server);
+}
+
+/* Returns the result of RUN, or FALLBACK if it could not be run. */
+static int run_step(const rolling_t *rolling, const zk_rolling_server_t *server, step_fn_t *run, int fallback)
+{
+    step_t step = {run, rolling, server};
+    int result = server->unit != NULL ? plat_unit_call(server->unit, run_in_child, &step) : run(rolling, server);
+
+    return result >= 0 ? result : fallback;
+}
+
 /* ---- the state of the servers ---- */
 
-static turn_t turn_of(const rolling_t *rolling, const zk_rolling_server_t *server)
+static int ask_turn(const rolling_t *rolling, const zk_rolling_server_t *server)
 {
     const char *mode = NULL;
     bool answers = false;
@@ -42,6 +89,13 @@ static turn_t turn_of(const rolling_t *rolling, const zk_rolling_server_t *serve
     if (mode == NULL || strcmp(mode, "read-only") == 0)
         return TURN_NOT_SERVING;
     return strcmp(mode, "leader") == 0 ? TURN_LEADER : TURN_LEARNER;
+}
+
+static turn_t turn_of(const rolling_t *rolling, const zk_rolling_server_t *server)
+{
+    int turn = run_step(rolling, server, ask_turn, TURN_SILENT);
+
+    return (turn_t)turn;
 }
 
 /* The server whose turn it is, and in *FIRST why; NULL: all are done. */
@@ -100,6 +154,19 @@ static int run_verb(const rolling_t *rolling, const zk_rolling_server_t *server,
     return zk_service_run(rolling->verbs, &named, server->instance, run, of_service);
 }
 
+static int check_config(const rolling_t *rolling, const zk_rolling_server_t *server)
+{
+    zk_verb_arguments_t words = {.defines = apr_array_make(rolling->scratch, 4, sizeof(const char *))};
+
+    if (server->unit == NULL)
+        return run_verb(rolling, server, zk_verb_check_restart, zk_verb_check_restart);
+    words.service = server->unit->name;
+    for (const char *const *word = server->unit->argv; *word != NULL; word++)
+        if (strncmp(*word, "-D", 2) == 0)
+            APR_ARRAY_PUSH(words.defines, const char *) = *word;
+    return zk_verb_check_restart(rolling->verbs, &words, server->instance);
+}
+
 /* For a SERVER that cannot tell whether the quorum needs it. */
 static int await_others(const rolling_t *rolling, const zk_rolling_server_t *server)
 {
@@ -127,18 +194,16 @@ static int prepare_stop(const rolling_t *rolling, const zk_rolling_server_t *ser
     zk_operator_t op;
     int code = zk_operator_open(&op, rolling->verbs, server->instance, &plan);
 
-    if (code == ZK_VERB_OK)
-        code = zk_ok_to_stop(&op, &plan);
-    if (code == ZK_VERB_OK)
+    if (code == ZK_VERB_OK && zk_operator_is_indispensable(&op))
+        (void)zk_operator_fail(&op, code, "%s has no redundancy: clients wait while it restarts", server->label);
+    else if (code == ZK_VERB_OK && (code = zk_ok_to_stop(&op, &plan)) == ZK_VERB_OK)
         (void)zk_drain(&op, &plan); /* without it the stop moves the clients */
-    else if (code == ZK_VERB_FAILED && zk_operator_is_indispensable(&op))
-        code = zk_operator_fail(&op, ZK_VERB_OK, "it is restarted without a drain");
     zk_operator_close(&op);
     return code == ZK_VERB_OK || code == ZK_VERB_FAILED ? code : await_others(rolling, server);
 }
 
 /* A server that was drained and then could not be stopped would refuse clients for good. */
-static void undo_drain(const rolling_t *rolling, const zk_rolling_server_t *server)
+static int undo_drain(const rolling_t *rolling, const zk_rolling_server_t *server)
 {
     const zk_operator_plan_t plan = {.connect = NULL};
     zk_operator_t op;
@@ -146,6 +211,37 @@ static void undo_drain(const rolling_t *rolling, const zk_rolling_server_t *serv
     if (zk_operator_open(&op, rolling->verbs, server->instance, &plan) == ZK_VERB_OK)
         (void)zk_undrain(&op, &plan);
     zk_operator_close(&op);
+    return ZK_VERB_OK;
+}
+
+static int restart_unit(const rolling_t *rolling, zk_rolling_server_t *server)
+{
+    zk_note_t note = {""};
+
+    fprintf(rolling->verbs->out, "%s: restarting\n", server->label);
+    fflush(rolling->verbs->out);
+    server->is_done = plat_unit_restart(server->unit->name, &note) == APR_SUCCESS;
+    if (server->is_done)
+        return ZK_VERB_OK;
+    fprintf(rolling->verbs->err, "%s\n", note.text);
+    server->runs = turn_of(rolling, server) != TURN_SILENT;
+    return ZK_VERB_FAILED;
+}
+
+static int stop_and_start(const rolling_t *rolling, zk_rolling_server_t *server)
+{
+    int code = ZK_VERB_OK;
+
+    if (server->runs) {
+        fprintf(rolling->verbs->out, "%s: ", server->label);
+        code = run_verb(rolling, server, zk_verb_stop, zk_service_stop);
+    }
+    if (code != ZK_VERB_OK)
+        return code;
+    fprintf(rolling->verbs->out, "%s: ", server->label);
+    code = run_verb(rolling, server, zk_verb_start, zk_service_start);
+    server->is_done = server->runs = code == ZK_VERB_OK;
+    return code;
 }
 
 static int restart_one(const rolling_t *rolling, zk_rolling_server_t *server, turn_t turn)
@@ -154,22 +250,29 @@ static int restart_one(const rolling_t *rolling, zk_rolling_server_t *server, tu
     int code = ZK_VERB_OK;
 
     if (turn == TURN_SILENT)
-        code = await_others(rolling, server);
+        code = run_step(rolling, server, await_others, ZK_VERB_FAILED);
     else if (ran && server->must_serve)
-        code = prepare_stop(rolling, server);
-    if (code == ZK_VERB_OK && ran) {
-        fprintf(rolling->verbs->out, "%s: ", server->label);
-        code = run_verb(rolling, server, zk_verb_stop, zk_service_stop);
-        if (code != ZK_VERB_OK)
-            undo_drain(rolling, server);
-    }
+        code = run_step(rolling, server, prepare_stop, ZK_VERB_FAILED);
     if (code != ZK_VERB_OK)
         return code;
-    fprintf(rolling->verbs->out, "%s: ", server->label);
-    code = run_verb(rolling, server, zk_verb_start, zk_service_start);
-    server->is_done = true;
-    server->runs = code == ZK_VERB_OK;
+    code = server->unit != NULL ? restart_unit(rolling, server) : stop_and_start(rolling, server);
+    if (code != ZK_VERB_OK && server->runs)
+        (void)run_step(rolling, server, undo_drain, ZK_VERB_OK);
     return code == ZK_VERB_OK && ran ? await_serving(rolling) : code;
+}
+
+/* ---- all servers ---- */
+
+static void print_states(const rolling_t *rolling)
+{
+    fflush(rolling->verbs->out);
+    fputs("The rolling restart failed:\n", rolling->verbs->err);
+    for (int i = 0; i < rolling->count; i++) {
+        const zk_rolling_server_t *server = &rolling->servers[i];
+        const char *state = server->is_done ? "was restarted" : "is not restarted, and still running";
+
+        fprintf(rolling->verbs->err, "  %s %s\n", server->label, server->runs ? state : "is down");
+    }
 }
 
 int zk_rolling_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words, zk_rolling_server_t *servers, int count,
@@ -182,9 +285,11 @@ int zk_rolling_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words, zk_r
 
     apr_pool_create(&rolling.scratch, verbs->pool);
     for (int i = 0; i < count && code == ZK_VERB_OK; i++)
-        code = run_verb(&rolling, &servers[i], zk_verb_check_restart, zk_verb_check_restart);
+        code = run_step(&rolling, &servers[i], check_config, ZK_VERB_FAILED);
     while (code == ZK_VERB_OK && (next = choose_next(&rolling, &turn)) != NULL)
         code = restart_one(&rolling, next, turn);
+    if (code != ZK_VERB_OK)
+        print_states(&rolling);
     apr_pool_destroy(rolling.scratch);
     return code;
 }

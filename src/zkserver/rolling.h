@@ -2,11 +2,13 @@
 #ifndef ZK_ZKSERVER_ROLLING_H
 #define ZK_ZKSERVER_ROLLING_H
 
+#include "base/plat_unit.h"
 #include "zkserver/verbs_internal.h"
 
 typedef struct zk_rolling_server {
     const char *label; /* begins its lines: "server 2" */
     const zk_instance_t *instance;
+    const plat_unit_process_t *unit; /* of systemd, in place of `instance` and `service` */
     const char *service; /* NULL: the one that runs its configuration, if any */
     bool runs;           /* false: it is only started */
     bool must_serve;     /* it has to serve again before the next one is stopped; set for each that is seen serving */
@@ -15,7 +17,7 @@ typedef struct zk_rolling_server {
 
 /* Restart the COUNT SERVERS: each when its quorum can spare it and after it is drained, leaders last.  Nothing is
  * stopped unless all would start again.  Waits WAIT_SECONDS for a quorum that can spare a server, and as long for the
- * servers after a restart.  Ends at the first failure; returns the exit code. */
+ * servers after a restart.  Stops at the first failure and prints the state of each server; returns the exit code. */
 int zk_rolling_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words, zk_rolling_server_t *servers, int count,
                        int wait_seconds);
 

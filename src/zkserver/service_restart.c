@@ -1,6 +1,6 @@
 /* service_restart.c -- `restart-services`: restarts the running services of this installation, one after the other.
  *
- * The setup for Windows calls it after it has replaced the programs. */
+ * The installers and packages call it after they have replaced the binaries. */
 #include "zkserver/service_internal.h"
 
 #include <apr_strings.h>
@@ -32,37 +32,51 @@ static int add_if_running(apr_array_header_t *servers, zk_verbs_t *verbs, const 
     return code;
 }
 
-static void print_remaining(zk_verbs_t *verbs, const apr_array_header_t *servers)
+static int add_windows_services(apr_array_header_t *servers, zk_verbs_t *verbs, const zk_instance_t *instance,
+                                const char *program)
 {
-    fflush(verbs->out);
-    for (int i = 0; i < servers->nelts; i++)
-        if (!APR_ARRAY_IDX(servers, i, zk_rolling_server_t).is_done)
-            fprintf(verbs->err, "%s is not restarted\n", APR_ARRAY_IDX(servers, i, zk_rolling_server_t).label);
+    const char *const *names = NULL;
+    zk_note_t note = {""};
+    apr_status_t rv = plat_service_list(&names, program, verbs->pool, &note);
+    int code = rv == APR_SUCCESS ? ZK_VERB_OK : zk_service_refused(verbs, rv, &note);
+
+    for (; code == ZK_VERB_OK && *names != NULL; names++)
+        code = add_if_running(servers, verbs, instance, *names);
+    return code;
+}
+
+static int add_units(apr_array_header_t *servers, zk_verbs_t *verbs, const char *program)
+{
+    apr_array_header_t *units = apr_array_make(verbs->pool, 4, sizeof(plat_unit_process_t));
+    zk_note_t note = {""};
+    apr_status_t rv = plat_unit_list_running(units, program, &note);
+
+    for (int i = 0; i < units->nelts; i++) {
+        const plat_unit_process_t *unit = &APR_ARRAY_IDX(units, i, plat_unit_process_t);
+
+        APR_ARRAY_PUSH(servers, zk_rolling_server_t) =
+            (zk_rolling_server_t){.label = unit->name, .unit = unit, .runs = true};
+    }
+    return rv == APR_SUCCESS ? ZK_VERB_OK : zk_service_refused(verbs, rv, &note);
 }
 
 int zk_verb_restart_services(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
     apr_array_header_t *servers = apr_array_make(verbs->pool, 4, sizeof(zk_rolling_server_t));
-    const char *program = plat_process_path(verbs->pool);
-    const char *const *names = NULL;
-    zk_note_t note = {""};
-    apr_status_t rv = plat_service_list(&names, program != NULL ? program : "", verbs->pool, &note);
-    int code = ZK_VERB_OK;
+    const char *path = plat_process_path(verbs->pool);
+    const char *program = path != NULL ? path : "";
+    int code;
 
-    if (rv != APR_SUCCESS)
-        return zk_service_refused(verbs, rv, &note);
     if (words->defines->nelts > 0) {
         fputs("restart-services takes no properties: each service has its own\n", verbs->err);
         return ZK_VERB_USAGE;
     }
-    for (; code == ZK_VERB_OK && *names != NULL; names++)
-        code = add_if_running(servers, verbs, instance, *names);
+    code = plat_service_can_install() ? add_windows_services(servers, verbs, instance, program)
+                                      : add_units(servers, verbs, program);
     if (code != ZK_VERB_OK)
         return code;
     if (servers->nelts == 0)
         fputs("No service of this installation is running.\n", verbs->out);
-    code = zk_rolling_restart(verbs, words, (zk_rolling_server_t *)(void *)servers->elts, servers->nelts,
+    return zk_rolling_restart(verbs, words, (zk_rolling_server_t *)(void *)servers->elts, servers->nelts,
                               words->wait_seconds > 0 ? words->wait_seconds : WAIT_SECONDS);
-    print_remaining(verbs, servers);
-    return code;
 }

@@ -221,12 +221,19 @@ static bool has_data(zk_verbs_t *verbs, const zk_instance_t *instance)
     return true;
 }
 
+static const zk_instance_t *find_instance(const zk_verb_t *verb, const zk_verb_arguments_t *words, apr_pool_t *pool)
+{
+    if (verb->run == zk_verb_restart_services)
+        return zk_instance_at("", pool); /* each service has its own configuration */
+    if (verb->run == zk_verb_check && words->config != NULL)
+        return zk_instance_at(words->config, pool);
+    return zk_instance_find(words->config_dir, words->config, pool);
+}
+
 static int run_verb(zk_verbs_t *verbs, const zk_verb_t *verb, zk_verb_arguments_t *words)
 {
     bool has_header = (verb->flags & ZK_VERB_HEADER) != 0;
-    const zk_instance_t *instance = verb->run == zk_verb_check && words->config != NULL
-                                        ? zk_instance_at(words->config, verbs->pool)
-                                        : zk_instance_find(words->config_dir, words->config, verbs->pool);
+    const zk_instance_t *instance = find_instance(verb, words, verbs->pool);
 
     if (verb->of_service != NULL) {
         int code = zk_service_find(verbs, words, &instance, verb->of_service == verb->run && !has_header);

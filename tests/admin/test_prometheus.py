@@ -138,6 +138,18 @@ def test_the_examples_are_valid():
     assert len(names_in_examples()) > 20
 
 
+@pytest.mark.needs('promtool')
+def test_the_leader_of_one_helm_release_does_not_silence_the_alert_of_another(folder):
+    series = [{'series': f'paddock_server_state{{job="paddock",namespace="{space}",service="{name}",state="leader"}}',
+               'values': f'{leaders}+0x10'} for space, name, leaders in (('a', 'x', 1), ('a', 'y', 0), ('b', 'x', 0))]
+    firing = {'expr': 'count(ALERTS{alertname="NoLeader",alertstate="firing"})', 'eval_time': '8m',
+              'exp_samples': [{'labels': '{}', 'value': 2}]}
+    rules_test = Path(folder, 'test.yml')
+    rules_test.write_text(json.dumps({'rule_files': [str(ALERTS)], 'tests': [
+        {'interval': '1m', 'input_series': series, 'promql_expr_test': [firing]}]}))
+    assert 'SUCCESS' in run('promtool', 'test', 'rules', rules_test).stdout
+
+
 def prometheus_of(ensemble, folder):
     """The port of a Prometheus that scrapes ENSEMBLE each second, with the rules of conf/monitoring."""
     port, config = free_port(), Path(folder, 'prometheus.yml')

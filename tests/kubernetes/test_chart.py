@@ -14,7 +14,7 @@ import yaml
 from harness import certificates, cleanup, web
 from harness.network import is_listening
 from harness.server import role_at
-from harness.waiting import wait_for, wait_for_value
+from harness.waiting import let_pass, wait_for, wait_for_value
 from kubernetes.cluster import CHART, Cluster
 from kubernetes.release import SET, Release
 
@@ -127,6 +127,29 @@ def test_scaling_and_a_rolling_update_lose_no_write_and_no_session(release):
     release.settle(3)
     release.check(load)
     assert_one_ensemble(release)
+
+
+@pytest.mark.no_retry('checks for lost writes')
+def test_an_update_waits_while_a_pod_is_down(release):
+    install(release, 3)
+    load, needed = release.load(), release[2]
+    release.hold(0)
+    release.lose(0)
+    release.helm('upgrade', '--reuse-values', '--set', 'config.maxClientCnxns=123')
+    let_pass(45)  # longer than one check of the preStop hook
+    assert release[2] is needed and role_at(2181, needed.address)
+    load.wait_for_progress(4)
+    release.hold()
+    release.settle(3)
+    assert re.search('^not ok to stop.*^ok to stop', release.take_hooks()[2], re.M | re.S)
+    release.check(load)
+
+
+def test_helm_scales_after_kubectl(release):
+    install(release, 1)
+    scale(release, 2)
+    release.settle(2)
+    upgrade(release, 3, '--force-conflicts')
 
 
 def test_other_pods_reach_probes_and_metrics_and_evictions_go_one_at_a_time(release):

@@ -260,7 +260,7 @@ def maintenance(reader, box):
     box.run('ZOOCFGDIR=$PWD/pseudo-cluster/1')
     for _ in range(6):
         connect(','.join(addresses(2181)), timeout=40)
-    reader.type('zkServer.sh ok-to-stop --wait')
+    reader.type('zkServer.sh --check &&')
     settle(box)
     reader.type('zkServer.sh drain')
     box.run('zkServer.sh undrain && zkServer.sh handover 3')

@@ -26,7 +26,8 @@ spec:
     spec:
       serviceAccountName: {{ include "paddock.name" . }}
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 180
+      # A week: the preStop hook keeps a server running while the quorum needs it.
+      terminationGracePeriodSeconds: 604800
       securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
       containers:
         - name: server
@@ -48,11 +49,13 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 900
+            terminationGracePeriodSeconds: 180
           livenessProbe:
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 180
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
             periodSeconds: 2
