@@ -69,6 +69,8 @@ static int32_t await_session(void *owner, bool is_retry)
             if (!zk_shell_connect(shell, apr_pstrdup(shell->scratch, shell->connect)))
                 break;
         }
+        if (zk_client_session_id(shell->client) == 0) /* a new session has a whole timeout to authenticate */
+            since_ms = plat_monotonic_ms();
         zk_client_step(shell->client, STEP_MS);
     }
     return is_over(feed) ? ZK_CODE_OPERATION_TIMEOUT : ZK_CODE_AUTH_FAILED;

@@ -175,6 +175,20 @@ static bool parse_entry(zk_acl_t *entry, const char *text, size_t size, zk_buffe
     return true;
 }
 
+/* The length of the first entry.  In an x509 subject, a comma is either escaped or followed by ATTRIBUTE=. */
+static size_t entry_length(const char *text, size_t size)
+{
+    bool is_subject = strncmp(text, "x509:", 5) == 0;
+
+    for (size_t at = 0; at < size; at++) {
+        if (is_subject && text[at] == '\\')
+            at++;
+        else if (text[at] == ',' && (!is_subject || text[at + 1 + strcspn(text + at + 1, "=:,")] != '='))
+            return at;
+    }
+    return size;
+}
+
 void zk_cli_parse_acl(zk_acl_vector_t *acl, const char *text, zk_buffer_t *complaints,
                       zk_arena_t *arena)
 {
@@ -188,8 +202,7 @@ void zk_cli_parse_acl(zk_acl_vector_t *acl, const char *text, zk_buffer_t *compl
     if (size == 0 && text[0] == ',')
         return;
     while (at <= size) {
-        const char *comma = memchr(text + at, ',', size - at);
-        size_t end = comma != NULL ? (size_t)(comma - text) : size;
+        size_t end = at + entry_length(text + at, size - at);
 
         if (parse_entry(&acl->items[acl->count], text + at, end - at, complaints))
             acl->count++;

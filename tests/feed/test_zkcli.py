@@ -9,7 +9,7 @@ from subprocess import PIPE
 
 import pytest
 
-from harness import cleanup, options, wire as w
+from harness import cleanup, jaas, options, wire as w
 from harness.client import Client
 from harness.data_files import logs, snapshots, write_until, zxid_of
 from harness.processes import run, spawn, wait_for_exit
@@ -64,6 +64,21 @@ def wait_for_watch(server):
 def last_words(follower):
     assert wait_for_exit(follower) == 0
     return follower.stdout.read().split()
+
+
+def test_an_authenticated_consumer_resumes_after_an_outage_longer_than_its_session(ours, build, folder):
+    server = jaas.with_sasl(Server(ours, {'minSessionTimeout': '2000'})).start()
+    password, output = Path(folder, 'password'), Path(folder, 'output')
+    password.write_text(jaas.BOB[1])
+    Client(server).create('/app', b'before')
+    with output.open('w') as file:
+        spawn(build.cli, '-server', server.address, '-timeout', '2000', '--user', jaas.BOB[0], '--password-file', password,
+              'watch', '--from', '0', '/app', stdout=file)
+    wait_for(lambda: 'before' in output.read_text(), 'the first change')
+    server.stop()
+    let_pass(10)
+    Client(server.start()).set('/app', b'after')
+    wait_for(lambda: 'after' in output.read_text(), 'the change after the outage')
 
 
 def test_it_shows_the_past_and_goes_on_from_a_zxid(server, client, cli):

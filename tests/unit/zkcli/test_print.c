@@ -105,6 +105,8 @@ static const char *parse_acl(const char *text)
 static void the_id_of_an_acl_is_between_the_first_and_the_last_colon(void)
 {
     CU_ASSERT_STRING_EQUAL(parse_acl("world:anyone:cdrwa"), "31 world anyone;");
+    CU_ASSERT_STRING_EQUAL(parse_acl("x509:CN=a,O=B\\, Inc.:r,x509:CN=c:w,digest:u:HASH=:r"),
+                           "1 x509 CN=a,O=B\\, Inc.;2 x509 CN=c;1 digest u:HASH=;");
     CU_ASSERT_STRING_EQUAL(parse_acl("auth::crwad"), "31 auth ;");
     CU_ASSERT_STRING_EQUAL(parse_acl("ip:::1:r,digest:u:HASH=:cd"), "1 ip ::1;12 digest u:HASH=;");
     CU_ASSERT_STRING_EQUAL(parse_acl("world:anyone:,,"), "0 world anyone;");
