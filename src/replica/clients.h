@@ -60,6 +60,7 @@ struct zk_replica_client {
     struct zk_held_frame *held_last;
     zk_replica_client_t *held_next;
     size_t held_bytes;
+    int32_t held_count;
     int32_t file_requests; /* in its queue: those for which files are read */
     bool is_held_ready;    /* the files are read, and its frames are to be handled */
 

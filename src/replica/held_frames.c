@@ -74,6 +74,7 @@ static void keep(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t by
         client->held_first = frame;
     client->held_last = frame;
     client->held_bytes += frame->size;
+    client->held_count++;
     zk_throttle_hold_begins(replica, client, sizeof(*frame) + frame->size);
     if (client->held_bytes > ZK_HELD_BYTES_MAX && !zk_pause_has(client, ZK_PAUSE_HELD_FRAMES))
         zk_pause_begin(replica, client, ZK_PAUSE_HELD_FRAMES);
@@ -135,6 +136,7 @@ static frame_t *take_first(zk_replica_t *replica, zk_replica_client_t *client)
     if (client->held_first == NULL)
         client->held_last = NULL;
     client->held_bytes -= frame->size;
+    client->held_count--;
     zk_throttle_hold_ends(replica, sizeof(*frame) + frame->size);
     return frame;
 }

@@ -1,5 +1,6 @@
 """Tests that a busy client does not keep others waiting, and that limits of rate slow down without disconnecting."""
 
+import json
 import re
 import time
 from pathlib import Path
@@ -123,6 +124,17 @@ def test_log_and_metrics_tell_who_is_slowed(ours, folder, who):
         assert len(Client(server).get('/large')) == 1000000
     client.close()
     wait_for_value(lambda: figure(server, 'slowed_connections', 'bob'), 0, 'slowed connections')
+
+
+@pytest.mark.apart('it has its own logins')
+def test_requests_that_wait_for_a_rate_limit_count_as_outstanding(ours, build):
+    server = Server(ours, {'rateLimit.bob': '1KB/s digest:bob'}).start()
+    client = Client(server).authenticate(b'bob:secret')
+    client.create('/large', b'x' * 1000000)
+    client.send(many(w.EXISTS, w.path_watch('/'), 50))
+    client.ping()
+    report = json.loads(run(build.cli, '-server', server.address, 'sessions', '--json', '--sort', 'outstanding').stdout)
+    assert report['sessions'][0]['outstanding'] == 50
 
 
 def test_a_limit_for_logins_that_the_server_does_not_have_is_reported(ours):
