@@ -18,6 +18,7 @@ import c_api
 ROOT = Path(__file__).resolve().parent.parent
 CONFIG = ROOT / "src/config/config.def"
 IDLE = ROOT / "src/config/idle.c"
+RELOAD = ROOT / "src/config/reload.c"
 METRICS = ROOT / "src/admin/metrics.def"
 FAMILIES = ROOT / "src/admin/prometheus.def"
 
@@ -152,12 +153,14 @@ def code(words: list[str]) -> str:
 
 def keys_as_markdown(rows: list[Row]) -> str:
     keys = read_keys(rows)
+    reloadable = split_arguments(re.findall(r"reloadable_keys\[\] = \{(.*?)\}", RELOAD.read_text(encoding="utf-8"))[0])
     out = []
     for title, members in by_section(keys).items():
         out += [f"## {title}", "", "| key | default | meaning |", "|---|---|---|"]
         for key in members:
             define = " Only with `-D`." if key.only_define else ""
-            out.append(f"| `{key.name}` | {in_table(key.default)} | {in_table(key.help)}{define} |")
+            reload = " [Reloadable](#reload)." if key.name in reloadable else ""
+            out.append(f"| `{key.name}` | {in_table(key.default)} | {in_table(key.help)}{define}{reload} |")
         out.append("")
     out += ["## Keys without effect", "", "| keys | what happens |", "|---|---|"]
     out += [f"| {code(group)} | {in_table(text)} |" for group, text in groups(keys, WITHOUT_EFFECT)]

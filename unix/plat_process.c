@@ -1,5 +1,6 @@
 /* plat_process.c -- prepares this process, and finds and ends others, on POSIX systems. */
 #include "base/plat.h"
+#include "base/plat_reload.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -117,6 +118,11 @@ static apr_status_t send_signal(int64_t pid, int number)
 apr_status_t plat_process_stop(int64_t pid)
 {
     return send_signal(pid, SIGTERM);
+}
+
+apr_status_t plat_process_reload(int64_t pid)
+{
+    return send_signal(pid, SIGHUP);
 }
 
 apr_status_t plat_process_kill(int64_t pid)

@@ -18,6 +18,7 @@
 
 #include "base/plat_service.h"
 #include "base/plat_sync.h"
+#include "base/plat_reload.h"
 
 #define UNITS "/etc/systemd/system"
 #define SUFFIX ".service"
@@ -285,6 +286,11 @@ apr_status_t plat_service_stop(const char *name, int within_ms, zk_note_t *note)
 {
     (void)within_ms;
     return control("stop", name, note);
+}
+
+apr_status_t plat_service_reload(const char *name, zk_note_t *note)
+{
+    return control("reload", name, note);
 }
 
 apr_status_t plat_service_query(plat_service_state_t *state, int64_t *pid, const char *name, zk_note_t *note)

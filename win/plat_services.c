@@ -15,6 +15,7 @@
 #include <apr_tables.h>
 
 #include "base/plat.h"
+#include "base/plat_reload.h"
 
 #define SHUTDOWN_MS (60 * 1000)
 #define SERVICES_BYTES_MAX (256 * 1024) /* the limit of one enumeration call */
@@ -296,6 +297,18 @@ apr_status_t plat_service_stop(const char *name, int within_ms, zk_note_t *note)
         rv = zk_note(note, plat_win_status(error), "cannot stop service '%s'", name);
     if (rv == APR_SUCCESS)
         rv = await_state(door.service, name, SERVICE_STOPPED, within_ms, note);
+    plat_win_door_close(&door);
+    return rv;
+}
+
+apr_status_t plat_service_reload(const char *name, zk_note_t *note)
+{
+    SERVICE_STATUS status;
+    plat_win_door_t door;
+    apr_status_t rv = plat_win_door_open(&door, name, SC_MANAGER_CONNECT, SERVICE_PAUSE_CONTINUE, note);
+
+    if (rv == APR_SUCCESS && !ControlService(door.service, SERVICE_CONTROL_PARAMCHANGE, &status))
+        rv = zk_note(note, plat_win_last_error(), "cannot reload service '%s'", name);
     plat_win_door_close(&door);
     return rv;
 }

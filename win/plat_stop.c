@@ -3,7 +3,7 @@
  * Stop requests come in two ways.  The console calls a handler on a thread that it creates; after a close or a
  * shutdown it ends the process as soon as that handler returns, so ours does not return.  Processes without a console
  * (started in the background, or services) wait for an event named after their process id, which plat_process_stop
- * sets. */
+ * sets.  A second event requests a reload. */
 #include "plat_win.h"
 
 #include "base/plat.h"
@@ -11,12 +11,15 @@
 #include <stdio.h>
 
 #include "base/status.h"
+#include "base/plat_reload.h"
+
+enum { STOP_EVENT, RELOAD_EVENT, EVENTS };
 
 /* The console's handler gets no argument of ours, so this state is global. */
 static struct {
     plat_stop_fn_t *fn;
     void *baton;
-    HANDLE event;
+    HANDLE events[EVENTS];
 } stop;
 static SRWLOCK stop_lock = SRWLOCK_INIT;
 
@@ -64,37 +67,42 @@ BOOL WINAPI plat_win_on_console_event(DWORD event)
 
 /* In the global name space, because the requesting process may be in another session than a
  * service. */
-static void stop_event_name(wchar_t *name, size_t chars, int64_t pid)
+static void event_name(wchar_t *name, size_t chars, int kind, int64_t pid)
 {
-    _snwprintf(name, chars, L"Global\\paddock-stop-%lu", (unsigned long)pid);
+    _snwprintf(name, chars, L"Global\\paddock-%ls-%lu", kind == STOP_EVENT ? L"stop" : L"reload", (unsigned long)pid);
     name[chars - 1] = L'\0';
 }
 
 static DWORD WINAPI stop_thread(LPVOID unused)
 {
+    DWORD kind;
+
     (void)unused;
     plat_thread_set_name("signals");
-    while (WaitForSingleObject(stop.event, INFINITE) == WAIT_OBJECT_0)
-        plat_stop_raise("stop requested");
+    while ((kind = WaitForMultipleObjects(EVENTS, stop.events, FALSE, INFINITE) - WAIT_OBJECT_0) < EVENTS) {
+        if (kind == STOP_EVENT)
+            plat_stop_raise("stop requested");
+        else
+            plat_reload_raise();
+    }
     return 0;
 }
 
 static apr_status_t stop_start(void)
 {
     wchar_t name[64];
-    apr_status_t rv;
     HANDLE thread;
 
-    stop_event_name(name, sizeof(name) / sizeof(name[0]), plat_process_id());
-    stop.event = CreateEventW(NULL, FALSE, FALSE, name);
-    if (stop.event == NULL)
-        return plat_win_last_error();
-    thread = CreateThread(NULL, 0, stop_thread, NULL, 0, NULL);
-    if (thread == NULL) {
-        rv = plat_win_last_error();
-        CloseHandle(stop.event);
-        return rv;
+    for (int kind = 0; kind < EVENTS; kind++) {
+        event_name(name, sizeof(name) / sizeof(name[0]), kind, plat_process_id());
+        if (stop.events[kind] == NULL)
+            stop.events[kind] = CreateEventW(NULL, FALSE, FALSE, name);
+        if (stop.events[kind] == NULL)
+            return plat_win_last_error();
     }
+    thread = CreateThread(NULL, 0, stop_thread, NULL, 0, NULL);
+    if (thread == NULL)
+        return plat_win_last_error();
     CloseHandle(thread);
     return SetConsoleCtrlHandler(plat_win_on_console_event, TRUE) ? APR_SUCCESS
                                                                   : plat_win_last_error();
@@ -117,17 +125,27 @@ apr_status_t plat_stop_listen(plat_stop_fn_t *fn, void *baton)
     return rv;
 }
 
-apr_status_t plat_process_stop(int64_t pid)
+static apr_status_t set_event(int kind, int64_t pid)
 {
     wchar_t name[64];
     apr_status_t rv;
     HANDLE event;
 
-    stop_event_name(name, sizeof(name) / sizeof(name[0]), pid);
+    event_name(name, sizeof(name) / sizeof(name[0]), kind, pid);
     event = OpenEventW(EVENT_MODIFY_STATE, FALSE, name);
     if (event == NULL)
         return plat_win_last_error();
     rv = SetEvent(event) ? APR_SUCCESS : plat_win_last_error();
     CloseHandle(event);
     return rv;
+}
+
+apr_status_t plat_process_stop(int64_t pid)
+{
+    return set_event(STOP_EVENT, pid);
+}
+
+apr_status_t plat_process_reload(int64_t pid)
+{
+    return set_event(RELOAD_EVENT, pid);
 }

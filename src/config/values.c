@@ -1,6 +1,7 @@
 /* values.c -- lists every key with the value in force and where it comes from, without secrets. */
 #include "config/config_internal.h"
 
+#include <stdatomic.h>
 #include <string.h>
 #include <apr_strings.h>
 
@@ -15,7 +16,7 @@ static const char *interval_text(apr_int64_t ms, apr_pool_t *pool)
                           : apr_psprintf(pool, "%" APR_INT64_T_FMT "ms", ms);
 }
 
-/* The value of KEY in the fields of CONFIG, in POOL; NULL: none. */
+/* The value of KEY in the fields of CONFIG, in POOL; NULL: none.  zk_config_adopt may be writing the field. */
 static const char *text_of(const zk_config_t *config, const config_key_t *key, apr_pool_t *pool)
 {
     const void *field = (const char *)config + key->offset;
@@ -23,7 +24,7 @@ static const char *text_of(const zk_config_t *config, const config_key_t *key, a
     switch (key->type) {
     case CONFIG_TYPE_INT:
     case CONFIG_TYPE_DECODED:
-        return apr_psprintf(pool, "%d", *(const int32_t *)field);
+        return apr_psprintf(pool, "%d", atomic_load((_Atomic(int32_t) *)(uintptr_t)field));
     case CONFIG_TYPE_LONG:
     case CONFIG_TYPE_DECODED_LONG:
         return apr_psprintf(pool, "%" APR_INT64_T_FMT, (apr_int64_t) * (const int64_t *)field);
@@ -40,7 +41,7 @@ static const char *text_of(const zk_config_t *config, const config_key_t *key, a
             return key->word;
         return strcmp(key->word, "no") == 0 ? "yes" : strcmp(key->word, "yes") == 0 ? "no" : "true";
     default:
-        return *(const char *const *)field;
+        return atomic_load((_Atomic(const char *) *)(uintptr_t)field);
     }
 }
 

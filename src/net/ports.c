@@ -204,3 +204,9 @@ int64_t zk_net_ports_resume(zk_net_t *net)
     }
     return wait_ms;
 }
+
+void zk_net_limit_connections(zk_net_t *net, int32_t per_address_max, int32_t connections_max)
+{
+    net->options.per_address_max = per_address_max;
+    net->options.connections_max = connections_max;
+}

@@ -407,3 +407,27 @@ const zk_rate_figures_t *zk_replica_rate_figures(const zk_replica_t *replica, in
     *count = replica->options.rate_rules_count;
     return replica->rate_limits->figures;
 }
+
+void zk_replica_set_rate_rules(zk_replica_t *replica, const zk_rate_rule_t *rules, int32_t count)
+{
+    zk_rate_limits_t *old = replica->rate_limits;
+    int32_t old_count = replica->options.rate_rules_count;
+    zk_replica_client_t *client;
+    uint32_t slot = 0;
+
+    while ((client = zk_replica_client_next(replica, &slot)) != NULL) {
+        bool was_slowed = client->is_slowed;
+
+        zk_rate_limits_forget(replica, client);
+        if (was_slowed)
+            zk_held_frames_go_on(replica, client);
+    }
+    replica->options.rate_rules = rules;
+    replica->options.rate_rules_count = count;
+    replica->rate_limits = zk_rate_limits_create(&replica->options);
+    for (int32_t i = 0; i < count; i++)
+        for (int32_t k = 0; k < old_count; k++)
+            if (strcmp(rules[i].name, old->figures[k].name) == 0)
+                replica->rate_limits->figures[i].waits = old->figures[k].waits;
+    zk_rate_limits_destroy(old);
+}

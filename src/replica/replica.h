@@ -397,6 +397,10 @@ typedef struct zk_rate_figures {
 /* Those of each rule in the options; *COUNT receives their number. */
 const zk_rate_figures_t *zk_replica_rate_figures(const zk_replica_t *replica, int32_t *count);
 
+/* Replace the rate limits, between two steps.  RULES must stay valid until the next call has returned.  Every client
+ * starts with an unused rate. */
+void zk_replica_set_rate_rules(zk_replica_t *replica, const struct zk_rate_rule *rules, int32_t count);
+
 /* The live counters; the caller may reset them with zk_replica_reset_stats (srst). */
 const zk_replica_stats_t *zk_replica_stats(const zk_replica_t *replica);
 void zk_replica_reset_stats(zk_replica_t *replica);

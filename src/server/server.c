@@ -218,6 +218,7 @@ static void one_pass(zk_server_t *server)
     take_up_rest(server);
     zk_server_take_reports(server);
     zk_restore_pass(server);
+    zk_server_apply_reload(server);
     tick(server);
     if (server->peers != NULL) {
         zk_source_update(server->source);
@@ -264,12 +265,6 @@ void zk_server_stop(zk_server_t *server, const char *reason)
 {
     atomic_store(&server->stop_reason, reason);
     zk_net_wake(server->net);
-}
-
-void zk_server_reload(zk_server_t *server)
-{
-    zk_certificates_look(server->certificates);
-    zk_audit_log_reopen(server->audit);
 }
 
 uint16_t zk_server_port(const zk_server_t *server)

@@ -43,7 +43,8 @@ int zk_server_run(zk_server_t *server);
 /* Request a stop, from any thread.  REASON is static text for the log. */
 void zk_server_stop(zk_server_t *server, const char *reason);
 
-/* Look for changed certificates and open the audit log by its name again, from any thread. */
-void zk_server_reload(zk_server_t *server);
+/* Look for changed certificates and open the audit log by its name again, from any thread.  Unless FRESH is NULL,
+ * also apply its reloadable settings; the server then owns its pool. */
+void zk_server_reload(zk_server_t *server, zk_config_t *fresh);
 
 #endif

@@ -49,6 +49,8 @@ typedef struct zk_server_address {
 
 struct zk_server {
     const zk_config_t *config;
+    zk_config_t *reloaded_config;          /* of the last reload, if any */
+    _Atomic(zk_config_t *) pending_config; /* of a reload that is not applied yet */
     apr_pool_t *pool;
     zk_store_t *store;
     zk_replica_t *replica;
@@ -113,6 +115,11 @@ void zk_server_read_clocks(zk_server_t *server);
 /* Pass EVENT to the replica, with the time of this pass, and carry out the actions it returns; does
  * nothing after a failure. */
 void zk_server_step(zk_server_t *server, zk_event_t *event);
+
+/* ---- reload.c ---- */
+
+void zk_server_apply_reload(zk_server_t *server);
+void zk_server_release_reloads(zk_server_t *server);
 
 /* ---- failure.c ---- */
 

@@ -143,22 +143,20 @@ static int64_t proposal_bytes_max(const zk_config_t *config)
     return store.record_bytes_max;
 }
 
-static bool has_logins_by(const zk_auth_config_t *auth, zk_str_t scheme)
+static bool has_logins_by(const zk_config_t *config, zk_str_t scheme)
 {
-    return zk_str_equal_c(scheme, "sasl")     ? auth->sasl_enabled
-           : zk_str_equal_c(scheme, "x509")   ? auth->x509_enabled
-           : zk_str_equal_c(scheme, "digest") ? auth->digest_enabled
+    return zk_str_equal_c(scheme, "sasl")     ? config->sasl_acceptor != NULL
+           : zk_str_equal_c(scheme, "x509")   ? config->client_tls != NULL
+           : zk_str_equal_c(scheme, "digest") ? config->digest_auth_enabled
                                               : true;
 }
 
-static void rate_settings(zk_replica_options_t *options, const zk_config_t *config)
+void zk_settings_warn_of_unused_rates(const zk_config_t *running, const zk_config_t *config)
 {
-    options->rate_rules = (const void *)config->rate_rules->elts;
-    options->rate_rules_count = config->rate_rules->nelts;
-    for (int32_t i = 0; i < options->rate_rules_count; i++) {
-        const zk_rate_rule_t *rule = &options->rate_rules[i];
+    for (int i = 0; i < config->rate_rules->nelts; i++) {
+        const zk_rate_rule_t *rule = &APR_ARRAY_IDX(config->rate_rules, i, zk_rate_rule_t);
 
-        if (!has_logins_by(&options->auth, rule->who.scheme))
+        if (!has_logins_by(running, rule->who.scheme))
             zk_warn("rateLimit.%s has no effect: clients of this server cannot authenticate by %.*s", rule->name,
                     (int)rule->who.scheme.length, rule->who.scheme.data);
     }
@@ -218,6 +216,8 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         .throttle_drops_stale = config->throttle_drop_stale,
         .stale_connection_check = config->stale_connection_check,
         .stale_latency_check = config->stale_latency_check,
+        .rate_rules = (const void *)config->rate_rules->elts,
+        .rate_rules_count = config->rate_rules->nelts,
         .audited = config->audit_enabled,
     };
     if (config->connection_weights) {
@@ -226,7 +226,7 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         options->connection_weights.renewed = config->connection_weight_renew;
     }
     auth_settings(&options->auth, config);
-    rate_settings(options, config);
+    zk_settings_warn_of_unused_rates(config, config);
     if (config->distributed)
         zk_ensemble_settings(options, config);
 }

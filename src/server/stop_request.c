@@ -38,10 +38,12 @@ void zk_stopper_set_server(zk_stopper_t *stopper, zk_server_t *server)
     leave(stopper);
 }
 
-void zk_stopper_reload(zk_stopper_t *stopper)
+void zk_stopper_reload(zk_stopper_t *stopper, zk_config_t *fresh)
 {
     enter(stopper);
     if (stopper->server != NULL)
-        zk_server_reload(stopper->server);
+        zk_server_reload(stopper->server, fresh);
+    else if (fresh != NULL)
+        apr_pool_destroy(fresh->pool);
     leave(stopper);
 }

@@ -30,7 +30,7 @@ void zk_stopper_stop(zk_stopper_t *stopper, const char *reason);
  * any more, and when this returns no other thread still uses it. */
 void zk_stopper_set_server(zk_stopper_t *stopper, zk_server_t *server);
 
-/* From any thread and at any time: let the server, if there is one, look for changed certificates. */
-void zk_stopper_reload(zk_stopper_t *stopper);
+/* From any thread and at any time: call zk_server_reload if there is a server.  Takes the pool of FRESH. */
+void zk_stopper_reload(zk_stopper_t *stopper, zk_config_t *fresh);
 
 #endif

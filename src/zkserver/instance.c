@@ -341,3 +341,10 @@ int64_t zk_instance_process(const zk_instance_t *instance, int64_t *stale)
         *stale = running ? 0 : pid;
     return running ? pid : 0;
 }
+
+int64_t zk_instance_server(const zk_instance_t *instance)
+{
+    int64_t pid = zk_instance_owner(instance);
+
+    return is_process_of(instance, pid) ? pid : 0;
+}

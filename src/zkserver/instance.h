@@ -68,4 +68,7 @@ bool zk_instance_holds_lock(const char *dir, apr_pool_t *scratch);
  * none or it is unknown. */
 int64_t zk_instance_owner(const zk_instance_t *instance);
 
+/* The same, but 0 unless that process is a zkserver. */
+int64_t zk_instance_server(const zk_instance_t *instance);
+
 #endif

@@ -90,15 +90,28 @@ static struct {
     zk_server_line_t line;   /* for its properties */
 } reloading;
 
-/* Open the log again, because it may have been renamed, let the server look for changed certificates,
- * and log whether the server could start with the present configuration; changes in it take effect at
- * the next start.  Runs on the thread for signals. */
-static void on_reload(void *baton)
+/* The configuration as it is on disk now, in a pool of its own; NULL if it is invalid. */
+static zk_config_t *load_fresh_config(void)
 {
     zk_note_t note = {""};
-    apr_status_t rv = APR_SUCCESS;
     zk_config_t *config;
     apr_pool_t *pool;
+
+    apr_pool_create_ex(&pool, NULL, zk_pool_abort, NULL);
+    config = zk_config_create(pool);
+    define(config, &reloading.line);
+    if (zk_config_load_file(config, reloading.config_file, &note) == APR_SUCCESS)
+        return config;
+    zk_error("Reload: %s would not start a server, so nothing is applied: %s", reloading.config_file, note.text);
+    apr_pool_destroy(pool);
+    return NULL;
+}
+
+/* Reopen the log, which may have been renamed, and pass the current configuration to the server.  Runs on the thread
+ * for signals. */
+static void on_reload(void *baton)
+{
+    apr_status_t rv = APR_SUCCESS;
 
     (void)baton;
     plat_service_reloading();
@@ -109,18 +122,7 @@ static void on_reload(void *baton)
         zk_log_file_reopen(zk_as_service_log());
     if (rv != APR_SUCCESS)
         zk_warn("%s cannot be opened anew: the log goes on where it was", reloading.output);
-    zk_stopper_reload(zk_stop_signal_stopper());
-    if (reloading.config_file != NULL) {
-        apr_pool_create_ex(&pool, NULL, zk_pool_abort, NULL);
-        config = zk_config_create(pool);
-        define(config, &reloading.line);
-        if (zk_config_load_file(config, reloading.config_file, &note) == APR_SUCCESS)
-            zk_info("Reload: %s is in order; what has changed in it takes effect at the next start",
-                    reloading.config_file);
-        else
-            zk_error("Reload: %s would not start a server: %s", reloading.config_file, note.text);
-        apr_pool_destroy(pool);
-    }
+    zk_stopper_reload(zk_stop_signal_stopper(), reloading.config_file != NULL ? load_fresh_config() : NULL);
     plat_service_reloaded();
 }
 
@@ -181,12 +183,12 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
     if (zk_bound_port_write(config, zk_server_port(server), zk_server_secure_port(server), pool,
                             &note) != APR_SUCCESS)
         zk_warn("%s; `status` will not find this server's port", note.text);
-    rv = write_pid_file(config, pid_file_needed, pool, &note);
-    if (rv != APR_SUCCESS)
-        zk_server_stop(server, "no pid file");
     zk_stopper_set_server(zk_stop_signal_stopper(), server);
     reloading.config_file = config->file;
     plat_reload_listen(on_reload, NULL);
+    rv = write_pid_file(config, pid_file_needed, pool, &note);
+    if (rv != APR_SUCCESS)
+        zk_server_stop(server, "no pid file");
     code = zk_server_run(server);
     zk_stopper_set_server(zk_stop_signal_stopper(), NULL);
     zk_bound_port_remove(config, pool);

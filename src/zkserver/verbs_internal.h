@@ -50,7 +50,8 @@ int zk_verb_refuse(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const ch
 
 zk_verb_fn_t zk_verb_help, zk_verb_check, zk_verb_start, zk_verb_start_foreground, zk_verb_stop, zk_verb_status,
     zk_verb_live, zk_verb_ready, zk_verb_print_command, zk_verb_initialize, zk_verb_cluster, zk_verb_join,
-    zk_verb_leave, zk_verb_operate, zk_verb_pod, zk_verb_shadow, zk_verb_restart, zk_verb_force_reload, zk_verb_test;
+    zk_verb_leave, zk_verb_operate, zk_verb_pod, zk_verb_shadow, zk_verb_restart, zk_verb_force_reload, zk_verb_test,
+    zk_verb_reload;
 
 /* Would the server of INSTANCE, if it runs, start again after a stop?  Else prints why; returns the exit code. */
 int zk_verb_check_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words,

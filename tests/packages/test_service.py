@@ -177,7 +177,7 @@ def test_a_start_returns_when_clients_can_connect(machine):
         assert 'Mode: standalone' in machine.says('systemctl restart paddock && echo srvr | nc 127.0.0.1 2181')
 
 
-def test_a_reload_checks_the_configuration_and_changes_nothing(machine):
+def test_a_reload_checks_the_configuration(machine):
     pid = machine.shows('MainPID')
     machine.run('systemctl reload paddock')
     wait_for_journal(machine, 'zoo.cfg is in order')

@@ -286,7 +286,30 @@ static void slowed_clients_do_not_hold_up_others(void)
     CU_ASSERT_EQUAL(answers(other), 21);
 }
 
+static void new_rules_apply_to_waiting_requests(void)
+{
+    client_t *client;
+    int answered;
+
+    limit("1/s ip:*", "100/s ip:0.0.0.0/0");
+    zk_replica_set_rate_rules(fixture_replica(), &rules[0], 1);
+    client = client_connect();
+    CU_ASSERT_EQUAL(post(client, 300), 300);
+    answered = answers(client);
+    CU_ASSERT_TRUE(answered <= 2);
+    zk_replica_set_rate_rules(fixture_replica(), rules, 2);
+    CU_ASSERT_EQUAL(figures(0).waits, 1);
+    pass(10);
+    answered += answers(client);
+    CU_ASSERT_TRUE(answered >= 100 && answered <= 105);
+    CU_ASSERT_EQUAL(figures(1).slowed, 1);
+    zk_replica_set_rate_rules(fixture_replica(), NULL, 0);
+    pass(10);
+    CU_ASSERT_EQUAL(answered + answers(client), 300);
+}
+
 static const zk_test_t tests[] = {
+    {"new rules apply to waiting requests", new_rules_apply_to_waiting_requests},
     {"a second of the rate is served at once and the rest evenly",
      a_second_of_the_rate_is_served_at_once_and_the_rest_evenly},
     {"requests keep their order and only pings overtake", requests_keep_their_order_and_only_pings_overtake},

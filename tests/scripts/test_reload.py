@@ -1,0 +1,50 @@
+"""Tests `reload`: which settings a running server applies, and what it reports about the others."""
+
+from harness import wire as w
+from harness.client import Client
+from harness.server import four_letter
+from harness.waiting import wait_for
+from scripts.home import everywhere
+
+BASE = ['4lw.commands.whitelist=*']
+
+
+def reload(home, port, *lines):
+    """Returns what the server logs about the reload."""
+    offset = len(home.log())
+    home.configure(lines=[*BASE, *lines], port=port)
+    home.server('reload')
+    wait_for(lambda: 'applied changes' in home.log()[offset:], 'the reload')
+    return home.log()[offset:]
+
+
+@everywhere
+def test_limits_change_without_a_restart(home):
+    port = home.configure(lines=BASE)
+    assert 'no running server' in home.server('reload', code=1).stderr
+    home.server('start')
+    client = Client(port, timeout=40000)
+    logged = reload(home, port, 'rateLimit.all=1KB/s ip:*', 'maxClientCnxns=7', 'snapCount=500')
+    assert 'applied changes: rateLimit.all maxClientCnxns' in logged and 'require a restart: snapCount' in logged
+    assert 'maxClientCnxns=7' in four_letter(port, 'conf')
+    client.create('/large', b'x' * 1000000)  # uses up the rate of a quarter of an hour
+    client.send(w.request(99, w.EXISTS, w.path_watch('/')))
+    wait_for(lambda: 'Slowing down' in home.log(), 'the rate limit')
+
+    home.configure(lines=['rateLimit.all=fast'], port=port)
+    assert 'rateLimit.all' in home.server('reload', code=1).stderr
+    assert 'require a restart' not in reload(home, port, 'maxClientCnxns=1')
+    xids = (w.decode_header(frame)[0] for frame in iter(client.frame, None))
+    assert next(xid for xid in xids if xid != w.PING_XID) == 99
+    home.server('status', code=1)
+    wait_for(lambda: 'Too many connections' in home.log(), 'the connection limit')
+
+
+def test_the_log_level_is_applied_only_if_the_file_changes_it(home):
+    port = home.configure(lines=BASE)
+    home.server('start')
+    home.server('log-level', 'DEBUG')
+    reload(home, port)
+    assert home.server('log-level').stdout == 'DEBUG\n'
+    reload(home, port, 'log.level=warn')
+    assert home.server('log-level').stdout == 'WARN\n'
