@@ -73,7 +73,7 @@ def test_an_authenticated_consumer_resumes_after_an_outage_longer_than_its_sessi
     Client(server).create('/app', b'before')
     with output.open('w') as file:
         spawn(build.cli, '-server', server.address, '-timeout', '2000', '--user', jaas.BOB[0], '--password-file', password,
-              'watch', '--from', '0', '/app', stdout=file)
+              'watch', '--json', '--from', '0', '/app', stdout=file)
     wait_for(lambda: 'before' in output.read_text(), 'the first change')
     server.stop()
     let_pass(10)
