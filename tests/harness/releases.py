@@ -1,0 +1,45 @@
+"""releases.py -- obtains a ZooKeeper release from Maven, or skips the test."""
+
+import os
+from pathlib import Path
+from subprocess import TimeoutExpired
+from unittest import SkipTest
+
+from harness import network, once, options
+from harness.processes import need, run
+from harness.server import JAVA_FOR_SHORT_RUNS
+
+_DEPENDENCY = '<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>'
+_POM = ('<project><modelVersion>4.0.0</modelVersion><groupId>paddock.tests</groupId><artifactId>release</artifactId>'
+        '<version>1</version><dependencies>%s</dependencies></project>')
+_LIBRARIES = (('org.slf4j', 'slf4j-simple', '2.0.13'), ('org.slf4j', 'slf4j-api', '2.0.13'),
+              ('io.dropwizard.metrics', 'metrics-core', '4.1.12.1'), ('org.xerial.snappy', 'snappy-java', '1.1.10.5'))
+_failures = {}  # by version, so that only one test waits for an unreachable repository
+
+
+def _download(version, folder):
+    """Returns the reason of a failure, or None."""
+    artifacts = (('org.apache.zookeeper', 'zookeeper', version), *_LIBRARIES)
+    (folder / 'pom.xml').write_text(_POM % ''.join(_DEPENDENCY % artifact for artifact in artifacts))
+    try:
+        with network.of_the_machine():
+            done = run('mvn', '--batch-mode', '--quiet', '--file', folder / 'pom.xml',
+                       'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies',
+                       '-DoutputDirectory=%s' % folder, '-DexcludeArtifactIds=slf4j-log4j12,logback-classic',
+                       code=None, merged=True, seconds=120, env={'MAVEN_OPTS': ' '.join(JAVA_FOR_SHORT_RUNS), **os.environ})
+    except TimeoutExpired:
+        return 'Maven timed out'
+    return 'Maven failed: ' + ' '.join(done.stdout.split())[:500] if done.returncode else None
+
+
+def classpath(version):
+    """The `java_classpath` of a Server that runs release VERSION, such as '3.4.14'."""
+    folder = Path(options.ROOT, 'build-test', 'zookeeper', version)
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    with once.is_missing(folder) as is_missing:
+        if is_missing:
+            need('mvn')
+            _failures[version] = _failures.get(version) or _download(version, folder)
+            if _failures[version]:
+                raise SkipTest('cannot download ZooKeeper %s: %s' % (version, _failures[version]))
+    return '%s/*' % folder
