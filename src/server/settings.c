@@ -49,6 +49,7 @@ void zk_settings_store(zk_store_options_t *options, const zk_config_t *config)
         .others_vote = config->distributed && config->servers->voters_count > 1,
         .trust_empty_snapshot = config->trust_empty_snapshot,
         .force_sync = config->force_sync,
+        .omits_digest = !config->digest_enabled,
         .preallocate_bytes = config->log_prealloc_kb * 1024,
         .log_bytes_max = config->log_size_limit_kb * 1024,
         .record_bytes_max = (int64_t)config->frame_bytes_max + (extra < 1024 ? 1024 : extra),
@@ -134,7 +135,7 @@ bool zk_settings_needs_certificate(const zk_config_t *config)
     return config->client_port < 0 && tls.client_auth == ZK_TLS_AUTH_NEED;
 }
 
-/* Records of a leader need to be readable by this server only. */
+/* The longest record that this server reads, like ZooKeeper since 3.5.7. */
 static int64_t proposal_bytes_max(const zk_config_t *config)
 {
     zk_store_options_t store;

@@ -14,7 +14,8 @@
  * complete, this server has nothing to log.
  *
  * The tail is the one of 3.9 (digest and last zxid, each with a seal); older releases ignore what
- * they do not know. */
+ * they do not know.  With digest.enabled=false the digest is omitted, because 3.9 would then read it
+ * as the last zxid and reject the snapshot. */
 #include "store/datadir.h"
 
 #include <inttypes.h>
@@ -194,10 +195,11 @@ static apr_status_t put_tail(zk_snapshot_writer_t *writer, int64_t digest, zk_no
     zk_put_u64(bytes, digest == 0 ? 0 : (uint64_t)writer->zxid); /* 0, 2, 0: no digest */
     zk_put_u32(bytes + 8, DIGEST_VERSION);
     zk_put_u64(bytes + 12, (uint64_t)digest);
-    if (rv == APR_SUCCESS)
+    if (rv == APR_SUCCESS && !writer->store->options.omits_digest) {
         rv = put(writer, bytes, 20, note);
-    if (rv == APR_SUCCESS)
-        rv = put_seal(writer, note);
+        if (rv == APR_SUCCESS)
+            rv = put_seal(writer, note);
+    }
     zk_put_u64(bytes, (uint64_t)writer->zxid); /* our snapshots are exact */
     if (rv == APR_SUCCESS)
         rv = put(writer, bytes, 8, note);

@@ -40,6 +40,7 @@ typedef struct zk_store_options {
     int64_t record_bytes_max;  /* jute.maxbuffer + extrasize: limit of a length read */
     int64_t fsync_warning_ms;  /* fsync.warningthresholdms */
     zk_compression_t snapshot_compression;
+    bool omits_digest; /* from snapshots: zookeeper.digest.enabled=false */
     bool others_vote; /* other servers have a vote: this one loses its vote when it starts
                        * without its logs */
     const char *sync_thread_name; /* in the warning about a slow sync; NULL: "SyncThread:0" */
@@ -139,10 +140,10 @@ void zk_txnlog_roll(zk_txnlog_t *log);
  * zk_txnlog_roll. */
 int64_t zk_txnlog_bytes(const zk_txnlog_t *log);
 
-/* Longest record that this server should create under OPTIONS: what the oldest release that may
+/* Longest record that every release reads under OPTIONS: what the oldest release that may
  * have to read the directory accepts (jute.maxbuffer + 1024), and never more than our own limit.
- * zk_txnlog_append accepts records up to that limit (options' record_bytes_max), because a leader
- * of another release may propose more. */
+ * zk_txnlog_append accepts records up to that limit (options' record_bytes_max), as releases
+ * since 3.5.7 do. */
 int64_t zk_store_record_bytes_max(const zk_store_options_t *options);
 
 /* Close without syncing the remaining records. */
