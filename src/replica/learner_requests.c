@@ -116,6 +116,14 @@ static bool decodes(zk_replica_t *replica, int32_t type, zk_reader_t reader, uin
     }
 }
 
+/* True if the leader cannot decode a write of TYPE.  In a multi, all creates that return a stat are new. */
+static bool is_too_new(const zk_replica_t *replica, int32_t type, const uint8_t *kinds, int32_t count)
+{
+    bool has_new_create = count > 0 && memchr(kinds, ZK_RESULT_WITH_STAT, (size_t)count) != NULL;
+
+    return zk_prepare_is_too_new(replica, has_new_create ? ZK_OP_CREATE2 : type);
+}
+
 /* ---- forwarding ---- */
 
 /* The cxid under which a write with the client's XID is forwarded: the bits 10, the server id as in session ids, and a
@@ -199,6 +207,10 @@ void zk_learner_requests_write(zk_replica_t *replica, zk_replica_client_t *clien
     if (!decodes(replica, type, *reader, &kinds, &count)) {
         zk_reply_order_answer(replica, client, xid, type, ZK_ZXID_LAST_APPLIED,
                               ZK_CODE_MARSHALLING_ERROR, false);
+        return;
+    }
+    if (is_too_new(replica, type, kinds, count)) {
+        zk_reply_order_answer(replica, client, xid, type, ZK_ZXID_LAST_APPLIED, ZK_CODE_UNIMPLEMENTED, false);
         return;
     }
     request = zk_reply_order_add(replica, client, ZK_REQUEST_WRITE, xid, type, frame_bytes);

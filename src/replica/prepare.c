@@ -54,6 +54,22 @@ int32_t zk_prepare_txn_type(int32_t type)
     return zk_opcode_is_keeper(type) ? ZK_OP_MULTI : type;
 }
 
+bool zk_prepare_is_too_new(const zk_replica_t *replica, int32_t type)
+{
+    return (type == ZK_OP_CREATE2 || type == ZK_OP_CREATE_CONTAINER || type == ZK_OP_CREATE_TTL ||
+            type == ZK_OP_DELETE_CONTAINER || type == ZK_OP_RECONFIG) &&
+           zk_zab_has_member_34(replica->zab);
+}
+
+int64_t zk_prepare_record_bytes_max(const zk_replica_t *replica)
+{
+    const zk_replica_options_t *options = &replica->options;
+
+    if (options->proposal_bytes_max <= 0 || zk_zab_has_member_34(replica->zab))
+        return options->record_bytes_max;
+    return options->proposal_bytes_max < INT32_MAX ? options->proposal_bytes_max : INT32_MAX;
+}
+
 /* ---- proposing ---- */
 
 static void begin(zk_replica_t *replica)
@@ -62,10 +78,10 @@ static void begin(zk_replica_t *replica)
 }
 
 /* Encode TXN, whose header has client, cxid and type, into replica->record; the pending state holds
- * its effects.  False when some reader of logs would refuse the record for its size. */
+ * its effects.  False if the record is too long. */
 static bool encode_record(zk_replica_t *replica, zk_txn_decoded_t *txn)
 {
-    int32_t limit = replica->options.record_bytes_max;
+    int64_t limit = zk_prepare_record_bytes_max(replica);
 
     txn->header.zxid = zk_zab_next_zxid(replica->zab);
     txn->header.time = replica->wall_ms;
@@ -147,6 +163,8 @@ static zk_code_t prepare_body(zk_replica_t *replica, const zk_requester_t *reque
         zk_set_acl_request_t set_acl;
     } request;
 
+    if (zk_prepare_is_too_new(replica, type))
+        return ZK_CODE_UNIMPLEMENTED;
     txn->header.type = zk_prepare_txn_type(type);
     switch (txn->header.type) {
     case ZK_OP_DELETE:
@@ -424,6 +442,8 @@ void zk_prepare_delete_container(zk_replica_t *replica, zk_str_t path)
     zk_pending_znode_t parent;
     zk_txn_decoded_t txn;
 
+    if (zk_prepare_is_too_new(replica, ZK_OP_DELETE_CONTAINER))
+        return;
     if (!zk_prepare_is_possible(replica) || !zk_path_has_parent_form(path) ||
         zk_path_is_special(path) || !zk_pending_look(&replica->pending, path, &znode) ||
         znode.num_children > 0 || zk_prepare_is_ephemeral(replica, &znode) ||

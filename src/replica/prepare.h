@@ -9,6 +9,12 @@
 /* Is TYPE a request that becomes a txn: a change of the tree that a client asks for?  The leader
  * accepts only these from learners, and a read-only server accepts none of them. */
 bool zk_prepare_is_write(int32_t type);
+
+/* True if operation TYPE would break the link to a member that runs ZooKeeper 3.4. */
+bool zk_prepare_is_too_new(const zk_replica_t *replica, int32_t type);
+
+/* The longest record that a client's request may produce; 0: no limit. */
+int64_t zk_prepare_record_bytes_max(const zk_replica_t *replica);
 /* The type of the txn that a write of TYPE becomes if it succeeds. */
 int32_t zk_prepare_txn_type(int32_t type);
 /* Can a txn be proposed at all (this server leads, and its epoch has zxids left)? */

@@ -83,6 +83,8 @@ static zk_code_t prepare_op(zk_replica_t *replica, const zk_requester_t *request
     const zk_create_request_t *create = &op->request.create;
 
     *txn_type = op->type;
+    if (zk_prepare_is_too_new(replica, op->type))
+        return ZK_CODE_UNIMPLEMENTED;
     switch (op->type) {
     case ZK_OP_DELETE:
         return zk_prepare_delete(replica, requester, &op->request.delete_, body);
@@ -122,7 +124,7 @@ static void point_at_parts(zk_replica_t *replica, zk_txn_t *entries, int32_t cou
 /* ACLs grow when `auth` is expanded: stop before the record is larger than any reader accepts. */
 static bool is_too_much(const zk_replica_t *replica)
 {
-    int32_t limit = replica->options.record_bytes_max;
+    int64_t limit = zk_prepare_record_bytes_max(replica);
 
     return limit > 0 && zk_buffer_size(&replica->parts) > (size_t)limit;
 }

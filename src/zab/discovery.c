@@ -183,6 +183,30 @@ static void make_room(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
     zk_machine_leave(zab, outputs);
 }
 
+void zk_discovery_warn_of_34(int64_t sid)
+{
+    zk_warn("Server %" PRId64 " runs ZooKeeper 3.4: create2, createContainer, createTTL and reconfig are rejected "
+            "until it is replaced", sid);
+}
+
+/* Record whether learner SID runs ZooKeeper 3.4.  The entry outlives the link, because a learner that restarts must
+ * be able to decode the txns that it has missed. */
+static void record_release(zk_zab_t *zab, int64_t sid, bool is_34)
+{
+    zk_leader_t *lead = &zab->lead;
+    int32_t i = 0;
+
+    while (i < lead->sids_34_count && lead->sids_34[i] != sid)
+        i++;
+    if (!is_34 && i < lead->sids_34_count) {
+        lead->sids_34[i] = lead->sids_34[--lead->sids_34_count];
+    } else if (is_34 && i == lead->sids_34_count && i < ZK_VOTERS_MAX &&
+               zk_server_list_find(zab->voters.servers, sid) != NULL) {
+        lead->sids_34[lead->sids_34_count++] = sid;
+        zk_discovery_warn_of_34(sid);
+    }
+}
+
 void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t *packet,
                        zk_zab_outputs_t *outputs)
 {
@@ -230,6 +254,7 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
     zk_info("%s sid: %" PRId64 " : accepted epoch 0x%" PRIx64,
             peer->is_observer ? "Observer" : "Follower", peer->sid, (uint64_t)peer->accepted_epoch);
     is_voter = !peer->is_observer && zk_voters_weight(&zab->voters, peer->sid) > 0;
+    record_release(zab, peer->sid, zk_str_size(packet->data) < INFO_BYTES); /* 3.4 sends no config version */
     peer->stage = ZK_PEER_WAIT_EPOCH;
     count_connected(zab, peer->is_observer ? -1 : peer->sid, peer->accepted_epoch, outputs);
     if (!zab->lead.is_epoch_fixed)

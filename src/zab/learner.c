@@ -280,6 +280,9 @@ static void new_leader(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_o
         zk_machine_leave(zab, outputs);
         return;
     }
+    learner->follows_34 = zk_str_is_null(packet->data); /* later releases send their server list */
+    if (learner->follows_34)
+        zk_discovery_warn_of_34(zab->leader_sid);
     learner->stage = ZK_LEARNER_NEWLEADER;
     learner->initial = zab->history.committed;
     if (ZK_MUTATION(epoch_before_history))

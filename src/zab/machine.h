@@ -113,6 +113,8 @@ typedef struct zk_leader {
     int64_t confirm_round; /* the ticket that the round under way is for */
     int64_t confirmed;     /* the last ticket confirmed */
     bool is_round_open;
+    int64_t sids_34[ZK_VOTERS_MAX]; /* learners that ran ZooKeeper 3.4 when they last connected */
+    int32_t sids_34_count;
 } zk_leader_t;
 
 /* ---- a learner's view of its leader ---- */
@@ -145,6 +147,7 @@ typedef struct zk_learner {
     zk_buffer_t deferred; /* packets that came while reloading: int length, bytes */
     int64_t asked_number; /* of a HANDOVER_ASK that is not answered yet; 0: none */
     int64_t asked_zxid, asked_committed; /* the last proposal and the last commit before it */
+    bool follows_34;                     /* the leader runs ZooKeeper 3.4 */
 } zk_learner_t;
 
 /* ---- a handover, as any server sees it ---- */
@@ -277,6 +280,7 @@ bool zk_machine_is_new(const zk_zab_t *zab);
 
 /* ---- discovery.c ---- */
 
+void zk_discovery_warn_of_34(int64_t sid);
 void zk_discovery_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t *packet,
                        zk_zab_outputs_t *outputs);

@@ -34,6 +34,11 @@ uint32_t zk_zab_leader_features(const zk_zab_t *zab)
     return zab->learner.features;
 }
 
+bool zk_zab_has_member_34(const zk_zab_t *zab)
+{
+    return zab->state == ZK_SERVER_LEADING ? zab->lead.sids_34_count > 0 : zab->learner.follows_34;
+}
+
 bool zk_zab_is_observer_master(const zk_zab_t *zab)
 {
     return zab->is_observer_master;

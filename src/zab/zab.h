@@ -379,6 +379,8 @@ bool zk_zab_find_learner(const zk_zab_t *zab, int64_t sid, uint64_t *link, uint3
 bool zk_zab_next_learner(const zk_zab_t *zab, size_t *index, int64_t *sid, uint64_t *link, uint32_t *features);
 /* Learner: the features of its link to the server that it follows. */
 uint32_t zk_zab_leader_features(const zk_zab_t *zab);
+/* True if this server follows ZooKeeper 3.4, or leads a learner of that release, even one that has disconnected. */
+bool zk_zab_has_member_34(const zk_zab_t *zab);
 /* Leader: does the ensemble stop if one more voter fails, itself included? */
 bool zk_zab_is_at_risk(const zk_zab_t *zab);
 
