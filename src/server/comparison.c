@@ -66,6 +66,39 @@ void zk_comparison_measure(zk_comparison_t *comparison, const zk_txn_header_t *h
         comparison->lag_ms = comparison->slowest_ms - comparison->quickest_ms;
 }
 
+/* The error in a Java leader's digest if the request for this operation had the container flag, which the txn does not
+ * record: the leader creates a persistent znode, but counts a container (PrepRequestProcessor.pRequest2TxnCreate). */
+static uint64_t create_error(const zk_txn_header_t *header, int32_t type, const zk_txn_body_t *body)
+{
+    const zk_stat_persisted_t persistent = {.czxid = header->zxid, .mzxid = header->zxid, .pzxid = header->zxid,
+                                            .ctime = header->time, .mtime = header->time};
+    zk_stat_persisted_t container = persistent;
+    uint32_t base;
+
+    if ((type != ZK_OP_CREATE && type != ZK_OP_CREATE2) || body->create.ephemeral || zk_str_is_null(body->create.path))
+        return 0;
+    container.ephemeral_owner = ZK_OWNER_CONTAINER;
+    base = zk_digest_base(body->create.path, body->create.data);
+    return (uint64_t)zk_digest_znode(base, &container) - zk_digest_znode(base, &persistent);
+}
+
+/* Check TXN, after which the leader's digest is off by DRIFT; false if TXN had another effect here.  A Java leader
+ * carries the error of a create forward until it has no txn in flight.  Meanwhile, writes to that znode change the
+ * error, so other differences prove nothing until the digests agree again. */
+static bool accept_drift(zk_comparison_t *comparison, const zk_txn_decoded_t *txn, uint64_t drift)
+{
+    uint64_t error = drift == 0 ? 0 : create_error(&txn->header, txn->header.type, &txn->body);
+
+    if (drift == error)
+        comparison->unverified_zxid = 0;
+    else if (comparison->drift == 0)
+        return false;
+    else if (drift != comparison->drift && drift != comparison->drift + error && comparison->unverified_zxid == 0)
+        comparison->unverified_zxid = txn->header.zxid;
+    comparison->drift = drift;
+    return true;
+}
+
 void zk_comparison_take(zk_comparison_t *comparison, const zk_txn_decoded_t *txn, uint64_t digest,
                         bool is_exact)
 {
@@ -82,13 +115,13 @@ void zk_comparison_take(zk_comparison_t *comparison, const zk_txn_decoded_t *txn
     if (!comparison->has_compared) {
         comparison->has_compared = true;
         comparison->first_zxid = txn->header.zxid;
-        comparison->began_different = offset != 0;
-    } else if (offset != comparison->offset) {
+        comparison->began_different = !accept_drift(comparison, txn, offset);
+        comparison->offset = comparison->began_different ? offset : 0;
+    } else if (!accept_drift(comparison, txn, offset - comparison->offset)) {
         note_wrong(comparison, txn);
         return;
     }
     comparison->equal++;
-    comparison->offset = offset;
 }
 
 /* ---- in a server ---- */

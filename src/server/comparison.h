@@ -29,6 +29,8 @@ typedef struct zk_comparison {
     int64_t first_zxid;   /* of the first that did */
     uint64_t offset;      /* the leader's last digest minus ours */
     bool began_different; /* that was not 0 after the first one: the trees were not equal */
+    uint64_t drift;       /* the current error in a Java leader's digests, in addition to the offset */
+    int64_t unverified_zxid; /* that error has prevented a comparison since this txn; 0: it has not */
     /* That first one with another effect; zxid 0: there is none. */
     struct {
         int64_t zxid;

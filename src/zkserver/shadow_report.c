@@ -16,6 +16,11 @@ static int undecided(FILE *out, const zk_shadow_result_t *result)
 
     if (result->failure != NULL)
         fprintf(out, "undecided: %s\n", result->failure);
+    else if (seen->unverified_zxid != 0)
+        fprintf(out,
+                "undecided: leader %" PRId64 " sent wrong digests after a create with the container flag, so nothing "
+                "could be compared from 0x%" PRIx64 " on; run it again\n",
+                seen->leader, (uint64_t)seen->unverified_zxid);
     else if (seen->undigested == 0)
         fprintf(out,
                 "undecided: no change came from leader %" PRId64 " in %" PRId64
@@ -25,7 +30,7 @@ static int undecided(FILE *out, const zk_shadow_result_t *result)
     else
         fprintf(
             out,
-            "undecided: leader %" PRId64 " sends no digests (zookeeper.digest.enabled=false), so "
+            "undecided: leader %" PRId64 " sends no digests (it is older than 3.6, or has digest.enabled=false), so "
             "nothing could be compared; %" PRId64 " %s received, %" PRId64 " %s applied\n",
             seen->leader, COUNTED(seen->znodes, "znode"), COUNTED(seen->applied, "transaction"));
     return ZK_SHADOW_UNDECIDED;
@@ -54,7 +59,7 @@ int zk_shadow_report(FILE *out, const zk_shadow_result_t *result)
 
     if (seen->wrong.zxid != 0 || seen->began_different)
         return differs(out, seen);
-    if (result->failure != NULL || !seen->has_compared)
+    if (result->failure != NULL || !seen->has_compared || seen->unverified_zxid != 0)
         return undecided(out, result);
     fprintf(out,
             "can take over: %" PRId64 " %s and %" PRId64 " %s from leader %" PRId64 ", %" PRId64

@@ -118,7 +118,38 @@ static void the_lag_does_not_depend_on_the_clocks(void)
     CU_ASSERT_EQUAL(comparison.lag_ms, 40);
 }
 
+/* A persistent create that the leader counts as a container; returns the error in its digest. */
+static uint64_t take_miscounted_create(int64_t zxid)
+{
+    const zk_stat_persisted_t real = {.czxid = zxid, .mzxid = zxid, .pzxid = zxid};
+    const zk_stat_persisted_t counted = {.czxid = zxid, .mzxid = zxid, .pzxid = zxid, .ephemeral_owner = INT64_MIN};
+    uint32_t base = zk_digest_base(zk_str("/a"), zk_str(""));
+    const zk_txn_decoded_t txn = {
+        .header = {.zxid = zxid, .type = ZK_OP_CREATE2},
+        .body.create = {.path = zk_str("/a"), .data = zk_str("")},
+        .has_digest = true,
+        .digest = {.version = ZK_DIGEST_VERSION, .tree_digest = zk_digest_znode(base, &counted)}};
+
+    zk_comparison_take(&comparison, &txn, zk_digest_znode(base, &real), true);
+    return (uint64_t)txn.digest.tree_digest - zk_digest_znode(base, &real);
+}
+
+static void a_miscounted_container_is_no_difference(void)
+{
+    take_miscounted_create(4);
+    take(6, 100 + take_miscounted_create(5), 100);
+    CU_ASSERT_FALSE(comparison.began_different);
+    CU_ASSERT_EQUAL(comparison.unverified_zxid, 0);
+    take(7, 111, 110);
+    CU_ASSERT_EQUAL(comparison.unverified_zxid, 7);
+    take(8, 120, 120);
+    CU_ASSERT_EQUAL(comparison.unverified_zxid, 0);
+    take(9, 131, 130);
+    CU_ASSERT_EQUAL(comparison.wrong.zxid, 9);
+}
+
 static const zk_test_t tests[] = {
+    {"a miscounted container is no difference", a_miscounted_container_is_no_difference},
     {"equal digests are counted", equal_digests_are_counted},
     {"the first txn with another effect is kept", the_first_txn_with_another_effect_is_kept},
     {"trees that differed before do not blame a txn",

@@ -224,7 +224,10 @@ static void without_digests_nothing_is_decided(void)
     CU_ASSERT_PTR_NOT_NULL(
         strstr(report(NULL, ZK_SHADOW_UNDECIDED), "no change came from leader 3"));
     seen.undigested = 5;
-    CU_ASSERT_PTR_NOT_NULL(strstr(report(NULL, ZK_SHADOW_UNDECIDED), "sends no digests"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(report(NULL, ZK_SHADOW_UNDECIDED), "sends no digests (it is older than 3.6"));
+    seen.has_compared = true;
+    seen.unverified_zxid = 7;
+    CU_ASSERT_PTR_NOT_NULL(strstr(report(NULL, ZK_SHADOW_UNDECIDED), "from 0x7 on"));
 }
 
 static void what_clients_would_miss_is_named(void)
