@@ -100,3 +100,19 @@ apr_status_t zk_config_survey(zk_config_survey_t *survey, const char *path, apr_
         take_list(survey);
     return rv;
 }
+
+const char *zk_config_survey_mechanism(const zk_config_t *config, const char *section)
+{
+    zk_config_t copy = *config;
+    const zk_jaas_section_t *found;
+    zk_sasl_credentials_t credentials;
+    zk_note_t ignored;
+
+    copy.jaas_file = zk_config_text(config, "java.security.auth.login.config");
+    if (copy.jaas_file == NULL || zk_config_read_jaas(&copy, &ignored) != APR_SUCCESS)
+        return NULL;
+    found = zk_jaas_find(copy.jaas, section, NULL);
+    if (found == NULL || zk_sasl_credentials_read(&credentials, found, config->pool, &ignored) != APR_SUCCESS)
+        return NULL;
+    return credentials.mechanism;
+}

@@ -25,4 +25,8 @@ apr_status_t zk_config_survey(zk_config_survey_t *survey, const char *path, apr_
 apr_status_t zk_config_read_entries(apr_array_header_t **entries, zk_str_t *whole, const char *path,
                                     apr_pool_t *pool, zk_note_t *note);
 
+/* The SASL mechanism of SECTION in the JAAS file of CONFIG, which comes from a survey.  NULL if there is no such
+ * section, or the file is unreadable. */
+const char *zk_config_survey_mechanism(const zk_config_t *config, const char *section);
+
 #endif

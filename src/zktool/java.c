@@ -26,10 +26,13 @@
 
 #include "base/map.h"
 #include "base/properties.h"
-#include "config/config.h"
+#include "config/survey.h"
 #include "store/datadir.h"
 #include "store/recover.h"
+#include "store/snapshot_read.h"
+#include "store/txnlog_read.h"
 #include "wire/opcode.h"
+#include "zktool/java_settings.h"
 
 /* jute.maxbuffer where it is not set. */
 #define DEFAULT_BYTES INT64_C(1048575)
@@ -57,6 +60,7 @@ typedef struct contents {
     int64_t heap_bytes;      /* approximate need of a Java server */
     int64_t create2_in_multi;
     int64_t unknown_to_34; /* records */
+    const char *damaged_log; /* has a damaged record that precedes the snapshot; NULL: none */
     zk_arena_t *arena;
 } contents_t;
 
@@ -65,6 +69,7 @@ typedef struct java_job {
     int release;
     const zk_tool_config_t *config;
     int code;
+    bool ignores_settings;
 } java_job_t;
 
 /* ---- the state ---- */
@@ -176,6 +181,35 @@ static apr_status_t on_txn(void *baton, const zk_txn_decoded_t *txn, zk_str_t pa
     return APR_SUCCESS;
 }
 
+/* Java decodes the log that contains SNAPSHOT_ZXID from its beginning, although it applies only the later records. */
+static apr_status_t take_skipped_records(contents_t *contents, const zk_store_t *store, int64_t snapshot_zxid,
+                                         apr_pool_t *pool, zk_note_t *note)
+{
+    const zk_data_file_t *files;
+    zk_txnlog_reader_t *reader;
+    zk_txnlog_item_t item;
+    size_t count = 0;
+    apr_status_t rv = zk_data_files_list(&files, &count, zk_store_log_dir(store), "log", pool, note);
+
+    while (count > 0 && files[count - 1].zxid > snapshot_zxid)
+        count--;
+    if (rv != APR_SUCCESS || count == 0)
+        return rv;
+    rv = zk_txnlog_reader_open(&reader, files[count - 1].path, store->options.record_bytes_max, pool, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    while ((rv = zk_txnlog_next(reader, &item, note)) == APR_SUCCESS && item.find == ZK_TXNLOG_RECORD &&
+           item.zxid <= snapshot_zxid) {
+        add_length(contents, item.length);
+        contents->unknown_to_34 += item.txn.header.type > ZK_OP_MULTI;
+    }
+    if (rv == APR_SUCCESS && item.find != ZK_TXNLOG_RECORD && item.find != ZK_TXNLOG_END &&
+        item.find != ZK_TXNLOG_PARTIAL && item.has_zxid && item.zxid <= snapshot_zxid)
+        contents->damaged_log = files[count - 1].name;
+    zk_txnlog_reader_close(reader);
+    return rv;
+}
+
 /* ---- findings ---- */
 
 /* Print one line; the exit code is at least CODE. */
@@ -208,6 +242,12 @@ static bool is_set(const java_job_t *job, const char *key)
     return value != NULL && apr_cstr_casecmp(value, "true") == 0;
 }
 
+/* For a setting that is true by default. */
+static bool is_disabled(const java_job_t *job, const char *key)
+{
+    return job->config != NULL && zk_tool_config_value(job->config, key) != NULL && !is_set(job, key);
+}
+
 static void check_ttls(java_job_t *job, const contents_t *contents, const char *data_dir)
 {
     uint32_t count = zk_map_str_count(&contents->ttls);
@@ -236,7 +276,7 @@ static void check_ttls(java_job_t *job, const contents_t *contents, const char *
 
 static void check_lengths(java_job_t *job, const contents_t *contents)
 {
-    int64_t extra = job->release < 30600 ? DEFAULT_EXTRA_OLD : DEFAULT_BYTES;
+    int64_t extra = job->release < 30507 ? DEFAULT_EXTRA_OLD : DEFAULT_BYTES;
 
     if (contents->longest <= DEFAULT_BYTES + extra)
         return;
@@ -284,6 +324,27 @@ static bool reads_create2_in_multi(int release)
     return release >= 30900 || (release >= 30802) || (release >= 30702 && release < 30800);
 }
 
+/* The parts at the end of a snapshot are unmarked, so Java expects those that its own settings produce. */
+static void check_tail(java_job_t *job, const zk_store_t *store, const zk_data_file_t *file)
+{
+    const zk_store_sink_t nothing = {.baton = NULL};
+    bool expects_digest = !is_disabled(job, "digest.enabled");
+    zk_snapshot_info_t info;
+    zk_note_t ignored;
+
+    if (job->release < 30600 || zk_snapshot_read(file->path, store->options.record_bytes_max, &nothing, &info,
+                                                 job->tool->pool, &ignored) != APR_SUCCESS)
+        return;
+    if (expects_digest && !info.has_digest && info.has_last_zxid)
+        say(job, job->config != NULL ? ZK_TOOL_INVALID : ZK_TOOL_OK,
+            "it rejects %s, which has no digest, unless digest.enabled=false is set", file->name);
+    if (!expects_digest && info.has_digest && job->release >= 30900 &&
+        !is_disabled(job, "serializeLastProcessedZxid.enabled"))
+        say(job, ZK_TOOL_INVALID,
+            "with digest.enabled=false it rejects %s, which has a digest; also set "
+            "serializeLastProcessedZxid.enabled=false", file->name);
+}
+
 static apr_status_t check_snapshots(java_job_t *job, const zk_store_t *store,
                                     const zk_store_loaded_t *loaded, zk_note_t *note)
 {
@@ -300,6 +361,9 @@ static apr_status_t check_snapshots(java_job_t *job, const zk_store_t *store,
             "it does not see compressed snapshots such as %s; run Paddock without "
             "snapshot.compression.method until there is a plain one",
             files[count - 1].name);
+    for (size_t i = 0; i < count; i++)
+        if (files[i].zxid == loaded->snapshot_zxid)
+            check_tail(job, store, &files[i]);
     if (!loaded->has_snapshot && loaded->txns_count > 0 && job->release >= 30500)
         say(job, ZK_TOOL_INVALID,
             "it refuses a log without a snapshot; start and stop Paddock here once, which takes "
@@ -342,12 +406,59 @@ static void check_newer_forms(java_job_t *job)
             "it refuses secure client ports in the lines server.N; set secureClientPort, and remove them there");
 }
 
+/* Report an entry of zoo.cfg that the release rejects or ignores. */
+static void check_entry(java_job_t *job, const zk_property_t *entry)
+{
+    const zk_java_settings_t *group = zk_java_settings_find(entry->key, job->tool->pool);
+    bool is_server = strncmp(entry->key, "server.", 7) == 0;
+
+    if (job->release < 30500 &&
+        (strcmp(entry->key, "dynamicConfigFile") == 0 || (is_server && strchr(entry->value, ';') != NULL)))
+        say(job, ZK_TOOL_INVALID,
+            "it cannot use %s; list the servers in zoo.cfg without client ports, and set clientPort", entry->key);
+    if (job->release < 30600 && is_server && strchr(entry->value, '|') != NULL)
+        say(job, ZK_TOOL_INVALID, "it rejects multiple addresses in %s", entry->key);
+    if (strncmp(entry->key, "java.security.", 14) == 0 && zk_config_property(job->config->server, entry->key) == NULL)
+        say(job, ZK_TOOL_FAILED, "it ignores %s in zoo.cfg; pass it with -D in SERVER_JVMFLAGS", entry->key);
+    if (group == NULL || group->since <= job->release)
+        return;
+    job->ignores_settings = true;
+    if (group->since == ZK_JAVA_NEVER)
+        say(job, ZK_TOOL_OK, "it ignores %s, which only Paddock has", entry->key);
+    else
+        say(job, group->protects && apr_cstr_casecmp(entry->value, "false") != 0 ? ZK_TOOL_FAILED : ZK_TOOL_OK,
+            "it ignores %s, which needs 3.%d.%d", entry->key, group->since / 100 % 100, group->since % 100);
+}
+
+/* Check the JAAS section that setting KEY names, by default SECTION.  From release FIPS_SINCE on, which "3.9" may
+ * mean, Java disables DIGEST-MD5 for it by default. */
+static void check_mechanism(java_job_t *job, const char *key, const char *section, int fips_since)
+{
+    const char *mechanism;
+
+    if (zk_tool_config_value(job->config, key) != NULL)
+        section = zk_tool_config_value(job->config, key);
+    mechanism = zk_config_survey_mechanism(job->config->server, section);
+    if (mechanism == NULL || strcmp(mechanism, ZK_SASL_GSSAPI) == 0)
+        return;
+    if (strcmp(mechanism, ZK_SASL_DIGEST_MD5) != 0)
+        say(job, ZK_TOOL_FAILED, "it uses DIGEST-MD5 instead of %s for JAAS section '%s'", mechanism, section);
+    if ((job->release == 30900 || job->release >= fips_since) && !is_disabled(job, "fips-mode"))
+        say(job, ZK_TOOL_FAILED, "from 3.9.%d on it rejects DIGEST-MD5 for JAAS section '%s'; set fips-mode=false",
+            fips_since % 100, section);
+}
+
 /* Check keys that a Java server reads differently. */
 static void check_keys(java_job_t *job)
 {
     const zk_tool_config_t *config = job->config;
 
     check_newer_forms(job);
+    for (int i = 0; i < config->server->entries->nelts; i++)
+        check_entry(job, &APR_ARRAY_IDX(config->server->entries, i, zk_property_t));
+    check_mechanism(job, "sasl.serverconfig", "Server", 30906);
+    if (is_set(job, "quorum.auth.enableSasl"))
+        check_mechanism(job, "quorum.auth.learner.saslLoginContext", "QuorumLearner", 30904);
     if (config->has_mark)
         say(job, ZK_TOOL_INVALID,
             "it does not know the byte-order mark that zoo.cfg begins with, and ignores the first "
@@ -392,6 +503,10 @@ static apr_status_t take_contents(java_job_t *job, zk_store_t *store, contents_t
         rv = zk_store_rehearse(store, &sink, loaded, job->tool->pool, note);
     if (rv == APR_SUCCESS)
         rv = check_snapshots(job, store, loaded, note);
+    if (rv == APR_SUCCESS)
+        rv = take_skipped_records(contents, store, loaded->snapshot_zxid, job->tool->pool, note);
+    if (contents->damaged_log != NULL)
+        say(job, ZK_TOOL_INVALID, "it stops at a damaged record in %s, before the snapshot", contents->damaged_log);
     return rv;
 }
 
@@ -421,7 +536,8 @@ int zk_tool_check_java(zk_tool_t *tool, zk_store_t *store, int release,
     if (config != NULL)
         check_keys(&job);
     if (job.code == ZK_TOOL_OK)
-        fputs("  it loses nothing, and nothing has to be set for it\n", tool->out);
+        fputs(job.ignores_settings ? "  it loses no data\n" : "  it loses nothing, and nothing has to be set for it\n",
+              tool->out);
     zk_map_str_free(&contents.ttls);
     zk_map_str_free(&contents.containers);
     zk_map64_free(&contents.sessions);

@@ -56,7 +56,7 @@ static void for_a_release_without_containers_the_loss_is_reported(void)
     const char *dir = zk_untar_golden("java-3.8/standalone");
     ran_t ran = check("3.4", join(dir, "data"));
 
-    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
+    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID); /* 3.4 also cannot decode the records before the snapshot */
     contains(ran.out, "LOSS: it deletes ");
     contains(ran.out, "there is no setting against that\n");
 }
