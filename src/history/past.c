@@ -139,6 +139,8 @@ apr_status_t zk_past_load(zk_past_t **past, const zk_history_t *history,
     *past = NULL;
     made->settled = made->zxid = snapshot->zxid;
     rv = zk_snapshot_read(snapshot->path, ZK_HISTORY_RECORD_BYTES_MAX, &sink, &info, pool, note);
+    if (rv == APR_SUCCESS && !info.has_digest)
+        made->tail = info.has_last_zxid ? ZK_SNAPSHOT_TAIL_ZXID : ZK_SNAPSHOT_TAIL_NONE;
     if (rv == APR_SUCCESS && info.digest_zxid > made->settled)
         made->settled = info.digest_zxid;
     if (loading.is_above || (rv == APR_SUCCESS && made->settled > zxid_max))

@@ -12,6 +12,7 @@
 
 #include "base/map.h"
 #include "history/history.h"
+#include "store/store.h"
 #include "tree/tree.h"
 
 typedef struct zk_past {
@@ -24,6 +25,7 @@ typedef struct zk_past {
     bool is_partial;     /* znodes may be missing, see zk_past_create */
     bool has_digest;     /* DIGEST is what the log says of the whole tree at `zxid` */
     uint64_t digest;
+    zk_snapshot_tail_t tail; /* a format that the server which wrote the loaded snapshot can read */
     zk_arena_t *arena;
 } zk_past_t;
 

@@ -3,6 +3,7 @@
 
 #include <apr_file_io.h>
 
+#include "store/datadir.h"
 #include "store/restored.h"
 #include "tree/path.h"
 #include "tree/walk.h"
@@ -59,6 +60,7 @@ apr_status_t zk_past_restore(zk_past_t *past, zk_store_t *store, int64_t epoch, 
     int64_t bytes;
     apr_status_t rv = zk_store_mark_restored(store, epoch, pool, note);
 
+    store->options.snapshot_tail = ZK_SNAPSHOT_TAIL_NONE; /* the settings of the new servers are unknown */
     if (config != NULL && zk_str_size(zk_znode_data(config)) > 0)
         zk_tree_set_config(past->tree, zk_str(""), 0, 0);
     if (rv == APR_SUCCESS)

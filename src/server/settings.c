@@ -49,7 +49,7 @@ void zk_settings_store(zk_store_options_t *options, const zk_config_t *config)
         .others_vote = config->distributed && config->servers->voters_count > 1,
         .trust_empty_snapshot = config->trust_empty_snapshot,
         .force_sync = config->force_sync,
-        .omits_digest = !config->digest_enabled,
+        .snapshot_tail = config->digest_enabled ? ZK_SNAPSHOT_TAIL_FULL : ZK_SNAPSHOT_TAIL_ZXID,
         .preallocate_bytes = config->log_prealloc_kb * 1024,
         .log_bytes_max = config->log_size_limit_kb * 1024,
         .record_bytes_max = (int64_t)config->frame_bytes_max + (extra < 1024 ? 1024 : extra),

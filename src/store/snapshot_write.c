@@ -189,22 +189,24 @@ static apr_status_t put_seal(zk_snapshot_writer_t *writer, zk_note_t *note)
 
 static apr_status_t put_tail(zk_snapshot_writer_t *writer, int64_t digest, zk_note_t *note)
 {
+    zk_snapshot_tail_t tail = writer->store->options.snapshot_tail;
     uint8_t bytes[20];
     apr_status_t rv = put_seal(writer, note);
 
     zk_put_u64(bytes, digest == 0 ? 0 : (uint64_t)writer->zxid); /* 0, 2, 0: no digest */
     zk_put_u32(bytes + 8, DIGEST_VERSION);
     zk_put_u64(bytes + 12, (uint64_t)digest);
-    if (rv == APR_SUCCESS && !writer->store->options.omits_digest) {
+    if (rv == APR_SUCCESS && tail == ZK_SNAPSHOT_TAIL_FULL) {
         rv = put(writer, bytes, 20, note);
         if (rv == APR_SUCCESS)
             rv = put_seal(writer, note);
     }
     zk_put_u64(bytes, (uint64_t)writer->zxid); /* our snapshots are exact */
-    if (rv == APR_SUCCESS)
+    if (rv == APR_SUCCESS && tail != ZK_SNAPSHOT_TAIL_NONE) {
         rv = put(writer, bytes, 8, note);
-    if (rv == APR_SUCCESS)
-        rv = put_seal(writer, note);
+        if (rv == APR_SUCCESS)
+            rv = put_seal(writer, note);
+    }
     if (rv == APR_SUCCESS)
         rv = zk_snapshot_pack_finish(writer->pack, note);
     return rv;

@@ -28,6 +28,13 @@ typedef enum zk_compression {
 /* Records that one sync of the log covers at most, here and (by default) in Java servers. */
 #define ZK_STORE_GROUP_RECORDS_MAX 1001
 
+/* What follows the znodes in a snapshot.  The parts are unmarked, so ZooKeeper expects those of its own settings. */
+typedef enum zk_snapshot_tail {
+    ZK_SNAPSHOT_TAIL_FULL, /* digest and last zxid */
+    ZK_SNAPSHOT_TAIL_ZXID, /* for digest.enabled=false */
+    ZK_SNAPSHOT_TAIL_NONE  /* readable with any settings */
+} zk_snapshot_tail_t;
+
 typedef struct zk_store_options {
     const char *data_dir;      /* has snapshots in version-2, and myid */
     const char *log_dir;       /* logs in <log_dir>/version-2; NULL: data_dir */
@@ -40,7 +47,7 @@ typedef struct zk_store_options {
     int64_t record_bytes_max;  /* jute.maxbuffer + extrasize: limit of a length read */
     int64_t fsync_warning_ms;  /* fsync.warningthresholdms */
     zk_compression_t snapshot_compression;
-    bool omits_digest; /* from snapshots: zookeeper.digest.enabled=false */
+    zk_snapshot_tail_t snapshot_tail;
     bool others_vote; /* other servers have a vote: this one loses its vote when it starts
                        * without its logs */
     const char *sync_thread_name; /* in the warning about a slow sync; NULL: "SyncThread:0" */

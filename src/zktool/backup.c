@@ -52,7 +52,7 @@ static apr_status_t verify(const char *path, int64_t zxid, apr_pool_t *pool, zk_
     zk_snapshot_info_t info;
     apr_status_t rv = zk_snapshot_read(path, INT32_MAX, &nothing, &info, pool, note);
 
-    if (rv == APR_SUCCESS && info.last_zxid != zxid)
+    if (rv == APR_SUCCESS && info.has_last_zxid && info.last_zxid != zxid)
         return zk_note(note, ZK_E_CORRUPT, "'%s' does not read back as it was written", path);
     return rv;
 }
@@ -65,6 +65,7 @@ static apr_status_t write_file(zk_past_t *past, const char *file, apr_pool_t *po
     const zk_store_options_t options = {.data_dir = dir,
                                         .record_bytes_max = INT32_MAX,
                                         .force_sync = true,
+                                        .snapshot_tail = past->has_digest ? ZK_SNAPSHOT_TAIL_FULL : past->tail,
                                         .snapshot_compression = zk_data_name_compression(file)};
     const char *path = NULL;
     zk_store_t *store;
