@@ -99,12 +99,27 @@ static bool accept_drift(zk_comparison_t *comparison, const zk_txn_decoded_t *tx
     return true;
 }
 
+/* True if TXN is a multi that may have had such a create.  Its error cannot be predicted: any subset of the creates may
+ * have had the flag. */
+static bool is_multi_with_create(const zk_txn_decoded_t *txn)
+{
+    const zk_multi_txn_t *multi = &txn->body.multi;
+
+    for (int32_t i = 0; txn->header.type == ZK_OP_MULTI && i < multi->txns.count; i++)
+        if (multi->txns.items[i].type == ZK_OP_CREATE || multi->txns.items[i].type == ZK_OP_CREATE2)
+            return true;
+    return false;
+}
+
 void zk_comparison_take(zk_comparison_t *comparison, const zk_txn_decoded_t *txn, uint64_t digest,
                         bool is_exact)
 {
     bool has_digest = txn->has_digest && txn->digest.version == ZK_DIGEST_VERSION;
     uint64_t offset = (uint64_t)txn->digest.tree_digest - digest;
 
+    /* The leader's first digest may have been wrong if the difference disappears, or if clients send such creates. */
+    if (comparison->began_different && has_digest && is_exact && (offset == 0 || comparison->drift != 0))
+        comparison->is_ambiguous = true;
     if (comparison->wrong.zxid != 0)
         return;
     comparison->applied++;
@@ -117,8 +132,10 @@ void zk_comparison_take(zk_comparison_t *comparison, const zk_txn_decoded_t *txn
         comparison->first_zxid = txn->header.zxid;
         comparison->began_different = !accept_drift(comparison, txn, offset);
         comparison->offset = comparison->began_different ? offset : 0;
+        comparison->is_ambiguous = comparison->began_different && is_multi_with_create(txn);
     } else if (!accept_drift(comparison, txn, offset - comparison->offset)) {
         note_wrong(comparison, txn);
+        comparison->is_ambiguous |= is_multi_with_create(txn);
         return;
     }
     comparison->equal++;

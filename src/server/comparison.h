@@ -31,6 +31,7 @@ typedef struct zk_comparison {
     bool began_different; /* that was not 0 after the first one: the trees were not equal */
     uint64_t drift;       /* the current error in a Java leader's digests, in addition to the offset */
     int64_t unverified_zxid; /* that error has prevented a comparison since this txn; 0: it has not */
+    bool is_ambiguous;       /* that error could also explain `began_different` and `wrong` */
     /* That first one with another effect; zxid 0: there is none. */
     struct {
         int64_t zxid;

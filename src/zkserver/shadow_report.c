@@ -14,7 +14,12 @@ static int undecided(FILE *out, const zk_shadow_result_t *result)
 {
     const zk_comparison_t *seen = result->comparison;
 
-    if (result->failure != NULL)
+    if (seen->is_ambiguous)
+        fprintf(out,
+                "undecided: the digest of leader %" PRId64 " differed at 0x%" PRIx64 ", possibly because ZooKeeper "
+                "miscounts a create with the container flag; if so, its own log reports a digest mismatch\n",
+                seen->leader, (uint64_t)(seen->began_different ? seen->first_zxid : seen->wrong.zxid));
+    else if (result->failure != NULL)
         fprintf(out, "undecided: %s\n", result->failure);
     else if (seen->unverified_zxid != 0)
         fprintf(out,
@@ -58,7 +63,7 @@ int zk_shadow_report(FILE *out, const zk_shadow_result_t *result)
     const zk_comparison_t *seen = result->comparison;
 
     if (seen->wrong.zxid != 0 || seen->began_different)
-        return differs(out, seen);
+        return seen->is_ambiguous ? undecided(out, result) : differs(out, seen);
     if (result->failure != NULL || !seen->has_compared || seen->unverified_zxid != 0)
         return undecided(out, result);
     fprintf(out,

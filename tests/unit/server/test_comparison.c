@@ -98,6 +98,12 @@ static void a_multi_is_named_by_its_first_path(void)
     zk_comparison_take(&comparison, &txn, 7, true);
     CU_ASSERT_STRING_EQUAL(comparison.wrong.operation, "multi");
     CU_ASSERT_STRING_EQUAL(comparison.wrong.path, "/b/c");
+    CU_ASSERT_FALSE(comparison.is_ambiguous);
+    setup();
+    entry.type = ZK_OP_CREATE; /* which may have had the container flag */
+    take(5, 100, 100);
+    zk_comparison_take(&comparison, &txn, 7, true);
+    CU_ASSERT_TRUE(comparison.is_ambiguous);
     zk_buffer_free(&body);
 }
 
@@ -148,7 +154,26 @@ static void a_miscounted_container_is_no_difference(void)
     CU_ASSERT_EQUAL(comparison.wrong.zxid, 9);
 }
 
+static void an_initial_difference_that_disappears_is_ambiguous(void)
+{
+    take(5, 100, 40);
+    take(6, 110, 51);
+    CU_ASSERT_FALSE(comparison.is_ambiguous);
+    take(7, 120, 120);
+    CU_ASSERT_TRUE(comparison.is_ambiguous);
+}
+
+static void a_later_difference_that_disappears_still_counts(void)
+{
+    take(5, 100, 100);
+    take(6, 110, 111);
+    take(7, 120, 120);
+    CU_ASSERT_FALSE(comparison.is_ambiguous);
+}
+
 static const zk_test_t tests[] = {
+    {"an initial difference that disappears is ambiguous", an_initial_difference_that_disappears_is_ambiguous},
+    {"a later difference that disappears still counts", a_later_difference_that_disappears_still_counts},
     {"a miscounted container is no difference", a_miscounted_container_is_no_difference},
     {"equal digests are counted", equal_digests_are_counted},
     {"the first txn with another effect is kept", the_first_txn_with_another_effect_is_kept},

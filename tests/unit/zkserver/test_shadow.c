@@ -228,6 +228,9 @@ static void without_digests_nothing_is_decided(void)
     seen.has_compared = true;
     seen.unverified_zxid = 7;
     CU_ASSERT_PTR_NOT_NULL(strstr(report(NULL, ZK_SHADOW_UNDECIDED), "from 0x7 on"));
+    seen.wrong.zxid = 9;
+    seen.is_ambiguous = true;
+    CU_ASSERT_PTR_NOT_NULL(strstr(report(NULL, ZK_SHADOW_UNDECIDED), "differed at 0x9"));
 }
 
 static void what_clients_would_miss_is_named(void)
