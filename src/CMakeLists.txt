@@ -117,7 +117,7 @@ include(${PROJECT_SOURCE_DIR}/src/cmake/console_page.cmake)
 zk_room(server   DEPENDS archive history feed console audit config admin peer replica zab membership session tree auth store http net sasl tls transport wire base)
 # clients and tools
 zk_room(client   DEPENDS sasl transport wire base)
-zk_room(survey   DEPENDS audit client wire base)
+zk_room(survey   DEPENDS audit client membership transport wire base)
 zk_room(cli      DEPENDS client config sasl tls transport wire base)
 zk_room(zkserver DEPENDS server survey cli client config membership http sasl tls transport store auth wire base)
 zk_room(libpaddock DEPENDS client sasl tls transport wire base)

@@ -17,7 +17,7 @@ set(rooms base checksum gzip store archive history transport tls sasl net http p
   client cli libpaddock zkcli zktool setup)
 # These start no thread, so ThreadSanitizer has nothing to find in their tests.
 if(NOT ZK_SANITIZE STREQUAL thread)
-  list(APPEND rooms wire auth tree session membership zab audit feed replica)
+  list(APPEND rooms wire auth tree session membership zab audit feed replica survey)
 endif()
 foreach(room ${rooms})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${room}/*.c)

@@ -34,7 +34,7 @@ def pytest_addoption(parser):
         help='the conformance and ensemble tests, with TLS, SASL, ioThreads=2, archive and audit on')
     add('--rounds', type=int, metavar='N', help='how often tests disrupt a leader in each way')
     add('--minutes', type=float, default=20, metavar='N',
-        help='for how long tests watch that there is no election (default: 20)')
+        help='the duration of long tests that repeat or watch (default: 20)')
     add('--zookeeper', action='store_true', help='run the workloads of tests/applications on ZooKeeper, for comparison')
     add('--keep', action='store_true', help='do not remove the directories of servers')
     add('--failures', metavar='FILE', help='list the failed tests in FILE, and whether each may be retried')

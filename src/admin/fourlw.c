@@ -17,6 +17,7 @@
 #include "admin/fourlw_internal.h"
 #include "admin/metrics_mntr.h"
 #include "base/log.h"
+#include "wire/health.h"
 
 #define NOT_SERVING "This ZooKeeper instance is not currently serving requests"
 #define TELNET_CLOSE 0xfff4fffdu
@@ -376,9 +377,19 @@ static void write_reply(zk_fourlw_t *fourlw, const word_t *word, zk_str_t argume
     else
         word->reply(fourlw, out);
     if (word->reply == zk_fourlw_reply_srvr && fourlw->source->client_ports != NULL &&
-        zk_str_equal_c(argument, ZK_CLIENT_PORTS_ARGUMENT))
+        zk_str_equal_c(argument, ZK_CLIENT_PORTS_ARGUMENT)) {
         zk_client_ports_print(fourlw->source->client_ports, out);
+        zk_buffer_printf(out, ZK_HEALTH_SUPPORT_LINE);
+    }
     count_sent(fourlw, zk_buffer_size(out));
+}
+
+void zk_fourlw_describe(zk_fourlw_t *fourlw, zk_buffer_t *out)
+{
+    if (fourlw->source->is_serving)
+        zk_fourlw_reply_srvr(fourlw, out);
+    else
+        zk_buffer_printf(out, "%s\n", NOT_SERVING);
 }
 
 zk_fourlw_result_t zk_fourlw_reply(zk_fourlw_t *fourlw, uint64_t client, uint32_t number,

@@ -37,6 +37,9 @@ zk_fourlw_t *zk_fourlw_create(const zk_admin_facts_t *source, apr_pool_t *pool);
 zk_fourlw_result_t zk_fourlw_reply(zk_fourlw_t *fourlw, uint64_t client, uint32_t word,
                                    zk_str_t argument, zk_buffer_t *out);
 
+/* Append the reply to `srvr` to OUT, without counting it as a request. */
+void zk_fourlw_describe(zk_fourlw_t *fourlw, zk_buffer_t *out);
+
 /* Write long replies in steps from now on, as INQUIRIES, between which clients are served. */
 void zk_fourlw_use_inquiries(zk_fourlw_t *fourlw, zk_inquiries_t *inquiries);
 

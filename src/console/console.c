@@ -169,6 +169,7 @@ static apr_status_t stop(void *baton)
         (void)apr_thread_cond_wait(console->changed, console->lock);
     zk_console_unlock(console);
     zk_console_free_visitors(console);
+    zk_console_free_ensemble(&console->ensemble);
     return APR_SUCCESS;
 }
 

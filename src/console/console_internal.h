@@ -6,7 +6,6 @@
  *   session.c    a client session with this server
  *   visitors.c   one session for each browser, logins, time limits
  *   overview.c   the state of this server and of the ensemble
- *   problems.c   what is wrong, and what helps
  *   ensemble.c   asks all servers of the ensemble for their state
  *   history.c    statistics of the last hour
  *   znodes.c     reads znodes          changes.c   writes them
@@ -30,6 +29,7 @@
 #include "base/plat.h"
 #include "console/console.h"
 #include "console/session.h"
+#include "survey/health.h"
 
 enum {
     ZK_CONSOLE_WORKERS = 3,
@@ -38,7 +38,7 @@ enum {
     ZK_CONSOLE_STREAMS_MAX = 16,          /* streams of live changes, see `streams_max` */
     ZK_CONSOLE_ANONYMOUS_MS = 60 * 1000,  /* until an unused session without a login ends */
     ZK_CONSOLE_LOGIN_MS = 15 * 60 * 1000, /* the same with a login */
-    ZK_CONSOLE_MEMBERS_MAX = 64,
+    ZK_CONSOLE_HEALTH_MS = 10 * 1000,     /* until a health check is outdated, and checks stop without a viewer */
     ZK_CONSOLE_SAMPLES = 360,
     ZK_CONSOLE_SAMPLE_MS = 10 * 1000
 };
@@ -63,31 +63,11 @@ typedef struct zk_console_reading {
     int64_t syncs, sync_total_ms;
 } zk_console_reading_t;
 
-/* One server of the ensemble, as it described itself. */
-typedef struct zk_console_member {
-    int64_t sid; /* -1: it has none, a standalone server */
-    char host[256];
-    int32_t port; /* for clients; 0: not known */
-    bool is_secure; /* that port takes only TLS */
-    bool is_self, is_voter;
-    bool has_answered;
-    char why[256]; /* it did not */
-    char mode[32]; /* "leader", "follower", ... */
-    char version[64];
-    int64_t zxid;
-    int64_t connections, outstanding, znodes, received;
-    double latency_ms; /* mean */
-    int64_t latency_max_ms;
-    char servers[36]; /* digest of its list of servers; "": it does not tell */
-} zk_console_member_t;
-
+/* The result of the last health check. */
 typedef struct zk_console_ensemble {
-    zk_console_member_t members[ZK_CONSOLE_MEMBERS_MAX];
-    int32_t count;
-    int32_t voters;
-    bool is_hierarchical;
-    int64_t asked_ms;    /* monotonic; 0: never */
-    int64_t compared_ms; /* the same, of their lists of servers */
+    zk_health_t *health; /* owns its pool and its list; NULL: there was none */
+    zk_arena_t *arena;   /* of its reports */
+    int64_t asked_ms;    /* monotonic */
 } zk_console_ensemble_t;
 
 struct zk_console {
@@ -172,18 +152,12 @@ void zk_console_free_visitors(zk_console_t *console);
 
 /* ---- ensemble.c, history.c ---- */
 
-/* Ask all servers for their state, and keep it. */
-void zk_console_ask_ensemble(zk_console_t *console);
 /* Ask all servers every two seconds, while somebody looks. */
 void zk_console_tend_ensemble(zk_console_t *console);
-/* Fill MEMBER from its ANSWER to `srvr`. */
-void zk_console_read_member(zk_console_member_t *member, const char *answer, apr_pool_t *pool);
-/* Keep a digest of the servers that the list TEXT of MEMBER has: who they are, where they reach each other, and who
- * votes. */
-void zk_console_note_servers(zk_console_member_t *member, const char *text);
+void zk_console_free_ensemble(zk_console_ensemble_t *ensemble);
 void zk_console_write_history(zk_console_t *console, zk_json_writer_t *json);
 
-/* ---- overview.c, problems.c ---- */
+/* ---- overview.c ---- */
 
 /* This server, as its main thread knows it. */
 typedef struct zk_console_server {
@@ -191,11 +165,9 @@ typedef struct zk_console_server {
     char role[32], peer_state[64];
     bool is_serving, is_read_only, is_member;
     int64_t sid, zxid, uptime_ms, wall_ms;
-    int64_t znodes, data_bytes, ephemerals, watches, connections, outstanding, received;
+    int64_t znodes, data_bytes, ephemerals, watches, connections, outstanding;
     uint32_t sessions;
-    int64_t latency_count, latency_total_ms, latency_max_ms;
-    int64_t disk_free_bytes, disk_full_in_ms, archive_waiting_logs;
-    int32_t voters_heard, quorum_size;
+    int64_t disk_free_bytes, disk_full_in_ms;
     char *servers; /* the list in force; NULL: standalone */
     zk_client_ports_t client_ports;
 } zk_console_server_t;
@@ -203,8 +175,6 @@ typedef struct zk_console_server {
 /* Ask for this server's state; to be released.  NULL: it does not answer. */
 zk_console_server_t *zk_console_ask_server(zk_console_t *console);
 
-void zk_console_write_problems(zk_console_t *console, const zk_console_server_t *server,
-                               const zk_console_ensemble_t *ensemble, zk_json_writer_t *json);
 zk_console_answer_fn_t zk_console_answer_overview;
 
 /* ---- names.c ---- */

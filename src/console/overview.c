@@ -5,10 +5,11 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <apr_lib.h>
 
 #include "admin/environment.h"
 
-enum { FIRST_MS_MAX = 3000 };
+enum { FIRST_MS_MAX = 5000 };
 
 /* ---- this server ---- */
 
@@ -24,10 +25,6 @@ static void read_replica(zk_console_server_t *server, const zk_admin_facts_t *fa
     server->watches = zk_watch_count(zk_replica_watches(facts->replica));
     server->sessions = zk_session_count(zk_replica_sessions(facts->replica));
     server->outstanding = stats->outstanding;
-    server->received = stats->packets_received;
-    server->latency_count = stats->latency_count;
-    server->latency_total_ms = stats->latency_total_ms;
-    server->latency_max_ms = stats->latency_max_ms;
 }
 
 static bool read_server(zk_console_question_t *question, const zk_admin_facts_t *facts)
@@ -47,14 +44,11 @@ static bool read_server(zk_console_question_t *question, const zk_admin_facts_t 
     server->connections = zk_net_count(facts->net);
     server->disk_free_bytes = facts->disk_free_bytes;
     server->disk_full_in_ms = facts->disk_full_in_ms;
-    server->archive_waiting_logs = facts->archive_waiting_logs;
-    server->quorum_size = facts->quorum_size;
     if (server->is_member) {
         zk_str_t text = zk_zab_servers(zab)->text;
 
         if (facts->client_ports != NULL)
             server->client_ports = *facts->client_ports;
-        server->voters_heard = zk_zab_heard(zab);
         server->servers = zk_calloc(1, zk_str_size(text) + 1);
         memcpy(server->servers, text.data, zk_str_size(text));
     }
@@ -104,69 +98,87 @@ static void write_server(const zk_console_server_t *server, zk_json_writer_t *js
     zk_json_close(json);
 }
 
-static const zk_console_member_t *find_leader(const zk_console_ensemble_t *ensemble)
+/* Write VERSION of `srvr` as "Paddock 0.1.0" or "ZooKeeper 3.9.5". */
+static void write_software(const char *version, zk_json_writer_t *json)
 {
-    for (int32_t i = 0; i < ensemble->count; i++)
-        if (strcmp(ensemble->members[i].mode, "leader") == 0)
-            return &ensemble->members[i];
-    return NULL;
+    const char *own = strstr(version, "-paddock-");
+    char text[64];
+
+    if (own != NULL)
+        version = own + strlen("-paddock-");
+    snprintf(text, sizeof(text), "%s %.*s", own != NULL ? "Paddock" : "ZooKeeper", (int)strcspn(version, "-"), version);
+    zk_json_text(json, "version", text);
 }
 
-/* Txns that MEMBER is behind LEADER; -1: not known.  One that has none of the present epoch lacks all of it. */
-static int64_t lag_of(const zk_console_member_t *member, const zk_console_member_t *leader)
-{
-    if (leader == NULL || !member->has_answered || member->zxid >> 32 > leader->zxid >> 32)
-        return -1;
-    if (member->zxid >> 32 < leader->zxid >> 32)
-        return leader->zxid & UINT32_MAX;
-    return member->zxid < leader->zxid ? leader->zxid - member->zxid : 0;
-}
-
-static void write_member(const zk_console_member_t *member, const zk_console_member_t *leader,
+static void write_member(const zk_health_t *health, const zk_health_member_t *member, int64_t own_sid,
                          zk_json_writer_t *json)
 {
     zk_json_open_object(json, NULL);
-    zk_json_integer(json, "id", member->sid);
+    zk_json_integer(json, "id", member->member->sid);
     zk_json_text(json, "host", member->host);
     zk_json_integer(json, "port", member->port);
-    zk_json_bool(json, "self", member->is_self);
-    zk_json_bool(json, "voter", member->is_voter);
-    zk_json_bool(json, "answers", member->has_answered);
-    if (member->has_answered) {
+    zk_json_bool(json, "self", member->member->sid == own_sid);
+    zk_json_bool(json, "voter", !member->member->is_observer);
+    zk_json_bool(json, "answers", member->mode != NULL);
+    if (member->mode != NULL) {
         zk_json_text(json, "mode", member->mode);
-        zk_json_text(json, "version", member->version);
+        zk_json_bool(json, "drained", member->is_drained);
+        write_software(member->version, json);
         zk_json_hex(json, "zxid", member->zxid);
-        zk_json_integer(json, "behind", lag_of(member, leader));
+        zk_json_integer(json, "behind", zk_health_lag(health, member));
         zk_json_integer(json, "connections", member->connections);
         zk_json_integer(json, "outstanding", member->outstanding);
         zk_json_integer(json, "received", member->received);
         zk_json_real(json, "latency_ms", member->latency_ms);
         zk_json_integer(json, "latency_max_ms", member->latency_max_ms);
     } else {
+        zk_json_bool(json, "unknown", !member->is_down);
         zk_json_text(json, "why", member->why);
     }
     zk_json_close(json);
 }
 
-/* Copy the last known state of the ensemble; the first look waits for it. */
-static void look(zk_console_t *console, zk_console_ensemble_t *ensemble)
+static void write_problem(const zk_health_problem_t *problem, zk_json_writer_t *json)
 {
-    int64_t end_ms = plat_monotonic_ms() + FIRST_MS_MAX;
+    char title[1024];
+
+    if (problem->level == ZK_HEALTH_NOTE)
+        return;
+    snprintf(title, sizeof(title), "%c%s", apr_toupper(problem->title[0]), problem->title + 1);
+    zk_json_open_object(json, NULL);
+    zk_json_text(json, "level", problem->level == ZK_HEALTH_CRITICAL ? "bad" : "warn");
+    zk_json_text(json, "title", title);
+    zk_json_text(json, "help", problem->help);
+    zk_json_close(json);
+}
+
+/* Write the result of the last health check.  If that is missing or outdated, wait for the next one. */
+static void write_ensemble(zk_console_t *console, int64_t own_sid, zk_json_writer_t *json)
+{
+    int64_t now_ms = plat_monotonic_ms();
+    const zk_health_t *health;
 
     zk_console_lock(console);
-    console->looked_ms = plat_monotonic_ms();
+    console->looked_ms = now_ms;
     (void)apr_thread_cond_broadcast(console->changed); /* for the clock */
-    while (console->ensemble.asked_ms == 0 && plat_monotonic_ms() < end_ms &&
-           !atomic_load(&console->is_stopping))
+    while ((console->ensemble.health == NULL || now_ms - console->ensemble.asked_ms > ZK_CONSOLE_HEALTH_MS) &&
+           plat_monotonic_ms() < now_ms + FIRST_MS_MAX && !atomic_load(&console->is_stopping))
         (void)apr_thread_cond_timedwait(console->changed, console->lock, apr_time_from_msec(200));
-    *ensemble = console->ensemble;
+    health = console->ensemble.health;
+    zk_json_open_array(json, "members");
+    for (int32_t i = 0; health != NULL && i < health->count; i++)
+        write_member(health, &health->members[i], own_sid, json);
+    zk_json_close(json);
+    zk_json_open_array(json, "problems");
+    for (int i = 0; health != NULL && i < health->problems->nelts; i++)
+        write_problem(&APR_ARRAY_IDX(health->problems, i, zk_health_problem_t), json);
+    zk_json_close(json);
     zk_console_unlock(console);
 }
 
 void zk_console_answer_overview(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
     zk_console_server_t *server = zk_console_ask_server(console);
-    zk_console_ensemble_t *ensemble;
     zk_buffer_t out = ZK_BUFFER_INIT;
     zk_json_writer_t json;
 
@@ -175,20 +187,13 @@ void zk_console_answer_overview(zk_console_t *console, zk_http_exchange_t *excha
         zk_http_refuse(exchange, 503, "this server is busy or ends; try again in a few seconds");
         return;
     }
-    ensemble = zk_calloc(1, sizeof(*ensemble));
-    look(console, ensemble);
     zk_json_begin(&json, &out);
     zk_json_open_object(&json, NULL);
     write_server(server, &json);
-    zk_json_open_array(&json, "members");
-    for (int32_t i = 0; i < ensemble->count; i++)
-        write_member(&ensemble->members[i], find_leader(ensemble), &json);
-    zk_json_close(&json);
-    zk_console_write_problems(console, server, ensemble, &json);
+    write_ensemble(console, server->sid, &json);
     if (zk_http_query(exchange, "history", 0) != NULL)
         zk_console_write_history(console, &json);
     zk_json_close(&json);
     zk_console_answer_json(exchange, &out);
-    zk_free(ensemble);
     zk_console_release(&server->question);
 }

@@ -40,6 +40,7 @@ struct zk_dial {
     int shown; /* the attempt that zk_dial_show describes; -1: none */
     zk_dial_state_t state;
     apr_status_t status;
+    bool has_reached_host; /* in an attempt that failed */
     zk_note_t refusal; /* why a layer or a certificate made an attempt fail; "": none did */
     void (*done)(void *baton);
     void *baton;
@@ -77,6 +78,8 @@ static void fail(attempt_t *one, apr_status_t rv)
 
     dial->shown = (int)(one - dial->attempts);
     dial->status = rv;
+    dial->has_reached_host |= APR_STATUS_IS_ECONNREFUSED(rv) || APR_STATUS_IS_ECONNRESET(rv) ||
+                              APR_STATUS_IS_EOF(rv) || why != NULL;
     if (why != NULL)
         zk_note(&dial->refusal, APR_SUCCESS, "%s", why);
     give_up(one);
@@ -136,6 +139,7 @@ static bool begin_next(zk_dial_t *dial)
         if (rv == APR_SUCCESS)
             return true;
         dial->status = rv;
+        dial->has_reached_host |= APR_STATUS_IS_ECONNREFUSED(rv);
         give_up(one);
     }
     return false;
@@ -307,6 +311,16 @@ const char *zk_dial_show(const zk_dial_t *dial, char text[ZK_PEER_SHOWN_BYTES])
 apr_status_t zk_dial_status(const zk_dial_t *dial)
 {
     return dial->status;
+}
+
+bool zk_dial_has_reached_host(const zk_dial_t *dial)
+{
+    return dial->has_reached_host || dial->state == ZK_DIAL_CONNECTED;
+}
+
+const char *zk_dial_refusal(const zk_dial_t *dial)
+{
+    return dial->refusal.text;
 }
 
 bool zk_dial_log_refusal(const zk_dial_t *dial)

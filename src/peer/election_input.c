@@ -38,6 +38,11 @@ static void welcome(zk_election_link_t *link, const zk_hello_t *hello)
         zk_election_link_close(link);
         return;
     }
+    if (hello->is_probe) {
+        zk_peer_probe_respond(&link->base);
+        zk_election_link_close(link);
+        return;
+    }
     remote = zk_remote_find(peers, hello->sid);
     if (remote == NULL) {
         zk_remotes_make_room(peers);

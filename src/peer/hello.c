@@ -92,9 +92,12 @@ zk_hello_scan_t zk_hello_read(zk_hello_t *hello, const uint8_t *data, size_t siz
 
     hello->from_count = 0;
     hello->has_addresses = false;
+    hello->is_probe = version == ZK_HELLO_PROBE;
+    if (hello->is_probe)
+        version = zk_read_long(&reader);
     if (reader.failed)
         return ZK_HELLO_PARTIAL;
-    if (version >= 0) {
+    if (version >= 0 && !hello->is_probe) {
         hello->sid = version;
         hello->bytes = sizeof(int64_t);
         return ZK_HELLO_WHOLE;
@@ -111,7 +114,7 @@ zk_hello_scan_t zk_hello_read(zk_hello_t *hello, const uint8_t *data, size_t siz
     if (text == NULL)
         return ZK_HELLO_PARTIAL;
     hello->has_addresses = true;
-    hello->bytes = FIXED_BYTES + (size_t)length;
+    hello->bytes = (hello->is_probe ? sizeof(int64_t) : 0) + FIXED_BYTES + (size_t)length;
     read_endpoints(hello, (const char *)text, (size_t)length);
     return ZK_HELLO_WHOLE;
 }

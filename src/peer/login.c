@@ -312,6 +312,11 @@ bool zk_peer_login_is_awaited(const zk_peer_link_t *link)
     return login != NULL && login->host[0] == '\0' && login->rounds == 0;
 }
 
+bool zk_peer_login_is_busy(const zk_peer_link_t *link)
+{
+    return link->login != NULL && link->login->is_busy;
+}
+
 void zk_peer_login_drop(zk_peer_link_t *link)
 {
     if (link->login != NULL)

@@ -13,6 +13,7 @@
  *   link.c             what the links of both ports have in common
  *   hello.c            the initial message of the election port: bytes to fields and back
  *   remotes.c, election_*.c  the links of the election port: see election_internal.h
+ *   probe.c            tests whether a new connection would succeed
  *   packet_scan.c      where a QuorumPacket ends
  *   snapshot_stream.c  where the stream after a SNAP ends
  *   learner_*.c, leader_connect.c, address_check.c, figures.c
@@ -134,6 +135,10 @@ const char *zk_dial_show(const zk_dial_t *dial, char text[ZK_PEER_SHOWN_BYTES]);
 apr_status_t zk_dial_status(const zk_dial_t *dial);
 /* True if no address has accepted the TCP connection within connect_timeout_ms. */
 bool zk_dial_is_unanswered(const zk_dial_t *dial);
+/* True if a host has accepted or actively refused a TCP connection. */
+bool zk_dial_has_reached_host(const zk_dial_t *dial);
+/* Why a layer or a certificate made an attempt fail; "" if none did. */
+const char *zk_dial_refusal(const zk_dial_t *dial);
 /* If a layer or a certificate made an attempt fail, log that and return true. */
 bool zk_dial_log_refusal(const zk_dial_t *dial);
 /* Allowed inside DONE. */
@@ -275,6 +280,8 @@ zk_peer_login_state_t zk_peer_login_continue(zk_peer_link_t *link, zk_buffer_t *
                                              const char *port);
 /* The other side of LINK may log in, and has not begun to. */
 bool zk_peer_login_is_awaited(const zk_peer_link_t *link);
+/* True while the result of a step has not been handled. */
+bool zk_peer_login_is_busy(const zk_peer_link_t *link);
 void zk_peer_login_drop(zk_peer_link_t *link);
 /* Wait until no thread uses PEERS. */
 void zk_peers_await_logins(zk_peers_t *peers);
@@ -287,6 +294,9 @@ bool zk_peer_principal_is_server(const zk_peers_t *peers, const char *principal,
 
 /* ---- hello.c ---- */
 
+/* Precedes the initial message of a probe. */
+#define ZK_HELLO_PROBE INT64_C(-7005)
+
 typedef enum zk_hello_scan { ZK_HELLO_PARTIAL, ZK_HELLO_WHOLE, ZK_HELLO_REFUSED } zk_hello_scan_t;
 
 typedef struct zk_hello {
@@ -295,11 +305,22 @@ typedef struct zk_hello {
     zk_endpoint_t from[ZK_PEER_ADDRESSES_MAX]; /* the addresses in the message */
     int from_count;
     bool has_addresses; /* false: a server from before 3.5 */
+    bool is_probe;
 } zk_hello_t;
 
 void zk_hello_write(zk_buffer_t *out, int64_t sid, const zk_member_address_t *addresses, int count,
                     bool multi_address);
 zk_hello_scan_t zk_hello_read(zk_hello_t *hello, const uint8_t *data, size_t size);
+
+/* ---- probe.c ---- */
+
+typedef struct zk_peer_probe zk_peer_probe_t;
+
+/* Tell the sender of a probe on LINK that it has passed all checks. */
+void zk_peer_probe_respond(zk_peer_link_t *link);
+/* Returns whether a probe is in progress. */
+bool zk_peers_probe_tick(zk_peers_t *peers);
+void zk_peers_probe_destroy(zk_peers_t *peers);
 
 /* ---- packet_scan.c ---- */
 
@@ -414,6 +435,8 @@ struct zk_peers {
     bool learner_dirty;
     zk_leader_dial_t leader;
     zk_address_check_t check; /* of our link to the leader */
+    zk_peer_probe_t *probes;  /* at most one for each listed server */
+    bool has_probe_results;
     zk_peer_hostname_t *hostnames;
     int64_t hostnames_due_ms; /* of the next periodic refresh */
     zk_reverse_name_t *reverse_names;

@@ -32,6 +32,7 @@ static apr_status_t release(void *baton)
         zk_peer_port_end(port);
     zk_peers_election_destroy(peers);
     zk_peers_learner_destroy(peers);
+    zk_peers_probe_destroy(peers);
     zk_peers_free_names(peers);
     zk_hostnames_free(peers->hostnames);
     zk_peers_await_logins(peers);
@@ -220,6 +221,7 @@ int32_t zk_peers_tick(zk_peers_t *peers, int64_t mono_ms)
         zk_hostnames_refresh(peers);
     busy = zk_peers_election_tick(peers);
     busy = zk_peers_learner_tick(peers) || busy;
+    busy = zk_peers_probe_tick(peers) || busy;
     if (peers->leader.active && peers->leader.dial == NULL &&
         peers->leader.next_try_ms < mono_ms + ZK_PEER_TICK_MS)
         return peers->leader.next_try_ms > mono_ms ? (int32_t)(peers->leader.next_try_ms - mono_ms)

@@ -20,6 +20,7 @@
 #include "replica/reply_order.h"
 #include "replica/roles.h"
 #include "replica/shedding.h"
+#include "replica/surveys.h"
 #include "replica/zab_events.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
@@ -342,6 +343,22 @@ static zk_code_t take_order(zk_replica_t *replica, zk_replica_client_t *client, 
     return ZK_CODE_OK;
 }
 
+static zk_code_t take_query(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid, zk_reader_t *reader)
+{
+    zk_survey_request_t request;
+
+    if (!zk_record_decode(&zk_record_survey_request, &request, reader, replica->arena))
+        return ZK_CODE_MARSHALLING_ERROR;
+    if (request.kind != ZK_SURVEY_HEALTH)
+        return ZK_CODE_UNIMPLEMENTED;
+    if (!may_order(replica, client, &(zk_maintenance_request_t){.order = ZK_ORDER_STATUS})) {
+        zk_audit_order(replica, client, "maintenance", ZK_AUDIT_FAILURE);
+        return ZK_CODE_NO_AUTH;
+    }
+    client->awaits_member = zk_surveys_begin_health(replica, client, xid, request.argument);
+    return client->awaits_member ? ZK_CODE_OK : ZK_CODE_THROTTLED_OP;
+}
+
 void zk_maintenance_receive(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid, int32_t type,
                             zk_reader_t *reader)
 {
@@ -353,6 +370,8 @@ void zk_maintenance_receive(zk_replica_t *replica, zk_replica_client_t *client, 
         return;
     }
     if (type == ZK_OP_MAINTENANCE && (code = take_order(replica, client, xid, reader)) == ZK_CODE_OK)
+        return;
+    if (type == ZK_OP_SURVEY && (code = take_query(replica, client, xid, reader)) == ZK_CODE_OK)
         return;
     zk_reply_plain(replica, client, xid, 0, code);
     if (type == ZK_OP_CLOSE_SESSION)

@@ -16,6 +16,7 @@
 #include "base/random.h"
 #include "replica/pending.h"
 #include "replica/replica.h"
+#include "replica/survey_health.h"
 #include "wire/opcode.h"
 
 /* What this server does for its clients. */
@@ -63,6 +64,8 @@ struct zk_replica {
     int64_t last_tick_ms;    /* monotonic */
     zk_usage_meter_t *meter; /* may be NULL */
     void *meter_baton;
+    zk_health_reporter_t *health_reporter; /* may be NULL */
+    void *health_baton;
     zk_applied_t *applied; /* may be NULL */
     void *applied_baton;
 

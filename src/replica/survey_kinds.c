@@ -22,6 +22,8 @@ static const kind_row_t kinds[] = {
     [ZK_SURVEY_DU] = {zk_du_answer, zk_du_end, NULL},
     [ZK_SURVEY_LOCKS] = {zk_locks_answer, zk_locks_end, NULL},
     [ZK_SURVEY_TOP] = {zk_top_answer, NULL, NULL},
+    [ZK_SURVEY_STATE] = {zk_state_answer, zk_free, NULL},
+    [ZK_SURVEY_HEALTH] = {zk_health_answer, zk_free, NULL},
 };
 
 static const kind_row_t *kind_of(const zk_survey_task_t *task)
@@ -137,7 +139,9 @@ int32_t zk_survey_task_check(zk_survey_task_t *task)
 
     if (kind == NULL)
         return ZK_CODE_UNIMPLEMENTED;
-    if (admits(task))
+    if (task->kind == ZK_SURVEY_HEALTH) /* not for sessions; the origin checks an operator's permission */
+        return task->asker == NULL ? ZK_CODE_OK : ZK_CODE_NO_AUTH;
+    if (task->kind == ZK_SURVEY_STATE || admits(task))
         return ZK_CODE_OK;
     task->argument = zk_reader(task->question->bytes, task->question->size);
     if (kind->refused != NULL)

@@ -65,6 +65,8 @@ zk_code_t zk_du_answer(zk_survey_task_t *task);
 void zk_du_end(void *state);
 zk_code_t zk_locks_answer(zk_survey_task_t *task);
 void zk_locks_end(void *state);
+zk_code_t zk_state_answer(zk_survey_task_t *task); /* in survey_health.c */
+zk_code_t zk_health_answer(zk_survey_task_t *task);
 zk_code_t zk_top_answer(zk_survey_task_t *task);
 
 #endif

@@ -22,7 +22,10 @@
 /* Of the answers that wait here, together; clients read replies of up to 64 MiB. */
 #define COLLECTED_BYTES_MAX (INT64_C(48) * 1024 * 1024)
 
-enum { PARTS_MAX = 4096 };
+/* Each source has its own slots, so that it cannot block the others.  The console needs only one. */
+typedef enum survey_source { FROM_ADMINISTRATOR, FROM_ANY_SESSION, FROM_OPERATOR, FROM_CONSOLE } survey_source_t;
+
+enum { PARTS_MAX = 4096, SLOTS = (int)FROM_CONSOLE * ZK_SURVEYS_MAX + 1 };
 
 typedef struct member_share {
     int64_t sid;
@@ -33,7 +36,10 @@ typedef struct member_share {
 
 typedef struct open_survey {
     bool is_open; /* else this place is free */
+    survey_source_t source;
     uint64_t client;
+    int32_t xid;          /* of an operator's request */
+    zk_buffer_t question; /* without a session: the health_question */
     int64_t number; /* 0: it is not started */
     int64_t until_ms;
     bool is_unsent;     /* the question does not fit a packet */
@@ -48,10 +54,11 @@ typedef struct survey_job {
 } survey_job_t;
 
 struct zk_surveys {
-    survey_t open[ZK_SURVEYS_MAX];
+    survey_t open[SLOTS];
     int32_t open_count;
     survey_job_t *jobs;             /* the next one first */
     int64_t collected_bytes; /* in all shares */
+    zk_buffer_t console_response; /* until the console fetches it */
 };
 
 /* ---- shares ---- */
@@ -96,7 +103,7 @@ static void note_neighbours(survey_t *survey, const zk_survey_neighbour_vector_t
 
 static survey_t *find_survey(zk_surveys_t *surveys, int64_t number)
 {
-    for (int i = 0; i < ZK_SURVEYS_MAX && number != 0; i++)
+    for (int i = 0; i < SLOTS && number != 0; i++)
         if (surveys->open[i].number == number)
             return &surveys->open[i];
     return NULL;
@@ -232,20 +239,27 @@ static void reset(zk_surveys_t *surveys, survey_t *survey)
     for (size_t i = 0; (share = share_at(survey, i)) != NULL; i++)
         drop_answer(surveys, share);
     zk_buffer_free(&survey->shares);
-    *survey = (survey_t){.is_open = survey->is_open, .client = survey->client};
+    survey->number = 0;
+    survey->is_unsent = false;
 }
 
 static void close_survey(zk_surveys_t *surveys, survey_t *survey)
 {
     reset(surveys, survey);
+    zk_buffer_free(&survey->question);
     survey->is_open = false;
     surveys->open_count--;
 }
 
-/* The client of SURVEY, whose first request it is; NULL: it is gone or closed. */
+static bool has_session(const survey_t *survey)
+{
+    return survey->source == FROM_ADMINISTRATOR || survey->source == FROM_ANY_SESSION;
+}
+
+/* The client of SURVEY, whose first request it is; NULL: it is gone or closed, or has no session. */
 static zk_replica_client_t *asker_of(const zk_replica_t *replica, const survey_t *survey)
 {
-    zk_replica_client_t *client = zk_replica_client_find(replica, survey->client);
+    zk_replica_client_t *client = has_session(survey) ? zk_replica_client_find(replica, survey->client) : NULL;
 
     return client != NULL && client->first != NULL ? client : NULL;
 }
@@ -264,36 +278,74 @@ static bool decode_request(const zk_replica_t *replica, const zk_request_t *requ
 }
 
 /* Checked before REQUEST has a place, else clients without rights could keep all places from an administrator. */
-static int32_t refusal(zk_replica_t *replica, const zk_replica_client_t *client, const zk_request_t *request)
+static int32_t refusal(zk_replica_t *replica, const zk_replica_client_t *client, const zk_request_t *request,
+                       zk_survey_request_t *decoded)
 {
-    zk_survey_request_t decoded;
     zk_survey_task_t task;
     int32_t code;
 
-    if (!decode_request(replica, request, &decoded))
+    if (!decode_request(replica, request, decoded))
         return ZK_CODE_MARSHALLING_ERROR;
-    zk_survey_task_begin(&task, replica, &decoded, request->identities);
+    zk_survey_task_begin(&task, replica, decoded, request->identities);
     task.asker = client;
     code = zk_survey_task_check(&task);
     zk_survey_task_end(&task);
     return code;
 }
 
-bool zk_surveys_begin(zk_replica_t *replica, zk_replica_client_t *client, zk_request_t *request)
+/* Open a survey in a slot of SOURCE; NULL if all are in use. */
+static survey_t *open_survey(zk_surveys_t *surveys, survey_source_t source, uint64_t client)
 {
-    zk_surveys_t *surveys = replica->surveys;
-    int32_t code = refusal(replica, client, request);
+    int first = (int)source * ZK_SURVEYS_MAX;
 
-    for (int i = 0; i < ZK_SURVEYS_MAX && code == ZK_CODE_OK; i++) {
+    for (int i = first; i < first + ZK_SURVEYS_MAX && i < SLOTS; i++) {
         if (surveys->open[i].is_open)
             continue;
-        surveys->open[i] = (survey_t){.is_open = true, .client = client->handle};
+        surveys->open[i] = (survey_t){.is_open = true, .source = source, .client = client};
         surveys->open_count++;
+        return &surveys->open[i];
+    }
+    return NULL;
+}
+
+bool zk_surveys_begin(zk_replica_t *replica, zk_replica_client_t *client, zk_request_t *request)
+{
+    zk_survey_request_t decoded = {0};
+    int32_t code = refusal(replica, client, request, &decoded);
+    survey_source_t source = decoded.kind == ZK_SURVEY_STATE ? FROM_ANY_SESSION : FROM_ADMINISTRATOR;
+
+    if (code == ZK_CODE_OK && open_survey(replica->surveys, source, client->handle) != NULL) {
         request->awaits_files = true;
         return true;
     }
     reply_error(replica, client, request, code == ZK_CODE_OK ? ZK_CODE_THROTTLED_OP : code);
     return false;
+}
+
+bool zk_surveys_begin_health(zk_replica_t *replica, const zk_replica_client_t *client, int32_t xid, zk_str_t question)
+{
+    survey_t *survey = open_survey(replica->surveys, FROM_OPERATOR, client->handle);
+
+    if (survey == NULL)
+        return false;
+    survey->xid = xid;
+    zk_write_raw(&survey->question, question.data, zk_str_size(question));
+    return true;
+}
+
+void zk_replica_poll_health(zk_replica_t *replica, zk_buffer_t *out)
+{
+    zk_buffer_t *response = &replica->surveys->console_response;
+    survey_t *survey;
+
+    if (zk_buffer_size(response) > 0) {
+        zk_buffer_append(out, zk_buffer_bytes(response), zk_buffer_size(response));
+        zk_buffer_free(response);
+        return;
+    }
+    survey = open_survey(replica->surveys, FROM_CONSOLE, 0);
+    if (survey != NULL)
+        zk_record_encode(&zk_record_health_question, &(zk_health_question_t){{0, NULL}}, &survey->question);
 }
 
 static void ask_others(zk_replica_t *replica, survey_t *survey, survey_job_t *job, const zk_survey_request_t *request)
@@ -308,18 +360,26 @@ static void ask_others(zk_replica_t *replica, survey_t *survey, survey_job_t *jo
     note_neighbours(survey, &neighbours);
 }
 
+/* CLIENT is NULL for a health query, which has no session. */
 static void start(zk_replica_t *replica, survey_t *survey, zk_replica_client_t *client)
 {
     zk_survey_origin_t origin = {replica->options.server_id, zk_zab_master(replica->zab), 0};
-    zk_survey_request_t request;
+    zk_survey_request_t request = {.kind = ZK_SURVEY_HEALTH, .is_here_only = replica->role == ZK_ROLE_NONE};
+    zk_identities_t *identities =
+        client != NULL ? zk_identities_hold(client->first->identities) : zk_identities_for_address(zk_str(""));
+    bool is_brief = survey->source == FROM_ANY_SESSION || survey->source == FROM_CONSOLE;
     int32_t code;
     survey_job_t *job;
 
     origin.number = survey->number = (int64_t)(zk_random_next(&replica->random) | 1);
-    survey->until_ms = replica->mono_ms + ZK_SURVEY_WAIT_MS;
-    ZK_ASSERT(decode_request(replica, client->first, &request));
+    survey->until_ms = replica->mono_ms + (is_brief ? ZK_SURVEY_BRIEF_WAIT_MS : ZK_SURVEY_WAIT_MS);
+    if (client != NULL)
+        ZK_ASSERT(decode_request(replica, client->first, &request));
+    else
+        request.argument = zk_str_n((const char *)survey->question.data, zk_buffer_size(&survey->question));
     share_of(survey, origin.sid)->code = ZK_SURVEY_SILENT;
-    job = create_job(replica, &origin, &request, client->first->identities);
+    job = create_job(replica, &origin, &request, identities);
+    zk_identities_release(identities);
     request.argument = zk_survey_task_argument(&job->task); /* a client that kicks itself loses its request */
     job->task.is_origin = true;
     job->task.asker = client;
@@ -359,14 +419,11 @@ static bool may_be_cut_off(const zk_replica_t *replica, const survey_t *survey, 
     return !has_leader || replica->role == ZK_ROLE_READ_ONLY;
 }
 
-static void reply(zk_replica_t *replica, zk_replica_client_t *client, const survey_t *survey)
+static void write_response(const zk_replica_t *replica, const survey_t *survey, zk_buffer_t *out)
 {
-    int64_t zxid = zk_replica_last_zxid(replica);
-    const zk_request_t *request = client->first;
-    size_t mark = zk_reply_begin(replica, request->xid, zxid, ZK_CODE_OK);
     const member_share_t *share;
 
-    zk_write_int(&replica->actions->bytes, (int32_t)(zk_buffer_size(&survey->shares) / sizeof(member_share_t)));
+    zk_write_int(out, (int32_t)(zk_buffer_size(&survey->shares) / sizeof(member_share_t)));
     for (size_t i = 0; (share = share_at(survey, i)) != NULL; i++) {
         zk_survey_part_t part = {share->sid, share->code, ZK_STR_NULL};
 
@@ -376,8 +433,17 @@ static void reply(zk_replica_t *replica, zk_replica_client_t *client, const surv
             part.code = ZK_SURVEY_TOO_LONG;
         else if (part.code == ZK_SURVEY_NOT_CONNECTED && may_be_cut_off(replica, survey, part.sid))
             part.code = ZK_SURVEY_CUT_OFF;
-        zk_record_encode(&zk_record_survey_part, &part, &replica->actions->bytes);
+        zk_record_encode(&zk_record_survey_part, &part, out);
     }
+}
+
+static void reply(zk_replica_t *replica, zk_replica_client_t *client, const survey_t *survey)
+{
+    int64_t zxid = zk_replica_last_zxid(replica);
+    const zk_request_t *request = client->first;
+    size_t mark = zk_reply_begin(replica, request->xid, zxid, ZK_CODE_OK);
+
+    write_response(replica, survey, &replica->actions->bytes);
     zk_reply_end(replica, client, mark);
     zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
 }
@@ -395,6 +461,23 @@ static void finish(zk_replica_t *replica, survey_t *survey, zk_replica_client_t 
     zk_reply_order_run(replica, client);
 }
 
+static void finish_health(zk_replica_t *replica, survey_t *survey)
+{
+    zk_replica_client_t *client;
+
+    if (survey->source == FROM_CONSOLE) {
+        write_response(replica, survey, &replica->surveys->console_response);
+    } else if ((client = zk_replica_client_find(replica, survey->client)) != NULL &&
+               client->state != ZK_REPLICA_CLIENT_CLOSED) {
+        size_t mark = zk_reply_begin(replica, survey->xid, 0, ZK_CODE_OK);
+
+        client->awaits_member = false;
+        write_response(replica, survey, &replica->actions->bytes);
+        zk_reply_end(replica, client, mark);
+    }
+    close_survey(replica->surveys, survey);
+}
+
 /* Can SURVEY be started, answered or dropped?  A reply while the lease is in doubt would make the client trust its
  * session. */
 static bool is_due(const zk_replica_t *replica, const survey_t *survey)
@@ -402,7 +485,7 @@ static bool is_due(const zk_replica_t *replica, const survey_t *survey)
     const zk_replica_client_t *client = survey->is_open ? asker_of(replica, survey) : NULL;
 
     if (client == NULL)
-        return survey->is_open;
+        return survey->is_open && (has_session(survey) || is_complete(replica, survey));
     return replica->role != ZK_ROLE_NONE && client->held == NULL &&
            !zk_replica_lacks_lease(replica) && is_complete(replica, survey);
 }
@@ -432,16 +515,18 @@ void zk_surveys_run(zk_replica_t *replica)
     if (replica->shutting_down)
         return;
     step_jobs(replica);
-    for (int i = 0; i < ZK_SURVEYS_MAX && surveys->open_count > 0; i++) {
+    for (int i = 0; i < SLOTS && surveys->open_count > 0; i++) {
         survey_t *survey = &surveys->open[i];
 
         while (is_due(replica, survey) && !zk_actions_are_full(replica)) {
             zk_replica_client_t *client = asker_of(replica, survey);
 
-            if (client == NULL)
+            if (client == NULL && has_session(survey))
                 close_survey(surveys, survey);
             else if (survey->number == 0)
                 start(replica, survey, client);
+            else if (client == NULL)
+                finish_health(replica, survey);
             else
                 finish(replica, survey, client);
         }
@@ -455,7 +540,7 @@ bool zk_surveys_has_more(const zk_replica_t *replica)
 
     for (const survey_job_t *job = surveys->jobs; job != NULL; job = job->next)
         has_more |= !job->task.waits;
-    for (int i = 0; i < ZK_SURVEYS_MAX && surveys->open_count > 0 && !has_more; i++)
+    for (int i = 0; i < SLOTS && surveys->open_count > 0 && !has_more; i++)
         has_more = is_due(replica, &surveys->open[i]);
     return has_more && !replica->shutting_down;
 }
@@ -468,7 +553,7 @@ void zk_surveys_end_role(zk_surveys_t *surveys)
         surveys->jobs = job->next;
         free_job(job);
     }
-    for (int i = 0; i < ZK_SURVEYS_MAX; i++)
+    for (int i = 0; i < SLOTS; i++)
         reset(surveys, &surveys->open[i]);
 }
 
@@ -480,5 +565,8 @@ zk_surveys_t *zk_surveys_create(void)
 void zk_surveys_destroy(zk_surveys_t *surveys)
 {
     zk_surveys_end_role(surveys);
+    for (int i = 0; i < SLOTS; i++)
+        zk_buffer_free(&surveys->open[i].question);
+    zk_buffer_free(&surveys->console_response);
     zk_free(surveys);
 }

@@ -14,6 +14,8 @@ void zk_surveys_destroy(zk_surveys_t *surveys);
 
 /* Begin REQUEST, the head of CLIENT's queue.  False: it was refused, and is answered. */
 bool zk_surveys_begin(zk_replica_t *replica, zk_replica_client_t *client, zk_request_t *request);
+/* Begin the health query XID of an operator's CLIENT, whose permission is checked.  False: too many are in progress. */
+bool zk_surveys_begin_health(zk_replica_t *replica, const zk_replica_client_t *client, int32_t xid, zk_str_t question);
 /* Handle a QUESTION or ANSWER packet from LINK; 0: from the server that this one follows. */
 void zk_surveys_packet(zk_replica_t *replica, uint64_t link, const zk_quorum_packet_t *packet);
 

@@ -14,6 +14,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "server/ensemble.h"
+#include "server/health_report.h"
 #include "tls/tls.h"
 #include "store/datadir.h"
 #include "zab/disk_watch.h"
@@ -31,8 +32,10 @@ struct zk_source {
     int64_t looking_since_ms, decided_ms;
     int64_t next_turn_ms; /* of the metrics' quantiles */
     zk_peers_t *peers; /* NULL: none */
+    zk_snapshot_thread_t *snapshots; /* NULL before the first zk_source_look */
     int64_t trace_mask;
-    int64_t durable_zxid, log_moved_ms; /* standalone: when the log was last idle or made progress */
+    int64_t durable_zxid, log_moved_ms; /* when the log was last idle or made progress */
+    int64_t log_waiting_ms;             /* since then, as of the last pass */
 };
 
 /* A standalone server has no syncLimit; this is its usual value. */
@@ -113,6 +116,22 @@ static void reset_observers(void *baton)
         zk_peers_reset_figures(source->peers);
 }
 
+static bool report_health(void *baton, const zk_health_request_t *request, zk_buffer_t *out)
+{
+    zk_source_t *source = baton;
+    const zk_health_sources_t sources = {source->config, &source->admin, source->words, source->peers,
+                                         source->log_waiting_ms};
+    apr_pool_t *scratch;
+    bool is_complete;
+
+    if (source->snapshots != NULL) /* the facts lag by one measurement, and have none just after the start */
+        zk_snapshot_thread_space(source->snapshots, &source->admin.disk_free_bytes, &source->admin.disk_full_in_ms);
+    apr_pool_create_ex(&scratch, source->pool, zk_pool_abort, NULL);
+    is_complete = zk_health_report(&sources, request, out, scratch);
+    apr_pool_destroy(scratch);
+    return is_complete;
+}
+
 static int compare_properties(const void *a, const void *b)
 {
     return strcmp(((const zk_admin_property_t *)a)->name, ((const zk_admin_property_t *)b)->name);
@@ -182,7 +201,7 @@ zk_source_t *zk_source_create(const zk_config_t *config, zk_store_t *store, zk_r
     };
     source->trace_mask = TRACE_MASK_DEFAULT;
     show_config(source);
-    zk_replica_set_meter(replica, zk_metrics_count_usage, source->admin.metrics);
+    zk_source_use_replica(source, replica);
     apr_pool_cleanup_register(pool, source, release, apr_pool_cleanup_null);
     source->words = zk_fourlw_create(&source->admin, pool);
     return source;
@@ -213,6 +232,7 @@ void zk_source_set_client_host(zk_source_t *source, const char *host)
 void zk_source_use_replica(zk_source_t *source, zk_replica_t *replica)
 {
     source->admin.replica = replica;
+    zk_replica_set_health_reporter(replica, report_health, source);
     zk_replica_set_meter(replica, zk_metrics_count_usage, source->admin.metrics);
 }
 
@@ -315,7 +335,8 @@ void zk_source_watch_log(zk_source_t *source)
     if (source->log_moved_ms == 0 || durable != source->durable_zxid || durable == zk_zab_last_logged(zab))
         source->log_moved_ms = source->admin.mono_ms;
     source->durable_zxid = durable;
-    source->admin.is_log_stalled = source->admin.mono_ms - source->log_moved_ms >= LOG_STALL_MS;
+    source->log_waiting_ms = source->admin.mono_ms - source->log_moved_ms;
+    source->admin.is_log_stalled = !source->config->distributed && source->log_waiting_ms >= LOG_STALL_MS;
 }
 
 void zk_source_describe(const zk_source_t *source, char *text, size_t size)
@@ -388,6 +409,7 @@ void zk_source_log_synced(zk_source_t *source, const zk_disk_report_t *report)
 
 void zk_source_look(zk_source_t *source, zk_snapshot_thread_t *snapshots)
 {
+    source->snapshots = snapshots;
     zk_snapshot_thread_space(snapshots, &source->admin.disk_free_bytes,
                              &source->admin.disk_full_in_ms);
     if (source->admin.mono_ms < source->next_turn_ms)

@@ -23,7 +23,7 @@ typedef struct zk_source zk_source_t;
 zk_source_t *zk_source_create(const zk_config_t *config, zk_store_t *store, zk_replica_t *replica,
                               zk_net_t *net, apr_pool_t *pool);
 
-/* Detect a hung disk on a standalone server.  Call once per pass. */
+/* Note whether the transaction log makes progress.  Call once per pass. */
 void zk_source_watch_log(zk_source_t *source);
 
 /* What the room admin reads. */

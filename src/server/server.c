@@ -17,6 +17,7 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
+#include "peer/probe.h"
 #include "server/limits.h"
 #include "server/restore.h"
 #include "server/server_list.h"
@@ -73,6 +74,7 @@ static void tick(zk_server_t *server)
     zk_event_t event = {.type = ZK_EVENT_TICK};
 
     if (server->mono_ms >= server->next_tick_ms ||
+        (server->peers != NULL && zk_peers_has_probe_results(server->peers)) ||
         zk_replica_tick_wait_ms(server->replica, server->wall_ms, server->mono_ms) == 0) {
         server->next_tick_ms = server->mono_ms + server->tick_quarter_ms;
         if (!zk_restore_is_freezing(server))
@@ -223,9 +225,8 @@ static void one_pass(zk_server_t *server)
     if (server->peers != NULL) {
         zk_source_update(server->source);
         tell_quorum(server);
-    } else {
-        zk_source_watch_log(server->source);
     }
+    zk_source_watch_log(server->source);
     tell_manager(server);
     if (!server->stopping && atomic_load(&server->stop_reason) != NULL)
         begin_stop(server);

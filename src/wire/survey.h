@@ -13,7 +13,9 @@ typedef enum zk_survey_kind {
     ZK_SURVEY_DU = 3,
     ZK_SURVEY_LOCKS = 4,
     ZK_SURVEY_TOP = 5,
-    ZK_SURVEY_WRITERS = 6
+    ZK_SURVEY_WRITERS = 6,
+    ZK_SURVEY_STATE = 7, /* the public part of HEALTH, with the same records */
+    ZK_SURVEY_HEALTH = 8
 } zk_survey_kind_t;
 
 /* Why the answer of a member is missing.  A negative code is the error with which the member refuses. */
@@ -27,6 +29,7 @@ typedef enum zk_survey_gap {
 
 enum {
     ZK_SURVEY_WAIT_MS = 5000,
+    ZK_SURVEY_BRIEF_WAIT_MS = 1000, /* for STATE, and for the console's HEALTH */
     ZK_SURVEY_ANSWER_BYTES_MAX = 4 * 1024 * 1024, /* of one member */
     ZK_SURVEY_ROWS_MAX = 10000,
     ZK_SURVEY_CHANGES_MAX = 1000, /* whose writers are asked for */

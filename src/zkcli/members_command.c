@@ -1,9 +1,4 @@
-/* members_command.c -- runs `members`: asks all servers of the ensemble at once for their state.
- *
- * The servers are those listed in /zookeeper/config.  If a line has no client port, the port of this
- * session is tried, unless another server on the same host may have it.  A session by TLS has a port that no line
- * has: it is tried first, with TLS, and the listed ports where it does not answer.  Servers that are still missing are
- * asked at the ports that they have announced to the server of the session (membership/client_ports.h).
+/* members_command.c -- runs `members`: shows the state of each server listed in /zookeeper/config.
  *
  * Without a leader /zookeeper/config cannot be read; then the servers given with -server are asked. */
 #include <string.h>
@@ -13,144 +8,63 @@
 #include "client/ask.h"
 #include "client/hosts.h"
 #include "client/requests.h"
-#include "membership/client_ports.h"
-#include "tls/tls.h"
+#include "survey/health.h"
 #include "wire/code.h"
 #include "zkcli/commands.h"
-#include "zkcli/members.h"
+#include "zkcli/survey_commands.h"
 #include "zkcli/tools.h"
 
 enum { ANSWER_MS_MAX = 1000, SESSION_MS_MAX = 3000, STEP_MS = 100 };
 
-/* Can no server but MEMBER have PORT on its host?  BY_TLS: it is a secure one. */
-static bool is_alone(const zk_server_list_t *list, const zk_member_t *member, int32_t port,
-                     bool by_tls)
+/* The response of the session's server to ZK_CLIENT_PORTS_QUESTION, or "".  A Java server is not asked: it would close
+ * the connection with bytes unread. */
+static const char *ask_ports(zk_shell_t *shell, const zk_host_t *connected)
 {
-    int32_t i;
+    zk_ask_t first = {.host = connected->name, .port = connected->port, .layer = shell->connector.layer};
+    zk_ask_t second = first;
 
-    for (i = 0; i < list->count; i++) {
-        const zk_member_t *other = &list->members[i];
-        int32_t listed = by_tls ? other->secure_port : other->client_port;
-        bool is_elsewhere = listed > 0 && listed != port;
-
-        if (other != member && !is_elsewhere &&
-            strcmp(other->addresses[0].host, member->addresses[0].host) == 0)
-            return false;
-    }
-    return true;
-}
-
-/* Where clients reach MEMBER, with the TLS of this session or without; 0 if unknown. */
-static int32_t port_of(zk_shell_t *shell, const zk_server_list_t *list, const zk_member_t *member,
-                       bool by_tls)
-{
-    const zk_host_t *connected = zk_client_server(shell->client);
-    int32_t own =
-        connected != NULL && is_alone(list, member, connected->port, by_tls) ? connected->port : 0;
-
-    if (by_tls && member->secure_port > 0)
-        return zk_member_secure_host(member) != NULL ? member->secure_port : 0;
-    if (by_tls)
-        return member->sid < 0 ? member->client_port : own; /* below 0: as given with -server */
-    if (zk_member_is_client_local(member) || zk_member_needs_tls(member))
-        return 0;
-    return member->client_port > 0 ? member->client_port : shell->connector.layer == NULL ? own : 0;
-}
-
-/* The port of MEMBER among those ANNOUNCED; 0 if that is unknown, or was tried already. */
-static int32_t announced_port_of(zk_shell_t *shell, const zk_server_list_t *list, const zk_member_t *member,
-                                 const zk_client_ports_t *announced, bool by_tls)
-{
-    int32_t port = zk_client_ports_find(announced, list, member, by_tls);
-
-    if ((by_tls ? member->secure_port : member->client_port) > 0)
-        return 0;
-    return port != port_of(shell, list, member, by_tls) ? port : 0;
-}
-
-/* Ask the servers without an answer, BY_TLS or not; at the ports that they have ANNOUNCED, unless that is NULL. */
-static void ask_rest(zk_shell_t *shell, const zk_server_list_t *list, zk_member_answer_t *answers,
-                     const zk_client_ports_t *announced, bool by_tls)
-{
-    zk_ask_t *asks = apr_pcalloc(shell->scratch, (apr_size_t)(list->count + 1) * sizeof(*asks));
-    int32_t *places = apr_palloc(shell->scratch, (apr_size_t)(list->count + 1) * sizeof(*places));
-    int count = 0;
-    int32_t i;
-
-    for (i = 0; i < list->count; i++) {
-        const char *secure_host = by_tls ? zk_member_secure_host(&list->members[i]) : NULL;
-        const char *host = secure_host != NULL ? secure_host : zk_member_client_host(&list->members[i]);
-        int32_t port = announced != NULL ? announced_port_of(shell, list, &list->members[i], announced, by_tls)
-                                         : port_of(shell, list, &list->members[i], by_tls);
-
-        if (port == 0 || answers[i].mode != NULL)
-            continue;
-        answers[i].address = apr_psprintf(
-            shell->scratch, strchr(host, ':') != NULL ? "[%s]:%d" : "%s:%d", host, (int)port);
-        asks[count].host = host;
-        asks[count].port = (uint16_t)port;
-        asks[count].layer = by_tls ? shell->connector.layer : NULL;
-        places[count++] = i;
-    }
-    zk_ask_servers(asks, count, "srvr", ANSWER_MS_MAX, shell->scratch);
-    for (i = 0; i < count; i++) {
-        zk_member_answer_t *answer = &answers[places[i]];
-
-        if (asks[i].answer != NULL)
-            zk_cli_read_member(answer, asks[i].answer, shell->scratch);
-        else
-            answer->why = apr_pstrcat(shell->scratch, "unreachable: ", asks[i].why.text, NULL);
-    }
-}
-
-/* Fill ANNOUNCED from the server of the session; false if it has none to tell.  A Java server is not asked: it would
- * close the connection with bytes unread. */
-static bool learn_ports(zk_shell_t *shell, const zk_server_list_t *list, zk_client_ports_t *announced)
-{
-    const zk_host_t *connected = zk_client_server(shell->client);
-    zk_ask_t first = {.layer = shell->connector.layer};
-    zk_ask_t second;
-
-    if (connected == NULL)
-        return false;
-    first.host = connected->name;
-    first.port = connected->port;
-    second = first;
     zk_ask_servers(&first, 1, "srvr", ANSWER_MS_MAX, shell->scratch);
     if (first.answer == NULL || strstr(first.answer, "-paddock-") == NULL)
-        return false;
+        return "";
     zk_ask_servers(&second, 1, ZK_CLIENT_PORTS_QUESTION, ANSWER_MS_MAX, shell->scratch);
-    zk_client_ports_parse(announced, list, second.answer != NULL ? second.answer : "");
-    return announced->count > 0;
+    return second.answer != NULL ? second.answer : "";
 }
 
-/* Is a server without an answer one that may have announced a port? */
-static bool may_find_more(const zk_shell_t *shell, const zk_server_list_t *list, const zk_member_answer_t *answers)
+static void query_members(zk_shell_t *shell, zk_health_t *health, bool has_session)
 {
-    for (int32_t i = 0; i < list->count; i++)
-        if (answers[i].mode == NULL && list->members[i].sid >= 0 &&
-            (list->members[i].client_port < 0 || shell->connector.layer != NULL))
-            return true;
-    return false;
-}
-
-static void ask_members(zk_shell_t *shell, const zk_server_list_t *list,
-                        zk_member_answer_t *answers)
-{
+    const zk_host_t *connected = has_session ? zk_client_server(shell->client) : NULL;
+    const char *ports = connected != NULL ? ask_ports(shell, connected) : "";
+    const zk_survey_asker_t asker = zk_cli_asker(shell);
+    int32_t own_port = connected != NULL ? connected->port : 0;
+    bool uses_tls = shell->connector.layer != NULL;
     zk_client_ports_t announced;
+    const zk_health_access_t access = {.announced = &announced,
+                                       .plain_port = uses_tls ? 0 : own_port,
+                                       .secure_port = uses_tls ? own_port : 0,
+                                       .tls = shell->connector.layer,
+                                       .prefers_tls = uses_tls,
+                                       .timeout_ms = ANSWER_MS_MAX};
 
-    for (int32_t i = 0; i < list->count; i++)
-        answers[i].why = zk_member_needs_tls(&list->members[i])
-                             ? "its line in the list has only a secure port; ask with --tls"
-                             : "its line in the list has no address at which clients reach it";
-    if (shell->connector.layer != NULL)
-        ask_rest(shell, list, answers, NULL, true);
-    ask_rest(shell, list, answers, NULL, false);
-    if (!may_find_more(shell, list, answers) || !learn_ports(shell, list, &announced))
-        return;
-    if (shell->connector.layer != NULL)
-        ask_rest(shell, list, answers, &announced, true);
-    ask_rest(shell, list, answers, &announced, false);
+    zk_client_ports_parse(&announced, health->list, ports);
+    if (strstr(ports, ZK_HEALTH_SUPPORT_LINE) != NULL)
+        (void)zk_health_query(health, &asker, ZK_SURVEY_STATE);
+    zk_health_query_direct(health, &access);
+}
+
+/* One array, with a line for each member. */
+static void print_json(const zk_health_t *health, zk_buffer_t *out)
+{
+    zk_buffer_printf(out, "[");
+    for (int32_t i = 0; i < health->count; i++) {
+        zk_json_writer_t json;
+
+        if (i > 0)
+            zk_buffer_printf(out, ",\n ");
+        zk_json_begin_line(&json, out);
+        zk_health_write_member(health, &health->members[i], &json);
+        zk_json_close(&json);
+    }
+    zk_buffer_printf(out, "]\n");
 }
 
 /* Wait for a session until every server was tried twice, SESSION_MS_MAX at most. */
@@ -186,7 +100,9 @@ static zk_server_list_t *list_connected(zk_shell_t *shell)
                                    .addresses_count = 1,
                                    .addresses = address,
                                    .client_host = hosts->items[i].name,
-                                   .client_port = hosts->items[i].port};
+                                   .client_port = hosts->items[i].port,
+                                   .secure_host = hosts->items[i].name,
+                                   .secure_port = hosts->items[i].port};
     }
     return zk_server_list_create(members, hosts->count, false, 0);
 }
@@ -194,16 +110,18 @@ static zk_server_list_t *list_connected(zk_shell_t *shell)
 static int show(zk_shell_t *shell, const zk_arguments_t *arguments,
                 const zk_server_list_t *list, bool is_whole)
 {
-    zk_member_answer_t *answers =
-        apr_pcalloc(shell->scratch, (apr_size_t)(list->count + 1) * sizeof(*answers));
+    zk_health_t *health = zk_health_create(list, shell->scratch);
 
-    ask_members(shell, list, answers);
+    query_members(shell, health, is_whole);
     if (zk_arguments_has(arguments, "json"))
-        zk_cli_print_members_json(&shell->out, list, answers, shell->scratch);
+        print_json(health, &shell->out);
     else
-        zk_cli_print_members(&shell->out, list, answers, shell->scratch);
+        zk_health_print_members(health, false, &shell->out);
     if (is_whole) {
-        zk_cli_warn_of_members(&shell->err, list, answers);
+        zk_health_check_quorum(health);
+        for (int i = 0; i < health->problems->nelts; i++)
+            zk_buffer_printf(&shell->err, "warning: %s\n",
+                             APR_ARRAY_IDX(health->problems, i, zk_health_problem_t).title);
         return ZK_CLI_OK;
     }
     zk_cli_complain(shell, "no session, so the list of servers is not known: "

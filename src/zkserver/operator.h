@@ -4,6 +4,7 @@
 #ifndef ZK_ZKSERVER_OPERATOR_H
 #define ZK_ZKSERVER_OPERATOR_H
 
+#include "survey/health.h"
 #include "wire/maintenance.h"
 #include "zkserver/remote_list.h"
 #include "zkserver/verbs_internal.h"
@@ -24,6 +25,7 @@ typedef struct zk_operator_plan {
     bool has_log_level;
     zk_log_level_t log_level;
     bool is_forced;
+    bool is_json;
     int64_t wait_seconds;
     const apr_array_header_t *sids; /* of int64_t: the servers to rebalance */
 } zk_operator_plan_t;
@@ -83,6 +85,11 @@ int zk_operator_lost(const zk_operator_t *op);
 typedef int zk_operator_fn_t(zk_operator_t *op, const zk_operator_plan_t *plan);
 
 zk_operator_fn_t zk_handover, zk_drain, zk_undrain, zk_rebalance, zk_ok_to_stop, zk_log_level_command;
+zk_operator_fn_t zk_health_command;
+
+/* Query and probe the members of the last survey; the result lives as long as that survey.  With USES_CLIENT_PORTS,
+ * members that do not report are queried directly.  Returns NULL if the server is busy or the connection is lost. */
+zk_health_t *zk_operator_check_health(const zk_operator_t *op, bool uses_client_ports);
 
 /* Would the quorum of the last survey need the server of the connection even if all others ran? */
 bool zk_operator_is_indispensable(const zk_operator_t *op);

@@ -1,5 +1,5 @@
-/* operator_arguments.c -- reads the arguments of `handover`, `drain`, `undrain`, `rebalance`, `ok-to-stop` and
- * `log-level`. */
+/* operator_arguments.c -- reads the arguments of `handover`, `drain`, `undrain`, `rebalance`, `ok-to-stop`,
+ * `health` and `log-level`. */
 #include "zkserver/operator.h"
 
 #include <string.h>
@@ -18,6 +18,7 @@ static const struct {
                 {"undrain", zk_undrain},
                 {"rebalance", zk_rebalance},
                 {"ok-to-stop", zk_ok_to_stop},
+                {"health", zk_health_command},
                 {"log-level", zk_log_level_command}};
 
 static bool take_sids(zk_operator_plan_t *plan, const char *text, apr_pool_t *pool)
@@ -62,6 +63,7 @@ int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
 {
     zk_operator_plan_t plan = {.connection = zk_connect_options_of(words->given),
                                .is_forced = zk_arguments_has(words->given, "--force"),
+                               .is_json = zk_arguments_has(words->given, "--json"),
                                .service = words->service,
                                .wait_seconds = words->wait_seconds};
     const char *sids = zk_arguments_value(words->given, "--servers");

@@ -183,6 +183,15 @@ const zk_verb_t zk_verb_table[] = {
       .options = {zk_connect_option_list, of_all},
       .examples = "zkserver leave --auth super.txt\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
+     {.name = "health",
+      .arguments = "[HOST:PORT] [CONFIG]",
+      .purpose = "check all members of the ensemble, and list their problems",
+      .details = "Queries the server of CONFIG, or the one at HOST:PORT; a remote server requires the superuser's "
+                 "credential.\nExit code 0: healthy; 1: critical; 2: invalid arguments; 3: unknown; 4: warning."
+                 SUPERUSER,
+      .options = {ZK_OPTIONS({"--json", NULL, "print one JSON object", 0}), zk_connect_option_list, of_service, of_all},
+      .examples = "zkserver health\nzkserver health zk2:2181 --auth super.txt --json\n"}},
+    {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "ok-to-stop",
       .arguments = "[HOST:PORT] [CONFIG]",
       .purpose = "tell whether the other voters are a quorum without a server",

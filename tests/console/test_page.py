@@ -12,7 +12,7 @@ from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.server import Server
 from harness.waiting import wait_for
-from harness.web import with_admin
+from harness.web import ask, with_admin
 
 DOWN, ENTER = '\ue015', '\ue007'
 
@@ -40,14 +40,13 @@ def test_the_overview_tells_who_leads(browser, ensemble):
 
 
 def test_servers_that_cannot_be_asked_are_unknown_not_down(browser, ours):
-    ensemble = Ensemble([ours] * 3, cfg={'syncLimit': 120})  # the third never announces the port that its line lacks
-    for member in ensemble.listed([1, 2]):
-        with_admin(member).launch()
-    browser.open(url(ensemble.settle()[1]))
-    browser.find('.status', 'the state of 1 of 3 voters is unknown')
-    browser.find('.problems', 'as ;PORT at the end')
+    ensemble = Ensemble([ours] * 3)  # without a leader nobody knows the others, and their lines have no client port
+    with_admin(ensemble[1]).launch()
+    wait_for(lambda: ask(ensemble[1], '/livez'), 'the admin port', ignore=OSError)
+    browser.open(url(ensemble[1]))
+    browser.find('.problems', 'The state of server 3 (127.0.0.1) is unknown')
     browser.find('.members')
-    assert 'does not answer' not in ''.join(browser.texts('.members'))
+    assert browser.texts('.members .state') == ['does not answer', 'unknown', 'unknown']
 
 
 def test_a_lost_leader_and_a_lost_quorum_are_seen(browser, ours):
@@ -58,7 +57,7 @@ def test_a_lost_leader_and_a_lost_quorum_are_seen(browser, ours):
     browser.find('.status', 'server %d leads' % leader.sid)
     leader.kill()
     browser.find('.status', '2 of 3 voters serve, server %d leads' % ensemble.settle().leader().sid)
-    browser.find('.problems .bad', 'Quorum at risk')
+    browser.find('.problems .bad', 'if another one fails')
     browser.find('.members .bad', 'does not answer')
     other.kill()
     browser.find('.status', 'nothing can be written')

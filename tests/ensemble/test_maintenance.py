@@ -201,7 +201,7 @@ def test_another_machine_needs_the_rights_of_reconfig(ours, ask):
     one = web.with_admin(ensemble[1])
     one.cfg.update({'admin.serverAddress': one.host, 'audit.file': one.home + '/audit.log'})
     ensemble.start(leader=3)
-    for verb in 'handover', 'drain', 'undrain', 'rebalance', 'ok-to-stop':
+    for verb in 'handover', 'drain', 'undrain', 'rebalance', 'ok-to-stop', 'health':
         assert 'the right to write /zookeeper/config' in ask(one.address, verb, code=UNDECIDED)
     ask(one.address, 'drain', code=UNDECIDED, prefix=ensemble[2].prefix, ZKSERVER_AUTH='super:wrong')
     client = Client(one)
@@ -223,18 +223,18 @@ def test_another_machine_needs_the_rights_of_reconfig(ours, ask):
         (one.host, 'handover', 'invoked')], 'the audit log')
 
 
+def test_ok_to_stop_is_undecided_without_a_leader_and_client_ports(ours, ask):
+    one = three(ours)[1].launch()
+    wait_for(lambda: 'server 2 cannot be asked' in ask(one, 'ok-to-stop', code=UNDECIDED), 'the verdict')
+
+
 def test_what_java_members_cannot_do_is_said(ours, java, ask):
     ensemble = Ensemble([ours, ours, java], cfg=steps.PATIENT).start(leader=3)
     one, two, other = ensemble
     assert ask(other.address, 'drain', code=UNDECIDED) == f'{other.address} {FOREIGN}\n'
     for verb in 'handover', 'rebalance':
         assert FOREIGN in ask(one, verb, code=1)
-    assert 'server 2 cannot be asked' in ask(one, 'ok-to-stop', code=UNDECIDED)
-    two.server_line = lambda line=two.server_line(): f'{line};{two.address}'
-    one.restart()
-    assert ask(one, 'ok-to-stop', '--wait', PATIENCE).endswith('a quorum remains: 2, 3\n')
-    del two.server_line
-    one.restart()
+    assert ask(one, 'ok-to-stop', '--wait', PATIENCE).endswith('remains: 2, 3; connections and disks not checked: 2, 3\n')
     ask(one, 'drain')
     ask(one, 'undrain')
 
@@ -245,5 +245,7 @@ def test_what_java_members_cannot_do_is_said(ours, java, ask):
     assert 'server 3 cannot move clients' in ask(one, 'rebalance', code=1)
     ask(one, 'rebalance', '--servers', '1,2')
     assert 'does not hand over' in ask(one, 'handover', 3, code=1)
-    assert ask(two, 'ok-to-stop', '--wait', PATIENCE).endswith('a quorum remains: 1, 3\n')
+    assert ask(two, 'ok-to-stop', '--wait', PATIENCE).endswith('remains: 1, 3; connections and disks not checked: 3\n')
+    assert 'unknown: the state of server 3' in ask(two, 'health', code=None)
+    assert 'Initial message parsing error' not in other.log()
     assert 'type 7003' not in other.log()

@@ -254,6 +254,12 @@ def limits(reader, box):
     reader.try_mention('ulimit -n')
 
 
+@scene('health.md')
+def health(reader, box):
+    three_servers(box)
+    box.run('ZOOCFGDIR=$PWD/pseudo-cluster/1')
+
+
 @scene('maintenance.md')
 def maintenance(reader, box):
     three_servers(box)

@@ -119,8 +119,7 @@ def test_the_tools_find_members_that_have_only_a_secure_port(build, authority):
 
     wait_for_value(lambda: members('-server', '127.0.0.1:%d' % first.secure_port, *tls_options(authority)), modes,
                    'members')
-    wait_for(lambda: 'has only a secure port' in run(build.cli, '-server', first.address, 'members', code=None).stdout,
-             'members without TLS to say why')
+    wait_for_value(lambda: members('-server', first.address), modes, 'members without TLS')
     wait_for_value(console, modes, 'the console')
     shown = run(build.cli, '-q', '-server', first.address, 'config', '-c').stdout
     assert shown.split()[1] == '%s,,%s' % (first.address, ensemble[3].address)

@@ -3,7 +3,9 @@
 import pytest
 
 from harness import jaas
+from harness.processes import run
 from harness.server import JAVA
+from harness.waiting import wait_for
 from security import quorum
 
 pytestmark = pytest.mark.java
@@ -87,6 +89,12 @@ def in_realm(kinds, realm, principal):
 @pytest.mark.parametrize('principal', [QUORUM, 'learner/localhost'])
 def test_our_server_leads_and_follows_by_kerberos(ours, realm, principal):
     quorum.lead_and_follow(in_realm(quorum.mixed(ours), realm, principal))
+
+
+def test_health_authenticates_new_connections(ours, realm):
+    ensemble = in_realm([ours] * 3, realm, QUORUM).start()
+    wait_for(lambda: run(ours, 'health', '--json', ensemble[1].config_path, code=None).stdout.count('"ok"') == 6,
+             'all probes to succeed')
 
 
 @pytest.fixture(scope='module')

@@ -129,6 +129,8 @@ def backup(person):
 def planned_work(person):
     undrain = struct.pack('>iqqq', 3, -1, -1, 0)  # a unit test tries every order
     yield person.ask(MAINTENANCE, undrain, password=b'paddock-operator') is not None
+    health = w.i32(8) + w.boolean(False) + w.buf(w.i32(0))
+    yield person.ask(7005, health, password=b'paddock-operator') is not None
 
 
 def incidents(person):

@@ -7,7 +7,7 @@ function summarize(state) {
     const { server, members, problems } = state;
     const voters = members.filter((member) => member.voter);
     const serving = voters.filter((member) => member.answers).length;
-    const unknown = voters.filter((member) => !member.answers && member.port <= 0).length;
+    const unknown = voters.filter((member) => member.unknown).length;
     const leader = members.find((member) => member.mode === "leader");
     const level = problems.some((problem) => problem.level === "bad") ? "bad" : problems.length > 0 ? "warn" : "good";
     if (!server.serving || server.read_only) return { level: "bad", text: "This server cannot reach a quorum: nothing can be written here" };
@@ -33,13 +33,13 @@ function memberRow(member) {
     const id = member.id >= 0 ? `Server ${member.id}` : "Server";
     const name = h("th", { scope: "row" }, h("span", { class: "name" }, id, member.self ? h("span", { class: "tag" }, "this one") : null),
         h("small", {}, member.host, member.port > 0 ? `:${member.port}` : ""));
-    if (!member.answers && member.port <= 0)
+    if (member.unknown)
         return h("tr", {}, name, h("td", { colspan: 5 }, h("span", { class: "state" }, "unknown"), h("small", {}, member.why)));
     if (!member.answers)
         return h("tr", { class: "bad" }, name, h("td", { colspan: 5 }, h("span", { class: "state bad" }, "does not answer"), h("small", {}, member.why)));
     return h("tr", { class: member.mode === "leader" ? "leader" : null }, name,
         h("td", {}, h("span", { class: member.mode === "leader" ? "state leads" : "state" }, member.mode === "leader" ? "leads" : member.mode),
-            member.voter ? null : h("small", {}, "no vote")),
+            member.voter ? null : h("small", {}, "no vote"), member.drained ? h("small", {}, "drained") : null),
         h("td", { class: member.behind > 1000 ? "number warn" : "number" }, behind(member)),
         h("td", { class: "number wide" }, number(member.connections)),
         h("td", { class: "number wide" }, milliseconds(member.latency_ms), h("small", {}, `max ${milliseconds(member.latency_max_ms)}`)),

@@ -3,7 +3,7 @@
 
 extern const zk_test_suite_t suite_words, suite_dialect, suite_print, suite_commands,
     suite_quota, suite_shell, suite_line, suite_choices, suite_history, suite_spelling,
-    suite_tools, suite_members;
+    suite_tools;
 
 int main(int argc, const char *const *argv)
 {
@@ -11,7 +11,7 @@ int main(int argc, const char *const *argv)
         &suite_words,     &suite_dialect,  &suite_print,    &suite_commands,
         &suite_quota,         &suite_shell,    &suite_line,     &suite_choices,
         &suite_history,       &suite_spelling,     &suite_tools,
-        &suite_members, NULL};
+        NULL};
 
     return zk_test_run(argc, argv, suites);
 }

@@ -1,0 +1,225 @@
+/* health_report.c -- reports the health of this server: disk, certificates, archive, settings and connections.
+ *
+ * A server assesses its own resources, because the advice depends on its configuration.  Problems that involve several
+ * members are found by survey/health_problems.c. */
+#include "server/health_report.h"
+
+#include <apr_strings.h>
+
+#include "peer/probe.h"
+#include "server/space.h"
+#include "tls/inspect.h"
+#include "wire/codec.h"
+#include "zab/disk_watch.h"
+
+enum {
+    HOUR_MS = 3600 * 1000,
+    DAY_S = 24 * 3600,
+    CERTIFICATE_DAYS = 30,
+    DISK_HOURS = 12,
+    DISK_FULL_BYTES = 4 * 1024 * 1024, /* a few of the largest writes */
+    FSYNC_SLOW_MS = 100,
+    LOG_WAIT_MS_MAX = 2000, /* on a quiet ensemble, zab/disk_watch.c needs syncLimit to detect a hang */
+    OUTSTANDING_MAX = 500,
+    RETAINED_MIN = 3 /* snapshots */
+};
+
+/* If these differ, the behavior of the ensemble depends on the leader, or on the server that a client connects to. */
+static const char *const shared_settings[] = {
+    "tickTime", "initLimit", "syncLimit", "leaderTimeoutMs", "minSessionTimeout", "maxSessionTimeout",
+    "jute.maxbuffer", "reconfigEnabled", "extendedTypesEnabled", "emulate353TTLNodes", "keeper.extensions",
+    "enforceQuota", "forceSync", "skipACL", "DigestAuthenticationProvider.digestAlg", "enforce.auth.enabled",
+    "sessionRequireClientSASLAuth", "sslQuorum", "quorum.auth.serverRequireSasl", "multiAddress.enabled", NULL};
+
+/* ---- findings ---- */
+
+static void add(apr_array_header_t *findings, zk_health_level_t level, const char *help, const char *format, ...)
+    ZK_PRINTF(4, 5);
+
+static void add(apr_array_header_t *findings, zk_health_level_t level, const char *help, const char *format, ...)
+{
+    char title[256];
+    va_list arguments;
+
+    va_start(arguments, format);
+    vsnprintf(title, sizeof(title), format, arguments);
+    va_end(arguments);
+    APR_ARRAY_PUSH(findings, zk_health_finding_t) =
+        (zk_health_finding_t){(int32_t)level, zk_str(apr_pstrdup(findings->pool, title)), zk_str(help)};
+}
+
+static const char *space_help(const zk_config_t *config, const zk_health_readings_t *readings)
+{
+    if (config->purge_interval_ms <= 0)
+        return "Free disk space, or set autopurge.purgeInterval to delete old snapshots and logs.";
+    if (readings->archive_waiting_logs > 1)
+        return "Free disk space, and check the archive: logs are not purged until they are archived.";
+    if (config->snap_retain_count > RETAINED_MIN)
+        return "Free disk space, or lower autopurge.snapRetainCount to keep fewer snapshots and logs.";
+    return "Free disk space or enlarge the disk. `zkcli top` shows which clients write the most.";
+}
+
+static bool is_disk_full(const zk_health_readings_t *readings)
+{
+    return readings->disk_free_bytes >= 0 && readings->disk_free_bytes < DISK_FULL_BYTES;
+}
+
+static void check_space(apr_array_header_t *findings, const zk_config_t *config, const zk_health_readings_t *readings)
+{
+    const char *help = space_help(config, readings);
+    int64_t hours = readings->disk_full_in_ms / HOUR_MS;
+
+    if (is_disk_full(readings))
+        add(findings, ZK_HEALTH_CRITICAL, help, "the disk is full");
+    else if (readings->disk_full_in_ms >= 0 && hours < DISK_HOURS)
+        add(findings, hours < 1 ? ZK_HEALTH_CRITICAL : ZK_HEALTH_WARNING, help,
+            "at the current rate the disk will be full within %" PRId64 " h", hours + 1);
+    else if (readings->disk_free_bytes >= 0 &&
+             readings->disk_free_bytes < 2 * readings->data_bytes + ZK_SPACE_LOG_BYTES)
+        add(findings, ZK_HEALTH_WARNING, help, "the disk has too little space for two snapshots and a log");
+}
+
+static void check_latency(apr_array_header_t *findings, const zk_config_t *config, const zk_health_readings_t *readings)
+{
+    bool has_log_dir =
+        config->data_log_dir_absolute != NULL && strcmp(config->data_log_dir_absolute, config->data_dir_absolute) != 0;
+
+    if (readings->is_disk_hung)
+        add(findings, ZK_HEALTH_CRITICAL, "Check the storage device and the kernel log.", "the disk does not respond");
+    else if (readings->fsync_ms > FSYNC_SLOW_MS)
+        add(findings, ZK_HEALTH_WARNING,
+            has_log_dir ? "Move other work off the disk of dataLogDir, or use a faster disk."
+                        : "Put the transaction log on a dedicated disk (dataLogDir).",
+            "the disk is slow: the median fsync takes %" PRId64 " ms", readings->fsync_ms);
+    if (readings->outstanding > OUTSTANDING_MAX)
+        add(findings, ZK_HEALTH_WARNING, "Check the disk latency. `zkcli top` shows the busiest clients.",
+            "%" PRId64 " requests are outstanding", readings->outstanding);
+}
+
+static void check_archive(apr_array_header_t *findings, const zk_config_t *config, const zk_health_readings_t *readings)
+{
+    static const char help[] = "Check that archive.dir is writable and has free space. See the server's log.";
+
+    if (readings->archive_failing_ms > 0)
+        add(findings, ZK_HEALTH_WARNING, help, "archiving has been failing for %" PRId64 " s",
+            readings->archive_failing_ms / 1000);
+    (void)config;
+}
+
+static void check_certificate(apr_array_header_t *findings, int64_t *earliest_s, const zk_tls_t *tls,
+                              const char *prefix, int64_t now_s)
+{
+    int64_t expires_s = tls != NULL ? zk_tls_expires(tls) : 0, days = (expires_s - now_s) / DAY_S;
+    const char *help;
+
+    if (expires_s == 0)
+        return;
+    if (*earliest_s < 0 || expires_s < *earliest_s)
+        *earliest_s = expires_s;
+    help = zk_tls_has_system_key(tls) ? "Configure the thumbprint of a new certificate, and restart the server."
+                                      : "Replace the file. By default the server reloads it within seconds.";
+    if (expires_s < now_s)
+        add(findings, ZK_HEALTH_CRITICAL, help, "the certificate of %s.keyStore.location has expired", prefix);
+    else if (days <= CERTIFICATE_DAYS)
+        add(findings, ZK_HEALTH_WARNING, help, "the certificate of %s.keyStore.location expires in %" PRId64 " days",
+            prefix, days);
+}
+
+void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *config,
+                             const zk_health_readings_t *readings, apr_pool_t *pool)
+{
+    apr_array_header_t *findings = apr_array_make(pool, 4, sizeof(zk_health_finding_t));
+    int64_t now_s = readings->wall_ms / 1000;
+
+    answer->is_disk_unusable = readings->is_disk_hung || is_disk_full(readings);
+    answer->disk_free_bytes = readings->disk_free_bytes;
+    answer->fsync_ms = readings->fsync_ms;
+    answer->archive_lag_ms = readings->archive_lag_ms;
+    answer->certificate_expires_s = -1;
+    check_space(findings, config, readings);
+    check_latency(findings, config, readings);
+    check_archive(findings, config, readings);
+    check_certificate(findings, &answer->certificate_expires_s, config->client_tls, "ssl", now_s);
+    check_certificate(findings, &answer->certificate_expires_s, config->quorum_tls, "ssl.quorum", now_s);
+    check_certificate(findings, &answer->certificate_expires_s, config->metrics_tls, "metricsProvider.ssl", now_s);
+    answer->findings = (zk_health_finding_vector_t){findings->nelts, (void *)findings->elts};
+}
+
+/* ---- the report ---- */
+
+static void add_setting(void *baton, const zk_config_value_t *value)
+{
+    for (const char *const *name = shared_settings; *name != NULL; name++)
+        if (strcmp(*name, value->key) == 0)
+            APR_ARRAY_PUSH((apr_array_header_t *)baton, zk_health_setting_t) =
+                (zk_health_setting_t){zk_str(*name), zk_str(value->text != NULL ? value->text : "not set")};
+}
+
+static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *sources, apr_pool_t *pool)
+{
+    const zk_admin_facts_t *facts = sources->facts;
+    const zk_zab_t *zab = zk_replica_zab(facts->replica);
+    apr_array_header_t *settings = apr_array_make(pool, 32, sizeof(zk_health_setting_t));
+    const zk_health_readings_t readings = {
+        .is_disk_hung = sources->log_waiting_ms > LOG_WAIT_MS_MAX || zk_disk_watch_health(zab) == ZK_DISK_HEALTH_HUNG,
+        .disk_free_bytes = facts->disk_free_bytes,
+        .disk_full_in_ms = facts->disk_full_in_ms,
+        .data_bytes = zk_tree_approximate_bytes(zk_replica_tree(facts->replica)),
+        .fsync_ms = zk_quantiles_read(&facts->metrics->fsynctime.quantiles, 0.5),
+        .outstanding = zk_replica_stats(facts->replica)->outstanding,
+        .archive_waiting_logs = facts->archive_waiting_logs,
+        .archive_failing_ms = facts->archive_failing_ms,
+        .archive_lag_ms = -1,
+        .wall_ms = facts->wall_ms};
+
+    zk_health_assess_server(answer, sources->config, &readings, pool);
+    if (!sources->config->distributed)
+        return;
+    answer->servers = zk_zab_servers(zab)->text;
+    answer->voters_heard = zk_zab_heard(zab);
+    zk_config_visit_values(sources->config, add_setting, settings, pool);
+    answer->settings = (zk_health_setting_vector_t){settings->nelts, (void *)settings->elts};
+}
+
+/* If this server is one of the targets, probe the others.  Returns false while results are missing. */
+static bool add_probes(zk_health_answer_t *answer, const zk_health_sources_t *sources,
+                       const zk_health_request_t *request, apr_pool_t *pool)
+{
+    const zk_health_target_vector_t *targets = &request->question.targets;
+    bool is_target = false, is_complete = true;
+
+    for (int32_t i = 0; i < targets->count; i++)
+        is_target |= targets->items[i].sid == sources->config->server_id;
+    if (!is_target || sources->peers == NULL)
+        return true;
+    answer->probes.items = apr_palloc(pool, (apr_size_t)targets->count * sizeof(zk_health_probe_t));
+    for (int32_t i = 0; i < targets->count; i++) {
+        int64_t sid = targets->items[i].sid;
+        zk_probe_result_t result;
+        const char *detail;
+
+        if (request->is_first)
+            zk_peers_start_probe(sources->peers, sid);
+        is_complete &= !zk_peers_awaits_probe(sources->peers, sid, request->received_ms);
+        result = zk_peers_probe_result(sources->peers, sid, &detail);
+        answer->probes.items[answer->probes.count++] = (zk_health_probe_t){sid, (int32_t)result, zk_str(detail)};
+    }
+    return is_complete;
+}
+
+bool zk_health_report(const zk_health_sources_t *sources, const zk_health_request_t *request, zk_buffer_t *out,
+                      apr_pool_t *scratch)
+{
+    zk_health_answer_t answer = {.servers = ZK_STR_NULL};
+    zk_buffer_t srvr = ZK_BUFFER_INIT;
+
+    if (!add_probes(&answer, sources, request, scratch))
+        return false;
+    if (!request->is_public)
+        add_details(&answer, sources, scratch);
+    zk_fourlw_describe(sources->words, &srvr);
+    answer.srvr = zk_str_n((const char *)zk_buffer_bytes(&srvr), zk_buffer_size(&srvr));
+    zk_record_encode(&zk_record_health_answer, &answer, out);
+    zk_buffer_free(&srvr);
+    return true;
+}

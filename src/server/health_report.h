@@ -1,0 +1,36 @@
+/* health_report.h -- reports the health of this server: disk, certificates, archive, settings and connections. */
+#ifndef ZK_SERVER_HEALTH_REPORT_H
+#define ZK_SERVER_HEALTH_REPORT_H
+
+#include "admin/facts.h"
+#include "admin/fourlw.h"
+#include "config/config.h"
+#include "peer/peer.h"
+#include "replica/survey_health.h"
+
+typedef struct zk_health_sources {
+    const zk_config_t *config;
+    const zk_admin_facts_t *facts;
+    zk_fourlw_t *words;
+    zk_peers_t *peers; /* NULL: standalone */
+    int64_t log_waiting_ms; /* how long the transaction log has had pending writes without finishing one */
+} zk_health_sources_t;
+
+/* The measurements from which this server's problems follow; -1: unknown, or not applicable. */
+typedef struct zk_health_readings {
+    bool is_disk_hung;
+    int64_t disk_free_bytes, disk_full_in_ms, data_bytes, fsync_ms;
+    int64_t outstanding;
+    int64_t archive_waiting_logs, archive_failing_ms, archive_lag_ms;
+    int64_t wall_ms;
+} zk_health_readings_t;
+
+/* Fill the measurements and the findings of ANSWER, with memory from POOL. */
+void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *config,
+                             const zk_health_readings_t *readings, apr_pool_t *pool);
+
+/* Implements zk_health_reporter_t. */
+bool zk_health_report(const zk_health_sources_t *sources, const zk_health_request_t *request, zk_buffer_t *out,
+                      apr_pool_t *scratch);
+
+#endif

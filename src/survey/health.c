@@ -1,0 +1,174 @@
+/* health.c -- queries all members for their health reports, and merges them. */
+#include "survey/health.h"
+
+#include <stdlib.h>
+#include <apr_strings.h>
+
+#include "client/ask.h"
+#include "wire/codec.h"
+
+zk_health_t *zk_health_create(const zk_server_list_t *list, apr_pool_t *pool)
+{
+    static const zk_member_address_t address = {.host = "localhost"};
+    static const zk_member_t standalone = {.sid = -1, .addresses_count = 1, .addresses = &address, .client_port = -1};
+    zk_health_t *health = apr_pcalloc(pool, sizeof(*health));
+
+    health->list = list;
+    health->pool = pool;
+    health->count = list != NULL ? list->count : 1;
+    health->members = apr_palloc(pool, (apr_size_t)(health->count + 1) * sizeof(*health->members));
+    health->problems = apr_array_make(pool, 4, sizeof(zk_health_problem_t));
+    for (int32_t i = 0; i < health->count; i++) {
+        const zk_member_t *member = list != NULL ? &list->members[i] : &standalone;
+
+        health->members[i] = (zk_health_member_t){.member = member,
+                                                  .host = zk_member_client_host(member),
+                                                  .code = ZK_SURVEY_CUT_OFF,
+                                                  .why = "was not queried"};
+    }
+    return health;
+}
+
+static int64_t read_number(const char *text, const char *key, int base, apr_pool_t *pool)
+{
+    const char *value = zk_ask_line(text, key, pool);
+
+    return value != NULL ? (int64_t)(strtoull(value, NULL, base) & INT64_MAX) : 0;
+}
+
+void zk_health_read_srvr(zk_health_member_t *member, const char *text, apr_pool_t *pool)
+{
+    const char *version = zk_ask_line(text, "Zookeeper version: ", pool); /* `3.9.5-1234abc, built on ...` */
+    const char *latency = zk_ask_line(text, "Latency min/avg/max: ", pool);
+
+    member->mode = zk_ask_line(text, "Mode: ", pool);
+    member->is_down = member->mode == NULL;
+    if (member->is_down) {
+        member->why = strstr(text, "not currently serving requests") != NULL ? "runs, and does not serve"
+                                                                             : "no ZooKeeper server answers";
+        return;
+    }
+    member->version = version != NULL ? apr_pstrmemdup(pool, version, strcspn(version, ", ")) : "";
+    member->is_drained = zk_ask_line(text, "Drained: ", pool) != NULL;
+    member->zxid = read_number(text, "Zxid: ", 16, pool);
+    member->connections = read_number(text, "Connections: ", 10, pool);
+    member->outstanding = read_number(text, "Outstanding: ", 10, pool);
+    member->received = read_number(text, "Received: ", 10, pool);
+    if (latency != NULL && (latency = strchr(latency, '/')) != NULL) {
+        member->latency_ms = strtod(latency + 1, NULL);
+        member->latency_max_ms = (int64_t)strtoll(strrchr(latency, '/') + 1, NULL, 10);
+    }
+}
+
+static const char *copy(const zk_health_t *health, zk_str_t text)
+{
+    return zk_str_size(text) > 0 ? apr_pstrmemdup(health->pool, text.data, zk_str_size(text)) : "";
+}
+
+static void merge(zk_health_t *health, zk_health_member_t *member, const zk_survey_member_t *part, bool is_public)
+{
+    const zk_health_answer_t *report = part->answer;
+    const zk_health_member_t before = *member;
+
+    member->code = part->code;
+    member->report = is_public ? NULL : report;
+    if (report == NULL) {
+        member->mode = NULL;
+        member->is_down = part->code == ZK_SURVEY_NOT_CONNECTED || part->code == ZK_SURVEY_SILENT;
+        member->why = part->code == ZK_SURVEY_SILENT ? "does not respond" : zk_survey_why(part->code);
+        return;
+    }
+    member->servers = zk_str_size(report->servers) > 0 ? copy(health, report->servers) : NULL;
+    zk_health_read_srvr(member, copy(health, report->srvr), health->pool);
+    if (before.mode != NULL) /* probes take different times, so only the first zxids are comparable */
+        member->zxid = before.zxid;
+}
+
+static int32_t query(zk_health_t *health, const zk_survey_asker_t *asker, zk_survey_kind_t kind,
+                     const zk_health_question_t *question)
+{
+    zk_survey_t survey;
+    int32_t code = zk_survey_ask(asker, kind, &zk_record_health_question, question, &zk_record_health_answer, &survey);
+
+    for (int32_t i = 0; i < survey.count; i++) {
+        zk_health_member_t *member = zk_health_find(health, health->list != NULL ? survey.members[i].sid : -1);
+
+        if (i == 0)
+            health->origin = member;
+        if (member != NULL && (question->targets.count == 0 || member->report != NULL))
+            merge(health, member, &survey.members[i], kind == ZK_SURVEY_STATE);
+    }
+    return code;
+}
+
+int32_t zk_health_query(zk_health_t *health, const zk_survey_asker_t *asker, zk_survey_kind_t kind)
+{
+    return query(health, asker, kind, &(zk_health_question_t){{0, NULL}});
+}
+
+int32_t zk_health_probe(zk_health_t *health, const zk_survey_asker_t *asker)
+{
+    zk_health_target_t targets[ZK_VOTERS_MAX];
+    zk_health_question_t question = {{0, targets}};
+
+    for (int32_t i = 0; i < health->count; i++)
+        if (health->members[i].report != NULL && !health->members[i].member->is_observer)
+            targets[question.targets.count++].sid = health->members[i].member->sid;
+    return question.targets.count < 2 ? ZK_CODE_OK : query(health, asker, ZK_SURVEY_HEALTH, &question);
+}
+
+zk_health_member_t *zk_health_find(const zk_health_t *health, int64_t sid)
+{
+    for (int32_t i = 0; i < health->count; i++)
+        if (health->members[i].member->sid == sid)
+            return &health->members[i];
+    return NULL;
+}
+
+const zk_health_member_t *zk_health_leader(const zk_health_t *health)
+{
+    for (int32_t i = 0; i < health->count; i++)
+        if (health->members[i].mode != NULL && strcmp(health->members[i].mode, "leader") == 0)
+            return &health->members[i];
+    return NULL;
+}
+
+bool zk_health_is_voting(const zk_health_member_t *member)
+{
+    return member->mode != NULL && (strcmp(member->mode, "leader") == 0 || strcmp(member->mode, "follower") == 0);
+}
+
+int64_t zk_health_lag(const zk_health_t *health, const zk_health_member_t *member)
+{
+    const zk_health_member_t *leader = zk_health_leader(health);
+
+    if (leader == NULL || member->mode == NULL || member->zxid >> 32 > leader->zxid >> 32 ||
+        strcmp(member->mode, "read-only") == 0)
+        return -1;
+    if (member->zxid >> 32 < leader->zxid >> 32) /* it has synchronized, so it lacks only the current epoch */
+        return leader->zxid & UINT32_MAX;
+    return member->zxid < leader->zxid ? leader->zxid - member->zxid : 0;
+}
+
+zk_probe_result_t zk_health_link(const zk_health_t *health, const zk_health_member_t *from,
+                                 const zk_health_member_t *to, const char **problem)
+{
+    static const char *const failures[] = {[ZK_PROBE_CACHED_ADDRESS] = "resolve the hostname of",
+                                           [ZK_PROBE_NO_QUORUM_PORT] = "reach the quorum port of",
+                                           [ZK_PROBE_FAILED] = "connect to"};
+
+    *problem = NULL;
+    for (int32_t i = 0; from->report != NULL && i < from->report->probes.count; i++) {
+        const zk_health_probe_t *probe = &from->report->probes.items[i];
+
+        if (probe->sid != to->member->sid || probe->result < ZK_PROBE_OK || probe->result > ZK_PROBE_FAILED)
+            continue;
+        if (probe->result != ZK_PROBE_OK)
+            *problem = apr_psprintf(health->pool,
+                                    "server %" APR_INT64_T_FMT " cannot %s server %" APR_INT64_T_FMT " (%s)",
+                                    (apr_int64_t)from->member->sid, failures[probe->result], (apr_int64_t)probe->sid,
+                                    copy(health, probe->detail));
+        return (zk_probe_result_t)probe->result;
+    }
+    return ZK_PROBE_UNKNOWN;
+}

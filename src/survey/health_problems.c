@@ -1,0 +1,245 @@
+/* health_problems.c -- finds the problems of an ensemble in the states of its members, and says what to do.
+ *
+ * Each member finds the problems of its own resources (server/health_report.c); they are only copied here. */
+#include "survey/health.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <apr_strings.h>
+
+#include "membership/quorum.h"
+
+enum { LAG_MAX = 1000 /* transactions */ };
+
+/* The arguments for "%.*s". */
+#define STR_ARGS(str) (int)zk_str_size(str), zk_str_size(str) > 0 ? (str).data : ""
+
+static void add(zk_health_t *health, zk_health_level_t level, const char *help, const char *format, ...)
+    ZK_PRINTF(4, 5);
+
+static void add(zk_health_t *health, zk_health_level_t level, const char *help, const char *format, ...)
+{
+    zk_health_problem_t *at = apr_array_push(health->problems);
+    char title[1024];
+    va_list arguments;
+
+    va_start(arguments, format);
+    vsnprintf(title, sizeof(title), format, arguments);
+    va_end(arguments);
+    for (int before = health->problems->nelts - 1; before > 0 && at[-1].level < level; before--, at--)
+        *at = at[-1];
+    *at = (zk_health_problem_t){level, apr_pstrdup(health->pool, title), help};
+}
+
+/* ---- the quorum ---- */
+
+static bool survives_a_failure(const zk_server_list_t *list, bool *serves)
+{
+    bool survives = true;
+
+    for (int32_t i = 0; i < list->voters_count; i++) {
+        bool before = serves[i];
+
+        serves[i] = false;
+        survives &= zk_quorum_reached(list, serves);
+        serves[i] = before;
+    }
+    return survives;
+}
+
+static void check_voters(zk_health_t *health)
+{
+    static const char start[] = "Start the servers that are down. If they are running, check that they can reach each "
+                                "other on the ports in their server lines.";
+    static const char restore[] = "Bring the missing voters back before you stop or restart another one.";
+    const zk_server_list_t *list = health->list;
+    const zk_health_member_t *origin = health->origin;
+    bool may_serve[ZK_VOTERS_MAX] = {false}, is_complete = true, is_at_risk;
+    int32_t serving = 0;
+
+    for (int32_t i = 0; i < list->voters_count; i++) {
+        const zk_health_member_t *voter = zk_health_find(health, list->voters[i]->sid);
+        bool is_unknown = voter->mode == NULL && !voter->is_down;
+
+        may_serve[i] = is_unknown || zk_health_is_voting(voter);
+        serving += may_serve[i];
+        is_complete &= !is_unknown;
+    }
+    if (origin != NULL && origin->report != NULL && (origin->mode == NULL || strcmp(origin->mode, "read-only") == 0)) {
+        add(health, ZK_HEALTH_CRITICAL, start, "no quorum: server %" PRId64 " has no leader, and hears %d of %d voters",
+            origin->member->sid, origin->report->voters_heard, list->voters_count);
+        return;
+    }
+    if (is_complete && zk_health_leader(health) == NULL)
+        add(health, ZK_HEALTH_CRITICAL, start, "no server that could be reached leads");
+    if (serving == list->voters_count)
+        return;
+    is_at_risk = !survives_a_failure(list, may_serve);
+    add(health, is_at_risk ? ZK_HEALTH_CRITICAL : ZK_HEALTH_WARNING, restore, "%s%d of %d voters serve%s",
+        is_complete ? "" : "at most ", serving, list->voters_count,
+        is_at_risk && zk_quorum_reached(list, may_serve) ? "; if another one fails, nothing is served" : "");
+}
+
+static void check_size(zk_health_t *health)
+{
+    static const char help[] = "Use three or five voters. Further servers can be observers.";
+    int32_t voters = health->list->voters_count;
+
+    if (voters == 1)
+        add(health, ZK_HEALTH_NOTE, help, "there is only one voter; without it nothing is served");
+    else if (voters == 2)
+        add(health, ZK_HEALTH_WARNING, help, "two voters need each other; add a third, or remove one");
+    else if (voters % 2 == 0)
+        add(health, ZK_HEALTH_WARNING, help, "%d voters survive the loss of %d, as %d do; add one or remove one",
+            voters, (voters - 1) / 2, voters - 1);
+}
+
+static void check_placement(zk_health_t *health)
+{
+    static const char help[] = "In production, run each voter on its own machine.";
+    const zk_server_list_t *list = health->list;
+    int32_t voters = list->voters_count;
+
+    for (int32_t i = 0; i < voters; i++) {
+        const char *host = list->voters[i]->addresses[0].host;
+        int32_t there = 0;
+
+        for (int32_t j = 0; j < voters; j++)
+            there += strcmp(list->voters[j]->addresses[0].host, host) == 0;
+        if (there == 1 || voters - there > voters / 2)
+            continue;
+        if (there == voters)
+            add(health, ZK_HEALTH_NOTE, help, "all voters are on %s", host);
+        else
+            add(health, ZK_HEALTH_NOTE, help, "%d of %d voters are on %s; without it nothing is served", there, voters,
+                host);
+        return;
+    }
+}
+
+void zk_health_check_quorum(zk_health_t *health)
+{
+    if (health->list == NULL)
+        return;
+    check_voters(health);
+    if (health->list->is_hierarchical) /* the other checks assume majority quorums */
+        return;
+    check_size(health);
+    check_placement(health);
+}
+
+/* ---- single members ---- */
+
+static void check_member(zk_health_t *health, const zk_health_member_t *item)
+{
+    const char *name = health->list == NULL
+                           ? "this server"
+                           : apr_psprintf(health->pool, "server %" APR_INT64_T_FMT, (apr_int64_t)item->member->sid);
+    int64_t lag = zk_health_lag(health, item);
+
+    if (item->is_down)
+        add(health, health->list == NULL ? ZK_HEALTH_CRITICAL : ZK_HEALTH_WARNING,
+            "Start it. If it is running, check its log.", "%s (%s) is not serving", name, item->host);
+    else if (item->mode == NULL)
+        add(health, ZK_HEALTH_UNKNOWN,
+            "It does not report through the leader, and its client port is unknown or unreachable. Run "
+            "`zkServer.sh status` on its machine.", "the state of %s (%s) is unknown", name, item->host);
+    else if (strcmp(item->mode, "read-only") == 0)
+        add(health, ZK_HEALTH_WARNING, "Check its connections to the voters.", "%s is in read-only mode", name);
+    else if (item->report == NULL)
+        add(health, ZK_HEALTH_UNKNOWN,
+            "This is expected while it, the leader or the queried server runs ZooKeeper or an older release.",
+            "the connections, disk, certificates and settings of %s were not checked", name);
+    if (item->mode != NULL && item->is_drained)
+        add(health, ZK_HEALTH_WARNING, "When its maintenance is over, restart it or run `zkserver undrain`.",
+            "%s is drained and accepts no clients", name);
+    if (lag > LAG_MAX)
+        add(health, ZK_HEALTH_WARNING, "Check the load, disk and network of that server.",
+            "%s is %" PRId64 " transactions behind the leader", name, lag);
+    for (int32_t i = 0; item->report != NULL && i < item->report->findings.count; i++) {
+        const zk_health_finding_t *finding = &item->report->findings.items[i];
+
+        add(health, finding->level >= ZK_HEALTH_CRITICAL ? ZK_HEALTH_CRITICAL : ZK_HEALTH_WARNING,
+            apr_psprintf(health->pool, "%.*s", STR_ARGS(finding->help)), "%s: %.*s", name, STR_ARGS(finding->title));
+    }
+}
+
+static void check_links(zk_health_t *health, const zk_health_member_t *from)
+{
+    for (int32_t i = 0; i < health->count; i++) {
+        const char *problem;
+
+        if (zk_health_link(health, from, &health->members[i], &problem) == ZK_PROBE_CACHED_ADDRESS)
+            add(health, ZK_HEALTH_WARNING, "Fix DNS before you restart that server: it relies on a cached address.",
+                "%s", problem);
+        else if (problem != NULL)
+            add(health, ZK_HEALTH_CRITICAL,
+                "The next election may fail. Check the firewall, server lines, certificates and logs of both servers.",
+                "%s", problem);
+    }
+}
+
+/* ---- differences between members ---- */
+
+/* Client ports are ignored, and a wildcard address matches any host. */
+static bool is_same_list(const zk_server_list_t *a, const zk_server_list_t *b)
+{
+    bool is_same = a->count == b->count && zk_quorum_is_same(a, b);
+
+    for (int32_t i = 0; is_same && i < a->count; i++) {
+        const zk_member_t *other = zk_server_list_find(b, a->members[i].sid);
+
+        is_same = other != NULL && !zk_member_has_moved(&a->members[i], other);
+    }
+    return is_same;
+}
+
+static void compare_list(zk_health_t *health, const zk_health_member_t *item)
+{
+    zk_server_list_t *list = NULL;
+    zk_note_t note;
+
+    if (item->servers == NULL || health->list == NULL ||
+        zk_server_list_parse(&list, zk_str(item->servers), true, &note) != APR_SUCCESS)
+        return;
+    if (!is_same_list(health->list, list))
+        add(health, zk_quorum_is_same(health->list, list) ? ZK_HEALTH_WARNING : ZK_HEALTH_CRITICAL,
+            "Use the same server lines on all members, and restart the changed members one at a time.",
+            "server %" PRId64 " has a different server list than the queried server", item->member->sid);
+    zk_server_list_release(list);
+}
+
+/* Report the first member on which SETTING of the origin has another value. */
+static void compare_setting(zk_health_t *health, const zk_health_setting_t *setting)
+{
+    for (int32_t i = 0; i < health->count; i++) {
+        const zk_health_answer_t *report = health->members[i].report;
+
+        for (int32_t j = 0; report != NULL && j < report->settings.count; j++) {
+            const zk_health_setting_t *other = &report->settings.items[j];
+
+            if (!zk_str_equal(other->name, setting->name) || zk_str_equal(other->value, setting->value))
+                continue;
+            add(health, ZK_HEALTH_WARNING, "Use the same value on all members.",
+                "the setting %.*s is %.*s on server %" PRId64 ", but %.*s on server %" PRId64, STR_ARGS(setting->name),
+                STR_ARGS(setting->value), health->origin->member->sid, STR_ARGS(other->value),
+                health->members[i].member->sid);
+            return;
+        }
+    }
+}
+
+zk_health_level_t zk_health_check(zk_health_t *health)
+{
+    const zk_health_answer_t *own = health->origin != NULL ? health->origin->report : NULL;
+
+    zk_health_check_quorum(health);
+    for (int32_t i = 0; i < health->count; i++) {
+        check_member(health, &health->members[i]);
+        check_links(health, &health->members[i]);
+        compare_list(health, &health->members[i]);
+    }
+    for (int32_t i = 0; own != NULL && i < own->settings.count; i++)
+        compare_setting(health, &own->settings.items[i]);
+    return health->problems->nelts > 0 ? APR_ARRAY_IDX(health->problems, 0, zk_health_problem_t).level : ZK_HEALTH_NOTE;
+}

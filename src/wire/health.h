@@ -1,0 +1,28 @@
+/* health.h -- defines the constants in the health report of a member.
+ *
+ * Protocol: docs/developing/client-protocol.md, "Surveys". */
+#ifndef ZK_WIRE_HEALTH_H
+#define ZK_WIRE_HEALTH_H
+
+/* A server that supports ZK_SURVEY_STATE adds this line to its response to ZK_CLIENT_PORTS_QUESTION.  Clients look for
+ * it first, because ZooKeeper closes the connection after an unknown request. */
+#define ZK_HEALTH_SUPPORT_LINE "Member states: true\n"
+
+/* In order of severity. */
+typedef enum zk_health_level {
+    ZK_HEALTH_NOTE = 0,    /* a weakness that may be intended */
+    ZK_HEALTH_UNKNOWN = 1, /* something could not be checked */
+    ZK_HEALTH_WARNING = 2,
+    ZK_HEALTH_CRITICAL = 3 /* clients are not served, or that is imminent */
+} zk_health_level_t;
+
+/* The result of a test connection from one voter to another. */
+typedef enum zk_probe_result {
+    ZK_PROBE_UNKNOWN = 0, /* not tested, or still in progress */
+    ZK_PROBE_OK = 1,
+    ZK_PROBE_CACHED_ADDRESS = 2, /* connected to the last known address, because the DNS lookup fails */
+    ZK_PROBE_NO_QUORUM_PORT = 3, /* only the election port is reachable, so the target could not lead */
+    ZK_PROBE_FAILED = 4
+} zk_probe_result_t;
+
+#endif

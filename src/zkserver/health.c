@@ -1,0 +1,92 @@
+/* health.c -- `health`: checks the whole ensemble through one member, and prints its problems. */
+#include "zkserver/operator.h"
+
+#include "base/host.h"
+#include "client/requests.h"
+#include "zkserver/own_tls.h"
+
+enum { DIRECT_MS_MAX = 3000, EXIT_WARNING = 4 };
+
+static int32_t call(void *client, int32_t opcode, const zk_record_desc_t *desc, const void *record,
+                    const zk_record_desc_t *reply_desc, void *reply, zk_arena_t *arena)
+{
+    return zk_client_call(client, opcode, desc, record, reply_desc, reply, arena);
+}
+
+/* The TLS layer for other members, or NULL.  The layer of the connection may trust only its own server. */
+static const zk_layer_t *make_tls(const zk_operator_t *op)
+{
+    const zk_layer_t *layer = NULL;
+    zk_tls_settings_t settings;
+    zk_note_t note;
+
+    if (op->remote->connector.layer != NULL && zk_remote_list_needs_address(&op->remote->options))
+        return op->remote->connector.layer;
+    settings = zk_other_tls_settings(&op->remote->connector.properties, op->instance, op->scratch);
+    if (settings.trust.path == NULL || zk_connect_make_layer(&layer, &settings, op->scratch, &note) != APR_SUCCESS)
+        return NULL;
+    return layer;
+}
+
+/* Members whose client ports are neither listed nor announced are assumed to be configured like this server. */
+static void query_direct(const zk_operator_t *op, zk_health_t *health)
+{
+    const zk_config_t *config = op->instance->survey.config;
+    const zk_host_t *own = zk_client_server(op->remote->client);
+    const zk_health_member_t *self = zk_health_find(health, op->own.sid);
+    const char *ports = zk_remote_list_ask(op->remote, ZK_CLIENT_PORTS_QUESTION, op->scratch);
+    bool is_plain_local = config != NULL && config->client_address != NULL && self != NULL &&
+                          zk_host_is_loopback(config->client_address) && !zk_host_is_loopback(self->host);
+    zk_client_ports_t announced = {0};
+    zk_health_access_t access = {.announced = &announced,
+                                 .tls = make_tls(op),
+                                 .prefers_tls = op->remote->connector.layer != NULL || is_plain_local,
+                                 .reads_lists = true,
+                                 .timeout_ms = DIRECT_MS_MAX};
+
+    if (ports != NULL && op->servers != NULL)
+        zk_client_ports_parse(&announced, op->servers, ports);
+    if (own != NULL && op->remote->connector.layer != NULL) {
+        access.secure_port = own->port;
+    } else if (own != NULL) {
+        access.plain_port = is_plain_local ? 0 : own->port;
+        access.secure_port = config != NULL ? config->secure_client_port : 0;
+    }
+    zk_health_query_direct(health, &access);
+}
+
+zk_health_t *zk_operator_check_health(const zk_operator_t *op, bool uses_client_ports)
+{
+    const zk_survey_asker_t asker = {call, op->remote->client, NULL, op->remote->arena};
+    zk_health_t *health = zk_health_create(op->servers, op->scratch);
+    int32_t code = zk_health_query(health, &asker, ZK_SURVEY_HEALTH);
+
+    if (code != ZK_CODE_OK && code != ZK_CODE_UNIMPLEMENTED)
+        return NULL;
+    if (uses_client_ports)
+        query_direct(op, health);
+    return zk_health_probe(health, &asker) == ZK_CODE_OK ? health : NULL;
+}
+
+int zk_health_command(zk_operator_t *op, const zk_operator_plan_t *plan)
+{
+    static const int exit_codes[] = {[ZK_HEALTH_NOTE] = ZK_VERB_OK,
+                                     [ZK_HEALTH_UNKNOWN] = ZK_VERB_UNDECIDED,
+                                     [ZK_HEALTH_WARNING] = EXIT_WARNING,
+                                     [ZK_HEALTH_CRITICAL] = ZK_VERB_FAILED};
+    zk_health_t *health = zk_operator_check_health(op, true);
+    zk_buffer_t out = ZK_BUFFER_INIT;
+    zk_health_level_t level;
+
+    if (health == NULL)
+        return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s did not complete the health check; try again",
+                                op->remote->connect);
+    level = zk_health_check(health);
+    if (plan->is_json)
+        zk_health_print_json(health, level, &out);
+    else
+        zk_health_print(health, level, &out);
+    fwrite(zk_buffer_bytes(&out), 1, zk_buffer_size(&out), op->verbs->out);
+    zk_buffer_free(&out);
+    return exit_codes[level];
+}

@@ -1,0 +1,160 @@
+"""Tests `zkserver health`, and that `ok-to-stop`, `members` and the console report the same facts."""
+
+import json
+
+import pytest
+
+from ensemble import steps
+from ensemble.breakable import Breakable, ask
+from harness import certificates, jaas, web, wire as w
+from harness.client import Client
+from harness.ensemble import Ensemble
+from harness.network import Hosts, free_port
+from harness.processes import run
+from harness.waiting import PATIENCE, let_pass, wait_for, wait_for_value
+
+EXIT_CODES = {'healthy': 0, 'critical': 1, 'unknown': 3, 'warning': 4}
+STEADY = {**steps.PATIENT, 'leaderTimeoutMs': 0}
+QUORUM_JAAS = '''
+QuorumServer { org.apache.zookeeper.server.auth.DigestLoginModule required user_peer="secret"; };
+QuorumLearner { org.apache.zookeeper.server.auth.DigestLoginModule required username="peer" password="secret"; };
+'''
+
+
+def health(member, **env):
+    done = ask(member, 'health', '--json', **env)
+    result = json.loads(done.stdout)
+    assert done.returncode == EXIT_CODES[result['status']]
+    return result
+
+
+def problems(member):
+    return '\n'.join('%(level)s: %(title)s' % one for one in health(member)['problems'])
+
+
+def test_a_standalone_server_is_checked(server):
+    report = health(server)
+    assert [one['mode'] for one in report['members']] == ['standalone'] and report['links'] == []
+    assert ask(server, 'health').stdout.startswith('status: ')
+
+
+def test_a_session_gets_only_the_public_state(client):
+    def query(kind, *targets):
+        question = w.i32(len(targets)) + b''.join(map(w.i64, targets))
+        client.send(w.request(1, 7005, w.i32(kind) + w.boolean(False) + w.buf(question)))
+        return int.from_bytes(client.frame()[12:16], 'big', signed=True)
+
+    assert (query(7), query(7, 1, 2), query(8)) == (w.OK, w.BAD_ARGUMENTS, w.NO_AUTH)
+
+
+def test_settings_drains_and_lost_members_are_reported(ours):
+    ensemble = Ensemble([ours] * 4, observers=(4,), cfg=STEADY)
+    ensemble[2].cfg['initLimit'] = 21
+    one, two, three, observer = ensemble.start(leader=3)
+    offset = one.log_size()
+    assert [link['state'] for link in health(observer)['links']] == ['ok'] * 6
+    assert 'Connection broken' not in one.log()[offset:]
+    ask(two, 'drain', code=0)
+    assert 'warning: server 2 is drained' in problems(two)
+    assert 'warning: the setting initLimit is 20 on server 1, but 21 on server 2' in problems(one)
+    two.kill()
+    wait_for(lambda: 'critical: 2 of 3 voters serve' in problems(one), 'the lost voter')
+    three.kill()
+    ensemble.wait_for_role(1, None)
+    assert 'critical: no quorum' in problems(one)
+
+
+def test_the_leader_must_stay_if_its_followers_cannot_connect(ours):
+    ensemble = Ensemble([ours] * 3, cfg=STEADY)
+    for a, b in (1, 2), (2, 1):
+        ensemble[a].cfg[f'server.{b}'] = f'127.0.0.1:{free_port()}:{free_port()}'
+    ensemble.start(leader=3)
+    assert 'server 1 cannot connect to server 2' in ask(ensemble[3], 'ok-to-stop', code=1).stdout
+    ask(ensemble[1], 'ok-to-stop', code=0)
+
+
+@pytest.mark.root
+@pytest.mark.apart('has its own certificates')
+def test_faults_that_existing_connections_hide_are_found(ours):
+    ensemble = Breakable(ours, 3, leaderDiskTimeoutMs=0, **STEADY).start(leader=3)
+    one, two, leader = ensemble
+
+    def wait_for_no(member, reason):
+        wait_for(lambda: reason in (said := ask(member, 'ok-to-stop').stdout) and said.startswith('not ok'), reason)
+
+    one.hosts_file.write_text('')
+    wait_for(lambda: 'warning: server 1 cannot resolve the hostname of server 2' in problems(two), 'the DNS failure')
+    ask(leader, 'ok-to-stop', code=0)
+    ensemble.set_dns(one)
+
+    ensemble.set_certificate(one, 'other.test')
+    wait_for_no(two, 'server 1 cannot connect to server 3')
+    assert 'for other.test' in problems(two)
+    ensemble.set_certificate(one, days=(-1, 5))
+    ask(leader, 'ok-to-stop', '--wait', PATIENCE, code=0)
+    assert 'server 1: the certificate of ssl.quorum.keyStore.location expires in' in problems(two)
+
+    ensemble.network.cut_port(2, two.quorum_port)
+    wait_for_no(leader, 'server 1 cannot reach the quorum port of server 2')
+    ensemble.network.heal()
+
+    with leader.disk.hangs():
+        Client(one)  # one write, which the followers commit
+        let_pass(3)
+        assert 'server 3 has a full or unresponsive disk' in ask(two, 'ok-to-stop', code=1).stdout
+
+    ensemble.fill_disk(one)
+    wait_for_no(two, 'server 1 has a full or unresponsive disk')
+
+
+@pytest.mark.apart('has its own certificates and credentials')
+def test_only_tls_and_required_authentication(ours, folder):
+    authority = certificates.Authority(str(folder))
+    authority.issue('server', '/CN=server', certificates.HERE)
+    ensemble = Ensemble([ours] * 3, cfg={**STEADY, 'sessionRequireClientSASLAuth': 'true', **{
+        'quorum.auth.' + name: 'true' for name in ('enableSasl', 'learnerRequireSasl', 'serverRequireSasl')}})
+    for member in ensemble:
+        jaas.with_sasl(member, jaas.DIGEST + QUORUM_JAAS)
+        web.with_admin(certificates.with_tls(member, authority))
+        member.cfg.update({'clientPort': None, 'clientPortAddress': None})
+    for member in ensemble.listed([2, 3]):
+        member.launch()
+    for member in ensemble.listed([2, 3]):
+        ask(member, 'status', '--wait', PATIENCE, code=0)
+    report = health(ensemble[2], ZKSERVER_AUTH='super:super-secret')
+    assert [(link['from'], link['to']) for link in report['links'] if link['state'] == 'ok'] == [(2, 3), (3, 2)]
+    wait_for_value(lambda: [one.get('mode') for one in web.ask(ensemble[2], '/api/v1/overview').json['members']],
+                   [None, 'follower', 'leader'], 'the console')
+
+
+@pytest.mark.root
+@pytest.mark.apart('the client ports are unreachable')
+def test_members_needs_no_client_ports_and_no_permissions(build):
+    ensemble = Ensemble([build.server] * 3, cfg=STEADY, network=Hosts(3)).start(leader=3)
+    Client(ensemble[1]).do(w.SET_ACL, w.set_acl('/', [(1, 'world', 'anyone')]))
+    ask(ensemble[2], 'drain', code=0)
+    for member in ensemble.listed([2, 3]):
+        ensemble.network.cut_port(member.sid, member.port)
+
+    def shown():
+        members = json.loads(run(build.cli, '-server', ensemble[1].address, 'members', '--json').stdout)
+        return [(one['mode'], one.get('drained')) for one in members]
+
+    wait_for_value(shown, [('follower', False), ('follower', True), ('leader', False)], 'the members')
+
+
+@pytest.mark.root
+@pytest.mark.apart('has its own certificates')
+def test_under_a_java_leader_followers_are_queried_on_their_secure_ports(ours, java, folder):
+    """The plain ports are bound to 127.0.0.1, as tls.md advises."""
+    ensemble = Ensemble([ours, ours, java], cfg=steps.PATIENT, network=Hosts(3)).start(leader=3)
+    one, two, _ = ensemble
+    authority = certificates.Authority(str(folder))
+    authority.issue('server', '/CN=server', f'IP:{one.host},IP:{two.host}')
+    for member in one, two:
+        member.stop()
+        member.cfg.update(authority.settings(), clientPortAddress='127.0.0.1', secureClientPort=2281)
+        ask(member.launch(), 'status', '--wait', PATIENCE, code=0)
+    assert 'a quorum remains: 2, 3' in ask(one, 'ok-to-stop', '--wait', PATIENCE, code=0).stdout
+    two.kill()
+    assert 'server 2 is not serving' in ask(one, 'ok-to-stop', code=1).stdout

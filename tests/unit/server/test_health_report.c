@@ -1,0 +1,81 @@
+/* test_health_report.c -- tests which problems a server finds in its own measurements. */
+#include "server/health_report.h"
+
+#include "lib/zk_test.h"
+#include "wire/health.h"
+
+static zk_config_t *config;
+static zk_health_readings_t readings;
+static zk_health_answer_t answer;
+
+static void setup(void)
+{
+    config = zk_config_create(zk_test_pool());
+    readings = (zk_health_readings_t){.disk_free_bytes = INT64_C(1) << 40, .disk_full_in_ms = -1};
+}
+
+static int32_t count_findings(void)
+{
+    zk_health_assess_server(&answer, config, &readings, zk_test_pool());
+    return answer.findings.count;
+}
+
+static bool finds(zk_health_level_t level, const char *words)
+{
+    return count_findings() == 1 && answer.findings.items[0].level == (int32_t)level &&
+           strstr(answer.findings.items[0].title.data, words) != NULL;
+}
+
+static bool advises(const char *words)
+{
+    return count_findings() == 1 && strstr(answer.findings.items[0].help.data, words) != NULL;
+}
+
+static void a_filling_disk_is_reported_in_time(void)
+{
+    readings.disk_full_in_ms = INT64_C(13) * 3600 * 1000;
+    CU_ASSERT_EQUAL(count_findings(), 0);
+    readings.disk_full_in_ms = INT64_C(3) * 3600 * 1000;
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "full within 4 h"));
+    readings.disk_full_in_ms = 60000;
+    CU_ASSERT(finds(ZK_HEALTH_CRITICAL, "full within 1 h") && !answer.is_disk_unusable);
+    readings.disk_free_bytes = 4096;
+    CU_ASSERT(finds(ZK_HEALTH_CRITICAL, "is full") && answer.is_disk_unusable);
+}
+
+static void the_advice_depends_on_the_configuration(void)
+{
+    readings.disk_full_in_ms = 60000;
+    CU_ASSERT(advises("enlarge"));
+    config->snap_retain_count = 50;
+    CU_ASSERT(advises("autopurge.snapRetainCount"));
+    readings.archive_waiting_logs = 9;
+    CU_ASSERT(advises("archive"));
+    config->purge_interval_ms = 0;
+    CU_ASSERT(advises("autopurge.purgeInterval"));
+}
+
+static void a_slow_disk_is_usable_until_it_hangs(void)
+{
+    readings.fsync_ms = 100;
+    CU_ASSERT_EQUAL(count_findings(), 0);
+    readings.fsync_ms = 200;
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "takes 200 ms") && !answer.is_disk_unusable);
+    readings.is_disk_hung = true;
+    CU_ASSERT(finds(ZK_HEALTH_CRITICAL, "does not respond") && answer.is_disk_unusable);
+}
+
+static void archive_problems_are_reported(void)
+{
+    readings.archive_failing_ms = 5000;
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "failing for 5 s"));
+}
+
+static const zk_test_t tests[] = {
+    {"a filling disk is reported in time", a_filling_disk_is_reported_in_time},
+    {"the advice depends on the configuration", the_advice_depends_on_the_configuration},
+    {"a slow disk is usable until it hangs", a_slow_disk_is_usable_until_it_hangs},
+    {"archive problems are reported", archive_problems_are_reported},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_health_report, "server/health_report", tests, setup, NULL);

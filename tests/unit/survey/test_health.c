@@ -1,0 +1,202 @@
+/* test_health.c -- tests which problems are found in the states of members, and how the states are printed. */
+#include "survey/health.h"
+
+#include <apr_strings.h>
+
+#include "lib/servers.h"
+#include "lib/texts.h"
+#include "lib/zk_test.h"
+
+#define LINE(sid, host) "server." sid "=" host ":2888:3888:participant;0.0.0.0:2181\n"
+#define TWO LINE("1", "a") LINE("2", "b")
+#define THREE TWO LINE("3", "c")
+
+static zk_health_t *health;
+static zk_health_answer_t reports[5];
+
+/* All servers of LIST report no problem, and the first one leads. */
+static void use_list(const char *list)
+{
+    health = zk_health_create(list != NULL ? zk_test_servers(list) : NULL, zk_test_pool());
+    health->origin = &health->members[0];
+    memset(reports, 0, sizeof(reports));
+    for (int32_t i = 0; i < health->count; i++) {
+        zk_health_member_t *member = &health->members[i];
+
+        member->port = 2181;
+        member->report = &reports[i];
+        member->mode = list == NULL ? "standalone" : i == 0 ? "leader" : "follower";
+        member->version = "3.9.5";
+        member->zxid = INT64_C(0x100002000);
+    }
+}
+
+static void setup(void)
+{
+    use_list(THREE);
+}
+
+static void lose(int index, bool is_down)
+{
+    health->members[index].mode = NULL;
+    health->members[index].report = NULL;
+    health->members[index].is_down = is_down;
+    health->members[index].why = "unreachable: no route";
+}
+
+/* Are LEVEL and the TITLES, one per line, the result of a check? */
+static bool finds(zk_health_level_t level, const char *titles)
+{
+    const char *all = "";
+    bool has_level;
+
+    apr_array_clear(health->problems);
+    has_level = zk_health_check(health) == level;
+    for (int i = 0; i < health->problems->nelts; i++) {
+        const zk_health_problem_t *problem = &APR_ARRAY_IDX(health->problems, i, zk_health_problem_t);
+
+        CU_ASSERT(*problem->help != '\0');
+        all = apr_pstrcat(zk_test_pool(), all, i > 0 ? "\n" : "", problem->title, NULL);
+    }
+    return has_level && strcmp(all, titles) == 0;
+}
+
+static void srvr_is_parsed(void)
+{
+    zk_health_member_t member = {0};
+
+    zk_health_read_srvr(&member,
+                        "Zookeeper version: 3.8.0--1, built on 2022\nLatency min/avg/max: 0/1.5/20\nReceived: 300\n"
+                        "Connections: 4\nOutstanding: 2\nZxid: 0x10000000a\nMode: follower\nDrained: true\n",
+                        zk_test_pool());
+    CU_ASSERT_STRING_EQUAL(member.mode, "follower");
+    CU_ASSERT_STRING_EQUAL(member.version, "3.8.0--1");
+    CU_ASSERT(member.zxid == INT64_C(0x10000000a) && member.is_drained && member.latency_max_ms == 20);
+    CU_ASSERT(member.received == 300 && member.connections == 4 && member.outstanding == 2);
+    CU_ASSERT_DOUBLE_EQUAL(member.latency_ms, 1.5, 0.001);
+    zk_health_read_srvr(&member, "This ZooKeeper instance is not currently serving requests\n", zk_test_pool());
+    CU_ASSERT(member.mode == NULL && member.is_down);
+    CU_ASSERT_STRING_EQUAL(member.why, "runs, and does not serve");
+}
+
+static void healthy_servers_have_no_problems(void)
+{
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, ""));
+    use_list(NULL);
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, ""));
+}
+
+static void a_lost_voter_is_critical_without_a_spare(void)
+{
+    lose(2, true);
+    CU_ASSERT(finds(ZK_HEALTH_CRITICAL,
+                    "2 of 3 voters serve; if another one fails, nothing is served\nserver 3 (c) is not serving"));
+    use_list(THREE LINE("4", "d") LINE("5", "e"));
+    lose(2, true);
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "4 of 5 voters serve\nserver 3 (c) is not serving"));
+}
+
+static void an_unchecked_member_is_unknown(void)
+{
+    health->members[2].report = NULL;
+    CU_ASSERT(finds(ZK_HEALTH_UNKNOWN,
+                    "the connections, disk, certificates and settings of server 3 were not checked"));
+    lose(2, false);
+    CU_ASSERT(finds(ZK_HEALTH_UNKNOWN, "the state of server 3 (c) is unknown"));
+}
+
+static void a_lost_quorum_is_critical(void)
+{
+    health->members[0].mode = "read-only";
+    reports[0].voters_heard = 1;
+    CU_ASSERT(finds(ZK_HEALTH_CRITICAL,
+                    "no quorum: server 1 has no leader, and hears 1 of 3 voters\nserver 1 is in read-only mode"));
+}
+
+static void weak_layouts_are_reported(void)
+{
+    use_list(LINE("1", "a"));
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, "there is only one voter; without it nothing is served"));
+    use_list(TWO);
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "two voters need each other; add a third, or remove one"));
+    use_list(THREE LINE("4", "d"));
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "4 voters survive the loss of 1, as 3 do; add one or remove one"));
+    use_list(LINE("1", "a") LINE("2", "a") LINE("3", "a"));
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, "all voters are on a"));
+    use_list(TWO LINE("3", "b"));
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, "2 of 3 voters are on b; without it nothing is served"));
+}
+
+static void the_most_severe_problem_comes_first(void)
+{
+    zk_health_probe_t probe = {1, ZK_PROBE_FAILED, zk_str("timed out")};
+
+    health->members[1].zxid -= 1000;
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, ""));
+    health->members[1].zxid--;
+    reports[2].probes = (zk_health_probe_vector_t){1, &probe};
+    CU_ASSERT(finds(ZK_HEALTH_CRITICAL, "server 3 cannot connect to server 1 (timed out)\n"
+                                        "server 2 is 1001 transactions behind the leader"));
+}
+
+static void server_lists_are_compared_without_client_ports(void)
+{
+    static const char title[] = "server 3 has a different server list than the queried server";
+
+    health->members[2].servers = TWO "server.3=0.0.0.0:2888:3888;2182\n";
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, ""));
+    health->members[2].servers = TWO "server.3=c:2888:3889\n";
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, title));
+    health->members[2].servers = TWO LINE("3", "d");
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, title));
+    health->members[2].servers = TWO "server.3=c:2888:3888:observer\n";
+    CU_ASSERT(finds(ZK_HEALTH_CRITICAL, title));
+}
+
+static void the_table_shows_lag_drain_and_missing_members(void)
+{
+    zk_buffer_t out = ZK_BUFFER_INIT;
+
+    health->members[1].zxid -= 3;
+    health->members[1].is_drained = true;
+    lose(2, true);
+    zk_health_print_members(health, false, &out);
+    CU_ASSERT_STRING_EQUAL(zk_test_take_buffer(&out), "id  address  role      zxid         behind  version\n"
+                                                      "1   a:2181   leader    0x100002000  -       3.9.5\n"
+                                                      "2   b:2181   follower  0x100001ffd  3       3.9.5  (drained)\n"
+                                                      "3   c:2181   (voter)   unreachable: no route\n");
+}
+
+static void json_has_a_field_for_each_column(void)
+{
+    zk_buffer_t out = ZK_BUFFER_INIT;
+    zk_json_writer_t json;
+
+    health->members[0].report = NULL;
+    lose(1, true);
+    for (int i = 0; i < 2; i++) {
+        zk_json_begin_line(&json, &out);
+        zk_health_write_member(health, &health->members[i], &json);
+        zk_json_end_line(&json);
+    }
+    CU_ASSERT_STRING_EQUAL(
+        zk_test_take_buffer(&out),
+        "{\"id\":1,\"address\":\"a:2181\",\"voter\":true,\"mode\":\"leader\","
+        "\"zxid\":\"0x100002000\",\"behind\":0,\"version\":\"3.9.5\",\"drained\":false}\n"
+        "{\"id\":2,\"address\":\"b:2181\",\"voter\":true,\"mode\":null,\"reason\":\"unreachable: no route\"}\n");
+}
+
+static const zk_test_t tests[] = {
+    {"srvr is parsed", srvr_is_parsed},
+    {"healthy servers have no problems", healthy_servers_have_no_problems},
+    {"a lost voter is critical without a spare", a_lost_voter_is_critical_without_a_spare},
+    {"an unchecked member is unknown", an_unchecked_member_is_unknown},
+    {"a lost quorum is critical", a_lost_quorum_is_critical},
+    {"weak layouts are reported", weak_layouts_are_reported},
+    {"the most severe problem comes first", the_most_severe_problem_comes_first},
+    {"server lists are compared without client ports", server_lists_are_compared_without_client_ports},
+    {"the table shows lag drain and missing members", the_table_shows_lag_drain_and_missing_members},
+    {"json has a field for each column", json_has_a_field_for_each_column},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_health, "survey/health", tests, setup, NULL);
