@@ -25,7 +25,7 @@ test="$core
     rpm rpmlint busybox-static musl
     mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools xvfb xdotool llvm dpkg-dev xz-utils ca-certificates git
     lintian debootstrap rclone fuse3 curl jq prometheus python3-yaml python3-pip
-    umoci skopeo cppcheck shellcheck python3-flake8 mypy"
+    umoci skopeo spin cppcheck shellcheck python3-flake8 mypy"
 
 long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user
     gcc-aarch64-linux-gnu libc6-dev-arm64-cross postgresql"

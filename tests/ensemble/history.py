@@ -29,12 +29,14 @@ class Register:
         self.name = name
         self.lock = threading.Lock()
         self.begun = {}        # value -> time when its set began; values are never used twice
+        self.expected = {}     # value -> version that its set expects
         self.answered = []     # (version, value, began, ended) of successful sets
         self.reads = []        # (version, value, began, ended, synced)
         self.refused = []      # (expected, began, ended)
 
-    def begin_set(self, value, now):
+    def begin_set(self, value, now, expected=0):
         with self.lock:
+            self.expected[value] = expected
             self.begun[value] = now
 
     def set_answered(self, version, value, began, ended):

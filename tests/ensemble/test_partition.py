@@ -16,6 +16,7 @@ import pytest
 
 from ensemble import steps
 from ensemble.history import Register
+from ensemble.linearizability import Porcupine
 from harness import cleanup, options, wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
@@ -72,7 +73,7 @@ class User(threading.Thread):
     def set(self, client, register, expected):
         """Returns the newest version that the session has seen."""
         value, began = b'%d-%d' % (self.seed, self.chance.getrandbits(64)), time.monotonic()
-        register.begin_set(value, began)
+        register.begin_set(value, began, expected)
         reply = self.ask(client, w.SET_DATA, w.set_data(register.name, value, expected), w.BAD_VERSION)
         self.sets += 1
         if reply.err:
@@ -165,6 +166,12 @@ class Faults:
         return [[name] + self.chance.choices(self.NAMES, k=int(self.chance.random() < 0.2)) for name in names]
 
 
+def plant_a_stale_read(register):
+    """Adds a synced read, in the middle of the history, that misses the latest acknowledged write."""
+    (version, value, _, _), (_, _, _, ended) = sorted(register.answered)[len(register.answered) // 2:][:2]
+    register.read(version, value, ended + 1e-6, ended + 2e-6, True)
+
+
 def start(kind):
     ensemble = Ensemble([kind] * 3, cfg={'tickTime': 400, 'syncLimit': 5, 'snapCount': 2000}, network=Hosts(3))
     for member in ensemble:
@@ -205,3 +212,7 @@ def test_the_history_is_linearizable_and_the_ensemble_recovers_from_every_fault(
     wait_for(lambda: ensemble.settle().wait_for_same_zxid() or same_tree(ensemble), 'the trees', ignore=OSError)
     for register in registers:
         register.check()
+    porcupine = Porcupine()
+    assert [porcupine.verdict(register) for register in registers] == ['Ok'] * len(registers)
+    plant_a_stale_read(registers[0])
+    assert porcupine.verdict(registers[0]) == 'Illegal'

@@ -6,14 +6,16 @@ Each function returns the words that run the program, for `run` or `spawn`, and 
 import os
 import tempfile
 from pathlib import Path
+from unittest import SkipTest
 
-from harness import cleanup, options
+from harness import cleanup, network, options
 from harness.processes import environment, need, run
 from harness.server import JAVA_CLASSPATH, JAVA_FOR_SHORT_RUNS, need_java
 
 UPSTREAM_HEADER = '/usr/include/zookeeper/zookeeper.h'
 INCLUDE = options.ROOT + '/src/libpaddock/include'
 GOPATH = '/usr/share/gocode'
+GOCACHE = '%s/paddock-go-cache-%d' % (tempfile.gettempdir(), os.getuid())
 COMPILER_SECONDS = 900
 
 
@@ -60,6 +62,17 @@ def compile_go(source):
     program = _output(source)
     verb = ('test', '-c', '-vet=off') if str(source).endswith('_test.go') else ('build',)
     run('go', *verb, '-o', program, source, seconds=COMPILER_SECONDS, env=environment(
-        GO111MODULE='off', GOPATH=GOPATH, GOFLAGS='', GOPROXY='off', GOTOOLCHAIN='local',
-        GOCACHE='%s/paddock-go-cache-%d' % (tempfile.gettempdir(), os.getuid())))
+        GO111MODULE='off', GOPATH=GOPATH, GOFLAGS='', GOPROXY='off', GOTOOLCHAIN='local', GOCACHE=GOCACHE))
+    return [program]
+
+
+def compile_go_module(directory):
+    """Downloads the dependencies in the go.mod of DIRECTORY, or skips the test."""
+    need('go')
+    program, variables = _output(directory), environment(GOTOOLCHAIN='local', GOCACHE=GOCACHE)
+    with network.of_the_machine():
+        done = run('timeout', 100, 'go', 'mod', 'download', cwd=directory, env=variables, code=None, merged=True)
+    if done.returncode != 0:
+        raise SkipTest('cannot download the Go modules of %s: %s' % (directory.name, done.stdout.strip()))
+    run('go', 'build', '-buildvcs=false', '-o', program, cwd=directory, env=variables, seconds=COMPILER_SECONDS)
     return [program]
