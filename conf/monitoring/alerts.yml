@@ -52,6 +52,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}"
+      - alert: ArchiveLags
+        expr: archive_lag_seconds > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Changes on {{ $labels.instance }} have not been archived for {{ $value | humanizeDuration }}"
       - alert: TreeFillsMemory
         expr: paddock_tree_memory_bytes > 0.8 * (paddock_tree_memory_limit_bytes > 0)
         for: 1m

@@ -54,6 +54,7 @@ typedef struct zk_admin_facts {
     int64_t disk_full_in_ms;  /* -1: it does not fill */
     int64_t archive_waiting_logs; /* finished and not archived; -1: there is no archive */
     int64_t archive_failing_ms;   /* since when nothing can be archived; 0: it works, -1: no archive */
+    int64_t archive_lag_ms;       /* age of the oldest change that is not archived; 0: none, -1: no archive */
     int64_t slow_syncs_count; /* syncs of the log that took longer than fsync.warningthresholdms */
     int64_t last_sync_ms;     /* how long the last one took; -1: there was none */
     int64_t audit_lost_events;

@@ -74,6 +74,7 @@ static void fetch_gauges(const zk_admin_facts_t *source, gauges_t *gauges)
     gauges->archive_waiting_logs = source->archive_waiting_logs;
     gauges->archive_failing_seconds =
         source->archive_failing_ms < 0 ? -1 : (source->archive_failing_ms + 999) / 1000;
+    gauges->archive_lag_seconds = source->archive_lag_ms < 0 ? -1 : (source->archive_lag_ms + 999) / 1000;
     gauges->last_client_response_size = stats->response_last_bytes;
     gauges->max_client_response_size = stats->response_max_bytes;
     gauges->min_client_response_size = stats->response_min_bytes;

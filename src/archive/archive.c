@@ -1,8 +1,11 @@
-/* archive.c -- copies finished logs and snapshots of a running server to its archive, on a thread of
+/* archive.c -- copies the logs and snapshots of a running server to its archive, on a thread of
  * its own.
  *
  * The thread looks for new files each second and archives them one after another, at low priority.
  * After a failure it tries again, less and less often.
+ *
+ * Twice per archive.maxAge it takes a checkpoint: it copies the committed part of the active log over the previous
+ * copy, so that a quiet server adds no files.
  *
  * Invariants
  *   1. The number in paddock.archive rises only after the copy of a file was read again.
@@ -18,6 +21,7 @@
 #include <apr_strings.h>
 #include <apr_thread_cond.h>
 
+#include "archive/checkpoint.h"
 #include "archive/claim.h"
 #include "archive/copy.h"
 #include "archive/expire.h"
@@ -37,8 +41,14 @@ enum {
     SLOW_MS = 600000, /* without a complete file, or with too many logs that wait */
     SLOW_LOGS = 16,
     STALL_MS_MAX = 2000,
+    ACTIVE_BYTES_MAX = 8 << 20, /* a larger active log is not copied again, but finished */
     SHARES_OF_KEEP = 30 /* an archived snapshot at least each 30th of archive.keep */
 };
+
+/* What the server had committed at a monotonic time. */
+typedef struct commit_sample {
+    int64_t zxid, at_ms;
+} commit_sample_t;
 
 struct zk_archive {
     zk_archive_options_t options;
@@ -51,12 +61,19 @@ struct zk_archive {
     atomic_bool is_stopped;
     _Atomic(int64_t) committed_zxid, done_zxid, waiting_logs, failing_since_ms, progress_ms;
     _Atomic(int64_t) closed_zxid, closed_done_zxid; /* see zk_archive_close_log */
+    _Atomic(int64_t) committed_ms;                  /* when committed_zxid was last confirmed */
+    _Atomic(int64_t) covered_zxid, covered_ms;      /* the newest sample that is archived completely */
+    atomic_bool wants_new_log;
     /* the archiving thread */
+    zk_archive_checkpoint_t checkpoint;
+    int64_t checkpoint_ms;    /* when the last one was taken */
+    commit_sample_t previous; /* of the last idle pass */
     zk_archive_place_t place; /* folder NULL: not found yet */
     zk_archive_plan_t plan;
     int64_t told_ms, retry_ms, expire_ms, saved_ms;
     /* the main thread */
     int64_t told_slow_ms;
+    int64_t complete_ms; /* when the archive last had every committed change */
     int64_t kept_up_ms; /* when less than SLOW_LOGS waited last */
 };
 
@@ -103,6 +120,8 @@ static apr_status_t find_place(zk_archive_t *archive, apr_pool_t *scratch, zk_no
     remove_temporaries(place.folder, scratch);
     archive->options.last_zxid = INT64_MAX - 1; /* from here on the data does not go back */
     archive->place = place;
+    archive->checkpoint = zk_archive_checkpoint_read(place.folder, scratch);
+    atomic_store(&archive->covered_zxid, archive->checkpoint.zxid);
     archive->plan = zk_archive_plan(place.archived.zxid);
     atomic_store(&archive->done_zxid, place.archived.zxid);
     zk_info("Logs and snapshots are archived to '%s'", place.folder);
@@ -205,11 +224,84 @@ static apr_status_t list_files(const zk_archive_options_t *options, zk_archive_f
                                                   options->snapshot_dir, "snapshot", scratch, note);
 }
 
+/* ---- checkpoints ---- */
+
+static void advance(int64_t *value, int64_t to)
+{
+    if (to > *value)
+        *value = to;
+}
+
+/* All finished files are archived: add the active log up to COMMITTED_ZXID, and advance the checkpoint's zxid. */
+static apr_status_t copy_active_log(zk_archive_t *archive, const zk_archive_files_t *files, int64_t committed_zxid,
+                                    apr_pool_t *scratch, zk_note_t *note)
+{
+    int64_t *zxid = &archive->checkpoint.zxid;
+    zk_archive_copy_t copy;
+    size_t log = 0;
+    apr_status_t rv;
+
+    advance(zxid, archive->plan.last_zxid);
+    for (size_t i = 0; i < files->snapshots_count && files->snapshots[i].zxid < archive->plan.next_snapshot; i++)
+        advance(zxid, files->snapshots[i].zxid);
+    while (log < files->logs_count && files->logs[log].zxid < archive->plan.next_log)
+        log++;
+    if (log == files->logs_count || committed_zxid == atomic_load(&archive->covered_zxid))
+        return APR_SUCCESS;
+    rv = zk_archive_copy_active_log(&copy, &files->logs[log], *zxid, committed_zxid, archive->place.folder,
+                                    &archive->is_stopped, scratch, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    (void)plat_dir_sync(archive->place.folder); /* as in save_progress */
+    advance(zxid, copy.last_zxid);
+    atomic_store(&archive->wants_new_log, copy.bytes > ACTIVE_BYTES_MAX);
+    return APR_SUCCESS;
+}
+
+/* The beginning of an epoch has no record, and everything before it is logged. */
+static bool covers(const zk_archive_t *archive, const commit_sample_t *sample)
+{
+    return sample->zxid >= 0 && (sample->zxid <= archive->checkpoint.zxid || (uint32_t)sample->zxid == 0);
+}
+
+static apr_status_t take_checkpoint(zk_archive_t *archive, const zk_archive_files_t *files, commit_sample_t sample,
+                                    apr_pool_t *scratch, zk_note_t *note)
+{
+    int64_t now_ms = plat_monotonic_ms();
+    commit_sample_t previous = archive->previous;
+    apr_status_t rv;
+
+    archive->previous = sample;
+    if (sample.zxid < 0 || now_ms - archive->checkpoint_ms < archive->options.max_age_ms / 2)
+        return APR_SUCCESS;
+    rv = claim_place(archive, scratch, note);
+    if (rv == APR_SUCCESS && archive->place.folder != NULL)
+        rv = copy_active_log(archive, files, sample.zxid, scratch, note);
+    if (rv != APR_SUCCESS || archive->place.folder == NULL)
+        return rv;
+    if (!covers(archive, &sample)) /* a member may apply a change before it has logged it */
+        sample = previous;
+    if (covers(archive, &sample)) {
+        archive->checkpoint.time_ms = plat_wall_ms() - (plat_monotonic_ms() - sample.at_ms);
+        atomic_store(&archive->covered_ms, sample.at_ms);
+        atomic_store(&archive->covered_zxid, sample.zxid);
+    }
+    rv = zk_archive_checkpoint_save(
+        &archive->checkpoint, archive->place.folder,
+        apr_pstrcat(scratch, archive->options.snapshot_dir, "/" ZK_STORE_ARCHIVED_NAME, NULL), scratch, note);
+    if (rv == APR_SUCCESS)
+        archive->checkpoint_ms = now_ms;
+    return rv;
+}
+
+/* ---- one pass ---- */
+
 /* Archive the next file; *IS_IDLE when there is none. */
 static apr_status_t one_pass(zk_archive_t *archive, bool *is_idle, apr_pool_t *scratch,
                              zk_note_t *note)
 {
     zk_archive_files_t files = {.closed_zxid = atomic_load(&archive->closed_zxid)};
+    int64_t committed_ms = atomic_load(&archive->committed_ms);
     int64_t committed_zxid = atomic_load(&archive->committed_zxid); /* the files are not older than this */
     zk_archive_step_t step;
     apr_status_t rv = list_files(&archive->options, &files, scratch, note);
@@ -232,7 +324,11 @@ static apr_status_t one_pass(zk_archive_t *archive, bool *is_idle, apr_pool_t *s
         rv = save_progress(archive, scratch, note);
     if (rv == APR_SUCCESS && *is_idle)
         atomic_store(&archive->closed_done_zxid, files.closed_zxid);
-    return rv == APR_SUCCESS ? expire(archive, scratch, note) : rv;
+    if (rv == APR_SUCCESS)
+        rv = expire(archive, scratch, note);
+    if (rv == APR_SUCCESS && *is_idle)
+        rv = take_checkpoint(archive, &files, (commit_sample_t){committed_zxid, committed_ms}, scratch, note);
+    return rv;
 }
 
 /* ---- failures ---- */
@@ -359,7 +455,8 @@ apr_status_t zk_archive_start(zk_archive_t **out, const zk_archive_options_t *op
     archive->plan = zk_archive_plan(known_zxid(options, pool));
     atomic_init(&archive->done_zxid, zk_archive_plan_zxid(&archive->plan));
     atomic_init(&archive->committed_zxid, -1);
-    archive->kept_up_ms = plat_monotonic_ms();
+    archive->previous.zxid = -1;
+    archive->kept_up_ms = archive->complete_ms = archive->checkpoint_ms = plat_monotonic_ms();
     atomic_init(&archive->progress_ms, archive->kept_up_ms);
     rv = apr_thread_mutex_create(&archive->mutex, APR_THREAD_MUTEX_DEFAULT, pool);
     if (rv == APR_SUCCESS)
@@ -394,11 +491,21 @@ static void tell_slow(zk_archive_t *archive, int64_t now_ms)
             archive->options.dir, waiting, idle_ms / 1000);
 }
 
+static bool is_complete(const zk_archive_t *archive)
+{
+    return atomic_load(&archive->committed_zxid) <= atomic_load(&archive->covered_zxid);
+}
+
 int64_t zk_archive_look(zk_archive_t *archive, int64_t committed_zxid)
 {
-    if (committed_zxid >= 0)
+    int64_t now_ms = plat_monotonic_ms();
+
+    if (committed_zxid >= 0) {
         atomic_store(&archive->committed_zxid, committed_zxid);
-    tell_slow(archive, plat_monotonic_ms());
+        atomic_store(&archive->committed_ms, now_ms);
+    }
+    advance(&archive->complete_ms, is_complete(archive) ? now_ms : atomic_load(&archive->covered_ms));
+    tell_slow(archive, now_ms);
     return atomic_load(&archive->done_zxid);
 }
 
@@ -413,11 +520,17 @@ bool zk_archive_close_log(zk_archive_t *archive, int64_t zxid)
            atomic_load(&archive->failing_since_ms) != 0;
 }
 
+bool zk_archive_wants_new_log(zk_archive_t *archive)
+{
+    return atomic_exchange(&archive->wants_new_log, false);
+}
+
 void zk_archive_figures(const zk_archive_t *archive, zk_archive_figures_t *figures)
 {
     int64_t since_ms = atomic_load(&archive->failing_since_ms);
 
     figures->waiting_logs = atomic_load(&archive->waiting_logs);
+    figures->lag_ms = is_complete(archive) ? 0 : plat_monotonic_ms() - archive->complete_ms;
     figures->failing_ms = since_ms == 0 ? 0 : plat_monotonic_ms() - since_ms;
 }
 

@@ -22,6 +22,7 @@
 #include "gzip/gzip.h"
 #include "store/snapshot_read.h"
 #include "store/snapshot_stream.h"
+#include "store/txnlog_read.h"
 
 #define PIECE_BYTES ((size_t)256 << 10)
 
@@ -33,6 +34,7 @@ typedef struct copy_writer {
     uint8_t *piece;  /* of the source */
     uint8_t *packed; /* the same piece as a member of the copy */
     size_t packed_room;
+    int64_t bytes_max;           /* of the source that are copied */
     int64_t bytes, packed_bytes; /* so far */
     uint32_t sum;                /* CRC-32 of the packed bytes */
 } copy_writer_t;
@@ -69,6 +71,8 @@ static apr_status_t pack_all(copy_writer_t *writer, zk_snapshot_stream_t *source
         if (atomic_load(is_stopped))
             return zk_note(note, ZK_E_CLOSED, "the server stops");
         rv = zk_snapshot_stream_read(source, writer->piece + have, PIECE_BYTES - have, &got, note);
+        if ((int64_t)(have + got) > writer->bytes_max - writer->bytes)
+            got = (size_t)(writer->bytes_max - writer->bytes) - have;
         have += got;
         used = records == NULL ? have : zk_records_look(records, writer->piece, have, got == 0);
         if (rv == APR_SUCCESS && (used > 0 || writer->bytes == 0)) /* an empty file is not gzip */
@@ -153,12 +157,13 @@ static bool is_good_snapshot(const char *path, apr_pool_t *scratch)
 
 /* ---- one file ---- */
 
-/* Copy PATH, a log if there are RECORDS, into FOLDER as NAME. */
-static apr_status_t copy_file(zk_archive_copy_t *copy, const char *path, zk_records_t *records,
+/* Copy up to BYTES_MAX of PATH, a log if there are RECORDS, into FOLDER as NAME. */
+static apr_status_t copy_file(zk_archive_copy_t *copy, const char *path, int64_t bytes_max, zk_records_t *records,
                               const char *folder, const char *name, const atomic_bool *is_stopped,
                               apr_pool_t *scratch, zk_note_t *note)
 {
     copy_writer_t writer = {.temp = apr_pstrcat(scratch, folder, "/" ZK_ARCHIVE_TEMP_PREFIX, name, NULL),
+                       .bytes_max = bytes_max,
                        .gzip = zk_gzip_create(),
                        .piece = zk_malloc(PIECE_BYTES)};
     const char *place = apr_pstrcat(scratch, folder, "/", name, NULL);
@@ -187,9 +192,8 @@ static apr_status_t copy_file(zk_archive_copy_t *copy, const char *path, zk_reco
     return APR_SUCCESS;
 }
 
-apr_status_t zk_archive_copy_log(zk_archive_copy_t *copy, const zk_data_file_t *file,
-                                 const char *folder, const atomic_bool *is_stopped,
-                                 apr_pool_t *scratch, zk_note_t *note)
+static apr_status_t copy_log(zk_archive_copy_t *copy, const zk_data_file_t *file, int64_t bytes_max,
+                             const char *folder, const atomic_bool *is_stopped, apr_pool_t *scratch, zk_note_t *note)
 {
     const char *name =
         apr_psprintf(scratch, "log.%" APR_UINT64_T_HEX_FMT ".gz", (uint64_t)file->zxid);
@@ -197,11 +201,38 @@ apr_status_t zk_archive_copy_log(zk_archive_copy_t *copy, const zk_data_file_t *
     apr_status_t rv;
 
     *copy = (zk_archive_copy_t){0};
-    rv = copy_file(copy, file->path, &records, folder, name, is_stopped, scratch, note);
+    rv = copy_file(copy, file->path, bytes_max, &records, folder, name, is_stopped, scratch, note);
     copy->first_zxid = records.first_zxid;
     copy->last_zxid = records.last_zxid;
     copy->is_damaged = records.is_damaged;
     return rv;
+}
+
+apr_status_t zk_archive_copy_log(zk_archive_copy_t *copy, const zk_data_file_t *file,
+                                 const char *folder, const atomic_bool *is_stopped,
+                                 apr_pool_t *scratch, zk_note_t *note)
+{
+    return copy_log(copy, file, INT64_MAX, folder, is_stopped, scratch, note);
+}
+
+apr_status_t zk_archive_copy_active_log(zk_archive_copy_t *copy, const zk_data_file_t *file, int64_t archived_zxid,
+                                        int64_t committed_zxid, const char *folder, const atomic_bool *is_stopped,
+                                        apr_pool_t *scratch, zk_note_t *note)
+{
+    zk_txnlog_reader_t *reader;
+    zk_txnlog_item_t item;
+    int64_t bytes = 0;
+    apr_status_t rv = zk_txnlog_reader_open(&reader, file->path, INT32_MAX, scratch, note);
+
+    *copy = (zk_archive_copy_t){.first_zxid = -1, .last_zxid = -1};
+    if (rv != APR_SUCCESS) /* its header may not be written yet, or a leader's snapshot has just replaced it */
+        return rv == ZK_E_CORRUPT || APR_STATUS_IS_ENOENT(rv) ? APR_SUCCESS : rv;
+    while (!atomic_load(is_stopped) && (rv = zk_txnlog_next(reader, &item, note)) == APR_SUCCESS &&
+           item.find == ZK_TXNLOG_RECORD && item.zxid <= committed_zxid)
+        if (item.zxid > archived_zxid)
+            bytes = item.end_offset;
+    zk_txnlog_reader_close(reader);
+    return rv != APR_SUCCESS || bytes == 0 ? rv : copy_log(copy, file, bytes, folder, is_stopped, scratch, note);
 }
 
 apr_status_t zk_archive_copy_snapshot(zk_archive_copy_t *copy, const zk_data_file_t *file,
@@ -216,5 +247,5 @@ apr_status_t zk_archive_copy_snapshot(zk_archive_copy_t *copy, const zk_data_fil
         copy->is_damaged = true;
         return APR_SUCCESS;
     }
-    return copy_file(copy, file->path, NULL, folder, name, is_stopped, scratch, note);
+    return copy_file(copy, file->path, INT64_MAX, NULL, folder, name, is_stopped, scratch, note);
 }

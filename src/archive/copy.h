@@ -27,6 +27,12 @@ apr_status_t zk_archive_copy_log(zk_archive_copy_t *copy, const zk_data_file_t *
                                  const char *folder, const atomic_bool *is_stopped,
                                  apr_pool_t *scratch, zk_note_t *note);
 
+/* The same for the records up to COMMITTED_ZXID of a log that is still being written.  If none of them is above
+ * ARCHIVED_ZXID, nothing is copied, so a copy is never replaced by a shorter one. */
+apr_status_t zk_archive_copy_active_log(zk_archive_copy_t *copy, const zk_data_file_t *file, int64_t archived_zxid,
+                                        int64_t committed_zxid, const char *folder, const atomic_bool *is_stopped,
+                                        apr_pool_t *scratch, zk_note_t *note);
+
 /* The same for a snapshot, which becomes snapshot.<zxid>.gz whatever its own compression is.  Its checksums are
  * verified first: a damaged snapshot is not copied, and the call succeeds all the same. */
 apr_status_t zk_archive_copy_snapshot(zk_archive_copy_t *copy, const zk_data_file_t *file,

@@ -18,6 +18,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "archive/checkpoint.h"
 #include "archive/claim.h"
 #include "archive/mount.h"
 #include "base/log.h"
@@ -81,7 +82,8 @@ apr_status_t zk_archive_find_place(zk_archive_place_t *place, const char *dir, c
     if (rv != APR_SUCCESS)
         return rv;
     if (zk_store_archived_read(archived, snapshot_dir, pool, NULL) == APR_SUCCESS &&
-        strcmp(archived->dir, dir) == 0 && archived->zxid <= last_zxid + 1) {
+        strcmp(archived->dir, dir) == 0 && archived->zxid <= last_zxid + 1 &&
+        zk_archive_checkpoint_read(apr_pstrcat(pool, dir, "/", archived->folder, NULL), pool).zxid <= last_zxid) {
         place->folder = apr_pstrcat(pool, dir, "/", archived->folder, NULL);
         rv = need_folder(place->folder,
                          ", although this server archived files there; is the archive mounted? "

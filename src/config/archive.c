@@ -1,8 +1,12 @@
-/* archive.c -- checks the keys of the archive, and converts archive.keep to milliseconds. */
+/* archive.c -- checks the keys of the archive, and converts their durations to milliseconds. */
 #include "config/config_internal.h"
 
 #include <string.h>
 #include <apr_strings.h>
+
+#include "base/moment.h"
+
+#define MAX_AGE_MS_MIN 2000
 
 /* A hundred years: more is `forever`. */
 #define KEEP_MS_MAX (INT64_C(36525) * 24 * 3600 * 1000)
@@ -35,6 +39,7 @@ static bool parse_span(const char *text, int64_t *ms, apr_pool_t *pool)
 apr_status_t zk_config_check_archive(zk_config_t *config, const char *name, zk_note_t *note)
 {
     const config_place_t keep = zk_config_place(config, name, "archive.keep");
+    const config_place_t max_age = zk_config_place(config, name, "archive.maxAge");
     const config_place_t dir = zk_config_place(config, name, "archive.dir");
 
     if (config->archive_dir != NULL && *config->archive_dir == '\0')
@@ -43,5 +48,9 @@ apr_status_t zk_config_check_archive(zk_config_t *config, const char *name, zk_n
         return zk_config_refuse(
             &keep, note, "'%s' is no span of time (30d, 12h, 90m, 4w or forever is expected)",
             config->archive_keep);
+    if (!zk_moment_read_span(&config->archive_max_age_ms, config->archive_max_age) ||
+        config->archive_max_age_ms < MAX_AGE_MS_MIN)
+        return zk_config_refuse(&max_age, note, "'%s' is not a duration of at least 2s, such as 30s or 5m",
+                                config->archive_max_age);
     return APR_SUCCESS;
 }

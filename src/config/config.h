@@ -93,6 +93,7 @@ typedef struct zk_config {
     zk_log_level_t log_lowest;            /* log_level, wherever it was set */
     const char *log_level_variable;       /* ZOO_LOG_LEVEL; NULL: not set */
     zk_config_exporter_t exporter;
+    int64_t archive_max_age_ms;
     int64_t archive_keep_ms;              /* INT64_MAX: forever */
     apr_array_header_t *rate_rules;       /* of zk_rate_rule_t: rateLimit.NAME */
     const zk_server_list_t *servers;      /* server.N; empty on a plain standalone server */

@@ -129,7 +129,7 @@ bool zk_config_hosts_meet(const char *a, const char *b, apr_pool_t *pool);
 apr_status_t zk_config_check_collisions(zk_config_t *config, const char *name, zk_note_t *note);
 
 /* ---- archive.c ---- */
-/* Check archive.dir, and compute archive_keep_ms. */
+/* Check archive.dir, and compute archive_keep_ms and archive_max_age_ms. */
 apr_status_t zk_config_check_archive(zk_config_t *config, const char *name, zk_note_t *note);
 
 /* ---- rate_limits.c ---- */

@@ -187,6 +187,7 @@ zk_source_t *zk_source_create(const zk_config_t *config, zk_store_t *store, zk_r
         .disk_full_in_ms = -1,
         .archive_waiting_logs = -1,
         .archive_failing_ms = -1,
+        .archive_lag_ms = -1,
         .baton = source,
         .print_config = print_config,
         .directory_bytes = directory_bytes,
@@ -423,6 +424,7 @@ void zk_source_archive(zk_source_t *source, const zk_archive_figures_t *figures)
 {
     source->admin.archive_waiting_logs = figures->waiting_logs;
     source->admin.archive_failing_ms = figures->failing_ms;
+    source->admin.archive_lag_ms = figures->lag_ms;
 }
 
 void zk_source_snapshot_taken(zk_source_t *source, const zk_snapshot_report_t *report)

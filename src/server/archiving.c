@@ -11,6 +11,7 @@ apr_status_t zk_server_start_archive(zk_server_t *server, zk_note_t *note)
     const char *snapshot_dir = zk_store_snapshot_dir(server->store);
     zk_archive_options_t options = {
         .keep_ms = config->archive_keep_ms,
+        .max_age_ms = config->archive_max_age_ms,
         .name = config->distributed ? apr_psprintf(server->pool, "server.%" APR_INT64_T_FMT,
                                                    (apr_int64_t)config->server_id)
                                     : "standalone",
@@ -52,6 +53,8 @@ void zk_server_look_at_archive(zk_server_t *server)
         if (server->purges_often) /* the purge after the last snapshot had to spare them */
             zk_snapshot_thread_purge(server->snapshots, false);
     }
+    if (zk_archive_wants_new_log(server->archive) && is_committed && !server->is_frozen)
+        zk_disk_thread_roll(server->disk);
     zk_archive_figures(server->archive, &figures);
     zk_source_archive(server->source, &figures);
 }

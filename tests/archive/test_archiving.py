@@ -26,7 +26,7 @@ def archive(folder):
 
 def archiving(kind, archive):
     """A server that begins a new log, and purges, each few thousand transactions; not started yet."""
-    return Server(kind, {'archive.dir': archive, 'archive.keep': '1h', 'snapCount': '5000'})
+    return Server(kind, {'archive.dir': archive, 'archive.keep': '1h', 'archive.maxAge': '1h', 'snapCount': '5000'})
 
 
 def write(server, count, value=b'x' * 100):
@@ -82,6 +82,19 @@ def test_a_killed_server_goes_on_and_leaves_no_incomplete_file(ours, archive):
     # A stop waits only two seconds for the archive's thread, which has the lowest priority.
     assert not any(archive.rglob('tmp-*')) or 'does not respond' in server.log()
     assert os.listdir(archive) == ['standalone']
+
+
+def test_a_quiet_server_archives_its_writes_in_one_file(build, archive):
+    server = Server(build.server, {'archive.dir': archive, 'archive.maxAge': '2s'}).start()
+    client = Client(server)
+    for path in ('/first', '/second'):
+        client.create(path)
+        wait_for(lambda path=path: folders_with(archive, path), path + ' in the archive')
+    wait_for(lambda: server.mntr()['archive_lag_seconds'] == '0', 'no lag')
+    assert [log.name for log in archive.glob('*/log.*')] == ['log.1.gz']
+    run(build.tool, 'check', archive)
+    write_many(client, 10, data=bytes(900000))
+    write_until(client, lambda: len(logs(server)) > 1, 'a new log after a large one', 1)
 
 
 # ---- an archive that fails

@@ -153,14 +153,14 @@ def admin_commands(reader, box):
 @scene('archive.md')
 def archive(reader, box):
     box.run('mkdir /mnt/archive')
-    three_servers(box, reader.page.block('archive.dir'))
-    box.run('zkcli -q create /a && zkServer.sh pseudo-cluster restart 1 && zkcli -q create /late')
-    box.repeat('ls /mnt/archive/server.1/log.*.gz /mnt/archive/server.1/snapshot.0.gz')
+    three_servers(box, reader.page.block('archive.dir'), 'archive.maxAge=2s')
+    box.run('zkcli -q create /a')
+    box.repeat('zktool get /a /mnt/archive/server.1')
     # The way back from lost disks that recovery.md describes in words.
     box.run('zkServer.sh pseudo-cluster stop && rm -r pseudo-cluster/*/data && '
             'zktool restore-at --at now --to new --ids 1,2,3 /mnt/archive/server.1 && '
             'for id in 1 2 3; do mv new/$id pseudo-cluster/$id/data; done && zkServer.sh pseudo-cluster start')
-    assert box.run('zkcli -q ls /').split() == ['a', 'zookeeper']  # the last log was not archived
+    assert box.run('zkcli -q ls /').split() == ['a', 'zookeeper']
 
 
 @scene('backup.md')

@@ -51,7 +51,8 @@ APR_FORMAT = re.compile(r"\bapr_(?:psprintf|pvsprintf|snprintf|vsnprintf|file_pr
 STATUS_OF_CALL = re.compile(r"\bAPR_STATUS_IS_\w+\(\s*\w+\s*\(")
 # Fields of the configuration that decide something where it is checked, and are not read elsewhere.
 ACT_IN_CONFIG = {"secure_client_address", "election_algorithm", "dynamic_config_file", "peer_type", "standalone_enabled",
-                 "admin_port_unification", "admin_client_auth", "archive_keep", "log_root_logger", "log_format"}
+                 "admin_port_unification", "admin_client_auth", "archive_keep", "archive_max_age",
+                 "log_root_logger", "log_format"}
 # The rooms of a running server in which memory waits, and what shows that it does.
 BUDGETED = {"zab", "feed", "replica", "transport", "net", "http", "peer", "admin", "console", "server"}
 BOUND_MB_MAX = 8

@@ -3,6 +3,7 @@
     "add_dead_watcher_stall_time",
     "approximate_data_size",
     "archive_failing_seconds",
+    "archive_lag_seconds",
     "archive_waiting_logs",
     "auth_failed_count",
     "avg_close_session_prep_time",

@@ -7,14 +7,16 @@
 #include <apr_time.h>
 
 #include "archive/archive.h"
+#include "archive/checkpoint.h"
 
 static zk_archive_t *archive;
 
-static void start(const char *dir, int64_t last_zxid)
+static void start_with_max_age(const char *dir, int64_t last_zxid, int64_t max_age_ms)
 {
     const char *data = zk_store_snapshot_dir(fixture_store());
     const zk_archive_options_t options = {.dir = dir,
                                           .keep_ms = INT64_MAX,
+                                          .max_age_ms = max_age_ms,
                                           .name = "server.1",
                                           .snapshot_dir = data,
                                           .log_dir = data,
@@ -22,6 +24,11 @@ static void start(const char *dir, int64_t last_zxid)
     zk_note_t note;
 
     CU_ASSERT_EQUAL_FATAL(zk_archive_start(&archive, &options, &note), APR_SUCCESS);
+}
+
+static void start(const char *dir, int64_t last_zxid)
+{
+    start_with_max_age(dir, last_zxid, INT64_MAX);
 }
 
 static void stop(void)
@@ -92,6 +99,35 @@ static void nothing_is_copied_before_it_is_known_to_be_committed(void)
     CU_ASSERT_FALSE(zk_test_exists(zk_test_path("archive/server.1/log.1.gz")));
 }
 
+/* Commit ZXID, and wait until the checkpoint of FOLDER has exactly that. */
+static void wait_for_checkpoint(const char *folder, int64_t zxid)
+{
+    zk_archive_figures_t figures;
+
+    (void)zk_archive_look(archive, zxid);
+    for (int ms = 0; zk_archive_checkpoint_read(folder, zk_test_pool()).zxid < zxid && ms < ZK_TEST_WAIT_MS; ms += 10)
+        apr_sleep(10000);
+    CU_ASSERT_EQUAL(zk_archive_checkpoint_read(folder, zk_test_pool()).zxid, zxid);
+    zk_archive_figures(archive, &figures);
+    CU_ASSERT_EQUAL(figures.lag_ms, 0);
+}
+
+static void the_committed_part_of_the_active_log_is_copied(void)
+{
+    const char *dir = make_dir();
+    const char *folder = zk_test_path("archive/server.1");
+
+    write_some();
+    start_with_max_age(dir, 0xf, 0);
+    wait_for_checkpoint(folder, 0xc);
+    wait_for_checkpoint(folder, 0xe);
+    stop();
+    CU_ASSERT_STRING_EQUAL(fixture_names(folder, "log"), "log.1.gz log.a.gz");
+    start_with_max_age(dir, 0xb, 0); /* as after a truncation by hand: the longer copy must survive */
+    wait_for_checkpoint(zk_test_path("archive/server.1-2"), 0xb);
+    stop();
+}
+
 static void a_missing_archive_is_reported(void)
 {
     zk_archive_figures_t figures = {0};
@@ -105,6 +141,7 @@ static void a_missing_archive_is_reported(void)
         zk_archive_figures(archive, &figures);
     }
     CU_ASSERT_TRUE(figures.failing_ms > 0);
+    CU_ASSERT_TRUE(figures.lag_ms > 0);
     stop();
 }
 
@@ -144,6 +181,8 @@ static const zk_test_t tests[] = {{"finished files are copied, and a restart goe
                                    finished_files_are_copied_and_a_restart_goes_on},
                                   {"nothing is copied before it is known to be committed",
                                    nothing_is_copied_before_it_is_known_to_be_committed},
+                                  {"the committed part of the active log is copied",
+                                   the_committed_part_of_the_active_log_is_copied},
                                   {"a missing archive is reported", a_missing_archive_is_reported},
                                   {"a purge spares what is not archived, unless the disk gets full",
                                    a_purge_spares_what_is_not_archived_unless_the_disk_gets_full},

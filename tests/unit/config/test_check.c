@@ -110,6 +110,9 @@ static void the_time_that_an_archive_reaches_back_has_a_unit(void)
 {
     config_accepted("archive.dir=/mnt/archive");
     CU_ASSERT_EQUAL(config->archive_keep_ms, INT64_C(30) * 24 * 3600 * 1000);
+    CU_ASSERT_EQUAL(config->archive_max_age_ms, 60000);
+    config_refused("archive.maxAge=1s", "key 'archive.maxAge'", "at least 2s");
+    config_refused("archive.maxAge=60", "key 'archive.maxAge'", "such as 30s");
     config_accepted("archive.keep=90m");
     CU_ASSERT_EQUAL(config->archive_keep_ms, INT64_C(90) * 60 * 1000);
     config_accepted("archive.keep=forever");
