@@ -13,6 +13,7 @@
 #define SOURCES                                                                                                        \
     "CONFIG is the zoo.cfg of a server; a DIR has logs and snapshots: a data directory, an archive or a copy. "        \
     "Without either, the zoo.cfg of this installation is read.\n"
+#define ABOVE_OPTION {"--above", "ZXID", "make new zxids exceed this zxid or fencing token", ZK_OPTION_ONCE}
 
 typedef struct command {
     zk_syntax_t syntax;
@@ -29,6 +30,7 @@ static const zk_option_t dry_run_option[] = {
 static const zk_option_t new_dirs_options[] = {
     {"--to", "DIR", "is empty, or does not exist", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
     {"--ids", "N,N...", "make DIR/N with its myid for each member of an ensemble", ZK_OPTION_ONCE},
+    ABOVE_OPTION,
     {NULL, NULL, NULL, 0}};
 
 /* ---- the past ---- */
@@ -94,7 +96,7 @@ static const command_t restore_backup = {
      .arguments = "FILE DATADIR",
      .purpose = "make a data directory of a backup",
      .details = "FILE comes from 'zktool backup' or 'zkcli backup'. DATADIR must have no snapshots and logs.\n",
-     .options = {dry_run_option},
+     .options = {ZK_OPTIONS(ABOVE_OPTION), dry_run_option},
      .examples = "zktool restore-backup monday.gz /var/lib/paddock/new\n"},
     .run = zk_tool_restore_backup};
 
@@ -142,6 +144,7 @@ static const command_t restore = {
      .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", 0},
                             {"--to", "DIR", "gets the data directories", 0},
                             {"--ids", "N,N...", "the members of the new ensemble", 0},
+                            ABOVE_OPTION,
                             {"--path", "PATH", "the top of the subtree", 0},
                             {"--into", "HOST:PORT", "servers of the running ensemble", 0},
                             {"--yes", NULL, "write to them without asking", 0}),

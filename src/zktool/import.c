@@ -15,7 +15,6 @@
 #include "zktool/history_progress.h"
 #include "zktool/import_source.h"
 #include "zktool/new_dirs.h"
-#include "zktool/restore_backup.h"
 
 enum {
     NAMED_MAX = 20,            /* paths that are printed of each kind */
@@ -299,7 +298,7 @@ static apr_status_t import(import_job_t *job, const zk_connector_t *connector, c
     if (rv != APR_SUCCESS)
         return rv;
     say(job, "writing");
-    epoch = zk_tool_restored_epoch(job->zxid >> 32);
+    epoch = zk_new_dirs_choose_epoch(&job->dirs, job->zxid >> 32);
     rv = write_and_load(job, epoch);
     if (rv != APR_SUCCESS)
         return rv;

@@ -12,6 +12,7 @@
 #include "base/plat.h"
 #include "history/save.h"
 #include "store/datadir.h"
+#include "zktool/new_epoch.h"
 
 #define UNFINISHED "tmp-restore"
 
@@ -45,7 +46,7 @@ int zk_new_dirs_parse(zk_new_dirs_t *dirs, const zk_tool_t *tool, const zk_argum
 
     *dirs = (zk_new_dirs_t){.tool = tool, .to = zk_arguments_value(arguments, "--to")};
     if (read_ids(dirs, ids))
-        return ZK_TOOL_OK;
+        return zk_new_epoch_parse(&dirs->epoch, tool, arguments);
     return zk_tool_refuse(tool, arguments,
                           "option '--ids' needs up to %d different numbers from 0 to %d, such as 1,2,3; not '%s'",
                           ZK_NEW_DIRS_MAX, ID_MAX, ids);
@@ -141,6 +142,12 @@ apr_status_t zk_new_dirs_block(zk_new_dirs_t *dirs, zk_note_t *note)
     return rv;
 }
 
+int64_t zk_new_dirs_choose_epoch(zk_new_dirs_t *dirs, int64_t known)
+{
+    dirs->epoch = zk_new_epoch_choose(dirs->tool, dirs->to, known > dirs->epoch ? known : dirs->epoch);
+    return dirs->epoch;
+}
+
 apr_status_t zk_new_dirs_write(zk_new_dirs_t *dirs, zk_past_t *past, int64_t epoch, const char *source,
                                zk_note_t *note)
 {
@@ -184,6 +191,8 @@ apr_status_t zk_new_dirs_finish(const zk_new_dirs_t *dirs, zk_note_t *note)
         rv = finish_server(dirs, i);
     if (rv == APR_SUCCESS && dirs->ids_count > 0)
         rv = plat_dir_sync(dirs->to);
+    if (rv == APR_SUCCESS)
+        zk_new_epoch_record(dirs->tool, dirs->to, dirs->epoch);
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot write into '%s'", dirs->to);
 }
 

@@ -18,10 +18,11 @@ typedef struct zk_new_dirs {
     bool dry_run;  /* set by the caller: TO is only looked at */
     bool made_dir; /* TO did not exist */
     bool is_blocked;
+    int64_t epoch;        /* of --above, until the new one is chosen */
     const char *snapshot; /* one of those that were written, until they are finished */
 } zk_new_dirs_t;
 
-/* Read the options --to and --ids; returns ZK_TOOL_OK, or the exit code after it has refused them. */
+/* Read the options --to, --ids and --above; returns ZK_TOOL_OK, or the exit code after rejecting them. */
 int zk_new_dirs_parse(zk_new_dirs_t *dirs, const zk_tool_t *tool, const zk_arguments_t *arguments);
 
 /* TO must be empty, or not exist; then it is created. */
@@ -30,6 +31,9 @@ apr_status_t zk_new_dirs_take(zk_new_dirs_t *dirs, zk_note_t *note);
 /* Optional: put a plain file in the place of each version-2.  If the process is killed, no server starts there with an
  * empty tree. */
 apr_status_t zk_new_dirs_block(zk_new_dirs_t *dirs, zk_note_t *note);
+
+/* Choose the epoch of the new data, above the epoch KNOWN. */
+int64_t zk_new_dirs_choose_epoch(zk_new_dirs_t *dirs, int64_t known);
 
 /* Write PAST as the beginning of EPOCH, as private as the file SOURCE (NULL: for this user alone). */
 apr_status_t zk_new_dirs_write(zk_new_dirs_t *dirs, zk_past_t *past, int64_t epoch, const char *source,

@@ -13,7 +13,6 @@
 #include "zktool/at.h"
 #include "zktool/history_progress.h"
 #include "zktool/new_dirs.h"
-#include "zktool/restore_backup.h"
 #include "zktool/text.h"
 
 typedef struct restore_job {
@@ -25,8 +24,8 @@ typedef struct restore_job {
     int64_t epoch; /* of the new data */
 } restore_job_t;
 
-/* An epoch above those of HISTORY. */
-static int64_t next_epoch(const zk_history_t *history, const zk_past_t *past, apr_pool_t *pool)
+/* The highest epoch of HISTORY. */
+static int64_t last_epoch(const zk_history_t *history, const zk_past_t *past, apr_pool_t *pool)
 {
     int64_t last = zk_history_find_time(history, INT64_MAX, pool, NULL);
     int64_t epoch = history->epoch;
@@ -36,7 +35,7 @@ static int64_t next_epoch(const zk_history_t *history, const zk_past_t *past, ap
     if (history->snapshots_count > 0 &&
         history->snapshots[history->snapshots_count - 1].zxid > last)
         last = history->snapshots[history->snapshots_count - 1].zxid;
-    return zk_tool_restored_epoch(last >> 32 > epoch ? last >> 32 : epoch);
+    return last >> 32 > epoch ? last >> 32 : epoch;
 }
 
 static apr_status_t load(restore_job_t *job, const zk_arguments_t *arguments, zk_note_t *note)
@@ -53,7 +52,7 @@ static apr_status_t load(restore_job_t *job, const zk_arguments_t *arguments, zk
     zk_tool_progress_begin(&progress, job->tool, history);
     rv = zk_tool_open_past(&job->past, history, "--at", job->at, "/", pool, note);
     if (rv == APR_SUCCESS)
-        job->epoch = next_epoch(history, job->past, pool);
+        job->epoch = zk_new_dirs_choose_epoch(&job->dirs, last_epoch(history, job->past, pool));
     zk_tool_progress_clear(&progress);
     if (rv != APR_SUCCESS)
         return rv;

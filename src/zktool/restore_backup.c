@@ -8,7 +8,7 @@
 #include "history/save.h"
 #include "store/datadir.h"
 #include "store/snapshot_read.h"
-#include "zktool/tool.h"
+#include "zktool/new_epoch.h"
 
 /* No snapshot and no log may be in DIR. */
 static apr_status_t need_empty(const char *dir, apr_pool_t *pool, zk_note_t *note)
@@ -44,10 +44,7 @@ static apr_status_t on_node(void *baton, zk_str_t path, zk_str_t data, int64_t a
     return APR_SUCCESS;
 }
 
-/* Verify FILE and find its last change: releases before 3.9 do not write the zxid, so it is the
- * highest inside. */
-static apr_status_t find_last_change(int64_t *last, const char *file, apr_pool_t *pool,
-                                     zk_note_t *note)
+apr_status_t zk_tool_verify_backup(int64_t *last, const char *file, apr_pool_t *pool, zk_note_t *note)
 {
     const zk_store_sink_t sink = {.baton = last, .node = on_node};
     zk_snapshot_info_t info;
@@ -56,17 +53,6 @@ static apr_status_t find_last_change(int64_t *last, const char *file, apr_pool_t
     if (rv == APR_SUCCESS && info.has_last_zxid && info.last_zxid > *last)
         *last = info.last_zxid;
     return rv;
-}
-
-int64_t zk_tool_restored_epoch(int64_t known)
-{
-    static const int64_t origin_s = INT64_C(1767225600); /* 2026-01-01 UTC */
-    static const int64_t most = INT64_C(0x7f000000);     /* leaves room for elections if the clock is far ahead */
-    int64_t epoch = plat_wall_ms() / 1000 - origin_s;
-
-    if (epoch > most)
-        epoch = most;
-    return epoch > known ? epoch : known + 1;
 }
 
 /* Write the data of FILE, which is of ZXID, into STORE as the beginning of EPOCH.  *PATH is the snapshot. */
@@ -85,7 +71,7 @@ static apr_status_t write_data(zk_store_t *store, const char *file, int64_t zxid
     return rv;
 }
 
-static int restore(zk_tool_t *tool, const char *file, const char *dir, bool dry_run)
+static int restore(zk_tool_t *tool, const char *file, const char *dir, int64_t known_epoch, bool dry_run)
 {
     const zk_store_options_t options = {.data_dir = zk_tool_data_dir(dir, tool->pool),
                                         .record_bytes_max = INT32_MAX,
@@ -97,7 +83,7 @@ static int restore(zk_tool_t *tool, const char *file, const char *dir, bool dry_
     const char *below;
     const char *path;
     int64_t epoch;
-    apr_status_t rv = find_last_change(&last, file, tool->pool, &note);
+    apr_status_t rv = zk_tool_verify_backup(&last, file, tool->pool, &note);
 
     zk_store_describe(&store, &options, tool->pool);
     below = zk_store_snapshot_dir(store);
@@ -109,7 +95,7 @@ static int restore(zk_tool_t *tool, const char *file, const char *dir, bool dry_
         fprintf(tool->out, "'%s' is whole, and would be restored to '%s'\n", file, below);
         return ZK_TOOL_OK;
     }
-    epoch = zk_tool_restored_epoch(last >> 32);
+    epoch = zk_new_epoch_choose(tool, options.data_dir, last >> 32 > known_epoch ? last >> 32 : known_epoch);
     rv = apr_dir_make_recursive(below, APR_FPROT_OS_DEFAULT, tool->pool);
     plat_copy_restrict(below, file, tool->pool);
     if (rv != APR_SUCCESS)
@@ -118,6 +104,7 @@ static int restore(zk_tool_t *tool, const char *file, const char *dir, bool dry_
         rv = write_data(store, file, last, epoch, &path, tool->pool, &note);
     if (rv != APR_SUCCESS)
         return zk_tool_report(tool, &note);
+    zk_new_epoch_record(tool, options.data_dir, epoch);
     fprintf(tool->out,
             "restored zxid 0x%" PRIx64 " to '%s', as the beginning of epoch %" PRId64 "\n",
             (uint64_t)last, path, epoch);
@@ -128,10 +115,14 @@ int zk_tool_restore_backup(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
     const char *file = arguments->words[0];
     const char *dir = arguments->words[1];
+    int64_t known_epoch;
+    int code = zk_new_epoch_parse(&known_epoch, tool, arguments);
 
+    if (code != ZK_TOOL_OK)
+        return code;
     if (zk_tool_is_dir(file, tool->pool) && zk_tool_is_file(dir, tool->pool))
         return zk_tool_refuse(tool, arguments, "'%s' is a file; the backup comes first", dir);
     if (zk_tool_is_dir(file, tool->pool))
         return zk_tool_refuse(tool, arguments, "'%s' is a folder; 'zktool restore-at' reads logs and snapshots", file);
-    return restore(tool, file, dir, zk_arguments_has(arguments, "--dry-run"));
+    return restore(tool, file, dir, known_epoch, zk_arguments_has(arguments, "--dry-run"));
 }

@@ -1,11 +1,14 @@
-/* restore_backup.h -- chooses the epoch that restored data begins. */
+/* restore_backup.h -- verifies a backup and finds its zxid. */
 #ifndef ZK_ZKTOOL_RESTORE_BACKUP_H
 #define ZK_ZKTOOL_RESTORE_BACKUP_H
 
 #include <stdint.h>
+#include <apr_pools.h>
 
-/* An epoch above KNOWN.  No file says how many epochs servers began after it, or which ones other restores have taken,
- * so it is the number of seconds since a fixed day: elections are rarer than that. */
-int64_t zk_tool_restored_epoch(int64_t known);
+#include "base/status.h"
+
+/* Verify FILE, and raise *LAST to the zxid of its last change.  ZooKeeper before 3.9 does not record that zxid, so the
+ * highest zxid of the znodes counts too. */
+apr_status_t zk_tool_verify_backup(int64_t *last, const char *file, apr_pool_t *pool, zk_note_t *note);
 
 #endif

@@ -94,12 +94,8 @@ def back_up(build, ensemble):
 
 def restore(build, backup, member, above=0):
     """Replaces the data of MEMBER by BACKUP, as the beginning of an epoch that is more than ABOVE; returns that."""
-    def attempt():
-        shutil.rmtree(files_of(member))
-        epoch = int(run(build.tool, 'restore', backup, member.data_dir).stdout.split()[-1])
-        return epoch > above and epoch
-
-    return wait_for(attempt, 'a restore to begin an epoch above %d' % above)
+    shutil.rmtree(files_of(member))
+    return int(run(build.tool, 'restore', '--above', hex(above << 32), backup, member.data_dir).stdout.split()[-1])
 
 
 def assert_3_replaces_nothing(ensemble):

@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <apr_strings.h>
 
-#include "zktool/restore_backup.h"
+#include "base/plat.h"
+#include "zktool/new_epoch.h"
 
 static const char *data_dir(void)
 {
@@ -21,7 +22,7 @@ static void a_data_directory_is_made_that_begins_a_new_epoch(void)
 {
     const char *from = data_dir();
     const char *to = zk_test_path("new");
-    int64_t by_clock = zk_tool_restored_epoch(0);
+    int64_t by_clock = zk_new_epoch_at(0, plat_wall_ms());
     ran_t ran = run_tool("", "restore", "--at", "0x38", "--to", to, from, NULL);
     const char *epoch;
 
@@ -60,6 +61,28 @@ static void the_epoch_is_above_that_of_the_old_servers(void)
                       join(home, "datalog"), NULL)
                  .out,
              "as the beginning of epoch 2000000042\n");
+}
+
+static int64_t epoch_of(ran_t ran)
+{
+    CU_ASSERT_EQUAL_FATAL(ran.code, ZK_TOOL_OK);
+    return strtoll(strstr(ran.out, "of epoch ") + strlen("of epoch "), NULL, 10);
+}
+
+static void epochs_increase_and_keep_zxids_exact_as_doubles(void)
+{
+    const char *from = data_dir(), *backup = zk_test_path("backup"), *used = zk_test_path("used");
+    int64_t first = epoch_of(run_tool("", "restore-at", "--at", "now", "--to", zk_test_path("a"), from, NULL));
+
+    CU_ASSERT_TRUE(first < ZK_EXACT_EPOCHS && zk_new_epoch_at(0, INT64_MAX) < ZK_EXACT_EPOCHS);
+    run_tool("", "backup", backup, from, NULL);
+    CU_ASSERT_TRUE(epoch_of(run_tool("", "restore-backup", backup, zk_test_path("b"), NULL)) >= first + 20);
+    apr_dir_make_recursive(join(used, "version-2.old"), APR_FPROT_OS_DEFAULT, zk_test_pool());
+    zk_test_write_text(join(used, "version-2.old/acceptedEpoch"), "30857449"); /* restored by an earlier release */
+    CU_ASSERT_TRUE(epoch_of(run_tool("", "restore-backup", backup, used, NULL)) > 30857449);
+    CU_ASSERT_EQUAL(epoch_of(run_tool("", "restore", "--above", "0x1e000000000005", backup, zk_test_path("c"), NULL)),
+                    0x1e0000 + 20);
+    contains(run_tool("", "restore", "--above", "-1", backup, zk_test_path("d"), NULL).err, "needs a zxid");
 }
 
 static void nothing_is_overwritten_and_a_failure_leaves_nothing(void)
@@ -124,6 +147,7 @@ static const zk_test_t tests[] = {
      a_data_directory_is_made_that_begins_a_new_epoch},
     {"an ensemble gets a directory for each server", an_ensemble_gets_a_directory_for_each_server},
     {"the epoch is above that of the old servers", the_epoch_is_above_that_of_the_old_servers},
+    {"epochs increase, and keep zxids exact as doubles", epochs_increase_and_keep_zxids_exact_as_doubles},
     {"nothing is overwritten, and a failure leaves nothing",
      nothing_is_overwritten_and_a_failure_leaves_nothing},
     {"a dry run writes and removes nothing", a_dry_run_writes_and_removes_nothing},

@@ -1,0 +1,121 @@
+/* new_epoch.c -- chooses the epoch in which restored or imported data starts.
+ *
+ * The epoch must exceed every epoch that clients have seen, but the files that record those may be lost.  So it follows
+ * the clock, which in the long run advances faster than elections.  Units of ten minutes keep zxids below 2^53 until
+ * 2064.  They cannot separate restores in quick succession, so the epoch also exceeds every trace of an earlier one. */
+#include "zktool/new_epoch.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+#include <apr_file_io.h>
+#include <apr_strings.h>
+
+#include "base/plat.h"
+#include "store/datadir.h"
+
+#define RECORD_NAME ".paddock-restore-epoch"
+#define ORIGIN_S INT64_C(1767225600) /* 2026-01-01 UTC */
+
+/* Both leave room for elections if the clock is far ahead. */
+#define EXACT_CLOCK_MAX (ZK_EXACT_EPOCHS - 65536)
+#define CLOCK_MAX INT64_C(0x7f000000)
+
+enum { UNIT_S = 600, UNSEEN_ELECTIONS = 20 };
+
+static int64_t higher(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+int zk_new_epoch_parse(int64_t *known, const zk_tool_t *tool, const zk_arguments_t *arguments)
+{
+    const char *text = zk_arguments_value(arguments, "--above");
+    char *end;
+
+    *known = 0;
+    if (text == NULL)
+        return ZK_TOOL_OK;
+    errno = 0;
+    *known = strtoll(text, &end, text[0] == '0' && text[1] == 'x' ? 16 : 10) >> 32;
+    if (errno == 0 && end != text && *end == '\0' && *known >= 0 && *known < CLOCK_MAX)
+        return ZK_TOOL_OK;
+    return zk_tool_refuse(tool, arguments, "option '--above' needs a zxid or a fencing token, not '%s'", text);
+}
+
+int64_t zk_new_epoch_at(int64_t known, int64_t now_ms)
+{
+    int64_t seconds = now_ms / 1000 - ORIGIN_S;
+
+    /* Earlier releases counted seconds.  Their data stays on that scale, because zxids must not decrease. */
+    if (known >= ZK_EXACT_EPOCHS - UNSEEN_ELECTIONS)
+        return higher(known + 1, seconds < CLOCK_MAX ? seconds : CLOCK_MAX);
+    return higher(known + UNSEEN_ELECTIONS, seconds / UNIT_S < EXACT_CLOCK_MAX ? seconds / UNIT_S : EXACT_CLOCK_MAX);
+}
+
+static const char *parent_of(const char *dir, apr_pool_t *pool)
+{
+    char *whole, *parent;
+
+    if (apr_filepath_merge(&whole, NULL, dir, 0, pool) != APR_SUCCESS ||
+        apr_filepath_merge(&parent, whole, "..", 0, pool) != APR_SUCCESS)
+        return dir;
+    return parent;
+}
+
+/* The epoch in the file NAME of DIR; 0 if there is none below LIMIT. */
+static int64_t read_epoch(const char *dir, const char *name, int64_t limit, apr_pool_t *pool)
+{
+    const zk_store_t store = {.snapshot_dir = dir};
+    int64_t epoch;
+
+    if (!zk_tool_is_file(apr_pstrcat(pool, dir, "/", name, NULL), pool) ||
+        zk_epoch_read(&epoch, &store, name, pool, NULL) != APR_SUCCESS)
+        return 0;
+    return epoch < limit ? epoch : 0;
+}
+
+/* The highest epoch in the subdirectories of DIR, such as a renamed version-2. */
+static int64_t old_data_epoch(const char *dir, apr_pool_t *pool)
+{
+    int64_t epoch = 0;
+    apr_finfo_t info;
+    apr_dir_t *handle;
+    apr_status_t rv;
+
+    if (apr_dir_open(&handle, dir, pool) != APR_SUCCESS)
+        return 0;
+    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, handle)) == APR_SUCCESS || rv == APR_INCOMPLETE)
+        if (info.name[0] != '.')
+            epoch = higher(epoch,
+                           read_epoch(apr_pstrcat(pool, dir, "/", info.name, NULL), "acceptedEpoch", CLOCK_MAX, pool));
+    apr_dir_close(handle);
+    return epoch;
+}
+
+int64_t zk_new_epoch_choose(const zk_tool_t *tool, const char *dir, int64_t known)
+{
+    int64_t recorded = read_epoch(parent_of(dir, tool->pool), RECORD_NAME, EXACT_CLOCK_MAX, tool->pool);
+    int64_t epoch = zk_new_epoch_at(higher(known, higher(recorded, old_data_epoch(dir, tool->pool))), plat_wall_ms());
+
+    if (epoch >= ZK_EXACT_EPOCHS)
+        fputs("warning: zxids stay above 2^53, as in the old data; compare fencing tokens as 64-bit integers\n",
+              tool->err);
+    return epoch;
+}
+
+void zk_new_epoch_record(const zk_tool_t *tool, const char *dir, int64_t epoch)
+{
+    const char *path = apr_pstrcat(tool->pool, parent_of(dir, tool->pool), "/" RECORD_NAME, NULL);
+    apr_file_t *file;
+
+    if (epoch >= ZK_EXACT_EPOCHS) /* the next restore here may be for another ensemble */
+        return;
+    (void)apr_file_remove(path, tool->pool); /* others may write to the parent, so never follow a link */
+    if (apr_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL,
+                      APR_FPROT_UREAD | APR_FPROT_UWRITE, tool->pool) != APR_SUCCESS)
+        return;
+    (void)apr_file_printf(file, "%" APR_INT64_T_FMT "\n", (apr_int64_t)epoch);
+    (void)plat_file_datasync(file);
+    apr_file_close(file);
+}
