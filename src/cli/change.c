@@ -19,12 +19,13 @@ static void print_side(zk_buffer_t *out, const zk_str_t *data, const zk_acl_vect
 size_t zk_cli_print_change(zk_buffer_t *out, const zk_cli_change_t *change, int32_t value_bytes_max, bool shows_kind)
 {
     bool has_old = change->old_data != NULL || change->old_acl != NULL || change->is_old_lost;
+    bool is_notice = change->type == ZK_OP_SET_ACL && change->is_withheld; /* the feed's encoding of one */
     size_t operation_at;
 
     zk_buffer_printf(out, "%s 0x%" PRIx64 " 0x%" PRIx64 " ", zk_cli_time(change->time_ms, ZK_TIME_ISO).text,
                      (uint64_t)change->zxid, (uint64_t)change->session_id);
     operation_at = zk_buffer_size(out);
-    zk_buffer_printf(out, "%s ", zk_opcode_name(change->type));
+    zk_buffer_printf(out, "%s ", is_notice ? "notice" : zk_opcode_name(change->type));
     zk_cli_print_text(out, change->path);
     if (change->is_old_lost)
         zk_buffer_printf(out, " ?");
@@ -32,7 +33,9 @@ size_t zk_cli_print_change(zk_buffer_t *out, const zk_cli_change_t *change, int3
     if (has_old && change->type != ZK_OP_DELETE)
         zk_buffer_printf(out, " ->");
     print_side(out, change->data, change->acl, value_bytes_max);
-    if (change->is_withheld)
+    if (is_notice && change->cause == NULL)
+        zk_buffer_printf(out, " (changes may be missing: the server cannot tell whether you may read them)");
+    if (change->is_withheld && !is_notice)
         zk_buffer_printf(out, " (withheld)");
     if (change->cause != NULL)
         zk_buffer_printf(out, " (%s)", change->cause);

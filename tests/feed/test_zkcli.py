@@ -225,6 +225,7 @@ def test_ephemerals_that_do_not_fit_the_record_of_their_session_are_reported_as_
     owner.end_session()
     *_, deleted, gap = cli.json(server, 'history', '/app')
     assert (deleted['op'], gap['op'], gap['path'], gap.get('withheld')) == ('delete', 'setACL', '/app', True)
+    assert ' notice /app (session closed;' in cli.run(server, 'history', '/app').stdout.splitlines()[-1]
     assert (gap['zxid'], gap['session']) == (deleted['zxid'], deleted['session'])
     assert cli.run(server, 'get', '--at', gap['zxid'], '/app').stdout.split() == ['kept']
     assert 'did not exist then' in cli.refusal(server, 'get', '--at', gap['zxid'], '/app/last')
