@@ -92,3 +92,8 @@ bool zk_common_points_agree(const zk_zab_history_t *history, zk_str_t points, in
             return false;
     return has_latest(history, read_point(points, 0), epoch);
 }
+
+int64_t zk_common_points_latest(zk_str_t points)
+{
+    return zk_str_size(points) < ZK_POINT_BYTES ? NOT_KNOWN : read_point(points, 0).zxid;
+}

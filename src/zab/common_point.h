@@ -30,4 +30,7 @@ zk_str_t zk_common_points(const zk_zab_history_t *history, int64_t zxid, const z
  * True also when there is nothing to compare. */
 bool zk_common_points_agree(const zk_zab_history_t *history, zk_str_t points, int64_t epoch);
 
+/* The leader's latest transaction that is not above the learner's last one; -1 if POINTS do not name it. */
+int64_t zk_common_points_latest(zk_str_t points);
+
 #endif

@@ -220,6 +220,22 @@ static void begin_truncation(zk_zab_t *zab, int64_t zxid, zk_zab_outputs_t *outp
     zk_machine_leave(zab, outputs);
 }
 
+/* An observer logs only committed transactions, so its leader lacks some only if voters have lost data.  It follows
+ * nevertheless, because it cannot tell them from uncommitted proposals that it logged while it was a voter. */
+static void report_discarded_commits(const zk_zab_t *zab, const zk_quorum_packet_t *packet)
+{
+    int64_t last = zk_zab_last_logged(zab);
+    int64_t common = packet->type == ZK_PACKET_TRUNC ? packet->zxid : zk_common_points_latest(packet->data);
+
+    if (zab->options.is_observer && packet->type != ZK_PACKET_DIFF && common >= 0 && common < last &&
+        zk_zxid_counter(last) != 0)
+        zk_warn("This observer discards its transactions after zxid 0x%" PRIx64 " up to 0x%" PRIx64
+                ", which the leader lacks. Unless it logged them as a voter, acknowledged writes are lost. To keep "
+                "them, copy its data directories now, before the *.superseded files are purged, and see \"Disaster "
+                "recovery\" in the manual",
+                (uint64_t)common, (uint64_t)last);
+}
+
 static void begin_sync(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
 {
     zab->learner.stage = ZK_LEARNER_SYNCING;
@@ -237,6 +253,7 @@ static void begin_sync(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_o
         zk_machine_leave(zab, outputs);
         return;
     }
+    report_discarded_commits(zab, packet);
     switch (packet->type) {
     case ZK_PACKET_DIFF:
         zk_info("Getting a diff from the leader 0x%" PRIx64, (uint64_t)packet->zxid);
