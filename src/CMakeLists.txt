@@ -124,7 +124,7 @@ zk_room(libpaddock DEPENDS client sasl tls transport wire base)
 target_include_directories(zk_libpaddock PUBLIC ${PROJECT_SOURCE_DIR}/src/libpaddock/include)
 target_compile_definitions(zk_libpaddock PUBLIC USE_STATIC_LIB)
 zk_room(zkcli    DEPENDS cli survey audit client config store membership sasl tls transport wire base)
-zk_room(zktool   DEPENDS cli audit client config membership history sasl tls transport store tree auth wire base)
+zk_room(zktool   DEPENDS archive cli audit client config membership history sasl tls transport store tree auth wire base)
 
 string(REGEX REPLACE "^(x86_64|AMD64)$" "amd64" processor "${CMAKE_SYSTEM_PROCESSOR}") # Java's name
 set_source_files_properties(base/host_facts.c PROPERTIES COMPILE_DEFINITIONS

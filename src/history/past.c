@@ -200,8 +200,8 @@ static void look_at_last(zk_past_t *past, const zk_history_t *history, apr_pool_
     zk_history_reader_close(reader);
 }
 
-static apr_status_t replay(zk_past_t *past, const zk_history_t *history, int64_t zxid,
-                           apr_pool_t *pool, zk_note_t *note)
+apr_status_t zk_past_replay(zk_past_t *past, const zk_history_t *history, int64_t zxid, apr_pool_t *pool,
+                            zk_note_t *note)
 {
     const zk_txnlog_item_t *item = NULL;
     zk_history_reader_t *reader;
@@ -257,7 +257,7 @@ apr_status_t zk_past_open(zk_past_t **past, const zk_history_t *history, int64_t
 
     if (rv != APR_SUCCESS)
         return rv;
-    rv = replay(*past, history, zxid, pool, note);
+    rv = zk_past_replay(*past, history, zxid, pool, note);
     if (rv != APR_SUCCESS) {
         rv = name_others(*past, history, zxid, rv, pool, note);
         free_past(*past);
@@ -268,7 +268,7 @@ apr_status_t zk_past_open(zk_past_t **past, const zk_history_t *history, int64_t
     for (tries = 0; tries < OLDER_MAX && !zk_past_agrees(*past); tries++) {
         if (find_start(&older, history, &next, zxid, top, pool, NULL) != APR_SUCCESS)
             break;
-        if (replay(older, history, zxid, pool, NULL) == APR_SUCCESS && zk_past_agrees(older)) {
+        if (zk_past_replay(older, history, zxid, pool, NULL) == APR_SUCCESS && zk_past_agrees(older)) {
             free_past(*past);
             *past = older;
         } else {

@@ -67,6 +67,10 @@ apr_status_t zk_past_load(zk_past_t **past, const zk_history_t *history,
 apr_status_t zk_past_open(zk_past_t **past, const zk_history_t *history, int64_t zxid, zk_str_t top,
                           apr_pool_t *pool, zk_note_t *note);
 
+/* Apply the transactions of HISTORY that follow PAST, up to ZXID.  After a failure, PAST ends before the gap. */
+apr_status_t zk_past_replay(zk_past_t *past, const zk_history_t *history, int64_t zxid, apr_pool_t *pool,
+                            zk_note_t *note);
+
 /* Does the log's digest, if it has one, agree with the tree?  Always true for a subtree. */
 bool zk_past_agrees(const zk_past_t *past);
 

@@ -15,6 +15,7 @@
 
 #include "store/datadir.h"
 #include "store/store.h"
+#include "zktool/text.h"
 
 static bool is_dir(const char *path, apr_pool_t *pool)
 {
@@ -44,6 +45,22 @@ static bool has_files(const char *dir, apr_pool_t *pool)
     return is_dir(dir, pool) && count_files(&count, dir, pool, NULL) == APR_SUCCESS && count > 0;
 }
 
+static bool has_server_name(const char *path)
+{
+    const char *name = zk_tool_base_name(path);
+
+    return strncmp(name, "server.", 7) == 0 || strncmp(name, "standalone", 10) == 0;
+}
+
+/* An unreadable directory of a server counts, so that it is reported. */
+static bool may_have_files(const char *dir, apr_pool_t *pool)
+{
+    size_t count = 0;
+
+    return is_dir(dir, pool) &&
+           (count_files(&count, dir, pool, NULL) == APR_SUCCESS ? count > 0 : has_server_name(dir));
+}
+
 static int compare_names(const void *left, const void *right)
 {
     return strcmp(*(const char *const *)left, *(const char *const *)right);
@@ -63,7 +80,7 @@ static const apr_array_header_t *list_folders(const char *dir, const char *start
            rv == APR_INCOMPLETE) {
         const char *path = apr_pstrcat(pool, dir, "/", info.name, NULL);
 
-        if (info.name[0] != '.' && strncmp(info.name, start, strlen(start)) == 0 && has_files(path, pool))
+        if (info.name[0] != '.' && strncmp(info.name, start, strlen(start)) == 0 && may_have_files(path, pool))
             APR_ARRAY_PUSH(found, const char *) = path;
     }
     apr_dir_close(handle);
@@ -143,20 +160,65 @@ void zk_tool_find_archive(zk_tool_archive_t *archive, const char *data_dir, cons
     archive->older = find_older(archived.dir, archived.folder, pool);
 }
 
+bool zk_tool_is_archived(const char *dir, apr_pool_t *pool)
+{
+    const zk_data_file_t *files;
+    size_t count = 0;
+
+    if (zk_data_files_list(&files, &count, dir, "log", pool, NULL) != APR_SUCCESS)
+        return false;
+    /* Only an archive compresses logs.  A new one has just a snapshot, which a data directory keeps in version-2. */
+    if (count == 0 && strstr(dir, ZK_STORE_VERSION_DIR) == NULL &&
+        !is_dir(apr_pstrcat(pool, dir, "/" ZK_STORE_VERSION_DIR, NULL), pool))
+        (void)zk_data_files_list(&files, &count, dir, "snapshot", pool, NULL);
+    return count > 0 && zk_data_name_compression(files[0].name) == ZK_COMPRESSION_GZIP;
+}
+
+const apr_array_header_t *zk_tool_list_archive(const char *dir, apr_pool_t *pool)
+{
+    apr_array_header_t *found = apr_array_make(pool, 1, sizeof(const char *));
+
+    if (!is_dir(apr_pstrcat(pool, dir, "/" ZK_STORE_VERSION_DIR, NULL), pool) && !has_files(dir, pool))
+        apr_array_cat(found, list_folders(dir, "", pool));
+    if (found->nelts == 0)
+        APR_ARRAY_PUSH(found, const char *) = dir;
+    return found;
+}
+
+const apr_array_header_t *zk_tool_list_neighbors(const zk_history_t *history, apr_pool_t *pool)
+{
+    apr_array_header_t *found = apr_array_make(pool, 4, sizeof(const char *));
+
+    for (size_t i = 0; i < history->dirs_count && found->nelts == 0; i++) {
+        const apr_array_header_t *all;
+        char *own;
+
+        if (!zk_tool_is_archived(history->dirs[i], pool) ||
+            apr_filepath_merge(&own, NULL, history->dirs[i], 0, pool) != APR_SUCCESS)
+            continue;
+        if (*zk_tool_base_name(own) == '\0')
+            own[strlen(own) - 1] = '\0';
+        if (!has_server_name(own))
+            continue;
+        all = list_folders(apr_pstrndup(pool, own, (size_t)(zk_tool_base_name(own) - own - 1)), "", pool);
+        for (int k = 0; k < all->nelts; k++) {
+            const char *path = APR_ARRAY_IDX(all, k, const char *);
+
+            if (has_server_name(path) && strcmp(path, own) != 0)
+                APR_ARRAY_PUSH(found, const char *) = path;
+        }
+    }
+    return found;
+}
+
 apr_status_t zk_tool_enter_archive(const char **dir, apr_pool_t *pool, zk_note_t *note)
 {
-    const apr_array_header_t *folders;
+    const apr_array_header_t *folders = zk_tool_list_archive(*dir, pool);
 
-    if (is_dir(apr_pstrcat(pool, *dir, "/" ZK_STORE_VERSION_DIR, NULL), pool) ||
-        has_files(*dir, pool))
-        return APR_SUCCESS;
-    folders = list_folders(*dir, "", pool);
     if (folders->nelts > 1)
         return zk_note(note, ZK_E_USAGE,
-                       "'%s' has a folder for each server, or for each time that one was restored; "
-                       "name one of %s (zktool check tells how far each reaches)",
+                       "'%s' has several subdirectories, which 'zktool recover' compares; name one of %s",
                        *dir, quote(folders, pool));
-    if (folders->nelts == 1)
-        *dir = APR_ARRAY_IDX(folders, 0, const char *);
+    *dir = APR_ARRAY_IDX(folders, 0, const char *);
     return APR_SUCCESS;
 }

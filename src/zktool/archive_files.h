@@ -2,9 +2,9 @@
 #ifndef ZK_ZKTOOL_ARCHIVE_FILES_H
 #define ZK_ZKTOOL_ARCHIVE_FILES_H
 
-#include <apr_pools.h>
+#include <apr_tables.h>
 
-#include "base/status.h"
+#include "history/history.h"
 
 /* Strings are NULL where there is nothing to say. */
 typedef struct zk_tool_archive {
@@ -16,6 +16,15 @@ typedef struct zk_tool_archive {
 /* Find the archive of DATA_DIR.  CONFIGURED is the archive.dir of its configuration, or NULL. */
 void zk_tool_find_archive(zk_tool_archive_t *archive, const char *data_dir, const char *configured,
                           apr_pool_t *pool);
+
+/* Is DIR a server's subdirectory of an archive? */
+bool zk_tool_is_archived(const char *dir, apr_pool_t *pool);
+
+/* The subdirectories of DIR (const char *) if it is an archive.dir, or else DIR alone. */
+const apr_array_header_t *zk_tool_list_archive(const char *dir, apr_pool_t *pool);
+
+/* The other subdirectories of the archive from which HISTORY reads. */
+const apr_array_header_t *zk_tool_list_neighbors(const zk_history_t *history, apr_pool_t *pool);
 
 /* If *DIR is an archive.dir, which has no files but folders of servers, replace it by the only one.
  * ZK_E_USAGE, with their names, when there are several. */

@@ -393,16 +393,6 @@ static bool find_directories(zk_tool_t *tool, check_words_t *words)
 
 /* ---- an archive ---- */
 
-/* Is DIR a folder of an archive?  Only there are logs compressed. */
-static bool is_archive(const char *dir, apr_pool_t *pool)
-{
-    const zk_data_file_t *files;
-    size_t count = 0;
-
-    return zk_data_files_list(&files, &count, dir, "log", pool, NULL) == APR_SUCCESS && count > 0 &&
-           zk_data_name_compression(files[0].name) == ZK_COMPRESSION_GZIP;
-}
-
 static int end_check(const check_job_t *job)
 {
     if (job->findings > 0)
@@ -445,7 +435,7 @@ int zk_tool_check(zk_tool_t *tool, const zk_arguments_t *arguments)
             fprintf(tool->err, "%s\n", note.text);
             return ZK_TOOL_INVALID;
         }
-        if (is_archive(words.dirs[0], tool->pool))
+        if (zk_tool_is_archived(words.dirs[0], tool->pool))
             return check_archive(&job, words.dirs[0]);
     }
     options.data_dir = zk_tool_data_dir(words.dirs[0], tool->pool);

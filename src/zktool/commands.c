@@ -13,6 +13,7 @@
 #define SOURCES                                                                                                        \
     "CONFIG is the zoo.cfg of a server; a DIR has logs and snapshots: a data directory, an archive or a copy. "        \
     "Without either, the zoo.cfg of this installation is read.\n"
+#define IDS_OPTION {"--ids", "N,N...", "create DIR/N, with myid, for each of these members", ZK_OPTION_ONCE}
 #define ABOVE_OPTION {"--above", "ZXID", "make new zxids exceed this zxid or fencing token", ZK_OPTION_ONCE}
 
 typedef struct command {
@@ -29,7 +30,7 @@ static const zk_option_t dry_run_option[] = {
     {"--dry-run", NULL, "tell what would be done, and change nothing", 0}, {NULL, NULL, NULL, 0}};
 static const zk_option_t new_dirs_options[] = {
     {"--to", "DIR", "is empty, or does not exist", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
-    {"--ids", "N,N...", "make DIR/N with its myid for each member of an ensemble", ZK_OPTION_ONCE},
+    IDS_OPTION,
     ABOVE_OPTION,
     {NULL, NULL, NULL, 0}};
 
@@ -108,7 +109,7 @@ static const command_t restore_at = {
      .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE}),
                  new_dirs_options, dry_run_option},
      .examples = "zktool restore-at --at '2026-12-24 02:40' --to new conf/zoo.cfg\n"
-                 "zktool restore-at --at now --to new --ids 1,2,3 /mnt/archive/server.1\n"},
+                 "zktool restore-at --at now --to new --ids 1,2,3 /mnt/archive\n"},
     .run = zk_tool_restore_at};
 
 static const command_t restore_subtree = {
@@ -155,6 +156,19 @@ static const command_t restore = {
               "--at TIME --path PATH --into HOST:PORT [OPTION...] [CONFIG|DIR...]\n"
               "[--dry-run] DATADIR [DATALOGDIR]\n"},
     .run = NULL};
+
+static const command_t recover = {
+    {.name = "recover",
+     .arguments = "SOURCE...",
+     .purpose = "compare the data that survived a disk loss, and restore the newest",
+     .details = "A SOURCE is a zoo.cfg, dataDir, dataLogDir, archive or backup. Stop all servers first, and include "
+                "the observers. Without --to, it only reports what each source would lose.\n",
+     .options = {ZK_OPTIONS({"--to", "DIR", "output directory; must be empty or absent", ZK_OPTION_ONCE}, IDS_OPTION,
+                            {"--use", "SOURCE", "restore this source instead of the newest", ZK_OPTION_ONCE},
+                            ABOVE_OPTION)},
+     .examples = "zktool recover conf/zoo.cfg observer-data monday.gz\n"
+                 "zktool recover --to new --ids 1,2,3 /mnt/archive monday.gz\n"},
+    .run = zk_tool_recover};
 
 static const command_t import = {
     {.name = "import",
@@ -289,7 +303,7 @@ static const command_t version = {{.name = "version",
 
 static const command_t *const commands[] = {
     &history, &get, &ls, &export, &diff,
-    &backup, &restore_backup, &restore_at, &restore_subtree, &restore_damaged, &restore, &import,
+    &backup, &restore_backup, &restore_at, &restore_subtree, &restore_damaged, &restore, &recover, &import,
     &check, &txnlog, &snapshot, &summary, &compare, &cleanup,
     &certs_create, &certs_check, &help, &version, NULL};
 

@@ -8,96 +8,216 @@
  * own. */
 #include "zktool/tool.h"
 
-#include <inttypes.h>
+#include <string.h>
 
+#include <apr_strings.h>
+
+#include "base/plat.h"
+#include "zktool/archive_files.h"
 #include "zktool/at.h"
+#include "zktool/candidate.h"
 #include "zktool/history_progress.h"
-#include "zktool/new_dirs.h"
 #include "zktool/text.h"
 
+typedef struct restore_source {
+    zk_candidate_t data;
+    apr_status_t status;
+    bool continues; /* it has transactions after the requested point */
+    bool reaches;   /* as far as its own files show, it lacks none before that point */
+} restore_source_t;
+
 typedef struct restore_job {
-    const char *source; /* a file that is read: what is written is as private */
     zk_tool_t *tool;
     const char *at;
-    zk_new_dirs_t dirs;
-    zk_past_t *past;
-    int64_t epoch; /* of the new data */
+    const char *fixed_at; /* the same, but a relative time does not move while sources are read */
+    zk_moment_t moment;
+    bool wants_newest;
+    int64_t known_epoch;
+    zk_tool_progress_t progress;
 } restore_job_t;
 
-/* The highest epoch of HISTORY. */
-static int64_t last_epoch(const zk_history_t *history, const zk_past_t *past, apr_pool_t *pool)
+static void open_source(restore_job_t *job, restore_source_t *source, const char *const *words, int count)
 {
-    int64_t last = zk_history_find_time(history, INT64_MAX, pool, NULL);
-    int64_t epoch = history->epoch;
-
-    if (past->zxid > last)
-        last = past->zxid;
-    if (history->snapshots_count > 0 &&
-        history->snapshots[history->snapshots_count - 1].zxid > last)
-        last = history->snapshots[history->snapshots_count - 1].zxid;
-    return last >> 32 > epoch ? last >> 32 : epoch;
+    *source = (restore_source_t){.reaches = false};
+    source->status = zk_candidate_open(&source->data, words, count, job->tool->pool);
+    job->known_epoch = zk_candidate_epoch(&source->data, job->known_epoch, job->tool->pool);
 }
 
-static apr_status_t load(restore_job_t *job, const zk_arguments_t *arguments, zk_note_t *note)
+/* The tree of SOURCE at the requested point, in POOL; NULL after a failure. */
+static zk_past_t *load_source(restore_job_t *job, restore_source_t *source, apr_pool_t *pool)
 {
-    zk_tool_progress_t progress;
-    apr_pool_t *pool = job->tool->pool;
-    zk_history_t *history;
-    apr_status_t rv = zk_tool_open_history(&history, arguments->words, arguments->count, pool, note);
+    zk_candidate_t *data = &source->data;
+    zk_past_t *past = NULL;
 
-    if (rv != APR_SUCCESS)
-        return rv;
-    if (history->snapshots_count > 0)
-        job->source = history->snapshots[history->snapshots_count - 1].path;
-    zk_tool_progress_begin(&progress, job->tool, history);
-    rv = zk_tool_open_past(&job->past, history, "--at", job->at, "/", pool, note);
-    if (rv == APR_SUCCESS)
-        job->epoch = zk_new_dirs_choose_epoch(&job->dirs, last_epoch(history, job->past, pool));
-    zk_tool_progress_clear(&progress);
-    if (rv != APR_SUCCESS)
-        return rv;
-    if (!zk_past_agrees(job->past))
-        fprintf(job->tool->err,
-                "restore: warning: the tree at zxid 0x%" PRIx64
-                " does not have the digest that the log says; compare it with a server's\n",
-                (uint64_t)job->past->zxid);
+    if (source->status != APR_SUCCESS)
+        return NULL;
+    zk_tool_progress_begin(&job->progress, job->tool, data->history);
+    source->status = zk_tool_open_past(&past, data->history, "--at", job->fixed_at, "/", pool, &data->problem);
+    if (source->status == APR_SUCCESS) {
+        zk_candidate_describe(data, past, pool);
+        source->continues = !job->wants_newest && zk_history_time_after(data->history, past->zxid, pool) >= 0;
+        source->reaches = job->wants_newest || job->moment.is_zxid || source->continues || !data->is_archive ||
+                          data->complete_ms >= job->moment.time_ms;
+    }
+    zk_tool_progress_clear(&job->progress);
+    return source->status == APR_SUCCESS ? past : NULL;
+}
+
+static void examine_source(restore_job_t *job, restore_source_t *source)
+{
+    apr_pool_t *scratch;
+
+    apr_pool_create(&scratch, job->tool->pool);
+    (void)load_source(job, source, scratch);
+    apr_pool_destroy(scratch);
+}
+
+/* Each subdirectory of an archive is a source of its own; the other arguments together form one. */
+static apr_array_header_t *open_sources(restore_job_t *job, const zk_arguments_t *arguments)
+{
+    apr_pool_t *pool = job->tool->pool;
+    apr_array_header_t *sources = apr_array_make(pool, 4, sizeof(restore_source_t));
+    const char **others = apr_pcalloc(pool, ((size_t)arguments->count + 1) * sizeof(*others));
+    int others_count = 0;
+
+    for (int i = 0; i < arguments->count; i++) {
+        const apr_array_header_t *folders = zk_tool_list_archive(arguments->words[i], pool);
+
+        if (folders->nelts == 1)
+            others[others_count++] = arguments->words[i];
+        for (int k = 0; folders->nelts > 1 && k < folders->nelts; k++)
+            open_source(job, apr_array_push(sources), &APR_ARRAY_IDX(folders, k, const char *), 1);
+    }
+    if (others_count > 0 || sources->nelts == 0)
+        open_source(job, apr_array_push(sources), others, others_count);
+    return sources;
+}
+
+static bool is_ahead_of(const restore_source_t *a, const restore_source_t *b)
+{
+    return a->data.is_usable && a->data.rank != b->data.rank && zk_candidate_is_better(&a->data, &b->data) &&
+           !zk_candidate_is_unrelated(&a->data, &b->data);
+}
+
+/* The most complete of the COUNT sources in LIST; NULL, with a note, if they have different histories. */
+static restore_source_t *choose_source(restore_job_t *job, restore_source_t *list, int count, zk_note_t *note)
+{
+    restore_source_t *best = list;
+
+    for (restore_source_t *source = list; source < list + count; source++) {
+        examine_source(job, source);
+        if (source->reaches != best->reaches ? source->reaches : zk_candidate_is_better(&source->data, &best->data))
+            best = source;
+    }
+    for (restore_source_t *source = list; source < list + count; source++) {
+        if (source == best)
+            continue;
+        if (!source->data.is_usable && (job->wants_newest || !best->reaches || source->data.history == NULL))
+            fprintf(job->tool->err, "restore: warning: skipping '%s': %s\n", source->data.name,
+                    source->data.problem.text);
+        if (source->reaches && zk_candidate_is_unrelated(&source->data, &best->data)) {
+            zk_note(note, ZK_E_USAGE,
+                    "'%s' and '%s' have different histories; compare them with 'zktool recover', and name one",
+                    best->data.name, source->data.name);
+            return NULL;
+        }
+        if (is_ahead_of(source, best)) /* the server of BEST was lagging */
+            best = source;
+    }
+    return best;
+}
+
+/* The operator has named the files of one server: warn if another directory of its archive has more. */
+static void check_neighbors(restore_job_t *job, const restore_source_t *named)
+{
+    apr_pool_t *pool = job->tool->pool;
+    const apr_array_header_t *folders = zk_tool_list_neighbors(named->data.history, pool);
+
+    for (int i = 0; i < folders->nelts; i++) {
+        restore_source_t other;
+
+        open_source(job, &other, &APR_ARRAY_IDX(folders, i, const char *), 1); /* its epoch always counts */
+        if (named->continues || job->moment.is_zxid)
+            continue;
+        examine_source(job, &other);
+        if (is_ahead_of(&other, named))
+            fprintf(job->tool->err, "restore: warning: '%s' has later changes, up to %s; pass the whole archive\n",
+                    other.data.name, zk_candidate_position(&other.data, pool));
+    }
+}
+
+static apr_status_t check_reach(const restore_job_t *job, const restore_source_t *source, zk_note_t *note)
+{
+    const zk_candidate_t *data = &source->data;
+
+    if (!source->reaches)
+        return zk_note(note, ZK_E_NOT_FOUND,
+                       "'%s' is complete only up to %s, which is before '%s'; '--at now' restores its newest state",
+                       data->name, zk_cli_time(data->complete_ms, ZK_TIME_ISO).text, job->at);
+    if (data->is_archive && data->is_empty && job->wants_newest)
+        return zk_note(note, ZK_E_NOT_FOUND, "'%s' contains only an empty tree", data->name);
+    if (data->is_archive && !source->continues && data->complete_ms > 0)
+        fprintf(job->tool->out, "using '%s', which is complete up to %s\n", data->name,
+                zk_cli_time(data->complete_ms, ZK_TIME_ISO).text);
+    else if (data->is_archive)
+        fprintf(job->tool->out, "using '%s'\n", data->name);
     return APR_SUCCESS;
 }
 
-static void say_done(const restore_job_t *job)
+static apr_status_t restore_at(restore_job_t *job, const zk_arguments_t *arguments, zk_new_dirs_t *dirs,
+                               zk_note_t *note)
 {
-    FILE *out = job->tool->out;
+    const apr_array_header_t *sources = open_sources(job, arguments);
+    restore_source_t *source = &APR_ARRAY_IDX(sources, 0, restore_source_t);
+    zk_past_t *past;
+    apr_status_t rv;
 
-    fprintf(out, "%s %" PRId64 " znodes as of zxid 0x%" PRIx64, job->dirs.dry_run ? "would restore" : "restored",
-            zk_tree_count(job->past->tree) - 1 /* the root counts twice */, (uint64_t)job->past->zxid);
-    if (job->past->time_ms > 0)
-        fprintf(out, " (%s)", zk_cli_time(job->past->time_ms, ZK_TIME_ISO).text);
-    fprintf(out, ", as the beginning of epoch %" PRId64 "\n", job->epoch);
-    zk_new_dirs_print(&job->dirs);
+    if (sources->nelts > 1)
+        source = choose_source(job, source, sources->nelts, note);
+    if (source == NULL)
+        return ZK_E_USAGE;
+    past = load_source(job, source, job->tool->pool);
+    if (past == NULL) {
+        *note = source->data.problem;
+        return source->status;
+    }
+    if (sources->nelts == 1)
+        check_neighbors(job, source);
+    rv = check_reach(job, source, note);
+    return rv != APR_SUCCESS ? rv : zk_candidate_restore(&source->data, past, dirs, job->known_epoch, note);
+}
+
+static const char *fix_time(const restore_job_t *job)
+{
+    zk_moment_t later;
+
+    if (job->wants_newest || job->moment.is_zxid ||
+        (zk_moment_read(&later, job->at, plat_wall_ms() + 1) && later.time_ms == job->moment.time_ms))
+        return job->at;
+    return apr_psprintf(job->tool->pool, "%013" APR_INT64_T_FMT, (apr_int64_t)job->moment.time_ms);
 }
 
 int zk_tool_restore_at(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
     restore_job_t job = {.tool = tool, .at = zk_arguments_value(arguments, "--at")};
     zk_note_t note = {""};
-    int code = zk_new_dirs_parse(&job.dirs, tool, arguments);
+    zk_new_dirs_t dirs;
+    int code = zk_new_dirs_parse(&dirs, tool, arguments);
     apr_status_t rv;
 
     if (code != ZK_TOOL_OK)
         return code;
-    job.dirs.dry_run = zk_arguments_has(arguments, "--dry-run");
-    rv = zk_new_dirs_take(&job.dirs, &note);
+    job.wants_newest = strcmp(job.at, "now") == 0;
+    dirs.dry_run = zk_arguments_has(arguments, "--dry-run");
+    rv = zk_tool_read_moment(&job.moment, "--at", job.at, &note);
+    if (rv == APR_SUCCESS)
+        rv = zk_new_dirs_take(&dirs, &note);
     if (rv != APR_SUCCESS)
         return zk_tool_fail(tool, "restore", rv, &note);
-    rv = load(&job, arguments, &note);
-    if (rv == APR_SUCCESS && !job.dirs.dry_run)
-        rv = zk_new_dirs_write(&job.dirs, job.past, job.epoch, job.source, &note);
-    if (rv == APR_SUCCESS && !job.dirs.dry_run)
-        rv = zk_new_dirs_finish(&job.dirs, &note);
-    if (rv == APR_SUCCESS) {
-        say_done(&job);
+    job.fixed_at = fix_time(&job);
+    rv = restore_at(&job, arguments, &dirs, &note);
+    if (rv == APR_SUCCESS)
         return ZK_TOOL_OK;
-    }
-    zk_new_dirs_remove(&job.dirs);
+    zk_new_dirs_remove(&dirs);
     return zk_tool_fail(tool, "restore", rv, &note);
 }

@@ -83,7 +83,7 @@ def test_a_server_with_an_empty_disk_does_not_elect_one_that_missed_the_last_wri
     assert '/n99' in same_tree(launch(ensemble, 1).settle())
 
 
-def test_an_observer_warns_when_it_discards_writes_that_the_voters_have_lost(ours):
+def test_an_observer_warns_when_it_discards_writes_that_the_voters_have_lost(build, ours):
     ensemble = steps.patient([ours] * 4, observers=[4]).start(leader=3)
     create(ensemble[1], '/old')
     steps.wait_until_logged(ensemble[1], '/old')
@@ -94,6 +94,7 @@ def test_an_observer_warns_when_it_discards_writes_that_the_voters_have_lost(our
     assert 'This observer discards' not in ensemble[4].log()
     for sid in (2, 3):
         shutil.rmtree(files_of(ensemble[sid]))
+    assert 'Using ' + ensemble[4].data_dir in run(build.tool, 'recover', *(m.data_dir for m in ensemble)).stdout
     assert 'This observer discards' in ensemble.start()[4].log()
 
 

@@ -59,13 +59,14 @@ def value(box, port, path):
 @scene('recovery.md')
 def recovery(reader, box):
     reader.read_to('zktool history')
+    box.run('zkcli -q -server localhost:2193 stat /late')
     box.repeat("zktool history /shop pseudo-cluster/1/zoo.cfg | grep 'delete /shop '")  # a follower's log may lag
     assert 'shop' not in box.run('zkcli -q -server localhost:2191 ls /')
     reader.answer('zktool restore-subtree', '(yes/no) ', 'yes')
     assert [value(box, port, '/shop/config/limit') for port in (2191, 2192, 2193)] == ['100'] * 3
 
     reader.type('rm -r')
-    assert list(box.path('pseudo-cluster').rglob('version-2')) == []
+    assert list(box.path('pseudo-cluster').glob('*/data/version-2')) == []
     reader.type('zkcli -q -server localhost:2191 get /saved')
     box.run('zkcli -q -server localhost:2192 create /after written')
     for port in (2191, 2192, 2193):
@@ -156,9 +157,8 @@ def archive(reader, box):
     three_servers(box, reader.page.block('archive.dir'), 'archive.maxAge=2s')
     box.run('zkcli -q create /a')
     box.repeat('zktool get /a /mnt/archive/server.1')
-    # The way back from lost disks that recovery.md describes in words.
     box.run('zkServer.sh pseudo-cluster stop && rm -r pseudo-cluster/*/data && '
-            'zktool restore-at --at now --to new --ids 1,2,3 /mnt/archive/server.1 && '
+            'zktool restore-at --at now --to new --ids 1,2,3 /mnt/archive && '
             'for id in 1 2 3; do mv new/$id pseudo-cluster/$id/data; done && zkServer.sh pseudo-cluster start')
     assert box.run('zkcli -q ls /').split() == ['a', 'zookeeper']
 

@@ -1,0 +1,53 @@
+/* candidate.h -- describes and ranks the sources from which data can be restored. */
+#ifndef ZK_ZKTOOL_CANDIDATE_H
+#define ZK_ZKTOOL_CANDIDATE_H
+
+#include "archive/checkpoint.h"
+#include "zktool/new_dirs.h"
+
+typedef struct zk_dated_zxid {
+    int64_t zxid, time_ms; /* time 0: unknown */
+} zk_dated_zxid_t;
+
+/* The files of one server, or a backup.  Logs of different servers are not merged, because one may end in proposals
+ * that were never committed, or belong to a history that a restore has undone. */
+typedef struct zk_candidate {
+    const char *name;
+    zk_history_t *history; /* NULL: it cannot be opened */
+    bool is_archive;
+    zk_archive_checkpoint_t checkpoint; /* of an archive */
+    zk_note_t problem; /* why it cannot be read, or not to its end */
+    /* set by zk_candidate_describe */
+    bool is_usable;
+    bool is_empty;       /* no client has ever created a znode */
+    bool has_bad_digest; /* the tree differs from what the log says */
+    zk_dated_zxid_t last;           /* the last transaction */
+    zk_dated_zxid_t oldest, newest; /* changes that identify the history */
+    int64_t rank;        /* the last zxid that an ensemble has assigned, as opposed to a restore */
+    int64_t complete_ms; /* its server had no other changes up to this time */
+    int64_t znodes;
+} zk_candidate_t;
+
+/* Open the history of the COUNT arguments WORDS, as zk_tool_open_history does.  `problem` describes a failure. */
+apr_status_t zk_candidate_open(zk_candidate_t *candidate, const char *const *words, int count, apr_pool_t *pool);
+
+/* The highest epoch in its files, and at least KNOWN. */
+int64_t zk_candidate_epoch(const zk_candidate_t *candidate, int64_t known, apr_pool_t *pool);
+
+/* Record that restoring CANDIDATE yields PAST. */
+void zk_candidate_describe(zk_candidate_t *candidate, const zk_past_t *past, apr_pool_t *pool);
+
+/* Is A more complete than B? */
+bool zk_candidate_is_better(const zk_candidate_t *a, const zk_candidate_t *b);
+
+/* Are A and B from different histories, so that their zxids cannot be compared? */
+bool zk_candidate_is_unrelated(const zk_candidate_t *a, const zk_candidate_t *b);
+
+/* "zxid 0x5 (2026-12-24 03:29:50.679)" for its last transaction. */
+const char *zk_candidate_position(const zk_candidate_t *candidate, apr_pool_t *pool);
+
+/* Write PAST, which CANDIDATE describes, to DIRS in an epoch above KNOWN_EPOCH, and print the result. */
+apr_status_t zk_candidate_restore(const zk_candidate_t *candidate, zk_past_t *past, zk_new_dirs_t *dirs,
+                                  int64_t known_epoch, zk_note_t *note);
+
+#endif
