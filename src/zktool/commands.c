@@ -11,8 +11,8 @@
 
 #define TIMES "A TIME is " ZK_MOMENT_EXAMPLES ".\n"
 #define SOURCES                                                                                                        \
-    "CONFIG is the zoo.cfg of a server; a DIR has logs and snapshots: a data directory, an archive or a copy. "        \
-    "Without either, the zoo.cfg of this installation is read.\n"
+    "CONFIG is a server's zoo.cfg. DIR is a data directory, an archive, or a copy of logs and snapshots. "             \
+    "The default is this installation's zoo.cfg.\n"
 #define IDS_OPTION {"--ids", "N,N...", "create DIR/N, with myid, for each of these members", ZK_OPTION_ONCE}
 #define ABOVE_OPTION {"--above", "ZXID", "make new zxids exceed this zxid or fencing token", ZK_OPTION_ONCE}
 
@@ -24,12 +24,12 @@ typedef struct command {
 } command_t;
 
 static const zk_option_t at_option[] = {
-    {"--at", "TIME", "as of this time or zxid; else the last state", ZK_OPTION_ONCE}, {NULL, NULL, NULL, 0}};
+    {"--at", "TIME", "the time or zxid (default: the latest state)", ZK_OPTION_ONCE}, {NULL, NULL, NULL, 0}};
 static const zk_option_t json_option[] = {{"--json", NULL, "print JSON", 0}, {NULL, NULL, NULL, 0}};
 static const zk_option_t dry_run_option[] = {
-    {"--dry-run", NULL, "tell what would be done, and change nothing", 0}, {NULL, NULL, NULL, 0}};
+    {"--dry-run", NULL, "only show what would be done", 0}, {NULL, NULL, NULL, 0}};
 static const zk_option_t new_dirs_options[] = {
-    {"--to", "DIR", "is empty, or does not exist", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
+    {"--to", "DIR", "output directory; must be empty or absent", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
     IDS_OPTION,
     ABOVE_OPTION,
     {NULL, NULL, NULL, 0}};
@@ -39,12 +39,12 @@ static const zk_option_t new_dirs_options[] = {
 static const command_t history = {
     {.name = "history",
      .arguments = "PATH [CONFIG|DIR...]",
-     .purpose = "print every change of a subtree, with old and new values",
+     .purpose = "print every change to a subtree, with old and new values",
      .details = SOURCES TIMES,
-     .options = {ZK_OPTIONS({"--from", "TIME", "begin at this time or zxid", ZK_OPTION_ONCE},
+     .options = {ZK_OPTIONS({"--from", "TIME", "start at this time or zxid", ZK_OPTION_ONCE},
                             {"--to", "TIME", "end at this time or zxid", ZK_OPTION_ONCE},
-                            {"--only", NULL, "leave out the znodes below PATH", 0},
-                            {"--clients", NULL, "name the clients in a pipe too, as at a terminal", 0}),
+                            {"--only", NULL, "omit the descendants of PATH", 0},
+                            {"--clients", NULL, "identify clients even if the output is not a terminal", 0}),
                  json_option},
      .examples = "zktool history /app conf/zoo.cfg\n"
                  "zktool history --from 'yesterday 14:00' --only /app/config\n"},
@@ -52,7 +52,7 @@ static const command_t history = {
 
 static const command_t get = {{.name = "get",
                                .arguments = "PATH [CONFIG|DIR...]",
-                               .purpose = "print the data that a znode had at a time",
+                               .purpose = "print a znode's data at a point in time",
                                .details = SOURCES TIMES,
                                .options = {at_option, json_option},
                                .examples = "zktool get --at -2h /app/config conf/zoo.cfg\n"},
@@ -61,15 +61,15 @@ static const command_t get = {{.name = "get",
 static const command_t ls = {
     {.name = "ls",
      .arguments = "PATH [CONFIG|DIR...]",
-     .purpose = "list the children that a znode had at a time",
+     .purpose = "list a znode's children at a point in time",
      .details = SOURCES TIMES,
-     .options = {at_option, ZK_OPTIONS({"-R --recursive", NULL, "list all paths of the subtree", 0}), json_option},
+     .options = {at_option, ZK_OPTIONS({"-R --recursive", NULL, "list the whole subtree", 0}), json_option},
      .examples = "zktool ls --at '2026-12-24 02:40' -R /app conf/zoo.cfg\n"},
     .run = zk_tool_print_at};
 
 static const command_t export = {{.name = "export",
                                   .arguments = "PATH [CONFIG|DIR...]",
-                                  .purpose = "write a subtree as it was at a time, for 'zkcli import'",
+                                  .purpose = "export a subtree at a point in time, for 'zkcli import'",
                                   .details = SOURCES TIMES,
                                   .options = {at_option},
                                   .examples = "zktool export --at -2h /app conf/zoo.cfg > app.jsonl\n"},
@@ -77,8 +77,8 @@ static const command_t export = {{.name = "export",
 
 static const command_t diff = {{.name = "diff",
                                 .arguments = "TIME1 TIME2 PATH [CONFIG|DIR...]",
-                                .purpose = "print how a subtree changed from one time to another",
-                                .details = SOURCES TIMES "Exit code 0: no difference; 1: differences; 2: trouble.\n",
+                                .purpose = "compare a subtree at two points in time",
+                                .details = SOURCES TIMES "Exit code 0: no difference; 1: differences; 2: error.\n",
                                 .options = {json_option},
                                 .examples = "zktool diff -2h now /app conf/zoo.cfg\n"},
                                .run = zk_tool_diff};
@@ -87,7 +87,7 @@ static const command_t diff = {{.name = "diff",
 
 static const command_t backup = {{.name = "backup",
                                   .arguments = "FILE [CONFIG|DIR...]",
-                                  .purpose = "write the state into one file, also while the server runs",
+                                  .purpose = "back up a running or stopped server to one file",
                                   .details = "FILE must not exist. It is compressed if its name ends in .gz.\n" SOURCES,
                                   .examples = "zktool backup monday.gz conf/zoo.cfg\n"},
                                  .run = zk_tool_backup};
@@ -95,8 +95,8 @@ static const command_t backup = {{.name = "backup",
 static const command_t restore_backup = {
     {.name = "restore-backup",
      .arguments = "FILE DATADIR",
-     .purpose = "make a data directory of a backup",
-     .details = "FILE comes from 'zktool backup' or 'zkcli backup'. DATADIR must have no snapshots and logs.\n",
+     .purpose = "create a data directory from a backup",
+     .details = "FILE comes from 'zktool backup' or 'zkcli backup'. DATADIR must have no snapshots or logs.\n",
      .options = {ZK_OPTIONS(ABOVE_OPTION), dry_run_option},
      .examples = "zktool restore-backup monday.gz /var/lib/paddock/new\n"},
     .run = zk_tool_restore_backup};
@@ -104,8 +104,9 @@ static const command_t restore_backup = {
 static const command_t restore_at = {
     {.name = "restore-at",
      .arguments = "[CONFIG|DIR...]",
-     .purpose = "make data directories with the state of a point in time",
-     .details = "They are for a new server or ensemble; nothing is overwritten.\n" SOURCES TIMES,
+     .purpose = "restore a point in time into new data directories",
+     .details = "Nothing is overwritten. It fails if an archive ends before TIME, unless TIME is 'now'.\n"
+                SOURCES TIMES,
      .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE}),
                  new_dirs_options, dry_run_option},
      .examples = "zktool restore-at --at '2026-12-24 02:40' --to new conf/zoo.cfg\n"
@@ -115,12 +116,12 @@ static const command_t restore_at = {
 static const command_t restore_subtree = {
     {.name = "restore-subtree",
      .arguments = "[CONFIG|DIR...]",
-     .purpose = "put a subtree of a running ensemble back to what it was",
-     .details = "It shows what would change, and asks. Znodes that are newer stay.\n" SOURCES TIMES,
+     .purpose = "restore a subtree in a running ensemble",
+     .details = "It shows the changes and asks for confirmation. Newer znodes are kept.\n" SOURCES TIMES,
      .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", ZK_OPTION_REQUIRED},
-                            {"--path", "PATH", "the top of the subtree", ZK_OPTION_REQUIRED},
+                            {"--path", "PATH", "the root of the subtree", ZK_OPTION_REQUIRED},
                             {"--into", "HOST:PORT", "servers of the ensemble", ZK_OPTION_REQUIRED},
-                            {"--yes", NULL, "do not ask; needed unless standard input is a terminal", 0}),
+                            {"--yes", NULL, "do not ask; required unless standard input is a terminal", 0}),
                  dry_run_option, zk_connect_option_list},
      .examples = "zktool restore-subtree --at -10m --path /app --into zk1:2181 conf/zoo.cfg\n"},
     .run = zk_tool_restore_subtree};
@@ -128,8 +129,8 @@ static const command_t restore_subtree = {
 static const command_t restore_damaged = {
     {.name = "restore-damaged",
      .arguments = "DATADIR [DATALOGDIR]",
-     .purpose = "put back files that a server put aside as damaged",
-     .details = "They get their names back only if they load; a file that has such a name gets the ending .replaced. "
+     .purpose = "restore files that a server renamed to *.damaged",
+     .details = "They are restored only if they load. The files they replace are renamed to *.replaced. "
                 "The server must be stopped.\n",
      .options = {dry_run_option},
      .examples = "zktool restore-damaged --dry-run /var/lib/paddock/default\n"},
@@ -139,16 +140,16 @@ static const command_t restore_damaged = {
 static const command_t restore = {
     {.name = "restore",
      .arguments = "[ARGUMENT...]",
-     .purpose = "run the one of these four restores that the arguments fit",
-     .details = "In the order of the usage: restore-backup, restore-at, restore-subtree, restore-damaged. "
-                "The --help of each says more.\n",
+     .purpose = "run the restore-* command that matches the arguments",
+     .details = "The four forms run restore-backup, restore-at, restore-subtree and restore-damaged. "
+                "See their --help.\n",
      .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", 0},
-                            {"--to", "DIR", "gets the data directories", 0},
+                            {"--to", "DIR", "output directory", 0},
                             {"--ids", "N,N...", "the members of the new ensemble", 0},
                             ABOVE_OPTION,
-                            {"--path", "PATH", "the top of the subtree", 0},
+                            {"--path", "PATH", "the root of the subtree", 0},
                             {"--into", "HOST:PORT", "servers of the running ensemble", 0},
-                            {"--yes", NULL, "write to them without asking", 0}),
+                            {"--yes", NULL, "do not ask for confirmation", 0}),
                  dry_run_option, zk_connect_option_list},
      .examples = "zktool restore monday.gz /var/lib/paddock/new\n",
      .usage = "[--dry-run] FILE DATADIR\n"
@@ -172,7 +173,7 @@ static const command_t recover = {
 
 static const command_t import = {
     {.name = "import",
-     .purpose = "make data directories from a running server of any kind",
+     .purpose = "create data directories from any running server",
      .details = "The source may be ZooKeeper, ClickHouse Keeper or RaftKeeper. Stop its clients first: it must not "
                 "change. Data, ACLs, versions, times and zxids are kept; ephemeral znodes are not.\n",
      .options = {ZK_OPTIONS({"--from", "HOST:PORT", "servers of the source", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
@@ -186,22 +187,22 @@ static const command_t import = {
 static const command_t check = {
     {.name = "check",
      .arguments = "CONFIG|DATADIR [DATALOGDIR]",
-     .purpose = "verify every file, and say what a server would do with them",
-     .details = "Of a folder of an archive it verifies the files, and that no transaction is missing between them.\n"
-                "Exit code 0: all is well; 1: a server would start, but there are findings; 2: it would refuse.\n"
+     .purpose = "verify all files, and report whether a server would start",
+     .details = "For a subdirectory of an archive, it verifies the files and checks for gaps.\n"
+                "Exit code 0: no problems; 1: problems, but a server would start; 2: it would not start.\n"
                 "With --for java, 0: nothing is lost; 1: it would lose something; 2: it would not start.\n",
-     .options = {ZK_OPTIONS({"--for", "java", "say what a Java server would delete, refuse or need", 0},
-                            {"--release", "VERSION", "of that Java server, from 3.4; else 3.9", 0})},
+     .options = {ZK_OPTIONS({"--for", "java", "report what ZooKeeper would delete, reject or need", 0},
+                            {"--release", "VERSION", "its release, 3.4 or later (default: 3.9)", 0})},
      .examples = "zktool check conf/zoo.cfg\nzktool check --for java --release 3.8 conf/zoo.cfg\n"},
     .run = zk_tool_check};
 
 static const command_t txnlog = {
     {.name = "txnlog",
      .arguments = "FILE",
-     .purpose = "print a transaction log, repair it, or chop it after a zxid",
-     .details = "As ZooKeeper's TxnLogToolkit. FILE is not changed: the result is FILE.fixed or FILE.choppedZXID.\n",
+     .purpose = "print, repair or truncate a transaction log",
+     .details = "Like ZooKeeper's TxnLogToolkit. FILE is not changed: the result is FILE.fixed or FILE.choppedZXID.\n",
      .options = {ZK_OPTIONS({"--dump -d", NULL, "print all records (the default)", 0},
-                            {"--recover -r", NULL, "compute wrong checksums again", 0},
+                            {"--recover -r", NULL, "recompute invalid checksums", 0},
                             {"--verbose -v", NULL, "with -r: print all records, not only the repaired ones", 0},
                             {"--yes -y", NULL, "with -r: repair all without asking", 0},
                             {"--chop -c", NULL, "copy the log up to the zxid of -z", 0},
@@ -216,7 +217,7 @@ static const command_t snapshot = {
     {.name = "snapshot",
      .arguments = "FILE",
      .purpose = "print the znodes and sessions of a snapshot",
-     .details = "As ZooKeeper's SnapshotFormatter.\n",
+     .details = "Like ZooKeeper's SnapshotFormatter.\n",
      .options = {ZK_OPTIONS({"-d", NULL, "print the data of each znode too", 0},
                             {"--json", NULL, "print the sizes of znodes as JSON, for ncdu", 0})},
      .examples = "zktool snapshot -d data/version-2/snapshot.0\n"},
@@ -226,21 +227,21 @@ static const command_t summary = {
     {.name = "summary",
      .arguments = "FILE STARTNODE MAXDEPTH",
      .purpose = "count the znodes and bytes below each znode of a snapshot",
-     .details = "As ZooKeeper's SnapshotRecursiveSummary. MAXDEPTH levels below STARTNODE are printed, all for 0; "
-                "the sums are of everything below in any case.\n",
+     .details = "Like ZooKeeper's SnapshotRecursiveSummary. MAXDEPTH levels below STARTNODE are printed, all for 0; "
+                "the totals always include all descendants.\n",
      .examples = "zktool summary data/version-2/snapshot.0 / 2\n"},
     .run = zk_tool_summary};
 
 static const command_t compare = {
     {.name = "compare",
      .purpose = "show where two snapshots differ in size",
-     .details = "As ZooKeeper's SnapshotComparer.\n",
-     .options = {ZK_OPTIONS({"--left -l", "FILE", "one snapshot", ZK_OPTION_REQUIRED},
-                            {"--right -r", "FILE", "the other", ZK_OPTION_REQUIRED},
-                            {"--bytes -b", "N", "show subtrees that differ by more bytes", ZK_OPTION_REQUIRED},
-                            {"--nodes -n", "N", "show subtrees that differ by more znodes", ZK_OPTION_REQUIRED},
-                            {"--debug -d", NULL, "tell of every znode that is compared", 0},
-                            {"--interactive -i", NULL, "ask which level or subtree comes next", 0})},
+     .details = "Like ZooKeeper's SnapshotComparer.\n",
+     .options = {ZK_OPTIONS({"--left -l", "FILE", "the first snapshot", ZK_OPTION_REQUIRED},
+                            {"--right -r", "FILE", "the second snapshot", ZK_OPTION_REQUIRED},
+                            {"--bytes -b", "N", "show subtrees that differ by over N bytes", ZK_OPTION_REQUIRED},
+                            {"--nodes -n", "N", "show subtrees that differ by over N znodes", ZK_OPTION_REQUIRED},
+                            {"--debug -d", NULL, "print every znode that is compared", 0},
+                            {"--interactive -i", NULL, "prompt for the next level or subtree", 0})},
      .examples = "zktool compare -l snapshot.100 -r snapshot.200 -b 1000 -n 10\n"},
     .run = zk_tool_compare};
 
@@ -248,9 +249,9 @@ static const command_t cleanup = {
     {.name = "cleanup",
      .arguments = "[DATALOGDIR [SNAPDIR]]",
      .purpose = "remove old snapshots and logs",
-     .details = "As ZooKeeper's PurgeTxnLog; safe while the server runs.\n",
-     .options = {ZK_OPTIONS({"-n", "COUNT", "keep so many good snapshots, at least 3", ZK_OPTION_REQUIRED},
-                            {"--config", "FILE", "the zoo.cfg that names the directories", 0}),
+     .details = "Like ZooKeeper's PurgeTxnLog; safe while the server runs.\n",
+     .options = {ZK_OPTIONS({"-n", "COUNT", "valid snapshots to keep, at least 3", ZK_OPTION_REQUIRED},
+                            {"--config", "FILE", "read the directories from this zoo.cfg", 0}),
                  dry_run_option},
      .examples = "zktool cleanup -n 3 --config conf/zoo.cfg\n",
      .usage = "-n COUNT [--dry-run] DATALOGDIR [SNAPDIR]\n-n COUNT [--dry-run] --config FILE\n"},
@@ -268,19 +269,19 @@ static const command_t cleanup = {
 static const command_t certs_create = {
     {.name = "certs create",
      .arguments = "DIR",
-     .purpose = "make certificates for TLS",
-     .details = "It makes an authority in DIR, or uses the one there, and a file for each server and client.\n",
-     .options = {ZK_OPTIONS({"--server", "NAME,...", "all names and addresses by which others connect to one server",
+     .purpose = "create TLS certificates",
+     .details = "It creates or reuses a CA in DIR, and writes one file for each server and client.\n",
+     .options = {ZK_OPTIONS({"--server", "NAME,...", "all hostnames and addresses of one server",
                              ZK_OPTION_REPEATS},
-                            {"--client", "NAME", "the name that ACLs give to one client", ZK_OPTION_REPEATS},
-                            {"--days", "N", "how long the certificates are valid; else 730", 0})},
+                            {"--client", "NAME", "the name of one client, as used in ACLs", ZK_OPTION_REPEATS},
+                            {"--days", "N", "validity in days (default: 730)", 0})},
      .examples = "zktool certs create tls --server zk1,10.0.0.1 --server zk2 --client alice\n"},
     .run = zk_tool_certs_create};
 
 static const command_t certs_check = {
     {.name = "certs check",
      .arguments = "CONFIG",
-     .purpose = "tell who would refuse a server's certificates, and when they expire",
+     .purpose = "check a server's certificates and their expiry dates",
      .examples = "zktool certs check conf/zoo.cfg\n"},
     .run = zk_tool_certs_check};
 
@@ -316,7 +317,7 @@ static const zk_syntax_t own_syntax = {
     .name = "zktool",
     .arguments = "COMMAND [ARGUMENT...]",
     .purpose = "examine, back up and restore the data of a server",
-    .details = "Exit code 0: done; 1: failed; 2: wrong arguments.\n",
+    .details = "Exit code 0: success; 1: failure; 2: invalid arguments.\n",
     .examples = "zktool check conf/zoo.cfg\nzktool history --from -2h /app conf/zoo.cfg\n",
     .flags = ZK_SYNTAX_KEEPS_UNKNOWN};
 
