@@ -15,6 +15,7 @@
 enum {
     HOUR_MS = 3600 * 1000,
     DAY_S = 24 * 3600,
+    ARCHIVE_GRACE_MS = 60 * 1000,
     CERTIFICATE_DAYS = 30,
     DISK_HOURS = 12,
     DISK_FULL_BYTES = 4 * 1024 * 1024, /* a few of the largest writes */
@@ -103,7 +104,8 @@ static void check_archive(apr_array_header_t *findings, const zk_config_t *confi
     if (readings->archive_failing_ms > 0)
         add(findings, ZK_HEALTH_WARNING, help, "archiving has been failing for %" PRId64 " s",
             readings->archive_failing_ms / 1000);
-    (void)config;
+    else if (config->archive_max_age_ms > 0 && readings->archive_lag_ms - ARCHIVE_GRACE_MS > config->archive_max_age_ms)
+        add(findings, ZK_HEALTH_WARNING, help, "the archive is %" PRId64 " s behind", readings->archive_lag_ms / 1000);
 }
 
 static void check_certificate(apr_array_header_t *findings, int64_t *earliest_s, const zk_tls_t *tls,
@@ -169,7 +171,7 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
         .outstanding = zk_replica_stats(facts->replica)->outstanding,
         .archive_waiting_logs = facts->archive_waiting_logs,
         .archive_failing_ms = facts->archive_failing_ms,
-        .archive_lag_ms = -1,
+        .archive_lag_ms = facts->archive_lag_ms,
         .wall_ms = facts->wall_ms};
 
     zk_health_assess_server(answer, sources->config, &readings, pool);

@@ -11,6 +11,7 @@ from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.network import Hosts, free_port
 from harness.processes import run
+from harness.server import Server
 from harness.waiting import PATIENCE, let_pass, wait_for, wait_for_value
 
 EXIT_CODES = {'healthy': 0, 'critical': 1, 'unknown': 3, 'warning': 4}
@@ -32,7 +33,9 @@ def problems(member):
     return '\n'.join('%(level)s: %(title)s' % one for one in health(member)['problems'])
 
 
-def test_a_standalone_server_is_checked(server):
+def test_a_standalone_server_is_checked(ours, folder):
+    server = Server(ours, {'archive.dir': folder}).start()
+    wait_for(lambda: health(server)['members'][0]['archive_lag_ms'] is not None, 'the lag of the archive')
     report = health(server)
     assert [one['mode'] for one in report['members']] == ['standalone'] and report['links'] == []
     assert ask(server, 'health').stdout.startswith('status: ')

@@ -67,6 +67,11 @@ static void a_slow_disk_is_usable_until_it_hangs(void)
 
 static void archive_problems_are_reported(void)
 {
+    config->archive_max_age_ms = 60000;
+    readings.archive_lag_ms = 120000;
+    CU_ASSERT_EQUAL(count_findings(), 0);
+    readings.archive_lag_ms = 121000;
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "121 s behind"));
     readings.archive_failing_ms = 5000;
     CU_ASSERT(finds(ZK_HEALTH_WARNING, "failing for 5 s"));
 }
