@@ -23,7 +23,7 @@ METRICS = ROOT / "src/admin/metrics.def"
 FAMILIES = ROOT / "src/admin/prometheus.def"
 
 SECTIONS = {
-    "basic": "Basics", "ours": "Keys of Paddock's own", "ensemble": "Ensemble", "storage": "Storage",
+    "basic": "Basics", "ours": "Threads and memory", "ensemble": "Ensemble", "storage": "Storage",
     "sessions, watches, caches": "Sessions and caches", "limits and throttling": "Limits", "TLS": "TLS",
     "TLS between servers": "TLS between servers",
     "authentication": "Authentication", "administration": "Administration", "experimental": "Read-only mode",
@@ -31,6 +31,7 @@ SECTIONS = {
 UNITS = (("_ms", "ms"), ("_ticks", "ticks"), ("_kb", "KiB"), ("_mb", "MiB"), ("bytes_max", "bytes"))
 OPPOSITE = {"yes": "no", "no": "yes", "true": "false", "false": "true"}
 WITHOUT_EFFECT = "No effect"
+OWN = " Paddock only."
 
 
 @dataclass
@@ -156,24 +157,25 @@ def keys_as_markdown(rows: list[Row]) -> str:
     reloadable = split_arguments(re.findall(r"reloadable_keys\[\] = \{(.*?)\}", RELOAD.read_text(encoding="utf-8"))[0])
     out = []
     for title, members in by_section(keys).items():
-        out += [f"## {title}", "", "| key | default | meaning |", "|---|---|---|"]
+        out += [f"## {title}", "", "| setting | default | meaning | Paddock only |", "|---|---|---|---|"]
         for key in members:
             define = " Only with `-D`." if key.only_define else ""
             reload = " [Reloadable](#reload)." if key.name in reloadable else ""
-            out.append(f"| `{key.name}` | {in_table(key.default)} | {in_table(key.help)}{define}{reload} |")
+            meaning = in_table(key.help.removesuffix(OWN)) + define + reload
+            out.append(f"| `{key.name}` | {in_table(key.default)} | {meaning} | {'yes' if key.help.endswith(OWN) else ''} |")
         out.append("")
-    out += ["## Keys without effect", "", "| keys | what happens |", "|---|---|"]
+    out += ["## Ignored settings", "", "| settings | reason |", "|---|---|"]
     out += [f"| {code(group)} | {in_table(text)} |" for group, text in groups(keys, WITHOUT_EFFECT)]
     out.append("")
     later = [f"{name}*" for name in names(rows, "KNOWN_PREFIX") if name not in DESCRIBED] + \
         [name for name in names(rows, "KNOWN") if name != "observer.syncEnabled"]
-    out += ["Also accepted without effect, because they tune what only a Java server has: "
-            f"{code(names(rows, 'IDLE'))}. And for TLS, SASL and Java's logging: {code(later)}.", "",
+    out += ["These settings tune Java internals, and are also ignored: "
+            f"{code(names(rows, 'IDLE'))}. So are unlisted settings with these prefixes: {code(later)}.", "",
             "## Names that do not work", "",
-            "ZooKeeper's guide has them, and no server reads them from the file. The log names the key that works.", "",
-            "| not read | works |", "|---|---|"]
+            "ZooKeeper's guide lists these names, but neither server reads them. Paddock logs the name to use.", "",
+            "| ignored | use instead |", "|---|---|"]
     out += [f"| `{row.arguments[0]}` | `{row.arguments[1]}` |" for row in rows if row.kind == "RENAMED"]
-    out += ["", "## Keys that only the file may hold", "",
+    out += ["", "## File-only settings", "",
             code([key.name for members in by_section(keys).values() for key in members if key.only_file]) + "."]
     return "\n".join(out)
 
@@ -200,7 +202,7 @@ def keys_as_man(rows: list[Row]) -> str:
         for key in members:
             notes = [key.default] if key.default else []
             out += man_entry(key.name, ", ".join(notes + ["only by -D"] * key.only_define), key.help)
-    out.append('.SH "KEYS WITHOUT EFFECT"')
+    out.append('.SH "IGNORED SETTINGS"')
     for group, text in groups(keys, WITHOUT_EFFECT):
         out += man_entry(", ".join(group), "", text)
     return "\n".join(out)
@@ -211,13 +213,13 @@ def keys_as_man(rows: list[Row]) -> str:
 
 def metrics_as_markdown(rows: list[Row], families: list[Row]) -> str:
     tables = (
-        ("Gauges", ("GAUGE", "GAUGE_REAL", "GAUGE_SET"), "The present value."),
-        ("Counters", ("COUNTER", "COUNTER_SET"), "They only grow, until the server ends or `srst` resets them."),
+        ("Gauges", ("GAUGE", "GAUGE_REAL", "GAUGE_SET"), "Each reports a current value."),
+        ("Counters", ("COUNTER", "COUNTER_SET"), "A restart or `srst` resets them."),
         ("Summaries", ("SUMMARY", "SUMMARY_SET"),
          "Five lines each: `zk_avg_NAME`, `zk_min_NAME`, `zk_max_NAME`, `zk_cnt_NAME`, `zk_sum_NAME`."),
         ("Summaries with percentiles", ("RESERVOIR", "RESERVOIR_SET"),
          "The same, and `zk_p50_NAME`, `zk_p95_NAME`, `zk_p99_NAME`, `zk_p999_NAME`."),
-        ("Summaries without values here", ("SUMMARY_IDLE", "RESERVOIR_IDLE"),
+        ("Summaries that are always zero", ("SUMMARY_IDLE", "RESERVOIR_IDLE"),
          "Most measure queues and threads that only a Java server has: `mntr` prints 0, and Prometheus gets no samples."),
         ("Summaries that `mntr` omits", ("SUMMARY_SET_IDLE", "RESERVOIR_SET_IDLE"),
          "ZooKeeper reports these for each learner. Paddock does not measure them; Prometheus gets the names without samples."),

@@ -139,9 +139,9 @@ static void a_filter_leaves_only_the_samples_named(void)
     static const char *const names[] = {"fsynctime_count", "uptime"};
 
     options = (zk_prometheus_options_t){.names = names, .names_count = 2};
-    CU_ASSERT_STRING_EQUAL(scrape(), "# HELP uptime ms since this server took its present role\n"
+    CU_ASSERT_STRING_EQUAL(scrape(), "# HELP uptime time in the current role, ms\n"
                                      "# TYPE uptime gauge\nuptime 4134\n"
-                                     "# HELP fsynctime time of one sync of the log, ms\n"
+                                     "# HELP fsynctime fsync latency of the transaction log, ms\n"
                                      "# TYPE fsynctime summary\nfsynctime_count 0\n");
 }
 
