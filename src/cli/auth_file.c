@@ -10,6 +10,7 @@
 #include "config/config.h"
 
 #define DIGEST "digest "
+#define HADOOP_DIGEST "digest:"
 
 enum { INPUT_BYTES_MAX = 1022 };
 
@@ -84,6 +85,8 @@ apr_status_t zk_password_file_read(const char **password, const char *path, apr_
 static const char *after_digest(const char *line)
 {
     line += strspn(line, " \t");
+    if (strncmp(line, HADOOP_DIGEST, strlen(HADOOP_DIGEST)) == 0 && strchr(line + strlen(HADOOP_DIGEST), ':') != NULL)
+        return line + strlen(HADOOP_DIGEST);
     return strncmp(line, DIGEST, strlen(DIGEST)) == 0 && strchr(line, ':') != NULL ? line + strlen(DIGEST) : NULL;
 }
 

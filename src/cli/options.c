@@ -135,11 +135,24 @@ static bool was_given(const zk_arguments_t *arguments, const zk_option_t *option
     return false;
 }
 
+static bool replaces_data(const parser_t *parser, const zk_option_t *option, const char *value)
+{
+    const char *arguments = parser->syntax->arguments;
+
+    return parser->arguments->count == 1 && arguments != NULL && strstr(arguments, "PATH [DATA") == arguments &&
+           ((option->flags & ZK_OPTION_NOT_DATA) != 0 || is_spelled(option, "help", 4)) &&
+           (option->value == NULL || value != NULL);
+}
+
 /* Add OPTION, which was typed as TYPED; VALUE is NULL unless it was in the same word. */
 static void add_option(parser_t *parser, const zk_option_t *option, const char *typed, const char *value)
 {
     zk_arguments_t *arguments = parser->arguments;
 
+    if (replaces_data(parser, option, value)) {
+        set_fault(parser, ZK_ARGUMENTS_UNKNOWN_OPTION, typed);
+        return;
+    }
     if (option->value != NULL && value == NULL) {
         if (parser->next == parser->end || !is_value(parser->syntax, *parser->next)) {
             set_fault(parser, ZK_ARGUMENTS_MISSING_VALUE, typed);

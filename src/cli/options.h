@@ -18,7 +18,8 @@
  *      is itself an option of the command is not taken as a value.
  *   3. Options of one letter may be clustered (-dv).  The last may take a value, and a number may be attached (-n5).
  *   4. Of a repeated option the last one counts, unless its flags say otherwise.
- *   5. --help and -h are options of every command, and win over every fault in the line. */
+ *   5. --help and -h are options of every command, and win over every fault in the line.
+ *   6. Scripts pass arbitrary text as the DATA of "PATH [DATA".  There, only ZooKeeper's own options count as such. */
 #ifndef ZK_CLI_OPTIONS_H
 #define ZK_CLI_OPTIONS_H
 
@@ -37,7 +38,8 @@ enum {
     ZK_OPTION_ONCE = 4,     /* a second one is refused */
     ZK_OPTION_ATTACHED = 8, /* the value is the rest of the word: -Dname=value */
     ZK_OPTION_WINDOWS = 16, /* shown on Windows only; elsewhere the command says why it cannot be used */
-    ZK_OPTION_NOT_EMPTY = 32 /* "" counts as a missing value: it is what an unset variable of a script gives */
+    ZK_OPTION_NOT_EMPTY = 32, /* "" counts as a missing value: it is what an unset variable of a script gives */
+    ZK_OPTION_NOT_DATA = 64   /* as a single word in the place of DATA it is rejected, like --help: see rule 6 */
 };
 
 typedef struct zk_option {

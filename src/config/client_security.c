@@ -5,6 +5,7 @@
 
 #include <string.h>
 #include <apr_lib.h>
+#include <apr_env.h>
 #include <apr_strings.h>
 
 #include "sasl/credentials.h"
@@ -104,6 +105,10 @@ static bool use_credentials(zk_sasl_initiator_t **initiator, const zk_sasl_crede
                                              .password = zk_secret_reveal(found->password)};
 
     if (strcmp(found->mechanism, ZK_SASL_GSSAPI) == 0) {
+        const char *krb5_file = text_of(config, "java.security.krb5.conf", "", pool);
+
+        if (krb5_file != NULL)
+            apr_env_set("KRB5_CONFIG", krb5_file, pool);
         settings.host = NULL;
         settings.user = found->principal;
         settings.ticket_cache = found->ticket_cache;

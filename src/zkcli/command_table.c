@@ -17,7 +17,7 @@ enum { SURVEY = OURS | ZK_CLI_ENDS_SESSION };
     .run = zk_cli_run_##function, .traits = (its_traits),                                                              \
     .syntax = {.name = (its_name), .flags = ZK_SYNTAX_COMMONS_CLI, __VA_ARGS__}
 
-#define FILE_OPTION VALUE("--file", "FILE", "take the data from that file, byte for byte; - is standard input")
+#define FILE_OPTION {"--file", "FILE", "read the data from FILE, unchanged; - is standard input", ZK_OPTION_NOT_DATA}
 #define RIGHTS "A server that is closed answers only an administrator."
 #define LOCK_OPTIONS                                                                                                   \
     VALUE("-t", "SECONDS", "give up if others hold it for so long; 0: do not wait"),                                   \
@@ -91,7 +91,8 @@ const zk_cli_command_t zk_cli_commands[] = {
                      VALUE("-t", "TTL",
                            "time to live: the server deletes the znode when it has had no children and no change for "
                            "so many milliseconds"),
-                     FLAG("-p", "create missing parents: persistent, without data, with the same ACL"), FILE_OPTION),
+                     {"-p", NULL, "create missing parents: persistent, without data, with the same ACL",
+                      ZK_OPTION_NOT_DATA}, FILE_OPTION),
              .examples = "create /app \"some text\"\n"
                          "create /app/private x auth::cdrwa\n"
                          "create -s -e /app/worker-\n"

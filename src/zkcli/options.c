@@ -30,7 +30,8 @@ static const zk_syntax_t syntax = {
                            {"-waitforconnection", NULL, "connect before the first command", 0},
                            {"-compat", "VERSION", "print as that release of ZooKeeper did; or ZKCLI_COMPAT", 0},
                            {"-log", "error|warn|info|debug|trace", "what to log to standard error; or ZKCLI_LOG", 0},
-                           {"-nocolor", NULL, "no colours at a terminal; or NO_COLOR", 0}),
+                           {"-nocolor", NULL, "no colours at a terminal; or NO_COLOR", 0},
+                           {"--version", NULL, "print the version and exit", 0}),
                 zk_connect_option_list},
     .examples = "zkcli -server 127.0.0.1:2181\n"
                 "zkcli -server 127.0.0.1:2181 create /hello world\n"
@@ -139,6 +140,7 @@ bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const
                                   .read_only = zk_arguments_has(&arguments, "-r"),
                                   .wait_for_connection = zk_arguments_has(&arguments, "-waitforconnection"),
                                   .help = arguments.wants_help,
+                                  .version = zk_arguments_has(&arguments, "--version"),
                                   .no_colour = zk_arguments_has(&arguments, "-nocolor"),
                                   .is_quiet = zk_arguments_has(&arguments, "-q"),
                                   .connection = zk_connect_options_of(&arguments),

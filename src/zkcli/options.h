@@ -23,6 +23,7 @@ typedef struct zk_cli_options {
     bool read_only;
     bool wait_for_connection;
     bool help;
+    bool version;
     bool no_colour;
     bool is_quiet; /* -q: results alone, and exit codes by the kind of failure */
     zk_connect_options_t connection;

@@ -166,6 +166,10 @@ static int run(zk_shell_t *shell, int argc, const char *const *argv)
     zk_cli_output_init(shell, shell->options.no_colour);
     if (is_understood && answer_help(shell))
         return ZK_CLI_OK;
+    if (is_understood && shell->options.version) {
+        zk_buffer_printf(&shell->out, "Paddock zkcli version %s\n", PADDOCK_VERSION);
+        return ZK_CLI_OK;
+    }
     if (is_understood &&
         zk_connector_prepare(&shell->connector, &shell->options.connection, &shell->err, shell->pool, &note))
         return connect_and_run(shell);

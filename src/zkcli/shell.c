@@ -176,7 +176,10 @@ static void hint_option(zk_shell_t *shell, const zk_cli_command_t *command, cons
     const char *nearest = zk_syntax_nearest_option(&command->syntax, word, shell->scratch);
     const char *own = zk_syntax_nearest_option(zk_cli_program.syntax, word, shell->scratch);
 
-    if (nearest != NULL)
+    if (nearest != NULL && strlen(nearest) == strcspn(word, "=") && strncmp(word, nearest, strlen(nearest)) == 0 &&
+        (command->run == zk_cli_run_create || command->run == zk_cli_run_set))
+        zk_cli_hint(shell, "put an option before the path, and -- before data that starts with a dash");
+    else if (nearest != NULL)
         zk_cli_hint(shell, apr_psprintf(shell->scratch, "did you mean '%s'?", nearest));
     else if (own != NULL)
         zk_cli_hint(shell, apr_psprintf(shell->scratch, "'%s' is an option of zkcli, before the command", own));

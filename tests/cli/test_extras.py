@@ -297,7 +297,7 @@ def test_help_lists_further_commands_after_upstreams_text(cli):
 
 @not_on_java
 def test_help_of_a_command_needs_no_session(cli):
-    shown = cli.run('--user', 'bob', '-waitforconnection', 'create', '/a', '--help')[0]
+    shown = cli.run('--user', 'bob', '-waitforconnection', 'create', '--help')[0]
     assert shown.startswith(b'usage: zkcli create ') and b'\nExamples:\n' in shown
     assert 'usage: create ' in cli.lines('close', 'create --help')[0]
 

@@ -2,6 +2,7 @@
 
 import base64
 import os
+import re
 import socket
 from pathlib import Path
 from subprocess import DEVNULL
@@ -262,3 +263,13 @@ def test_a_value_is_bounded(cli):
     small = environment(CLIENT_JVMFLAGS='-Djute.maxbuffer=100')
     assert 'more than 100 bytes' in refused(cli, 1, 'create', '--file', write(cli, bytes(101)), cli.root, env=small)
     quiet(cli, 'create', '--file', write(cli, bytes(100)), cli.root, env=small)
+
+
+def test_data_is_not_taken_for_an_option_that_zookeeper_lacks(cli):
+    for data in ('--file=' + write(cli, b'private'), '--help', '-p', '-ep'):
+        assert 'Unrecognized option' in refused(cli, USAGE, 'create', cli.root, data)
+        assert 'Unrecognized option' in refused(cli, USAGE, 'set', cli.root, data)
+
+
+def test_version_needs_no_server(build):
+    assert re.fullmatch(r'Paddock zkcli version \S+\n', run(build.cli, '--version').stdout)

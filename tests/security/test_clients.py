@@ -189,6 +189,14 @@ def test_zkcli_gets_its_ticket_from_a_key_table_of_several_principals(call, serv
     assert_says(zkcli('getAcl /kerberos'), 'alice@EXAMPLE.COM')
 
 
+def test_zkcli_prefers_the_krb5_property_to_the_variable(call, server_of_realm, realm, tmp_path):
+    variables = with_key_table(server_of_realm, realm)
+    variables['CLIENT_JVMFLAGS'] += ' -Djava.security.krb5.conf=%s' % variables['KRB5_CONFIG']
+    (tmp_path / 'other.conf').write_text('[libdefaults]\ndns_lookup_kdc = false\n')
+    variables['KRB5_CONFIG'] = str(tmp_path / 'other.conf')
+    assert_says(call(server_of_realm, '{zkcli} -server {plain} whoami', **variables), 'sasl: alice@EXAMPLE.COM')
+
+
 @pytest.mark.parametrize('owner, has_keys, text', [('alice', False, 'sasl: alice@EXAMPLE.COM'),
                                                    (None, False, 'in the ticket cache'),
                                                    (None, True, 'sasl: alice@EXAMPLE.COM')])
