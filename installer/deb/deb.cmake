@@ -1,10 +1,11 @@
-# deb.cmake -- makes four Debian packages with `cpack -G DEB`, in a build configured with the prefix /usr
+# deb.cmake -- makes five Debian packages with `cpack -G DEB`, in a build configured with the prefix /usr
 # (installer/deb/build.sh does all of it):
 #
 #   paddock          the server, its units, its configuration, zkServer.sh
 #   paddock-tools    zkcli, zktool and the scripts around them; zkEnv.sh, which all scripts source; the manual
 #   libpaddock1      the client library
 #   libpaddock-dev   to build with it
+#   libpaddock-zookeeper-dev   its link names libzookeeper_mt and libzookeeper_st
 #
 # Each package is a separate install component that a plain `cmake --install` omits, so the layout
 # of Debian and that of an installation by hand do not mix.
@@ -123,6 +124,12 @@ zk_deb_install(dev ${zk_deb_libdir}/pkgconfig ${PROJECT_BINARY_DIR}/paddock.pc
   ${PROJECT_BINARY_DIR}/paddock-st.pc)
 zk_deb_package(dev libpaddock-dev)
 
+file(MAKE_DIRECTORY ${zk_deb_stage}/links)
+file(CREATE_LINK libpaddock.so ${zk_deb_stage}/links/libzookeeper_mt.so RESULT ignored SYMBOLIC)
+file(CREATE_LINK libpaddock_st.so ${zk_deb_stage}/links/libzookeeper_st.so RESULT ignored SYMBOLIC)
+zk_deb_install(links ${zk_deb_libdir} ${zk_deb_stage}/links/libzookeeper_mt.so ${zk_deb_stage}/links/libzookeeper_st.so)
+zk_deb_package(links libpaddock-zookeeper-dev)
+
 # ---- fields of the packages
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME paddock)
@@ -132,7 +139,7 @@ set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS
   OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
-set(CPACK_COMPONENTS_ALL deb_server deb_tools deb_library deb_dev)
+set(CPACK_COMPONENTS_ALL deb_server deb_tools deb_library deb_dev deb_links)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_COMPONENTS_GROUPING IGNORE)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
@@ -174,5 +181,11 @@ set(CPACK_DEBIAN_DEB_DEV_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEB_DEV_PACKAGE_DEPENDS "libpaddock${PADDOCK_SOVERSION} (= ${PROJECT_VERSION}), libapr1-dev, zlib1g-dev, libssl-dev, libsasl2-dev, libkrb5-dev")
 set(CPACK_DEBIAN_DEB_DEV_PACKAGE_CONFLICTS "libzookeeper-mt-dev, libzookeeper-st-dev")
 set(CPACK_COMPONENT_DEB_DEV_DESCRIPTION "files to build with Paddock's client library\n${zk_about} headers in ZooKeeper's place and what builds need.")
+
+set(CPACK_DEBIAN_DEB_LINKS_PACKAGE_NAME libpaddock-zookeeper-dev)
+set(CPACK_DEBIAN_DEB_LINKS_PACKAGE_SECTION libdevel)
+set(CPACK_DEBIAN_DEB_LINKS_PACKAGE_DEPENDS "libpaddock-dev (= ${PROJECT_VERSION})")
+set(CPACK_DEBIAN_DEB_LINKS_PACKAGE_CONFLICTS ${CPACK_DEBIAN_DEB_DEV_PACKAGE_CONFLICTS})
+set(CPACK_COMPONENT_DEB_LINKS_DESCRIPTION "ZooKeeper's link names for Paddock's client library\n${zk_about} symbolic links for builds that use -lzookeeper_mt\nor -lzookeeper_st.")
 
 include(CPack)

@@ -41,8 +41,8 @@ def missing(words, text, letter):
     return sorted(word for word in words if not re.search(f'(?<!{letter}){re.escape(word)}(?!{letter})', text))
 
 
-def test_there_are_four_packages(debs):
-    assert set(debs) == {'paddock', 'paddock-tools', 'libpaddock1', 'libpaddock-dev'}
+def test_there_are_five_packages(debs):
+    assert set(debs) == {'paddock', 'paddock-tools', 'libpaddock1', 'libpaddock-dev', 'libpaddock-zookeeper-dev'}
 
 
 def test_the_manual_and_the_notices_are_there(usr):
@@ -87,12 +87,15 @@ def test_page_and_completion_know_every_command_and_option(usr, path):
 
 
 def test_a_program_builds_with_the_development_package_and_runs(debs, folder):
-    for name in ('libpaddock1', 'libpaddock-dev'):
+    for name in ('libpaddock1', 'libpaddock-dev', 'libpaddock-zookeeper-dev'):
         run('dpkg-deb', '-x', debs[name], folder)
     [found] = Path(folder).glob('usr/lib/*/pkgconfig')
     env = environment(PKG_CONFIG_PATH=found, PKG_CONFIG_SYSROOT_DIR='', LD_LIBRARY_PATH=found.parent)
     Path(folder, 'sample.c').write_text('#include <stdio.h>\n#include <zookeeper/zookeeper.h>\n'
                                         'int main(void) { puts(zerror(ZNONODE)); return 0; }\n')
     flags = run('pkg-config', '--cflags', '--libs', 'paddock', env=env).stdout.split()
-    run('cc', 'sample.c', *flags, '-o', 'sample', cwd=folder)
-    assert run(folder + '/sample', env=env, merged=True).stdout == 'no node\n'
+    assert '-lpaddock' in flags
+    for library in ('-lpaddock', '-lzookeeper_mt', '-lzookeeper_st'):
+        run('cc', 'sample.c', *(library if flag == '-lpaddock' else flag for flag in flags), '-o', 'sample', cwd=folder)
+        assert 'libpaddock' in run('readelf', '-d', folder + '/sample').stdout
+        assert run(folder + '/sample', env=env, merged=True).stdout == 'no node\n'
