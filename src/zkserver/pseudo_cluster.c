@@ -117,7 +117,7 @@ static bool take_words(cluster_words_t *words, const zk_arguments_t *given, apr_
     bool has_id = begins_with_id(given->words[0], given->words + 1, given->count - 1, pool);
     int64_t port = 0;
 
-    if (!zk_arguments_number(&port, given, "--port", 0, 65535, note))
+    if (!zk_arguments_number(&port, given, "--port", 1, 65535, note))
         return false;
     *words = (cluster_words_t){.what = given->words[0],
                                .id = has_id ? given->words[1] : NULL,

@@ -57,17 +57,32 @@ static int purge(zk_tool_t *tool, const zk_arguments_t *arguments, const char *c
     return rv == APR_SUCCESS ? ZK_TOOL_OK : zk_tool_report(tool, &note);
 }
 
+static bool is_same_directory(const char *a, const char *b, apr_pool_t *pool)
+{
+    apr_finfo_t of_a, of_b;
+
+    return b != NULL && apr_stat(&of_a, a, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
+           apr_stat(&of_b, b, APR_FINFO_IDENT, pool) == APR_SUCCESS && of_a.device == of_b.device &&
+           of_a.inode == of_b.inode;
+}
+
+/* zkCleanup.sh always passes --config.  One directory of that server then stands for both of its directories. */
 int zk_tool_cleanup(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
     const char *file = zk_arguments_value(arguments, "--config");
-    zk_tool_config_t config;
+    const char *first = arguments->words[0];
+    zk_tool_config_t config = {0};
     zk_note_t note = {""};
+    bool has_config = file != NULL && zk_tool_read_config(&config, file, tool->pool, &note) == APR_SUCCESS;
+    bool is_configured = has_config && arguments->count == 1 &&
+                         (is_same_directory(first, config.data_dir, tool->pool) ||
+                          is_same_directory(first, config.log_dir, tool->pool));
 
-    if ((arguments->count > 0) == (file != NULL))
-        return zk_tool_refuse(tool, arguments, "name either the directories or --config FILE");
+    if (arguments->count > 0 && !is_configured)
+        return purge(tool, arguments, (const char *[]){first, arguments->words[arguments->count - 1]});
     if (file == NULL)
-        return purge(tool, arguments, (const char *[]){arguments->words[0], arguments->words[arguments->count - 1]});
-    if (zk_tool_read_config(&config, file, tool->pool, &note) != APR_SUCCESS)
+        return zk_tool_refuse(tool, arguments, "name either the directories or --config FILE");
+    if (!has_config)
         return zk_tool_report(tool, &note);
     return purge(tool, arguments,
                  (const char *[]){config.log_dir != NULL ? config.log_dir : config.data_dir, config.data_dir});

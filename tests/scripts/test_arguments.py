@@ -106,5 +106,6 @@ def test_the_toolkit_scripts_pass_their_arguments_on(home):
     assert done.stdout.endswith('All layers compared.\n')
     assert 'children: ' in home.call('zkSnapshotRecursiveSummaryToolkit', snapshot, '/', '0').stdout
     assert home.call('zkCleanup', '-n', '3').stdout == ''
+    assert home.call('zkCleanup', home.shown(home.root / 'data'), '-n', '3').stdout == ''
     assert 'count should be greater than or equal to 3' in home.call('zkCleanup', '-n', '2', code=1).stderr
     assert home.call('zkCleanup', code=1).stdout.startswith('Usage:\nPurgeTxnLog dataLogDir [snapDir] -n count\n')

@@ -280,3 +280,8 @@ def test_servers_configured_by_hand_as_in_tutorials_are_a_pseudo_cluster_too(hom
     let_pass(0.5)  # in which server 3 must not take the lead
     assert mode_at(PORT + 1) == 'leader'
     assert [line.split()[1] for line in cluster.call('status').stdout.splitlines()[:3]] == names
+
+
+def test_port_0_is_rejected(home):
+    done = home.server('pseudo-cluster', '3', '--port', '0', '--no-start', code=None)
+    assert done.returncode != 0 and '--port' in done.stderr and not list(home.base.rglob('myid'))
