@@ -12,6 +12,15 @@ enum { AMOUNT_MAX = 10 * 1000 * 1000, WHOLE_IDENTITY = 1000 /* narrower than any
 
 /* ---- reading ---- */
 
+/* Is WORD the text LOWER, in any letter case? */
+static bool is_word(zk_str_t word, const char *lower)
+{
+    for (size_t i = 0; i < zk_str_size(word); i++)
+        if ((word.data[i] >= 'A' && word.data[i] <= 'Z' ? word.data[i] - 'A' + 'a' : word.data[i]) != lower[i])
+            return false;
+    return lower[zk_str_size(word)] == '\0';
+}
+
 /* Take WORD, such as "2MB/s", which begins with a digit. */
 static const char *parse_rate(zk_rate_rule_t *rule, zk_str_t word)
 {
@@ -19,12 +28,13 @@ static const char *parse_rate(zk_rate_rule_t *rule, zk_str_t word)
         const char *name;
         zk_rate_measure_t measure;
         int64_t factor;
-    } units[] = {{"/s", ZK_RATE_REQUESTS, 1}, {"KB/s", ZK_RATE_BYTES, 1024}, {"MB/s", ZK_RATE_BYTES, 1024 * 1024}};
+    } units[] = {{"/s", ZK_RATE_REQUESTS, 1}, {"kb/s", ZK_RATE_BYTES, 1 << 10}, {"mb/s", ZK_RATE_BYTES, 1 << 20},
+                 {"gb/s", ZK_RATE_BYTES, 1 << 30}};
     char *unit;
     long amount = strtol(word.data, &unit, 10);
 
     for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-        if (!zk_str_equal_c(zk_str_n(unit, zk_str_size(word) - (size_t)(unit - word.data)), units[i].name))
+        if (!is_word(zk_str_n(unit, zk_str_size(word) - (size_t)(unit - word.data)), units[i].name))
             continue;
         if (amount < 1 || amount > AMOUNT_MAX)
             return "a rate has a number from 1 to 10000000";
@@ -33,16 +43,20 @@ static const char *parse_rate(zk_rate_rule_t *rule, zk_str_t word)
         rule->per_second[units[i].measure] = amount * units[i].factor;
         return NULL;
     }
-    return "a rate is a whole number, and ends in /s, KB/s or MB/s";
+    return "a rate is a whole number, and ends in /s, KB/s, MB/s or GB/s";
 }
 
 static const char *parse_who(zk_id_t *who, const char *text)
 {
+    static const char *const schemes[] = {"ip", "digest", "sasl", "x509"};
     const char *colon = strchr(text, ':');
 
     if (colon == NULL || colon[1] == '\0')
         return "it does not end in SCHEME:ID";
     *who = (zk_id_t){zk_str_n(text, (size_t)(colon - text)), zk_str(colon + 1)};
+    for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++)
+        if (is_word(who->scheme, schemes[i]))
+            who->scheme = zk_str(schemes[i]);
     if (zk_str_equal_c(who->scheme, "x509") ? strstr(colon, "x509:") != NULL : strpbrk(colon, BLANKS ",") != NULL)
         return "it has more than one address or identity, or something after it; each needs a key of its own";
     if (zk_str_equal_c(who->scheme, "ip"))
@@ -59,7 +73,7 @@ const char *zk_rate_rule_parse(zk_rate_rule_t *rule, const char *text)
     zk_str_t word = zk_str_n(text, strcspn(text, BLANKS));
 
     rule->per_second[ZK_RATE_REQUESTS] = rule->per_second[ZK_RATE_BYTES] = 0;
-    if (zk_str_equal_c(word, "unlimited"))
+    if (is_word(word, "unlimited"))
         return parse_who(&rule->who, text + word.length + strspn(text + word.length, BLANKS));
     if (*text < '0' || *text > '9')
         return "it does not begin with a rate or `unlimited`";

@@ -9,6 +9,7 @@
 
 #include <string.h>
 
+#include "auth/digest_users.h"
 #include "auth/provider.h"
 #include "base/map.h"
 
@@ -62,6 +63,8 @@ static zk_auth_outcome_t authenticate_digest(const zk_auth_config_t *config,
     ok = !zk_str_is_null(id);
     if (ok && config->super_digest != NULL && zk_str_equal_c(id, config->super_digest))
         ok = add_identity(identities, zk_str("super"), zk_str(""));
+    else if (ok && config->digest_users != NULL)
+        ok = zk_digest_users_contain(config->digest_users, id);
     if (ok)
         ok = add_identity(identities, zk_str("digest"), id);
     zk_arena_destroy(arena);

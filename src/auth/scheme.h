@@ -23,6 +23,7 @@ typedef struct zk_auth_config {
     bool digest_enabled;          /* DigestAuthenticationProvider.enabled */
     const char *digest_algorithm; /* DigestAuthenticationProvider.digestAlg, "SHA1" */
     const char *super_digest;     /* DigestAuthenticationProvider.superDigest */
+    struct zk_digest_users *digest_users; /* enforce.auth.digestUsers; NULL: any user is accepted */
     bool skip_acl;                /* zookeeper.skipACL is exactly "yes" */
     const char *ensemble_names;   /* zookeeper.ensembleAuthName, comma list; without it any name
                                    * is accepted */

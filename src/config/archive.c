@@ -2,6 +2,7 @@
 #include "config/config_internal.h"
 
 #include <string.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "base/moment.h"
@@ -11,7 +12,7 @@
 /* A hundred years: more is `forever`. */
 #define KEEP_MS_MAX (INT64_C(36525) * 24 * 3600 * 1000)
 
-/* Convert TEXT, such as "30d"; false if it is no span of time. */
+/* Convert TEXT, such as "30d"; false if it is no span of time.  "6M" is rejected, because it may mean months. */
 static bool parse_span(const char *text, int64_t *ms, apr_pool_t *pool)
 {
     static const struct {
@@ -27,7 +28,8 @@ static bool parse_span(const char *text, int64_t *ms, apr_pool_t *pool)
         return true;
     }
     for (i = 0; length > 1 && i < sizeof(units) / sizeof(units[0]); i++)
-        if (text[length - 1] == units[i].unit &&
+        if ((text[length - 1] == units[i].unit ||
+             (units[i].unit != 'm' && apr_tolower(text[length - 1]) == units[i].unit)) &&
             zk_value_parse_int(apr_pstrmemdup(pool, text, length - 1), &count, 1,
                                KEEP_MS_MAX / units[i].ms)) {
             *ms = count * units[i].ms;

@@ -168,6 +168,14 @@ static void say_unknown(zk_config_t *config, const zk_property_t *entry)
                       entry->line, entry->key);
 }
 
+/* Is KEY close to the name of a setting, but not the same? */
+static bool is_misspelled(const char *key, apr_pool_t *pool)
+{
+    const char *like = zk_config_name_like(key, pool);
+
+    return like != NULL && strcmp(like, key) != 0 && !zk_server_list_is_key(like);
+}
+
 /* Report problems of a key that becomes a property. */
 static void say_about(zk_config_t *config, const zk_property_t *entry)
 {
@@ -186,6 +194,8 @@ static void say_about(zk_config_t *config, const zk_property_t *entry)
         return;
     switch (zk_config_name_find(entry->key, &effective)) {
     case CONFIG_NAME_KNOWN:
+        if (is_misspelled(entry->key, config->pool))
+            say_unknown(config, entry);
         break;
     case CONFIG_NAME_IDLE:
         zk_config_say(config, ZK_LOG_INFO, "key '%s' in line %d is accepted and has no effect here",
@@ -296,13 +306,19 @@ static void say_about_property(zk_config_t *config, const char *name)
     bool has_prefix = strncmp(name, ZK_CONFIG_PROPERTY_PREFIX, prefix) == 0;
     const char *bare = has_prefix ? name + prefix : name;
     const config_key_t *key = zk_config_key_find(bare);
-    const char *effective, *like;
+    const char *effective;
+    config_name_t kind = zk_config_name_find(bare, &effective);
 
     if (key != NULL) {
+        if (key->source == CONFIG_FILE && !has_prefix)
+            zk_config_say(config, ZK_LOG_WARN, "-D%s has no effect: set %s in zoo.cfg", name, name);
         if (key->source != CONFIG_FILE && key->source != CONFIG_EITHER &&
             has_prefix == (key->source == CONFIG_DEFINE))
             zk_config_say(config, ZK_LOG_WARN, "property '%s' has no effect; '%s%s' has", name,
                           has_prefix ? "" : ZK_CONFIG_PROPERTY_PREFIX, bare);
+    } else if (!has_prefix && (kind == CONFIG_NAME_RENAMED || kind == CONFIG_NAME_KNOWN)) {
+        zk_config_say(config, ZK_LOG_WARN, "-D%s has no effect; use -D" ZK_CONFIG_PROPERTY_PREFIX "%s", name,
+                      effective != NULL ? effective : name);
     } else if (!has_prefix) {
         if (strncmp(name, "jdk.tls.", 8) == 0 ||
             (strncmp(name, "javax.net.ssl.", 14) == 0 &&
@@ -311,12 +327,9 @@ static void say_about_property(zk_config_t *config, const char *name)
             zk_config_say(config, ZK_LOG_WARN,
                           "property '%s' is for Java's TLS and has no effect: use the keys ssl.*",
                           name);
-    } else if (zk_config_name_find(bare, &effective) == CONFIG_NAME_UNKNOWN) {
-        like = zk_config_name_like(name, config->pool);
-        if (like != NULL && !zk_server_list_is_key(like))
-            zk_config_say(config, ZK_LOG_WARN,
-                          "unknown property '%s' has no effect; did you mean '%s%s'?", name,
-                          ZK_CONFIG_PROPERTY_PREFIX, like);
+    } else if ((kind == CONFIG_NAME_UNKNOWN || kind == CONFIG_NAME_KNOWN) && is_misspelled(bare, config->pool)) {
+        zk_config_say(config, ZK_LOG_WARN, "unknown property '%s' has no effect; did you mean '%s%s'?", name,
+                      ZK_CONFIG_PROPERTY_PREFIX, zk_config_name_like(bare, config->pool));
     }
 }
 
@@ -400,9 +413,11 @@ apr_status_t zk_config_finish(zk_config_t *config, const char *name, zk_note_t *
         rv = zk_config_check_support(config, name, note);
     if (rv == APR_SUCCESS)
         rv = zk_config_check_collisions(config, name, note);
-    if (rv == APR_SUCCESS)
-        zk_config_say_idle(config);
-    return rv;
+    if (rv != APR_SUCCESS)
+        return rv;
+    zk_config_say_idle(config);
+    zk_config_check_whitelist(config);
+    return APR_SUCCESS;
 }
 
 /* ---- without a file ---- */
@@ -433,7 +448,7 @@ apr_status_t zk_config_load_arguments(zk_config_t *config, int count, const char
     if (rv == APR_SUCCESS)
         rv = zk_config_open_tls(config, "command line", note);
     if (rv == APR_SUCCESS)
-        rv = zk_config_open_sasl(config, "command line", note);
+        rv = zk_config_open_users(config, "command line", note);
     return rv == ZK_E_CONFIG ? ZK_E_USAGE : rv;
 }
 
@@ -450,5 +465,5 @@ apr_status_t zk_config_default(zk_config_t *config, const char *data_dir, zk_not
         rv = zk_config_finish(config, "default configuration", note);
     if (rv == APR_SUCCESS)
         rv = zk_config_open_tls(config, "default configuration", note);
-    return rv == APR_SUCCESS ? zk_config_open_sasl(config, "default configuration", note) : rv;
+    return rv == APR_SUCCESS ? zk_config_open_users(config, "default configuration", note) : rv;
 }

@@ -111,6 +111,9 @@ typedef struct zk_config {
     const char *sasl_mechanism;        /* by which */
     const char *sasl_principal;        /* this server's name by Kerberos; NULL: none */
     zk_sasl_rules_t *sasl_rules;       /* for names of Kerberos; NULL: names stay as they are */
+    const zk_sasl_credentials_t *sasl_credentials; /* of the section for clients, as first read; NULL: none */
+    apr_array_header_t *digest_ids;                /* of const char *: enforce.auth.digestUsers, as first read */
+    struct zk_digest_users *digest_users;          /* the current ones; NULL: any user is accepted */
     /* Logins between servers. */
     zk_sasl_acceptor_t *quorum_acceptor;   /* NULL: others cannot log in */
     zk_sasl_initiator_t *quorum_initiator; /* NULL: this server does not */

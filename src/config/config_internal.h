@@ -135,6 +135,19 @@ apr_status_t zk_config_check_archive(zk_config_t *config, const char *name, zk_n
 /* ---- rate_limits.c ---- */
 /* Check the keys rateLimit.NAME, and make config->rate_rules of them. */
 apr_status_t zk_config_check_rate_limits(zk_config_t *config, const char *name, zk_note_t *note);
+/* Warn of rules that match no client.  Requires the certificates and the users. */
+void zk_config_warn_of_unused_rates(zk_config_t *config);
+
+/* ---- digest_users.c ---- */
+bool zk_config_takes_jaas_users(const zk_config_t *config);
+/* Read config->digest_users, after zk_config_open_sasl. */
+apr_status_t zk_config_open_digest_users(zk_config_t *config, const char *name, zk_note_t *note);
+/* Give CONFIG the users of FRESH, unless FRESH reads them in another way. */
+void zk_config_adopt_digest_users(const zk_config_t *config, const zk_config_t *fresh);
+
+/* ---- print.c ---- */
+/* Warn of entries in 4lw.commands.whitelist that enable nothing. */
+void zk_config_check_whitelist(zk_config_t *config);
 
 /* ---- log.c ---- */
 /* Take ZOO_LOG4J_PROP and ZOO_LOG_LEVEL. */
@@ -205,6 +218,10 @@ void zk_config_check_sasl(zk_config_t *config);
 const char *zk_config_judge_users(zk_config_t *config, const zk_sasl_credentials_t *credentials);
 /* Read the JAAS file into config->jaas, and prepare the logins of clients. */
 apr_status_t zk_config_open_sasl(zk_config_t *config, const char *name, zk_note_t *note);
+/* The same, followed by everything that depends on the users. */
+apr_status_t zk_config_open_users(zk_config_t *config, const char *name, zk_note_t *note);
+/* Warn if FILE, which contains secrets, is world-readable. */
+void zk_config_warn_of_readers(zk_config_t *config, const char *file);
 /* Read the JAAS file of CONFIG, which has one, and take its stamp. */
 apr_status_t zk_config_read_jaas(zk_config_t *config, zk_note_t *note);
 

@@ -257,6 +257,6 @@ apr_status_t zk_config_load_file(zk_config_t *config, const char *path, zk_note_
     if (rv == APR_SUCCESS)
         zk_config_open_metrics_tls(config, path);
     if (rv == APR_SUCCESS)
-        rv = zk_config_open_sasl(config, path, note);
+        rv = zk_config_open_users(config, path, note);
     return rv == APR_SUCCESS ? zk_config_open_quorum_sasl(config, note) : rv;
 }

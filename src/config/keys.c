@@ -391,6 +391,27 @@ static apr_status_t set_bool(zk_config_t *config, const config_key_t *key, const
     return APR_SUCCESS;
 }
 
+static bool means(const char *value, bool truth)
+{
+    static const char *const words[2][4] = {{"false", "no", "off", "0"}, {"true", "yes", "on", "1"}};
+
+    for (size_t i = 0; i < 4; i++)
+        if (zk_value_same_word(value, words[truth][i]))
+            return true;
+    return false;
+}
+
+/* ZooKeeper ignores synonyms of the word.  Applying one could weaken an installation, unless it closes a port. */
+static void set_exact(zk_config_t *config, const config_key_t *key, const char *value)
+{
+    bool is_word = strcmp(value, key->word) == 0 || (key->offset == FIELD(admin_enabled) && means(value, false));
+
+    if (!is_word && !means(value, !key->meaning))
+        zk_config_say(config, ZK_LOG_WARN, "%s=%s is ignored: only exactly %s=%s has an effect", key->key, value,
+                      key->key, key->word);
+    store_number(config, key, is_word ? key->meaning : !key->meaning);
+}
+
 apr_status_t zk_config_set(zk_config_t *config, const config_key_t *key, const char *value,
                            const config_place_t *place, zk_note_t *note)
 {
@@ -415,7 +436,7 @@ apr_status_t zk_config_set(zk_config_t *config, const config_key_t *key, const c
         set_lenient(config, key, value);
         break;
     case CONFIG_TYPE_EXACT:
-        store_number(config, key, strcmp(value, key->word) == 0 ? key->meaning : !key->meaning);
+        set_exact(config, key, value);
         break;
     case CONFIG_TYPE_PATH:
         rv = zk_config_check_path(config, value, place, note);

@@ -82,13 +82,14 @@ static apr_status_t find_level(zk_config_t *config, const char *name, zk_note_t 
     return APR_SUCCESS;
 }
 
-static apr_status_t check_format(const zk_config_t *config, const char *key, const char *value, const char *name,
+static apr_status_t check_format(const zk_config_t *config, const char *key, const char **value, const char *name,
                                  zk_note_t *note)
 {
     const config_place_t place = zk_config_place(config, name, key);
 
-    if (strcmp(value, "text") != 0 && strcmp(value, "json") != 0)
-        return zk_config_refuse(&place, note, "Invalid option %s ('text' or 'json' is expected)", value);
+    if (!zk_value_same_word(*value, "text") && !zk_value_same_word(*value, "json"))
+        return zk_config_refuse(&place, note, "Invalid option %s ('text' or 'json' is expected)", *value);
+    *value = zk_value_same_word(*value, "json") ? "json" : "text";
     return APR_SUCCESS;
 }
 
@@ -98,19 +99,19 @@ apr_status_t zk_config_check_logs(zk_config_t *config, const char *name, zk_note
     apr_status_t rv = find_level(config, name, note);
 
     if (rv == APR_SUCCESS)
-        rv = check_format(config, "log.format", config->log_format, name, note);
+        rv = check_format(config, "log.format", &config->log_format, name, note);
     if (rv != APR_SUCCESS)
         return rv;
     if (*config->audit_file == '\0')
         return zk_config_refuse(&file, note, "the name of a file is expected");
     if (strcmp(config->audit_file, ZK_CONFIG_STDOUT) == 0 && zk_config_text(config, "audit.format") == NULL)
         config->audit_format = config->log_format;
-    return check_format(config, "audit.format", config->audit_format, name, note);
+    return check_format(config, "audit.format", &config->audit_format, name, note);
 }
 
 bool zk_config_logs_json(const zk_config_t *config)
 {
     const char *text = zk_config_text(config, "log.format");
 
-    return strcmp(text != NULL ? zk_value_trim(text, config->pool) : config->log_format, "json") == 0;
+    return zk_value_same_word(text != NULL ? zk_value_trim(text, config->pool) : config->log_format, "json");
 }

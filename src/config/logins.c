@@ -46,6 +46,8 @@ static zk_config_t *copy_config(const zk_config_t *config)
     copy->pool = pool;
     copy->messages = apr_array_make(pool, 4, sizeof(zk_config_message_t));
     copy->jaas = NULL;
+    copy->sasl_credentials = NULL;
+    copy->digest_users = NULL;
     copy->sasl_acceptor = copy->quorum_acceptor = NULL;
     copy->quorum_initiator = NULL;
     copy->quorum_realm = NULL;
@@ -73,7 +75,8 @@ static apr_status_t read_for_clients(zk_config_t *copy, const zk_config_t *confi
     if (rv == APR_SUCCESS && !is_same_mechanism(copy->sasl_acceptor, config->sasl_acceptor))
         return zk_note(note, ZK_E_CONFIG,
                        "another mechanism for clients, or their first section, needs a restart");
-    return rv;
+    return rv == APR_SUCCESS && zk_config_takes_jaas_users(copy) ? zk_config_open_digest_users(copy, config->file, note)
+                                                                 : rv;
 }
 
 static apr_status_t read_for_servers(zk_config_t *copy, const zk_config_t *config, zk_note_t *note)
@@ -101,6 +104,7 @@ static apr_status_t read_for_servers(zk_config_t *copy, const zk_config_t *confi
 /* Let new logins use what CLIENTS and SERVERS were read for; their pools are freed, at once or by what uses them. */
 static void renew(const zk_config_t *config, zk_config_t *clients, zk_config_t *servers)
 {
+    zk_config_adopt_digest_users(config, clients);
     if (servers->quorum_initiator != NULL)
         zk_sasl_initiator_renew(config->quorum_initiator, zk_config_take_initiator(servers));
     if (servers->quorum_acceptor != NULL)

@@ -97,3 +97,20 @@ const char *zk_config_describe_ports(const zk_config_t *config, apr_pool_t *pool
     return apr_psprintf(pool, "client ports %" PRId32 " and %" PRId32 " (TLS)", config->client_port,
                         config->secure_client_port);
 }
+
+void zk_config_check_whitelist(zk_config_t *config)
+{
+    static const char words[] = ",*,conf,cons,crst,dirs,dump,envi,gtmk,hash,isro,mntr,ruok,srst,srvr,stat,stmk,wchc,"
+                                "wchp,wchs,,";
+    const apr_array_header_t *entries = zk_value_split(config->fourlw_words, ',', config->pool);
+
+    for (int i = 0; i < entries->nelts; i++) {
+        const char *entry = zk_value_trim(APR_ARRAY_IDX(entries, i, const char *), config->pool);
+
+        if (strstr(words, apr_pstrcat(config->pool, ",", entry, ",", NULL)) == NULL)
+            zk_config_say(config, ZK_LOG_WARN,
+                          "4lw.commands.whitelist: '%s' is not a command, and enables nothing. Write * or a list such "
+                          "as ruok,mntr in lower case, without quotes or a comment",
+                          entry);
+    }
+}

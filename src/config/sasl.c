@@ -105,7 +105,7 @@ static const char *find_property(void *baton, const char *name)
 }
 
 /* Passwords and keys should be read by the server's user only. */
-static void warn_of_readers(zk_config_t *config, const char *file)
+void zk_config_warn_of_readers(zk_config_t *config, const char *file)
 {
     apr_finfo_t info;
 
@@ -184,13 +184,13 @@ static apr_status_t create_acceptor(zk_config_t *config, const char *name,
     if (rv != APR_SUCCESS)
         return zk_note_prefix(note, rv, "'%s', line %d, section '%s'", section->file, section->line,
                               section->name);
+    config->sasl_credentials = credentials;
     config->sasl_mechanism = credentials->mechanism;
     config->sasl_principal = credentials->principal;
     if (strcmp(credentials->mechanism, ZK_SASL_GSSAPI) == 0 && zk_sasl_kerberos_is_by_account())
         warn_of_principal(config, credentials->principal);
     else
-        warn_of_readers(config,
-                        credentials->key_table != NULL ? credentials->key_table : section->file);
+        zk_config_warn_of_readers(config, credentials->key_table != NULL ? credentials->key_table : section->file);
     if (strcmp(credentials->mechanism, ZK_SASL_DIGEST_MD5) == 0 && config->client_port >= 0)
         zk_config_say(
             config, ZK_LOG_WARN,
@@ -279,6 +279,17 @@ apr_status_t zk_config_open_sasl(zk_config_t *config, const char *name, zk_note_
             place.line > 0 && !is_ascii(config->jaas_file)
                 ? "; this file is ISO-8859-1: write other letters as \\u and their code"
                 : "");
+    return rv;
+}
+
+apr_status_t zk_config_open_users(zk_config_t *config, const char *name, zk_note_t *note)
+{
+    apr_status_t rv = zk_config_open_sasl(config, name, note);
+
+    if (rv == APR_SUCCESS)
+        rv = zk_config_open_digest_users(config, name, note);
+    if (rv == APR_SUCCESS)
+        zk_config_warn_of_unused_rates(config);
     return rv;
 }
 

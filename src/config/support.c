@@ -118,6 +118,16 @@ bool zk_config_serves_without_sasl(const zk_config_t *config)
     return false;
 }
 
+static void warn_if_open(zk_config_t *config, const char *scheme)
+{
+    if (strcmp(scheme, "ip") == 0)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "enforce.auth.schemes=ip admits every client, because every client has an address");
+    if (strcmp(scheme, "digest") == 0 && config->digest_auth_enabled && config->digest_users_source == NULL)
+        zk_config_say(config, ZK_LOG_WARN, "enforce.auth.schemes=digest admits any user with any password: list the "
+                                           "known users in enforce.auth.digestUsers");
+}
+
 /* Refuse enforced schemes if clients cannot use any of them: all clients would be locked out. */
 static apr_status_t check_enforced(zk_config_t *config, const char *name, zk_note_t *note)
 {
@@ -132,6 +142,7 @@ static apr_status_t check_enforced(zk_config_t *config, const char *name, zk_not
     for (i = 0; i < schemes->nelts; i++) {
         const char *scheme = APR_ARRAY_IDX(schemes, i, const char *);
 
+        warn_if_open(config, scheme);
         if (is_available(config, scheme))
             available++;
         else

@@ -8,7 +8,6 @@
 
 #include "base/log_settings.h"
 #include "config/reload.h"
-#include "server/settings.h"
 
 static void discard(const zk_config_t *config)
 {
@@ -49,7 +48,6 @@ void zk_server_apply_reload(zk_server_t *server)
         return;
     fresh = atomic_exchange(&server->pending_config, NULL);
     zk_replica_set_rate_rules(server->replica, (const void *)fresh->rate_rules->elts, fresh->rate_rules->nelts);
-    zk_settings_warn_of_unused_rates(server->config, fresh);
     zk_net_limit_connections(server->net, fresh->connections_per_ip_max, fresh->connections_max);
     zk_config_adopt(server->config, fresh);
     log_changes(server, previous, fresh);

@@ -9,7 +9,6 @@
 #include <apr_cstr.h>
 #include <apr_strings.h>
 
-#include "auth/rate_rule.h"
 #include "base/budget.h"
 #include "base/log.h"
 #include "base/plat.h"
@@ -100,6 +99,7 @@ static void auth_settings(zk_auth_config_t *auth, const zk_config_t *config)
         .digest_enabled = config->digest_auth_enabled,
         .digest_algorithm = config->digest_auth_algorithm,
         .super_digest = config->super_digest,
+        .digest_users = config->digest_users,
         .skip_acl = config->skip_acl,
         .ensemble_names = config->ensemble_names,
         .ensemble_provider = config->ensemble_provider,
@@ -142,25 +142,6 @@ static int64_t proposal_bytes_max(const zk_config_t *config)
 
     zk_settings_store(&store, config);
     return store.record_bytes_max;
-}
-
-static bool has_logins_by(const zk_config_t *config, zk_str_t scheme)
-{
-    return zk_str_equal_c(scheme, "sasl")     ? config->sasl_acceptor != NULL
-           : zk_str_equal_c(scheme, "x509")   ? config->client_tls != NULL
-           : zk_str_equal_c(scheme, "digest") ? config->digest_auth_enabled
-                                              : true;
-}
-
-void zk_settings_warn_of_unused_rates(const zk_config_t *running, const zk_config_t *config)
-{
-    for (int i = 0; i < config->rate_rules->nelts; i++) {
-        const zk_rate_rule_t *rule = &APR_ARRAY_IDX(config->rate_rules, i, zk_rate_rule_t);
-
-        if (!has_logins_by(running, rule->who.scheme))
-            zk_warn("rateLimit.%s has no effect: clients of this server cannot authenticate by %.*s", rule->name,
-                    (int)rule->who.scheme.length, rule->who.scheme.data);
-    }
 }
 
 void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *config)
@@ -227,7 +208,6 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         options->connection_weights.renewed = config->connection_weight_renew;
     }
     auth_settings(&options->auth, config);
-    zk_settings_warn_of_unused_rates(config, config);
     if (config->distributed)
         zk_ensemble_settings(options, config);
 }

@@ -35,7 +35,4 @@ bool zk_settings_purges_often(const zk_config_t *config);
 /* The approximate size on disk of a snapshot of BYTES. */
 int64_t zk_settings_packed_bytes(const zk_config_t *config, int64_t bytes);
 
-/* Warn of each rate limit in CONFIG for an authentication scheme that the RUNNING configuration lacks. */
-void zk_settings_warn_of_unused_rates(const zk_config_t *running, const zk_config_t *config);
-
 #endif

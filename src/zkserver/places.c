@@ -381,13 +381,13 @@ static void add_named_file(void *baton, const zk_config_value_t *value)
         bool is_secret;
     } files[] = {{"*.keyStore.location", true}, {"*.passwordPath", true}, {"dynamicConfigFile", true},
                  {"java.security.auth.login.config", true}, {"*.trustStore.location", false},
-                 {"java.security.krb5.conf", false}, {"oraclePath", false}};
+                 {"java.security.krb5.conf", false}, {"oraclePath", false}, {"enforce.auth.digestUsers", true}};
     list_t *list = baton;
     const char *path = zk_config_text(list->config, value->key);
 
     if (path != NULL && list->config->jaas != NULL && matches("*.login.config", value->key))
         path = zk_jaas_path(list->config->jaas);
-    if (path == NULL)
+    if (path == NULL || (matches("*.digestUsers", value->key) && zk_value_same_word(path, "jaas")))
         return;
     for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
         if (!matches(files[i].keys, value->key) || is_in_system_store(list, value->key, path))

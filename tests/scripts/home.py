@@ -106,7 +106,7 @@ class Home:
                 'clientPortAddress': '127.0.0.1', 'preAllocSize': '64',
                 **dict(line.partition('=')[::2] for line in lines)}
         text = ''.join(f'{key}={value}\n' for key, value in keys.items() if value != '')
-        (self.conf / name).write_text(text, encoding='latin-1')
+        (self.conf / name).write_text(re.sub(r'[^\0-\x7f]', lambda match: '\\u%04x' % ord(match[0]), text))
         return port
 
     def config(self, name='zoo.cfg'):

@@ -210,3 +210,9 @@ def test_restart_leaves_a_server_running_that_would_not_start_again(home):
         done = home.server(verb, code=1)
         assert done.stdout == 'Restarting zookeeper ... FAILED TO RESTART\n' and reason in done.stderr
         assert home.pid() == pid and mode_at(port) == 'standalone'
+
+
+def test_start_prints_the_warnings_of_a_check(home):
+    home.configure(lines=['skipACL=true'])
+    warnings = home.server('--check').stderr
+    assert 'skipACL=yes' in warnings and warnings in home.server('start').stderr

@@ -1,0 +1,72 @@
+"""Tests that enforce.auth.digestUsers admits only the listed users, on the client port and the admin port."""
+
+import base64
+import hashlib
+import signal
+from pathlib import Path
+
+import pytest
+
+from harness import jaas, web
+from harness.processes import run
+from harness.server import Server
+from harness.waiting import wait_for
+
+ENFORCED = {'enforce.auth.enabled': 'true', 'enforce.auth.schemes': 'digest', '4lw.commands.whitelist': 'srvr'}
+AUTHENTICATION_FAILED = 5
+
+
+def digest(credential):
+    return credential.split(':')[0] + ':' + base64.b64encode(hashlib.sha1(credential.encode()).digest()).decode()
+
+
+def is_admitted(build, server, credential):
+    done = run(build.cli, '-q', '-server', server.address, '--auth', '-', 'ls', '/', input=credential + '\n', code=None)
+    assert done.returncode in (0, AUTHENTICATION_FAILED), done.stderr
+    return done.returncode == 0
+
+
+def check(build, folder, *lines, code=0):
+    config = Path(folder, 'zoo.cfg')
+    config.write_text('\n'.join([f'dataDir={folder}/data', 'clientPort=2181', *lines]))
+    return run(build.server, '--check', config, code=code).stderr
+
+
+@pytest.mark.parametrize('encoding', ['utf-8-sig', 'utf-16'])
+def test_a_file_of_digests_is_enforced_and_reloaded(ours, build, folder, encoding):
+    users = Path(folder, 'users')
+    users.write_text(f'# providers\r\n{digest("bob:secret")} \r\n\r\n', encoding)
+    server = web.with_admin(Server(ours, {**ENFORCED, 'enforce.auth.digestUsers': users,
+                                          'DigestAuthenticationProvider.superDigest': digest('super:root')})).start()
+    expected = {'bob:secret': True, 'super:root': True, 'bob:guess': False, 'eve:secret': False}
+    assert {credential: is_admitted(build, server, credential) for credential in expected} == expected
+    assert is_admitted(build, server, 'digest:bob:secret'), "the form of Hadoop's zk-auth.txt"
+    for credential, is_known in expected.items():
+        response = web.ask(server, '/commands/dump', headers={'Authorization': 'digest ' + credential})
+        assert (response.status == 200 and b'withheld' not in response.body) == is_known
+
+    users.write_text(digest('eve:secret'))
+    server.proc.send_signal(signal.SIGHUP)
+    server.wait_for_log('applied changes')
+    assert is_admitted(build, server, 'eve:secret') and not is_admitted(build, server, 'bob:secret')
+
+
+def test_the_jaas_users_are_enforced_and_follow_their_file(ours, build):
+    server = jaas.with_sasl(Server(ours, {**ENFORCED, 'enforce.auth.digestUsers': 'jaas'})).start()
+    assert is_admitted(build, server, ':'.join(jaas.BOB)) and not is_admitted(build, server, 'bob:changed')
+    jaas.write(server, jaas.DIGEST.replace(jaas.BOB[1], 'changed'))
+    wait_for(lambda: is_admitted(build, server, 'bob:changed'), 'the new password')
+    assert not is_admitted(build, server, ':'.join(jaas.BOB))
+
+
+def test_mistakes_are_reported_without_passwords(build, folder):
+    users = Path(folder, 'users')
+    setting = f'enforce.auth.digestUsers={users}'
+    assert str(users) in check(build, folder, setting, code=2)
+    assert 'requires a JAAS file' in check(build, folder, 'enforce.auth.digestUsers=jaas', code=2)
+    users.write_text('\nbob:hunter2\n')
+    error = check(build, folder, setting, code=2)
+    assert 'line 2 of' in error and 'hunter2' not in error
+    users.write_text(digest('bob:secret'))
+    warnings = check(build, folder, setting, 'rateLimit.a=1/s digest:bob', 'rateLimit.b=1/s digest:bo')
+    assert 'also set enforce.auth.enabled' in warnings and 'rateLimit.b' in warnings and 'rateLimit.a' not in warnings
