@@ -14,17 +14,17 @@ enum { HEAD_BYTES = 64 * 1024, STEP_MS = 100 };
 /* ---- options ---- */
 
 const zk_option_t zk_connect_option_list[] = {
-    {"--auth", "FILE", "log in with what FILE has: USER:PASSWORD, or what follows addauth; - is standard input",
+    {"--auth", "FILE", "authenticate with USER:PASSWORD or addauth arguments from FILE; - is standard input",
      ZK_OPTION_NOT_EMPTY},
-    {"--user", "NAME", "log in as NAME, by SASL", 0},
-    {"--password-file", "FILE", "has the password of that user; else it is asked for", 0},
-    {"--tls", NULL, "connect with TLS; each option that begins so implies it", 0},
-    {"--tls-ca", "FILE", "the certificates to trust", 0},
-    {"--tls-cert", "FILE", "the certificate to show, and its key: PEM, PKCS12 or JKS", 0},
-    {"--tls-key", "FILE", "the key, if it has a file of its own", 0},
-    {"--tls-password-file", "FILE", "has the password of the key; else it is asked for", 0},
-    {"--tls-any-host", NULL, "accept a certificate that is for another name than the server's", 0},
-    {"--client-configuration -zk-tls-config-file", "FILE", "properties of ZooKeeper's client, as for TLS", 0},
+    {"--user", "NAME", "authenticate as NAME with SASL", 0},
+    {"--password-file", "FILE", "read the user's password from this file instead of prompting", 0},
+    {"--tls", NULL, "connect with TLS; implied by the other TLS options", 0},
+    {"--tls-ca", "FILE", "trusted CA certificates", 0},
+    {"--tls-cert", "FILE", "client certificate and key: PEM, PKCS12 or JKS", 0},
+    {"--tls-key", "FILE", "private key, if it is in a separate file", 0},
+    {"--tls-password-file", "FILE", "read the key's password from this file instead of prompting", 0},
+    {"--tls-any-host", NULL, "skip hostname verification", 0},
+    {"--client-configuration -zk-tls-config-file", "FILE", "file with ZooKeeper client properties", 0},
     {NULL, NULL, NULL, 0}};
 
 zk_connect_options_t zk_connect_options_of(const zk_arguments_t *arguments)

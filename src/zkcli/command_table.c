@@ -18,48 +18,47 @@ enum { SURVEY = OURS | ZK_CLI_ENDS_SESSION };
     .syntax = {.name = (its_name), .flags = ZK_SYNTAX_COMMONS_CLI, __VA_ARGS__}
 
 #define FILE_OPTION {"--file", "FILE", "read the data from FILE, unchanged; - is standard input", ZK_OPTION_NOT_DATA}
-#define RIGHTS "A server that is closed answers only an administrator."
+#define RIGHTS "A secured server allows this only for administrators."
 #define LOCK_OPTIONS                                                                                                   \
-    VALUE("-t", "SECONDS", "give up if others hold it for so long; 0: do not wait"),                                   \
-        VALUE("--name", "TEXT", "what others see as the data of its znodes; HOST:PID without it"),                     \
-        VALUE("--acl", "ACL", "of its znodes, and of missing parents")
+    VALUE("-t", "SECONDS", "how long to wait for the lock; 0 does not wait"),                                          \
+        VALUE("--name", "TEXT", "data of the lock znode (default HOST:PID)"),                                          \
+        VALUE("--acl", "ACL", "ACL of the lock znode and of created parents")
 #define LOCK_DETAILS                                                                                                   \
     "COMMAND gets the fencing token in PADDOCK_FENCING_TOKEN, and the signals that zkcli gets. It is stopped with "    \
     "its children before the session can have expired, also if zkcli is killed.\n"                                     \
     "Exit codes: that of COMMAND; 124 the time of -t is over, 125 lost while COMMAND ran, 126 COMMAND cannot be run, " \
     "127 it was not found."
-#define STAT_OPTION FLAG("-s", "print the stat, too")
+#define STAT_OPTION FLAG("-s", "also print the stat")
 
 const zk_cli_command_t zk_cli_commands[] = {
     {COMMAND(add_watch, ZK_CLI_NEEDS_SESSION, "addWatch",
              .usage = "[-m mode] path # optional mode is one of [PERSISTENT, PERSISTENT_RECURSIVE] - default is "
                       "PERSISTENT_RECURSIVE",
              .arguments = "PATH",
-             .purpose = "set a watch that stays until removewatches or the end of the session",
+             .purpose = "set a persistent watch, which lasts until removewatches or the session closes",
              OPTIONS(VALUE("-m", "PERSISTENT|PERSISTENT_RECURSIVE",
-                           "watch the znode and its list of children, or (the default) everything below it, too")),
+                           "watch the znode and its child list, or the whole subtree (default)")),
              .examples = "addWatch /app\n"
                          "addWatch -m PERSISTENT /app\n")},
     {COMMAND(add_auth, UPSTREAM, "addauth",
              .usage = "scheme auth",
              .arguments = "SCHEME [AUTH]",
              .purpose = "add an identity to this session",
-             .details = "ACLs then let the session do what that identity may do. At a terminal, a password that is "
-                        "left out is asked for and not shown.",
+             .details = "The session gains that identity's permissions. On a terminal, zkcli prompts for an omitted "
+                        "password.",
              .examples = "addauth digest alice\n"
                          "addauth digest alice:secret\n")},
     {COMMAND(backup, OURS, "backup",
              .usage = "[-o] file",
              .arguments = "FILE",
-             .purpose = "write everything that the servers hold at one moment to a file",
-             .details = "The file is compressed if its name ends in .gz. zktool restore-backup makes a data directory "
-                        "of it.",
+             .purpose = "write a consistent backup of all data to a file",
+             .details = "The file is compressed if its name ends in .gz. Restore it with zktool restore-backup.",
              OPTIONS(FLAG("-o", "overwrite the file if it exists")),
              .examples = "backup backup-2026-12-24.gz\n"
                          "backup -o latest.gz\n")},
     {COMMAND(close, UPSTREAM, "close",
              .usage = "",
-             .purpose = "end the session and stay in zkcli",
+             .purpose = "close the session without exiting",
              .examples = "close\n")},
     {COMMAND(compat, ZK_CLI_IS_OURS | ZK_CLI_TAKES_SURPLUS, "compat",
              .usage = "[version]",
@@ -68,15 +67,15 @@ const zk_cli_command_t zk_cli_commands[] = {
              .examples = "compat 3.4\n")},
     {COMMAND(config, UPSTREAM, "config",
              .usage = "[-c] [-w] [-s]",
-             .purpose = "print the servers of the ensemble and the version of that list",
-             OPTIONS(FLAG("-c", "print only the version and the addresses for clients"),
+             .purpose = "print the server list and its version",
+             OPTIONS(FLAG("-c", "print only the version and the client addresses"),
                      FLAG("-w", "set a watch for the next change of the list"), STAT_OPTION),
              .examples = "config -c\n"
                          "config -s -w\n")},
     {COMMAND(connect, ZK_CLI_TAKES_SURPLUS, "connect",
              .usage = "host:port",
              .arguments = "[SERVERS]",
-             .purpose = "end the session and begin one with other servers",
+             .purpose = "close the session and connect to other servers",
              .examples = "connect zoo1:2181,zoo2:2181\n")},
     {COMMAND(create, UPSTREAM, "create",
              .usage = "[-s] [-e] [-c] [-t ttl] path [data] [acl]\n"
@@ -84,13 +83,12 @@ const zk_cli_command_t zk_cli_commands[] = {
                       "--file file [-p] [-s] [-e] [-c] [-t ttl] path [acl]",
              .arguments = "PATH [DATA [ACL]]",
              .purpose = "create a znode",
-             .details = "Without an ACL everybody may do everything with it.",
-             OPTIONS(FLAG("-s", "sequential: the server adds the next number of ten digits to the name"),
-                     FLAG("-e", "ephemeral: the server deletes the znode when this session ends"),
-                     FLAG("-c", "container: the server deletes the znode some time after its last child"),
+             .details = "Without an ACL, everyone has full access.",
+             OPTIONS(FLAG("-s", "sequential: append a ten-digit sequence number to the name"),
+                     FLAG("-e", "ephemeral: delete the znode when this session closes or expires"),
+                     FLAG("-c", "container: delete the znode after its last child is deleted"),
                      VALUE("-t", "TTL",
-                           "time to live: the server deletes the znode when it has had no children and no change for "
-                           "so many milliseconds"),
+                           "TTL: delete the znode after this many milliseconds without children or changes"),
                      {"-p", NULL, "create missing parents: persistent, without data, with the same ACL",
                       ZK_OPTION_NOT_DATA}, FILE_OPTION),
              .examples = "create /app \"some text\"\n"
@@ -110,15 +108,15 @@ const zk_cli_command_t zk_cli_commands[] = {
              .usage = "path [-b batch size]",
              .arguments = "PATH",
              .purpose = "delete a znode and everything below it",
-             OPTIONS(VALUE("-b", "COUNT", "so many znodes in one transaction (default 1000); 0: one by one")),
+             OPTIONS(VALUE("-b", "COUNT", "znodes per transaction (default 1000); 0 deletes them one by one")),
              .examples = "deleteall /app\n"
                          "deleteall /app -b 100\n")},
     {COMMAND(del_quota, UPSTREAM, "delquota",
              .usage = "[-n|-b|-N|-B] path",
              .arguments = "PATH",
              .purpose = "remove the quota of a znode, or one of its limits",
-             OPTIONS(FLAG("-n", "the soft limit of znodes"), FLAG("-b", "the soft limit of bytes"),
-                     FLAG("-N", "the hard limit of znodes"), FLAG("-B", "the hard limit of bytes")),
+             OPTIONS(FLAG("-n", "the soft znode count limit"), FLAG("-b", "the soft size limit"),
+                     FLAG("-N", "the hard znode count limit"), FLAG("-B", "the hard size limit")),
              .examples = "delquota /app\n"
                          "delquota -n /app\n"
                          "delquota -b /app\n"
@@ -127,19 +125,19 @@ const zk_cli_command_t zk_cli_commands[] = {
     {COMMAND(du, SURVEY, "du",
              .usage = "[--sort memory|znodes|bytes] [-n rows] [--json] [path]",
              .arguments = "[PATH]",
-             .purpose = "print the znodes, bytes and server's memory of each subtree below a znode, the largest first",
-             .details = "The last column names the subtree further down that makes up most of a row. " RIGHTS,
-             OPTIONS(VALUE("--sort", "memory|znodes|bytes", "what counts as large; memory by default"),
-                     VALUE("-n", "ROWS", "print so many subtrees, 20 by default, and the sum of the others"),
+             .purpose = "list the largest subtrees, with znode count, size and server memory",
+             .details = "The last column names the nested subtree that accounts for most of the row. " RIGHTS,
+             OPTIONS(VALUE("--sort", "memory|znodes|bytes", "sort key (default memory)"),
+                     VALUE("-n", "ROWS", "number of rows (default 20); the other subtrees are summed"),
                      FLAG("--json", "print one JSON object")),
              .examples = "du /\n"
                          "du --sort znodes -n 5 --json /app\n")},
     {COMMAND(elect, OURS, "elect",
              .usage = "[-t seconds] [--again] [--name text] [--acl acl] path -- command...",
              .arguments = "PATH COMMAND...",
-             .purpose = "stand in an election, and run a command while being the leader",
+             .purpose = "join an election, and run a command while elected",
              .details = LOCK_DETAILS,
-             OPTIONS(FLAG("--again", "after the lead was lost, stand again, and run COMMAND again when elected"),
+             OPTIONS(FLAG("--again", "after losing leadership, rejoin the election and rerun COMMAND when elected"),
                      LOCK_OPTIONS),
              .examples = "elect --again /app/leader -- ./scheduler\n"
                          "elect -t 60 --name zoo1 --acl auth::cdrwa /app/leader -- ./scheduler\n")},
@@ -150,22 +148,22 @@ const zk_cli_command_t zk_cli_commands[] = {
     {COMMAND(export, OURS, "export",
              .usage = "[-k] path [file]",
              .arguments = "PATH [FILE]",
-             .purpose = "write a subtree as lines of JSON, to a file or to standard output",
-             OPTIONS(FLAG("-k", "keep going: leave out znodes that may not be read")),
+             .purpose = "write a subtree as JSON Lines to a file or standard output",
+             OPTIONS(FLAG("-k", "keep going: skip unreadable znodes")),
              .examples = "export /app app.json\n"
                          "export -k / everything.json\n")},
     {COMMAND(find, OURS, "find",
              .usage = "[-name glob] [-path glob] [-data text] [-kind kind] [-larger bytes] [-d depth] [-n count] path",
              .arguments = "PATH",
-             .purpose = "print the paths in a subtree for which all conditions hold",
+             .purpose = "print the paths in a subtree that match all conditions",
              .details = "In a glob, * stands for any text and ? for one character.",
              OPTIONS(VALUE("-name", "GLOB", "match the last element of the path"),
                      VALUE("-path", "GLOB", "match the whole path"),
-                     VALUE("-data", "TEXT", "match data that holds this text"),
+                     VALUE("-data", "TEXT", "match data that contains this text"),
                      VALUE("-kind", "ephemeral|persistent", "match znodes of that kind"),
-                     VALUE("-larger", "BYTES", "match data of more bytes"),
-                     VALUE("-d", "DEPTH", "go no deeper than that below path"),
-                     VALUE("-n", "COUNT", "end after so many matches")),
+                     VALUE("-larger", "BYTES", "match data larger than this"),
+                     VALUE("-d", "DEPTH", "maximum depth below the path"),
+                     VALUE("-n", "COUNT", "stop after this many matches")),
              .examples = "find -name \"lock-*\" /app\n"
                          "find -path \"/app/*/config\" -data password /\n"
                          "find -kind ephemeral -n 10 /\n"
@@ -180,7 +178,7 @@ const zk_cli_command_t zk_cli_commands[] = {
                      FLAG("-b", "print the data in base64"), FLAG("-x", "print the data as a hex dump"),
                      FLAG("--json", "print data and stat as JSON"),
                      VALUE("--at", "TIME",
-                           "the data that it had then, by the server's log: a zxid, a time, or how long ago")),
+                           "print the data as of a zxid, a time or a duration ago, from the server's log")),
              .examples = "get /app\n"
                          "get -s -w /app\n"
                          "get -b /app/key\n"
@@ -196,7 +194,7 @@ const zk_cli_command_t zk_cli_commands[] = {
              .usage = "[-s] path\n"
                       "--json [-s] path",
              .arguments = "PATH",
-             .purpose = "print who may do what with a znode",
+             .purpose = "print the ACL of a znode",
              OPTIONS(STAT_OPTION, FLAG("--json", "print ACL and stat as JSON")),
              .examples = "getAcl -s /app\n"
                          "getAcl --json /app\n")},
@@ -220,13 +218,13 @@ const zk_cli_command_t zk_cli_commands[] = {
              .usage = "\n"
                       "[-n count] [--from zxid] [--clients] [--json] path",
              .arguments = "[PATH]",
-             .purpose = "print the last lines of this session, or the changes of a subtree",
-             .details = "With a path it prints every change of that znode and below it which the server's log still "
-                        "holds: time, zxid, session, operation, path, old and new data. An administrator at a terminal "
-                        "also sees the identity and address of the client, where a server knows them.",
-             OPTIONS(VALUE("-n", "COUNT", "end after so many changes"),
-                     VALUE("--from", "TIME", "only what came after a zxid, a time, or how long ago"),
-                     FLAG("--clients", "name the clients in a pipe too"),
+             .purpose = "print recent commands, or the change history of a subtree",
+             .details = "With a path, prints every change to the subtree that is still in the server's log: time, "
+                        "zxid, session, operation, path, old and new data. On a terminal, administrators also see the "
+                        "client's identity and address, if known.",
+             OPTIONS(VALUE("-n", "COUNT", "stop after this many changes"),
+                     VALUE("--from", "TIME", "only changes after a zxid, a time or a duration ago"),
+                     FLAG("--clients", "show the clients even if the output is not a terminal"),
                      FLAG("--json", "print each change as JSON")),
              .examples = "history\n"
                          "history --clients /app\n"
@@ -234,11 +232,11 @@ const zk_cli_command_t zk_cli_commands[] = {
     {COMMAND(import, OURS, "import",
              .usage = "[-s|-o] [-e] [-p] [-n] [-g gap] [file [path]]",
              .arguments = "[FILE [PATH]]",
-             .purpose = "create znodes from an export, at their old place or at another path",
+             .purpose = "create znodes from an export, at their original or another path",
              OPTIONS(FLAG("-s", "skip znodes that exist"), FLAG("-o", "overwrite data and ACL of znodes that exist"),
-                     FLAG("-e", "make ephemerals persistent; else they are left out"),
+                     FLAG("-e", "import ephemerals as persistent instead of skipping them"),
                      FLAG("-p", "create missing parents of the first znode"), FLAG("-n", "only check the file"),
-                     VALUE("-g", "GAP", "raise a counter of sequential names by up to that (default 1000000)")),
+                     VALUE("-g", "GAP", "maximum increase of a sequence counter (default 1000000)")),
              .examples = "import -n app.json\n"
                          "import -p -s app.json\n"
                          "import -o -e app.json /copy\n"
@@ -246,10 +244,10 @@ const zk_cli_command_t zk_cli_commands[] = {
     {COMMAND(kick, SURVEY, "kick",
              .usage = "[--connection] [--json] session",
              .arguments = "SESSION",
-             .purpose = "end a session, at whichever server it is",
-             .details = "The session expires at once: its ephemerals are deleted, and its locks pass on. SESSION is "
-                        "an id as sessions and locks print it. " RIGHTS,
-             OPTIONS(FLAG("--connection", "only close its connection; its client may connect again and go on"),
+             .purpose = "expire a session on any server",
+             .details = "The session expires immediately, which deletes its ephemerals and releases its locks. SESSION "
+                        "is an id from the output of sessions or locks. " RIGHTS,
+             OPTIONS(FLAG("--connection", "only close the connection; the client can reconnect"),
                      FLAG("--json", "print one JSON object")),
              .examples = "kick 0x1000a3c5e7f0002\n"
                          "kick --connection --json 0x1000a3c5e7f0002\n")},
@@ -263,8 +261,8 @@ const zk_cli_command_t zk_cli_commands[] = {
              .arguments = "PATH COMMAND...",
              .purpose = "wait for a lock, and run a command while holding it",
              .details = LOCK_DETAILS,
-             OPTIONS(FLAG("--read", "take a read-write lock, together with other readers"),
-                     FLAG("--write", "take a read-write lock alone"), LOCK_OPTIONS),
+             OPTIONS(FLAG("--read", "acquire a read-write lock in shared mode"),
+                     FLAG("--write", "acquire a read-write lock in exclusive mode"), LOCK_OPTIONS),
              .examples = "lock /locks/report -- ./report.sh\n"
                          "lock -t 0 --name nightly --acl auth::cdrwa /locks/report -- ./report.sh\n"
                          "lock --read /locks/index -- ./search.sh\n"
@@ -272,10 +270,10 @@ const zk_cli_command_t zk_cli_commands[] = {
     {COMMAND(locks, SURVEY, "locks",
              .usage = "[-n locks] [--json] [path]",
              .arguments = "[PATH]",
-             .purpose = "print who holds and who waits for the locks at or below a znode, the longest wait first",
-             .details = "It knows the locks and elections of Curator, kazoo, go-zookeeper, ZooKeeper's recipes and "
+             .purpose = "list lock holders and waiters in a subtree, longest wait first",
+             .details = "Recognizes the locks and elections of Curator, kazoo, go-zookeeper, ZooKeeper's recipes and "
                         "Paddock. " RIGHTS,
-             OPTIONS(VALUE("-n", "LOCKS", "print so many locks, 20 by default"),
+             OPTIONS(VALUE("-n", "LOCKS", "number of locks (default 20)"),
                      FLAG("--json", "print one JSON object")),
              .examples = "locks /\n"
                          "locks -n 1 --json /app\n")},
@@ -285,7 +283,7 @@ const zk_cli_command_t zk_cli_commands[] = {
              .arguments = "[PATH]", /* -? is answered without one */
              .purpose = "list the children of a znode",
              OPTIONS(STAT_OPTION, FLAG("-w", "set a watch for the next change of the list"),
-                     FLAG("-R", "list everything below the znode, with whole paths"),
+                     FLAG("-R", "list recursively, with full paths"),
                      FLAG("--json", "print the list as JSON"), FLAG("-?", NULL)),
              .examples = "ls /app\n"
                          "ls -s -w /app\n"
@@ -300,22 +298,22 @@ const zk_cli_command_t zk_cli_commands[] = {
     {COMMAND(print_watches, ZK_CLI_TAKES_SURPLUS, "printwatches",
              .usage = "on|off",
              .arguments = "[on|off]",
-             .purpose = "show watch events as they come, or hide them",
+             .purpose = "turn the printing of watch events on or off",
              .examples = "printwatches off\n")},
     {COMMAND(quit, ZK_CLI_TAKES_SURPLUS, "quit",
              .usage = "",
-             .purpose = "end the session and zkcli",
+             .purpose = "close the session and exit",
              .examples = "quit\n")},
     {COMMAND(reconfig, UPSTREAM, "reconfig",
              .usage = "[-s] [-v version] [[-file path] | [-members serverID=host:port1:port2;port3[,...]*]] | "
                       "[-add serverId=host:port1:port2;port3[,...]]* [-remove serverId[,...]*]",
-             .purpose = "change the list of servers of the ensemble",
-             .details = "The servers must allow it (reconfigEnabled=true), and this session needs the right to write "
-                        "/zookeeper/config, which at first only the superuser has: addauth digest super:PASSWORD",
+             .purpose = "change the ensemble's server list",
+             .details = "Requires reconfigEnabled=true, and write permission on /zookeeper/config. By default only the "
+                        "superuser has it: addauth digest super:PASSWORD",
              OPTIONS({"-add", "SERVER", "add this server, or change its addresses", ZK_OPTION_REPEATS},
-                     {"-remove", "IDS", "remove the servers with these numbers", ZK_OPTION_REPEATS},
+                     {"-remove", "IDS", "remove the servers with these ids", ZK_OPTION_REPEATS},
                      VALUE("-members", "LIST", "replace the whole list"),
-                     VALUE("-file", "FILE", "the same, with the server lines of a file"),
+                     VALUE("-file", "FILE", "replace the list with the server lines of a file"),
                      VALUE("-v", "VERSION", "only if the list has this version, as config prints it"), STAT_OPTION),
              .examples = "reconfig -add \"server.4=zoo4:2888:3888;2181\"\n"
                          "reconfig -remove 2,3 -v 100000000\n"
@@ -324,16 +322,16 @@ const zk_cli_command_t zk_cli_commands[] = {
     {COMMAND(redo, ZK_CLI_TAKES_SURPLUS, "redo",
              .usage = "cmdno",
              .arguments = "[NUMBER]",
-             .purpose = "run a line of this session again; history prints the numbers",
+             .purpose = "repeat a command by its number in history",
              .examples = "redo 3\n")},
     {COMMAND(remove_watches, UPSTREAM, "removewatches",
              .usage = "path [-c|-d|-a] [-l]",
              .arguments = "PATH",
              .purpose = "remove the watches that this session has on a znode",
-             OPTIONS(FLAG("-c", "those of its list of children"), FLAG("-d", "those of its data"),
-                     FLAG("-p", "those of addWatch -m PERSISTENT"),
-                     FLAG("-r", "those of addWatch -m PERSISTENT_RECURSIVE"), FLAG("-a", "all kinds; the default"),
-                     FLAG("-l", "forget them here even when the server cannot be asked")),
+             OPTIONS(FLAG("-c", "child watches"), FLAG("-d", "data watches"),
+                     FLAG("-p", "persistent watches"),
+                     FLAG("-r", "persistent recursive watches"), FLAG("-a", "all kinds; the default"),
+                     FLAG("-l", "remove them locally even if the server is unreachable")),
              .examples = "removewatches /app\n"
                          "removewatches /app -c\n"
                          "removewatches /app -d\n"
@@ -343,10 +341,10 @@ const zk_cli_command_t zk_cli_commands[] = {
     {COMMAND(sessions, SURVEY, "sessions",
              .usage = "[--sort watches|ephemerals|outstanding|age] [-n rows] [--json] [word]",
              .arguments = "[WORD]",
-             .purpose = "print the sessions of all servers, those with the most watches first",
-             .details = "With WORD, only those that have it in their id, address or identity. " RIGHTS,
-             OPTIONS(VALUE("--sort", "watches|ephemerals|outstanding|age", "what comes first; watches by default"),
-                     VALUE("-n", "ROWS", "print so many sessions, 20 by default"),
+             .purpose = "list the sessions of all servers, by number of watches",
+             .details = "WORD filters by id, address or identity. " RIGHTS,
+             OPTIONS(VALUE("--sort", "watches|ephemerals|outstanding|age", "sort key (default watches)"),
+                     VALUE("-n", "ROWS", "number of sessions (default 20)"),
                      FLAG("--json", "print one JSON object")),
              .examples = "sessions\n"
                          "sessions --sort ephemerals -n 5 --json 10.0.3.17\n")},
@@ -371,7 +369,7 @@ const zk_cli_command_t zk_cli_commands[] = {
              .details = "An ACL is scheme:id:permissions, or several with commas between them. The permissions are c "
                         "create, d delete, r read, w write, a admin.",
              OPTIONS(STAT_OPTION, VALUE("-v", "VERSION", "only if the ACL has this version (aclVersion of stat)"),
-                     FLAG("-R", "do the same with everything below the znode")),
+                     FLAG("-R", "apply the ACL recursively")),
              .examples = "setAcl /app world:anyone:r,auth::cdrwa\n"
                          "setAcl -s -v 1 /app world:anyone:cdrwa\n"
                          "setAcl -R /app auth::cdrwa\n")},
@@ -379,10 +377,10 @@ const zk_cli_command_t zk_cli_commands[] = {
              .usage = "-n|-b|-N|-B val path",
              .arguments = "[PATH]", /* a wrong set of options is reported first */
              .purpose = "limit the znodes or bytes of a subtree",
-             .details = "It sets one limit at a time. Above a soft limit the server only warns in its log; above a "
-                        "hard limit it refuses writes, if it has enforceQuota=true.",
-             OPTIONS(VALUE("-n", "COUNT", "soft limit of znodes"), VALUE("-b", "BYTES", "soft limit of data"),
-                     VALUE("-N", "COUNT", "hard limit of znodes"), VALUE("-B", "BYTES", "hard limit of data")),
+             .details = "Sets one limit at a time. Above a soft limit, the server logs a warning. Above a hard limit, "
+                        "it rejects writes if enforceQuota=true.",
+             OPTIONS(VALUE("-n", "COUNT", "soft znode count limit"), VALUE("-b", "BYTES", "soft size limit"),
+                     VALUE("-N", "COUNT", "hard znode count limit"), VALUE("-B", "BYTES", "hard size limit")),
              .examples = "setquota -n 1000 /app\n"
                          "setquota -b 1000000 /app\n"
                          "setquota -N 2000 /app\n"
@@ -399,18 +397,19 @@ const zk_cli_command_t zk_cli_commands[] = {
     {COMMAND(sync, UPSTREAM, "sync",
              .usage = "path",
              .arguments = "PATH",
-             .purpose = "wait until this server has every change that was committed before",
+             .purpose = "wait until this server has applied all committed changes",
              .examples = "sync /\n")},
     {COMMAND(top, SURVEY, "top",
              .usage = "[--sort measure] [-n rows] [--once|--every seconds] [--json] [table]",
              .arguments = "[TABLE]",
              .purpose = "print the busiest clients, addresses, identities and paths, and the slowest requests",
-             .details = "Figures are for all servers and the last 10 seconds. TABLE is clients, addresses, identities, "
-                        "paths or slowest. A terminal is painted again every 2 seconds, until Ctrl+C. " RIGHTS,
-             OPTIONS(VALUE("--sort", "requests|bytes|errors|events|watches", "what comes first; requests by default"),
-                     VALUE("-n", "ROWS", "print so many rows of each table, 10 by default"),
-                     FLAG("--once", "print once, also at a terminal"),
-                     VALUE("--every", "SECONDS", "print again so often, also into a pipe or file"),
+             .details = "The statistics cover all servers and the last 10 seconds. TABLE is clients, addresses, "
+                        "identities, paths or slowest. On a terminal, the display refreshes every 2 seconds until "
+                        "Ctrl+C. " RIGHTS,
+             OPTIONS(VALUE("--sort", "requests|bytes|errors|events|watches", "sort key (default requests)"),
+                     VALUE("-n", "ROWS", "rows per table (default 10)"),
+                     FLAG("--once", "print once, even on a terminal"),
+                     VALUE("--every", "SECONDS", "refresh interval; also applies to a pipe or file"),
                      FLAG("--json", "print one JSON object each time")),
              .examples = "top\n"
                          "top --once --sort errors -n 5 paths\n"
@@ -419,7 +418,7 @@ const zk_cli_command_t zk_cli_commands[] = {
              .usage = "[-d depth] [-s] [path]",
              .arguments = "[PATH]",
              .purpose = "draw a subtree",
-             OPTIONS(VALUE("-d", "DEPTH", "go no deeper than that below path"),
+             OPTIONS(VALUE("-d", "DEPTH", "maximum depth below the path"),
                      FLAG("-s", "print size, version and time of each znode")),
              .examples = "tree /app\n"
                          "tree -d 2 -s /\n")},
@@ -431,11 +430,11 @@ const zk_cli_command_t zk_cli_commands[] = {
              .usage = "[-d] [-n count] [-t seconds] [--from zxid] [--json] path",
              .arguments = "PATH",
              .purpose = "print a line for each change in a subtree, until Ctrl+C",
-             .details = "It goes on after the connection was lost.",
-             OPTIONS(FLAG("-d", "print the new data, too"), VALUE("-n", "COUNT", "end after so many events"),
-                     VALUE("-t", "SECONDS", "end after so many seconds"),
+             .details = "Continues after a connection loss.",
+             OPTIONS(FLAG("-d", "also print the new data"), VALUE("-n", "COUNT", "stop after this many events"),
+                     VALUE("-t", "SECONDS", "stop after this many seconds"),
                      VALUE("--from", "ZXID",
-                           "begin with the changes after that zxid or time, and miss none; end: from here on"),
+                           "start after this zxid or time, or at end (now), and miss no change"),
                      FLAG("--json", "print each event as JSON")),
              .examples = "watch /app\n"
                          "watch -d -n 5 /app\n"

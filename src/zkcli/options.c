@@ -12,25 +12,26 @@ static const zk_syntax_t syntax = {
     .name = "zkcli",
     .arguments = "[COMMAND [ARGUMENT...]]",
     .purpose = "read and change the znodes of a Paddock or ZooKeeper ensemble",
-    .details = "It runs COMMAND, or else the lines of standard input: at a terminal with editing and completion. Its "
-               "commands and their output are those of ZooKeeper's zkCli.sh. Its own options come before the command.\n"
-               "Exit codes: 0 done, 1 failed, 2 wrong options, 127 unknown command, 130 Ctrl+C. With -q also: 2 wrong "
-               "arguments, 3 no connection, 4 connection lost (a write may have been done), 5 login refused, 10 no "
-               "node, 11 node exists, 12 bad version, 13 not empty, 14 no rights, 15 quota exceeded, 16 read-only "
-               "server.\n"
-               "ZKCLI_HISTORY=on, or the name of a file, keeps typed lines for later runs. CLIENT_JVMFLAGS, JVMFLAGS, "
-               "KAFKA_OPTS and JAVA_TOOL_OPTIONS may hold properties of ZooKeeper's client as -DNAME=VALUE.",
-    .options = {ZK_OPTIONS({"-server", "SERVERS", "HOST:PORT[,...][/CHROOT]; localhost:2181 without it", 0},
+    .details = "Runs COMMAND, or reads commands from standard input, with editing and completion on a terminal. "
+               "Commands and output match ZooKeeper's zkCli.sh. Global options precede the command.\n"
+               "Exit codes: 0 success, 1 failure, 2 invalid options, 127 unknown command, 130 Ctrl+C. With -q also: 2 "
+               "invalid arguments, 3 no connection, 4 connection lost (a write may have been applied), 5 "
+               "authentication failed, 10 no node, 11 node exists, 12 bad version, 13 not empty, 14 permission denied, "
+               "15 quota exceeded, 16 read-only server.\n"
+               "ZKCLI_HISTORY=on, or a file name, saves the command history. Client properties can be set as "
+               "-DNAME=VALUE in CLIENT_JVMFLAGS, JVMFLAGS, KAFKA_OPTS and JAVA_TOOL_OPTIONS.",
+    .options = {ZK_OPTIONS({"-server", "SERVERS", "HOST:PORT[,...][/CHROOT] (default localhost:2181)", 0},
                            {"-q --quiet", NULL,
-                            "for scripts: print the result alone, refuse surplus words, stop at the first failure, and "
-                            "exit with a code for its kind",
+                            "for scripts: print only the result, reject extra arguments, stop at the first failure, "
+                            "and use distinct exit codes",
                             0},
-                           {"-timeout", "MS", "the session timeout; 30000 without it", 0},
-                           {"-r", NULL, "accept a server that is read-only", 0},
+                           {"-timeout", "MS", "session timeout (default 30000)", 0},
+                           {"-r", NULL, "allow a read-only server", 0},
                            {"-waitforconnection", NULL, "connect before the first command", 0},
-                           {"-compat", "VERSION", "print as that release of ZooKeeper did; or ZKCLI_COMPAT", 0},
-                           {"-log", "error|warn|info|debug|trace", "what to log to standard error; or ZKCLI_LOG", 0},
-                           {"-nocolor", NULL, "no colours at a terminal; or NO_COLOR", 0},
+                           {"-compat", "VERSION", "use the output format of this ZooKeeper release; or "
+                                                  "ZKCLI_COMPAT", 0},
+                           {"-log", "error|warn|info|debug|trace", "log level for standard error; or ZKCLI_LOG", 0},
+                           {"-nocolor", NULL, "disable colors; or NO_COLOR", 0},
                            {"--version", NULL, "print the version and exit", 0}),
                 zk_connect_option_list},
     .examples = "zkcli -server 127.0.0.1:2181\n"

@@ -31,25 +31,25 @@ static const zk_option_t of_all[] = {
     {"--config", "DIR", NULL, 0}, {"-D", "NAME=VALUE", NULL, DEFINE}, {NULL, NULL, NULL, 0}};
 
 static const zk_option_t of_service[] = {
-    {"-n", "NAME", "the service; otherwise the one that runs CONFIG", 0}, {NULL, NULL, NULL, 0}};
+    {"-n", "NAME", "service name; defaults to the service that runs CONFIG", 0}, {NULL, NULL, NULL, 0}};
 
 #define SUPERUSER \
-    "\nThe superuser's super:PASSWORD is in the file of --auth or in ZKSERVER_AUTH, or is asked for."
+    "\nThe superuser's super:PASSWORD comes from the --auth file, ZKSERVER_AUTH, or a prompt."
 
 static const zk_option_t of_installing[] = {
     {"-n", "NAME", "the name of the service (paddock; on Windows, Paddock)", 0},
     {"-start", "auto|delayed|demand|disabled",
-     "whether it starts with the system; delayed and disabled are for Windows", 0},
-    {"-recovery", "on|off", "whether it is restarted after a failure", 0},
-    {"-user", "ACCOUNT", "the account that it runs as", 0},
+     "start type; delayed and disabled are for Windows only", 0},
+    {"-recovery", "on|off", "restart the service after a failure", 0},
+    {"-user", "ACCOUNT", "the service account", 0},
     {"-password", "-", "read that account's password from standard input", ZK_OPTION_WINDOWS},
-    {"-display", "TEXT", "its name in lists of services", 0},
+    {"-display", "TEXT", "display name of the service", 0},
     {NULL, NULL, NULL, 0}};
 
 #define PLANNED_WORK                                                                                                   \
-    "Asks the server of CONFIG, or the one at HOST:PORT; on another machine that needs the superuser's credential.\n"  \
-    "Exit code 0: done, or yes; 1: refused, failed, or no; 2: wrong arguments; 3: the server cannot be asked, or "     \
-    "cannot tell."
+    "Contacts the server of CONFIG, or HOST:PORT. A remote server requires the superuser's credential.\n"              \
+    "Exit codes: 0 success or yes, 1 failure or no, 2 invalid arguments, 3 the server is unavailable or the result "   \
+    "is unknown."
 
 enum { AS_SCRIPT = ZK_VERB_HEADER | ZK_VERB_NEEDS_DATA };
 
@@ -59,7 +59,7 @@ const zk_verb_t zk_verb_table[] = {
      {.name = "start",
       .arguments = "[CONFIG]",
       .purpose = "run a server in the background",
-      .details = "Returns when clients can connect, or with the reason why they cannot.",
+      .details = "Returns when the server accepts connections, or prints why it failed.",
       .options = {of_service, of_all},
       .examples = "zkserver start\nzkserver start -Dzookeeper.extendedTypesEnabled=true conf/zoo.cfg\n"}},
     {zk_verb_start_foreground, NULL, AS_SCRIPT,
@@ -71,14 +71,14 @@ const zk_verb_t zk_verb_table[] = {
     {zk_verb_stop, zk_service_stop, AS_SCRIPT,
      {.name = "stop",
       .arguments = "[CONFIG]",
-      .purpose = "ask the server to end, and wait until it has",
+      .purpose = "stop the server, and wait for it to exit",
       .options = {of_service, of_all},
       .examples = "zkserver stop\n"}},
     {zk_verb_restart, zk_verb_restart, AS_SCRIPT,
      {.name = "restart",
       .arguments = "[CONFIG]",
       .purpose = "stop the server, then start it",
-      .details = "A server that would not start again with its configuration is left running.",
+      .details = "If the configuration is invalid, the server is left running.",
       .options = {of_service, of_all},
       .examples = "zkserver restart\n"}},
     {zk_verb_reload, zk_verb_reload, AS_SCRIPT,
@@ -90,45 +90,45 @@ const zk_verb_t zk_verb_table[] = {
     {zk_verb_force_reload, zk_verb_restart, AS_SCRIPT,
      {.name = "force-reload",
       .arguments = "[CONFIG]",
-      .purpose = "restart the server if it runs",
+      .purpose = "restart the server if it is running",
       .options = {of_service, of_all},
       .examples = "zkserver force-reload\n"}},
     {zk_verb_status, zk_service_status, AS_SCRIPT,
      {.name = "status",
       .arguments = "[CONFIG]",
       .purpose = "print the mode of the server",
-      .details = "The modes are leader, follower, observer, standalone and read-only. Exit code 1: it serves no "
-                 "clients.",
-      .options = {ZK_OPTIONS({"--wait", "SECONDS", "wait so long for it to serve", 0}), of_service, of_all},
+      .details = "The modes are leader, follower, observer, standalone and read-only. The exit code is 1 if the server "
+                 "is not serving clients.",
+      .options = {ZK_OPTIONS({"--wait", "SECONDS", "how long to wait for the server to serve", 0}), of_service, of_all},
       .examples = "zkserver status\nzkserver status --wait 30 conf/zoo.cfg\n"}},
     {zk_verb_live, NULL, 0,
      {.name = "live",
       .arguments = "[CONFIG]",
-      .purpose = "tell whether the server answers: a liveness probe",
-      .details = "Exit code 0 if it does; otherwise 1, and one line why.",
+      .purpose = "liveness probe: check that the server responds",
+      .details = "Exits with 0 on success. Otherwise it prints the reason and exits with 1.",
       .options = {of_all},
       .examples = "zkserver live conf/zoo.cfg\n"}},
     {zk_verb_ready, NULL, 0,
      {.name = "ready",
       .arguments = "[CONFIG]",
-      .purpose = "tell whether the server serves clients: a readiness probe",
-      .details = "Exit code 0 if it does; otherwise 1, and one line why.",
+      .purpose = "readiness probe: check that the server is serving clients",
+      .details = "Exits with 0 on success. Otherwise it prints the reason and exits with 1.",
       .options = {of_all},
       .examples = "zkserver ready conf/zoo.cfg\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "log-level",
       .arguments = "[LEVEL] [HOST:PORT] [CONFIG]",
-      .purpose = "print the level of a server's log, or change it until a restart",
-      .details = "The levels are TRACE, DEBUG, INFO, WARN and ERROR. A change needs the right to write to the dataDir "
-                 "of CONFIG, or the superuser's credential.\n" PLANNED_WORK SUPERUSER,
+      .purpose = "print the log level, or change it until the next restart",
+      .details = "The levels are TRACE, DEBUG, INFO, WARN and ERROR. A change requires write access to the dataDir of "
+                 "CONFIG, or the superuser's credential.\n" PLANNED_WORK SUPERUSER,
       .options = {zk_connect_option_list, of_service, of_all},
       .examples = "zkserver log-level\nzkserver log-level debug\nzkserver log-level warn zk2:2181 --auth super.txt\n"}},
     {zk_verb_check, NULL, 0,
      {.name = "--check",
       .arguments = "[CONFIG]",
-      .purpose = "tell whether a server would start with a configuration",
-      .details = "Keys without effect are named on standard error; nothing is started or written.\n"
-                 "Exit code 0: it would; 2: the configuration is wrong; 3: a data directory cannot be used.",
+      .purpose = "validate a configuration",
+      .details = "Ignored settings are reported on standard error. Nothing is started or written.\n"
+                 "Exit codes: 0 valid, 2 invalid configuration, 3 unusable data directory.",
       .options = {of_all},
       .examples = "zkserver --check conf/zoo.cfg\n"}},
     {zk_verb_initialize, NULL, ZK_VERB_OWN_WORDS,
@@ -136,16 +136,16 @@ const zk_verb_t zk_verb_table[] = {
       .purpose = "create the data directories and myid of a new server",
       .options = {ZK_OPTIONS({"--configfile", "FILE", "the configuration", ZK_OPTION_NOT_EMPTY},
                              {"--myid", "ID", "write this server id to myid", ZK_OPTION_NOT_EMPTY},
-                             {"--force", NULL, "delete the data that is there", 0},
-                             {"--yes", NULL, "do not ask before --force", 0}),
+                             {"--force", NULL, "delete existing data", 0},
+                             {"--yes", NULL, "skip the confirmation of --force", 0}),
                   of_all},
       .examples = "zkserver initialize --configfile=conf/zoo.cfg --myid=1\n"}},
     {zk_verb_print_command, NULL, AS_SCRIPT,
      {.name = "print-cmd",
       .arguments = "[CONFIG]",
       .purpose = "print the command that start would run",
-      .details = "On a terminal, *** stands for the value of each -D word that is a secret or unknown. A pipe or a "
-                 "file gets the whole command, so that a script can run it.",
+      .details = "On a terminal, the values of secret and unknown -D options appear as ***. A pipe or a file gets the "
+                 "exact command.",
       .options = {of_all},
       .examples = "zkserver print-cmd\n"}},
 
@@ -154,23 +154,24 @@ const zk_verb_t zk_verb_table[] = {
      {.name = "join",
       .arguments = "[HOST:PORT] [CONFIG]",
       .usage = "HOST:PORT[,HOST:PORT...] [OPTION...] [CONFIG]\n--first [OPTION...] [CONFIG]",
-      .purpose = "make this server a member of an ensemble",
-      .details = "Writes CONFIG and myid, starts the server, waits until it has the data, and gives it a vote. Run it "
-                 "again to go on after an interruption.\n"
-                 "The ensemble's tickTime, initLimit and syncLimit override those of CONFIG, and each such change is "
-                 "printed. Lines after the block that it writes stay in force." SUPERUSER,
-      .options = {ZK_OPTIONS({"--first", NULL, "begin a new ensemble", 0},
-                             {"--observer", NULL, "join without a vote", 0},
-                             {"--address", "HOST", "how the other servers reach this machine", ZK_OPTION_NOT_EMPTY},
-                             {"--port", "PORT", "for clients (2181)", 0},
-                             {"--quorum-port", "PORT", "for followers (2888)", 0},
-                             {"--election-port", "PORT", "for elections (3888)", 0},
-                             {"--data", "DIR", "its data directory", ZK_OPTION_NOT_EMPTY},
-                             {"--set-aside", NULL, "rename data that is there", 0},
-                             {"--replace", NULL, "take this address's place in the list, because its data is lost", 0},
-                             {"--no-start", NULL, "only write the files; run the same command again after the start",
+      .purpose = "add this server to an ensemble",
+      .details = "Writes CONFIG and myid, starts the server, waits for it to synchronize, and makes it a voter. Rerun "
+                 "it to resume after an interruption.\n"
+                 "The ensemble's tickTime, initLimit and syncLimit replace those in CONFIG, and each change is "
+                 "printed. Lines after the generated block are preserved." SUPERUSER,
+      .options = {ZK_OPTIONS({"--first", NULL, "create a new ensemble", 0},
+                             {"--observer", NULL, "join as a non-voting observer", 0},
+                             {"--address", "HOST", "this machine's address for the other servers", ZK_OPTION_NOT_EMPTY},
+                             {"--port", "PORT", "client port (2181)", 0},
+                             {"--quorum-port", "PORT", "quorum port (2888)", 0},
+                             {"--election-port", "PORT", "election port (3888)", 0},
+                             {"--data", "DIR", "data directory", ZK_OPTION_NOT_EMPTY},
+                             {"--set-aside", NULL, "move existing data aside", 0},
+                             {"--replace", NULL, "replace the member with this address, whose data is lost", 0},
+                             {"--no-start", NULL, "only write the files; rerun the command after you start the server",
                               0},
-                             {"--service", "NAME", "install it as that service, with its data below ProgramData",
+                             {"--service", "NAME", "install the server as this service, with its data under "
+                                                   "ProgramData",
                               ZK_OPTION_WINDOWS | ZK_OPTION_NOT_EMPTY}),
                   zk_connect_option_list, of_all},
       .examples = "zkserver join --first\nzkserver join zk1:2181 --auth super.txt\n"}},
@@ -178,8 +179,8 @@ const zk_verb_t zk_verb_table[] = {
      {.name = "leave",
       .arguments = "[HOST:PORT] [CONFIG]",
       .purpose = "remove this server from its ensemble and stop it",
-      .details = "Its data stays. HOST:PORT is another server of the ensemble; without it, those in its files are "
-                 "asked." SUPERUSER,
+      .details = "The data is kept. HOST:PORT is another member; by default, the configured members are "
+                 "contacted." SUPERUSER,
       .options = {zk_connect_option_list, of_all},
       .examples = "zkserver leave --auth super.txt\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
@@ -194,49 +195,52 @@ const zk_verb_t zk_verb_table[] = {
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "ok-to-stop",
       .arguments = "[HOST:PORT] [CONFIG]",
-      .purpose = "tell whether the other voters are a quorum without a server",
+      .purpose = "check that a quorum remains without this server",
       .details = PLANNED_WORK SUPERUSER,
-      .options = {ZK_OPTIONS({"--wait", "SECONDS", "wait so long for a yes", 0}), zk_connect_option_list, of_service,
+      .options = {ZK_OPTIONS({"--wait", "SECONDS", "how long to wait until it is "
+                                                   "safe", 0}), zk_connect_option_list, of_service,
                   of_all},
       .examples = "zkserver ok-to-stop --wait 60\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "drain",
       .arguments = "[HOST:PORT] [CONFIG]",
-      .purpose = "move a server's clients to the others, and take no new ones",
+      .purpose = "move a server's clients elsewhere, and reject new ones",
       .details = "Clients are moved a few at a time. " PLANNED_WORK SUPERUSER,
-      .options = {ZK_OPTIONS({"--force", NULL, "also if no other voter takes clients", 0}), zk_connect_option_list,
+      .options = {ZK_OPTIONS({"--force", NULL, "drain even if no other voter accepts "
+                                               "clients", 0}), zk_connect_option_list,
                   of_service, of_all},
       .examples = "zkserver drain\nzkserver drain zk2:2181 --auth super.txt\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "undrain",
       .arguments = "[HOST:PORT] [CONFIG]",
-      .purpose = "let a drained server take clients again, as a restart does",
+      .purpose = "let a drained server accept clients again",
       .details = PLANNED_WORK SUPERUSER,
       .options = {zk_connect_option_list, of_service, of_all},
       .examples = "zkserver undrain\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "handover",
       .arguments = "[ID] [HOST:PORT] [CONFIG]",
-      .purpose = "let server ID lead, or the one that the leader chooses",
-      .details = "Any member can be asked. " PLANNED_WORK SUPERUSER,
+      .purpose = "transfer leadership to server ID, or to any ready voter",
+      .details = "Any member accepts this command. " PLANNED_WORK SUPERUSER,
       .options = {zk_connect_option_list, of_service, of_all},
       .examples = "zkserver handover\nzkserver handover 2\n"}},
     {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
      {.name = "rebalance",
       .arguments = "[HOST:PORT] [CONFIG]",
-      .purpose = "even out the clients of the ensemble with the fewest moves",
-      .details = "Any member can be asked. " PLANNED_WORK SUPERUSER,
-      .options = {ZK_OPTIONS({"--servers", "ID,ID...", "only among these", 0}), zk_connect_option_list, of_service,
+      .purpose = "distribute clients evenly, moving as few as possible",
+      .details = "Any member accepts this command. " PLANNED_WORK SUPERUSER,
+      .options = {ZK_OPTIONS({"--servers", "ID,ID...", "rebalance only among these "
+                                                       "servers", 0}), zk_connect_option_list, of_service,
                   of_all},
       .examples = "zkserver rebalance --servers 1,2,3\n"}},
     {zk_verb_shadow, NULL, ZK_VERB_OWN_WORDS,
      {.name = "shadow",
       .arguments = "[CONFIG]",
-      .purpose = "tell whether this server could take over from a member",
-      .details = "Observes the ensemble of CONFIG, that member's zoo.cfg, with data of its own, and compares every "
-                 "transaction with the leader's. The member and the ensemble are not changed.\n"
-                 "Exit code 0: it could; 1: it could not; 2: wrong arguments; 3: undecided.",
-      .options = {ZK_OPTIONS({"--for", "TIME", "compare for so long, such as 90s or 1h30m (60s)", 0},
+      .purpose = "check that Paddock can replace a member",
+      .details = "CONFIG is that member's zoo.cfg. A temporary observer with its own data compares every transaction "
+                 "with the leader's. The member and the ensemble are not changed.\n"
+                 "Exit codes: 0 yes, 1 no, 2 invalid arguments, 3 undecided.",
+      .options = {ZK_OPTIONS({"--for", "TIME", "how long to compare, such as 90s or 1h30m (60s)", 0},
                              {"--data", "DIR", "keep data and log in DIR; otherwise they are temporary",
                               ZK_OPTION_NOT_EMPTY}),
                   of_all},
@@ -244,11 +248,11 @@ const zk_verb_t zk_verb_table[] = {
     {zk_verb_pod, NULL, ZK_VERB_OWN_WORDS,
      {.name = "pod",
       .arguments = "run|watch|stop CONFIG",
-      .purpose = "be a pod of the Helm chart in Kubernetes",
-      .details = "run writes CONFIG and runs the server. watch runs beside it and gets it a vote. stop is the hook "
-                 "before its end: it hands over, drains, and leaves the list if the replicas are fewer.\n"
+      .purpose = "run inside a pod of the Helm chart",
+      .details = "run writes CONFIG and runs the server. watch is the sidecar that promotes it to voter. stop is the "
+                 "preStop hook: it hands over, drains, and leaves the ensemble on a scale-down.\n"
                  "The chart sets PADDOCK_POD_HOST, PADDOCK_POD_API, PADDOCK_POD_ACCOUNT, PADDOCK_POD_SETTINGS, "
-                 "PADDOCK_POD_TLS and ZKSERVER_AUTH for them.",
+                 "PADDOCK_POD_TLS and ZKSERVER_AUTH.",
       .options = {of_all},
       .examples = "zkserver pod run /data/conf/zoo.cfg\n"}},
     {zk_verb_cluster, NULL, ZK_VERB_OWN_WORDS,
@@ -258,14 +262,14 @@ const zk_verb_t zk_verb_table[] = {
                "add [DIR] [--port PORT] [--observer]\nremove ID [DIR] [--yes]\ncheck [DIR | CONFIG CONFIG...]\n"
                "destroy [DIR] [--yes]",
       .purpose = "run an ensemble on this machine",
-      .details = "With a number, creates so many servers below DIR (./pseudo-cluster) and starts them. add and remove "
-                 "change their number while they run. restart without ID drains and restarts one after the other. "
-                 "check looks for mistakes in their configurations. destroy stops them and deletes their data.",
-      .options = {ZK_OPTIONS({"--port", "PORT", "for clients of server 1 (2181), or of the added server", 0},
-                             {"--data", "DIR", "keep their data there", 0},
+      .details = "With a number, creates that many servers in DIR (./pseudo-cluster) and starts them. add and remove "
+                 "resize the running ensemble. restart without ID is a rolling restart. check validates the "
+                 "configurations. destroy stops the servers and deletes their data.",
+      .options = {ZK_OPTIONS({"--port", "PORT", "client port of server 1 (2181), or of the added server", 0},
+                             {"--data", "DIR", "parent of the data directories", 0},
                              {"--no-start", NULL, "only write the files", 0},
                              {"--services", NULL, "install them as services, Paddock-1 and so on", ZK_OPTION_WINDOWS},
-                             {"--observer", NULL, "add a server without a vote", 0},
+                             {"--observer", NULL, "add a non-voting observer", 0},
                              {"--yes", NULL, "delete data without asking", 0}),
                   of_all},
       .examples = "zkserver pseudo-cluster 3\nzkserver pseudo-cluster restart 2\n"
@@ -274,21 +278,21 @@ const zk_verb_t zk_verb_table[] = {
      {.name = "test",
       .arguments = "[N] [KEY=VALUE...]",
       .purpose = "run temporary servers for a test",
-      .details = "Starts one server, or an ensemble of N, on free ports of 127.0.0.1, and prints a line of JSON when "
-                 "they serve. KEY=VALUE is a line of their zoo.cfg, and -DNAME=VALUE a property. They end, and their "
-                 "data is deleted, when standard input or the parent process ends.\n"
-                 "Each line of input is answered by a line of JSON when it has taken effect:\n"
-                 "  expire SESSION|all    end sessions\n"
+      .details = "Starts one server, or an ensemble of N, on free ports of 127.0.0.1, and prints a JSON line when it "
+                 "is ready. KEY=VALUE is a zoo.cfg setting, and -DNAME=VALUE a property. When standard input closes or "
+                 "the parent process exits, the servers stop and their data is deleted.\n"
+                 "Each input line gets a JSON response once it has taken effect:\n"
+                 "  expire SESSION|all    expire sessions\n"
                  "  cut SESSION|all       close their connections\n"
-                 "  stop SERVER|all       stop servers in order\n"
-                 "  kill SERVER|all       end them at once\n"
-                 "  start SERVER|all      start them again, with their ports and data\n"
-                 "  elect [SERVER]        let another server lead\n"
-                 "  status                only answer\n"
-                 "SERVER is a number, leader or follower. Exit code 1: they do not start; 2: wrong arguments or "
+                 "  stop SERVER|all       stop servers gracefully\n"
+                 "  kill SERVER|all       stop servers abruptly\n"
+                 "  start SERVER|all      restart servers with the same ports and data\n"
+                 "  elect [SERVER]        change the leader\n"
+                 "  status                report the current state\n"
+                 "SERVER is a number, leader or follower. Exit codes: 1 startup failed, 2 invalid arguments or "
                  "settings.",
-      .options = {ZK_OPTIONS({"--log", "FILE", "append their log to FILE, which stays", ZK_OPTION_NOT_EMPTY},
-                             {"--wait", "SECONDS", "give up a start or a command after so long (120)", 0},
+      .options = {ZK_OPTIONS({"--log", "FILE", "append the log to FILE, and keep it", ZK_OPTION_NOT_EMPTY},
+                             {"--wait", "SECONDS", "timeout for startup and for each command (120)", 0},
                              {"-D", "NAME=VALUE", NULL, DEFINE})},
       .examples = "zkserver test\nzkserver test 3 tickTime=100 --log servers.log\n"}},
 
@@ -297,7 +301,8 @@ const zk_verb_t zk_verb_table[] = {
      {.name = "install",
       .arguments = "[CONFIG]",
       .purpose = "install a server as a service",
-      .details = "A service of Windows, or a unit of systemd. start, stop, restart and status then act on the service.",
+      .details = "Creates a Windows service or a systemd unit. start, stop, restart and status then act on the "
+                 "service.",
       .options = {of_installing, of_all},
       .examples = "zkserver install\nzkserver install -n Paddock-2 -start demand conf/zoo2.cfg\n"}},
     {zk_verb_config, zk_verb_config, 0,
@@ -310,7 +315,7 @@ const zk_verb_t zk_verb_table[] = {
     {zk_verb_uninstall, zk_verb_uninstall, 0,
      {.name = "uninstall",
       .arguments = "[CONFIG]",
-      .purpose = "stop and remove a service; its data stays",
+      .purpose = "stop and remove a service, keeping its data",
       .options = {of_service, of_all},
       .examples = "zkserver uninstall -n Paddock-2\n"}},
     {zk_verb_list, NULL, 0,
@@ -322,23 +327,24 @@ const zk_verb_t zk_verb_table[] = {
       .examples = "zkserver list\n"}},
     {zk_verb_restart_services, NULL, 0,
      {.name = "restart-services",
-      .purpose = "restart the running services one after the other",
-      .options = {ZK_OPTIONS({"--wait", "SECONDS", "wait so long for a quorum and a leader (60)", 0}), of_all},
+      .purpose = "do a rolling restart of the running services",
+      .options = {ZK_OPTIONS({"--wait", "SECONDS", "how long to wait for a quorum and a leader (60)", 0}), of_all},
       .examples = "zkserver restart-services --wait 120\n"}},
     {zk_verb_protect, NULL, ZK_VERB_OWN_WORDS,
      {.name = "protect",
       .arguments = "[CONFIG]",
       .usage = "[CONFIG]\n--home DIR",
-      .purpose = "close programs, data and keys to other users",
-      .options = {ZK_OPTIONS({"--home", "DIR", "create and close the folder of an installation", ZK_OPTION_NOT_EMPTY}),
+      .purpose = "deny other users access to binaries, data and keys",
+      .options = {ZK_OPTIONS({"--home", "DIR", "create an installation directory with restricted "
+                                               "access", ZK_OPTION_NOT_EMPTY}),
                   of_all},
       .examples = "zkserver protect\n",
       .flags = ZK_SYNTAX_WINDOWS}},
     {zk_verb_selftest, NULL, ZK_VERB_OWN_WORDS,
      {.name = "selftest",
       .arguments = "[DIR]",
-      .purpose = "try services, rights and open files on this Windows",
-      .details = "Needs an administrator's prompt. Works in a temporary installation below DIR (ProgramData).",
+      .purpose = "test services, permissions and file locks on this Windows",
+      .details = "Requires an administrator prompt. Uses a temporary installation under DIR (ProgramData).",
       .options = {of_all},
       .examples = "zkserver selftest\n",
       .flags = ZK_SYNTAX_WINDOWS}},
@@ -354,20 +360,20 @@ const zk_verb_t zk_verb_table[] = {
      {.name = "--version",
       .arguments = "[CONFIG]",
       .usage = "",
-      .purpose = "print the version alone",
+      .purpose = "print only the version number",
       .options = {of_all},
       .examples = "zkserver --version\n"}},
     {print_upgrade, NULL, ZK_VERB_HEADER,
      {.name = "upgrade",
       .arguments = "[CONFIG]",
-      .purpose = "say that data of ZooKeeper needs no upgrade",
+      .purpose = "do nothing: ZooKeeper's data needs no upgrade",
       .options = {of_all},
       .examples = "zkserver upgrade\n",
       .flags = ZK_SYNTAX_HIDDEN}},
     {zk_verb_help, NULL, ZK_VERB_OWN_WORDS,
      {.name = "help",
       .arguments = "[VERB]",
-      .purpose = "list the verbs, or explain one",
+      .purpose = "list the subcommands, or explain one",
       .options = {of_all},
       .examples = "zkserver help join\n"}},
 };
@@ -377,15 +383,15 @@ static const zk_syntax_t server_syntax = {
     .arguments = "[CONFIG|PORT [DATADIR [TICKTIME [MAXCNXNS]]]]",
     .usage = "[--config DIR] [-DNAME=VALUE]... VERB [ARGUMENT...]\n"
              "[--pidfile FILE] [-DNAME=VALUE]... [CONFIG | PORT DATADIR [TICKTIME [MAXCNXNS]]]",
-    .purpose = "run, ask and maintain a coordination server compatible with ZooKeeper",
-    .details = "Without a verb it runs a server in the foreground and logs to standard output. Without arguments it "
-               "reads ../conf/zoo.cfg beside its own directory; where there is none, its port is 2181 and its data is "
-               "below the user's state directory.",
-    .options = {ZK_OPTIONS({"--config", "DIR", "where a verb looks for CONFIG", 0},
+    .purpose = "run and manage a ZooKeeper-compatible coordination server",
+    .details = "Without a subcommand, runs a server in the foreground and logs to standard output. Without arguments, "
+               "reads ../conf/zoo.cfg relative to the binary. If that file is missing, the server uses port 2181 and "
+               "the user's state directory.",
+    .options = {ZK_OPTIONS({"--config", "DIR", "directory in which subcommands look for CONFIG", 0},
                            {"-D", "NAME=VALUE",
-                            "set a property, as the environment's SERVER_JVMFLAGS does; keys of zoo.cfg win over it",
+                            "set a property, as in SERVER_JVMFLAGS; zoo.cfg overrides it",
                             DEFINE},
-                           {"--pidfile", "FILE", "write the process id there when clients can connect", 0})},
+                           {"--pidfile", "FILE", "write the process id to this file once clients can connect", 0})},
     .examples = "zkserver conf/zoo.cfg\nzkserver 2181 data\n"};
 
 static const zk_syntax_t *verb_syntax(int index)
