@@ -69,6 +69,6 @@ void zk_http_inquire(zk_http_inquiry_t *inquiry, zk_inquiries_t *inquiries,
         return;
     }
     zk_free(link);
-    zk_http_refuse(exchange, 503, "Too many requests are being answered: try again later");
+    zk_http_refuse(exchange, 503, "Too many requests in progress: try again later");
     destroy(&inquiry->inquiry);
 }

@@ -136,7 +136,7 @@ apr_status_t zk_auth_file_read(const apr_array_header_t **lines, const char *pat
         else if (trimmed[word] == ':' || (word > 0 && number == 1))
             APR_ARRAY_PUSH(found, zk_auth_line_t) = (zk_auth_line_t){"digest", zk_auth_line_superuser(line, pool)};
         else if (word > 0)
-            rv = zk_note(note, ZK_E_USAGE, "--auth: line %d of '%s' is no credential; " ZK_AUTH_FILE_FORMS, number,
+            rv = zk_note(note, ZK_E_USAGE, "--auth: line %d of '%s' is not a credential; " ZK_AUTH_FILE_FORMS, number,
                          path);
     }
     *lines = found;

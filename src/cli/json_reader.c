@@ -48,7 +48,7 @@ static bool take(zk_cli_json_t *json, char c)
     if (json->has_failed)
         return false;
     if (json->at == json->end)
-        return zk_cli_json_fail(json, "the line ends where %c should stand", c);
+        return zk_cli_json_fail(json, "unexpected end of line; expected %c", c);
     if (*json->at != (uint8_t)c)
         return zk_cli_json_fail(json, "%c should stand here", c);
     json->at++;

@@ -52,7 +52,7 @@ static const struct {
     const char *why;
 } without_effect[] = {
     {"zookeeper.request.timeout", false,
-     "an answer is waited for as long as the session lives (-timeout)"},
+     "requests time out only with the session (-timeout)"},
     {"zookeeper.disableAutoWatchReset", true, "watches are always set again after a reconnect"},
 };
 

@@ -22,7 +22,7 @@ static apr_status_t add_rule(zk_config_t *config, const zk_config_property_t *pr
     if (fault != NULL)
         return zk_config_refuse(&place, note, "%s (such as '500/s ip:*' or '500/s 2MB/s sasl:bob' is expected)", fault);
     if (config->rate_rules->nelts == RULES_MAX)
-        return zk_config_refuse(&place, note, "there are more than %d limits of rate", RULES_MAX);
+        return zk_config_refuse(&place, note, "there are more than %d rate limits", RULES_MAX);
     for (int i = 0; i < config->rate_rules->nelts; i++) {
         const zk_rate_rule_t *other = &APR_ARRAY_IDX(config->rate_rules, i, zk_rate_rule_t);
 

@@ -175,7 +175,7 @@ bool zk_http_check_headers(zk_http_exchange_t *exchange)
         return false;
     }
     if (host != NULL && strpbrk(host, " \t/\\@?#") != NULL)
-        zk_http_refuse(exchange, 400, "The Host header is no name or address with a port");
+        zk_http_refuse(exchange, 400, "The Host header is not a valid host and port");
     else if (coding != NULL && exchange->is_old)
         zk_http_refuse(exchange, 400, "HTTP/1.0 has no Transfer-Encoding");
     else if (coding != NULL && !is_same_name(coding, "chunked"))

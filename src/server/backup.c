@@ -120,7 +120,7 @@ bool zk_backup_ask(zk_backup_request_t *request, zk_server_t *server, zk_http_ex
     if (status == 0 && zk_inquiries_ask(server->inquiries, &request->inquiry, &id) == APR_SUCCESS)
         return true;
     zk_backup_answer(request, status != 0 ? status : 503,
-                     status != 0 ? error : "Too many requests are being answered: try again later");
+                     status != 0 ? error : "Too many requests in progress: try again later");
     request->inquiry.destroy(&request->inquiry);
     return false;
 }

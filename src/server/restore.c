@@ -294,7 +294,7 @@ static bool begin_restore(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, 
             server->config->distributed
                 ? "This server is a member of an ensemble, whose state comes from the leader: "
                   "stop all members and put the same snapshot on each"
-                : "Another restore is under way, or the server stops");
+                : "Another restore is in progress, or the server is stopping");
         if (server->restore == NULL)
             server->restored_us = 0;
         return false;

@@ -117,8 +117,8 @@ static bool refuses(const shed_request_t *asked, const zk_admin_facts_t *facts)
         return true;
     if (!asked->is_local && !zk_access_may_reconfigure(facts->replica, &claim)) {
         audit(request, ZK_AUDIT_FAILURE);
-        zk_backup_answer(request, 403, "Not authorized: from another machine this identity needs the right to write "
-                                       "/zookeeper/config, as the superuser has it");
+        zk_backup_answer(request, 403, "Not authorized: a remote caller needs write permission on /zookeeper/config, "
+                                       "which the superuser has");
         return true;
     }
     if (asked->fault != NULL)

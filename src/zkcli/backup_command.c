@@ -99,7 +99,7 @@ static void take_part(transfer_t *transfer, const zk_get_backup_response_t *resp
 
     if (response->zxid != transfer->zxid || size <= 0 ||
         size != (left < transfer->part_bytes ? left : transfer->part_bytes)) {
-        zk_note(&transfer->note, ZK_E_CORRUPT, "the server has sent another part than asked for");
+        zk_note(&transfer->note, ZK_E_CORRUPT, "the server sent the wrong part");
         fail(transfer);
         return;
     }
@@ -128,7 +128,7 @@ static void on_answer(void *baton, int32_t code, zk_str_t body)
         zk_arena_reset(transfer->arena);
         if (!zk_record_decode(&zk_record_get_backup_response, &response, &reader,
                               transfer->arena)) {
-            zk_note(&transfer->note, ZK_E_CORRUPT, "the server's answer does not decode");
+            zk_note(&transfer->note, ZK_E_CORRUPT, "the server's response is malformed");
             fail(transfer);
         } else if (!zk_str_is_null(response.error)) {
             zk_note(&transfer->note, APR_SUCCESS, "%.*s", (int)response.error.length,
@@ -256,7 +256,7 @@ static bool may_write(zk_shell_t *shell, const char *name, bool replaces)
     zk_buffer_printf(&shell->err,
                      info.filetype == APR_REG
                          ? "backup: '%s' exists; -o overwrites it\n"
-                         : "backup: '%s' is no regular file; name a file to create\n",
+                         : "backup: '%s' is not a regular file; specify a file to create\n",
                      name);
     return false;
 }

@@ -342,7 +342,7 @@ int zk_cli_run_watch(zk_shell_t *shell, const zk_arguments_t *arguments)
     shell->tap_baton = &following;
     code = set_watch(&following);
     if (code == ZK_CODE_OK && shell->output.err_is_terminal)
-        zk_buffer_printf(&shell->err, "watch: changes of %s and below; Ctrl+C ends\n",
+        zk_buffer_printf(&shell->err, "watch: changes of %s and below; press Ctrl+C to stop\n",
                          following.root);
     zk_shell_flush(shell);
     if (code == ZK_CODE_OK)

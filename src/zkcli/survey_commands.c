@@ -38,7 +38,8 @@ int zk_cli_survey_failed(zk_shell_t *shell, int32_t code, const char *path)
         zk_buffer_printf(&shell->err, "the answer is too long for the server; ask for less%s\n",
                          path != NULL ? ", such as a path further down" : "");
     } else if (code == ZK_CODE_NO_AUTH) {
-        zk_buffer_printf(&shell->err, "not permitted: a server that is closed answers only an administrator (--auth)");
+        zk_buffer_printf(&shell->err, "permission denied: on a secured server, only an administrator may do this "
+                                      "(--auth)");
         if (path != NULL)
             zk_buffer_printf(&shell->err, ", and %s has to be readable", path);
         zk_buffer_append(&shell->err, "\n", 1);
@@ -201,10 +202,10 @@ static void print_kick(zk_shell_t *shell, const zk_survey_kick_t *result)
 static const char *why_not_kicked(const zk_kick_question_t *question, const zk_survey_kick_t *result)
 {
     if (result->session == NULL)
-        return is_whole(&result->survey) ? "does not exist" : "is known to none of the servers that have answered";
+        return is_whole(&result->survey) ? "does not exist" : "is unknown to all servers that responded";
     if (question->ends_session)
-        return "may not have ended: the leader is missing, slow or new; try again";
-    return is_whole(&result->survey) ? "has no connection" : "has no connection to a server that has answered";
+        return "may still be open: the leader is missing, slow or new; try again";
+    return is_whole(&result->survey) ? "has no connection" : "is not connected to any server that responded";
 }
 
 int zk_cli_run_kick(zk_shell_t *shell, const zk_arguments_t *arguments)
@@ -218,7 +219,7 @@ int zk_cli_run_kick(zk_shell_t *shell, const zk_arguments_t *arguments)
     if (!zk_survey_parse_session(arguments->words[0], &question.session_id))
         return zk_cli_refuse(shell, "a session is 0x and up to 16 hexadecimal digits, as sessions prints it");
     if (question.session_id == zk_client_session_id(shell->client))
-        return zk_cli_refuse(shell, "that is the session of this zkcli; close ends it");
+        return zk_cli_refuse(shell, "that is this zkcli's own session; use close");
     code = zk_survey_kick(&asker, &question, &result);
     if (code == ZK_CODE_NO_AUTH && result.session != NULL) {
         zk_cli_complain(shell, "not permitted: only an administrator (--auth) may kick a session with ephemerals "

@@ -87,8 +87,8 @@ static void hint_long_answer(zk_shell_t *shell, int32_t code)
                                         "CLIENT_JVMFLAGS=-Djute.maxbuffer=%d",
                                         (int)bytes));
     if (code == ZK_CODE_MARSHALLING_ERROR)
-        zk_cli_hint(shell, "a server answers so if a list has more than 512 MiB, or a 16th of its memory; "
-                           "getAllChildrenNumber counts children, and zktool ls lists them");
+        zk_cli_hint(shell, "the server rejects a list over 512 MiB or a sixteenth of its memory; getAllChildrenNumber "
+                           "counts the children, and zktool ls lists them");
 }
 
 int zk_cli_finish(zk_shell_t *shell, int32_t code, const char *path)

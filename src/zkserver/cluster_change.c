@@ -264,7 +264,7 @@ static apr_status_t lay_out_new(zk_verbs_t *verbs, const zk_cluster_t *cluster, 
 
     if (first->client_port < 0 && first->secure_client_port >= 0)
         return zk_note(note, ZK_E_USAGE,
-                       "the servers take clients only with TLS, and a new one would have a plain port: write its "
+                       "the servers accept only TLS clients, but a new server would have a plaintext port: write its "
                        "zoo.cfg, and add it with `join`");
     rv = zk_cluster_lay_out_more(cluster, name, port, settings.lines, verbs->pool, note);
     if (rv == APR_SUCCESS && *settings.left_out != '\0')

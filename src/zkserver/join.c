@@ -122,9 +122,9 @@ static void compare_logins(const zk_join_t *join)
         zk_verb_load(&config, join->verbs, join->words, join->instance, &note) == APR_SUCCESS &&
         !config->enforce_auth_enabled)
         (void)zk_join_refuse(join,
-                             "warning: %s serves only clients that log in, and this server will "
-                             "serve everybody: put sessionRequireClientSASLAuth or enforce.auth.* "
-                             "into %s as the others have it, and restart it",
+                             "warning: %s requires authentication, but this server will serve everybody: copy "
+                             "sessionRequireClientSASLAuth or enforce.auth.* from the other servers to %s, and restart "
+                             "it",
                              join->plan->connect, join->instance->config_file);
 }
 
@@ -142,8 +142,7 @@ static bool catch_up(const zk_join_t *join)
     if (zk_instance_holds_lock(join->data_dir, join->pool))
         return zk_join_refuse(
             join,
-            "it has not got the ensemble's data in %d minutes; %s says what it does. Run "
-            "this command again to go on waiting.",
+            "the server did not synchronize within %d minutes; see %s. Rerun this command to keep waiting.",
             CATCH_UP_MS_MAX / 60000, join->instance->output_file);
     return zk_join_refuse(join, "the server has ended: %s\n(more in %s)",
                           zk_verb_find_reason(join->instance->output_file, 0, join->pool),

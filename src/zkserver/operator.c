@@ -31,7 +31,7 @@ int zk_operator_fail(const zk_operator_t *op, int code, const char *format, ...)
 
 int zk_operator_lost(const zk_operator_t *op)
 {
-    return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s does not answer any more", op->remote->connect);
+    return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s has stopped responding", op->remote->connect);
 }
 
 /* ---- the connection ---- */
@@ -219,7 +219,8 @@ int zk_operator_await_moves(zk_operator_t *op, zk_order_t order, int64_t clients
         if (leaving == 0 && (present >= clients || now_ms - moved_ms > QUIET_MS_MAX))
             return ZK_VERB_OK;
         if (now_ms - moved_ms > STUCK_MS_MAX)
-            return zk_operator_fail(op, ZK_VERB_FAILED, "%" PRId64 " clients have not been let go for %d s: "
-                                    "a server keeps its clients while it has no leader", leaving, STUCK_MS_MAX / 1000);
+            return zk_operator_fail(op, ZK_VERB_FAILED, "%" PRId64 " clients have not moved for %d s: a server keeps "
+                                                                   "its clients while it has no "
+                                                                   "leader", leaving, STUCK_MS_MAX / 1000);
     }
 }

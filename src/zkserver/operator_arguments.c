@@ -82,7 +82,8 @@ int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
         return zk_verb_refuse(verbs, words, "unexpected argument '%s'", wrong);
     if (run == zk_log_level_command && config != NULL && strpbrk(config, "./\\") == NULL &&
         !zk_verb_is_there(zk_instance_find(words->config_dir, config, verbs->pool)->config_file, verbs->pool))
-        return zk_verb_refuse(verbs, words, "'%s' is no level (" ZK_LOG_LEVEL_NAMES ") and no configuration", config);
+        return zk_verb_refuse(verbs, words, "'%s' is not a log level "
+                                            "(" ZK_LOG_LEVEL_NAMES ") and no configuration", config);
     if (sids != NULL && !take_sids(&plan, sids, verbs->pool))
         return zk_verb_refuse(verbs, words, "option '--servers' needs ids such as 1,2,3, not '%s'", sids);
     if (plan.connect == NULL && zk_remote_list_needs_address(&plan.connection))

@@ -195,7 +195,8 @@ static const char *advice_for(const zk_place_t *place)
         return "take that right away (chmod o-w)";
     if (place->is_own)
         return "`zkServer.cmd protect`, from an administrator's prompt, closes it on NTFS and ReFS";
-    return "it is left open because other programs may use it; close it, or give the server a folder of its own";
+    return "its permissions are unchanged because other programs may use it; restrict them, or give the server its own "
+           "directory";
 }
 
 static bool warn_of_writers(const zk_place_t *place, FILE *err, apr_pool_t *scratch)
@@ -324,7 +325,8 @@ int zk_verb_protect(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
     bool is_done;
 
     if (!plat_rights_are_ours()) {
-        fputs("protect: this is for Windows; here packages and the umask set the rights\n", verbs->err);
+        fputs("protect: this command is for Windows; on this system, the packages and the umask set "
+              "permissions\n", verbs->err);
         return ZK_VERB_FAILED;
     }
     if (home != NULL && config != NULL)

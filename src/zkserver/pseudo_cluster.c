@@ -87,7 +87,7 @@ static const char *find_action(const char *what, apr_pool_t *scratch, zk_note_t 
             return actions[i].options;
         zk_nearest_offer(&nearest, actions[i].name);
     }
-    zk_note(note, APR_SUCCESS, "'%s' is neither a number of servers nor a verb of these%s", what,
+    zk_note(note, APR_SUCCESS, "'%s' is neither a number of servers nor a subcommand%s", what,
             zk_nearest_hint(nearest.name, scratch));
     return NULL;
 }

@@ -79,7 +79,7 @@ static int find_sharing(sharing_t *sharing, zk_operator_t *op, const zk_operator
         sharing->clients[sharing->count++] = item->status.clients;
     }
     if (sharing->count == 0)
-        return zk_operator_fail(op, ZK_VERB_FAILED, "none of the servers takes clients");
+        return zk_operator_fail(op, ZK_VERB_FAILED, "no server accepts clients");
     sharing->moves = zk_rebalance_shares(sharing->shares, sharing->clients, sharing->count);
     return ZK_VERB_OK;
 }

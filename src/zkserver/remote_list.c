@@ -331,7 +331,7 @@ zk_code_t zk_remote_list_order(zk_remote_list_t *remote, const zk_maintenance_re
     while (!order.is_done) {
         zk_client_step(remote->client, PAUSE_MS);
         if (!order.is_done && plat_monotonic_ms() >= end_ms)
-            zk_client_leave_server(remote->client, "an order is not answered");
+            zk_client_leave_server(remote->client, "no response to a command");
     }
     if (order.code == ZK_CODE_OK)
         *status = order.status;

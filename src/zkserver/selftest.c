@@ -91,7 +91,7 @@ int zk_verb_selftest(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const 
 
     (void)instance;
     if (!plat_service_can_install())
-        return refuse(verbs, ZK_VERB_FAILED, "this tries the services and rights of Windows");
+        return refuse(verbs, ZK_VERB_FAILED, "this command tests Windows services and permissions");
     if (words->defines->nelts > 0 || !zk_verb_is_directory(parent, verbs->pool))
         return refuse(verbs, ZK_VERB_USAGE, "it takes one folder that exists, or none: selftest [DIR]");
     if (!plat_inspect_is_elevated(verbs->pool))

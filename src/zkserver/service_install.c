@@ -141,7 +141,7 @@ static int read_wishes(zk_verbs_t *verbs, const wishes_t *wishes, plat_service_t
             continue;
         if (i == 4)
             return wrong_word(verbs, wishes->start,
-                              "is no way to start: auto, delayed, demand or disabled");
+                              "is not a start type: use auto, delayed, demand or disabled");
         service->start = start_words[i].start;
     }
     if (wishes->recovery != NULL) {
@@ -167,8 +167,7 @@ static int check_name(zk_verbs_t *verbs, const char *name)
                                                            : zk_service_refused(verbs, APR_EGENERAL, &note);
     if (*name == '\0' || strlen(name) > NAME_BYTES_MAX || strpbrk(name, "\\/:*?\"<>|%") != NULL)
         return wrong_word(verbs, name,
-                          "is no name for a service: up to 80 bytes, none of "
-                          "\\ / : * ? \" < > | %");
+                          "is not a valid service name: up to 80 bytes, none of \\ / : * ? \" < > | %");
     return ZK_VERB_OK;
 }
 
@@ -338,13 +337,13 @@ static int apply(zk_verbs_t *verbs, plat_service_t *service, const zk_config_t *
     service->argv = command_of(service->name, verbs->pool);
     service->description = describe(config, verbs->pool);
     if (service->argv[0] == NULL) {
-        zk_note(&note, APR_SUCCESS, "the system does not tell where this program is");
+        zk_note(&note, APR_SUCCESS, "cannot determine the path of this binary");
         return zk_service_refused(verbs, APR_EGENERAL, &note);
     }
     if (names_variable(service->argv[0])) {
         zk_note(&note, APR_SUCCESS,
-                "the system would take what stands between two '%%' in %s for the name of a "
-                "variable, and not find the program: install Paddock in a folder without them",
+                "Windows would treat the text between two '%%' in %s as a variable, and fail to find the binary: "
+                "install Paddock in a directory without them",
                 service->argv[0]);
         return zk_service_refused(verbs, APR_EGENERAL, &note);
     }

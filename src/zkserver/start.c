@@ -206,7 +206,7 @@ static const char *explain_end(const zk_instance_t *instance, int64_t from, apr_
     if (lost != NULL)
         return lost;
     return apr_psprintf(pool, "%s\n(more in %s)",
-                        *reason != '\0' ? reason : "the server ended without a word",
+                        *reason != '\0' ? reason : "the server exited without a message",
                         instance->output_file);
 }
 
@@ -319,7 +319,7 @@ static apr_status_t check_addresses(const zk_config_t *config, apr_pool_t *pool,
     for (size_t i = 0; i < 2; i++)
         if (hosts[i] != NULL && zk_own_address_test(hosts[i], 0, "", pool, note) != APR_SUCCESS)
             return zk_note(note, ZK_E_CONFIG,
-                           "this machine cannot take clients at '%s': name one of its own addresses",
+                           "cannot listen for clients at '%s': specify an address of this machine",
                            hosts[i]);
     return APR_SUCCESS;
 }

@@ -125,7 +125,7 @@ static zk_testbed_member_t *find_member(testbed_command_t *command)
     if (zk_argument_read_number(&id, command->argument, 1, bed->count))
         return &bed->members[id - 1];
     if (!wants_leader && strcmp(command->argument, "follower") != 0) {
-        zk_note(command->note, APR_SUCCESS, "'%s' is no server: there are 1 to %d, leader and follower",
+        zk_note(command->note, APR_SUCCESS, "'%s' is not a server: use 1 to %d, leader or follower",
                 command->argument, bed->count);
         return NULL;
     }
@@ -150,7 +150,7 @@ static bool find_sessions(testbed_command_t *command)
     }
     if (!zk_survey_parse_session(command->argument, &id) &&
         !zk_argument_read_number(&id, command->argument, INT64_MIN, INT64_MAX)) {
-        zk_note(command->note, APR_SUCCESS, "'%s' is no session: give its id, in decimal or after 0x, or all",
+        zk_note(command->note, APR_SUCCESS, "'%s' is not a session: use a decimal id, 0x and a hexadecimal id, or all",
                 command->argument);
         return false;
     }

@@ -33,7 +33,7 @@ static int refuse_line(zk_verbs_t *verbs, const zk_note_t *note)
 {
     fprintf(verbs->err, "zkserver: %s\n", note->text);
     print_script_usage(verbs->err, verbs->pool);
-    fputs("--help lists all verbs.\n", verbs->err);
+    fputs("--help lists all subcommands.\n", verbs->err);
     return ZK_VERB_USAGE;
 }
 
@@ -124,7 +124,7 @@ apr_status_t zk_server_line_read(zk_server_line_t *line, int argc, const char *c
     if (!read_defines(&line->defines, &given, note) || !fits)
         return ZK_E_USAGE;
     if (zk_arguments_has(&given, "--config"))
-        return zk_note(note, ZK_E_USAGE, "option '--config' needs a verb");
+        return zk_note(note, ZK_E_USAGE, "option '--config' requires a subcommand");
     return APR_SUCCESS;
 }
 

@@ -132,7 +132,7 @@ def test_an_existing_file_is_overwritten_only_with_o(server, zkcli, out):
 
 
 def test_a_place_that_takes_no_file_is_refused(server, zkcli, out):
-    assert 'no regular file' in zkcli(server, 'backup', '-o', out, code=1)
+    assert 'not a regular file' in zkcli(server, 'backup', '-o', out, code=1)
     assert 'cannot create' in zkcli(server, 'backup', out / 'none/file', code=1)
 
 

@@ -117,7 +117,7 @@ def with_root(cli, line):
 
 
 DAMAGES = {
-    'cut-line': (b'{"path":"ROOT/a","data":"x","acl":', 'line ends where'),
+    'cut-line': (b'{"path":"ROOT/a","data":"x","acl":', 'unexpected end of line'),
     'not-utf-8': (b'{"path":"ROOT/a","data":"x\xff","acl":[]}', 'not UTF-8'),
     'unknown-member': (dict(CHILD, colour='red'), '"colour" is not known here'),
     'unknown-kind': (dict(CHILD, kind='odd'), 'kind is one of'),

@@ -23,7 +23,7 @@ def test_control_characters_of_znodes_are_not_sent_to_a_terminal(cli):
                          shown.replace(b'\r\n', b'\n'))
     assert rb'\x1b]0;title\x07\x1b[31mred' in shown and rb'b\u202etext' in shown
     terminal = Terminal(*cli.command('watch', '-d', '-n', '1', cli.root), env=environment())
-    terminal.wait_for_output('Ctrl+C ends')
+    terminal.wait_for_output('Ctrl+C to stop')
     cli.run('set', '-b', cli.root, base64.b64encode(ESCAPES).decode())
     assert terminal.wait_for_exit() == 0
     assert b'\x1b]' not in terminal.output
@@ -85,7 +85,7 @@ def test_progress_is_not_sent_to_a_file(kind, build, folder):
 def test_ctrl_c_ends_the_command_and_not_the_program(cli):
     prompt = 'CONNECTED) %d] '
     shown, code = cli.terminal(typed=[
-        (prompt % 0, 'create -e %s x\r' % cli.root), (prompt % 1, 'watch %s\r' % cli.root), ('Ctrl+C ends', '\x03'),
+        (prompt % 0, 'create -e %s x\r' % cli.root), (prompt % 1, 'watch %s\r' % cli.root), ('Ctrl+C to stop', '\x03'),
         (prompt % 2, 'get %s\r' % cli.root), (prompt % 3, 'quit\r')])
     assert b'] get %s\r\nx\r\n' % cli.root.encode() in shown
     assert code == 0

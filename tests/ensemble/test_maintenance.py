@@ -117,7 +117,7 @@ def test_a_drained_leader_is_not_ready_and_the_last_server_is_not_drained(ours, 
     assert ask(one, 'ok-to-stop', code=1) == 'not ok to stop server 1: server 3 is drained\n'
 
     ask(two, 'drain')
-    assert 'no other voter takes clients' in ask(one, 'drain', code=1)
+    assert 'no other voter accepts clients' in ask(one, 'drain', code=1)
     assert crowd.shares() == [6, 0, 0]
     crowd.clients[0].create('/written')
     assert ask(two, 'handover') == 'server 1 leads in place of server 3\n'
@@ -202,7 +202,7 @@ def test_another_machine_needs_the_rights_of_reconfig(ours, ask):
     one.cfg.update({'admin.serverAddress': one.host, 'audit.file': one.home + '/audit.log'})
     ensemble.start(leader=3)
     for verb in 'handover', 'drain', 'undrain', 'rebalance', 'ok-to-stop', 'health':
-        assert 'the right to write /zookeeper/config' in ask(one.address, verb, code=UNDECIDED)
+        assert 'write permission on /zookeeper/config' in ask(one.address, verb, code=UNDECIDED)
     ask(one.address, 'drain', code=UNDECIDED, prefix=ensemble[2].prefix, ZKSERVER_AUTH='super:wrong')
     client = Client(one)
     for header, status in ('ip', 403), ('digest bob:any', 403), ('digest ' + SUPER_AUTH.decode(), 200):

@@ -64,7 +64,7 @@ def test_a_closed_member_refuses_and_local_sessions_are_kicked(build):
     answer = ask(build, ensemble[1], 'sessions')
     assert reasons(answer) == {3: 'refuses: it is closed, and answers only an administrator'}
     assert session_of(victim) not in servers_by_session(answer)
-    assert 'known to none of the servers' in zkcli(build, ensemble[1], 'kick', session_of(victim), code=10).stderr
+    assert 'unknown to all servers' in zkcli(build, ensemble[1], 'kick', session_of(victim), code=10).stderr
 
     assert rows(zkcli(build, ensemble[1], 'kick', '--connection', session_of(victim), login=root))[0]['server'] == '3'
     assert_closed(victim)
@@ -86,7 +86,7 @@ def test_a_java_leader_is_named_and_ends_a_session_of_its_own(build, java):
     assert (first['session'], first['address']) == (session_of(holder), None)
     assert ZOOKEEPER in zkcli(build, ensemble[3], 'du', code=1).stderr
 
-    assert 'has no connection to a server that has answered' in zkcli(
+    assert 'is not connected to any server that responded' in zkcli(
         build, ensemble[1], 'kick', '--connection', session_of(holder), code=1).stderr
     assert ask(build, ensemble[1], 'kick', session_of(holder))['ended']
     assert watcher.children('/lock') == []

@@ -152,7 +152,7 @@ def test_no_server_with_a_plain_port_is_added_to_those_without(cluster):
     config = cluster.config(1)
     config.write_text(re.sub(r'(?m)^(clientPort|server\.\d|dynamicConfigFile)=.*\n', '', config.read_text())
                       + f'secureClientPort={PORT}\n')
-    assert 'take clients only with TLS' in refusal(cluster, 'add') and not (cluster.dir / '5').exists()
+    assert 'accept only TLS clients' in refusal(cluster, 'add') and not (cluster.dir / '5').exists()
 
 
 def test_an_interrupted_change_goes_on(home, cluster):
@@ -236,7 +236,7 @@ def test_the_check_takes_single_files(home, handwritten):
 
 
 @pytest.mark.parametrize('words, why', [
-    ('', ''), ('three', "'three' is neither a number of servers nor a verb"),
+    ('', ''), ('three', "'three' is neither a number of servers nor a subcommand"),
     ('remove', "'remove' needs the number of a server"), ('3 a b', "unexpected argument 'b'"),
     ('3 --fast', "unknown option '--fast'"), ('3 --port x', "'--port' needs a number"),
     ('stauts', "did you mean 'status'?")],

@@ -144,10 +144,10 @@ def test_each_wrong_line_gets_one_answer(build):
     for line, reason in [
             ('', 'the commands are'), ('explode', 'the commands are'), (b'status\0', 'the commands are'),
             ('status 1', 'usage: status'), ('kill', 'usage: kill SERVER|all'), ('kill 1 2', 'usage'),
-            ('kill 0', 'is no server'), ('kill 4', 'is no server'), ('elect all', 'is no server'),
-            (b'kill \xff"\x1b', 'is no server'), ('kill 2', 'does not run'), ('start 1', 'runs already'),
-            ('elect 2', 'does not follow'), ('expire 0x', 'is no session'), ('expire 12z', 'is no session'),
-            ('expire 99999999999999999999', 'is no session'), ('expire 0x123', 'has this session'),
+            ('kill 0', 'is not a server'), ('kill 4', 'is not a server'), ('elect all', 'is not a server'),
+            (b'kill \xff"\x1b', 'is not a server'), ('kill 2', 'does not run'), ('start 1', 'runs already'),
+            ('elect 2', 'does not follow'), ('expire 0x', 'is not a session'), ('expire 12z', 'is not a session'),
+            ('expire 99999999999999999999', 'is not a session'), ('expire 0x123', 'has this session'),
             ('cut -5', 'has this session'), ('status' + ' ' * 100000, 'more than 200 bytes')]:
         assert reason in bed.ask(line)['error'], line[:40]
     assert bed.do(b'\xef\xbb\xbf \tstatus \r').count('stopped') == 1

@@ -203,7 +203,7 @@ class House:
                        for path in sources(self.checkout)
                        if path.parts[0] in ("src", "unix", "win") and path.parts[:2] != ("src", "config")
                        or path.parts in [("src", "config", name) for name in (
-                           "tls.c", "quorum_tls.c", "sasl.c", "quorum_sasl.c", "metrics_provider.c")])
+                           "tls.c", "quorum_tls.c", "sasl.c", "quorum_sasl.c", "metrics_provider.c", "digest_users.c")])
         own = "".join(path.read_text() for path in room.glob("*.c") if path.name not in ("idle.c", "keys.c"))
         rows = [(match.start(), match[1], match[2]) for match in re.finditer(
             r'^ZK_CONFIG_\w+\(\s*(?:[A-Z]+,\s*)?"([^"]+)"(?:,\s*([a-z]\w+))?', table, re.M)

@@ -28,7 +28,7 @@ def test_words_that_mean_nothing_are_refused(one):
     for line in ('install -start sometimes', 'install -recovery perhaps', 'install -colour red', 'install -n a\\b',
                  'install -password secret', 'list -n x', 'install -n'):
         one.verb(*line.split(), code=2)
-    assert 'is no name for a service' in one.verb('install', '-n', 'of%PATH%', code=2).stderr
+    assert 'is not a valid service name' in one.verb('install', '-n', 'of%PATH%', code=2).stderr
     assert one.script('zkserver.exe', '--service', '-n', one.name, code=2).stderr == \
         '--service is for the service manager; run zkServer.cmd instead\n'
     assert 'No service' in one.says('list')
