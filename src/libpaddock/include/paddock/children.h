@@ -1,6 +1,6 @@
 /* children.h -- lists the children of a znode by pages, in the order of their names, however many there are.
  *
- * Paddock's own.  The cursor is the last name that the caller has:
+ * A Paddock extension.  The cursor is the last name that the caller has:
  *
  *     struct String_vector page = {0, NULL}, before;
  *     int left = 1, rc = ZOK;
@@ -26,21 +26,22 @@
 extern "C" {
 #endif
 
-/* NAMES and STAT are valid during the call, and NULL unless RC is ZOK.  LEFT children follow the page; 0: it is the
- * last.  While the server sorts a large parent NAMES is empty and LEFT counts all: ask again with the same cursor. */
+/* NAMES and STAT are valid only during the call, and are NULL unless RC is ZOK.  LEFT is the number of children
+ * after this page.  While the server is sorting a large parent, NAMES is empty and LEFT is the total: retry with the
+ * same cursor. */
 typedef void paddock_page_completion_t(int rc, const struct String_vector *names, const struct Stat *stat, int left,
                                        const void *data);
 
-/* Get up to COUNT_MAX (0: as many as the server sends at once) children of PATH whose names are greater than AFTER by
- * strcmp; NULL: the first ones.  No child has to have that name.  Permissions, errors and WATCHER, which may be NULL,
- * are those of zoo_awget_children2; a watch that is set with the first page tells of any change during the listing. */
+/* Get up to COUNT_MAX children of PATH whose names sort after AFTER by strcmp.  A COUNT_MAX of 0 uses the server's
+ * page size.  AFTER need not exist, and is NULL for the first page.  Permissions, errors and the optional WATCHER
+ * work as in zoo_awget_children2.  A watch set with the first page reports any change during the listing. */
 ZOOAPI int paddock_aget_children_page(zhandle_t *zh, const char *path, const char *after, int count_max,
                                       watcher_fn watcher, void *watcher_context, paddock_page_completion_t *completion,
                                       const void *data);
 
 #ifdef THREADED
-/* The same, and wait: NAMES is empty only if *LEFT is 0 or the call fails.  Free it with deallocate_String_vector.
- * STAT, that of PATH, may be NULL. */
+/* The synchronous form.  NAMES is empty only if *LEFT is 0 or the call fails.  Free it with
+ * deallocate_String_vector.  STAT receives the stat of PATH, and may be NULL. */
 ZOOAPI int paddock_get_children_page(zhandle_t *zh, const char *path, const char *after, int count_max,
                                      watcher_fn watcher, void *watcher_context, struct String_vector *names,
                                      struct Stat *stat, int *left);

@@ -1,6 +1,6 @@
 /* feed.h -- follows the changes of znodes: each one once and in order, from any zxid.
  *
- * Paddock's own; ZooKeeper's library has nothing like it, and its servers answer ZUNIMPLEMENTED.  For threaded handles:
+ * A Paddock extension; ZooKeeper servers return ZUNIMPLEMENTED.  For threaded handles:
  *
  *     paddock_feed_t *feed = paddock_feed_open(zh, "/app", last_zxid);
  *     paddock_change_t change;
@@ -9,11 +9,11 @@
  *     while ((rc = paddock_feed_next(feed, &change, -1)) == ZOK) {
  *         use(&change);
  *         if (change.ends_transaction)
- *             remember(change.zxid);           go on after it next time, also with another ensemble member
+ *             remember(change.zxid);           resume from here next time, on any member
  *     }
  *     paddock_feed_close(feed);
  *
- * Lost connections and other servers of the ensemble are no matter: nothing is lost or repeated. */
+ * Changes are neither lost nor repeated after a reconnect, even to another server. */
 #ifndef PADDOCK_FEED_H
 #define PADDOCK_FEED_H
 
@@ -25,7 +25,7 @@
 extern "C" {
 #endif
 
-/* A result beside those of ZOO_ERRORS: no server's log leads on from the zxid. */
+/* An additional error code: no server's log still contains the changes after the zxid. */
 enum { PADDOCK_FEED_GONE = -7001 };
 
 typedef enum paddock_operation {
@@ -51,20 +51,21 @@ typedef struct paddock_change {
 
 typedef struct paddock_feed paddock_feed_t;
 
-/* Follow PATH and everything below it from after AFTER_ZXID; 0: from the first change, -1: from now on.  Sends nothing
- * yet.  NULL with errno: ZH has no threads, or PATH is bad. */
+/* Follow the subtree PATH, starting after AFTER_ZXID; 0 starts at the first change, and -1 starts now.  Sends no
+ * request.  Returns NULL and sets errno if ZH is not threaded or PATH is invalid. */
 ZOOAPI paddock_feed_t *paddock_feed_open(zhandle_t *zh, const char *path, int64_t after_zxid);
 
-/* Wait for the next change, TIMEOUT_MS at most (-1: without limit); what CHANGE points to is valid until the next call.
- * ZOPERATIONTIMEOUT: there was none.  PADDOCK_FEED_GONE: see paddock_feed_oldest.  ZINVALIDSTATE, ZSESSIONEXPIRED: the
- * session is over; open another handle, and a feed from paddock_feed_zxid.  Not to be called by a callback. */
+/* Wait up to TIMEOUT_MS (-1: forever) for the next change.  The contents of CHANGE are valid until the next call.
+ * Returns ZOPERATIONTIMEOUT if there was no change, and PADDOCK_FEED_GONE if changes were purged (see
+ * paddock_feed_oldest).  After ZINVALIDSTATE or ZSESSIONEXPIRED, open a new handle and resume from
+ * paddock_feed_zxid.  Do not call this from a callback. */
 ZOOAPI int paddock_feed_next(paddock_feed_t *feed, paddock_change_t *change, int timeout_ms);
 
-/* The zxid to go on after, once all changes returned so far are handled.  It moves with the other changes of the tree,
- * too, so remember it now and then even if nothing happens below the path. */
+/* The zxid to resume from once all returned changes are processed.  Changes elsewhere in the tree also advance it,
+ * so save it periodically even if the subtree is idle. */
 ZOOAPI int64_t paddock_feed_zxid(const paddock_feed_t *feed);
 
-/* After PADDOCK_FEED_GONE: the oldest zxid to go on after; -1: none. */
+/* After PADDOCK_FEED_GONE, the oldest zxid from which a feed can resume, or -1. */
 ZOOAPI int64_t paddock_feed_oldest(const paddock_feed_t *feed);
 
 /* To be called before the handle is closed.  NULL is allowed. */

@@ -1,6 +1,6 @@
 /* login.h -- creates handles that log in by SASL, without the types of Cyrus SASL.
  *
- * Paddock's own, and the same on every system; it works with ZooKeeper's servers too.  As the user of the program:
+ * A portable Paddock extension that also works with ZooKeeper servers.  To use the current user's Kerberos ticket:
  *
  *     paddock_login_t login = {"GSSAPI", NULL, NULL, NULL, NULL};
  *     zhandle_t *zh = paddock_init_login("zk1.example.org:2181", NULL, on_event, 30000, NULL, NULL, 0, NULL, &login);
@@ -24,9 +24,9 @@ typedef struct paddock_login {
     const char *host;    /* its second part; NULL: the server's name in HOST */
 } paddock_login_t;
 
-/* zookeeper_init2 with LOGIN on every connection, before anything else is sent; over TLS unless CERT, which is as in
- * zookeeper_init_ssl, is NULL.  If a login fails, the state is ZOO_AUTH_FAILED_STATE and the log has the reason.
- * Returns NULL with errno EINVAL, and the reason in the log, if LOGIN or CERT cannot be used. */
+/* Like zookeeper_init2, but each connection first authenticates with LOGIN.  Unless CERT is NULL, it enables TLS as
+ * in zookeeper_init_ssl.  If authentication fails, the state becomes ZOO_AUTH_FAILED_STATE.  If LOGIN or CERT is
+ * invalid, returns NULL with errno EINVAL.  Both failures are logged. */
 ZOOAPI zhandle_t *paddock_init_login(const char *host, const char *cert, watcher_fn fn,
                                      int recv_timeout, const clientid_t *clientid, void *context,
                                      int flags, log_callback_fn log_callback,

@@ -24,7 +24,7 @@ extern "C" {
 
 /* ---- locks and elections ---- */
 
-/* Each kind, and the recipes of Curator and kazoo that it excludes on the same path. */
+/* The kinds of lock, and the Curator and kazoo recipes that each is compatible with. */
 typedef enum paddock_lock_kind {
     PADDOCK_EXCLUSIVE = 0, /* InterProcessMutex; Lock */
     PADDOCK_READ = 1,      /* shared with other readers: the writer of InterProcessReadWriteLock; WriteLock */
@@ -34,34 +34,35 @@ typedef enum paddock_lock_kind {
 
 typedef struct paddock_lock paddock_lock_t;
 
-/* A contender for the lock PATH, which others see by the text NAME (NULL: none; at most 64 KiB).  Sends nothing yet.
- * NULL with errno: ZH has no threads, or an argument is bad. */
+/* Create a contender for the lock PATH.  NAME identifies it to others; it may be NULL, and can have up to 64 KiB.
+ * Sends no request.  Returns NULL and sets errno if ZH is not threaded or an argument is invalid. */
 ZOOAPI paddock_lock_t *paddock_lock_open(zhandle_t *zh, const char *path, paddock_lock_kind_t kind, const char *name,
                                          const struct ACL_vector *acl);
 
-/* Queue for the lock and wait until it is held, over lost connections; a TIMEOUT_MS of 0 only tries.  After any result
- * but ZOK it has left the queue, or does as soon as a server can be reached.
+/* Wait for the lock, across connection losses; a TIMEOUT_MS of 0 tries once.  On failure the contender leaves the
+ * queue, at the latest when a server is reachable again.
  *
- * ZOPERATIONTIMEOUT: others were before it.  ZCONNECTIONLOSS: no server could tell in that time.  ZCLOSING: another
- * thread has released it.  ZINVALIDSTATE: it was acquired and not released; locks are not reentrant.  Else the
- * server's refusal, or the end of the session. */
+ * Returns ZOPERATIONTIMEOUT if another client holds the lock, ZCONNECTIONLOSS if no server responded in time,
+ * ZCLOSING if another thread released it, and ZINVALIDSTATE if it is already acquired (locks are not reentrant).
+ * Server and session errors are passed through. */
 ZOOAPI int paddock_lock_acquire(paddock_lock_t *lock, int timeout_ms);
 
-/* The fencing token: greater than that of every earlier holder whom this one excludes.  It is the czxid of the lock's
- * znodes.  0 unless the lock was acquired and not released. */
+/* The fencing token, which is the czxid of the lock's znodes.  It is greater than the token of every earlier
+ * conflicting holder.  Returns 0 before the lock is acquired and after it is released. */
 ZOOAPI int64_t paddock_lock_token(paddock_lock_t *lock);
 
-/* For how long the session is sure to last, so that nobody else gets the lock; 0: it is not held.  While the ensemble
- * answers, the library renews it in the background. */
+/* How long the lock is guaranteed to stay held, because the session cannot expire earlier; 0 if it is not held.  The
+ * library extends this time in the background while the ensemble responds. */
 ZOOAPI int paddock_lock_remaining_ms(paddock_lock_t *lock);
 
-/* Wait until the lock is lost, and return why: ZCONNECTIONLOSS (its time has run out), ZNONODE (somebody has deleted
- * it), ZSESSIONEXPIRED.  ZOK: it is still held after TIMEOUT_MS.  ZCLOSING: it is released.  A lock that is lost stays
- * so, and is to be released like one that is held. */
+/* Wait until the lock is lost, and return the cause: ZCONNECTIONLOSS (the guaranteed time ran out), ZNONODE (its
+ * znode was deleted) or ZSESSIONEXPIRED.  Returns ZOK if it is still held after TIMEOUT_MS, and ZCLOSING if it was
+ * released.  A lost lock is never regained automatically, and must still be released. */
 ZOOAPI int paddock_lock_wait_lost(paddock_lock_t *lock, int timeout_ms);
 
-/* Give the lock up, or end a call of paddock_lock_acquire in another thread.  ZOK: its znodes are deleted, or end with
- * the session.  ZCONNECTIONLOSS: the library deletes them as soon as it can.  It may then be acquired again. */
+/* Release the lock, or cancel paddock_lock_acquire in another thread.  With ZOK, its znodes are deleted or will
+ * expire with the session.  With ZCONNECTIONLOSS, the library deletes them as soon as it can.  The lock can then be
+ * acquired again. */
 ZOOAPI int paddock_lock_release(paddock_lock_t *lock);
 
 /* Release and free it.  NULL is allowed. */
@@ -73,19 +74,19 @@ ZOOAPI int paddock_election_leader(zhandle_t *zh, const char *path, char *name, 
 
 /* ---- groups ---- */
 
-/* Be the member NAME of the group PATH until paddock_group_leave or the end of the session, or replace its DATA.  A
- * member is the ephemeral znode PATH/NAME; a cache of PATH follows them all.  ZNODEEXISTS: another session has that
- * name.  A request that is lost with its connection is repeated for TIMEOUT_MS; after ZCONNECTIONLOSS the outcome is
- * unknown, and either call may be made again. */
+/* Join the group PATH as NAME, or replace that member's DATA.  The member is the ephemeral znode PATH/NAME, so a
+ * cache of PATH tracks the group.  It lasts until paddock_group_leave or the end of the session.  Returns
+ * ZNODEEXISTS if another session uses the name.  Connection losses are retried for TIMEOUT_MS.  After
+ * ZCONNECTIONLOSS the outcome is unknown, and both join and leave are safe to repeat. */
 ZOOAPI int paddock_group_join(zhandle_t *zh, const char *path, const char *name, const char *data, int data_length,
                               const struct ACL_vector *acl, int timeout_ms);
 
-/* ZOK also if this session is no such member; another session's znode stays. */
+/* Returns ZOK even if this session is not that member.  It never deletes another session's znode. */
 ZOOAPI int paddock_group_leave(zhandle_t *zh, const char *path, const char *name, int timeout_ms);
 
 /* ---- the cache of a subtree ---- */
 
-/* A result beside those of ZOO_ERRORS: the subtree needs more memory than was allowed. */
+/* An additional error code: the subtree exceeds the cache's memory limit. */
 enum { PADDOCK_CACHE_FULL = -7002 };
 
 typedef struct paddock_cache paddock_cache_t;
@@ -96,19 +97,19 @@ typedef struct paddock_cache paddock_cache_t;
 typedef void paddock_cache_fn(void *context, int type, const char *path, const char *data, int data_length,
                               const struct Stat *stat);
 
-/* Keep a copy of the znode PATH, which need not exist, and of all below it that this client may read, in at most
- * BYTES_MAX of memory (0: 256 MiB).  FN may be NULL.  Needs servers of release 3.6 or later.  NULL with errno: ZH has
- * no threads, its session is over, or an argument is bad. */
+/* Cache the readable znodes of the subtree PATH, which need not exist, in at most BYTES_MAX of memory (0: 256 MiB).
+ * FN may be NULL.  Requires servers of release 3.6 or later.  Returns NULL and sets errno if ZH is not threaded, its
+ * session has ended, or an argument is invalid. */
 ZOOAPI paddock_cache_t *paddock_cache_open(zhandle_t *zh, const char *path, int64_t bytes_max, paddock_cache_fn *fn,
                                            void *context);
 
-/* Wait until the subtree has been read, at first and after a lost connection.  ZOPERATIONTIMEOUT: not yet.  After other
- * results (PADDOCK_CACHE_FULL, the end of the session) the cache does not change any more.  In a callback it does not
- * wait. */
+/* Wait until the subtree is loaded, initially or after a connection loss.  Returns ZOPERATIONTIMEOUT if it is still
+ * loading.  After any other error, such as PADDOCK_CACHE_FULL or session expiry, the cache stops updating.  Does not
+ * wait when called from a callback. */
 ZOOAPI int paddock_cache_wait(paddock_cache_t *cache, int timeout_ms);
 
-/* As zoo_get and zoo_get_children, from memory: ZOK, ZNONODE, or why the cache has ended.  The stat is as of the last
- * change of the data.  Free CHILDREN with deallocate_String_vector. */
+/* Like zoo_get and zoo_get_children, but from memory.  Returns ZOK, ZNONODE, or the error that stopped the cache.
+ * The stat dates from the last data change.  Free CHILDREN with deallocate_String_vector. */
 ZOOAPI int paddock_cache_get(paddock_cache_t *cache, const char *path, char *buffer, int *buffer_len,
                              struct Stat *stat);
 ZOOAPI int paddock_cache_children(paddock_cache_t *cache, const char *path, struct String_vector *children);

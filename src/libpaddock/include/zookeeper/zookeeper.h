@@ -123,9 +123,8 @@ extern ZOOAPI const int ZOO_PERM_ALL;
 /* The znode with the ensemble's membership. */
 #define ZOO_CONFIG_NODE "/zookeeper/config"
 
-/* Flags of zookeeper_init: accept a read-only server; do not log the environment; no threads,
- * whatever library this is; with TLS, accept a certificate that is not for the name of the server (both beyond
- * upstream). */
+/* Flags of zookeeper_init, in order: allow a read-only server; do not log the environment; use no threads, with any
+ * of the libraries; skip TLS hostname verification.  The last two are Paddock extensions. */
 #define ZOO_READONLY 1
 #define ZOO_NO_LOG_CLIENTENV 2
 #define ZOO_EVENT_LOOP 4
@@ -272,23 +271,22 @@ typedef void (*acl_completion_t)(int rc, struct ACL_vector *acl, struct Stat *st
 ZOOAPI zhandle_t *zookeeper_init(const char *host, watcher_fn fn, int recv_timeout,
                                  const clientid_t *clientid, void *context, int flags);
 
-/* The same; log lines of the handle go to LOG_CALLBACK unless it is NULL. */
+/* Like zookeeper_init, but the handle logs to LOG_CALLBACK unless that is NULL. */
 ZOOAPI zhandle_t *zookeeper_init2(const char *host, watcher_fn fn, int recv_timeout,
                                   const clientid_t *clientid, void *context, int flags,
                                   log_callback_fn log_callback);
 
-/* The same over TLS, for a port that takes it.  CERT names PEM files, separated by commas: "ca.pem" with the
- * authorities to trust beside those of the system, or "ca.pem,client.crt,client.key" to show a certificate too, with
- * the password of an encrypted key as a fourth part.  "" trusts the authorities of the system only.  They are read
- * again after a connection was lost, if they have changed.
+/* Like zookeeper_init, over TLS.  CERT is a comma-separated list of PEM files: "ca.pem" adds trusted CAs to the
+ * system's, and "ca.pem,client.crt,client.key" also supplies a client certificate.  An optional fourth part is the
+ * key's password.  "" trusts only the system's CAs.  Changed files are reloaded after a connection loss.
  *
- * The server's certificate has to be for its name in HOST.  ZOO_SSL_ANY_HOST in FLAGS, or
- * ZOO_SSL_VERIFY_HOSTNAME=false in the environment, turns that off, and with it the protection from everybody who has a
- * certificate of the same authority.
+ * The server's certificate must match its name in HOST.  ZOO_SSL_ANY_HOST in FLAGS, or ZOO_SSL_VERIFY_HOSTNAME=false
+ * in the environment, disables this check; anyone with a certificate from the same CA can then impersonate the
+ * server.
  *
- * During a handshake the state is ZOO_SSL_CONNECTING_STATE; after one that fails the next server is tried, the log has
- * the reason, and zookeeper_process returns ZSSLCONNECTIONERROR once.  Returns NULL with errno EINVAL, and the reason
- * in the log, if CERT cannot be used. */
+ * During a handshake the state is ZOO_SSL_CONNECTING_STATE.  If it fails, the library logs the reason and tries the
+ * next server, and zookeeper_process returns ZSSLCONNECTIONERROR once.  If CERT is invalid, logs the reason and
+ * returns NULL with errno EINVAL. */
 ZOOAPI zhandle_t *zookeeper_init_ssl(const char *host, const char *cert, watcher_fn fn,
                                      int recv_timeout, const clientid_t *clientid, void *context,
                                      int flags);
@@ -315,28 +313,28 @@ typedef struct zoo_sasl_password {
     zoo_sasl_password_callback_t callback; /* NULL: the password is the first line of the file */
 } zoo_sasl_password_t;
 
-/* zookeeper_init2 with a login on every connection, before anything else is sent.  SASL_PARAMS NULL: none.  If a login
- * fails, the state is ZOO_AUTH_FAILED_STATE and the log has the reason. */
+/* Like zookeeper_init2, but each connection first authenticates with SASL_PARAMS, unless that is NULL.  If
+ * authentication fails, the state becomes ZOO_AUTH_FAILED_STATE and the reason is logged. */
 ZOOAPI zhandle_t *zookeeper_init_sasl(const char *host, watcher_fn fn, int recv_timeout,
                                       const clientid_t *clientid, void *context, int flags,
                                       log_callback_fn log_callback, zoo_sasl_params_t *sasl_params);
 
-/* The same over TLS, with CERT as in zookeeper_init_ssl (beyond upstream). */
+/* Like zookeeper_init_sasl over TLS, with CERT as in zookeeper_init_ssl.  A Paddock extension. */
 ZOOAPI zhandle_t *zookeeper_init_ssl_sasl(const char *host, const char *cert, watcher_fn fn,
                                           int recv_timeout, const clientid_t *clientid,
                                           void *context, int flags, log_callback_fn log_callback,
                                           zoo_sasl_params_t *sasl_params);
 
-/* Callbacks that answer USER, REALM (NULL: the server's) and a password, which the second form may decrypt.  To be
- * freed by free() after the handle was closed. */
+/* Callbacks that supply USER, REALM (NULL: the server's) and a password, which the second form can decrypt.  Call
+ * free() on the result after closing the handle. */
 ZOOAPI sasl_callback_t *zoo_sasl_make_basic_callbacks(const char *user, const char *realm,
                                                       const char *password_file);
 ZOOAPI sasl_callback_t *zoo_sasl_make_password_callbacks(const char *user, const char *realm,
                                                          zoo_sasl_password_t *password);
 #endif
 
-/* End the session and free ZH, waiting a few seconds at most for the server's answer.  Requests
- * without answer complete with ZCLOSING before this returns.  Must be the last call for ZH. */
+/* Close the session and free ZH, waiting at most a few seconds for the server.  Outstanding requests complete with
+ * ZCLOSING before this returns.  Must be the last call for ZH. */
 ZOOAPI int zookeeper_close(zhandle_t *zh);
 
 /* Close the socket of ZSOCK. */
@@ -366,9 +364,8 @@ ZOOAPI struct sockaddr *zookeeper_get_connected_host(zhandle_t *zh, struct socka
  * nothing. */
 ZOOAPI int zoo_set_servers(zhandle_t *zh, const char *hosts);
 
-/* While connected, look up the name of the server again every DELAY_MS, at least 1000, and connect again
- * if the name has lost the address in use.  -1: do not, as before the first call.  Names are also looked
- * up at every attempt to connect. */
+/* While connected, resolve the server's hostname every DELAY_MS (at least 1000), and reconnect if it no longer has
+ * the address in use.  -1, the default, disables this.  Hostnames are also resolved at every connection attempt. */
 ZOOAPI int zoo_set_servers_resolution_delay(zhandle_t *zh, int delay_ms);
 
 /* Skip the next server. */
@@ -446,7 +443,7 @@ ZOOAPI int zoo_acreate2_ttl(zhandle_t *zh, const char *path, const char *value, 
 ZOOAPI int zoo_adelete(zhandle_t *zh, const char *path, int version, void_completion_t completion,
                        const void *data);
 
-/* RC: ZNONODE, in which case the watch is set, too, for the creation. */
+/* If RC is ZNONODE, the watch is still set, and fires when the znode is created. */
 ZOOAPI int zoo_aexists(zhandle_t *zh, const char *path, int watch, stat_completion_t completion,
                        const void *data);
 ZOOAPI int zoo_awexists(zhandle_t *zh, const char *path, watcher_fn watcher, void *watcherCtx,
@@ -496,8 +493,8 @@ ZOOAPI int zoo_aget_acl(zhandle_t *zh, const char *path, acl_completion_t comple
 ZOOAPI int zoo_aset_acl(zhandle_t *zh, const char *path, int version, struct ACL_vector *acl,
                         void_completion_t completion, const void *data);
 
-/* Do COUNT operations, all or none.  RC is that of the operation that failed.  OPS, RESULTS and the
- * memory they point to must exist until the completion. */
+/* Execute COUNT operations atomically.  RC is the error of the operation that failed.  OPS, RESULTS and the memory
+ * that they point to must stay valid until the completion. */
 ZOOAPI int zoo_amulti(zhandle_t *zh, int count, const zoo_op_t *ops, zoo_op_result_t *results,
                       void_completion_t completion, const void *data);
 
@@ -513,8 +510,8 @@ ZOOAPI void zoo_set_op_init(zoo_op_t *op, const char *path, const char *buffer, 
                             int version, struct Stat *stat);
 ZOOAPI void zoo_check_op_init(zoo_op_t *op, const char *path, int version);
 
-/* Which watches of a path: on its children, on its data and existence, all of them, and the two
- * kinds that zoo_add_watch sets (beyond upstream). */
+/* Watch types: child, data (including existence), any, and the two types of zoo_add_watch, which are Paddock
+ * extensions. */
 typedef enum {
     ZWATCHTYPE_CHILD = 1,
     ZWATCHTYPE_DATA = 2,
@@ -523,9 +520,9 @@ typedef enum {
     ZWATCHTYPE_PERSISTENT_RECURSIVE = 5
 } ZooWatcherType;
 
-/* Remove WATCHER with WATCHERCTX from the watches of WTYPE on PATH, or all of them.  LOCAL not 0:
- * do not ask the server, it is done when this returns.  ZNOWATCHER if there is none.  COMPLETION is
- * the function itself, although its type, which is upstream's, is a pointer to one. */
+/* Remove WATCHER with WATCHERCTX, or all watchers, from the watches of WTYPE on PATH.  If LOCAL is not 0, this
+ * happens immediately, without contacting the server.  Returns ZNOWATCHER if there is no such watch.  Pass the
+ * function itself as COMPLETION, although ZooKeeper declares a pointer to a function pointer. */
 ZOOAPI int zoo_aremove_watches(zhandle_t *zh, const char *path, ZooWatcherType wtype,
                                watcher_fn watcher, void *watcherCtx, int local,
                                void_completion_t *completion, const void *data);
@@ -598,7 +595,7 @@ typedef void (*number_completion_t)(int rc, int number, const void *data);
 typedef void (*client_infos_completion_t)(int rc, const struct ClientInfo_vector *infos,
                                           const void *data);
 
-/* A watch that remains after its events: on PATH and its children, or on all below it too. */
+/* Modes of a persistent watch: PATH and its child list, or the whole subtree. */
 typedef enum { ZOO_ADD_WATCH_PERSISTENT = 0, ZOO_ADD_WATCH_RECURSIVE = 1 } ZooAddWatchMode;
 
 ZOOAPI int zoo_aadd_watch(zhandle_t *zh, const char *path, ZooAddWatchMode mode, watcher_fn watcher,
@@ -626,8 +623,7 @@ typedef struct zoo_read_op {
     const char *path;
 } zoo_read_op_t;
 
-/* Its result: each has its own ERR.  DATA of a get (its length -1: null) with STAT; CHILDREN of a
- * get children. */
+/* The result of one read, with its own ERR: DATA (length -1 if null) and STAT, or CHILDREN. */
 typedef struct zoo_read_result {
     int err;
     char *data;
@@ -639,7 +635,7 @@ typedef struct zoo_read_result {
 typedef void (*reads_completion_t)(int rc, int count, const zoo_read_result_t *results,
                                    const void *data);
 
-/* COUNT reads of one state of the tree.  zoo_free_read_results frees what RESULTS hold. */
+/* Perform COUNT reads on one consistent state of the tree.  Free RESULTS with zoo_free_read_results. */
 ZOOAPI int zoo_amulti_read(zhandle_t *zh, int count, const zoo_read_op_t *ops,
                            reads_completion_t completion, const void *data);
 ZOOAPI int zoo_multi_read(zhandle_t *zh, int count, const zoo_read_op_t *ops,
@@ -650,13 +646,12 @@ ZOOAPI void zoo_free_read_results(int count, zoo_read_result_t *results);
 ZOOAPI int zoo_sync(zhandle_t *zh, const char *path);
 ZOOAPI int zoo_add_auth_sync(zhandle_t *zh, const char *scheme, const char *cert, int certLen);
 
-/* Requests made from now on that have no answer after TIMEOUT_MS complete with ZREQUESTTIMEOUT;
- * they may still be done.  0, the default: wait as long as the connection exists. */
+/* Later requests complete with ZREQUESTTIMEOUT if they get no response within TIMEOUT_MS; the server may still
+ * execute them.  With 0, the default, they wait as long as the connection lasts. */
 ZOOAPI int zoo_set_request_timeout(zhandle_t *zh, int timeout_ms);
 
-/* At most LIMIT requests (default 100000, 0: no limit) wait for their answers.  On a threaded
- * handle the next one blocks until there is room; on an event-loop handle it returns ZTHROTTLEDOP.
- */
+/* Limit the requests in flight (default 100000; 0 is unlimited).  At the limit, a call blocks on a threaded handle,
+ * and returns ZTHROTTLEDOP on an event-loop handle. */
 ZOOAPI int zoo_set_outstanding_limit(zhandle_t *zh, int limit);
 
 /* In a watcher: the zxid of the change, -1 if the server does not send it. */
