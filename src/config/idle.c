@@ -174,7 +174,7 @@ void zk_config_say_idle(zk_config_t *config)
             continue;
         if (strncmp(key, prefix, sizeof(prefix) - 1) == 0)
             key += sizeof(prefix) - 1;
-        if (zk_config_line(config, key) == 0 && say_of_define(config, property, key))
+        if (say_of_define(config, property, key) && zk_config_line(config, key) == 0)
             say_if_idle(config, key, property->value);
     }
 }

@@ -80,17 +80,19 @@ int zk_service_start(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     if (apr_stat(&info, instance->output_file, APR_FINFO_SIZE, verbs->pool) == APR_SUCCESS)
         from = info.size;
     rv = plat_service_start(words->service, START_MS_MAX, &note);
-    fputs(rv == APR_SUCCESS || APR_STATUS_IS_TIMEUP(rv) ? "STARTED\n" : "FAILED TO START\n", verbs->out);
-    fflush(verbs->out);
-    zk_config_print_warnings(config, verbs->err);
-    if (rv == APR_SUCCESS)
+    if (rv == APR_SUCCESS) {
+        fputs("STARTED\n", verbs->out);
         return ZK_VERB_OK;
+    }
     if (APR_STATUS_IS_TIMEUP(rv)) {
+        fputs("STARTED\n", verbs->out);
+        fflush(verbs->out);
         fprintf(verbs->err,
                 "(it is still loading its data after %d seconds; `status` tells when it serves)\n",
                 START_MS_MAX / 1000);
         return ZK_VERB_OK;
     }
+    fputs("FAILED TO START\n", verbs->out);
     if (APR_STATUS_IS_EACCES(rv) || !plat_service_can_install()) /* systemd names the journal */
         return zk_service_refused(verbs, rv, &note);
     fflush(verbs->out);

@@ -285,7 +285,6 @@ int zk_verb_start(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     zk_note_t note = {""};
     zk_config_t *config;
     int64_t running = zk_instance_process(instance, NULL);
-    int code;
 
     fputs("Starting zookeeper ... ", verbs->out);
     fflush(verbs->out);
@@ -304,9 +303,7 @@ int zk_verb_start(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     if (try_file(instance->pid_file, verbs->pool, &note) != APR_SUCCESS)
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO WRITE PID", note.text);
     apr_file_remove(instance->pid_file, verbs->pool);
-    code = spawn(verbs, words, instance);
-    zk_config_print_warnings(config, verbs->err);
-    return code;
+    return spawn(verbs, words, instance);
 }
 
 /* ---- before a restart ---- */
