@@ -29,7 +29,7 @@ apr_status_t zk_config_read_entries(apr_array_header_t **entries, zk_str_t *whol
 static void take_place(zk_config_t *config)
 {
     static const char *const keys[] = {"clientPort", "clientPortAddress", "secureClientPort",
-                                       "secureClientPortAddress", "reconfigEnabled"};
+                                       "secureClientPortAddress", "reconfigEnabled", "leaderServes"};
     zk_note_t ignored;
 
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {

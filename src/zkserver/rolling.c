@@ -86,6 +86,8 @@ static int ask_turn(const rolling_t *rolling, const zk_rolling_server_t *server)
         mode = zk_verb_ask_mode(&answers, server->instance, rolling->scratch);
     if (!answers)
         return TURN_SILENT;
+    if (mode == NULL && !server->instance->survey.config->leader_serves)
+        return TURN_LEADER; /* such a leader responds like a server without a quorum */
     if (mode == NULL || strcmp(mode, "read-only") == 0)
         return TURN_NOT_SERVING;
     return strcmp(mode, "leader") == 0 ? TURN_LEADER : TURN_LEARNER;

@@ -201,14 +201,17 @@ static char *ask(const port_t *port, apr_pool_t *pool, zk_note_t *note)
 }
 
 /* The Mode line of REPLY, or NULL, with the reply in NOTE. */
-static const char *mode_line(char *reply, zk_note_t *note)
+static const char *mode_line(char *reply, const zk_instance_t *instance, zk_note_t *note)
 {
     char *line = strncmp(reply, "Mode: ", 6) == 0 ? reply : strstr(reply, "\nMode: ");
 
     if (line == NULL) {
         reply[strcspn(reply, "\r\n")] = '\0';
         if (strstr(reply, "not currently serving requests") != NULL)
-            zk_note(note, APR_SUCCESS, "not serving yet: no quorum");
+            zk_note(note, APR_SUCCESS, "%s",
+                    instance->survey.config->leader_serves
+                        ? "not serving yet: no quorum"
+                        : "not serving clients: it is the leader (leaderServes=no), or is electing one");
         else
             zk_note(note, APR_SUCCESS, "the answer has no mode: %.200s", reply);
         return NULL;
@@ -218,11 +221,11 @@ static const char *mode_line(char *reply, zk_note_t *note)
     return line;
 }
 
-static const char *find_mode(const port_t *port, apr_pool_t *pool, zk_note_t *note)
+static const char *find_mode(const port_t *port, const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note)
 {
     char *reply = ask(port, pool, note);
 
-    return reply != NULL ? mode_line(reply, note) : NULL;
+    return reply != NULL ? mode_line(reply, instance, note) : NULL;
 }
 
 const char *zk_verb_client_port(const zk_instance_t *instance)
@@ -263,7 +266,7 @@ const char *zk_verb_ask_mode(bool *answers, const zk_instance_t *instance, apr_p
     if (find_port(&quiet, &port, instance) && open_layer(&port, instance, pool, &note) == APR_SUCCESS)
         reply = ask(&port, pool, &note);
     *answers = reply != NULL;
-    mode = reply != NULL ? mode_line(reply, &note) : NULL;
+    mode = reply != NULL ? mode_line(reply, instance, &note) : NULL;
     return mode != NULL ? mode + strlen("Mode: ") : NULL;
 }
 
@@ -325,7 +328,7 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     for (;;) {
         apr_pool_clear(scratch);
         mode = open_layer(&port, instance, verbs->pool, &note) == APR_SUCCESS
-                   ? find_mode(&port, scratch, &note)
+                   ? find_mode(&port, instance, scratch, &note)
                    : NULL;
         if (mode != NULL || plat_monotonic_ms() >= end_ms)
             break;
@@ -378,11 +381,12 @@ static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_ser
         return finish_probe(verbs, what, false, NULL, "without a lease");
     if (must_serve && strstr(reply, "\nDisk: hangs") != NULL)
         return finish_probe(verbs, what, false, NULL, "its disk hangs");
-    mode = mode_line(reply, &note);
+    mode = mode_line(reply, instance, &note);
     if (mode != NULL)
         return finish_probe(verbs, what, true, &port, mode + strlen("Mode: "));
     if (!must_serve && strstr(reply, "not currently serving requests") != NULL)
-        return finish_probe(verbs, what, true, &port, "no quorum, but answering");
+        return finish_probe(verbs, what, true, &port,
+                            instance->survey.config->leader_serves ? "no quorum, but answering" : "answering");
     return finish_probe(verbs, what, false, NULL, note.text);
 }
 

@@ -271,5 +271,5 @@ def test_data_is_not_taken_for_an_option_that_zookeeper_lacks(cli):
         assert 'Unrecognized option' in refused(cli, USAGE, 'set', cli.root, data)
 
 
-def test_version_needs_no_server(build):
+def test_version_needs_no_server(build, kind):
     assert re.fullmatch(r'Paddock zkcli version \S+\n', run(build.cli, '--version').stdout)

@@ -8,7 +8,9 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from harness import cleanup
+from harness.ensemble import Ensemble
 from harness.network import free_port, free_ports
+from harness.processes import run
 from harness.waiting import PATIENCE, let_pass, wait_for
 from scripts.home import NOT_RUNNING, STARTED, STOPPED, everywhere, found
 
@@ -134,3 +136,12 @@ def test_a_server_with_port_0_is_found(home):
     home.server('stop')
     done = home.server('status', code=1)
     assert done.stdout == found(0) + NOT_RUNNING and 'no server of this file has taken one' in done.stderr
+
+
+def test_a_leader_without_clients_is_not_reported_as_lacking_a_quorum(ours, build):
+    ensemble = Ensemble([ours] * 3, cfg={'leaderServes': 'no'})
+    for member in ensemble:
+        member.launch()
+    wait_for(lambda: sum(member.role() == 'follower' for member in ensemble) == 2, 'two followers')
+    [leader] = [member for member in ensemble if member.role() != 'follower']
+    assert 'it is the leader' in run(build.server, 'ready', leader.home + '/zoo.cfg', code=1, merged=True).stdout

@@ -141,7 +141,8 @@ def test_settings_of_the_shell_may_use_all_of_bash(home):
     (home.conf / 'java.env').write_text(
         'read -r scheme < <(echo digest)\nJVMFLAGS=("${flags[@]}")\n'
         '[[ $scheme == d* ]] && JVMFLAGS+=" -Dzookeeper.enforce.auth.schemes=$scheme"\n')
-    assert home.server('--config', home.conf, 'start').stderr == f'Using config: {home.conf}/zoo.cfg\n'
+    header, warning = home.server('--config', home.conf, 'start').stderr.splitlines()
+    assert header == f'Using config: {home.conf}/zoo.cfg' and warning.startswith('warning: enforce.auth.schemes=digest')
     home.cli(f'127.0.0.1:{port}', 'ls', '/', code=1)
     assert home.pid_file().stat().st_mode & 0o077 == 0 and 'java.env' not in home.log()
     assert 'no script has read this file' in home.run(home.program, 'restart', code=1).stderr

@@ -65,7 +65,7 @@ static void boolean_keys_follow_one_of_four_rules(void)
     CU_ASSERT_TRUE(config->skip_acl);
     CU_ASSERT_FALSE(config->leader_serves);
 
-    config_accepted("admin.enableServer=False");
+    config_accepted("admin.enableServer=disabled");
     CU_ASSERT_TRUE(config->admin_enabled);
     config_accepted("admin.enableServer=false");
     CU_ASSERT_FALSE(config->admin_enabled);

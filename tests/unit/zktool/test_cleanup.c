@@ -72,8 +72,10 @@ static void the_directories_may_be_read_from_a_configuration(void)
     CU_ASSERT_EQUAL(run_tool("", "cleanup", "--config", config, "-n", "5", NULL).code, ZK_TOOL_OK);
     ran = run_tool("", "cleanup", "--config", config, NULL);
     contains(ran.out, "Usage:");
+    dir = join(zk_untar_golden("java-3.9/standalone"), "data");
     ran = run_tool("", "cleanup", "--config", config, dir, "-n", "3", NULL);
-    contains(ran.out, "Usage:");
+    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_OK);
+    contains(ran.out, dir);
 }
 
 static void a_configuration_without_directories_is_refused(void)
