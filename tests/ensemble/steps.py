@@ -109,8 +109,8 @@ def wait_until_safe_to_restart(ensemble):
             wait_until_logged(member, path)
 
 
-def assert_nothing_lost(ensemble, load, sessions_kept=False):
+def assert_nothing_lost(ensemble, load, sessions_kept=False, left_out=None):
     """Ends the LOAD; all running servers have the same tree, with every write that was acknowledged."""
     load.stop()
     ensemble.wait_for_same_zxid()
-    load.check(same_tree(ensemble.up()), sessions_kept)
+    load.check(same_tree(ensemble.up(), left_out), sessions_kept)

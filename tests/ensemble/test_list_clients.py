@@ -1,14 +1,13 @@
 """Tests clients that follow the server list: the C API, Curator and kazoo."""
 
 from pathlib import Path
-from subprocess import PIPE
 
 import pytest
 
 from ensemble import steps
 from ensemble.lists import Reconfigurable
 from harness import kazoo_client, programs
-from harness.processes import spawn
+from harness.processes import dialogue
 from harness.server import JARS, SUPER_AUTH
 from harness.waiting import wait_for_value
 
@@ -22,18 +21,6 @@ CURATOR = ['%s/%s.jar' % (JARS, name) for name in (
 @pytest.fixture
 def ensemble(kind):
     return Reconfigurable([kind] * 3).start()
-
-
-def dialogue(*command):
-    """Starts a program that answers each line with one line; returns the function that asks it."""
-    process = spawn(*command, stdin=PIPE, stdout=PIPE, text=True)
-
-    def ask(line):
-        print(line, file=process.stdin, flush=True)
-        answer = process.stdout.readline()
-        assert answer, line
-        return answer.strip()
-    return ask
 
 
 def assert_equal_shares(ensemble, addresses):

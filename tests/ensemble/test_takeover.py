@@ -1,16 +1,35 @@
 """Tests that Paddock servers take over from Java servers one at a time, and show the same server list as they do."""
 
+from pathlib import Path
+
 import pytest
 
 from ensemble import steps
+from harness import programs, releases
 from harness.client import Client
+from harness.processes import dialogue
+from harness.server import JAVA_CLASSPATH
 from harness.trees import same_tree
+
+RELEASES = [pytest.param('3.4.14', marks=pytest.mark.apart('ZooKeeper 3.4 has no TLS')),
+            *(pytest.param(release, marks=pytest.mark.long) for release in ('3.5.10', '3.6.4', '3.7.2', 'debian', '3.8.6')),
+            releases.REFERENCE]
 
 
 @pytest.mark.no_retry('checks for lost writes')
-def test_three_java_servers_are_replaced_under_load_and_put_back(ours, java):
-    ensemble = steps.patient([java] * 3).start()
-    load = steps.load_on(ensemble)
+@pytest.mark.parametrize('release', RELEASES)
+def test_three_java_servers_are_replaced_under_load_and_put_back(ours, java, release, folder):
+    classpath = JAVA_CLASSPATH if release == 'debian' else releases.classpath(release)
+    hosts = Path(folder, 'hosts')
+    hosts.write_text('127.0.0.1 localhost 127.0.0.1/<unresolved>\n')  # what the 3.4.14 client looks up on current JDKs
+    resident = programs.compile_java(Path(__file__).with_name('Resident.java'), '-Djdk.net.hosts.file=%s' % hosts,
+                                     classpath=classpath, lint='none')
+    ensemble = steps.patient([java] * 3)
+    for member in ensemble:
+        member.java_classpath = classpath
+    load = steps.load_on(ensemble.start())
+    write_and_read = dialogue(*resident, ensemble.hosts())
+    assert write_and_read('first') == 'first'
     for kind in (ours, java):
         for member in steps.leader_last(ensemble):
             member.stop()
@@ -19,8 +38,10 @@ def test_three_java_servers_are_replaced_under_load_and_put_back(ours, java):
             member.launch(kind)
             ensemble.settle()
             load.wait_for_progress()
+            assert write_and_read(str(member)) == str(member)
             steps.wait_until_safe_to_restart(ensemble)
-    steps.assert_nothing_lost(ensemble, load, sessions_kept=True)
+    # 3.4 has /zookeeper/config only if it has loaded a newer snapshot, which shows in the stat of the parent.
+    steps.assert_nothing_lost(ensemble, load, sessions_kept=True, left_out='zookeeper' if release == '3.4.14' else None)
 
 
 def assert_one_list(ensemble, has_version):

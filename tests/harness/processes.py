@@ -91,6 +91,18 @@ def processor_seconds(pid):
     return (int(fields[11]) + int(fields[12])) / os.sysconf('SC_CLK_TCK')
 
 
+def dialogue(*command):
+    """Starts a program that answers each line with one line; returns the function that asks it."""
+    process = spawn(*command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+    def ask(line):
+        print(line, file=process.stdin, flush=True)
+        answer = process.stdout.readline()
+        assert answer, line
+        return answer.strip()
+    return ask
+
+
 def wait_for_exit(process, seconds=PATIENCE):
     """The exit code of PROCESS, which ends by itself."""
     wait_for(lambda: process.poll() is not None, 'the end of %s' % process.args[0], seconds)

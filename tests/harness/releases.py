@@ -1,14 +1,16 @@
 """releases.py -- obtains a ZooKeeper release from Maven, or skips the test."""
 
 import os
+import warnings
 from pathlib import Path
 from subprocess import TimeoutExpired
 from unittest import SkipTest
 
-from harness import network, once, options
+from harness import cleanup, network, once, options
 from harness.processes import need, run
-from harness.server import JAVA_FOR_SHORT_RUNS
+from harness.server import JAVA_FOR_SHORT_RUNS, Server
 
+REFERENCE = '3.9.6'
 _DEPENDENCY = '<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>'
 _POM = ('<project><modelVersion>4.0.0</modelVersion><groupId>paddock.tests</groupId><artifactId>release</artifactId>'
         '<version>1</version><dependencies>%s</dependencies></project>')
@@ -43,3 +45,14 @@ def classpath(version):
             if _failures[version]:
                 raise SkipTest('cannot download ZooKeeper %s: %s' % (version, _failures[version]))
     return '%s/*' % folder
+
+
+def use_reference():
+    """Java servers run REFERENCE until the calling fixture or program finishes, unless ZK_JAVA_CLASSPATH is set."""
+    if os.environ.get('ZK_JAVA_CLASSPATH'):
+        return
+    cleanup.at_end(setattr, Server, 'java_classpath', Server.java_classpath)
+    try:
+        Server.java_classpath = classpath(REFERENCE)
+    except SkipTest as reason:
+        warnings.warn("comparing with Debian's ZooKeeper instead of %s: %s" % (REFERENCE, reason))

@@ -42,7 +42,8 @@ def settings(server):
     keys = {**jaas.PROVIDER, **authority().settings(), **authority().settings(prefix='ssl.quorum.'), 'sslQuorum': 'true',
             **{'quorum.auth.' + name: 'true' for name in ('enableSasl', 'learnerRequireSasl', 'serverRequireSasl')}}
     if server.is_java:  # knows the scheme x509, as a server with TLS does
-        return {**keys, 'authProvider.x509': 'org.apache.zookeeper.server.auth.X509AuthenticationProvider'}
+        return {**keys, 'fips-mode': 'false',  # for DIGEST-MD5
+                'authProvider.x509': 'org.apache.zookeeper.server.auth.X509AuthenticationProvider'}
     keys['java.security.auth.login.config'] = server.jaas_path  # for `zkserver shadow`, which gets only the file
     return {**keys, 'client.portUnification': 'true', 'ssl.clientAuth': 'none', 'ioThreads': '2',
             'archive.dir': server.home + '/archive', 'audit.enable': 'true', 'audit.file': server.home + '/audit.log'}
