@@ -14,7 +14,7 @@ import pytest
 # Asserts show their values in every module below tests, not only in test files.
 pytest.register_assert_rewrite(*(path.name for path in Path(__file__).parent.iterdir() if any(path.glob('*.py'))))
 
-from harness import cleanup, network, options, processes, together  # noqa: E402
+from harness import cleanup, network, options, processes, releases, together  # noqa: E402
 from harness.client import Client  # noqa: E402
 from harness.ensemble import Ensemble  # noqa: E402
 from harness.failures import FailureList  # noqa: E402
@@ -192,6 +192,13 @@ def ours(build):
 def java():
     """The kind of Java's server."""
     return JAVA
+
+
+@pytest.fixture(scope='module')
+def reference(java):
+    """The kind of Java's server, which is the reference release for the rest of the module."""
+    releases.use_reference()
+    return java
 
 
 @pytest.fixture(scope='module', params=['ours', pytest.param('java', marks=pytest.mark.java)])

@@ -13,7 +13,7 @@ from xml.sax.saxutils import escape
 import pytest
 
 from applications import fetching
-from harness import cleanup, network, options, processes, wire
+from harness import cleanup, network, options, processes, releases, wire
 from harness.client import Client
 from harness.disruptions import USUAL_TIMES, killed, stopped, suspended
 from harness.ensemble import Ensemble
@@ -70,7 +70,7 @@ class Deployment:
         self.hosts = self.ensemble.hosts()
         if self.ensemble[1].is_java:
             for member in self.ensemble:
-                member.java_classpath = fetching.from_maven(HERE / 'zookeeper/pom.xml')
+                member.java_classpath = releases.classpath(releases.REFERENCE)
 
     def start(self):
         """Starts the servers. The effect of a disruption depends on the server that a client has picked at random, so

@@ -18,6 +18,7 @@ import time
 from pathlib import Path
 
 from bench.loads import Limit, build_zkload, fill, idle_sessions, new_server, resident_kb, zkload
+from harness.releases import use_reference
 
 LOADS = [
     ("reads", ["--mix", "get=1"]),
@@ -111,6 +112,7 @@ def main():
     options = parser.parse_args()
     if options.quick:
         options.seconds, options.rounds, options.znodes = 2, 1, 100000
+    use_reference()
     kinds = [os.path.abspath(options.server), "java"]
     print("machine: %s, %d cores, %s" % (platform.platform(), os.cpu_count(), time.strftime("%Y-%m-%d")))
     print("build: %s (%d bytes)" % (Path(options.server).name, os.path.getsize(options.server)))

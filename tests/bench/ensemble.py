@@ -15,6 +15,7 @@ import tempfile
 from bench.loads import build_zkload, zkload
 from harness.ensemble import Ensemble
 from harness.options import ROOT
+from harness.releases import use_reference
 from harness.server import need_java
 
 LOADS = [
@@ -79,6 +80,7 @@ def main():
     kinds = [("ours", os.path.abspath(args.server))] + ([] if args.no_java else [("java", "java")])
     if not args.no_java:
         need_java()
+        use_reference()
     with tempfile.TemporaryDirectory() as folder:
         measure_load(build_zkload(folder), kinds, args.rounds, args.seconds)
     return 0

@@ -20,6 +20,7 @@ from bench import report, systems, turns
 from bench.loads import HERE
 from bench.measurements import HEADLINE_TURNS, MEASUREMENTS
 from bench.place import Place
+from harness.releases import use_reference
 from harness.server import need_java
 
 ROOT = HERE.parent.parent
@@ -220,6 +221,7 @@ def find_servers(options, folder):
             kinds[system] = shutil.copy(path, os.path.join(folder, system, "zkserver"))
     try:
         need_java()
+        use_reference()
         kinds["java"] = "java"
     except SkipTest as reason:
         print("left out: ZooKeeper: %s" % reason)

@@ -16,6 +16,7 @@ import tempfile
 from bench import loads
 from harness import certificates
 from harness.network import free_port
+from harness.releases import use_reference
 
 LOADS = [("reads", ["--mix", "get=1"]), ("writes", ["--mix", "set=1"]),
          ("reads, one by one", ["--mix", "get=1", "--conns", "1", "--window", "1"])]
@@ -74,6 +75,7 @@ def main():
     parser.add_argument("--seconds", type=int, default=5)
     parser.add_argument("--rounds", type=int, default=3)
     options = parser.parse_args()
+    use_reference()
     ours = os.path.abspath(options.server)
     columns = {"plain": (ours, None, False), "TLS": (ours, None, True), "TLS, ioThreads=0": (ours, 0, True),
                "Java, plain": ("java", None, False), "Java, TLS": ("java", None, True)}

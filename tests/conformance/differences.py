@@ -1,6 +1,6 @@
 """differences.py -- says how a server behaves where servers are known to differ; DIFFERENCES.md explains each.
 
-The Java server of the Debian packages is 3.8.0, ours behaves as 3.9.5, and a few faults of
+Ours behaves as the reference, 3.9.6. Debian's server is 3.8.0, and a few faults of
 the Java server are not copied. A Profile describes the behaviour of one server at each point.
 The two profiles alone determine what a comparison avoids or maps, so a comparison of two
 servers with equal profiles hides nothing.
@@ -25,6 +25,7 @@ Profile = collections.namedtuple('Profile', (
 
 JAVA_38 = Profile('java 3.8', False, False, False, False, False, False, False, False, False, False, True)
 JAVA_39 = Profile('java 3.9', True, True, True, True, True, True, True, True, True, False, True)
+JAVA_396 = JAVA_39._replace(name='java 3.9.6', replay_checks_read=True)
 OURS = Profile('ours', True, True, True, True, True, True, True, True, True, True, False)
 
 
@@ -35,7 +36,8 @@ def profile_of(server):
     first = server.word('srvr').split('\n')[0]
     version = first.partition(':')[2].strip()
     numbers = version.split('-')[0].split(',')[0].split('.')
-    return JAVA_38 if tuple(map(int, numbers[:2])) < (3, 9) else JAVA_39
+    release = tuple(map(int, numbers))
+    return JAVA_38 if release < (3, 9) else JAVA_39 if release < (3, 9, 6) else JAVA_396
 
 
 def common(a, b):

@@ -60,9 +60,9 @@ def static_client(native):
 @pytest.mark.builds('native', 'windows')
 @pytest.mark.parametrize('language, scenario', [(language, name) for language in SOURCES
                                                 for name in scenarios(language)], ids=as_id)
-def test_a_client_sees_what_it_sees_on_javas_server(request, plays, ours, java, language, scenario):
+def test_a_client_sees_what_it_sees_on_javas_server(request, plays, ours, reference, language, scenario):
     client = request.getfixturevalue(language + '_client')
-    assert plays.transcript(client, ours, scenario) == plays.transcript(client, java, scenario)
+    assert plays.transcript(client, ours, scenario) == plays.transcript(client, reference, scenario)
 
 
 @pytest.mark.parametrize('language', SOURCES)
@@ -80,6 +80,6 @@ def test_libpaddock_does_what_upstreams_library_does(request, plays, c_client, o
 
 @pytest.mark.parametrize('scenario', scenarios('c'), ids=as_id)
 @pytest.mark.parametrize('library', ['shared', pytest.param('static', marks=pytest.mark.long)])
-def test_libpaddock_does_so_on_javas_server_too(request, plays, c_client, java, library, scenario):
+def test_libpaddock_does_so_on_javas_server_too(request, plays, c_client, reference, library, scenario):
     client = request.getfixturevalue(library + '_client')
-    assert plays.transcript(client, java, scenario) == plays.transcript(c_client, java, scenario)
+    assert plays.transcript(client, reference, scenario) == plays.transcript(c_client, reference, scenario)

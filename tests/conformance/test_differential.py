@@ -140,8 +140,8 @@ class Run:
                 self.renew(number)
 
 
-def assert_same_replies(ours, java, seed, ops):
-    run = Run((java, ours), seed)
+def assert_same_replies(ours, reference, seed, ops):
+    run = Run((reference, ours), seed)
     for number in range(SESSIONS):
         run.open(number)
     while run.done < ops:
@@ -151,14 +151,14 @@ def assert_same_replies(ours, java, seed, ops):
 
 @pytest.mark.parametrize('seed', [pytest.param(seed, marks=[pytest.mark.together] * (seed in (3, 4)))
                                   for seed in range(1, options.size(10, 50) + 1)])
-def test_replies_events_and_trees_equal_those_of_java(ours, java, seed):
-    assert_same_replies(ours, java, seed, 2000)
+def test_replies_events_and_trees_equal_those_of_java(ours, reference, seed):
+    assert_same_replies(ours, reference, seed, 2000)
 
 
 @pytest.mark.builds('address', 'thread', 'windows')
 @pytest.mark.parametrize('seed', [1, 2, 3])
-def test_other_builds_answer_as_java_does(build, ours, java, seed):
-    assert_same_replies(ours, java, seed, 500 if build.is_windows else 2000)
+def test_other_builds_answer_as_java_does(build, ours, reference, seed):
+    assert_same_replies(ours, reference, seed, 500 if build.is_windows else 2000)
 
 
 # ---- lists that are kept, and values that are sent without a copy
@@ -208,8 +208,8 @@ class Family:
 
 @pytest.mark.builds('native', 'address', 'thread')
 @pytest.mark.together
-def test_lists_and_large_values_that_are_read_again_and_again_equal_those_of_java(ours, java):
-    run = Run((java, ours), 1)
+def test_lists_and_large_values_that_are_read_again_and_again_equal_those_of_java(ours, reference):
+    run = Run((reference, ours), 1)
     for number in range(SESSIONS):
         run.open(number)
     for path, (count, name_bytes) in PARENTS.items():

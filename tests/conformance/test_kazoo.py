@@ -19,8 +19,8 @@ def our_server(ours):
 
 
 @pytest.fixture(scope='module')
-def java_server(java):
-    return Server(java, CONFIG).start()
+def java_server(reference):
+    return Server(reference, CONFIG).start()
 
 
 @functools.cache  # Java's transcript serves for every build

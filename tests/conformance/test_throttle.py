@@ -11,10 +11,10 @@ NEVER_MS = '100000000'  # time after which the bucket would be filled
 
 
 @pytest.fixture
-def assert_as_java(ours, java):
+def assert_as_java(ours, reference):
     """Asserts that observe(server) returns the same on both kinds of server with these keys."""
     def compare(observe, **cfg):
-        assert observe(Server(ours, cfg).start()) == observe(Server(java, cfg).start())
+        assert observe(Server(ours, cfg).start()) == observe(Server(reference, cfg).start())
     return compare
 
 

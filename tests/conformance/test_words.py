@@ -73,8 +73,8 @@ def replies(ours):
 
 
 @pytest.fixture(scope='module')
-def java_replies(java):
-    return replies_of(java)
+def java_replies(reference):
+    return replies_of(reference)
 
 
 @pytest.mark.parametrize('key', EXACT)
