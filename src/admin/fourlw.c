@@ -386,7 +386,10 @@ static void write_reply(zk_fourlw_t *fourlw, const word_t *word, zk_str_t argume
 
 void zk_fourlw_describe(zk_fourlw_t *fourlw, zk_buffer_t *out)
 {
-    if (fourlw->source->is_serving)
+    const zk_zab_t *zab = zk_replica_zab(fourlw->source->replica);
+
+    /* With leaderServes=no, a healthy leader serves no clients. */
+    if (fourlw->source->is_serving || (zk_zab_is_serving(zab) && zk_zab_state(zab) == ZK_SERVER_LEADING))
         zk_fourlw_reply_srvr(fourlw, out);
     else
         zk_buffer_printf(out, "%s\n", NOT_SERVING);

@@ -30,7 +30,8 @@ static const char *const shared_settings[] = {
     "tickTime", "initLimit", "syncLimit", "leaderTimeoutMs", "minSessionTimeout", "maxSessionTimeout",
     "jute.maxbuffer", "reconfigEnabled", "extendedTypesEnabled", "emulate353TTLNodes", "keeper.extensions",
     "enforceQuota", "forceSync", "skipACL", "DigestAuthenticationProvider.digestAlg", "enforce.auth.enabled",
-    "sessionRequireClientSASLAuth", "sslQuorum", "quorum.auth.serverRequireSasl", "multiAddress.enabled", NULL};
+    "enforce.auth.schemes", "sessionRequireClientSASLAuth", "sslQuorum", "quorum.auth.serverRequireSasl",
+    "multiAddress.enabled", NULL};
 
 /* ---- findings ---- */
 

@@ -1,6 +1,7 @@
 """Tests `zkServer.sh status` and the probes: what they print about a server, and how they find it."""
 
 import contextlib
+import re
 import socket
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -145,3 +146,6 @@ def test_a_leader_without_clients_is_not_reported_as_lacking_a_quorum(ours, buil
     wait_for(lambda: sum(member.role() == 'follower' for member in ensemble) == 2, 'two followers')
     [leader] = [member for member in ensemble if member.role() != 'follower']
     assert 'it is the leader' in run(build.server, 'ready', leader.home + '/zoo.cfg', code=1, merged=True).stdout
+    follower = next(member for member in ensemble if member is not leader)
+    assert re.search(r'^%d +\S+ +leader ' % leader.sid, run(build.cli, '-server', follower.address, 'members').stdout, re.M)
+    run(build.server, 'ok-to-stop', '--wait', '60', follower.home + '/zoo.cfg')
