@@ -97,8 +97,8 @@ def take(browser, ensemble, folder, minutes):
     show('missing-light', '#/tree/config/nothing', ('.error',))
     next(member for member in ensemble.followers() if member.sid != 1).kill()
     let_pass(4)
-    show('down-light', '#/', ('.members', 'does not answer'))
-    show('down-phone', '#/', ('.members', 'does not answer'), 390, 844, dark=True, scale=2)
+    show('down-light', '#/', ('.members', 'does not respond'))
+    show('down-phone', '#/', ('.members', 'does not respond'), 390, 844, dark=True, scale=2)
 
 
 def main():

@@ -46,7 +46,7 @@ def test_servers_that_cannot_be_asked_are_unknown_not_down(browser, ours):
     browser.open(url(ensemble[1]))
     browser.find('.problems', 'The state of server 3 (127.0.0.1) is unknown')
     browser.find('.members')
-    assert browser.texts('.members .state') == ['does not answer', 'unknown', 'unknown']
+    assert browser.texts('.members .state') == ['does not respond', 'unknown', 'unknown']
 
 
 def test_a_lost_leader_and_a_lost_quorum_are_seen(browser, ours):
@@ -58,7 +58,7 @@ def test_a_lost_leader_and_a_lost_quorum_are_seen(browser, ours):
     leader.kill()
     browser.find('.status', '2 of 3 voters serve, server %d leads' % ensemble.settle().leader().sid)
     browser.find('.problems .bad', 'if another one fails')
-    browser.find('.members .bad', 'does not answer')
+    browser.find('.members .bad', 'does not respond')
     other.kill()
     browser.find('.status', 'nothing can be written')
     browser.find('.problems .bad', 'No quorum')
@@ -161,7 +161,7 @@ def test_a_server_stops_while_somebody_looks(browser, ours):
     server = content.consoles([ours] * 3).followers()[0]
     follow_changes(browser, server, '/')
     assert server.stop() == 0
-    browser.find('#trouble', 'does not answer')
+    browser.find('#trouble', 'does not respond')
 
 
 # ---- logins
@@ -232,19 +232,19 @@ def test_history_shows_differences_and_brings_back(browser, ensemble):
     browser.find('.past .delete', 'digest:cleanup-job from 127.0.0.1')
     assert [text.strip() for text in browser.texts('.past li:first-child :is(del, ins)')] == ['"pool": 40', '"pool": 4']
     assert browser.texts('.past li:nth-child(3) :is(del, ins)') == ['retries=3', 'retries=5', 'timeout=2s']
-    browser.click('.past .delete button', 'Go back to before this')
+    browser.click('.past .delete button', 'Restore to before this')
     browser.find('dialog', '3 to create, 1 with other data')
     deploy.set('/shop/orders', b'meanwhile')
-    browser.click('dialog button.main', 'Bring back')
+    browser.click('dialog button.main', 'Restore')
     browser.find('dialog .error', 'has changed since the preview')
     browser.click('dialog button', 'Preview again')
     browser.find('dialog del', 'meanwhile')
-    browser.click('dialog button.main', 'Bring back')
+    browser.click('dialog button.main', 'Restore')
     browser.find('.past .setData del', 'meanwhile')
     assert (deploy.get('/shop/routes/us'), deploy.get('/shop/orders')) == (b'db-7.internal', content.ORDERS.encode())
-    browser.click('.past button', 'Bring this value back')
+    browser.click('.past button', 'Restore this value')
     browser.find('dialog ins', 'meanwhile')
-    browser.click('dialog button.main', 'Bring back')
+    browser.click('dialog button.main', 'Restore')
     wait_for(lambda: deploy.get('/shop/orders') == b'meanwhile', 'the value')
 
 

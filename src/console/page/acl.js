@@ -56,9 +56,9 @@ function namesMe({ scheme, id }) {
 }
 
 function warning(acl) {
-    if (acl.some((entry) => entry.scheme === "digest" && entry.id.endsWith(":x"))) return "The server shows x for a hash to those without admin here: it will refuse a change.";
-    if (!acl.some((entry) => entry.permissions.includes("a"))) return "Nobody has admin here: afterwards only the superuser can change this ACL.";
-    if (!acl.some((entry) => entry.permissions.includes("a") && namesMe(entry))) return "No entry with admin names you: afterwards you may not be able to change this ACL.";
+    if (acl.some((entry) => entry.scheme === "digest" && entry.id.endsWith(":x"))) return "Hashes appear as x because you lack the admin permission. The server will reject a change.";
+    if (!acl.some((entry) => entry.permissions.includes("a"))) return "No entry grants the admin permission, so only the superuser will be able to change this ACL.";
+    if (!acl.some((entry) => entry.permissions.includes("a") && namesMe(entry))) return "No entry gives you the admin permission, so you may not be able to change this ACL.";
     return "";
 }
 
@@ -73,7 +73,7 @@ export function editAcl(znode, show) {
         changed();
     };
     changed();
-    openForm(["ACL of ", short(znode.path)], [h("p", {}, "It holds for this znode alone; each child has its own."), entries,
+    openForm(["ACL of ", short(znode.path)], [h("p", {}, "The ACL applies only to this znode; children do not inherit it."), entries,
         h("button", { type: "button", onclick: add }, "Add an entry"), note], "Save", async () => {
         if (znode.acl.some((entry) => /[\r\n\ufffd]/.test(entry.id))) throw new Error("An id in this ACL has bytes that this form would not keep; use zkcli setAcl");
         await api.put("acl", { path: znode.path, version: String(znode.stat.aversion) },

@@ -13,7 +13,7 @@ export function openAll(card) {
     let limit = PAGE;
     let timer = null;
     const anew = () => { limit = PAGE; view.load(); };
-    const by = choice("Most", { watches: "watches", ephemerals: "ephemerals", outstanding: "requests under way", age: "time" }, anew);
+    const by = choice("Most", { watches: "watches", ephemerals: "ephemerals", outstanding: "requests in flight", age: "time" }, anew);
     const find = h("input", {
         type: "search", class: "find", placeholder: "Part of an address, identity or session id", "aria-label": "Find a session at any server", spellcheck: "false",
         oninput: () => { clearTimeout(timer); timer = setTimeout(anew, 200); },

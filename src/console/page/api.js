@@ -22,14 +22,14 @@ async function send(method, name, query, body) {
             headers: method === "GET" || !me.token ? {} : { "X-Console-Token": me.token },
         });
     } catch {
-        throw new Refusal(0, "this server does not answer");
+        throw new Refusal(0, "this server does not respond");
     }
     const text = await answer.text();
     let content = null;
     try {
         content = text === "" ? null : JSON.parse(text);
     } catch {
-        throw new Refusal(answer.status, "the answer of this server is incomplete");
+        throw new Refusal(answer.status, "the server's response is incomplete");
     }
     if (!answer.ok) throw new Refusal(answer.status, content && content.error ? content.error : `status ${answer.status}`);
     return content;

@@ -80,7 +80,7 @@ async function poll() {
             if (isOverview && current.name === "overview") current.view.update(state);
         } catch (refusal) {
             report(refusal.status === 0
-                ? "This server does not answer. Its state below is the last one known; it is asked again every two seconds."
+                ? "This server does not respond. The last known state is shown; retrying every two seconds."
                 : refusal.message);
         }
         setTimeout(poll, Math.max(200, 2000 - (performance.now() - began)));

@@ -34,7 +34,7 @@ export function open(main, firstPath) {
             const answer = await fetch(`/api/v1/children?path=${encodeURIComponent(path)}&limit=1`);
             if (!answer.ok) state.textContent = sentence((await answer.json()).error);
         } catch {
-            state.textContent = "This server does not answer. Trying again …";
+            state.textContent = "This server does not respond. Trying again …";
         }
     }
 

@@ -81,7 +81,7 @@ export function chart(title, format, least) {
         scale.textContent = format(highest);
         picture.setAttribute("aria-label", points.length
             ? `${title}: now ${format(points[points.length - 1][1])}, highest in the last hour ${format(Math.max(...points.map((one) => one[1])))}`
-            : `${title}: no figures yet`);
+            : `${title}: no data yet`);
         say();
     }
     return { element, update };

@@ -33,6 +33,8 @@ export function openForm(title, fields, button, submit, { danger = false, wide =
     return action;
 }
 
+window.addEventListener("hashchange", () => dialog.close());
+
 export function sentence(text) {
     const whole = text.charAt(0).toUpperCase() + text.slice(1);
     return /[.!?]$/.test(whole) ? whole : whole + ".";
@@ -43,8 +45,8 @@ export function field(label, input, hint) {
 }
 
 const schemes = {
-    digest: ["Digest", "As in ACLs of the scheme digest. The server does not keep a list of users: ACLs decide what this login may do."],
-    sasl: ["SASL", "Of a user in the JAAS file of the server."],
+    digest: ["Digest", "A user name and password, as for addauth digest. ACLs determine what this user may do."],
+    sasl: ["SASL", "A user from the server's JAAS file."],
 };
 
 export function openLogin() {

@@ -69,7 +69,7 @@ function content(row) {
         row.count > row.paths.length ? h("li", { class: "empty" }, `and ${number(row.count - row.paths.length)} more`) : null);
     if (row.withheld) return h("p", { class: "by" }, "The value is withheld: an ACL has hidden it from you, or may have.");
     if (row.op === "setACL" || (row.op === "delete" && row.old === undefined)) return null;
-    return [diff(row.old, row.data), row.op === "setData" && row.old === undefined ? h("p", { class: "by" }, "The value before is not known.") : null];
+    return [diff(row.old, row.data), row.op === "setData" && row.old === undefined ? h("p", { class: "by" }, "The previous value is unknown.") : null];
 }
 
 function buttons(row, path, story, reload) {
@@ -77,8 +77,8 @@ function buttons(row, path, story, reload) {
     const present = story.znodes.get(row.path);
     const isValueOld = row.data !== undefined && (story.isCut || (present && present.data !== row.data));
     const before = "0x" + (BigInt(row.zxid) - 1n).toString(16);
-    return [isValueOld ? h("button", { type: "button", onclick: () => restoreValue(row.path, row.data, reload) }, "Bring this value back") : null,
-        row.op === "create" ? null : h("button", { type: "button", onclick: () => restoreSubtree(path, before, reload) }, "Go back to before this")];
+    return [isValueOld ? h("button", { type: "button", onclick: () => restoreValue(row.path, row.data, reload) }, "Restore this value") : null,
+        row.op === "create" ? null : h("button", { type: "button", onclick: () => restoreSubtree(path, before, reload) }, "Restore to before this")];
 }
 
 function item(row, path, story, reload) {
@@ -144,7 +144,7 @@ export function open(main, path) {
         const rows = [...story.rows].reverse();
         const button = (text, onclick) => h("button", { type: "button", onclick }, text);
         list.replaceChildren(...rows.map((row) => item(row, path, story, () => load())));
-        actions.replaceChildren(...[api.mayWrite() && button("Go back to a time …", () => restoreMoment(path, () => load())),
+        actions.replaceChildren(...[api.mayWrite() && button("Restore to a time …", () => restoreMoment(path, () => load())),
             story.isCut && button("Show the newest", () => load())].filter(Boolean));
         // Of a transaction that is partly shown the next page has all, unless it would be that page again.
         const until = story.hasOlder && BigInt(rows.at(-1).zxid) + (rows.at(-1).zxid === rows[0].zxid ? 0n : 1n);

@@ -17,7 +17,7 @@ function lockPart(lock, isAlone, reload) {
             ["Client", (one) => [clientCell(one), h("small", { class: "phone" }, `asked ${span(one.age_ms)} ago`)]],
             ["Asked", (one) => `${span(one.age_ms)} ago`, "number wide"],
             ["Znode", (one) => [h("code", {}, short(one.name, 30)), h("small", {}, one.layout)], "wide text"], ["", (one) => kickButton(one, reload), "action"]], contenders),
-        left > 0 || readers > 0 ? h("p", { class: "empty" }, "and ", [readers > 0 && "more that hold it", left > 0 && `${number(left)} more waiting`].filter(Boolean).join(", ")) : null);
+        left > 0 || readers > 0 ? h("p", { class: "empty" }, "and ", [readers > 0 && "more holders", left > 0 && `${number(left)} more waiting`].filter(Boolean).join(", ")) : null);
 }
 
 function draw({ locks, total, hidden }, path, reload) {

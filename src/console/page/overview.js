@@ -11,7 +11,7 @@ function summarize(state) {
     const leader = members.find((member) => member.mode === "leader");
     const level = problems.some((problem) => problem.level === "bad") ? "bad" : problems.length > 0 ? "warn" : "good";
     if (!server.serving || server.read_only) return { level: "bad", text: "This server cannot reach a quorum: nothing can be written here" };
-    if (members.length <= 1) return { level, text: "This server serves clients, alone" };
+    if (members.length <= 1) return { level, text: "This server is running standalone" };
     if (unknown > 0) return { level, text: `This server serves clients; the state of ${unknown} of ${plural(voters.length, "voter")} is unknown` };
     return { level, text: `${serving} of ${plural(voters.length, "voter")} serve${leader ? `, server ${leader.id} leads` : ""}` };
 }
@@ -36,7 +36,7 @@ function memberRow(member) {
     if (member.unknown)
         return h("tr", {}, name, h("td", { colspan: 5 }, h("span", { class: "state" }, "unknown"), h("small", {}, member.why)));
     if (!member.answers)
-        return h("tr", { class: "bad" }, name, h("td", { colspan: 5 }, h("span", { class: "state bad" }, "does not answer"), h("small", {}, member.why)));
+        return h("tr", { class: "bad" }, name, h("td", { colspan: 5 }, h("span", { class: "state bad" }, "does not respond"), h("small", {}, member.why)));
     return h("tr", { class: member.mode === "leader" ? "leader" : null }, name,
         h("td", {}, h("span", { class: member.mode === "leader" ? "state leads" : "state" }, member.mode === "leader" ? "leads" : member.mode),
             member.voter ? null : h("small", {}, "no vote"), member.drained ? h("small", {}, "drained") : null),
@@ -74,14 +74,14 @@ function facts(server) {
 }
 
 export function open(main) {
-    const status = h("h1", { class: "status" }, "Asking all servers …");
+    const status = h("h1", { class: "status" }, "Querying all servers …");
     const problems = h("section", { "aria-label": "What is wrong" });
     const members = h("section", { "aria-label": "Servers", class: "card" });
     const figures = h("section", { "aria-label": "This server" });
     const charts = {
         requests: chart("Requests", (value) => `${number(Math.round(value * 10) / 10)}/s`, 1),
         latency: chart("Latency", milliseconds, 1),
-        sync: chart("Sync of the log", milliseconds, 1),
+        sync: chart("Log fsync", milliseconds, 1),
     };
     main.append(status, problems, members,
         h("section", { class: "charts", "aria-label": "This server in the last hour" }, Object.values(charts).map((one) => one.element)), figures);

@@ -14,7 +14,7 @@ function tell(title, text) {
 function prepare(title, work) {
     const state = h("p", { role: "status" });
     openForm(title, state, "Preview", async () => {
-        state.textContent = "Comparing with what is there now …";
+        state.textContent = "Comparing with the current state …";
         try {
             await work(() => state.closest("dialog")?.open);
         } finally {
@@ -27,7 +27,7 @@ function prepare(title, work) {
 
 /** Give the znode at PATH the value DATA, in base64, again; then call DONE. */
 export function restoreValue(path, data, done) {
-    const title = ["Bring back a value of ", short(path)];
+    const title = ["Restore a value of ", short(path)];
     prepare(title, async (isWanted) => {
         const znode = await api.get("znode", { path });
         if (!isWanted()) return;
@@ -35,7 +35,7 @@ export function restoreValue(path, data, done) {
             tell(title, "It has this value.");
             return;
         }
-        openForm(title, [h("p", {}, `Version ${znode.stat.version} would change like this:`), diff(znode.data, data, 200)], "Bring back", async () => {
+        openForm(title, [h("p", {}, `Version ${znode.stat.version} would change like this:`), diff(znode.data, data, 200)], "Restore", async () => {
             await api.put("znode", { path, version: String(znode.stat.version) }, decode(data || ""));
             done();
         }, { wide: true });
@@ -55,7 +55,7 @@ function aclPart({ acl, present_acl: present, create }) {
     const lines = aclLines(acl);
     if (create) return lines.join() === "anyone may do everything" ? null : h("p", { class: "by" }, short(lines.join("; "), 200));
     const now = aclLines(present || []);
-    return now.join() === lines.join() ? h("p", { class: "by" }, "Its ACL gets the passwords of then.") : diffLines(now, lines, 8);
+    return now.join() === lines.join() ? h("p", { class: "by" }, "The passwords in its ACL are restored too.") : diffLines(now, lines, 8);
 }
 
 function item(change) {
@@ -66,15 +66,15 @@ function item(change) {
 }
 
 function summary(preview) {
-    return [h("p", {}, `As after zxid ${preview.at}: ${number(preview.missing)} to create, ${number(preview.other_data)} with other data, `
-        + `${number(preview.other_acl)} with another ACL. Znodes that are newer stay.`,
-    preview.ephemerals > 0 ? ` ${plural(preview.ephemerals, "ephemeral znode is", "ephemeral znodes are")} not brought back.` : null),
-    preview.low_counters > 0 ? h("p", { class: "note" }, `${plural(preview.low_counters, "znode has", "znodes have")} had too many children to count up to: `
+    return [h("p", {}, `As of zxid ${preview.at}: ${number(preview.missing)} to create, ${number(preview.other_data)} with other data, `
+        + `${number(preview.other_acl)} with another ACL. Newer znodes are kept.`,
+    preview.ephemerals > 0 ? ` ${plural(preview.ephemerals, "ephemeral znode is", "ephemeral znodes are")} not restored.` : null),
+    preview.low_counters > 0 ? h("p", { class: "note" }, `${plural(preview.low_counters, "znode has", "znodes have")} a sequence counter too high to restore: `
         + "the next sequential child gets a lower number than before.") : null];
 }
 
 async function showPreview(path, at, done, isWanted) {
-    const title = ["Bring back ", short(path)];
+    const title = ["Restore ", short(path)];
     const preview = await api.post("restore", { path, at });
     if (!isWanted()) return;
     if (preview.total === 0) {
@@ -84,7 +84,7 @@ async function showPreview(path, at, done, isWanted) {
     const again = h("button", { type: "button", hidden: true, onclick: () => restoreSubtree(path, preview.at, done) }, "Preview again");
     const left = preview.total - preview.changes.length;
     openForm(title, [summary(preview), h("ol", { class: "past", tabindex: "0", "aria-label": "What would change" }, preview.changes.map(item),
-        left > 0 ? h("li", { class: "empty" }, `and ${number(left)} more`) : null), again], "Bring back", async () => {
+        left > 0 ? h("li", { class: "empty" }, `and ${number(left)} more`) : null), again], "Restore", async () => {
         try {
             await api.post("restore", { path, at: preview.at, confirm: preview.preview });
         } catch (refusal) {
@@ -97,13 +97,13 @@ async function showPreview(path, at, done, isWanted) {
 
 /** Make PATH and all below it what they were after the zxid AT; then call DONE. */
 export function restoreSubtree(path, at, done) {
-    prepare(["Bring back ", short(path)], (isWanted) => showPreview(path, at, done, isWanted));
+    prepare(["Restore ", short(path)], (isWanted) => showPreview(path, at, done, isWanted));
 }
 
 /** The same for a moment that is asked for. */
 export function restoreMoment(path, done) {
     const input = h("input", { name: "at", required: true, spellcheck: "false", autocapitalize: "none" });
-    openForm(["Bring back ", short(path)], field("As it was at", input,
+    openForm(["Restore ", short(path)], field("Point in time", input,
         "Such as -10m, a zxid, or 2026-12-24 02:40 in the server's time zone. Nothing is written before a preview."),
     "Preview", (data) => showPreview(path, data.get("at"), done, () => input.closest("dialog")?.open));
 }

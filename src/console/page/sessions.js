@@ -61,7 +61,7 @@ export function open(main, path) {
         try {
             const session = await api.get("session", { id });
             detail.append(h("div", {}, kickButton({ session: id }, refresh)), h("h3", {}, "Ephemerals"), paths(session.ephemerals, session.more_ephemerals), h("h3", {}, "Watches"),
-                session.here ? paths(session.watches, session.more_watches, session.watch_kinds) : h("p", { class: "empty" }, "It is not connected to this server; its watches are where it is."));
+                session.here ? paths(session.watches, session.more_watches, session.watch_kinds) : h("p", { class: "empty" }, "The session is not connected to this server, so its watches are not shown."));
         } catch (refusal) {
             detail.append(h("p", { class: "error" }, sentence(refusal.message)));
         }

@@ -4,7 +4,7 @@ import * as api from "./api.js";
 import { sentence } from "./dialogs.js";
 
 export function open(main) {
-    const find = h("input", { type: "search", class: "find", placeholder: "Part of a key or value", "aria-label": "Find a key", oninput: show, spellcheck: "false" });
+    const find = h("input", { type: "search", class: "find", placeholder: "Part of a name or value", "aria-label": "Find a setting", oninput: show, spellcheck: "false" });
     const all = h("input", { type: "checkbox", onchange: show });
     const count = h("p", { role: "status" }, "Loading …");
     const rows = h("tbody", {});

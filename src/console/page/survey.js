@@ -76,14 +76,14 @@ function addressOf({ address, port }) {
 export function clientCell(client) {
     return [client.address ? addressOf(client) : h("span", { class: "faint" }, client.session ? "not connected" : "no session"),
         client.identity ? [" ", h("span", { class: "identity" }, short(client.identity, 40))] : null,
-        h("small", {}, client.session ? h("a", { href: `#/sessions/${client.session}` }, client.session) : client.address ? "connections that have ended" : null,
+        h("small", {}, client.session ? h("a", { href: `#/sessions/${client.session}` }, client.session) : client.address ? "closed connections" : null,
             client.server === null ? null : ` at server ${client.server}`)];
 }
 
 function outcome(result) {
     if (result.ended || result.closed) return null;
-    if (!result.found) return "no server that has answered knows this session";
-    return result.address === null ? "it is not connected to a server that has answered" : "it is still there; try again";
+    if (!result.found) return "no server that responded knows this session";
+    return result.address === null ? "it is not connected to a server that responded" : "it is still there; try again";
 }
 
 /** A button that ends the session of CLIENT or closes its connection, after a question; then DONE is called. */
@@ -91,8 +91,8 @@ export function kickButton(client, done) {
     const option = (value, words) => h("label", { class: "option" }, h("input", { type: "radio", name: "close", value, checked: value === "" }), h("span", {}, words));
     const ask = () => openForm(`Kick ${client.session}?`, [
         client.address ? h("p", { class: "name" }, addressOf(client), client.identity ? [", ", short(client.identity)] : null) : null,
-        option("", ["End the session", h("small", {}, client.ephemerals === undefined ? "Its ephemeral znodes go" : `${plural(client.ephemerals, "ephemeral znode goes", "ephemeral znodes go")}`,
-            " with it, and so any lock that it holds, even if the client is still at work.")]),
+        option("", ["Expire the session", h("small", {}, client.ephemerals === undefined ? "Its ephemeral znodes are deleted" : `${plural(client.ephemerals, "ephemeral znode is deleted", "ephemeral znodes are deleted")}`,
+            ", which releases any locks, even if the client is still running.")]),
         option("1", ["Only close its connection", h("small", {}, "The client may connect again, and keeps its session.")]),
     ], "Kick", async (data) => {
         const failure = outcome(await api.post("kick", { id: client.session, close: data.get("close") }));

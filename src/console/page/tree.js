@@ -34,7 +34,7 @@ export function open(main, firstPath) {
         const group = h("ul", { role: "group", hidden: true });
         const row = h("div", { class: "row", style: null }, h("span", { class: mayOpen ? "arrow" : "arrow none", "aria-hidden": "true" }),
             h("span", { class: "name" }, name),
-            known && known.ephemeral ? h("span", { class: "tag", title: "ends with its session" }, "ephemeral") : null,
+            known && known.ephemeral ? h("span", { class: "tag", title: "deleted with its session" }, "ephemeral") : null,
             known && known.children === null ? h("span", { class: "tag", title: "its ACL does not let you read it" }, "no access") : null,
             known && known.children > 0 ? h("small", {}, number(known.children)) : null);
         const element = h("li", {

@@ -23,7 +23,7 @@ function valuePart(znode) {
     const forms = { Text: text === null ? null : new TextDecoder("utf-8", { ignoreBOM: true }).decode(shown, { stream: true }), JSON: json, Hex: hexOf(shown) };
     const output = h("pre", { class: "value", tabindex: "0", "aria-label": "Value" });
     const buttons = Object.entries(forms).map(([name, content]) => h("button", {
-        type: "button", "aria-pressed": "false", disabled: content === null, title: content === null ? `The value is no ${name === "JSON" ? "JSON, or too long" : "text"}` : null,
+        type: "button", "aria-pressed": "false", disabled: content === null, title: content === null ? `The value is not ${name === "JSON" ? "JSON, or too long" : "text"}` : null,
         onclick: (event) => {
             for (const button of buttons) button.setAttribute("aria-pressed", String(button === event.currentTarget));
             output.textContent = content;
@@ -49,7 +49,7 @@ function statPart({ stat, kind, ttl_ms: ttl }) {
 }
 
 function aclPart(znode, show) {
-    if (znode.acl === null) return h("p", {}, "It does not let you read it.");
+    if (znode.acl === null) return h("p", {}, "You have no permission to read it.");
     return h("div", {}, aclList(znode.acl),
         api.mayWrite() ? h("button", { type: "button", onclick: () => editAcl(znode, show) }, "Edit the ACL") : null);
 }
@@ -92,7 +92,7 @@ function create(znode, show, tree) {
 }
 
 function drop(znode, tree) {
-    openForm(`Delete ${znode.path}?`, h("p", {}, `Its value has ${bytes(znode.stat.dataLength)}. It can be brought back only as long as the logs have it.`), "Delete", async () => {
+    openForm(`Delete ${znode.path}?`, h("p", {}, `Its value has ${bytes(znode.stat.dataLength)}. It can be restored only while it is in the logs.`), "Delete", async () => {
         await api.remove("znode", { path: znode.path, version: String(znode.stat.version) });
         const parent = znode.path.slice(0, znode.path.lastIndexOf("/")) || "/";
         location.hash = treeLink(parent);
@@ -126,13 +126,13 @@ export async function openZnode(element, path, tree) {
             const watchers = h("div", {}, "…");
             watcherPart(path).then((part) => watchers.replaceChildren(part), (refusal) => watchers.replaceChildren(sentence(refusal.message)));
             content = [title(path), actions(znode, show, tree), valuePart(znode), statPart(znode),
-                h("h2", {}, "Who may do what"), aclPart(znode, show), h("h2", {}, "Who watches it"), watchers,
+                h("h2", {}, "Permissions"), aclPart(znode, show), h("h2", {}, "Watchers"), watchers,
                 h("p", { class: "links" }, [["history", "History"], ["sizes", "Sizes"], ["locks", "Locks"], ["changes", "Follow changes"]].map(
                     ([view, words]) => h("a", { href: viewLink(view, path) }, words)))];
         } catch (refusal) {
             isThere = refusal.status !== 404;
             content = [title(path), h("p", { class: "error" }, sentence(refusal.message)),
-                refusal.status === 404 ? h("p", {}, h("a", { href: viewLink("history", path) }, "Was there one? Look at its history")) : null,
+                refusal.status === 404 ? h("p", {}, h("a", { href: viewLink("history", path) }, "Check its history")) : null,
                 refusal.status === 401 ? h("button", { type: "button", class: "main", onclick: () => api.refreshMe().then(openLogin) }, "Log in") : null,
                 refusal.status === 403 && !api.me.login && !api.me.refusal ? h("p", {}, "This browser is known to the server by its address only.") : null,
                 refusal.status === 0 ? h("button", { type: "button", onclick: show }, "Try again") : null];
