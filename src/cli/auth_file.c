@@ -2,6 +2,7 @@
 #include "cli/auth_file.h"
 
 #include <string.h>
+#include <apr_file_io.h>
 #include <apr_strings.h>
 
 #include "base/decode.h"
@@ -39,11 +40,29 @@ static apr_status_t read_file(const char **text, const char *path, apr_pool_t *p
     return rv == APR_SUCCESS ? decode(text, size, path, pool, note) : rv;
 }
 
+/* Does not read ahead: the rest of the input may be for a child process. */
+static bool read_piped_line(char *line, size_t size, apr_pool_t *pool)
+{
+    apr_file_t *input;
+    size_t length = 0;
+
+    if (apr_file_open_stdin(&input, pool) != APR_SUCCESS)
+        return false;
+    while (length < size - 1 && apr_file_getc(&line[length], input) == APR_SUCCESS && line[length] != '\n')
+        length++;
+    if (length > 0 && length < size - 1 && line[length - 1] == '\r')
+        length--;
+    line[length] = '\0';
+    return true;
+}
+
 static apr_status_t read_input(const char **text, apr_pool_t *pool, zk_note_t *note)
 {
     char *line = apr_palloc(pool, INPUT_BYTES_MAX + 2);
+    bool is_read = plat_input_is_terminal() ? plat_input_read_secret(line, INPUT_BYTES_MAX + 2)
+                                            : read_piped_line(line, INPUT_BYTES_MAX + 2, pool);
 
-    *text = plat_input_read_secret(line, INPUT_BYTES_MAX + 2) ? line : "";
+    *text = is_read ? line : "";
     if (strlen(*text) > INPUT_BYTES_MAX)
         return zk_note(note, ZK_E_USAGE, "the line of standard input has more than %d bytes", INPUT_BYTES_MAX);
     return decode(text, strlen(*text), "-", pool, note);
