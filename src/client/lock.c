@@ -21,6 +21,9 @@ enum { ZNODES_MAX = 3, RETRY_MS = 100, DIGITS = 10, NUMBER_MAX = INT32_MAX - ZNO
 /* Parts of the session timeout: between two checks; left over for clocks that differ and for stopping the work. */
 enum { CHECK_PART = 8, MARGIN_PART = 16 };
 
+/* How long a holder waits for a response and for a connection, in sixteenths of the session timeout. */
+enum { RESPONSE_PARTS = 3, CONNECT_PARTS = 1, CONNECT_MS_MIN = 500 };
+
 /* What the names end in before their number.  Curator's mutex and LeaderSelector look for "lock-", its LeaderLatch for
  * "latch-"; the last of each row is kazoo's. */
 static const char *const endings[][ZNODES_MAX + 1] = {[ZK_LOCK_EXCLUSIVE] = {"lock-", "__lock__"},
@@ -549,6 +552,28 @@ int64_t zk_lock_step(zk_lock_t *lock)
     return earlier(next_ms, now_ms < lock->options.give_up_ms ? lock->options.give_up_ms : now_ms + RETRY_MS);
 }
 
+/* Only the first round over the servers is hurried: all of them may be slow. */
+void zk_lock_skip_silent_server(zk_lock_t *lock)
+{
+    zk_client_t *client = lock->client;
+    int64_t part_ms = zk_client_timeout_ms(client) / 16;
+    int64_t now_ms = plat_monotonic_ms();
+    int64_t silent_ms = now_ms - client->heard_at_ms;
+    bool has_choice =
+        client->hosts->count > 1 || (client->addresses.items != NULL && client->addresses.items->nelts > 1);
+    bool is_slow =
+        has_choice && client->failed_rounds == 0 && silent_ms > CONNECT_PARTS * part_ms && silent_ms > CONNECT_MS_MIN;
+
+    if (lock->status.state != ZK_LOCK_HELD)
+        return;
+    if (lock->status.asked_ms != 0 && now_ms - lock->status.asked_ms > RESPONSE_PARTS * part_ms)
+        zk_client_leave_server(client, "it does not confirm the lock");
+    else if (is_slow && client->phase == LINK_CONNECTING)
+        zk_link_connect_next(client, APR_TIMEUP);
+    else if (is_slow && client->phase == LINK_HANDSHAKE)
+        zk_link_lose(client, "it does not respond in time to keep the lock");
+}
+
 /* ---- the object ---- */
 
 static bool make_prefix(char prefix[ZK_CONTENDER_PREFIX_BYTES + 1])
@@ -605,6 +630,11 @@ const zk_lock_status_t *zk_lock_status(const zk_lock_t *lock)
 const char *zk_lock_znode(const zk_lock_t *lock)
 {
     return zk_client_path_relative(lock->options.chroot, lock->own[0]).data;
+}
+
+const char *zk_lock_blocker(const zk_lock_t *lock)
+{
+    return zk_str_is_null(lock->blocker) ? NULL : zk_client_path_relative(lock->options.chroot, lock->blocker).data;
 }
 
 void zk_lock_destroy(zk_lock_t *lock)

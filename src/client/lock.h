@@ -74,6 +74,14 @@ const zk_lock_status_t *zk_lock_status(const zk_lock_t *lock);
 /* The path of its first znode, relative to the chroot; while it is HELD. */
 const char *zk_lock_znode(const zk_lock_t *lock);
 
+/* The path of the znode that it waits for, relative to the chroot; NULL if none is known.  Valid until the client's
+ * next step. */
+const char *zk_lock_blocker(const zk_lock_t *lock);
+
+/* While the lock is HELD, move the client off an unresponsive server early enough to try others before the lock is
+ * lost.  Calls back, like a step of the client. */
+void zk_lock_skip_silent_server(zk_lock_t *lock);
+
 /* When no request is under way: it is GONE, or the client is closed. */
 void zk_lock_destroy(zk_lock_t *lock);
 

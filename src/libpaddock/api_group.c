@@ -16,6 +16,20 @@ static bool may_repeat(int rc, int64_t until_ms)
     return (rc == ZCONNECTIONLOSS || rc == ZREQUESTTIMEOUT || rc == ZSESSIONMOVED) && plat_monotonic_ms() < until_ms;
 }
 
+static void begin_deadline(zhandle_t *zh, int timeout_ms)
+{
+    zk_api_lock(zh);
+    zk_api_limit_calls(zk_api_response_deadline_ms(zh, timeout_ms));
+    zk_api_unlock(zh);
+}
+
+/* Returns the result of a call whose last request ended with RC. */
+static int end_deadline(int rc)
+{
+    zk_api_limit_calls(INT64_MAX);
+    return rc == ZREQUESTTIMEOUT ? ZCONNECTIONLOSS : rc;
+}
+
 /* Create the lowest missing znode above PATH whose own parent exists. */
 static int create_a_parent(zhandle_t *zh, const char *path, const struct ACL_vector *acl)
 {
@@ -87,11 +101,12 @@ int paddock_group_join(zhandle_t *zh, const char *path, const char *name, const 
     if (rc != ZOK)
         return rc;
     member = zk_own_child_path(path, name);
+    begin_deadline(zh, timeout_ms);
     do
         rc = join(zh, member, data, data_length, acl != NULL ? acl : &ZOO_OPEN_ACL_UNSAFE);
     while (may_repeat(rc, until_ms));
     zk_free(member);
-    return rc;
+    return end_deadline(rc);
 }
 
 int paddock_group_leave(zhandle_t *zh, const char *path, const char *name, int timeout_ms)
@@ -103,9 +118,10 @@ int paddock_group_leave(zhandle_t *zh, const char *path, const char *name, int t
     if (rc != ZOK)
         return rc;
     member = zk_own_child_path(path, name);
+    begin_deadline(zh, timeout_ms);
     do
         rc = leave(zh, member);
     while (may_repeat(rc, until_ms));
     zk_free(member);
-    return rc;
+    return end_deadline(rc);
 }

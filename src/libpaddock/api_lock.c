@@ -34,6 +34,7 @@ struct paddock_lock {
     struct ACL_vector acl;
     zk_api_claim_t *claim; /* NULL: gone */
     zk_lock_status_t status;
+    bool is_blocked;  /* another contender is known to be ahead */
     bool is_acquired; /* from the call of acquire to its failure, or to the release */
     uint64_t releases;
 };
@@ -48,6 +49,7 @@ static void publish(zhandle_t *zh, zk_api_claim_t *claim, const zk_lock_status_t
     if (claim->owner->status.state != status->state)
         apr_thread_cond_broadcast(zh->calls);
     claim->owner->status = *status;
+    claim->owner->is_blocked = zk_lock_blocker(claim->lock) != NULL;
     if (status->state == ZK_LOCK_GONE)
         claim->owner->claim = NULL;
 }
@@ -117,13 +119,14 @@ static int begin_claim(paddock_lock_t *lock, int timeout_ms)
     *lock->claim = (zk_api_claim_t){zh->claims, made, lock, false};
     zh->claims = lock->claim;
     lock->status = (zk_lock_status_t){.state = ZK_LOCK_WAITING};
+    lock->is_blocked = false;
     lock->is_acquired = true;
     wake(zh);
     return ZOK;
 }
 
-/* Release the lock, and wait for the deletion while there is a connection. */
-static int end_claim(paddock_lock_t *lock)
+/* Release the lock, and wait for the deletion while there is a connection, at most until UNTIL_MS. */
+static int end_claim(paddock_lock_t *lock, int64_t until_ms)
 {
     zhandle_t *zh = lock->zh;
     uint64_t releases = ++lock->releases;
@@ -136,7 +139,7 @@ static int end_claim(paddock_lock_t *lock)
     lock->claim->is_released = true;
     wake(zh);
     while (lock->claim != NULL && lock->claim->is_released && lock->releases == releases &&
-           zh->state == ZOO_CONNECTED_STATE && zk_api_wait(zh, INT64_MAX))
+           zh->state == ZOO_CONNECTED_STATE && zk_api_wait(zh, until_ms))
         continue;
     if (zk_state_is_final(zh->state))
         return ZOK;
@@ -199,17 +202,23 @@ int paddock_lock_acquire(paddock_lock_t *lock, int timeout_ms)
 {
     zhandle_t *zh = lock->zh;
     uint64_t releases;
+    int64_t until_ms;
     int rc;
 
     zk_api_lock(zh);
     releases = lock->releases;
     rc = begin_claim(lock, timeout_ms);
-    while (rc == ZOK && lock->status.state == ZK_LOCK_WAITING)
-        if (!zk_api_wait(zh, INT64_MAX) || lock->releases != releases)
+    until_ms = zk_api_response_deadline_ms(zh, timeout_ms);
+    while (rc == ZOK && lock->status.state == ZK_LOCK_WAITING && plat_monotonic_ms() < until_ms) {
+        zk_api_wait(zh, until_ms);
+        if (zh->is_closing || lock->releases != releases)
             rc = ZCLOSING;
+    }
     if (rc == ZOK && lock->status.state != ZK_LOCK_HELD) {
         rc = lock->status.code;
-        end_claim(lock);
+        if (lock->status.state == ZK_LOCK_WAITING)
+            rc = lock->is_blocked ? ZOPERATIONTIMEOUT : ZCONNECTIONLOSS;
+        end_claim(lock, until_ms);
     }
     zk_api_unlock(zh);
     return rc;
@@ -261,7 +270,7 @@ int paddock_lock_release(paddock_lock_t *lock)
     int rc;
 
     zk_api_lock(lock->zh);
-    rc = end_claim(lock);
+    rc = end_claim(lock, zk_api_response_deadline_ms(lock->zh, 0));
     zk_api_unlock(lock->zh);
     return rc;
 }
@@ -271,7 +280,7 @@ void paddock_lock_close(paddock_lock_t *lock)
     if (lock == NULL)
         return;
     zk_api_lock(lock->zh);
-    end_claim(lock);
+    end_claim(lock, zk_api_response_deadline_ms(lock->zh, 0));
     if (lock->claim != NULL)
         lock->claim->owner = NULL;
     zk_api_unlock(lock->zh);

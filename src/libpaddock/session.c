@@ -8,11 +8,14 @@
 
 #include <zookeeper/zookeeper_log.h>
 
+#include "base/compiler.h"
 #include "client/path.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
 
-enum { STUCK_MS = 1000 };
+enum { STUCK_MS = 1000, RESPONSE_MS_MIN = 1000, RESPONSE_PART = 16 };
+
+static ZK_THREAD_LOCAL int64_t calls_until_ms = INT64_MAX;
 
 void zk_api_lock(zhandle_t *zh)
 {
@@ -78,23 +81,32 @@ bool zk_api_wait(zhandle_t *zh, int64_t until_ms)
     return !zh->is_closing;
 }
 
+int64_t zk_api_response_deadline_ms(const zhandle_t *zh, int timeout_ms)
+{
+    int least_ms = zh->timeout_ms / RESPONSE_PART > RESPONSE_MS_MIN ? zh->timeout_ms / RESPONSE_PART : RESPONSE_MS_MIN;
+
+    return zk_api_deadline_ms(timeout_ms >= 0 && timeout_ms < least_ms ? least_ms : timeout_ms);
+}
+
+void zk_api_limit_calls(int64_t until_ms)
+{
+    calls_until_ms = until_ms;
+}
+
 /* Is there room for another request?  On a threaded handle, waits until there is.  Under the
  * lock. */
 static int wait_for_room(zhandle_t *zh)
 {
-    bool is_callback = zh->is_threaded && plat_thread_is_current(zh->deliverer);
     int rc;
 
-    while (zh->is_threaded && is_full(zh) && !zh->is_closing && !zk_state_is_final(zh->state))
-        wait_inside(zh, is_callback, -1);
-    if (zh->is_closing)
-        apr_thread_cond_broadcast(zh->calls); /* the closing thread may wait for this one */
+    while (zh->is_threaded && is_full(zh) && !zk_state_is_final(zh->state) && zk_api_wait(zh, calls_until_ms))
+        continue;
     if (zk_state_is_final(zh->state)) {
         rc = ZINVALIDSTATE;
     } else if (zh->is_closing) {
         rc = ZCLOSING;
     } else if (is_full(zh)) {
-        rc = ZTHROTTLEDOP;
+        rc = zh->is_threaded ? ZREQUESTTIMEOUT : ZTHROTTLEDOP;
     } else {
         rc = ZOK;
     }
@@ -111,6 +123,8 @@ static int enter(zhandle_t *zh, zk_api_request_t *request)
         return rc;
     if (zh->request_timeout_ms > 0)
         request->deadline_ms = plat_monotonic_ms() + zh->request_timeout_ms;
+    if (calls_until_ms < (request->deadline_ms != 0 ? request->deadline_ms : INT64_MAX))
+        request->deadline_ms = calls_until_ms;
     is_first = zh->inbox.first == NULL;
     push(&zh->inbox, request);
     zh->outstanding++;

@@ -254,6 +254,13 @@ static inline int64_t zk_api_deadline_ms(int timeout_ms)
     return timeout_ms < 0 ? INT64_MAX : plat_monotonic_ms() + timeout_ms;
 }
 
+/* When a recipe call with TIMEOUT_MS stops waiting for servers.  Very short timeouts are raised, so that 0 can mean
+ * "try once".  Under the lock. */
+int64_t zk_api_response_deadline_ms(const zhandle_t *zh, int timeout_ms);
+
+/* Make this thread's further requests fail with ZREQUESTTIMEOUT at UNTIL_MS.  INT64_MAX removes the limit. */
+void zk_api_limit_calls(int64_t until_ms);
+
 /* Queue REQUEST, taking it over, and call COMPLETION(DATA) when it ends.  When the result is not
  * ZOK, REQUEST is freed and COMPLETION is not called. */
 int zk_api_submit(zhandle_t *zh, zk_api_request_t *request, zk_completion_fn_t *completion,

@@ -159,6 +159,11 @@ static int64_t run_lock_line(char **words)
     return paddock_lock_release(lock);
 }
 
+static int timeout_of(const char *word)
+{
+    return word != NULL ? number(word) : -1;
+}
+
 static int64_t run_line(char **words)
 {
     if (is(words, "leader")) {
@@ -181,9 +186,9 @@ static int64_t run_line(char **words)
     if (is(words, "tree"))
         return print_subtree(words[1]);
     if (is(words, "join"))
-        return paddock_group_join(zh, words[1], words[2], words[3], (int)strlen(words[3]), NULL, -1);
+        return paddock_group_join(zh, words[1], words[2], words[3], (int)strlen(words[3]), NULL, timeout_of(words[4]));
     if (is(words, "leave"))
-        return paddock_group_leave(zh, words[1], words[2], -1);
+        return paddock_group_leave(zh, words[1], words[2], timeout_of(words[3]));
     if (is(words, "login"))
         return zoo_add_auth(zh, "digest", words[1], (int)strlen(words[1]), NULL, NULL);
     if (is(words, "threads"))

@@ -1,6 +1,7 @@
 """Tests the locks, elections and groups of paddock/recipes.h."""
 
 import re
+import threading
 
 import pytest
 
@@ -8,6 +9,7 @@ from harness import kazoo_client, wire
 from harness.client import Client
 from harness.processes import run
 from harness.programs import INCLUDE
+from harness.relay import Relay
 from harness.server import JAVA, Server
 from harness.waiting import wait_for, wait_for_value
 from recipes.programs import (BAD_ARGUMENTS, CLOSING, CONNECTION_LOSS, ELECTION, EXCLUSIVE, EXPIRED, INVALID_STATE,
@@ -112,6 +114,26 @@ def test_without_a_server_the_lock_is_lost_for_good_and_a_timeout_holds(build, s
     gate.close()
     assert ask('lost', -1) in ([CONNECTION_LOSS, EXPIRED] if is_held else [CLOSING]) and ask('remaining') == 0
     assert contender(build, gate.address, path)('acquire', 0) == CONNECTION_LOSS
+
+
+@pytest.mark.parametrize('call', ['acquire 500', 'release', 'join /group a x 500', 'leave /group a 500'])
+def test_a_call_times_out_before_the_connection_to_a_silent_server_does(build, server, client, path, call):
+    responds, connections = threading.Event(), set()
+
+    def delay(position, data):
+        connections.add(threading.current_thread())
+        responds.wait()
+        return data
+
+    responds.set()
+    ask = contender(build, Relay(server.port, delay).address, path, timeout_ms=24000)
+    assert ask('acquire', -1) == OK
+    if call != 'release':
+        ask('release')
+    responds.clear()
+    assert ask(call) == CONNECTION_LOSS
+    responds.set()
+    assert ask('acquire', -1) == OK and len(client.children(path)) == 2 and len(connections) == 1
 
 
 @pytest.mark.parametrize('index', [0, 1])

@@ -4,6 +4,9 @@
  * in a callback.  Close each lock and cache before its handle, when no other call of it is under way.  A TIMEOUT_MS of
  * -1 is no limit; an ACL of NULL is ZOO_OPEN_ACL_UNSAFE.  Missing parents are created as containers, with that ACL.
  *
+ * Timeouts also apply when no server responds.  Acquiring, joining and leaving always allow the servers a minimum
+ * response time: a sixteenth of the session timeout, and at least one second.  A release waits at most that long.
+ *
  *     paddock_lock_t *lock = paddock_lock_open(zh, "/locks/report", PADDOCK_EXCLUSIVE, "host-7", NULL);
  *
  *     if (paddock_lock_acquire(lock, -1) == ZOK) {
