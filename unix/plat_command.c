@@ -9,13 +9,23 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <apr_time.h>
+
 #include "kernel.h"
 #include "plat_guard.h"
 
+enum { LOOK_MS = 20 };
+
 static struct {
     atomic_int caught;
+    atomic_int monitor; /* process ID of the terminal monitor */
+    atomic_int sender;  /* of the last SIGINT, which can arrive before the monitor is known */
+    atomic_bool got_ctrl_c;
     atomic_bool is_running;
     atomic_bool has_ended;
+    bool is_service;
+    bool had_terminal;
+    bool adopts;       /* all our descendants belong to the command, and stay ours if the guard is killed */
     sigset_t defaults; /* signals that the command is not to ignore */
     int orders;        /* stays open, with the same number, since a signal handler may be about to write to it */
     int reports;
@@ -24,27 +34,41 @@ static struct {
     plat_thread_t listener;
     plat_command_options_t options;
     plat_command_end_t end;
-} command = {.orders = -1};
+} command = {.monitor = -1, .orders = -1};
 
 /* The pipe does not block.  It is full only if the guard is suspended, and the deadline then stays an earlier one. */
 static void order(plat_guard_word_t word, int64_t value)
 {
-    int before = errno;
-
     plat_guard_send(command.orders, word, value);
+}
+
+/* SIGHUP is a reload unless the terminal has gone.  SIGQUIT makes a JVM print its threads. */
+static bool asks_to_exit(int number)
+{
+    if (number == SIGHUP)
+        return (!command.is_running && !command.is_service) || (command.had_terminal && !plat_guard_has_terminal());
+    return number == SIGINT || number == SIGTERM || (number == SIGQUIT && !command.is_running);
+}
+
+static void on_signal(int number, siginfo_t *info, void *context)
+{
+    int before = errno;
+    bool is_forwarded = info->si_pid == command.monitor; /* the command has got it from the terminal */
+
+    (void)context;
+    if (number == SIGINT) {
+        command.sender = info->si_pid;
+        command.got_ctrl_c = plat_guard_is_typed(info);
+    }
+    if (asks_to_exit(number))
+        command.caught = 128 + number;
+    if (command.is_running && !is_forwarded)
+        order(PLAT_GUARD_SIGNAL, number);
     errno = before;
 }
 
-static void on_signal(int number)
-{
-    if (number != SIGUSR1 && number != SIGUSR2)
-        command.caught = 128 + number;
-    if (command.is_running)
-        order(PLAT_GUARD_SIGNAL, number);
-}
-
-/* One that we were started with as ignored stays so, as under nohup. */
-static void catch_signal(int number, void (*handler)(int))
+/* One that we were started with as ignored stays so, as under nohup.  A HANDLER of NULL ignores the signal. */
+static void catch_signal(int number, void (*handler)(int, siginfo_t *, void *))
 {
     struct sigaction action;
 
@@ -52,23 +76,28 @@ static void catch_signal(int number, void (*handler)(int))
     if (number == SIGHUP ? plat_was_hangup_ignored() : action.sa_handler == SIG_IGN)
         return;
     memset(&action, 0, sizeof(action));
-    action.sa_handler = handler;
-    action.sa_flags = SA_RESTART;
+    action.sa_handler = SIG_IGN;
+    if (handler != NULL) {
+        action.sa_sigaction = handler;
+        action.sa_flags = SA_RESTART | SA_SIGINFO;
+    }
     sigemptyset(&action.sa_mask);
     sigaction(number, &action, NULL);
     sigaddset(&command.defaults, number);
 }
 
-void plat_command_catch_signals(void)
+void plat_command_catch_signals(bool is_service)
 {
     static const int passed_on[] = {SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2};
 
+    command.is_service = is_service;
+    command.had_terminal = plat_guard_has_terminal();
     sigemptyset(&command.defaults);
     sigaddset(&command.defaults, SIGPIPE);
     for (size_t i = 0; i < sizeof(passed_on) / sizeof(passed_on[0]); i++)
         catch_signal(passed_on[i], on_signal);
-    catch_signal(SIGTSTP, SIG_IGN);
-    catch_signal(SIGTTOU, SIG_IGN); /* we may print while the command has the terminal */
+    catch_signal(SIGTSTP, NULL);
+    catch_signal(SIGTTOU, NULL); /* we may print while the command has the terminal */
 }
 
 int plat_command_caught(void)
@@ -76,15 +105,48 @@ int plat_command_caught(void)
     return command.caught;
 }
 
+void plat_command_raise_interrupt(int exit_code)
+{
+    if (command.got_ctrl_c || command.sender == command.monitor ||
+        (exit_code == 128 + SIGINT && command.caught == exit_code)) {
+        signal(SIGINT, SIG_DFL);
+        raise(SIGINT);
+    }
+}
+
+static bool has_children(void)
+{
+    pid_t child;
+
+    while ((child = waitpid(-1, NULL, WNOHANG)) > 0)
+        continue;
+    return child == 0;
+}
+
+/* Kill what a killed guard has left behind, and wait for it. */
+static void kill_orphans(void)
+{
+    if (command.group > 0) {
+        kill(-command.group, SIGKILL);
+        plat_guard_pass_terminal(command.group, getpgrp());
+    }
+    while (command.adopts && has_children()) {
+        plat_orphans_signal(SIGKILL, -1);
+        apr_sleep(apr_time_from_msec(LOOK_MS));
+    }
+}
+
 static void listen_to_guard(void *baton)
 {
     plat_guard_message_t message;
 
     (void)baton;
+    if (plat_guard_receive(command.reports, &message))
+        command.monitor = (int)message.value;
     if (plat_guard_receive(command.reports, &message)) {
         command.end = (plat_command_end_t){(int)message.value, message.word == PLAT_GUARD_STOPPED};
     } else { /* somebody has killed the guard */
-        kill(-command.group, SIGKILL);
+        kill_orphans();
         command.end = (plat_command_end_t){128 + SIGKILL, false};
     }
     command.has_ended = true;
@@ -122,6 +184,7 @@ static apr_status_t fork_guard(const plat_command_options_t *options)
         close(orders[1]);
     }
     command.reports = reports[0];
+    command.adopts = !has_children() && plat_orphans_adopt(); /* a shell's exec can leave us unrelated children */
     command.is_running = true;
     if (command.caught != 0) /* since the caller has looked */
         order(PLAT_GUARD_SIGNAL, command.caught - 128);
@@ -145,7 +208,7 @@ static apr_status_t fork_guard(const plat_command_options_t *options)
 
 apr_status_t plat_command_start(const plat_command_options_t *options, apr_pool_t *scratch)
 {
-    plat_guard_message_t message = {PLAT_GUARD_FAILED, ECHILD};
+    plat_guard_message_t message = {PLAT_GUARD_STARTED, 0};
     apr_status_t rv = fork_guard(options);
 
     (void)scratch;
@@ -153,7 +216,8 @@ apr_status_t plat_command_start(const plat_command_options_t *options, apr_pool_
         return rv;
     command.options = *options;
     command.has_ended = false;
-    if (!plat_guard_receive(command.reports, &message) || message.word != PLAT_GUARD_STARTED) {
+    plat_guard_receive(command.reports, &message); /* the listener handles a guard that was killed before it reported */
+    if (message.word != PLAT_GUARD_STARTED) {
         rv = (apr_status_t)message.value;
     } else {
         command.group = (pid_t)message.value;
@@ -169,6 +233,7 @@ apr_status_t plat_command_start(const plat_command_options_t *options, apr_pool_
 void plat_command_set_deadline(int64_t deadline_ms)
 {
     order(PLAT_GUARD_DEADLINE, deadline_ms);
+    kill(command.guard, SIGCONT);
 }
 
 bool plat_command_has_ended(plat_command_end_t *end)

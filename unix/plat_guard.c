@@ -5,7 +5,8 @@
  * whose own parent ends, and so finds those that have left that group.
  *
  * The terminal stays with the program's group, and so with the script or pipeline around it, until the command needs
- * it. */
+ * it.  A terminal signals whole process groups, so the guard puts a monitor process into the command's group.  The
+ * monitor stops when any member needs the terminal, and forwards Ctrl+C to the program's group. */
 #include "plat_guard.h"
 
 #include <errno.h>
@@ -21,11 +22,14 @@
 /* The program opens few descriptors, and they have the lowest free numbers. */
 enum { DESCRIPTORS_MAX = 1024, LOOK_MS = 50, RUNNING = -1 };
 
+#define GUARD_NAME "zk-guard"
+
+static pid_t program_group;
+
 typedef struct guard {
     pid_t command; /* and its group */
-    pid_t program_group;
-    int orders;   /* -1: the program has ended */
-    int terminal; /* -1: there is none */
+    int orders;    /* -1: the program has ended */
+    int monitor;   /* the terminal monitor exits when this pipe is closed; -1: there is none */
     int64_t deadline_ms;
     int64_t grace_ms;
     int exit_code;
@@ -76,7 +80,7 @@ static void set_action(int number, void (*handler)(int))
     sigaction(number, &action, NULL);
 }
 
-static void on_child(int number)
+static void on_wake(int number)
 {
     (void)number; /* it ends pselect */
 }
@@ -93,12 +97,12 @@ static void close_descriptors(int orders, int reports)
 }
 
 /* Returns errno, or 0 if it is too late to begin. */
-static int become_command(const plat_command_options_t *options, const sigset_t *defaults)
+static int become_command(const plat_command_options_t *options, const sigset_t *defaults, const int lifeline[2])
 {
     sigset_t none;
 
     setpgid(0, 0);
-    plat_orphans_end_with_parent();
+    plat_orphans_end_with_parent(lifeline);
     for (int number = 1; number < 32; number++)
         if (sigismember(defaults, number) == 1)
             set_action(number, SIG_DFL);
@@ -118,15 +122,16 @@ static int start_command(guard_t *guard, const plat_command_options_t *options, 
 {
     plat_guard_message_t failure = {PLAT_GUARD_STARTED, 0};
     int ends[2];
+    int lifeline[2]; /* open until the guard exits */
     int error = plat_guard_pipe(ends);
 
-    if (error != 0)
+    if (error != 0 || (error = plat_guard_pipe(lifeline)) != 0)
         return error;
     guard->command = fork();
     if (guard->command < 0)
         return errno;
     if (guard->command == 0) {
-        plat_guard_send(ends[1], PLAT_GUARD_FAILED, become_command(options, defaults));
+        plat_guard_send(ends[1], PLAT_GUARD_FAILED, become_command(options, defaults, lifeline));
         _exit(127);
     }
     close(ends[1]);
@@ -135,6 +140,85 @@ static int start_command(guard_t *guard, const plat_command_options_t *options, 
     if (failure.value != 0)
         waitpid(guard->command, NULL, 0);
     return (int)failure.value;
+}
+
+/* ---- the terminal ---- */
+
+static int open_terminal(void)
+{
+    return open("/dev/tty", O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC);
+}
+
+bool plat_guard_has_terminal(void)
+{
+    int terminal = open_terminal();
+
+    if (terminal >= 0)
+        close(terminal);
+    return terminal >= 0;
+}
+
+bool plat_guard_pass_terminal(pid_t from, pid_t to)
+{
+    int terminal = open_terminal();
+    bool is_passed;
+
+    if (terminal < 0)
+        return false;
+    is_passed = tcgetpgrp(terminal) == to || (tcgetpgrp(terminal) == from && tcsetpgrp(terminal, to) == 0);
+    close(terminal);
+    return is_passed;
+}
+
+/* kill(-1) would signal every process. */
+static void forward_interrupt(int number, siginfo_t *info, void *context)
+{
+    (void)context;
+    if (plat_guard_is_typed(info) && program_group > 0)
+        kill(program_group > 1 ? -program_group : program_group, number);
+}
+
+static _Noreturn void run_monitor(int pipe_end)
+{
+    static const int stops[] = {SIGTSTP, SIGTTIN, SIGTTOU};
+    struct sigaction action;
+    plat_guard_message_t unused;
+    sigset_t blocked;
+
+    close_descriptors(pipe_end, pipe_end);
+    memset(&action, 0, sizeof(action));
+    action.sa_sigaction = forward_interrupt;
+    action.sa_flags = SA_SIGINFO | SA_RESTART;
+    sigemptyset(&action.sa_mask);
+    sigaction(SIGINT, &action, NULL);
+    sigfillset(&blocked);
+    sigdelset(&blocked, SIGINT);
+    for (size_t i = 0; i < sizeof(stops) / sizeof(stops[0]); i++) {
+        set_action(stops[i], SIG_DFL);
+        sigdelset(&blocked, stops[i]);
+    }
+    sigprocmask(SIG_SETMASK, &blocked, NULL);
+    plat_guard_receive(pipe_end, &unused);
+    _exit(0);
+}
+
+/* Returns its process ID, or -1. */
+static pid_t start_monitor(guard_t *guard)
+{
+    int ends[2];
+    pid_t monitor;
+
+    if (!plat_guard_has_terminal() || plat_guard_pipe(ends) != APR_SUCCESS)
+        return -1;
+    monitor = fork();
+    if (monitor == 0)
+        run_monitor(ends[0]);
+    close(ends[0]);
+    guard->monitor = ends[1];
+    if (monitor > 0)
+        setpgid(monitor, guard->command);
+    kill(-guard->command, SIGCONT); /* a process that has already stopped for the terminal tries again */
+    return monitor;
 }
 
 /* ---- while it runs ---- */
@@ -174,15 +258,17 @@ static bool collect_children(guard_t *guard)
         else if (!WIFSTOPPED(status) && child == guard->command)
             guard->exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
     }
+    if (guard->exit_code != RUNNING && guard->monitor >= 0) {
+        close(guard->monitor);
+        guard->monitor = -1;
+    }
     /* Killed processes that are not our children may stay zombies for ever. */
     return child == 0 || (!guard->is_killed && kill(-guard->command, 0) == 0);
 }
 
 static void lend_terminal(guard_t *guard)
 {
-    pid_t owner = tcgetpgrp(guard->terminal);
-
-    if (owner == guard->command || (owner == guard->program_group && tcsetpgrp(guard->terminal, guard->command) == 0)) {
+    if (plat_guard_pass_terminal(program_group, guard->command)) {
         guard->wants_terminal = false;
         kill(-guard->command, SIGCONT);
     }
@@ -207,7 +293,7 @@ static void take_order(guard_t *guard)
     }
 }
 
-/* Returns true after an order.  With OR_CHILD it also returns when a child has ended or stopped. */
+/* Returns true after an order.  With OR_CHILD it also returns when a child has ended or stopped, or after SIGCONT. */
 static bool wait_for_order(guard_t *guard, int64_t timeout_ms, bool or_child)
 {
     struct timespec timeout = {(time_t)(timeout_ms / 1000), (long)(timeout_ms % 1000) * 1000000};
@@ -215,8 +301,10 @@ static bool wait_for_order(guard_t *guard, int64_t timeout_ms, bool or_child)
     fd_set readable;
 
     sigfillset(&blocked);
-    if (or_child)
+    if (or_child) {
         sigdelset(&blocked, SIGCHLD);
+        sigdelset(&blocked, SIGCONT);
+    }
     FD_ZERO(&readable);
     if (guard->orders >= 0)
         FD_SET(guard->orders, &readable);
@@ -231,6 +319,7 @@ static int64_t keep_deadline(guard_t *guard)
 {
     int64_t left_ms = guard->deadline_ms - plat_monotonic_ms();
 
+    plat_orphans_resume_guard(left_ms - guard->grace_ms, left_ms > 0 ? left_ms : LOOK_MS);
     if (left_ms <= guard->grace_ms && guard->exit_code == RUNNING)
         guard->was_stopped = true;
     if (left_ms <= 0) {
@@ -266,28 +355,32 @@ static void watch_command(guard_t *guard)
 
 _Noreturn void plat_guard_run(const plat_command_options_t *options, const sigset_t *defaults, int orders, int reports)
 {
-    guard_t guard = {.program_group = getpgrp(),
-                     .orders = orders,
+    guard_t guard = {.orders = orders,
+                     .monitor = -1,
                      .deadline_ms = options->deadline_ms,
                      .grace_ms = options->grace_ms,
                      .exit_code = RUNNING};
+    int64_t left_ms = options->deadline_ms - plat_monotonic_ms();
     int error;
 
+    program_group = getpgrp();
     setpgid(0, 0);
-    plat_kernel_name_thread("zk-guard");
+    plat_kernel_name_thread(GUARD_NAME);
+    plat_orphans_resume_guard(left_ms - options->grace_ms, left_ms);
     plat_orphans_adopt();
     close_descriptors(orders, reports);
-    set_action(SIGCHLD, on_child);
+    set_action(SIGCHLD, on_wake);
+    set_action(SIGCONT, on_wake); /* pselect would not count the time of a suspension */
     error = orders < FD_SETSIZE ? start_command(&guard, options, defaults) : EMFILE;
     if (error != 0) {
         plat_guard_send(reports, PLAT_GUARD_FAILED, error);
         _exit(0);
     }
     plat_guard_send(reports, PLAT_GUARD_STARTED, guard.command);
-    guard.terminal = open("/dev/tty", O_RDWR | O_NOCTTY);
+    plat_orphans_rename_guard(GUARD_NAME);
+    plat_guard_send(reports, PLAT_GUARD_MONITOR, start_monitor(&guard));
     watch_command(&guard);
-    if (guard.terminal >= 0 && tcgetpgrp(guard.terminal) == guard.command)
-        tcsetpgrp(guard.terminal, guard.program_group);
+    plat_guard_pass_terminal(guard.command, program_group);
     plat_guard_send(reports, guard.was_stopped ? PLAT_GUARD_STOPPED : PLAT_GUARD_ENDED, guard.exit_code);
     _exit(0);
 }

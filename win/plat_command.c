@@ -33,14 +33,20 @@ static BOOL WINAPI on_console_event(DWORD event)
     return TRUE;
 }
 
-void plat_command_catch_signals(void)
+void plat_command_catch_signals(bool is_service)
 {
+    (void)is_service;
     SetConsoleCtrlHandler(on_console_event, TRUE);
 }
 
 int plat_command_caught(void)
 {
     return (int)InterlockedCompareExchange(&command.caught, 0, 0);
+}
+
+void plat_command_raise_interrupt(int exit_code)
+{
+    (void)exit_code;
 }
 
 static bool has_processes(void)

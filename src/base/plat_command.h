@@ -24,11 +24,17 @@ typedef struct plat_command_end {
 } plat_command_end_t;
 
 /* From now on the signals that ask a program to end (on Windows: Ctrl+C and Ctrl+Break) do not end this process, and
- * Ctrl+Z does not suspend it.  A running command gets them. */
-void plat_command_catch_signals(void);
+ * Ctrl+Z does not suspend it.  A running command gets them.  With IS_SERVICE, SIGHUP is a reload even while no command
+ * runs. */
+void plat_command_catch_signals(bool is_service);
 
-/* 128 and the number of the last such signal; 0: there was none. */
+/* 128 plus the number of the last signal that asked this process to exit; 0 if there was none.  A reload does not
+ * count, nor does a SIGQUIT that was passed to the command. */
 int plat_command_caught(void);
+
+/* After Ctrl+C, terminate this process by SIGINT, which tells a shell to abort its script.  EXIT_CODE is the code that
+ * the caller would exit with.  Does nothing on Windows. */
+void plat_command_raise_interrupt(int exit_code);
 
 /* Start the command, with our standard input and outputs.  APR_STATUS_IS_ENOENT: there is no such program. */
 apr_status_t plat_command_start(const plat_command_options_t *options, apr_pool_t *scratch);

@@ -34,6 +34,9 @@ endif()
 
 add_library(zk_deps INTERFACE)
 target_link_libraries(zk_deps INTERFACE ZLIB::ZLIB Threads::Threads)
+if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  target_link_libraries(zk_deps INTERFACE rt) # timer_create, before glibc 2.34
+endif()
 
 if(WIN32)
   find_path(APR_INCLUDE_DIR apr.h PATH_SUFFIXES apr-1 REQUIRED)

@@ -20,7 +20,7 @@ enum { SURVEY = OURS | ZK_CLI_ENDS_SESSION };
 #define FILE_OPTION {"--file", "FILE", "read the data from FILE, unchanged; - is standard input", ZK_OPTION_NOT_DATA}
 #define RIGHTS "A secured server allows this only for administrators."
 #define LOCK_OPTIONS                                                                                                   \
-    VALUE("-t", "SECONDS", "how long to wait for the lock; 0 does not wait"),                                          \
+    VALUE("-t", "SECONDS", "how long to wait for the lock, such as 0.5; 0 does not wait"),                             \
         VALUE("--name", "TEXT", "data of the lock znode (default HOST:PID)"),                                          \
         VALUE("--acl", "ACL", "ACL of the lock znode and of created parents")
 #define LOCK_DETAILS                                                                                                   \
@@ -257,14 +257,19 @@ const zk_cli_command_t zk_cli_commands[] = {
              .purpose = "print the quota of a znode and how much of it is used",
              .examples = "listquota /app\n")},
     {COMMAND(lock, OURS, "lock",
-             .usage = "[-t seconds] [--read|--write] [--name text] [--acl acl] path -- command...",
+             .usage = "[-t seconds] [--skip] [--min-hold seconds] [--read|--write] [--name text] [--acl acl] "
+                      "path -- command...",
              .arguments = "PATH COMMAND...",
              .purpose = "wait for a lock, and run a command while holding it",
              .details = LOCK_DETAILS,
              OPTIONS(FLAG("--read", "acquire a read-write lock in shared mode"),
-                     FLAG("--write", "acquire a read-write lock in exclusive mode"), LOCK_OPTIONS),
+                     FLAG("--write", "acquire a read-write lock in exclusive mode"),
+                     FLAG("--skip", "if the lock is taken, exit with 0 and no message; -t defaults to 0"),
+                     VALUE("--min-hold", "SECONDS", "hold the lock at least this long, even if COMMAND exits earlier"),
+                     LOCK_OPTIONS),
              .examples = "lock /locks/report -- ./report.sh\n"
                          "lock -t 0 --name nightly --acl auth::cdrwa /locks/report -- ./report.sh\n"
+                         "lock --skip --min-hold 2 /locks/report -- ./report.sh\n"
                          "lock --read /locks/index -- ./search.sh\n"
                          "lock --write /locks/index -- ./rebuild.sh\n")},
     {COMMAND(locks, SURVEY, "locks",

@@ -5,6 +5,7 @@
 #include <apr_strings.h>
 
 #include "base/plat_command.h"
+#include "base/value.h"
 #include "client/lock.h"
 #include "client/requests.h"
 #include "wire/code.h"
@@ -17,8 +18,8 @@ enum { EXIT_TIMED_OUT = 124, EXIT_LOST = 125, EXIT_NOT_STARTED = 126, EXIT_NOT_F
 enum { STEP_MS = 200, RELEASE_MS = 5000, SECONDS_MAX = 366 * 24 * 3600 };
 
 /* Sixteenths of the session timeout.  A command begins only with time for a report to the leader (client/contacts.h), a
- * check and its grace.  A server that is silent for longer is left while there is time for another. */
-enum { GRACE_PARTS = 2, START_PARTS = 7, SILENCE_PARTS = 3 };
+ * check and its grace. */
+enum { GRACE_PARTS = 2, START_PARTS = 7 };
 
 typedef struct holding {
     zk_shell_t *shell;
@@ -27,8 +28,10 @@ typedef struct holding {
     zk_lock_t *lock;
     const zk_lock_status_t *status;
     int64_t patience_ms; /* -t; negative: no limit */
+    int64_t min_hold_ms;
+    bool skips;
     bool stands_again;
-    bool had_session;
+    bool waits_for_servers;
     bool is_repeated; /* this attempt is to be followed by another */
 } holding_t;
 
@@ -63,10 +66,8 @@ static void step(holding_t *holding)
     if (holding->status->state != state)
         return;
     zk_client_step(client, left_ms < 0 ? 0 : left_ms < STEP_MS ? left_ms : STEP_MS);
-    holding->had_session = holding->had_session || zk_client_session_id(client) != 0;
-    if (holding->status->state == ZK_LOCK_HELD && holding->status->asked_ms != 0 &&
-        plat_monotonic_ms() - holding->status->asked_ms > parts_ms(holding, SILENCE_PARTS))
-        zk_client_leave_server(client, "it does not confirm the lock");
+    holding->waits_for_servers = holding->waits_for_servers || zk_client_session_id(client) != 0;
+    zk_lock_skip_silent_server(holding->lock);
 }
 
 /* ---- one attempt ---- */
@@ -88,7 +89,12 @@ static int fail_waiting(holding_t *holding, bool was_held)
     if (holding->is_repeated)
         return ZK_CLI_OK;
     if (code == ZK_CODE_OPERATION_TIMEOUT) {
-        zk_buffer_printf(&shell->err, "%s is held by another client\n", holding->options.path);
+        const char *blocker = zk_lock_blocker(holding->lock);
+
+        if (holding->skips)
+            return ZK_CLI_OK;
+        zk_buffer_printf(&shell->err, "%s is held by another client%s%s\n", holding->options.path,
+                         blocker != NULL ? "; waited for " : "", blocker != NULL ? blocker : "");
         return EXIT_TIMED_OUT;
     }
     if (code != ZK_CODE_NODE_EXISTS)
@@ -129,6 +135,7 @@ static int run_command(holding_t *holding)
     plat_command_options_t options = {holding->argv,  variables, holding->status->safe_until_ms,
                                       parts_ms(holding, GRACE_PARTS), wake, shell->client};
     apr_status_t rv = plat_command_start(&options, shell->scratch);
+    int64_t hold_until_ms = plat_monotonic_ms() + holding->min_hold_ms;
     plat_command_end_t end;
 
     if (rv != APR_SUCCESS)
@@ -141,12 +148,19 @@ static int run_command(holding_t *holding)
         if (deadline_ms != options.deadline_ms)
             plat_command_set_deadline(options.deadline_ms = deadline_ms);
     }
-    return end.was_stopped ? fail_holding(holding) : end.exit_code;
+    if (end.was_stopped)
+        return fail_holding(holding);
+    while (plat_monotonic_ms() < hold_until_ms && holding->status->state == ZK_LOCK_HELD && plat_command_caught() == 0)
+        step(holding);
+    return end.exit_code;
 }
 
-/* Like every command, it fails if no server can be reached at first. */
+/* A server that has lost data rejects our session without reporting its expiry.  So a session that has had no
+ * connection for its whole timeout is abandoned, and the next attempt creates a new one. */
 static int wait_and_run(holding_t *holding)
 {
+    zk_client_t *client = holding->shell->client;
+    int64_t connected_ms = plat_monotonic_ms();
     bool was_held = false;
 
     while (plat_command_caught() == 0) {
@@ -154,8 +168,12 @@ static int wait_and_run(holding_t *holding)
             return run_command(holding);
         was_held = was_held || holding->status->state == ZK_LOCK_HELD;
         if (holding->status->state > ZK_LOCK_HELD ||
-            (!holding->had_session && zk_client_failed_rounds(holding->shell->client) > 0))
+            (!holding->waits_for_servers && zk_client_failed_rounds(client) > 0))
             return fail_waiting(holding, was_held);
+        if (zk_client_state(client) != ZK_CLIENT_CONNECTING || zk_client_session_id(client) == 0)
+            connected_ms = plat_monotonic_ms();
+        else if (plat_monotonic_ms() - connected_ms > zk_client_timeout_ms(client))
+            zk_client_close(client);
         step(holding);
     }
     return plat_command_caught();
@@ -217,6 +235,22 @@ static const char *find_misuse(const zk_shell_t *shell, const zk_arguments_t *ar
     return strlen(name) > ZK_LOCK_DATA_BYTES_MAX ? "--name may have 65536 bytes" : NULL;
 }
 
+/* Leaves *MS unchanged if the option NAME is not given. */
+static bool read_seconds(int64_t *ms, const zk_arguments_t *arguments, const char *name, zk_note_t *note)
+{
+    const char *text = zk_arguments_value(arguments, name);
+    double seconds;
+
+    if (text == NULL)
+        return true;
+    if (!zk_value_parse_real(text, &seconds) || seconds < 0 || seconds > (double)SECONDS_MAX) {
+        zk_note(note, APR_SUCCESS, "option '%s' needs a number from 0 to %d, not '%s'", name, SECONDS_MAX, text);
+        return false;
+    }
+    *ms = (int64_t)(seconds * 1000);
+    return true;
+}
+
 static int hold(zk_shell_t *shell, const zk_arguments_t *arguments, zk_lock_kind_t kind)
 {
     const char *acl = zk_arguments_value(arguments, "acl");
@@ -226,26 +260,29 @@ static int hold(zk_shell_t *shell, const zk_arguments_t *arguments, zk_lock_kind
     holding_t holding = {.shell = shell,
                          .argv = arguments->words + 1,
                          .options = {.kind = kind, .path = arguments->words[0], .data = zk_str(name)},
+                         .skips = zk_arguments_has(arguments, "skip"),
                          .stands_again = zk_arguments_has(arguments, "again")};
-    int64_t seconds = -1;
     zk_note_t note;
     int exit_code;
 
-    if (misuse != NULL || !zk_arguments_number(&seconds, arguments, "-t", 0, SECONDS_MAX, &note))
+    holding.patience_ms = holding.skips ? 0 : -1;
+    holding.waits_for_servers = holding.stands_again;
+    if (misuse != NULL || !read_seconds(&holding.patience_ms, arguments, "-t", &note) ||
+        !read_seconds(&holding.min_hold_ms, arguments, "--min-hold", &note))
         return zk_cli_refuse(shell, misuse != NULL ? misuse : note.text);
     holding.options.acl = zk_client_acl_open();
     if (!zk_cli_path_is_valid(shell, holding.options.path, false) ||
         (acl != NULL && !zk_cli_take_acl(shell, &holding.options.acl, acl)))
         return ZK_CLI_FAILED;
-    holding.patience_ms = seconds * 1000;
     begin_patience(&holding);
-    plat_command_catch_signals();
+    plat_command_catch_signals(kind == ZK_LOCK_ELECTION);
     do
         exit_code = attempt(&holding);
     while (holding.is_repeated && plat_command_caught() == 0 && zk_shell_connect(shell, shell->options.connect));
-    if (!holding.is_repeated)
-        return exit_code;
-    return plat_command_caught() != 0 ? plat_command_caught() : ZK_CLI_FAILED;
+    if (holding.is_repeated)
+        exit_code = plat_command_caught() != 0 ? plat_command_caught() : ZK_CLI_FAILED;
+    plat_command_raise_interrupt(exit_code);
+    return exit_code;
 }
 
 int zk_cli_run_lock(zk_shell_t *shell, const zk_arguments_t *arguments)

@@ -64,6 +64,15 @@ def processes_with(word):
     return found
 
 
+def children_of(process):
+    found = []
+    for pid in filter(str.isdigit, os.listdir('/proc')):
+        with contextlib.suppress(OSError):
+            if b'\nPPid:\t%d\n' % process.pid in Path('/proc', pid, 'status').read_bytes():
+                found.append(int(pid))
+    return found
+
+
 class Gate:
     """Passes connections on to SERVER, and can lose a request or its answer with the connection."""
 

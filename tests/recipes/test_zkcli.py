@@ -12,16 +12,23 @@ from harness import wine
 from harness.certificates import HERE, Authority, with_tls
 from harness.disruptions import USUAL_TIMES
 from harness.ensemble import Ensemble
-from harness.processes import run, spawn, wait_for_exit
+from harness.processes import is_suspended, run, spawn, wait_for_exit
+from harness.relay import Relay
 from harness.screen import Terminal
+from harness.server import Server
 from harness.waiting import let_pass, wait_for, wait_for_value
-from recipes.programs import EXCLUSIVE, LONG_MS, OK, READ, Gate, library, processes_with
+from recipes.programs import EXCLUSIVE, LONG_MS, OK, READ, Gate, children_of, library, processes_with
 
 TIMED_OUT, LOST = 124, 125
 
 
 def zkcli(build, servers, *words, timeout_ms=LONG_MS):
     return [build.cli, '-server', servers, '-timeout', timeout_ms, *words]
+
+
+def wait_for_log(process, text, count=1):
+    wait_for(lambda: Path(process.log_path).read_text().count(text) >= count or process.poll() is not None, text)
+    assert Path(process.log_path).read_text().count(text) >= count
 
 
 class Family:
@@ -119,7 +126,7 @@ def test_children_that_outlive_the_command_end_before_the_lock_is_free(build, se
     assert processes_with(number) == []
 
 
-@pytest.mark.parametrize('fault', ['killed', 'suspended', 'cut off', 'deleted'])
+@pytest.mark.parametrize('fault', ['killed', 'suspended', 'both suspended', 'cut off', 'deleted'])
 @pytest.mark.no_retry('checks mutual exclusion')
 def test_the_command_is_stopped_with_its_children(build, server, client, path, folder, fault):
     """That this happens in time is the subject of test_contest.py."""
@@ -129,6 +136,10 @@ def test_the_command_is_stopped_with_its_children(build, server, client, path, f
     family.wait_until_running(holder)
     if fault == 'deleted':
         client.delete(path + '/' + min(client.children(path), key=lambda name: name[-10:]))
+    elif fault == 'both suspended':
+        holder.send_signal(signal.SIGSTOP)
+        for guard in children_of(holder):
+            os.kill(guard, signal.SIGSTOP)
     else:
         {'killed': holder.kill, 'suspended': lambda: holder.send_signal(signal.SIGSTOP), 'cut off': gate.close}[fault]()
     family.wait_until_gone()
@@ -142,11 +153,108 @@ def test_the_command_is_stopped_with_its_children(build, server, client, path, f
 def test_the_command_ends_if_its_guard_is_killed(build, server, path, folder):
     number = '600.%d' % uuid.uuid4().int
     script = Path(folder, 'script')
-    script.write_text('sleep %s & echo $PPID; wait' % number)
+    script.write_text('sleep {0} & setsid sh -c "echo $PPID; exec sleep {0}" & wait'.format(number))
     holder = spawn(*zkcli(build, server.address, 'lock', path, '--', 'sh', script))
     os.kill(int(wait_for(Path(holder.log_path).read_text, 'the command')), signal.SIGKILL)
     assert wait_for_exit(holder) == 137
     wait_for_value(lambda: processes_with(number), [], 'the child of the command')
+
+
+@pytest.mark.no_retry('checks mutual exclusion')
+def test_the_guard_has_its_own_name_and_the_group_dies_with_it(build, server, path):
+    number = '600.%d' % uuid.uuid4().int
+    holder = spawn(*zkcli(build, server.address, 'lock', path, '--', 'sh', '-c', 'sleep $0 & echo ready; wait', number))
+    wait_for_log(holder, 'ready')
+    [guard] = children_of(holder)
+    wait_for_value(lambda: Path('/proc/%d/cmdline' % guard).read_text().strip('\0'), 'zk-guard', 'the command line')
+    holder.send_signal(signal.SIGSTOP)
+    wait_for(lambda: is_suspended(holder.pid), 'zkcli to stop')
+    os.kill(guard, signal.SIGKILL)
+    wait_for_value(lambda: processes_with(number), [holder.pid], 'the processes')
+
+
+def test_a_descendant_in_another_session_gets_sigterm(build, server, path):
+    worker = 'trap "echo cleanup; exit" TERM; echo ready; while :; do sleep 0.05; done'
+    holder = spawn(*zkcli(build, server.address, 'lock', path, '--', 'sh', '-c', 'trap : TERM; setsid sh -c "$0"; :', worker))
+    wait_for_log(holder, 'ready')
+    holder.kill()
+    wait_for(lambda: 'cleanup' in Path(holder.log_path).read_text(), 'the cleanup')
+
+
+def test_the_command_gets_all_input_after_the_credential(build, server, path):
+    words = zkcli(build, server.address, '--auth', '-', 'lock', path, '--', 'cat')
+    assert run(*words, input='app:secret\r\none\ntwo\n').stdout == 'one\ntwo\n'
+
+
+def test_a_cron_job_is_skipped_during_the_minimum_hold_time(build, server, client, path):
+    lock = zkcli(build, server.address, 'lock')
+    holder = spawn(*lock, '--skip', '--min-hold', 600, path, '--', 'sh', '-c', 'echo ready; exit 3')
+    wait_for_log(holder, 'ready')
+    wait_for(lambda: not children_of(holder), 'the end of the command')
+    assert run(*lock, '--skip', path, '--', 'echo', 'ran', merged=True).stdout == ''
+    assert '-lock-0000000000' in run(*lock, '-t', '0.1', path, '--', 'true', code=TIMED_OUT).stderr
+    holder.terminate()
+    assert wait_for_exit(holder) == 3 and client.children(path) == []
+    run(*lock, '--min-hold', '0.1', path, '--', 'true')
+
+
+def test_a_reload_removes_neither_a_standby_nor_a_leader(build, server, client, path):
+    other = library(build, server.address)
+    other('open', EXCLUSIVE, path, 'other')
+    assert other('acquire', -1) == OK
+    script = 'trap "echo reloaded" HUP; echo ready; while :; do sleep 0.05; done'
+    holder = spawn('env', '--default-signal', *zkcli(build, server.address, 'elect', '--again', path, '--', 'sh', '-c', script))
+    wait_for(lambda: len(client.children(path)) == 5, 'the standby')
+    holder.send_signal(signal.SIGHUP)
+    other('release')
+    wait_for_log(holder, 'ready')
+    holder.send_signal(signal.SIGHUP)
+    wait_for_log(holder, 'reloaded')
+    client.delete(path + '/' + min(client.children(path), key=lambda name: name[-10:]))
+    wait_for_log(holder, 'ready', 2)
+
+
+def test_a_standby_exits_when_its_terminal_closes(build, server, client):
+    client.create('/hangup')
+    client.create('/hangup/0000000000')
+    terminal = Terminal('env', '--default-signal', *zkcli(build, server.address, 'elect', '--again', '/hangup', '--', 'true'))
+    wait_for(lambda: len(client.children('/hangup')) == 4, 'the standby')
+    terminal.hang_up()
+    assert wait_for_exit(terminal.process) == 129
+
+
+def test_a_standby_waits_for_its_first_server_and_for_one_with_empty_data(build, server, client):
+    client.create('/standby')
+    client.create('/standby/0000000000')
+    gate = Gate(server)
+    gate.close()
+    standby = spawn(*zkcli(build, gate.address, 'elect', '--again', '/standby', '--', 'true', timeout_ms=2000))
+    wait_for_log(standby, 'reconnecting', 2)
+    gate.open()
+    wait_for(lambda: len(client.children('/standby')) == 4, 'the standby')
+    gate.server = Server(build.server).start()
+    gate.close()
+    gate.open()
+    assert wait_for_exit(standby) == 0
+
+
+@pytest.mark.long
+def test_a_holder_survives_two_silent_servers_in_a_row(build, server, path):
+    used, silent = [], []
+
+    def relay(number):
+        def change(position, data):
+            if number not in used:
+                used.append(number)
+            return b'' if used.index(number) in silent else data
+        return Relay(server.port, change).address
+
+    holder = spawn(*zkcli(build, ','.join(map(relay, range(3))), 'lock', path, '--', 'sh', '-c', 'echo ready; sleep 24',
+                          timeout_ms=16000))
+    wait_for_log(holder, 'ready')
+    let_pass(7)  # a new session has more time left
+    silent += [0, 1]
+    assert wait_for_exit(holder) == 0 and len(used) == 3
 
 
 def test_a_candidate_stands_again(build, server, client, path, folder):
@@ -175,8 +283,20 @@ def test_a_candidate_that_stands_again_waits_its_whole_time_again(build, server,
     assert wait_for_exit(holder) == TIMED_OUT and time.monotonic() - began > 0.99
 
 
-def test_a_command_reads_the_terminal_and_gives_it_back(build, server, path):
-    lock = ' '.join(map(str, zkcli(build, server.address, 'lock', path, '--')))
+@pytest.mark.parametrize('start', ['', 'read a;', 'trap "exit 1" INT; read a;'])
+def test_ctrl_c_aborts_the_calling_script(build, server, client, path, start):
+    script = start + 'echo ready; while :; do sleep 0.05; done'
+    terminal = Terminal('env', '--default-signal', 'bash', '-c', '"$@"; echo continued', 'bash',
+                        *zkcli(build, server.address, 'lock', path, '--', 'sh', '-c', script))
+    terminal.type('\n')
+    terminal.wait_for_output('ready')
+    terminal.type('\x03')
+    assert terminal.wait_for_exit() == -signal.SIGINT and client.children(path) == []
+
+
+@pytest.mark.parametrize('wrapper', ['', 'timeout 600'])
+def test_a_command_reads_the_terminal_and_gives_it_back(build, server, path, wrapper):
+    lock = ' '.join(map(str, zkcli(build, server.address, 'lock', path, '--', wrapper)))
     terminal = Terminal('sh', '-c', lock + """ sh -c 'read a; echo "<$a>"; read a'; echo "free"; read b; echo "<$b>" """)
     for keys, output in (('one\n', '<one>'), ('\x1a\n', 'free'), ('two\n', '<two>')):  # Ctrl+Z changes nothing
         terminal.type(keys)
