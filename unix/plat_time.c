@@ -9,8 +9,14 @@
 #include "base/plat.h"
 
 #include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/stat.h>
 #include <time.h>
 
+#include "base/plat_zone.h"
 #include "base/status.h"
 
 /* Linux stops CLOCK_MONOTONIC while the machine is suspended. */
@@ -29,6 +35,41 @@ int64_t plat_monotonic_ns(void)
     return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
 }
 
+/* True if TZ starts like a POSIX rule, with a name and an offset: "WET0WEST", "<+00>0". */
+static bool is_zone_rule(const char *tz)
+{
+    const char *at = tz;
+
+    if (*tz == '<' && strchr(tz, '>') != NULL)
+        at = strchr(tz, '>') + 1;
+    else
+        while (isalpha((unsigned char)*at))
+            at++;
+    return at - tz >= 3 && isdigit((unsigned char)at[*at == '+' || *at == '-' ? 1 : 0]);
+}
+
+/* The C library silently uses UTC for a zone that it cannot find. */
+static bool is_zone_known(void)
+{
+    static const char *const need_no_file[] = {"", "UTC", "GMT", "Etc/UTC", "Etc/GMT", "/etc/localtime"};
+    const char *tz = getenv("TZ");
+    const char *dir = getenv("TZDIR");
+    struct stat info;
+    char path[1024];
+
+    if (tz == NULL)
+        return true;
+    if (*tz == ':')
+        tz++;
+    for (size_t i = 0; i < sizeof(need_no_file) / sizeof(need_no_file[0]); i++)
+        if (strcasecmp(tz, need_no_file[i]) == 0)
+            return true;
+    if (dir == NULL || *dir == '\0')
+        dir = "/usr/share/zoneinfo";
+    return is_zone_rule(tz) || (snprintf(path, sizeof(path), "%s/%s", dir, tz) < (int)sizeof(path) &&
+                                stat(*tz == '/' ? tz : path, &info) == 0 && S_ISREG(info.st_mode));
+}
+
 bool plat_local_time(plat_local_time_t *local, int64_t wall_ms)
 {
     /* rounded down, also before 1970 */
@@ -45,8 +86,9 @@ bool plat_local_time(plat_local_time_t *local, int64_t wall_ms)
     local->hour = parts.tm_hour;
     local->minute = parts.tm_min;
     local->second = parts.tm_sec;
-    if (strftime(local->zone, sizeof(local->zone), "%Z", &parts) == 0 ||
-        !isalpha((unsigned char)local->zone[0]))
+    if (parts.tm_gmtoff == 0 && !is_zone_known())
+        memcpy(local->zone, PLAT_ZONE_UNKNOWN, sizeof(PLAT_ZONE_UNKNOWN));
+    else if (strftime(local->zone, sizeof(local->zone), "%Z", &parts) == 0 || !isalpha((unsigned char)local->zone[0]))
         plat_zone_print_offset(local->zone, (int)(parts.tm_gmtoff / 60));
     return true;
 }

@@ -10,6 +10,7 @@
 #include <apr_lib.h>
 
 #include "base/plat.h"
+#include "base/plat_zone.h"
 
 #define DAY_MS INT64_C(86400000)
 #define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
@@ -31,6 +32,8 @@ static const char day_or_month[] = "is ambiguous, since day, month and year have
 static const char other_day[] = "is ambiguous, since that date is on another day of the week: leave the weekday out";
 static const char other_zone[] = "has no zone of this machine at that date, and names of zones are ambiguous: write "
                                  "UTC or the UTC offset, as in 02:40+01:00";
+static const char unknown_zone[] = "is a local time, but the time zone in TZ is unknown: correct TZ, install tzdata, "
+                                   "or add the UTC offset, as in 02:40+01:00";
 static const char repeated_hour[] = "is ambiguous, since the clock was set back and showed this twice: add the UTC "
                                     "offset, as in 02:40+01:00, or the name of the zone";
 
@@ -414,6 +417,8 @@ static const char *find_time(int64_t *time_ms, const shown_t *shown, int64_t now
 
     if (shown->why != NULL)
         return shown->why;
+    if (!shown->has_offset && strcmp(local.zone, PLAT_ZONE_UNKNOWN) == 0)
+        return unknown_zone;
     if (shown->days_ago >= 0)
         return shown->has_clock ? find_on_day(time_ms, shown, today - shown->days_ago) : bare_day;
     if (shown->day == 0)

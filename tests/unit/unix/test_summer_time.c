@@ -44,8 +44,30 @@ static void a_clock_alone_is_the_last_such_time(void)
     CU_ASSERT_EQUAL(time_of("yesterday 03:30", FIRST + 2 * HOUR), FIRST - 23 * HOUR);
 }
 
+static void an_unknown_zone_needs_an_offset(void)
+{
+    static const char *const unknown[] = {"Asia/Nowhere", ":Asia/Nowhere", "Asia", "CST", "+08:00", "/no/such/file"};
+    static const char *const utc[] = {"", "UTC", ":Etc/UTC", "WET0", "<+00>-0"};
+
+    for (size_t i = 0; i < sizeof(unknown) / sizeof(unknown[0]); i++) {
+        apr_env_set("TZ", unknown[i], zk_test_pool());
+        tzset();
+        CU_ASSERT_EQUAL_FATAL(time_of("2026-10-25 00:30", FIRST), -1);
+        CU_ASSERT_PTR_NOT_NULL(strstr(moment.why, "TZ is unknown"));
+        CU_ASSERT_EQUAL(time_of("00:30", FIRST), -1);
+        CU_ASSERT_EQUAL(time_of("Sun Oct 25 00:30:00 GMT-00:00 2026", FIRST), FIRST); /* as stat prints it */
+        CU_ASSERT_EQUAL(time_of("-1h", FIRST), FIRST - HOUR);
+    }
+    for (size_t i = 0; i < sizeof(utc) / sizeof(utc[0]); i++) {
+        apr_env_set("TZ", utc[i], zk_test_pool());
+        tzset();
+        CU_ASSERT_EQUAL(time_of("2026-10-25 00:30", FIRST), FIRST);
+    }
+}
+
 static const zk_test_t tests[] = {{"a repeated hour needs its zone", a_repeated_hour_needs_its_zone},
                                   {"a clock alone is the last such time", a_clock_alone_is_the_last_such_time},
+                                  {"an unknown zone needs an offset", an_unknown_zone_needs_an_offset},
                                   {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_summer_time, "unix/summer_time", tests, setup, teardown);
