@@ -35,7 +35,7 @@ take() { # PATH TARGET
 add_tools() {
     local name
     "$here/../archive/sysroot.sh" "$debian" "$packages" bash busybox coreutils dash libbsd0 libc6 libmd0 libtinfo6 \
-        ncurses-base netcat-openbsd >&2
+        ncurses-base netcat-openbsd tzdata >&2
     mkdir -p "$root"/usr/{bin,lib}
     ln -s usr/bin usr/lib "$root"
     for name in bash busybox dash timeout; do take "bin/$name" "usr/bin/$name"; done
@@ -51,6 +51,9 @@ add_tools() {
     ln -s dash "$root/usr/bin/sh"
     ln -s nc "$root/usr/bin/netcat"
     mkdir -p "$root/usr/share/doc"
+    take share/zoneinfo/Etc/UTC usr/share/zoneinfo/Etc/UTC # for the notices
+    tar -C "$packages" -c --exclude={right,posix,localtime,'leap*','*.tab','*.zi'} usr/share/zoneinfo |
+        tar -C "$root" -x
     SYSROOT=$packages "$here/../notices.sh" "${taken[@]}" >"$root/usr/share/doc/NOTICES.txt"
 }
 
@@ -59,9 +62,9 @@ add_programs() {
     mkdir -p "$root/opt/paddock" "$root/usr/local/bin"
     tar -C "$root/opt/paddock" --strip-components=1 --no-same-owner -xzf "$archive"
     rm -r "$root"/opt/paddock/{manual,share}
-    install -D -m 644 -t "$root/opt/paddock/start" "$here"/start/{locate.sh,variables.sh,logins.sh,variables.txt}
+    install -D -m 644 -t "$root/opt/paddock/start" "$here"/start/{{locate,variables,logins,volumes,unread}.sh,variables.txt}
     install "$here/start/docker-entrypoint.sh" "$root"
-    install "$here/start/gosu" "$here/start/zkserver" "$root/usr/local/bin"
+    install "$here"/start/{curl,gosu,zkserver} "$root/usr/local/bin"
     ln -s zkserver "$root/usr/local/bin/zkcli"
     sed -i '1a . /opt/paddock/start/locate.sh' "$root/opt/paddock/bin/zkEnv.sh"
     for name in 3.8.{0..6} 3.9.{0..5}; do ln -s opt/paddock "$root/apache-zookeeper-$name-bin"; done

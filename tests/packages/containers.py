@@ -41,7 +41,7 @@ def volume(owner=0, mode=0o755, files=None):
 class Container:
     """A container of IMAGE on the host NUMBER of HOSTS, whose names are zoo1, zoo2 and so on; it is not started yet.
 
-    MOUNTS has a file or folder for each path in it; each other volume of the image gets a new one."""
+    MOUNTS has a file or folder for each path in it; each other volume of the image gets an anonymous one."""
 
     def __init__(self, image, hosts, env=None, command=None, mounts=None, user=0, read_only=False, number=1):
         self.env, self.command, self.user = dict(env or {}), command, user
@@ -56,7 +56,9 @@ class Container:
         self.mounts = {'/etc/hosts': self.home / 'hosts', '/dev/null': '/dev/null', '/dev/urandom': '/dev/urandom',
                        **(mounts or {})}
         for path in image.config['Volumes'].keys() - self.mounts.keys():
-            self.mounts[path] = volume(mode=(image.root / path[1:]).stat().st_mode & 0o7777)
+            self.mounts[path] = self.home / 'volumes' / os.urandom(32).hex() / '_data'  # as Docker names it
+            self.mounts[path].mkdir(parents=True)
+            self.mounts[path].chmod((image.root / path[1:]).stat().st_mode & 0o7777)
 
     def _inside(self, command):
         """The words that run COMMAND with the container's root, user and variables, once in its namespaces."""

@@ -93,7 +93,7 @@ def create(member, path, **arguments):
 # ---- the files
 
 
-def test_the_file_for_docker_load_has_the_image_in_less_than_15_mb(built, image):
+def test_the_file_for_docker_load_has_the_image_in_less_than_17_mb(built, image):
     [file] = built.glob('paddock-*-image-*.tar')
     with tarfile.open(file) as tar:
         [manifest] = json.load(tar.extractfile('manifest.json'))
@@ -102,12 +102,13 @@ def test_the_file_for_docker_load_has_the_image_in_less_than_15_mb(built, image)
     assert sorted(tag.rpartition('/')[2] for tag in manifest['RepoTags']) == ['paddock:' + version, 'paddock:latest']
     assert config == image.config and config['Labels']['org.opencontainers.image.version'] == version
     assert sorted(config['ExposedPorts']) == ['2181/tcp', '2888/tcp', '3888/tcp', '8080/tcp']
-    assert file.stat().st_size < 15e6  # not compressed
+    assert file.stat().st_size < 17e6  # not compressed
 
 
 def test_the_image_has_the_licences_of_what_is_in_it(image):
     tools = re.findall(r'^=+\n(\S+) .*\n=+$', (image.root / 'usr/share/doc/NOTICES.txt').read_text(), re.M)
-    assert tools == ['bash', 'busybox', 'coreutils', 'dash', 'glibc', 'libbsd', 'libmd', 'ncurses', 'netcat-openbsd']
+    assert tools == ['bash', 'busybox', 'coreutils', 'dash', 'glibc', 'libbsd', 'libmd', 'ncurses', 'netcat-openbsd',
+                     'tzdata']
     assert 'openssl' in (image.root / 'opt/paddock/NOTICES.txt').read_text()
 
 
@@ -195,10 +196,10 @@ def test_a_server_may_name_itself_0_0_0_0(container):
 
 def test_without_variables_it_serves_as_the_official_one_does(container):
     data = volume(files={'of-root': ''})
-    zoo = container(mounts={'/data': data}).start()
+    zoo = container(mounts={'/data': data, '/datalog': volume()}).start()
     assert keys_of((zoo.root / 'conf/zoo.cfg').read_text()) == {
         'dataDir': '/data', 'dataLogDir': '/datalog', 'tickTime': '2000', 'initLimit': '5', 'syncLimit': '2',
-        'autopurge.purgeInterval': '0', 'clientPort': '2181'}
+        'clientPort': '2181'}
     assert ((data / 'myid').read_text(), (data / 'of-root').stat().st_uid) == ('1\n', 1000)
     status = zoo.exec('cat', '/proc/1/status')
     assert 'Name:\tzkserver\n' in status and 'CapEff:\t0000000000000000\n' in status
@@ -208,9 +209,12 @@ def test_without_variables_it_serves_as_the_official_one_does(container):
     assert '[a, zookeeper]' in zoo.exec('/apache-zookeeper-3.9.3-bin/bin/zkCli.sh', 'ls', '/')
     assert '[a, zookeeper]' in container(command=['zkCli.sh', '-server', 'zoo1', 'ls', '/'], number=2).finish()
     for check in ('nc -z localhost 2181', 'echo ruok | timeout 600 nc -w 600 -q -1 localhost 2181 | grep imok',
-                  'wget -qO- localhost:8080/commands/ruok', 'bash -c "</dev/tcp/localhost/2181"'):
+                  'wget -qO- localhost:8080/commands/ruok', 'bash -c "</dev/tcp/localhost/2181"',
+                  'curl -s -m 600 http://localhost:8080/commands/ruok | grep error | grep null'):
         zoo.exec('sh', '-c', check)
     zoo.exec('sh', '-c', 'nc -z localhost 2182', code=1)
+    zoo.exec('curl', '-fsS', 'localhost:8080/', code=1)
+    zoo.exec('curl', '-X', 'POST', 'localhost:8080/', code=2)
     assert zoo.exec('ps', '-o', 'comm').split() == ['COMMAND', 'zkserver', 'ps']  # and no zombie
     assert [web.ask(zoo, path).status for path in ('/commands/ruok', '/')] == [200, 404]
     assert zoo.stop() == 0
@@ -269,6 +273,68 @@ def test_a_folder_that_cannot_be_written_is_named(container):
     assert 'user 4711 cannot write /data/myid' in container(user=4711, mounts={'/data': volume(1000)}).finish(3)
 
 
+def test_time_zones_work(container):
+    zoo = container({'TZ': 'Asia/Shanghai'}).start()
+    assert 'ctime = Thu Jan 01 08:00:00 CST 1970' in zoo.exec('zkcli', 'stat', '/')
+
+
+# ---- volumes
+
+
+@pytest.mark.no_retry('checks for lost writes')
+@pytest.mark.parametrize('paths', [
+    '/data', '/data /datalog /bitnami/zookeeper/certs', '/data /var/lib/zookeeper/secrets',
+    '/var/lib/zookeeper/data /bitnami/zookeeper/certs'])
+def test_the_next_container_has_the_data(container, paths):
+    mounts = {path: volume() for path in paths.split()}
+    first = container(mounts=mounts).start()
+    create(first, '/a')
+    assert first.stop() == 0
+    second = container(mounts=mounts).start()
+    assert Client(second).get('/a') == b'new'
+    assert 'docker-entrypoint.sh' not in first.log() + second.log()
+
+
+@pytest.mark.no_retry('checks for lost writes')
+def test_logs_in_an_anonymous_volume_are_used_until_they_are_moved(container):
+    data = volume()
+    first = container({'ZOO_CFG_EXTRA': 'dataLogDir=/datalog'}, mounts={'/data': data}).start()
+    create(first, '/a')
+    assert first.stop() == 0
+    assert 'the transaction logs are missing' in container(mounts={'/data': data}).finish(3)
+    second = container(mounts=first.mounts).start()
+    assert Client(second).get('/a') == b'new' and 'dataLogDir /datalog is not in a named volume' in second.log()
+    assert second.stop() == 0
+    container(command=['sh', '-c', 'mv /datalog/version-2/log.* /data/version-2'], mounts=first.mounts).finish()
+    third = container(mounts={'/data': data, '/datalog': volume()}).start()
+    assert Client(third).get('/a') == b'new' and '/datalog is not used' in third.log()
+
+
+def test_data_outside_the_mounted_volumes_is_reported(container, folder):
+    def output(mounts):
+        return container(command=['true'], mounts=mounts).finish()
+
+    own = volume(files={'zoo.cfg': 'dataDir=/tmp/zookeeper\n'}) / 'zoo.cfg'
+    assert output({}) == ''
+    assert 'dataDir /data is not in' in output({'/opt/zookeeper 3/data': volume()})
+    assert 'dataDir /tmp/zookeeper is not in' in output({'/data': volume(), '/conf/zoo.cfg': own})
+    unpack(GOLDEN / 'quorum1.tar.gz', folder)
+    assert 'snapshots but no transaction logs' in output({'/data': Path(folder, 'data')})
+
+
+def test_new_defaults_keep_the_server_list_of_an_earlier_image(container):
+    zoo = container({'ZOOKEEPER_CLIENT_PORT': 2181, 'ZOO_TICK_TIME': 2000, 'ZOO_AUTOPURGE_PURGEINTERVAL': 0}, SHOW,
+                    read_only=True)
+    zoo.finish()
+    file = zoo.mounts['/data'] / 'paddock-conf/zoo.cfg'
+    assert 'purging is disabled' in container(command=SHOW, mounts={'/conf/zoo.cfg': file}).finish()
+    file.write_text(file.read_text() + 'dynamicConfigFile=/data/list\n')
+    zoo.env = {'ZOOKEEPER_CLIENT_PORT': 2181}
+    keys = keys_of(zoo.finish())
+    assert (keys['dynamicConfigFile'], keys['tickTime']) == ('/data/list', '3000')
+    assert 'autopurge.purgeInterval' not in keys
+
+
 # ---- variables
 
 
@@ -288,7 +354,8 @@ def test_a_folder_that_cannot_be_written_is_named(container):
     ({'ZOOKEEPER_SERVER_ID': 2, 'ZOOKEEPER_SERVERS': 'a:1:2;b:3:4', 'ZOOKEEPER_GROUPS': '1:2',
       'ZOOKEEPER_WEIGHTS': '1;3', 'ZOOKEEPER_CLIENT_PORT': 32181, 'ZOOKEEPER_SASL_ENABLED': 'false',
       'KAFKA_JMX_PORT': 9101},
-     {'myid': '2', 'server.2': 'b:3:4', 'group.1': '1:2', 'weight.2': '3', 'initLimit': '10', 'clientPort': '32181'},
+     {'myid': '2', 'server.2': 'b:3:4', 'group.1': '1:2', 'weight.2': '3', 'initLimit': '10', 'clientPort': '32181',
+      'tickTime': '3000'},
      ['ZOOKEEPER_SASL_ENABLED', 'KAFKA_JMX_PORT']),
     ({'ZOOKEEPER_CLIENT_PORT': 'tcp://10.78.0.2:2181', 'ZOOKEEPER_TLS_SERVICE_HOST': '10.78.0.2',
       'ZOOKEEPER_PORT_2181_TCP_PROTO': 'tcp'}, {'clientPort': '2181', 'initLimit': '5'}, []),
@@ -319,7 +386,13 @@ SECURITY = ' asks for security and cannot be applied'
 
 
 @pytest.mark.parametrize('variables, message', [
-    ({'ZOOKEEPER_REQUIRE_CLIENT_AUTH_SCHEME': 'sasl'}, 'ZOOKEEPER_REQUIRE_CLIENT_AUTH_SCHEME' + SECURITY),
+    ({'ZOOKEEPER_REQUIRE_CLIENT_AUTH_SCHEME': 'sasl'}, "no client could authenticate by 'sasl'"),
+    ({'ZOOKEEPER_REQUIRE_CLIENT_AUTH_SCHEME': 'digest'}, 'ZOOKEEPER_REQUIRE_CLIENT_AUTH_SCHEME' + SECURITY),
+    ({'ZOOKEEPER_SASL_ENABLED': 'true'}, 'ZOOKEEPER_SASL_ENABLED' + SECURITY),
+    ({'ZOOKEEPER_OPTS': '-Xmx1g -Dzookeeper.ssl.keyStore.password=hush'}, 'of ZOOKEEPER_OPTS' + SECURITY),
+    ({'ZOO_ALLOW_ANONYMOUS_LOGIN': 'no'}, 'ZOO_ALLOW_ANONYMOUS_LOGIN' + SECURITY),
+    ({'ZOO_ssl.clientAuth': 'need'}, 'ZOO_ssl_clientAuth' + SECURITY),
+    ({'ZOO_ENABLE_AUTH': 'yes'}, 'needs users'),
     ({'ZOO_SERVER_PASSWORDS': 'hush'}, 'ZOO_SERVER_PASSWORDS' + SECURITY),
     ({'ZOO_TLS_CLIENT_KEYSTORE_FILE': '/a.jks'}, 'ZOO_TLS_CLIENT_KEYSTORE_FILE' + SECURITY),
     ({'ZOO_CFG_SSL_QUORUM': 'true'}, 'ZOO_CFG_SSL_QUORUM' + SECURITY),
@@ -352,6 +425,42 @@ def test_a_start_is_refused(container, variables, message):
 def test_a_file_of_the_user_does_not_undo_security(container, path, command, message):
     file = volume(files={'zoo.cfg': OWN_FILE}) / 'zoo.cfg'
     assert message in container({'ZOO_CFG_EXTRA': 'sessionRequireClientSASLAuth=true'}, command, {path: file}).finish(2)
+
+
+@pytest.mark.parametrize('path, harmless, secure', [
+    ('/etc/confluent/docker/zookeeper.properties.template',
+     "secureClientPort={{ env['ZOOKEEPER_SECURE_CLIENT_PORT'] }}\n  'ZOOKEEPER_SSL_CRL': 'ssl.crl',", 'sslQuorum=true'),
+    ('/opt/zookeeper-3.4.13/conf/zoo.cfg', '#sslQuorum=true\ntickTime=1', 'sslQuorum = true\r'),
+    ('/opt/bitnami/zookeeper/conf/java.env', 'JVMFLAGS=-Xmx1g', 'export JVMFLAGS="-Dzookeeper.ssl.crl=true"'),
+], ids=['template', 'zoo.cfg', 'java.env'])
+def test_the_file_of_another_image_is_reported_and_its_protection_required(container, path, harmless, secure):
+    files = volume(files={'harmless': harmless, 'secure': secure})
+    assert warnings_of(container({}, SHOW, {path: files / 'harmless'}).finish()) == [path]
+    assert path + SECURITY in container({}, SHOW, {path: files / 'secure'}).finish(2)
+    container({'ZOO_CFG_EXTRA': 'sslQuorum=true ssl.crl=true'}, SHOW, {path: files / 'secure'}).finish()
+
+
+PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider'
+JAAS_OPTION = '-Djava.security.auth.login.config=/jaas'
+
+
+@pytest.mark.parametrize('variables, path', [
+    ({'KAFKA_OPTS': JAAS_OPTION, 'ZOOKEEPER_AUTH_PROVIDER_1': PROVIDER, 'ZOOKEEPER_AUTHPROVIDER.2': PROVIDER,
+      'ZOOKEEPER_REQUIRE_CLIENT_AUTH_SCHEME': 'sasl', 'ZOOKEEPER_JAAS_LOGIN_RENEW': 3600000,
+      'ZOOKEEPER_SASL_ENABLED': 'true', 'ZOOKEEPER_SASL_CLIENT': 'true', 'ALLOW_ANONYMOUS_LOGIN': 'no',
+      'ZOOKEEPER_QUORUM_AUTH_ENABLE_SASL': 'true'}, '/jaas'),
+    ({'ZOO_ENABLE_AUTH': 'yes ', 'ZOO_CLIENT_USER': 'ann', 'ZOO_CLIENT_PASSWORD': 'hush'}, '/unused'),
+    ({'ZOO_ENABLE_AUTH': 'yes', 'ZOO_AUTH_PROVIDER_1': PROVIDER, 'JVMFLAGS': JAAS_OPTION}, '/jaas'),
+    ({'ZOO_ENABLE_AUTH': 'yes'}, '/opt/bitnami/zookeeper/conf/zoo_jaas.conf'),
+], ids=['confluent', 'client user alone', 'file in the flags', 'file of bitnami'])
+def test_common_sasl_variables_require_authentication(container, variables, path):
+    jaas = 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_ann="hush"; };'
+    zoo = container(variables, mounts={path: volume(files={'jaas': jaas}) / 'jaas'})
+    for _ in range(2):  # the second start finds the generated files
+        create(zoo.start(), '/a', login=('ann', 'hush'))
+        with pytest.raises((AssertionError, ConnectionError)):
+            Client(zoo).get('/')
+        assert zoo.stop() == 0
 
 
 def test_bitnamis_variables_give_tls_and_logins_for_clients_and_servers(container, authority):

@@ -2,7 +2,7 @@
 # docker-entrypoint.sh COMMAND... -- writes a missing zoo.cfg and myid from the variables, and runs COMMAND.
 #
 # Exits as the server does: with 2 for a wrong setting, with 3 for a folder that cannot be used.
-# shellcheck source-path=SCRIPTDIR disable=SC2154 # the files below set the variables
+# shellcheck source-path=SCRIPTDIR disable=SC2034,SC2154 # the files below share the variables
 set -fu
 trap 'exit 143' TERM # the first process gets no signal for which it has no handler
 trap 'exit 130' INT
@@ -11,39 +11,16 @@ case ${1##*/} in zkCli.sh | zkcli | zktool) exec "$@" ;; esac
 
 . /opt/paddock/start/variables.sh
 . /opt/paddock/start/logins.sh
+. /opt/paddock/start/volumes.sh
+. /opt/paddock/start/unread.sh
 user=zookeeper
 heading='# Written by docker-entrypoint.sh from the variables of the container.'
 declare -A in_file=() # the values of an existing zoo.cfg, by key
+setting_form='^([^#!=:[:space:]]+)([[:space:]]*[=:]|[[:space:]])[[:space:]]*(.*[^[:space:]])?'
 
 fail() { # CODE MESSAGE
     refuse "$2"
     exit "$1"
-}
-
-has_data() { [[ -d $1/version-2 ]]; }
-has_file() { compgen -G "$1/version-2/$2.*" >/dev/null; } # FOLDER KIND
-
-# Use a volume that is mounted where Bitnami's or Confluent's image has its data, or the server would start empty.
-find_volumes() {
-    local data log
-    export ZOO_DATA_DIR=${ZOO_DATA_DIR:-/data}
-    if [[ -d /bitnami ]]; then
-        data=/bitnami/zookeeper/data log=
-    elif [[ -d /var/lib/zookeeper ]]; then
-        data=/var/lib/zookeeper/data log=/var/lib/zookeeper/log
-    else
-        return 0
-    fi
-    [[ ($ZOO_DATA_DIR = /data || ${ZOO_DATA_DIR%/} = "$data") && ${ZOO_CFG_EXTRA:-} != *dataDir* ]] || return 0
-    if [[ $ZOO_DATA_DIR = /data ]] && has_data /data; then
-        ! has_data $data || fail 3 "both /data and $data have data: mount only the one that is meant"
-        return 0
-    fi
-    ZOO_DATA_DIR=$data
-    [[ $log ]] || user=bitnami
-    # Without a volume for Confluent's logs they are safer beside the snapshots than in the container.
-    [[ -d $log || ! -d $data ]] || log=
-    [[ ${ZOO_DATA_LOG_DIR:-} != /datalog ]] || ZOO_DATA_LOG_DIR=$log
 }
 
 # Give the folders to the server's user.  Where that is not allowed, the server says what it cannot use.
@@ -56,6 +33,7 @@ own_folders() {
 }
 
 # Sets `config` to the file that the COMMAND will read, and `spare` if that is ours, beside the data.
+# `config_dir` is the directory of java.env.
 find_config() { # COMMAND...
     local named=${ZOOCFG:-} folder word before=
     folder=$(. /opt/paddock/start/locate.sh && echo "$ZOOCFGDIR")
@@ -70,17 +48,17 @@ find_config() { # COMMAND...
         before=$word
     done
     [[ ! ${2:-} =~ ^[0-9]+$ ]] || named=/dev/null # a port and a data directory
-    config=${named:-zoo.cfg} spare=
+    config=${named:-zoo.cfg} config_dir=$folder spare=
     [[ $config = */* ]] || config=$folder/$config
     [[ -e $config ]] || { mkdir -p "${config%/*}" 2>/dev/null && [[ -w ${config%/*} ]]; } || [[ $named ]] ||
         config=$ZOO_DATA_DIR/paddock-conf/zoo.cfg spare=yes
 }
 
 read_file() {
-    local line form='^([^#!=:[:space:]]+)([[:space:]]*[=:]|[[:space:]])[[:space:]]*(.*[^[:space:]])?'
+    local line
     [[ -f $config && -r $config ]] || return 0
     while read -r line || [[ $line ]]; do
-        if [[ ${line#$'\xef\xbb\xbf'} =~ $form ]]; then
+        if [[ ${line#$'\xef\xbb\xbf'} =~ $setting_form ]]; then
             in_file[${BASH_REMATCH[1]}]=${BASH_REMATCH[3]}
         fi
     done <"$config"
@@ -92,7 +70,6 @@ define() { export JAVA_TOOL_OPTIONS="-D$1=${2// /} ${JAVA_TOOL_OPTIONS:-}"; }
 # An existing file counts, as in the official image.  Variables may still say who can administer, where it does not.
 compare_with_file() {
     local key administration='^(4lw.commands.whitelist|admin.enableServer|admin.serverAddress)$'
-    read_file
     for key in "${keys[@]}"; do
         if [[ $key = myid || $key = jute.maxbuffer || ${in_file[$key]:-} = "${value[$key]}" ]]; then
             continue
@@ -106,6 +83,10 @@ compare_with_file() {
                 "$config exists and does not have it; put it there, or remove that file or the variable"
         fi
     done
+    if [[ ${in_file[autopurge.purgeInterval]:-} = 0 && -z ${value[autopurge.purgeInterval]:-} ]] &&
+        grep -qxF "$heading" "$config"; then
+        warn "purging is disabled, so the volumes grow without limit: remove autopurge.purgeInterval=0 from $config"
+    fi
 }
 
 # The official image has its AdminServer on every address.  That shows no znodes, so the console stays off with it.
@@ -122,24 +103,22 @@ write() { # PATH UMASK TEXT
 }
 
 # The server changes zoo.cfg when its list changes.  So one beside the data is replaced only for other variables, as one
-# in /conf is with its container.
+# in /conf is with its container.  Settings whose defaults depend on the image or the mounts are updated in place.
 write_config() {
     local key text=$heading$'\n' mask=022
+    local defaults='^(dataLogDir|tickTime|initLimit|syncLimit|autopurge.purgeInterval)='
     for key in "${keys[@]}"; do
         [[ $key = myid || $key = jute.maxbuffer ]] || text+=$key=${value[$key]}$'\n'
         [[ ! ${key,,} =~ password$|digest$ ]] || mask=077
     done
     [[ ! -f $config || ! -r $config.first || $(<"$config.first")$'\n' != "$text" ]] || return 0
-    write "$config" $mask "$text"
+    if [[ -r $config && -r $config.first &&
+        $(grep -vE "$defaults" "$config.first") = "$(grep -vE "$defaults" <<<"$text")" ]]; then
+        write "$config" $mask "$(grep -vE "$defaults" "$config" && grep -E "$defaults" <<<"$text")"$'\n'
+    else
+        write "$config" $mask "$text"
+    fi
     [[ -z $spare ]] || write "$config.first" $mask "$text"
-}
-
-# Confluent's image has its logs in a second volume, which is often anonymous.  The server would start without them.
-check_logs() {
-    local data=/var/lib/zookeeper/data
-    [[ ${value[dataDir]} = "$data" && -z ${value[dataLogDir]:-} ]] || return 0
-    ! has_file $data snapshot || has_file $data log || has_file $data paddock ||
-        fail 3 "$data has snapshots, and the logs with the later writes are missing: mount /var/lib/zookeeper/log"
 }
 
 write_logins() {
@@ -169,33 +148,42 @@ check_stores() { # COMMAND...
     fi
 }
 
+import_dotted_names
 find_volumes
 if [[ $EUID = 0 && ($1 = zkServer.sh || $1 = zkserver) ]]; then
     own_folders
     exec gosu $user "$0" "$@"
 fi
-[[ $ZOO_DATA_DIR != /bitnami/* ]] || imitated[bitnami]=1
+[[ $ZOO_DATA_DIR != /bitnami/* && ! -d /bitnami ]] || imitated[bitnami]=1
 [[ ! -e /opt/bitnami/zookeeper/conf/zoo.cfg ]] ||
     refuse '/opt/bitnami/zookeeper/conf/zoo.cfg would not be read: mount it at /conf/zoo.cfg'
 find_config "$@"
 jaas=${config%/*}/server-of-variables.jaas
+[[ $spare ]] || read_file
+pass_on "$@"
 read_table
 read_lists
 read_logins "$jaas"
 read_free_keys
-pass_on
+check_logins
 name_the_rest
+check_unread_files "$@"
 id=${value[myid]:-1}
 [[ $id =~ ^[0-9]+$ ]] || refuse "${origin[myid]} must be a number"
 [[ -z ${value[jute.maxbuffer]:-} ]] || define jute.maxbuffer "${value[jute.maxbuffer]}"
 if [[ -e $config && -z $spare ]]; then
     compare_with_file
 elif [[ -z $refused ]]; then
+    place_logs
     put_defaults "$id"
     check_logs
     write_config
 fi
 [[ -z $refused ]] || exit 2
+read_file
+[[ $config != /dev/null ]] || report_unmounted dataDir "${3:-}"
+report_unmounted dataDir "${in_file[dataDir]:-}"
+report_unmounted dataLogDir "${in_file[dataLogDir]:-}"
 write_logins
 write_id
 check_stores "$@"

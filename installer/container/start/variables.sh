@@ -5,13 +5,14 @@
 #
 # Facts: docker-entrypoint.sh of 31z4/zookeeper-docker; libzookeeper.sh and zookeeper-env.sh of bitnami/containers;
 # zookeeper.properties.template and configure of confluentinc/kafka-images.
-# shellcheck disable=SC2034 # the entry point reads `refused`
+# shellcheck disable=SC2034,SC2154 # the entry point reads `refused`, and sets `in_file`
 
 declare -a keys=()     # in the order of the file
 declare -A value=()    # by key
 declare -A origin=()   # by key: the variable; empty for a default
 declare -A used=()     # by variable
 declare -A imitated=() # by image: one of its own variables is set
+java_options=          # all that the server reads, in its order
 refused=
 
 warn() { echo "docker-entrypoint.sh: warning: $1" >&2; }
@@ -25,7 +26,7 @@ refuse() {
 # Does this variable or key ask for a protection?
 protects() { # NAME VALUE
     [[ ${1^^} =~ SSL|TLS|AUTH|SASL|(^|_)ACL|KERBEROS|KRB5|JAAS|SECUR|PASSWORD|KEYSTORE|TRUSTSTORE|HTTPS|PORT_?ADDRESS &&
-        ${1^^} != *SKIP_ACL && ! ${2,,} =~ ^(false|no|off|0|none)$ ]]
+        ! ${1^^} =~ (SKIP_ACL|JAAS_?LOGIN_?RENEW|SASL[._]CLIENT(_?CONFIG)?)$ && ! ${2,,} =~ ^(false|no|off|0|none)$ ]]
 }
 
 not_applied() { # WHAT NAME VALUE WHY
@@ -39,6 +40,31 @@ not_applied() { # WHAT NAME VALUE WHY
 # Kubernetes and `docker run --link` make such variables for a neighbour with a name like zookeeper or zookeeper-client.
 is_link() {
     [[ ${!1:-} =~ ^(tcp|udp):// || $1 =~ _SERVICE_(HOST|PORT)|_PORT_[0-9]+_(TCP|UDP)|^ZOO(KEEPER)?_(ENV_|NAME$) ]]
+}
+
+# A shell cannot read a variable with a dot or a dash in its name.  Security settings get a name with underscores.
+import_dotted_names() {
+    local entry name
+    [[ -r /proc/$$/environ ]] || return 0
+    while IFS= read -r -d '' entry; do
+        [[ $entry =~ ^(ZOO(KEEPER)?_[[:alnum:]_]*[.-][[:alnum:]_.-]*)=. ]] || continue
+        name=${BASH_REMATCH[1]}
+        if protects "$name" "${entry#*=}" && [[ ! -v ${name//[.-]/_} ]]; then
+            export "${name//[.-]/_}=${entry#*=}"
+        else
+            warn "$name is not applied: use only letters, digits and underscores in its name"
+        fi
+    done </proc/$$/environ
+}
+
+# Sets REPLY to the value of KEY in zoo.cfg, the variables or the -D options.  Fails if there is none.
+setting() { # KEY
+    local word property=
+    for word in $java_options; do
+        [[ $word != "-Dzookeeper.$1="* && ($1 != java* || $word != "-D$1="*) ]] || property=${word#*=}
+    done
+    REPLY=${in_file[$1]:-${value[$1]:-$property}}
+    [[ $REPLY ]]
 }
 
 # Sets REPLY to the variable NAME, or to the file that NAME_FILE names.  Fails if that is empty.
@@ -59,6 +85,7 @@ take() { # NAME
 # The same for a switch; REPLY is true or false.
 take_switch() { # NAME
     take "$1" || return 1
+    REPLY=${REPLY//[[:space:]]/}
     case ${REPLY,,} in
     yes | true | 1) REPLY=true ;;
     no | false | 0) REPLY=false ;;
@@ -177,11 +204,13 @@ read_free_keys() {
 }
 
 # What the programs read themselves.
-pass_on() {
+pass_on() { # COMMAND...
     local name
     for name in JVMFLAGS SERVER_JVMFLAGS KAFKA_OPTS ZOO_LOG_LEVEL; do
         ! take "$name" || export "$name=$REPLY"
     done
+    java_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_OPTS:-} ${KAFKA_OPTS:-} ${EXTRA_ARGS:-}"
+    java_options+=" ${SERVER_JVMFLAGS:-} ${JVMFLAGS:-} $* ${_JAVA_OPTIONS:-}"
     if take ZOOKEEPER_LOG4J_ROOT_LOGLEVEL; then
         export ZOO_LOG_LEVEL=${ZOO_LOG_LEVEL:-$REPLY}
         [[ $ZOO_LOG_LEVEL = "$REPLY" ]] || warn 'ZOOKEEPER_LOG4J_ROOT_LOGLEVEL is not applied: ZOO_LOG_LEVEL is set'
@@ -204,6 +233,7 @@ name_the_rest() {
             warn "$name is not applied: no user may have an empty password"
         else
             not_applied "$name" "$name" "${!name}" 'this image has no such setting; remove it, or use ZOO_CFG_EXTRA'
+            require_properties "$name" "${!name}"
         fi
     done
 }
@@ -224,15 +254,16 @@ put_client_port() { # ID
     fi
 }
 
-# Those of the official image; the other two allow more time.
+# Those of the official image, except that purging stays on; the other two allow more time.
 put_defaults() { # ID
-    local init=5 sync=2
+    local init=5 sync=2 tick=2000
+    # A longer tick also raises minSessionTimeout, which must not exceed a configured maximum.
+    [[ -z ${imitated[confluent]:-} || ${imitated[bitnami]:-}${value[maxSessionTimeout]:-} ]] || tick=3000
     [[ -z ${imitated[bitnami]:-}${imitated[confluent]:-} ]] || init=10 sync=5
     put_default dataDir "$ZOO_DATA_DIR"
     [[ -z ${ZOO_DATA_LOG_DIR:-} ]] || put_default dataLogDir "$ZOO_DATA_LOG_DIR"
-    put_default tickTime 2000
+    put_default tickTime $tick
     put_default initLimit $init
     put_default syncLimit $sync
-    put_default autopurge.purgeInterval 0
     put_client_port "$1"
 }
