@@ -21,12 +21,16 @@ TOKEN = 'administrator'
 START_SECONDS = 5 * PATIENCE
 
 
+def find_programs():
+    return programs_from_conda_forge('kubernetes', 'kubernetes-server=1.34', 'kubernetes-client=1.34',
+                                     'kubernetes-helm=4', 'etcd')
+
+
 class Cluster:
     """For the rest of the scope this thread is in the hub of `hosts`, which has room for PODS at a time."""
 
     def __init__(self, pods):
-        self.programs = programs_from_conda_forge('kubernetes', 'kubernetes-server=1.34', 'kubernetes-client=1.34',
-                                                  'kubernetes-helm=4', 'etcd')
+        self.programs = find_programs()
         self.hosts = Hosts(pods)
         self.home = Path(cleanup.folder())
         self.env = {'PATH': '%s:/usr/bin:/bin' % self.programs, 'HOME': str(self.home), 'GOGC': '400',

@@ -9,7 +9,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Keys of zoo.cfg.
+# Settings of zoo.cfg. Write "yes" and "no" in quotes.
 config:
   tickTime: 2000
   initLimit: 10

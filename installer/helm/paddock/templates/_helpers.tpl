@@ -73,14 +73,40 @@ portUnification={{ ne .servers "require" }}
   "metricsProvider\\.(className|httpHost|https?Port)" "ssl\\.(quorum\\.)?(key|trust)Store\\..*" "sslQuorum"
   "portUnification" "(server|group|weight)\\..*" "peerType" "dynamicConfigFile" "reconfigEnabled" "standaloneEnabled"
   "db\\.autocreate" "DigestAuthenticationProvider\\..*" }}
+{{- $yesNoDefaults := dict "skipACL" "no" "forceSync" "yes" "leaderServes" "yes" }}
 {{- range $key, $value := .Values.config }}
 {{- $text := kindIs "string" $value | ternary $value (toJson $value) }}
+{{- if and (kindIs "bool" $value) (hasKey $yesNoDefaults $key) }}
+{{- $text = ternary "yes" "no" $value }}
+{{- /* An installed release may have this boolean, without effect. An upgrade must not activate it unnoticed. */}}
+{{- if ne $text (get $yesNoDefaults $key) }}
+{{- fail (printf "config.%s is a boolean, which has no effect: remove it, or write %q in quotes to apply it" $key $text) }}
+{{- end }}
+{{- end }}
 {{- if regexMatch (printf "^(%s)$" (join "|" $own)) $key }}
 {{- fail (printf "config.%s cannot be set: the chart decides that key" $key) }}
 {{- else if regexMatch "[\r\n]|\\\\$" $text }}
 {{- fail (printf "config.%s has a line break, or ends in a backslash" $key) }}
 {{- end }}
 {{ $key }}={{ $text }}
+{{- end }}
+{{- end -}}
+
+{{/* The names in `env` that only the image's entry point would read. Fails if one of them requests a protection. */}}
+{{- define "paddock.ignoredVariables" -}}
+{{- $read := "^ZOO_(LOG_(DIR|FILE|LEVEL)|LOG4J_PROP|SSL_VERIFY_HOSTNAME|DATADIR_AUTOCREATE_DISABLE)$" }}
+{{- $security := "(?i)SSL|TLS|AUTH|SASL|KERBEROS|KRB5|JAAS|SECUR|PASSWORD|(KEY|TRUST)STORE|HTTPS|PORT_?ADDRESS" }}
+{{- range .Values.env }}
+{{- $isUsed := or (regexMatch $read .name) (contains (printf "$(%s)" .name) (toJson $.Values.env)) }}
+{{- if and (regexMatch "^(ZOO_|ZOOKEEPER_|ALLOW_ANONYMOUS_LOGIN$)" .name) (or .value .valueFrom) (not $isUsed) }}
+{{- $value := toString .value | trim }}
+{{- $isOff := regexMatch "^(?i)(false|no|off|0|none)$" $value }}
+{{- $subject := regexMatch "_(EXTRA|OPTS)$" .name | ternary $value .name }}
+{{- if ternary (contains "ANONYMOUS" .name) (regexMatch $security $subject) $isOff }}
+{{- fail (printf "env: the security variable %s has no effect in this chart: use the values config and tls" .name) }}
+{{- end }}
+{{- printf " %s" .name }}
+{{- end }}
 {{- end }}
 {{- end -}}
 
@@ -104,6 +130,13 @@ env:
   - {name: PADDOCK_POD_TLS, value: /etc/paddock/tls}
   {{- end }}
   - {name: ZOOCFGDIR, value: /data/conf}
+  {{- /* The audit log goes to the data volume, unless the values provide a directory for it. */}}
+  {{- $hasLogDir := false }}
+  {{- range .Values.env }}{{ $hasLogDir = or $hasLogDir (eq .name "ZOO_LOG_DIR") }}{{ end }}
+  {{- range .Values.volumeMounts }}{{ $hasLogDir = or $hasLogDir (eq (clean .mountPath) "/logs") }}{{ end }}
+  {{- if not $hasLogDir }}
+  - {name: ZOO_LOG_DIR, value: /data}
+  {{- end }}
   - name: ZKSERVER_AUTH
     valueFrom:
       secretKeyRef: {name: {{ include "paddock.superuser" . | quote }}, key: auth}

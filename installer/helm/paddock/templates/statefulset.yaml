@@ -123,4 +123,7 @@ spec:
         storageClassName: {{ quote . }}
         {{- end }}
         resources:
+          {{- if not (regexMatch "^[+]?[0-9.]+([KMGTPE]i|[mkMGTPE]|[eE][+-]?[0-9]+)?$" .Values.persistence.size) }}
+          {{- fail "persistence.size must be a Kubernetes quantity, such as 10Gi or 10G" }}
+          {{- end }}
           requests: {storage: {{ .Values.persistence.size | quote }}}
