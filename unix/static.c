@@ -24,6 +24,7 @@ __attribute__((constructor)) static void use_built_in_names(void)
 #endif
 
 void *__wrap_dlopen(const char *file, int mode);
+void *__wrap_iconv_open(const char *to, const char *from);
 const char *__wrap_X509_get_default_cert_file(void);
 const char *__real_X509_get_default_cert_file(void);
 const EVP_CIPHER *__wrap_EVP_rc2_40_cbc(void);
@@ -34,6 +35,14 @@ void *__wrap_dlopen(const char *file, int mode)
     (void)file;
     (void)mode;
     return NULL;
+}
+
+/* The converters of glibc are modules too. */
+void *__wrap_iconv_open(const char *to, const char *from)
+{
+    (void)to;
+    (void)from;
+    return (void *)-1;
 }
 
 /* The authorities that this system trusts. */

@@ -5,23 +5,53 @@
 
 #include <windows.h>
 
+#include "base/plat_gbk.h"
 #include "base/status.h"
 #include "plat_win.h"
 
-#define CHARS_MAX 32768
+#define CODE_PAGE_GBK 936
+
+static DWORD system_code_page(void)
+{
+    DWORD page = CP_ACP;
+
+    (void)GetLocaleInfoW(LOCALE_SYSTEM_DEFAULT, LOCALE_IDEFAULTANSICODEPAGE | LOCALE_RETURN_NUMBER,
+                         (wchar_t *)(void *)&page, sizeof(page) / sizeof(wchar_t));
+    return page;
+}
+
+bool plat_gbk_is_code_page(void)
+{
+    return system_code_page() == CODE_PAGE_GBK;
+}
+
+uint32_t plat_gbk_decode(uint32_t code)
+{
+    const char bytes[2] = {(char)(code >> 8), (char)code};
+    wchar_t wide[2];
+
+    return MultiByteToWideChar(CODE_PAGE_GBK, MB_ERR_INVALID_CHARS, bytes, 2, wide, 2) == 1 ? wide[0] : 0;
+}
+
+uint32_t plat_gbk_encode(uint32_t point)
+{
+    const wchar_t wide = (wchar_t)point;
+    uint8_t bytes[2];
+
+    if (point > 0xffff ||
+        WideCharToMultiByte(CODE_PAGE_GBK, WC_NO_BEST_FIT_CHARS, &wide, 1, (char *)bytes, 2, NULL, NULL) != 2)
+        return 0;
+    return (uint32_t)bytes[0] << 8 | bytes[1];
+}
 
 const char *plat_code_page_text(const char *bytes, apr_pool_t *pool)
 {
-    DWORD page = 0;
+    DWORD page = system_code_page();
+    int chars = MultiByteToWideChar(page, MB_ERR_INVALID_CHARS, bytes, -1, NULL, 0);
     const char *text;
     wchar_t *wide;
-    int chars;
 
-    if (GetLocaleInfoW(LOCALE_SYSTEM_DEFAULT, LOCALE_IDEFAULTANSICODEPAGE | LOCALE_RETURN_NUMBER,
-                       (wchar_t *)(void *)&page, sizeof(page) / sizeof(wchar_t)) == 0)
-        return NULL;
-    chars = MultiByteToWideChar(page, MB_ERR_INVALID_CHARS, bytes, -1, NULL, 0);
-    if (chars <= 0 || chars > CHARS_MAX)
+    if (chars <= 0)
         return NULL;
     wide = zk_calloc((size_t)chars, sizeof(*wide));
     MultiByteToWideChar(page, 0, bytes, -1, wide, chars);

@@ -2,15 +2,17 @@
  *
  * A set is one piece of memory: the entries, then their text.  It never changes, so a request can
  * keep the set that its connection had when the request was read by holding a reference.  Counts
- * are not atomic: only the main thread uses sets.  Order is the order of arrival. */
+ * are not atomic: only the main thread uses sets.  Order is the order of arrival, with aliases last. */
 #include <string.h>
 
+#include "auth/aliases.h"
 #include "auth/provider.h"
 #include "auth/scheme.h"
 
 struct zk_identities {
     uint32_t references;
-    int32_t count;
+    int32_t count; /* with the aliases */
+    int32_t aliases_count;
     bool is_super;
     zk_id_t ids[];
 };
@@ -31,6 +33,7 @@ static zk_identities_t *create_set(const zk_id_t *ids, int32_t count, zk_str_t s
     size_t entries = ((size_t)count + 1) * sizeof(zk_id_t);
     size_t text = zk_str_size(scheme) + zk_str_size(id);
     zk_identities_t *set;
+    int32_t place = count; /* of the new entry */
     char *at;
     int32_t i;
 
@@ -41,9 +44,13 @@ static zk_identities_t *create_set(const zk_id_t *ids, int32_t count, zk_str_t s
     set->count = count + 1;
     set->is_super = false;
     at = (char *)set->ids + entries;
+    set->aliases_count = 0;
+    while (place > 0 && zk_str_equal_c(ids[place - 1].scheme, ZK_AUTH_ALIAS_SCHEME))
+        place--;
     for (i = 0; i <= count; i++) {
-        set->ids[i].scheme = copy_str(&at, i < count ? ids[i].scheme : scheme);
-        set->ids[i].id = copy_str(&at, i < count ? ids[i].id : id);
+        set->ids[i].scheme = copy_str(&at, i != place ? ids[i - (i > place)].scheme : scheme);
+        set->ids[i].id = copy_str(&at, i != place ? ids[i - (i > place)].id : id);
+        set->aliases_count += zk_str_equal_c(set->ids[i].scheme, ZK_AUTH_ALIAS_SCHEME);
         set->is_super |= zk_str_equal_c(set->ids[i].scheme, "super");
     }
     return set;
@@ -102,6 +109,11 @@ void zk_identities_release(zk_identities_t *set)
 }
 
 int32_t zk_identities_count(const zk_identities_t *set)
+{
+    return set->count - set->aliases_count;
+}
+
+int32_t zk_identities_count_with_aliases(const zk_identities_t *set)
 {
     return set->count;
 }

@@ -19,6 +19,10 @@ bool zk_ip_matches(zk_str_t address, zk_str_t expression);
 
 /* ---- digest.c: ids are "user:hash" ---- */
 bool zk_digest_id_is_valid(zk_str_t id);
+enum { ZK_DIGEST_ALIASES_MAX = 5 };
+/* Fill ALIASES (aliases.h) for CREDENTIAL, in ARENA, and return their number. */
+int zk_digest_aliases(zk_str_t aliases[ZK_DIGEST_ALIASES_MAX], const zk_auth_config_t *config, zk_str_t credential,
+                      zk_arena_t *arena);
 
 /* ---- x509.c: ids are names of subjects ---- */
 bool zk_x509_id_is_valid(zk_str_t id);

@@ -9,6 +9,7 @@
 
 #include <string.h>
 
+#include "auth/aliases.h"
 #include "auth/digest_users.h"
 #include "auth/provider.h"
 #include "base/map.h"
@@ -16,6 +17,8 @@
 /* A list longer than this could not be stored anyway: its record would be above any usual
  * jute.maxbuffer. */
 #define ACL_ENTRIES_MAX 100000
+/* Only the first identities of a connection get aliases, which count towards its limits. */
+#define ALIASED_IDENTITIES_MAX 8
 
 typedef struct scheme {
     const char *name;
@@ -38,7 +41,7 @@ static bool add_identity(zk_identities_t **identities, zk_str_t scheme, zk_str_t
     zk_identities_t *larger;
     int32_t i;
 
-    for (i = 0; i < zk_identities_count(*identities); i++)
+    for (i = 0; i < zk_identities_count_with_aliases(*identities); i++)
         bytes += zk_str_size(zk_identities_at(*identities, i).scheme) +
                  zk_str_size(zk_identities_at(*identities, i).id);
     if (bytes > ZK_AUTH_IDENTITIES_BYTES_MAX)
@@ -46,7 +49,7 @@ static bool add_identity(zk_identities_t **identities, zk_str_t scheme, zk_str_t
     larger = zk_identities_with(*identities, scheme, id);
     zk_identities_release(*identities);
     *identities = larger;
-    return zk_identities_count(larger) <= ZK_AUTH_IDENTITIES_MAX;
+    return zk_identities_count_with_aliases(larger) <= ZK_AUTH_IDENTITIES_MAX;
 }
 
 static zk_auth_outcome_t authenticate_digest(const zk_auth_config_t *config,
@@ -67,6 +70,12 @@ static zk_auth_outcome_t authenticate_digest(const zk_auth_config_t *config,
         ok = zk_digest_users_contain(config->digest_users, id);
     if (ok)
         ok = add_identity(identities, zk_str("digest"), id);
+    if (ok && zk_identities_count(*identities) <= ALIASED_IDENTITIES_MAX) {
+        zk_str_t aliases[ZK_DIGEST_ALIASES_MAX];
+
+        for (int i = zk_digest_aliases(aliases, config, auth, arena); i > 0; i--)
+            (void)add_identity(identities, zk_str(ZK_AUTH_ALIAS_SCHEME), aliases[i - 1]);
+    }
     zk_arena_destroy(arena);
     return ok ? ZK_AUTH_OK : ZK_AUTH_FAILED;
 }
@@ -273,6 +282,9 @@ bool zk_auth_matches(const zk_auth_config_t *config, const zk_id_t *id,
             scheme->matches(config, identity.id, id->id))
             return true;
     }
+    for (; i < zk_identities_count_with_aliases(identities); i++)
+        if (zk_str_equal_c(id->scheme, "digest") && zk_str_equal(zk_identities_at(identities, i).id, id->id))
+            return true;
     return false;
 }
 

@@ -9,6 +9,7 @@
 
 #include "store/snapshot_read.h"
 #include "tree/digest.h"
+#include "tree/legacy_digest.h"
 #include "tree/path.h"
 #include "wire/opcode.h"
 
@@ -244,7 +245,7 @@ static apr_status_t name_others(const zk_past_t *past, const zk_history_t *histo
 bool zk_past_agrees(const zk_past_t *past)
 {
     return !past->has_digest || !zk_path_is_within(zk_str("/"), past->top) ||
-           past->digest == zk_tree_digest(past->tree);
+           zk_tree_has_digest(past->tree, past->digest);
 }
 
 apr_status_t zk_past_open(zk_past_t **past, const zk_history_t *history, int64_t zxid, zk_str_t top,

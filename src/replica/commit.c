@@ -30,6 +30,7 @@
 #include "replica/writer_notes.h"
 #include "replica/zab_events.h"
 #include "tree/digest.h"
+#include "tree/legacy_digest.h"
 #include "wire/codec.h"
 
 /* ---- applying ---- */
@@ -266,6 +267,14 @@ static void check_digest(zk_replica_t *replica, const zk_outstanding_txn_t *prop
 #endif
 }
 
+/* The tree's digest, in the charset of the server that proposed TXN if that makes them equal. */
+static uint64_t comparable_digest(zk_replica_t *replica, const zk_txn_decoded_t *txn)
+{
+    return txn->has_digest && zk_tree_has_digest(replica->tree, (uint64_t)txn->digest.tree_digest)
+               ? (uint64_t)txn->digest.tree_digest
+               : zk_tree_digest(replica->tree);
+}
+
 /* When the next txn is a write of a renewed session, everything that its renewal waited for has
  * been applied: send the ConnectResponse first. */
 static void welcome_first(zk_replica_t *replica, const zk_request_t *request)
@@ -315,7 +324,7 @@ static void deliver(zk_replica_t *replica, int64_t zxid, const zk_blob_t *payloa
         zk_pending_applied(&replica->pending, zxid);
     check_digest(replica, is_ours ? &proposed : NULL, &txn);
     if (replica->applied != NULL)
-        replica->applied(replica->applied_baton, &txn, zk_tree_digest(replica->tree),
+        replica->applied(replica->applied_baton, &txn, comparable_digest(replica, &txn),
                          zk_recovery_digest_is_exact(replica, zxid));
     replica->stats.commits++;
     if (is_ours)

@@ -16,6 +16,7 @@
  * validateSession), LearnerSessionTracker.java; docs/developing/quorum-protocol.md. */
 #include "replica/learner_requests.h"
 
+#include "auth/aliases.h"
 #include "base/mutation.h"
 #include "replica/audit_requests.h"
 #include "replica/handshake.h"
@@ -153,7 +154,7 @@ static void send_request(zk_replica_t *replica, int64_t session_id, int32_t cxid
     zk_write_int(packet, type);
     zk_write_raw(packet, body, size);
     if (identities != NULL) {
-        authinfo.count = zk_identities_count(identities);
+        authinfo.count = zk_identities_count_with_aliases(identities);
         authinfo.items =
             zk_arena_alloc(replica->arena, ((size_t)authinfo.count + 1) * sizeof(*authinfo.items));
         for (i = 0; i < authinfo.count; i++)

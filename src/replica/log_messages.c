@@ -12,6 +12,7 @@
 #include <stdio.h>
 
 #include "replica/replica_internal.h"
+#include "tree/legacy_digest.h"
 
 enum {
     CLIENT_BYTES = 96,
@@ -366,8 +367,8 @@ void zk_log_message_digest(zk_replica_t *replica, int64_t zxid, uint64_t expecte
 
     if (replica->stats.digest_mismatches == 1)
         zk_error("First digest mismatch on txn: 0x%" PRIx64 ", expected digest is %" PRIu64
-                 ", actual digest is %" PRIu64 ", ",
-                 (uint64_t)zxid, expected, zk_tree_digest(replica->tree));
+                 ", actual digest is %" PRIu64 ", %s",
+                 (uint64_t)zxid, expected, zk_tree_digest(replica->tree), zk_tree_digest_hint(replica->tree));
     if (may_log(replica, LINE_DIGEST, tail))
         zk_warn("Message:Digests are not matching. Value is Zxid. Value:%" PRId64 "%s", zxid, tail);
 }

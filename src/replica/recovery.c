@@ -14,6 +14,7 @@
 #include "replica/watches.h"
 #include "tree/digest.h"
 #include "tree/kept_list.h"
+#include "tree/legacy_digest.h"
 
 struct zk_recovery {
     bool has_znodes;     /* of the snapshot being loaded, one was read */
@@ -163,7 +164,7 @@ bool zk_replica_load_snapshot_end(zk_replica_t *replica, int64_t zxid, int64_t d
         return true;
     }
     if (digest_zxid == zxid && zxid != 0)
-        *digest_ok = zk_tree_digest(replica->tree) == (uint64_t)digest;
+        *digest_ok = zk_tree_has_digest(replica->tree, (uint64_t)digest);
     if (digest_zxid != zxid || !*digest_ok) {
         replica->recovery->fuzzy_until = digest_zxid + 1;
         doubt_acls(replica, digest_zxid);
@@ -209,7 +210,7 @@ const zk_former_acls_t *zk_recovery_former_acls(const zk_replica_t *replica)
 
 bool zk_recovery_digest_agrees(zk_replica_t *replica, int64_t zxid, uint64_t digest)
 {
-    if (zk_tree_digest(replica->tree) == digest) {
+    if (zk_tree_has_digest(replica->tree, digest)) {
         replica->recovery->reach_unknown = false;
         return true;
     }

@@ -5,6 +5,7 @@
  * server between keeps anything.  What is lost with a link is missed by the origin. */
 #include "replica/survey_links.h"
 
+#include "auth/aliases.h"
 #include "replica/replica_internal.h"
 #include "replica/zab_events.h"
 #include "wire/codec.h"
@@ -45,7 +46,7 @@ void zk_survey_links_spread(zk_replica_t *replica, zk_str_t question, const uint
 bool zk_survey_links_ask(zk_replica_t *replica, const zk_survey_origin_t *origin, const zk_survey_request_t *request,
                          const zk_identities_t *identities, zk_buffer_t *neighbours)
 {
-    int32_t count = zk_identities_count(identities);
+    int32_t count = zk_identities_count_with_aliases(identities);
     zk_id_t *ids = zk_arena_calloc(replica->arena, (size_t)count + 1, sizeof(*ids));
     const zk_survey_question_t question = {*origin, *request, {count, ids}};
     zk_buffer_t encoded = ZK_BUFFER_INIT;

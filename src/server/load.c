@@ -12,6 +12,7 @@
 #include "base/plat_service.h"
 #include "server/service_notify.h"
 #include "store/extra.h"
+#include "tree/legacy_digest.h"
 
 typedef struct loader {
     zk_replica_t *replica;
@@ -83,9 +84,10 @@ static apr_status_t on_txn(void *baton, const zk_txn_decoded_t *txn, zk_str_t pa
     loader->has_other_digest = loader->has_other_digest && !txn->has_digest;
     if (!zk_replica_load_txn(loader->replica, txn, payload) && loader->digest_mismatches++ == 0)
         zk_error("First digest mismatch on txn: 0x%" PRIx64
-                 " of type %d, expected digest is %" PRIu64 ", actual digest is %" PRIu64,
+                 " of type %d, expected digest is %" PRIu64 ", actual digest is %" PRIu64 "%s",
                  (uint64_t)txn->header.zxid, txn->header.type, (uint64_t)txn->digest.tree_digest,
-                 zk_tree_digest(zk_replica_tree(loader->replica)));
+                 zk_tree_digest(zk_replica_tree(loader->replica)),
+                 zk_tree_digest_hint(zk_replica_tree(loader->replica)));
     return APR_SUCCESS;
 }
 
@@ -173,8 +175,8 @@ apr_status_t zk_load(zk_store_t *store, zk_replica_t *replica, zk_source_t *sour
 
         if (loader.has_other_digest)
             zk_error("The digest in the snapshot 0x%" PRIx64
-                     " does not agree with the tree it holds",
-                     (uint64_t)loaded.snapshot_zxid);
+                     " does not agree with the tree it holds%s",
+                     (uint64_t)loaded.snapshot_zxid, zk_tree_digest_hint(zk_replica_tree(replica)));
         zk_info("%" PRId64 " txns loaded in %" PRId64 " ms", loaded.txns_count,
                 took_ms - snapshot_ms);
         zk_info("Snapshot loaded in %" PRId64 " ms, highest zxid is 0x%" PRIx64

@@ -58,6 +58,7 @@ static void change_begin(zk_tree_t *tree, const zk_znode_t *znode, zk_str_t path
     zk_znode_stat_persisted(znode, stat);
     if (zk_digest_counts(path))
         tree->digest -= zk_digest_znode(znode->body->digest_base, stat);
+    zk_legacy_digest_count(tree, znode, path, -1);
 }
 
 /* Called after the change, with the new STAT. */
@@ -65,6 +66,7 @@ static void change_end(zk_tree_t *tree, const zk_znode_t *znode, zk_str_t path, 
 {
     if (zk_digest_counts(path))
         tree->digest += zk_digest_znode(znode->body->digest_base, stat);
+    zk_legacy_digest_count(tree, znode, path, 1);
 }
 
 static void replace_acl(zk_tree_t *tree, zk_znode_t *znode, zk_acl_list_t *acl)

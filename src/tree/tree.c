@@ -158,6 +158,7 @@ static void account_in(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path)
     znode->body->digest_base = zk_digest_base(path, zk_znode_data(znode));
     if (zk_digest_counts(path))
         tree->digest += zk_znode_digest(znode);
+    zk_legacy_digest_count(tree, znode, path, 1);
     tree->approximate_bytes += bytes_of(znode, path);
     if (kind == ZK_ZNODE_EPHEMERAL)
         own(tree, znode);
@@ -173,6 +174,7 @@ static void account_out(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path)
 
     if (zk_digest_counts(path))
         tree->digest -= zk_znode_digest(znode);
+    zk_legacy_digest_count(tree, znode, path, -1);
     tree->approximate_bytes -= bytes_of(znode, path);
     if (kind == ZK_ZNODE_EPHEMERAL) {
         disown(tree, znode);
@@ -297,6 +299,7 @@ static void clear(zk_tree_t *tree)
     tree->root = NULL;
     tree->approximate_bytes = 0;
     tree->digest = 0;
+    tree->has_legacy_offsets = false;
     tree->ephemerals_count = 0;
     tree->history_first = 0;
     tree->history_count = 0;

@@ -16,6 +16,7 @@
 #ifndef ZK_TREE_ZNODE_H
 #define ZK_TREE_ZNODE_H
 
+#include "base/charset.h"
 #include "base/map.h"
 #include "tree/body.h"
 #include "tree/tree.h"
@@ -110,6 +111,8 @@ struct zk_tree {
     int32_t sorting_count; /* of those lists that are not complete */
     int64_t sorted_bytes;
     zk_kept_lists_t kept;
+    bool has_legacy_offsets;
+    uint64_t legacy_offsets[ZK_CHARSETS_COUNT]; /* the digest in each charset minus `digest` */
 };
 
 /* ---- slots ---- */
@@ -195,6 +198,9 @@ void zk_index_clear(zk_tree_t *tree);
 
 /* The present digest of ZNODE. */
 uint64_t zk_znode_digest(const zk_znode_t *znode);
+
+/* Add ZNODE at PATH to the legacy offsets (SIGN 1) or subtract it (-1), if the tree maintains them. */
+void zk_legacy_digest_count(zk_tree_t *tree, const zk_znode_t *znode, zk_str_t path, int sign);
 
 /* Create a znode at PATH below PARENT (NULL: the root), and add it to all sets and sums.  Takes
  * over the reference to ACL. */

@@ -17,6 +17,7 @@
 #include "history/save.h"
 #include "store/datadir.h"
 #include "store/snapshot_read.h"
+#include "tree/legacy_digest.h"
 #include "zktool/history_files.h"
 #include "zktool/text.h"
 
@@ -38,10 +39,10 @@ static apr_status_t read_state(zk_past_t **past, const char *const *words, int c
     }
     if (rv != APR_SUCCESS)
         return rv;
-    if ((*past)->has_digest && (*past)->digest != zk_tree_digest((*past)->tree))
+    if (!zk_past_agrees(*past))
         return zk_note(note, ZK_E_CORRUPT,
-                       "the digest in the log does not agree with the tree at zxid 0x%" PRIx64,
-                       (uint64_t)(*past)->zxid);
+                       "the digest in the log does not agree with the tree at zxid 0x%" PRIx64 "%s",
+                       (uint64_t)(*past)->zxid, zk_tree_digest_hint((*past)->tree));
     return APR_SUCCESS;
 }
 

@@ -61,6 +61,25 @@ static void an_acl_id_has_exactly_two_parts(void)
     CU_ASSERT_FALSE(zk_digest_id_is_valid(zk_str("")));
 }
 
+static void an_alias_matches_but_is_neither_listed_nor_stored(void)
+{
+    const zk_auth_config_t config = {.digest_enabled = true};
+    const zk_id_t legacy = {zk_str("digest"), zk_auth_digest_id(&config, zk_str("u:p??"), arena)};
+    zk_acl_t creator = {31, {zk_str("auth"), zk_str("")}};
+    zk_acl_vector_t list = {.count = 1, .items = &creator}, fixed;
+    zk_identities_t *who = zk_identities_for_address(zk_str("127.0.0.1"));
+
+    CU_ASSERT_EQUAL(zk_auth_authenticate(&config, &who, zk_str("digest"), zk_str("u:q\xc3\xab")), ZK_AUTH_OK);
+    CU_ASSERT_FALSE(zk_auth_matches(&config, &legacy, who));
+    CU_ASSERT_EQUAL(zk_auth_authenticate(&config, &who, zk_str("digest"), zk_str("u:p\xc3\xab")), ZK_AUTH_OK);
+    CU_ASSERT_TRUE(zk_auth_matches(&config, &legacy, who));
+    CU_ASSERT_EQUAL(zk_identities_count(who), 3);
+    CU_ASSERT_EQUAL_FATAL(zk_auth_fix_acl(&config, &fixed, &list, who, arena), ZK_CODE_OK);
+    CU_ASSERT_EQUAL_FATAL(fixed.count, 2);
+    CU_ASSERT_TRUE(zk_str_equal(fixed.items[1].id.id, zk_auth_digest_id(&config, zk_str("u:p\xc3\xab"), arena)));
+    zk_identities_release(who);
+}
+
 static const zk_test_t tests[] = {
     {"ids equal those of the Java server", ids_equal_those_of_the_java_server},
     {"a credential without a colon is the user name too",
@@ -68,6 +87,7 @@ static const zk_test_t tests[] = {
     {"another algorithm gives a longer id", another_algorithm_gives_a_longer_id},
     {"an unknown algorithm gives null", an_unknown_algorithm_gives_null},
     {"an ACL id has exactly two parts", an_acl_id_has_exactly_two_parts},
+    {"an alias matches, but is neither listed nor stored", an_alias_matches_but_is_neither_listed_nor_stored},
     {NULL, NULL},
 };
 
