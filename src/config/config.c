@@ -18,6 +18,7 @@
 
 #include "auth/rate_rule.h"
 #include "base/decode.h"
+#include "config/entries.h"
 #include "config/java_options.h"
 
 zk_config_t *zk_config_create(apr_pool_t *pool)
@@ -147,13 +148,6 @@ static void say_duplicates(zk_config_t *config, const apr_array_header_t *all)
     }
 }
 
-static bool ends_with(const char *text, const char *end)
-{
-    size_t size = strlen(text);
-
-    return size >= strlen(end) && strcmp(text + size - strlen(end), end) == 0;
-}
-
 static void say_unknown(zk_config_t *config, const zk_property_t *entry)
 {
     const char *like = zk_config_name_like(entry->key, config->pool);
@@ -224,10 +218,7 @@ static apr_status_t apply_entry(zk_config_t *config, const char *name, const zk_
         rv = zk_config_set(config, key, entry->value, &place, note);
         return rv != APR_SUCCESS ? rv : zk_config_check_entry(key, entry->value, &place, note);
     }
-    if (ends_with(entry->key, ".location") || ends_with(entry->key, "Path") ||
-        (strcmp(entry->key, "audit.file") == 0 && /* which may be a name alone */
-         strcmp(entry->value, ZK_CONFIG_STDOUT) != 0 &&
-         (entry->has_single_backslash || strpbrk(entry->value, "/\\") != NULL))) {
+    if (zk_config_is_path(entry->key)) {
         rv = zk_config_check_path(config, entry->value, &place, note);
         if (rv != APR_SUCCESS)
             return rv;
@@ -364,7 +355,7 @@ apr_status_t zk_config_apply_text(zk_config_t *config, const char *name, const c
                                   size_t size, zk_note_t *note)
 {
     apr_array_header_t *all;
-    apr_status_t rv = zk_properties_parse(&all, text, size, config->pool, note);
+    apr_status_t rv = zk_config_parse(&all, text, size, NULL, config->pool, note);
     int i;
 
     if (zk_encoding_of(text, size) != ZK_ENCODING_PLAIN)

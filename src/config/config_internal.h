@@ -79,8 +79,7 @@ apr_status_t zk_config_set(zk_config_t *config, const config_key_t *key, const c
                            const config_place_t *place, zk_note_t *note);
 
 /* ---- path.c ---- */
-/* Refuse a Windows path in single backslashes; warn of other lost backslashes and of relative
- * paths. */
+/* Reject a path that is ambiguous; warn of relative paths, and of those that ZooKeeper reads differently. */
 apr_status_t zk_config_check_path(zk_config_t *config, const char *value,
                                   const config_place_t *place, zk_note_t *note);
 

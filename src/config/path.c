@@ -1,29 +1,15 @@
-/* path.c -- checks values that are paths.
- *
- * zoo.cfg has the escapes of java.util.Properties, so `E:\zk\data` means `E:zkdata`: upstream then
- * starts with an empty database in an unintended directory.  We neither do that nor guess: a path
- * that was visibly written for Windows with single backslashes is refused, with both correct
- * spellings in the message. */
+/* path.c -- checks values that are paths, and reports where ZooKeeper would read them differently. */
 #include "config/config_internal.h"
 
 #include <string.h>
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
-#include "base/plat.h"
-#include "base/properties.h"
-#include "base/utf8.h"
+#include "base/charset.h"
+#include "base/data_place.h"
+#include "config/entries.h"
 
-static bool is_letter(char c)
-{
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-
-/* Does RAW look like `E:\zk`, `E:zk\data`, `\\srv\share` or `\zk`. */
-static bool looks_like_windows(const char *raw)
-{
-    return (is_letter(raw[0]) && raw[1] == ':') || raw[0] == '\\';
-}
+enum { PARENTS_MAX = 32 };
 
 /* RAW as it was meant: with one SEPARATOR for each run of backslashes, and two at the start of a
  * share. */
@@ -43,16 +29,10 @@ static const char *spelled(const char *raw, const char *separator, apr_pool_t *p
             zk_buffer_append(&out, at++, 1);
         }
     }
-    text = apr_pstrmemdup(pool, (const char *)zk_buffer_bytes(&out), zk_buffer_size(&out));
+    zk_buffer_append(&out, "", 1);
+    text = apr_pstrdup(pool, (const char *)zk_buffer_bytes(&out));
     zk_buffer_free(&out);
     return text;
-}
-
-static bool is_ascii(const char *text)
-{
-    while (*text != '\0' && (unsigned char)*text < 0x80)
-        text++;
-    return *text == '\0';
 }
 
 static bool is_relative(const char *path, apr_pool_t *pool)
@@ -65,47 +45,91 @@ static bool is_relative(const char *path, apr_pool_t *pool)
     return APR_STATUS_IS_ERELATIVE(rv);
 }
 
-/* RAW, which is UTF-8, with \uXXXX for each letter beyond ASCII; NULL if it is not UTF-8. */
-static const char *spelled_in_ascii(const char *raw, apr_pool_t *pool)
+/* The spelling of PATH that ZooKeeper and all releases read alike. */
+static const char *portable(const char *path, apr_pool_t *pool)
 {
-    zk_buffer_t out = ZK_BUFFER_INIT;
-    size_t size = strlen(raw);
-    const char *text;
-
-    if (!zk_utf8_is_valid(raw, size))
-        return NULL;
-    for (size_t at = 0; at < size;) {
-        uint32_t point;
-
-        at += zk_utf8_next(raw + at, size - at, &point);
-        zk_properties_append(&out, point);
-    }
-    text = apr_pstrmemdup(pool, (const char *)zk_buffer_bytes(&out), zk_buffer_size(&out));
-    zk_buffer_free(&out);
-    return text;
+    return zk_properties_escape(spelled(path, "/", pool), pool);
 }
 
-/* Report how a path with non-ASCII letters is read, and how to write it. */
-static void say_letters(zk_config_t *config, const char *value, const config_place_t *place)
+/* Search the parents of PATH, and their `bin`, for a directory NAME that holds data and is not EXCEPT. */
+static const char *search_parents(const char *path, const char *name, const char *except, apr_pool_t *pool)
 {
-    const char *raw = zk_value_trim(place->raw, config->pool);
-    const char *right = spelled_in_ascii(raw, config->pool);
-    const char *cause = "";
+    char *parent = apr_pstrdup(pool, spelled(path, "/", pool));
+    char *slash;
 
-    if (right == NULL) {
-        const char *text = plat_code_page_text(raw, config->pool);
+    for (int i = 0; i < PARENTS_MAX && (slash = strrchr(parent, '/')) != NULL; i++) {
+        *slash = '\0';
+        if (strncmp(parent, "/", 2) == 0 || (strncmp(parent, "//", 2) == 0 && strchr(parent + 2, '/') == NULL))
+            break; /* above a share */
+        for (int in_bin = 0; in_bin < 2; in_bin++) {
+            const char *dir = apr_pstrcat(pool, parent, in_bin ? "/bin/" : "/", name, NULL);
 
-        cause = ", saved in a code page of the editor's system,";
-        right = text != NULL ? spelled_in_ascii(text, config->pool) : NULL;
+            if (!zk_value_same_word(dir, except) && zk_config_holds_data(dir, pool))
+                return dir;
+        }
     }
-    zk_config_say(
-        config, ZK_LOG_WARN,
-        "%s in line %d has letters beyond ASCII%s and is read as '%s': this file is "
-        "ISO-8859-1, for Java's server as well. Where that is not the directory you mean, "
-        "write %s",
-        place->key, place->line, cause, value,
-        right != NULL ? apr_pstrcat(config->pool, "'", right, "'", NULL)
-                      : "each such letter as \\u and its code, as \\u00eb");
+    return NULL;
+}
+
+/* Find the data that ZooKeeper stored for a path with single separators; NULL if there is none.  Its `D:zkdata` is
+ * relative to its working directory: usually its installation or `bin`, otherwise the root of the drive. */
+static const char *find_java_data(const zk_config_t *config, const zk_path_reading_t *reading)
+{
+    apr_pool_t *pool = config->pool;
+    const char *name = reading->java + (reading->java[0] != '\0' && reading->java[1] == ':' ? 2 : 0);
+    const char *own = spelled(reading->chosen, "/", pool);
+    const char *found = zk_data_place(reading->java, pool);
+    char *file;
+
+    if (!zk_value_same_word(spelled(found, "/", pool), own) && zk_config_holds_data(found, pool))
+        return found;
+    if (*name == '/' || *name == '\\')
+        return NULL;
+    found = search_parents(own, name, own, pool);
+    if (found == NULL && config->file != NULL && apr_filepath_merge(&file, NULL, config->file, 0, pool) == APR_SUCCESS)
+        found = search_parents(file, name, own, pool);
+    return found;
+}
+
+static apr_status_t check_java_data(zk_config_t *config, const zk_path_reading_t *reading,
+                                    const config_place_t *place, zk_note_t *note)
+{
+    bool is_data = strcmp(place->key, "dataDir") == 0 || strcmp(place->key, "dataLogDir") == 0;
+    const char *found = is_data && reading->has_single_separators ? find_java_data(config, reading) : NULL;
+
+    if (found == NULL)
+        return APR_SUCCESS;
+    if (!zk_config_holds_data(zk_data_place(reading->chosen, config->pool), config->pool))
+        return zk_config_refuse(place, note,
+                                "ZooKeeper drops single backslashes, and there is data under the resulting name; "
+                                "write '%s' to use that data, or '%s' to start empty",
+                                portable(found, config->pool), portable(reading->chosen, config->pool));
+    zk_config_say(config, ZK_LOG_WARN, "%s in line %d: '%s', which ZooKeeper may have used, also holds data",
+                  place->key, place->line, found);
+    return APR_SUCCESS;
+}
+
+static void say_reading(zk_config_t *config, const zk_path_reading_t *reading, const config_place_t *place)
+{
+    const char *chosen = reading->chosen;
+
+    if (strcmp(chosen, reading->typed) != 0)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "%s in line %d is read as '%s', which already exists; to use '%s', stop the server, move the "
+                      "files there and write '%s'",
+                      place->key, place->line, chosen, reading->typed, portable(reading->typed, config->pool));
+    else if (strcmp(chosen, reading->java) != 0)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "%s in line %d is read as '%s'; before a rollback to ZooKeeper or an earlier release, write '%s'",
+                      place->key, place->line, chosen, portable(chosen, config->pool));
+    else if (!zk_charset_is_ascii(zk_str(place->raw)))
+        zk_config_say(config, ZK_LOG_WARN,
+                      "%s in line %d is read as '%s', in ISO-8859-1; if that is wrong, save the file as UTF-8",
+                      place->key, place->line, chosen);
+    else if (place->has_single_backslash || strstr(place->raw, ":\\u") != NULL)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "%s in line %d is written '%s' and read as '%s': a backslash in a path is written \\\\ or /",
+                      place->key, place->line, zk_value_trim(place->raw, config->pool), chosen);
 }
 
 /* Report characters that are part of the path VALUE but were probably not meant to be. */
@@ -123,17 +147,14 @@ static void say_decoration(zk_config_t *config, const char *value, const config_
                       place->line, value);
 }
 
-/* Does a Windows path include the next line, because of a single backslash at its end? */
-static bool swallows_a_line(const config_place_t *place)
+/* Check how the path VALUE is written in the file. */
+static apr_status_t check_spelling(zk_config_t *config, const char *value, const config_place_t *place,
+                                   zk_note_t *note)
 {
-    return place->joined != NULL && strpbrk(place->joined, "=:") != NULL;
-}
+    const zk_path_reading_t reading = zk_config_read_path(place->key, place->raw, NULL, config->pool);
 
-apr_status_t zk_config_check_path(zk_config_t *config, const char *value,
-                                  const config_place_t *place, zk_note_t *note)
-{
-    if (place->raw != NULL && looks_like_windows(zk_value_trim(place->raw, config->pool)) &&
-        swallows_a_line(place)) {
+    if (place->joined != NULL && zk_config_is_windows_path(place->raw) &&
+        (reading.has_single_separators || strpbrk(place->joined, "=:") != NULL)) {
         const char *raw = zk_value_trim(
             apr_pstrmemdup(config->pool, place->raw, (apr_size_t)(place->joined - place->raw)),
             config->pool);
@@ -146,27 +167,32 @@ apr_status_t zk_config_check_path(zk_config_t *config, const char *value,
                                 spelled(raw, "\\\\", config->pool),
                                 spelled(raw, "/", config->pool));
     }
-    if (place->has_single_backslash) {
-        const char *raw = zk_value_trim(place->raw, config->pool);
+    if (reading.is_ambiguous)
+        return zk_config_refuse(place, note, "'%s' has both single backslashes and \\uXXXX; separate its parts with /",
+                                place->raw);
+    say_reading(config, &reading, place);
+    say_decoration(config, value, place);
+    return check_java_data(config, &reading, place, note);
+}
 
-        if (looks_like_windows(raw))
-            return zk_config_refuse(
-                place, note,
-                "'%s' has single backslashes and would be read as '%s'; write '%s' or '%s'", raw,
-                value, spelled(raw, "\\\\", config->pool), spelled(raw, "/", config->pool));
-        zk_config_say(config, ZK_LOG_WARN,
-                      "%s in line %d is written '%s' and read as '%s': a backslash in a path is "
-                      "written \\\\ or /",
-                      place->key, place->line, raw, value);
-    }
-    if (place->raw != NULL) { /* it is from a file */
-        say_decoration(config, value, place);
-        if (!is_ascii(place->raw))
-            say_letters(config, value, place);
-    }
-    if (*value != '\0' && is_relative(value, config->pool) && strncmp(value, "./", 2) != 0 &&
-        strncmp(value, ".\\", 2) != 0)
+/* These settings also take a keyword or a bare file name. */
+static bool is_bare_name(const char *key, const char *value)
+{
+    return (strcmp(key, "audit.file") == 0 && strpbrk(value, "/\\") == NULL) ||
+           (strcmp(key, "enforce.auth.digestUsers") == 0 && zk_value_same_word(value, "jaas"));
+}
+
+apr_status_t zk_config_check_path(zk_config_t *config, const char *value,
+                                  const config_place_t *place, zk_note_t *note)
+{
+    apr_status_t rv = place->raw != NULL ? check_spelling(config, value, place, note) : APR_SUCCESS;
+    const config_key_t *row = zk_config_key_find(place->key);
+
+    if (place->raw != NULL && row != NULL && row->type == CONFIG_TYPE_PATH && row->source == CONFIG_EITHER)
+        return rv; /* it is checked again as a property */
+    if (rv == APR_SUCCESS && *value != '\0' && is_relative(value, config->pool) && strncmp(value, "./", 2) != 0 &&
+        strncmp(value, ".\\", 2) != 0 && !is_bare_name(place->key, value))
         zk_config_say(config, ZK_LOG_WARN,
                       "%s is relative. Prepend ./ to indicate that you're sure!", value);
-    return APR_SUCCESS;
+    return rv;
 }

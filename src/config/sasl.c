@@ -227,13 +227,6 @@ static apr_status_t create_rules(zk_config_t *config, const char *name, zk_note_
     return APR_SUCCESS;
 }
 
-static bool is_ascii(const char *text)
-{
-    while (*text != '\0' && (unsigned char)*text < 0x80)
-        text++;
-    return *text == '\0';
-}
-
 /* The library of Kerberos takes the path of its configuration from the environment, which may only change
  * before there are other threads: a later check of the same file leaves it alone. */
 static void use_krb5_file(zk_config_t *config)
@@ -274,11 +267,7 @@ apr_status_t zk_config_open_sasl(zk_config_t *config, const char *name, zk_note_
     if (rv == APR_SUCCESS && section != NULL && strcmp(config->sasl_mechanism, ZK_SASL_GSSAPI) == 0)
         return create_rules(config, name, note);
     if (rv != APR_SUCCESS && rv != ZK_E_CONFIG)
-        return zk_config_refuse(
-            &place, note, "%s%s", apr_pstrdup(config->pool, note->text),
-            place.line > 0 && !is_ascii(config->jaas_file)
-                ? "; this file is ISO-8859-1: write other letters as \\u and their code"
-                : "");
+        return zk_config_refuse(&place, note, "%s", apr_pstrdup(config->pool, note->text));
     return rv;
 }
 

@@ -23,6 +23,7 @@
 #include "base/file_in_use.h"
 #include "base/host.h"
 #include "base/plat.h"
+#include "config/entries.h"
 
 /* Replace PATH by TEXT, which is as private as the file SOURCE. */
 static apr_status_t replace_file(const char *path, const char *source, const char *text, size_t size,
@@ -165,7 +166,7 @@ static void choose_lines(port_keys_t *keys, const zk_config_t *config, const cha
     zk_config_t *file = zk_config_create(pool);
     zk_note_t note;
 
-    if (self == NULL || zk_properties_parse(&file->entries, text, strlen(text), pool, &note) != APR_SUCCESS)
+    if (self == NULL || zk_config_parse(&file->entries, text, strlen(text), NULL, pool, &note) != APR_SUCCESS)
         return;
     if (zk_member_has_port(self, keys->secure))
         keys->lines = beside_line(keys, file, strstr(text, ZK_CONFIG_JOIN_MARK) != NULL, self, pool);
@@ -190,7 +191,7 @@ static bool is_replaced(const char *line, size_t size, const port_keys_t *plain,
     const char *key;
     size_t i;
 
-    if (zk_properties_parse(&properties, line, size, pool, NULL) != APR_SUCCESS ||
+    if (zk_config_parse(&properties, line, size, NULL, pool, NULL) != APR_SUCCESS ||
         properties->nelts == 0)
         return false;
     key = APR_ARRAY_IDX(properties, 0, zk_property_t).key;

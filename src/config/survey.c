@@ -5,6 +5,7 @@
 #include <apr_strings.h>
 
 #include "config/config_internal.h"
+#include "config/entries.h"
 
 apr_status_t zk_config_read_entries(apr_array_header_t **entries, zk_str_t *whole, const char *path,
                                     apr_pool_t *pool, zk_note_t *note)
@@ -16,7 +17,7 @@ apr_status_t zk_config_read_entries(apr_array_header_t **entries, zk_str_t *whol
 
     if (APR_STATUS_IS_ENOENT(rv) || APR_STATUS_IS_ENOTDIR(rv))
         zk_note(note, APR_SUCCESS, "%s file is missing", path);
-    if (rv == APR_SUCCESS && zk_properties_parse(&all, text, size, pool, note) != APR_SUCCESS)
+    if (rv == APR_SUCCESS && zk_config_parse(&all, text, size, NULL, pool, note) != APR_SUCCESS)
         rv = zk_note_prefix(note, ZK_E_CONFIG, "'%s'", path);
     if (rv == APR_SUCCESS && whole != NULL)
         *whole = zk_str_n(text, size);

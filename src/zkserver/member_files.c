@@ -10,6 +10,7 @@
 #include "base/file_in_use.h"
 #include "base/host.h"
 #include "base/value.h"
+#include "config/entries.h"
 #include "store/datadir.h"
 #include "zkserver/files.h"
 
@@ -119,7 +120,7 @@ static apr_array_header_t *parse(const char *text, size_t size, apr_pool_t *pool
 {
     apr_array_header_t *entries = NULL;
 
-    if (size == 0 || zk_properties_parse(&entries, text, size, pool, NULL) != APR_SUCCESS)
+    if (size == 0 || zk_config_parse(&entries, text, size, NULL, pool, NULL) != APR_SUCCESS)
         return apr_array_make(pool, 1, sizeof(zk_property_t));
     return entries;
 }

@@ -12,8 +12,8 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
-#include "base/properties.h"
 #include "config/config.h"
+#include "config/entries.h"
 
 enum { PLAN_LINE_BYTES_MAX = 4 * 32768 };
 
@@ -46,7 +46,7 @@ apr_status_t data_read_config(data_config_t *config, const char *file, const cha
 
     memset(config, 0, sizeof(*config));
     if (rv == APR_SUCCESS)
-        rv = zk_properties_parse(&entries, text, size, pool, note);
+        rv = zk_config_parse(&entries, text, size, home, pool, note);
     for (i = 0; rv == APR_SUCCESS && i < entries->nelts; i++) {
         const zk_property_t *entry = &APR_ARRAY_IDX(entries, i, zk_property_t);
 

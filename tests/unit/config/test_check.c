@@ -201,7 +201,8 @@ static void the_format_and_the_file_of_the_audit_log_are_checked(void)
     CU_ASSERT_EQUAL(config_warnings(), 0);
     config_accepted("audit.file=/var/log/changes.log");
     CU_ASSERT_EQUAL(config_warnings(), 0);
-    config_refused("audit.file=C:\\\\logs\\changes.log", "key 'audit.file'", "backslash");
+    config_accepted("audit.file=C:\\\\logs\\changes.log");
+    CU_ASSERT_STRING_EQUAL(config->audit_file, "C:\\logs\\changes.log");
     config_refused("audit.format=xml", "key 'audit.format'", "'text' or 'json' is expected");
     config_refused("audit.file=", "key 'audit.file'", "the name of a file is expected");
     config_refused("audit.maxFileSizeInMb=0", "key 'audit.maxFileSizeInMb'",

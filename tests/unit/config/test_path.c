@@ -2,28 +2,66 @@
  * paths. */
 #include "config_fixture.h"
 
-static void a_windows_path_in_single_backslashes_is_refused_with_the_right_spelling(void)
+#include <apr_file_io.h>
+#include <apr_strings.h>
+
+#include "base/plat.h"
+#include "base/plat_gbk.h"
+#include "config/survey.h"
+#include "lib/texts.h"
+
+#define DATA_UTF8 "\xe6\x95\xb0\xe6\x8d\xae"
+#define DATA_GBK "\xca\xfd\xbe\xdd"
+#define ZOE "zo\xc3\xab"
+#define ZOE_GARBLED "zo\xc3\x83\xc2\xab"
+
+/* Check that the server and the tools read WRITTEN as EXPECTED. */
+static void check_reading(const char *key, const char *written, const char *expected)
 {
-    config_refused("dataDir=E:\\zk\\data", "'zoo.cfg', line 3, key 'dataDir'",
-                   "write 'E:\\\\zk\\\\data' or 'E:/zk/data'");
-    config_refused("dataDir=E:\\data", "key 'dataDir'", "write 'E:\\\\data' or 'E:/data'");
-    config_refused("dataDir=C:\\temp\\new", "key 'dataDir'",
-                   "write 'C:\\\\temp\\\\new' or 'C:/temp/new'");
-    config_refused("dataLogDir=\\\\srv\\share", "key 'dataLogDir'",
-                   "write '\\\\\\\\srv\\\\share' or '//srv/share'");
-    config_refused("pidFile=\\run\\zk.pid", "key 'pidFile'",
-                   "write '\\\\run\\\\zk.pid' or '/run/zk.pid'");
-    config_refused("ssl.keyStore.location=C:\\keys\\a.pem", "key 'ssl.keyStore.location'",
-                   "write 'C:\\\\keys\\\\a.pem'");
-    config_refused("dataDir=E:\\zk\\\\data", "key 'dataDir'",
-                   "write 'E:\\\\zk\\\\data' or 'E:/zk/data'");
+    const char *line = apr_pstrcat(zk_test_pool(), key, "=", written, "\r\n", NULL);
+    zk_config_survey_t survey;
+
+    config_accepted(line);
+    CU_ASSERT_STRING_EQUAL(zk_config_text(config, key), expected);
+    zk_test_write_text(zk_test_path("zoo.cfg"), line);
+    CU_ASSERT_EQUAL_FATAL(zk_config_survey(&survey, zk_test_path("zoo.cfg"), zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_STRING_EQUAL(zk_config_text(survey.config, key), expected);
+}
+
+static void make_directory(const char *name)
+{
+    apr_dir_make_recursive(zk_test_path(name), APR_FPROT_OS_DEFAULT, zk_test_pool());
+}
+
+static void single_backslashes_separate_a_windows_path(void)
+{
+    static const char *const keys[] = {"dataDir", "pidFile", "ssl.keyStore.location", "enforce.auth.digestUsers"};
+    static const char *const paths[] = {"E:\\zk\\data", "C:\\temp\\new", "E:\\users\\zk", "\\run\\zk",
+                                        ("E:\\" DATA_UTF8)};
+
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+        for (size_t j = 0; j < sizeof(paths) / sizeof(paths[0]); j++)
+            check_reading(keys[i], paths[j], paths[j]);
+    check_reading("dataDir", "\\\\localhost\\share", "\\\\localhost\\share");
+    check_reading("dataDir", "\\\\localhost\\users", "\\\\localhost\\users");
+    check_reading("dataDir", "E\\:\\\\zk", "E:\\zk"); /* as Java writes it */
+    check_reading("dataDir", "E:\\zk\\\\data", "E:\\zk\\data");
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "an earlier release, write 'E:/zk/data'"), 1);
+    check_reading("dataDir", "\\t", "\\t"); /* Java reads an empty value */
+    check_reading("ssl.keyStore.password", "E:\\zk", "E:zk");
+}
+
+static void an_ambiguous_path_is_rejected(void)
+{
+    config_refused("dataDir=E:\\zk\\u6570", "key 'dataDir'", "separate its parts with /");
+    config_refused("dataDir=E:\\zk\\\n# the port", "key 'dataDir'", "ends in a single backslash");
     config_refused("dataDir=C:\\zk\\\nclientPort=2181", "key 'dataDir'",
                    "joins the line of 'clientPort' to it; write 'C:\\\\zk' or 'C:/zk'");
     config_refused("dataDir=C:\\zk\\\nssl.keyStore.password=secret", "key 'dataDir'",
                    "joins the line of 'ssl.keyStore.password' to it; write 'C:");
     config_refused("dataDir=E:\\\\f6\\\\data\\\nclientPort=2181", "line 3, key 'dataDir'",
                    "write 'E:\\\\f6\\\\data' or 'E:/f6/data'");
-    config_refused("dataDir=C:\\users", "'zoo.cfg': line 3", "Malformed \\uxxxx encoding.");
+    config_refused("ssl.keyStore.password=C:\\users", "'zoo.cfg': line 3", "Malformed \\uxxxx encoding.");
 }
 
 static void a_correct_path_is_not_changed(void)
@@ -38,17 +76,29 @@ static void a_correct_path_is_not_changed(void)
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "is written '/srv/with\\ blank' and read as"), 1);
 }
 
-static void a_warning_shows_how_letters_beyond_ascii_are_read(void)
+static void existing_data_keeps_its_garbled_directory(void)
 {
-    config_accepted("dataLogDir=/srv/zo\xc3\xab");
-    CU_ASSERT_STRING_EQUAL(config->data_log_dir, "/srv/zo\xc3\x83\xc2\xab");
-    CU_ASSERT_EQUAL(
-        config_logged(ZK_LOG_WARN, "line 3 has letters beyond ASCII and is read as '/srv/zo"), 1);
-    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "you mean, write '/srv/zo\\u00eb'"), 1);
-    config_accepted("dataLogDir=/\xe6\x95\xb0\xe6\x8d\xae/\xf0\x9f\x98\x80");
+    make_directory(ZOE_GARBLED "/version-2");
+    check_reading("pidFile", zk_test_path(ZOE "/pid"), zk_test_path(ZOE_GARBLED "/pid"));
+    make_directory(ZOE "/version-2");
+    check_reading("dataDir", zk_test_path(ZOE), zk_test_path(ZOE));
+    zk_test_write_text(zk_test_path(ZOE_GARBLED "/version-2/log.1"), "");
+    check_reading("dataDir", zk_test_path(ZOE), zk_test_path(ZOE_GARBLED));
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "which already exists"), 1);
+    zk_test_write_text(zk_test_path(ZOE "/version-2/log.1"), "");
+    check_reading("dataDir", zk_test_path(ZOE), zk_test_path(ZOE_GARBLED));
+    check_reading("ssl.keyStore.location", zk_test_path(ZOE "/version-2/log.1"), zk_test_path(ZOE "/version-2/log.1"));
+}
+
+static void non_ascii_characters_are_read_as_typed(void)
+{
+    check_reading("dataDir", "/" DATA_UTF8 "/\xf0\x9f\x98\x80", "/" DATA_UTF8 "/\xf0\x9f\x98\x80");
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "write '/\\u6570\\u636e/\\ud83d\\ude00'"), 1);
-    config_accepted("dataLogDir=/\xca\xfd\xbe\xdd"); /* GBK */
-    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "saved in a code page of the editor's system"), 1);
+    if (plat_code_page_text("", zk_test_pool()) == NULL) {
+        check_reading("dataDir", "/gr\xf6\xdft", "/gr\xc3\xb6\xc3\x9ft");
+        if (plat_gbk_decode(0xcafd) != 0)
+            check_reading("dataDir", "/" DATA_GBK, "/" DATA_UTF8);
+    }
     config_accepted("dataLogDir=/srv/zo\\u00eb");
     CU_ASSERT_STRING_EQUAL(config->data_log_dir, "/srv/zo\xc3\xab");
     CU_ASSERT_EQUAL(config_warnings(), 0);
@@ -73,11 +123,11 @@ static void a_relative_path_causes_a_warning(void)
 }
 
 static const zk_test_t tests[] = {
-    {"a Windows path in single backslashes is refused, with the right spelling",
-     a_windows_path_in_single_backslashes_is_refused_with_the_right_spelling},
+    {"single backslashes separate a Windows path", single_backslashes_separate_a_windows_path},
+    {"an ambiguous path is rejected", an_ambiguous_path_is_rejected},
     {"a correct path is not changed", a_correct_path_is_not_changed},
-    {"a warning shows how letters beyond ASCII are read",
-     a_warning_shows_how_letters_beyond_ascii_are_read},
+    {"existing data keeps its garbled directory", existing_data_keeps_its_garbled_directory},
+    {"non-ASCII characters are read as typed", non_ascii_characters_are_read_as_typed},
     {"comments and quotes in a path cause a warning",
      comments_and_quotes_in_a_path_cause_a_warning},
     {"a relative path causes a warning", a_relative_path_causes_a_warning},

@@ -108,6 +108,18 @@ static void the_directory_may_have_letters_beyond_ascii(void)
     CU_ASSERT_EQUAL(config->servers->version, 0x10000000a);
 }
 
+static void a_path_with_single_backslashes_survives_the_rewrite(void)
+{
+    zk_config_t *config = load("pidFile=E:\\users\\zk.pid\nclientPort=2181\nserver.1=a:1:2\nserver.2=b:1:2\n");
+
+    CU_ASSERT_EQUAL_FATAL(zk_config_load_file(config, zk_test_path("zoo.cfg"), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_config_save_servers(config, config->servers, zk_test_servers(LIST "version=10000000a"),
+                                           zk_test_pool(), &note),
+                    APR_SUCCESS);
+    CU_ASSERT_PTR_NULL(strstr(text_of("zoo.cfg"), "clientPort"));
+    CU_ASSERT_STRING_EQUAL(load_again()->pid_file, "E:\\users\\zk.pid");
+}
+
 static void a_client_port_outside_the_list_stays(void)
 {
     zk_config_t *config = load("clientPort=2181\nserver.1=a:1:2\nserver.2=b:1:2\n");
@@ -221,6 +233,7 @@ static const zk_test_t tests[] = {
     {"a file of join keeps a client port that agrees",
      a_file_of_join_keeps_a_client_port_that_agrees},
     {"the list moves to a file of its own", the_list_moves_to_a_file_of_its_own},
+    {"a path with single backslashes survives the rewrite", a_path_with_single_backslashes_survives_the_rewrite},
     {"the directory may have letters beyond ASCII", the_directory_may_have_letters_beyond_ascii},
     {"a client port outside the list stays", a_client_port_outside_the_list_stays},
     {"a proposed list is read at the next start", a_proposed_list_is_read_at_the_next_start},
