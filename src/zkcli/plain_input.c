@@ -8,14 +8,18 @@
 #include <string.h>
 #include <apr_thread_proc.h>
 
+#include "base/charset.h"
 #include "base/plat.h"
 #include "base/queue.h"
+#include "base/utf8.h"
 
 enum {
     LINE_BYTES_MAX = 2 * 1024 * 1024, /* more than a server accepts */
     LINES_QUEUED_MAX = 64,
     STEP_MS = 60000
 };
+
+typedef enum input_encoding { INPUT_UNKNOWN, INPUT_UTF8, INPUT_CODE_PAGE } input_encoding_t;
 
 typedef struct reader {
     zk_shell_t *shell;
@@ -99,9 +103,28 @@ static void refuse_line(zk_shell_t *shell)
     zk_shell_end_line(shell, ZK_CLI_FAILED);
 }
 
+/* Run LINE as UTF-8, like arguments.  On Windows, pipes and files may be in the system's code page instead.  A short
+ * line can be valid in both encodings, so the first non-ASCII line sets *ENCODING for such lines. */
+static void run_line(zk_shell_t *shell, const char *line, input_encoding_t *encoding)
+{
+    const char *decoded = NULL;
+    apr_pool_t *pool;
+
+    if (*encoding == INPUT_UNKNOWN && !zk_charset_is_ascii(zk_str(line))) {
+        *encoding = zk_charset_is_likely_utf8(zk_str(line)) ? INPUT_UTF8 : INPUT_CODE_PAGE;
+        line += strncmp(line, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+    }
+    apr_pool_create_ex(&pool, NULL, zk_pool_abort, NULL);
+    if (*encoding == INPUT_CODE_PAGE || !zk_utf8_is_valid(line, strlen(line)))
+        decoded = plat_code_page_text(line, pool);
+    zk_shell_run_line(shell, decoded != NULL ? decoded : line);
+    apr_pool_destroy(pool);
+}
+
 bool zk_plain_input_run(zk_shell_t *shell)
 {
     reader_t *reader = apr_palloc(shell->pool, sizeof(*reader)); /* the thread outlives this call */
+    input_encoding_t encoding = plat_input_is_terminal() ? INPUT_UTF8 : INPUT_UNKNOWN;
     apr_thread_t *thread;
     char *line;
 
@@ -121,7 +144,7 @@ bool zk_plain_input_run(zk_shell_t *shell)
             refuse_line(shell);
             continue;
         }
-        zk_shell_run_line(shell, line);
+        run_line(shell, line, &encoding);
         zk_free(line);
     } while (!shell->is_quitting);
     return true;
