@@ -23,7 +23,7 @@
 #include "zkserver/files.h"
 #include "zkserver/service.h"
 
-enum { CLIENT_PORT_DEFAULT = 2181 };
+enum { CLIENT_PORT_DEFAULT = 2181, SERVICE_SETS_MAX = 100 };
 
 static const char default_dir[] = "pseudo-cluster";
 
@@ -143,21 +143,42 @@ static const char *place_of(const cluster_words_t *words, apr_pool_t *pool)
     return zk_verb_absolute(words->places_count > 0 ? words->places[0] : default_dir, pool);
 }
 
+static bool are_names_free(const char *prefix, const zk_cluster_t *cluster, apr_pool_t *pool)
+{
+    for (int i = 0; i < cluster->members->nelts; i++) {
+        const char *name =
+            apr_pstrcat(pool, prefix, APR_ARRAY_IDX(cluster->members, i, zk_cluster_member_t).name, NULL);
+        plat_service_state_t state;
+        zk_note_t ignored;
+
+        if (plat_service_query(&state, NULL, name, &ignored) == APR_SUCCESS && state != PLAT_SERVICE_ABSENT)
+            return false;
+    }
+    return true;
+}
+
+/* Install all services or none.  If a name Paddock-N is taken, they are named Paddock2-N, and so on. */
 static int install_members(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                            const zk_cluster_t *cluster)
 {
-    int i;
+    const char *prefix = "Paddock-";
 
-    for (i = 0; i < cluster->members->nelts; i++) {
-        const zk_cluster_member_t *member =
-            &APR_ARRAY_IDX(cluster->members, i, zk_cluster_member_t);
+    for (int set = 2; set <= SERVICE_SETS_MAX && !are_names_free(prefix, cluster, verbs->pool); set++)
+        prefix = apr_psprintf(verbs->pool, "Paddock%d-", set);
+    for (int i = 0; i < cluster->members->nelts; i++) {
+        const zk_cluster_member_t *member = &APR_ARRAY_IDX(cluster->members, i, zk_cluster_member_t);
         zk_verb_arguments_t own = {.defines = words->defines,
-                                   .service =
-                                       apr_pstrcat(verbs->pool, "Paddock-", member->name, NULL)};
+                                   .service = apr_pstrcat(verbs->pool, prefix, member->name, NULL)};
         int code = zk_verb_install(verbs, &own, member->instance);
 
-        if (code != ZK_VERB_OK)
-            return code;
+        if (code == ZK_VERB_OK)
+            continue;
+        while (i-- > 0) {
+            member = &APR_ARRAY_IDX(cluster->members, i, zk_cluster_member_t);
+            own.service = apr_pstrcat(verbs->pool, prefix, member->name, NULL);
+            (void)zk_service_retire(verbs, &own, member->instance);
+        }
+        return code;
     }
     return ZK_VERB_OK;
 }

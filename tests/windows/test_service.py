@@ -10,6 +10,7 @@ from harness import processes, wine, wire as w
 from harness.client import Client
 from harness.network import free_port
 from harness.screen import Terminal
+from harness.waiting import wait_for
 from windows.home import serves, wait_until_serving
 from windows.services import assert_opens_elsewhere, assert_znodes, registry, write_znodes
 
@@ -255,3 +256,24 @@ def test_a_pseudo_cluster_is_laid_out_installed_and_destroyed(one, folder):
     assert 'Kept' not in told and '3 servers removed\n' in told
     assert 'No service' in one.says('list')
     assert not any(Path(folder).glob('pc/*/data'))
+
+
+def test_a_pseudo_cluster_avoids_the_names_of_other_services(one):
+    one.verb('install', '-n', 'Paddock-2')
+    one.verb('pseudo-cluster', '3', 'E:\\other', '--port', free_port(), '--services', '--no-start')
+    listed = one.says('list')
+    assert all(f'Paddock2-{i}: stopped' in listed for i in (1, 2, 3)) and 'Paddock-1' not in listed
+    one.verb('pseudo-cluster', 'destroy', 'E:\\other', '--yes')
+    one.verb('uninstall', '-n', 'Paddock-2')
+
+
+def test_start_prints_warnings_and_reload_applies_changes(one):
+    typed = one.on_drive('数据\\new')
+    one.write_config(data=typed).install()
+    assert f"is read as '{typed}'" in one.verb('start', '-n', one.name, merged=True).stdout
+    assert (one.path / '数据/new/version-2').is_dir()
+    for count, words in enumerate(([], ['-n', one.name]), 1):
+        one.write_config(f'maxClientCnxns={count + 10}', data=typed).verb('reload', *words)
+        wait_for(lambda: one.log().count('applied changes: maxClientCnxns') == count, 'the reload')
+    assert 'require a restart' not in one.log()
+    one.verb('uninstall', '-n', one.name)
