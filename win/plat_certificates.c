@@ -33,19 +33,20 @@ bool plat_has_stores(void)
     return true;
 }
 
-/* Only for reading: ordinary accounts cannot open the machine's stores otherwise. */
-static HCERTSTORE open_store(plat_store_t store)
+/* Only for reading: ordinary accounts cannot open the machine's stores otherwise.  Searches for a server's own
+ * certificate include archived ones, because a renewal archives a certificate that is still valid. */
+static HCERTSTORE open_store(plat_store_t store, DWORD flags)
 {
     DWORD place =
         store.is_machines ? CERT_SYSTEM_STORE_LOCAL_MACHINE : CERT_SYSTEM_STORE_CURRENT_USER;
 
-    return CertOpenStore(CERT_STORE_PROV_SYSTEM_A, 0, 0, place | CERT_STORE_READONLY_FLAG,
+    return CertOpenStore(CERT_STORE_PROV_SYSTEM_A, 0, 0, place | flags | CERT_STORE_READONLY_FLAG,
                          store.name);
 }
 
 void plat_store_each(plat_store_t store, plat_trusted_fn_t *fn, void *baton)
 {
-    HCERTSTORE opened = open_store(store);
+    HCERTSTORE opened = open_store(store, CERT_STORE_ENUM_ARCHIVED_FLAG);
     PCCERT_CONTEXT one = NULL;
 
     if (opened == NULL)
@@ -58,13 +59,13 @@ void plat_store_each(plat_store_t store, plat_trusted_fn_t *fn, void *baton)
 
 void plat_store_each_trusted(plat_store_t store, plat_trusted_fn_t *fn, void *baton)
 {
-    plat_win_each_trusted(open_store(store), fn, baton);
+    plat_win_each_trusted(open_store(store, 0), fn, baton);
 }
 
 /* NULL: STORE does not have it. */
 static PCCERT_CONTEXT find(plat_store_t store, zk_str_t der)
 {
-    HCERTSTORE opened = open_store(store);
+    HCERTSTORE opened = open_store(store, CERT_STORE_ENUM_ARCHIVED_FLAG);
     PCCERT_CONTEXT one = NULL;
 
     if (opened == NULL)
