@@ -558,5 +558,8 @@ Section "install"
     SetErrorLevel 3
     StrCpy $EndHeader "Not all is done"
     StrCpy $EndSubheader "The programs are installed. The next page says what did not work."
+  ${ElseIf} ${Silent}
+    Push "${PRODUCT} is installed in $INSTDIR."
+    Call Tell
   ${EndIf}
 SectionEnd

@@ -3,6 +3,7 @@
 import socket
 import zipfile
 from pathlib import Path
+from xml.etree import ElementTree
 
 import pytest
 
@@ -37,6 +38,7 @@ def installation_brings_a_service_that_serves(setups, port):
     assert 'Paddock' not in system_path()
     setups.install(f'/PORT={port}', '/PATH=1', '/FIREWALL=1')
     assert serves(port)
+    assert 'is installed in C:\\Program Files\\Paddock' in setups.told()
     assert "Mode: standalone\nService 'Paddock': running" in setups.server('status')
     assert f'clientPort={port}\n' in setups.config()
     assert 'dataDir=C:\\\\ProgramData\\\\Paddock\\\\data\n' in setups.config()
@@ -172,3 +174,7 @@ def test_a_program_built_with_the_client_library_of_the_archive_runs(unpacked, s
     assert '__imp_paddock_lock_open' in symbols
     run('x86_64-w64-mingw32-gcc', '-Wall', '-Werror', '-fsyntax-only', '-Iinclude', 'include/paddock/recipes.h',
         cwd=client)
+
+
+def test_the_chocolatey_manifest_is_well_formed(build):
+    ElementTree.parse(Path(__file__).parents[2] / 'installer/win/choco/paddock.nuspec')
