@@ -70,6 +70,7 @@ typedef struct java_job {
     const zk_tool_config_t *config;
     int code;
     bool ignores_settings;
+    bool may_lack_logs; /* none were found, and their directory was not specified */
 } java_job_t;
 
 /* ---- the state ---- */
@@ -371,6 +372,20 @@ static apr_status_t check_snapshots(java_job_t *job, const zk_store_t *store,
     return APR_SUCCESS;
 }
 
+static void check_logs_found(java_job_t *job, const zk_store_t *store)
+{
+    const zk_data_file_t *files;
+    size_t count;
+
+    if (job->config != NULL || store->separate ||
+        zk_store_files_list(store, &files, &count, "log", job->tool->pool, NULL) != APR_SUCCESS || count > 0)
+        return;
+    job->may_lack_logs = true;
+    say(job, ZK_TOOL_OK,
+        "no transaction logs were found, so writes after the snapshot were not checked; if the server has a "
+        "dataLogDir, specify its zoo.cfg, or DATADIR DATALOGDIR");
+}
+
 /* Report unfinished operations that only a Paddock server can complete. */
 static void check_unfinished(java_job_t *job, const zk_store_t *store,
                              const zk_store_loaded_t *loaded)
@@ -423,7 +438,10 @@ static void check_entry(java_job_t *job, const zk_property_t *entry)
     if (group == NULL || group->since <= job->release)
         return;
     job->ignores_settings = true;
-    if (group->since == ZK_JAVA_NEVER)
+    if (group->since == ZK_JAVA_NEVER && group->protects && *entry->value != '\0')
+        say(job, ZK_TOOL_FAILED, "it ignores %s, which only Paddock has, and admits the clients that Paddock rejects",
+            entry->key);
+    else if (group->since == ZK_JAVA_NEVER)
         say(job, ZK_TOOL_OK, "it ignores %s, which only Paddock has", entry->key);
     else
         say(job, group->protects && apr_cstr_casecmp(entry->value, "false") != 0 ? ZK_TOOL_FAILED : ZK_TOOL_OK,
@@ -523,6 +541,7 @@ int zk_tool_check_java(zk_tool_t *tool, zk_store_t *store, int release,
             release / 100 % 100);
     if (take_contents(&job, store, &contents, &loaded, &note) != APR_SUCCESS)
         say(&job, ZK_TOOL_INVALID, "no server would start: %s", note.text);
+    check_logs_found(&job, store);
     check_unfinished(&job, store, &loaded);
     check_ttls(&job, &contents, store->options.data_dir);
     check_lengths(&job, &contents);
@@ -535,7 +554,7 @@ int zk_tool_check_java(zk_tool_t *tool, zk_store_t *store, int release,
             contents.create2_in_multi);
     if (config != NULL)
         check_keys(&job);
-    if (job.code == ZK_TOOL_OK)
+    if (job.code == ZK_TOOL_OK && !job.may_lack_logs)
         fputs(job.ignores_settings ? "  it loses no data\n" : "  it loses nothing, and nothing has to be set for it\n",
               tool->out);
     zk_map_str_free(&contents.ttls);

@@ -269,6 +269,10 @@ static void print_survivor(const recover_job_t *job, const survivor_t *survivor)
     print_loss(job->tool, data, &survivor_at(job, 0)->data);
     if (data->problem.text[0] != '\0')
         fprintf(out, "  warning: the rest is unreadable: %s\n", data->problem.text);
+    if (data->history->logs_count == 0 && !data->is_archive && zk_tool_is_dir(data->name, job->tool->pool))
+        fputs("  warning: no transaction logs were found here, so later writes may be missing; if the server has a "
+              "dataLogDir, its zoo.cfg or that directory must be among the sources\n",
+              out);
     if (data->has_bad_digest)
         fputs("  warning: the tree does not match the digest in the log\n", out);
 }

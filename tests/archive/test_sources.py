@@ -95,3 +95,15 @@ def test_recover_continues_a_backup_with_logs_up_to_their_corruption(build, tool
     for text in ('continuing backup', 'the rest is unreadable', 'would lose 2 more', 'Any writes after zxid 0x4 '):
         assert text in report
     assert tool('ls', '/', 'new').strip() == '[a, b, zookeeper]'
+
+
+def test_a_data_directory_without_its_logs_is_reported(build, tool):
+    server = Server(build.server, split=True).start()
+    Client(server).create('/a')
+    server.kill()
+    for command in (['recover'], ['check', '--for', 'java']):
+        report = tool(*command, server.data_dir, code=None)
+        assert 'no transaction logs' in report and 'loses nothing' not in report
+        assert 'no transaction logs' not in tool(*command, server.config_path)
+    tool('recover', '--to', 'new', server.data_dir, server.cfg['dataLogDir'])
+    assert tool('ls', '/', 'new').strip() == '[a, zookeeper]'

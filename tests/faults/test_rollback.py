@@ -116,3 +116,9 @@ def test_digest_md5_needs_a_setting(build, ours):
     assert 'fips-mode=false' not in check(build, server, '3.9.5', LOSS)
     server.cfg['fips-mode'] = 'false'
     assert 'fips-mode=false' not in check(build, server, '3.9.6', LOSS)
+
+
+def test_ignoring_the_known_users_is_a_loss(build):
+    server = Server(build.server).start()
+    server.cfg['enforce.auth.digestUsers'] = 'users'
+    assert 'LOSS: it ignores enforce.auth.digestUsers' in check(build, server, '3.9.6', LOSS)
