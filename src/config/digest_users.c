@@ -2,6 +2,7 @@
 #include "config/config_internal.h"
 
 #include <string.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "auth/digest_users.h"
@@ -36,6 +37,13 @@ static apr_status_t read_jaas_users(zk_config_t *config, const config_place_t *p
     return APR_SUCCESS;
 }
 
+/* In concatenated files, any line can start with a byte-order mark. */
+static const char *trim_line(const char *text, size_t length, apr_pool_t *pool)
+{
+    zk_decode_text(&text, &length, pool);
+    return zk_value_trim(apr_pstrmemdup(pool, text, length), pool);
+}
+
 /* A rejected line is not quoted, because it may contain a password. */
 static apr_status_t parse_lines(zk_config_t *config, const char *text, const config_place_t *place, zk_note_t *note)
 {
@@ -43,7 +51,7 @@ static apr_status_t parse_lines(zk_config_t *config, const char *text, const con
 
     for (int number = 1; *text != '\0'; number++) {
         size_t length = strcspn(text, "\r\n");
-        const char *line = zk_value_trim(apr_pstrmemdup(config->pool, text, length), config->pool);
+        const char *line = trim_line(text, length, config->pool);
         const char *colon = strchr(line, ':');
 
         text += length + (text[length] == '\r');
@@ -53,6 +61,9 @@ static apr_status_t parse_lines(zk_config_t *config, const char *text, const con
         if (!zk_utf8_is_valid(line, strlen(line)) || strstr(line, "\\u") != NULL)
             return zk_config_refuse(place, note, "line %d of '%s' is not ASCII: save the file as UTF-8", number,
                                     config->digest_users_source);
+        if (colon != NULL && colon > line && (apr_isspace(colon[-1]) || apr_isspace(colon[1])))
+            return zk_config_refuse(place, note, "line %d of '%s' has a space next to the colon: write USER:HASH",
+                                    number, config->digest_users_source);
         if (colon == NULL || strlen(colon + 1) != hash_length || strspn(colon + 1, BASE64) != hash_length)
             return zk_config_refuse(place, note,
                                     "line %d of '%s' is not USER:HASH, where HASH is the %s of USER:PASSWORD in base64",
@@ -73,6 +84,9 @@ static apr_status_t read_file(zk_config_t *config, const config_place_t *place, 
         return zk_config_refuse(place, note, "%s", why.text);
     text = bytes;
     zk_decode_text(&text, &size, config->pool);
+    if (memchr(text, '\0', size) != NULL)
+        return zk_config_refuse(place, note, "'%s' contains NUL bytes: save the file as UTF-8",
+                                config->digest_users_source);
     zk_config_warn_of_readers(config, config->digest_users_source);
     return parse_lines(config, apr_pstrmemdup(config->pool, text, size), place, note);
 }
@@ -99,6 +113,9 @@ apr_status_t zk_config_open_digest_users(zk_config_t *config, const char *name, 
     rv = zk_config_takes_jaas_users(config) ? read_jaas_users(config, &place, note) : read_file(config, &place, note);
     if (rv != APR_SUCCESS)
         return rv;
+    if (config->digest_ids->nelts == 0)
+        zk_config_say(config, ZK_LOG_WARN, KEY "=%s lists no users: every password except the superuser's is rejected",
+                      config->digest_users_source);
     if (!config->enforce_auth_enabled)
         zk_config_say(config, ZK_LOG_WARN, KEY " does not keep out clients that send no password: also set "
                                                "enforce.auth.enabled=true and enforce.auth.schemes=digest");

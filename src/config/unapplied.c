@@ -9,11 +9,13 @@
 #include <string.h>
 #include <apr_env.h>
 #include <apr_file_info.h>
+#include <apr_fnmatch.h>
 #include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "config/java_options.h"
 
+#define USERS_KEY "enforce.auth.digestUsers"
 #define NAME_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
 /* Keys that protect when they are true. */
@@ -67,6 +69,16 @@ static const config_key_t *find_switch(const char *name, apr_pool_t *pool)
 
 /* ---- switches ---- */
 
+/* True if NAME is USERS_KEY, or is meant to be. */
+static bool is_users_key(const char *name, apr_pool_t *pool)
+{
+    const char *like = zk_config_name_like(without_prefixes(name), pool);
+
+    return (like != NULL && strcmp(like, USERS_KEY) == 0) ||
+           apr_fnmatch("*auth.digestUser*", name, APR_FNM_CASE_BLIND) == APR_SUCCESS ||
+           apr_fnmatch("enforce.auth.*user*", without_prefixes(name), APR_FNM_CASE_BLIND) == APR_SUCCESS;
+}
+
 /* Check NAME=VALUE, written at PLACE. */
 static apr_status_t check_switch(const zk_config_t *config, const char *name, const char *value,
                                  const config_place_t *place, zk_note_t *note)
@@ -74,6 +86,10 @@ static apr_status_t check_switch(const zk_config_t *config, const char *name, co
     const config_key_t *key = find_switch(name, config->pool);
     const char *in_force;
 
+    if (config->digest_users_source == NULL && *value != '\0' && is_users_key(name, config->pool))
+        return zk_config_refuse(place, note,
+                                "this has no effect, and the server would accept any password: "
+                                "set " USERS_KEY " in zoo.cfg, or remove it");
     if (key == NULL || *((const bool *)(const void *)((const char *)config + key->offset)) ||
         zk_java_value_declines(value, config->pool))
         return APR_SUCCESS;

@@ -45,7 +45,7 @@ def test_a_file_of_digests_is_enforced_and_reloaded(ours, build, folder, encodin
         response = web.ask(server, '/commands/dump', headers={'Authorization': 'digest ' + credential})
         assert (response.status == 200 and b'withheld' not in response.body) == is_known
 
-    users.write_text(digest('eve:secret'))
+    users.write_text('# two concatenated files\n\ufeff' + digest('eve:secret'), 'utf-8')
     server.proc.send_signal(signal.SIGHUP)
     server.wait_for_log('applied changes')
     assert is_admitted(build, server, 'eve:secret') and not is_admitted(build, server, 'bob:secret')
@@ -70,3 +70,18 @@ def test_mistakes_are_reported_without_passwords(build, folder):
     users.write_text(digest('bob:secret'))
     warnings = check(build, folder, setting, 'rateLimit.a=1/s digest:bob', 'rateLimit.b=1/s digest:bo')
     assert 'also set enforce.auth.enabled' in warnings and 'rateLimit.b' in warnings and 'rateLimit.a' not in warnings
+
+
+def test_a_file_that_would_lock_users_out_is_reported(build, folder):
+    users = Path(folder, 'users')
+    line = digest('bob:secret') + '\n'
+    for text, code, cause in (('# nobody\n', 0, 'lists no users'), (line.replace(':', ' :'), 2, 'next to the colon'),
+                              (line + '\0' + line, 2, 'NUL bytes')):
+        users.write_text(text)
+        assert cause in check(build, folder, f'enforce.auth.digestUsers={users}', code=code)
+
+
+def test_a_misspelled_setting_is_rejected(build, folder):
+    for name in ('enforce.auth.digestUser', 'enforce.auth.digestusers', 'enforce.auth.digestUsrs', 'auth.digestUsers',
+                 'enforce.auth.users', 'zookeeper.enforce.auth.digestUsers'):
+        assert 'would accept any password' in check(build, folder, name + '=jaas', code=2)
