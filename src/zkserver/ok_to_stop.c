@@ -198,6 +198,9 @@ int zk_ok_to_stop(zk_operator_t *op, const zk_operator_plan_t *plan)
         if (code == ZK_VERB_OK || zk_operator_is_indispensable(op) || plat_monotonic_ms() >= end_ms)
             break;
     }
+    if (code != ZK_VERB_OK && has_probed && op->own.leader == ZK_NO_SERVER)
+        why = apr_pstrcat(op->scratch, "it has no leader (an election is in progress, or there is no quorum); ", why,
+                          NULL);
     fprintf(op->verbs->out, "%s to stop server %" PRId64 ": %s\n",
             code == ZK_VERB_OK ? "ok" : code == ZK_VERB_FAILED ? "not ok" : "unknown whether it is ok", op->own.sid,
             why);

@@ -30,7 +30,7 @@ static int undecided(FILE *out, const zk_shadow_result_t *result)
         fprintf(out,
                 "undecided: no change came from leader %" PRId64 " in %" PRId64
                 " s, so its %" PRId64 " %s could not be compared; run it while clients connect or "
-                "write\n",
+                "write, unless the leader is older than 3.6 and so has no digests to compare\n",
                 seen->leader, result->compared_ms / 1000, COUNTED(seen->znodes, "znode"));
     else
         fprintf(

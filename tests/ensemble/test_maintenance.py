@@ -226,6 +226,7 @@ def test_another_machine_needs_the_rights_of_reconfig(ours, ask):
 def test_ok_to_stop_is_undecided_without_a_leader_and_client_ports(ours, ask):
     one = three(ours)[1].launch()
     wait_for(lambda: 'server 2 cannot be asked' in ask(one, 'ok-to-stop', code=UNDECIDED), 'the verdict')
+    assert 'server 1: it has no leader' in ask(one, 'ok-to-stop', code=UNDECIDED)
 
 
 def test_what_java_members_cannot_do_is_said(ours, java, ask):
