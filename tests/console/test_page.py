@@ -262,7 +262,7 @@ def test_an_acl_is_edited(browser, server, client):
     open_logged_in(browser, server, '#/tree/edited')
     browser.click('.znode button', 'Edit the ACL')
     browser.click('dialog [value=a]')
-    browser.find('dialog .note', 'Nobody has admin')
+    browser.find('dialog .note', 'No entry grants the admin permission')
     browser.click('dialog button', 'Add an entry')
     browser.click('dialog button.main')
     browser.find('.znode', 'anyone may read, write, create, delete')
