@@ -213,15 +213,22 @@ static void receive_notification(zk_zab_t *zab, const zk_zab_event_t *event,
     zk_silence_receive(zab, event->sid, event->bytes, outputs);
 }
 
+static bool is_next_synced(const zk_zab_history_t *history, int64_t synced_zxid)
+{
+    return history->durable < history->logged && zk_zab_history_at(history, history->durable)->zxid <= synced_zxid;
+}
+
 static void log_synced(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *outputs)
 {
     zk_zab_history_t *history = &zab->history;
 
-    while (history->durable < history->logged &&
-           zk_zab_history_at(history, history->durable)->zxid <= event->zxid) {
+    while (is_next_synced(history, event->zxid)) {
         int64_t zxid = zk_zab_history_at(history, history->durable)->zxid;
 
         history->durable++;
+        /* A Paddock leader treats an ACK as cumulative.  ZooKeeper needs one for each proposal. */
+        if (zab->learner.features != 0 && is_next_synced(history, event->zxid))
+            continue;
         if (zab->state == ZK_SERVER_FOLLOWING && zab->is_serving)
             zk_learner_send(zab, ZK_PACKET_ACK, zxid, ZK_STR_NULL, outputs);
     }
