@@ -99,6 +99,7 @@ apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_
     conn->drained_bytes = 0;
     conn->events = 0;
     conn->light_turns = 0;
+    conn->small_turns = ZK_NET_QUIET_TURNS;
     conn->address = *address;
     conn->port = port;
     conn->checked = conn->has_long_xids = conn->word = conn->paused = conn->stalled = conn->blocked = false;
@@ -205,7 +206,9 @@ static bool is_over(const zk_net_t *net, conn_turn_t *turn)
     if (turn->frames < turn->timed_frames)
         return false;
     turn->timed_frames += turn->frames < ZK_NET_AHEAD_FRAMES ? turn->frames : ZK_NET_AHEAD_FRAMES;
-    return turn->frames >= ZK_NET_TURN_FRAMES_MAX || plat_monotonic_ns() - turn->begun_ns >= ZK_NET_TURN_NS;
+    return turn->frames >= ZK_NET_TURN_FRAMES_MAX ||
+           plat_monotonic_ns() - turn->begun_ns >=
+               (net->now_ms < net->short_turns_until_ms ? ZK_NET_TURN_NS : ZK_NET_LONG_TURN_NS);
 }
 
 /* INPUT is next in TURN, with a first frame of FRAME_BYTES.  Only if more follows can the turn become too long, and

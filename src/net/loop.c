@@ -134,6 +134,12 @@ static void serve(zk_net_t *net, zk_conn_t *conn, apr_int16_t events, bool is_wa
     if (net->frames == frames)
         return; /* only an old answer was written, or a part of a request came */
     conn->heavy = conn->is_cut || net->handled_bytes - begun > ZK_NET_TURN_HEAVY;
+    if (conn->is_cut || net->frames - frames >= ZK_NET_AHEAD_FRAMES)
+        conn->small_turns = 0;
+    else if (conn->small_turns < ZK_NET_QUIET_TURNS)
+        conn->small_turns++;
+    else
+        net->short_turns_until_ms = net->now_ms + ZK_NET_QUIET_MS;
     if (conn->heavy)
         conn->light_turns = 0;
     else if (conn->light_turns < ZK_NET_LIGHT_TURNS)

@@ -66,6 +66,10 @@
 #define ZK_NET_TURN_BYTES_MAX ((uint64_t)128 * 1024)
 #define ZK_NET_TURN_FRAMES_MAX 128
 #define ZK_NET_TURN_NS ((int64_t)25 * 1000)
+/* Turns take this long instead while no quiet client has sent a request for ZK_NET_QUIET_MS. */
+#define ZK_NET_LONG_TURN_NS ((int64_t)400 * 1000)
+#define ZK_NET_QUIET_MS 100
+#define ZK_NET_QUIET_TURNS 15
 #define ZK_NET_TURN_HEAVY ((uint64_t)64 * 1024)
 #define ZK_NET_LIGHT_TURNS 3
 /* The answers of several turns are written together, up to this size and for this time. */
@@ -149,6 +153,7 @@ typedef struct zk_conn {
     bool heavy : 1;                  /* its last turn cost more than ZK_NET_TURN_HEAVY, or was cut */
     bool is_cut : 1;                 /* its last turn left whole frames in `in` */
     unsigned light_turns : 2;        /* turns since then, up to ZK_NET_LIGHT_TURNS */
+    unsigned small_turns : 4;        /* consecutive turns with few frames; at ZK_NET_QUIET_TURNS it is quiet */
     bool in_dirty : 1, in_ready : 1; /* in these work lists */
 } zk_conn_t;
 
@@ -243,6 +248,7 @@ struct zk_net {
     uint64_t handled_bytes; /* read, answered and written so far, with ZK_NET_FRAME_COST */
     uint64_t frames;        /* delivered so far */
     uint64_t pass_bytes;    /* handled_bytes when this pass began to serve */
+    int64_t short_turns_until_ms;
     int64_t gathered_ms;    /* since when answers of several turns may have been gathered */
     zk_conn_t *delivering;  /* its own buffer is being read by a handler */
     int64_t bytes_received;

@@ -330,7 +330,7 @@ static void deliver(zk_replica_t *replica, int64_t zxid, const zk_blob_t *payloa
     if (is_ours)
         zk_stats_applied(replica, proposed.proposed_us);
     if (proposed.request == NULL)
-        zk_shares_note(replica, header.client_id);
+        zk_shares_note_txn(replica, header.client_id);
     if (replica->wall_ms >= txn.header.time)
         zk_reservoir_add(&replica->stats.propagation_latency, replica->wall_ms - txn.header.time);
 }

@@ -9,7 +9,8 @@
  * long as on an idle server, and with a slow disk or distant members the busy client still has enough under way.  In
  * case of a wrong measurement, the share stays between what a fast and a slow server can do in the time of a commit.
  *
- * A client that is the only active one has a much larger share.
+ * Only quiet clients need this protection.  While every other active client also pipelines, or there is none, a client
+ * counts as alone and has a much larger share.
  *
  * Invariant: a client that is paused here has a request under way, whose end resumes it. */
 #include "replica/shares.h"
@@ -25,11 +26,22 @@ enum {
     PARTS = 4,                /* a share changes by one of so many parts in the time of a commit */
     ALONE_MS = 1000,          /* without a request of another session */
     ALONE_FACTOR = 32,
+    TOGETHER_FACTOR = 4,      /* all pipelining clients together get this many of those shares */
+    PIPELINES = 251,
     MEASURE_MS = 1000, /* between two measurements; and this many commits, since each costs the time of one */
     MEASURE_COMMITS = 32
 };
 
+/* A session pipelines if it has the least share in flight here, or if one pass applies over half as many txns. */
+typedef struct pipeline {
+    int64_t session_id;
+    int64_t until_ms;
+    int64_t pass_us;
+    int64_t txns; /* applied in that pass */
+} pipeline_t;
+
 struct zk_shares {
+    pipeline_t pipelines[PIPELINES]; /* a cache: a session that is missing counts as quiet */
     int64_t last_session;      /* the one that was active last */
     int64_t last_until_ms;     /* until when it counts as active */
     int64_t others_until_ms;   /* the same for all others */
@@ -50,10 +62,38 @@ void zk_shares_destroy(zk_shares_t *shares)
     zk_free(shares);
 }
 
+static pipeline_t *slot_of(const zk_replica_t *replica, int64_t session_id)
+{
+    return &replica->shares->pipelines[(uint64_t)session_id % PIPELINES];
+}
+
+static pipeline_t *claim_slot(const zk_replica_t *replica, int64_t session_id)
+{
+    pipeline_t *pipeline = slot_of(replica, session_id);
+
+    if (pipeline->session_id != session_id)
+        *pipeline = (pipeline_t){.session_id = session_id};
+    return pipeline;
+}
+
+void zk_shares_note_txn(zk_replica_t *replica, int64_t session_id)
+{
+    pipeline_t *pipeline = claim_slot(replica, session_id);
+
+    pipeline->txns = pipeline->pass_us == replica->mono_us ? pipeline->txns + 1 : 1;
+    pipeline->pass_us = replica->mono_us;
+    if (pipeline->txns > replica->options.share_least / 2)
+        pipeline->until_ms = replica->mono_ms + ALONE_MS;
+    zk_shares_note(replica, session_id);
+}
+
 void zk_shares_note(zk_replica_t *replica, int64_t session_id)
 {
     zk_shares_t *shares = replica->shares;
+    const pipeline_t *pipeline = slot_of(replica, session_id);
 
+    if (pipeline->session_id == session_id && replica->mono_ms < pipeline->until_ms)
+        return;
     if (session_id != shares->last_session) {
         shares->last_session = session_id;
         shares->others_until_ms = shares->last_until_ms;
@@ -101,8 +141,11 @@ static bool is_full(const zk_replica_t *replica, const zk_replica_client_t *clie
         return false;
     if (client->file_requests > 0) /* its further requests are held, and its pings have to be read */
         return false;
-    if (is_alone(replica, client))
-        return load >= work_of_a_commit(replica, FAST_US) * ALONE_FACTOR;
+    if (is_alone(replica, client)) {
+        int64_t share = work_of_a_commit(replica, FAST_US) * ALONE_FACTOR;
+
+        return load >= share || shares->extras >= share * TOGETHER_FACTOR;
+    }
     return load >= shares->share_parts / PARTS || replica->mono_ms >= shares->measured_until_ms;
 }
 
@@ -153,6 +196,8 @@ void zk_shares_end(zk_replica_t *replica, const zk_request_t *request)
 void zk_shares_add(zk_replica_t *replica, zk_replica_client_t *client, int64_t bytes)
 {
     client->share_bytes += bytes;
+    if (load_of(client) >= replica->options.share_least && client->outstanding > replica->options.share_least / 2)
+        claim_slot(replica, client->session_id)->until_ms = replica->mono_ms + ALONE_MS;
     if (is_full(replica, client) && !zk_pause_has(client, ZK_PAUSE_SHARE))
         zk_pause_begin(replica, client, ZK_PAUSE_SHARE);
 }

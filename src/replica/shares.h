@@ -9,8 +9,9 @@ typedef struct zk_shares zk_shares_t;
 zk_shares_t *zk_shares_create(void);
 void zk_shares_destroy(zk_shares_t *shares);
 
-/* The session SESSION_ID has made a request here, or a txn at any server. */
+/* The session SESSION_ID has made a request here, or a txn at another server. */
 void zk_shares_note(zk_replica_t *replica, int64_t session_id);
+void zk_shares_note_txn(zk_replica_t *replica, int64_t session_id);
 
 /* REQUEST has joined the queue of its client; it is no longer in process. */
 void zk_shares_begin(zk_replica_t *replica, zk_request_t *request);

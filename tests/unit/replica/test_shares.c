@@ -72,6 +72,37 @@ static void a_client_that_is_alone_has_more_and_pings_are_no_company(void)
     CU_ASSERT_EQUAL(flood(), LEAST);
 }
 
+static int flood_from(client_t *client)
+{
+    int count = 0;
+
+    for (; !client_is_paused(client) && count < 10000; count++)
+        client_post_set(client, "/a", "", -1);
+    return count;
+}
+
+static void pipelining_clients_limit_each_other_only_in_total(void)
+{
+    enum { CLIENTS = 6 };
+    client_t *clients[CLIENTS];
+    int shares[CLIENTS];
+
+    fixture_auto_sync(true);
+    for (int i = 0; i < CLIENTS; i++)
+        clients[i] = client_connect();
+    fixture_auto_sync(false);
+    fixture_check_every_step(false);
+    for (int round = 0; round < 3; round++) {
+        for (int i = 0; i < CLIENTS; i++)
+            shares[i] = flood_from(clients[i]);
+        fixture_sync();
+        fixture_sleep(600);
+    }
+    CU_ASSERT_TRUE(shares[0] == ALONE && shares[3] == ALONE && shares[5] == LEAST);
+    commit_after(0);
+    CU_ASSERT_EQUAL(flood_from(clients[0]), LEAST);
+}
+
 static void large_writes_and_reads_behind_writes_count(void)
 {
     char data[2049];
@@ -194,6 +225,7 @@ static const zk_test_t tests[] = {
     {"a write waits for one share of a busy client", a_write_waits_for_one_share_of_a_busy_client},
     {"a client that is alone has more, and pings are no company",
      a_client_that_is_alone_has_more_and_pings_are_no_company},
+    {"pipelining clients limit each other only in total", pipelining_clients_limit_each_other_only_in_total},
     {"large writes and reads behind writes count", large_writes_and_reads_behind_writes_count},
     {"a share grows with the time of a commit", a_share_grows_with_the_time_of_a_commit},
     {"a share shrinks while it makes commits slower", a_share_shrinks_while_it_makes_commits_slower},
