@@ -5,7 +5,7 @@
 #include "replica/actions.h"
 
 #include "base/mutation.h"
-#include "replica/clients.h"
+#include "replica/client_outbox.h"
 #include "replica/hold.h"
 #include "replica/long_reads.h"
 #include "replica/replica_internal.h"
@@ -73,10 +73,10 @@ void zk_action_send(zk_replica_t *replica, zk_replica_client_t *client, size_t o
 {
     ZK_ASSERT(client->state != ZK_REPLICA_CLIENT_CLOSED);
     zk_action_count_packet(replica, client);
-    if (client->long_read != NULL)
-        zk_long_reads_hold(replica, client, offset, length);
-    else
+    if (client->long_read == NULL)
         zk_action_send_part(replica, client, offset, length);
+    else if (zk_long_reads_reserve_output(client, length))
+        zk_client_outbox_queue(&client->outbox, replica->actions->bytes.data + offset, length);
 }
 
 void zk_action_send_part(zk_replica_t *replica, zk_replica_client_t *client, size_t offset,
@@ -88,7 +88,8 @@ void zk_action_send_part(zk_replica_t *replica, zk_replica_client_t *client, siz
     if (client->is_muted)
         return;
     if (client->held != NULL && !ZK_MUTATION(held_output_sent)) {
-        zk_hold_output(replica, client, offset, length);
+        if (zk_hold_reserve_output(replica, client, length))
+            zk_client_outbox_hold(&client->outbox, actions->bytes.data + offset, length);
         return;
     }
     actions->sent_bytes += length;

@@ -8,7 +8,7 @@
  *
  * The client says how far it has come, so nothing is kept here between two requests.  A server alone keeps no
  * transactions in memory until somebody follows them: a client that has caught up must not read the log for each.
- * Later requests of that client wait for the answer (held_frames.c).  Only what is applied is delivered: the log is
+ * Later requests of that client wait for the answer (inbox.c).  Only what is applied is delivered: the log is
  * read up to the last transaction that is applied and durable, and what is not durable yet is in memory.
  *
  * What of a batch the client may see is decided by feed_view.c.

@@ -4,9 +4,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "replica/client_outbox.h"
 #include "replica/clients.h"
-#include "replica/held_frames.h"
 #include "replica/hold.h"
+#include "replica/inbox.h"
 #include "replica/learner_loads.h"
 #include "replica/outstanding_txns.h"
 #include "replica/reply_order.h"
@@ -52,7 +53,7 @@ static const char *client_fault(const zk_replica_t *replica, const zk_replica_cl
         return "has miscounted its queue";
     if (client->is_muted && (client->state != ZK_REPLICA_CLIENT_CLOSED || client->long_read != NULL))
         return "has missed output and is still connected";
-    if (client->state != ZK_REPLICA_CLIENT_CLOSED && outstanding + client->waiting == 0 &&
+    if (client->state != ZK_REPLICA_CLIENT_CLOSED && outstanding + client->inbox.throttled == 0 &&
         (client->share_bytes != 0 || client->pauses[ZK_PAUSE_SHARE] > 0))
         return "uses its share without a request";
     if (!client->is_backlogged && client->first != NULL &&
@@ -60,7 +61,7 @@ static const char *client_fault(const zk_replica_t *replica, const zk_replica_cl
          client->first->kind == ZK_REQUEST_ANSWERED ||
          (zk_request_is_slow(client->first) && !client->first->awaits_files)))
         return "waits for an answer that could be given";
-    return zk_held_frames_check(client);
+    return zk_inbox_check(client) != NULL ? zk_inbox_check(client) : zk_client_outbox_check(client);
 }
 
 static const char *clients_fault(const zk_replica_t *replica, int64_t *requests, char *text,

@@ -20,7 +20,7 @@ typedef enum zk_pause_reason {
     ZK_PAUSE_IN_PROCESS,  /* throttle.c: too many requests of all clients are in process */
     ZK_PAUSE_ANSWERS,     /* throttle.c: the answers to its waiting reads are too large */
     ZK_PAUSE_SHARE,       /* shares.c: it has its share of requests under way */
-    ZK_PAUSE_HELD_FRAMES, /* held_frames.c: too many of its frames wait */
+    ZK_PAUSE_INBOX_FULL,  /* inbox.c: too many of its frames wait */
     /* From here on its next request depends on what is awaited. */
     ZK_PAUSE_LEADER,    /* syncs.c, handshake.c: the answer to a sync or a renewal */
     ZK_PAUSE_LOGIN,     /* logins.c: the answer to a token */
@@ -31,6 +31,23 @@ typedef enum zk_pause_reason {
 } zk_pause_reason_t;
 
 typedef struct zk_replica_client zk_replica_client_t;
+
+/* The frames of a client that may not be handled yet; see inbox.c. */
+typedef struct zk_inbox {
+    struct zk_inbox_frame *first, *last;
+    struct zk_inbox_frame *last_deferred; /* the frames behind it are throttled; NULL if none is deferred */
+    zk_replica_client_t *next_scheduled;
+    size_t deferred_bytes;
+    int32_t deferred, throttled; /* numbers of frames */
+    int32_t slow_requests;       /* in progress */
+    bool is_scheduled;           /* zk_inbox_run will handle the deferred frames */
+} zk_inbox_t;
+
+/* The output that a client must not receive yet; see client_outbox.c. */
+typedef struct zk_client_outbox {
+    zk_buffer_t buffer;
+    size_t held_bytes; /* at the front of the buffer */
+} zk_client_outbox_t;
 
 struct zk_replica_client {
     uint64_t handle; /* as in events */
@@ -55,14 +72,8 @@ struct zk_replica_client {
     uint8_t asked;        /* its requests so far without pings and logins, counted up to 2 */
     bool is_backlogged;   /* answers that are ready wait for the next step */
 
-    /* held_frames.c */
-    struct zk_held_frame *held_first;
-    struct zk_held_frame *held_last;
-    zk_replica_client_t *held_next;
-    size_t held_bytes;
-    int32_t held_count;
-    int32_t file_requests; /* in its queue: those for which files are read */
-    bool is_held_ready;    /* the files are read, and its frames are to be handled */
+    zk_inbox_t inbox;
+    zk_client_outbox_t outbox;
 
     struct zk_long_read *long_read; /* long_reads.c: the last one that is not answered, or NULL */
 
@@ -71,9 +82,6 @@ struct zk_replica_client {
     int64_t answered_ms;         /* when it was last sent an answer */
     int64_t written_zxid;        /* later txns of its session come from another connection */
 
-    /* throttle_queue.c */
-    int32_t waiting; /* its frames that wait */
-
     /* actions.c, client_memory.c */
     uint32_t last_send;    /* the index of its last SEND, if the current actions have one */
     uint32_t excess_bytes; /* the memory for its events since this step exceeded the limit */
@@ -81,9 +89,9 @@ struct zk_replica_client {
 
     /* rate_limits.c */
     struct zk_rate_client *rate; /* NULL: the server has no limits of rate */
-    bool is_slowed;              /* the first of its held frames waits for one */
+    bool is_slowed;              /* the first of its deferred frames waits for one */
 
-    int64_t share_bytes; /* shares.c: of its requests in process, and of those in throttle_queue.c */
+    int64_t share_bytes; /* shares.c: of its requests in process, and of its throttled frames */
 
     int32_t pauses[ZK_PAUSE_REASONS]; /* pauses.c: how often it has each reason */
 

@@ -26,6 +26,7 @@
 
 #include "base/mutation.h"
 #include "replica/actions.h"
+#include "replica/client_outbox.h"
 #include "replica/learner_requests.h"
 #include "replica/long_reads.h"
 #include "replica/pauses.h"
@@ -66,17 +67,17 @@ static zk_replica_client_t *next_held(const zk_replica_t *replica, uint32_t *slo
     return NULL;
 }
 
-static void drop_output(zk_hold_t *hold, zk_held_client_t *held)
+/* Move the held output of CLIENT to OUT, or discard it if OUT is NULL. */
+static void take_output(zk_hold_t *hold, zk_replica_client_t *client, zk_buffer_t *out)
 {
-    ZK_ASSERT(hold->output_bytes >= zk_buffer_size(&held->output));
-    hold->output_bytes -= zk_buffer_size(&held->output);
-    zk_buffer_free(&held->output);
+    ZK_ASSERT(hold->output_bytes >= client->outbox.held_bytes);
+    hold->output_bytes -= zk_client_outbox_take_held(&client->outbox, out);
 }
 
 static void let_go(zk_hold_t *hold, zk_replica_client_t *client)
 {
     ZK_ASSERT(hold->clients > 0);
-    drop_output(hold, client->held);
+    take_output(hold, client, NULL);
     zk_free(client->held);
     client->held = NULL;
     hold->clients--;
@@ -92,7 +93,7 @@ void zk_hold_forget(zk_replica_t *replica, zk_replica_client_t *client)
     replica->stats.held_closed++;
 }
 
-void zk_hold_output(zk_replica_t *replica, zk_replica_client_t *client, size_t offset, size_t length)
+bool zk_hold_reserve_output(zk_replica_t *replica, zk_replica_client_t *client, size_t length)
 {
     zk_hold_t *hold = replica->hold;
     zk_held_client_t *held = client->held;
@@ -100,12 +101,12 @@ void zk_hold_output(zk_replica_t *replica, zk_replica_client_t *client, size_t o
     held->is_told = true;
     if (hold->output_bytes + length > (size_t)replica->options.limits.step_bytes) {
         held->is_lost = true;
-        drop_output(hold, held);
+        take_output(hold, client, NULL);
     }
-    if (held->is_lost || length == 0)
-        return;
-    zk_buffer_append(&held->output, replica->actions->bytes.data + offset, length);
+    if (held->is_lost)
+        return false;
     hold->output_bytes += length;
+    return true;
 }
 
 zk_buffer_t *zk_hold_audit(zk_replica_t *replica)
@@ -269,11 +270,11 @@ void zk_hold_tick(zk_replica_t *replica)
 
 /* ---- another state ---- */
 
-/* Is all that CLIENT is to get still to come, so that it can come from another state? */
+/* Whether CLIENT has no pending output that depends on the state that is being replaced. */
 static bool survives_reload(const zk_replica_t *replica, const zk_replica_client_t *client)
 {
     return (!client->held->is_told || ZK_MUTATION(held_output_survives_reload)) && client->long_read == NULL &&
-           client->file_requests == 0 && !client->is_backlogged && !zk_hold_has_moved(replica, client);
+           client->inbox.slow_requests == 0 && !client->is_backlogged && !zk_hold_has_moved(replica, client);
 }
 
 void zk_hold_before_reload(zk_replica_t *replica, bool is_snapshot, int64_t zxid)
@@ -397,12 +398,10 @@ static bool may_go_on(const zk_replica_t *replica, const zk_replica_client_t *cl
 
 static void go_on(zk_replica_t *replica, zk_replica_client_t *client)
 {
-    const zk_buffer_t *output = &client->held->output;
-    size_t offset = replica->actions->bytes.length, length = zk_buffer_size(output);
+    size_t offset = replica->actions->bytes.length, length = client->outbox.held_bytes;
 
     ZK_ASSERT(!replica->hold->is_reloading && zk_hold_first_write(client) == NULL);
-    if (length > 0)
-        zk_buffer_append(&replica->actions->bytes, zk_buffer_bytes(output), length);
+    take_output(replica->hold, client, &replica->actions->bytes);
     let_go(replica->hold, client);
     replica->stats.held_resumed++;
     if (length > 0) {

@@ -40,8 +40,9 @@ void zk_hold_synced(zk_replica_t *replica);
 
 /* Must the next frame of CLIENT, which has a session, wait?  If so the client is paused until it may go on. */
 bool zk_hold_takes(zk_replica_t *replica, zk_replica_client_t *client);
-/* Keep actions->bytes[OFFSET, OFFSET + LENGTH), which may be none, for CLIENT, which is held. */
-void zk_hold_output(zk_replica_t *replica, zk_replica_client_t *client, size_t offset, size_t length);
+/* Account for LENGTH more bytes in the outbox of CLIENT, which is held; 0 records a watch that fired without an event.
+ * Returns false if they exceed the limit: the output is then discarded, and the client will be disconnected. */
+bool zk_hold_reserve_output(zk_replica_t *replica, zk_replica_client_t *client, size_t length);
 /* Where events of the audit log about clients' writes wait; NULL: they do not. */
 zk_buffer_t *zk_hold_audit(zk_replica_t *replica);
 /* CLIENT is closed or gone: drop what was kept for it. */

@@ -13,8 +13,7 @@ typedef enum zk_hold_phase {
 } zk_hold_phase_t;
 
 typedef struct zk_held_client {
-    zk_buffer_t output; /* its answers and events since the role ended */
-    bool is_told;       /* it has some, or a watch was used up without an event */
+    bool is_told;       /* it has held output, or a watch was used up without an event */
     bool is_lost;       /* it cannot go on, and is closed as soon as that is possible */
     bool is_fenced;     /* its claim was checked: no write of the former link can become a txn any more */
     bool is_local;      /* its session */

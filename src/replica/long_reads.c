@@ -14,7 +14,7 @@
  *
  * Invariants
  *   1. Answers are sent in the order in which the reads began.
- *   2. client->long_read is the client's last read here; what is sent to the client is held by it.
+ *   2. client->long_read is the client's last read here; its later output is queued in its outbox.
  *   3. Nothing more is read from a client that has a read here. */
 #include "replica/long_reads.h"
 
@@ -22,6 +22,7 @@
 #include "base/mutation.h"
 #include "replica/actions.h"
 #include "replica/client_memory.h"
+#include "replica/client_outbox.h"
 #include "replica/keeper.h"
 #include "replica/pauses.h"
 #include "replica/read.h"
@@ -69,7 +70,7 @@ typedef struct zk_long_read {
     zk_reply_parts_t reply;
     bool is_running; /* it has had its first turn */
     bool has_begun_to_send;
-    zk_buffer_t held; /* what is sent to the client after the answer */
+    size_t queued_bytes; /* in the client's outbox, between this response and its next long read */
     zk_buffer_t text; /* scratch */
     int64_t waiting_bytes; /* of the output that was added while it waited for its turn */
 
@@ -442,7 +443,7 @@ static void end(zk_replica_t *replica, zk_long_read_t *read)
     zk_free(read->body);
     zk_scan_end(read->scan);
     zk_reply_parts_free(&read->reply);
-    zk_buffer_free(&read->held);
+    zk_client_outbox_take_queued(&read->client->outbox, read->queued_bytes, NULL);
     zk_buffer_free(&read->text);
     zk_arena_destroy(read->arena);
     zk_free(read);
@@ -461,16 +462,16 @@ static void count_answered(const zk_long_read_t *read)
 }
 
 /* The answer is sent: send what came after it. */
-static void send_held(zk_long_read_t *read)
+static void send_queued(zk_long_read_t *read)
 {
     zk_replica_t *replica = read->replica;
     zk_buffer_t *bytes = &replica->actions->bytes;
     size_t mark = zk_buffer_size(bytes);
 
-    if (zk_buffer_size(&read->held) > 0) {
-        zk_buffer_append(bytes, zk_buffer_bytes(&read->held), zk_buffer_size(&read->held));
-        zk_action_send_part(replica, read->client, mark, zk_buffer_size(bytes) - mark);
-        zk_buffer_free(&read->held);
+    if (read->queued_bytes > 0) {
+        zk_client_outbox_take_queued(&read->client->outbox, read->queued_bytes, bytes);
+        zk_action_send_part(replica, read->client, mark, read->queued_bytes);
+        read->queued_bytes = 0;
     }
 }
 
@@ -519,7 +520,7 @@ static void send_on(zk_long_read_t *read)
     }
     if (reply->sent < reply->count)
         return;
-    send_held(read);
+    send_queued(read);
     read->phase = PHASE_SENT;
     if (!zk_long_reads_freeze(replica))
         answered(read);
@@ -532,7 +533,7 @@ static zk_long_read_t *next_while_frozen(const zk_replica_t *replica)
     zk_long_read_t *read;
     int64_t bytes = 0;
 
-    while (oldest->phase == PHASE_SENT && zk_buffer_size(&oldest->held) == 0)
+    while (oldest->phase == PHASE_SENT && oldest->queued_bytes == 0)
         oldest = oldest->next;
     for (read = oldest; !freezes(read); read = read->next)
         bytes += read->phase == PHASE_SEND ? read->reply.bytes : 0;
@@ -603,11 +604,12 @@ bool zk_long_reads_freeze(const zk_replica_t *replica)
     return replica->long_reads->frozen_count > 0;
 }
 
-void zk_long_reads_hold(const zk_replica_t *replica, zk_replica_client_t *client, size_t offset,
-                        size_t length)
+bool zk_long_reads_reserve_output(const zk_replica_client_t *client, size_t length)
 {
-    if (reserve(client->long_read, length))
-        zk_buffer_append(&client->long_read->held, replica->actions->bytes.data + offset, length);
+    if (!reserve(client->long_read, length))
+        return false;
+    client->long_read->queued_bytes += length;
+    return true;
 }
 
 void zk_long_reads_drop(zk_replica_t *replica, zk_replica_client_t *client)

@@ -20,9 +20,9 @@ bool zk_long_reads_has_more(const zk_replica_t *replica);
 /* Whether no txn may be applied before the next step: a multiRead reads the state of one zxid. */
 bool zk_long_reads_freeze(const zk_replica_t *replica);
 
-/* CLIENT has a long read: send actions->bytes[OFFSET, OFFSET + LENGTH) after its answer. */
-void zk_long_reads_hold(const zk_replica_t *replica, zk_replica_client_t *client, size_t offset,
-                        size_t length);
+/* Account for LENGTH more bytes in the outbox of CLIENT, behind its newest long read.  Returns false if the client has
+ * exceeded the memory limit and will be disconnected. */
+bool zk_long_reads_reserve_output(const zk_replica_client_t *client, size_t length);
 
 /* CLIENT gets no more answers. */
 void zk_long_reads_drop(zk_replica_t *replica, zk_replica_client_t *client);

@@ -4,7 +4,7 @@
 #include "replica/pauses.h"
 
 #include "replica/actions.h"
-#include "replica/held_frames.h"
+#include "replica/inbox.h"
 
 static bool has_any_from(const zk_replica_client_t *client, int first)
 {
@@ -39,7 +39,7 @@ void zk_pause_end(zk_replica_t *replica, zk_replica_client_t *client, zk_pause_r
     if (!zk_pause_has_any(client))
         zk_action_add(replica, ZK_ACTION_RESUME, client->handle);
     if (why >= ZK_PAUSE_FIRST_BLOCKING)
-        zk_held_frames_go_on(replica, client);
+        zk_inbox_wake(replica, client);
 }
 
 void zk_pause_forget(zk_replica_client_t *client)

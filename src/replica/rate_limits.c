@@ -4,7 +4,7 @@
  * An account is the time up to which its rate is used.  A request is handled if that time is past, and moves it on, as
  * its answer does later.  Of time that was not used, one second is kept.
  *
- * Any other request waits in held_frames.c, and its client in the queue of the account, where clients get one request
+ * Any other request waits in inbox.c, and its client in the queue of the account, where clients get one request
  * each in turn.  A client with several accounts pays one after the other, so it cannot lose its turn at one while it
  * waits for the next.
  *
@@ -19,7 +19,7 @@
 
 #include "auth/rate_rule.h"
 #include "replica/actions.h"
-#include "replica/held_frames.h"
+#include "replica/inbox.h"
 #include "replica/log_messages.h"
 #include "replica/replica_internal.h"
 
@@ -346,7 +346,7 @@ static void answer_pings(zk_replica_t *replica)
 
     for (rate_account_t *account = first_of(busy); account != NULL; account = after(busy, &account->link))
         for (rate_client_t *rate = first_of(&account->queue); rate != NULL; rate = after(&account->queue, &rate->link))
-            if (replica->mono_ms >= rate->ping_ms && zk_held_frames_reassure(replica, rate->client))
+            if (replica->mono_ms >= rate->ping_ms && zk_inbox_send_keepalive(replica, rate->client))
                 rate->ping_ms = replica->mono_ms + rate->client->timeout_ms / PINGS_PER_TIMEOUT;
 }
 
@@ -368,8 +368,8 @@ static void give_turns(zk_replica_t *replica)
             continue;
         end_wait(limits, rate);
         pay(replica, rate);
-        zk_held_frames_go_on(replica, rate->client);
-        zk_held_frames_run(replica);
+        zk_inbox_wake(replica, rate->client);
+        zk_inbox_run(replica);
         turns++;
     }
     while ((account = first_of(&limits->spent)) != NULL) {
@@ -420,7 +420,7 @@ void zk_replica_set_rate_rules(zk_replica_t *replica, const zk_rate_rule_t *rule
 
         zk_rate_limits_forget(replica, client);
         if (was_slowed)
-            zk_held_frames_go_on(replica, client);
+            zk_inbox_wake(replica, client);
     }
     replica->options.rate_rules = rules;
     replica->options.rate_rules_count = count;

@@ -11,7 +11,7 @@ zk_rate_limits_t *zk_rate_limits_create(const zk_replica_options_t *options);
 void zk_rate_limits_destroy(zk_rate_limits_t *limits);
 
 /* May FRAME, the next request of CLIENT, be handled?  If not, CLIENT is slowed: the caller holds FRAME, and asks again
- * after zk_held_frames_go_on.  WAS_HELD: FRAME has not come just now. */
+ * after zk_inbox_wake.  WAS_HELD: FRAME has not come just now. */
 bool zk_rate_limits_admit(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame, bool was_held);
 /* CLIENT, whose `rate` is set, gets an answer of BYTES. */
 void zk_rate_limits_answered(zk_replica_t *replica, zk_replica_client_t *client, int64_t bytes);

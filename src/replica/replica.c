@@ -12,21 +12,20 @@
 #include "replica/config_node.h"
 #include "replica/expired_znodes.h"
 #include "replica/handshake.h"
-#include "replica/held_frames.h"
 #include "replica/hold.h"
+#include "replica/inbox.h"
 #include "replica/keeper.h"
 #include "replica/learner_loads.h"
 #include "replica/learner_requests.h"
-#include "replica/observer_requests.h"
 #include "replica/log_messages.h"
-#include "replica/long_reads.h"
 #include "replica/logins.h"
+#include "replica/long_reads.h"
 #include "replica/maintenance.h"
+#include "replica/observer_requests.h"
 #include "replica/outstanding_txns.h"
 #include "replica/proposals.h"
 #include "replica/rate_limits.h"
 #include "replica/read.h"
-#include "replica/receive.h"
 #include "replica/recovery.h"
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
@@ -110,7 +109,6 @@ static void make_parts(zk_replica_t *replica)
 {
     replica->clients = zk_replica_clients_create();
     replica->reply_order = zk_reply_order_create();
-    replica->held_frames = zk_held_frames_create();
     replica->long_reads = zk_long_reads_create();
     replica->rate_limits = zk_rate_limits_create(&replica->options);
     replica->shares = zk_shares_create();
@@ -143,7 +141,6 @@ static void free_parts(zk_replica_t *replica)
     zk_learner_loads_forget(replica, 0);
     zk_syncs_drop(replica);
     zk_reply_order_destroy(replica->reply_order);
-    zk_held_frames_destroy(replica->held_frames);
     zk_long_reads_destroy(replica->long_reads);
     zk_rate_limits_destroy(replica->rate_limits);
     zk_shares_destroy(replica->shares);
@@ -340,7 +337,7 @@ bool zk_replica_has_more(const zk_replica_t *replica)
     bool has_responses = replica->answers_wait || zk_long_reads_has_more(replica);
 
     return (has_responses && !zk_replica_lacks_lease(replica)) || replica->deliveries_wait ||
-           zk_throttle_queue_has_more(replica) || zk_held_frames_has_more(replica) ||
+           zk_throttle_queue_has_more(replica) || zk_inbox_has_more(replica) ||
            zk_hold_has_more(replica) || zk_surveys_has_more(replica) || zk_watch_has_leaving(replica->watches) ||
            zk_sorted_has_more(replica->tree) || zk_kept_lists_has_more(replica->tree);
 }
@@ -366,7 +363,7 @@ static void finish_step(zk_replica_t *replica, bool is_tick)
         deliver(replica);
     if (zk_throttle_queue_run(replica) && !replica->deliveries_wait)
         deliver(replica);
-    if (zk_held_frames_run(replica) && !replica->deliveries_wait)
+    if (zk_inbox_run(replica) && !replica->deliveries_wait)
         deliver(replica);
     zk_role_settle(replica);
     if (replica->output_overflows || replica->watches_added)
@@ -391,7 +388,7 @@ void zk_replica_step(zk_replica_t *replica, const zk_event_t *event, zk_actions_
     zk_arena_reset(replica->arena);
     switch (event->type) {
     case ZK_EVENT_CLIENT_FRAME:
-        zk_receive_frame(replica, event->client_frame.client, event->client_frame.frame);
+        zk_inbox_receive(replica, event->client_frame.client, event->client_frame.frame);
         break;
     case ZK_EVENT_TICK:
         tick(replica);

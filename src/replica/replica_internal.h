@@ -5,7 +5,7 @@
  * files call the functions of its header.
  *
  * The order of calls: replica.c receives an event and passes it to the file that handles it.
- * receive.c reads a client's frame and decides: a write goes to prepare.c at once, a read is
+ * inbox.c, receive.c and dispatch.c route a client's frame: a write goes to prepare.c at once, a read is
  * answered by read.c at once unless the client still waits for something (reply_order.c).  commit.c
  * applies what zab delivers and calls reply.c to answer. */
 #ifndef ZK_REPLICA_REPLICA_INTERNAL_H
@@ -84,7 +84,7 @@ struct zk_replica {
 
     struct zk_replica_clients *clients;
     struct zk_reply_order *reply_order;
-    struct zk_held_frames *held_frames;
+    struct zk_replica_client *scheduled_clients; /* inbox.c */
     struct zk_long_reads *long_reads;
     struct zk_shares *shares;
     struct zk_rate_limits *rate_limits;

@@ -17,12 +17,12 @@
 #include "replica/backups.h"
 #include "replica/changes.h"
 #include "replica/clients.h"
+#include "replica/dispatch.h"
 #include "replica/handshake.h"
-#include "replica/held_frames.h"
+#include "replica/inbox.h"
 #include "replica/outstanding_txns.h"
 #include "replica/pauses.h"
 #include "replica/read.h"
-#include "replica/receive.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/surveys.h"
@@ -90,7 +90,7 @@ void zk_reply_order_add_slow(zk_replica_t *replica, zk_replica_client_t *client,
 {
     zk_request_t *request;
 
-    zk_held_frames_begin(client); /* first, so that its share does not pause it */
+    zk_inbox_begin_slow_request(client); /* first, so that its share does not pause it */
     request = zk_reply_order_add(replica, client, kind, xid, type, frame_bytes);
     request->identities = zk_identities_hold(client->identities);
     request->frame_bytes = (int32_t)zk_reader_left(&body);
@@ -151,7 +151,7 @@ void zk_reply_order_done(zk_replica_t *replica, zk_request_t *request)
         if (request->pauses_reading)
             zk_pause_end(replica, client, ZK_PAUSE_LEADER);
         if (zk_request_is_slow(request))
-            zk_held_frames_end(replica, client);
+            zk_inbox_end_slow_request(replica, client);
     }
     zk_reply_order_free_request(replica, request);
     zk_throttle_eased(replica, client);
@@ -379,7 +379,7 @@ void zk_reply_order_submit_lost(zk_replica_t *replica, zk_replica_client_t *clie
         }
         if (client->state != ZK_REPLICA_CLIENT_CLOSED) {
             client->outstanding--;
-            zk_receive_again(replica, client, request);
+            zk_dispatch_again(replica, client, request);
             if (client->last != NULL)
                 client->last->is_resubmitted = true;
         }

@@ -59,7 +59,7 @@ typedef struct zk_request {
     bool is_measured;    /* shares.c: it tells how long a commit takes */
 } zk_request_t;
 
-/* Can the answer take long?  Meanwhile pings are answered, and other frames wait (held_frames.c). */
+/* Can the answer take long?  Meanwhile pings are answered, and other frames wait (inbox.c). */
 static inline bool zk_request_is_slow(const zk_request_t *request)
 {
     return request->kind == ZK_REQUEST_CHANGES || request->kind == ZK_REQUEST_BACKUP ||

@@ -105,7 +105,7 @@ void zk_shares_note(zk_replica_t *replica, int64_t session_id)
 
 static int64_t load_of(const zk_replica_client_t *client)
 {
-    return client->outstanding + client->waiting + (int64_t)((uint64_t)client->share_bytes / BYTES_PER_REQUEST);
+    return client->outstanding + client->inbox.throttled + (int64_t)((uint64_t)client->share_bytes / BYTES_PER_REQUEST);
 }
 
 static bool is_alone(const zk_replica_t *replica, const zk_replica_client_t *client)
@@ -139,7 +139,7 @@ static bool is_full(const zk_replica_t *replica, const zk_replica_client_t *clie
 
     if (load < least || least == 0 || ZK_MUTATION(shares_without_bound))
         return false;
-    if (client->file_requests > 0) /* its further requests are held, and its pings have to be read */
+    if (client->inbox.slow_requests > 0) /* its further requests are held, and its pings have to be read */
         return false;
     if (is_alone(replica, client)) {
         int64_t share = work_of_a_commit(replica, FAST_US) * ALONE_FACTOR;

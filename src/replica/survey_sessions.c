@@ -61,7 +61,7 @@ static zk_session_row_t row_of(const zk_replica_t *replica, const zk_session_t *
     row.address = zk_replica_client_address(client);
     row.port = client->port;
     row.watches = zk_watch_client_count(replica->watches, zk_replica_client_slot(client));
-    row.outstanding = client->outstanding + client->waiting + client->held_count;
+    row.outstanding = client->outstanding + client->inbox.throttled + client->inbox.deferred;
     row.age_ms = replica->wall_ms > client->established_wall_ms ? replica->wall_ms - client->established_wall_ms : 0;
     return row;
 }

@@ -27,7 +27,7 @@ struct zk_throttle {
     int64_t bytes;                     /* in process */
     int64_t large_bytes;               /* the part of large requests */
     int64_t write_bytes;               /* the part of writes */
-    int64_t waiting;                   /* frames in throttle_queue.c; `bytes` has their size */
+    int64_t waiting;                   /* tickets in throttle_queue.c; `bytes` has their size */
 };
 
 zk_throttle_t *zk_throttle_create(void)
@@ -169,7 +169,8 @@ void zk_throttle_eased(zk_replica_t *replica, zk_replica_client_t *client)
         zk_shares_eased(replica, client);
     if (replica->throttle->paused_first == NULL)
         return;
-    if (client != NULL && zk_pause_has(client, ZK_PAUSE_IN_PROCESS) && client->outstanding == 0 && client->waiting == 0)
+    if (client != NULL && zk_pause_has(client, ZK_PAUSE_IN_PROCESS) && client->outstanding == 0 &&
+        client->inbox.throttled == 0)
         resume(replica, client);
     if (is_above(replica, 3))
         return;

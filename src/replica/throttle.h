@@ -20,7 +20,7 @@ void zk_throttle_begin(zk_replica_t *replica, zk_request_t *request, size_t byte
 /* A frame of CLIENT begins to wait in throttle_queue.c, or one of BYTES no longer waits. */
 void zk_throttle_wait_begins(zk_replica_t *replica, zk_replica_client_t *client, size_t bytes);
 void zk_throttle_wait_ends(zk_replica_t *replica, size_t bytes);
-/* The same for held_frames.c.  Only their bytes count: a few slowed clients must not pause all others. */
+/* The same for inbox.c.  Only their bytes count: a few slowed clients must not pause all others. */
 void zk_throttle_hold_begins(zk_replica_t *replica, zk_replica_client_t *client, size_t bytes);
 void zk_throttle_hold_ends(zk_replica_t *replica, size_t bytes);
 /* REQUEST, a read that waits, will answer with about BYTES: they count as in process. */

@@ -1,45 +1,36 @@
-/* throttle_queue.c -- lets requests wait while as many are in process as request_throttle_max_requests
- * allows, and writes while too many bytes of writes are.
+/* throttle_queue.c -- admits requests in arrival order while the server has too much work.
  *
- * globalOutstandingLimit does not bound them: each connection may have one request in process however
- * many there are.  With this queue the others wait here, in the order in which they came, and not in
- * what has to be logged and sent to other servers.
+ * Requests wait while request_throttle_max_requests are in progress, and writes wait while the writes in progress are
+ * too large.  globalOutstandingLimit enforces neither, because it always allows one request for each connection.
+ * closeSession, which frees resources, and authentication wait only behind earlier requests of their own client.
  *
- * A request whose connection has closed meanwhile, or which waited for longer than its session's
- * timeout, is stale: nobody waits for its answer.  It is dropped, and with it the connection, because
- * later requests of it must not overtake it.
+ * The frames stay in their clients' inboxes (inbox.c).  This queue has a ticket for each, which names the client.
  *
- * Requests to close a session are not kept waiting: they free what others wait for.  Neither are
- * logins.  Both wait if an earlier request of their connection does.
+ * A request is stale if its client has disconnected, or if it has waited longer than the session timeout.  Dropping it
+ * closes the connection, because later requests must not overtake it.
  *
  * Invariants
- *   1. Frames of one client are handled in the order in which they came.
- *   2. client->waiting is the number of its frames here.
+ *   1. An open client has as many tickets as throttled frames.  Other tickets are discarded when they reach the front.
  *
  * Facts: upstream RequestThrottler.java, Request.isStale, ZooKeeperServer.enqueueRequest. */
 #include "replica/throttle_queue.h"
 
 #include "replica/actions.h"
+#include "replica/inbox.h"
 #include "replica/pauses.h"
 #include "replica/prepare.h"
 #include "replica/receive.h"
 #include "replica/replica_internal.h"
-#include "replica/reply_order.h"
-#include "replica/sessions.h"
-#include "replica/shares.h"
 #include "replica/throttle.h"
 
-typedef struct waiting_request {
-    struct waiting_request *next;
+typedef struct ticket {
+    struct ticket *next;
     uint64_t client;
-    zk_arrival_t came;
-    size_t size;
-    uint8_t frame[];
-} waiting_request_t;
+} ticket_t;
 
 struct zk_throttle_queue {
-    waiting_request_t *first, *last;
-    int64_t look_ms; /* when the first one is looked at again; 0: it was not found waiting yet */
+    ticket_t *first, *last;
+    int64_t recheck_ms; /* when the first request is checked again; 0 if it has not had to wait at the front yet */
     bool has_more;
 };
 
@@ -51,7 +42,7 @@ zk_throttle_queue_t *zk_throttle_queue_create(void)
 void zk_throttle_queue_destroy(zk_throttle_queue_t *queue)
 {
     while (queue->first != NULL) {
-        waiting_request_t *next = queue->first->next;
+        ticket_t *next = queue->first->next;
 
         zk_free(queue->first);
         queue->first = next;
@@ -59,41 +50,61 @@ void zk_throttle_queue_destroy(zk_throttle_queue_t *queue)
     zk_free(queue);
 }
 
-/* The type of request in FRAME of CLIENT; 0 for its ConnectRequest. */
-static int32_t type_of(const zk_replica_client_t *client, zk_str_t frame)
+/* ---- tickets ---- */
+
+void zk_throttle_queue_add(zk_replica_t *replica, zk_replica_client_t *client)
 {
-    return client->state == ZK_REPLICA_CLIENT_NEW || zk_str_size(frame) < 8
-               ? 0
-               : (int32_t)zk_get_u32(frame.data + 4);
+    zk_throttle_queue_t *queue = replica->throttle_queue;
+    ticket_t *ticket = zk_malloc(sizeof(*ticket));
+
+    *ticket = (ticket_t){NULL, client->handle};
+    if (queue->last != NULL)
+        queue->last->next = ticket;
+    else
+        queue->first = ticket;
+    queue->last = ticket;
+    zk_throttle_wait_begins(replica, client, sizeof(*ticket));
 }
 
-static bool may_pass(int32_t type)
+/* Remove the ticket behind PREVIOUS, or the first one if that is NULL. */
+static void remove_ticket(zk_replica_t *replica, ticket_t *previous)
 {
+    zk_throttle_queue_t *queue = replica->throttle_queue;
+    ticket_t **link = previous != NULL ? &previous->next : &queue->first;
+    ticket_t *ticket = *link;
+
+    *link = ticket->next;
+    if (queue->last == ticket)
+        queue->last = previous;
+    zk_throttle_wait_ends(replica, sizeof(*ticket));
+    zk_free(ticket);
+}
+
+/* ---- admission ---- */
+
+/* The opcode in FRAME; 0 for a ConnectRequest or a truncated frame. */
+static int32_t type_of(const zk_replica_client_t *client, zk_str_t frame)
+{
+    if (client->state == ZK_REPLICA_CLIENT_NEW || zk_str_size(frame) < ZK_REQUEST_HEADER_BYTES)
+        return 0;
+    return (int32_t)zk_get_u32(frame.data + 4);
+}
+
+static int32_t first_type(const zk_replica_client_t *client)
+{
+    const zk_inbox_frame_t *frame = zk_inbox_first_throttled(client);
+
+    return type_of(client, zk_str_n(frame->bytes, frame->size));
+}
+
+static bool is_exempt(const zk_replica_t *replica, int32_t type)
+{
+    if (replica->options.throttle_requests_max <= 0)
+        return !zk_prepare_is_write(type);
     return type == ZK_OP_CLOSE_SESSION || type == ZK_OP_AUTH || type == ZK_OP_SASL;
 }
 
-static void add(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
-{
-    zk_throttle_queue_t *queue = replica->throttle_queue;
-    waiting_request_t *waiting = zk_malloc(sizeof(*waiting) + zk_str_size(frame));
-
-    waiting->next = NULL;
-    waiting->client = client->handle;
-    waiting->came = replica->came;
-    waiting->size = zk_str_size(frame);
-    if (waiting->size > 0)
-        memcpy(waiting->frame, frame.data, waiting->size);
-    if (queue->last != NULL)
-        queue->last->next = waiting;
-    else
-        queue->first = waiting;
-    queue->last = waiting;
-    client->waiting++;
-    zk_throttle_wait_begins(replica, client, waiting->size);
-    zk_shares_add(replica, client, (int64_t)waiting->size);
-}
-
-/* Is there no room for a request of TYPE among those in process? */
+/* Whether a limit forbids starting a request of TYPE now. */
 static bool is_full_for(const zk_replica_t *replica, int32_t type)
 {
     int32_t limit = replica->options.throttle_requests_max;
@@ -102,134 +113,80 @@ static bool is_full_for(const zk_replica_t *replica, int32_t type)
            (zk_throttle_holds_writes(replica) && zk_prepare_is_write(type));
 }
 
-/* Does a request of TYPE have to wait although no earlier one of its client does? */
-static bool must_wait(const zk_replica_t *replica, int32_t type)
+bool zk_throttle_queue_admits(zk_replica_t *replica, const zk_replica_client_t *client, zk_str_t frame)
 {
-    if (replica->options.throttle_requests_max > 0 ? may_pass(type) : !zk_prepare_is_write(type))
-        return false;
-    return replica->throttle_queue->first != NULL || is_full_for(replica, type);
-}
+    int32_t type = type_of(client, frame);
 
-bool zk_throttle_queue_takes(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
-{
-    if (client->waiting == 0 && !must_wait(replica, type_of(client, frame))) {
-        if (replica->options.throttle_requests_max > 0)
-            zk_reservoir_add(&replica->stats.throttle_time, 0);
+    if (!is_exempt(replica, type) && (replica->throttle_queue->first != NULL || is_full_for(replica, type)))
         return false;
-    }
-    if (client->session != NULL && !client->session->closing)
-        zk_replica_session_alive(replica, client->session);
-    if (zk_throttle_has_memory(replica, zk_str_size(frame)))
-        add(replica, client, frame);
-    else
-        zk_replica_client_finish(replica, client);
+    if (replica->options.throttle_requests_max > 0)
+        zk_reservoir_add(&replica->stats.throttle_time, 0);
     return true;
 }
 
-/* ---- handling ---- */
-
-/* Take WAITING, which follows BEFORE (NULL: it is the first), out of the queue.  The caller frees it. */
-static void take(zk_replica_t *replica, const waiting_request_t *waiting, waiting_request_t *before)
+static int64_t waited_ms(const zk_replica_t *replica, const zk_replica_client_t *client)
 {
-    zk_throttle_queue_t *queue = replica->throttle_queue;
-    zk_replica_client_t *client = zk_replica_client_find(replica, waiting->client);
-
-    if (before != NULL)
-        before->next = waiting->next;
-    else
-        queue->first = waiting->next;
-    if (queue->last == waiting)
-        queue->last = before;
-    if (client != NULL) {
-        client->waiting--;
-        client->share_bytes -= (int64_t)waiting->size;
-    }
-    zk_throttle_wait_ends(replica, waiting->size);
+    return replica->mono_ms - zk_inbox_first_throttled(client)->arrival.ms;
 }
 
-/* Handle WAITING of CLIENT, which was taken out of the queue. */
-static void handle(zk_replica_t *replica, zk_replica_client_t *client, const waiting_request_t *waiting)
-{
-    zk_reservoir_add(&replica->stats.throttle_time, replica->mono_ms - waiting->came.ms);
-    replica->came = waiting->came;
-    zk_receive_waited(replica, client, zk_str_n((const char *)waiting->frame, waiting->size));
-    replica->came = (zk_arrival_t){replica->mono_ms, replica->mono_us};
-}
-
-/* Has WAITING of CLIENT waited for longer than its session may be silent? */
-static bool is_late(const zk_replica_t *replica, const zk_replica_client_t *client,
-                    const waiting_request_t *waiting)
+static bool has_timed_out(const zk_replica_t *replica, const zk_replica_client_t *client)
 {
     return replica->options.stale_latency_check && client->timeout_ms > 0 &&
-           replica->mono_ms - waiting->came.ms > client->timeout_ms;
+           waited_ms(replica, client) > client->timeout_ms;
 }
 
-/* Drop the first frame if it is stale, or its client was disconnected. */
-static bool drop_stale(zk_replica_t *replica)
+static void admit(zk_replica_t *replica, zk_replica_client_t *client)
 {
-    waiting_request_t *first = replica->throttle_queue->first;
-    zk_replica_client_t *client = zk_replica_client_find(replica, first->client);
-    bool is_closed = client != NULL && client->state == ZK_REPLICA_CLIENT_CLOSED;
-
-    if (client != NULL && !is_closed &&
-        !(replica->options.throttle_drops_stale && is_late(replica, client, first)))
-        return false;
-    replica->stats.stale_dropped += is_closed ? 0 : 1;
-    take(replica, first, NULL);
-    zk_free(first);
-    if (client != NULL)
-        zk_replica_client_finish(replica, client);
-    zk_throttle_eased(replica, NULL);
-    return true;
+    zk_reservoir_add(&replica->stats.throttle_time, waited_ms(replica, client));
+    zk_inbox_admit_throttled(replica, client);
 }
 
-/* Handle the first frame, which is not stale. */
-static void handle_first(zk_replica_t *replica)
+/* Discard the stale tickets at the front.  Returns the client of the first remaining one, or NULL. */
+static zk_replica_client_t *next_client(zk_replica_t *replica)
 {
-    waiting_request_t *first = replica->throttle_queue->first;
-    zk_replica_client_t *client = zk_replica_client_find(replica, first->client);
+    while (replica->throttle_queue->first != NULL) {
+        zk_replica_client_t *client = zk_replica_client_find(replica, replica->throttle_queue->first->client);
+        bool is_closed = client != NULL && client->state == ZK_REPLICA_CLIENT_CLOSED;
 
-    replica->stats.stale_requests += is_late(replica, client, first) ? 1 : 0;
-    take(replica, first, NULL);
-    handle(replica, client, first);
-    zk_free(first);
+        if (client != NULL && !is_closed && !(replica->options.throttle_drops_stale && has_timed_out(replica, client)))
+            return client;
+        replica->stats.stale_dropped += is_closed ? 0 : 1;
+        remove_ticket(replica, NULL);
+        if (client != NULL)
+            zk_replica_client_finish(replica, client);
+        zk_throttle_eased(replica, NULL);
+    }
+    return NULL;
+}
+
+/* Use the first ticket, which belongs to CLIENT. */
+static void admit_first(zk_replica_t *replica, zk_replica_client_t *client)
+{
+    replica->stats.stale_requests += has_timed_out(replica, client) ? 1 : 0;
+    remove_ticket(replica, NULL);
+    admit(replica, client);
     zk_throttle_eased(replica, client);
-}
-
-/* Does what its client has asked for allow no other request now, as a sync does? */
-static bool is_blocked(const zk_replica_t *replica)
-{
-    return zk_pause_blocks(zk_replica_client_find(replica, replica->throttle_queue->first->client));
-}
-
-static int32_t first_type(const zk_replica_t *replica)
-{
-    const waiting_request_t *first = replica->throttle_queue->first;
-
-    return type_of(zk_replica_client_find(replica, first->client),
-                   zk_str_n((const char *)first->frame, first->size));
 }
 
 static void count_wait(zk_replica_t *replica)
 {
     zk_throttle_queue_t *queue = replica->throttle_queue;
 
-    if (replica->mono_ms < queue->look_ms)
+    if (replica->mono_ms < queue->recheck_ms)
         return;
-    queue->look_ms = replica->mono_ms + replica->options.throttle_stall_ms;
+    queue->recheck_ms = replica->mono_ms + replica->options.throttle_stall_ms;
     replica->stats.throttle_waits++;
 }
 
 bool zk_throttle_queue_run(zk_replica_t *replica)
 {
     zk_throttle_queue_t *queue = replica->throttle_queue;
-    bool has_handled = false;
+    zk_replica_client_t *client;
+    bool has_admitted = false;
 
     queue->has_more = false;
-    while (queue->first != NULL) {
-        if (drop_stale(replica))
-            continue;
-        if (is_full_for(replica, first_type(replica)) || is_blocked(replica)) {
+    while ((client = next_client(replica)) != NULL) {
+        if (is_full_for(replica, first_type(client)) || zk_pause_blocks(client)) {
             count_wait(replica);
             break;
         }
@@ -237,56 +194,52 @@ bool zk_throttle_queue_run(zk_replica_t *replica)
             queue->has_more = true;
             break;
         }
-        queue->look_ms = 0;
-        handle_first(replica);
-        has_handled = true;
+        queue->recheck_ms = 0;
+        admit_first(replica, client);
+        has_admitted = true;
     }
-    return has_handled;
+    return has_admitted;
 }
 
 void zk_throttle_queue_empty(zk_replica_t *replica)
 {
-    while (replica->throttle_queue->first != NULL) {
-        if (drop_stale(replica))
-            continue;
-        if (is_blocked(replica)) /* its answer would come too late */
-            zk_replica_client_finish(
-                replica, zk_replica_client_find(replica, replica->throttle_queue->first->client));
+    zk_replica_client_t *client;
+
+    while ((client = next_client(replica)) != NULL) {
+        if (zk_pause_blocks(client)) /* it waits for a response that would come too late */
+            zk_replica_client_finish(replica, client);
         else
-            handle_first(replica);
+            admit_first(replica, client);
     }
 }
 
 void zk_throttle_queue_client_gone(zk_replica_t *replica, zk_replica_client_t *client)
 {
     const zk_replica_options_t *options = &replica->options;
-    waiting_request_t *before = NULL;
-    waiting_request_t *at = replica->throttle_queue->first;
+    ticket_t *previous = NULL;
 
-    if (client->waiting == 0 || client->state == ZK_REPLICA_CLIENT_CLOSED ||
-        replica->actions == NULL ||
+    if (client->inbox.throttled == 0 || replica->actions == NULL ||
         (options->throttle_drops_stale && options->stale_connection_check))
-        return; /* they are dropped when it is their turn */
+        return;
     client->is_muted = true;
-    while (client->waiting > 0) {
-        waiting_request_t *next = at->next;
+    while (client->inbox.throttled > 0) {
+        ticket_t *ticket = previous != NULL ? previous->next : replica->throttle_queue->first;
 
-        if (at->client != client->handle) {
-            before = at;
-        } else {
-            int32_t type = type_of(client, zk_str_n((const char *)at->frame, at->size));
-
-            replica->stats.stale_requests += options->stale_connection_check ? 1 : 0;
-            take(replica, at, before);
-            if (zk_prepare_is_write(type) || type == ZK_OP_CLOSE_SESSION)
-                handle(replica, client, at);
-            zk_free(at);
+        ZK_ASSERT(ticket != NULL);
+        if (ticket->client != client->handle) {
+            previous = ticket;
+            continue;
         }
-        at = next;
+        replica->stats.stale_requests += options->stale_connection_check ? 1 : 0;
+        remove_ticket(replica, previous);
+        if (zk_prepare_is_write(first_type(client)) || first_type(client) == ZK_OP_CLOSE_SESSION)
+            admit(replica, client);
+        else
+            zk_inbox_drop_throttled(replica, client);
     }
 }
 
-/* ---- timing ---- */
+/* ---- queries ---- */
 
 bool zk_throttle_queue_has_more(const zk_replica_t *replica)
 {
@@ -299,19 +252,20 @@ int64_t zk_throttle_queue_wait_ms(const zk_replica_t *replica, int64_t mono_ms)
 
     if (queue->first == NULL)
         return INT64_MAX;
-    return queue->look_ms > mono_ms ? queue->look_ms - mono_ms : 0;
+    return queue->recheck_ms > mono_ms ? queue->recheck_ms - mono_ms : 0;
 }
 
 const char *zk_throttle_queue_check(const zk_replica_t *replica)
 {
     const zk_replica_client_t *client;
-    const waiting_request_t *at;
-    int64_t known = 0;
+    int64_t balance = 0;
     uint32_t slot = 0;
 
-    for (at = replica->throttle_queue->first; at != NULL; at = at->next)
-        known += zk_replica_client_find(replica, at->client) != NULL ? 1 : 0;
+    for (const ticket_t *ticket = replica->throttle_queue->first; ticket != NULL; ticket = ticket->next) {
+        client = zk_replica_client_find(replica, ticket->client);
+        balance += client != NULL && client->state != ZK_REPLICA_CLIENT_CLOSED ? 1 : 0;
+    }
     while ((client = zk_replica_client_next(replica, &slot)) != NULL)
-        known -= client->waiting;
-    return known == 0 ? NULL : "clients count other requests as waiting than the queue has";
+        balance -= client->inbox.throttled;
+    return balance == 0 ? NULL : "the number of tickets differs from the number of throttled frames";
 }

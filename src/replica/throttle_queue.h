@@ -1,5 +1,4 @@
-/* throttle_queue.h -- lets requests wait while as many are in process as request_throttle_max_requests
- * allows. */
+/* throttle_queue.h -- admits requests in arrival order while the server has too much work. */
 #ifndef ZK_REPLICA_THROTTLE_QUEUE_H
 #define ZK_REPLICA_THROTTLE_QUEUE_H
 
@@ -10,21 +9,23 @@ typedef struct zk_throttle_queue zk_throttle_queue_t;
 zk_throttle_queue_t *zk_throttle_queue_create(void);
 void zk_throttle_queue_destroy(zk_throttle_queue_t *queue);
 
-/* Does FRAME of CLIENT, which came just now, have to wait?  Then it was copied into the queue. */
-bool zk_throttle_queue_takes(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame);
-/* Handle the frames that need not wait any longer; true if there were any. */
+/* Whether FRAME, which has just arrived from a CLIENT without throttled frames, is admitted at once. */
+bool zk_throttle_queue_admits(zk_replica_t *replica, const zk_replica_client_t *client, zk_str_t frame);
+/* Append a ticket for the newest throttled frame of CLIENT. */
+void zk_throttle_queue_add(zk_replica_t *replica, zk_replica_client_t *client);
+/* Admit as many frames as the limits allow.  Returns whether there were any. */
 bool zk_throttle_queue_run(zk_replica_t *replica);
-/* Handle all frames now: the server stops. */
+/* Admit all frames regardless of the limits, because the server is shutting down. */
 void zk_throttle_queue_empty(zk_replica_t *replica);
-/* The connection of CLIENT is gone: handle what waits and is to be carried out all the same. */
+/* CLIENT has disconnected.  Execute its throttled writes, unless the configuration says to drop stale requests. */
 void zk_throttle_queue_client_gone(zk_replica_t *replica, zk_replica_client_t *client);
 
-/* Did zk_throttle_queue_run end because the output of the step is full? */
+/* Whether zk_throttle_queue_run has work left for the next step. */
 bool zk_throttle_queue_has_more(const zk_replica_t *replica);
-/* The ms until the queue has to be looked at; INT64_MAX: nothing waits. */
+/* Milliseconds until the next check for stale requests; INT64_MAX if the queue is empty. */
 int64_t zk_throttle_queue_wait_ms(const zk_replica_t *replica, int64_t mono_ms);
 
-/* Check the invariants; NULL or a sentence. */
+/* Return a description of a violated invariant, or NULL. */
 const char *zk_throttle_queue_check(const zk_replica_t *replica);
 
 #endif

@@ -77,7 +77,7 @@ static void fire(void *baton, uint32_t slot)
     ZK_ASSERT(client != NULL && client->state != ZK_REPLICA_CLIENT_CLOSED);
     if (!may_read(replica, client, firing->acl)) {
         if (client->held != NULL)
-            zk_hold_output(replica, client, 0, 0);
+            (void)zk_hold_reserve_output(replica, client, 0);
         return;
     }
     if (!firing->encoded)

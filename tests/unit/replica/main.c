@@ -1,7 +1,7 @@
 /* main.c -- runs the tests of the room replica, a suite per file. */
 #include "lib/zk_test.h"
 
-extern const zk_test_suite_t suite_backups, suite_changes, suite_held_frames, suite_clients,
+extern const zk_test_suite_t suite_backups, suite_changes, suite_inbox, suite_clients,
     suite_config_node, suite_ensemble, suite_expired_znodes, suite_fetch, suite_golden,
     suite_leader_requests, suite_log_messages, suite_logins, suite_moves, suite_observer_requests,
     suite_outstanding_txns, suite_pending, suite_prepare, suite_prepare_multi, suite_proposals,
@@ -12,20 +12,21 @@ extern const zk_test_suite_t suite_backups, suite_changes, suite_held_frames, su
 extern const zk_test_suite_t suite_maintenance, suite_maintenance_members, suite_shedding;
 extern const zk_test_suite_t suite_rate_limits, suite_shared_replies, suite_shares;
 extern const zk_test_suite_t suite_surveys, suite_survey_du;
-extern const zk_test_suite_t suite_client_memory, suite_samples, suite_survey_top;
+extern const zk_test_suite_t suite_client_memory, suite_client_outbox, suite_samples, suite_survey_top;
 
 int main(int argc, const char *const *argv)
 {
     static const zk_test_suite_t *const suites[] = {&suite_backups,
                                                     &suite_changes,
                                                     &suite_client_memory,
+                                                    &suite_client_outbox,
                                                     &suite_clients,
                                                     &suite_config_node,
                                                     &suite_ensemble,
                                                     &suite_expired_znodes,
                                                     &suite_fetch,
                                                     &suite_golden,
-                                                    &suite_held_frames,
+                                                    &suite_inbox,
                                                     &suite_hold,
                                                     &suite_leader_requests,
                                                     &suite_log_messages,

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "auth/rate_rule.h"
-#include "replica/held_frames.h"
+#include "replica/inbox.h"
 
 static zk_rate_rule_t rules[2];
 static int pings; /* answers that `answers` has passed over */
@@ -226,7 +226,7 @@ static void clients_that_are_not_read_keep_connection_and_session(void)
     fixture_check_every_step(false);
     for (int i = 0; i < CLIENTS; i++) {
         clients[i] = client_connect();
-        CU_ASSERT_TRUE((size_t)post(clients[i], 100000) < ZK_HELD_BYTES_MAX / 10);
+        CU_ASSERT_TRUE((size_t)post(clients[i], 100000) < ZK_INBOX_BYTES_MAX / 10);
         answers(clients[i]);
     }
     fixture_check_every_step(true);
@@ -275,7 +275,7 @@ static void slowed_clients_do_not_hold_up_others(void)
     slowed = connect_as("bob:secret");
     other = client_connect();
     fixture_check_every_step(false);
-    post(slowed, (int)(ZK_HELD_BYTES_MAX / 14) - 5);
+    post(slowed, (int)(ZK_INBOX_BYTES_MAX / 14) - 5);
     CU_ASSERT_FALSE(client_is_paused(slowed));
     fixture_auto_sync(false);
     client_post_create(other, "/a", "", 0);

@@ -1,9 +1,9 @@
-/* test_held_frames.c -- tests what a client gets that goes on asking while files are read for it. */
+/* test_inbox.c -- tests the frames that a client sends during a slow request. */
 #include "fixture.h"
 
 #include <string.h>
 
-#include "replica/held_frames.h"
+#include "replica/inbox.h"
 
 static int32_t post_changes(client_t *client)
 {
@@ -103,7 +103,7 @@ static void reading_pauses_when_too_much_waits(void)
         sent += sizeof(data);
     }
     CU_ASSERT_TRUE(client_is_paused(client));
-    CU_ASSERT_TRUE(sent > ZK_HELD_BYTES_MAX && sent < ZK_HELD_BYTES_MAX + 2 * sizeof(data));
+    CU_ASSERT_TRUE(sent > ZK_INBOX_BYTES_MAX && sent < ZK_INBOX_BYTES_MAX + 2 * sizeof(data));
     CU_ASSERT_TRUE(fixture_read_changes(0));
     CU_ASSERT_FALSE(client_is_paused(client));
     CU_ASSERT_EQUAL(client_answer(client, changes).err, ZK_CODE_OK);
@@ -154,4 +154,4 @@ static const zk_test_t tests[] = {
     {"what a client sent that is gone is dropped", what_a_client_sent_that_is_gone_is_dropped},
     {NULL, NULL}};
 
-ZK_TEST_SUITE(suite_held_frames, "replica/held_frames", tests, fixture_setup, fixture_teardown);
+ZK_TEST_SUITE(suite_inbox, "replica/inbox", tests, fixture_setup, fixture_teardown);
