@@ -31,6 +31,7 @@ void zk_broadcast_ack(zk_zab_t *zab, int64_t sid, int64_t zxid)
 {
     int32_t place = zk_voters_place(&zab->voters, sid);
 
+    ZK_ASSERT(sid != zab->options.self || zxid <= zk_zab_last_durable(zab)); /* invariant 1 */
     if (place >= 0 && zxid > zab->lead.acked[place])
         zab->lead.acked[place] = zxid;
 }

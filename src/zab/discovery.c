@@ -73,6 +73,7 @@ static void send_leader_info(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *o
     char info[VERSION_BYTES + EXTRA_BYTES];
     size_t size = VERSION_BYTES + put_extra(info + VERSION_BYTES, peer->is_foreign ? HAS_QUORUM : 0, peer->features);
 
+    ZK_ASSERT(zab->lead.is_epoch_fixed && zab->accepted_epoch >= zab->lead.epoch); /* invariant 1 */
     zk_put_u32(info, PROTOCOL_VERSION);
     peer->stage = ZK_PEER_WAIT_ACK;
     if (!peer->is_observer && peer->accepted_epoch < zab->lead.epoch)
@@ -98,6 +99,7 @@ static void count_connected(zk_zab_t *zab, int64_t sid, int64_t epoch_before,
         lead->connecting[place] = true;
     if (!zk_leader_has_quorum(zab, lead->connecting))
         return;
+    ZK_ASSERT(lead->epoch > zab->accepted_epoch); /* invariant 2, for this server's part in the quorum */
     lead->is_epoch_chosen = true;
     zk_machine_save_epoch(zab, lead->epoch, false, outputs);
 }
@@ -380,6 +382,7 @@ void zk_discovery_saved(zk_zab_t *zab, bool is_current, zk_zab_outputs_t *output
         count_acked(zab, zab->options.self, outputs);
         return;
     }
+    ZK_ASSERT(lead->is_elected && zab->current_epoch == lead->epoch); /* invariant 3 was checked for this epoch */
     zab->phase = ZK_ZAB_SYNCHRONIZATION;
     zk_reconfig_establish(zab, outputs);
     lead->phase_ms = zab->now_ms;
@@ -471,6 +474,7 @@ void zk_discovery_answer(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     bool tells_held = last == -1 && held != ZK_HELD_UNKNOWN;
     char bytes[20];
 
+    ZK_ASSERT(zab->accepted_epoch == zab->learner.epoch || !zab->may_vote); /* invariant 1 */
     zab->asks_for_snapshot = false;
     zk_put_u32(bytes, (uint32_t)(int32_t)epoch);
     zk_put_u64(bytes + 4, (uint64_t)zab->current_epoch);

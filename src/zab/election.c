@@ -148,6 +148,7 @@ static void broadcast(zk_election_t *election, int64_t mono_ms, zk_zab_outputs_t
     const zk_voters_t *voters = election->voters;
     int32_t i;
 
+    ZK_ASSERT(election->is_decided || election->proposal.round == election->round); /* invariant 1 */
     for (i = 0; i < voters->count && outputs != NULL; i++)
         if (voters->sids[i] != election->options->self)
             tell(election, voters->sids[i], &election->proposal, outputs);
