@@ -18,7 +18,7 @@ function(zk_room name)
   cmake_parse_arguments(ROOM "" "" "DEPENDS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.c)
   if(SASL_FOUND) # each file for a library has one that does without it, or refuses
-    list(FILTER sources EXCLUDE REGEX "/sasl/(initiator_none|scram)\\.c$")
+    list(FILTER sources EXCLUDE REGEX "/sasl/initiator_none\\.c$")
   else()
     list(FILTER sources EXCLUDE REGEX "_cyrus\\.c$")
   endif()

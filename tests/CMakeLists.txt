@@ -76,14 +76,6 @@ if(ZK_GZIP_BY STREQUAL isal AND ZK_CHECKSUM_BY STREQUAL deflate)
   add_test(NAME unit.gzip_deflate COMMAND test_gzip_deflate)
 endif()
 
-# The room sasl with the SCRAM of builds that lack Cyrus SASL.
-if(SASL_FOUND AND TARGET test_sasl)
-  get_target_property(sources test_sasl SOURCES)
-  add_executable(test_sasl_own ${sources} ${PROJECT_SOURCE_DIR}/src/sasl/scram.c)
-  target_link_libraries(test_sasl_own PRIVATE zk_testlib zk_sasl)
-  add_test(NAME unit.sasl_own COMMAND test_sasl_own)
-endif()
-
 # Programs for tests/windows: ours with stand-ins for what wine lacks of Kerberos and CNG, and one with the library.
 if(MINGW)
   foreach(name zkserver zkcli)

@@ -107,7 +107,7 @@ static bool has_mechanism(const char *mechanism)
 static apr_status_t check_settings(const zk_sasl_initiator_settings_t *settings, zk_note_t *note)
 {
     bool is_kerberos = strcmp(settings->mechanism, "GSSAPI") == 0;
-    int result = zk_sasl_library_start(false);
+    int result = zk_sasl_library_start();
 
     if (result != SASL_OK)
         return zk_note(note, ZK_E_UNSUPPORTED, "cannot start the SASL library: %s",

@@ -1,12 +1,10 @@
-/* library.h -- starts Cyrus SASL once per process, for both directions. */
+/* library.h -- starts Cyrus SASL once per process. */
 #ifndef ZK_SASL_LIBRARY_H
 #define ZK_SASL_LIBRARY_H
 
-#include <stdbool.h>
-
-/* Before the first use of Cyrus SASL as a client (AS_SERVER false) or as a server: make the library safe for threads,
+/* Before the first use of Cyrus SASL: make the library safe for threads,
  * unless the program has started it already, and load its mechanisms.  Any thread may call this, any number of times.
  * Returns a result of that library, such as SASL_OK. */
-int zk_sasl_library_start(bool as_server);
+int zk_sasl_library_start(void);
 
 #endif

@@ -1,4 +1,4 @@
-/* library_cyrus.c -- starts Cyrus SASL once per process, for both directions.
+/* library_cyrus.c -- starts Cyrus SASL once per process.
  *
  * Mechanisms keep tables that all connections share, and lock them by functions that have to be given before the
  * first start: without them two threads that log in at the same time damage the table of DIGEST-MD5.  A program that
@@ -7,6 +7,7 @@
 
 #include <pthread.h> /* the library outlives APR */
 #include <stdatomic.h>
+#include <stdbool.h>
 #include <apr_time.h>
 #include <sasl/sasl.h>
 
@@ -38,19 +39,19 @@ static void free_mutex(void *mutex)
     zk_free(mutex);
 }
 
-int zk_sasl_library_start(bool as_server)
+int zk_sasl_library_start(void)
 {
     static atomic_flag busy = ATOMIC_FLAG_INIT;
-    static bool is_started[2];
+    static bool is_started;
     int result = SASL_OK;
 
     while (atomic_flag_test_and_set(&busy))
         apr_sleep(BUSY_US);
-    if (!is_started[as_server]) {
+    if (!is_started) {
         if (sasl_global_listmech() == NULL) /* nobody has started it */
             sasl_set_mutex(make_mutex, lock_mutex, unlock_mutex, free_mutex);
-        result = as_server ? sasl_server_init(NULL, "paddock") : sasl_client_init(NULL);
-        is_started[as_server] = result == SASL_OK;
+        result = sasl_client_init(NULL);
+        is_started = result == SASL_OK;
     }
     atomic_flag_clear(&busy);
     return result;

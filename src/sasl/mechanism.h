@@ -1,7 +1,7 @@
 /* mechanism.h -- private to sasl/: what a mechanism does for acceptor.c.
  *
  *   digest_md5.c   DIGEST-MD5, by the users of a JAAS file
- *   scram.c        SCRAM-SHA-256, the same users, in builds without Cyrus SASL; else scram_cyrus.c
+ *   scram.c        SCRAM-SHA-256, the same users
  *   gssapi.c       GSSAPI, by a Kerberos key; gssapi_none.c in builds without it */
 #ifndef ZK_SASL_MECHANISM_H
 #define ZK_SASL_MECHANISM_H

@@ -1,4 +1,4 @@
-/* scram.c -- lets others log in by SCRAM-SHA-256 in builds without Cyrus SASL, with the users of a JAAS file.
+/* scram.c -- lets others log in by SCRAM-SHA-256, with the users of a JAAS file.
  *
  * Each login has a salt of its own, and an unknown user is refused only after the same work as a wrong password, so
  * that nobody can find out who exists. */
