@@ -341,32 +341,6 @@ int32_t zk_client_remove_watches(zk_client_t *client, zk_str_t path, int32_t typ
     return zk_client_forget_watches(client, record.path, type) ? ZK_CODE_OK : ZK_CODE_NO_WATCHER;
 }
 
-int32_t zk_client_delete_all(zk_client_t *client, const zk_str_t *paths, int32_t count,
-                             zk_arena_t *arena)
-{
-    zk_client_request_t request = plain(ZK_OP_MULTI, NULL, NULL);
-    zk_buffer_t body = ZK_BUFFER_INIT;
-    zk_multi_header_t first = {0, false, 0};
-    int32_t code;
-    int32_t i;
-
-    for (i = 0; i < count; i++) {
-        zk_delete_request_t record = {absolute(client, paths[i], arena), -1};
-
-        zk_multi_header_encode(&body, ZK_OP_DELETE, false, -1);
-        zk_record_encode(&zk_record_delete_request, &record, &body);
-    }
-    zk_multi_end_encode(&body);
-    request.raw = zk_str_n((const char *)zk_buffer_bytes(&body), zk_buffer_size(&body));
-    code = call(client, &request, &zk_record_multi_header, &first, arena);
-    zk_buffer_free(&body);
-    /* When one fails, all entries are errors, those before it with code 0: the first shows the
-     * failure. */
-    if (code == ZK_CODE_OK && first.type == ZK_OP_ERROR && !first.done)
-        return first.err != ZK_CODE_OK ? first.err : ZK_CODE_RUNTIME_INCONSISTENCY;
-    return code;
-}
-
 int32_t zk_client_get_config(zk_client_t *client, bool watch, zk_str_t *data, zk_stat_t *stat,
                              zk_arena_t *arena)
 {

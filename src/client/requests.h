@@ -65,10 +65,6 @@ int32_t zk_client_whoami(zk_client_t *client, zk_client_info_vector_t *identitie
 int32_t zk_client_remove_watches(zk_client_t *client, zk_str_t path, int32_t type, bool local,
                                  zk_arena_t *arena);
 
-/* Delete COUNT PATHS in their order, with any version, all or none. */
-int32_t zk_client_delete_all(zk_client_t *client, const zk_str_t *paths, int32_t count,
-                             zk_arena_t *arena);
-
 /* The membership of the ensemble as text; the chroot does not apply to it. */
 int32_t zk_client_get_config(zk_client_t *client, bool watch, zk_str_t *data, zk_stat_t *stat,
                              zk_arena_t *arena);

@@ -21,14 +21,6 @@ typedef struct top_entry {
     int64_t unlisted;  /* of the members whose rows it has */
 } top_entry_t;
 
-int32_t zk_top_measure_parse(zk_str_t name)
-{
-    for (int32_t measure = 0; measure < ZK_TOP_MEASURES; measure++)
-        if (zk_str_equal_c(name, zk_top_measure_names[measure]))
-            return measure;
-    return -1;
-}
-
 double zk_top_rate(int32_t measure, int64_t figure)
 {
     return measure == ZK_TOP_WATCHES ? (double)figure : (double)figure * 1000 / ZK_TOP_WINDOW_MS;

@@ -43,8 +43,6 @@ void zk_survey_top_json(zk_json_writer_t *json, const zk_survey_top_t *result);
 /* The same with only TABLE, or ZK_TOP_ALL_TABLES. */
 void zk_survey_top_table_json(zk_json_writer_t *json, const zk_survey_top_t *result, int32_t table);
 
-/* The measure with NAME; -1: there is none. */
-int32_t zk_top_measure_parse(zk_str_t name);
 /* What FIGURE of MEASURE is for each second; watches stay as they are. */
 double zk_top_rate(int32_t measure, int64_t figure);
 /* NULL for ZK_TOP_NO_OPERATION. */

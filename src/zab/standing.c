@@ -24,11 +24,6 @@ void zk_zab_set_standing(zk_zab_t *zab, zk_zab_standing_t standing)
     zab->standing = standing;
 }
 
-zk_zab_standing_t zk_zab_standing(const zk_zab_t *zab)
-{
-    return zab->standing;
-}
-
 void zk_standing_begin_election(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     int64_t zxid = zab->may_vote ? zk_zab_last_durable(zab) : ZK_MUTATION(damaged_server_votes) ? 0 : -1;

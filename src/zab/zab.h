@@ -326,7 +326,6 @@ const zk_server_list_t *zk_zab_next_servers(const zk_zab_t *zab);
 /* Leader in BROADCAST: do the servers that follow it include a quorum of LIST? */
 bool zk_zab_has_synced(const zk_zab_t *zab, const zk_server_list_t *list);
 bool zk_zab_may_vote(const zk_zab_t *zab); /* as given to start, true once synchronised */
-zk_zab_standing_t zk_zab_standing(const zk_zab_t *zab);
 int64_t zk_zab_accepted_epoch(const zk_zab_t *zab);
 int64_t zk_zab_current_epoch(const zk_zab_t *zab);
 int64_t zk_zab_last_logged(const zk_zab_t *zab); /* appended or proposed, durable or not */
