@@ -205,6 +205,23 @@ ZAB = {
 }
 
 
+PATTERN = {
+    "realm": "(.+)@EXAMPLE\\.(?:COM|ORG)$\nbob@EXAMPLE.COM",
+    "classes": "(?i)[a-z&&[^x]]+?\\p{Digit}{1,3}\\b\nHost12 x",
+    "groups": "(?<name>a|bc)*+(?<=c)(?!d)(?>e)\\1\\Q.\\E\nabcebc.",
+}
+
+TEXTS = {
+    "servers": "server.1=a:2888:3888|[::1]:2888:3888:participant;0.0.0.0:2181\ngroup.1=1\nweight.1=2\nversion=10",
+    "hosts": "a:2181,[::1]:2182/chroot",
+    "quota": "count=5,bytes=-1=;byteHardLimit=9;countHardLimit=-1",
+    "lock": "_c_1-lock-0000000007",
+    "time": "2023-11-14T10:20:30.123+01:00",
+    "span": "1h30m ago",
+    "rate": "500/s 2MB/s ip:10.0.0.0/8",
+    "srvr": "Zookeeper version: 3.9.6-1, built on 2023\nConnections: 1\nZxid: 0x100000002\nMode: leader\n",
+}
+
 JAAS = {
     "digest": 'Server {\n  org.apache.zookeeper.server.auth.DigestLoginModule required\n'
               '  user_bob="b\\"\\101" user_super=s;\n};\n',
@@ -300,7 +317,8 @@ def main():
         write("properties", name, text.encode("latin-1"))
     for name, text in list(PROPERTIES.items()) + list(ZOO_CFG.items()):
         write("zoo_cfg", name, text.encode("latin-1"))
-    for target, seeds in (("jaas", JAAS), ("sasl_tokens", SASL_TOKENS), ("http", HTTP)):
+    for target, seeds in (("jaas", JAAS), ("sasl_tokens", SASL_TOKENS), ("http", HTTP),
+                          ("pattern", PATTERN), ("texts", TEXTS)):
         for name, text in seeds.items():
             write(target, name, text.encode())
     for name, data in PEER_LOGIN.items():
