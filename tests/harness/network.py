@@ -160,6 +160,10 @@ class Hosts:
         """Drops packets from SENDER, which may be HUB, to RECEIVER."""
         self._nft(receiver, 'add rule inet cut in ip saddr %s drop' % address(sender))
 
+    def drop(self, receiver, condition):
+        """Drops the packets to RECEIVER that match CONDITION, an expression of nftables."""
+        self._nft(receiver, 'add rule inet cut in %s drop' % condition)
+
     def cut_port(self, receiver, port):
         """Drops packets to one TCP port of RECEIVER."""
         self._nft(receiver, 'add rule inet cut in tcp dport %d drop' % port)

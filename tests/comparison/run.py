@@ -1,0 +1,67 @@
+"""run.py -- measures what the clients of Paddock and of ZooKeeper experience in each scenario of faults.py.
+
+    /usr/bin/python3 -m pytest -m native tests/comparison/run.py [-k slow_disk]     # as root, on an idle machine
+    PYTHONPATH=tests /usr/bin/python3 -m comparison.report                          # updates docs/failover.md
+
+This is a benchmark, so pytest does not collect it by default.
+"""
+
+import json
+import socket
+from pathlib import Path
+
+import pytest
+
+from comparison.clients import Clients
+from comparison.faults import SCENARIOS
+from comparison.report import RESULTS
+from ensemble.counters import CURATOR
+from harness import programs, releases
+from harness.client import Client
+from harness.disruptions import Disruptable
+from harness.server import JAVA, JAVA_CLASSPATH
+from harness.waiting import let_pass, wait_for
+
+pytestmark = pytest.mark.root
+DEFAULTS = dict.fromkeys(('maxSessionTimeout', 'snapCount', 'preAllocSize', 'fastleader.maxNotificationInterval'))
+
+
+@pytest.fixture(scope='module')
+def curator():
+    return programs.compile_java(Path(__file__).with_name('Clients.java'), '-Djdk.net.hosts.file=/dev/null',
+                                 classpath=':'.join([JAVA_CLASSPATH, *CURATOR]), lint='none')
+
+
+def start(kind, has_observer):
+    """The servers know each other by hostnames, which only the file `hosts_file` resolves."""
+    classpath = releases.classpath(releases.REFERENCE)
+    ensemble = Disruptable([kind] * (3 + has_observer), DEFAULTS)
+    ensemble.hosts_file, switch = Path(ensemble.home, 'hosts'), Path(ensemble.home, 'nsswitch.conf')
+    ensemble.hosts_file.write_text(f'127.0.0.1 localhost {socket.gethostname()}\n' +
+                                   ''.join(f'{member.host} zk{member.sid}.test\n' for member in ensemble))
+    switch.write_text('hosts: files\n')
+    ensemble.listed()[-1].observer = has_observer
+    for member in ensemble:
+        member.java_classpath = classpath
+        member.prefix = [*member.prefix, 'sh', '-c', f'mount --bind {ensemble.hosts_file} /etc/hosts && '
+                         f'mount --bind {switch} /etc/nsswitch.conf && exec "$@"', 'sh']
+        member.cfg.update({f'server.{each.sid}': each.server_line().replace(each.host, f'zk{each.sid}.test')
+                           for each in ensemble})
+    return ensemble.start()
+
+
+@pytest.mark.parametrize('system', ['Paddock', 'ZooKeeper'])
+@pytest.mark.parametrize('scenario', SCENARIOS)
+def test_every_client_recovers(ours, curator, scenario, system):
+    ensemble = start(ours if system == 'Paddock' else JAVA, scenario == 'lagging_observer')
+    wait_for(lambda: Client(ensemble[1]), 'a session', ignore=OSError).create('/value')
+    clients = Clients(ensemble, curator)
+    clients.take_statistics()
+    let_pass(2)
+    clients.take_statistics()
+    affected = SCENARIOS[scenario](ensemble)
+    let_pass(2)
+    rows = [{**row, 'affected': affected is not None and row['sid'] == affected.sid} for row in clients.take_statistics()]
+    assert len(rows) == 4 * len(ensemble.members)
+    RESULTS.mkdir(parents=True, exist_ok=True)
+    (RESULTS / f'{scenario}-{system}.json').write_text(json.dumps(rows))
