@@ -52,46 +52,46 @@ class Row:
 
 ONE_SERVER = [
     Row("reads per second", "reads", "get"),
-    Row("reads, 99 % answered within", "reads", "get", "p99_us", time_us, True),
+    Row("reads, p99 latency", "reads", "get", "p99_us", time_us, True),
     Row("synced writes per second", "writes", "set"),
-    Row("synced writes, 99 % answered within", "writes", "set", "p99_us", time_us, True),
+    Row("synced writes, p99 latency", "writes", "set", "p99_us", time_us, True),
     Row("the same with 16 connections, per second", "writes of 16 clients", "set"),
-    Row("the same, 99 % answered within", "writes of 16 clients", "set", "p99_us", time_us, True),
+    Row("the same, p99 latency", "writes of 16 clients", "set", "p99_us", time_us, True),
     Row("creates and deletes per second", "creates and deletes", "load"),
     Row("90 % reads, 10 % writes, per second", "90 % reads", "load"),
-    Row("one read after the other, median", "reads one by one", "get", "p50_us", time_us, True),
-    Row("one write after the other, per second", "writes one by one", "set"),
+    Row("sequential reads, median latency", "reads one by one", "get", "p50_us", time_us, True),
+    Row("sequential writes per second", "writes one by one", "set"),
     Row("synced writes of 4 KB per second", "4 KB values", "set"),
     Row("synced writes of 64 KB per second", "64 KB values", "set"),
     Row("the same in MB per second", "64 KB values", "set", "mb_per_s"),
-    Row("start, empty", "empty server", "empty", "start_ms", time_ms, True),
+    Row("startup time, empty", "empty server", "empty", "start_ms", time_ms, True),
     Row("memory, empty", "empty server", "empty", "resident_mb", megabytes, True),
     Row("memory of an idle session", "empty server", "empty", "session_bytes", byte_count, True),
 ]
 ZNODES = [row for count in ("1 million", "5 million") for row in (
     Row("reads per second, %s znodes" % count, count + " znodes", "get"),
     Row("synced writes per second, %s znodes" % count, count + " znodes", "set"),
-    Row("memory of one of %s znodes of 128 bytes" % count, count + " znodes", "tree", "bytes_per_znode", byte_count,
+    Row("memory per znode, %s znodes of 128 bytes" % count, count + " znodes", "tree", "bytes_per_znode", byte_count,
         True),
-    Row("start with %s znodes" % count, count + " znodes", "tree", "start_ms", time_ms, True),
+    Row("startup time with %s znodes" % count, count + " znodes", "tree", "start_ms", time_ms, True),
 )]
 SNAPSHOTS = [
-    Row("99 % within, without snapshots", "writes during snapshots", "without", "p99_us", time_us, True),
-    Row("99 % within, while snapshots are written", "writes during snapshots", "with", "p99_us", time_us, True),
-    Row("99.9 % within, without snapshots", "writes during snapshots", "without", "p999_us", time_us, True),
-    Row("99.9 % within, while snapshots are written", "writes during snapshots", "with", "p999_us", time_us, True),
+    Row("p99 latency, without snapshots", "writes during snapshots", "without", "p99_us", time_us, True),
+    Row("p99 latency, while snapshots are written", "writes during snapshots", "with", "p99_us", time_us, True),
+    Row("p99.9 latency, without snapshots", "writes during snapshots", "without", "p999_us", time_us, True),
+    Row("p99.9 latency, while snapshots are written", "writes during snapshots", "with", "p999_us", time_us, True),
 ]
 THREE_SERVERS = [
     Row("synced writes per second", "three servers, writes", "load"),
     Row("90 % reads, 10 % writes, per second", "three servers, 90 % reads", "load"),
     Row("reads per second", "three servers, reads", "load"),
-    Row("one write after the other, per second", "three servers, writes one by one", "load"),
+    Row("sequential writes per second", "three servers, writes one by one", "load"),
 ]
 PAUSE = "pause: leader "
 TLS = [
     Row("reads per second", "TLS, reads", "load"),
     Row("synced writes per second", "TLS, writes", "load"),
-    Row("reads per second, one by one", "TLS, reads one by one", "load"),
+    Row("sequential reads per second", "TLS, reads one by one", "load"),
     Row("new connections per second", "TLS, new connections", "load"),
 ]
 FOR_TESTS = [Row(label, "servers for tests", part, figure, time_ms, True) for label, part, figure in (
@@ -101,19 +101,19 @@ FOR_TESTS = [Row(label, "servers for tests", part, figure, time_ms, True) for la
     ("the slowest of 21 starts of three", "three", "slowest_start_ms"),
     ("`elect`", "three", "elect_ms"),
     ("`kill` of the leader", "three", "kill_ms"),
-    ("the end, with the deletion of the data", "three", "end_ms"),
+    ("shutdown, including deletion of the data", "three", "end_ms"),
 )]
 HEADLINE = [
-    Row("reads per second, 400 clients with one request under way", shapes.PREFIX + "reads", "load"),
-    Row("the same, 32 clients with 16 under way", "reads", "get"),
+    Row("reads per second, 400 clients with one request in flight", shapes.PREFIX + "reads", "load"),
+    Row("the same, 32 clients with 16 in flight", "reads", "get"),
     Row("the same over TLS", "TLS, reads", "load"),
-    Row("synced writes per second, 400 clients with one under way", shapes.PREFIX + "writes", "load"),
-    Row("the same, 32 clients with 16 under way", "writes", "set"),
+    Row("synced writes per second, 400 clients with one in flight", shapes.PREFIX + "writes", "load"),
+    Row("the same, 32 clients with 16 in flight", "writes", "set"),
     Row("the same on three servers", "three servers, writes", "load"),
-    Row("lists of 100 children per second, 32 clients with one under way", shapes.PREFIX + "lists of 100", "load"),
+    Row("lists of 100 children per second, 32 clients with one in flight", shapes.PREFIX + "lists of 100", "load"),
     Row("the same with 10,000 children", shapes.PREFIX + "lists of 10,000", "load"),
-    Row("pause of writes when the leader is killed, median", PAUSE + "killed", "pause", "median_ms", time_ms, True),
-    Row("the same when its machine falls silent", PAUSE + "cut off", "pause", "median_ms", time_ms, True),
+    Row("write outage when the leader is killed, median", PAUSE + "killed", "pause", "median_ms", time_ms, True),
+    Row("the same when the leader becomes unreachable", PAUSE + "cut off", "pause", "median_ms", time_ms, True),
     Row("memory of an empty server", "empty server", "empty", "resident_mb", megabytes, True),
 ]
 TURNS = [
@@ -176,7 +176,7 @@ def table(rows, columns=COLUMNS, ratio=True):
 
         used = [system for system in columns if any(of(row, system) is not None for row in rows)]
         has_ratio = ratio and {"paddock", "java"} <= set(used)
-        head = ["", *(NAMES[system] for system in used), *(["Paddock to ZooKeeper"] if has_ratio else [])]
+        head = ["", *(NAMES[system] for system in used), *(["advantage over ZooKeeper"] if has_ratio else [])]
         return markdown(head, [cells(row) for row in rows if any(of(row, system) is not None for system in used)])
     return make
 
@@ -204,7 +204,7 @@ def pauses(results):
 
     names = [name for name, found in results["samples"].items() if name.startswith(PAUSE) and any(found.values())]
     used = [system for system in COLUMNS if any(cell(name, system) != "–" for name in names)]
-    return markdown(["median pause (worst), clients disconnected", *(NAMES[system] for system in used)],
+    return markdown(["median outage (worst), clients disconnected", *(NAMES[system] for system in used)],
                     [[name[len(PAUSE):], *(cell(name, system) for system in used)] for name in names])
 
 
@@ -223,7 +223,7 @@ def processor(results):
             if cells != ["–", "–"]:
                 what = {"get": ", reads", "set": ", writes"}.get(part, "") if name[0].isdigit() else ""
                 rows.append([name + what, *cells])
-    return markdown(["µs for one operation", "Paddock", "ZooKeeper"], rows)
+    return markdown(["CPU µs per operation", "Paddock", "ZooKeeper"], rows)
 
 
 def socket_threads(results):
@@ -234,7 +234,7 @@ def socket_threads(results):
                  for figure in (main_thread, "p50_us") for count in "01"]
         if None not in found:
             rows.append([load, *("%.2f µs" % us for us in found[:2]), *map(time_us, found[2:])])
-    return markdown(["", "main thread for one, `ioThreads=0`", "`ioThreads=1`", "median latency, `ioThreads=0`",
+    return markdown(["", "main thread CPU per operation, `ioThreads=0`", "`ioThreads=1`", "median latency, `ioThreads=0`",
                      "`ioThreads=1`"], rows)
 
 
@@ -255,13 +255,13 @@ def shape_table(results, corner, figure, more_heads, more_cells):
 
 
 def shape_rates(results):
-    return shape_table(results, "operations per second", "rate", ["Paddock to ZooKeeper", "of the ceiling"],
+    return shape_table(results, "operations per second", "rate", ["advantage over ZooKeeper", "share of stub server"],
                        lambda ours, java, ceiling: [
                            quotient(ours, java), quotient(ours, ceiling, lambda share: "%.0f %%" % (100 * share))])
 
 
 def shape_times(results):
-    return shape_table(results, "µs of all threads for one", all_threads, ["ZooKeeper to Paddock"],
+    return shape_table(results, "CPU µs per operation, all threads", all_threads, ["advantage over ZooKeeper"],
                        lambda ours, java, ceiling: [quotient(java, ours)])
 
 
@@ -280,7 +280,7 @@ def two_builds(results):
              *cells(name, part, main_thread), *cells(name, part, "rate")[2:]]
             for name, found in results["samples"].items() if found.get("before") and found.get("paddock")
             for part, load in found["before"][0].items() if "cpu_us" in load]
-    return markdown(["µs for one operation", "all threads, before", "now", "median change (middle half)",
+    return markdown(["CPU µs per operation", "all threads, before", "now", "median change (middle half)",
                      "main thread, before", "now", "change", "change of the rate"], rows)
 
 
@@ -300,9 +300,9 @@ def method(results):
     """The machine, versions and settings."""
     disk = value(results, "disk", "machine", "append", "mb_per_s")
     taken = {len(found) for systems in results["samples"].values() for found in systems.values() if found} or {0}
-    rounds = "one round" if max(taken) == 1 else span(taken) + " rounds, of which the medians count"
-    text = "%s Each load was measured for %g s in %s." % (where(results, COLUMNS), results["settings"]["seconds"], rounds)
-    return text + (" The disk takes %s MB/s in synced appends of 2 MB." % rounded(disk) if disk else "")
+    rounds = "one round" if max(taken) == 1 else span(taken) + " rounds; results are medians"
+    text = "%s Each workload was measured for %g s in %s." % (where(results, COLUMNS), results["settings"]["seconds"], rounds)
+    return text + (" The disk sustains %s MB/s in synced appends of 2 MB." % rounded(disk) if disk else "")
 
 
 def own_method(names, systems):
@@ -314,7 +314,7 @@ def own_method(names, systems):
         if not taken:
             return ""
         turns_taken = "of one turn" if taken == {1} else "the median of %s turns" % span(taken)
-        return "%s Each figure is %s; a turn under load has %g s." % (
+        return "%s Each result is %s; a turn under load lasts %g s." % (
             where(results, systems), turns_taken, results["settings"]["seconds"])
     return make
 
@@ -331,9 +331,9 @@ SECTIONS = {
     "shapes": [shape_rates, shape_times, own_method(SHAPE_NAMES, ("paddock", "java"))],
     "load": [plot("latency", "Latency of writes against their rate")],
     "processor": [processor],
-    "connections": [plot("connections", "Rate and processor time against the number of connections")],
-    "znodes": [table(ZNODES), plot("znodes", "Processor time and memory against the number of znodes")],
-    "children": [plot("children", "Processor time and waits against the number of children")],
+    "connections": [plot("connections", "Throughput and CPU time against the number of connections")],
+    "znodes": [table(ZNODES), plot("znodes", "CPU time and memory against the number of znodes")],
+    "children": [plot("children", "CPU time and latency against the number of children")],
     "in turns": [turns],
     "snapshots": [table(SNAPSHOTS), plot("snapshot", "Writes per second while snapshots are written")],
     "three servers": [table(THREE_SERVERS), plot("leader-kill", "Writes per second before and after a leader is killed")],

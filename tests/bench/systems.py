@@ -25,7 +25,7 @@ from harness.network import free_port
 from harness.server import JAVA
 
 NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "etcd": "etcd", "redis": "Redis",
-         "ceiling": "ceiling"}
+         "ceiling": "stub server"}
 START_SECONDS = 30
 WARMUP_AGAIN_SECONDS = 0.2  # of a load that a server has had
 KEY = "/zkload/k0000001"
