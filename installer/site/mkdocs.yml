@@ -14,9 +14,10 @@ theme:
   palette:
     - {media: "(prefers-color-scheme: light)", scheme: default, primary: teal}
     - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: teal}
+extra_css: [site.css]
 plugins:
   - search:
-      pipeline: [stemmer, stopWordFilter, trimmer]
+      pipeline: [stopWordFilter, trimmer] # no stemmer: queries are not stemmed, so "migration" would find nothing
 markdown_extensions:
   - pymdownx.superfences
   - sane_lists
