@@ -16,7 +16,7 @@ endif()
 # Install the manual in DESTINATION.  The other arguments are for install().
 function(zk_install_manual destination)
   install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/README.zh-CN.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md
-    DESTINATION ${destination} ${ARGN})
+    ${PROJECT_SOURCE_DIR}/SECURITY.md DESTINATION ${destination} ${ARGN})
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${destination} ${ARGN}
     FILES_MATCHING PATTERN "*.md" PATTERN "*.png" PATTERN "*.svg" PATTERN __pycache__ EXCLUDE)
 endfunction()

@@ -60,8 +60,10 @@ endfunction()
 
 # Debian's changelog: one entry, which refers to CHANGELOG.md.  The date is that of the version line.
 string(TIMESTAMP zk_deb_date "%a, %d %b %Y %H:%M:%S +0000" UTC)
-set(ZK_DEB_MAINTAINER "Paddock maintainers <paddock@paddock-coordination.org>" CACHE STRING
-  "who builds the Debian packages")
+if(NOT ZK_DEB_MAINTAINER)
+  execute_process(COMMAND sh ${PROJECT_SOURCE_DIR}/installer/maintainer.sh
+    OUTPUT_VARIABLE ZK_DEB_MAINTAINER OUTPUT_STRIP_TRAILING_WHITESPACE)
+endif()
 file(WRITE ${zk_deb_stage}/changelog "paddock (${PROJECT_VERSION}) unstable; urgency=medium
 
   * See CHANGELOG.md of the source.

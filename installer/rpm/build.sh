@@ -22,6 +22,7 @@ arch=$(echo "${name##*-}" | sed 's/arm64/aarch64/')
 rpmbuild -bb --target "$arch-linux" --define "_topdir $work/top" --define "_dbpath $work/db" \
     --define "_buildhost paddock" --define "paddock_version $version" --define "paddock_release ${RELEASE:-1}" \
     --define "paddock_date $(LC_ALL=C date -u -r "$work/$name/bin/zkserver" '+%a %b %d %Y')" \
+    --define "paddock_maintainer $("$here/installer/maintainer.sh")" \
     --define "paddock_tree $work/$name" --define "paddock_source $here" "$here/installer/rpm/paddock.spec" \
     >"$work/log" 2>&1 || { tail -n 20 "$work/log" >&2; exit 1; }
 cp "$work/top/RPMS/$arch"/*.rpm "$out"

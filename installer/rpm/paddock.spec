@@ -15,7 +15,7 @@ Summary:        Coordination server compatible with ZooKeeper
 # NOTICES.txt says which is whose.
 License:        Apache-2.0 AND LGPL-2.1-or-later AND MIT AND BSD-3-Clause AND Zlib
 Group:          System/Daemons
-Packager:       Paddock maintainers <paddock@paddock-coordination.org>
+Packager:       %{paddock_maintainer}
 AutoReq:        no
 Requires:       /bin/sh
 Requires:       systemd >= 239
@@ -94,5 +94,5 @@ fi
 /usr/share/bash-completion/completions/*
 
 %changelog
-* %{paddock_date} Paddock maintainers <paddock@paddock-coordination.org> - %{version}-%{release}
+* %{paddock_date} %{paddock_maintainer} - %{version}-%{release}
 - See CHANGELOG.md in the manual.

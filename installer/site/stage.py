@@ -14,6 +14,7 @@ ROOT_PAGES = {
     "README.md": "overview.md",
     "README.zh-CN.md": "zh-CN.md",
     "CHANGELOG.md": "changelog.md",
+    "SECURITY.md": "security-policy.md",
     "CONTRIBUTING.md": "developing/contributing.md",
 }
 LINK = re.compile(r"\[([^\]]*)\]\(([\w./-]+)(#[^)\s]*)?\)")
