@@ -9,6 +9,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "auth/aliases.h"
 #include "base/budget.h"
 #include "base/moment.h"
 #include "feed/batch.h"
@@ -48,7 +49,7 @@ static bool read_identities(zk_console_question_t *question, const zk_admin_fact
     identities_question_t *asked = (identities_question_t *)question;
     const zk_replica_client_t *client =
         zk_replica_client_of(facts->replica, zk_session_find(zk_replica_sessions(facts->replica), asked->session_id));
-    int32_t count = client != NULL ? zk_identities_count(client->identities) : 0;
+    int32_t count = client != NULL ? zk_identities_count_with_aliases(client->identities) : 0;
     zk_id_t *ids = zk_calloc((size_t)count + 1, sizeof(*ids));
     bool has_all;
 
