@@ -105,6 +105,7 @@ static int match_simple(pattern_search_t *search, const pattern_node_t *node, in
 /* As many letters of a set as there are, then fewer: this needs no depth for each. */
 static bool repeat_set(pattern_search_t *search, const pattern_node_t *node, int at, const rest_t *rest)
 {
+    const int start = at;
     int count = 0;
     int bytes;
 
@@ -114,8 +115,10 @@ static bool repeat_set(pattern_search_t *search, const pattern_node_t *node, int
     for (; count >= node->min; count--) {
         if (follow(search, node->next, at, rest))
             return true;
-        while (at > 0 && zk_utf8_is_continuation(search->text[--at]))
-            continue;
+        /* Undo zk_pattern_letter_bytes.  In invalid UTF-8, a character can start with a continuation byte. */
+        at--;
+        while (at > start && zk_utf8_is_continuation(search->text[at]) && !apr_isascii(search->text[at - 1]))
+            at--;
     }
     return false;
 }
@@ -179,6 +182,7 @@ static bool follow_within_limits(pattern_search_t *search, const pattern_node_t 
             node = node->other;
             continue;
         }
+        search->steps++;
         bytes = match_simple(search, node, at);
         if (bytes < 0)
             return false;
