@@ -3,8 +3,8 @@
     PYTHONPATH=tests /usr/bin/python3 -m console.pictures FOLDER [--server PATH] [--incidents]
 
 They show an ensemble of three in light and dark, on a desktop and a phone, with 100,000 children, and with a member
-down; or, with --incidents, history and the answers of all servers, with plain and with odd names. Three of them, made
-smaller, are in docs/console.
+down; or, with --incidents, history and the answers of all servers, with plain and with odd names. Three of them
+are in docs/console.
 """
 
 import argparse
