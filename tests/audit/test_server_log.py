@@ -39,7 +39,7 @@ def test_the_level_changes_while_the_server_runs(ours):
     assert ACCEPTED in after and ACCEPTED not in before and 'Starting server' not in before
     assert log_level(server, 'ERROR', server.config_path).startswith('ERROR until')
     server.wait_for_log('from DEBUG to ERROR')
-    assert "'loud' is no level" in log_level(server, 'loud', code=2)
+    assert "'loud' is not a log level" in log_level(server, 'loud', code=2)
     assert not list(Path(server.data_dir).glob('*log-level*'))
     assert server.stop() == 0
     assert 'Exiting normally' not in server.log()

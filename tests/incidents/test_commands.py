@@ -79,7 +79,7 @@ def test_kicks_and_their_audit_lines(build, folder):
     assert_closed(victim)
     first = rows(zkcli(build, server, 'sessions', '--sort', 'ephemerals'))[0]
     assert (first['session'], first['address'], first['ephemerals']) == (session, '(none)', '2')
-    assert 'is not connected' in zkcli(build, server, 'kick', '--connection', session, login=ROOT, code=1).stderr
+    assert 'has no connection' in zkcli(build, server, 'kick', '--connection', session, login=ROOT, code=1).stderr
 
     assert ask(build, server, 'kick', session, login=ROOT) == {
         'session': session, 'found': True, 'ended': True, 'closed': False, 'address': None, 'port': None,
