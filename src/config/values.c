@@ -40,8 +40,11 @@ static const char *text_of(const zk_config_t *config, const config_key_t *key, a
         if (*(const bool *)field == key->meaning)
             return key->word;
         return strcmp(key->word, "no") == 0 ? "yes" : strcmp(key->word, "yes") == 0 ? "no" : "true";
-    default:
-        return atomic_load((_Atomic(const char *) *)(uintptr_t)field);
+    default: {
+        _Atomic(const char *) *text = (void *)(uintptr_t)field;
+
+        return atomic_load(text);
+    }
     }
 }
 

@@ -3,7 +3,6 @@
 from applications.deployment import LONG_MARKS, Deployment
 from harness import jaas
 from harness.client import Client
-from harness.waiting import wait_for
 
 pytestmark = LONG_MARKS
 FIRST, SECOND = 8881, 8882
@@ -51,5 +50,6 @@ def test_only_a_provider_with_the_right_password_registers(ours):
     start_provider('right', FIRST, jaas.BOB[1])
     dubbo.until(registered_ports, 'the first provider', ignore=AssertionError)
     start_provider('wrong', SECOND, 'guess')
-    wait_for(lambda: 'AuthFailed' in dubbo.log('wrong'), 'the rejection')
+    server.wait_for_log('Authentication failed for scheme: digest')
+    assert dubbo.wait_for_exit('wrong') != 0
     assert registered_ports() == [FIRST]
