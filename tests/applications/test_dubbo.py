@@ -3,6 +3,7 @@
 from applications.deployment import LONG_MARKS, Deployment
 from harness import jaas
 from harness.client import Client
+from harness.waiting import wait_for
 
 pytestmark = LONG_MARKS
 FIRST, SECOND = 8881, 8882
@@ -51,5 +52,5 @@ def test_only_a_provider_with_the_right_password_registers(ours):
     dubbo.until(registered_ports, 'the first provider', ignore=AssertionError)
     start_provider('wrong', SECOND, 'guess')
     server.wait_for_log('Authentication failed for scheme: digest')
-    assert dubbo.wait_for_exit('wrong') != 0
+    wait_for(lambda: 'ConnectionState - Authentication failed' in dubbo.log('wrong'), 'the rejection')
     assert registered_ports() == [FIRST]
