@@ -12,6 +12,7 @@ from harness import cleanup
 from harness.ensemble import Ensemble
 from harness.network import free_port, free_ports
 from harness.processes import run
+from harness.server import command_of
 from harness.waiting import PATIENCE, let_pass, wait_for
 from scripts.home import NOT_RUNNING, STARTED, STOPPED, everywhere, found
 
@@ -145,7 +146,8 @@ def test_a_leader_without_clients_is_not_reported_as_lacking_a_quorum(ours, buil
         member.launch()
     wait_for(lambda: sum(member.role() == 'follower' for member in ensemble) == 2, 'two followers')
     [leader] = [member for member in ensemble if member.role() != 'follower']
-    assert 'it is the leader' in run(build.server, 'ready', leader.home + '/zoo.cfg', code=1, merged=True).stdout
+    server, cli = command_of(build.server), command_of(build.cli)
+    assert 'it is the leader' in run(*server, 'ready', leader.home + '/zoo.cfg', code=1, merged=True).stdout
     follower = next(member for member in ensemble if member is not leader)
-    assert re.search(r'^%d +\S+ +leader ' % leader.sid, run(build.cli, '-server', follower.address, 'members').stdout, re.M)
-    run(build.server, 'ok-to-stop', '--wait', '60', follower.home + '/zoo.cfg')
+    assert re.search(r'^%d +\S+ +leader ' % leader.sid, run(*cli, '-server', follower.address, 'members').stdout, re.M)
+    run(*server, 'ok-to-stop', '--wait', '60', follower.home + '/zoo.cfg')
