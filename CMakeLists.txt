@@ -45,6 +45,9 @@ set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)
 
 include(src/cmake/dependencies.cmake)
 include(src/cmake/flags.cmake)
+if(NOT ZK_SANITIZE) # the sanitizers make the same checks, with better reports
+  include(src/cmake/hardening.cmake)
+endif()
 
 add_subdirectory(src)
 include(installer/install.cmake)

@@ -36,8 +36,8 @@ command -v "$triple-gcc" >/dev/null || fail "no $triple-gcc: install the package
 mkdir -p "${1:-$here/build-archive-$arch}"
 out=$(cd "${1:-$here/build-archive-$arch}" && pwd)
 
-flags="${CFLAGS:--O2} -fstack-protector-strong -D_FORTIFY_SOURCE=2 -ffile-prefix-map=$here=."
-linking="-static-pie -Wl,-z,relro,-z,now"
+flags="${CFLAGS:--O2} -ffile-prefix-map=$here=."
+linking=-static-pie
 set --
 if [ "$arch" != "$own" ]; then
     root=$out/sysroot

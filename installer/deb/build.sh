@@ -20,8 +20,8 @@ mkdir -p "$out"
 cmake -S "$here" -B "$out" -DCMAKE_BUILD_TYPE=None -DZK_TESTS=OFF -DZK_NOTICES=ON -DCMAKE_INSTALL_PREFIX=/usr \
     -DCMAKE_INSTALL_LIBDIR="lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)" \
     -DCMAKE_C_FLAGS="$flags -ffile-prefix-map=$here=." \
-    -DCMAKE_EXE_LINKER_FLAGS="$(dpkg-buildflags --get LDFLAGS) -Wl,-z,now -pie" \
-    -DCMAKE_SHARED_LINKER_FLAGS="$(dpkg-buildflags --get LDFLAGS) -Wl,-z,now" \
+    -DCMAKE_EXE_LINKER_FLAGS="$(dpkg-buildflags --get LDFLAGS)" \
+    -DCMAKE_SHARED_LINKER_FLAGS="$(dpkg-buildflags --get LDFLAGS)" \
     >"$out/configure.log" 2>&1 || { tail -n 20 "$out/configure.log" >&2; exit 1; }
 cmake --build "$out" -j "$(nproc)" >"$out/build.log" 2>&1 || {
     grep -E 'error|warning' "$out/build.log" | head -n 20 >&2
