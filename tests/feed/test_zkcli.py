@@ -19,7 +19,8 @@ from harness.waiting import let_pass, wait_for
 
 def test_the_program_in_the_documentation_follows_a_server(server, client):
     space = {}
-    exec(re.search(r'```python\n(.*?)```', Path(options.ROOT, 'docs/change-feed.md').read_text(), re.S)[1], space)
+    page = Path(options.ROOT, 'docs/developing/client-protocol.md').read_text()
+    exec(re.search(r'```python\n(.*?)```', page, re.S)[1], space)
     client.create('/app', b'x')
     client.create('/other')
     client.set('/app', None)
