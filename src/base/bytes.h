@@ -156,6 +156,20 @@ static inline zk_str_t zk_read_str(zk_reader_t *reader)
 
 /* ---- writing: always to a zk_buffer_t, which grows up to its limit ---- */
 
+#if defined(__GNUC__) && __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__
+/* GCC 12 vectorises adjacent uses of the portable functions into ten times as many instructions. */
+static inline void zk_put_u32(void *bytes, uint32_t value)
+{
+    value = __builtin_bswap32(value);
+    memcpy(bytes, &value, sizeof(value));
+}
+
+static inline void zk_put_u64(void *bytes, uint64_t value)
+{
+    value = __builtin_bswap64(value);
+    memcpy(bytes, &value, sizeof(value));
+}
+#else
 static inline void zk_put_u32(void *bytes, uint32_t value)
 {
     uint8_t *b = (uint8_t *)bytes;
@@ -170,6 +184,7 @@ static inline void zk_put_u64(void *bytes, uint64_t value)
     zk_put_u32(bytes, (uint32_t)(value >> 32));
     zk_put_u32((uint8_t *)bytes + 4, (uint32_t)value);
 }
+#endif
 
 static inline void zk_write_bool(zk_buffer_t *buffer, bool value)
 {
