@@ -8,6 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/arena.h"
 #include "wire/records.h"
 
 typedef enum zk_field_kind {
@@ -28,13 +29,30 @@ typedef struct zk_field_desc {
     const char *name;
 } zk_field_desc_t;
 
+typedef bool zk_record_decoder_t(void *record, zk_reader_t *reader, zk_arena_t *arena);
+typedef void zk_record_encoder_t(const void *record, zk_buffer_t *buffer);
+
+#define ZK_RECORD(r) zk_record_decoder_t zk_decode_record_##r;
+#define ZK_F_BOOL(r, f)
+#define ZK_F_INT(r, f)
+#define ZK_F_LONG(r, f)
+#define ZK_F_STRING(r, f)
+#define ZK_F_BYTES(r, f)
+#define ZK_F_RECORD(r, f, type)
+#define ZK_F_STRINGS(r, f)
+#define ZK_F_VECTOR(r, f, type)
+#define ZK_END(r) zk_record_encoder_t zk_encode_record_##r;
+#include "wire/records.def"
+#include "wire/undef.def"
+
 struct zk_record_desc {
     const char *name;
     const zk_field_desc_t *fields; /* in order of bytes */
     uint16_t field_count;
-    uint16_t is_fixed;     /* every encoding has bytes_min bytes */
     uint32_t bytes_min;    /* minimum encoded size, with null strings and vectors */
     uint32_t struct_bytes; /* sizeof */
+    zk_record_decoder_t *decode;
+    zk_record_encoder_t *encode;
 };
 
 /* Any vector of records as used by the codec: zk_X_vector_t for every X has this layout. */

@@ -1,15 +1,13 @@
 /* records.c -- builds the descriptors of all records from records.def, and has the functions that
  * only read them.
  *
- * The table is expanded six times: least encoded size, fixed or not, a check of the struct's size,
+ * The table is expanded five times: least encoded size, a check of the struct's size,
  * the list of fields, the descriptor, and the list of all descriptors.  Everything is constant
  * data; nothing is computed at start.
  *
  * Invariants
  *   1. The fields of a descriptor are in the order of their bytes.
- *   2. bytes_min counts each string as its length word and each vector as its count word.
- *   3. A fixed record has no string and no vector, also not in an embedded record; every encoding
- *      of it has bytes_min bytes. */
+ *   2. bytes_min counts each string as its length word and each vector as its count word. */
 #include "wire/records.h"
 
 #include <stddef.h>
@@ -27,22 +25,6 @@
 #define ZK_F_RECORD(r, f, type) +MIN_##type
 #define ZK_F_STRINGS(r, f) +4
 #define ZK_F_VECTOR(r, f, type) +4
-#define ZK_END(r)                                                                                  \
-    }                                                                                              \
-    ;
-#include "wire/records.def"
-#include "wire/undef.def"
-
-/* Whether all encodings have that size: FIXED_x. */
-#define ZK_RECORD(r) enum { FIXED_##r = 1
-#define ZK_F_BOOL(r, f) &1
-#define ZK_F_INT(r, f) &1
-#define ZK_F_LONG(r, f) &1
-#define ZK_F_STRING(r, f) &0
-#define ZK_F_BYTES(r, f) &0
-#define ZK_F_RECORD(r, f, type) &FIXED_##type
-#define ZK_F_STRINGS(r, f) &0
-#define ZK_F_VECTOR(r, f, type) &0
 #define ZK_END(r)                                                                                  \
     }                                                                                              \
     ;
@@ -84,7 +66,7 @@
 #define ZK_RECORD(r)                                                                               \
     const zk_record_desc_t zk_record_##r = {                                                       \
         #r,        fields_##r, (uint16_t)(sizeof(fields_##r) / sizeof(fields_##r[0])),             \
-        FIXED_##r, MIN_##r,    sizeof(zk_##r##_t)};
+        MIN_##r,   sizeof(zk_##r##_t), zk_decode_record_##r, zk_encode_record_##r};
 #define ZK_F_BOOL(r, f)
 #define ZK_F_INT(r, f)
 #define ZK_F_LONG(r, f)

@@ -203,9 +203,7 @@ static void each_kind_has_its_fields_in_order(void)
     }
     CU_ASSERT_EQUAL(kind, 120);
     CU_ASSERT_EQUAL(zk_record_stat.bytes_min, 68);
-    CU_ASSERT_TRUE(zk_record_stat.is_fixed);
     CU_ASSERT_EQUAL(zk_record_txn_header.bytes_min, 32);
-    CU_ASSERT_FALSE(zk_record_get_data_response.is_fixed);
 }
 
 static void a_record_that_differs_in_one_field_is_not_equal(void)
