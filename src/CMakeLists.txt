@@ -135,6 +135,8 @@ if(ZK_IS_EMBEDDED)
 endif()
 include(${PROJECT_SOURCE_DIR}/src/cmake/libpaddock_install.cmake)
 
+set_source_files_properties(replica/commit.c PROPERTIES COMPILE_DEFINITIONS $<$<CONFIG:Debug>:ZK_DEBUG>)
+
 # The build date is the day of the first configuration, or SOURCE_DATE_EPOCH, which CMake honours here.
 string(TIMESTAMP today "%Y-%m-%d %H:%M" UTC)
 set(ZK_BUILD_DATE "${today}" CACHE STRING "date in the version line, UTC")

@@ -262,7 +262,7 @@ static void check_digest(zk_replica_t *replica, const zk_outstanding_txn_t *prop
         return;
     replica->stats.digest_mismatches++;
     zk_log_message_digest(replica, txn->header.zxid, expected);
-#ifndef NDEBUG
+#ifdef ZK_DEBUG
     ZK_ASSERT(replica->role != ZK_ROLE_LEADER || proposed == NULL);
 #endif
 }
