@@ -174,10 +174,13 @@ int64_t zk_zab_lease_ms(const zk_zab_t *zab)
 
 bool zk_zab_is_in_doubt(const zk_zab_t *zab, int64_t mono_ms)
 {
+    int64_t age_ms;
+
     if (!zab->is_serving || zab->heartbeat.confirmed_ms == NO_LEASE || zab->options.is_alone ||
         (zab->state == ZK_SERVER_LEADING ? ZK_MUTATION(leader_without_lease) : ZK_MUTATION(learner_without_lease)))
         return false;
-    return mono_ms - zab->heartbeat.confirmed_ms > zk_zab_lease_ms(zab);
+    age_ms = mono_ms - zab->heartbeat.confirmed_ms;
+    return age_ms > zab->options.session_timeout_min_ms / 4 && age_ms > zk_zab_lease_ms(zab); /* no lease is shorter */
 }
 
 void zk_heartbeat_set_shortest_session(zk_zab_t *zab, int32_t timeout_ms)
