@@ -31,7 +31,6 @@ SECTIONS = {
 UNITS = (("_ms", "ms"), ("_ticks", "ticks"), ("_kb", "KiB"), ("_mb", "MiB"), ("bytes_max", "bytes"))
 OPPOSITE = {"yes": "no", "no": "yes", "true": "false", "false": "true"}
 WITHOUT_EFFECT = "No effect"
-OWN = " Paddock only."
 
 
 @dataclass
@@ -157,12 +156,12 @@ def keys_as_markdown(rows: list[Row]) -> str:
     reloadable = split_arguments(re.findall(r"reloadable_keys\[\] = \{(.*?)\}", RELOAD.read_text(encoding="utf-8"))[0])
     out = []
     for title, members in by_section(keys).items():
-        out += [f"## {title}", "", "| setting | default | meaning | Paddock only |", "|---|---|---|---|"]
+        out += [f"## {title}", "", "| setting | default | meaning |", "|---|---|---|"]
         for key in members:
             define = " Only with `-D`." if key.only_define else ""
             reload = " [Reloadable](#reload)." if key.name in reloadable else ""
-            meaning = in_table(key.help.removesuffix(OWN)) + define + reload
-            out.append(f"| `{key.name}` | {in_table(key.default)} | {meaning} | {'yes' if key.help.endswith(OWN) else ''} |")
+            meaning = in_table(key.help) + define + reload
+            out.append(f"| `{key.name}` | {in_table(key.default)} | {meaning} |")
         out.append("")
     out += ["## Ignored settings", "", "| settings | reason |", "|---|---|"]
     out += [f"| {code(group)} | {in_table(text)} |" for group, text in groups(keys, WITHOUT_EFFECT)]
@@ -170,7 +169,7 @@ def keys_as_markdown(rows: list[Row]) -> str:
     later = [f"{name}*" for name in names(rows, "KNOWN_PREFIX") if name not in DESCRIBED] + \
         [name for name in names(rows, "KNOWN") if name != "observer.syncEnabled"]
     out += ["These settings tune Java internals, and are also ignored: "
-            f"{code(names(rows, 'IDLE'))}. So are unlisted settings with these prefixes: {code(later)}.", "",
+            f"{code(names(rows, 'IDLE'))}. Unlisted settings with these prefixes are ignored too: {code(later)}.", "",
             "## Names that do not work", "",
             "ZooKeeper's guide lists these names, but neither server reads them. Paddock logs the name to use.", "",
             "| ignored | use instead |", "|---|---|"]
@@ -216,11 +215,11 @@ def metrics_as_markdown(rows: list[Row], families: list[Row]) -> str:
         ("Gauges", ("GAUGE", "GAUGE_REAL", "GAUGE_SET"), "Each reports a current value."),
         ("Counters", ("COUNTER", "COUNTER_SET"), "A restart or `srst` resets them."),
         ("Summaries", ("SUMMARY", "SUMMARY_SET"),
-         "Five lines each: `zk_avg_NAME`, `zk_min_NAME`, `zk_max_NAME`, `zk_cnt_NAME`, `zk_sum_NAME`."),
+         "`mntr` prints five lines for each: `zk_avg_NAME`, `zk_min_NAME`, `zk_max_NAME`, `zk_cnt_NAME`, `zk_sum_NAME`."),
         ("Summaries with percentiles", ("RESERVOIR", "RESERVOIR_SET"),
-         "The same, and `zk_p50_NAME`, `zk_p95_NAME`, `zk_p99_NAME`, `zk_p999_NAME`."),
+         "`mntr` prints the five lines of a summary, and `zk_p50_NAME`, `zk_p95_NAME`, `zk_p99_NAME`, `zk_p999_NAME`."),
         ("Summaries that are always zero", ("SUMMARY_IDLE", "RESERVOIR_IDLE"),
-         "Most measure queues and threads that only a Java server has: `mntr` prints 0, and Prometheus gets no samples."),
+         "Most of these describe internals of a Java server. `mntr` prints 0, and Prometheus gets no samples."),
         ("Summaries that `mntr` omits", ("SUMMARY_SET_IDLE", "RESERVOIR_SET_IDLE"),
          "ZooKeeper reports these for each learner. Paddock does not measure them; Prometheus gets the names without samples."),
     )
@@ -228,12 +227,15 @@ def metrics_as_markdown(rows: list[Row], families: list[Row]) -> str:
              "MASTER": " (only on a leader, and on a follower with `observerMasterPort`)", "ENSEMBLE": " (only in an ensemble)"}
     out = []
     for title, kinds, text in tables:
-        out += [f"## {title}", "", text, "", "| metric | meaning |", "|---|---|"]
-        for row in rows:
-            if row.kind in kinds:
-                name = ("KEY_" if "_SET" in row.kind else "") + row.arguments[0]
-                note = where[row.arguments[1]] if len(row.arguments) == 3 else ""
-                out.append(f"| `{name}` | {in_table(row.arguments[-1])}{note} |")
+        members = {("KEY_" if "_SET" in row.kind else "") + row.arguments[0]: row for row in rows if row.kind in kinds}
+        out += [f"## {title}", "", text, ""]
+        if kinds[0].endswith("_IDLE"):
+            out += [code(list(members)) + ".", ""]
+            continue
+        out += ["| metric | meaning |", "|---|---|"]
+        for name, row in members.items():
+            note = where[row.arguments[1]] if len(row.arguments) == 3 else ""
+            out.append(f"| `{name}` | {in_table(row.arguments[-1])}{note} |")
         out.append("")
     out += ["## Only for Prometheus", "", "| family | type | meaning |", "|---|---|---|"]
     out += [f"| `{name}` | {kind} | {in_table(text)} |" for name, kind, text in (row.arguments for row in families)]

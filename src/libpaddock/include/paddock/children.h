@@ -15,8 +15,9 @@
  *     deallocate_String_vector(&page);
  *
  * A child that exists from the first page to the last is listed exactly once, any other at most once.  The server keeps
- * nothing about the caller: after ZCONNECTIONLOSS repeat the call, also with another session.  A server without pages,
- * such as ZooKeeper's, is asked for the whole list, and all names after the cursor are one page, whatever COUNT_MAX. */
+ * nothing about the caller: after ZCONNECTIONLOSS repeat the call, also with another session.  If the server does not
+ * support pages, like ZooKeeper, the library returns all names after the cursor as one page, regardless of
+ * COUNT_MAX. */
 #ifndef PADDOCK_CHILDREN_H
 #define PADDOCK_CHILDREN_H
 

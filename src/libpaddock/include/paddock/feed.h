@@ -68,7 +68,7 @@ ZOOAPI int64_t paddock_feed_zxid(const paddock_feed_t *feed);
 /* After PADDOCK_FEED_GONE, the oldest zxid from which a feed can resume, or -1. */
 ZOOAPI int64_t paddock_feed_oldest(const paddock_feed_t *feed);
 
-/* To be called before the handle is closed.  NULL is allowed. */
+/* Free the feed.  Call this before you close the handle.  NULL is allowed. */
 ZOOAPI void paddock_feed_close(paddock_feed_t *feed);
 
 #ifdef __cplusplus

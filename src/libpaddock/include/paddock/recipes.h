@@ -1,8 +1,9 @@
 /* recipes.h -- provides locks, elections, groups and a cache of a subtree.
  *
  * They work with servers of Paddock and of ZooKeeper, on threaded handles.  Any thread may call these functions, also
- * in a callback.  Close each lock and cache before its handle, when no other call of it is under way.  A TIMEOUT_MS of
- * -1 is no limit; an ACL of NULL is ZOO_OPEN_ACL_UNSAFE.  Missing parents are created as containers, with that ACL.
+ * in a callback.  Close each lock and cache before its handle, and only when no other call is using it.  A TIMEOUT_MS
+ * of -1 is no limit; an ACL of NULL is ZOO_OPEN_ACL_UNSAFE.  Missing parents are created as containers, with that
+ * ACL.
  *
  * Timeouts also apply when no server responds.  Acquiring, joining and leaving always allow the servers a minimum
  * response time: a sixteenth of the session timeout, and at least one second.  A release waits at most that long.
@@ -68,11 +69,12 @@ ZOOAPI int paddock_lock_wait_lost(paddock_lock_t *lock, int timeout_ms);
  * acquired again. */
 ZOOAPI int paddock_lock_release(paddock_lock_t *lock);
 
-/* Release and free it.  NULL is allowed. */
+/* Release the lock and free it.  NULL is allowed. */
 ZOOAPI void paddock_lock_close(paddock_lock_t *lock);
 
 /* Copy the name of the leader of the election PATH, or of the first holder of that lock, into NAME: at most SIZE bytes,
- * with a NUL at the end.  TOKEN, which may be NULL, gets its fencing token.  ZNONODE: there is none. */
+ * with a NUL at the end.  TOKEN, which may be NULL, gets its fencing token.  Returns ZNONODE if there is no leader or
+ * holder. */
 ZOOAPI int paddock_election_leader(zhandle_t *zh, const char *path, char *name, int size, int64_t *token);
 
 /* ---- groups ---- */
@@ -117,7 +119,7 @@ ZOOAPI int paddock_cache_get(paddock_cache_t *cache, const char *path, char *buf
                              struct Stat *stat);
 ZOOAPI int paddock_cache_children(paddock_cache_t *cache, const char *path, struct String_vector *children);
 
-/* FN is not called after this has returned.  NULL is allowed. */
+/* Free the cache.  Its callback is not called after this function returns.  NULL is allowed. */
 ZOOAPI void paddock_cache_close(paddock_cache_t *cache);
 
 #ifdef __cplusplus

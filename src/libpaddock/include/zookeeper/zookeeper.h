@@ -1,6 +1,6 @@
 /* zookeeper.h -- declares ZooKeeper's C API, as implemented by libpaddock.
  *
- * A program that uses upstream's header of this name (3.9.5) compiles unchanged; additional
+ * A program that uses ZooKeeper's header of this name (3.9.5) compiles unchanged; additional
  * functions also begin with zoo_ and are at the end of the file.
  *
  * Two styles of use
@@ -9,13 +9,13 @@
  *       completions, one at a time, in the order of the server's messages.
  *   event loop (link with paddock_st, or zookeeper_st)
  *       no threads: the program waits for the events that zookeeper_interest returns and calls
- *       zookeeper_process, which calls watchers and completions.  All from one thread.
+ *       zookeeper_process, which calls watchers and completions.  Use only one thread.
  *
  * Rules
- *   1. A completion is called exactly once for each asynchronous call that returned ZOK; if no
- *      answer can come any more, with ZCONNECTIONLOSS, ZSESSIONEXPIRED, ZAUTHFAILED or ZCLOSING.
+ *   1. A completion is called exactly once for each asynchronous call that returned ZOK.  If no
+ *      response can arrive, it gets ZCONNECTIONLOSS, ZSESSIONEXPIRED, ZAUTHFAILED or ZCLOSING.
  *   2. A request that was sent and not answered when the connection is lost is never sent again:
- *      whether it was done is not known.
+ *      its outcome is unknown.
  *   3. Every function may be called from a watcher or completion, zookeeper_close and the
  *      synchronous calls too.  Threaded handles may be used from any number of threads.
  *   4. Arguments of watchers and completions are valid during the call only.
@@ -46,7 +46,7 @@
 #include <sys/time.h>
 #endif
 
-/* For programs that define these, as upstream's header: the types of OpenSSL, and all that has to do with SASL. */
+/* As in ZooKeeper, define HAVE_OPENSSL_H to get the OpenSSL types, and HAVE_CYRUS_SASL_H to get the SASL functions. */
 #ifdef HAVE_OPENSSL_H
 #include <openssl/ossl_typ.h>
 #endif
@@ -59,13 +59,13 @@
 #include "zookeeper.jute.h"
 #include "zookeeper_version.h"
 
-/* Results.  Positive ones are numbers of errno. */
+/* Return codes.  Positive values are errno values. */
 enum ZOO_ERRORS {
     ZOK = 0,
-    ZSYSTEMERROR = -1,          /* down to ZAPIERROR: failures */
+    ZSYSTEMERROR = -1,          /* codes from here to ZAPIERROR are system errors */
     ZRUNTIMEINCONSISTENCY = -2, /* in a multi: an operation after the one that failed */
     ZDATAINCONSISTENCY = -3,
-    ZCONNECTIONLOSS = -4,   /* no answer; whether the request was done is not known */
+    ZCONNECTIONLOSS = -4,   /* no response; the outcome is unknown */
     ZMARSHALLINGERROR = -5, /* a message does not decode */
     ZUNIMPLEMENTED = -6,
     ZOPERATIONTIMEOUT = -7,
@@ -75,7 +75,7 @@ enum ZOO_ERRORS {
     ZNEWCONFIGNOQUORUM = -13,
     ZRECONFIGINPROGRESS = -14,
     ZSSLCONNECTIONERROR = -15,
-    ZAPIERROR = -100, /* below: the server's answers */
+    ZAPIERROR = -100, /* lower codes are API errors */
     ZNONODE = -101,
     ZNOAUTH = -102,
     ZBADVERSION = -103,
@@ -86,7 +86,7 @@ enum ZOO_ERRORS {
     ZINVALIDCALLBACK = -113,
     ZINVALIDACL = -114,
     ZAUTHFAILED = -115,
-    ZCLOSING = -116, /* zookeeper_close came first */
+    ZCLOSING = -116, /* the handle is being closed */
     ZNOTHING = -117, /* not a failure: there was nothing to process */
     ZSESSIONMOVED = -118,
     ZNOTREADONLY = -119, /* a write, sent to a read-only server */
@@ -96,7 +96,7 @@ enum ZOO_ERRORS {
     ZRECONFIGDISABLED = -123,
     ZSESSIONCLOSEDREQUIRESASLAUTH = -124,
     ZQUOTAEXCEEDED = -125,
-    ZTHROTTLEDOP = -127 /* not done; try again later */
+    ZTHROTTLEDOP = -127 /* not executed; try again later */
 };
 
 #ifdef __cplusplus
@@ -112,7 +112,7 @@ typedef enum {
 
 /* ---- constants ---- */
 
-/* Permissions of an ACL, to be joined by |. */
+/* Permissions of an ACL, which can be combined with |. */
 extern ZOOAPI const int ZOO_PERM_READ;
 extern ZOOAPI const int ZOO_PERM_WRITE;
 extern ZOOAPI const int ZOO_PERM_CREATE;
@@ -136,22 +136,22 @@ extern ZOOAPI struct ACL_vector ZOO_OPEN_ACL_UNSAFE; /* all clients may do every
 extern ZOOAPI struct ACL_vector ZOO_READ_ACL_UNSAFE; /* all clients may read */
 extern ZOOAPI struct ACL_vector ZOO_CREATOR_ALL_ACL; /* the creator may do everything */
 
-/* What to wait for, and what has happened: zookeeper_interest, zookeeper_process. */
+/* Socket events, which zookeeper_interest returns and zookeeper_process takes. */
 extern ZOOAPI const int ZOOKEEPER_WRITE;
 extern ZOOAPI const int ZOOKEEPER_READ;
 
 /* Kinds of node to create. */
 extern ZOOAPI const int ZOO_PERSISTENT;
-extern ZOOAPI const int ZOO_EPHEMERAL; /* ends with the session */
+extern ZOOAPI const int ZOO_EPHEMERAL; /* deleted with the session */
 extern ZOOAPI const int ZOO_PERSISTENT_SEQUENTIAL;
 extern ZOOAPI const int ZOO_EPHEMERAL_SEQUENTIAL;
 extern ZOOAPI const int ZOO_CONTAINER;           /* deleted after its last child was deleted */
 extern ZOOAPI const int ZOO_PERSISTENT_WITH_TTL; /* deleted when it was not changed and had no
                                                   * children for its time to live */
 extern ZOOAPI const int ZOO_PERSISTENT_SEQUENTIAL_WITH_TTL;
-extern ZOOAPI const int ZOO_SEQUENCE; /* old: a bit to be joined to the first two */
+extern ZOOAPI const int ZOO_SEQUENCE; /* legacy flag; combine it with one of the first two modes */
 
-/* States of the connection: zoo_state, and STATE of a watcher. */
+/* Connection states, which zoo_state returns and a watcher receives as STATE. */
 extern ZOOAPI const int ZOO_EXPIRED_SESSION_STATE;
 extern ZOOAPI const int ZOO_AUTH_FAILED_STATE;
 extern ZOOAPI const int ZOO_CONNECTING_STATE;
@@ -161,8 +161,8 @@ extern ZOOAPI const int ZOO_READONLY_STATE;
 extern ZOOAPI const int ZOO_SSL_CONNECTING_STATE;
 extern ZOOAPI const int ZOO_NOTCONNECTED_STATE;
 
-/* TYPE of a watcher. */
-extern ZOOAPI const int ZOO_CREATED_EVENT; /* of a node that exists was called for */
+/* Event types, which a watcher receives as TYPE. */
+extern ZOOAPI const int ZOO_CREATED_EVENT; /* for a watch set by zoo_exists */
 extern ZOOAPI const int ZOO_DELETED_EVENT;
 extern ZOOAPI const int ZOO_CHANGED_EVENT;     /* its data */
 extern ZOOAPI const int ZOO_CHILD_EVENT;       /* the set of its children */
@@ -242,11 +242,11 @@ typedef struct zoo_op_result {
  * WATCHERCTX is the context that was set with the function. */
 typedef void (*watcher_fn)(zhandle_t *zh, int type, int state, const char *path, void *watcherCtx);
 
-/* Receives one line for the log, without its end. */
+/* Receives one log line, without a newline. */
 typedef void (*log_callback_fn)(const char *message);
 
-/* Completions: RC is a result, the other arguments are valid if it is ZOK and NULL or 0 otherwise;
- * DATA is the argument DATA of the call. */
+/* Completion callbacks.  RC is the return code.  The results are valid if RC is ZOK, and otherwise NULL or 0.  DATA
+ * is the pointer that was passed to the asynchronous call. */
 typedef void (*void_completion_t)(int rc, const void *data);
 typedef void (*stat_completion_t)(int rc, const struct Stat *stat, const void *data);
 typedef void (*data_completion_t)(int rc, const char *value, int value_len, const struct Stat *stat,
@@ -264,8 +264,8 @@ typedef void (*acl_completion_t)(int rc, struct ACL_vector *acl, struct Stat *st
 
 /* Create a handle for the servers of HOST, "host:port,host:port/chroot"; it connects in the
  * background, or in zookeeper_interest and zookeeper_process.  FN (may be NULL) is called with
- * CONTEXT for events of the session and of watches set by a flag.  RECV_TIMEOUT is the requested
- * session timeout in ms.  CLIENTID continues a session; NULL begins one.  FLAGS: ZOO_READONLY and
+ * CONTEXT for session events, and for watches set with a WATCH argument.  RECV_TIMEOUT is the requested
+ * session timeout in ms.  CLIENTID resumes a session; NULL creates a new session.  FLAGS: ZOO_READONLY and
  * so on. Returns NULL with errno EINVAL for an invalid HOST, ENOMEM if a thread cannot be
  * created. */
 ZOOAPI zhandle_t *zookeeper_init(const char *host, watcher_fn fn, int recv_timeout,
@@ -293,7 +293,7 @@ ZOOAPI zhandle_t *zookeeper_init_ssl(const char *host, const char *cert, watcher
 
 #ifdef HAVE_CYRUS_SASL_H
 
-/* How to log in by SASL: the arguments of Cyrus SASL's sasl_client_new and sasl_client_start.  The strings are copied;
+/* SASL parameters: the arguments of Cyrus SASL's sasl_client_new and sasl_client_start.  The strings are copied;
  * the callbacks have to live as long as the handle. */
 typedef struct zoo_sasl_params {
     const char *service;  /* "zookeeper" */
@@ -302,8 +302,8 @@ typedef struct zoo_sasl_params {
     const sasl_callback_t *callbacks;
 } zoo_sasl_params_t;
 
-/* Make a password of the CONTENT_LEN bytes of a password file: write it into PASSWD_BUF of BUF_LEN bytes, its length
- * into *PASSWD_LEN, and return SASL_OK. */
+/* Extract the password from the CONTENT_LEN bytes of a password file.  Write it to PASSWD_BUF, which has BUF_LEN
+ * bytes, store its length in *PASSWD_LEN, and return SASL_OK. */
 typedef int (*zoo_sasl_password_callback_t)(const char *content, size_t content_len, void *context,
                                             char *passwd_buf, size_t buf_len, size_t *passwd_len);
 
@@ -340,20 +340,20 @@ ZOOAPI int zookeeper_close(zhandle_t *zh);
 /* Close the socket of ZSOCK. */
 ZOOAPI void close_zsock(zsock_t *zsock);
 
-/* Id and password; id 0 before there is a session.  Valid as long as ZH. */
+/* Return the session id and password.  The id is 0 until a session exists.  The result is valid until ZH is closed. */
 ZOOAPI const clientid_t *zoo_client_id(zhandle_t *zh);
 
-/* The session timeout in ms: the server's once connected, before that the requested one. */
+/* Return the negotiated session timeout in ms, or the requested timeout before the first connection. */
 ZOOAPI int zoo_recv_timeout(zhandle_t *zh);
 
 ZOOAPI const void *zoo_get_context(zhandle_t *zh);
 ZOOAPI void zoo_set_context(zhandle_t *zh, void *context);
 
-/* Replace the handle's watcher; watches that are set keep the old one, which is returned. */
+/* Replace the handle's watcher, and return the previous watcher.  Existing watches keep the previous watcher. */
 ZOOAPI watcher_fn zoo_set_watcher(zhandle_t *zh, watcher_fn newFn);
 
-/* The address of the connected server, in ADDR, which has room for *ADDR_LEN bytes; NULL when there
- * is none. */
+/* Store the address of the connected server in ADDR, which has *ADDR_LEN bytes.  Returns NULL if ZH is not
+ * connected. */
 ZOOAPI struct sockaddr *zookeeper_get_connected_host(zhandle_t *zh, struct sockaddr *addr,
                                                      socklen_t *addr_len);
 
@@ -371,20 +371,20 @@ ZOOAPI int zoo_set_servers_resolution_delay(zhandle_t *zh, int delay_ms);
 /* Skip the next server. */
 ZOOAPI void zoo_cycle_next_server(zhandle_t *zh);
 
-/* "host:port" of the server in use or tried last, "" before that; valid until the next call of this
- * function for ZH. */
+/* Return "host:port" of the current or last tried server, or "" before the first attempt.  The string is valid until
+ * the next call of this function for ZH. */
 ZOOAPI const char *zoo_get_current_server(zhandle_t *zh);
 
 /* ZOO_VERSION of the library that is loaded, such as "3.9.5": the ZooKeeper whose C API it offers. */
 ZOOAPI const char *zoo_version_str(void);
 
-/* 1: handles created from now on try servers in the order of their list, 0: in random order. */
+/* With 1, handles created afterwards try the servers in the listed order.  With 0, they use a random order. */
 ZOOAPI void zoo_deterministic_conn_order(int yesOrNo);
 
 /* One of ZOO_*_STATE. */
 ZOOAPI int zoo_state(zhandle_t *zh);
 
-/* ZINVALIDSTATE when the session has expired or was refused, else ZOK. */
+/* Return ZINVALIDSTATE if the session has expired or authentication has failed, and otherwise ZOK. */
 ZOOAPI int is_unrecoverable(zhandle_t *zh);
 
 /* Add the CERTLEN bytes at CERT as a credential of SCHEME; sent again on every new connection.
@@ -392,28 +392,27 @@ ZOOAPI int is_unrecoverable(zhandle_t *zh);
 ZOOAPI int zoo_add_auth(zhandle_t *zh, const char *scheme, const char *cert, int certLen,
                         void_completion_t completion, const void *data);
 
-/* The text for result C. */
+/* Return a description of the return code C. */
 ZOOAPI const char *zerror(int c);
 
-/* Process-wide: the level of log lines, and where they are written (stderr by default). */
+/* Set the log level and the log stream (stderr by default) for the whole process. */
 ZOOAPI void zoo_set_debug_level(ZooLogLevel logLevel);
 ZOOAPI void zoo_set_log_stream(FILE *logStream);
 
-/* Per handle: a callback that receives its lines instead. */
+/* Get or set a callback that receives the log lines of one handle, in place of the log stream. */
 ZOOAPI log_callback_fn zoo_get_log_callback(const zhandle_t *zh);
 ZOOAPI void zoo_set_log_callback(zhandle_t *zh, log_callback_fn callback);
 
 /* ---- event loop ----
  *
- * The threaded library offers it too, to handles made with ZOO_EVENT_LOOP. */
+ * The threaded library also supports these functions, for handles created with ZOO_EVENT_LOOP. */
 #if !defined(THREADED) || defined(PADDOCK_THREADED)
 
-/* What to wait for: the socket in *FD (-1: none now), ZOOKEEPER_READ and ZOOKEEPER_WRITE in
- * *INTEREST, and in *TV the longest time until zookeeper_process must be called. */
+/* Report what the event loop must wait for.  *FD receives the socket, or -1 if there is none.  *INTEREST receives
+ * ZOOKEEPER_READ and ZOOKEEPER_WRITE, and *TV the longest time until zookeeper_process must be called. */
 ZOOAPI int zookeeper_interest(zhandle_t *zh, ZOO_SOCKET_T_ *fd, int *interest, struct timeval *tv);
 
-/* Do the work that is due, after EVENTS of the socket (0: only time has passed), and call watchers
- * and completions. */
+/* Process the socket's EVENTS, which are 0 after a timeout, and call watchers and completions. */
 ZOOAPI int zookeeper_process(zhandle_t *zh, int events);
 
 #endif
@@ -422,10 +421,10 @@ ZOOAPI int zookeeper_process(zhandle_t *zh, int events);
  *
  * Return ZOK when the request was queued.  VALUE may be NULL with VALUELEN -1 for null data. MODE
  * is one of the kinds of node, TTL its time to live in ms for the two modes that have one, else -1.
- * VERSION -1 is any.  WATCH not 0 sets a watch with the handle's watcher and context; the w forms
- * set one with WATCHER and WATCHERCTX unless WATCHER is NULL. */
+ * A VERSION of -1 matches any version.  A non-zero WATCH sets a watch with the handle's watcher and context; the
+ * functions with a WATCHER argument set a watch with WATCHER and WATCHERCTX unless WATCHER is NULL. */
 
-/* RC: ZNODEEXISTS, ZNONODE (the parent), ZNOAUTH, ZNOCHILDRENFOREPHEMERALS, ZINVALIDACL. */
+/* Create a znode.  Errors: ZNODEEXISTS, ZNONODE (the parent), ZNOAUTH, ZNOCHILDRENFOREPHEMERALS, ZINVALIDACL. */
 ZOOAPI int zoo_acreate(zhandle_t *zh, const char *path, const char *value, int valuelen,
                        const struct ACL_vector *acl, int mode, string_completion_t completion,
                        const void *data);
@@ -439,7 +438,7 @@ ZOOAPI int zoo_acreate2_ttl(zhandle_t *zh, const char *path, const char *value, 
                             const struct ACL_vector *acl, int mode, int64_t ttl,
                             string_stat_completion_t completion, const void *data);
 
-/* RC: ZNONODE, ZNOAUTH, ZBADVERSION, ZNOTEMPTY. */
+/* Delete a znode.  Errors: ZNONODE, ZNOAUTH, ZBADVERSION, ZNOTEMPTY. */
 ZOOAPI int zoo_adelete(zhandle_t *zh, const char *path, int version, void_completion_t completion,
                        const void *data);
 
@@ -449,7 +448,7 @@ ZOOAPI int zoo_aexists(zhandle_t *zh, const char *path, int watch, stat_completi
 ZOOAPI int zoo_awexists(zhandle_t *zh, const char *path, watcher_fn watcher, void *watcherCtx,
                         stat_completion_t completion, const void *data);
 
-/* RC: ZNONODE, ZNOAUTH. */
+/* Read the data of a znode.  Errors: ZNONODE, ZNOAUTH. */
 ZOOAPI int zoo_aget(zhandle_t *zh, const char *path, int watch, data_completion_t completion,
                     const void *data);
 ZOOAPI int zoo_awget(zhandle_t *zh, const char *path, watcher_fn watcher, void *watcherCtx,
@@ -460,17 +459,18 @@ ZOOAPI int zoo_agetconfig(zhandle_t *zh, int watch, data_completion_t completion
 ZOOAPI int zoo_awgetconfig(zhandle_t *zh, watcher_fn watcher, void *watcherCtx,
                            data_completion_t completion, const void *data);
 
-/* Change the membership: by JOINING and LEAVING, or to MEMBERS, the others NULL; only from
- * configuration VERSION unless that is -1.  The completion receives the new membership. */
+/* Change the membership.  Pass either JOINING and LEAVING, or the complete list in MEMBERS, and NULL for the unused
+ * arguments.  VERSION must match the current configuration, unless it is -1.  The completion receives the new
+ * membership. */
 ZOOAPI int zoo_areconfig(zhandle_t *zh, const char *joining, const char *leaving,
                          const char *members, int64_t version, data_completion_t dc,
                          const void *data);
 
-/* RC: ZNONODE, ZNOAUTH, ZBADVERSION. */
+/* Set the data of a znode.  Errors: ZNONODE, ZNOAUTH, ZBADVERSION. */
 ZOOAPI int zoo_aset(zhandle_t *zh, const char *path, const char *buffer, int buflen, int version,
                     stat_completion_t completion, const void *data);
 
-/* Names of the children, without their parent's path and in no order.  RC: ZNONODE, ZNOAUTH. */
+/* List the names of the children, unsorted.  Errors: ZNONODE, ZNOAUTH. */
 ZOOAPI int zoo_aget_children(zhandle_t *zh, const char *path, int watch,
                              strings_completion_t completion, const void *data);
 ZOOAPI int zoo_awget_children(zhandle_t *zh, const char *path, watcher_fn watcher, void *watcherCtx,
@@ -529,15 +529,16 @@ ZOOAPI int zoo_aremove_watches(zhandle_t *zh, const char *path, ZooWatcherType w
 ZOOAPI int zoo_aremove_all_watches(zhandle_t *zh, const char *path, ZooWatcherType wtype, int local,
                                    void_completion_t *completion, const void *data);
 
-/* Synchronous. */
+/* The synchronous form of zoo_aremove_all_watches. */
 ZOOAPI int zoo_remove_all_watches(zhandle_t *zh, const char *path, ZooWatcherType wtype, int local);
 
-/* ---- synchronous calls: as above, and return the result ----
+/* ---- synchronous calls ----
  *
- * The created path goes into PATH_BUFFER, cut to PATH_BUFFER_LEN bytes with its NUL; it may be
- * NULL.  STAT may be NULL.  *BUFFER_LEN is the room in BUFFER and is set to the number of bytes
- * written (data that does not fit is cut: the stat has its full length), -1 for null data.  Free
- * strings by deallocate_String_vector and ACLs by deallocate_ACL_vector. */
+ * These functions work like the asynchronous calls, but wait for the result and return it.  PATH_BUFFER receives the
+ * created path, truncated to PATH_BUFFER_LEN bytes including the NUL.  PATH_BUFFER and STAT may be NULL.  *BUFFER_LEN
+ * is the size of BUFFER.  It receives the number of bytes written, or -1 for null data.  Data that does not fit is
+ * truncated; the stat has its full length.  Free strings by deallocate_String_vector and ACLs by
+ * deallocate_ACL_vector. */
 #ifdef THREADED
 
 ZOOAPI int zoo_create(zhandle_t *zh, const char *path, const char *value, int valuelen,
@@ -586,10 +587,10 @@ ZOOAPI int zoo_remove_watches(zhandle_t *zh, const char *path, ZooWatcherType wt
 
 #endif
 
-/* ==== beyond upstream ====
+/* ==== Paddock extensions ====
  *
- * The synchronous ones among these work on event-loop handles too: they process events until their
- * answer has come. */
+ * The synchronous functions in this section work on event-loop handles too: they process events until their
+ * response arrives. */
 
 typedef void (*number_completion_t)(int rc, int number, const void *data);
 typedef void (*client_infos_completion_t)(int rc, const struct ClientInfo_vector *infos,
