@@ -161,7 +161,8 @@ def keys_as_markdown(rows: list[Row]) -> str:
             define = " Only with `-D`." if key.only_define else ""
             reload = " [Reloadable](#reload)." if key.name in reloadable else ""
             meaning = in_table(key.help) + define + reload
-            out.append(f"| `{key.name}` | {in_table(key.default)} | {meaning} |")
+            default = f"`{key.default}`" if len(key.default) > 30 else key.default  # the site wraps long code
+            out.append(f"| `{key.name}` | {in_table(default)} | {meaning} |")
         out.append("")
     out += ["## Ignored settings", "", "| settings | reason |", "|---|---|"]
     out += [f"| {code(group)} | {in_table(text)} |" for group, text in groups(keys, WITHOUT_EFFECT)]
