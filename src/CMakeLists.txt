@@ -134,6 +134,9 @@ if(ZK_IS_EMBEDDED)
   return()
 endif()
 include(${PROJECT_SOURCE_DIR}/src/cmake/libpaddock_install.cmake)
+if(ZK_LTO)
+  include(${PROJECT_SOURCE_DIR}/src/cmake/lto.cmake)
+endif()
 
 set_source_files_properties(replica/commit.c PROPERTIES COMPILE_DEFINITIONS $<$<CONFIG:Debug>:ZK_DEBUG>)
 
