@@ -109,6 +109,9 @@ apr_status_t zk_config_open_digest_users(zk_config_t *config, const char *name, 
 
     if (config->digest_users_source == NULL)
         return APR_SUCCESS;
+    if (*config->digest_users_source == '\0')
+        return zk_config_refuse(&place, note, "the value is empty: name a file of users, or write jaas; without this "
+                                              "setting the server would accept any password");
     config->digest_ids = apr_array_make(config->pool, 8, sizeof(const char *));
     rv = zk_config_takes_jaas_users(config) ? read_jaas_users(config, &place, note) : read_file(config, &place, note);
     if (rv != APR_SUCCESS)

@@ -86,10 +86,10 @@ static apr_status_t check_switch(const zk_config_t *config, const char *name, co
     const config_key_t *key = find_switch(name, config->pool);
     const char *in_force;
 
-    if (config->digest_users_source == NULL && *value != '\0' && is_users_key(name, config->pool))
+    if (config->digest_users_source == NULL && is_users_key(name, config->pool))
         return zk_config_refuse(place, note,
                                 "this has no effect, and the server would accept any password: "
-                                "set " USERS_KEY " in zoo.cfg, or remove it");
+                                "set " USERS_KEY " in zoo.cfg to a file or to jaas, or remove it");
     if (key == NULL || *((const bool *)(const void *)((const char *)config + key->offset)) ||
         zk_java_value_declines(value, config->pool))
         return APR_SUCCESS;

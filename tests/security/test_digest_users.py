@@ -85,3 +85,9 @@ def test_a_misspelled_setting_is_rejected(build, folder):
     for name in ('enforce.auth.digestUser', 'enforce.auth.digestusers', 'enforce.auth.digestUsrs', 'auth.digestUsers',
                  'enforce.auth.users', 'zookeeper.enforce.auth.digestUsers'):
         assert 'would accept any password' in check(build, folder, name + '=jaas', code=2)
+
+
+def test_an_empty_setting_is_rejected(build, folder):
+    for rest in ('=', '= \t', '', '=jaas\nenforce.auth.digestUsers='):
+        assert 'would accept any password' in check(build, folder, 'enforce.auth.digestUsers' + rest, code=2)
+    assert 'would accept any password' in check(build, folder, 'zookeeper.enforce.auth.digestUsers=', code=2)
