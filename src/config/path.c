@@ -8,8 +8,7 @@
 #include "base/charset.h"
 #include "base/data_place.h"
 #include "config/entries.h"
-
-enum { PARENTS_MAX = 32 };
+#include "config/java_data.h"
 
 /* RAW as it was meant: with one SEPARATOR for each run of backslashes, and two at the start of a
  * share. */
@@ -51,61 +50,30 @@ static const char *portable(const char *path, apr_pool_t *pool)
     return zk_properties_escape(spelled(path, "/", pool), pool);
 }
 
-/* Search the parents of PATH, and their `bin`, for a directory NAME that holds data and is not EXCEPT. */
-static const char *search_parents(const char *path, const char *name, const char *except, apr_pool_t *pool)
-{
-    char *parent = apr_pstrdup(pool, spelled(path, "/", pool));
-    char *slash;
-
-    for (int i = 0; i < PARENTS_MAX && (slash = strrchr(parent, '/')) != NULL; i++) {
-        *slash = '\0';
-        if (strncmp(parent, "/", 2) == 0 || (strncmp(parent, "//", 2) == 0 && strchr(parent + 2, '/') == NULL))
-            break; /* above a share */
-        for (int in_bin = 0; in_bin < 2; in_bin++) {
-            const char *dir = apr_pstrcat(pool, parent, in_bin ? "/bin/" : "/", name, NULL);
-
-            if (!zk_value_same_word(dir, except) && zk_config_holds_data(dir, pool))
-                return dir;
-        }
-    }
-    return NULL;
-}
-
-/* Find the data that ZooKeeper stored for a path with single separators; NULL if there is none.  Its `D:zkdata` is
- * relative to its working directory: usually its installation or `bin`, otherwise the root of the drive. */
-static const char *find_java_data(const zk_config_t *config, const zk_path_reading_t *reading)
-{
-    apr_pool_t *pool = config->pool;
-    const char *name = reading->java + (reading->java[0] != '\0' && reading->java[1] == ':' ? 2 : 0);
-    const char *own = spelled(reading->chosen, "/", pool);
-    const char *found = zk_data_place(reading->java, pool);
-    char *file;
-
-    if (!zk_value_same_word(spelled(found, "/", pool), own) && zk_config_holds_data(found, pool))
-        return found;
-    if (*name == '/' || *name == '\\')
-        return NULL;
-    found = search_parents(own, name, own, pool);
-    if (found == NULL && config->file != NULL && apr_filepath_merge(&file, NULL, config->file, 0, pool) == APR_SUCCESS)
-        found = search_parents(file, name, own, pool);
-    return found;
-}
-
 static apr_status_t check_java_data(zk_config_t *config, const zk_path_reading_t *reading,
                                     const config_place_t *place, zk_note_t *note)
 {
-    bool is_data = strcmp(place->key, "dataDir") == 0 || strcmp(place->key, "dataLogDir") == 0;
-    const char *found = is_data && reading->has_single_separators ? find_java_data(config, reading) : NULL;
+    const char *found;
+    bool is_new;
 
-    if (found == NULL)
+    if (!reading->has_single_separators ||
+        (strcmp(place->key, "dataDir") != 0 && strcmp(place->key, "dataLogDir") != 0))
         return APR_SUCCESS;
-    if (!zk_config_holds_data(zk_data_place(reading->chosen, config->pool), config->pool))
+    is_new = !zk_config_holds_data(zk_data_place(reading->chosen, config->pool), config->pool);
+    found = zk_config_find_java_data(reading, config->file, is_new, config->pool);
+    if (found != NULL && is_new)
         return zk_config_refuse(place, note,
                                 "ZooKeeper drops single backslashes, and there is data under the resulting name; "
                                 "write '%s' to use that data, or '%s' to start empty",
                                 portable(found, config->pool), portable(reading->chosen, config->pool));
-    zk_config_say(config, ZK_LOG_WARN, "%s in line %d: '%s', which ZooKeeper may have used, also holds data",
-                  place->key, place->line, found);
+    if (found != NULL)
+        zk_config_say(config, ZK_LOG_WARN, "%s in line %d: '%s', which ZooKeeper may have used, also holds data",
+                      place->key, place->line, found);
+    else if (is_new && strpbrk(reading->java, "\t\n\r\f") == NULL) /* Windows allows none of these in a name */
+        zk_config_say(config, ZK_LOG_WARN,
+                      "%s in line %d has no data yet; if ZooKeeper has run with this line, its data is in '%s', "
+                      "relative to the directory in which it was started",
+                      place->key, place->line, reading->java);
     return APR_SUCCESS;
 }
 

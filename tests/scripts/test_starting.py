@@ -212,6 +212,27 @@ def test_restart_leaves_a_server_running_that_would_not_start_again(home):
         assert home.pid() == pid and mode_at(port) == 'standalone'
 
 
+@pytest.mark.parametrize('lines, words, warning', [
+    (['4lw.commands.whitelist="*"'], [], '4lw.commands.whitelist'),
+    ([], ['-DrequireClientAuthScheme=sasl'], 'sessionRequireClientSASLAuth'),
+    (['enforce.auth.enabled=true', 'enforce.auth.schemes=digest'], [], 'enforce.auth.digestUsers')])
+def test_a_check_warns_of_a_setting_without_the_intended_effect(home, lines, words, warning):
+    home.configure(lines=lines)
+    assert warning in home.server('--check', *words).stderr
+
+
+@pytest.mark.parametrize('place', ['Q:/a/b/zookeeper/bin', 'Q:/kafka/bin/windows', 'system/System32', 'me', 'zk/bin'])
+def test_the_data_that_zookeeper_stored_for_single_backslashes_is_found(home, place):
+    """On Unix, a directory named Q: stands for the drive."""
+    env = {'SystemRoot': f'{home.cwd}/system', 'USERPROFILE': f'{home.cwd}/me', 'ZOOKEEPER_HOME': f'{home.cwd}/zk'}
+    home.configure(lines=['dataDir=Q:\\zk\\data'])
+    data = home.cwd / place / 'zkdata/version-2'
+    data.mkdir(parents=True)
+    assert "its data is in 'Q:zkdata'" in home.server('--check', **env).stderr
+    (data / 'log.1').touch()
+    assert f"{place}/zkdata' to use that data" in home.server('--check', code=2, **env).stderr
+
+
 def test_start_prints_the_warnings_of_a_check(home):
     home.configure(lines=['skipACL=true'])
     warnings = home.server('--check').stderr

@@ -46,7 +46,7 @@ def test_the_data_goes_to_the_directory_as_typed(home, chinese, encoding, name):
     assert (home.path / name / 'version-2').is_dir()
 
 
-@pytest.mark.parametrize('place', ['zk/bin', 'zookeeper/bin', ''])
+@pytest.mark.parametrize('place', ['zk/bin', 'zookeeper/bin', '', 'apps/kafka/bin/windows'])
 def test_it_does_not_start_empty_beside_the_data_of_zookeeper(home, folder, place):
     drive = Path(os.environ['WINEPREFIX'], 'dosdevices/q:')
     drive.symlink_to(folder)
