@@ -150,8 +150,11 @@ static void add_option(parser_t *parser, const zk_option_t *option, const char *
     zk_arguments_t *arguments = parser->arguments;
 
     if (replaces_data(parser, option, value)) {
-        set_fault(parser, ZK_ARGUMENTS_UNKNOWN_OPTION, typed);
-        return;
+        if (option->value != NULL || is_spelled(option, "help", 4)) {
+            set_fault(parser, ZK_ARGUMENTS_UNKNOWN_OPTION, typed);
+            return;
+        }
+        arguments->flag_for_data = typed;
     }
     if (option->value != NULL && value == NULL) {
         if (parser->next == parser->end || !is_value(parser->syntax, *parser->next)) {

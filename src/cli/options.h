@@ -19,7 +19,8 @@
  *   3. Options of one letter may be clustered (-dv).  The last may take a value, and a number may be attached (-n5).
  *   4. Of a repeated option the last one counts, unless its flags say otherwise.
  *   5. --help and -h are options of every command, and win over every fault in the line.
- *   6. Scripts pass arbitrary text as the DATA of "PATH [DATA".  There, only ZooKeeper's own options count as such. */
+ *   6. Scripts pass arbitrary text as the DATA of "PATH [DATA".  There, --help and our own --NAME=VALUE are rejected.
+ *      Our own flags are accepted, like ZooKeeper's, and reported in `flag_for_data`. */
 #ifndef ZK_CLI_OPTIONS_H
 #define ZK_CLI_OPTIONS_H
 
@@ -39,7 +40,7 @@ enum {
     ZK_OPTION_ATTACHED = 8, /* the value is the rest of the word: -Dname=value */
     ZK_OPTION_WINDOWS = 16, /* shown on Windows only; elsewhere the command says why it cannot be used */
     ZK_OPTION_NOT_EMPTY = 32, /* "" counts as a missing value: it is what an unset variable of a script gives */
-    ZK_OPTION_NOT_DATA = 64   /* as a single word in the place of DATA it is rejected, like --help: see rule 6 */
+    ZK_OPTION_NOT_DATA = 64   /* ZooKeeper lacks it, so rule 6 applies */
 };
 
 typedef struct zk_option {
@@ -116,6 +117,7 @@ typedef struct zk_arguments {
     const char **words;          /* these; NULL follows the last */
     apr_array_header_t *given;   /* zk_given_option_t, in the order of the line */
     apr_array_header_t *unknown; /* const char *, with ZK_SYNTAX_KEEPS_UNKNOWN */
+    const char *flag_for_data;   /* see rule 6; NULL if there is none */
     bool wants_help;
     zk_arguments_fault_t fault; /* the first; for a caller that must print upstream's words */
     const char *wrong;

@@ -228,6 +228,9 @@ static int run_command_of(zk_shell_t *shell, const zk_command_words_t *words)
         arguments.fault = ZK_ARGUMENTS_OK;
     if (arguments.fault != ZK_ARGUMENTS_OK)
         return refuse_arguments(shell, command, &arguments, &note);
+    if (arguments.flag_for_data != NULL)
+        zk_buffer_printf(&shell->err, "warning: %s is read as an option, not as data: put it before the path\n",
+                         arguments.flag_for_data);
     if (shell->is_terminal)
         zk_cli_drop_typed_slash(shell, command, &arguments);
     return run_command(shell, command, &arguments);

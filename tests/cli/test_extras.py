@@ -334,3 +334,10 @@ def test_each_time_that_our_programs_print_is_read_back(build, cli, zone):
                     str(cli.json('stat', '--json', cli.root)['stat']['ctime']), history[:23],
                     re.search(r'^(.*) session .* create2? %s,' % cli.root, tool('txnlog', log), re.M)[1]):
         assert tool('history', '--from', printed, cli.root, data) == history
+
+
+@not_on_java
+def test_a_local_time_in_an_unknown_zone_is_rejected(build, cli):
+    done = run(build.tool, 'history', '--from', '2026-01-01 12:00', '/', cli.server.data_dir, code=None,
+               env=environment(TZ='Nowhere/Town'))
+    assert done.returncode != 0 and 'the time zone in TZ is unknown' in done.stderr

@@ -266,9 +266,18 @@ def test_a_value_is_bounded(cli):
 
 
 def test_data_is_not_taken_for_an_option_that_zookeeper_lacks(cli):
-    for data in ('--file=' + write(cli, b'private'), '--help', '-p', '-ep'):
+    for data in ('--file=' + write(cli, b'private'), '--help'):
         assert 'Unrecognized option' in refused(cli, USAGE, 'create', cli.root, data)
         assert 'Unrecognized option' in refused(cli, USAGE, 'set', cli.root, data)
+
+
+def test_p_after_the_path_creates_parents_with_a_warning(cli):
+    assert '-p is read as an option' in cli.run('-q', 'create', cli.root + '/a/b', '-p')[1]
+    assert quiet(cli, 'ls', cli.root + '/a').split() == [b'b']
+
+
+def test_an_auth_file_may_have_hadoops_form(cli):
+    assert b'digest: bob' in cli.run('--auth', write(cli, b'digest:bob:secret\n'), 'whoami')[0]
 
 
 def test_version_needs_no_server(build, kind):
