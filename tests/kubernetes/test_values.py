@@ -26,10 +26,14 @@ def pod_of(objects):
 
 @pytest.mark.parametrize('key, default, other', [
     ('skipACL', 'no', 'yes'), ('forceSync', 'yes', 'no'), ('leaderServes', 'yes', 'no')])
-def test_only_a_quoted_yes_or_no_changes_the_default(render, key, default, other):
-    for typed, written in ((default, default), (f'"{other}"', other)):
-        assert f'\n{key}={written}\n' in render(f'config:\n  {key}: {typed}')['ConfigMap']['data']['zoo.cfg']
-    assert f'write "{other}" in quotes' in render(f'config:\n  {key}: {other}', 1)
+def test_only_a_quoted_yes_or_no_changes_the_default(render, folder, key, default, other):
+    for typed in (default, other, f'"{other}"'):
+        values = f'config:\n  {key}: {typed}'
+        written = {'yes': 'true', 'no': 'false'}.get(typed, other)
+        assert f'\n{key}={written}\n' in render(values)['ConfigMap']['data']['zoo.cfg']
+        notes = run(find_programs() / 'helm', 'install', 'zk', CHART, '--dry-run=client', '-f', '-', input=values,
+                    env={'HOME': folder}).stdout
+        assert (f'write "{other}" in quotes' in notes) == (typed == other)
 
 
 @pytest.mark.parametrize('variable', [

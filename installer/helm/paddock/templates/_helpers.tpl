@@ -73,16 +73,8 @@ portUnification={{ ne .servers "require" }}
   "metricsProvider\\.(className|httpHost|https?Port)" "ssl\\.(quorum\\.)?(key|trust)Store\\..*" "sslQuorum"
   "portUnification" "(server|group|weight)\\..*" "peerType" "dynamicConfigFile" "reconfigEnabled" "standaloneEnabled"
   "db\\.autocreate" "DigestAuthenticationProvider\\..*" }}
-{{- $yesNoDefaults := dict "skipACL" "no" "forceSync" "yes" "leaderServes" "yes" }}
 {{- range $key, $value := .Values.config }}
 {{- $text := kindIs "string" $value | ternary $value (toJson $value) }}
-{{- if and (kindIs "bool" $value) (hasKey $yesNoDefaults $key) }}
-{{- $text = ternary "yes" "no" $value }}
-{{- /* An installed release may have this boolean, without effect. An upgrade must not activate it unnoticed. */}}
-{{- if ne $text (get $yesNoDefaults $key) }}
-{{- fail (printf "config.%s is a boolean, which has no effect: remove it, or write %q in quotes to apply it" $key $text) }}
-{{- end }}
-{{- end }}
 {{- if regexMatch (printf "^(%s)$" (join "|" $own)) $key }}
 {{- fail (printf "config.%s cannot be set: the chart decides that key" $key) }}
 {{- else if regexMatch "[\r\n]|\\\\$" $text }}
