@@ -172,8 +172,12 @@ static int retire_member(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 static int start_one(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                      const zk_instance_t *instance)
 {
-    if (zk_instance_process(instance, NULL) == 0)
-        return start_member(verbs, words, instance);
+    if (zk_instance_process(instance, NULL) == 0) {
+        int code = start_member(verbs, words, instance);
+
+        zk_verb_print_warnings(verbs, words, instance); /* below the line that names the server */
+        return code;
+    }
     fputs("already running\n", verbs->out);
     return ZK_VERB_OK;
 }

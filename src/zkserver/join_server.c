@@ -1,6 +1,7 @@
 /* join_server.c -- starts the server that joins, and waits until it serves. */
 #include "zkserver/join_internal.h"
 
+#include <string.h>
 #include <apr_strings.h>
 #include <apr_time.h>
 
@@ -31,11 +32,31 @@ bool zk_join_install_service(const zk_join_t *join)
            zk_verb_install(join->verbs, &words, join->instance) == ZK_VERB_OK;
 }
 
+/* Print the warnings of --check, except those about the server list, which is about to change. */
+static void print_warnings(const zk_join_t *join)
+{
+    static const char *const transient[] = {"No server failure", "Non-optimal", "Peer type"};
+    zk_note_t note = {""};
+    zk_config_t *config;
+
+    (void)zk_verb_load(&config, join->verbs, join->words, join->instance, &note);
+    for (int i = 0; i < config->messages->nelts; i++) {
+        zk_config_message_t *message = &APR_ARRAY_IDX(config->messages, i, zk_config_message_t);
+
+        for (size_t j = 0; j < sizeof(transient) / sizeof(transient[0]); j++)
+            if (strncmp(message->text, transient[j], strlen(transient[j])) == 0)
+                message->level = ZK_LOG_INFO;
+    }
+    zk_config_print_warnings(config, join->verbs->err);
+    fflush(join->verbs->err);
+}
+
 bool zk_join_start(zk_join_t *join)
 {
     reload_instance(join);
     if (zk_instance_holds_lock(join->data_dir, join->pool))
         return true;
+    print_warnings(join);
     if (!zk_join_install_service(join))
         return false;
     if (!join->plan->no_start)

@@ -103,3 +103,14 @@ apr_status_t zk_verb_load(zk_config_t **config, zk_verbs_t *verbs, const zk_verb
     *config = zk_verb_define(verbs, words);
     return zk_config_load_file(*config, instance->config_file, note);
 }
+
+void zk_verb_print_warnings(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    zk_note_t note = {""};
+    zk_config_t *config;
+
+    (void)zk_verb_load(&config, verbs, words, instance, &note);
+    fflush(verbs->out);
+    zk_config_print_warnings(config, verbs->err);
+    fflush(verbs->err);
+}

@@ -230,17 +230,6 @@ static const zk_instance_t *find_instance(const zk_verb_t *verb, const zk_verb_a
     return zk_instance_find(words->config_dir, words->config, pool);
 }
 
-/* A server in the background writes them only to its log. */
-static void print_warnings(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
-{
-    zk_note_t note = {""};
-    zk_config_t *config;
-
-    (void)zk_verb_load(&config, verbs, words, instance, &note);
-    zk_config_print_warnings(config, verbs->err);
-    fflush(verbs->err);
-}
-
 static int run_verb(zk_verbs_t *verbs, const zk_verb_t *verb, zk_verb_arguments_t *words)
 {
     bool has_header = (verb->flags & ZK_VERB_HEADER) != 0;
@@ -258,7 +247,7 @@ static int run_verb(zk_verbs_t *verbs, const zk_verb_t *verb, zk_verb_arguments_
     if ((verb->flags & ZK_VERB_NEEDS_DATA) != 0 && !has_data(verbs, instance))
         return ZK_VERB_FAILED;
     if (verb->run == zk_verb_start || verb->run == zk_verb_restart)
-        print_warnings(verbs, words, instance);
+        zk_verb_print_warnings(verbs, words, instance);
     return (verb->of_service != NULL && words->service != NULL ? verb->of_service : verb->run)(verbs, words, instance);
 }
 

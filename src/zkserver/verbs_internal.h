@@ -79,6 +79,9 @@ const char *zk_verb_find_reason(const char *path, int64_t from, apr_pool_t *pool
 
 /* ---- launch.c ---- */
 
+/* Print the warnings about the configuration, which a server in the background writes only to its log. */
+void zk_verb_print_warnings(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance);
+
 /* A configuration with the properties of the environment and the -D words, and no file yet. */
 zk_config_t *zk_verb_define(zk_verbs_t *verbs, const zk_verb_arguments_t *words);
 

@@ -282,6 +282,12 @@ def test_servers_configured_by_hand_as_in_tutorials_are_a_pseudo_cluster_too(hom
     assert [line.split()[1] for line in cluster.call('status').stdout.splitlines()[:3]] == names
 
 
+def test_start_prints_the_warnings_of_a_check(cluster):
+    cluster.make('--no-start')
+    cluster.change(2, 'tickTime=', 'skipACL=true\ntickTime=')
+    assert cluster.call('start').stderr.count('skipACL=yes') == 1
+
+
 def test_port_0_is_rejected(home):
     done = home.server('pseudo-cluster', '3', '--port', '0', '--no-start', code=None)
     assert done.returncode != 0 and '--port' in done.stderr and not list(home.base.rglob('myid'))

@@ -75,6 +75,10 @@ def assert_refused(verb, *words, saying, **env):
         assert sentence in done.stderr
 
 
+def test_join_prints_the_warnings_of_a_check(one):
+    assert one.join('--first', SERVER_JVMFLAGS='-Dzookeeper.skipACL=true').stderr.count('skipACL=yes') == 1
+
+
 def test_a_new_server_joins_and_leaves_and_says_each_step(first, two):
     began = time.monotonic()
     done = two.join(first.address)
@@ -298,8 +302,9 @@ def test_join_and_leave_log_in_by_sasl(home, one, two, three):
         "the SASL user 'bob' may not change the server list, which", '`superUser`', 'setAcl', '--auth FILE'])
     assert_refused(two.join, one.address, ZKSERVER_AUTH='wrong',
                    saying=["the SASL user 'bob'", 'nor with this credential'])
-    assert 'warning' not in two.join(one.address).stderr  # by the server's file
-    assert 'warning' not in three.join(one.address, CLIENT_JVMFLAGS=flag + 'both').stderr  # as zkcli does
+    for place, env in ((two, {}), (three, {'CLIENT_JVMFLAGS': flag + 'both'})):  # by the server's file; as zkcli does
+        warnings = {line for line in place.join(one.address, **env).stderr.splitlines() if 'warning' in line}
+        assert warnings <= set(place.home.server('--check', place.config).stderr.splitlines())
     assert 'warning' not in three.leave().stderr  # with the superuser's password
     assert 'warning' not in two.leave().stderr  # by the file
 
