@@ -310,7 +310,7 @@ def test_logs_in_an_anonymous_volume_are_used_until_they_are_moved(container):
     assert Client(third).get('/a') == b'new' and '/datalog is not used' in third.log()
 
 
-def test_data_outside_the_mounted_volumes_is_reported(container, folder):
+def test_data_outside_the_mounted_volumes_is_reported(container):
     def output(mounts):
         return container(command=['true'], mounts=mounts).finish()
 
@@ -318,8 +318,24 @@ def test_data_outside_the_mounted_volumes_is_reported(container, folder):
     assert output({}) == ''
     assert 'dataDir /data is not in' in output({'/opt/zookeeper 3/data': volume()})
     assert 'dataDir /tmp/zookeeper is not in' in output({'/data': volume(), '/conf/zoo.cfg': own})
+
+
+@pytest.mark.no_retry('checks for lost writes')
+def test_zookeepers_snapshots_without_logs_are_served_only_on_request(container, folder):
     unpack(GOLDEN / 'quorum1.tar.gz', folder)
-    assert 'snapshots but no transaction logs' in output({'/data': Path(folder, 'data')})
+    mounts = {'/data': Path(folder, 'data')}
+    own = volume(files={'zoo.cfg': OWN_FILE + 'dataLogDir=/datalog\n'}) / 'zoo.cfg'
+    for more in ({}, {'/datalog': volume()}, {'/conf/zoo.cfg': own}):
+        zoo = container(command=['true'], mounts=mounts | more)
+        for _ in range(2):
+            assert 'create the empty file /data/initialize' in zoo.finish(3)
+    unused = volume()
+    (unused / 'version-2').mkdir()  # of a server that has logged nothing yet
+    container(command=['true'], mounts=mounts | {'/datalog': unused}).finish()
+    container(command=['touch', '/data/initialize'], mounts=mounts).finish()
+    for _ in range(2):
+        assert container(mounts=mounts).start().stop() == 0
+        assert not Path(folder, 'data/initialize').exists()
 
 
 def test_new_defaults_keep_the_server_list_of_an_earlier_image(container):
@@ -393,6 +409,7 @@ SECURITY = ' asks for security and cannot be applied'
     ({'ZOO_ALLOW_ANONYMOUS_LOGIN': 'no'}, 'ZOO_ALLOW_ANONYMOUS_LOGIN' + SECURITY),
     ({'ZOO_ssl.clientAuth': 'need'}, 'ZOO_ssl_clientAuth' + SECURITY),
     ({'ZOO_ENABLE_AUTH': 'yes'}, 'needs users'),
+    ({'ZOO_CFG_enforce_auth_digestUsers': ''}, 'would accept any password'),
     ({'ZOO_SERVER_PASSWORDS': 'hush'}, 'ZOO_SERVER_PASSWORDS' + SECURITY),
     ({'ZOO_TLS_CLIENT_KEYSTORE_FILE': '/a.jks'}, 'ZOO_TLS_CLIENT_KEYSTORE_FILE' + SECURITY),
     ({'ZOO_CFG_SSL_QUORUM': 'true'}, 'ZOO_CFG_SSL_QUORUM' + SECURITY),
@@ -535,7 +552,8 @@ def test_confluents_snapshots_are_refused_without_their_logs(container, folder):
     refused = container(mounts={'/var/lib/zookeeper/data': Path(folder, 'data')}).finish(3)
     assert 'mount /var/lib/zookeeper/log' in refused
     own = volume(files={'zoo.cfg': 'dataDir=/var/lib/zookeeper/data\ndataLogDir=/elsewhere\n'}) / 'zoo.cfg'
-    container(command=SHOW, mounts={'/var/lib/zookeeper/data': Path(folder, 'data'), '/conf/zoo.cfg': own}).finish()
+    container(command=SHOW, mounts={'/var/lib/zookeeper/data': Path(folder, 'data'), '/conf/zoo.cfg': own,
+                                    '/elsewhere': Path(folder, 'datalog')}).finish()
     new = container(mounts={'/var/lib/zookeeper/data': volume()}, read_only=True)
     assert [new.start().stop(), new.start().stop()] == [0, 0]
 

@@ -7,7 +7,7 @@ set -fu
 trap 'exit 143' TERM # the first process gets no signal for which it has no handler
 trap 'exit 130' INT
 [[ $# -gt 0 ]] || set -- zkServer.sh start-foreground
-case ${1##*/} in zkCli.sh | zkcli | zktool) exec "$@" ;; esac
+case ${1##*/} in zkCli.sh | zkcli | zktool | touch) exec "$@" ;; esac
 
 . /opt/paddock/start/variables.sh
 . /opt/paddock/start/logins.sh
@@ -173,6 +173,7 @@ id=${value[myid]:-1}
 [[ -z ${value[jute.maxbuffer]:-} ]] || define jute.maxbuffer "${value[jute.maxbuffer]}"
 if [[ -e $config && -z $spare ]]; then
     compare_with_file
+    require_logs "${in_file[dataDir]:-}" "${in_file[dataLogDir]:-}"
 elif [[ -z $refused ]]; then
     place_logs
     put_defaults "$id"

@@ -195,7 +195,8 @@ read_free_keys() {
     local name key
     for name in "${!ZOO_CFG_@}"; do
         key=${name#ZOO_CFG_}
-        if [[ $key = *[a-z]* ]] && take "${name%_FILE}"; then
+        # The server rejects an empty list of users.  Without the setting it would accept any password.
+        if [[ $key = *[a-z]* ]] && { take "${name%_FILE}" || [[ $key = *_digestUsers* ]]; }; then
             key=${key%_FILE}
             put "${key//_/.}" "$REPLY" "$name"
         fi

@@ -82,21 +82,30 @@ place_logs() {
         ZOO_DATA_LOG_DIR=
         ! is_mounted /datalog || warn "/datalog is not used: the transaction logs are in $data/version-2"
     elif is_mounted "$data" && ! is_mounted /datalog; then
+        require_logs "$data" /datalog
         ZOO_DATA_LOG_DIR=
-        ! lacks_logs "$data" || warn "$data has snapshots but no transaction logs, so later writes may be missing:\
- if the previous container had a volume at /datalog, stop this container and mount that volume"
     fi
 }
 
 # True for another server's snapshots without logs.  Paddock detects the loss of its own logs.
 lacks_logs() { has_file "$1" snapshot && ! has_file "$1" log && ! has_file "$1" paddock; }
 
-# Confluent's image has its logs in a second volume, which is often anonymous.  The server would start without them.
+# Refuse to serve such snapshots with a log directory that no server has used.  The server removes `initialize`.
+require_logs() { # DATA_DIRECTORY LOG_DIRECTORY
+    [[ $2 && ! -e $1/initialize && ! -e $2/initialize ]] && ! has_data "$2" || return 0
+    ! lacks_logs "$1" || fail 3 "$1 has snapshots but no transaction logs, so later writes would be lost: mount $2 of\
+ the previous container, which may be an anonymous volume. To start from the last snapshot instead, create the empty\
+ file $1/initialize"
+}
+
+# Confluent's image has its logs in a second volume, which is often anonymous.  An empty volume there accepts their loss.
 check_logs() {
     local data=/var/lib/zookeeper/data
-    [[ ${value[dataDir]} = "$data" && -z ${value[dataLogDir]:-} ]] || return 0
-    ! lacks_logs $data ||
+    if [[ ${value[dataDir]} != "$data" ]]; then
+        require_logs "${value[dataDir]}" "${value[dataLogDir]:-}"
+    elif [[ -z ${value[dataLogDir]:-} ]] && lacks_logs $data; then
         fail 3 "$data has snapshots, and the logs with the later writes are missing: mount /var/lib/zookeeper/log"
+    fi
 }
 
 report_unmounted() { # SETTING DIRECTORY
