@@ -170,6 +170,7 @@ struct zk_relayed {
         uint32_t sends_left; /* in the batch that is being carried out */
         zk_relay_place_t place;
         bool is_registered;
+        bool has_begun;  /* the handshake has had a step */
         bool is_secured; /* the handshake is over */
         bool is_read, is_ended, is_broken, is_hung_up;
         bool is_blocked; /* the socket has not accepted all of `out` */

@@ -113,6 +113,30 @@ static void serve_pending(zk_relay_thread_t *thread)
     }
 }
 
+/* Takes one step of the handshake of READY, if it is at the stage HAS_BEGUN.  Returns the number of steps taken. */
+static int step_handshake(const apr_pollfd_t *ready, bool has_begun)
+{
+    zk_relayed_t *conn = ready->client_data;
+
+    if (conn->own.is_secured || conn->own.has_begun != has_begun)
+        return 0;
+    conn->own.has_begun = true;
+    zk_relay_serve(conn, zk_stream_ready(&conn->own.stream, ready->rtnevents));
+    return 1;
+}
+
+/* In order of arrival, an overloaded thread would reach each handshake just as its client gives up, and complete none.
+ * So handshakes that have begun come first, and then the newest.  The next poll reports the remaining ones again. */
+static void serve_handshakes(const apr_pollfd_t *found, apr_int32_t count)
+{
+    int left = ZK_RELAY_HANDSHAKES_PER_PASS;
+
+    for (apr_int32_t i = 0; i < count && left > 1; i++)
+        left -= step_handshake(&found[i], true);
+    for (apr_int32_t i = count - 1; i >= 0 && left > 0; i--)
+        left -= step_handshake(&found[i], false);
+}
+
 static void wait_and_serve(zk_relay_thread_t *thread)
 {
     const apr_pollfd_t *found = NULL;
@@ -136,16 +160,8 @@ static void wait_and_serve(zk_relay_thread_t *thread)
         else
             handshakes++;
     }
-    /* Those that are left out are reported by the next poll. */
-    for (apr_int32_t i = 0, left = ZK_RELAY_HANDSHAKES_PER_PASS; handshakes > 0 && left > 0; i++) {
-        zk_relayed_t *conn = found[i].client_data;
-
-        if (conn->own.is_secured)
-            continue;
-        handshakes--;
-        left--;
-        zk_relay_serve(conn, zk_stream_ready(&conn->own.stream, found[i].rtnevents));
-    }
+    if (handshakes > 0)
+        serve_handshakes(found, count);
 }
 
 static void run(void *baton)

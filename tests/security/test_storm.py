@@ -45,12 +45,15 @@ class Handshake:
     def send(self):
         self.sock.sendall(self.leaving.read())
 
-    def receive(self):
-        """Reads what has come and goes on; returns whether the answer is complete."""
+    def read(self):
         got = self.sock.recv(65536)
         assert got, 'a handshake was not answered'
         self.arrived.write(got)
         self._continue()
+
+    def receive(self):
+        """Reads what has come and goes on; returns whether the answer is complete."""
+        self.read()
         if self.leaving.pending:
             self.send()
         return self.answer == b'imok'
@@ -129,3 +132,18 @@ def test_a_storm_of_handshakes_delays_nobody(ensemble, authority, role):
     assert max(map(order.index, readers)) < HANDSHAKES
     assert counts(ensemble) == before
     assert main < sockets
+
+
+def test_a_begun_handshake_and_the_newest_overtake_a_backlog(ensemble, authority):
+    """In order of arrival, all clients of an overloaded server would time out, again and again."""
+    member, context = ensemble.leader(), authority.context()
+    context.set_ecdh_curve('prime256v1')
+    context.maximum_version = ssl.TLSVersion.TLSv1_2  # the server responds to both steps
+    begun, *backlog = [Handshake(member.secure_port, context) for _ in range(200)]
+    wait_for(lambda: int(member.mntr()['outstanding_tls_handshake']) > len(backlog), 'all connections to be accepted')
+    begun.send()
+    while not begun.leaving.pending:
+        begun.read()
+    order = play(member, [*backlog[:100], begun, *backlog[100:]], [])
+    assert order.index(begun) < 20
+    assert order.index(backlog[-1]) < 20
