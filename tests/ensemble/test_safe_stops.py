@@ -93,6 +93,21 @@ def test_a_yes_keeps_the_quorum(ours, seed):
     play(ours, seed, 0)
 
 
+def test_a_stale_dns_record_delays_the_next_stop(ours):
+    """After an eviction in Kubernetes, the other pods resolve the old address for a while. Their stop hook runs this check."""
+    ensemble = Breakable(ours, 3).start()
+    leader, (moved, other) = ensemble.leader(), ensemble.followers()
+    for member in (leader, other):
+        ensemble.set_dns(member, wrong=moved)
+    for member in (leader, other):
+        ask(member, 'ok-to-stop', code=1)
+    for member in (leader, other):
+        ensemble.set_dns(member)
+    ask(leader, 'ok-to-stop', '--wait', '30', code=0)
+    leader.stop()
+    assert can_write(ensemble, PATIENCE)
+
+
 @pytest.mark.long
 @pytest.mark.timeout(0)
 def test_a_yes_keeps_the_quorum_with_many_seeds(ours):
