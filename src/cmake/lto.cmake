@@ -1,10 +1,10 @@
-# Enables link-time optimisation and -O3 for the modules that handle requests (ZK_LTO, with GCC on ELF systems).
+# Enables link-time optimisation for the modules that handle requests (ZK_LTO, with GCC on ELF systems).
 if(NOT CMAKE_C_COMPILER_ID STREQUAL "GNU" OR NOT CMAKE_EXECUTABLE_FORMAT STREQUAL "ELF")
   message(FATAL_ERROR "ZK_LTO requires GCC on an ELF system")
 endif()
 
 foreach(module base wire transport checksum auth tree session membership zab replica net peer server)
-  target_compile_options(zk_${module} PRIVATE -O3 -flto)
+  target_compile_options(zk_${module} PRIVATE -flto)
 endforeach()
 target_link_options(zk_flags INTERFACE -flto=auto)
 

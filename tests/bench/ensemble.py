@@ -24,7 +24,7 @@ LOADS = [
     ("reads", ["--mix", "get=1"]),
     ("writes, one by one", ["--mix", "set=1", "--conns", "1", "--window", "1"]),
 ]
-CFG = {"preAllocSize": None, "tickTime": "2000", "initLimit": "30", "syncLimit": "5",
+CFG = {"preAllocSize": None, "tickTime": "2000", "initLimit": "30", "syncLimit": "5", "snapCount": None,
        "minSessionTimeout": None, "leaderTimeoutMs": None, "leaderDiskTimeoutMs": None}
 
 
@@ -42,8 +42,8 @@ class Three(Ensemble):
         self.close()
 
 
-def new_ensemble(kind):
-    ensemble = Three([kind] * 3, cfg=CFG)
+def new_ensemble(kind, voters=3, observers=0, **cfg):
+    ensemble = Three([kind] * (voters + observers), range(voters + 1, voters + observers + 1), {**CFG, **cfg})
     try:
         return ensemble.start()
     except AssertionError:

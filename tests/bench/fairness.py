@@ -40,8 +40,8 @@ def servers(path, threads, is_alone):
         with contextlib.closing(loads.new_server(path, cfg).start()) as server:
             yield {"standalone": server.port}
     else:
-        with ensemble.Three([path] * 3, cfg={**ensemble.CFG, "snapCount": None, **cfg}) as three:
-            yield {"leader": three.start().leader().port, "follower": three.followers()[0].port}
+        with ensemble.new_ensemble(path, **cfg) as three:
+            yield {"leader": three.leader().port, "follower": three.followers()[0].port}
 
 
 def quiet_us(place, port, operation):

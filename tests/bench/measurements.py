@@ -12,7 +12,7 @@ import time
 from dataclasses import dataclass
 from typing import Callable
 
-from bench import ensemble, loads, pauses, shapes, snapshot_times, systems, testbed, threads, turns
+from bench import capacity, ensemble, fairness, loads, pauses, scale, shapes, snapshot_times, systems, testbed, threads, turns
 from harness.disruptions import DISRUPTIONS
 
 ZOOKEEPERS = ("paddock", "before", "java")
@@ -273,10 +273,9 @@ def around_kill(place, system):
 
 
 def disrupted(way, znode_count=0):
-    """The measurement of the leader's disruption WAY. Java's servers take 10 s to miss a leader, so they get it less
-    often."""
+    """The measurement of the leader's disruption WAY."""
     def measure(place, system):
-        times = HEADLINE_TURNS if system == "java" or place.is_brief else 15
+        times = HEADLINE_TURNS
         if place.is_quick:
             times = 1 if system == "java" else 3
         return {"pause": pauses.measure(place, system, DISRUPTIONS[way], times, znode_count, java_heap(znode_count))}
@@ -285,6 +284,30 @@ def disrupted(way, znode_count=0):
     able = (*OURS, *(() if way == "handed over" else ("java",)), *(() if znode_count else ("etcd",)))
     return Measurement(name, able, measure, ALL if way in ("killed", "cut off") and not znode_count else (),
                        is_long=True, needs_rest=znode_count > 0)
+
+
+def once(name, measure, names=ZOOKEEPERS):
+    """A measurement that is taken once, and not with --quick."""
+    return Measurement(name, names, measure, (), is_long=True, needs_rest=False)
+
+
+def reconnections(is_secure):
+    return lambda place, system: scale.storm(place.kinds[system], scale.STORM_SESSIONS,
+                                             place.tls.authority if is_secure else None)
+
+
+# label: case of fairness.py
+FLOODS = {"reads beside reads, one server": ("standalone", "standalone", "reads", "reads"),
+          "writes beside writes, one server": ("standalone", "standalone", "writes", "writes"),
+          "writes beside writes, both at one follower": ("follower", "follower", "writes", "writes")}
+
+
+def floods(place, system):
+    result = {}
+    for label, case in FLOODS.items():
+        with fairness.servers(place.kinds[system], "0", case[0] == "standalone") as ports:
+            result[label] = dict(zip(("idle_us", "beside_us", "rate"), fairness.measure(place, ports, case)))
+    return result
 
 
 # ---- TLS and threads ---------------------------------------------------------------------------
@@ -334,7 +357,8 @@ def curve(name, unit, make, points, quick=(), java_most=float("inf"), quick_java
     """Measurements called "X UNIT", one for each of POINTS; those above JAVA_MOST would take a Java server minutes."""
     for x in points:
         yield Measurement("%s %s" % (count_name(x), unit), ZOOKEEPERS if x <= java_most else OURS, make(x),
-                          (OURS if x in quick else ()) + (("java",) if x in quick_java else ()), is_long, name, x)
+                          (OURS if x in quick else ()) + (("java",) if x in quick_java else ()), is_long, name, x,
+                          needs_rest=x >= 1000000)
 
 
 def mix_of_reads(percent):
@@ -348,7 +372,6 @@ def paced_writes(rate):
 MEASUREMENTS = [
     Measurement("reads", ALL, lambda server: {"get": server.operate("get")}, start=one_server),
     Measurement("writes", ALL, lambda server: {"set": server.operate("set")}, start=one_server),
-    Measurement("writes of 16 clients", ALL, operation("set", conns=16), ()),
     Measurement("creates and deletes", ZOOKEEPERS, mix("--mix", "churn=1")),
     Measurement("reads one by one", ALL, operation("get", conns=1, window=1)),
     Measurement("writes one by one", ALL, operation("set", conns=1, window=1)),
@@ -368,19 +391,25 @@ MEASUREMENTS = [
            is_long=True),
     *curve("children", "children", children, (10, 1000, 10000, 100000, 1000000), (10, 100000), 100000,
            is_long=True),
-    Measurement("turns: connections", OURS, connections_in_turns),
-    Measurement("turns: znodes", OURS, znodes_in_turns(("get", "set"), NO_SNAPSHOTS, 6), (), True),
+    Measurement("turns: connections", OURS, connections_in_turns, is_asked_for=True),
+    Measurement("turns: znodes", OURS, znodes_in_turns(("get", "set"), NO_SNAPSHOTS, 6), (), True, is_asked_for=True),
     # Long enough for several snapshots of the large tree, each of which halves its rate for seconds.
-    Measurement("turns: znodes with snapshots", OURS, znodes_in_turns(("set",), None, 60), (), True),
-    Measurement("turns: beside Java", OURS, mix_in_turns, ()),
-    three("writes", WRITES),
-    three("reads", READS, quick=()),
-    three("90 % reads", MIX, quick=()),
-    three("writes one by one", WRITES + ONE_BY_ONE, quick=()),
+    Measurement("turns: znodes with snapshots", OURS, znodes_in_turns(("set",), None, 60), (), True, is_asked_for=True),
+    Measurement("turns: beside Java", OURS, mix_in_turns, (), is_asked_for=True),
+    three("writes", WRITES, is_asked_for=True),
+    three("reads", READS, is_asked_for=True),
+    three("90 % reads", MIX, is_asked_for=True),
+    three("writes one by one", WRITES + ONE_BY_ONE, is_asked_for=True),
     over_tls("reads", READS),
     over_tls("writes", WRITES),
     over_tls("reads one by one", READS + ONE_BY_ONE),
-    Measurement("TLS, new connections", ZOOKEEPERS, new_connections, (), True, needs_rest=False),
+    once("TLS, new connections", new_connections),
+    Measurement("beside a flood", ("paddock",), floods, ()),
+    *(once("scale: " + name, scale.sized(*size)) for name, size in scale.SIZES.items()),
+    once("scale: " + scale.DISTANT, scale.distant),
+    once("scale: reconnections", reconnections(False)),
+    once("scale: reconnections with TLS", reconnections(True)),
+    once("capacity", capacity.measure, ("paddock",)),
     Measurement("around a leader kill", ZOOKEEPERS, around_kill),
     *map(disrupted, DISRUPTIONS),
     *(disrupted(way, 1000000) for way in ("killed", "handed over")),

@@ -23,7 +23,7 @@ def start(path, count, stack):
     if count == 1:
         server = stack.enter_context(contextlib.closing(loads.new_server(path, {}).start()))
         return server, server
-    members = stack.enter_context(ensemble.Three([path] * count, cfg={**ensemble.CFG, "snapCount": None})).start()
+    members = stack.enter_context(ensemble.new_ensemble(path, count))
     return members.leader(), members.followers()[0]
 
 

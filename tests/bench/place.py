@@ -10,12 +10,11 @@ from bench import loads, systems, tls
 
 
 class Place:
-    """KINDS is {"paddock": path of the server, "java": "java"}; FOLDER is for programs, not for data.
-    IS_BRIEF: nothing is repeated more often than a headline figure needs."""
+    """KINDS is {"paddock": path of the server, "java": "java"}; FOLDER is for programs, not for data."""
 
-    def __init__(self, folder, kinds, seconds, is_quick, is_brief=False):
+    def __init__(self, folder, kinds, seconds, is_quick):
         self.kinds, self.seconds, self.is_quick = kinds, seconds, is_quick
-        self.folder, self.is_brief = folder, is_brief
+        self.folder = folder
         self.zkload = loads.build_zkload(folder)
         self.data = os.environ.get("ZK_BENCH_DIR")
         # Java compiles its hot paths during the first seconds.

@@ -92,24 +92,24 @@ def read_share(results):
     figure, (axis,) = panels(1, ["Operations per second"])
     lines(axis, results, "read share", {"load": ("-", "")}, "rate")
     number_axes(axis)
-    axis.set_xlabel("reads among reads and writes, %")
+    axis.set_xlabel("share of reads, %")
     return figure
 
 
 def latency(results):
-    figure, (axis,) = panels(1, ["Latency of writes, ms"])
+    figure, (axis,) = panels(1, ["Write latency, ms"])
 
     def reached(name):
         return lambda load: load[name] / 1000 if load["share"] > 0.95 else None
     lines(axis, results, "write rate", {"set": ("-", "median")}, reached("p50_us"))
-    lines(axis, results, "write rate", {"set": ("--", "99 %")}, reached("p99_us"))
+    lines(axis, results, "write rate", {"set": ("--", "p99")}, reached("p99_us"))
     number_axes(axis, True, True)
     axis.set_xlabel("writes per second")
     return figure
 
 
 def connections(results):
-    figure, axes = panels(2, ["Operations per second", "Processor time of one operation, µs"])
+    figure, axes = panels(2, ["Operations per second", "CPU time per operation, µs"])
     parts = {"get": ("-", "reads"), "set": ("--", "writes")}
     lines(axes[0], results, "connections", parts, "rate")
     lines(axes[1], results, "connections", parts, all_threads)
@@ -120,7 +120,7 @@ def connections(results):
 
 
 def znodes(results):
-    figure, axes = panels(2, ["Processor time of one operation, µs", "Memory of the server, MB"])
+    figure, axes = panels(2, ["CPU time per operation, µs", "Memory of the server, MB"])
     lines(axes[0], results, "znodes", {"get": ("-", "reads"), "set": ("--", "writes")}, all_threads)
     lines(axes[1], results, "znodes", {"tree": ("-", "")}, "resident_mb")
     for axis in axes:
@@ -130,7 +130,7 @@ def znodes(results):
 
 
 def children(results):
-    figure, axes = panels(2, ["Processor time of a create or delete, µs", "A client lists all children, ms"])
+    figure, axes = panels(2, ["CPU time per create or delete, µs", "A client lists all children, ms"])
     lines(axes[0], results, "children", {"churn": ("-", "")}, all_threads)
     lines(axes[1], results, "children", {"list": ("-", "list")}, lambda load: load["p50_us"] / 1000)
     lines(axes[1], results, "children", {"others": (":", "longest wait of others")}, lambda load: load["max_us"] / 1000)

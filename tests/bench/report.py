@@ -4,8 +4,8 @@ import re
 import statistics
 from dataclasses import dataclass
 
-from bench import shapes, threads
-from bench.measurements import threads_name
+from bench import capacity, scale, shapes, threads
+from bench.measurements import FLOODS, threads_name
 from bench.systems import NAMES
 
 COLUMNS = ("paddock", "before", "java", "etcd", "redis")
@@ -55,8 +55,6 @@ ONE_SERVER = [
     Row("reads, p99 latency", "reads", "get", "p99_us", time_us, True),
     Row("synced writes per second", "writes", "set"),
     Row("synced writes, p99 latency", "writes", "set", "p99_us", time_us, True),
-    Row("the same with 16 connections, per second", "writes of 16 clients", "set"),
-    Row("the same, p99 latency", "writes of 16 clients", "set", "p99_us", time_us, True),
     Row("creates and deletes per second", "creates and deletes", "load"),
     Row("90 % reads, 10 % writes, per second", "90 % reads", "load"),
     Row("sequential reads, median latency", "reads one by one", "get", "p50_us", time_us, True),
@@ -87,6 +85,16 @@ THREE_SERVERS = [
     Row("reads per second", "three servers, reads", "load"),
     Row("sequential writes per second", "three servers, writes one by one", "load"),
 ]
+ENSEMBLES = [row for name in (*scale.SIZES, scale.DISTANT) for row in (
+    Row(name + ": writes per second", "scale: " + name, "set"),
+    Row(name + ": reads per second", "scale: " + name, "get"),
+    Row(name + ": write latency", "scale: " + name, "one", "p50_us", time_us, True),
+)]
+STORMS = [Row("%s: %s" % (kind, label), "scale: reconnections" + suffix, "storm", figure, text)
+          for kind, suffix in (("plain text", ""), ("TLS", " with TLS")) for label, figure, text in (
+              ("time until the last client has reconnected", "took_ms", time_ms), ("sessions lost", "lost", "{:,}".format),
+              ("clients that receive the next watch event", "notified", "{:,}".format), ("elections", "elections", str),
+              ("memory of a server afterwards", "resident_mb", megabytes))]
 PAUSE = "pause: leader "
 TLS = [
     Row("reads per second", "TLS, reads", "load"),
@@ -109,7 +117,7 @@ HEADLINE = [
     Row("the same over TLS", "TLS, reads", "load"),
     Row("synced writes per second, 400 clients with one in flight", shapes.PREFIX + "writes", "load"),
     Row("the same, 32 clients with 16 in flight", "writes", "set"),
-    Row("the same on three servers", "three servers, writes", "load"),
+    Row("the same on three servers", "scale: 3 voters", "set"),
     Row("lists of 100 children per second, 32 clients with one in flight", shapes.PREFIX + "lists of 100", "load"),
     Row("the same with 10,000 children", shapes.PREFIX + "lists of 10,000", "load"),
     Row("write outage when the leader is killed, median", PAUSE + "killed", "pause", "median_ms", time_ms, True),
@@ -127,9 +135,8 @@ PROCESSOR = ("reads", "writes", "creates and deletes", "90 % reads", "4 KB value
 HEADLINE_NAMES = [row.name for row in HEADLINE]
 SHAPE_NAMES = [shape.name for shape in shapes.SHAPES]
 THREADS_NAMES = [threads_name(load) for load, _ in threads.LOADS]
-# What --headline measures, and the sections of docs/performance.md that it writes beside the README's table.
+# What --headline measures.
 BRIEF_NAMES = [*HEADLINE_NAMES, *SHAPE_NAMES, *THREADS_NAMES]
-BRIEF_SECTIONS = ("shapes", "threads")
 
 
 def all_threads(load):
@@ -305,18 +312,47 @@ def method(results):
     return text + (" The disk sustains %s MB/s in synced appends of 2 MB." % rounded(disk) if disk else "")
 
 
-def own_method(names, systems):
-    """The same for the table of the measurements NAMES, which may be written without the rest of its page.  Each
-    disruption of a leader counts as a turn."""
-    def make(results):
-        taken = {found[0]["pause"]["times"] if name.startswith(PAUSE) else len(found) for name in names
-                 for system, found in results["samples"].get(name, {}).items() if found and system in systems}
-        if not taken:
-            return ""
-        turns_taken = "of one turn" if taken == {1} else "the median of %s turns" % span(taken)
-        return "%s Each result is %s; a turn under load lasts %g s." % (
-            where(results, systems), turns_taken, results["settings"]["seconds"])
-    return make
+def flood(results):
+    rows = [[label, *(value(results, "beside a flood", "paddock", label, figure) for figure in ("idle_us", "beside_us", "rate"))]
+            for label in FLOODS]
+    return markdown(["", "idle server", "during the flood", "flood, requests per second"],
+                    [[label, time_us(idle), time_us(beside), rounded(rate)] for label, idle, beside, rate in rows if rate])
+
+
+def of_model(make):
+    """The table that MAKE(model, sample) returns as head and rows, if the capacity was measured."""
+    return lambda results: "".join(markdown(*make(capacity.Model(sample), sample))
+                                   for sample in results["samples"].get("capacity", {}).get("paddock", []))
+
+
+def model_costs(model, _):
+    return ["cost", "measured"], [
+        ["a read, on the client's server", time_us(model.read)],
+        ["a write, on the client's server", time_us(model.accept)],
+        ["a write, on each follower and observer", time_us(model.follow)],
+        ["a write, on the leader", "%s, plus %s for each other member" % (time_us(model.lead), time_us(model.learner))],
+        ["a batch, on each follower and observer", time_us(model.follow_batch)],
+        ["a batch, on the leader", "%s, plus %s for each other member" % (time_us(model.lead_batch), time_us(model.learner_batch))],
+        ["a write, on the disk thread", time_us(model.disk)],
+        ["a write, sent by the leader to each other member", "the value plus " + byte_count(model.overhead_bytes)]]
+
+
+def model_checks(model, sample):
+    return ["cost per operation", "predicted", "measured", "error"], [
+        ["%s: %s" % (name, label), text(predicted), text(sample[name][key]), "%+.0f %%" % (100 * predicted / sample[name][key] - 100)]
+        for name, (voters, observers, writes, _) in capacity.CHECKED.items()
+        for key, label, text in (("leader", "leader", time_us), ("follower", "follower", time_us), ("bytes", "replication", byte_count))
+        for predicted in [model.predict(voters + observers, writes, sample[name]["leader syncs"])[key]]]
+
+
+def model_predictions(model, _):
+    def cell(members, writes, size):
+        rate, resource = model.limit(members, writes, size, 1e9)
+        return "%s (%s)" % (rounded(float("%.2g" % rate)), resource)
+
+    return ["predicted operations per second (first limit)", "only reads", "10 % writes", "only writes", "only writes of 4 KB"], [
+        [name, *(cell(members, writes, capacity.VALUE_BYTES) for writes in (0, 0.1, 1)), cell(members, 1, 4096)]
+        for name, members in (("3 voters", 3), ("5 voters", 5), ("3 voters, 6 observers", 9))]
 
 
 def plot(name, alternative):
@@ -328,19 +364,31 @@ def plot(name, alternative):
 SECTIONS = {
     "method": [method],
     "one server": [table(ONE_SERVER), plot("read-share", "Operations per second against the share of reads")],
-    "shapes": [shape_rates, shape_times, own_method(SHAPE_NAMES, ("paddock", "java"))],
+    "shapes": [shape_rates],
+    "flood": [flood],
     "load": [plot("latency", "Latency of writes against their rate")],
-    "processor": [processor],
+    "processor": [processor, shape_times],
     "connections": [plot("connections", "Throughput and CPU time against the number of connections")],
     "znodes": [table(ZNODES), plot("znodes", "CPU time and memory against the number of znodes")],
     "children": [plot("children", "CPU time and latency against the number of children")],
     "in turns": [turns],
     "snapshots": [table(SNAPSHOTS), plot("snapshot", "Writes per second while snapshots are written")],
-    "three servers": [table(THREE_SERVERS), plot("leader-kill", "Writes per second before and after a leader is killed")],
-    "loss of the leader": [pauses],
+    "three servers": [table(THREE_SERVERS)],
+    "ensembles": [table(ENSEMBLES)],
+    "reconnections": [table(STORMS, ratio=False)],
+    "loss of the leader": [pauses, plot("leader-kill", "Writes per second before and after a leader is killed")],
     "TLS": [table(TLS)],
-    "threads": [socket_threads, own_method(THREADS_NAMES, ("paddock",))],
+    "threads": [socket_threads],
     "servers for tests": [table(FOR_TESTS)],
+    "capacity model": [of_model(model_costs), of_model(model_checks)],
+    "capacity": [of_model(model_predictions)],
+}
+# The other sections appear only in results.md.
+PAGES = {
+    "docs/performance.md": ("method", "one server", "load", "flood", "shapes", "connections", "znodes", "children", "snapshots",
+                            "ensembles", "reconnections", "loss of the leader", "TLS", "threads", "servers for tests"),
+    "docs/production.md": ("capacity",),
+    "docs/developing/benchmarks.md": ("capacity model",),
 }
 
 
@@ -368,18 +416,14 @@ def replace(path, texts):
     path.write_text(page)
 
 
-def write_manual(results, root, is_brief=False):
-    """Fills the generated parts of docs/performance.md and the README, which has the headline figures and a plot.  If
-    IS_BRIEF, only the tables that name their own method."""
-    results = {**results, "pictures": "performance/"}
-    texts = {name: section(results, name) for name in (BRIEF_SECTIONS if is_brief else SECTIONS)}
-    replace(root / "docs/performance.md", texts)
-    if not all(texts.values()):
-        print("docs/performance.md has no figures below: %s; --resume takes what is missing" % ", ".join(
-            name for name, text in texts.items() if not text))
+def write_manual(results, root):
+    """Fills the generated parts of the manual and the README, all from the same results."""
+    for page, names in PAGES.items():
+        texts = {name: section({**results, "pictures": "performance/"}, name) for name in names}
+        replace(root / page, texts)
+        if not all(texts.values()):
+            print("%s has no results for: %s; --resume takes what is missing" % (page, ", ".join(
+                name for name, text in texts.items() if not text)))
     systems = ("paddock", "java")
-    figures = [part(results) for part in (table(HEADLINE, systems, ratio=False), own_method(HEADLINE_NAMES, systems))]
-    pages = {"figures": "\n\n".join(text for text in figures if text)}
-    if not is_brief:
-        pages["plot"] = SECTIONS["one server"][1]({**results, "pictures": "docs/performance/"})
-    replace(root / "README.md", pages)
+    replace(root / "README.md", {"figures": "%s\n\n%s" % (table(HEADLINE, systems, ratio=False)(results), where(results, systems)),
+                                 "plot": SECTIONS["one server"][1]({**results, "pictures": "docs/performance/"})})

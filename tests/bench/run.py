@@ -126,7 +126,7 @@ class Run:
     def rounds_of(self, one):
         if one.is_long:
             return 1
-        is_headline = one.name in report.HEADLINE_NAMES and not self.options.quick
+        is_headline = (one.start or one.name in report.HEADLINE_NAMES) and not self.options.quick
         return max(self.options.rounds, HEADLINE_TURNS) if is_headline else self.options.rounds
 
     def is_present(self, system):
@@ -200,9 +200,7 @@ def write_reports(options, results):
         plots = None
     results["plots"] = plots.draw_all(results, options.out) if plots else []
     (options.out / "results.md").write_text(report.whole(results))
-    if options.docs and options.headline:
-        report.write_manual(results, ROOT, is_brief=True)
-    elif options.docs:
+    if options.docs:
         folder = ROOT / "docs/performance"
         folder.mkdir(exist_ok=True)
         for old in folder.glob("*.svg"):
@@ -240,12 +238,12 @@ def main():
     results = load_results(options)
     if options.headline:
         options.only, options.systems = report.BRIEF_NAMES, BRIEF_SYSTEMS
-    elif options.docs and (options.only or options.systems != EVERY):
-        sys.exit("run.sh: --docs replaces all figures of the manual, so it needs a run without --only and --systems")
+    if options.docs and (options.only or options.systems != EVERY):
+        sys.exit("run.sh: --docs replaces all results of the manual, so it needs a run without --headline, --only and --systems")
     options.seconds = options.seconds or (1 if options.quick or options.headline else 3)
     options.rounds = options.rounds or (1 if options.quick else 3)
     with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:
-        place = Place(folder, find_servers(options, folder), options.seconds, options.quick, options.headline)
+        place = Place(folder, find_servers(options, folder), options.seconds, options.quick)
         if results is None:
             results = {**describe(place, options), "samples": {}}
         try:

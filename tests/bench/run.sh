@@ -4,16 +4,15 @@
 #   tests/bench/run.sh [--quick] [--headline] [--only WORD]... [--resume] [--docs] [OPTION...]
 #
 #   --quick          all kinds of figures in a few minutes, with fewer points and smaller trees
-#   --headline       only the README's table, the shapes and the threads, in about ten minutes; --docs then leaves
-#                    all other tables and the plots as they are
+#   --headline       only the README's table, the shapes and the threads, in about ten minutes
 #   --only WORD      only measurements in whose name a word begins so, or the one with this name; --list names all.
 #                    `shapes` are the loads of applications; `cost`, which no other run has, is for --before
 #   --systems A,B    only these of paddock, java, etcd, redis, before, ceiling
 #   --seconds N      measured time of a load (default 3; with --quick and --headline 1)
 #   --rounds N       how often all but the long ones is measured (default 3; with --quick 1); the median counts.
-#                    A figure of the README has at least five, except with --quick
+#                    Systems that take turns have at least five, except with --quick
 #   --resume         continue the run that --out holds, with its options; Ctrl+C ends a run and writes what it has
-#   --docs           also write the tables and plots into docs/performance.md and the README
+#   --docs           also write the tables and plots into the manual and the README
 #   --server PATH    the server to measure (default: build/bin/zkserver, built if it is missing)
 #   --before PATH    another build of it, measured beside; the last table compares their processor times
 #   --out FOLDER     results (default: build-bench): results.json, results.md, *.svg
@@ -40,4 +39,5 @@ if [ -z "$server" ]; then
     fi
     set -- --server "$server" "$@"
 fi
+export OPENSSL_CONF=/dev/null # a system policy may select a key exchange that costs ten times as much
 PYTHONPATH=$top/tests exec /usr/bin/python3 -m bench.run "$@"

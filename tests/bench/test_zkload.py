@@ -3,7 +3,7 @@ import json
 
 import pytest
 
-from bench import loads
+from bench import loads, scale
 from harness import cleanup, wire as w
 
 pytestmark = pytest.mark.needs('cc', '/usr/include/openssl/ssl.h')
@@ -85,3 +85,8 @@ def test_the_ceiling_sends_the_frames_of_a_server(zkload, server, ceiling):
     real = frames_of_a_talk(server.port)
     assert [xid for _, xid, _, _ in real].count(w.EVENT_XID) == 4
     assert frames_of_a_talk(ceiling.port) == real
+
+
+def test_the_clients_of_a_killed_follower_reconnect_with_their_watches(ours):
+    result = scale.storm(ours, 60)['storm']
+    assert (result['lost'], result['notified']) == (0, 60)
