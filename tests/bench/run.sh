@@ -13,7 +13,7 @@
 #                    Systems that take turns have at least five, except with --quick
 #   --resume         continue the run that --out holds, with its options; Ctrl+C ends a run and writes what it has
 #   --docs           also write the tables and plots into the manual and the README
-#   --server PATH    the server to measure (default: build/bin/zkserver, built if it is missing)
+#   --server PATH    the server to measure (default: that of the Debian package, which is built first)
 #   --before PATH    another build of it, measured beside; the last table compares their processor times
 #   --out FOLDER     results (default: build-bench): results.json, results.md, *.svg
 #
@@ -32,12 +32,8 @@ for argument in "$@"; do
     previous=$argument
 done
 if [ -z "$server" ]; then
-    server=$top/build/bin/zkserver
-    if [ ! -x "$server" ]; then
-        cmake -S "$top" -B "$top/build" -DCMAKE_BUILD_TYPE=RelWithDebInfo >&2
-        cmake --build "$top/build" --target zkserver -j "$(nproc)" >&2
-    fi
-    set -- --server "$server" "$@"
+    "$top/installer/deb/build.sh" "$top/build-deb" >&2
+    set -- --server "$top/build-deb/bin/zkserver" "$@"
 fi
 export OPENSSL_CONF=/dev/null # a system policy may select a key exchange that costs ten times as much
 PYTHONPATH=$top/tests exec /usr/bin/python3 -m bench.run "$@"
