@@ -53,7 +53,7 @@ if [ "$arch" != "$own" ]; then
         -DCMAKE_FIND_ROOT_PATH="$root" -DCMAKE_FIND_ROOT_PATH_MODE_LIBRARY=ONLY \
         -DCMAKE_FIND_ROOT_PATH_MODE_INCLUDE=ONLY -DLLHTTP_SOURCE_DIR="$root/usr/share/llhttp"
 fi
-logged configure cmake -S "$here" -B "$out" -DCMAKE_BUILD_TYPE=None -DZK_STATIC=ON -DZK_TESTS=OFF -DZK_NOTICES=ON \
+logged configure cmake -S "$here" -B "$out" -DCMAKE_BUILD_TYPE=None -DZK_STATIC=ON -DZK_TESTS=OFF -DZK_LTO=ON -DZK_NOTICES=ON \
     -DCMAKE_C_FLAGS="$flags" -DCMAKE_EXE_LINKER_FLAGS="$linking" "$@"
 logged build cmake --build "$out" -j "$(nproc)" --target archive
 

@@ -17,7 +17,7 @@ done
 # stripped anyway.
 flags="$(dpkg-buildflags --get CFLAGS | sed 's/-g //; s/-ffile-prefix-map=[^ ]*//') $(dpkg-buildflags --get CPPFLAGS)"
 mkdir -p "$out"
-cmake -S "$here" -B "$out" -DCMAKE_BUILD_TYPE=None -DZK_TESTS=OFF -DZK_NOTICES=ON -DCMAKE_INSTALL_PREFIX=/usr \
+cmake -S "$here" -B "$out" -DCMAKE_BUILD_TYPE=None -DZK_TESTS=OFF -DZK_LTO=ON -DZK_NOTICES=ON -DCMAKE_INSTALL_PREFIX=/usr \
     -DCMAKE_INSTALL_LIBDIR="lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)" \
     -DCMAKE_C_FLAGS="$flags -ffile-prefix-map=$here=." \
     -DCMAKE_EXE_LINKER_FLAGS="$(dpkg-buildflags --get LDFLAGS)" \
