@@ -70,7 +70,7 @@ endfunction()
 # The program NAME is the main.c of the room NAME, described as "Paddock WHAT" in its version information on Windows.
 function(zk_program name what)
   add_executable(${name} ${name}/main.c)
-  target_link_libraries(${name} PRIVATE zk_${name})
+  target_link_libraries(${name} PRIVATE zk_version zk_${name})
   zk_program_resources(${name} "Paddock ${what}")
 endfunction()
 
@@ -143,8 +143,13 @@ set_source_files_properties(replica/commit.c PROPERTIES COMPILE_DEFINITIONS $<$<
 # The build date is the day of the first configuration, or SOURCE_DATE_EPOCH, which CMake honours here.
 string(TIMESTAMP today "%Y-%m-%d %H:%M" UTC)
 set(ZK_BUILD_DATE "${today}" CACHE STRING "date in the version line, UTC")
-set_source_files_properties(admin/environment.c PROPERTIES COMPILE_DEFINITIONS
-  "ZK_BUILD_DATE=\"${ZK_BUILD_DATE}\"")
+set(version_source ${CMAKE_CURRENT_BINARY_DIR}/build_version.c)
+add_custom_target(zk_commit BYPRODUCTS ${version_source} COMMENT "Reading the commit" VERBATIM
+  COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DOUTPUT=${version_source} -DDATE=${ZK_BUILD_DATE}
+    -P ${PROJECT_SOURCE_DIR}/src/cmake/version.cmake)
+add_library(zk_version OBJECT ${version_source})
+add_dependencies(zk_version zk_commit)
+target_link_libraries(zk_version PRIVATE zk_flags zk_deps)
 include(${PROJECT_SOURCE_DIR}/src/cmake/unit_template.cmake)
 target_sources(zk_zkcli PRIVATE ${ZK_EDIT_SOURCE})
 if(LIBEDIT_FOUND)

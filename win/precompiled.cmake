@@ -16,7 +16,7 @@ foreach(folder ${folders})
   get_directory_property(targets DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
   foreach(target ${targets})
     get_target_property(type ${target} TYPE)
-    if(NOT type STREQUAL INTERFACE_LIBRARY AND NOT target STREQUAL paddock_static) # these compile nothing
+    if(NOT type MATCHES "INTERFACE_LIBRARY|UTILITY" AND NOT target STREQUAL paddock_static) # these compile nothing
       target_precompile_headers(${target} REUSE_FROM zk_precompiled)
     endif()
   endforeach()

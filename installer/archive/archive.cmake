@@ -2,7 +2,7 @@
 # all of it).  They are the target and the install component `archive`, which a plain build and install omit.
 add_executable(archive EXCLUDE_FROM_ALL ${CMAKE_CURRENT_LIST_DIR}/main.c)
 set_target_properties(archive PROPERTIES OUTPUT_NAME zkserver RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/archive)
-target_link_libraries(archive PRIVATE zk_static)
+target_link_libraries(archive PRIVATE zk_static zk_version)
 foreach(program zkserver zkcli zktool)
   add_library(${program}_main OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/src/${program}/main.c)
   target_compile_definitions(${program}_main PRIVATE main=${program}_main)

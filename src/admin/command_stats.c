@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "admin/environment.h"
 #include "admin/metrics_mntr.h"
+#include "base/version.h"
 #include "wire/opcode.h"
 
 /* An entry of `connections` costs about as much as ten numbers. */
@@ -161,7 +161,7 @@ bool zk_command_server_stats(zk_command_t *command, const zk_admin_facts_t *fact
     bool has_proposals = facts->proposals_count > 0;
     zk_json_writer_t *json = &command->json;
 
-    zk_json_text(json, "version", zk_environment_version());
+    zk_json_text(json, "version", zk_version_line());
     zk_json_bool(json, "read_only", facts->is_read_only);
     write_figures(json, facts);
     write_sizes(json, "client_response", stats->response_last_bytes, stats->response_min_bytes,
@@ -221,7 +221,7 @@ bool zk_command_monitor(zk_command_t *command, const zk_admin_facts_t *facts)
     const char *end;
 
     if (command->part++ == 0) {
-        zk_json_text(&command->json, "version", zk_environment_version());
+        zk_json_text(&command->json, "version", zk_version_line());
         zk_json_text(&command->json, "server_state", facts->server_state);
         if (facts->peer_state != NULL)
             zk_json_text(&command->json, "peer_state", facts->peer_state);

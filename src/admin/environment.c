@@ -1,9 +1,7 @@
 /* environment.c -- tells version, system and paths, which `envi` and the first lines of the log show.
  *
- * The build's date is fixed when the build is configured (or by SOURCE_DATE_EPOCH), so that
- * building twice gives the same bytes.  Keys are upstream's, because scripts search for them; a
- * value that exists only in a Java machine is "<NA>", which is what upstream itself prints for a
- * missing one.
+ * Keys are upstream's, because scripts search for them; a value that exists only in a Java machine is "<NA>", which is
+ * what upstream itself prints for a missing one.
  *
  * Facts: upstream Environment.java, Version.java. */
 #include "admin/environment.h"
@@ -17,6 +15,7 @@
 #include "base/host_facts.h"
 #include "base/plat.h"
 #include "base/status.h"
+#include "base/version.h"
 
 #define NOT_AVAILABLE "<NA>"
 #define MEGABYTE (1024 * 1024)
@@ -25,11 +24,6 @@ typedef struct visitor {
     void (*visit)(void *baton, const char *key, const char *value);
     void *baton;
 } visitor_t;
-
-const char *zk_environment_version(void)
-{
-    return "3.9.5-paddock-" PADDOCK_VERSION ", built on " ZK_BUILD_DATE " UTC";
-}
 
 static void put(const visitor_t *visitor, const char *key, const char *value)
 {
@@ -65,7 +59,7 @@ void zk_environment_visit(void (*visit)(void *baton, const char *key, const char
     if (apr_pool_create_ex(&pool, NULL, zk_pool_abort, NULL) != APR_SUCCESS)
         return;
     zk_host_facts_read(&host, pool);
-    put(&visitor, "zookeeper.version", zk_environment_version());
+    put(&visitor, "zookeeper.version", zk_version_line());
     put(&visitor, "host.name", host.host_name);
     put(&visitor, "java.version", NULL);
     put(&visitor, "java.vendor", NULL);

@@ -2,10 +2,6 @@
 #ifndef ZK_ADMIN_ENVIRONMENT_H
 #define ZK_ADMIN_ENVIRONMENT_H
 
-/* "3.9.5-paddock-<version>, built on <date> <time> UTC": the ZooKeeper release we behave like, then
- * our own.  Tools parse it, so its form must not change. */
-const char *zk_environment_version(void);
-
 /* Call VISIT(BATON, key, value) for each key of upstream's list, in its order.  The strings are
  * valid during the call.  Values that only a Java machine has are "<NA>".  May read the system's
  * user database, which can be slow. */

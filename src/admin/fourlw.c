@@ -17,6 +17,7 @@
 #include "admin/fourlw_internal.h"
 #include "admin/metrics_mntr.h"
 #include "base/log.h"
+#include "base/version.h"
 #include "wire/health.h"
 
 #define NOT_SERVING "This ZooKeeper instance is not currently serving requests"
@@ -111,7 +112,7 @@ static void reply_mntr(zk_fourlw_t *fourlw, zk_buffer_t *out)
 {
     const zk_admin_facts_t *source = fourlw->source;
 
-    zk_buffer_printf(out, "zk_version\t%s\n", zk_environment_version());
+    zk_buffer_printf(out, "zk_version\t%s\n", zk_version_line());
     zk_buffer_printf(out, "zk_server_state\t%s\n", source->server_state);
     if (source->peer_state != NULL)
         zk_buffer_printf(out, "zk_peer_state\t%s\n", source->peer_state);

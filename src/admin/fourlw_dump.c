@@ -6,8 +6,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "admin/environment.h"
 #include "admin/metrics_mntr.h"
+#include "base/version.h"
 #include "wire/opcode.h"
 #include "zab/disk_watch.h"
 
@@ -120,7 +120,7 @@ static void put_figures(zk_fourlw_t *fourlw, zk_buffer_t *out)
 
 static void put_version(const zk_fourlw_t *fourlw, zk_buffer_t *out)
 {
-    zk_buffer_printf(out, "Zookeeper version: %s\n", zk_environment_version());
+    zk_buffer_printf(out, "Zookeeper version: %s\n", zk_version_line());
     if (fourlw->source->is_read_only)
         zk_buffer_printf(out, "READ-ONLY mode; serving only read-only clients\n");
 }

@@ -4,14 +4,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "admin/environment.h"
 #include "base/plat.h"
+#include "base/version.h"
 
 /* ---- the server ---- */
 
 static void write_paddock_build_info(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
 {
-    const char *version = zk_environment_version();
+    const char *version = zk_version_line();
 
     (void)facts;
     text->label = "version";

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <apr_lib.h>
 
-#include "admin/environment.h"
+#include "base/version.h"
 
 enum { FIRST_MS_MAX = 5000 };
 
@@ -80,7 +80,7 @@ static void write_server(const zk_console_server_t *server, zk_json_writer_t *js
     zk_json_open_object(json, "server");
     zk_json_integer(json, "id", server->sid);
     zk_json_text(json, "role", server->role);
-    zk_json_text(json, "version", zk_environment_version());
+    zk_json_text(json, "version", zk_version_line());
     zk_json_bool(json, "serving", server->is_serving);
     zk_json_bool(json, "read_only", server->is_read_only);
     zk_json_integer(json, "time", server->wall_ms);

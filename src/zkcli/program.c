@@ -9,6 +9,7 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "base/version.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
 #include "zkcli/plain_input.h"
@@ -167,7 +168,7 @@ static int run(zk_shell_t *shell, int argc, const char *const *argv)
     if (is_understood && answer_help(shell))
         return ZK_CLI_OK;
     if (is_understood && shell->options.version) {
-        zk_buffer_printf(&shell->out, "Paddock zkcli version %s\n", PADDOCK_VERSION);
+        zk_buffer_printf(&shell->out, "Paddock zkcli version %s\n", zk_version());
         return ZK_CLI_OK;
     }
     if (is_understood &&

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/version.h"
 #include "cli/help.h"
 #include "client/path.h"
 #include "client/requests.h"
@@ -57,7 +58,7 @@ int zk_cli_run_compat(zk_shell_t *shell, const zk_arguments_t *arguments)
 int zk_cli_run_version(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     (void)arguments;
-    zk_buffer_printf(&shell->out, "ZooKeeper CLI version: 3.9.5 (Paddock %s)\n", PADDOCK_VERSION);
+    zk_buffer_printf(&shell->out, "ZooKeeper CLI version: 3.9.5 (Paddock %s)\n", zk_version());
     return ZK_CLI_OK;
 }
 

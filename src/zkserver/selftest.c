@@ -13,6 +13,7 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "base/version.h"
 #include "zkserver/files.h"
 
 enum { POLL_MS = 50 };
@@ -96,7 +97,7 @@ int zk_verb_selftest(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const 
         return refuse(verbs, ZK_VERB_USAGE, "it takes one folder that exists, or none: selftest [DIR]");
     if (!plat_inspect_is_elevated(verbs->pool))
         return refuse(verbs, ZK_VERB_FAILED, "it installs services: run it from an administrator's prompt");
-    fprintf(test.out, "Self-test of Paddock %s in %s\n%s\n\n", PADDOCK_VERSION, parent,
+    fprintf(test.out, "Self-test of Paddock %s in %s\n%s\n\n", zk_version(), parent,
             plat_inspect_system(parent, verbs->pool));
     zk_log_setup(verbs->err, ZK_LOG_ERROR, -1); /* its client would log each session into the report */
     plat_interrupt_hold();

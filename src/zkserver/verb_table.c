@@ -1,6 +1,7 @@
 /* verb_table.c -- describes the command line of the server and of each verb. */
 #include "zkserver/verbs_internal.h"
 
+#include "base/version.h"
 #include "cli/connect.h"
 #include "zkserver/protect.h"
 #include "zkserver/selftest.h"
@@ -10,7 +11,7 @@ static int print_version(zk_verbs_t *verbs, const zk_verb_arguments_t *words, co
 {
     (void)words;
     (void)instance;
-    fprintf(verbs->out, "Apache ZooKeeper, version 3.9.5 (Paddock %s)\n", PADDOCK_VERSION);
+    fprintf(verbs->out, "Apache ZooKeeper, version 3.9.5 (Paddock %s)\n", zk_version());
     return ZK_VERB_OK;
 }
 

@@ -6,6 +6,7 @@
 #include <apr_strings.h>
 
 #include "base/moment.h"
+#include "base/version.h"
 #include "cli/connect.h"
 #include "cli/program.h"
 
@@ -350,7 +351,7 @@ static int print_help(zk_tool_t *tool, const zk_arguments_t *arguments)
 static int print_version(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
     (void)arguments;
-    fprintf(tool->out, "Paddock zktool version %s\n", PADDOCK_VERSION);
+    fprintf(tool->out, "Paddock zktool version %s\n", zk_version());
     return ZK_TOOL_OK;
 }
 

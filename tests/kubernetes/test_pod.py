@@ -79,6 +79,6 @@ def test_a_server_that_has_left_starts_without_a_vote_and_takes_no_earlier_list(
 
 
 def test_the_chart_has_the_version_of_the_programs(build):
-    version = re.search(r'Paddock (\S+)\)', run(build.server, '--version').stdout)[1]
+    version = re.search(r'Paddock ([\d.]+)', run(build.server, '--version').stdout)[1]
     chart = Path(options.ROOT, 'installer/helm/paddock/Chart.yaml').read_text()
     assert '\nversion: %s\nappVersion: "%s"\n' % (version, version) in chart

@@ -8,7 +8,7 @@ from manual.pages import NAMES, Page, is_instance
 from manual.sandbox import Sandbox
 
 ZXID = re.compile(r'0x[0-9a-f]+')
-VARYING = re.compile(r'0x[0-9a-f]+|\b[0-9a-f]{8,}\b|\d+(\.\d+)*|(?<= )-(?= )|\b(leader|follower)\b|'
+VARYING = re.compile(r'0x[0-9a-f]+|\b[0-9a-f]{8,}\b|\d+(\.\d+)*(-g[0-9a-f]{8})?|(?<= )-(?= )|\b(leader|follower)\b|'
                      r'\b(Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b')
 
 

@@ -88,7 +88,8 @@ def test_without_arguments_the_shell_script_prints_the_usage(home):
 @everywhere
 def test_version_and_upgrade_print_the_lines_of_upstream(home):
     version = re.search(r'^project\(\S+ \S+ (\S+)', Path(ROOT, 'CMakeLists.txt').read_text(), re.M)[1]
-    assert home.server('version').stdout == f'Apache ZooKeeper, version 3.9.5 (Paddock {version})\n'
+    assert re.fullmatch(rf'Apache ZooKeeper, version 3\.9\.5 \(Paddock {version}(-g[0-9a-f]{{8}})?\)\n',
+                        home.server('version').stdout)
     assert home.server('upgrade').stdout == 'upgrade is not needed: data of ZooKeeper 3.4 and later is read as it is\n'
 
 

@@ -52,7 +52,7 @@ def ports(setups, folder):
 
 
 def versions(ports):
-    return [wait_for(lambda: re.search(r'paddock-([\d.]+),', four_letter(port, 'srvr')), 'a version')[1]
+    return [wait_for(lambda: re.search(r'paddock-([\d.]+)', four_letter(port, 'srvr')), 'a version')[1]
             for port in ports]
 
 

@@ -58,11 +58,11 @@ class Installation:
 
     def assert_runs(self, version):
         if self.has_service:
-            assert f'paddock-{version},' in four_letter(self.port, 'srvr')
+            assert f'paddock-{version}' in four_letter(self.port, 'srvr')
             with closed_session(self.port) as client:
                 assert client.get('/precious') == b'precious'
         else:
-            assert f'(Paddock {version})' in wine.run(self.home / 'bin/zkserver.exe', '--version').stdout
+            assert f'(Paddock {version}' in wine.run(self.home / 'bin/zkserver.exe', '--version').stdout
             assert (self.home / 'data/version-2/log.1').read_text() == 'precious'
 
     def purge(self):

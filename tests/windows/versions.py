@@ -23,9 +23,9 @@ def _unpack(folder, installers):
 
 
 def _forms(version):
-    """VERSION as a program has it: in the answer to srvr, as a text of its own, and in its resource."""
+    """VERSION as a program has it: in the answer to srvr, before the commit, as a text of its own, and in its resource."""
     major, minor, patch = map(int, version.split('.'))
-    return (f'paddock-{version},'.encode(), f'\0{version}\0'.encode(),
+    return (f'paddock-{version}'.encode(), f'{version}-g'.encode(), f'\0{version}\0'.encode(),
             FIXED_FILE_INFO + struct.pack('<4H', minor, major, 0, patch) * 2)
 
 

@@ -47,6 +47,6 @@ sources() { # of the room folders: all, or those that can differ
 printf '%s\0' "$@" | xargs -0 -n 16 -P "${JOBS:-2}" clang --target="$target" -std=c11 -fsyntax-only -nostdlibinc \
     -Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla "$formats" -Werror \
     -isystem "$zig/$first" -isystem "$zig/$second" -isystem "$headers" -Isrc -Isrc/libpaddock/include \
-    -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -D__FreeBSD_version=1400000 -DPADDOCK_VERSION='"0"' -DZK_BUILD_DATE='"0"' \
+    -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -D__FreeBSD_version=1400000 -DPADDOCK_VERSION='"0"' \
     -DZK_BUILD_SYSTEM='"0"' -DZK_BUILD_PROCESSOR='"0"'
 echo "$# sources compile for $system"

@@ -7,6 +7,7 @@
 
 #include <apr_strings.h>
 
+#include "base/version.h"
 #include "lib/zk_test.h"
 
 /* Whether TEXT has the form FORM, where 'd' means a digit. */
@@ -21,7 +22,7 @@ static bool has_form(const char *text, const char *form)
 
 static void the_version_names_zookeepers_release_and_paddocks(void)
 {
-    const char *version = zk_environment_version();
+    const char *version = zk_version_line();
     const char *built = strstr(version, ", built on ");
 
     CU_ASSERT_EQUAL(strncmp(version, "3.9.5-paddock-" PADDOCK_VERSION ", ",

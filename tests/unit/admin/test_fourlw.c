@@ -1,12 +1,12 @@
 /* test_fourlw.c -- tests which four-letter words are allowed, and the short replies byte for
  * byte. */
-#include "admin/environment.h"
 
 #include <string.h>
 
 #include <apr_strings.h>
 
 #include "admin_fixture.h"
+#include "base/version.h"
 
 static void ruok_answers_without_a_line_end(void)
 {
@@ -38,7 +38,7 @@ static void gtmk_returns_the_mask_that_stmk_set(void)
 static void srvr_prints_upstreams_text(void)
 {
     const char *wanted =
-        apr_pstrcat(zk_test_pool(), "Zookeeper version: ", zk_environment_version(),
+        apr_pstrcat(zk_test_pool(), "Zookeeper version: ", zk_version_line(),
                     "\nLatency min/avg/max: 0/0.0/0\nReceived: 1\nSent: 0\n"
                     "Connections: 0\nOutstanding: 0\nZxid: 0x0\n"
                     "Mode: standalone\nNode count: 5\n",
