@@ -73,8 +73,7 @@ def recovery(reader, box):
         assert [value(box, port, path) for path in ('/saved', '/shop/config/limit', '/after')] == [
             'before the loss', '100', 'written']
 
-    reader.type('zkServer.sh start pseudo-cluster/2')
-    box.run('zkServer.sh status --wait 60 pseudo-cluster/2/zoo.cfg')
+    reader.type('zkServer.sh status --wait 60 pseudo-cluster/2')
     assert value(box, 2192, '/after') == 'written'
 
     box.run('zkServer.sh pseudo-cluster stop && rm -r pseudo-cluster/[13]/data/version-2')  # a majority is lost
@@ -251,6 +250,11 @@ def install(reader, box):
 @scene('limits.md')
 def limits(reader, box):
     reader.try_mention('ulimit -v')
+    reader.try_mention('ulimit -n')
+
+
+@scene('production.md')
+def production(reader, box):
     reader.try_mention('ulimit -n')
 
 

@@ -1,6 +1,6 @@
 /* children.h -- lists the children of a znode by pages, in the order of their names, however many there are.
  *
- * A Paddock extension.  The cursor is the last name that the caller has:
+ * A Paddock extension.  The cursor is the previous page's last name:
  *
  *     struct String_vector page = {0, NULL}, before;
  *     int left = 1, rc = ZOK;

@@ -28,12 +28,12 @@ extern "C" {
 
 /* ---- locks and elections ---- */
 
-/* The kinds of lock, and the Curator and kazoo recipes that each is compatible with. */
+/* The kinds of lock, and the recipes that each excludes (Curator's; kazoo's). */
 typedef enum paddock_lock_kind {
     PADDOCK_EXCLUSIVE = 0, /* InterProcessMutex; Lock */
-    PADDOCK_READ = 1,      /* shared with other readers: the writer of InterProcessReadWriteLock; WriteLock */
-    PADDOCK_WRITE = 2,     /* both sides of InterProcessReadWriteLock; ReadLock and WriteLock */
-    PADDOCK_ELECTION = 3   /* its holder is the leader: LeaderLatch and LeaderSelector; Election */
+    PADDOCK_READ = 1,      /* the write lock of InterProcessReadWriteLock; WriteLock.  Readers share it */
+    PADDOCK_WRITE = 2,     /* both locks of InterProcessReadWriteLock; ReadLock and WriteLock */
+    PADDOCK_ELECTION = 3   /* LeaderLatch and LeaderSelector; Election.  The holder is the leader */
 } paddock_lock_kind_t;
 
 typedef struct paddock_lock paddock_lock_t;

@@ -368,7 +368,7 @@ ZOOAPI int zoo_set_servers(zhandle_t *zh, const char *hosts);
  * the address in use.  -1, the default, disables this.  Hostnames are also resolved at every connection attempt. */
 ZOOAPI int zoo_set_servers_resolution_delay(zhandle_t *zh, int delay_ms);
 
-/* Skip the next server. */
+/* Skip one server at the next connection attempt. */
 ZOOAPI void zoo_cycle_next_server(zhandle_t *zh);
 
 /* Return "host:port" of the current or last tried server, or "" before the first attempt.  The string is valid until
