@@ -354,6 +354,34 @@ Function RestartServices
   ${EndIf}
 FunctionEnd
 
+; Log the output $1 of a failed `zkserver install`, and remove the service that it may have left without permissions.
+; Decide and CheckService have ensured that the service did not exist before.
+Function UndoService
+  ${WordFind} "$1" "The '$Service' service is set up" "+1{" $1 ; that advice is for a service that is kept
+  StrCpy $R1 $1 1 -1
+  ${If} $R1 != "$\n" ; NSIS keeps 1,023 characters: drop the incomplete line
+  ${AndIf} $R1 != ""
+    ${WordFind} "$1" "$\r$\n" "-1{" $1
+    Push $1
+    Call Tell
+    StrCpy $1 "(further output omitted)"
+  ${EndIf}
+  Push $1
+  Call Tell
+  StrCpy $R1 $Service
+  Call IsOurs
+  StrCpy $0 0
+  ${If} $R3 = 1
+    !insertmacro Run '"$INSTDIR\bin\zkserver.exe" uninstall -n "$Service"'
+  ${EndIf}
+  ${If} $0 == 0
+    Push "The service $Service was not installed. Fix the cause in the log, and install again with /SERVICE=$Service."
+  ${Else}
+    Push "The service $Service is incomplete and could not be removed. Delete it with sc.exe delete. $1"
+  ${EndIf}
+  Call Complain
+FunctionEnd
+
 Function InstallService
   StrCpy $R0 ""
   ${If} $Account != ""
@@ -362,8 +390,7 @@ Function InstallService
   DetailPrint "Installing the service $Service"
   !insertmacro Run '"$INSTDIR\bin\zkserver.exe" install -n "$Service" $R0 "$INSTDIR\conf\zoo.cfg"'
   ${If} $0 <> 0
-    Push "The service $Service was not installed: $1"
-    Call Complain
+    Call UndoService
   ${ElseIf} $StartNow = 1
     !insertmacro Run '"$INSTDIR\bin\zkserver.exe" start -n "$Service"'
     ${If} $0 <> 0

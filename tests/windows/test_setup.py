@@ -13,6 +13,7 @@ from harness.processes import run
 from packages.documents import assert_complete
 from windows.home import Home, Window, serves
 from windows.setups import KEY, PROGRAMS, SERVICES, assert_kept, has_key, system_path, write
+from windows.versions import make_without_service_accounts
 
 pytestmark = pytest.mark.builds('windows')
 
@@ -178,3 +179,16 @@ def test_a_program_built_with_the_client_library_of_the_archive_runs(unpacked, s
 
 def test_the_chocolatey_manifest_is_well_formed(build):
     ElementTree.parse(Path(__file__).parents[2] / 'installer/win/choco/paddock.nuspec')
+
+
+@pytest.mark.long
+def test_a_service_without_its_permissions_is_removed(setups, installers, build, folder):
+    setups.use(make_without_service_accounts(Path(folder), installers, build))
+    setups.install('/START=0', code=3)
+    assert not has_key(SERVICES + 'Paddock')
+    *_, warning, omission, remedy = setups.told().splitlines()
+    assert 'No security ID mapped' in warning and warning.endswith('`config -user`.')
+    assert omission == '(further output omitted)' and remedy.endswith('install again with /SERVICE=Paddock.')
+    setups.use(installers)
+    setups.install('/START=0', '/SERVICE=Paddock')
+    assert has_key(SERVICES + 'Paddock')

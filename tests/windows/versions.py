@@ -1,6 +1,8 @@
 """versions.py -- makes installers of other versions than this tree's, around the programs that are built already."""
 
+import re
 import shutil
+import string
 import struct
 import zipfile
 
@@ -43,6 +45,16 @@ def make_newer(folder, installers, build):
     run(SCRIPTS + 'setup.sh', stage, build.program('zksetup'), version, name + '-setup.exe', '-DUNCOMPRESSED',
         seconds=wine.SLOW)
     run(SCRIPTS + 'msi.sh', name + '-setup.exe', version, name + '.msi', seconds=wine.SLOW)
+
+
+def make_without_service_accounts(folder, installers, build):
+    """A setup whose server cannot look up a service's account: each module spells the domain differently."""
+    stage, setup, letters = _unpack(folder, installers), folder / 'setup.exe', iter(string.ascii_uppercase.encode())
+    server = stage / 'bin/zkserver.exe'
+    server.write_bytes(re.sub(rb'NT(?= SERVICE\\\0)', lambda _: b'X%c' % next(letters), server.read_bytes()))
+    run(SCRIPTS + 'setup.sh', stage, build.program('zksetup'), installers.version, setup, '-DUNCOMPRESSED',
+        seconds=wine.SLOW)
+    return installers._replace(setup=setup)
 
 
 def make_released(folder, commit, installers, build):
