@@ -166,9 +166,14 @@ static apr_status_t list_files(const zk_data_file_t **files, size_t *count, cons
             continue;
         file.name = apr_pstrdup(pool, info.name);
         file.path = apr_pstrcat(pool, dir, "/", info.name, NULL);
-        if (apr_stat(&info, file.path, APR_FINFO_SIZE | APR_FINFO_MTIME | APR_FINFO_TYPE, pool) !=
-                APR_SUCCESS ||
-            info.filetype != APR_REG)
+        rv = apr_stat(&info, file.path, APR_FINFO_SIZE | APR_FINFO_MTIME | APR_FINFO_TYPE, pool);
+        if (APR_STATUS_IS_ENOENT(rv) || APR_STATUS_IS_EACCES(rv) || plat_status_is_in_use(rv))
+            continue; /* removed meanwhile; Windows denies access to a file that is being removed */
+        if (rv != APR_SUCCESS) {
+            apr_dir_close(handle);
+            return zk_note(note, rv, "cannot access '%s'", file.path);
+        }
+        if (info.filetype != APR_REG)
             continue;
         file.bytes = info.size;
         file.mtime = info.mtime;

@@ -42,9 +42,10 @@ static apr_status_t read_log(const zk_store_t *store, const char *path, int64_t 
         return rv;
     while (rv == APR_SUCCESS && found) {
         rv = zk_txnlog_next(reader, &item, note);
-        if (rv != APR_SUCCESS || item.find == ZK_TXNLOG_END)
+        if (rv != APR_SUCCESS)
             break;
-        if (item.find == ZK_TXNLOG_PARTIAL || item.find == ZK_TXNLOG_BAD_LENGTH)
+        /* A zeroed block looks like the end of the log. */
+        if (item.find == ZK_TXNLOG_END || item.find == ZK_TXNLOG_PARTIAL || item.find == ZK_TXNLOG_BAD_LENGTH)
             rv = skip_damage(reader, &item, *zxid, &found, note);
         else if (item.find == ZK_TXNLOG_RECORD && item.zxid > *zxid)
             *zxid = item.zxid;

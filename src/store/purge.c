@@ -321,9 +321,9 @@ static int64_t not_archived(const char *snapshot_dir, apr_pool_t *scratch)
     zk_store_archived_t archived;
     apr_status_t rv = zk_store_archived_read(&archived, snapshot_dir, scratch, NULL);
 
-    if (plat_status_is_in_use(rv))
-        return 0;
-    return rv == APR_SUCCESS ? archived.zxid : INT64_MAX;
+    if (APR_STATUS_IS_ENOENT(rv))
+        return INT64_MAX;
+    return rv == APR_SUCCESS ? archived.zxid : 0;
 }
 
 apr_status_t zk_store_purge(const char *snapshot_dir, const char *log_dir, int retain_count,

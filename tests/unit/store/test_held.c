@@ -81,6 +81,36 @@ static void if_the_end_cannot_be_read_the_last_zxid_is_unknown(void)
     CU_ASSERT_EQUAL(held(&zxid), ZK_E_CORRUPT);
 }
 
+static void records_after_a_zeroed_block_count(void)
+{
+    int64_t zxid = -1;
+
+    set_aside(0x100000001, 0x100000020);
+    spoil("log-100000001.damaged", 512, 0, 512); /* begins inside a record */
+    spoil("log-100000001.damaged", 16 + 20 * 91, 0, 512); /* begins between two records */
+    CU_ASSERT_EQUAL(held(&zxid), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zxid, 0x100000020);
+}
+
+static void with_a_damaged_header_the_last_zxid_is_unknown(void)
+{
+    int64_t zxid;
+
+    set_aside(0x100000001, 0x100000009);
+    spoil("log-100000001.damaged", 0, 'x', 4);
+    CU_ASSERT_EQUAL(held(&zxid), ZK_E_CORRUPT);
+}
+
+static void a_snapshot_beyond_the_logs_counts(void)
+{
+    int64_t zxid = -1;
+
+    fixture_write_snapshot(fixture_store(), 0x100000020, 1, 0);
+    set_aside(0x100000001, 0x100000009);
+    CU_ASSERT_EQUAL(held(&zxid), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zxid, 0x100000020);
+}
+
 static const zk_test_t tests[] = {
     {"without damaged files the last zxid is 0", without_damaged_files_the_last_zxid_is_0},
     {"the last record has the last zxid", the_last_record_has_the_last_zxid},
@@ -88,6 +118,9 @@ static const zk_test_t tests[] = {
      damage_before_the_last_record_does_not_matter},
     {"if the end cannot be read the last zxid is unknown",
      if_the_end_cannot_be_read_the_last_zxid_is_unknown},
+    {"records after a zeroed block count", records_after_a_zeroed_block_count},
+    {"with a damaged header the last zxid is unknown", with_a_damaged_header_the_last_zxid_is_unknown},
+    {"a snapshot beyond the logs counts", a_snapshot_beyond_the_logs_counts},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_held, "store/held", tests, NULL, fixture_close);
