@@ -1,5 +1,6 @@
 /* test_digest.c -- tests digests of znodes and trees against those of Java servers. */
 #include "tree/digest.h"
+#include "tree/legacy_digest.h"
 #include "tree_fixture.h"
 
 static void a_new_tree_has_the_digest_of_a_new_java_server(void)
@@ -63,6 +64,23 @@ static void one_entry_is_kept_per_128_zxids(void)
     CU_ASSERT_EQUAL(entries[1].zxid, 128 * 1030);
 }
 
+static void the_digest_of_a_java_server_with_an_ascii_charset_is_accepted(void)
+{
+    uint64_t before, after;
+
+    fixture_create("/?", "a");
+    before = zk_tree_digest(fixture_tree());
+    fixture_set("/?", "b", 1);
+    after = zk_tree_digest(fixture_tree());
+    tree_teardown();
+    tree_setup();
+    fixture_create("/\xc3\xa4", "a");
+    CU_ASSERT_TRUE(zk_tree_has_digest(fixture_tree(), before));
+    fixture_set("/\xc3\xa4", "b", 1);
+    CU_ASSERT_TRUE(zk_tree_has_digest(fixture_tree(), after));
+    CU_ASSERT_FALSE(zk_tree_has_digest(fixture_tree(), before));
+}
+
 static const zk_test_t tests[] = {
     {"a new tree has the digest of a new Java server",
      a_new_tree_has_the_digest_of_a_new_java_server},
@@ -72,6 +90,8 @@ static const zk_test_t tests[] = {
     {"znodes below /zookeeper do not change the digest",
      znodes_below_zookeeper_do_not_change_the_digest},
     {"one entry is kept per 128 zxids", one_entry_is_kept_per_128_zxids},
+    {"the digest of a java server with an ascii charset is accepted",
+     the_digest_of_a_java_server_with_an_ascii_charset_is_accepted},
     {NULL, NULL},
 };
 

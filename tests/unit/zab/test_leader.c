@@ -473,6 +473,86 @@ static void an_ack_of_newleader_counts_only_while_its_sender_is_connected(void)
     CU_ASSERT_EQUAL(cluster_leader(), REAL);
 }
 
+static void an_invalid_followerinfo_does_not_count_for_the_quorum(void)
+{
+    static const struct {
+        int32_t type;
+        int64_t sid, zxid, config_version;
+        size_t size;
+    } cases[] = {{ZK_PACKET_ACK, 1, 0, 0, 20},
+                 {ZK_PACKET_FOLLOWERINFO, REAL, 0, 0, 20},
+                 {ZK_PACKET_FOLLOWERINFO, 1, -1, 0, 20},
+                 {ZK_PACKET_FOLLOWERINFO, 1, INT64_MAX, 0, 20},
+                 {ZK_PACKET_FOLLOWERINFO, 1, 0, 0x500000001, 20},
+                 {ZK_PACKET_FOLLOWERINFO, 1, 0, 0, 3}};
+
+    elect();
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        uint64_t link = cluster_open(1, REAL);
+        char info[20] = {0};
+
+        zk_put_u64(info, (uint64_t)cases[i].sid);
+        zk_put_u64(info + 12, (uint64_t)cases[i].config_version);
+        cluster_send(link, 1, cases[i].type, cases[i].zxid, zk_str_n(info, cases[i].size));
+        CU_ASSERT_FALSE(is_open(1, link));
+        CU_ASSERT_EQUAL(cluster_servers[REAL].accepted_epoch, 0);
+    }
+    join(1, 0, 1);
+    CU_ASSERT_EQUAL(cluster_leader(), REAL);
+}
+
+static void an_invalid_ackepoch_does_not_count_for_the_quorum(void)
+{
+    elect();
+    for (int is_short = 0; is_short <= 1; is_short++) {
+        uint64_t link = send_followerinfo(1, 0);
+
+        cluster_send(link, 1, is_short ? ZK_PACKET_ACKEPOCH : ZK_PACKET_ACK, 0, zk_str_n("\0\0\0", is_short ? 3 : 4));
+        CU_ASSERT_FALSE(is_open(1, link));
+        CU_ASSERT_EQUAL(cluster_servers[REAL].current_epoch, 0);
+    }
+}
+
+static void stale_acks_and_acks_of_observers_commit_nothing(void)
+{
+    uint64_t follower, observer;
+    char info[20] = {[7] = 2}; /* a voter in the leader's list */
+    int64_t first, second;
+
+    elect();
+    follower = join(1, 0, 1);
+    observer = cluster_open(2, REAL);
+    cluster_send(observer, 2, ZK_PACKET_OBSERVERINFO, 0, zk_str_n(info, sizeof(info)));
+    ack_epoch(observer, 2, 0, 0);
+    ack(observer, 2, 0x100000000);
+    first = cluster_propose(1);
+    second = cluster_propose(2);
+    ack(follower, 1, first);
+    ack(follower, 1, first);
+    ack(follower, 1, 0);
+    ack(observer, 2, second);
+    CU_ASSERT_TRUE(is_open(2, observer));
+    CU_ASSERT_EQUAL(zk_zab_last_committed(cluster_servers[REAL].zab), first);
+    ack(follower, 1, second);
+    CU_ASSERT_EQUAL(zk_zab_last_committed(cluster_servers[REAL].zab), second);
+}
+
+static void the_history_for_diffs_begins_after_a_gap_in_the_log(void)
+{
+    zk_zab_t *zab = zk_zab_create(cluster_add(REAL, 3));
+    zk_blob_t *payload = zk_blob_copy("12345678", 8);
+
+    zk_zab_load_begin(zab, 0x100000001);
+    zk_zab_load_txn(zab, 0x100000001, payload);
+    zk_zab_load_txn(zab, 0x100000002, payload);
+    CU_ASSERT_EQUAL(zab->history.base, 0x100000001);
+    zk_zab_load_txn(zab, 0x100000005, payload);
+    CU_ASSERT_EQUAL(zab->history.base, 0x100000005);
+    CU_ASSERT_EQUAL(zk_zab_last_durable(zab), 0x100000005);
+    zk_blob_release(payload);
+    zk_zab_destroy(zab);
+}
+
 static const zk_test_t tests[] = {
     {"LEADERINFO is sent after a quorum has connected and the epoch is on disk",
      leaderinfo_is_sent_after_a_quorum_has_connected_and_the_epoch_is_on_disk},
@@ -520,6 +600,10 @@ static const zk_test_t tests[] = {
      acks_of_a_server_that_lost_its_data_no_longer_count},
     {"an ACK of NEWLEADER counts only while its sender is connected",
      an_ack_of_newleader_counts_only_while_its_sender_is_connected},
+    {"an invalid followerinfo does not count for the quorum", an_invalid_followerinfo_does_not_count_for_the_quorum},
+    {"an invalid ackepoch does not count for the quorum", an_invalid_ackepoch_does_not_count_for_the_quorum},
+    {"stale acks and acks of observers commit nothing", stale_acks_and_acks_of_observers_commit_nothing},
+    {"the history for diffs begins after a gap in the log", the_history_for_diffs_begins_after_a_gap_in_the_log},
     {NULL, NULL},
 };
 

@@ -557,6 +557,167 @@ static void a_leader_that_is_gone_from_all_addresses_is_replaced(void)
     CU_ASSERT_NOT_EQUAL(cluster_leader(), leader);
 }
 
+static void reset_cluster(void)
+{
+    cluster_teardown();
+    cluster_setup();
+}
+
+/* Pass EVENT to server 1 without executing its outputs.  Returns whether one of them has TYPE. */
+static bool causes(zk_zab_event_t event, zk_zab_output_type_t type)
+{
+    zk_buffer_t bytes = ZK_BUFFER_INIT;
+    zk_zab_outputs_t outputs = {NULL, 0, 0, &bytes};
+    bool found = false;
+
+    zk_zab_step(cluster_servers[1].zab, &event, &outputs);
+    for (size_t i = 0; i < outputs.count; i++)
+        found = found || outputs.items[i].type == type;
+    zk_zab_outputs_free(&outputs);
+    zk_buffer_free(&bytes);
+    return found;
+}
+
+/* The event refers to a static buffer. */
+static zk_zab_event_t packet_event(uint64_t link, int32_t type, int64_t zxid)
+{
+    static char packet[20];
+
+    zk_put_u32(packet, (uint32_t)type);
+    zk_put_u64(packet + 4, (uint64_t)zxid);
+    return (zk_zab_event_t){.type = ZK_ZAB_PEER_PACKET, .link = link, .bytes = zk_str_n(packet, sizeof(packet))};
+}
+
+/* Server 1 logs two txns of epoch 1, restarts, and agrees on EPOCH. */
+static void rejoin(int64_t epoch, bool has_oracle)
+{
+    join();
+    propose(0x100000001);
+    propose(0x100000002);
+    cluster_crash(1);
+    cluster_servers[1].options.has_oracle = has_oracle;
+    cluster_start(1);
+    cluster_settle();
+    link_id = cluster_follow(epoch);
+}
+
+static void after_a_failed_truncation_the_server_has_no_vote(void)
+{
+    rejoin(2, false);
+    CU_ASSERT_TRUE(causes(packet_event(link_id, ZK_PACKET_TRUNC, 0x100000001), ZK_ZAB_TRUNCATE_LOG));
+    CU_ASSERT_FALSE(causes((zk_zab_event_t){.type = ZK_ZAB_STREAMED}, ZK_ZAB_PEER_CLOSE));
+    CU_ASSERT_TRUE(causes((zk_zab_event_t){.type = ZK_ZAB_RELOADED, .failed = true}, ZK_ZAB_PEER_CLOSE));
+    CU_ASSERT_FALSE(zk_zab_may_vote(cluster_servers[1].zab));
+}
+
+static void after_a_snapshot_that_fails_to_load_the_server_has_no_vote(void)
+{
+    rejoin(2, false);
+    send_packet(ZK_PACKET_SNAP, 0x100000005);
+    zk_zab_load_begin(cluster_servers[1].zab, 0x100000005);
+    CU_ASSERT_TRUE(causes((zk_zab_event_t){.type = ZK_ZAB_STREAMED, .failed = true}, ZK_ZAB_PEER_CLOSE));
+    CU_ASSERT_FALSE(zk_zab_may_vote(cluster_servers[1].zab));
+}
+
+static void a_truncation_that_removes_too_much_is_not_acknowledged(void)
+{
+    rejoin(2, false);
+    CU_ASSERT_TRUE(causes(packet_event(link_id, ZK_PACKET_TRUNC, 0x100000001), ZK_ZAB_TRUNCATE_LOG));
+    CU_ASSERT_FALSE(causes(packet_event(link_id, ZK_PACKET_NEWLEADER, 0x200000000), ZK_ZAB_SAVE_EPOCH));
+    zk_zab_load_begin(cluster_servers[1].zab, 0);
+    CU_ASSERT_TRUE(causes((zk_zab_event_t){.type = ZK_ZAB_RELOADED}, ZK_ZAB_PEER_CLOSE));
+    CU_ASSERT_EQUAL(zk_zab_current_epoch(cluster_servers[1].zab), 1);
+}
+
+static void a_trunc_outside_the_log_removes_nothing(void)
+{
+    static const int64_t zxids[] = {-1, 0x100000002, 0x100000003};
+
+    for (size_t i = 0; i < sizeof(zxids) / sizeof(zxids[0]); i++) {
+        reset_cluster();
+        rejoin(2, false);
+        send_packet(ZK_PACKET_TRUNC, zxids[i]);
+        CU_ASSERT_EQUAL(has_left(), zxids[i] != 0x100000002);
+        CU_ASSERT_EQUAL(cluster_servers[1].log.count, 2);
+    }
+}
+
+static void with_an_oracle_an_older_snapshot_of_the_same_epoch_is_rejected(void)
+{
+    for (int64_t epoch = 1; epoch <= 2; epoch++) {
+        for (int64_t zxid = 0x100000001; zxid <= 0x100000002; zxid++) {
+            reset_cluster();
+            rejoin(epoch, true);
+            CU_ASSERT_EQUAL(causes(packet_event(link_id, ZK_PACKET_SNAP, zxid), ZK_ZAB_RECEIVE_SNAPSHOT),
+                            epoch == 2 || zxid == 0x100000002);
+        }
+    }
+}
+
+static void a_server_without_data_rejects_a_diff(void)
+{
+    cluster_servers[2].is_simulated = cluster_servers[3].is_simulated = true;
+    cluster_add(1, 3);
+    cluster_servers[1].may_vote = false;
+    cluster_start(1);
+    cluster_settle();
+    link_id = cluster_follow(1);
+    CU_ASSERT_FALSE(has_left());
+    send_packet(ZK_PACKET_DIFF, 0);
+    send_packet(ZK_PACKET_NEWLEADER, 0x100000000);
+    CU_ASSERT_TRUE(has_left());
+    CU_ASSERT_FALSE(zk_zab_may_vote(cluster_servers[1].zab));
+}
+
+static void a_misplaced_packet_ends_the_synchronization(void)
+{
+    static const int32_t types[] = {ZK_PACKET_COMMIT, ZK_PACKET_COMMIT_AND_ACTIVATE, ZK_PACKET_UPTODATE,
+                                    ZK_PACKET_INFORM, ZK_PACKET_INFORM_AND_ACTIVATE};
+
+    for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+        for (int pending = 0; pending <= 1; pending++) {
+            reset_cluster();
+            follow(1);
+            send_packet(ZK_PACKET_DIFF, 0);
+            if (pending)
+                propose(0x100000001);
+            send_packet(types[i], 0x100000002);
+            CU_ASSERT_TRUE(has_left());
+            CU_ASSERT_EQUAL(cluster_servers[1].tree.count, 0);
+            CU_ASSERT_EQUAL(cluster_servers[1].current_epoch, 0);
+        }
+    }
+}
+
+static void events_of_an_earlier_link_are_ignored(void)
+{
+    static const zk_zab_event_type_t types[] = {ZK_ZAB_STREAM_PART, ZK_ZAB_PEER_ADDRESS_LOST,
+                                                ZK_ZAB_PEER_CONNECT_FAILED, ZK_ZAB_RELOADED};
+
+    join();
+    for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
+        CU_ASSERT_FALSE(causes((zk_zab_event_t){.type = types[i], .link = link_id + 1}, ZK_ZAB_PEER_CLOSE));
+    CU_ASSERT_TRUE(causes((zk_zab_event_t){.type = ZK_ZAB_PEER_CONNECTED, .link = link_id + 1}, ZK_ZAB_PEER_CLOSE));
+    CU_ASSERT_FALSE(causes(packet_event(link_id + 1, ZK_PACKET_PROPOSAL, 0x100000001), ZK_ZAB_APPEND_LOG));
+    CU_ASSERT_TRUE(causes(packet_event(link_id, ZK_PACKET_PROPOSAL, 0x100000001), ZK_ZAB_APPEND_LOG));
+}
+
+static void a_commit_does_not_apply_to_a_later_proposal(void)
+{
+    join();
+    send_packet(ZK_PACKET_COMMIT, 0x100000001);
+    propose(0x100000001);
+    CU_ASSERT_EQUAL(acks_of(0x100000001), 1);
+    CU_ASSERT_EQUAL(cluster_servers[1].tree.count, 0);
+}
+
+static void an_undecodable_packet_closes_the_link(void)
+{
+    join();
+    CU_ASSERT_TRUE(
+        causes((zk_zab_event_t){.type = ZK_ZAB_PEER_PACKET, .link = link_id, .bytes = zk_str("x")}, ZK_ZAB_PEER_CLOSE));
+}
+
 static const zk_test_t tests[] = {
     {"a leader that closes the link at once is asked again after a pause",
      a_leader_that_closes_the_link_at_once_is_asked_again_after_a_pause},
@@ -614,6 +775,19 @@ static const zk_test_t tests[] = {
      a_leader_at_another_address_is_followed_without_an_election},
     {"a leader that is gone from all its addresses is replaced",
      a_leader_that_is_gone_from_all_addresses_is_replaced},
+    {"after a failed truncation the server has no vote", after_a_failed_truncation_the_server_has_no_vote},
+    {"after a snapshot that fails to load the server has no vote",
+     after_a_snapshot_that_fails_to_load_the_server_has_no_vote},
+    {"a truncation that removes too much is not acknowledged",
+     a_truncation_that_removes_too_much_is_not_acknowledged},
+    {"a trunc outside the log removes nothing", a_trunc_outside_the_log_removes_nothing},
+    {"with an oracle an older snapshot of the same epoch is rejected",
+     with_an_oracle_an_older_snapshot_of_the_same_epoch_is_rejected},
+    {"a server without data rejects a diff", a_server_without_data_rejects_a_diff},
+    {"a misplaced packet ends the synchronization", a_misplaced_packet_ends_the_synchronization},
+    {"events of an earlier link are ignored", events_of_an_earlier_link_are_ignored},
+    {"a commit does not apply to a later proposal", a_commit_does_not_apply_to_a_later_proposal},
+    {"an undecodable packet closes the link", an_undecodable_packet_closes_the_link},
     {NULL, NULL},
 };
 
