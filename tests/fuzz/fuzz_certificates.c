@@ -1,7 +1,7 @@
-/* fuzz_certificates.c -- reads names from certificates, and keys and certificates from JKS files.
+/* fuzz_certificates.c -- reads names from certificates, and keys and certificates from JKS and PEM files.
  *
  * The first byte selects: 0 for a certificate in DER, 1 for a JKS file without the sum at its end, which is added
- * here, so that what follows the check of the sum is reached. */
+ * here, so that what follows the check of the sum is reached, 2 for a PEM file. */
 #include "fuzz.h"
 
 #include <string.h>
@@ -10,6 +10,7 @@
 
 #include "tls/jks.h"
 #include "tls/names.h"
+#include "tls/pem.h"
 
 enum { SUM_BYTES = 20 };
 
@@ -78,6 +79,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     apr_pool_create(&pool, root);
     if (data[0] == 0)
         read_names(data + 1, size - 1, pool);
+    else if (data[0] == 2)
+        ZK_ASSERT(zk_tls_pem_tidy(data + 1, size - 1, pool) != NULL);
     else
         read_jks(data + 1, size - 1, pool);
     apr_pool_destroy(pool);

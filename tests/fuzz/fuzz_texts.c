@@ -1,17 +1,27 @@
 /* fuzz_texts.c -- parses short texts that come from clients, the console and other servers.
  *
- * Each input is tried as a server list, a connection string, a quota, the name of a lock znode, a time, a rate limit
- * and a response to `srvr`. */
+ * Each input is tried as a server list, a connection string, a quota, the name of a lock znode, a time, a rate limit,
+ * a response to `srvr`, an ACL, a session id, writer notes, a page of children, and text in several encodings. */
 #include "fuzz.h"
 
 #include <string.h>
 #include <apr_general.h>
 
+#include "audit/writers.h"
+#include "auth/provider.h"
 #include "auth/rate_rule.h"
+#include "base/base64.h"
+#include "base/charset.h"
+#include "base/decode.h"
 #include "base/moment.h"
 #include "client/hosts.h"
+#include "client/pages.h"
+#include "console/console_internal.h"
+#include "http/http_internal.h"
+#include "membership/client_ports.h"
 #include "membership/server_list.h"
 #include "survey/health.h"
+#include "survey/kick.h"
 #include "tree/quota.h"
 #include "wire/contenders.h"
 
@@ -32,12 +42,72 @@ static void parse_bytes(zk_str_t bytes)
     (void)zk_contender_parse(&contender, bytes);
 }
 
+static void parse_acl(zk_str_t bytes, apr_pool_t *pool)
+{
+    static zk_http_t http;
+    zk_http_exchange_t exchange = {.http = &http, .is_gone = true}; /* discards the error response */
+    zk_arena_t *arena = zk_arena_create();
+    zk_acl_vector_t acl;
+
+    ZK_ASSERT(apr_thread_mutex_create(&http.lock, APR_THREAD_MUTEX_DEFAULT, pool) == APR_SUCCESS);
+    if (zk_console_read_acl(&exchange, bytes, &acl, arena))
+        ZK_ASSERT(acl.count > 0);
+    zk_arena_destroy(arena);
+    (void)zk_ip_is_valid(bytes);
+    (void)zk_ip_matches(zk_str("127.0.0.1"), bytes);
+    (void)zk_ip_matches(zk_str("0:0:0:0:0:0:0:1"), bytes);
+    (void)zk_digest_id_is_valid(bytes);
+    (void)zk_x509_id_is_valid(bytes);
+    (void)zk_sasl_id_is_valid(bytes);
+}
+
+static void parse_lists(zk_str_t bytes)
+{
+    zk_arena_t *arena = zk_arena_create();
+    zk_children_page_response_t page;
+    zk_writers_t writers = {0};
+
+    (void)zk_client_decode_page(&page, bytes, zk_str("a"), arena);
+    zk_arena_destroy(arena);
+    zk_writers_add_lines(&writers, bytes);
+    (void)zk_writers_find(&writers, 1, 2);
+    zk_writers_free(&writers);
+}
+
+static void decode(zk_str_t bytes, apr_pool_t *pool)
+{
+    zk_buffer_t out = ZK_BUFFER_INIT;
+    size_t size = zk_str_size(bytes);
+
+    if (!zk_base64_decode(&out, bytes))
+        ZK_ASSERT(zk_buffer_size(&out) == 0);
+    for (int charset = 0; charset < ZK_CHARSETS_COUNT; charset++) {
+        (void)zk_charset_decode(&out, (zk_charset_t)charset, bytes);
+        zk_charset_encode(&out, (zk_charset_t)charset, bytes);
+    }
+    zk_buffer_free(&out);
+    zk_decode_text(&bytes.data, &size, pool);
+}
+
+static void parse_ports(const char *text)
+{
+    zk_client_ports_t ports = {0};
+    zk_server_list_t *list;
+    zk_note_t note;
+
+    ZK_ASSERT(zk_server_list_parse(&list, zk_str("server.1=h:1:2\nserver.2=h:3:4"), true, &note) == APR_SUCCESS);
+    zk_client_ports_parse(&ports, list, text);
+    ZK_ASSERT(ports.count <= list->count);
+    zk_server_list_release(list);
+}
+
 static void parse_string(const char *text, apr_pool_t *pool)
 {
     zk_health_member_t member = {0};
     zk_rate_rule_t rule = {0};
     zk_hosts_t *hosts;
     zk_moment_t moment;
+    int64_t id;
     zk_note_t note = {""};
 
     if (zk_hosts_parse(&hosts, text, pool, &note) != APR_SUCCESS)
@@ -45,18 +115,25 @@ static void parse_string(const char *text, apr_pool_t *pool)
     (void)zk_moment_read(&moment, text, NOW_MS);
     (void)zk_rate_rule_parse(&rule, text);
     zk_health_read_srvr(&member, text, pool);
+    (void)zk_survey_parse_session(text, &id);
+    (void)zk_console_read_hex(text, &id);
+    parse_ports(text);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static apr_pool_t *pool;
+    const zk_str_t bytes = zk_str_n((const char *)data, size);
     char *text;
 
     if (size == 0)
         return 0;
     if (pool == NULL)
         ZK_ASSERT(apr_initialize() == APR_SUCCESS && apr_pool_create(&pool, NULL) == APR_SUCCESS);
-    parse_bytes(zk_str_n((const char *)data, size));
+    parse_bytes(bytes);
+    parse_acl(bytes, pool);
+    parse_lists(bytes);
+    decode(bytes, pool);
     text = zk_calloc(1, size + 1); /* not from the pool, so that the sanitizer detects reads past the end */
     memcpy(text, data, size);
     parse_string(text, pool);

@@ -1,6 +1,6 @@
 /* fuzz_zab.c -- sends packets and votes to a server that looks for a leader, follows or leads.
  *
- * The first byte chooses the role that the server has when the input begins; the rest is a script
+ * The first byte chooses the server's initial role and its protocol extensions; the rest is a script
  * of small operations, so that inputs get past the first packet: packets of any type with zxids
  * close to those in use, raw bytes, election messages, ticks, links that open and close, a disk
  * that does not sync.  Disk and tree are simulated.  After each step the server's invariants are
@@ -223,7 +223,8 @@ static void send_any_packet(fixture_t *fixture, script_t *script, uint64_t link)
     int64_t epoch = (zxid >> 5) & 3;
     zk_str_t data = size == 255 ? ZK_STR_NULL : take_bytes(script, size % 32);
 
-    send_packet(fixture, link, type % 21, zxid == 255 ? -1 : epoch << 32 | (zxid & 31), data);
+    send_packet(fixture, link, type < ZK_PACKET_HANDOVER_ASK || type > ZK_PACKET_KEEPER ? type % 21 : type,
+                zxid == 255 ? -1 : epoch << 32 | (zxid & 31), data);
 }
 
 static void propose(fixture_t *fixture)
@@ -318,11 +319,12 @@ static zk_server_list_t *list_servers(void)
     return servers;
 }
 
-static void begin(fixture_t *fixture, bool may_vote)
+static void begin(fixture_t *fixture, bool may_vote, uint32_t features)
 {
     zk_server_list_t *servers = list_servers();
     zk_zab_options_t options = {.self = SELF,
                                 .servers = servers,
+                                .features = features,
                                 .tick_ms = TICK_MS,
                                 .init_limit = 10,
                                 .sync_limit = 5,
@@ -345,26 +347,27 @@ static void begin(fixture_t *fixture, bool may_vote)
 
 static void begin_following(fixture_t *fixture)
 {
-    static const char version[4] = {0, 1, 0, 0};
+    static const char version[] = "\0\1\0\0\0\xff\xff\xff\xff"; /* and all features */
 
     vote(fixture, 1, ZK_SERVER_FOLLOWING, LEADER);
     vote(fixture, LEADER, ZK_SERVER_LEADING, LEADER);
     tick(fixture, 10);
     if (fixture->to_leader != 0)
         send_packet(fixture, fixture->to_leader, ZK_PACKET_LEADERINFO, INT64_C(1) << 32,
-                    zk_str_n(version, 4));
+                    zk_str_n(version, sizeof(version) - 1));
 }
 
 static void begin_leading(fixture_t *fixture)
 {
     static const char nothing[4];
-    char info[20] = {0};
+    char info[25] = {0};
     uint64_t link;
 
     vote(fixture, 1, ZK_SERVER_LOOKING, SELF);
     vote(fixture, 2, ZK_SERVER_LOOKING, SELF);
     tick(fixture, 300);
     info[7] = 1;
+    zk_put_u32(info + 21, UINT32_MAX); /* all features */
     link = open_link(fixture, 0);
     send_packet(fixture, link, ZK_PACKET_FOLLOWERINFO, 0, zk_str_n(info, sizeof(info)));
     send_packet(fixture, link, ZK_PACKET_ACKEPOCH, 0, zk_str_n(nothing, 4));
@@ -381,11 +384,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (!is_quiet && apr_initialize() == APR_SUCCESS)
         zk_log_setup(fopen("/dev/null", "w"), ZK_LOG_ERROR, -1);
     is_quiet = true;
-    begin(&fixture, (kind & 4) == 0);
+    begin(&fixture, (kind & 4) == 0, (kind & 8) != 0 ? UINT32_MAX : 0);
     if (kind % 4 == 1)
         begin_following(&fixture);
     else if (kind % 4 == 2)
         begin_leading(&fixture);
+    ZK_ASSERT(kind % 8 != 1 || fixture.to_leader != 0);
+    ZK_ASSERT(kind % 8 != 2 || zk_zab_is_serving(fixture.zab));
     while (script.left > 0 && fixture.steps < STEPS_MAX / 2)
         act(&fixture, &script);
     zk_zab_destroy(fixture.zab);

@@ -190,6 +190,8 @@ ANSWERS = {
 
 # Scripts of fuzz_zab: the role, then operations; 09 is a packet: type, zxid (epoch * 32 + counter), data.
 ZAB = {
+    "lead_extensions": "0a 08 090321ff 0010 09780010" + "00" * 16 + "096f21ff 00ff",
+    "follow_extensions": "09 090d20ff 090a20ff 090cffff 09780018" + "00" * 24 + "096e20ff 09702008 0000000000000003",
     "follow_diff": "01 090d20ff 0902210831323334353637 38 090421ff 090a20ff 090cffff"
                    "09022208 3132333435363738 090522ff 090422ff 0020",
     "follow_snap": "01 090f20ff 090a20ff 090cffff 090221083132333435363738 090421ff",
@@ -212,6 +214,12 @@ PATTERN = {
 }
 
 TEXTS = {
+    "acl": "world:anyone:r\r\nx509:CN=a,O=b:cdrwa\n",
+    "ip": "::ffff:127.0.0.1/120",
+    "subject": 'CN="a, b"+OU=c\\2C,1.2.3=#0401ff',
+    "writers": "0x1\t0x2\t::1\tdigest:bob\n",
+    "ports": "Mode: leader\nClient ports: 1=2181/0 2=2182/2282\n",
+    "page": "\0\0\0\2\0\0\0\1b\0\0\0\1c" + "\0" * 72,
     "servers": "server.1=a:2888:3888|[::1]:2888:3888:participant;0.0.0.0:2181\ngroup.1=1\nweight.1=2\nversion=10",
     "hosts": "a:2181,[::1]:2182/chroot",
     "quota": "count=5,bytes=-1=;byteHardLimit=9;countHardLimit=-1",
@@ -291,8 +299,59 @@ def write_certificates():
             write("certificates", name + "_jks", b"\1" + file.read()[:-20])
     with open(os.path.join(folder, "cert.pem"), encoding="ascii") as file:
         lines = file.read().split("-----")[2]
+    write("certificates", "pem", f"\2-----BEGIN CERTIFICATE-----{lines}-----END CERTIFICATE-----".encode())
     write("certificates", "names", b"\0" + base64.b64decode(lines))
     write("certificates", "negative_count", b"\1" + struct.pack(">Iii", 0xFEEDFEED, 2, -(1 << 31)))
+
+
+def sample(record):
+    """A record in hex in which each number is 1 and each vector has four items."""
+    with open(os.path.join(HERE, "../../src/wire/records.def"), encoding="utf-8") as table:
+        fields = re.findall(r"ZK_F_(\w+)\(%s, (\w+)(?:, (\w+))?\)" % record, table.read())
+    numbers = {"BOOL": "01", "INT": "%08x" % 1, "LONG": "%016x" % 1}
+    strings = {"name": TEXTS["lock"], "srvr": "Mode: leader\nZxid: 0x1\n", "servers": TEXTS["servers"]}
+    text = ""
+    for kind, name, item in fields:
+        if kind == "VECTOR":
+            text += "00000004" + sample(item) * 4
+        elif kind == "RECORD":
+            text += sample(item)
+        else:
+            text += numbers.get(kind) or framed(strings.get(name, "/a").encode().hex())
+    return text
+
+
+def write_surveys():
+    """Each survey as a client's request, as a packet between servers, and as the responses of members."""
+    requests = []
+    for kind, name in {1: "sessions", 2: "kick", 3: "du", 4: "locks", 5: "top", 6: "writers", 8: "health"}.items():
+        answers = {"kick": ["sessions", "kick", "sessions"], "locks": ["locks", "sessions"], "health": [name] * 2}
+        frames = "".join(framed(sample(each + "_answer")) * 2 for each in answers.get(name, [name]))
+        write("surveys", name, bytes([kind]) + bytes.fromhex(frames))
+        requests.append("%08x 00" % kind + framed(sample(name + "_question")))
+    write("keeper", "surveys", bytes.fromhex(framed(*FILL, *("00000006 00001b5d" + each for each in requests))))
+    packets = "".join("05" + framed(sample("survey_origin") + each + "00000000") for each in requests)
+    write_forwarded("surveys", packets + "06" + framed(RECORDS["survey_piece"]))
+
+
+def write_forwarded(name, packets):
+    """The same packets for a follower and for a leader."""
+    for number, role in enumerate(("follower", "leader")):
+        write("forwarded", f"{role}_{name}", bytes([number]) + bytes.fromhex(packets))
+
+
+def write_exchanges():
+    """A session on another server, and each token of both SASL mechanisms."""
+    session, timeout = "0100000000000001", "00002710"
+    packets = [(0, session + "00000000 fffffff6" + timeout), (0, session + "00000001 00000001" + A + NEW),
+               (1, session + timeout), (2, session + timeout), (7, "01"), (4, sample("maintenance_message")), (3, "")]
+    write_forwarded("session", "".join("%02x" % kind + framed(data) for kind, data in packets))
+    for number, name in enumerate(("digest", "scram")):
+        for token in range(4):
+            write("sasl_exchange", f"{name}_{token}", bytes([number, token, 255]))
+    write("sasl_exchange", "digest_challenge", b'\0\1\0realm="zk-sasl-md5",nonce="n",charset=utf-8,algorithm=md5-sess')
+    write("sasl_exchange", "scram_names", b"\1\0\0n,a=b=2Cb,n=b=3Db,r=nonce")
+    write("sasl_exchange", "scram_challenge", b"\1\1\x30,s=c2FsdA==,i=4096")
 
 
 def write(target, name, data):
@@ -326,6 +385,8 @@ def main():
     for target, name, choice, archive, member, size in GOLDEN:
         write(target, name, choice + golden(archive, member)[:size])
     write_certificates()
+    write_surveys()
+    write_exchanges()
 
 
 if __name__ == "__main__":
