@@ -7,6 +7,7 @@
 #   unix/setup-debian.sh test     and sanitizers, linters, a browser, the cross compiler and wine, for unix/test.sh extended
 #   unix/setup-debian.sh long     and what only unix/test.sh long needs: compilers for other processors, qemu, OpenRC, PostgreSQL
 #   unix/setup-debian.sh bench    what tests/bench/run.sh measures and draws with
+#   unix/setup-debian.sh coverage what tests/coverage.sh needs
 #
 # Installs only what is missing, so it needs neither root nor a network when nothing is.  The one list
 # of packages; README, unix/setup.sh, unix/test.sh and CI all come through here.
@@ -45,8 +46,9 @@ core) wanted=$core ;;
 test) wanted=$test ;;
 long) wanted=$long ;;
 bench) wanted=$bench ;;
+coverage) wanted="$quick gcovr" ;;
 *)
-    echo "usage: $0 build|quick|core|test|long|bench" >&2
+    echo "usage: $0 build|quick|core|test|long|bench|coverage" >&2
     exit 2
     ;;
 esac
