@@ -2,9 +2,9 @@
 # notices.sh INPUT... -- prints the licences and notices of other projects' code in a program, from Debian's packages.
 #
 # An INPUT is a linker's map (NAME.map), which names the static libraries that code was taken from, or another file of a
-# package, such as a source that is compiled in.  A library that no package owns was built from the distribution's
-# sources (win/cross/build-deps.sh); the package with a library of the same name has its texts.  Fails if texts are
-# missing.  With SYSROOT the packages are those that archive/sysroot.sh has unpacked there.
+# package, such as a source that is compiled in.  A library that win/cross/build-deps.sh has built has its version and
+# its texts in LIBRARY.notice.  Fails if texts are missing.
+# With SYSROOT the packages are those that archive/sysroot.sh has unpacked there.
 set -eu
 export LC_ALL=C
 root=${SYSROOT:-}
@@ -52,7 +52,13 @@ rule=$(printf '%080d' 0 | tr 0 =)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 files "$@" | xargs -r -d '\n' realpath -m >"$work/all"
-grep -v "^$unpacked/" "$work/all" >"$work/files" || true
+grep -v "^$unpacked/" "$work/all" | while read -r file; do
+    if [ -f "$file.notice" ]; then
+        echo "$(head -n 1 "$file.notice") $file.notice" >&3
+    else
+        echo "$file"
+    fi
+done >"$work/files" 3>"$work/built"
 sed 's,.*/,*/,' "$work/files" | xargs -r -d '\n' dpkg-query -S >"$work/owners" 2>/dev/null || true # one slow search
 while read -r file; do
     package=$(package_of "$file")
@@ -77,6 +83,10 @@ sort -u -k1,1 "$work/packages" | while read -r name version package; do
         [ ! -f "$notice" ] || { echo && gzip -dcf "$notice"; }
     done
 done >"$work/texts"
+sort -u -k1,2 "$work/built" | while read -r name version notice; do
+    heading "$name $version"
+    sed 1d "$notice"
+done >>"$work/texts"
 if grep -q "^$unpacked/" "$work/all"; then
     { heading "llhttp $(cat $unpacked/version)" && cat $unpacked/copyright; } >>"$work/texts"
 fi

@@ -24,7 +24,7 @@ test="$core
     chromium chromium-driver python3-selenium
     clang libclang-rt-dev libjetty9-java libjackson2-databind-java junit5 maven
     rpm rpmlint busybox-static musl
-    mingw-w64 libz-mingw-w64-dev wine wine64 nsis wixl msitools xvfb xdotool llvm dpkg-dev xz-utils ca-certificates git
+    mingw-w64 wine wine64 nsis wixl msitools xvfb xdotool llvm dpkg-dev xz-utils ca-certificates git
     lintian debootstrap rclone fuse3 curl jq prometheus python3-yaml python3-pip
     umoci skopeo spin cppcheck shellcheck python3-flake8 mypy"
 

@@ -10,8 +10,7 @@
 #
 # PADDOCK_UNCOMPRESSED=1 makes a larger setup in less time.
 #
-# Needs: nsis cmake python3, and the strip of mingw-w64; for the MSI package wixl and msitools; for the notices
-# libapr1-dev libssl-dev libdeflate-dev.
+# Needs: nsis cmake python3, and the strip of mingw-w64; for the MSI package wixl and msitools.
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)

@@ -22,8 +22,11 @@ if(given_flags MATCHES "-O[1-3s]" AND NOT given_flags MATCHES "_FORTIFY_SOURCE")
   endif()
 endif()
 
-if(MINGW)
-  target_link_libraries(zk_flags INTERFACE -l:libssp.a) # static, so that no program needs libssp-0.dll
+if(LLHTTP_SOURCE_DIR) # it parses untrusted input, but cannot take the warnings of zk_flags
+  target_compile_options(zk_llhttp PRIVATE -fstack-protector-strong)
+endif()
+
+if(MINGW) # dependencies.cmake links libssp
   target_link_options(zk_flags INTERFACE LINKER:--dynamicbase,--high-entropy-va,--nxcompat)
 elseif(CMAKE_EXECUTABLE_FORMAT STREQUAL "ELF")
   target_link_options(zk_flags INTERFACE LINKER:-z,relro,-z,now,-z,noexecstack)

@@ -10,13 +10,14 @@
 #
 # llhttp needs no build of its own: Debian's package node-llhttp has its sources, which serve for every system.
 #
-# Needs: mingw-w64 libz-mingw-w64-dev dpkg-dev cmake ninja-build gcc perl make
+# Needs: mingw-w64 dpkg-dev cmake ninja-build gcc perl make
 set -eu
 
 host=x86_64-w64-mingw32
 dest=${1:-${PADDOCK_WIN64_DEPS:-${XDG_CACHE_HOME:-$HOME/.cache}/paddock/win64-deps}}
-recipe=6 # raise it when a change here must rebuild what caches hold
+recipe=7 # raise it when a change here must rebuild what caches hold
 here=$(cd "$(dirname "$0")" && pwd)
+hardening="-fstack-protector-strong -D_FORTIFY_SOURCE=2"
 
 if [ "$(cat "$dest/complete" 2>/dev/null || true)" = "$recipe" ]; then
     echo "build-deps: $dest is complete"
@@ -29,10 +30,6 @@ for tool in $host-gcc $host-ar gcc cmake ninja perl make apt-get dpkg-source; do
         exit 1
     fi
 done
-if [ ! -f /usr/$host/lib/libz.a ]; then
-    echo "build-deps: libz-mingw-w64-dev is missing" >&2
-    exit 1
-fi
 
 mkdir -p "$dest/work" "$dest/include" "$dest/lib/pkgconfig"
 dest=$(cd "$dest" && pwd)
@@ -71,21 +68,29 @@ CONF
         export APT_CONFIG
         cd "$work/src"
         apt-get -q update
-        apt-get -q source apr cunit libdeflate
-        fetch_openssl
+        for package in apr cunit libdeflate openssl zlib; do
+            fetch_newest $package
+        done
     )
 }
 
-# The newest version that the archive has: mirrors announce security updates before they hold their files.
-fetch_openssl()
+# Mirrors announce security updates before they have their files, so this falls back to the version of the base
+# distribution.  installer/release.sh rejects such a library.
+fetch_newest() # PACKAGE
 {
-    for version in $(apt-cache showsrc openssl | sed -n 's/^Version: //p' | sort -Vr | uniq); do
-        if apt-get -q source "openssl=$version"; then
-            return
-        fi
-        echo "build-deps: openssl $version cannot be fetched" >&2
-    done
-    return 1
+    apt-get -q source "$1" && return
+    echo "build-deps: cannot fetch the newest $1; using an older version" >&2
+    apt-get -q source "$1/$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)"
+}
+
+# Writes LIBRARY.notice for installer/notices.sh: a line with the source package and its version, then its terms.
+write_notice() # SOURCE LIBRARY
+{
+    {
+        sed 's/ (/ /; s/).*//; q' "$1/debian/changelog"
+        cat "$1/debian/copyright"
+        [ ! -f "$1/NOTICE" ] || { echo && cat "$1/NOTICE"; }
+    } >"$dest/lib/$2.notice"
 }
 
 # --- APR -------------------------------------------------------------------------------------
@@ -115,7 +120,7 @@ HEADER
     cmake -S "$source" -B "$build" -G Ninja \
         -DCMAKE_TOOLCHAIN_FILE="$here/mingw64.cmake" -DPADDOCK_WIN64_DEPS="$dest" \
         -DCMAKE_BUILD_TYPE=Release -DMIN_WINDOWS_VER=0x0601 -DAPR_BUILD_TESTAPR=OFF \
-        -DCMAKE_C_FLAGS="-DWIN32 -I$work/shim -include apr_windows_first.h -w \
+        -DCMAKE_C_FLAGS="-DWIN32 -I$work/shim -include apr_windows_first.h -w $hardening \
             -DHAVE_ATOMIC_BUILTINS=1 -DHAVE_ATOMIC_BUILTINS64=1" \
         -Wno-dev >/dev/null
     ninja -C "$build" gen_test_char
@@ -125,6 +130,7 @@ HEADER
     mkdir -p "$dest/include/apr-1"
     cp "$source"/include/apr*.h "$build/apr.h" "$dest/include/apr-1/"
     cp "$build/libapr-1.a" "$dest/lib/"
+    write_notice "$source" libapr-1.a
     cat >"$dest/lib/pkgconfig/apr-1.pc" <<PC
 prefix=\${pcfiledir}/../..
 Name: APR
@@ -144,30 +150,38 @@ build_openssl()
     source=$1
     (
         cd "$source"
+        # shellcheck disable=SC2086 # several flags
         perl Configure mingw64 --cross-compile-prefix=$host- --prefix="$dest" --openssldir=/etc/ssl --libdir=lib \
             no-shared no-module no-tests no-engine no-async no-comp no-dtls no-ssl3 no-tls1 no-tls1_1 no-srp \
             no-srtp no-cms no-cmp no-ts no-ct no-gost no-aria no-bf no-camellia no-cast no-idea no-md4 no-mdc2 \
             no-rmd160 no-seed no-siv no-sm2 no-sm3 no-sm4 no-whirlpool no-ec2m no-ui-console -D_WIN32_WINNT=0x0601 \
-            >/dev/null
+            $hardening >/dev/null
         make -s -j "${JOBS:-2}" build_generated >/dev/null
         make -s -j "${JOBS:-2}" libcrypto.a libssl.a >/dev/null
         cp libcrypto.a libssl.a "$dest/lib/"
+        write_notice . libcrypto.a
+        write_notice . libssl.a
         mkdir -p "$dest/include/openssl"
         cp include/openssl/*.h "$dest/include/openssl/"
     )
 }
 
 # --- zlib ------------------------------------------------------------------------------------
-# Copied, so that only the static library can be found.
-copy_zlib()
+# Debian's own build for Windows is not hardened.
+build_zlib()
 {
-    cp /usr/$host/include/zlib.h /usr/$host/include/zconf.h "$dest/include/"
-    cp /usr/$host/lib/libz.a "$dest/lib/"
+    source=$1
+    # shellcheck disable=SC2086 # several flags
+    (cd "$source" && $host-gcc -O2 -w $hardening -c ./*.c)
+    rm -f "$dest/lib/libz.a"
+    $host-ar rcs "$dest/lib/libz.a" "$source"/*.o
+    write_notice "$source" libz.a
+    cp "$source/zlib.h" "$source/zconf.h" "$dest/include/"
     cat >"$dest/lib/pkgconfig/zlib.pc" <<PC
 prefix=\${pcfiledir}/../..
 Name: zlib
 Description: zlib, static, for $host
-Version: $(sed -n 's/^#define ZLIB_VERSION "\([0-9.]*\).*/\1/p' /usr/$host/include/zlib.h)
+Version: $(sed -n 's/^#define ZLIB_VERSION "\([0-9.]*\).*/\1/p' "$source/zlib.h")
 Cflags: -I\${prefix}/include
 Libs: -L\${prefix}/lib -lz
 PC
@@ -182,10 +196,12 @@ build_libdeflate()
     mkdir -p "$build"
     for file in crc32 adler32 deflate_compress deflate_decompress gzip_compress gzip_decompress utils \
         x86/cpu_features; do
-        $host-gcc -O2 -w -I"$source" -c "$source/lib/$file.c" -o "$build/$(basename $file).o"
+        # shellcheck disable=SC2086 # several flags
+        $host-gcc -O2 -w $hardening -I"$source" -c "$source/lib/$file.c" -o "$build/$(basename $file).o"
     done
     rm -f "$dest/lib/libdeflate.a"
     $host-ar rcs "$dest/lib/libdeflate.a" "$build"/*.o
+    write_notice "$source" libdeflate.a
     cp "$source/libdeflate.h" "$dest/include/"
 }
 
@@ -219,7 +235,8 @@ PC
 fetch_sources
 set -- "$work"/src/apr-*/
 build_apr "$1"
-copy_zlib
+set -- "$work"/src/zlib-*/
+build_zlib "$1"
 set -- "$work"/src/cunit-*/
 build_cunit "$1"
 set -- "$work"/src/libdeflate-*/
