@@ -6,6 +6,7 @@
 #   unix/setup-debian.sh core     and pytest, real clients and the Java server, for unix/test.sh
 #   unix/setup-debian.sh test     and sanitizers, linters, a browser, the cross compiler and wine, for unix/test.sh extended
 #   unix/setup-debian.sh long     and what only unix/test.sh long needs: compilers for other processors, qemu, OpenRC, PostgreSQL
+#   unix/setup-debian.sh release  what installer/release.sh builds the packages with
 #   unix/setup-debian.sh bench    what tests/bench/run.sh measures and draws with
 #   unix/setup-debian.sh coverage what tests/coverage.sh needs
 #
@@ -31,13 +32,16 @@ test="$core
 long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user
     gcc-aarch64-linux-gnu libc6-dev-arm64-cross postgresql"
 
+release="$build ninja-build git gnupg ca-certificates python3 python3-pip dpkg-dev file xz-utils rpm umoci skopeo llvm
+    mingw-w64 nsis wixl msitools gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
+
 bench="$build python3 zookeeper libzookeeper-java default-jdk-headless etcd-server redis-server redis-tools
     nghttp2-client python3-matplotlib iproute2 nftables strace valgrind"
 
 # For HTTP, and for fast packing; not every release has them.  Debian 12 has llhttp only in node-llhttp, which depends on
 # Node.js: a build takes its sources out of that package, and only the tests install it.
 optional="libllhttp-dev libisal-dev"
-case "${1:-}" in test | long) optional="node-llhttp libisal-dev" ;; esac
+case "${1:-}" in test | long | release) optional="node-llhttp libisal-dev" ;; esac
 
 case "${1:-}" in
 build) wanted=$build ;;
@@ -45,10 +49,11 @@ quick) wanted=$quick ;;
 core) wanted=$core ;;
 test) wanted=$test ;;
 long) wanted=$long ;;
+release) wanted=$release ;;
 bench) wanted=$bench ;;
 coverage) wanted="$quick gcovr" ;;
 *)
-    echo "usage: $0 build|quick|core|test|long|bench|coverage" >&2
+    echo "usage: $0 build|quick|core|test|long|release|bench|coverage" >&2
     exit 2
     ;;
 esac

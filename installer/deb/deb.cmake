@@ -115,6 +115,10 @@ zk_deb_package(library libpaddock${PADDOCK_SOVERSION})
 install(TARGETS paddock paddock_st LIBRARY DESTINATION ${zk_deb_libdir} COMPONENT deb_dev
   EXCLUDE_FROM_ALL NAMELINK_ONLY)
 install(TARGETS paddock_static ARCHIVE DESTINATION ${zk_deb_libdir} COMPONENT deb_dev EXCLUDE_FROM_ALL)
+# CPack does not strip static libraries, and a release is compiled with -g.
+install(CODE "execute_process(COMMAND \"${CMAKE_STRIP}\" --strip-debug
+  \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${zk_deb_libdir}/libpaddock.a\" COMMAND_ERROR_IS_FATAL ANY)"
+  COMPONENT deb_dev EXCLUDE_FROM_ALL)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/src/libpaddock/include/zookeeper
   ${PROJECT_SOURCE_DIR}/src/libpaddock/include/paddock DESTINATION include
   COMPONENT deb_dev EXCLUDE_FROM_ALL FILES_MATCHING PATTERN "*.h")

@@ -7,7 +7,9 @@ a loopback), host name and control groups, and ends when its first process ends.
 import contextlib
 import os
 import platform
+import re
 import shlex
+import shutil
 import signal
 import zlib
 from pathlib import Path
@@ -151,6 +153,14 @@ class Machine:
 
     def install(self):
         self.run('dpkg -i /var/cache/*.deb', seconds=SLOW)
+
+    def lend_rpm(self):
+        """Copies the host's rpm, with the libraries that this system lacks."""
+        program = shutil.which('rpm')
+        for name in [program, *re.findall(r'=> (\S+)', processes.run('ldd', program).stdout)]:
+            if not self.path(name).exists():
+                shutil.copy(name, self.path(name))
+        shutil.copytree('/usr/lib/rpm', self.path('/usr/lib/rpm'), symlinks=True)
 
     # ---- units
 

@@ -1,6 +1,5 @@
 """Tests the rpm: rpmlint's verdict, and installation, upgrade and removal on a system with systemd."""
 
-import re
 import shutil
 from pathlib import Path
 
@@ -24,15 +23,6 @@ def rpms(archive):
             for release in (1, 2)]
 
 
-def lend_rpm(machine):
-    """Copies this machine's rpm, with the libraries that MACHINE lacks."""
-    program = shutil.which('rpm')
-    for name in [program, *re.findall(r'=> (\S+)', run('ldd', program).stdout)]:
-        if not machine.path(name).exists():
-            shutil.copy(name, machine.path(name))
-    shutil.copytree('/usr/lib/rpm', machine.path('/usr/lib/rpm'), symlinks=True)
-
-
 @pytest.mark.needs('rpmlint')
 def test_rpmlint_finds_no_errors(rpms):
     assert ' 0 errors' in run('rpmlint', '-c', SOURCE / 'rpmlint.toml', rpms[0], merged=True, seconds=900).stdout
@@ -46,7 +36,7 @@ def test_the_rpm_needs_only_what_rhel_8_has(rpms):
 
 @pytest.mark.root
 def test_an_upgrade_and_a_removal_keep_the_data(booted, rpms):
-    lend_rpm(booted)
+    booted.lend_rpm()
     first, second = (f'/var/cache/{Path(shutil.copy(path, booted.path("/var/cache"))).name}' for path in rpms)
     assert 'warning' not in booted.says(f'{RPM} -i {first}')
     assert booted.shows('ActiveState') == 'inactive'
