@@ -1,0 +1,27 @@
+# Runs unix/test.sh on Debian 12, for the other workflows.
+name: debian
+on:
+  workflow_call:
+    inputs:
+      arguments:
+        type: string
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    container:
+      image: buildpack-deps:bookworm-scm  # has git, so the checkout is a clone
+      options: --privileged --init  # tests create namespaces, and leave orphans to be reaped
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0  # tests read earlier releases
+      - run: git config --global --add safe.directory "$PWD"
+      - run: unix/test.sh ${{ inputs.arguments }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs ${{ inputs.arguments || 'default' }}
+          path: build-test/logs
