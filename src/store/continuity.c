@@ -58,7 +58,7 @@ const zk_data_file_t *zk_log_find_break(const zk_snapshot_list_t *snapshots, int
 
         /* No server has gone on from a snapshot that was not finished. */
         if (file->zxid > (last != NULL ? last->zxid : after) && file->zxid < below &&
-            zk_snapshot_looks_whole(file->path, scratch) &&
+            !zk_snapshot_is_unfinished(file->path, scratch) &&
             !(after == 0 && is_beginning(file, scratch)))
             last = file;
     }

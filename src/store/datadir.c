@@ -140,6 +140,20 @@ static int compare_files(const void *a, const void *b)
     return strcmp(left->name, right->name);
 }
 
+/* Does RV, from apr_stat, mean that PATH was removed?  Windows denies access to a file with a pending delete, and only
+ * opening it distinguishes that from a missing permission. */
+static bool is_removed(const char *path, apr_status_t rv, apr_pool_t *scratch)
+{
+    apr_file_t *file;
+
+    if (APR_STATUS_IS_EACCES(rv) && !plat_status_is_in_use(rv)) {
+        rv = plat_file_open(&file, path, APR_FOPEN_READ, scratch);
+        if (rv == APR_SUCCESS)
+            apr_file_close(file);
+    }
+    return APR_STATUS_IS_ENOENT(rv) || plat_status_is_in_use(rv);
+}
+
 /* ASIDE NULL: the files that a start reads; else those put aside with this suffix. */
 static apr_status_t list_files(const zk_data_file_t **files, size_t *count, const char *dir,
                                const char *kind, const char *aside, apr_pool_t *pool,
@@ -167,8 +181,8 @@ static apr_status_t list_files(const zk_data_file_t **files, size_t *count, cons
         file.name = apr_pstrdup(pool, info.name);
         file.path = apr_pstrcat(pool, dir, "/", info.name, NULL);
         rv = apr_stat(&info, file.path, APR_FINFO_SIZE | APR_FINFO_MTIME | APR_FINFO_TYPE, pool);
-        if (APR_STATUS_IS_ENOENT(rv) || APR_STATUS_IS_EACCES(rv) || plat_status_is_in_use(rv))
-            continue; /* removed meanwhile; Windows denies access to a file that is being removed */
+        if (is_removed(file.path, rv, pool))
+            continue;
         if (rv != APR_SUCCESS) {
             apr_dir_close(handle);
             return zk_note(note, rv, "cannot access '%s'", file.path);

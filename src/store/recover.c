@@ -111,7 +111,7 @@ static apr_status_t load_newest(zk_replay_t *replay, bool *found)
     }
     while (rv == APR_SUCCESS && !good && count > 0 && tried < CANDIDATES_MAX) {
         count--;
-        if (!zk_snapshot_looks_whole(files[count].path, replay->scratch))
+        if (zk_snapshot_is_unfinished(files[count].path, replay->scratch))
             continue;
         tried++;
         rv = load_snapshot(replay, &files[count], &good);

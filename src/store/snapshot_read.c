@@ -274,41 +274,55 @@ apr_status_t zk_snapshot_read_ahead(const char *path, int64_t string_bytes_max,
     return read_file(path, true, string_bytes_max, sink, info, scratch, note);
 }
 
-/* Are the SIZE bytes of FILE at OFFSET from WHENCE equal to EXPECTED? */
-static bool bytes_are(apr_file_t *file, apr_seek_where_t whence, apr_off_t offset,
-                      const void *expected, size_t size)
+/* APR_EOF unless the SIZE bytes of FILE at OFFSET are equal to EXPECTED. */
+static apr_status_t expect_bytes(apr_file_t *file, apr_off_t offset, const void *expected, size_t size)
 {
     uint8_t bytes[8];
+    apr_status_t rv = apr_file_seek(file, APR_SET, &offset);
 
     ZK_ASSERT(size <= sizeof(bytes));
-    return apr_file_seek(file, whence, &offset) == APR_SUCCESS &&
-           apr_file_read_full(file, bytes, size, NULL) == APR_SUCCESS &&
-           memcmp(bytes, expected, size) == 0;
+    if (rv == APR_SUCCESS)
+        rv = apr_file_read_full(file, bytes, size, NULL);
+    return rv == APR_SUCCESS && memcmp(bytes, expected, size) != 0 ? APR_EOF : rv;
 }
 
-bool zk_snapshot_looks_whole(const char *path, apr_pool_t *scratch)
+/* APR_EOF if the magic of a compressed file or the end mark of a plain one is missing. */
+static apr_status_t check_mark(const char *path, apr_pool_t *scratch)
 {
     static const uint8_t gzip[2] = {0x1f, 0x8b};
     static const uint8_t snappy[8] = {0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
     apr_finfo_t info;
     apr_file_t *file;
-    bool whole = false;
+    apr_status_t rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch);
 
-    if (zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) != APR_SUCCESS)
-        return false;
-    if (apr_file_info_get(&info, APR_FINFO_SIZE, file) == APR_SUCCESS) {
+    if (rv != APR_SUCCESS)
+        return rv;
+    rv = apr_file_info_get(&info, APR_FINFO_SIZE, file);
+    if (rv == APR_SUCCESS) {
         switch (zk_data_name_compression(path)) {
         case ZK_COMPRESSION_GZIP:
-            whole = bytes_are(file, APR_SET, 0, gzip, sizeof(gzip));
+            rv = expect_bytes(file, 0, gzip, sizeof(gzip));
             break;
         case ZK_COMPRESSION_SNAPPY:
-            whole = bytes_are(file, APR_SET, 0, snappy, sizeof(snappy));
+            rv = expect_bytes(file, 0, snappy, sizeof(snappy));
             break;
         case ZK_COMPRESSION_NONE:
-            whole = info.size >= 10 && bytes_are(file, APR_END, -5, end_mark, sizeof(end_mark));
+            rv = info.size >= 10 ? expect_bytes(file, info.size - 5, end_mark, sizeof(end_mark)) : APR_EOF;
             break;
         }
     }
     apr_file_close(file);
-    return whole;
+    return rv;
+}
+
+bool zk_snapshot_looks_whole(const char *path, apr_pool_t *scratch)
+{
+    return check_mark(path, scratch) == APR_SUCCESS;
+}
+
+bool zk_snapshot_is_unfinished(const char *path, apr_pool_t *scratch)
+{
+    apr_status_t rv = check_mark(path, scratch);
+
+    return APR_STATUS_IS_EOF(rv) || APR_STATUS_IS_ENOENT(rv);
 }

@@ -53,4 +53,7 @@ apr_status_t zk_snapshot_read_ahead(const char *path, int64_t string_bytes_max,
  * one. False also for files that cannot be read. */
 bool zk_snapshot_looks_whole(const char *path, apr_pool_t *scratch);
 
+/* True if PATH fails that check or no longer exists.  False for a file that cannot be read: it may be complete. */
+bool zk_snapshot_is_unfinished(const char *path, apr_pool_t *scratch);
+
 #endif

@@ -42,19 +42,27 @@ static apr_status_t see_node(void *baton, zk_str_t path, zk_str_t data, int64_t 
     return APR_SUCCESS;
 }
 
-/* True when the snapshot is complete and holds no transaction above ZXID. */
-static bool snapshot_stays(const zk_data_file_t *file, int64_t zxid, apr_pool_t *scratch)
+/* Set *STAYS if the snapshot is complete and holds no transaction above ZXID.  Fails if the file cannot be read,
+ * because it may be the only copy of its transactions. */
+static apr_status_t check_snapshot(const zk_data_file_t *file, int64_t zxid, bool *stays, apr_pool_t *scratch,
+                                   zk_note_t *note)
 {
     int64_t newest = file->zxid;
     zk_store_sink_t sink = {.baton = &newest, .node = see_node};
     zk_snapshot_info_t info;
+    apr_status_t rv;
 
-    if (file->zxid > zxid || !zk_snapshot_looks_whole(file->path, scratch))
-        return false;
-    if (zk_snapshot_read(file->path, INT32_MAX, &sink, &info, scratch, NULL) != APR_SUCCESS)
-        return false;
-    return newest <= zxid && (!info.has_digest || info.digest_zxid <= zxid) &&
-           (!info.has_last_zxid || info.last_zxid <= zxid);
+    *stays = false;
+    if (file->zxid > zxid || zk_snapshot_is_unfinished(file->path, scratch))
+        return APR_SUCCESS;
+    rv = zk_snapshot_read(file->path, INT32_MAX, &sink, &info, scratch, NULL);
+    if (rv == ZK_E_CORRUPT || rv == ZK_E_TOO_LARGE)
+        return APR_SUCCESS;
+    if (rv != APR_SUCCESS)
+        return zk_note(note, rv, "cannot read snapshot '%s'", file->path);
+    *stays = newest <= zxid && (!info.has_digest || info.digest_zxid <= zxid) &&
+             (!info.has_last_zxid || info.last_zxid <= zxid);
+    return APR_SUCCESS;
 }
 
 /* ---- where to cut ---- */
@@ -121,12 +129,17 @@ static apr_status_t sync_dir(const zk_store_t *store, const char *dir, zk_note_t
 
 /* The number of snapshots, counted from the oldest, that can be kept.  Snapshots are written one at
  * a time, so if one holds no newer transactions, neither do the older ones. */
-static size_t count_staying(const zk_data_file_t *files, size_t count, int64_t zxid,
-                            apr_pool_t *scratch)
+static apr_status_t count_staying(size_t *staying, const zk_data_file_t *files, size_t count, int64_t zxid,
+                                  apr_pool_t *scratch, zk_note_t *note)
 {
-    while (count > 0 && !snapshot_stays(&files[count - 1], zxid, scratch))
-        count--;
-    return count;
+    for (*staying = count; *staying > 0; (*staying)--) {
+        bool stays;
+        apr_status_t rv = check_snapshot(&files[*staying - 1], zxid, &stays, scratch, note);
+
+        if (rv != APR_SUCCESS || stays)
+            return rv;
+    }
+    return APR_SUCCESS;
 }
 
 /* A Java server that has logged transactions again may have later ones than ZXID in the COUNT LOGS before the one that
@@ -170,7 +183,9 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
         return rv;
     for (kept = logs_count; kept > 0 && logs[kept - 1].zxid > zxid; kept--)
         ;
-    staying = count_staying(snapshots, snapshots_count, zxid, scratch);
+    rv = count_staying(&staying, snapshots, snapshots_count, zxid, scratch, note);
+    if (rv != APR_SUCCESS)
+        return rv;
     if (staying == 0 && !(kept > 0 && zk_store_is_first_zxid(logs[0].zxid)))
         return zk_note(note, ZK_E_NO_SNAPSHOT,
                        "no snapshot in '%s' is old enough to truncate to zxid 0x%" PRIx64,

@@ -1,6 +1,12 @@
 /* test_failures.c -- tests that unreadable files and failed writes never make the store discard or overlook data. */
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE /* syscall */
+#endif
 #include <string.h>
 #ifdef __linux__
+#include <linux/capability.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 #endif
 
@@ -337,6 +343,58 @@ static void an_unreadable_snapshot_is_not_taken_for_missing(void)
     CU_ASSERT_EQUAL(load(), 0x20);
 }
 
+/* Set the MODE of PATH.  While IS_ENFORCED, modes apply to root too. */
+static void set_mode(const char *path, mode_t mode, bool is_enforced)
+{
+    struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
+    struct __user_cap_data_struct data[2] = {{0}};
+
+    CU_ASSERT_EQUAL(chmod(path, mode), 0);
+    CU_ASSERT_EQUAL(syscall(SYS_capget, &header, data), 0);
+    data[0].effective = data[0].permitted & ~(is_enforced ? 1U << CAP_DAC_OVERRIDE | 1U << CAP_DAC_READ_SEARCH : 0U);
+    CU_ASSERT_EQUAL(syscall(SYS_capset, &header, data), 0);
+}
+
+static void a_denied_snapshot_is_skipped_only_if_the_logs_cover_it(void)
+{
+    write_history();
+    fixture_write_snapshot(fixture_store(), 7, 1, 7);
+    set_mode(fixture_path("snapshot.7"), 0, true);
+    CU_ASSERT_EQUAL(load(), 9);
+    set_mode(fixture_path("snapshot.7"), 0600, false);
+
+    fixture_write_snapshot(fixture_store(), 0x20, 1, 0x20);
+    set_mode(fixture_path("snapshot.20"), 0, true);
+    CU_ASSERT_EQUAL(load(), -1);
+    fixture_write_log(fixture_store(), 0x100000001, 0x100000002); /* a new epoch hides the gap */
+    CU_ASSERT_EQUAL(load(), -1);
+    set_mode(fixture_path("snapshot.20"), 0600, false);
+    CU_ASSERT_EQUAL(load(), 0x100000002);
+}
+
+static void truncation_keeps_a_denied_snapshot(void)
+{
+    write_history();
+    fixture_write_snapshot(fixture_store(), 0x20, 1, 0x20);
+    fixture_write_log(fixture_store(), 0x21, 0x22);
+    set_mode(fixture_path("snapshot.20"), 0, true);
+    CU_ASSERT_EQUAL(cut(0x20), APR_EACCES);
+    set_mode(fixture_path("snapshot.20"), 0600, false);
+    CU_ASSERT_EQUAL(load(), 0x22);
+}
+
+static void a_log_that_stat_is_denied_for_is_not_skipped(void)
+{
+    write_history();
+    CU_ASSERT_EQUAL(mkdir(fixture_path("moved"), 0700), 0);
+    CU_ASSERT_EQUAL(apr_file_rename(fixture_path("log.6"), fixture_path("moved/log.6"), zk_test_pool()), APR_SUCCESS);
+    CU_ASSERT_EQUAL(symlink("moved/log.6", fixture_path("log.6")), 0);
+    set_mode(fixture_path("moved"), 0, true);
+    CU_ASSERT_EQUAL(load(), -1);
+    set_mode(fixture_path("moved"), 0700, false);
+    CU_ASSERT_EQUAL(load(), 9);
+}
+
 static void an_unreadable_epoch_is_not_replaced(void)
 {
     static const char *const names[] = {"currentEpoch", "acceptedEpoch", ZK_STORE_REFUSED, ZK_STORE_UNCONFIRMED};
@@ -394,6 +452,9 @@ static const zk_test_t tests[] = {
     {"an unreadable directory is not taken for empty", an_unreadable_directory_is_not_taken_for_empty},
     {"an unreadable log is not taken for empty", an_unreadable_log_is_not_taken_for_empty},
     {"an unreadable snapshot is not taken for missing", an_unreadable_snapshot_is_not_taken_for_missing},
+    {"a denied snapshot is skipped only if the logs cover it", a_denied_snapshot_is_skipped_only_if_the_logs_cover_it},
+    {"truncation keeps a denied snapshot", truncation_keeps_a_denied_snapshot},
+    {"a log that stat is denied for is not skipped", a_log_that_stat_is_denied_for_is_not_skipped},
     {"an unreadable epoch is not replaced", an_unreadable_epoch_is_not_replaced},
     {"on a full disk an epoch is overwritten or the save fails",
      on_a_full_disk_an_epoch_is_overwritten_or_the_save_fails},
