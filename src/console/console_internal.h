@@ -216,6 +216,8 @@ bool zk_console_read_acl(zk_http_exchange_t *exchange, zk_str_t text, zk_acl_vec
 bool zk_console_has_past(const zk_console_t *console, zk_http_exchange_t *exchange);
 /* Read "0x..." at the beginning of TEXT; returns what follows, NULL: there is no such number. */
 const char *zk_console_read_hex(const char *text, int64_t *value);
+/* Read "SESSION@ZXID,..." into CHANGES; returns their number, or 0 if TEXT is invalid or has more than CAPACITY. */
+int32_t zk_console_read_changes(const char *text, zk_change_id_t *changes, int32_t capacity);
 
 zk_console_answer_fn_t zk_console_answer_set_acl, zk_console_answer_history, zk_console_answer_restore;
 

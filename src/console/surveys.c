@@ -231,10 +231,9 @@ void zk_console_answer_kick(zk_console_t *console, zk_http_exchange_t *exchange,
         answer(console, visitor, exchange, NULL, write_kick);
 }
 
-/* Read "SESSION@ZXID,..." into CHANGES; returns their number, 0: TEXT is not that. */
-static int32_t read_changes(const char *text, zk_change_id_t changes[CHANGES_MAX])
+int32_t zk_console_read_changes(const char *text, zk_change_id_t *changes, int32_t capacity)
 {
-    for (int32_t count = 0; text != NULL && count < CHANGES_MAX; text++) {
+    for (int32_t count = 0; text != NULL && count < capacity; text++) {
         text = zk_console_read_hex(text, &changes[count].session_id);
         text = text != NULL && *text == '@' ? zk_console_read_hex(text + 1, &changes[count++].zxid) : NULL;
         if (text == NULL || *text != ',')
@@ -247,7 +246,7 @@ static int32_t write_writers(asking_t *asking)
 {
     zk_change_id_t changes[CHANGES_MAX];
     zk_writer_t writers[CHANGES_MAX];
-    int32_t code, count = read_changes(zk_http_query(asking->exchange, "changes", 0), changes);
+    int32_t code, count = zk_console_read_changes(zk_http_query(asking->exchange, "changes", 0), changes, CHANGES_MAX);
     zk_json_writer_t *json = &asking->json;
     zk_survey_t survey;
 

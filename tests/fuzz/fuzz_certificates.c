@@ -1,13 +1,16 @@
 /* fuzz_certificates.c -- reads names from certificates, and keys and certificates from JKS and PEM files.
  *
  * The first byte selects: 0 for a certificate in DER, 1 for a JKS file without the sum at its end, which is added
- * here, so that what follows the check of the sum is reached, 2 for a PEM file. */
+ * here, so that what follows the check of the sum is reached, 2 for a PEM file, 3 for the URL of a CRL, which is
+ * only parsed. */
 #include "fuzz.h"
 
 #include <string.h>
 #include <apr_general.h>
+#include <apr_strings.h>
 #include <openssl/evp.h>
 
+#include "tls/fetch.h"
 #include "tls/jks.h"
 #include "tls/names.h"
 #include "tls/pem.h"
@@ -81,6 +84,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         read_names(data + 1, size - 1, pool);
     else if (data[0] == 2)
         ZK_ASSERT(zk_tls_pem_tidy(data + 1, size - 1, pool) != NULL);
+    else if (data[0] == 3)
+        (void)zk_tls_fetch_can(apr_pstrmemdup(pool, (const char *)data + 1, size - 1));
     else
         read_jks(data + 1, size - 1, pool);
     apr_pool_destroy(pool);

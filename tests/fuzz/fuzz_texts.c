@@ -1,7 +1,8 @@
 /* fuzz_texts.c -- parses short texts that come from clients, the console and other servers.
  *
  * Each input is tried as a server list, a connection string, a quota, the name of a lock znode, a time, a rate limit,
- * a response to `srvr`, an ACL, a session id, writer notes, a page of children, and text in several encodings. */
+ * a response to `srvr`, an ACL, a session id, writer notes, a page of children, a list of changes, a Cookie and an
+ * Authorization header, a vote with a port notice, and text in several encodings. */
 #include "fuzz.h"
 
 #include <string.h>
@@ -20,6 +21,7 @@
 #include "http/http_internal.h"
 #include "membership/client_ports.h"
 #include "membership/server_list.h"
+#include "server/port_notice.h"
 #include "survey/health.h"
 #include "survey/kick.h"
 #include "tree/quota.h"
@@ -101,12 +103,56 @@ static void parse_ports(const char *text)
     zk_server_list_release(list);
 }
 
+static void parse_port_notice(zk_str_t vote)
+{
+    static zk_server_t server;
+    zk_note_t note;
+
+    if (server.servers == NULL)
+        ZK_ASSERT(zk_server_list_parse(&server.servers, zk_str("server.1=h:1:2"), true, &note) == APR_SUCCESS);
+    zk_server_note_ports(&server, 1, vote);
+    ZK_ASSERT(server.client_ports.count <= 1);
+}
+
+static void add_header(zk_http_exchange_t *exchange, const char *name, const char *value)
+{
+    zk_buffer_append(&exchange->fields.texts, name, strlen(name) + 1);
+    zk_buffer_append(&exchange->fields.texts, value, strlen(value) + 1);
+}
+
+/* No cookie may replace a required certificate, and no SASL login may succeed without the password. */
+static void parse_headers(const char *text, apr_pool_t *pool)
+{
+    static const zk_sasl_user_t user = {"bob", {"a password that no input has"}};
+    static const zk_sasl_credentials_t users = {.mechanism = ZK_SASL_DIGEST_MD5, .users = &user, .users_count = 1};
+    static const zk_sasl_acceptor_settings_t settings = {&users, ZK_SASL_SERVICE, ZK_SASL_DIGEST_HOST, NULL};
+    static zk_http_t http;
+    zk_http_exchange_t exchange = {.http = &http, .is_gone = true};
+    zk_access_rules_t rules = {.mechanism = "DIGEST-MD5"};
+    zk_console_t console = {.rules = &rules, .cookie = "key"};
+    zk_sasl_acceptor_t *acceptor;
+    const char *error;
+
+    ZK_ASSERT(apr_thread_mutex_create(&http.lock, APR_THREAD_MUTEX_DEFAULT, pool) == APR_SUCCESS);
+    ZK_ASSERT(apr_thread_mutex_create(&console.lock, APR_THREAD_MUTEX_DEFAULT, pool) == APR_SUCCESS);
+    ZK_ASSERT(zk_sasl_acceptor_create(&acceptor, &settings, pool, NULL) == APR_SUCCESS);
+    rules.acceptor = acceptor;
+    rules.auth.digest_enabled = true;
+    add_header(&exchange, "Authorization", text);
+    add_header(&exchange, "Cookie", text);
+    ZK_ASSERT(zk_access_admit(&rules, &exchange, &error) == (strncmp(text, "sasl ", 5) == 0 ? 401 : 0));
+    rules.needs_certificate = true;
+    ZK_ASSERT(zk_console_enter(&console, &exchange) == NULL);
+    zk_http_free_texts(&exchange);
+}
+
 static void parse_string(const char *text, apr_pool_t *pool)
 {
     zk_health_member_t member = {0};
     zk_rate_rule_t rule = {0};
     zk_hosts_t *hosts;
     zk_moment_t moment;
+    zk_change_id_t changes[3];
     int64_t id;
     zk_note_t note = {""};
 
@@ -117,7 +163,9 @@ static void parse_string(const char *text, apr_pool_t *pool)
     zk_health_read_srvr(&member, text, pool);
     (void)zk_survey_parse_session(text, &id);
     (void)zk_console_read_hex(text, &id);
+    ZK_ASSERT(zk_console_read_changes(text, changes, 3) <= 3);
     parse_ports(text);
+    parse_headers(text, pool);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -133,6 +181,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     parse_bytes(bytes);
     parse_acl(bytes, pool);
     parse_lists(bytes);
+    parse_port_notice(bytes);
     decode(bytes, pool);
     text = zk_calloc(1, size + 1); /* not from the pool, so that the sanitizer detects reads past the end */
     memcpy(text, data, size);

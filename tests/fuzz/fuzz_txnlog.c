@@ -3,13 +3,16 @@
  * Each input is read twice: unchanged, and with corrected checksums and end bytes, because a fuzzer
  * does not guess an Adler-32.  The reader must end, move forward, stay within the file, and accept
  * a record only with a right checksum and end byte.  Where it stops, the search for later records
- * must agree with the bytes. */
+ * must agree with the bytes.  Some inputs are also read as the compressed log of an archive. */
 #include "fuzz.h"
 
 #include <string.h>
+#include <apr_file_io.h>
 #include <apr_general.h>
+#include <apr_strings.h>
 #include <zlib.h>
 
+#include "base/plat.h"
 #include "store/txnlog_read.h"
 
 enum { RECORD_BYTES_MAX = 65536 };
@@ -86,6 +89,32 @@ static void read_file(const uint8_t *data, size_t size, apr_pool_t *root)
     apr_pool_destroy(pool);
 }
 
+/* Compress DATA and read its records.  Invalid gzip is left to fuzz_snapshot.c, which uses the same stream. */
+static void read_compressed(const uint8_t *data, size_t size, apr_pool_t *pool)
+{
+    zk_txnlog_reader_t *reader;
+    zk_txnlog_item_t item;
+    const char *path;
+    apr_uint64_t number;
+    zk_note_t note;
+    gzFile file;
+    apr_status_t rv;
+
+    ZK_ASSERT(apr_temp_dir_get(&path, pool) == APR_SUCCESS);
+    ZK_ASSERT(plat_random_bytes(&number, sizeof(number)) == APR_SUCCESS);
+    path = apr_psprintf(pool, "%s/log.%" APR_UINT64_T_HEX_FMT ".gz", path, number >> 1);
+    file = gzopen(path, "wbx1");
+    ZK_ASSERT(file != NULL && gzwrite(file, data, (unsigned)size) == (int)size && gzclose(file) == Z_OK);
+    rv = zk_txnlog_reader_open_packed(&reader, path, RECORD_BYTES_MAX, pool, &note);
+    ZK_ASSERT(rv == APR_SUCCESS || rv == ZK_E_CORRUPT);
+    if (rv == APR_SUCCESS) {
+        while (zk_txnlog_next(reader, &item, &note) == APR_SUCCESS && item.find == ZK_TXNLOG_RECORD)
+            check_record(&item, data, size);
+        zk_txnlog_reader_close(reader);
+    }
+    ZK_ASSERT(apr_file_remove(path, pool) == APR_SUCCESS);
+}
+
 /* Give the file the right magic, and each record a right checksum and end byte. */
 static void repair(uint8_t *data, size_t size)
 {
@@ -120,6 +149,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         memcpy(copy, data, size);
     repair(copy, size);
     read_file(copy, size, root);
+    if (size % 16 == 0) /* it needs a file, which is slow */
+        read_compressed(copy, size, root);
+    apr_pool_clear(root);
     zk_free(copy);
     return 0;
 }

@@ -208,12 +208,19 @@ ZAB = {
 
 
 PATTERN = {
+    "rule": "RULE:[2:$1@$0](.+@B.ORG)s/(.+)@.+/$1/g DEFAULT\nbob/host@B.ORG",
+    "default_rule": "DEFAULT\nbob/host@A.ORG",
     "realm": "(.+)@EXAMPLE\\.(?:COM|ORG)$\nbob@EXAMPLE.COM",
     "classes": "(?i)[a-z&&[^x]]+?\\p{Digit}{1,3}\\b\nHost12 x",
     "groups": "(?<name>a|bc)*+(?<=c)(?!d)(?>e)\\1\\Q.\\E\nabcebc.",
 }
 
 TEXTS = {
+    "cookie": "a=b; key=" + "0f" * 16 + "; c",
+    "digest_header": "digest bob:secret",
+    "sasl_header": "sasl bob:secret",
+    "changes": "0x1@0x2,0x3@0x100000004",
+    "port_notice": "\0" * 39 + "\2\0\0\0\x0eserver.1=h:1:2" + "\0" * 5 + "PORT\1\2\3\4",
     "acl": "world:anyone:r\r\nx509:CN=a,O=b:cdrwa\n",
     "ip": "::ffff:127.0.0.1/120",
     "subject": 'CN="a, b"+OU=c\\2C,1.2.3=#0401ff',
@@ -385,6 +392,7 @@ def main():
     for target, name, choice, archive, member, size in GOLDEN:
         write(target, name, choice + golden(archive, member)[:size])
     write_certificates()
+    write("certificates", "crl_url", b"\3file://localhost/C:/a.crl")
     write_surveys()
     write_exchanges()
 
