@@ -151,11 +151,13 @@ static apr_status_t cut_overlap(zk_store_t *store, const zk_data_file_t *logs, s
 
     for (; rv == APR_SUCCESS && count > 0; count--) {
         zk_txnlog_find_t found;
-        int64_t cut;
+        int64_t cut = 0;
 
-        if (find_cut(store, &logs[count - 1], zxid, &cut, &found, scratch, NULL) != APR_SUCCESS ||
-            found != ZK_TXNLOG_RECORD)
-            break;
+        rv = find_cut(store, &logs[count - 1], zxid, &cut, &found, scratch, NULL);
+        if (rv != APR_SUCCESS && rv != ZK_E_CORRUPT && !APR_STATUS_IS_ENOENT(rv))
+            return zk_note(note, rv, "cannot read log file '%s'", logs[count - 1].path);
+        if (found != ZK_TXNLOG_RECORD)
+            return APR_SUCCESS;
         rv = zk_store_cut_file(store, logs[count - 1].path, cut, scratch, note);
     }
     return rv;

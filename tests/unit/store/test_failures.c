@@ -383,6 +383,17 @@ static void truncation_keeps_a_denied_snapshot(void)
     CU_ASSERT_EQUAL(load(), 0x22);
 }
 
+/* It could overlap the next log, and bring the removed transactions back. */
+static void truncation_fails_if_the_previous_log_is_denied(void)
+{
+    write_history();
+    set_mode(fixture_path("log.1"), 0, true);
+    CU_ASSERT_EQUAL(cut(7), APR_EACCES);
+    set_mode(fixture_path("log.1"), 0600, false);
+    CU_ASSERT_EQUAL(cut(7), APR_SUCCESS);
+    CU_ASSERT_EQUAL(load(), 7);
+}
+
 static void a_log_that_stat_is_denied_for_is_not_skipped(void)
 {
     write_history();
@@ -454,6 +465,7 @@ static const zk_test_t tests[] = {
     {"an unreadable snapshot is not taken for missing", an_unreadable_snapshot_is_not_taken_for_missing},
     {"a denied snapshot is skipped only if the logs cover it", a_denied_snapshot_is_skipped_only_if_the_logs_cover_it},
     {"truncation keeps a denied snapshot", truncation_keeps_a_denied_snapshot},
+    {"truncation fails if the previous log is denied", truncation_fails_if_the_previous_log_is_denied},
     {"a log that stat is denied for is not skipped", a_log_that_stat_is_denied_for_is_not_skipped},
     {"an unreadable epoch is not replaced", an_unreadable_epoch_is_not_replaced},
     {"on a full disk an epoch is overwritten or the save fails",
