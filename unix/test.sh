@@ -260,7 +260,7 @@ play() { # STEP
     echo "$passed $failed $seconds" >"$logs/$step.result"
     {
         flock 9 # steps end side by side
-        [ "$failed" -eq 0 ] || grep -vE '^\[ *[0-9]+(/[0-9]+|%)\] ' "$logs/$step.log" # without a build's progress
+        [ "$failed" -eq 0 ] || grep -avE '^\[ *[0-9]+(/[0-9]+|%)\] ' "$logs/$step.log" # without a build's progress
         result_line "$step"
     } 9>"$logs/print.lock"
 }

@@ -70,10 +70,12 @@ def show_on_failure(path, read=None):
 
 
 def tail(path, size=4000):
+    """At most SIZE bytes from the end of a file, from the start of a line if they contain one."""
     try:
         with open(path, 'rb') as f:
-            f.seek(max(0, f.seek(0, 2) - size))
-            return f.read().decode('utf-8', 'replace')
+            start = f.seek(max(0, f.seek(0, 2) - size))
+            text = f.read().decode('utf-8', 'replace')
+            return (text.partition('\n')[2] or text) if start else text
     except OSError:
         return ''
 
