@@ -5,12 +5,13 @@ in a rolling upgrade.
 """
 
 import contextlib
+import functools
 import os
 import re
 
-from harness import cleanup
+from harness import cleanup, options, programs
 from harness.network import address, free_ports
-from harness.server import FOLLOWER, LEADER, Server
+from harness.server import FOLLOWER, JAVA_CLASSPATH, LEADER, Server
 from harness.waiting import PATIENCE, wait_for, wait_for_value
 
 # On a busy machine a leader or its disk may stall for seconds. With these it is replaced only after syncLimit, which a
@@ -18,6 +19,13 @@ from harness.waiting import PATIENCE, wait_for, wait_for_value
 PATIENT_TIMES = {'leaderTimeoutMs': '600000', 'leaderDiskTimeoutMs': '600000'}
 # The same for files that a program writes.
 PATIENT_LEADER = {'JAVA_OPTS': ' '.join('-Dzookeeper.%s=%s' % item for item in PATIENT_TIMES.items())}
+
+
+@functools.cache
+def _waking_server():
+    """The class path and the main class of Debian's server, with a workaround for requests that it leaves unanswered."""
+    with cleanup.until_the_program_ends():
+        return programs.compile_java(options.TESTS + '/harness/WakingQuorumPeerMain.java', lint='all,-path,-classfile')[-2:]
 
 
 class Member(Server):
@@ -42,6 +50,10 @@ class Member(Server):
 
     def __str__(self):
         return 'server %d (%s)' % (self.sid, 'Java' if self.is_java else 'ours')
+
+    def _java_program(self):
+        is_debians = self.java_classpath == JAVA_CLASSPATH and not os.environ.get('ZK_JAVA_CLASSPATH')
+        return _waking_server() if is_debians else super()._java_program()
 
     def server_line(self):
         """What follows `server.N=`."""

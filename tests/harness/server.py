@@ -155,15 +155,19 @@ class Server:
             f.write(''.join('%s=%s\n' % item for item in settings.items()) + self.lines)
         return self.config_path
 
+    def _java_program(self):
+        """The class path and the main class."""
+        return self.java_classpath, 'org.apache.zookeeper.server.quorum.QuorumPeerMain'
+
     def _command(self):
         flags = ['-D%s=%s' % item for item in sorted(self.props.items()) if item[1] is not None]
         if not self.is_java:
             return command_of(self.kind) + [self.config_path], {'SERVER_JVMFLAGS': ' '.join(flags)}
         need_java()
+        classpath, main = self._java_program()
         return ['java', '-Xmx' + self.java_heap, *self.java_options, '-Dfile.encoding=UTF-8',
                 '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn', *flags,
-                '-cp', ':'.join([self.java_classpath, *self.java_jars]),
-                'org.apache.zookeeper.server.quorum.QuorumPeerMain', self.config_path], {}
+                '-cp', ':'.join([classpath, *self.java_jars]), main, self.config_path], {}
 
     def launch(self, kind=None, keep_config=False):
         """Starts the process, as KIND from now on, and does not wait until it serves. KEEP_CONFIG leaves zoo.cfg as the
