@@ -10,7 +10,8 @@ from bench.measurements import MEASUREMENTS
 from harness.options import ROOT
 
 PAGES = ('README.md', *report.PAGES)
-FIGURES = {'rate': 1000, 'p50_us': 10, 'median_ms': 20, 'resident_mb': 6, 'times': 5, 'cpu_us': {'zkserver': 2}}
+FIGURES = {'rate': 1000, 'p50_us': 10, 'median_ms': 20, 'worst_ms': 30, 'disconnected_percent': 0, 'resident_mb': 6,
+           'times': 5, 'cpu_us': {'zkserver': 2}}
 
 
 def brief_results():
