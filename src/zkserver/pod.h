@@ -65,6 +65,9 @@ int zk_pod_stop(zk_pod_t *pod);
 
 /* ---- pod_api.c; each fills NOTE ---- */
 
+/* Read spec.replicas from BODY, a Scale object in JSON. */
+bool zk_pod_parse_scale(const char *body, int32_t *replicas, zk_note_t *note);
+
 apr_status_t zk_pod_ask_replicas(const zk_pod_t *pod, int32_t *replicas, apr_pool_t *scratch, zk_note_t *note);
 
 /* Does the claim for the volume of the pod with ORDINAL exist? */
@@ -81,7 +84,10 @@ typedef struct zk_pod_request {
     const char *path;
 } zk_pod_request_t;
 
-/* GET; *BODY is in POOL.  Fills NOTE. */
+/* The body of RESPONSE, and its *STATUS; NULL if it is not an HTTP response. */
+const char *zk_pod_parse_response(const char *response, int *status);
+
+/* GET; *BODY is in POOL, and unchanged after a failure.  Fills NOTE. */
 apr_status_t zk_pod_get(const zk_pod_request_t *request, int *status, const char **body, apr_pool_t *pool,
                         zk_note_t *note);
 

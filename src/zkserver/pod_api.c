@@ -102,24 +102,28 @@ static int32_t find_number(zk_cli_json_t *json, const char *const *path)
     return number;
 }
 
-apr_status_t zk_pod_ask_replicas(const zk_pod_t *pod, int32_t *replicas, apr_pool_t *scratch, zk_note_t *note)
+bool zk_pod_parse_scale(const char *body, int32_t *replicas, zk_note_t *note)
 {
     static const char *const members[] = {"spec", "replicas", NULL};
+    zk_arena_t *arena = zk_arena_create();
+    zk_cli_json_t json = zk_cli_json_reader(zk_str(body), arena, note);
+    bool is_valid;
+
+    *replicas = find_number(&json, members);
+    is_valid = zk_cli_json_finish(&json);
+    zk_arena_destroy(arena);
+    return is_valid;
+}
+
+apr_status_t zk_pod_ask_replicas(const zk_pod_t *pod, int32_t *replicas, apr_pool_t *scratch, zk_note_t *note)
+{
     const char *path = apr_psprintf(scratch, "/apis/apps/v1/namespaces/%s/statefulsets/%s/scale", pod->space, pod->set);
     const char *body = NULL;
     apr_status_t rv = get(pod, path, &body, scratch, note);
-    zk_arena_t *arena;
-    zk_cli_json_t json;
 
     *replicas = 0;
-    if (rv != APR_SUCCESS || body == NULL)
-        return rv;
-    arena = zk_arena_create();
-    json = zk_cli_json_reader(zk_str(body), arena, note);
-    *replicas = find_number(&json, members);
-    if (!zk_cli_json_finish(&json))
+    if (rv == APR_SUCCESS && body != NULL && !zk_pod_parse_scale(body, replicas, note))
         rv = zk_note_prefix(note, ZK_E_CLOSED, "the answer for %s", path);
-    zk_arena_destroy(arena);
     return rv;
 }
 

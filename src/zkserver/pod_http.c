@@ -34,13 +34,23 @@ static apr_status_t exchange(zk_stream_t *stream, const zk_pod_request_t *reques
     return rv == APR_SUCCESS ? ZK_E_FULL : APR_STATUS_IS_EOF(rv) ? APR_SUCCESS : rv;
 }
 
+const char *zk_pod_parse_response(const char *response, int *status)
+{
+    const char *end = strstr(response, "\r\n\r\n");
+
+    if (end == NULL || strncmp(response, "HTTP/1.", 7) != 0)
+        return NULL;
+    *status = (int)apr_atoi64(response + strlen("HTTP/1.0 "));
+    return end + 4;
+}
+
 apr_status_t zk_pod_get(const zk_pod_request_t *request, int *status, const char **body, apr_pool_t *pool,
                         zk_note_t *note)
 {
     char *answer = apr_palloc(pool, ANSWER_BYTES_MAX + 1);
     apr_sockaddr_t *addresses = NULL;
     zk_stream_t stream = {0};
-    const char *failure;
+    const char *failure, *content;
     char reason[128];
     apr_status_t rv = zk_lookup_ask_system(&addresses, request->host, request->port, pool);
 
@@ -54,11 +64,10 @@ apr_status_t zk_pod_get(const zk_pod_request_t *request, int *status, const char
     if (rv != APR_SUCCESS)
         return zk_note(note, ZK_E_CLOSED, "%s:%d: %s", request->host, request->port,
                        failure != NULL ? failure : zk_status_text(rv, reason, sizeof(reason)));
-    *body = strstr(answer, "\r\n\r\n");
-    if (*body == NULL || strncmp(answer, "HTTP/1.", 7) != 0)
+    content = zk_pod_parse_response(answer, status);
+    if (content == NULL)
         return zk_note(note, ZK_E_CLOSED, "%s:%d does not answer with HTTP", request->host, request->port);
-    *status = (int)apr_atoi64(answer + strlen("HTTP/1.0 "));
-    *body += 4;
+    *body = content;
     return APR_SUCCESS;
 }
 
