@@ -146,6 +146,26 @@ static void parse_headers(const char *text, apr_pool_t *pool)
     zk_http_free_texts(&exchange);
 }
 
+/* The name of an identity goes into the audit log, so it must not contain the password. */
+static void parse_identity(const char *header)
+{
+    static const zk_replica_options_t options = {.tick_ms = 2000,
+                                                 .snap_count = 1000,
+                                                 .has_no_feed = true,
+                                                 .auth = {.digest_enabled = true, .digest_algorithm = "SHA1"}};
+    static zk_replica_t *replica;
+    const zk_access_claim_t claim = {header, "127.0.0.1", "CN=client"};
+    const char *error;
+
+    if (replica == NULL)
+        replica = zk_replica_create(&options);
+    if (zk_access_refuse(replica, &claim, &error) == 0) {
+        zk_str_t user = zk_access_user(&claim);
+
+        ZK_ASSERT(memchr(user.data, ':', zk_str_size(user)) == NULL);
+    }
+}
+
 static void parse_string(const char *text, apr_pool_t *pool)
 {
     zk_health_member_t member = {0};
@@ -166,6 +186,7 @@ static void parse_string(const char *text, apr_pool_t *pool)
     ZK_ASSERT(zk_console_read_changes(text, changes, 3) <= 3);
     parse_ports(text);
     parse_headers(text, pool);
+    parse_identity(text);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
