@@ -55,6 +55,7 @@ require_latest() { # [REMEDY]
     [ "${PADDOCK_TRIAL:-}" = 1 ] && [ -z "${PADDOCK_TAG:-}" ] ||
         fail "a bundled library is out of date; ${1:-upgrade its packages}, and repeat the stage"
     cat "$work/outdated" >>"$dist/DO-NOT-PUBLISH.txt"
+    sort -u -o "$dist/DO-NOT-PUBLISH.txt" "$dist/DO-NOT-PUBLISH.txt" # several stages check the same library
 }
 
 libraries_in() { # NOTICES
