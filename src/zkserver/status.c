@@ -200,6 +200,25 @@ static char *ask(const port_t *port, apr_pool_t *pool, zk_note_t *note)
     return got > 0 ? reply : NULL;
 }
 
+/* Does a TLS server respond at PORT?  Needs no certificate: it rejects an empty ClientHello with an alert. */
+static bool responds_to_tls(const port_t *port, apr_pool_t *pool)
+{
+    enum { RECORD_ALERT = 21, RECORD_HANDSHAKE = 22 };
+    static const uint8_t hello[] = {RECORD_HANDSHAKE, 3, 3, 0, 4, 1, 0, 0, 0};
+    const port_t plain = {.host = port->host, .number = port->number};
+    zk_stream_t stream = {0};
+    zk_note_t ignored;
+    uint8_t type = 0;
+    size_t size = sizeof(type);
+
+    if (connect_to(&stream, &plain, pool, &ignored) != APR_SUCCESS)
+        return false;
+    if (zk_stream_send_wait(&stream, hello, sizeof(hello), PROBE_MS_MAX) == APR_SUCCESS)
+        (void)zk_stream_receive_wait(&stream, &type, &size, PROBE_MS_MAX);
+    zk_stream_close(&stream);
+    return type == RECORD_ALERT;
+}
+
 /* The Mode line of REPLY, or NULL, with the reply in NOTE. */
 static const char *mode_line(char *reply, const zk_instance_t *instance, zk_note_t *note)
 {
@@ -358,6 +377,7 @@ static int finish_probe(zk_verbs_t *verbs, const char *what, bool good, const po
 static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_serve)
 {
     const char *what = must_serve ? "ready" : "live";
+    int64_t timeout_ms = plat_monotonic_ms() + PROBE_MS_MAX;
     const status_search_t quiet = {NULL, NULL};
     zk_note_t note = {""};
     const char *mode;
@@ -370,9 +390,13 @@ static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_ser
         return finish_probe(
             verbs, what, false, NULL,
             apr_pstrcat(verbs->pool, "no client port in ", instance->config_file, NULL));
-    if (open_layer(&port, instance, verbs->pool, &note) != APR_SUCCESS)
-        return finish_probe(verbs, what, false, NULL, note.text);
-    reply = ask(&port, verbs->pool, &note);
+    reply = open_layer(&port, instance, verbs->pool, &note) == APR_SUCCESS ? ask(&port, verbs->pool, &note) : NULL;
+    /* The server keeps its certificate if the file becomes unusable, but it could not start again. */
+    if (reply == NULL && !must_serve && port.secure && plat_monotonic_ms() < timeout_ms &&
+        responds_to_tls(&port, verbs->pool)) {
+        fprintf(verbs->err, "warning: %s\n", note.text);
+        return finish_probe(verbs, what, true, &port, "responding to TLS handshakes");
+    }
     if (reply == NULL)
         return finish_probe(verbs, what, false, NULL, note.text);
     if (must_serve && strstr(reply, "\nDrained: ") != NULL)
