@@ -40,6 +40,7 @@ static zhandle_t *make_handle(apr_pool_t *pool, watcher_fn fn, int recv_timeout,
 
     zh->pool = pool;
     zh->is_threaded = zk_library_is_threaded && (flags & ZOO_EVENT_LOOP) == 0;
+    zh->pid = plat_process_id();
     zh->watcher = fn;
     zh->context = context;
     zh->log = log;
@@ -147,6 +148,10 @@ int zookeeper_close(zhandle_t *zh)
 
     if (zh == NULL)
         return ZBADARGUMENTS;
+    /* A forked child has none of the threads, which may have held the lock.  It shares the socket and the pollset with
+     * its parent, so it must not clean up either. */
+    if (zh->is_threaded && zh->pid != plat_process_id())
+        return ZOK;
     zk_api_lock(zh);
     was_closing = zh->is_closing;
     zh->is_closing = true;

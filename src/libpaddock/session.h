@@ -153,6 +153,7 @@ struct _zhandle {
     zk_api_tls_t tls;               /* all NULL: plain connections */
     zk_sasl_initiator_t *initiator; /* NULL: no login */
     bool is_threaded;
+    int64_t pid; /* of the process that created the handle */
     char *chroot; /* "" where there is none */
     plat_thread_t io_thread;
     plat_thread_t deliverer;

@@ -9,7 +9,9 @@
 #include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <time.h>
+#include <unistd.h>
 
 #define THREADED
 #include <zookeeper/zookeeper.h>
@@ -197,6 +199,22 @@ static void check_session(const char *hosts)
     assert(strcmp(zoo_version_str(), ZOO_VERSION) == 0);
 }
 
+/* As a handler of atexit does.  The parent keeps its session. */
+static void check_close_after_fork(void)
+{
+    int status = -1;
+    pid_t child = fork();
+
+    if (child == 0) {
+        alarm(SECONDS);
+        _exit(zookeeper_close(zh) != ZOK);
+    }
+    assert(child > 0);
+    waitpid(child, &status, 0);
+    assert(status == 0);
+    assert(zoo_exists(zh, "/beyond/e", 0, NULL) == ZOK);
+}
+
 int main(int argc, char **argv)
 {
     if (argc != 2)
@@ -206,6 +224,8 @@ int main(int argc, char **argv)
         zh = zookeeper_init(argv[1], on_event, 60000, NULL, NULL, has_threads ? 0 : ZOO_EVENT_LOOP);
         assert(zh != NULL);
         check_reads();
+        if (has_threads)
+            check_close_after_fork();
         check_watches();
         check_modes();
         check_multi();
