@@ -144,7 +144,8 @@ static zk_code_t join(change_t *change, const char *text)
         return ZK_CODE_BAD_ARGUMENTS;
     if (member.client_port < 0 && member.secure_host == NULL) {
         zk_note(change->note, APR_SUCCESS,
-                "Wrong format of server string - each server should have 3 ports specified");
+                "Wrong format of server string - each server should have 3 ports specified: append ;PORT for plaintext "
+                "clients, or ;;PORT for TLS clients only");
         return ZK_CODE_BAD_ARGUMENTS;
     }
     remove_member(change, sid);

@@ -169,7 +169,7 @@ static void a_secure_port_is_enough_and_must_be_free(void)
     check_refused("5=h:1:2;;h:3,6=h:4:5;h:3", ZK_CODE_BAD_ARGUMENTS, "conflicts");
     check_refused("5=h:1:2;3;3", ZK_CODE_BAD_ARGUMENTS, "are both 3");
     check_refused("5=h:1:2;3;x", ZK_CODE_BAD_ARGUMENTS, "Address unresolved");
-    check_refused("5=h:1:2;;", ZK_CODE_BAD_ARGUMENTS, "3 ports");
+    check_refused("5=h:1:2;;", ZK_CODE_BAD_ARGUMENTS, ";;PORT for TLS");
 }
 
 static const zk_test_t tests[] = {
