@@ -99,6 +99,9 @@ apr_status_t zk_archive_find_place(zk_archive_place_t *place, const char *dir, c
     }
     archived->dir = dir;
     archived->zxid = 0;
+    if (last_zxid <= 0 && zk_archive_checkpoint_read(apr_pstrcat(pool, dir, "/", name, NULL), pool).zxid > 0)
+        zk_warn("This server started without data, but '%s/%s' contains earlier data. If no other server has that "
+                "data, stop all servers and restore it with `zktool recover`", dir, name);
     rv = make_folder(place, dir, &who, pool, note);
     return rv == APR_SUCCESS ? zk_store_archived_save(archived, snapshot_dir, pool, note) : rv;
 }

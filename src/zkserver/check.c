@@ -13,6 +13,7 @@
 #include "server/server.h"
 #include "server/settings.h"
 #include "store/datadir.h"
+#include "zkserver/files.h"
 #include "zkserver/protect.h"
 
 /* Is DIR a directory, or could it be created in its nearest existing parent? */
@@ -74,6 +75,9 @@ int zk_verb_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         fprintf(verbs->err, "Unable to access datadir: %s\n", note.text);
         return ZK_EXIT_DATA_DIR;
     }
+    if (config->archive_dir != NULL && !zk_verb_is_directory(config->archive_dir, verbs->pool))
+        fprintf(verbs->err, "warning: archive.dir '%s' is not an accessible directory: nothing is archived until you "
+                            "create or mount it\n", config->archive_dir);
     zk_protect_warn(zk_places_of_server(config, instance->output_file, verbs->pool), verbs->err, verbs->pool);
     fprintf(verbs->out, "%s: ok (", config->file != NULL ? config->file : "default configuration");
     if (config->distributed)

@@ -158,6 +158,23 @@ def folders_with(archive, path):
                    if path.encode() in gzip.decompress(log.read_bytes())})
 
 
+def test_check_warns_of_a_missing_archive(ours, archive):
+    config = archiving(ours, archive / 'mount').write_config()
+    assert 'nothing is archived' in run(ours, '--check', config).stderr
+    (archive / 'mount').mkdir()
+    assert 'nothing is archived' not in run(ours, '--check', config).stderr
+
+
+def test_an_empty_server_warns_of_earlier_data_in_the_archive(ours, archive):
+    first = Server(ours, {'archive.dir': archive, 'archive.maxAge': '2s'}).start()
+    write(first, 10)
+    wait_for(lambda: any(archive.glob('*/log.*')) and any(archive.glob('*/.checkpoint')), 'a checkpoint')
+    first.stop()
+    assert 'zktool recover' not in first.log()
+    empty = archiving(ours, archive).start()
+    wait_for(lambda: 'zktool recover' in empty.log(), 'the warning')
+
+
 def test_a_copy_of_the_data_gets_another_folder(build, archive):
     def archived(server, path):
         finish_log(build, server, path)
