@@ -44,6 +44,13 @@ static const char *trim_line(const char *text, size_t length, apr_pool_t *pool)
     return zk_value_trim(apr_pstrmemdup(pool, text, length), pool);
 }
 
+static bool is_digest(const char *id, size_t hash_length)
+{
+    const char *colon = strchr(id, ':');
+
+    return colon != NULL && strlen(colon + 1) == hash_length && strspn(colon + 1, BASE64) == hash_length;
+}
+
 /* A rejected line is not quoted, because it may contain a password. */
 static apr_status_t parse_lines(zk_config_t *config, const char *text, const config_place_t *place, zk_note_t *note)
 {
@@ -64,7 +71,7 @@ static apr_status_t parse_lines(zk_config_t *config, const char *text, const con
         if (colon != NULL && colon > line && (apr_isspace(colon[-1]) || apr_isspace(colon[1])))
             return zk_config_refuse(place, note, "line %d of '%s' has a space next to the colon: write USER:HASH",
                                     number, config->digest_users_source);
-        if (colon == NULL || strlen(colon + 1) != hash_length || strspn(colon + 1, BASE64) != hash_length)
+        if (!is_digest(line, hash_length))
             return zk_config_refuse(place, note,
                                     "line %d of '%s' is not USER:HASH, where HASH is the %s of USER:PASSWORD in base64",
                                     number, config->digest_users_source, config->digest_auth_algorithm);
@@ -107,6 +114,10 @@ apr_status_t zk_config_open_digest_users(zk_config_t *config, const char *name, 
     const config_place_t place = zk_config_place(config, name, KEY);
     apr_status_t rv;
 
+    if (config->super_digest != NULL && *config->super_digest != '\0' &&
+        !is_digest(config->super_digest, strlen(digest_of(config, "", "")) - 1))
+        zk_config_say(config, ZK_LOG_WARN, "DigestAuthenticationProvider.superDigest matches no password: write "
+                      "USER:HASH, where HASH is the %s of USER:PASSWORD in base64", config->digest_auth_algorithm);
     if (config->digest_users_source == NULL)
         return APR_SUCCESS;
     if (*config->digest_users_source == '\0')

@@ -99,8 +99,8 @@ apr_status_t zk_join_open(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_
     if (rv != ZK_E_CONFIG)
         return rv;
     return zk_note(note, ZK_E_UNSUPPORTED,
-                   "%s. Log in as for zkcli: with --user NAME, or with a JAAS file whose section Client its servers "
-                   "accept: CLIENT_JVMFLAGS=-D" JAAS_FILE "=FILE",
+                   "%s. Log in as for zkcli: with --auth FILE, with --user NAME, or with a JAAS file whose section "
+                   "Client its servers accept: CLIENT_JVMFLAGS=-D" JAAS_FILE "=FILE",
                    apr_pstrdup(remote->pool, note->text));
 }
 

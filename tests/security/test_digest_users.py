@@ -91,3 +91,10 @@ def test_an_empty_setting_is_rejected(build, folder):
     for rest in ('=', '= \t', '', '=jaas\nenforce.auth.digestUsers='):
         assert 'would accept any password' in check(build, folder, 'enforce.auth.digestUsers' + rest, code=2)
     assert 'would accept any password' in check(build, folder, 'zookeeper.enforce.auth.digestUsers=', code=2)
+
+
+def test_a_superuser_password_in_place_of_its_hash_is_reported(build, folder):
+    setting = 'DigestAuthenticationProvider.superDigest='
+    warnings = check(build, folder, setting + 'super:hunter2')
+    assert 'matches no password' in warnings and 'hunter2' not in warnings
+    assert 'matches no password' not in check(build, folder, setting + digest('super:hunter2'))
