@@ -12,6 +12,7 @@
 #include "base/plat.h"
 #include "config/config.h"
 #include "zkserver/files.h"
+#include "zkserver/own_address.h"
 
 /* ---- finding servers ---- */
 
@@ -199,6 +200,8 @@ apr_status_t zk_cluster_lay_out(const zk_cluster_plan_t *plan, apr_pool_t *pool,
                 "'%s/%d' is there already; start what is there with `pseudo-cluster start "
                 "%s`, or remove it with `pseudo-cluster destroy %s`",
                 plan->dir, id, plan->dir, plan->dir);
+    for (id = 1; id <= plan->count && plan->needs_free_ports && rv == APR_SUCCESS; id++)
+        rv = zk_own_address_test("0.0.0.0", plan->client_port + id - 1, "--port", pool, note);
     for (id = 1; id <= plan->count && rv == APR_SUCCESS; id++)
         rv = lay_out_one(plan, id, pool, note);
     return rv;

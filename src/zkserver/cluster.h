@@ -33,6 +33,7 @@ typedef struct zk_cluster_plan {
     int count;
     int client_port; /* of the first; the others follow, quorum and election ports at fixed
                         distances */
+    bool needs_free_ports; /* the servers are about to start */
 } zk_cluster_plan_t;
 
 /* From client port to quorum and election port: 2181, 2888, 3888 as in every tutorial. */

@@ -85,6 +85,8 @@ apr_status_t zk_own_address_test(const char *host, int32_t port, const char *opt
     if (plat_status_is_port_taken(rv))
         return zk_note(note, rv, "port %d of this machine is taken; choose another with %s", port,
                        option);
+    if (APR_STATUS_IS_EACCES(rv))
+        return zk_note(note, rv, "port %d is not available to this user; choose another with %s", port, option);
     return zk_note(note, rv,
                    "this machine cannot listen on %s:%d; --address must be an address of its own",
                    host, port);

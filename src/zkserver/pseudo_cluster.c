@@ -187,6 +187,7 @@ static int lay_out(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                    const cluster_words_t *cluster_words)
 {
     zk_cluster_plan_t plan = {.dir = place_of(cluster_words, verbs->pool),
+                              .needs_free_ports = !cluster_words->no_start,
                               .client_port = cluster_words->port != 0 ? cluster_words->port
                                                                       : CLIENT_PORT_DEFAULT};
     zk_cluster_t *cluster;

@@ -106,13 +106,16 @@ int zk_service_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 {
     plat_service_state_t state = PLAT_SERVICE_ABSENT;
     zk_note_t note = {""};
+    bool is_stopped = plat_service_query(&state, NULL, words->service, NULL) == APR_SUCCESS &&
+                      state == PLAT_SERVICE_STOPPED;
     apr_status_t rv;
 
-    (void)instance;
+    /* A server that was started before the service was installed. */
+    if (is_stopped && (zk_instance_process(instance, NULL) != 0 || zk_instance_server(instance) != 0))
+        return zk_verb_stop(verbs, words, instance);
     fputs("Stopping zookeeper ... ", verbs->out);
     fflush(verbs->out);
-    if (plat_service_query(&state, NULL, words->service, NULL) == APR_SUCCESS &&
-        state == PLAT_SERVICE_STOPPED) {
+    if (is_stopped) {
         fprintf(verbs->out, "The '%s' service is not started.\n", words->service);
         return ZK_VERB_OK;
     }

@@ -1,6 +1,7 @@
 """Tests `zkServer.sh pseudo-cluster`: several servers on one machine with one command."""
 
 import re
+import socket
 
 import pytest
 
@@ -249,6 +250,13 @@ def test_wrong_arguments_print_the_usage(home, words, why):
 def test_an_option_of_another_action_is_not_silently_ignored(home):
     done = home.server('pseudo-cluster', '--observer', '3', home.root / 'three', '--no-start')
     assert done.stderr == 'warning: --observer has no effect on `pseudo-cluster 3`\n'
+
+
+def test_nothing_is_created_if_a_client_port_is_in_use(cluster):
+    with socket.create_server(('127.0.0.1', PORT + 1)):
+        assert f'port {PORT + 1} of this machine is taken' in refusal(cluster, '3', '--port', str(PORT))
+        assert not cluster.dir.exists()
+        cluster.make('--no-start')
 
 
 def test_what_cannot_be_laid_out_or_found_is_explained(cluster):

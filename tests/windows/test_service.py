@@ -77,6 +77,20 @@ def test_a_name_or_a_configuration_is_not_used_twice(three):
     assert f"The '{one.name}' service runs" in one.verb('install', '-n', 'Second', code=1).stderr
 
 
+def test_a_server_that_was_started_before_the_installation_is_stopped(one):
+    one.verb('start')
+    assert one.install().says('stop') == 'Stopping zookeeper ... STOPPED\n'
+    assert not serves(one.port)
+    assert f"Service '{one.name}': running" in one.start().says('status')
+
+
+def test_a_pseudo_cluster_is_not_created_on_the_port_of_a_service(one):
+    one.install().start()
+    done = one.verb('pseudo-cluster', '3', one.on_drive('zk'), '--services', '--port', one.port, code=1)
+    assert 'choose another with --port' in done.stderr
+    assert not (one.path / 'zk').exists()
+
+
 def test_the_registry_has_command_account_parameters_and_event_source(one):
     program, data = one.on_drive('bin\\zkserver.exe'), one.on_drive('oyy\\zookeeper')
     text = registry(one.install().name)
