@@ -58,7 +58,8 @@ static bool take_steps(zk_pod_t *pod, zk_operator_t *op, bool leaves, bool is_go
 
     if (op->count == 1 && op->members[0].member->sid == op->own.sid)
         return true; /* the only server */
-    is_good = hand_over(op) && is_good;
+    /* Another pod that leaves may interrupt the handover, or hand back.  A removed leader is replaced anyway. */
+    is_good = (hand_over(op) || leaves) && is_good;
     is_good = (!leaves || leave(pod)) && is_good;
     return zk_drain(op, &plan) == ZK_VERB_OK && is_good;
 }
