@@ -13,6 +13,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include <apr_lib.h>
 #include <apr_strings.h>
 
 static const char *read_link(const char *name, apr_pool_t *pool)
@@ -33,9 +34,29 @@ const char *plat_process_path(apr_pool_t *pool)
     return path != NULL ? path : plat_real_path((const char *)getauxval(AT_EXECFN), pool);
 }
 
+/* Empty if the process has none, or if it cannot be read. */
+static const char *first_argument(int64_t pid, apr_pool_t *pool)
+{
+    char words[2 * PATH_MAX] = "";
+    FILE *file = fopen(apr_psprintf(pool, "/proc/%" APR_INT64_T_FMT "/cmdline", (apr_int64_t)pid), "re");
+    size_t size;
+
+    if (file == NULL)
+        return "";
+    size = fread(words, 1, sizeof(words) - 1, file);
+    fclose(file);
+    return strlen(words) < size ? apr_pstrdup(pool, words + strlen(words) + 1) : "";
+}
+
+/* In a container for another processor, the executable is an emulator, and its first argument is the program. */
 const char *plat_process_program(int64_t pid, apr_pool_t *pool)
 {
-    return read_link(apr_psprintf(pool, "/proc/%" APR_INT64_T_FMT "/exe", (apr_int64_t)pid), pool);
+    const char *path = read_link(apr_psprintf(pool, "/proc/%" APR_INT64_T_FMT "/exe", (apr_int64_t)pid), pool);
+    const char *name = path != NULL ? apr_filepath_name_get(path) : "";
+    bool is_emulator = strncmp(name, "qemu-", strlen("qemu-")) == 0 || strcmp(name, "rosetta") == 0;
+    const char *emulated = is_emulator ? first_argument(pid, pool) : "";
+
+    return *emulated != '\0' && *emulated != '-' ? emulated : path;
 }
 
 const char *plat_kernel_file_path(int descriptor, apr_pool_t *pool)

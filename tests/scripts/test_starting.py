@@ -6,6 +6,7 @@ import pytest
 
 from harness.network import is_listening
 from harness.processes import spawn
+from harness.waiting import wait_for
 from scripts.home import NOT_RUNNING, STARTED, STOPPED, already_running, everywhere, found, mode_at
 
 NO_PROCESS = 4194301
@@ -101,6 +102,16 @@ def test_a_killed_server_can_be_started_although_its_pid_file_exists(home):
     home.kill(home.pid())
     assert home.server('start').stdout == STARTED
     assert mode_at(port) == 'standalone'
+
+
+@pytest.mark.long
+@pytest.mark.needs('qemu-x86_64')
+def test_a_server_under_an_emulator_is_stopped(home):
+    port = home.configure()
+    write_pid(home, spawn('qemu-x86_64', home.program, home.config()).pid)
+    wait_for(lambda: mode_at(port), 'the server')
+    assert home.server('stop').stdout == STOPPED
+    assert not is_listening(port)
 
 
 def test_a_pid_file_with_the_process_of_another_program_stops_nothing(home):
