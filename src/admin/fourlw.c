@@ -20,7 +20,6 @@
 #include "base/version.h"
 #include "wire/health.h"
 
-#define NOT_SERVING "This ZooKeeper instance is not currently serving requests"
 #define TELNET_CLOSE 0xfff4fffdu
 #define DIGESTS_MAX 1024
 #define REPLY_PIECE_BYTES 8192
@@ -366,7 +365,7 @@ static zk_fourlw_result_t admit(zk_fourlw_t *fourlw, uint64_t client, uint32_t n
         *found = word;
         return ZK_FOURLW_ANSWERED;
     }
-    zk_buffer_printf(out, word->reply == reply_hash ? "%s" : "%s\n", NOT_SERVING);
+    zk_buffer_printf(out, word->reply == reply_hash ? "%s" : "%s\n", ZK_FOURLW_NOT_SERVING);
     count_sent(fourlw, zk_buffer_size(out));
     return ZK_FOURLW_ANSWERED;
 }
@@ -393,7 +392,7 @@ void zk_fourlw_describe(zk_fourlw_t *fourlw, zk_buffer_t *out)
     if (fourlw->source->is_serving || (zk_zab_is_serving(zab) && zk_zab_state(zab) == ZK_SERVER_LEADING))
         zk_fourlw_reply_srvr(fourlw, out);
     else
-        zk_buffer_printf(out, "%s\n", NOT_SERVING);
+        zk_buffer_printf(out, "%s\n", ZK_FOURLW_NOT_SERVING);
 }
 
 zk_fourlw_result_t zk_fourlw_reply(zk_fourlw_t *fourlw, uint64_t client, uint32_t number,

@@ -19,6 +19,7 @@
 #include "base/bytes.h"
 
 #define ZK_FOURLW_BYTES_MAX ((size_t)8 * 1024 * 1024)
+#define ZK_FOURLW_NOT_SERVING "This ZooKeeper instance is not currently serving requests"
 
 typedef struct zk_fourlw zk_fourlw_t;
 

@@ -363,6 +363,14 @@ void zk_source_describe(const zk_source_t *source, char *text, size_t size)
                  health == ZK_DISK_HEALTH_HUNG ? "hangs" : "is far slower than those of the others");
 }
 
+void zk_source_print_srvr(zk_source_t *source, zk_buffer_t *out)
+{
+    if (source->admin.is_serving)
+        zk_fourlw_describe(source->words, out);
+    else
+        zk_buffer_printf(out, "%s\n", ZK_FOURLW_NOT_SERVING);
+}
+
 void zk_source_proposed(zk_source_t *source, size_t bytes)
 {
     zk_admin_facts_t *admin = &source->admin;

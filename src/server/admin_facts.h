@@ -52,6 +52,9 @@ void zk_source_update(zk_source_t *source);
  * role is the first word. */
 void zk_source_describe(const zk_source_t *source, char *text, size_t size);
 
+/* Append what a client would receive for `srvr` to OUT. */
+void zk_source_print_srvr(zk_source_t *source, zk_buffer_t *out);
+
 /* Count an appended record of BYTES bytes; on a leader that is a proposal. */
 void zk_source_proposed(zk_source_t *source, size_t bytes);
 

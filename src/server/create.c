@@ -225,6 +225,7 @@ static apr_status_t release(void *baton)
     if (server->replica != NULL)
         zk_replica_destroy(server->replica);
     zk_server_release_reloads(server);
+    zk_status_file_stop(server->status_file);
     zk_oracle_stop(server->oracle);
     zk_login_thread_stop(server->logins);
     zk_feed_thread_stop(server->feed);

@@ -227,6 +227,7 @@ static void one_pass(zk_server_t *server)
         tell_quorum(server);
     }
     zk_source_watch_log(server->source);
+    zk_status_file_pass(server);
     tell_manager(server);
     if (!server->stopping && atomic_load(&server->stop_reason) != NULL)
         begin_stop(server);

@@ -38,6 +38,7 @@
 #include "server/service_notify.h"
 #include "server/server.h"
 #include "server/snapshot_thread.h"
+#include "server/status_file.h"
 #include "server/admin_facts.h"
 #include "store/store.h"
 
@@ -68,7 +69,7 @@ struct zk_server {
     int32_t peers_due_ms;
     zk_oracle_t *oracle;       /* NULL: none */
     bool is_granted;           /* what the replica was last told that the oracle says */
-    zk_workers_t workers;      /* the next seven */
+    zk_workers_t workers;      /* the next eight */
     zk_login_thread_t *logins; /* NULL: clients cannot log in by SASL */
     zk_feed_thread_t *feed;         /* reads the log for clients that follow changes */
     zk_feed_thread_t *feed_archive; /* the same for the archive; NULL: there is none */
@@ -76,6 +77,7 @@ struct zk_server {
     struct zk_writers_thread *writers; /* saves who has written; NULL: that is not noted */
     zk_disk_thread_t *disk;
     zk_snapshot_thread_t *snapshots;
+    zk_status_file_t *status_file;   /* NULL: none */
     zk_certificates_t *certificates; /* NULL: none */
     zk_audit_log_t *audit;           /* NULL: none */
     zk_archive_t *archive;           /* NULL: none */

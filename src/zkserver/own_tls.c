@@ -73,6 +73,18 @@ apr_status_t zk_own_tls_create(const zk_layer_t **layer, const zk_instance_t *in
     return zk_connect_make_layer(layer, &settings, pool, note);
 }
 
+bool zk_own_tls_is_default(const zk_instance_t *instance, apr_pool_t *pool)
+{
+    zk_client_config_t client = {NULL, 0};
+    zk_tls_settings_t given;
+    zk_note_t ignored;
+
+    if (!zk_client_config_read_environment(&client, pool, &ignored))
+        return false;
+    given = read_settings(&client, instance, pool);
+    return is_servers(&given.key, instance, "ssl.keyStore") && is_servers(&given.trust, instance, "ssl.trustStore");
+}
+
 zk_tls_settings_t zk_other_tls_settings(const zk_client_config_t *client, const zk_instance_t *instance,
                                         apr_pool_t *pool)
 {

@@ -20,6 +20,7 @@
 #include "base/plat.h"
 #include "base/value.h"
 #include "config/config.h"
+#include "server/status_file.h"
 #include "transport/resolver.h"
 #include "transport/wait.h"
 #include "zkserver/bound_port.h"
@@ -240,11 +241,25 @@ static const char *mode_line(char *reply, const zk_instance_t *instance, zk_note
     return line;
 }
 
-static const char *find_mode(const port_t *port, const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note)
-{
-    char *reply = ask(port, pool, note);
+typedef struct response {
+    char *text;              /* the response to `srvr`; NULL: none */
+    const char *tls_failure; /* why no TLS connection was made although the port responds; else NULL */
+} response_t;
 
-    return reply != NULL ? mode_line(reply, instance, note) : NULL;
+/* Send `srvr` to PORT, or read the status file if the server's certificate files do not allow that.  Fills NOTE. */
+static response_t query(port_t port, const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note)
+{
+    int64_t timeout_ms = plat_monotonic_ms() + PROBE_MS_MAX;
+    response_t response = {NULL, NULL};
+
+    if (open_layer(&port, instance, pool, note) == APR_SUCCESS)
+        response.text = ask(&port, pool, note);
+    if (response.text != NULL || !port.secure || plat_monotonic_ms() >= timeout_ms || !responds_to_tls(&port, pool))
+        return response;
+    response.tls_failure = apr_pstrdup(pool, note->text);
+    if (instance->data_dir != NULL && zk_own_tls_is_default(instance, pool))
+        response.text = zk_status_file_read(instance->data_dir, pool);
+    return response;
 }
 
 const char *zk_verb_client_port(const zk_instance_t *instance)
@@ -327,6 +342,7 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     int64_t end_ms = plat_monotonic_ms() + (int64_t)words->wait_seconds * 1000;
     apr_pool_t *scratch;
     const status_search_t search = {verbs->out, verbs->err};
+    response_t response;
     zk_note_t note = {""};
     const char *mode;
     port_t port;
@@ -346,13 +362,14 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     apr_pool_create(&scratch, verbs->pool);
     for (;;) {
         apr_pool_clear(scratch);
-        mode = open_layer(&port, instance, verbs->pool, &note) == APR_SUCCESS
-                   ? find_mode(&port, instance, scratch, &note)
-                   : NULL;
+        response = query(port, instance, scratch, &note);
+        mode = response.text != NULL ? mode_line(response.text, instance, &note) : NULL;
         if (mode != NULL || plat_monotonic_ms() >= end_ms)
             break;
         apr_sleep((apr_interval_time_t)RETRY_MS * 1000);
     }
+    if (response.text != NULL && response.tls_failure != NULL)
+        fprintf(verbs->err, "warning: %s\n", response.tls_failure);
     if (mode == NULL) {
         fputs("Error contacting service. It is probably not running.\n", verbs->out);
         fflush(verbs->out);
@@ -377,7 +394,7 @@ static int finish_probe(zk_verbs_t *verbs, const char *what, bool good, const po
 static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_serve)
 {
     const char *what = must_serve ? "ready" : "live";
-    int64_t timeout_ms = plat_monotonic_ms() + PROBE_MS_MAX;
+    response_t response;
     const status_search_t quiet = {NULL, NULL};
     zk_note_t note = {""};
     const char *mode;
@@ -390,13 +407,13 @@ static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_ser
         return finish_probe(
             verbs, what, false, NULL,
             apr_pstrcat(verbs->pool, "no client port in ", instance->config_file, NULL));
-    reply = open_layer(&port, instance, verbs->pool, &note) == APR_SUCCESS ? ask(&port, verbs->pool, &note) : NULL;
+    response = query(port, instance, verbs->pool, &note);
+    reply = response.text;
     /* The server keeps its certificate if the file becomes unusable, but it could not start again. */
-    if (reply == NULL && !must_serve && port.secure && plat_monotonic_ms() < timeout_ms &&
-        responds_to_tls(&port, verbs->pool)) {
-        fprintf(verbs->err, "warning: %s\n", note.text);
+    if (response.tls_failure != NULL && (reply != NULL || !must_serve))
+        fprintf(verbs->err, "warning: %s\n", response.tls_failure);
+    if (response.tls_failure != NULL && !must_serve)
         return finish_probe(verbs, what, true, &port, "responding to TLS handshakes");
-    }
     if (reply == NULL)
         return finish_probe(verbs, what, false, NULL, note.text);
     if (must_serve && strstr(reply, "\nDrained: ") != NULL)

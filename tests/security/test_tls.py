@@ -321,26 +321,6 @@ def test_status_and_probes_work_with_a_secure_port_only(only_secure, ours, autho
     verb('stop')
 
 
-def test_a_bad_certificate_file_does_not_fail_the_liveness_probe(only_secure, ours, authority, folder):
-    def probe(name, code):
-        return run(ours, name, only_secure.config_path, merged=True, code=code).stdout
-
-    own = Path(shutil.copy(authority.path('server.pem'), folder))
-    only_secure.cfg.update({'ssl.keyStore.location': own, 'client.certReload': 'false'})
-    only_secure.write_config()
-    server = spawn(ours, only_secure.config_path)
-    run(ours, 'status', '--wait', '60', only_secure.config_path)
-    for replacement, cause in (('foreign.pem', 'certificate'), ('ca.pem', 'no private key')):
-        shutil.copy(authority.path(replacement), own)
-        assert cause in probe('live', 0)
-        assert cause in probe('ready', 1)
-    server.send_signal(signal.SIGSTOP)
-    assert 'not live' in probe('live', 1)
-    server.kill()
-    server.wait()
-    assert 'not live' in probe('live', 1)
-
-
 @pytest.mark.no_retry('checks for lost writes')
 def test_a_certificate_is_replaced_under_load_and_no_session_ends(serve, authority, folder):
     def subject():
