@@ -43,6 +43,7 @@ def server(ours, authority, certificate):
     return made
 
 
+@pytest.mark.builds('native', 'address')
 @pytest.mark.parametrize('replacement, cause', [
     ('foreign.pem', 'certificate'), ('ca.pem', 'no private key'), (None, 'server.pem')])
 def test_a_bad_certificate_file_causes_only_a_warning(server, authority, certificate, replacement, cause):
@@ -78,6 +79,7 @@ def test_an_outdated_or_damaged_status_file_is_ignored(server, certificate, is_d
     probe(server, 'live', 0)
 
 
+@pytest.mark.builds('native', 'address', 'thread')
 def test_the_status_file_exists_only_while_the_server_runs(server):
     path = status_file(server)
     path.unlink()

@@ -116,6 +116,21 @@ def test_tls_serves_clients_of_both_systems(build, folder, port):
                                   '-server', 'localhost:%d' % port, 'get', '/encrypted').stdout
 
 
+def test_a_tls_only_server_stays_ready_with_a_damaged_certificate_file(build, folder, port):
+    def ready(code=None):
+        return wine.run(build.server, 'ready', windows_path(server.config_path), code=code, merged=True)
+
+    made = Path(folder, 'certificates')
+    wine.run(build.tool, 'certs', 'create', windows_path(made), '--server', 'localhost')
+    server = Server(build.server, {'clientPort': None, 'clientPortAddress': None, 'secureClientPort': port,
+                                   'ssl.keyStore.location': in_config(made / 'localhost.pem'),
+                                   'ssl.trustStore.location': in_config(made / 'ca.pem')}).launch()
+    wait_for(lambda: ready().returncode == 0, 'a ready server')
+    (made / 'localhost.pem').write_text('damaged')
+    server.wait_for_log('Changed certificates cannot be used')
+    assert 'warning: ' in ready(0).stdout
+
+
 def test_openssl_opens_no_file_where_any_user_may_write(build, folder, port):
     """Its own folders are those of the machine that built it, so they have no drive."""
     def traced(*words, **variables):
