@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from conformance.golden_files import CONFIG, GOLDEN, assert_nodes, make_server, read_nodes, unpack
+from conformance.golden_files import CONFIG, GOLDEN, RELEASES, assert_nodes, make_server, read_nodes, unpack
 from harness import wire as w
 from harness.client import Client
 from harness.processes import run
@@ -18,9 +18,8 @@ from harness.server import command_of
 
 pytestmark = pytest.mark.builds('native', 'windows', 'i386', 's390x')
 
-OPENED_ELSEWHERE = 'paddock-35c3186'  # by tests/promises
 NAMES = [str(path.relative_to(GOLDEN)).removesuffix('.tar.gz') for path in sorted(GOLDEN.glob('*/*.tar.gz'))
-         if path.parent.name != OPENED_ELSEWHERE]
+         if path.parent.name not in RELEASES]
 
 
 def expected_of(name):

@@ -23,7 +23,8 @@ from harness import cleanup
 from harness.processes import run
 
 INCLUDE = '/src/libpaddock/include'  # in a source tree
-HEADERS = ('zookeeper/zookeeper.h', 'zookeeper/zookeeper_log.h', 'zookeeper/zookeeper_version.h', 'paddock/feed.h')
+HEADERS = ('zookeeper/zookeeper.h', 'zookeeper/zookeeper_log.h', 'zookeeper/zookeeper_version.h', 'paddock/feed.h',
+           'paddock/children.h', 'paddock/login.h', 'paddock/recipes.h')
 INCLUDES = ''.join('#include <%s>\n' % name for name in HEADERS) + '#include <stddef.h>\n#include <stdio.h>\n'
 STYLES = {'threads': ('-DTHREADED', 'paddock'), 'loop': ('-UTHREADED', 'paddock_st')}
 FUNCTIONS = ('function', *STYLES)

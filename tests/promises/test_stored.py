@@ -1,4 +1,4 @@
-"""Opens what release 35c3186 stored: data directories, an archive, backups and an export.
+"""Opens what each release from 35c3186 on stored: data directories, an archive, backups and an export.
 
 tests/golden/README.md says what has to hold for each file. Their configurations name the ports 27900 to 27944.
 """
@@ -17,21 +17,21 @@ from harness.processes import run
 from harness.server import LEADER, SUPER_DIGEST, Server
 from harness.waiting import wait_for
 
-FILES = golden_files.GOLDEN / 'paddock-35c3186'
-KINDS = {path.name.split('.')[0]: json.loads(path.read_text())['kind']
-         for path in sorted(FILES.glob('*.expected.json'))}
+KINDS = {'%s/%s' % (release, path.name.split('.')[0]): json.loads(path.read_text())['kind']
+         for release in golden_files.RELEASES for path in sorted((golden_files.GOLDEN / release).glob('*.expected.json'))}
 
 
 class Sample:
-    """One file of the release, and a folder to open it in."""
+    """One file of a release, and a folder to open it in."""
 
     def __init__(self, build, name, home):
-        self.build, self.name, self.home = build, name, Path(home)
-        self.expected = json.loads((FILES / (name + '.expected.json')).read_text())
+        path = golden_files.GOLDEN / name
+        self.build, self.files, self.name, self.home = build, path.parent, path.name, Path(home)
+        self.expected = json.loads((self.files / (self.name + '.expected.json')).read_text())
 
     def unpack(self):
         """Puts the new folder in the place of the one in which the files were written."""
-        golden_files.unpack(FILES / (self.name + '.tar.gz'), self.home)
+        golden_files.unpack(self.files / (self.name + '.tar.gz'), self.home)
         for path in [*self.home.rglob('zoo.cfg'), *self.home.rglob('paddock.archive')]:
             path.write_text(re.sub(r'=/.*?/%s/' % self.name, '=%s/' % self.home, path.read_text()))
 
@@ -78,7 +78,7 @@ def assert_lines(printed, expected):
 
 
 def test_each_file_is_of_a_kind_that_is_opened():
-    assert set(KINDS.values()) == {'standalone', 'ensemble', 'archive', 'backup', 'export'}
+    assert set(KINDS.values()) == {'standalone', 'ensemble', 'archive', 'backup', 'export', 'made'}
 
 
 @each('standalone')
@@ -136,14 +136,22 @@ def test_a_server_goes_on_with_an_archive(sample, own_network):
 
 @each('backup')
 def test_a_backup_is_restored(sample):
-    sample.tool('restore', FILES / sample.expected['file'], 'data')
+    sample.tool('restore', sample.files / sample.expected['file'], 'data')
     assert_nodes(sample.serve(), sample.expected['nodes'])
+
+
+@each('made')
+def test_a_restored_or_imported_directory_is_served(sample):
+    """An import drops ephemerals, which changes the stats of their parents, so its `nodes` omit those parents."""
+    sample.unpack()
+    found, nodes = read_nodes(sample.serve()), sample.expected['nodes']
+    golden_files.assert_nodes(found, nodes, set(found) - set(nodes) if sample.name == 'imported' else [])
 
 
 @each('export')
 def test_an_export_is_imported(sample):
     server = sample.serve()
-    sample.as_superuser(server, 'import "%s"' % (FILES / sample.expected['file']))
+    sample.as_superuser(server, 'import "%s"' % (sample.files / sample.expected['file']))
     found = {path: (node['data'], node['acl']) for path, node in read_nodes(server).items() if path.startswith('/app')}
     assert found == {path: (node['data'], node['acl']) for path, node in sample.expected['nodes'].items()}
     name = sample.expected['nextSequential']
