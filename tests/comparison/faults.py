@@ -45,7 +45,7 @@ def leader_killed(ensemble):
 def leader_unreachable(ensemble):
     """all its packets are dropped"""
     leader = ensemble.leader()
-    ensemble.network.cut(leader.sid, HUB)
+    ensemble.network.cut_both(leader.sid, HUB)
     return _during(disruptions.cut_off(leader), leader)
 
 

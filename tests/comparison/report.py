@@ -23,14 +23,21 @@ def cells(scenario, system):
         yield str(sum(one[count] for one in clients))
 
 
-def table():
+def table(old_rows):
+    """A row without results keeps its cells from OLD_ROWS, so that a run may cover only some scenarios."""
     rows = [HEADINGS, ['---'] * len(HEADINGS)]
     for name, scenario in SCENARIOS.items():
         title = name.replace('_', ' ').replace('dns', 'DNS').replace('cpu', 'CPU')
-        rows += [[f'**{title}**', 'Paddock', *cells(name, 'Paddock')], [scenario.__doc__, 'ZooKeeper', *cells(name, 'ZooKeeper')]]
+        for label, system in ((f'**{title}**', 'Paddock'), (scenario.__doc__, 'ZooKeeper')):
+            is_measured = (RESULTS / f'{name}-{system}.json').exists()
+            rows.append([label, system, *(cells(name, system) if is_measured else old_rows[label])])
     return '\n'.join('| %s |' % ' | '.join(row) for row in rows)
 
 
+def rewritten(match):
+    old_rows = {row[0]: row[2:] for row in (line.strip('| ').split(' | ') for line in match[2].splitlines())}
+    return f'{match[1]}\n\n{table(old_rows)}\n\n{match[3]}'
+
+
 if __name__ == '__main__':
-    PAGE.write_text(re.sub(r'(?s)(tests/comparison/report.py -->).*?(<!-- end of generated)',
-                           lambda match: f'{match[1]}\n\n{table()}\n\n{match[2]}', PAGE.read_text()))
+    PAGE.write_text(re.sub(r'(?s)(tests/comparison/report.py -->)(.*?)(<!-- end of generated)', rewritten, PAGE.read_text()))

@@ -129,7 +129,6 @@ class Hosts:
             run('ip', 'link', 'set', bridge, 'up')
         for host in self.numbers:
             self._add(host)
-            self._nft(host, 'add table inet cut; add chain inet cut in { type filter hook input priority 0 ; }')
             for network in range(networks):
                 self._attach(host, network)
 
@@ -144,6 +143,7 @@ class Hosts:
         run('ip', 'netns', 'add', self.name(host))
         cleanup.at_end(run, 'ip', 'netns', 'del', self.name(host))
         run(*self.prefix(host), 'ip', 'link', 'set', 'lo', 'up')
+        self._nft(host, 'add table inet cut; add chain inet cut in { type filter hook input priority 0 ; }')
         return self.name(host)
 
     def _attach(self, host, network):
@@ -157,7 +157,7 @@ class Hosts:
         run(*self.prefix(host), 'nft', rules)
 
     def cut(self, receiver, sender):
-        """Drops packets from SENDER, which may be HUB, to RECEIVER."""
+        """Drops packets from SENDER to RECEIVER; either may be HUB."""
         self._nft(receiver, 'add rule inet cut in ip saddr %s drop' % address(sender))
 
     def drop(self, receiver, condition):
@@ -178,5 +178,5 @@ class Hosts:
             self._nft(host, 'add rule inet cut in iifname eth%d drop' % network)
 
     def heal(self):
-        for host in self.numbers:
+        for host in (HUB, *self.numbers):
             self._nft(host, 'flush chain inet cut in')
