@@ -145,7 +145,7 @@ def test_a_restored_or_imported_directory_is_served(sample):
     """An import drops ephemerals, which changes the stats of their parents, so its `nodes` omit those parents."""
     sample.unpack()
     found, nodes = read_nodes(sample.serve()), sample.expected['nodes']
-    golden_files.assert_nodes(found, nodes, set(found) - set(nodes) if sample.name == 'imported' else [])
+    golden_files.assert_nodes(found, nodes, {CONFIG, *(found.keys() - nodes)} if sample.name == 'imported' else [])
 
 
 @each('export')
