@@ -207,7 +207,7 @@ typedef struct zk_action {
     bool tells_drained; /* PEER_SEND: send PEER_DRAINED when it is written */
     bool for_observers; /* LISTEN, CONNECT_LEADER */
     bool is_current;    /* SAVE_EPOCH */
-    bool is_extra;      /* SNAPSHOT_BEGIN: somebody asked for it, and no regular one is due */
+    bool is_extra;      /* SNAPSHOT_BEGIN: no regular one is due */
     bool is_received;   /* SNAPSHOT_BEGIN, _CHUNK, _END: of a leader's stream, whose chunks arrive
                          * at the speed of the link (pause it when the writer lags); its digest is
                          * not known: write none */
@@ -303,6 +303,18 @@ void zk_replica_join(zk_replica_t *replica, int64_t accepted_epoch, int64_t curr
 void zk_replica_snapshot_now(zk_replica_t *replica, zk_buffer_t *body,
                              void (*take)(void *baton, zk_buffer_t *body), void *baton,
                              int64_t *zxid, uint64_t *digest);
+
+/* The data files need a snapshot of the present state.  It begins at the next tick with a role, and does not roll the
+ * log.  A snapshot that a leader has just sent is enough. */
+void zk_replica_need_snapshot(zk_replica_t *replica);
+
+typedef struct zk_replica_saving {
+    bool is_possible;       /* false while the files are truncated or replaced, and if they did not load */
+    bool is_in_progress;    /* a snapshot for zk_replica_need_snapshot */
+    int64_t records, bytes; /* logged since the last regular snapshot */
+} zk_replica_saving_t;
+
+zk_replica_saving_t zk_replica_saving(const zk_replica_t *replica);
 
 /* Replace the limits of its options, between two steps. */
 void zk_replica_set_limits(zk_replica_t *replica, const zk_replica_limits_t *limits);

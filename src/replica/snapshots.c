@@ -8,8 +8,9 @@
  *      0      max(S/2, L/2) .. max(S, L)       max(S, 128 MB) .. max(2 S, 256 MB)
  *      |- no snapshot -|- when snapCount is reached -|- in any case
  *
- * A snapshot that somebody asks for is an extra one: the counts go on, so the regular ones, which decide how much of
- * the past a purge keeps, come as they would without it.
+ * Any other snapshot is an extra one: the counts go on, so the regular ones, which decide how much history a purge
+ * keeps, come as they would without it.  Besides those that somebody asks for, there are two that cleanup and backup
+ * scripts for ZooKeeper rely on: one after each start, and one at most POSTPONED_MS_MAX after snapCount is reached.
  *
  * L is the option snap_log_least.  Without it, a small tree with many writes would have several snapshots a second, and
  * each one begins a new log file, which delays the writes of that moment by milliseconds.
@@ -44,6 +45,8 @@
 /* What an extra snapshot counts as, for the log file that it ends: so their number has a bound. */
 #define EXTRA_BYTES ((int64_t)64 << 10)
 
+#define POSTPONED_MS_MAX (INT64_C(3600) * 1000)
+
 struct zk_snapshots {
     int64_t records; /* logged since the last trigger, or replayed above the snapshot loaded */
     int64_t bytes;
@@ -60,6 +63,10 @@ struct zk_snapshots {
     bool has_given_up;   /* for lack of memory, and the writer has not answered yet */
     bool is_extra;       /* the last one that began */
     bool is_wanted;      /* by zk_snapshots_want */
+    bool is_needed;      /* by zk_replica_need_snapshot */
+    bool was_needed;     /* the last one that began */
+    int64_t unsaved_records; /* logged since the last snapshot of any kind */
+    int64_t deadline_ms;     /* for the next one; 0: none */
     int64_t zxid;
 };
 
@@ -116,6 +123,7 @@ void zk_snapshots_begin_count(zk_replica_t *replica)
 
     snapshots->records = 0;
     snapshots->bytes = 0;
+    snapshots->unsaved_records = snapshots->deadline_ms = 0;
     snapshots->last_bytes = zk_replica_snapshot_bytes(replica);
     if (replica->options.snap_follows_size)
         follow_size(replica);
@@ -158,6 +166,9 @@ static void begin(zk_replica_t *replica, bool is_extra)
     snapshots->walk = zk_walk_begin(replica->tree);
     ZK_ASSERT(snapshots->walk != NULL);
     snapshots->awaits_done = true;
+    snapshots->was_needed = snapshots->is_needed;
+    snapshots->is_needed = false;
+    snapshots->unsaved_records = snapshots->deadline_ms = 0;
     snapshots->zxid = zk_walk_zxid(snapshots->walk);
     action = zk_action_add(replica, ZK_ACTION_SNAPSHOT_BEGIN, 0);
     action->zxid = snapshots->zxid;
@@ -227,6 +238,8 @@ void zk_snapshots_logged(zk_replica_t *replica, size_t bytes)
     zk_snapshots_t *snapshots = replica->snapshots;
 
     zk_snapshots_replayed(replica, bytes);
+    if (++snapshots->unsaved_records > snapshots->records_trigger && snapshots->deadline_ms == 0)
+        snapshots->deadline_ms = replica->mono_ms + POSTPONED_MS_MAX;
     if (snapshots->walk != NULL)
         give_up_if_too_costly(replica);
     if ((replica->role == ZK_ROLE_NONE || replica->role == ZK_ROLE_READ_ONLY) &&
@@ -247,9 +260,10 @@ void zk_snapshots_logged(zk_replica_t *replica, size_t bytes)
 static void begin_wanted(zk_replica_t *replica)
 {
     zk_snapshots_t *snapshots = replica->snapshots;
+    bool rolls = snapshots->is_wanted || (snapshots->deadline_ms != 0 && replica->mono_ms >= snapshots->deadline_ms);
     bool is_extra;
 
-    if (!snapshots->is_wanted || snapshots->awaits_done || snapshots->has_given_up ||
+    if (!(rolls || snapshots->is_needed) || snapshots->awaits_done || snapshots->has_given_up ||
         replica->role == ZK_ROLE_NONE || replica->role == ZK_ROLE_READ_ONLY)
         return;
     snapshots->is_wanted = false;
@@ -258,7 +272,8 @@ static void begin_wanted(zk_replica_t *replica)
     is_extra = !is_due(snapshots);
     if (!is_extra)
         zk_snapshots_reset(replica);
-    zk_action_add(replica, ZK_ACTION_ROLL_LOG, 0);
+    if (rolls)
+        zk_action_add(replica, ZK_ACTION_ROLL_LOG, 0);
     begin(replica, is_extra);
 }
 
@@ -266,6 +281,22 @@ void zk_snapshots_want(zk_replica_t *replica)
 {
     replica->snapshots->is_wanted = true;
     begin_wanted(replica);
+}
+
+void zk_replica_need_snapshot(zk_replica_t *replica)
+{
+    replica->snapshots->is_needed = !zk_snapshot_transfer_is_installing(replica);
+}
+
+zk_replica_saving_t zk_replica_saving(const zk_replica_t *replica)
+{
+    const zk_snapshots_t *snapshots = replica->snapshots;
+
+    return (zk_replica_saving_t){
+        .is_possible = replica->has_state && !replica->truncating && !zk_snapshot_transfer_is_installing(replica),
+        .is_in_progress = snapshots->awaits_done && snapshots->was_needed,
+        .records = snapshots->records,
+        .bytes = snapshots->bytes};
 }
 
 static void produce_chunk(zk_replica_t *replica)

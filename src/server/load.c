@@ -1,4 +1,4 @@
-/* load.c -- loads the stored data into the replica at a start.
+/* load.c -- loads the stored data into the replica, and saves the replica while it does not serve.
  *
  * The callbacks only translate: the store detects damage, the replica
  * impossible content. */
@@ -152,6 +152,19 @@ static void save_doubtful(zk_store_t *store, zk_replica_t *replica, apr_pool_t *
         zk_warn("%s", note.text);
 }
 
+void zk_save_before_exit(zk_store_t *store, zk_replica_t *replica, apr_pool_t *scratch)
+{
+    const zk_replica_saving_t saving = zk_replica_saving(replica);
+    const zk_extra_t extra = {saving.records, saving.bytes};
+    zk_note_t note = {""};
+
+    if (!saving.is_possible)
+        return;
+    zk_extra_mark(store, zk_tree_last_zxid(zk_replica_tree(replica)), &extra, scratch);
+    if (zk_save_snapshot(store, replica, false, scratch, &note) != APR_SUCCESS)
+        zk_error("The snapshot at shutdown failed: %s", note.text);
+}
+
 apr_status_t zk_load(zk_store_t *store, zk_replica_t *replica, zk_source_t *source,
                      int64_t *last_zxid, zk_note_t *note)
 {
@@ -192,6 +205,8 @@ apr_status_t zk_load(zk_store_t *store, zk_replica_t *replica, zk_source_t *sour
             rv = zk_save_snapshot(store, replica, false, scratch, note);
         if (rv == APR_SUCCESS && loaded.tail_in_doubt)
             save_doubtful(store, replica, scratch);
+        else if (loaded.has_snapshot)
+            zk_replica_need_snapshot(replica);
     }
     if (rv == APR_SUCCESS)
         zk_source_find_snapshot(source);

@@ -1,4 +1,4 @@
-/* load.h -- loads the stored data into the replica at a start. */
+/* load.h -- loads the stored data into the replica, and saves the replica while it does not serve. */
 #ifndef ZK_SERVER_LOAD_H
 #define ZK_SERVER_LOAD_H
 
@@ -8,7 +8,8 @@
 #include "store/store.h"
 
 /* Load STORE into REPLICA, and write a first snapshot to a directory without one before anything is
- * logged, because readers refuse logs without an earlier snapshot.  Times and counts go to SOURCE,
+ * logged, because readers refuse logs without an earlier snapshot.  Any other directory gets a snapshot in the
+ * background, because the next write begins a new log.  Times and counts go to SOURCE,
  * the last zxid to *LAST_ZXID (-1: an empty database that may not vote).  On failure NOTE says what
  * to do. */
 apr_status_t zk_load(zk_store_t *store, zk_replica_t *replica, zk_source_t *source,
@@ -17,5 +18,8 @@ apr_status_t zk_load(zk_store_t *store, zk_replica_t *replica, zk_source_t *sour
 /* Write the state of REPLICA, which does not serve yet, as a snapshot.  IS_RECEIVED: as zk_snapshot_receive does. */
 apr_status_t zk_save_snapshot(zk_store_t *store, zk_replica_t *replica, bool is_received,
                               apr_pool_t *scratch, zk_note_t *note);
+
+/* Write the state of REPLICA as an extra snapshot, after the server's threads have stopped.  A failure is logged. */
+void zk_save_before_exit(zk_store_t *store, zk_replica_t *replica, apr_pool_t *scratch);
 
 #endif

@@ -19,6 +19,7 @@
 #include "base/plat.h"
 #include "peer/probe.h"
 #include "server/limits.h"
+#include "server/load.h"
 #include "server/restore.h"
 #include "server/server_list.h"
 #include "server/settings.h"
@@ -236,6 +237,7 @@ static void one_pass(zk_server_t *server)
 int zk_server_run(zk_server_t *server)
 {
     char text[ZK_MANAGER_TEXT_BYTES];
+    bool is_restoring;
 
     zk_audit_log_server(server->audit, "serverStart", ZK_AUDIT_SUCCESS);
     zk_server_read_clocks(server);
@@ -253,9 +255,12 @@ int zk_server_run(zk_server_t *server)
     zk_file_set_stopping(true); /* also after a failure: threads are joined */
     zk_server_warn_of_java(server, true);
     zk_server_save_servers(server);
+    is_restoring = zk_restore_is_freezing(server);
     zk_restore_stop(server);
     zk_disk_thread_stop(server->disk);
     zk_snapshot_thread_stop(server->snapshots);
+    if (!is_restoring && !server->failed && zk_replica_saving(server->replica).is_in_progress)
+        zk_save_before_exit(server->store, server->replica, server->pool);
     zk_archive_stop(server->archive);
     server->archive = NULL;
     zk_store_keep_touch(server->store, server->pool);

@@ -84,6 +84,20 @@ static void snapshots_that_are_asked_for_do_not_put_off_the_regular_one(void)
     CU_ASSERT_EQUAL(fixture_rolls(), 2);
 }
 
+static void a_needed_snapshot_begins_once_and_does_not_roll_the_log(void)
+{
+    restart_with(1000000);
+    zk_replica_need_snapshot(fixture_replica());
+    fixture_event(ZK_EVENT_TICK);
+    CU_ASSERT_TRUE_FATAL(zk_replica_saving(fixture_replica()).is_in_progress);
+    finish_the_snapshot();
+    fixture_snapshot_done(false);
+    fixture_pass(2000);
+    CU_ASSERT_FALSE(zk_replica_saving(fixture_replica()).is_in_progress);
+    CU_ASSERT_EQUAL(fixture_snapshots_finished(), 1);
+    CU_ASSERT_EQUAL(fixture_rolls(), 0);
+}
+
 /* ---- without configured limits ---- */
 
 enum { LARGE_ZNODES = 50, LARGE_BYTES = 10000, SMALL_WRITES = 60000 };
@@ -143,6 +157,22 @@ static void without_limits_many_small_writes_start_a_snapshot_after_a_multiple_o
         fixture_snapshot_done(false);
     }
     CU_ASSERT_TRUE(snapshots > 5 && snapshots < 40);
+}
+
+static void without_limits_a_snapshot_is_postponed_for_an_hour_at_most(void)
+{
+    fixture_options()->snap_follows_size = true;
+    fixture_options()->snap_log_least = 1000000;
+    restart_with(20);
+    for (int i = 0; i < 25; i++)
+        client_create(client, "/s-", "data", ZK_CREATE_PERSISTENT_SEQUENTIAL);
+    fixture_pass(3590 * 1000);
+    CU_ASSERT_EQUAL(fixture_rolls(), 0);
+    fixture_pass(20 * 1000);
+    CU_ASSERT_TRUE_FATAL(fixture_snapshot_waits());
+    fixture_snapshot_done(false);
+    fixture_pass(3700 * 1000);
+    CU_ASSERT_EQUAL(fixture_rolls(), 1);
 }
 
 static void without_limits_a_short_log_starts_no_snapshot(void)
@@ -459,6 +489,10 @@ static const zk_test_t tests[] = {
      a_snapshot_is_also_started_by_the_size_of_the_log},
     {"without limits many small writes start a snapshot after a multiple of the data",
      without_limits_many_small_writes_start_a_snapshot_after_a_multiple_of_the_data},
+    {"a needed snapshot begins once and does not roll the log",
+     a_needed_snapshot_begins_once_and_does_not_roll_the_log},
+    {"without limits a snapshot is postponed for an hour at most",
+     without_limits_a_snapshot_is_postponed_for_an_hour_at_most},
     {"without limits a short log starts no snapshot",
      without_limits_a_short_log_starts_no_snapshot},
     {"without limits large writes start a snapshot early",

@@ -1,0 +1,186 @@
+"""Tests that scripts which select ZooKeeper's files by name, count or age lose no data."""
+
+import os
+import random
+import shutil
+import time
+from pathlib import Path
+
+import pytest
+
+from harness import options, wire as w
+from harness.client import Client
+from harness.data_files import logs, snapshots, zxid_of
+from harness.disk import Disk
+from harness.ensemble import Ensemble
+from harness.processes import run
+from harness.server import Server
+from harness.waiting import wait_for
+
+DAY = 24 * 3600
+
+
+def names(server):
+    client = Client(server)
+    client.sync()
+    return set(client.children('/')) - {'zookeeper'}
+
+
+def start_and_wait_for_snapshot(server):
+    offset = server.log_size()
+    server.start().wait_for_log('Snapshot taken', offset)
+    return server
+
+
+def by_time(files):
+    """The files that still exist with their modification times, the oldest first."""
+    found = []
+    for file in files:
+        try:
+            found.append((file.stat().st_mtime, file))
+        except FileNotFoundError:  # purged by the server
+            pass
+    return sorted(found, key=lambda one: (one[0], zxid_of(one[1])))
+
+
+def keep_newest(server, count):
+    for files in logs(server), snapshots(server):
+        for _, file in by_time(files)[:-count]:
+            file.unlink(missing_ok=True)
+
+
+def delete_older(server, limit):
+    for mtime, file in by_time(logs(server) + snapshots(server)):
+        if mtime < limit:
+            file.unlink(missing_ok=True)
+
+
+def test_the_newest_three_files_are_enough_after_restarts(ours):
+    server = Server(ours)
+    for name in 'abcde':
+        Client(server.start()).create('/' + name)
+        server.stop()
+    keep_newest(server, 3)
+    assert names(server.start()) == set('abcde')
+
+
+def test_the_newest_three_files_of_each_member_are_enough_after_restarts(ours):
+    ensemble = Ensemble([ours] * 3).start()
+    for name in 'abcde':
+        Client(ensemble.leader()).create('/' + name)
+        ensemble.kill_all()
+        offsets = [member.log_size() for member in ensemble]
+        for member, offset in zip(ensemble.start(), offsets):
+            member.wait_for_log('Snapshot taken', offset)
+    ensemble.kill_all()
+    for member in ensemble:
+        keep_newest(member, 3)
+    assert [names(member) for member in ensemble.start()] == [set('abcde')] * 3
+
+
+def test_the_newest_snapshot_after_a_restart_has_the_data(ours):
+    server, copy = Server(ours).start(), Server(ours)
+    Client(server).create('/orders')
+    server.kill()
+    start_and_wait_for_snapshot(server)
+    os.makedirs(copy.data_dir + '/version-2')
+    shutil.copy(by_time(snapshots(server))[-1][1], copy.data_dir + '/version-2')
+    assert names(copy.start()) == {'orders'}
+
+
+def test_a_restart_without_writes_renews_an_old_snapshot(ours):
+    server = Server(ours).start()
+    Client(server).create('/a')
+    server.restart().stop()
+    for file in logs(server) + snapshots(server):
+        os.utime(file, (time.time() - 9 * DAY,) * 2)
+    server.start().stop()
+    delete_older(server, time.time() - 7 * DAY)
+    assert names(server.start()) == {'a'}
+
+
+def test_a_stop_finishes_the_snapshot_of_the_start(ours):
+    server = Server(ours).start()
+    Client(server).do_all(w.CREATE, (w.create('/n%d' % i, b'x' * 500000) for i in range(20)), window=2)
+    server.kill()
+    disk = Disk(server)
+    server.launch()
+    with disk.hangs():
+        server.wait_until_serving()
+    server.stop()
+    for file in logs(server):
+        file.unlink()
+    assert len(names(server.start())) == 20
+
+
+def test_restarts_do_not_shorten_the_history(ours, build):
+    server = Server(ours).start()
+    for name in 'abcdef':
+        Client(server).create('/' + name)
+        server.stop()
+        start_and_wait_for_snapshot(server)
+    server.stop()
+    run(build.program('zkCleanup.sh'), server.data_dir, '-n', '3')
+    assert [zxid_of(file) for file in (snapshots(server)[0], logs(server)[0])] == [0, 1]
+    assert len(snapshots(server)) == 4
+
+
+@pytest.mark.parametrize('count', [1, 3])
+def test_restarts_writes_and_cleanup_jobs_lose_no_write(ours, build, count):
+    """Each job is safe on ZooKeeper: it spares the files since the last start."""
+    seed = int(os.environ.get('ZK_TEST_SEED', options.size(1, time.time())))
+    print('ZK_TEST_SEED=%d' % seed)
+    rng = random.Random(seed)
+    cfg = {'autopurge.purgeInterval': rng.choice(['0', None]), 'snapCount': None}
+    ensemble = Ensemble([ours] * count, cfg=cfg) if count > 1 else None
+    servers = list(ensemble or [Server(ours, cfg, split=True)])
+    started, written = {}, set()
+
+    def start(some):
+        offsets = [server.log_size() for server in some]
+        for server in some:
+            started[server] = time.time() - 0.05  # file times are coarser than the clock
+            server.launch()
+        for server, offset in zip(some, offsets):
+            server.wait_until_serving()
+            if written:
+                server.wait_for_log('Snapshot taken', offset)
+
+    def clean(server):
+        job = rng.choice(['newest', 'age', 'zkCleanup'])
+        if job == 'newest':
+            keep_newest(server, rng.choice([2, 3, 5]))
+        elif job == 'age':
+            delete_older(server, started[server])
+        else:
+            run(build.program('zkCleanup.sh'), server.cfg['dataLogDir'] or server.data_dir, server.data_dir, '-n', '3')
+
+    def write():
+        def attempt():
+            with Client(rng.choice(servers)) as client:
+                for _ in range(rng.randint(1, 5)):
+                    name = 'n%x' % rng.getrandbits(64)
+                    client.create('/' + name)
+                    written.add(name)
+                client.end_session()
+            return True
+
+        wait_for(attempt, 'writes', ignore=(OSError, EOFError))
+
+    start(servers)
+    rounds, end = 0, time.monotonic() + options.size(0, 150)
+    while rounds < 12 or time.monotonic() < end:
+        rounds += 1
+        write()
+        for server in servers:
+            if rng.random() < 0.3:
+                clean(server)
+        some = rng.choice([servers, [rng.choice(servers)]])
+        for server in some:
+            rng.choice([server.stop, server.kill])()
+            if rng.random() < 0.3:
+                clean(server)
+        start(some)
+        for server in some:
+            assert written - wait_for(lambda: names(server), 'the znodes', ignore=(OSError, EOFError)) == set()
+    assert [file for server in servers for file in Path(server.home).rglob('*.damaged')] == []
