@@ -119,8 +119,9 @@ static void reset_observers(void *baton)
 static bool report_health(void *baton, const zk_health_request_t *request, zk_buffer_t *out)
 {
     zk_source_t *source = baton;
+    bool lacks_files = source->snapshots != NULL && zk_snapshot_thread_loss(source->snapshots) != ZK_FILES_COMPLETE;
     const zk_health_sources_t sources = {source->config, &source->admin, source->words, source->peers,
-                                         source->log_waiting_ms};
+                                         source->log_waiting_ms, lacks_files};
     apr_pool_t *scratch;
     bool is_complete;
 

@@ -20,6 +20,9 @@
 #include "server/port_notice.h"
 #include "server/restore.h"
 
+/* After a snapshot has failed to replace lost files. */
+enum { REPAIR_RETRY_MS = 5000 };
+
 /* ---- connections of clients ---- */
 
 static void client_opened(void *baton, uint64_t client, zk_str_t address, uint16_t port)
@@ -288,6 +291,11 @@ static void take_snapshot_report(zk_server_t *server, const zk_snapshot_report_t
         return;
     }
     zk_server_advise(server, report->status, &note);
+    if (report->status != APR_SUCCESS && report->lacks_files && !report->is_received) { /* an exit would lose data */
+        zk_error("The snapshot that replaces the missing data files failed, and will be retried: %s", note.text);
+        server->next_repair_ms = server->mono_ms + REPAIR_RETRY_MS;
+        return;
+    }
     if (is_dispensable(report)) {
         zk_error("There is no snapshot of zxid 0x%" PRIx64 ", and the next start takes longer: %s",
                  (uint64_t)report->zxid, note.text);

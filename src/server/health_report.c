@@ -134,11 +134,15 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
     apr_array_header_t *findings = apr_array_make(pool, 4, sizeof(zk_health_finding_t));
     int64_t now_s = readings->wall_ms / 1000;
 
-    answer->is_disk_unusable = readings->is_disk_hung || is_disk_full(readings);
+    answer->is_disk_unusable = readings->is_disk_hung || is_disk_full(readings) || readings->lacks_files;
     answer->disk_free_bytes = readings->disk_free_bytes;
     answer->fsync_ms = readings->fsync_ms;
     answer->archive_lag_ms = readings->archive_lag_ms;
     answer->certificate_expires_s = -1;
+    if (readings->lacks_files)
+        add(findings, ZK_HEALTH_CRITICAL,
+            "Do not stop the server until it has written a snapshot. See its log, and check your cleanup jobs.",
+            ZK_HEALTH_FILES_LOST);
     check_space(findings, config, readings);
     check_latency(findings, config, readings);
     check_archive(findings, config, readings);
@@ -165,6 +169,7 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
     apr_array_header_t *settings = apr_array_make(pool, 32, sizeof(zk_health_setting_t));
     const zk_health_readings_t readings = {
         .is_disk_hung = sources->log_waiting_ms > LOG_WAIT_MS_MAX || zk_disk_watch_health(zab) == ZK_DISK_HEALTH_HUNG,
+        .lacks_files = sources->lacks_files,
         .disk_free_bytes = facts->disk_free_bytes,
         .disk_full_in_ms = facts->disk_full_in_ms,
         .data_bytes = zk_tree_approximate_bytes(zk_replica_tree(facts->replica)),

@@ -14,11 +14,12 @@ typedef struct zk_health_sources {
     zk_fourlw_t *words;
     zk_peers_t *peers; /* NULL: standalone */
     int64_t log_waiting_ms; /* how long the transaction log has had pending writes without finishing one */
+    bool lacks_files;       /* see store/needed.h */
 } zk_health_sources_t;
 
 /* The measurements from which this server's problems follow; -1: unknown, or not applicable. */
 typedef struct zk_health_readings {
-    bool is_disk_hung;
+    bool is_disk_hung, lacks_files;
     int64_t disk_free_bytes, disk_full_in_ms, data_bytes, fsync_ms;
     int64_t outstanding;
     int64_t archive_waiting_logs, archive_failing_ms, archive_lag_ms;

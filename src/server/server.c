@@ -70,10 +70,28 @@ static void take_up_rest(zk_server_t *server)
 
 /* ---- timers ---- */
 
+/* Replace data files that another program has removed.  Records that were logged in a lost file but not applied when
+ * the snapshot began need a second one. */
+static void repair_files(zk_server_t *server)
+{
+    zk_files_loss_t loss = zk_snapshot_thread_loss(server->snapshots);
+
+    if (loss == ZK_FILES_COMPLETE || server->mono_ms < server->next_repair_ms || zk_restore_is_freezing(server))
+        return;
+    server->next_repair_ms = server->mono_ms + LOOK_MS;
+    if (loss == ZK_FILES_LOST_OPEN_LOG)
+        zk_disk_thread_roll(server->disk);
+    if (zk_replica_saving(server->replica).is_in_progress)
+        return;
+    zk_replica_need_snapshot(server->replica);
+    server->next_tick_ms = server->mono_ms;
+}
+
 static void tick(zk_server_t *server)
 {
     zk_event_t event = {.type = ZK_EVENT_TICK};
 
+    repair_files(server);
     if (server->mono_ms >= server->next_tick_ms ||
         (server->peers != NULL && zk_peers_has_probe_results(server->peers)) ||
         zk_replica_tick_wait_ms(server->replica, server->wall_ms, server->mono_ms) == 0) {
@@ -192,6 +210,17 @@ static void flush_connections(zk_server_t *server)
     }
 }
 
+/* After the threads have stopped: are data files lost, or was the snapshot of the start interrupted? */
+static bool needs_last_snapshot(zk_server_t *server)
+{
+    zk_note_t note;
+
+    if (zk_needed_check(server->store, server->pool, &note) == ZK_FILES_COMPLETE)
+        return !server->failed && zk_replica_saving(server->replica).is_in_progress;
+    zk_error("Data files are missing: %s. The server takes a snapshot before it exits", note.text);
+    return true;
+}
+
 /* ---- the loop ---- */
 
 static void one_pass(zk_server_t *server)
@@ -259,7 +288,7 @@ int zk_server_run(zk_server_t *server)
     zk_restore_stop(server);
     zk_disk_thread_stop(server->disk);
     zk_snapshot_thread_stop(server->snapshots);
-    if (!is_restoring && !server->failed && zk_replica_saving(server->replica).is_in_progress)
+    if (!is_restoring && needs_last_snapshot(server))
         zk_save_before_exit(server->store, server->replica, server->pool);
     zk_archive_stop(server->archive);
     server->archive = NULL;

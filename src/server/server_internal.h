@@ -99,6 +99,7 @@ struct zk_server {
     int64_t woke_us; /* when this pass began to handle sockets */
     int32_t tick_quarter_ms;
     int64_t next_tick_ms, next_purge_ms, purge_interval_ms, next_look_ms;
+    int64_t next_repair_ms;            /* no snapshot for lost files begins earlier */
     bool purges_often;                 /* after each snapshot too */
     bool told_ttls;                    /* the warning that Java servers delete TTL znodes was
                                         * logged */

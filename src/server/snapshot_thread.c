@@ -42,9 +42,10 @@ typedef struct snapshot_job {
     zk_extra_t extra;
 } snapshot_job_t;
 
-/* A message to the main thread: a report, or only that a chunk is written. */
+/* A message to the main thread: a report, that a chunk is written, or only that it should wake up. */
 typedef struct news {
     bool is_report;
+    bool is_wakeup;
     zk_snapshot_report_t report;
 } news_t;
 
@@ -74,8 +75,30 @@ struct zk_snapshot_thread {
     bool was_in_use;         /* a file, at the last attempt */
     /* both threads */
     atomic_int looks; /* requested and not done */
+    atomic_int loss;  /* a zk_files_loss_t */
     _Atomic(int64_t) free_bytes, full_in_ms;
 };
+
+static void check_files(zk_snapshot_thread_t *thread)
+{
+    zk_files_loss_t loss, before;
+    apr_pool_t *scratch;
+    zk_note_t note;
+    news_t *news;
+
+    apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
+    loss = zk_needed_check(thread->store, scratch, &note);
+    apr_pool_destroy(scratch);
+    before = (zk_files_loss_t)atomic_exchange(&thread->loss, (int)loss);
+    if (loss == ZK_FILES_COMPLETE && before != ZK_FILES_COMPLETE)
+        zk_info("The data files are complete again");
+    if (loss == ZK_FILES_COMPLETE || before != ZK_FILES_COMPLETE)
+        return;
+    zk_error("Data files are missing: %s. The server takes a snapshot; do not stop it until then", note.text);
+    news = zk_calloc(1, sizeof(*news));
+    news->is_wakeup = true;
+    zk_worker_reply(&thread->worker, news);
+}
 
 static void drop_file(zk_snapshot_thread_t *thread)
 {
@@ -150,6 +173,8 @@ static void do_end(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
     drop_file(thread);
     if (news->report.status == APR_SUCCESS)
         zk_info("Snapshot taken in %" PRId64 " ms", news->report.took_ms);
+    check_files(thread);
+    news->report.lacks_files = zk_snapshot_thread_loss(thread) != ZK_FILES_COMPLETE;
     zk_worker_reply(&thread->worker, news);
 }
 
@@ -160,6 +185,7 @@ static void do_abort(zk_snapshot_thread_t *thread)
     news->is_report = true;
     news->report.status = thread->status != APR_SUCCESS ? thread->status : ZK_E_CLOSED;
     news->report.is_aborted = thread->status == APR_SUCCESS;
+    news->report.lacks_files = zk_snapshot_thread_loss(thread) != ZK_FILES_COMPLETE;
     news->report.is_own = !thread->is_received;
     news->report.zxid = thread->zxid;
     news->report.note = thread->note;
@@ -284,6 +310,7 @@ static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
     const zk_space_t *tight = &thread->spaces[0];
     apr_pool_t *scratch;
 
+    check_files(thread);
     if (thread->purge_retry_ms != 0 && plat_monotonic_ms() >= thread->purge_retry_ms)
         repeat_purge(thread, job->size);
     if (job->may_purge)
@@ -460,6 +487,11 @@ void zk_snapshot_thread_space(zk_snapshot_thread_t *thread, int64_t *free_bytes,
     *full_in_ms = atomic_load(&thread->full_in_ms);
 }
 
+zk_files_loss_t zk_snapshot_thread_loss(zk_snapshot_thread_t *thread)
+{
+    return (zk_files_loss_t)atomic_load(&thread->loss);
+}
+
 bool zk_snapshot_thread_has_room(const zk_snapshot_thread_t *thread)
 {
     return thread->active && !thread->received && thread->under_way < CHUNKS_UNDER_WAY_MAX;
@@ -477,7 +509,7 @@ zk_snapshot_report_t *zk_snapshot_thread_report(zk_snapshot_thread_t *thread)
 
     while ((news = zk_worker_take_result(&thread->worker)) != NULL) {
         if (!news->is_report) {
-            thread->under_way--;
+            thread->under_way -= news->is_wakeup ? 0 : 1;
             zk_free(news);
             continue;
         }

@@ -14,6 +14,7 @@
 #include "base/blob.h"
 #include "base/status.h"
 #include "server/worker.h"
+#include "store/needed.h"
 #include "store/store.h"
 
 typedef struct zk_snapshot_thread zk_snapshot_thread_t;
@@ -23,6 +24,7 @@ typedef struct zk_snapshot_report {
     bool is_aborted; /* no error: zk_snapshot_thread_abort was called */
     bool is_received;
     bool is_own; /* of our own tree; also of an aborted one */
+    bool lacks_files; /* data files are lost, so only the memory has the whole state */
     int64_t zxid;
     int64_t took_ms;
     int64_t bytes;
@@ -63,6 +65,9 @@ void zk_snapshot_thread_make_space(zk_snapshot_thread_t *thread);
  * is -1 if that disk does not fill up. */
 void zk_snapshot_thread_space(zk_snapshot_thread_t *thread, int64_t *free_bytes,
                               int64_t *full_in_ms);
+
+/* Whether data files are lost, as of the last zk_snapshot_thread_look or snapshot.  A loss wakes the main thread. */
+zk_files_loss_t zk_snapshot_thread_loss(zk_snapshot_thread_t *thread);
 
 /* Is a snapshot of our own under way, with room for another chunk? */
 bool zk_snapshot_thread_has_room(const zk_snapshot_thread_t *thread);

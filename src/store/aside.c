@@ -29,6 +29,7 @@
 #include <apr_strings.h>
 
 #include "base/log.h"
+#include "store/needed.h"
 
 /* If a file was put aside under this name earlier, rename that one with a number. */
 static apr_status_t keep_older(const zk_store_t *store, const char *path, apr_pool_t *scratch)
@@ -151,6 +152,7 @@ static apr_status_t rename_durably(const zk_store_t *store, const char *from, co
 apr_status_t zk_store_finish_install(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
     zk_data_file_t file;
+    const char *name;
     int32_t count = 0;
     apr_status_t rv = zk_store_install_under_way(store, &file, scratch, note);
 
@@ -160,10 +162,13 @@ apr_status_t zk_store_finish_install(zk_store_t *store, apr_pool_t *scratch, zk_
     rv = zk_disk_sync_dir(store->snapshot_dir, store->faults);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot sync directory '%s'", store->snapshot_dir);
+    name = file.name + strlen(ZK_STORE_INSTALL_PREFIX);
+    zk_needed_forget(store);
     rv = zk_store_put_aside(store, INT64_MAX, ZK_STORE_SUPERSEDED, &count, scratch, note);
     if (rv == APR_SUCCESS)
-        rv = rename_durably(store, file.path, file.name + strlen(ZK_STORE_INSTALL_PREFIX), scratch,
-                            note);
+        rv = rename_durably(store, file.path, name, scratch, note);
+    if (rv == APR_SUCCESS)
+        zk_needed_set_snapshot(store, apr_pstrcat(scratch, store->snapshot_dir, "/", name, NULL), file.zxid, 1);
     return rv;
 }
 

@@ -18,6 +18,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "store/disk.h"
+#include "store/needed.h"
 #include "store/restored.h"
 
 /* Long.parseLong(text, 16) for values that are not negative. */
@@ -299,6 +300,17 @@ static apr_status_t ensure_directory(const char *dir, const char *parent, const 
     return APR_SUCCESS;
 }
 
+void zk_store_recreate_directories(const zk_store_t *store, apr_pool_t *scratch)
+{
+    const char *dirs[2] = {store->snapshot_dir, store->log_dir};
+    const char *parents[2] = {store->options.data_dir, store->log_parent};
+    apr_finfo_t info;
+
+    for (size_t i = 0; i < 2; i++)
+        if (apr_stat(&info, parents[i], APR_FINFO_TYPE, scratch) == APR_SUCCESS)
+            (void)ensure_directory(dirs[i], parents[i], dirs[1 - i], store->options.autocreate_dirs, scratch, NULL);
+}
+
 /* Write which process holds the lock, for the message to the next server, and where it keeps its
  * logs, for a start that finds none (lost_logs.c).  On Windows a locked file cannot be read, so
  * this is a separate file. */
@@ -411,6 +423,8 @@ apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options
     }
     if (rv == APR_SUCCESS)
         rv = apr_thread_mutex_create(&made->files, APR_THREAD_MUTEX_DEFAULT, own);
+    if (rv == APR_SUCCESS)
+        rv = zk_needed_create(made, own);
     if (rv == APR_SUCCESS)
         rv = take_lock(made->snapshot_dir, made->separate ? made->log_dir : ".", own, note);
     if (rv == APR_SUCCESS && made->lacks_logs && options->others_vote)

@@ -64,6 +64,7 @@ struct zk_store {
     zk_disk_faults_t *faults;  /* NULL except in tests */
     apr_thread_mutex_t *files; /* held while deciding which files to remove; NULL with a single
                                 * thread */
+    struct zk_needed *needed;  /* see needed.h; NULL: the store was not opened */
     zk_verified_t verified[ZK_STORE_VERIFIED_MAX]; /* used by the purging thread only */
     int64_t kept_zxid;     /* data files up to this one are not purged before `kept_until_ms` */
     int64_t kept_until_ms; /* 0: all may be purged */
@@ -125,6 +126,9 @@ apr_status_t zk_store_finish_install(zk_store_t *store, apr_pool_t *scratch, zk_
 /* Refuse with ZK_E_CONFIG when STORE's log directory is missing or empty and cannot be the one that
  * the logs of its snapshots were written to. */
 apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
+
+/* Create a version-2 that was deleted while the server runs, as a start does, but only if its parent exists. */
+void zk_store_recreate_directories(const zk_store_t *store, apr_pool_t *scratch);
 
 /* Create a marker durably: an empty file NAME in the snapshot directory. */
 apr_status_t zk_store_marker_set(const zk_store_t *store, const char *name, apr_pool_t *scratch,

@@ -16,6 +16,7 @@
 #include "base/plat.h"
 #include "store/continuity.h"
 #include "store/datadir.h"
+#include "store/needed.h"
 #include "store/replay.h"
 #include "store/snapshot_read.h"
 
@@ -90,6 +91,8 @@ static apr_status_t load_snapshot(zk_replay_t *replay, const zk_data_file_t *fil
         replay->loaded->damaged_snapshot = replay->damaged_zxid >= 0;
         return APR_SUCCESS;
     }
+    if (replay->repair)
+        zk_needed_set_snapshot(replay->store, file->path, file->zxid, file->bytes);
     *good = true;
     return APR_SUCCESS;
 }
@@ -305,6 +308,7 @@ static apr_status_t load(zk_store_t *store, const zk_store_sink_t *sink, bool re
 apr_status_t zk_store_load(zk_store_t *store, const zk_store_sink_t *sink,
                            zk_store_loaded_t *loaded, apr_pool_t *scratch, zk_note_t *note)
 {
+    zk_needed_forget(store);
     return load(store, sink, true, loaded, scratch, note);
 }
 

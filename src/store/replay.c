@@ -24,6 +24,7 @@
 #include "base/log.h"
 #include "checksum/checksum.h"
 #include "store/continuity.h"
+#include "store/needed.h"
 #include "store/recover.h"
 #include "store/txnlog_read.h"
 
@@ -329,6 +330,8 @@ static apr_status_t replay_file(zk_replay_t *replay, const zk_data_file_t *file,
     }
     if (reader != NULL)
         zk_txnlog_reader_close(reader);
+    if (rv == APR_SUCCESS && replay->repair && replay->recent_count > 0)
+        zk_needed_add_log(replay->store, file->path, replay->seen_zxid, replay->last_end);
     return rv;
 }
 

@@ -28,6 +28,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "checksum/checksum.h"
+#include "store/needed.h"
 #include "store/snapshot_pace.h"
 #include "store/snapshot_read.h"
 #include "store/snapshot_stream.h"
@@ -251,6 +252,8 @@ apr_status_t zk_snapshot_finish(zk_snapshot_writer_t *writer, int64_t digest, co
     writer->failed = ZK_E_CLOSED;
     *name = writer->name;
     *bytes = zk_snapshot_pack_bytes(writer->pack);
+    if (!writer->received)
+        zk_needed_set_snapshot(writer->store, writer->name, writer->zxid, *bytes);
     return APR_SUCCESS;
 }
 

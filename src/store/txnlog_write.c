@@ -30,6 +30,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "checksum/checksum.h"
+#include "store/needed.h"
 #include "store/txnlog_read.h"
 
 /* Upstream pads when fewer than this many bytes are left. */
@@ -266,6 +267,7 @@ static apr_status_t close_file(zk_txnlog_t *log, zk_note_t *note)
     log->finished_bytes += current_bytes(log);
     rv = apr_file_close(log->file);
     log->file = NULL;
+    zk_needed_add_log(log->store, log->path, log->last_zxid, log->written);
     if (rv != APR_SUCCESS)
         return zk_note(note, fail(log, rv), "cannot close '%s'", log->path);
     return APR_SUCCESS;
@@ -324,6 +326,7 @@ static apr_status_t create_file(zk_txnlog_t *log, int64_t zxid, zk_note_t *note)
     rv = zk_disk_write(log->file, header, sizeof(header), log->store->faults);
     if (rv != APR_SUCCESS)
         return zk_note(note, fail(log, rv), "cannot write the header of '%s'", log->path);
+    zk_needed_add_log(log->store, log->path, ZK_NEEDED_OPEN, 0);
     log->written = sizeof(header);
     log->padded = sizeof(header);
     log->allocated = sizeof(header);

@@ -8,6 +8,9 @@
  * it first, because ZooKeeper closes the connection after an unknown request. */
 #define ZK_HEALTH_SUPPORT_LINE "Member states: true\n"
 
+/* The title of the finding that a restart would lose data.  `ok-to-stop` looks for it, so it must not change. */
+#define ZK_HEALTH_FILES_LOST "data files are missing"
+
 /* In order of severity. */
 typedef enum zk_health_level {
     ZK_HEALTH_NOTE = 0,    /* a weakness that may be intended */

@@ -3,6 +3,8 @@
  * A voter counts if it is in sync with the leader, responds, has a usable disk, and is not drained: somebody is about
  * to stop that one.  The leader's view is available from older releases too; the rest comes from the health check.
  *
+ * A server that has lost data files does not count, and must not stop: only its memory has its state.
+ *
  * If the leader stays, a voter must be able to reconnect to it.  Otherwise any remaining voter may win the election, so
  * all of them must be able to connect to each other.
  *
@@ -52,6 +54,14 @@ static bool has_leaders_view(const zk_operator_t *op)
     return op->leader != NULL && op->leader->code == ZK_CODE_OK && op->leader->status.leader == op->own.leader;
 }
 
+static bool lacks_files(const zk_health_member_t *member)
+{
+    for (int32_t i = 0; member != NULL && member->report != NULL && i < member->report->findings.count; i++)
+        if (zk_str_equal_c(member->report->findings.items[i].title, ZK_HEALTH_FILES_LOST))
+            return true;
+    return false;
+}
+
 /* Why VOTER does not count, regardless of its connections; NULL: it does.  *IS_CERTAIN is false if it might. */
 static const char *judge_voter(const zk_operator_t *op, const zk_health_member_t *voter, bool *is_certain)
 {
@@ -71,6 +81,8 @@ static const char *judge_voter(const zk_operator_t *op, const zk_health_member_t
     }
     if (!zk_health_is_voting(voter))
         return "does not follow a leader";
+    if (lacks_files(voter))
+        return "has missing data files";
     if (voter->report != NULL && voter->report->is_disk_unusable)
         return "has a full or unresponsive disk";
     return voter->is_drained ? "is drained" : NULL;
@@ -181,6 +193,9 @@ static int judge(const zk_operator_t *op, const char **why, bool *has_probed)
     *why = "the health check was interrupted";
     if (health == NULL || (has_leaders_view(op) && is_leader_lost(op, health)))
         return ZK_VERB_UNDECIDED;
+    *why = "it has missing data files, and no snapshot has replaced them yet";
+    if (lacks_files(zk_health_find(health, op->own.sid)))
+        return ZK_VERB_FAILED;
     return judge_quorum(op, health, why);
 }
 

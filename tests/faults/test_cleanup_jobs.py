@@ -11,7 +11,6 @@ import pytest
 from harness import options, wire as w
 from harness.client import Client
 from harness.data_files import logs, snapshots, zxid_of
-from harness.disk import Disk
 from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
@@ -101,16 +100,12 @@ def test_a_restart_without_writes_renews_an_old_snapshot(ours):
 
 def test_a_stop_finishes_the_snapshot_of_the_start(ours):
     server = Server(ours).start()
-    Client(server).do_all(w.CREATE, (w.create('/n%d' % i, b'x' * 500000) for i in range(20)), window=2)
+    Client(server).do_all(w.CREATE, (w.create('/n%d' % i, b'x' * 500000) for i in range(100)), window=2)
     server.kill()
-    disk = Disk(server)
-    server.launch()
-    with disk.hangs():
-        server.wait_until_serving()
-    server.stop()
+    server.start().stop()
     for file in logs(server):
         file.unlink()
-    assert len(names(server.start())) == 20
+    assert len(names(server.start())) == 100
 
 
 def test_restarts_do_not_shorten_the_history(ours, build):
@@ -124,6 +119,58 @@ def test_restarts_do_not_shorten_the_history(ours, build):
     assert [zxid_of(file) for file in (snapshots(server)[0], logs(server)[0])] == [0, 1]
     assert len(snapshots(server)) == 4
 
+
+# ---- files that are deleted while the server runs
+
+LOSSES = {
+    'old log': lambda server: logs(server)[0].unlink(),
+    'truncated log': lambda server: logs(server)[0].write_bytes(b''),
+    'open log': lambda server: logs(server)[-1].unlink(),
+    'snapshot': lambda server: snapshots(server)[-1].unlink(),
+    'directory': lambda server: shutil.rmtree(server.data_dir + '/version-2'),
+}
+
+
+@pytest.mark.parametrize('loss', LOSSES)
+def test_a_running_server_replaces_lost_files(ours, loss):
+    server = Server(ours, {'txnLogSizeLimitInKb': '100'}).start()
+    client = Client(server)
+    client.create('/a', b'x' * 150000)  # ends the first log
+    client.create('/b')
+    LOSSES[loss](server)
+    server.wait_for_log('The data files are complete again')
+    client.create('/c')
+    server.kill()
+    assert names(server.start()) == set('abc')
+
+
+def test_files_that_are_lost_just_before_a_stop_are_replaced(ours):
+    server = Server(ours).start()
+    Client(server).create('/a')
+    logs(server)[0].unlink()
+    assert names(server.restart()) == {'a'}
+
+
+def test_health_and_ok_to_stop_report_lost_files_until_a_snapshot_succeeds(ours):
+    def ask(member, command, code):
+        return run(ours, command, member.config_path, code=code).stdout
+
+    ensemble = Ensemble([ours] * 3).start(leader=3)
+    one, two, _ = ensemble
+    Client(one).create('/a')
+    obstacle = Path(one.data_dir, 'version-2', 'tmp-snapshot.%x' % one.zxid())
+    obstacle.mkdir()
+    wait_for(lambda: logs(one), 'the log')[-1].unlink()
+    one.wait_for_log('will be retried')
+    assert 'data files are missing' in ask(two, 'health', 1)
+    assert 'it has missing data files' in ask(one, 'ok-to-stop', 1)
+    assert 'server 1 has missing data files' in ask(two, 'ok-to-stop', 1)
+    obstacle.rmdir()
+    one.wait_for_log('The data files are complete again')
+    ask(one, 'ok-to-stop', 0)
+
+
+# ---- all of it together
 
 @pytest.mark.parametrize('count', [1, 3])
 def test_restarts_writes_and_cleanup_jobs_lose_no_write(ours, build, count):
@@ -184,3 +231,4 @@ def test_restarts_writes_and_cleanup_jobs_lose_no_write(ours, build, count):
         for server in some:
             assert written - wait_for(lambda: names(server), 'the znodes', ignore=(OSError, EOFError)) == set()
     assert [file for server in servers for file in Path(server.home).rglob('*.damaged')] == []
+    assert [str(server) for server in servers if 'Data files are missing' in server.log()] == []

@@ -1,0 +1,76 @@
+/* test_needed.c -- tests which deleted files count as a loss. */
+#include "store_fixture.h"
+
+#include <apr_file_io.h>
+
+#include "store/needed.h"
+
+static zk_files_loss_t check(void)
+{
+    return zk_needed_check(fixture_store(), zk_test_pool(), NULL);
+}
+
+static zk_files_loss_t check_without(const char *name)
+{
+    CU_ASSERT_EQUAL(apr_file_remove(fixture_path(name), zk_test_pool()), APR_SUCCESS);
+    return check();
+}
+
+static void write_snapshot(int64_t zxid)
+{
+    CU_ASSERT_EQUAL(fixture_write_snapshot(fixture_store(), zxid, 1, zxid), APR_SUCCESS);
+}
+
+static void only_the_newest_snapshot_and_logs_with_later_records_are_needed(void)
+{
+    fixture_result_t result;
+
+    write_snapshot(0);
+    fixture_write_log(fixture_store(), 1, 3);
+    fixture_write_log(fixture_store(), 4, 6);
+    fixture_write_log(fixture_store(), 7, 9);
+    write_snapshot(5);
+    fixture_close();
+    CU_ASSERT_EQUAL_FATAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
+    CU_ASSERT_EQUAL(check_without("snapshot.0"), ZK_FILES_COMPLETE);
+    CU_ASSERT_EQUAL(check_without("log.1"), ZK_FILES_COMPLETE);
+    CU_ASSERT_EQUAL(check_without("log.4"), ZK_FILES_LOST);
+    write_snapshot(6);
+    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
+    CU_ASSERT_EQUAL(check_without("snapshot.6"), ZK_FILES_LOST);
+}
+
+static void a_lost_open_log_needs_a_roll_and_a_snapshot_of_its_last_record(void)
+{
+    zk_needed_add_log(fixture_store(), fixture_path("log.1"), ZK_NEEDED_OPEN, 0);
+    write_snapshot(2);
+    CU_ASSERT_EQUAL(check(), ZK_FILES_LOST_OPEN_LOG);
+    zk_needed_add_log(fixture_store(), fixture_path("log.1"), 3, 100);
+    CU_ASSERT_EQUAL(check(), ZK_FILES_LOST);
+    write_snapshot(3);
+    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
+}
+
+static void files_that_a_leader_replaces_are_no_loss(void)
+{
+    write_snapshot(0);
+    fixture_write_log(fixture_store(), 1, 3);
+    fixture_write_log(fixture_store(), 4, 6);
+    CU_ASSERT_EQUAL(zk_store_truncate(fixture_store(), 2, zk_test_pool(), NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
+    fixture_write_log(fixture_store(), 3, 5);
+    CU_ASSERT_EQUAL(fixture_receive_snapshot(fixture_store(), 9, 1, 9), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_store_install(fixture_store(), 9, zk_test_pool(), NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
+    CU_ASSERT_EQUAL(check_without("snapshot.9"), ZK_FILES_LOST);
+}
+
+static const zk_test_t tests[] = {
+    {"only the newest snapshot and logs with later records are needed",
+     only_the_newest_snapshot_and_logs_with_later_records_are_needed},
+    {"a lost open log needs a roll and a snapshot of its last record",
+     a_lost_open_log_needs_a_roll_and_a_snapshot_of_its_last_record},
+    {"files that a leader replaces are no loss", files_that_a_leader_replaces_are_no_loss},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_needed, "store/needed", tests, NULL, fixture_close);
