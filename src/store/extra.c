@@ -1,4 +1,4 @@
-/* extra.c -- marks the snapshots of backups and restarts, so that they do not shorten the history that a purge keeps.
+/* extra.c -- marks the snapshots of backups and restarts, so that they do not shorten the retained history.
  *
  * A backup is a snapshot like any other.  If it counted, three backups would remove every log before them.  Its mark is
  * the file paddock.extra.<zxid>, which other releases and Java ignore.  It also says how much was logged since the last

@@ -1,4 +1,4 @@
-/* extra.h -- marks the snapshots of backups and restarts, so that they do not shorten the history that a purge keeps. */
+/* extra.h -- marks the snapshots of backups and restarts, so that they do not shorten the retained history. */
 #ifndef ZK_STORE_EXTRA_H
 #define ZK_STORE_EXTRA_H
 

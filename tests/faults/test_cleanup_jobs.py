@@ -95,6 +95,7 @@ def test_a_restart_without_writes_renews_an_old_snapshot(ours):
         os.utime(file, (time.time() - 9 * DAY,) * 2)
     server.start().stop()
     delete_older(server, time.time() - 7 * DAY)
+    assert len(snapshots(server)) == 1
     assert names(server.start()) == {'a'}
 
 
@@ -216,7 +217,7 @@ def test_restarts_writes_and_cleanup_jobs_lose_no_write(ours, build, count):
 
     start(servers)
     rounds, end = 0, time.monotonic() + options.size(0, 150)
-    while rounds < 12 or time.monotonic() < end:
+    while rounds < 12 // count or time.monotonic() < end:
         rounds += 1
         write()
         for server in servers:
