@@ -7,8 +7,8 @@
  *
  * A voter agrees if it misses its leader, looks for one, or follows a later one.  Asking changes nothing in a role, so
  * a member with a bad link disturbs nobody, and loses no more than time.  A leader that sends and does not receive
- * confirms nothing (heartbeat.c); it is missed after twice the patience.  An observer that misses a follower asks
- * nobody else: it can follow another one.
+ * confirms nothing (heartbeat.c); it is missed after twice the patience.  An observer that follows a follower
+ * does not watch it: moving to another follower disconnects the observer's clients, so it waits for sync_limit.
  *
  * The patience is leader_timeout_ms, or twice the longest recent gap between confirmations and a round trip.  Pauses
  * of this process do not count, because the leader's packets wait in the socket meanwhile.  sync_limit ends the role
@@ -101,7 +101,7 @@ static bool is_watching(const zk_zab_t *zab)
 {
     return zab->is_serving && zab->state != ZK_SERVER_LEADING &&
            (zab->learner.features & ZK_ZAB_FEATURE_HEARTBEAT) != 0 &&
-           (zab->heartbeat.is_early || zab->learner.is_through_follower) && !ZK_MUTATION(silent_leader_stays) &&
+           zab->heartbeat.is_early && !zab->learner.is_through_follower && !ZK_MUTATION(silent_leader_stays) &&
            !(zab->state == ZK_SERVER_OBSERVING && ZK_MUTATION(observer_waits_for_silent_leader));
 }
 
@@ -160,14 +160,8 @@ static void begin_to_miss(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zk_silence_t *silence = &zab->silence;
 
-    zk_warn("server %" PRId64 " has not confirmed that it %s for %" PRId64 " ms: %s", zab->learner.master,
-            zab->learner.is_through_follower ? "follows the leader" : "leads",
-            silence->running_ms - silence->confirmed_ms,
-            zab->learner.is_through_follower ? "observing another one" : "asking the voters");
-    if (zab->learner.is_through_follower) {
-        zk_machine_leave(zab, outputs);
-        return;
-    }
+    zk_warn("server %" PRId64 " has not confirmed that it leads for %" PRId64 " ms: asking the voters",
+            zab->learner.master, silence->running_ms - silence->confirmed_ms);
     silence->misses = true;
     memset(silence->agreed_ms, 0, sizeof(silence->agreed_ms));
     ask(zab, outputs);

@@ -129,10 +129,7 @@ static void follower_returns(sim_t *sim, int variant)
     sim_disk_hang(&other->disk, sim->now_us + 300 * SIM_MS, 0);
     sim_block(sim, leader->index, follower->index, true);
     story_pass(sim, 30);
-    for (size_t i = sim->conns_live_from; i < sim->conns_count; i++)
-        if (sim->conns[i]->kind == SIM_CONN_LEARNER && sim->conns[i]->end[0] == follower->index &&
-            sim->conns[i]->open[0])
-            sim_server_receive(sim, follower, sim->conns[i], 0, &(sim_message_t){.kind = SIM_MESSAGE_END});
+    story_end_link(sim, follower);
     sim_block(sim, leader->index, follower->index, false);
     story_serves(sim, follower);
     story_commits(sim, 50);

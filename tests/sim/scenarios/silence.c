@@ -141,6 +141,26 @@ static void observer_goes_on(sim_t *sim, int variant)
     story_cut(sim, master, false);
 }
 
+/* The follower that the observer follows stalls briefly, and is then cut off. */
+static void observer_waits_for_follower(sim_t *sim, int variant)
+{
+    sim_server_t *observer = &sim->servers[sim->config.voters], *master;
+    int served;
+
+    begin(sim, variant);
+    master = &sim->servers[zk_zab_master(zk_replica_zab(observer->replica)) - 1];
+    served = observer->served;
+    sim_server_pause(sim, master, (800 + 4000 * variant) * SIM_MS);
+    story_pass(sim, 6000);
+    if (observer->served != served || !sim_server_serves(sim, observer))
+        sim_fail(sim, "the observer leaves a follower before syncLimit");
+    story_cut(sim, master, true);
+    story_pass(sim, sim->config.sync_limit * sim->config.tick_ms + 1500);
+    if (observer->served == served)
+        sim_fail(sim, "the observer follows no other server after syncLimit");
+    story_cut(sim, master, false);
+}
+
 /* The follower that the observer turns to lacks txns that the observer has. */
 static void observer_is_ahead(sim_t *sim, int variant)
 {
@@ -152,6 +172,7 @@ static void observer_is_ahead(sim_t *sim, int variant)
     sim_block(sim, leader->index, behind->index, true);
     story_pass(sim, 100);
     sim_block(sim, master->index, observer->index, true);
+    story_end_link(sim, observer);
     story_pass(sim, 5000);
     sim_block(sim, leader->index, behind->index, false);
     sim_block(sim, master->index, observer->index, false);
@@ -359,8 +380,8 @@ const story_t sim_stories_silence[] = {
      looking_voter, 2},
     {"silent-obs", "an observer leaves a silent leader with the voters", "observer_waits_for_silent_leader",
      with_observer, observer_goes_on, 2},
-    {"silent-master", "an observer leaves a silent follower", "observer_waits_for_silent_leader",
-     with_observer_master, observer_goes_on, 2},
+    {"silent-master", "an observer leaves a silent follower only after syncLimit", NULL, with_observer_master,
+     observer_waits_for_follower, 2},
     {"master-behind", "a follower sends no snapshot to an observer that is ahead of it", "master_sends_old_snapshot",
      master_with_snapshots, observer_is_ahead, 2},
     {"deserted", "a leader that was replaced during a pause follows at once", "deserted_leader_waits_for_tick", three,

@@ -160,6 +160,14 @@ void story_cut(sim_t *sim, const sim_server_t *server, bool on)
         }
 }
 
+void story_end_link(sim_t *sim, sim_server_t *learner)
+{
+    for (size_t i = sim->conns_live_from; i < sim->conns_count; i++)
+        if (sim->conns[i]->kind == SIM_CONN_LEARNER && sim->conns[i]->end[0] == learner->index &&
+            sim->conns[i]->open[0])
+            sim_server_receive(sim, learner, sim->conns[i], 0, &(sim_message_t){.kind = SIM_MESSAGE_END});
+}
+
 void story_hush(sim_t *sim, bool on)
 {
     int i;

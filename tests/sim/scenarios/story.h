@@ -47,6 +47,8 @@ bool story_is_at(const sim_client_t *client, const sim_server_t *server);
 void story_serves(sim_t *sim, sim_server_t *server);
 /* Disconnect SERVER from all other servers, but not from its clients. */
 void story_cut(sim_t *sim, const sim_server_t *server, bool on);
+/* LEARNER sees its quorum link close. */
+void story_end_link(sim_t *sim, sim_server_t *learner);
 /* Stop all requests of clients except those for their sessions; start them again. */
 void story_hush(sim_t *sim, bool on);
 /* Switch the power off; switch it on again. */
