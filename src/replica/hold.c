@@ -18,6 +18,7 @@
  *   2. A held client has its session, except while the state is reloaded.
  *   3. Outside a hold no client, output or write is held.
  *   4. A client goes on only under a lease, and never in a state older than the one that it has seen.
+ *   5. A hold lasts at most twice holdClientsMs, in whatever phase: the other servers may be serving.
  *
  * Protocol of claims: docs/developing/quorum-protocol.md. */
 #include "replica/hold_internal.h"
@@ -263,9 +264,9 @@ void zk_hold_tick(zk_replica_t *replica)
     if (hold->phase == ZK_HOLD_WAITS && (phase == ZK_ZAB_LEAVING || phase == ZK_ZAB_ELECTION) &&
         replica->mono_ms - hold->began_ms > replica->options.hold_ms)
         zk_hold_give_up(replica, "there was no leader within holdClientsMs");
-    if (hold->phase == ZK_HOLD_WAITS && phase == ZK_ZAB_DISCOVERY && !ZK_MUTATION(held_while_leader_unreachable) &&
-        replica->mono_ms - hold->began_ms > 2 * (int64_t)replica->options.hold_ms)
-        zk_hold_give_up(replica, "there was no connection to a leader within twice holdClientsMs");
+    if (hold->phase != ZK_HOLD_OFF && replica->mono_ms - hold->began_ms > 2 * (int64_t)replica->options.hold_ms &&
+        !ZK_MUTATION(held_while_leader_unreachable))
+        zk_hold_give_up(replica, "this server did not serve again within twice holdClientsMs");
 }
 
 /* ---- another state ---- */

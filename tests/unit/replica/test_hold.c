@@ -173,6 +173,27 @@ static void without_a_leader_connections_end_after_the_hold(void)
     CU_ASSERT_EQUAL(zk_replica_stats(ensemble_replica(follower))->held_closed, 1);
 }
 
+/* The leader is found at once, but its snapshot does not arrive. */
+static void a_slow_synchronisation_ends_the_hold(void)
+{
+    ensemble_client_t *client;
+
+    ensemble_options()->zab.force_snapshot_sync = true;
+    start();
+    client = connect_to(follower);
+    ensemble_hold_streams(true);
+    leave();
+    ensemble_reconnect(follower);
+    ensemble_run(2 * HOLD_MS - 200);
+    CU_ASSERT_EQUAL(zk_zab_phase(zk_replica_zab(ensemble_replica(follower))), ZK_ZAB_SYNCHRONIZATION);
+    expect_silence(client);
+    ensemble_run(400);
+    CU_ASSERT_TRUE(ensemble_client_is_closed(client));
+    ensemble_hold_streams(false);
+    come_back(3);
+    CU_ASSERT_TRUE(ensemble_client_is_welcome(ensemble_client_renew(follower, client)));
+}
+
 /* The session writes on a second connection with the xid and content of a write that waits on the first. */
 static void the_txn_of_another_connection_is_no_answer(void)
 {
@@ -429,6 +450,7 @@ static const zk_test_t tests[] = {
     {"a write is resubmitted only once", a_write_is_resubmitted_only_once},
     {"a ping waits until the server serves again", a_ping_waits_until_the_server_serves_again},
     {"without a leader connections end after the hold", without_a_leader_connections_end_after_the_hold},
+    {"a slow synchronisation ends the hold", a_slow_synchronisation_ends_the_hold},
     {"the txn of another connection is no answer", the_txn_of_another_connection_is_no_answer},
     {"a claim takes no session from another server", a_claim_takes_no_session_from_another_server},
     {"a local session outlives an election", a_local_session_outlives_an_election},
