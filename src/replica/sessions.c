@@ -13,7 +13,7 @@
  * A learner that falls silent answers its clients until its lease ends, and cannot report them.  So their sessions get
  * their whole timeout from its last packet, twice at most for each sign of life: a flapping member must not keep the
  * sessions of dead clients for ever.  A learner with a congested link reports late, so its sessions expire only when
- * its reports cover their whole timeout.
+ * its reports cover their whole timeout.  Neither rule delays the sessions of other servers' clients.
  *
  * Facts: upstream SessionTrackerImpl, LeaderSessionTracker, PrepRequestProcessor.java. */
 #include "replica/sessions.h"
@@ -59,9 +59,25 @@ static void restart_timeout(zk_replica_t *replica, zk_session_t *session, int64_
     zk_session_touch(replica->sessions, session, from_ms);
 }
 
+/* A report can arrive after its client has moved on, so it does not replace the other servers of SESSION at once.  They
+ * are forgotten when their own reports show a whole timeout without the client. */
+static void note_server(const zk_replica_t *replica, zk_session_t *session, uint32_t server)
+{
+    int64_t settled_ms = session->moved_ms + session->touch_ms;
+
+    if (server != session->last_seen_at) {
+        session->seen_at |= server;
+        session->last_seen_at = server;
+        session->moved_ms = replica->mono_ms;
+    } else if (session->seen_at != server && replica->mono_ms >= settled_ms && !ZK_MUTATION(former_servers_stay) &&
+               zk_zab_reported_ms(replica->zab, session->seen_at & ~server) >= settled_ms) {
+        session->seen_at = server;
+    }
+}
+
 void zk_replica_session_alive_at(zk_replica_t *replica, zk_session_t *session, int64_t sid)
 {
-    session->seen_at |= zk_zab_server_bit(sid);
+    note_server(replica, session, zk_zab_server_bit(sid));
     session->reprieves = 0;
     restart_timeout(replica, session, replica->mono_ms);
 }

@@ -128,7 +128,7 @@ void zk_session_end_role(zk_session_table_t *table)
         session->closing = false;
         session->touched = false;
         session->reprieves = 0;
-        session->seen_at = 0;
+        session->seen_at = session->last_seen_at = 0;
     }
 }
 

@@ -31,7 +31,9 @@ typedef struct zk_session {
                                * ZK_SESSION_HERE; 0: not renewed */
     bool touched;             /* learner: to be reported to the leader with the next ping */
     uint8_t reprieves;        /* leader: how often its expiry was put off since it was touched */
-    uint32_t seen_at;         /* leader: a bit for each server at which it was active; 0: none is known */
+    uint32_t seen_at;         /* leader: a bit for each server at which it may be active; 0: none is known */
+    uint32_t last_seen_at;    /* leader: the bit of the server that reported it last */
+    int64_t moved_ms;         /* leader: when that bit last changed */
     uint64_t last_txn_number; /* its newest write through this server is applied once this many
                                * txns are */
     int64_t refused_ms;       /* when this server first refused to renew it, to move it elsewhere; 0: it has not */

@@ -87,6 +87,39 @@ static void client_dies_behind_congestion(sim_t *sim, int variant)
     end_congestion(sim);
 }
 
+/* The client of server VARIANT + 1 dies while the observer lags.  If HAS_MOVED, it used the observer earlier. */
+static void expect_timely_expiry(sim_t *sim, int variant, bool has_moved)
+{
+    sim_client_t *client = &sim->clients[has_moved ? OBSERVER : variant];
+    const sim_session_t *session;
+
+    spread_clients(sim);
+    if (has_moved)
+        sim_client_drop(sim, client, false);
+    else
+        sim_client_forget(sim, client); /* it creates a new session */
+    client->only_knows = variant + 1;
+    client->stopping = true;
+    story_pass(sim, has_moved ? 2 * sim->config.session_timeout_ms : 2000);
+    session = zk_map64_get(&sim->history.sessions, (uint64_t)client->session_id);
+    sim->congestion_us[OBSERVER][0] = DELAY_MS * SIM_MS;
+    sim_client_forget(sim, client);
+    story_pass(sim, sim->config.session_timeout_ms + 2 * sim->config.tick_ms);
+    if (session == NULL || session->closed_zxid == 0)
+        sim_fail(sim, "a lagging observer keeps the session of another server's client");
+    end_congestion(sim);
+}
+
+static void other_client_dies(sim_t *sim, int variant)
+{
+    expect_timely_expiry(sim, variant, false);
+}
+
+static void former_client_dies(sim_t *sim, int variant)
+{
+    expect_timely_expiry(sim, variant, true);
+}
+
 static void with_long_sessions(sim_config_t *config)
 {
     with_observer(config);
@@ -146,6 +179,9 @@ const story_t sim_stories_congestion[] = {
      with_observer, observer_link_congested, 2},
     {"late-obs", "the same for an observer of a follower", "lagging_observer_not_told", with_observer_master,
      observer_link_congested, 2},
+    {"late-others", "a lagging server does not delay the sessions of other servers", "all_report_new_sessions",
+     with_observer, other_client_dies, 3},
+    {"late-former", "nor those of its former clients", "former_servers_stay", with_observer, former_client_dies, 3},
     {"queue", "leases grow with a queue in the network", "lease_ignores_delays", with_long_sessions,
      network_queue_fills, 1},
     {"queue-short", "and shrink as soon as a short session connects", "new_session_keeps_long_lease",
