@@ -294,11 +294,12 @@ static void tick(zk_replica_t *replica)
     zk_zab_event_t step = {.type = ZK_ZAB_TICK};
 
     zk_handshake_tick(replica);
+    zk_replica_session_allow_for_stall(replica);
     if (replica->options.in_ensemble)
         zk_zab_events_step(replica, &step);
     if (!replica->shutting_down) {
         if (replica->role != ZK_ROLE_NONE)
-            zk_replica_session_expire_due(replica, replica->mono_ms - replica->last_tick_ms);
+            zk_replica_session_expire_due(replica);
         if (replica->role == ZK_ROLE_LEADER) {
             zk_expired_znodes_tick(replica);
             zk_heartbeat_allow_pause(replica->zab, zk_tree_ephemerals_count(replica->tree) / EPHEMERALS_PER_MS);

@@ -6,9 +6,8 @@
  * request of an old connection never mixes with those of the new one.  createSession and
  * closeSession are exempt.
  *
- * A server that did not run does not know which clients were silent: after a gap of more than
- * tickTime between two ticks (a stopped process, a sleeping machine) every session gets its full
- * timeout again.
+ * A server that did not run (a stopped process, a sleeping machine) could not hear its clients, so such a stall
+ * postpones all deadlines by its length.  Only a new leader restarts them.
  *
  * A learner that falls silent answers its clients until its lease ends, and cannot report them.  So their sessions get
  * their whole timeout from its last packet, twice at most for each sign of life: a flapping member must not keep the
@@ -27,7 +26,10 @@
 #include "replica/prepare.h"
 #include "replica/replica_internal.h"
 
-enum { REPRIEVES_MAX = 2 };
+enum {
+    REPRIEVES_MAX = 2,
+    MEMBER_GAP_MS_MAX = 500 /* ten times the interval at which a member of an ensemble ticks */
+};
 
 /* ---- ownership ---- */
 
@@ -173,11 +175,31 @@ void zk_replica_session_wake_all(zk_replica_t *replica)
     zk_session_visit(replica->sessions, wake, replica);
 }
 
-void zk_replica_session_expire_due(zk_replica_t *replica, int64_t gap_ms)
+/* Clients that were read between the end of the stall and this tick keep their deadline. */
+static void postpone(void *baton, const zk_session_t *session)
 {
-    if (gap_ms > replica->options.tick_ms) {
-        zk_warn("did not run for %" PRId64 "ms, every session gets its full timeout", gap_ms);
-        zk_replica_session_wake_all(replica);
-    }
+    zk_replica_t *replica = baton;
+    int64_t from_ms = session->alive_ms + (replica->mono_ms - replica->last_tick_ms);
+
+    if (from_ms > replica->mono_ms || ZK_MUTATION(stall_restarts_timeouts))
+        from_ms = replica->mono_ms;
+    if (session->expires_mono_ms != 0)
+        restart_timeout(replica, zk_session_find(replica->sessions, session->id), from_ms);
+}
+
+void zk_replica_session_allow_for_stall(zk_replica_t *replica)
+{
+    int64_t gap_ms = replica->mono_ms - replica->last_tick_ms;
+
+    if (gap_ms > replica->options.tick_ms && replica->role != ZK_ROLE_NONE)
+        zk_warn("did not run for %" PRId64 "ms, sessions expire that much later", gap_ms);
+    if (gap_ms <= replica->options.tick_ms && (!replica->options.in_ensemble || gap_ms <= MEMBER_GAP_MS_MAX))
+        return;
+    zk_session_visit(replica->sessions, postpone, replica);
+    zk_zab_note_stall(replica->zab, replica->last_tick_ms, replica->mono_ms);
+}
+
+void zk_replica_session_expire_due(zk_replica_t *replica)
+{
     zk_session_expire(replica->sessions, replica->mono_ms, expired, replica);
 }

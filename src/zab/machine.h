@@ -230,6 +230,7 @@ struct zk_zab {
     zk_leader_t lead;
     zk_learner_t learner;
     zk_handover_t handover;
+    int64_t stalled_ms, resumed_ms; /* see zk_zab_note_stall */
     zk_heartbeat_t heartbeat;
     int32_t shortest_session_ms; /* among the clients of this server; 0: unknown */
     zk_silence_t silence;

@@ -15,12 +15,39 @@
 
 /* ---- missed reports ---- */
 
+void zk_zab_note_stall(zk_zab_t *zab, int64_t from_ms, int64_t to_ms)
+{
+    zab->stalled_ms = from_ms;
+    zab->resumed_ms = to_ms;
+}
+
+static bool is_connected(const zk_zab_t *zab, int64_t sid)
+{
+    for (size_t i = 0; i < zab->lead.count; i++)
+        if (zab->lead.peers[i]->sid == sid && !zab->lead.peers[i]->is_gone &&
+            zab->lead.peers[i]->stage == ZK_PEER_SERVED)
+            return true;
+    return false;
+}
+
+/* True if only this leader's latest stall makes server SID seem silent since HEARD_MS, or the leader unconfirmed. */
+static bool is_due_to_stall(const zk_zab_t *zab, int64_t sid, int64_t heard_ms)
+{
+    bool is_self = sid == zab->options.self;
+    int64_t since_ms = is_self ? zab->heartbeat.confirmed_ms : heard_ms;
+    int64_t before_ms = since_ms < zab->stalled_ms ? zab->stalled_ms - since_ms : 0;
+
+    return zab->state == ZK_SERVER_LEADING && since_ms < zab->resumed_ms &&
+           before_ms + (zab->now_ms - zab->resumed_ms) <= zab->heartbeat.timeout_ms &&
+           (is_self || is_connected(zab, sid)) && !ZK_MUTATION(own_stall_is_silence);
+}
+
 void zk_session_reports_missed(zk_zab_t *zab, int64_t sid, int64_t heard_ms)
 {
     int64_t *missed_ms = &zab->heartbeat.missed_ms[(uint64_t)sid % ZK_HEARTBEAT_BITS];
 
     ZK_ASSERT(heard_ms <= zab->now_ms);
-    if (heard_ms <= *missed_ms)
+    if (heard_ms <= *missed_ms || is_due_to_stall(zab, sid, heard_ms))
         return;
     *missed_ms = heard_ms;
     zab->heartbeat.has_lost_observer = zab->is_observer_master && !ZK_MUTATION(silent_observer_not_told);

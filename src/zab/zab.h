@@ -347,6 +347,9 @@ uint32_t zk_zab_server_bit(int64_t sid);
 /* Leader: when one of SERVERS, a set of such bits, last fell silent or lost its link in this role; 0: never.  That
  * server may have answered clients for the time of a lease more, without reporting their sessions. */
 int64_t zk_zab_missed_ms(const zk_zab_t *zab, uint32_t servers);
+/* This server did not run from FROM_MS to TO_MS, and the caller has postponed the deadlines of sessions accordingly.  For
+ * zk_zab_missed_ms that time is no silence. */
+void zk_zab_note_stall(zk_zab_t *zab, int64_t from_ms, int64_t to_ms);
 /* Leader: up to when those of SERVERS whose links are congested have reported their active sessions; INT64_MAX: no link
  * is congested. */
 int64_t zk_zab_reported_ms(const zk_zab_t *zab, uint32_t servers);

@@ -211,6 +211,31 @@ static void repeated_stalls(sim_t *sim, int variant)
     expect_one_election(sim, epoch);
 }
 
+/* The first stall causes an election and a backoff.  Then a client of server VARIANT + 1 dies. */
+static void dead_client_during_stalls(sim_t *sim, int variant)
+{
+    sim_client_t *client = &sim->clients[0];
+    const sim_session_t *session;
+
+    sim_server_pause(sim, begin(sim, variant), 2500 * SIM_MS);
+    story_pass(sim, 4000);
+    story_hush(sim, true);
+    client->only_knows = variant + 1;
+    sim_client_drop(sim, client, false);
+    story_pass(sim, 2000);
+    session = zk_map64_get(&sim->history.sessions, (uint64_t)client->session_id);
+    sim_client_forget(sim, client);
+    for (int i = 0; i < 3 && !sim->failed; i++) { /* one timeout, the stalls, and a tick for rounding */
+        story_pass(sim, 4000);
+        sim_server_pause(sim, story_leader(sim, 3), (variant == 0 ? 1500 : 2500) * SIM_MS);
+        story_pass(sim, 6000);
+    }
+    if (session == NULL || session->closed_zxid == 0)
+        sim_fail(sim, "stalls of the leader keep the session of a dead client");
+    client->only_knows = 0;
+    story_hush(sim, false);
+}
+
 /* As when a resubmitted write stalls the next leader too. */
 static void successor_stalls_at_once(sim_t *sim, int variant)
 {
@@ -388,6 +413,10 @@ const story_t sim_stories_silence[] = {
      replaced_leader_wakes, 3},
     {"stalls", "only the first of repeated stalls causes an election", "stall_is_forgotten", three_quiet,
      repeated_stalls, 2},
+    {"stalls-dead", "stalls of the leader restart no session timeout", "stall_restarts_timeouts", three_quiet,
+     dead_client_during_stalls, 3},
+    {"stalls-silence", "nor does the leader take them for the silence of other servers", "own_stall_is_silence",
+     three_quiet, dead_client_during_stalls, 1},
     {"stalls-next", "the same if the successor stalls before the old leader is back", "no_backoff_before_return", five,
      successor_stalls_at_once, 2},
     {"stalls-stay", "followers keep their clients while a backoff delays the election", "backoff_looks_like_isolation",

@@ -373,6 +373,23 @@ static void a_server_that_was_suspended_does_not_expire_sessions_at_once(void)
     CU_ASSERT_TRUE(client_is_closed(silent));
 }
 
+static void a_stall_postpones_the_expiry_by_its_length(void)
+{
+    client_t *silent = client_connect();
+    client_t *late = client_connect();
+
+    fixture_pass(6000);
+    fixture_sleep(60000);
+    CU_ASSERT_EQUAL(client_ping(late), ZK_CODE_OK);
+    fixture_pass(4000);
+    CU_ASSERT_FALSE(client_is_closed(silent));
+    fixture_pass(4000);
+    CU_ASSERT_TRUE(client_is_closed(silent));
+    CU_ASSERT_FALSE(client_is_closed(late));
+    fixture_pass(6000);
+    CU_ASSERT_TRUE(client_is_closed(late));
+}
+
 static void an_expiring_session_cannot_be_renewed(void)
 {
     client_t *client = client_connect();
@@ -435,6 +452,7 @@ static const zk_test_t tests[] = {
     {"a session without connection expires too", a_session_without_connection_expires_too},
     {"a server that was suspended does not expire sessions at once",
      a_server_that_was_suspended_does_not_expire_sessions_at_once},
+    {"a stall postpones the expiry by its length", a_stall_postpones_the_expiry_by_its_length},
     {"an expiring session cannot be renewed", an_expiring_session_cannot_be_renewed},
     {"watches are triggered by the ephemeral znodes of an expired session",
      watches_are_triggered_by_the_ephemeral_znodes_of_an_expired_session},
