@@ -1,7 +1,11 @@
-/* plat_socket.c -- implements the functions of `src/base/plat.h` for sockets, which POSIX systems need no work for. */
+/* plat_socket.c -- implements the functions of `src/base/plat.h` for sockets. */
 #include "base/plat.h"
 
 #include <errno.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+
+#include <apr_portable.h>
 
 bool plat_socket_reuse_steals(void)
 {
@@ -23,4 +27,29 @@ apr_status_t plat_socket_connect_error(apr_socket_t *socket)
 bool plat_status_is_port_taken(apr_status_t rv)
 {
     return rv == EADDRINUSE;
+}
+
+size_t plat_socket_unread_bytes(apr_socket_t *socket)
+{
+    apr_os_sock_t descriptor = -1;
+    int bytes = 0;
+
+    apr_os_sock_get(&descriptor, socket);
+    return ioctl(descriptor, FIONREAD, &bytes) == 0 && bytes > 0 ? (size_t)bytes : 0;
+}
+
+size_t plat_socket_unsent_bytes(apr_socket_t *socket)
+{
+    apr_os_sock_t descriptor = -1;
+    int bytes = 0, result;
+
+    apr_os_sock_get(&descriptor, socket);
+#if defined(SO_NWRITE) /* macOS */
+    result = getsockopt(descriptor, SOL_SOCKET, SO_NWRITE, &bytes, &(socklen_t){sizeof(bytes)});
+#elif defined(FIONWRITE) /* BSD */
+    result = ioctl(descriptor, FIONWRITE, &bytes);
+#else
+    result = ioctl(descriptor, TIOCOUTQ, &bytes);
+#endif
+    return result == 0 && bytes > 0 ? (size_t)bytes : 0;
 }

@@ -48,3 +48,18 @@ bool plat_status_is_port_taken(apr_status_t rv)
 {
     return rv == APR_FROM_OS_ERROR(WSAEADDRINUSE) || rv == APR_FROM_OS_ERROR(WSAEACCES);
 }
+
+size_t plat_socket_unread_bytes(apr_socket_t *socket)
+{
+    apr_os_sock_t handle = INVALID_SOCKET;
+    u_long bytes = 0;
+
+    apr_os_sock_get(&handle, socket);
+    return ioctlsocket(handle, (long)FIONREAD, &bytes) == 0 ? (size_t)bytes : 0;
+}
+
+size_t plat_socket_unsent_bytes(apr_socket_t *socket)
+{
+    (void)socket;
+    return 0;
+}

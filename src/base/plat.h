@@ -130,6 +130,11 @@ int64_t plat_port_owner(uint16_t port);
  * always returns APR_SUCCESS. */
 apr_status_t plat_socket_connect_error(apr_socket_t *socket);
 
+/* The bytes that SOCKET has received and that were not read yet; 0 on an error. */
+size_t plat_socket_unread_bytes(apr_socket_t *socket);
+/* The bytes written to SOCKET that the peer has not acknowledged; 0 if the system does not report them. */
+size_t plat_socket_unsent_bytes(apr_socket_t *socket);
+
 /* --- process -------------------------------------------------------------------------------- */
 
 /* First in main: writing to a closed socket or pipe is an error code and not a signal, hanging up

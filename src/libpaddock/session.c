@@ -13,7 +13,7 @@
 #include "wire/code.h"
 #include "wire/opcode.h"
 
-enum { STUCK_MS = 1000, RESPONSE_MS_MIN = 1000, RESPONSE_PART = 16 };
+enum { STUCK_MS = 1000, RESPONSE_MS_MIN = 1000, RESPONSE_PART = 16, PAUSE_PART = 6 };
 
 static ZK_THREAD_LOCAL int64_t calls_until_ms = INT64_MAX;
 
@@ -496,16 +496,31 @@ void zk_api_on_event(void *baton, const zk_client_event_t *from)
 
 /* Decide whether to continue reading, or to wait until more has been delivered.  A thread that
  * waits for room may block a callback, for example by a lock of the program: if nothing has been
- * delivered for a while, reading continues for that thread, too.  Under the lock. */
-static void hold_or_read(zhandle_t *zh)
+ * delivered for a while, reading continues for that thread, too.
+ *
+ * A pause lasts a sixth of the session timeout at most.  The server stops reading while its responses wait, so pings
+ * can be stuck behind our requests.  Only by taking responses does this client then show that it is alive.
+ *
+ * Returns when to decide again, or INT64_MAX.  Under the lock. */
+static int64_t hold_or_read(zhandle_t *zh)
 {
     int64_t now = plat_monotonic_ms();
+    size_t limit;
 
-    zh->is_held =
-        zh->is_threaded && !zh->is_closing && zh->callers_pressing == 0 &&
-        zh->outbox_bytes > (zh->is_held ? ZK_OUTBOX_BYTES_MAX / 2 : ZK_OUTBOX_BYTES_MAX) &&
-        (zh->callers == 0 || now - zh->delivered_at_ms < STUCK_MS);
+    if (zh->outbox_bytes <= ZK_OUTBOX_BYTES_MAX / 2)
+        zh->outbox_extra_bytes = 0;
+    if (zh->is_held && now >= zh->held_until_ms) {
+        limit = zh->outbox_bytes + ZK_OUTBOX_STEP_BYTES;
+        zh->outbox_extra_bytes = limit > ZK_OUTBOX_BYTES_MAX ? limit - ZK_OUTBOX_BYTES_MAX : 0;
+        zh->is_held = false;
+    }
+    if (!zh->is_held)
+        zh->held_until_ms = now + zh->timeout_ms / PAUSE_PART;
+    limit = zh->is_held ? ZK_OUTBOX_BYTES_MAX / 2 : ZK_OUTBOX_BYTES_MAX + zh->outbox_extra_bytes;
+    zh->is_held = zh->is_threaded && !zh->is_closing && zh->callers_pressing == 0 && zh->outbox_bytes > limit &&
+                  (zh->callers == 0 || now - zh->delivered_at_ms < STUCK_MS);
     zk_client_pause(zh->client, zh->is_held);
+    return zh->is_held ? zh->held_until_ms : INT64_MAX;
 }
 
 /* After a connection was lost or not made: log the reason, and read files for TLS that have changed. */
@@ -524,13 +539,15 @@ static void check_failures(zhandle_t *zh)
 
 void zk_api_turn(zhandle_t *zh, int64_t wait_ms)
 {
-    int64_t due_ms;
+    int64_t due_ms, held_until_ms;
 
     empty_inbox(zh);
     zk_api_lock(zh);
-    hold_or_read(zh);
+    held_until_ms = hold_or_read(zh);
     due_ms = zk_api_step_locks(zh);
     zk_api_unlock(zh);
+    if (held_until_ms < due_ms)
+        due_ms = held_until_ms;
     check_deadlines(zh);
     if (zh->deadline_next_ms != 0 && zh->deadline_next_ms < due_ms)
         due_ms = zh->deadline_next_ms;

@@ -186,6 +186,8 @@ struct _zhandle {
     size_t outbox_bytes;  /* its approximate size */
     int64_t delivered_at_ms;
     bool is_held; /* reading is paused because of it */
+    int64_t held_until_ms;     /* then ZK_OUTBOX_STEP_BYTES more are read */
+    size_t outbox_extra_bytes; /* what long pauses have added to ZK_OUTBOX_BYTES_MAX */
     bool is_closing;
     bool is_io_done;
     watcher_fn watcher;
@@ -278,6 +280,8 @@ void zk_api_turn(zhandle_t *zh, int64_t wait_ms);
 /* Size of the outbox at which reading pauses, plus at most one more read from the socket; it
  * resumes at half of that. */
 #define ZK_OUTBOX_BYTES_MAX ((size_t)8 * 1024 * 1024)
+/* How much more is read after a long pause: enough to open the TCP window again. */
+#define ZK_OUTBOX_STEP_BYTES ((size_t)2 * 1024 * 1024)
 
 /* Close the client; all outstanding requests are passed to the outbox or their callers.  I/O
  * thread. */

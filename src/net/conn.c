@@ -96,7 +96,8 @@ apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_
         return rv;
     }
     conn->state = ZK_CONN_OPEN;
-    conn->drained_bytes = 0;
+    conn->drained_bytes = conn->unread_bytes = 0;
+    conn->was_waiting = conn->is_aborted = false;
     conn->events = 0;
     conn->light_turns = 0;
     conn->small_turns = ZK_NET_QUIET_TURNS;
@@ -387,6 +388,18 @@ void zk_net_close(zk_net_t *net, uint64_t client)
     conn->state = ZK_CONN_CLOSING;
     zk_conn_set_timer(conn, &net->closing, net->now_ms + ZK_NET_CLOSE_STALL_MS);
     zk_conn_mark_dirty(net, conn);
+}
+
+void zk_net_abort(zk_net_t *net, uint64_t client)
+{
+    zk_conn_t *conn = zk_conn_find(net, client);
+
+    zk_net_close(net, client);
+    if (conn == NULL || conn->state != ZK_CONN_CLOSING || !conn->blocked)
+        return;
+    conn->is_aborted = true;
+    zk_socket_reset_on_close(conn->stream.socket);
+    zk_conn_abandon(net, conn);
 }
 
 void zk_net_pause(zk_net_t *net, uint64_t client)

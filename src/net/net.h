@@ -108,6 +108,14 @@ void zk_net_flush(zk_net_t *net);
  * bytes arrive. */
 void zk_net_close(zk_net_t *net, uint64_t client);
 
+/* Close CLIENT, which may be closing already.  If output is waiting because the client is slow, discard that output
+ * and reset the connection. */
+void zk_net_abort(zk_net_t *net, uint64_t client);
+
+/* Call ACTIVE(baton of the handlers) for each connection that is not being read, and whose client has shown since the
+ * previous call that it is alive (activity.c).  Call it periodically, between passes. */
+void zk_net_check_activity(zk_net_t *net, void (*active)(void *baton, uint64_t client));
+
 /* Stop and resume reading from CLIENT.  Frames already read but not yet delivered wait as well. */
 void zk_net_pause(zk_net_t *net, uint64_t client);
 void zk_net_resume(zk_net_t *net, uint64_t client);

@@ -4,6 +4,7 @@
  *   ports.c     the ports that clients connect to, accepting, limits
  *   guest.c     sockets of other rooms in the same pass
  *   conn.c      opens a connection, reads it and delivers frames
+ *   activity.c  detects that a client is alive while it is not being read
  *   output.c    collects and writes answers and events
  *   threads.c   lets threads read and write the sockets
  *   relief.c    closes connections when their buffers hold too much memory
@@ -131,6 +132,8 @@ typedef struct zk_conn {
     uint32_t asked_bytes;    /* of `out`, while stalled: up to the end of the output that paused reading */
     uint32_t expected_bytes; /* of an answer that comes in parts */
     uint32_t drained_bytes;  /* while closing */
+    uint32_t unread_bytes;   /* activity.c: input that was waiting at the last check */
+    uint32_t unsent_bytes;   /* activity.c: the send queue of the socket then, if was_waiting */
     apr_int16_t wanted;      /* APR_POLLIN to read, APR_POLLOUT to write; poll.reqevents serves them */
     apr_int16_t events;      /* of the socket, while the connection waits in `ready` */
     zk_long_xids_t xids;     /* with has_long_xids */
@@ -146,6 +149,8 @@ typedef struct zk_conn {
     bool paused : 1;                 /* by zk_net_pause */
     bool stalled : 1;                /* paused because its output is above the limit */
     bool blocked : 1;                /* a write was cut short: wait for the socket */
+    bool was_waiting : 1;            /* activity.c: blocked and not read at the last check */
+    bool is_aborted : 1;             /* while closing: the next flush resets it */
     bool input_ended : 1;            /* while closing: nothing more to drain */
     bool shaking : 1;                /* the handshake of its layer is under way */
     bool local : 1;                  /* see zk_net_is_local */
@@ -249,6 +254,7 @@ struct zk_net {
     uint64_t frames;        /* delivered so far */
     uint64_t pass_bytes;    /* handled_bytes when this pass began to serve */
     int64_t short_turns_until_ms;
+    int64_t activity_checked_ms;
     int64_t gathered_ms;    /* since when answers of several turns may have been gathered */
     zk_conn_t *delivering;  /* its own buffer is being read by a handler */
     int64_t bytes_received;

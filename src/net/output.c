@@ -251,6 +251,10 @@ void zk_conn_flush(zk_net_t *net, zk_conn_t *conn)
 {
     if (conn->state != ZK_CONN_OPEN && conn->state != ZK_CONN_CLOSING)
         return;
+    if (conn->is_aborted) {
+        zk_conn_drop(net, conn, ZK_NET_GONE_OURS);
+        return;
+    }
     if (zk_outbox_size(&conn->out) > 0 && !write_out(net, conn))
         return;
     if (conn->stalled && zk_outbox_size(&conn->out) <= zk_buffers_output_max(net) / 2)

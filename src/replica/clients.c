@@ -138,10 +138,23 @@ static void let_go(zk_replica_t *replica, zk_replica_client_t *client)
     }
 }
 
+void zk_replica_client_abort(zk_replica_t *replica, zk_replica_client_t *client)
+{
+    zk_long_reads_drop(replica, client);
+    if (client->state != ZK_REPLICA_CLIENT_CLOSED)
+        let_go(replica, client);
+    client->state = ZK_REPLICA_CLIENT_CLOSED;
+    zk_action_add(replica, ZK_ACTION_CLOSE, client->handle)->discards_output = true;
+}
+
 void zk_replica_client_finish(zk_replica_t *replica, zk_replica_client_t *client)
 {
     if (client->state == ZK_REPLICA_CLIENT_CLOSED)
         return;
+    if (client->session != NULL && client->session->closing && !client->ends_session) { /* it has expired */
+        zk_replica_client_abort(replica, client);
+        return;
+    }
     let_go(replica, client);
     client->state = ZK_REPLICA_CLIENT_CLOSED;
     if (client->long_read == NULL) /* else long_reads.c closes it after the answer */

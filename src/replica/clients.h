@@ -69,6 +69,7 @@ struct zk_replica_client {
     int32_t outstanding;  /* requests in the queue */
     bool renewal_pending; /* a RENEW is in its queue */
     bool close_pending;   /* a reply that closes the connection is queued: later frames are ignored */
+    bool ends_session;    /* it has sent closeSession, so it gets all of its responses */
     uint8_t asked;        /* its requests so far without pings and logins, counted up to 2 */
     bool is_backlogged;   /* answers that are ready wait for the next step */
 
@@ -151,5 +152,7 @@ void zk_replica_client_gone(zk_replica_t *replica, uint64_t handle);
 void zk_replica_client_finish(zk_replica_t *replica, zk_replica_client_t *client);
 /* The same without waiting for the answer to a long read. */
 void zk_replica_client_cut(zk_replica_t *replica, zk_replica_client_t *client);
+/* Close CLIENT, which may be closed already, and discard its queued output: its session may have expired. */
+void zk_replica_client_abort(zk_replica_t *replica, zk_replica_client_t *client);
 
 #endif

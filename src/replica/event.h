@@ -27,6 +27,7 @@ typedef enum zk_event_type {
     ZK_EVENT_CLIENT_PROVED,   /* by a certificate, before the first frame, or by a login that succeeded */
     ZK_EVENT_CLIENT_ANSWERED, /* the result of LOGIN; where it completes the login, CLIENT_PROVED comes before it */
     ZK_EVENT_CLIENT_FRAME,
+    ZK_EVENT_CLIENT_ACTIVE,   /* its connection is not being read, but the socket shows that the client is alive */
     ZK_EVENT_CHANGES_READ,    /* the result of READ_CHANGES */
     ZK_EVENT_BACKUP_READ,     /* the result of READ_BACKUP */
     ZK_EVENT_CLIENT_GONE,     /* the connection is closed; nothing may be sent to it any more */
@@ -90,7 +91,7 @@ typedef struct zk_event {
         } backup_read;
         struct {
             uint64_t client;
-        } client_gone;
+        } client_active, client_gone;
         struct {
             int64_t zxid; /* every record up to this one is durable */
         } log_synced;

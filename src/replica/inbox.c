@@ -21,6 +21,7 @@
 
 #include "base/mutation.h"
 #include "replica/actions.h"
+#include "replica/activity.h"
 #include "replica/hold.h"
 #include "replica/pauses.h"
 #include "replica/rate_limits.h"
@@ -28,7 +29,6 @@
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/roles.h"
-#include "replica/sessions.h"
 #include "replica/shares.h"
 #include "replica/throttle.h"
 #include "replica/throttle_queue.h"
@@ -107,9 +107,9 @@ static bool has_open_session(const zk_replica_client_t *client)
 }
 
 /* Charge FRAME to the client's rate limit.  Returns false if the frame has to wait. */
-static bool passes_rate_limit(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame, bool was_deferred)
+static bool passes_rate_limit(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
 {
-    return replica->options.rate_rules_count == 0 || zk_rate_limits_admit(replica, client, frame, was_deferred);
+    return replica->options.rate_rules_count == 0 || zk_rate_limits_admit(replica, client, frame);
 }
 
 static void defer(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
@@ -131,7 +131,6 @@ static void defer_unless_ping(zk_replica_t *replica, zk_replica_client_t *client
 {
     int32_t xid = (int32_t)zk_get_u32(frame.data);
 
-    zk_replica_session_alive(replica, client->session);
     if ((int32_t)zk_get_u32(frame.data + 4) != ZK_OP_PING || client->state != ZK_REPLICA_CLIENT_ESTABLISHED) {
         defer(replica, client, frame);
         return;
@@ -145,7 +144,7 @@ static bool must_defer(zk_replica_t *replica, zk_replica_client_t *client, zk_st
 {
     if ((client->inbox.slow_requests > 0 || client->inbox.deferred > 0) && !ZK_MUTATION(writes_overtake_changes))
         return true;
-    return client->is_slowed || !passes_rate_limit(replica, client, frame, false);
+    return client->is_slowed || !passes_rate_limit(replica, client, frame);
 }
 
 /* Handle or defer FRAME, a request that follows the handshake. */
@@ -174,8 +173,6 @@ static void admit(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t f
 
 static void throttle(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
 {
-    if (has_open_session(client))
-        zk_replica_session_alive(replica, client->session);
     if (!zk_throttle_has_memory(replica, zk_str_size(frame))) {
         zk_replica_client_finish(replica, client);
         return;
@@ -190,7 +187,7 @@ void zk_inbox_receive(zk_replica_t *replica, uint64_t handle, zk_str_t frame)
 {
     zk_replica_client_t *client = zk_replica_client_find(replica, handle);
 
-    if (client == NULL || client->state == ZK_REPLICA_CLIENT_CLOSED || client->close_pending || replica->shutting_down)
+    if (client == NULL || replica->shutting_down || !zk_activity_note(replica, client) || client->close_pending)
         return;
     client->received++;
     replica->stats.packets_received++;
@@ -199,6 +196,8 @@ void zk_inbox_receive(zk_replica_t *replica, uint64_t handle, zk_str_t frame)
         admit(replica, client, frame);
     else
         throttle(replica, client, frame);
+    if (client->is_slowed)
+        zk_rate_limits_keep_connected(replica, client);
 }
 
 /* ---- throttled frames ---- */
@@ -270,7 +269,7 @@ static void handle_deferred(zk_replica_t *replica, zk_replica_client_t *client)
 
     while (inbox->deferred > 0 && !is_blocked(client) && !client->close_pending && !zk_actions_are_full(replica) &&
            !zk_hold_takes(replica, client) &&
-           passes_rate_limit(replica, client, zk_str_n(inbox->first->bytes, inbox->first->size), true))
+           passes_rate_limit(replica, client, zk_str_n(inbox->first->bytes, inbox->first->size)))
         forward(replica, client, take_deferred(replica, inbox), zk_receive);
     if (inbox->deferred_bytes <= ZK_INBOX_BYTES_MAX)
         zk_pause_end(replica, client, ZK_PAUSE_INBOX_FULL);
@@ -306,16 +305,6 @@ bool zk_inbox_run(zk_replica_t *replica)
 bool zk_inbox_has_more(const zk_replica_t *replica)
 {
     return replica->scheduled_clients != NULL && !replica->shutting_down;
-}
-
-bool zk_inbox_send_keepalive(zk_replica_t *replica, zk_replica_client_t *client)
-{
-    if (client->state != ZK_REPLICA_CLIENT_ESTABLISHED || replica->shutting_down || zk_hold_takes(replica, client) ||
-        !has_open_session(client))
-        return false;
-    zk_replica_session_alive(replica, client->session);
-    zk_reply_plain(replica, client, ZK_XID_PING, 0, ZK_CODE_OK);
-    return true;
 }
 
 /* ---- the whole inbox ---- */

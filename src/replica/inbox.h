@@ -42,8 +42,4 @@ bool zk_inbox_run(zk_replica_t *replica);
 /* Whether zk_inbox_run has work left for the next step. */
 bool zk_inbox_has_more(const zk_replica_t *replica);
 
-/* Extend the session of CLIENT, whose pings may be unread, and send it a ping response.  Returns false if this server
- * must not respond at present. */
-bool zk_inbox_send_keepalive(zk_replica_t *replica, zk_replica_client_t *client);
-
 #endif

@@ -289,6 +289,7 @@ void zk_learner_requests_claim(zk_replica_t *replica, const zk_replica_client_t 
 
 void zk_learner_requests_touch(zk_replica_t *replica, zk_session_t *session)
 {
+    session->alive_ms = replica->mono_ms;
     if (session->local || session->touched)
         return;
     session->touched = true;

@@ -96,6 +96,6 @@ void zk_local_session_expired(zk_replica_t *replica, zk_session_t *session)
     zk_replica_client_t *client = zk_replica_client_of(replica, session);
 
     if (client != NULL)
-        zk_replica_client_finish(replica, client);
+        zk_replica_client_abort(replica, client);
     zk_session_remove(replica->sessions, session->id);
 }

@@ -9,7 +9,7 @@
  * waits for the next.
  *
  * A slowed client must not take the server for dead.  Its pings may be behind more requests than are held, and a client
- * that keeps sending makes none.  So it gets answers to pings without asking; clients do not count those.
+ * that keeps sending makes none.  So any activity gets a ping response; clients do not count those.
  *
  * Invariants
  *   1. A client is slowed exactly while it is in the queue of its account number `paid`.
@@ -19,9 +19,11 @@
 
 #include "auth/rate_rule.h"
 #include "replica/actions.h"
+#include "replica/hold.h"
 #include "replica/inbox.h"
 #include "replica/log_messages.h"
 #include "replica/replica_internal.h"
+#include "replica/reply.h"
 
 #define MS_NS INT64_C(1000000)
 #define SECOND_NS (1000 * MS_NS)
@@ -32,7 +34,6 @@ enum {
     TURNS_PER_STEP = 128,
     PING_ANSWER_BYTES = 16,
     PINGS_PER_TIMEOUT = 8, /* kazoo waits for less than a third of it */
-    PING_ROUND_MS = 50,    /* how often slowed clients are looked at for that */
     LOG_MS = 60 * 1000     /* between two lines about one account */
 };
 
@@ -60,7 +61,6 @@ typedef struct zk_rate_client {
     int32_t identities; /* of the client, that were looked at; further ones are added at the end */
     int32_t paid;       /* accounts that have counted its next request */
     int64_t bytes;      /* of that request */
-    int64_t ping_ms;    /* when it gets the next answer to a ping, if it is still slowed */
 } rate_client_t;
 
 struct zk_rate_limits {
@@ -70,7 +70,6 @@ struct zk_rate_limits {
     rate_link_t unused; /* the oldest first */
     size_t unused_bytes;
     int64_t due_ms; /* of the next tick */
-    int64_t ping_round_ms;
     zk_rate_figures_t figures[]; /* by rule */
 };
 
@@ -271,7 +270,6 @@ static void begin_wait(zk_replica_t *replica, rate_client_t *rate)
     limits->figures[account->rule].slowed++;
     limits->figures[account->rule].waits++;
     tick_by(limits, free_ms(account));
-    tick_by(limits, limits->ping_round_ms);
     if (replica->mono_ms >= account->next_log_ms)
         log_slowed(replica, account, rate->client);
 }
@@ -295,7 +293,7 @@ static bool is_free(zk_str_t frame)
     return type == ZK_OP_PING || type == ZK_OP_AUTH || type == ZK_OP_SASL || type == ZK_OP_CLOSE_SESSION;
 }
 
-bool zk_rate_limits_admit(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame, bool was_held)
+bool zk_rate_limits_admit(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
 {
     rate_client_t *rate;
 
@@ -307,8 +305,6 @@ bool zk_rate_limits_admit(zk_replica_t *replica, zk_replica_client_t *client, zk
         rate_account_t *account = rate->accounts[rate->paid];
 
         if (first_of(&account->queue) != NULL || replica->mono_ms < free_ms(account)) {
-            if (!was_held)
-                rate->ping_ms = replica->mono_ms + client->timeout_ms / PINGS_PER_TIMEOUT;
             begin_wait(replica, rate);
             return false;
         }
@@ -340,14 +336,12 @@ void zk_rate_limits_forget(zk_replica_t *replica, zk_replica_client_t *client)
 
 /* ---- going on ---- */
 
-static void answer_pings(zk_replica_t *replica)
+void zk_rate_limits_keep_connected(zk_replica_t *replica, zk_replica_client_t *client)
 {
-    rate_link_t *busy = &replica->rate_limits->busy;
-
-    for (rate_account_t *account = first_of(busy); account != NULL; account = after(busy, &account->link))
-        for (rate_client_t *rate = first_of(&account->queue); rate != NULL; rate = after(&account->queue, &rate->link))
-            if (replica->mono_ms >= rate->ping_ms && zk_inbox_send_keepalive(replica, rate->client))
-                rate->ping_ms = replica->mono_ms + rate->client->timeout_ms / PINGS_PER_TIMEOUT;
+    if (replica->mono_ms - client->answered_ms >= client->timeout_ms / PINGS_PER_TIMEOUT &&
+        client->state == ZK_REPLICA_CLIENT_ESTABLISHED && client->session != NULL && !client->session->closing &&
+        !zk_hold_takes(replica, client))
+        zk_reply_plain(replica, client, ZK_XID_PING, 0, ZK_CODE_OK);
 }
 
 /* Give turns to the busy accounts, one after the other.  A request may take any of them out of the list, so those that
@@ -384,12 +378,8 @@ void zk_rate_limits_tick(zk_replica_t *replica)
 
     if (replica->mono_ms < limits->due_ms)
         return;
-    if (replica->mono_ms >= limits->ping_round_ms) {
-        limits->ping_round_ms = replica->mono_ms + PING_ROUND_MS;
-        answer_pings(replica);
-    }
     give_turns(replica);
-    limits->due_ms = first_of(&limits->busy) != NULL ? limits->ping_round_ms : INT64_MAX;
+    limits->due_ms = INT64_MAX;
     for (rate_account_t *account = first_of(&limits->busy); account != NULL;
          account = after(&limits->busy, &account->link))
         tick_by(limits, free_ms(account));

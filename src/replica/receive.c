@@ -1,7 +1,7 @@
 /* receive.c -- decodes the header of a client's frame and enforces authentication.
  *
- * The first frame of a connection is the handshake.  Every later request extends the session.  An auth packet takes
- * effect here: later requests have the new identities, and earlier ones keep the old ones.
+ * The first frame of a connection is the handshake.  An auth packet takes effect here: later requests have the new
+ * identities, and earlier ones keep the old ones.
  *
  * Facts: upstream ZooKeeperServer.processPacket, Request.isValid. */
 #include "replica/receive.h"
@@ -14,7 +14,6 @@
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
 #include "replica/roles.h"
-#include "replica/sessions.h"
 #include "replica/shares.h"
 #include "replica/throttle.h"
 #include "wire/codec.h"
@@ -76,7 +75,7 @@ static void receive_request(zk_replica_t *replica, zk_replica_client_t *client, 
         zk_maintenance_receive(replica, client, xid, type, &reader);
     if (client->session == NULL || client->session->closing)
         return; /* requests behind closeSession get no response */
-    zk_replica_session_alive(replica, client->session);
+    client->ends_session |= type == ZK_OP_CLOSE_SESSION;
     if (type != ZK_OP_PING) {
         zk_shares_note(replica, client->session_id);
         if (client->asked < 2)

@@ -4,6 +4,7 @@
  * committed are applied at the end of the same step. */
 #include "base/mutation.h"
 #include "replica/actions.h"
+#include "replica/activity.h"
 #include "replica/backups.h"
 #include "replica/changes.h"
 #include "replica/client_memory.h"
@@ -295,6 +296,7 @@ static void tick(zk_replica_t *replica)
 
     zk_handshake_tick(replica);
     zk_replica_session_allow_for_stall(replica);
+    zk_activity_tick(replica);
     if (replica->options.in_ensemble)
         zk_zab_events_step(replica, &step);
     if (!replica->shutting_down) {
@@ -393,6 +395,9 @@ void zk_replica_step(zk_replica_t *replica, const zk_event_t *event, zk_actions_
         break;
     case ZK_EVENT_TICK:
         tick(replica);
+        break;
+    case ZK_EVENT_CLIENT_ACTIVE:
+        zk_activity_unread(replica, event->client_active.client);
         break;
     case ZK_EVENT_CLIENT_OPENED:
         zk_replica_client_opened(replica, event->client_opened.client, event->client_opened.address,

@@ -158,7 +158,7 @@ typedef enum zk_action_type {
     ZK_ACTION_SEND,       /* send bytes[offset, offset + length) of actions->bytes to `client` */
     ZK_ACTION_SEND_BLOB,  /* the same for `blob`, which is the middle of a reply; it stays the action's */
     ZK_ACTION_SEND_LONG,  /* the next SENDs to `client` are the parts of one answer of `size` bytes */
-    ZK_ACTION_CLOSE,      /* flush what was sent to `client`, then close it */
+    ZK_ACTION_CLOSE,      /* flush what was sent to `client`, then close it; may be repeated with `discards_output` */
     ZK_ACTION_PAUSE,      /* stop reading from `client` */
     ZK_ACTION_RESUME,     /* continue reading from `client` */
     ZK_ACTION_LOGIN,      /* bytes[offset, offset + length): the next token of a login by SASL; then
@@ -204,6 +204,7 @@ typedef struct zk_arrival {
 
 typedef struct zk_action {
     zk_action_type_t type;
+    bool discards_output; /* CLOSE: do not wait for a slow client to receive its output */
     bool tells_drained; /* PEER_SEND: send PEER_DRAINED when it is written */
     bool for_observers; /* LISTEN, CONNECT_LEADER */
     bool is_current;    /* SAVE_EPOCH */

@@ -62,6 +62,7 @@ struct zk_replica {
     bool drained;
     bool deliveries_wait;    /* zab may have more to deliver */
     int64_t last_tick_ms;    /* monotonic */
+    int64_t activity_due_ms; /* activity.c: when to look for silent clients again */
     zk_usage_meter_t *meter; /* may be NULL */
     void *meter_baton;
     zk_health_reporter_t *health_reporter; /* may be NULL */

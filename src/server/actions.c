@@ -113,7 +113,10 @@ void zk_server_carry_out(zk_server_t *server)
             zk_net_expect(server->net, action->client, (size_t)action->size);
             break;
         case ZK_ACTION_CLOSE:
-            zk_net_close(server->net, action->client);
+            if (action->discards_output)
+                zk_net_abort(server->net, action->client);
+            else
+                zk_net_close(server->net, action->client);
             break;
         case ZK_ACTION_PAUSE:
             zk_net_pause(server->net, action->client);

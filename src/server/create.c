@@ -273,6 +273,9 @@ static apr_status_t put_together(zk_server_t *server, int *exit_code, zk_note_t 
         return rv;
     zk_settings_replica(&replica_options, config);
     server->tick_quarter_ms = replica_options.tick_ms / 4 > 0 ? replica_options.tick_ms / 4 : 1;
+    server->activity_interval_ms = replica_options.session_timeout_min_ms / 8;
+    if (server->activity_interval_ms > server->tick_quarter_ms)
+        server->activity_interval_ms = server->tick_quarter_ms;
     if (config->distributed && server->tick_quarter_ms > MEMBER_TICK_MS)
         server->tick_quarter_ms = MEMBER_TICK_MS;
     server->purge_interval_ms = zk_settings_purge_interval_ms(config);

@@ -55,6 +55,13 @@ static void client_frame(void *baton, uint64_t client, zk_str_t bytes)
     zk_server_step(baton, &event);
 }
 
+void zk_server_client_active(void *baton, uint64_t client)
+{
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_ACTIVE, .client_active = {client}};
+
+    zk_server_step(baton, &event);
+}
+
 static void client_ahead(void *baton, const uint64_t *clients, const zk_str_t *inputs, size_t count)
 {
     const zk_server_t *server = baton;

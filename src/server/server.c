@@ -92,6 +92,10 @@ static void tick(zk_server_t *server)
     zk_event_t event = {.type = ZK_EVENT_TICK};
 
     repair_files(server);
+    if (server->mono_ms >= server->next_activity_ms && !zk_restore_is_freezing(server)) { /* before sessions expire */
+        server->next_activity_ms = server->mono_ms + server->activity_interval_ms;
+        zk_net_check_activity(server->net, zk_server_client_active);
+    }
     if (server->mono_ms >= server->next_tick_ms ||
         (server->peers != NULL && zk_peers_has_probe_results(server->peers)) ||
         zk_replica_tick_wait_ms(server->replica, server->wall_ms, server->mono_ms) == 0) {

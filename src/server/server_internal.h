@@ -98,6 +98,8 @@ struct zk_server {
     int64_t mono_us;
     int64_t woke_us; /* when this pass began to handle sockets */
     int32_t tick_quarter_ms;
+    int32_t activity_interval_ms; /* between two checks of the connections that are not being read */
+    int64_t next_activity_ms;
     int64_t next_tick_ms, next_purge_ms, purge_interval_ms, next_look_ms;
     int64_t next_repair_ms;            /* no snapshot for lost files begins earlier */
     bool purges_often;                 /* after each snapshot too */
@@ -160,6 +162,8 @@ zk_net_handlers_t zk_server_client_handlers(zk_server_t *server);
 
 /* The handshake of a connection has ended, for zk_net_set_proved. */
 void zk_server_client_proved(void *baton, uint64_t client, const zk_proof_facts_t *facts);
+/* The callback of zk_net_check_activity. */
+void zk_server_client_active(void *baton, uint64_t client);
 
 /* Handle EVENT of a link to another server, for zk_ensemble_open; BATON is the server. */
 void zk_server_peer_event(void *baton, zk_event_t *event);

@@ -38,7 +38,7 @@ typedef struct zk_session {
                                * txns are */
     int64_t refused_ms;       /* when this server first refused to renew it, to move it elsewhere; 0: it has not */
     int64_t written_zxid;     /* its newest write through any server, since the state was loaded */
-    int64_t alive_ms;         /* leader: when its timeout last restarted */
+    int64_t alive_ms;         /* leader: when its timeout last restarted; learner: when it was last active here */
     int64_t expires_mono_ms;  /* end of its bucket */
     struct zk_session *bucket_next, *bucket_prev;
 } zk_session_t;

@@ -88,6 +88,8 @@ size_t zk_relay_held_of(const zk_stream_t *stream);
 /* The memory that these bytes occupy.  A blob counts once for each thread, however many streams send it, and only when
  * the thread has taken it from its queue; zk_relay_is_behind limits that queue. */
 size_t zk_relay_memory(const zk_relay_t *relay);
+/* The bytes that the thread has received on STREAM and that were not read yet. */
+size_t zk_relay_unread_of(const zk_stream_t *stream);
 /* Forget what was sent on STREAM and not yet accepted by its socket. */
 void zk_relay_discard(const zk_stream_t *stream);
 /* Has the socket of STREAM accepted anything since the last call? */

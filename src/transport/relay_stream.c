@@ -349,6 +349,11 @@ size_t zk_relay_held_of(const zk_stream_t *stream)
     return unsent(conn) + conn->user.counted;
 }
 
+size_t zk_relay_unread_of(const zk_stream_t *stream)
+{
+    return unread(stream->state);
+}
+
 void zk_relay_discard(const zk_stream_t *stream)
 {
     zk_relayed_t *conn = stream->state;

@@ -16,6 +16,15 @@ apr_status_t zk_socket_tune(apr_socket_t *socket, bool keepalive)
     return rv;
 }
 
+void zk_socket_reset_on_close(apr_socket_t *socket)
+{
+    struct linger linger = {.l_onoff = 1, .l_linger = 0};
+    apr_os_sock_t os_socket;
+
+    if (apr_os_sock_get(&os_socket, socket) == APR_SUCCESS)
+        (void)setsockopt(os_socket, SOL_SOCKET, SO_LINGER, (const char *)&linger, sizeof(linger));
+}
+
 bool zk_socket_is_affordable(apr_socket_t *socket, zk_budget_rank_t rank)
 {
     apr_os_sock_t number;

@@ -17,6 +17,9 @@
  * time that the other side still exists. */
 apr_status_t zk_socket_tune(apr_socket_t *socket, bool keepalive);
 
+/* Closing SOCKET will reset the connection and discard the output that the system still holds. */
+void zk_socket_reset_on_close(apr_socket_t *socket);
+
 /* Does the accepted SOCKET leave enough descriptors to those who come before RANK?  Always where the system has no
  * limit. */
 bool zk_socket_is_affordable(apr_socket_t *socket, zk_budget_rank_t rank);

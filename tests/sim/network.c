@@ -57,6 +57,32 @@ static void schedule(sim_t *sim, sim_conn_t *conn, int side)
     sim_at(sim, direction->first->ready_us, deliver, conn, (uint64_t)side, 0);
 }
 
+/* The frames of a client reach the socket of its server, whether or not the server is running and reading. */
+static void arrive(sim_t *sim, void *object, uint64_t a, uint64_t b)
+{
+    sim_conn_t *conn = object;
+    sim_message_t *message;
+
+    (void)a;
+    (void)b;
+    if (conn->kind != SIM_CONN_CLIENT || sim_is_blocked(sim, conn->end[0], conn->end[1]))
+        return;
+    for (message = conn->toward[1].first; message != NULL && message->ready_us <= sim->now_us; message = message->next)
+        if (message->kind == SIM_MESSAGE_BYTES && !message->has_arrived) {
+            message->has_arrived = conn->has_new_input = true;
+            sim_belief_asked(sim, conn);
+        }
+}
+
+bool sim_conn_check_activity(sim_conn_t *conn)
+{
+    bool is_active = conn->has_new_input && !conn->reads[1] && conn->toward[1].first != NULL &&
+                     conn->toward[1].first->has_arrived;
+
+    conn->has_new_input = false;
+    return is_active;
+}
+
 static void drop_messages(sim_direction_t *direction)
 {
     sim_message_t *message;
@@ -89,6 +115,8 @@ static void push(sim_t *sim, sim_conn_t *conn, int side, sim_message_kind_t kind
     else
         direction->last->next = message;
     direction->last = message;
+    if (conn->kind == SIM_CONN_CLIENT && side == 1)
+        sim_at(sim, message->ready_us, arrive, conn, 0, 0);
     schedule(sim, conn, side);
 }
 
@@ -120,6 +148,8 @@ static void deliver(sim_t *sim, void *object, uint64_t side_number, uint64_t b)
 
     (void)b;
     direction->scheduled = false;
+    if (side == 1)
+        arrive(sim, conn, 0, 0);
     if (message == NULL || !conn->reads[side] ||
         sim_is_blocked(sim, conn->end[1 - side], conn->end[side]))
         return;
@@ -217,6 +247,8 @@ static void reopen(sim_t *sim, int from, int to)
         sim_conn_t *conn = sim->conns[i];
         int side;
 
+        if (conn->end[0] == from && conn->end[1] == to)
+            arrive(sim, conn, 0, 0);
         for (side = 0; side < 2; side++)
             if (conn->end[1 - side] == from && conn->end[side] == to)
                 schedule(sim, conn, side);

@@ -373,7 +373,6 @@ static void client_message(sim_t *sim, sim_server_t *server, sim_conn_t *conn,
         sim_conn_close(sim, conn, 1, true);
         client_gone(sim, server, conn);
     } else {
-        sim_belief_asked(sim, conn);
         sim_origin_client_frame(sim, server, message->bytes);
         event.client_frame.frame = zk_str_n((const char *)message->bytes->bytes, message->bytes->size);
         sim_server_step(sim, server, &event);
@@ -552,6 +551,23 @@ void sim_server_step(sim_t *sim, sim_server_t *server, zk_event_t *event)
 
 /* ---- start and end ---- */
 
+/* Report the clients that are active while their connections are not read, four times per tick like the real server. */
+static void check_activity(sim_t *sim, sim_server_t *server)
+{
+    uint32_t slot;
+
+    if (sim->now_us < server->next_activity_us)
+        return;
+    server->next_activity_us = sim->now_us + (int64_t)sim->config.tick_ms * SIM_MS / 4;
+    for (slot = 0; slot < SIM_SLOTS_MAX; slot++) {
+        zk_event_t event = {.type = ZK_EVENT_CLIENT_ACTIVE,
+                            .client_active.client = (uint64_t)server->generations[slot] << 32 | slot};
+
+        if (server->slots[slot] != NULL && sim_conn_check_activity(server->slots[slot]))
+            sim_server_step(sim, server, &event);
+    }
+}
+
 static void tick(sim_t *sim, void *object, uint64_t life, uint64_t b)
 {
     sim_server_t *server = object;
@@ -563,6 +579,7 @@ static void tick(sim_t *sim, void *object, uint64_t life, uint64_t b)
     if (sim->config.in_ensemble && period_us > 50 * SIM_MS)
         period_us = 50 * SIM_MS;
     sim_at(sim, sim->now_us + period_us, tick, server, server->life, 0);
+    check_activity(sim, server);
     sim_server_step(sim, server, &event);
 }
 

@@ -306,6 +306,7 @@ typedef struct sim_message {
     int64_t ready_us;
     sim_message_kind_t kind;
     zk_blob_t *bytes; /* NULL without any */
+    bool has_arrived;        /* from a client: it is in the socket of its server */
     int64_t counts_until_us; /* to a client: see sim_belief_deadline */
 } sim_message_t;
 
@@ -324,7 +325,8 @@ struct sim_conn {
     bool reads[2]; /* false: that side does not read now */
     sim_direction_t toward[2];
     uint64_t slot[2]; /* for use by the owners of the two ends */
-    int64_t asked_us; /* of a client: when its server was last given a frame */
+    int64_t asked_us; /* of a client: when a frame last reached the socket of its server */
+    bool has_new_input; /* of a client: that has happened since the last check for activity */
     int64_t unreported_until_us; /* of a client that was unheard for long: the leader may not know that it is back */
     /* learners' links: bytes not yet cut into packets, the snapshot being received, its end until
      * the signature has come */
@@ -341,6 +343,8 @@ void sim_conn_send(sim_t *sim, sim_conn_t *conn, int side, sim_message_kind_t ki
 /* SIDE closes; the other side is notified, unless SILENT. */
 void sim_conn_close(sim_t *sim, sim_conn_t *conn, int side, bool silent);
 void sim_conn_read(sim_t *sim, sim_conn_t *conn, int side, bool on);
+/* Model zk_net_check_activity: has unread input reached the server of CONN since the last call? */
+bool sim_conn_check_activity(sim_conn_t *conn);
 void sim_block(sim_t *sim, int from, int to, bool on); /* counted */
 bool sim_is_blocked(const sim_t *sim, int from, int to);
 /* Send a frame of the election port; it replaces one that still waits. */
@@ -367,6 +371,7 @@ struct sim_server {
     sim_clock_t clock;
     sim_disk_t disk;
     int64_t paused_until_us;
+    int64_t next_activity_us; /* of the next check of the connections that it does not read */
     int64_t down_until_us;
     int64_t crash_in; /* actions and disk operations to go; < 0: off */
     bool crash_power;

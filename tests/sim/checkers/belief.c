@@ -6,8 +6,8 @@
  * No server can keep this promise alone.  The check is exact under these assumptions, and a message for which one of
  * them does not hold starts no belief:
  *   1. The message reaches the client within a 24th of the timeout.
- *   2. Its server was given a frame of that connection in the quarter of the timeout before, or has stopped
- *      reading for want of a lease.  Watch events also go to a client that is not heard any more, as in ZooKeeper.
+ *   2. A frame of that connection has reached the server's socket in the quarter of the timeout before, whether or
+ *      not the server has read it.  Watch events also go to a client whose frames are lost, as in ZooKeeper.
  *      They keep it connected, so after two thirds of the timeout without a frame the next one may be too late: it
  *      counts when it has been reported to the leader.
  *   3. The timeout is at least four leases of that server.
@@ -33,8 +33,7 @@ int64_t sim_belief_deadline(const sim_t *sim, const sim_server_t *server, const 
 
     if (sim->config.in_ensemble && (sim->config.leader_timeout_ms == 0 || sim->config.plain_sid != 0))
         return 0;
-    if ((sim->now_us - conn->asked_us > timeout_us / 4 && !sim_server_is_in_doubt(sim, server)) ||
-        sim->now_us < conn->unreported_until_us ||
+    if (sim->now_us - conn->asked_us > timeout_us / 4 || sim->now_us < conn->unreported_until_us ||
         4 * zk_zab_lease_ms(zk_replica_zab(server->replica)) * SIM_MS > timeout_us)
         return 0;
     return sim->now_us + timeout_us / 24;

@@ -674,6 +674,24 @@ static void slow_callbacks_stop_reading_from_the_server(void)
     CU_ASSERT_EQUAL(zoo_state(zh), ZOO_CONNECTED_STATE);
 }
 
+static bool has_read_on(void)
+{
+    return outbox_bytes() > ZK_OUTBOX_BYTES_MAX + ZK_OUTBOX_STEP_BYTES;
+}
+
+/* The server may be unable to see its pings, so it has to take some responses within the session timeout. */
+static void a_long_pause_is_interrupted_to_keep_the_session(void)
+{
+    request_bulk();
+    zk_test_clock_advance(SCRIPT_TIMEOUT_MS / 5);
+    zk_client_wake(zh->client);
+    CU_ASSERT_TRUE(script_wait(has_read_on));
+    CU_ASSERT_TRUE(script_wait(is_held));
+    CU_ASSERT_TRUE(outbox_bytes() < ZK_OUTBOX_BYTES_MAX + ZK_OUTBOX_STEP_BYTES + 4 * BULK_BYTES);
+    bulk_blocks = false;
+    CU_ASSERT_TRUE(script_wait(is_all_bulk_completed));
+}
+
 static void a_synchronous_call_returns_while_completions_are_waiting(void)
 {
     request_bulk();
@@ -702,6 +720,7 @@ static void a_handle_is_closed_although_reading_has_stopped(void)
 
 static const zk_test_t tests[] = {
     {"a closed handle leaves no thread", a_closed_handle_leaves_no_thread},
+    {"a long pause is interrupted to keep the session", a_long_pause_is_interrupted_to_keep_the_session},
     {"a request in flight fails once when the connection is lost",
      a_request_in_flight_fails_once_when_the_connection_is_lost},
     {"an expired session fails its requests and refuses new ones",

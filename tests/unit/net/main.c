@@ -2,14 +2,15 @@
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_address, suite_buffers, suite_conn, suite_guest, suite_inside,
-    suite_handshakes, suite_layer, suite_loop, suite_ports, suite_rate_log, suite_threads, suite_blobs;
+    suite_handshakes, suite_layer, suite_loop, suite_ports, suite_rate_log, suite_threads, suite_blobs, suite_activity;
 
 int main(int argc, const char *const *argv)
 {
     static const zk_test_suite_t *const suites[] = {
         &suite_address,    &suite_rate_log, &suite_conn,    &suite_ports,
         &suite_loop,       &suite_guest,    &suite_inside,  &suite_buffers,
-        &suite_handshakes, &suite_layer,    &suite_threads, &suite_blobs, NULL};
+        &suite_handshakes, &suite_layer,    &suite_threads, &suite_blobs,
+        &suite_activity,   NULL};
 
     return zk_test_run(argc, argv, suites);
 }

@@ -14,7 +14,7 @@
 
 struct client {
     uint64_t handle;
-    bool used, closed, gone, paused;
+    bool used, closed, aborted, gone, paused;
     int32_t next_xid;
     int blobs;
     int64_t session_id;
@@ -100,6 +100,7 @@ static void carry_out(zk_action_t *action)
         break;
     case ZK_ACTION_CLOSE:
         client_of(action->client)->closed = true;
+        client_of(action->client)->aborted |= action->discards_output;
         break;
     case ZK_ACTION_PAUSE:
         CU_ASSERT_FALSE(client_of(action->client)->paused);
@@ -573,6 +574,11 @@ const char *client_take_login_token(client_t *client)
 
     client->login_token = NULL;
     return token;
+}
+
+bool client_is_aborted(const client_t *client)
+{
+    return client->aborted;
 }
 
 bool client_is_paused(const client_t *client)

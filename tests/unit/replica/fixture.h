@@ -78,6 +78,7 @@ client_t *client_open(void);                   /* a connection from 127.0.0.1 wi
 client_t *client_open_from(zk_origin_t origin);
 client_t *client_connect(void);                /* the same with a new session of 10 s */
 bool client_is_closed(const client_t *client); /* the replica closed it */
+bool client_is_aborted(const client_t *client); /* and discarded its output */
 bool client_is_paused(const client_t *client);
 void client_hang_up(client_t *client); /* the client disconnects */
 int64_t client_session(const client_t *client);

@@ -12,11 +12,14 @@ extern const zk_test_suite_t suite_backups, suite_changes, suite_inbox, suite_cl
 extern const zk_test_suite_t suite_maintenance, suite_maintenance_members, suite_shedding;
 extern const zk_test_suite_t suite_rate_limits, suite_shared_replies, suite_shares;
 extern const zk_test_suite_t suite_surveys, suite_survey_du;
+extern const zk_test_suite_t suite_activity, suite_activity_learner;
 extern const zk_test_suite_t suite_client_memory, suite_client_outbox, suite_samples, suite_survey_top;
 
 int main(int argc, const char *const *argv)
 {
     static const zk_test_suite_t *const suites[] = {&suite_backups,
+                                                    &suite_activity,
+                                                    &suite_activity_learner,
                                                     &suite_changes,
                                                     &suite_client_memory,
                                                     &suite_client_outbox,

@@ -233,12 +233,26 @@ static void clients_that_are_not_read_keep_connection_and_session(void)
     for (int round = 0; round < 20; round++) {
         pass(1500);
         for (int i = 0; i < CLIENTS; i++) {
+            fixture_step((zk_event_t){.type = ZK_EVENT_CLIENT_ACTIVE, .client_active = {client_handle(clients[i])}});
             pings = 0;
-            answers(clients[i]);
-            CU_ASSERT_TRUE(pings >= 1 && pings <= 2 && !client_is_closed(clients[i]));
+            CU_ASSERT_TRUE((answers(clients[i]) > 0 || pings == 1) && !client_is_closed(clients[i]));
         }
     }
     CU_ASSERT_EQUAL(zk_replica_stats(fixture_replica())->sessions_expired, 0);
+}
+
+static void queued_requests_do_not_extend_the_session_of_a_silent_client(void)
+{
+    client_t *client;
+
+    limit("1/s ip:*", NULL);
+    client = client_connect();
+    post(client, 100);
+    pass(9500);
+    CU_ASSERT_FALSE(client_is_closed(client));
+    pass(3000);
+    CU_ASSERT_TRUE(client_is_closed(client));
+    CU_ASSERT_EQUAL(zk_replica_stats(fixture_replica())->sessions_expired, 1);
 }
 
 /* The answers to the pings of so many clients are more bytes than the rate allows. */
@@ -321,6 +335,8 @@ static const zk_test_t tests[] = {
     {"connecting again gives no new second", connecting_again_gives_no_new_second},
     {"unused accounts take bounded memory", unused_accounts_take_bounded_memory},
     {"clients that are not read keep connection and session", clients_that_are_not_read_keep_connection_and_session},
+    {"queued requests do not extend the session of a silent client",
+     queued_requests_do_not_extend_the_session_of_a_silent_client},
     {"answers to pings do not use the rate", answers_to_pings_do_not_use_the_rate},
     {"slowed clients do not hold up others", slowed_clients_do_not_hold_up_others},
     {NULL, NULL}};

@@ -204,6 +204,12 @@ void zk_net_close(zk_net_t *net, uint64_t client)
     (void)net;
 }
 
+void zk_net_abort(zk_net_t *net, uint64_t client)
+{
+    zk_buffer_printf(&lines, "net_abort %" PRIu64 "\n", client);
+    (void)net;
+}
+
 void zk_net_pause(zk_net_t *net, uint64_t client)
 {
     zk_buffer_printf(&lines, "net_pause %" PRIu64 "\n", client);

@@ -16,11 +16,12 @@ static void actions_for_clients_are_carried_out_in_order(void)
         {.type = ZK_ACTION_PAUSE, .client = 5},
         {.type = ZK_ACTION_RESUME, .client = 6},
         {.type = ZK_ACTION_CLOSE, .client = 7},
+        {.type = ZK_ACTION_CLOSE, .client = 8, .discards_output = true},
     };
 
     recorder_carry_out(items, COUNT(items), "abcdefg");
     CU_ASSERT_STRING_EQUAL(recorder_take(), "net_expect 5 3\nnet_send 5 'cde'\nnet_send_blob 5 'xy'\n"
-                                            "net_pause 5\nnet_resume 6\nnet_close 7\n");
+                                            "net_pause 5\nnet_resume 6\nnet_close 7\nnet_abort 8\n");
     CU_ASSERT_EQUAL(recorder.server.actions.count, 0);
     CU_ASSERT_FALSE(recorder.server.drained);
 }
