@@ -7,6 +7,7 @@
 #include "base/mutation.h"
 #include "replica/client_outbox.h"
 #include "replica/hold.h"
+#include "replica/lease.h"
 #include "replica/long_reads.h"
 #include "replica/replica_internal.h"
 
@@ -92,6 +93,10 @@ void zk_action_send_part(zk_replica_t *replica, zk_replica_client_t *client, siz
             zk_client_outbox_hold(&client->outbox, actions->bytes.data + offset, length);
         return;
     }
+    if (client->lease != ZK_LEASE_NONE && zk_lease_withholds(replica, client) && !ZK_MUTATION(output_ignores_lease)) {
+        zk_lease_keep_output(replica, client, actions->bytes.data + offset, length);
+        return;
+    }
     actions->sent_bytes += length;
     if (client->last_send < actions->count && client->last_send >= actions->sends_from) {
         last = &actions->items[client->last_send];
@@ -108,7 +113,7 @@ void zk_action_send_part(zk_replica_t *replica, zk_replica_client_t *client, siz
 
 void zk_action_send_blob(zk_replica_t *replica, zk_replica_client_t *client, zk_blob_t *blob)
 {
-    ZK_ASSERT(zk_action_may_share(client));
+    ZK_ASSERT(zk_action_may_share(replica, client));
     replica->actions->sent_bytes += blob->size;
     zk_action_add(replica, ZK_ACTION_SEND_BLOB, client->handle)->blob = zk_blob_hold(blob);
 }

@@ -3,6 +3,7 @@
 #define ZK_REPLICA_ACTIONS_H
 
 #include "replica/clients.h"
+#include "replica/lease.h"
 #include "replica/replica_internal.h"
 
 /* Add an action of TYPE, for CLIENT where it concerns one.  Valid until the next is added. */
@@ -19,10 +20,17 @@ void zk_action_count_packet(zk_replica_t *replica, zk_replica_client_t *client);
 
 /* Does what is sent to CLIENT leave in this step?  Only then may it be a blob.  Not for the console, whose connection
  * takes a long reply only in one piece (net/inside.c). */
-static inline bool zk_action_may_share(const zk_replica_client_t *client)
+static inline bool zk_action_may_share(const zk_replica_t *replica, const zk_replica_client_t *client)
 {
     return client->held == NULL && client->long_read == NULL && !client->is_muted &&
-           client->origin != ZK_ORIGIN_CONSOLE;
+           client->origin != ZK_ORIGIN_CONSOLE && !zk_lease_withholds(replica, client);
+}
+
+/* A response to CLIENT is complete.  It counts unless it waits in the outbox. */
+static inline void zk_action_note_response(const zk_replica_t *replica, zk_replica_client_t *client)
+{
+    if (client->held == NULL && !client->is_suspended)
+        client->answered_ms = replica->mono_ms;
 }
 
 /* Send BLOB as a part of a packet. */

@@ -10,6 +10,7 @@
 
 #include <inttypes.h>
 
+#include "replica/lease.h"
 #include "replica/rate_limits.h"
 #include "replica/replica_internal.h"
 #include "replica/sessions.h"
@@ -51,7 +52,7 @@ static void note_closed(zk_replica_t *replica, zk_replica_client_t *client)
 
     if (client->session_id == 0 || client->ends_session)
         return;
-    if (session == NULL || session->closing || replica->role == ZK_ROLE_NONE || zk_replica_lacks_lease(replica))
+    if (session == NULL || session->closing || replica->role == ZK_ROLE_NONE || zk_lease_has_expired(replica, client))
         zk_replica_client_abort(replica, client);
     else
         zk_replica_session_alive(replica, session);

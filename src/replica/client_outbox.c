@@ -7,11 +7,11 @@
  *
  * Output is queued while the response to an earlier long read is incomplete (long_reads.c).  That response enters
  * between the two sections.  Output is held during a failover, until the transactions that it depends on are known to
- * be committed (hold.c).  Those two files enforce the memory limits.
+ * be committed (hold.c), and while the client has no lease (lease.c).  Those files enforce the memory limits.
  *
  * Invariants
  *   1. The bytes are in the order in which the client will receive them.
- *   2. Only a held client has held bytes, and only a client with a long read has queued bytes.
+ *   2. Only a held or suspended client has held bytes, and only a client with a long read has queued bytes.
  *   3. An empty outbox owns no memory. */
 #include "replica/client_outbox.h"
 
@@ -71,7 +71,8 @@ const char *zk_client_outbox_check(const zk_replica_client_t *client)
 {
     const zk_client_outbox_t *outbox = &client->outbox;
 
-    if ((outbox->held_bytes > 0 && client->held == NULL) || (queued_bytes(outbox) > 0 && client->long_read == NULL))
+    if ((outbox->held_bytes > 0 && client->held == NULL && !client->is_suspended) ||
+        (queued_bytes(outbox) > 0 && client->long_read == NULL))
         return "has output that waits for nothing";
     if (zk_buffer_size(&outbox->buffer) == 0 && outbox->buffer.data != NULL)
         return "has an empty outbox that owns memory";

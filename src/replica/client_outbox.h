@@ -9,7 +9,7 @@ void zk_client_outbox_queue(zk_client_outbox_t *outbox, const uint8_t *bytes, si
 /* Move the oldest LENGTH queued bytes to the end of OUT.  If OUT is NULL, they are discarded. */
 void zk_client_outbox_take_queued(zk_client_outbox_t *outbox, size_t length, zk_buffer_t *out);
 
-/* Append LENGTH bytes to the output that waits only for the end of a failover. */
+/* Append LENGTH bytes to the output that waits only for the end of a failover, or for a lease. */
 void zk_client_outbox_hold(zk_client_outbox_t *outbox, const uint8_t *bytes, size_t length);
 /* Move all held bytes to the end of OUT, or discard them if OUT is NULL.  Returns their number. */
 size_t zk_client_outbox_take_held(zk_client_outbox_t *outbox, zk_buffer_t *out);

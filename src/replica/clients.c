@@ -9,6 +9,7 @@
 #include "replica/actions.h"
 #include "replica/hold.h"
 #include "replica/inbox.h"
+#include "replica/lease.h"
 #include "replica/log_messages.h"
 #include "replica/long_reads.h"
 #include "replica/pauses.h"
@@ -123,6 +124,7 @@ void zk_replica_client_attach(zk_replica_client_t *client, zk_session_t *session
 static void let_go(zk_replica_t *replica, zk_replica_client_t *client)
 {
     zk_hold_forget(replica, client);
+    zk_lease_forget(replica, client);
     zk_inbox_clear(replica, client);
     zk_reply_order_drop(replica, client);
     zk_throttle_forget(replica, client);

@@ -26,9 +26,17 @@ typedef enum zk_pause_reason {
     ZK_PAUSE_LOGIN,     /* logins.c: the answer to a token */
     ZK_PAUSE_LONG_READ, /* long_reads.c: an answer that takes several steps */
     ZK_PAUSE_ELECTION,  /* hold.c: that this server serves again */
+    ZK_PAUSE_LEASE,     /* lease.c: a confirmation */
     ZK_PAUSE_REASONS,
     ZK_PAUSE_FIRST_BLOCKING = ZK_PAUSE_LEADER
 } zk_pause_reason_t;
+
+/* When the responses to a client depend on a lease; see lease.c. */
+typedef enum zk_lease_kind {
+    ZK_LEASE_NONE,
+    ZK_LEASE_IF_FAST, /* it connected while confirmations took longer than its lease */
+    ZK_LEASE_ALWAYS
+} zk_lease_kind_t;
 
 typedef struct zk_replica_client zk_replica_client_t;
 
@@ -82,6 +90,11 @@ struct zk_replica_client {
     struct zk_held_client *held; /* NULL: it is not held */
     int64_t answered_ms;         /* when it was last sent an answer */
     int64_t written_zxid;        /* later txns of its session come from another connection */
+
+    /* lease.c */
+    int64_t suspended_ms; /* since when it is suspended */
+    zk_lease_kind_t lease;
+    bool is_suspended;
 
     /* actions.c, client_memory.c */
     uint32_t last_send;    /* the index of its last SEND, if the current actions have one */

@@ -25,6 +25,7 @@
 #include "base/mutation.h"
 #include "replica/clients.h"
 #include "replica/learner_requests.h"
+#include "replica/lease.h"
 #include "replica/local_sessions.h"
 #include "replica/log_messages.h"
 #include "replica/outstanding_txns.h"
@@ -41,7 +42,6 @@
 #include "wire/codec.h"
 #include "wire/frame.h"
 #include "wire/keeper.h"
-#include "zab/heartbeat.h"
 
 static void put_response(zk_replica_t *replica, zk_replica_client_t *client, int32_t timeout_ms,
                          int64_t session_id, const uint8_t password[16])
@@ -81,6 +81,8 @@ static void answer_without_session(zk_replica_t *replica, zk_replica_client_t *c
 {
     static const uint8_t zeros[16];
 
+    zk_lease_forget(replica, client);
+    client->lease = ZK_LEASE_NONE; /* this response makes it trust nothing */
     put_response(replica, client, 0, 0, zeros);
     zk_replica_client_finish(replica, client);
 }
@@ -226,35 +228,10 @@ static int32_t clamp_timeout(const zk_replica_t *replica, int32_t timeout_ms)
     return timeout_ms;
 }
 
-/* The timeout that the lease must respect for session ID on a connection with TIMEOUT_MS.  A new leader knows only the
- * timeout with which the session was created. */
-static int32_t binding_timeout(const zk_replica_t *replica, int64_t id, int32_t timeout_ms)
-{
-    const zk_session_t *session = zk_session_find(replica->sessions, id);
-
-    return session != NULL && session->timeout_ms < timeout_ms ? session->timeout_ms : timeout_ms;
-}
-
-void zk_handshake_tick(zk_replica_t *replica)
-{
-    int32_t shortest_ms = replica->options.session_timeout_max_ms;
-    const zk_replica_client_t *client;
-    uint32_t slot = 0;
-
-    if (!replica->options.in_ensemble || replica->mono_ms / 1000 == replica->last_tick_ms / 1000)
-        return;
-    while ((client = zk_replica_client_next(replica, &slot)) != NULL)
-        if (client->session_id != 0)
-            shortest_ms = binding_timeout(replica, client->session_id,
-                                          client->timeout_ms < shortest_ms ? client->timeout_ms : shortest_ms);
-    zk_heartbeat_set_shortest_session(replica->zab, shortest_ms);
-}
-
 void zk_handshake_connect(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
 {
     zk_reader_t reader = zk_reader(frame.data, zk_str_size(frame));
     zk_connect_request_t request;
-    int32_t binding_ms;
 
     if (!zk_connect_request_decode(&request, &client->has_read_only, &reader)) {
         zk_replica_client_finish(replica, client);
@@ -267,8 +244,8 @@ void zk_handshake_connect(zk_replica_t *replica, zk_replica_client_t *client, zk
         answer_without_session(replica, client); /* ClickHouse sees the lower version in it */
         return;
     }
-    binding_ms = binding_timeout(replica, request.session_id, clamp_timeout(replica, request.time_out));
-    if (!zk_heartbeat_admit_session(replica->zab, binding_ms, replica->mono_ms) && !ZK_MUTATION(welcomes_in_doubt)) {
+    client->timeout_ms = clamp_timeout(replica, request.time_out);
+    if (!zk_lease_grant(replica, client, request.session_id, request.read_only)) {
         zk_replica_client_finish(replica, client); /* another server may have a lease */
         return;
     }
@@ -289,7 +266,6 @@ void zk_handshake_connect(zk_replica_t *replica, zk_replica_client_t *client, zk
         zk_replica_client_finish(replica, client);
         return;
     }
-    client->timeout_ms = clamp_timeout(replica, request.time_out);
     if (!zk_shedding_admits(replica, client, &request))
         zk_replica_client_finish(replica, client);
     else if (request.session_id == 0)

@@ -14,7 +14,5 @@ void zk_handshake_renewed(zk_replica_t *replica, zk_replica_client_t *client);
 void zk_handshake_revalidated(zk_replica_t *replica, int64_t id, bool valid);
 /* Everything is applied that was proposed when the leader confirmed CLIENT's renewed session. */
 void zk_handshake_caught_up(zk_replica_t *replica, uint64_t client);
-/* Once a second, tell zab the shortest timeout among the connected sessions, which limits the lease. */
-void zk_handshake_tick(zk_replica_t *replica);
 
 #endif

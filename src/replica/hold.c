@@ -16,8 +16,8 @@
  * Invariants
  *   1. Nothing is sent to a held client, and none of its frames is handled.
  *   2. A held client has its session, except while the state is reloaded.
- *   3. Outside a hold no client, output or write is held.
- *   4. A client goes on only under a lease, and never in a state older than the one that it has seen.
+ *   3. Outside a hold no client or write is held.
+ *   4. A client never goes on in a state older than the one that it has seen.
  *   5. A hold lasts at most twice holdClientsMs, in whatever phase: the other servers may be serving.
  *
  * Protocol of claims: docs/developing/quorum-protocol.md. */
@@ -29,6 +29,7 @@
 #include "replica/actions.h"
 #include "replica/client_outbox.h"
 #include "replica/learner_requests.h"
+#include "replica/lease.h"
 #include "replica/long_reads.h"
 #include "replica/pauses.h"
 #include "replica/prepare.h"
@@ -69,19 +70,19 @@ static zk_replica_client_t *next_held(const zk_replica_t *replica, uint32_t *slo
 }
 
 /* Move the held output of CLIENT to OUT, or discard it if OUT is NULL. */
-static void take_output(zk_hold_t *hold, zk_replica_client_t *client, zk_buffer_t *out)
+static void take_output(zk_replica_t *replica, zk_replica_client_t *client, zk_buffer_t *out)
 {
-    ZK_ASSERT(hold->output_bytes >= client->outbox.held_bytes);
-    hold->output_bytes -= zk_client_outbox_take_held(&client->outbox, out);
+    ZK_ASSERT(replica->held_output_bytes >= client->outbox.held_bytes);
+    replica->held_output_bytes -= zk_client_outbox_take_held(&client->outbox, out);
 }
 
-static void let_go(zk_hold_t *hold, zk_replica_client_t *client)
+static void let_go(zk_replica_t *replica, zk_replica_client_t *client)
 {
-    ZK_ASSERT(hold->clients > 0);
-    take_output(hold, client, NULL);
+    ZK_ASSERT(replica->hold->clients > 0);
+    take_output(replica, client, NULL);
     zk_free(client->held);
     client->held = NULL;
-    hold->clients--;
+    replica->hold->clients--;
 }
 
 void zk_hold_forget(zk_replica_t *replica, zk_replica_client_t *client)
@@ -89,24 +90,23 @@ void zk_hold_forget(zk_replica_t *replica, zk_replica_client_t *client)
     if (client->held == NULL)
         return;
     zk_long_reads_drop(replica, client);
-    let_go(replica->hold, client);
+    let_go(replica, client);
     replica->hold->closed++;
     replica->stats.held_closed++;
 }
 
 bool zk_hold_reserve_output(zk_replica_t *replica, zk_replica_client_t *client, size_t length)
 {
-    zk_hold_t *hold = replica->hold;
     zk_held_client_t *held = client->held;
 
     held->is_told = true;
-    if (hold->output_bytes + length > (size_t)replica->options.limits.step_bytes) {
+    if (replica->held_output_bytes + length > (size_t)replica->options.limits.step_bytes) {
         held->is_lost = true;
-        take_output(hold, client, NULL);
+        take_output(replica, client, NULL);
     }
     if (held->is_lost)
         return false;
-    hold->output_bytes += length;
+    replica->held_output_bytes += length;
     return true;
 }
 
@@ -122,17 +122,16 @@ static bool is_overdue(const zk_replica_t *replica, const zk_replica_client_t *c
     return replica->mono_ms - client->answered_ms > client->timeout_ms / 2 && !ZK_MUTATION(held_until_timeout);
 }
 
-/* This server has a role in which it cannot take requests now: its lease has run out, or its epoch is full. */
+/* This server has a role in which it cannot take requests now, because its epoch is full. */
 static bool is_stalled(const zk_replica_t *replica)
 {
-    return zk_replica_lacks_lease(replica) ||
-           (replica->options.hold_ms > 0 && replica->role == ZK_ROLE_LEADER && !zk_prepare_is_possible(replica));
+    return replica->options.hold_ms > 0 && replica->role == ZK_ROLE_LEADER && !zk_prepare_is_possible(replica);
 }
 
 bool zk_hold_takes(zk_replica_t *replica, zk_replica_client_t *client)
 {
     if (client->held == NULL && !is_stalled(replica))
-        return false;
+        return zk_lease_defers(replica, client);
     replica->hold->has_stalled |= client->held == NULL;
     if (!zk_pause_has(client, ZK_PAUSE_ELECTION))
         zk_pause_begin(replica, client, ZK_PAUSE_ELECTION);
@@ -166,13 +165,15 @@ void zk_hold_begin(zk_replica_t *replica)
     uint32_t slot = 0;
 
     zk_hold_give_up(replica, "the next role has ended too");
-    ZK_ASSERT(hold->clients == 0 && hold->output_bytes == 0 && zk_outstanding_txns_count(hold->writes) == 0);
+    ZK_ASSERT(hold->clients == 0 && zk_outstanding_txns_count(hold->writes) == 0);
     while ((client = zk_replica_client_next(replica, &slot)) != NULL) {
         if (!can_be_held(replica, client)) {
             zk_replica_client_cut(replica, client);
             continue;
         }
+        zk_lease_pass_to_hold(replica, client);
         client->held = zk_calloc(1, sizeof(*client->held));
+        client->held->is_told = client->outbox.held_bytes > 0;
         detach(client);
         hold->clients++;
     }
@@ -229,23 +230,6 @@ void zk_hold_give_up(zk_replica_t *replica, const char *why)
     end(replica);
 }
 
-/* The other servers may be working, and a client tries them only when its connection is closed. */
-static void disconnect_all(zk_replica_t *replica)
-{
-    zk_replica_client_t *client;
-    uint32_t slot = 0;
-    int32_t count = 0;
-
-    while ((client = zk_replica_client_next(replica, &slot)) != NULL) {
-        if (client->session == NULL && client->long_read == NULL)
-            continue;
-        zk_replica_client_cut(replica, client);
-        count++;
-    }
-    if (count > 0)
-        zk_warn("Closing %" PRId32 " connections: this server has had no lease for holdClientsMs", count);
-}
-
 void zk_hold_tick(zk_replica_t *replica)
 {
     const zk_hold_t *hold = replica->hold;
@@ -253,8 +237,6 @@ void zk_hold_tick(zk_replica_t *replica)
     zk_replica_client_t *client;
     uint32_t slot = 0;
 
-    if (zk_zab_is_isolated(replica->zab, replica->options.hold_ms) && !ZK_MUTATION(isolated_server_keeps_clients))
-        disconnect_all(replica);
     if (hold->phase == ZK_HOLD_OFF && !hold->has_stalled)
         return;
     while ((client = zk_replica_client_next(replica, &slot)) != NULL)
@@ -402,12 +384,12 @@ static void go_on(zk_replica_t *replica, zk_replica_client_t *client)
     size_t offset = replica->actions->bytes.length, length = client->outbox.held_bytes;
 
     ZK_ASSERT(!replica->hold->is_reloading && zk_hold_first_write(client) == NULL);
-    take_output(replica->hold, client, &replica->actions->bytes);
-    let_go(replica->hold, client);
+    take_output(replica, client, &replica->actions->bytes);
+    let_go(replica, client);
     replica->stats.held_resumed++;
     if (length > 0) {
         zk_action_send_part(replica, client, offset, length);
-        client->answered_ms = replica->mono_ms;
+        zk_action_note_response(replica, client);
     }
     if (replica->role == ZK_ROLE_LEARNER)
         client->session->through = ZK_SESSION_HERE;
@@ -422,7 +404,7 @@ static void release(zk_replica_t *replica)
     zk_replica_client_t *client;
     uint32_t slot = 0;
 
-    ZK_ASSERT(hold->phase == ZK_HOLD_READY && hold->claims_open == 0 && !zk_replica_lacks_lease(replica));
+    ZK_ASSERT(hold->phase == ZK_HOLD_READY && hold->claims_open == 0);
     if (zk_replica_last_zxid(replica) < hold->zxid)
         zk_hold_give_up(replica, "the new state is older than what they have seen");
     while ((client = next_held(replica, &slot)) != NULL)

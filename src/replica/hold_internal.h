@@ -26,7 +26,6 @@ struct zk_hold {
     int64_t zxid;         /* the last txn applied in it */
     int32_t clients;      /* that are held */
     int32_t closed;       /* that were, for the log */
-    size_t output_bytes;  /* of all clients */
     size_t claims_open;   /* without an answer */
     bool is_reloading;
     bool has_snapshot;    /* the state comes from a leader's snapshot, which hides the txns before it */

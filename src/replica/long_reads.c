@@ -482,8 +482,7 @@ static void answered(zk_long_read_t *read)
     zk_replica_client_t *client = read->client;
 
     count_answered(read);
-    if (client->held == NULL)
-        client->answered_ms = replica->mono_ms;
+    zk_action_note_response(replica, client);
     end(replica, read);
     if (client->state != ZK_REPLICA_CLIENT_CLOSED)
         zk_pause_end(replica, client, ZK_PAUSE_LONG_READ);
@@ -540,15 +539,22 @@ static zk_long_read_t *next_while_frozen(const zk_replica_t *replica)
     return bytes > replica->options.limits.reply_bytes / 2 ? oldest : read;
 }
 
-void zk_long_reads_run(zk_replica_t *replica)
+/* The read to work on, or NULL.  A response without a lease waits here, where it needs no second copy. */
+static zk_long_read_t *next_read(const zk_replica_t *replica)
 {
     zk_long_read_t *read = replica->long_reads->first;
 
-    if (read == NULL || zk_actions_are_full(replica) ||
-        (zk_replica_lacks_lease(replica) && !ZK_MUTATION(long_read_ignores_lease)))
-        return;
-    if (zk_long_reads_freeze(replica))
+    if (read != NULL && zk_long_reads_freeze(replica))
         read = next_while_frozen(replica);
+    return read == NULL || (read->phase != PHASE_READ && zk_lease_withholds(replica, read->client)) ? NULL : read;
+}
+
+void zk_long_reads_run(zk_replica_t *replica)
+{
+    zk_long_read_t *read = next_read(replica);
+
+    if (read == NULL || zk_actions_are_full(replica))
+        return;
     if (read->phase == PHASE_READ)
         read_on(read);
     else
@@ -597,6 +603,11 @@ void zk_long_reads_begin(const zk_read_t *asked, int32_t type, zk_reader_t body)
 bool zk_long_reads_has_more(const zk_replica_t *replica)
 {
     return replica->long_reads->first != NULL;
+}
+
+bool zk_long_reads_can_run(const zk_replica_t *replica)
+{
+    return next_read(replica) != NULL;
 }
 
 bool zk_long_reads_freeze(const zk_replica_t *replica)

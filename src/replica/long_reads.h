@@ -16,6 +16,8 @@ void zk_long_reads_begin(const zk_read_t *asked, int32_t type, zk_reader_t body)
 /* Take the next step. */
 void zk_long_reads_run(zk_replica_t *replica);
 bool zk_long_reads_has_more(const zk_replica_t *replica);
+/* True unless there is no long read, or the next one waits for a lease. */
+bool zk_long_reads_can_run(const zk_replica_t *replica);
 
 /* Whether no txn may be applied before the next step: a multiRead reads the state of one zxid. */
 bool zk_long_reads_freeze(const zk_replica_t *replica);

@@ -178,7 +178,7 @@ static void answer_get_data(const zk_read_t *read, zk_str_t path, bool wants_wat
         watch(read, path, ZK_WATCH_DATA);
     data = zk_znode_data(znode);
     shared = zk_data_blob(data);
-    if (shared != NULL && zk_action_may_share(read->client)) {
+    if (shared != NULL && zk_action_may_share(read->replica, read->client)) {
         answer_shared(read, data.length, &(zk_blobs_t){&shared, 1, shared->size}, znode);
     } else {
         mark = begin(read);
@@ -291,7 +291,7 @@ static zk_code_t put_children(const zk_read_t *read, size_t mark, const zk_znode
 /* Is KEPT sent without a copy?  A list that is too long is refused where it is copied. */
 static bool is_shared(const zk_read_t *read, const zk_blobs_t *kept)
 {
-    return kept != NULL && zk_action_may_share(read->client) &&
+    return kept != NULL && zk_action_may_share(read->replica, read->client) &&
            (kept->count > 1 || kept->bytes >= SHARED_LIST_BYTES_MIN) &&
            (int64_t)kept->bytes + LIST_HEAD_BYTES <= read->replica->options.limits.reply_bytes;
 }

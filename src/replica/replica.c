@@ -18,6 +18,7 @@
 #include "replica/keeper.h"
 #include "replica/learner_loads.h"
 #include "replica/learner_requests.h"
+#include "replica/lease.h"
 #include "replica/log_messages.h"
 #include "replica/logins.h"
 #include "replica/long_reads.h"
@@ -221,10 +222,7 @@ void zk_replica_destroy(zk_replica_t *replica)
 /* Apply what is committed, and answer what waited for it. */
 static void deliver(zk_replica_t *replica)
 {
-    /* An answer or an event would make a client trust its session.  The step that ends the doubt comes here again. */
-    bool is_in_doubt = zk_replica_lacks_lease(replica) && !ZK_MUTATION(delivers_in_doubt);
-
-    replica->deliveries_wait = !is_in_doubt && !zk_commit_delivered(replica);
+    replica->deliveries_wait = !zk_commit_delivered(replica);
     zk_zab_events_carry_out(replica);
     zk_reply_order_run_renewals(replica);
     if (replica->options.in_ensemble)
@@ -294,8 +292,6 @@ static void tick(zk_replica_t *replica)
 {
     zk_zab_event_t step = {.type = ZK_ZAB_TICK};
 
-    zk_handshake_tick(replica);
-    zk_replica_session_allow_for_stall(replica);
     zk_activity_tick(replica);
     if (replica->options.in_ensemble)
         zk_zab_events_step(replica, &step);
@@ -308,6 +304,7 @@ static void tick(zk_replica_t *replica)
         }
     }
     zk_hold_tick(replica);
+    zk_lease_tick(replica);
     zk_role_tick(replica);
     zk_snapshots_tick(replica);
     zk_shedding_tick(replica);
@@ -337,9 +334,7 @@ static void shut_down(zk_replica_t *replica)
 
 bool zk_replica_has_more(const zk_replica_t *replica)
 {
-    bool has_responses = replica->answers_wait || zk_long_reads_has_more(replica);
-
-    return (has_responses && !zk_replica_lacks_lease(replica)) || replica->deliveries_wait ||
+    return replica->answers_wait || zk_long_reads_can_run(replica) || replica->deliveries_wait ||
            zk_throttle_queue_has_more(replica) || zk_inbox_has_more(replica) ||
            zk_hold_has_more(replica) || zk_surveys_has_more(replica) || zk_watch_has_leaving(replica->watches) ||
            zk_sorted_has_more(replica->tree) || zk_kept_lists_has_more(replica->tree);
@@ -358,6 +353,7 @@ void zk_replica_report_drained(zk_replica_t *replica)
 static void finish_step(zk_replica_t *replica, bool is_tick)
 {
     zk_maintenance_run(replica);
+    zk_lease_settle(replica);
     if (replica->answers_wait)
         zk_reply_order_run_backlog(replica);
     if (replica->deliveries_wait ? is_tick : replica->zab_moved)

@@ -82,6 +82,10 @@ struct zk_replica {
     bool answers_wait; /* reply_order.c: the next step sends them, and applies nothing before */
     bool output_overflows; /* client_memory.c: output has exceeded a limit in this step */
     int64_t next_watch_warning_ms; /* client_memory.c */
+    int32_t suspended_clients;     /* lease.c */
+    int64_t settled_ms;            /* lease.c: the confirmation with which they were last compared */
+
+    size_t held_output_bytes; /* hold.c, lease.c: in the outboxes of all clients */
 
     struct zk_replica_clients *clients;
     struct zk_reply_order *reply_order;
@@ -116,12 +120,6 @@ struct zk_replica {
 static inline int64_t zk_replica_last_zxid(const zk_replica_t *replica)
 {
     return zk_tree_last_zxid(replica->tree);
-}
-
-/* Without a lease nothing is sent to a session: it may have expired elsewhere. */
-static inline bool zk_replica_lacks_lease(const zk_replica_t *replica)
-{
-    return zk_zab_is_in_doubt(replica->zab, replica->mono_ms);
 }
 
 /* The last txn that was applied or logged. */

@@ -38,8 +38,7 @@ void zk_reply_end(zk_replica_t *replica, zk_replica_client_t *client, size_t mar
 
     zk_frame_end(bytes, mark);
     zk_action_send(replica, client, mark, length);
-    if (client->held == NULL)
-        client->answered_ms = replica->mono_ms;
+    zk_action_note_response(replica, client);
     zk_reply_count_bytes(replica, client, (int64_t)length);
 }
 
@@ -225,16 +224,9 @@ void zk_reply_end_slow(zk_replica_t *replica, zk_request_t *request, size_t mark
 {
     zk_replica_client_t *client = request->client;
 
-    if (zk_reply_order_awaits_lease(replica, client)) {
-        keep_reply(replica, request, mark);
-        request->has_response = true;
-        request->awaits_files = false;
-    } else {
-        zk_reply_end(replica, client, mark);
-    }
+    zk_reply_end(replica, client, mark);
     zk_reply_count(replica, client, request->type, request->xid, zk_replica_last_zxid(replica), request->received);
-    if (!request->has_response)
-        zk_reply_order_done(replica, request);
+    zk_reply_order_done(replica, request);
     zk_reply_order_run(replica, client);
 }
 

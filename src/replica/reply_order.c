@@ -6,8 +6,8 @@
  *
  * Invariants
  *   1. Writes of one client are applied in the order of its queue, so the one applied is its head.
- *   2. The head is never a READ or DONE once zk_reply_order_run has returned, unless the step is full or the lease
- *      has expired, and the client is in the backlog; while the backlog is not empty, nothing is delivered.
+ *   2. The head is never a READ or DONE once zk_reply_order_run has returned, unless the step is full and the
+ *      client is in the backlog; while the backlog is not empty, nothing is delivered.
  *   3. stats.outstanding counts the requests in all queues and those whose client has gone. */
 #include "replica/reply_order.h"
 
@@ -207,7 +207,7 @@ static bool answer_head(zk_replica_t *replica, zk_replica_client_t *client, zk_r
 {
     bool closes = request->closes;
 
-    switch (request->has_response ? ZK_REQUEST_ANSWERED : request->kind) {
+    switch (request->kind) {
     case ZK_REQUEST_WRITE:
     case ZK_REQUEST_CONNECT:
     case ZK_REQUEST_SYNC:
@@ -299,16 +299,10 @@ static bool waits(const zk_replica_client_t *client)
            client->first->awaits_files;
 }
 
-bool zk_reply_order_awaits_lease(const zk_replica_t *replica, const zk_replica_client_t *client)
-{
-    return zk_replica_lacks_lease(replica) && client->held == NULL && !client->is_operator &&
-           !ZK_MUTATION(queue_ignores_lease);
-}
-
 void zk_reply_order_run(zk_replica_t *replica, zk_replica_client_t *client)
 {
     while (client->first != NULL) {
-        if ((zk_actions_are_full(replica) && !waits(client)) || zk_reply_order_awaits_lease(replica, client)) {
+        if (zk_actions_are_full(replica) && !waits(client)) {
             add_to_backlog(replica, client);
             return;
         }
@@ -319,7 +313,7 @@ void zk_reply_order_run(zk_replica_t *replica, zk_replica_client_t *client)
 
 void zk_reply_order_run_backlog(zk_replica_t *replica)
 {
-    while (replica->answers_wait && !zk_actions_are_full(replica) && !zk_replica_lacks_lease(replica)) {
+    while (replica->answers_wait && !zk_actions_are_full(replica)) {
         zk_replica_client_t *client = replica->reply_order->backlog_first;
 
         leave_backlog(replica, client);

@@ -52,7 +52,6 @@ typedef struct zk_request {
     bool closes;   /* the connection ends with this answer */
     bool awaits_leader;  /* RENEW: the leader has not answered yet whether the session exists */
     bool awaits_files;   /* a slow one is begun: files are read for it, or members are asked */
-    bool has_response;   /* a slow one has finished without a lease: `frame` is its response */
     bool pauses_reading; /* RENEW, SYNC: its client has ZK_PAUSE_LEADER until it is done */
     bool is_resubmitted; /* WRITE: it was already lost in one election */
     bool is_extra;       /* shares.c: it began above the least share */
@@ -94,8 +93,6 @@ void zk_reply_order_answer_token(zk_replica_t *replica, zk_replica_client_t *cli
 /* REQUEST, at the head of its client's queue, has been answered: drop it. */
 void zk_reply_order_done(zk_replica_t *replica, zk_request_t *request);
 
-/* True if responses to CLIENT must wait until the lease is renewed. */
-bool zk_reply_order_awaits_lease(const zk_replica_t *replica, const zk_replica_client_t *client);
 /* Answer what CLIENT's queue holds up to the next unapplied write. */
 void zk_reply_order_run(zk_replica_t *replica, zk_replica_client_t *client);
 /* Complete renewed sessions whose older writes are applied. */

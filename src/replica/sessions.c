@@ -6,8 +6,8 @@
  * request of an old connection never mixes with those of the new one.  createSession and
  * closeSession are exempt.
  *
- * A server that did not run (a stopped process, a sleeping machine) could not hear its clients, so such a stall
- * postpones all deadlines by its length.  Only a new leader restarts them.
+ * A server that did not run (a stopped process, a sleeping machine) could not hear its clients, nor could a leader
+ * without a quorum.  Such a stall postpones all deadlines by its length.  Only a new leader restarts them.
  *
  * A learner that falls silent answers its clients until its lease ends, and cannot report them.  So their sessions get
  * their whole timeout from its last packet, twice at most for each sign of life: a flapping member must not keep the
@@ -113,7 +113,8 @@ static bool reprieve(zk_replica_t *replica, zk_session_t *session)
 {
     int64_t missed_ms = zk_zab_missed_ms(replica->zab, servers_of(replica, session));
 
-    if (session->local || missed_ms == 0 || missed_ms + session->touch_ms <= replica->mono_ms ||
+    if (session->local || missed_ms == 0 ||
+        missed_ms + session->touch_ms <= zk_zab_expiry_clock_ms(replica->zab, replica->mono_ms) ||
         (session->reprieves == REPRIEVES_MAX && !ZK_MUTATION(reprieves_without_end)) ||
         ZK_MUTATION(silent_learner_loses_sessions))
         return false;
@@ -175,11 +176,17 @@ void zk_replica_session_wake_all(zk_replica_t *replica)
     zk_session_visit(replica->sessions, wake, replica);
 }
 
-/* Clients that were read between the end of the stall and this tick keep their deadline. */
+typedef struct postponement {
+    zk_replica_t *replica;
+    int64_t by_ms;
+} postponement_t;
+
+/* No session gets more than its full timeout. */
 static void postpone(void *baton, const zk_session_t *session)
 {
-    zk_replica_t *replica = baton;
-    int64_t from_ms = session->alive_ms + (replica->mono_ms - replica->last_tick_ms);
+    const postponement_t *postponement = baton;
+    zk_replica_t *replica = postponement->replica;
+    int64_t from_ms = session->alive_ms + postponement->by_ms;
 
     if (from_ms > replica->mono_ms || ZK_MUTATION(stall_restarts_timeouts))
         from_ms = replica->mono_ms;
@@ -187,19 +194,15 @@ static void postpone(void *baton, const zk_session_t *session)
         restart_timeout(replica, zk_session_find(replica->sessions, session->id), from_ms);
 }
 
-void zk_replica_session_allow_for_stall(zk_replica_t *replica)
-{
-    int64_t gap_ms = replica->mono_ms - replica->last_tick_ms;
-
-    if (gap_ms > replica->options.tick_ms && replica->role != ZK_ROLE_NONE)
-        zk_warn("did not run for %" PRId64 "ms, sessions expire that much later", gap_ms);
-    if (gap_ms <= replica->options.tick_ms && (!replica->options.in_ensemble || gap_ms <= MEMBER_GAP_MS_MAX))
-        return;
-    zk_session_visit(replica->sessions, postpone, replica);
-    zk_zab_note_stall(replica->zab, replica->last_tick_ms, replica->mono_ms);
-}
-
 void zk_replica_session_expire_due(zk_replica_t *replica)
 {
-    zk_session_expire(replica->sessions, replica->mono_ms, expired, replica);
+    int64_t gap_ms = replica->mono_ms - replica->last_tick_ms;
+    bool has_paused = gap_ms > replica->options.tick_ms || (replica->options.in_ensemble && gap_ms > MEMBER_GAP_MS_MAX);
+    postponement_t postponement = {replica, zk_zab_take_stall_ms(replica->zab, has_paused ? gap_ms : 0)};
+
+    if (gap_ms > replica->options.tick_ms)
+        zk_warn("did not run for %" PRId64 "ms, sessions expire that much later", gap_ms);
+    if (postponement.by_ms > 0)
+        zk_session_visit(replica->sessions, postpone, &postponement);
+    zk_session_expire(replica->sessions, zk_zab_expiry_clock_ms(replica->zab, replica->mono_ms), expired, replica);
 }

@@ -12,9 +12,7 @@ zk_code_t zk_replica_session_may_write(zk_replica_t *replica, int64_t id, zk_ses
 void zk_replica_session_alive(zk_replica_t *replica, zk_session_t *session);
 /* Leader: SESSION was active at server SID. */
 void zk_replica_session_alive_at(zk_replica_t *replica, zk_session_t *session, int64_t sid);
-/* A tick begins.  If this server has stalled since the last one, postpone all deadlines by that time. */
-void zk_replica_session_allow_for_stall(zk_replica_t *replica);
-/* Expire sessions that have timed out. */
+/* Once a tick: postpone all deadlines after a stall, and expire the sessions that have timed out. */
 void zk_replica_session_expire_due(zk_replica_t *replica);
 /* Give every session that this server expires its full timeout. */
 void zk_replica_session_wake_all(zk_replica_t *replica);

@@ -478,16 +478,14 @@ static void finish_health(zk_replica_t *replica, survey_t *survey)
     close_survey(replica->surveys, survey);
 }
 
-/* Can SURVEY be started, answered or dropped?  A reply while the lease is in doubt would make the client trust its
- * session. */
+/* Can SURVEY be started, answered or dropped? */
 static bool is_due(const zk_replica_t *replica, const survey_t *survey)
 {
     const zk_replica_client_t *client = survey->is_open ? asker_of(replica, survey) : NULL;
 
     if (client == NULL)
         return survey->is_open && (has_session(survey) || is_complete(replica, survey));
-    return replica->role != ZK_ROLE_NONE && client->held == NULL &&
-           !zk_replica_lacks_lease(replica) && is_complete(replica, survey);
+    return replica->role != ZK_ROLE_NONE && client->held == NULL && is_complete(replica, survey);
 }
 
 /* Take a step of the next job that works, and of those before it that wait. */

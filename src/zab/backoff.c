@@ -4,7 +4,7 @@
  * So for one syncLimit after a fast failover the timeout is syncLimit, as in ZooKeeper.  If the old leader returns in
  * that time, the election was needless, and the timeout becomes twice its silence until the stalls have stopped.
  *
- * The backoff is local, and has no effect on leases. */
+ * The backoff is local.  The followers renew each other's leases while it delays an election (witness.c). */
 #include "zab/backoff.h"
 
 #include <inttypes.h>

@@ -23,7 +23,7 @@ typedef struct zk_vote {
 enum {
     ZK_NOTIFICATION_ASKS = 1,   /* the sender wants an answer, though it has a leader */
     ZK_NOTIFICATION_MISSES = 2, /* that leader is silent */
-    ZK_NOTIFICATION_WAITS = 4,  /* the same, but the sender's backoff has not run out */
+    ZK_NOTIFICATION_WAITS = 4,  /* the same, but the sender's backoff has not run out; only 70266398 reads it */
     ZK_NOTIFICATION_HEARTBEAT = 8 /* it only carries a heartbeat; see heartbeat.c */
 };
 

@@ -2,8 +2,8 @@
  *
  * A client believes in its session for two thirds of the timeout after the last answer, and a new leader gives every
  * session its whole timeout.  So a server may answer for less than a third of a timeout after a new leader could have
- * begun.  That time is its lease.  It counts from the last confirmation: a time by the server's own clock before which
- * no later leader has begun.  A packet may have waited in a socket for any time, so only a round trip confirms:
+ * begun.  That time is the session's lease.  It counts from the last confirmation: a time by the server's own clock
+ * before which no later leader has begun.  A packet may have waited in a socket for any time, so only a round trip confirms:
  *
  *   leader                                                       learner
  *   HEARTBEAT  its time; the learner's confirmation  --------->
@@ -17,7 +17,7 @@
  * on the election link (the bypass), so that congestion does not stop reads.
  *
  * A learner without heartbeats answers its clients until its link ends.  While one is connected the leader is not
- * replaced early (silence.c), and needs no lease.
+ * replaced early (silence.c), and no member has leases.
  *
  * Invariants
  *   1. The confirmation of a learner is not later than that of its leader, nor than its last packet that the leader
@@ -39,13 +39,13 @@
 enum {
     BEATS_PER_TIMEOUT = 5,
     LATE_AFTER_BEATS = 2,
-    AGES_WINDOW_MS = 5000,
-    NEEDED_WINDOW_MS = 30000,
+    AGES_WINDOW_RENEWALS = 5, /* a stall causes fewer old confirmations than this */
     PAUSES_WINDOW_MS = 10000, /* learners apply a large txn later than their leader */
     BEAT_BYTES_MIN = 21,      /* earlier releases end with the flags */
     BEAT_BYTES = 33,
     /* flags, to the learner */
     IS_EARLY = 1,
+    POSTPONES = 2,
     /* to the leader */
     HAS_PLAIN_OBSERVERS = 1,
     HAS_LOST_OBSERVER = 2
@@ -115,7 +115,7 @@ void zk_heartbeat_begin(zk_zab_t *zab)
     int32_t timeout_ms = zab->options.leader_timeout_ms;
 
     zab->heartbeat = (zk_heartbeat_t){
-        .confirmed_ms = NO_LEASE, .ages = {-timeout_ms, -timeout_ms, zab->now_ms}, .timeout_ms = timeout_ms};
+        .confirmed_ms = NO_LEASE, .ages = {-timeout_ms, -timeout_ms, 0}, .timeout_ms = timeout_ms};
 }
 
 void zk_heartbeat_allow_pause(zk_zab_t *zab, int64_t pause_ms)
@@ -144,67 +144,49 @@ int64_t zk_heartbeat_round_trip_ms(const zk_zab_t *zab)
     return -zk_recent_max(&zab->heartbeat.ages);
 }
 
-/* A queue in the network delays both links.  After such delays the lease grows, as far as the sessions that are
- * connected allow.  A learner needs a leader that waits for its late reports. */
-static int64_t adaptive_lease_ms(const zk_zab_t *zab)
+int32_t zk_zab_leader_timeout_ms(const zk_zab_t *zab)
 {
-    int64_t wanted_ms = 3 * zk_recent_max(&zab->heartbeat.needed), safe_ms = zab->shortest_session_ms / 4;
-
-    if ((zab->state != ZK_SERVER_LEADING && (zab->learner.features & ZK_ZAB_FEATURE_BYPASS) == 0) ||
-        ZK_MUTATION(lease_ignores_delays))
-        return 0;
-    return wanted_ms < safe_ms ? wanted_ms : safe_ms;
+    return zab->heartbeat.timeout_ms;
 }
 
-/* A quarter of the shortest session timeout leaves a twelfth for the way to the client and for clocks that drift.  A
- * lease that is too short to be renewed in time would let this server answer nothing, so there are lower limits. */
-int64_t zk_zab_lease_ms(const zk_zab_t *zab)
+int64_t zk_zab_confirmed_ms(const zk_zab_t *zab)
 {
-    int64_t lease_ms = zab->options.session_timeout_min_ms / 4;
-    int64_t renewal_ms = 2 * zk_heartbeat_round_trip_ms(zab) + 4 * zk_heartbeat_interval_ms(zab);
+    const zk_heartbeat_t *heartbeat = &zab->heartbeat;
 
-    if (zab->heartbeat.confirmed_ms == NO_LEASE || zab->options.is_alone)
-        return 0;
-    if (lease_ms < adaptive_lease_ms(zab))
-        lease_ms = adaptive_lease_ms(zab);
-    if (lease_ms < 2 * (int64_t)zab->heartbeat.timeout_ms)
-        lease_ms = 2 * (int64_t)zab->heartbeat.timeout_ms;
-    return lease_ms > renewal_ms || ZK_MUTATION(lease_ignores_round_trips) ? lease_ms : renewal_ms;
+    if (!zab->is_serving || zab->options.is_alone || !heartbeat->is_early ||
+        (zab->state == ZK_SERVER_LEADING ? ZK_MUTATION(leader_without_lease) : ZK_MUTATION(learner_without_lease)))
+        return NO_LEASE;
+    return heartbeat->confirmed_ms > heartbeat->witnesses.confirmed_ms ? heartbeat->confirmed_ms
+                                                                       : heartbeat->witnesses.confirmed_ms;
+}
+
+/* A quarter of the timeout leaves a twelfth for the way to the client and for clocks that drift.  A lease that is
+ * shorter than a failover would interrupt every one. */
+static int64_t lease_ms(const zk_zab_t *zab, int32_t session_timeout_ms)
+{
+    int64_t least_ms = 2 * (int64_t)zab->heartbeat.timeout_ms;
+
+    return session_timeout_ms / 4 > least_ms && !ZK_MUTATION(one_lease_for_all) ? session_timeout_ms / 4 : least_ms;
+}
+
+bool zk_zab_lacks_lease(const zk_zab_t *zab, int32_t session_timeout_ms, int64_t mono_ms)
+{
+    return zk_zab_confirmed_ms(zab) < mono_ms - lease_ms(zab, session_timeout_ms);
+}
+
+bool zk_zab_is_too_slow(const zk_zab_t *zab, int32_t session_timeout_ms, int64_t mono_ms)
+{
+    int64_t length_ms = lease_ms(zab, session_timeout_ms);
+
+    return zk_heartbeat_round_trip_ms(zab) + 2 * zk_heartbeat_interval_ms(zab) > length_ms &&
+           mono_ms - zab->heartbeat.renewed_ms <= length_ms && !ZK_MUTATION(lease_ignores_round_trips);
 }
 
 bool zk_zab_is_in_doubt(const zk_zab_t *zab, int64_t mono_ms)
 {
-    int64_t age_ms;
+    int32_t shortest_ms = zab->options.session_timeout_min_ms;
 
-    if (!zab->is_serving || zab->heartbeat.confirmed_ms == NO_LEASE || zab->options.is_alone ||
-        (zab->state == ZK_SERVER_LEADING ? ZK_MUTATION(leader_without_lease) : ZK_MUTATION(learner_without_lease)))
-        return false;
-    age_ms = mono_ms - zab->heartbeat.confirmed_ms;
-    return age_ms > zab->options.session_timeout_min_ms / 4 && age_ms > zk_zab_lease_ms(zab); /* no lease is shorter */
-}
-
-void zk_heartbeat_set_shortest_session(zk_zab_t *zab, int32_t timeout_ms)
-{
-    zab->shortest_session_ms = timeout_ms;
-}
-
-bool zk_heartbeat_admit_session(zk_zab_t *zab, int32_t timeout_ms, int64_t mono_ms)
-{
-    int32_t before_ms = zab->shortest_session_ms;
-
-    if (timeout_ms < before_ms && !ZK_MUTATION(new_session_keeps_long_lease))
-        zab->shortest_session_ms = timeout_ms;
-    if (!zk_zab_is_in_doubt(zab, mono_ms))
-        return true;
-    zab->shortest_session_ms = before_ms;
-    return false;
-}
-
-bool zk_zab_is_isolated(const zk_zab_t *zab, int64_t for_ms)
-{
-    int64_t timeout_ms = zab->state == ZK_SERVER_LEADING ? zk_heartbeat_suspicion_ms(zab) : zk_silence_timeout_ms(zab);
-
-    return zab->is_serving && zab->heartbeat.unconfirmed_ms > (for_ms > timeout_ms ? for_ms : timeout_ms);
+    return zk_zab_lacks_lease(zab, shortest_ms, mono_ms) && !zk_zab_is_too_slow(zab, shortest_ms, mono_ms);
 }
 
 /* Returns whether CONFIRMED_MS is news. */
@@ -215,11 +197,9 @@ static bool confirm(zk_zab_t *zab, int64_t confirmed_ms)
     ZK_ASSERT(confirmed_ms <= zab->now_ms);
     if (heartbeat->confirmed_ms != NO_LEASE && confirmed_ms <= heartbeat->confirmed_ms)
         return false;
-    if (heartbeat->confirmed_ms != NO_LEASE)
-        zk_recent_add(&heartbeat->needed, zab->now_ms - heartbeat->confirmed_ms, zab->now_ms, NEEDED_WINDOW_MS);
     heartbeat->confirmed_ms = confirmed_ms;
-    heartbeat->unconfirmed_ms = 0;
-    zk_recent_add(&heartbeat->ages, confirmed_ms - zab->now_ms, zab->now_ms, AGES_WINDOW_MS);
+    heartbeat->renewed_ms = zab->now_ms;
+    zk_recent_add(&heartbeat->ages, confirmed_ms - zab->now_ms, ++heartbeat->renewals, AGES_WINDOW_RENEWALS);
     return true;
 }
 
@@ -230,6 +210,8 @@ void zk_heartbeat_welcome(const zk_zab_t *zab, zk_peer_t *peer)
     peer->heartbeat = (zk_peer_heartbeat_t){.followed_ms = zab->now_ms,
                                             .link_followed_ms = zab->now_ms,
                                             .came_ms = zab->now_ms,
+                                            .sent_ms = zab->now_ms,
+                                            .silent_since_ms = zab->now_ms,
                                             .link_id = zk_hash_u64(zab->options.random_seed + peer->link) | 1};
 }
 
@@ -257,6 +239,7 @@ static void choose_mode(zk_zab_t *zab)
         return;
     heartbeat->is_mode_logged = true;
     heartbeat->is_early = plain == NULL;
+    heartbeat->postpones = heartbeat->is_early && !zab->options.has_oracle;
     if (plain == NULL)
         zk_info("All learners answer heartbeats: if this leader falls silent, leaderTimeoutMs counts");
     else
@@ -286,6 +269,7 @@ void zk_heartbeat_count(zk_zab_t *zab)
     if (zab->options.leader_timeout_ms == 0 || zab->state != ZK_SERVER_LEADING)
         return;
     choose_mode(zab);
+    zk_session_reports_count_quorum(zab);
     for (i = 0; i < zab->lead.count; i++) {
         const zk_peer_t *peer = zab->lead.peers[i];
 
@@ -321,13 +305,15 @@ static bool needs_bypass(const zk_zab_t *zab, const zk_peer_t *peer)
 void zk_heartbeat_send(const zk_zab_t *zab, const zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
     const zk_heartbeat_t *heartbeat = &zab->heartbeat;
-    beat_t beat = {zab->now_ms, peer->heartbeat.stamp, heartbeat->timeout_ms, heartbeat->is_early ? IS_EARLY : 0,
+    int64_t confirmed_ms = zk_zab_confirmed_ms(zab);
+    beat_t beat = {zab->now_ms, peer->heartbeat.stamp, heartbeat->timeout_ms,
+                   (uint8_t)((heartbeat->is_early ? IS_EARLY : 0) | (heartbeat->postpones ? POSTPONES : 0)),
                    heartbeat->pause_ms, peer->heartbeat.link_id};
 
     if (!has_heartbeats(peer))
         return;
-    if (heartbeat->confirmed_ms < peer->heartbeat.came_ms && !ZK_MUTATION(unconfirmed_leader_confirms))
-        beat.answer -= peer->heartbeat.came_ms - heartbeat->confirmed_ms;
+    if (confirmed_ms < peer->heartbeat.came_ms && !ZK_MUTATION(unconfirmed_leader_confirms))
+        beat.answer -= peer->heartbeat.came_ms - confirmed_ms;
     ZK_ASSERT(beat.answer <= peer->heartbeat.stamp);
     send_beat(peer->link, &beat, outputs);
     if (needs_bypass(zab, peer))
@@ -342,8 +328,13 @@ static void count_answer(zk_zab_t *zab, zk_peer_t *peer, const beat_t *beat)
     if (beat->answer > heartbeat->followed_ms)
         heartbeat->followed_ms = beat->answer;
     if (beat->stamp >= heartbeat->stamp) {
+        int64_t sent_ms = heartbeat->sent_ms + (beat->stamp - heartbeat->stamp);
+
+        if (sent_ms < heartbeat->followed_ms)
+            sent_ms = heartbeat->followed_ms;
+        heartbeat->sent_ms = sent_ms < zab->now_ms ? sent_ms : zab->now_ms;
         heartbeat->stamp = beat->stamp;
-        heartbeat->came_ms = zab->now_ms;
+        heartbeat->came_ms = heartbeat->silent_since_ms = zab->now_ms;
         heartbeat->has_plain_observers = (beat->flags & HAS_PLAIN_OBSERVERS) != 0;
     }
     if (!peer->is_observer)
@@ -385,10 +376,10 @@ static void take_bypass_answer(zk_zab_t *zab, int64_t sid, zk_str_t data)
 
 void zk_heartbeat_lose(zk_zab_t *zab, const zk_peer_t *peer)
 {
-    int64_t came_ms = peer->heartbeat.came_ms;
+    int64_t since_ms = peer->heartbeat.silent_since_ms;
 
     if (has_heartbeats(peer) && peer->stage == ZK_PEER_SERVED)
-        zk_session_reports_missed(zab, peer->sid, came_ms > peer->heard_ms ? came_ms : peer->heard_ms);
+        zk_session_reports_missed(zab, peer->sid, since_ms > peer->heard_ms ? since_ms : peer->heard_ms);
 }
 
 static void beat_all(zk_zab_t *zab, zk_zab_outputs_t *outputs)
@@ -402,14 +393,13 @@ static void beat_all(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     if (heartbeat->next_beat_ms <= zab->now_ms)
         heartbeat->next_beat_ms = zab->now_ms + zk_heartbeat_interval_ms(zab);
     zk_heartbeat_count(zab);
+    if (zab->is_observer_master)
+        zk_session_reports_note_silent(zab, zab->now_ms);
     for (i = 0; i < zab->lead.count; i++) {
         const zk_peer_t *peer = zab->lead.peers[i];
 
-        if (peer->is_gone || peer->stage != ZK_PEER_SERVED || !has_heartbeats(peer))
-            continue;
-        if (zab->now_ms - peer->heartbeat.came_ms > heartbeat->timeout_ms)
-            zk_session_reports_missed(zab, peer->sid, peer->heartbeat.came_ms);
-        zk_heartbeat_send(zab, peer, outputs);
+        if (!peer->is_gone && peer->stage == ZK_PEER_SERVED)
+            zk_heartbeat_send(zab, peer, outputs);
     }
 }
 
@@ -439,12 +429,14 @@ static beat_t take_beat(zk_zab_t *zab, const beat_t *beat)
     zk_heartbeat_t *heartbeat = &zab->heartbeat;
     uint8_t flags = zab->is_observer_master && find_plain(zab) != NULL ? HAS_PLAIN_OBSERVERS : 0;
 
+    heartbeat->beat_ms = zab->now_ms;
     if (beat->timeout_ms > heartbeat->timeout_ms)
         heartbeat->timeout_ms = beat->timeout_ms;
     if (beat->stamp >= heartbeat->leader_stamp) {
         heartbeat->leader_stamp = beat->stamp;
         heartbeat->pause_ms = beat->delay_ms;
         heartbeat->is_early = (beat->flags & IS_EARLY) != 0;
+        heartbeat->postpones = (beat->flags & POSTPONES) != 0;
     }
     if (confirm(zab, ZK_MUTATION(old_heartbeat_confirms) ? zab->now_ms : heartbeat->greeted_ms + beat->answer))
         zk_silence_confirmed(zab);
@@ -487,9 +479,13 @@ bool zk_heartbeat_receive(zk_zab_t *zab, int64_t sid, zk_str_t bytes, zk_zab_out
 
     if (!zk_notification_decode(&notification, bytes) || (notification.flags & ZK_NOTIFICATION_HEARTBEAT) == 0)
         return false;
-    if (zab->is_serving && zab->state != ZK_SERVER_LEADING && sid == zab->learner.master)
+    if (!zab->is_serving)
+        return true;
+    if (zab->state != ZK_SERVER_LEADING)
+        zk_witness_receive(zab, sid, notification.heartbeat, outputs);
+    if (zab->state != ZK_SERVER_LEADING && sid == zab->learner.master)
         answer_bypass(zab, notification.heartbeat, outputs);
-    else if (zab->is_serving)
+    else
         take_bypass_answer(zab, sid, notification.heartbeat);
     return true;
 }
@@ -503,39 +499,19 @@ static void log_doubt(zk_zab_t *zab, bool is_in_doubt)
     zab->heartbeat.is_doubt_logged = is_in_doubt;
     if (is_in_doubt)
         zk_warn("No quorum has confirmed leader %" PRId64 " to this server for %" PRId64
-                " ms: clients get no answers until one does",
-                zab->leader_sid, zab->now_ms - zab->heartbeat.confirmed_ms);
+                " ms: a session gets no responses once that is a quarter of its timeout",
+                zab->leader_sid, zab->now_ms - zk_zab_confirmed_ms(zab));
     else
         zk_info("Leader %" PRId64 " is confirmed: clients get answers again", zab->leader_sid);
 }
 
-static void count_unconfirmed(zk_zab_t *zab, bool is_in_doubt)
-{
-    zk_heartbeat_t *heartbeat = &zab->heartbeat;
-    int64_t step_ms = zk_silence_running_ms(zab->now_ms - heartbeat->ticked_ms);
-
-    heartbeat->unconfirmed_ms = is_in_doubt ? heartbeat->unconfirmed_ms + step_ms : 0;
-    heartbeat->ticked_ms = zab->now_ms;
-}
-
 void zk_heartbeat_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    bool is_in_doubt;
-
     if (zab->options.leader_timeout_ms == 0 || !zab->is_serving)
         return;
+    if (zab->state != ZK_SERVER_LEADING)
+        zk_witness_tick(zab, outputs);
     if (zab->state == ZK_SERVER_LEADING || zab->is_observer_master)
         beat_all(zab, outputs);
-    is_in_doubt = zk_zab_is_in_doubt(zab, zab->now_ms);
-    log_doubt(zab, is_in_doubt);
-    count_unconfirmed(zab, is_in_doubt);
-    if (!is_in_doubt)
-        return;
-    if (zab->state == ZK_SERVER_LEADING)
-        zk_session_reports_missed(zab, zab->options.self, zab->now_ms);
-    /* Nothing is delivered in doubt, so a role must not wait for that to end, and what is committed gathers. */
-    if (zab->leaves || zk_zab_history_undelivered_bytes(&zab->history) > zab->options.link_bytes_max) {
-        zk_warn("The role ends, because committed transactions cannot wait for a confirmation any longer");
-        zk_machine_leave(zab, outputs);
-    }
+    log_doubt(zab, zk_zab_is_in_doubt(zab, zab->now_ms));
 }

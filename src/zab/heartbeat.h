@@ -3,6 +3,7 @@
 #define ZK_ZAB_HEARTBEAT_H
 
 #include "zab/recent.h"
+#include "zab/witness.h"
 #include "zab/zab.h"
 
 enum { ZK_HEARTBEAT_BITS = 32 /* of zk_zab_server_bit */ };
@@ -11,6 +12,8 @@ enum { ZK_HEARTBEAT_BITS = 32 /* of zk_zab_server_bit */ };
 typedef struct zk_peer_heartbeat {
     int64_t followed_ms;      /* it followed this server at this time or later */
     int64_t stamp, came_ms;   /* the last time that it told, by its clock, and when that came */
+    int64_t sent_ms;          /* about when it sent that, by this server's clock */
+    int64_t silent_since_ms;  /* came_ms, postponed by stalls of this server */
     bool has_plain_observers; /* observers without heartbeats follow it */
     uint64_t link_id;
     int64_t link_followed_ms, link_stamp; /* followed_ms and stamp by the quorum link alone */
@@ -23,17 +26,22 @@ typedef struct zk_peer_heartbeat {
 /* Of one role. */
 typedef struct zk_heartbeat {
     int64_t confirmed_ms; /* no later leader began before this time; INT64_MAX: this server needs no lease */
-    zk_recent_t ages;     /* how old confirmations were when they came, negated */
-    zk_recent_t needed;   /* how old they were when the next one came: the lease that would have sufficed */
+    int64_t renewed_ms;   /* when that confirmation came */
+    int64_t renewals;     /* how many have come */
+    zk_recent_t ages;     /* how old the last few were when they came, negated */
+    zk_witnesses_t witnesses;
     int32_t timeout_ms;   /* leader_timeout_ms; the leader's, if that is longer */
     int32_t pause_ms;     /* how long one step of the leader may take; never part of the lease */
     zk_recent_t pauses;   /* leader: recent estimates of that */
-    int64_t unconfirmed_ms, ticked_ms; /* running time without a lease since the last confirmation, as of a tick */
+    int64_t quorum_ms;    /* leader: up to when a quorum has responded; see session_reports.c */
+    int64_t stall_ms;     /* leader: the stalls that zk_zab_take_stall_ms has not returned yet */
     int64_t next_beat_ms;
     int64_t greeted_ms; /* learner: when it sent its first packet; its stamps count from then */
+    int64_t beat_ms;    /* learner: when the last heartbeat came */
     int64_t leader_stamp; /* learner: of the newest heartbeat */
     uint64_t link_id;     /* learner: as its leader has chosen it */
     bool is_early;      /* the leader may be replaced before sync_limit */
+    bool postpones;     /* the leader postpones the deadlines of sessions while it hears no quorum */
     bool is_mode_logged, is_doubt_logged;
     bool has_lost_observer;               /* to be told to the leader */
     int64_t missed_ms[ZK_HEARTBEAT_BITS]; /* by bit: see zk_zab_missed_ms; 0: never */
@@ -48,10 +56,6 @@ void zk_heartbeat_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 bool zk_heartbeat_receive(zk_zab_t *zab, int64_t sid, zk_str_t bytes, zk_zab_outputs_t *outputs);
 /* The shortest time without a heartbeat after which the leader is suspected. */
 int64_t zk_heartbeat_suspicion_ms(const zk_zab_t *zab);
-/* No client of this server has a session timeout below TIMEOUT_MS. */
-void zk_heartbeat_set_shortest_session(zk_zab_t *zab, int32_t timeout_ms);
-/* May a session with TIMEOUT_MS get responses at MONO_MS?  If so, the lease respects that timeout from now on. */
-bool zk_heartbeat_admit_session(zk_zab_t *zab, int32_t timeout_ms, int64_t mono_ms);
 /* How often they are sent. */
 int64_t zk_heartbeat_interval_ms(const zk_zab_t *zab);
 /* The least time that a confirmation has lately needed to come here: about a round trip. */

@@ -158,13 +158,6 @@ int64_t zk_zab_history_undurable_bytes(const zk_zab_history_t *history)
            zk_zab_history_at(history, history->durable)->bytes_before;
 }
 
-int64_t zk_zab_history_undelivered_bytes(const zk_zab_history_t *history)
-{
-    if (history->delivered == history->tail)
-        return 0;
-    return history->pushed_bytes - zk_zab_history_at(history, history->delivered)->bytes_before;
-}
-
 void zk_zab_history_drop_unlogged(zk_zab_history_t *history)
 {
     ZK_ASSERT(history->delivered <= history->logged);

@@ -107,9 +107,6 @@ void zk_zab_history_deliver(zk_zab_history_t *history, int64_t *zxid, zk_blob_t 
 /* The memory of the proposals that are committed and not durable; one must be outstanding. */
 int64_t zk_zab_history_undurable_bytes(const zk_zab_history_t *history);
 
-/* The memory of the proposals that are not delivered. */
-int64_t zk_zab_history_undelivered_bytes(const zk_zab_history_t *history);
-
 /* Drop proposals that were never logged. */
 void zk_zab_history_drop_unlogged(zk_zab_history_t *history);
 

@@ -52,8 +52,8 @@ zk_peer_t *zk_leader_find(const zk_zab_t *zab, uint64_t link)
 
 static void forget(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
-    peer->is_gone = true;
     zk_heartbeat_lose(zab, peer);
+    peer->is_gone = true;
     if (peer->stage == ZK_PEER_SERVED) {
         zk_zab_output_t *output = zk_zab_output(outputs, ZK_ZAB_LEARNER_GONE);
 

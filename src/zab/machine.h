@@ -14,6 +14,7 @@
  *   sole_voter.c       one of two voters that leads without the other
  *   standing.c         restored data, and data of another history
  *   heartbeat.c        heartbeats, and the lease that they give
+ *   witness.c          leases while a stalled leader is not replaced yet
  *   session_reports.c  reports of active sessions that are missing or late
  *   silence.c          a leader that has fallen silent
  *   backoff.c          a longer timeout after a fast failover
@@ -230,9 +231,7 @@ struct zk_zab {
     zk_leader_t lead;
     zk_learner_t learner;
     zk_handover_t handover;
-    int64_t stalled_ms, resumed_ms; /* see zk_zab_note_stall */
     zk_heartbeat_t heartbeat;
-    int32_t shortest_session_ms; /* among the clients of this server; 0: unknown */
     zk_silence_t silence;
     zk_backoff_t backoff;
     zk_disk_watch_t disk_watch;

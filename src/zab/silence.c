@@ -38,7 +38,7 @@ void zk_silence_begin(zk_zab_t *zab)
     zab->silence = (zk_silence_t){.counted_ms = zab->now_ms};
 }
 
-int64_t zk_silence_running_ms(int64_t elapsed_ms)
+static int64_t running_part_ms(int64_t elapsed_ms)
 {
     return elapsed_ms < STEP_MS_MAX || ZK_MUTATION(own_pause_counts) ? elapsed_ms : STEP_MS_MAX;
 }
@@ -47,7 +47,7 @@ static void count_time(zk_zab_t *zab)
 {
     zk_silence_t *silence = &zab->silence;
 
-    silence->running_ms += zk_silence_running_ms(zab->now_ms - silence->counted_ms);
+    silence->running_ms += running_part_ms(zab->now_ms - silence->counted_ms);
     silence->counted_ms = zab->now_ms;
 }
 
@@ -57,13 +57,6 @@ static int64_t patience_ms(const zk_zab_t *zab)
     int64_t least_ms = zk_heartbeat_suspicion_ms(zab);
 
     return measured_ms > least_ms && !ZK_MUTATION(patience_is_fixed) ? measured_ms : least_ms;
-}
-
-int64_t zk_silence_timeout_ms(const zk_zab_t *zab)
-{
-    if (zab->silence.running_ms < zab->silence.delayed_until_ms && !ZK_MUTATION(backoff_looks_like_isolation))
-        return zk_machine_ms(zab, zab->options.sync_limit);
-    return patience_ms(zab);
 }
 
 static int64_t silent_ms(const zk_zab_t *zab)
@@ -208,9 +201,6 @@ static void take_answer(zk_zab_t *zab, int64_t sid, const zk_notification_t *not
         zk_silence_heard(zab);
         silence->useful_ms = silence->running_ms;
     } else if (place >= 0 && misses(zab)) {
-        if ((notification->flags & ZK_NOTIFICATION_WAITS) != 0 ||
-            (is_agreement(zab, notification) && !agrees_to_replace(zab)))
-            silence->delayed_until_ms = silence->running_ms + 2 * patience_ms(zab);
         silence->agreed_ms[place] = is_agreement(zab, notification) ? silence->running_ms : 0;
         leave_if_agreed(zab, outputs);
     }

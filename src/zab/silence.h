@@ -15,7 +15,6 @@ typedef struct zk_silence {
     zk_recent_t gaps; /* between confirmations */
     int64_t next_question_ms;
     bool misses;                       /* the voters are being asked */
-    int64_t delayed_until_ms;          /* until then: another voter misses it too, and a backoff delays them */
     int64_t agreed_ms[ZK_VOTERS_MAX];  /* by place: when that voter last had no leader, either; 0: it has ours */
 } zk_silence_t;
 
@@ -24,10 +23,6 @@ void zk_silence_begin(zk_zab_t *zab);
 /* A packet of the leader has come; and it had a newer confirmation. */
 void zk_silence_heard(zk_zab_t *zab);
 void zk_silence_confirmed(zk_zab_t *zab);
-/* For how much of ELAPSED_MS, the time between two ticks, this process counts as running. */
-int64_t zk_silence_running_ms(int64_t elapsed_ms);
-/* How long this learner waits for its leader at present. */
-int64_t zk_silence_timeout_ms(const zk_zab_t *zab);
 /* As learner. */
 void zk_silence_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* In any state: BYTES have come from server SID on the election port.  Answer a question, and count an answer. */

@@ -334,22 +334,28 @@ int64_t zk_zab_last_committed(const zk_zab_t *zab);
 int64_t zk_zab_last_delivered(const zk_zab_t *zab);
 size_t zk_zab_outstanding(const zk_zab_t *zab); /* proposals not yet delivered */
 
-/* Does this server serve, but has no quorum confirmed its leader within the lease (heartbeat.c)?  Then another leader
- * may expire sessions: the caller must send nothing to clients, and so must not deliver.  Only a step ends it. */
+/* The time from which leases count (heartbeat.c); INT64_MAX: this server has none, and responds until its role ends. */
+int64_t zk_zab_confirmed_ms(const zk_zab_t *zab);
+/* True if the lease of a session with SESSION_TIMEOUT_MS has expired.  Another leader may then expire the session, so the
+ * caller must send nothing to its client.  Only a step renews a lease. */
+bool zk_zab_lacks_lease(const zk_zab_t *zab, int32_t session_timeout_ms, int64_t mono_ms);
+/* True if confirmations keep coming, but are too old to renew the lease of such a session. */
+bool zk_zab_is_too_slow(const zk_zab_t *zab, int32_t session_timeout_ms, int64_t mono_ms);
+/* For probes and the log: true if confirmations have stopped for so long that the shortest lease has expired. */
 bool zk_zab_is_in_doubt(const zk_zab_t *zab, int64_t mono_ms);
-/* True if this server has been in doubt for FOR_MS, and for longer than a leader may pause, without even a late
- * confirmation.  Pauses of this process do not count. */
-bool zk_zab_is_isolated(const zk_zab_t *zab, int64_t for_ms);
-/* How long a confirmation lasts at present; 0: this server has no lease, and answers until its role ends. */
-int64_t zk_zab_lease_ms(const zk_zab_t *zab);
+/* leader_timeout_ms, or the leader's if that is longer. */
+int32_t zk_zab_leader_timeout_ms(const zk_zab_t *zab);
 /* A bit that stands for server SID, and for some others. */
 uint32_t zk_zab_server_bit(int64_t sid);
 /* Leader: when one of SERVERS, a set of such bits, last fell silent or lost its link in this role; 0: never.  That
  * server may have answered clients for the time of a lease more, without reporting their sessions. */
 int64_t zk_zab_missed_ms(const zk_zab_t *zab, uint32_t servers);
-/* This server did not run from FROM_MS to TO_MS, and the caller has postponed the deadlines of sessions accordingly.  For
- * zk_zab_missed_ms that time is no silence. */
-void zk_zab_note_stall(zk_zab_t *zab, int64_t from_ms, int64_t to_ms);
+/* The caller may expire the sessions whose deadlines precede this time.  For a leader it is the time up to which a quorum
+ * has responded, and else MONO_MS. */
+int64_t zk_zab_expiry_clock_ms(const zk_zab_t *zab, int64_t mono_ms);
+/* By how much the caller must postpone all deadlines, for stalls since the last call.  PAUSE_MS is the one that it has
+ * seen itself, if any. */
+int64_t zk_zab_take_stall_ms(zk_zab_t *zab, int64_t pause_ms);
 /* Leader: up to when those of SERVERS whose links are congested have reported their active sessions; INT64_MAX: no link
  * is congested. */
 int64_t zk_zab_reported_ms(const zk_zab_t *zab, uint32_t servers);

@@ -34,16 +34,28 @@ def test_a_leader_without_a_quorum_is_not_ready_and_keeps_its_clients(ours):
     for member in ensemble:
         web.with_admin(member)
     leader = ensemble.start().leader()
-    client = Client(leader)
+    client = Client(leader, timeout=11000)  # which has the shortest lease
     first, second = (m for m in ensemble if m is not leader)
     with first.paused(), second.paused():
         wait_for(lambda: 'without a lease' in web.ask(leader, '/readyz').text, 'the lease to end')
         assert web.ask(leader, '/readyz').status == 503
         assert '\nLease: none\n' in leader.word('srvr')
         with pytest.raises(OSError):
-            Client(leader)
+            Client(leader, timeout=11000)
     client.create('/afterwards')
     wait_for(lambda: web.ask(leader, '/readyz').status == 200, 'the leader to be ready')
+
+
+def test_a_server_without_a_quorum_disconnects_only_the_clients_whose_lease_has_expired(ours):
+    ensemble = Ensemble([ours] * 3, cfg={**CFG, 'leaderTimeoutMs': '1500'}, props={'readonlymode.enabled': 'true'}).start()
+    leader = ensemble.leader()
+    short, read_only, long = Client(leader, timeout=11000), Client(leader, timeout=11000, read_only=True), Client(leader)
+    first, second = ensemble.followers()
+    with first.paused(), second.paused():
+        leader.wait_for_log('they have had no lease for holdClientsMs')
+        with pytest.raises(OSError):
+            short.ping()
+        assert read_only.exists('/') and long.exists('/')
 
 
 @pytest.mark.root
@@ -51,7 +63,7 @@ def test_all_servers_serve_reads_while_only_the_quorum_links_are_stuck(ours):
     cfg = {**CFG, 'leaderTimeoutMs': '1500', 'holdClientsMs': '600000', 'minSessionTimeout': '4000'}
     ensemble = Ensemble([ours] * 4, [4], cfg, network=Hosts(4)).start()
     leader = ensemble.leader()
-    clients = [Client(member) for member in ensemble]
+    clients = [Client(member, timeout=12000) for member in ensemble]
     ensemble.network.cut_port(leader.sid, leader.quorum_port)
     let_pass(4)  # longer than a lease
     assert all(client.exists('/') for client in clients)

@@ -23,7 +23,7 @@ static const mutant_t mutants[] = {
     {"writes_overtake_changes", "a write that is applied before an earlier request for changes",
      false, 200},
     {"changes_before_durable", "changes read from a log that may lose them", false, 200},
-    {"queue_ignores_lease", "a queued response that is sent without a lease", false, 200},
+    {"output_ignores_lease", "a response that is sent without a lease", false, 200},
     {"pings_touch_nothing", "pings that do not reach the leader", false, 60},
     {NULL, NULL, false, 0}};
 

@@ -15,10 +15,7 @@
  * Clocks may be wrong by 3 %, which is what the faults do to them. */
 #include "sim/sim.h"
 
-#include "replica/clients.h"
-#include "replica/replica_internal.h"
-
-enum { CONNECT_RESPONSE_BYTES = 41, SESSION_ID_AT = 12 };
+#include "replica/lease.h"
 
 void sim_belief_asked(const sim_t *sim, sim_conn_t *conn)
 {
@@ -31,25 +28,18 @@ int64_t sim_belief_deadline(const sim_t *sim, const sim_server_t *server, const 
 {
     int64_t timeout_us = sim->config.session_timeout_ms * SIM_MS;
 
+    (void)server;
     if (sim->config.in_ensemble && (sim->config.leader_timeout_ms == 0 || sim->config.plain_sid != 0))
         return 0;
     if (sim->now_us - conn->asked_us > timeout_us / 4 || sim->now_us < conn->unreported_until_us ||
-        4 * zk_zab_lease_ms(zk_replica_zab(server->replica)) * SIM_MS > timeout_us)
+        (sim->config.in_ensemble && timeout_us < 8 * sim->config.leader_timeout_ms * SIM_MS))
         return 0;
     return sim->now_us + timeout_us / 24;
 }
 
-/* A ConnectResponse with session id 0, which is right without a lease too. */
-static bool reports_expiry(const sim_server_t *server, const zk_action_t *send)
-{
-    return send->type == ZK_ACTION_SEND && send->length == CONNECT_RESPONSE_BYTES &&
-           zk_get_u64(server->actions.bytes.data + send->offset + SESSION_ID_AT) == 0;
-}
-
 void sim_check_lease(sim_t *sim, const sim_server_t *server, const zk_action_t *send)
 {
-    if (zk_replica_lacks_lease(server->replica) && !reports_expiry(server, send) &&
-        !zk_replica_client_find(server->replica, send->client)->is_operator)
+    if (zk_lease_has_expired(server->replica, zk_replica_client_find(server->replica, send->client)))
         sim_fail(sim, "server %" PRId64 " responds to a client without a lease", server->sid);
 }
 

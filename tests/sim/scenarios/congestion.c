@@ -55,8 +55,6 @@ static void expect_service(sim_t *sim, int first, int side)
         for (int i = 0; i < SERVERS; i++)
             if (sim_server_is_in_doubt(sim, &sim->servers[i]))
                 sim_fail(sim, "server %d stops serving reads", i + 1);
-            else if (zk_zab_lease_ms(zk_replica_zab(sim->servers[i].replica)) > sim->config.session_timeout_ms / 4)
-                sim_fail(sim, "the lease of server %d grows with the congestion", i + 1);
             else if (conns[i] == NULL || sim->clients[i].conn != conns[i])
                 sim_fail(sim, "the client of server %d is disconnected", i + 1);
     }
@@ -126,26 +124,22 @@ static void with_long_sessions(sim_config_t *config)
     config->session_timeout_ms = 20000;
 }
 
-/* A queue in a router fills within seconds, and delays the election links too.  Then a short session connects. */
+/* A queue in a router fills within seconds, and delays the election links too. */
 static void network_queue_fills(sim_t *sim, int variant)
 {
-    sim_client_t *client = &sim->clients[variant];
-
+    (void)variant;
     spread_clients(sim);
     for (; sim->far_us < 500 * SIM_MS && !sim->failed; sim->far_us += 5 * SIM_MS) {
         story_pass(sim, 40);
-        for (int i = 0; i < SERVERS; i++)
-            if (sim_server_is_in_doubt(sim, &sim->servers[i]))
+        for (int i = 0; i < SERVERS; i++) {
+            const sim_server_t *server = &sim->servers[i];
+
+            if (zk_zab_lacks_lease(zk_replica_zab(server->replica), sim->config.session_timeout_ms,
+                                   sim_clock_mono_ms(&server->clock, sim->now_us)))
                 sim_fail(sim, "server %d stops serving reads", i + 1);
+        }
     }
     sim->far_us = 0;
-    story_pass(sim, 2000);
-    sim->config.session_timeout_ms = 4000;
-    sim_client_drop(sim, client, false);
-    for (int ms = 0; ms < 1000 && client->state != SIM_CLIENT_CONNECTED; ms++)
-        story_pass(sim, 1);
-    if (zk_zab_lease_ms(zk_replica_zab(sim->servers[variant].replica)) > 1000)
-        sim_fail(sim, "the lease is too long for a new session");
     story_hush(sim, false);
 }
 
@@ -182,10 +176,8 @@ const story_t sim_stories_congestion[] = {
     {"late-others", "a lagging server does not delay the sessions of other servers", "all_report_new_sessions",
      with_observer, other_client_dies, 3},
     {"late-former", "nor those of its former clients", "former_servers_stay", with_observer, former_client_dies, 3},
-    {"queue", "leases grow with a queue in the network", "lease_ignores_delays", with_long_sessions,
+    {"queue", "the leases of long sessions outlast a queue in the network", "one_lease_for_all", with_long_sessions,
      network_queue_fills, 1},
-    {"queue-short", "and shrink as soon as a short session connects", "new_session_keeps_long_lease",
-     with_long_sessions, network_queue_fills, 3},
     {"stuck", "a follower that reaches only the election port releases its clients", "held_while_leader_unreachable",
      with_longest_sessions, quorum_link_is_stuck, 1},
     /* This limits the rule of late-reports, and needs no rule of its own. */

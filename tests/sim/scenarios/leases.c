@@ -231,7 +231,7 @@ static void lease_expires_during_long_read(sim_t *sim, int variant)
 static void with_long_sessions(sim_config_t *config)
 {
     three(config);
-    config->session_timeout_ms = 30000;
+    config->session_timeout_ms = 12000; /* a lease of 3 s */
     config->tick_ms = 2000;
     config->init_limit = config->sync_limit = 5;
 }
@@ -248,7 +248,7 @@ static void isolated_server_disconnects(sim_t *sim, int variant)
         sim_block(sim, server->index, i, true);
     if (variant < 2)
         story_cut(sim, server, true);
-    story_pass(sim, 2500);
+    story_pass(sim, 4500);
     if (sim->clients[0].conn != conn)
         sim_fail(sim, "an isolated server disconnects its client before holdClientsMs");
     story_pass(sim, 1000);
@@ -262,6 +262,80 @@ static void isolated_server_disconnects(sim_t *sim, int variant)
     sim->clients[0].stopping = false;
 }
 
+/* One follower is down, and the other stalls for longer than the shortest lease and holdClientsMs. */
+static void only_follower_stalls(sim_t *sim, int variant)
+{
+    sim_server_t *leader = story_leader(sim, 3), *down = story_follower(sim, variant), *other = story_follower(sim, 1 - variant);
+    const sim_conn_t *conn;
+
+    settle_at(sim, leader);
+    conn = sim->clients[0].conn;
+    story_off(sim, down);
+    sim_server_pause(sim, other, 4 * SIM_SECOND);
+    story_pass(sim, 3800);
+    sim->clients[0].sent_us = 0; /* it pings */
+    story_pass(sim, 100);
+    if (sim->clients[0].conn != conn || sim->now_us - sim->clients[0].heard_us > 100 * SIM_MS)
+        sim_fail(sim, "a client with a long timeout gets no response during a short stall");
+    story_on(sim, down);
+    confine(sim, leader, false);
+    sim->clients[0].stopping = false;
+}
+
+static void with_longest_sessions(sim_config_t *config)
+{
+    with_long_sessions(config);
+    config->session_timeout_ms = 40000;
+}
+
+/* A stall of the first leader causes a backoff of 8 s.  Returns a follower of the next one, at which client 0 is. */
+static sim_server_t *begin_backoff(sim_t *sim, int variant)
+{
+    sim_server_pause(sim, story_leader(sim, 3), 4 * SIM_SECOND);
+    story_pass(sim, 5000);
+    story_leader(sim, 3);
+    settle_at(sim, story_follower(sim, variant));
+    return story_follower(sim, variant);
+}
+
+static void cut_link(sim_t *sim, const sim_server_t *a, const sim_server_t *b, bool on)
+{
+    sim_block(sim, a->index, b->index, on);
+    sim_block(sim, b->index, a->index, on);
+}
+
+static void ping_for(sim_t *sim, int ms)
+{
+    for (; ms > 0; ms -= 50) {
+        sim->clients[0].sent_us = 0;
+        story_pass(sim, 50);
+    }
+}
+
+/* The followers renew each other's leases while the leader is cut off.  Then it reaches only the other one again. */
+static void leader_returns_to_one_follower(sim_t *sim, int variant)
+{
+    sim_server_t *follower = begin_backoff(sim, variant), *leader = story_leader(sim, 3);
+
+    cut_link(sim, leader, follower, true);
+    story_cut(sim, leader, true);
+    ping_for(sim, 6000);
+    story_cut(sim, leader, false);
+    ping_until_expired(sim, follower);
+    cut_link(sim, leader, follower, false);
+}
+
+static void leader_stalls_after_cut(sim_t *sim, int variant)
+{
+    sim_server_t *follower = begin_backoff(sim, variant), *leader = story_leader(sim, 3);
+
+    cut_link(sim, leader, follower, true);
+    ping_for(sim, 1800);
+    sim_server_pause(sim, leader, 1200 * SIM_MS);
+    ping_until_expired(sim, follower);
+    cut_link(sim, leader, follower, false);
+}
+
 const story_t sim_stories_leases[] = {
     {"lease-leader", "a leader without a quorum stops answering before its successor expires a session",
      "leader_without_lease", three, leader_cut_off, 1},
@@ -269,13 +343,21 @@ const story_t sim_stories_leases[] = {
     {"lease-unheard", "so does one that the leader does not hear", "old_heartbeat_confirms", three,
      follower_not_heard, 2},
     {"lease-minority", "so does one whose leader has no quorum", "unconfirmed_leader_confirms", five, minority, 2},
-    {"lease-events", "a server without a lease sends no watch events", "delivers_in_doubt", watching,
+    {"lease-events", "a server without a lease sends no watch events", "output_ignores_lease", watching,
      events_of_unheard_follower, 2},
-    {"lease-renewal", "nor does it renew a session", "welcomes_in_doubt", three, renewals_at_cut_off_leader, 1},
-    {"lease-long", "nor does it finish a long read", "long_read_ignores_lease", with_long_reads,
+    {"lease-renewal", "nor does it renew a session", NULL, three, renewals_at_cut_off_leader, 1},
+    {"lease-long", "nor does it finish a long read", NULL, with_long_reads,
      lease_expires_during_long_read, 2},
     {"isolated", "a server that stays without a lease disconnects its clients", "isolated_server_keeps_clients",
      with_long_sessions, isolated_server_disconnects, 3},
+    {"lease-own", "the lease of a session is a quarter of its own timeout", "one_lease_for_all", with_longest_sessions,
+     only_follower_stalls, 2},
+    {"no-quorum", "a leader that hears no quorum expires no session", "expires_without_quorum", three,
+     leader_returns_to_one_follower, 2},
+    {"no-quorum-end", "and afterwards postpones all deadlines", "stall_is_not_measured", three,
+     leader_returns_to_one_follower, 2},
+    {"witness-late", "witnesses add to a lease only the time for which the leader stalls", "witnesses_renew_in_full",
+     three, leader_stalls_after_cut, 2},
     {"reprieve", "sessions of a silent follower last until its clients must have noticed",
      "silent_learner_loses_sessions", three, follower_cut_off, 2},
     {"reprieve-obs", "the same for an observer of a follower", "silent_observer_not_told", with_observer_master,

@@ -252,7 +252,7 @@ static void successor_stalls_at_once(sim_t *sim, int variant)
     expect_one_election(sim, epoch);
 }
 
-/* The former leader has no backoff of its own, but learns that the other follower has one. */
+/* The former leader has no backoff of its own, but the other follower has one. */
 static void clients_stay_during_backoff(sim_t *sim, int variant)
 {
     sim_server_t *former = begin(sim, variant);
@@ -359,8 +359,12 @@ static void very_slow_network(sim_t *sim, int variant)
     begin(sim, variant);
     for (; sim->far_us < 700 * SIM_MS; sim->far_us += 50 * SIM_MS)
         story_pass(sim, 1000);
+    sim->config.session_timeout_ms = 4000;
+    sim_client_drop(sim, &sim->clients[0], false);
     story_pass(sim, 11000);
     expect_no_change(sim);
+    if (sim->clients[0].state != SIM_CLIENT_CONNECTED)
+        sim_fail(sim, "a session that is too short for the round trip is not served");
     for (i = 0; i < sim->servers_count; i++)
         if (sim_server_is_in_doubt(sim, &sim->servers[i]))
             sim_fail(sim, "server %d answers no client on a slow network", i + 1);
@@ -415,12 +419,10 @@ const story_t sim_stories_silence[] = {
      repeated_stalls, 2},
     {"stalls-dead", "stalls of the leader restart no session timeout", "stall_restarts_timeouts", three_quiet,
      dead_client_during_stalls, 3},
-    {"stalls-silence", "nor does the leader take them for the silence of other servers", "own_stall_is_silence",
-     three_quiet, dead_client_during_stalls, 1},
     {"stalls-next", "the same if the successor stalls before the old leader is back", "no_backoff_before_return", five,
      successor_stalls_at_once, 2},
-    {"stalls-stay", "followers keep their clients while a backoff delays the election", "backoff_looks_like_isolation",
-     three_quiet, clients_stay_during_backoff, 1},
+    {"stalls-stay", "followers serve their clients while a backoff delays the election", "backoff_ends_leases",
+     story_with_heartbeats, clients_stay_during_backoff, 1},
     {"flapping", "one flapping member causes no election, and keeps its role", "leaves_without_asking", three_quiet,
      flapping_member, 5},
     {"all-pause", "a pause of all servers causes no election", "own_pause_counts", three, all_pause, 2},

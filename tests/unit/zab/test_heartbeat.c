@@ -30,6 +30,17 @@ static bool is_in_doubt(int64_t sid)
     return zk_zab_is_in_doubt(cluster_servers[sid].zab, cluster_ms);
 }
 
+/* The lease of a session with TIMEOUT_MS at server SID; 0: it needs none. */
+static int64_t lease_ms(int64_t sid, int32_t timeout_ms)
+{
+    const zk_zab_t *zab = cluster_servers[sid].zab;
+    int64_t confirmed_ms = zk_zab_confirmed_ms(zab), length_ms = 0;
+
+    while (confirmed_ms != INT64_MAX && !zk_zab_lacks_lease(zab, timeout_ms, confirmed_ms + length_ms + 1))
+        length_ms++;
+    return length_ms;
+}
+
 static void send_beat(int64_t from, int64_t to, int64_t stamp, int64_t answer, size_t size)
 {
     char bytes[21] = {0};
@@ -44,7 +55,8 @@ static void a_learner_has_its_lease_before_it_serves(void)
 {
     start(4, 3, 0);
     CU_ASSERT_TRUE(cluster_find(0, 3, 4, ZK_PACKET_HEARTBEAT, -2) < cluster_find(0, 3, 4, ZK_PACKET_UPTODATE, -2));
-    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[4].zab), LEASE_MS);
+    CU_ASSERT_EQUAL(lease_ms(4, 0), LEASE_MS);
+    CU_ASSERT_EQUAL(lease_ms(4, 40000), 10000);
     CU_ASSERT_FALSE(is_in_doubt(4));
     CU_ASSERT_TRUE(zk_zab_is_in_doubt(cluster_servers[4].zab, cluster_ms + LEASE_MS + 1));
 }
@@ -55,8 +67,8 @@ static void an_announced_pause_does_not_extend_leases(void)
 
     zk_heartbeat_allow_pause(leader, 8 * TIMEOUT_MS);
     cluster_run(TIMEOUT_MS);
-    CU_ASSERT_EQUAL(zk_zab_lease_ms(leader), LEASE_MS);
-    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[1].zab), LEASE_MS);
+    CU_ASSERT_EQUAL(lease_ms(3, 0), LEASE_MS);
+    CU_ASSERT_EQUAL(lease_ms(1, 0), LEASE_MS);
     CU_ASSERT_EQUAL(zk_heartbeat_suspicion_ms(cluster_servers[1].zab), 8 * TIMEOUT_MS);
     for (int second = 0; second < 22; second++) {
         zk_heartbeat_allow_pause(leader, 0);
@@ -75,16 +87,17 @@ static void an_idle_link_has_five_heartbeats_in_a_timeout(void)
     CU_ASSERT_EQUAL(cluster_count(3, 1, ZK_PACKET_HEARTBEAT) - before, 20);
 }
 
-static void a_server_without_heartbeats_gets_none_and_its_leader_has_no_lease(void)
+static void a_server_without_heartbeats_gets_none_and_no_member_has_a_lease(void)
 {
     start(3, 3, 1);
     CU_ASSERT_EQUAL(cluster_count(3, 1, ZK_PACKET_HEARTBEAT), 0);
-    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[1].zab), 0);
-    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[3].zab), 0);
-    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[2].zab), LEASE_MS);
+    CU_ASSERT_EQUAL(lease_ms(1, 0), 0);
+    CU_ASSERT_EQUAL(lease_ms(3, 0), 0);
+    CU_ASSERT_EQUAL(lease_ms(2, 0), 0);
     cluster_crash(1);
     cluster_run(TIMEOUT_MS);
-    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[3].zab), LEASE_MS);
+    CU_ASSERT_EQUAL(lease_ms(2, 0), LEASE_MS);
+    CU_ASSERT_EQUAL(lease_ms(3, 0), LEASE_MS);
 }
 
 static void a_lease_begins_when_the_last_server_without_heartbeats_leaves(void)
@@ -95,7 +108,7 @@ static void a_lease_begins_when_the_last_server_without_heartbeats_leaves(void)
     cluster_crash(1);
     cluster_run(TIMEOUT_MS / 4);
     CU_ASSERT_FALSE(is_in_doubt(3));
-    CU_ASSERT_EQUAL(zk_zab_lease_ms(cluster_servers[3].zab), LEASE_MS);
+    CU_ASSERT_EQUAL(lease_ms(3, 0), LEASE_MS);
 }
 
 static void a_leader_that_no_quorum_can_do_without_is_never_in_doubt(void)
@@ -104,7 +117,8 @@ static void a_leader_that_no_quorum_can_do_without_is_never_in_doubt(void)
     cluster_stall(1, 2, true);
     cluster_run(4 * LEASE_MS);
     CU_ASSERT_FALSE(is_in_doubt(2));
-    CU_ASSERT_TRUE(is_in_doubt(1));
+    CU_ASSERT_FALSE(is_in_doubt(1)); /* its leader can expire nothing without it */
+    CU_ASSERT_TRUE(zk_zab_expiry_clock_ms(cluster_servers[2].zab, cluster_ms) <= cluster_ms - 4 * LEASE_MS);
 }
 
 static void doubt_ends_without_a_new_role(void)
@@ -124,19 +138,20 @@ static void doubt_ends_without_a_new_role(void)
     CU_ASSERT_EQUAL(cluster_servers[1].stops + cluster_servers[2].stops + cluster_servers[3].stops, 0);
 }
 
-static void a_role_in_doubt_ends_when_too_much_waits(void)
+static void a_stall_without_a_quorum_is_reported_once(void)
 {
-    int i;
+    zk_zab_t *leader = cluster_servers[start(2, 2, 0)].zab;
+    int64_t stall_ms;
 
-    start(3, 3, 0);
-    cluster_stall(2, 3, true);
-    cluster_stall(1, 3, true);
-    for (i = 0; i < 200; i++)
-        cluster_propose(i + 1);
-    cluster_run(LEASE_MS / 2);
-    CU_ASSERT_EQUAL(cluster_servers[3].stops, 0);
-    cluster_run(LEASE_MS);
-    CU_ASSERT_EQUAL(cluster_servers[3].stops, 1);
+    CU_ASSERT_EQUAL(zk_zab_take_stall_ms(leader, 0), 0);
+    cluster_stall(1, 2, true);
+    cluster_run(3000);
+    cluster_stall(1, 2, false);
+    cluster_run(TIMEOUT_MS);
+    stall_ms = zk_zab_take_stall_ms(leader, 0);
+    CU_ASSERT_TRUE(stall_ms >= 3000 && stall_ms < 3000 + TIMEOUT_MS);
+    CU_ASSERT_TRUE(zk_zab_expiry_clock_ms(leader, cluster_ms) > cluster_ms - TIMEOUT_MS);
+    CU_ASSERT_EQUAL(zk_zab_take_stall_ms(leader, 0), 0);
 }
 
 static void a_heartbeat_that_cannot_be_ends_the_link(void)
@@ -187,14 +202,14 @@ static const zk_test_t tests[] = {
     {"a learner has its lease before it serves", a_learner_has_its_lease_before_it_serves},
     {"an announced pause does not extend leases", an_announced_pause_does_not_extend_leases},
     {"an idle link has five heartbeats in a timeout", an_idle_link_has_five_heartbeats_in_a_timeout},
-    {"a server without heartbeats gets none, and its leader has no lease",
-     a_server_without_heartbeats_gets_none_and_its_leader_has_no_lease},
+    {"a server without heartbeats gets none, and no member has a lease",
+     a_server_without_heartbeats_gets_none_and_no_member_has_a_lease},
     {"a lease begins when the last server without heartbeats leaves",
      a_lease_begins_when_the_last_server_without_heartbeats_leaves},
     {"a leader that no quorum can do without is never in doubt",
      a_leader_that_no_quorum_can_do_without_is_never_in_doubt},
     {"doubt ends without a new role", doubt_ends_without_a_new_role},
-    {"a role in doubt ends when too much waits", a_role_in_doubt_ends_when_too_much_waits},
+    {"a stall without a quorum is reported once", a_stall_without_a_quorum_is_reported_once},
     {"a heartbeat that cannot be ends the link", a_heartbeat_that_cannot_be_ends_the_link},
     {"flags follow the other fields of a notification", flags_follow_the_other_fields_of_a_notification},
     {NULL, NULL},
