@@ -121,6 +121,7 @@ void zk_broadcast_pass_on(zk_zab_t *zab, const zk_quorum_packet_t *packet,
     zk_str_t txn = zk_str_n((const char *)proposal->payload->bytes, proposal->payload->size);
     int32_t type = ZK_PACKET_INFORM;
 
+    ZK_ASSERT(zab->is_observer_master && proposal->zxid == packet->zxid);
     if (packet->type == ZK_PACKET_COMMIT_AND_ACTIVATE && zk_str_size(packet->data) >= 8) {
         type = ZK_PACKET_INFORM_AND_ACTIVATE;
         txn = with_leader(zab, (int64_t)zk_get_u64(packet->data.data), proposal);
@@ -133,6 +134,8 @@ void zk_broadcast_commit(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zk_zab_history_t *history = &zab->history;
 
+    ZK_ASSERT(zk_machine_leads(zab) && zab->phase == ZK_ZAB_BROADCAST);
+    ZK_ASSERT(history->logged == history->tail && history->delivered <= history->committed);
     while (history->committed < history->tail && zab->lead.replaced_ms == 0) {
         const zk_proposal_t *oldest = zk_zab_history_at(history, history->committed);
         const zk_blob_t *payload = oldest->payload;

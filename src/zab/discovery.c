@@ -109,6 +109,7 @@ void zk_discovery_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     int64_t epoch = zab->accepted_epoch;
     int64_t list_epoch = zk_zxid_epoch(zab->voters.servers->version);
 
+    ZK_ASSERT(zk_machine_leads(zab) && zab->phase == ZK_ZAB_DISCOVERY && !zab->lead.is_epoch_chosen);
     zab->lead.summary_epoch = zab->current_epoch;
     zab->lead.summary_zxid = zk_zab_last_durable(zab);
     if (zab->epoch_seen > epoch)
@@ -217,6 +218,7 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
     bool is_voter;
     size_t i;
 
+    ZK_ASSERT(zk_machine_has_learners(zab) && peer->stage == ZK_PEER_OPENED);
     if (packet->type != ZK_PACKET_FOLLOWERINFO && packet->type != ZK_PACKET_OBSERVERINFO) {
         zk_error("First packet of type %d is neither FOLLOWERINFO nor OBSERVERINFO", packet->type);
         zk_leader_drop(zab, peer, outputs);
@@ -271,6 +273,7 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
 
 void zk_discovery_refuse(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zk_machine_leads(zab) && zab->is_serving && peer->accepted_epoch > zab->lead.epoch);
     if (peer->ticket == 0)
         peer->ticket = zk_zab_confirm(zab, outputs);
     if (zab->lead.confirmed >= peer->ticket || ZK_MUTATION(deposed_leader_refuses))
@@ -293,6 +296,7 @@ static void count_acked(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *outputs)
     zk_leader_t *lead = &zab->lead;
     int32_t place = zk_voters_place(&zab->voters, sid);
 
+    ZK_ASSERT(zk_machine_leads(zab) && lead->is_epoch_fixed);
     if (place >= 0)
         lead->electing[place] = true;
     if (lead->is_elected || !has_elected(zab))
@@ -331,6 +335,7 @@ void zk_discovery_ack_epoch(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_pack
     int32_t place = zk_voters_place(&zab->voters, peer->sid);
     zk_lacking_t lacking;
 
+    ZK_ASSERT(lead->is_epoch_fixed && peer->stage == ZK_PEER_WAIT_ACK);
     if (packet->type != ZK_PACKET_ACKEPOCH || reader.failed) {
         zk_error("learner sid %" PRId64 " sent packet of type %d instead of ACKEPOCH", peer->sid,
                  packet->type);
@@ -373,6 +378,7 @@ void zk_discovery_saved(zk_zab_t *zab, bool is_current, zk_zab_outputs_t *output
     zk_leader_t *lead = &zab->lead;
     size_t i;
 
+    ZK_ASSERT(zk_machine_leads(zab) && zab->phase == ZK_ZAB_DISCOVERY && lead->is_epoch_chosen);
     if (!is_current) {
         lead->is_epoch_fixed = true;
         lead->phase_ms = zab->now_ms;
@@ -413,6 +419,7 @@ void zk_discovery_greet(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     char flag = zab->standing == ZK_ZAB_RESTORED ? IS_RESTORED : 0;
     size_t size = INFO_BYTES + put_extra(info + INFO_BYTES, flag, zab->options.features);
 
+    ZK_ASSERT(zk_machine_learns(zab) && zab->learner.stage == ZK_LEARNER_CONNECTING);
     zk_put_u64(info, (uint64_t)zab->options.self);
     zk_put_u32(info + 8, PROTOCOL_VERSION);
     zk_put_u64(info + 12, (uint64_t)zab->voters.servers->version);
@@ -428,6 +435,7 @@ void zk_discovery_leader_info(zk_zab_t *zab, const zk_quorum_packet_t *packet,
     zk_learner_t *learner = &zab->learner;
     int64_t epoch = zk_zxid_epoch(packet->zxid);
 
+    ZK_ASSERT(zab->phase == ZK_ZAB_DISCOVERY && learner->stage == ZK_LEARNER_GREETED);
     if (packet->type != ZK_PACKET_LEADERINFO || zk_str_size(packet->data) < 4) {
         zk_error("First packet of the leader is of type %d, not LEADERINFO", packet->type);
         zk_machine_leave(zab, outputs);
@@ -474,6 +482,7 @@ void zk_discovery_answer(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     bool tells_held = last == -1 && held != ZK_HELD_UNKNOWN;
     char bytes[20];
 
+    ZK_ASSERT(zab->learner.stage == ZK_LEARNER_GREETED || zab->learner.stage == ZK_LEARNER_SAVING_ACCEPTED);
     ZK_ASSERT(zab->accepted_epoch == zab->learner.epoch || !zab->may_vote); /* invariant 1 */
     zab->asks_for_snapshot = false;
     zk_put_u32(bytes, (uint32_t)(int32_t)epoch);

@@ -173,6 +173,7 @@ static void tell_learners(zk_zab_t *zab, int32_t type, int64_t number, zk_zab_ou
     zk_span_t span;
     size_t i;
 
+    ZK_ASSERT(zk_machine_leads(zab) && zab->is_serving);
     zk_put_u64(bytes, (uint64_t)number);
     span = zk_machine_encode(outputs, type, zab->lead.last_proposed, zk_str_n(bytes, sizeof(bytes)));
     for (i = 0; i < zab->lead.count; i++) {
@@ -202,6 +203,7 @@ static void leave_for(zk_zab_t *zab, int64_t successor, zk_zab_outputs_t *output
 {
     zk_handover_t *handover = &zab->handover;
 
+    ZK_ASSERT(zab->is_serving && !handover->is_between);
     handover->is_between = true;
     handover->awaited = successor;
     handover->until_ms = zab->now_ms + successor_ms(zab);
@@ -211,6 +213,8 @@ static void leave_for(zk_zab_t *zab, int64_t successor, zk_zab_outputs_t *output
 
 static void hand_over(zk_zab_t *zab, int64_t successor, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zab->handover.view.state == ZK_HANDOVER_UNDER_WAY && successor != zab->options.self);
+    ZK_ASSERT(zab->voters.next == NULL && zab->lead.replaced_ms == 0);
     zab->handover.view.state = ZK_HANDOVER_LEFT;
     zab->handover.view.successor = successor;
     if (successor == ZK_HANDOVER_ANY) {
@@ -224,6 +228,7 @@ static void hand_over(zk_zab_t *zab, int64_t successor, zk_zab_outputs_t *output
 
 static void give_up(zk_zab_t *zab, const char *why, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zab->handover.view.state == ZK_HANDOVER_UNDER_WAY);
     zk_warn("The handover is given up: %s", why);
     zab->handover.view.state = ZK_HANDOVER_GIVEN_UP;
     if (zab->shuts_down)
@@ -262,6 +267,7 @@ bool zk_handover_before_stop(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 void zk_handover_ready(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t *packet)
 {
+    ZK_ASSERT(zk_machine_has_learners(zab) && peer->stage == ZK_PEER_SERVED);
     if (zab->state != ZK_SERVER_LEADING || zk_str_size(packet->data) < 8)
         return;
     peer->ready_number = (int64_t)zk_get_u64(packet->data.data);
@@ -332,6 +338,7 @@ void zk_handover_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_
     zk_learner_t *learner = &zab->learner;
     int64_t number = zk_str_size(packet->data) >= 8 ? (int64_t)zk_get_u64(packet->data.data) : -1;
 
+    ZK_ASSERT(zk_machine_learns(zab) && learner->stage == ZK_LEARNER_SERVING);
     if (number < 0 || (learner->features & ZK_ZAB_FEATURE_HANDOVER) == 0) {
         zk_warn("Unknown packet type %d from the leader", packet->type);
     } else if (packet->type == ZK_PACKET_HANDOVER) {
@@ -349,6 +356,7 @@ static void answer(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zk_learner_t *learner = &zab->learner;
     char bytes[8];
 
+    ZK_ASSERT(learner->asked_committed <= learner->asked_zxid && learner->asked_zxid <= zk_zab_last_logged(zab));
     if ((zk_zab_last_durable(zab) < learner->asked_zxid && !ZK_MUTATION(ready_before_durable)) ||
         zk_zab_last_delivered(zab) < learner->asked_committed)
         return;
@@ -405,6 +413,7 @@ int64_t zk_handover_end(zk_zab_t *zab)
                         zk_voters_weight(&zab->voters, handover->awaited) > 0 &&
                         !(is_self && (zab->options.is_observer || lists_differ(zab)));
 
+    ZK_ASSERT(!zk_machine_has_role(zab) && !zab->is_serving);
     if (handover->is_between && !is_appointed && handover->awaited != ZK_HANDOVER_ANY)
         zk_info("Looking for a leader: server %" PRId64 " has not taken over in time", handover->awaited);
     handover->is_between = false;
@@ -422,6 +431,7 @@ static void await_epoch(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     bool is_saved = leads ? zab->lead.is_epoch_fixed : zab->learner.stage > ZK_LEARNER_GREETED;
     int64_t limit_ms = (leads && !zab->lead.is_epoch_chosen ? 1 : 2) * successor_ms(zab);
 
+    ZK_ASSERT(!zab->is_serving && !zab->handover.is_between);
     if (is_saved && !ZK_MUTATION(saved_epoch_times_out))
         return;
     if (zab->now_ms - zab->look_began_ms <= limit_ms ||

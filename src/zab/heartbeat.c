@@ -345,6 +345,7 @@ bool zk_heartbeat_take_answer(zk_zab_t *zab, zk_peer_t *peer, zk_str_t data)
 {
     beat_t beat;
 
+    ZK_ASSERT(zk_machine_has_learners(zab) && peer->stage == ZK_PEER_SERVED);
     if (!has_heartbeats(peer) || !decode_beat(&beat, data, zab->now_ms))
         return false;
     peer->heartbeat.link_followed_ms = beat.answer;
@@ -449,6 +450,7 @@ bool zk_heartbeat_answer(zk_zab_t *zab, zk_str_t data, zk_zab_outputs_t *outputs
     zk_heartbeat_t *heartbeat = &zab->heartbeat;
     beat_t beat, answer;
 
+    ZK_ASSERT(zk_machine_learns(zab) && zab->learner.stage >= ZK_LEARNER_ACKED);
     if (!decode_leaders_beat(zab, &beat, data))
         return false;
     heartbeat->link_id = beat.link_id;

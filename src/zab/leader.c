@@ -52,6 +52,7 @@ zk_peer_t *zk_leader_find(const zk_zab_t *zab, uint64_t link)
 
 static void forget(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(!peer->is_gone);
     zk_heartbeat_lose(zab, peer);
     peer->is_gone = true;
     if (peer->stage == ZK_PEER_SERVED) {
@@ -136,6 +137,8 @@ void zk_leader_reset(zk_zab_t *zab)
 
 void zk_leader_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zk_machine_leads(zab) && zab->phase == ZK_ZAB_DISCOVERY && !zab->is_serving);
+    ZK_ASSERT(zab->history.delivered == zab->history.tail && zab->history.durable == zab->history.tail);
     zk_leader_reset(zab);
     zk_zab_output(outputs, ZK_ZAB_LISTEN);
     zk_discovery_begin(zab, outputs);
@@ -156,6 +159,7 @@ void zk_leader_end(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     size_t i;
 
+    ZK_ASSERT(zk_machine_has_learners(zab));
     if (zab->options.is_alone)
         return;
     zk_zab_output(outputs, ZK_ZAB_UNLISTEN);
@@ -187,6 +191,7 @@ void zk_leader_count_newleader(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *out
     int32_t place = zk_voters_place(&zab->voters, sid);
     size_t i;
 
+    ZK_ASSERT(zk_machine_leads(zab) && lead->is_elected && zab->current_epoch == lead->epoch);
     if (place >= 0)
         lead->newleader[place] = true;
     if (sid == zab->options.self)
@@ -218,6 +223,7 @@ static void take_ack(zk_zab_t *zab, zk_peer_t *peer, int64_t zxid, zk_zab_output
 {
     zk_leader_t *lead = &zab->lead;
 
+    ZK_ASSERT(lead->is_elected && peer->stage >= ZK_PEER_WAIT_NEWLEADER);
     if (zxid == lead->epoch << 32) {
         if (peer->stage != ZK_PEER_WAIT_NEWLEADER)
             return; /* the ack of UPTODATE */
@@ -294,6 +300,7 @@ static void begin_round(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zk_span_t span = {0, 0};
     size_t i;
 
+    ZK_ASSERT(zab->is_serving && lead->confirm_asked > lead->confirmed);
     lead->is_round_open = true;
     lead->confirm_round = lead->confirm_asked;
     for (i = 0; i < lead->count; i++)
@@ -332,6 +339,7 @@ int64_t zk_zab_confirm(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 static void served_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t *packet,
                           zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zab->is_serving && peer->stage == ZK_PEER_SERVED);
     switch (packet->type) {
     case ZK_PACKET_PING:
         if (peer->pings_answered < peer->pings_sent)
@@ -367,6 +375,7 @@ static void served_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet
 void zk_leader_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t *packet,
                       zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zk_machine_has_learners(zab) && !peer->is_gone);
     peer->heard_ms = zab->now_ms;
     if (peer->stage != ZK_PEER_OPENED)
         peer->deadline_tick = zab->lead.tick + zab->options.sync_limit;
@@ -388,6 +397,7 @@ void zk_leader_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
     zk_peer_t *peer = zk_leader_find(zab, event->link);
     const zk_quorum_packet_t *packet;
 
+    ZK_ASSERT(zk_machine_has_learners(zab));
     if (event->type == ZK_ZAB_PEER_OPENED) {
         open_peer(zab, event->link, outputs);
         return;
@@ -556,6 +566,7 @@ void zk_leader_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zk_leader_t *lead = &zab->lead;
     const char *reason;
 
+    ZK_ASSERT(zk_machine_leads(zab) && zab->is_serving == (zab->phase == ZK_ZAB_BROADCAST));
     if (zab->options.is_alone)
         return;
     if (lead->replaced_ms != 0) {
@@ -581,6 +592,7 @@ void zk_leader_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 void zk_leader_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zk_machine_leads(zab));
     if (zab->lead.replaced_ms != 0) {
         zk_reconfig_hand_over(zab);
         return;

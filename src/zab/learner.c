@@ -48,6 +48,8 @@ void zk_learner_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zk_learner_t *learner = &zab->learner;
     zk_zab_output_t *connect;
 
+    ZK_ASSERT(zk_machine_learns(zab) && zab->phase == ZK_ZAB_DISCOVERY && !zab->is_serving);
+    ZK_ASSERT(zab->history.delivered == zab->history.tail && zab->history.durable == zab->history.tail);
     zk_buffer_free(&learner->deferred);
     *learner =
         (zk_learner_t){.stage = ZK_LEARNER_CONNECTING, .heard_ms = zab->now_ms, .snap_zxid = -1};
@@ -79,6 +81,7 @@ void zk_learner_end(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zk_learner_t *learner = &zab->learner;
 
+    ZK_ASSERT(zk_machine_learns(zab) && !zab->is_observer_master);
     if (learner->stage == ZK_LEARNER_CONNECTING)
         exclude_leader(zab);
     if (learner->link != 0 || learner->stage == ZK_LEARNER_CONNECTING)
@@ -111,6 +114,7 @@ bool zk_learner_take(zk_zab_t *zab, int64_t zxid, zk_str_t payload, zk_zab_outpu
     int64_t before = zk_zab_history_before(history, history->tail);
     zk_blob_t *blob;
 
+    ZK_ASSERT(zk_machine_learns(zab) && zab->learner.stage >= ZK_LEARNER_SYNCING && !zab->is_reloading);
     if (is_doubtful(zab, before, zxid)) {
         zk_warn("the leader's next zxid 0x%" PRIx64 " may not follow ours, 0x%" PRIx64
                 ": requesting a snapshot",
@@ -153,6 +157,8 @@ static void commit(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outpu
     int64_t zxid = packet->zxid;
     bool has_pending = history->committed < history->tail;
 
+    ZK_ASSERT(zab->learner.stage >= ZK_LEARNER_SYNCING && !zab->is_reloading);
+    ZK_ASSERT(history->delivered <= history->committed && history->committed <= history->tail);
     if (has_pending && zk_zab_history_at(history, history->committed)->zxid == zxid) {
         history->committed++;
         if (zab->is_observer_master)
@@ -177,6 +183,8 @@ static void begin_reload(zk_zab_t *zab, bool is_truncating, int64_t zxid, zk_zab
     zk_zab_output_t *output =
         zk_zab_output(outputs, is_truncating ? ZK_ZAB_TRUNCATE_LOG : ZK_ZAB_RECEIVE_SNAPSHOT);
 
+    ZK_ASSERT(zab->learner.stage == ZK_LEARNER_SYNCING && !zab->is_reloading && !zab->is_serving);
+    ZK_ASSERT(!is_truncating || zxid < zk_zab_last_logged(zab));
     output->zxid = zxid;
     output->link = zab->learner.link;
     zab->is_reloading = true;
@@ -238,6 +246,7 @@ static void report_discarded_commits(const zk_zab_t *zab, const zk_quorum_packet
 
 static void begin_sync(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zab->learner.stage == ZK_LEARNER_ACKED_EPOCH && zab->phase == ZK_ZAB_SYNCHRONIZATION);
     zab->learner.stage = ZK_LEARNER_SYNCING;
     if (zab->may_vote && !ZK_MUTATION(histories_not_compared) &&
         (!zk_common_points_agree(&zab->history, packet->data, zab->learner.epoch) ||
@@ -319,6 +328,7 @@ static void up_to_date(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         zk_machine_leave(zab, outputs);
         return;
     }
+    ZK_ASSERT(zab->current_epoch == learner->epoch && zab->history.durable >= learner->initial);
     zk_reconfig_up_to_date(zab, outputs);
     if (zab->leaves) { /* the list gives this server another role: it does not begin to serve */
         zk_machine_leave(zab, outputs);
@@ -337,6 +347,7 @@ static void up_to_date(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 static void sync_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zab->phase == ZK_ZAB_SYNCHRONIZATION && !zab->is_serving);
     switch (packet->type) {
     case ZK_PACKET_PROPOSAL:
         zk_learner_take(zab, packet->zxid, packet->data, outputs);
@@ -370,6 +381,7 @@ static void sync_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_
 static void follower_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet,
                             zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zab->state == ZK_SERVER_FOLLOWING && zab->phase == ZK_ZAB_BROADCAST && zab->is_serving);
     switch (packet->type) {
     case ZK_PACKET_PROPOSAL:
         if (zk_learner_take(zab, packet->zxid, packet->data, outputs))
@@ -473,6 +485,7 @@ static void defer(zk_zab_t *zab, zk_str_t bytes, zk_zab_outputs_t *outputs)
 {
     zk_buffer_t *deferred = &zab->learner.deferred;
 
+    ZK_ASSERT(zab->is_reloading && zab->learner.stage == ZK_LEARNER_SYNCING);
     zk_write_str(deferred, bytes);
     if ((int64_t)zk_buffer_size(deferred) <= zab->options.link_bytes_max)
         return;
@@ -516,6 +529,7 @@ static void reloaded(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
     bool is_there = last == zab->truncate_zxid ||
                     (zk_zxid_counter(zab->truncate_zxid) == 0 && last < zab->truncate_zxid);
 
+    ZK_ASSERT(!zab->is_reloading && zab->learner.stage == ZK_LEARNER_SYNCING);
     zab->learner.heard_ms = zab->now_ms;
     if (!event->failed && is_there) {
         take_deferred(zab, outputs);
@@ -535,6 +549,7 @@ static void saved(zk_zab_t *zab, bool is_current, zk_zab_outputs_t *outputs)
     } else if (!is_current && learner->stage == ZK_LEARNER_SAVING_CURRENT) {
         zk_machine_save_epoch(zab, learner->epoch, true, outputs);
     } else if (is_current && learner->stage == ZK_LEARNER_SAVING_CURRENT) {
+        ZK_ASSERT(zab->accepted_epoch >= learner->epoch && zab->current_epoch == learner->epoch);
         learner->stage = ZK_LEARNER_ACKED;
         zab->may_vote = true;
         zk_learner_send(zab, ZK_PACKET_ACK, learner->epoch << 32, ZK_STR_NULL, outputs);
@@ -553,6 +568,7 @@ void zk_learner_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs
 {
     zk_learner_t *learner = &zab->learner;
 
+    ZK_ASSERT(zk_machine_learns(zab));
     switch (event->type) {
     case ZK_ZAB_PEER_CONNECTED:
         connected(zab, event->link, outputs);
@@ -639,6 +655,7 @@ void zk_learner_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     int64_t patience = patience_ms(zab);
     int64_t silence_ms = zab->now_ms - zab->learner.heard_ms;
 
+    ZK_ASSERT(zk_machine_learns(zab) && zab->is_serving == (zab->learner.stage == ZK_LEARNER_SERVING));
     if (patience < 0 || silence_ms <= patience) {
         zk_silence_tick(zab, outputs);
         return;
@@ -651,6 +668,7 @@ void zk_learner_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zk_learner_t *learner = &zab->learner;
 
+    ZK_ASSERT(zk_machine_learns(zab));
     if (learner->stage != ZK_LEARNER_NEWLEADER || zab->is_reloading ||
         ((zab->history.durable < learner->initial || zab->history.delivered < learner->initial) &&
          !ZK_MUTATION(newleader_ack_before_sync)))

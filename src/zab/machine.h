@@ -27,6 +27,7 @@
 
 #include "base/arena.h"
 #include "base/random.h"
+#include "base/status.h"
 #include "wire/packet.h"
 #include "zab/backoff.h"
 #include "zab/common_point.h"
@@ -236,6 +237,30 @@ struct zk_zab {
     zk_backoff_t backoff;
     zk_disk_watch_t disk_watch;
 };
+
+/* ---- the present role ---- */
+
+static inline bool zk_machine_has_role(const zk_zab_t *zab)
+{
+    return zab->phase != ZK_ZAB_LEAVING && zab->phase != ZK_ZAB_ELECTION;
+}
+
+static inline bool zk_machine_leads(const zk_zab_t *zab)
+{
+    return zk_machine_has_role(zab) && zab->state == ZK_SERVER_LEADING;
+}
+
+/* True if this server follows or observes, or is about to. */
+static inline bool zk_machine_learns(const zk_zab_t *zab)
+{
+    return zk_machine_has_role(zab) && (zab->state == ZK_SERVER_FOLLOWING || zab->state == ZK_SERVER_OBSERVING);
+}
+
+/* True if `lead` is in use: by a leader, or by a follower that observers follow. */
+static inline bool zk_machine_has_learners(const zk_zab_t *zab)
+{
+    return zk_machine_leads(zab) || zab->is_observer_master;
+}
 
 /* ---- zab.c ---- */
 

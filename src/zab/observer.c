@@ -23,6 +23,7 @@ void zk_observer_choose_master(zk_zab_t *zab)
     int32_t followers = servers->voters_count - (zk_quorum_place(servers, zab->leader_sid) >= 0);
     zk_learner_t *learner = &zab->learner;
 
+    ZK_ASSERT(zk_machine_learns(zab) && learner->stage == ZK_LEARNER_CONNECTING);
     learner->master = zab->leader_sid;
     learner->is_through_follower =
         zab->options.observer_masters && zab->options.is_observer && zab->masters_tried < followers;
@@ -66,6 +67,7 @@ void zk_observer_inform(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_
 
 void zk_observer_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zab->state == ZK_SERVER_OBSERVING && zab->phase == ZK_ZAB_BROADCAST && zab->is_serving);
     switch (packet->type) {
     case ZK_PACKET_INFORM:
     case ZK_PACKET_INFORM_AND_ACTIVATE:

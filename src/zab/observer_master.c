@@ -20,6 +20,7 @@ void zk_observer_master_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zk_leader_t *lead = &zab->lead;
 
+    ZK_ASSERT(zk_machine_learns(zab) && zab->is_serving && !zab->is_observer_master);
     if (!zab->options.observer_masters || zab->state != ZK_SERVER_FOLLOWING)
         return;
     zk_leader_reset(zab);

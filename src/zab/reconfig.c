@@ -58,6 +58,7 @@ static void replace(zk_zab_t *zab, const zk_server_list_t *servers, const zk_ser
     zk_voters_moves_t moves;
     int32_t place;
 
+    ZK_ASSERT(next == NULL || next->version >= servers->version);
     zk_voters_change(&zab->voters, servers, next, &moves);
     zk_voters_move(&moves, lead->lacking, sizeof(lead->lacking[0]));
     zk_voters_move(&moves, lead->connecting, sizeof(lead->connecting[0]));
@@ -81,6 +82,7 @@ static void replace(zk_zab_t *zab, const zk_server_list_t *servers, const zk_ser
  * role. */
 static bool set_next(zk_zab_t *zab, const zk_server_list_t *list, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(list->version > zab->voters.servers->version);
     if (!zk_voters_fit(zab->voters.servers, list)) {
         zk_error("the old and the new server list together have more than %d voters",
                  ZK_VOTERS_MAX);
@@ -106,6 +108,7 @@ static void activate(zk_zab_t *zab, zk_server_list_t *list, zk_zab_outputs_t *ou
     const zk_server_list_t *next = zab->voters.next;
     const zk_member_t *self = zk_server_list_find(list, zab->options.self);
 
+    ZK_ASSERT(list->version >= zab->voters.servers->version);
     zk_server_list_hold(list);
     zk_info("Server list 0x%" PRIx64 " is in force: %.*s", (uint64_t)list->version,
             list->text.length, list->text.data);
@@ -153,12 +156,14 @@ static bool is_lost(const zk_zab_t *zab)
 
 void zk_reconfig_look(zk_zab_t *zab)
 {
+    ZK_ASSERT(!zk_machine_has_role(zab));
     zab->voters.next_counts =
         zab->voters.next != NULL && (!is_lost(zab) || ZK_MUTATION(lost_list_counts));
 }
 
 void zk_reconfig_reload(zk_zab_t *zab, int64_t zxid)
 {
+    ZK_ASSERT(zab->is_reloading && !zab->is_serving);
     if (zab->voters.next != NULL && zab->voters.next->version > zxid)
         drop_next(zab, NULL);
 }
@@ -260,6 +265,7 @@ void zk_reconfig_establish(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zk_server_list_t *list;
 
+    ZK_ASSERT(zk_machine_leads(zab) && zab->phase == ZK_ZAB_SYNCHRONIZATION && zab->lead.is_elected);
     if (!zab->options.reconfig_enabled)
         return;
     if (is_lost(zab))
@@ -319,6 +325,7 @@ void zk_reconfig_lead(zk_zab_t *zab, int64_t designated, zk_zab_outputs_t *outpu
 {
     bool goes_on = may_go_on(zab);
 
+    ZK_ASSERT(zk_machine_leads(zab) && zab->lead.replaced_ms == 0);
     activate(zab, zab->voters.next, outputs);
     if (goes_on)
         return;
@@ -334,6 +341,7 @@ void zk_reconfig_hand_over(zk_zab_t *zab)
     const zk_leader_t *lead = &zab->lead;
     size_t i = 0;
 
+    ZK_ASSERT(zk_machine_leads(zab) && lead->replaced_ms != 0);
     while (i < lead->count && lead->peers[i]->is_gone)
         i++;
     if ((i == lead->count && zab->now_ms > lead->replaced_ms) ||
@@ -356,6 +364,7 @@ void zk_reconfig_call_absent(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     const zk_server_list_t *servers = zab->voters.servers;
     int32_t i;
 
+    ZK_ASSERT(zk_machine_leads(zab));
     if (zab->now_ms - zab->lead.called_ms < zk_machine_ms(zab, zab->options.sync_limit))
         return;
     zab->lead.called_ms = zab->now_ms;
@@ -375,6 +384,7 @@ bool zk_reconfig_new_leader(zk_zab_t *zab, zk_str_t text, zk_zab_outputs_t *outp
     zk_server_list_t *list = NULL;
     zk_note_t note;
 
+    ZK_ASSERT(zk_machine_learns(zab) && zab->learner.stage == ZK_LEARNER_SYNCING);
     zk_server_list_release(zab->announced);
     zab->announced = NULL;
     if (!zab->options.reconfig_enabled)
@@ -420,6 +430,7 @@ void zk_reconfig_up_to_date(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     bool leaves = false;
 
+    ZK_ASSERT(zk_machine_learns(zab) && zab->learner.stage == ZK_LEARNER_ACKED);
     if (zab->announced == NULL)
         return;
     if (is_newer(zab->announced, zab->voters.servers)) {
@@ -440,6 +451,7 @@ void zk_reconfig_up_to_date(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 void zk_reconfig_follow(zk_zab_t *zab, int64_t zxid, zk_str_t designated, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zab->state == ZK_SERVER_FOLLOWING || zab->state == ZK_SERVER_OBSERVING);
     if (!zk_reconfig_is(zab, zxid))
         return;
     activate(zab, zab->voters.next, outputs);
@@ -523,6 +535,7 @@ bool zk_reconfig_receive(zk_zab_t *zab, int64_t sid, zk_str_t notification,
     zk_note_t note;
     bool begins_again = false;
 
+    ZK_ASSERT(zab->phase == ZK_ZAB_ELECTION && !zab->is_serving);
     if (!zab->options.reconfig_enabled || !zk_notification_decode(&received, notification) ||
         zk_str_is_null(received.config_text))
         return false;

@@ -23,6 +23,7 @@ enum { OBSERVER_PAUSE_MS = 200 };
 
 void zk_machine_serve(zk_zab_t *zab, int64_t epoch, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zab->options.is_alone || (zab->phase == ZK_ZAB_SYNCHRONIZATION && zab->current_epoch == epoch));
     ZK_ASSERT(!zab->is_serving);
     zab->phase = ZK_ZAB_BROADCAST;
     zab->is_serving = zab->has_served = true;
@@ -77,6 +78,7 @@ void zk_machine_look(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     int64_t successor;
 
+    ZK_ASSERT(!zk_machine_has_role(zab) && !zab->is_reloading && zab->saves_pending == 0);
     settle_role(zab);
     zk_reconfig_look(zab);
     successor = zk_handover_end(zab);

@@ -136,6 +136,7 @@ static void leave_if_agreed(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     bool agrees[ZK_VOTERS_MAX] = {false};
     int32_t i;
 
+    ZK_ASSERT(zk_machine_learns(zab) && zab->is_serving && silence->misses);
     for (i = 0; i < zab->voters.count; i++)
         agrees[i] = zab->voters.sids[i] == zab->options.self
                         ? zab->state == ZK_SERVER_FOLLOWING && agrees_to_replace(zab)

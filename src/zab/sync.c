@@ -43,6 +43,7 @@ static void keep(zk_zab_t *zab, zk_peer_t *peer, zk_buffer_t *buffer, zk_span_t 
 
 void zk_sync_send(zk_zab_t *zab, zk_peer_t *peer, zk_span_t span, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(peer->stage >= ZK_PEER_SNAPSHOT);
     if (peer->is_gone)
         return;
     if (peer->stage == ZK_PEER_SERVED)
@@ -109,6 +110,8 @@ static void queue_rest(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_o
 {
     const zk_zab_history_t *history = &zab->history;
 
+    ZK_ASSERT(peer->stage >= ZK_PEER_WAIT_SYNC && peer->stage <= ZK_PEER_SNAPSHOT);
+    ZK_ASSERT(position >= history->first && position <= history->tail);
     if (ZK_MUTATION(newleader_before_history))
         queue_new_leader(zab, peer, outputs);
     for (; position < history->committed; position++) {
@@ -201,6 +204,7 @@ static void send_snap(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
     zk_points_t points;
     zk_zab_output_t *output;
 
+    ZK_ASSERT(peer->stage == ZK_PEER_WAIT_SNAP && zab->history.delivered == zab->history.committed);
     /* The name that a learner of upstream's gives its snapshot must be above any that it has. */
     if (zxid < zab->lead.epoch << 32)
         zxid = zab->lead.epoch << 32;
@@ -266,6 +270,7 @@ static void admit_forgetful(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *ou
 
 void zk_sync_admit(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
+    ZK_ASSERT(zab->lead.is_elected && peer->stage == ZK_PEER_WAIT_SYNC);
     if (ZK_MUTATION(lost_disk_counts_at_once) ||
         (zab->lead.is_by_all && zab->phase == ZK_ZAB_SYNCHRONIZATION))
         peer->forgot_epochs = false;
@@ -304,6 +309,8 @@ void zk_sync_begin(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
     int64_t zxid = cut_surplus(zab, peer);
     size_t position;
 
+    ZK_ASSERT(zab->phase == ZK_ZAB_SYNCHRONIZATION || zab->phase == ZK_ZAB_BROADCAST);
+    ZK_ASSERT(peer->stage == ZK_PEER_WAIT_SYNC || peer->stage == ZK_PEER_WAIT_COMMIT);
     zk_info("Synchronizing with Learner sid: %" PRId64 " maxCommittedLog=0x%" PRIx64
             " minCommittedLog=0x%" PRIx64 " lastProcessedZxid=0x%" PRIx64
             " peerLastZxid=0x%" PRIx64,

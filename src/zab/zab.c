@@ -160,6 +160,7 @@ void zk_machine_append(zk_zab_t *zab, size_t position, zk_zab_outputs_t *outputs
 {
     zk_zab_history_t *history = &zab->history;
 
+    ZK_ASSERT(position <= history->tail && history->durable <= history->logged);
     for (; history->logged < position; history->logged++) {
         const zk_proposal_t *proposal = zk_zab_history_at(history, history->logged);
         zk_zab_output_t *output;
@@ -185,7 +186,7 @@ static void progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zk_disk_watch_progress(zab, outputs);
     zk_handover_progress(zab, outputs);
     zk_machine_next_role(zab, outputs);
-    if (zab->phase == ZK_ZAB_LEAVING || zab->phase == ZK_ZAB_ELECTION)
+    if (!zk_machine_has_role(zab))
         return;
     if (zab->state == ZK_SERVER_LEADING)
         zk_leader_progress(zab, outputs);
@@ -246,7 +247,7 @@ static void epoch_saved(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outpu
     *epoch = event->epoch;
     if (event->is_current)
         zab->standing = ZK_ZAB_MEMBER;
-    if (zab->phase == ZK_ZAB_LEAVING || zab->phase == ZK_ZAB_ELECTION)
+    if (!zk_machine_has_role(zab))
         return;
     if (zab->state == ZK_SERVER_LEADING)
         zk_discovery_saved(zab, event->is_current, outputs);
@@ -274,7 +275,7 @@ static void reloaded(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
 /* Is EVENT for the present role?  Links that the role does not expect are closed. */
 static bool belongs_to_a_role(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *outputs)
 {
-    bool has_role = zab->phase != ZK_ZAB_LEAVING && zab->phase != ZK_ZAB_ELECTION;
+    bool has_role = zk_machine_has_role(zab);
 
     if (event->type == ZK_ZAB_PEER_OPENED &&
         (!has_role || (zab->state != ZK_SERVER_LEADING && !zab->is_observer_master)))
