@@ -57,13 +57,23 @@ static void send_request(sim_t *sim, sim_client_t *client, int32_t xid, int32_t 
     send_frame(sim, client, &frame);
 }
 
+/* With mixed clients and a tick of 2 s, the timeouts are 4, 8, 20 and 40 s, or the longer ones of these. */
+static int32_t wanted_timeout_ms(const sim_t *sim, const sim_client_t *client)
+{
+    static const int32_t ticks[] = {2, 4, 20, 10, 10, 20, 4, 2};
+    int32_t own_ms = sim->config.mixes_clients ? ticks[client->index % 8] * sim->config.tick_ms : 0;
+
+    return own_ms > sim->config.session_timeout_ms ? own_ms : sim->config.session_timeout_ms;
+}
+
 static void send_handshake(sim_t *sim, sim_client_t *client)
 {
     zk_buffer_t frame = ZK_BUFFER_INIT;
 
+    client->conn->timeout_us = wanted_timeout_ms(sim, client) * SIM_MS;
     zk_write_int(&frame, 0);
     zk_write_long(&frame, client->last_zxid);
-    zk_write_int(&frame, sim->config.session_timeout_ms);
+    zk_write_int(&frame, wanted_timeout_ms(sim, client));
     zk_write_long(&frame, client->session_id);
     zk_write_str(&frame, zk_str_n((const char *)client->password, 16));
     zk_write_bool(&frame, false);
@@ -421,7 +431,7 @@ bool sim_client_set(sim_t *sim, sim_client_t *client)
 static void look_after(sim_t *sim, sim_client_t *client)
 {
     int64_t timeout_us =
-        (int64_t)(client->timeout_ms > 0 ? client->timeout_ms : sim->config.session_timeout_ms) *
+        (int64_t)(client->timeout_ms > 0 ? client->timeout_ms : wanted_timeout_ms(sim, client)) *
         SIM_MS;
 
     if (client->state == SIM_CLIENT_IDLE) {

@@ -144,6 +144,7 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
     if (config->throttle_max == 1 && config->session_timeout_ms <= 1000)
         config->throttle_max = 5; /* clients would give up before it is their turn */
     config->follows = seed % 3 == 0;
+    config->mixes_clients = seed % 5 >= 2;
     config->share_least = seed % 7 >= 5 ? 2 : ZK_SHARE_LEAST;
     if (seed % 7 == 4 || seed % 7 == 5) /* about half of what they would ask for */
         sim_config_limit_rate(config, 10 + config->clients * SIM_SECOND / config->think_us / 2 / config->voters);

@@ -28,13 +28,34 @@ int64_t sim_delay(sim_t *sim)
     return sim->slow_net > 0 ? delay * 50 : delay;
 }
 
+/* Record a fault that delays messages between servers by DELAY_US. */
+static void note_slow_links(sim_t *sim, int64_t delay_us)
+{
+    if (sim->now_us > sim->slow_until_us + 10 * SIM_SECOND || delay_us > sim->slow_delay_us)
+        sim->slow_delay_us = delay_us;
+    if (sim->slow_until_us < sim->now_us + delay_us)
+        sim->slow_until_us = sim->now_us + delay_us;
+}
+
+/* In a run with mixed clients, every other one has a link that takes up to a 40th of the shortest timeout. */
+static int64_t client_delay(sim_t *sim, int place)
+{
+    if (!sim->config.mixes_clients || (place - sim_client_place(0)) % 2 == 0)
+        return 0;
+    return (int64_t)sim_between(&sim->net_random, 0, (uint64_t)(sim->config.session_timeout_ms * SIM_MS / 40));
+}
+
 static int64_t route_delay(sim_t *sim, int from, int to)
 {
     int64_t delay = sim_delay(sim);
 
-    if (sim->far_us == 0 || from >= SIM_SERVERS_MAX || to >= SIM_SERVERS_MAX)
-        return delay;
-    return delay + (int64_t)sim_between(&sim->net_random, (uint64_t)sim->far_us / 2, (uint64_t)sim->far_us * 3 / 2);
+    if (from >= SIM_SERVERS_MAX || to >= SIM_SERVERS_MAX)
+        return delay + client_delay(sim, from > to ? from : to);
+    if (sim->far_us != 0)
+        delay += (int64_t)sim_between(&sim->net_random, (uint64_t)sim->far_us / 2, (uint64_t)sim->far_us * 3 / 2);
+    if (sim->far_us != 0 || sim->slow_net > 0)
+        note_slow_links(sim, delay);
+    return delay;
 }
 
 bool sim_is_blocked(const sim_t *sim, int from, int to)
@@ -106,7 +127,7 @@ static void push(sim_t *sim, sim_conn_t *conn, int side, sim_message_kind_t kind
     if (conn->kind == SIM_CONN_LEARNER)
         message->ready_us += sim->congestion_us[conn->end[0]][side];
     if (conn->kind == SIM_CONN_CLIENT && side == 0 && kind == SIM_MESSAGE_BYTES)
-        message->counts_until_us = sim_belief_deadline(sim, &sim->servers[conn->end[1]], conn);
+        message->counts_until_us = sim_belief_deadline(sim, conn);
     if (message->ready_us < direction->last_ready_us)
         message->ready_us = direction->last_ready_us;
     direction->last_ready_us = message->ready_us;

@@ -78,6 +78,7 @@ typedef struct sim_config {
     int64_t first_counter; /* of every epoch; 0: 1 */
     int clients;
     int32_t session_timeout_ms;
+    bool mixes_clients; /* some have longer timeouts, and some have slow links */
     int64_t think_us; /* mean pause of a client between requests */
     int32_t outstanding_max;
     int op_weights[16];
@@ -327,6 +328,8 @@ struct sim_conn {
     uint64_t slot[2]; /* for use by the owners of the two ends */
     int64_t asked_us; /* of a client: when a frame last reached the socket of its server */
     bool has_new_input; /* of a client: that has happened since the last check for activity */
+    int64_t timeout_us; /* of a client: that of its session */
+    bool began_on_slow_links; /* of a client: see checkers/belief.c */
     int64_t unreported_until_us; /* of a client that was unheard for long: the leader may not know that it is back */
     /* learners' links: bytes not yet cut into packets, the snapshot being received, its end until
      * the signature has come */
@@ -671,7 +674,7 @@ void sim_check_expiry(sim_t *sim, int64_t session_id);
 /* The server of CONN is given a frame of it. */
 void sim_belief_asked(const sim_t *sim, sim_conn_t *conn);
 /* Until when what SERVER sends on CONN now must arrive to make its client believe in the session; 0: it does not. */
-int64_t sim_belief_deadline(const sim_t *sim, const sim_server_t *server, const sim_conn_t *conn);
+int64_t sim_belief_deadline(const sim_t *sim, const sim_conn_t *conn);
 void sim_belief_received(const sim_t *sim, sim_client_t *client, const sim_message_t *message);
 /* SERVER sends something to a client. */
 void sim_check_lease(sim_t *sim, const sim_server_t *server, const zk_action_t *send);
@@ -718,6 +721,7 @@ struct sim {
     int votes_count;
     int slow_net;
     int64_t congestion_us[SIM_SERVERS_MAX][2]; /* extra delay on a learner's quorum link: toward it, and from it */
+    int64_t slow_delay_us, slow_until_us; /* the longest delay of the last slow period between servers, and its end */
     int64_t far_us; /* messages between servers take this much longer, give or take a half */
     sim_fault_t *faults;
     int faults_count;
