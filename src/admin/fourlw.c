@@ -426,8 +426,10 @@ bool zk_fourlw_answer(zk_fourlw_t *fourlw, uint64_t client, uint32_t number, zk_
     const word_t *word;
     zk_fourlw_result_t result = admit(fourlw, client, number, argument, &word, &out);
 
-    if (begin_steps(fourlw, word))
+    if (begin_steps(fourlw, word)) {
+        zk_net_pause(fourlw->source->net, client); /* else a half-close would end the connection before the reply */
         return true;
+    }
     if (word != NULL)
         write_reply(fourlw, word, argument, &out);
     if (result == ZK_FOURLW_ANSWERED) {

@@ -1,17 +1,18 @@
-"""Compares the replies of our server and Java's to four-letter words, after the same requests.
+"""Tests four-letter words, mostly by comparing the replies of our server and Java's after the same requests.
 
 Addresses, ids and measured numbers are masked, and lines without a defined order are sorted. Figures that depend only
 on the requests (znodes, watches, ephemerals, sessions, sizes) must be equal.
 """
 
 import re
+import socket
 
 import pytest
 
 from harness import wire as w
 from harness.client import Client
 from harness.server import Server
-from harness.waiting import wait_for_value
+from harness.waiting import PATIENCE, wait_for_value
 
 pytestmark = [pytest.mark.builds('native', 'windows'), pytest.mark.together]
 
@@ -93,3 +94,16 @@ def test_envi_has_the_same_keys(replies, java_replies):
 @pytest.mark.parametrize('word', WORDS)
 def test_a_reply_has_the_lines_of_javas(replies, java_replies, word):
     assert replies[word] == java_replies[word]
+
+
+@pytest.mark.parametrize('word', ['dump', 'wchc', 'wchp'])
+def test_a_caller_that_closes_its_sending_side_gets_a_long_reply_in_full(ours, word):
+    paths = ['/own-%d' % number for number in range(5000)]
+    with Server(ours) as server:
+        client = Client(server)
+        client.do_all(w.CREATE, (w.create(path, flags=w.EPHEMERAL) for path in paths))
+        client.do_all(w.EXISTS, (w.path_watch(path, True) for path in paths))
+        with socket.create_connection((server.host, server.port), PATIENCE) as caller:
+            caller.sendall(word.encode())
+            caller.shutdown(socket.SHUT_WR)
+            assert caller.makefile().read().count('/own-') == len(paths)
