@@ -148,7 +148,7 @@ void zk_lease_tick(zk_replica_t *replica)
             resume(replica, client);
         if (client->is_suspended && replica->mono_ms - client->suspended_ms > limit_ms &&
             !ZK_MUTATION(isolated_server_keeps_clients)) {
-            zk_replica_client_cut(replica, client);
+            zk_replica_client_abort(replica, client);
             zk_lease_forget(replica, client); /* it may have been closed before */
             closed++;
         }
