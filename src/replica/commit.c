@@ -134,7 +134,7 @@ static void apply_session(zk_replica_t *replica, const zk_txn_decoded_t *txn)
     if (txn->header.type == ZK_OP_CREATE_SESSION) {
         timeout_ms = txn->body.create_session.time_out;
         session = zk_session_add(replica->sessions, id, timeout_ms < 0 ? 0 : timeout_ms);
-        /* The client is about to be told.  If other servers reported the session, the leader would wait for them too. */
+        /* Only the client's server reports a new session: the leader waits for every server that has. */
         if (replica->role == ZK_ROLE_LEARNER && (session->attached || ZK_MUTATION(all_report_new_sessions)))
             zk_learner_requests_touch(replica, session);
     } else if (txn->header.type == ZK_OP_CLOSE_SESSION) {

@@ -3,7 +3,7 @@
  * Every packet makes a client trust its session.  So the server responds only while its last confirmation is younger
  * than a quarter of that session's timeout (zab/heartbeat.c).  After that the client is suspended: its frames wait, and
  * its output stays in its outbox.  Transactions are still applied, so clients with longer timeouts notice nothing.  A
- * confirmation resumes the client.  Without one it is disconnected after holdClientsMs, so that it tries another server.
+ * confirmation resumes the client.  Without one it is disconnected after holdClientsMs, and tries another server.
  *
  * As in ZooKeeper, a client that accepts read-only mode needs no lease.  Nor does one that connects while confirmations
  * take longer than its lease, for as long as they keep coming that late.

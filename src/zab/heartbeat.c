@@ -2,8 +2,8 @@
  *
  * A client believes in its session for two thirds of the timeout after the last answer, and a new leader gives every
  * session its whole timeout.  So a server may answer for less than a third of a timeout after a new leader could have
- * begun.  That time is the session's lease.  It counts from the last confirmation: a time by the server's own clock
- * before which no later leader has begun.  A packet may have waited in a socket for any time, so only a round trip confirms:
+ * begun.  That time is the session's lease.  It counts from the last confirmation: a time by the server's own
+ * clock before which no later leader has begun.  A packet may wait in a socket, so only a round trip confirms:
  *
  *   leader                                                       learner
  *   HEARTBEAT  its time; the learner's confirmation  --------->

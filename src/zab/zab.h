@@ -336,8 +336,8 @@ size_t zk_zab_outstanding(const zk_zab_t *zab); /* proposals not yet delivered *
 
 /* The time from which leases count (heartbeat.c); INT64_MAX: this server has none, and responds until its role ends. */
 int64_t zk_zab_confirmed_ms(const zk_zab_t *zab);
-/* True if the lease of a session with SESSION_TIMEOUT_MS has expired.  Another leader may then expire the session, so the
- * caller must send nothing to its client.  Only a step renews a lease. */
+/* True if the lease of a session with SESSION_TIMEOUT_MS has expired.  Another leader may then expire the session, so
+ * the caller must send nothing to its client.  Only a step renews a lease. */
 bool zk_zab_lacks_lease(const zk_zab_t *zab, int32_t session_timeout_ms, int64_t mono_ms);
 /* True if confirmations keep coming, but are too old to renew the lease of such a session. */
 bool zk_zab_is_too_slow(const zk_zab_t *zab, int32_t session_timeout_ms, int64_t mono_ms);
@@ -350,8 +350,8 @@ uint32_t zk_zab_server_bit(int64_t sid);
 /* Leader: when one of SERVERS, a set of such bits, last fell silent or lost its link in this role; 0: never.  That
  * server may have answered clients for the time of a lease more, without reporting their sessions. */
 int64_t zk_zab_missed_ms(const zk_zab_t *zab, uint32_t servers);
-/* The caller may expire the sessions whose deadlines precede this time.  For a leader it is the time up to which a quorum
- * has responded, and else MONO_MS. */
+/* The caller may expire the sessions whose deadlines precede this time.  For a leader it is the time up to which a
+ * quorum has responded, and else MONO_MS. */
 int64_t zk_zab_expiry_clock_ms(const zk_zab_t *zab, int64_t mono_ms);
 /* By how much the caller must postpone all deadlines, for stalls since the last call.  PAUSE_MS is the one that it has
  * seen itself, if any. */

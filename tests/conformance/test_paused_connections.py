@@ -8,7 +8,7 @@ import pytest
 from harness import certificates, cleanup, wire as w
 from harness.client import Client
 from harness.server import Server
-from harness.waiting import PATIENCE
+from harness.waiting import PATIENCE, let_pass
 
 pytestmark = [pytest.mark.builds('native', 'address', 'thread'), pytest.mark.apart('has a port and certificates of its own')]
 
@@ -46,7 +46,7 @@ def test_a_slow_reader_keeps_its_session_and_a_frozen_one_loses_it(ours, tls, th
     while observer.exists('/frozen'):
         assert time.monotonic() < deadline
         slow.send(w.request(w.PING_XID, w.PING, b''))
-        time.sleep(0.2)
+        let_pass(0.2)
     assert observer.exists('/slow')
     assert count_responses(slow) == READS
     assert count_responses(frozen) < 8  # the server had queued at least 4 MiB

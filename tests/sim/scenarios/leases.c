@@ -265,7 +265,8 @@ static void isolated_server_disconnects(sim_t *sim, int variant)
 /* One follower is down, and the other stalls for longer than the shortest lease and holdClientsMs. */
 static void only_follower_stalls(sim_t *sim, int variant)
 {
-    sim_server_t *leader = story_leader(sim, 3), *down = story_follower(sim, variant), *other = story_follower(sim, 1 - variant);
+    sim_server_t *leader = story_leader(sim, 3);
+    sim_server_t *down = story_follower(sim, variant), *other = story_follower(sim, 1 - variant);
     const sim_conn_t *conn;
 
     settle_at(sim, leader);

@@ -114,7 +114,7 @@ static void a_lease_begins_when_the_last_server_without_heartbeats_leaves(void)
 static void a_leader_that_no_quorum_can_do_without_is_never_in_doubt(void)
 {
     start(2, 2, 0);
-    cluster_stall(1, 2, true);
+    cluster_stall(2, 1, true);
     cluster_run(4 * LEASE_MS);
     CU_ASSERT_FALSE(is_in_doubt(2));
     CU_ASSERT_FALSE(is_in_doubt(1)); /* its leader can expire nothing without it */
@@ -144,9 +144,9 @@ static void a_stall_without_a_quorum_is_reported_once(void)
     int64_t stall_ms;
 
     CU_ASSERT_EQUAL(zk_zab_take_stall_ms(leader, 0), 0);
-    cluster_stall(1, 2, true);
+    cluster_stall(2, 1, true);
     cluster_run(3000);
-    cluster_stall(1, 2, false);
+    cluster_stall(2, 1, false);
     cluster_run(TIMEOUT_MS);
     stall_ms = zk_zab_take_stall_ms(leader, 0);
     CU_ASSERT_TRUE(stall_ms >= 3000 && stall_ms < 3000 + TIMEOUT_MS);
