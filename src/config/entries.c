@@ -10,6 +10,7 @@
 #include "base/charset.h"
 #include "base/data_place.h"
 #include "base/decode.h"
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/utf8.h"
 #include "config/config_internal.h"
@@ -164,20 +165,19 @@ static const char *without_locale(const char *path, apr_pool_t *pool)
 /* What is found at a path, from the weakest sign of use to the strongest. */
 typedef enum path_use { USE_NONE, USE_PARENT, USE_EMPTY, USE_FILES, USE_DATA } path_use_t;
 
-/* True if DIR has an entry other than version-2, or may not be read. */
+/* True if DIR has an entry other than version-2, or cannot be listed. */
 static bool has_files(const char *dir, apr_pool_t *pool)
 {
-    apr_dir_t *listing;
+    const char *const *names;
     apr_finfo_t info;
-    bool is_found = false;
-    apr_status_t rv = apr_dir_open(&listing, dir, pool);
+    apr_status_t rv = zk_dir_list(&names, dir, pool, NULL);
 
-    if (rv != APR_SUCCESS)
-        return APR_STATUS_IS_EACCES(rv);
-    while (!is_found && (rv = apr_dir_read(&info, APR_FINFO_NAME, listing)) == APR_SUCCESS)
-        is_found = info.name[0] != '.' && strcmp(info.name, "version-2") != 0;
-    apr_dir_close(listing);
-    return is_found || APR_STATUS_IS_EACCES(rv);
+    if (rv != APR_SUCCESS) /* a wrong reading of a path can also be an invalid name */
+        return APR_STATUS_IS_EACCES(rv) ||
+               (apr_stat(&info, dir, APR_FINFO_TYPE, pool) == APR_SUCCESS && info.filetype == APR_DIR);
+    while (*names != NULL && (**names == '.' || strcmp(*names, "version-2") == 0))
+        names++;
+    return *names != NULL;
 }
 
 bool zk_config_holds_data(const char *dir, apr_pool_t *pool)

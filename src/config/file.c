@@ -14,38 +14,19 @@
 
 #include "base/data_place.h"
 #include "base/decode.h"
-#include "base/file_in_use.h"
+#include "base/file.h"
 
 apr_status_t zk_config_read_whole(const char *path, char **text, size_t *size, apr_pool_t *pool,
                                   zk_note_t *note)
 {
-    apr_file_t *file = NULL;
     apr_finfo_t info;
     apr_status_t rv;
 
     /* By name, because some systems refuse to open a directory as a file. */
     if (apr_stat(&info, path, APR_FINFO_TYPE, pool) == APR_SUCCESS && info.filetype == APR_DIR)
         return zk_note(note, ZK_E_CONFIG, "'%s' is a directory; name the file in it", path);
-    rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
-    if (rv == APR_SUCCESS)
-        rv = apr_file_info_get(&info, APR_FINFO_SIZE | APR_FINFO_TYPE, file);
-    if (rv != APR_SUCCESS) {
-        if (file != NULL)
-            apr_file_close(file);
-        return zk_note(note, rv, "cannot read '%s'", path);
-    }
-    /* The length of pipes and growing files is not reliable: read up to the limit and one more
-     * byte. */
-    *text = apr_palloc(pool, ZK_CONFIG_FILE_BYTES_MAX + 1);
-    *size = 0;
-    rv = apr_file_read_full(file, *text, ZK_CONFIG_FILE_BYTES_MAX + 1, size);
-    apr_file_close(file);
-    if (rv != APR_SUCCESS && !APR_STATUS_IS_EOF(rv))
-        return zk_note(note, rv, "cannot read '%s'", path);
-    if (*size > ZK_CONFIG_FILE_BYTES_MAX)
-        return zk_note(note, ZK_E_CONFIG, "'%s' has more than %d bytes", path,
-                       (int)ZK_CONFIG_FILE_BYTES_MAX);
-    return APR_SUCCESS;
+    rv = zk_file_read(text, size, path, ZK_CONFIG_FILE_BYTES_MAX, pool, note);
+    return rv == ZK_E_TOO_LARGE ? ZK_E_CONFIG : rv;
 }
 
 apr_status_t zk_config_read_line(const char *path, const char **line, apr_pool_t *pool,
@@ -166,18 +147,14 @@ const char *zk_config_beside(const char *path, bool *is_meant, apr_pool_t *pool)
     const char *name = apr_filepath_name_get(path);
     const char *dir = name > path ? apr_pstrmemdup(pool, path, (apr_size_t)(name - path)) : ".";
     const char *sample = NULL;
-    apr_finfo_t info;
-    apr_dir_t *entries;
+    const char *const *names;
 
     *is_meant = false;
-    if (apr_dir_open(&entries, dir, pool) != APR_SUCCESS)
-        return NULL;
-    while (!*is_meant && apr_dir_read(&info, APR_FINFO_NAME, entries) == APR_SUCCESS) {
-        *is_meant = is_meant_by(name, info.name, pool);
-        if (*is_meant || (ends_with(info.name, ".cfg") && is_better(info.name, sample)))
-            sample = apr_pstrdup(pool, info.name);
+    for ((void)zk_dir_list(&names, dir, pool, NULL); !*is_meant && *names != NULL; names++) {
+        *is_meant = is_meant_by(name, *names, pool);
+        if (*is_meant || (ends_with(*names, ".cfg") && is_better(*names, sample)))
+            sample = *names;
     }
-    apr_dir_close(entries);
     return sample;
 }
 

@@ -20,54 +20,23 @@
 #include <apr_strings.h>
 
 #include "base/decode.h"
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/host.h"
 #include "base/plat.h"
 #include "config/entries.h"
 
-/* Replace PATH by TEXT, which is as private as the file SOURCE. */
-static apr_status_t replace_file(const char *path, const char *source, const char *text, size_t size,
-                                 apr_pool_t *pool, zk_note_t *note)
-{
-    const char *fresh = apr_pstrcat(pool, path, ".tmp", NULL);
-    apr_file_t *file = NULL;
-    apr_status_t closed;
-    apr_status_t rv = plat_copy_create(&file, fresh, 0, source, pool);
-
-    if (rv == APR_SUCCESS)
-        rv = apr_file_write_full(file, text, size, NULL);
-    if (rv == APR_SUCCESS)
-        rv = plat_file_datasync(file);
-    if (file != NULL) {
-        closed = apr_file_close(file);
-        rv = rv != APR_SUCCESS ? rv : closed;
-    }
-    if (rv == APR_SUCCESS)
-        rv = zk_file_replace(fresh, path);
-    if (rv == APR_SUCCESS)
-        return APR_SUCCESS;
-    (void)apr_file_remove(fresh, pool);
-    return zk_note(note, rv, "cannot write '%s'", path);
-}
-
 apr_status_t zk_config_replace_file(const char *path, const char *text, size_t size,
                                     apr_pool_t *pool, zk_note_t *note)
 {
-    return replace_file(path, path, text, size, pool, note);
+    return zk_file_write_like(path, zk_str_n(text, size), path, 0, pool, note);
 }
 
-/* Replace PATH, a file of CONFIG, and make the new name durable. */
+/* Replace PATH, a file of CONFIG, with the permissions of zoo.cfg. */
 static apr_status_t write_file(const zk_config_t *config, const char *path, const char *text,
                                size_t size, apr_pool_t *pool, zk_note_t *note)
 {
-    apr_status_t rv = replace_file(path, config->file, text, size, pool, note);
-
-    if (rv != APR_SUCCESS)
-        return rv;
-    return plat_dir_sync(apr_pstrmemdup(
-               pool, path, (apr_size_t)(apr_filepath_name_get(path) - path))) == APR_SUCCESS
-               ? APR_SUCCESS
-               : zk_note(note, APR_EGENERAL, "cannot make '%s' durable", path);
+    return zk_file_write_like(path, zk_str_n(text, size), config->file, 0, pool, note);
 }
 
 /* The same for a list of servers, which also is as private as the dynamic file of the start. */

@@ -9,6 +9,7 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "config/config.h"
 #include "zkserver/files.h"
@@ -72,17 +73,14 @@ static void look_into(zk_cluster_t *cluster, const char *name, apr_pool_t *pool)
 apr_status_t zk_cluster_find(zk_cluster_t **out, const char *dir, apr_pool_t *pool, zk_note_t *note)
 {
     zk_cluster_t *cluster = make_cluster(dir, pool);
-    apr_finfo_t info;
-    apr_dir_t *listing;
-    apr_status_t rv = apr_dir_open(&listing, dir, pool);
+    const char *const *names;
+    apr_status_t rv = zk_dir_list(&names, dir, pool, NULL);
 
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot read the directory '%s'", dir);
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, listing)) == APR_SUCCESS ||
-           rv == APR_INCOMPLETE)
-        if (info.name[0] != '.' && cluster->members->nelts < ZK_CLUSTER_SERVERS_MAX)
-            look_into(cluster, apr_pstrdup(pool, info.name), pool);
-    apr_dir_close(listing);
+    for (; *names != NULL; names++)
+        if (**names != '.' && cluster->members->nelts < ZK_CLUSTER_SERVERS_MAX)
+            look_into(cluster, *names, pool);
     if (cluster->members->nelts == 0)
         return zk_note(note, ZK_E_NOT_FOUND,
                        "'%s' holds no server: none of its directories has a zoo.cfg", dir);

@@ -8,9 +8,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/value.h"
 #include "zkserver/credential.h"
@@ -57,21 +57,16 @@ static apr_status_t make_credential(const char **credential, const zk_cluster_t 
 {
     const char *path = password_file(cluster, pool);
     unsigned char bytes[PASSWORD_BYTES];
-    apr_file_t *file = NULL;
     const char *text = "super:";
     apr_status_t rv = plat_random_bytes(bytes, sizeof(bytes));
     size_t i;
 
     for (i = 0; i < sizeof(bytes); i++)
         text = apr_psprintf(pool, "%s%02x", text, bytes[i]);
-    if (rv == APR_SUCCESS)
-        rv = plat_copy_create(&file, path, APR_FOPEN_EXCL, NULL, pool);
-    if (rv == APR_SUCCESS)
-        rv = apr_file_write_full(file, text, strlen(text), NULL);
-    if (file != NULL)
-        apr_file_close(file);
     *credential = text;
-    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot write '%s'", path);
+    if (rv != APR_SUCCESS)
+        return zk_note(note, rv, "cannot generate a password for '%s'", path);
+    return zk_file_write(path, zk_str(text), ZK_FILE_EXCLUSIVE | ZK_FILE_PRIVATE, pool, note);
 }
 
 /* A second line in that file says that the servers have new configurations, and that some may not have
@@ -93,20 +88,9 @@ static bool is_restarting(const zk_cluster_t *cluster, apr_pool_t *pool)
 static apr_status_t set_restarting(const zk_cluster_t *cluster, const char *credential, bool on,
                                    apr_pool_t *pool, zk_note_t *note)
 {
-    const char *path = password_file(cluster, pool);
-    apr_off_t size = (apr_off_t)strlen(credential);
-    apr_file_t *file = NULL;
-    apr_status_t rv = apr_file_open(&file, path, APR_FOPEN_WRITE, APR_FPROT_OS_DEFAULT, pool);
+    const char *text = apr_pstrcat(pool, credential, on ? restarting : "", NULL);
 
-    if (rv == APR_SUCCESS)
-        rv = apr_file_trunc(file, size);
-    if (rv == APR_SUCCESS && on)
-        rv = apr_file_seek(file, APR_SET, &size);
-    if (rv == APR_SUCCESS && on)
-        rv = apr_file_write_full(file, restarting, strlen(restarting), NULL);
-    if (file != NULL)
-        apr_file_close(file);
-    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot write '%s'", path);
+    return zk_verb_write_file(password_file(cluster, pool), text, pool, note);
 }
 
 /* ---- servers that accept changes ---- */

@@ -7,6 +7,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
 #include "base/plat_folder.h"
@@ -47,23 +48,15 @@ const char *zk_verb_absolute(const char *path, apr_pool_t *pool)
 
 static apr_status_t remove_content(const char *path, apr_pool_t *scratch, zk_note_t *note)
 {
+    const char *const *names;
     apr_pool_t *pass;
-    apr_finfo_t info;
-    apr_dir_t *dir;
-    apr_status_t rv = apr_dir_open(&dir, path, scratch);
+    apr_status_t rv = zk_dir_list(&names, path, scratch, note);
 
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot read '%s'", path);
     apr_pool_create(&pass, scratch);
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, dir)) == APR_SUCCESS || rv == APR_INCOMPLETE) {
+    for (; rv == APR_SUCCESS && *names != NULL; names++) {
         apr_pool_clear(pass);
-        if (strcmp(info.name, ".") == 0 || strcmp(info.name, "..") == 0)
-            continue;
-        rv = zk_verb_remove_tree(apr_pstrcat(pass, path, "/", info.name, NULL), pass, note);
-        if (rv != APR_SUCCESS)
-            break;
+        rv = zk_verb_remove_tree(apr_pstrcat(pass, path, "/", *names, NULL), pass, note);
     }
-    apr_dir_close(dir);
     apr_pool_destroy(pass);
     return APR_STATUS_IS_ENOENT(rv) ? APR_SUCCESS : rv;
 }
@@ -126,16 +119,5 @@ apr_status_t zk_verb_make_temporary(const char **path, const char *prefix, apr_p
 apr_status_t zk_verb_write_file(const char *path, const char *text, apr_pool_t *scratch,
                                 zk_note_t *note)
 {
-    apr_file_t *file;
-    apr_status_t closed;
-    apr_status_t rv = apr_file_open(
-        &file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY,
-        APR_FPROT_OS_DEFAULT, scratch);
-
-    if (rv == APR_SUCCESS) {
-        rv = apr_file_write_full(file, text, strlen(text), NULL);
-        closed = apr_file_close(file);
-        rv = rv != APR_SUCCESS ? rv : closed;
-    }
-    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot write '%s'", path);
+    return zk_file_write(path, zk_str(text), 0, scratch, note);
 }

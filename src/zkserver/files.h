@@ -31,7 +31,7 @@ apr_status_t zk_verb_make_directory_like(const char *path, const char *old, apr_
 /* Create a directory for this user alone among the temporary files, whose name begins with PREFIX; *PATH is in POOL. */
 apr_status_t zk_verb_make_temporary(const char **path, const char *prefix, apr_pool_t *pool, zk_note_t *note);
 
-/* Write TEXT as the whole content of file PATH. */
+/* Create or replace file PATH with TEXT, atomically and durably. */
 apr_status_t zk_verb_write_file(const char *path, const char *text, apr_pool_t *scratch,
                                 zk_note_t *note);
 

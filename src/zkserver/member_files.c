@@ -63,11 +63,13 @@ apr_status_t zk_joiner_save(const zk_joiner_t *joiner, const char *data_dir, apr
                             zk_note_t *note)
 {
     const char *id = apr_psprintf(scratch, "%" APR_INT64_T_FMT, joiner->sid);
+    const char *path = apr_pstrcat(scratch, data_dir, "/myid", NULL);
+    const char *present = "";
     apr_status_t rv = zk_verb_make_directory(data_dir, scratch, note);
 
-    if (rv == APR_SUCCESS)
-        rv = zk_verb_write_file(apr_pstrcat(scratch, data_dir, "/myid", NULL),
-                                apr_pstrcat(scratch, id, "\n", NULL), scratch, note);
+    (void)zk_config_read_line(path, &present, scratch, NULL);
+    if (rv == APR_SUCCESS && strcmp(present, id) != 0) /* a file that is mounted into a container cannot be replaced */
+        rv = zk_verb_write_file(path, apr_pstrcat(scratch, id, "\n", NULL), scratch, note);
     return rv == APR_SUCCESS
                ? zk_verb_write_file(
                      apr_pstrcat(scratch, data_dir, "/", joining, NULL),

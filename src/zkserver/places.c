@@ -13,6 +13,7 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/value.h"
 #include "store/datadir.h"
@@ -85,25 +86,18 @@ static bool matches(const char *pattern, const char *name)
 
 typedef bool name_test_fn_t(const char *folder, const char *name, apr_pool_t *scratch);
 
-/* The path of something in FOLDER of which TEST is true, in SCRATCH; NULL: there is none. */
+/* The path of something in FOLDER of which TEST is true, in SCRATCH; NULL: there is none, or FOLDER is unreadable. */
 static const char *find_any(const char *folder, name_test_fn_t *test, apr_pool_t *scratch)
 {
-    const char *found = NULL;
-    apr_finfo_t info;
+    const char *const *names;
     apr_pool_t *pass;
-    apr_dir_t *dir;
 
-    if (apr_dir_open(&dir, folder, scratch) != APR_SUCCESS)
-        return NULL;
+    (void)zk_dir_list(&names, folder, scratch, NULL);
     apr_pool_create(&pass, scratch);
-    while (found == NULL && apr_dir_read(&info, APR_FINFO_NAME, dir) == APR_SUCCESS) {
-        if (strcmp(info.name, ".") != 0 && strcmp(info.name, "..") != 0 && test(folder, info.name, pass))
-            found = below(folder, info.name, scratch);
+    for (; *names != NULL && !test(folder, *names, pass); names++)
         apr_pool_clear(pass);
-    }
-    apr_dir_close(dir);
     apr_pool_destroy(pass);
-    return found;
+    return *names != NULL ? below(folder, *names, scratch) : NULL;
 }
 
 static bool has_any(const char *folder, name_test_fn_t *test, apr_pool_t *scratch)
@@ -247,16 +241,13 @@ static zk_place_t *add_file(list_t *list, const char *path, plat_access_t access
 static void add_matching(list_t *list, const char *folder, const char *base, const char *rest)
 {
     size_t length = strlen(base);
-    apr_finfo_t info;
-    apr_dir_t *dir;
+    const char *const *names;
 
-    if (!plat_rights_are_ours() || plat_rights_are_remote(folder, list->pool) ||
-        apr_dir_open(&dir, folder, list->pool) != APR_SUCCESS)
+    if (!plat_rights_are_ours() || plat_rights_are_remote(folder, list->pool))
         return;
-    while (apr_dir_read(&info, APR_FINFO_NAME, dir) == APR_SUCCESS)
-        if (apr_cstr_casecmpn(info.name, base, length) == 0 && matches(rest, info.name + length))
-            add(list, below(folder, info.name, list->pool), PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_MODIFY, true);
-    apr_dir_close(dir);
+    for ((void)zk_dir_list(&names, folder, list->pool, NULL); *names != NULL; names++)
+        if (apr_cstr_casecmpn(*names, base, length) == 0 && matches(rest, *names + length))
+            add(list, below(folder, *names, list->pool), PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_MODIFY, true);
 }
 
 /* Whoever may add a file beside a program can have it loaded. */

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
-#include "base/plat.h"
+#include "base/file.h"
 #include "zkserver/credential.h"
 #include "zkserver/files.h"
 
@@ -14,37 +14,19 @@ static const char *read_text(const char *path, apr_pool_t *pool, zk_note_t *note
     char *text = NULL;
     size_t size = 0;
 
-    if (zk_config_read_whole(path, &text, &size, pool, note) != APR_SUCCESS)
-        return NULL;
-    text[size] = '\0';
-    return text;
+    return zk_config_read_whole(path, &text, &size, pool, note) == APR_SUCCESS ? text : NULL;
 }
 
 /* Let PATH hold TEXT, durably, in one step, and for this user alone. */
 static apr_status_t write_text(const char *path, const char *text, apr_pool_t *scratch, zk_note_t *note)
 {
-    const char *dir = zk_verb_directory_of(path, scratch);
-    const char *fresh = apr_pstrcat(scratch, path, ".tmp", NULL);
     const char *present = read_text(path, scratch, note);
-    apr_file_t *file = NULL;
     apr_status_t rv;
 
     if (present != NULL && strcmp(present, text) == 0)
         return APR_SUCCESS;
-    rv = zk_verb_make_directory(dir, scratch, note);
-    if (rv != APR_SUCCESS)
-        return rv;
-    rv = plat_copy_create(&file, fresh, 0, NULL, scratch);
-    if (rv == APR_SUCCESS) {
-        rv = apr_file_write_full(file, text, strlen(text), NULL);
-        rv = rv == APR_SUCCESS ? plat_file_datasync(file) : rv;
-        (void)apr_file_close(file);
-    }
-    if (rv == APR_SUCCESS)
-        rv = plat_file_replace(fresh, path);
-    if (rv == APR_SUCCESS)
-        rv = plat_dir_sync(dir);
-    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot write '%s'", path);
+    rv = zk_verb_make_directory(zk_verb_directory_of(path, scratch), scratch, note);
+    return rv == APR_SUCCESS ? zk_file_write(path, zk_str(text), ZK_FILE_PRIVATE, scratch, note) : rv;
 }
 
 apr_status_t zk_pod_write_list(const zk_pod_t *pod, const char **file, const char *servers, int64_t version,

@@ -7,6 +7,7 @@
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "zkserver/files.h"
 
@@ -38,17 +39,14 @@ static const char *check_one(const char *path, const wanted_t *wanted, apr_pool_
 static const char *check_tree(const char *path, const wanted_t *wanted, apr_pool_t *pool)
 {
     const char *fault = check_one(path, wanted, pool);
-    apr_finfo_t info;
-    apr_dir_t *dir;
+    const char *const *names;
 
     if (fault != NULL || !zk_verb_is_directory(path, pool))
         return fault;
-    if (apr_dir_open(&dir, path, pool) != APR_SUCCESS)
+    if (zk_dir_list(&names, path, pool, NULL) != APR_SUCCESS)
         return apr_psprintf(pool, "an administrator cannot read %s", path);
-    while (fault == NULL && apr_dir_read(&info, APR_FINFO_NAME, dir) == APR_SUCCESS)
-        if (strcmp(info.name, ".") != 0 && strcmp(info.name, "..") != 0)
-            fault = check_tree(apr_pstrcat(pool, path, "\\", info.name, NULL), wanted, pool);
-    apr_dir_close(dir);
+    for (; fault == NULL && *names != NULL; names++)
+        fault = check_tree(apr_pstrcat(pool, path, "\\", *names, NULL), wanted, pool);
     return fault;
 }
 

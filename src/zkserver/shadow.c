@@ -15,6 +15,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/log_file.h"
 #include "base/plat.h"
 #include "server/stop_request.h"
@@ -183,16 +184,9 @@ static apr_status_t follow(shadow_t *shadow, const zk_config_t *config, apr_pool
 /* Is DIR empty? */
 static bool is_empty(const char *dir, apr_pool_t *pool)
 {
-    apr_finfo_t info;
-    apr_dir_t *entries;
-    bool found = false;
+    const char *const *names;
 
-    if (apr_dir_open(&entries, dir, pool) != APR_SUCCESS)
-        return false;
-    while (!found && apr_dir_read(&info, APR_FINFO_NAME, entries) == APR_SUCCESS)
-        found = strcmp(info.name, ".") != 0 && strcmp(info.name, "..") != 0;
-    apr_dir_close(entries);
-    return !found;
+    return zk_dir_list(&names, dir, pool, NULL) == APR_SUCCESS && *names == NULL;
 }
 
 /* Create the data directory, or take the one that the user names: a new one, or that of an earlier call.  So the

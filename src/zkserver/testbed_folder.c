@@ -10,6 +10,7 @@
 #include <apr_strings.h>
 #include <apr_user.h>
 
+#include "base/file.h"
 #include "zkserver/files.h"
 
 #define PREFIX "zkserver-test-"
@@ -83,21 +84,19 @@ static void remove_if_left(const char *path, apr_uid_t owner, apr_pool_t *scratc
 void zk_testbed_folder_sweep(const zk_testbed_folder_t *own, apr_pool_t *scratch)
 {
     const char *parent = zk_verb_directory_of(own->path, scratch);
-    apr_finfo_t ours, entry;
+    const char *const *names;
+    apr_finfo_t ours;
     apr_pool_t *pass;
-    apr_dir_t *dir;
 
-    if (apr_stat(&ours, own->path, APR_FINFO_USER, scratch) != APR_SUCCESS ||
-        apr_dir_open(&dir, parent, scratch) != APR_SUCCESS)
+    if (apr_stat(&ours, own->path, APR_FINFO_USER, scratch) != APR_SUCCESS)
         return;
     apr_pool_create_ex(&pass, scratch, zk_pool_abort, NULL);
-    while (apr_dir_read(&entry, APR_FINFO_NAME, dir) == APR_SUCCESS) {
-        const char *path = apr_pstrcat(pass, parent, "/", entry.name, NULL);
+    for ((void)zk_dir_list(&names, parent, scratch, NULL); *names != NULL; names++) {
+        const char *path = apr_pstrcat(pass, parent, "/", *names, NULL);
 
-        if (strncmp(entry.name, PREFIX, strlen(PREFIX)) == 0 && strcmp(path, own->path) != 0)
+        if (strncmp(*names, PREFIX, strlen(PREFIX)) == 0 && strcmp(path, own->path) != 0)
             remove_if_left(path, ours.user, pass);
         apr_pool_clear(pass);
     }
     apr_pool_destroy(pass);
-    apr_dir_close(dir);
 }

@@ -8,6 +8,7 @@
 #include <apr_fnmatch.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "transport/reservation.h"
 #include "zkserver/files.h"
 
@@ -159,10 +160,11 @@ static apr_status_t write_files(const zk_testbed_t *bed, const zk_testbed_member
         text = apr_psprintf(pool, "%ssecureClientPort=%d\nsecureClientPortAddress=" HOST "\n", text,
                             member->ports[ZK_TESTBED_PORT_SECURE]);
     if (rv == APR_SUCCESS)
-        rv = zk_verb_write_file(apr_pstrcat(pool, member->dir, "/myid", NULL), apr_psprintf(pool, "%d\n", member->id),
-                                pool, note);
-    return rv == APR_SUCCESS ? zk_verb_write_file(apr_pstrcat(pool, member->dir, "/zoo.cfg", NULL), text, pool, note)
-                             : rv;
+        rv = zk_file_write(apr_pstrcat(pool, member->dir, "/myid", NULL),
+                           zk_str(apr_psprintf(pool, "%d\n", member->id)), ZK_FILE_UNSYNCED, pool, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    return zk_file_write(apr_pstrcat(pool, member->dir, "/zoo.cfg", NULL), zk_str(text), ZK_FILE_UNSYNCED, pool, note);
 }
 
 apr_status_t zk_testbed_lay_out(zk_testbed_t *bed, const char *dir, apr_pool_t *pool, zk_note_t *note)
