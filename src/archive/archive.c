@@ -28,6 +28,7 @@
 #include "archive/mount.h"
 #include "archive/place.h"
 #include "archive/plan.h"
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
@@ -90,17 +91,11 @@ static int64_t interval_ms(const zk_archive_t *archive)
 static void remove_temporaries(const char *folder, apr_pool_t *scratch)
 {
     static const char prefix[] = ZK_ARCHIVE_TEMP_PREFIX;
-    apr_dir_t *handle;
-    apr_finfo_t info;
-    apr_status_t rv;
+    const char *const *names;
 
-    if (apr_dir_open(&handle, folder, scratch) != APR_SUCCESS)
-        return;
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, handle)) == APR_SUCCESS ||
-           rv == APR_INCOMPLETE)
-        if (strncmp(info.name, prefix, sizeof(prefix) - 1) == 0)
-            (void)apr_file_remove(apr_pstrcat(scratch, folder, "/", info.name, NULL), scratch);
-    apr_dir_close(handle);
+    for ((void)zk_dir_list(&names, folder, scratch, NULL); *names != NULL; names++)
+        if (strncmp(*names, prefix, sizeof(prefix) - 1) == 0)
+            (void)apr_file_remove(apr_pstrcat(scratch, folder, "/", *names, NULL), scratch);
 }
 
 static apr_status_t find_place(zk_archive_t *archive, apr_pool_t *scratch, zk_note_t *note)

@@ -18,6 +18,7 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 
 #define PREFIX "paddock.claim."
@@ -40,26 +41,17 @@ static apr_status_t list(claims_t *claims, const char *dir, const char *prefix, 
                          zk_note_t *note)
 {
     size_t length = strlen(prefix);
-    apr_dir_t *handle;
-    apr_finfo_t info;
-    apr_status_t rv = apr_dir_open(&handle, dir, pool);
+    const char *const *names;
+    apr_status_t rv = zk_dir_list(&names, dir, pool, note);
 
     *claims = (claims_t){dir, prefix, apr_array_make(pool, 2, sizeof(const char *)), ""};
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot list '%s'", dir);
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, handle)) == APR_SUCCESS ||
-           rv == APR_INCOMPLETE) {
-        const char *name;
-
-        if (strncmp(info.name, prefix, length) != 0 || !is_claim(info.name + length))
+    for (; *names != NULL; names++) {
+        if (strncmp(*names, prefix, length) != 0 || !is_claim(*names + length))
             continue;
-        name = apr_pstrdup(pool, info.name + length);
-        APR_ARRAY_PUSH(claims->names, const char *) = name;
-        if (strcmp(name, claims->highest) > 0)
-            claims->highest = name;
+        claims->highest = *names + length;
+        APR_ARRAY_PUSH(claims->names, const char *) = claims->highest;
     }
-    apr_dir_close(handle);
-    return APR_STATUS_IS_ENOENT(rv) ? APR_SUCCESS : zk_note(note, rv, "cannot list '%s'", dir);
+    return rv;
 }
 
 static const char *name_at(const claims_t *claims, int i)
@@ -141,20 +133,11 @@ static apr_status_t add(const claims_t *claims, const char *name, apr_pool_t *po
 {
     static const char text[] = "The name of this file ties a data directory to its folder of the archive.\n";
     const char *path = path_of(claims, name, pool);
-    apr_file_t *file;
-    apr_status_t closed;
-    apr_status_t rv = apr_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE,
-                                    APR_FPROT_OS_DEFAULT, pool);
+    apr_status_t rv = zk_file_write(path, zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, pool, note);
 
-    if (rv == APR_SUCCESS) {
-        rv = apr_file_write_full(file, text, sizeof(text) - 1, NULL);
-        closed = apr_file_close(file);
-        rv = rv != APR_SUCCESS ? rv : closed;
-    }
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot create '%s'", path);
-    (void)plat_dir_sync(claims->dir); /* not every mounted folder can */
-    return APR_SUCCESS;
+    if (rv == APR_SUCCESS)
+        (void)plat_dir_sync(claims->dir); /* not every mounted folder can */
+    return rv;
 }
 
 /* Has another made a claim since BEFORE was the highest? */

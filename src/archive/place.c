@@ -81,8 +81,10 @@ apr_status_t zk_archive_find_place(zk_archive_place_t *place, const char *dir, c
 
     if (rv != APR_SUCCESS)
         return rv;
-    if (zk_store_archived_read(archived, snapshot_dir, pool, NULL) == APR_SUCCESS &&
-        strcmp(archived->dir, dir) == 0 && archived->zxid <= last_zxid + 1 &&
+    rv = zk_store_archived_read(archived, snapshot_dir, pool, note);
+    if (rv != APR_SUCCESS && !APR_STATUS_IS_ENOENT(rv))
+        return rv;
+    if (rv == APR_SUCCESS && strcmp(archived->dir, dir) == 0 && archived->zxid <= last_zxid + 1 &&
         zk_archive_checkpoint_read(apr_pstrcat(pool, dir, "/", archived->folder, NULL), pool).zxid <= last_zxid) {
         place->folder = apr_pstrcat(pool, dir, "/", archived->folder, NULL);
         rv = need_folder(place->folder,

@@ -11,8 +11,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
-#include "base/file_in_use.h"
-#include "base/plat.h"
+#include "base/file.h"
 
 /* Longest content: two paths and a number. */
 enum { TEXT_BYTES_MAX = 16384 };
@@ -38,19 +37,12 @@ apr_status_t zk_store_archived_read(zk_store_archived_t *archived, const char *s
                                     apr_pool_t *pool, zk_note_t *note)
 {
     const char *path = path_of(snapshot_dir, pool);
-    char *text = apr_pcalloc(pool, TEXT_BYTES_MAX + 1);
-    apr_size_t length = 0;
     const char *zxid;
-    apr_file_t *file;
-    char *end;
-    apr_status_t rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
+    char *text, *end;
+    apr_status_t rv = zk_file_read(&text, NULL, path, TEXT_BYTES_MAX, pool, note);
 
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot open '%s'", path);
-    rv = apr_file_read_full(file, text, TEXT_BYTES_MAX, &length);
-    apr_file_close(file);
-    if (rv != APR_SUCCESS && !APR_STATUS_IS_EOF(rv))
-        return zk_note(note, rv, "cannot read '%s'", path);
+    if (rv != APR_SUCCESS && rv != ZK_E_TOO_LARGE)
+        return rv;
     archived->dir = value_of(text, "dir=", pool);
     archived->folder = value_of(text, "folder=", pool);
     zxid = value_of(text, "zxid=", pool);
@@ -65,25 +57,10 @@ apr_status_t zk_store_archived_read(zk_store_archived_t *archived, const char *s
 apr_status_t zk_store_archived_save(const zk_store_archived_t *archived, const char *snapshot_dir,
                                     apr_pool_t *scratch, zk_note_t *note)
 {
-    const char *path = path_of(snapshot_dir, scratch);
-    const char *temp = apr_pstrcat(scratch, path, ".tmp", NULL);
     const char *text = apr_psprintf(scratch, "dir=%s\nfolder=%s\nzxid=%" APR_UINT64_T_HEX_FMT "\n",
                                     archived->dir, archived->folder, (uint64_t)archived->zxid);
-    apr_file_t *file;
-    apr_status_t rv = zk_disk_open(
-        &file, temp, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE, NULL, scratch);
 
-    if (rv == APR_SUCCESS) {
-        rv = zk_disk_write(file, text, strlen(text), NULL);
-        if (rv == APR_SUCCESS)
-            rv = zk_disk_sync(file, NULL);
-        apr_file_close(file);
-    }
-    if (rv == APR_SUCCESS)
-        rv = zk_disk_replace(temp, path, NULL);
-    if (rv == APR_SUCCESS)
-        rv = zk_disk_sync_dir(snapshot_dir, NULL);
-    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot write '%s'", path);
+    return zk_disk_write_file(path_of(snapshot_dir, scratch), text, 0, NULL, scratch, note);
 }
 
 void zk_store_archived_forget(const char *snapshot_dir, apr_pool_t *scratch)

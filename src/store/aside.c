@@ -28,6 +28,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/log.h"
 #include "store/needed.h"
 
@@ -103,29 +104,19 @@ static apr_status_t find(const zk_store_t *store, const char *prefix, int64_t wa
                          zk_data_file_t *file, apr_pool_t *pool, zk_note_t *note)
 {
     size_t length = strlen(prefix);
-    apr_dir_t *handle;
-    apr_finfo_t info;
-    apr_status_t rv = apr_dir_open(&handle, store->snapshot_dir, pool);
+    const char *const *names;
+    apr_status_t rv = zk_dir_list(&names, store->snapshot_dir, pool, note);
 
     memset(file, 0, sizeof(*file));
-    if (APR_STATUS_IS_ENOENT(rv))
-        return APR_SUCCESS;
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot list directory '%s'", store->snapshot_dir);
-    while (file->path == NULL &&
-           ((rv = apr_dir_read(&info, APR_FINFO_NAME, handle)) == APR_SUCCESS ||
-            rv == APR_INCOMPLETE)) {
-        if (strncmp(info.name, prefix, length) != 0 ||
-            !zk_data_name_parse(info.name + length, "snapshot", &file->zxid, &file->parts) ||
+    for (; file->path == NULL && *names != NULL; names++) {
+        if (strncmp(*names, prefix, length) != 0 ||
+            !zk_data_name_parse(*names + length, "snapshot", &file->zxid, &file->parts) ||
             (wanted >= 0 && file->zxid != wanted))
             continue;
-        file->name = apr_pstrdup(pool, info.name);
-        file->path = apr_pstrcat(pool, store->snapshot_dir, "/", info.name, NULL);
+        file->name = *names;
+        file->path = apr_pstrcat(pool, store->snapshot_dir, "/", *names, NULL);
     }
-    apr_dir_close(handle);
-    if (file->path == NULL && !APR_STATUS_IS_ENOENT(rv))
-        return zk_note(note, rv, "cannot list directory '%s'", store->snapshot_dir);
-    return APR_SUCCESS;
+    return APR_STATUS_IS_ENOENT(rv) ? APR_SUCCESS : rv;
 }
 
 apr_status_t zk_store_install_under_way(const zk_store_t *store, zk_data_file_t *file,

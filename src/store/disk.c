@@ -3,6 +3,7 @@
  * the caller must do no harm. */
 #include "store/disk.h"
 
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
 
@@ -74,6 +75,16 @@ apr_status_t zk_disk_remove(const char *path, zk_disk_faults_t *faults, apr_pool
     apr_status_t rv = fault(faults);
 
     return rv != APR_SUCCESS ? rv : zk_file_remove(path, pool);
+}
+
+apr_status_t zk_disk_write_file(const char *path, const char *text, int flags, zk_disk_faults_t *faults,
+                                apr_pool_t *scratch, zk_note_t *note)
+{
+    apr_status_t rv = fault(faults);
+
+    if (rv != APR_SUCCESS)
+        return zk_note(note, rv, "cannot write '%s'", path);
+    return zk_file_write(path, zk_str(text), omits_syncs ? flags | ZK_FILE_UNSYNCED : flags, scratch, note);
 }
 
 bool zk_disk_lacks_dir_sync(const char *path)

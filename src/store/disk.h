@@ -11,6 +11,8 @@
 #include <stdint.h>
 #include <apr_file_io.h>
 
+#include "base/status.h"
+
 typedef struct zk_disk_faults {
     int64_t countdown; /* the call that brings it to 0 fails, and all later ones too */
     int64_t calls;     /* made so far */
@@ -33,5 +35,9 @@ apr_status_t zk_disk_cut(apr_file_t *file, int64_t bytes, zk_disk_faults_t *faul
 apr_status_t zk_disk_replace(const char *from, const char *to, zk_disk_faults_t *faults);
 apr_status_t zk_disk_remove(const char *path, zk_disk_faults_t *faults, apr_pool_t *pool);
 apr_status_t zk_disk_sync_dir(const char *path, zk_disk_faults_t *faults);
+
+/* zk_file_write of TEXT, which counts as one call. */
+apr_status_t zk_disk_write_file(const char *path, const char *text, int flags, zk_disk_faults_t *faults,
+                                apr_pool_t *scratch, zk_note_t *note);
 
 #endif

@@ -20,6 +20,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
@@ -54,25 +55,18 @@ apr_status_t zk_epoch_read(int64_t *epoch, const zk_store_t *store, const char *
                            apr_pool_t *scratch, zk_note_t *note)
 {
     const char *path = apr_pstrcat(scratch, store->snapshot_dir, "/", name, NULL);
-    apr_file_t *file;
-    char text[FILE_BYTES_MAX];
-    apr_size_t length = sizeof(text);
-    apr_size_t line;
-    apr_status_t rv;
+    char *text;
+    size_t length, line;
+    apr_status_t rv = zk_file_read(&text, &length, path, FILE_BYTES_MAX, scratch, note);
 
     *epoch = 0;
-    rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch);
     if (APR_STATUS_IS_ENOENT(rv))
         return zk_note(note, APR_ENOENT, "there is no file '%s'", path);
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot open '%s'", path);
-    rv = apr_file_read_full(file, text, length, &length);
-    apr_file_close(file);
-    if (rv != APR_SUCCESS && !APR_STATUS_IS_EOF(rv))
-        return zk_note(note, rv, "cannot read '%s'", path);
+    if (rv != APR_SUCCESS && rv != ZK_E_TOO_LARGE)
+        return rv;
     for (line = 0; line < length && text[line] != '\n' && text[line] != '\r'; line++)
         ;
-    if (line == sizeof(text) || !parse_long(text, line, epoch))
+    if (line == FILE_BYTES_MAX || !parse_long(text, line, epoch))
         return zk_note(note, ZK_E_CORRUPT, "file '%s' does not hold a number", path);
     return APR_SUCCESS;
 }

@@ -15,7 +15,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
-#include "base/file_in_use.h"
+#include "base/file.h"
 #include "store/txnlog_read.h"
 
 #define KIND "paddock.extra"
@@ -47,38 +47,27 @@ void zk_extra_mark(const zk_store_t *store, int64_t zxid, const zk_extra_t *extr
 {
     const char *path = path_of(store->snapshot_dir, zxid, scratch);
     const char *text;
-    apr_file_t *file;
 
     if (extra == NULL) {
         (void)apr_file_remove(path, scratch);
         return;
     }
-    if (has_snapshot(store->snapshot_dir, zxid, scratch) ||
-        zk_disk_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE, NULL,
-                     scratch) != APR_SUCCESS)
+    if (has_snapshot(store->snapshot_dir, zxid, scratch))
         return;
     text = apr_psprintf(scratch, "records=%" APR_INT64_T_FMT "\nbytes=%" APR_INT64_T_FMT "\n",
                         extra->records, extra->bytes);
-    (void)zk_disk_write(file, text, strlen(text), NULL);
-    (void)apr_file_close(file);
+    (void)zk_file_write(path, zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, scratch, NULL);
 }
 
 bool zk_extra_find(zk_extra_t *extra, const char *snapshot_dir, int64_t zxid, apr_pool_t *scratch)
 {
-    char text[TEXT_BYTES] = "";
-    apr_file_t *file;
-    apr_status_t rv;
+    char *text;
+    apr_status_t rv = zk_file_read(&text, NULL, path_of(snapshot_dir, zxid, scratch), TEXT_BYTES, scratch, NULL);
 
-    *extra = (zk_extra_t){0, 0};
-    rv = zk_file_open(&file, path_of(snapshot_dir, zxid, scratch), APR_FOPEN_READ | APR_FOPEN_BINARY, scratch);
-    if (rv != APR_SUCCESS)
-        return plat_status_is_in_use(rv);
-    (void)apr_file_read_full(file, text, sizeof(text) - 1, NULL);
-    (void)apr_file_close(file);
     if (sscanf(text, "records=%15" SCNd64 "\nbytes=%15" SCNd64, &extra->records, &extra->bytes) != 2 ||
         extra->records < 0 || extra->bytes < 0)
         *extra = (zk_extra_t){0, 0};
-    return true;
+    return !APR_STATUS_IS_ENOENT(rv); /* an unreadable mark counts, so that a purge keeps the logs */
 }
 
 void zk_extra_tidy(const char *snapshot_dir, int64_t zxid, apr_pool_t *scratch)

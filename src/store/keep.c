@@ -19,7 +19,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
-#include "base/file_in_use.h"
+#include "base/file.h"
 #include "base/plat.h"
 
 /* More than three times the interval between two calls of zk_store_keep_touch. */
@@ -72,24 +72,17 @@ static apr_status_t take_stock(const zk_store_t *store, int64_t zxid_max, stock_
     return rv;
 }
 
-/* Read the file; *TOUCHED_MS receives when it was last modified.  False when it is missing or
- * invalid. */
+/* Read the file; *TOUCHED_MS receives when it was last modified.  False when it is missing, invalid or
+ * unreadable: the day then begins again, which only keeps more files. */
 static bool read_file(zk_store_t *store, int64_t *touched_ms, apr_pool_t *scratch)
 {
-    char text[TEXT_BYTES];
-    apr_size_t length = sizeof(text) - 1;
-    apr_file_t *file;
+    const char *path = path_of(store, scratch);
     apr_finfo_t info;
-    bool is_right;
+    char *text;
 
-    if (zk_file_open(&file, path_of(store, scratch), APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) != APR_SUCCESS)
+    if (zk_file_read(&text, NULL, path, TEXT_BYTES, scratch, NULL) != APR_SUCCESS ||
+        apr_stat(&info, path, APR_FINFO_MTIME, scratch) != APR_SUCCESS)
         return false;
-    is_right = apr_file_info_get(&info, APR_FINFO_MTIME, file) == APR_SUCCESS &&
-               apr_file_read(file, text, &length) == APR_SUCCESS;
-    apr_file_close(file);
-    if (!is_right)
-        return false;
-    text[length] = '\0';
     *touched_ms = apr_time_as_msec(info.mtime);
     return sscanf(text, "zxid=%" SCNx64 "\nuntil=%" SCNd64, (uint64_t *)&store->kept_zxid,
                   &store->kept_until_ms) == 2;
@@ -97,27 +90,11 @@ static bool read_file(zk_store_t *store, int64_t *touched_ms, apr_pool_t *scratc
 
 static apr_status_t write_file(const zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
-    const char *path = path_of(store, scratch);
-    const char *temp = apr_pstrcat(scratch, path, ".tmp", NULL);
     const char *text =
         apr_psprintf(scratch, "zxid=%" APR_UINT64_T_HEX_FMT "\nuntil=%" APR_INT64_T_FMT "\n",
                      (uint64_t)store->kept_zxid, store->kept_until_ms);
-    apr_file_t *file;
-    apr_status_t rv =
-        zk_disk_open(&file, temp, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE,
-                     store->faults, scratch);
 
-    if (rv == APR_SUCCESS) {
-        rv = zk_disk_write(file, text, strlen(text), store->faults);
-        if (rv == APR_SUCCESS)
-            rv = zk_disk_sync(file, store->faults);
-        apr_file_close(file);
-    }
-    if (rv == APR_SUCCESS)
-        rv = zk_disk_replace(temp, path, store->faults);
-    if (rv == APR_SUCCESS)
-        rv = zk_disk_sync_dir(store->snapshot_dir, store->faults);
-    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot write '%s'", path);
+    return zk_disk_write_file(path_of(store, scratch), text, 0, store->faults, scratch, note);
 }
 
 /* Does the file exist, and are all data files written since then ours? */

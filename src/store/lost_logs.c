@@ -21,8 +21,10 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
-#include "base/file_in_use.h"
+#include "base/file.h"
 #include "base/log.h"
+
+enum { OWNER_BYTES_MAX = 8192 };
 
 static bool is_there(const char *dir, const char *name, apr_pool_t *scratch)
 {
@@ -32,34 +34,29 @@ static bool is_there(const char *dir, const char *name, apr_pool_t *scratch)
            APR_SUCCESS;
 }
 
-/* Where the last server kept its logs: "." in the snapshot directory, NULL if not known. */
-static const char *last_log_dir(const zk_store_t *store, apr_pool_t *scratch)
+/* Find where the last server kept its logs: "." in the snapshot directory, NULL if it did not record that. */
+static apr_status_t find_last_log_dir(const char **last, const zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
     const char *path = apr_pstrcat(scratch, store->snapshot_dir, "/" ZK_STORE_OWNER_NAME, NULL);
-    apr_size_t length = 4096;
-    char *text = apr_pcalloc(scratch, length + 1);
-    apr_file_t *file;
-    char *line;
+    char *text, *line;
+    apr_status_t rv = zk_file_read(&text, NULL, path, OWNER_BYTES_MAX, scratch, note);
 
-    if (zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) != APR_SUCCESS)
-        return NULL;
-    (void)apr_file_read_full(file, text, length, &length);
-    apr_file_close(file);
+    *last = NULL;
     line = strstr(text, "\n" ZK_STORE_OWNER_LOGS);
-    if (line == NULL)
-        return NULL;
-    line += strlen("\n" ZK_STORE_OWNER_LOGS);
-    line[strcspn(line, "\n")] = '\0';
-    return line;
+    if (line != NULL) {
+        line += strlen("\n" ZK_STORE_OWNER_LOGS);
+        line[strcspn(line, "\n")] = '\0';
+        *last = line;
+    }
+    return APR_STATUS_IS_ENOENT(rv) ? APR_SUCCESS : rv;
 }
 
-static bool has_logs(const char *dir, apr_pool_t *scratch)
+static bool may_have_logs(const char *dir, apr_pool_t *scratch)
 {
     const zk_data_file_t *files;
     size_t count = 0;
 
-    return zk_data_files_list(&files, &count, dir, "log", scratch, NULL) == APR_SUCCESS &&
-           count > 0;
+    return zk_data_files_list(&files, &count, dir, "log", scratch, NULL) != APR_SUCCESS || count > 0;
 }
 
 /* STORE's log directory is empty: did the last server write logs elsewhere, to LAST? */
@@ -71,11 +68,11 @@ static bool are_elsewhere(const zk_store_t *store, const char *last, apr_pool_t 
         return false;
     if (!store->separate) /* without our lock file LAST is where a mount is missing */
         return last != NULL &&
-               (has_logs(last, scratch) || !is_there(last, ZK_STORE_LOCK_NAME, scratch));
+               (may_have_logs(last, scratch) || !is_there(last, ZK_STORE_LOCK_NAME, scratch));
     if (is_there(store->log_dir, ZK_STORE_LOCK_NAME, scratch))
         return false;
     return last == NULL || strcmp(last, store->log_dir) == 0 ||
-           apr_stat(&info, last, APR_FINFO_TYPE, scratch) != APR_SUCCESS || has_logs(last, scratch);
+           apr_stat(&info, last, APR_FINFO_TYPE, scratch) != APR_SUCCESS || may_have_logs(last, scratch);
 }
 
 /* Snapshots of a Java server, or a copy, with an empty log directory of its own: normal for a copy
@@ -99,23 +96,30 @@ static bool are_given_up(const zk_store_t *store, apr_pool_t *scratch)
 apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
     const zk_data_file_t *files;
-    size_t snapshots = 0;
-    const char *last = last_log_dir(store, scratch);
+    const zk_data_file_t *logs;
+    size_t snapshots = 0, logs_count = 0;
+    const char *last;
     apr_status_t rv =
         zk_data_files_list(&files, &snapshots, store->snapshot_dir, "snapshot", scratch, note);
 
-    if (rv != APR_SUCCESS || snapshots == 0 || has_logs(store->log_dir, scratch))
+    if (rv == APR_SUCCESS && snapshots > 0)
+        rv = zk_data_files_list(&logs, &logs_count, store->log_dir, "log", scratch, note);
+    if (rv != APR_SUCCESS || snapshots == 0 || logs_count > 0)
         return rv;
     if (!is_there(store->snapshot_dir, ZK_STORE_LOCK_NAME, scratch)) {
         if (!are_given_up(store, scratch))
             warn_of_foreign(store, files[snapshots - 1].zxid);
         return APR_SUCCESS;
     }
-    if (!are_elsewhere(store, last, scratch))
+    rv = find_last_log_dir(&last, store, scratch, note);
+    if (rv == APR_SUCCESS && !are_elsewhere(store, last, scratch))
         return APR_SUCCESS;
     store->lacks_logs = are_given_up(store, scratch);
     if (store->lacks_logs)
         return APR_SUCCESS;
+    if (rv != APR_SUCCESS)
+        return zk_note_prefix(note, rv, "there are no transaction logs in '%s', and their last location is unknown",
+                              store->log_dir);
     return zk_note(
         note, ZK_E_CONFIG,
         "the transaction logs are missing: there are none in '%s', but the server that "

@@ -8,33 +8,22 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
+
 /* Refuse a file in DIR whose name begins with PREFIX; RIGHT is the directory for such files. */
 static apr_status_t refuse_prefix(const char *dir, const char *prefix, const char *right,
                                   const char *format, apr_pool_t *scratch, zk_note_t *note)
 {
-    apr_dir_t *handle;
-    apr_finfo_t info;
-    apr_status_t rv = apr_dir_open(&handle, dir, scratch);
+    const char *const *names;
+    apr_status_t rv = zk_dir_list(&names, dir, scratch, note);
 
-    if (APR_STATUS_IS_ENOENT(rv))
-        return APR_SUCCESS;
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot list directory '%s'", dir);
-    while (rv == APR_SUCCESS) {
-        rv = apr_dir_read(&info, APR_FINFO_NAME, handle);
-        if (rv == APR_INCOMPLETE)
-            rv = APR_SUCCESS;
-        if (rv == APR_SUCCESS && strncmp(info.name, prefix, strlen(prefix)) == 0) {
-            zk_note(note, ZK_E_CONFIG,
-                    "%s: '%s' is in '%s'; check dataDir and dataLogDir, and if they are right, "
-                    "move all files '%s*' from there to '%s'",
-                    format, info.name, dir, prefix, right);
-            apr_dir_close(handle);
-            return ZK_E_CONFIG;
-        }
-    }
-    apr_dir_close(handle);
-    return APR_SUCCESS;
+    for (; *names != NULL; names++)
+        if (strncmp(*names, prefix, strlen(prefix)) == 0)
+            return zk_note(note, ZK_E_CONFIG,
+                           "%s: '%s' is in '%s'; check dataDir and dataLogDir, and if they are right, "
+                           "move all files '%s*' from there to '%s'",
+                           format, *names, dir, prefix, right);
+    return APR_STATUS_IS_ENOENT(rv) ? APR_SUCCESS : rv;
 }
 
 static bool has_files(const zk_store_t *store, const char *kind, apr_pool_t *scratch)

@@ -28,6 +28,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
 #include "store/extra.h"
@@ -149,26 +150,21 @@ static int64_t zxid_of_superseded(const char *name)
 static apr_status_t remove_superseded(const purge_t *purge, const char *dir)
 {
     static const char suffix[] = ZK_STORE_SUPERSEDED;
-    apr_dir_t *handle;
+    const char *const *names;
     apr_finfo_t info;
-    apr_status_t rv = apr_dir_open(&handle, dir, purge->scratch);
+    apr_status_t rv = zk_dir_list(&names, dir, purge->scratch, purge->note);
 
-    if (APR_STATUS_IS_ENOENT(rv))
-        return APR_SUCCESS;
-    if (rv != APR_SUCCESS)
-        return zk_note(purge->note, rv, "cannot list directory '%s'", dir);
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, handle)) == APR_SUCCESS ||
-           rv == APR_INCOMPLETE) {
-        size_t length = strlen(info.name);
+    for (; *names != NULL; names++) {
+        size_t length = strlen(*names);
         const char *path;
 
-        if (length < sizeof(suffix) || strcmp(info.name + length + 1 - sizeof(suffix), suffix) != 0)
+        if (length < sizeof(suffix) || strcmp(*names + length + 1 - sizeof(suffix), suffix) != 0)
             continue;
-        if (strncmp(info.name, "log-", 4) != 0 && strncmp(info.name, "snapshot-", 9) != 0)
+        if (strncmp(*names, "log-", 4) != 0 && strncmp(*names, "snapshot-", 9) != 0)
             continue;
-        if (zxid_of_superseded(info.name) <= purge->kept_zxid)
+        if (zxid_of_superseded(*names) <= purge->kept_zxid)
             continue;
-        path = apr_pstrcat(purge->scratch, dir, "/", info.name, NULL);
+        path = apr_pstrcat(purge->scratch, dir, "/", *names, NULL);
         if (apr_stat(&info, path, APR_FINFO_MTIME, purge->scratch) != APR_SUCCESS)
             continue;
         if (purge->removed != NULL)
@@ -176,8 +172,7 @@ static apr_status_t remove_superseded(const purge_t *purge, const char *dir)
         if (!purge->for_show)
             (void)apr_file_remove(path, purge->scratch);
     }
-    apr_dir_close(handle);
-    return APR_SUCCESS;
+    return APR_STATUS_IS_ENOENT(rv) ? APR_SUCCESS : rv;
 }
 
 /* Another server's files stay below logs of ours that go.  No reader may continue across the gap,

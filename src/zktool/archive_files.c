@@ -13,6 +13,7 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/file.h"
 #include "store/datadir.h"
 #include "store/store.h"
 #include "zktool/text.h"
@@ -61,31 +62,22 @@ static bool may_have_files(const char *dir, apr_pool_t *pool)
            (count_files(&count, dir, pool, NULL) == APR_SUCCESS ? count > 0 : has_server_name(dir));
 }
 
-static int compare_names(const void *left, const void *right)
-{
-    return strcmp(*(const char *const *)left, *(const char *const *)right);
-}
-
-/* The folders in DIR that begin with START and have logs or snapshots, by name. */
+/* The folders in DIR that begin with START and have logs or snapshots, by name.  If DIR cannot be listed, the result is
+ * DIR itself, so that it is reported. */
 static const apr_array_header_t *list_folders(const char *dir, const char *start, apr_pool_t *pool)
 {
     apr_array_header_t *found = apr_array_make(pool, 4, sizeof(const char *));
-    apr_finfo_t info;
-    apr_dir_t *handle;
-    apr_status_t rv;
+    const char *const *names;
+    apr_status_t rv = zk_dir_list(&names, dir, pool, NULL);
 
-    if (apr_dir_open(&handle, dir, pool) != APR_SUCCESS)
-        return found;
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, handle)) == APR_SUCCESS ||
-           rv == APR_INCOMPLETE) {
-        const char *path = apr_pstrcat(pool, dir, "/", info.name, NULL);
+    if (rv != APR_SUCCESS && !APR_STATUS_IS_ENOENT(rv))
+        APR_ARRAY_PUSH(found, const char *) = dir;
+    for (; *names != NULL; names++) {
+        const char *path = apr_pstrcat(pool, dir, "/", *names, NULL);
 
-        if (info.name[0] != '.' && strncmp(info.name, start, strlen(start)) == 0 && may_have_files(path, pool))
+        if (**names != '.' && strncmp(*names, start, strlen(start)) == 0 && may_have_files(path, pool))
             APR_ARRAY_PUSH(found, const char *) = path;
     }
-    apr_dir_close(handle);
-    if (found->nelts > 1)
-        qsort(found->elts, (size_t)found->nelts, sizeof(const char *), compare_names);
     return found;
 }
 
@@ -119,10 +111,10 @@ static const char *find_older(const char *dir, const char *folder, apr_pool_t *p
 
     for (i = 0; i < all->nelts; i++) {
         const char *path = APR_ARRAY_IDX(all, i, const char *);
-        const char *name = path + strlen(dir) + 1;
+        const char *name = zk_tool_base_name(path);
 
-        if (strcspn(name, "-_") == length && strcmp(name, folder) != 0 &&
-            (number == 0 || number_of(name, length) < number))
+        if (path == dir || (strcspn(name, "-_") == length && strcmp(name, folder) != 0 &&
+                            (number == 0 || number_of(name, length) < number)))
             APR_ARRAY_PUSH(found, const char *) = path;
     }
     return quote(found, pool);
@@ -136,11 +128,13 @@ void zk_tool_find_archive(zk_tool_archive_t *archive, const char *data_dir, cons
     zk_note_t note = {""};
     const char *folder;
     size_t count = 0;
+    apr_status_t rv = zk_store_archived_read(&archived, is_dir(files, pool) ? files : data_dir, pool, &note);
 
     memset(archive, 0, sizeof(*archive));
-    if (zk_store_archived_read(&archived, is_dir(files, pool) ? files : data_dir, pool, NULL) !=
-        APR_SUCCESS) {
-        if (configured != NULL && !is_dir(configured, pool))
+    if (rv != APR_SUCCESS) {
+        if (!APR_STATUS_IS_ENOENT(rv))
+            archive->trouble = apr_psprintf(pool, "the location of the archive is unknown: %s", note.text);
+        else if (configured != NULL && !is_dir(configured, pool))
             archive->trouble = apr_psprintf(pool, "the archive '%s' is missing", configured);
         else if (configured != NULL)
             archive->older = quote(list_folders(configured, "", pool), pool);
@@ -191,6 +185,7 @@ const apr_array_header_t *zk_tool_list_neighbors(const zk_history_t *history, ap
 
     for (size_t i = 0; i < history->dirs_count && found->nelts == 0; i++) {
         const apr_array_header_t *all;
+        const char *parent;
         char *own;
 
         if (!zk_tool_is_archived(history->dirs[i], pool) ||
@@ -200,11 +195,12 @@ const apr_array_header_t *zk_tool_list_neighbors(const zk_history_t *history, ap
             own[strlen(own) - 1] = '\0';
         if (!has_server_name(own))
             continue;
-        all = list_folders(apr_pstrndup(pool, own, (size_t)(zk_tool_base_name(own) - own - 1)), "", pool);
+        parent = apr_pstrndup(pool, own, (size_t)(zk_tool_base_name(own) - own - 1));
+        all = list_folders(parent, "", pool);
         for (int k = 0; k < all->nelts; k++) {
             const char *path = APR_ARRAY_IDX(all, k, const char *);
 
-            if (has_server_name(path) && strcmp(path, own) != 0)
+            if (path == parent || (has_server_name(path) && strcmp(path, own) != 0))
                 APR_ARRAY_PUSH(found, const char *) = path;
         }
     }

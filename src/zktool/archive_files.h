@@ -23,7 +23,7 @@ bool zk_tool_is_archived(const char *dir, apr_pool_t *pool);
 /* The subdirectories of DIR (const char *) if it is an archive.dir, or else DIR alone. */
 const apr_array_header_t *zk_tool_list_archive(const char *dir, apr_pool_t *pool);
 
-/* The other subdirectories of the archive from which HISTORY reads. */
+/* The other subdirectories of the archive from which HISTORY reads, or the archive if it cannot be listed. */
 const apr_array_header_t *zk_tool_list_neighbors(const zk_history_t *history, apr_pool_t *pool);
 
 /* If *DIR is an archive.dir, which has no files but folders of servers, replace it by the only one.

@@ -9,6 +9,7 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/host.h"
 #include "base/plat.h"
 #include "base/plat_rights.h"
@@ -22,8 +23,6 @@ enum {
     DAYS_MAX = 36500,
     PEM_BYTES_MAX = 1 << 16
 };
-
-#define PRIVATE_FILE (APR_FPROT_UREAD | APR_FPROT_UWRITE)
 
 /* One who gets a certificate. */
 typedef struct party {
@@ -154,42 +153,31 @@ static int check_files(const certs_order_t *order)
     return ZK_TOOL_OK;
 }
 
-static apr_status_t write_file(const certs_order_t *order, const char *file, const char *text,
-                               apr_fileperms_t mode)
+static apr_status_t write_file(const certs_order_t *order, const char *file, const char *text, int flags)
 {
-    const char *path = path_of(order, file);
-    apr_file_t *out;
-    apr_status_t closed;
-    apr_status_t rv = mode == PRIVATE_FILE
-                          ? plat_copy_create(&out, path, APR_FOPEN_EXCL, NULL, order->tool->pool)
-                          : apr_file_open(&out, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL, mode,
-                                          order->tool->pool);
+    zk_note_t note;
+    apr_status_t rv =
+        zk_file_write(path_of(order, file), zk_str(text), flags | ZK_FILE_EXCLUSIVE, order->tool->pool, &note);
 
-    if (rv == APR_SUCCESS) {
-        rv = apr_file_write_full(out, text, strlen(text), NULL);
-        closed = apr_file_close(out);
-        rv = rv != APR_SUCCESS ? rv : closed;
-    }
-    if (rv != APR_SUCCESS) {
-        zk_note_t note;
-
-        zk_note(&note, rv, "cannot write '%s'", path);
+    if (rv != APR_SUCCESS)
         fail(order->tool, ZK_TOOL_FAILED, "%s", note.text);
-    }
     return rv;
 }
 
-static const char *read_file(const certs_order_t *order, const char *file)
+/* NULL after a failure, which is printed. */
+static const char *read_authority(const certs_order_t *order, const char *file)
 {
-    char *text = apr_pcalloc(order->tool->pool, PEM_BYTES_MAX + 1);
-    apr_file_t *in;
+    zk_note_t note;
+    char *text;
+    apr_status_t rv = zk_file_read(&text, NULL, path_of(order, file), PEM_BYTES_MAX, order->tool->pool, &note);
 
-    if (apr_file_open(&in, path_of(order, file), APR_FOPEN_READ, 0, order->tool->pool) !=
-        APR_SUCCESS)
-        return NULL;
-    (void)apr_file_read_full(in, text, PEM_BYTES_MAX, NULL);
-    (void)apr_file_close(in);
-    return text;
+    if (APR_STATUS_IS_ENOENT(rv))
+        zk_note(&note, APR_SUCCESS, "'%s' has one of ca.pem and ca.key: both are needed to issue more certificates",
+                order->dir);
+    if (rv == APR_SUCCESS || rv == ZK_E_TOO_LARGE)
+        return text;
+    fail(order->tool, ZK_TOOL_FAILED, "%s", note.text);
+    return NULL;
 }
 
 /* Java's client and ours read the same file. */
@@ -205,9 +193,7 @@ static int write_properties(const certs_order_t *order, const party_t *party)
         "\nzookeeper.ssl.trustStore.location=",
         zk_properties_escape(path_of(order, "ca.pem"), pool), "\n", NULL);
 
-    return write_file(order, party->properties, text, APR_FPROT_OS_DEFAULT) == APR_SUCCESS
-               ? ZK_TOOL_OK
-               : ZK_TOOL_FAILED;
+    return write_file(order, party->properties, text, 0) == APR_SUCCESS ? ZK_TOOL_OK : ZK_TOOL_FAILED;
 }
 
 /* ---- certificates ---- */
@@ -219,19 +205,14 @@ static int find_authority(certs_order_t *order, zk_tls_pair_t *authority)
     zk_note_t note;
 
     if (exists(order, "ca.pem") || exists(order, "ca.key")) {
-        authority->certificate = read_file(order, "ca.pem");
-        authority->key = read_file(order, "ca.key");
-        return authority->key != NULL && authority->certificate != NULL
-                   ? ZK_TOOL_OK
-                   : fail(order->tool, ZK_TOOL_FAILED,
-                          "'%s' has one of ca.pem and ca.key: both are needed to issue more "
-                          "certificates",
-                          order->dir);
+        authority->certificate = read_authority(order, "ca.pem");
+        authority->key = authority->certificate != NULL ? read_authority(order, "ca.key") : NULL;
+        return authority->key != NULL ? ZK_TOOL_OK : ZK_TOOL_FAILED;
     }
     if (zk_tls_issue(authority, &request, NULL, order->tool->pool, &note) != APR_SUCCESS)
         return fail(order->tool, ZK_TOOL_FAILED, "%s", note.text);
-    if (write_file(order, "ca.key", authority->key, PRIVATE_FILE) != APR_SUCCESS ||
-        write_file(order, "ca.pem", authority->certificate, APR_FPROT_OS_DEFAULT) != APR_SUCCESS)
+    if (write_file(order, "ca.key", authority->key, ZK_FILE_PRIVATE) != APR_SUCCESS ||
+        write_file(order, "ca.pem", authority->certificate, 0) != APR_SUCCESS)
         return ZK_TOOL_FAILED;
     return ZK_TOOL_OK;
 }
@@ -246,7 +227,7 @@ static int issue(const certs_order_t *order, party_t *party, const zk_tls_pair_t
     if (zk_tls_issue(&pair, &party->request, authority, pool, &note) != APR_SUCCESS)
         return fail(order->tool, ZK_TOOL_FAILED, "%s", note.text);
     if (write_file(order, party->file, apr_pstrcat(pool, pair.key, pair.certificate, NULL),
-                   PRIVATE_FILE) != APR_SUCCESS)
+                   ZK_FILE_PRIVATE) != APR_SUCCESS)
         return ZK_TOOL_FAILED;
     return party->properties != NULL ? write_properties(order, party) : ZK_TOOL_OK;
 }

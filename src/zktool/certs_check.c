@@ -5,9 +5,9 @@
 #include <stdbool.h>
 #include <string.h>
 #include <apr_cstr.h>
-#include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/host.h"
 #include "base/plat.h"
 #include "config/config.h"
@@ -15,7 +15,7 @@
 #include "zktool/configured.h"
 #include "zktool/text.h"
 
-enum { WARN_DAYS = 30, SECONDS_PER_DAY = 86400 };
+enum { WARN_DAYS = 30, SECONDS_PER_DAY = 86400, HEAD_BYTES = 4096 };
 
 typedef struct check {
     zk_tool_t *tool;
@@ -196,19 +196,11 @@ static bool is_true(const check_t *check, const char *key)
 /* Is PATH a file with certificates or keys, and not one with settings? */
 static bool is_store(const char *path, apr_pool_t *pool)
 {
-    char text[4096] = "";
-    apr_size_t size = sizeof(text) - 1;
-    apr_file_t *file;
+    char *text;
 
-    if (apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT, pool) !=
-        APR_SUCCESS)
-        return false;
-    if (apr_file_read(file, text, &size) != APR_SUCCESS)
-        size = 0;
-    apr_file_close(file);
-    text[size] = '\0';
-    return strstr(text, "-----BEGIN ") != NULL || memcmp(text, "\x30\x82", 2) == 0 ||
-           memcmp(text, "\xfe\xed\xfe\xed", 4) == 0;
+    (void)zk_file_read(&text, NULL, path, HEAD_BYTES, pool, NULL); /* the caller reports an unreadable file */
+    return strstr(text, "-----BEGIN ") != NULL || strncmp(text, "\x30\x82", 2) == 0 ||
+           strncmp(text, "\xfe\xed\xfe\xed", 4) == 0;
 }
 
 int zk_tool_certs_check(zk_tool_t *tool, const zk_arguments_t *arguments)

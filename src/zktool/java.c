@@ -24,6 +24,7 @@
 #include <apr_cstr.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/map.h"
 #include "base/properties.h"
 #include "config/survey.h"
@@ -252,9 +253,8 @@ static bool is_disabled(const java_job_t *job, const char *key)
 static void check_ttls(java_job_t *job, const contents_t *contents, const char *data_dir)
 {
     uint32_t count = zk_map_str_count(&contents->ttls);
-    apr_file_t *file;
-    char text[24] = "";
-    apr_size_t length = sizeof(text) - 1;
+    apr_pool_t *pool = job->tool->pool;
+    char *text;
 
     if (count == 0 || job->release < 30500)
         return;
@@ -264,15 +264,11 @@ static void check_ttls(java_job_t *job, const contents_t *contents, const char *
             "extendedTypesEnabled=true in the zoo.cfg of every server",
             count, first_of(&contents->ttls));
     }
-    if (apr_file_open(&file, apr_pstrcat(job->tool->pool, data_dir, "/myid", NULL), APR_FOPEN_READ,
-                      APR_FPROT_OS_DEFAULT, job->tool->pool) != APR_SUCCESS)
-        return;
-    if (apr_file_read(file, text, &length) == APR_SUCCESS &&
-        strtol(text, NULL, 10) > TTL_SERVER_ID_MAX)
+    (void)zk_file_read(&text, NULL, apr_pstrcat(pool, data_dir, "/myid", NULL), 24, pool, NULL);
+    if (strtol(text, NULL, 10) > TTL_SERVER_ID_MAX)
         say(job, ZK_TOOL_INVALID,
             "it refuses extendedTypesEnabled=true on a server whose myid is above %d",
             TTL_SERVER_ID_MAX);
-    apr_file_close(file);
 }
 
 static void check_lengths(java_job_t *job, const contents_t *contents)

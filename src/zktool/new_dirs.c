@@ -8,6 +8,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
 #include "history/save.h"
@@ -63,9 +64,8 @@ static bool has_parent(const char *dir, apr_pool_t *pool)
 apr_status_t zk_new_dirs_take(zk_new_dirs_t *dirs, zk_note_t *note)
 {
     apr_pool_t *pool = dirs->tool->pool;
-    apr_finfo_t info;
-    apr_dir_t *dir;
-    apr_status_t rv = apr_dir_open(&dir, dirs->to, pool);
+    const char *const *names;
+    apr_status_t rv = zk_dir_list(&names, dirs->to, pool, note);
 
     if (APR_STATUS_IS_ENOENT(rv) && dirs->dry_run)
         return has_parent(dirs->to, pool) ? APR_SUCCESS : zk_note(note, rv, "cannot create '%s'", dirs->to);
@@ -74,20 +74,13 @@ apr_status_t zk_new_dirs_take(zk_new_dirs_t *dirs, zk_note_t *note)
         dirs->made_dir = rv == APR_SUCCESS;
         return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create '%s'", dirs->to);
     }
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot look into '%s'", dirs->to);
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, dir)) == APR_SUCCESS || rv == APR_INCOMPLETE)
-        if (strcmp(info.name, ".") != 0 && strcmp(info.name, "..") != 0 &&
-            strcmp(info.name, "lost+found") != 0) {
-            zk_note(note, ZK_E_USAGE,
-                    "'%s' has '%s' in it, and nothing is overwritten: name an empty directory, or "
-                    "one that does not exist",
-                    dirs->to, info.name);
-            apr_dir_close(dir);
-            return ZK_E_USAGE;
-        }
-    apr_dir_close(dir);
-    return APR_SUCCESS;
+    for (; *names != NULL; names++)
+        if (strcmp(*names, "lost+found") != 0)
+            return zk_note(note, ZK_E_USAGE,
+                           "'%s' has '%s' in it, and nothing is overwritten: name an empty directory, or "
+                           "one that does not exist",
+                           dirs->to, *names);
+    return rv;
 }
 
 /* ---- writing ---- */
@@ -107,17 +100,7 @@ static const char *path_of(const zk_new_dirs_t *dirs, int place, const char *bel
 
 static apr_status_t write_text(const char *path, const char *text, apr_pool_t *pool, zk_note_t *note)
 {
-    apr_file_t *file;
-    apr_status_t rv = apr_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL,
-                                    APR_FPROT_OS_DEFAULT, pool);
-
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot create '%s'", path);
-    rv = apr_file_write_full(file, text, strlen(text), NULL);
-    if (rv == APR_SUCCESS)
-        rv = plat_file_datasync(file);
-    apr_file_close(file);
-    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot write '%s'", path);
+    return zk_file_write(path, zk_str(text), ZK_FILE_EXCLUSIVE, pool, note);
 }
 
 static apr_status_t make_dir(const char *dir, apr_pool_t *pool, zk_note_t *note)
@@ -209,18 +192,13 @@ void zk_new_dirs_print(const zk_new_dirs_t *dirs)
 /* Remove what is in DIR, which this command made; folders at most DEPTH deep. */
 static void empty_dir(const char *dir, int depth, apr_pool_t *pool)
 {
+    const char *const *names;
     apr_finfo_t info;
-    apr_dir_t *handle;
-    apr_status_t rv;
 
-    if (apr_dir_open(&handle, dir, pool) != APR_SUCCESS)
-        return;
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, handle)) == APR_SUCCESS ||
-           rv == APR_INCOMPLETE) {
-        const char *path = apr_pstrcat(pool, dir, "/", info.name, NULL);
+    for ((void)zk_dir_list(&names, dir, pool, NULL); *names != NULL; names++) {
+        const char *path = apr_pstrcat(pool, dir, "/", *names, NULL);
 
-        if (strcmp(info.name, ".") == 0 || strcmp(info.name, "..") == 0 ||
-            strcmp(info.name, "lost+found") == 0 ||
+        if (strcmp(*names, "lost+found") == 0 ||
             apr_stat(&info, path, APR_FINFO_TYPE | APR_FINFO_LINK, pool) != APR_SUCCESS)
             continue;
         if (info.filetype != APR_DIR) {
@@ -230,7 +208,6 @@ static void empty_dir(const char *dir, int depth, apr_pool_t *pool)
             apr_dir_remove(path, pool);
         }
     }
-    apr_dir_close(handle);
 }
 
 void zk_new_dirs_remove(const zk_new_dirs_t *dirs)

@@ -94,12 +94,24 @@ static void a_missing_archive_is_not_created(void)
     CU_ASSERT_STRING_EQUAL(find(100), "server.1");
 }
 
+static void an_unreadable_record_of_the_archive_starts_no_new_folder(void)
+{
+    CU_ASSERT_STRING_EQUAL(find(100), "server.1");
+    zk_store_archived_forget(zk_store_snapshot_dir(fixture_store()), zk_test_pool());
+    make_dir(fixture_path(ZK_STORE_ARCHIVED_NAME));
+    CU_ASSERT_STRING_EQUAL(find(100), "");
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "cannot read"));
+    CU_ASSERT_FALSE(zk_test_exists(zk_test_path("archive/server.1-2")));
+}
+
 static const zk_test_t tests[] = {
     {"a data directory keeps its folder", a_data_directory_keeps_its_folder},
     {"another data directory gets another folder", another_data_directory_gets_another_folder},
     {"data that went back gets another folder", data_that_went_back_gets_another_folder},
     {"a folder that another has claimed is left", a_folder_that_another_has_claimed_is_left},
     {"a missing archive is not created", a_missing_archive_is_not_created},
+    {"an unreadable record of the archive starts no new folder",
+     an_unreadable_record_of_the_archive_starts_no_new_folder},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_place, "archive/place", tests, setup, NULL);

@@ -52,12 +52,20 @@ static void a_log_with_more_than_zeros_after_its_records_is_not_cut(void)
     CU_ASSERT_EQUAL(zk_test_size(log.path), log.bytes);
 }
 
+static void an_unreadable_mark_counts(void)
+{
+    fixture_store();
+    CU_ASSERT_EQUAL(apr_dir_make(fixture_path("paddock.extra.6"), APR_FPROT_OS_DEFAULT, zk_test_pool()), APR_SUCCESS);
+    CU_ASSERT_TRUE(find(6) && found.records == 0 && found.bytes == 0);
+}
+
 static const zk_test_t tests[] = {
     {"a snapshot is extra only if no regular one has its zxid",
      a_snapshot_is_extra_only_if_no_regular_one_has_its_zxid},
     {"a damaged mark has no counts", a_damaged_mark_has_no_counts},
     {"a log with more than zeros after its records is not cut",
      a_log_with_more_than_zeros_after_its_records_is_not_cut},
+    {"an unreadable mark counts", an_unreadable_mark_counts},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_extra, "store/extra", tests, NULL, fixture_close);

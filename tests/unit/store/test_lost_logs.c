@@ -138,6 +138,20 @@ static void directories_of_java_servers_may_have_no_logs(void)
     CU_ASSERT_EQUAL(run("logs", 0), APR_SUCCESS);
 }
 
+static void an_unreadable_owner_file_does_not_hide_missing_logs(void)
+{
+    const char *owner = path("version-2/" ZK_STORE_OWNER_NAME);
+
+    CU_ASSERT_EQUAL(run("logs", 5), APR_SUCCESS);
+    apr_file_remove(owner, zk_test_pool());
+    CU_ASSERT_EQUAL(apr_dir_make(owner, APR_FPROT_OS_DEFAULT, zk_test_pool()), APR_SUCCESS);
+    CU_ASSERT_NOT_EQUAL(run(NULL, 0), APR_SUCCESS);
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, owner));
+    CU_ASSERT_EQUAL(run("logs", 0), APR_SUCCESS); /* with its logs a server does not need the file */
+    zk_test_write_text(path("initialize"), "");
+    CU_ASSERT_EQUAL(run(NULL, 0), APR_SUCCESS);
+}
+
 static const zk_test_t tests[] = {
     {"an empty log directory without its mount is refused",
      an_empty_log_directory_without_its_mount_is_refused},
@@ -156,6 +170,7 @@ static const zk_test_t tests[] = {
     {"a missing mount is noticed without the configured directory",
      a_missing_mount_is_noticed_without_the_configured_directory},
     {"directories of Java servers may have no logs", directories_of_java_servers_may_have_no_logs},
+    {"an unreadable owner file does not hide missing logs", an_unreadable_owner_file_does_not_hide_missing_logs},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_lost_logs, "store/lost_logs", tests, NULL, NULL);

@@ -225,6 +225,19 @@ static void a_restored_backup_has_no_logs_yet(void)
              "there are no logs yet, only a snapshot");
 }
 
+static void an_unreadable_record_of_the_archive_is_named(void)
+{
+    const char *dir = data_dir();
+    ran_t ran;
+
+    archive_and_purge(dir, zk_test_path("archive"), "standalone");
+    zk_store_archived_forget(join(dir, "version-2"), zk_test_pool());
+    make_dir(join(dir, "version-2"), "paddock.archive");
+    ran = run_tool("", "history", "/", dir, NULL);
+    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
+    contains(ran.err, "the location of the archive is unknown: cannot read");
+}
+
 static const zk_test_t tests[] = {
     {"every change has its old and new value", every_change_has_its_old_and_new_value},
     {"what the server deletes says why", what_the_server_deletes_says_why},
@@ -241,6 +254,7 @@ static const zk_test_t tests[] = {
     {"the only folder of an archive is read", the_only_folder_of_an_archive_is_read},
     {"moments in the future are refused", moments_in_the_future_are_refused},
     {"a restored backup has no logs yet", a_restored_backup_has_no_logs_yet},
+    {"an unreadable record of the archive is named", an_unreadable_record_of_the_archive_is_named},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_history, "zktool/history", tests, NULL, NULL);
