@@ -2,8 +2,8 @@
 #include "cli/connect.h"
 
 #include <string.h>
-#include <apr_file_io.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "cli/auth_file.h"
 #include "cli/prompt.h"
@@ -52,14 +52,10 @@ bool zk_connect_options_demand_tls(const zk_connect_options_t *options)
 /* Is file PATH encrypted?  PEM files say so; PKCS12 and JKS always are. */
 static bool is_encrypted(const char *path, apr_pool_t *pool)
 {
-    char *text = apr_pcalloc(pool, HEAD_BYTES + 1);
-    apr_size_t size = 0;
-    apr_file_t *file;
+    char *text;
+    size_t size;
 
-    if (apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT, pool) != APR_SUCCESS)
-        return false;
-    (void)apr_file_read_full(file, text, HEAD_BYTES, &size);
-    apr_file_close(file);
+    (void)zk_file_read(&text, &size, path, HEAD_BYTES, pool, NULL); /* loading the store reports an unreadable file */
     return size > 0 && /* Java names NUL as the file of a store of Windows */
            (strstr(text, "-----BEGIN") == NULL || strstr(text, "ENCRYPTED") != NULL);
 }

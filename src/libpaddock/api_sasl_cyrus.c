@@ -7,9 +7,10 @@
 #include <errno.h>
 #include <stdatomic.h>
 #include <string.h>
-#include <apr_file_io.h>
 
 #include <zookeeper/zookeeper_log.h>
+
+#include "base/file.h"
 
 enum { CALLBACKS = 5, PASSWORD_BYTES_MAX = 1024 };
 
@@ -112,21 +113,18 @@ static int read_password(const zoo_sasl_password_t *from, char password[PASSWORD
                          size_t *length)
 {
     char content[PASSWORD_BYTES_MAX];
-    apr_size_t size = sizeof(content) - 1;
-    apr_file_t *file;
     apr_pool_t *pool;
-    int result = SASL_FAIL;
+    char *text;
+    size_t size;
+    apr_status_t rv;
 
     apr_pool_create(&pool, NULL);
-    if (apr_file_open(&file, from->password_file, APR_FOPEN_READ | APR_FOPEN_BINARY,
-                      APR_FPROT_OS_DEFAULT, pool) == APR_SUCCESS) {
-        (void)apr_file_read_full(file, content, size, &size);
-        content[size] = '\0';
-        result = SASL_OK;
-    }
+    rv = zk_file_read(&text, &size, from->password_file, sizeof(content) - 1, pool, NULL);
+    memcpy(content, text, size + 1);
+    memset(text, 0, size);
     apr_pool_destroy(pool);
-    if (result != SASL_OK)
-        return result;
+    if (rv != APR_SUCCESS && rv != ZK_E_TOO_LARGE)
+        return SASL_FAIL;
     if (from->callback != NULL)
         return from->callback(content, size, from->context, password, PASSWORD_BYTES_MAX - 1,
                               length);

@@ -8,12 +8,10 @@
 #include "sasl/jaas.h"
 
 #include <string.h>
-#include <apr_file_info.h>
-#include <apr_file_io.h>
 #include <apr_strings.h>
 #include <apr_tables.h>
 
-#include "base/file_in_use.h"
+#include "base/file.h"
 #include "base/value.h"
 #include "sasl/jaas_words.h"
 
@@ -343,23 +341,15 @@ apr_status_t zk_jaas_read(zk_jaas_t **jaas, const char *path, zk_jaas_property_t
                           void *baton, apr_pool_t *pool, zk_note_t *note)
 {
     const char *name = path_of(path);
-    apr_file_t *file = NULL;
     char *text;
-    size_t size = 0;
-    apr_status_t rv;
+    size_t size;
+    apr_status_t rv = zk_file_read(&text, &size, name, FILE_BYTES_MAX, pool, NULL);
 
     *jaas = NULL;
-    rv = zk_file_open(&file, name, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
+    if (rv == ZK_E_TOO_LARGE)
+        return zk_note(note, ZK_E_CONFIG, "the JAAS file '%s' has more than %d bytes", name, FILE_BYTES_MAX);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot read the JAAS file '%s'", name);
-    text = apr_palloc(pool, FILE_BYTES_MAX + 1);
-    rv = apr_file_read_full(file, text, FILE_BYTES_MAX + 1, &size);
-    apr_file_close(file);
-    if (rv != APR_SUCCESS && !APR_STATUS_IS_EOF(rv))
-        return zk_note(note, rv, "cannot read the JAAS file '%s'", name);
-    if (size > FILE_BYTES_MAX)
-        return zk_note(note, ZK_E_CONFIG, "the JAAS file '%s' has more than %d bytes", name,
-                       FILE_BYTES_MAX);
     rv = zk_jaas_parse(jaas, name, text, size, property, baton, pool, note);
     memset(text, 0, size); /* passwords */
     return rv;

@@ -8,9 +8,9 @@
 
 #include <stdatomic.h>
 #include <string.h>
-#include <apr_file_io.h>
 #include <apr_time.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/status.h"
 
@@ -24,16 +24,14 @@ struct zk_oracle {
 static bool reads_one(const char *path)
 {
     apr_pool_t *pool;
-    apr_file_t *file;
-    apr_size_t size = 1;
-    char first = '\0';
+    char *text;
+    bool is_one;
 
     apr_pool_create_unmanaged_ex(&pool, zk_pool_abort, NULL);
-    if (apr_file_open(&file, path, APR_FOPEN_READ, APR_OS_DEFAULT, pool) == APR_SUCCESS &&
-        (apr_file_read(file, &first, &size) != APR_SUCCESS || size != 1))
-        first = '\0';
-    apr_pool_destroy(pool); /* closes the file */
-    return first == '1';
+    (void)zk_file_read(&text, NULL, path, 1, pool, NULL); /* an unreadable file grants nothing */
+    is_one = text[0] == '1';
+    apr_pool_destroy(pool);
+    return is_one;
 }
 
 static void release(zk_oracle_t *oracle)

@@ -4,16 +4,14 @@
  * a PEM key is read, and each certificate of a PKCS12 file is one that can be trusted. */
 #include "tls/stores.h"
 
-#include <errno.h>
 #include <string.h>
 #include <apr_cstr.h>
-#include <apr_file_io.h>
 #include <apr_strings.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/pkcs12.h>
 
-#include "base/file_in_use.h"
+#include "base/file.h"
 #include "base/plat_certificates.h"
 #include "tls/jks.h"
 #include "tls/legacy.h"
@@ -37,26 +35,11 @@ const char *zk_tls_library_error(void)
 apr_status_t zk_tls_file_read(const unsigned char **bytes, size_t *size, const char *path,
                               size_t size_max, apr_pool_t *pool)
 {
-    apr_file_t *file;
-    apr_finfo_t info;
-    unsigned char *at;
-    apr_status_t rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
+    char *text;
+    apr_status_t rv = zk_file_read(&text, size, path, size_max, pool, NULL);
 
-    if (rv != APR_SUCCESS)
-        return rv;
-    rv = apr_file_info_get(&info, APR_FINFO_SIZE | APR_FINFO_TYPE, file);
-    if (rv == APR_SUCCESS && info.filetype == APR_DIR)
-        rv = APR_FROM_OS_ERROR(EISDIR);
-    if (rv == APR_SUCCESS && info.size > (apr_off_t)size_max)
-        rv = ZK_E_TOO_LARGE;
-    if (rv == APR_SUCCESS) {
-        at = apr_palloc(pool, (size_t)info.size + 1);
-        rv = apr_file_read_full(file, at, (size_t)info.size, size);
-        at[*size] = '\0';
-        *bytes = at;
-    }
-    (void)apr_file_close(file);
-    return APR_STATUS_IS_EOF(rv) ? APR_SUCCESS : rv;
+    *bytes = (const unsigned char *)text;
+    return rv;
 }
 
 /* A file has the password in its first line, perhaps after a byte-order mark. */

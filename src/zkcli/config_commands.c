@@ -8,11 +8,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <apr_file_info.h>
-#include <apr_file_io.h>
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/file.h"
 #include "base/properties.h"
 #include "client/requests.h"
 #include "membership/change.h"
@@ -111,29 +110,14 @@ static apr_status_t read_members(zk_shell_t *shell, const char *path, apr_array_
                                  const char **members, zk_note_t *note)
 {
     apr_array_header_t *properties;
-    apr_finfo_t info;
-    apr_file_t *file;
-    apr_size_t size;
+    size_t size;
     char *text;
     int i;
-    apr_status_t rv =
-        apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, 0, shell->scratch);
+    apr_status_t rv = zk_file_read(&text, &size, path, CONFIG_BYTES_MAX, shell->scratch, note);
 
     *members = "";
     if (rv == APR_SUCCESS)
-        rv = apr_file_info_get(&info, APR_FINFO_SIZE, file);
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot read '%s'", path);
-    if (info.size > CONFIG_BYTES_MAX)
-        return zk_note(note, ZK_E_TOO_LARGE, "'%s' is too large", path);
-    size = (apr_size_t)info.size;
-    text = apr_palloc(shell->scratch, size + 1);
-    if (size > 0)
-        rv = apr_file_read_full(file, text, size, &size);
-    if (rv == APR_SUCCESS)
         rv = zk_properties_parse(&properties, text, size, shell->scratch, note);
-    else
-        zk_note(note, rv, "cannot read '%s'", path);
     for (i = 0; rv == APR_SUCCESS && i < properties->nelts; i++) {
         const zk_property_t *property = &APR_ARRAY_IDX(properties, i, zk_property_t);
 

@@ -13,6 +13,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/status.h"
 #include "base/value.h"
@@ -75,21 +76,6 @@ static char *read_end(apr_file_t *file, bool *is_all, apr_pool_t *pool)
     return text;
 }
 
-static void replace_file(const char *path, const char *text, apr_pool_t *pool)
-{
-    const char *fresh = apr_pstrcat(pool, path, ".new", NULL);
-    apr_file_t *file =
-        open_file(fresh, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE, pool);
-    apr_status_t rv;
-
-    if (file == NULL)
-        return;
-    rv = apr_file_write_full(file, text, strlen(text), NULL);
-    apr_file_close(file);
-    if (rv != APR_SUCCESS || apr_file_rename(fresh, path, pool) != APR_SUCCESS)
-        apr_file_remove(fresh, pool);
-}
-
 void zk_history_load(const char *path, zk_history_fn_t *take, void *baton, apr_pool_t *scratch)
 {
     apr_file_t *file = open_file(path, APR_FOPEN_READ, scratch);
@@ -104,7 +90,7 @@ void zk_history_load(const char *path, zk_history_fn_t *take, void *baton, apr_p
     if (!is_all) {
         end = strchr(line, '\n'); /* the first line is incomplete */
         line = end != NULL ? end + 1 : line + strlen(line);
-        replace_file(path, line, scratch);
+        (void)zk_file_write(path, zk_str(line), ZK_FILE_PRIVATE | ZK_FILE_UNSYNCED, scratch, NULL);
     }
     for (; (end = strchr(line, '\n')) != NULL; line = end + 1) {
         *end = '\0';
