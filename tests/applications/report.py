@@ -5,10 +5,10 @@ import re
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+# Only applications whose workload waits for ZooKeeper. The times of the others do not show a failover.
 APPLICATIONS = {
-    'Kafka 3.9.2': 'three brokers', 'Solr 9.10.1': 'two nodes', 'HBase 2.6.4': 'two masters, two region servers',
-    'Hadoop 3.5.0': 'two NameNodes', 'BookKeeper 4.18.2': 'three bookies', 'Pulsar 4.2.4': 'a broker, a bookie',
-    'Dubbo 3.3.7': 'a consumer, two providers', 'Patroni 4.1.5': 'a primary, a standby',
+    'Kafka 3.9.2': 'three brokers', 'BookKeeper 4.18.2': 'three bookies', 'Pulsar 4.2.4': 'a broker, a bookie',
+    'Patroni 4.1.5': 'a primary, a standby',
 }
 DISRUPTIONS = ('leader suspended, clients on followers', 'leader suspended, clients on leader', 'leader killed',
                'followers restarted', 'rolling restart')

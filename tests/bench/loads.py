@@ -20,8 +20,6 @@ HERE = Path(__file__).resolve().parent
 Server.java_heap = "1000m"
 Server.java_options = ()
 
-JAVA_WARMUP_SECONDS = 5
-
 
 def build_zkload(folder):
     """Compiles the load generator into FOLDER, and returns its path."""
@@ -36,7 +34,7 @@ def hosts_of(port):
     return port if isinstance(port, str) else "127.0.0.1:%d" % port
 
 
-def zkload(program, port, options, seconds, warmup=JAVA_WARMUP_SECONDS):
+def zkload(program, port, options, seconds, warmup=1):
     """Loads the server at PORT, or those of a list HOST:PORT,..., and returns what zkload prints as JSON."""
     command = [program, "--servers", hosts_of(port), "--seconds", str(seconds), "--warmup", str(warmup), "--json",
                *options]

@@ -140,6 +140,13 @@ def znodes(count):
     return measure
 
 
+def memory(place, system):
+    """Resident memory with a million znodes of 128 bytes. ZooKeeper has the default heap of its scripts."""
+    with place.start(system) as server:
+        loads.fill(place.zkload, server.port, 1000000, ["--root", "/tree"])
+        return {"tree": {"resident_mb": loads.resident_kb(server.pid) / 1024}}
+
+
 def children(count):
     """Creates and deletes below a parent of COUNT children; its list; and how long others wait for that."""
     def measure(place, system):
@@ -147,8 +154,9 @@ def children(count):
             loads.fill(place.zkload, server.port, count, ["--root", "/wide", "--flat"])
             result = {"churn": server.load(["--root", "/wide", "--keys", "1", "--mix", "churn=1"])}
             one = ["--root", "/wide", "--keys", "1", "--mix", "ls=1", "--conns", "1", "--window", "1"]
+            server.load(one)  # the warm-up, which the other client must not measure
             with place.beside(server.port, ["--mix", "get=1", "--conns", "1", "--rate", "1000"]) as others:
-                result["list"] = server.load(one, warmup=0.3)
+                result["list"] = server.load(one)
             result["others"] = systems.figures(others.result)
         return result
     return measure
@@ -160,7 +168,7 @@ def in_turns(place, one, other, length=6):
     """The rates of two servers, each given with the options of its load, over LENGTH times the seconds of a load."""
     with turns.loaded(place.zkload, one[0].server, one[1]) as first, \
             turns.loaded(place.zkload, other[0].server, other[1]) as second:
-        turns.take((first, second), 2 * (place.java_warmup if other[0].is_java else place.warmup))
+        turns.take((first, second), 2)
         rate, other_rate = turns.rates((first, second), length * place.seconds)
     return {"rate": rate, "other_rate": other_rate, "ratio": rate / other_rate}
 
@@ -185,14 +193,6 @@ def znodes_in_turns(names, cfg, length):
             return {name: in_turns(place, *((server, ["--root", "/tree", "--filled", str(count), "--mix", name + "=1"])
                                             for server, count in trees), length) for name in names}
     return measure
-
-
-def mix_in_turns(place, system):
-    if "java" not in place.kinds:
-        return {}
-    options = ["--mix", "get=9,set=1"]
-    with place.start(system) as ours, place.start("java") as java:
-        return {"load": in_turns(place, (ours, options), (java, options))}
 
 
 # ---- load and latency --------------------------------------------------------------------------
@@ -223,6 +223,7 @@ def snapshots(place, system):
         server.server.stop()
         server.server.cfg["snapCount"] = str(SNAPSHOT_WRITES * 2)
         server.server.start(seconds=600)
+        place.warm_up(system, server.hosts, options)
         with snapshot_times.SnapshotTimes(server.server) as written:
             result["with"] = server.load(options, seconds, 1)
         result["with"]["snapshots"] = len(written.spans)
@@ -242,8 +243,10 @@ def around_snapshot(place, system):
         server.server.stop()
         server.server.cfg["snapCount"] = str(max(1000, int(rate * seconds / 2)))  # one or two in the measured time
         server.server.start(seconds=600)
+        options = [*options, "--timeline", "50"]
+        server.load(options)  # the warm-up
         with snapshot_times.SnapshotTimes(server.server) as written:
-            result = server.load(options + ["--timeline", "50"], seconds)
+            result = server.load(options, seconds)
         result["slot_ms"] = 50
         result["spans"] = [[begin - result["started"], end - result["started"]] for begin, end in written.spans]
     return {"set": result}
@@ -260,7 +263,7 @@ def around_kill(place, system):
     seconds = 4
     options = ["--mix", "set=1", "--rate", "2000", "--reconnect", "--timeline", "20"]
     with ensemble.new_ensemble(place.kinds[system]) as members:
-        loads.zkload(place.zkload, members.hosts(), ["--mix", "set=1"], place.warmup_of(system), 0)
+        place.warm_up(system, members.hosts(), WRITES, 3)
         leader = members.leader()
         with place.beside(members.hosts(), options, seconds, 0.5) as load:
             time.sleep(1)
@@ -376,6 +379,7 @@ MEASUREMENTS = [
     Measurement("reads one by one", ALL, operation("get", conns=1, window=1)),
     Measurement("writes one by one", ALL, operation("set", conns=1, window=1)),
     Measurement("empty server", ALL, empty),
+    once("memory of a large tree", memory),
     *map(shaped, shapes.SHAPES),
     *(io_threads(*load) for load in threads.LOADS),
     *curve("read share", "% reads", mix_of_reads, (0, 50, 75, 90, 99, 100), (50, 90), quick_java=(50, 90)),
@@ -395,8 +399,7 @@ MEASUREMENTS = [
     Measurement("turns: znodes", OURS, znodes_in_turns(("get", "set"), NO_SNAPSHOTS, 6), (), True, is_asked_for=True),
     # Long enough for several snapshots of the large tree, each of which halves its rate for seconds.
     Measurement("turns: znodes with snapshots", OURS, znodes_in_turns(("set",), None, 60), (), True, is_asked_for=True),
-    Measurement("turns: beside Java", OURS, mix_in_turns, (), is_asked_for=True),
-    three("writes", WRITES, is_asked_for=True),
+    three("writes", WRITES),
     three("reads", READS, is_asked_for=True),
     three("90 % reads", MIX, is_asked_for=True),
     three("writes one by one", WRITES + ONE_BY_ONE, is_asked_for=True),

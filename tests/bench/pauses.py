@@ -100,7 +100,7 @@ def start(place, system, znodes, heap):
     else:
         ensemble = Disruptable([place.kinds[system]] * 3, {"preAllocSize": None, "snapCount": None})
     for member in ensemble:
-        member.java_heap = heap
+        member.java_heap, member.java_options = heap, ()
     ensemble.start()
     if znodes:
         loads.fill(place.zkload, ensemble.leader().address, znodes)

@@ -1,6 +1,6 @@
 """pipelined.py -- compares builds with 1,000 writes in flight per connection, and measures the cost of a learner.
 
-    PYTHONPATH=tests /usr/bin/python3 -m bench.pipelined [--seconds 1] [--rounds 3] OLDER/zkserver build/bin/zkserver
+    PYTHONPATH=tests /usr/bin/python3 -m bench.pipelined [--seconds 1] [--rounds 3] OLDER/bin/zkserver build/bin/zkserver
 
 The builds alternate in each round, and the medians count. The machine should be otherwise idle.
 """
@@ -11,7 +11,7 @@ import statistics
 import tempfile
 from pathlib import Path
 
-from bench import ensemble, loads
+from bench import builds, ensemble, loads
 from bench.place import Place
 
 WARMUP_SECONDS = 1.2  # fair scheduling treats a new session as quiet for one second
@@ -46,6 +46,7 @@ def main():
     parser.add_argument("--seconds", type=float, default=1)
     parser.add_argument("--rounds", type=int, default=3)
     options = parser.parse_args()
+    builds.require_same_flags(*options.builds)
     print("servers  connections  for each build: writes/s, ratio to the first, leader's us per write")
     with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:
         place = Place(folder, {}, options.seconds, False)

@@ -6,7 +6,7 @@ import os
 import re
 import subprocess
 
-from bench import loads, systems, tls
+from bench import loads, systems, tls, warmup
 
 
 class Place:
@@ -17,11 +17,14 @@ class Place:
         self.folder = folder
         self.zkload = loads.build_zkload(folder)
         self.data = os.environ.get("ZK_BENCH_DIR")
-        # Java compiles its hot paths during the first seconds.
-        self.warmup, self.java_warmup = (0.3, 1.5) if is_quick else (1, loads.JAVA_WARMUP_SECONDS)
 
-    def warmup_of(self, system):
-        return {"java": self.java_warmup, "ceiling": systems.WARMUP_AGAIN_SECONDS}.get(system, self.warmup)
+    def warm_up(self, system, hosts, options, servers=1):
+        """Warms up the SERVERS at HOSTS with the load OPTIONS, and returns the seconds that it took."""
+        if self.is_quick or system == "ceiling":
+            seconds = 1.5 if system == "java" else 0.3
+            loads.zkload(self.zkload, hosts, options, seconds, 0)
+            return seconds
+        return warmup.run(self.zkload, hosts, options, servers if system == "java" else 0)
 
     @functools.cached_property
     def tls(self):
@@ -39,12 +42,12 @@ class Place:
             os.sync()  # else the disk frees the blocks of the removed files while the next server syncs its log
 
     @contextlib.contextmanager
-    def beside(self, port, options, seconds=None, warmup=0.3, prefix=()):
+    def beside(self, port, options, seconds=None, lead_in=0.3, prefix=()):
         """Loads the servers at PORT; begins with the measured time, and afterwards `result` is what zkload printed."""
         hosts = loads.hosts_of(port)
         seconds = seconds or self.seconds
         process = subprocess.Popen([*prefix, self.zkload, "--servers", hosts, "--seconds", str(seconds), "--warmup",
-                                    str(warmup), "--json", "--announce", *options], stdout=subprocess.PIPE, text=True)
+                                    str(lead_in), "--json", "--announce", *options], stdout=subprocess.PIPE, text=True)
         load = Beside()
         try:
             if not process.stdout.readline():

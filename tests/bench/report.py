@@ -7,27 +7,30 @@ from dataclasses import dataclass
 from bench import capacity, scale, shapes, threads
 from bench.measurements import FLOODS, threads_name
 from bench.systems import NAMES
+from harness.disruptions import DISRUPTIONS
 
 COLUMNS = ("paddock", "before", "java", "etcd", "redis")
+OURS, BOTH = ("paddock",), ("paddock", "java")
+PERFORMANCE = ("docs/performance.md",)
 BEGIN, END = "<!-- generated from a run of tests/bench/run.sh: %s -->", "<!-- end of generated -->"
 
 
 # ---- figures as text ---------------------------------------------------------------------------
 
 def rounded(value):
-    """Three significant digits."""
+    """Two significant digits, which is all that a shared machine can reproduce."""
     if value == 0:
         return "0"
-    digits = 2 - math.floor(math.log10(abs(value)))
-    return "{:,.{}f}".format(round(value, digits), max(0, digits))
+    value = float("%.2g" % value)
+    return "{:,.{}f}".format(value, max(0, 1 - math.floor(math.log10(abs(value)))))
 
 
 def time_us(us):
-    return rounded(us) + " µs" if us < 1000 else time_ms(us / 1000)
+    return rounded(us) + " µs" if us < 995 else time_ms(us / 1000)
 
 
 def time_ms(ms):
-    return rounded(ms) + " ms" if ms < 1000 else rounded(ms / 1000) + " s"
+    return rounded(ms) + " ms" if ms < 995 else rounded(ms / 1000) + " s"
 
 
 def megabytes(value):
@@ -113,30 +116,21 @@ FOR_TESTS = [Row(label, "servers for tests", part, figure, time_ms, True) for la
 )]
 HEADLINE = [
     Row("reads per second, 400 clients with one request in flight", shapes.PREFIX + "reads", "load"),
-    Row("the same, 32 clients with 16 in flight", "reads", "get"),
-    Row("the same over TLS", "TLS, reads", "load"),
+    Row("reads per second, 32 clients with 16 in flight", "reads", "get"),
     Row("synced writes per second, 400 clients with one in flight", shapes.PREFIX + "writes", "load"),
-    Row("the same, 32 clients with 16 in flight", "writes", "set"),
-    Row("the same on three servers", "scale: 3 voters", "set"),
-    Row("lists of 100 children per second, 32 clients with one in flight", shapes.PREFIX + "lists of 100", "load"),
-    Row("the same with 10,000 children", shapes.PREFIX + "lists of 10,000", "load"),
-    Row("write outage when the leader is killed, median", PAUSE + "killed", "pause", "median_ms", time_ms, True),
-    Row("the same when the leader becomes unreachable", PAUSE + "cut off", "pause", "median_ms", time_ms, True),
+    Row("synced writes per second, 32 clients with 16 in flight", "writes", "set"),
+    Row("the same on three servers", "three servers, writes", "load"),
     Row("memory of an empty server", "empty server", "empty", "resident_mb", megabytes, True),
 ]
+MEMORY = [Row("a million znodes of 128 bytes", "memory of a large tree", "tree", "resident_mb", megabytes, True)]
 TURNS = [
     Row("synced writes: 1,000 connections, and 32", "turns: connections", "set"),
     Row("reads: 5 million znodes, and 10,000", "turns: znodes", "get"),
     Row("synced writes without snapshots: 5 million znodes, and 10,000", "turns: znodes", "set"),
     Row("the same with the snapshots that they cause", "turns: znodes with snapshots", "set"),
-    Row("90 % reads, 10 % writes: Paddock, and ZooKeeper", "turns: beside Java", "load"),
 ]
 PROCESSOR = ("reads", "writes", "creates and deletes", "90 % reads", "4 KB values", "1000 connections")
 HEADLINE_NAMES = [row.name for row in HEADLINE]
-SHAPE_NAMES = [shape.name for shape in shapes.SHAPES]
-THREADS_NAMES = [threads_name(load) for load, _ in threads.LOADS]
-# What --headline measures.
-BRIEF_NAMES = [*HEADLINE_NAMES, *SHAPE_NAMES, *THREADS_NAMES]
 
 
 def all_threads(load):
@@ -168,6 +162,17 @@ def markdown(head, rows):
     return "\n".join([lines[0], "|---" * len(head) + "|", *lines[1:]]) if rows else ""
 
 
+def advantage(results, row):
+    """Paddock's advantage over ZooKeeper: the ratio of the medians, and the range of the ratios of single rounds."""
+    ours, java = (values(results, row.name, system, row.part, row.figure) for system in ("paddock", "java"))
+    if not (ours and java and all(ours + java)):
+        return "–"
+    more, less = (java, ours) if row.smaller else (ours, java)
+    ratios = [one / other for one, other in zip(more, less)]
+    text = rounded(statistics.median(more) / statistics.median(less))
+    return text if len(ratios) == 1 else "%s (%s to %s)" % (text, rounded(min(ratios)), rounded(max(ratios)))
+
+
 def table(rows, columns=COLUMNS, ratio=True):
     """ROWS that have figures, with the systems that have any."""
     def make(results):
@@ -175,15 +180,12 @@ def table(rows, columns=COLUMNS, ratio=True):
             return value(results, row.name, system, row.part, row.figure)
 
         def cells(row):
-            ours, java = of(row, "paddock"), of(row, "java")
-            factor = [] if not has_ratio else ["–"] if not ours or not java else [
-                rounded(java / ours if row.smaller else ours / java)]
             shown = ["–" if of(row, system) is None else row.text(of(row, system)) for system in used]
-            return [row.label, *shown, *factor]
+            return [row.label, *shown, *([advantage(results, row)] if has_ratio else [])]
 
         used = [system for system in columns if any(of(row, system) is not None for row in rows)]
         has_ratio = ratio and {"paddock", "java"} <= set(used)
-        head = ["", *(NAMES[system] for system in used), *(["advantage over ZooKeeper"] if has_ratio else [])]
+        head = ["", *(NAMES[system] for system in used), *(["advantage (range)"] if has_ratio else [])]
         return markdown(head, [cells(row) for row in rows if any(of(row, system) is not None for system in used)])
     return make
 
@@ -196,7 +198,7 @@ def turns(results):
                     [[label, *map(rounded, figures)] for label, *figures in rows if None not in figures])
 
 
-def pauses(results):
+def pauses(results, columns=COLUMNS):
     """The median and the worst pause, and the clients that were disconnected, for each disruption of a leader."""
     def cell(name, system):
         median, worst, percent, replaced = (value(results, name, system, "pause", figure) for figure in (
@@ -210,7 +212,7 @@ def pauses(results):
         return text + ("; replaced after " + time_ms(replaced) if name.endswith("disk hung") else "")
 
     names = [name for name, found in results["samples"].items() if name.startswith(PAUSE) and any(found.values())]
-    used = [system for system in COLUMNS if any(cell(name, system) != "–" for name in names)]
+    used = [system for system in columns if any(cell(name, system) != "–" for name in names)]
     return markdown(["median outage (worst), clients disconnected", *(NAMES[system] for system in used)],
                     [[name[len(PAUSE):], *(cell(name, system) for system in used)] for name in names])
 
@@ -240,7 +242,7 @@ def socket_threads(results):
         found = [value(results, threads_name(load), "paddock", "ioThreads=" + count, figure)
                  for figure in (main_thread, "p50_us") for count in "01"]
         if None not in found:
-            rows.append([load, *("%.2f µs" % us for us in found[:2]), *map(time_us, found[2:])])
+            rows.append([load, *map(time_us, found)])
     return markdown(["", "main thread CPU per operation, `ioThreads=0`", "`ioThreads=1`", "median latency, `ioThreads=0`",
                      "`ioThreads=1`"], rows)
 
@@ -348,7 +350,7 @@ def model_checks(model, sample):
 def model_predictions(model, _):
     def cell(members, writes, size):
         rate, resource = model.limit(members, writes, size, 1e9)
-        return "%s (%s)" % (rounded(float("%.2g" % rate)), resource)
+        return "%s (%s)" % (rounded(rate), resource)
 
     return ["predicted operations per second (first limit)", "only reads", "10 % writes", "only writes", "only writes of 4 KB"], [
         [name, *(cell(members, writes, capacity.VALUE_BYTES) for writes in (0, 0.1, 1)), cell(members, 1, 4096)]
@@ -357,12 +359,12 @@ def model_predictions(model, _):
 
 def plot(name, alternative):
     """The picture NAME, if the run had figures for it."""
-    return lambda results: "![%s](%s%s.svg)" % (alternative, results.get("pictures", ""), name) \
-        if name in results.get("plots", ()) else ""
+    return lambda results: "![%s](%s.svg)" % (alternative, name) if name in results.get("plots", ()) else ""
 
 
 SECTIONS = {
     "method": [method],
+    "headline": [table(HEADLINE)],
     "one server": [table(ONE_SERVER), plot("read-share", "Operations per second against the share of reads")],
     "shapes": [shape_rates],
     "flood": [flood],
@@ -370,6 +372,7 @@ SECTIONS = {
     "processor": [processor, shape_times],
     "connections": [plot("connections", "Throughput and CPU time against the number of connections")],
     "znodes": [table(ZNODES), plot("znodes", "CPU time and memory against the number of znodes")],
+    "memory": [table(MEMORY)],
     "children": [plot("children", "CPU time and latency against the number of children")],
     "in turns": [turns],
     "snapshots": [table(SNAPSHOTS), plot("snapshot", "Writes per second while snapshots are written")],
@@ -382,13 +385,6 @@ SECTIONS = {
     "servers for tests": [table(FOR_TESTS)],
     "capacity model": [of_model(model_costs), of_model(model_checks)],
     "capacity": [of_model(model_predictions)],
-}
-# The other sections appear only in results.md.
-PAGES = {
-    "docs/performance.md": ("method", "one server", "load", "flood", "shapes", "connections", "znodes", "children", "snapshots",
-                            "ensembles", "reconnections", "loss of the leader", "TLS", "threads", "servers for tests"),
-    "docs/production.md": ("capacity",),
-    "docs/developing/benchmarks.md": ("capacity model",),
 }
 
 
@@ -404,26 +400,53 @@ def whole(results):
 
 # ---- the manual --------------------------------------------------------------------------------
 
-def replace(path, texts):
-    """Puts TEXTS {name: text} between the marks of these names in the page PATH."""
-    page = path.read_text()
-    for name, text in texts.items():
-        begin = BEGIN % name
-        if page.count(begin) != 1:
-            raise SystemExit("%s: no single line '%s'" % (path, begin))
-        page = re.sub("(%s\n).*?(%s)" % (re.escape(begin), re.escape(END)),
-                      lambda found, text=text: found[1] + (text and "\n%s\n\n" % text) + found[2], page, flags=re.S)
-    path.write_text(page)
+@dataclass
+class Published:
+    """A generated part of PAGES: the tables that MAKERS return, once each of SYSTEMS has all measurements NAMES."""
+
+    pages: tuple
+    makers: tuple
+    names: list
+    systems: tuple = OURS
+
+    def is_measured(self, results):
+        return all(results["samples"].get(name, {}).get(system) for name in self.names for system in self.systems)
+
+    def text(self, results):
+        return "\n\n".join([*(make(results) for make in self.makers), where(results, self.systems)])
+
+
+def published_rows(pages, rows, systems):
+    return Published(pages, (table(rows, systems),), [row.name for row in rows], systems)
+
+
+# A ZooKeeper column appears only where the measurement warms up the JVM, or where a cold JVM is at an advantage.
+PUBLISHED = {
+    "headline": published_rows(("README.md", *PERFORMANCE), HEADLINE, BOTH),
+    "TLS": published_rows(PERFORMANCE, TLS[:2], OURS),
+    "memory": published_rows(PERFORMANCE, MEMORY, BOTH),
+    "flood": Published(PERFORMANCE, (flood,), ["beside a flood"]),
+    "reconnections": published_rows(PERFORMANCE, STORMS, OURS),
+    "loss of the leader": Published(PERFORMANCE, (lambda results: pauses(results, OURS),), [PAUSE + way for way in DISRUPTIONS]),
+    "threads": Published(PERFORMANCE, (socket_threads,), [threads_name(load) for load, _ in threads.LOADS]),
+    "servers for tests": published_rows(PERFORMANCE, FOR_TESTS, OURS),
+    "capacity": Published(("docs/production.md",), SECTIONS["capacity"], ["capacity"]),
+    "capacity model": Published(("docs/developing/benchmarks.md",), SECTIONS["capacity model"], ["capacity"]),
+}
+
+
+def replace(path, name, text):
+    """Puts TEXT between the marks of NAME in the page PATH."""
+    page, begin = path.read_text(), BEGIN % name
+    if page.count(begin) != 1:
+        raise SystemExit("%s: no single line '%s'" % (path, begin))
+    path.write_text(re.sub("(%s\n).*?(%s)" % (re.escape(begin), re.escape(END)),
+                           lambda found: "%s\n%s\n\n%s" % (found[1], text, found[2]), page, flags=re.S))
 
 
 def write_manual(results, root):
-    """Fills the generated parts of the manual and the README, all from the same results."""
-    for page, names in PAGES.items():
-        texts = {name: section({**results, "pictures": "performance/"}, name) for name in names}
-        replace(root / page, texts)
-        if not all(texts.values()):
-            print("%s has no results for: %s; --resume takes what is missing" % (page, ", ".join(
-                name for name, text in texts.items() if not text)))
-    systems = ("paddock", "java")
-    replace(root / "README.md", {"figures": "%s\n\n%s" % (table(HEADLINE, systems, ratio=False)(results), where(results, systems)),
-                                 "plot": SECTIONS["one server"][1]({**results, "pictures": "docs/performance/"})})
+    """Rewrites each generated part of the manual and the README for which RESULTS are complete."""
+    for name, part in PUBLISHED.items():
+        for page in part.pages if part.is_measured(results) else ():
+            replace(root / page, name, part.text(results))
+            print("%s: wrote '%s'" % (page, name))

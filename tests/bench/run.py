@@ -16,7 +16,7 @@ import time
 from pathlib import Path
 from unittest import SkipTest
 
-from bench import report, systems, turns
+from bench import builds, report, systems, turns
 from bench.loads import HERE
 from bench.measurements import HEADLINE_TURNS, MEASUREMENTS
 from bench.place import Place
@@ -25,8 +25,9 @@ from harness.server import need_java
 
 ROOT = HERE.parent.parent
 EVERY = ",".join((*systems.NAMES, "machine"))
-BRIEF_SYSTEMS = "paddock,before,java,ceiling"
+HEADLINE_SYSTEMS = "paddock,before,java"
 SETTLE_SECONDS = 10
+SECONDS = 3
 
 
 def parse():
@@ -38,7 +39,7 @@ def parse():
     parser.add_argument("--systems", default=EVERY)
     parser.add_argument("--seconds", type=float)
     parser.add_argument("--rounds", type=int)
-    for flag in ("quick", "headline", "resume", "docs", "list"):
+    for flag in ("quick", "headline", "resume", "repeat", "docs", "list"):
         parser.add_argument("--" + flag, action="store_true")
     options = parser.parse_args()
     for name in options.systems.split(","):
@@ -79,14 +80,14 @@ def describe(place, options):
 def load_results(options):
     """The results of the run to resume, whose settings then count; None for a new run."""
     path = options.out / "results.json"
-    if not options.resume:
+    if not options.resume and not options.repeat:
         return None
     if not path.exists():
-        sys.exit("run.sh: nothing to resume: no file %s" % path)
+        sys.exit("run.sh: no earlier run: there is no file %s" % path)
     results = json.loads(path.read_text())
     settings = results["settings"]
     if settings["server_bytes"] != os.path.getsize(options.server):
-        sys.exit("run.sh: %s is of another build of the server; start a new run without --resume" % path)
+        sys.exit("run.sh: %s is of another build of the server; start a new run" % path)
     for name in ("quick", "seconds", "rounds", "only", "systems", "headline"):
         setattr(options, name, settings[name])
     return results
@@ -159,7 +160,7 @@ class Run:
             show(one.name, system, sample)
 
     def take_turns(self, one, names):
-        """All turns of all systems, which replace those of an earlier attempt."""
+        """All turns of all systems. They replace those of an interrupted attempt, and with --repeat are added."""
         servers = {}
         with contextlib.ExitStack() as running:
             for system in names:
@@ -167,7 +168,8 @@ class Run:
                     servers[system] = running.enter_context(one.start(self.place, system))
             with self.attempt(one, " and ".join(servers)):
                 for system, samples in turns.alternate(servers, one.measure, self.rounds_of(one)).items():
-                    self.samples(one, system)[:] = samples
+                    earlier = self.samples(one, system) if self.options.repeat else []
+                    self.samples(one, system)[:] = earlier + samples
                     for sample in samples:
                         show(one.name, system, sample)
                 save(self.options, self.results)
@@ -184,7 +186,7 @@ class Run:
                 if one.start is None:
                     for system in lacking:
                         self.take_round(one, system)
-                elif lacking and number == 0:
+                elif (lacking or self.options.repeat) and number == 0:
                     self.take_turns(one, names)
         for system, reason in self.missing.items():
             print("left out: %s: %s" % (systems.NAMES[system], reason))
@@ -201,11 +203,6 @@ def write_reports(options, results):
     results["plots"] = plots.draw_all(results, options.out) if plots else []
     (options.out / "results.md").write_text(report.whole(results))
     if options.docs:
-        folder = ROOT / "docs/performance"
-        folder.mkdir(exist_ok=True)
-        for old in folder.glob("*.svg"):
-            old.unlink()
-        results["plots"] = plots.draw_all(results, folder) if plots else []
         report.write_manual(results, ROOT)
     print("\n%s\nResults: %s" % (report.whole(results), options.out))
 
@@ -234,13 +231,14 @@ def main():
     for path in filter(None, (options.server, options.before)):
         if not os.access(path, os.X_OK):
             sys.exit("run.sh: no server program at %s" % path)
+    builds.require_same_flags(*filter(None, (options.server, options.before)))
     options.out.mkdir(parents=True, exist_ok=True)
     results = load_results(options)
+    if options.docs and (options.quick or (options.seconds or SECONDS) < SECONDS):
+        sys.exit("run.sh: --docs needs a full warm-up, which --quick skips, and rounds of at least %d s" % SECONDS)
     if options.headline:
-        options.only, options.systems = report.BRIEF_NAMES, BRIEF_SYSTEMS
-    if options.docs and (options.only or options.systems != EVERY):
-        sys.exit("run.sh: --docs replaces all results of the manual, so it needs a run without --headline, --only and --systems")
-    options.seconds = options.seconds or (1 if options.quick or options.headline else 3)
+        options.only, options.systems = report.HEADLINE_NAMES, HEADLINE_SYSTEMS
+    options.seconds = options.seconds or (1 if options.quick else SECONDS)
     options.rounds = options.rounds or (1 if options.quick else 3)
     with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:
         place = Place(folder, find_servers(options, folder), options.seconds, options.quick)

@@ -1,20 +1,21 @@
 #!/bin/bash
 # run.sh -- measures Paddock beside ZooKeeper, etcd and Redis in one run, and writes a table and plots.
 #
-#   tests/bench/run.sh [--quick] [--headline] [--only WORD]... [--resume] [--docs] [OPTION...]
+#   tests/bench/run.sh [--quick] [--headline] [--only WORD]... [--resume | --repeat] [--docs] [OPTION...]
 #
-#   --quick          all kinds of figures in a few minutes, with fewer points and smaller trees
-#   --headline       only the README's table, the shapes and the threads, in about ten minutes
+#   --headline       only the README's table, in about ten minutes; all measurements together take hours
 #   --only WORD      only measurements in whose name a word begins so, or the one with this name; --list names all.
 #                    `shapes` are the loads of applications; `cost`, which no other run has, is for --before
+#   --quick          tries every kind of measurement in a few minutes, with a cold JVM; the ratios are not valid
 #   --systems A,B    only these of paddock, java, etcd, redis, before, ceiling
-#   --seconds N      measured time of a load (default 3; with --quick and --headline 1)
+#   --seconds N      measured time of a load (default 3; with --quick 1)
 #   --rounds N       how often all but the long ones is measured (default 3; with --quick 1); the median counts.
 #                    Systems that take turns have at least five, except with --quick
 #   --resume         continue the run that --out holds, with its options; Ctrl+C ends a run and writes what it has
-#   --docs           also write the tables and plots into the manual and the README
-#   --server PATH    the server to measure (default: that of the Debian package, which is built first)
-#   --before PATH    another build of it, measured beside; the last table compares their processor times
+#   --repeat         repeat the turns of that run on new servers, and add them to its results
+#   --docs           also rewrite each table of the manual and the README for which this run has all results
+#   --server PATH    the server to measure (default: that of unix/quickstart.sh in build/, which is built first)
+#   --before PATH    BUILD/bin/zkserver of another build with the same compiler flags; the last table compares CPU times
 #   --out FOLDER     results (default: build-bench): results.json, results.md, *.svg
 #
 # Every server is started here, on 127.0.0.1 and a free port, with its data below ZK_BENCH_DIR (default: /tmp), which
@@ -32,8 +33,9 @@ for argument in "$@"; do
     previous=$argument
 done
 if [ -z "$server" ]; then
-    "$top/installer/deb/build.sh" "$top/build-deb" >&2
-    set -- --server "$top/build-deb/bin/zkserver" "$@"
+    cmake -S "$top" -B "$top/build" -DCMAKE_BUILD_TYPE=RelWithDebInfo >&2
+    cmake --build "$top/build" -j "$(nproc)" --target zkserver >&2
+    set -- --server "$top/build/bin/zkserver" "$@"
 fi
 export OPENSSL_CONF=/dev/null # a system policy may select a key exchange that costs ten times as much
 PYTHONPATH=$top/tests exec /usr/bin/python3 -m bench.run "$@"

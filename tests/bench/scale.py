@@ -20,12 +20,12 @@ OPENING_SECONDS = 600
 
 def load_all(place, system, members):
     """Runs each of LOADS. The single client connects to a follower."""
-    def load(name, warmup):
+    def load(name):
         hosts = members.followers()[0].address if name == "one" else members.hosts()
-        return systems.figures(loads.zkload(place.zkload, hosts, LOADS[name], 3 * place.seconds, warmup))
+        place.warm_up(system, hosts, LOADS[name], len(members.listed()))
+        return systems.figures(loads.zkload(place.zkload, hosts, LOADS[name], 3 * place.seconds))
 
-    # The JVMs compile at the same time, on the same cores.
-    return {name: load(name, place.warmup_of(system) * (len(members.listed()) if name == "set" else 1)) for name in LOADS}
+    return {name: load(name) for name in LOADS}
 
 
 def sized(voters, observers):

@@ -22,12 +22,11 @@ from pathlib import Path
 
 from bench import ensemble, loads, tls
 from harness.network import free_port
-from harness.server import JAVA
 
 NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "etcd": "etcd", "redis": "Redis",
          "ceiling": "stub server"}
 START_SECONDS = 30
-WARMUP_AGAIN_SECONDS = 0.2  # of a load that a server has had
+LEAD_IN_SECONDS = 0.2  # not measured: connections open, and a suspended server resumes
 KEY = "/zkload/k0000001"
 
 
@@ -45,7 +44,6 @@ class Loaded:
 
     def __init__(self, place, system, hosts, connecting=()):
         self.place, self.system, self.hosts, self.connecting = place, system, hosts, connecting
-        self.is_java = place.kinds.get(system) == JAVA
         self.had = []
 
     @property
@@ -59,14 +57,15 @@ class Loaded:
     def has_had(self, options):
         return options in self.had
 
-    def load(self, options, seconds=None, warmup=None):
-        """Runs zkload with OPTIONS."""
-        if warmup is None:
-            warmup = WARMUP_AGAIN_SECONDS if self.has_had(options) else self.place.warmup_of(self.system)
-        self.had.append(options)
+    def load(self, options, seconds=None, lead_in=LEAD_IN_SECONDS):
+        """Runs zkload with OPTIONS, after a warm-up if this load is new to the server."""
+        connected, warmed = [*options, *self.connecting], {}
+        if not self.has_had(options):
+            warmed["warmup_s"] = self.place.warm_up(self.system, self.hosts, connected, len(self.procs))
+            self.had.append(options)
         watched = [word for proc in self.procs for word in ("--watch", str(proc.pid))]
-        return figures(loads.zkload(self.place.zkload, self.hosts, [*options, *self.connecting, *watched],
-                                    seconds or self.place.seconds, warmup))
+        return {**figures(loads.zkload(self.place.zkload, self.hosts, [*connected, *watched],
+                                       seconds or self.place.seconds, lead_in)), **warmed}
 
     def operate(self, operation, conns=32, window=16, size=128):
         return self.load(["--mix", operation + "=1", "--conns", str(conns), "--window", str(window),

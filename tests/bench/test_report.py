@@ -1,49 +1,94 @@
-"""test_report.py -- tests what a run writes into the manual."""
+"""test_report.py -- tests the method of a run, and what it writes into the manual."""
+import itertools
 import re
 import shutil
 from pathlib import Path
 
 import pytest
 
-from bench import capacity, report
+from bench import builds, capacity, ensemble, loads, report, warmup
 from bench.measurements import MEASUREMENTS
 from harness.options import ROOT
+from harness.server import JAVA
 
-PAGES = ('README.md', *report.PAGES)
-FIGURES = {'rate': 1000, 'p50_us': 10, 'median_ms': 20, 'worst_ms': 30, 'disconnected_percent': 0, 'resident_mb': 6,
-           'times': 5, 'cpu_us': {'zkserver': 2}}
+PAGES = {page for part in report.PUBLISHED.values() for page in part.pages}
 
 
-def brief_results():
-    sample = dict.fromkeys(('load', 'get', 'set', 'pause', 'empty', 'ioThreads=0', 'ioThreads=1'), FIGURES)
-    return {'date': '2001-02-03', 'settings': {'seconds': 1}, 'versions': {'paddock': '1', 'java': '3'},
+def results_of(names, ours, java):
+    """Results in which each of NAMES has the figures OURS and JAVA in its rounds."""
+    def rounds(figures):
+        return [dict.fromkeys(('load', 'get', 'set', 'empty'), {'rate': one, 'resident_mb': one}) for one in figures]
+
+    return {'date': '2001-02-03', 'settings': {'seconds': 3}, 'versions': {'paddock': '1', 'java': '3'},
             'machine': {'cores': 2, 'processor': 'P', 'memory_gb': 1, 'system': 'S'},
-            'samples': {name: dict.fromkeys(('paddock', 'java', 'ceiling'), [sample] * 5) for name in report.BRIEF_NAMES}}
+            'samples': {name: {'paddock': rounds(ours), 'java': rounds(java)} for name in names}}
 
 
 def generated(root):
-    """{name: text} of the generated sections of all pages."""
+    """{(page, name): text} of the generated sections."""
     pattern = '%s(.*?)%s' % (report.BEGIN % '([^>]*)', report.END)
-    return dict(re.findall(pattern, ''.join(Path(root, page).read_text() for page in PAGES), re.S))
+    return {(page, name): text for page in PAGES for name, text in re.findall(pattern, Path(root, page).read_text(), re.S)}
 
 
-def test_every_table_names_measurements_that_exist():
-    rows = (*report.HEADLINE, *report.ONE_SERVER, *report.THREE_SERVERS, *report.TLS, *report.ENSEMBLES, *report.STORMS)
-    assert {*report.BRIEF_NAMES, *(row.name for row in rows)} <= {one.name for one in MEASUREMENTS}
-
-
-def test_the_readme_and_the_manual_show_the_same_results(folder):
+def changed_by(results, folder):
+    """The generated sections that RESULTS change in a copy of the manual."""
     Path(folder, 'docs/developing').mkdir(parents=True)
     for page in PAGES:
         shutil.copy(Path(ROOT, page), Path(folder, page))
-    report.write_manual(brief_results(), Path(folder))
-    old, new = generated(ROOT), generated(folder)
-    assert all(new[name] != old[name] for name in old)
-    assert all(row.label in new['figures'] for row in report.HEADLINE)
-    manual = Path(ROOT, 'docs/performance.md').read_text()
-    cells = re.findall(r'(?<=\| )[\d.,]+(?: \w+)?(?= \|)', old['figures'])
-    assert len(cells) == 2 * len(report.HEADLINE)
-    assert all('| %s ' % cell in manual for cell in cells)
+    report.write_manual(results, Path(folder))
+    return dict(generated(folder).items() - generated(ROOT).items())
+
+
+def test_every_table_names_measurements_that_exist():
+    rows = (*report.ONE_SERVER, *report.THREE_SERVERS, *report.TLS, *report.ENSEMBLES)
+    published = (name for part in report.PUBLISHED.values() for name in part.names)
+    assert {*published, *(row.name for row in rows)} <= {one.name for one in MEASUREMENTS}
+
+
+def test_the_readme_and_the_manual_show_the_same_results():
+    texts = generated(ROOT)
+    assert set(texts) == {(page, name) for name, part in report.PUBLISHED.items() for page in part.pages}
+    assert texts['README.md', 'headline'] == texts['docs/performance.md', 'headline']
+    assert all(row.label in texts['README.md', 'headline'] for row in report.HEADLINE)
+
+
+def test_a_partial_run_rewrites_its_tables_with_two_digits_and_the_range_of_the_ratio(folder):
+    changed = changed_by(results_of(report.HEADLINE_NAMES, [9960, 12345, 30000], [4980, 4000, 5000]), folder)
+    assert set(changed) == {('README.md', 'headline'), ('docs/performance.md', 'headline')}
+    assert '| the same on three servers | 12,000 | 5,000 | 2.5 (2.0 to 6.0) |' in changed['README.md', 'headline']
+
+
+def test_a_table_with_a_missing_measurement_is_left_alone(folder):
+    assert changed_by(results_of(report.HEADLINE_NAMES[1:], [2], [1]), folder) == {}
+
+
+@pytest.mark.parametrize('jvms, rising_steps, seconds', [(0, 0, 6), (1, 0, 60), (3, 0, 120), (1, 15, 105)])
+def test_a_warm_up_lasts_until_the_rate_is_stable_and_a_minute_for_a_jvm(jvms, rising_steps, seconds):
+    rates = (2 ** min(step, rising_steps) for step in itertools.count())
+    assert warmup.until_stable(lambda _: next(rates), jvms) == seconds
+
+
+def test_a_rate_that_keeps_rising_is_not_measured():
+    rates = (2 ** step for step in itertools.count())
+    with pytest.raises(RuntimeError, match='still rises'):
+        warmup.until_stable(lambda _: next(rates), 1)
+
+
+def test_no_measured_jvm_has_the_options_for_short_runs():
+    assert [server.java_options for server in (loads.new_server(JAVA), ensemble.Three([JAVA])[1])] == [(), ()]
+
+
+def test_builds_with_different_flags_are_not_compared(folder):
+    def build(name, lto):
+        Path(folder, name).mkdir()
+        Path(folder, name, 'CMakeCache.txt').write_text(
+            'CMAKE_C_FLAGS:STRING=-O2 -ffile-prefix-map=%s=.\nZK_LTO:BOOL=%s\n' % (name, lto))
+        return Path(folder, name, 'bin/zkserver')
+
+    first = build('first', 'ON')
+    builds.require_same_flags(first, build('same', 'ON'))
+    with pytest.raises(SystemExit, match='ZK_LTO'):
+        builds.require_same_flags(first, build('other', 'OFF'))
 
 
 def test_the_capacity_model_names_the_first_limit():

@@ -2,7 +2,7 @@
 threads for sockets (ioThreads).
 
     PYTHONPATH=tests /usr/bin/python3 -m bench.threads --server build/bin/zkserver [--threads 0,1]
-        [--before OLDER/zkserver] [--seconds 5]
+        [--before OLDER/bin/zkserver] [--seconds 5]
 
 Needs Linux, whose /proc tells the time of each thread.  The servers take turns in each round, so that a slow minute
 affects all.  Medians of the rounds are printed, and their ratios to the first column; of processor times the least,
@@ -15,7 +15,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from bench import loads
+from bench import builds, loads
 
 MANY = ["--conns", "400", "--window", "1"]
 READS_OF_MANY = ["--mix", "get=1", *MANY]
@@ -71,6 +71,7 @@ def main():
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--loads", default="", help="only loads whose name contains this")
     options = parser.parse_args()
+    builds.require_same_flags(*filter(None, (options.server, options.before)))
     columns = {"%sioThreads=%s" % (build, value): (os.path.abspath(path), value) for value in options.threads.split(",")
                for build, path in (("before, ", options.before), ("", options.server)) if path}
     with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:

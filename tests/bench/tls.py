@@ -1,9 +1,9 @@
-"""tls.py -- measures clients over TLS beside plain ones, at Paddock and at the Java server in the same run.
+"""tls.py -- measures clients over TLS beside plain ones.
 
     PYTHONPATH=tests /usr/bin/python3 -m bench.tls --server build/bin/zkserver [--seconds 5] [--rounds 3]
 
-All clients show a certificate.  The servers take turns in each round, and the median counts.  Ratios are to Java's figure
-of the same line.  New connections are sessions that are opened one after the other, each with a full handshake.
+All clients show a certificate.  The servers take turns in each round, and the median counts.
+New connections are sessions that are opened one after the other, each with a full handshake.
 """
 import argparse
 import os
@@ -16,7 +16,6 @@ import tempfile
 from bench import loads
 from harness import certificates
 from harness.network import free_port
-from harness.releases import use_reference
 
 LOADS = [("reads", ["--mix", "get=1"]), ("writes", ["--mix", "set=1"]),
          ("reads, one by one", ["--mix", "get=1", "--conns", "1", "--window", "1"])]
@@ -55,13 +54,13 @@ def connect(place, port, options):
     return SESSIONS / max(float(re.search(r"open in ([\d.]+) s", done.stdout)[1]), 0.001)
 
 
-def measure(place, column, seconds, warmup=loads.JAVA_WARMUP_SECONDS):
+def measure(place, column, seconds):
     """{load: figure} of one server of the kind COLUMN."""
     kind, threads, is_secure = column
     server = place.start(kind, threads)
     port, options = (server.secure, place.options()) if is_secure else (server.port, [])
     try:
-        figures = {name: loads.zkload(place.zkload, port, load + options, seconds, warmup)["ops_per_s"]
+        figures = {name: loads.zkload(place.zkload, port, load + options, seconds)["ops_per_s"]
                    for name, load in LOADS}
         figures["new connections"] = connect(place, port, options)
         return figures
@@ -75,21 +74,18 @@ def main():
     parser.add_argument("--seconds", type=int, default=5)
     parser.add_argument("--rounds", type=int, default=3)
     options = parser.parse_args()
-    use_reference()
     ours = os.path.abspath(options.server)
-    columns = {"plain": (ours, None, False), "TLS": (ours, None, True), "TLS, ioThreads=0": (ours, 0, True),
-               "Java, plain": ("java", None, False), "Java, TLS": ("java", None, True)}
+    columns = {"plain": (ours, None, False), "TLS": (ours, None, True), "TLS, ioThreads=0": (ours, 0, True)}
     samples = {column: [] for column in columns}
     with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:
         place = Place(folder)
         for _ in range(options.rounds):
             for column, what in columns.items():
                 samples[column].append(measure(place, what, options.seconds))
-    print("%-20s" % "per second" + "".join("%18s" % column for column in columns) + "   TLS / Java's")
+    print("%-20s" % "per second" + "".join("%18s" % column for column in columns))
     for name in samples["TLS"][0]:
         row = {column: statistics.median(one[name] for one in samples[column]) for column in columns}
-        print("%-20s" % name + "".join("%18.0f" % value for value in row.values()) +
-              "%14.1fx" % (row["TLS"] / row["Java, TLS"]))
+        print("%-20s" % name + "".join("%18.0f" % value for value in row.values()))
     return 0
 
 
