@@ -293,7 +293,7 @@ static bool begin_restore(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, 
             &asked->request, 409,
             server->config->distributed
                 ? "This server is a member of an ensemble, whose state comes from the leader: "
-                  "stop all members and put the same snapshot on each"
+                  "stop all members and run 'zktool restore-backup' with the same snapshot for each"
                 : "Another restore is in progress, or the server is stopping");
         if (server->restore == NULL)
             server->restored_us = 0;

@@ -323,6 +323,11 @@ void zk_discovery_other_history(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 
 /* ---- standing.c ---- */
 
+/* The steps that make the data of one server that of the ensemble.  They also work for an observer. */
+#define ZK_ADVICE_KEEP_DATA                                                                                            \
+    "stop all servers, run 'zktool recover --to DIR --ids ALL_IDS --use CONFIG CONFIG' with its zoo.cfg as CONFIG, "   \
+    "replace the dataDir of each server with its new directory, and start all servers"
+
 /* Begin an election, with the vote that this server's data is worth.  OUTPUTS NULL: it is not sent. */
 void zk_standing_begin_election(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* The election is decided, and this server gave up its vote in it. */

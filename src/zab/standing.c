@@ -46,7 +46,8 @@ void zk_standing_without_vote(zk_zab_t *zab)
         return;
     if (zab->standing == ZK_ZAB_RESTORED)
         zk_warn("The restored data of this server is replaced by that of server %" PRId64
-                ", whose ensemble serves already.  To go back to a backup, stop all members and restore it for each",
+                ", whose ensemble serves already.  To go back to a backup, stop all members and run "
+                "'zktool restore-backup' for each",
                 zab->leader_sid);
     zab->may_vote = false;
     zab->held_zxid = 0;
@@ -60,9 +61,8 @@ void zk_standing_refuse_leader(zk_zab_t *zab, bool has_quorum, zk_zab_outputs_t 
     zk_election_shun(zab->election, zab->leader_sid, zab->now_ms + zk_machine_ms(zab, ticks));
     zk_error("Server %" PRId64 " leads an ensemble that began without the data of this server (epoch %" PRId64
              ", last zxid 0x%" PRIx64
-             "), so this server does not follow it.  To keep this data, stop all servers, empty "
-             "version-2 of the others, and start all.  To do without it, stop this server, move its "
-             "version-2 away, and start it",
+             "), so this server does not follow it.  To keep this data, " ZK_ADVICE_KEEP_DATA
+             ".  To discard it, stop this server, move version-2 out of its dataDir and dataLogDir, and start it",
              zab->leader_sid, zab->current_epoch, (uint64_t)zk_zab_last_durable(zab));
     if (!has_quorum || zab->standing != ZK_ZAB_MEMBER || zab->current_epoch <= 0)
         return;

@@ -1,16 +1,16 @@
-/* candidate.c -- describes and ranks the sources from which data can be restored.
- *
- * Within one history, the source with the highest zxid has all commits of the others, as in an election.
- * But servers that started on empty disks count from zero again.  Such a history is recognized by a zxid that is lower
- * than one of another source, and yet later. */
+/* candidate.c -- describes and ranks the sources from which data can be restored. */
 #include "zktool/candidate.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include <apr_strings.h>
 
+#include "store/restored.h"
+#include "wire/opcode.h"
 #include "zktool/archive_files.h"
 #include "zktool/at.h"
+#include "zktool/new_epoch.h"
 #include "zktool/text.h"
 
 static void raise_to(int64_t *value, int64_t least)
@@ -30,6 +30,8 @@ apr_status_t zk_candidate_open(zk_candidate_t *candidate, const char *const *wor
         candidate->is_archive = zk_tool_is_archived(candidate->history->dirs[i], pool);
     if (candidate->is_archive)
         candidate->checkpoint = zk_archive_checkpoint_read(candidate->history->dirs[0], pool);
+    for (size_t i = 0; rv == APR_SUCCESS && i < candidate->history->dirs_count; i++)
+        raise_to(&candidate->restored_zxid, zk_store_restored_zxid(candidate->history->dirs[i], pool));
     return rv;
 }
 
@@ -46,43 +48,131 @@ int64_t zk_candidate_epoch(const zk_candidate_t *candidate, int64_t known, apr_p
     return known;
 }
 
+/* ---- the zxids of a state ---- */
+
+/* The index of the first of ENDS that is at least ZXID. */
+static int find_end(const apr_array_header_t *ends, int64_t zxid)
+{
+    int low = 0, high = ends->nelts;
+
+    while (low < high) {
+        int middle = low + (high - low) / 2;
+
+        if (APR_ARRAY_IDX(ends, middle, int64_t) < zxid)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+int64_t zk_candidate_end_from(const zk_candidate_t *candidate, int64_t zxid)
+{
+    int i = find_end(candidate->epoch_ends, zxid);
+
+    return i < candidate->epoch_ends->nelts ? APR_ARRAY_IDX(candidate->epoch_ends, i, int64_t) : -1;
+}
+
+int64_t zk_candidate_end_before(const zk_candidate_t *candidate, int64_t zxid)
+{
+    int i = find_end(candidate->epoch_ends, zxid);
+
+    return i > 0 ? APR_ARRAY_IDX(candidate->epoch_ends, i - 1, int64_t) : 0;
+}
+
+static void note_zxid(apr_array_header_t *ends, int64_t zxid)
+{
+    int i;
+
+    if (zxid <= 0)
+        return;
+    i = find_end(ends, zxid >> 32 << 32);
+    if (i == ends->nelts || APR_ARRAY_IDX(ends, i, int64_t) >> 32 != zxid >> 32) {
+        int64_t *all;
+
+        (void)apr_array_push(ends);
+        all = (int64_t *)(void *)ends->elts;
+        memmove(all + i + 1, all + i, (size_t)(ends->nelts - 1 - i) * sizeof(*all));
+        all[i] = zxid;
+    }
+    raise_to(&APR_ARRAY_IDX(ends, i, int64_t), zxid);
+}
+
 static bool note_znode(void *baton, const zk_znode_t *znode, zk_str_t path)
 {
     zk_candidate_t *candidate = baton;
     zk_stat_t stat;
 
-    if (zk_str_equal_c(path, "/zookeeper")) /* servers change it without a transaction */
+    if (zk_str_equal_c(path, "/zookeeper/config")) /* servers change it without a transaction */
         return false;
     zk_znode_stat(znode, &stat);
     if (stat.czxid > 0 && (candidate->oldest.zxid == 0 || stat.czxid < candidate->oldest.zxid))
         candidate->oldest = (zk_dated_zxid_t){stat.czxid, stat.ctime};
     if (stat.mzxid > candidate->newest.zxid)
         candidate->newest = (zk_dated_zxid_t){stat.mzxid, stat.mtime};
-    raise_to(&candidate->rank, stat.mzxid);
-    raise_to(&candidate->rank, stat.pzxid);
+    note_zxid(candidate->epoch_ends, stat.czxid);
+    note_zxid(candidate->epoch_ends, stat.mzxid);
+    note_zxid(candidate->epoch_ends, stat.pzxid);
     return true;
 }
 
-static bool is_unused_restore(const zk_history_t *history, const zk_past_t *past, apr_pool_t *pool)
+/* The last change up to the zxid LAST, given that of the tree.  Only the logs show a setACL, and date a deletion. */
+static zk_dated_zxid_t find_last_change(const zk_history_t *history, zk_dated_zxid_t in_tree, int64_t last,
+                                        apr_pool_t *pool)
 {
-    return (uint32_t)past->zxid == 0 && history->dirs_count > 0 &&
-           zk_tool_is_file(apr_pstrcat(pool, history->dirs[0], "/" ZK_STORE_UNCONFIRMED, NULL), pool);
+    const zk_txnlog_item_t *item = NULL;
+    zk_dated_zxid_t change = in_tree;
+    zk_history_reader_t *reader;
+    int64_t zxid = in_tree.zxid > 0 ? in_tree.zxid - 1 : 0;
+
+    zk_history_reader_open(&reader, history, zxid, true, pool);
+    while (zxid < last) {
+        if (zk_history_next(reader, &item, NULL) != APR_SUCCESS) {
+            if (change.zxid > in_tree.zxid) /* a restore may have undone what precedes the gap */
+                change = in_tree;
+            continue;
+        }
+        if (item == NULL || item->zxid > last)
+            break;
+        zxid = item->zxid;
+        if (zxid == in_tree.zxid || item->txn.header.type == ZK_OP_SET_ACL)
+            change = (zk_dated_zxid_t){zxid, item->txn.header.time};
+    }
+    zk_history_reader_close(reader);
+    return change;
+}
+
+static int64_t find_last_restore(const apr_array_header_t *ends)
+{
+    for (int i = ends->nelts - 1; i > 0; i--)
+        if (zk_new_epoch_may_be_restore(APR_ARRAY_IDX(ends, i - 1, int64_t) >> 32,
+                                        APR_ARRAY_IDX(ends, i, int64_t) >> 32))
+            return APR_ARRAY_IDX(ends, i - 1, int64_t);
+    return 0;
 }
 
 void zk_candidate_describe(zk_candidate_t *candidate, const zk_past_t *past, apr_pool_t *pool)
 {
     const zk_history_t *history = candidate->history;
+    int64_t in_tree;
 
-    candidate->rank = 0;
+    candidate->epoch_ends = apr_array_make(history->pool, 8, sizeof(int64_t));
     candidate->oldest = candidate->newest = (zk_dated_zxid_t){0, 0};
     zk_tool_visit(zk_tree_find(past->tree, zk_str("/")), note_znode, candidate);
+    in_tree = zk_candidate_end_before(candidate, INT64_MAX);
+    candidate->change = find_last_change(
+        history, (zk_dated_zxid_t){in_tree, in_tree == candidate->newest.zxid ? candidate->newest.time_ms : 0},
+        past->zxid, pool);
+    note_zxid(candidate->epoch_ends, candidate->change.zxid);
+    note_zxid(candidate->epoch_ends, past->zxid);
+    candidate->before_restore = find_last_restore(candidate->epoch_ends);
     candidate->is_usable = true;
-    candidate->is_empty = candidate->rank == 0;
+    candidate->is_empty = in_tree == 0;
     candidate->has_bad_digest = !zk_past_agrees(past);
     candidate->last = (zk_dated_zxid_t){past->zxid, past->time_ms};
     candidate->znodes = zk_tree_count(past->tree) - 1; /* the root counts twice */
-    if (!is_unused_restore(history, past, pool))
-        candidate->rank = past->zxid;
+    candidate->rank = in_tree > 0 && candidate->before_restore == candidate->change.zxid ? candidate->change.zxid
+                                                                                         : past->zxid;
     if (zk_history_has_beginning(history)) /* nothing precedes its first record, whatever the epoch */
         candidate->oldest = (zk_dated_zxid_t){0, zk_history_time_after(history, 0, pool)};
     candidate->complete_ms = past->time_ms > 0 ? past->time_ms : candidate->newest.time_ms;
@@ -100,29 +190,40 @@ bool zk_candidate_is_better(const zk_candidate_t *a, const zk_candidate_t *b)
         return a->rank > b->rank;
     if (a->has_bad_digest != b->has_bad_digest)
         return b->has_bad_digest;
+    if (a->last.zxid != b->last.zxid) /* the original, and a restored copy */
+        return a->last.zxid < b->last.zxid;
     return a->complete_ms > b->complete_ms;
 }
 
-static bool contradicts(zk_dated_zxid_t a, zk_dated_zxid_t b)
+/* ---- reporting and restoring ---- */
+
+const char *zk_candidate_missing_logs(const zk_candidate_t *candidate)
 {
-    return a.time_ms > 0 && b.time_ms > 0 &&
-           ((a.zxid <= b.zxid && a.time_ms > b.time_ms) || (b.zxid <= a.zxid && b.time_ms > a.time_ms));
+    const zk_history_t *history = candidate->history;
+
+    if (candidate->is_archive || history->dirs_count == 0)
+        return NULL;
+    for (size_t i = 0; i < history->logs_count; i++)
+        if (zk_data_name_compression(history->logs[i].path) == ZK_COMPRESSION_NONE) /* not the archive's */
+            return NULL;
+    return "no transaction logs were found in this data directory, so later writes may be missing; if the server has "
+           "a dataLogDir, that directory must be among the sources";
 }
 
-bool zk_candidate_is_unrelated(const zk_candidate_t *a, const zk_candidate_t *b)
+void zk_candidate_print_restore(FILE *out, const zk_candidate_t *candidate)
 {
-    return !a->is_empty && !b->is_empty &&
-           (contradicts(a->oldest, b->oldest) || contradicts(a->oldest, b->newest) ||
-            contradicts(a->newest, b->oldest) || contradicts(a->newest, b->newest));
+    if (candidate->before_restore > 0)
+        fprintf(out, "This data was probably restored before. If the original ensemble kept running, its writes after "
+                     "zxid 0x%" PRIx64 " may be lost too.\n", (uint64_t)candidate->before_restore);
 }
 
-const char *zk_candidate_position(const zk_candidate_t *candidate, apr_pool_t *pool)
+const char *zk_dated_zxid_text(zk_dated_zxid_t position, apr_pool_t *pool)
 {
-    const char *text = apr_psprintf(pool, "zxid 0x%" APR_UINT64_T_HEX_FMT, (apr_uint64_t)candidate->last.zxid);
+    const char *text = apr_psprintf(pool, "zxid 0x%" APR_UINT64_T_HEX_FMT, (apr_uint64_t)position.zxid);
 
-    if (candidate->last.time_ms <= 0)
+    if (position.time_ms <= 0)
         return text;
-    return apr_psprintf(pool, "%s (%s)", text, zk_cli_time(candidate->last.time_ms, ZK_TIME_ISO).text);
+    return apr_psprintf(pool, "%s (%s)", text, zk_cli_time(position.time_ms, ZK_TIME_ISO).text);
 }
 
 apr_status_t zk_candidate_restore(const zk_candidate_t *candidate, zk_past_t *past, zk_new_dirs_t *dirs,
@@ -144,7 +245,7 @@ apr_status_t zk_candidate_restore(const zk_candidate_t *candidate, zk_past_t *pa
                 (uint64_t)past->zxid);
     fprintf(dirs->tool->out, "%s %" PRId64 " znodes as of %s, as the beginning of epoch %" PRId64 "\n",
             dirs->dry_run ? "would restore" : "restored", candidate->znodes,
-            zk_candidate_position(candidate, dirs->tool->pool), epoch);
+            zk_dated_zxid_text(candidate->last, dirs->tool->pool), epoch);
     zk_new_dirs_print(dirs);
     return APR_SUCCESS;
 }

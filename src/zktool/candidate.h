@@ -2,6 +2,8 @@
 #ifndef ZK_ZKTOOL_CANDIDATE_H
 #define ZK_ZKTOOL_CANDIDATE_H
 
+#include <apr_tables.h>
+
 #include "archive/checkpoint.h"
 #include "zktool/new_dirs.h"
 
@@ -16,6 +18,7 @@ typedef struct zk_candidate {
     zk_history_t *history; /* NULL: it cannot be opened */
     bool is_archive;
     zk_archive_checkpoint_t checkpoint; /* of an archive */
+    int64_t restored_zxid; /* of a restore over HTTP, which starts no epoch; or 0 */
     zk_note_t problem; /* why it cannot be read, or not to its end */
     /* set by zk_candidate_describe */
     bool is_usable;
@@ -23,9 +26,15 @@ typedef struct zk_candidate {
     bool has_bad_digest; /* the tree differs from what the log says */
     zk_dated_zxid_t last;           /* the last transaction */
     zk_dated_zxid_t oldest, newest; /* changes that identify the history */
-    int64_t rank;        /* the last zxid that an ensemble has assigned, as opposed to a restore */
+    zk_dated_zxid_t change;         /* the last transaction that changed a znode */
+    apr_array_header_t *epoch_ends; /* of int64_t, ascending: the highest zxid of each epoch in the tree, and `last` */
+    int64_t before_restore;         /* the last of those before a step that looks like a restore; or 0 */
+    int64_t rank;        /* `last`, or `change` if nothing has changed since a restore */
     int64_t complete_ms; /* its server had no other changes up to this time */
     int64_t znodes;
+    /* set by zk_lineage_compare */
+    bool is_alternative;
+    const struct zk_candidate *contained_in;
 } zk_candidate_t;
 
 /* Open the history of the COUNT arguments WORDS, as zk_tool_open_history does.  `problem` describes a failure. */
@@ -37,14 +46,23 @@ int64_t zk_candidate_epoch(const zk_candidate_t *candidate, int64_t known, apr_p
 /* Record that restoring CANDIDATE yields PAST. */
 void zk_candidate_describe(zk_candidate_t *candidate, const zk_past_t *past, apr_pool_t *pool);
 
-/* Is A more complete than B? */
+/* The lowest of its `epoch_ends` that is at least ZXID; -1 if there is none. */
+int64_t zk_candidate_end_from(const zk_candidate_t *candidate, int64_t zxid);
+
+/* The highest of its `epoch_ends` below ZXID; 0 if there is none. */
+int64_t zk_candidate_end_before(const zk_candidate_t *candidate, int64_t zxid);
+
+/* Is A the better source if both are of one history?  lineage.h decides whether they are. */
 bool zk_candidate_is_better(const zk_candidate_t *a, const zk_candidate_t *b);
 
-/* Are A and B from different histories, so that their zxids cannot be compared? */
-bool zk_candidate_is_unrelated(const zk_candidate_t *a, const zk_candidate_t *b);
+/* A warning if it has a data directory without transaction logs; otherwise NULL. */
+const char *zk_candidate_missing_logs(const zk_candidate_t *candidate);
 
-/* "zxid 0x5 (2026-12-24 03:29:50.679)" for its last transaction. */
-const char *zk_candidate_position(const zk_candidate_t *candidate, apr_pool_t *pool);
+/* If it looks restored, print that the loss may begin at that restore. */
+void zk_candidate_print_restore(FILE *out, const zk_candidate_t *candidate);
+
+/* "zxid 0x5 (2026-12-24 03:29:50.679)" */
+const char *zk_dated_zxid_text(zk_dated_zxid_t position, apr_pool_t *pool);
 
 /* Write PAST, which CANDIDATE describes, to DIRS in an epoch above KNOWN_EPOCH, and print the result. */
 apr_status_t zk_candidate_restore(const zk_candidate_t *candidate, zk_past_t *past, zk_new_dirs_t *dirs,

@@ -2,8 +2,13 @@
  * one. */
 #include "zktool/configured.h"
 
+#include <string.h>
+
+#include <apr_file_info.h>
+
 #include "base/decode.h"
 #include "config/survey.h"
+#include "zktool/tool.h"
 
 const char *zk_tool_config_value(const zk_tool_config_t *config, const char *key)
 {
@@ -29,5 +34,46 @@ apr_status_t zk_tool_read_config(zk_tool_config_t *config, const char *path, apr
         .log_dir = server->data_log_dir,
         .has_mark =
             zk_encoding_of(server->text.data, zk_str_size(server->text)) != ZK_ENCODING_PLAIN};
+    return APR_SUCCESS;
+}
+
+static bool is_same_file(const char *a, const char *b, apr_pool_t *pool)
+{
+    apr_finfo_t one, two;
+
+    if (a == NULL || b == NULL)
+        return false;
+    return strcmp(a, b) == 0 || (apr_stat(&one, a, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
+                                 apr_stat(&two, b, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
+                                 one.device == two.device && one.inode == two.inode);
+}
+
+static bool names_dir(const zk_tool_config_t *config, const char *dir, apr_pool_t *pool)
+{
+    return is_same_file(config->data_dir, dir, pool) || is_same_file(config->log_dir, dir, pool);
+}
+
+apr_status_t zk_tool_check_distinct_configs(const char *const *paths, int count, apr_pool_t *pool, zk_note_t *note)
+{
+    zk_tool_config_t *configs = apr_pcalloc(pool, ((size_t)count + 1) * sizeof(*configs));
+
+    for (int i = 0; count > 1 && i < count; i++) {
+        zk_note_t ignored = {""};
+
+        if (!zk_tool_is_file(paths[i], pool) ||
+            zk_tool_read_config(&configs[i], paths[i], pool, &ignored) != APR_SUCCESS)
+            continue;
+        for (int k = 0; k < i; k++) {
+            const char *dir = names_dir(&configs[k], configs[i].data_dir, pool) ? configs[i].data_dir
+                                                                                : configs[i].log_dir;
+
+            if (names_dir(&configs[k], dir, pool) && !is_same_file(paths[k], paths[i], pool))
+                return zk_note(note, ZK_E_USAGE,
+                               "'%s' and '%s' name the same directory, '%s'. For a server whose files were copied "
+                               "here, pass the copies of its dataDir and dataLogDir instead of its configuration, "
+                               "and pass the archive",
+                               paths[k], paths[i], dir);
+        }
+    }
     return APR_SUCCESS;
 }

@@ -19,6 +19,10 @@ typedef struct zk_tool_config {
 apr_status_t zk_tool_read_config(zk_tool_config_t *config, const char *path, apr_pool_t *pool,
                                  zk_note_t *note);
 
+/* ZK_E_USAGE if two of the COUNT files in PATHS name the same dataDir or dataLogDir, as do configurations that were
+ * copied from several machines.  Paths that are no configuration are ignored. */
+apr_status_t zk_tool_check_distinct_configs(const char *const *paths, int count, apr_pool_t *pool, zk_note_t *note);
+
 /* The value that KEY has for the server, in the file or as a property of the environment.  NULL if missing. */
 const char *zk_tool_config_value(const zk_tool_config_t *config, const char *key);
 

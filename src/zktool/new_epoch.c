@@ -21,7 +21,7 @@
 #define EXACT_CLOCK_MAX (ZK_EXACT_EPOCHS - 65536)
 #define CLOCK_MAX INT64_C(0x7f000000)
 
-enum { UNIT_S = 600, UNSEEN_ELECTIONS = 20 };
+enum { UNIT_S = 600, CLOCK_MIN = 1000 /* a week after the origin */ };
 
 static int64_t higher(int64_t a, int64_t b)
 {
@@ -48,9 +48,15 @@ int64_t zk_new_epoch_at(int64_t known, int64_t now_ms)
     int64_t seconds = now_ms / 1000 - ORIGIN_S;
 
     /* Earlier releases counted seconds.  Their data stays on that scale, because zxids must not decrease. */
-    if (known >= ZK_EXACT_EPOCHS - UNSEEN_ELECTIONS)
+    if (known >= ZK_EXACT_EPOCHS - ZK_RESTORE_EPOCH_STEP)
         return higher(known + 1, seconds < CLOCK_MAX ? seconds : CLOCK_MAX);
-    return higher(known + UNSEEN_ELECTIONS, seconds / UNIT_S < EXACT_CLOCK_MAX ? seconds / UNIT_S : EXACT_CLOCK_MAX);
+    return higher(known + ZK_RESTORE_EPOCH_STEP,
+                  seconds / UNIT_S < EXACT_CLOCK_MAX ? seconds / UNIT_S : EXACT_CLOCK_MAX);
+}
+
+bool zk_new_epoch_may_be_restore(int64_t from, int64_t to)
+{
+    return to >= CLOCK_MIN && to - from >= ZK_RESTORE_EPOCH_STEP;
 }
 
 static const char *parent_of(const char *dir, apr_pool_t *pool)

@@ -14,25 +14,33 @@
 #include "zktool/configured.h"
 #include "zktool/history_files.h"
 #include "zktool/history_progress.h"
+#include "zktool/lineage.h"
 #include "zktool/restore_backup.h"
 #include "zktool/text.h"
 
 typedef struct survivor {
-    zk_candidate_t data;
+    zk_candidate_t data; /* first, so that a pointer to it is one to the survivor */
     const char *full_path;
     const struct survivor *base; /* provides the state from which these logs continue; or NULL */
 } survivor_t;
 
 typedef struct recover_job {
     zk_tool_t *tool;
-    apr_array_header_t *survivors; /* of survivor_t *, the best first once they are sorted */
+    apr_array_header_t *survivors; /* of zk_candidate_t *, the best first once they are sorted */
+    apr_array_header_t *configs;   /* of const char * */
+    int alternatives;
     zk_tool_progress_t progress;
     int64_t known_epoch;
 } recover_job_t;
 
 static survivor_t *survivor_at(const recover_job_t *job, int index)
 {
-    return APR_ARRAY_IDX(job->survivors, index, survivor_t *);
+    return (survivor_t *)APR_ARRAY_IDX(job->survivors, index, zk_candidate_t *);
+}
+
+static zk_candidate_t **candidates(const recover_job_t *job)
+{
+    return (zk_candidate_t **)(void *)job->survivors->elts;
 }
 
 /* ---- finding the sources ---- */
@@ -61,7 +69,7 @@ static zk_candidate_t *add_survivor(recover_job_t *job, const char *name)
     if (survivor == NULL) {
         survivor = apr_pcalloc(job->tool->pool, sizeof(*survivor));
         survivor->full_path = full_path(name, job->tool->pool);
-        APR_ARRAY_PUSH(job->survivors, survivor_t *) = survivor;
+        APR_ARRAY_PUSH(job->survivors, zk_candidate_t *) = &survivor->data;
     }
     survivor->data.name = name;
     return &survivor->data;
@@ -108,6 +116,7 @@ static void add_file(recover_job_t *job, const char *path)
                 note.text);
         return;
     }
+    APR_ARRAY_PUSH(job->configs, const char *) = path;
     if (zk_tool_is_dir(config.data_dir, pool) && (config.log_dir == NULL || zk_tool_is_dir(config.log_dir, pool))) {
         (void)zk_candidate_open(add_survivor(job, path), &path, 1, pool);
     } else {
@@ -165,20 +174,6 @@ static void examine(recover_job_t *job, survivor_t *survivor)
     apr_pool_destroy(scratch);
 }
 
-/* The sort is stable, so the order of the arguments breaks ties. */
-static void sort_survivors(recover_job_t *job)
-{
-    survivor_t **list = (survivor_t **)(void *)job->survivors->elts;
-
-    for (int i = 1; i < job->survivors->nelts; i++)
-        for (int k = i; k > 0 && zk_candidate_is_better(&list[k]->data, &list[k - 1]->data); k--) {
-            survivor_t *better = list[k];
-
-            list[k] = list[k - 1];
-            list[k - 1] = better;
-        }
-}
-
 /* Logs that lack a snapshot, or follow a gap, may continue the state of another source.  True if one was found. */
 static bool find_base(recover_job_t *job, survivor_t *survivor)
 {
@@ -208,49 +203,35 @@ static void examine_all(recover_job_t *job)
     for (int i = 0; i < job->survivors->nelts; i++)
         examine(job, survivor_at(job, i));
     while (has_advanced) {
-        sort_survivors(job);
+        zk_lineage_sort(candidates(job), job->survivors->nelts);
         has_advanced = false;
         for (int i = 0; i < job->survivors->nelts; i++)
             has_advanced |= find_base(job, survivor_at(job, i));
     }
+    job->alternatives = zk_lineage_compare(candidates(job), job->survivors->nelts, job->tool->pool);
+    zk_tool_progress_clear(&job->progress);
 }
 
 /* ---- the report ---- */
 
-/* Do the logs of BEST pass over the last transaction of OTHER? */
-static bool skips_end_of(const zk_candidate_t *best, const zk_candidate_t *other, apr_pool_t *pool)
+static void print_loss(const recover_job_t *job, const zk_candidate_t *data)
 {
-    const zk_txnlog_item_t *item = NULL;
-    zk_history_reader_t *reader;
-    int64_t zxid = other->last.zxid;
-    bool skips;
+    const zk_candidate_t *best = &survivor_at(job, 0)->data;
+    FILE *out = job->tool->out;
 
-    if ((uint32_t)zxid == 0 || zxid >> 32 == best->last.zxid >> 32 || best->history->logs_count == 0 ||
-        best->history->logs[0].zxid > zxid)
-        return false;
-    zk_history_reader_open(&reader, best->history, zxid - 1, true, pool);
-    skips = zk_history_next(reader, &item, NULL) == APR_SUCCESS && item != NULL && item->zxid > zxid;
-    zk_history_reader_close(reader);
-    return skips;
-}
-
-static void print_loss(const zk_tool_t *tool, const zk_candidate_t *data, const zk_candidate_t *best)
-{
     if (data->is_empty)
-        fputs("an empty tree\n", tool->out);
-    else if (data == best)
-        fputs("the highest zxid\n", tool->out);
-    else if (zk_candidate_is_unrelated(data, best))
-        fputs("a different history: it and the first source each lack changes of the other\n", tool->out);
+        fputs("an empty tree\n", out);
+    else if (data->is_alternative)
+        fputs(job->alternatives == 1 ? "the most complete\n" : "a different history\n", out);
+    else if (job->alternatives > 1 || data->rank > best->rank)
+        fprintf(out, "contained in %s\n", data->contained_in->name);
     else if (data->rank == best->rank)
-        fputs("the same as the first source\n", tool->out);
+        fputs("the same as the first source\n", out);
     else if (data->rank >> 32 == best->rank >> 32)
-        fprintf(tool->out, "would lose %" PRId64 " more transaction%s\n", best->rank - data->rank,
+        fprintf(out, "would lose %" PRId64 " more transaction%s\n", best->rank - data->rank,
                 best->rank - data->rank == 1 ? "" : "s");
     else
-        fprintf(tool->out, "would lose at least %" PRIu32 " more transactions, of a later epoch%s\n",
-                (uint32_t)best->rank,
-                skips_end_of(best, data, tool->pool) ? "; it ends in transactions that a later leader discarded" : "");
+        fprintf(out, "would lose at least %" PRIu32 " more transactions, of a later epoch\n", (uint32_t)best->rank);
 }
 
 static void print_survivor(const recover_job_t *job, const survivor_t *survivor)
@@ -265,14 +246,17 @@ static void print_survivor(const recover_job_t *job, const survivor_t *survivor)
         fprintf(out, "\n  unusable: %s\n", data->problem.text);
         return;
     }
-    fprintf(out, "\n  %" PRId64 " znodes at %s: ", data->znodes, zk_candidate_position(data, job->tool->pool));
-    print_loss(job->tool, data, &survivor_at(job, 0)->data);
+    fprintf(out, "\n  %" PRId64 " znodes at %s: ", data->znodes, zk_dated_zxid_text(data->last, job->tool->pool));
+    print_loss(job, data);
+    if (data->history->dirs_count > 0 && strcmp(data->history->dirs[data->history->dirs_count - 1], data->name) != 0)
+        fprintf(out, "  read from %s\n", data->history->folders);
+    if (data->rank != data->last.zxid)
+        fprintf(out, "  probably a restored copy: unchanged since %s\n",
+                zk_dated_zxid_text(data->change, job->tool->pool));
     if (data->problem.text[0] != '\0')
         fprintf(out, "  warning: the rest is unreadable: %s\n", data->problem.text);
-    if (data->history->logs_count == 0 && !data->is_archive && zk_tool_is_dir(data->name, job->tool->pool))
-        fputs("  warning: no transaction logs were found here, so later writes may be missing; if the server has a "
-              "dataLogDir, its zoo.cfg or that directory must be among the sources\n",
-              out);
+    if (zk_candidate_missing_logs(data) != NULL)
+        fprintf(out, "  warning: %s\n", zk_candidate_missing_logs(data));
     if (data->has_bad_digest)
         fputs("  warning: the tree does not match the digest in the log\n", out);
 }
@@ -288,13 +272,13 @@ static survivor_t *choose_survivor(const recover_job_t *job, const char *use, zk
         zk_note(note, ZK_E_NOT_FOUND, "%s", use != NULL ? "--use must name a usable source" : "no source has data");
         return NULL;
     }
-    for (int i = 1; use == NULL && i < job->survivors->nelts; i++)
-        if (zk_candidate_is_unrelated(&chosen->data, &survivor_at(job, i)->data)) {
-            zk_note(note, ZK_E_NOT_FOUND,
-                    "'%s' and '%s' have different histories, as after a start on empty disks; choose one with --use",
-                    chosen->data.name, survivor_at(job, i)->data.name);
-            return NULL;
-        }
+    if (use == NULL && job->alternatives > 1) {
+        fputc('\n', job->tool->out);
+        zk_lineage_print_alternatives(job->tool->out, candidates(job), job->survivors->nelts, job->tool->pool);
+        zk_note(note, ZK_E_NOT_FOUND,
+                "the sources have different histories, and none is known to contain all others; choose one with --use");
+        return NULL;
+    }
     return chosen;
 }
 
@@ -312,10 +296,11 @@ static apr_status_t recover(recover_job_t *job, const char *use, zk_new_dirs_t *
     if (chosen == NULL)
         return ZK_E_NOT_FOUND;
     fprintf(tool->out, "\nUsing %s. Any writes after %s are lost.\n", chosen->data.name,
-            zk_candidate_position(&chosen->data, tool->pool));
+            zk_dated_zxid_text(chosen->data.last, tool->pool));
     if (chosen->data.is_archive && chosen->data.complete_ms > chosen->data.last.time_ms)
         fprintf(tool->out, "Its server had seen none by %s.\n",
                 zk_cli_time(chosen->data.complete_ms, ZK_TIME_ISO).text);
+    zk_candidate_print_restore(tool->out, &chosen->data);
     if (dirs->to == NULL) {
         fputs("Nothing was written. To create data directories, add --to DIR --ids N,N...\n", tool->out);
         return APR_SUCCESS;
@@ -329,7 +314,9 @@ static apr_status_t recover(recover_job_t *job, const char *use, zk_new_dirs_t *
 
 int zk_tool_recover(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    recover_job_t job = {.tool = tool, .survivors = apr_array_make(tool->pool, 8, sizeof(survivor_t *))};
+    recover_job_t job = {.tool = tool,
+                         .survivors = apr_array_make(tool->pool, 8, sizeof(zk_candidate_t *)),
+                         .configs = apr_array_make(tool->pool, 8, sizeof(const char *))};
     zk_note_t note = {""};
     zk_new_dirs_t dirs;
     int code = zk_new_dirs_parse(&dirs, tool, arguments);
@@ -347,7 +334,10 @@ int zk_tool_recover(zk_tool_t *tool, const zk_arguments_t *arguments)
         else
             return zk_tool_refuse(tool, arguments, "'%s' does not exist or is not accessible", word);
     }
-    rv = dirs.to != NULL ? zk_new_dirs_take(&dirs, &note) : APR_SUCCESS;
+    rv = zk_tool_check_distinct_configs((const char *const *)(void *)job.configs->elts, job.configs->nelts, tool->pool,
+                                        &note);
+    if (rv == APR_SUCCESS && dirs.to != NULL)
+        rv = zk_new_dirs_take(&dirs, &note);
     if (rv != APR_SUCCESS)
         return zk_tool_fail(tool, "recover", rv, &note);
     rv = recover(&job, zk_arguments_value(arguments, "--use"), &dirs, &note);

@@ -16,11 +16,13 @@
 #include "zktool/archive_files.h"
 #include "zktool/at.h"
 #include "zktool/candidate.h"
+#include "zktool/configured.h"
 #include "zktool/history_progress.h"
+#include "zktool/lineage.h"
 #include "zktool/text.h"
 
 typedef struct restore_source {
-    zk_candidate_t data;
+    zk_candidate_t data; /* first, so that a pointer to it is one to the source */
     apr_status_t status;
     bool continues; /* it has transactions after the requested point */
     bool reaches;   /* as far as its own files show, it lacks none before that point */
@@ -33,6 +35,7 @@ typedef struct restore_job {
     zk_moment_t moment;
     bool wants_newest;
     int64_t known_epoch;
+    apr_array_header_t *parts; /* of const char *: the arguments that form the last source together */
     zk_tool_progress_t progress;
 } restore_job_t;
 
@@ -77,54 +80,81 @@ static apr_array_header_t *open_sources(restore_job_t *job, const zk_arguments_t
 {
     apr_pool_t *pool = job->tool->pool;
     apr_array_header_t *sources = apr_array_make(pool, 4, sizeof(restore_source_t));
-    const char **others = apr_pcalloc(pool, ((size_t)arguments->count + 1) * sizeof(*others));
-    int others_count = 0;
 
+    job->parts = apr_array_make(pool, 4, sizeof(const char *));
     for (int i = 0; i < arguments->count; i++) {
         const apr_array_header_t *folders = zk_tool_list_archive(arguments->words[i], pool);
 
         if (folders->nelts == 1)
-            others[others_count++] = arguments->words[i];
+            APR_ARRAY_PUSH(job->parts, const char *) = arguments->words[i];
         for (int k = 0; folders->nelts > 1 && k < folders->nelts; k++)
             open_source(job, apr_array_push(sources), &APR_ARRAY_IDX(folders, k, const char *), 1);
     }
-    if (others_count > 0 || sources->nelts == 0)
-        open_source(job, apr_array_push(sources), others, others_count);
+    if (job->parts->nelts > 0 || sources->nelts == 0)
+        open_source(job, apr_array_push(sources), (const char *const *)(void *)job->parts->elts, job->parts->nelts);
     return sources;
 }
 
-static bool is_ahead_of(const restore_source_t *a, const restore_source_t *b)
+/* Examine and compare the COUNT sources in LIST.  *SORTED is as from zk_lineage_compare, whose result is returned. */
+static int compare_sources(zk_candidate_t ***sorted, restore_job_t *job, restore_source_t *list, int count)
 {
-    return a->data.is_usable && a->data.rank != b->data.rank && zk_candidate_is_better(&a->data, &b->data) &&
-           !zk_candidate_is_unrelated(&a->data, &b->data);
+    int alternatives;
+
+    *sorted = apr_palloc(job->tool->pool, (size_t)count * sizeof(**sorted));
+    for (int i = 0; i < count; i++) {
+        examine_source(job, &list[i]);
+        (*sorted)[i] = &list[i].data;
+    }
+    alternatives = zk_lineage_compare(*sorted, count, job->tool->pool);
+    zk_tool_progress_clear(&job->progress);
+    return alternatives;
 }
 
-/* The most complete of the COUNT sources in LIST; NULL, with a note, if they have different histories. */
+static apr_status_t require_choice(const restore_job_t *job, zk_candidate_t *const *sorted, int count, zk_note_t *note)
+{
+    zk_lineage_print_alternatives(job->tool->out, sorted, count, job->tool->pool);
+    return zk_note(note, ZK_E_USAGE, "the sources have different histories; pass only the one to restore");
+}
+
+/* The one of the COUNT sources in LIST that contains all others; NULL, with a note, if there is none. */
 static restore_source_t *choose_source(restore_job_t *job, restore_source_t *list, int count, zk_note_t *note)
 {
-    restore_source_t *best = list;
+    zk_candidate_t **sorted;
+    int alternatives = compare_sources(&sorted, job, list, count);
+    restore_source_t *best = (restore_source_t *)sorted[0];
 
-    for (restore_source_t *source = list; source < list + count; source++) {
-        examine_source(job, source);
-        if (source->reaches != best->reaches ? source->reaches : zk_candidate_is_better(&source->data, &best->data))
+    for (restore_source_t *source = list; source < list + count; source++)
+        if (!best->reaches && source->reaches && source->data.last.zxid == best->data.last.zxid)
             best = source;
-    }
-    for (restore_source_t *source = list; source < list + count; source++) {
-        if (source == best)
-            continue;
-        if (!source->data.is_usable && (job->wants_newest || !best->reaches || source->data.history == NULL))
+    for (restore_source_t *source = list; source < list + count; source++)
+        if (source != best && !source->data.is_usable &&
+            (job->wants_newest || !best->reaches || source->data.history == NULL))
             fprintf(job->tool->err, "restore: warning: skipping '%s': %s\n", source->data.name,
                     source->data.problem.text);
-        if (source->reaches && zk_candidate_is_unrelated(&source->data, &best->data)) {
-            zk_note(note, ZK_E_USAGE,
-                    "'%s' and '%s' have different histories; compare them with 'zktool recover', and name one",
-                    best->data.name, source->data.name);
-            return NULL;
-        }
-        if (is_ahead_of(source, best)) /* the server of BEST was lagging */
-            best = source;
-    }
-    return best;
+    if (alternatives <= 1)
+        return best;
+    (void)require_choice(job, sorted, count, note);
+    return NULL;
+}
+
+/* Directories that are read as one source yield the state with the highest zxid.  MERGED must contain each of them. */
+static apr_status_t check_parts(restore_job_t *job, restore_source_t *merged, zk_note_t *note)
+{
+    int count = job->parts->nelts;
+    restore_source_t *parts = apr_palloc(job->tool->pool, (size_t)count * sizeof(*parts));
+    zk_candidate_t **sorted;
+    int alternatives;
+
+    examine_source(job, merged);
+    if (!merged->data.is_usable)
+        return APR_SUCCESS;
+    for (int i = 0; i < count; i++)
+        open_source(job, &parts[i], &APR_ARRAY_IDX(job->parts, i, const char *), 1);
+    alternatives = compare_sources(&sorted, job, parts, count);
+    for (int i = 0; i < alternatives; i++)
+        if (!zk_lineage_contains(&merged->data, sorted[i], job->tool->pool))
+            return require_choice(job, sorted, count, note);
+    return APR_SUCCESS;
 }
 
 /* The operator has named the files of one server: warn if another directory of its archive has more. */
@@ -140,9 +170,11 @@ static void check_neighbors(restore_job_t *job, const restore_source_t *named)
         if (named->continues || job->moment.is_zxid)
             continue;
         examine_source(job, &other);
-        if (is_ahead_of(&other, named))
-            fprintf(job->tool->err, "restore: warning: '%s' has later changes, up to %s; pass the whole archive\n",
-                    other.data.name, zk_candidate_position(&other.data, pool));
+        if (other.data.is_usable && !zk_lineage_contains(&named->data, &other.data, pool))
+            fprintf(job->tool->err, "restore: warning: '%s' has %s, up to %s; pass the whole archive to compare\n",
+                    other.data.name,
+                    zk_lineage_contains(&other.data, &named->data, pool) ? "later changes" : "a different history",
+                    zk_dated_zxid_text(other.data.last, pool));
     }
 }
 
@@ -161,6 +193,10 @@ static apr_status_t check_reach(const restore_job_t *job, const restore_source_t
                 zk_cli_time(data->complete_ms, ZK_TIME_ISO).text);
     else if (data->is_archive)
         fprintf(job->tool->out, "using '%s'\n", data->name);
+    else
+        fprintf(job->tool->out, "using %s\n", data->history->folders);
+    if (!source->continues && !job->moment.is_zxid && zk_candidate_missing_logs(data) != NULL)
+        fprintf(job->tool->err, "restore: warning: %s\n", zk_candidate_missing_logs(data));
     return APR_SUCCESS;
 }
 
@@ -170,8 +206,10 @@ static apr_status_t restore_at(restore_job_t *job, const zk_arguments_t *argumen
     const apr_array_header_t *sources = open_sources(job, arguments);
     restore_source_t *source = &APR_ARRAY_IDX(sources, 0, restore_source_t);
     zk_past_t *past;
-    apr_status_t rv;
+    apr_status_t rv = job->parts->nelts > 1 ? check_parts(job, source + sources->nelts - 1, note) : APR_SUCCESS;
 
+    if (rv != APR_SUCCESS)
+        return rv;
     if (sources->nelts > 1)
         source = choose_source(job, source, sources->nelts, note);
     if (source == NULL)
@@ -183,7 +221,10 @@ static apr_status_t restore_at(restore_job_t *job, const zk_arguments_t *argumen
     }
     if (sources->nelts == 1)
         check_neighbors(job, source);
+    zk_tool_progress_clear(&job->progress);
     rv = check_reach(job, source, note);
+    if (rv == APR_SUCCESS && sources->nelts > 1)
+        zk_candidate_print_restore(job->tool->out, &source->data);
     return rv != APR_SUCCESS ? rv : zk_candidate_restore(&source->data, past, dirs, job->known_epoch, note);
 }
 
@@ -210,6 +251,8 @@ int zk_tool_restore_at(zk_tool_t *tool, const zk_arguments_t *arguments)
     job.wants_newest = strcmp(job.at, "now") == 0;
     dirs.dry_run = zk_arguments_has(arguments, "--dry-run");
     rv = zk_tool_read_moment(&job.moment, "--at", job.at, &note);
+    if (rv == APR_SUCCESS)
+        rv = zk_tool_check_distinct_configs(arguments->words, arguments->count, tool->pool, &note);
     if (rv == APR_SUCCESS)
         rv = zk_new_dirs_take(&dirs, &note);
     if (rv != APR_SUCCESS)

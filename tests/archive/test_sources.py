@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from harness import wire as w
 from harness.client import Client
 from harness.processes import run
 from harness.server import Server
@@ -107,3 +108,90 @@ def test_a_data_directory_without_its_logs_is_reported(build, tool):
         assert 'no transaction logs' not in tool(*command, server.config_path)
     tool('recover', '--to', 'new', server.data_dir, server.cfg['dataLogDir'])
     assert tool('ls', '/', 'new').strip() == '[a, zookeeper]'
+
+
+def test_a_copied_data_directory_without_its_logs_is_reported_despite_its_archive(build, archive, tool):
+    server = Server(build.server, {'archive.dir': archive, 'archive.maxAge': '2s'}, split=True).start()
+    Client(server).create('/a')
+    wait_for_checkpoint(archive / 'standalone')
+    server.kill()
+    for command in (['recover'], ['restore-at', '--at', 'now', '--dry-run', '--to', 'new']):
+        assert 'no transaction logs' in tool(*command, server.data_dir)
+        assert 'no transaction logs' not in tool(*command, server.config_path)
+
+
+@pytest.mark.parametrize('key', ['dataDir', 'dataLogDir'])
+def test_two_configurations_must_not_name_one_directory(build, folder, tool, key):
+    server = Server(build.server, split=True).start()
+    Client(server).create('/a')
+    server.kill()
+    Path(folder, 'link').symlink_to(server.data_dir if key == 'dataDir' else server.cfg[key])
+    Path(folder, 'copied.cfg').write_text(''.join(
+        '%s=%s/%s\n' % (name, folder, 'link' if name == key else 'copy') for name in ('dataDir', 'dataLogDir')))
+    for command in (['recover'], ['restore-at', '--at', 'now', '--dry-run', '--to', 'new']):
+        assert 'name the same directory' in tool(*command, server.config_path, 'copied.cfg', code=2)
+        assert server.data_dir + '/version-2' in tool(*command, server.config_path, server.config_path)
+
+
+def change(server, *actions):
+    """Starts SERVER, calls each of ACTIONS with a client, and stops it."""
+    client = Client(server.start())
+    for action in actions:
+        action(client)
+    client.end_session()
+    server.stop()
+
+
+def creating(path):
+    return lambda client: client.create(path)
+
+
+@pytest.fixture
+def restored(build, folder, tool):
+    """A server with /early, and one with its restored backup.  Both are stopped."""
+    original = Server(build.server, {'dataDir': Path(folder, 'original')})
+    change(original, creating('/early'))
+    tool('backup', 'backup', 'original')
+    tool('restore-backup', 'backup', 'spare')
+    return original, Server(build.server, {'dataDir': Path(folder, 'spare')})
+
+
+@pytest.mark.parametrize('write', [creating('/late'), lambda client: client.delete('/early'),
+                                   lambda client: client.do(w.SET_ACL, w.set_acl('/early', w.OPEN_ACL))],
+                         ids=['create', 'delete', 'setACL'])
+def test_a_rehearsal_that_only_reads_never_hides_later_writes(restored, tool, write):
+    original, spare = restored
+    change(original, write)
+    change(spare)
+    report = tool('recover', 'spare', 'backup', 'original')
+    assert 'Using original.' in report and 'probably a restored copy' in report
+    assert '  original: ' in tool('restore-at', '--at', 'now', '--to', 'new', 'spare', 'original', code=2)
+
+
+def test_a_restore_is_chosen_only_if_it_has_all_changes_of_the_original(restored, folder, tool):
+    original, spare = restored
+    change(original, lambda client: client.set('/early', b'undone'))
+    tool('backup', 'later', 'original')
+    change(spare, lambda client: client.set('/early', b'rehearsed'), creating('/new'))
+    tool('backup', 'rehearsed', 'spare')
+    assert 'Using spare.' in tool('recover', 'backup', 'spare')
+    for sources in (['spare', 'original'], ['rehearsed', 'later']):
+        alternatives = tool('recover', *sources, 'backup', code=1).split('The alternatives are:\n')[1]
+        assert [line.split(':')[0].strip() for line in alternatives.splitlines() if 'last changed' in line] == sources
+    tool('recover', '--to', 'new', '--use', 'original', 'spare', 'original')
+    assert 'undone' in tool('get', '/early', 'new')
+
+
+def test_restore_at_prefers_the_original_in_an_archive_to_its_rehearsal(restored, archive, tool):
+    for server, name, actions in zip(restored, ['standalone', 'standalone-2'], [[creating('/late')], []]):
+        server.cfg.update({'archive.dir': archive, 'archive.maxAge': '2s'})
+        change(server, *actions, lambda client: wait_for_checkpoint(archive / name))
+    assert "using 'archive/standalone'" in tool('restore-at', '--at', 'now', '--to', 'new', 'archive')
+    assert 'warning' not in tool('restore-at', '--at', 'now', '--to', 'own', 'original')
+
+
+def test_copies_of_a_data_directory_that_ran_separately_are_alternatives(build, restored, folder, tool):
+    shutil.copytree(Path(folder, 'original'), Path(folder, 'clone'))
+    change(restored[0], creating('/late'))
+    change(Server(build.server, {'dataDir': Path(folder, 'clone')}), creating('/a'), creating('/b'))
+    assert 'choose one with --use' in tool('recover', 'original', 'clone', code=1)

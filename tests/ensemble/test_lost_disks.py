@@ -1,6 +1,7 @@
 """Tests ensembles in which the disks of some servers were emptied, damaged or restored."""
 
 import os
+import re
 import shutil
 
 import pytest
@@ -96,6 +97,28 @@ def test_an_observer_warns_when_it_discards_writes_that_the_voters_have_lost(bui
         shutil.rmtree(files_of(ensemble[sid]))
     assert 'Using ' + ensemble[4].data_dir in run(build.tool, 'recover', *(m.data_dir for m in ensemble)).stdout
     assert 'This observer discards' in ensemble.start()[4].log()
+
+
+@pytest.mark.no_retry('checks for lost writes')
+def test_the_advice_of_an_observer_keeps_the_data_that_only_it_has(build, ours):
+    ensemble = steps.patient([ours] * 4, observers=[4]).start()
+    stop(ensemble, 4, 1, 2, 3)
+    observer = ensemble.start()[4]
+    create(observer, '/kept')
+    steps.wait_until_logged(observer, '/kept')
+    stop(ensemble, 4, 1, 2, 3)
+    for sid in (1, 2, 3):
+        shutil.rmtree(files_of(ensemble[sid]))
+    launch(ensemble, 1, 2, 3).settle()
+    observer.launch().wait_for_log('To keep this data')
+    command = re.search("To keep this data, stop all servers, run 'zktool (.*?)'", observer.log())[1]
+    stop(ensemble, 4, 1, 2, 3)
+    values = {'DIR': ensemble.home + '/new', 'ALL_IDS': '1,2,3,4', 'CONFIG': observer.config_path}
+    run(build.tool, *(values.get(word, word) for word in command.split()))
+    for member in ensemble:
+        shutil.rmtree(member.data_dir)
+        os.rename('%s/new/%d' % (ensemble.home, member.sid), member.data_dir)
+    assert '/kept' in same_tree(ensemble.start())
 
 
 def back_up(build, ensemble):
