@@ -21,7 +21,7 @@ enum {
     CHUNKS_UNDER_WAY_MAX = 4,
     /* Between two updates of the marker in the data directory that shows that this server runs. */
     TOUCH_MS = 600000,
-    /* Between two purges while another program has a file open that is to be removed. */
+    /* Between two purges while another program has a file open that is to be removed, or while a disk stays full. */
     PURGE_RETRY_MS = 10000,
     /* How long a start on a full disk waits for its purge. */
     START_PURGE_MS_MAX = 20000
@@ -73,6 +73,8 @@ struct zk_snapshot_thread {
     int64_t purge_retry_ms;  /* 0: no purge is put off for a file in use */
     zk_purge_t put_off_kind; /* the most thorough of those that are */
     bool was_in_use;         /* a file, at the last attempt */
+    int64_t full_purge_ms;   /* while a disk stays full: when to repeat the ordinary purge */
+    bool has_purge_failed;   /* the last one for space */
     /* both threads */
     atomic_int looks; /* requested and not done */
     atomic_int loss;  /* a zk_files_loss_t */
@@ -202,6 +204,14 @@ static void purged(void *baton, const char *path, apr_time_t mtime)
     zk_info("Removing file: %s\t%s", date, path);
 }
 
+static void report_purge(zk_snapshot_thread_t *thread, apr_status_t rv, const zk_note_t *note)
+{
+    if (plat_status_is_in_use(rv) && !thread->was_in_use)
+        zk_warn("The purge is put off until another program closes a file: %s", note->text);
+    else if (rv != APR_SUCCESS && !plat_status_is_in_use(rv))
+        zk_error("Error occurred while purging: %s", note->text);
+}
+
 static void attempt_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
 {
     apr_pool_t *scratch;
@@ -211,10 +221,7 @@ static void attempt_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
     apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
     rv =
         zk_store_purge_own(thread->store, thread->retain_count, kind, purged, NULL, scratch, &note);
-    if (plat_status_is_in_use(rv) && !thread->was_in_use)
-        zk_warn("The purge is put off until another program closes a file: %s", note.text);
-    else if (rv != APR_SUCCESS && !plat_status_is_in_use(rv))
-        zk_error("Error occurred while purging: %s", note.text);
+    report_purge(thread, rv, &note);
     thread->was_in_use = plat_status_is_in_use(rv);
     if (thread->purge_retry_ms == 0 || kind >= thread->put_off_kind) {
         thread->purge_retry_ms = thread->was_in_use ? plat_monotonic_ms() + PURGE_RETRY_MS : 0;
@@ -230,15 +237,6 @@ static void do_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
     attempt_purge(thread, kind);
     if (kind != ZK_PURGE_LIGHT)
         zk_info("Purge task completed.");
-}
-
-/* An urgent purge removes files that are not archived yet, so it stays one only while a disk lacks NEED_BYTES. */
-static void repeat_purge(zk_snapshot_thread_t *thread, int64_t need_bytes)
-{
-    if (thread->put_off_kind == ZK_PURGE_URGENT && !zk_space_is_short(&thread->spaces[0], need_bytes) &&
-        !zk_space_is_short(&thread->spaces[1], need_bytes))
-        thread->put_off_kind = ZK_PURGE_THOROUGH;
-    attempt_purge(thread, thread->put_off_kind);
 }
 
 /* ---- free disk space ---- */
@@ -266,7 +264,7 @@ static void warn_of_space(zk_snapshot_thread_t *thread, const zk_space_t *space,
     zk_file_set_patience(patience);
 }
 
-/* Check the free space on the disk of DIR; purge, where allowed, before a warning. */
+/* Check the free space on the disk of DIR; before a warning, remove what retention no longer keeps. */
 static void look_and_warn(zk_snapshot_thread_t *thread, zk_space_t *space, const char *dir,
                           const snapshot_job_t *job)
 {
@@ -274,33 +272,55 @@ static void look_and_warn(zk_snapshot_thread_t *thread, zk_space_t *space, const
     if (!zk_space_is_news(space, plat_monotonic_ms(), job->size))
         return;
     if (job->may_purge) {
-        do_purge(thread, ZK_PURGE_THOROUGH);
+        do_purge(thread, ZK_PURGE_LIGHT);
         look(space, dir);
-        if (zk_space_is_short(space, job->size)) {
-            if (zk_store_protected(thread->store) != INT64_MAX)
-                zk_warn("The disk of '%s' is short of space: old files are removed although they are "
-                        "not archived yet",
-                        dir);
-            do_purge(thread, ZK_PURGE_URGENT);
-            look(space, dir);
-        }
         if (!zk_space_is_short(space, job->size))
             return;
     }
     warn_of_space(thread, space, dir);
 }
 
-/* Give up the files that are kept for a day (store/keep.c) if the server has no space without that. */
-static void purge_kept_files(zk_snapshot_thread_t *thread, int64_t snapshot_bytes)
+static void purge_for_space(zk_snapshot_thread_t *thread, zk_shortage_t shortage)
 {
-    if (!zk_store_is_keeping(thread->store) || !zk_space_is_exhausted(thread->store, snapshot_bytes))
+    apr_pool_t *scratch;
+    int32_t unarchived;
+    zk_note_t note;
+    apr_status_t rv;
+
+    if (shortage.missing_bytes <= 0 || thread->has_purge_failed)
         return;
-    do_purge(thread, ZK_PURGE_THOROUGH);
-    if (!zk_space_is_exhausted(thread->store, snapshot_bytes))
+    apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
+    rv = zk_store_purge_for_space(&unarchived, thread->store, thread->retain_count, &shortage, purged, NULL, scratch,
+                                  &note);
+    apr_pool_destroy(scratch);
+    report_purge(thread, rv, &note);
+    thread->has_purge_failed = rv != APR_SUCCESS;
+    if (unarchived > 0)
+        zk_warn("Disk space is low: removed %d old files that are not archived yet, so the archive may have a gap",
+                (int)unarchived);
+}
+
+/* If the next snapshot or the log has no space now, remove files in the order of their value: those that an ordinary
+ * purge removes, those that are kept for a day (store/keep.c), and those that only the archive or the history needs. */
+static void relieve_shortage(zk_snapshot_thread_t *thread, int64_t snapshot_bytes)
+{
+    if (!zk_space_is_exhausted(thread->store, snapshot_bytes)) {
+        thread->full_purge_ms = 0;
         return;
-    zk_warn("Disk space is low: snapshots and logs from before purging was enabled are no longer kept for 24 hours");
-    zk_store_stop_keeping(thread->store);
-    do_purge(thread, ZK_PURGE_THOROUGH);
+    }
+    if (plat_monotonic_ms() >= thread->full_purge_ms) {
+        thread->full_purge_ms = plat_monotonic_ms() + PURGE_RETRY_MS;
+        thread->has_purge_failed = false;
+        attempt_purge(thread, ZK_PURGE_THOROUGH);
+    }
+    if (zk_store_is_keeping(thread->store) && zk_space_is_exhausted(thread->store, snapshot_bytes)) {
+        zk_warn("Disk space is low: snapshots and logs from before purging was enabled are no longer kept for "
+                "24 hours");
+        zk_store_stop_keeping(thread->store);
+        do_purge(thread, ZK_PURGE_THOROUGH);
+    }
+    purge_for_space(thread, zk_space_snapshot_shortage(thread->store, snapshot_bytes));
+    purge_for_space(thread, zk_space_log_shortage(thread->store));
 }
 
 static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
@@ -312,9 +332,9 @@ static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
 
     check_files(thread);
     if (thread->purge_retry_ms != 0 && plat_monotonic_ms() >= thread->purge_retry_ms)
-        repeat_purge(thread, job->size);
+        attempt_purge(thread, thread->put_off_kind);
     if (job->may_purge)
-        purge_kept_files(thread, job->size);
+        relieve_shortage(thread, job->size);
     look_and_warn(thread, &thread->spaces[0], snapshot_dir, job);
     if (strcmp(snapshot_dir, log_dir) != 0) {
         look(&thread->spaces[1], log_dir);

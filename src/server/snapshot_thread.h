@@ -54,7 +54,8 @@ void zk_snapshot_thread_abort(zk_snapshot_thread_t *thread);
 void zk_snapshot_thread_purge(zk_snapshot_thread_t *thread, bool is_thorough);
 
 /* Check the free space of the disks, and warn if it is short for SIZE, the bytes of the next
- * snapshot; MAY_PURGE: purge first.  To be called every second. */
+ * snapshot; MAY_PURGE: purge first, and beyond the usual retention only if the space is needed now.
+ * To be called every second. */
 void zk_snapshot_thread_look(zk_snapshot_thread_t *thread, int64_t size, bool may_purge);
 
 /* At a start with purging enabled: if the log has no space, purge and wait for that for a limited time.  Otherwise the

@@ -102,27 +102,56 @@ static bool read_free_bytes(const char *dir, int64_t *free_bytes)
     return plat_disk_space(dir, free_bytes, &total_bytes) == APR_SUCCESS && total_bytes > 0;
 }
 
-bool zk_space_fits_snapshot(const zk_store_t *store, int64_t size, int64_t *free_bytes)
+/* Device numbers cannot tell: ZFS datasets and Btrfs subvolumes have their own, but share the free space. */
+static bool shares_disk(const char *dir, int64_t free_bytes)
+{
+    int64_t other_free_bytes;
+
+    return !read_free_bytes(dir, &other_free_bytes) || imaxabs(other_free_bytes - free_bytes) <= ZK_SPACE_LOG_BYTES;
+}
+
+static zk_shortage_t snapshot_shortage(const zk_store_t *store, int64_t size, int64_t *free_bytes)
 {
     /* Without a new snapshot no log can be purged, so a small one needs only a small reserve. */
     int64_t reserve = size < ZK_SPACE_LOG_BYTES / 4 ? 4 * size : ZK_SPACE_LOG_BYTES;
-    int64_t log_free_bytes;
-    bool is_separate;
+    zk_shortage_t shortage = {.has_snapshots = true};
 
     if (!read_free_bytes(zk_store_snapshot_dir(store), free_bytes))
-        return true;
-    /* Device numbers cannot tell: ZFS datasets and Btrfs subvolumes have their own, but share the free space. */
-    is_separate = read_free_bytes(zk_store_log_dir(store), &log_free_bytes) &&
-                  imaxabs(log_free_bytes - *free_bytes) > ZK_SPACE_LOG_BYTES;
-    return *free_bytes >= size + (is_separate ? 0 : reserve);
+        return shortage;
+    shortage.has_logs = shares_disk(zk_store_log_dir(store), *free_bytes);
+    shortage.missing_bytes = shortage.useful_bytes = size + (shortage.has_logs ? reserve : 0) - *free_bytes;
+    return shortage;
+}
+
+bool zk_space_fits_snapshot(const zk_store_t *store, int64_t size, int64_t *free_bytes)
+{
+    return snapshot_shortage(store, size, free_bytes).missing_bytes <= 0;
+}
+
+zk_shortage_t zk_space_snapshot_shortage(const zk_store_t *store, int64_t size)
+{
+    int64_t free_bytes;
+
+    return snapshot_shortage(store, size, &free_bytes);
+}
+
+zk_shortage_t zk_space_log_shortage(const zk_store_t *store)
+{
+    zk_shortage_t shortage = {.has_logs = true};
+    int64_t free_bytes;
+
+    if (!read_free_bytes(zk_store_log_dir(store), &free_bytes))
+        return shortage;
+    shortage.has_snapshots = shares_disk(zk_store_snapshot_dir(store), free_bytes);
+    shortage.missing_bytes = ZK_SPACE_LOG_BYTES - free_bytes;
+    /* Unlike a snapshot, the log gains from a part: doubling the free space doubles the time that the server runs. */
+    shortage.useful_bytes = free_bytes < shortage.missing_bytes ? free_bytes : shortage.missing_bytes;
+    return shortage;
 }
 
 bool zk_space_is_exhausted(const zk_store_t *store, int64_t size)
 {
-    int64_t free_bytes;
-
-    return !zk_space_fits_snapshot(store, size, &free_bytes) ||
-           (read_free_bytes(zk_store_log_dir(store), &free_bytes) && free_bytes < ZK_SPACE_LOG_BYTES);
+    return zk_space_snapshot_shortage(store, size).missing_bytes > 0 || zk_space_log_shortage(store).missing_bytes > 0;
 }
 
 /* ---- messages ---- */

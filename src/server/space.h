@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <apr_pools.h>
 
-#include "store/store.h"
+#include "store/shortage.h"
 
 /* One sample each ten seconds, for ten minutes. */
 enum { ZK_SPACE_SAMPLES_MAX = 61 };
@@ -43,6 +43,10 @@ bool zk_space_is_news(zk_space_t *space, int64_t mono_ms, int64_t need_bytes);
 /* Whether a snapshot of SIZE bytes fits in STORE, and leaves space for the log if that shares the disk.  True if
  * the free space is unknown; otherwise *FREE_BYTES receives it. */
 bool zk_space_fits_snapshot(const zk_store_t *store, int64_t size, int64_t *free_bytes);
+
+/* What STORE lacks now for a snapshot of SIZE bytes, and for the log. */
+zk_shortage_t zk_space_snapshot_shortage(const zk_store_t *store, int64_t size);
+zk_shortage_t zk_space_log_shortage(const zk_store_t *store);
 
 /* Whether STORE lacks the space for a snapshot of SIZE bytes or for the log now, regardless of any forecast. */
 bool zk_space_is_exhausted(const zk_store_t *store, int64_t size);

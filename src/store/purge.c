@@ -33,6 +33,7 @@
 #include "base/plat.h"
 #include "store/extra.h"
 #include "store/removal.h"
+#include "store/shortage.h"
 #include "store/snapshot_read.h"
 
 #define RETAIN_COUNT_MIN 3
@@ -44,10 +45,12 @@ typedef struct purge {
     bool is_quick;          /* accept a snapshot that looks complete as good */
     bool spares_aside;      /* keep files superseded by a leader's snapshot */
     bool counts_extra;      /* count extra snapshots like regular ones */
+    bool spares_logs;       /* remove only snapshots */
     int64_t kept_zxid;      /* files up to this one are kept; -1: none */
     int64_t protected_zxid; /* files from this one on are not archived yet */
     zk_store_t *store;      /* remembers the good ones; NULL: a purge by hand */
     zk_removal_t *removal;  /* takes large files; NULL: their space is freed at once */
+    apr_array_header_t *list; /* of zk_data_file_t: receives the removed snapshots and logs; or NULL */
     apr_pool_t *scratch;
     zk_note_t *note;
 } purge_t;
@@ -107,6 +110,8 @@ static apr_status_t remove_file(const purge_t *purge, const zk_data_file_t *file
                                     : apr_file_remove(file->path, purge->scratch);
     if (rv != APR_SUCCESS && !APR_STATUS_IS_ENOENT(rv))
         return zk_note(purge->note, rv, "cannot remove '%s'", file->path);
+    if (purge->list != NULL)
+        APR_ARRAY_PUSH(purge->list, zk_data_file_t) = *file;
     return APR_SUCCESS;
 }
 
@@ -181,7 +186,7 @@ static apr_status_t put_kept_aside(const purge_t *purge, const zk_data_file_t *l
 {
     int32_t count = 0;
 
-    if (keep == 0 || logs[0].zxid > purge->kept_zxid || logs[keep - 1].zxid <= purge->kept_zxid)
+    if (purge->for_show || keep == 0 || logs[0].zxid > purge->kept_zxid || logs[keep - 1].zxid <= purge->kept_zxid)
         return APR_SUCCESS;
     return zk_store_put_aside(purge->store, purge->kept_zxid, ZK_STORE_SUPERSEDED, &count,
                               purge->scratch, purge->note);
@@ -292,7 +297,7 @@ static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, co
         rv = remove_superseded(purge, log_dir);
     if (rv != APR_SUCCESS)
         return rv;
-    keep = log_after(logs, logs_count, reach.oldest);
+    keep = purge->spares_logs ? 0 : log_after(logs, logs_count, reach.oldest);
     oldest = reach.oldest < purge->protected_zxid ? reach.oldest : purge->protected_zxid;
     while (keep > 0 && logs[keep - 1].zxid >= oldest)
         keep--;
@@ -351,6 +356,18 @@ zk_store_purge_rehearse(const char *snapshot_dir, const char *log_dir, int retai
     return run_purge(&purge, snapshot_dir, log_dir, retain_count);
 }
 
+static apr_status_t run_own_purge(const purge_t *purge, int retain_count)
+{
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE); /* the log's thread may wait for the files */
+    apr_status_t rv;
+
+    zk_store_hold_files(purge->store);
+    rv = run_purge(purge, purge->store->snapshot_dir, purge->store->log_dir, retain_count);
+    zk_store_let_files_go(purge->store);
+    zk_file_set_patience(patience);
+    return rv;
+}
+
 apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t kind,
                                 void (*removed)(void *baton, const char *path, apr_time_t mtime),
                                 void *baton, apr_pool_t *scratch, zk_note_t *note)
@@ -359,23 +376,83 @@ apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t 
     const purge_t purge = {.removed = removed,
                            .baton = baton,
                            .spares_aside = kind == ZK_PURGE_LIGHT,
-                           .counts_extra = kind == ZK_PURGE_URGENT,
                            .kept_zxid = zk_store_kept_zxid(store, apr_time_as_msec(apr_time_now())),
-                           .protected_zxid =
-                               kind == ZK_PURGE_URGENT ? INT64_MAX : zk_store_protected(store),
+                           .protected_zxid = zk_store_protected(store),
                            .store = store,
-                           .removal = kind == ZK_PURGE_URGENT ? NULL : &removal,
+                           .removal = &removal,
                            .scratch = scratch,
                            .note = note};
-    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE); /* the log's thread may wait for the files */
-    apr_status_t rv;
+    apr_status_t rv = run_own_purge(&purge, retain_count);
 
-    zk_store_hold_files(store);
-    rv = run_purge(&purge, store->snapshot_dir, store->log_dir, retain_count);
-    zk_store_let_files_go(store);
-    zk_file_set_patience(patience);
     if (rv == APR_SUCCESS)
         (void)zk_removal_finish(&removal, store);
+    return rv;
+}
+
+/* ---- when a disk is full ---- */
+
+/* The space that removing FILE frees on the disk of SHORTAGE.  A log's padding may have no blocks. */
+static int64_t freed_bytes(const zk_shortage_t *shortage, const zk_data_file_t *file, apr_pool_t *scratch)
+{
+    apr_finfo_t info;
+
+    if (!(strncmp(file->name, "log", 3) == 0 ? shortage->has_logs : shortage->has_snapshots))
+        return 0;
+    return apr_stat(&info, file->path, APR_FINFO_CSIZE, scratch) == APR_SUCCESS ? (int64_t)info.csize : file->bytes;
+}
+
+static int compare_zxids(const void *left, const void *right)
+{
+    const zk_data_file_t *a = left, *b = right;
+
+    return (a->zxid > b->zxid) - (a->zxid < b->zxid);
+}
+
+/* The zxid below which the files of SPARE must be removed to relieve SHORTAGE; 0 if they cannot. */
+static int64_t find_limit(const zk_shortage_t *shortage, apr_array_header_t *spare, apr_pool_t *scratch)
+{
+    int64_t bytes = 0, limit = 0;
+
+    qsort(spare->elts, (size_t)spare->nelts, sizeof(zk_data_file_t), compare_zxids);
+    for (int i = 0; i < spare->nelts && bytes < shortage->missing_bytes; i++) {
+        const zk_data_file_t *file = &APR_ARRAY_IDX(spare, i, zk_data_file_t);
+
+        bytes += freed_bytes(shortage, file, scratch);
+        limit = file->zxid + 1;
+    }
+    return bytes > 0 && bytes >= shortage->useful_bytes ? limit : 0;
+}
+
+apr_status_t zk_store_purge_for_space(int32_t *unarchived, zk_store_t *store, int retain_count,
+                                      const zk_shortage_t *shortage,
+                                      void (*removed)(void *baton, const char *path, apr_time_t mtime), void *baton,
+                                      apr_pool_t *scratch, zk_note_t *note)
+{
+    int64_t protected_zxid = zk_store_protected(store);
+    purge_t purge = {.for_show = true,
+                     .is_quick = true,
+                     .spares_aside = true,
+                     .counts_extra = true,
+                     .spares_logs = !shortage->has_logs,
+                     .kept_zxid = zk_store_kept_zxid(store, plat_wall_ms()),
+                     .protected_zxid = INT64_MAX,
+                     .store = store,
+                     .list = apr_array_make(scratch, 16, sizeof(zk_data_file_t)),
+                     .scratch = scratch,
+                     .note = note};
+    apr_status_t rv = run_own_purge(&purge, retain_count);
+
+    *unarchived = 0;
+    purge.protected_zxid = find_limit(shortage, purge.list, scratch);
+    if (rv != APR_SUCCESS || purge.protected_zxid == 0)
+        return rv;
+    purge.for_show = purge.is_quick = false;
+    purge.removed = removed;
+    purge.baton = baton;
+    apr_array_clear(purge.list);
+    rv = run_own_purge(&purge, retain_count);
+    for (int i = 0; i < purge.list->nelts; i++)
+        *unarchived += APR_ARRAY_IDX(purge.list, i, zk_data_file_t).zxid >= protected_zxid ? 1 : 0;
     return rv;
 }
 

@@ -272,14 +272,12 @@ apr_status_t zk_store_purge(const char *snapshot_dir, const char *log_dir, int r
 
 /* What a server's own purge removes besides the files that no start needs. */
 typedef enum zk_purge {
-    ZK_PURGE_LIGHT,    /* nothing */
-    ZK_PURGE_THOROUGH, /* files superseded by a leader's snapshot */
-    ZK_PURGE_URGENT    /* those, files that zk_store_protect protects, and logs that only stay because
-                        * extra snapshots do not count: the disk gets full */
+    ZK_PURGE_LIGHT,   /* nothing */
+    ZK_PURGE_THOROUGH /* files superseded by a leader's snapshot */
 } zk_purge_t;
 
 /* The same for the directories of an open STORE, from any thread: it waits while a truncation or an
- * install is under way.  Does not remove files that zk_store_keep protects.  Unless it is urgent, it takes up to
+ * install is under way.  Does not remove files that zk_store_keep protects.  It takes up to
  * seconds to free their space (removal.h). */
 apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t kind,
                                 void (*removed)(void *baton, const char *path, apr_time_t mtime),

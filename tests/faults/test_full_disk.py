@@ -6,9 +6,10 @@ import pytest
 
 from archive import mounts
 from harness.client import Client
-from harness.data_files import snapshots, write_until
+from harness.data_files import logs, snapshots, write_until
 from harness.ensemble import Ensemble
 from harness.server import Server
+from harness.waiting import wait_for
 
 pytestmark = pytest.mark.root
 
@@ -49,6 +50,18 @@ def test_enabling_purging_recovers_from_a_full_disk(ours):
     server.cfg['autopurge.purgeInterval'] = 1
     Client(server.start()).create('/after')
     assert len(snapshots(server)) < 10 and 'no longer kept for 24 hours' in server.log()
+
+
+def test_unarchived_logs_are_removed_only_if_that_relieves_a_shortage(ours, folder):
+    disk = mounts.tmpfs('60m')  # always below the 64 MiB that the log should have
+    server = Server(ours, {'dataDir': str(disk), 'archive.dir': folder + '/missing', 'snapCount': 4})
+    write_until(Client(server.start()), lambda: len(snapshots(server)) > 10, 'eleven snapshots')
+    oldest = logs(server)[0]
+    offset = server.log_size()
+    server.restart().wait_for_log('Without room for its log', offset)
+    assert oldest.name == 'log.1' and oldest.exists() and 'not archived yet' not in server.log()
+    fill(disk)
+    wait_for(lambda: not oldest.exists(), 'the removal of the oldest log')
 
 
 def test_restarts_do_not_fill_a_small_disk_with_padding(ours):

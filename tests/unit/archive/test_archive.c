@@ -8,6 +8,7 @@
 
 #include "archive/archive.h"
 #include "archive/checkpoint.h"
+#include "store/shortage.h"
 
 static zk_archive_t *archive;
 
@@ -67,6 +68,16 @@ static void purge(int64_t protected_zxid, zk_purge_t kind)
     zk_store_protect(fixture_store(), protected_zxid);
     CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, kind, NULL, NULL, zk_test_pool(), NULL),
                     APR_SUCCESS);
+}
+
+/* Returns the number of unarchived files that were removed. */
+static int32_t purge_for(zk_shortage_t shortage)
+{
+    int32_t count = -1;
+
+    CU_ASSERT_EQUAL(zk_store_purge_for_space(&count, fixture_store(), 3, &shortage, NULL, NULL, zk_test_pool(), NULL),
+                    APR_SUCCESS);
+    return count;
 }
 
 static void finished_files_are_copied_and_a_restart_goes_on(void)
@@ -145,7 +156,7 @@ static void a_missing_archive_is_reported(void)
     stop();
 }
 
-static void a_purge_spares_what_is_not_archived_unless_the_disk_gets_full(void)
+static void a_purge_spares_what_is_not_archived(void)
 {
     int64_t zxid;
 
@@ -159,8 +170,21 @@ static void a_purge_spares_what_is_not_archived_unless_the_disk_gets_full(void)
     CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log.31 log.41 log.51 log.61");
     CU_ASSERT_STRING_EQUAL(fixture_log_names("snapshot"),
                            "snapshot.30 snapshot.40 snapshot.50 snapshot.60");
-    purge(0x30, ZK_PURGE_URGENT);
+}
+
+static void a_full_disk_loses_only_the_unarchived_files_whose_removal_helps(void)
+{
+    for (int64_t zxid = 0x10; zxid <= 0x60; zxid += 0x10) {
+        fixture_write_snapshot(fixture_store(), zxid, 1, zxid);
+        fixture_write_log(fixture_store(), zxid + 1, zxid + 0x10);
+    }
+    zk_store_protect(fixture_store(), 0);
+    CU_ASSERT_EQUAL(purge_for((zk_shortage_t){true, true, INT64_MAX, INT64_MAX}), 0);
+    CU_ASSERT_EQUAL(purge_for((zk_shortage_t){false, true, 1, 1}), 2);
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log.21 log.31 log.41 log.51 log.61");
+    CU_ASSERT_EQUAL(purge_for((zk_shortage_t){true, false, INT64_MAX, 1}), 2);
     CU_ASSERT_STRING_EQUAL(fixture_log_names("snapshot"), "snapshot.40 snapshot.50 snapshot.60");
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log.21 log.31 log.41 log.51 log.61");
 }
 
 static void a_purge_by_hand_spares_it_too(void)
@@ -184,8 +208,9 @@ static const zk_test_t tests[] = {{"finished files are copied, and a restart goe
                                   {"the committed part of the active log is copied",
                                    the_committed_part_of_the_active_log_is_copied},
                                   {"a missing archive is reported", a_missing_archive_is_reported},
-                                  {"a purge spares what is not archived, unless the disk gets full",
-                                   a_purge_spares_what_is_not_archived_unless_the_disk_gets_full},
+                                  {"a purge spares what is not archived", a_purge_spares_what_is_not_archived},
+    {"a full disk loses only the unarchived files whose removal helps",
+     a_full_disk_loses_only_the_unarchived_files_whose_removal_helps},
                                   {"a purge by hand spares it, too", a_purge_by_hand_spares_it_too},
                                   {NULL, NULL}};
 

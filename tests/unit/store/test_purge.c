@@ -6,6 +6,7 @@
 #include <apr_file_io.h>
 
 #include "store/extra.h"
+#include "store/shortage.h"
 
 static void count_removed(void *baton, const char *path, apr_time_t mtime)
 {
@@ -177,13 +178,16 @@ static void extra_snapshots_do_not_shorten_the_past(void)
 
 static void extra_snapshots_count_when_the_disk_gets_full(void)
 {
+    const zk_shortage_t shortage = {true, true, INT64_MAX, 0};
+    int32_t unarchived;
     int i;
 
     for (i = 0; i < 5; i++)
         write_round(1 + i * 10, i >= 1);
     CU_ASSERT_EQUAL(
-        zk_store_purge_own(fixture_store(), 3, ZK_PURGE_URGENT, NULL, NULL, zk_test_pool(), NULL),
+        zk_store_purge_for_space(&unarchived, fixture_store(), 3, &shortage, NULL, NULL, zk_test_pool(), NULL),
         APR_SUCCESS);
+    CU_ASSERT_EQUAL(unarchived, 0);
     CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log.15 log.1f log.29");
 }
 
