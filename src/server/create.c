@@ -24,6 +24,7 @@
 #include "server/server_list.h"
 #include "server/settings.h"
 #include "server/space.h"
+#include "server/trial_data.h"
 #include "server/writers_thread.h"
 #include "store/held.h"
 
@@ -124,6 +125,8 @@ static apr_status_t load_member(zk_server_t *server, int64_t *last_zxid, zk_note
     bool only_voter = server->config->servers->voters_count == 1 && !server->config->observer;
     apr_status_t rv = zk_load(server->store, server->replica, server->source, last_zxid, note);
 
+    if (rv == APR_SUCCESS && !only_voter)
+        return zk_trial_data_discard(server->store, server->replica, server->source, last_zxid, note);
     if (!zk_server_is_damage(rv) || only_voter)
         return rv;
     zk_error("Unable to load database on disk: %s", note->text);

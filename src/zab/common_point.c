@@ -63,6 +63,9 @@ static bool has_latest(const zk_zab_history_t *history, zk_mark_t latest, int64_
     /* A transaction of the leader's own epoch came from this leader, so the leader has it. */
     if (zk_zxid_epoch(last) == epoch && zk_zxid_counter(last) != 0 && latest.zxid != last)
         return false;
+    /* Those of epoch 0 were acknowledged by a standalone server, and this leader has none of them. */
+    if (zk_zxid_epoch(last) == 0 && latest.zxid == 0)
+        return false;
     if (latest.zxid <= history->base)
         return true;
     position = zk_zab_history_above(history, latest.zxid);

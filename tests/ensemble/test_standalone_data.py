@@ -1,0 +1,65 @@
+"""Tests ensembles whose members have run as standalone servers before."""
+
+import pytest
+
+from ensemble import steps
+from ensemble.steps import launch, stat_of
+from harness.client import Client
+from harness.server import Server
+from harness.trees import same_tree
+
+
+@pytest.fixture
+def ensemble(ours):
+    return steps.patient([ours] * 3)
+
+
+def run_alone(member, work=None, sessions=1):
+    """Runs a standalone server on the data directory of MEMBER, and leaves its sessions open."""
+    server = Server(member.kind, {'dataDir': member.data_dir}).start()
+    clients = [Client(server) for _ in range(sessions)]
+    if work:
+        work(clients[0])
+    assert server.stop() == 0
+
+
+def create_and_delete(client):
+    client.create('/test')
+    client.delete('/test')
+
+
+def sessions_of(member):
+    return member.mntr()['global_sessions']
+
+
+def test_servers_that_were_tried_alone_form_an_ensemble(ensemble):
+    run_alone(ensemble[1], create_and_delete)
+    run_alone(ensemble[2], sessions=3)
+    run_alone(ensemble[3], sessions=3)
+    assert [sessions_of(member) for member in ensemble.start()] == ['0'] * 3
+    same_tree(ensemble)
+
+
+@pytest.mark.no_retry('checks for lost writes')
+@pytest.mark.parametrize('work', [
+    lambda client: client.create('/kept'),
+    lambda client: client.create('/zookeeper/quota/kept'),
+    lambda client: client.set('/', b'kept')], ids=['znode', 'quota', 'data of the root'])
+def test_a_longer_trial_does_not_replace_data(ensemble, work):
+    run_alone(ensemble[1], work)
+    run_alone(ensemble[2], sessions=5)
+    run_alone(ensemble[3], sessions=5)
+    ensemble[1].launch().wait_for_log('Snapshot loaded')
+    assert 'kept' in repr(same_tree(ensemble.start()))
+
+
+@pytest.mark.no_retry('checks for lost writes')
+def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(ensemble):
+    run_alone(ensemble[1], lambda client: client.create('/kept'))
+    run_alone(ensemble[2], sessions=3)
+    run_alone(ensemble[3], sessions=3)
+    launch(ensemble, 2, 3).settle()
+    ensemble[1].launch().wait_for_log('To keep this data')
+    assert ensemble[1].role() is None
+    ensemble[1].stop()
+    assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
