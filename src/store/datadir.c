@@ -13,6 +13,7 @@
 #include <apr_file_io.h>
 #include <apr_lib.h>
 #include <apr_strings.h>
+#include <apr_user.h>
 
 #include "base/file_in_use.h"
 #include "base/log.h"
@@ -319,10 +320,13 @@ static void name_owner(const char *dir, const char *logs, apr_pool_t *pool)
     const char *path = apr_pstrcat(pool, dir, "/" ZK_STORE_OWNER_NAME, NULL);
     const char *text = apr_psprintf(pool, "%" APR_INT64_T_FMT "\n" ZK_STORE_OWNER_LOGS "%s\n",
                                     plat_process_id(), logs);
+    const apr_int32_t flags = APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY;
     apr_file_t *file;
+    apr_status_t rv = zk_file_open(&file, path, flags, pool);
 
-    if (zk_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY,
-                     pool) != APR_SUCCESS)
+    if (APR_STATUS_IS_EACCES(rv) && apr_file_remove(path, pool) == APR_SUCCESS) /* left by another account */
+        rv = zk_file_open(&file, path, flags, pool);
+    if (rv != APR_SUCCESS)
         return;
     apr_file_write_full(file, text, strlen(text), NULL);
     apr_file_close(file);
@@ -353,22 +357,62 @@ static const char *owner_of(const char *dir, apr_pool_t *pool)
                        : "another process";
 }
 
+/* Lock PATH until POOL is destroyed.  An exclusive lock creates the file; a shared one needs no write permission. */
+static apr_status_t lock_file(const char *path, int type, apr_pool_t *pool)
+{
+    apr_int32_t flags = APR_FOPEN_READ | (type == APR_FLOCK_EXCLUSIVE ? APR_FOPEN_WRITE | APR_FOPEN_CREATE : 0);
+    apr_file_t *file;
+    apr_status_t rv = zk_file_open(&file, path, flags, pool);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    rv = apr_file_lock(file, type | APR_FLOCK_NONBLOCK);
+    if (rv != APR_SUCCESS)
+        apr_file_close(file);
+    return rv;
+}
+
+/* Replace the lock file PATH of another account with a locked one of ours.  The lock on the new file excludes a server
+ * that does the same, and the shared lock on the old file excludes a server of that account. */
+static apr_status_t replace_lock(const char *path, apr_pool_t *pool)
+{
+    const char *temp = apr_pstrcat(pool, path, ".tmp", NULL);
+    apr_status_t rv = lock_file(temp, APR_FLOCK_EXCLUSIVE, pool);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    rv = lock_file(path, APR_FLOCK_SHARED, pool);
+    return rv == APR_SUCCESS ? plat_file_replace(temp, path) : rv;
+}
+
+/* The name of the account that owns the file of INFO. */
+static const char *account_of(const apr_finfo_t *info, apr_pool_t *pool)
+{
+    char *name = NULL;
+
+    return apr_uid_name_get(&name, info->user, pool) == APR_SUCCESS ? name : "an unknown account";
+}
+
 /* The lock is held until POOL is destroyed, which closes the file. */
 static apr_status_t take_lock(const char *dir, const char *logs, apr_pool_t *pool, zk_note_t *note)
 {
     const char *path = apr_pstrcat(pool, dir, "/" ZK_STORE_LOCK_NAME, NULL);
-    apr_file_t *file;
-    apr_status_t rv;
+    apr_finfo_t info;
+    apr_status_t rv = lock_file(path, APR_FLOCK_EXCLUSIVE, pool);
 
-    rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_CREATE, pool);
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot write to directory '%s'", dir);
-    rv = apr_file_lock(file, APR_FLOCK_EXCLUSIVE | APR_FLOCK_NONBLOCK);
-    if (APR_STATUS_IS_EAGAIN(rv)) {
-        apr_file_close(file);
+    if (APR_STATUS_IS_EACCES(rv) && !plat_status_is_in_use(rv)) {
+        if (apr_stat(&info, path, APR_FINFO_USER, pool) != APR_SUCCESS)
+            return zk_note(note, rv, "cannot write to directory '%s'", dir);
+        rv = replace_lock(path, pool);
+        if (rv != APR_SUCCESS && !APR_STATUS_IS_EAGAIN(rv))
+            return zk_note(note, rv,
+                           "cannot write or replace the lock file '%s', which belongs to %s; make this server's "
+                           "account the owner of the directory and its files",
+                           path, account_of(&info, pool));
+    }
+    if (APR_STATUS_IS_EAGAIN(rv))
         return zk_note(note, ZK_E_LOCKED, "directory '%s' is in use by %s (lock file '%s')", dir,
                        owner_of(dir, pool), path);
-    }
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot lock '%s'", path);
     name_owner(dir, logs, pool);

@@ -275,14 +275,13 @@ bool zk_instance_holds_lock(const char *dir, apr_pool_t *scratch)
     apr_file_t *file;
     apr_status_t rv;
 
-    rv =
-        apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_WRITE, APR_FPROT_OS_DEFAULT, scratch);
-    if (plat_status_is_in_use(rv)) /* no program can forbid writing while a server has the file open for that */
+    rv = apr_file_open(&file, path, APR_FOPEN_READ, APR_FPROT_OS_DEFAULT, scratch);
+    if (plat_status_is_in_use(rv)) /* no program can forbid reading while a server has the file open for that */
         return false;
     if (rv != APR_SUCCESS)
         return !APR_STATUS_IS_ENOENT(rv) && !APR_STATUS_IS_ENOTDIR(rv); /* exists, but we may not
                                                                          * open it */
-    rv = apr_file_lock(file, APR_FLOCK_EXCLUSIVE | APR_FLOCK_NONBLOCK);
+    rv = apr_file_lock(file, APR_FLOCK_SHARED | APR_FLOCK_NONBLOCK);
     apr_file_close(file);
     return rv != APR_SUCCESS;
 }

@@ -135,6 +135,29 @@ def test_an_old_pid_file_with_the_process_of_another_user_prevents_no_start(home
     assert home.pid() != other.pid
 
 
+@pytest.mark.root
+def test_files_of_a_trial_as_root_do_not_lock_the_service_account_out(home):
+    def as_service(*words, **more):
+        return home.run('setpriv', '--reuid', '65534', '--regid', '65534', '--clear-groups', home.script('zkServer'),
+                        *words, ZOO_LOG_FILE='service.out', **more)
+
+    home.configure()
+    for directory in ('data/version-2', 'logs'):
+        (home.root / directory).mkdir(parents=True)
+    home.run('chown', '-R', '65534', home.base)
+    home.server('start')
+    assert 'in use by process' in as_service('start', code=1, ZOOPIDFILE=str(home.root / 'other.pid')).stderr
+    home.server('stop')
+    lock = home.root / 'data/version-2/paddock.lock'
+    lock.chmod(0o600)
+    assert "paddock.lock', which belongs to root" in as_service('start', code=1).stderr
+    lock.chmod(0o644)
+    assert as_service('stop').stdout == nothing_to_stop(home)
+    assert as_service('start').stdout == STARTED
+    assert lock.with_suffix('.owner').read_text().split()[0] == str(home.pid())
+    assert 'in use by process' in home.failed_start(ZOOPIDFILE=str(home.root / 'other.pid'))
+
+
 @everywhere
 def test_a_pid_file_with_the_process_of_another_instance_does_not_stop_it(home):
     home.configure('zoo1.cfg', data='one')
