@@ -1,5 +1,6 @@
 /* plat_process.c -- prepares this process, and finds and ends others, on POSIX systems. */
 #include "base/plat.h"
+#include "base/plat_arguments.h"
 #include "base/plat_reload.h"
 
 #include <errno.h>
@@ -7,6 +8,7 @@
 #include <limits.h>
 #include <pwd.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -135,6 +137,21 @@ bool plat_process_alive(int64_t pid)
     apr_status_t rv = send_signal(pid, 0);
 
     return rv == EPERM || (rv == APR_SUCCESS && !plat_kernel_is_zombie((pid_t)pid));
+}
+
+bool plat_process_has_option(int64_t pid, const char *option, const char *value, apr_pool_t *scratch)
+{
+    enum { LINE_BYTES = 3 * PATH_MAX };
+    FILE *file = fopen(apr_psprintf(scratch, "/proc/%" APR_INT64_T_FMT "/cmdline", (apr_int64_t)pid), "re");
+    char *word = apr_pcalloc(scratch, LINE_BYTES + 3); /* missing words are empty */
+    size_t size;
+
+    if (file == NULL)
+        return false;
+    size = fread(word, 1, LINE_BYTES, file);
+    fclose(file);
+    word += strlen(word) + 1;
+    return size > 0 && strcmp(word, option) == 0 && strcmp(word + strlen(word) + 1, value) == 0;
 }
 
 const char *plat_state_dir(const char *name, apr_pool_t *pool)

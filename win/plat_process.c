@@ -2,6 +2,7 @@
 #include "plat_win.h"
 
 #include "base/plat.h"
+#include "base/plat_arguments.h"
 
 #include <string.h>
 
@@ -120,6 +121,15 @@ const char *plat_state_dir(const char *name, apr_pool_t *pool)
     if (apr_env_get(&base, "LOCALAPPDATA", pool) != APR_SUCCESS || base == NULL || base[0] == '\0')
         return NULL;
     return apr_pstrcat(pool, base, "/", name, NULL);
+}
+
+bool plat_process_has_option(int64_t pid, const char *option, const char *value, apr_pool_t *scratch)
+{
+    (void)pid;
+    (void)option;
+    (void)value;
+    (void)scratch;
+    return false;
 }
 
 const char *plat_config_root(apr_pool_t *pool)

@@ -8,7 +8,7 @@
  *   2. it is a JVM (a Java server that was started by upstream's script on the same configuration), no server of
  *      ours has the data directory, and none has left that number there, or
  *   3. it is a zkserver or its program is unknown, as that of another user is, and it holds the lock of this
- *      instance's data directory.
+ *      instance's data directory, or was started with this pid file (dataDir may have been edited since).
  *
  * Facts: bin/zkServer.sh, bin/zkEnv.sh. */
 #include "zkserver/instance.h"
@@ -23,12 +23,15 @@
 #include <apr_user.h>
 
 #include "base/plat.h"
+#include "base/plat_arguments.h"
 #include "base/plat_in_use.h"
 #include "base/properties.h"
 #include "cli/output.h"
 #include "config/config.h"
 #include "store/datadir.h"
 #include "zkserver/pid_file.h"
+
+#define PID_FILE_NAME "zookeeper_server.pid"
 
 const char *zk_instance_environment(const char *name, apr_pool_t *pool)
 {
@@ -201,7 +204,7 @@ zk_instance_t *zk_instance_at(const char *file, apr_pool_t *pool)
     if (instance->pid_file == NULL)
         instance->pid_file = zk_instance_value(instance, "pidFile");
     if (instance->pid_file == NULL && instance->data_dir != NULL)
-        instance->pid_file = join(instance->data_dir, "zookeeper_server.pid", pool);
+        instance->pid_file = join(instance->data_dir, PID_FILE_NAME, pool);
     return instance;
 }
 
@@ -322,7 +325,7 @@ static bool is_process_of(const zk_instance_t *instance, int64_t pid)
     is_java = program != NULL && is_named(program, "java");
     if (program != NULL && !is_java && !is_named(program, "zkserver"))
         return false;
-    if (instance->data_dir == NULL)
+    if (instance->data_dir == NULL || plat_process_has_option(pid, "--pidfile", instance->pid_file, instance->pool))
         return true;
     last = last_owner(instance);
     if (is_java)
@@ -339,6 +342,17 @@ int64_t zk_instance_process(const zk_instance_t *instance, int64_t *stale)
     if (stale != NULL)
         *stale = running ? 0 : pid;
     return running ? pid : 0;
+}
+
+bool zk_instance_may_be(const zk_instance_t *instance, int64_t pid)
+{
+    const char *program;
+
+    if (pid == 0 || pid == plat_process_id() || !plat_process_alive(pid) || instance->data_dir == NULL ||
+        strcmp(instance->pid_file, join(instance->data_dir, PID_FILE_NAME, instance->pool)) == 0)
+        return false;
+    program = plat_process_program(pid, instance->pool);
+    return program != NULL && is_named(program, "zkserver");
 }
 
 int64_t zk_instance_server(const zk_instance_t *instance)

@@ -61,6 +61,10 @@ const char *zk_instance_entry(const apr_array_header_t *entries, const char *key
  * 0. */
 int64_t zk_instance_process(const zk_instance_t *instance, int64_t *stale);
 
+/* True if PID, which zk_instance_process found stale, may be this server with a former dataDir: it is a zkserver, and
+ * the pid file does not move with dataDir. */
+bool zk_instance_may_be(const zk_instance_t *instance, int64_t pid);
+
 /* Does a process hold the lock of data directory DIR (the parent of version-2). */
 bool zk_instance_holds_lock(const char *dir, apr_pool_t *scratch);
 

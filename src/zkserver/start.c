@@ -422,6 +422,13 @@ static int stop_without_process(zk_verbs_t *verbs, const zk_instance_t *instance
                                    "a server uses %s, but its process id cannot be read from %s: another program has "
                                    "that file open, or it holds no id",
                                    instance->data_dir, instance->pid_file));
+    if (zk_instance_may_be(instance, stale))
+        return finish(verbs, ZK_VERB_FAILED, "FAILED TO STOP",
+                      apr_psprintf(verbs->pool,
+                                   "process %" APR_INT64_T_FMT " of %s is a server that does not use %s. If dataDir "
+                                   "was changed, stop it with the former value; if it is another server, remove the "
+                                   "pid file",
+                                   (apr_int64_t)stale, instance->pid_file, instance->data_dir));
     if (plat_status_is_in_use(apr_file_remove(instance->pid_file, verbs->pool)))
         return finish(verbs, ZK_VERB_OK, "STOPPED",
                       apr_psprintf(verbs->pool, "(it was not running; %s stays, because another program has it open)",
@@ -459,6 +466,37 @@ int zk_verb_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO STOP", note.text);
     }
     return await_stop(verbs, instance, pid);
+}
+
+/* Evidence that the server runs although no pid file names it; NULL if there is none. */
+static const char *find_running(zk_verbs_t *verbs, const zk_instance_t *instance)
+{
+    const char *reason = not_started_here(verbs, instance);
+    bool responds = false;
+
+    if (reason != NULL)
+        return reason;
+    (void)zk_verb_ask_mode(&responds, instance, verbs->pool);
+    if (!responds)
+        return NULL;
+    return apr_psprintf(verbs->pool,
+                        "a server responds on the client port, but %s does not name it. If dataDir was changed, stop "
+                        "the server with the former value; otherwise stop it where it was started",
+                        instance->pid_file);
+}
+
+/* systemd sets MAINPID for an ExecStop command, and then stops that process itself.  A failure would mark the unit as
+ * failed. */
+int zk_verb_stop_or_fail(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    const char *reason = NULL;
+
+    if (instance->pid_file != NULL && zk_instance_process(instance, NULL) == 0 &&
+        zk_instance_environment("MAINPID", verbs->pool) == NULL)
+        reason = find_running(verbs, instance);
+    if (reason != NULL)
+        return finish(verbs, ZK_VERB_FAILED, "Stopping zookeeper ... FAILED TO STOP", reason);
+    return zk_verb_stop(verbs, words, instance);
 }
 
 /* Upstream's order: the old server's lines, then the new one's, each with its header.  A server

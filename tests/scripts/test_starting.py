@@ -188,6 +188,28 @@ def test_the_environment_sets_the_path_of_the_pid_file(home):
     assert not where.exists()
 
 
+def test_a_server_is_stopped_after_its_data_directory_was_edited(home):
+    where = str(home.root / 'zk.pid')
+    port = home.configure()
+    home.server('start', ZOOPIDFILE=where)
+    home.configure(data='new')
+    assert home.server('stop', ZOOPIDFILE=where).stdout == STOPPED
+    assert not is_listening(port)
+
+
+@everywhere
+def test_stop_fails_if_it_cannot_identify_the_running_server(home):
+    port = home.configure()
+    home.server('start')
+    home.configure(data='new', port=port)
+    assert 'responds on the client port' in home.server('stop', code=1).stderr
+    home.configure(data='new')
+    where = home.root / 'zk.pid'
+    where.write_text(str(home.pid()))
+    assert 'does not use' in home.server('stop', code=1, ZOOPIDFILE=home.written(where)).stderr
+    assert where.exists() and mode_at(port) == 'standalone'
+
+
 # ---- starts that fail
 
 @everywhere

@@ -48,8 +48,9 @@ def test_a_server_in_the_foreground_is_the_process_of_the_script(home):
     wait_for(lambda: mode_at(port) == 'standalone', 'the server to serve')
     assert os.readlink(f'/proc/{process.pid}/exe') == str(home.program)
     assert not home.pid_file().exists()
-    done = home.server('stop')
-    assert 'no zookeeper to stop' in done.stdout and f'(process {process.pid} uses ' in done.stderr
+    done = home.server('stop', code=1)
+    assert 'FAILED TO STOP' in done.stdout and f'(process {process.pid} uses ' in done.stderr
+    assert 'no zookeeper to stop' in home.server('stop', MAINPID=str(process.pid)).stdout  # as ExecStop of a unit
     process.terminate()
     assert wait_for_exit(process) == 0
     output = Path(process.log_path).read_text()
