@@ -23,11 +23,11 @@ goto serving
 :build
 call win\build.cmd zkserver zkcli zktool
 if errorlevel 1 exit /b 1
-if not exist "%STATE%" mkdir "%STATE%"
+if not exist "%STATE%\data" mkdir "%STATE%\data"
 cd /d "%STATE%"
 if errorlevel 1 exit /b 1
 if exist zoo.cfg goto start
-rem The path is relative to the directory above bin.
+rem The path is relative to the directory above bin, where it exists.
 >zoo.cfg echo dataDir=../quickstart/%PORT%/data
 >>zoo.cfg echo clientPort=%PORT%
 

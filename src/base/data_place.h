@@ -6,10 +6,17 @@
 
 /* DIR of a configuration file as a path for this process, in POOL.
  *
- * On POSIX a relative one begins in the current directory, and DIR is returned.  On Windows a
- * console, a service and a tool run in different folders and must find the same data: there it
- * begins in the folder that holds `bin`.  Data of a manually started server below `bin` or below
- * the current directory is found too, unless that folder has data. */
+ * On POSIX a relative one begins in the current directory, and DIR is returned.  On Windows a console, a service and a
+ * tool run in different directories and must find the same data, so zk_data_place_for decides. */
 const char *zk_data_place(const char *dir, apr_pool_t *pool);
+
+/* The relative DIR for an installation in HOME and the working directory CURRENT (NULL: that of this process).
+ *
+ * DIR may begin in HOME, in HOME/bin or in CURRENT.  A place with data wins, then one with myid, then one that exists.
+ * A new directory begins in HOME; if DIR begins with `..`, in HOME/bin, so that it stays inside the installation. */
+const char *zk_data_place_for(const char *home, const char *current, const char *dir, apr_pool_t *pool);
+
+/* DIR for a ZooKeeper that is started in HOME/bin, as is usual on Windows. */
+const char *zk_data_place_in_bin(const char *home, const char *dir, apr_pool_t *pool);
 
 #endif

@@ -24,8 +24,10 @@
 #include <apr_cstr.h>
 #include <apr_strings.h>
 
+#include "base/data_place.h"
 #include "base/file.h"
 #include "base/map.h"
+#include "base/plat.h"
 #include "base/properties.h"
 #include "config/survey.h"
 #include "store/datadir.h"
@@ -462,12 +464,30 @@ static void check_mechanism(java_job_t *job, const char *key, const char *sectio
             fips_since % 100, section);
 }
 
+/* On Windows, report the relative directory of setting KEY if ZooKeeper would not find it. */
+static void check_directory(java_job_t *job, const char *key)
+{
+    apr_pool_t *pool = job->tool->pool;
+    const char *given = zk_tool_config_value(job->config, key);
+    const char *place = given != NULL ? zk_data_place(given, pool) : NULL;
+
+    if (given == NULL || place == given ||
+        strcmp(zk_data_place_in_bin(plat_config_root(pool), given, pool), place) == 0)
+        return;
+    say(job, ZK_TOOL_FAILED,
+        "it resolves the relative %s=%s from its working directory, usually bin, and would not find %s; write the "
+        "absolute path",
+        key, given, place);
+}
+
 /* Check keys that a Java server reads differently. */
 static void check_keys(java_job_t *job)
 {
     const zk_tool_config_t *config = job->config;
 
     check_newer_forms(job);
+    check_directory(job, "dataDir");
+    check_directory(job, "dataLogDir");
     for (int i = 0; i < config->server->entries->nelts; i++)
         check_entry(job, &APR_ARRAY_IDX(config->server->entries, i, zk_property_t));
     check_mechanism(job, "sasl.serverconfig", "Server", 30906);

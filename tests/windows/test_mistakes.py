@@ -59,6 +59,20 @@ def test_data_that_a_server_left_below_bin_is_found(used):
     assert Client(used.port).exists('/precious')
 
 
+def test_a_directory_above_bin_is_the_one_that_zookeeper_uses(home):
+    def check(code):
+        return home.script('zktool.exe', 'check', '--for', 'java', '..\\conf\\zoo.cfg', code=code).stdout
+
+    Wine()
+    home.configure('../data')
+    home.verb('start')
+    home.verb('stop')
+    assert (home.path / 'data/version-2').is_dir()
+    assert 'relative' not in check(0)
+    (home.path / 'data').rename(home.path.parent / 'data')  # where earlier releases created it
+    assert 'relative dataDir=../data' in check(1)
+
+
 def test_a_copied_script_runs_the_configuration_that_it_names(home, folder):
     home.configure(in_config(folder + '/one'), 'zoo1.cfg')
     script, call = (home.path / 'bin/zkServer.cmd').read_bytes(), b'"%~dp0zkserver.exe" %*'

@@ -12,6 +12,7 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#include "base/data_place.h"
 #include "config/config.h"
 #include "config/entries.h"
 
@@ -35,6 +36,12 @@ static const char *absolute(const char *path, const char *home, apr_pool_t *pool
                                                                                            : path;
 }
 
+/* The directory that the service of the installation in HOME uses for PATH. */
+static const char *data_place(const char *path, const char *home, apr_pool_t *pool)
+{
+    return path == NULL || *path == '\0' ? NULL : zk_data_place_for(home, home, path, pool);
+}
+
 apr_status_t data_read_config(data_config_t *config, const char *file, const char *home,
                               apr_pool_t *pool, zk_note_t *note)
 {
@@ -53,9 +60,9 @@ apr_status_t data_read_config(data_config_t *config, const char *file, const cha
         if (strcmp(entry->key, "clientPort") == 0)
             config->client_port = entry->value;
         else if (strcmp(entry->key, "dataDir") == 0)
-            config->data_dir = absolute(entry->value, home, pool);
+            config->data_dir = data_place(entry->value, home, pool);
         else if (strcmp(entry->key, "dataLogDir") == 0)
-            config->data_log_dir = absolute(entry->value, home, pool);
+            config->data_log_dir = data_place(entry->value, home, pool);
         else if (strcmp(entry->key, "dynamicConfigFile") == 0)
             config->dynamic_file = absolute(entry->value, home, pool);
     }

@@ -1,0 +1,69 @@
+/* test_data_place.c -- tests how a relative data directory is resolved on Windows. */
+#include "base/data_place.h"
+
+#include <string.h>
+#include <apr_file_io.h>
+#include <apr_strings.h>
+
+#include "lib/zk_test.h"
+
+static const char *path_of(const char *name)
+{
+    char *path = NULL;
+
+    CU_ASSERT_EQUAL_FATAL(apr_filepath_merge(&path, zk_test_dir(), name, APR_FILEPATH_NATIVE, zk_test_pool()),
+                          APR_SUCCESS);
+    return path;
+}
+
+static void make(const char *name)
+{
+    CU_ASSERT_EQUAL_FATAL(apr_dir_make_recursive(path_of(name), APR_FPROT_OS_DEFAULT, zk_test_pool()), APR_SUCCESS);
+}
+
+/* Does DIR mean EXPECTED for the installation zk1, in the working directory `work`? */
+static bool means(const char *dir, const char *expected)
+{
+    return strcmp(zk_data_place_for(path_of("zk1"), path_of("work"), dir, zk_test_pool()), path_of(expected)) == 0;
+}
+
+static void a_new_directory_is_inside_the_installation(void)
+{
+    CU_ASSERT_TRUE(means("../data", "zk1/data"));
+    CU_ASSERT_TRUE(means("./../data", "zk1/data"));
+    CU_ASSERT_TRUE(means("data", "zk1/data"));
+    CU_ASSERT_TRUE(means("..data", "zk1/..data"));
+}
+
+static void data_wins_over_myid_and_myid_over_an_empty_directory(void)
+{
+    make("work/data");
+    CU_ASSERT_TRUE(means("data", "work/data"));
+    make("zk1/data");
+    CU_ASSERT_TRUE(means("data", "zk1/data"));
+    make("zk1/bin/data/myid");
+    CU_ASSERT_TRUE(means("data", "zk1/bin/data"));
+    make("work/data/version-2");
+    CU_ASSERT_TRUE(means("data", "work/data"));
+}
+
+static void the_directory_of_an_earlier_release_is_kept(void)
+{
+    make("zk1/data");
+    make("data");
+    CU_ASSERT_TRUE(means("../data", "zk1/data"));
+    make("data/myid");
+    CU_ASSERT_TRUE(means("../data", "data"));
+    make("zk1/data/version-2");
+    CU_ASSERT_TRUE(means("../data", "zk1/data"));
+    make("data/version-2");
+    CU_ASSERT_TRUE(means("../data", "data"));
+}
+
+static const zk_test_t tests[] = {
+    {"a new directory is inside the installation", a_new_directory_is_inside_the_installation},
+    {"data wins over myid, and myid over an empty directory", data_wins_over_myid_and_myid_over_an_empty_directory},
+    {"the directory of an earlier release is kept", the_directory_of_an_earlier_release_is_kept},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_data_place, "base/data_place", tests, NULL, NULL);
