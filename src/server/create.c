@@ -333,6 +333,8 @@ apr_status_t zk_server_create(zk_server_t **out, const zk_config_t *config, int 
         *out = server;
         return rv;
     }
+    if (APR_STATUS_IS_ENOSPC(rv)) /* a service manager does not retry after ZK_EXIT_DATA_DIR */
+        *exit_code = ZK_EXIT_UNEXPECTED;
     zk_audit_log_server(server->audit, "serverStart", ZK_AUDIT_FAILURE);
     zk_server_advise(server, rv, note);
     return rv;

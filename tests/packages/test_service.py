@@ -20,7 +20,7 @@ from packages.machine import CONFIG
 pytestmark = [pytest.mark.packages, pytest.mark.root]
 
 UNITS = '/etc/systemd/system'
-QUICK = '[Unit]\nStartLimitIntervalSec=0\n[Service]\nTimeoutAbortSec=5\nRestartSec=1\n'
+QUICK = '[Service]\nTimeoutAbortSec=5\nRestartSec=1\n'
 ONLY_CLIENTS = 'clientPortAddress=127.0.0.1\nadmin.enableServer=false\n'
 THREE = 'paddock@1', 'paddock@2', 'paddock@3'
 PSEUDO_CLUSTER = 'zkServer.sh pseudo-cluster 3 /etc/paddock --data /var/lib/paddock --no-start --port 12181'
@@ -175,6 +175,10 @@ def test_a_stop_under_load_loses_no_acknowledged_write(machine):
 def test_a_start_returns_when_clients_can_connect(machine):
     for _ in range(3):
         assert 'Mode: standalone' in machine.says('systemctl restart paddock && echo srvr | nc 127.0.0.1 2181')
+
+
+def test_restarts_are_not_limited(machine):
+    machine.run('for i in $(seq 12); do systemctl restart paddock || exit; done')
 
 
 def test_a_reload_checks_the_configuration(machine):

@@ -233,6 +233,15 @@ def test_a_data_directory_in_use_is_reported(home):
     assert 'in use by process' in home.failed_start('zoo2.cfg', ZOOPIDFILE=home.written(home.root / 'other.pid'))
 
 
+@pytest.mark.root
+def test_a_full_disk_gives_an_exit_code_after_which_systemd_retries(home):
+    home.configure()
+    (home.root / 'data').mkdir()
+    done = home.run('unshare', '--mount', 'sh', '-c', 'mount -t tmpfs -o nr_inodes=1 full "$1" && exec "$2" "$3"', 'sh',
+                    home.root / 'data', home.program, home.conf / 'zoo.cfg', code=1)
+    assert 'exiting abnormally' in done.stderr and 'No space left' in done.stderr
+
+
 @everywhere
 def test_a_log_directory_that_cannot_be_created_is_reported(home):
     home.configure()
