@@ -12,10 +12,12 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "store/continuity.h"
 #include "store/datadir.h"
+#include "store/extra.h"
 #include "store/needed.h"
 #include "store/replay.h"
 #include "store/snapshot_read.h"
@@ -257,6 +259,21 @@ static apr_status_t take_install(zk_replay_t *replay)
     return rv;
 }
 
+/* Each start begins a new log, so the padding of the old ones is never used.  Files that are kept for another server
+ * stay unchanged, and so does a file that another program has open. */
+static void cut_padding(const zk_replay_t *replay)
+{
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
+
+    for (int i = 0; i < replay->padded->nelts; i++) {
+        const zk_data_file_t *log = &APR_ARRAY_IDX(replay->padded, i, zk_data_file_t);
+
+        if (log->zxid > zk_store_kept_zxid(replay->store, plat_wall_ms()))
+            zk_extra_cut_padding(log, replay->scratch);
+    }
+    zk_file_set_patience(patience);
+}
+
 static apr_status_t load(zk_store_t *store, const zk_store_sink_t *sink, bool repair,
                          zk_store_loaded_t *loaded, apr_pool_t *scratch, zk_note_t *note)
 {
@@ -277,6 +294,7 @@ static apr_status_t load(zk_store_t *store, const zk_store_sink_t *sink, bool re
     memset(loaded, 0, sizeof(*loaded));
     replay.recent = apr_palloc(scratch, ZK_STORE_GROUP_RECORDS_MAX * sizeof(*replay.recent));
     replay.known = apr_palloc(scratch, ZK_REPLAY_KNOWN_MAX * sizeof(*replay.known));
+    replay.padded = apr_array_make(scratch, 2, sizeof(zk_data_file_t));
     rv = store->aside == NULL ? take_install(&replay) : APR_SUCCESS;
     if (rv == APR_SUCCESS)
         rv = load_newest(&replay, &found);
@@ -293,6 +311,8 @@ static apr_status_t load(zk_store_t *store, const zk_store_sink_t *sink, bool re
         rv = zk_replay_logs(&replay, logs, logs_count);
     if (rv == APR_SUCCESS)
         rv = check_reach(&replay);
+    if (rv == APR_SUCCESS && repair)
+        cut_padding(&replay);
     if (rv == APR_SUCCESS && repair && store->options.force_sync)
         rv = zk_replay_settle(&replay);
     if (rv == APR_SUCCESS)

@@ -332,6 +332,8 @@ static apr_status_t replay_file(zk_replay_t *replay, const zk_data_file_t *file,
         zk_txnlog_reader_close(reader);
     if (rv == APR_SUCCESS && replay->repair && replay->recent_count > 0)
         zk_needed_add_log(replay->store, file->path, replay->seen_zxid, replay->last_end);
+    if (rv == APR_SUCCESS && replay->last_end < file->bytes / 2)
+        APR_ARRAY_PUSH(replay->padded, zk_data_file_t) = *file;
     return rv;
 }
 

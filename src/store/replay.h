@@ -33,6 +33,7 @@ typedef struct zk_replay {
     int64_t recent_count;
     zk_replay_known_t *known; /* a ring of the last ZK_REPLAY_KNOWN_MAX records, ascending */
     int64_t known_count;
+    apr_array_header_t *padded; /* of zk_data_file_t: the logs read that are mostly padding */
 } zk_replay_t;
 
 /* Pass the records above REPLAY's snapshot to its sink.  Of several files with the same zxid only

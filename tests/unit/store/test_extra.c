@@ -59,7 +59,23 @@ static void an_unreadable_mark_counts(void)
     CU_ASSERT_TRUE(find(6) && found.records == 0 && found.bytes == 0);
 }
 
+static void a_start_cuts_the_padding_of_the_logs_that_it_reads(void)
+{
+    fixture_result_t result;
+
+    fixture_write_log(fixture_store(), 1, 3);
+    fixture_write_snapshot(fixture_store(), 3, 1, 3);
+    fixture_write_log(fixture_store(), 4, 6);
+    CU_ASSERT_TRUE(zk_test_size(fixture_path("log.4")) > 4096);
+    for (int start = 0; start < 2; start++) {
+        CU_ASSERT_EQUAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
+        CU_ASSERT_TRUE(result.last_zxid == 6 && !result.loaded.torn_tail);
+        CU_ASSERT_TRUE(zk_test_size(fixture_path("log.1")) < 1024 && zk_test_size(fixture_path("log.4")) < 1024);
+    }
+}
+
 static const zk_test_t tests[] = {
+    {"a start cuts the padding of the logs that it reads", a_start_cuts_the_padding_of_the_logs_that_it_reads},
     {"a snapshot is extra only if no regular one has its zxid",
      a_snapshot_is_extra_only_if_no_regular_one_has_its_zxid},
     {"a damaged mark has no counts", a_damaged_mark_has_no_counts},

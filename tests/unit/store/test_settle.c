@@ -17,7 +17,7 @@ static void the_tail_is_written_again_at_each_start(void)
     const char *path = fixture_path("log.1");
     size_t size_before;
     size_t size_after;
-    const uint8_t *before;
+    const uint8_t *before, *after;
     apr_finfo_t info;
 
     fixture_write_log(fixture_store(), 1, 9);
@@ -26,8 +26,9 @@ static void the_tail_is_written_again_at_each_start(void)
     CU_ASSERT_EQUAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
     CU_ASSERT_EQUAL(apr_stat(&info, path, APR_FINFO_MTIME, zk_test_pool()), APR_SUCCESS);
     CU_ASSERT_NOT_EQUAL(apr_time_sec(info.mtime), 1000);
-    CU_ASSERT_EQUAL(memcmp(zk_test_read(path, &size_after), before, size_before), 0);
-    CU_ASSERT_EQUAL(size_after, size_before);
+    after = zk_test_read(path, &size_after);
+    CU_ASSERT_EQUAL_FATAL(size_after, ZK_TXNLOG_HEADER_BYTES + 9 * RECORD); /* without its padding */
+    CU_ASSERT_EQUAL(memcmp(after, before, size_after), 0);
 }
 
 /* The number of bytes does not depend on the size of the log: it is that of one group. */

@@ -2,6 +2,8 @@
  * can fail. */
 #include "store_fixture.h"
 
+#include "store/recover.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -89,6 +91,7 @@ static void records_follow_each_other_without_a_gap(void)
     store = fixture_open(&options, &pool);
     log = open_log(store);
     for (i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
+        zk_store_sink_t sink = fixture_sink(&result);
         int64_t size = 0;
 
         CU_ASSERT_EQUAL(fixture_append(log, zxid + 1, zxid + steps[i]), APR_SUCCESS);
@@ -96,8 +99,9 @@ static void records_follow_each_other_without_a_gap(void)
         zxid += steps[i];
         size = size_of("log.1");
         CU_ASSERT_EQUAL((size - 16) % (2 << 20), 0); /* the file is as long as its padding */
-        CU_ASSERT_EQUAL(fixture_load(store, &result), APR_SUCCESS); /* as after a crash here */
-        CU_ASSERT_EQUAL(result.txns, zxid);
+        /* As after a crash here. */
+        CU_ASSERT_EQUAL(zk_store_rehearse(store, &sink, &result.loaded, zk_test_pool(), NULL), APR_SUCCESS);
+        CU_ASSERT_EQUAL(result.loaded.txns_count, zxid);
         CU_ASSERT_FALSE(result.loaded.torn_tail);
     }
     zk_txnlog_close(log);
