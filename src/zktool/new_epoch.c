@@ -11,6 +11,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "store/datadir.h"
 
@@ -85,17 +86,12 @@ static int64_t read_epoch(const char *dir, const char *name, int64_t limit, apr_
 static int64_t old_data_epoch(const char *dir, apr_pool_t *pool)
 {
     int64_t epoch = 0;
-    apr_finfo_t info;
-    apr_dir_t *handle;
-    apr_status_t rv;
+    const char *const *names;
 
-    if (apr_dir_open(&handle, dir, pool) != APR_SUCCESS)
-        return 0;
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, handle)) == APR_SUCCESS || rv == APR_INCOMPLETE)
-        if (info.name[0] != '.')
+    for ((void)zk_dir_list(&names, dir, pool, NULL); *names != NULL; names++)
+        if (**names != '.')
             epoch = higher(epoch,
-                           read_epoch(apr_pstrcat(pool, dir, "/", info.name, NULL), "acceptedEpoch", CLOCK_MAX, pool));
-    apr_dir_close(handle);
+                           read_epoch(apr_pstrcat(pool, dir, "/", *names, NULL), "acceptedEpoch", CLOCK_MAX, pool));
     return epoch;
 }
 
@@ -113,15 +109,8 @@ int64_t zk_new_epoch_choose(const zk_tool_t *tool, const char *dir, int64_t know
 void zk_new_epoch_record(const zk_tool_t *tool, const char *dir, int64_t epoch)
 {
     const char *path = apr_pstrcat(tool->pool, parent_of(dir, tool->pool), "/" RECORD_NAME, NULL);
-    apr_file_t *file;
+    const char *text = apr_psprintf(tool->pool, "%" APR_INT64_T_FMT "\n", (apr_int64_t)epoch);
 
-    if (epoch >= ZK_EXACT_EPOCHS) /* the next restore here may be for another ensemble */
-        return;
-    (void)apr_file_remove(path, tool->pool); /* others may write to the parent, so never follow a link */
-    if (apr_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL,
-                      APR_FPROT_UREAD | APR_FPROT_UWRITE, tool->pool) != APR_SUCCESS)
-        return;
-    (void)apr_file_printf(file, "%" APR_INT64_T_FMT "\n", (apr_int64_t)epoch);
-    (void)plat_file_datasync(file);
-    apr_file_close(file);
+    if (epoch < ZK_EXACT_EPOCHS) /* the next restore here may be for another ensemble */
+        (void)zk_file_write(path, zk_str(text), ZK_FILE_PRIVATE, tool->pool, NULL);
 }

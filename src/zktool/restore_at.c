@@ -167,6 +167,9 @@ static void check_neighbors(restore_job_t *job, const restore_source_t *named)
         restore_source_t other;
 
         open_source(job, &other, &APR_ARRAY_IDX(folders, i, const char *), 1); /* its epoch always counts */
+        if (other.status != APR_SUCCESS)
+            fprintf(job->tool->err, "restore: warning: a part of the archive was not compared: %s\n",
+                    other.data.problem.text);
         if (named->continues || job->moment.is_zxid)
             continue;
         examine_source(job, &other);

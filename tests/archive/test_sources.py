@@ -58,6 +58,16 @@ def test_restore_at_uses_the_most_complete_directory_and_fails_beyond_it(build, 
     assert 'Using archive/standalone.' in tool('recover', 'new', 'archive')
 
 
+def test_restore_at_warns_of_an_unreadable_directory_in_the_archive(build, archive, tool):
+    server = archiving(build, archive)
+    Client(server).create('/a')
+    wait_for_checkpoint(archive / 'standalone')
+    server.kill()
+    (archive / 'server.1').mkdir()
+    (archive / 'server.1/log.1.gz').symlink_to('log.1.gz')  # unreadable even for root
+    assert 'was not compared' in tool('restore-at', '--at', 'now', '--to', 'new', 'archive/standalone')
+
+
 def test_a_start_on_an_empty_disk_never_hides_the_old_data(build, archive, tool):
     server = archiving(build, archive)
     Client(server).create('/old')
