@@ -15,6 +15,7 @@
 #include <apr_strings.h>
 #include <apr_user.h>
 
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
@@ -162,42 +163,32 @@ static apr_status_t list_files(const zk_data_file_t **files, size_t *count, cons
                                zk_note_t *note)
 {
     apr_array_header_t *list = apr_array_make(pool, 16, sizeof(zk_data_file_t));
-    apr_dir_t *handle;
+    const char *const *names;
     apr_finfo_t info;
-    apr_status_t rv;
+    apr_status_t rv = zk_dir_list(&names, dir, pool, note);
 
     *files = NULL;
     *count = 0;
-    rv = apr_dir_open(&handle, dir, pool);
-    if (APR_STATUS_IS_ENOENT(rv))
-        return APR_SUCCESS;
     if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot list directory '%s'", dir);
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, handle)) == APR_SUCCESS ||
-           rv == APR_INCOMPLETE) {
-        zk_data_file_t file;
-        const char *name = aside != NULL ? name_before_aside(info.name, aside, pool) : info.name;
+        return APR_STATUS_IS_ENOENT(rv) ? APR_SUCCESS : rv;
+    for (; *names != NULL; names++) {
+        zk_data_file_t file = {.name = *names};
+        const char *name = aside != NULL ? name_before_aside(file.name, aside, pool) : file.name;
 
         if (name == NULL || !zk_data_name_parse(name, kind, &file.zxid, &file.parts))
             continue;
-        file.name = apr_pstrdup(pool, info.name);
-        file.path = apr_pstrcat(pool, dir, "/", info.name, NULL);
+        file.path = apr_pstrcat(pool, dir, "/", file.name, NULL);
         rv = apr_stat(&info, file.path, APR_FINFO_SIZE | APR_FINFO_MTIME | APR_FINFO_TYPE, pool);
         if (is_removed(file.path, rv, pool))
             continue;
-        if (rv != APR_SUCCESS) {
-            apr_dir_close(handle);
+        if (rv != APR_SUCCESS)
             return zk_note(note, rv, "cannot access '%s'", file.path);
-        }
         if (info.filetype != APR_REG)
             continue;
         file.bytes = info.size;
         file.mtime = info.mtime;
         APR_ARRAY_PUSH(list, zk_data_file_t) = file;
     }
-    apr_dir_close(handle);
-    if (!APR_STATUS_IS_ENOENT(rv))
-        return zk_note(note, rv, "cannot list directory '%s'", dir);
     if (list->nelts > 0)
         qsort(list->elts, (size_t)list->nelts, sizeof(zk_data_file_t), compare_files);
     *files = (const zk_data_file_t *)(void *)list->elts;
@@ -320,31 +311,19 @@ static void name_owner(const char *dir, const char *logs, apr_pool_t *pool)
     const char *path = apr_pstrcat(pool, dir, "/" ZK_STORE_OWNER_NAME, NULL);
     const char *text = apr_psprintf(pool, "%" APR_INT64_T_FMT "\n" ZK_STORE_OWNER_LOGS "%s\n",
                                     plat_process_id(), logs);
-    const apr_int32_t flags = APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY;
-    apr_file_t *file;
-    apr_status_t rv = zk_file_open(&file, path, flags, pool);
+    /* In place, because on a full disk the file would otherwise keep the process id of an earlier server. */
+    apr_status_t rv = zk_disk_write_file(path, text, ZK_FILE_IN_PLACE, NULL, pool, NULL);
 
     if (APR_STATUS_IS_EACCES(rv) && apr_file_remove(path, pool) == APR_SUCCESS) /* left by another account */
-        rv = zk_file_open(&file, path, flags, pool);
-    if (rv != APR_SUCCESS)
-        return;
-    apr_file_write_full(file, text, strlen(text), NULL);
-    apr_file_close(file);
+        (void)zk_disk_write_file(path, text, ZK_FILE_IN_PLACE, NULL, pool, NULL);
 }
 
 int64_t zk_store_owner(const char *dir, apr_pool_t *pool)
 {
     const char *path = apr_pstrcat(pool, dir, "/" ZK_STORE_OWNER_NAME, NULL);
-    char text[24];
-    apr_size_t length = sizeof(text) - 1;
-    apr_file_t *file;
+    char *text;
 
-    if (zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool) != APR_SUCCESS)
-        return 0;
-    if (apr_file_read(file, text, &length) != APR_SUCCESS)
-        length = 0;
-    apr_file_close(file);
-    text[length] = '\0';
+    (void)zk_file_read(&text, NULL, path, 24, pool, NULL);
     return apr_strtoi64(text, NULL, 10);
 }
 
@@ -422,23 +401,14 @@ static apr_status_t take_lock(const char *dir, const char *logs, apr_pool_t *poo
 /* Remove unfinished snapshots of the last process; nothing depends on them. */
 static void remove_temporaries(const char *dir, apr_pool_t *scratch)
 {
-    apr_dir_t *handle;
-    apr_finfo_t info;
-    apr_status_t rv;
+    const char *const *names;
 
-    if (apr_dir_open(&handle, dir, scratch) != APR_SUCCESS)
-        return;
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, handle)) == APR_SUCCESS ||
-           rv == APR_INCOMPLETE) {
-        const char *path;
+    for ((void)zk_dir_list(&names, dir, scratch, NULL); *names != NULL; names++) {
+        const char *path = apr_pstrcat(scratch, dir, "/", *names, NULL);
 
-        if (strncmp(info.name, ZK_STORE_TEMP_PREFIX, strlen(ZK_STORE_TEMP_PREFIX)) != 0)
-            continue;
-        path = apr_pstrcat(scratch, dir, "/", info.name, NULL);
-        if (apr_file_remove(path, scratch) == APR_SUCCESS)
+        if (zk_str_starts_with(zk_str(*names), ZK_STORE_TEMP_PREFIX) && apr_file_remove(path, scratch) == APR_SUCCESS)
             zk_info("Removing unfinished snapshot %s", path);
     }
-    apr_dir_close(handle);
 }
 
 apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options, apr_pool_t *pool,
@@ -509,20 +479,18 @@ const char *zk_store_log_dir(const zk_store_t *store)
 
 static apr_status_t directory_bytes(const char *dir, int64_t *bytes, apr_pool_t *scratch)
 {
-    apr_dir_t *handle;
+    const char *const *names;
     apr_finfo_t info;
-    apr_status_t rv = apr_dir_open(&handle, dir, scratch);
+    apr_status_t rv = zk_dir_list(&names, dir, scratch, NULL);
 
-    *bytes = 0;
-    if (rv != APR_SUCCESS)
-        return rv;
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME | APR_FINFO_TYPE | APR_FINFO_SIZE, handle)) ==
-               APR_SUCCESS ||
-           rv == APR_INCOMPLETE)
-        if ((info.valid & APR_FINFO_SIZE) != 0 && info.filetype == APR_REG)
+    for (*bytes = 0; *names != NULL; names++) {
+        const char *path = apr_pstrcat(scratch, dir, "/", *names, NULL);
+
+        if (apr_stat(&info, path, APR_FINFO_TYPE | APR_FINFO_SIZE | APR_FINFO_LINK, scratch) == APR_SUCCESS &&
+            info.filetype == APR_REG)
             *bytes += info.size;
-    apr_dir_close(handle);
-    return APR_STATUS_IS_ENOENT(rv) ? APR_SUCCESS : rv;
+    }
+    return rv;
 }
 
 apr_status_t zk_store_sizes(const zk_store_t *store, int64_t *snapshot_bytes, int64_t *log_bytes,

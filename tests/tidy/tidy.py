@@ -40,9 +40,12 @@ BANNED = {
     "rand": "zk_random_t", "srand": "zk_random_t", "alloca": "an arena", "malloc": "zk_malloc",
     "calloc": "zk_calloc", "realloc": "zk_realloc",
     "apr_pollset_poll": "zk_poll: with kqueue a socket has several entries", "apr_file_sync": "plat_file_sync",
+    "apr_dir_open": "zk_dir_list",
     "apr_thread_exit": "a return: it leaves the stack without telling the address sanitizer",
 }
-MAY_CALL = {"src/base/status.c": ("malloc", "calloc", "realloc"), "src/transport/poll.c": ("apr_pollset_poll",)}
+MAY_CALL = {"src/base/status.c": ("malloc", "calloc", "realloc"), "src/transport/poll.c": ("apr_pollset_poll",),
+            # The last two need the type of each entry.
+            **dict.fromkeys(("src/base/file_read.c", "src/config/java_data.c", "win/plat_acl.c"), ("apr_dir_open",))}
 MARKS = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")
 # APR formats 64-bit numbers in a dialect of its own, which happens to be stdio's on Linux.
 APR_FORMAT = re.compile(r"\bapr_(?:psprintf|pvsprintf|snprintf|vsnprintf|file_printf)\s*\([^;]*?"
