@@ -116,7 +116,15 @@ static zk_console_visitor_t *find(zk_console_t *console, const zk_http_exchange_
     return visitor;
 }
 
-/* Take the visitor out of the list that has been idle for longest and has no login; NULL: there is none. */
+/* Visitors without a login go first, and of equals the one that has been idle for longer. */
+static bool goes_before(const zk_console_visitor_t *one, const zk_console_visitor_t *other)
+{
+    if ((one->key[0] == '\0') != (other->key[0] == '\0'))
+        return one->key[0] == '\0';
+    return one->used_ms < other->used_ms;
+}
+
+/* Take an idle visitor out of the list; NULL: there is none. */
 static zk_console_visitor_t *evict(zk_console_t *console)
 {
     zk_console_visitor_t **oldest = NULL;
@@ -124,8 +132,7 @@ static zk_console_visitor_t *evict(zk_console_t *console)
     zk_console_visitor_t *visitor;
 
     for (at = &console->visitors; *at != NULL; at = &(*at)->next)
-        if (!(*at)->is_busy && (*at)->key[0] == '\0' &&
-            (oldest == NULL || (*at)->used_ms < (*oldest)->used_ms))
+        if (!(*at)->is_busy && (oldest == NULL || goes_before(*at, *oldest)))
             oldest = at;
     if (oldest == NULL)
         return NULL;
@@ -202,7 +209,7 @@ static zk_console_visitor_t *take(zk_console_t *console, zk_http_exchange_t *exc
     if (visitor == NULL)
         zk_http_refuse(
             exchange, 503,
-            "%d browsers use this console, and no more can; try again in a minute, or use "
+            "%d browsers use this console, and no more can; try again, or use "
             "the console of another server",
             ZK_CONSOLE_VISITORS_MAX);
     return visitor;

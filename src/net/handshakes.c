@@ -21,9 +21,7 @@ enum {
     /* What a handshake holds at most: buffers for a record each way, a message, keys and certificates. */
     HANDSHAKE_BYTES = 96 * 1024,
     /* One that has taken this long makes room for another. */
-    SLOW_MS = 1000,
-    /* Connections without a session that are looked at to find it. */
-    LOOKS_MAX = 64
+    SLOW_MS = 1000
 };
 
 static bool is_loopback(const zk_net_address_t *address)
@@ -48,7 +46,7 @@ bool zk_handshakes_end_slowest(zk_net_t *net)
     int64_t due_ms = net->now_ms - SLOW_MS + net->options.sessionless_timeout_ms;
     zk_conn_t *conn = net->sessionless.first;
 
-    for (int i = 0; i < LOOKS_MAX && conn != NULL && conn->deadline_ms <= due_ms; i++, conn = conn->timer_next)
+    for (; conn != NULL && conn->deadline_ms <= due_ms; conn = conn->timer_next)
         if (conn->shaking) {
             net->handshakes.exceeded++;
             zk_conn_drop(net, conn, ZK_NET_GONE_OURS);

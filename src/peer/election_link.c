@@ -209,15 +209,24 @@ zk_election_link_t *zk_election_link_make(zk_peers_t *peers, zk_stream_t stream,
     return link;
 }
 
+/* Close the oldest link that has not said who it is, so that idle connections cannot keep a member out. */
+static void evict_newcomer(zk_peers_t *peers)
+{
+    zk_election_link_t *oldest = NULL;
+
+    for (zk_election_link_t *link = peers->election_links; link != NULL; link = link->next)
+        if (!link->dead && link->remote == NULL)
+            oldest = link;
+    ZK_ASSERT(oldest != NULL);
+    zk_election_link_close(oldest);
+}
+
 void zk_peers_election_enter(zk_peers_t *peers, zk_stream_t stream, apr_pool_t *pool)
 {
     zk_election_link_t *link;
 
-    if (peers->newcomers >= ZK_PEER_NEWCOMERS_MAX) {
-        zk_stream_close(&stream);
-        apr_pool_destroy(pool);
-        return;
-    }
+    if (peers->newcomers >= ZK_PEER_NEWCOMERS_MAX)
+        evict_newcomer(peers);
     link = zk_election_link_make(peers, stream, pool);
     if (link == NULL)
         return;

@@ -97,6 +97,14 @@ def test_a_change_needs_login_and_token(server):
     assert ask(server, 'znode?path=/api', 'POST', b'x', both).status == 401
 
 
+def test_idle_logins_make_room_for_new_ones(ours):
+    server = content.consoles([ours], {'standaloneEnabled': 'false'})[1]
+    logins = [ask(server, 'login?scheme=digest', 'POST', b'user%d:secret' % number) for number in range(30)]
+    assert {login.status for login in logins} == {200}
+    assert ask(server, 'me', headers=headers_of(logins[-1])).json['login'] == 'user29'
+    assert ask(server, 'me', headers=headers_of(logins[0])).json['login'] is None
+
+
 @pytest.mark.parametrize('address, status', [('127.0.0.1', 200), ('192.0.2.1', 403)])
 def test_acls_see_the_address_of_the_visitor(server, client, address, status):
     path = client.create('/by-' + address, b'x', [(w.READ, 'ip', address)])

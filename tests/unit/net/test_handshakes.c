@@ -164,7 +164,28 @@ static void handshakes_follow_the_memory_and_a_slow_one_makes_room(void)
     CU_ASSERT_EQUAL(counts()->under_way, 21);
 }
 
+static void idle_plain_connections_do_not_hide_a_slow_handshake(void)
+{
+    uint16_t layer_port;
+    zk_note_t note;
+
+    zk_budget_open((int64_t)64 << 20, 0);
+    start(0);
+    layer_port = fixture.port;
+    CU_ASSERT_EQUAL_FATAL(zk_net_listen(fixture.net, NULL, 0, -1, NULL, &fixture.port, &note), APR_SUCCESS);
+    for (int i = 1; i <= 70 + 21; i++) {
+        if (i == 71)
+            fixture.port = layer_port;
+        client_connect();
+        CU_ASSERT_TRUE_FATAL(pump_until(&fixture.opened, i));
+    }
+    zk_test_clock_advance(1100);
+    client_connect();
+    CU_ASSERT_TRUE(pump_until(&fixture.opened, 70 + 21 + 1));
+}
+
 static const zk_test_t tests[] = {
+    {"idle plain connections do not hide a slow handshake", idle_plain_connections_do_not_hide_a_slow_handshake},
     {"handshakes follow the memory, and a slow one makes room",
      handshakes_follow_the_memory_and_a_slow_one_makes_room},
     {"a proof is passed on before the first frame", a_proof_is_passed_on_before_the_first_frame},

@@ -427,6 +427,20 @@ static void a_connection_without_an_initial_message_is_closed_after_a_time_limit
     apr_socket_close(socket);
 }
 
+static void idle_connections_do_not_keep_a_member_out(void)
+{
+    peer_hold_time();
+    peer_start(2, 3);
+    for (int i = 0; i < 64; i++) {
+        (void)peer_plain(ELECTION_PORT(2));
+        peer_pump();
+    }
+    peer_pump_for(20);
+    peer_start(3, 3);
+    peer_notify(3, 2, "vote");
+    CU_ASSERT_TRUE(peer_pump_until(&servers[2].notifications, 1));
+}
+
 static void a_message_in_many_pieces_is_put_together(void)
 {
     static const char bytes[] = "\xff\xff\xff\xff\xff\xff\x00\x00\x00\x00\x00\x00\x00\x00\x00\x03"
@@ -499,6 +513,7 @@ static const zk_test_t tests[] = {
      the_servers_own_id_and_invalid_messages_are_refused},
     {"a connection without an initial message is closed after a time limit",
      a_connection_without_an_initial_message_is_closed_after_a_time_limit},
+    {"idle connections do not keep a member out", idle_connections_do_not_keep_a_member_out},
     {"a message in many pieces is put together", a_message_in_many_pieces_is_put_together},
     {"listening is tried again when the port is in use",
      listening_is_tried_again_when_the_port_is_in_use},
