@@ -75,7 +75,7 @@ groups:
         annotations:
           summary: "Watches on {{ $labels.instance }} use over 80 % of their memory: find the client with zkcli sessions"
       - alert: CertificateExpires
-        expr: paddock_certificate_expiry_timestamp_seconds > 0 and paddock_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        expr: (paddock_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
         for: 1h
         labels: {severity: warning}
         annotations:

@@ -231,7 +231,7 @@ bool zk_command_monitor(zk_command_t *command, const zk_admin_facts_t *facts)
     }
     has_more = write_metrics(command, facts, &text);
     at = (const char *)zk_buffer_bytes(&text);
-    for (end = at + zk_buffer_size(&text); at < end;) {
+    for (end = at == NULL ? NULL : at + zk_buffer_size(&text); at != end;) {
         const char *stop = memchr(at, '\n', (size_t)(end - at));
 
         write_metric(&command->json, at, (size_t)(stop - at));

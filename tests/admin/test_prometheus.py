@@ -150,6 +150,20 @@ def test_the_leader_of_one_helm_release_does_not_silence_the_alert_of_another(fo
     assert 'SUCCESS' in run('promtool', 'test', 'rules', rules_test).stdout
 
 
+@pytest.mark.needs('promtool')
+def test_the_certificate_alert_shows_the_time_that_is_left(folder):
+    labels = {'key': 'ssl.keyStore', 'instance': 'zk1'}
+    series = {'series': 'paddock_certificate_expiry_timestamp_seconds{key="ssl.keyStore",instance="zk1"}',
+              'values': '%d+0x130' % (2 * 86400 + 2 * 3600)}
+    alert = {'exp_labels': {**labels, 'severity': 'warning'},
+             'exp_annotations': {'summary': 'The certificate of ssl.keyStore on zk1 expires in 2d 0h 0m 0s'}}
+    rules_test = Path(folder, 'test.yml')
+    rules_test.write_text(json.dumps({'rule_files': [str(ALERTS)], 'tests': [{
+        'interval': '1m', 'input_series': [series],
+        'alert_rule_test': [{'eval_time': '2h', 'alertname': 'CertificateExpires', 'exp_alerts': [alert]}]}]}))
+    assert 'SUCCESS' in run('promtool', 'test', 'rules', rules_test).stdout
+
+
 def prometheus_of(ensemble, folder):
     """The port of a Prometheus that scrapes ENSEMBLE each second, with the rules of conf/monitoring."""
     port, config = free_port(), Path(folder, 'prometheus.yml')
