@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/host.h"
 #include "wire/opcode.h"
 
 #define SASL_PREFIX "sasl "
@@ -139,6 +140,14 @@ static bool is_enough(const zk_auth_config_t *config, const char *subject, const
     return is_ok;
 }
 
+bool zk_access_needs_certificate(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange)
+{
+    int certified = atomic_load(&rules->certified);
+
+    return certified == ZK_CERTIFIED_ALL ||
+           (certified == ZK_CERTIFIED_REMOTE && !zk_host_is_loopback(zk_http_client(exchange)));
+}
+
 int zk_access_check(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange,
                     const char *scheme, const char **error)
 {
@@ -148,7 +157,7 @@ int zk_access_check(const zk_access_rules_t *rules, const zk_http_exchange_t *ex
     *error = "clients of this server need a certificate, and so does this request: it needs "
              "admin.forceHttps=true, admin.needClientAuth=true, and a certificate that both "
              "ssl.trustStore and ssl.quorum.trustStore accept";
-    if (rules->needs_certificate && subject == NULL)
+    if (subject == NULL && zk_access_needs_certificate(rules, exchange))
         return 403;
     if (is_enough(config, subject, scheme))
         return 0;

@@ -14,6 +14,8 @@
 #ifndef ZK_ADMIN_ACCESS_H
 #define ZK_ADMIN_ACCESS_H
 
+#include <stdatomic.h>
+
 #include "http/http.h"
 #include "replica/replica.h"
 #include "sasl/acceptor.h"
@@ -21,14 +23,23 @@
 
 /* ---- what the client ports ask; any thread ---- */
 
+/* Which clients need a certificate. */
+typedef enum zk_access_certified {
+    ZK_CERTIFIED_NONE,
+    ZK_CERTIFIED_REMOTE, /* the plaintext port listens only on loopback */
+    ZK_CERTIFIED_ALL
+} zk_access_certified_t;
+
 typedef struct zk_access_rules {
     zk_auth_config_t auth;
-    bool needs_certificate;             /* no port serves a client without one */
+    atomic_int certified;               /* a zk_access_certified_t; a reconfig can change it */
     const zk_sasl_acceptor_t *acceptor; /* NULL: clients do not log in by SASL with passwords */
     const char *mechanism;              /* of that */
-    /* Four-letter words that list names of znodes and that the client ports do not answer to everybody. */
-    const char *closed_words;
+    const char *allowed_words;          /* of dump, wchc and wchp, those in 4lw.commands.whitelist */
 } zk_access_rules_t;
+
+/* Do the client ports require a certificate from the sender of EXCHANGE? */
+bool zk_access_needs_certificate(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange);
 
 /* The subject of the certificate of EXCHANGE; NULL: it has none, or this server has no scheme `x509`. */
 const char *zk_access_subject(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange);

@@ -44,10 +44,14 @@ static void answer_list(const commands_t *commands, zk_http_exchange_t *exchange
 static const char *why_withheld(const commands_t *commands, const zk_command_row_t *row,
                                 const zk_http_exchange_t *exchange)
 {
-    const char *error;
+    const char *error, *word;
 
-    if (row == NULL || strstr(commands->rules->closed_words,
-                              row->aliases[0] != NULL ? row->aliases[0] : row->name) == NULL)
+    if (row == NULL)
+        return NULL;
+    word = row->aliases[0] != NULL ? row->aliases[0] : row->name;
+    if (strstr("dump wchc wchp", word) == NULL ||
+        (strstr(commands->rules->allowed_words, word) != NULL &&
+         !zk_access_needs_certificate(commands->rules, exchange)))
         return NULL;
     return zk_access_admit(commands->rules, exchange, &error) != 0 ? error : NULL;
 }

@@ -414,6 +414,9 @@ const zk_rate_figures_t *zk_replica_rate_figures(const zk_replica_t *replica, in
  * starts with an unused rate. */
 void zk_replica_set_rate_rules(zk_replica_t *replica, const struct zk_rate_rule *rules, int32_t count);
 
+/* Change the option needs_certificate, when the client ports have changed. */
+void zk_replica_set_needs_certificate(zk_replica_t *replica, bool needs_certificate);
+
 /* The live counters; the caller may reset them with zk_replica_reset_stats (srst). */
 const zk_replica_stats_t *zk_replica_stats(const zk_replica_t *replica);
 void zk_replica_reset_stats(zk_replica_t *replica);

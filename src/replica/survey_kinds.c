@@ -45,6 +45,11 @@ static bool owns_root(const zk_replica_t *replica, const zk_identities_t *identi
     return owns;
 }
 
+void zk_replica_set_needs_certificate(zk_replica_t *replica, bool needs_certificate)
+{
+    replica->options.needs_certificate = needs_certificate;
+}
+
 static bool admits(zk_survey_task_t *task)
 {
     const zk_replica_t *replica = task->replica;

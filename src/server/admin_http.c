@@ -18,6 +18,7 @@
 #include "server/backup.h"
 #include "server/restore.h"
 #include "server/server_internal.h"
+#include "server/server_list.h"
 #include "server/settings.h"
 #include "server/shed_command.h"
 
@@ -39,16 +40,22 @@ static void find_rules(zk_access_rules_t *rules, const zk_server_t *server)
     const zk_config_t *config = server->config;
 
     rules->auth = *zk_replica_auth(server->replica);
-    rules->needs_certificate = zk_settings_needs_certificate(config);
+    atomic_store(&rules->certified, (int)zk_server_certified(server));
     if (config->sasl_acceptor != NULL &&
         strcmp(zk_sasl_acceptor_mechanism(config->sasl_acceptor), ZK_SASL_GSSAPI) != 0) {
         rules->acceptor = config->sasl_acceptor;
         rules->mechanism = apr_pstrdup(server->pool, zk_sasl_acceptor_mechanism(rules->acceptor));
     }
-    rules->closed_words = "";
+    rules->allowed_words = "";
     for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-        if (rules->needs_certificate || !zk_config_allows_word(config, words[i]))
-            rules->closed_words = apr_pstrcat(server->pool, rules->closed_words, words[i], " ", NULL);
+        if (zk_config_allows_word(config, words[i]))
+            rules->allowed_words = apr_pstrcat(server->pool, rules->allowed_words, words[i], " ", NULL);
+}
+
+void zk_admin_http_follow_ports(zk_admin_http_t *admin)
+{
+    if (admin != NULL)
+        atomic_store(&admin->rules.certified, (int)zk_server_certified(admin->server));
 }
 
 const zk_access_rules_t *zk_admin_http_rules(const zk_admin_http_t *admin)
@@ -203,7 +210,7 @@ zk_admin_http_t *zk_admin_http_start(zk_server_t *server)
     }
     zk_info("Started AdminServer on address %s, port %u and command URL %s", config->admin_address,
             (unsigned)zk_http_port(admin->http), config->admin_command_url);
-    if (admin->rules.needs_certificate && (config->admin_tls == NULL || !config->admin_client_auth))
+    if (zk_server_certified(server) == ZK_CERTIFIED_ALL && (config->admin_tls == NULL || !config->admin_client_auth))
         zk_info("The admin port shows no znodes: clients need a certificate, and it asks for none. "
                 "admin.forceHttps=true and admin.needClientAuth=true let it ask");
     return admin;

@@ -17,6 +17,9 @@ const zk_access_rules_t *zk_admin_http_rules(const zk_admin_http_t *admin);
 
 /* The functions below accept NULL. */
 
+/* The client ports have changed. */
+void zk_admin_http_follow_ports(zk_admin_http_t *admin);
+
 /* The main thread has begun a pass of its loop.  The first call ends the time of loading. */
 void zk_admin_http_pass(zk_admin_http_t *admin);
 

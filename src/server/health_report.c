@@ -31,7 +31,15 @@ static const char *const shared_settings[] = {
     "jute.maxbuffer", "reconfigEnabled", "extendedTypesEnabled", "emulate353TTLNodes", "keeper.extensions",
     "enforceQuota", "forceSync", "skipACL", "DigestAuthenticationProvider.digestAlg", "enforce.auth.enabled",
     "enforce.auth.schemes", "sessionRequireClientSASLAuth", "sslQuorum", "quorum.auth.serverRequireSasl",
-    "multiAddress.enabled", NULL};
+    "multiAddress.enabled", "DigestAuthenticationProvider.enabled", "allowSaslFailedClients", "letAnySaslUserDoX",
+    "ssl.clientAuth", "ssl.clientHostnameVerification", "ssl.allowWeakCertificates", "ssl.crl", "ssl.ocsp",
+    "portUnification", "ssl.quorum.clientAuth", "ssl.quorum.hostnameVerification",
+    "ssl.quorum.clientHostnameVerification", "ssl.quorum.allowWeakCertificates", "ssl.quorum.crl", "ssl.quorum.ocsp",
+    NULL};
+
+/* The same, but their values are secrets or local paths, so only their presence is compared. */
+static const char *const shared_switches[] = {"enforce.auth.digestUsers", "DigestAuthenticationProvider.superDigest",
+                                              "X509AuthenticationProvider.superUser", "superUser", NULL};
 
 /* ---- findings ---- */
 
@@ -160,6 +168,10 @@ static void add_setting(void *baton, const zk_config_value_t *value)
         if (strcmp(*name, value->key) == 0)
             APR_ARRAY_PUSH((apr_array_header_t *)baton, zk_health_setting_t) =
                 (zk_health_setting_t){zk_str(*name), zk_str(value->text != NULL ? value->text : "not set")};
+    for (const char *const *name = shared_switches; *name != NULL; name++)
+        if (strcmp(*name, value->key) == 0)
+            APR_ARRAY_PUSH((apr_array_header_t *)baton, zk_health_setting_t) = (zk_health_setting_t){
+                zk_str(*name), zk_str(value->text != NULL || value->is_secret ? "set" : "not set")};
 }
 
 static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *sources, apr_pool_t *pool)

@@ -34,6 +34,7 @@
 #include "replica/writer_notes.h"
 #include "server/backup.h"
 #include "server/server_internal.h"
+#include "server/server_list.h"
 
 #define UPLOAD_BYTES_MAX (INT64_C(1) << 40)
 
@@ -196,6 +197,7 @@ bool zk_restore_installed(zk_server_t *server, const zk_disk_report_t *report)
     server->replica = restore->replica;
     restore->replica = former;
     zk_writer_notes_move(server->replica, former);
+    zk_server_follow_ports(server);
     zk_source_use_replica(server->source, server->replica);
     zk_replica_start(server->replica, server->wall_ms, server->mono_ms);
     zk_source_set_serving(server->source, true);

@@ -74,6 +74,26 @@ zk_server_address_t zk_server_address(const char *host, int32_t port)
     return (zk_server_address_t){host == NULL || zk_host_is_wildcard(host) ? NULL : host, port};
 }
 
+zk_access_certified_t zk_server_certified(const zk_server_t *server)
+{
+    zk_tls_settings_t tls;
+
+    zk_config_tls_settings(&tls, server->config);
+    if (tls.client_auth != ZK_TLS_AUTH_NEED)
+        return ZK_CERTIFIED_NONE;
+    if (server->plain.port < 0)
+        return ZK_CERTIFIED_ALL;
+    if (server->secure.port >= 0 && server->plain.host != NULL && zk_host_is_loopback(server->plain.host))
+        return ZK_CERTIFIED_REMOTE;
+    return ZK_CERTIFIED_NONE;
+}
+
+void zk_server_follow_ports(zk_server_t *server)
+{
+    zk_replica_set_needs_certificate(server->replica, zk_server_certified(server) == ZK_CERTIFIED_ALL);
+    zk_admin_http_follow_ports(server->admin);
+}
+
 /* One of the two ports, while the list changes. */
 typedef struct port_move {
     const char *name;
@@ -169,6 +189,7 @@ static void move_client_ports(zk_server_t *server, const zk_server_list_t *serve
     open_new(server, &secure);
     zk_source_set_ports(server->source, server->port, server->secure_port);
     zk_source_set_client_host(server->source, server->plain.host);
+    zk_server_follow_ports(server);
 }
 
 /* Links and files get the lists with the hosts that this server knows: a wildcard address in the line of another server

@@ -127,14 +127,6 @@ static int32_t record_bytes_max(const zk_config_t *config)
     return bytes > INT32_MAX ? INT32_MAX : (int32_t)bytes;
 }
 
-bool zk_settings_needs_certificate(const zk_config_t *config)
-{
-    zk_tls_settings_t tls;
-
-    zk_config_tls_settings(&tls, config);
-    return config->client_port < 0 && tls.client_auth == ZK_TLS_AUTH_NEED;
-}
-
 /* The longest record that this server reads, like ZooKeeper since 3.5.7. */
 static int64_t proposal_bytes_max(const zk_config_t *config)
 {
@@ -166,7 +158,6 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         .digest_enabled = config->digest_enabled,
         .enforce_quota = config->enforce_quota,
         .trusts_local = config->maintenance_trusts_local,
-        .needs_certificate = zk_settings_needs_certificate(config),
         .take_log_permit = zk_log_permit_take,
         .client_port = config->client_port,
         .log_permit_baton = config->data_dir_absolute,

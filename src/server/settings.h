@@ -19,9 +19,6 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
 apr_status_t zk_settings_listen(zk_net_t *net, const zk_config_t *config, uint16_t *port,
                                 uint16_t *secure_port, zk_note_t *note);
 
-/* Does no port serve a client without a certificate? */
-bool zk_settings_needs_certificate(const zk_config_t *config);
-
 /* The layer of connections to clientPort; NULL: none. */
 const zk_layer_t *zk_settings_client_layer(const zk_config_t *config);
 

@@ -1,12 +1,13 @@
 """Tests `zkserver health`, and that `ok-to-stop`, `members` and the console report the same facts."""
 
 import json
+from pathlib import Path
 
 import pytest
 
 from ensemble import steps
 from ensemble.breakable import Breakable, ask
-from harness import certificates, jaas, web, wire as w
+from harness import certificates, cleanup, jaas, web, wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.network import Hosts, free_port
@@ -53,6 +54,9 @@ def test_a_session_gets_only_the_public_state(client):
 def test_settings_drains_and_lost_members_are_reported(ours):
     ensemble = Ensemble([ours] * 4, observers=(4,), cfg=STEADY)
     ensemble[2].cfg['initLimit'] = 21
+    users = Path(cleanup.folder(), 'users')
+    users.touch(0o600)
+    ensemble[2].cfg['enforce.auth.digestUsers'] = users
     one, two, three, observer = ensemble.start(leader=3)
     offset = one.log_size()
     assert [link['state'] for link in health(observer)['links']] == ['ok'] * 6
@@ -60,6 +64,7 @@ def test_settings_drains_and_lost_members_are_reported(ours):
     ask(two, 'drain', code=0)
     assert 'warning: server 2 is drained' in problems(two)
     assert 'warning: the setting initLimit is 20 on server 1, but 21 on server 2' in problems(one)
+    assert 'warning: the setting enforce.auth.digestUsers is not set on server 1, but set on server 2' in problems(one)
     two.kill()
     wait_for(lambda: 'critical: 2 of 3 voters serve' in problems(one), 'the lost voter')
     three.kill()

@@ -141,7 +141,7 @@ static void parse_headers(const char *text, apr_pool_t *pool)
     add_header(&exchange, "Authorization", text);
     add_header(&exchange, "Cookie", text);
     ZK_ASSERT(zk_access_admit(&rules, &exchange, &error) == (strncmp(text, "sasl ", 5) == 0 ? 401 : 0));
-    rules.needs_certificate = true;
+    atomic_store(&rules.certified, ZK_CERTIFIED_ALL);
     ZK_ASSERT(zk_console_enter(&console, &exchange) == NULL);
     zk_http_free_texts(&exchange);
 }

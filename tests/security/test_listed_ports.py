@@ -2,16 +2,17 @@
 
 import json
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from ensemble import lists
 from ensemble.test_growing import Place
-from harness import web, wire as w
+from harness import network, web, wire as w
 from harness.client import Client
 from harness.network import free_port
 from harness.processes import run
-from harness.server import FOLLOWER, LEADER, SUPER_AUTH
+from harness.server import FOLLOWER, LEADER, SUPER_AUTH, Server
 from harness.waiting import wait_for, wait_for_value
 
 pytestmark = pytest.mark.apart('the ports are those of the server list')
@@ -82,6 +83,29 @@ def test_the_ports_follow_the_line_and_a_restart_agrees(ours, authority):
         member.launch()
         ensemble.settle()
         assert_ports(member, authority, member.has_plain, member.has_secure)
+
+
+def test_the_console_requires_a_certificate_while_the_client_ports_do(ours, authority):
+    """A reconfig has the same effect as a restart."""
+    ensemble = Ensemble([ours] * 3, authority, has_secure=True)
+    member = web.with_admin(ensemble[1])
+    ensemble.start(leader=3)
+    for member.has_plain, status in ((False, 403), (True, 200)):
+        assert ensemble.ask_for(member, ensemble[3]) == w.OK
+        assert_ports(member, authority, member.has_plain, True)
+        assert web.ask(member, '/api/v1/znode?path=/').status == status
+        assert (b'withheld' in web.ask(member, '/commands/dump').body) == (status == 403)
+
+
+@pytest.mark.root
+def test_a_plaintext_port_on_loopback_exempts_only_local_callers_of_the_console(ours, authority):
+    """Both client ports reject a remote caller without a certificate."""
+    network.enter_new()
+    run('ip', 'address', 'add', '192.0.2.1/32', 'dev', 'lo')
+    server = web.with_admin(Server(ours, cfg={**authority.settings(), 'secureClientPort': free_port(),
+                                              'admin.serverAddress': '0.0.0.0'})).start()
+    remote = SimpleNamespace(host='192.0.2.1', admin_port=server.admin_port)
+    assert [web.ask(to, '/api/v1/znode?path=/').status for to in (server, remote)] == [200, 403]
 
 
 def test_a_secure_port_may_get_the_number_of_the_plain_one(ours, authority):
