@@ -1,11 +1,13 @@
 /* unapplied.c -- refuses a configuration that asks for a protection in a way that has no effect.
  *
- * A Java server starts without the protection then, and most often without a word.  Two ways lead there:
+ * A Java server starts without the protection then, and most often without a word.  Three ways lead there:
  *
+ *   - the name has an invisible or full-width character, as in text that is pasted from a web page;
  *   - a switch has a value that is not `true`, such as "true" with its quotes, or a name that is almost right;
- *   - the setting is in a file for the scripts, such as java.env, and the server was started without them. */
+ *   - the setting is in a file for the scripts, such as java.env, which was not run or has failed. */
 #include "config/config_internal.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <apr_env.h>
 #include <apr_file_info.h>
@@ -13,6 +15,8 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#include "base/decode.h"
+#include "base/utf8.h"
 #include "config/java_options.h"
 
 #define USERS_KEY "enforce.auth.digestUsers"
@@ -124,16 +128,88 @@ static apr_status_t check_switches(const zk_config_t *config, const char *name, 
     return rv;
 }
 
-/* ---- files for the scripts ---- */
-
-static bool protects(const char *name, const char *value, apr_pool_t *pool)
+static bool is_of_a_family(const char *name)
 {
-    if (find_switch(name, pool) != NULL)
-        return !zk_java_value_declines(value, pool);
     for (size_t i = 0; i < sizeof(families) / sizeof(families[0]); i++)
         if (begins_with(without_prefixes(name), families[i]))
             return true;
     return false;
+}
+
+/* ---- pasted text ---- */
+
+/* Read the character at AT, in UTF-8 or as \uXXXX, into *POINT.  Returns its bytes. */
+static size_t read_character(const char *at, const char *end, uint32_t *point)
+{
+    char digits[5] = "";
+
+    if (end - at >= 6 && at[0] == '\\' && at[1] == 'u')
+        memcpy(digits, at + 2, 4);
+    if (strspn(digits, "0123456789abcdefABCDEF") != 4)
+        return zk_utf8_next(at, (size_t)(end - at), point);
+    *point = (uint32_t)strtoul(digits, NULL, 16);
+    return 6;
+}
+
+static bool begins_with_protection(const char *text)
+{
+    for (size_t i = 0; i < sizeof(switches) / sizeof(switches[0]); i++)
+        if (begins_with(without_prefixes(text), switches[i]))
+            return true;
+    return is_of_a_family(text);
+}
+
+/* Reject the line from AT to END if its name is that of a protection only without the characters that no name has. */
+static apr_status_t check_name(const char *at, const char *end, const char *file, int line, zk_note_t *note)
+{
+    char name[128] = "";
+    size_t size = 0;
+    int64_t foreign = -1;
+    uint32_t point;
+
+    while (at < end && size < sizeof(name) - 1) {
+        at += read_character(at, end, &point);
+        if (point == 0 || point >= 0x80)
+            foreign = foreign < 0 ? point : foreign;
+        else if (strchr(NAME_LETTERS, (int)point) != NULL)
+            name[size++] = (char)point;
+        else if (size > 0 || !apr_isspace(point))
+            break;
+    }
+    if (foreign < 0 || !begins_with_protection(name))
+        return APR_SUCCESS;
+    return zk_config_refuse(&(config_place_t){.file = file, .line = line, .key = name}, note,
+                            "the line contains the character U+%04X%s, and the server would run without the "
+                            "protection: type the line again in ASCII",
+                            (unsigned)foreign, foreign == 0 ? ", as in text that is appended as UTF-16" : "");
+}
+
+static apr_status_t check_names(const zk_config_t *config, const char *name, zk_note_t *note)
+{
+    const char *at = config->text.data, *end;
+    size_t size = zk_str_size(config->text);
+    apr_status_t rv = APR_SUCCESS;
+
+    if (size == 0)
+        return rv;
+    zk_decode_text(&at, &size, config->pool);
+    end = at + size;
+    for (int line = 1; at < end && rv == APR_SUCCESS; line++) {
+        const char *stop = at;
+
+        while (stop < end && *stop != '\n' && *stop != '\r')
+            stop++;
+        rv = check_name(at, stop, name, line, note);
+        at = stop + (stop < end) + (end - stop > 1 && stop[0] == '\r' && stop[1] == '\n');
+    }
+    return rv;
+}
+
+/* ---- files for the scripts ---- */
+
+static bool protects(const char *name, const char *value, apr_pool_t *pool)
+{
+    return find_switch(name, pool) != NULL ? !zk_java_value_declines(value, pool) : is_of_a_family(name);
 }
 
 /* Check the properties in LINE of a script, which is at PLACE and was not run. */
@@ -240,6 +316,8 @@ apr_status_t zk_config_check_applied(zk_config_t *config, const char *name, zk_n
 
     if (config->bad_options != NULL)
         return zk_note(note, ZK_E_CONFIG, "%s", config->bad_options);
-    rv = check_switches(config, name, note);
+    rv = check_names(config, name, note);
+    if (rv == APR_SUCCESS)
+        rv = check_switches(config, name, note);
     return rv == APR_SUCCESS && config->file != NULL ? check_scripts(config, note) : rv;
 }

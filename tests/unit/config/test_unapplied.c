@@ -34,6 +34,22 @@ static void a_switch_that_is_almost_on_is_refused(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "-Denforce.auth.enabled: "));
 }
 
+static void a_protection_with_a_pasted_character_is_refused(void)
+{
+    static const char appended[] = "dataDir=/none\nclientPort=1\ns\0s\0l\0Q\0u\0o\0r\0u\0m\0=\0t\0r\0u\0e";
+
+    config_refused("\xc2\xa0sessionRequireClientSASLAuth=true", "line 3", "U+00A0");
+    config_refused("\xe3\x80\x80ssl.clientAuth=need", "line 3", "U+3000");
+    config_refused("sslQuorum\xef\xbc\x9dtrue", "line 3", "U+FF1D");
+    config_refused("\xef\xbb\xbfssl.crl=true", "line 3", "U+FEFF");
+    config_refused("\\u200bsslQuorum=true", "line 3", "U+200B");
+    config_accepted("\xc2\xa0# sslQuorum=true");
+    config_accepted("\xc2\xa0snapCount=5");
+    config_fresh();
+    CU_ASSERT_EQUAL(zk_config_load_text(config, "zoo.cfg", appended, sizeof(appended), &note), ZK_E_CONFIG);
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "UTF-16"));
+}
+
 static void a_switch_that_is_meant_to_be_off_is_accepted(void)
 {
     config_accepted("enforce.auth.enabled=no");
@@ -71,6 +87,7 @@ static void a_protection_in_a_script_that_was_not_read_is_refused(void)
 
 static const zk_test_t tests[] = {
     {"a switch that is almost on is refused", a_switch_that_is_almost_on_is_refused},
+    {"a protection with a pasted character is refused", a_protection_with_a_pasted_character_is_refused},
     {"a switch that is meant to be off is accepted", a_switch_that_is_meant_to_be_off_is_accepted},
     {"other properties without effect cause a warning",
      other_properties_without_effect_cause_a_warning},
