@@ -212,6 +212,14 @@ static bool protects(const char *name, const char *value, apr_pool_t *pool)
     return find_switch(name, pool) != NULL ? !zk_java_value_declines(value, pool) : is_of_a_family(name);
 }
 
+/* Has zkEnv.sh found a line that the shell took for an unknown command, or for a part of another line? */
+static bool has_script_failed(apr_pool_t *pool)
+{
+    char *value = NULL;
+
+    return apr_env_get(&value, "ZOO_ENV_FAILED", pool) == APR_SUCCESS && *value != '\0';
+}
+
 /* Check the properties in LINE of a script, which is at PLACE and was not run. */
 static apr_status_t check_script_line(zk_config_t *config, const char *line, config_place_t *place,
                                       bool may_refuse, zk_note_t *note)
@@ -231,8 +239,10 @@ static apr_status_t check_script_line(zk_config_t *config, const char *line, con
         if (may_refuse && protects(place->key, at + 3 + size, config->pool))
             return zk_config_refuse(
                 place, note,
-                "no script has read this file, and the server would run without the protection: "
+                "%s, and the server would run without the protection: "
                 "set %s in zoo.cfg, or in java.env and start by zkServer.sh",
+                has_script_failed(config->pool) ? "the shell has not applied this line"
+                                                : "no script has read this file",
                 key);
         zk_config_say(config, ZK_LOG_WARN,
                       "-D%s in line %d of '%s' has no effect: only zkServer.sh reads settings "
@@ -264,7 +274,8 @@ static apr_status_t check_script(zk_config_t *config, const char *path, bool may
     while (*text != '\0' && rv == APR_SUCCESS) {
         char *line = text + strspn(text, " \t");
 
-        text += strcspn(text, "\n");
+        text += strcspn(text, "\r\n");
+        text += text[0] == '\r' && text[1] == '\n';
         if (*text != '\0')
             *text++ = '\0';
         place.line++;
@@ -302,7 +313,8 @@ static apr_status_t check_scripts(zk_config_t *config, zk_note_t *note)
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]) && rv == APR_SUCCESS; i++) {
         const char *path = apr_pstrcat(config->pool, dir, names[i], NULL);
 
-        if (strcmp(names[i], "environment") == 0) /* Debian's, which no script of ours reads */
+        /* No script of ours reads Debian's `environment`. */
+        if (strcmp(names[i], "environment") == 0 || has_script_failed(config->pool))
             rv = check_script(config, path, true, note);
         else if (!has_read || !was_read(path, folder, config->pool))
             rv = check_script(config, path, !by_script, note);

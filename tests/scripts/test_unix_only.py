@@ -149,6 +149,17 @@ def test_settings_of_the_shell_may_use_all_of_bash(home):
     assert 'no script has read this file' in home.run(home.program, 'restart', code=1).stderr
 
 
+@pytest.mark.parametrize('form', ['\ufeffexport JVMFLAGS="%s"\n', 'JVMFLAGS = "%s"\ntrue\n', 'JVMFLAGS=-Xmx9m %s\n',
+                                  '# logins\rexport JVMFLAGS="%s"\r'], ids=['mark', 'spaces', 'unquoted', 'CR'])
+def test_a_protection_that_the_shell_loses_ends_the_start(home, form):
+    """Other settings on such a line do not."""
+    home.configure()
+    (home.conf / 'java.env').write_bytes((form % '-Dzookeeper.enforce.auth.enabled=true').encode())
+    assert 'the shell has not applied this line' in home.server('start', code=1).stderr
+    (home.conf / 'java.env').write_bytes((form % '-Dzookeeper.snapCount=5').encode())
+    assert home.server('start').stdout == STARTED
+
+
 def test_settings_that_the_shell_cannot_read_end_the_start(home):
     home.configure()
     (home.conf / 'java.env').write_text('if true; then\nJVMFLAGS=-Dzookeeper.enforce.auth.enabled=true\n')

@@ -54,6 +54,7 @@ fi
 # another shell than bash, which takes much of bash's syntax for commands that it does not find.
 paddock_has() {
     [ -f "$1" ] || return 1
+    ! grep -q "$(printf '\r')." "$1" || ZOO_ENV_FAILED=true # the shell does not end a line at CR
     if paddock_is_bash; then
         paddock_errors=$("${BASH:-bash}" +o posix -O extglob -n -- "$1" 2>&1) && return 0
         paddock_advice='correct it'
@@ -69,6 +70,9 @@ paddock_has() {
 }
 
 # These files are written for scripts that pass variables on; ours pass them on by the environment.
+# After a line that bash took for an unknown command, the server checks that no protection is lost.
+ZOO_ENV_FAILED=
+! paddock_is_bash || eval 'paddock_trap=$(trap -p ERR); trap "[ \$? -lt 126 ] || ZOO_ENV_FAILED=true" ERR'
 set -a
 if paddock_has "$ZOOCFGDIR/zookeeper-env.sh"; then
     . "$ZOOCFGDIR/zookeeper-env.sh"
@@ -80,9 +84,10 @@ if paddock_has "$ZOOCFGDIR/java.env"; then
     . "$ZOOCFGDIR/java.env"
 fi
 set +a
+! paddock_is_bash || eval "${paddock_trap:-trap - ERR}"
 ZOO_LOG_DIR=${ZOO_LOG_DIR:-$ZOOKEEPER_PREFIX/logs}
 ZOO_ENV_READ=$ZOOCFGDIR # the server warns of such files elsewhere
-export ZOOBINDIR ZOOCFGDIR ZOOCFG ZOO_LOG_DIR ZOO_ENV_READ
+export ZOOBINDIR ZOOCFGDIR ZOOCFG ZOO_LOG_DIR ZOO_ENV_READ ZOO_ENV_FAILED
 
 # The environment has no arrays, and a file may have turned exports off.
 for paddock_name in SERVER_JVMFLAGS CLIENT_JVMFLAGS JVMFLAGS; do
