@@ -68,13 +68,6 @@ static apr_status_t read_input(const char **text, apr_pool_t *pool, zk_note_t *n
     return decode(text, strlen(*text), "-", pool, note);
 }
 
-static apr_status_t read_auth(const char **text, const char *path, apr_pool_t *pool, zk_note_t *note)
-{
-    apr_status_t rv = strcmp(path, "-") == 0 ? read_input(text, pool, note) : read_file(text, path, pool, note);
-
-    return rv == APR_SUCCESS ? rv : zk_note_prefix(note, rv, "--auth");
-}
-
 /* The line at *TEXT, which moves past its end. */
 static const char *take_line(const char **text, apr_pool_t *pool)
 {
@@ -85,6 +78,13 @@ static const char *take_line(const char **text, apr_pool_t *pool)
     *text += **text == '\r' ? 1 : 0;
     *text += **text == '\n' ? 1 : 0;
     return line;
+}
+
+static apr_status_t read_auth(const char **text, const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_status_t rv = strcmp(path, "-") == 0 ? read_input(text, pool, note) : read_file(text, path, pool, note);
+
+    return rv == APR_SUCCESS ? rv : zk_note_prefix(note, rv, "--auth");
 }
 
 apr_status_t zk_password_file_read(const char **password, const char *path, apr_pool_t *pool, zk_note_t *note)
@@ -99,6 +99,20 @@ apr_status_t zk_password_file_read(const char **password, const char *path, apr_
 }
 
 /* ---- credentials ---- */
+
+/* Move *TEXT past its first comments, and return their number.  A file with nothing else has a password with #. */
+static int skip_comments(const char **text, apr_pool_t *pool)
+{
+    const char *rest = *text;
+    int count = 0;
+
+    for (; *rest == '#'; count++)
+        (void)take_line(&rest, pool);
+    if (rest[strspn(rest, " \t\r\n")] == '\0')
+        return 0;
+    *text = rest;
+    return count;
+}
 
 /* The USER:PASSWORD of a LINE that begins with the scheme digest; NULL for other lines. */
 static const char *after_digest(const char *line)
@@ -125,6 +139,7 @@ apr_status_t zk_auth_file_read_superuser(const char **credential, const char *pa
 
     if (rv != APR_SUCCESS)
         return rv;
+    (void)skip_comments(&text, pool);
     first = take_line(&text, pool);
     if (*zk_value_trim(first, pool) == '\0')
         return zk_note(note, ZK_E_USAGE, "--auth: the first line of '%s' is empty; it must be super:PASSWORD", path);
@@ -143,16 +158,19 @@ apr_status_t zk_auth_file_read(const apr_array_header_t **lines, const char *pat
     apr_array_header_t *found = apr_array_make(pool, 2, sizeof(zk_auth_line_t));
     const char *text = "";
     apr_status_t rv = read_auth(&text, path, pool, note);
+    int first = rv == APR_SUCCESS ? 1 + skip_comments(&text, pool) : 1;
 
-    for (int number = 1; rv == APR_SUCCESS && *text != '\0'; number++) {
+    for (int number = first; rv == APR_SUCCESS && *text != '\0'; number++) {
         const char *line = take_line(&text, pool);
         const char *trimmed = zk_value_trim(line, pool);
         size_t word = strcspn(trimmed, " :");
 
+        if (*line == '#' && number > first)
+            continue;
         if (trimmed[word] == ' ')
             APR_ARRAY_PUSH(found, zk_auth_line_t) =
                 (zk_auth_line_t){apr_pstrmemdup(pool, trimmed, word), strstr(line, trimmed) + word + 1};
-        else if (trimmed[word] == ':' || (word > 0 && number == 1))
+        else if (trimmed[word] == ':' || (word > 0 && number == first))
             APR_ARRAY_PUSH(found, zk_auth_line_t) = (zk_auth_line_t){"digest", zk_auth_line_superuser(line, pool)};
         else if (word > 0)
             rv = zk_note(note, ZK_E_USAGE, "--auth: line %d of '%s' is not a credential; " ZK_AUTH_FILE_FORMS, number,

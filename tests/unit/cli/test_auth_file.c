@@ -69,11 +69,14 @@ static void a_client_sends_every_line(void)
                            "[digest|bob:x y ][digest|ann:a b][x509|CN=a:b]");
     CU_ASSERT_PTR_NOT_NULL(strstr(all_of(file_with("bob:x\r\n\r\nhidden\r\n")), "line 3 of"));
     CU_ASSERT_PTR_NULL(strstr(note.text, "hidden"));
+    CU_ASSERT_STRING_EQUAL(all_of(file_with("# the batch job\nbob:x\n#ann:y\n")), "[digest|bob:x]");
 }
 
 static void an_administrator_needs_one_line(void)
 {
     CU_ASSERT_STRING_EQUAL(superuser_of(file_with("correct horse\n")), "super:correct horse");
+    CU_ASSERT_STRING_EQUAL(superuser_of(file_with("#secret\n")), "super:#secret");
+    CU_ASSERT_STRING_EQUAL(superuser_of(file_with("#comment\nsecret\n")), "super:secret");
     CU_ASSERT_STRING_EQUAL(superuser_of(file_with("digest this\n")), "super:digest this");
     CU_ASSERT_STRING_EQUAL(superuser_of(file_with("admin:x\ndigest super:old\n")), "admin:x");
     CU_ASSERT_STRING_EQUAL(superuser_of(file_with("digest bob:x\ndigest super:y\ndigest super:z\n")), "super:y");
