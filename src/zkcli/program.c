@@ -53,6 +53,7 @@ static int run_plain_lines(zk_shell_t *shell)
 {
     if (!zk_plain_input_run(shell))
         return ZK_CLI_FAILED;
+    shell->is_input_over = !shell->is_quitting;
     zk_client_close(shell->client);
     zk_shell_flush(shell);
     if (has_lost_output(shell))

@@ -40,7 +40,7 @@ static void on_event(void *baton, const zk_client_event_t *event)
         return;
     if (!shell->print_watches ||
         (shell->options.is_quiet && event->type == ZK_EVENT_TYPE_NONE) ||
-        (is_closed && !zk_dialect_has(shell->dialect, ZK_DIALECT_CLOSED_EVENT)))
+        (is_closed && (shell->is_input_over || !zk_dialect_has(shell->dialect, ZK_DIALECT_CLOSED_EVENT))))
         return;
     if (shell->is_editing)
         zk_edit_leave(shell->edit, zk_dialect_has(shell->dialect, ZK_DIALECT_NO_REDRAW));

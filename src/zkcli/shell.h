@@ -49,6 +49,7 @@ struct zk_shell {
     zk_edit_t *edit;     /* the line editor, or NULL */
     bool is_editing;     /* a line is being edited now */
     bool is_quitting;
+    bool is_input_over; /* without `quit`: scripts take the last line of output for the result */
     bool has_stray_thread; /* a thread that reads standard input and cannot be ended */
     bool is_gathering;     /* for tests: all output stays in out and err */
     bool event_printed;    /* since the prompt was printed */

@@ -87,6 +87,12 @@ def test_an_answer_that_is_too_long_is_explained(build, command):
     assert '-Djute.maxbuffer=600000000' in hint[0]
 
 
+def test_the_result_of_a_piped_command_is_the_last_line(cli):
+    """Health checks read it with `tail -1`."""
+    out, _ = cli.lines('ls /zookeeper')
+    assert out.splitlines()[-1] == '[config, quota]'
+
+
 @pytest.mark.parametrize('last', ['x', '\r'], ids=['letter', 'return'])
 def test_the_rest_of_a_line_that_is_too_long_is_not_run(cli, last):
     longest = 'set / '.ljust(2 * 1024 * 1024 - 2, 'x') + last
