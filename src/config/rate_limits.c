@@ -90,6 +90,8 @@ static const char *explain_no_match(const zk_config_t *config, const zk_id_t *wh
         return NULL;
     if (is_x509)
         return has_space_after_separator(who->id.data) ? "write the subject without spaces after its commas" : NULL;
+    if (*who->id.data == '"' || *who->id.data == '\'')
+        return "write the name without quotes";
     if (strchr(who->id.data, '*') != NULL)
         return "* works only in place of a whole name";
     if ((is_sasl && !may_be_sasl_user(config->sasl_credentials, who->id)) ||

@@ -2,7 +2,7 @@
 
 from harness import wire as w
 from harness.client import Client
-from harness.server import four_letter
+from harness.server import Server, four_letter
 from harness.waiting import wait_for
 from scripts.home import everywhere
 
@@ -48,3 +48,9 @@ def test_the_log_level_is_applied_only_if_the_file_changes_it(home):
     assert home.server('log-level').stdout == 'DEBUG\n'
     reload(home, port, 'log.level=warn')
     assert home.server('log-level').stdout == 'WARN\n'
+
+
+def test_a_rate_limit_for_a_quoted_name_causes_a_warning(ours):
+    """The quotes are a part of the name, so the limit applies to nobody."""
+    server = Server(ours, cfg={'rateLimit.a': '2/s digest:"kafka"'}).start()
+    assert 'rateLimit.a has no effect: write the name without quotes' in server.log()
