@@ -478,6 +478,28 @@ static void check_directory(java_job_t *job, const char *key)
         "it resolves the relative %s=%s from its working directory, usually bin, and would not find %s; write the "
         "absolute path",
         key, given, place);
+static bool has_key(const java_job_t *job, const char *key)
+{
+    return zk_tool_config_value(job->config, key) != NULL;
+}
+
+/* Check the defaults of a Java server that defeat TLS and required authentication. */
+static void check_secured(java_job_t *job)
+{
+    const char *factory = zk_tool_config_value(job->config, "serverCnxnFactory");
+    bool has_tls = has_key(job, "secureClientPort") || is_set(job, "client.portUnification");
+    bool is_restricted = has_tls || is_set(job, "enforce.auth.enabled") || is_set(job, "sessionRequireClientSASLAuth");
+
+    if (job->release >= 30500 && has_key(job, "secureClientPort") &&
+        (factory == NULL || strstr(factory, "Netty") == NULL))
+        say(job, ZK_TOOL_INVALID,
+            "it supports TLS for clients only with "
+            "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory; set that in zoo.cfg");
+    if (job->release >= 30900 && is_restricted && !is_disabled(job, "admin.enableServer") &&
+        !(is_disabled(job, "admin.snapshot.enabled") && is_disabled(job, "admin.restore.enabled")))
+        say(job, ZK_TOOL_FAILED,
+            "its admin port can send and replace the whole tree without the certificate or login that clients need; "
+            "set admin.snapshot.enabled=false and admin.restore.enabled=false, or admin.enableServer=false");
 }
 
 /* Check keys that a Java server reads differently. */
@@ -488,6 +510,7 @@ static void check_keys(java_job_t *job)
     check_newer_forms(job);
     check_directory(job, "dataDir");
     check_directory(job, "dataLogDir");
+    check_secured(job);
     for (int i = 0; i < config->server->entries->nelts; i++)
         check_entry(job, &APR_ARRAY_IDX(config->server->entries, i, zk_property_t));
     check_mechanism(job, "sasl.serverconfig", "Server", 30906);

@@ -36,6 +36,21 @@ static void a_directory_without_special_data_needs_no_settings(void)
     contains(ran.out, "note: it purges nothing unless autopurge.purgeInterval is set");
 }
 
+static void a_secured_server_needs_settings(void)
+{
+    const char *dir = zk_untar_golden("java-3.8/small");
+    ran_t ran = run_tool("", "check", "--for", "java", config_for(dir, "secureClientPort=2281\n"), NULL);
+
+    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
+    contains(ran.out, "NettyServerCnxnFactory");
+    ran = run_tool("", "check", "--for", "java", config_for(dir, "enforce.auth.enabled=true\n"), NULL);
+    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
+    contains(ran.out, "admin.snapshot.enabled=false");
+    ran = run_tool("", "check", "--for", "java",
+                   config_for(dir, "enforce.auth.enabled=true\nadmin.enableServer=false\n"), NULL);
+    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_OK);
+}
+
 static void ttl_znodes_need_a_setting(void)
 {
     const char *dir = zk_untar_golden("java-3.8/standalone");
@@ -155,6 +170,7 @@ static const zk_test_t tests[] = {
     {"forms of a later release are reported", forms_of_a_later_release_are_reported},
     {"a directory without special data needs no settings",
      a_directory_without_special_data_needs_no_settings},
+    {"a secured server needs settings", a_secured_server_needs_settings},
     {"TTL znodes need a setting", ttl_znodes_need_a_setting},
     {"for a release without containers the loss is reported",
      for_a_release_without_containers_the_loss_is_reported},
