@@ -96,6 +96,10 @@ void sim_client_drop(sim_t *sim, sim_client_t *client, bool silent)
 
 static void dial(sim_t *sim, sim_client_t *client)
 {
+    if (sim->now_us < client->dials_us)
+        return;
+    if (client->dials_us != 0)
+        client->dials_us = INT64_MAX;
     client->server = (int)zk_random_below(&sim->client_random, (uint64_t)sim->servers_count);
     if (client->server + 1 == client->avoids)
         client->server = (client->server + 1) % sim->servers_count;
@@ -423,6 +427,18 @@ bool sim_client_set(sim_t *sim, sim_client_t *client)
     op = begin_op(sim, client, SIM_OP_SET_ANY);
     draw_paths(sim, op);
     ask_set(sim, client, op, -1);
+    return true;
+}
+
+bool sim_client_get(sim_t *sim, sim_client_t *client)
+{
+    sim_op_t *op;
+
+    if (client->state != SIM_CLIENT_CONNECTED || client->ops_count == SIM_OPS_MAX)
+        return false;
+    op = begin_op(sim, client, SIM_OP_GET);
+    sim_register_path(op->path, 0);
+    ask_read(sim, client, op);
     return true;
 }
 

@@ -13,6 +13,7 @@
  * - `sim_mutants --prove`: removes each fix; its scenario, or a seed, must fail.
  *
  * `--brief` plays only the first variant of a scenario, and ends a proof when one has failed.
+ * `--paired` runs each seed with the defaults and with ZooKeeper's behaviour, and compares the service.
  * `--alone` and `--together` select only standalone servers, or only ensembles.  Prints simulated
  * hours and faults by kind at the end; a failure prints the command that replays it. */
 #include "sim/sim.h"
@@ -33,7 +34,7 @@ static void usage(void)
         stderr,
         "usage: sim --seed N [--trace] [--without I,J] | --seeds A..B [--jobs N] | --shrink N | "
         "--twice N | --scenarios | --scenario NAME [--trace]\n"
-        "       sim_mutants --prove\n       [--alone | --together | --changes] [--surveys] [--brief] "
+        "       sim_mutants --prove\n       [--alone | --together | --changes | --paired] [--surveys] [--brief] "
         "[--mutation "
         "NAME]\n");
 }
@@ -88,6 +89,8 @@ int main(int argc, char **argv)
             options.is_brief = true;
         } else if (strcmp(argv[i], "--surveys") == 0) {
             options.surveys = true;
+        } else if (strcmp(argv[i], "--paired") == 0) {
+            options.is_paired = true;
         } else if (strcmp(argv[i], "--changes") == 0) {
             options.changes_servers = true;
         } else if (strcmp(argv[i], "--together") == 0) {

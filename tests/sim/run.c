@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/mutation.h"
+#include "sim/paired.h"
 
 #ifdef ZK_MUTANTS
 static const char *mutation;
@@ -48,6 +49,10 @@ static void run(const void *what, const sim_run_options_t *options, uint64_t see
     int i;
 
     (void)what;
+    if (options->is_paired) {
+        sim_paired_run(options, seed, outcome);
+        return;
+    }
     sim_config_draw(&config, seed, options->changes_servers);
     config.surveys = options->surveys;
     if (options->only_alone)
@@ -182,7 +187,7 @@ static void print_stats(const sim_stats_t *stats)
 static void print_failure(const sim_run_options_t *options, uint64_t seed, const char *failure)
 {
     printf("FAILED: seed %" PRIu64 ": %s\n", seed, failure);
-    printf("replay: sim --seed %" PRIu64 " --trace%s%s%s%s%s%s\n", seed,
+    printf("replay: sim --seed %" PRIu64 " --trace%s%s%s%s%s%s%s\n", seed, options->is_paired ? " --paired" : "",
            options->only_alone ? " --alone" : "", options->only_together ? " --together" : "",
            options->changes_servers ? " --changes" : "", options->surveys ? " --surveys" : "",
            options->mutation != NULL ? " --mutation " : "",
@@ -198,7 +203,7 @@ int sim_run_seed(const sim_run_options_t *options, uint64_t seed)
     memset(&outcome, 0, sizeof(outcome));
     sim_config_draw(&config, seed, options->changes_servers);
     sim_config_print(&config, text, sizeof(text));
-    printf("seed %" PRIu64 ": %s\n", seed, text);
+    printf("seed %" PRIu64 ": %s\n", seed, options->is_paired ? "paired" : text);
     run(NULL, options, seed, &outcome);
     print_stats(&outcome.stats);
     printf("trace hash %016" PRIx64 "\n", outcome.trace_hash);

@@ -46,7 +46,7 @@ static void print_result(const sim_run_options_t *options, uint64_t seed, int fa
     const char *comma = "";
     int i;
 
-    printf("replay: sim --seed %" PRIu64 " --trace%s%s%s --without ", seed,
+    printf("replay: sim --seed %" PRIu64 " --trace%s%s%s%s --without ", seed, options->is_paired ? " --paired" : "",
            options->only_alone ? " --alone" : "", options->mutation != NULL ? " --mutation " : "",
            options->mutation != NULL ? options->mutation : "");
     for (i = 0; i < faults; i++)

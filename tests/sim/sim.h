@@ -30,7 +30,7 @@
 
 enum {
     SIM_SERVERS_MAX = 7,
-    SIM_CLIENTS_MAX = 8,
+    SIM_CLIENTS_MAX = 13,
     SIM_PLACES_MAX = SIM_SERVERS_MAX + SIM_CLIENTS_MAX
 };
 
@@ -535,6 +535,7 @@ struct sim_client {
     bool only_reads; /* and syncs before them */
     int avoids;      /* index + 1 of the server that it does not connect to; 0: none */
     int only_knows;  /* the same for the only server that it connects to */
+    int64_t dials_us; /* it connects once after this time, which then becomes INT64_MAX; 0: whenever it has to */
     int64_t write_answers, answers;
     uint64_t life;
 };
@@ -542,6 +543,8 @@ struct sim_client {
 void sim_client_create(sim_t *sim, int index);
 /* CLIENT sets a register, if it is connected and has room for a request; returns whether it does. */
 bool sim_client_set(sim_t *sim, sim_client_t *client);
+/* The same for a read. */
+bool sim_client_get(sim_t *sim, sim_client_t *client);
 void sim_client_free(sim_client_t *client);
 void sim_client_receive(sim_t *sim, sim_client_t *client, sim_conn_t *conn,
                         const sim_message_t *message);

@@ -6,6 +6,38 @@
 
 enum { PATIENCE_S = 120 };
 
+void story_usual(sim_config_t *config)
+{
+    static const int weights[SIM_OP_KINDS] = {8, 20, 20, 3, 10, 4, 4, 6, 10, 6, 6, 4, 2, 1, 1};
+
+    memset(config, 0, sizeof(*config));
+    config->in_ensemble = true;
+    config->voters = 3;
+    config->tick_ms = 200;
+    config->init_limit = 10;
+    config->sync_limit = 4;
+    config->snap_count = 100;
+    config->history_count_max = 500;
+    config->link_bytes_max = 64 * 1024 * 1024;
+    config->observer_logs = true;
+    config->trunc_peers = true;
+    config->leader_serves = true;
+    config->hold_ms = 2000;
+    config->notification_max_ms = 1000;
+    config->epoch_wait_max_ms = 600;
+    config->clients = 4;
+    config->session_timeout_ms = 2000;
+    config->think_us = 10 * SIM_MS;
+    config->outstanding_max = 4;
+    config->net_min_us = 100;
+    config->net_max_us = 800;
+    config->sync_min_us = 300;
+    config->sync_max_us = 1500;
+    config->chaos_us = 0;
+    config->calm_us = 6 * SIM_SECOND;
+    memcpy(config->op_weights, weights, sizeof(weights));
+}
+
 void story_with_heartbeats(sim_config_t *config)
 {
     config->tick_ms = 2000;

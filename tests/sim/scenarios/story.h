@@ -23,6 +23,8 @@ extern const story_t sim_stories_fairness[], sim_stories_congestion[];
 extern const story_t sim_stories_sync[], sim_stories_disk[], sim_stories_leading[],
     sim_stories_histories[], sim_stories_changes[], sim_stories_lists[]; /* NULL name ends */
 
+/* A quiet, quick ensemble of three under load. */
+void story_usual(sim_config_t *config);
 /* The times of the tutorials, the shortest sessions that they allow, and heartbeats. */
 void story_with_heartbeats(sim_config_t *config);
 
