@@ -35,7 +35,7 @@ def pytest_addoption(parser):
     add('--rounds', type=int, metavar='N', help='how often tests disrupt a leader in each way')
     add('--minutes', type=float, default=20, metavar='N',
         help='the duration of long tests that repeat or watch (default: 20)')
-    add('--zookeeper', action='store_true', help='run the workloads of tests/applications on ZooKeeper, for comparison')
+    add('--zookeeper', action='store_true', help='run tests/applications and tests/upstream on ZooKeeper, for comparison')
     add('--keep', action='store_true', help='do not remove the directories of servers')
     add('--failures', metavar='FILE', help='list the failed tests in FILE, and whether each may be retried')
 
@@ -96,6 +96,14 @@ def pytest_runtest_setup(item):
         pytest.skip('needs root and namespaces: ' + item.nodeid)
     for mark in item.iter_markers('needs'):
         processes.need(*mark.args)
+
+
+def pytest_terminal_summary(terminalreporter):
+    """Lists what a test repeated by itself, and recorded as the property `flaky`."""
+    for report in (*terminalreporter.getreports('passed'), *terminalreporter.getreports('failed')):
+        for name, value in report.user_properties:
+            if name == 'flaky':
+                terminalreporter.write_line('FLAKY ' + value)
 
 
 def pytest_collection_finish():

@@ -305,10 +305,10 @@ retry_failures() {
 
 # Lists what failed, was flaky or was skipped.
 details() { # STEP
-    local pattern='^(FAILED|SKIPPED|ERROR tests/)|^[[:space:]]+[0-9]+ - unit\.'
+    local pattern='^(FAILED|FLAKY|SKIPPED|ERROR tests/)|^[[:space:]]+[0-9]+ - unit\.'
     if [ -f "$logs/$1.verdicts" ]; then
         cat "$logs/$1.verdicts"
-        pattern='^(SKIPPED|ERROR tests/[^:]*( |$))' # errors of whole files have no verdict
+        pattern='^(FLAKY|SKIPPED|ERROR tests/[^:]*( |$))' # errors of whole files have no verdict
     fi
     grep -aE "$pattern" "$logs/$1.log" | cut -c 1-200 | sed 's/^\s*//'
 }
