@@ -1,5 +1,8 @@
 /* election_link.c -- connects two servers for votes, with a queue of one message.
  *
+ * A message replaces the queued one only while the link is down or blocked.  Messages of one pass may have different
+ * purposes, such as a question and a heartbeat, and timers would repeat that collision forever.
+ *
  * The connection that is kept is always opened by the server with the larger id:
  *
  *   we have a message, no link    connect, send our message; if our id is smaller, end the link:
@@ -25,6 +28,8 @@
 
 #include "base/log.h"
 
+enum { OUTPUT_BYTES_MAX = 16 * 1024 }; /* of a link, plus one message */
+
 void zk_election_link_close(zk_election_link_t *link)
 {
     if (link->dead)
@@ -48,10 +53,11 @@ static void queue_frame(zk_election_link_t *link, const zk_buffer_t *message)
     link->base.peers->election_dirty = true;
 }
 
-/* No message to REMOTE is under way: send the queued one. */
+/* Send the queued message to REMOTE if its link can take it. */
 static void take_queued(zk_remote_t *remote)
 {
-    if (!remote->has_queued || remote->link == NULL || zk_buffer_size(&remote->link->base.out) > 0)
+    if (!remote->has_queued || remote->link == NULL || remote->link->base.is_blocked ||
+        zk_buffer_size(&remote->link->base.out) > OUTPUT_BYTES_MAX)
         return;
     queue_frame(remote->link, &remote->queued);
     zk_buffer_clear(&remote->last);
@@ -262,6 +268,7 @@ void zk_peers_notify(zk_peers_t *peers, int64_t sid, const void *bytes, size_t s
     remote->is_asked = asks(bytes, size);
     if (remote->is_asked && (remote->asked_ms == 0 || !is_repeated(remote, bytes, size)))
         remote->asked_ms = peers->now_ms;
+    take_queued(remote);
     zk_buffer_clear(&remote->queued);
     zk_buffer_append(&remote->queued, bytes, size);
     remote->has_queued = true;

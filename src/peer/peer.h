@@ -103,8 +103,8 @@ apr_status_t zk_peers_create(zk_peers_t **peers, const zk_peers_options_t *optio
 void zk_peers_use_servers(zk_peers_t *peers, const zk_server_list_t *servers,
                           const zk_server_list_t *next);
 
-/* Queue a notification for SID (not self), replacing one that still waits; connects when there is
- * no link. */
+/* Queue a notification for SID (not self), replacing one that waits for a blocked or missing link; connects when
+ * there is no link. */
 void zk_peers_notify(zk_peers_t *peers, int64_t sid, const void *bytes, size_t size);
 
 /* Start or stop accepting learners on our quorum port(s).  Links stay until closed.  A port that

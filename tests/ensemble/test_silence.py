@@ -29,6 +29,18 @@ def test_a_suspended_leader_is_replaced_and_its_observer_goes_along(ours):
     ensemble.settle().wait_for_same_zxid()
 
 
+def test_a_suspended_leader_is_replaced_if_a_follower_misses_it_later(ours):
+    """The followers repeat their question, while they renew each other's leases on the same link."""
+    ensemble = Ensemble([ours] * 3, cfg=CFG).start()
+    leader = ensemble.leader()
+    early, late = (m for m in ensemble if m is not leader)
+    with leader.paused():
+        with late.paused():
+            early.wait_for_log('asking the voters')
+            let_pass(1)
+        wait_for(lambda: {early.role(), late.role()} == {'follower', 'leader'}, 'a new leader')
+
+
 def test_a_leader_without_a_quorum_is_not_ready_and_keeps_its_clients(ours):
     ensemble = Ensemble([ours] * 3, cfg={**CFG, 'leaderTimeoutMs': '1500', 'holdClientsMs': '600000'})
     for member in ensemble:

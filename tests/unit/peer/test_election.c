@@ -105,6 +105,18 @@ static void a_later_message_replaces_one_that_waits(void)
     CU_ASSERT_STRING_EQUAL(servers[1].received, "2:newest;");
 }
 
+static void messages_of_one_pass_all_arrive_on_an_open_link(void)
+{
+    peer_start(1, 3);
+    peer_start(2, 3);
+    peer_notify(2, 1, "vote");
+    CU_ASSERT_TRUE(peer_pump_until(&servers[1].notifications, 1));
+    peer_notify(2, 1, "question");
+    peer_notify(2, 1, "heartbeat");
+    CU_ASSERT_TRUE(peer_pump_until(&servers[1].notifications, 3));
+    CU_ASSERT_STRING_EQUAL(servers[1].received, "2:vote;2:question;2:heartbeat;");
+}
+
 static void the_last_message_is_sent_again_on_a_new_link(void)
 {
     peer_start(1, 3);
@@ -493,6 +505,7 @@ static const zk_test_t tests[] = {
      the_smaller_id_asks_to_replace_a_link_without_responses},
     {"a link is kept after a slow response and between elections",
      a_link_is_kept_after_a_slow_response_and_between_elections},
+    {"messages of one pass all arrive on an open link", messages_of_one_pass_all_arrive_on_an_open_link},
     {"a later message replaces one that waits", a_later_message_replaces_one_that_waits},
     {"a server that ends while we connect is reported",
      a_server_that_ends_while_we_connect_is_reported},
