@@ -478,6 +478,8 @@ static void check_directory(java_job_t *job, const char *key)
         "it resolves the relative %s=%s from its working directory, usually bin, and would not find %s; write the "
         "absolute path",
         key, given, place);
+}
+
 static bool has_key(const java_job_t *job, const char *key)
 {
     return zk_tool_config_value(job->config, key) != NULL;
