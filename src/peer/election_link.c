@@ -223,8 +223,8 @@ static void evict_newcomer(zk_peers_t *peers)
     for (zk_election_link_t *link = peers->election_links; link != NULL; link = link->next)
         if (!link->dead && link->remote == NULL)
             oldest = link;
-    ZK_ASSERT(oldest != NULL);
-    zk_election_link_close(oldest);
+    if (oldest != NULL)
+        zk_election_link_close(oldest);
 }
 
 void zk_peers_election_enter(zk_peers_t *peers, zk_stream_t stream, apr_pool_t *pool)

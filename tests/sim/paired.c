@@ -1,4 +1,4 @@
-/* paired.c -- runs a seed with the defaults and with ZooKeeper's behaviour, and fails if the defaults serve clients worse.
+/* paired.c -- runs a seed with the defaults and with ZooKeeper's behaviour, and fails if the defaults are worse.
  *
  * Tolerances: no further expired session or disconnection; WAIT_TOLERANCE_MS for the longest read and write; two ticks
  * for the lock of a dead client.  Beyond those, only the trade-offs in docs/differences.md are accepted (allow). */
@@ -46,7 +46,8 @@ static void draw_config(sim_config_t *config, zk_random_t *random)
 /* Lengths are mostly near a timeout: leaderTimeoutMs, a lease, holdClientsMs after it, a session, syncLimit. */
 static void draw_fault(sim_paired_fault_t *fault, int servers, zk_random_t *random)
 {
-    fault->kind = (sim_paired_kind_t)(sim_percent(random, 30) ? SIM_PAIRED_STALL : zk_random_below(random, SIM_PAIRED_KINDS));
+    fault->kind =
+        (sim_paired_kind_t)(sim_percent(random, 30) ? SIM_PAIRED_STALL : zk_random_below(random, SIM_PAIRED_KINDS));
     fault->role = sim_percent(random, 40) ? 0 : (int)zk_random_below(random, (uint64_t)servers);
     fault->begin_ms = PICK(random, 0, 0, 300, 1000, 3000);
     fault->length_ms = PICK(random, 400, 600, 900, 1200, 1900, 2500, 3200, 4000, 5000, 8000, 9000, 12000, 20000);
@@ -80,7 +81,8 @@ static void print_plan(const sim_paired_plan_t *plan)
     const sim_config_t *config = &plan->config;
 
     printf("%d voters%s, %d observers%s, sessions of %" PRId32 " ms; a client of role %d dies\n", config->voters,
-           plan->has_member_down ? " (one down)" : "", config->observers, config->observer_masters ? " of a follower" : "",
+           plan->has_member_down ? " (one down)" : "", config->observers,
+           config->observer_masters ? " of a follower" : "",
            config->session_timeout_ms, plan->dying_role);
     for (int i = 0; i < plan->faults_count; i++) {
         const sim_paired_fault_t *fault = &plan->faults[i];
@@ -141,7 +143,9 @@ static sim_paired_result_t allow(const sim_paired_plan_t *plan, int episode, con
 static void compare(sim_t *sim, const char *what, int episode, int64_t ours, int64_t theirs, int64_t limit)
 {
     if (ours > limit)
-        sim_fail(sim, "episode %d is worse than with ZooKeeper's behaviour: %s: %" PRId64 " against %" PRId64 ", accepted %" PRId64,
+        sim_fail(sim,
+                 "episode %d is worse than with ZooKeeper's behaviour: %s: %" PRId64
+                 " against %" PRId64 ", accepted %" PRId64,
                  episode, what, ours, theirs, limit);
 }
 

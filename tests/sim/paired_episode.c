@@ -89,7 +89,8 @@ static void begin(episode_t *episode)
         story_off(sim, episode->down);
     }
     for (int i = 0; i < sim->clients_count - 1; i++)
-        place(sim, &sim->clients[i], episode->roles[i / 2] != episode->down ? episode->roles[i / 2] : episode->roles[0]);
+        place(sim, &sim->clients[i],
+              episode->roles[i / 2] != episode->down ? episode->roles[i / 2] : episode->roles[0]);
     sim_client_forget(sim, dying_client(sim));
     place(sim, dying_client(sim), episode->roles[episode->plan->dying_role]);
     story_pass(sim, 3000);
@@ -196,7 +197,8 @@ static bool is_isolated(const episode_t *episode, const sim_server_t *server)
     for (int i = 0; i < sim->config.voters; i++)
         voters += reaches(sim, server, &sim->servers[i]);
     return 2 * voters <= sim->config.voters ||
-           (sim->config.observer_masters && server->index == sim->config.voters && !reaches(sim, server, episode->roles[1]));
+           (sim->config.observer_masters && server->index == sim->config.voters &&
+            !reaches(sim, server, episode->roles[1]));
 }
 
 static void measure_isolation(episode_t *episode)
