@@ -84,7 +84,8 @@ def without_implied(names: set[str]) -> set[str]:
 def with_all_ports(server: Server) -> Server:
     server.cfg.update({
         'admin.console.write': 'true', 'admin.snapshot.enabled': 'true', 'admin.rateLimiterIntervalInMS': '0',
-        'audit.enable': 'true', 'audit.format': 'json', 'audit.file': server.home + '/audit.log'})
+        'audit.enable': 'true', 'audit.format': 'json', 'audit.file': server.home + '/audit.log',
+        'maxSessionTimeout': '600000'})  # the session of `fill` sends no pings
     return web.with_metrics(web.with_admin(server))
 
 
@@ -94,11 +95,12 @@ class Asked:
     def __init__(self, build: Build, server: Server):
         self.build, self.server = build, server
         self.login = {}
+        self.client = None
         self.session = 0
 
     def fill(self) -> 'Asked':
         """Makes changes of each kind, in a session that stays."""
-        client = Client(self.server)
+        client = self.client = Client(self.server)
         client.set(client.create('/app', b'one'), b'two')
         client.create('/app/bytes', b'\0\xff')
         client.create('/app/held', flags=w.EPHEMERAL)
@@ -124,6 +126,9 @@ class Asked:
 
     def ask(self, request: str) -> set[str]:
         server = self.server
+        if re.search(r'\btop\b', request):  # it lists only recent requests
+            self.client.authenticate()
+            self.client.set('/app/bytes', b'\0\xff')
         how, *words = shlex.split(request.replace('PORT', str(server.port)).replace('SESSION', hex(self.session)))
         if how == 'word':
             text = server.word(words[0])
