@@ -2,8 +2,11 @@
  *
  * With kqueue (macOS, the BSDs) APR reports input and output of a socket as two entries, and a peer that has only
  * stopped sending as a hang-up.  Our loops may free a connection at its first entry, and answer such a peer.
+ * Windows reports such a peer as a hang-up too, in every poll, whichever events were requested.
  *
- * One difference stays: kqueue reports nothing about a socket that is polled for no event, not even a break. */
+ * Two differences stay: kqueue reports nothing about a socket that is polled for no event, not even a break.  On
+ * Windows, while a half-closed socket is not being read, a poll returns after one timer tick at the latest, and a
+ * wake-up can be delayed by as much.  An orderly close of both sides is reported there only to a reader. */
 #ifndef ZK_TRANSPORT_POLL_H
 #define ZK_TRANSPORT_POLL_H
 

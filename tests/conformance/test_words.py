@@ -96,10 +96,11 @@ def test_a_reply_has_the_lines_of_javas(replies, java_replies, word):
     assert replies[word] == java_replies[word]
 
 
+@pytest.mark.parametrize('threads', ['0', '2'])
 @pytest.mark.parametrize('word', ['dump', 'wchc', 'wchp'])
-def test_a_caller_that_closes_its_sending_side_gets_a_long_reply_in_full(ours, word):
-    paths = ['/own-%d' % number for number in range(5000)]
-    with Server(ours) as server:
+def test_a_caller_that_closes_its_sending_side_gets_a_long_reply_in_full(ours, word, threads):
+    paths = ['/own-%04000d' % number for number in range(2000)]  # more than the socket buffers hold
+    with Server(ours, {'ioThreads': threads}) as server:
         client = Client(server)
         client.do_all(w.CREATE, (w.create(path, flags=w.EPHEMERAL) for path in paths))
         client.do_all(w.EXISTS, (w.path_watch(path, True) for path in paths))

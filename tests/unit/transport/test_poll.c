@@ -1,6 +1,8 @@
-/* test_poll.c -- tests that the results of kqueue get the form of those of epoll and poll. */
+/* test_poll.c -- tests that polling has the same results on every system. */
 #include "transport/poll.h"
 
+#include "base/plat.h"
+#include "lib/stream_pair.h"
 #include "lib/zk_test.h"
 
 static char sockets[3]; /* only their addresses are used */
@@ -33,10 +35,54 @@ static void only_a_socket_that_cannot_be_written_has_hung_up(void)
     CU_ASSERT_EQUAL(found[1].rtnevents, APR_POLLIN | APR_POLLOUT | APR_POLLHUP);
 }
 
+/* Returns a pollset with THEIRS, for WANTED, after OURS has closed its sending side. */
+static apr_pollset_t *poll_half_closed(apr_int16_t wanted)
+{
+    apr_pollfd_t polled = {.p = zk_test_pool(), .desc_type = APR_POLL_SOCKET, .reqevents = wanted};
+    apr_pollset_t *pollset;
+
+    pair_connect(NULL);
+    CU_ASSERT_EQUAL_FATAL(zk_stream_end(&ours), APR_SUCCESS);
+    CU_ASSERT_NOT_EQUAL_FATAL(pair_poll(&theirs, APR_POLLIN, 10000), 0);
+    polled.desc.s = theirs.socket;
+    CU_ASSERT_EQUAL_FATAL(apr_pollset_create(&pollset, 2, zk_test_pool(), APR_POLLSET_WAKEABLE), APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(apr_pollset_add(pollset, &polled), APR_SUCCESS);
+    return pollset;
+}
+
+static void a_half_closed_socket_is_readable_and_writable(void)
+{
+    apr_pollset_t *pollset = poll_half_closed(APR_POLLIN | APR_POLLOUT);
+    const apr_pollfd_t *found;
+    apr_int32_t count;
+
+    CU_ASSERT_EQUAL_FATAL(zk_poll(pollset, apr_time_from_sec(10), &count, &found), APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(count, 1);
+    CU_ASSERT_EQUAL(found[0].rtnevents, APR_POLLIN | APR_POLLOUT);
+}
+
+static void a_half_closed_socket_that_is_not_read_causes_no_event_and_no_busy_loop(void)
+{
+    enum { POLLS = 40 };
+    apr_pollset_t *pollset = poll_half_closed(0);
+    int64_t begun_ms = plat_monotonic_ms();
+
+    for (int i = 0; i < POLLS; i++) {
+        const apr_pollfd_t *found;
+        apr_int32_t count;
+
+        CU_ASSERT(APR_STATUS_IS_TIMEUP(zk_poll(pollset, 2000, &count, &found)));
+    }
+    CU_ASSERT(plat_monotonic_ms() - begun_ms >= POLLS / 2);
+}
+
 static const zk_test_t tests[] = {
     {"a socket has one entry with all its events", a_socket_has_one_entry_with_all_its_events},
     {"only a socket that cannot be written has hung up", only_a_socket_that_cannot_be_written_has_hung_up},
+    {"a half-closed socket is readable and writable", a_half_closed_socket_is_readable_and_writable},
+    {"a half-closed socket that is not read causes no event and no busy loop",
+     a_half_closed_socket_that_is_not_read_causes_no_event_and_no_busy_loop},
     {NULL, NULL},
 };
 
-ZK_TEST_SUITE(suite_poll, "transport/poll", tests, NULL, NULL);
+ZK_TEST_SUITE(suite_poll, "transport/poll", tests, pair_setup, pair_teardown);

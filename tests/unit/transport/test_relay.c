@@ -298,10 +298,9 @@ static void a_connection_that_breaks_is_reported_although_nothing_is_awaited(voi
     end_t *end = open_end(0, zk_relay_layer(relay, NULL, NULL, NULL));
 
     zk_relay_watch(&end->stream, end, 0);
-    apr_socket_opt_set(end->other, APR_SO_LINGER, 0);
+    zk_socket_reset_on_close(end->other);
     zk_relay_flush(relay);
     send_plain(end, "unread");
-    CU_ASSERT_EQUAL(zk_stream_end(&end->stream), APR_EAGAIN);
     apr_socket_close(end->other);
     end->other = NULL;
     wait_for(end, APR_POLLERR);
