@@ -4,9 +4,11 @@
  * stopped sending as a hang-up.  Our loops may free a connection at its first entry, and answer such a peer.
  * Windows reports such a peer as a hang-up too, in every poll, whichever events were requested.
  *
- * Two differences stay: kqueue reports nothing about a socket that is polled for no event, not even a break.  On
- * Windows, while a half-closed socket is not being read, a poll returns after one timer tick at the latest, and a
- * wake-up can be delayed by as much.  An orderly close of both sides is reported there only to a reader. */
+ * Remaining differences:
+ *   - kqueue reports nothing about a socket that is polled for no event, not even an error.
+ *   - Windows reports an orderly close of both sides only if the socket is polled for input.
+ *   - On Windows, while a half-closed socket is not polled for input, a poll returns after one timer tick at the
+ *     latest, and a wake-up can be delayed by as much. */
 #ifndef ZK_TRANSPORT_POLL_H
 #define ZK_TRANSPORT_POLL_H
 
