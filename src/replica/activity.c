@@ -10,6 +10,7 @@
 
 #include <inttypes.h>
 
+#include "replica/handshake.h"
 #include "replica/lease.h"
 #include "replica/rate_limits.h"
 #include "replica/replica_internal.h"
@@ -17,11 +18,13 @@
 
 enum { CHECK_INTERVAL_MS_MIN = 50 };
 
-/* The earliest time at which the leader may expire the session of CLIENT unknown to this server, or INT64_MAX. */
+/* The earliest time at which the session of CLIENT may expire without closing that connection, or INT64_MAX. */
 static int64_t deadline_ms(const zk_replica_t *replica, const zk_replica_client_t *client)
 {
     const zk_session_t *session = client->session;
 
+    if (zk_handshake_awaits_authentication(client) && client->state != ZK_REPLICA_CLIENT_CLOSED)
+        return client->authentication_due_ms;
     if (replica->role != ZK_ROLE_LEARNER || session == NULL || session->local || session->closing ||
         client->held != NULL)
         return INT64_MAX;
@@ -30,8 +33,9 @@ static int64_t deadline_ms(const zk_replica_t *replica, const zk_replica_client_
 
 static void disconnect(zk_replica_t *replica, zk_replica_client_t *client)
 {
-    zk_info("Closing the connection of session 0x%" PRIx64 ": no activity for its timeout of %" PRId32 " ms",
-            (uint64_t)client->session_id, client->timeout_ms);
+    zk_info("Closing the connection of session 0x%" PRIx64 ": no %s for its timeout of %" PRId32 " ms",
+            (uint64_t)client->session_id, zk_handshake_awaits_authentication(client) ? "authentication" : "activity",
+            client->timeout_ms);
     zk_replica_client_abort(replica, client);
 }
 
@@ -50,7 +54,7 @@ static void note_closed(zk_replica_t *replica, zk_replica_client_t *client)
 {
     zk_session_t *session = zk_session_find(replica->sessions, client->session_id);
 
-    if (client->session_id == 0 || client->ends_session)
+    if (client->session_id == 0 || client->ends_session || zk_handshake_awaits_authentication(client))
         return;
     if (session == NULL || session->closing || replica->role == ZK_ROLE_NONE || zk_lease_has_expired(replica, client))
         zk_replica_client_abort(replica, client);
@@ -76,7 +80,8 @@ void zk_activity_tick(zk_replica_t *replica)
     zk_replica_client_t *client;
     uint32_t slot = 0;
 
-    if (replica->role != ZK_ROLE_LEARNER || replica->mono_ms < replica->activity_due_ms)
+    if ((replica->role != ZK_ROLE_LEARNER && !replica->options.auth.enforce_enabled) ||
+        replica->mono_ms < replica->activity_due_ms)
         return;
     while ((client = zk_replica_client_next(replica, &slot)) != NULL) {
         int64_t due_ms = deadline_ms(replica, client);

@@ -7,6 +7,7 @@
 #include "replica/clients.h"
 
 #include "replica/actions.h"
+#include "replica/handshake.h"
 #include "replica/hold.h"
 #include "replica/inbox.h"
 #include "replica/lease.h"
@@ -104,10 +105,12 @@ void zk_replica_client_proved(zk_replica_t *replica, uint64_t handle, zk_str_t s
 
     if (client == NULL || client->state == ZK_REPLICA_CLIENT_CLOSED)
         return;
-    if (zk_auth_prove(&replica->options.auth, &client->identities, scheme, id))
-        zk_log_message_proved(replica, client, scheme, id);
-    else
+    if (!zk_auth_prove(&replica->options.auth, &client->identities, scheme, id)) {
         zk_replica_client_finish(replica, client);
+        return;
+    }
+    zk_log_message_proved(replica, client, scheme, id);
+    zk_handshake_authenticated(replica, client);
 }
 
 void zk_replica_client_attach(zk_replica_client_t *client, zk_session_t *session)

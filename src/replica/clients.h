@@ -69,6 +69,10 @@ struct zk_replica_client {
     bool has_read_only; /* the ConnectRequest had the byte: the reply mirrors it */
     bool knows_keeper;  /* its first request has read the feature flags of ClickHouse Keeper */
 
+    /* handshake.c */
+    int64_t authentication_due_ms; /* it must authenticate by then to renew its session; 0: it need not */
+    bool has_connect_response;
+
     /* reply_order.c: the queue of its requests that are not answered */
     struct zk_request *first;
     struct zk_request *last;

@@ -18,6 +18,10 @@
  * On a learner no request is read from it before that, because the leader must first make this
  * server the owner of the session.
  *
+ * A session's password is no secret.  Where authentication is required, a renewal therefore takes effect only after the
+ * client has authenticated.  Clients do that after their ConnectResponse, so they get it early [invite], and have no
+ * session until then [zk_handshake_authenticated].  The response to their authentication waits for the renewal.
+ *
  * Facts: upstream ZooKeeperServer.processConnectRequest, reopenSession, finishSessionInit;
  * docs/developing/client-protocol.md. */
 #include "replica/handshake.h"
@@ -65,14 +69,21 @@ static void put_response(zk_replica_t *replica, zk_replica_client_t *client, int
                                               has_waited ? request->received.us : replica->mono_us});
 }
 
-void zk_handshake_welcome(zk_replica_t *replica, zk_replica_client_t *client)
+static void establish(zk_replica_t *replica, zk_replica_client_t *client)
 {
     uint8_t password[16];
 
-    ZK_ASSERT(client->state == ZK_REPLICA_CLIENT_CONNECTING && client->session != NULL);
     zk_session_password(client->session_id, password);
-    put_response(replica, client, client->timeout_ms, client->session_id, password);
+    if (!client->has_connect_response)
+        put_response(replica, client, client->timeout_ms, client->session_id, password);
+    client->has_connect_response = true;
     client->state = ZK_REPLICA_CLIENT_ESTABLISHED;
+}
+
+void zk_handshake_welcome(zk_replica_t *replica, zk_replica_client_t *client)
+{
+    ZK_ASSERT(client->state == ZK_REPLICA_CLIENT_CONNECTING && client->session != NULL);
+    establish(replica, client);
     client->written_zxid = zk_replica_last_known_zxid(replica);
     zk_log_message_established(client);
 }
@@ -87,15 +98,37 @@ static void answer_without_session(zk_replica_t *replica, zk_replica_client_t *c
     zk_replica_client_finish(replica, client);
 }
 
-/* There is no session SESSION_ID (any more): answer that and close. */
+/* There is no session SESSION_ID (any more): answer that and close.  An invited client learns it when it reconnects. */
 static void refuse(zk_replica_t *replica, zk_replica_client_t *client, int64_t session_id)
 {
     zk_log_message_invalid(replica, client, session_id);
-    answer_without_session(replica, client);
+    if (client->has_connect_response)
+        zk_replica_client_finish(replica, client);
+    else
+        answer_without_session(replica, client);
+}
+
+/* Tell CLIENT, which has yet to authenticate, whether its session exists.  The response makes it trust the session, so
+ * the timeout restarts; nothing else about the session changes. */
+static void invite(zk_replica_t *replica, zk_replica_client_t *client)
+{
+    zk_session_t *session = zk_session_find(replica->sessions, client->session_id);
+
+    if (session != NULL ? session->closing : replica->role != ZK_ROLE_READ_ONLY) {
+        refuse(replica, client, client->session_id);
+        return;
+    }
+    if (session != NULL)
+        zk_replica_session_alive(replica, session);
+    establish(replica, client);
 }
 
 void zk_handshake_renewed(zk_replica_t *replica, zk_replica_client_t *client)
 {
+    if (zk_handshake_awaits_authentication(client)) {
+        invite(replica, client);
+        return;
+    }
     if (client->session == NULL || client->session->closing) {
         refuse(replica, client, client->session_id);
         return;
@@ -158,21 +191,15 @@ static zk_session_t *find_renewed(zk_replica_t *replica, int64_t id, int32_t tim
     return NULL;
 }
 
-static void renew(zk_replica_t *replica, zk_replica_client_t *client,
-                  const zk_connect_request_t *request)
+/* Move the session ID to CLIENT. */
+static void renew(zk_replica_t *replica, zk_replica_client_t *client, int64_t id)
 {
-    zk_session_t *session;
+    zk_session_t *session = find_renewed(replica, id, client->timeout_ms);
     zk_replica_client_t *old;
     bool asks;
 
-    if (!zk_session_password_matches(request->session_id, request->passwd)) {
-        zk_log_message_wrong_password(replica, client, request->session_id);
-        refuse(replica, client, request->session_id);
-        return;
-    }
-    session = find_renewed(replica, request->session_id, client->timeout_ms);
     if (session == NULL) {
-        refuse(replica, client, request->session_id);
+        refuse(replica, client, id);
         return;
     }
     asks = replica->role == ZK_ROLE_LEARNER && !session->local;
@@ -189,16 +216,63 @@ static void renew(zk_replica_t *replica, zk_replica_client_t *client,
         zk_learner_requests_revalidate(replica, client);
 }
 
+/* A learner's sessions are current only after a sync.  Unlike a revalidation, a sync does not move the session. */
+static void postpone_renewal(zk_replica_t *replica, zk_replica_client_t *client, int64_t id)
+{
+    const zk_session_t *session = zk_session_find(replica->sessions, id);
+
+    client->session_id = id;
+    client->authentication_due_ms = replica->mono_ms + client->timeout_ms;
+    client->state = ZK_REPLICA_CLIENT_CONNECTING;
+    if (replica->role != ZK_ROLE_LEARNER || (session != NULL && session->local)) {
+        invite(replica, client);
+        return;
+    }
+    zk_reply_order_add_renewal(replica, client, 0, true);
+    zk_syncs_ask_to_renew(replica, client);
+}
+
+static void request_renewal(zk_replica_t *replica, zk_replica_client_t *client, const zk_connect_request_t *request)
+{
+    if (!zk_session_password_matches(request->session_id, request->passwd)) {
+        zk_log_message_wrong_password(replica, client, request->session_id);
+        refuse(replica, client, request->session_id);
+    } else if (zk_auth_enforced_ok(&replica->options.auth, client->identities)) {
+        renew(replica, client, request->session_id);
+    } else {
+        postpone_renewal(replica, client, request->session_id);
+    }
+}
+
+void zk_handshake_authenticated(zk_replica_t *replica, zk_replica_client_t *client)
+{
+    if (!zk_handshake_awaits_authentication(client) || client->state != ZK_REPLICA_CLIENT_ESTABLISHED ||
+        !zk_auth_enforced_ok(&replica->options.auth, client->identities))
+        return;
+    client->authentication_due_ms = 0;
+    renew(replica, client, client->session_id);
+}
+
+/* Only responses to authentication packets can be ahead of it. */
+static zk_request_t *pending_renewal(const zk_replica_client_t *client)
+{
+    zk_request_t *request = client->first;
+
+    while (request->kind != ZK_REQUEST_RENEW)
+        request = request->next;
+    return request;
+}
+
 void zk_handshake_revalidated(zk_replica_t *replica, int64_t id, bool valid)
 {
     zk_session_t *session = zk_session_find(replica->sessions, id);
     zk_replica_client_t *client = zk_replica_client_of(replica, session);
 
-    if (client != NULL && client->renewal_pending && client->first->awaits_leader) {
+    if (client != NULL && client->renewal_pending && pending_renewal(client)->awaits_leader) {
         if (valid && zk_zab_state(replica->zab) == ZK_SERVER_OBSERVING) {
             zk_syncs_ask_to_renew(replica, client);
         } else if (valid) {
-            client->first->awaits_leader = false;
+            pending_renewal(client)->awaits_leader = false;
             zk_reply_order_run(replica, client);
         } else {
             refuse(replica, client, id);
@@ -215,7 +289,7 @@ void zk_handshake_caught_up(zk_replica_t *replica, uint64_t handle)
 
     if (client == NULL || !client->renewal_pending)
         return;
-    client->first->awaits_leader = false;
+    pending_renewal(client)->awaits_leader = false;
     zk_reply_order_run(replica, client);
 }
 
@@ -271,5 +345,5 @@ void zk_handshake_connect(zk_replica_t *replica, zk_replica_client_t *client, zk
     else if (request.session_id == 0)
         create(replica, client);
     else
-        renew(replica, client, &request);
+        request_renewal(replica, client, &request);
 }

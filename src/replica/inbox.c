@@ -12,6 +12,7 @@
  *     must not be applied before that request has its response.
  *   - The client has exceeded its rate limit (rate_limits.c).
  *   - The server has no role or no lease (hold.c).
+ *   - It is not known yet whether the session that the client wants to renew exists (handshake.c).
  * In the first two cases pings are answered at once, because the client would otherwise time out.
  *
  * Invariants
@@ -22,6 +23,7 @@
 #include "base/mutation.h"
 #include "replica/actions.h"
 #include "replica/activity.h"
+#include "replica/handshake.h"
 #include "replica/hold.h"
 #include "replica/pauses.h"
 #include "replica/rate_limits.h"
@@ -147,12 +149,18 @@ static bool must_defer(zk_replica_t *replica, zk_replica_client_t *client, zk_st
     return client->is_slowed || !passes_rate_limit(replica, client, frame);
 }
 
+/* Whether CLIENT cannot authenticate yet, or has earlier frames from the time when it could not. */
+static bool precedes_invitation(const zk_replica_client_t *client)
+{
+    return zk_handshake_awaits_authentication(client) && (client->renewal_pending || client->inbox.deferred > 0);
+}
+
 /* Handle or defer FRAME, a request that follows the handshake. */
 static void admit_request(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
 {
     if (zk_str_size(frame) < ZK_REQUEST_HEADER_BYTES || (!zk_role_takes_clients(replica) && client->held == NULL))
         zk_replica_client_finish(replica, client);
-    else if (zk_hold_takes(replica, client))
+    else if (zk_hold_takes(replica, client) || precedes_invitation(client))
         defer(replica, client, frame);
     else if (must_defer(replica, client, frame) && has_open_session(client))
         defer_unless_ping(replica, client, frame);

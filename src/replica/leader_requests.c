@@ -99,6 +99,11 @@ static void take_request(zk_replica_t *replica, int64_t sid, uint64_t link,
     if (!zk_learner_loads_admit(replica, sid, link, type == ZK_OP_SYNC ? 0 : size))
         return;
     if (type == ZK_OP_SYNC) {
+        zk_session_t *session = zk_session_find(replica->sessions, session_id);
+
+        /* A learner invites a client after this sync (handshake.c), and its own report might come too late. */
+        if (replica->options.auth.enforce_enabled && session != NULL && !session->closing && !session->local)
+            zk_replica_session_alive_at(replica, session, sid);
         zk_syncs_ask_for(replica, link);
         return;
     }

@@ -32,7 +32,9 @@ static void receive_auth(zk_replica_t *replica, zk_replica_client_t *client, int
                                  packet.auth)) {
     case ZK_AUTH_OK:
         zk_log_message_auth_ok(replica, client, packet.scheme);
-        zk_reply_order_answer(replica, client, xid, ZK_OP_AUTH, 0, ZK_CODE_OK, false);
+        zk_handshake_authenticated(replica, client);
+        if (client->state != ZK_REPLICA_CLIENT_CLOSED)
+            zk_reply_order_answer(replica, client, xid, ZK_OP_AUTH, 0, ZK_CODE_OK, false);
         break;
     case ZK_AUTH_FAILED:
         zk_log_message_auth_failed(replica, packet.scheme);

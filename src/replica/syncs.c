@@ -16,7 +16,7 @@
  * An observer asks for a sync of its own before it answers the renewal of a session that moved
  * here.  It receives txns only when they are committed; one that the session proposed elsewhere and
  * that comes later could be taken for the answer to a request of the same number here (clients may
- * restart their numbers).
+ * restart their numbers).  Any learner does so before it invites a client to authenticate (handshake.c).
  *
  * Facts: upstream Leader.processSync, LearnerSyncRequest.java,
  * Learner/FollowerZooKeeperServer.sync.
@@ -37,7 +37,7 @@ enum { FIRST_SYNCS = 64 };
 typedef struct sync {
     zk_request_t *request; /* of a client here; its client may be gone */
     uint64_t link;         /* otherwise the link of a learner */
-    uint64_t renews;       /* observer, with `is_own`: the client that renews a session */
+    uint64_t renews;       /* with `is_own`: the client that renews a session */
     bool is_own;
     bool is_for_hold;
     int64_t zxid;   /* what must be applied first; learner: once `is_confirmed` */

@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "session/session.h"
+
 /* A server with SASL, and a client of it. */
 static client_t *connect_with(bool is_enforced, bool may_fail)
 {
@@ -119,7 +121,51 @@ static void a_token_before_the_answer_to_the_last_one_ends_the_connection(void)
     CU_ASSERT_TRUE(client_is_closed(client));
 }
 
+/* A connection that asks for the session of OWNER, and has sent its first token. */
+static client_t *resume(const client_t *owner)
+{
+    client_t *client = client_open();
+    zk_connect_response_t response;
+    uint8_t password[16];
+
+    zk_session_password(client_session(owner), password);
+    client_send_connect(client, client_session(owner), password, 10000, 0);
+    CU_ASSERT_TRUE(client_next_response(client, &response) && response.session_id == client_session(owner));
+    client_send_hex(client, "0000000c 00000001 00000066 00000000");
+    return client;
+}
+
+static void only_a_successful_login_renews_a_session(void)
+{
+    client_t *owner = connect_with(true, false), *client;
+
+    prove(owner, "bob");
+    answer(resume(owner), ZK_STR_NULL, "wrong password");
+    client = resume(owner);
+    CU_ASSERT_EQUAL(client_ping(owner), ZK_CODE_OK);
+    prove(client, "bob");
+    answer(client, ZK_STR_NULL, NULL);
+    CU_ASSERT_EQUAL(client_answer(client, 1).err, ZK_CODE_OK);
+    CU_ASSERT_TRUE(client_is_closed(owner));
+    CU_ASSERT_EQUAL(client_create(client, "/e", "", ZK_CREATE_EPHEMERAL), ZK_CODE_OK);
+}
+
+static void a_login_for_a_session_that_was_closed_meanwhile_gets_no_response(void)
+{
+    client_t *owner = connect_with(true, false), *client;
+
+    prove(owner, "bob");
+    client = resume(owner);
+    client_post_close(owner);
+    prove(client, "bob");
+    answer(client, ZK_STR_NULL, NULL);
+    CU_ASSERT_TRUE(client_is_closed(client) && !client_has_frame(client));
+}
+
 static const zk_test_t tests[] = {
+    {"only a successful login renews a session", only_a_successful_login_renews_a_session},
+    {"a login for a session that was closed meanwhile gets no response",
+     a_login_for_a_session_that_was_closed_meanwhile_gets_no_response},
     {"tokens are passed on and answered byte for byte",
      tokens_are_passed_on_and_answered_byte_for_byte},
     {"nothing more is read until the answer", nothing_more_is_read_until_the_answer},

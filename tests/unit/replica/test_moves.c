@@ -78,7 +78,122 @@ static void after_a_move_to_an_observer_each_write_gets_its_own_reply(void)
     write_and_move(3, ensemble_leader() == 0 ? 1 : 0, 3);
 }
 
+/* ---- required authentication ---- */
+
+static void start_with_required_authentication(void)
+{
+    ensemble_end();
+    ensemble_begin(4, 1);
+    ensemble_options()->auth.digest_enabled = true;
+    ensemble_options()->auth.enforce_enabled = true;
+    ensemble_options()->auth.enforce_schemes = "digest";
+    ensemble_start_all();
+}
+
+static void post_password(ensemble_client_t *client)
+{
+    const zk_auth_packet_t packet = {0, zk_str("digest"), zk_str("alice:secret")};
+
+    ensemble_client_post(client, ZK_OP_AUTH, &zk_record_auth_packet, &packet);
+}
+
+static bool succeeded(answer_t answer)
+{
+    return answer.present && answer.err == ZK_CODE_OK;
+}
+
+static ensemble_client_t *connect_with_password(int member)
+{
+    ensemble_client_t *client = ensemble_client_connect(member);
+
+    CU_ASSERT_PTR_NOT_NULL_FATAL(client);
+    post_password(client);
+    CU_ASSERT_TRUE(succeeded(ensemble_client_next(client)));
+    return client;
+}
+
+static void a_client_that_has_not_authenticated_disturbs_no_session(void)
+{
+    start_with_required_authentication();
+    for (int from = 0; from < 4; from++) {
+        ensemble_client_t *owner = connect_with_password(from);
+
+        for (int to = 0; to < 4; to++) {
+            ensemble_client_t *stranger = ensemble_client_renew(to, owner);
+
+            CU_ASSERT_TRUE(ensemble_client_is_welcome(stranger));
+            ensemble_client_post_close(stranger);
+            ensemble_move();
+            CU_ASSERT_EQUAL(ensemble_client_next(stranger).err, ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH);
+            CU_ASSERT_TRUE(succeeded(ensemble_client_create(owner, "/e", "", ZK_CREATE_EPHEMERAL_SEQUENTIAL)));
+        }
+    }
+}
+
+static void a_session_moves_when_its_client_has_authenticated_again(void)
+{
+    start_with_required_authentication();
+    for (int pair = 0; pair < 16; pair++) {
+        ensemble_client_t *old = connect_with_password(pair / 4);
+        ensemble_client_t *moved = ensemble_client_open(pair % 4);
+        int32_t xid;
+
+        ensemble_client_hello(moved, ensemble_client_session(old), false);
+        post_password(moved); /* without waiting for a response */
+        xid = ensemble_client_post_create(moved, "/e", "", ZK_CREATE_EPHEMERAL_SEQUENTIAL);
+        ensemble_move();
+        CU_ASSERT_TRUE(ensemble_client_is_welcome(moved));
+        CU_ASSERT_EQUAL(ensemble_client_next(moved).xid, xid - 1);
+        CU_ASSERT_TRUE(succeeded(ensemble_client_next(moved)));
+        CU_ASSERT_FALSE(ensemble_client_next(moved).present);
+        CU_ASSERT_FALSE(succeeded(ensemble_client_create(old, "/late", "", ZK_CREATE_EPHEMERAL_SEQUENTIAL)));
+    }
+}
+
+static void a_client_learns_before_it_authenticates_that_its_session_has_expired(void)
+{
+    ensemble_client_t *old;
+
+    start_with_required_authentication();
+    old = connect_with_password(0);
+    ensemble_client_post_close(old);
+    ensemble_move();
+    for (int to = 0; to < 4; to++) {
+        ensemble_client_t *late = ensemble_client_renew(to, old);
+
+        CU_ASSERT_FALSE(ensemble_client_is_welcome(late));
+        CU_ASSERT_TRUE(ensemble_client_is_closed(late));
+    }
+}
+
+static void a_reconnected_client_has_its_whole_timeout_to_authenticate(void)
+{
+    start_with_required_authentication();
+    for (int to = 0; to < 4; to++) {
+        ensemble_client_t *old = connect_with_password(0), *slow, *idle;
+
+        ensemble_client_leave(old);
+        ensemble_run(9000);
+        slow = ensemble_client_renew(to, old);
+        idle = ensemble_client_renew(to, old);
+        ensemble_run(9000);
+        CU_ASSERT_TRUE(ensemble_client_is_welcome(slow));
+        post_password(slow);
+        ensemble_run(2000);
+        CU_ASSERT_TRUE(succeeded(ensemble_client_next(slow)));
+        CU_ASSERT_TRUE(ensemble_client_is_closed(idle) && !ensemble_client_is_closed(slow));
+    }
+}
+
 static const zk_test_t tests[] = {
+    {"a client that has not authenticated disturbs no session",
+     a_client_that_has_not_authenticated_disturbs_no_session},
+    {"a session moves when its client has authenticated again",
+     a_session_moves_when_its_client_has_authenticated_again},
+    {"a client learns before it authenticates that its session has expired",
+     a_client_learns_before_it_authenticates_that_its_session_has_expired},
+    {"a reconnected client has its whole timeout to authenticate",
+     a_reconnected_client_has_its_whole_timeout_to_authenticate},
     {"after a move to a follower each write gets its own reply",
      after_a_move_to_a_follower_each_write_gets_its_own_reply},
     {"after a move to the leader each write gets its own reply",
