@@ -16,6 +16,7 @@
 
 #include <apr_time.h>
 
+#include "base/log.h"
 #include "tree/watch.h"
 
 enum { EPHEMERALS_PER_STEP = 300 };
@@ -23,6 +24,14 @@ enum { EPHEMERALS_PER_STEP = 300 };
 static bool has_room(zk_fourlw_list_t *list)
 {
     return zk_fourlw_has_room(&list->out, list->sent_bytes, &list->is_cut);
+}
+
+/* Any client can choose PATH, and the response usually goes to a terminal. */
+static void put_path_line(zk_fourlw_list_t *list, const char *indent, zk_str_t path)
+{
+    zk_buffer_append(&list->out, indent, strlen(indent));
+    zk_log_escape(&list->out, path.data, zk_str_size(path), false);
+    zk_buffer_append(&list->out, "\n", 1);
 }
 
 /* ---- dump ---- */
@@ -88,6 +97,8 @@ static bool list_ephemerals(zk_fourlw_list_t *list)
     const zk_znode_t *znode = NULL;
 
     for (int i = 0; i < EPHEMERALS_PER_STEP && has_room(list); i++) {
+        zk_buffer_t path = ZK_BUFFER_INIT;
+
         znode = zk_tree_next_ephemeral(tree, &list->ephemerals);
         if (znode == NULL)
             return false;
@@ -95,9 +106,9 @@ static bool list_ephemerals(zk_fourlw_list_t *list)
             zk_buffer_printf(&list->out, "0x%" PRIx64 ":\n", (uint64_t)list->ephemerals.session_id);
         list->has_group = true;
         list->session_id = list->ephemerals.session_id;
-        zk_buffer_append(&list->out, "\t", 1);
-        zk_znode_path(znode, &list->out);
-        zk_buffer_append(&list->out, "\n", 1);
+        zk_znode_path(znode, &path);
+        put_path_line(list, "\t", zk_str_n((const char *)zk_buffer_bytes(&path), zk_buffer_size(&path)));
+        zk_buffer_free(&path);
     }
     return !list->is_cut;
 }
@@ -231,7 +242,7 @@ static void list_watched_path(void *baton, uint32_t client, zk_str_t path)
     if (is_new_group(list) || list->session_id != session_id) /* its number is another client's since the last step */
         zk_buffer_printf(&list->out, "0x%" PRIx64 "\n", (uint64_t)session_id);
     list->session_id = session_id;
-    zk_buffer_printf(&list->out, "\t%.*s\n", (int)path.length, path.data);
+    put_path_line(list, "\t", path);
 }
 
 static void list_watcher(void *baton, uint32_t client, zk_str_t path)
@@ -241,7 +252,7 @@ static void list_watcher(void *baton, uint32_t client, zk_str_t path)
     if (!has_room(list))
         return;
     if (is_new_group(list))
-        zk_buffer_printf(&list->out, "%.*s\n", (int)path.length, path.data);
+        put_path_line(list, "", path);
     zk_buffer_printf(&list->out, "\t0x%" PRIx64 "\n",
                      (uint64_t)zk_replica_session_of(list->fourlw->source->replica, client));
 }

@@ -1,8 +1,8 @@
 /* log.c -- writes one line per message, in the layout that operators' tools parse.
  *
  * A line is built in one buffer and written in one piece, so lines of several threads never mix.
- * Text from a client may be part of a message; therefore every control character except TAB,
- * including line feeds and the C1 controls that some terminals act on, is shown as \xNN.
+ * Text from a client may be part of a message; therefore it is masked as for a terminal (mask.h), and
+ * line feeds are escaped too.
  *
  * Invariants
  *   1. One call writes exactly one line, ended by LF, of at most MESSAGE_BYTES_MAX characters of
@@ -27,7 +27,6 @@
 #include "base/json.h"
 #include "base/log_settings.h"
 #include "base/mask.h"
-#include "base/utf8.h"
 #include "base/value.h"
 
 #define MESSAGE_BYTES_MAX 16384
@@ -140,33 +139,19 @@ static void append_origin(zk_buffer_t *line, const char *file)
         *zk_buffer_extend(line, 1) = is_separator(*start) ? (uint8_t)'/' : (uint8_t)*start;
 }
 
-/* Length of the control character at TEXT, of SIZE bytes; 0: it is another one. */
-static size_t control_at(const char *text, size_t size, bool keeps_tabs)
-{
-    uint32_t c = (uint8_t)text[0];
-    size_t length = c < 0x80 ? 1 : zk_utf8_decode(text, size, &c);
-
-    return (c < 0x20 && (c != '\t' || !keeps_tabs)) || (c >= 0x7f && c < 0xa0) ? length : 0;
-}
-
 void zk_log_escape(zk_buffer_t *line, const char *text, size_t size, bool keeps_tabs)
 {
-    size_t begin = 0; /* of the characters that are written as they are */
-    size_t i = 0;
+    size_t begin = 0;
 
-    while (i < size) {
-        size_t length = control_at(text + i, size - i, keeps_tabs);
-
-        if (length == 0) {
-            i++;
+    for (size_t i = 0; i < size; i++) {
+        if (text[i] != '\n' && (text[i] != '\t' || keeps_tabs))
             continue;
-        }
-        zk_buffer_append(line, text + begin, i - begin);
-        i += length;
-        zk_buffer_printf(line, "\\x%02x", (unsigned)(uint8_t)text[i - 1]);
-        begin = i;
+        zk_mask(line, text + begin, i - begin);
+        zk_buffer_printf(line, "\\x%02x", (unsigned)text[i]);
+        begin = i + 1;
     }
-    zk_buffer_append(line, text + begin, size - begin);
+    if (begin < size)
+        zk_mask(line, text + begin, size - begin);
 }
 
 void zk_log_time(char text[ZK_LOG_TIME_BYTES], int64_t wall_ms, bool is_json)

@@ -54,7 +54,7 @@ void zk_log_write(zk_log_level_t level, const char *file, int line, const char *
 /* Write whole LINES of another layout where the log goes, as they are. */
 void zk_log_pass(const char *lines, size_t size);
 
-/* Append SIZE bytes of TEXT to LINE, with control characters as \xNN; KEEPS_TABS: but TABs as they are. */
+/* Append SIZE bytes of TEXT to LINE, as zk_mask does, and escape line feeds too; TABs unless KEEPS_TABS. */
 void zk_log_escape(zk_buffer_t *line, const char *text, size_t size, bool keeps_tabs);
 
 #define zk_log(level, ...)                                                                         \

@@ -154,6 +154,19 @@ static void watches_are_counted_and_listed_by_session_and_by_path(void)
     CU_ASSERT_STRING_EQUAL(mntr_value(ask("mntr"), "watch_count"), "4");
 }
 
+static void control_characters_in_paths_are_escaped(void)
+{
+    static const char escaped[] = "/\\x1b[2J\\x0d\\x0a\\x09\\u202e\xef\xbf\xbd";
+    uint64_t client = client_connect(1);
+
+    zk_watch_add(zk_replica_watches(facts.replica), (uint32_t)client, zk_str("/\x1b[2J\r\n\t\xe2\x80\xae\x9b"),
+                 ZK_WATCH_DATA);
+    CU_ASSERT_TRUE(has_group(ask("wchc"), id_text(client), escaped, NULL));
+    CU_ASSERT_TRUE(has_group(ask("wchp"), escaped, id_text(client), NULL));
+    client_create_ephemeral(client, "/\xe2\x80\xae!");
+    CU_ASSERT_PTR_NOT_NULL(strstr(ask("dump"), "\t/\\u202e!\n"));
+}
+
 static void a_list_that_is_too_long_is_cut_with_a_note_at_its_end(void)
 {
     uint64_t client = client_connect(1);
@@ -230,6 +243,7 @@ static const zk_test_t tests[] = {
     {"the connection that sends cons is listed too", the_connection_that_sends_cons_is_listed_too},
     {"stat lists clients between the version and the figures",
      stat_lists_clients_between_the_version_and_the_figures},
+    {"control characters in paths are escaped", control_characters_in_paths_are_escaped},
     {"dump of an idle server shows three empty sets",
      dump_of_an_idle_server_shows_three_empty_sets},
     {"dump groups sessions and connections by the time they expire",

@@ -42,10 +42,10 @@ static void text_has_the_layout_of_upstreams_log(void)
 
 static void a_path_cannot_forge_a_field_or_a_line(void)
 {
-    CU_ASSERT_STRING_EQUAL(text_of("/a\tresult=success\n2026\r\x7f", ZK_AUDIT_FAILURE),
+    CU_ASSERT_STRING_EQUAL(text_of("/a\tresult=success\n2026\r\x7f\xe2\x81\xa6", ZK_AUDIT_FAILURE),
                            "2026-11-22 10:02:05,088 ERROR o.a.z.a.Slf4jAuditLogger: "
                            "session=0x1\toperation=create\t"
-                           "znode=/a\\x09result=success\\x0a2026\\x0d\\x7f\tresult=failure\n");
+                           "znode=/a\\x09result=success\\x0a2026\\x0d\\x7f\\u2066\tresult=failure\n");
 }
 
 /* What JSON has for PATH. */

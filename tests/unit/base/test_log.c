@@ -81,9 +81,9 @@ static void messages_below_the_configured_level_are_not_written(void)
 
 static void control_characters_are_escaped_so_they_cannot_forge_a_line(void)
 {
-    zk_info("path '%s'", "a\nb\r\t\x1b[2J\x7f \xc2\x9b caf\xc3\xa9 \\x");
+    zk_info("path '%s'", "a\nb\r\t\x1b[2J\x7f \xc2\x9b \xe2\x80\xae caf\xc3\xa9 \\x");
     CU_ASSERT_PTR_NOT_NULL(
-        strstr(written(), "path 'a\\x0ab\\x0d\t\\x1b[2J\\x7f \\x9b caf\xc3\xa9 \\x'\n"));
+        strstr(written(), "path 'a\\x0ab\\x0d\t\\x1b[2J\\x7f \\x9b \\u202e caf\xc3\xa9 \\x'\n"));
     CU_ASSERT_PTR_EQUAL(strchr(text, '\n'), text + strlen(text) - 1);
 }
 
