@@ -28,6 +28,7 @@ SECTIONS = {
     "TLS between servers": "TLS between servers",
     "authentication": "Authentication", "administration": "Administration", "experimental": "Read-only mode",
 }
+MARKS = {"ADMISSION": "admission policy", "ADMISSION_IF_SET": "admission policy, compared only as set or not set", "SHARED": "other"}
 UNITS = (("_ms", "ms"), ("_ticks", "ticks"), ("_kb", "KiB"), ("_mb", "MiB"), ("bytes_max", "bytes"))
 OPPOSITE = {"yes": "no", "no": "yes", "true": "false", "false": "true"}
 WITHOUT_EFFECT = "No effect"
@@ -48,6 +49,7 @@ class Key:
     default: str
     only_define: bool
     only_file: bool
+    mark: str
     help: str
     section: str
 
@@ -107,7 +109,7 @@ DESCRIBED = ("authProvider.", "superUser.", "kerberos.", "rateLimit.")
 
 def read_keys(rows: list[Row]) -> list[Key]:
     return [Key(row.arguments[1], row.arguments[2], default_text(row), row.arguments[0] == "DEFINE",
-                row.arguments[0] == "FILE", row.arguments[-1], row.section)
+                row.arguments[0] == "FILE", row.arguments[-2], row.arguments[-1], row.section)
             for row in rows if row.kind not in ("KNOWN", "KNOWN_PREFIX", "IDLE", "RENAMED")]
 
 
@@ -164,7 +166,10 @@ def keys_as_markdown(rows: list[Row]) -> str:
             default = f"`{key.default}`" if len(key.default) > 30 else key.default  # the site wraps long code
             out.append(f"| `{key.name}` | {in_table(default)} | {meaning} |")
         out.append("")
-    out += ["## Ignored settings", "", "| settings | reason |", "|---|---|"]
+    out += ["## Settings that must match on all members", "", "[`zkserver health`](health.md) warns if these differ.", "",
+            "| kind | settings |", "|---|---|"]
+    out += [f"| {kind} | {code([key.name for key in keys if key.mark == mark])} |" for mark, kind in MARKS.items()]
+    out += ["", "## Ignored settings", "", "| settings | reason |", "|---|---|"]
     out += [f"| {code(group)} | {in_table(text)} |" for group, text in groups(keys, WITHOUT_EFFECT)]
     out.append("")
     later = [f"{name}*" for name in names(rows, "KNOWN_PREFIX") if name not in DESCRIBED] + \

@@ -71,18 +71,18 @@ typedef struct zk_config_exporter {
 
 typedef struct zk_config {
 /* One field per key; see config.def for meaning, unit and default. */
-#define ZK_CONFIG_INT(source, key, field, default_value, min, max, help) int32_t field;
-#define ZK_CONFIG_LONG(source, key, field, default_value, min, max, help) int64_t field;
-#define ZK_CONFIG_INTERVAL(source, key, field, default_hours, help) int64_t field;
-#define ZK_CONFIG_DECODED(source, key, field, default_value, min, max, help) int32_t field;
-#define ZK_CONFIG_DECODED_LONG(source, key, field, default_value, min, max, help) int64_t field;
-#define ZK_CONFIG_REAL(source, key, field, default_value, help) double field;
-#define ZK_CONFIG_REAL_LENIENT(source, key, field, default_value, help) double field;
-#define ZK_CONFIG_BOOL(source, key, field, default_value, help) bool field;
-#define ZK_CONFIG_LENIENT(source, key, field, default_value, help) bool field;
-#define ZK_CONFIG_EXACT(source, key, field, default_value, word, meaning, help) bool field;
-#define ZK_CONFIG_TEXT(source, key, field, default_value, help) const char *field;
-#define ZK_CONFIG_PATH(source, key, field, default_value, help) const char *field;
+#define ZK_CONFIG_INT(source, key, field, default_value, min, max, mark, help) int32_t field;
+#define ZK_CONFIG_LONG(source, key, field, default_value, min, max, mark, help) int64_t field;
+#define ZK_CONFIG_INTERVAL(source, key, field, default_hours, mark, help) int64_t field;
+#define ZK_CONFIG_DECODED(source, key, field, default_value, min, max, mark, help) int32_t field;
+#define ZK_CONFIG_DECODED_LONG(source, key, field, default_value, min, max, mark, help) int64_t field;
+#define ZK_CONFIG_REAL(source, key, field, default_value, mark, help) double field;
+#define ZK_CONFIG_REAL_LENIENT(source, key, field, default_value, mark, help) double field;
+#define ZK_CONFIG_BOOL(source, key, field, default_value, mark, help) bool field;
+#define ZK_CONFIG_LENIENT(source, key, field, default_value, mark, help) bool field;
+#define ZK_CONFIG_EXACT(source, key, field, default_value, word, meaning, mark, help) bool field;
+#define ZK_CONFIG_TEXT(source, key, field, default_value, mark, help) const char *field;
+#define ZK_CONFIG_PATH(source, key, field, default_value, mark, help) const char *field;
 #include "config/config.def"
 
     /* Values derived from the keys after the checks. */
@@ -268,10 +268,19 @@ typedef enum zk_config_from {
     ZK_CONFIG_FROM_PROPERTY /* -D, on the command line or in the environment */
 } zk_config_from_t;
 
+/* What should be equal on all members; see MARK in config.def. */
+typedef enum zk_config_mark {
+    ZK_MARK_LOCAL,
+    ZK_MARK_SHARED,
+    ZK_MARK_ADMISSION,
+    ZK_MARK_ADMISSION_IF_SET
+} zk_config_mark_t;
+
 typedef struct zk_config_value {
     const char *key;
     const char *text; /* NULL: it has none, or it is secret */
     bool is_secret;
+    zk_config_mark_t mark;
     zk_config_from_t from;
     int line; /* of zoo.cfg; 0: it is not there */
 } zk_config_value_t;

@@ -44,6 +44,7 @@ typedef struct config_key {
     int64_t min, max;
     const char *word; /* EXACT */
     bool meaning;
+    zk_config_mark_t mark;
 } config_key_t;
 
 /* The kind of a key of zoo.cfg without a field. */

@@ -12,65 +12,32 @@
 #include <apr_strings.h>
 
 #define FIELD(name) offsetof(zk_config_t, name)
-#define NUMBER_KEY(kind, source, key, field, default_value, min, max)                              \
-    {CONFIG_TYPE_##kind,                                                                           \
-     CONFIG_##source,                                                                              \
-     key,                                                                                          \
-     FIELD(field),                                                                                 \
-     default_value,                                                                                \
-     0,                                                                                            \
-     NULL,                                                                                         \
-     min,                                                                                          \
-     max,                                                                                          \
-     NULL,                                                                                         \
-     false},
-#define REAL_KEY(kind, source, key, field, default_value)                                          \
-    {CONFIG_TYPE_##kind,                                                                           \
-     CONFIG_##source,                                                                              \
-     key,                                                                                          \
-     FIELD(field),                                                                                 \
-     0,                                                                                            \
-     default_value,                                                                                \
-     NULL,                                                                                         \
-     0,                                                                                            \
-     0,                                                                                            \
-     NULL,                                                                                         \
-     false},
-#define TEXT_KEY(kind, source, key, field, default_value)                                          \
-    {CONFIG_TYPE_##kind,                                                                           \
-     CONFIG_##source,                                                                              \
-     key,                                                                                          \
-     FIELD(field),                                                                                 \
-     0,                                                                                            \
-     0,                                                                                            \
-     default_value,                                                                                \
-     0,                                                                                            \
-     0,                                                                                            \
-     NULL,                                                                                         \
-     false},
+#define ROW(kind, from, name, field, marked, ...)                                                  \
+    {.type = CONFIG_TYPE_##kind, .source = CONFIG_##from, .key = name,                             \
+     .offset = FIELD(field), .mark = ZK_MARK_##marked, __VA_ARGS__},
 
 static const config_key_t keys[] = {
-#define ZK_CONFIG_INT(source, key, field, def, min, max, help)                                     \
-    NUMBER_KEY(INT, source, key, field, def, min, max)
-#define ZK_CONFIG_LONG(source, key, field, def, min, max, help)                                    \
-    NUMBER_KEY(LONG, source, key, field, def, min, max)
-#define ZK_CONFIG_INTERVAL(source, key, field, def, help)                                          \
-    NUMBER_KEY(INTERVAL, source, key, field, (def) * CONFIG_HOUR_MS, INT32_MIN, INT32_MAX)
-#define ZK_CONFIG_DECODED(source, key, field, def, min, max, help)                                 \
-    NUMBER_KEY(DECODED, source, key, field, def, min, max)
-#define ZK_CONFIG_DECODED_LONG(source, key, field, def, min, max, help)                            \
-    NUMBER_KEY(DECODED_LONG, source, key, field, def, min, max)
-#define ZK_CONFIG_REAL(source, key, field, def, help) REAL_KEY(REAL, source, key, field, def)
-#define ZK_CONFIG_REAL_LENIENT(source, key, field, def, help)                                      \
-    REAL_KEY(REAL_LENIENT, source, key, field, def)
-#define ZK_CONFIG_BOOL(source, key, field, def, help)                                              \
-    NUMBER_KEY(BOOL, source, key, field, def, 0, 1)
-#define ZK_CONFIG_LENIENT(source, key, field, def, help)                                           \
-    NUMBER_KEY(LENIENT, source, key, field, def, 0, 1)
-#define ZK_CONFIG_EXACT(source, key, field, def, word, meaning, help)                              \
-    {CONFIG_TYPE_EXACT, CONFIG_##source, key, FIELD(field), def, 0, NULL, 0, 1, word, meaning},
-#define ZK_CONFIG_TEXT(source, key, field, def, help) TEXT_KEY(TEXT, source, key, field, def)
-#define ZK_CONFIG_PATH(source, key, field, def, help) TEXT_KEY(PATH, source, key, field, def)
+#define ZK_CONFIG_INT(source, key, field, def, low, high, mark, help)                              \
+    ROW(INT, source, key, field, mark, .number = (def), .min = (low), .max = (high))
+#define ZK_CONFIG_LONG(source, key, field, def, low, high, mark, help)                             \
+    ROW(LONG, source, key, field, mark, .number = (def), .min = (low), .max = (high))
+#define ZK_CONFIG_INTERVAL(source, key, field, def, mark, help)                                    \
+    ROW(INTERVAL, source, key, field, mark, .number = (def) * CONFIG_HOUR_MS, .min = INT32_MIN, .max = INT32_MAX)
+#define ZK_CONFIG_DECODED(source, key, field, def, low, high, mark, help)                          \
+    ROW(DECODED, source, key, field, mark, .number = (def), .min = (low), .max = (high))
+#define ZK_CONFIG_DECODED_LONG(source, key, field, def, low, high, mark, help)                     \
+    ROW(DECODED_LONG, source, key, field, mark, .number = (def), .min = (low), .max = (high))
+#define ZK_CONFIG_REAL(source, key, field, def, mark, help) ROW(REAL, source, key, field, mark, .real = (def))
+#define ZK_CONFIG_REAL_LENIENT(source, key, field, def, mark, help)                                \
+    ROW(REAL_LENIENT, source, key, field, mark, .real = (def))
+#define ZK_CONFIG_BOOL(source, key, field, def, mark, help)                                        \
+    ROW(BOOL, source, key, field, mark, .number = (def), .max = 1)
+#define ZK_CONFIG_LENIENT(source, key, field, def, mark, help)                                     \
+    ROW(LENIENT, source, key, field, mark, .number = (def), .max = 1)
+#define ZK_CONFIG_EXACT(source, key, field, def, exact, truth, mark, help)                         \
+    ROW(EXACT, source, key, field, mark, .number = (def), .max = 1, .word = (exact), .meaning = (truth))
+#define ZK_CONFIG_TEXT(source, key, field, def, mark, help) ROW(TEXT, source, key, field, mark, .text = (def))
+#define ZK_CONFIG_PATH(source, key, field, def, mark, help) ROW(PATH, source, key, field, mark, .text = (def))
 #include "config/config.def"
 };
 

@@ -89,7 +89,7 @@ void zk_config_visit_values(const zk_config_t *config,
 
     for (size_t i = 0; i < count; i++) {
         const zk_property_t *entry = find_entry(config, &keys[i]);
-        zk_config_value_t value = {.key = keys[i].key, .text = text_of(config, &keys[i], pool)};
+        zk_config_value_t value = {.key = keys[i].key, .text = text_of(config, &keys[i], pool), .mark = keys[i].mark};
 
         value.is_secret = value.text != NULL && !zk_config_may_show(keys[i].key);
         if (value.is_secret)

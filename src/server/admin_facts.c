@@ -11,6 +11,7 @@
 #include "admin/facts.h"
 #include "admin/fourlw.h"
 #include "admin/metrics.h"
+#include "base/host.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "server/ensemble.h"
@@ -28,6 +29,7 @@ struct zk_source {
     zk_store_t *store;
     apr_pool_t *pool;
     uint16_t port, secure_port;         /* 0: none */
+    bool is_port_local;                 /* the plaintext port listens on a loopback address */
     bool was_looking, was_in_broadcast; /* as of the last update */
     int64_t looking_since_ms, decided_ms;
     int64_t next_turn_ms; /* of the metrics' quantiles */
@@ -121,7 +123,8 @@ static bool report_health(void *baton, const zk_health_request_t *request, zk_bu
     zk_source_t *source = baton;
     bool lacks_files = source->snapshots != NULL && zk_snapshot_thread_loss(source->snapshots) != ZK_FILES_COMPLETE;
     const zk_health_sources_t sources = {source->config, &source->admin, source->words, source->peers,
-                                         source->log_waiting_ms, lacks_files};
+                                         source->log_waiting_ms, lacks_files,
+                                         {source->port != 0, source->secure_port != 0, source->is_port_local}};
     apr_pool_t *scratch;
     bool is_complete;
 
@@ -226,6 +229,7 @@ void zk_source_set_client_host(zk_source_t *source, const char *host)
     uint16_t port = source->port != 0 ? source->port : source->secure_port;
 
     host = host == NULL ? "0.0.0.0" : host;
+    source->is_port_local = zk_host_is_loopback(host);
     if (port != 0)
         snprintf(source->admin.client_address, sizeof(source->admin.client_address),
                  strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host, (unsigned)port);

@@ -25,22 +25,6 @@ enum {
     RETAINED_MIN = 3 /* snapshots */
 };
 
-/* If these differ, the behavior of the ensemble depends on the leader, or on the server that a client connects to. */
-static const char *const shared_settings[] = {
-    "tickTime", "initLimit", "syncLimit", "leaderTimeoutMs", "minSessionTimeout", "maxSessionTimeout",
-    "jute.maxbuffer", "reconfigEnabled", "extendedTypesEnabled", "emulate353TTLNodes", "keeper.extensions",
-    "enforceQuota", "forceSync", "skipACL", "DigestAuthenticationProvider.digestAlg", "enforce.auth.enabled",
-    "enforce.auth.schemes", "sessionRequireClientSASLAuth", "sslQuorum", "quorum.auth.serverRequireSasl",
-    "multiAddress.enabled", "DigestAuthenticationProvider.enabled", "allowSaslFailedClients", "letAnySaslUserDoX",
-    "ssl.clientAuth", "ssl.clientHostnameVerification", "ssl.allowWeakCertificates", "ssl.crl", "ssl.ocsp",
-    "portUnification", "ssl.quorum.clientAuth", "ssl.quorum.hostnameVerification",
-    "ssl.quorum.clientHostnameVerification", "ssl.quorum.allowWeakCertificates", "ssl.quorum.crl", "ssl.quorum.ocsp",
-    NULL};
-
-/* The same, but their values are secrets or local paths, so only their presence is compared. */
-static const char *const shared_switches[] = {"enforce.auth.digestUsers", "DigestAuthenticationProvider.superDigest",
-                                              "X509AuthenticationProvider.superUser", "superUser", NULL};
-
 /* ---- findings ---- */
 
 static void add(apr_array_header_t *findings, zk_health_level_t level, const char *help, const char *format, ...)
@@ -162,23 +146,46 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
 
 /* ---- the report ---- */
 
-static void add_setting(void *baton, const zk_config_value_t *value)
+/* Members of other releases compare these names and values as text, so their spelling must not change. */
+static void add_setting(apr_array_header_t *settings, const char *name, const char *value)
 {
-    for (const char *const *name = shared_settings; *name != NULL; name++)
-        if (strcmp(*name, value->key) == 0)
-            APR_ARRAY_PUSH((apr_array_header_t *)baton, zk_health_setting_t) =
-                (zk_health_setting_t){zk_str(*name), zk_str(value->text != NULL ? value->text : "not set")};
-    for (const char *const *name = shared_switches; *name != NULL; name++)
-        if (strcmp(*name, value->key) == 0)
-            APR_ARRAY_PUSH((apr_array_header_t *)baton, zk_health_setting_t) = (zk_health_setting_t){
-                zk_str(*name), zk_str(value->text != NULL || value->is_secret ? "set" : "not set")};
+    APR_ARRAY_PUSH(settings, zk_health_setting_t) = (zk_health_setting_t){zk_str(name), zk_str(value)};
+}
+
+static void add_if_marked(void *baton, const zk_config_value_t *value)
+{
+    if (value->mark == ZK_MARK_LOCAL)
+        return;
+    if (value->text == NULL && !value->is_secret)
+        add_setting(baton, value->key, "not set");
+    else
+        add_setting(baton, value->key,
+                    value->is_secret || value->mark == ZK_MARK_ADMISSION_IF_SET ? "set" : value->text);
+}
+
+/* A loopback address is a policy only next to a secure port.  Without one, it is an ensemble on one machine. */
+static void add_plaintext_port(apr_array_header_t *settings, const zk_health_ports_t *ports)
+{
+    add_setting(settings, ZK_HEALTH_PLAINTEXT_PORT, ports->has_plain ? "open for plaintext clients" : "closed");
+    if (ports->has_plain && (ports->has_secure || !ports->is_plain_local))
+        add_setting(settings, ZK_HEALTH_PLAINTEXT_ADDRESS,
+                    ports->is_plain_local ? "a loopback address" : "open for remote plaintext clients");
+}
+
+zk_health_setting_vector_t zk_health_list_settings(const zk_config_t *config, const zk_health_ports_t *ports,
+                                                   apr_pool_t *pool)
+{
+    apr_array_header_t *settings = apr_array_make(pool, 64, sizeof(zk_health_setting_t));
+
+    add_plaintext_port(settings, ports);
+    zk_config_visit_values(config, add_if_marked, settings, pool);
+    return (zk_health_setting_vector_t){settings->nelts, (void *)settings->elts};
 }
 
 static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *sources, apr_pool_t *pool)
 {
     const zk_admin_facts_t *facts = sources->facts;
     const zk_zab_t *zab = zk_replica_zab(facts->replica);
-    apr_array_header_t *settings = apr_array_make(pool, 32, sizeof(zk_health_setting_t));
     const zk_health_readings_t readings = {
         .is_disk_hung = sources->log_waiting_ms > LOG_WAIT_MS_MAX || zk_disk_watch_health(zab) == ZK_DISK_HEALTH_HUNG,
         .lacks_files = sources->lacks_files,
@@ -197,8 +204,7 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
         return;
     answer->servers = zk_zab_servers(zab)->text;
     answer->voters_heard = zk_zab_heard(zab);
-    zk_config_visit_values(sources->config, add_setting, settings, pool);
-    answer->settings = (zk_health_setting_vector_t){settings->nelts, (void *)settings->elts};
+    answer->settings = zk_health_list_settings(sources->config, &sources->ports, pool);
 }
 
 /* If this server is one of the targets, probe the others.  Returns false while results are missing. */

@@ -209,37 +209,63 @@ static void compare_list(zk_health_t *health, const zk_health_member_t *item)
     zk_server_list_release(list);
 }
 
-/* Report the first member on which SETTING of the origin has another value. */
-static void compare_setting(zk_health_t *health, const zk_health_setting_t *setting)
+/* The value of the setting NAME on MEMBER; NULL if it has not reported one, as an older release may not. */
+static const zk_str_t *find_setting(const zk_health_member_t *member, zk_str_t name)
 {
+    for (int32_t i = 0; member != NULL && member->report != NULL && i < member->report->settings.count; i++)
+        if (zk_str_equal(member->report->settings.items[i].name, name))
+            return &member->report->settings.items[i].value;
+    return NULL;
+}
+
+/* The member whose value of NAME the others are compared with: the origin, or else the first one that reports it. */
+static const zk_health_member_t *find_reference(const zk_health_t *health, zk_str_t name)
+{
+    const zk_health_member_t *member = health->origin;
+
+    for (int32_t i = 0; i < health->count && find_setting(member, name) == NULL; i++)
+        member = &health->members[i];
+    return member;
+}
+
+/* Report the first member on which SETTING of REFERENCE has another value. */
+static void compare_setting(zk_health_t *health, const zk_health_member_t *reference,
+                            const zk_health_setting_t *setting)
+{
+    bool is_port = zk_str_equal_c(setting->name, ZK_HEALTH_PLAINTEXT_PORT) ||
+                   zk_str_equal_c(setting->name, ZK_HEALTH_PLAINTEXT_ADDRESS);
+
     for (int32_t i = 0; i < health->count; i++) {
-        const zk_health_answer_t *report = health->members[i].report;
+        const zk_str_t *other = find_setting(&health->members[i], setting->name);
 
-        for (int32_t j = 0; report != NULL && j < report->settings.count; j++) {
-            const zk_health_setting_t *other = &report->settings.items[j];
-
-            if (!zk_str_equal(other->name, setting->name) || zk_str_equal(other->value, setting->value))
-                continue;
-            add(health, ZK_HEALTH_WARNING, "Use the same value on all members.",
-                "the setting %.*s is %.*s on server %" PRId64 ", but %.*s on server %" PRId64, STR_ARGS(setting->name),
-                STR_ARGS(setting->value), health->origin->member->sid, STR_ARGS(other->value),
-                health->members[i].member->sid);
-            return;
-        }
+        if (other == NULL || zk_str_equal(*other, setting->value))
+            continue;
+        add(health, ZK_HEALTH_WARNING,
+            is_port ? "A plaintext port on one member admits clients without TLS or a certificate. Restrict it in the "
+                      "same way on all members, in zoo.cfg or in the server lines."
+                    : "Use the same value on all members.",
+            "the setting %.*s is %.*s on server %" PRId64 ", but %.*s on server %" PRId64, STR_ARGS(setting->name),
+            STR_ARGS(setting->value), reference->member->sid, STR_ARGS(*other), health->members[i].member->sid);
+        return;
     }
+}
+
+static void compare_settings(zk_health_t *health, const zk_health_member_t *item)
+{
+    for (int32_t i = 0; item->report != NULL && i < item->report->settings.count; i++)
+        if (find_reference(health, item->report->settings.items[i].name) == item)
+            compare_setting(health, item, &item->report->settings.items[i]);
 }
 
 zk_health_level_t zk_health_check(zk_health_t *health)
 {
-    const zk_health_answer_t *own = health->origin != NULL ? health->origin->report : NULL;
-
     zk_health_check_quorum(health);
     for (int32_t i = 0; i < health->count; i++) {
         check_member(health, &health->members[i]);
         check_links(health, &health->members[i]);
         compare_list(health, &health->members[i]);
     }
-    for (int32_t i = 0; own != NULL && i < own->settings.count; i++)
-        compare_setting(health, &own->settings.items[i]);
+    for (int32_t i = 0; i < health->count; i++)
+        compare_settings(health, &health->members[i]);
     return health->problems->nelts > 0 ? APR_ARRAY_IDX(health->problems, 0, zk_health_problem_t).level : ZK_HEALTH_NOTE;
 }

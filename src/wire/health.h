@@ -11,6 +11,10 @@
 /* The title of the finding that a restart would lose data.  `ok-to-stop` looks for it, so it must not change. */
 #define ZK_HEALTH_FILES_LOST "data files are missing"
 
+/* The names under which a member reports the current state of its plaintext client port among its settings. */
+#define ZK_HEALTH_PLAINTEXT_PORT "clientPort"
+#define ZK_HEALTH_PLAINTEXT_ADDRESS "clientPortAddress"
+
 /* In order of severity. */
 typedef enum zk_health_level {
     ZK_HEALTH_NOTE = 0,    /* a weakness that may be intended */

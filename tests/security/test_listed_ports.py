@@ -86,7 +86,7 @@ def test_the_ports_follow_the_line_and_a_restart_agrees(ours, authority):
 
 
 def test_the_console_requires_a_certificate_while_the_client_ports_do(ours, authority):
-    """A reconfig has the same effect as a restart."""
+    """A reconfig has the same effect as a restart, also on `health`."""
     ensemble = Ensemble([ours] * 3, authority, has_secure=True)
     member = web.with_admin(ensemble[1])
     ensemble.start(leader=3)
@@ -95,6 +95,8 @@ def test_the_console_requires_a_certificate_while_the_client_ports_do(ours, auth
         assert_ports(member, authority, member.has_plain, True)
         assert web.ask(member, '/api/v1/znode?path=/').status == status
         assert (b'withheld' in web.ask(member, '/commands/dump').body) == (status == 403)
+        warning = 'clientPort is open for plaintext clients on server 3, but closed on server 1'
+        assert (warning in run(ours, 'health', ensemble[3].address, code=None).stdout) == (status == 403)
 
 
 @pytest.mark.root

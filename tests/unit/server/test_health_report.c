@@ -76,7 +76,43 @@ static void archive_problems_are_reported(void)
     CU_ASSERT(finds(ZK_HEALTH_WARNING, "failing for 5 s"));
 }
 
+/* The value that a server with PORTS reports for NAME; "": none. */
+static const char *reported(zk_health_ports_t ports, const char *name)
+{
+    zk_health_setting_vector_t settings = zk_health_list_settings(config, &ports, zk_test_pool());
+
+    for (int32_t i = 0; i < settings.count; i++)
+        if (zk_str_equal_c(settings.items[i].name, name))
+            return settings.items[i].value.data;
+    return "";
+}
+
+static void marked_settings_are_reported_without_secrets_and_paths(void)
+{
+    const zk_health_ports_t ports = {.has_plain = true};
+
+    config->digest_users_source = "/etc/users";
+    config->sasl_super_password = "hunter2";
+    CU_ASSERT_STRING_EQUAL(reported(ports, "tickTime"), "3000");
+    CU_ASSERT_STRING_EQUAL(reported(ports, "skipACL"), "no");
+    CU_ASSERT_STRING_EQUAL(reported(ports, "enforce.auth.schemes"), "not set");
+    CU_ASSERT_STRING_EQUAL(reported(ports, "enforce.auth.digestUsers"), "set");
+    CU_ASSERT_STRING_EQUAL(reported(ports, "SASLAuthenticationProvider.superPassword"), "set");
+    CU_ASSERT_STRING_EQUAL(reported(ports, "dataDir"), "");
+}
+
+static void a_plaintext_port_on_loopback_counts_only_next_to_a_secure_port(void)
+{
+    CU_ASSERT_STRING_EQUAL(reported((zk_health_ports_t){true, false, true}, "clientPortAddress"), "");
+    CU_ASSERT_STRING_EQUAL(reported((zk_health_ports_t){true, true, true}, "clientPortAddress"), "a loopback address");
+    CU_ASSERT_STRING_EQUAL(reported((zk_health_ports_t){true, false, false}, "clientPortAddress"),
+                           "open for remote plaintext clients");
+}
+
 static const zk_test_t tests[] = {
+    {"marked settings are reported without secrets and paths", marked_settings_are_reported_without_secrets_and_paths},
+    {"a plaintext port on loopback counts only next to a secure port",
+     a_plaintext_port_on_loopback_counts_only_next_to_a_secure_port},
     {"a filling disk is reported in time", a_filling_disk_is_reported_in_time},
     {"the advice depends on the configuration", the_advice_depends_on_the_configuration},
     {"a slow disk is usable until it hangs", a_slow_disk_is_usable_until_it_hangs},

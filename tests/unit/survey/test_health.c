@@ -139,6 +139,22 @@ static void the_most_severe_problem_comes_first(void)
                                         "server 2 is 1001 transactions behind the leader"));
 }
 
+static void settings_are_compared_among_the_members_that_report_them(void)
+{
+    zk_health_setting_t older[] = {{zk_str("tickTime"), zk_str("2000")}};
+    zk_health_setting_t second[] = {{zk_str("ssl.crl"), zk_str("true")}, {zk_str("tickTime"), zk_str("2000")}};
+    zk_health_setting_t third[] = {{zk_str("ssl.crl"), zk_str("true")}, {zk_str("tickTime"), zk_str("2000")}};
+
+    reports[0].settings = (zk_health_setting_vector_t){1, older};
+    reports[1].settings = (zk_health_setting_vector_t){2, second};
+    reports[2].settings = (zk_health_setting_vector_t){2, third};
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, ""));
+    third[0].value = zk_str("false");
+    third[1].value = zk_str("3000");
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "the setting tickTime is 2000 on server 1, but 3000 on server 3\n"
+                                       "the setting ssl.crl is true on server 2, but false on server 3"));
+}
+
 static void server_lists_are_compared_without_client_ports(void)
 {
     static const char title[] = "server 3 has a different server list than the queried server";
@@ -187,6 +203,8 @@ static void json_has_a_field_for_each_column(void)
 }
 
 static const zk_test_t tests[] = {
+    {"settings are compared among the members that report them",
+     settings_are_compared_among_the_members_that_report_them},
     {"srvr is parsed", srvr_is_parsed},
     {"healthy servers have no problems", healthy_servers_have_no_problems},
     {"a lost voter is critical without a spare", a_lost_voter_is_critical_without_a_spare},
