@@ -114,6 +114,24 @@ static bool is_sasl_user(const zk_access_rules_t *rules, const char *credential)
     return is_proved;
 }
 
+bool zk_access_accepts(const zk_access_rules_t *rules, const char *scheme, const char *credential, int64_t *checked)
+{
+    zk_identities_t *identities;
+    bool is_accepted;
+
+    if (strcmp(scheme, "sasl") == 0) {
+        int64_t version = rules->acceptor != NULL ? zk_sasl_acceptor_renewals(rules->acceptor) : 0;
+
+        if (version != *checked && is_sasl_user(rules, credential))
+            *checked = version;
+        return version == *checked;
+    }
+    identities = zk_identities_for_address(zk_str(""));
+    is_accepted = zk_auth_authenticate(&rules->auth, &identities, zk_str(scheme), zk_str(credential)) == ZK_AUTH_OK;
+    zk_identities_release(identities);
+    return is_accepted;
+}
+
 /* ---- what the client ports ask ---- */
 
 const char *zk_access_subject(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange)

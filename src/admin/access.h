@@ -53,6 +53,10 @@ int zk_access_check(const zk_access_rules_t *rules, const zk_http_exchange_t *ex
 int zk_access_admit(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange,
                     const char **error);
 
+/* Would the server accept CREDENTIAL, which is USER:PASSWORD, for SCHEME now?  A SASL password is expensive to check,
+ * so *CHECKED, which starts at -1, remembers the version of the users that last accepted it. */
+bool zk_access_accepts(const zk_access_rules_t *rules, const char *scheme, const char *credential, int64_t *checked);
+
 /* Make the client's side of a login by SASL with CREDENTIAL, which is USER:PASSWORD; NULL: there can be none. */
 zk_sasl_initiator_t *zk_access_initiator(const zk_access_rules_t *rules, zk_str_t credential);
 

@@ -137,6 +137,9 @@ void zk_console_release(zk_console_question_t *question);
  * are too many; EXCHANGE is answered.  Every request for znodes or their names begins here. */
 zk_console_visitor_t *zk_console_enter(zk_console_t *console, zk_http_exchange_t *exchange);
 void zk_console_leave(zk_console_t *console, zk_console_visitor_t *visitor);
+bool zk_console_has_login(const zk_console_visitor_t *visitor);
+/* May a stream go on that EXCHANGE began?  Not if the rules have changed, or if it HAD_LOGIN and that has ended. */
+bool zk_console_still_admits(zk_console_t *console, const zk_http_exchange_t *exchange, bool had_login);
 zk_console_session_t *zk_console_session_of(zk_console_visitor_t *visitor);
 /* A new session with the same identities, for a stream. */
 zk_console_session_t *zk_console_session_like(zk_console_t *console, zk_console_visitor_t *visitor);

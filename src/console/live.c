@@ -2,7 +2,8 @@
  *
  * Each stream has a thread and a session with a persistent recursive watch, so that ACLs are checked for each event
  * as for any client.  Events are sent as Server-Sent Events, one JSON object each.  If the connection is lost, because
- * the server looks for a leader for example, the stream ends with the event "lost", and the page begins another. */
+ * the server looks for a leader for example, the stream ends with the event "lost", and the page begins another.
+ * The same happens when its login ends, or the server no longer admits its browser. */
 #include "console/console_internal.h"
 
 #include <string.h>
@@ -17,6 +18,7 @@ struct zk_console_stream {
     zk_http_exchange_t *exchange; /* held */
     zk_console_session_t *session;
     const char *path;      /* belongs to the exchange */
+    bool has_login;
     atomic_bool is_over;   /* the browser has gone */
     atomic_int unsent;     /* bytes of events that the browser has not taken */
     atomic_int references; /* the thread and the exchange */
@@ -88,6 +90,7 @@ static bool begin(zk_console_stream_t *stream)
     if (visitor == NULL)
         return false;
     stream->session = zk_console_session_like(stream->console, visitor);
+    stream->has_login = zk_console_has_login(visitor);
     zk_console_leave(stream->console, visitor);
     arena = zk_arena_create();
     code = zk_console_session_call(stream->session, ZK_OP_ADD_WATCH, &zk_record_add_watch_request,
@@ -108,7 +111,11 @@ static void pass_on(zk_console_stream_t *stream)
     while (!is_lost && !atomic_load(&stream->is_over) &&
            !atomic_load(&stream->console->is_stopping) &&
            atomic_load(&stream->unsent) < zk_budget_bytes(ZK_BUDGET_CONSOLE) / 4 / ZK_CONSOLE_STREAMS_MAX) {
-        if (zk_console_session_event(stream->session, WAIT_MS, &event, &is_lost, arena))
+        bool has_event = zk_console_session_event(stream->session, WAIT_MS, &event, &is_lost, arena);
+
+        if (!zk_console_still_admits(stream->console, stream->exchange, stream->has_login))
+            break;
+        if (has_event)
             send_event(stream, &event);
         zk_console_session_ping(stream->session);
         zk_arena_reset(arena);

@@ -7,7 +7,8 @@
  * A login by digest adds an identity, as `addauth` does: it proves no more than that its owner knows the password
  * that ACLs name.  One by SASL is checked against the users of the JAAS file.
  *
- * Nobody is a visitor whom the client ports would not serve (admin/access.h). */
+ * Nobody is a visitor whom the client ports would not serve (admin/access.h).  This is checked for each request, so a
+ * login ends as soon as its user is removed or has another password. */
 #include "console/console_internal.h"
 
 #include <stdio.h>
@@ -25,7 +26,8 @@ struct zk_console_visitor {
     char *subject; /* of the certificate; NULL: none */
     char *name;    /* of the login */
     char *scheme;
-    zk_buffer_t auth;
+    char *credential; /* USER:PASSWORD */
+    int64_t checked;  /* for zk_access_accepts */
     zk_console_session_t *session;
     bool is_busy;
     bool has_left; /* to be freed when it is not busy any more */
@@ -61,9 +63,9 @@ static bool is_same_key(const char *a, const char *b)
 static void free_visitor(zk_console_visitor_t *visitor)
 {
     zk_console_session_destroy(visitor->session);
-    if (zk_buffer_size(&visitor->auth) > 0)
-        memset(zk_buffer_bytes(&visitor->auth), 0, zk_buffer_size(&visitor->auth));
-    zk_buffer_free(&visitor->auth);
+    if (visitor->credential != NULL)
+        memset(visitor->credential, 0, strlen(visitor->credential));
+    zk_free(visitor->credential);
     zk_free(visitor->address);
     zk_free(visitor->subject);
     zk_free(visitor->name);
@@ -163,19 +165,48 @@ static zk_console_visitor_t *add(zk_console_t *console, const zk_http_exchange_t
     return visitor;
 }
 
+/* The visitor with the login of EXCHANGE; NULL: it has none, or that ends now.  Under the lock. */
+static const zk_console_visitor_t *find_login(zk_console_t *console, const zk_http_exchange_t *exchange)
+{
+    char key[2 * KEY_BYTES + 1];
+    zk_console_visitor_t *visitor;
+
+    read_cookie(console, exchange, key);
+    visitor = key[0] != '\0' ? find(console, exchange, key) : NULL;
+    if (visitor == NULL || visitor->scheme == NULL ||
+        zk_access_accepts(console->rules, visitor->scheme, visitor->credential, &visitor->checked))
+        return visitor;
+    visitor->has_left = true;
+    return NULL;
+}
+
 /* Why the client ports would not serve who has sent EXCHANGE, with the login that it has; 0: they would. */
 static int check(zk_console_t *console, const zk_http_exchange_t *exchange, const char **error)
 {
-    char key[2 * KEY_BYTES + 1];
     const zk_console_visitor_t *visitor;
     int status;
 
-    read_cookie(console, exchange, key);
     zk_console_lock(console);
-    visitor = key[0] != '\0' ? find(console, exchange, key) : NULL;
+    visitor = find_login(console, exchange);
     status = zk_access_check(console->rules, exchange, visitor != NULL ? visitor->scheme : NULL, error);
     zk_console_unlock(console);
     return status;
+}
+
+bool zk_console_still_admits(zk_console_t *console, const zk_http_exchange_t *exchange, bool had_login)
+{
+    const char *error;
+    bool has_login;
+
+    zk_console_lock(console);
+    has_login = find_login(console, exchange) != NULL;
+    zk_console_unlock(console);
+    return has_login == had_login && check(console, exchange, &error) == 0;
+}
+
+bool zk_console_has_login(const zk_console_visitor_t *visitor)
+{
+    return visitor->key[0] != '\0';
 }
 
 /* The visitor who has sent EXCHANGE, or a new one; NULL: there are too many, and EXCHANGE is answered. */
@@ -262,18 +293,13 @@ zk_console_session_t *zk_console_session_of(zk_console_visitor_t *visitor)
     return visitor->session;
 }
 
-static zk_str_t auth_of(const zk_console_visitor_t *visitor)
-{
-    return zk_str_n((const char *)zk_buffer_bytes(&visitor->auth), zk_buffer_size(&visitor->auth));
-}
-
 zk_console_session_t *zk_console_session_like(zk_console_t *console, zk_console_visitor_t *visitor)
 {
     zk_console_session_t *session =
         zk_console_session_create(console->net, console->rules, visitor->address, visitor->subject);
 
     if (visitor->scheme != NULL)
-        (void)zk_console_session_login(session, visitor->scheme, auth_of(visitor));
+        (void)zk_console_session_login(session, visitor->scheme, zk_str(visitor->credential));
     return session;
 }
 
@@ -425,7 +451,8 @@ static zk_console_visitor_t *admit(zk_console_t *console, zk_http_exchange_t *ex
     make_key(visitor->token);
     if (strcmp(scheme, "x509") != 0) {
         visitor->scheme = copy(scheme);
-        zk_buffer_append(&visitor->auth, auth.data, zk_str_size(auth));
+        visitor->credential = memcpy(zk_calloc(1, zk_str_size(auth) + 1), auth.data, zk_str_size(auth));
+        visitor->checked = -1;
         code = zk_console_session_login(visitor->session, scheme, auth);
     }
     if (code == ZK_CODE_OK)
@@ -519,7 +546,7 @@ void zk_console_tend_visitors(zk_console_t *console)
         zk_console_lock(console);
         next = next_idle(console, visitor);
         visitor->is_busy = false;
-        if (idle_ms > (visitor->key[0] != '\0' ? ZK_CONSOLE_LOGIN_MS : ZK_CONSOLE_ANONYMOUS_MS))
+        if (visitor->has_left || idle_ms > (visitor->key[0] != '\0' ? ZK_CONSOLE_LOGIN_MS : ZK_CONSOLE_ANONYMOUS_MS))
             unlink_visitor(console, visitor);
         else
             visitor = NULL;

@@ -86,11 +86,22 @@ void zk_sasl_acceptor_renew(zk_sasl_acceptor_t *acceptor, zk_sasl_acceptor_t *re
     apr_thread_mutex_lock(renewal->lock);
     former = renewal->newest;
     renewal->newest = renewed;
+    renewal->count++;
     if (former != NULL && former->logins > 0)
         former = NULL; /* its last login frees it */
     apr_thread_mutex_unlock(renewal->lock);
     if (former != NULL)
         apr_pool_destroy(former->pool);
+}
+
+int64_t zk_sasl_acceptor_renewals(const zk_sasl_acceptor_t *acceptor)
+{
+    int64_t count;
+
+    apr_thread_mutex_lock(acceptor->renewal->lock);
+    count = acceptor->renewal->count;
+    apr_thread_mutex_unlock(acceptor->renewal->lock);
+    return count;
 }
 
 const char *zk_sasl_acceptor_mechanism(const zk_sasl_acceptor_t *acceptor)

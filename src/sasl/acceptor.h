@@ -57,6 +57,9 @@ const char *zk_sasl_acceptor_mechanism(const zk_sasl_acceptor_t *acceptor);
  * belongs to ACCEPTOR; logins under way keep theirs. */
 void zk_sasl_acceptor_renew(zk_sasl_acceptor_t *acceptor, zk_sasl_acceptor_t *renewed);
 
+/* How often ACCEPTOR has been renewed. */
+int64_t zk_sasl_acceptor_renewals(const zk_sasl_acceptor_t *acceptor);
+
 /* May a step take long, by much computing or by reading files?  Then it belongs on a thread of its own. */
 bool zk_sasl_acceptor_is_slow(const zk_sasl_acceptor_t *acceptor);
 

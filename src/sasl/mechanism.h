@@ -35,6 +35,7 @@ extern const zk_sasl_mechanism_t zk_sasl_mechanism_gssapi;
 typedef struct zk_sasl_renewal {
     apr_thread_mutex_t *lock;
     zk_sasl_acceptor_t *newest; /* NULL: the acceptor itself */
+    int64_t count;              /* of renewals */
 } zk_sasl_renewal_t;
 
 struct zk_sasl_acceptor {

@@ -2,17 +2,22 @@
 
 For each row, somebody who lacks what closes the server must get nothing, unless the table says `no`; somebody who has
 it must get through. A row without an attempt in ways.py fails, and so does a request of the console that no row names.
+The same table holds whether a start, a `reconfig` or a reload has closed the server.
 """
 
 import re
+import signal
 from pathlib import Path
 
 import pytest
 
+from ensemble import lists
 from harness import jaas, options, web, wire as w
 from harness.certificates import with_tls
+from harness.network import free_port
 from harness.server import SUPER_AUTH, Server
 from harness.waiting import wait_for
+from security.test_digest_users import digest
 from security.ways import CLIENT_WAYS, NAME, VALUE, WAYS, Person
 
 # Rows that no client can walk, and who tests them.
@@ -31,7 +36,7 @@ def table():
 def serve(ours, authority):
     """Starts a server with every way switched on. The admin port takes TLS and plain requests, and trusts one
     authority more than the client port does."""
-    def serve(cfg, users=None):
+    def serve(cfg, users=None, is_listed=False):
         server = with_tls(web.with_admin(Server(ours, {
             'admin.console.write': 'true', 'admin.snapshot.enabled': 'true', 'admin.restore.enabled': 'true',
             'admin.rateLimiterIntervalInMS': '0', 'admin.portUnification': 'true', 'admin.needClientAuth': 'true',
@@ -42,10 +47,25 @@ def serve(ours, authority):
         server.authority = authority
         if users:
             jaas.with_sasl(server, users)
-        server.launch()
-        wait_for(lambda: web.ask(server.assert_alive(), '/readyz').status == 200, 'readiness', ignore=OSError)
-        return server
+        if is_listed:
+            list_as_only_member(server)
+        return await_readiness(server.launch())
     return serve
+
+
+def await_readiness(server):
+    wait_for(lambda: web.ask(server.assert_alive(), '/readyz').status == 200, 'readiness', ignore=OSError)
+    return server
+
+
+def list_as_only_member(server):
+    """Makes SERVER an ensemble of one, with both client ports in its line; `line` is a format for the plaintext one."""
+    server.line = '127.0.0.1:%d:%d:participant;%%s;127.0.0.1:%d' % (free_port(), free_port(), server.secure_port)
+    server.cfg.update(dict.fromkeys(['clientPort', 'clientPortAddress', 'secureClientPort', 'secureClientPortAddress']),
+                      reconfigEnabled='true', standaloneEnabled='false', initLimit=20, syncLimit=20)
+    server.cfg['server.1'] = server.line % server.address
+    server.write_config()
+    Path(server.data_dir, 'myid').write_text('1')
 
 
 def enforced(schemes):
@@ -75,8 +95,12 @@ def assert_attempts(name, person, is_open):
 
 def walk(server, column, member, strangers, acl=w.OPEN_ACL, owner=None, without=()):
     """STRANGERS lack what COLUMN of the table names, and MEMBER has it."""
-    rows = table()
     fill(server, owner or member, acl)
+    assert_table(column, member, strangers, without)
+
+
+def assert_table(column, member, strangers, without=()):
+    rows = table()
     for name in (name for name in WAYS if name not in without):
         for stranger in strangers:
             assert_attempts(name, stranger, rows[name][column] == 'no')
@@ -101,6 +125,51 @@ def test_each_request_of_the_console_has_a_row():
 def test_the_only_port_needs_a_certificate(serve):
     server = serve({'clientPort': None, 'clientPortAddress': None})
     walk(server, 'certificate', *certificate_holders(server))
+
+
+def open_stream(person):
+    stream = web.begin(person.server, '/api/v1/live?path=/', headers=person.console_headers(), tls=person.tls)
+    assert stream.status == 200
+    return stream
+
+
+def assert_stream_has_ended(stream):
+    """Once `fill` has created znodes, it would have their names."""
+    with stream:
+        line = b'\n'
+        while line and b'lost' not in line:
+            line = stream.readline()
+            assert b'/vault' not in line
+
+
+def test_a_reconfig_leaves_only_the_port_that_needs_a_certificate(serve):
+    server = serve({}, is_listed=True)
+    member, strangers = certificate_holders(server)
+    stream = open_stream(strangers[0])
+    assert strangers[1].console('znode?path=/') is not None
+    assert lists.reconfigure(server, w.reconfig('server.1=' + server.line % '')) == w.OK
+    server.wait_for_log('The port for clients is closed')
+    wait_for(lambda: web.ask(server, '/api/v1/znode?path=/').status == 403, 'the new ports')
+    fill(server, member)
+    assert_stream_has_ended(stream)
+    assert_table('certificate', member, strangers, without=['restore'])  # which no member of an ensemble accepts
+
+
+@pytest.mark.parametrize('scheme', ['digest', 'sasl'])
+def test_a_reload_replaces_a_user(serve, folder, scheme):
+    users = Path(folder, 'users')
+    users.write_text(digest('bob:bob-secret'))
+    server = serve(enforced('sasl'), jaas.DIGEST) if scheme == 'sasl' else serve({**enforced('digest'), 'enforce.auth.digestUsers': users})
+    removed, added = Person(server, login=(scheme, 'bob:bob-secret')), Person(server, login=(scheme, 'amy:amy-secret'))
+    stream = open_stream(removed)
+    if scheme == 'sasl':
+        jaas.write(server, jaas.DIGEST.replace('bob', 'amy'))
+    users.write_text(digest('amy:amy-secret'))
+    server.proc.send_signal(signal.SIGHUP)
+    wait_for(lambda: added.ask(w.GET_DATA, w.path_watch('/')) is not None, 'the new user')
+    fill(server, added)
+    assert_stream_has_ended(stream)
+    assert_table('login', added, [removed])
 
 
 def test_a_login_by_certificate_is_enforced(serve):
