@@ -8,6 +8,7 @@
 
 #include "replica/commit.h"
 #include "replica/config_node.h"
+#include "replica/load_base.h"
 #include "replica/replica_internal.h"
 #include "replica/snapshot_transfer.h"
 #include "replica/snapshots.h"
@@ -179,15 +180,24 @@ void zk_replica_load_as(zk_replica_t *replica, int64_t zxid)
     zk_zab_load_begin(replica->zab, zxid);
 }
 
+static void add_to_history(zk_replica_t *replica, int64_t zxid, zk_str_t payload)
+{
+    zk_blob_t *blob = zk_blob_copy(payload.data, zk_str_size(payload));
+
+    zk_zab_load_txn(replica->zab, zxid, blob);
+    zk_blob_release(blob);
+}
+
+void zk_replica_load_base(zk_replica_t *replica, int64_t zxid, zk_str_t payload)
+{
+    ZK_ASSERT(!replica->started && zxid <= zk_replica_last_zxid(replica));
+    add_to_history(replica, zxid, payload);
+}
+
 bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_str_t payload)
 {
-    zk_blob_t *blob;
-
-    if (replica->options.in_ensemble) {
-        blob = zk_blob_copy(payload.data, zk_str_size(payload));
-        zk_zab_load_txn(replica->zab, txn->header.zxid, blob);
-        zk_blob_release(blob);
-    }
+    if (replica->options.in_ensemble)
+        add_to_history(replica, txn->header.zxid, payload);
     zk_arena_reset(replica->arena);
     zk_snapshots_replayed(replica, zk_str_size(payload));
     zk_commit_replayed(replica, txn);

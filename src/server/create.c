@@ -126,7 +126,7 @@ static apr_status_t load_member(zk_server_t *server, int64_t *last_zxid, zk_note
     apr_status_t rv = zk_load(server->store, server->replica, server->source, last_zxid, note);
 
     if (rv == APR_SUCCESS && !only_voter)
-        return zk_trial_data_discard(server->store, server->replica, server->source, last_zxid, note);
+        return zk_trial_data_prepare(server->store, server->replica, server->source, last_zxid, note);
     if (!zk_server_is_damage(rv) || only_voter)
         return rv;
     zk_error("Unable to load database on disk: %s", note->text);

@@ -51,6 +51,16 @@ zk_str_t zk_common_points(const zk_zab_history_t *history, int64_t zxid, const z
     return zk_str_n(points->bytes, count * ZK_POINT_BYTES);
 }
 
+static bool has_mark(const zk_zab_history_t *history, zk_mark_t mark)
+{
+    size_t i = history->marks_count;
+
+    while (i > 0 && history->marks[i - 1].zxid > mark.zxid)
+        i--;
+    return i == 0 || history->marks[i - 1].zxid != mark.zxid ||
+           history->marks[i - 1].crc == mark.crc;
+}
+
 /* Does this server have LATEST, the leader's latest transaction that is not above our last one?
  * True if that is too old to be compared. */
 static bool has_latest(const zk_zab_history_t *history, zk_mark_t latest, int64_t epoch)
@@ -67,21 +77,11 @@ static bool has_latest(const zk_zab_history_t *history, zk_mark_t latest, int64_
     if (zk_zxid_epoch(last) == 0 && latest.zxid == 0)
         return false;
     if (latest.zxid <= history->base)
-        return true;
+        return has_mark(history, latest);
     position = zk_zab_history_above(history, latest.zxid);
     return zk_zab_history_before(history, position) == latest.zxid &&
            zk_zab_history_mark(latest.zxid, zk_zab_history_at(history, position - 1)->payload).crc ==
                latest.crc;
-}
-
-static bool has_mark(const zk_zab_history_t *history, zk_mark_t mark)
-{
-    size_t i = history->marks_count;
-
-    while (i > 0 && history->marks[i - 1].zxid > mark.zxid)
-        i--;
-    return i == 0 || history->marks[i - 1].zxid != mark.zxid ||
-           history->marks[i - 1].crc == mark.crc;
 }
 
 bool zk_common_points_agree(const zk_zab_history_t *history, zk_str_t points, int64_t epoch)

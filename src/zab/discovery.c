@@ -407,8 +407,8 @@ void zk_discovery_other_history(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     /* The votes for a leader name its own epoch once it serves. */
     bool serves = zk_election_is_decided(zab->election, &vote) && vote.peer_epoch == zab->learner.epoch;
 
-    zk_error("Server %" PRId64 " and this server hold different transactions of the same zxid, or only this "
-             "server has the data of a standalone server",
+    zk_error("Server %" PRId64 " and this server hold different transactions of the same zxid, or this "
+             "server has standalone data that the leader is not known to have",
              zab->leader_sid);
     zk_standing_refuse_leader(zab, serves, outputs);
     zk_machine_leave(zab, outputs);

@@ -244,13 +244,23 @@ static void report_discarded_commits(const zk_zab_t *zab, const zk_quorum_packet
                 (uint64_t)common, (uint64_t)last);
 }
 
+/* A server that has never entered an epoch got its transactions as a standalone server, which acknowledged them alone.
+ * Only a leader that has the last one may replace them. */
+static bool discards_standalone_data(const zk_zab_t *zab, const zk_quorum_packet_t *packet)
+{
+    int64_t last = zk_zab_last_logged(zab);
+
+    return zab->current_epoch == 0 && last > 0 && zk_zxid_epoch(last) == 0 && packet->type != ZK_PACKET_DIFF &&
+           zk_common_points_latest(packet->data) != last;
+}
+
 static void begin_sync(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
 {
     ZK_ASSERT(zab->learner.stage == ZK_LEARNER_ACKED_EPOCH && zab->phase == ZK_ZAB_SYNCHRONIZATION);
     zab->learner.stage = ZK_LEARNER_SYNCING;
     if (zab->may_vote && !ZK_MUTATION(histories_not_compared) &&
         (!zk_common_points_agree(&zab->history, packet->data, zab->learner.epoch) ||
-         zk_sole_voter_is_refused(zab, packet)) &&
+         discards_standalone_data(zab, packet) || zk_sole_voter_is_refused(zab, packet)) &&
         zab->standing != ZK_ZAB_RESTORED) {
         zk_discovery_other_history(zab, outputs);
         return;

@@ -123,6 +123,8 @@ void zk_zab_load_txn(zk_zab_t *zab, int64_t zxid, zk_blob_t *payload)
     int64_t before = zk_zab_history_before(history, history->tail);
     zk_blob_t *delivered;
 
+    if (zxid == history->base && history->marks_count == 0)
+        history->marks[history->marks_count++] = zk_zab_history_mark(zxid, payload);
     if (zxid <= before)
         return; /* it is in the snapshot */
     if (!zk_zxid_is_next(before, zxid, zab->options.first_counter)) {

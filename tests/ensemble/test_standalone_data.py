@@ -1,9 +1,11 @@
 """Tests ensembles whose members have run as standalone servers before."""
 
+import shutil
+
 import pytest
 
 from ensemble import steps
-from ensemble.steps import launch, stat_of
+from ensemble.steps import create, files_of, launch, stat_of
 from harness.client import Client
 from harness.server import Server
 from harness.trees import same_tree
@@ -54,12 +56,40 @@ def test_a_longer_trial_does_not_replace_data(ensemble, work):
 
 
 @pytest.mark.no_retry('checks for lost writes')
-def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(ensemble):
+@pytest.mark.parametrize('restarts', [0, 2])
+def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(ensemble, restarts):
     run_alone(ensemble[1], lambda client: client.create('/kept'))
     run_alone(ensemble[2], sessions=3)
     run_alone(ensemble[3], sessions=3)
     launch(ensemble, 2, 3).settle()
+    for number in range(restarts):
+        create(ensemble[2], '/new-%d' % number)
+        ensemble[2].stop()
+        ensemble[3].stop()
+        launch(ensemble, 2, 3).settle()
     ensemble[1].launch().wait_for_log('To keep this data')
     assert ensemble[1].role() is None
     ensemble[1].stop()
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
+
+
+def run_and_restart_alone(member, *paths):
+    """Afterwards the newest snapshot has all transactions."""
+    run_alone(member, lambda client: [client.create(path) for path in paths])
+    run_alone(member, sessions=0)
+
+
+@pytest.mark.no_retry('checks for lost writes')
+def test_restarted_servers_with_different_znodes_refuse_to_synchronise(ensemble):
+    run_and_restart_alone(ensemble[1], '/a', '/b')
+    run_and_restart_alone(ensemble[2], '/c', '/d')
+    launch(ensemble, 1, 2)[1].wait_for_log('hold different transactions')
+    assert ensemble[1].role() is None
+
+
+def test_copies_of_one_data_directory_form_an_ensemble(ensemble):
+    run_and_restart_alone(ensemble[1], '/a', '/b')
+    for sid in (2, 3):
+        shutil.copytree(files_of(ensemble[1]), files_of(ensemble[sid]))
+    create(launch(ensemble, 1, 2).settle()[1], '/c')
+    assert set(same_tree(launch(ensemble, 3).settle())) >= {'/a', '/b', '/c'}

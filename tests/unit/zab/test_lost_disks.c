@@ -193,6 +193,52 @@ static void a_server_with_old_data_does_not_join_after_a_restart_of_all_servers_
     CU_ASSERT_FALSE(zk_zab_is_serving(cluster_servers[3].zab));
 }
 
+/* Give SID the log of a standalone server with COUNT writes, whose tags begin at 50. */
+static void run_alone(int64_t sid, size_t count)
+{
+    cluster_txns_t *log = &cluster_servers[sid].log;
+
+    log->items = zk_realloc(log->items, count * sizeof(*log->items));
+    log->count = log->capacity = cluster_servers[sid].synced = count;
+    for (size_t i = 0; i < count; i++)
+        log->items[i] = (cluster_txn_t){(int64_t)i + 1, (int64_t)i + 50};
+}
+
+static void a_standalone_server_does_not_follow_an_older_copy_of_its_data(void)
+{
+    for (int64_t sid = 1; sid <= 3; sid++) {
+        cluster_add(sid, 3);
+        run_alone(sid, sid == 1 ? 3 : 2);
+    }
+    cluster_start(2);
+    cluster_start(3);
+    cluster_run(1000);
+    cluster_start(1);
+    cluster_run(10000);
+    CU_ASSERT_EQUAL(cluster_leader(), 3);
+    CU_ASSERT_FALSE(zk_zab_is_serving(cluster_servers[1].zab));
+    CU_ASSERT_TRUE(cluster_has(1, 52));
+}
+
+/* Its last transaction is still of epoch 0, and the others have only a snapshot. */
+static void a_standalone_server_that_has_founded_the_ensemble_returns_to_it(void)
+{
+    for (int64_t sid = 1; sid <= 3; sid++)
+        cluster_add(sid, 3);
+    run_alone(1, 3);
+    for (int64_t sid = 1; sid <= 3; sid++)
+        cluster_start(sid);
+    cluster_run(5000);
+    CU_ASSERT_EQUAL(cluster_leader(), 1);
+    cluster_crash(1);
+    cluster_run(5000);
+    cluster_propose(7);
+    cluster_start(1);
+    cluster_run(5000);
+    CU_ASSERT_TRUE(cluster_has(1, 7) && cluster_has(1, 52));
+    CU_ASSERT_TRUE(cluster_agree(3));
+}
+
 /* Return a record whose header has ZXID and the time MS, followed by SIZE bytes of body and
  * digest. */
 static zk_blob_t *record(int64_t zxid, uint64_t ms, size_t size)
@@ -259,6 +305,10 @@ static const zk_test_t tests[] = {
      a_server_with_other_transactions_of_the_same_epoch_does_not_join},
     {"a server with old data does not join after a restart of all servers either",
      a_server_with_old_data_does_not_join_after_a_restart_of_all_servers_either},
+    {"a standalone server does not follow an older copy of its data",
+     a_standalone_server_does_not_follow_an_older_copy_of_its_data},
+    {"a standalone server that has founded the ensemble returns to it",
+     a_standalone_server_that_has_founded_the_ensemble_returns_to_it},
     {"a record that an older Java server has sent on is regarded as equal",
      a_record_that_an_older_java_server_has_sent_on_is_regarded_as_equal},
     {NULL, NULL},
