@@ -30,6 +30,7 @@
 
 #include "base/file.h"
 #include "base/log.h"
+#include "store/logged.h"
 #include "store/needed.h"
 
 /* If a file was put aside under this name earlier, rename that one with a number. */
@@ -91,6 +92,7 @@ apr_status_t zk_store_put_aside(const zk_store_t *store, int64_t zxid_max, const
     apr_status_t rv = put_kind_aside(store, store->snapshot_dir, "snapshot", zxid_max, suffix,
                                      count, scratch, note);
 
+    zk_logged_forget(store, scratch);
     if (rv == APR_SUCCESS)
         rv = put_kind_aside(store, store->log_dir, "log", zxid_max, suffix, count, scratch, note);
     return rv;

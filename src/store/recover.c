@@ -18,6 +18,7 @@
 #include "store/continuity.h"
 #include "store/datadir.h"
 #include "store/extra.h"
+#include "store/logged.h"
 #include "store/needed.h"
 #include "store/replay.h"
 #include "store/snapshot_read.h"
@@ -311,8 +312,10 @@ static apr_status_t load(zk_store_t *store, const zk_store_sink_t *sink, bool re
         rv = zk_replay_logs(&replay, logs, logs_count);
     if (rv == APR_SUCCESS)
         rv = check_reach(&replay);
-    if (rv == APR_SUCCESS && repair)
+    if (rv == APR_SUCCESS && repair) {
+        zk_logged_check(store, loaded->last_zxid, scratch);
         cut_padding(&replay);
+    }
     if (rv == APR_SUCCESS && repair && store->options.force_sync)
         rv = zk_replay_settle(&replay);
     if (rv == APR_SUCCESS)

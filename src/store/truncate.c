@@ -19,6 +19,7 @@
 
 #include "base/log.h"
 #include "store/continuity.h"
+#include "store/logged.h"
 #include "store/needed.h"
 #include "store/recover.h"
 #include "store/snapshot_read.h"
@@ -222,6 +223,7 @@ apr_status_t zk_store_truncate(zk_store_t *store, int64_t zxid, apr_pool_t *scra
     zk_store_hold_files(store);
     store->last_zxid = 0; /* the load that follows finds it */
     zk_needed_forget(store);
+    zk_logged_forget(store, scratch);
     rv = truncate_files(store, zxid, scratch, note);
     zk_store_let_files_go(store);
     return rv;

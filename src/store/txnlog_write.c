@@ -30,6 +30,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "checksum/checksum.h"
+#include "store/logged.h"
 #include "store/needed.h"
 #include "store/txnlog_read.h"
 
@@ -240,6 +241,7 @@ static apr_status_t sync_file(zk_txnlog_t *log, zk_note_t *note)
         warn_if_slow(log, began);
     }
     if (!log->name_durable) {
+        zk_logged_record(log->store, log->last_zxid, log->file_pool);
         rv = zk_disk_sync_dir(log->store->log_dir, log->store->faults);
         if (rv != APR_SUCCESS)
             return zk_note(note, fail_sync(log, rv), "cannot sync directory '%s'",
@@ -270,6 +272,7 @@ static apr_status_t close_file(zk_txnlog_t *log, zk_note_t *note)
     zk_needed_add_log(log->store, log->path, log->last_zxid, log->written);
     if (rv != APR_SUCCESS)
         return zk_note(note, fail(log, rv), "cannot close '%s'", log->path);
+    zk_logged_record(log->store, log->last_zxid, log->file_pool);
     return APR_SUCCESS;
 }
 
@@ -405,6 +408,8 @@ int64_t zk_txnlog_bytes(const zk_txnlog_t *log)
 
 void zk_txnlog_close(zk_txnlog_t *log)
 {
+    if (log->file != NULL && log->failed == APR_SUCCESS && !log->unsynced && zk_buffer_size(&log->buffer) == 0)
+        zk_logged_record(log->store, log->last_zxid, log->file_pool);
     if (log->file != NULL)
         apr_file_close(log->file);
     log->file = NULL;

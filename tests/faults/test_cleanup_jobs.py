@@ -121,6 +121,15 @@ def test_restarts_do_not_shorten_the_history(ours, build):
     assert len(snapshots(server)) == 4
 
 
+def test_a_start_warns_if_the_logs_of_a_killed_server_were_deleted(ours):
+    server = Server(ours).start()
+    Client(server).create('/a')
+    server.kill()
+    for file in logs(server):
+        file.unlink()
+    assert 'were deleted or truncated' in server.start().log()
+
+
 # ---- files that are deleted while the server runs
 
 LOSSES = {

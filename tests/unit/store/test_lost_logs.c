@@ -1,9 +1,9 @@
-/* test_lost_logs.c -- tests starts with a log directory that is empty because its mount is
- * missing. */
+/* test_lost_logs.c -- tests starts without logs, because their mount is missing or they were deleted. */
 #include <string.h>
 
 #include <apr_file_io.h>
 
+#include "lib/texts.h"
 #include "store_fixture.h"
 
 static zk_note_t note;
@@ -152,7 +152,50 @@ static void an_unreadable_owner_file_does_not_hide_missing_logs(void)
     CU_ASSERT_EQUAL(run(NULL, 0), APR_SUCCESS);
 }
 
+static bool start_warns(void)
+{
+    const zk_store_sink_t sink = {.baton = NULL};
+    zk_store_loaded_t loaded;
+
+    zk_test_begin_log(ZK_LOG_WARN);
+    CU_ASSERT_EQUAL(zk_store_load(fixture_store(), &sink, &loaded, zk_test_pool(), &note), APR_SUCCESS);
+    return strstr(zk_test_end_log(), "were deleted") != NULL;
+}
+
+static void deleted_logs_cause_a_warning_unless_a_snapshot_has_their_writes(void)
+{
+    CU_ASSERT_EQUAL(fixture_write_snapshot(fixture_store(), 0, 1, 0), APR_SUCCESS);
+    CU_ASSERT_FALSE(start_warns());
+    fixture_write_log(fixture_store(), 1, 5);
+    fixture_write_log(fixture_store(), 6, 9);
+    CU_ASSERT_FALSE(start_warns());
+    apr_file_remove(fixture_path("log.6"), zk_test_pool());
+    CU_ASSERT_TRUE(start_warns());
+    apr_file_remove(fixture_path("log.1"), zk_test_pool());
+    CU_ASSERT_TRUE(start_warns());
+    CU_ASSERT_EQUAL(fixture_write_snapshot(fixture_store(), 8, 1, 0), APR_SUCCESS);
+    CU_ASSERT_TRUE(start_warns());
+    CU_ASSERT_EQUAL(fixture_write_snapshot(fixture_store(), 9, 1, 0), APR_SUCCESS);
+    CU_ASSERT_FALSE(start_warns());
+}
+
+static void logs_that_the_server_removes_cause_no_warning(void)
+{
+    int32_t count = 0;
+
+    CU_ASSERT_EQUAL(fixture_write_snapshot(fixture_store(), 0, 1, 0), APR_SUCCESS);
+    fixture_write_log(fixture_store(), 1, 5);
+    CU_ASSERT_EQUAL(zk_store_truncate(fixture_store(), 3, zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_FALSE(start_warns());
+    fixture_write_log(fixture_store(), 4, 5);
+    CU_ASSERT_EQUAL(zk_store_set_aside(fixture_store(), &count, zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_FALSE(start_warns());
+}
+
 static const zk_test_t tests[] = {
+    {"deleted logs cause a warning unless a snapshot has their writes",
+     deleted_logs_cause_a_warning_unless_a_snapshot_has_their_writes},
+    {"logs that the server removes cause no warning", logs_that_the_server_removes_cause_no_warning},
     {"an empty log directory without its mount is refused",
      an_empty_log_directory_without_its_mount_is_refused},
     {"after release 0.1.0 the lock file alone decides",
@@ -173,4 +216,4 @@ static const zk_test_t tests[] = {
     {"an unreadable owner file does not hide missing logs", an_unreadable_owner_file_does_not_hide_missing_logs},
     {NULL, NULL}};
 
-ZK_TEST_SUITE(suite_lost_logs, "store/lost_logs", tests, NULL, NULL);
+ZK_TEST_SUITE(suite_lost_logs, "store/lost_logs", tests, NULL, fixture_close);

@@ -1,0 +1,51 @@
+/* logged.c -- records a zxid that the logs have reached, so that a start notices when the newest logs were deleted.
+ *
+ * The remaining files cannot show that: they look like a copied snapshot, or like a server without later writes.  The
+ * record is written at the first sync of each log, and when the log is closed.  It is in the log directory, so that the
+ * log never waits for another disk.  It is not synced, and only causes a warning, because ZooKeeper starts too. */
+#include "store/logged.h"
+
+#include <inttypes.h>
+
+#include <apr_file_io.h>
+#include <apr_strings.h>
+
+#include "base/file.h"
+#include "base/file_in_use.h"
+#include "base/log.h"
+#include "store/datadir.h"
+
+#define FILE_NAME "paddock.zxid"
+
+static const char *path_of(const zk_store_t *store, apr_pool_t *pool)
+{
+    return apr_pstrcat(pool, store->log_dir, "/" FILE_NAME, NULL);
+}
+
+void zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch)
+{
+    const char *text = apr_psprintf(scratch, "%" APR_INT64_T_FMT "\n", (apr_int64_t)zxid);
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
+
+    (void)zk_file_write(path_of(store, scratch), zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, scratch, NULL);
+    zk_file_set_patience(patience);
+}
+
+void zk_logged_forget(const zk_store_t *store, apr_pool_t *scratch)
+{
+    (void)apr_file_remove(path_of(store, scratch), scratch);
+}
+
+void zk_logged_check(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch)
+{
+    const zk_store_t logs = {.snapshot_dir = store->log_dir};
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
+    int64_t logged;
+
+    if (zk_epoch_read(&logged, &logs, FILE_NAME, scratch, NULL) == APR_SUCCESS && logged > last_zxid)
+        zk_warn("Transaction logs in '%s' were deleted or truncated: this server had logged zxid 0x%" PRIx64
+                ", but its data ends at 0x%" PRIx64 ". The later writes are lost, unless another server, an archive or "
+                "a backup has them; see \"Disaster recovery\" in the manual",
+                store->log_dir, (uint64_t)logged, (uint64_t)(last_zxid > 0 ? last_zxid : 0));
+    zk_file_set_patience(patience);
+}
