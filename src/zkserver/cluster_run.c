@@ -166,7 +166,7 @@ static int stop_member(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 static int retire_member(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                          const zk_instance_t *instance)
 {
-    return zk_service_run(verbs, words, instance, zk_verb_stop, zk_service_retire);
+    return zk_service_run(verbs, words, instance, zk_verb_stop_owner, zk_service_retire);
 }
 
 static int start_one(zk_verbs_t *verbs, const zk_verb_arguments_t *words,

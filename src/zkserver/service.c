@@ -112,7 +112,7 @@ int zk_service_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 
     /* A server that was started before the service was installed. */
     if (is_stopped && (zk_instance_process(instance, NULL) != 0 || zk_instance_server(instance) != 0))
-        return zk_verb_stop_or_fail(verbs, words, instance);
+        return zk_verb_stop(verbs, words, instance);
     fputs("Stopping zookeeper ... ", verbs->out);
     fflush(verbs->out);
     if (is_stopped) {

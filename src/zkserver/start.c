@@ -386,18 +386,35 @@ static int await_stop(zk_verbs_t *verbs, const zk_instance_t *instance, int64_t 
     return finish(verbs, ZK_VERB_OK, "STOPPED", NULL);
 }
 
-/* A server may run without a pid file: in the foreground, or under a service manager, which would
+/* A server may run without this pid file: with another one, in the foreground, or under a service manager, which would
  * start it again. */
-static const char *not_started_here(zk_verbs_t *verbs, const zk_instance_t *instance)
+static const char *find_owner(zk_verbs_t *verbs, const zk_instance_t *instance)
 {
     int64_t owner = zk_instance_owner(instance);
 
     if (owner == 0)
         return NULL;
     return apr_psprintf(verbs->pool,
-                        "(process %" APR_INT64_T_FMT
-                        " uses %s, but was not started by `start`; stop it where it was started)",
-                        (apr_int64_t)owner, instance->data_dir);
+                        "(process %" APR_INT64_T_FMT " uses %s, but its id cannot be read from %s. If it was started "
+                        "with another ZOOPIDFILE or pidFile, repeat the command with that value; otherwise stop it "
+                        "where it was started, or by its process id)",
+                        (apr_int64_t)owner, instance->data_dir, instance->pid_file);
+}
+
+static const char *find_owner_or_listener(zk_verbs_t *verbs, const zk_instance_t *instance)
+{
+    const char *reason = find_owner(verbs, instance);
+    bool responds = false;
+
+    if (reason != NULL)
+        return reason;
+    (void)zk_verb_ask_mode(&responds, instance, verbs->pool);
+    if (!responds)
+        return NULL;
+    return apr_psprintf(verbs->pool,
+                        "a server responds on the client port, but %s does not name it. If dataDir was changed, stop "
+                        "the server with the former value; otherwise stop it where it was started",
+                        instance->pid_file);
 }
 
 /* Why no process was stopped although there was a pid file. */
@@ -436,15 +453,18 @@ static int stop_without_process(zk_verbs_t *verbs, const zk_instance_t *instance
     return finish(verbs, ZK_VERB_OK, "STOPPED", not_running(verbs, instance, stale));
 }
 
-int zk_verb_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+/* Evidence that the server runs although its pid file does not name it; NULL if there is none. */
+typedef const char *find_running_fn_t(zk_verbs_t *verbs, const zk_instance_t *instance);
+
+static int stop(zk_verbs_t *verbs, const zk_instance_t *instance, find_running_fn_t *find_running)
 {
+    const char *running;
     zk_note_t note = {""};
     apr_finfo_t info;
     int64_t stale = 0;
     int64_t pid = zk_instance_process(instance, &stale);
     apr_status_t rv;
 
-    (void)words;
     fputs("Stopping zookeeper ... ", verbs->out);
     fflush(verbs->out);
     if (instance->pid_file == NULL)
@@ -453,11 +473,15 @@ int zk_verb_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
             instance->unreadable.text[0] != '\0'
                 ? instance->unreadable.text
                 : apr_pstrcat(verbs->pool, "dataDir is not set in ", instance->config_file, NULL));
+    running = pid == 0 ? find_running(verbs, instance) : NULL;
+    /* systemd sets MAINPID for ExecStop, and then stops that process itself.  A failure would mark the unit failed. */
+    if (running != NULL && zk_instance_environment("MAINPID", verbs->pool) == NULL)
+        return finish(verbs, ZK_VERB_FAILED, "FAILED TO STOP", running);
     if (apr_stat(&info, instance->pid_file, APR_FINFO_TYPE, verbs->pool) != APR_SUCCESS)
         return finish(verbs, ZK_VERB_OK,
                       apr_psprintf(verbs->pool, "no zookeeper to stop (could not find file %s)",
                                    instance->pid_file),
-                      not_started_here(verbs, instance));
+                      running);
     if (pid == 0)
         return stop_without_process(verbs, instance, stale);
     rv = plat_process_stop(pid);
@@ -468,35 +492,16 @@ int zk_verb_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
     return await_stop(verbs, instance, pid);
 }
 
-/* Evidence that the server runs although no pid file names it; NULL if there is none. */
-static const char *find_running(zk_verbs_t *verbs, const zk_instance_t *instance)
+int zk_verb_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
-    const char *reason = not_started_here(verbs, instance);
-    bool responds = false;
-
-    if (reason != NULL)
-        return reason;
-    (void)zk_verb_ask_mode(&responds, instance, verbs->pool);
-    if (!responds)
-        return NULL;
-    return apr_psprintf(verbs->pool,
-                        "a server responds on the client port, but %s does not name it. If dataDir was changed, stop "
-                        "the server with the former value; otherwise stop it where it was started",
-                        instance->pid_file);
+    (void)words;
+    return stop(verbs, instance, find_owner_or_listener);
 }
 
-/* systemd sets MAINPID for an ExecStop command, and then stops that process itself.  A failure would mark the unit as
- * failed. */
-int zk_verb_stop_or_fail(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+int zk_verb_stop_owner(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
-    const char *reason = NULL;
-
-    if (instance->pid_file != NULL && zk_instance_process(instance, NULL) == 0 &&
-        zk_instance_environment("MAINPID", verbs->pool) == NULL)
-        reason = find_running(verbs, instance);
-    if (reason != NULL)
-        return finish(verbs, ZK_VERB_FAILED, "Stopping zookeeper ... FAILED TO STOP", reason);
-    return zk_verb_stop(verbs, words, instance);
+    (void)words;
+    return stop(verbs, instance, find_owner);
 }
 
 /* Upstream's order: the old server's lines, then the new one's, each with its header.  A server

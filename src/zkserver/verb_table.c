@@ -69,7 +69,7 @@ const zk_verb_t zk_verb_table[] = {
       .purpose = "run a server that logs to standard output",
       .options = {of_all},
       .examples = "zkserver start-foreground conf/zoo.cfg\n"}},
-    {zk_verb_stop_or_fail, zk_service_stop, AS_SCRIPT,
+    {zk_verb_stop, zk_service_stop, AS_SCRIPT,
      {.name = "stop",
       .arguments = "[CONFIG]",
       .purpose = "stop the server, and wait for it to exit",

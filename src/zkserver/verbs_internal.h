@@ -67,8 +67,8 @@ const char *zk_verb_mode(const zk_instance_t *instance, apr_pool_t *pool);
 /* The same, and whether the server *ANSWERS at all. */
 const char *zk_verb_ask_mode(bool *answers, const zk_instance_t *instance, apr_pool_t *pool);
 
-/* The subcommand `stop`: as zk_verb_stop, but it fails if a server runs that no pid file names. */
-zk_verb_fn_t zk_verb_stop_or_fail;
+/* As zk_verb_stop, before the data is deleted: a server with other data on the same client port is no failure. */
+zk_verb_fn_t zk_verb_stop_owner;
 
 /* The port at which clients reach the server of INSTANCE, from its files; NULL: unknown. */
 const char *zk_verb_client_port(const zk_instance_t *instance);

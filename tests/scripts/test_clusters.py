@@ -6,7 +6,7 @@ import socket
 import pytest
 
 from harness.network import free_port
-from harness.processes import run
+from harness.processes import run, spawn
 from harness.server import four_letter
 from harness.waiting import let_pass, wait_for, wait_for_value
 from scripts.cluster import PORT, Cluster, pids, roles, sorted_roles
@@ -100,6 +100,15 @@ def test_restart_stop_start_and_destroy_apply_to_all_servers(home, cluster):
             in refusal(cluster, 'destroy'))
     assert home.server('pseudo-cluster', 'destroy', cluster.dir, '--yes').stdout == ALL_STOPPED + '3 servers removed\n'
     assert not cluster.dir.exists() and not any(map(home.alive, pids(done).values()))
+
+
+def test_stop_and_destroy_fail_while_a_server_runs_in_the_foreground(home, cluster):
+    cluster.make('--no-start', count=1)
+    process = spawn(home.script('zkServer'), 'start-foreground', cluster.config(1), cwd=home.cwd, env=home.environment())
+    wait_for(lambda: mode_at(PORT), 'the server to serve')
+    for words in (['stop'], ['destroy', '--yes']):
+        assert f'process {process.pid} uses ' in cluster.call(*words, code=1).stderr
+    assert (cluster.dir / '1/data/version-2').exists()
 
 
 def test_changing_a_client_port_in_one_file_is_enough(home, cluster):

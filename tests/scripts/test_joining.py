@@ -244,6 +244,13 @@ def test_members_shows_who_is_there_and_who_is_not(home, first, two):
     assert down['mode'] is None and 'unreachable' in down['reason']
 
 
+def test_leave_fails_if_it_cannot_stop_the_server(first, two):
+    two.join(first.address)
+    (two.dir / 'data/zookeeper_server.pid').unlink()
+    done = two.leave(code=1)
+    assert 'server 2 is out of the list' in done.stdout and 'FAILED TO STOP' in done.stdout
+
+
 def test_what_the_user_wrote_stays_through_join_and_leave(home, first, two):
     two.write(f'clientPort={two.port}\nclientPortAddress=127.0.0.1\n')
     two.join(first.address, CLIENT_JVMFLAGS='-Dpassword=secret')

@@ -197,6 +197,13 @@ def test_a_server_is_stopped_after_its_data_directory_was_edited(home):
     assert not is_listening(port)
 
 
+def test_stop_names_the_pid_file_if_the_server_has_another(home):
+    home.configure()
+    home.server('start', ZOOPIDFILE=str(home.root / 'zk.pid'))
+    for verb in ('stop', 'force-reload'):
+        assert f'{home.pid_file()}. If it was started with another ZOOPIDFILE' in home.server(verb, code=1).stderr
+
+
 @everywhere
 def test_stop_fails_if_it_cannot_identify_the_running_server(home):
     port = home.configure()
