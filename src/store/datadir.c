@@ -286,7 +286,7 @@ static apr_status_t ensure_directory(const char *dir, const char *parent, const 
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot create directory '%s'", dir);
     plat_copy_restrict(dir, like, scratch);
-    rv = zk_disk_sync_dir(parent, NULL);
+    rv = zk_disk_sync_path(parent, scratch);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot sync directory '%s'", parent);
     return APR_SUCCESS;

@@ -3,6 +3,7 @@
  * the caller must do no harm. */
 #include "store/disk.h"
 
+#include "base/dir_sync.h"
 #include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
@@ -97,4 +98,11 @@ apr_status_t zk_disk_sync_dir(const char *path, zk_disk_faults_t *faults)
     apr_status_t rv = fault(faults);
 
     return rv != APR_SUCCESS || omits_syncs ? rv : plat_dir_sync(path);
+}
+
+apr_status_t zk_disk_sync_path(const char *path, apr_pool_t *scratch)
+{
+    if (!omits_syncs)
+        zk_dir_sync_parents(path, scratch);
+    return zk_disk_sync_dir(path, NULL);
 }

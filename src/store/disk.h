@@ -40,4 +40,7 @@ apr_status_t zk_disk_sync_dir(const char *path, zk_disk_faults_t *faults);
 apr_status_t zk_disk_write_file(const char *path, const char *text, int flags, zk_disk_faults_t *faults,
                                 apr_pool_t *scratch, zk_note_t *note);
 
+/* Sync the directory PATH, which may be new, and those above it. */
+apr_status_t zk_disk_sync_path(const char *path, apr_pool_t *scratch);
+
 #endif

@@ -7,6 +7,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/dir_sync.h"
 #include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
@@ -81,10 +82,13 @@ apr_status_t zk_verb_remove_tree(const char *path, apr_pool_t *scratch, zk_note_
 
 apr_status_t zk_verb_make_directory(const char *path, apr_pool_t *scratch, zk_note_t *note)
 {
+    bool is_new = !zk_verb_is_there(path, scratch);
     apr_status_t rv = plat_rights_make_folder(path, PLAT_RIGHTS_PRIVATE, scratch);
 
     if (rv == APR_SUCCESS && !zk_verb_is_directory(path, scratch))
         rv = APR_ENOTDIR; /* APR also succeeds for a file of that name */
+    if (rv == APR_SUCCESS && is_new)
+        zk_dir_sync_parents(path, scratch);
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create the directory '%s'", path);
 }
 

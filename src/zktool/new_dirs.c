@@ -8,6 +8,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/dir_sync.h"
 #include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
@@ -107,6 +108,7 @@ static apr_status_t make_dir(const char *dir, apr_pool_t *pool, zk_note_t *note)
 {
     apr_status_t rv = apr_dir_make_recursive(dir, APR_FPROT_OS_DEFAULT, pool);
 
+    zk_dir_sync_parents(dir, pool);
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create '%s'", dir);
 }
 

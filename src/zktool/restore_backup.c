@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <apr_file_io.h>
 
+#include "base/dir_sync.h"
 #include "base/plat.h"
 #include "history/save.h"
 #include "store/datadir.h"
@@ -98,6 +99,7 @@ static int restore(zk_tool_t *tool, const char *file, const char *dir, int64_t k
     epoch = zk_new_epoch_choose(tool, options.data_dir, last >> 32 > known_epoch ? last >> 32 : known_epoch);
     rv = apr_dir_make_recursive(below, APR_FPROT_OS_DEFAULT, tool->pool);
     plat_copy_restrict(below, file, tool->pool);
+    zk_dir_sync_parents(below, tool->pool);
     if (rv != APR_SUCCESS)
         zk_note(&note, rv, "cannot create folder '%s'", below);
     else

@@ -112,3 +112,12 @@ def test_what_is_served_after_a_failed_sync_survives_bad_blocks(ours):
     served = serve_once(server)
     failed.write_bytes(failed.read_bytes()[:16] + bytes(1000))
     assert read(server.start()) == served
+
+
+def test_the_path_to_a_new_data_directory_is_synced(ours):
+    server = Server(ours)
+    home = Path(server.home).resolve()
+    server.cfg['dataDir'] = str(home / 'new/data')
+    disk = Disk(server, journal=True)
+    server.start()
+    assert disk.synced_directories() >= {home, home / 'new', home / 'new/data'}

@@ -18,6 +18,7 @@
  * ZK_DISK_JOURNAL names a file that receives a line for each write to a log and each sync of one: "W OFFSET SIZE PATH",
  * "S 0 0 PATH", or "F 0 0 PATH" for a sync that failed.  From it a test knows what the disk contains after a power cut:
  * the kernel marks pages that it could not write as clean, so only a later write and sync write them to the disk.
+ * "D 0 0 PATH" is the fsync of a directory.
  *
  * The control file is read again when it is created or no longer empty, so a test first lets the server
  * work, then writes it.  Linux only: file names come from /proc/self/fd. */
@@ -103,7 +104,7 @@ static void note(char what, int fd, long offset, size_t size)
     char path[4096], line[4200];
     int to, length;
 
-    if (journal == NULL || !path_of(fd, path, sizeof(path)) || strstr(path, "/log.") == NULL)
+    if (journal == NULL || !path_of(fd, path, sizeof(path)) || (what != 'D' && strstr(path, "/log.") == NULL))
         return;
     length = snprintf(line, sizeof(line), "%c %ld %zu %s\n", what, offset, size, path);
     to =
@@ -197,6 +198,8 @@ int fsync(int fd)
 {
     const char *slow = getenv("ZK_SLOW_FILE");
 
+    if (is_directory(fd))
+        note('D', fd, 0, 0);
     if (slow != NULL && access(slow, F_OK) == 0)
         sleep(3);
     if (is_directory(fd) && must_fail_fd("dirsync", fd)) {

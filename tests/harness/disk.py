@@ -48,6 +48,10 @@ class Disk:
         finally:
             self._hang.unlink()
 
+    def synced_directories(self):
+        """Needs JOURNAL."""
+        return {Path(line.split(' ', 3)[3]) for line in self._journal.read_text().splitlines() if line[0] == 'D'}
+
     def cut_power(self):
         """Zeroes the bytes of logs whose sync has failed, unless they were written and synced again."""
         waiting, lost = {}, {}
