@@ -11,6 +11,8 @@
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
+
 #define PASSES_ON (OBJECT_INHERIT_ACE | CONTAINER_INHERIT_ACE)
 #define DEPTH_MAX 64 /* of folders in a walk */
 
@@ -300,25 +302,24 @@ static bool is_reparse_point(const char *path)
 static void walk_folder(acl_walk_t *walk, const char *folder, int depth, apr_pool_t *scratch)
 {
     const char *separator = strchr("/\\", folder[strlen(folder) - 1]) != NULL ? "" : "\\";
-    apr_finfo_t info;
+    const char *const *names = NULL;
     apr_pool_t *pass;
-    apr_dir_t *dir;
-    apr_status_t rv = depth < DEPTH_MAX ? apr_dir_open(&dir, folder, scratch) : APR_ENAMETOOLONG;
+    apr_status_t rv = depth < DEPTH_MAX ? zk_dir_list(&names, folder, scratch, NULL) : APR_ENAMETOOLONG;
 
     if (rv != APR_SUCCESS) {
         note_failure(walk, rv, folder);
         return;
     }
     apr_pool_create(&pass, scratch);
-    while ((rv = apr_dir_read(&info, APR_FINFO_NAME, dir)) == APR_SUCCESS || rv == APR_INCOMPLETE) {
+    for (; *names != NULL; names++) {
         const char *path;
         bool enters = true;
         plat_acl_t acl;
         DWORD error;
 
         apr_pool_clear(pass);
-        path = apr_pstrcat(pass, folder, separator, info.name, NULL);
-        if (strcmp(info.name, ".") == 0 || strcmp(info.name, "..") == 0 || is_reparse_point(path))
+        path = apr_pstrcat(pass, folder, separator, *names, NULL);
+        if (is_reparse_point(path))
             continue;
         error = plat_acl_read(&acl, path, pass);
         if (error == ERROR_SUCCESS)
@@ -328,8 +329,6 @@ static void walk_folder(acl_walk_t *walk, const char *folder, int depth, apr_poo
         else if (acl.is_folder && enters)
             walk_folder(walk, path, depth + 1, pass);
     }
-    note_failure(walk, rv, folder);
-    apr_dir_close(dir);
     apr_pool_destroy(pass);
 }
 

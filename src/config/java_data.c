@@ -10,6 +10,7 @@
 #include <apr_strings.h>
 
 #include "base/data_place.h"
+#include "base/file.h"
 #include "base/plat.h"
 #include "config/config_internal.h"
 
@@ -89,16 +90,18 @@ static void search_environment(java_data_search_t *search)
 /* Append the subdirectories of DIR to QUEUE, without Windows' own and the recycle bin. */
 static void add_subdirectories(apr_array_header_t *queue, const char *dir, int64_t end_ms)
 {
-    apr_dir_t *listing;
+    const char *const *names;
     apr_finfo_t info;
 
-    if (apr_dir_open(&listing, apr_pstrcat(queue->pool, dir, "/", NULL), queue->pool) != APR_SUCCESS)
-        return;
-    while (queue->nelts < DRIVE_DIRECTORIES_MAX && plat_monotonic_ms() < end_ms &&
-           apr_dir_read(&info, APR_FINFO_NAME | APR_FINFO_TYPE, listing) == APR_SUCCESS)
-        if (info.filetype == APR_DIR && strchr(".$", info.name[0]) == NULL && !zk_value_same_word(info.name, "Windows"))
-            APR_ARRAY_PUSH(queue, const char *) = apr_pstrcat(queue->pool, dir, "/", info.name, NULL);
-    apr_dir_close(listing);
+    (void)zk_dir_list(&names, apr_pstrcat(queue->pool, dir, "/", NULL), queue->pool, NULL); /* see search_directory */
+    for (; *names != NULL && queue->nelts < DRIVE_DIRECTORIES_MAX && plat_monotonic_ms() < end_ms; names++) {
+        const char *path = apr_pstrcat(queue->pool, dir, "/", *names, NULL);
+
+        if (strchr(".$", **names) == NULL && !zk_value_same_word(*names, "Windows") &&
+            apr_stat(&info, path, APR_FINFO_TYPE | APR_FINFO_LINK, queue->pool) == APR_SUCCESS &&
+            info.filetype == APR_DIR)
+            APR_ARRAY_PUSH(queue, const char *) = path;
+    }
 }
 
 /* Search DRIVE breadth-first. */

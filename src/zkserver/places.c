@@ -86,13 +86,25 @@ static bool matches(const char *pattern, const char *name)
 
 typedef bool name_test_fn_t(const char *folder, const char *name, apr_pool_t *scratch);
 
-/* The path of something in FOLDER of which TEST is true, in SCRATCH; NULL: there is none, or FOLDER is unreadable. */
+/* List FOLDER; false if its content is unknown.  A file, or a missing folder, is empty. */
+static bool list_folder(const char *const **names, const char *folder, apr_pool_t *pool)
+{
+    apr_finfo_t info;
+    apr_status_t rv = zk_dir_list(names, folder, pool, NULL);
+
+    return rv == APR_SUCCESS || APR_STATUS_IS_ENOENT(rv) || APR_STATUS_IS_ENOTDIR(rv) ||
+           (apr_stat(&info, folder, APR_FINFO_TYPE, pool) == APR_SUCCESS && info.filetype != APR_DIR);
+}
+
+/* The path of something in FOLDER of which TEST is true, in SCRATCH; NULL if there is none.  FOLDER itself if it cannot
+ * be listed, because it may have anything. */
 static const char *find_any(const char *folder, name_test_fn_t *test, apr_pool_t *scratch)
 {
     const char *const *names;
     apr_pool_t *pass;
 
-    (void)zk_dir_list(&names, folder, scratch, NULL);
+    if (!list_folder(&names, folder, scratch))
+        return folder;
     apr_pool_create(&pass, scratch);
     for (; *names != NULL && !test(folder, *names, pass); names++)
         apr_pool_clear(pass);
@@ -187,13 +199,17 @@ static bool hides_system_library(const char *folder, const char *name, apr_pool_
 const char *zk_places_find_planted(const char *home, apr_pool_t *pool)
 {
     const char *bin = below(home, "bin", pool);
+    const char *conf = below(home, "conf", pool);
     const char *found = find_any(bin, hides_system_library, pool);
 
-    if (found != NULL)
+    if (found != NULL && found != bin)
         return apr_psprintf(pool, "'%s' would be loaded in place of the library of Windows: remove it", found);
     found = find_any(bin, has_foreign_owner, pool);
     if (found == NULL && !zk_verb_is_there(below(bin, "zkserver.exe", pool), pool))
-        found = find_any(below(home, "conf", pool), has_foreign_owner, pool);
+        found = find_any(conf, has_foreign_owner, pool);
+    if (found == bin || found == conf)
+        return apr_psprintf(pool, "'%s' cannot be listed, so its files cannot be checked: remove it, or give "
+                            "administrators access to it", found);
     return found == NULL ? NULL
                          : apr_psprintf(pool, "'%s' belongs to %s, who is no administrator: remove it, or if you trust "
                                         "it, take it over with `takeown /a /f`", found,
@@ -245,7 +261,9 @@ static void add_matching(list_t *list, const char *folder, const char *base, con
 
     if (!plat_rights_are_ours() || plat_rights_are_remote(folder, list->pool))
         return;
-    for ((void)zk_dir_list(&names, folder, list->pool, NULL); *names != NULL; names++)
+    if (!list_folder(&names, folder, list->pool))
+        add(list, folder, PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_NONE, false)->is_unlisted = true;
+    for (; *names != NULL; names++)
         if (apr_cstr_casecmpn(*names, base, length) == 0 && matches(rest, *names + length))
             add(list, below(folder, *names, list->pool), PLAT_RIGHTS_PRIVATE, PLAT_ACCESS_MODIFY, true);
 }

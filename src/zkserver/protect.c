@@ -123,6 +123,11 @@ static bool protect_place(const zk_place_t *place, const char *service, bool ins
         return complain(err, note.text, "");
     if (!zk_verb_is_there(place->path, scratch))
         return true;
+    if (place->is_unlisted && insists) {
+        zk_note(&note, APR_SUCCESS, "'%s' cannot be listed, so the server's files in it keep their rights",
+                place->path);
+        return complain(err, note.text, "");
+    }
     if (is_to_close(place, scratch))
         is_done = close_place(place, insists, err, scratch);
     if (service != NULL && place->access != PLAT_ACCESS_NONE)

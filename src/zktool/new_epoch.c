@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include <apr_file_io.h>
 #include <apr_strings.h>
@@ -70,35 +71,52 @@ static const char *parent_of(const char *dir, apr_pool_t *pool)
     return parent;
 }
 
+static void warn_if_unreadable(const zk_tool_t *tool, apr_status_t rv, const zk_note_t *note)
+{
+    if (rv != APR_SUCCESS && !APR_STATUS_IS_ENOENT(rv) && !APR_STATUS_IS_ENOTDIR(rv))
+        fprintf(tool->err, "warning: %s; the new zxids may be lower than earlier ones, unless you pass --above\n",
+                note->text);
+}
+
 /* The epoch in the file NAME of DIR; 0 if there is none below LIMIT. */
-static int64_t read_epoch(const char *dir, const char *name, int64_t limit, apr_pool_t *pool)
+static int64_t read_epoch(const zk_tool_t *tool, const char *dir, const char *name, int64_t limit)
 {
     const zk_store_t store = {.snapshot_dir = dir};
-    int64_t epoch;
+    const char *path = apr_pstrcat(tool->pool, dir, "/", name, NULL);
+    zk_note_t note = {""};
+    int64_t epoch = 0;
+    apr_finfo_t info;
+    apr_status_t rv = apr_stat(&info, path, APR_FINFO_TYPE, tool->pool);
 
-    if (!zk_tool_is_file(apr_pstrcat(pool, dir, "/", name, NULL), pool) ||
-        zk_epoch_read(&epoch, &store, name, pool, NULL) != APR_SUCCESS)
-        return 0;
+    if (rv != APR_SUCCESS)
+        zk_note(&note, rv, "cannot read '%s'", path);
+    else if (info.filetype == APR_REG)
+        rv = zk_epoch_read(&epoch, &store, name, tool->pool, &note);
+    warn_if_unreadable(tool, rv, &note);
     return epoch < limit ? epoch : 0;
 }
 
 /* The highest epoch in the subdirectories of DIR, such as a renamed version-2. */
-static int64_t old_data_epoch(const char *dir, apr_pool_t *pool)
+static int64_t old_data_epoch(const zk_tool_t *tool, const char *dir)
 {
+    zk_note_t note = {""};
     int64_t epoch = 0;
     const char *const *names;
 
-    for ((void)zk_dir_list(&names, dir, pool, NULL); *names != NULL; names++)
-        if (**names != '.')
-            epoch = higher(epoch,
-                           read_epoch(apr_pstrcat(pool, dir, "/", *names, NULL), "acceptedEpoch", CLOCK_MAX, pool));
+    warn_if_unreadable(tool, zk_dir_list(&names, dir, tool->pool, &note), &note);
+    for (; *names != NULL; names++) {
+        const char *below = apr_pstrcat(tool->pool, dir, "/", *names, NULL);
+
+        if (**names != '.' && strcmp(*names, "lost+found") != 0)
+            epoch = higher(epoch, read_epoch(tool, below, "acceptedEpoch", CLOCK_MAX));
+    }
     return epoch;
 }
 
 int64_t zk_new_epoch_choose(const zk_tool_t *tool, const char *dir, int64_t known)
 {
-    int64_t recorded = read_epoch(parent_of(dir, tool->pool), RECORD_NAME, EXACT_CLOCK_MAX, tool->pool);
-    int64_t epoch = zk_new_epoch_at(higher(known, higher(recorded, old_data_epoch(dir, tool->pool))), plat_wall_ms());
+    int64_t recorded = read_epoch(tool, parent_of(dir, tool->pool), RECORD_NAME, EXACT_CLOCK_MAX);
+    int64_t epoch = zk_new_epoch_at(higher(known, higher(recorded, old_data_epoch(tool, dir))), plat_wall_ms());
 
     if (epoch >= ZK_EXACT_EPOCHS)
         fputs("warning: zxids stay above 2^53, as in the old data; compare fencing tokens as 64-bit integers\n",

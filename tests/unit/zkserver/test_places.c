@@ -1,0 +1,33 @@
+/* test_places.c -- tests that a folder which cannot be listed does not count as empty. */
+#include <string.h>
+
+#include "lib/texts.h"
+#include "lib/zk_test.h"
+
+#include "zkserver/places.h"
+
+static bool is_own(const char *home)
+{
+    return APR_ARRAY_IDX(zk_places_of_home(home, zk_test_pool()), 0, zk_place_t).is_own;
+}
+
+static void a_folder_that_cannot_be_listed_may_have_anything(void)
+{
+    char name[300] = "";
+    const char *planted;
+
+    CU_ASSERT_TRUE(is_own(zk_test_path("missing")));
+    CU_ASSERT_PTR_NULL(zk_places_find_planted(zk_test_path("missing"), zk_test_pool()));
+    if (plat_rights_are_ours())
+        return; /* Windows may report a name that is too long as missing */
+    memset(name, 'x', sizeof(name) - 1); /* not even root can list it */
+    CU_ASSERT_FALSE(is_own(zk_test_path(name)));
+    planted = zk_places_find_planted(zk_test_path(name), zk_test_pool());
+    CU_ASSERT_TRUE(planted != NULL && strstr(planted, "cannot be listed") != NULL);
+}
+
+static const zk_test_t tests[] = {
+    {"a folder that cannot be listed may have anything", a_folder_that_cannot_be_listed_may_have_anything},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_places, "zkserver/places", tests, NULL, NULL);
