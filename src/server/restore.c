@@ -295,7 +295,8 @@ static bool begin_restore(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, 
             &asked->request, 409,
             server->config->distributed
                 ? "This server is a member of an ensemble, whose state comes from the leader: "
-                  "stop all members and run 'zktool restore-backup' with the same snapshot for each"
+                  "stop all members, move version-2 out of each dataDir, run 'zktool restore-backup FILE DATADIR' "
+                  "with the same FILE for each, and start them"
                 : "Another restore is in progress, or the server is stopping");
         if (server->restore == NULL)
             server->restored_us = 0;

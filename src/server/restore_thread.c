@@ -221,10 +221,6 @@ static apr_status_t take_effect(zk_restore_t *restore, apr_status_t rv)
                                       APR_FINFO_TYPE, restore->pool) != APR_SUCCESS)
         return rv;
     restore->saved = rv;
-    /* Without this file readers still stop at the restore, but get what it has undone before that. */
-    if (rv == APR_SUCCESS &&
-        zk_store_set_restored(store, restore->zxid, restore->pool, &restore->note) != APR_SUCCESS)
-        zk_warn("%s", restore->note.text);
     return APR_SUCCESS;
 }
 
@@ -249,6 +245,11 @@ static apr_status_t save(zk_restore_t *restore)
     if (rv == APR_SUCCESS)
         rv = zk_save_snapshot(restore->server->store, restore->replica, !restore->keeps_files,
                               restore->pool, &restore->note);
+    /* Without this file readers still stop at the restore, but get what it has undone before that, and zktool takes the
+     * new state for a continuation of the old one. */
+    if (rv == APR_SUCCESS &&
+        zk_store_set_restored(restore->server->store, restore->zxid, restore->pool, &restore->note) != APR_SUCCESS)
+        zk_warn("%s", restore->note.text);
     return restore->keeps_files ? take_effect(restore, rv) : rv;
 }
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from harness import wire as w
+from harness import web, wire as w
 from harness.client import Client
 from harness.processes import run
 from harness.server import Server
@@ -205,3 +205,24 @@ def test_copies_of_a_data_directory_that_ran_separately_are_alternatives(build, 
     change(restored[0], creating('/late'))
     change(Server(build.server, {'dataDir': Path(folder, 'clone')}), creating('/a'), creating('/b'))
     assert 'choose one with --use' in tool('recover', 'original', 'clone', code=1)
+
+
+@pytest.mark.parametrize('undone', [False, True])
+def test_a_restore_over_http_contains_only_the_changes_of_its_snapshot(build, folder, tool, undone):
+    server = web.with_admin(Server(build.server, {'dataDir': Path(folder, 'live'), 'admin.restore.enabled': 'true'}))
+    change(server, creating('/early'))
+    tool('backup', 'backup', 'live')
+    change(server, *[creating('/undone')] * undone)
+    shutil.copytree(Path(folder, 'live'), Path(folder, 'before'))
+    assert web.ask(server.start(), '/commands/restore', 'POST', Path(folder, 'backup').read_bytes(), {'Authorization': 'ip'}).status == 200
+    Client(server).create('/late')
+    server.stop()
+    assert ('choose one with --use' if undone else 'Using live.') in tool('recover', 'before', 'live', code=int(undone))
+
+
+def test_a_restore_warns_of_old_data_whose_epoch_it_cannot_read(restored, folder, tool):
+    Path(folder, 'new').mkdir()
+    Path(folder, 'new/myid').write_text('1')
+    Path(folder, 'new/version-2.old').symlink_to('version-2.old')  # unreadable even for root
+    warning, = [line for line in tool('restore-backup', 'backup', 'new').splitlines() if 'warning' in line]
+    assert 'version-2.old' in warning and '--above' in warning

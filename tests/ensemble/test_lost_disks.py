@@ -3,11 +3,13 @@
 import os
 import re
 import shutil
+from pathlib import Path
 
 import pytest
 
 from ensemble import steps
 from ensemble.steps import create, files_of, launch, stat_of
+from harness import web
 from harness.processes import run
 from harness.trees import same_tree
 from harness.waiting import wait_for
@@ -84,6 +86,41 @@ def test_a_server_with_an_empty_disk_does_not_elect_one_that_missed_the_last_wri
     assert '/n99' in same_tree(launch(ensemble, 1).settle())
 
 
+@pytest.mark.no_retry('checks for lost writes')
+def test_an_empty_directory_for_the_member_that_is_away_ends_the_wait(ensemble):
+    create(ensemble[3], '/kept')
+    steps.wait_until_logged(ensemble[3], '/kept')
+    stop(ensemble, 1, 2, 3)
+    shutil.rmtree(files_of(ensemble[2]))
+    launch(ensemble, 2, 3)[3].wait_for_log('A member whose disk is lost for good is started with an empty data directory')
+    shutil.rmtree(files_of(ensemble[1]))
+    assert '/kept' in same_tree(launch(ensemble, 1).settle())
+
+
+@pytest.mark.long
+@pytest.mark.parametrize('repairs', [True, False], ids=['repair', 'discard'])
+def test_the_advice_on_damaged_files_with_later_writes_ends_the_wait(ensemble, repairs):
+    create(ensemble[3], '/old')
+    steps.wait_until_logged(ensemble[3], '/old')
+    stop(ensemble, 3)
+    create(ensemble.settle()[1], *HUNDRED)
+    stop(ensemble, 1, 2)
+    intact = {sid: {log.name: log.read_bytes() for log in files_of(ensemble[sid]).glob('log.*')} for sid in (1, 2)}
+    for sid in (1, 2):
+        damage(ensemble[sid])
+    launch(ensemble, 1, 2, 3)[3].wait_for_log('empty version-2 of server 1, 2')
+    stop(ensemble, 1, 2)
+    for sid in (1, 2):
+        if repairs:
+            for name, data in intact[sid].items():
+                (files_of(ensemble[sid]) / (name.replace('.', '-') + '.damaged')).write_bytes(data)
+        else:
+            for file in files_of(ensemble[sid]).iterdir():
+                file.unlink()
+    tree = same_tree(launch(ensemble, 1, 2).settle())
+    assert '/old' in tree and ('/n99' in tree) == repairs
+
+
 def test_an_observer_warns_when_it_discards_writes_that_the_voters_have_lost(build, ours):
     ensemble = steps.patient([ours] * 4, observers=[4]).start(leader=3)
     create(ensemble[1], '/old')
@@ -152,6 +189,23 @@ def test_members_that_were_restored_at_different_times_agree_and_the_last_replac
     create(launch(ensemble, 1, 2).settle()[1], '/new')
     restore(build, backup, ensemble[3], epoch + 1)
     assert_3_replaces_nothing(ensemble)
+
+
+def test_the_advice_on_going_back_to_a_backup_restores_it(build, ensemble):
+    backup = back_up(build, ensemble)
+    create(ensemble.settle()[1], '/new')
+    restore(build, backup, ensemble[3])
+    ensemble[3].cfg['admin.restore.enabled'] = 'true'
+    web.with_admin(ensemble[3]).start()
+    refusal = web.ask(ensemble[3], '/commands/restore', 'POST', Path(backup).read_bytes(), {'Authorization': 'ip'})
+    advice = "stop all members, move version-2 out of each dataDir, run 'zktool restore-backup FILE DATADIR' with the same FILE"
+    assert refusal.status == 409 and advice in refusal.text and advice in ensemble[3].log()
+    stop(ensemble, 1, 2, 3)
+    for member in ensemble:
+        files_of(member).rename(member.home + '/away')
+        run(build.tool, 'restore-backup', backup, member.data_dir)
+    tree = same_tree(ensemble.start())
+    assert '/old' in tree and '/new' not in tree
 
 
 @pytest.mark.no_retry('checks for lost writes')
