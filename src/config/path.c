@@ -7,6 +7,7 @@
 
 #include "base/charset.h"
 #include "base/data_place.h"
+#include "base/utf8.h"
 #include "config/entries.h"
 #include "config/java_data.h"
 
@@ -100,15 +101,55 @@ static void say_reading(zk_config_t *config, const zk_path_reading_t *reading, c
                       place->key, place->line, zk_value_trim(place->raw, config->pool), chosen);
 }
 
-/* Report characters that are part of the path VALUE but were probably not meant to be. */
+static bool is_invisible(uint32_t point)
+{
+    return point == 0xa0 || point == 0xad || (point >= 0x2000 && point <= 0x200f) ||
+           (point >= 0x2028 && point <= 0x202f) || (point >= 0x205f && point <= 0x206f) || point == 0x3000 ||
+           point == 0xfeff;
+}
+
+/* The first character of VALUE that an editor shows as a space or not at all, except an ASCII space; or 0. */
+static uint32_t find_invisible(const char *value)
+{
+    uint32_t point = 0;
+
+    for (size_t at = 0, size = strlen(value); at < size && !is_invisible(point);)
+        at += zk_utf8_next(value + at, size - at, &point);
+    return is_invisible(point) ? point : 0;
+}
+
+/* The last four marks are full-width: a parenthesis, a square bracket, a number sign and a semicolon. */
+static bool has_comment(const char *value)
+{
+    static const char *const marks[] = {"#", " //", "\t//", " ;", "\t;",
+                                        "\xef\xbc\x88", "\xe3\x80\x90", "\xef\xbc\x83", "\xef\xbc\x9b"};
+    const char *slashes = strrchr(value, '/');
+    size_t size = strlen(value);
+
+    for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++)
+        if (strstr(value, marks[i]) != NULL)
+            return true;
+    /* "Program Files (x86)" and a doubled separator are ordinary parts of a path. */
+    return (size > 0 && value[size - 1] == ')' && strstr(value, " (") != NULL) ||
+           (slashes != NULL && slashes > value && slashes[-1] == '/' &&
+            (slashes[1] == ' ' || !zk_charset_is_ascii(zk_str(slashes))));
+}
+
+/* Report characters that are part of the path VALUE but were probably not meant to be.  They stay, because ZooKeeper
+ * and earlier releases have stored their data under that name. */
 static void say_decoration(zk_config_t *config, const char *value, const config_place_t *place)
 {
     size_t size = strlen(value);
 
-    if (strstr(value, " #") != NULL || strstr(value, "\t#") != NULL)
+    if (has_comment(value))
         zk_config_say(config, ZK_LOG_WARN,
                       "%s in line %d is the directory '%s': a comment takes a line of its own",
                       place->key, place->line, value);
+    if (find_invisible(value) != 0)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "%s in line %d has the invisible character U+%04X, which is part of the name '%s': type the "
+                      "line again, and move any files that are already there",
+                      place->key, place->line, (unsigned)find_invisible(value), value);
     if (size > 1 && (*value == '"' || *value == '\'') && value[size - 1] == *value)
         zk_config_say(config, ZK_LOG_WARN,
                       "%s in line %d is %s, quotes included: write it without them", place->key,
@@ -158,8 +199,11 @@ apr_status_t zk_config_check_path(zk_config_t *config, const char *value,
 
     if (place->raw != NULL && row != NULL && row->type == CONFIG_TYPE_PATH && row->source == CONFIG_EITHER)
         return rv; /* it is checked again as a property */
-    if (rv == APR_SUCCESS && *value != '\0' && is_relative(value, config->pool) && strncmp(value, "./", 2) != 0 &&
-        strncmp(value, ".\\", 2) != 0 && !is_bare_name(place->key, value))
+    if (rv == APR_SUCCESS && *value != '\0' && strchr("~$%", *value) != NULL)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "%s is relative, because ~ and variables are not expanded: write the full path", value);
+    else if (rv == APR_SUCCESS && *value != '\0' && is_relative(value, config->pool) && strncmp(value, "./", 2) != 0 &&
+             strncmp(value, ".\\", 2) != 0 && !is_bare_name(place->key, value))
         zk_config_say(config, ZK_LOG_WARN,
                       "%s is relative. Prepend ./ to indicate that you're sure!", value);
     return rv;

@@ -112,8 +112,29 @@ static void comments_and_quotes_in_a_path_cause_a_warning(void)
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "is \"/srv/zk\", quotes included"), 1);
 }
 
+static void pasted_text_in_a_path_is_kept_and_reported(void)
+{
+    static const char *const cases[][2] = {{"/srv/zk#data", "a comment takes"},
+                                           {"/srv/zk // data", "a comment takes"},
+                                           {"/srv/zk//" DATA_UTF8, "a comment takes"},
+                                           {"/srv/zk (data)", "a comment takes"},
+                                           {"/srv/zk\xef\xbc\x88" DATA_UTF8 "\xef\xbc\x89", "a comment takes"},
+                                           {"/srv/zk\xc2\xa0", "U+00A0"},
+                                           {"/srv/zk\xe2\x80\x8b", "U+200B"},
+                                           {"\xe2\x80\xaa/srv/zk", "U+202A"}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        check_reading("dataDir", cases[i][0], cases[i][0]);
+        CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, cases[i][1]), 1);
+    }
+    config_accepted("dataLogDir=/Program Files (x86)/zk//log");
+    CU_ASSERT_EQUAL(config_warnings(), 0);
+}
+
 static void a_relative_path_causes_a_warning(void)
 {
+    config_accepted("dataDir=~/data\ndataLogDir=$ZOOKEEPER_HOME/log");
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "are not expanded"), 2);
     config_accepted("dataDir=data");
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "data is relative. Prepend ./ to indicate"), 1);
     config_accepted("dataLogDir=./data");
@@ -130,6 +151,7 @@ static const zk_test_t tests[] = {
     {"non-ASCII characters are read as typed", non_ascii_characters_are_read_as_typed},
     {"comments and quotes in a path cause a warning",
      comments_and_quotes_in_a_path_cause_a_warning},
+    {"pasted text in a path is kept and reported", pasted_text_in_a_path_is_kept_and_reported},
     {"a relative path causes a warning", a_relative_path_causes_a_warning},
     {NULL, NULL}};
 
