@@ -31,6 +31,14 @@ apr_status_t plat_unit_restart(const char *name, zk_note_t *note)
     return plat_unit_check(name, note);
 }
 
+apr_status_t plat_unit_inspect(plat_unit_process_t *process, int64_t pid, apr_pool_t *pool, zk_note_t *note)
+{
+    (void)process;
+    (void)pid;
+    (void)pool;
+    return zk_note(note, APR_ENOTIMPL, "Windows has no systemd units");
+}
+
 int plat_unit_call(const plat_unit_process_t *process, int (*fn)(void *), void *baton)
 {
     (void)process;

@@ -34,9 +34,10 @@ void zk_digest_users_destroy(zk_digest_users_t *users)
     zk_free(users);
 }
 
-void zk_digest_users_replace(zk_digest_users_t *users, const char *const *ids, int count)
+bool zk_digest_users_replace(zk_digest_users_t *users, const char *const *ids, int count)
 {
     zk_map_str_t fresh = ZK_MAP_STR_INIT, old;
+    bool has_changed;
 
     for (int i = 0; i < count; i++)
         zk_map_str_set(&fresh, zk_str(ids[i]), users);
@@ -44,7 +45,11 @@ void zk_digest_users_replace(zk_digest_users_t *users, const char *const *ids, i
     old = users->ids;
     users->ids = fresh;
     atomic_store(&users->is_locked, false);
+    has_changed = old.live != fresh.live;
+    for (int i = 0; i < count && !has_changed; i++)
+        has_changed = zk_map_str_get(&old, zk_str(ids[i])) == NULL;
     zk_map_str_free(&old);
+    return has_changed;
 }
 
 bool zk_digest_users_contain(zk_digest_users_t *users, zk_str_t id)

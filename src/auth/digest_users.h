@@ -14,8 +14,8 @@ typedef struct zk_digest_users zk_digest_users_t;
 zk_digest_users_t *zk_digest_users_create(void);
 void zk_digest_users_destroy(zk_digest_users_t *users);
 
-/* Replace the set by copies of COUNT IDS of the form USER:HASH. */
-void zk_digest_users_replace(zk_digest_users_t *users, const char *const *ids, int count);
+/* Replace the set by copies of COUNT IDS of the form USER:HASH.  Returns true if that has changed it. */
+bool zk_digest_users_replace(zk_digest_users_t *users, const char *const *ids, int count);
 
 bool zk_digest_users_contain(zk_digest_users_t *users, zk_str_t id);
 

@@ -143,7 +143,7 @@ bool zk_config_takes_jaas_users(const zk_config_t *config);
 /* Read config->digest_users, after zk_config_open_sasl. */
 apr_status_t zk_config_open_digest_users(zk_config_t *config, const char *name, zk_note_t *note);
 /* Give CONFIG the users of FRESH, unless FRESH reads them in another way. */
-void zk_config_adopt_digest_users(const zk_config_t *config, const zk_config_t *fresh);
+bool zk_config_adopt_digest_users(const zk_config_t *config, const zk_config_t *fresh);
 
 /* ---- print.c ---- */
 /* Warn of entries in 4lw.commands.whitelist that enable nothing. */

@@ -139,11 +139,11 @@ apr_status_t zk_config_open_digest_users(zk_config_t *config, const char *name, 
     return APR_SUCCESS;
 }
 
-void zk_config_adopt_digest_users(const zk_config_t *config, const zk_config_t *fresh)
+bool zk_config_adopt_digest_users(const zk_config_t *config, const zk_config_t *fresh)
 {
-    if (config->digest_users != NULL && fresh->digest_users != NULL &&
-        strcmp(config->digest_users_source, fresh->digest_users_source) == 0 &&
-        strcmp(config->digest_auth_algorithm, fresh->digest_auth_algorithm) == 0)
-        zk_digest_users_replace(config->digest_users, (const char *const *)(const void *)fresh->digest_ids->elts,
-                                fresh->digest_ids->nelts);
+    return config->digest_users != NULL && fresh->digest_users != NULL &&
+           strcmp(config->digest_users_source, fresh->digest_users_source) == 0 &&
+           strcmp(config->digest_auth_algorithm, fresh->digest_auth_algorithm) == 0 &&
+           zk_digest_users_replace(config->digest_users, (const char *const *)(const void *)fresh->digest_ids->elts,
+                                   fresh->digest_ids->nelts);
 }

@@ -62,10 +62,10 @@ const apr_array_header_t *zk_config_list_changes(const zk_config_t *before, cons
     return names;
 }
 
-void zk_config_adopt(const zk_config_t *config, const zk_config_t *fresh)
+bool zk_config_adopt(const zk_config_t *config, const zk_config_t *fresh)
 {
-    zk_config_adopt_digest_users(config, fresh);
     atomic_store((_Atomic(int32_t) *)(uintptr_t)&config->connections_per_ip_max, fresh->connections_per_ip_max);
     atomic_store((_Atomic(int32_t) *)(uintptr_t)&config->connections_max, fresh->connections_max);
     atomic_store((_Atomic(const char *) *)(uintptr_t)&config->log_level, zk_log_level_name(fresh->log_lowest));
+    return zk_config_adopt_digest_users(config, fresh);
 }

@@ -16,6 +16,7 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "transport/permit.h"
 #include "transport/socket.h"
 #include "wire/frame.h"
 #include "wire/opcode.h"
@@ -117,6 +118,29 @@ apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_
 }
 
 /* ---- reading ---- */
+
+void zk_net_set_permit(zk_net_t *net, bool (*verify)(void *baton, uint64_t client, const uint8_t *token))
+{
+    net->verify_permit = verify;
+}
+
+/* Respond to the permit that begins the SIZE bytes at DATA, if it is complete.  Returns the number of bytes used. */
+static size_t check_permit(zk_net_t *net, zk_conn_t *conn, const uint8_t *data, size_t size)
+{
+    uint64_t client = zk_conn_number(conn);
+    uint8_t response = ZK_PERMIT_DENIED;
+
+    if (size < ZK_PERMIT_BYTES)
+        return 0;
+    if (conn->local && net->verify_permit != NULL &&
+        net->verify_permit(net->handlers.baton, client, data + ZK_PERMIT_MAGIC_BYTES))
+        response = ZK_PERMIT_ACCEPTED;
+    zk_net_send(net, client, &response, sizeof(response));
+    if (response == ZK_PERMIT_ACCEPTED)
+        return ZK_PERMIT_BYTES;
+    zk_net_close(net, client);
+    return size;
+}
 
 /* The first four bytes: a four-letter word, or the length of a frame, which then begins at *USED.  Returns false when
  * more bytes are needed to decide. */
@@ -237,6 +261,8 @@ static size_t deliver(zk_net_t *net, zk_conn_t *conn, uint8_t *data, size_t size
     zk_frame_t frame;
 
     conn->is_cut = false;
+    if (!conn->checked && may_deliver(conn) && size >= ZK_PERMIT_MAGIC_BYTES && zk_get_u32(data) == ZK_PERMIT_MAGIC)
+        return check_permit(net, conn, data, size);
     if (!conn->checked && may_deliver(conn) && !check_word(net, conn, data, size, &used))
         return 0;
     while (used < size && may_deliver(conn)) {

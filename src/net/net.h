@@ -153,6 +153,10 @@ void zk_net_set_buffers_max(zk_net_t *net, size_t bytes);
  * the clocks that handlers use.  NULL: no callback. */
 void zk_net_set_woke(zk_net_t *net, void (*woke)(void *baton));
 
+/* Call VERIFY(baton of the handlers) when a local connection begins with a permit (transport/permit.h).  If it returns
+ * true, a word or frames may follow.  Every other connection that begins with a permit is closed. */
+void zk_net_set_permit(zk_net_t *net, bool (*verify)(void *baton, uint64_t client, const uint8_t *token));
+
 /* ---- handshakes of ports with a layer ---- */
 
 typedef struct zk_net_handshakes {

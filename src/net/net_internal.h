@@ -263,6 +263,7 @@ struct zk_net {
     int64_t dropped;
     void (*woke)(void *baton);
     void (*proved)(void *baton, uint64_t client, const zk_proof_facts_t *facts);
+    bool (*verify_permit)(void *baton, uint64_t client, const uint8_t *token);
     zk_net_handshakes_t handshakes;
     bool refuses_handshakes;
     int64_t handshake_log_ms;    /* how far the lines about failed ones have used up their time */

@@ -17,8 +17,9 @@
 
 typedef enum zk_origin {
     ZK_ORIGIN_REMOTE,
-    ZK_ORIGIN_LOCAL,  /* a program on this machine */
-    ZK_ORIGIN_CONSOLE /* this server's console, which cannot use another server */
+    ZK_ORIGIN_LOCAL,   /* a program on this machine */
+    ZK_ORIGIN_CONSOLE, /* this server's console, which cannot use another server */
+    ZK_ORIGIN_PERMIT   /* an administrator of this machine, who gets maintenance commands and no session */
 } zk_origin_t;
 
 typedef enum zk_event_type {
@@ -71,6 +72,7 @@ typedef struct zk_event {
         struct {
             uint64_t client;
             zk_str_t scheme, id;
+            bool has_permit; /* in place of an identity: see ZK_ORIGIN_PERMIT */
         } client_proved;
         struct {
             uint64_t client;

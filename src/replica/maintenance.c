@@ -1,7 +1,8 @@
 /* maintenance.c -- takes an operator's orders for planned work, and passes them to the member that they are for.
  *
  * An operator's connection has no session, so a server grants it whatever its role is, also when it is drained.  It
- * logs in as any other.  Its rights are checked here, once; the members trust each other, as they do for writes.
+ * logs in as any other, unless it has a permit (server/permit.h).  Its rights are checked here, once; the members trust
+ * each other, as they do for writes.
  *
  *     zkserver -> [observer ->] follower -> leader -> follower [-> observer]       and the answer the same way back
  *
@@ -272,6 +273,14 @@ void zk_maintenance_packet(zk_replica_t *replica, uint64_t link, zk_str_t data)
 
 /* ---- operators ---- */
 
+void zk_maintenance_permit(zk_replica_t *replica, uint64_t handle)
+{
+    zk_replica_client_t *client = zk_replica_client_find(replica, handle);
+
+    if (client != NULL && client->state == ZK_REPLICA_CLIENT_NEW)
+        client->origin = ZK_ORIGIN_PERMIT;
+}
+
 bool zk_maintenance_connect(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
 {
     zk_reader_t reader = zk_reader(frame.data, zk_str_size(frame));
@@ -307,15 +316,10 @@ static const char *operation_of(int32_t order)
 static bool may_order(const zk_replica_t *replica, const zk_replica_client_t *client,
                       const zk_maintenance_request_t *request)
 {
-    const zk_replica_options_t *options = &replica->options;
-
-    if (zk_replica_may_reconfigure(replica, client->identities))
+    if (client->origin == ZK_ORIGIN_PERMIT || zk_replica_may_reconfigure(replica, client->identities))
         return true;
-    if (client->origin != ZK_ORIGIN_LOCAL || !options->trusts_local)
-        return false;
-    return request->order != ZK_ORDER_SET_LOG_LEVEL ||
-           (request->sid == ZK_NO_SERVER && is_log_level(request->argument) && options->take_log_permit != NULL &&
-            options->take_log_permit(options->log_permit_baton, (zk_log_level_t)request->argument));
+    return client->origin == ZK_ORIGIN_LOCAL && replica->options.trusts_local &&
+           request->order != ZK_ORDER_SET_LOG_LEVEL;
 }
 
 static zk_code_t take_order(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid, zk_reader_t *reader)

@@ -67,7 +67,7 @@ static void receive_request(zk_replica_t *replica, zk_replica_client_t *client, 
         zk_logins_receive(replica, client, xid, &reader);
         return;
     }
-    if (!zk_auth_enforced_ok(&replica->options.auth, client->identities)) {
+    if (client->origin != ZK_ORIGIN_PERMIT && !zk_auth_enforced_ok(&replica->options.auth, client->identities)) {
         zk_log_message_not_authenticated(replica, client);
         zk_reply_order_answer(replica, client, xid, type, 0,
                               ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH, true);
@@ -90,7 +90,7 @@ static void receive_connect(zk_replica_t *replica, zk_replica_client_t *client, 
 {
     if (zk_maintenance_connect(replica, client, frame))
         return;
-    if (zk_role_takes_clients(replica))
+    if (zk_role_takes_clients(replica) && client->origin != ZK_ORIGIN_PERMIT)
         zk_handshake_connect(replica, client, frame);
     else
         zk_replica_client_finish(replica, client);

@@ -400,8 +400,11 @@ void zk_replica_step(zk_replica_t *replica, const zk_event_t *event, zk_actions_
                                  event->client_opened.port, event->client_opened.origin);
         break;
     case ZK_EVENT_CLIENT_PROVED:
-        zk_replica_client_proved(replica, event->client_proved.client, event->client_proved.scheme,
-                                 event->client_proved.id);
+        if (event->client_proved.has_permit)
+            zk_maintenance_permit(replica, event->client_proved.client);
+        else
+            zk_replica_client_proved(replica, event->client_proved.client, event->client_proved.scheme,
+                                     event->client_proved.id);
         break;
     case ZK_EVENT_CLIENT_ANSWERED:
         zk_logins_answered(replica, event->client_answered.client, event->client_answered.token,

@@ -103,9 +103,6 @@ typedef struct zk_replica_options {
     bool has_keeper_extensions; /* keeper.extensions */
     bool trusts_local; /* maintenance.trustLocal */
     bool needs_certificate; /* no port serves a client without one */
-    /* Has an administrator of this machine permitted one change of the log to LEVEL?  NULL: never. */
-    bool (*take_log_permit)(const void *baton, zk_log_level_t level);
-    const void *log_permit_baton;
     bool reconfig_enabled;
     int32_t voters_min; /* that a reconfiguration must leave: 2; 1 with standaloneEnabled=false */
     bool multi_address; /* a server may have several addresses */

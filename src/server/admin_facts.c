@@ -35,6 +35,8 @@ struct zk_source {
     int64_t next_turn_ms; /* of the metrics' quantiles */
     zk_peers_t *peers; /* NULL: none */
     zk_snapshot_thread_t *snapshots; /* NULL before the first zk_source_look */
+    zk_certificates_t *certificates; /* NULL: none */
+    bool has_failed_reload;
     int64_t trace_mask;
     int64_t durable_zxid, log_moved_ms; /* when the log was last idle or made progress */
     int64_t log_waiting_ms;             /* since then, as of the last pass */
@@ -124,7 +126,8 @@ static bool report_health(void *baton, const zk_health_request_t *request, zk_bu
     bool lacks_files = source->snapshots != NULL && zk_snapshot_thread_loss(source->snapshots) != ZK_FILES_COMPLETE;
     const zk_health_sources_t sources = {source->config, &source->admin, source->words, source->peers,
                                          source->log_waiting_ms, lacks_files,
-                                         {source->port != 0, source->secure_port != 0, source->is_port_local}};
+                                         {source->port != 0, source->secure_port != 0, source->is_port_local},
+                                         source->has_failed_reload, source->certificates};
     apr_pool_t *scratch;
     bool is_complete;
 
@@ -251,6 +254,12 @@ void zk_source_set_peers(zk_source_t *source, zk_peers_t *peers, const zk_client
 void zk_source_set_quorum_size(zk_source_t *source, int32_t voters)
 {
     source->admin.quorum_size = voters;
+}
+
+void zk_source_set_reloads(zk_source_t *source, bool has_failed, zk_certificates_t *certificates)
+{
+    source->has_failed_reload = has_failed;
+    source->certificates = certificates;
 }
 
 void zk_source_set_audit_lost(zk_source_t *source, int64_t events)

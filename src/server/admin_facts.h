@@ -31,6 +31,9 @@ const struct zk_admin_facts *zk_source_facts(const zk_source_t *source);
 
 /* The number of voters in the server list. */
 void zk_source_set_quorum_size(zk_source_t *source, int32_t voters);
+/* For the health report: whether the last reload HAS_FAILED, and the CERTIFICATES, which may be NULL. */
+struct zk_certificates;
+void zk_source_set_reloads(zk_source_t *source, bool has_failed, struct zk_certificates *certificates);
 /* The EVENTS that the audit log has lost so far. */
 void zk_source_set_audit_lost(zk_source_t *source, int64_t events);
 

@@ -8,6 +8,7 @@
  * Facts: upstream FileChangeWatcher.java, X509Util.java (enableCertFileReloading), which watch directories. */
 #include "server/certificates.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <apr_strings.h>
 #include <apr_thread_cond.h>
@@ -17,7 +18,7 @@
 #include "base/plat.h"
 #include "tls/inspect.h"
 
-enum { ITEMS_MAX = 4, LOOK_MS = 4000, EXPIRES_DAYS = 30 };
+enum { ITEMS_MAX = 4, LOOK_MS = 4000, EXPIRES_DAYS = 30, SETTING_BYTES = 80 };
 
 #define DAY_MS ((int64_t)24 * 3600 * 1000)
 
@@ -32,10 +33,13 @@ struct zk_certificates {
     int count;
     const zk_config_t *config;    /* whose JAAS file is looked after; NULL: none is */
     zk_config_stamp_t jaas_stamp; /* of the file that was read last */
+    char jaas_failure[ZK_NOTE_BYTES]; /* why that file is unusable; "": it is not */
     plat_thread_t thread;
     apr_thread_mutex_t *lock;
     apr_thread_cond_t *changed;
-    bool is_stopped, is_asked; /* under LOCK */
+    /* Under LOCK. */
+    bool is_stopped, is_asked, is_responding;
+    char unusable[SETTING_BYTES]; /* see zk_certificates_find_unusable; "": none */
 };
 
 /* ---- the thread ---- */
@@ -68,13 +72,31 @@ static void renew_logins(zk_certificates_t *certificates)
     zk_note_t note = {""};
     bool has_changed = false;
 
+    if (certificates->jaas_failure[0] != '\0') /* corrected permissions do not change the stamp */
+        memset(&certificates->jaas_stamp, 0, sizeof(certificates->jaas_stamp));
     if (zk_config_renew_logins(certificates->config, &certificates->jaas_stamp, &has_changed,
-                               &note) != APR_SUCCESS)
-        zk_error("The changed JAAS file '%s' cannot be used, and the former users and keys stay in "
-                 "use: %s",
-                 file, note.text);
-    else if (has_changed)
+                               &note) != APR_SUCCESS) {
+        if (strcmp(certificates->jaas_failure, note.text) != 0)
+            zk_error("The changed JAAS file '%s' cannot be used, and the former users and keys stay in use: %s", file,
+                     note.text);
+        apr_cpystrn(certificates->jaas_failure, note.text, sizeof(certificates->jaas_failure));
+    } else if (has_changed) {
+        certificates->jaas_failure[0] = '\0';
         zk_info("The JAAS file '%s' was read again: new logins use it", file);
+    }
+}
+
+/* If a file of ITEM is unusable, write the name of its setting to the SETTING_BYTES of SETTING. */
+static void check(const item_t *item, char *setting)
+{
+    zk_note_t note = {""};
+
+    if (zk_tls_check(item->is.tls, &note) == APR_SUCCESS)
+        return;
+    if (strncmp(note.text, item->is.prefix, strlen(item->is.prefix)) == 0)
+        snprintf(setting, SETTING_BYTES, "%.*s", (int)strcspn(note.text, ": "), note.text);
+    else
+        snprintf(setting, SETTING_BYTES, "%skeyStore.location", item->is.prefix);
 }
 
 static void warn_of_end(item_t *item)
@@ -103,16 +125,18 @@ static void warn_of_end(item_t *item)
             item->is.prefix, text, cure);
 }
 
-/* Wait until it is time to look, or somebody asks for it; false: stop. */
-static bool sleep_until_due(zk_certificates_t *certificates, bool *is_asked)
+/* Wait until it is time to look, or somebody asks for it; false: stop.  Publishes UNUSABLE first. */
+static bool sleep_until_due(zk_certificates_t *certificates, const char *unusable, bool *is_asked)
 {
     bool is_stopped;
 
     apr_thread_mutex_lock(certificates->lock);
+    apr_cpystrn(certificates->unusable, unusable, sizeof(certificates->unusable));
+    certificates->is_responding = false;
     if (!certificates->is_stopped && !certificates->is_asked)
         (void)apr_thread_cond_timedwait(certificates->changed, certificates->lock,
                                         (apr_interval_time_t)LOOK_MS * 1000);
-    *is_asked = certificates->is_asked;
+    *is_asked = certificates->is_responding = certificates->is_asked;
     certificates->is_asked = false;
     is_stopped = certificates->is_stopped;
     apr_thread_mutex_unlock(certificates->lock);
@@ -122,21 +146,26 @@ static bool sleep_until_due(zk_certificates_t *certificates, bool *is_asked)
 static void run(void *baton)
 {
     zk_certificates_t *certificates = baton;
+    char unusable[SETTING_BYTES];
     bool is_asked = false;
 
     plat_thread_set_name("zk-certificates");
     zk_log_name_thread("certificates");
     do {
+        unusable[0] = '\0';
         for (int i = 0; i < certificates->count; i++) {
             item_t *item = &certificates->items[i];
 
+            check(item, unusable);
             if (is_asked || item->is.is_automatic)
                 reload(item);
             warn_of_end(item);
         }
         if (certificates->config != NULL)
             renew_logins(certificates);
-    } while (sleep_until_due(certificates, &is_asked));
+        if (certificates->jaas_failure[0] != '\0')
+            apr_cpystrn(unusable, "java.security.auth.login.config", sizeof(unusable));
+    } while (sleep_until_due(certificates, unusable, &is_asked));
 }
 
 /* ---- interface ---- */
@@ -194,4 +223,28 @@ void zk_certificates_look(zk_certificates_t *certificates)
     certificates->is_asked = true;
     apr_thread_cond_signal(certificates->changed);
     apr_thread_mutex_unlock(certificates->lock);
+}
+
+bool zk_certificates_are_pending(zk_certificates_t *certificates)
+{
+    bool is_pending;
+
+    if (certificates == NULL)
+        return false;
+    apr_thread_mutex_lock(certificates->lock);
+    is_pending = certificates->is_asked || certificates->is_responding;
+    apr_thread_mutex_unlock(certificates->lock);
+    return is_pending;
+}
+
+const char *zk_certificates_find_unusable(zk_certificates_t *certificates, apr_pool_t *pool)
+{
+    const char *setting;
+
+    if (certificates == NULL)
+        return NULL;
+    apr_thread_mutex_lock(certificates->lock);
+    setting = certificates->unusable[0] != '\0' ? apr_pstrdup(pool, certificates->unusable) : NULL;
+    apr_thread_mutex_unlock(certificates->lock);
+    return setting;
 }

@@ -30,4 +30,11 @@ apr_status_t zk_certificates_start(zk_certificates_t **certificates,
 /* From any thread: look at all of them now.  NULL is accepted. */
 void zk_certificates_look(zk_certificates_t *certificates);
 
+/* From any thread: is such a request not completed yet?  NULL is accepted. */
+bool zk_certificates_are_pending(zk_certificates_t *certificates);
+
+/* From any thread: the name, in POOL, of a setting whose file has become unusable, so that the server could not start
+ * again; NULL if there is none.  NULL is accepted. */
+const char *zk_certificates_find_unusable(zk_certificates_t *certificates, apr_pool_t *pool);
+
 #endif

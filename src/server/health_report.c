@@ -120,6 +120,17 @@ static void check_certificate(apr_array_header_t *findings, int64_t *earliest_s,
             prefix, days);
 }
 
+/* The reasons may quote the files, so they are only logged. */
+static void check_reloads(apr_array_header_t *findings, const zk_health_readings_t *readings)
+{
+    if (readings->has_failed_reload)
+        add(findings, ZK_HEALTH_WARNING, "Run `zkserver reload` on that server, and correct what it reports.",
+            "the last reload failed, so the previous settings and users still apply");
+    if (readings->unusable_setting != NULL)
+        add(findings, ZK_HEALTH_WARNING, "Correct the file. `zkserver reload` on that server prints the reason.",
+            "the file of %s is unusable, so the server could not restart", readings->unusable_setting);
+}
+
 void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *config,
                              const zk_health_readings_t *readings, apr_pool_t *pool)
 {
@@ -138,6 +149,7 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
     check_space(findings, config, readings);
     check_latency(findings, config, readings);
     check_archive(findings, config, readings);
+    check_reloads(findings, readings);
     check_certificate(findings, &answer->certificate_expires_s, config->client_tls, "ssl", now_s);
     check_certificate(findings, &answer->certificate_expires_s, config->quorum_tls, "ssl.quorum", now_s);
     check_certificate(findings, &answer->certificate_expires_s, config->metrics_tls, "metricsProvider.ssl", now_s);
@@ -189,6 +201,8 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
     const zk_health_readings_t readings = {
         .is_disk_hung = sources->log_waiting_ms > LOG_WAIT_MS_MAX || zk_disk_watch_health(zab) == ZK_DISK_HEALTH_HUNG,
         .lacks_files = sources->lacks_files,
+        .has_failed_reload = sources->has_failed_reload,
+        .unusable_setting = zk_certificates_find_unusable(sources->certificates, pool),
         .disk_free_bytes = facts->disk_free_bytes,
         .disk_full_in_ms = facts->disk_full_in_ms,
         .data_bytes = zk_tree_approximate_bytes(zk_replica_tree(facts->replica)),

@@ -7,6 +7,7 @@
 #include "config/config.h"
 #include "peer/peer.h"
 #include "replica/survey_health.h"
+#include "server/certificates.h"
 
 /* The client ports that are open now. */
 typedef struct zk_health_ports {
@@ -22,11 +23,14 @@ typedef struct zk_health_sources {
     int64_t log_waiting_ms; /* how long the transaction log has had pending writes without finishing one */
     bool lacks_files;       /* see store/needed.h */
     zk_health_ports_t ports;
+    bool has_failed_reload;
+    zk_certificates_t *certificates; /* may be NULL */
 } zk_health_sources_t;
 
 /* The measurements from which this server's problems follow; -1: unknown, or not applicable. */
 typedef struct zk_health_readings {
-    bool is_disk_hung, lacks_files;
+    bool is_disk_hung, lacks_files, has_failed_reload;
+    const char *unusable_setting; /* whose certificate or JAAS file is unusable; NULL: none */
     int64_t disk_free_bytes, disk_full_in_ms, data_bytes, fsync_ms;
     int64_t outstanding;
     int64_t archive_waiting_logs, archive_failing_ms, archive_lag_ms;

@@ -4,6 +4,7 @@
  * reload, because the rate limits point into it. */
 #include "server/server_internal.h"
 
+#include <string.h>
 #include <apr_strings.h>
 
 #include "base/log_settings.h"
@@ -19,46 +20,74 @@ void zk_server_reload(zk_server_t *server, zk_config_t *fresh)
 {
     zk_certificates_look(server->certificates);
     zk_audit_log_reopen(server->audit);
+    atomic_store(&server->has_failed_reload, fresh == NULL && server->config->file != NULL);
     if (fresh == NULL)
         return;
+    zk_free(atomic_exchange(&server->reload_report, NULL));
     discard(atomic_exchange(&server->pending_config, fresh));
     zk_net_wake(server->net);
 }
 
-static void log_changes(const zk_server_t *server, const zk_config_t *previous, const zk_config_t *fresh)
+char *zk_server_take_reload_report(zk_server_t *server)
 {
-    const apr_array_header_t *applied = zk_config_list_changes(previous, fresh, true);
-    const apr_array_header_t *pending = zk_config_list_changes(server->config, fresh, false);
+    return zk_certificates_are_pending(server->certificates) ? NULL : atomic_exchange(&server->reload_report, NULL);
+}
 
-    for (int i = 0; i < fresh->messages->nelts; i++)
-        if (APR_ARRAY_IDX(fresh->messages, i, zk_config_message_t).level >= ZK_LOG_WARN)
-            zk_warn("Reload: %s", APR_ARRAY_IDX(fresh->messages, i, zk_config_message_t).text);
-    if (pending->nelts > 0)
-        zk_warn("Reload: these changes require a restart: %s", apr_array_pstrcat(fresh->pool, pending, ' '));
-    zk_info("Reload: %s is in order; applied changes: %s", fresh->file,
-            applied->nelts > 0 ? apr_array_pstrcat(fresh->pool, applied, ' ') : "none");
+/* Log the changes, and return the same as a report, to be freed with zk_free. */
+static char *report_changes(const zk_server_t *server, const zk_config_t *previous, const zk_config_t *fresh,
+                            bool has_new_users)
+{
+    apr_pool_t *pool = fresh->pool;
+    apr_array_header_t *applied = apr_array_copy(pool, zk_config_list_changes(previous, fresh, true));
+    const apr_array_header_t *pending = zk_config_list_changes(server->config, fresh, false);
+    const char *warnings = "", *text;
+
+    if (has_new_users)
+        APR_ARRAY_PUSH(applied, const char *) = "enforce.auth.digestUsers";
+    for (int i = 0; i < fresh->messages->nelts; i++) {
+        const zk_config_message_t *message = &APR_ARRAY_IDX(fresh->messages, i, zk_config_message_t);
+
+        if (message->level < ZK_LOG_WARN)
+            continue;
+        zk_warn("Reload: %s", message->text);
+        warnings = apr_pstrcat(pool, warnings, "warning: ", message->text, "\n", NULL);
+    }
+    if (pending->nelts > 0) {
+        text = apr_array_pstrcat(pool, pending, ' ');
+        zk_warn("Reload: these changes require a restart: %s", text);
+        warnings = apr_pstrcat(pool, warnings, "warning: these changes require a restart: ", text, "\n", NULL);
+    }
+    text = applied->nelts > 0 ? apr_array_pstrcat(pool, applied, ' ') : "none";
+    if (server->certificates != NULL)
+        text = apr_pstrcat(pool, text, "; changed certificate and JAAS files are read too", NULL);
+    zk_info("Reload: %s is in order; applied changes: %s", fresh->file, text);
+    text = apr_pstrcat(pool, "applied changes: ", text, "\n", warnings, NULL);
+    return memcpy(zk_malloc(strlen(text) + 1), text, strlen(text) + 1);
 }
 
 void zk_server_apply_reload(zk_server_t *server)
 {
     const zk_config_t *previous = server->reloaded_config != NULL ? server->reloaded_config : server->config;
     zk_config_t *fresh;
+    char *report;
 
+    zk_source_set_reloads(server->source, atomic_load(&server->has_failed_reload), server->certificates);
     if (atomic_load(&server->pending_config) == NULL)
         return;
     fresh = atomic_exchange(&server->pending_config, NULL);
     zk_replica_set_rate_rules(server->replica, (const void *)fresh->rate_rules->elts, fresh->rate_rules->nelts);
     zk_net_limit_connections(server->net, fresh->connections_per_ip_max, fresh->connections_max);
-    zk_config_adopt(server->config, fresh);
-    log_changes(server, previous, fresh);
+    report = report_changes(server, previous, fresh, zk_config_adopt(server->config, fresh));
     if (fresh->log_lowest != previous->log_lowest) /* a log rotation must not undo `zkserver log-level` */
         zk_log_set_level(fresh->log_lowest);
     discard(server->reloaded_config);
     server->reloaded_config = fresh;
+    zk_free(atomic_exchange(&server->reload_report, report));
 }
 
 void zk_server_release_reloads(zk_server_t *server)
 {
     discard(atomic_load(&server->pending_config));
     discard(server->reloaded_config);
+    zk_free(atomic_load(&server->reload_report));
 }

@@ -44,7 +44,12 @@ int zk_server_run(zk_server_t *server);
 void zk_server_stop(zk_server_t *server, const char *reason);
 
 /* Look for changed certificates and open the audit log by its name again, from any thread.  Unless FRESH is NULL,
- * also apply its reloadable settings; the server then owns its pool. */
+ * also apply its reloadable settings; the server then owns its pool.  NULL means that a configuration file could not be
+ * loaded. */
 void zk_server_reload(zk_server_t *server, zk_config_t *fresh);
+
+/* From any thread: the lines that describe what the last reload has applied, to be freed with zk_free.  NULL: it is not
+ * complete yet. */
+char *zk_server_take_reload_report(zk_server_t *server);
 
 #endif

@@ -52,6 +52,8 @@ struct zk_server {
     const zk_config_t *config;
     zk_config_t *reloaded_config;          /* of the last reload, if any */
     _Atomic(zk_config_t *) pending_config; /* of a reload that is not applied yet */
+    _Atomic(char *) reload_report;         /* of the last applied reload, until it is taken */
+    atomic_bool has_failed_reload;
     apr_pool_t *pool;
     zk_store_t *store;
     zk_replica_t *replica;

@@ -14,7 +14,6 @@
 #include "base/plat.h"
 #include "server/ensemble.h"
 #include "server/limits.h"
-#include "server/log_permit.h"
 
 enum {
     /* Output that one connection may leave unread before its requests are no longer read: a few of
@@ -158,9 +157,7 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         .digest_enabled = config->digest_enabled,
         .enforce_quota = config->enforce_quota,
         .trusts_local = config->maintenance_trusts_local,
-        .take_log_permit = zk_log_permit_take,
         .client_port = config->client_port,
-        .log_permit_baton = config->data_dir_absolute,
         .has_no_feed = !config->feed_enabled,
         .has_keeper_extensions = config->keeper_extensions,
         .reconfig_enabled = config->reconfig_enabled,

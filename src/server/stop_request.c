@@ -47,3 +47,14 @@ void zk_stopper_reload(zk_stopper_t *stopper, zk_config_t *fresh)
         apr_pool_destroy(fresh->pool);
     leave(stopper);
 }
+
+bool zk_stopper_take_reload_report(zk_stopper_t *stopper, char **report)
+{
+    bool has_server;
+
+    enter(stopper);
+    has_server = stopper->server != NULL;
+    *report = has_server ? zk_server_take_reload_report(stopper->server) : NULL;
+    leave(stopper);
+    return has_server;
+}

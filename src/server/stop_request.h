@@ -33,4 +33,7 @@ void zk_stopper_set_server(zk_stopper_t *stopper, zk_server_t *server);
 /* From any thread and at any time: call zk_server_reload if there is a server.  Takes the pool of FRESH. */
 void zk_stopper_reload(zk_stopper_t *stopper, zk_config_t *fresh);
 
+/* The same for zk_server_take_reload_report; false if there is no server. */
+bool zk_stopper_take_reload_report(zk_stopper_t *stopper, char **report);
+
 #endif

@@ -31,6 +31,10 @@ void zk_tls_describe(zk_tls_report_t *report, const zk_tls_t *tls, apr_pool_t *p
 apr_status_t zk_tls_inspect(zk_tls_report_t *report, const zk_tls_settings_t *settings,
                             apr_pool_t *pool, zk_note_t *note);
 
+/* Could the files of TLS be loaded now?  They are read if they have changed or were unusable, but they are not applied.
+ * For the thread that calls zk_tls_reload.  Fails as zk_tls_create does. */
+apr_status_t zk_tls_check(zk_tls_t *tls, zk_note_t *note);
+
 /* Does STORE, which has a path, name a store of Windows (system_store.h) instead of a file? */
 bool zk_tls_is_system_store(const zk_tls_store_t *store);
 

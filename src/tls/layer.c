@@ -2,7 +2,7 @@
  *
  * An accepted stream may be plain where its port takes both: a TLS connection begins with a record of the kind
  * handshake (0x16), and no other protocol here begins with that byte.  Once a plain stream has returned the bytes that
- * told so, it has no layer any more. */
+ * told so, it has no layer any more.  On every client port, a stream that begins a permit is plain too. */
 #include "tls/side.h"
 
 #include <openssl/err.h>
@@ -11,6 +11,7 @@
 #include "tls/explain.h"
 #include "tls/names.h"
 #include "tls/verify.h"
+#include "transport/permit.h"
 #include "transport/socket.h"
 
 enum {
@@ -75,6 +76,7 @@ static apr_status_t begin(const zk_layer_t *functions, zk_stream_t *stream, cons
     side->socket = stream->socket;
     side->is_accepted = name == NULL;
     side->is_undecided = side->is_accepted && layer->may_be_plain;
+    side->may_be_permit = side->is_accepted && layer->is_framed && !layer->may_be_plain;
     side->is_framed = layer->is_framed;
     stream->state = side;
     if (!side->is_undecided)
@@ -106,6 +108,23 @@ static apr_status_t decide(zk_stream_t *stream, zk_tls_side_t *side)
     if (side->is_plain)
         stream->write_events = APR_POLLOUT;
     return side->is_plain ? APR_SUCCESS : start_tls(side, NULL);
+}
+
+/* Read the first byte, which tells a permit from TLS.  OpenSSL explains a connection that ends before it. */
+static apr_status_t detect_permit(zk_stream_t *stream, zk_tls_side_t *side)
+{
+    apr_size_t size = 1;
+    apr_status_t rv = apr_socket_recv(side->socket, (char *)side->head, &size);
+
+    if (APR_STATUS_IS_EAGAIN(rv)) {
+        stream->read_events = stream->write_events = APR_POLLIN;
+        return rv;
+    }
+    side->may_be_permit = false;
+    side->head_size = rv == APR_SUCCESS ? (uint8_t)size : 0;
+    side->is_plain = side->head_size > 0 && side->head[0] == ZK_PERMIT_FIRST_BYTE;
+    stream->write_events = APR_POLLOUT;
+    return APR_SUCCESS;
 }
 
 /* ---- results of OpenSSL ---- */
@@ -189,6 +208,8 @@ static apr_status_t handshake(zk_stream_t *stream)
 
     if (rv == APR_SUCCESS && side->is_undecided)
         rv = decide(stream, side);
+    if (rv == APR_SUCCESS && side->may_be_permit)
+        rv = detect_permit(stream, side);
     if (rv != APR_SUCCESS || side->is_plain || side->proof != NULL)
         return rv;
     return shake(stream, side);

@@ -29,6 +29,8 @@ struct zk_tls {
     BIO_METHOD *socket_method;
     zk_tls_published_t *published; /* NULL: revoked certificates are not looked for */
     zk_tls_stamp_t stamp;          /* of the files that were read last; belongs to zk_tls_reload */
+    zk_tls_stamp_t checked;        /* the same for zk_tls_check */
+    bool is_unusable;              /* that check has failed */
     apr_thread_mutex_t *lock;      /* of all below */
     SSL_CTX *context;
     int64_t expires;
@@ -58,6 +60,7 @@ typedef struct zk_tls_side {
     uint8_t head[ZK_TLS_HEAD_BYTES];
     uint8_t head_size, head_at;  /* first bytes, read to tell whether the connection is plain */
     bool is_undecided, is_plain; /* whether it is */
+    bool may_be_permit;          /* the first byte is not read yet, and may begin a permit */
     bool is_accepted;
     bool is_drained; /* the socket had fewer bytes than it was asked for */
     bool is_eof;

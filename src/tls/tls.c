@@ -106,6 +106,7 @@ apr_status_t zk_tls_create(zk_tls_t **made, const zk_tls_settings_t *settings, z
         apr_pool_destroy(pool);
         return rv;
     }
+    tls->checked = tls->stamp;
     tls->socket_method = zk_tls_socket_method();
     if (settings->crl || settings->ocsp) {
         tls->published = zk_tls_published_create();
@@ -173,6 +174,29 @@ static bool are_changed(const zk_tls_t *tls)
     zk_tls_stamp_take(&stamp, &tls->settings, scratch);
     apr_pool_destroy(scratch);
     return !zk_tls_stamp_is_equal(&stamp, &tls->stamp);
+}
+
+apr_status_t zk_tls_check(zk_tls_t *tls, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+    SSL_CTX *context = NULL;
+    zk_tls_stamp_t stamp;
+    apr_pool_t *scratch;
+    int64_t expires;
+
+    ZK_ASSERT(apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL) == APR_SUCCESS);
+    zk_tls_stamp_take(&stamp, &tls->settings, scratch);
+    if (tls->is_unusable || !zk_tls_stamp_is_equal(&stamp, &tls->checked))
+        rv = zk_tls_context_create(&context, &expires, &tls->settings,
+                                   apr_array_make(scratch, 2, sizeof(const char *)), note);
+    if (rv == APR_SUCCESS)
+        SSL_CTX_free(context);
+    apr_pool_destroy(scratch);
+    if (rv == APR_SUCCESS && tls->is_unusable) /* corrected permissions do not change the stamp */
+        memset(&tls->stamp, 0, sizeof(tls->stamp));
+    tls->checked = stamp;
+    tls->is_unusable = rv != APR_SUCCESS;
+    return rv;
 }
 
 apr_status_t zk_tls_reload(zk_tls_t *tls, bool *has_changed, zk_note_t *note)

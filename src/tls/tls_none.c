@@ -48,6 +48,13 @@ apr_status_t zk_tls_reload(zk_tls_t *tls, bool *has_changed, zk_note_t *note)
                    "this build has no TLS: OpenSSL 3 was missing when it was made");
 }
 
+apr_status_t zk_tls_check(zk_tls_t *tls, zk_note_t *note)
+{
+    bool has_changed;
+
+    return zk_tls_reload(tls, &has_changed, note);
+}
+
 int64_t zk_tls_expires(const zk_tls_t *tls)
 {
     (void)tls;

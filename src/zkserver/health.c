@@ -37,16 +37,17 @@ static void query_direct(const zk_operator_t *op, zk_health_t *health)
     const char *ports = zk_remote_list_ask(op->remote, ZK_CLIENT_PORTS_QUESTION, op->scratch);
     bool is_plain_local = config != NULL && config->client_address != NULL && self != NULL &&
                           zk_host_is_loopback(config->client_address) && !zk_host_is_loopback(self->host);
+    bool is_secure = op->has_permit ? config != NULL && config->client_port < 0 : op->remote->connector.layer != NULL;
     zk_client_ports_t announced = {0};
     zk_health_access_t access = {.announced = &announced,
                                  .tls = make_tls(op),
-                                 .prefers_tls = op->remote->connector.layer != NULL || is_plain_local,
+                                 .prefers_tls = is_secure || is_plain_local,
                                  .reads_lists = true,
                                  .timeout_ms = DIRECT_MS_MAX};
 
     if (ports != NULL && op->servers != NULL)
         zk_client_ports_parse(&announced, op->servers, ports);
-    if (own != NULL && op->remote->connector.layer != NULL) {
+    if (own != NULL && is_secure) {
         access.secure_port = own->port;
     } else if (own != NULL) {
         access.plain_port = is_plain_local ? 0 : own->port;

@@ -46,6 +46,10 @@ bool zk_join_names_servers(const char *word);
 apr_status_t zk_join_open(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_instance_t *instance,
                           zk_join_plan_t *plan, zk_note_t *note);
 
+/* The same after a first zk_remote_list_open, which has returned RV. */
+apr_status_t zk_join_log_in(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_instance_t *instance,
+                            zk_join_plan_t *plan, apr_status_t rv, zk_note_t *note);
+
 /* Get the right to change the list: without a credential, with that of PLAN or of the environment, or
  * with what the user types.  Prints the reason where it fails. */
 bool zk_join_get_right(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_join_plan_t *plan);

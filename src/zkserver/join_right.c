@@ -82,10 +82,14 @@ static apr_status_t open_as_required(zk_verbs_t *verbs, zk_remote_list_t *remote
 apr_status_t zk_join_open(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_instance_t *instance,
                           zk_join_plan_t *plan, zk_note_t *note)
 {
-    apr_status_t rv;
-
     zk_join_tell_waiting(verbs, remote);
-    rv = zk_remote_list_open(remote, note); /* tells whether a login is required */
+    /* The first attempt tells whether a login is required. */
+    return zk_join_log_in(verbs, remote, instance, plan, zk_remote_list_open(remote, note), note);
+}
+
+apr_status_t zk_join_log_in(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_instance_t *instance,
+                            zk_join_plan_t *plan, apr_status_t rv, zk_note_t *note)
+{
     if (rv != APR_SUCCESS && rv != ZK_E_CONFIG)
         return rv;
     if (!take_login(remote, verbs->err, note))

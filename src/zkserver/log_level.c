@@ -5,35 +5,30 @@
 #include <apr_strings.h>
 
 #include "base/log_settings.h"
-#include "server/log_permit.h"
 #include "zkserver/credential.h"
 
-/* Order LEVEL as an administrator of the server's machine.  If this user is none, NOTE says why. */
-static zk_code_t order_with_permit(zk_operator_t *op, zk_log_level_t level, zk_note_t *note)
+/* Order LEVEL with the kind of permit that earlier releases expect: an empty file that is named after the level. */
+static zk_code_t order_earlier_release(zk_operator_t *op, zk_log_level_t level)
 {
-    const char *path;
+    const char *path = apr_pstrcat(op->scratch, op->instance->data_dir, "/zookeeper_server.log-level.",
+                                   zk_log_level_name(level), NULL);
     apr_file_t *file;
     apr_status_t rv;
     zk_code_t code;
 
-    if (op->instance->data_dir == NULL)
-        return ZK_CODE_NO_AUTH;
-    path = zk_log_permit_path(op->instance->data_dir, level, op->scratch);
     rv = apr_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL,
                        APR_FPROT_UREAD | APR_FPROT_UWRITE, op->scratch);
     if (rv == APR_SUCCESS)
         (void)apr_file_close(file);
-    else if (!APR_STATUS_IS_EEXIST(rv))
-        zk_note(note, rv, "cannot create '%s'", path);
     code = zk_operator_order(op, NULL, ZK_ORDER_SET_LOG_LEVEL, level);
     (void)apr_file_remove(path, op->scratch);
     return code;
 }
 
-static zk_code_t order_level(zk_operator_t *op, const zk_operator_plan_t *plan, zk_note_t *note)
+static zk_code_t order_level(zk_operator_t *op, const zk_operator_plan_t *plan)
 {
-    zk_code_t code = plan->connect == NULL ? order_with_permit(op, plan->log_level, note)
-                                           : zk_operator_order(op, NULL, ZK_ORDER_SET_LOG_LEVEL, plan->log_level);
+    zk_code_t code = op->is_earlier_release ? order_earlier_release(op, plan->log_level)
+                                            : zk_operator_order(op, NULL, ZK_ORDER_SET_LOG_LEVEL, plan->log_level);
     const char *credential = op->credential;
 
     if (code != ZK_CODE_NO_AUTH || op->remote->credential != NULL)
@@ -48,17 +43,17 @@ static zk_code_t order_level(zk_operator_t *op, const zk_operator_plan_t *plan, 
 
 int zk_log_level_command(zk_operator_t *op, const zk_operator_plan_t *plan)
 {
-    zk_note_t note = {""};
+    const char *denial = op->permit != NULL ? op->permit->denial.text : "";
     zk_log_level_t former = ZK_LOG_INFO;
     zk_code_t code =
-        plan->has_log_level ? order_level(op, plan, &note) : zk_operator_order(op, NULL, ZK_ORDER_GET_LOG_LEVEL, 0);
+        plan->has_log_level ? order_level(op, plan) : zk_operator_order(op, NULL, ZK_ORDER_GET_LOG_LEVEL, 0);
     zk_str_t name = op->remote->after_status;
 
     if (code == ZK_CODE_NO_AUTH)
         return zk_operator_fail(op, ZK_VERB_FAILED,
                                 "only an administrator may change the level: name the server's zoo.cfg as a user who "
                                 "may write to its dataDir, or give the superuser's `super:PASSWORD` by --auth FILE or "
-                                ZK_CREDENTIAL_VARIABLE "%s%s", note.text[0] != '\0' ? "\n" : "", note.text);
+                                ZK_CREDENTIAL_VARIABLE "%s%s", *denial != '\0' ? "\n" : "", denial);
     if (code != ZK_CODE_OK)
         return zk_operator_lost(op);
     if (!zk_str_is_null(op->own.refusal))

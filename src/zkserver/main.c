@@ -29,6 +29,7 @@
 #include "zkserver/own_address.h"
 #include "zkserver/pid_file.h"
 #include "zkserver/protect.h"
+#include "zkserver/reload_result.h"
 #include "zkserver/stop_signal.h"
 #include "zkserver/verbs.h"
 
@@ -86,25 +87,63 @@ static apr_status_t load_config(zk_config_t *config, const zk_server_line_t *lin
 /* The data of a reload; static because a handler of SIGHUP has no argument of ours. */
 static struct {
     const char *config_file; /* NULL: no file */
+    const char *data_dir;
     const char *output;      /* NULL: our output is not a file */
     zk_server_line_t line;   /* for its properties */
 } reloading;
 
-/* The configuration as it is on disk now, in a pool of its own; NULL if it is invalid. */
-static zk_config_t *load_fresh_config(void)
+/* The configuration as it is on disk now, in a pool of its own; NULL and NOTE if it is invalid. */
+static zk_config_t *load_fresh_config(zk_note_t *note)
 {
-    zk_note_t note = {""};
     zk_config_t *config;
     apr_pool_t *pool;
 
     apr_pool_create_ex(&pool, NULL, zk_pool_abort, NULL);
     config = zk_config_create(pool);
     define(config, &reloading.line);
-    if (zk_config_load_file(config, reloading.config_file, &note) == APR_SUCCESS)
+    if (zk_config_load_file(config, reloading.config_file, note) == APR_SUCCESS)
         return config;
-    zk_error("Reload: %s would not start a server, so nothing is applied: %s", reloading.config_file, note.text);
+    zk_error("Reload: %s would not start a server, so nothing is applied: %s", reloading.config_file, note->text);
     apr_pool_destroy(pool);
     return NULL;
+}
+
+/* Wait until the server has applied the reload.  Returns its report, to be freed with zk_free; NULL if it has not. */
+static char *await_report(void)
+{
+    enum { POLL_MS = 5 };
+    int64_t end_ms = plat_monotonic_ms() + ZK_RELOAD_APPLY_MS_MAX;
+    char *report = NULL;
+
+    while (zk_stopper_take_reload_report(zk_stop_signal_stopper(), &report) && report == NULL &&
+           plat_monotonic_ms() < end_ms)
+        apr_sleep((apr_interval_time_t)POLL_MS * 1000);
+    return report;
+}
+
+/* Pass the configuration file to the server, and the result to the `reload` commands that wait for it. */
+static void reload_file(void)
+{
+    const apr_array_header_t *requests;
+    zk_note_t note = {""};
+    char *report = NULL;
+    zk_config_t *fresh;
+    apr_pool_t *scratch;
+    bool is_valid;
+
+    apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL);
+    requests = zk_reload_request_list(reloading.data_dir, scratch);
+    fresh = load_fresh_config(&note);
+    is_valid = fresh != NULL;
+    zk_stopper_reload(zk_stop_signal_stopper(), fresh);
+    if (is_valid && requests->nelts > 0)
+        report = await_report();
+    for (int i = 0; i < requests->nelts && (report != NULL || !is_valid); i++)
+        zk_reload_result_write(APR_ARRAY_IDX(requests, i, const char *), is_valid,
+                               is_valid ? report : apr_pstrcat(scratch, note.text, "\n", NULL), reloading.config_file,
+                               scratch);
+    zk_free(report);
+    apr_pool_destroy(scratch);
 }
 
 /* Reopen the log, which may have been renamed, and pass the current configuration to the server.  Runs on the thread
@@ -122,7 +161,10 @@ static void on_reload(void *baton)
         zk_log_file_reopen(zk_as_service_log());
     if (rv != APR_SUCCESS)
         zk_warn("%s cannot be opened anew: the log goes on where it was", reloading.output);
-    zk_stopper_reload(zk_stop_signal_stopper(), reloading.config_file != NULL ? load_fresh_config() : NULL);
+    if (reloading.config_file != NULL)
+        reload_file();
+    else
+        zk_stopper_reload(zk_stop_signal_stopper(), NULL);
     plat_service_reloaded();
 }
 
@@ -185,6 +227,7 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
         zk_warn("%s; `status` will not find this server's port", note.text);
     zk_stopper_set_server(zk_stop_signal_stopper(), server);
     reloading.config_file = config->file;
+    reloading.data_dir = config->data_dir_absolute;
     plat_reload_listen(on_reload, NULL);
     rv = write_pid_file(config, pid_file_needed, pool, &note);
     if (rv != APR_SUCCESS)

@@ -31,15 +31,6 @@ static const char *judge_by_leader(const zk_surveyed_t *item)
     return item->code == ZK_CODE_OK && item->status.is_drained ? "is drained" : NULL;
 }
 
-bool zk_operator_shares_host(const zk_server_list_t *list, const zk_member_t *member)
-{
-    for (int32_t i = 0; i < list->count; i++)
-        if (&list->members[i] != member &&
-            strcmp(zk_member_client_host(&list->members[i]), zk_member_client_host(member)) == 0)
-            return true;
-    return false;
-}
-
 bool zk_operator_is_indispensable(const zk_operator_t *op)
 {
     bool agrees[ZK_VOTERS_MAX] = {false};

@@ -1,7 +1,9 @@
 /* operator.c -- asks a running server, and through it the other members, for planned work.
  *
  * One connection is enough: the members pass orders on over their own links, so neither their ports for clients nor
- * their certificates have to be known here. */
+ * their certificates have to be known here.
+ *
+ * A permit is tried only if a connection without a login is not enough, because it needs a working disk. */
 #include "zkserver/operator.h"
 
 #include <stdarg.h>
@@ -49,23 +51,80 @@ static apr_status_t find_server(zk_operator_t *op, const zk_operator_plan_t *pla
     return rv == APR_SUCCESS ? zk_remote_list_at(&op->remote, connect, &plan->connection, layer, pool, note) : rv;
 }
 
+/* Is a permit worth trying, after the attempt without a login has returned RV?  A login in the options comes first. */
+static bool needs_permit(const zk_operator_t *op, const zk_operator_plan_t *plan, apr_status_t rv)
+{
+    bool names_login = plan->connection.auth_file != NULL || plan->connection.user != NULL;
+
+    if (plan->connect != NULL || op->instance->data_dir == NULL || op->is_earlier_release)
+        return false;
+    if (plan->has_log_level || (rv != APR_SUCCESS && rv != ZK_E_CONFIG) || op->remote == NULL)
+        return true;
+    return !names_login && (rv != APR_SUCCESS || !zk_remote_list_may_change(op->remote));
+}
+
+/* Replace the connection by one of an administrator of this machine; false if that fails. */
+static bool open_with_permit(zk_operator_t *op, const zk_operator_plan_t *plan)
+{
+    apr_pool_t *pool = op->verbs->pool;
+    zk_remote_list_t *remote = NULL;
+    const char *connect = NULL;
+    const zk_layer_t *unused;
+    zk_note_t ignored;
+
+    (void)zk_verb_find_own(&connect, &unused, op->instance, pool, &ignored);
+    if (connect == NULL)
+        return false;
+    op->permit = zk_permit_layer_create(op->instance->data_dir, pool);
+    if (zk_remote_list_at(&remote, connect, &plan->connection, &op->permit->functions, pool, &ignored) != APR_SUCCESS) {
+        op->is_earlier_release = op->permit->is_unsupported;
+        return false;
+    }
+    remote->is_operator = true;
+    if (zk_remote_list_open(remote, &ignored) != APR_SUCCESS)
+        return false;
+    if (op->remote != NULL && op->remote->client != NULL)
+        zk_remote_list_close(op->remote);
+    op->remote = remote;
+    op->has_permit = true;
+    return true;
+}
+
+/* Continue after the attempt without a login has returned RV and filled NOTE.  Prints the reason of a failure. */
+static bool open_with_login(zk_operator_t *op, zk_join_plan_t *login, apr_status_t rv, zk_note_t *note)
+{
+    if (op->remote != NULL && op->remote->is_operator)
+        rv = zk_join_log_in(op->verbs, op->remote, op->instance, login, rv, note);
+    if (rv == APR_SUCCESS && zk_join_get_right(op->verbs, op->remote, login))
+        return true;
+    if (rv != APR_SUCCESS)
+        (void)zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s", note->text);
+    if (op->permit != NULL && op->permit->denial.text[0] != '\0')
+        (void)zk_operator_fail(op, ZK_VERB_UNDECIDED,
+                               "Root, an Administrator or the server's account needs no login or certificate, but: %s",
+                               op->permit->denial.text);
+    return false;
+}
+
 int zk_operator_open(zk_operator_t *op, zk_verbs_t *verbs, const zk_instance_t *instance,
                      const zk_operator_plan_t *plan)
 {
     zk_join_plan_t login = {.connection = plan->connection};
     zk_note_t note = {""};
+    apr_status_t rv;
 
     *op = (zk_operator_t){.verbs = verbs, .instance = instance};
     apr_pool_create(&op->scratch, verbs->pool);
     if (zk_credential_find(&login.credential, plan->connection.auth_file, verbs->pool, &note) != APR_SUCCESS)
         return zk_operator_fail(op, ZK_VERB_USAGE, "%s", note.text);
     op->credential = login.credential;
-    if (find_server(op, plan, &note) != APR_SUCCESS)
-        return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s", note.text);
-    op->remote->is_operator = true;
-    if (zk_join_open(verbs, op->remote, instance, &login, &note) != APR_SUCCESS)
-        return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s", note.text);
-    if (!zk_join_get_right(verbs, op->remote, &login))
+    rv = find_server(op, plan, &note);
+    if (rv == APR_SUCCESS) {
+        op->remote->is_operator = true;
+        rv = zk_remote_list_open(op->remote, &note);
+        op->is_earlier_release = rv == ZK_E_UNSUPPORTED;
+    }
+    if (!(needs_permit(op, plan, rv) && open_with_permit(op, plan)) && !open_with_login(op, &login, rv, &note))
         return ZK_VERB_UNDECIDED;
     return zk_operator_look(op) ? ZK_VERB_OK : zk_operator_lost(op);
 }

@@ -6,6 +6,7 @@
 
 #include "survey/health.h"
 #include "wire/maintenance.h"
+#include "zkserver/permit_layer.h"
 #include "zkserver/remote_list.h"
 #include "zkserver/verbs_internal.h"
 
@@ -47,6 +48,9 @@ typedef struct zk_operator {
     const zk_instance_t *instance;
     zk_remote_list_t *remote;
     const char *credential; /* of --auth or the environment, sent or not; NULL: none */
+    zk_permit_layer_t *permit; /* NULL: no permit was tried */
+    bool has_permit;           /* `remote` uses it */
+    bool is_earlier_release;   /* the server knows no maintenance commands, or no permits; or it is ZooKeeper */
     /* The last survey, in `scratch` and the arena of `remote`. */
     zk_maintenance_status_t own;
     const zk_server_list_t *servers; /* NULL: standalone */
@@ -56,7 +60,7 @@ typedef struct zk_operator {
     apr_pool_t *scratch;
 } zk_operator_t;
 
-/* Connect to the server of PLAN or INSTANCE, log in, get the rights, and fill `own`. */
+/* Connect to the server of PLAN or INSTANCE, get the permissions by a permit or a login, and fill `own`. */
 int zk_operator_open(zk_operator_t *op, zk_verbs_t *verbs, const zk_instance_t *instance,
                      const zk_operator_plan_t *plan);
 void zk_operator_close(zk_operator_t *op);
@@ -93,9 +97,6 @@ zk_health_t *zk_operator_check_health(const zk_operator_t *op, bool uses_client_
 
 /* Would the quorum of the last survey need the server of the connection even if all others ran? */
 bool zk_operator_is_indispensable(const zk_operator_t *op);
-
-/* Has another member of LIST the same host for clients as MEMBER? */
-bool zk_operator_shares_host(const zk_server_list_t *list, const zk_member_t *member);
 
 /* Do the COUNT numbers of CLIENTS differ by at most one, or a tenth of the lowest? */
 bool zk_rebalance_is_even(const int64_t *clients, int32_t count);

@@ -58,6 +58,8 @@ apr_status_t zk_own_tls_create(const zk_layer_t **layer, const zk_instance_t *in
 {
     zk_client_config_t client = {NULL, 0};
     zk_tls_settings_t given, settings = {.prefix = "ssl.", .client_auth = ZK_TLS_AUTH_NONE};
+    const zk_layer_t *unused;
+    apr_status_t rv;
 
     if (!zk_client_config_read_environment(&client, pool, note))
         return ZK_E_CONFIG;
@@ -70,7 +72,13 @@ apr_status_t zk_own_tls_create(const zk_layer_t **layer, const zk_instance_t *in
     if (given.trust.path == NULL || (is_servers(&given.key, instance, "ssl.keyStore") &&
                                      is_servers(&given.trust, instance, "ssl.trustStore")))
         settings.trust = read_store(instance, "ssl.keyStore");
-    return zk_connect_make_layer(layer, &settings, pool, note);
+    rv = zk_connect_make_layer(layer, &settings, pool, note);
+    if (rv == APR_SUCCESS || settings.trust.path == given.trust.path)
+        return rv;
+    /* The key store serves as the trust store here.  If it is unusable, the message must name it as the key store. */
+    settings.trust.path = NULL;
+    (void)zk_connect_make_layer(&unused, &settings, pool, note);
+    return rv;
 }
 
 bool zk_own_tls_is_default(const zk_instance_t *instance, apr_pool_t *pool)

@@ -1,24 +1,19 @@
-/* roll_call.c -- counts the voters that serve, for a restart of a server that `ok-to-stop` cannot ask.
+/* roll_call.c -- counts the voters that serve, for the restart of a server that cannot run `ok-to-stop`.
  *
- * The list of servers is that of its files.  A voter counts if `srvr` says that it leads or follows.  Where no port for
- * that is known, as with the tutorials' lines on one host, it counts if its election port takes a connection. */
+ * That server runs an earlier release, or does not respond on the client port of its configuration.  The list of
+ * servers is that of its files.  A voter counts only if its response to `srvr` proves that it leads or follows. */
 #include "zkserver/rolling.h"
 
 #include <string.h>
 #include <apr_strings.h>
 
-#include "client/ask.h"
+#include "base/plat.h"
 #include "membership/quorum.h"
-#include "transport/resolver.h"
-#include "transport/wait.h"
+#include "tls/tls.h"
 #include "zkserver/operator.h"
+#include "zkserver/own_tls.h"
 
 enum { ASK_MS_MAX = 3000 };
-
-static bool votes(const char *mode)
-{
-    return mode != NULL && (strcmp(mode, "leader") == 0 || strcmp(mode, "follower") == 0);
-}
 
 static bool is_member(const zk_rolling_server_t *server, const zk_member_t *member)
 {
@@ -28,35 +23,46 @@ static bool is_member(const zk_rolling_server_t *server, const zk_member_t *memb
     return own != NULL && own->sid == member->sid && !zk_member_has_moved(own, member);
 }
 
-static bool takes_votes(const zk_member_t *member, apr_pool_t *scratch)
+/* Existing connections outlive their certificates, so `srvr` does not show that a server could not rejoin. */
+static bool has_expired_certificate(const zk_instance_t *instance, apr_pool_t *pool)
 {
-    for (int32_t i = 0; i < member->addresses_count; i++) {
-        const zk_member_address_t *place = &member->addresses[i];
-        apr_sockaddr_t *address = NULL;
-        zk_stream_t stream = {0};
+    zk_config_t *config = zk_config_create(pool);
+    zk_note_t ignored;
 
-        if (zk_lookup_ask_system(&address, place->host, place->election_port, scratch) == APR_SUCCESS &&
-            zk_stream_connect_wait(&stream, address, NULL, place->host, ASK_MS_MAX, scratch) == APR_SUCCESS) {
-            zk_stream_close(&stream);
-            return true;
-        }
-    }
-    return false;
+    zk_config_define_environment(config);
+    return zk_config_load_file(config, instance->config_file, &ignored) == APR_SUCCESS && config->quorum_tls != NULL &&
+           zk_tls_expires(config->quorum_tls) * 1000 < plat_wall_ms();
 }
 
-/* Does MEMBER count, which is none of the servers that are restarted?  CONFIG is that of one of them. */
-static bool counts_elsewhere(const zk_member_t *member, const zk_config_t *config, apr_pool_t *scratch)
+/* Send `srvr` to the members.  Those without a known port are assumed to be configured like INSTANCE. */
+static const zk_health_t *query_members(const zk_instance_t *instance, apr_pool_t *pool)
 {
-    bool has_port = member->client_port > 0 && !zk_member_is_client_local(member);
-    int32_t port = has_port ? member->client_port : config->client_port;
-    zk_ask_t ask = {.host = zk_member_client_host(member), .port = (uint16_t)port};
+    const zk_config_t *config = instance->survey.config;
+    zk_health_t *health = zk_health_create(config->servers, pool);
+    zk_health_access_t access = {
+        .plain_port = config->client_port, .secure_port = config->secure_client_port, .timeout_ms = ASK_MS_MAX};
+    zk_client_config_t client = {NULL, 0};
+    zk_tls_settings_t settings;
+    zk_note_t ignored;
 
-    if (port > 0 && (has_port || !zk_operator_shares_host(config->servers, member)))
-        zk_ask_servers(&ask, 1, "srvr", ASK_MS_MAX, scratch);
-    if (ask.answer != NULL || has_port)
-        return votes(zk_ask_line(ask.answer, "Mode: ", scratch)) &&
-               zk_ask_line(ask.answer, "Drained: ", scratch) == NULL;
-    return takes_votes(member, scratch);
+    (void)zk_client_config_read_environment(&client, pool, &ignored);
+    settings = zk_other_tls_settings(&client, instance, pool);
+    if (settings.trust.path != NULL)
+        (void)zk_connect_make_layer(&access.tls, &settings, pool, &ignored);
+    zk_health_query_direct(health, &access);
+    return health;
+}
+
+/* MEMBER may be one of the COUNT SERVERS, whose ports are known from their own configurations. */
+static bool is_serving(const zk_health_member_t *member, const zk_rolling_server_t *servers, int count,
+                       apr_pool_t *pool)
+{
+    zk_health_member_t found = *member;
+
+    for (int i = 0; i < count && found.mode == NULL; i++)
+        if (is_member(&servers[i], member->member))
+            found.mode = zk_verb_mode(servers[i].instance, pool);
+    return zk_health_is_voting(&found) && !found.is_drained;
 }
 
 const char *zk_rolling_call_roll(const zk_rolling_server_t *server, const zk_rolling_server_t *servers, int count,
@@ -65,6 +71,7 @@ const char *zk_rolling_call_roll(const zk_rolling_server_t *server, const zk_rol
     const zk_config_t *config = server->instance->survey.config;
     const zk_server_list_t *list = config->servers;
     bool counts[ZK_VOTERS_MAX] = {false};
+    const zk_health_t *health;
     const char *missing = "";
 
     if (list == NULL || zk_quorum_place(list, config->server_id) < 0)
@@ -73,18 +80,17 @@ const char *zk_rolling_call_roll(const zk_rolling_server_t *server, const zk_rol
         counts[i] = list->voters[i]->sid != config->server_id;
     if (!zk_quorum_reached(list, counts))
         return NULL;
+    if (has_expired_certificate(server->instance, pool))
+        return "the certificate of ssl.quorum.keyStore.location has expired";
+    health = query_members(server->instance, pool);
     for (int32_t i = 0; i < list->voters_count; i++) {
-        const zk_member_t *voter = list->voters[i];
-        int place = 0;
+        int64_t sid = list->voters[i]->sid;
 
         if (!counts[i])
             continue;
-        while (place < count && !is_member(&servers[place], voter))
-            place++;
-        counts[i] = place < count ? votes(zk_verb_mode(servers[place].instance, pool))
-                                  : counts_elsewhere(voter, config, pool);
+        counts[i] = is_serving(zk_health_find(health, sid), servers, count, pool);
         if (!counts[i])
-            missing = apr_psprintf(pool, "%s, server %" APR_INT64_T_FMT, missing, (apr_int64_t)voter->sid);
+            missing = apr_psprintf(pool, "%s, server %" APR_INT64_T_FMT, missing, (apr_int64_t)sid);
     }
-    return zk_quorum_reached(list, counts) ? NULL : missing + 2;
+    return zk_quorum_reached(list, counts) ? NULL : apr_pstrcat(pool, "not found serving: ", missing + 2, NULL);
 }

@@ -38,8 +38,7 @@ typedef struct step {
     const zk_rolling_server_t *server;
 } step_t;
 
-/* The last argument that is no option; NULL if the unit uses the default configuration. */
-static const char *config_of(const plat_unit_process_t *unit)
+const char *zk_rolling_unit_config(const plat_unit_process_t *unit)
 {
     const char *config = NULL;
 
@@ -56,7 +55,7 @@ static int run_in_child(void *baton)
 
     for (int i = 0; i < step->rolling->count; i++) {
         zk_rolling_server_t *server = &step->rolling->servers[i];
-        const char *config = config_of(server->unit);
+        const char *config = zk_rolling_unit_config(server->unit);
 
         server->instance = config != NULL ? zk_instance_at(config, pool) : zk_instance_find(NULL, NULL, pool);
     }
@@ -169,7 +168,7 @@ static int check_config(const rolling_t *rolling, const zk_rolling_server_t *ser
     return zk_verb_check_restart(rolling->verbs, &words, server->instance);
 }
 
-/* For a SERVER that cannot tell whether the quorum needs it. */
+/* For a SERVER that cannot run `ok-to-stop`. */
 static int await_others(const rolling_t *rolling, const zk_rolling_server_t *server)
 {
     int64_t end_ms = plat_monotonic_ms() + (int64_t)rolling->wait_seconds * 1000;
@@ -178,30 +177,34 @@ static int await_others(const rolling_t *rolling, const zk_rolling_server_t *ser
     fflush(rolling->verbs->out);
     while ((missing = zk_rolling_call_roll(server, rolling->servers, rolling->count, rolling->scratch)) != NULL) {
         if (plat_monotonic_ms() >= end_ms) {
-            fprintf(rolling->verbs->err, "not ok to stop %s: not found serving: %s\n", server->label, missing);
+            fprintf(rolling->verbs->err, "not ok to stop %s: %s\n", server->label, missing);
             return ZK_VERB_FAILED;
         }
         apr_pool_clear(rolling->scratch);
         apr_sleep((apr_interval_time_t)ROLL_CALL_MS * 1000);
     }
-    fprintf(rolling->verbs->err, "%s is restarted without a drain\n", server->label);
+    fprintf(rolling->verbs->err, "%s is restarted without a drain; connections and disks are not checked\n",
+            server->label);
     fflush(rolling->verbs->err);
     return ZK_VERB_OK;
 }
 
-/* Fails only if the quorum needs SERVER now, and would not if all others were well. */
+/* Fails unless the quorum is known to remain without SERVER, or would not remain even if all others were healthy. */
 static int prepare_stop(const rolling_t *rolling, const zk_rolling_server_t *server)
 {
     const zk_operator_plan_t plan = {.wait_seconds = rolling->wait_seconds};
     zk_operator_t op;
     int code = zk_operator_open(&op, rolling->verbs, server->instance, &plan);
+    bool needs_roll_call = code == ZK_VERB_UNDECIDED && op.is_earlier_release;
 
     if (code == ZK_VERB_OK && zk_operator_is_indispensable(&op))
         (void)zk_operator_fail(&op, code, "%s has no redundancy: clients wait while it restarts", server->label);
     else if (code == ZK_VERB_OK && (code = zk_ok_to_stop(&op, &plan)) == ZK_VERB_OK)
         (void)zk_drain(&op, &plan); /* without it the stop moves the clients */
     zk_operator_close(&op);
-    return code == ZK_VERB_OK || code == ZK_VERB_FAILED ? code : await_others(rolling, server);
+    if (needs_roll_call)
+        return await_others(rolling, server);
+    return code == ZK_VERB_OK ? code : ZK_VERB_FAILED;
 }
 
 /* A server that was drained and then could not be stopped would refuse clients for good. */

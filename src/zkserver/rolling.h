@@ -21,8 +21,11 @@ typedef struct zk_rolling_server {
 int zk_rolling_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words, zk_rolling_server_t *servers, int count,
                        int wait_seconds);
 
-/* roll_call.c: the voters that the quorum lacks to spare SERVER, one of the COUNT SERVERS, as a list in POOL; NULL if
- * it can be spared, or could not even if all others ran.  Needs no rights, and nothing of the server itself. */
+/* The last argument of UNIT that is no option; NULL if it uses the default configuration. */
+const char *zk_rolling_unit_config(const plat_unit_process_t *unit);
+
+/* roll_call.c: why SERVER, one of the COUNT SERVERS, must not be stopped, in POOL; NULL if the quorum can spare it, or
+ * could not even if all others ran.  Needs no login, and nothing of the server itself. */
 const char *zk_rolling_call_roll(const zk_rolling_server_t *server, const zk_rolling_server_t *servers, int count,
                                  apr_pool_t *pool);
 

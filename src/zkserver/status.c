@@ -25,6 +25,7 @@
 #include "transport/wait.h"
 #include "zkserver/bound_port.h"
 #include "zkserver/own_tls.h"
+#include "zkserver/permit_layer.h"
 
 enum {
     PROBE_MS_MAX = 5000, /* for each step of a probe */
@@ -293,12 +294,21 @@ const char *zk_verb_ask_mode(bool *answers, const zk_instance_t *instance, apr_p
 {
     const status_search_t quiet = {NULL, NULL};
     zk_note_t note = {""};
+    int64_t timeout_ms = plat_monotonic_ms() + PROBE_MS_MAX;
     const char *mode;
     char *reply = NULL;
     port_t port;
 
-    if (find_port(&quiet, &port, instance) && open_layer(&port, instance, pool, &note) == APR_SUCCESS)
+    *answers = false;
+    if (!find_port(&quiet, &port, instance))
+        return NULL;
+    if (open_layer(&port, instance, pool, &note) == APR_SUCCESS)
         reply = ask(&port, pool, &note);
+    /* The certificate may be expired or unusable. */
+    if (reply == NULL && port.secure && instance->data_dir != NULL && plat_monotonic_ms() < timeout_ms) {
+        port.layer = &zk_permit_layer_create(instance->data_dir, pool)->functions;
+        reply = ask(&port, pool, &note);
+    }
     *answers = reply != NULL;
     mode = reply != NULL ? mode_line(reply, instance, &note) : NULL;
     return mode != NULL ? mode + strlen("Mode: ") : NULL;

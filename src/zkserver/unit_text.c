@@ -79,6 +79,7 @@ static void put_service(unit_writer_t *writer)
         put_word(writer, " --config \"", unit->env_dir, "\" start-foreground");
     put_each(writer, " \"", unit->defines, "\"");
     put_word(writer, " \"", unit->config_file, "\"\n");
+    put_word(writer, "ExecReload=\"", unit->program, "\" reload\n");
     if (unit->log_dir != NULL)
         put_word(writer, "Environment=\"ZOO_LOG_DIR=", unit->log_dir, "\"\n");
     put_word(writer, "User=", unit->user, "\n");
@@ -95,7 +96,8 @@ static void put_service(unit_writer_t *writer)
 static bool is_common(const char *line)
 {
     static const char *const others[] = {"#", "User=", "Group=", "Restart=", "ProtectHome=", "PrivateTmp=",
-                                         "StateDirectory", "Documentation=", "RemoveIPC=", "PartOf=", "WantedBy="};
+                                         "StateDirectory", "Documentation=", "RemoveIPC=", "PartOf=", "WantedBy=",
+                                         "ExecReload="};
 
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
         if (strncmp(line, others[i], strlen(others[i])) == 0)

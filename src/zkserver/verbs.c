@@ -233,9 +233,10 @@ static const zk_instance_t *find_instance(const zk_verb_t *verb, const zk_verb_a
 static int run_verb(zk_verbs_t *verbs, const zk_verb_t *verb, zk_verb_arguments_t *words)
 {
     bool has_header = (verb->flags & ZK_VERB_HEADER) != 0;
-    const zk_instance_t *instance = find_instance(verb, words, verbs->pool);
+    const zk_instance_t *unit = verb->run == zk_verb_reload ? zk_verb_reloaded_unit(words, verbs->pool) : NULL;
+    const zk_instance_t *instance = unit != NULL ? unit : find_instance(verb, words, verbs->pool);
 
-    if (verb->of_service != NULL) {
+    if (verb->of_service != NULL && unit == NULL) {
         int code = zk_service_find(verbs, words, &instance, verb->of_service == verb->run && !has_header);
 
         if (code != ZK_VERB_OK)

@@ -73,12 +73,17 @@ zk_verb_fn_t zk_verb_stop_owner;
 /* The port at which clients reach the server of INSTANCE, from its files; NULL: unknown. */
 const char *zk_verb_client_port(const zk_instance_t *instance);
 
-/* The *CONNECT string of the server of INSTANCE, and the *LAYER of that port (NULL: none), in POOL.  Fills NOTE. */
+/* The *CONNECT string of the server of INSTANCE, and the *LAYER of that port (NULL: none), in POOL.  Fills NOTE.
+ * If only the certificates are unusable, *CONNECT is set too. */
 apr_status_t zk_verb_find_own(const char **connect, const zk_layer_t **layer, const zk_instance_t *instance,
                               apr_pool_t *pool, zk_note_t *note);
 
 /* Why a server failed, according to file PATH after offset FROM; in POOL, may be "". */
 const char *zk_verb_find_reason(const char *path, int64_t from, apr_pool_t *pool);
+
+/* If WORDS name no server, and this process is the ExecReload of a systemd unit that runs a zkserver: the instance of
+ * that server.  Otherwise NULL. */
+const zk_instance_t *zk_verb_reloaded_unit(const zk_verb_arguments_t *words, apr_pool_t *pool);
 
 /* ---- launch.c ---- */
 

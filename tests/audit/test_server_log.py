@@ -40,7 +40,7 @@ def test_the_level_changes_while_the_server_runs(ours):
     assert log_level(server, 'ERROR', server.config_path).startswith('ERROR until')
     server.wait_for_log('from DEBUG to ERROR')
     assert "'loud' is not a log level" in log_level(server, 'loud', code=2)
-    assert not list(Path(server.data_dir).glob('*log-level*'))
+    assert not list(Path(server.data_dir).rglob('*permit*'))
     assert server.stop() == 0
     assert 'Exiting normally' not in server.log()
     assert server.log().count('operation=logLevel\tresult=invoked') == 2  # no level hides an event
@@ -51,14 +51,12 @@ def test_the_level_changes_while_the_server_runs(ours):
 def test_only_an_administrator_changes_the_level(ours):
     server = Server(ours, TO_STDOUT).start()
     elsewhere = Server(ours, {'clientPort': server.port}).write_config()  # anybody can write such a file
-    Path(server.data_dir, 'zookeeper_server.log-level.DEBUG').touch()  # permits no other level
+    Path(elsewhere).parent.joinpath('data/version-2').mkdir(parents=True, exist_ok=True)
     for where in (server.address, elsewhere):
         assert 'only an administrator' in log_level(server, 'error', where, code=1)
     assert 'only an administrator' in log_level(server, 'error', server.address, code=1, ZKSERVER_AUTH='super:guess')
     assert log_level(server, server.address) == 'INFO\n'
     server.wait_for_log('operation=logLevel\tresult=failure')
-    assert log_level(server, 'debug', server.address).startswith('DEBUG until')
-    log_level(server, 'debug', server.address, code=1)  # and that once
     assert log_level(server, 'warn', server.address, ZKSERVER_AUTH=SUPER_AUTH.decode()).startswith('WARN until')
 
 

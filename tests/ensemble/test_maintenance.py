@@ -1,6 +1,7 @@
 """Tests `zkserver handover`, `drain`, `undrain`, `rebalance` and `ok-to-stop` on running ensembles."""
 
 import re
+from pathlib import Path
 
 import pytest
 from kazoo.exceptions import ConnectionLoss
@@ -187,8 +188,12 @@ def test_only_tls_and_required_logins(ours, ask, folder):
     for member in ensemble:
         ask(member, 'status', '--wait', PATIENCE)
     one = ensemble[1]
+    assert 'is drained' in ask(one, 'drain') and 'takes clients again' in ask(one, 'undrain')  # as its account
+    stranger = Path(folder, 'stranger.cfg')  # as a user who can read the certificate, but cannot write to dataDir
+    stranger.write_text(Path(one.config_path).read_text() + f'dataDir={folder}/nowhere\n')
+    one = stranger
     assert 'serves only clients that log in' in ask(one, 'drain', code=UNDECIDED)
-    login = {'CLIENT_JVMFLAGS': '-Djava.security.auth.login.config=' + one.jaas_path}
+    login = {'CLIENT_JVMFLAGS': '-Djava.security.auth.login.config=' + ensemble[1].jaas_path}
     for words in 'handover', 'rebalance', 'drain', 'undrain':
         ask(one, 'ok-to-stop', '--wait', PATIENCE, **login)
         ask(one, words, **login)

@@ -186,7 +186,7 @@ def test_a_reload_checks_the_configuration(machine):
     machine.run('systemctl reload paddock')
     wait_for_journal(machine, 'zoo.cfg is in order')
     machine.add_to_config('tickTime=abc')
-    machine.run('systemctl reload paddock')
+    machine.run('systemctl reload paddock', code=1)
     wait_for_journal(machine, 'would not start a server', '-p err')
     machine.wait_until_active()
     assert machine.shows('MainPID') == pid

@@ -85,6 +85,15 @@ def test_restart_without_an_id_takes_one_server_after_the_other(home, cluster):
     assert pids(done)[leader] != before[leader]
 
 
+def test_restart_needs_no_password(home, cluster):
+    cluster.make('--no-start')
+    for sid in 1, 2, 3:
+        cluster.config(sid).write_text(cluster.config(sid).read_text() + 'enforce.auth.enabled=true\nenforce.auth.schemes=digest\n')
+    cluster.call('start')
+    told = cluster.call('restart').stdout
+    assert told.count('a quorum remains') == told.count('is drained') == 3
+
+
 def test_restart_stop_start_and_destroy_apply_to_all_servers(home, cluster):
     before = pids(cluster.make())
     done = cluster.call('restart', '2')

@@ -1,6 +1,10 @@
 """Tests `reload`: which settings a running server applies, and what it reports about the others."""
 
-from harness import wire as w
+import base64
+import hashlib
+from pathlib import Path
+
+from harness import processes, wire as w
 from harness.client import Client
 from harness.server import Server, four_letter
 from harness.waiting import wait_for
@@ -13,7 +17,7 @@ def reload(home, port, *lines):
     """Returns what the server logs about the reload."""
     offset = len(home.log())
     home.configure(lines=[*BASE, *lines], port=port)
-    home.server('reload')
+    assert home.server('reload').stdout.startswith('Reloaded: applied changes: ')
     wait_for(lambda: 'applied changes' in home.log()[offset:], 'the reload')
     return home.log()[offset:]
 
@@ -48,6 +52,28 @@ def test_the_log_level_is_applied_only_if_the_file_changes_it(home):
     assert home.server('log-level').stdout == 'DEBUG\n'
     reload(home, port, 'log.level=warn')
     assert home.server('log-level').stdout == 'WARN\n'
+
+
+def test_the_result_is_that_of_the_server(ours, folder):
+    """Only the server knows the file of users, because a variable names it."""
+    def run(*words, code, **env):
+        return processes.run(ours, *words, code=code, merged=True, env=processes.environment(**env)).stdout
+
+    def user(name):
+        return f'{name}:{base64.b64encode(hashlib.sha1(name.encode()).digest()).decode()}\n'
+
+    users = Path(folder, 'users')
+    users.write_text(user('app') + user('old'))
+    server = Server(ours, {'enforce.auth.enabled': 'true', 'enforce.auth.schemes': 'digest'},
+                    env={'SERVER_JVMFLAGS': f'-Dzookeeper.enforce.auth.digestUsers={users}'}).start()
+    assert 'applied changes: none' in run('reload', server.config_path, code=0)
+    users.unlink()
+    assert str(users) in run('reload', server.config_path, code=1).partition('Not reloaded: ')[2]
+    wait_for(lambda: 'the last reload failed' in run('health', server.config_path, code=None), 'the warning')
+    users.write_text(user('app'))
+    assert 'applied changes: enforce.auth.digestUsers' in run('reload', code=0, MAINPID=str(server.proc.pid))  # as ExecReload
+    assert 'reload' not in run('health', server.config_path, code=None)
+    assert not list(Path(server.data_dir).rglob('*reload*'))
 
 
 def test_a_rate_limit_for_a_quoted_name_causes_a_warning(ours):

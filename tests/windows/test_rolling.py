@@ -102,8 +102,8 @@ def test_services_that_the_quorum_needs_keep_running_the_former_version(setups, 
 
 
 @pytest.mark.long
-def test_services_that_take_no_orders_or_do_not_answer_are_stopped_only_if_the_others_serve(setups, folder):
-    """A server that trusts nobody refuses `ok-to-stop`, as one of a release without it does."""
+def test_services_that_trust_nobody_or_do_not_answer_are_stopped_only_if_the_others_serve(setups, folder):
+    """An Administrator gets the result of `ok-to-stop` by a permit."""
     ports = start_services(setups, folder, 'maintenance.trustLocal=false')
 
     def restart(seconds, code):
@@ -113,10 +113,10 @@ def test_services_that_take_no_orders_or_do_not_answer_are_stopped_only_if_the_o
     setups.server('stop', '-n', 'Z3')
     wait_for(lambda: all(map(role_at, ports[:2])), 'a quorum of two')
     told = restart(1, code=1)
-    assert 'not found serving: server 3' in told and 'Stopping' not in told
+    assert 'server 3 does not follow the leader' in told and 'Stopping' not in told
     setups.server('start', '-n', 'Z3')
     told = restart(300, code=0)
-    assert told.count('is restarted without a drain') == told.count('Stopping') == 3
+    assert told.count('is drained') == told.count('Stopping') == 3
     for n in (1, 2):
         config = setups.home / f'conf/z{n}.cfg'
         config.write_text(config.read_text().replace(f'clientPort={ports[n - 1]}', f'clientPort={free_port()}'))

@@ -23,12 +23,6 @@ static void each_order_needs_the_rights_or_this_machine(void)
     }
 }
 
-static bool permits_warn(const void *baton, zk_log_level_t level)
-{
-    (void)baton;
-    return level == ZK_LOG_WARN;
-}
-
 static void the_log_level_needs_the_rights_or_a_permit_on_this_machine(void)
 {
     zk_log_level_t before = zk_log_level();
@@ -36,7 +30,6 @@ static void the_log_level_needs_the_rights_or_a_permit_on_this_machine(void)
     client_t *remote, *local;
 
     fixture_options()->trusts_local = true;
-    fixture_options()->take_log_permit = permits_warn;
     fixture_options()->auth.super_digest = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
     fixture_restart();
     remote = operator_connect(ZK_ORIGIN_REMOTE);
@@ -44,7 +37,8 @@ static void the_log_level_needs_the_rights_or_a_permit_on_this_machine(void)
     CU_ASSERT_EQUAL(operator_order(remote, ZK_ORDER_SET_LOG_LEVEL, ZK_LOG_WARN, NULL), ZK_CODE_NO_AUTH);
     CU_ASSERT_EQUAL(operator_order(local, ZK_ORDER_SET_LOG_LEVEL, ZK_LOG_DEBUG, NULL), ZK_CODE_NO_AUTH);
     CU_ASSERT_EQUAL(zk_log_level(), before);
-    CU_ASSERT_EQUAL(operator_order(local, ZK_ORDER_SET_LOG_LEVEL, ZK_LOG_WARN, NULL), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(operator_order(operator_connect(ZK_ORIGIN_PERMIT), ZK_ORDER_SET_LOG_LEVEL, ZK_LOG_WARN, NULL),
+                    ZK_CODE_OK);
     CU_ASSERT_EQUAL(client_auth(remote, "digest", "super:secret"), ZK_CODE_OK);
     operator_order(remote, ZK_ORDER_SET_LOG_LEVEL, ZK_LOG_ERROR + 1, &status);
     CU_ASSERT_FALSE(zk_str_is_null(status.refusal));

@@ -3,7 +3,7 @@
 
 extern const zk_test_suite_t suite_cluster, suite_credential, suite_instance, suite_join_arguments,
     suite_member_files, suite_own_address, suite_pid_file, suite_remote_list, suite_shadow,
-    suite_verbs, suite_rebalance, suite_pod_http, suite_places;
+    suite_verbs, suite_rebalance, suite_pod_http, suite_places, suite_roll_call;
 
 int main(int argc, const char *const *argv)
 {
@@ -13,7 +13,8 @@ int main(int argc, const char *const *argv)
                                                     &suite_remote_list,    &suite_verbs,
                                                     &suite_instance,       &suite_shadow,
                                                     &suite_rebalance,      &suite_pod_http,
-                                                    &suite_places,         NULL};
+                                                    &suite_places,         &suite_roll_call,
+                                                    NULL};
 
     return zk_test_run(argc, argv, suites);
 }

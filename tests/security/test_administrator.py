@@ -1,0 +1,85 @@
+"""Tests that an administrator of the server's machine needs no login or certificate, and that nobody else gains anything."""
+
+import contextlib
+import hashlib
+import os
+import shutil
+import socket
+import struct
+from pathlib import Path
+
+import pytest
+
+from harness.certificates import with_tls
+from harness.processes import run
+from harness.server import Server
+from harness.waiting import PATIENCE, wait_for
+
+pytestmark = pytest.mark.apart('the servers require a login or a certificate')
+
+LOGIN = {'enforce.auth.enabled': 'true', 'enforce.auth.schemes': 'digest', 'maintenance.trustLocal': 'false'}
+TLS_ONLY = {'clientPort': None, 'clientPortAddress': None, 'admin.enableServer': 'false'}
+MAGIC = b'\xa5PMT'
+
+
+def ask(server, *words, code):
+    return run(server.kind, *words, server.config_path, merged=True, code=code).stdout
+
+
+def start_tls_only(ours, authority, certificate, **settings):
+    server = with_tls(Server(ours, {**TLS_ONLY, **LOGIN, 'ssl.keyStore.location': certificate, **settings}), authority)
+    server.launch()
+    wait_for(lambda: 'runs alone' in ask(server, 'ok-to-stop', code=None), 'the server')
+    return server
+
+
+@pytest.mark.builds('native', 'address', 'windows')
+def test_a_required_login_does_not_apply(ours):
+    server = Server(ours, LOGIN).start()
+    assert 'is drained' in ask(server, 'drain', '--force', code=0)
+    assert 'is drained' in ask(server, 'health', code=None)
+    assert 'serves only clients that log in' in run(ours, 'undrain', server.address, merged=True, code=3).stdout
+    assert not list(Path(server.data_dir).rglob('*permit*'))
+
+
+@pytest.mark.builds('native', 'address')
+@pytest.mark.parametrize('threads', [0, 1])
+def test_an_expired_certificate_is_critical(ours, authority, threads):
+    server = start_tls_only(ours, authority, authority.path('expired.pem'), ioThreads=threads)
+    assert 'the certificate of ssl.keyStore.location has expired' in ask(server, 'health', code=1)
+
+
+def test_an_unusable_key_store_is_reported_by_its_name(ours, authority, folder):
+    certificate = Path(shutil.copy(authority.path('server.pem'), folder))
+    server = start_tls_only(ours, authority, certificate, **{'client.certReload': 'false'})
+    certificate.write_text('damaged')
+    told = ask(server, 'live', code=0)
+    assert 'ssl.keyStore.location' in told and 'trustStore' not in told
+    assert 'ssl.keyStore.location' in ask(server, 'reload', code=1)
+    wait_for(lambda: 'ssl.keyStore.location is unusable' in ask(server, 'health', code=None), 'the warning')
+    shutil.copy(authority.path('server.pem'), certificate)
+    ask(server, 'reload', code=0)
+    assert 'unusable' not in ask(server, 'health', code=None)
+
+
+def test_a_permit_needs_its_token_and_port_and_grants_no_session(ours, authority):
+    server = start_tls_only(ours, authority, authority.path('server.pem'))
+    address = ('127.0.0.1', int(server.cfg['secureClientPort']))
+    token = os.urandom(16)
+
+    def exchange(connection, data):
+        connection.sendall(data)
+        with contextlib.suppress(ConnectionResetError):
+            return connection.recv(1)
+        return b''
+
+    with contextlib.ExitStack() as stack:
+        own, other, guessing, plain = (stack.enter_context(socket.create_connection(address, PATIENCE)) for _ in range(4))
+        for connection in own, guessing:
+            name = hashlib.sha256(token + struct.pack('>I', connection.getsockname()[1])).hexdigest()[:32]
+            Path(server.data_dir, 'version-2', 'paddock.permit.' + name).touch()
+        assert exchange(guessing, MAGIC + bytes.fromhex(name)) == b'N' and guessing.recv(1) == b''
+        assert exchange(other, MAGIC + token) == b'N'
+        assert exchange(plain, MAGIC[:1] + b'srvr') == b''
+        assert exchange(own, MAGIC + token) == b'Y'
+        assert exchange(own, struct.pack('>iiqiqi16s', 44, 0, 0, 30000, 0, 16, b'')) == b''
