@@ -54,6 +54,7 @@ typedef enum zk_event_type {
     ZK_EVENT_HANDOVER,    /* let another voter lead; zab/handover.h tells whether that is possible, and how it went */
     ZK_EVENT_EPOCH_SAVED, /* the result of SAVE_EPOCH */
     ZK_EVENT_LOG_READ,    /* the result of READ_LOG */
+    ZK_EVENT_WITHDRAWN,   /* the result of WITHDRAW */
     ZK_EVENT_RELOADED     /* after TRUNCATE_LOG or INSTALL_SNAPSHOT, the disk is loaded again (zk_replica_load_*) */
 } zk_event_type_t;
 
@@ -149,6 +150,9 @@ typedef struct zk_event {
             int64_t zxid; /* of the last record */
             bool failed;  /* no usable state is left */
         } reloaded;
+        struct {
+            bool failed; /* the log is unchanged */
+        } withdrawn;
     };
 } zk_event_t;
 

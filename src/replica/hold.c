@@ -19,6 +19,7 @@
  *   3. Outside a hold no client or write is held.
  *   4. A client never goes on in a state older than the one that it has seen.
  *   5. A hold lasts at most twice holdClientsMs, in whatever phase: the other servers may be serving.
+ *   6. No hold begins after syncLimit without a confirmation, when ZooKeeper would disconnect the clients too.
  *
  * Protocol of claims: docs/developing/quorum-protocol.md. */
 #include "replica/hold_internal.h"
@@ -116,10 +117,13 @@ zk_buffer_t *zk_hold_audit(zk_replica_t *replica)
 }
 
 /* Clients give up after two thirds of their timeout without an answer, and then have little time to find another
- * server.  Closing the connection after half of it gives them more. */
+ * server.  Closing the connection after half of it gives them more.  An idle client pings after a third, so a hold
+ * may always last a sixth: a leader that was suspended needs only a moment to follow its successor. */
 static bool is_overdue(const zk_replica_t *replica, const zk_replica_client_t *client)
 {
-    return replica->mono_ms - client->answered_ms > client->timeout_ms / 2 && !ZK_MUTATION(held_until_timeout);
+    return replica->mono_ms - client->answered_ms > client->timeout_ms / 2 &&
+           (client->held == NULL || replica->mono_ms - replica->hold->began_ms > client->timeout_ms / 6) &&
+           !ZK_MUTATION(held_until_timeout);
 }
 
 /* This server has a role in which it cannot take requests now, because its epoch is full. */
@@ -146,7 +150,7 @@ static bool can_be_held(const zk_replica_t *replica, const zk_replica_client_t *
 
     return replica->options.hold_ms > 0 && !replica->shutting_down && replica->role != ZK_ROLE_READ_ONLY &&
            client->state == ZK_REPLICA_CLIENT_ESTABLISHED && !client->close_pending && session != NULL &&
-           (session->applied || session->local) && !is_overdue(replica, client);
+           (session->applied || session->local) && !zk_zab_was_cut_off(replica->zab);
 }
 
 /* The session table is about to change under CLIENT. */
@@ -369,7 +373,7 @@ static bool may_go_on(const zk_replica_t *replica, const zk_replica_client_t *cl
     const zk_session_t *session = client->session;
     const zk_request_t *write = zk_hold_first_write(client);
 
-    if (client->held->is_lost || is_overdue(replica, client) || session == NULL || session->closing)
+    if (client->held->is_lost || session == NULL || session->closing)
         return false;
     if (write != NULL && write->is_resubmitted) /* it may be what makes leaders fail */
         return false;

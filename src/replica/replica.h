@@ -187,6 +187,7 @@ typedef enum zk_action_type {
     ZK_ACTION_SAVE_EPOCH,      /* make `epoch` durable as `is_current` says; then EPOCH_SAVED */
     ZK_ACTION_READ_LOG,        /* records above `zxid`, for `link`; then LOG_READ */
     ZK_ACTION_TRUNCATE_LOG,    /* delete every record above `zxid` and load again; then RELOADED */
+    ZK_ACTION_WITHDRAW,        /* delete every record above `zxid`, none of which was applied; then WITHDRAWN */
     ZK_ACTION_SNAPSHOT_ABORT,  /* delete the unfinished snapshot.  One SNAPSHOT_DONE follows each
                                 * SNAPSHOT_BEGIN in any case, in order: this one has `failed` set
                                 * unless it was reported already */

@@ -176,6 +176,9 @@ static bool carry_out_io(zk_replica_t *replica, const zk_zab_output_t *output)
     case ZK_ZAB_TRUNCATE_LOG:
         truncate_log(replica, output->zxid);
         return true;
+    case ZK_ZAB_WITHDRAW:
+        zk_action_add(replica, ZK_ACTION_WITHDRAW, 0)->zxid = output->zxid;
+        return true;
     case ZK_ZAB_READ_LOG:
         read_log(replica, output);
         return true;
@@ -320,6 +323,9 @@ static bool pass_on(zk_replica_t *replica, const zk_event_t *event)
     case ZK_EVENT_EPOCH_SAVED:
         step = (zk_zab_event_t){
             .type = ZK_ZAB_EPOCH_SAVED, .epoch = event->epoch_saved.epoch, .is_current = event->epoch_saved.is_current};
+        break;
+    case ZK_EVENT_WITHDRAWN:
+        step = (zk_zab_event_t){.type = ZK_ZAB_WITHDRAWN, .failed = event->withdrawn.failed};
         break;
     case ZK_EVENT_LOG_READ:
         step = (zk_zab_event_t){.type = ZK_ZAB_LOG_READ, .link = event->log_read.link, .log = event->log_read.part};

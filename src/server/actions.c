@@ -85,6 +85,9 @@ static void carry_out_for_member(zk_server_t *server, const zk_action_t *action,
     case ZK_ACTION_TRUNCATE_LOG:
         zk_disk_thread_truncate(server->disk, action->zxid);
         break;
+    case ZK_ACTION_WITHDRAW:
+        zk_disk_thread_withdraw(server->disk, action->zxid);
+        break;
     case ZK_ACTION_INSTALL_SNAPSHOT:
         zk_disk_thread_install(server->disk, action->zxid);
         break;

@@ -183,8 +183,9 @@ static apr_status_t change_files(zk_disk_thread_t *thread, const disk_job_t *job
     apr_status_t rv;
 
     close_log(thread);
-    rv = job->kind == ZK_DISK_TRUNCATED ? zk_store_truncate(thread->store, job->zxid, scratch, note)
-                                        : zk_store_install(thread->store, job->zxid, scratch, note);
+    rv = job->kind == ZK_DISK_TRUNCATED   ? zk_store_truncate(thread->store, job->zxid, scratch, note)
+         : job->kind == ZK_DISK_WITHDRAWN ? zk_store_withdraw(thread->store, job->zxid, scratch, note)
+                                          : zk_store_install(thread->store, job->zxid, scratch, note);
     opened = open_log(thread);
     if (opened != APR_SUCCESS)
         return zk_note(note, opened, "cannot open the log again");
@@ -252,6 +253,7 @@ static apr_status_t do_job(zk_disk_thread_t *thread, const disk_job_t *job)
             rv = zk_store_has_state(thread->store, scratch, &report->note);
         break;
     case ZK_DISK_TRUNCATED:
+    case ZK_DISK_WITHDRAWN:
     case ZK_DISK_INSTALLED:
         rv = change_files(thread, job, scratch, &report->note);
         break;
@@ -445,6 +447,11 @@ void zk_disk_thread_save_epoch(zk_disk_thread_t *thread, int64_t epoch, bool is_
 void zk_disk_thread_truncate(zk_disk_thread_t *thread, int64_t zxid)
 {
     put_job(thread, (disk_job_t){.kind = ZK_DISK_TRUNCATED, .zxid = zxid});
+}
+
+void zk_disk_thread_withdraw(zk_disk_thread_t *thread, int64_t zxid)
+{
+    put_job(thread, (disk_job_t){.kind = ZK_DISK_WITHDRAWN, .zxid = zxid});
 }
 
 void zk_disk_thread_install(zk_disk_thread_t *thread, int64_t zxid)

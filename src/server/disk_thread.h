@@ -26,6 +26,7 @@ typedef enum zk_disk_kind {
     ZK_DISK_SYNCED, /* a group of records */
     ZK_DISK_EPOCH_SAVED,
     ZK_DISK_TRUNCATED,
+    ZK_DISK_WITHDRAWN,
     ZK_DISK_INSTALLED,
     ZK_DISK_LOG_READ
 } zk_disk_kind_t;
@@ -68,8 +69,9 @@ void zk_disk_thread_roll(zk_disk_thread_t *thread);
 
 /* Make EPOCH durable as currentEpoch or acceptedEpoch. */
 void zk_disk_thread_save_epoch(zk_disk_thread_t *thread, int64_t epoch, bool is_current);
-/* zk_store_truncate and zk_store_install; the log continues in a new file. */
+/* zk_store_truncate, zk_store_withdraw and zk_store_install; the log continues in a new file. */
 void zk_disk_thread_truncate(zk_disk_thread_t *thread, int64_t zxid);
+void zk_disk_thread_withdraw(zk_disk_thread_t *thread, int64_t zxid);
 void zk_disk_thread_install(zk_disk_thread_t *thread, int64_t zxid);
 /* Read the records above ZXID for LINK, if they are not more than BYTES_MAX. */
 void zk_disk_thread_read_log(zk_disk_thread_t *thread, int64_t zxid, uint64_t link,

@@ -266,6 +266,12 @@ static void take_disk_report(zk_server_t *server, const zk_disk_report_t *report
     case ZK_DISK_INSTALLED:
         reload(server, report);
         break;
+    case ZK_DISK_WITHDRAWN:
+        event = (zk_event_t){.type = ZK_EVENT_WITHDRAWN, .withdrawn = {report->status != APR_SUCCESS}};
+        if (event.withdrawn.failed)
+            zk_warn("Keeping the proposals that were not committed: %s", report->note.text);
+        zk_server_step(server, &event);
+        break;
     case ZK_DISK_LOG_READ:
         take_log_part(server, report);
         break;

@@ -111,6 +111,25 @@ void zk_needed_add_log(const zk_store_t *store, const char *path, int64_t last_z
     unlock(needed);
 }
 
+void zk_needed_cut(const zk_store_t *store, int64_t zxid, const char *path, int64_t bytes)
+{
+    struct zk_needed *needed = lock(store);
+
+    if (needed == NULL)
+        return;
+    while (needed->logs_count > 0 && needed->logs[needed->logs_count - 1].zxid > zxid) {
+        needed_file_t *last = &needed->logs[needed->logs_count - 1];
+
+        if (path != NULL && strcmp(last->path, path) == 0) {
+            *last = (needed_file_t){last->path, zxid, bytes};
+        } else {
+            zk_free(last->path);
+            needed->logs_count--;
+        }
+    }
+    unlock(needed);
+}
+
 /* ---- the check ---- */
 
 /* A copy in POOL of the files, with the open log last. */

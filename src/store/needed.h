@@ -25,6 +25,9 @@ void zk_needed_forget(const zk_store_t *store);
 /* The snapshot of ZXID at PATH, of BYTES, was loaded or written. */
 void zk_needed_set_snapshot(const zk_store_t *store, const char *path, int64_t zxid, int64_t bytes);
 
+/* The records above ZXID were removed, and the log at PATH, if not NULL, is the last one and has BYTES. */
+void zk_needed_cut(const zk_store_t *store, int64_t zxid, const char *path, int64_t bytes);
+
 #define ZK_NEEDED_OPEN INT64_MAX
 
 /* The log at PATH has BYTES of records up to LAST_ZXID, or is being written (ZK_NEEDED_OPEN, 0).  Logs come in their

@@ -163,6 +163,10 @@ void zk_txnlog_close(zk_txnlog_t *log);
 apr_status_t zk_store_truncate(zk_store_t *store, int64_t zxid, apr_pool_t *scratch,
                                zk_note_t *note);
 
+/* The same for records above ZXID that were never applied, so that no snapshot has them and no load has to follow.
+ * ZK_E_CORRUPT, with nothing changed, if the log is damaged before them. */
+apr_status_t zk_store_withdraw(zk_store_t *store, int64_t zxid, apr_pool_t *scratch, zk_note_t *note);
+
 /* The snapshot of ZXID that came from a leader (zk_snapshot_receive, finished) becomes the state,
  * and every log and every other snapshot is put aside (renamed, log.5 to log-5.superseded; purge
  * removes them), because they may hold another history.  After a crash in between, zk_store_load

@@ -165,6 +165,29 @@ static apr_status_t cut_overlap(zk_store_t *store, const zk_data_file_t *logs, s
     return rv;
 }
 
+/* Remove the COUNT LOGS from KEPT on, and cut the one before them at CUT unless that is its end (FOUND). */
+static apr_status_t cut_logs(zk_store_t *store, const zk_data_file_t *logs, size_t count, size_t kept, int64_t cut,
+                             zk_txnlog_find_t found, apr_pool_t *scratch, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+
+    for (size_t i = count; rv == APR_SUCCESS && i > kept; i--)
+        rv = remove_file(store, logs[i - 1].path, scratch, note);
+    if (rv == APR_SUCCESS && kept < count)
+        rv = sync_dir(store, store->log_dir, note);
+    if (rv == APR_SUCCESS && found != ZK_TXNLOG_END)
+        rv = zk_store_cut_file(store, logs[kept - 1].path, cut, scratch, note);
+    return rv;
+}
+
+/* The number of LOGS that begin at ZXID or before. */
+static size_t count_kept(const zk_data_file_t *logs, size_t count, int64_t zxid)
+{
+    while (count > 0 && logs[count - 1].zxid > zxid)
+        count--;
+    return count;
+}
+
 static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *scratch,
                                    zk_note_t *note)
 {
@@ -175,7 +198,7 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
     size_t staying;
     size_t i;
     int64_t cut = 0;
-    size_t kept; /* logs that begin at ZXID or before */
+    size_t kept;
     zk_txnlog_find_t found = ZK_TXNLOG_END;
     apr_status_t rv;
 
@@ -185,8 +208,7 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
         rv = zk_data_files_list(&logs, &logs_count, store->log_dir, "log", scratch, note);
     if (rv != APR_SUCCESS)
         return rv;
-    for (kept = logs_count; kept > 0 && logs[kept - 1].zxid > zxid; kept--)
-        ;
+    kept = count_kept(logs, logs_count, zxid);
     rv = count_staying(&staying, snapshots, snapshots_count, zxid, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;
@@ -204,12 +226,8 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
         rv = remove_file(store, snapshots[i - 1].path, scratch, note);
     if (rv == APR_SUCCESS && staying < snapshots_count)
         rv = sync_dir(store, store->snapshot_dir, note);
-    for (i = logs_count; rv == APR_SUCCESS && i > kept; i--)
-        rv = remove_file(store, logs[i - 1].path, scratch, note);
-    if (rv == APR_SUCCESS && kept < logs_count)
-        rv = sync_dir(store, store->log_dir, note);
-    if (rv == APR_SUCCESS && found != ZK_TXNLOG_END)
-        rv = zk_store_cut_file(store, logs[kept - 1].path, cut, scratch, note);
+    if (rv == APR_SUCCESS)
+        rv = cut_logs(store, logs, logs_count, kept, cut, found, scratch, note);
     if (rv == APR_SUCCESS && kept > 0)
         rv = cut_overlap(store, logs, kept - 1, zxid, scratch, note);
     return rv;
@@ -225,6 +243,38 @@ apr_status_t zk_store_truncate(zk_store_t *store, int64_t zxid, apr_pool_t *scra
     zk_needed_forget(store);
     zk_logged_forget(store, scratch);
     rv = truncate_files(store, zxid, scratch, note);
+    zk_store_let_files_go(store);
+    return rv;
+}
+
+static apr_status_t withdraw_records(zk_store_t *store, int64_t zxid, apr_pool_t *scratch, zk_note_t *note)
+{
+    const zk_data_file_t *logs;
+    size_t count, kept;
+    int64_t cut = 0;
+    zk_txnlog_find_t found = ZK_TXNLOG_END;
+    apr_status_t rv = zk_data_files_list(&logs, &count, store->log_dir, "log", scratch, note);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    kept = count_kept(logs, count, zxid);
+    if (kept > 0)
+        rv = find_cut(store, &logs[kept - 1], zxid, &cut, &found, scratch, note);
+    if (rv == APR_SUCCESS)
+        rv = cut_logs(store, logs, count, kept, cut, found, scratch, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    store->last_zxid = zxid;
+    zk_needed_cut(store, zxid, kept > 0 ? logs[kept - 1].path : NULL, cut);
+    return APR_SUCCESS;
+}
+
+apr_status_t zk_store_withdraw(zk_store_t *store, int64_t zxid, apr_pool_t *scratch, zk_note_t *note)
+{
+    apr_status_t rv;
+
+    zk_store_hold_files(store);
+    rv = withdraw_records(store, zxid, scratch, note);
     zk_store_let_files_go(store);
     return rv;
 }

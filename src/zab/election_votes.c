@@ -163,8 +163,9 @@ static bool is_sole_leader(const zk_election_t *election, int32_t place, const b
            said->state == ZK_SERVER_LEADING && election->voters->sids[place] == said->vote.leader;
 }
 
-/* Does a leader with another list have a quorum of ours once this server, a voter of both, follows it?  Its other
- * followers may be in its own list only, and then no voter of ours can confirm it. */
+/* Does a leader have a quorum of our list once this server follows it?  Then it need not wait for another follower to
+ * confirm that, which may be down or in another list only.  A leader of our own list must be of a later epoch than
+ * ours: otherwise it may be the one that is being replaced. */
 static bool completes_quorum(const zk_election_t *election, const ballot_t *said, bool *agrees,
                              int64_t mono_ms)
 {
@@ -172,15 +173,16 @@ static bool completes_quorum(const zk_election_t *election, const ballot_t *said
         zk_foreign_lists_of(&election->foreign, election->voters->servers, said->vote.leader);
 
     if (!zk_election_has_vote(election) || own_place(election) < 0 ||
-        !zk_election_has_other_list(election, said->vote.leader, mono_ms) ||
-        zk_quorum_place(other, election->options->self) < 0 ||
-        !leader_says_so(election, election->settled, said) ||
-        ZK_MUTATION(leader_of_other_list_not_joined))
+        !leader_says_so(election, election->settled, said))
         return false;
     find_votes(election, election->settled, said, agrees);
     agrees[own_place(election)] = true;
-    return zk_voters_reached(election->voters, agrees) &&
-           !zk_voters_could_split(election->voters, agrees, other);
+    if (!zk_voters_reached(election->voters, agrees))
+        return false;
+    if (!zk_election_has_other_list(election, said->vote.leader, mono_ms))
+        return said->vote.peer_epoch > election->own.peer_epoch && !ZK_MUTATION(needed_voter_waits);
+    return zk_quorum_place(other, election->options->self) >= 0 &&
+           !zk_voters_could_split(election->voters, agrees, other) && !ZK_MUTATION(leader_of_other_list_not_joined);
 }
 
 void zk_election_join(zk_election_t *election, int32_t place, const zk_notification_t *notification,

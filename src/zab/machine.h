@@ -194,6 +194,7 @@ struct zk_zab {
     zk_server_state_t state;
     zk_zab_phase_t phase;
     int64_t leader_sid;
+    int64_t former_leader; /* of the last role; -1: none */
     bool is_serving;
     bool may_vote;
     zk_zab_standing_t standing;
@@ -211,6 +212,9 @@ struct zk_zab {
     bool is_reloading; /* TRUNCATE or RECEIVE_SNAPSHOT is under way */
     bool is_truncating;
     int64_t truncate_zxid;
+    bool was_cut_off;        /* the last role ended after sync_limit without a confirmation */
+    bool withdraws;          /* the role ends without the proposals that it has not committed */
+    bool is_withdrawing;     /* WITHDRAW is under way */
     bool load_began;         /* zk_zab_load_begin was called meanwhile */
     int64_t epoch_seen;      /* the highest acceptedEpoch of a voter */
     int64_t stepped_down_ms; /* when we last stepped down for it; INT64_MIN: never */
@@ -294,6 +298,8 @@ const zk_quorum_packet_t *zk_machine_decode(zk_zab_t *zab, zk_str_t bytes);
 
 /* End the role; the caller logs the reason. */
 void zk_machine_leave(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+/* The log ends with the last committed proposal, or is unchanged if HAS_FAILED. */
+void zk_machine_withdrawn(zk_zab_t *zab, bool has_failed);
 /* From now on clients are served. */
 void zk_machine_serve(zk_zab_t *zab, int64_t epoch, zk_zab_outputs_t *outputs);
 /* Begin to look for a leader. */

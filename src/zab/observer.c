@@ -8,10 +8,12 @@
  * masters send it as INFORM.
  *
  * With observerMasterPort set, an observer follows a follower, to take load off the leader.  Each
- * time it connects it chooses another one, and the leader only after it has tried them all.
+ * time it connects it chooses another one, and the leader only after it has tried them all.  A leader that has just
+ * been replaced is not its first choice, because it may be unreachable.
  *
  * Facts: upstream Observer.java; docs/developing/quorum-protocol.md. */
 #include "base/log.h"
+#include "base/mutation.h"
 #include "base/status.h"
 #include "zab/machine.h"
 
@@ -32,7 +34,9 @@ void zk_observer_choose_master(zk_zab_t *zab)
         return;
     }
     zab->masters_tried++;
-    while (learner->master == zab->leader_sid)
+    while (learner->master == zab->leader_sid ||
+           (learner->master == zab->former_leader && zab->masters_tried == 1 && followers > 1 &&
+            !ZK_MUTATION(observer_tries_former_leader)))
         learner->master =
             servers->voters[zab->next_master++ % (uint32_t)servers->voters_count]->sid;
     zk_info("Observing server %" PRId64 ", which follows leader %" PRId64, learner->master,

@@ -19,6 +19,11 @@ bool zk_zab_is_serving(const zk_zab_t *zab)
     return zab->is_serving;
 }
 
+bool zk_zab_was_cut_off(const zk_zab_t *zab)
+{
+    return zab->was_cut_off;
+}
+
 int64_t zk_zab_leader(const zk_zab_t *zab)
 {
     return zab->leader_sid;

@@ -9,7 +9,11 @@
  * LEAVING lasts until no work of the old role can change durable state any more: appends are
  * synced, epochs saved, a truncation or an incoming snapshot done, and every logged proposal
  * delivered. Then tree and log are equal, whether or not the proposals were committed, and the next
- * election neither waits for a tree to be loaded nor offers a zxid that is not on disk. */
+ * election neither waits for a tree to be loaded nor offers a zxid that is not on disk.
+ *
+ * A leader that has lost its quorum withdraws the proposals that it has not committed, as if its disk had never written
+ * them.  Only it could have committed them, so nobody relies on its copy.  If it applied them, the next leader would
+ * make it load its state again and disconnect their clients.  With an oracle it may go on alone, and keeps them. */
 #include "zab/machine.h"
 
 #include <inttypes.h>
@@ -37,6 +41,8 @@ void zk_machine_leave(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     if (zab->phase == ZK_ZAB_LEAVING)
         return;
+    zab->was_cut_off = zk_zab_confirmed_ms(zab) <= zab->now_ms - zk_machine_ms(zab, zab->options.sync_limit) &&
+                       !ZK_MUTATION(cut_off_server_holds);
     zk_observer_master_end(zab, outputs);
     if (zab->state == ZK_SERVER_LEADING)
         zk_leader_end(zab, outputs);
@@ -50,7 +56,35 @@ void zk_machine_leave(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         zab->look_ms = zab->now_ms + (int64_t)zk_random_below(&zab->random, OBSERVER_PAUSE_MS);
     zab->phase = ZK_ZAB_LEAVING;
     zk_zab_history_drop_unlogged(&zab->history);
-    zab->history.committed = zab->history.logged;
+    zab->withdraws = zab->withdraws && zab->history.committed < zab->history.logged;
+    if (!zab->withdraws)
+        zab->history.committed = zab->history.logged;
+}
+
+static void withdraw(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    const zk_zab_history_t *history = &zab->history;
+
+    if (zab->is_withdrawing || history->durable < history->tail)
+        return;
+    zk_info("Withdrawing %" PRId64 " proposals that were not committed", (int64_t)(history->tail - history->committed));
+    zk_zab_output(outputs, ZK_ZAB_WITHDRAW)->zxid = zk_zab_last_committed(zab);
+    zab->is_withdrawing = true;
+}
+
+void zk_machine_withdrawn(zk_zab_t *zab, bool has_failed)
+{
+    zk_zab_history_t *history = &zab->history;
+
+    if (!zab->is_withdrawing)
+        return;
+    ZK_ASSERT(zab->phase == ZK_ZAB_LEAVING && history->durable == history->tail);
+    zab->withdraws = zab->is_withdrawing = false;
+    if (!has_failed) {
+        history->durable = history->logged = history->committed;
+        zk_zab_history_drop_unlogged(history);
+    }
+    history->committed = history->logged;
 }
 
 bool zk_machine_is_new(const zk_zab_t *zab)
@@ -84,6 +118,7 @@ void zk_machine_look(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     successor = zk_handover_end(zab);
     zab->state = ZK_SERVER_LOOKING;
     zab->phase = ZK_ZAB_ELECTION;
+    zab->former_leader = zab->leader_sid;
     zab->leader_sid = -1;
     zab->is_sole = false;
     zab->look_began_ms = zab->now_ms;
@@ -118,7 +153,9 @@ static void finish_leaving(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     const zk_zab_history_t *history = &zab->history;
 
-    if (zab->is_stopped || zab->is_reloading || zab->saves_pending > 0 ||
+    if (zab->withdraws)
+        withdraw(zab, outputs);
+    if (zab->is_stopped || zab->is_reloading || zab->withdraws || zab->saves_pending > 0 ||
         (history->durable < history->tail && !ZK_MUTATION(role_ends_without_drain)) ||
         (history->delivered < history->tail && !ZK_MUTATION(tail_not_applied)))
         return;

@@ -94,7 +94,8 @@ static bool is_watching(const zk_zab_t *zab)
 {
     return zab->is_serving && zab->state != ZK_SERVER_LEADING &&
            (zab->learner.features & ZK_ZAB_FEATURE_HEARTBEAT) != 0 &&
-           zab->heartbeat.is_early && !zab->learner.is_through_follower && !ZK_MUTATION(silent_leader_stays) &&
+           zab->heartbeat.is_early && !ZK_MUTATION(silent_leader_stays) &&
+           (!zab->learner.is_through_follower || ZK_MUTATION(observer_leaves_silent_follower)) &&
            !(zab->state == ZK_SERVER_OBSERVING && ZK_MUTATION(observer_waits_for_silent_leader));
 }
 
@@ -136,12 +137,13 @@ static void leave_if_agreed(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     bool agrees[ZK_VOTERS_MAX] = {false};
     int32_t i;
 
-    ZK_ASSERT(zk_machine_learns(zab) && zab->is_serving && silence->misses);
+    ZK_ASSERT(zk_machine_learns(zab) && zab->is_serving && silent_ms(zab) > 0);
     for (i = 0; i < zab->voters.count; i++)
         agrees[i] = zab->voters.sids[i] == zab->options.self
                         ? zab->state == ZK_SERVER_FOLLOWING && agrees_to_replace(zab)
                         : silence->agreed_ms[i] != 0 && silence->running_ms - silence->agreed_ms[i] <= patience_ms(zab);
-    if (!zk_voters_reached(&zab->voters, agrees) && !ZK_MUTATION(leaves_without_asking))
+    if (!zk_voters_reached(&zab->voters, agrees) && !ZK_MUTATION(leaves_without_asking) &&
+        !(zab->learner.is_through_follower && ZK_MUTATION(observer_leaves_silent_follower)))
         return;
     zk_warn("leader %" PRId64 " is silent, and a quorum agrees: looking for another one", zab->leader_sid);
     zk_backoff_leave(&zab->backoff, zab->leader_sid, silent_ms(zab), zk_machine_ms(zab, zab->options.sync_limit),
@@ -201,7 +203,7 @@ static void take_answer(zk_zab_t *zab, int64_t sid, const zk_notification_t *not
         notification->vote.leader == zab->leader_sid && notification->vote.peer_epoch == zab->learner.epoch) {
         zk_silence_heard(zab);
         silence->useful_ms = silence->running_ms;
-    } else if (place >= 0 && misses(zab)) {
+    } else if (place >= 0 && silent_ms(zab) > zk_heartbeat_suspicion_ms(zab) / 2) { /* others may be less patient */
         silence->agreed_ms[place] = is_agreement(zab, notification) ? silence->running_ms : 0;
         leave_if_agreed(zab, outputs);
     }

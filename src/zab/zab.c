@@ -338,6 +338,9 @@ void zk_zab_step(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *o
     case ZK_ZAB_STREAMED:
         reloaded(zab, event, outputs);
         break;
+    case ZK_ZAB_WITHDRAWN:
+        zk_machine_withdrawn(zab, event->failed);
+        break;
     case ZK_ZAB_ORACLE:
         zab->is_granted = event->is_granted && zab->options.has_oracle;
         break;

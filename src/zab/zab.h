@@ -152,6 +152,7 @@ typedef enum zk_zab_event_type {
     ZK_ZAB_EPOCH_SAVED,       /* `epoch` is durable as `is_current` says */
     ZK_ZAB_RELOADED, /* after TRUNCATE: log and tree end at `zxid` (zk_zab_load_* was called), or
                       * `failed`: no usable state is left */
+    ZK_ZAB_WITHDRAWN, /* the result of WITHDRAW; `failed`: the log is unchanged */
     ZK_ZAB_LOG_READ, /* the result of READ_LOG: `log`, for `link` */
     ZK_ZAB_ORACLE, /* `is_granted`: this server may go on without the other one of two voters, until
                     * the next such event */
@@ -201,6 +202,7 @@ typedef enum zk_zab_output_type {
     ZK_ZAB_APPEND_LOG,   /* log `blob` as `zxid`; LOG_SYNCED follows.  The caller takes over one
                           * reference */
     ZK_ZAB_TRUNCATE_LOG, /* delete every record above `zxid`; then RELOADED */
+    ZK_ZAB_WITHDRAW,     /* the same for records that were never delivered; then WITHDRAWN */
     ZK_ZAB_RECEIVE_SNAPSHOT, /* the stream of a SNAP of `zxid` follows on `link`; then STREAMED */
     ZK_ZAB_SEND_SNAPSHOT,    /* stream the tree as delivered now on `link`, end mark and signature
                               * included; then SNAPSHOT_SENT.  zab itself holds back its packets for
@@ -314,6 +316,8 @@ void zk_zab_send_packet(zk_zab_t *zab, uint64_t link, const zk_quorum_packet_t *
 zk_server_state_t zk_zab_state(const zk_zab_t *zab);
 zk_zab_phase_t zk_zab_phase(const zk_zab_t *zab);
 bool zk_zab_is_serving(const zk_zab_t *zab);
+/* Did the last role end after sync_limit without a confirmation?  Never where there are no leases. */
+bool zk_zab_was_cut_off(const zk_zab_t *zab);
 int64_t zk_zab_leader(const zk_zab_t *zab); /* sid; -1: none */
 /* As observer: the server that it follows, the leader or a follower; -1: none. */
 int64_t zk_zab_master(const zk_zab_t *zab);

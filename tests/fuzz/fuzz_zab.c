@@ -87,6 +87,9 @@ static void carry_out(fixture_t *fixture, const zk_zab_output_t *output)
     case ZK_ZAB_TRUNCATE_LOG:
         queue_event(fixture, (zk_zab_event_t){.type = ZK_ZAB_RELOADED, .zxid = output->zxid});
         break;
+    case ZK_ZAB_WITHDRAW:
+        queue_event(fixture, (zk_zab_event_t){.type = ZK_ZAB_WITHDRAWN, .failed = fixture->fails});
+        break;
     case ZK_ZAB_RECEIVE_SNAPSHOT:
         queue_event(
             fixture,

@@ -123,6 +123,8 @@ static void end_first(sim_t *sim, sim_disk_t *disk, const sim_disk_op_t *op)
         while (keep > 1 && disk->snapshots[keep - 1].zxid > op->zxid)
             keep--;
         drop_snapshots(disk, keep);
+    } else if (op->kind == SIM_DISK_WITHDRAW) {
+        sim_disk_truncate(disk, op->zxid);
     } else if (op->kind == SIM_DISK_INSTALL && disk->received.body != NULL) {
         sim_disk_install(disk); /* begun: the next start finishes it */
     }

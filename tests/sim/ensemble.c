@@ -391,7 +391,7 @@ static void opened(sim_t *sim, sim_server_t *server, sim_conn_t *conn)
     conn->open[1] = true;
     if (server->drops_connects)
         return;
-    if (!server->listens) {
+    if (!server->listens || server->listens_for_observers != sim->servers[conn->end[0]].dials_for_observers) {
         sim_conn_close(sim, conn, 1, false);
         return;
     }
@@ -483,6 +483,7 @@ void sim_ensemble_carry_out(sim_t *sim, sim_server_t *server, zk_action_t *actio
         break;
     case ZK_ACTION_LISTEN:
         server->listens = true;
+        server->listens_for_observers = action->for_observers;
         break;
     case ZK_ACTION_UNLISTEN:
         server->listens = false;
@@ -499,6 +500,7 @@ void sim_ensemble_carry_out(sim_t *sim, sim_server_t *server, zk_action_t *actio
         server->disk.refused_epoch = action->epoch;
         break;
     case ZK_ACTION_CONNECT_LEADER:
+        server->dials_for_observers = action->for_observers;
         connect_leader(sim, server, action->sid);
         break;
     case ZK_ACTION_PEER_SEND:
@@ -517,6 +519,9 @@ void sim_ensemble_carry_out(sim_t *sim, sim_server_t *server, zk_action_t *actio
         break;
     case ZK_ACTION_READ_LOG:
         disk_op(sim, server, SIM_DISK_READ_LOG, action);
+        break;
+    case ZK_ACTION_WITHDRAW:
+        disk_op(sim, server, SIM_DISK_WITHDRAW, action);
         break;
     case ZK_ACTION_TRUNCATE_LOG:
         disk_op(sim, server, SIM_DISK_TRUNCATE, action);
@@ -584,6 +589,18 @@ static void truncated(sim_t *sim, sim_server_t *server, const sim_disk_op_t *op)
     reload(sim, server, usable);
 }
 
+static void withdrawn(sim_t *sim, sim_server_t *server, const sim_disk_op_t *op)
+{
+    zk_event_t event = {.type = ZK_EVENT_WITHDRAWN};
+    const sim_snapshot_t *newest = sim_disk_newest(&server->disk);
+
+    if (server->disk.promised_zxid > op->zxid || (newest != NULL && newest->zxid > op->zxid))
+        sim_fail(sim, "I4: server %" PRId64 " withdraws records above 0x%" PRIx64 " on which others rely", server->sid,
+                 (uint64_t)op->zxid);
+    sim_disk_truncate(&server->disk, op->zxid);
+    sim_server_step(sim, server, &event);
+}
+
 static void installed(sim_t *sim, sim_server_t *server, const sim_disk_op_t *op)
 {
     const sim_snapshot_t *received = &server->disk.received;
@@ -637,6 +654,9 @@ void sim_ensemble_disk_done(sim_t *sim, sim_server_t *server, sim_disk_op_t *op)
         break;
     case SIM_DISK_TRUNCATE:
         truncated(sim, server, op);
+        break;
+    case SIM_DISK_WITHDRAW:
+        withdrawn(sim, server, op);
         break;
     case SIM_DISK_INSTALL:
         installed(sim, server, op);

@@ -200,6 +200,7 @@ typedef enum sim_disk_op_kind {
     SIM_DISK_SYNC,       /* syncs all earlier appends */
     SIM_DISK_SAVE_EPOCH, /* a: epoch, b: is current */
     SIM_DISK_TRUNCATE,   /* a: zxid */
+    SIM_DISK_WITHDRAW,   /* a: zxid */
     SIM_DISK_SNAPSHOT,   /* a finished snapshot gets its name */
     SIM_DISK_INSTALL,    /* a received snapshot; everything else is put aside */
     SIM_DISK_READ_LOG    /* a: zxid, b: link */
@@ -386,6 +387,7 @@ struct sim_server {
     uint32_t generations[SIM_SLOTS_MAX];
     zk_blob_t *asked[SIM_SLOTS_MAX]; /* follow.c: what to read from the log for that client */
     bool listens;
+    bool listens_for_observers, dials_for_observers; /* on observerMasterPort, not the quorum port */
     bool drops_connects; /* its quorum port does not respond; votes still pass */
     sim_conn_t *dialled; /* the attempt to connect that is under way */
     int64_t dial_sid;

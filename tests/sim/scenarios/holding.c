@@ -40,6 +40,20 @@ static void writing_by_snapshots(sim_config_t *config)
     only_writes(config);
 }
 
+static void five_writing(sim_config_t *config)
+{
+    writing(config);
+    config->voters = 5;
+}
+
+static void writing_with_leases(sim_config_t *config)
+{
+    writing(config);
+    story_with_heartbeats(config);
+    config->session_timeout_ms = 40000;
+    config->think_us = 50 * SIM_MS;
+}
+
 static void coming_and_going(sim_config_t *config)
 {
     by_snapshots(config);
@@ -119,6 +133,29 @@ static void leader_fails(sim_t *sim, int variant)
         story_slow_disk(sim, &sim->servers[i], 1);
 }
 
+/* The leader logs writes that reach nobody, and is replaced. */
+static void leader_returns(sim_t *sim, int variant)
+{
+    sim_server_t *old = story_leader(sim, 3);
+    stayers_t stayers;
+
+    client_at(sim, old);
+    stayers = note_clients(sim, NULL);
+    if (variant % 2 == 0)
+        sim_server_pause(sim, old, 1200 * SIM_MS);
+    else
+        story_cut(sim, old, true);
+    story_pass(sim, 1200);
+    if (variant % 2 == 1)
+        story_cut(sim, old, false);
+    story_pass(sim, 1500);
+    if (story_leader(sim, 3) == old)
+        sim_fail(sim, "the leader was not replaced");
+    check_stayed(sim, &stayers);
+    if (sim->stats.truncations > 0)
+        sim_fail(sim, "the former leader has loaded its state again");
+}
+
 /* A follower does not hear its leader, which makes txns of its requests, and commits them late. */
 static void follower_returns(sim_t *sim, int variant)
 {
@@ -137,17 +174,29 @@ static void follower_returns(sim_t *sim, int variant)
 
 /* ---- output that must not be sent ---- */
 
-/* The leader logs writes that reach nobody, and applies them when its role ends. */
-static void leader_is_cut_off(sim_t *sim, int variant)
+static void cut_off_pair(sim_t *sim, const sim_server_t *leader, const sim_server_t *follower, bool on)
 {
-    sim_server_t *old = story_leader(sim, 3);
+    for (int i = 0; i < sim->servers_count; i++) {
+        if (i == leader->index || i == follower->index)
+            continue;
+        sim_block(sim, leader->index, i, on);
+        sim_block(sim, i, leader->index, on);
+        sim_block(sim, follower->index, i, on);
+        sim_block(sim, i, follower->index, on);
+    }
+}
 
-    client_at(sim, old);
+/* A follower logs writes that reach no quorum, and applies them when its role ends. */
+static void minority_is_cut_off(sim_t *sim, int variant)
+{
+    sim_server_t *old = story_leader(sim, 5), *follower = story_follower(sim, 0);
+
+    client_at(sim, follower);
     story_pass(sim, variant);
-    story_cut(sim, old, true);
+    cut_off_pair(sim, old, follower, true);
     story_pass(sim, 1100);
-    story_cut(sim, old, false);
-    story_leader(sim, 3);
+    cut_off_pair(sim, old, follower, false);
+    story_leader(sim, 5);
     story_commits(sim, 50);
 }
 
@@ -266,14 +315,32 @@ static void no_leader_comes(sim_t *sim, int variant)
     story_cut(sim, follower, false);
 }
 
+static void cut_off_for_sync_limit(sim_t *sim, int variant)
+{
+    sim_server_t *leader = story_leader(sim, 3), *server = variant == 0 ? leader : story_follower(sim, 0);
+    const sim_client_t *client = client_at(sim, server);
+    const sim_conn_t *conn = client->conn;
+
+    story_cut(sim, server, true);
+    story_pass(sim, sim->config.sync_limit * sim->config.tick_ms + 500);
+    if (client->conn == conn)
+        sim_fail(sim, "client %d waits longer than syncLimit for a server that is cut off", client->index);
+    story_cut(sim, server, false);
+}
+
 const story_t sim_stories_holding[] = {
     {"held", "clients of followers stay connected while the leader is replaced, and get all answers",
      "held_writes_never_match", staying, leader_fails, 12},
     {"claims", "a follower that returns to its leader submits no write twice", "same_epoch_without_claims", writing,
      follower_returns, 6},
-    {"kept output", "a server without a role answers nothing", "held_output_sent", writing, leader_is_cut_off, 4},
-    {"truncated output", "answers from txns that are truncated are never sent", "held_output_survives_reload", writing,
-     leader_is_cut_off, 4},
+    {"kept output", "a server without a role answers nothing", "held_output_sent", five_writing, minority_is_cut_off,
+     4},
+    {"truncated output", "answers from txns that are truncated are never sent", "held_output_survives_reload",
+     five_writing, minority_is_cut_off, 4},
+    {"withdrawn", "the clients of a replaced leader stay connected, and their writes succeed",
+     "deserted_leader_applies_proposals", writing_with_leases, leader_returns, 4},
+    {"no hold after syncLimit", "a server that is cut off keeps no client longer than ZooKeeper",
+     "cut_off_server_holds", writing_with_leases, cut_off_for_sync_limit, 2},
     {"snapshot events", "watches fire for the changes that a snapshot brings", "snapshot_fires_no_watches",
      by_snapshots, watchers_wait, 4},
     {"hidden znodes", "a client whose watch may have missed a znode in a snapshot is closed", "snapshot_hides_znodes",

@@ -161,6 +161,24 @@ static void observer_waits_for_follower(sim_t *sim, int variant)
     story_cut(sim, master, false);
 }
 
+/* Whichever follower the observer had, it does not wait for the leader that the others have replaced. */
+static void observer_avoids_former_leader(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, 0), *observer = &sim->servers[sim->config.voters];
+    int served;
+
+    for (int i = 0; i < variant; i++) {
+        story_end_link(sim, observer);
+        story_pass(sim, 500);
+    }
+    served = observer->served;
+    story_cut(sim, leader, true);
+    story_pass(sim, 2000);
+    if (observer->served == served)
+        sim_fail(sim, "the observer does not follow the new leader after 2000 ms");
+    story_cut(sim, leader, false);
+}
+
 /* The follower that the observer turns to lacks txns that the observer has. */
 static void observer_is_ahead(sim_t *sim, int variant)
 {
@@ -409,8 +427,10 @@ const story_t sim_stories_silence[] = {
      looking_voter, 2},
     {"silent-obs", "an observer leaves a silent leader with the voters", "observer_waits_for_silent_leader",
      with_observer, observer_goes_on, 2},
-    {"silent-master", "an observer leaves a silent follower only after syncLimit", NULL, with_observer_master,
-     observer_waits_for_follower, 2},
+    {"silent-master", "an observer leaves a silent follower only after syncLimit", "observer_leaves_silent_follower",
+     with_observer_master, observer_waits_for_follower, 2},
+    {"former leader", "an observer does not turn to a leader that was just replaced", "observer_tries_former_leader",
+     with_observer_master, observer_avoids_former_leader, 4},
     {"master-behind", "a follower sends no snapshot to an observer that is ahead of it", "master_sends_old_snapshot",
      master_with_snapshots, observer_is_ahead, 2},
     {"deserted", "a leader that was replaced during a pause follows at once", "deserted_leader_waits_for_tick", three,

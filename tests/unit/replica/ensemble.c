@@ -224,8 +224,7 @@ static bool parts_arrive(void)
         if (part.link == 0 || ensemble.now_ms < part.due_ms)
             continue;
         ensemble.parts[i] = (part_t){.link = 0};
-        deliver_part(part.from, part.link, zk_buffer_bytes(&part.bytes),
-                     zk_buffer_size(&part.bytes));
+        deliver_part(part.from, part.link, zk_buffer_bytes(&part.bytes), zk_buffer_size(&part.bytes));
         zk_buffer_free(&part.bytes);
         any = true;
     }
@@ -344,12 +343,10 @@ static int64_t load(member_t *member)
 
     zk_replica_load_begin(member->replica, member->snapshot_zxid);
     if (zk_buffer_size(&member->snapshot) > 0) {
-        zk_reader_t reader =
-            zk_reader(zk_buffer_bytes(&member->snapshot), zk_buffer_size(&member->snapshot));
+        zk_reader_t reader = zk_reader(zk_buffer_bytes(&member->snapshot), zk_buffer_size(&member->snapshot));
 
         CU_ASSERT_TRUE_FATAL(load_body(member->replica, &reader));
-        CU_ASSERT_TRUE_FATAL(zk_replica_load_snapshot_end(member->replica, member->snapshot_zxid, 0,
-                                                          0, 0, &digest_ok));
+        CU_ASSERT_TRUE_FATAL(zk_replica_load_snapshot_end(member->replica, member->snapshot_zxid, 0, 0, 0, &digest_ok));
     }
     for (i = 0; i < member->synced; i++) {
         zk_blob_t *payload = member->log[i].payload;
@@ -358,8 +355,7 @@ static int64_t load(member_t *member)
         if (member->log[i].zxid <= member->snapshot_zxid)
             continue;
         CU_ASSERT_TRUE_FATAL(zk_txn_decode(&txn, payload->bytes, payload->size, ensemble.arena));
-        zk_replica_load_txn(member->replica, &txn,
-                            zk_str_n((const char *)payload->bytes, payload->size));
+        zk_replica_load_txn(member->replica, &txn, zk_str_n((const char *)payload->bytes, payload->size));
         last = member->log[i].zxid;
     }
     return last;
@@ -413,7 +409,6 @@ static void truncate_log(int number, int64_t zxid)
     while (keep > 0 && member->log[keep - 1].zxid > zxid)
         keep--;
     drop_records(member, keep);
-    reloaded(number);
 }
 
 static void read_log(int number, const zk_action_t *action)
@@ -479,6 +474,11 @@ static void carry_out_disk(int number, zk_action_t *action)
         break;
     case ZK_ACTION_TRUNCATE_LOG:
         truncate_log(number, action->zxid);
+        reloaded(number);
+        break;
+    case ZK_ACTION_WITHDRAW:
+        truncate_log(number, action->zxid);
+        (void)post(number, ZK_EVENT_WITHDRAWN, "", 0);
         break;
     case ZK_ACTION_INSTALL_SNAPSHOT:
         CU_ASSERT_EQUAL(action->zxid, member->snapshot_zxid);

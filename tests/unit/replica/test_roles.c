@@ -208,7 +208,7 @@ static void a_new_leader_deletes_ephemeral_znodes_without_a_session(void)
 
 /* ---- truncation ---- */
 
-static void writes_that_no_quorum_had_are_truncated_and_the_data_is_loaded_again(void)
+static void lose_writes(bool crashes)
 {
     ensemble_client_t *client;
     int leader;
@@ -224,10 +224,14 @@ static void writes_that_no_quorum_had_are_truncated_and_the_data_is_loaded_again
     ensemble_client_post_create(client, "/lost", "", 0);
     ensemble_client_post_create(client, "/lost/too", "", 0);
     ensemble_move();
+    if (crashes) {
+        ensemble_stop(leader);
+        ensemble_start(leader);
+        ensemble_isolate(leader);
+    }
     ensemble_run(6500); /* the session has not expired: the new epoch has no proposal */
     CU_ASSERT_TRUE_FATAL(ensemble_leader() >= 0 && ensemble_leader() != leader);
-    CU_ASSERT_TRUE(
-        ensemble_has(leader, "/lost")); /* when a role ends, all logged proposals are applied */
+    CU_ASSERT_EQUAL(ensemble_has(leader, "/lost"), crashes);
     ensemble_reconnect(leader);
     CU_ASSERT_TRUE_FATAL(ensemble_settle(3));
     CU_ASSERT_EQUAL(ensemble_snapshots_received(leader), before);
@@ -237,6 +241,16 @@ static void writes_that_no_quorum_had_are_truncated_and_the_data_is_loaded_again
     CU_ASSERT_PTR_NOT_NULL_FATAL(client);
     CU_ASSERT_EQUAL(ensemble_client_create(client, "/lost", "", 0).err, ZK_CODE_OK);
     CU_ASSERT_TRUE(ensemble_all_have("/lost"));
+}
+
+static void writes_that_no_quorum_had_are_truncated_and_the_data_is_loaded_again(void)
+{
+    lose_writes(true);
+}
+
+static void a_leader_without_a_quorum_never_applies_its_proposals(void)
+{
+    lose_writes(false);
 }
 
 /* ---- read-only mode ---- */
@@ -295,6 +309,7 @@ static const zk_test_t tests[] = {
      a_learner_that_is_receiving_a_snapshot_can_stop},
     {"a new leader deletes ephemeral znodes without a session",
      a_new_leader_deletes_ephemeral_znodes_without_a_session},
+    {"a leader without a quorum never applies its proposals", a_leader_without_a_quorum_never_applies_its_proposals},
     {"writes that no quorum had are truncated, and the data is loaded again",
      writes_that_no_quorum_had_are_truncated_and_the_data_is_loaded_again},
     {"read-only mode begins after two seconds and ends with a shutdown",

@@ -533,6 +533,12 @@ void zk_disk_thread_truncate(zk_disk_thread_t *thread, int64_t zxid)
     (void)thread;
 }
 
+void zk_disk_thread_withdraw(zk_disk_thread_t *thread, int64_t zxid)
+{
+    zk_buffer_printf(&lines, "disk_withdraw %" PRId64 "\n", zxid);
+    (void)thread;
+}
+
 void zk_disk_thread_install(zk_disk_thread_t *thread, int64_t zxid)
 {
     zk_buffer_printf(&lines, "disk_install %" PRId64 "\n", zxid);

@@ -65,12 +65,35 @@ static void files_that_a_leader_replaces_are_no_loss(void)
     CU_ASSERT_EQUAL(check_without("snapshot.9"), ZK_FILES_LOST);
 }
 
+static void withdrawn_records_are_no_loss_and_the_others_stay_needed(void)
+{
+    fixture_result_t result;
+
+    write_snapshot(0);
+    fixture_write_log(fixture_store(), 1, 3);
+    fixture_write_log(fixture_store(), 4, 6);
+    fixture_write_log(fixture_store(), 7, 9);
+    CU_ASSERT_EQUAL(zk_store_withdraw(fixture_store(), 5, zk_test_pool(), NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
+    CU_ASSERT_EQUAL(zk_store_withdraw(fixture_store(), 3, zk_test_pool(), NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
+    fixture_write_log(fixture_store(), 4, 5);
+    CU_ASSERT_EQUAL(zk_store_withdraw(fixture_store(), 4, zk_test_pool(), NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
+    CU_ASSERT_EQUAL(result.loaded.last_zxid, 4);
+    fixture_write_log(fixture_store(), 5, 6);
+    CU_ASSERT_EQUAL(zk_store_withdraw(fixture_store(), 5, zk_test_pool(), NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(check_without("log.5"), ZK_FILES_LOST);
+}
+
 static const zk_test_t tests[] = {
     {"only the newest snapshot and logs with later records are needed",
      only_the_newest_snapshot_and_logs_with_later_records_are_needed},
     {"a lost open log needs a roll and a snapshot of its last record",
      a_lost_open_log_needs_a_roll_and_a_snapshot_of_its_last_record},
     {"files that a leader replaces are no loss", files_that_a_leader_replaces_are_no_loss},
+    {"withdrawn records are no loss, and the others stay needed",
+     withdrawn_records_are_no_loss_and_the_others_stay_needed},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_needed, "store/needed", tests, NULL, fixture_close);

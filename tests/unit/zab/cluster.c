@@ -217,7 +217,7 @@ static void load_disk(cluster_server_t *server)
     }
 }
 
-static void carry_truncate(int64_t sid, int64_t zxid)
+static void carry_truncate(int64_t sid, int64_t zxid, bool reloads)
 {
     cluster_server_t *server = &cluster_servers[sid];
     pending_t *event;
@@ -226,8 +226,9 @@ static void carry_truncate(int64_t sid, int64_t zxid)
     while (server->log.count > 0 && server->log.items[server->log.count - 1].zxid > zxid)
         server->log.count--;
     server->synced = server->log.count;
-    load_disk(server);
-    event = add_event(sid, ZK_ZAB_RELOADED);
+    if (reloads)
+        load_disk(server);
+    event = add_event(sid, reloads ? ZK_ZAB_RELOADED : ZK_ZAB_WITHDRAWN);
     event->is_disk = true;
 }
 
@@ -343,7 +344,8 @@ static void carry_one(int64_t sid, const zk_zab_output_t *output)
         carry_append(sid, output);
         break;
     case ZK_ZAB_TRUNCATE_LOG:
-        carry_truncate(sid, output->zxid);
+    case ZK_ZAB_WITHDRAW:
+        carry_truncate(sid, output->zxid, output->type == ZK_ZAB_TRUNCATE_LOG);
         break;
     case ZK_ZAB_RECEIVE_SNAPSHOT:
         server->streams_on = output->link;
