@@ -32,6 +32,16 @@ static const mutant_t mutants_of_changes[] = {
     {"new_members_not_believed", "a member that slept through changes and keeps its old list", false, 400},
     {NULL, NULL, false, 0}};
 
+/* These make the defaults worse than ZooKeeper's behaviour, which paired runs must notice. */
+static const mutant_t mutants_of_service[] = {
+    {"one_lease_for_all", "a short stall that disconnects clients with long timeouts", false, 100},
+    {"backoff_ends_leases", "a backoff during which no server responds", false, 100},
+    {"stall_restarts_timeouts", "stalls that keep the session of a dead client", false, 100},
+    {"observer_leaves_silent_follower", "an observer that moves after a short stall of its follower", false, 100},
+    {"deserted_leader_applies_proposals", "a replaced leader that disconnects its writers", false, 100},
+    {"needed_voter_waits", "a voter that does not join a leader that needs it", false, 100},
+    {NULL, NULL, false, 0}};
+
 static bool is_noticed(const sim_run_options_t *options, const mutant_t *mutant)
 {
     sim_run_options_t mutated = *options;
@@ -66,12 +76,14 @@ static void prove_all(const sim_run_options_t *options, const mutant_t *mutant, 
 
 int sim_prove_seeds(const sim_run_options_t *options, const char *name)
 {
-    sim_run_options_t changing = *options;
+    sim_run_options_t changing = *options, paired = *options;
     int noticed = 0, failed = 0;
 
     changing.changes_servers = true;
     prove_all(options, mutants, name, &noticed, &failed);
     prove_all(&changing, mutants_of_changes, name, &noticed, &failed);
+    paired.is_paired = true;
+    prove_all(&paired, mutants_of_service, name, &noticed, &failed);
     printf("%d mutants noticed, %d not\n", noticed, failed);
     return failed == 0 ? 0 : 1;
 }

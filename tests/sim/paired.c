@@ -1,7 +1,8 @@
 /* paired.c -- runs a seed with the defaults and with ZooKeeper's behaviour, and fails if the defaults are worse.
  *
- * Tolerances: no further expired session or disconnection; WAIT_TOLERANCE_MS for the longest read and write; two ticks
- * for the lock of a dead client.  Beyond those, only the trade-offs in docs/differences.md are accepted (allow). */
+ * Tolerances: no further expired session; no further disconnection, except of clients that escaped one by less than the
+ * time between two requests; WAIT_TOLERANCE_MS for the longest read and write; two ticks for the lock of a dead client.
+ * Beyond those, only the trade-offs in docs/differences.md are accepted (allow). */
 #include "sim/paired.h"
 
 #include <stdio.h>
@@ -100,26 +101,51 @@ static int64_t larger(int64_t one, int64_t other)
     return one > other ? one : other;
 }
 
+/* A server that may be cut off stops responding when the lease expires, and closes the connection later. */
+static void allow_lease(const sim_config_t *config, int64_t isolated_ms, sim_paired_result_t *limit)
+{
+    int64_t lease_ms = config->session_timeout_ms / 4;
+    int64_t wait_ms = isolated_ms < config->hold_ms ? isolated_ms : config->hold_ms;
+
+    if (isolated_ms == 0 || isolated_ms + RENEWAL_MS <= lease_ms)
+        return;
+    limit->read_ms = larger(limit->read_ms, limit->write_ms) + wait_ms;
+    limit->write_ms += wait_ms;
+    if (isolated_ms + RENEWAL_MS > lease_ms + config->hold_ms)
+        limit->disconnects = INT64_MAX;
+}
+
+/* ZooKeeper would have kept the leader.  All timeouts restart; a server behind slow links needs seconds to follow
+ * again; and an observer that returns to the same leader through another follower loses its clients. */
+static void allow_failover(const sim_config_t *config, bool has_slow_links, bool has_new_leader,
+                           sim_paired_result_t *limit)
+{
+    limit->lock_ms += config->session_timeout_ms;
+    if (has_slow_links) {
+        limit->disconnects = INT64_MAX;
+        limit->read_ms += 2 * (int64_t)config->hold_ms;
+        limit->write_ms += 2 * (int64_t)config->hold_ms;
+    } else if (config->observer_masters && !has_new_leader && limit->disconnects != INT64_MAX) {
+        limit->disconnects += 2;
+    }
+}
+
 /* The worst result that is accepted in EPISODE, given the results with the defaults (OURS) and without (THEIRS). */
 static sim_paired_result_t allow(const sim_paired_plan_t *plan, int episode, const sim_paired_result_t *ours,
                                  const sim_paired_result_t *theirs)
 {
     const sim_config_t *config = &plan->config;
-    int64_t lease_ms = config->session_timeout_ms / 4;
     sim_paired_result_t limit = *theirs;
+    bool has_slow_links = false;
 
-    /* A server that may be cut off stops responding when the lease expires, and closes the connection later. */
-    if (ours->isolated_ms > 0 && ours->isolated_ms + RENEWAL_MS > lease_ms) {
-        limit.read_ms = larger(limit.read_ms, larger(ours->isolated_ms, limit.write_ms));
-        limit.write_ms = larger(limit.write_ms, ours->isolated_ms);
-        if (ours->isolated_ms + RENEWAL_MS > lease_ms + config->hold_ms)
-            limit.disconnects = INT64_MAX;
-    }
+    limit.disconnects += theirs->near_timeouts;
+    allow_lease(config, ours->isolated_ms, &limit);
     for (int i = 0; i < plan->faults_count; i++) {
         const sim_paired_fault_t *fault = &plan->faults[i];
 
         if (fault->episode != episode || fault->is_left_out)
             continue;
+        has_slow_links |= fault->kind == SIM_PAIRED_SLOW_LINKS || fault->kind == SIM_PAIRED_CONGESTION;
         /* The clients of a leader that hands over wait for its disk. */
         if (fault->kind == SIM_PAIRED_SLOW_DISK) {
             limit.read_ms += fault->length_ms;
@@ -129,11 +155,12 @@ static sim_paired_result_t allow(const sim_paired_plan_t *plan, int episode, con
         /* The price of the lease: the sessions of a silent or lagging server, and all during a stall, expire later. */
         if (fault->kind == SIM_PAIRED_STALLS)
             limit.lock_ms += 3 * fault->length_ms;
-        else if (fault->role == plan->dying_role || fault->role == 0 || ours->isolated_ms > 0)
+        else if (fault->role == plan->dying_role || fault->role == 0 || ours->isolated_ms > 0 ||
+                 (config->observer_masters && fault->role == config->voters && plan->dying_role == 1))
             limit.lock_ms += fault->begin_ms + fault->length_ms + config->session_timeout_ms / 3;
     }
-    if (ours->elections > theirs->elections) /* the first stall causes one, which restarts all timeouts */
-        limit.lock_ms += config->session_timeout_ms;
+    if (ours->elections > theirs->elections || ours->departures > theirs->departures)
+        allow_failover(config, has_slow_links, ours->elections > theirs->elections, &limit);
     limit.read_ms += WAIT_TOLERANCE_MS;
     limit.write_ms += WAIT_TOLERANCE_MS;
     limit.lock_ms += 2 * config->tick_ms;

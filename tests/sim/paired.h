@@ -39,9 +39,10 @@ typedef struct sim_paired_plan {
 /* What happened in one episode. */
 typedef struct sim_paired_result {
     int64_t expired, disconnects; /* of live clients */
+    int64_t near_timeouts;        /* a client would have disconnected, had its last response come a request earlier */
     int64_t read_ms, write_ms;    /* the longest waits */
     int64_t lock_ms;              /* until the session of the dead client was closed */
-    int64_t elections;
+    int64_t elections, departures; /* new epochs; voters that have left their role, also to return to it */
     int64_t isolated_ms; /* the longest time for which the faults kept a running server from reaching a quorum */
 } sim_paired_result_t;
 

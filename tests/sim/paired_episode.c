@@ -20,6 +20,7 @@ enum {
 typedef struct probe {
     const sim_conn_t *conn; /* on which it last had its session; NULL while it has none */
     int64_t session_id, answers, answered_ms;
+    bool is_near_timeout;
 } probe_t;
 
 typedef struct episode {
@@ -28,8 +29,10 @@ typedef struct episode {
     sim_paired_result_t *result;
     sim_server_t *roles[SIM_SERVERS_MAX];
     sim_server_t *down;
+    sim_server_t *targets[SIM_PAIRED_FAULTS_MAX];
     probe_t probes[SIM_CLIENTS_MAX];
     int64_t isolated_ms[SIM_SERVERS_MAX];
+    bool has_served[SIM_SERVERS_MAX]; /* at the last step */
     int64_t now_ms; /* since the episode began */
 } episode_t;
 
@@ -100,7 +103,7 @@ static void begin(episode_t *episode)
         if (client->state != SIM_CLIENT_CONNECTED)
             sim_fail(sim, "client %d gets no session in a healthy ensemble", i);
         client->dials_us = INT64_MAX;
-        episode->probes[i] = (probe_t){client->conn, client->session_id, client->answers, 0};
+        episode->probes[i] = (probe_t){client->conn, client->session_id, client->answers, 0, false};
     }
 }
 
@@ -120,10 +123,43 @@ static void stall(sim_t *sim, sim_server_t *server, int64_t length_ms)
         sim_server_pause(sim, server, length_ms * SIM_MS);
 }
 
+/* Not a former leader that is cut off and has not noticed. */
+static void stall_leader(sim_t *sim, int64_t length_ms)
+{
+    sim_server_t *leader = NULL;
+    int64_t epoch = -1;
+
+    for (int i = 0; i < sim->servers_count; i++) {
+        sim_server_t *server = &sim->servers[i];
+
+        if (sim_server_leads(sim, server) && server->disk.current_epoch > epoch) {
+            leader = server;
+            epoch = server->disk.current_epoch;
+        }
+    }
+    if (leader != NULL)
+        stall(sim, leader, length_ms);
+}
+
+/* A fault that is meant for a follower hits one, also if the follower of that role has been elected meanwhile. */
+static sim_server_t *choose_target(const episode_t *episode, int role)
+{
+    const sim_t *sim = episode->sim;
+
+    if (role == 0 || !episode->roles[role]->up ||
+        zk_zab_state(zk_replica_zab(episode->roles[role]->replica)) != ZK_SERVER_LEADING)
+        return episode->roles[role];
+    for (int other = 1; other < sim->config.voters; other++)
+        if (other != role && episode->roles[other] != episode->down)
+            return episode->roles[other];
+    return episode->roles[role];
+}
+
 static void switch_fault(episode_t *episode, const sim_paired_fault_t *fault, bool on)
 {
     sim_t *sim = episode->sim;
-    sim_server_t *server = episode->roles[fault->role];
+    sim_server_t **target = &episode->targets[fault - episode->plan->faults];
+    sim_server_t *server = *target = on ? choose_target(episode, fault->role) : *target;
 
     switch (fault->kind) {
     case SIM_PAIRED_STALL:
@@ -172,9 +208,7 @@ static int64_t apply_fault(episode_t *episode, const sim_paired_fault_t *fault)
         return begin_ms + fault->length_ms;
     }
     if (age_ms >= 0 && age_ms % STALLS_PERIOD_MS == 0 && age_ms / STALLS_PERIOD_MS < STALLS_COUNT)
-        for (int i = 0; i < sim->servers_count; i++)
-            if (sim_server_leads(sim, &sim->servers[i]))
-                stall(sim, &sim->servers[i], fault->length_ms);
+        stall_leader(sim, fault->length_ms);
     return begin_ms + (STALLS_COUNT - 1) * STALLS_PERIOD_MS + fault->length_ms;
 }
 
@@ -212,6 +246,17 @@ static void measure_isolation(episode_t *episode)
     }
 }
 
+static void count_departures(episode_t *episode)
+{
+    for (int i = 0; i < episode->sim->config.voters; i++) {
+        const sim_server_t *server = &episode->sim->servers[i];
+        bool serves = sim_server_serves(episode->sim, server);
+
+        episode->result->departures += episode->has_served[i] && !serves && server->up;
+        episode->has_served[i] = serves;
+    }
+}
+
 /* ---- clients ---- */
 
 static void reconnect(sim_t *sim, sim_client_t *client)
@@ -231,10 +276,15 @@ static int64_t drive(episode_t *episode, int index)
     sim_client_t *client = &episode->sim->clients[index];
     probe_t *probe = &episode->probes[index];
     sim_paired_result_t *result = episode->result;
+    int64_t patience_ms = episode->sim->config.session_timeout_ms * 2 / 3;
+    bool is_near_timeout = client->state == SIM_CLIENT_CONNECTED &&
+                           episode->sim->now_us - client->heard_us > (patience_ms - WRITE_PAUSE_MS) * SIM_MS;
     bool writes = index % 2 == 1;
     int64_t *longest_ms = writes ? &result->write_ms : &result->read_ms, waited_ms;
 
     result->disconnects += probe->conn != NULL && probe->conn != client->conn;
+    result->near_timeouts += probe->is_near_timeout && probe->conn == client->conn && !is_near_timeout;
+    probe->is_near_timeout = is_near_timeout;
     result->expired += probe->session_id != 0 && probe->session_id != client->session_id;
     probe->conn = client->state == SIM_CLIENT_CONNECTED ? client->conn : NULL;
     probe->session_id = client->session_id;
@@ -276,6 +326,7 @@ void sim_paired_episode(sim_t *sim, const sim_paired_plan_t *plan, int number, s
         for (int i = 0; i < sim->clients_count - 1; i++)
             is_over &= drive(&episode, i) < 2 * WRITE_PAUSE_MS;
         measure_isolation(&episode);
+        count_departures(&episode);
         story_pass(sim, STEP_MS);
         if (episode.now_ms > EPISODE_MS_MAX)
             sim_fail(sim, "the ensemble does not recover from episode %d", number);
