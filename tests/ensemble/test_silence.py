@@ -41,6 +41,28 @@ def test_a_suspended_leader_is_replaced_if_a_follower_misses_it_later(ours):
         wait_for(lambda: {early.role(), late.role()} == {'follower', 'leader'}, 'a new leader')
 
 
+def test_a_leader_that_loses_its_quorum_submits_the_writes_of_its_clients_again(ours):
+    """It removes the write from its log, which must leave its files complete."""
+    ensemble = Ensemble([ours] * 3, cfg={**CFG, 'holdClientsMs': '600000', 'minSessionTimeout': '600000', 'maxSessionTimeout': '600000'}).start()
+    old = ensemble.leader()
+    first, second = ensemble.followers()
+    client = Client(old)
+    first.pause()
+    second.pause()
+    client.send(w.request(1000, w.CREATE, w.create('/once-', flags=w.SEQUENTIAL)))
+    steps.wait_until_logged(old, '/once-')
+    first.kill()
+    second.kill()
+    old.wait_for_log('Withdrawing 1 proposals')
+    steps.launch(ensemble, first.sid, second.sid).settle()
+    assert client.reply(w.CREATE).err == 0
+    assert 'Truncating' not in old.log() and 'deleted or truncated' not in old.log()
+    ensemble.wait_for_same_zxid()
+    old.kill()
+    steps.launch(ensemble, old.sid).settle()
+    assert len([name for name in Client(old).children('/') if name.startswith('once-')]) == 1
+
+
 def test_a_leader_without_a_quorum_is_not_ready_and_keeps_its_clients(ours):
     ensemble = Ensemble([ours] * 3, cfg={**CFG, 'leaderTimeoutMs': '1500', 'holdClientsMs': '600000'})
     for member in ensemble:

@@ -152,6 +152,10 @@ class Ensemble:
                  'the same zxid on all servers', ignore=TypeError)
 
     def kill_all(self):
+        """Crashes all members at the same moment: none can react to the end of another."""
+        for member in self:
+            if member.alive() and not member.is_windows:
+                member.pause()
         for member in self:
             member.kill()
 
