@@ -8,6 +8,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
+#include <apr_strings.h>
+
+#include "base/utf8.h"
 
 #define UTF8_MARK "\xef\xbb\xbf"
 #define UTF8_MARK_BYTES 3
@@ -92,4 +95,80 @@ void zk_decode_text(const char **text, size_t *size, apr_pool_t *pool)
     case ZK_ENCODING_PLAIN:
         break;
     }
+}
+
+/* ---- to UTF-8 ---- */
+
+static void put_utf16(zk_transcoder_t *transcoder, zk_buffer_t *out, uint32_t unit)
+{
+    uint32_t high = transcoder->high_surrogate;
+    bool is_low = (unit & 0xfc00) == 0xdc00;
+
+    transcoder->high_surrogate = (unit & 0xfc00) == 0xd800 ? unit : 0;
+    if ((high != 0) != is_low)
+        zk_utf8_append(out, ZK_UTF8_REPLACEMENT);
+    if (high != 0 && is_low)
+        zk_utf8_append(out, 0x10000 + ((high & 0x3ff) << 10 | (unit & 0x3ff)));
+    else if (!is_low && transcoder->high_surrogate == 0)
+        zk_utf8_append(out, unit);
+}
+
+/* The first unit alone decides, because a pipe may have no more until its first line has been answered. */
+static void take_unit(zk_transcoder_t *transcoder, zk_buffer_t *out)
+{
+    const uint8_t *unit = transcoder->unit;
+
+    if (!transcoder->is_decided) {
+        const uint8_t twice[] = {unit[0], unit[1], unit[0], unit[1]};
+        int high = high_byte((const char *)twice, sizeof(twice));
+
+        transcoder->is_decided = true;
+        transcoder->is_utf16 = high >= 0;
+        transcoder->is_big_endian = high == 0;
+        if (high >= 0 && unit[high] == 0)
+            zk_buffer_append(out, UTF8_MARK, UTF8_MARK_BYTES);
+    }
+    if (!transcoder->is_utf16)
+        zk_buffer_append(out, unit, 2);
+    else if (transcoder->is_big_endian)
+        put_utf16(transcoder, out, (uint32_t)unit[0] << 8 | unit[1]);
+    else
+        put_utf16(transcoder, out, (uint32_t)unit[1] << 8 | unit[0]);
+    transcoder->unit_size = 0;
+}
+
+void zk_transcoder_feed(zk_transcoder_t *transcoder, zk_buffer_t *out, const void *bytes, size_t size)
+{
+    const uint8_t *text = bytes;
+    size_t at = 0;
+
+    if (size == 0 && (transcoder->unit_size > 0 || transcoder->high_surrogate != 0)) {
+        if (transcoder->is_utf16)
+            zk_utf8_append(out, ZK_UTF8_REPLACEMENT);
+        else
+            zk_buffer_append(out, transcoder->unit, 1);
+        transcoder->unit_size = 0;
+        transcoder->high_surrogate = 0;
+    }
+    while (at < size && (!transcoder->is_decided || transcoder->is_utf16)) {
+        transcoder->unit[transcoder->unit_size++] = text[at++];
+        if (transcoder->unit_size == 2)
+            take_unit(transcoder, out);
+    }
+    if (at < size)
+        zk_buffer_append(out, text + at, size - at);
+}
+
+void zk_decode_to_utf8(const char **text, size_t *size, apr_pool_t *pool)
+{
+    zk_transcoder_t transcoder = {0};
+    zk_buffer_t out = ZK_BUFFER_INIT;
+
+    zk_transcoder_feed(&transcoder, &out, *text, *size);
+    zk_transcoder_feed(&transcoder, &out, NULL, 0);
+    if (zk_encoding_of((const char *)zk_buffer_bytes(&out), zk_buffer_size(&out)) == ZK_ENCODING_MARKED)
+        zk_buffer_consume(&out, UTF8_MARK_BYTES);
+    *size = zk_buffer_size(&out);
+    *text = *size > 0 ? apr_pstrmemdup(pool, (const char *)zk_buffer_bytes(&out), *size) : "";
+    zk_buffer_free(&out);
 }

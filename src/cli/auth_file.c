@@ -6,27 +6,34 @@
 #include <apr_strings.h>
 
 #include "base/decode.h"
+#include "base/pasted.h"
 #include "base/plat.h"
+#include "base/utf8.h"
 #include "base/value.h"
 #include "config/config.h"
 
 #define DIGEST "digest "
 #define HADOOP_DIGEST "digest:"
+#define SUPER_WITH_WIDE_COLON "super\xef\xbc\x9a"
 
 enum { INPUT_BYTES_MAX = 1022 };
 
 /* ---- text ---- */
 
-/* The SIZE bytes at *TEXT, from PATH, as a string without a byte-order mark. */
+/* The SIZE bytes at *TEXT, from PATH, as a string in UTF-8.  Valid UTF-8 is never taken for the system's code page: a
+ * password has no words by which to tell them apart. */
 static apr_status_t decode(const char **text, size_t size, const char *path, apr_pool_t *pool, zk_note_t *note)
 {
-    bool is_utf16 = zk_encoding_of(*text, size) == ZK_ENCODING_UTF16;
-    size_t units = size / 2;
+    const char *decoded;
 
-    zk_decode_text(text, &size, pool);
-    if (is_utf16 && size > units) /* a character has become \uXXXX */
-        return zk_note(note, ZK_E_USAGE, "'%s' is in UTF-16 and has more than ASCII: save it as UTF-8", path);
-    *text = apr_pstrmemdup(pool, *text, size);
+    zk_decode_to_utf8(text, &size, pool);
+    while (size > 0 && (*text)[size - 1] == '\0')
+        size--;
+    if (strlen(*text) < size)
+        return zk_note(note, ZK_E_USAGE, "'%s' contains %s: save it as UTF-8", path, zk_pasted_describe(0, pool));
+    decoded = zk_utf8_is_valid(*text, size) ? NULL : plat_code_page_text(*text, pool);
+    if (decoded != NULL)
+        *text = decoded;
     return APR_SUCCESS;
 }
 
@@ -41,31 +48,48 @@ static apr_status_t read_file(const char **text, const char *path, apr_pool_t *p
 }
 
 /* Does not read ahead: the rest of the input may be for a child process. */
-static bool read_piped_line(char *line, size_t size, apr_pool_t *pool)
+static size_t read_piped_line(char *line, size_t size, apr_pool_t *pool)
 {
+    zk_transcoder_t transcoder = {0};
+    zk_buffer_t text = ZK_BUFFER_INIT;
+    bool has_more = true;
     apr_file_t *input;
     size_t length = 0;
+    char byte = 0;
 
     if (apr_file_open_stdin(&input, pool) != APR_SUCCESS)
-        return false;
-    while (length < size - 1 && apr_file_getc(&line[length], input) == APR_SUCCESS && line[length] != '\n')
-        length++;
-    if (length > 0 && length < size - 1 && line[length - 1] == '\r')
+        return 0;
+    while (has_more && length < size) {
+        has_more = apr_file_getc(&byte, input) == APR_SUCCESS && (transcoder.is_utf16 || byte != '\n');
+        zk_transcoder_feed(&transcoder, &text, &byte, has_more ? 1 : 0);
+        length = zk_buffer_size(&text);
+        if (length > 0 && zk_buffer_bytes(&text)[length - 1] == '\n') {
+            length--;
+            break;
+        }
+    }
+    if (length > 0 && length < size && zk_buffer_bytes(&text)[length - 1] == '\r')
         length--;
-    line[length] = '\0';
-    return true;
+    length = length < size ? length : size;
+    if (length > 0)
+        memcpy(line, zk_buffer_bytes(&text), length);
+    zk_buffer_free(&text);
+    return length;
 }
 
 static apr_status_t read_input(const char **text, apr_pool_t *pool, zk_note_t *note)
 {
     char *line = apr_palloc(pool, INPUT_BYTES_MAX + 2);
-    bool is_read = plat_input_is_terminal() ? plat_input_read_secret(line, INPUT_BYTES_MAX + 2)
-                                            : read_piped_line(line, INPUT_BYTES_MAX + 2, pool);
+    size_t length = 0;
 
-    *text = is_read ? line : "";
-    if (strlen(*text) > INPUT_BYTES_MAX)
+    if (!plat_input_is_terminal())
+        length = read_piped_line(line, INPUT_BYTES_MAX + 1, pool);
+    else if (plat_input_read_secret(line, INPUT_BYTES_MAX + 2))
+        length = strlen(line);
+    if (length > INPUT_BYTES_MAX)
         return zk_note(note, ZK_E_USAGE, "the line of standard input has more than %d bytes", INPUT_BYTES_MAX);
-    return decode(text, strlen(*text), "-", pool, note);
+    *text = line;
+    return decode(text, length, "-", pool, note);
 }
 
 /* The line at *TEXT, which moves past its end. */
@@ -123,6 +147,28 @@ static const char *after_digest(const char *line)
     return strncmp(line, DIGEST, strlen(DIGEST)) == 0 && strchr(line, ':') != NULL ? line + strlen(DIGEST) : NULL;
 }
 
+/* Reject LINE if its scheme or user has a pasted character.  If MAY_BE_PASSWORD, a line without a colon has neither. */
+static apr_status_t check_line(const char *line, bool may_be_password, int number, const char *path, apr_pool_t *pool,
+                               zk_note_t *note)
+{
+    const char *trimmed = zk_value_trim(line, pool), *user = after_digest(line);
+    int32_t pasted = ZK_PASTED_NONE;
+
+    if (user != NULL)
+        pasted = zk_pasted_in_name(user, strcspn(user, ":"));
+    else if (strncmp(trimmed, DIGEST, strlen(DIGEST)) == 0 ||
+             strncmp(trimmed, SUPER_WITH_WIDE_COLON, strlen(SUPER_WITH_WIDE_COLON)) == 0)
+        pasted = zk_pasted_in_word(trimmed, strcspn(trimmed, ":"));
+    else if (strchr(trimmed, ':') != NULL)
+        pasted = zk_pasted_in_name(trimmed, strcspn(trimmed, " :"));
+    else if (!may_be_password)
+        pasted = zk_pasted_in_word(trimmed, strcspn(trimmed, " "));
+    if (pasted == ZK_PASTED_NONE)
+        return APR_SUCCESS;
+    return zk_note(note, ZK_E_USAGE, "--auth: line %d of '%s' contains %s before the password: type it again in ASCII",
+                   number, path, zk_pasted_describe(pasted, pool));
+}
+
 const char *zk_auth_line_superuser(const char *line, apr_pool_t *pool)
 {
     if (after_digest(line) != NULL)
@@ -135,22 +181,26 @@ apr_status_t zk_auth_file_read_superuser(const char **credential, const char *pa
 {
     const char *text = "";
     const char *first;
+    int number;
     apr_status_t rv = read_auth(&text, path, pool, note);
 
     if (rv != APR_SUCCESS)
         return rv;
-    (void)skip_comments(&text, pool);
+    number = 1 + skip_comments(&text, pool);
     first = take_line(&text, pool);
     if (*zk_value_trim(first, pool) == '\0')
         return zk_note(note, ZK_E_USAGE, "--auth: the first line of '%s' is empty; it must be super:PASSWORD", path);
     *credential = zk_auth_line_superuser(first, pool);
-    while (after_digest(first) != NULL && strncmp(*credential, "super:", 6) != 0 && *text != '\0') {
-        const char *later = after_digest(take_line(&text, pool));
+    rv = check_line(first, true, number, path, pool, note);
+    while (rv == APR_SUCCESS && after_digest(first) != NULL && strncmp(*credential, "super:", 6) != 0 &&
+           *text != '\0') {
+        const char *line = take_line(&text, pool), *later = after_digest(line);
 
+        rv = check_line(*line != '#' ? line : "", true, ++number, path, pool, note);
         if (later != NULL && strncmp(later, "super:", 6) == 0)
             *credential = later;
     }
-    return APR_SUCCESS;
+    return rv;
 }
 
 apr_status_t zk_auth_file_read(const apr_array_header_t **lines, const char *path, apr_pool_t *pool, zk_note_t *note)
@@ -167,6 +217,9 @@ apr_status_t zk_auth_file_read(const apr_array_header_t **lines, const char *pat
 
         if (*line == '#' && number > first)
             continue;
+        rv = check_line(line, number == first && trimmed[word] != ' ', number, path, pool, note);
+        if (rv != APR_SUCCESS)
+            break;
         if (trimmed[word] == ' ')
             APR_ARRAY_PUSH(found, zk_auth_line_t) =
                 (zk_auth_line_t){apr_pstrmemdup(pool, trimmed, word), strstr(line, trimmed) + word + 1};

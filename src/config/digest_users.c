@@ -8,6 +8,7 @@
 #include "auth/digest_users.h"
 #include "auth/scheme.h"
 #include "base/decode.h"
+#include "base/pasted.h"
 #include "base/utf8.h"
 
 #define KEY "enforce.auth.digestUsers"
@@ -40,8 +41,8 @@ static apr_status_t read_jaas_users(zk_config_t *config, const config_place_t *p
 /* In concatenated files, any line can start with a byte-order mark. */
 static const char *trim_line(const char *text, size_t length, apr_pool_t *pool)
 {
-    zk_decode_text(&text, &length, pool);
-    return zk_value_trim(apr_pstrmemdup(pool, text, length), pool);
+    zk_decode_to_utf8(&text, &length, pool);
+    return zk_value_trim(text, pool);
 }
 
 static bool is_digest(const char *id, size_t hash_length)
@@ -49,6 +50,16 @@ static bool is_digest(const char *id, size_t hash_length)
     const char *colon = strchr(id, ':');
 
     return colon != NULL && strlen(colon + 1) == hash_length && strspn(colon + 1, BASE64) == hash_length;
+}
+
+/* The length of what LINE has before its user: a list marker, a scheme, a quote, or another format's comment sign. */
+static int prefix_length(const char *line)
+{
+    size_t length = strncmp(line, "digest", 6) == 0 ? 6 : strspn(line, "-*+>");
+
+    if (length > 0 && apr_isspace(line[length]))
+        return (int)length;
+    return strncmp(line, "//", 2) == 0 ? 2 : (int)strspn(line, ";\"'`");
 }
 
 /* A rejected line is not quoted, because it may contain a password. */
@@ -60,14 +71,22 @@ static apr_status_t parse_lines(zk_config_t *config, const char *text, const con
         size_t length = strcspn(text, "\r\n");
         const char *line = trim_line(text, length, config->pool);
         const char *colon = strchr(line, ':');
+        int32_t pasted = is_digest(line, hash_length) ? zk_pasted_in_name(line, strcspn(line, ":"))
+                                                      : zk_pasted_in_word(line, strlen(line));
 
         text += length + (text[length] == '\r');
         text += *text == '\n';
         if (*line == '\0' || *line == '#')
             continue;
-        if (!zk_utf8_is_valid(line, strlen(line)) || strstr(line, "\\u") != NULL)
+        if (!zk_utf8_is_valid(line, strlen(line)))
             return zk_config_refuse(place, note, "line %d of '%s' is not ASCII: save the file as UTF-8", number,
                                     config->digest_users_source);
+        if (pasted != ZK_PASTED_NONE)
+            return zk_config_refuse(place, note, "line %d of '%s' contains %s: type it again as USER:HASH", number,
+                                    config->digest_users_source, zk_pasted_describe(pasted, config->pool));
+        if (prefix_length(line) > 0)
+            return zk_config_refuse(place, note, "line %d of '%s' begins with '%.*s': write USER:HASH, or # before a "
+                                    "comment", number, config->digest_users_source, prefix_length(line), line);
         if (colon != NULL && colon > line && (apr_isspace(colon[-1]) || apr_isspace(colon[1])))
             return zk_config_refuse(place, note, "line %d of '%s' has a space next to the colon: write USER:HASH",
                                     number, config->digest_users_source);
@@ -90,12 +109,12 @@ static apr_status_t read_file(zk_config_t *config, const config_place_t *place, 
     if (zk_config_read_whole(config->digest_users_source, &bytes, &size, config->pool, &why) != APR_SUCCESS)
         return zk_config_refuse(place, note, "%s", why.text);
     text = bytes;
-    zk_decode_text(&text, &size, config->pool);
+    zk_decode_to_utf8(&text, &size, config->pool);
     if (memchr(text, '\0', size) != NULL)
         return zk_config_refuse(place, note, "'%s' contains NUL bytes: save the file as UTF-8",
                                 config->digest_users_source);
     zk_config_warn_of_readers(config, config->digest_users_source);
-    return parse_lines(config, apr_pstrmemdup(config->pool, text, size), place, note);
+    return parse_lines(config, text, place, note);
 }
 
 static apr_status_t release(void *users)

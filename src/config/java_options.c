@@ -8,6 +8,7 @@
 #include <apr_env.h>
 #include <apr_strings.h>
 
+#include "base/pasted.h"
 #include "base/value.h"
 #include "config/config.h"
 
@@ -43,6 +44,7 @@ static const struct {
     {"SERVER_JVMFLAGS", ZK_JAVA_SERVER, SYNTAX_SCRIPT, false},
     {"CLIENT_JVMFLAGS", ZK_JAVA_CLIENT, SYNTAX_SCRIPT, false},
     {"JVMFLAGS", BOTH, SYNTAX_SCRIPT, false},
+    {"ZOOMAIN", ZK_JAVA_SERVER, SYNTAX_SCRIPT, false},
     {"_JAVA_OPTIONS", BOTH, SYNTAX_JVM, true},
 };
 
@@ -126,6 +128,24 @@ static bool is_misspelt(const char *word)
            memchr(word, ':', (size_t)(equals - word)) == NULL;
 }
 
+/* The pasted character in WORD that hides a property from a JVM: a dash or quote before it, or a space that joins it
+ * to the option before.  ZK_PASTED_NONE if there is none. */
+static int32_t find_hidden_property(const char *word)
+{
+    for (const char *at = word; *at != '\0'; at++) {
+        char keyword[ZK_KEYWORD_BYTES];
+        int32_t pasted = (uint8_t)*at >= 0xc0 ? zk_pasted_in_keyword(keyword, at, strlen(at)) : ZK_PASTED_NONE;
+        const char *name = keyword;
+
+        if (zk_pasted_lookup(pasted) == NULL)
+            continue;
+        name += *name == '-';
+        if (strncmp(name, "Dzookeeper.", 11) == 0 || strncmp(name, "Djava.security.", 15) == 0)
+            return pasted;
+    }
+    return ZK_PASTED_NONE;
+}
+
 static apr_status_t take_text(options_reading_t *reading, const char *text, syntax_t syntax);
 
 static apr_status_t take_file(options_reading_t *reading, const char *path, syntax_t syntax)
@@ -153,7 +173,11 @@ static apr_status_t take_word(options_reading_t *reading, const char *word)
 {
     apr_pool_t *pool = reading->options->pool;
     zk_java_option_t option = {.variable = reading->variable, .is_final = reading->is_final};
+    int32_t pasted = find_hidden_property(word);
 
+    if (pasted != ZK_PASTED_NONE)
+        return zk_note(reading->note, ZK_E_CONFIG, "an option sets no property because of %s before it: type it "
+                       "again in ASCII", zk_pasted_describe(pasted, pool));
     if (word[0] == '@' && word[1] != '@' && word[1] != '\0')
         return take_file(reading, word + 1, SYNTAX_FILE);
     if (strncmp(word, OPTIONS_FILE, strlen(OPTIONS_FILE)) == 0)

@@ -11,6 +11,8 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/pasted.h"
+
 #define FIELD(name) offsetof(zk_config_t, name)
 #define ROW(kind, from, name, field, marked, ...)                                                  \
     {.type = CONFIG_TYPE_##kind, .source = CONFIG_##from, .key = name,                             \
@@ -346,11 +348,16 @@ static apr_status_t set_bool(zk_config_t *config, const config_key_t *key, const
                              const config_place_t *place, zk_note_t *note)
 {
     bool yes = zk_value_same_word(value, "true");
+    char word[ZK_KEYWORD_BYTES];
+    int32_t pasted = place->raw != NULL ? zk_pasted_in_keyword(word, place->raw, strlen(place->raw)) : ZK_PASTED_NONE;
 
     if (place->file == NULL) { /* -D: Boolean.parseBoolean */
         set_lenient(config, key, value);
         return APR_SUCCESS;
     }
+    if (!yes && !zk_value_same_word(value, "false") && pasted != ZK_PASTED_NONE)
+        return zk_config_refuse(place, note, "the value contains %s: write true or false",
+                                zk_pasted_describe(pasted, config->pool));
     if (!yes && !zk_value_same_word(value, "false"))
         return zk_config_refuse(place, note, "Invalid option %s for %s. Choose 'true' or 'false.'",
                                 value, key->key);

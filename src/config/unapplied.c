@@ -7,7 +7,6 @@
  *   - the setting is in a file for the scripts, such as java.env, which was not run or has failed. */
 #include "config/config_internal.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <apr_env.h>
 #include <apr_file_info.h>
@@ -16,11 +15,10 @@
 #include <apr_strings.h>
 
 #include "base/decode.h"
-#include "base/utf8.h"
+#include "base/pasted.h"
 #include "config/java_options.h"
 
 #define USERS_KEY "enforce.auth.digestUsers"
-#define NAME_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
 /* Keys that protect when they are true. */
 static const char *const switches[] = {"sessionRequireClientSASLAuth",
@@ -83,11 +81,13 @@ static bool is_users_key(const char *name, apr_pool_t *pool)
            apr_fnmatch("enforce.auth.*user*", without_prefixes(name), APR_FNM_CASE_BLIND) == APR_SUCCESS;
 }
 
-/* Check NAME=VALUE, written at PLACE. */
-static apr_status_t check_switch(const zk_config_t *config, const char *name, const char *value,
+/* Check NAME=VALUE at PLACE.  RAW is the value as it is written. */
+static apr_status_t check_switch(const zk_config_t *config, const char *name, const char *value, const char *raw,
                                  const config_place_t *place, zk_note_t *note)
 {
     const config_key_t *key = find_switch(name, config->pool);
+    char word[ZK_KEYWORD_BYTES];
+    int32_t pasted;
     const char *in_force;
 
     if (config->digest_users_source == NULL && is_users_key(name, config->pool))
@@ -100,11 +100,13 @@ static apr_status_t check_switch(const zk_config_t *config, const char *name, co
     in_force = zk_config_text(config, key->key);
     if (in_force != NULL && zk_java_value_declines(in_force, config->pool))
         return APR_SUCCESS;
+    pasted = zk_pasted_in_keyword(word, raw, strlen(raw));
     return zk_config_refuse(place, note,
-                            "this has no effect, and the server would run without the protection: "
+                            "this has no effect%s%s, and the server would run without the protection: "
                             "write %s=true in zoo.cfg, without quotes or a comment after it, or "
                             "remove it",
-                            key->key);
+                            pasted != ZK_PASTED_NONE ? " because of " : "",
+                            pasted != ZK_PASTED_NONE ? zk_pasted_describe(pasted, config->pool) : "", key->key);
 }
 
 static apr_status_t check_switches(const zk_config_t *config, const char *name, zk_note_t *note)
@@ -115,7 +117,7 @@ static apr_status_t check_switches(const zk_config_t *config, const char *name, 
         const zk_property_t *entry = &APR_ARRAY_IDX(config->entries, i, zk_property_t);
         const config_place_t place = {.file = name, .line = entry->line, .key = entry->key};
 
-        rv = check_switch(config, entry->key, entry->value, &place, note);
+        rv = check_switch(config, entry->key, entry->value, entry->raw_value, &place, note);
     }
     for (int i = 0; i < config->properties->nelts && rv == APR_SUCCESS; i++) {
         const zk_config_property_t *property =
@@ -123,7 +125,7 @@ static apr_status_t check_switches(const zk_config_t *config, const char *name, 
         const config_place_t place = {.key = property->name};
 
         if (property->line == 0)
-            rv = check_switch(config, property->name, property->value, &place, note);
+            rv = check_switch(config, property->name, property->value, property->value, &place, note);
     }
     return rv;
 }
@@ -138,19 +140,6 @@ static bool is_of_a_family(const char *name)
 
 /* ---- pasted text ---- */
 
-/* Read the character at AT, in UTF-8 or as \uXXXX, into *POINT.  Returns its bytes. */
-static size_t read_character(const char *at, const char *end, uint32_t *point)
-{
-    char digits[5] = "";
-
-    if (end - at >= 6 && at[0] == '\\' && at[1] == 'u')
-        memcpy(digits, at + 2, 4);
-    if (strspn(digits, "0123456789abcdefABCDEF") != 4)
-        return zk_utf8_next(at, (size_t)(end - at), point);
-    *point = (uint32_t)strtoul(digits, NULL, 16);
-    return 6;
-}
-
 static bool begins_with_protection(const char *text)
 {
     for (size_t i = 0; i < sizeof(switches) / sizeof(switches[0]); i++)
@@ -159,29 +148,19 @@ static bool begins_with_protection(const char *text)
     return is_of_a_family(text);
 }
 
-/* Reject the line from AT to END if its name is that of a protection only without the characters that no name has. */
-static apr_status_t check_name(const char *at, const char *end, const char *file, int line, zk_note_t *note)
+/* Reject the SIZE bytes of TEXT if they name a protection only without the characters that no name has. */
+static apr_status_t check_name(const char *text, size_t size, config_place_t place, apr_pool_t *pool, zk_note_t *note)
 {
-    char name[128] = "";
-    size_t size = 0;
-    int64_t foreign = -1;
-    uint32_t point;
+    char name[ZK_KEYWORD_BYTES];
+    int32_t pasted = zk_pasted_in_keyword(name, text, size);
 
-    while (at < end && size < sizeof(name) - 1) {
-        at += read_character(at, end, &point);
-        if (point == 0 || point >= 0x80)
-            foreign = foreign < 0 ? point : foreign;
-        else if (strchr(NAME_LETTERS, (int)point) != NULL)
-            name[size++] = (char)point;
-        else if (size > 0 || !apr_isspace(point))
-            break;
-    }
-    if (foreign < 0 || !begins_with_protection(name))
+    if (pasted == ZK_PASTED_NONE || !begins_with_protection(name))
         return APR_SUCCESS;
-    return zk_config_refuse(&(config_place_t){.file = file, .line = line, .key = name}, note,
-                            "the line contains the character U+%04X%s, and the server would run without the "
-                            "protection: type the line again in ASCII",
-                            (unsigned)foreign, foreign == 0 ? ", as in text that is appended as UTF-16" : "");
+    place.key = name;
+    return zk_config_refuse(&place, note,
+                            "the line contains %s, and the server would run without the protection: type the line "
+                            "again in ASCII",
+                            zk_pasted_describe(pasted, pool));
 }
 
 static apr_status_t check_names(const zk_config_t *config, const char *name, zk_note_t *note)
@@ -190,6 +169,12 @@ static apr_status_t check_names(const zk_config_t *config, const char *name, zk_
     size_t size = zk_str_size(config->text);
     apr_status_t rv = APR_SUCCESS;
 
+    for (int i = 0; i < config->properties->nelts && rv == APR_SUCCESS; i++) {
+        const zk_config_property_t *property = &APR_ARRAY_IDX(config->properties, i, zk_config_property_t);
+
+        if (property->line == 0)
+            rv = check_name(property->name, strlen(property->name), (config_place_t){0}, config->pool, note);
+    }
     if (size == 0)
         return rv;
     zk_decode_text(&at, &size, config->pool);
@@ -199,7 +184,7 @@ static apr_status_t check_names(const zk_config_t *config, const char *name, zk_
 
         while (stop < end && *stop != '\n' && *stop != '\r')
             stop++;
-        rv = check_name(at, stop, name, line, note);
+        rv = check_name(at, (size_t)(stop - at), (config_place_t){.file = name, .line = line}, config->pool, note);
         at = stop + (stop < end) + (end - stop > 1 && stop[0] == '\r' && stop[1] == '\n');
     }
     return rv;
@@ -212,7 +197,7 @@ static bool protects(const char *name, const char *value, apr_pool_t *pool)
     return find_switch(name, pool) != NULL ? !zk_java_value_declines(value, pool) : is_of_a_family(name);
 }
 
-/* Has zkEnv.sh found a line that the shell took for an unknown command, or for a part of another line? */
+/* Has zkEnv.sh found a line that the shell could not run, or took for a part of another line? */
 static bool has_script_failed(apr_pool_t *pool)
 {
     char *value = NULL;
@@ -228,7 +213,7 @@ static apr_status_t check_script_line(zk_config_t *config, const char *line, con
 
     for (const char *at = strstr(line, "-D"); at != NULL && (comment == NULL || at < comment);
          at = strstr(at + 2, "-D")) {
-        size_t size = strspn(at + 2, NAME_LETTERS);
+        size_t size = strspn(at + 2, ZK_KEYWORD_LETTERS);
         const char *key;
 
         place->key = apr_pstrmemdup(config->pool, at + 2, size);

@@ -5,6 +5,8 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/pasted.h"
+#include "base/utf8.h"
 #include "base/value.h"
 #include "sasl/kerberos.h"
 
@@ -46,6 +48,57 @@ static void warn(zk_sasl_credentials_t *credentials, const zk_jaas_section_t *se
                                               section->file, module->line, section->name, sentence);
 }
 
+/* ---- pasted text ---- */
+
+static apr_status_t reject_pasted(const zk_jaas_section_t *section, int line, const char *what, int32_t pasted,
+                                  apr_pool_t *pool, zk_note_t *note)
+{
+    return zk_note(note, ZK_E_CONFIG, "'%s', line %d, section '%s': %s contains %s: type it again in ASCII",
+                   section->file, line, section->name, what, zk_pasted_describe(pasted, pool));
+}
+
+/* Does NAME begin like one of the options that are read here? */
+static bool is_read(const char *name)
+{
+    static const char *const starts[] = {"use", "password", "principal", "keyTab", "ticketCache", "mechanism"};
+
+    for (size_t i = 0; i < sizeof(starts) / sizeof(starts[0]); i++)
+        if (strncmp(name, starts[i], strlen(starts[i])) == 0)
+            return true;
+    return false;
+}
+
+/* The typographic quote with which VALUE begins, if it also ends with one; else ZK_PASTED_NONE. */
+static int32_t find_enclosing_quote(const char *value)
+{
+    size_t size = strlen(value), last = size > 0 ? zk_utf8_boundary(value, size - 1) : 0;
+    int32_t first = zk_pasted_in_word(value, last);
+    const zk_pasted_t *opening = zk_pasted_lookup(first);
+    const zk_pasted_t *closing = zk_pasted_lookup(zk_pasted_in_word(value + last, size - last));
+
+    return opening != NULL && opening->kind == ZK_PASTED_QUOTE && closing != NULL ? first : ZK_PASTED_NONE;
+}
+
+/* Java takes a pasted character for a letter, so it would ignore the option, or read another user or password. */
+static apr_status_t check_option(const zk_jaas_section_t *section, const zk_jaas_option_t *option, apr_pool_t *pool,
+                                 zk_note_t *note)
+{
+    const size_t prefix = strlen(USER_PREFIX), size = strlen(option->name);
+    char keyword[ZK_KEYWORD_BYTES];
+    int32_t pasted = zk_pasted_in_keyword(keyword, option->name, size);
+
+    if (!is_read(keyword))
+        return APR_SUCCESS;
+    if (strncmp(option->name, USER_PREFIX, prefix) == 0)
+        pasted = zk_pasted_in_name(option->name + prefix, size - prefix);
+    if (pasted != ZK_PASTED_NONE)
+        return reject_pasted(section, option->line, "the name of an option", pasted, pool, note);
+    pasted = option->is_quoted ? ZK_PASTED_NONE : find_enclosing_quote(zk_secret_reveal(option->value));
+    return pasted == ZK_PASTED_NONE
+               ? APR_SUCCESS
+               : reject_pasted(section, option->line, "a value without \"quotes\"", pasted, pool, note);
+}
+
 /* ---- users ---- */
 
 /* Set the password of user NAME in USERS. */
@@ -69,7 +122,10 @@ static apr_status_t read_users(zk_sasl_credentials_t *credentials, apr_array_hea
 {
     for (size_t i = 0; i < module->options_count; i++) {
         const char *name = module->options[i].name;
+        apr_status_t rv = check_option(section, &module->options[i], users->pool, note);
 
+        if (rv != APR_SUCCESS)
+            return rv;
         if (strncmp(name, USER_PREFIX, strlen(USER_PREFIX)) != 0)
             continue;
         name += strlen(USER_PREFIX);
@@ -158,11 +214,15 @@ static apr_status_t check_classes(zk_sasl_credentials_t *credentials,
 
     for (size_t i = 0; i < section->modules_count; i++) {
         const zk_jaas_module_t *module = &section->modules[i];
+        char keyword[ZK_KEYWORD_BYTES];
+        int32_t pasted = zk_pasted_in_keyword(keyword, module->class_name, strlen(module->class_name));
 
         if (strcmp(module->class_name, DIGEST_MODULE) == 0 ||
             strcmp(module->class_name, KERBEROS_MODULE) == 0 ||
             strcmp(module->class_name, IBM_KERBEROS_MODULE) == 0)
             continue;
+        if (pasted != ZK_PASTED_NONE && (!is_enough || text_option(section, "mechanism") != NULL))
+            return reject_pasted(section, module->line, "the class of the login module", pasted, pool, note);
         if (!is_enough)
             return zk_note(
                 note, ZK_E_CONFIG,
@@ -170,6 +230,9 @@ static apr_status_t check_classes(zk_sasl_credentials_t *credentials,
                 "known here, and its options name no user; use %s for passwords or %s for Kerberos",
                 section->file, module->line, section->name, module->class_name, DIGEST_MODULE,
                 KERBEROS_MODULE);
+        if (pasted != ZK_PASTED_NONE)
+            warn(credentials, section, module,
+                 apr_pstrcat(pool, "the class contains ", zk_pasted_describe(pasted, pool), NULL), pool);
         warn(credentials, section, module,
              apr_psprintf(pool,
                           "the Java class '%s' is not run; its options count for logins by %s, as "

@@ -11,13 +11,13 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/decode.h"
 #include "base/file.h"
+#include "base/pasted.h"
 #include "base/value.h"
 #include "sasl/jaas_words.h"
 
 enum { FILE_BYTES_MAX = 1024 * 1024 };
-
-#define BYTE_ORDER_MARK "\xEF\xBB\xBF"
 
 struct zk_jaas {
     const char *file;
@@ -30,6 +30,8 @@ typedef struct jaas_parser {
     bool has_hash;       /* there was a '#' outside quotes */
     bool is_inside;      /* between the braces of a section */
     int open_line;       /* of the last quoted text that was not closed; 0: none */
+    int32_t pasted;      /* the last pasted character outside quotes */
+    int pasted_line;     /* its line; 0: none */
     zk_jaas_t *jaas;
     zk_jaas_property_t property;
     void *baton;
@@ -39,7 +41,15 @@ typedef struct jaas_parser {
 
 static void advance(jaas_parser_t *parser)
 {
+    int32_t pasted = ZK_PASTED_NONE;
+
     parser->word = zk_jaas_words_next(&parser->words);
+    if (parser->word.kind == ZK_JAAS_WORD)
+        pasted = zk_pasted_in_word(parser->word.text, strlen(parser->word.text));
+    if (pasted != ZK_PASTED_NONE) {
+        parser->pasted = pasted;
+        parser->pasted_line = parser->word.line;
+    }
     if (parser->word.is_open)
         parser->open_line = parser->word.line;
     parser->has_hash |= parser->word.kind == ZK_JAAS_SIGN && parser->word.sign == '#';
@@ -79,8 +89,11 @@ static const char *cure(const jaas_parser_t *parser)
 static apr_status_t unexpected(const jaas_parser_t *parser, const char *wanted)
 {
     const zk_jaas_word_t *word = &parser->word;
-    const char *found = "a word";
+    const char *found = "a word", *pasted = "";
 
+    if (parser->pasted_line > 0)
+        pasted = apr_psprintf(parser->pool, "; line %d contains %s", parser->pasted_line,
+                              zk_pasted_describe(parser->pasted, parser->pool));
     if (word->kind == ZK_JAAS_END)
         found = "the end of the file";
     else if (word->kind == ZK_JAAS_NUMBER)
@@ -91,8 +104,8 @@ static apr_status_t unexpected(const jaas_parser_t *parser, const char *wanted)
         found = apr_psprintf(parser->pool, "'%c'", (char)word->sign);
     else if (word->kind == ZK_JAAS_SIGN)
         found = "an unknown character";
-    return zk_note(parser->note, ZK_E_CONFIG, "'%s', line %d: expected %s, found %s%s",
-                   parser->jaas->file, word->line, wanted, found, cure(parser));
+    return zk_note(parser->note, ZK_E_CONFIG, "'%s', line %d: expected %s, found %s%s%s",
+                   parser->jaas->file, word->line, wanted, found, pasted, cure(parser));
 }
 
 static apr_status_t want_sign(jaas_parser_t *parser, char sign, const char *wanted)
@@ -174,17 +187,16 @@ static apr_status_t expand(jaas_parser_t *parser, const char **value, int line)
 
 /* ---- the grammar ---- */
 
-/* Set option NAME to VALUE; of equal names the last value counts. */
-static void set_option(apr_array_header_t *options, const char *name, const char *value)
+/* Of options with equal names, the last one counts. */
+static void set_option(apr_array_header_t *options, zk_jaas_option_t option)
 {
-    zk_jaas_option_t option = {name, zk_secret(value)};
     int i;
 
     for (i = 0; i < options->nelts; i++) {
         zk_jaas_option_t *old = &APR_ARRAY_IDX(options, i, zk_jaas_option_t);
 
-        if (strcmp(old->name, name) == 0) {
-            old->value = option.value;
+        if (strcmp(old->name, option.name) == 0) {
+            *old = option;
             return;
         }
     }
@@ -196,17 +208,19 @@ static apr_status_t parse_option(jaas_parser_t *parser, apr_array_header_t *opti
     const char *name = NULL;
     const char *value = NULL;
     apr_status_t rv = want_word(parser, &name, "the name of an option, or ';'");
+    bool is_quoted;
     int line;
 
     if (rv == APR_SUCCESS)
         rv = want_sign(parser, '=', "'=' after the name of an option");
     line = parser->word.line;
+    is_quoted = parser->word.kind == ZK_JAAS_QUOTED;
     if (rv == APR_SUCCESS)
         rv = want_word(parser, &value, "the value of an option");
     if (rv == APR_SUCCESS)
         rv = expand(parser, &value, line);
     if (rv == APR_SUCCESS)
-        set_option(options, name, value);
+        set_option(options, (zk_jaas_option_t){name, zk_secret(value), line, is_quoted});
     return rv;
 }
 
@@ -314,7 +328,7 @@ apr_status_t zk_jaas_parse(zk_jaas_t **jaas, const char *name, const char *text,
     *jaas = NULL;
     made->file = apr_pstrdup(pool, name);
     made->sections = apr_array_make(pool, 4, sizeof(zk_jaas_section_t));
-    if (size >= 2 && (memcmp(text, "\xFF\xFE", 2) == 0 || memcmp(text, "\xFE\xFF", 2) == 0))
+    if (zk_encoding_of(text, size) == ZK_ENCODING_UTF16)
         return zk_note(note, ZK_E_CONFIG, "'%s' is UTF-16; save it as UTF-8", name);
     advance(&parser);
     while (rv == APR_SUCCESS && parser.word.kind != ZK_JAAS_END)
@@ -370,14 +384,12 @@ static apr_status_t explain_missing(const zk_jaas_t *jaas, const char *name, zk_
     for (i = 0; i < jaas->sections->nelts; i++) {
         const char *other = APR_ARRAY_IDX(jaas->sections, i, zk_jaas_section_t).name;
         size_t length = strlen(others.text);
+        char keyword[ZK_KEYWORD_BYTES];
+        int32_t pasted = other != NULL ? zk_pasted_in_keyword(keyword, other, strlen(other)) : ZK_PASTED_NONE;
 
-        if (other != NULL && strncmp(other, BYTE_ORDER_MARK, 3) == 0 &&
-            strcmp(other + 3, name) == 0)
-            return zk_note(
-                note, ZK_E_NOT_FOUND,
-                "'%s' has no section '%s': the file begins with a byte order mark, which "
-                "belongs to that name; save it as UTF-8 without one",
-                jaas->file, name);
+        if (pasted != ZK_PASTED_NONE && strcmp(keyword, name) == 0)
+            return zk_note(note, ZK_E_NOT_FOUND, "'%s' has no section '%s': that name contains %s; remove it",
+                           jaas->file, name, zk_pasted_describe(pasted, jaas->sections->pool));
         if (other != NULL)
             apr_snprintf(others.text + length, sizeof(others.text) / 2 - length, "%s'%s'",
                          length > 0 ? ", " : "", other);

@@ -13,6 +13,7 @@
 #ifndef ZK_SASL_JAAS_H
 #define ZK_SASL_JAAS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <apr_pools.h>
 
@@ -24,6 +25,8 @@ typedef struct zk_jaas zk_jaas_t;
 typedef struct zk_jaas_option {
     const char *name;
     zk_secret_t value; /* may be a password */
+    int line;
+    bool is_quoted; /* the value is in "quotes" */
 } zk_jaas_option_t;
 
 typedef struct zk_jaas_module {

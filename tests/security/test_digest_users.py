@@ -81,6 +81,17 @@ def test_a_file_that_would_lock_users_out_is_reported(build, folder):
         assert cause in check(build, folder, f'enforce.auth.digestUsers={users}', code=code)
 
 
+def test_a_pasted_line_does_not_define_another_user(build, folder):
+    users = Path(folder, 'users')
+    setting = f'enforce.auth.digestUsers={users}'
+    for form, cause in (('\xa0%s', 'U+00A0'), ('\u3000%s', 'U+3000'), ('%s\u200b', 'U+200B'), ('- %s', "with '-'"),
+                        ('digest %s', "with 'digest'"), ('//%s', "with '//'"), (';%s', "with ';'")):
+        users.write_text(form % digest('bob:secret'), 'utf-8')
+        assert cause in check(build, folder, setting, code=2)
+    users.write_text('\n'.join(digest(name + ':x') for name in ('Ann Lee', '山田\u3000太郎', 'digester', '-x', r'CORP\user')), 'utf-16')
+    check(build, folder, setting)
+
+
 def test_a_misspelled_setting_is_rejected(build, folder):
     for name in ('enforce.auth.digestUser', 'enforce.auth.digestusers', 'enforce.auth.digestUsrs', 'auth.digestUsers',
                  'enforce.auth.users', 'zookeeper.enforce.auth.digestUsers'):

@@ -72,3 +72,10 @@ def test_piped_commands_store_utf8(build, native, chinese, encoding):
     lines = ''.join(f'create {path} {value}\r\n' for path, value in values.items())
     wine.run(build.cli, '-q', '-server', server.address, input=lines.encode(encoding), text=False, env=chinese)
     assert {path: Client(server).get(path).decode() for path in values} == values
+
+
+def test_a_credential_in_gbk_is_sent_as_utf8(build, native, chinese):
+    server = Server(native.server).start()
+    done = wine.run(build.cli, '-q', '-server', server.address, '--auth', '-', 'whoami', input='张三:密码\r\n'.encode('gbk'), text=False,
+                    env=chinese)
+    assert '张三'.encode() in done.stdout

@@ -57,10 +57,33 @@ static void letters_beyond_ascii_become_u_escapes(void)
           8, "\\\\\\u00e9");
 }
 
+/* The SIZE bytes of TEXT, fed one by one, become EXPECTED. */
+static void check_stream(const char *text, size_t size, const char *expected)
+{
+    zk_transcoder_t transcoder = {0};
+    zk_buffer_t out = ZK_BUFFER_INIT;
+
+    for (size_t i = 0; i <= size; i++)
+        zk_transcoder_feed(&transcoder, &out, text + i, i < size ? 1 : 0);
+    zk_buffer_append(&out, "", 1);
+    CU_ASSERT_STRING_EQUAL((const char *)zk_buffer_bytes(&out), expected);
+    zk_buffer_free(&out);
+}
+
+static void a_stream_in_utf_16_becomes_utf_8(void)
+{
+    check_stream("\xff\xfex\0\x0a\x4e\x3d\xd8\x00\xde", 10, "\xef\xbb\xbfx\xe4\xb8\x8a\xf0\x9f\x98\x80");
+    check_stream("\0x\0y", 4, "\xef\xbb\xbfxy");
+    check_stream("x\0\x3d\xd8y\0z", 7, "\xef\xbb\xbfx\xef\xbf\xbdy\xef\xbf\xbd");
+    check_stream("x", 1, "x");
+    check_stream("xy\xff", 3, "xy\xff");
+}
+
 static const zk_test_t tests[] = {
     {"a byte-order mark is dropped", a_byte_order_mark_is_dropped},
     {"UTF-16 is read in both byte orders", utf_16_is_read_in_both_byte_orders},
     {"letters beyond ASCII become \\u escapes", letters_beyond_ascii_become_u_escapes},
+    {"a stream in UTF-16 becomes UTF-8", a_stream_in_utf_16_becomes_utf_8},
     {NULL, NULL},
 };
 

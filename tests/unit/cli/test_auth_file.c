@@ -82,7 +82,7 @@ static void an_administrator_needs_one_line(void)
     CU_ASSERT_STRING_EQUAL(superuser_of(file_with("digest bob:x\ndigest super:y\ndigest super:z\n")), "super:y");
 }
 
-static void utf16_is_read_or_named(void)
+static void utf16_is_read(void)
 {
     const char *password = NULL;
 
@@ -90,14 +90,33 @@ static void utf16_is_read_or_named(void)
     CU_ASSERT_EQUAL_FATAL(zk_password_file_read(&password, file_in_utf16("a b \r\n"), zk_test_pool(), &note),
                           APR_SUCCESS);
     CU_ASSERT_STRING_EQUAL(password, "a b ");
-    CU_ASSERT_PTR_NOT_NULL(strstr(superuser_of(file_in_utf16("super:\xe4")), "save it as UTF-8"));
+    CU_ASSERT_STRING_EQUAL(superuser_of(file_in_utf16("super:\xe4")), "super:\xc3\xa4");
+}
+
+static void a_pasted_character_is_rejected_except_in_a_password(void)
+{
+    static const char *const cases[][2] = {{"\302\240bob:hidden", "U+00A0"},
+                                           {"digest\343\200\200bob:hidden", "U+3000"},
+                                           {"digest bob\342\200\213:hidden", "U+200B"},
+                                           {"digest bob\357\274\232hidden", "U+FF1A"},
+                                           {"super\357\274\232hidden", "U+FF1A"},
+                                           {"digest bob:x\n\357\273\277digest super:hidden", "line 2"}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        CU_ASSERT_PTR_NOT_NULL(strstr(all_of(file_with(cases[i][0])), cases[i][1]));
+        CU_ASSERT_PTR_NOT_NULL(strstr(superuser_of(file_with(cases[i][0])), cases[i][1]));
+        CU_ASSERT_PTR_NULL(strstr(note.text, "hidden"));
+    }
+    CU_ASSERT_STRING_EQUAL(all_of(file_with("bob:\302\240x\302\240\n")), "[digest|bob:\302\240x\302\240]");
+    CU_ASSERT_STRING_EQUAL(all_of(file_with("\302\240x\357\274\232\n")), "[digest|super:\302\240x\357\274\232]");
 }
 
 static const zk_test_t tests[] = {
     {"every form means the same to all programs", every_form_means_the_same_to_all_programs},
     {"a client sends every line", a_client_sends_every_line},
     {"an administrator needs one line", an_administrator_needs_one_line},
-    {"UTF-16 is read or named", utf16_is_read_or_named},
+    {"UTF-16 is read", utf16_is_read},
+    {"a pasted character is rejected except in a password", a_pasted_character_is_rejected_except_in_a_password},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_auth_file, "cli/auth_file", tests, NULL, NULL);

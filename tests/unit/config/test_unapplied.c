@@ -50,6 +50,21 @@ static void a_protection_with_a_pasted_character_is_refused(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "UTF-16"));
 }
 
+static void a_pasted_character_in_a_flag_or_a_value_is_named(void)
+{
+    static const char *const cases[][2] = {{"-Dx=1\302\240-Dzookeeper.enforce.auth.enabled=true", "U+00A0"},
+                                           {"\342\200\223Dzookeeper.enforce.auth.enabled=true", "U+2013"},
+                                           {"-Dzookeeper.ssl.keyStore.password\357\274\235hidden", "U+FF1D"}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        CU_ASSERT_EQUAL(load_with(cases[i][0], ""), ZK_E_CONFIG);
+        CU_ASSERT_PTR_NOT_NULL(strstr(note.text, cases[i][1]));
+        CU_ASSERT_PTR_NULL(strstr(note.text, "hidden"));
+    }
+    config_refused("enforce.auth.enabled=true\302\240", "line 3", "U+00A0");
+    config_refused("sslQuorum=true\343\200\200", "line 3", "U+3000");
+}
+
 static void a_switch_that_is_meant_to_be_off_is_accepted(void)
 {
     config_accepted("enforce.auth.enabled=no");
@@ -88,6 +103,7 @@ static void a_protection_in_a_script_that_was_not_read_is_refused(void)
 static const zk_test_t tests[] = {
     {"a switch that is almost on is refused", a_switch_that_is_almost_on_is_refused},
     {"a protection with a pasted character is refused", a_protection_with_a_pasted_character_is_refused},
+    {"a pasted character in a flag or a value is named", a_pasted_character_in_a_flag_or_a_value_is_named},
     {"a switch that is meant to be off is accepted", a_switch_that_is_meant_to_be_off_is_accepted},
     {"other properties without effect cause a warning",
      other_properties_without_effect_cause_a_warning},

@@ -123,6 +123,38 @@ static void the_options_of_other_modules_count_as_in_java(void)
     CU_ASSERT_PTR_NULL(ours.warning);
 }
 
+static void a_pasted_character_is_rejected_by_name(void)
+{
+    static const char *const cases[][2] = {{DIGEST "user_ann=\"a\"\n\302\240user_bob=\"b\";", "line 3"},
+                                           {DIGEST "user_bob\342\200\213=\"b\";", "U+200B"},
+                                           {DIGEST "user_bob=\342\200\234b\342\200\235;", "U+201C"},
+                                           {DIGEST "user_bob=b \302\240mechanism=SCRAM-SHA-256;", "U+00A0"},
+                                           {"\302\240" DIGEST "user_bob=b mechanism=SCRAM-SHA-256;", "U+00A0"},
+                                           {"\343\200\200" KERBEROS "useKeyTab=true;", "U+3000"}};
+    zk_sasl_credentials_t ours;
+    zk_note_t note = {""};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        CU_ASSERT_EQUAL(read_section(&ours, cases[i][0], &note), ZK_E_CONFIG);
+        CU_ASSERT_PTR_NOT_NULL(strstr(note.text, cases[i][1]));
+    }
+}
+
+static void names_and_passwords_may_have_such_characters(void)
+{
+    static const char *const texts[] = {DIGEST "user_bob=\"\342\200\234b\302\240\342\200\235\";",
+                                        DIGEST "user_\345\261\261\343\200\200\347\224\260=b\302\240;",
+                                        DIGEST "user_O\342\200\231Neil=b \302\240debug=true;",
+                                        "\302\240" DIGEST "user_bob=b;"};
+    zk_sasl_credentials_t ours;
+    zk_note_t note;
+
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+        CU_ASSERT_EQUAL(read_section(&ours, texts[i], &note), APR_SUCCESS);
+        CU_ASSERT_EQUAL(ours.users_count, 1);
+    }
+}
+
 static const zk_test_t tests[] = {
     {"the login module decides the mechanism", the_login_module_decides_the_mechanism},
     {"a client's section has one user", a_client_section_has_one_user},
@@ -130,6 +162,8 @@ static const zk_test_t tests[] = {
     {"another password can be set", another_password_can_be_set},
     {"the options of other modules count as in Java",
      the_options_of_other_modules_count_as_in_java},
+    {"a pasted character is rejected by name", a_pasted_character_is_rejected_by_name},
+    {"names and passwords may have such characters", names_and_passwords_may_have_such_characters},
     {NULL, NULL},
 };
 

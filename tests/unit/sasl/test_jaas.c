@@ -105,6 +105,7 @@ static void a_refusal_names_line_cause_and_cure(void)
         {"S {\n M required k=\"v;\n };", "the quote that begins in line 2 is not closed there"},
         {"#x\nS {};",
          "line 1: expected '{' after the name of a section, found a word; comments begin"},
+        {"S {\n\302\240 M required;};", "; line 2 contains the character U+00A0"},
         {"S {};\nS {};", "line 2: section 'S' is there already, in line 1"},
         {"S {\n M required k=\"${x.y}\";};", "line 2: a value names the system property 'x.y'"},
     };
