@@ -15,6 +15,7 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/charset.h"
 #include "base/plat.h"
 #include "base/value.h"
 #include "client/path.h"
@@ -195,6 +196,13 @@ static bool next_dump(zk_cli_import_t *import, zk_export_line_t *dump, zk_str_t 
         if (at == size)
             continue;
         *line = zk_str_n(line->data + at, size - at);
+        if (import->lines.transcoder.is_utf16 && !zk_charset_is_ascii(*line)) {
+            zk_note(&import->note, APR_SUCCESS,
+                    "the text is in UTF-16 and is not ASCII, so PowerShell's > may have garbled it: give `export` a "
+                    "file name, or save the file as UTF-8");
+            *is_wrong = true;
+            return false;
+        }
         zk_arena_reset(import->arena);
         *is_wrong =
             !zk_export_read(dump, *line, import->arena, &import->note) || !place(import, dump);

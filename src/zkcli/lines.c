@@ -85,6 +85,15 @@ apr_status_t zk_cli_lines_open(zk_cli_lines_t *lines, zk_shell_t *shell, const c
                          APR_FPROT_OS_DEFAULT, shell->scratch);
 }
 
+/* Add SIZE bytes of the input to the buffer; 0 is its end. */
+static void append(zk_cli_lines_t *lines, const char *bytes, size_t size)
+{
+    if (lines->is_text)
+        zk_transcoder_feed(&lines->transcoder, &lines->buffer, bytes, size);
+    else
+        zk_buffer_append(&lines->buffer, bytes, size);
+}
+
 /* Get the next part of standard input; waits for it. */
 static void take_chunk(zk_cli_lines_t *lines)
 {
@@ -100,7 +109,7 @@ static void take_chunk(zk_cli_lines_t *lines)
             zk_client_step(lines->shell->client, STEP_MS);
     }
     chunk = item;
-    zk_buffer_append(&lines->buffer, chunk->bytes, chunk->size);
+    append(lines, chunk->bytes, chunk->size);
     lines->has_ended = chunk->size == 0;
     if (lines->has_ended && !APR_STATUS_IS_EOF(chunk->rv))
         lines->rv = chunk->rv;
@@ -111,15 +120,16 @@ static void read_more(zk_cli_lines_t *lines)
 {
     apr_size_t size = CHUNK_BYTES;
     apr_status_t rv;
-    uint8_t *at;
+    char *bytes;
 
     if (lines->chunks != NULL) {
         take_chunk(lines);
         return;
     }
-    at = zk_buffer_extend(&lines->buffer, CHUNK_BYTES);
-    rv = apr_file_read(lines->file, at, &size);
-    lines->buffer.length -= CHUNK_BYTES - (rv == APR_SUCCESS ? size : 0);
+    bytes = zk_malloc(CHUNK_BYTES);
+    rv = apr_file_read(lines->file, bytes, &size);
+    append(lines, bytes, rv == APR_SUCCESS ? size : 0);
+    zk_free(bytes);
     lines->has_ended = rv != APR_SUCCESS;
     if (rv != APR_SUCCESS && !APR_STATUS_IS_EOF(rv))
         lines->rv = rv;
@@ -129,6 +139,7 @@ bool zk_cli_lines_next(zk_cli_lines_t *lines, zk_str_t *line)
 {
     size_t searched = 0;
 
+    lines->is_text = true;
     zk_buffer_consume(&lines->buffer, lines->taken);
     lines->taken = 0;
     for (;;) {
@@ -177,6 +188,7 @@ apr_status_t zk_cli_lines_rewind(zk_cli_lines_t *lines)
     lines->taken = 0;
     lines->has_ended = false;
     lines->number = 0;
+    lines->transcoder = (zk_transcoder_t){0};
     return apr_file_seek(lines->file, APR_SET, &start);
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
+#include "base/decode.h"
 #include "base/queue.h"
 #include "zkcli/shell.h"
 
@@ -18,6 +19,8 @@ typedef struct zk_cli_lines {
     zk_buffer_t buffer; /* bytes read and not yet returned */
     size_t taken;       /* bytes of the line returned last, still at the beginning */
     bool has_ended;
+    bool is_text; /* it is read by lines, and converted from UTF-16 */
+    zk_transcoder_t transcoder;
     apr_status_t rv; /* of reading */
     int64_t number;  /* of the line returned last, from 1 */
 } zk_cli_lines_t;

@@ -6,9 +6,12 @@
 #include "zkcli/plain_input.h"
 
 #include <string.h>
+#include <apr_file_io.h>
 #include <apr_thread_proc.h>
 
 #include "base/charset.h"
+#include "base/decode.h"
+#include "base/pasted.h"
 #include "base/plat.h"
 #include "base/queue.h"
 #include "base/utf8.h"
@@ -16,6 +19,8 @@
 enum {
     LINE_BYTES_MAX = 2 * 1024 * 1024, /* more than a server accepts */
     LINES_QUEUED_MAX = 64,
+    CHUNK_BYTES = 4096,
+    CTRL_Z = 0x1a,
     STEP_MS = 60000
 };
 
@@ -24,10 +29,12 @@ typedef enum input_encoding { INPUT_UNKNOWN, INPUT_UTF8, INPUT_CODE_PAGE } input
 typedef struct reader {
     zk_shell_t *shell;
     zk_queue_t *lines; /* of malloc'ed strings; end_of_input is the last */
+    apr_file_t *pipe;  /* standard input; NULL: it is a terminal */
 } reader_t;
 
 static char end_of_input[] = "";
 static char too_long[] = ""; /* represents a line that is too long */
+static char with_nul[] = ""; /* represents a line that contains a NUL */
 
 static void wake_client(void *baton)
 {
@@ -38,33 +45,80 @@ static void wake_client(void *baton)
     apr_thread_mutex_unlock(shell->client_lock);
 }
 
-static void put_line(reader_t *reader, const char *line, size_t size)
+static void put_line(reader_t *reader, const char *line, size_t length)
 {
-    char *copy = zk_malloc(size);
+    char *copy;
 
-    memcpy(copy, line, size);
+    while (length > 0 && (line[length - 1] == '\r' || line[length - 1] == '\0'))
+        length--;
+    if (length > LINE_BYTES_MAX - 2 || memchr(line, '\0', length) != NULL) {
+        zk_queue_put_wait(reader->lines, length > LINE_BYTES_MAX - 2 ? too_long : with_nul);
+        return;
+    }
+    copy = zk_malloc(length + 1);
+    memcpy(copy, line, length);
+    copy[length] = '\0';
     if (zk_queue_put_wait(reader->lines, copy) != APR_SUCCESS)
         zk_free(copy);
+}
+
+/* A terminal limits the length of a line itself. */
+static void read_terminal(reader_t *reader)
+{
+    char *line = zk_malloc(LINE_BYTES_MAX);
+
+    while (plat_input_read_line(line, LINE_BYTES_MAX))
+        put_line(reader, line, strlen(line));
+    zk_free(line);
+}
+
+/* Reads bytes, because the text mode of stdio on Windows damages UTF-16. */
+static void read_pipe(reader_t *reader)
+{
+    char *line = zk_malloc(LINE_BYTES_MAX);
+    zk_transcoder_t transcoder = {0};
+    zk_buffer_t text = ZK_BUFFER_INIT;
+    size_t length = 0;
+    apr_size_t size;
+
+    do {
+        char chunk[CHUNK_BYTES];
+
+        size = sizeof(chunk);
+        if (apr_file_read(reader->pipe, chunk, &size) != APR_SUCCESS)
+            size = 0;
+        zk_transcoder_feed(&transcoder, &text, chunk, size);
+        for (size_t i = 0; i < zk_buffer_size(&text); i++) {
+            char byte = (char)zk_buffer_bytes(&text)[i];
+
+            if (byte == '\n') {
+                put_line(reader, line, length);
+                length = 0;
+            } else if (length < LINE_BYTES_MAX) {
+                line[length++] = byte;
+            } else {
+                line[length - 1] = ' '; /* so that it stays too long when its end is trimmed */
+            }
+        }
+        zk_buffer_clear(&text);
+    } while (size > 0);
+    if (length > 0 && line[length - 1] == CTRL_Z) /* `copy A+B` ends a file with it */
+        length--;
+    if (length > 0)
+        put_line(reader, line, length);
+    zk_buffer_free(&text);
+    zk_free(line);
 }
 
 static void *APR_THREAD_FUNC read_lines(apr_thread_t *thread, void *baton)
 {
     reader_t *reader = baton;
-    char *line = zk_malloc(LINE_BYTES_MAX);
-    bool is_rest = false; /* the rest of a too long line, which must not be run as a line */
 
     (void)thread;
-    while (plat_input_read_line(line, LINE_BYTES_MAX)) {
-        size_t size = strlen(line) + 1;
-        bool is_piece = size == LINE_BYTES_MAX;
-
-        if (is_piece && !is_rest)
-            zk_queue_put_wait(reader->lines, too_long);
-        else if (!is_piece && !is_rest)
-            put_line(reader, line, size);
-        is_rest = is_piece;
-    }
-    zk_free(line);
+    if (reader->pipe != NULL)
+        read_pipe(reader);
+    else
+        read_terminal(reader);
     zk_queue_put_wait(reader->lines, end_of_input);
     return NULL;
 }
@@ -79,7 +133,7 @@ static void print_prompt(zk_shell_t *shell)
 }
 
 /* Wait for the next line, and keep the session alive meanwhile.  The caller frees it unless it is
- * end_of_input or too_long. */
+ * end_of_input, too_long or with_nul. */
 static char *next_line(zk_shell_t *shell, zk_queue_t *lines)
 {
     void *line;
@@ -95,10 +149,12 @@ static char *next_line(zk_shell_t *shell, zk_queue_t *lines)
     }
 }
 
-static void refuse_line(zk_shell_t *shell)
+static void refuse_line(zk_shell_t *shell, const char *line)
 {
-    zk_buffer_printf(&shell->err, "a line of more than %d bytes was passed over\n",
-                     LINE_BYTES_MAX - 2);
+    if (line == too_long)
+        zk_buffer_printf(&shell->err, "a line of more than %d bytes was passed over\n", LINE_BYTES_MAX - 2);
+    else
+        zk_buffer_printf(&shell->err, "a line was not run: it contains %s\n", zk_pasted_describe(0, shell->scratch));
     zk_shell_remember(shell, "");
     zk_shell_end_line(shell, ZK_CLI_FAILED);
 }
@@ -129,6 +185,8 @@ bool zk_plain_input_run(zk_shell_t *shell)
     char *line;
 
     reader->shell = shell;
+    if (plat_input_is_terminal() || apr_file_open_stdin(&reader->pipe, shell->pool) != APR_SUCCESS)
+        reader->pipe = NULL;
     if (zk_queue_create(&reader->lines, LINES_QUEUED_MAX, wake_client, shell, shell->pool) !=
             APR_SUCCESS ||
         apr_thread_create(&thread, NULL, read_lines, reader, shell->pool) != APR_SUCCESS) {
@@ -140,8 +198,8 @@ bool zk_plain_input_run(zk_shell_t *shell)
         line = next_line(shell, reader->lines);
         if (line == end_of_input)
             break;
-        if (line == too_long) {
-            refuse_line(shell);
+        if (line == too_long || line == with_nul) {
+            refuse_line(shell, line);
             continue;
         }
         run_line(shell, line, &encoding);

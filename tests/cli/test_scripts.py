@@ -282,3 +282,25 @@ def test_an_auth_file_may_have_hadoops_form(cli):
 
 def test_version_needs_no_server(build, kind):
     assert re.fullmatch(r'Paddock zkcli version \S+\n', run(build.cli, '--version').stdout)
+
+
+@pytest.mark.parametrize('encoding', ['utf-16', 'utf-16-be'])
+def test_piped_commands_and_a_credential_may_be_in_utf16(cli, encoding):
+    value = '上会😀'  # has the bytes of LF and Ctrl+Z
+    quiet(cli, input=f'create {cli.root} {value}\r\ncreate {cli.root}/b'.encode(encoding))
+    assert cli.data(cli.root) == value and cli.data(cli.root + '/b') is None
+    assert '上会'.encode() in quiet(cli, '--auth', '-', 'whoami', input='a上会:x\r\n'.encode(encoding))
+
+
+def test_a_piped_line_with_a_nul_is_not_run(cli):
+    out, err = cli.lines(f'create {cli.root} a\0b')
+    assert 'UTF-16' in err and 'Created' not in out + err
+
+
+def test_import_reads_utf16_unless_powershell_may_have_garbled_it(cli):
+    quiet(cli, 'create', cli.root, 'plain')
+    text = quiet(cli, 'export', cli.root).decode().replace('\n', '\r\n')
+    quiet(cli, 'import', write(cli, text.encode('utf-16')), cli.root + '/file')
+    quiet(cli, 'import', '-', cli.root + '/pipe', input=text.encode('utf-16'))
+    assert cli.data(cli.root + '/file') == cli.data(cli.root + '/pipe') == 'plain'
+    assert 'UTF-16' in refused(cli, 1, 'import', write(cli, text.replace('plain', 'é').encode('utf-16')), cli.root + '/other')
