@@ -179,6 +179,17 @@ static bool read_around(zk_arguments_t *given, const zk_verb_t *verb, int at, in
     return zk_arguments_parse(given, &verb->syntax, argc - 2, others + 2, pool, note);
 }
 
+/* ZooKeeper's script does not read what follows CONFIG, and init scripts pass words there.  True, after a warning, if
+ * nothing else is wrong with GIVEN. */
+static bool ignores_surplus(zk_verbs_t *verbs, const zk_verb_t *verb, const zk_arguments_t *given)
+{
+    if (given->fault != ZK_ARGUMENTS_SURPLUS_ARGUMENT || (verb->flags & ZK_VERB_HEADER) == 0 ||
+        zk_instance_environment("ZOO_SCRIPT", verbs->pool) == NULL)
+        return false;
+    fprintf(verbs->err, "warning: the arguments after '%s' are ignored\n", given->words[0]);
+    return true;
+}
+
 /* Take from WORDS->given what many verbs have.  Fills NOTE. */
 static bool read_common(zk_verb_arguments_t *words, const zk_verb_t *verb, zk_note_t *note)
 {
@@ -269,7 +280,8 @@ int zk_verbs_run(zk_verbs_t *verbs, int argc, const char *const *argv)
     if (index < 0)
         return asks_server_for_help(argc, argv, verbs->pool) ? print_help(verbs) : refuse_line(verbs, &note);
     verb = &zk_verb_table[index];
-    if (!read_around(&given, verb, argc - leading.count, argc, argv, verbs->pool, &note))
+    if (!read_around(&given, verb, argc - leading.count, argc, argv, verbs->pool, &note) &&
+        !ignores_surplus(verbs, verb, &given))
         return verb->run == zk_verb_initialize ? refuse_as_initialize(verbs, &given, &note)
                                                : zk_verb_refuse(verbs, &words, "%s", note.text);
     if (given.wants_help) {

@@ -150,7 +150,8 @@ def test_settings_of_the_shell_may_use_all_of_bash(home):
 
 
 @pytest.mark.parametrize('form', ['\ufeffexport JVMFLAGS="%s"\n', 'JVMFLAGS = "%s"\ntrue\n', 'JVMFLAGS=-Xmx9m %s\n',
-                                  '# logins\rexport JVMFLAGS="%s"\r'], ids=['mark', 'spaces', 'unquoted', 'CR'])
+                                  '# logins\rexport JVMFLAGS="%s"\r', 'export JVMFLAGS = "%s"\ntrue\n'],
+                         ids=['mark', 'spaces', 'unquoted', 'CR', 'export'])
 def test_a_protection_that_the_shell_loses_ends_the_start(home, form):
     """Other settings on such a line do not."""
     home.configure()
@@ -158,6 +159,27 @@ def test_a_protection_that_the_shell_loses_ends_the_start(home, form):
     assert 'the shell has not applied this line' in home.server('start', code=1).stderr
     (home.conf / 'java.env').write_bytes((form % '-Dzookeeper.snapCount=5').encode())
     assert home.server('start').stdout == STARTED
+
+
+def test_a_protection_may_depend_on_a_condition(home):
+    home.configure()
+    (home.conf / 'java.env').write_text('export A=1\n[ -e /none ] && export JVMFLAGS=-Dzookeeper.enforce.auth.enabled=true\n')
+    home.server('--check')
+
+
+@pytest.mark.parametrize('script, variable', [('zkEnv', 'SERVER_JVMFLAGS'), ('zkServer', 'ZOOMAIN')])
+def test_flags_that_are_added_to_a_script_apply(home, script, variable):
+    home.configure()
+    path = home.bin / f'{script}.sh'
+    before, command, after = path.read_text().partition('exec "$program"')
+    path.write_text(f'{before}{variable}="-Dzookeeper.cnxTimeout=wrong ${variable}"\n{command}{after}')
+    assert 'cnxTimeout' in home.server('--check', code=2).stderr
+
+
+def test_words_after_the_configuration_are_ignored_with_a_warning(home):
+    home.configure()
+    done = home.server('start', 'zoo.cfg', 'more')
+    assert done.stdout == STARTED and "the arguments after 'zoo.cfg' are ignored" in done.stderr
 
 
 def test_settings_that_the_shell_cannot_read_end_the_start(home):

@@ -70,9 +70,13 @@ paddock_has() {
 }
 
 # These files are written for scripts that pass variables on; ours pass them on by the environment.
-# After a line that bash took for an unknown command, the server checks that no protection is lost.
+# After an unknown command or a rejected `export`, the server checks that no protection is lost.  It cannot do so
+# always: a file that works may set a protection only under a condition.
 ZOO_ENV_FAILED=
-! paddock_is_bash || eval 'paddock_trap=$(trap -p ERR); trap "[ \$? -lt 126 ] || ZOO_ENV_FAILED=true" ERR'
+paddock_note_error() {
+    case $1 in 126\ * | 127\ * | 1\ export\ * | 1\ declare\ *) ZOO_ENV_FAILED=true ;; esac
+}
+! paddock_is_bash || eval 'paddock_trap=$(trap -p ERR); trap "paddock_note_error \"\$? \$BASH_COMMAND\"" ERR'
 set -a
 if paddock_has "$ZOOCFGDIR/zookeeper-env.sh"; then
     . "$ZOOCFGDIR/zookeeper-env.sh"
@@ -89,15 +93,16 @@ ZOO_LOG_DIR=${ZOO_LOG_DIR:-$ZOOKEEPER_PREFIX/logs}
 ZOO_ENV_READ=$ZOOCFGDIR # the server warns of such files elsewhere
 export ZOOBINDIR ZOOCFGDIR ZOOCFG ZOO_LOG_DIR ZOO_ENV_READ ZOO_ENV_FAILED
 
-# The environment has no arrays, and a file may have turned exports off.
-for paddock_name in SERVER_JVMFLAGS CLIENT_JVMFLAGS JVMFLAGS; do
+# The environment has no arrays, and a file may have turned exports off.  Unset variables are exported too, so that
+# flags take effect when they are added to the end of this file, or to a script that sources it.
+for paddock_name in SERVER_JVMFLAGS CLIENT_JVMFLAGS JVMFLAGS ZOOMAIN; do
     paddock_value=$paddock_name
     ! paddock_is_bash || paddock_value="${paddock_name}[@]"
     eval "paddock_value=\${$paddock_value:-}"
     if [ -n "$paddock_value" ]; then
         unset "$paddock_name" 2>/dev/null && eval "$paddock_name=\$paddock_value"
-        export "${paddock_name?}"
     fi
+    export "${paddock_name?}"
 done
 
 # The path of program $1 of this installation: beside the scripts, in a tree of bin and sbin, in the
