@@ -30,7 +30,9 @@
 enum {
     PROBE_MS_MAX = 5000, /* for each step of a probe */
     REPLY_BYTES_MAX = 65536,
-    RETRY_MS = 200
+    RETRY_MS = 200,
+    LOOKUP_MS_MAX = 2000,
+    LOOKUP_POLL_MS = 10
 };
 
 typedef struct port {
@@ -335,6 +337,38 @@ static void explain(zk_verbs_t *verbs, const zk_instance_t *instance, const zk_n
         fprintf(verbs->err, "(%s)\n", note->text);
 }
 
+static void ignore_wake(void *baton)
+{
+    (void)baton;
+}
+
+/* Name the hosts of SERVERS that have no address on this machine. */
+static void report_failed_lookups(zk_verbs_t *verbs, const zk_server_list_t *servers)
+{
+    zk_resolver_t *resolver = zk_resolver_create(servers->count, ignore_wake, NULL);
+    zk_lookup_t **lookups = apr_pcalloc(verbs->pool, (size_t)servers->count * sizeof(zk_lookup_t *));
+    int64_t end_ms = plat_monotonic_ms() + LOOKUP_MS_MAX;
+
+    for (int i = 0; i < servers->count; i++)
+        if (servers->members[i].addresses_count > 0)
+            lookups[i] = zk_lookup_start(resolver, zk_lookup_ask_system,
+                                         &(zk_lookup_name_t){servers->members[i].addresses[0].host, 0}, 1);
+    for (int i = 0; i < servers->count; i++) {
+        apr_sockaddr_t *address = NULL;
+        bool is_done;
+
+        if (lookups[i] == NULL)
+            continue;
+        while (!(is_done = zk_lookup_is_done(lookups[i])) && plat_monotonic_ms() < end_ms)
+            apr_sleep((apr_interval_time_t)LOOKUP_POLL_MS * 1000);
+        if (!is_done || zk_lookup_result(lookups[i], 0, &address) != APR_SUCCESS)
+            fprintf(verbs->err, "(server.%" PRId64 ": the DNS lookup of '%s' %s)\n", servers->members[i].sid,
+                    zk_lookup_host(lookups[i], 0), is_done ? "fails" : "times out");
+        zk_lookup_drop(lookups[i]);
+    }
+    zk_resolver_destroy(resolver);
+}
+
 /* Wait until a server with port 0 has taken one, until END_MS at most. */
 static void await_bound_port(const zk_instance_t *instance, int64_t end_ms)
 {
@@ -352,6 +386,7 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     int64_t end_ms = plat_monotonic_ms() + (int64_t)words->wait_seconds * 1000;
     apr_pool_t *scratch;
     const status_search_t search = {verbs->out, verbs->err};
+    const zk_server_list_t *servers = instance->survey.config->servers;
     response_t response;
     zk_note_t note = {""};
     const char *mode;
@@ -384,6 +419,8 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         fputs("Error contacting service. It is probably not running.\n", verbs->out);
         fflush(verbs->out);
         explain(verbs, instance, &note);
+        if (response.text != NULL && servers != NULL && servers->count > 0)
+            report_failed_lookups(verbs, servers);
         return ZK_VERB_FAILED;
     }
     fprintf(verbs->out, "%s\n", mode);

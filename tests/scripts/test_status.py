@@ -128,6 +128,13 @@ def test_a_server_without_quorum_is_live_and_not_ready(home):
     assert home.server('ready', config, code=1).stdout == 'not ready: not serving yet: no quorum\n'
 
 
+def test_status_names_the_hosts_whose_lookup_fails(home):
+    """A name with an empty label fails without a query to a name server."""
+    answer_srvr(home.configure(lines=['initLimit=5', 'syncLimit=2', 'server.1=127.0.0.1:1:2', 'server.2=zk..invalid:1:2']), NOT_SERVING)
+    errors = home.server('status', code=1).stderr
+    assert "server.2: the DNS lookup of 'zk..invalid'" in errors and 'server.1' not in errors
+
+
 def test_a_server_with_port_0_is_found(home):
     home.configure(port=0)
     home.server('start')
