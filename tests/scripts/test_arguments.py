@@ -56,7 +56,7 @@ def test_print_cmd_prints_the_command_that_start_runs(home):
 @everywhere
 @pytest.mark.parametrize('words, usage', [('begin', USAGE), ('--config dir', USAGE),
                                           ('status --fast', 'usage: zkserver status [--wait SECONDS]'),
-                                          ('start a.cfg b.cfg', 'usage: zkserver start ')],
+                                          ('live a.cfg b.cfg', 'usage: zkserver live ')],
                          ids=['verb', 'no-verb', 'option', 'argument'])
 def test_wrong_arguments_print_the_usage(home, words, usage):
     home.configure()
