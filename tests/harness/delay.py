@@ -29,7 +29,7 @@ class Delay:
 
     def __init__(self, hosts, seconds, jitter):
         need(TUN)
-        self.least, self.most = seconds - jitter, seconds + jitter
+        self.least, self.most, self.chance = seconds - jitter, seconds + jitter, random.Random(1)
         self.devices = {socket.inet_aton(address(host)): self._device(hosts, host) for host in hosts.numbers}
         self.halt = threading.Event()
         thread = threading.Thread(target=self._pass_on, daemon=True)
@@ -49,16 +49,21 @@ class Delay:
         run(*hosts.prefix(host), 'ip', 'link', 'set', 'delay', 'up')
         return device
 
+    def _queue_and_delay(self, packet):
+        """A subclass may keep several queues between two hosts."""
+        return None, self.chance.uniform(self.least, self.most)
+
     def _pass_on(self):
-        chance, under_way, last_due = random.Random(1), [], {}
+        under_way, last_due = [], {}
         while not self.halt.is_set():
             wait = max(0, under_way[0][0] - time.monotonic()) if under_way else 0.1
             for source in select.select(self.devices.values(), [], [], wait)[0]:
                 packet = os.read(source, 65536)
                 target = self.devices.get(packet[DESTINATION]) if packet[0] >> 4 == 4 else None
                 if target is not None:
-                    due = time.monotonic() + chance.uniform(self.least, self.most)
-                    due = last_due[source, target] = max(due, last_due.get((source, target), 0) + 1e-6)
+                    queue, delay = self._queue_and_delay(packet)
+                    key = source, target, queue
+                    due = last_due[key] = max(time.monotonic() + delay, last_due.get(key, 0) + 1e-6)
                     heapq.heappush(under_way, (due, target, packet))
             while under_way and under_way[0][0] <= time.monotonic():
                 os.write(*heapq.heappop(under_way)[1:])

@@ -160,6 +160,11 @@ class Hosts:
         """Drops packets from SENDER to RECEIVER; either may be HUB."""
         self._nft(receiver, 'add rule inet cut in ip saddr %s drop' % address(sender))
 
+    def cut_only(self, receiver, senders):
+        """Replaces all rules of RECEIVER, in one step, by cuts from SENDERS."""
+        self._nft(receiver, 'flush chain inet cut in' +
+                  ''.join('; add rule inet cut in ip saddr %s drop' % address(sender) for sender in senders))
+
     def drop(self, receiver, condition):
         """Drops the packets to RECEIVER that match CONDITION, an expression of nftables."""
         self._nft(receiver, 'add rule inet cut in %s drop' % condition)
