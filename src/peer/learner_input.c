@@ -8,8 +8,7 @@
 #include "wire/packet.h"
 
 /* Deliver one part of the stream; returns the number of bytes used.  *AGAIN: there may be more. */
-static size_t deliver_snapshot(zk_learner_link_t *link, const uint8_t *data, size_t size,
-                               bool *again)
+static size_t deliver_plain(zk_learner_link_t *link, const uint8_t *data, size_t size, bool *again)
 {
     zk_peers_t *peers = link->base.peers;
     zk_note_t note = {""};
@@ -24,14 +23,41 @@ static size_t deliver_snapshot(zk_learner_link_t *link, const uint8_t *data, siz
         zk_learner_link_refuse(link, note.text);
         return size;
     }
-    if (last) {
-        zk_peer_snapshot_end(&link->snapshot);
-        link->in_snapshot = false;
-    }
+    link->in_snapshot = !last;
     if (part > 0)
         peers->handlers.stream(peers->handlers.baton, link->number,
                                zk_str_n((const char *)data, part), last);
     link->needed = size - used + 1;
+    return used;
+}
+
+static size_t deliver_frame(zk_learner_link_t *link, const uint8_t *data, size_t size, bool *again)
+{
+    zk_buffer_t *unpacked = &link->snapshot.unpacked;
+    size_t used;
+
+    if (!zk_peer_frames_unpack(data, size, &used, unpacked)) {
+        zk_learner_link_refuse(link, "the compressed snapshot is damaged");
+        return size;
+    }
+    if (used > 0 && zk_buffer_size(unpacked) > 0)
+        zk_buffer_consume(unpacked, deliver_plain(link, zk_buffer_bytes(unpacked), zk_buffer_size(unpacked), again));
+    *again = used > 0;
+    link->needed = used > 0 ? 1 : size + 1;
+    return used;
+}
+
+static size_t deliver_snapshot(zk_learner_link_t *link, const uint8_t *data, size_t size, bool *again)
+{
+    zk_peer_snapshot_t *snapshot = &link->snapshot;
+    size_t used;
+
+    if (!snapshot->has_input)
+        snapshot->is_packed = zk_peer_frames_begin(data);
+    snapshot->has_input = true;
+    used = (snapshot->is_packed ? deliver_frame : deliver_plain)(link, data, size, again);
+    if (!link->in_snapshot)
+        zk_peer_snapshot_end(snapshot);
     return used;
 }
 

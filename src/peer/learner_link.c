@@ -246,6 +246,15 @@ void zk_peers_send(zk_peers_t *peers, uint64_t number, const void *bytes, size_t
     peers->learner_dirty = true;
 }
 
+void zk_peers_send_packed(zk_peers_t *peers, uint64_t number, const void *bytes, size_t size)
+{
+    zk_buffer_t frames = ZK_BUFFER_INIT;
+
+    zk_peer_frames_pack(bytes, size, &frames);
+    zk_peers_send(peers, number, zk_buffer_bytes(&frames), zk_buffer_size(&frames));
+    zk_buffer_free(&frames);
+}
+
 size_t zk_peers_output_bytes(const zk_peers_t *peers, uint64_t number)
 {
     const zk_learner_link_t *link = find_open(peers, number);

@@ -120,6 +120,8 @@ void zk_peers_connect(zk_peers_t *peers, int64_t sid, bool for_observers);
 
 /* Queue bytes on LINK; ignored when it is gone.  Written at the end of the pass. */
 void zk_peers_send(zk_peers_t *peers, uint64_t link, const void *bytes, size_t size);
+/* The same for a part of a snapshot, compressed.  Either all parts of a snapshot are sent like this, or none. */
+void zk_peers_send_packed(zk_peers_t *peers, uint64_t link, const void *bytes, size_t size);
 
 /* Call `drained` once, when everything sent on LINK is written. */
 void zk_peers_await_drained(zk_peers_t *peers, uint64_t link);

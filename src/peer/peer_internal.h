@@ -335,11 +335,22 @@ typedef enum zk_packet_scan {
 zk_packet_scan_t zk_packet_scan(const uint8_t *data, size_t size, int64_t record_bytes_max,
                                 size_t *needed);
 
+/* ---- snapshot_frames.c ---- */
+
+/* Append SIZE bytes at DATA to OUT as compressed frames. */
+void zk_peer_frames_pack(const uint8_t *data, size_t size, zk_buffer_t *out);
+/* Is DATA, the first byte of a stream, that of a frame? */
+bool zk_peer_frames_begin(const uint8_t *data);
+/* Append the content of the frame at DATA to OUT.  *USED is 0 if it is incomplete.  False: it is damaged. */
+bool zk_peer_frames_unpack(const uint8_t *data, size_t size, size_t *used, zk_buffer_t *out);
+
 /* ---- snapshot_stream.c ---- */
 
 typedef struct zk_peer_snapshot {
     zk_snapshot_body_t body;
     bool begun;
+    bool has_input, is_packed;
+    zk_buffer_t unpacked; /* of a compressed stream: what has not been used yet */
     size_t held; /* bytes of the body's last part, held back until the signature has come */
 } zk_peer_snapshot_t;
 

@@ -18,13 +18,17 @@ void zk_peer_snapshot_begin(zk_peer_snapshot_t *snapshot, int64_t record_bytes_m
     zk_peer_snapshot_end(snapshot);
     zk_snapshot_body_init(&snapshot->body, &nobody, record_bytes_max);
     snapshot->begun = true;
+    snapshot->has_input = snapshot->is_packed = false;
+    snapshot->unpacked = (zk_buffer_t)ZK_BUFFER_INIT;
     snapshot->held = 0;
 }
 
 void zk_peer_snapshot_end(zk_peer_snapshot_t *snapshot)
 {
-    if (snapshot->begun)
+    if (snapshot->begun) {
         zk_snapshot_body_free(&snapshot->body);
+        zk_buffer_free(&snapshot->unpacked);
+    }
     snapshot->begun = false;
 }
 

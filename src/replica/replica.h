@@ -185,7 +185,7 @@ typedef enum zk_action_type {
                                 * gone */
     ZK_ACTION_PEER_CLOSE,      /* flush and end `link`; 0: cancel the attempt to connect */
     ZK_ACTION_SAVE_EPOCH,      /* make `epoch` durable as `is_current` says; then EPOCH_SAVED */
-    ZK_ACTION_READ_LOG,        /* records above `zxid`, for `link`; then LOG_READ */
+    ZK_ACTION_READ_LOG,        /* as ZK_ZAB_READ_LOG */
     ZK_ACTION_TRUNCATE_LOG,    /* delete every record above `zxid` and load again; then RELOADED */
     ZK_ACTION_WITHDRAW,        /* delete every record above `zxid`, none of which was applied; then WITHDRAWN */
     ZK_ACTION_SNAPSHOT_ABORT,  /* delete the unfinished snapshot.  One SNAPSHOT_DONE follows each
@@ -203,6 +203,7 @@ typedef struct zk_arrival {
 typedef struct zk_action {
     zk_action_type_t type;
     bool discards_output; /* CLOSE: do not wait for a slow client to receive its output */
+    bool is_packed;     /* PEER_SEND: a part of a snapshot, to be compressed */
     bool tells_drained; /* PEER_SEND: send PEER_DRAINED when it is written */
     bool for_observers; /* LISTEN, CONNECT_LEADER */
     bool is_current;    /* SAVE_EPOCH */
@@ -446,6 +447,9 @@ const zk_auth_config_t *zk_replica_auth(const zk_replica_t *replica);
 /* Does this server serve clients now?  In read-only mode only those that accept it. */
 bool zk_replica_is_serving(const zk_replica_t *replica);
 bool zk_replica_is_read_only(const zk_replica_t *replica);
+
+/* About how much of the snapshot for LINK has been sent, in percent. */
+int32_t zk_replica_snapshot_percent(const zk_replica_t *replica, uint64_t link);
 /* Have IDENTITIES the rights of `reconfig`, by the ACL that is applied here? */
 bool zk_replica_may_reconfigure(const zk_replica_t *replica, const zk_identities_t *identities);
 /* Has an operator told it to take no clients? */

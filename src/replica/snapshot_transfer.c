@@ -27,11 +27,13 @@
 
 #define PART_BYTES ((size_t)256 * 1024)
 #define PART_ZNODES ((size_t)2048)
+#define ZNODE_FIXED_BYTES 76 /* in a snapshot, beside path and data */
 
 typedef struct outgoing {
     uint64_t link;
     zk_walk_t *walk; /* NULL: everything is sent or cancelled, waiting for PEER_DRAINED */
-    bool is_cancelled;
+    bool is_cancelled, is_packed;
+    int64_t sent_bytes, expected_bytes;
     struct outgoing *next;
 } outgoing_t;
 
@@ -61,15 +63,17 @@ zk_snapshot_transfer_t *zk_snapshot_transfer_create(void)
 
 /* ---- sending ---- */
 
-/* Send what was encoded after MARK on LINK. */
-static void send_part(zk_replica_t *replica, uint64_t link, size_t mark)
+/* Send what was encoded after MARK. */
+static void send_part(zk_replica_t *replica, outgoing_t *outgoing, size_t mark)
 {
     zk_action_t *send = zk_action_add(replica, ZK_ACTION_PEER_SEND, 0);
 
-    send->link = link;
+    send->link = outgoing->link;
     send->offset = mark;
     send->length = zk_buffer_size(&replica->actions->bytes) - mark;
     send->tells_drained = true;
+    send->is_packed = outgoing->is_packed;
+    outgoing->sent_bytes += (int64_t)send->length;
 }
 
 static void encode_part(zk_replica_t *replica, outgoing_t *outgoing)
@@ -83,18 +87,29 @@ static void encode_part(zk_replica_t *replica, outgoing_t *outgoing)
     outgoing->walk = NULL;
 }
 
-void zk_snapshot_transfer_send(zk_replica_t *replica, uint64_t link)
+void zk_snapshot_transfer_send(zk_replica_t *replica, uint64_t link, bool is_packed)
 {
     outgoing_t *outgoing = zk_calloc(1, sizeof(*outgoing));
     size_t mark = zk_buffer_size(&replica->actions->bytes);
 
     outgoing->link = link;
+    outgoing->is_packed = is_packed;
+    outgoing->expected_bytes =
+        zk_tree_approximate_bytes(replica->tree) + ZNODE_FIXED_BYTES * zk_tree_count(replica->tree);
     outgoing->walk = zk_walk_begin(replica->tree);
     outgoing->next = replica->snapshot_transfer->outgoing;
     replica->snapshot_transfer->outgoing = outgoing;
     zk_session_table_encode(replica->sessions, &replica->actions->bytes);
     encode_part(replica, outgoing);
-    send_part(replica, link, mark);
+    send_part(replica, outgoing, mark);
+}
+
+int32_t zk_replica_snapshot_percent(const zk_replica_t *replica, uint64_t link)
+{
+    for (const outgoing_t *at = replica->snapshot_transfer->outgoing; at != NULL; at = at->next)
+        if (at->link == link && at->sent_bytes < at->expected_bytes)
+            return (int32_t)(100 * at->sent_bytes / at->expected_bytes);
+    return 99;
 }
 
 /* Unlink and free *AT. */
@@ -129,7 +144,7 @@ bool zk_snapshot_transfer_drained(zk_replica_t *replica, uint64_t link)
         return true;
     }
     encode_part(replica, *at);
-    send_part(replica, link, mark);
+    send_part(replica, *at, mark);
     return false;
 }
 

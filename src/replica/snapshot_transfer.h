@@ -10,7 +10,7 @@ zk_snapshot_transfer_t *zk_snapshot_transfer_create(void);
 void zk_snapshot_transfer_destroy(zk_snapshot_transfer_t *transfer);
 
 /* Send the present state on LINK, in parts. */
-void zk_snapshot_transfer_send(zk_replica_t *replica, uint64_t link);
+void zk_snapshot_transfer_send(zk_replica_t *replica, uint64_t link, bool is_packed);
 /* Everything sent on LINK is written.  Returns true when the whole snapshot is sent. */
 bool zk_snapshot_transfer_drained(zk_replica_t *replica, uint64_t link);
 /* Free the snapshots that are still being encoded.  The caller closes each such link when it has drained. */

@@ -32,6 +32,7 @@ static void emit_bytes(zk_replica_t *replica, zk_action_type_t type, const zk_za
     action->link = output->link;
     action->offset = output->offset;
     action->length = output->length;
+    action->tells_drained = output->tells_drained;
 }
 
 static void answer_sync(zk_replica_t *replica, uint64_t link)
@@ -113,6 +114,7 @@ static void read_log(zk_replica_t *replica, const zk_zab_output_t *output)
 
     read->zxid = output->zxid;
     read->link = output->link;
+    read->length = output->length;
 }
 
 static void pass_packet(zk_replica_t *replica, const zk_zab_output_t *output)
@@ -196,7 +198,7 @@ static void carry_out(zk_replica_t *replica, const zk_zab_output_t *output)
         zk_snapshot_transfer_receive(replica, output->link, output->zxid);
         break;
     case ZK_ZAB_SEND_SNAPSHOT:
-        zk_snapshot_transfer_send(replica, output->link);
+        zk_snapshot_transfer_send(replica, output->link, output->is_packed);
         break;
     case ZK_ZAB_SERVE:
         zk_role_comes(replica);

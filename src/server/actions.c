@@ -69,7 +69,7 @@ static void carry_out_for_member(zk_server_t *server, const zk_action_t *action,
         zk_peers_connect(server->peers, action->sid, action->for_observers);
         break;
     case ZK_ACTION_PEER_SEND:
-        zk_peers_send(server->peers, action->link, bytes, action->length);
+        (action->is_packed ? zk_peers_send_packed : zk_peers_send)(server->peers, action->link, bytes, action->length);
         if (action->tells_drained)
             zk_peers_await_drained(server->peers, action->link);
         break;
@@ -80,7 +80,10 @@ static void carry_out_for_member(zk_server_t *server, const zk_action_t *action,
         zk_disk_thread_save_epoch(server->disk, action->epoch, action->is_current);
         break;
     case ZK_ACTION_READ_LOG:
-        zk_disk_thread_read_log(server->disk, action->zxid, action->link, log_part_bytes(server));
+        if (action->length > 0)
+            zk_disk_thread_read_part(server->disk, action->zxid, action->link, (int64_t)action->length);
+        else
+            zk_disk_thread_read_log(server->disk, action->zxid, action->link, log_part_bytes(server));
         break;
     case ZK_ACTION_TRUNCATE_LOG:
         zk_disk_thread_truncate(server->disk, action->zxid);

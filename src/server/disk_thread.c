@@ -46,6 +46,7 @@ typedef struct disk_job {
     int64_t zxid, epoch, bytes_max;
     uint64_t link;
     bool is_current;
+    bool is_part; /* LOG_READ: bytes_max ends the read, instead of failing it */
 } disk_job_t;
 
 struct zk_disk_thread {
@@ -196,6 +197,7 @@ typedef struct log_part {
     zk_disk_report_t *report;
     size_t capacity;
     int64_t bytes_left;
+    bool is_part;
 } log_part_t;
 
 static bool take_record(void *baton, int64_t zxid, zk_str_t payload)
@@ -203,8 +205,8 @@ static bool take_record(void *baton, int64_t zxid, zk_str_t payload)
     log_part_t *part = baton;
     zk_disk_report_t *report = part->report;
 
-    part->bytes_left -= payload.length;
-    if (part->bytes_left < 0)
+    part->bytes_left -= payload.length + (part->is_part ? ZK_BLOB_QUEUED_BYTES : 0);
+    if (part->bytes_left < 0 && !part->is_part)
         return false;
     if (report->payloads_count == part->capacity) {
         part->capacity = part->capacity > 0 ? part->capacity * 2 : 256;
@@ -213,20 +215,20 @@ static bool take_record(void *baton, int64_t zxid, zk_str_t payload)
     }
     report->zxids[report->payloads_count] = zxid;
     report->payloads[report->payloads_count++] = zk_blob_copy(payload.data, zk_str_size(payload));
-    return true;
+    return part->bytes_left >= 0;
 }
 
 static apr_status_t read_log(zk_disk_thread_t *thread, const disk_job_t *job,
                              zk_disk_report_t *report, apr_pool_t *scratch)
 {
-    log_part_t part = {.report = report, .bytes_left = job->bytes_max};
+    log_part_t part = {.report = report, .bytes_left = job->bytes_max, .is_part = job->is_part};
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE); /* the learner can get a snapshot */
     apr_status_t rv;
 
     report->link = job->link;
     rv = zk_store_read_log(thread->store, job->zxid, take_record, &part, scratch, &report->note);
     zk_file_set_patience(patience);
-    return rv == APR_SUCCESS && part.bytes_left < 0 ? ZK_E_TOO_LARGE : rv;
+    return rv == APR_SUCCESS && part.bytes_left < 0 && !job->is_part ? ZK_E_TOO_LARGE : rv;
 }
 
 /* Returns an error only if it must end the server; a log that cannot be read or truncated is only
@@ -457,6 +459,12 @@ void zk_disk_thread_withdraw(zk_disk_thread_t *thread, int64_t zxid)
 void zk_disk_thread_install(zk_disk_thread_t *thread, int64_t zxid)
 {
     put_job(thread, (disk_job_t){.kind = ZK_DISK_INSTALLED, .zxid = zxid});
+}
+
+void zk_disk_thread_read_part(zk_disk_thread_t *thread, int64_t zxid, uint64_t link, int64_t bytes)
+{
+    put_job(thread,
+            (disk_job_t){.kind = ZK_DISK_LOG_READ, .zxid = zxid, .link = link, .bytes_max = bytes, .is_part = true});
 }
 
 void zk_disk_thread_read_log(zk_disk_thread_t *thread, int64_t zxid, uint64_t link,

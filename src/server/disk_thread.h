@@ -73,6 +73,8 @@ void zk_disk_thread_save_epoch(zk_disk_thread_t *thread, int64_t epoch, bool is_
 void zk_disk_thread_truncate(zk_disk_thread_t *thread, int64_t zxid);
 void zk_disk_thread_withdraw(zk_disk_thread_t *thread, int64_t zxid);
 void zk_disk_thread_install(zk_disk_thread_t *thread, int64_t zxid);
+/* Read the next records above ZXID for LINK: about BYTES of them, and at least one. */
+void zk_disk_thread_read_part(zk_disk_thread_t *thread, int64_t zxid, uint64_t link, int64_t bytes);
 /* Read the records above ZXID for LINK, if they are not more than BYTES_MAX. */
 void zk_disk_thread_read_log(zk_disk_thread_t *thread, int64_t zxid, uint64_t link,
                              int64_t bytes_max);

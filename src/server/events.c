@@ -112,13 +112,18 @@ zk_net_handlers_t zk_server_client_handlers(zk_server_t *server)
 
 /* ---- links to other servers ---- */
 
-/* The link of EVENT, if it brings a leader's snapshot or records faster than the disk writes them; else 0. */
+static bool lags_behind_records(const zk_server_t *server)
+{
+    return zk_disk_thread_is_behind(server->disk) || zk_zab_is_behind(zk_replica_zab(server->replica));
+}
+
+/* The link of EVENT, if it brings a leader's snapshot or records faster than they are written or applied; else 0. */
 static uint64_t link_ahead_of_disk(zk_server_t *server, const zk_event_t *event)
 {
     if (event->type == ZK_EVENT_PEER_STREAM && zk_snapshot_thread_is_behind(server->snapshots))
         return event->peer_stream.link;
     if (event->type == ZK_EVENT_PEER_PACKET && event->peer_packet.link == server->leader_link &&
-        zk_disk_thread_is_behind(server->disk))
+        lags_behind_records(server))
         return event->peer_packet.link;
     return 0;
 }
@@ -160,8 +165,7 @@ void zk_server_tick_peers(zk_server_t *server)
     if (server->peers == NULL)
         return;
     ask_oracle(server);
-    if (server->paused_link != 0 && !zk_snapshot_thread_is_behind(server->snapshots) &&
-        !zk_disk_thread_is_behind(server->disk)) {
+    if (server->paused_link != 0 && !zk_snapshot_thread_is_behind(server->snapshots) && !lags_behind_records(server)) {
         zk_peers_resume(server->peers, server->paused_link);
         server->paused_link = 0;
     }
@@ -183,17 +187,44 @@ static void end_without_file(zk_server_t *server, const zk_note_t *note)
     server->failed = true;
 }
 
+typedef struct loading {
+    zk_server_t *server;
+    int64_t next_ms;
+} loading_t;
+
+static void report_loading(void *baton)
+{
+    loading_t *loading = baton;
+    const zk_server_t *server = loading->server;
+    zk_buffer_t packet = ZK_BUFFER_INIT;
+    int64_t now_ms = plat_monotonic_ms();
+    uint64_t link;
+
+    if (now_ms < loading->next_ms)
+        return;
+    loading->next_ms = now_ms + server->config->tick_ms / 2;
+    link = zk_zab_encode_loading(zk_replica_zab(server->replica), &packet);
+    if (link != 0) {
+        zk_peers_send(server->peers, link, zk_buffer_bytes(&packet), zk_buffer_size(&packet));
+        zk_peers_flush(server->peers);
+    }
+    zk_buffer_free(&packet);
+}
+
 /* The files were truncated or replaced for a leader: load their new content. */
 static void reload(zk_server_t *server, const zk_disk_report_t *report)
 {
     zk_event_t event = {.type = ZK_EVENT_RELOADED, .reloaded.zxid = report->zxid};
     zk_note_t note = report->note;
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_LOADING);
+    loading_t loading = {server, 0};
+    const zk_load_watcher_t watcher = {report_loading, &loading};
     apr_status_t rv = report->status;
     int64_t last_zxid = -1;
 
+    zk_probes_load(&server->probes);
     if (rv == APR_SUCCESS)
-        rv = zk_load(server->store, server->replica, server->source, &last_zxid, &note);
+        rv = zk_load_watched(server->store, server->replica, server->source, &watcher, &last_zxid, &note);
     zk_file_set_patience(patience);
     if (zk_file_has_given_up()) {
         end_without_file(server, &note);

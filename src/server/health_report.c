@@ -131,6 +131,27 @@ static void check_reloads(apr_array_header_t *findings, const zk_health_readings
             "the file of %s is unusable, so the server could not restart", readings->unusable_setting);
 }
 
+typedef struct joins {
+    apr_array_header_t *findings;
+    const zk_replica_t *replica;
+} joins_t;
+
+static void add_join(void *baton, const zk_zab_learner_t *learner)
+{
+    static const char help[] = "Wait. It joins if its link is faster than the writes.";
+    const joins_t *joins = baton;
+
+    if (learner->is_receiving)
+        add(joins->findings, ZK_HEALTH_NOTE, help, "server %" PRId64 " is joining: it has %" PRId32 " %% of a snapshot",
+            learner->sid, zk_replica_snapshot_percent(joins->replica, learner->link));
+    else if (learner->is_loading)
+        add(joins->findings, ZK_HEALTH_NOTE, help, "server %" PRId64 " is joining: it is loading a snapshot",
+            learner->sid);
+    else if (learner->unsent_txns > 0)
+        add(joins->findings, ZK_HEALTH_NOTE, help, "server %" PRId64 " is joining: it is %" PRId64
+            " transactions behind", learner->sid, learner->unsent_txns);
+}
+
 void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *config,
                              const zk_health_readings_t *readings, apr_pool_t *pool)
 {
@@ -150,6 +171,8 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
     check_latency(findings, config, readings);
     check_archive(findings, config, readings);
     check_reloads(findings, readings);
+    if (readings->replica != NULL)
+        zk_zab_visit_learners(zk_replica_zab(readings->replica), add_join, &(joins_t){findings, readings->replica});
     check_certificate(findings, &answer->certificate_expires_s, config->client_tls, "ssl", now_s);
     check_certificate(findings, &answer->certificate_expires_s, config->quorum_tls, "ssl.quorum", now_s);
     check_certificate(findings, &answer->certificate_expires_s, config->metrics_tls, "metricsProvider.ssl", now_s);
@@ -211,7 +234,8 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
         .archive_waiting_logs = facts->archive_waiting_logs,
         .archive_failing_ms = facts->archive_failing_ms,
         .archive_lag_ms = facts->archive_lag_ms,
-        .wall_ms = facts->wall_ms};
+        .wall_ms = facts->wall_ms,
+        .replica = facts->replica};
 
     zk_health_assess_server(answer, sources->config, &readings, pool);
     if (!sources->config->distributed)

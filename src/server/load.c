@@ -22,7 +22,20 @@ typedef struct loader {
     const zk_store_t *store;
     apr_pool_t *scratch;
     zk_progress_t progress;
+    const zk_load_watcher_t *watcher;
+    int64_t unwatched_bytes;
 } loader_t;
+
+static void watch(loader_t *loader, int64_t bytes)
+{
+    enum { ITEM_BYTES = 256, WATCH_EVERY_BYTES = 256 * 1024 };
+
+    loader->unwatched_bytes += bytes + ITEM_BYTES;
+    if (loader->watcher == NULL || loader->unwatched_bytes < WATCH_EVERY_BYTES)
+        return;
+    loader->unwatched_bytes = 0;
+    loader->watcher->progressed(loader->watcher->baton);
+}
 
 static apr_status_t on_begin(void *baton, int64_t zxid)
 {
@@ -55,6 +68,7 @@ static apr_status_t on_node(void *baton, zk_str_t path, zk_str_t data, int64_t a
     loader_t *loader = baton;
 
     zk_progress_znode(&loader->progress, (int64_t)path.length + data.length);
+    watch(loader, data.length);
     return zk_replica_load_znode(loader->replica, path, data, acl_id, stat) ? APR_SUCCESS
                                                                             : ZK_E_CORRUPT;
 }
@@ -81,6 +95,7 @@ static apr_status_t on_txn(void *baton, const zk_txn_decoded_t *txn, zk_str_t pa
     loader_t *loader = baton;
 
     zk_progress_txn(&loader->progress);
+    watch(loader, payload.length);
     loader->has_other_digest = loader->has_other_digest && !txn->has_digest;
     if (!zk_replica_load_txn(loader->replica, txn, payload) && loader->digest_mismatches++ == 0)
         zk_error("First digest mismatch on txn: 0x%" PRIx64
@@ -168,7 +183,13 @@ void zk_save_before_exit(zk_store_t *store, zk_replica_t *replica, apr_pool_t *s
 apr_status_t zk_load(zk_store_t *store, zk_replica_t *replica, zk_source_t *source,
                      int64_t *last_zxid, zk_note_t *note)
 {
-    loader_t loader = {.replica = replica, .store = store};
+    return zk_load_watched(store, replica, source, NULL, last_zxid, note);
+}
+
+apr_status_t zk_load_watched(zk_store_t *store, zk_replica_t *replica, zk_source_t *source,
+                             const zk_load_watcher_t *watcher, int64_t *last_zxid, zk_note_t *note)
+{
+    loader_t loader = {.replica = replica, .store = store, .watcher = watcher};
     const zk_store_sink_t sink = {&loader, on_begin,        on_session, on_acl,
                                   on_node, on_snapshot_end, on_txn,     on_ahead, 0};
     zk_store_loaded_t loaded = {0};

@@ -15,6 +15,16 @@
 apr_status_t zk_load(zk_store_t *store, zk_replica_t *replica, zk_source_t *source,
                      int64_t *last_zxid, zk_note_t *note);
 
+/* Called often while a load makes progress. */
+typedef struct zk_load_watcher {
+    void (*progressed)(void *baton);
+    void *baton;
+} zk_load_watcher_t;
+
+/* The same with a WATCHER, which may be NULL. */
+apr_status_t zk_load_watched(zk_store_t *store, zk_replica_t *replica, zk_source_t *source,
+                             const zk_load_watcher_t *watcher, int64_t *last_zxid, zk_note_t *note);
+
 /* Write the state of REPLICA, which does not serve yet, as a snapshot.  IS_RECEIVED: as zk_snapshot_receive does. */
 apr_status_t zk_save_snapshot(zk_store_t *store, zk_replica_t *replica, bool is_received,
                               apr_pool_t *scratch, zk_note_t *note);

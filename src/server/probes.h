@@ -15,7 +15,7 @@
 
 typedef struct zk_probes {
     const zk_server_t *server;
-    atomic_int_least64_t passed_ms; /* when the main loop last began a pass; 0: it has not yet */
+    atomic_int_least64_t passed_ms; /* when the main loop last began a pass; 0: it is loading */
     atomic_int_least64_t drain_began_ms; /* since when a restore has waited for writes in flight; 0: none waits */
 } zk_probes_t;
 
@@ -24,5 +24,11 @@ void zk_probes_add_routes(zk_probes_t *probes, zk_http_t *http);
 
 /* The main thread has begun a pass of its loop, at MONO_MS.  The first call ends the time of loading. */
 void zk_probes_pass(zk_probes_t *probes, int64_t mono_ms);
+
+/* The main thread loads data again, until its next pass. */
+static inline void zk_probes_load(zk_probes_t *probes)
+{
+    atomic_store(&probes->passed_ms, 0);
+}
 
 #endif

@@ -20,6 +20,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "store/disk.h"
+#include "store/log_marks.h"
 #include "store/needed.h"
 #include "store/restored.h"
 
@@ -439,6 +440,7 @@ apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options
         rv = apr_thread_mutex_create(&made->files, APR_THREAD_MUTEX_DEFAULT, own);
     if (rv == APR_SUCCESS)
         rv = zk_needed_create(made, own);
+    made->part_marks = apr_pcalloc(own, sizeof(zk_log_marks_t));
     if (rv == APR_SUCCESS)
         rv = take_lock(made->snapshot_dir, made->separate ? made->log_dir : ".", own, note);
     if (rv == APR_SUCCESS && made->lacks_logs && options->others_vote)

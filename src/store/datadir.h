@@ -71,6 +71,7 @@ struct zk_store {
     _Atomic(int64_t) protected_zxid; /* data files from this one on are not purged */
     atomic_llong log_bytes_synced; /* since the store was opened; for the pace of snapshots */
     int64_t last_zxid; /* loaded, installed or appended last, for the header of the next log; 0: not known */
+    struct zk_log_marks *part_marks; /* of log_part.c, on the disk thread; NULL: none are kept */
     apr_pool_t *pool;
 };
 

@@ -1,8 +1,8 @@
 /* log_part.c -- reads the part of the log that a learner lacks.
  *
- * It is usable only without a gap: it begins with the last record of the learner, or, if the
- * learner has no record of an epoch yet, with a record older than that epoch or with the very first
- * one; and each record follows the one before (continuity.h, ZOOKEEPER-2846).
+ * It is usable only without a gap: it begins with the last record of the learner or the next one of
+ * that epoch, or, if the learner has no record of an epoch yet, with a record older than that epoch or
+ * with the very first one; and each record follows the one before (continuity.h, ZOOKEEPER-2846).
  *
  * Records after the last sync may be incomplete; they end the part.
  *
@@ -12,6 +12,7 @@
 #include <inttypes.h>
 
 #include "store/continuity.h"
+#include "store/log_marks.h"
 
 typedef struct log_file_part {
     int64_t after;
@@ -45,7 +46,7 @@ static bool take(log_file_part_t *part, const zk_txnlog_item_t *item, apr_pool_t
         part->anchored = item->zxid == part->after || is_epoch_start(part->after);
         return true;
     }
-    part->anchored = part->anchored || is_epoch_start(part->after);
+    part->anchored = part->anchored || is_epoch_start(part->after) || item->zxid == part->after + 1;
     if (!part->anchored || !zk_log_leads_on(&link, &part->snapshots, scratch))
         return false;
     part->ended = !part->record(part->baton, item->zxid, item->payload);
@@ -53,16 +54,20 @@ static bool take(log_file_part_t *part, const zk_txnlog_item_t *item, apr_pool_t
 }
 
 /* *USABLE false: there is a gap, or damage. */
-static apr_status_t read_file(zk_store_t *store, log_file_part_t *part, const char *path, bool *usable,
+static apr_status_t read_file(zk_store_t *store, log_file_part_t *part, const zk_data_file_t *file, bool *usable,
                               apr_pool_t *scratch, zk_note_t *note)
 {
     zk_txnlog_reader_t *reader;
-    zk_txnlog_item_t item;
+    zk_txnlog_item_t item = {.offset = 0};
+    const char *path = file->path;
     apr_status_t rv =
         zk_txnlog_reader_open(&reader, path, store->options.record_bytes_max, scratch, note);
 
     if (rv != APR_SUCCESS)
         return rv;
+    if (store->part_marks != NULL && part->seen < 0)
+        part->seen = zk_log_marks_skip(store->part_marks, reader, file->zxid, part->after);
+    part->anchored |= part->seen >= 0 && (part->seen == part->after || is_epoch_start(part->after));
     while (*usable && !part->ended) {
         rv = zk_txnlog_next(reader, &item, note);
         if (rv != APR_SUCCESS || item.find == ZK_TXNLOG_END || item.find == ZK_TXNLOG_PARTIAL) {
@@ -71,6 +76,9 @@ static apr_status_t read_file(zk_store_t *store, log_file_part_t *part, const ch
         }
         *usable = item.find == ZK_TXNLOG_RECORD && take(part, &item, scratch);
     }
+    if (store->part_marks != NULL && *usable && part->ended)
+        zk_log_marks_add(store->part_marks,
+                         &(zk_log_mark_t){file->zxid, item.zxid, zk_txnlog_reader_place(reader, item.offset)});
     zk_txnlog_reader_close(reader);
     return rv;
 }
@@ -95,7 +103,7 @@ apr_status_t zk_store_read_log(zk_store_t *store, int64_t zxid,
             first = i;
     for (i = first; rv == APR_SUCCESS && usable && !part.ended && i < count; i++)
         if (i == 0 || files[i].zxid != files[i - 1].zxid)
-            rv = read_file(store, &part, files[i].path, &usable, scratch, note);
+            rv = read_file(store, &part, &files[i], &usable, scratch, note);
     if (rv == APR_SUCCESS && (!usable || !part.anchored))
         rv = zk_note(note, ZK_E_NOT_FOUND, "the log does not lead on from zxid 0x%" PRIx64,
                      (uint64_t)zxid);

@@ -66,8 +66,7 @@ bool zk_broadcast_waits_for_disk(const zk_zab_t *zab)
 static bool is_in_broadcast(const zk_peer_t *peer)
 {
     return !peer->is_gone &&
-           peer->stage >=
-               (ZK_MUTATION(learner_registered_late) ? ZK_PEER_SERVED : ZK_PEER_SNAPSHOT);
+           peer->stage >= (ZK_MUTATION(learner_registered_late) ? ZK_PEER_SERVED : ZK_PEER_WAIT_NEWLEADER);
 }
 
 /* Send each learner what it gets of a commit: the txn as TYPE_OF_INFORM with INFORMED to observers,

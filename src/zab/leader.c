@@ -5,7 +5,8 @@
  *   WAIT_EPOCH          the epoch is durable here: LEADERINFO          WAIT_ACK    [discovery.c]
  *   WAIT_ACK            ACKEPOCH                                       WAIT_SYNC   [discovery.c]
  *   WAIT_SYNC           discovery is over                       one of the next    [zk_sync_begin]
- *   WAIT_COMMIT, READING_LOG, WAIT_SNAP, SNAPSHOT                WAIT_NEWLEADER    [sync.c]
+ *   WAIT_COMMIT, READING_LOG, WAIT_SNAP                SNAPSHOT, WAIT_NEWLEADER    [sync.c]
+ *   SNAPSHOT, LOADING, CATCHING_UP                               WAIT_NEWLEADER    [catch_up.c]
  *   WAIT_NEWLEADER      ACK of NEWLEADER                               ACKED       [take_ack]
  *   ACKED               this leader serves: UPTODATE                   SERVED      [sync.c]
  *
@@ -83,7 +84,6 @@ void zk_leader_sweep(zk_zab_t *zab)
             lead->peers[left++] = peer;
             continue;
         }
-        zk_buffer_free(&peer->queue);
         zk_buffer_free(&peer->held);
         zk_free(peer);
     }
@@ -208,7 +208,7 @@ void zk_leader_count_newleader(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *out
             zk_sync_up_to_date(zab, lead->peers[i], outputs);
 }
 
-/* The snapshot for PEER progresses or is complete: restart the time that init_limit limits. */
+/* The synchronisation of PEER progresses: restart the time that init_limit limits. */
 static void stream_moves(zk_zab_t *zab, zk_peer_t *peer)
 {
     peer->heard_ms = zab->now_ms;
@@ -372,6 +372,12 @@ static void served_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet
     }
 }
 
+static void take_report(zk_zab_t *zab, zk_peer_t *peer, int64_t zxid, zk_zab_outputs_t *outputs)
+{
+    stream_moves(zab, peer);
+    zk_catch_up_reported(zab, peer, zxid, outputs);
+}
+
 void zk_leader_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t *packet,
                       zk_zab_outputs_t *outputs)
 {
@@ -387,6 +393,9 @@ void zk_leader_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t *
         take_ack(zab, peer, packet->zxid, outputs);
     else if (peer->stage == ZK_PEER_SERVED)
         served_packet(zab, peer, packet, outputs);
+    else if (packet->type == ZK_PACKET_PING && peer->stage >= ZK_PEER_SNAPSHOT &&
+             (peer->features & ZK_ZAB_FEATURE_JOIN) != 0)
+        take_report(zab, peer, packet->zxid, outputs);
     else
         zk_warn("packet of type %d from learner sid %" PRId64 " comes too early: ignored",
                 packet->type, peer->sid);
@@ -421,13 +430,14 @@ void zk_leader_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
     case ZK_ZAB_STREAM_PART:
         if (peer->stage == ZK_PEER_SNAPSHOT)
             stream_moves(zab, peer);
+        zk_catch_up_drained(zab, peer, outputs);
         break;
     case ZK_ZAB_SNAPSHOT_SENT:
         stream_moves(zab, peer);
-        zk_sync_snapshot_sent(zab, peer, outputs);
+        zk_catch_up_snapshot_sent(zab, peer, outputs);
         break;
     case ZK_ZAB_LOG_READ:
-        zk_sync_log_read(zab, peer, event->log, outputs);
+        (peer->stage == ZK_PEER_CATCHING_UP ? zk_catch_up_log_read : zk_sync_log_read)(zab, peer, event->log, outputs);
         break;
     default:
         break;

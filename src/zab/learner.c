@@ -542,6 +542,7 @@ static void reloaded(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
     ZK_ASSERT(!zab->is_reloading && zab->learner.stage == ZK_LEARNER_SYNCING);
     zab->learner.heard_ms = zab->now_ms;
     if (!event->failed && is_there) {
+        zk_catch_up_report(zab, outputs);
         take_deferred(zab, outputs);
         return;
     }
@@ -667,6 +668,8 @@ void zk_learner_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
     ZK_ASSERT(zk_machine_learns(zab) && zab->is_serving == (zab->learner.stage == ZK_LEARNER_SERVING));
     if (patience < 0 || silence_ms <= patience) {
+        if (zab->now_ms >= zab->learner.next_report_ms)
+            zk_catch_up_report(zab, outputs);
         zk_silence_tick(zab, outputs);
         return;
     }

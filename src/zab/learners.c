@@ -23,7 +23,10 @@ void zk_zab_visit_learners(const zk_zab_t *zab,
         zk_zab_learner_t learner = {.sid = peer->sid,
                                     .is_observer = peer->is_observer,
                                     .is_synced = peer->stage == ZK_PEER_SERVED,
-                                    .lag_txns = -1};
+                                    .lag_txns = -1,
+                                    .link = peer->link,
+                                    .is_receiving = peer->stage == ZK_PEER_SNAPSHOT,
+                                    .is_loading = peer->stage == ZK_PEER_LOADING};
 
         if (peer->is_gone || peer->stage < ZK_PEER_WAIT_EPOCH)
             continue;
@@ -31,6 +34,8 @@ void zk_zab_visit_learners(const zk_zab_t *zab,
             learner.lag_txns = lag_of(peer);
             learner.lag_ms = peer->watched_zxid == 0 ? 0 : zab->now_ms - peer->watched_ms;
         }
+        if (peer->stage == ZK_PEER_CATCHING_UP)
+            learner.unsent_txns = zk_zab_last_committed(zab) - peer->last_zxid;
         visit(baton, &learner);
     }
 }

@@ -17,6 +17,7 @@
  *   witness.c          leases while a stalled leader is not replaced yet
  *   session_reports.c  reports of active sessions that are missing or late
  *   silence.c          a leader that has fallen silent
+ *   catch_up.c         what follows a snapshot
  *   backoff.c          a longer timeout after a fast failover
  *   disk_watch.c       a disk that hangs or is slow
  *   handover.c         a leader that names its successor
@@ -50,7 +51,9 @@ typedef enum zk_peer_stage {
     ZK_PEER_WAIT_COMMIT,    /* has txns that are not committed yet; waits until they are */
     ZK_PEER_READING_LOG,    /* waits for READ_LOG */
     ZK_PEER_WAIT_SNAP,      /* is to get a SNAP as soon as all that is committed is delivered */
-    ZK_PEER_SNAPSHOT,       /* the stream is being sent; other packets wait in `queue` */
+    ZK_PEER_SNAPSHOT,       /* the stream is being sent */
+    ZK_PEER_LOADING,        /* loads it */
+    ZK_PEER_CATCHING_UP,    /* is sent what was committed since, in parts */
     ZK_PEER_WAIT_NEWLEADER, /* got NEWLEADER */
     ZK_PEER_ACKED,          /* acked it; waits until the leader serves */
     ZK_PEER_SERVED          /* got UPTODATE */
@@ -64,7 +67,7 @@ typedef struct zk_peer {
     zk_peer_stage_t stage;
     uint32_t features; /* the ZK_ZAB_FEATURE_* that it and this server offer */
     int64_t accepted_epoch;
-    int64_t last_zxid;     /* from ACKEPOCH */
+    int64_t last_zxid;     /* from ACKEPOCH; from SNAP on, the last one sent */
     bool has_surplus;      /* it has txns after `last_zxid` that were never committed */
     bool forgot_epochs;    /* a voter on an empty disk: synchronised only after `ticket` is
                             * confirmed */
@@ -75,7 +78,7 @@ typedef struct zk_peer {
     int64_t acked;         /* since then; counts when it becomes a voter */
     int64_t heard_ms;      /* time of its last packet */
     int64_t deadline_tick; /* alive until then */
-    zk_buffer_t queue;     /* packets to send after the stream of a SNAP */
+    bool is_reading;       /* CATCHING_UP: waits for the next part of the log */
     zk_buffer_t held;      /* broadcasts between NEWLEADER and UPTODATE */
     int64_t watched_zxid;  /* a proposal it has not acked; 0: none */
     int64_t watched_ms;    /* when it was sent */
@@ -144,6 +147,7 @@ typedef struct zk_learner {
     bool is_diff;       /* the leader's history continues ours, and it sends the difference */
     int64_t snap_zxid;  /* of the snapshot taken over in this role; -1: none */
     int64_t heard_ms;
+    int64_t next_report_ms;
     bool reports_parts;   /* more of the stream must come, so a stalled one is noticed */
     size_t initial;       /* position after the initial history, once NEWLEADER has come */
     zk_buffer_t deferred; /* packets that came while reloading: int length, bytes */
@@ -429,7 +433,9 @@ void zk_sync_admit(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs);
 void zk_sync_begin(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs);
 void zk_sync_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *part,
                       zk_zab_outputs_t *outputs);
-void zk_sync_snapshot_sent(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs);
+void zk_sync_send_committed(const zk_peer_t *peer, int64_t zxid, const zk_blob_t *payload, zk_zab_outputs_t *outputs);
+/* Send the history from POSITION on, and NEWLEADER. */
+void zk_sync_send_rest(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_outputs_t *outputs);
 void zk_sync_up_to_date(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs);
 /* Continue synchronisations that waited for commits and deliveries. */
 void zk_sync_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs);
@@ -508,5 +514,20 @@ void zk_observer_choose_master(zk_zab_t *zab);
 void zk_observer_inform(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs);
 /* A packet of the broadcast to an observer. */
 void zk_observer_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs);
+
+/* ---- catch_up.c ---- */
+
+/* The zxid in the report of a learner that is still receiving or loading its state. */
+#define ZK_ZAB_LOADING INT64_C(-1)
+
+/* Events of PEER.  Those that do not belong to its stage are ignored. */
+void zk_catch_up_snapshot_sent(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs);
+void zk_catch_up_reported(zk_zab_t *zab, zk_peer_t *peer, int64_t zxid, zk_zab_outputs_t *outputs);
+void zk_catch_up_drained(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs);
+/* PEER is CATCHING_UP. */
+void zk_catch_up_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *part, zk_zab_outputs_t *outputs);
+
+/* As a learner before NEWLEADER: tell the leader that the synchronisation is in progress. */
+void zk_catch_up_report(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 
 #endif

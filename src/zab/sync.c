@@ -4,8 +4,8 @@
  *        ... ACK of NEWLEADER ... UPTODATE, and then what was held back
  *
  * From NEWLEADER on the learner is part of the broadcast.  Packets of the broadcast are held back
- * until UPTODATE, because learners before 3.9.3 fail on a COMMIT in between; during the stream of a
- * snapshot all packets wait, since nothing may come between its bytes.
+ * until UPTODATE, because learners before 3.9.3 fail on a COMMIT in between.  What follows the stream
+ * of a snapshot is sent by catch_up.c.
  *
  * Beyond upstream
  *   - A learner whose last zxid is the beginning of an epoch (counter 0) gets a DIFF only when that
@@ -29,42 +29,28 @@ enum { PACKET_FIXED_BYTES = 20 };
 
 /* ---- sending ---- */
 
-static void keep(zk_zab_t *zab, zk_peer_t *peer, zk_buffer_t *buffer, zk_span_t span,
-                 zk_zab_outputs_t *outputs)
+void zk_sync_send(zk_zab_t *zab, zk_peer_t *peer, zk_span_t span, zk_zab_outputs_t *outputs)
 {
-    zk_buffer_append(buffer, outputs->bytes->data + span.offset, span.length);
-    if ((int64_t)(zk_buffer_size(&peer->queue) + zk_buffer_size(&peer->held)) <=
-        zab->options.link_bytes_max)
+    ZK_ASSERT(peer->stage >= ZK_PEER_WAIT_NEWLEADER);
+    if (peer->is_gone)
+        return;
+    if (peer->stage == ZK_PEER_SERVED) {
+        zk_machine_send(peer->link, span, outputs);
+        return;
+    }
+    zk_buffer_append(&peer->held, outputs->bytes->data + span.offset, span.length);
+    if ((int64_t)zk_buffer_size(&peer->held) <= zab->options.link_bytes_max)
         return;
     zk_warn("learner sid %" PRId64 " is too slow: more than %" PRId64 " bytes wait for it",
             peer->sid, zab->options.link_bytes_max);
     zk_leader_drop(zab, peer, outputs);
 }
 
-void zk_sync_send(zk_zab_t *zab, zk_peer_t *peer, zk_span_t span, zk_zab_outputs_t *outputs)
-{
-    ZK_ASSERT(peer->stage >= ZK_PEER_SNAPSHOT);
-    if (peer->is_gone)
-        return;
-    if (peer->stage == ZK_PEER_SERVED)
-        zk_machine_send(peer->link, span, outputs);
-    else
-        keep(zab, peer, &peer->held, span, outputs);
-}
-
 /* Send a packet of the synchronisation itself. */
-static void queue(zk_zab_t *zab, zk_peer_t *peer, int32_t type, int64_t zxid, zk_str_t data,
-                  zk_zab_outputs_t *outputs)
+static void queue(const zk_peer_t *peer, int32_t type, int64_t zxid, zk_str_t data, zk_zab_outputs_t *outputs)
 {
-    zk_span_t span;
-
-    if (peer->is_gone)
-        return;
-    span = zk_machine_encode(outputs, type, zxid, data);
-    if (peer->stage == ZK_PEER_SNAPSHOT)
-        keep(zab, peer, &peer->queue, span, outputs);
-    else
-        zk_machine_send(peer->link, span, outputs);
+    if (!peer->is_gone)
+        zk_machine_send(peer->link, zk_machine_encode(outputs, type, zxid, data), outputs);
 }
 
 /* Send the packets in BUFFER one by one.  Ours have no authinfo, so their length follows from that
@@ -92,58 +78,55 @@ static zk_str_t bytes_of(const zk_blob_t *blob)
     return zk_str_n((const char *)blob->bytes, blob->size);
 }
 
-static void queue_committed(zk_zab_t *zab, zk_peer_t *peer, int64_t zxid, const zk_blob_t *payload,
-                            zk_zab_outputs_t *outputs)
+void zk_sync_send_committed(const zk_peer_t *peer, int64_t zxid, const zk_blob_t *payload, zk_zab_outputs_t *outputs)
 {
-    queue(zab, peer, ZK_PACKET_PROPOSAL, zxid, bytes_of(payload), outputs);
-    queue(zab, peer, ZK_PACKET_COMMIT, zxid, ZK_STR_NULL, outputs);
+    queue(peer, ZK_PACKET_PROPOSAL, zxid, bytes_of(payload), outputs);
+    queue(peer, ZK_PACKET_COMMIT, zxid, ZK_STR_NULL, outputs);
 }
 
-static void queue_new_leader(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
+static void queue_new_leader(const zk_zab_t *zab, const zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
-    queue(zab, peer, ZK_PACKET_NEWLEADER, zab->lead.epoch << 32, zk_reconfig_announced(zab)->text,
+    queue(peer, ZK_PACKET_NEWLEADER, zab->lead.epoch << 32, zk_reconfig_announced(zab)->text,
           outputs);
 }
 
-/* Queue the rest of the history from POSITION on, and NEWLEADER. */
-static void queue_rest(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_outputs_t *outputs)
+void zk_sync_send_rest(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_outputs_t *outputs)
 {
     const zk_zab_history_t *history = &zab->history;
 
-    ZK_ASSERT(peer->stage >= ZK_PEER_WAIT_SYNC && peer->stage <= ZK_PEER_SNAPSHOT);
+    ZK_ASSERT(peer->stage >= ZK_PEER_WAIT_SYNC && peer->stage <= ZK_PEER_CATCHING_UP);
     ZK_ASSERT(position >= history->first && position <= history->tail);
     if (ZK_MUTATION(newleader_before_history))
         queue_new_leader(zab, peer, outputs);
     for (; position < history->committed; position++) {
         const zk_proposal_t *proposal = zk_zab_history_at(history, position);
 
-        queue_committed(zab, peer, proposal->zxid, proposal->payload, outputs);
+        zk_sync_send_committed(peer, proposal->zxid, proposal->payload, outputs);
     }
     for (; position < history->tail && !peer->is_observer; position++) {
         const zk_proposal_t *proposal = zk_zab_history_at(history, position);
 
-        queue(zab, peer, ZK_PACKET_PROPOSAL, proposal->zxid, bytes_of(proposal->payload), outputs);
+        queue(peer, ZK_PACKET_PROPOSAL, proposal->zxid, bytes_of(proposal->payload), outputs);
         peer->sent_zxid = proposal->zxid;
     }
     if (!ZK_MUTATION(newleader_before_history))
         queue_new_leader(zab, peer, outputs);
-    if (peer->stage != ZK_PEER_SNAPSHOT)
-        peer->stage = ZK_PEER_WAIT_NEWLEADER;
+    peer->stage = ZK_PEER_WAIT_NEWLEADER;
     peer->heard_ms = zab->now_ms;
 }
 
 /* ---- choosing between DIFF, TRUNC and SNAP ---- */
 
 /* How a difference begins: a learner that has surplus txns removes them first. */
-static void queue_start(zk_zab_t *zab, zk_peer_t *peer, int64_t last, zk_str_t points, zk_zab_outputs_t *outputs)
+static void queue_start(const zk_peer_t *peer, int64_t last, zk_str_t points, zk_zab_outputs_t *outputs)
 {
     if (!peer->has_surplus) {
-        queue(zab, peer, ZK_PACKET_DIFF, last, points, outputs);
+        queue(peer, ZK_PACKET_DIFF, last, points, outputs);
         return;
     }
     zk_info("Sending TRUNC zxid to truncate to 0x%" PRIx64 " for peer sid: %" PRId64, (uint64_t)peer->last_zxid,
             peer->sid);
-    queue(zab, peer, ZK_PACKET_TRUNC, peer->last_zxid, points, outputs);
+    queue(peer, ZK_PACKET_TRUNC, peer->last_zxid, points, outputs);
 }
 
 static void send_diff(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_outputs_t *outputs)
@@ -152,9 +135,9 @@ static void send_diff(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_ou
     zk_points_t points;
 
     zk_info("Sending DIFF zxid=0x%" PRIx64 " for peer sid: %" PRId64, (uint64_t)last, peer->sid);
-    queue_start(zab, peer, last > peer->last_zxid ? last : peer->last_zxid,
+    queue_start(peer, last > peer->last_zxid ? last : peer->last_zxid,
                 zk_common_points(&zab->history, peer->last_zxid, NULL, &points), outputs);
-    queue_rest(zab, peer, position, outputs);
+    zk_sync_send_rest(zab, peer, position, outputs);
 }
 
 /* The learner has no txn above ZXID, or will remove them: its acks of those no longer count. */
@@ -185,9 +168,9 @@ static void send_trunc(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs
     forget_acks(zab, peer, last);
     zk_info("Sending TRUNC zxid to truncate to 0x%" PRIx64 " for peer sid: %" PRId64,
             (uint64_t)last, peer->sid);
-    queue(zab, peer, ZK_PACKET_TRUNC, last,
+    queue(peer, ZK_PACKET_TRUNC, last,
           zk_common_points(&zab->history, peer->last_zxid, NULL, &points), outputs);
-    queue_rest(zab, peer, zab->history.committed, outputs);
+    zk_sync_send_rest(zab, peer, zab->history.committed, outputs);
 }
 
 static void want_snap(zk_zab_t *zab, zk_peer_t *peer)
@@ -211,14 +194,16 @@ static void send_snap(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
     zk_info("Sending snapshot last zxid of peer is 0x%" PRIx64 ", zxid of leader is 0x%" PRIx64
             " for peer sid: %" PRId64,
             (uint64_t)peer->last_zxid, (uint64_t)zxid, peer->sid);
-    queue(zab, peer, ZK_PACKET_SNAP, zxid,
+    queue(peer, ZK_PACKET_SNAP, zxid,
           zk_common_points(&zab->history, peer->last_zxid, NULL, &points), outputs);
     output = zk_zab_output(outputs, ZK_ZAB_SEND_SNAPSHOT);
     output->link = peer->link;
     output->sid = peer->sid;
     output->zxid = zxid;
+    output->is_packed = (peer->features & ZK_ZAB_FEATURE_JOIN) != 0;
     peer->stage = ZK_PEER_SNAPSHOT;
-    queue_rest(zab, peer, zab->history.committed, outputs);
+    peer->last_zxid = zxid;
+    peer->heard_ms = zab->now_ms;
 }
 
 /* Does the learner hold exactly our history up to its last zxid, and is that in memory?  *POSITION
@@ -414,25 +399,15 @@ void zk_sync_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *p
             " proposals of it from the log",
             (uint64_t)zk_zab_last_committed(zab), peer->sid, (uint64_t)(count - i));
     queue_start(
-        zab, peer, zk_zab_last_committed(zab),
+        peer, zk_zab_last_committed(zab),
         zk_common_points(&zab->history, peer->last_zxid, i > 0 ? part->payloads[0] : NULL, &points),
         outputs);
     for (; i < count; i++)
-        queue_committed(zab, peer, part->zxids[i], part->payloads[i], outputs);
-    queue_rest(zab, peer, zab->history.first, outputs);
+        zk_sync_send_committed(peer, part->zxids[i], part->payloads[i], outputs);
+    zk_sync_send_rest(zab, peer, zab->history.first, outputs);
 }
 
 /* ---- progress ---- */
-
-void zk_sync_snapshot_sent(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
-{
-    if (peer->stage != ZK_PEER_SNAPSHOT)
-        return;
-    flush(peer, &peer->queue, outputs);
-    peer->stage = ZK_PEER_WAIT_NEWLEADER;
-    peer->heard_ms = zab->now_ms;
-    peer->deadline_tick = zab->lead.tick + zab->options.init_limit + zab->options.sync_limit;
-}
 
 void zk_sync_up_to_date(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {

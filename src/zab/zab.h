@@ -82,7 +82,8 @@ enum {
     ZK_ZAB_FEATURE_MAINTENANCE = 1 << 2, /* an operator's orders are passed on */
     ZK_ZAB_FEATURE_SURVEY = 1 << 3,      /* so are questions to all members, and their answers */
     ZK_ZAB_FEATURE_KEEPER = 1 << 4,      /* the leader carries out the writes of ClickHouse Keeper */
-    ZK_ZAB_FEATURE_BYPASS = 1 << 5       /* late heartbeats are also exchanged on the election link */
+    ZK_ZAB_FEATURE_BYPASS = 1 << 5,      /* late heartbeats are also exchanged on the election link */
+    ZK_ZAB_FEATURE_JOIN = 1 << 6         /* a snapshot is compressed, and the learner reports its progress */
 };
 
 typedef struct zk_zab_options {
@@ -207,7 +208,8 @@ typedef enum zk_zab_output_type {
     ZK_ZAB_SEND_SNAPSHOT,    /* stream the tree as delivered now on `link`, end mark and signature
                               * included; then SNAPSHOT_SENT.  zab itself holds back its packets for
                               * that link meanwhile */
-    ZK_ZAB_READ_LOG,         /* records above `zxid` for `link`; then LOG_READ */
+    ZK_ZAB_READ_LOG,         /* records above `zxid` for `link`; then LOG_READ.  With a `length`, only
+                              * about so many bytes of them, and at least one */
     ZK_ZAB_SERVE,            /* serve clients, as zk_zab_state says */
     ZK_ZAB_STOP_SERVING, /* drop clients, requests and pending changes; deliveries may still come */
     ZK_ZAB_REPLICA_PACKET, /* a packet for the replica: REQUEST, PING with sessions, REVALIDATE, SYNC;
@@ -229,6 +231,8 @@ typedef struct zk_zab_output {
     int64_t epoch;
     bool is_current;
     bool for_observers; /* LISTEN, CONNECT_LEADER */
+    bool tells_drained; /* PEER_SEND: STREAM_PART follows when it is written */
+    bool is_packed;     /* SEND_SNAPSHOT: the learner accepts a compressed stream */
     zk_blob_t *blob;
     const zk_quorum_packet_t *packet;
 } zk_zab_output_t;
@@ -379,7 +383,17 @@ typedef struct zk_zab_learner {
     bool is_synced;   /* it has what it needs to serve clients */
     int64_t lag_txns; /* proposals it has not acknowledged; -1: unknown, as of all observers */
     int64_t lag_ms;   /* how long it has owed an ack */
+    uint64_t link;
+    bool is_receiving, is_loading; /* a snapshot */
+    int64_t unsent_txns;           /* committed since that snapshot, once it is loaded */
 } zk_zab_learner_t;
+
+/* This learner has received more than it can apply at once: its link should not be read for now. */
+bool zk_zab_is_behind(const zk_zab_t *zab);
+
+/* A load takes one step.  The caller sends PACKET meanwhile, twice a tick, so that the leader keeps waiting.  Returns
+ * the link; 0: there is nothing to send. */
+uint64_t zk_zab_encode_loading(const zk_zab_t *zab, zk_buffer_t *packet);
 
 /* Visit the learners of this leader; none on another server. */
 void zk_zab_visit_learners(const zk_zab_t *zab,

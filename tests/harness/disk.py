@@ -35,6 +35,10 @@ class Disk:
         """From now on each fsync takes three seconds; the fdatasync of a log is unchanged."""
         self._slow.touch()
 
+    def speed_up(self):
+        """Ends slow_down."""
+        self._slow.unlink()
+
     def repair(self):
         """Ends the fault for the next start: a server that has met it keeps it."""
         self._fault.unlink()

@@ -97,7 +97,7 @@ void sim_ensemble_options(sim_t *sim, sim_server_t *server, zk_replica_options_t
     zab->link_bytes_max = sim->config.link_bytes_max;
     if (sim_knows_handovers(sim, server->index)) {
         zab->features |= ZK_ZAB_FEATURE_HANDOVER | (sim->config.surveys ? ZK_ZAB_FEATURE_SURVEY : 0);
-        zab->features |= ZK_ZAB_FEATURE_BYPASS;
+        zab->features |= ZK_ZAB_FEATURE_BYPASS | ZK_ZAB_FEATURE_JOIN;
         zab->disk_timeout_ms = sim->config.disk_timeout_ms;
     }
     zab->first_counter = sim->config.first_counter;
@@ -460,6 +460,7 @@ static void disk_op(sim_t *sim, sim_server_t *server, sim_disk_op_kind_t kind,
                         .zxid = action->zxid,
                         .epoch = action->epoch,
                         .is_current = action->is_current,
+                        .is_part = action->length > 0,
                         .link = action->link};
 
     sim_server_disk_op(sim, server, &op);
@@ -624,13 +625,12 @@ static void log_read(sim_t *sim, sim_server_t *server, const sim_disk_op_t *op)
     zk_zab_log_part_t part = {zxids, payloads, 0, true};
     zk_event_t event = {.type = ZK_EVENT_LOG_READ, .log_read = {op->link, &part}};
     int64_t before = op->zxid;
+    size_t count_max = op->is_part ? (size_t)1 << sim_between(&sim->disk_random, 0, 9) : SIZE_MAX;
 
     sim->stats.log_reads++;
-    if (sim_disk_find(disk, op->zxid) == NULL &&
-        (first >= disk->count || disk->records[first].zxid != op->zxid + 1 ||
-         (uint32_t)op->zxid != 0))
-        part.usable = false;
-    for (i = first; i < disk->synced && part.usable; i++) {
+    if (sim_disk_find(disk, op->zxid) == NULL && (first >= disk->count || disk->records[first].zxid != op->zxid + 1))
+        part.usable = op->is_part && (uint32_t)op->zxid == 0;
+    for (i = first; i < disk->synced && part.usable && count < count_max; i++) {
         int64_t zxid = disk->records[i].zxid;
 
         if (disk->records[i].damaged || (zxid != before + 1 && !sim_begins_epoch(sim, zxid) &&

@@ -211,6 +211,7 @@ typedef struct sim_disk_op {
     size_t covers; /* SYNC: records that were appended when it began */
     int64_t zxid, epoch;
     bool is_current;
+    bool is_part; /* READ_LOG: it may end anywhere after the first record */
     uint64_t link, digest;
     zk_blob_t *body;
 } sim_disk_op_t;

@@ -318,6 +318,45 @@ static void returns_with_surplus(sim_t *sim, int variant)
     story_hush(sim, false);
 }
 
+static void joining_under_writes(sim_config_t *config)
+{
+    config->hand_over = UINT32_MAX; /* so that all name features */
+    config->force_snapshot_sync = true;
+    config->history_count_max = 5;
+    config->link_bytes_max = 16 * 1024;
+    config->init_limit = 4;
+    config->snap_count = 100000;
+}
+
+static void observing_under_writes(sim_config_t *config)
+{
+    joining_under_writes(config);
+    config->observers = 1;
+    config->observer_masters = true;
+}
+
+/* A learner needs longer than initLimit to store its snapshot, and more is written meanwhile than its link may hold. */
+static void joins_slowly(sim_t *sim, int variant)
+{
+    sim_server_t *away;
+    int64_t snapshots;
+
+    story_leader(sim, sim->servers_count);
+    away = sim->config.observers > 0 ? &sim->servers[sim->config.voters] : story_follower(sim, variant % 2);
+    story_off(sim, away);
+    story_commits(sim, 30 + variant);
+    snapshots = sim->stats.snapshots_received;
+    story_on(sim, away);
+    while (!sim->failed && zk_zab_phase(zk_replica_zab(away->replica)) != ZK_ZAB_SYNCHRONIZATION)
+        sim_next(sim, sim->now_us + SIM_MS);
+    sim_disk_hang(&away->disk, sim->now_us + 3 * SIM_SECOND, 0);
+    story_pass(sim, 3000);
+    story_serves(sim, away);
+    if (sim->stats.snapshots_received != snapshots + 1 || sim->stats.log_reads == 0)
+        sim_fail(sim, "server %" PRId64 " has needed %" PRId64 " snapshots", away->sid,
+                 sim->stats.snapshots_received - snapshots);
+}
+
 const story_t sim_stories_sync[] = {
     {"3911", "a follower acknowledges NEWLEADER when all earlier transactions are on disk",
      "newleader_ack_before_sync", three, diff_on_slow_disk, 8},
@@ -353,6 +392,10 @@ const story_t sim_stories_sync[] = {
      leader_goes_at_once, 12},
     {"surplus", "a replaced leader keeps its log, without the transactions that nobody else has",
      "surplus_needs_snapshot", without_trunc_peers, returns_with_surplus, 9},
+    {"slow join", "one snapshot is enough, however long it takes and however much is written", "loading_is_silence",
+     joining_under_writes, joins_slowly, 4},
+    {"slow observer", "the same for an observer of a follower", "loading_is_silence", observing_under_writes,
+     joins_slowly, 2},
     /* Not an old fault: 4925 with the log on disk; records missing there lead to a SNAP, which is
      * correct. */
     {"short memory", "transactions that are no longer in memory are sent from the log on disk",

@@ -104,11 +104,43 @@ static void an_invalid_length_ends_the_stream(void)
                     ZK_PEER_SNAPSHOT_REFUSED);
 }
 
+static void frames_are_smaller_and_unpack_to_the_stream(void)
+{
+    zk_buffer_t frames = ZK_BUFFER_INIT, unpacked = ZK_BUFFER_INIT;
+    size_t used;
+
+    write_znode("/large", 100000);
+    zk_peer_frames_pack(zk_buffer_bytes(&bytes), zk_buffer_size(&bytes), &frames);
+    CU_ASSERT_TRUE(zk_buffer_size(&frames) < zk_buffer_size(&bytes) / 4);
+    CU_ASSERT_TRUE(zk_peer_frames_begin(zk_buffer_bytes(&frames)));
+    CU_ASSERT_FALSE(zk_peer_frames_begin(zk_buffer_bytes(&bytes)));
+    for (size_t have = 1; have <= zk_buffer_size(&frames); have = used > 0 ? 1 : have + 1) {
+        CU_ASSERT_TRUE_FATAL(zk_peer_frames_unpack(zk_buffer_bytes(&frames), have, &used, &unpacked));
+        zk_buffer_consume(&frames, used);
+    }
+    CU_ASSERT_EQUAL_FATAL(zk_buffer_size(&unpacked), zk_buffer_size(&bytes));
+    CU_ASSERT_EQUAL(memcmp(zk_buffer_bytes(&unpacked), zk_buffer_bytes(&bytes), zk_buffer_size(&bytes)), 0);
+    zk_buffer_free(&frames);
+    zk_buffer_free(&unpacked);
+}
+
+static void damaged_frames_are_rejected(void)
+{
+    static const uint8_t damaged[][8] = {{0, 0, 0, 2}, {0x80, 0, 0, 0}, {0xff, 0xff, 0xff, 0xfc, 0xff, 0xff, 0x7f, 0},
+                                         {0xff, 0xff, 0xff, 0xfc, 9, 4, 'a', 'b'}};
+    size_t used;
+
+    for (size_t i = 0; i < sizeof(damaged) / sizeof(damaged[0]); i++)
+        CU_ASSERT_FALSE(zk_peer_frames_unpack(damaged[i], sizeof(damaged[i]), &used, &bytes));
+}
+
 static const zk_test_t tests[] = {
     {"the snapshot comes out complete for all sizes of pieces",
      the_snapshot_comes_out_complete_for_all_sizes_of_pieces},
     {"a wrong signature ends the stream", a_wrong_signature_ends_the_stream},
     {"an invalid length ends the stream", an_invalid_length_ends_the_stream},
+    {"frames are smaller, and unpack to the stream", frames_are_smaller_and_unpack_to_the_stream},
+    {"damaged frames are rejected", damaged_frames_are_rejected},
     {NULL, NULL},
 };
 

@@ -307,6 +307,18 @@ void zk_peers_send(zk_peers_t *peers, uint64_t link, const void *bytes, size_t s
     (void)peers;
 }
 
+void zk_peers_send_packed(zk_peers_t *peers, uint64_t link, const void *bytes, size_t size)
+{
+    zk_buffer_printf(&lines, "packed ");
+    zk_peers_send(peers, link, bytes, size);
+}
+
+void zk_peers_flush(zk_peers_t *peers)
+{
+    zk_buffer_printf(&lines, "peers_flush\n");
+    (void)peers;
+}
+
 void zk_peers_await_drained(zk_peers_t *peers, uint64_t link)
 {
     zk_buffer_printf(&lines, "peers_await_drained %" PRIu64 "\n", link);
@@ -643,9 +655,35 @@ const char *zk_store_sync_thread_name(const zk_store_t *store)
     return "SyncThread:1";
 }
 
-apr_status_t zk_load(zk_store_t *store, zk_replica_t *replica, zk_source_t *source,
-                     int64_t *last_zxid, zk_note_t *note)
+void zk_disk_thread_read_part(zk_disk_thread_t *thread, int64_t zxid, uint64_t link, int64_t bytes)
 {
+    zk_buffer_printf(&lines, "part ");
+    zk_disk_thread_read_log(thread, zxid, link, bytes);
+}
+
+const zk_zab_t *zk_replica_zab(const zk_replica_t *replica)
+{
+    (void)replica;
+    return NULL;
+}
+
+bool zk_zab_is_behind(const zk_zab_t *zab)
+{
+    (void)zab;
+    return false;
+}
+
+uint64_t zk_zab_encode_loading(const zk_zab_t *zab, zk_buffer_t *packet)
+{
+    (void)zab;
+    (void)packet;
+    return 0;
+}
+
+apr_status_t zk_load_watched(zk_store_t *store, zk_replica_t *replica, zk_source_t *source,
+                             const zk_load_watcher_t *watcher, int64_t *last_zxid, zk_note_t *note)
+{
+    (void)watcher;
     zk_buffer_printf(&lines, "load\n");
     *last_zxid = recorder.load_zxid;
     snprintf(note->text, sizeof(note->text), "log.5 is damaged");

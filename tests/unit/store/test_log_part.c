@@ -78,7 +78,9 @@ static void reading_fails_if_the_log_begins_later(void)
     fixture_write_log(fixture_store(), 0x100000004, 0x100000009);
     CU_ASSERT_EQUAL(read_above(0), ZK_E_NOT_FOUND);
     CU_ASSERT_EQUAL(read_above(0x100000000), ZK_E_NOT_FOUND);
-    CU_ASSERT_EQUAL(read_above(0x100000003), ZK_E_NOT_FOUND);
+    CU_ASSERT_EQUAL(read_above(0x100000002), ZK_E_NOT_FOUND);
+    CU_ASSERT_EQUAL(read_above(0x100000003), APR_SUCCESS);
+    CU_ASSERT_EQUAL(seen.count, 6);
     CU_ASSERT_EQUAL(read_above(0x100000004), APR_SUCCESS);
     CU_ASSERT_EQUAL(seen.count, 5);
 }
@@ -104,6 +106,10 @@ static void the_caller_may_stop_the_reading(void)
         zk_store_read_log(fixture_store(), 0x100000001, record, &seen, zk_test_pool(), &note),
         APR_SUCCESS);
     CU_ASSERT_EQUAL(seen.last, 0x100000003);
+    CU_ASSERT_EQUAL(read_above(0x100000003), APR_SUCCESS); /* from the place where that has ended */
+    CU_ASSERT_EQUAL(seen.first, 0x100000004);
+    CU_ASSERT_EQUAL(read_above(0x100000002), APR_SUCCESS);
+    CU_ASSERT_EQUAL(seen.first, 0x100000003);
 }
 
 static void superseded_logs_are_not_read(void)

@@ -199,6 +199,8 @@ static void carry_send(int64_t sid, const zk_zab_output_t *output)
     event->link = output->link;
     event->sid = sid;
     event->bytes = zk_blob_copy(packet.data, output->length);
+    if (output->tells_drained)
+        add_event(sid, ZK_ZAB_STREAM_PART)->link = output->link;
 }
 
 /* Load the snapshot and the log of the server into its tree and its zab. */
