@@ -33,7 +33,7 @@ typedef struct import_job {
     int left_out_count;
     zk_past_t *past;
     int64_t zxid; /* the highest of the source */
-    int64_t znodes, compared, ephemerals, obstacles, large, overflowed;
+    int64_t znodes, compared, ephemerals, obstacles, large, overflowed, used_up;
     size_t data_bytes_max;
     bool has_zookeeper, has_quota;
     zk_note_t *note;
@@ -104,6 +104,9 @@ static bool keep_znode(void *baton, const zk_source_znode_t *znode)
     if (znode->has_overflowed)
         name_path(job, &job->overflowed, "estimated the next sequence number of", znode->path,
                   "its cversion has overflowed");
+    else if (znode->stat.cversion > INT32_MAX / 4 * 3)
+        name_path(job, &job->used_up, "few sequence numbers remain below", znode->path,
+                  "less than a quarter; recreate it, or its ClickHouse table, before they run out");
     job->data_bytes_max = size > job->data_bytes_max ? size : job->data_bytes_max;
     job->has_zookeeper = job->has_zookeeper || zk_str_equal_c(znode->path, "/zookeeper");
     job->has_quota = job->has_quota || zk_str_equal_c(znode->path, "/zookeeper/quota");

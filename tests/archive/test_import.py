@@ -180,6 +180,12 @@ def test_overflowed_counters_and_names_that_only_end_in_digits_are_imported(buil
     assert client.get('/replica/log_pointer') == b'7' and next_number(client, '/log') == 2 ** 30 + 1
 
 
+def test_a_parent_with_few_sequence_numbers_left_is_named(build, new):
+    source = StandIn({'/old': (b'', 2 ** 31 - 1000), '/young': (b'', 2 ** 30)})
+    warnings = imported(build, source.address, new).stderr
+    assert "few sequence numbers remain below '/old'" in warnings and '/young' not in warnings
+
+
 def test_a_lost_connection_leaves_nothing(build, new):
     assert 'cannot read' in refusal(build, StandIn({'/a': (b'', 0)}, lambda op, path: path != '/a').address, new)
 
