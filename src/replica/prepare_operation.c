@@ -17,8 +17,10 @@
 #include "replica/replica_internal.h"
 #include "tree/path.h"
 #include "tree/quota.h"
+#include "zab/heartbeat.h"
 
 enum { SEQUENCE_BYTES = 12, SEQUENCE_WARNED_FROM = 1 << 30 };
+enum { COUNTED_ZNODES_PER_MS = 500 }; /* a low estimate, for a new quota */
 
 static bool allows(const zk_replica_t *replica, const zk_pending_znode_t *znode, int32_t perm,
                    const zk_requester_t *requester)
@@ -162,6 +164,9 @@ static zk_code_t check_create(zk_replica_t *replica, const zk_requester_t *reque
         return ZK_CODE_NO_CHILDREN_FOR_EPHEMERALS;
     if (zk_quota_refuses(*path, create->data, true))
         return ZK_CODE_BAD_ARGUMENTS;
+    if (zk_quota_counts_at(*path))
+        zk_heartbeat_announce_pause(replica->zab, zk_tree_count(replica->tree) / COUNTED_ZNODES_PER_MS,
+                                    &replica->outputs);
     *parent_cversion = next_int(parent.stat.cversion);
     code = check_quota(replica, *path, 1, (int64_t)zk_str_size(create->data));
     return code != ZK_CODE_OK ? code : check_memory(replica, zk_str_size(*path) + zk_str_size(create->data), false);

@@ -360,6 +360,13 @@ bool zk_quota_refuses(zk_str_t path, zk_str_t data, bool is_create)
     return !is_create && target_of(path, STATS_NAME, &target) && !zk_quota_parse(&track, data);
 }
 
+bool zk_quota_counts_at(zk_str_t path)
+{
+    zk_str_t target;
+
+    return target_of(path, STATS_NAME, &target);
+}
+
 bool zk_quota_sets_hard_limit(zk_str_t path, zk_str_t data)
 {
     zk_quota_track_t track;

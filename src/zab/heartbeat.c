@@ -404,15 +404,26 @@ static void beat_all(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     }
 }
 
+static void announce(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    for (size_t i = 0; i < zab->lead.count; i++)
+        if (!zab->lead.peers[i]->is_gone && zab->lead.peers[i]->stage == ZK_PEER_SERVED)
+            zk_heartbeat_send(zab, zab->lead.peers[i], outputs);
+}
+
+void zk_heartbeat_announce_pause(zk_zab_t *zab, int64_t pause_ms, zk_zab_outputs_t *outputs)
+{
+    zk_heartbeat_allow_pause(zab, pause_ms);
+    announce(zab, outputs);
+}
+
 void zk_heartbeat_announce_fsync(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     int64_t limit_ms = zk_machine_ms(zab, zab->options.sync_limit);
     int32_t usual_ms = zab->heartbeat.pause_ms;
 
     zab->heartbeat.pause_ms = limit_ms < INT32_MAX ? (int32_t)limit_ms : INT32_MAX;
-    for (size_t i = 0; i < zab->lead.count; i++)
-        if (!zab->lead.peers[i]->is_gone && zab->lead.peers[i]->stage == ZK_PEER_SERVED)
-            zk_heartbeat_send(zab, zab->lead.peers[i], outputs);
+    announce(zab, outputs);
     zab->heartbeat.pause_ms = usual_ms;
 }
 

@@ -84,6 +84,8 @@ bool zk_heartbeat_answer(zk_zab_t *zab, zk_str_t data, zk_zab_outputs_t *outputs
 /* Leader: one of its steps may take PAUSE_MS.  Its learners wait at least that long, until later calls have named
  * less for some seconds. */
 void zk_heartbeat_allow_pause(zk_zab_t *zab, int64_t pause_ms);
+/* The same, and tell the learners at once, before the proposal that causes the pause. */
+void zk_heartbeat_announce_pause(zk_zab_t *zab, int64_t pause_ms, zk_zab_outputs_t *outputs);
 /* The caller is about to block in fsync: tell the learners to wait up to syncLimit for the next heartbeat. */
 void zk_heartbeat_announce_fsync(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 

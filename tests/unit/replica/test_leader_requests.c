@@ -4,6 +4,8 @@
 
 #include <stdio.h>
 
+#include "zab/machine.h"
+
 enum { FEW = 20 };
 
 static void post_creates(ensemble_client_t *client, const char *prefix, int count)
@@ -195,6 +197,28 @@ static void every_server_accepts_clients_that_have_seen_the_beginning_of_its_epo
     }
 }
 
+static void a_new_quota_is_announced_before_the_servers_count_its_subtree(void)
+{
+    ensemble_client_t *client;
+    const zk_zab_t *follower;
+
+    ensemble_options()->zab.leader_timeout_ms = 500;
+    ensemble_start_all();
+    client = ensemble_client_connect(ensemble_leader());
+    follower = zk_replica_zab(ensemble_replica(ensemble_follower(0)));
+    for (int i = 0; i < 500; i++) {
+        char path[32];
+
+        snprintf(path, sizeof(path), "/%d", i);
+        CU_ASSERT_EQUAL(ensemble_client_create(client, path, "", 0).err, ZK_CODE_OK);
+    }
+    CU_ASSERT_EQUAL(ensemble_client_create(client, "/zookeeper/quota/0", "", 0).err, ZK_CODE_OK);
+    CU_ASSERT_EQUAL(follower->heartbeat.pause_ms, 0);
+    ensemble_client_post_create(client, "/zookeeper/quota/0/zookeeper_stats", "", 0);
+    ensemble_move();
+    CU_ASSERT_TRUE(follower->heartbeat.pause_ms > 0);
+}
+
 static const zk_test_t tests[] = {
     {"a follower does not forward a create with the container flag",
      a_follower_does_not_forward_a_create_with_the_container_flag},
@@ -210,6 +234,8 @@ static const zk_test_t tests[] = {
      sessions_that_do_not_fit_into_a_ping_are_sent_with_the_next},
     {"an unknown session is refused and leaves no state",
      an_unknown_session_is_refused_and_leaves_no_state},
+    {"a new quota is announced before the servers count its subtree",
+     a_new_quota_is_announced_before_the_servers_count_its_subtree},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_leader_requests, "replica/leader_requests", tests, ensemble_begin_three,
