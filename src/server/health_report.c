@@ -181,42 +181,6 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
 
 /* ---- the report ---- */
 
-/* Members of other releases compare these names and values as text, so their spelling must not change. */
-static void add_setting(apr_array_header_t *settings, const char *name, const char *value)
-{
-    APR_ARRAY_PUSH(settings, zk_health_setting_t) = (zk_health_setting_t){zk_str(name), zk_str(value)};
-}
-
-static void add_if_marked(void *baton, const zk_config_value_t *value)
-{
-    if (value->mark == ZK_MARK_LOCAL)
-        return;
-    if (value->text == NULL && !value->is_secret)
-        add_setting(baton, value->key, "not set");
-    else
-        add_setting(baton, value->key,
-                    value->is_secret || value->mark == ZK_MARK_ADMISSION_IF_SET ? "set" : value->text);
-}
-
-/* A loopback address is a policy only next to a secure port.  Without one, it is an ensemble on one machine. */
-static void add_plaintext_port(apr_array_header_t *settings, const zk_health_ports_t *ports)
-{
-    add_setting(settings, ZK_HEALTH_PLAINTEXT_PORT, ports->has_plain ? "open for plaintext clients" : "closed");
-    if (ports->has_plain && (ports->has_secure || !ports->is_plain_local))
-        add_setting(settings, ZK_HEALTH_PLAINTEXT_ADDRESS,
-                    ports->is_plain_local ? "a loopback address" : "open for remote plaintext clients");
-}
-
-zk_health_setting_vector_t zk_health_list_settings(const zk_config_t *config, const zk_health_ports_t *ports,
-                                                   apr_pool_t *pool)
-{
-    apr_array_header_t *settings = apr_array_make(pool, 64, sizeof(zk_health_setting_t));
-
-    add_plaintext_port(settings, ports);
-    zk_config_visit_values(config, add_if_marked, settings, pool);
-    return (zk_health_setting_vector_t){settings->nelts, (void *)settings->elts};
-}
-
 static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *sources, apr_pool_t *pool)
 {
     const zk_admin_facts_t *facts = sources->facts;

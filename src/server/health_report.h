@@ -8,12 +8,7 @@
 #include "peer/peer.h"
 #include "replica/survey_health.h"
 #include "server/certificates.h"
-
-/* The client ports that are open now. */
-typedef struct zk_health_ports {
-    bool has_plain, has_secure;
-    bool is_plain_local; /* the plaintext port listens on a loopback address */
-} zk_health_ports_t;
+#include "server/health_settings.h"
 
 typedef struct zk_health_sources {
     const zk_config_t *config;
@@ -41,10 +36,6 @@ typedef struct zk_health_readings {
 /* Fill the measurements and the findings of ANSWER, with memory from POOL. */
 void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *config,
                              const zk_health_readings_t *readings, apr_pool_t *pool);
-
-/* What should be equal on all members, in POOL: the state of the plaintext port, and the marked settings of CONFIG. */
-zk_health_setting_vector_t zk_health_list_settings(const zk_config_t *config, const zk_health_ports_t *ports,
-                                                   apr_pool_t *pool);
 
 /* Implements zk_health_reporter_t. */
 bool zk_health_report(const zk_health_sources_t *sources, const zk_health_request_t *request, zk_buffer_t *out,

@@ -112,22 +112,6 @@ static bool prepare(zk_join_t *join)
                                zk_remote_list_super_digest(join->remote, join->pool));
 }
 
-/* Warn if this server will give the ensemble's data to clients that the others turn away. */
-static void compare_logins(const zk_join_t *join)
-{
-    zk_config_t *config;
-    zk_note_t note;
-
-    if (join->remote->requires_login &&
-        zk_verb_load(&config, join->verbs, join->words, join->instance, &note) == APR_SUCCESS &&
-        !config->enforce_auth_enabled)
-        (void)zk_join_refuse(join,
-                             "warning: %s requires authentication, but this server will serve everybody: copy "
-                             "sessionRequireClientSASLAuth or enforce.auth.* from the other servers to %s, and restart "
-                             "it",
-                             join->plan->connect, join->instance->config_file);
-}
-
 static bool catch_up(const zk_join_t *join)
 {
     bool serves = zk_join_await(join, SILENT_MS_MAX);
@@ -270,7 +254,7 @@ static bool run_steps(zk_join_t *join)
     is_known = !join->goes_on && find_membership(join);
     if (!is_known && !prepare(join))
         return false;
-    compare_logins(join);
+    zk_join_compare_settings(join);
     if (!zk_join_start(join) || !catch_up(join) || !make_follower(join) || !enter_list(join))
         return false;
     if (!zk_join_await(join, ZK_JOIN_ROLE_MS_MAX))

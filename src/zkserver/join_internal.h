@@ -27,6 +27,9 @@ typedef struct zk_join {
 void zk_join_say(const zk_join_t *join, const char *format, ...) ZK_PRINTF(2, 3);
 bool zk_join_refuse(const zk_join_t *join, const char *format, ...) ZK_PRINTF(2, 3);
 
+/* Can no client of another machine connect, although the other servers are on other machines? */
+bool zk_join_has_only_local_clients(const zk_join_t *join);
+
 /* If clients without TLS can connect only on this machine, print where the others can. */
 void zk_join_tell_clients(const zk_join_t *join);
 
@@ -66,6 +69,11 @@ const char *zk_join_list_with_self(const zk_join_t *join, const zk_server_list_t
 
 /* Write myid and a zoo.cfg with LIST_LINES; DIGEST, the superuser's, may be NULL. */
 bool zk_join_write_files(zk_join_t *join, const char *list_lines, const char *digest);
+
+/* ---- join_settings.c ---- */
+
+/* Warn of each setting that must match on all members, and that this server's files have differently. */
+void zk_join_compare_settings(const zk_join_t *join);
 
 /* ---- join_first.c ---- */
 

@@ -41,6 +41,12 @@ static const char *only_port(const zk_join_t *join)
                                  : zk_instance_value(join->instance, "secureClientPort");
 }
 
+bool zk_join_has_only_local_clients(const zk_join_t *join)
+{
+    return only_port(join) == NULL && join->self.client_host != NULL &&
+           zk_own_address_is_loopback(join->self.client_host) && !zk_own_address_is_loopback(join->self.host);
+}
+
 void zk_join_tell_clients(const zk_join_t *join)
 {
     if (only_port(join) != NULL && join->self.client_port < 0)
@@ -49,11 +55,11 @@ void zk_join_tell_clients(const zk_join_t *join)
         zk_join_say(join,
                     "clients connect with TLS to port %s; port %d is for those of this machine",
                     only_port(join), join->self.client_port);
-    else if (join->self.client_host != NULL && zk_own_address_is_loopback(join->self.client_host) &&
-             !zk_own_address_is_loopback(join->self.host))
+    else if (zk_join_has_only_local_clients(join))
         zk_join_say(join,
-                    "only clients of this machine can connect, until %s has a secureClientPort",
-                    join->instance->config_file);
+                    "only clients of this machine can connect, because the client address is %s. To change that, "
+                    "remove clientPortAddress from %s, and the address from this server's line with `zkcli reconfig`",
+                    join->self.client_host, join->instance->config_file);
 }
 
 const char *zk_join_address(const zk_join_t *join)

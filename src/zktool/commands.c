@@ -286,6 +286,20 @@ static const command_t certs_check = {
      .examples = "zktool certs check conf/zoo.cfg\n"},
     .run = zk_tool_certs_check};
 
+/* ---- users ---- */
+
+static const command_t add_user = {
+    {.name = "add-user",
+     .arguments = "FILE USER",
+     .purpose = "add a user with a password to a file of known users",
+     .details = "FILE is that of enforce.auth.digestUsers; it is created if it is missing. If FILE is -, the line "
+                "USER:HASH is only printed, for an ACL or superDigest.\n",
+     .options = {ZK_OPTIONS({"--password-file", "FILE", "read the password from this file instead of a prompt",
+                             ZK_OPTION_NOT_EMPTY},
+                            {"--algorithm", "NAME", "the servers' digestAlg (default: SHA1)", ZK_OPTION_NOT_EMPTY})},
+     .examples = "zktool add-user users alice\nzktool add-user - super --password-file password.txt\n"},
+    .run = zk_tool_add_user};
+
 /* ---- the program ---- */
 
 static zk_tool_command_fn_t print_help, print_version;
@@ -307,7 +321,7 @@ static const command_t *const commands[] = {
     &history, &get, &ls, &export, &diff,
     &backup, &restore_backup, &restore_at, &restore_subtree, &restore_damaged, &restore, &recover, &import,
     &check, &txnlog, &snapshot, &summary, &compare, &cleanup,
-    &certs_create, &certs_check, &help, &version, NULL};
+    &certs_create, &certs_check, &add_user, &help, &version, NULL};
 
 static const zk_syntax_t *syntax_of(int index)
 {

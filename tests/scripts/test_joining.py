@@ -12,7 +12,8 @@ from pathlib import Path
 import pytest
 
 from harness.certificates import Authority
-from harness.network import free_port, free_ports, is_listening
+from harness.network import enter_new, free_port, free_ports, is_listening
+from harness.processes import run
 from harness.server import SUPER_AUTH, SUPER_DIGEST, four_letter
 from harness.waiting import wait_for, wait_for_value
 from scripts.cluster import PORT, Cluster
@@ -345,3 +346,33 @@ def test_join_gives_its_credential_where_one_is_required(one, two):
     one.join('--first')
     assert 'this server will serve everybody' in two.join(one.address).stderr
     two.leave()
+
+
+def test_join_names_each_setting_that_differs_before_the_start(one, two):
+    def warnings():
+        lines = two.join(one.address, '--no-start').stderr.replace(one.address, 'ONE').splitlines()
+        return sorted(line for line in lines if ' on ONE, but ' in line)
+
+    one.dir.mkdir()
+    (one.dir / 'users').write_text('')
+    settings = ('enforce.auth.enabled=true\nenforce.auth.schemes=digest\nenforceQuota=true\n'
+                f'enforce.auth.digestUsers={one.dir.as_posix()}/users\n')
+    one.write(settings + 'maxClientCnxns=7\n')
+    one.join('--first')
+    assert warnings() == ['warning: enforce.auth.digestUsers is set on ONE, but not set here',
+                          'warning: enforce.auth.enabled is true on ONE, but false here',
+                          'warning: enforce.auth.schemes is digest on ONE, but not set here',
+                          'warning: enforceQuota is true on ONE, but false here']
+    two.write(settings + two.config.read_text())
+    assert warnings() == []
+
+
+@pytest.mark.root
+def test_the_first_server_must_be_reachable_for_the_others(home, one):
+    enter_new()
+    run('ip', 'addr', 'add', '10.0.0.1/32', 'dev', 'lo')
+    text = f'clientPort={one.port}\nclientPortAddress=127.0.0.1\n'
+    one.write(text)
+    done = home.server('join', '--first', '--no-start', '--address', '10.0.0.1', '--quorum-port', one.quorum, '--election-port',
+                       one.election, one.config, code=1, **PASSWORD)
+    assert 'no other machine could join' in done.stderr and one.config.read_text() == text
