@@ -430,7 +430,7 @@ PUBLISHED = {
     "loss of the leader": Published(PERFORMANCE, (lambda results: pauses(results, OURS),), [PAUSE + way for way in DISRUPTIONS]),
     "threads": Published(PERFORMANCE, (socket_threads,), [threads_name(load) for load, _ in threads.LOADS]),
     "servers for tests": published_rows(PERFORMANCE, FOR_TESTS, OURS),
-    "capacity": Published(("docs/production.md",), SECTIONS["capacity"], ["capacity"]),
+    "capacity": Published(("docs/sizing.md",), SECTIONS["capacity"], ["capacity"]),
     "capacity model": Published(("docs/developing/benchmarks.md",), SECTIONS["capacity model"], ["capacity"]),
 }
 

@@ -31,7 +31,7 @@ def is_incomplete(text):
     here = re.search(r"<<'(\w+)'", text)
     if here:
         return not text.endswith('\n' + here[1])
-    return text.endswith(' \\') or text.startswith('for ') and not text.endswith('done')
+    return text.endswith(' \\') or re.match(r'(\w+\$ )?for ', text) and not text.endswith('done')
 
 
 def commands_of(language, lines, first_line):

@@ -253,11 +253,6 @@ def limits(reader, box):
     reader.try_mention('ulimit -n')
 
 
-@scene('production.md')
-def production(reader, box):
-    reader.try_mention('ulimit -n')
-
-
 @scene('health.md')
 def health(reader, box):
     three_servers(box)
@@ -334,7 +329,8 @@ def sasl(reader, box):
 @scene('security.md')
 def security(reader, box):
     standalone(box)
-    assert SUPERUSER.endswith(':' + reader.type('printf').strip())
+    box.write('password.txt', 'PASSWORD\n')
+    assert SUPERUSER.endswith('=' + reader.type('zktool add-user').strip())
     box.run('zkcli -q get /app', code=14)
 
 

@@ -111,7 +111,7 @@ class Machine:
         self.process = processes.spawn('sh', '-c', f'echo $$ > {self.group}/cgroup.procs; exec {NAMESPACES} '
                                        f'sh -c {shlex.quote(INIT)} init {self.root}', start_new_session=True)
         self.init = wait_for(self._find_init, 'the first process')
-        cleanup.at_end(self._power_off)
+        cleanup.at_end(self.power_off)
         cleanup.show_on_failure('the journal', lambda: self.run('journalctl -n 30 --no-pager -o cat', code=None).stdout)
         wait_for(lambda: self.run('systemctl is-system-running --wait', code=None).stdout.strip() in
                  ('running', 'degraded'), 'systemd')
@@ -121,7 +121,7 @@ class Machine:
         children = Path('/proc/{0}/task/{0}/children'.format(self.process.pid)).read_text().split()
         return next((int(pid) for pid in children if Path(f'/proc/{pid}/comm').read_text() == 'systemd\n'), None)
 
-    def _power_off(self):
+    def power_off(self):
         if self.process.poll() is None:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(self.init, signal.SIGKILL)
@@ -129,11 +129,14 @@ class Machine:
 
     # ---- commands and files
 
+    def shell(self):
+        """The words that run the next word as a line of bash on this system."""
+        return ['nsenter', '-t', str(self.init), '-a', '/usr/bin/env', '-i', *VARIABLES, 'bash', '-c']
+
     def run(self, line, code=0, seconds=PATIENCE):
         """As processes.run, for a line of bash; errors are in stdout."""
         __tracebackhide__ = True
-        return processes.run('nsenter', '-t', self.init, '-a', '/usr/bin/env', '-i', *VARIABLES, 'bash', '-c', line,
-                             code=code, merged=True, seconds=seconds)
+        return processes.run(*self.shell(), line, code=code, merged=True, seconds=seconds)
 
     def says(self, line, code=0):
         return self.run(line, code).stdout

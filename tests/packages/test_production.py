@@ -1,0 +1,114 @@
+"""Types the manual's procedures for ensembles of packaged servers, each server on a machine of its own."""
+
+import re
+import shutil
+import ssl
+from types import SimpleNamespace
+
+import pytest
+
+from harness.load import Load
+from harness.processes import run
+from harness.server import SUPER_AUTH
+from harness.trees import read_tree
+from harness.waiting import wait_for
+from manual.pages import Page
+from packages.machine_room import ADDRESSES, MachineRoom
+
+pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.long, pytest.mark.needs('curl'),
+              pytest.mark.no_retry('checks for lost writes')]
+
+SUPER = SUPER_AUTH.decode().partition(':')[2]
+AUTHENTICATION_FAILED = 5
+
+
+def sections_of(page):
+    """The commands of PAGE by heading, for the sections that have any."""
+    parts = (part.partition('\n') for part in page.text.split('\n## '))
+    sections = {heading: Page(page.name, text).commands for heading, _, text in parts}
+    return {heading: commands for heading, commands in sections.items() if commands}
+
+
+def admitting(room, credential):
+    """The servers that admit CREDENTIAL."""
+    def admits(address):
+        done = run(room.home.with_name('bin') / 'zkcli', '-q', '-server', address + ':2281', '--tls-ca', room.home / 'tls/ca.pem',
+                   '--auth', '-', 'ls', '/', input=credential + '\n', code=None)
+        assert done.returncode in (0, AUTHENTICATION_FAILED), done.stderr
+        return done.returncode == 0
+
+    return [name for name, address in ADDRESSES.items() if admits(address)]
+
+
+def pids(room):
+    return {machine.pid_here() for machine in room.machines.values()}
+
+
+def test_the_page_works_as_typed_under_load(debs):
+    page, room = Page('docs/production.md'), MachineRoom(debs, ADDRESSES)
+    left = sections_of(page)
+
+    room.type(left.pop('Create certificates, users and settings'), 'of-app')
+    (room.home / 'production.cfg').write_text(page.block('secureClientPort'))
+    install = left.pop('Install the servers')
+    room.type(install)
+    *start, health = left.pop('Start the ensemble')
+    printed = room.type(start, SUPER) + room.type(start[2:], SUPER, replace=('zk2', 'zk3'))
+    assert 'warning' not in printed and '3 voters survive the loss of 1' in printed
+    room.type([health])
+    room.type(left.pop('Connect clients'), 'app:of-app')
+    assert admitting(room, 'app:wrong') == []
+
+    trusted = room.home / 'of-clients.pem'  # read for each connection
+    shutil.copy(room.home / 'tls/ca.pem', trusted)
+    load = Load([address + ':2281' for address in ADDRESSES.values()], timeout=40, pause=0.05, slow_pause=0.2, quick=20, use_ssl=True,
+                ca=str(trusted), auth_data=[('digest', 'app:of-app')])
+    room.type(left.pop('Monitoring and backup'))
+
+    room.boot('zk3')
+    load.wait_for_progress(4)
+    room.type(install, each=['zk3'], replace=('zk1 zk2 zk3', 'zk3'))
+    assert 'warning' not in room.type(left.pop('Replace a machine'), SUPER)
+    room.type([health])
+
+    before = pids(room)
+    add, push, *remove = left.pop('Add or remove a user')
+    room.type([add, push], 'of-bob')
+    assert admitting(room, 'bob:of-bob') == list(ADDRESSES)
+    room.type(remove)
+    assert admitting(room, 'bob:of-bob') == []
+
+    change = left.pop('Change the CA')
+    room.type(change[:4])
+    shutil.copy(room.home / 'both.pem', room.home / 'next.pem').rename(trusted)
+    room.type(change[4:])
+    shutil.copy(room.home / 'tls/ca.pem', room.home / 'next.pem').rename(trusted)
+    assert admitting(room, 'app:of-app') == list(ADDRESSES)
+    assert pids(room) == before
+    load.wait_for_progress(4)
+
+    assert 'is drained' in room.run('zk1', next(each.text for each in page.mentions if 'restart-services' in each.text))
+    before = pids(room)
+    room.offer_newer_packages()
+    assert room.type(left.pop('Upgrade')).count('is drained') == 3
+    assert not pids(room) & before
+    room.type([health])
+    assert left == {}
+
+    load.wait_for_progress(4)
+    load.stop()
+    tls = ssl.create_default_context(cafile=trusted)
+    tls.check_hostname = False
+    for name, address in ADDRESSES.items():
+        load.check(read_tree(SimpleNamespace(host=address, port=2281), tls=tls), sessions_kept=True)
+        wait_for(lambda: list(room.machines[name].path('/mnt/paddock/archive').glob('*/log.*.gz')), 'an archived log of ' + name)
+
+
+def test_joining_an_ensemble_works_as_typed(debs):
+    room = MachineRoom(debs, ['zk1', 'zk2'])
+    for machine in room.machines.values():
+        machine.run('dpkg -i /root/*.deb')
+    room.machines['zk1'].cli('create /kept value')
+    printed = room.type(sections_of(Page('docs/systemd.md'))['Joining an ensemble'], SUPER)
+    assert 'server 2 is a voter now' in printed and not re.search('warning|only clients of this machine', printed)
+    assert room.run('admin', 'zkcli -q -server zk2:2181 get /kept').split() == ['value']
