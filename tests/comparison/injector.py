@@ -14,7 +14,7 @@ from harness.network import HUB
 from harness.server import four_letter
 
 SLOW_LINK = 0.1  # seconds each way
-SLOW_SYNC, SYNC_GAP = 2, 0.1
+SLOW_SYNC, SYNC_GAP = 3, 0.1  # longer than leaderDiskTimeoutMs
 OBSERVER_MASTER_PORT = 2191
 
 
