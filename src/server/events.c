@@ -187,14 +187,14 @@ static void end_without_file(zk_server_t *server, const zk_note_t *note)
     server->failed = true;
 }
 
-typedef struct loading {
+typedef struct load_report {
     zk_server_t *server;
     int64_t next_ms;
-} loading_t;
+} load_report_t;
 
 static void report_loading(void *baton)
 {
-    loading_t *loading = baton;
+    load_report_t *loading = baton;
     const zk_server_t *server = loading->server;
     zk_buffer_t packet = ZK_BUFFER_INIT;
     int64_t now_ms = plat_monotonic_ms();
@@ -217,7 +217,7 @@ static void reload(zk_server_t *server, const zk_disk_report_t *report)
     zk_event_t event = {.type = ZK_EVENT_RELOADED, .reloaded.zxid = report->zxid};
     zk_note_t note = report->note;
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_LOADING);
-    loading_t loading = {server, 0};
+    load_report_t loading = {server, 0};
     const zk_load_watcher_t watcher = {report_loading, &loading};
     apr_status_t rv = report->status;
     int64_t last_zxid = -1;
