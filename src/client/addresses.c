@@ -1,7 +1,11 @@
-/* addresses.c -- chooses an address of the server's name, and leaves it when the name loses it. */
+/* addresses.c -- chooses an address of the server's name, and leaves it when the name loses it.
+ *
+ * The addresses of one name may be different servers.  Each client has its own fixed order of them, whatever the order
+ * of the name server, and an attempt begins after the address that accepted the last connection. */
 #include "client/addresses.h"
 
 #include "base/host.h"
+#include "base/map.h"
 #include "base/plat.h"
 #include "client/lookup.h"
 
@@ -12,30 +16,29 @@ static apr_sockaddr_t **item(const zk_client_t *client, int i)
     return &APR_ARRAY_IDX(client->addresses.items, i, apr_sockaddr_t *);
 }
 
-/* Put the addresses from FIRST to LAST into random order. */
-static void mix(zk_client_t *client, int first, int last)
+static uint64_t rank(const zk_client_t *client, const apr_sockaddr_t *address)
 {
-    for (; last > first; last--) {
-        int other = first + (int)zk_random_below(&client->random, (uint64_t)(last - first) + 1);
-        apr_sockaddr_t *address = *item(client, last);
+    return zk_hash_bytes(address->ipaddr_ptr, (size_t)address->ipaddr_len, zk_hash_u64(client->options.seed));
+}
 
-        *item(client, last) = *item(client, other);
-        *item(client, other) = address;
+/* Sort each run of addresses of one family by rank. */
+static void mix_families(zk_client_t *client)
+{
+    for (int i = 1; i < client->addresses.items->nelts; i++) {
+        apr_sockaddr_t *address = *item(client, i);
+        int at = i;
+
+        for (; at > 0 && (*item(client, at - 1))->family == address->family &&
+               rank(client, *item(client, at - 1)) > rank(client, address);
+             at--)
+            *item(client, at) = *item(client, at - 1);
+        *item(client, at) = address;
     }
 }
 
-static void mix_families(zk_client_t *client)
+static int current(const zk_client_t *client)
 {
-    int count = client->addresses.items->nelts;
-    int first = 0;
-    int i;
-
-    for (i = 1; i <= count; i++) {
-        if (i < count && (*item(client, i))->family == (*item(client, first))->family)
-            continue;
-        mix(client, first, i - 1);
-        first = i;
-    }
+    return (client->addresses.first + client->addresses.turn) % client->addresses.items->nelts;
 }
 
 apr_status_t zk_addresses_begin(zk_client_t *client)
@@ -52,9 +55,10 @@ apr_status_t zk_addresses_begin(zk_client_t *client)
         APR_ARRAY_PUSH(addresses->items, apr_sockaddr_t *) = found;
     if (!client->options.keeps_order)
         mix_families(client);
+    addresses->first = client->host->next_address % addresses->items->nelts;
     addresses->turn = 0;
     addresses->are_unconfirmed = cache->pending != NULL || cache->status != APR_SUCCESS;
-    client->address = *item(client, 0);
+    client->address = *item(client, current(client));
     return rv;
 }
 
@@ -64,8 +68,26 @@ bool zk_addresses_advance(zk_client_t *client)
 
     if (addresses->items == NULL || addresses->turn + 1 >= addresses->items->nelts)
         return false;
-    client->address = *item(client, ++addresses->turn);
+    addresses->turn++;
+    client->address = *item(client, current(client));
     return true;
+}
+
+void zk_addresses_accepted(zk_client_t *client)
+{
+    int next = (current(client) + 1) % client->addresses.items->nelts;
+
+    /* An address of another family is probably the same server. */
+    client->host->next_address = (*item(client, next))->family == client->address->family ? next : 0;
+}
+
+int zk_addresses_count(const zk_client_t *client)
+{
+    int count = 0;
+
+    for (int i = 0; client->addresses.items != NULL && i < client->addresses.items->nelts; i++)
+        count += (*item(client, i))->family == client->address->family;
+    return count;
 }
 
 void zk_addresses_end(zk_client_t *client)

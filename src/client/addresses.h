@@ -14,6 +14,12 @@ apr_status_t zk_addresses_begin(zk_client_t *client);
 /* Let client->address be the next one; false if there is none. */
 bool zk_addresses_advance(zk_client_t *client);
 
+/* client->address has accepted a connection: the next attempt at its name begins with another one. */
+void zk_addresses_accepted(zk_client_t *client);
+
+/* How many servers the name in use probably stands for: its addresses of the family in use.  0: it is not resolved. */
+int zk_addresses_count(const zk_client_t *client);
+
 /* Clear the addresses, when the link is closed. */
 void zk_addresses_end(zk_client_t *client);
 

@@ -81,6 +81,7 @@ typedef struct zk_client_options {
     const zk_sasl_initiator_t *initiator; /* logs in on each connection, before anything else is
                                            * sent; the same; NULL: no login */
     bool keeps_order;      /* servers are tried in the order of their list, not in random order */
+    bool retries_at_once;  /* no random pause before the next server of a round */
     bool blocks_in_lookup; /* look up names without a thread: for programs without threads, or whose
                             * event loop cannot be woken */
 } zk_client_options_t;
@@ -137,6 +138,9 @@ void zk_client_next_server(zk_client_t *client);
 /* Do what is due and wait up to TIMEOUT_MS for more.  Blocks longer only while it resolves a name,
  * and only if blocks_in_lookup is set. */
 void zk_client_step(zk_client_t *client, int64_t timeout_ms);
+
+/* Write what was submitted, as far as the socket takes it.  Calls no callback: the next step notices a failure. */
+void zk_client_flush(zk_client_t *client);
 
 /* Make a waiting step return; may be called from any thread. */
 void zk_client_wake(zk_client_t *client);

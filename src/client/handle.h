@@ -75,6 +75,7 @@ typedef struct zk_probe {
 /* The addresses of the server in use, see addresses.h. */
 typedef struct zk_addresses {
     apr_array_header_t *items; /* of apr_sockaddr_t *, in the order of trying; NULL: none */
+    int first; /* of this attempt */
     int turn;                  /* the one in use */
     int64_t pause_ms;          /* between lookups while connected; 0: there are none */
     int64_t due_ms;            /* when to begin the next lookup; 0: not known */

@@ -21,6 +21,7 @@ typedef struct zk_host {
     const char *name; /* as written; an IPv6 literal without its brackets */
     uint16_t port;
     zk_lookup_cache_t cache;
+    int next_address;    /* with which the next attempt begins, see addresses.c */
     bool is_new;         /* of the last change of the list, see balance.h */
     bool is_tried;       /* since that change */
 } zk_host_t;

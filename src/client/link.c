@@ -36,14 +36,15 @@
 #include "client/probe.h"
 #include "wire/code.h"
 
-enum { ROUND_DELAY_MS = 1000, UNCONFIRMED_CONNECT_MS = 1000 };
+enum { ROUND_DELAY_MS = 1000, UNCONFIRMED_CONNECT_MS = 1000, SHARES_OF_A_NAME = 5 };
 
 /* ---- opening ---- */
 
 int64_t zk_link_connect_timeout_ms(const zk_client_t *client)
 {
     const zk_stream_t *stream = &client->connection.stream;
-    int64_t share_ms = client->timeout_ms / client->hosts->count;
+    int addresses = zk_addresses_count(client) < SHARES_OF_A_NAME ? zk_addresses_count(client) : SHARES_OF_A_NAME;
+    int64_t share_ms = client->timeout_ms / (client->hosts->count > addresses ? client->hosts->count : addresses);
     int64_t short_ms = UNCONFIRMED_CONNECT_MS * ((int64_t)client->failed_rounds + 1);
 
     if (client->addresses.are_unconfirmed && stream->is_open && stream->is_connecting && short_ms < share_ms)
@@ -54,6 +55,7 @@ int64_t zk_link_connect_timeout_ms(const zk_client_t *client)
 static void begin_handshake(zk_client_t *client)
 {
     client->phase = LINK_HANDSHAKE;
+    zk_addresses_accepted(client);
     client->heard_at_ms = plat_monotonic_ms();
     client->sent_at_ms = client->heard_at_ms;
     zk_contacts_begin(&client->contacts, client->heard_at_ms);
@@ -167,7 +169,7 @@ void zk_link_close(zk_client_t *client)
 void zk_link_lose(zk_client_t *client, const char *why)
 {
     link_phase_t phase = client->phase;
-    uint64_t delay = zk_random_below(&client->random, ROUND_DELAY_MS / 4);
+    uint64_t delay = client->options.retries_at_once ? 0 : zk_random_below(&client->random, ROUND_DELAY_MS / 4);
 
     client->failure.count++;
     client->failure.was_up = phase == LINK_UP;
@@ -185,6 +187,8 @@ void zk_link_lose(zk_client_t *client, const char *why)
     if (phase == LINK_UP) {
         zk_events_tell_session(client, ZK_CLIENT_EVENT_DISCONNECTED);
         zk_calls_fail(client, ZK_CODE_CONNECTION_LOSS);
+    } else if (phase == LINK_HANDSHAKE && client->hosts->count == 1 && client->host->next_address != 0) {
+        client->tried--; /* the round goes on with the next address */
     } else if (client->tried % client->hosts->count == 0) {
         client->failed_rounds++;
         delay = ROUND_DELAY_MS;

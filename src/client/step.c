@@ -30,24 +30,34 @@ enum { PING_MS_MAX = 10000, LOOKUP_POLL_MS = 20, CONNECT_LOOK_MS = 100 };
 
 /* ---- the socket ---- */
 
-static void write_socket(zk_client_t *client)
+static apr_status_t send_output(zk_client_t *client)
 {
     while (zk_buffer_size(&client->out) > 0) {
         size_t size = zk_buffer_size(&client->out);
         apr_status_t rv =
             zk_stream_send(&client->connection.stream, zk_buffer_bytes(&client->out), &size);
 
-        if (rv != APR_SUCCESS) {
-            char text[512];
-
-            if (!APR_STATUS_IS_EAGAIN(rv) && !APR_STATUS_IS_EINTR(rv))
-                zk_link_lose(client,
-                             zk_connection_why(&client->connection, rv, text, sizeof(text)));
-            return;
-        }
+        if (rv != APR_SUCCESS)
+            return rv;
         client->sent_at_ms = plat_monotonic_ms();
         zk_buffer_consume(&client->out, size);
     }
+    return APR_SUCCESS;
+}
+
+static void write_socket(zk_client_t *client)
+{
+    apr_status_t rv = send_output(client);
+    char text[512];
+
+    if (rv != APR_SUCCESS && !APR_STATUS_IS_EAGAIN(rv) && !APR_STATUS_IS_EINTR(rv))
+        zk_link_lose(client, zk_connection_why(&client->connection, rv, text, sizeof(text)));
+}
+
+void zk_client_flush(zk_client_t *client)
+{
+    if (client->phase == LINK_UP)
+        (void)send_output(client);
 }
 
 static bool may_read(const zk_client_t *client)

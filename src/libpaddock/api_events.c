@@ -1,24 +1,45 @@
 /* api_events.c -- runs a handle from the program's own event loop.
  *
  * zookeeper_interest does the work that is due (reconnecting, pings, deadlines) and returns what to
- * wait for; zookeeper_process reads and writes, and then calls watchers and completions.  Answers
- * that arrived during the first are delivered by the second, and *TV is then zero. */
+ * wait for; zookeeper_process reads and writes, and then calls watchers and completions.
+ *
+ * Loops that were written for ZooKeeper's library call zookeeper_process only for events of the socket, and may set no
+ * timer without a socket.  So zookeeper_interest goes on to the next server at once.  If callbacks are due, it asks for
+ * a writable socket, which is ready immediately; without a connection it calls them itself, as that library does. */
 #include "libpaddock/session.h"
 
 /* The header declares these only without THREADED. */
 ZOOAPI int zookeeper_interest(zhandle_t *zh, ZOO_SOCKET_T_ *fd, int *interest, struct timeval *tv);
 ZOOAPI int zookeeper_process(zhandle_t *zh, int events);
 
-/* The time until the next timer is due, in ms. */
-static int64_t time_to_wait_ms(zhandle_t *zh, int64_t wait_ms)
+enum { TURNS_MAX = 16 }; /* servers that refuse at once, in one call */
+
+static bool has_deliveries(zhandle_t *zh)
 {
-    bool has_deliveries;
+    bool has_any;
 
     zk_api_lock(zh);
-    has_deliveries = zh->outbox.first != NULL;
+    has_any = zh->outbox.first != NULL;
     zk_api_unlock(zh);
-    if (has_deliveries)
-        return 0;
+    return has_any;
+}
+
+/* False: a callback has closed ZH. */
+static bool deliver(zhandle_t *zh)
+{
+    zk_api_deliver_all(zh);
+    if (!zh->is_orphan) {
+        zk_api_flush(zh);
+        return true;
+    }
+    if (zh->delivering == 0)
+        zk_api_free(zh);
+    return false;
+}
+
+/* The time until the next timer is due, in ms. */
+static int64_t time_to_wait_ms(const zhandle_t *zh, int64_t wait_ms)
+{
     if (zh->deadline_next_ms != 0) {
         int64_t left = zh->deadline_next_ms - plat_monotonic_ms();
 
@@ -35,13 +56,29 @@ int zookeeper_interest(zhandle_t *zh, ZOO_SOCKET_T_ *fd, int *interest, struct t
     bool writes;
     bool has_socket;
     int64_t wait_ms;
+    int turns = 0;
 
     if (zh == NULL || fd == NULL || interest == NULL || tv == NULL)
         return ZBADARGUMENTS;
     if (zh->is_threaded)
         return ZINVALIDSTATE;
-    zk_api_turn(zh, 0);
-    has_socket = zk_client_interest(zh->client, &os_socket, &reads, &writes, &wait_ms);
+    do {
+        zk_api_turn(zh, 0);
+        has_socket = zk_client_interest(zh->client, &os_socket, &reads, &writes, &wait_ms);
+    } while (!has_socket && wait_ms == 0 && zk_client_is_alive(zh->client) && ++turns < TURNS_MAX);
+    if (has_deliveries(zh)) {
+        wait_ms = 0;
+        if (zk_client_address(zh->client) != NULL) {
+            writes = true;
+        } else if (!deliver(zh)) {
+            *fd = (ZOO_SOCKET_T_)-1;
+            *interest = 0;
+            tv->tv_sec = tv->tv_usec = 0;
+            return ZINVALIDSTATE;
+        } else { /* a synchronous call of a callback may have changed the connection */
+            has_socket = zk_client_interest(zh->client, &os_socket, &reads, &writes, &(int64_t){0});
+        }
+    }
     *fd = has_socket ? (ZOO_SOCKET_T_)os_socket : (ZOO_SOCKET_T_)-1;
     *interest = has_socket ? (reads ? ZOOKEEPER_READ : 0) | (writes ? ZOOKEEPER_WRITE : 0) : 0;
     wait_ms = time_to_wait_ms(zh, wait_ms);
@@ -65,8 +102,6 @@ int zookeeper_process(zhandle_t *zh, int events)
         zk_client_last_failure(zh->client)->is_layers)
         rc = ZSSLCONNECTIONERROR;
     zh->failures_returned = zh->failures_told;
-    zk_api_deliver_all(zh);
-    if (zh->is_orphan && zh->delivering == 0)
-        zk_api_free(zh);
+    (void)deliver(zh);
     return rc;
 }

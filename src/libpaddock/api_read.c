@@ -87,13 +87,13 @@ int zoo_awget(zhandle_t *zh, const char *path, watcher_fn watcher, void *watcher
 
 int zoo_agetconfig(zhandle_t *zh, int watch, data_completion_t completion, const void *data)
 {
-    return zoo_aget(zh, ZOO_CONFIG_NODE, watch, completion, data);
+    return zoo_aget(zh, zk_api_config_path, watch, completion, data);
 }
 
 int zoo_awgetconfig(zhandle_t *zh, watcher_fn watcher, void *watcherCtx,
                     data_completion_t completion, const void *data)
 {
-    return zoo_awget(zh, ZOO_CONFIG_NODE, watcher, watcherCtx, completion, data);
+    return zoo_awget(zh, zk_api_config_path, watcher, watcherCtx, completion, data);
 }
 
 int zoo_get(zhandle_t *zh, const char *path, int watch, char *buffer, int *buffer_len,
@@ -116,13 +116,13 @@ int zoo_wget(zhandle_t *zh, const char *path, watcher_fn watcher, void *watcherC
 
 int zoo_getconfig(zhandle_t *zh, int watch, char *buffer, int *buffer_len, struct Stat *stat)
 {
-    return zoo_get(zh, ZOO_CONFIG_NODE, watch, buffer, buffer_len, stat);
+    return zoo_get(zh, zk_api_config_path, watch, buffer, buffer_len, stat);
 }
 
 int zoo_wgetconfig(zhandle_t *zh, watcher_fn watcher, void *watcherCtx, char *buffer,
                    int *buffer_len, struct Stat *stat)
 {
-    return zoo_wget(zh, ZOO_CONFIG_NODE, watcher, watcherCtx, buffer, buffer_len, stat);
+    return zoo_wget(zh, zk_api_config_path, watcher, watcherCtx, buffer, buffer_len, stat);
 }
 
 /* ---- children ---- */

@@ -65,6 +65,7 @@ static bool make_client(zhandle_t *zh, const zk_api_target_t *target)
     zk_client_options_t options = {.timeout_ms = zh->timeout_ms,
                                    .read_only = (target->flags & ZOO_READONLY) != 0,
                                    .keeps_order = !zk_library_shuffles,
+                                   .retries_at_once = !zh->is_threaded,
                                    .blocks_in_lookup = !zh->is_threaded,
                                    .event = zk_api_on_event,
                                    .event_baton = zh,
@@ -201,11 +202,9 @@ void close_zsock(zsock_t *zsock)
 
 const clientid_t *zoo_client_id(zhandle_t *zh)
 {
-    zk_api_lock(zh);
-    if (memcmp(&zh->client_id_shown, &zh->client_id, sizeof(zh->client_id)) != 0)
-        zh->client_id_shown = zh->client_id;
+    zk_api_lock(zh); /* so that this thread sees the last change */
     zk_api_unlock(zh);
-    return &zh->client_id_shown;
+    return &zh->client_id;
 }
 
 int zoo_recv_timeout(zhandle_t *zh)

@@ -93,8 +93,7 @@ static int build_remove(zhandle_t *zh, const char *path, int32_t type, zk_watche
     zk_api_unlock(zh);
     if (!found)
         return ZNOWATCHER;
-    *made = zk_api_request_create(zh, is_last ? ZK_OP_REMOVE_WATCHES : ZK_OP_CHECK_WATCHES,
-                                  ZK_REPLY_VOID);
+    *made = zk_api_request_create(zh, ZK_OP_REMOVE_WATCHES, ZK_REPLY_VOID); /* or checkWatches, when it is sent */
     record.path = zk_api_request_path(zh, path, &owned);
     record.type = type;
     zk_record_encode(&zk_record_remove_watches_request, &record, &(*made)->body);

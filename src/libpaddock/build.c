@@ -47,6 +47,7 @@ int zk_build_watched(zhandle_t *zh, int32_t opcode, zk_reply_kind_t kind, const 
     if (record.watch) {
         (*made)->watch = kind_of_watch;
         (*made)->watch_path = zk_own_text(path);
+        (*made)->is_config = path == zk_api_config_path;
         (*made)->watcher = watcher;
     }
     return ZOK;

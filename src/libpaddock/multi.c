@@ -215,6 +215,8 @@ static bool read_entry(zk_api_request_t *request, const zk_multi_header_t *heade
         if (!zk_record_decode(&zk_record_error_response, &error, reader, NULL))
             return false;
         result->err = error.err;
+        result->value = NULL;
+        result->stat = NULL;
         return true;
     case ZK_OP_CREATE:
         if (!zk_record_decode(&zk_record_create_response, &create, reader, NULL))

@@ -13,6 +13,8 @@
 #include "wire/codec.h"
 #include "wire/opcode.h"
 
+const char zk_api_config_path[] = ZOO_CONFIG_NODE;
+
 zk_api_request_t *zk_api_request_create(zhandle_t *zh, int32_t opcode, zk_reply_kind_t kind)
 {
     zk_api_request_t *request = zk_calloc(1, sizeof(*request));
@@ -42,13 +44,29 @@ static bool is_sequential(int mode)
            mode == ZK_CREATE_TTL_SEQUENTIAL;
 }
 
-int zk_api_request_check(zhandle_t *zh, const char *path, int mode)
+/* As in ZooKeeper's C library, the server judges the characters beyond ASCII. */
+static bool is_valid_path(const char *path, int mode)
 {
     zk_note_t note;
+    char *ascii;
+    bool is_valid;
+
+    if (zk_client_path_check(zk_str(path), is_sequential(mode), &note))
+        return true;
+    ascii = zk_own_text(path);
+    for (char *at = ascii; *at != '\0'; at++)
+        if ((uint8_t)*at >= 0x7f)
+            *at = 'x';
+    is_valid = zk_client_path_check(zk_str(ascii), is_sequential(mode), &note);
+    zk_free(ascii);
+    return is_valid;
+}
+
+int zk_api_request_check(zhandle_t *zh, const char *path, int mode)
+{
     int rc = ZOK;
 
-    if (zh == NULL || path == NULL ||
-        !zk_client_path_check(zk_str(path), is_sequential(mode), &note))
+    if (zh == NULL || path == NULL || !is_valid_path(path, mode))
         return ZBADARGUMENTS;
     zk_api_lock(zh);
     if (zk_state_is_final(zh->state))
@@ -65,7 +83,7 @@ zk_str_t zk_api_request_path(const zhandle_t *zh, const char *path, char **owned
     size_t rest = strcmp(path, "/") == 0 ? 0 : strlen(path);
 
     *owned = NULL;
-    if (root == 0 || strcmp(path, ZOO_CONFIG_NODE) == 0)
+    if (root == 0 || path == zk_api_config_path)
         return zk_str(path);
     *owned = zk_malloc(root + rest + 1);
     memcpy(*owned, zh->chroot, root);

@@ -136,6 +136,7 @@ static int enter(zhandle_t *zh, zk_api_request_t *request)
 int zk_api_submit(zhandle_t *zh, zk_api_request_t *request, zk_completion_fn_t *completion,
                   const void *data)
 {
+    bool flushes = !zh->is_threaded && zh->delivering == 0; /* the requests of callbacks are sent together */
     int rc;
 
     request->completion = completion;
@@ -145,6 +146,8 @@ int zk_api_submit(zhandle_t *zh, zk_api_request_t *request, zk_completion_fn_t *
     zk_api_unlock(zh);
     if (rc != ZOK)
         zk_api_request_free(request);
+    else if (flushes)
+        zk_api_flush(zh);
     return rc;
 }
 
@@ -200,7 +203,7 @@ static void unlink_live(zhandle_t *zh, zk_api_request_t *request)
 static void settle_watch(zhandle_t *zh, zk_api_request_t *request)
 {
     zk_watch_kind_t kind = request->watch;
-    bool is_last = false;
+    bool is_last, is_needed;
     char *owned;
     zk_str_t path;
 
@@ -219,11 +222,11 @@ static void settle_watch(zhandle_t *zh, zk_api_request_t *request)
     if (request->code != ZK_CODE_OK)
         return;
     zk_api_lock(zh);
-    if (request->errand == ZK_ERRAND_REQUEST &&
-        zk_watchers_have(zh, request->watch_path, request->watch_type, request->watcher, &is_last))
+    if (request->errand == ZK_ERRAND_REQUEST)
         zk_watchers_remove(zh, request->watch_path, request->watch_type, request->watcher);
+    is_needed = zk_watchers_have(zh, request->watch_path, request->watch_type, (zk_watcher_t){NULL, NULL}, &is_last);
     zk_api_unlock(zh);
-    if (is_last || request->errand == ZK_ERRAND_FORGET) {
+    if (!is_needed) {
         path = zk_api_request_path(zh, request->watch_path, &owned);
         zk_client_forget_watches(zh->client, path, request->watch_type);
         zk_free(owned);
@@ -260,11 +263,23 @@ static void hand_over(zhandle_t *zh, zk_api_request_t *request)
     zk_api_unlock(zh);
 }
 
+static uint32_t *watches_asked(zhandle_t *zh, const char *path)
+{
+    return &zh->watches_asked[zk_hash_bytes(path, strlen(path), 0) % ZK_WATCH_BUCKETS];
+}
+
+static bool sets_watch(const zk_api_request_t *request)
+{
+    return request->watch_path != NULL && request->watch_type == 0;
+}
+
 static void on_done(void *baton, int32_t code, zk_str_t body)
 {
     zk_api_request_t *request = baton;
     zhandle_t *zh = request->zh;
 
+    if (sets_watch(request))
+        --*watches_asked(zh, request->watch_path);
     if (request->is_told) {
         zk_api_request_free(request);
         return;
@@ -319,6 +334,19 @@ static void check_deadlines(zhandle_t *zh)
     zh->deadline_next_ms = next;
 }
 
+/* The server's watch is removed with its last watcher, unless an earlier request may be about to add another. */
+static int32_t choose_removal(zhandle_t *zh, const zk_api_request_t *request)
+{
+    bool is_last;
+
+    zk_api_lock(zh);
+    (void)zk_watchers_have(zh, request->watch_path, request->watch_type, request->watcher, &is_last);
+    zk_api_unlock(zh);
+    return request->watcher.fn == NULL || (is_last && *watches_asked(zh, request->watch_path) == 0)
+               ? ZK_OP_REMOVE_WATCHES
+               : ZK_OP_CHECK_WATCHES;
+}
+
 static void send_request(zhandle_t *zh, zk_api_request_t *request)
 {
     zk_client_request_t wire = {request->opcode, NULL, NULL, {NULL, 0}, ZK_WATCH_NONE, {NULL, 0}};
@@ -326,9 +354,13 @@ static void send_request(zhandle_t *zh, zk_api_request_t *request)
 
     wire.raw =
         zk_str_n((const char *)zk_buffer_bytes(&request->body), zk_buffer_size(&request->body));
-    if (request->watch_path != NULL && request->watch_type == 0) {
+    if (sets_watch(request)) {
         wire.watch = request->watch;
-        wire.watch_path = zk_api_request_path(zh, request->watch_path, &owned);
+        wire.watch_path =
+            zk_api_request_path(zh, request->is_config ? zk_api_config_path : request->watch_path, &owned);
+        ++*watches_asked(zh, request->watch_path);
+    } else if (request->watch_path != NULL) {
+        wire.opcode = choose_removal(zh, request);
     }
     if (request->deadline_ms != 0)
         link_live(zh, request);
@@ -389,19 +421,32 @@ static void empty_inbox(zhandle_t *zh)
     }
 }
 
+void zk_api_flush(zhandle_t *zh)
+{
+    if (zh->is_turning) /* called by the program's log function */
+        return;
+    zh->is_turning = true;
+    empty_inbox(zh);
+    zk_client_flush(zh->client);
+    zh->is_turning = false;
+}
+
 /* Copy the client's values that other threads read. */
 static void publish(zhandle_t *zh)
 {
     const zk_host_t *host = zk_client_server(zh->client);
     apr_sockaddr_t *address = zk_client_address(zh->client);
     bool is_ipv6 = host != NULL && strchr(host->name, ':') != NULL;
+    clientid_t id;
 
     zk_api_lock(zh);
     if (zh->state == ZOO_CONNECTING_STATE || zh->state == ZOO_SSL_CONNECTING_STATE)
         zh->state =
             zk_client_is_securing(zh->client) ? ZOO_SSL_CONNECTING_STATE : ZOO_CONNECTING_STATE;
-    zh->client_id.client_id = zk_client_session_id(zh->client);
-    memcpy(zh->client_id.passwd, zk_client_password(zh->client), sizeof(zh->client_id.passwd));
+    id.client_id = zk_client_session_id(zh->client);
+    memcpy(id.passwd, zk_client_password(zh->client), sizeof(id.passwd));
+    if (memcmp(&zh->client_id, &id, sizeof(id)) != 0)
+        zh->client_id = id;
     zh->timeout_ms = zk_client_timeout_ms(zh->client);
     if (host != NULL)
         snprintf(zh->server, sizeof(zh->server), is_ipv6 ? "[%s]:%u" : "%s:%u", host->name,
@@ -541,6 +586,7 @@ void zk_api_turn(zhandle_t *zh, int64_t wait_ms)
 {
     int64_t due_ms, held_until_ms;
 
+    zh->is_turning = true;
     empty_inbox(zh);
     zk_api_lock(zh);
     held_until_ms = hold_or_read(zh);
@@ -560,6 +606,7 @@ void zk_api_turn(zhandle_t *zh, int64_t wait_ms)
     check_failures(zh);
     check_deadlines(zh);
     publish(zh);
+    zh->is_turning = false;
 }
 
 void zk_api_end(zhandle_t *zh)

@@ -94,6 +94,11 @@ typedef enum zk_errand {
     ZK_ERRAND_RECHECK       /* look up names every count ms */
 } zk_errand_t;
 
+enum { ZK_WATCH_BUCKETS = 128 };
+
+/* The path of zoo_getconfig.  The chroot does not apply to this pointer; it applies to the same text from a program. */
+extern const char zk_api_config_path[];
+
 typedef void zk_completion_fn_t(void); /* cast to the type for the kind of reply */
 
 typedef struct zk_api_request zk_api_request_t;
@@ -113,6 +118,7 @@ struct zk_api_request {
     /* the watch it sets or removes; the path as the program knows it, NULL where there is none */
     zk_watch_kind_t watch;
     char *watch_path;
+    bool is_config; /* that path is zk_api_config_path */
     zk_watcher_t watcher;
     int32_t watch_type; /* ZK_WATCHER_* to be removed, 0: set one */
 
@@ -164,6 +170,8 @@ struct _zhandle {
     int failures_told;     /* of the client's failures, in the log */
     int failures_returned; /* by zookeeper_process */
     bool is_ending;
+    bool is_turning;                            /* inside zk_api_turn */
+    uint32_t watches_asked[ZK_WATCH_BUCKETS];   /* unanswered requests that set a watch, by a hash of the path */
     bool locks_have_news;
     int64_t locks_due_ms;
 
@@ -194,8 +202,7 @@ struct _zhandle {
     void *context;
     log_callback_fn log;
     int state;
-    clientid_t client_id;
-    clientid_t client_id_shown; /* the copy that zoo_client_id returns */
+    clientid_t client_id; /* the program reads it without the lock, so it is written only when it changes */
     int timeout_ms;
     uint64_t changes_told; /* events for feeds: api_feed.c */
     uint64_t feeds_made;   /* and caches */
@@ -276,6 +283,8 @@ int zk_api_call(zhandle_t *zh, zk_api_request_t **request);
 /* Handle the inbox and expired deadlines, step the client for at most WAIT_MS and copy its state.
  * I/O thread. */
 void zk_api_turn(zhandle_t *zh, int64_t wait_ms);
+/* On an event-loop handle: send the submitted requests now, because the loop may be waiting only for input. */
+void zk_api_flush(zhandle_t *zh);
 
 /* Size of the outbox at which reading pauses, plus at most one more read from the socket; it
  * resumes at half of that. */

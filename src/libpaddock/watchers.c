@@ -166,13 +166,13 @@ static void append_recursive(zhandle_t *zh, const char *path, zk_watcher_list_t 
 
 void zk_watchers_fire(zhandle_t *zh, int32_t type, const char *path, zk_watcher_list_t *list)
 {
+    if (type == ZK_EVENT_TYPE_CHILDREN_CHANGED || type == ZK_EVENT_TYPE_DELETED)
+        use_up(zh, ZK_WATCH_CHILD, path, list);
     if (type == ZK_EVENT_TYPE_CREATED || type == ZK_EVENT_TYPE_DATA_CHANGED ||
         type == ZK_EVENT_TYPE_DELETED) {
         use_up(zh, ZK_WATCH_DATA, path, list);
         use_up(zh, ZK_WATCH_EXIST, path, list);
     }
-    if (type == ZK_EVENT_TYPE_CHILDREN_CHANGED || type == ZK_EVENT_TYPE_DELETED)
-        use_up(zh, ZK_WATCH_CHILD, path, list);
     append_all(list, zk_map_str_get(&zh->watchers[ZK_WATCH_PERSISTENT], zk_str(path)));
     if (type != ZK_EVENT_TYPE_CHILDREN_CHANGED)
         append_recursive(zh, path, list);

@@ -100,6 +100,28 @@ static void a_client_that_keeps_the_order_takes_the_first_address_and_then_the_o
     zk_client_destroy(client);
 }
 
+static void each_connection_goes_to_the_next_address_of_a_name(void)
+{
+    for (uint64_t seed = 0; seed < 10; seed++) {
+        zk_client_t *client = begin(seed, false);
+        unsigned seen = 0;
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            while (client->phase != LINK_HANDSHAKE) {
+                client->retry_at_ms = 0;
+                zk_client_step(client, 10);
+            }
+            CU_ASSERT_EQUAL(zk_client_failed_rounds(client), 0);
+            CU_ASSERT_EQUAL(zk_link_connect_timeout_ms(client), 10000 / 3);
+            seen |= 1u << number_of(client);
+            zk_link_lose(client, "the server is silent");
+        }
+        CU_ASSERT_EQUAL(seen, 2 + 4 + 8);
+        CU_ASSERT_EQUAL(zk_client_failed_rounds(client), 1);
+        zk_client_destroy(client);
+    }
+}
+
 /* Run CLIENT, as if it had a session, until its name has been looked up again. */
 static void recheck(zk_client_t *client)
 {
@@ -146,6 +168,7 @@ static const zk_test_t tests[] = {
      a_connection_is_left_when_the_name_no_longer_has_its_address},
     {"without a request names are not looked up again",
      without_a_request_names_are_not_looked_up_again},
+    {"each connection goes to the next address of a name", each_connection_goes_to_the_next_address_of_a_name},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_addresses, "client/addresses", tests, setup, teardown);

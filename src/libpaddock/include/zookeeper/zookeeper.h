@@ -233,9 +233,9 @@ typedef struct zoo_op {
 /* The result of an operation. */
 typedef struct zoo_op_result {
     int err;
-    char *value;       /* create: the buffer given, now with the path */
+    char *value;       /* create: the buffer given, now with the path; NULL if the multi has failed */
     int valuelen;      /* bytes in it, the NUL included */
-    struct Stat *stat; /* set: the structure given, now filled */
+    struct Stat *stat; /* set: the structure given, now filled; NULL if the multi has failed */
 } zoo_op_result_t;
 
 /* Called for an event: TYPE is ZOO_*_EVENT, STATE ZOO_*_STATE, PATH the node or "" for the session.
@@ -409,7 +409,8 @@ ZOOAPI void zoo_set_log_callback(zhandle_t *zh, log_callback_fn callback);
 #if !defined(THREADED) || defined(PADDOCK_THREADED)
 
 /* Report what the event loop must wait for.  *FD receives the socket, or -1 if there is none.  *INTEREST receives
- * ZOOKEEPER_READ and ZOOKEEPER_WRITE, and *TV the longest time until zookeeper_process must be called. */
+ * ZOOKEEPER_READ and ZOOKEEPER_WRITE, and *TV the longest time until this function must be called again.  While there
+ * is no connection, it may call watchers and completions. */
 ZOOAPI int zookeeper_interest(zhandle_t *zh, ZOO_SOCKET_T_ *fd, int *interest, struct timeval *tv);
 
 /* Process the socket's EVENTS, which are 0 after a timeout, and call watchers and completions. */
