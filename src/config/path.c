@@ -7,6 +7,7 @@
 
 #include "base/charset.h"
 #include "base/data_place.h"
+#include "base/pasted.h"
 #include "base/utf8.h"
 #include "config/entries.h"
 #include "config/java_data.h"
@@ -101,21 +102,19 @@ static void say_reading(zk_config_t *config, const zk_path_reading_t *reading, c
                       place->key, place->line, zk_value_trim(place->raw, config->pool), chosen);
 }
 
-static bool is_invisible(uint32_t point)
-{
-    return point == 0xa0 || point == 0xad || (point >= 0x2000 && point <= 0x200f) ||
-           (point >= 0x2028 && point <= 0x202f) || (point >= 0x205f && point <= 0x206f) || point == 0x3000 ||
-           point == 0xfeff;
-}
-
 /* The first character of VALUE that an editor shows as a space or not at all, except an ASCII space; or 0. */
 static uint32_t find_invisible(const char *value)
 {
-    uint32_t point = 0;
+    for (size_t at = 0, size = strlen(value); at < size;) {
+        uint32_t point = 0;
+        const zk_pasted_t *pasted;
 
-    for (size_t at = 0, size = strlen(value); at < size && !is_invisible(point);)
         at += zk_utf8_next(value + at, size - at, &point);
-    return is_invisible(point) ? point : 0;
+        pasted = zk_pasted_lookup((int32_t)point);
+        if (pasted != NULL && (pasted->kind == ZK_PASTED_SPACE || pasted->kind == ZK_PASTED_INVISIBLE))
+            return point;
+    }
+    return 0;
 }
 
 /* The last four marks are full-width: a parenthesis, a square bracket, a number sign and a semicolon. */
