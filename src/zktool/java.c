@@ -26,6 +26,7 @@
 
 #include "base/data_place.h"
 #include "base/file.h"
+#include "base/host.h"
 #include "base/map.h"
 #include "base/plat.h"
 #include "base/properties.h"
@@ -419,6 +420,20 @@ static void check_newer_forms(java_job_t *job)
             "it refuses secure client ports in the lines server.N; set secureClientPort, and remove them there");
 }
 
+/* Java parses the server list with the system property, and not with the setting in zoo.cfg. */
+static void check_multiple_addresses(java_job_t *job)
+{
+    const zk_server_list_t *servers = job->config->server->servers;
+    const char *flag = zk_config_property(job->config->server, "zookeeper.multiAddress.enabled");
+
+    if (job->release >= 30600 && servers != NULL &&
+        memchr(servers->text.data, '|', zk_str_size(servers->text)) != NULL &&
+        (flag == NULL || apr_cstr_casecmp(flag, "true") != 0))
+        say(job, ZK_TOOL_INVALID,
+            "it rejects multiple addresses for a server despite multiAddress.enabled in zoo.cfg; put "
+            "-Dzookeeper.multiAddress.enabled=true into SERVER_JVMFLAGS");
+}
+
 /* Report an entry of zoo.cfg that the release rejects or ignores. */
 static void check_entry(java_job_t *job, const zk_property_t *entry)
 {
@@ -433,6 +448,10 @@ static void check_entry(java_job_t *job, const zk_property_t *entry)
         say(job, ZK_TOOL_INVALID, "it rejects multiple addresses in %s", entry->key);
     if (strncmp(entry->key, "java.security.", 14) == 0 && zk_config_property(job->config->server, entry->key) == NULL)
         say(job, ZK_TOOL_FAILED, "it ignores %s in zoo.cfg; pass it with -D in SERVER_JVMFLAGS", entry->key);
+    if (strstr(entry->key, "Store.type") != NULL && apr_cstr_casecmpn(entry->value, "Windows-", 8) == 0)
+        say(job, ZK_TOOL_INVALID, "it cannot use %s=%s; export the certificates to files", entry->key, entry->value);
+    if (strcmp(entry->key, "quorum.auth.kerberos.accounts") == 0 && *entry->value != '\0')
+        say(job, ZK_TOOL_INVALID, "it rejects the members in %s; use passwords or TLS between servers", entry->key);
     if (group == NULL || group->since <= job->release)
         return;
     job->ignores_settings = true;
@@ -480,28 +499,100 @@ static void check_directory(java_job_t *job, const char *key)
         key, given, place);
 }
 
-static bool has_key(const java_job_t *job, const char *key)
+/* ---- access: tests/security/test_rollback_access.py compares these findings with ZooKeeper ---- */
+
+/* The value of setting KEY; "" if it is not set. */
+static const char *text_of(const java_job_t *job, const char *key)
 {
-    return zk_tool_config_value(job->config, key) != NULL;
+    const char *value = zk_tool_config_value(job->config, key);
+
+    return value != NULL ? value : "";
 }
 
-/* Check the defaults of a Java server that defeat TLS and required authentication. */
-static void check_secured(java_job_t *job)
+/* Whether clients on other machines need a login or a certificate. */
+static bool is_restricted(const java_job_t *job)
 {
-    const char *factory = zk_tool_config_value(job->config, "serverCnxnFactory");
-    bool has_tls = has_key(job, "secureClientPort") || is_set(job, "client.portUnification");
-    bool is_restricted = has_tls || is_set(job, "enforce.auth.enabled") || is_set(job, "sessionRequireClientSASLAuth");
+    const zk_config_t *server = job->config->server;
+    const char *client_auth = text_of(job, "ssl.clientAuth");
+    bool has_open_port =
+        server->client_port >= 0 && (server->client_address == NULL || !zk_host_is_loopback(server->client_address));
 
-    if (job->release >= 30500 && has_key(job, "secureClientPort") &&
-        (factory == NULL || strstr(factory, "Netty") == NULL))
-        say(job, ZK_TOOL_INVALID,
-            "it supports TLS for clients only with "
-            "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory; set that in zoo.cfg");
-    if (job->release >= 30900 && is_restricted && !is_disabled(job, "admin.enableServer") &&
-        !(is_disabled(job, "admin.snapshot.enabled") && is_disabled(job, "admin.restore.enabled")))
+    return is_set(job, "enforce.auth.enabled") || is_set(job, "sessionRequireClientSASLAuth") ||
+           (server->secure_client_port >= 0 && !has_open_port && apr_cstr_casecmp(client_auth, "none") != 0 &&
+            apr_cstr_casecmp(client_auth, "want") != 0);
+}
+
+/* The admin port of a Java server has wider defaults, and ignores the restrictions of the client ports. */
+static void check_admin_port(java_job_t *job)
+{
+    bool has_snapshots = job->release >= 30900;
+
+    if (job->release < 30500 || strcmp(text_of(job, "admin.enableServer"), "false") == 0)
+        return;
+    if (is_restricted(job)) {
         say(job, ZK_TOOL_FAILED,
-            "its admin port can send and replace the whole tree without the certificate or login that clients need; "
-            "set admin.snapshot.enabled=false and admin.restore.enabled=false, or admin.enableServer=false");
+            "its admin port %s without the certificate or login that clients need; set admin.enableServer=false",
+            has_snapshots ? "lists znode paths, and can send and replace the whole tree," : "lists znode paths");
+        return;
+    }
+    if (*text_of(job, "admin.serverAddress") == '\0')
+        say(job, ZK_TOOL_FAILED,
+            "its admin port listens on all addresses; set admin.serverAddress=127.0.0.1, or admin.enableServer=false");
+    if (has_snapshots && *text_of(job, "admin.snapshot.enabled") == '\0')
+        say(job, ZK_TOOL_FAILED, "its admin port can send the whole tree; set admin.snapshot.enabled=false");
+    if (has_snapshots && *text_of(job, "admin.restore.enabled") == '\0')
+        say(job, ZK_TOOL_FAILED, "its admin port can replace the whole tree; set admin.restore.enabled=false");
+}
+
+/* Whether an authProvider.N, in zoo.cfg or from -D, names the class NAME. */
+static bool has_provider(const java_job_t *job, const char *name)
+{
+    const zk_config_t *server = job->config->server;
+
+    for (int i = 0; i < server->entries->nelts; i++) {
+        const zk_property_t *entry = &APR_ARRAY_IDX(server->entries, i, zk_property_t);
+
+        if (strncmp(entry->key, "authProvider.", 13) == 0 && strstr(entry->value, name) != NULL)
+            return true;
+    }
+    for (int i = 0; i < server->properties->nelts; i++) {
+        const zk_config_property_t *property = &APR_ARRAY_IDX(server->properties, i, zk_config_property_t);
+
+        if (strncmp(property->name, "zookeeper.authProvider.", 23) == 0 && strstr(property->value, name) != NULL)
+            return true;
+    }
+    return false;
+}
+
+/* Report, with exit code CODE, that the provider class NAME of SCHEME is not registered. */
+static void check_provider(java_job_t *job, int code, const char *scheme, const char *name)
+{
+    if (!has_provider(job, name))
+        say(job, code,
+            "it does not enable the scheme '%s' by itself; set authProvider.%s=org.apache.zookeeper.server.auth.%s",
+            scheme, scheme, name);
+}
+
+/* Check the classes that a Java server needs for TLS and authentication, and loads only if zoo.cfg names them. */
+static void check_classes(java_job_t *job)
+{
+    const char *section = text_of(job, "sasl.serverconfig");
+    bool has_secure_port = job->config->server->secure_client_port >= 0;
+    bool requires_sasl = is_set(job, "sessionRequireClientSASLAuth") ||
+                         (is_set(job, "enforce.auth.enabled") && strstr(text_of(job, "enforce.auth.schemes"), "sasl"));
+
+    if (job->release >= 30500 && (has_secure_port || is_set(job, "client.portUnification")) &&
+        strstr(text_of(job, "serverCnxnFactory"), "Netty") == NULL)
+        say(job, has_secure_port ? ZK_TOOL_INVALID : ZK_TOOL_FAILED,
+            "it supports TLS for clients only with Netty; set "
+            "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory");
+    if (!has_secure_port && is_set(job, "client.portUnification") && job->release >= 30507)
+        check_provider(job, ZK_TOOL_FAILED, "x509", "X509AuthenticationProvider");
+    if (requires_sasl || zk_config_survey_mechanism(job->config->server, *section != '\0' ? section : "Server") != NULL)
+        check_provider(job, requires_sasl && job->release >= 30700 ? ZK_TOOL_INVALID : ZK_TOOL_FAILED, "sasl",
+                       "SASLAuthenticationProvider");
+    if (*text_of(job, "ensembleAuthName") != '\0' && job->release >= 30600)
+        check_provider(job, ZK_TOOL_FAILED, "ensemble", "EnsembleAuthenticationProvider");
 }
 
 /* Check keys that a Java server reads differently. */
@@ -510,9 +601,11 @@ static void check_keys(java_job_t *job)
     const zk_tool_config_t *config = job->config;
 
     check_newer_forms(job);
+    check_multiple_addresses(job);
     check_directory(job, "dataDir");
     check_directory(job, "dataLogDir");
-    check_secured(job);
+    check_classes(job);
+    check_admin_port(job);
     for (int i = 0; i < config->server->entries->nelts; i++)
         check_entry(job, &APR_ARRAY_IDX(config->server->entries, i, zk_property_t));
     check_mechanism(job, "sasl.serverconfig", "Server", 30906);
@@ -525,10 +618,6 @@ static void check_keys(java_job_t *job)
     if (zk_tool_config_value(config, "autopurge.purgeInterval") == NULL)
         say(job, ZK_TOOL_OK,
             "it purges nothing unless autopurge.purgeInterval is set, such as to 1");
-    if (job->release >= 30500 && zk_tool_config_value(config, "admin.enableServer") == NULL &&
-        zk_tool_config_value(config, "admin.serverPort") == NULL)
-        say(job, ZK_TOOL_OK,
-            "it also listens on port 8080 (HTTP); admin.enableServer=false turns that off");
     if (job->release >= 30500 && zk_tool_config_value(config, "4lw.commands.whitelist") == NULL)
         say(job, ZK_TOOL_OK,
             "of the four-letter words it answers srvr alone; 4lw.commands.whitelist names others");

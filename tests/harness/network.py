@@ -120,8 +120,8 @@ class Hosts:
         if not is_isolated():
             raise SkipTest('this user cannot create network namespaces')
         self.numbers = range(1, count + 1)
-        with open('/run/netns/' + self._add(HUB)) as hub:
-            cleanup.enter(_inside(hub.fileno()))
+        self._add(HUB)
+        self.enter(HUB)
         for network in range(networks):
             bridge = 'br%d' % network
             run('ip', 'link', 'add', bridge, 'type', 'bridge')
@@ -138,6 +138,11 @@ class Hosts:
     def prefix(self, host):
         """The words that run a command on HOST; the process keeps its pid."""
         return ['ip', 'netns', 'exec', self.name(host)]
+
+    def enter(self, host):
+        """For the rest of the test this thread is on HOST."""
+        with open('/run/netns/' + self.name(host)) as namespace:
+            cleanup.enter(_inside(namespace.fileno()))
 
     def _add(self, host):
         run('ip', 'netns', 'add', self.name(host))

@@ -16,12 +16,15 @@ _POM = ('<project><modelVersion>4.0.0</modelVersion><groupId>paddock.tests</grou
         '<version>1</version><dependencies>%s</dependencies></project>')
 _LIBRARIES = (('org.slf4j', 'slf4j-simple', '2.0.13'), ('org.slf4j', 'slf4j-api', '2.0.13'),
               ('io.dropwizard.metrics', 'metrics-core', '4.1.12.1'), ('org.xerial.snappy', 'snappy-java', '1.1.10.5'))
+# What the binary distribution of REFERENCE adds for the admin port and the Prometheus port.
+_HTTP = (('org.eclipse.jetty', 'jetty-servlet', '9.4.58.v20250814'), ('com.fasterxml.jackson.core', 'jackson-databind', '2.22.2'),
+         ('org.apache.zookeeper', 'zookeeper-prometheus-metrics', '3.9.3'))  # Maven has no build of it for REFERENCE
 _failures = {}  # by version, so that only one test waits for an unreachable repository
 
 
-def _download(version, folder):
+def _download(version, folder, more):
     """Returns the reason of a failure, or None."""
-    artifacts = (('org.apache.zookeeper', 'zookeeper', version), *_LIBRARIES)
+    artifacts = (('org.apache.zookeeper', 'zookeeper', version), *_LIBRARIES, *more)
     (folder / 'pom.xml').write_text(_POM % ''.join(_DEPENDENCY % artifact for artifact in artifacts))
     try:
         with network.of_the_machine():
@@ -34,14 +37,14 @@ def _download(version, folder):
     return 'Maven failed: ' + ' '.join(done.stdout.split())[:500] if done.returncode else None
 
 
-def classpath(version):
-    """The `java_classpath` of a Server that runs release VERSION, such as '3.4.14'."""
-    folder = Path(options.ROOT, 'build-test', 'zookeeper', version)
+def classpath(version, with_http=False):
+    """The `java_classpath` of a Server that runs release VERSION, such as '3.4.14'. Only WITH_HTTP can it open HTTP ports."""
+    folder = Path(options.ROOT, 'build-test', 'zookeeper', version + '-http' * with_http)
     folder.parent.mkdir(parents=True, exist_ok=True)
     with once.is_missing(folder) as is_missing:
         if is_missing:
             need('mvn')
-            _failures[version] = _failures.get(version) or _download(version, folder)
+            _failures[version] = _failures.get(version) or _download(version, folder, _HTTP if with_http else ())
             if _failures[version]:
                 raise SkipTest('cannot download ZooKeeper %s: %s' % (version, _failures[version]))
     return '%s/*' % folder

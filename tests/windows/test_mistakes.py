@@ -68,6 +68,8 @@ def test_a_directory_above_bin_is_the_one_that_zookeeper_uses(home):
     home.verb('start')
     home.verb('stop')
     assert (home.path / 'data/version-2').is_dir()
+    with open(home.path / 'conf/zoo.cfg', 'a') as config:
+        config.write('admin.enableServer=false\n')  # ZooKeeper's defaults for that port are a LOSS
     assert 'relative' not in check(0)
     (home.path / 'data').rename(home.path.parent / 'data')  # where earlier releases created it
     assert 'relative dataDir=../data' in check(1)

@@ -14,12 +14,13 @@ static ran_t check(const char *release, const char *what)
     return run_tool("", "check", "--for", "java", "--release", release, what, NULL);
 }
 
-/* Write a zoo.cfg for DIR, with the lines MORE, beside it; returns its path. */
+/* Write a zoo.cfg for DIR, with the lines MORE and by default no admin port, beside it; returns its path. */
 static const char *config_for(const char *dir, const char *more)
 {
     const char *path = join(dir, "zoo.cfg");
 
-    zk_test_write_text(path, apr_pstrcat(zk_test_pool(), more, "dataDir=", dir, "/data\n", NULL));
+    zk_test_write_text(path, apr_pstrcat(zk_test_pool(), more, "dataDir=", dir, "/data\n",
+                                         strstr(more, "admin.") == NULL ? "admin.enableServer=false\n" : "", NULL));
     return path;
 }
 
@@ -36,19 +37,47 @@ static void a_directory_without_special_data_needs_no_settings(void)
     contains(ran.out, "note: it purges nothing unless autopurge.purgeInterval is set");
 }
 
+#define ADMIN "admin.serverAddress=127.0.0.1\nadmin.snapshot.enabled=false\nadmin.restore.enabled=false\n"
+#define SECURE "secureClientPort=2281\nserverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory\n"
+#define MULTI "multiAddress.enabled=true\nserver.1=a:1:2\nserver.2=b:1:2\n"
+#define PROVIDER "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n"
+
 static void a_secured_server_needs_settings(void)
 {
+    static const struct {
+        const char *lines;
+        int code;
+        const char *text;
+    } cases[] = {
+        {"secureClientPort=2281\n", ZK_TOOL_INVALID, "NettyServerCnxnFactory"},
+        {"client.portUnification=true\n", ZK_TOOL_FAILED, "NettyServerCnxnFactory"},
+        {"client.portUnification=true\n", ZK_TOOL_FAILED, "set authProvider.x509="},
+        {MULTI "server.3=c:1:2|d:1:2\n", ZK_TOOL_INVALID, "-Dzookeeper.multiAddress.enabled=true"},
+        {MULTI "server.3=c:1:2\n", ZK_TOOL_OK, "loses nothing"},
+        {"admin.serverPort=8081\n", ZK_TOOL_FAILED, "set admin.serverAddress=127.0.0.1"},
+        {"admin.enableServer=no\n", ZK_TOOL_FAILED, "set admin.snapshot.enabled=false"},
+        {"admin.serverAddress=0.0.0.0\n", ZK_TOOL_FAILED, "set admin.restore.enabled=false"},
+        {ADMIN, ZK_TOOL_OK, "loses nothing"},
+        {ADMIN "enforce.auth.enabled=true\n", ZK_TOOL_FAILED, "set admin.enableServer=false"},
+        {"enforce.auth.enabled=true\n", ZK_TOOL_OK, "loses nothing"},
+        {ADMIN SECURE, ZK_TOOL_FAILED, "set admin.enableServer=false"},
+        {ADMIN SECURE "clientPort=2181\nclientPortAddress=127.0.0.1\n", ZK_TOOL_FAILED, "set admin.enableServer=false"},
+        {ADMIN SECURE "clientPort=2181\n", ZK_TOOL_OK, "loses nothing"},
+        {ADMIN SECURE "ssl.clientAuth=none\n", ZK_TOOL_OK, "loses nothing"},
+        {"sessionRequireClientSASLAuth=true\n", ZK_TOOL_INVALID, "set authProvider.sasl="},
+        {"sessionRequireClientSASLAuth=true\n" PROVIDER, ZK_TOOL_OK, "loses nothing"},
+        {"ensembleAuthName=a\n", ZK_TOOL_FAILED, "set authProvider.ensemble="},
+        {"ssl.quorum.trustStore.type=windows-root\n", ZK_TOOL_INVALID, "export the certificates"},
+        {"quorum.auth.kerberos.accounts=ZK1$\n", ZK_TOOL_INVALID, "rejects the members"},
+    };
     const char *dir = zk_untar_golden("java-3.8/small");
-    ran_t ran = run_tool("", "check", "--for", "java", config_for(dir, "secureClientPort=2281\n"), NULL);
 
-    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
-    contains(ran.out, "NettyServerCnxnFactory");
-    ran = run_tool("", "check", "--for", "java", config_for(dir, "enforce.auth.enabled=true\n"), NULL);
-    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
-    contains(ran.out, "admin.snapshot.enabled=false");
-    ran = run_tool("", "check", "--for", "java",
-                   config_for(dir, "enforce.auth.enabled=true\nadmin.enableServer=false\n"), NULL);
-    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_OK);
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        ran_t ran = check("3.9.6", config_for(dir, cases[i].lines));
+
+        CU_ASSERT_EQUAL(ran.code, cases[i].code);
+        contains(ran.out, cases[i].text);
+    }
 }
 
 static void ttl_znodes_need_a_setting(void)
