@@ -29,11 +29,15 @@ endfunction()
 
 function(zk_program_resources name description)
   if(WIN32 AND NOT ZK_IS_EMBEDDED)
-    set(more "1 ICON \"${PROJECT_SOURCE_DIR}/win/paddock.ico\"")
+    # By relative names: windres opens files in the ANSI code page, and CMake writes UTF-8.
+    foreach(file paddock.ico program.manifest)
+      configure_file(${PROJECT_SOURCE_DIR}/win/${file} ${CMAKE_CURRENT_BINARY_DIR}/${file} COPYONLY)
+    endforeach()
+    set(more "1 ICON \"paddock.ico\"")
     if(MSVC) # its linker makes a manifest of its own, into which CMake merges this one
       target_sources(${name} PRIVATE ${PROJECT_SOURCE_DIR}/win/program.manifest)
     else()
-      string(APPEND more "\n1 24 \"${PROJECT_SOURCE_DIR}/win/program.manifest\"")
+      string(APPEND more "\n1 24 \"program.manifest\"")
     endif()
     zk_resources(${name} "${description}" ${name}.exe VFT_APP "${more}")
   endif()

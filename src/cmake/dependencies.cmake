@@ -141,7 +141,7 @@ endif()
 # libdeflate computes checksums several times faster than zlib, which serves where it is missing.  ISA-L packs fastest,
 # then libdeflate.  The static libdeflate is preferred: its checksums take 20 KB of memory, the shared one 150 KB.
 find_path(DEFLATE_INCLUDE_DIR libdeflate.h)
-find_library(DEFLATE_LIBRARY NAMES libdeflate.a deflate libdeflate)
+find_library(DEFLATE_LIBRARY NAMES libdeflate.a deflate libdeflate deflatestatic)
 find_path(ISAL_INCLUDE_DIR isa-l/igzip_lib.h)
 find_library(ISAL_LIBRARY NAMES isal)
 if(DEFLATE_INCLUDE_DIR AND DEFLATE_LIBRARY)
