@@ -7,6 +7,13 @@
 
 #include <apr_portable.h>
 
+#include "base/plat_connect.h"
+
+void plat_socket_connects_locally(apr_socket_t *socket)
+{
+    (void)socket;
+}
+
 bool plat_socket_reuse_steals(void)
 {
     return false;

@@ -3,8 +3,30 @@
 #include "plat_win.h"
 
 #include "base/plat.h"
+#include "base/plat_connect.h"
 
 #include <apr_portable.h>
+
+/* SIO_TCP_INITIAL_RTO without retransmissions, which older headers lack.  Windows 10 before 1709 takes that value for
+ * a count of 254, so it is used only where the system is known to be newer. */
+void plat_socket_connects_locally(apr_socket_t *socket)
+{
+    enum { BUILD_1709 = 16299 };
+    typedef LONG WINAPI version_fn_t(OSVERSIONINFOW *version);
+    FARPROC get = GetProcAddress(GetModuleHandleW(L"ntdll.dll"), "RtlGetVersion");
+    OSVERSIONINFOW version = {.dwOSVersionInfoSize = sizeof(version)};
+    struct {
+        USHORT round_trip_ms;
+        UCHAR retransmissions;
+    } none = {0xffff, 0xfe};
+    apr_os_sock_t handle = INVALID_SOCKET;
+    DWORD bytes;
+
+    if (get == NULL || ((version_fn_t *)(void (*)(void))get)(&version) != 0 || version.dwBuildNumber < BUILD_1709)
+        return;
+    apr_os_sock_get(&handle, socket);
+    (void)WSAIoctl(handle, _WSAIOW(IOC_VENDOR, 17), &none, sizeof(none), NULL, 0, &bytes, NULL, NULL);
+}
 
 bool plat_socket_reuse_steals(void)
 {

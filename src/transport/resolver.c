@@ -86,7 +86,17 @@ void zk_resolver_destroy(zk_resolver_t *resolver)
 apr_status_t zk_lookup_ask_system(apr_sockaddr_t **address, const char *name, uint16_t port,
                                   apr_pool_t *pool)
 {
-    return apr_sockaddr_info_get(address, name, APR_UNSPEC, port, 0, pool);
+    apr_status_t rv = apr_sockaddr_info_get(address, name, APR_UNSPEC, port, 0, pool);
+    apr_sockaddr_t *first = rv == APR_SUCCESS ? *address : NULL;
+
+    /* A listener on localhost takes the IPv4 address, as in Java, and Windows is slow to refuse the other one. */
+    if (first != NULL && zk_host_is_loopback(name) && first->family != APR_INET && first->next != NULL &&
+        first->next->family == APR_INET) {
+        *address = first->next;
+        first->next = (*address)->next;
+        (*address)->next = first;
+    }
+    return rv;
 }
 
 static zk_lookup_t *make_lookup(zk_lookup_ask_fn_t *ask, const zk_lookup_name_t *names, int count)

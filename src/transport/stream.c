@@ -5,7 +5,9 @@
 
 #include <apr_portable.h>
 
+#include "base/host.h"
 #include "base/plat.h"
+#include "base/plat_connect.h"
 #include "base/status.h"
 #include "transport/socket.h"
 
@@ -39,12 +41,15 @@ apr_status_t zk_stream_connect(zk_stream_t *stream, const apr_sockaddr_t *addres
     apr_sockaddr_t *copy; /* the socket keeps a pointer to it */
     apr_socket_t *socket;
     bool is_connecting = false;
+    char ip[64];
     apr_status_t rv = apr_sockaddr_info_copy(&copy, address, pool);
 
     if (rv == APR_SUCCESS)
         rv = apr_socket_create(&socket, copy->family, SOCK_STREAM, APR_PROTO_TCP, pool);
     if (rv != APR_SUCCESS)
         return rv;
+    if (apr_sockaddr_ip_getbuf(ip, sizeof(ip), copy) == APR_SUCCESS && zk_host_is_loopback(ip))
+        plat_socket_connects_locally(socket);
     rv = zk_socket_tune(socket, false);
     if (rv == APR_SUCCESS)
         rv = apr_socket_connect(socket, copy);

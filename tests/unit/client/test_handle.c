@@ -207,7 +207,8 @@ static void requests_fail_when_no_server_can_be_reached(void)
     apr_socket_close(listener);
     listener = NULL;
     submit_get(&outcome, "/a", false);
-    zk_client_step(client, 1000);
+    for (int64_t deadline = zk_test_deadline(); outcome.count == 0 && zk_test_is_before(deadline);)
+        zk_client_step(client, 1000); /* Windows may take two seconds to report a refusal */
     CU_ASSERT_EQUAL(outcome.count, 1);
     CU_ASSERT_EQUAL(outcome.code, ZK_CODE_CONNECTION_LOSS);
     CU_ASSERT_EQUAL(zk_client_failed_rounds(client), 1);
