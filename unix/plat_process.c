@@ -1,6 +1,7 @@
 /* plat_process.c -- prepares this process, and finds and ends others, on POSIX systems. */
 #include "base/plat.h"
 #include "base/plat_arguments.h"
+#include "base/plat_exit.h"
 #include "base/plat_reload.h"
 
 #include <errno.h>
@@ -176,4 +177,9 @@ const char *plat_config_root(apr_pool_t *pool)
 {
     (void)pool;
     return NULL;
+}
+
+void plat_exit_now(int code)
+{
+    _Exit(code);
 }

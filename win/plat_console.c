@@ -11,6 +11,7 @@
 #include <io.h>
 #include <stdio.h>
 
+#include "base/plat_exit.h"
 #include "base/plat_terminal.h"
 #include "base/status.h"
 
@@ -32,7 +33,7 @@ static BOOL WINAPI on_interrupt(DWORD event)
     if (event != CTRL_C_EVENT)
         return FALSE;
     if (InterlockedExchange(&interrupt.got, 1) != 0)
-        ExitProcess(INSISTED);
+        plat_exit_now(INSISTED);
     return TRUE;
 }
 

@@ -3,7 +3,9 @@
 
 #include "base/plat.h"
 #include "base/plat_arguments.h"
+#include "base/plat_exit.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include <apr_env.h>
@@ -25,11 +27,45 @@ static void restrict_libraries(void)
         ((set_fn_t *)(void (*)(void))set)(LOAD_LIBRARY_SEARCH_SYSTEM32);
 }
 
+static UINT code_page_before; /* 0: this process has not changed it */
+
+/* The code page belongs to the console, and cmd.exe decodes batch files with it. */
+static void restore_code_page(void)
+{
+    if (code_page_before != 0)
+        SetConsoleOutputCP(code_page_before);
+}
+
+/* The first handler is called last, when no other has prevented the end of the process. */
+static BOOL WINAPI on_unhandled_event(DWORD event)
+{
+    (void)event;
+    restore_code_page();
+    return FALSE;
+}
+
+static void print_utf8(void)
+{
+    UINT code_page = GetConsoleOutputCP();
+
+    if (code_page == CP_UTF8 || !SetConsoleOutputCP(CP_UTF8))
+        return;
+    code_page_before = code_page;
+    atexit(restore_code_page);
+    SetConsoleCtrlHandler(on_unhandled_event, TRUE);
+}
+
+void plat_exit_now(int code)
+{
+    restore_code_page();
+    _Exit(code);
+}
+
 void plat_process_init(void)
 {
     restrict_libraries();
     SetErrorMode(SEM_FAILCRITICALERRORS | SEM_NOGPFAULTERRORBOX | SEM_NOOPENFILEERRORBOX);
-    SetConsoleOutputCP(CP_UTF8);
+    print_utf8();
 }
 
 int64_t plat_process_id(void)

@@ -9,6 +9,7 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "base/plat_exit.h"
 #include "base/version.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
@@ -61,7 +62,7 @@ static int run_plain_lines(zk_shell_t *shell)
     /* The reader thread may be blocked in a read that cannot be ended, so the process ends without
      * it; and no code here may use standard input, whose lock it holds.  Both outputs have been
      * flushed. */
-    _Exit(shell->exit_code);
+    plat_exit_now(shell->exit_code);
 }
 
 /* Run lines until quit or the end of input; returns the exit code. */
@@ -194,7 +195,7 @@ int zk_cli_main(int argc, const char *const *argv)
     if (has_lost_output(&shell))
         exit_code = tell_lost_output(&shell);
     if (shell.has_stray_thread)
-        _Exit(exit_code); /* it still uses memory that would be freed now */
+        plat_exit_now(exit_code); /* it still uses memory that would be freed now */
     destroy_shell(&shell);
     apr_pool_destroy(shell.pool);
     return exit_code;

@@ -7,6 +7,7 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
+#include "base/plat_exit.h"
 
 enum {
     POLL_MS = 100,
@@ -49,7 +50,7 @@ static void exit_after_timeout(void *baton)
     sleep_seconds(STOP_TIMEOUT_S);
     run_detached(log_timeout); /* the log file may be on the disk that hangs */
     sleep_seconds(1);
-    _Exit(ZK_EXIT_UNEXPECTED);
+    plat_exit_now(ZK_EXIT_UNEXPECTED);
 }
 
 static void on_stop(void *baton, const char *reason)

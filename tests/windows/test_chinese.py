@@ -10,6 +10,7 @@ from harness.client import Client
 from harness.server import Server
 from harness.wine import windows_path
 from windows.home import Home, Window
+from windows.others import program
 
 pytestmark = pytest.mark.builds('windows')
 
@@ -79,3 +80,8 @@ def test_a_credential_in_gbk_is_sent_as_utf8(build, native, chinese):
     done = wine.run(build.cli, '-q', '-server', server.address, '--auth', '-', 'whoami', input='张三:密码\r\n'.encode('gbk'), text=False,
                     env=chinese)
     assert '张三'.encode() in done.stdout
+
+
+@pytest.mark.parametrize('name, argument', [('zkserver', '--version'), ('zkcli', '--no-such-option'), ('zktool', '--help')])
+def test_the_console_keeps_its_code_page(build, folder, name, argument):
+    wine.run(program('code_page', folder), '"%s" %s' % (windows_path(build.program(name)), argument))
