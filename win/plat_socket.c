@@ -12,7 +12,7 @@
 void plat_socket_connects_locally(apr_socket_t *socket)
 {
     enum { BUILD_1709 = 16299 };
-    typedef LONG WINAPI version_fn_t(OSVERSIONINFOW *version);
+    typedef LONG WINAPI get_version_fn_t(OSVERSIONINFOW *version);
     FARPROC get = GetProcAddress(GetModuleHandleW(L"ntdll.dll"), "RtlGetVersion");
     OSVERSIONINFOW version = {.dwOSVersionInfoSize = sizeof(version)};
     struct {
@@ -22,7 +22,8 @@ void plat_socket_connects_locally(apr_socket_t *socket)
     apr_os_sock_t handle = INVALID_SOCKET;
     DWORD bytes;
 
-    if (get == NULL || ((version_fn_t *)(void (*)(void))get)(&version) != 0 || version.dwBuildNumber < BUILD_1709)
+    if (get == NULL || ((get_version_fn_t *)(void (*)(void))get)(&version) != 0 ||
+        version.dwBuildNumber < BUILD_1709)
         return;
     apr_os_sock_get(&handle, socket);
     (void)WSAIoctl(handle, _WSAIOW(IOC_VENDOR, 17), &none, sizeof(none), NULL, 0, &bytes, NULL, NULL);
