@@ -171,6 +171,9 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
     check_latency(findings, config, readings);
     check_archive(findings, config, readings);
     check_reloads(findings, readings);
+    if (config->digest_users_source != NULL && !config->enforce_auth_enabled)
+        add(findings, ZK_HEALTH_NOTE, "To require one, set enforce.auth.enabled=true and enforce.auth.schemes=digest.",
+            "clients without a password are admitted, although enforce.auth.digestUsers is set");
     if (readings->replica != NULL)
         zk_zab_visit_learners(zk_replica_zab(readings->replica), add_join, &(joins_t){findings, readings->replica});
     check_certificate(findings, &answer->certificate_expires_s, config->client_tls, "ssl", now_s);

@@ -31,6 +31,14 @@ static bool advises(const char *words)
     return count_findings() == 1 && strstr(answer.findings.items[0].help.data, words) != NULL;
 }
 
+static void known_users_without_a_required_password_are_noted(void)
+{
+    config->digest_users_source = "users";
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, "without a password"));
+    config->enforce_auth_enabled = true;
+    CU_ASSERT_EQUAL(count_findings(), 0);
+}
+
 static void a_filling_disk_is_reported_in_time(void)
 {
     readings.disk_full_in_ms = INT64_C(13) * 3600 * 1000;
@@ -117,6 +125,7 @@ static const zk_test_t tests[] = {
     {"the advice depends on the configuration", the_advice_depends_on_the_configuration},
     {"a slow disk is usable until it hangs", a_slow_disk_is_usable_until_it_hangs},
     {"archive problems are reported", archive_problems_are_reported},
+    {"known users without a required password are noted", known_users_without_a_required_password_are_noted},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_health_report, "server/health_report", tests, setup, NULL);
