@@ -6,23 +6,48 @@
 
 enum { LEADER_MS_MAX = 30000, POLL_MS = 20 };
 
-/* A drained server is about to stop, and the leader does not know which are: if there is one, choose among the rest. */
-static int64_t choose_successor(const zk_operator_t *op)
+/* Why no quorum could follow server SID, or NULL.  A handover replaces the connections between the voters, which
+ * outlive an expired certificate or a new firewall rule.  HEALTH may be NULL; what it does not know is no obstacle. */
+static const char *find_obstacle(const zk_operator_t *op, const zk_health_t *health, int64_t sid)
 {
-    const zk_surveyed_t *best = NULL;
-    bool has_drained = false;
+    const zk_health_member_t *successor = health != NULL ? zk_health_find(health, sid) : NULL;
+    bool connects[ZK_VOTERS_MAX] = {false};
+    const char *obstacle = NULL, *problem;
+
+    for (int32_t i = 0; successor != NULL && i < op->servers->voters_count; i++) {
+        const zk_health_member_t *voter = zk_health_find(health, op->servers->voters[i]->sid);
+
+        connects[i] = voter == NULL || zk_health_link(health, voter, successor, &problem) < ZK_PROBE_NO_QUORUM_PORT;
+        if (!connects[i])
+            obstacle = problem;
+    }
+    return obstacle == NULL || zk_quorum_reached(op->servers, connects) ? NULL : obstacle;
+}
+
+/* The leader does not know which servers are drained, and so about to stop, or cannot be followed.  If there is such
+ * a server, choose among the rest.  *OBSTACLE: none can be followed. */
+static int64_t choose_successor(const zk_operator_t *op, const zk_health_t *health, const char **obstacle)
+{
+    const zk_surveyed_t *best = NULL, *drained = NULL;
 
     for (int32_t i = 0; i < op->count; i++) {
         const zk_surveyed_t *item = &op->members[i];
 
         if (item == op->leader || item->code != ZK_CODE_OK || zk_quorum_weight(op->servers, item->member->sid) == 0)
             continue;
-        if (item->status.is_drained)
-            has_drained = true;
+        if (find_obstacle(op, health, item->member->sid) != NULL)
+            *obstacle = find_obstacle(op, health, item->member->sid);
+        else if (item->status.is_drained)
+            drained = item;
         else if (item->is_synced && (best == NULL || item->lag_ms < best->lag_ms))
             best = item;
     }
-    return has_drained && best != NULL ? best->member->sid : ZK_NO_SERVER;
+    if (*obstacle == NULL && (drained == NULL || best == NULL))
+        return ZK_NO_SERVER;
+    if (best == NULL && drained == NULL)
+        return ZK_NO_SERVER;
+    *obstacle = NULL;
+    return (best != NULL ? best : drained)->member->sid;
 }
 
 /* Does FORMER lead, with no handover under way? */
@@ -57,8 +82,10 @@ static int await_successor(zk_operator_t *op, const zk_operator_plan_t *plan, in
 
 int zk_handover(zk_operator_t *op, const zk_operator_plan_t *plan)
 {
-    int64_t former;
+    int64_t former, successor = plan->successor;
     zk_surveyed_t *leader;
+    const zk_health_t *health;
+    const char *obstacle = NULL;
 
     if (op->servers == NULL)
         return zk_operator_fail(op, ZK_VERB_FAILED, "this server runs alone: there is none to hand over to");
@@ -72,7 +99,14 @@ int zk_handover(zk_operator_t *op, const zk_operator_plan_t *plan)
         fprintf(op->verbs->out, "server %" PRId64 " leads already\n", former);
         return ZK_VERB_OK;
     }
-    zk_operator_order(op, leader, ZK_ORDER_HANDOVER, plan->has_successor ? plan->successor : choose_successor(op));
+    health = zk_operator_check_health(op, false);
+    if (plan->has_successor)
+        obstacle = find_obstacle(op, health, successor);
+    else
+        successor = choose_successor(op, health, &obstacle);
+    if (obstacle != NULL)
+        return zk_operator_fail(op, ZK_VERB_FAILED, "server %" PRId64 " does not hand over: %s", former, obstacle);
+    zk_operator_order(op, leader, ZK_ORDER_HANDOVER, successor);
     if (leader->code == ZK_CODE_UNIMPLEMENTED)
         return zk_operator_fail(op, ZK_VERB_FAILED, "the leader, server %" PRId64 ", cannot hand over: it "
                                 ZK_OPERATOR_FOREIGN ". When it is stopped, the others elect a leader", former);

@@ -118,3 +118,15 @@ def test_a_yes_keeps_the_quorum_with_many_seeds(ours):
         if time.monotonic() >= end:
             break
     print('rounds by (yes, survived):', dict(outcomes))
+
+
+def test_a_handover_is_rejected_if_no_quorum_could_follow_the_successor(ours):
+    ensemble = Breakable(ours, 3).start()
+    leader = ensemble.leader()
+    first, second = ensemble.followers()
+    for member in first, second:
+        ensemble.set_certificate(member, days=(-2, -1))
+        ask(member, 'reload')
+        assert 'cannot connect to server %d' % member.sid in ask(leader, 'handover', member.sid, code=1).stderr
+    assert 'does not hand over' in ask(leader, 'handover', code=1).stderr
+    assert ensemble.leader() is leader and can_write(ensemble, PATIENCE)
