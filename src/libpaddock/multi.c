@@ -200,6 +200,13 @@ static void put_path(const zhandle_t *zh, zoo_op_result_t *result, zk_str_t path
     result->valuelen = (int)size + 1;
 }
 
+static void fail(zoo_op_result_t *result, int rc)
+{
+    result->err = rc;
+    result->value = NULL;
+    result->stat = NULL;
+}
+
 /* Read the entry that follows HEADER into RESULT; false when it does not decode. */
 static bool read_entry(zk_api_request_t *request, const zk_multi_header_t *header,
                        zoo_op_result_t *result, zk_reader_t *reader)
@@ -214,9 +221,7 @@ static bool read_entry(zk_api_request_t *request, const zk_multi_header_t *heade
     case ZK_OP_ERROR:
         if (!zk_record_decode(&zk_record_error_response, &error, reader, NULL))
             return false;
-        result->err = error.err;
-        result->value = NULL;
-        result->stat = NULL;
+        fail(result, error.err);
         return true;
     case ZK_OP_CREATE:
         if (!zk_record_decode(&zk_record_create_response, &create, reader, NULL))
@@ -249,7 +254,7 @@ static int fail_all(zk_api_request_t *request, int rc)
     int i;
 
     for (i = 0; request->results != NULL && i < request->count; i++)
-        request->results[i].err = rc;
+        fail(&request->results[i], rc);
     return rc;
 }
 

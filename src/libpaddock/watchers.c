@@ -43,6 +43,16 @@ static void append_once(zk_watcher_list_t *list, zk_watcher_t watcher)
         append(list, watcher);
 }
 
+static void drop(zk_watcher_list_t *list, zk_watcher_t watcher)
+{
+    int at = find(list, watcher);
+
+    if (at >= 0) {
+        list->count--;
+        memmove(list->items + at, list->items + at + 1, (size_t)(list->count - at) * sizeof(*list->items));
+    }
+}
+
 static void append_all(zk_watcher_list_t *list, const zk_watcher_list_t *from)
 {
     int i;
@@ -119,30 +129,27 @@ void zk_watchers_remove(zhandle_t *zh, const char *path, int32_t type, zk_watche
 
     for (kind = 0; kind < ZK_WATCH_KINDS; kind++) {
         zk_watcher_list_t *list;
-        int at;
 
         if (!type_means(type, (zk_watch_kind_t)kind))
             continue;
         list = zk_map_str_get(&zh->watchers[kind], zk_str(path));
         if (list == NULL)
             continue;
-        at = watcher.fn != NULL ? find(list, watcher) : -1;
-        if (at >= 0) {
-            list->count--;
-            memmove(list->items + at, list->items + at + 1,
-                    (size_t)(list->count - at) * sizeof(*list->items));
-        }
+        drop(list, watcher);
         if (watcher.fn == NULL || list->count == 0)
             free_list(zk_map_str_remove(&zh->watchers[kind], zk_str(path)));
     }
 }
 
-/* Move the one-shot watches of KIND on PATH to LIST. */
+/* Move the one-shot watches of KIND on PATH to the end of LIST, also those that are in it already. */
 static void use_up(zhandle_t *zh, zk_watch_kind_t kind, const char *path, zk_watcher_list_t *list)
 {
     zk_watcher_list_t *used = zk_map_str_remove(&zh->watchers[kind], zk_str(path));
 
-    append_all(list, used);
+    for (int i = 0; used != NULL && i < used->count; i++) {
+        drop(list, used->items[i]);
+        append(list, used->items[i]);
+    }
     free_list(used);
 }
 

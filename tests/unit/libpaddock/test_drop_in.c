@@ -121,6 +121,16 @@ static void a_deletion_calls_child_watchers_first(void)
     CU_ASSERT_STRING_EQUAL(events, "ca");
 }
 
+static void a_deletion_calls_a_watcher_of_both_kinds_with_the_data_watchers(void)
+{
+    CU_ASSERT_EQUAL(zoo_wexists(zh, "/a", on_event, &letters[0], NULL), ZOK);
+    CU_ASSERT_EQUAL(zoo_wget_children(zh, "/a", on_event, &letters[0], NULL), ZOK);
+    CU_ASSERT_EQUAL(zoo_wget_children(zh, "/a", on_event, &letters[2], NULL), ZOK);
+    script_event(ZK_EVENT_TYPE_DELETED, "/root/a");
+    catch_up();
+    CU_ASSERT_STRING_EQUAL(events, "ca");
+}
+
 static void the_client_id_follows_the_session(void)
 {
     const clientid_t *id = zoo_client_id(zh);
@@ -160,6 +170,23 @@ static void a_failed_multi_has_no_values(void)
     CU_ASSERT_PTR_NULL(result.value);
 }
 
+static void a_multi_without_a_response_has_no_values(void)
+{
+    char path[8];
+    struct Stat stat;
+    zoo_op_t ops[2];
+    zoo_op_result_t results[2];
+
+    zoo_create_op_init(&ops[0], "/a", "", 0, &ZOO_OPEN_ACL_UNSAFE, ZOO_PERSISTENT, path, sizeof(path));
+    zoo_set_op_init(&ops[1], "/a", "", 0, -1, &stat);
+    catch_up();
+    CU_ASSERT_EQUAL(zoo_amulti(zh, 2, ops, results, NULL, NULL), ZOK);
+    zk_client_leave_server(zh->client, "the test");
+    CU_ASSERT_EQUAL(zookeeper_process(zh, 0), ZOK);
+    CU_ASSERT_EQUAL(results[0].err, ZCONNECTIONLOSS);
+    CU_ASSERT_TRUE(results[0].value == NULL && results[1].stat == NULL);
+}
+
 static const zk_test_t tests[] = {
     {"a request is sent while the loop waits", a_request_is_sent_while_the_loop_waits},
     {"a loop that waits only for its socket gets its callbacks",
@@ -167,10 +194,13 @@ static const zk_test_t tests[] = {
     {"a watch that is being set survives the removal of another",
      a_watch_that_is_being_set_survives_the_removal_of_another},
     {"a deletion calls child watchers first", a_deletion_calls_child_watchers_first},
+    {"a deletion calls a watcher of both kinds with the data watchers",
+     a_deletion_calls_a_watcher_of_both_kinds_with_the_data_watchers},
     {"the client id follows the session", the_client_id_follows_the_session},
     {"only getconfig leaves the chroot", only_getconfig_leaves_the_chroot},
     {"the server judges characters beyond ASCII", the_server_judges_characters_beyond_ascii},
     {"a failed multi has no values", a_failed_multi_has_no_values},
+    {"a multi without a response has no values", a_multi_without_a_response_has_no_values},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_drop_in, "libpaddock/drop_in", tests, setup, teardown);
