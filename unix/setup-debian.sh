@@ -19,7 +19,7 @@ quick="$build libcunit1-dev"
 core="$quick ninja-build mold python3 python3-pytest python3-pytest-xdist python3-pytest-timeout python3-kazoo
     zookeeper zookeeper-bin python3-zookeeper libzookeeper-java libzookeeper-mt-dev libcurator-recipes-java default-jdk-headless
     golang-go golang-github-samuel-go-zookeeper-dev
-    libsasl2-modules openssl netcat-openbsd procps iproute2 nftables faketime man-db bash-completion"
+    libzookeeper-st2 libsasl2-modules openssl netcat-openbsd procps iproute2 nftables faketime man-db bash-completion"
 test="$core
     libsasl2-modules-gssapi-mit krb5-kdc krb5-admin-server krb5-user python3-gssapi python3-pure-sasl
     chromium chromium-driver python3-selenium
