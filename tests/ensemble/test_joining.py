@@ -15,7 +15,8 @@ from harness.trees import same_tree
 @pytest.mark.no_retry('checks for lost writes')
 def test_writes_during_a_snapshot_come_from_the_log_of_the_leader(ours):
     """They are several times what the leader may keep in memory for one learner."""
-    ensemble = steps.patient([ours] * 3, cfg={'memoryLimitInMb': '128', 'initLimit': '600', 'syncLimit': '600'}).start(leader=3)
+    cfg = {'memoryLimitInMb': '128', 'initLimit': '600', 'syncLimit': '600', 'commitLogCount': '50', 'snapshotSizeFactor': '-1'}
+    ensemble = steps.patient([ours] * 3, cfg=cfg).start(leader=3)
     new, leader = ensemble[1], ensemble[3]
     new.kill()
     shutil.rmtree(steps.files_of(new))
