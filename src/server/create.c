@@ -182,8 +182,10 @@ static apr_status_t start_alone(zk_server_t *server, zk_note_t *note)
     int64_t last_zxid;
     apr_status_t rv = zk_load(server->store, server->replica, server->source, &last_zxid, note);
 
-    if (rv == APR_SUCCESS)
-        rv = start_threads(server, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    zk_server_record_standalone(server, last_zxid);
+    rv = start_threads(server, note);
     if (rv != APR_SUCCESS)
         return rv;
     zk_server_read_clocks(server); /* loading may have taken long */

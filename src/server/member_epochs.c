@@ -5,6 +5,7 @@
 #include "base/log.h"
 #include "server/server_internal.h"
 #include "store/held.h"
+#include "store/standalone_run.h"
 
 /* Give the replica the highest zxid that a server without a vote had: if the others have as much,
  * they need not wait for an operator. */
@@ -41,6 +42,10 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_ep
         rv = zk_store_has_state(server->store, scratch, note);
     if (rv == APR_SUCCESS)
         rv = zk_store_may_vote(server->store, may_vote, scratch, note);
+    if (rv == APR_SUCCESS && *may_vote && zk_standalone_run_has_writes(server->store, last_zxid, scratch)) {
+        zk_warn("This member has acknowledged writes as a standalone server: it follows only a leader that has them");
+        zk_replica_held(server->replica, last_zxid);
+    }
     apr_pool_destroy(scratch);
     if (rv != APR_SUCCESS)
         return rv;
@@ -67,6 +72,17 @@ apr_status_t zk_server_forget_epochs(zk_server_t *server, zk_note_t *note)
     rv = zk_epoch_forget(server->store, scratch, note);
     apr_pool_destroy(scratch);
     return rv;
+}
+
+void zk_server_record_standalone(zk_server_t *server, int64_t last_zxid)
+{
+    zk_note_t note = {""};
+    apr_pool_t *scratch;
+
+    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
+    if (zk_standalone_run_begin(server->store, last_zxid, scratch, &note) != APR_SUCCESS)
+        zk_warn("If this server returns to its ensemble, its standalone writes may be discarded: %s", note.text);
+    apr_pool_destroy(scratch);
 }
 
 /* The replica asks only once, so this waits for a file in use.  A refused server has no role that the wait delays. */

@@ -12,6 +12,9 @@ apr_status_t zk_server_forget_epochs(zk_server_t *server, zk_note_t *note);
 apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_epochs_t *epochs,
                                    bool *may_vote, zk_note_t *note);
 
+/* After the load of a standalone server: see zk_standalone_run_begin.  A failure is logged. */
+void zk_server_record_standalone(zk_server_t *server, int64_t last_zxid);
+
 /* Carry out ZK_ACTION_SAVE_REFUSAL.  A failure is logged. */
 void zk_server_save_refusal(zk_server_t *server, int64_t epoch);
 

@@ -36,16 +36,24 @@ void zk_logged_forget(const zk_store_t *store, apr_pool_t *scratch)
     (void)apr_file_remove(path_of(store, scratch), scratch);
 }
 
-void zk_logged_check(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch)
+int64_t zk_logged_zxid(const char *log_dir, apr_pool_t *scratch)
 {
-    const zk_store_t logs = {.snapshot_dir = store->log_dir};
+    const zk_store_t logs = {.snapshot_dir = log_dir};
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
     int64_t logged;
+    apr_status_t rv = zk_epoch_read(&logged, &logs, FILE_NAME, scratch, NULL);
 
-    if (zk_epoch_read(&logged, &logs, FILE_NAME, scratch, NULL) == APR_SUCCESS && logged > last_zxid)
+    zk_file_set_patience(patience);
+    return rv == APR_SUCCESS ? logged : -1;
+}
+
+void zk_logged_check(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch)
+{
+    int64_t logged = zk_logged_zxid(store->log_dir, scratch);
+
+    if (logged > last_zxid)
         zk_warn("Transaction logs in '%s' were deleted or truncated: this server had logged zxid 0x%" PRIx64
                 ", but its data ends at 0x%" PRIx64 ". The later writes are lost, unless another server, an archive or "
                 "a backup has them; see \"Disaster recovery\" in the manual",
                 store->log_dir, (uint64_t)logged, (uint64_t)(last_zxid > 0 ? last_zxid : 0));
-    zk_file_set_patience(patience);
 }

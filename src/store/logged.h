@@ -10,6 +10,9 @@ void zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch
 /* Remove the record, before the server itself removes transactions. */
 void zk_logged_forget(const zk_store_t *store, apr_pool_t *scratch);
 
+/* The zxid that is recorded in LOG_DIR; -1 if there is none. */
+int64_t zk_logged_zxid(const char *log_dir, apr_pool_t *scratch);
+
 /* Log a warning if the loaded data, which ends at LAST_ZXID, does not reach the recorded zxid. */
 void zk_logged_check(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch);
 

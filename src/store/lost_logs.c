@@ -12,8 +12,11 @@
  * snapshot without logs is normal there.  An administrator who knows that the logs are gone creates
  * the file `initialize`, which already means that missing data is expected.  A member of an ensemble
  * then has no vote until a leader has sent it the state: it could help to elect a leader that lacks
- * what its lost logs had acknowledged. */
-#include "store/datadir.h"
+ * what its lost logs had acknowledged.
+ *
+ * A log directory is also empty after the first start with restored data (restored.c).  The old dataDir then needs
+ * the logs that were moved away. */
+#include "store/lost_logs.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -23,6 +26,8 @@
 
 #include "base/file.h"
 #include "base/log.h"
+#include "store/datadir.h"
+#include "store/logged.h"
 
 enum { OWNER_BYTES_MAX = 8192 };
 
@@ -57,6 +62,44 @@ static bool may_have_logs(const char *dir, apr_pool_t *scratch)
     size_t count = 0;
 
     return zk_data_files_list(&files, &count, dir, "log", scratch, NULL) != APR_SUCCESS || count > 0;
+}
+
+const char *zk_lost_logs_last_dir(const char *snapshot_dir, apr_pool_t *pool)
+{
+    const zk_store_t store = {.snapshot_dir = snapshot_dir};
+    const char *last;
+
+    (void)find_last_log_dir(&last, &store, pool, NULL);
+    return last;
+}
+
+const char *zk_lost_logs_moved_dir(const char *snapshot_dir, const char *log_dir, apr_pool_t *pool)
+{
+    static const char prefix[] = "before-restore-";
+    size_t length = strlen(log_dir), tail = strlen(ZK_STORE_VERSION_DIR), count = 0;
+    const char *parent, *found = NULL;
+    const char *const *names;
+    const zk_data_file_t *snapshots;
+    int64_t newest, first = INT64_MAX;
+
+    if (length < tail || strcmp(log_dir + length - tail, ZK_STORE_VERSION_DIR) != 0 || may_have_logs(log_dir, pool) ||
+        zk_data_files_list(&snapshots, &count, snapshot_dir, "snapshot", pool, NULL) != APR_SUCCESS || count == 0)
+        return NULL;
+    newest = snapshots[count - 1].zxid;
+    /* The snapshot has all that was logged, for example because a leader has replaced the restored data. */
+    if (is_there(snapshot_dir, ZK_STORE_LOCK_NAME, pool) && zk_logged_zxid(log_dir, pool) <= newest)
+        return NULL;
+    parent = apr_pstrmemdup(pool, log_dir, length - tail);
+    for ((void)zk_dir_list(&names, *parent != '\0' ? parent : ".", pool, NULL); *names != NULL; names++) {
+        const char *path = apr_pstrcat(pool, parent, *names, NULL);
+        int64_t zxid = zk_str_starts_with(zk_str(*names), prefix) ? apr_strtoi64(*names + strlen(prefix), NULL, 16) : 0;
+
+        if (zxid > newest && zxid < first && may_have_logs(path, pool)) {
+            first = zxid;
+            found = path;
+        }
+    }
+    return found;
 }
 
 /* STORE's log directory is empty: did the last server write logs elsewhere, to LAST? */
@@ -98,7 +141,7 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
     const zk_data_file_t *files;
     const zk_data_file_t *logs;
     size_t snapshots = 0, logs_count = 0;
-    const char *last;
+    const char *last, *moved;
     apr_status_t rv =
         zk_data_files_list(&files, &snapshots, store->snapshot_dir, "snapshot", scratch, note);
 
@@ -106,6 +149,16 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
         rv = zk_data_files_list(&logs, &logs_count, store->log_dir, "log", scratch, note);
     if (rv != APR_SUCCESS || snapshots == 0 || logs_count > 0)
         return rv;
+    moved = store->separate ? zk_lost_logs_moved_dir(store->snapshot_dir, store->log_dir, scratch) : NULL;
+    if (moved != NULL) {
+        store->lacks_logs = are_given_up(store, scratch);
+        return store->lacks_logs ? APR_SUCCESS
+                                 : zk_note(note, ZK_E_CONFIG,
+                                           "the data in '%s' is from before a restore, which moved the transaction "
+                                           "logs to '%s'. To undo the restore, move them back to '%s'; to start "
+                                           "without their writes, create the empty file '%s/initialize'",
+                                           store->snapshot_dir, moved, store->log_dir, store->log_parent);
+    }
     if (!is_there(store->snapshot_dir, ZK_STORE_LOCK_NAME, scratch)) {
         if (!are_given_up(store, scratch))
             warn_of_foreign(store, files[snapshots - 1].zxid);

@@ -274,6 +274,7 @@ apr_status_t zk_store_withdraw(zk_store_t *store, int64_t zxid, apr_pool_t *scra
     apr_status_t rv;
 
     zk_store_hold_files(store);
+    zk_logged_forget(store, scratch);
     rv = withdraw_records(store, zxid, scratch, note);
     zk_store_let_files_go(store);
     return rv;

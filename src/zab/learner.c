@@ -245,13 +245,13 @@ static void report_discarded_commits(const zk_zab_t *zab, const zk_quorum_packet
 }
 
 /* A server that has never entered an epoch got its transactions as a standalone server, which acknowledged them alone.
- * Only a leader that has the last one may replace them. */
+ * So did a member with a vote whose `held_zxid` is its last one.  Only a leader that has that one may replace them. */
 static bool discards_standalone_data(const zk_zab_t *zab, const zk_quorum_packet_t *packet)
 {
     int64_t last = zk_zab_last_logged(zab);
+    bool is_standalone = (zab->current_epoch == 0 && zk_zxid_epoch(last) == 0) || zab->held_zxid == last;
 
-    return zab->current_epoch == 0 && last > 0 && zk_zxid_epoch(last) == 0 && packet->type != ZK_PACKET_DIFF &&
-           zk_common_points_latest(packet->data) != last;
+    return is_standalone && last > 0 && packet->type != ZK_PACKET_DIFF && zk_common_points_latest(packet->data) != last;
 }
 
 static void begin_sync(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
@@ -563,6 +563,7 @@ static void saved(zk_zab_t *zab, bool is_current, zk_zab_outputs_t *outputs)
         ZK_ASSERT(zab->accepted_epoch >= learner->epoch && zab->current_epoch == learner->epoch);
         learner->stage = ZK_LEARNER_ACKED;
         zab->may_vote = true;
+        zab->held_zxid = ZK_HELD_UNKNOWN;
         zk_learner_send(zab, ZK_PACKET_ACK, learner->epoch << 32, ZK_STR_NULL, outputs);
     } else {
         return;

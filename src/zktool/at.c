@@ -269,7 +269,7 @@ static int run(const zk_tool_t *tool, const at_words_t *words, const zk_argument
     apr_status_t rv = zk_tool_take_path(&path, tool->pool, &note);
 
     if (rv == APR_SUCCESS)
-        rv = zk_tool_open_history(&history, arguments->words + 1, arguments->count - 1, tool->pool, &note);
+        rv = zk_tool_open_and_warn(&history, tool, arguments->words + 1, arguments->count - 1, &note);
     if (rv == APR_SUCCESS) {
         zk_tool_progress_begin(&progress, tool, history);
         rv = zk_tool_open_past(&past, history, "--at", words->at, path, tool->pool, &note);

@@ -25,10 +25,12 @@
 enum { ATTEMPTS_MAX = 5 };
 
 /* The last state that the COUNT folders or configurations WORDS hold. */
-static apr_status_t read_state(zk_past_t **past, const char *const *words, int count,
-                               apr_pool_t *pool, zk_note_t *note)
+static apr_status_t read_state(zk_past_t **past, const zk_tool_t *tool, const char *const *words, int count,
+                               zk_note_t *note)
 {
-    zk_history_t *history;
+    apr_pool_t *pool = tool->pool;
+    zk_history_t *history = NULL;
+    bool is_certain;
     apr_status_t rv = APR_EGENERAL;
     int i;
 
@@ -39,6 +41,13 @@ static apr_status_t read_state(zk_past_t **past, const char *const *words, int c
     }
     if (rv != APR_SUCCESS)
         return rv;
+    if (zk_tool_lacks_logs(history, &is_certain, pool)) {
+        if (is_certain) /* a scheduled job would not notice a warning */
+            return zk_note(note, ZK_E_NOT_FOUND,
+                           "no transaction logs were found in %s, because the server has a dataLogDir; pass that "
+                           "directory too, or the zoo.cfg", history->folders);
+        fputs("warning: " ZK_TOOL_NO_LOGS "\n", tool->err);
+    }
     if (!zk_past_agrees(*past))
         return zk_note(note, ZK_E_CORRUPT,
                        "the digest in the log does not agree with the tree at zxid 0x%" PRIx64 "%s",
@@ -124,7 +133,7 @@ int zk_tool_backup(zk_tool_t *tool, const zk_arguments_t *arguments)
                 file);
         return ZK_TOOL_FAILED;
     }
-    if (read_state(&past, arguments->words + 1, arguments->count - 1, tool->pool, &note) != APR_SUCCESS ||
+    if (read_state(&past, tool, arguments->words + 1, arguments->count - 1, &note) != APR_SUCCESS ||
         write_file(past, file, tool->pool, &note) != APR_SUCCESS)
         return zk_tool_report(tool, &note);
     tell_written(tool, past, file);

@@ -10,6 +10,7 @@
 #include "wire/opcode.h"
 #include "zktool/archive_files.h"
 #include "zktool/at.h"
+#include "zktool/history_files.h"
 #include "zktool/new_epoch.h"
 #include "zktool/text.h"
 
@@ -206,8 +207,7 @@ const char *zk_candidate_missing_logs(const zk_candidate_t *candidate)
     for (size_t i = 0; i < history->logs_count; i++)
         if (zk_data_name_compression(history->logs[i].path) == ZK_COMPRESSION_NONE) /* not the archive's */
             return NULL;
-    return "no transaction logs were found in this data directory, so later writes may be missing; if the server has "
-           "a dataLogDir, that directory must be among the sources";
+    return ZK_TOOL_NO_LOGS;
 }
 
 void zk_candidate_print_restore(FILE *out, const zk_candidate_t *candidate)

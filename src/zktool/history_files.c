@@ -9,6 +9,8 @@
 #include <apr_tables.h>
 
 #include "base/plat.h"
+#include "store/datadir.h"
+#include "store/lost_logs.h"
 #include "tree/path.h"
 #include "zktool/archive_files.h"
 #include "zktool/configured.h"
@@ -130,6 +132,25 @@ apr_status_t zk_tool_add_rest(const zk_history_t *history, apr_status_t rv, apr_
     return add_to_note(note, rv, zk_tool_describe_rest(history, pool));
 }
 
+/* Open SOURCES.  The logs that a restore has moved out of a dataLogDir belong to the old dataDir. */
+static apr_status_t open_sources(zk_history_t **history, sources_t *sources, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_array_header_t *dirs = sources->dirs;
+    int given = dirs->nelts;
+    apr_status_t rv = zk_history_open(history, (const char *const *)(void *)dirs->elts, (size_t)given, pool, note);
+
+    for (size_t i = 0; rv == APR_SUCCESS && i < (*history)->dirs_count; i++)
+        for (size_t k = 0; k < (*history)->dirs_count; k++) {
+            const char *moved = i != k ? zk_lost_logs_moved_dir((*history)->dirs[i], (*history)->dirs[k], pool) : NULL;
+
+            if (moved != NULL)
+                APR_ARRAY_PUSH(dirs, const char *) = moved;
+        }
+    if (dirs->nelts == given)
+        return rv;
+    return zk_history_open(history, (const char *const *)(void *)dirs->elts, (size_t)dirs->nelts, pool, note);
+}
+
 apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *words, int count,
                                   apr_pool_t *pool, zk_note_t *note)
 {
@@ -150,13 +171,45 @@ apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *wor
         rv = add_word(&sources, words[i], pool, note);
     if (rv != APR_SUCCESS)
         return rv;
-    rv = zk_history_open(history, (const char *const *)(void *)sources.dirs->elts,
-                         (size_t)sources.dirs->nelts, pool, note);
+    rv = open_sources(history, &sources, pool, note);
     if (rv != APR_SUCCESS)
         return add_to_note(note, rv, describe_rest(sources.unread, sources.older, pool));
     (*history)->unread = sources.unread;
     (*history)->older = sources.older;
     return APR_SUCCESS;
+}
+
+bool zk_tool_lacks_logs(const zk_history_t *history, bool *is_certain, apr_pool_t *pool)
+{
+    bool lacks = false;
+
+    *is_certain = false;
+    for (size_t i = 0; i < history->logs_count; i++)
+        if (zk_data_name_compression(history->logs[i].path) == ZK_COMPRESSION_NONE) /* not the archive's */
+            return false;
+    for (size_t i = 0; i < history->dirs_count; i++) {
+        const char *dir = history->dirs[i], *last = zk_lost_logs_last_dir(dir, pool);
+
+        if (strcmp(zk_tool_base_name(dir), ZK_STORE_VERSION_DIR) != 0 && last == NULL)
+            continue;
+        if ((last != NULL && strcmp(last, ".") == 0) ||
+            zk_tool_is_file(apr_pstrcat(pool, dir, "/" ZK_STORE_UNSTARTED, NULL), pool))
+            return false; /* a log directory, or restored data: no log was written yet */
+        lacks = true;
+        *is_certain |= last != NULL;
+    }
+    return lacks;
+}
+
+apr_status_t zk_tool_open_and_warn(zk_history_t **history, const zk_tool_t *tool, const char *const *words, int count,
+                                   zk_note_t *note)
+{
+    apr_status_t rv = zk_tool_open_history(history, words, count, tool->pool, note);
+    bool is_certain;
+
+    if (rv == APR_SUCCESS && zk_tool_lacks_logs(*history, &is_certain, tool->pool))
+        fputs("warning: " ZK_TOOL_NO_LOGS "\n", tool->err);
+    return rv;
 }
 
 /* ---- moments ---- */

@@ -14,6 +14,18 @@
 apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *words, int count,
                                   apr_pool_t *pool, zk_note_t *note);
 
+/* True if HISTORY has a data directory without the directory of its logs.  *IS_CERTAIN is false if the server has left
+ * no record of a dataLogDir, so that there may be no logs at all. */
+bool zk_tool_lacks_logs(const zk_history_t *history, bool *is_certain, apr_pool_t *pool);
+
+#define ZK_TOOL_NO_LOGS                                                                                                \
+    "no transaction logs were found in this data directory, so later writes may be missing; if the server has a "      \
+    "dataLogDir, that directory must be among the sources"
+
+/* As zk_tool_open_history, and print ZK_TOOL_NO_LOGS as a warning if the history lacks its logs. */
+apr_status_t zk_tool_open_and_warn(zk_history_t **history, const zk_tool_t *tool, const char *const *words, int count,
+                                   zk_note_t *note);
+
 /* What may have the transactions before those of HISTORY, as the end of a message: "; the archive
  * '...' is missing".  Empty if nothing may. */
 const char *zk_tool_describe_rest(const zk_history_t *history, apr_pool_t *pool);

@@ -189,7 +189,7 @@ int zk_tool_restore_subtree(zk_tool_t *tool, const zk_arguments_t *arguments)
         return zk_tool_refuse(tool, arguments, "--dry-run and --yes exclude each other");
     if (zk_tool_take_path(&words.path, tool->pool, &note) != APR_SUCCESS)
         return zk_tool_report(tool, &note);
-    rv = zk_tool_open_history(&history, arguments->words, arguments->count, tool->pool, &note);
+    rv = zk_tool_open_and_warn(&history, tool, arguments->words, arguments->count, &note);
     scope = zk_subtree_scope(zk_str(words.path));
     if (rv == APR_SUCCESS)
         rv = zk_tool_open_past(&past, history, "--at", words.at,

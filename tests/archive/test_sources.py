@@ -120,6 +120,36 @@ def test_a_data_directory_without_its_logs_is_reported(build, tool):
     assert tool('ls', '/', 'new').strip() == '[a, zookeeper]'
 
 
+def test_no_command_silently_reads_a_data_directory_without_its_logs(build, folder, tool):
+    server = Server(build.server, split=True).start()
+    Client(server).create('/a')
+    server.kill()
+    assert 'no transaction logs' in tool('backup', 'backup', server.data_dir, code=1)
+    assert not Path(folder, 'backup').exists()
+    for command in (['ls', '/'], ['export', '/'], ['history', '/'], ['diff', '0x0', 'now', '/'], ['check']):
+        assert 'no transaction logs' in tool(*command, server.data_dir, code=None)
+        assert 'no transaction logs' not in tool(*command, server.config_path, code=None)
+    tool('backup', 'backup', server.data_dir, server.cfg['dataLogDir'])
+    next(Path(server.cfg['dataLogDir']).glob('*/log.*')).unlink()
+    assert 'deleted or truncated' in tool('check', server.config_path, code=1)
+
+
+def test_undoing_a_restore_needs_the_logs_that_it_moved(build, folder, tool):
+    server = Server(build.server, split=True).start()
+    Client(server).create('/a')
+    server.stop()
+    tool('restore-at', '--at', '0x1', '--to', 'new', server.config_path)
+    Server(build.server, {'dataDir': Path(folder, 'new'), 'dataLogDir': server.cfg['dataLogDir']}).start().stop()
+    assert 'move them back' in tool('check', server.config_path, code=2)
+    server.launch().wait_for_log('move them back')
+    tool('recover', '--to', 'recovered', server.config_path)
+    assert tool('ls', '/', 'recovered').strip() == '[a, zookeeper]'
+    server.kill()
+    for log in Path(server.cfg['dataLogDir']).glob('before-restore-*/log.*'):
+        log.rename(log.parent.parent / 'version-2' / log.name)
+    assert Client(server.start()).exists('/a')
+
+
 def test_a_copied_data_directory_without_its_logs_is_reported_despite_its_archive(build, archive, tool):
     server = Server(build.server, {'archive.dir': archive, 'archive.maxAge': '2s'}, split=True).start()
     Client(server).create('/a')

@@ -73,6 +73,31 @@ def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(en
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
 
 
+@pytest.mark.no_retry('checks for lost writes')
+def test_a_member_keeps_the_writes_of_a_standalone_run(ensemble):
+    create(ensemble.start()[1], '/before')
+    same_tree(ensemble)
+    for member in ensemble:
+        member.kill()
+    run_alone(ensemble[1], lambda client: client.create('/kept'))
+    run_alone(ensemble[1], sessions=0)
+    launch(ensemble, 2, 3).settle()
+    ensemble[1].launch().wait_for_log('To keep this data')
+    ensemble[1].stop()
+    assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
+
+
+def test_a_member_returns_after_a_standalone_run_without_writes(ensemble):
+    create(ensemble.start()[1], '/before')
+    same_tree(ensemble)
+    for member in ensemble:
+        member.kill()
+    run_alone(ensemble[1], sessions=2)
+    launch(ensemble, 2, 3).settle()
+    assert '/before' in same_tree(launch(ensemble, 1).settle())
+    assert not (files_of(ensemble[1]) / 'paddock.standalone').exists()
+
+
 def run_and_restart_alone(member, *paths):
     """Afterwards the newest snapshot has all transactions."""
     run_alone(member, lambda client: [client.create(path) for path in paths])

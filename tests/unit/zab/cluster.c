@@ -630,7 +630,7 @@ void cluster_start(int64_t sid)
     ZK_ASSERT(server->zab == NULL);
     server->zab = zk_zab_create(&server->options);
     load_disk(server);
-    if (server->is_held_known)
+    if (server->is_held_known && !server->may_vote)
         zk_zab_held(server->zab, server->held_zxid);
     zk_zab_start(server->zab, server->accepted_epoch, server->current_epoch, server->may_vote,
                  cluster_ms, &outputs);
