@@ -380,7 +380,8 @@ static void take_login_answers(zk_server_t *server)
 
     while (server->logins != NULL && (answer = zk_login_thread_answer(server->logins)) != NULL) {
         zk_event_t proved = {.type = ZK_EVENT_CLIENT_PROVED,
-                             .client_proved = {answer->client, zk_str("sasl"), zk_str(answer->identity)}};
+                             .client_proved = {
+                                 .client = answer->client, .scheme = zk_str("sasl"), .id = zk_str(answer->identity)}};
         zk_event_t answered = {.type = ZK_EVENT_CLIENT_ANSWERED,
                                .client_answered = {answer->client, answer->token, answer->why}};
 

@@ -203,7 +203,7 @@ struct zk_zab {
     bool may_vote;
     zk_zab_standing_t standing;
     int64_t held_zxid;      /* while it may not vote: the last zxid that its damaged files prove it
-                             * held */
+                             * held; else that of its writes as a standalone server, if any */
     bool asks_for_snapshot; /* report an empty state to the next leader, once, to get a snapshot */
     int64_t doubted_zxid;   /* a difference after this zxid was refused once; 0: none */
     bool shuts_down, is_stopped;
