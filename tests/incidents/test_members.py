@@ -68,7 +68,7 @@ def test_a_closed_member_refuses_and_local_sessions_are_kicked(build):
 
     assert rows(zkcli(build, ensemble[1], 'kick', '--connection', session_of(victim), login=root))[0]['server'] == '3'
     assert_closed(victim)
-    victim = victim.renewed(ensemble[3])
+    victim = victim.renewed(ensemble[3]).authenticate(b'bob:pw')
     assert ask(build, ensemble[2], 'kick', session_of(victim), login=root)['ended']
     assert_closed(victim)
     with pytest.raises(ConnectionError):
