@@ -116,7 +116,7 @@ static void a_late_event_for_an_old_connection_does_not_reach_the_next_one_in_it
 static void prove(const client_t *client, const char *id)
 {
     fixture_step((zk_event_t){.type = ZK_EVENT_CLIENT_PROVED,
-                              .client_proved = {view_of(client)->client, zk_str("x509"), zk_str(id)}});
+                              .client_proved = {view_of(client)->client, zk_str("x509"), zk_str(id), false}});
 }
 
 static void a_proved_identity_admits_a_client_where_its_scheme_is_enforced(void)

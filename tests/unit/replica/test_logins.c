@@ -27,7 +27,7 @@ static void answer(const client_t *client, zk_str_t token, const char *failure)
 static void prove(const client_t *client, const char *id)
 {
     fixture_step((zk_event_t){.type = ZK_EVENT_CLIENT_PROVED,
-                              .client_proved = {client_handle(client), zk_str("sasl"), zk_str(id)}});
+                              .client_proved = {client_handle(client), zk_str("sasl"), zk_str(id), false}});
 }
 
 static void tokens_are_passed_on_and_answered_byte_for_byte(void)
