@@ -25,6 +25,13 @@ static void three_with_masters(sim_config_t *config)
     config->observer_masters = true;
 }
 
+/* A held write would be committed in the next epoch, which must stay empty. */
+static void masters_without_holding(sim_config_t *config)
+{
+    three_with_masters(config);
+    config->hold_ms = 0;
+}
+
 static void three_in_groups(sim_config_t *config)
 {
     three(config);
@@ -425,7 +432,7 @@ const story_t sim_stories_changes[] = {
     {"observers", "observers that are about to get a vote have one in an election",
      "observers_wait_for_their_vote", five, observers_get_a_vote, 12},
     {"demoted", "an observer does not wait for commits of an epoch that has ended", "master_awaits_old_epoch",
-     three_with_masters, demoted_with_more, 12},
+     masters_without_holding, demoted_with_more, 12},
     /* No code is for these cases alone; the checkers and the calm phase notice what goes wrong. */
     {"steps", "a leader that a change removes may end at each step of the change", NULL, three,
      at_each_step, 40},

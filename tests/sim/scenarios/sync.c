@@ -143,6 +143,22 @@ static void forget_alone(sim_t *sim, int variant)
     story_pass(sim, 1000);
 }
 
+/* A follower loses its leader while its disk is still writing the last proposals. */
+static void leader_lost_while_writing(sim_t *sim, int variant)
+{
+    sim_server_t *old = story_leader(sim, 3), *slow = story_follower(sim, variant % 2);
+
+    story_commits(sim, 20);
+    story_slow_disk(sim, slow, 300);
+    story_commits(sim, 5 + variant);
+    story_off(sim, old);
+    story_pass(sim, 2000);
+    story_slow_disk(sim, slow, 1);
+    story_on(sim, old);
+    story_leader(sim, 3);
+    story_commits(sim, 10);
+}
+
 static void many_outstanding(sim_config_t *config)
 {
     snapshots_often(config);
@@ -373,7 +389,7 @@ const story_t sim_stories_sync[] = {
     {"2845", "tree and log are equal when a role ends", "tail_not_applied", many_sessions,
      forget_alone, 12},
     {"4712", "writes of an old role end before the next election", "role_ends_without_drain",
-     many_sessions, forget_alone, 12},
+     many_sessions, leader_lost_while_writing, 12},
     {"4837", "no snapshot contains uncommitted transactions", "snapshot_without_role",
      many_outstanding, taught_uncommitted, 24},
     /* The same fault from another side: it is detected only together with that of the row above. */
