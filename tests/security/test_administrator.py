@@ -10,9 +10,10 @@ from pathlib import Path
 
 import pytest
 
+from harness import wine
 from harness.certificates import with_tls
 from harness.processes import run
-from harness.server import Server
+from harness.server import Server, command_of
 from harness.waiting import PATIENCE, wait_for
 
 pytestmark = pytest.mark.apart('the servers require a login or a certificate')
@@ -23,7 +24,7 @@ MAGIC = b'\xa5PMT'
 
 
 def ask(server, *words, code):
-    return run(server.kind, *words, server.config_path, merged=True, code=code).stdout
+    return (wine.run if server.is_windows else run)(server.kind, *words, server.config_path, merged=True, code=code).stdout
 
 
 def start_tls_only(ours, authority, certificate, **settings):
@@ -38,7 +39,7 @@ def test_a_required_login_does_not_apply(ours):
     server = Server(ours, LOGIN).start()
     assert 'is drained' in ask(server, 'drain', '--force', code=0)
     assert 'is drained' in ask(server, 'health', code=None)
-    assert 'serves only clients that log in' in run(ours, 'undrain', server.address, merged=True, code=3).stdout
+    assert 'serves only clients that log in' in run(*command_of(ours), 'undrain', server.address, merged=True, code=3).stdout
     assert not list(Path(server.data_dir).rglob('*permit*'))
 
 

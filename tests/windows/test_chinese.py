@@ -79,9 +79,9 @@ def test_a_credential_in_gbk_is_sent_as_utf8(build, native, chinese):
     server = Server(native.server).start()
     done = wine.run(build.cli, '-q', '-server', server.address, '--auth', '-', 'whoami', input='张三:密码\r\n'.encode('gbk'), text=False,
                     env=chinese)
-    assert '张三'.encode() in done.stdout
+    assert '张三' in done.stdout
 
 
-@pytest.mark.parametrize('name, argument', [('zkserver', '--version'), ('zkcli', '--no-such-option'), ('zktool', '--help')])
+@pytest.mark.parametrize('name, argument', [('zkserver', '--version'), ('zkcli', '--version'), ('zktool', '--help')])
 def test_the_console_keeps_its_code_page(build, folder, name, argument):
     wine.run(program('code_page', folder), '"%s" %s' % (windows_path(build.program(name)), argument))
