@@ -43,6 +43,7 @@ zk_zab_t *zk_zab_create(const zk_zab_options_t *options)
         zk_voters_init(&zab->voters, options->servers);
     zab->will_observe = own->is_observer;
     zab->appointed = zab->silent_sid = zab->handover.announced = -1;
+    own->features &= ~(uint32_t)ZK_ZAB_FEATURE_HEARTBEAT; /* the timeout alone decides */
     if (own->leader_timeout_ms > 0)
         own->features |= ZK_ZAB_FEATURE_HEARTBEAT;
     if (own->first_counter <= 0)

@@ -1,10 +1,10 @@
 /* fuzz_zab.c -- sends packets and votes to a server that looks for a leader, follows or leads.
  *
- * The first byte chooses the server's initial role and its protocol extensions; the rest is a script
- * of small operations, so that inputs get past the first packet: packets of any type with zxids
- * close to those in use, raw bytes, election messages, ticks, links that open and close, a disk
- * that does not sync.  Disk and tree are simulated.  After each step the server's invariants are
- * checked. */
+ * The first byte chooses the server's initial role, its protocol extensions and its leader timeout;
+ * the rest is a script of small operations, so that inputs get past the first packet: packets of any
+ * type with zxids close to those in use, raw bytes, election messages, ticks, links that open and
+ * close, a disk that does not sync.  Disk and tree are simulated.  After each step the server's
+ * invariants are checked. */
 #include "fuzz.h"
 
 #include <stdio.h>
@@ -322,7 +322,7 @@ static zk_server_list_t *list_servers(void)
     return servers;
 }
 
-static void begin(fixture_t *fixture, bool may_vote, uint32_t features)
+static void begin(fixture_t *fixture, bool may_vote, uint32_t features, int32_t leader_timeout_ms)
 {
     zk_server_list_t *servers = list_servers();
     zk_zab_options_t options = {.self = SELF,
@@ -331,6 +331,7 @@ static void begin(fixture_t *fixture, bool may_vote, uint32_t features)
                                 .tick_ms = TICK_MS,
                                 .init_limit = 10,
                                 .sync_limit = 5,
+                                .leader_timeout_ms = leader_timeout_ms,
                                 .notification_min_ms = 200,
                                 .notification_max_ms = 1600,
                                 .trunc_peers = true,
@@ -379,15 +380,18 @@ static void begin_leading(fixture_t *fixture)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+    static const int32_t leader_timeouts_ms[] = {100, 0, 1, 1000}; /* the last exceeds sync_limit */
     static bool is_quiet;
     fixture_t fixture = {.bytes = ZK_BUFFER_INIT};
     script_t script = {data, size};
     uint8_t kind = take(&script);
+    bool has_extensions = (kind & 8) != 0;
 
     if (!is_quiet && apr_initialize() == APR_SUCCESS)
         zk_log_setup(fopen("/dev/null", "w"), ZK_LOG_ERROR, -1);
     is_quiet = true;
-    begin(&fixture, (kind & 4) == 0, (kind & 8) != 0 ? UINT32_MAX : 0);
+    begin(&fixture, (kind & 4) == 0, has_extensions ? UINT32_MAX : 0,
+          has_extensions ? leader_timeouts_ms[kind >> 4 & 3] : 0);
     if (kind % 4 == 1)
         begin_following(&fixture);
     else if (kind % 4 == 2)
