@@ -1,20 +1,25 @@
 /* standalone_run.c -- records that a standalone server has run on the data of a member.
  *
- * That server continues the member's epoch, so a leader would take its writes for uncommitted proposals. */
+ * That server continues the member's epoch, so a leader would take its writes for uncommitted proposals.
+ *
+ * The record counts until the data reaches a later epoch.  A new currentEpoch is not enough, because a leader saves it
+ * before its followers have its history. */
 #include "store/standalone_run.h"
 
 #include "base/bytes.h"
+#include "store/datadir.h"
 #include "wire/opcode.h"
+
+#define FILE_NAME "paddock.standalone" /* holds the zxid at which the run began */
 
 enum { TYPE_OFFSET = 28 }; /* in the header of a transaction, after session, cxid, zxid and time */
 
-/* The zxid at which the run began; -1 if there is none.  ZooKeeper and older releases leave the file in place, so it
- * counts only in its own epoch. */
+/* The zxid at which the run began; -1 if there is none. */
 static int64_t find_start(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch)
 {
     int64_t start;
 
-    if (zk_epoch_read(&start, store, ZK_STORE_STANDALONE, scratch, NULL) != APR_SUCCESS)
+    if (zk_epoch_read(&start, store, FILE_NAME, scratch, NULL) != APR_SUCCESS)
         return -1;
     return start <= last_zxid && start >> 32 == last_zxid >> 32 ? start : -1;
 }
@@ -26,7 +31,7 @@ apr_status_t zk_standalone_run_begin(const zk_store_t *store, int64_t last_zxid,
     if (last_zxid < 0 || zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL) != APR_SUCCESS || epoch <= 0 ||
         find_start(store, last_zxid, scratch) >= 0)
         return APR_SUCCESS;
-    return zk_epoch_save(store, ZK_STORE_STANDALONE, last_zxid, scratch, note);
+    return zk_epoch_save(store, FILE_NAME, last_zxid, scratch, note);
 }
 
 static bool find_write(void *baton, int64_t zxid, zk_str_t payload)
@@ -45,6 +50,10 @@ bool zk_standalone_run_has_writes(zk_store_t *store, int64_t last_zxid, apr_pool
     int64_t start = find_start(store, last_zxid, scratch);
     bool found = false;
 
-    return start >= 0 && start < last_zxid &&
-           (zk_store_read_log(store, start, find_write, &found, scratch, NULL) != APR_SUCCESS || found);
+    if (start >= 0 && start < last_zxid &&
+        (zk_store_read_log(store, start, find_write, &found, scratch, NULL) != APR_SUCCESS || found))
+        return true;
+    /* Otherwise the next transactions of a leader would count as standalone writes. */
+    (void)zk_store_marker_remove(store, FILE_NAME, scratch, NULL);
+    return false;
 }

@@ -4,13 +4,11 @@
 
 #include "store/store.h"
 
-/* Holds the zxid at which that run began.  It is removed when the member enters an epoch. */
-#define ZK_STORE_STANDALONE "paddock.standalone"
-
 /* At the start of a standalone server whose data ends at LAST_ZXID.  Does nothing unless the data is a member's. */
 apr_status_t zk_standalone_run_begin(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note);
 
-/* True if clients have changed znodes in such a run, or if its logs were purged.  The data ends at LAST_ZXID. */
+/* At the start of a member whose data ends at LAST_ZXID.  True if clients have changed znodes in such a run, or if its
+ * logs were purged; otherwise removes the record. */
 bool zk_standalone_run_has_writes(zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch);
 
 #endif

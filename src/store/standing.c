@@ -6,7 +6,6 @@
  * The epoch files of restored data have the epoch of its snapshot, without which Java servers do not start.  No
  * quorum has accepted that epoch, so it is read as 0 here. */
 #include "store/datadir.h"
-#include "store/standalone_run.h"
 
 apr_status_t zk_store_mark_restored(const zk_store_t *store, int64_t epoch, apr_pool_t *scratch, zk_note_t *note)
 {
@@ -34,7 +33,5 @@ apr_status_t zk_standing_clear(const zk_store_t *store, apr_pool_t *scratch, zk_
 {
     apr_status_t rv = zk_store_marker_remove(store, ZK_STORE_UNCONFIRMED, scratch, note);
 
-    if (rv == APR_SUCCESS)
-        rv = zk_store_marker_remove(store, ZK_STORE_STANDALONE, scratch, note);
     return rv == APR_SUCCESS ? zk_store_marker_remove(store, ZK_STORE_REFUSED, scratch, note) : rv;
 }

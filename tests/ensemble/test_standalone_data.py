@@ -9,6 +9,7 @@ from ensemble.steps import create, files_of, launch, stat_of
 from harness.client import Client
 from harness.server import Server
 from harness.trees import same_tree
+from harness.waiting import wait_for
 
 
 @pytest.fixture
@@ -85,6 +86,25 @@ def test_a_member_keeps_the_writes_of_a_standalone_run(ensemble):
     ensemble[1].launch().wait_for_log('To keep this data')
     ensemble[1].stop()
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
+
+
+@pytest.mark.no_retry('checks for lost writes')
+def test_standalone_writes_survive_an_epoch_in_which_no_follower_got_them(ensemble, folder):
+    create(ensemble.start()[1], '/before')
+    same_tree(ensemble)
+    ensemble.kill_all()
+    run_alone(ensemble[1], lambda client: client.create('/kept'))
+    shutil.copytree(files_of(ensemble[2]), folder, dirs_exist_ok=True)
+    launch(ensemble, 1, 2).settle().kill_all()
+    # As if server 2 had crashed after it accepted the epoch of server 1, and before it got the history.
+    shutil.copy(files_of(ensemble[2]) / 'acceptedEpoch', folder)
+    shutil.rmtree(files_of(ensemble[2]))
+    shutil.copytree(folder, files_of(ensemble[2]))
+    launch(ensemble, 2, 3).settle()
+    member = ensemble[1].launch()
+    wait_for(lambda: member.role() or 'To keep this data' in member.log(), 'server 1 to join or refuse')
+    member.stop()
+    assert stat_of(Server(member.kind, {'dataDir': member.data_dir}).start(), '/kept')
 
 
 def test_a_member_returns_after_a_standalone_run_without_writes(ensemble):
