@@ -5,8 +5,6 @@
  * log never waits for another disk.  It is not synced, and only causes a warning, because ZooKeeper starts too. */
 #include "store/logged.h"
 
-#include <inttypes.h>
-
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
@@ -25,9 +23,12 @@ static const char *path_of(const zk_store_t *store, apr_pool_t *pool)
 void zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch)
 {
     const char *text = apr_psprintf(scratch, "%" APR_INT64_T_FMT "\n", (apr_int64_t)zxid);
+    const char *path = path_of(store, scratch);
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
+    apr_status_t rv = zk_file_write(path, zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, scratch, NULL);
 
-    (void)zk_file_write(path_of(store, scratch), zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, scratch, NULL);
+    if (APR_STATUS_IS_EACCES(rv)) /* left by another account, so replace it */
+        (void)zk_file_write(path, zk_str(text), ZK_FILE_UNSYNCED, scratch, NULL);
     zk_file_set_patience(patience);
 }
 
@@ -47,13 +48,21 @@ int64_t zk_logged_zxid(const char *log_dir, apr_pool_t *scratch)
     return rv == APR_SUCCESS ? logged : -1;
 }
 
+const char *zk_logged_describe_loss(int64_t logged, int64_t last_zxid, apr_pool_t *pool)
+{
+    if (logged <= last_zxid)
+        return NULL;
+    return apr_psprintf(pool,
+                        "transaction logs were deleted or truncated: the server had logged zxid "
+                        "0x%" APR_UINT64_T_HEX_FMT ", but the data ends at 0x%" APR_UINT64_T_HEX_FMT,
+                        (apr_uint64_t)logged, (apr_uint64_t)(last_zxid > 0 ? last_zxid : 0));
+}
+
 void zk_logged_check(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch)
 {
-    int64_t logged = zk_logged_zxid(store->log_dir, scratch);
+    const char *loss = zk_logged_describe_loss(zk_logged_zxid(store->log_dir, scratch), last_zxid, scratch);
 
-    if (logged > last_zxid)
-        zk_warn("Transaction logs in '%s' were deleted or truncated: this server had logged zxid 0x%" PRIx64
-                ", but its data ends at 0x%" PRIx64 ". The later writes are lost, unless another server, an archive or "
-                "a backup has them; see \"Disaster recovery\" in the manual",
-                store->log_dir, (uint64_t)logged, (uint64_t)(last_zxid > 0 ? last_zxid : 0));
+    if (loss != NULL)
+        zk_warn("In '%s', %s. The later writes are lost, unless another server, an archive or a backup has them; see "
+                "\"Disaster recovery\" in the manual", store->log_dir, loss);
 }

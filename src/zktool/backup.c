@@ -16,13 +16,28 @@
 #include "base/plat.h"
 #include "history/save.h"
 #include "store/datadir.h"
+#include "store/logged.h"
 #include "store/snapshot_read.h"
 #include "tree/legacy_digest.h"
 #include "zktool/history_files.h"
 #include "zktool/text.h"
 
-/* A purge may remove the files that were found; then they are looked for again. */
+/* A running server may purge the files that were found, or begin a new log; then they are looked for again. */
 enum { ATTEMPTS_MAX = 5 };
+
+/* The last state of HISTORY; fails if its server has logged a later one. */
+static apr_status_t read_last(zk_past_t **past, const zk_history_t *history, apr_pool_t *pool, zk_note_t *note)
+{
+    int64_t logged = zk_tool_logged_zxid(history, pool);
+    apr_status_t rv = zk_past_open(past, history, INT64_MAX, zk_str("/"), pool, note);
+    const char *loss = rv == APR_SUCCESS ? zk_logged_describe_loss(logged, (*past)->zxid, pool) : NULL;
+
+    if (loss == NULL)
+        return rv;
+    zk_past_close(*past);
+    return zk_note(note, ZK_E_NOT_FOUND,
+                   "%s. To back up the remaining data, remove paddock.zxid from the log directory", loss);
+}
 
 /* The last state that the COUNT folders or configurations WORDS hold. */
 static apr_status_t read_state(zk_past_t **past, const zk_tool_t *tool, const char *const *words, int count,
@@ -37,7 +52,7 @@ static apr_status_t read_state(zk_past_t **past, const zk_tool_t *tool, const ch
     for (i = 0; i < ATTEMPTS_MAX && rv != APR_SUCCESS && rv != ZK_E_USAGE; i++) {
         rv = zk_tool_open_history(&history, words, count, pool, note);
         if (rv == APR_SUCCESS)
-            rv = zk_past_open(past, history, INT64_MAX, zk_str("/"), pool, note);
+            rv = read_last(past, history, pool, note);
     }
     if (rv != APR_SUCCESS)
         return rv;

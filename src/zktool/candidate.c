@@ -6,6 +6,7 @@
 
 #include <apr_strings.h>
 
+#include "store/logged.h"
 #include "store/restored.h"
 #include "wire/opcode.h"
 #include "zktool/archive_files.h"
@@ -26,6 +27,8 @@ apr_status_t zk_candidate_open(zk_candidate_t *candidate, const char *const *wor
 
     *candidate = (zk_candidate_t){.name = count > 0 ? words[0] : "zoo.cfg"};
     rv = zk_tool_open_history(&candidate->history, words, count, pool, &candidate->problem);
+    if (rv == APR_SUCCESS)
+        candidate->logged_zxid = zk_tool_logged_zxid(candidate->history, pool);
     candidate->is_archive = rv == APR_SUCCESS;
     for (size_t i = 0; candidate->is_archive && i < candidate->history->dirs_count; i++)
         candidate->is_archive = zk_tool_is_archived(candidate->history->dirs[i], pool);
@@ -201,9 +204,13 @@ bool zk_candidate_is_better(const zk_candidate_t *a, const zk_candidate_t *b)
 const char *zk_candidate_missing_logs(const zk_candidate_t *candidate)
 {
     const zk_history_t *history = candidate->history;
+    const char *loss;
 
     if (candidate->is_archive || history->dirs_count == 0)
         return NULL;
+    loss = zk_logged_describe_loss(candidate->logged_zxid, candidate->last.zxid, history->pool);
+    if (loss != NULL)
+        return loss;
     for (size_t i = 0; i < history->logs_count; i++)
         if (zk_data_name_compression(history->logs[i].path) == ZK_COMPRESSION_NONE) /* not the archive's */
             return NULL;

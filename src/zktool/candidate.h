@@ -19,6 +19,7 @@ typedef struct zk_candidate {
     bool is_archive;
     zk_archive_checkpoint_t checkpoint; /* of an archive */
     int64_t restored_zxid; /* of a restore over HTTP, which starts no epoch; or 0 */
+    int64_t logged_zxid;   /* its server had logged at least this much; 0 or -1: unknown */
     zk_note_t problem; /* why it cannot be read, or not to its end */
     /* set by zk_candidate_describe */
     bool is_usable;
@@ -55,7 +56,7 @@ int64_t zk_candidate_end_before(const zk_candidate_t *candidate, int64_t zxid);
 /* Is A the better source if both are of one history?  lineage.h decides whether they are. */
 bool zk_candidate_is_better(const zk_candidate_t *a, const zk_candidate_t *b);
 
-/* A warning if it has a data directory without transaction logs; otherwise NULL. */
+/* A warning if it has a data directory without its transaction logs, or without the newest ones; otherwise NULL. */
 const char *zk_candidate_missing_logs(const zk_candidate_t *candidate);
 
 /* If it looks restored, print that the loss may begin at that restore. */

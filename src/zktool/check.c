@@ -318,6 +318,7 @@ static apr_status_t rehearse(check_job_t *job, zk_note_t *note)
     static const zk_store_sink_t nothing = {.baton = NULL};
     zk_store_loaded_t loaded;
     FILE *out = job->tool->out;
+    const char *loss;
     /* Before the load, because a server may be writing. */
     int64_t logged = zk_logged_zxid(job->store->log_dir, job->tool->pool);
     const char *last_dir = zk_lost_logs_last_dir(job->store->snapshot_dir, job->tool->pool);
@@ -345,10 +346,9 @@ static apr_status_t rehearse(check_job_t *job, zk_note_t *note)
               out);
     if (loaded.torn_tail)
         fputs("  and cut a torn record off the end of the last log\n", out);
-    if (logged > loaded.last_zxid)
-        found(job, apr_psprintf(job->tool->pool,
-                                "transaction logs were deleted or truncated: the server had logged zxid "
-                                "0x%" APR_UINT64_T_HEX_FMT, (apr_uint64_t)logged));
+    loss = zk_logged_describe_loss(logged, loaded.last_zxid, job->tool->pool);
+    if (loss != NULL)
+        found(job, loss);
     if (!job->store->separate && job->last_zxid == 0 && last_dir != NULL && strcmp(last_dir, ".") != 0)
         found(job, ZK_TOOL_NO_LOGS);
     return check_epochs(job, loaded.last_zxid, note);

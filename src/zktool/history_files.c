@@ -10,6 +10,7 @@
 
 #include "base/plat.h"
 #include "store/datadir.h"
+#include "store/logged.h"
 #include "store/lost_logs.h"
 #include "tree/path.h"
 #include "zktool/archive_files.h"
@@ -177,6 +178,19 @@ apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *wor
     (*history)->unread = sources.unread;
     (*history)->older = sources.older;
     return APR_SUCCESS;
+}
+
+int64_t zk_tool_logged_zxid(const zk_history_t *history, apr_pool_t *scratch)
+{
+    int64_t highest = -1;
+
+    for (size_t i = 0; i < history->dirs_count; i++) {
+        int64_t logged = zk_logged_zxid(history->dirs[i], scratch);
+
+        if (logged > highest)
+            highest = logged;
+    }
+    return highest;
 }
 
 bool zk_tool_lacks_logs(const zk_history_t *history, bool *is_certain, apr_pool_t *pool)

@@ -14,6 +14,10 @@
 apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *words, int count,
                                   apr_pool_t *pool, zk_note_t *note);
 
+/* The highest zxid that the directories of HISTORY record as logged (store/logged.h); -1 if there is none.  Call this
+ * before reading the logs, because a server may be writing. */
+int64_t zk_tool_logged_zxid(const zk_history_t *history, apr_pool_t *scratch);
+
 /* True if HISTORY has a data directory without the directory of its logs.  *IS_CERTAIN is false if the server has left
  * no record of a dataLogDir, so that there may be no logs at all. */
 bool zk_tool_lacks_logs(const zk_history_t *history, bool *is_certain, apr_pool_t *pool);

@@ -8,6 +8,7 @@ import pytest
 
 from harness import web, wire as w
 from harness.client import Client
+from harness.data_files import logs
 from harness.processes import run
 from harness.server import Server
 from harness.waiting import wait_for
@@ -132,6 +133,24 @@ def test_no_command_silently_reads_a_data_directory_without_its_logs(build, fold
     tool('backup', 'backup', server.data_dir, server.cfg['dataLogDir'])
     next(Path(server.cfg['dataLogDir']).glob('*/log.*')).unlink()
     assert 'deleted or truncated' in tool('check', server.config_path, code=1)
+
+
+@pytest.mark.parametrize('split', [False, True])
+def test_deleted_logs_fail_a_backup_and_are_reported_by_a_recovery(build, tool, split):
+    server = Server(build.server, split=split)
+    for path in ('/a', '/b'):
+        Client(server.start()).create(path)
+        server.stop()
+    commands = ['recover'], ['restore-at', '--at', 'now', '--dry-run', '--to', 'new']
+    for command in commands:
+        assert 'deleted or truncated' not in tool(*command, server.config_path)
+    newest = logs(server)[-1]
+    newest.unlink()
+    for command in commands:
+        assert 'deleted or truncated' in tool(*command, server.config_path)
+    assert 'deleted or truncated' in tool('backup', 'backup', server.config_path, code=1)
+    newest.with_name('paddock.zxid').unlink()
+    tool('backup', 'backup', server.config_path)
 
 
 def test_undoing_a_restore_needs_the_logs_that_it_moved(build, folder, tool):
