@@ -22,6 +22,7 @@
 #include <apr_strings.h>
 #include <apr_user.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/plat_arguments.h"
 #include "base/plat_in_use.h"
@@ -360,4 +361,46 @@ int64_t zk_instance_server(const zk_instance_t *instance)
     int64_t pid = zk_instance_owner(instance);
 
     return is_process_of(instance, pid) ? pid : 0;
+}
+
+/* True if the process that the directory PROC describes is a server with the configuration file of CONFIG. */
+static bool was_started_with(const char *proc, const apr_finfo_t *config, apr_pool_t *pool)
+{
+    enum { LINE_BYTES_MAX = 1 << 20 };
+    const char *first, *last;
+    apr_finfo_t info;
+    size_t size;
+    char *line;
+
+    if (zk_file_read(&line, &size, apr_pstrcat(pool, proc, "/cmdline", NULL), LINE_BYTES_MAX, pool, NULL) !=
+            APR_SUCCESS || strlen(line) + 1 >= size)
+        return false;
+    first = last = line + strlen(line) + 1;
+    while (last + strlen(last) + 1 < line + size)
+        last += strlen(last) + 1;
+    if (first != last && strcmp(first, "--pidfile") != 0 && strncmp(first, "-D", 2) != 0 &&
+        strcmp(first, "start-foreground") != 0)
+        return false; /* another subcommand */
+    /* In a container, the same path is another file. */
+    return apr_stat(&info, apr_pstrcat(pool, proc, *last == '/' ? "/root" : "/cwd/", last, NULL), APR_FINFO_IDENT,
+                    pool) == APR_SUCCESS && info.device == config->device && info.inode == config->inode;
+}
+
+int64_t zk_instance_search(const zk_instance_t *instance)
+{
+    apr_pool_t *pool = instance->pool;
+    const char *const *names;
+    apr_finfo_t config;
+
+    if (apr_stat(&config, instance->config_file, APR_FINFO_IDENT, pool) != APR_SUCCESS)
+        return 0;
+    for ((void)zk_dir_list(&names, "/proc", pool, NULL); *names != NULL; names++) {
+        int64_t pid = apr_atoi64(*names);
+        const char *program = pid > 0 && pid != plat_process_id() ? plat_process_program(pid, pool) : NULL;
+
+        if (program != NULL && is_named(program, "zkserver") &&
+            was_started_with(apr_pstrcat(pool, "/proc/", *names, NULL), &config, pool))
+            return pid;
+    }
+    return 0;
 }

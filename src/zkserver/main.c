@@ -215,6 +215,7 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
     if (!zk_own_address_await(config, pool))
         return ZK_EXIT_OK;
     plat_open_files_raise();
+    zk_protect_warn_of_root(config, NULL, pool);
     if (zk_as_service_log() == NULL) /* a service has been given its rights, and may not change them */
         zk_protect_start(config, NULL, NULL, NULL, pool);
     apr_pool_create_ex(&server_pool, pool, zk_pool_abort, NULL);

@@ -10,10 +10,12 @@
 #include <string.h>
 #include <apr_hash.h>
 #include <apr_strings.h>
+#include <apr_user.h>
 
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/plat_service.h"
+#include "store/datadir.h"
 #include "zkserver/files.h"
 #include "zkserver/service.h"
 
@@ -184,6 +186,47 @@ void zk_protect_revoke(const apr_array_header_t *places, const char *service, ap
 }
 
 /* ---- warnings ---- */
+
+/* The account that owns the data in DIR, or else DIR itself; NULL if that is root, or DIR does not exist. */
+static const char *find_unprivileged_owner(const char *dir, apr_pool_t *pool)
+{
+    const char *data = apr_pstrcat(pool, dir, "/" ZK_STORE_VERSION_DIR, NULL);
+    char *name = NULL;
+    apr_finfo_t info;
+
+    if (apr_stat(&info, zk_verb_is_there(data, pool) ? data : dir, APR_FINFO_USER, pool) != APR_SUCCESS ||
+        info.user == 0)
+        return NULL;
+    if (apr_uid_name_get(&name, info.user, pool) == APR_SUCCESS)
+        return name;
+    return apr_psprintf(pool, "%" APR_UINT64_T_FMT, (apr_uint64_t)(uintptr_t)info.user);
+}
+
+/* Not an error, because ZooKeeper starts too, and containers often run as root on the volumes of other users. */
+void zk_protect_warn_of_root(const zk_config_t *config, FILE *err, apr_pool_t *scratch)
+{
+    const char *const dirs[] = {config->data_dir, config->data_log_dir};
+    apr_uid_t uid;
+    apr_gid_t gid;
+
+    if (plat_rights_are_ours() || apr_uid_current(&uid, &gid, scratch) != APR_SUCCESS || uid != 0)
+        return;
+    for (size_t i = 0; i < 2; i++) {
+        const char *owner = dirs[i] != NULL ? find_unprivileged_owner(dirs[i], scratch) : NULL;
+        const char *text;
+
+        if (owner == NULL || (i > 0 && dirs[0] != NULL && strcmp(dirs[0], dirs[i]) == 0))
+            continue;
+        text = apr_psprintf(scratch,
+                            "this server runs as root, but its directory belongs to %s, who may be unable to use the "
+                            "new files. Before a server starts as %s again, stop this one and run: chown -R %s %s",
+                            owner, owner, owner, zk_store_word(dirs[i], scratch));
+        if (err != NULL)
+            fprintf(err, "warning: %s\n", text);
+        else
+            zk_warn("%s", text);
+    }
+}
 
 /* Note PATH in SEEN; false if it was there. */
 static bool is_new(apr_hash_t *seen, const char *path)

@@ -20,6 +20,10 @@ bool zk_protect_places(const apr_array_header_t *places, const char *service, FI
 void zk_protect_start(const zk_config_t *config, const char *log_file, const char *service, FILE *err,
                       apr_pool_t *scratch);
 
+/* Warn if this process is root and a data directory of CONFIG belongs to another account.  Prints to ERR, or logs if
+ * that is NULL. */
+void zk_protect_warn_of_root(const zk_config_t *config, FILE *err, apr_pool_t *scratch);
+
 /* Take the rights of SERVICE on PLACES back, before it is removed. */
 void zk_protect_revoke(const apr_array_header_t *places, const char *service, apr_pool_t *scratch);
 

@@ -299,6 +299,7 @@ int zk_verb_start(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
             apr_pstrcat(verbs->pool, "Invalid config, exiting abnormally: ", note.text, NULL));
     if (instance->pid_file == NULL)
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO START", "dataDir is not set");
+    zk_protect_warn_of_root(config, verbs->err, verbs->pool);
     zk_protect_start(config, instance->output_file, NULL, verbs->err, verbs->pool);
     if (try_file(instance->pid_file, verbs->pool, &note) != APR_SUCCESS)
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO WRITE PID", note.text);
@@ -401,20 +402,27 @@ static const char *find_owner(zk_verbs_t *verbs, const zk_instance_t *instance)
                         (apr_int64_t)owner, instance->data_dir, instance->pid_file);
 }
 
-static const char *find_owner_or_listener(zk_verbs_t *verbs, const zk_instance_t *instance)
+static const char *find_any_server(zk_verbs_t *verbs, const zk_instance_t *instance)
 {
     const char *reason = find_owner(verbs, instance);
     bool responds = false;
+    int64_t pid;
 
     if (reason != NULL)
         return reason;
     (void)zk_verb_ask_mode(&responds, instance, verbs->pool);
-    if (!responds)
+    if (responds)
+        return apr_psprintf(verbs->pool,
+                            "a server responds on the client port, but %s does not name it. If dataDir was changed, "
+                            "stop the server with the former value; otherwise stop it where it was started",
+                            instance->pid_file);
+    pid = zk_instance_search(instance);
+    if (pid == 0)
         return NULL;
     return apr_psprintf(verbs->pool,
-                        "a server responds on the client port, but %s does not name it. If dataDir was changed, stop "
-                        "the server with the former value; otherwise stop it where it was started",
-                        instance->pid_file);
+                        "process %" APR_INT64_T_FMT " was started with %s, but does not use its current dataDir. Stop "
+                        "the server with the former value, or by its process id",
+                        (apr_int64_t)pid, instance->config_file);
 }
 
 /* Why no process was stopped although there was a pid file. */
@@ -495,7 +503,7 @@ static int stop(zk_verbs_t *verbs, const zk_instance_t *instance, find_running_f
 int zk_verb_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
     (void)words;
-    return stop(verbs, instance, find_owner_or_listener);
+    return stop(verbs, instance, find_any_server);
 }
 
 int zk_verb_stop_owner(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)

@@ -4,6 +4,7 @@ import socket
 
 import pytest
 
+from harness.client import Client
 from harness.network import is_listening
 from harness.processes import spawn
 from harness.waiting import wait_for
@@ -136,16 +137,39 @@ def test_an_old_pid_file_with_the_process_of_another_user_prevents_no_start(home
 
 
 @pytest.mark.root
+@pytest.mark.parametrize('umask', ['022', '077'])
+def test_a_restart_as_root_warns_and_the_account_gets_all_data_back(home, umask):
+    def as_service(*words, **more):
+        return home.run('setpriv', '--reuid', '65534', '--regid', '65534', '--clear-groups', home.script('zkServer'), *words, **more)
+
+    port = home.configure()
+    home.run('chown', '-R', '65534', home.base)
+    assert 'as root' not in as_service('start').stderr
+    Client(port).create('/before')
+    warning = home.run('sh', '-c', f'umask {umask} && exec "$0" restart', home.script('zkServer')).stderr
+    assert 'runs as root' in warning and 'runs as root' in home.log()
+    Client(port).create('/meanwhile')
+    home.server('stop')
+    if umask == '077':
+        assert 'Permission denied' in as_service('start', code=1).stderr
+        home.run('sh', '-c', warning.partition('and run: ')[2].splitlines()[0])
+    as_service('start')
+    client = Client(port)
+    assert client.exists('/before') and client.exists('/meanwhile')
+
+
+@pytest.mark.root
 def test_files_of_a_trial_as_root_do_not_lock_the_service_account_out(home):
     def as_service(*words, **more):
         return home.run('setpriv', '--reuid', '65534', '--regid', '65534', '--clear-groups', home.script('zkServer'),
                         *words, ZOO_LOG_FILE='service.out', **more)
 
-    home.configure()
+    port = home.configure()
     for directory in ('data/version-2', 'logs'):
         (home.root / directory).mkdir(parents=True)
     home.run('chown', '-R', '65534', home.base)
     home.server('start')
+    Client(port).create('/trial')
     assert 'in use by process' in as_service('start', code=1, ZOOPIDFILE=str(home.root / 'other.pid')).stderr
     home.server('stop')
     lock = home.root / 'data/version-2/paddock.lock'
@@ -155,6 +179,8 @@ def test_files_of_a_trial_as_root_do_not_lock_the_service_account_out(home):
     assert as_service('stop').stdout == nothing_to_stop(home)
     assert as_service('start').stdout == STARTED
     assert lock.with_suffix('.owner').read_text().split()[0] == str(home.pid())
+    assert Client(port).exists('/trial')
+    wait_for(lambda: lock.with_suffix('.zxid').stat().st_uid == 65534, 'a new record of the logged zxid')
     assert 'in use by process' in home.failed_start(ZOOPIDFILE=str(home.root / 'other.pid'))
 
 
@@ -195,6 +221,17 @@ def test_a_server_is_stopped_after_its_data_directory_was_edited(home):
     home.configure(data='new')
     assert home.server('stop', ZOOPIDFILE=where).stdout == STOPPED
     assert not is_listening(port)
+
+
+def test_stop_fails_after_the_data_directory_and_the_port_were_edited(home):
+    port = home.configure()
+    home.server('start')
+    home.configure(data='new')
+    for verb in ('stop', 'restart'):
+        assert f'process {home.pid()} was started with' in home.server(verb, code=1).stderr
+    assert home.pids() == [home.pid()]
+    home.configure(port=port)
+    assert home.server('stop').stdout == STOPPED
 
 
 def test_stop_names_the_pid_file_if_the_server_has_another(home):
