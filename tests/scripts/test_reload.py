@@ -66,13 +66,13 @@ def test_the_result_is_that_of_the_server(ours, folder):
     users.write_text(user('app') + user('old'))
     server = Server(ours, {'enforce.auth.enabled': 'true', 'enforce.auth.schemes': 'digest'},
                     env={'SERVER_JVMFLAGS': f'-Dzookeeper.enforce.auth.digestUsers={users}'}).start()
-    assert 'applied changes: none' in run('reload', server.config_path, code=0)
     users.unlink()
     assert str(users) in run('reload', server.config_path, code=1).partition('Not reloaded: ')[2]
     wait_for(lambda: 'the last reload failed' in run('health', server.config_path, code=None), 'the warning')
     users.write_text(user('app'))
     assert 'applied changes: enforce.auth.digestUsers' in run('reload', code=0, MAINPID=str(server.proc.pid))  # as ExecReload
     assert 'reload' not in run('health', server.config_path, code=None)
+    assert 'applied changes: none' in run('reload', server.config_path, code=0)
     assert not list(Path(server.data_dir).rglob('*reload*'))
 
 

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from harness import jaas, web
+from harness.client import Client
 from harness.processes import run
 from harness.server import Server
 from harness.waiting import wait_for
@@ -90,6 +91,25 @@ def test_a_pasted_line_does_not_define_another_user(build, folder):
         assert cause in check(build, folder, setting, code=2)
     users.write_text('\n'.join(digest(name + ':x') for name in ('Ann Lee', '山田\u3000太郎', 'digester', '-x', r'CORP\user')), 'utf-16')
     check(build, folder, setting)
+
+
+def test_a_pasted_character_does_not_disable_a_security_setting(build, folder):
+    for line, character in (('\xa0enforce.auth.enabled=true', 'U+00A0'), ('sessionRequireClientSASLAuth\uff1dtrue', 'U+FF1D')):
+        assert character in check(build, folder, line, code=2)
+
+
+def test_a_comment_is_not_sent_as_a_credential(build, server, folder):
+    file = Path(folder, 'auth')
+    file.touch(0o600)
+    file.write_text('# the batch job\nbob:secret\n')
+    assert 'bob' in run(build.cli, '-q', '-server', server.address, '--auth', file, 'whoami').stdout
+
+
+def test_an_unauthenticated_client_does_not_disconnect_a_session(ours):
+    server = Server(ours, ENFORCED).start()
+    owner = Client(server).authenticate(b'bob:secret')
+    owner.renewed(server)
+    assert owner.exists('/')
 
 
 def test_a_misspelled_setting_is_rejected(build, folder):
