@@ -1,0 +1,56 @@
+"""Tests a rolling upgrade from the last release under load, with default timeouts, while leaders of both are suspended."""
+
+from pathlib import Path
+
+import pytest
+
+from harness import once, options
+from harness.ensemble import Ensemble
+from harness.load import Load
+from harness.processes import run
+from harness.trees import same_tree
+from harness.waiting import let_pass, wait_for
+from promises.tables import RELEASES
+
+DEFAULTS = {'tickTime': 2000, 'initLimit': 10, 'syncLimit': 5, 'minSessionTimeout': None, 'maxSessionTimeout': None,
+            'leaderTimeoutMs': None, 'holdClientsMs': None, 'leaderDiskTimeoutMs': None}
+
+
+@pytest.fixture(scope='module')
+def released():
+    """The server of the last release, built from the history of this clone."""
+    folder = Path(options.ROOT, 'build-test', 'release-' + RELEASES[-1])
+    with once.is_missing(folder) as is_missing:
+        if is_missing:
+            if run('git', 'archive', '-o', folder / 'source.tar', RELEASES[-1], cwd=options.ROOT, code=None).returncode:
+                pytest.skip('this is no clone with the commit ' + RELEASES[-1])
+            run('tar', '-xf', 'source.tar', cwd=folder)
+            run('cmake', '-G', 'Ninja', '-B', 'build', '-DCMAKE_BUILD_TYPE=None', '-DZK_TESTS=OFF', cwd=folder)
+            run('cmake', '--build', 'build', '--target', 'zkserver', cwd=folder, seconds=900)
+    return str(folder / 'build/bin/zkserver')
+
+
+def suspend_as_leader(member, load):
+    """For longer than the lease, and not for so long that a client of MEMBER leaves it."""
+    wait_for(lambda: run(member.kind, 'handover', member.sid, member.config_path), 'the handover', ignore=AssertionError)
+    assert member.ensemble.settle().leader() is member
+    with member.paused():
+        let_pass(3)
+    member.ensemble.settle()
+    load.wait_for_progress(5)
+
+
+@pytest.mark.long
+@pytest.mark.no_retry('lost writes')
+def test_no_write_and_no_session_is_lost(ours, released):
+    ensemble = Ensemble([released] * 3, cfg=DEFAULTS).start()
+    load = Load([member.address for member in ensemble], pause=0.02)
+    for upgraded in ensemble:
+        upgraded.stop()
+        upgraded.launch(ours)
+        ensemble.settle()
+        for member in ensemble:
+            suspend_as_leader(member, load)
+    load.stop()
+    ensemble.wait_for_same_zxid()
+    load.check(same_tree(ensemble.up()), sessions_kept=True)
