@@ -43,6 +43,12 @@ def test_a_slow_disk_excuses_waits_but_no_expired_session():
     assert set(worse(plan, result(reader=5, disconnects=2, expired=1), result())) == {'expired'}
 
 
+def test_an_election_is_accepted_only_after_a_fault_that_can_silence_the_leader():
+    slow, ours = Fault('slow links', 0, 0, 4), result(elections=1, lock=25, disconnects=7)
+    assert set(worse(PLAN._replace(faults=(slow,)), ours, result())) == {'disconnects', 'lock'}
+    assert set(worse(PLAN._replace(faults=(slow, Fault('stall', 0, 0, 1))), ours, result())) == set()
+
+
 @pytest.mark.parametrize('results, has_time, outcome', [
     ([result()], True, 'not worse'),
     ([result(expired=1)] * 3, True, 'WORSE'),

@@ -8,7 +8,8 @@ from typing import NamedTuple
 
 WAIT_TOLERANCE = 1.5  # an election, and a reconnection to the next server but one
 RENEWAL = 1  # a lease is partly used up before a fault, and is renewed some time after it
-HOLD, TICK = 2, 2  # holdClientsMs and tickTime
+HOLD, TICK, LEADER_TIMEOUT = 2, 2, 0.5  # holdClientsMs, tickTime and leaderTimeoutMs
+SILENCING = ('stall', 'repeated stalls', 'cut', 'unreachable', 'all cut')
 WAITS = ('reader', 'writer', 'slow reader', 'pipeline', 'watcher')
 
 
@@ -49,12 +50,12 @@ def limits(plan, ours, theirs):
         elif (fault.role in (0, plan.dying_role) or ours.isolated or
               (plan.observer_master and fault.role == plan.voters and plan.dying_role == 1)):
             limit['lock'] += fault.begin + fault.length + plan.timeout / 3
-    # ZooKeeper has kept its leader. All timeouts restart, and a server behind slow links needs seconds to follow again.
-    if ours.elections > theirs.elections:
+    # ZooKeeper has kept a silent leader. All timeouts restart, and a server behind slow links needs seconds to follow again.
+    if ours.elections > theirs.elections and any(fault.kind in SILENCING and fault.length > LEADER_TIMEOUT for fault in plan.faults):
         limit['lock'] += plan.timeout
         if any(fault.kind in ('slow links', 'congestion') for fault in plan.faults):
-            allow_wait(2 * HOLD)
-            limit['disconnects'] = math.inf
+            allow_wait(HOLD)
+            limit['disconnects'] += 2 * len(plan.running_roles()) + len(plan.extra_clients)
     allow_wait(WAIT_TOLERANCE)
     limit['lock'] += 2 * TICK
     return limit

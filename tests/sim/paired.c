@@ -15,6 +15,8 @@ enum {
     RENEWAL_MS = 1000         /* a lease is partly used up before a fault, and is renewed some time after it */
 };
 
+#define UNLIMITED INT32_MAX
+
 static const char *const kind_names[SIM_PAIRED_KINDS] = {
     "stall", "repeated stalls", "crash", "cut", "unreachable", "all cut", "slow links", "congestion", "slow disk"};
 
@@ -112,20 +114,24 @@ static void allow_lease(const sim_config_t *config, int64_t isolated_ms, sim_pai
     limit->read_ms = larger(limit->read_ms, limit->write_ms) + wait_ms;
     limit->write_ms += wait_ms;
     if (isolated_ms + RENEWAL_MS > lease_ms + config->hold_ms)
-        limit->disconnects = INT64_MAX;
+        limit->disconnects = UNLIMITED;
 }
 
-/* ZooKeeper would have kept the leader.  All timeouts restart; a server behind slow links needs seconds to follow
- * again; and an observer that returns to the same leader through another follower loses its clients. */
-static void allow_failover(const sim_config_t *config, bool has_slow_links, bool has_new_leader,
-                           sim_paired_result_t *limit)
+/* A leader that is silent for leaderTimeoutMs cannot be told from an unreachable one, and ZooKeeper would have kept it.
+ * All timeouts restart; a server behind slow links needs seconds to follow again, so its clients move once; and an
+ * observer that returns to the same leader through another follower loses its clients. */
+static void allow_failover(const sim_config_t *config, bool has_slow_links, const sim_paired_result_t *ours,
+                           const sim_paired_result_t *theirs, sim_paired_result_t *limit)
 {
+    if (ours->leader_silent_ms < config->leader_timeout_ms ||
+        (ours->elections <= theirs->elections && ours->departures <= theirs->departures))
+        return;
     limit->lock_ms += config->session_timeout_ms;
     if (has_slow_links) {
-        limit->disconnects = INT64_MAX;
-        limit->read_ms += 2 * (int64_t)config->hold_ms;
-        limit->write_ms += 2 * (int64_t)config->hold_ms;
-    } else if (config->observer_masters && !has_new_leader && limit->disconnects != INT64_MAX) {
+        limit->disconnects += config->clients - 1;
+        limit->read_ms += config->hold_ms;
+        limit->write_ms += config->hold_ms;
+    } else if (config->observer_masters && ours->elections <= theirs->elections) {
         limit->disconnects += 2;
     }
 }
@@ -150,7 +156,7 @@ static sim_paired_result_t allow(const sim_paired_plan_t *plan, int episode, con
         if (fault->kind == SIM_PAIRED_SLOW_DISK) {
             limit.read_ms += fault->length_ms;
             limit.write_ms += fault->length_ms;
-            limit.disconnects = INT64_MAX;
+            limit.disconnects = UNLIMITED;
         }
         /* The price of the lease: the sessions of a silent or lagging server, and all during a stall, expire later. */
         if (fault->kind == SIM_PAIRED_STALLS)
@@ -159,8 +165,7 @@ static sim_paired_result_t allow(const sim_paired_plan_t *plan, int episode, con
                  (config->observer_masters && fault->role == config->voters && plan->dying_role == 1))
             limit.lock_ms += fault->begin_ms + fault->length_ms + config->session_timeout_ms / 3;
     }
-    if (ours->elections > theirs->elections || ours->departures > theirs->departures)
-        allow_failover(config, has_slow_links, ours->elections > theirs->elections, &limit);
+    allow_failover(config, has_slow_links, ours, theirs, &limit);
     limit.read_ms += WAIT_TOLERANCE_MS;
     limit.write_ms += WAIT_TOLERANCE_MS;
     limit.lock_ms += 2 * config->tick_ms;

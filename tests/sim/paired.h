@@ -44,6 +44,7 @@ typedef struct sim_paired_result {
     int64_t lock_ms;              /* until the session of the dead client was closed */
     int64_t elections, departures; /* new epochs; voters that have left their role, also to return to it */
     int64_t isolated_ms; /* the longest time for which the faults kept a running server from reaching a quorum */
+    int64_t leader_silent_ms; /* the longest time for which they kept a leader from a quorum, or stalled it */
 } sim_paired_result_t;
 
 /* Run one episode of PLAN on SIM (paired_episode.c). */

@@ -31,7 +31,7 @@ typedef struct episode {
     sim_server_t *down;
     sim_server_t *targets[SIM_PAIRED_FAULTS_MAX];
     probe_t probes[SIM_CLIENTS_MAX];
-    int64_t isolated_ms[SIM_SERVERS_MAX];
+    int64_t isolated_ms[SIM_SERVERS_MAX], silent_ms[SIM_SERVERS_MAX];
     bool has_served[SIM_SERVERS_MAX]; /* at the last step */
     int64_t now_ms; /* since the episode began */
 } episode_t;
@@ -246,6 +246,19 @@ static void measure_isolation(episode_t *episode)
     }
 }
 
+static void measure_leader_silence(episode_t *episode)
+{
+    for (int i = 0; i < episode->sim->config.voters; i++) {
+        const sim_server_t *server = &episode->sim->servers[i];
+        bool is_silent = server->up && zk_zab_state(zk_replica_zab(server->replica)) == ZK_SERVER_LEADING &&
+                         (!runs(episode->sim, server) || is_isolated(episode, server));
+
+        episode->silent_ms[i] = is_silent ? episode->silent_ms[i] + STEP_MS : 0;
+        if (episode->result->leader_silent_ms < episode->silent_ms[i])
+            episode->result->leader_silent_ms = episode->silent_ms[i];
+    }
+}
+
 static void count_departures(episode_t *episode)
 {
     for (int i = 0; i < episode->sim->config.voters; i++) {
@@ -326,6 +339,7 @@ void sim_paired_episode(sim_t *sim, const sim_paired_plan_t *plan, int number, s
         for (int i = 0; i < sim->clients_count - 1; i++)
             is_over &= drive(&episode, i) < 2 * WRITE_PAUSE_MS;
         measure_isolation(&episode);
+        measure_leader_silence(&episode);
         count_departures(&episode);
         story_pass(sim, STEP_MS);
         if (episode.now_ms > EPISODE_MS_MAX)
