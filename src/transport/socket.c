@@ -81,9 +81,13 @@ apr_status_t zk_socket_send_pieces(apr_socket_t *socket, struct iovec *pieces, i
     return rv;
 }
 #else
+/* Windows accepts a send of any size in full.  Without a limit, the whole backlog of a slow reader would move into the
+ * kernel, where no memory limit counts it. */
+#define SEND_BYTES_MAX ((size_t)1024 * 1024)
+
 apr_status_t zk_socket_send(apr_socket_t *socket, const void *bytes, size_t *size)
 {
-    apr_size_t length = *size;
+    apr_size_t length = *size < SEND_BYTES_MAX ? *size : SEND_BYTES_MAX;
     apr_status_t rv = apr_socket_send(socket, bytes, &length);
 
     *size = rv == APR_SUCCESS ? length : 0;
@@ -93,8 +97,16 @@ apr_status_t zk_socket_send(apr_socket_t *socket, const void *bytes, size_t *siz
 apr_status_t zk_socket_send_pieces(apr_socket_t *socket, struct iovec *pieces, int count, size_t *size)
 {
     apr_size_t length = 0;
-    apr_status_t rv = apr_socket_sendv(socket, pieces, count, &length);
+    apr_status_t rv;
+    int fitting = 0;
 
+    while (fitting < count && length + pieces[fitting].iov_len <= SEND_BYTES_MAX)
+        length += pieces[fitting++].iov_len;
+    if (fitting == 0 && count > 0) {
+        *size = pieces[0].iov_len;
+        return zk_socket_send(socket, pieces[0].iov_base, size);
+    }
+    rv = apr_socket_sendv(socket, pieces, fitting, &length);
     *size = rv == APR_SUCCESS ? length : 0;
     return rv;
 }
