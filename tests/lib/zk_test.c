@@ -1,6 +1,7 @@
 /* zk_test.c -- runs tables of tests under CUnit with a fresh pool and directory for each. */
 #include "lib/zk_test.h"
 
+#include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -134,6 +135,7 @@ int zk_test_run(int argc, const char *const *argv, const zk_test_suite_t *const 
 
     plat_process_init(); /* as in our programs: writing to a closed socket is an error and does not
                           * end the process */
+    (void)setlocale(LC_CTYPE, ".UTF8"); /* only UCRT has this locale: fopen and gzopen then accept UTF-8 paths */
     if (apr_initialize() != APR_SUCCESS || CU_initialize_registry() != CUE_SUCCESS)
         return 2;
     all_suites = suites;

@@ -102,7 +102,9 @@ static void a_client_that_only_writes_learns_why_it_is_refused(void)
     CU_ASSERT_EQUAL_FATAL(zk_stream_open(&theirs, accepted, zk_tls_layer(server_tls), NULL),
                           APR_SUCCESS);
     CU_ASSERT_TRUE(step_until_server_refuses(deadline));
-    zk_stream_close(&theirs);
+    /* Make the write fail without a reset, at which Windows would discard the alert. */
+    CU_ASSERT_NOT_EQUAL(pair_poll(&ours, APR_POLLIN, ZK_TEST_WAIT_MS), 0);
+    CU_ASSERT_EQUAL(apr_socket_shutdown(ours.socket, APR_SHUTDOWN_WRITE), APR_SUCCESS);
     while (rv == APR_SUCCESS && zk_test_is_before(deadline)) {
         size_t size = 1;
 
