@@ -473,6 +473,9 @@ apr_array_header_t *zk_places_of_server(const zk_config_t *config, const char *l
     if (home != NULL) {
         list.bin = folder_of(plat_process_path(pool), pool);
         add_home(&list, home);
+        for (int i = 0; i < list.places->nelts; i++)
+            APR_ARRAY_IDX(list.places, i, zk_place_t).is_build =
+                zk_verb_is_there(below(home, "CMakeCache.txt", pool), pool);
     }
     if (config->file != NULL)
         add_configuration(&list, config->file);

@@ -19,6 +19,7 @@ typedef struct zk_place {
     bool is_needed;       /* it is created if it is missing */
     bool is_data;         /* unless datadir.autocreate is false */
     bool is_file;
+    bool is_build;    /* it belongs to the directory in which this program was built */
     bool is_unlisted; /* a shared folder that cannot be listed: the places lack the server's files in it */
     bool is_withheld; /* the service gets no `access`, by which it could change programs or the system */
 } zk_place_t;

@@ -146,7 +146,8 @@ bool zk_protect_places(const apr_array_header_t *places, const char *service, FI
     return is_done;
 }
 
-/* The server itself reports a folder that cannot be created. */
+/* The server itself reports a folder that cannot be created.  A build directory stays writable for its developer,
+ * unless a service runs from it or the caller INSISTS. */
 static bool protect_server(const zk_config_t *config, const apr_array_header_t *places, const char *service,
                            bool insists, FILE *err, apr_pool_t *scratch)
 {
@@ -155,6 +156,8 @@ static bool protect_server(const zk_config_t *config, const apr_array_header_t *
     for (int i = 0; i < places->nelts; i++) {
         const zk_place_t *place = place_at(places, i);
 
+        if (place->is_build && place->kind == PLAT_RIGHTS_PROGRAMS && service == NULL && !insists)
+            continue;
         if (place->is_needed && (!place->is_data || config->data_dir_autocreate))
             (void)create(place, scratch, NULL);
         is_done &= protect_place(place, service, insists, err, scratch);
