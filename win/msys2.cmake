@@ -1,15 +1,11 @@
-# msys2.cmake -- configures a build on Windows with the compiler and the static libraries of MSYS2; build.cmd uses it.
-#
-# The flags are those of cross/mingw64.cmake.  The APR of MSYS2 is built without IPv6, and lacks APR_INET6.
-add_compile_definitions(WIN32 _WIN32_WINNT=0x0601 __USE_MINGW_ANSI_STDIO=1 APR_INET6=AF_INET6)
-add_link_options(-static)
-set(CMAKE_FIND_LIBRARY_SUFFIXES .a)
-set(OPENSSL_USE_STATIC_LIBS ON)
-set(ZLIB_USE_STATIC_LIBS ON)
+# msys2.cmake -- configures a build on Windows with the UCRT64 compiler of MSYS2: the toolchain file of build.cmd.
+include("${CMAKE_CURRENT_LIST_DIR}/mingw.cmake")
+set(CMAKE_C_COMPILER gcc)
 
-# MSYS2 has no package of llhttp.
-set(ZK_HTTP OFF)
-if(DEFINED ENV{LLHTTP_SOURCE_DIR})
-  file(TO_CMAKE_PATH "$ENV{LLHTTP_SOURCE_DIR}" LLHTTP_SOURCE_DIR)
-  set(ZK_HTTP ON)
-endif()
+# The output of libraries.cmake.  The linker cannot open a path that is not ASCII, but Ninja passes the files below the
+# build directory by relative paths.
+set(CMAKE_PREFIX_PATH "${CMAKE_BINARY_DIR}/libraries")
+set(LLHTTP_SOURCE_DIR "${CMAKE_BINARY_DIR}/libraries/llhttp")
+
+# The notices are collected from Debian's packages.
+set(ZK_NOTICES OFF CACHE BOOL "install the licences of the libraries that are linked statically")

@@ -54,11 +54,12 @@ function(zk_program_messages name)
     return()
   endif()
   set(folder ${CMAKE_CURRENT_BINARY_DIR}/${name}-messages)
-  file(MAKE_DIRECTORY ${folder})
+  configure_file(${PROJECT_SOURCE_DIR}/win/events.mc ${folder}/events.mc COPYONLY) # for a relative name, as above
   add_custom_command(
     OUTPUT ${folder}/events.rc
-    COMMAND ${ZK_MESSAGE_COMPILER} -r ${folder} -h ${folder} ${PROJECT_SOURCE_DIR}/win/events.mc
-    DEPENDS ${PROJECT_SOURCE_DIR}/win/events.mc
+    COMMAND ${ZK_MESSAGE_COMPILER} events.mc
+    DEPENDS ${folder}/events.mc
+    WORKING_DIRECTORY ${folder}
     VERBATIM)
   target_sources(${name} PRIVATE ${folder}/events.rc)
   set_source_files_properties(${folder}/events.rc PROPERTIES INCLUDE_DIRECTORIES ${folder})

@@ -1,7 +1,11 @@
 # Finds the libraries that we need: APR, zlib, OpenSSL, llhttp, CUnit for tests.  ZK_HAS_TLS and ZK_HAS_HTTP tell what
 # the build has; it lacks one of them only if ZK_TLS or ZK_HTTP is OFF.  On Windows OpenSSL serves for nothing but TLS.
 include(${CMAKE_CURRENT_LIST_DIR}/library_folders.cmake)
-if(ZK_STATIC AND NOT WIN32) # programs without libraries, for images that hold nothing else
+if(MINGW AND CMAKE_EXE_LINKER_FLAGS MATCHES "(^| )-static( |$)") # MSYS2 also has import libraries, which CMake prefers
+  set(CMAKE_FIND_LIBRARY_SUFFIXES .a)
+  set(OPENSSL_USE_STATIC_LIBS ON)
+  set(ZLIB_USE_STATIC_LIBS ON)
+elseif(ZK_STATIC AND NOT WIN32) # programs without libraries, for images that hold nothing else
   set(CMAKE_FIND_LIBRARY_SUFFIXES .a)
   set(OPENSSL_USE_STATIC_LIBS ON)
   if(NOT CMAKE_EXE_LINKER_FLAGS MATCHES "-static-pie")

@@ -94,42 +94,11 @@ write_notice() # SOURCE LIBRARY
 }
 
 # --- APR -------------------------------------------------------------------------------------
-# Its own CMakeLists expects Microsoft's compiler on a Windows machine.  Four things need help:
-# headers spelled with capitals, a windows.h kept so lean that later headers lack types, a generator
-# that must run here, and a header that takes gcc for a system without 64-bit atomics.
+# With the same script as on Windows.
 build_apr()
 {
     source=$1
-    build=$work/apr
-    rm -rf "$build"
-    mkdir -p "$build" "$work/shim"
-
-    for header in ShellAPI AclAPI Iphlpapi; do
-        lower=$(echo "$header" | tr '[:upper:]' '[:lower:]')
-        echo "#include <$lower.h>" >"$work/shim/$header.h"
-    done
-    cat >"$work/shim/apr_windows_first.h" <<'HEADER'
-#include <winsock2.h>
-#include <ws2tcpip.h>
-#include <mswsock.h>
-#include <windows.h>
-#include <objbase.h>
-#include <iphlpapi.h>
-HEADER
-
-    cmake -S "$source" -B "$build" -G Ninja \
-        -DCMAKE_TOOLCHAIN_FILE="$here/mingw64.cmake" -DPADDOCK_WIN64_DEPS="$dest" \
-        -DCMAKE_BUILD_TYPE=Release -DMIN_WINDOWS_VER=0x0601 -DAPR_BUILD_TESTAPR=OFF \
-        -DCMAKE_C_FLAGS="-DWIN32 -I$work/shim -include apr_windows_first.h -w $hardening \
-            -DHAVE_ATOMIC_BUILTINS=1 -DHAVE_ATOMIC_BUILTINS64=1" \
-        -Wno-dev >/dev/null
-    ninja -C "$build" gen_test_char
-    gcc -O1 -DCROSS_COMPILE -o "$build/gen_test_char.exe" "$source/tools/gen_test_char.c"
-    ninja -C "$build" apr-1
-
-    mkdir -p "$dest/include/apr-1"
-    cp "$source"/include/apr*.h "$build/apr.h" "$dest/include/apr-1/"
-    cp "$build/libapr-1.a" "$dest/lib/"
+    cmake -DSOURCE="$source" -DDEST="$dest" -DTOOLCHAIN="$here/mingw64.cmake" -DHOST_CC=gcc -P "$here/../apr.cmake"
     write_notice "$source" libapr-1.a
     cat >"$dest/lib/pkgconfig/apr-1.pc" <<PC
 prefix=\${pcfiledir}/../..

@@ -4,9 +4,6 @@
 #
 # The libraries come from the folder that build-deps.sh fills.  Name another one with
 # -DPADDOCK_WIN64_DEPS=DIR or the environment variable of the same name.
-#
-# Everything is linked statically (libgcc and the thread library too), so that each executable
-# stands alone: an administrator copies one file.
 
 set(CMAKE_SYSTEM_NAME Windows)
 set(CMAKE_SYSTEM_PROCESSOR AMD64)
@@ -26,13 +23,7 @@ list(APPEND CMAKE_TRY_COMPILE_PLATFORM_VARIABLES PADDOCK_WIN64_DEPS)
 set(CMAKE_C_COMPILER x86_64-w64-mingw32-gcc)
 set(CMAKE_RC_COMPILER x86_64-w64-mingw32-windres)
 
-# Windows 7 is the oldest system we run on; anything newer is looked up at run time.
-# WIN32 is what apr.h asks for, and a strict -std=c11 takes it away.
-# The C99 printf family, because msvcrt's own knows neither %zu nor %lld.
-set(CMAKE_C_FLAGS_INIT
-    "-DWIN32 -D_WIN32_WINNT=0x0601 -D__USE_MINGW_ANSI_STDIO=1 -DAPR_DECLARE_STATIC")
-set(CMAKE_EXE_LINKER_FLAGS_INIT "-static")
-set(CMAKE_SHARED_LINKER_FLAGS_INIT "-static-libgcc")
+include("${CMAKE_CURRENT_LIST_DIR}/../mingw.cmake")
 
 set(CMAKE_FIND_ROOT_PATH "${PADDOCK_WIN64_DEPS}" /usr/x86_64-w64-mingw32)
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)

@@ -1,0 +1,85 @@
+# libraries.cmake -- downloads and prepares APR and llhttp for build.cmd.
+#
+#   cmake -DDEST=build/libraries -P win/libraries.cmake
+#
+# MSYS2 has no llhttp, and its APR has no IPv6.  An archive is downloaded only if it is not in the directory
+# PADDOCK_DOWNLOADS (default: build/downloads), and its hash is checked in both cases.  The hashes are those of vcpkg's
+# ports at the baseline in vcpkg.json.  Does nothing while DEST is up to date.
+cmake_minimum_required(VERSION 3.20)
+
+set(apr apr-1.7.6)
+set(apr_urls https://downloads.apache.org/apr/${apr}.tar.bz2 https://archive.apache.org/dist/apr/${apr}.tar.bz2)
+string(CONCAT apr_sha512 629b60680d1244641828019db903a1b199e8a19c8f27a5132b93faacb381ce56
+  1f88463345ab019258f1f1e8cfdf8aa986ac815153a8e7e04a22b3932f9fedd2)
+
+set(llhttp llhttp-release-v9.3.1)
+set(llhttp_urls https://github.com/nodejs/llhttp/archive/refs/tags/release/v9.3.1.tar.gz)
+string(CONCAT llhttp_sha512 725332e20aace7215c3cb7a4973e6fe72e6ed80c451c513c4caade0f8e5a276e
+  0725733637fe30c6e3312a68fba3dcdad50ab2f17f52d4120dbecef970fa4e70)
+
+get_filename_component(DEST "${DEST}" ABSOLUTE)
+get_filename_component(downloads "${DEST}/../downloads" ABSOLUTE)
+if(DEFINED ENV{PADDOCK_DOWNLOADS})
+  get_filename_component(downloads "$ENV{PADDOCK_DOWNLOADS}" ABSOLUTE)
+endif()
+if(NOT TOOLCHAIN)
+  set(TOOLCHAIN "${CMAKE_CURRENT_LIST_DIR}/msys2.cmake")
+endif()
+
+# Extract the archive NAME into DEST/work.  The other arguments are its URLs, in the order in which they are tried.
+function(extract name sha512)
+  set(archive "${downloads}/${name}")
+  foreach(url ${ARGN})
+    if(NOT EXISTS "${archive}")
+      message(STATUS "Downloading ${url}")
+      file(DOWNLOAD ${url} "${archive}.part" INACTIVITY_TIMEOUT 60 STATUS status)
+      if(status MATCHES "^0;")
+        file(RENAME "${archive}.part" "${archive}")
+      endif()
+      file(REMOVE "${archive}.part")
+    endif()
+  endforeach()
+  if(NOT EXISTS "${archive}")
+    list(GET status 1 reason)
+    message(FATAL_ERROR "Cannot download ${name}: ${reason}.  Download\n  ${ARGV2}\nand save it as\n  ${archive}")
+  endif()
+  file(SHA512 "${archive}" actual)
+  if(NOT actual STREQUAL sha512)
+    message(FATAL_ERROR "This archive has the wrong SHA-512 hash; delete it and try again:\n  ${archive}\n"
+      "  expected ${sha512}\n  actual   ${actual}")
+  endif()
+  file(ARCHIVE_EXTRACT INPUT "${archive}" DESTINATION "${DEST}/work")
+endfunction()
+
+set(recipe "$ENV{LLHTTP_SOURCE_DIR}")
+foreach(script libraries apr)
+  file(SHA256 "${CMAKE_CURRENT_LIST_DIR}/${script}.cmake" hash)
+  string(APPEND recipe " ${hash}")
+endforeach()
+if(EXISTS "${DEST}/complete")
+  file(READ "${DEST}/complete" built)
+  if(built STREQUAL recipe)
+    return()
+  endif()
+endif()
+file(REMOVE_RECURSE "${DEST}/complete" "${DEST}/work")
+
+extract(${apr}.tar.bz2 ${apr_sha512} ${apr_urls})
+if(DEFINED ENV{LLHTTP_SOURCE_DIR})
+  get_filename_component(llhttp_source "$ENV{LLHTTP_SOURCE_DIR}" ABSOLUTE)
+else()
+  extract(${llhttp}.tar.gz ${llhttp_sha512} ${llhttp_urls})
+  set(llhttp_source "${DEST}/work/${llhttp}/src")
+endif()
+
+# The main build compiles llhttp.
+foreach(file api.c http.c llhttp.c llhttp.h)
+  find_file(path_of_${file} ${file} PATHS "${llhttp_source}" "${llhttp_source}/../include" NO_DEFAULT_PATH REQUIRED)
+  configure_file("${path_of_${file}}" "${DEST}/llhttp/${file}" COPYONLY)
+endforeach()
+
+set(SOURCE "${DEST}/work/${apr}")
+include("${CMAKE_CURRENT_LIST_DIR}/apr.cmake")
+
+file(REMOVE_RECURSE "${DEST}/work")
+file(WRITE "${DEST}/complete" "${recipe}")
