@@ -23,6 +23,10 @@ install(PROGRAMS ${zk_scripts} DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT pro
 if(WIN32)
   file(GLOB zk_samples CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/conf/*.cfg)
   install(FILES ${zk_samples} DESTINATION conf COMPONENT programs)
+  install(FILES ${PROJECT_SOURCE_DIR}/installer/win/README.txt DESTINATION . COMPONENT documents)
+  add_custom_target(stage VERBATIM COMMAND ${CMAKE_COMMAND} -DBUILD=${PROJECT_BINARY_DIR} -DCONFIG=$<CONFIG>
+    -DDEST=${PROJECT_BINARY_DIR}/stage -P ${PROJECT_SOURCE_DIR}/installer/win/stage.cmake)
+  add_dependencies(stage zkserver zkcli zktool zksetup paddock paddock_st paddock_static)
 else()
   file(GLOB zk_samples CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/conf/*.cfg)
   install(FILES ${zk_samples} DESTINATION etc/zookeeper COMPONENT programs)

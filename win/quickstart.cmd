@@ -1,7 +1,10 @@
 @echo off
 rem quickstart.cmd [PORT] -- builds Paddock with build.cmd, and starts a standalone server on PORT, by default 2181.
+rem
+rem The printed commands begin with relative paths: PowerShell does not run a quoted path, and cmd.exe needs the quotes.
 setlocal
 cd /d "%~dp0.."
+set "CODE=1"
 set "PORT=%~1"
 if not defined PORT set "PORT=2181"
 set /a "NUMBER=PORT" >nul 2>nul
@@ -9,44 +12,44 @@ if not "%NUMBER%"=="%PORT%" goto usage
 if %NUMBER% lss 1 goto usage
 if %NUMBER% gtr 65535 goto usage
 if not "%~2"=="" goto usage
-set "BIN=%CD%\build\bin"
 set "STATE=%CD%\quickstart\%PORT%"
 set "ZOO_LOG_DIR=%STATE%\logs"
+set "CONFIG=quickstart\%PORT%\zoo.cfg"
+if not exist %CONFIG% set "CONFIG=quickstart\%PORT%\conf\zoo.cfg"
 
 rem This comes before the build, because Windows cannot overwrite a running binary.
-if not exist "%BIN%\zkserver.exe" goto build
-"%BIN%\zkserver.exe" status "%STATE%\zoo.cfg" >nul 2>nul
+if not exist build\bin\zkserver.exe goto build
+build\bin\zkserver.exe status %CONFIG% >nul 2>nul
 if not "%ERRORLEVEL%"=="0" goto build
 echo A server is already running on port %PORT%. Stop it to rebuild.
 goto serving
 
 :build
-call win\build.cmd zkserver zkcli zktool
-if errorlevel 1 exit /b 1
-if not exist "%STATE%\data" mkdir "%STATE%\data"
-cd /d "%STATE%"
-if errorlevel 1 exit /b 1
-if exist zoo.cfg goto start
-rem The path is relative to the directory above bin, where it exists.
->zoo.cfg echo dataDir=../quickstart/%PORT%/data
->>zoo.cfg echo clientPort=%PORT%
-
-:start
-"%BIN%\zkserver.exe" start "%STATE%\zoo.cfg"
-if not "%ERRORLEVEL%"=="0" exit /b 1
+call win\build.cmd zkserver zkcli zktool zksetup
+if errorlevel 1 goto end
+if not exist %CONFIG% build\bin\zksetup.exe configure "%STATE%" %PORT% data
+build\bin\zkserver.exe start %CONFIG%
+if not "%ERRORLEVEL%"=="0" goto end
 
 :serving
 echo.
-echo Paddock is serving on 127.0.0.1:%PORT%
+echo Paddock is serving on 127.0.0.1:%PORT%, and on the other addresses of this machine.
 echo Its configuration, data and logs are in "%STATE%"
 echo.
-echo Connect with any ZooKeeper client, or:
-echo   "%BIN%\zkcli.exe" -server 127.0.0.1:%PORT% create /hello world
-echo   "%BIN%\zkcli.exe" -server 127.0.0.1:%PORT% get /hello
+echo Connect with any ZooKeeper client, or from cmd or PowerShell:
+echo   pushd "%CD%"
+echo   build\bin\zkcli.exe -server 127.0.0.1:%PORT% create /hello world
+echo   build\bin\zkcli.exe -server 127.0.0.1:%PORT% get /hello
 echo Stop it:
-echo   "%BIN%\zkserver.exe" stop "%STATE%\zoo.cfg"
-exit /b 0
+echo   build\bin\zkserver.exe stop %CONFIG%
+echo To run Paddock as a service, stop this server and install the build with win\install.cmd DIRECTORY.
+set "CODE=0"
+goto end
 
 :usage
 echo usage: win\quickstart.cmd [PORT] 1>&2
-exit /b 2
+set "CODE=2"
+
+:end
+call win\scripts\zkPause.cmd quickstart.cmd
+exit /b %CODE%

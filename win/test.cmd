@@ -4,8 +4,9 @@ rem
 rem The self-test installs and removes services, so it requires an administrator's prompt.
 setlocal
 cd /d "%~dp0.."
+set "CODE=1"
 call win\build.cmd
-if errorlevel 1 exit /b 1
+if errorlevel 1 goto end
 
 cd build
 set PASSED=0
@@ -13,8 +14,12 @@ set FAILED=0
 for %%T in (bin\test_*.exe) do call :run %%~nT
 call :run zkserver selftest
 echo %PASSED% passed, %FAILED% failed
-if not "%FAILED%"=="0" exit /b 1
-exit /b 0
+if "%FAILED%"=="0" set "CODE=0"
+cd ..
+
+:end
+call win\scripts\zkPause.cmd test.cmd
+exit /b %CODE%
 
 rem A crash has a negative exit code, which "if errorlevel 1" would miss.
 :run

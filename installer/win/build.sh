@@ -46,7 +46,6 @@ if [ ! -s "$stage/NOTICES.txt" ]; then
     echo "build.sh: no packages without the notices of the libraries; unix/setup-debian.sh test installs them" >&2
     exit 1
 fi
-cp "$here/README.txt" "$stage/"
 "$source/installer/notices.sh" "$(command -v makensis)" >"$stage/NOTICES-setup.txt"
 sed -i 's/\r*$/\r/' "$stage"/*.txt "$stage"/conf/*.cfg # the line ends of Windows
 sign "$stage"/bin/*.exe

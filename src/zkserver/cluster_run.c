@@ -81,11 +81,16 @@ static void print_connect_line(zk_verbs_t *verbs, const zk_cluster_t *cluster)
     bool is_cmd = length > 4 && strcmp(script + length - 4, ".cmd") == 0;
     int i;
 
-    fprintf(verbs->out, "connect with: zkCli.%s -server ", is_cmd ? "cmd" : "sh");
+    /* PowerShell does not search the current directory, and reads unquoted commas as an array. */
+    if (is_cmd)
+        fprintf(verbs->out, "connect with: %szkCli.cmd -server \"",
+                zk_instance_environment("ZOO_CLI_IS_HERE", verbs->pool) != NULL ? ".\\" : "");
+    else
+        fputs("connect with: zkCli.sh -server ", verbs->out);
     for (i = 0; i < cluster->members->nelts; i++)
         fprintf(verbs->out, "%slocalhost:%s", i > 0 ? "," : "",
                 port_of(APR_ARRAY_IDX(cluster->members, i, zk_cluster_member_t).instance));
-    fputc('\n', verbs->out);
+    fputs(is_cmd ? "\"\n" : "\n", verbs->out);
 }
 
 /* Print the address of the console of the first server of CLUSTER that runs and has a port of its own for it. */

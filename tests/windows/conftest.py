@@ -22,6 +22,14 @@ def windows(build, own_network, folder):
 
 
 @pytest.fixture
+def chinese(build, folder):
+    """The environment for code page 936: wine derives the code page from the name of the locale."""
+    need('/usr/lib/locale/C.utf8')
+    Path(folder, 'zh_CN.UTF-8').symlink_to('/usr/lib/locale/C.utf8')
+    return environment(LOCPATH=folder, LC_ALL='zh_CN.UTF-8')
+
+
+@pytest.fixture
 def unpack(build, windows, folder):
     """Makes an Installation in a folder of E:."""
     return lambda below, name: Installation(Path(folder), below, name).unpack(build).write_config()

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from harness import cleanup, processes, wine
+from harness import cleanup, wine
 from harness.client import Client
 from harness.server import Server
 from harness.wine import windows_path
@@ -15,14 +15,6 @@ from windows.others import program
 pytestmark = pytest.mark.builds('windows')
 
 DIRECTORY = '目录'  # its GBK bytes are also valid UTF-8
-
-
-@pytest.fixture
-def chinese(build, folder):
-    """The environment for wine, which derives the code page from the name of the locale."""
-    processes.need('/usr/lib/locale/C.utf8')
-    Path(folder, 'zh_CN.UTF-8').symlink_to('/usr/lib/locale/C.utf8')
-    return processes.environment(LOCPATH=folder, LC_ALL='zh_CN.UTF-8')
 
 
 @pytest.fixture

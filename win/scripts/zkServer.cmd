@@ -8,6 +8,7 @@ rem For more servers from one installation, copy this script for each and write 
 rem zkserver.exe which configuration it runs:  set "ZOOCFG=%~dp0..\conf\zoo1.cfg"
 setlocal
 set "ZOO_SCRIPT=%~nx0"
+if exist zkCli.cmd set "ZOO_CLI_IS_HERE=1"
 set "ZOO_GIVEN=%ZOOCFG%"
 if not defined ZOOCFGDIR set "ZOOCFGDIR=%~dp0..\conf"
 if not defined ZOO_LOG_DIR set "ZOO_LOG_DIR=%~dp0..\logs"
@@ -17,4 +18,9 @@ call .\zkEnv.cmd
 popd
 if "%~1"=="--config" if not defined ZOO_GIVEN set "ZOOCFG="
 "%~dp0zkserver.exe" %*
-exit /b %ERRORLEVEL%
+set "ZOO_EXIT=%ERRORLEVEL%"
+if "%ZOO_EXIT%"=="0" exit /b 0
+pushd "%~dp0"
+call .\zkPause.cmd "%ZOO_SCRIPT%"
+popd
+exit /b %ZOO_EXIT%

@@ -1,0 +1,53 @@
+@echo off
+rem install.cmd DIRECTORY -- builds Paddock with build.cmd, and installs it into DIRECTORY with the layout of the zip.
+rem
+rem It copies the files as the installer does: edited files are kept, and running binaries are replaced.
+setlocal
+set "CODE=1"
+for %%D in ("%~f1\.") do set "DEST=%%~fD"
+cd /d "%~dp0.."
+if "%~1"=="" goto usage
+if "%~1"=="/?" goto usage
+if "%~1"=="--help" goto usage
+if not "%~2"=="" goto usage
+if exist "%DEST%\win\install.cmd" goto source
+if exist "%DEST%\uninstall.exe" goto installer
+
+call win\build.cmd stage
+if errorlevel 1 goto end
+rem A backslash before the closing quote, as in "E:\", would escape it.
+build\bin\zksetup.exe place build\stage installer\win\released-files.txt "%DEST%\."
+if not "%ERRORLEVEL%"=="0" goto denied
+if not exist "%DEST%\conf\zoo.cfg" build\bin\zksetup.exe configure "%DEST%\." 2181 data
+if not "%ERRORLEVEL%"=="0" goto denied
+
+echo.
+echo Paddock is installed in "%DEST%". Its configuration is conf\zoo.cfg.
+echo.
+echo To run it as a service, from an administrator's cmd or PowerShell:
+echo   pushd "%DEST%"
+echo   bin\zkServer.cmd install
+echo   bin\zkServer.cmd start
+echo Services that already run from this directory use the new binaries after bin\zkServer.cmd restart-services.
+set "CODE=0"
+goto end
+
+:source
+echo "%DEST%" contains the source code. Choose another directory. 1>&2
+goto end
+
+:installer
+echo "%DEST%" belongs to the installer. Uninstall Paddock there first, or choose another directory. 1>&2
+goto end
+
+:denied
+echo Cannot install into "%DEST%". If access is denied, use an administrator's prompt. 1>&2
+goto end
+
+:usage
+echo usage: win\install.cmd DIRECTORY 1>&2
+set "CODE=2"
+
+:end
+call win\scripts\zkPause.cmd install.cmd
+exit /b %CODE%
