@@ -142,6 +142,9 @@ void zk_client_step(zk_client_t *client, int64_t timeout_ms);
 /* Write what was submitted, as far as the socket takes it.  Calls no callback: the next step notices a failure. */
 void zk_client_flush(zk_client_t *client);
 
+/* The caller's event loop found the socket readable, so the next step need not poll it. */
+void zk_client_expect_input(zk_client_t *client);
+
 /* Make a waiting step return; may be called from any thread. */
 void zk_client_wake(zk_client_t *client);
 

@@ -117,6 +117,7 @@ struct zk_client {
     apr_pollset_t *pollset;
     zk_resolver_t *resolver;
     bool is_paused; /* answers are not read */
+    bool expects_input; /* zk_client_expect_input */
     zk_buffer_t in;
     zk_buffer_t out;
     int auth_waiting;

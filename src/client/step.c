@@ -184,8 +184,11 @@ void zk_client_step(zk_client_t *client, int64_t timeout_ms)
         write_socket(client);
     if (client->connection.stream.is_open)
         watch_link(client);
-    if (zk_poll(client->pollset, time_to_wait_ms(client, timeout_ms) * 1000, &count, &ready) != APR_SUCCESS)
+    if (client->expects_input && client->phase == LINK_UP && client->probe.pool == NULL)
+        events = APR_POLLIN;
+    else if (zk_poll(client->pollset, time_to_wait_ms(client, timeout_ms) * 1000, &count, &ready) != APR_SUCCESS)
         count = 0;
+    client->expects_input = false;
     for (i = 0; i < count; i++) {
         if (ready[i].desc.s == client->connection.stream.socket)
             events |= ready[i].rtnevents;
@@ -203,6 +206,11 @@ void zk_client_step(zk_client_t *client, int64_t timeout_ms)
     zk_addresses_step(client);
     if (client->connection.stream.is_open)
         write_socket(client);
+}
+
+void zk_client_expect_input(zk_client_t *client)
+{
+    client->expects_input = true;
 }
 
 void zk_client_wake(zk_client_t *client)

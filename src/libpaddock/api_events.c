@@ -4,8 +4,9 @@
  * wait for; zookeeper_process reads and writes, and then calls watchers and completions.
  *
  * Loops that were written for ZooKeeper's library call zookeeper_process only for events of the socket, and may set no
- * timer without a socket.  So zookeeper_interest goes on to the next server at once.  If callbacks are due, it asks for
- * a writable socket, which is ready immediately; without a connection it calls them itself, as that library does. */
+ * timer without a socket.  So zookeeper_interest goes on to the next server at once, and returns an idle socket during
+ * the pause after all servers have failed.  If callbacks are due, it asks for a writable socket, which is ready
+ * immediately; without a connection it calls them itself, as that library does. */
 #include "libpaddock/session.h"
 
 /* The header declares these only without THREADED. */
@@ -49,6 +50,24 @@ static int64_t time_to_wait_ms(const zhandle_t *zh, int64_t wait_ms)
     return wait_ms;
 }
 
+/* Is ZH connected, with no work to do before its socket is ready or WAIT_MS have passed? */
+static bool can_wait(const zhandle_t *zh, int64_t wait_ms)
+{
+    return zh->state == ZOO_CONNECTED_STATE && zh->inbox.first == NULL && zh->claims == NULL &&
+           time_to_wait_ms(zh, wait_ms) > 0;
+}
+
+/* Get a socket that never becomes readable, because it has no address. */
+static bool get_idle_socket(zhandle_t *zh, apr_os_sock_t *os_socket)
+{
+    apr_socket_t *created;
+
+    if (zh->idle_socket == NULL &&
+        apr_socket_create(&created, APR_INET, SOCK_DGRAM, APR_PROTO_UDP, zh->pool) == APR_SUCCESS)
+        zh->idle_socket = created;
+    return zh->idle_socket != NULL && apr_os_sock_get(os_socket, zh->idle_socket) == APR_SUCCESS;
+}
+
 int zookeeper_interest(zhandle_t *zh, ZOO_SOCKET_T_ *fd, int *interest, struct timeval *tv)
 {
     apr_os_sock_t os_socket;
@@ -62,10 +81,13 @@ int zookeeper_interest(zhandle_t *zh, ZOO_SOCKET_T_ *fd, int *interest, struct t
         return ZBADARGUMENTS;
     if (zh->is_threaded)
         return ZINVALIDSTATE;
-    do {
-        zk_api_turn(zh, 0);
-        has_socket = zk_client_interest(zh->client, &os_socket, &reads, &writes, &wait_ms);
-    } while (!has_socket && wait_ms == 0 && zk_client_is_alive(zh->client) && ++turns < TURNS_MAX);
+    has_socket = zk_client_interest(zh->client, &os_socket, &reads, &writes, &wait_ms);
+    if (!can_wait(zh, wait_ms)) {
+        do {
+            zk_api_turn(zh, 0);
+            has_socket = zk_client_interest(zh->client, &os_socket, &reads, &writes, &wait_ms);
+        } while (!has_socket && wait_ms == 0 && zk_client_is_alive(zh->client) && ++turns < TURNS_MAX);
+    }
     if (has_deliveries(zh)) {
         wait_ms = 0;
         if (zk_client_address(zh->client) != NULL) {
@@ -79,6 +101,12 @@ int zookeeper_interest(zhandle_t *zh, ZOO_SOCKET_T_ *fd, int *interest, struct t
             has_socket = zk_client_interest(zh->client, &os_socket, &reads, &writes, &(int64_t){0});
         }
     }
+    /* ZooKeeper's library cannot connect within a timeout of 1 ms, and such loops then stop instead of retrying. */
+    if (!has_socket && zk_client_is_alive(zh->client) && zh->timeout_ms > 1) {
+        has_socket = get_idle_socket(zh, &os_socket);
+        reads = true;
+        writes = false;
+    }
     *fd = has_socket ? (ZOO_SOCKET_T_)os_socket : (ZOO_SOCKET_T_)-1;
     *interest = has_socket ? (reads ? ZOOKEEPER_READ : 0) | (writes ? ZOOKEEPER_WRITE : 0) : 0;
     wait_ms = time_to_wait_ms(zh, wait_ms);
@@ -91,11 +119,12 @@ int zookeeper_process(zhandle_t *zh, int events)
 {
     int rc;
 
-    (void)events; /* the client checks the socket itself */
     if (zh == NULL)
         return ZBADARGUMENTS;
     if (zh->is_threaded)
         return ZINVALIDSTATE;
+    if ((events & ZOOKEEPER_READ) != 0) /* otherwise the client checks the socket itself */
+        zk_client_expect_input(zh->client);
     zk_api_turn(zh, 0);
     rc = is_unrecoverable(zh);
     if (rc == ZOK && zh->failures_told != zh->failures_returned &&

@@ -329,10 +329,17 @@ static void call(const zk_api_request_t *request, zk_answer_t *answer)
 void zk_api_request_complete(zk_api_request_t *request)
 {
     zk_arena_t *arena = zk_arena_create();
-    zk_answer_t answer;
+    zk_answer_t decoded, answer;
 
-    zk_api_request_decode(request, &answer, arena);
-    if (request->completion != NULL)
+    zk_api_request_decode(request, &decoded, arena);
+    if (request->completion != NULL) {
+        /* As with ZooKeeper's library, the completion may deallocate the vectors, or take their contents. */
+        answer = decoded;
+        zk_own_strings(&answer.strings, &decoded.strings);
+        zk_own_acl(&answer.acl, &decoded.acl);
         call(request, &answer);
+        deallocate_String_vector(&answer.strings);
+        deallocate_ACL_vector(&answer.acl);
+    }
     zk_arena_destroy(arena);
 }

@@ -113,6 +113,18 @@ static int wait_for_room(zhandle_t *zh)
     return rc;
 }
 
+/* Under the lock, which is released meanwhile: the I/O thread needs it first, and would only go to sleep again. */
+static void wake_io_thread(zhandle_t *zh)
+{
+    zh->callers++;
+    zk_api_unlock(zh);
+    zk_client_wake(zh->client);
+    zk_api_lock(zh);
+    zh->callers--;
+    if (zh->is_closing)
+        apr_thread_cond_broadcast(zh->calls); /* the closing thread may wait for this one */
+}
+
 /* Put REQUEST into the inbox.  Under the lock. */
 static int enter(zhandle_t *zh, zk_api_request_t *request)
 {
@@ -129,7 +141,7 @@ static int enter(zhandle_t *zh, zk_api_request_t *request)
     push(&zh->inbox, request);
     zh->outstanding++;
     if (is_first && zh->is_threaded)
-        zk_client_wake(zh->client);
+        wake_io_thread(zh);
     return ZOK;
 }
 
@@ -250,7 +262,10 @@ static void post(zhandle_t *zh, zk_api_request_t *item)
 /* REQUEST has its answer: pass it to its caller, or to the deliverer thread. */
 static void hand_over(zhandle_t *zh, zk_api_request_t *request)
 {
+    bool wakes_callers;
+
     zk_api_lock(zh);
+    wakes_callers = request->is_sync || zh->outstanding_max > 0;
     zh->outstanding--;
     if (request->is_sync) {
         *request->holder = request;
@@ -258,9 +273,9 @@ static void hand_over(zhandle_t *zh, zk_api_request_t *request)
     } else {
         post(zh, request);
     }
-    if (request->is_sync || zh->outstanding_max > 0)
-        apr_thread_cond_broadcast(zh->calls);
     zk_api_unlock(zh);
+    if (wakes_callers) /* after the unlock, because they need the lock to continue */
+        apr_thread_cond_broadcast(zh->calls);
 }
 
 static uint32_t *watches_asked(zhandle_t *zh, const char *path)
@@ -289,6 +304,7 @@ static void on_done(void *baton, int32_t code, zk_str_t body)
     if (request->errand == ZK_ERRAND_AUTH)
         zk_api_say_auth(zh, request->text, code);
     request->code = zh->is_ending && code == ZK_CODE_SESSION_EXPIRED ? ZCLOSING : code;
+    zk_api_say_request(zh, request, true);
     request->event_zxid = zk_client_last_zxid(zh->client);
     zk_buffer_append(&request->answer, body.data, zk_str_size(body));
     settle_watch(zh, request);
@@ -364,6 +380,7 @@ static void send_request(zhandle_t *zh, zk_api_request_t *request)
     }
     if (request->deadline_ms != 0)
         link_live(zh, request);
+    zk_api_say_request(zh, request, false);
     zk_client_submit(zh->client, &wire, on_done, request);
     zk_free(owned);
 }
@@ -603,9 +620,9 @@ void zk_api_turn(zhandle_t *zh, int64_t wait_ms)
         wait_ms = left < 0 ? 0 : left < wait_ms ? left : wait_ms;
     }
     zk_client_step(zh->client, wait_ms);
+    publish(zh);
     check_failures(zh);
     check_deadlines(zh);
-    publish(zh);
     zh->is_turning = false;
 }
 
@@ -631,6 +648,8 @@ static void deliver(zhandle_t *zh, zk_api_request_t *item)
         zk_api_request_complete(item);
     } else {
         for (i = 0; i < item->watchers.count; i++) {
+            zk_api_log(zh, ZOO_LOG_LEVEL_DEBUG, "Calling a watcher for node [%s], type = %d state=%d", item->text,
+                       (int)item->event_type, (int)item->event_state);
             zh->event_zxid = item->event_zxid;
             item->watchers.items[i].fn(zh, item->event_type, item->event_state, item->text,
                                        item->watchers.items[i].context);

@@ -169,6 +169,7 @@ struct _zhandle {
     int64_t deadline_next_ms;
     int failures_told;     /* of the client's failures, in the log */
     int failures_returned; /* by zookeeper_process */
+    apr_socket_t *idle_socket; /* for zookeeper_interest between connection attempts; created on demand */
     bool is_ending;
     bool is_turning;                            /* inside zk_api_turn */
     uint32_t watches_asked[ZK_WATCH_BUCKETS];   /* unanswered requests that set a watch, by a hash of the path */
@@ -413,6 +414,8 @@ void zk_api_say_state(zhandle_t *zh, int state);
 void zk_api_say_auth(zhandle_t *zh, const char *scheme, int32_t code);
 /* Log why the last connection of ZH was not made.  On the I/O thread. */
 void zk_api_say_failure(zhandle_t *zh, const zk_client_failure_t *failure);
+/* At the debug level, log that REQUEST is being sent, or that it has its result. */
+void zk_api_say_request(zhandle_t *zh, const zk_api_request_t *request, bool has_result);
 /* Log that ZH is being closed. */
 void zk_api_say_end(zhandle_t *zh);
 

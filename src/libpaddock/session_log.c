@@ -13,6 +13,7 @@
 
 #include "base/host_facts.h"
 #include "wire/code.h"
+#include "wire/opcode.h"
 
 /* The error that upstream's library logs as the cause of a lost connection and of an expired
  * session. */
@@ -103,14 +104,46 @@ void zk_api_say_auth(zhandle_t *zh, const char *scheme, int32_t code)
                    scheme);
 }
 
+/* The server's path in REQUEST, or "" if its body does not begin with a path. */
+static zk_str_t path_of(const zk_api_request_t *request)
+{
+    zk_reader_t reader;
+
+    if (request->opcode == ZK_OP_MULTI || request->opcode == ZK_OP_MULTI_READ || request->opcode == ZK_OP_RECONFIG ||
+        zk_buffer_size(&request->body) == 0)
+        return zk_str("");
+    reader = zk_reader(zk_buffer_bytes(&request->body), zk_buffer_size(&request->body));
+    return zk_read_str(&reader);
+}
+
+void zk_api_say_request(zhandle_t *zh, const zk_api_request_t *request, bool has_result)
+{
+    const char *name;
+    zk_str_t path;
+
+    if (logLevel < ZOO_LOG_LEVEL_DEBUG || request->errand != ZK_ERRAND_REQUEST) /* never a credential */
+        return;
+    name = zk_opcode_name(request->opcode) != NULL ? zk_opcode_name(request->opcode) : "unknown";
+    path = path_of(request);
+    if (has_result)
+        zk_api_log(zh, ZOO_LOG_LEVEL_DEBUG, "Completed request %s for path [%.*s] rc=%d", name, (int)zk_str_size(path),
+                   path.data, (int)request->code);
+    else
+        zk_api_log(zh, ZOO_LOG_LEVEL_DEBUG, "Sending request %s for path [%.*s] to %s", name, (int)zk_str_size(path),
+                   path.data, zh->server);
+}
+
+/* These lines name the public function, as upstream's do. */
 void zk_api_say_end(zhandle_t *zh)
 {
     unsigned long long session_id = (unsigned long long)zoo_client_id(zh)->client_id;
 
+    if (logLevel < ZOO_LOG_LEVEL_INFO)
+        return;
     if (zoo_state(zh) == ZOO_CONNECTED_STATE)
-        zk_api_log(zh, ZOO_LOG_LEVEL_INFO, "Closing zookeeper sessionId=%#llx to %s", session_id,
-                   zoo_get_current_server(zh));
+        log_message(zoo_get_log_callback(zh), ZOO_LOG_LEVEL_INFO, __LINE__, "zookeeper_close",
+                    "Closing zookeeper sessionId=%#llx to %s", session_id, zoo_get_current_server(zh));
     else
-        zk_api_log(zh, ZOO_LOG_LEVEL_INFO, "Freeing zookeeper resources for sessionId=%#llx",
-                   session_id);
+        log_message(zoo_get_log_callback(zh), ZOO_LOG_LEVEL_INFO, __LINE__, "zookeeper_close",
+                    "Freeing zookeeper resources for sessionId=%#llx", session_id);
 }

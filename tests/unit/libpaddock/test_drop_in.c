@@ -1,5 +1,6 @@
 /* test_drop_in.c -- tests what programs and event loops that were written for ZooKeeper's library rely on. */
 #include <string.h>
+#include <apr_strings.h>
 
 #include "lib/zk_test.h"
 #include "libpaddock/session.h"
@@ -23,6 +24,14 @@ static script_verdict_t answer(int32_t opcode, zk_reader_t *request, int32_t *co
         zk_record_encode(&zk_record_multi_header, &(zk_multi_header_t){ZK_OP_ERROR, false, ZNONODE}, body);
         zk_write_int(body, ZNONODE);
         zk_record_encode(&zk_record_multi_header, &(zk_multi_header_t){-1, true, -1}, body);
+    } else if (opcode == ZK_OP_GET_CHILDREN2) {
+        zk_write_int(body, 1);
+        zk_write_str(body, zk_str("child"));
+        zk_record_encode(&zk_record_stat, &stat, body);
+    } else if (opcode == ZK_OP_GET_ACL) {
+        zk_write_int(body, 1);
+        zk_record_encode(&zk_record_acl, &(zk_acl_t){ZK_PERM_ALL, {zk_str("world"), zk_str("anyone")}}, body);
+        zk_record_encode(&zk_record_stat, &stat, body);
     } else if (zk_str_equal_c(zk_read_str(request), "/root/zookeeper/config")) {
         *code = ZNONODE;
     } else {
@@ -98,6 +107,75 @@ static void a_loop_that_waits_only_for_its_socket_gets_its_callbacks(void)
     CU_ASSERT_EQUAL(zookeeper_interest(zh, &fd, &interest, &wait), ZOK);
     CU_ASSERT_TRUE(fd != (ZOO_SOCKET_T_)-1);
     CU_ASSERT_TRUE(disconnects == 1 || (interest & ZOOKEEPER_WRITE) != 0);
+}
+
+static void a_loop_gets_a_socket_while_no_server_is_reachable(void)
+{
+    zhandle_t *lonely = zookeeper_init("127.0.0.1:0", NULL, SCRIPT_TIMEOUT_MS, NULL, NULL, ZOO_EVENT_LOOP);
+    struct timeval wait;
+    ZOO_SOCKET_T_ fd;
+    int interest;
+
+    CU_ASSERT_PTR_NOT_NULL_FATAL(lonely);
+    do {
+        CU_ASSERT_EQUAL_FATAL(zookeeper_interest(lonely, &fd, &interest, &wait), ZOK);
+        apr_sleep(1000);
+    } while (zk_client_failed_rounds(lonely->client) == 0);
+    CU_ASSERT_TRUE(fd != (ZOO_SOCKET_T_)-1);
+    CU_ASSERT_EQUAL(interest, ZOOKEEPER_READ);
+    zookeeper_close(lonely);
+}
+
+static void free_acl(int rc, struct ACL_vector *acl, struct Stat *stat, const void *data)
+{
+    (void)stat;
+    (void)data;
+    if (rc == ZOK && acl->count == 1)
+        strcat(events, "a");
+    deallocate_ACL_vector(acl);
+}
+
+static void free_children(int rc, const struct String_vector *children, const struct Stat *stat, const void *data)
+{
+    (void)stat;
+    (void)data;
+    if (rc == ZOK && children->count == 1)
+        strcat(events, "c");
+    deallocate_String_vector((struct String_vector *)(uintptr_t)children);
+}
+
+static void a_completion_may_deallocate_its_vector(void)
+{
+    CU_ASSERT_EQUAL(zoo_aget_acl(zh, "/a", free_acl, NULL), ZOK);
+    CU_ASSERT_EQUAL(zoo_aget_children2(zh, "/a", 0, free_children, NULL), ZOK);
+    catch_up();
+    CU_ASSERT_STRING_EQUAL(events, "ac");
+}
+
+static char logged[4096];
+
+static void keep_log(const char *message)
+{
+    apr_cpystrn(logged + strlen(logged), message, sizeof(logged) - strlen(logged));
+}
+
+static void the_debug_level_logs_requests_but_no_credentials(void)
+{
+    catch_up();
+    zoo_set_log_callback(zh, keep_log);
+    zoo_set_debug_level(ZOO_LOG_LEVEL_DEBUG);
+    CU_ASSERT_EQUAL(zoo_add_auth_sync(zh, "digest", "\0\0\0\6secret", 10), ZOK);
+    CU_ASSERT_EQUAL(zoo_wexists(zh, "/a", on_event, letters, NULL), ZOK);
+    script_event(ZK_EVENT_TYPE_DATA_CHANGED, "/root/a");
+    catch_up();
+    zookeeper_close(zh);
+    zh = NULL;
+    zoo_set_debug_level(ZOO_LOG_LEVEL_ERROR);
+    CU_ASSERT_PTR_NOT_NULL(strstr(logged, "Sending request exists for path [/root/a] to 127.0.0.1:"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(logged, "Completed request exists for path [/root/a] rc=0"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(logged, "Calling a watcher for node [/a], type = 3"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(logged, "ZOO_INFO@zookeeper_close@"));
+    CU_ASSERT_PTR_NULL(strstr(logged, "secret"));
 }
 
 static void a_watch_that_is_being_set_survives_the_removal_of_another(void)
@@ -191,6 +269,9 @@ static const zk_test_t tests[] = {
     {"a request is sent while the loop waits", a_request_is_sent_while_the_loop_waits},
     {"a loop that waits only for its socket gets its callbacks",
      a_loop_that_waits_only_for_its_socket_gets_its_callbacks},
+    {"a loop gets a socket while no server is reachable", a_loop_gets_a_socket_while_no_server_is_reachable},
+    {"a completion may deallocate its vector", a_completion_may_deallocate_its_vector},
+    {"the debug level logs requests but no credentials", the_debug_level_logs_requests_but_no_credentials},
     {"a watch that is being set survives the removal of another",
      a_watch_that_is_being_set_survives_the_removal_of_another},
     {"a deletion calls child watchers first", a_deletion_calls_child_watchers_first},

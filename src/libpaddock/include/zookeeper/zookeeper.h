@@ -410,7 +410,8 @@ ZOOAPI void zoo_set_log_callback(zhandle_t *zh, log_callback_fn callback);
 
 /* Report what the event loop must wait for.  *FD receives the socket, or -1 if there is none.  *INTEREST receives
  * ZOOKEEPER_READ and ZOOKEEPER_WRITE, and *TV the longest time until this function must be called again.  While there
- * is no connection, it may call watchers and completions. */
+ * is no connection, it may call watchers and completions.  Between connection attempts, *FD is a socket that never
+ * becomes ready. */
 ZOOAPI int zookeeper_interest(zhandle_t *zh, ZOO_SOCKET_T_ *fd, int *interest, struct timeval *tv);
 
 /* Process the socket's EVENTS, which are 0 after a timeout, and call watchers and completions. */
