@@ -3,7 +3,9 @@
 Each function returns the words that run the program, for `run` or `spawn`, and skips the test without the compiler.
 """
 
+import contextlib
 import os
+import re
 import tempfile
 from pathlib import Path
 from unittest import SkipTest
@@ -34,11 +36,22 @@ def our_library(build, name='paddock'):
     return ['-I' + INCLUDE, '-L' + build.lib, '-l' + name, '-Wl,-rpath,' + build.lib]
 
 
-def compile_c(source, *flags):
+@contextlib.contextmanager
+def loading_only(build, name='paddock'):
+    """Yields environment variables, and then checks that the programs which ran with them loaded this library of BUILD and
+    no other client library."""
+    traces = cleanup.folder()
+    yield {'LD_DEBUG': 'libs', 'LD_DEBUG_OUTPUT': traces + '/trace'}
+    text = ''.join(trace.read_text() for trace in Path(traces).iterdir())
+    loaded = {os.path.realpath(path) for path in re.findall(r'calling init: (.*/lib(?:zookeeper|paddock)[^/\n]*)\n', text)}
+    assert loaded == {os.path.realpath('%s/lib%s.so' % (build.lib, name))}
+
+
+def compile_c(source, *flags, compiler='cc'):
     """FLAGS follow the source, so they may name libraries and further sources."""
-    need('cc')
+    need(compiler)
     program = _output(source)
-    run('cc', '-std=gnu11', '-Wall', '-Wextra', '-Werror', '-g', '-o', program, source, *flags, '-lpthread',
+    run(compiler, '-std=gnu11', '-Wall', '-Wextra', '-Werror', '-g', '-o', program, source, *flags, '-lpthread',
         seconds=COMPILER_SECONDS)
     return [program]
 

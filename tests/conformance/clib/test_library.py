@@ -135,10 +135,11 @@ def test_load_gen_runs_with_our_library(server, replaced):
     run(LOAD_GEN, server.address, '/load', 'clean', env=replaced)
 
 
-def test_the_python_binding_works_with_our_library(server, replaced, folder):
+def test_the_python_binding_works_with_our_library(build, server, replaced, folder):
     # Debian's binding needs a symbol that Python 3.11 does not export, and only its set_log_stream uses it.
     need('cc')
     run('cc', '-shared', '-fPIC', '-o', folder + '/shim.so', '-x', 'c', '-', input='char PyIOBase_Type[1024];\n')
     path = os.path.dirname(python_binding()) + ':' + os.environ['PYTHONPATH']
     env = {**replaced, 'PYTHONPATH': path, 'LD_PRELOAD': folder + '/shim.so'}
-    assert run(sys.executable, HERE / 'binding.py', server.address, env=env).stdout == 'all well\n'
+    with programs.loading_only(build) as tracing:
+        assert run(sys.executable, HERE / 'binding.py', server.address, env={**env, **tracing}).stdout == 'all well\n'

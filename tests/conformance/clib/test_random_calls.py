@@ -19,8 +19,8 @@ VARIANTS = {'threaded': ('-DTHREADED', 'libzookeeper_mt.so.2', 'paddock'),
             'event-loop': ('-UTHREADED', 'libzookeeper_st.so.2', 'paddock_st')}
 
 
-def compile_program(*flags):
-    return programs.compile_c(HERE / 'random_calls.c', HERE / 'relay.c', *flags)
+def compile_program(*flags, compiler='cc'):
+    return programs.compile_c(HERE / 'random_calls.c', HERE / 'relay.c', *flags, compiler=compiler)
 
 
 def transcript(program, server, seed):
@@ -42,12 +42,24 @@ def differences(kind, theirs, ours, seeds):
         return {seed: text for seed, text in zip(seeds, pool.map(compare, seeds)) if text}
 
 
-@pytest.mark.parametrize('seeds', [pytest.param(range(20), id='20'), pytest.param(range(20, 200), id='180', marks=pytest.mark.long)])
-@pytest.mark.parametrize('variant', VARIANTS)
-def test_random_calls_agree_with_upstreams_library(build, variant, seeds):
+def check_agreement(kind, build, variant, seeds, *our_flags, compiler='cc'):
     flag, their_name, our_name = VARIANTS[variant]
     their_library = str(next(Path('/usr/lib').glob('*/' + their_name), '/usr/lib/' + their_name))
     need(programs.UPSTREAM_HEADER, their_library)
-    theirs, ours = compile_program(flag, their_library), compile_program(flag, *programs.our_library(build, our_name))
-    found = differences(build.server, theirs, ours, seeds)
+    ours = compile_program(flag, *our_flags, *programs.our_library(build, our_name), compiler=compiler)
+    found = differences(kind, compile_program(flag, their_library), ours, seeds)
     assert not found, '\n\n'.join('seed %d:\n%s' % item for item in found.items())
+
+
+@pytest.mark.parametrize('seeds', [pytest.param(range(20), id='20'), pytest.param(range(20, 200), id='180', marks=pytest.mark.long)])
+@pytest.mark.parametrize('variant', VARIANTS)
+def test_random_calls_agree_with_upstreams_library(build, variant, seeds):
+    check_agreement(build.server, build, variant, seeds)
+
+
+@pytest.mark.long
+@pytest.mark.builds('address')
+@pytest.mark.parametrize('seeds', [range(20), range(20, 200)], ids=['20', '180'])
+@pytest.mark.parametrize('variant', VARIANTS)
+def test_random_calls_agree_with_sanitizers(build, native, variant, seeds):
+    check_agreement(native.server, build, variant, seeds, '-fsanitize=address,undefined', compiler='clang')
