@@ -27,16 +27,18 @@ test="$core
     rpm rpmlint busybox-static musl
     mingw-w64 wine wine64 nsis wixl msitools xvfb xdotool llvm dpkg-dev xz-utils ca-certificates git
     lintian debootstrap rclone fuse3 curl jq prometheus python3-yaml python3-pip
-    umoci skopeo spin cppcheck shellcheck python3-flake8 mypy"
+    umoci skopeo spin cppcheck shellcheck python3-flake8 mypy g++"
+# Other distributions of Node.js include npm and the headers, and conflict with these packages.
+[ -e /usr/include/node/node.h ] && command -v npm >/dev/null 2>&1 || test="$test npm libnode-dev"
 
 long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user
-    gcc-aarch64-linux-gnu libc6-dev-arm64-cross postgresql"
+    gcc-aarch64-linux-gnu libc6-dev-arm64-cross postgresql perl"
 
 release="$build ninja-build git gnupg ca-certificates python3 python3-pip dpkg-dev file xz-utils rpm umoci skopeo llvm
     mingw-w64 nsis wixl msitools gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
 
 bench="$build python3 zookeeper libzookeeper-java default-jdk-headless etcd-server redis-server redis-tools
-    nghttp2-client python3-matplotlib iproute2 nftables strace valgrind"
+    nghttp2-client python3-matplotlib iproute2 nftables strace valgrind libzookeeper-mt-dev libzookeeper-st2"
 
 # For HTTP, and for fast packing; not every release has them.  Debian 12 has llhttp only in node-llhttp, which depends on
 # Node.js: a build takes its sources out of that package, and only the tests install it.

@@ -2,6 +2,7 @@
 
 import hashlib
 import os
+import shutil
 import sys
 from pathlib import Path
 from subprocess import TimeoutExpired
@@ -101,3 +102,33 @@ def from_pypi(requirements):
                   '--requirement', requirements)
 
     return _once(_name_for(requirements), fill) / 'root'
+
+
+def from_npm_lock(lock):
+    """The directory node_modules with exactly the packages in the file LOCK; none of their scripts is run."""
+    def fill(folder):
+        need('npm')
+        for file in (lock, lock.with_name('package.json')):
+            shutil.copy(file, folder)
+        _download(lock.parent.name, 'npm', 'ci', '--ignore-scripts', '--no-audit', '--no-fund', cwd=folder)
+
+    return _once(_name_for(lock), fill) / 'node_modules'
+
+
+def from_debian_source(package, version):
+    """The unpatched upstream source in Debian's source package. It uses its own package lists, not the system's."""
+    def fill(folder):
+        need('apt-get', 'tar')
+        lines = run('apt-get', 'indextargets', '--format', 'deb-src $(REPO_URI) $(RELEASE) main', 'Label: Debian').stdout
+        (folder / 'sources.list').write_text(''.join(sorted(set(lines.splitlines(True)))))
+        (folder / 'lists/partial').mkdir(parents=True)
+        apt = ('apt-get', '-o', 'Dir::Etc::SourceList=%s/sources.list' % folder, '-o', 'Dir::Etc::SourceParts=-',
+               '-o', 'Dir::State::Lists=%s/lists' % folder, '-o', 'Dir::Cache=%s' % folder)
+        _download("Debian's list of sources", *apt, 'update')
+        _download(package, *apt, 'source', '--tar-only', package, cwd=folder)
+        archive = folder / ('%s_%s.orig.tar.gz' % (package, version))
+        need(str(archive))
+        (folder / 'root').mkdir()
+        run('tar', '--extract', '--strip-components=1', '--file', archive, '--directory', folder / 'root')
+
+    return _once('%s-%s-source' % (package, version), fill) / 'root'
