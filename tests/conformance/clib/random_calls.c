@@ -645,7 +645,7 @@ static void ignore_event(zhandle_t *handle, int type, int state, const char *pat
 
 static void create_root(int port)
 {
-    int rc;
+    int rc = ZSYSTEMERROR;
 
     snprintf(hosts, sizeof(hosts), "127.0.0.1:%d", port);
     other = zookeeper_init(hosts, ignore_event, TIMEOUT_MS, NULL, NULL, 0);
