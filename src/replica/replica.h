@@ -285,8 +285,7 @@ void zk_replica_load_as(zk_replica_t *replica, int64_t zxid);
  * start serving. */
 void zk_replica_start(zk_replica_t *replica, int64_t wall_ms, int64_t mono_ms);
 
-/* Before zk_replica_join of a server that may not vote: the highest zxid that it is known to have
- * held, as zk_zab_held takes it. */
+/* Before zk_replica_join of a server that may not vote, or has standalone writes: see zk_zab_held. */
 void zk_replica_held(zk_replica_t *replica, int64_t zxid);
 /* Before zk_replica_join of a server whose data is restored, or was refused. */
 void zk_replica_set_standing(zk_replica_t *replica, zk_zab_standing_t standing);

@@ -28,7 +28,7 @@
 
 enum { LEARNERS_MAX = 1024 };
 
-/* An idle leader ends its epoch from this counter on, before the counter overflows. */
+/* From this counter on, before it overflows, a leader hands over.  If it cannot, it ends its epoch once it is idle. */
 #define COUNTER_HIGH INT64_C(0xfffff000)
 
 bool zk_leader_has_quorum(const zk_zab_t *zab, const bool *agrees)
@@ -531,6 +531,18 @@ static bool has_enough_learners(const zk_zab_t *zab)
     return zk_leader_has_quorum(zab, agrees);
 }
 
+static void end_epoch_if_used_up(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    if (zab->lead.is_ending || zab->phase != ZK_ZAB_BROADCAST ||
+        zk_zxid_counter(zab->lead.last_proposed) < COUNTER_HIGH ||
+        (ZK_MUTATION(no_early_handover) && zk_zab_next_zxid(zab) >= 0))
+        return;
+    zab->lead.is_ending = true;
+    zk_info("The zxids of epoch 0x%" PRIx64 " are nearly used up: a new epoch begins", (uint64_t)zab->lead.epoch);
+    if (zk_handover_refusal(zab, ZK_HANDOVER_ANY) == ZK_HANDOVER_POSSIBLE)
+        zk_handover_begin(zab, ZK_HANDOVER_ANY, outputs);
+}
+
 /* Returns why the role must end now, or NULL. */
 static const char *reason_to_leave(const zk_zab_t *zab)
 {
@@ -544,8 +556,7 @@ static const char *reason_to_leave(const zk_zab_t *zab)
     if (zab->phase == ZK_ZAB_BROADCAST) {
         if (zk_heartbeat_is_overdue(zab) && !is_followed(zab) && !ZK_MUTATION(deserted_leader_waits_for_tick))
             return "Not sufficient followers synced: no quorum can be reached, this leader steps down at once";
-        if (is_idle && zk_zxid_counter(lead->last_proposed) >= COUNTER_HIGH &&
-            (!ZK_MUTATION(no_early_handover) || zk_zab_next_zxid(zab) < 0))
+        if (is_idle && lead->is_ending && zab->handover.view.state != ZK_HANDOVER_UNDER_WAY)
             return "zxid lower 32 bits have rolled over, forcing re-election, and therefore new "
                    "epoch start";
         return NULL;
@@ -584,6 +595,7 @@ void zk_leader_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         zk_reconfig_hand_over(zab);
         return;
     }
+    end_epoch_if_used_up(zab, outputs);
     reason = reason_to_leave(zab);
     if (reason == NULL && zab->now_ms >= lead->next_tick_ms) {
         lead->next_tick_ms = zab->now_ms + zab->options.tick_ms;

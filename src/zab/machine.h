@@ -107,6 +107,7 @@ typedef struct zk_leader {
         newleader[ZK_VOTERS_MAX]; /* by place */
     int64_t acked[ZK_VOTERS_MAX];
     int64_t last_proposed;
+    bool is_ending; /* the epoch has few zxids left, and a handover has been considered */
     int64_t
         replaced_ms; /* when a change of the server list ended its leadership: it commits nothing
                       * more; 0: it leads */

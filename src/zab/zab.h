@@ -263,9 +263,9 @@ void zk_zab_load_txn(zk_zab_t *zab, int64_t zxid, zk_blob_t *payload);
 /* Between the two: the list that the snapshot has in /zookeeper/config. */
 void zk_zab_load_servers(zk_zab_t *zab, zk_server_list_t *list);
 
-/* Before zk_zab_start of a server that may not vote: the highest zxid that its damaged files prove
- * that it held, 0 when there was nothing.  Without this call it is unknown, and the other servers
- * can elect a leader without a quorum of votes only after an operator has helped. */
+/* Before zk_zab_start.  For a server that may not vote: the highest zxid that its damaged files prove it had, or 0;
+ * without this call, only an operator can unblock an election without a quorum of votes.  For a voter with standalone
+ * writes: its last zxid; it accepts SNAP or TRUNC only from a leader that has that transaction. */
 void zk_zab_held(zk_zab_t *zab, int64_t zxid);
 
 /* Before zk_zab_start of a server that is no ordinary member. */

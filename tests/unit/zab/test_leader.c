@@ -343,7 +343,7 @@ static void a_follower_that_does_not_acknowledge_a_proposal_is_disconnected(void
     CU_ASSERT_TRUE(is_open(2, two));
 }
 
-/* ZOOKEEPER-2789, 4883: the role ends after counter 0xfffffffe, and no write is lost. */
+/* ZOOKEEPER-2789, 4883: the leader hands over after counter 0xfffffffe, and no write is lost. */
 static void the_last_counter_is_never_proposed(void)
 {
     cluster_start_all(3, 3);
@@ -352,7 +352,7 @@ static void the_last_counter_is_never_proposed(void)
     CU_ASSERT_EQUAL(cluster_propose(2), 0x1fffffffe);
     CU_ASSERT_EQUAL(zk_zab_next_zxid(cluster_servers[REAL].zab), -1);
     cluster_run(2000);
-    CU_ASSERT_EQUAL(cluster_leader(), 3);
+    CU_ASSERT_FATAL(cluster_leader() == 1 || cluster_leader() == 2); /* an election would have chosen server 3 */
     CU_ASSERT_EQUAL(cluster_propose(3), 0x200000001);
     cluster_settle();
     CU_ASSERT_TRUE(cluster_has(1, 2));
@@ -372,13 +372,13 @@ static void end_epochs(bool by_snapshot)
         cluster_start(sid);
     cluster_run(1000);
     for (tag = 1; tag <= 6; tag += 2) {
-        int64_t epoch = cluster_servers[REAL].current_epoch << 32;
+        int64_t epoch = cluster_servers[REAL].current_epoch << 32, leader = cluster_leader();
 
         CU_ASSERT_EQUAL(cluster_propose(tag), epoch | 0xfffffffd);
         CU_ASSERT_EQUAL(cluster_propose(tag + 1), epoch | 0xfffffffe);
-        CU_ASSERT_EQUAL(zk_zab_next_zxid(cluster_servers[REAL].zab), -1);
+        CU_ASSERT_EQUAL(zk_zab_next_zxid(cluster_servers[leader].zab), -1);
         cluster_run(2000);
-        CU_ASSERT_EQUAL_FATAL(cluster_leader(), 3);
+        CU_ASSERT_FATAL(cluster_leader() != 0 && cluster_leader() != leader);
         CU_ASSERT_EQUAL(cluster_servers[REAL].current_epoch << 32, epoch + 0x100000000);
     }
     for (tag = 1; tag <= 6; tag++)
