@@ -45,6 +45,8 @@ typedef struct source_task {
     struct source_task *next;
     source_reading_t *reading;
     bool is_page;
+    bool seeks_log_end; /* a page that is read before its znode is visited */
+    int64_t log_end;    /* the number after the newest entry of a ClickHouse log; 0: not sought; -1: none */
     source_counter_t counter; /* for a page: of the parent */
     zk_str_t path, after; /* in `bytes` */
     char bytes[];
@@ -127,8 +129,9 @@ apr_status_t zk_source_sync(const zk_import_source_t *source, int64_t *zxid, zk_
  *
  * ZooKeeper and RaftKeeper show twice that number, less the present children, in 32 bits.  Keeper shows creations,
  * deletions and changes of children, but only the creations from the time before a conversion from ZooKeeper's files:
- * no less than the whole cversion is safe. */
-static source_counter_t counter_of(const zk_import_source_t *source, const zk_stat_t *stat)
+ * no less than the whole cversion is safe.  But ClickHouse never deletes the newest entry of a table's log, so there
+ * LOG_END shows the number. */
+static source_counter_t counter_of(const zk_import_source_t *source, const zk_stat_t *stat, int64_t log_end)
 {
     uint32_t twice = (uint32_t)stat->cversion + (uint32_t)stat->num_children;
     int32_t half = (int32_t)((twice + 1) / 2);
@@ -137,7 +140,23 @@ static source_counter_t counter_of(const zk_import_source_t *source, const zk_st
         return (source_counter_t){half, false};
     if ((int64_t)stat->cversion + stat->num_children < 0)
         return (source_counter_t){half, true};
+    if (log_end > 0 && log_end <= stat->cversion)
+        return (source_counter_t){log_end > half ? (int32_t)log_end : half, false};
     return (source_counter_t){stat->cversion > half ? stat->cversion : half, false};
+}
+
+/* The sequence number at the end of *NAME, which becomes the rest; -1: none. */
+static int64_t take_number(zk_str_t *name)
+{
+    int64_t number = 0, scale = 1;
+    int digits = 0;
+
+    for (; name->length > 0 && apr_isdigit(name->data[name->length - 1]); scale *= 10) {
+        if (++digits > SEQUENCE_DIGITS_MAX)
+            return -1;
+        number += scale * (name->data[--name->length] - '0');
+    }
+    return digits >= SEQUENCE_DIGITS_MIN ? number : -1;
 }
 
 /* Does the child NAME prove that COUNTER is too low?  A cversion that has wrapped around looks like an ordinary one,
@@ -146,17 +165,11 @@ static bool contradicts(source_counter_t counter, zk_str_t name)
 {
     static const char *const prefixes[] = {"log-", "queue-", "block-", "query-"};
     bool is_sequential = counter.has_overflowed;
-    int64_t number = 0, scale = 1;
-    int digits = 0;
+    int64_t number = take_number(&name);
 
-    for (; name.length > 0 && apr_isdigit(name.data[name.length - 1]); scale *= 10) {
-        if (++digits > SEQUENCE_DIGITS_MAX)
-            return false;
-        number += scale * (name.data[--name.length] - '0');
-    }
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
         is_sequential = is_sequential || zk_str_equal_c(name, prefixes[i]);
-    return is_sequential && digits >= SEQUENCE_DIGITS_MIN && number >= counter.next;
+    return is_sequential && number >= 0 && number >= counter.next;
 }
 
 static bool hides_password(const zk_acl_vector_t *acl)
@@ -187,7 +200,7 @@ static source_task_t *push(source_reading_t *reading, zk_str_t first, const char
     return task;
 }
 
-static void push_page(source_reading_t *reading, zk_str_t path, zk_str_t after, source_counter_t counter)
+static source_task_t *push_page(source_reading_t *reading, zk_str_t path, zk_str_t after, source_counter_t counter)
 {
     source_task_t *task = push(reading, path, "", after);
 
@@ -196,6 +209,7 @@ static void push_page(source_reading_t *reading, zk_str_t path, zk_str_t after, 
     task->path.length = path.length;
     if (!zk_str_is_null(after))
         task->after = zk_str_n(task->bytes + path.length, zk_str_size(after));
+    return task;
 }
 
 static void visit(const source_task_t *task, const zk_get_data_response_t *got, zk_acl_vector_t acl)
@@ -203,7 +217,7 @@ static void visit(const source_task_t *task, const zk_get_data_response_t *got, 
     source_reading_t *reading = task->reading;
     const zk_source_visitor_t *visitor = reading->visitor;
     const zk_stat_t *stat = &got->stat;
-    const source_counter_t counter = counter_of(reading->source, stat);
+    const source_counter_t counter = counter_of(reading->source, stat, task->log_end);
     const zk_source_znode_t znode = {
         task->path, got->data, acl.count > 0 ? acl : zk_client_acl_open(), /* Keeper's "no ACL" */
         {.czxid = stat->czxid, .mzxid = stat->mzxid, .pzxid = stat->pzxid, .ctime = stat->ctime, .mtime = stat->mtime,
@@ -216,6 +230,9 @@ static void visit(const source_task_t *task, const zk_get_data_response_t *got, 
         visitor->obstacle(visitor->baton, task->path, "the digests in its ACL are hidden from a client without ADMIN");
     else if (counter.has_overflowed && stat->num_children == 0) /* as the parent of ClickHouse's block numbers */
         visitor->obstacle(visitor->baton, task->path, "its cversion has overflowed, so its sequence number is unknown");
+    else if (reading->source->counts_as_keeper && task->log_end == 0 && stat->num_children > 0 &&
+             zk_str_equal_c(zk_path_name(task->path), "log"))
+        push_page(reading, task->path, ZK_STR_NULL, counter)->seeks_log_end = true;
     else if (!visitor->znode(visitor->baton, &znode))
         reading->status = zk_source_note_change(reading->note, task->path);
     else if (stat->num_children != 0 || task->path.length == 1)
@@ -255,6 +272,28 @@ static void push_child(source_reading_t *reading, zk_str_t parent, zk_str_t name
     zk_free(task);
 }
 
+/* After the last page, the znode itself is read again. */
+static void seek_log_end(const source_task_t *task, const zk_children_page_response_t *page)
+{
+    int32_t count = page->children.count;
+    int64_t end = task->log_end;
+    source_task_t *next;
+
+    for (int32_t i = 0; i < count; i++) {
+        zk_str_t name = page->children.items[i];
+        int64_t number = take_number(&name);
+
+        if (zk_str_equal_c(name, "log-") && number >= end)
+            end = number + 1;
+    }
+    if (page->left > 0 && count > 0)
+        next = push_page(task->reading, task->path, page->children.items[count - 1], task->counter);
+    else
+        next = push(task->reading, task->path, "", ZK_STR_NULL);
+    next->seeks_log_end = next->is_page;
+    next->log_end = end > 0 ? end : -1;
+}
+
 static int32_t take_page(const source_task_t *task, zk_str_t body)
 {
     const zk_source_visitor_t *visitor = task->reading->visitor;
@@ -263,6 +302,10 @@ static int32_t take_page(const source_task_t *task, zk_str_t body)
 
     if (!zk_client_decode_page(&page, body, task->after, task->reading->arena))
         return ZK_CODE_MARSHALLING_ERROR;
+    if (task->seeks_log_end) {
+        seek_log_end(task, &page);
+        return ZK_CODE_OK;
+    }
     count = page.children.count;
     for (int32_t i = 0; i < count && task->reading->source->counts_as_keeper; i++)
         if (contradicts(task->counter, page.children.items[i])) {

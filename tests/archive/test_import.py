@@ -9,7 +9,7 @@ from subprocess import PIPE
 import pytest
 
 from archive.keeper_stand_in import StandIn
-from harness import cleanup, jaas, wire as w
+from harness import cleanup, jaas, web, wire as w
 from harness.certificates import HERE, Authority, with_tls
 from harness.client import Client
 from harness.ensemble import Ensemble
@@ -184,6 +184,31 @@ def test_a_parent_with_few_sequence_numbers_left_is_named(build, new):
     source = StandIn({'/old': (b'', 2 ** 31 - 1000), '/young': (b'', 2 ** 30)})
     warnings = imported(build, source.address, new).stderr
     assert "few sequence numbers remain below '/old'" in warnings and '/young' not in warnings
+
+
+@pytest.mark.parametrize('deleted_before_conversion', [0, 10 ** 9])
+def test_a_clickhouse_log_continues_after_its_newest_entry(build, ours, new, deleted_before_conversion):
+    given = 1073741000
+    entries = {'/log/log-%010d' % number: (b'', 0) for number in range(given - 3, given)}
+    imported(build, StandIn({'/log': (b'', 2 * given - 3 - deleted_before_conversion), **entries}).address, new)
+    assert next_number(Client(Server(ours, {'dataDir': str(new)}).start()), '/log') == given
+
+
+def test_health_and_a_metric_show_a_parent_with_few_sequence_numbers_until_it_is_deleted(build, ours, new):
+    imported(build, StandIn({'/old': (b'', 2 ** 31 - 1000), '/young': (b'', 2 ** 30)}).address, new)
+    server = web.with_metrics(Server(ours, {'dataDir': str(new)})).start()
+    client = Client(server)
+
+    def report():
+        return run(ours, 'health', server.config_path, code=None).stdout + web.ask(server.metrics_port, '/metrics').text
+
+    assert '999 sequence numbers are left below /old\n' in report()
+    next_number(client, '/old')
+    assert '998 sequence numbers' in report() and f'paddock_sequence_counter_max {2 ** 31 - 999}\n' in report()
+    client.delete('/old/n-%d' % (2 ** 31 - 1000))
+    client.delete('/old')
+    next_number(client, '/young')
+    assert 'sequence numbers' not in report() and f'paddock_sequence_counter_max {2 ** 30 + 1}\n' in report()
 
 
 def test_a_lost_connection_leaves_nothing(build, new):
