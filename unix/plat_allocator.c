@@ -1,8 +1,19 @@
-/* plat_allocator.c -- adapts the allocator of glibc to a process with little memory.
+/* plat_allocator.c -- keeps the allocator from holding on to free memory.
  *
- * It gives each thread a heap of its own, which only that thread uses again, and it puts blocks of up to 32 MB there.
- * Each heap then keeps the most that its thread ever had, and together they exceed what was ever in use. */
+ * glibc gives each thread a heap of its own, which only that thread uses again, and it puts blocks of up to 32 MB
+ * there.  Each heap then keeps the most that its thread ever had, and together they exceed what was ever in use. */
 #include "base/plat_allocator.h"
+
+#include <sys/mman.h>
+#include <unistd.h>
+
+void plat_allocator_discard(void *memory, size_t size)
+{
+    size_t page = (size_t)sysconf(_SC_PAGESIZE), skipped = (page - (uintptr_t)memory % page) % page;
+
+    if (size >= skipped + page)
+        madvise((char *)memory + skipped, (size - skipped) / page * page, MADV_DONTNEED);
+}
 
 #ifdef __GLIBC__
 #include <malloc.h>
@@ -27,9 +38,18 @@ void plat_allocator_fit(int64_t bytes)
     mallopt(M_MMAP_THRESHOLD, MAPPED_BYTES);
     mallopt(M_TRIM_THRESHOLD, KEPT_BYTES);
 }
+
+void plat_allocator_trim(void)
+{
+    malloc_trim(0);
+}
 #else
 void plat_allocator_fit(int64_t bytes)
 {
     (void)bytes;
+}
+
+void plat_allocator_trim(void)
+{
 }
 #endif

@@ -69,6 +69,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses writes, because the znodes have no more memory"
+      - alert: SequenceNumbersRunOut
+        expr: paddock_sequence_number_max > 0.75 * 2147483647
+        labels: {severity: warning}
+        annotations:
+          summary: "A znode on {{ $labels.instance }} has used over 75 % of its sequence numbers: `zkserver health` names it"
       - alert: WatchesFillMemory
         expr: max_over_time(paddock_watch_memory_bytes[5m]) > 0.8 * paddock_watch_memory_limit_bytes
         labels: {severity: warning}

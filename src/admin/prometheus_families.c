@@ -6,6 +6,7 @@
 
 #include "base/plat.h"
 #include "base/version.h"
+#include "tree/sequence.h"
 
 /* ---- the server ---- */
 
@@ -179,6 +180,11 @@ static void write_paddock_tree_memory_limit_bytes(zk_prometheus_text_t *text, co
 static void write_paddock_tree_full_refusals_total(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
 {
     zk_prometheus_integer(text, zk_replica_stats(facts->replica)->tree_full_refusals);
+}
+
+static void write_paddock_sequence_number_max(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)
+{
+    zk_prometheus_integer(text, zk_tree_highest_sequence(zk_replica_tree(facts->replica), NULL));
 }
 
 static void write_paddock_watch_memory_bytes(zk_prometheus_text_t *text, const zk_admin_facts_t *facts)

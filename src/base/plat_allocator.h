@@ -1,11 +1,18 @@
-/* plat_allocator.h -- adapts the system's allocator to a process with little memory; see plat.h for the rules. */
+/* plat_allocator.h -- keeps the system's allocator from holding on to free memory; see plat.h for the rules. */
 #ifndef ZK_BASE_PLAT_ALLOCATOR_H
 #define ZK_BASE_PLAT_ALLOCATOR_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 /* The process is to use at most BYTES (<= 0: not known): have malloc keep little that is free.  To be called before
  * threads are started. */
 void plat_allocator_fit(int64_t bytes);
+
+/* Return the free memory in the allocator's heaps to the system. */
+void plat_allocator_trim(void);
+
+/* Return the whole pages within SIZE bytes at MEMORY to the system.  They stay allocated, with undefined content. */
+void plat_allocator_discard(void *memory, size_t size);
 
 #endif

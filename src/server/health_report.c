@@ -9,6 +9,7 @@
 #include "peer/probe.h"
 #include "server/space.h"
 #include "tls/inspect.h"
+#include "tree/sequence.h"
 #include "wire/codec.h"
 #include "zab/disk_watch.h"
 
@@ -131,6 +132,17 @@ static void check_reloads(apr_array_header_t *findings, const zk_health_readings
             "the file of %s is unusable, so the server could not restart", readings->unusable_setting);
 }
 
+static void check_sequence(apr_array_header_t *findings, const zk_health_readings_t *readings)
+{
+    zk_str_t path = readings->highest_sequence_path;
+    int32_t left = INT32_MAX - readings->highest_sequence;
+
+    if (readings->highest_sequence > ZK_SEQUENCE_HIGH)
+        add(findings, left > 0 ? ZK_HEALTH_WARNING : ZK_HEALTH_CRITICAL,
+            "Delete that znode and create it again. Without numbers, sequential creates below it fail.",
+            "%" PRId32 " sequence numbers are left below %.*s", left, (int)path.length, path.data);
+}
+
 typedef struct joins {
     apr_array_header_t *findings;
     const zk_replica_t *replica;
@@ -171,6 +183,7 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
     check_latency(findings, config, readings);
     check_archive(findings, config, readings);
     check_reloads(findings, readings);
+    check_sequence(findings, readings);
     if (config->digest_users_source != NULL && !config->enforce_auth_enabled)
         add(findings, ZK_HEALTH_NOTE, "To require one, set enforce.auth.enabled=true and enforce.auth.schemes=digest.",
             "clients without a password are admitted, although enforce.auth.digestUsers is set");
@@ -188,6 +201,8 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
 {
     const zk_admin_facts_t *facts = sources->facts;
     const zk_zab_t *zab = zk_replica_zab(facts->replica);
+    zk_buffer_t path = ZK_BUFFER_INIT;
+    const int32_t sequence = zk_tree_highest_sequence(zk_replica_tree(facts->replica), &path);
     const zk_health_readings_t readings = {
         .is_disk_hung = sources->log_waiting_ms > LOG_WAIT_MS_MAX || zk_disk_watch_health(zab) == ZK_DISK_HEALTH_HUNG,
         .lacks_files = sources->lacks_files,
@@ -202,9 +217,12 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
         .archive_failing_ms = facts->archive_failing_ms,
         .archive_lag_ms = facts->archive_lag_ms,
         .wall_ms = facts->wall_ms,
+        .highest_sequence = sequence,
+        .highest_sequence_path = zk_str_n((const char *)zk_buffer_bytes(&path), zk_buffer_size(&path)),
         .replica = facts->replica};
 
     zk_health_assess_server(answer, sources->config, &readings, pool);
+    zk_buffer_free(&path);
     if (!sources->config->distributed)
         return;
     answer->servers = zk_zab_servers(zab)->text;

@@ -30,6 +30,8 @@ typedef struct zk_health_readings {
     int64_t outstanding;
     int64_t archive_waiting_logs, archive_failing_ms, archive_lag_ms;
     int64_t wall_ms;
+    int32_t highest_sequence;
+    zk_str_t highest_sequence_path;
     const zk_replica_t *replica; /* for the members that are joining; may be NULL */
 } zk_health_readings_t;
 

@@ -1,9 +1,9 @@
 /* cells.c -- allocates small pieces of memory in size classes.  See cells.h.
  *
  * Invariants
- *   1. A page is in its class's list of partial pages exactly while it has room, in the spare list, or after
- *      `fresh`.
- *   2. live + free + never used cells of a page are its capacity; a page with live 0 is spare.
+ *   1. A page is in its class's list of partial pages exactly while it has room, in the spare list, discarded, or
+ *      after `fresh`.
+ *   2. live + free + never used cells of a page are its capacity; a page with live 0 is spare or discarded.
  *
  * Under the address sanitizer free cells are poisoned, and a live one is accessible for the
  * requested number of bytes. */
@@ -11,12 +11,16 @@
 
 #include <string.h>
 
+#include "base/plat_allocator.h"
 #include "base/sanitize.h"
 #include "base/status.h"
 
 #define PAGE_BYTES ((size_t)16 * 1024)
 #define SMALL_BLOCKS 8u
 #define MALLOC_BYTES 16 /* that it adds to a piece */
+#define SPARE_PAGES_MAX 256u
+#define TRIM_BYTES_MIN (INT64_C(16) << 20)
+#define TRIM_BYTES_MAX (INT64_C(128) << 20)
 
 struct zk_cell_page {
     zk_cell_page_t *next;
@@ -90,12 +94,47 @@ static zk_cell_page_t *take_page(zk_cells_t *cells)
         cells->spare_count--;
         return page;
     }
+    if (cells->discarded_count > 0)
+        return cells->discarded[--cells->discarded_count];
     if (cells->fresh_count == 0)
         add_block(cells);
     page = (zk_cell_page_t *)cells->fresh;
     cells->fresh += PAGE_BYTES;
     cells->fresh_count--;
     return page;
+}
+
+/* A few empty pages keep their memory, so that znodes that come and go cause no system calls. */
+static void close_page(zk_cells_t *cells, zk_cell_page_t *page)
+{
+    if (cells->spare_count < SPARE_PAGES_MAX || cells->keeps_memory) {
+        push(&cells->spare, page);
+        cells->spare_count++;
+        return;
+    }
+    if (cells->discarded_count == cells->discarded_capacity) {
+        cells->discarded_capacity = cells->pages_count;
+        cells->discarded = zk_realloc(cells->discarded, cells->discarded_capacity * sizeof(*cells->discarded));
+    }
+    cells->discarded[cells->discarded_count++] = page;
+    plat_allocator_discard(page, PAGE_BYTES);
+}
+
+/* Trims malloc's heap whenever a quarter of the large pieces is gone, but in parts that take milliseconds. */
+static void free_large(zk_cells_t *cells, void *piece, size_t size)
+{
+    int64_t freed_bytes;
+
+    if (cells->large_peak_bytes < cells->large_bytes)
+        cells->large_peak_bytes = cells->large_bytes;
+    cells->large_bytes -= (int64_t)size + MALLOC_BYTES;
+    zk_free(piece);
+    freed_bytes = cells->large_peak_bytes - cells->large_bytes;
+    if (cells->keeps_memory || freed_bytes < TRIM_BYTES_MIN ||
+        (freed_bytes < cells->large_peak_bytes / 4 && freed_bytes < TRIM_BYTES_MAX))
+        return;
+    cells->large_peak_bytes = cells->large_bytes;
+    plat_allocator_trim();
 }
 
 static zk_cell_page_t *open_page(zk_cells_t *cells, unsigned class_number)
@@ -165,8 +204,7 @@ void zk_cells_free(zk_cells_t *cells, void *piece, size_t size)
     if (piece == NULL)
         return;
     if (size > ZK_CELL_BYTES_MAX) {
-        cells->large_bytes -= (int64_t)size + MALLOC_BYTES;
-        zk_free(piece);
+        free_large(cells, piece, size);
         return;
     }
     cells->cells_bytes -= ((int64_t)class_number + 1) * 8;
@@ -181,13 +219,12 @@ void zk_cells_free(zk_cells_t *cells, void *piece, size_t size)
     if (--page->live > 0)
         return;
     take_out(&cells->partial[class_number], page);
-    push(&cells->spare, page);
-    cells->spare_count++;
+    close_page(cells, page);
 }
 
 int64_t zk_cells_pages_bytes(const zk_cells_t *cells, int64_t *spare_bytes)
 {
-    *spare_bytes = (int64_t)cells->spare_count * (int64_t)PAGE_BYTES;
+    *spare_bytes = ((int64_t)cells->spare_count + cells->discarded_count) * (int64_t)PAGE_BYTES;
     return (int64_t)(cells->pages_count - cells->fresh_count) * (int64_t)PAGE_BYTES;
 }
 
@@ -202,5 +239,6 @@ void zk_cells_clear(zk_cells_t *cells)
         zk_free(cells->blocks[i]);
     }
     zk_free(cells->blocks);
+    zk_free(cells->discarded);
     memset(cells, 0, sizeof(*cells));
 }

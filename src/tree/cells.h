@@ -3,7 +3,8 @@
  * A million znodes have a million small pieces, and malloc would add 8 to 23 bytes to each.  Here a
  * page of 16 KB holds cells of one size; its address gives the page, so a cell has no header.  A
  * page without live cells can be used for any other size.  Pages are allocated in blocks and freed
- * all at once.  Pieces above ZK_CELL_BYTES_MAX come from malloc. */
+ * all at once, but the memory of most empty pages returns to the system.  Pieces above ZK_CELL_BYTES_MAX come from
+ * malloc. */
 #ifndef ZK_TREE_CELLS_H
 #define ZK_TREE_CELLS_H
 
@@ -25,6 +26,10 @@ typedef struct zk_cells {
     uint32_t blocks_count;
     uint32_t pages_count;
     uint32_t spare_count;
+    zk_cell_page_t **discarded; /* empty pages without memory */
+    uint32_t discarded_count, discarded_capacity;
+    bool keeps_memory;        /* nothing is returned to the system */
+    int64_t large_peak_bytes; /* since malloc's heap was last trimmed */
     int64_t cells_bytes, large_bytes; /* of live pieces: in pages, and from malloc */
 } zk_cells_t;
 

@@ -3,10 +3,28 @@
 
 #include <string.h>
 
+#include "tree/sequence.h"
 
 _Static_assert(sizeof(zk_znode_chunk_t) <= ZK_CHUNK_BYTES, "a chunk holds its znodes");
 
 #define CHUNKS_PER_BLOCK_MAX 63u /* with the one for alignment, four large pages */
+
+/* ---- the highest sequence counter ---- */
+
+static void note_sequence(zk_tree_t *tree, const zk_znode_t *znode, const zk_stat_persisted_t *stat)
+{
+    if (stat->cversion <= tree->slab.highest_sequence)
+        return;
+    tree->slab.highest = znode;
+    tree->slab.highest_sequence = stat->cversion;
+}
+
+int32_t zk_tree_highest_sequence(const zk_tree_t *tree, zk_buffer_t *path)
+{
+    if (path != NULL && tree->slab.highest != NULL)
+        zk_znode_path(tree->slab.highest, path);
+    return tree->slab.highest_sequence;
+}
 
 /* ---- bodies ---- */
 
@@ -23,6 +41,7 @@ zk_str_t zk_znode_data(const zk_znode_t *znode)
 void zk_znode_change(zk_tree_t *tree, zk_znode_t *znode, const zk_str_t *data, const zk_stat_persisted_t *stat)
 {
     znode->body = zk_body_change(&tree->slab.bodies, znode->body, data, stat);
+    note_sequence(tree, znode, stat);
 }
 
 void zk_znode_set_acl(zk_tree_t *tree, zk_znode_t *znode, uint32_t acl)
@@ -100,12 +119,17 @@ zk_znode_t *zk_znode_create(zk_tree_t *tree, zk_str_t name, zk_str_t data, uint3
     zk_znode_t *znode = zk_znode_at(tree, take_slot(tree));
 
     *znode = (zk_znode_t){.body = zk_body_create(&tree->slab.bodies, name, data, acl, stat)};
+    note_sequence(tree, znode, stat);
     return znode;
 }
 
 void zk_znode_free(zk_tree_t *tree, zk_znode_t *znode)
 {
     ZK_ASSERT(znode->body != NULL && zk_body_first_child(znode->body) == 0);
+    if (znode == tree->slab.highest) {
+        tree->slab.highest = NULL;
+        tree->slab.highest_sequence = 0;
+    }
     zk_body_free(&tree->slab.bodies, znode->body);
     *znode = (zk_znode_t){.next_in_bucket = tree->slab.free_first};
     tree->slab.free_first = zk_znode_slot(znode);
@@ -117,6 +141,7 @@ void zk_znode_slab_clear(zk_tree_t *tree)
     zk_znode_t *znode;
     uint32_t i;
 
+    slab->bodies.keeps_memory = true; /* whole blocks are freed below */
     for (znode = zk_znode_from(tree, 1); znode != NULL; znode = zk_znode_from(tree, zk_znode_slot(znode) + 1))
         zk_body_free(&slab->bodies, znode->body);
     zk_cells_clear(&slab->bodies);

@@ -11,6 +11,7 @@
 #include "cli/connect.h"
 #include "client/requests.h"
 #include "tree/path.h"
+#include "tree/sequence.h"
 #include "zktool/history_files.h"
 #include "zktool/history_progress.h"
 #include "zktool/import_source.h"
@@ -104,7 +105,7 @@ static bool keep_znode(void *baton, const zk_source_znode_t *znode)
     if (znode->has_overflowed)
         name_path(job, &job->overflowed, "estimated the next sequence number of", znode->path,
                   "its cversion has overflowed");
-    else if (znode->stat.cversion > INT32_MAX / 4 * 3)
+    else if (znode->stat.cversion > ZK_SEQUENCE_HIGH)
         name_path(job, &job->used_up, "few sequence numbers remain below", znode->path,
                   "less than a quarter; recreate it, or its ClickHouse table, before they run out");
     job->data_bytes_max = size > job->data_bytes_max ? size : job->data_bytes_max;

@@ -204,11 +204,11 @@ def test_health_and_a_metric_show_a_parent_with_few_sequence_numbers_until_it_is
 
     assert '999 sequence numbers are left below /old\n' in report()
     next_number(client, '/old')
-    assert '998 sequence numbers' in report() and f'paddock_sequence_counter_max {2 ** 31 - 999}\n' in report()
+    assert '998 sequence numbers' in report() and f'paddock_sequence_number_max {2 ** 31 - 999}\n' in report()
     client.delete('/old/n-%d' % (2 ** 31 - 1000))
     client.delete('/old')
     next_number(client, '/young')
-    assert 'sequence numbers' not in report() and f'paddock_sequence_counter_max {2 ** 30 + 1}\n' in report()
+    assert 'sequence numbers' not in report() and f'paddock_sequence_number_max {2 ** 30 + 1}\n' in report()
 
 
 def test_a_lost_connection_leaves_nothing(build, new):

@@ -110,6 +110,29 @@ static void small_cells_have_little_overhead(void)
         zk_cells_free(&cells, pieces[i], 145);
 }
 
+static void discarded_pages_spare_their_neighbours_and_are_used_again(void)
+{
+    enum { COUNT = 40000, SIZE = 500, KEPT_EVERY = 100 };
+    static uint8_t *pieces[COUNT];
+    uint32_t pages = 0;
+    int damaged = 0;
+
+    for (int round = 0; round < 2; round++) {
+        for (int i = 0; i < COUNT; i++)
+            if (round == 0 || i % KEPT_EVERY != 0)
+                pieces[i] = memset(zk_cells_alloc(&cells, SIZE), i % 255 + 1, SIZE);
+        CU_ASSERT(round == 0 || (cells.pages_count - cells.fresh_count == pages && cells.discarded_count == 0));
+        pages = cells.pages_count - cells.fresh_count;
+        for (int i = 0; i < COUNT; i++)
+            if (i % KEPT_EVERY != 0)
+                zk_cells_free(&cells, pieces[i], SIZE);
+        CU_ASSERT(cells.discarded_count > pages / 3);
+        for (int i = 0; i < COUNT; i += KEPT_EVERY)
+            damaged += !is_filled(pieces[i], SIZE, (uint8_t)(i % 255 + 1));
+    }
+    CU_ASSERT_EQUAL(damaged, 0);
+}
+
 static void null_is_accepted(void)
 {
     zk_cells_free(&cells, NULL, 7);
@@ -121,6 +144,8 @@ static const zk_test_t tests[] = {
     {"empty pages are used for other sizes", empty_pages_are_used_for_other_sizes},
     {"free cells in full pages are used again", free_cells_in_full_pages_are_used_again},
     {"small cells have little overhead", small_cells_have_little_overhead},
+    {"discarded pages spare their neighbours and are used again",
+     discarded_pages_spare_their_neighbours_and_are_used_again},
     {"null is accepted", null_is_accepted},
     {NULL, NULL},
 };
