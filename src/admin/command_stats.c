@@ -28,7 +28,7 @@ static void write_session(zk_json_writer_t *json, const zk_replica_client_view_t
     bool has_latency = view->latency_count > 0;
 
     zk_json_integer(json, "session_id", view->session_id);
-    zk_json_text(json, "last_operation", zk_opcode_abbreviation(view->last_op));
+    zk_json_text(json, "last_operation", zk_opcode(view->last_op)->abbreviation);
     zk_json_integer(json, "established", view->established_wall_ms);
     zk_json_integer(json, "session_timeout", view->timeout_ms);
     zk_json_integer(json, "last_cxid", view->last_cxid);

@@ -37,7 +37,7 @@ static void put_session_part(const zk_replica_client_view_t *view, zk_buffer_t *
     int64_t least = view->latency_count > 0 ? view->min_latency_ms : 0;
 
     zk_buffer_printf(out, ",sid=0x%" PRIx64 ",lop=%s,est=%" PRId64 ",to=%" PRId32,
-                     (uint64_t)view->session_id, zk_opcode_abbreviation(view->last_op),
+                     (uint64_t)view->session_id, zk_opcode(view->last_op)->abbreviation,
                      view->established_wall_ms, view->timeout_ms);
     if (view->last_cxid >= 0)
         zk_buffer_printf(out, ",lcxid=0x%" PRIx64, (uint64_t)view->last_cxid);

@@ -124,38 +124,36 @@ static void fetch_op_counts(zk_metrics_t *metrics, const zk_replica_stats_t *sta
 {
     const struct {
         int64_t *counter;
-        zk_opcode_t types[4]; /* the rest is 0, which no request has */
+        zk_opcode_t family;
     } rows[] = {
-        {&metrics->op_count_add_watch, {ZK_OP_ADD_WATCH}},
-        {&metrics->op_count_check, {ZK_OP_CHECK}},
-        {&metrics->op_count_check_watches, {ZK_OP_CHECK_WATCHES}},
-        {&metrics->op_count_close_session, {ZK_OP_CLOSE_SESSION}},
-        {&metrics->op_count_create, {ZK_OP_CREATE, ZK_OP_CREATE2, ZK_OP_CREATE_CONTAINER, ZK_OP_CREATE_TTL}},
-        {&metrics->op_count_create_session, {ZK_OP_CREATE_SESSION}},
-        {&metrics->op_count_delete, {ZK_OP_DELETE, ZK_OP_DELETE_CONTAINER}},
-        {&metrics->op_count_exists, {ZK_OP_EXISTS}},
-        {&metrics->op_count_get_acl, {ZK_OP_GET_ACL}},
-        {&metrics->op_count_get_all_children_number, {ZK_OP_GET_ALL_CHILDREN_NUMBER}},
-        {&metrics->op_count_get_children, {ZK_OP_GET_CHILDREN, ZK_OP_GET_CHILDREN2}},
-        {&metrics->op_count_get_data, {ZK_OP_GET_DATA}},
-        {&metrics->op_count_get_ephemerals, {ZK_OP_GET_EPHEMERALS}},
-        {&metrics->op_count_multi, {ZK_OP_MULTI}},
-        {&metrics->op_count_multi_read, {ZK_OP_MULTI_READ}},
-        {&metrics->op_count_ping, {ZK_OP_PING}},
-        {&metrics->op_count_reconfig, {ZK_OP_RECONFIG}},
-        {&metrics->op_count_remove_watches, {ZK_OP_REMOVE_WATCHES}},
-        {&metrics->op_count_set_acl, {ZK_OP_SET_ACL}},
-        {&metrics->op_count_set_data, {ZK_OP_SET_DATA}},
-        {&metrics->op_count_set_watches, {ZK_OP_SET_WATCHES, ZK_OP_SET_WATCHES2}},
-        {&metrics->op_count_sync, {ZK_OP_SYNC}},
-        {&metrics->op_count_who_am_i, {ZK_OP_WHO_AM_I}},
+        {&metrics->op_count_add_watch, ZK_OP_ADD_WATCH},
+        {&metrics->op_count_check, ZK_OP_CHECK},
+        {&metrics->op_count_check_watches, ZK_OP_CHECK_WATCHES},
+        {&metrics->op_count_close_session, ZK_OP_CLOSE_SESSION},
+        {&metrics->op_count_create, ZK_OP_CREATE},
+        {&metrics->op_count_create_session, ZK_OP_CREATE_SESSION},
+        {&metrics->op_count_delete, ZK_OP_DELETE},
+        {&metrics->op_count_exists, ZK_OP_EXISTS},
+        {&metrics->op_count_get_acl, ZK_OP_GET_ACL},
+        {&metrics->op_count_get_all_children_number, ZK_OP_GET_ALL_CHILDREN_NUMBER},
+        {&metrics->op_count_get_children, ZK_OP_GET_CHILDREN},
+        {&metrics->op_count_get_data, ZK_OP_GET_DATA},
+        {&metrics->op_count_get_ephemerals, ZK_OP_GET_EPHEMERALS},
+        {&metrics->op_count_multi, ZK_OP_MULTI},
+        {&metrics->op_count_multi_read, ZK_OP_MULTI_READ},
+        {&metrics->op_count_ping, ZK_OP_PING},
+        {&metrics->op_count_reconfig, ZK_OP_RECONFIG},
+        {&metrics->op_count_remove_watches, ZK_OP_REMOVE_WATCHES},
+        {&metrics->op_count_set_acl, ZK_OP_SET_ACL},
+        {&metrics->op_count_set_data, ZK_OP_SET_DATA},
+        {&metrics->op_count_set_watches, ZK_OP_SET_WATCHES},
+        {&metrics->op_count_sync, ZK_OP_SYNC},
+        {&metrics->op_count_who_am_i, ZK_OP_WHO_AM_I},
     };
 
     metrics->op_count_total = 0;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        *rows[i].counter = 0;
-        for (size_t k = 0; k < 4 && rows[i].types[k] != 0; k++)
-            *rows[i].counter += stats->executed[rows[i].types[k] - ZK_EXECUTED_FIRST];
+        *rows[i].counter = stats->executed[rows[i].family - ZK_EXECUTED_FIRST];
         metrics->op_count_total += *rows[i].counter;
     }
 }

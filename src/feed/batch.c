@@ -126,108 +126,22 @@ static zk_feed_change_t *begin(zk_feed_batch_t *batch, const zk_changes_request_
     return change;
 }
 
-static void put_data(zk_feed_batch_t *batch, zk_feed_change_t *change, zk_str_t data)
+static void add_operation(zk_feed_batch_t *batch, const zk_changes_request_t *request,
+                          const zk_txn_header_t *header, const zk_txn_op_t *op)
 {
-    change->record.data = copy(batch, data);
-    batch->bytes += (int64_t)zk_str_size(data);
-}
+    zk_feed_change_t *change = begin(batch, request, header, op->kind, op->path);
 
-/* The four bodies of a create begin alike, and differ in what follows. */
-static void add_create(zk_feed_batch_t *batch, const zk_changes_request_t *request,
-                       const zk_txn_header_t *header, int32_t flags, zk_str_t path, zk_str_t data,
-                       const zk_acl_vector_t *acl)
-{
-    zk_feed_change_t *change = begin(batch, request, header, ZK_OP_CREATE, path);
-
-    if (flags == ZK_CREATE_EPHEMERAL) /* on any path, or a gap notice would reveal a hidden name */
+    if (op->flags == ZK_CREATE_EPHEMERAL) /* on any path, or a gap notice would reveal a hidden name */
         (void)zk_map64_remove(&batch->empty_sessions, (uint64_t)header->client_id);
-    add_above(batch, request, ZK_OP_CREATE, path, acl, 0);
+    if (op->kind != ZK_OP_SET_DATA)
+        add_above(batch, request, op->kind, op->path, op->acl, op->version);
     if (change == NULL)
         return;
-    change->record.flags = flags;
-    put_data(batch, change, data);
-    change->acl = copy_acl(batch, acl);
-}
-
-static void add_delete(zk_feed_batch_t *batch, const zk_changes_request_t *request,
-                       const zk_txn_header_t *header, zk_str_t path)
-{
-    (void)begin(batch, request, header, ZK_OP_DELETE, path);
-    add_above(batch, request, ZK_OP_DELETE, path, NULL, 0);
-}
-
-static void add_operation(zk_feed_batch_t *batch, const zk_changes_request_t *request,
-                          const zk_txn_header_t *header, int32_t type, const zk_txn_body_t *body)
-{
-    zk_feed_change_t *change;
-
-    switch (type) {
-    case ZK_OP_CREATE:
-    case ZK_OP_CREATE2:
-        add_create(batch, request, header,
-                   body->create.ephemeral ? ZK_CREATE_EPHEMERAL : ZK_CREATE_PERSISTENT,
-                   body->create.path, body->create.data, &body->create.acl);
-        break;
-    case ZK_OP_CREATE_CONTAINER:
-        add_create(batch, request, header, ZK_CREATE_CONTAINER, body->create_container.path,
-                   body->create_container.data, &body->create_container.acl);
-        break;
-    case ZK_OP_CREATE_TTL:
-        add_create(batch, request, header, ZK_CREATE_TTL, body->create_ttl.path,
-                   body->create_ttl.data, &body->create_ttl.acl);
-        break;
-    case ZK_OP_DELETE:
-    case ZK_OP_DELETE_CONTAINER:
-        add_delete(batch, request, header, body->delete_.path);
-        break;
-    case ZK_OP_SET_DATA:
-    case ZK_OP_RECONFIG:
-        change = begin(batch, request, header, ZK_OP_SET_DATA, body->set_data.path);
-        if (change != NULL) {
-            change->record.version = body->set_data.version;
-            put_data(batch, change, body->set_data.data);
-        }
-        break;
-    case ZK_OP_SET_ACL:
-        add_above(batch, request, ZK_OP_SET_ACL, body->set_acl.path, &body->set_acl.acl,
-                  body->set_acl.version);
-        change = begin(batch, request, header, ZK_OP_SET_ACL, body->set_acl.path);
-        if (change != NULL) {
-            change->record.version = body->set_acl.version;
-            change->acl = copy_acl(batch, &body->set_acl.acl);
-        }
-        break;
-    default: /* a session, an error, a check: no znode changes */
-        break;
-    }
-}
-
-static bool has_failed(const zk_multi_txn_t *multi)
-{
-    int32_t i;
-
-    for (i = 0; i < multi->txns.count; i++)
-        if (multi->txns.items[i].type == ZK_OP_ERROR)
-            return true;
-    return false;
-}
-
-static void add_multi(zk_feed_batch_t *batch, const zk_changes_request_t *request,
-                      const zk_txn_decoded_t *txn)
-{
-    const zk_multi_txn_t *multi = &txn->body.multi;
-    int32_t i;
-
-    if (has_failed(multi))
-        return;
-    for (i = 0; i < multi->txns.count; i++) {
-        const zk_txn_t *entry = &multi->txns.items[i];
-        zk_reader_t reader = zk_reader(entry->data.data, zk_str_size(entry->data));
-        zk_txn_body_t body;
-
-        if (zk_txn_decode_body(&body, entry->type, &reader, batch->arena))
-            add_operation(batch, request, &txn->header, entry->type, &body);
-    }
+    change->record.flags = op->flags;
+    change->record.version = op->version;
+    change->record.data = copy(batch, op->data);
+    change->acl = op->acl != NULL ? copy_acl(batch, op->acl) : NULL;
+    batch->bytes += (int64_t)zk_str_size(op->data);
 }
 
 /* Add the deletes that the closeSession TXN lists, and a gap notice if there may be others.  ZooKeeper before 3.6
@@ -243,7 +157,8 @@ static void add_close(zk_feed_batch_t *batch, const zk_changes_request_t *reques
         if (zk_str_equal_c(paths->items[i], ZK_TXN_MORE_PATHS))
             has_gap = true;
         else
-            add_delete(batch, request, &txn->header, paths->items[i]);
+            add_operation(batch, request, &txn->header,
+                          &(zk_txn_op_t){.kind = ZK_OP_DELETE, .path = paths->items[i], .data = ZK_STR_NULL});
     notice = has_gap ? begin(batch, request, &txn->header, ZK_OP_SET_ACL, request->path) : NULL;
     if (notice != NULL) {
         notice->record.version = -1;
@@ -254,15 +169,15 @@ static void add_close(zk_feed_batch_t *batch, const zk_changes_request_t *reques
 bool zk_feed_batch_add(zk_feed_batch_t *batch, const zk_changes_request_t *request,
                        const zk_txn_decoded_t *txn)
 {
-    if (txn->header.type == ZK_OP_MULTI) {
-        add_multi(batch, request, txn);
-    } else if (txn->header.type == ZK_OP_CLOSE_SESSION) {
+    zk_txn_ops_t ops;
+    zk_txn_op_t op;
+
+    if (txn->header.type == ZK_OP_CLOSE_SESSION)
         add_close(batch, request, txn);
-    } else if (txn->header.type == ZK_OP_CREATE_SESSION) {
+    else if (txn->header.type == ZK_OP_CREATE_SESSION)
         (void)zk_map64_set(&batch->empty_sessions, (uint64_t)txn->header.client_id, batch->arena /* any pointer */);
-    } else {
-        add_operation(batch, request, &txn->header, txn->header.type, &txn->body);
-    }
+    for (zk_txn_ops_begin(&ops, txn, batch->arena); zk_txn_ops_next(&ops, &op);)
+        add_operation(batch, request, &txn->header, &op);
     if (batch->first_zxid == 0) {
         batch->first_zxid = txn->header.zxid;
         batch->first_time = txn->header.time;

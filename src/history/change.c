@@ -16,36 +16,6 @@ typedef struct applying {
     void *baton;
 } applying_t;
 
-/* The znode that an operation changes; null for other operations. */
-static zk_str_t path_of(int32_t type, const zk_txn_body_t *body)
-{
-    switch (type) {
-    case ZK_OP_CREATE:
-    case ZK_OP_CREATE2:
-        return body->create.path;
-    case ZK_OP_CREATE_CONTAINER:
-        return body->create_container.path;
-    case ZK_OP_CREATE_TTL:
-        return body->create_ttl.path;
-    case ZK_OP_DELETE:
-    case ZK_OP_DELETE_CONTAINER:
-        return body->delete_.path;
-    case ZK_OP_SET_DATA:
-    case ZK_OP_RECONFIG:
-        return body->set_data.path;
-    case ZK_OP_SET_ACL:
-        return body->set_acl.path;
-    default:
-        return ZK_STR_NULL;
-    }
-}
-
-static bool is_create(int32_t type)
-{
-    return type == ZK_OP_CREATE || type == ZK_OP_CREATE2 || type == ZK_OP_CREATE_CONTAINER ||
-           type == ZK_OP_CREATE_TTL;
-}
-
 /* ---- partial trees ---- */
 
 /* Create PATH, of which only the name is known, and what is missing above it.  OWNER: the session
@@ -75,7 +45,7 @@ static void report(const applying_t *applying, zk_change_t *change)
 {
     const zk_past_t *past = applying->past;
     const zk_znode_t *znode = zk_tree_find(past->tree, change->path);
-    bool is_creation = change->kind == ZK_CHANGE_CREATE;
+    bool is_creation = change->kind == ZK_OP_CREATE;
 
     if ((znode != NULL) == is_creation || !zk_past_covers(past, change->path))
         return;
@@ -85,50 +55,21 @@ static void report(const applying_t *applying, zk_change_t *change)
     applying->changed(applying->baton, change);
 }
 
-static void report_create(const applying_t *applying, int32_t type, const zk_txn_body_t *body)
+static void report_operation(const applying_t *applying, const zk_txn_op_t *op)
 {
-    zk_change_t change = {.kind = ZK_CHANGE_CREATE, .type = type, .path = path_of(type, body)};
+    static const zk_znode_kind_t kinds[] = {[ZK_CREATE_PERSISTENT] = ZK_ZNODE_PERSISTENT,
+                                            [ZK_CREATE_EPHEMERAL] = ZK_ZNODE_EPHEMERAL,
+                                            [ZK_CREATE_CONTAINER] = ZK_ZNODE_CONTAINER,
+                                            [ZK_CREATE_TTL] = ZK_ZNODE_TTL};
+    zk_change_t change = {.kind = op->kind, .type = op->type, .path = op->path, .data = op->data, .acl = op->acl,
+                          .version = op->version, .znode_kind = kinds[op->flags]};
 
-    if (type == ZK_OP_CREATE_CONTAINER) {
-        change.data = body->create_container.data;
-        change.acl = &body->create_container.acl;
-        change.znode_kind = ZK_ZNODE_CONTAINER;
-    } else if (type == ZK_OP_CREATE_TTL) {
-        change.data = body->create_ttl.data;
-        change.acl = &body->create_ttl.acl;
-        change.znode_kind = ZK_ZNODE_TTL;
-    } else {
-        change.data = body->create.data;
-        change.acl = &body->create.acl;
-        change.znode_kind = body->create.ephemeral ? ZK_ZNODE_EPHEMERAL : ZK_ZNODE_PERSISTENT;
-    }
-    report(applying, &change);
-}
-
-static void report_operation(const applying_t *applying, int32_t type, const zk_txn_body_t *body)
-{
-    zk_change_t change = {.type = type, .path = path_of(type, body), .data = ZK_STR_NULL};
-
-    if (is_create(type)) {
-        report_create(applying, type, body);
-        return;
-    }
-    change.kind = ZK_CHANGE_DELETE;
-    if (type == ZK_OP_SET_DATA || type == ZK_OP_RECONFIG) {
-        change.kind = ZK_CHANGE_SET_DATA;
-        change.data = body->set_data.data;
-        change.version = body->set_data.version;
-    } else if (type == ZK_OP_SET_ACL) {
-        change.kind = ZK_CHANGE_SET_ACL;
-        change.acl = &body->set_acl.acl;
-        change.version = body->set_acl.version;
-    }
     report(applying, &change);
 }
 
 static void report_ephemeral(void *baton, zk_znode_t *znode)
 {
-    zk_change_t change = {.kind = ZK_CHANGE_DELETE, .type = ZK_OP_CLOSE_SESSION};
+    zk_change_t change = {.kind = ZK_OP_DELETE, .type = ZK_OP_CLOSE_SESSION};
     zk_buffer_t path = ZK_BUFFER_INIT;
 
     zk_znode_path(znode, &path);
@@ -140,19 +81,19 @@ static void report_ephemeral(void *baton, zk_znode_t *znode)
 
 /* ---- transactions ---- */
 
-static void apply_operation(applying_t *applying, int32_t type, const zk_txn_body_t *body)
+static void apply_operation(applying_t *applying, const zk_txn_op_t *op)
 {
     zk_past_t *past = applying->past;
-    zk_str_t path = path_of(type, body);
+    zk_str_t path = op->path;
 
     if (zk_str_size(path) == 0 ||
         (!zk_path_is_within(path, past->top) && !zk_path_is_within(past->top, path)))
         return;
     if (past->is_partial && zk_path_has_parent_form(path))
-        assume(past, is_create(type) ? zk_path_parent(path) : path, 0);
+        assume(past, op->kind == ZK_OP_CREATE ? zk_path_parent(path) : path, 0);
     if (applying->changed != NULL)
-        report_operation(applying, type, body);
-    zk_tree_apply_op(past->tree, applying->header, type, body, past->arena);
+        report_operation(applying, op);
+    zk_tree_apply_op(past->tree, applying->header, op->type, op->body, past->arena);
 }
 
 static void end_session(applying_t *applying, const zk_txn_body_t *body)
@@ -171,35 +112,15 @@ static void end_session(applying_t *applying, const zk_txn_body_t *body)
     zk_map64_remove(&past->sessions, (uint64_t)session_id);
 }
 
-/* Apply the operations of MULTI, unless one of them failed: then none was carried out. */
-static void apply_multi(applying_t *applying, const zk_multi_txn_t *multi)
-{
-    int32_t i;
-
-    for (i = 0; i < multi->txns.count; i++)
-        if (multi->txns.items[i].type == ZK_OP_ERROR)
-            return;
-    for (i = 0; i < multi->txns.count; i++) {
-        const zk_txn_t *entry = &multi->txns.items[i];
-        zk_reader_t reader = zk_reader(entry->data.data, zk_str_size(entry->data));
-        zk_txn_body_t body;
-
-        if (entry->type != ZK_OP_MULTI && entry->type != ZK_OP_CLOSE_SESSION &&
-            zk_txn_decode_body(&body, entry->type, &reader, applying->past->arena))
-            apply_operation(applying, entry->type, &body);
-    }
-}
-
 void zk_past_apply(zk_past_t *past, const zk_txn_decoded_t *txn, zk_change_fn_t *changed,
                    void *baton)
 {
     applying_t applying = {past, &txn->header, changed, baton};
+    zk_txn_ops_t ops;
+    zk_txn_op_t op;
 
     zk_arena_reset(past->arena);
     switch (txn->header.type) {
-    case ZK_OP_MULTI:
-        apply_multi(&applying, &txn->body.multi);
-        break;
     case ZK_OP_CREATE_SESSION:
         zk_tree_add_session(past->tree, txn->header.client_id);
         if (txn->body.create_session.time_out >= 0)
@@ -210,7 +131,8 @@ void zk_past_apply(zk_past_t *past, const zk_txn_decoded_t *txn, zk_change_fn_t 
         end_session(&applying, &txn->body);
         break;
     default:
-        apply_operation(&applying, txn->header.type, &txn->body);
+        for (zk_txn_ops_begin(&ops, txn, past->arena); zk_txn_ops_next(&ops, &op);)
+            apply_operation(&applying, &op);
         break;
     }
     zk_tree_applied(past->tree, txn->header.zxid);

@@ -29,16 +29,9 @@ typedef struct zk_past {
     zk_arena_t *arena;
 } zk_past_t;
 
-typedef enum zk_change_kind {
-    ZK_CHANGE_CREATE,
-    ZK_CHANGE_DELETE,
-    ZK_CHANGE_SET_DATA,
-    ZK_CHANGE_SET_ACL
-} zk_change_kind_t;
-
 /* One change of a znode, at the moment before it.  Everything is valid during the call. */
 typedef struct zk_change {
-    zk_change_kind_t kind;
+    int32_t kind;                  /* as in zk_txn_op_t */
     const zk_txn_header_t *header; /* of the transaction: zxid, time, session */
     int32_t
         type; /* of the operation, an opcode; ZK_OP_CLOSE_SESSION when a session's end deletes */

@@ -15,11 +15,8 @@
 #include "base/log.h"
 #include "replica/actions.h"
 #include "replica/hold.h"
-#include "replica/keeper.h"
 #include "replica/prepare.h"
 #include "replica/replica_internal.h"
-#include "wire/codec.h"
-#include "wire/multi.h"
 
 enum { MODE_NONE = 0xff }; /* the operation creates nothing */
 
@@ -135,99 +132,38 @@ static zk_str_t mode_text(uint8_t mode)
     return mode < sizeof(names) / sizeof(names[0]) ? zk_str(names[mode]) : ZK_STR_NULL;
 }
 
+/* The name of a write of TYPE in the audit log; NULL: it is not reported. */
 static const char *operation_of(int32_t type)
 {
-    switch (type) {
-    case ZK_OP_CREATE:
-    case ZK_OP_CREATE2:
-    case ZK_OP_CREATE_CONTAINER:
-    case ZK_OP_CREATE_TTL:
-    case ZK_OP_CREATE_IF_NOT_EXISTS:
-        return "create";
-    case ZK_OP_DELETE:
-    case ZK_OP_REMOVE_RECURSIVE:
-        return "delete";
-    case ZK_OP_SET_DATA:
-        return "setData";
-    case ZK_OP_SET_ACL:
-        return "setAcl";
-    case ZK_OP_MULTI:
-        return "multiOperation";
-    case ZK_OP_RECONFIG:
-        return "reconfig";
-    default:
-        return NULL; /* such as the check of a multi */
-    }
+    int32_t family = zk_opcode(type)->family;
+
+    if (family == ZK_OP_CHECK)
+        return NULL;
+    return family == ZK_OP_SET_ACL ? "setAcl" : family == ZK_OP_MULTI ? "multiOperation" : zk_opcode_name(family);
 }
 
 /* ---- what is kept with a request ---- */
 
-static uint8_t mode_of(int32_t flags)
+static uint8_t mode_of(const zk_multi_op_t *op)
 {
+    int32_t flags = zk_opcode(op->type)->family == ZK_OP_CREATE ? op->request.create.flags : MODE_NONE;
+
     return flags >= 0 && flags < MODE_NONE ? (uint8_t)flags : MODE_NONE;
 }
 
-static void read_multi(zk_replica_t *replica, zk_audit_request_t *audit, int32_t request_type, zk_reader_t body)
-{
-    zk_multi_request_t multi;
-    uint8_t *modes;
-    int32_t i;
-
-    if (!zk_keeper_decode_writes(replica, request_type, body, &multi))
-        return;
-    modes = zk_arena_alloc(replica->arena, (size_t)multi.count + 1);
-    for (i = 0; i < multi.count; i++) {
-        int32_t type = multi.ops[i].type;
-        const char *operation = operation_of(type);
-
-        modes[i] = MODE_NONE;
-        if (type == ZK_OP_CREATE_TTL)
-            modes[i] = mode_of(multi.ops[i].request.create_ttl.flags);
-        else if (operation != NULL && strcmp(operation, "create") == 0)
-            modes[i] = mode_of(multi.ops[i].request.create.flags);
-    }
-    audit->modes = modes;
-    audit->count = multi.count;
-}
-
-static void read_create(zk_replica_t *replica, zk_audit_request_t *audit, int32_t type,
-                        zk_reader_t body)
-{
-    zk_create_ttl_request_t ttl;
-    zk_create_request_t create;
-    uint8_t *mode = zk_arena_alloc(replica->arena, 1);
-
-    *mode = MODE_NONE;
-    if (type == ZK_OP_CREATE_TTL) {
-        if (zk_record_decode(&zk_record_create_ttl_request, &ttl, &body, replica->arena))
-            *mode = mode_of(ttl.flags);
-    } else if (zk_record_decode(&zk_record_create_request, &create, &body, replica->arena)) {
-        *mode = mode_of(create.flags);
-    }
-    audit->modes = mode;
-    audit->count = 1;
-}
-
-/* Fill AUDIT for a request of CLIENT; what it points to is the client's, the frame's and the arena's. */
+/* Fill AUDIT, except for its modes, for WRITE of CLIENT; it points into the client, the frame and the arena. */
 static void read_request(zk_replica_t *replica, zk_audit_request_t *audit,
-                         const zk_replica_client_t *client, int32_t type, zk_reader_t body)
+                         const zk_replica_client_t *client, const zk_write_request_t *write)
 {
-    zk_set_acl_request_t set_acl;
-    zk_reader_t path = body;
-
     memset(audit, 0, sizeof(*audit));
     audit->identities = client->identities;
     audit->session_id = client->session_id;
     audit->ip = zk_replica_client_address(client);
-    audit->path = type == ZK_OP_MULTI || type == ZK_OP_RECONFIG ? ZK_STR_NULL : zk_read_str(&path);
+    audit->path = write->path;
     audit->acl = ZK_STR_NULL;
-    if (zk_prepare_txn_type(type) == ZK_OP_MULTI)
-        read_multi(replica, audit, type, body);
-    else if (type == ZK_OP_SET_ACL &&
-             zk_record_decode(&zk_record_set_acl_request, &set_acl, &body, replica->arena))
-        audit->acl = acl_text(replica, &set_acl.acl);
-    else if (type != ZK_OP_DELETE && type != ZK_OP_SET_DATA && type != ZK_OP_RECONFIG)
-        read_create(replica, audit, type, body);
+    if (write->type == ZK_OP_SET_ACL && write->is_valid)
+        audit->acl = acl_text(replica, &write->one.request.set_acl.acl);
+    audit->count = write->list.count;
 }
 
 static zk_str_t copy(char **to, zk_str_t str)
@@ -241,16 +177,15 @@ static zk_str_t copy(char **to, zk_str_t str)
     return zk_str_n(start, zk_str_size(str));
 }
 
-void zk_audit_request_begin(zk_replica_t *replica, zk_request_t *request, int32_t type,
-                            zk_reader_t body)
+void zk_audit_request_begin(zk_replica_t *replica, zk_request_t *request, const zk_write_request_t *write)
 {
     zk_audit_request_t read;
     zk_audit_request_t *audit;
     char *at;
 
-    if (!replica->options.audited || type == ZK_OP_CHECK_NOT_EXISTS)
+    if (!replica->options.audited || operation_of(write->type) == NULL)
         return;
-    read_request(replica, &read, request->client, type, body);
+    read_request(replica, &read, request->client, write);
     audit = zk_malloc(sizeof(*audit) + zk_str_size(read.ip) + zk_str_size(read.path) +
                       zk_str_size(read.acl) + (size_t)read.count);
     at = (char *)(audit + 1);
@@ -259,8 +194,8 @@ void zk_audit_request_begin(zk_replica_t *replica, zk_request_t *request, int32_
     audit->ip = copy(&at, read.ip);
     audit->path = copy(&at, read.path);
     audit->acl = copy(&at, read.acl);
-    if (read.count > 0)
-        memcpy(at, read.modes, (size_t)read.count);
+    for (int32_t i = 0; i < read.count; i++)
+        ((uint8_t *)at)[i] = mode_of(&write->list.ops[i]);
     audit->modes = (const uint8_t *)at;
     request->audit = audit;
 }
@@ -354,14 +289,16 @@ void zk_audit_request_multi_done(zk_replica_t *replica, const zk_request_t *requ
 }
 
 void zk_audit_request_refused(zk_replica_t *replica, const zk_replica_client_t *client,
-                              int32_t type, zk_reader_t body)
+                              const zk_write_request_t *write)
 {
+    uint8_t mode = write->list.count > 0 ? mode_of(write->list.ops) : MODE_NONE;
     zk_audit_request_t audit;
 
     if (!replica->options.audited)
         return;
-    read_request(replica, &audit, client, type, body);
-    report_failure(replica, &audit, type);
+    read_request(replica, &audit, client, write);
+    audit.modes = &mode; /* a failure reports at most the first */
+    report_failure(replica, &audit, write->type);
 }
 
 static zk_audit_event_t order_event(zk_replica_t *replica, const zk_replica_client_t *client, const char *operation,

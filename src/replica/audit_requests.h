@@ -4,13 +4,13 @@
 
 #include "replica/reply.h"
 #include "replica/reply_order.h"
+#include "wire/multi.h"
 
 /* What the audit log needs to know of a write until it is done. */
 typedef struct zk_audit_request zk_audit_request_t;
 
-/* REQUEST, of type TYPE and with BODY, was accepted.  Does nothing without an audit log. */
-void zk_audit_request_begin(zk_replica_t *replica, zk_request_t *request, int32_t type,
-                            zk_reader_t body);
+/* REQUEST, with the content WRITE, was accepted.  Does nothing without an audit log. */
+void zk_audit_request_begin(zk_replica_t *replica, zk_request_t *request, const zk_write_request_t *write);
 void zk_audit_request_free(zk_audit_request_t *audit);
 
 /* TXN, which REQUEST (may be NULL) waited for, is applied with CODE. */
@@ -21,7 +21,7 @@ void zk_audit_request_multi_done(zk_replica_t *replica, const zk_request_t *requ
                                  const zk_op_result_t *results, int32_t count);
 /* A write of CLIENT is refused before it becomes a txn. */
 void zk_audit_request_refused(zk_replica_t *replica, const zk_replica_client_t *client,
-                              int32_t type, zk_reader_t body);
+                              const zk_write_request_t *write);
 
 /* The operator CLIENT has ordered OPERATION, with RESULT (ZK_AUDIT_*). */
 void zk_audit_order(zk_replica_t *replica, const zk_replica_client_t *client, const char *operation,

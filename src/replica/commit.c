@@ -38,16 +38,6 @@
 
 enum { REUSED_BYTES = 1024 };
 
-static bool has_error(const zk_multi_txn_t *multi)
-{
-    int32_t i;
-
-    for (i = 0; i < multi->txns.count; i++)
-        if (multi->txns.items[i].type == ZK_OP_ERROR)
-            return true;
-    return false;
-}
-
 /* The result of each operation of a failed multi. */
 static void list_errors(const zk_multi_txn_t *multi, zk_op_result_t *results)
 {
@@ -107,7 +97,7 @@ static void commit_multi(zk_replica_t *replica, zk_request_t *request, const zk_
     zk_op_result_t *results = zk_arena_calloc(replica->arena, (size_t)count + 1, sizeof(*results));
     int32_t i;
 
-    if (has_error(multi)) {
+    if (zk_txn_multi_failed(multi)) {
         list_errors(multi, results);
     } else {
         for (i = 0; i < count; i++)

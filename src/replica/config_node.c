@@ -16,7 +16,6 @@
 #include "membership/change.h"
 #include "membership/voters.h"
 #include "replica/replica_internal.h"
-#include "wire/codec.h"
 
 static const char config_path[] = "/zookeeper/config";
 
@@ -138,23 +137,20 @@ static zk_code_t approve(zk_replica_t *replica, const zk_requester_t *requester,
 }
 
 zk_code_t zk_config_node_change(zk_replica_t *replica, const zk_requester_t *requester,
-                                zk_reader_t *reader, zk_txn_body_t *body)
+                                const zk_reconfig_request_t *request, zk_txn_body_t *body)
 {
     const zk_change_rules_t rules = {replica->options.voters_min, replica->options.multi_address};
     zk_server_list_t *next = NULL;
-    zk_reconfig_request_t request;
     zk_note_t note = {""};
     zk_code_t code;
 
-    if (!zk_record_decode(&zk_record_reconfig_request, &request, reader, replica->arena))
-        return ZK_CODE_MARSHALLING_ERROR;
     if (!replica->options.reconfig_enabled)
         return ZK_CODE_RECONFIG_DISABLED;
     if (!replica->options.in_ensemble)
         return ZK_CODE_UNIMPLEMENTED;
     if (zk_zab_next_servers(replica->zab) != NULL && !ZK_MUTATION(changes_overlap))
         return ZK_CODE_RECONFIG_IN_PROGRESS;
-    code = zk_change_apply(&next, zk_zab_servers(replica->zab), &request, &rules,
+    code = zk_change_apply(&next, zk_zab_servers(replica->zab), request, &rules,
                            zk_zab_next_zxid(replica->zab), &note);
     if (code == ZK_CODE_OK)
         code = approve(replica, requester, next, body, &note);

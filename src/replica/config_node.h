@@ -10,7 +10,7 @@ void zk_config_node_write(zk_replica_t *replica);
 /* Check the reconfiguration that REQUESTER asks for, and fill BODY with its txn.  Returns upstream's
  * error code if it is refused. */
 zk_code_t zk_config_node_change(zk_replica_t *replica, const zk_requester_t *requester,
-                                zk_reader_t *reader, zk_txn_body_t *body);
+                                const zk_reconfig_request_t *request, zk_txn_body_t *body);
 /* Let zab go by the list in /zookeeper/config, which was loaded with a snapshot, if that is newer. */
 void zk_config_node_loaded(zk_replica_t *replica);
 /* The server list that the txn PAYLOAD sets, for the caller to release, or NULL. */

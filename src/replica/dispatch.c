@@ -56,14 +56,17 @@ static void dispatch_read(zk_replica_t *replica, zk_replica_client_t *client, in
 static void dispatch_write(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
                            int32_t type, zk_reader_t *reader, size_t frame_bytes)
 {
-    if (replica->role == ZK_ROLE_LEARNER && !zk_keeper_admit(replica, client, type, *reader))
+    zk_write_request_t write;
+
+    zk_write_request_decode(&write, type, *reader, replica->options.has_keeper_extensions, replica->arena);
+    if (replica->role == ZK_ROLE_LEARNER && !zk_keeper_admit(replica, client, &write))
         return;
-    if (client->session->local && !zk_local_session_admit(replica, client, xid, type, *reader))
+    if (client->session->local && !zk_local_session_admit(replica, client, xid, &write))
         return;
     if (replica->role == ZK_ROLE_LEARNER)
-        zk_learner_requests_write(replica, client, xid, type, reader, frame_bytes);
+        zk_learner_requests_write(replica, client, xid, &write, frame_bytes);
     else
-        zk_prepare_write(replica, client, xid, type, reader, frame_bytes);
+        zk_prepare_write(replica, client, xid, &write, frame_bytes);
 }
 
 static void dispatch_close(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid)
@@ -83,16 +86,16 @@ void zk_dispatch(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid
         replica->stats.throttled_ops++;
         zk_reply_order_answer(replica, client, xid, type, ZK_ZXID_LAST_APPLIED,
                               ZK_CODE_THROTTLED_OP, false);
-    } else if (zk_opcode_is_keeper(type) && !replica->options.has_keeper_extensions) {
+    } else if (zk_opcode(type)->is_keeper && !replica->options.has_keeper_extensions) {
         zk_reply_order_answer(replica, client, xid, type, -1, ZK_CODE_UNIMPLEMENTED, true);
     } else if (replica->role == ZK_ROLE_READ_ONLY &&
-               (zk_prepare_is_write(type) || type == ZK_OP_SYNC || type == ZK_OP_CHANGES ||
+               (zk_opcode_is_write(type) || type == ZK_OP_SYNC || type == ZK_OP_CHANGES ||
                 type == ZK_OP_BACKUP)) {
         zk_reply_order_answer(replica, client, xid, type, ZK_ZXID_LAST_APPLIED,
                               ZK_CODE_NOT_READ_ONLY, false);
-    } else if (zk_replica_read_is(type)) {
+    } else if (zk_opcode(type)->is_read) {
         dispatch_read(replica, client, xid, type, reader, frame_bytes);
-    } else if (zk_prepare_is_write(type)) {
+    } else if (zk_opcode_is_write(type)) {
         dispatch_write(replica, client, xid, type, reader, frame_bytes);
     } else if (type == ZK_OP_CLOSE_SESSION) {
         dispatch_close(replica, client, xid);

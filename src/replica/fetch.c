@@ -22,38 +22,13 @@ typedef struct paths {
     size_t count;
 } paths_t;
 
-/* Does the body of an operation of TYPE begin with the path of its znode? */
-static bool begins_with_path(int32_t type)
-{
-    switch (type) {
-    case ZK_OP_CREATE:
-    case ZK_OP_CREATE2:
-    case ZK_OP_CREATE_CONTAINER:
-    case ZK_OP_CREATE_TTL:
-    case ZK_OP_DELETE:
-    case ZK_OP_DELETE_CONTAINER:
-    case ZK_OP_EXISTS:
-    case ZK_OP_GET_DATA:
-    case ZK_OP_SET_DATA:
-    case ZK_OP_GET_ACL:
-    case ZK_OP_SET_ACL:
-    case ZK_OP_GET_CHILDREN:
-    case ZK_OP_GET_CHILDREN2:
-    case ZK_OP_CHILDREN_PAGE:
-    case ZK_OP_FILTERED_LIST:
-        return true;
-    default:
-        return false;
-    }
-}
-
 /* Add the paths that an operation looks up; READER is at its type, after which its body comes. */
 static void add_operation(paths_t *paths, zk_reader_t reader)
 {
     int32_t type = zk_read_int(&reader);
     zk_str_t path;
 
-    if (!begins_with_path(type))
+    if (!zk_opcode(type)->has_path)
         return;
     path = zk_read_str(&reader);
     if (reader.failed || path.length < 2 || path.data[0] != '/')

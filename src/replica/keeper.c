@@ -237,43 +237,28 @@ zk_multi_kind_t zk_keeper_multi_kind(const zk_replica_t *replica, zk_multi_kind_
     return kind == ZK_MULTI_READ ? ZK_MULTI_KEEPER_READ : ZK_MULTI_KEEPER_WRITE;
 }
 
-bool zk_keeper_decode_writes(zk_replica_t *replica, int32_t type, zk_reader_t reader, zk_multi_request_t *multi)
-{
-    if (type != ZK_OP_MULTI)
-        return zk_multi_decode_one(multi, type, &reader, replica->arena);
-    return zk_multi_decode(multi, zk_keeper_multi_kind(replica, ZK_MULTI_WRITE), NULL, &reader, replica->arena);
-}
-
 /* Is this write one of Keeper's, or a multi with one? */
-static bool is_extended(zk_replica_t *replica, int32_t type, zk_reader_t reader)
+static bool is_extended(const zk_write_request_t *write)
 {
-    zk_multi_request_t multi;
-
-    if (type != ZK_OP_MULTI || !replica->options.has_keeper_extensions ||
-        !zk_keeper_decode_writes(replica, type, reader, &multi))
-        return zk_opcode_is_keeper(type);
-    for (int32_t i = 0; i < multi.count; i++)
-        if (zk_opcode_is_keeper(multi.ops[i].type))
+    for (int32_t i = 0; write->type == ZK_OP_MULTI && i < write->list.count; i++)
+        if (zk_opcode(write->list.ops[i].type)->is_keeper)
             return true;
-    return false;
+    return zk_opcode(write->type)->is_keeper;
 }
 
-bool zk_keeper_admit(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, zk_reader_t reader)
+bool zk_keeper_admit(zk_replica_t *replica, zk_replica_client_t *client, const zk_write_request_t *write)
 {
-    if (has_feature(zk_zab_leader_features(replica->zab)) || !is_extended(replica, type, reader))
+    if (has_feature(zk_zab_leader_features(replica->zab)) || !is_extended(write))
         return true;
     zk_log_message_unable_leader(replica, client);
     zk_replica_client_finish(replica, client);
     return false;
 }
 
-bool zk_keeper_suits_learner(zk_replica_t *replica, int64_t sid, int32_t type, zk_reader_t reader)
+bool zk_keeper_suits_learner(zk_replica_t *replica, int64_t sid, const zk_write_request_t *write)
 {
     uint32_t features;
     uint64_t link;
 
-    if (type != ZK_OP_MULTI && !zk_opcode_is_keeper(type))
-        return true;
-    return (zk_zab_find_learner(replica->zab, sid, &link, &features) && has_feature(features)) ||
-           !is_extended(replica, type, reader);
+    return !is_extended(write) || (zk_zab_find_learner(replica->zab, sid, &link, &features) && has_feature(features));
 }

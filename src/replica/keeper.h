@@ -24,12 +24,10 @@ bool zk_keeper_reserves(const zk_replica_t *replica, zk_str_t path);
 
 /* KIND, with Keeper's operations if this server has them. */
 zk_multi_kind_t zk_keeper_multi_kind(const zk_replica_t *replica, zk_multi_kind_t kind);
-/* Decode a write of TYPE whose txn is a multi; one of Keeper's that stands alone is a list of one. */
-bool zk_keeper_decode_writes(zk_replica_t *replica, int32_t type, zk_reader_t reader, zk_multi_request_t *multi);
 
 /* Learner: can the leader carry out this write of CLIENT?  If not, the connection is closed. */
-bool zk_keeper_admit(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, zk_reader_t reader);
+bool zk_keeper_admit(zk_replica_t *replica, zk_replica_client_t *client, const zk_write_request_t *write);
 /* Leader: could learner SID, which has forwarded this write, make a reply of its txn? */
-bool zk_keeper_suits_learner(zk_replica_t *replica, int64_t sid, int32_t type, zk_reader_t reader);
+bool zk_keeper_suits_learner(zk_replica_t *replica, int64_t sid, const zk_write_request_t *write);
 
 #endif

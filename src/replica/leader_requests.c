@@ -36,9 +36,9 @@ static void take_create_session(zk_replica_t *replica, int64_t sid, int64_t id, 
 
     if (reader->failed || id == 0 || timeout_ms < 0) {
         zk_requester_t requester = {id, NULL, NULL};
+        zk_write_request_t invalid = {.type = ZK_OP_CREATE_SESSION, .path = ZK_STR_NULL};
 
-        zk_prepare_forwarded(replica, &requester, ZK_CODE_MARSHALLING_ERROR, cxid,
-                             ZK_OP_CREATE_SESSION, reader);
+        zk_prepare_forwarded(replica, &requester, ZK_CODE_MARSHALLING_ERROR, cxid, &invalid);
         return;
     }
     session = zk_session_propose(replica->sessions, id, timeout_ms);
@@ -54,6 +54,7 @@ static void prepare(zk_replica_t *replica, int64_t sid, const zk_quorum_packet_t
     zk_session_t *session = zk_session_find(replica->sessions, session_id);
     zk_requester_t requester = {session_id, session, NULL};
     zk_identities_t *identities;
+    zk_write_request_t write;
     zk_code_t refusal;
     bool has_all;
 
@@ -71,10 +72,11 @@ static void prepare(zk_replica_t *replica, int64_t sid, const zk_quorum_packet_t
                 ", more than one can have: some do not count",
                 sid, packet->authinfo.count, (uint64_t)requester.session_id);
     requester.identities = identities;
+    zk_write_request_decode(&write, type, *reader, replica->options.has_keeper_extensions, replica->arena);
     refusal = zk_replica_session_may_write(replica, session_id, session, sid);
-    if (refusal == ZK_CODE_OK && !zk_keeper_suits_learner(replica, sid, type, *reader))
+    if (refusal == ZK_CODE_OK && !zk_keeper_suits_learner(replica, sid, &write))
         refusal = ZK_CODE_UNIMPLEMENTED;
-    zk_prepare_forwarded(replica, &requester, refusal, cxid, type, reader);
+    zk_prepare_forwarded(replica, &requester, refusal, cxid, &write);
     zk_identities_release(identities);
 }
 

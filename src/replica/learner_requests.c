@@ -21,7 +21,6 @@
 #include "replica/audit_requests.h"
 #include "replica/handshake.h"
 #include "replica/hold.h"
-#include "replica/keeper.h"
 #include "replica/observer_requests.h"
 #include "replica/outstanding_txns.h"
 #include "replica/prepare.h"
@@ -56,73 +55,18 @@ void zk_learner_requests_destroy(zk_learner_requests_t *requests)
     zk_free(requests);
 }
 
-/* ---- is a write complete? ---- */
-
-/* A null path is refused where standalone servers refuse it as undecodable. */
-static bool op_decodes(int32_t type, const zk_multi_op_t *op)
+/* The error with which WRITE is rejected instead of forwarded, if any.  A standalone server also treats a create or a
+ * delete with a null path as undecodable. */
+static zk_code_t check_write(const zk_replica_t *replica, const zk_write_request_t *write)
 {
-    return (type == ZK_OP_SET_DATA || type == ZK_OP_CHECK) ||
-           !zk_str_is_null(op->request.create.path); /* all these requests begin with the path */
-}
+    int32_t family = zk_opcode(write->type)->family;
 
-static bool multi_decodes(zk_replica_t *replica, int32_t type, zk_reader_t reader, uint8_t **kinds, int32_t *count)
-{
-    zk_multi_request_t multi;
-    int32_t i;
-
-    if (!zk_keeper_decode_writes(replica, type, reader, &multi))
-        return false;
-    *kinds = zk_arena_calloc(replica->arena, (size_t)multi.count + 1, 1);
-    *count = multi.count;
-    for (i = 0; i < multi.count; i++) {
-        if (!op_decodes(multi.ops[i].type, &multi.ops[i]))
-            return false;
-        (*kinds)[i] = zk_prepare_result_kind(multi.ops[i].type);
-    }
-    return true;
-}
-
-/* Does the body at READER decode as a request of TYPE?  For a multi, *KINDS receives one byte for
- * each of *COUNT operations, as from zk_prepare_multi. */
-static bool decodes(zk_replica_t *replica, int32_t type, zk_reader_t reader, uint8_t **kinds,
-                    int32_t *count)
-{
-    union {
-        zk_create_request_t create;
-        zk_create_ttl_request_t create_ttl;
-        zk_delete_request_t delete_;
-        zk_set_data_request_t set_data;
-        zk_set_acl_request_t set_acl;
-        zk_reconfig_request_t reconfig;
-    } request;
-
-    switch (zk_prepare_txn_type(type)) {
-    case ZK_OP_MULTI:
-        return multi_decodes(replica, type, reader, kinds, count);
-    case ZK_OP_DELETE:
-        return zk_record_decode(&zk_record_delete_request, &request, &reader, replica->arena) &&
-               !zk_str_is_null(request.delete_.path);
-    case ZK_OP_SET_DATA:
-        return zk_record_decode(&zk_record_set_data_request, &request, &reader, replica->arena);
-    case ZK_OP_SET_ACL:
-        return zk_record_decode(&zk_record_set_acl_request, &request, &reader, replica->arena);
-    case ZK_OP_RECONFIG:
-        return zk_record_decode(&zk_record_reconfig_request, &request, &reader, replica->arena);
-    case ZK_OP_CREATE_TTL:
-        return zk_record_decode(&zk_record_create_ttl_request, &request, &reader, replica->arena) &&
-               !zk_str_is_null(request.create_ttl.path);
-    default:
-        return zk_record_decode(&zk_record_create_request, &request, &reader, replica->arena) &&
-               !zk_str_is_null(request.create.path);
-    }
-}
-
-/* True if the leader cannot decode a write of TYPE.  In a multi, all creates that return a stat are new. */
-static bool is_too_new(const zk_replica_t *replica, int32_t type, const uint8_t *kinds, int32_t count)
-{
-    bool has_new_create = count > 0 && memchr(kinds, ZK_RESULT_WITH_STAT, (size_t)count) != NULL;
-
-    return zk_prepare_is_too_new(replica, has_new_create ? ZK_OP_CREATE2 : type);
+    if (!write->is_valid || ((family == ZK_OP_CREATE || family == ZK_OP_DELETE) && zk_str_is_null(write->path)))
+        return ZK_CODE_MARSHALLING_ERROR;
+    for (int32_t i = 0; i < write->list.count; i++)
+        if (zk_prepare_is_too_new(replica, write->list.ops[i].type))
+            return ZK_CODE_UNIMPLEMENTED;
+    return ZK_CODE_OK;
 }
 
 /* ---- forwarding ---- */
@@ -179,17 +123,16 @@ static void push(zk_replica_t *replica, zk_request_t *request, zk_session_t *ses
     zk_outstanding_txns_add(replica->outstanding_txns, &txn, session);
 }
 
-/* The body of a write of TYPE for the leader.  A create with the flag of a container makes a
+/* The body of WRITE for the leader.  A create with the flag of a container makes a
  * persistent znode and is sent as one: a Java leader would count a container in its digest. */
-static zk_str_t body_to_send(zk_replica_t *replica, int32_t type, zk_reader_t reader)
+static zk_str_t body_to_send(zk_replica_t *replica, const zk_write_request_t *write)
 {
-    zk_str_t body = zk_str_n((const char *)reader.at, zk_reader_left(&reader));
     zk_create_request_t create;
 
-    if ((type != ZK_OP_CREATE && type != ZK_OP_CREATE2) ||
-        !zk_record_decode(&zk_record_create_request, &create, &reader, replica->arena) ||
-        create.flags != ZK_CREATE_CONTAINER)
-        return body;
+    if ((write->type != ZK_OP_CREATE && write->type != ZK_OP_CREATE2) ||
+        write->one.request.create.flags != ZK_CREATE_CONTAINER)
+        return zk_str_n((const char *)write->body.at, zk_reader_left(&write->body));
+    create = write->one.request.create;
     create.flags = ZK_CREATE_PERSISTENT;
     zk_buffer_clear(&replica->text);
     zk_record_encode(&zk_record_create_request, &create, &replica->text);
@@ -197,36 +140,27 @@ static zk_str_t body_to_send(zk_replica_t *replica, int32_t type, zk_reader_t re
 }
 
 void zk_learner_requests_write(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
-                               int32_t type, zk_reader_t *reader, size_t frame_bytes)
+                               const zk_write_request_t *write, size_t frame_bytes)
 {
     zk_session_t *session = client->session;
+    zk_code_t code = check_write(replica, write);
+    int32_t cxid = next_cxid(replica, xid);
     zk_request_t *request;
-    uint8_t *kinds = NULL;
-    int32_t count = 0, cxid = next_cxid(replica, xid);
     zk_str_t body;
 
-    if (!decodes(replica, type, *reader, &kinds, &count)) {
-        zk_reply_order_answer(replica, client, xid, type, ZK_ZXID_LAST_APPLIED,
-                              ZK_CODE_MARSHALLING_ERROR, false);
+    if (code != ZK_CODE_OK) {
+        zk_reply_order_answer(replica, client, xid, write->type, ZK_ZXID_LAST_APPLIED, code, false);
         return;
     }
-    if (is_too_new(replica, type, kinds, count)) {
-        zk_reply_order_answer(replica, client, xid, type, ZK_ZXID_LAST_APPLIED, ZK_CODE_UNIMPLEMENTED, false);
-        return;
-    }
-    request = zk_reply_order_add(replica, client, ZK_REQUEST_WRITE, xid, type, frame_bytes);
-    if (count > 0) {
-        request->frame_bytes = count;
-        request->frame = zk_malloc((size_t)count);
-        memcpy(request->frame, kinds, (size_t)count);
-    }
+    request = zk_reply_order_add(replica, client, ZK_REQUEST_WRITE, xid, write->type, frame_bytes);
+    zk_prepare_keep_operations(request, write);
     request->identities = zk_identities_hold(client->identities);
-    zk_audit_request_begin(replica, request, type, *reader);
-    zk_hold_keep_write(replica, request, *reader);
-    zk_traffic_hold_path(request, *reader);
-    push(replica, request, session, cxid, zk_prepare_txn_type(type));
-    body = body_to_send(replica, type, *reader);
-    send_request(replica, session->id, cxid, type, client->identities, body.data, zk_str_size(body));
+    zk_audit_request_begin(replica, request, write);
+    zk_hold_keep_write(replica, request, write->body);
+    zk_traffic_hold_path(request, write->body);
+    push(replica, request, session, cxid, write->txn_type);
+    body = body_to_send(replica, write);
+    send_request(replica, session->id, cxid, write->type, client->identities, body.data, zk_str_size(body));
 }
 
 void zk_learner_requests_create_session(zk_replica_t *replica, zk_request_t *request,

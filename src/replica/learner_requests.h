@@ -3,6 +3,7 @@
 #define ZK_REPLICA_LEARNER_REQUESTS_H
 
 #include "replica/reply_order.h"
+#include "wire/multi.h"
 #include "wire/packet.h"
 
 /* The sessions to be reported with the next ping. */
@@ -13,7 +14,7 @@ void zk_learner_requests_destroy(zk_learner_requests_t *requests);
 
 /* Forward a write of CLIENT, or answer -5. */
 void zk_learner_requests_write(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
-                               int32_t type, zk_reader_t *reader, size_t frame_bytes);
+                               const zk_write_request_t *write, size_t frame_bytes);
 /* REQUEST waits for the createSession; NULL: no client does. */
 void zk_learner_requests_create_session(zk_replica_t *replica, zk_request_t *request,
                                         zk_session_t *session);

@@ -11,13 +11,11 @@
 #include "replica/audit_requests.h"
 #include "replica/clients.h"
 #include "replica/handshake.h"
-#include "replica/keeper.h"
 #include "replica/learner_requests.h"
 #include "replica/prepare.h"
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
 #include "replica/sessions.h"
-#include "wire/codec.h"
 
 void zk_local_session_create(zk_replica_t *replica, zk_replica_client_t *client,
                              zk_session_t *session)
@@ -31,23 +29,16 @@ static bool is_ephemeral(int32_t flags)
     return flags == ZK_CREATE_EPHEMERAL || flags == ZK_CREATE_EPHEMERAL_SEQUENTIAL;
 }
 
-/* Does a request of TYPE create an ephemeral?  False for a request that does not decode. */
-static bool wants_ephemeral(zk_replica_t *replica, int32_t type, zk_reader_t reader)
+/* Does WRITE create an ephemeral?  The opcodes for containers and TTLs never do, whatever their flags are. */
+static bool wants_ephemeral(const zk_write_request_t *write)
 {
-    zk_create_request_t create;
-    zk_multi_request_t multi;
-    int32_t i;
+    for (int32_t i = 0; i < write->list.count; i++) {
+        const zk_multi_op_t *op = &write->list.ops[i];
 
-    if (type == ZK_OP_CREATE || type == ZK_OP_CREATE2)
-        return zk_record_decode(&zk_record_create_request, &create, &reader, replica->arena) &&
-               is_ephemeral(create.flags);
-    if (zk_prepare_txn_type(type) != ZK_OP_MULTI || !zk_keeper_decode_writes(replica, type, reader, &multi))
-        return false;
-    for (i = 0; i < multi.count; i++)
-        if ((multi.ops[i].type == ZK_OP_CREATE || multi.ops[i].type == ZK_OP_CREATE2 ||
-             multi.ops[i].type == ZK_OP_CREATE_IF_NOT_EXISTS) &&
-            is_ephemeral(multi.ops[i].request.create.flags))
+        if (zk_opcode(op->type)->family == ZK_OP_CREATE && op->type != ZK_OP_CREATE_CONTAINER &&
+            op->type != ZK_OP_CREATE_TTL && is_ephemeral(op->request.create.flags))
             return true;
+    }
     return false;
 }
 
@@ -65,13 +56,13 @@ static void upgrade(zk_replica_t *replica, zk_session_t *session)
 }
 
 bool zk_local_session_admit(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
-                            int32_t type, zk_reader_t reader)
+                            const zk_write_request_t *write)
 {
-    if (!wants_ephemeral(replica, type, reader))
+    if (!wants_ephemeral(write))
         return true;
     if (!replica->options.local_sessions_upgrading) {
-        zk_audit_request_refused(replica, client, type, reader);
-        zk_reply_order_answer(replica, client, xid, type, ZK_ZXID_LAST_APPLIED,
+        zk_audit_request_refused(replica, client, write);
+        zk_reply_order_answer(replica, client, xid, write->type, ZK_ZXID_LAST_APPLIED,
                               ZK_CODE_EPHEMERAL_ON_LOCAL_SESSION, false);
         return false;
     }

@@ -3,6 +3,7 @@
 #define ZK_REPLICA_LOCAL_SESSIONS_H
 
 #include "replica/clients.h"
+#include "wire/multi.h"
 
 /* SESSION was created for CLIENT: welcome it. */
 void zk_local_session_create(zk_replica_t *replica, zk_replica_client_t *client,
@@ -10,7 +11,7 @@ void zk_local_session_create(zk_replica_t *replica, zk_replica_client_t *client,
 /* May CLIENT, whose session is local, do this write?  False: an error was answered.  The first
  * ephemeral makes the session a global one. */
 bool zk_local_session_admit(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
-                            int32_t type, zk_reader_t reader);
+                            const zk_write_request_t *write);
 void zk_local_session_close(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid);
 void zk_local_session_expired(zk_replica_t *replica, zk_session_t *session);
 

@@ -12,9 +12,7 @@
 #include "replica/actions.h"
 #include "replica/audit_requests.h"
 #include "replica/clients.h"
-#include "replica/config_node.h"
 #include "replica/hold.h"
-#include "replica/keeper.h"
 #include "replica/log_messages.h"
 #include "replica/outstanding_txns.h"
 #include "replica/replica_internal.h"
@@ -26,39 +24,10 @@
 #include "replica/zab_events.h"
 #include "tree/digest.h"
 #include "tree/path.h"
-#include "wire/codec.h"
-
-bool zk_prepare_is_write(int32_t type)
-{
-    switch (type) {
-    case ZK_OP_CREATE:
-    case ZK_OP_CREATE2:
-    case ZK_OP_CREATE_CONTAINER:
-    case ZK_OP_CREATE_TTL:
-    case ZK_OP_DELETE:
-    case ZK_OP_SET_DATA:
-    case ZK_OP_SET_ACL:
-    case ZK_OP_MULTI:
-    case ZK_OP_RECONFIG:
-    case ZK_OP_CHECK_NOT_EXISTS:
-    case ZK_OP_CREATE_IF_NOT_EXISTS:
-    case ZK_OP_REMOVE_RECURSIVE:
-        return true;
-    default:
-        return false;
-    }
-}
-
-int32_t zk_prepare_txn_type(int32_t type)
-{
-    return zk_opcode_is_keeper(type) ? ZK_OP_MULTI : type;
-}
 
 bool zk_prepare_is_too_new(const zk_replica_t *replica, int32_t type)
 {
-    return (type == ZK_OP_CREATE2 || type == ZK_OP_CREATE_CONTAINER || type == ZK_OP_CREATE_TTL ||
-            type == ZK_OP_DELETE_CONTAINER || type == ZK_OP_RECONFIG) &&
-           zk_zab_has_member_34(replica->zab);
+    return zk_opcode(type)->is_after_34 && zk_zab_has_member_34(replica->zab);
 }
 
 int64_t zk_prepare_record_bytes_max(const zk_replica_t *replica)
@@ -126,92 +95,21 @@ static void propose(zk_replica_t *replica, const zk_txn_header_t *header, zk_req
     zk_zab_events_carry_out(replica);
 }
 
-static zk_code_t prepare_any_create(zk_replica_t *replica, const zk_requester_t *requester,
-                                    int32_t type, zk_reader_t *reader, zk_txn_decoded_t *txn)
+/* Check WRITE, do it in the pending state, and fill TXN. */
+static zk_code_t prepare_body(zk_replica_t *replica, const zk_requester_t *requester, const zk_write_request_t *write,
+                              zk_txn_decoded_t *txn)
 {
-    zk_create_ttl_request_t ttl;
-    zk_create_request_t create;
-
-    if (type == ZK_OP_CREATE_TTL) {
-        if (!zk_record_decode(&zk_record_create_ttl_request, &ttl, reader, replica->arena))
-            return ZK_CODE_MARSHALLING_ERROR;
-    } else {
-        if (!zk_record_decode(&zk_record_create_request, &create, reader, replica->arena))
-            return ZK_CODE_MARSHALLING_ERROR;
-        ttl = (zk_create_ttl_request_t){create.path, create.data, create.acl, create.flags, -1};
-    }
-    return zk_prepare_create(replica, requester, type, &ttl, &txn->body, &txn->header.type);
-}
-
-static zk_code_t prepare_multi(zk_replica_t *replica, const zk_requester_t *requester, int32_t type,
-                               zk_reader_t *reader, zk_txn_decoded_t *txn, uint8_t **kinds)
-{
-    zk_multi_request_t multi;
-
-    if (!zk_keeper_decode_writes(replica, type, *reader, &multi))
-        return ZK_CODE_MARSHALLING_ERROR;
-    return zk_prepare_multi(replica, requester, type, &multi, txn, kinds);
-}
-
-/* Decode the body of TYPE, check it, do it in the pending state, and fill TXN. */
-static zk_code_t prepare_body(zk_replica_t *replica, const zk_requester_t *requester, int32_t type,
-                              zk_reader_t *reader, zk_txn_decoded_t *txn, uint8_t **kinds)
-{
-    union {
-        zk_delete_request_t delete_;
-        zk_set_data_request_t set_data;
-        zk_set_acl_request_t set_acl;
-    } request;
-
-    if (zk_prepare_is_too_new(replica, type))
-        return ZK_CODE_UNIMPLEMENTED;
-    txn->header.type = zk_prepare_txn_type(type);
-    switch (txn->header.type) {
-    case ZK_OP_DELETE:
-        if (!zk_record_decode(&zk_record_delete_request, &request, reader, replica->arena))
-            return ZK_CODE_MARSHALLING_ERROR;
-        return zk_prepare_delete(replica, requester, &request.delete_, &txn->body);
-    case ZK_OP_SET_DATA:
-        if (!zk_record_decode(&zk_record_set_data_request, &request, reader, replica->arena))
-            return ZK_CODE_MARSHALLING_ERROR;
-        return zk_prepare_set_data(replica, requester, &request.set_data, &txn->body);
-    case ZK_OP_SET_ACL:
-        if (!zk_record_decode(&zk_record_set_acl_request, &request, reader, replica->arena))
-            return ZK_CODE_MARSHALLING_ERROR;
-        return zk_prepare_set_acl(replica, requester, &request.set_acl, &txn->body);
-    case ZK_OP_RECONFIG:
-        return zk_config_node_change(replica, requester, reader, &txn->body);
-    case ZK_OP_MULTI:
-        return prepare_multi(replica, requester, type, reader, txn, kinds);
-    default:
-        return prepare_any_create(replica, requester, type, reader, txn);
-    }
-}
-
-/* Keep one byte per operation of a multi with REQUEST: the reply depends on the operation that was
- * asked for. */
-static void keep_kinds(zk_request_t *request, const uint8_t *kinds)
-{
-    if (kinds == NULL || kinds[0] == 0)
-        return;
-    request->frame_bytes = (int32_t)strlen((const char *)kinds);
-    request->frame = zk_malloc((size_t)request->frame_bytes);
-    memcpy(request->frame, kinds, (size_t)request->frame_bytes);
-}
-
-/* The path of a request of TYPE, with which its body begins; null for a multi. */
-static zk_str_t first_path(int32_t type, zk_reader_t reader)
-{
-    zk_str_t path = zk_read_str(&reader);
-
-    return type == ZK_OP_MULTI || type == ZK_OP_RECONFIG || reader.failed ? ZK_STR_NULL : path;
+    if (!write->is_valid)
+        return zk_prepare_is_too_new(replica, write->type) ? ZK_CODE_UNIMPLEMENTED : ZK_CODE_MARSHALLING_ERROR;
+    if (write->txn_type == ZK_OP_MULTI)
+        return zk_prepare_multi(replica, requester, write, txn);
+    return zk_prepare_operation(replica, requester, &write->one, &txn->body, &txn->header.type);
 }
 
 /* Prepare a write of REQUESTER, unless REFUSAL is an error: TXN is encoded and its changes are in the
  * pending state, or the error is returned and nothing has changed. */
 static zk_code_t build(zk_replica_t *replica, const zk_requester_t *requester, zk_code_t refusal,
-                       int32_t cxid, int32_t type, zk_reader_t *reader, zk_txn_decoded_t *txn,
-                       uint8_t **kinds)
+                       int32_t cxid, const zk_write_request_t *write, zk_txn_decoded_t *txn)
 {
     zk_code_t code = refusal;
 
@@ -221,7 +119,7 @@ static zk_code_t build(zk_replica_t *replica, const zk_requester_t *requester, z
     txn->header.cxid = cxid;
     txn->header.zxid = replica->pending.zxid;
     if (code == ZK_CODE_OK)
-        code = prepare_body(replica, requester, type, reader, txn, kinds);
+        code = prepare_body(replica, requester, write, txn);
     if (code == ZK_CODE_OK && !encode_record(replica, txn))
         code = ZK_CODE_BAD_ARGUMENTS;
     if (code == ZK_CODE_OK)
@@ -231,26 +129,22 @@ static zk_code_t build(zk_replica_t *replica, const zk_requester_t *requester, z
     return code;
 }
 
-/* TXN becomes the record of a request of TYPE that failed with CODE. */
-static void build_error(zk_replica_t *replica, zk_txn_decoded_t *txn, int32_t type, zk_str_t path,
-                        zk_code_t code)
+/* TXN becomes the record of WRITE, which failed with CODE. */
+static void build_error(zk_replica_t *replica, zk_txn_decoded_t *txn, const zk_write_request_t *write, zk_code_t code)
 {
     txn->header.type = ZK_OP_ERROR;
     txn->body.error.err = code;
     encode_record(replica, txn);
-    zk_log_message_failed(replica, &txn->header, type, path, code);
+    zk_log_message_failed(replica, &txn->header, write->type, write->path, code);
 }
 
-void zk_prepare_write(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid, int32_t type,
-                      zk_reader_t *reader, size_t frame_bytes)
+void zk_prepare_write(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid, const zk_write_request_t *write,
+                      size_t frame_bytes)
 {
     zk_requester_t requester = {client->session->id, client->session, client->identities};
     zk_session_t *session = client->session;
     zk_txn_decoded_t txn;
     zk_request_t *request;
-    uint8_t *kinds = NULL;
-    zk_reader_t body = *reader;
-    zk_str_t path = first_path(type, body);
     zk_code_t code;
 
     if (!zk_prepare_is_possible(replica)) {
@@ -258,40 +152,36 @@ void zk_prepare_write(zk_replica_t *replica, zk_replica_client_t *client, int32_
         return;
     }
     code = zk_replica_session_may_write(replica, session->id, session, replica->options.server_id);
-    code = build(replica, &requester, code, xid, type, reader, &txn, &kinds);
+    code = build(replica, &requester, code, xid, write, &txn);
     if (code == ZK_CODE_MARSHALLING_ERROR) {
-        zk_reply_order_answer(replica, client, xid, type, ZK_ZXID_LAST_APPLIED, code, false);
+        zk_reply_order_answer(replica, client, xid, write->type, ZK_ZXID_LAST_APPLIED, code, false);
         return;
     }
     if (code != ZK_CODE_OK)
-        build_error(replica, &txn, type, path, code);
-    request = zk_reply_order_add(replica, client, ZK_REQUEST_WRITE, xid, type, frame_bytes);
+        build_error(replica, &txn, write, code);
+    request = zk_reply_order_add(replica, client, ZK_REQUEST_WRITE, xid, write->type, frame_bytes);
     if (code == ZK_CODE_OK)
-        keep_kinds(request, kinds);
+        zk_prepare_keep_operations(request, write);
     request->identities = zk_identities_hold(client->identities);
-    zk_audit_request_begin(replica, request, type, body);
-    zk_hold_keep_write(replica, request, body);
+    zk_audit_request_begin(replica, request, write);
+    zk_hold_keep_write(replica, request, write->body);
     if (code != ZK_CODE_OK || txn.header.type == ZK_OP_MULTI)
-        zk_traffic_hold_path(request, body);
+        zk_traffic_hold_path(request, write->body);
     propose(replica, &txn.header, request, session);
 }
 
 void zk_prepare_forwarded(zk_replica_t *replica, const zk_requester_t *requester, zk_code_t refusal,
-                          int32_t cxid, int32_t type, zk_reader_t *reader)
+                          int32_t cxid, const zk_write_request_t *write)
 {
     zk_session_t *session = zk_session_find(replica->sessions, requester->session_id);
-    zk_str_t path = ZK_STR_NULL;
     zk_txn_decoded_t txn;
-    uint8_t *kinds = NULL;
     zk_code_t code = refusal;
 
-    if (code == ZK_CODE_OK && !zk_prepare_is_write(type))
+    if (code == ZK_CODE_OK && !zk_opcode_is_write(write->type))
         code = ZK_CODE_UNIMPLEMENTED;
-    if (zk_prepare_is_write(type))
-        path = first_path(type, *reader);
-    code = build(replica, requester, code, cxid, type, reader, &txn, &kinds);
+    code = build(replica, requester, code, cxid, write, &txn);
     if (code != ZK_CODE_OK)
-        build_error(replica, &txn, type, path, code);
+        build_error(replica, &txn, write, code);
     propose(replica, &txn.header, NULL, session);
     if (code == ZK_CODE_OK)
         zk_writer_notes_forwarded(replica, requester->identities, &txn.header);

@@ -6,17 +6,11 @@
 #include "replica/reply_order.h"
 #include "wire/multi.h"
 
-/* Is TYPE a request that becomes a txn: a change of the tree that a client asks for?  The leader
- * accepts only these from learners, and a read-only server accepts none of them. */
-bool zk_prepare_is_write(int32_t type);
-
 /* True if operation TYPE would break the link to a member that runs ZooKeeper 3.4. */
 bool zk_prepare_is_too_new(const zk_replica_t *replica, int32_t type);
 
 /* The longest record that a client's request may produce; 0: no limit. */
 int64_t zk_prepare_record_bytes_max(const zk_replica_t *replica);
-/* The type of the txn that a write of TYPE becomes if it succeeds. */
-int32_t zk_prepare_txn_type(int32_t type);
 /* Can a txn be proposed at all (this server leads, and its epoch has zxids left)? */
 bool zk_prepare_is_possible(const zk_replica_t *replica);
 
@@ -30,13 +24,13 @@ typedef struct zk_requester {
 /* ---- prepare.c: whole requests ---- */
 
 /* Propose the txn of a write of CLIENT, or answer -5. */
-void zk_prepare_write(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid, int32_t type,
-                      zk_reader_t *reader, size_t frame_bytes);
+void zk_prepare_write(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid, const zk_write_request_t *write,
+                      size_t frame_bytes);
 /* Propose exactly one txn of a write that a learner forwarded for REQUESTER, whose session is NULL
  * where it is another server's or local to it.  REFUSAL: the error with which the session is
  * refused, if any. */
 void zk_prepare_forwarded(zk_replica_t *replica, const zk_requester_t *requester, zk_code_t refusal,
-                          int32_t cxid, int32_t type, zk_reader_t *reader);
+                          int32_t cxid, const zk_write_request_t *write);
 /* Propose a createSession.  REQUEST waits for it; NULL: no client of this server does. */
 void zk_prepare_create_session(zk_replica_t *replica, zk_request_t *request, zk_session_t *session);
 /* Propose a closeSession.  CLIENT NULL: the session expired. */
@@ -50,18 +44,14 @@ void zk_prepare_delete_container(zk_replica_t *replica, zk_str_t path);
 
 /* ---- prepare_operation.c: one operation ---- */
 
-/* Check one create, delete, setData, setACL or check operation against the pending state and do it
- * there; the txn body (views into the request, the arena) and its type go to BODY and TXN_TYPE.  A
- * failing one changes nothing. */
+/* Check the operation OP against the pending state and do it there; the txn body (views into the request, the arena)
+ * and its type go to BODY and TXN_TYPE.  A failing one changes nothing. */
+zk_code_t zk_prepare_operation(zk_replica_t *replica, const zk_requester_t *requester, const zk_multi_op_t *op,
+                               zk_txn_body_t *body, int32_t *txn_type);
+/* The same for a create and a check. */
 zk_code_t zk_prepare_create(zk_replica_t *replica, const zk_requester_t *requester, int32_t type,
                             const zk_create_ttl_request_t *create, zk_txn_body_t *body,
                             int32_t *txn_type);
-zk_code_t zk_prepare_delete(zk_replica_t *replica, const zk_requester_t *requester,
-                            const zk_delete_request_t *request, zk_txn_body_t *body);
-zk_code_t zk_prepare_set_data(zk_replica_t *replica, const zk_requester_t *requester,
-                              const zk_set_data_request_t *request, zk_txn_body_t *body);
-zk_code_t zk_prepare_set_acl(zk_replica_t *replica, const zk_requester_t *requester,
-                             const zk_set_acl_request_t *request, zk_txn_body_t *body);
 zk_code_t zk_prepare_check(zk_replica_t *replica, const zk_requester_t *requester,
                            const zk_check_version_request_t *request, zk_txn_body_t *body);
 /* Is ZNODE the ephemeral of a session? */
@@ -85,26 +75,18 @@ zk_code_t zk_prepare_remove_recursive(zk_replica_t *replica, const zk_requester_
 /* What an entry of a multi takes in the record besides its body: type and length. */
 enum { ZK_MULTI_ENTRY_BYTES = 8 };
 
-/* What the reply has for an operation, beyond what its entry in the txn tells. */
-typedef enum zk_result_kind {
-    ZK_RESULT_PLAIN = 1,
-    ZK_RESULT_WITH_STAT,
-    ZK_RESULT_CHECK_NOT_EXISTS, /* these three are in the order of their opcodes */
-    ZK_RESULT_CREATE_IF_NOT_EXISTS,
-    ZK_RESULT_REMOVE_RECURSIVE
-} zk_result_kind_t;
+/* Prepare WRITE, whose txn is a multi; called after zk_pending_begin.  Returns -5 where all of it is refused, and the
+ * error of an operation that stands alone. */
+zk_code_t zk_prepare_multi(zk_replica_t *replica, const zk_requester_t *requester, const zk_write_request_t *write,
+                           zk_txn_decoded_t *txn);
+/* If the txn of WRITE is a multi, store the zk_opcode_row of each operation in the frame of REQUEST.  The reply depends
+ * on the requested operations, which the txn does not record. */
+void zk_prepare_keep_operations(zk_request_t *request, const zk_write_request_t *write);
 
-/* Prepare the MULTI of a request of TYPE; called by zk_prepare_write after zk_pending_begin.  Returns -5 where all of
- * it is refused, and the error of an operation that stands alone.  *KINDS receives a zk_result_kind_t for each
- * operation and a 0, in the arena. */
-zk_code_t zk_prepare_multi(zk_replica_t *replica, const zk_requester_t *requester, int32_t type,
-                           const zk_multi_request_t *multi, zk_txn_decoded_t *txn, uint8_t **kinds);
-uint8_t zk_prepare_result_kind(int32_t type);
-
-/* Is an entry of ENTRY_TYPE the last one of its operation, whose result is of KIND? */
-static inline bool zk_prepare_ends_operation(uint8_t kind, int32_t entry_type)
+/* Is an entry of ENTRY_TYPE the last one of its operation, whose opcode has ROW? */
+static inline bool zk_prepare_ends_operation(uint8_t row, int32_t entry_type)
 {
-    return kind != ZK_RESULT_REMOVE_RECURSIVE || entry_type != ZK_OP_DELETE;
+    return row != ZK_OP_REMOVE_RECURSIVE_ROW || entry_type != ZK_OP_DELETE;
 }
 
 #endif

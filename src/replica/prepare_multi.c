@@ -23,12 +23,14 @@ typedef struct multi_entries {
     int32_t count, capacity;
 } multi_entries_t;
 
-uint8_t zk_prepare_result_kind(int32_t type)
+void zk_prepare_keep_operations(zk_request_t *request, const zk_write_request_t *write)
 {
-    if (type >= ZK_OP_CHECK_NOT_EXISTS && type <= ZK_OP_REMOVE_RECURSIVE)
-        return (uint8_t)(ZK_RESULT_CHECK_NOT_EXISTS + type - ZK_OP_CHECK_NOT_EXISTS);
-    return type == ZK_OP_CREATE2 || type == ZK_OP_CREATE_CONTAINER || type == ZK_OP_CREATE_TTL ? ZK_RESULT_WITH_STAT
-                                                                                               : ZK_RESULT_PLAIN;
+    if (write->txn_type != ZK_OP_MULTI || write->list.count == 0)
+        return;
+    request->frame_bytes = write->list.count;
+    request->frame = zk_malloc((size_t)write->list.count);
+    for (int32_t i = 0; i < write->list.count; i++)
+        request->frame[i] = zk_opcode_row(write->list.ops[i].type);
 }
 
 static zk_txn_t *add_entry(zk_replica_t *replica, multi_entries_t *entries)
@@ -76,37 +78,6 @@ static zk_code_t prepare_removal(zk_replica_t *replica, const zk_requester_t *re
     return code;
 }
 
-static zk_code_t prepare_op(zk_replica_t *replica, const zk_requester_t *requester, multi_entries_t *entries,
-                            const zk_multi_op_t *op, zk_txn_body_t *body, int32_t *txn_type)
-{
-    zk_create_ttl_request_t ttl;
-    const zk_create_request_t *create = &op->request.create;
-
-    *txn_type = op->type;
-    if (zk_prepare_is_too_new(replica, op->type))
-        return ZK_CODE_UNIMPLEMENTED;
-    switch (op->type) {
-    case ZK_OP_DELETE:
-        return zk_prepare_delete(replica, requester, &op->request.delete_, body);
-    case ZK_OP_SET_DATA:
-        return zk_prepare_set_data(replica, requester, &op->request.set_data, body);
-    case ZK_OP_CHECK:
-        return zk_prepare_check(replica, requester, &op->request.check, body);
-    case ZK_OP_CHECK_NOT_EXISTS:
-        return zk_prepare_check_not_exists(replica, requester, &op->request.check, body, txn_type);
-    case ZK_OP_CREATE_IF_NOT_EXISTS:
-        return zk_prepare_create_if_not_exists(replica, requester, create, body, txn_type);
-    case ZK_OP_REMOVE_RECURSIVE:
-        return prepare_removal(replica, requester, entries, &op->request.delete_, body, txn_type);
-    case ZK_OP_CREATE_TTL:
-        return zk_prepare_create(replica, requester, op->type, &op->request.create_ttl, body,
-                                 txn_type);
-    default:
-        ttl = (zk_create_ttl_request_t){create->path, create->data, create->acl, create->flags, -1};
-        return zk_prepare_create(replica, requester, op->type, &ttl, body, txn_type);
-    }
-}
-
 /* The parts lie one after the other; point each entry at its own, now that the buffer no longer
  * moves.
  */
@@ -135,9 +106,12 @@ static zk_code_t prepare_ops(zk_replica_t *replica, const zk_requester_t *reques
                              const zk_multi_request_t *multi, multi_entries_t *entries, int32_t *done)
 {
     for (*done = 0; *done < multi->count; (*done)++) {
+        const zk_multi_op_t *op = &multi->ops[*done];
         zk_txn_body_t body;
-        int32_t type;
-        zk_code_t code = prepare_op(replica, requester, entries, &multi->ops[*done], &body, &type);
+        int32_t type = op->type;
+        zk_code_t code = type == ZK_OP_REMOVE_RECURSIVE
+                             ? prepare_removal(replica, requester, entries, &op->request.delete_, &body, &type)
+                             : zk_prepare_operation(replica, requester, op, &body, &type);
 
         if (code != ZK_CODE_OK)
             return code;
@@ -168,20 +142,19 @@ static void fail_at(zk_replica_t *replica, multi_entries_t *entries, int32_t don
     zk_pending_begin(&replica->pending, zxid, time_ms);
 }
 
-zk_code_t zk_prepare_multi(zk_replica_t *replica, const zk_requester_t *requester, int32_t type,
-                           const zk_multi_request_t *multi, zk_txn_decoded_t *txn, uint8_t **kinds)
+zk_code_t zk_prepare_multi(zk_replica_t *replica, const zk_requester_t *requester, const zk_write_request_t *write,
+                           zk_txn_decoded_t *txn)
 {
+    const zk_multi_request_t *multi = &write->list;
     size_t count = (size_t)multi->count;
     multi_entries_t entries = {zk_arena_calloc(replica->arena, count + 1, sizeof(zk_txn_t)), 0, multi->count + 1};
     int32_t done;
     zk_code_t code;
 
-    *kinds = zk_arena_calloc(replica->arena, count + 1, 1);
-    for (size_t i = 0; i < count; i++)
-        (*kinds)[i] = zk_prepare_result_kind(multi->ops[i].type);
+    txn->header.type = ZK_OP_MULTI;
     zk_buffer_clear(&replica->parts);
     code = prepare_ops(replica, requester, multi, &entries, &done);
-    if (code == ZK_CODE_MARSHALLING_ERROR || (code != ZK_CODE_OK && type != ZK_OP_MULTI))
+    if (code == ZK_CODE_MARSHALLING_ERROR || (code != ZK_CODE_OK && write->type != ZK_OP_MULTI))
         return code;
     if (code != ZK_CODE_OK) {
         /* all its requests begin with the path */

@@ -1,7 +1,6 @@
-/* prepare_operation.c -- checks one create, delete, setData, setACL or check operation against the
- * pending state.
+/* prepare_operation.c -- checks one operation of a write against the pending state, and applies it there.
  *
- * The first check that fails decides.  Each zk_prepare_X function checks everything first and edits
+ * The first check that fails decides.  Each function checks everything first and edits
  * the pending state last, so a failing one has changed nothing.  Requests that upstream's servers
  * would log and then crash on are refused with -8: a TTL that does not fit its opcode, a quota on
  * the root, quota texts that do not parse.
@@ -12,6 +11,7 @@
 
 #include <stdio.h>
 
+#include "replica/config_node.h"
 #include "replica/keeper.h"
 #include "replica/log_messages.h"
 #include "replica/replica_internal.h"
@@ -234,8 +234,8 @@ static bool version_fits(int32_t wanted, int32_t current)
     return wanted == -1 || wanted == current;
 }
 
-zk_code_t zk_prepare_delete(zk_replica_t *replica, const zk_requester_t *requester,
-                            const zk_delete_request_t *request, zk_txn_body_t *body)
+static zk_code_t prepare_delete(zk_replica_t *replica, const zk_requester_t *requester,
+                                const zk_delete_request_t *request, zk_txn_body_t *body)
 {
     zk_pending_znode_t parent;
     zk_pending_znode_t znode;
@@ -259,8 +259,8 @@ zk_code_t zk_prepare_delete(zk_replica_t *replica, const zk_requester_t *request
     return ZK_CODE_OK;
 }
 
-zk_code_t zk_prepare_set_data(zk_replica_t *replica, const zk_requester_t *requester,
-                              const zk_set_data_request_t *request, zk_txn_body_t *body)
+static zk_code_t prepare_set_data(zk_replica_t *replica, const zk_requester_t *requester,
+                                  const zk_set_data_request_t *request, zk_txn_body_t *body)
 {
     zk_pending_znode_t znode;
     zk_code_t code;
@@ -291,8 +291,8 @@ zk_code_t zk_prepare_set_data(zk_replica_t *replica, const zk_requester_t *reque
     return ZK_CODE_OK;
 }
 
-zk_code_t zk_prepare_set_acl(zk_replica_t *replica, const zk_requester_t *requester,
-                             const zk_set_acl_request_t *request, zk_txn_body_t *body)
+static zk_code_t prepare_set_acl(zk_replica_t *replica, const zk_requester_t *requester,
+                                 const zk_set_acl_request_t *request, zk_txn_body_t *body)
 {
     zk_pending_znode_t znode;
     zk_code_t code;
@@ -335,4 +335,53 @@ zk_code_t zk_prepare_check(zk_replica_t *replica, const zk_requester_t *requeste
     body->check.path = request->path;
     body->check.version = next_int(znode.stat.version);
     return ZK_CODE_OK;
+}
+
+/* ---- any operation ---- */
+
+/* The writes of opcodes.def.  The switch below has no default, so a write without a case does not compile. */
+typedef enum write_opcode {
+#define ZK_OPCODE(...)
+#define ZK_WRITE_OPCODE(op, value, ...) op##_WRITE = value,
+#include "wire/opcodes.def"
+} write_opcode_t;
+
+#pragma GCC diagnostic error "-Wswitch"
+
+zk_code_t zk_prepare_operation(zk_replica_t *replica, const zk_requester_t *requester, const zk_multi_op_t *op,
+                               zk_txn_body_t *body, int32_t *txn_type)
+{
+    zk_create_ttl_request_t ttl;
+
+    *txn_type = op->type;
+    if (zk_prepare_is_too_new(replica, op->type))
+        return ZK_CODE_UNIMPLEMENTED;
+    switch ((write_opcode_t)op->type) {
+    case ZK_OP_CREATE_WRITE:
+    case ZK_OP_CREATE2_WRITE:
+    case ZK_OP_CREATE_CONTAINER_WRITE:
+        ttl = (zk_create_ttl_request_t){op->request.create.path, op->request.create.data, op->request.create.acl,
+                                        op->request.create.flags, -1};
+        return zk_prepare_create(replica, requester, op->type, &ttl, body, txn_type);
+    case ZK_OP_CREATE_TTL_WRITE:
+        return zk_prepare_create(replica, requester, op->type, &op->request.create_ttl, body, txn_type);
+    case ZK_OP_DELETE_WRITE:
+        return prepare_delete(replica, requester, &op->request.delete_, body);
+    case ZK_OP_SET_DATA_WRITE:
+        return prepare_set_data(replica, requester, &op->request.set_data, body);
+    case ZK_OP_SET_ACL_WRITE:
+        return prepare_set_acl(replica, requester, &op->request.set_acl, body);
+    case ZK_OP_CHECK_WRITE:
+        return zk_prepare_check(replica, requester, &op->request.check, body);
+    case ZK_OP_RECONFIG_WRITE:
+        return zk_config_node_change(replica, requester, &op->request.reconfig, body);
+    case ZK_OP_CHECK_NOT_EXISTS_WRITE:
+        return zk_prepare_check_not_exists(replica, requester, &op->request.check, body, txn_type);
+    case ZK_OP_CREATE_IF_NOT_EXISTS_WRITE:
+        return zk_prepare_create_if_not_exists(replica, requester, &op->request.create, body, txn_type);
+    case ZK_OP_MULTI_WRITE:
+    case ZK_OP_REMOVE_RECURSIVE_WRITE:
+        break; /* these have several entries: prepare_multi.c */
+    }
+    return ZK_CODE_UNIMPLEMENTED;
 }

@@ -36,25 +36,6 @@ void zk_proposals_destroy(zk_proposals_t *proposals)
     zk_free(proposals);
 }
 
-/* Types that upstream's servers apply as part of a multi, and the error record. */
-static bool may_be_entry(int32_t type)
-{
-    switch (type) {
-    case ZK_OP_CREATE:
-    case ZK_OP_CREATE2:
-    case ZK_OP_CREATE_CONTAINER:
-    case ZK_OP_CREATE_TTL:
-    case ZK_OP_DELETE:
-    case ZK_OP_DELETE_CONTAINER:
-    case ZK_OP_SET_DATA:
-    case ZK_OP_CHECK:
-    case ZK_OP_ERROR:
-        return true;
-    default:
-        return false;
-    }
-}
-
 /* The type of the first entry of MULTI that cannot be applied, at *AT; false: there is none. */
 static bool find_bad_entry(const zk_multi_txn_t *multi, zk_arena_t *arena, int32_t *at)
 {
@@ -63,7 +44,7 @@ static bool find_bad_entry(const zk_multi_txn_t *multi, zk_arena_t *arena, int32
         zk_reader_t reader = zk_reader(entry->data.data, zk_str_size(entry->data));
         zk_txn_body_t body;
 
-        if (!may_be_entry(entry->type) || !zk_txn_decode_body(&body, entry->type, &reader, arena))
+        if (!zk_opcode(entry->type)->in_multi_txn || !zk_txn_decode_body(&body, entry->type, &reader, arena))
             return true;
     }
     return false;

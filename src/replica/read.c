@@ -22,33 +22,6 @@
 
 enum { STAT_BYTES = 68 };
 
-bool zk_replica_read_is(int32_t type)
-{
-    switch (type) {
-    case ZK_OP_EXISTS:
-    case ZK_OP_GET_DATA:
-    case ZK_OP_GET_ACL:
-    case ZK_OP_GET_CHILDREN:
-    case ZK_OP_SYNC:
-    case ZK_OP_PING:
-    case ZK_OP_GET_CHILDREN2:
-    case ZK_OP_FILTERED_LIST:
-    case ZK_OP_CHECK_WATCHES:
-    case ZK_OP_REMOVE_WATCHES:
-    case ZK_OP_MULTI_READ:
-    case ZK_OP_SET_WATCHES:
-    case ZK_OP_SET_WATCHES2:
-    case ZK_OP_GET_EPHEMERALS:
-    case ZK_OP_GET_ALL_CHILDREN_NUMBER:
-    case ZK_OP_ADD_WATCH:
-    case ZK_OP_WHO_AM_I:
-    case ZK_OP_CHILDREN_PAGE:
-        return true;
-    default:
-        return false;
-    }
-}
-
 static void fail(const zk_read_t *read, zk_code_t code)
 {
     zk_reply_plain(read->replica, read->client, read->xid, read->zxid, (int32_t)code);

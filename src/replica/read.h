@@ -12,8 +12,6 @@
 /* The shortest operation of a multiRead: header, path of one byte, flag. */
 #define ZK_READ_OPERATION_BYTES_MIN 15
 
-/* Is TYPE answered from this server's state alone? */
-bool zk_replica_read_is(int32_t type);
 /* Answer a read of CLIENT made with IDENTITIES.  False if that takes longer than a step: then long_reads.c answers and
  * counts it. */
 bool zk_replica_read_answer(zk_replica_t *replica, zk_replica_client_t *client,

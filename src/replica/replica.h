@@ -366,7 +366,7 @@ typedef struct zk_replica_client_view {
 
 /* Requests whose time is measured: by opcode, with those of sessions in gaps, and 0 for rare ones. */
 enum { ZK_REQUEST_TIMES = ZK_OP_MULTI_READ + 1 };
-/* The opcodes of requests that are counted. */
+/* The families of opcodes whose requests are counted. */
 enum { ZK_EXECUTED_FIRST = ZK_OP_CLOSE_SESSION, ZK_EXECUTED_LAST = ZK_OP_WHO_AM_I };
 
 typedef struct zk_replica_stats {

@@ -14,7 +14,6 @@
 #include "replica/traffic.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
-#include "wire/keeper.h"
 
 /* ---- any reply ---- */
 
@@ -93,15 +92,7 @@ static void count_client(zk_replica_client_t *client, int32_t latency_ms)
  */
 static bool is_logged(int32_t type)
 {
-    switch (type) {
-    case ZK_OP_CHECK:
-    case ZK_OP_DELETE_CONTAINER:
-    case ZK_OP_CREATE_SESSION:
-    case ZK_OP_CLOSE_SESSION:
-        return true;
-    default:
-        return zk_prepare_is_write(type);
-    }
+    return zk_opcode(type)->request != NULL || (zk_opcode(type)->txn != NULL && type != ZK_OP_ERROR);
 }
 
 static void count_answer(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
@@ -133,14 +124,10 @@ static void count_answer(zk_replica_t *replica, zk_replica_client_t *client, int
 void zk_reply_count_executed(zk_replica_t *replica, zk_replica_client_t *client, int32_t type, int32_t xid,
                              int64_t zxid, zk_arrival_t received)
 {
-    static const int32_t plain_types[] = {ZK_OP_GET_CHILDREN2, ZK_OP_CHECK, ZK_OP_CREATE, ZK_OP_DELETE};
+    int32_t family = zk_opcode(type)->family;
 
-    if (type >= ZK_EXECUTED_FIRST && type <= ZK_EXECUTED_LAST)
-        replica->stats.executed[type - ZK_EXECUTED_FIRST]++;
-    else if (type == ZK_OP_CHILDREN_PAGE)
-        replica->stats.executed[ZK_OP_GET_CHILDREN2 - ZK_EXECUTED_FIRST]++;
-    else if (zk_opcode_is_keeper(type))
-        replica->stats.executed[plain_types[type - ZK_OP_FILTERED_LIST] - ZK_EXECUTED_FIRST]++;
+    if (family >= ZK_EXECUTED_FIRST && family <= ZK_EXECUTED_LAST)
+        replica->stats.executed[family - ZK_EXECUTED_FIRST]++;
     count_answer(replica, client, type, xid, zxid, received);
 }
 
@@ -193,15 +180,13 @@ static void put_record(zk_replica_t *replica, int32_t type, const zk_txn_decoded
     zk_str_t path = txn->body.create.path; /* every body here begins with its path */
     const zk_znode_t *znode = NULL;
 
-    if (type == ZK_OP_DELETE || type == ZK_OP_CLOSE_SESSION)
-        return;
-    if (type != ZK_OP_CREATE) {
+    if (zk_opcode(type)->returns_stat) {
         znode = zk_tree_find(replica->tree, path);
         ZK_ASSERT(znode != NULL);
     }
     if (type == ZK_OP_RECONFIG)
         zk_write_str(bytes, zk_znode_data(znode));
-    else if (type != ZK_OP_SET_DATA && type != ZK_OP_SET_ACL)
+    else if (zk_opcode(type)->returns_path)
         zk_write_str(bytes, path);
     if (znode != NULL)
         zk_reply_put_znode(bytes, znode);
@@ -261,29 +246,32 @@ void zk_reply_write(zk_replica_t *replica, zk_request_t *request, const zk_txn_d
                                 request->received);
 }
 
-static void put_op(zk_buffer_t *bytes, const zk_op_result_t *result, uint8_t kind)
+static void put_result(zk_buffer_t *bytes, const zk_opcode_desc_t *desc, const zk_op_result_t *result)
 {
-    bool wants_stat = kind == ZK_RESULT_WITH_STAT;
-    bool is_create = result->type != ZK_OP_DELETE && result->type != ZK_OP_CHECK &&
-                     result->type != ZK_OP_SET_DATA;
+    if (desc->returns_path)
+        zk_write_str(bytes, result->path);
+    if (desc->returns_stat) {
+        ZK_ASSERT(result->has_stat);
+        zk_reply_put_stat(bytes, &result->stat);
+    }
+}
+
+/* The RESULT of the operation ASKED in a multi.  It has the type of its entry in the txn, but Keeper's operations keep
+ * their own type, and every create that returns a stat is a create2. */
+static void put_op(zk_buffer_t *bytes, const zk_op_result_t *result, const zk_opcode_desc_t *asked)
+{
+    const zk_opcode_desc_t *desc = zk_opcode(result->type);
 
     if (result->err != ZK_CODE_OK || result->type == ZK_OP_ERROR) {
         zk_multi_error_encode(bytes, result->err);
         return;
     }
-    if (kind >= ZK_RESULT_CHECK_NOT_EXISTS) {
-        zk_multi_header_encode(bytes, ZK_OP_CHECK_NOT_EXISTS + kind - ZK_RESULT_CHECK_NOT_EXISTS, false, 0);
-        if (kind == ZK_RESULT_CREATE_IF_NOT_EXISTS)
-            zk_write_str(bytes, result->path);
-        return;
-    }
-    zk_multi_header_encode(bytes, is_create && wants_stat ? ZK_OP_CREATE2 : result->type, false, 0);
-    if (is_create)
-        zk_write_str(bytes, result->path);
-    if (result->type == ZK_OP_SET_DATA || (is_create && wants_stat)) {
-        ZK_ASSERT(result->has_stat);
-        zk_reply_put_stat(bytes, &result->stat);
-    }
+    if (asked->is_keeper)
+        desc = asked;
+    else if (desc->family == ZK_OP_CREATE)
+        desc = zk_opcode(asked->returns_stat ? ZK_OP_CREATE2 : ZK_OP_CREATE);
+    zk_multi_header_encode(bytes, desc->number, false, 0);
+    put_result(bytes, desc, result);
 }
 
 void zk_reply_multi(zk_replica_t *replica, zk_request_t *request, int64_t zxid,
@@ -296,12 +284,12 @@ void zk_reply_multi(zk_replica_t *replica, zk_request_t *request, int64_t zxid,
     if (request->type == ZK_OP_MULTI) {
         for (int32_t i = 0, done = 0; i < count; i++) {
             if (zk_prepare_ends_operation(request->frame[done], results[i].type))
-                put_op(bytes, &results[i], request->frame[done++]);
+                put_op(bytes, &results[i], &zk_opcodes[request->frame[done++]]);
             code = code == ZK_CODE_OK ? results[i].err : code;
         }
         zk_multi_end_encode(bytes);
-    } else if (request->type == ZK_OP_CREATE_IF_NOT_EXISTS) {
-        zk_write_str(bytes, results[0].path);
+    } else {
+        put_result(bytes, zk_opcode(request->type), &results[0]);
     }
     zk_traffic_count_write(replica, request, mark, code, NULL);
     end_reply(replica, request, mark);

@@ -18,7 +18,6 @@
 #include "replica/actions.h"
 #include "replica/inbox.h"
 #include "replica/pauses.h"
-#include "replica/prepare.h"
 #include "replica/receive.h"
 #include "replica/replica_internal.h"
 #include "replica/throttle.h"
@@ -100,7 +99,7 @@ static int32_t first_type(const zk_replica_client_t *client)
 static bool is_exempt(const zk_replica_t *replica, int32_t type)
 {
     if (replica->options.throttle_requests_max <= 0)
-        return !zk_prepare_is_write(type);
+        return !zk_opcode_is_write(type);
     return type == ZK_OP_CLOSE_SESSION || type == ZK_OP_AUTH || type == ZK_OP_SASL;
 }
 
@@ -110,7 +109,7 @@ static bool is_full_for(const zk_replica_t *replica, int32_t type)
     int32_t limit = replica->options.throttle_requests_max;
 
     return (limit > 0 && replica->stats.outstanding >= limit) ||
-           (zk_throttle_holds_writes(replica) && zk_prepare_is_write(type));
+           (zk_throttle_holds_writes(replica) && zk_opcode_is_write(type));
 }
 
 bool zk_throttle_queue_admits(zk_replica_t *replica, const zk_replica_client_t *client, zk_str_t frame)
@@ -232,7 +231,7 @@ void zk_throttle_queue_client_gone(zk_replica_t *replica, zk_replica_client_t *c
         }
         replica->stats.stale_requests += options->stale_connection_check ? 1 : 0;
         remove_ticket(replica, previous);
-        if (zk_prepare_is_write(first_type(client)) || first_type(client) == ZK_OP_CLOSE_SESSION)
+        if (zk_opcode_is_write(first_type(client)) || first_type(client) == ZK_OP_CLOSE_SESSION)
             admit(replica, client);
         else
             zk_inbox_drop_throttled(replica, client);

@@ -1,5 +1,5 @@
 /* keeper.h -- defines the numbers with which ClickHouse Keeper extends the client protocol; its opcodes are in
- * opcode.h.
+ * opcodes.def.
  *
  * Facts: ClickHouse's ZooKeeperConstants.h, KeeperFeatureFlags.h and ZooKeeperImpl.cpp; its client 26.7.2. */
 #ifndef ZK_WIRE_KEEPER_H
@@ -31,11 +31,6 @@ enum {
     ZK_PROTOCOL_LONG_XIDS = 11,
     ZK_PROTOCOL_TRACING = 12
 };
-
-static inline bool zk_opcode_is_keeper(int32_t type)
-{
-    return type >= ZK_OP_FILTERED_LIST && type <= ZK_OP_REMOVE_RECURSIVE;
-}
 
 /* Read the filter of a filtered list. */
 static inline uint8_t zk_keeper_read_filter(zk_reader_t *reader)

@@ -31,101 +31,47 @@ static bool flags_are_known(int32_t flags)
     return flags >= ZK_CREATE_PERSISTENT && flags <= ZK_CREATE_TTL_SEQUENTIAL;
 }
 
-static bool decode_create(zk_multi_op_t *op, zk_reader_t *reader, zk_arena_t *arena)
-{
-    zk_create_request_t *create = &op->request.create;
+#define ZK_OPCODE(...)
+#define ZK_WRITE_OPCODE(op, value, record, ...)                                                                        \
+    _Static_assert(sizeof(zk_##record##_t) <= sizeof(((zk_multi_op_t *)NULL)->request), "add it to zk_multi_op_t");
+#include "wire/opcodes.def"
 
-    if (!zk_record_decode(&zk_record_create_request, create, reader, arena))
+/* In a multi, the flags of a create can change its type.  False if they are invalid. */
+static bool normalise_create(zk_multi_op_t *op)
+{
+    int32_t flags = op->request.create.flags;
+
+    if (!flags_are_known(flags))
         return false;
-    if (!flags_are_known(create->flags) || flags_have_ttl(create->flags) || create->acl.count < 0)
+    if (flags_have_ttl(flags))
+        return op->type == ZK_OP_CREATE_TTL;
+    if (op->type == ZK_OP_CREATE_TTL)
+        op->type = ZK_OP_CREATE;
+    else if (op->request.create.acl.count < 0)
         return false;
-    if (create->flags == ZK_CREATE_CONTAINER)
+    if (flags == ZK_CREATE_CONTAINER)
         op->type = ZK_OP_CREATE_CONTAINER;
     return true;
-}
-
-static bool decode_create_ttl(zk_multi_op_t *op, zk_reader_t *reader, zk_arena_t *arena)
-{
-    zk_create_ttl_request_t ttl;
-    zk_create_request_t create;
-
-    if (!zk_record_decode(&zk_record_create_ttl_request, &ttl, reader, arena))
-        return false;
-    if (!flags_are_known(ttl.flags))
-        return false;
-    if (flags_have_ttl(ttl.flags)) {
-        op->request.create_ttl = ttl;
-        return true;
-    }
-    create.path = ttl.path;
-    create.data = ttl.data;
-    create.acl = ttl.acl;
-    create.flags = ttl.flags;
-    op->type = ttl.flags == ZK_CREATE_CONTAINER ? ZK_OP_CREATE_CONTAINER : ZK_OP_CREATE;
-    op->request.create = create;
-    return true;
-}
-
-/* The same as decode_op for an operation that only ClickHouse Keeper allows in a list. */
-static bool decode_keeper_op(zk_multi_op_t *op, zk_multi_kind_t *kind, zk_reader_t *reader, zk_arena_t *arena)
-{
-    switch (op->type) {
-    case ZK_OP_CHECK_NOT_EXISTS:
-        return zk_record_decode(&zk_record_check_version_request, &op->request.check, reader, arena);
-    case ZK_OP_CREATE_IF_NOT_EXISTS:
-        return zk_record_decode(&zk_record_create_request, &op->request.create, reader, arena);
-    case ZK_OP_REMOVE_RECURSIVE:
-        return zk_record_decode(&zk_record_delete_request, &op->request.delete_, reader, arena);
-    case ZK_OP_EXISTS:
-    case ZK_OP_GET_CHILDREN2:
-    case ZK_OP_FILTERED_LIST:
-        *kind = ZK_MULTI_READ;
-        op->request.get_data = (zk_get_data_request_t){zk_read_str(reader), false};
-        (void)zk_read_bool(reader);
-        if (op->type == ZK_OP_FILTERED_LIST)
-            op->filter = zk_keeper_read_filter(reader);
-        return !reader->failed;
-    default:
-        return false;
-    }
 }
 
 /* Decode the record of OP->type.  *KIND receives which of the two opcodes allows the operation. */
 static bool decode_op(zk_multi_op_t *op, bool is_keeper, zk_multi_kind_t *kind, zk_reader_t *reader,
                       zk_arena_t *arena)
 {
-    *kind = ZK_MULTI_WRITE;
+    const zk_opcode_desc_t *desc = zk_opcode(op->type);
+
+    *kind = desc->is_read ? ZK_MULTI_READ : ZK_MULTI_WRITE;
     op->filter = ZK_FILTER_ALL;
-    switch (op->type) {
-    case ZK_OP_CREATE:
-    case ZK_OP_CREATE2:
-    case ZK_OP_CREATE_CONTAINER:
-        return decode_create(op, reader, arena);
-    case ZK_OP_CREATE_TTL:
-        return decode_create_ttl(op, reader, arena);
-    case ZK_OP_DELETE:
-        return zk_record_decode(&zk_record_delete_request, &op->request.delete_, reader, arena);
-    case ZK_OP_SET_DATA:
-        return zk_record_decode(&zk_record_set_data_request, &op->request.set_data, reader, arena);
-    case ZK_OP_CHECK:
-        return zk_record_decode(&zk_record_check_version_request, &op->request.check, reader,
-                                arena);
-    case ZK_OP_GET_DATA:
-        *kind = ZK_MULTI_READ;
-        if (!zk_record_decode(&zk_record_get_data_request, &op->request.get_data, reader, arena))
-            return false;
-        op->request.get_data.watch = false; /* multiRead sets no watches */
-        return true;
-    case ZK_OP_GET_CHILDREN:
-        *kind = ZK_MULTI_READ;
-        if (!zk_record_decode(&zk_record_get_children_request, &op->request.get_children, reader,
-                              arena))
-            return false;
-        op->request.get_children.watch = false;
-        return true;
-    default:
-        return is_keeper && decode_keeper_op(op, kind, reader, arena);
-    }
+    if (!desc->in_multi && !(is_keeper && desc->in_keeper_multi))
+        return false;
+    if (!desc->is_read)
+        return zk_record_decode(desc->request, &op->request, reader, arena) &&
+               (desc->family != ZK_OP_CREATE || desc->is_keeper || normalise_create(op));
+    op->request.get_data = (zk_get_data_request_t){zk_read_str(reader), false};
+    (void)zk_read_bool(reader); /* multiRead sets no watches */
+    if (op->type == ZK_OP_FILTERED_LIST)
+        op->filter = zk_keeper_read_filter(reader);
+    return !reader->failed;
 }
 
 /* Upstream reads the paths of all writes before it checks the first, and fails the whole multi for
@@ -210,14 +156,31 @@ bool zk_multi_decode(zk_multi_request_t *request, zk_multi_kind_t kind, int32_t 
     return false;
 }
 
-bool zk_multi_decode_one(zk_multi_request_t *request, int32_t type, zk_reader_t *reader, zk_arena_t *arena)
+void zk_write_request_decode(zk_write_request_t *write, int32_t type, zk_reader_t body, bool has_keeper,
+                             zk_arena_t *arena)
 {
-    zk_multi_kind_t kind;
+    const zk_opcode_desc_t *desc = zk_opcode(type);
 
-    request->count = 1;
-    request->ops = zk_arena_alloc(arena, sizeof(*request->ops));
-    request->ops->type = type;
-    return decode_op(request->ops, true, &kind, reader, arena) && kind == ZK_MULTI_WRITE && !has_null_path(request);
+    write->type = write->one.type = type;
+    write->txn_type = desc->txn != NULL ? type : ZK_OP_MULTI;
+    write->body = body;
+    write->path = ZK_STR_NULL;
+    write->list = (zk_multi_request_t){1, &write->one};
+    if (!zk_opcode_is_write(type)) {
+        write->is_valid = false;
+    } else if (type == ZK_OP_MULTI) {
+        write->is_valid =
+            zk_multi_decode(&write->list, has_keeper ? ZK_MULTI_KEEPER_WRITE : ZK_MULTI_WRITE, NULL, &body, arena);
+    } else {
+        zk_reader_t start = body;
+
+        write->is_valid = zk_record_decode(desc->request, &write->one.request, &body, arena) &&
+                          !(desc->is_keeper && has_null_path(&write->list));
+        if (desc->has_path)
+            write->path = write->is_valid ? write->one.request.delete_.path : zk_read_str(&start);
+    }
+    if (!write->is_valid)
+        write->list.count = 0;
 }
 
 bool zk_multi_check_reads(int32_t *count, zk_multi_kind_t kind, int32_t *invalid_at, zk_reader_t reader,

@@ -1,5 +1,5 @@
 /* multi.h -- decodes and encodes the list in multi and multiRead: header, record, header, record,
- * ..., end marker.
+ * ..., end marker.  Any other write request is decoded as a list of one operation.
  *
  * Facts: upstream MultiOperationRecord.java, MultiResponse.java; client-visible rules:
  * docs/developing/client-protocol.md. */
@@ -19,10 +19,12 @@ typedef struct zk_multi_op {
     int32_t type; /* a zk_opcode_t, normalised as upstream's reader does */
     uint8_t filter; /* of a filtered list: ZK_FILTER_*, or any other number; else ZK_FILTER_ALL */
     union {
-        zk_create_request_t create; /* types 1, 15, 19, 502 */
+        zk_create_request_t create; /* types 1, 15, 19, 502, and the common fields of 21 */
         zk_create_ttl_request_t create_ttl;
         zk_delete_request_t delete_; /* also 503, with its limit as the version */
         zk_set_data_request_t set_data;
+        zk_set_acl_request_t set_acl;
+        zk_reconfig_request_t reconfig;
         zk_check_version_request_t check; /* also 501 */
         zk_get_data_request_t get_data; /* multiRead: also 3, 12, 500 */
         zk_get_children_request_t get_children;
@@ -49,8 +51,21 @@ typedef enum zk_multi_kind {
 bool zk_multi_decode(zk_multi_request_t *request, zk_multi_kind_t kind, int32_t *invalid_at,
                      zk_reader_t *reader, zk_arena_t *arena);
 
-/* Decode the body of a write of TYPE that stands alone as a list of one operation. */
-bool zk_multi_decode_one(zk_multi_request_t *request, int32_t type, zk_reader_t *reader, zk_arena_t *arena);
+/* A decoded write request of any type.  It points into itself, so do not copy it. */
+typedef struct zk_write_request {
+    int32_t type;
+    int32_t txn_type;        /* of its transaction, if it succeeds */
+    zk_reader_t body;        /* as received */
+    zk_str_t path;           /* null if the request has none; set even if the rest of the body is invalid */
+    bool is_valid;           /* false: TYPE is no write, or the body does not decode */
+    zk_multi_request_t list; /* the operations of a multi, or only `one`; empty unless valid */
+    zk_multi_op_t one;
+} zk_write_request_t;
+
+/* Decode BODY of a request of TYPE.  A multi may have the operations of ClickHouse Keeper only if HAS_KEEPER.  Only the
+ * operations of a multi are normalised. */
+void zk_write_request_decode(zk_write_request_t *write, int32_t type, zk_reader_t body, bool has_keeper,
+                             zk_arena_t *arena);
 
 /* As zk_multi_decode for a multiRead, but keeps no operation: *COUNT receives their number.  READER stays where it is;
  * zk_multi_next_read then decodes one after the other, so that a long list needs no memory. */

@@ -1,4 +1,4 @@
-/* opcode.h -- defines the numbers of the client protocol: operation codes, reserved xids, create
+/* opcode.h -- defines the numbers of the client protocol: operation codes (from opcodes.def), reserved xids, create
  * modes, event types.
  *
  * Facts: upstream ZooDefs.java, CreateMode.java, Watcher.java at 3.9.5. */
@@ -6,52 +6,71 @@
 #define ZK_WIRE_OPCODE_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 typedef enum zk_opcode {
-    ZK_OP_NOTIFICATION = 0,
-    ZK_OP_CREATE = 1,
-    ZK_OP_DELETE = 2,
-    ZK_OP_EXISTS = 3,
-    ZK_OP_GET_DATA = 4,
-    ZK_OP_SET_DATA = 5,
-    ZK_OP_GET_ACL = 6,
-    ZK_OP_SET_ACL = 7,
-    ZK_OP_GET_CHILDREN = 8,
-    ZK_OP_SYNC = 9,
-    ZK_OP_PING = 11,
-    ZK_OP_GET_CHILDREN2 = 12,
-    ZK_OP_CHECK = 13,
-    ZK_OP_MULTI = 14,
-    ZK_OP_CREATE2 = 15,
-    ZK_OP_RECONFIG = 16,
-    ZK_OP_CHECK_WATCHES = 17,
-    ZK_OP_REMOVE_WATCHES = 18,
-    ZK_OP_CREATE_CONTAINER = 19,
-    ZK_OP_DELETE_CONTAINER = 20,
-    ZK_OP_CREATE_TTL = 21,
-    ZK_OP_MULTI_READ = 22,
-    ZK_OP_AUTH = 100,
-    ZK_OP_SET_WATCHES = 101,
-    ZK_OP_SASL = 102,
-    ZK_OP_GET_EPHEMERALS = 103,
-    ZK_OP_GET_ALL_CHILDREN_NUMBER = 104,
-    ZK_OP_SET_WATCHES2 = 105,
-    ZK_OP_ADD_WATCH = 106,
-    ZK_OP_WHO_AM_I = 107,
-    ZK_OP_FILTERED_LIST = 500, /* this and the next three are ClickHouse Keeper's: wire/keeper.h */
-    ZK_OP_CHECK_NOT_EXISTS = 501,
-    ZK_OP_CREATE_IF_NOT_EXISTS = 502,
-    ZK_OP_REMOVE_RECURSIVE = 503,
-    ZK_OP_CHANGES = 7001, /* Paddock's own: docs/developing/client-protocol.md */
-    ZK_OP_BACKUP = 7002,  /* the same */
-    ZK_OP_MAINTENANCE = 7003, /* the same: wire/maintenance.h */
-    ZK_OP_CHILDREN_PAGE = 7004, /* the same: wire/pages.h */
-    ZK_OP_SURVEY = 7005,      /* the same: wire/survey.h */
-    ZK_OP_ERROR = -1,
-    ZK_OP_CREATE_SESSION = -10,
-    ZK_OP_CLOSE_SESSION = -11
+#define ZK_OPCODE(op, value, ...) op = value,
+#include "wire/opcodes.def"
 } zk_opcode_t;
+
+/* The rows of zk_opcodes, such as ZK_OP_CREATE_ROW.  Their numbers are internal, and are never sent or stored. */
+enum {
+    ZK_OPCODE_UNKNOWN_ROW,
+#define ZK_OPCODE(op, ...) op##_ROW,
+#include "wire/opcodes.def"
+    ZK_OPCODE_ROWS
+};
+
+enum { ZK_OPCODE_MIN = -11, ZK_OPCODE_MAX = 7099 };
+
+typedef struct zk_opcode_desc {
+    int32_t number;
+    const char *name;         /* as upstream's tools print it; NULL: none */
+    const char *abbreviation; /* lop= in the output of `cons` */
+    int32_t family;           /* the basic operation that metrics and the audit log count it as */
+    bool is_read;             /* a server responds from its own state */
+    bool has_path;            /* the body begins with the path of the znode to look up */
+    bool is_keeper;           /* requires keeper.extensions */
+    bool is_after_34;         /* ZooKeeper 3.4 cannot decode its transaction */
+    bool in_multi;            /* allowed in a multi, or in a multiRead if it is a read */
+    bool in_keeper_multi;     /* the same, but only with keeper.extensions */
+    bool is_multi_only;       /* a write that cannot be sent alone */
+    bool in_multi_txn;        /* allowed as an entry of a logged multi */
+    bool returns_path, returns_stat;      /* the response to a write */
+    const struct zk_record_desc *request; /* the body of a write; NULL for other operations */
+    const struct zk_record_desc *txn;     /* the body of a transaction of this type; NULL: it is no such type */
+} zk_opcode_desc_t;
+
+extern const zk_opcode_desc_t zk_opcodes[ZK_OPCODE_ROWS];
+extern const uint8_t zk_opcode_rows[ZK_OPCODE_MAX - ZK_OPCODE_MIN + 1];
+
+/* The row of OPCODE, which may be any number. */
+static inline uint8_t zk_opcode_row(int32_t opcode)
+{
+    if (opcode < ZK_OPCODE_MIN || opcode > ZK_OPCODE_MAX)
+        return ZK_OPCODE_UNKNOWN_ROW;
+    return zk_opcode_rows[opcode - ZK_OPCODE_MIN];
+}
+
+/* The description of OPCODE.  An unknown opcode has no name, record or property, and the family 0. */
+static inline const zk_opcode_desc_t *zk_opcode(int32_t opcode)
+{
+    return &zk_opcodes[zk_opcode_row(opcode)];
+}
+
+/* Is OPCODE a request to change the tree?  The leader accepts only these from learners, and a read-only server accepts
+ * none of them. */
+static inline bool zk_opcode_is_write(int32_t opcode)
+{
+    return zk_opcode(opcode)->request != NULL && !zk_opcode(opcode)->is_multi_only;
+}
+
+/* The name of OPCODE ("create", "setData"); NULL if it is unknown. */
+static inline const char *zk_opcode_name(int32_t opcode)
+{
+    return zk_opcode(opcode)->name;
+}
 
 enum { ZK_XID_NOTIFICATION = -1, ZK_XID_PING = -2, ZK_XID_AUTH = -4, ZK_XID_SET_WATCHES = -8 };
 
@@ -97,11 +116,5 @@ enum {
     ZK_PERM_ADMIN = 16,
     ZK_PERM_ALL = 31
 };
-
-/* Lower-case name of OPCODE as upstream's tools print it ("create", "setData"), NULL when unknown. */
-const char *zk_opcode_name(int32_t opcode);
-
-/* Four- to six-letter abbreviation of the last operation in `cons` output ("GETC"), "NA" when unknown. */
-const char *zk_opcode_abbreviation(int32_t opcode);
 
 #endif

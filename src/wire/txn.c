@@ -1,6 +1,6 @@
 /* txn.c -- decodes and encodes header, body and digest of a logged transaction.
  *
- * The table body_desc has the record for each type.  Two types need special handling:
+ * opcodes.def has the record for each type.  Two types need special handling:
  *
  *   create (1)          logs older than 3.4 lack the last int; the record then ends right there
  * (V0). closeSession (-11)  may have no body at all.  If upstream is configured not to write the
@@ -15,39 +15,6 @@
 #include "wire/opcode.h"
 
 enum { DIGEST_BYTES = 12, DIGEST_VERSION = 2 };
-
-static const zk_record_desc_t *body_desc(int32_t type)
-{
-    switch (type) {
-    case ZK_OP_CREATE:
-    case ZK_OP_CREATE2:
-        return &zk_record_create_txn;
-    case ZK_OP_CREATE_CONTAINER:
-        return &zk_record_create_container_txn;
-    case ZK_OP_CREATE_TTL:
-        return &zk_record_create_ttl_txn;
-    case ZK_OP_DELETE:
-    case ZK_OP_DELETE_CONTAINER:
-        return &zk_record_delete_txn;
-    case ZK_OP_SET_DATA:
-    case ZK_OP_RECONFIG:
-        return &zk_record_set_data_txn;
-    case ZK_OP_SET_ACL:
-        return &zk_record_set_acl_txn;
-    case ZK_OP_CHECK:
-        return &zk_record_check_version_txn;
-    case ZK_OP_CREATE_SESSION:
-        return &zk_record_create_session_txn;
-    case ZK_OP_CLOSE_SESSION:
-        return &zk_record_close_session_txn;
-    case ZK_OP_ERROR:
-        return &zk_record_error_txn;
-    case ZK_OP_MULTI:
-        return &zk_record_multi_txn;
-    default:
-        return NULL;
-    }
-}
 
 static void set_no_body(zk_txn_body_t *body)
 {
@@ -65,7 +32,7 @@ static bool close_session_has_no_body(const zk_reader_t *reader)
 
 bool zk_txn_decode_body(zk_txn_body_t *body, int32_t type, zk_reader_t *reader, zk_arena_t *arena)
 {
-    const zk_record_desc_t *desc = body_desc(type);
+    const zk_record_desc_t *desc = zk_opcode(type)->txn;
 
     if (desc == NULL)
         reader->failed = true;
@@ -114,7 +81,7 @@ bool zk_txn_decode(zk_txn_decoded_t *txn, const void *data, size_t size, zk_aren
 
 void zk_txn_encode_body(const zk_txn_body_t *body, int32_t type, zk_buffer_t *buffer)
 {
-    const zk_record_desc_t *desc = body_desc(type);
+    const zk_record_desc_t *desc = zk_opcode(type)->txn;
 
     ZK_ASSERT(desc != NULL);
     if (type == ZK_OP_CLOSE_SESSION && body->close_session.paths2_delete.count < 0)
@@ -133,4 +100,72 @@ void zk_txn_encode(const zk_txn_decoded_t *txn, zk_buffer_t *buffer)
         zk_txn_encode_body(&txn->body, txn->header.type, buffer);
     if (txn->has_digest)
         zk_record_encode(&zk_record_txn_digest, &txn->digest, buffer);
+}
+
+bool zk_txn_multi_failed(const zk_multi_txn_t *multi)
+{
+    for (int32_t i = 0; i < multi->txns.count; i++)
+        if (multi->txns.items[i].type == ZK_OP_ERROR)
+            return true;
+    return false;
+}
+
+/* Fill OP from BODY of TYPE; false if that type changes no znode. */
+static bool describe(zk_txn_op_t *op, int32_t type, const zk_txn_body_t *body)
+{
+    *op = (zk_txn_op_t){.type = type, .kind = zk_opcode(type)->family, .body = body, .data = ZK_STR_NULL};
+    if (type == ZK_OP_RECONFIG)
+        op->kind = ZK_OP_SET_DATA;
+    switch (op->kind) {
+    case ZK_OP_CREATE: /* all its bodies begin with the same three fields */
+        op->data = body->create.data;
+        op->acl = &body->create.acl;
+        if (type == ZK_OP_CREATE_CONTAINER)
+            op->flags = ZK_CREATE_CONTAINER;
+        else if (type == ZK_OP_CREATE_TTL)
+            op->flags = ZK_CREATE_TTL;
+        else if (body->create.ephemeral)
+            op->flags = ZK_CREATE_EPHEMERAL;
+        break;
+    case ZK_OP_SET_DATA:
+        op->data = body->set_data.data;
+        op->version = body->set_data.version;
+        break;
+    case ZK_OP_SET_ACL:
+        op->acl = &body->set_acl.acl;
+        op->version = body->set_acl.version;
+        break;
+    case ZK_OP_DELETE:
+        break;
+    default:
+        return false;
+    }
+    op->path = body->delete_.path; /* each of these bodies begins with its path */
+    return true;
+}
+
+void zk_txn_ops_begin(zk_txn_ops_t *ops, const zk_txn_decoded_t *txn, zk_arena_t *arena)
+{
+    ops->txn = txn;
+    ops->arena = arena;
+    ops->next = 0;
+    ops->count = 1;
+    if (txn->header.type == ZK_OP_MULTI)
+        ops->count = zk_txn_multi_failed(&txn->body.multi) ? 0 : txn->body.multi.txns.count;
+}
+
+bool zk_txn_ops_next(zk_txn_ops_t *ops, zk_txn_op_t *op)
+{
+    const zk_txn_decoded_t *txn = ops->txn;
+
+    if (txn->header.type != ZK_OP_MULTI)
+        return ops->next++ == 0 && describe(op, txn->header.type, &txn->body);
+    while (ops->next < ops->count) {
+        const zk_txn_t *entry = &txn->body.multi.txns.items[ops->next++];
+        zk_reader_t reader = zk_reader(entry->data.data, zk_str_size(entry->data));
+
+        if (zk_txn_decode_body(&ops->entry, entry->type, &reader, ops->arena) && describe(op, entry->type, &ops->entry))
+            return true;
+    }
+    return false;
 }

@@ -56,4 +56,31 @@ void zk_txn_encode(const zk_txn_decoded_t *txn, zk_buffer_t *buffer);
 /* Append a body of TYPE alone. */
 void zk_txn_encode_body(const zk_txn_body_t *body, int32_t type, zk_buffer_t *buffer);
 
+/* True if MULTI has an error among its entries.  Then none of its operations takes effect. */
+bool zk_txn_multi_failed(const zk_multi_txn_t *multi);
+
+/* An operation of a transaction that changes a znode. */
+typedef struct zk_txn_op {
+    int32_t type; /* as logged, with its body */
+    const zk_txn_body_t *body;
+    int32_t kind; /* ZK_OP_CREATE, ZK_OP_DELETE, ZK_OP_SET_DATA or ZK_OP_SET_ACL */
+    zk_str_t path;
+    zk_str_t data;              /* of a create or setData; else null */
+    const zk_acl_vector_t *acl; /* of a create or setACL; else NULL */
+    int32_t version;            /* after a setData or setACL; else 0 */
+    int32_t flags;              /* of a create: ZK_CREATE_EPHEMERAL, ZK_CREATE_CONTAINER or ZK_CREATE_TTL; else 0 */
+} zk_txn_op_t;
+
+typedef struct zk_txn_ops {
+    const zk_txn_decoded_t *txn;
+    zk_arena_t *arena;
+    int32_t next, count;
+    zk_txn_body_t entry;
+} zk_txn_ops_t;
+
+/* Iterate over the operations of TXN that change a znode.  Skips checks, undecodable entries and all of a failed multi.
+ * The ephemerals that a closeSession deletes are not included.  OP is valid until the next call. */
+void zk_txn_ops_begin(zk_txn_ops_t *ops, const zk_txn_decoded_t *txn, zk_arena_t *arena);
+bool zk_txn_ops_next(zk_txn_ops_t *ops, zk_txn_op_t *op);
+
 #endif

@@ -29,17 +29,13 @@ static const char *cause_of(const zk_change_t *change)
 
 void zk_tool_put_change(FILE *to, const zk_change_t *change, const zk_writer_t *writer, bool as_json)
 {
-    static const int32_t types[] = {[ZK_CHANGE_CREATE] = ZK_OP_CREATE,
-                                    [ZK_CHANGE_DELETE] = ZK_OP_DELETE,
-                                    [ZK_CHANGE_SET_DATA] = ZK_OP_SET_DATA,
-                                    [ZK_CHANGE_SET_ACL] = ZK_OP_SET_ACL};
     bool has_old = change->before != NULL && change->is_before_known;
     zk_str_t old_data = has_old ? zk_znode_data(change->before) : ZK_STR_NULL;
     zk_buffer_t line = ZK_BUFFER_INIT;
     zk_cli_change_t shown = {.time_ms = change->header->time,
                              .zxid = change->header->zxid,
                              .session_id = change->header->client_id,
-                             .type = types[change->kind],
+                             .type = change->kind,
                              .path = change->path,
                              .kind = zk_tool_kind(change->znode_kind),
                              .version = change->version,
@@ -48,12 +44,12 @@ void zk_tool_put_change(FILE *to, const zk_change_t *change, const zk_writer_t *
                              .identity = writer->identity,
                              .is_old_lost = change->before != NULL && !change->is_before_known};
 
-    if (change->kind == ZK_CHANGE_SET_ACL) {
+    if (change->kind == ZK_OP_SET_ACL) {
         shown.old_acl = has_old ? &zk_znode_acl(change->before)->acl : NULL;
         shown.acl = change->acl;
     } else {
         shown.old_data = has_old ? &old_data : NULL;
-        shown.data = change->kind != ZK_CHANGE_DELETE ? &change->data : NULL;
+        shown.data = change->kind != ZK_OP_DELETE ? &change->data : NULL;
     }
     if (as_json)
         zk_cli_print_change_json(&line, &shown, false);

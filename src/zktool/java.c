@@ -126,63 +126,37 @@ static apr_status_t on_node(void *baton, zk_str_t path, zk_str_t data, int64_t a
     return APR_SUCCESS;
 }
 
-static void take_txn(contents_t *contents, int32_t type, const zk_txn_body_t *body);
-
-static void take_multi(contents_t *contents, const zk_multi_txn_t *multi)
+/* Java decodes the entries of a failed multi too. */
+static void count_new_types(contents_t *contents, const zk_txn_decoded_t *txn)
 {
-    int32_t i;
+    const zk_txn_vector_t *entries = &txn->body.multi.txns;
 
-    for (i = 0; i < multi->txns.count; i++) {
-        const zk_txn_t *entry = &multi->txns.items[i];
-        zk_reader_t reader = zk_reader(entry->data.data, zk_str_size(entry->data));
-        zk_txn_body_t body;
-
-        if (entry->type == ZK_OP_ERROR)
-            return; /* the whole multi failed */
-        if (entry->type == ZK_OP_CREATE2)
-            contents->create2_in_multi++;
-        if (entry->type != ZK_OP_MULTI &&
-            zk_txn_decode_body(&body, entry->type, &reader, contents->arena))
-            take_txn(contents, entry->type, &body);
-    }
-}
-
-static void take_txn(contents_t *contents, int32_t type, const zk_txn_body_t *body)
-{
-    switch (type) {
-    case ZK_OP_CREATE_TTL:
-        zk_map_str_set(&contents->ttls, body->create_ttl.path, contents);
-        contents->unknown_to_34++;
-        break;
-    case ZK_OP_CREATE_CONTAINER:
-        zk_map_str_set(&contents->containers, body->create_container.path, contents);
-        contents->unknown_to_34++;
-        break;
-    case ZK_OP_DELETE:
-    case ZK_OP_DELETE_CONTAINER:
-        zk_map_str_remove(&contents->ttls, body->delete_.path);
-        zk_map_str_remove(&contents->containers, body->delete_.path);
-        contents->unknown_to_34 += type == ZK_OP_DELETE_CONTAINER;
-        break;
-    case ZK_OP_CREATE2:
-    case ZK_OP_RECONFIG:
-        contents->unknown_to_34++;
-        break;
-    case ZK_OP_MULTI:
-        take_multi(contents, &body->multi);
-        break;
-    default:
-        break;
+    contents->unknown_to_34 += zk_opcode(txn->header.type)->is_after_34;
+    for (int32_t i = 0; txn->header.type == ZK_OP_MULTI && i < entries->count; i++) {
+        contents->unknown_to_34 += zk_opcode(entries->items[i].type)->is_after_34;
+        contents->create2_in_multi += entries->items[i].type == ZK_OP_CREATE2;
     }
 }
 
 static apr_status_t on_txn(void *baton, const zk_txn_decoded_t *txn, zk_str_t payload)
 {
     contents_t *contents = baton;
+    zk_txn_ops_t ops;
+    zk_txn_op_t op;
 
     add_length(contents, payload.length);
+    count_new_types(contents, txn);
     zk_arena_reset(contents->arena);
-    take_txn(contents, txn->header.type, &txn->body);
+    for (zk_txn_ops_begin(&ops, txn, contents->arena); zk_txn_ops_next(&ops, &op);) {
+        if (op.flags == ZK_CREATE_TTL) {
+            zk_map_str_set(&contents->ttls, op.path, contents);
+        } else if (op.flags == ZK_CREATE_CONTAINER) {
+            zk_map_str_set(&contents->containers, op.path, contents);
+        } else if (op.kind == ZK_OP_DELETE) {
+            zk_map_str_remove(&contents->ttls, op.path);
+            zk_map_str_remove(&contents->containers, op.path);
+        }
+    }
     return APR_SUCCESS;
 }
 
@@ -206,7 +180,7 @@ static apr_status_t take_skipped_records(contents_t *contents, const zk_store_t 
     while ((rv = zk_txnlog_next(reader, &item, note)) == APR_SUCCESS && item.find == ZK_TXNLOG_RECORD &&
            item.zxid <= snapshot_zxid) {
         add_length(contents, item.length);
-        contents->unknown_to_34 += item.txn.header.type > ZK_OP_MULTI;
+        contents->unknown_to_34 += zk_opcode(item.txn.header.type)->is_after_34;
     }
     if (rv == APR_SUCCESS && item.find != ZK_TXNLOG_RECORD && item.find != ZK_TXNLOG_END &&
         item.find != ZK_TXNLOG_PARTIAL && item.has_zxid && item.zxid <= snapshot_zxid)

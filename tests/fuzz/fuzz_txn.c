@@ -42,10 +42,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     zk_buffer_t first = ZK_BUFFER_INIT;
     zk_buffer_t second = ZK_BUFFER_INIT;
     zk_txn_decoded_t txn;
+    zk_txn_ops_t ops;
+    zk_txn_op_t op;
 
     if (zk_txn_decode(&txn, data, size, arena) && !is_ambiguous(&txn)) {
         if (txn.header.type == ZK_OP_MULTI)
             check_entries(&txn.body.multi, arena);
+        for (zk_txn_ops_begin(&ops, &txn, arena); zk_txn_ops_next(&ops, &op);)
+            ZK_ASSERT(zk_str_size(op.path) + zk_str_size(op.data) < size);
         zk_txn_encode(&txn, &first);
         ZK_ASSERT(zk_txn_decode(&txn, zk_buffer_bytes(&first), zk_buffer_size(&first), arena));
         zk_txn_encode(&txn, &second);

@@ -5,7 +5,7 @@
  * it, and the simulator reads it whenever a server receives the request. */
 #include "sim/origins.h"
 
-#include "replica/prepare.h"
+#include "wire/opcode.h"
 #include "wire/packet.h"
 
 enum {
@@ -18,7 +18,7 @@ static bool has_trailer(const uint8_t *frame)
 {
     int32_t type = (int32_t)zk_get_u32(frame + 4);
 
-    return (int32_t)zk_get_u32(frame) > 0 && (zk_prepare_is_write(type) || type == ZK_OP_CLOSE_SESSION);
+    return (int32_t)zk_get_u32(frame) > 0 && (zk_opcode_is_write(type) || type == ZK_OP_CLOSE_SESSION);
 }
 
 static uint64_t request_key(int server, uint64_t session_id, uint32_t cxid)
@@ -69,7 +69,7 @@ void sim_origin_packet(sim_t *sim, const sim_server_t *server, int sender, const
     session_id = zk_get_u64(data);
     cxid = zk_get_u32(data + 8);
     type = (int32_t)zk_get_u32(data + 12);
-    if (zk_prepare_is_write(type)) {
+    if (zk_opcode_is_write(type)) {
         number = zk_get_u32(data + zk_get_u32(data - 4) - 4);
     } else if (type == ZK_OP_CLOSE_SESSION && cxid != 0) {
         number = find_request(sim, sender, session_id, cxid); /* relayed for an observer */

@@ -7,7 +7,8 @@
 
 static void write_change(void *baton, const zk_change_t *change)
 {
-    static const char *const names[] = {"create", "delete", "set", "setAcl"};
+    static const char *const names[] = {
+        [ZK_OP_CREATE] = "create", [ZK_OP_DELETE] = "delete", [ZK_OP_SET_DATA] = "set", [ZK_OP_SET_ACL] = "setAcl"};
     zk_buffer_t *out = baton;
     zk_str_t old = change->before != NULL ? zk_znode_data(change->before) : ZK_STR_NULL;
 

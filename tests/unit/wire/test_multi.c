@@ -315,6 +315,26 @@ static void a_list_with_flipped_bits_allocates_no_more_memory_than_its_size_allo
     }
 }
 
+static void only_a_known_write_is_decoded_as_one(void)
+{
+    static const int32_t others[] = {ZK_OP_CHECK, ZK_OP_DELETE_CONTAINER, ZK_OP_GET_DATA, 10, 499, INT32_MAX};
+    size_t size;
+    const uint8_t *create = wire_hex("00000002 2f62 00000000 " WORLD "00000004", &size);
+    zk_write_request_t write;
+
+    zk_write_request_decode(&write, ZK_OP_CREATE, zk_reader(create, size), false, wire_arena());
+    CU_ASSERT_TRUE_FATAL(write.is_valid && write.list.count == 1);
+    CU_ASSERT_EQUAL(write.list.ops[0].type, ZK_OP_CREATE); /* despite the container flag */
+    zk_write_request_decode(&write, ZK_OP_CREATE_IF_NOT_EXISTS, zk_reader(create, size), true, wire_arena());
+    CU_ASSERT_TRUE(write.is_valid && write.txn_type == ZK_OP_MULTI);
+    zk_write_request_decode(&write, ZK_OP_CREATE, zk_reader(create, size - 1), false, wire_arena());
+    CU_ASSERT_TRUE(!write.is_valid && write.list.count == 0 && zk_str_equal_c(write.path, "/b"));
+    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+        zk_write_request_decode(&write, others[i], zk_reader(create, size), true, wire_arena());
+        CU_ASSERT_TRUE(!write.is_valid && write.list.count == 0 && zk_str_is_null(write.path));
+    }
+}
+
 static const zk_test_t tests[] = {
     {"the recorded multi has the operations that were sent",
      the_recorded_multi_has_the_operations_that_were_sent},
@@ -330,6 +350,7 @@ static const zk_test_t tests[] = {
      a_null_path_in_any_operation_makes_the_list_invalid},
     {"operations that a multi may not contain are refused",
      operations_that_a_multi_may_not_contain_are_refused},
+    {"only a known write is decoded as one", only_a_known_write_is_decoded_as_one},
     {"reads and writes do not mix", reads_and_writes_do_not_mix},
     {"a multiRead with writes is decoded, and the first one is reported as invalid",
      a_multi_read_with_writes_is_decoded_and_the_first_one_is_reported_as_invalid},

@@ -181,6 +181,31 @@ static void the_entries_of_a_multi_are_decoded_separately(void)
     CU_ASSERT_EQUAL(entry.error.err, -2);
 }
 
+#define CHECK_DELETE_CONTAINER                                                                                         \
+    "0000000d 0000000a 00000002 2f63 00000001 00000014 00000006 00000002 2f61 "                                        \
+    "00000013 00000013 00000002 2f62 00000001 78 00000000 00000001 "
+
+static void the_iterator_yields_the_changes_of_a_multi_unless_it_failed(void)
+{
+    zk_txn_decoded_t txn;
+    zk_txn_ops_t ops;
+    zk_txn_op_t op;
+
+    CU_ASSERT_TRUE_FATAL(decode(&txn, HEADER("0000000e") "00000003 " CHECK_DELETE_CONTAINER));
+    zk_txn_ops_begin(&ops, &txn, wire_arena());
+    CU_ASSERT_TRUE_FATAL(zk_txn_ops_next(&ops, &op));
+    CU_ASSERT_TRUE(op.kind == ZK_OP_DELETE && op.type == ZK_OP_DELETE_CONTAINER && zk_str_equal_c(op.path, "/a"));
+    CU_ASSERT_TRUE(zk_str_is_null(op.data) && op.acl == NULL);
+    CU_ASSERT_TRUE_FATAL(zk_txn_ops_next(&ops, &op));
+    CU_ASSERT_TRUE(op.kind == ZK_OP_CREATE && op.flags == ZK_CREATE_CONTAINER && zk_str_equal_c(op.path, "/b"));
+    CU_ASSERT_TRUE(zk_str_equal_c(op.data, "x") && op.acl->count == 0);
+    CU_ASSERT_FALSE(zk_txn_ops_next(&ops, &op));
+    CU_ASSERT_TRUE_FATAL(
+        decode(&txn, HEADER("0000000e") "00000004 " CHECK_DELETE_CONTAINER "ffffffff 00000004 ffffff9b"));
+    zk_txn_ops_begin(&ops, &txn, wire_arena());
+    CU_ASSERT_FALSE(zk_txn_ops_next(&ops, &op));
+}
+
 static void unknown_types_are_refused(void)
 {
     static const char *const types[] = {"00000000", "00000003", "00000016", "7fffffff", "fffffff7"};
@@ -287,6 +312,8 @@ static const zk_test_t tests[] = {
      close_session_is_never_written_with_a_digest_and_no_list},
     {"the entries of a multi are decoded separately",
      the_entries_of_a_multi_are_decoded_separately},
+    {"the iterator yields the changes of a multi, unless it failed",
+     the_iterator_yields_the_changes_of_a_multi_unless_it_failed},
     {"unknown types are refused", unknown_types_are_refused},
     {"a record cut within header or body is refused",
      a_record_cut_within_header_or_body_is_refused},

@@ -113,36 +113,54 @@ static void compressed_snapshots_are_reported_for_releases_before_3_6(void)
     CU_ASSERT_NOT_EQUAL(check("3.6", join(dir, "data")).code, ZK_TOOL_INVALID);
 }
 
-/* Append a record of SIZE bytes with ZXID to the log of DIR. */
-static void append(const char *dir, int64_t zxid, size_t size)
+/* Append TXN to the log of DIR. */
+static void append_txn(const char *dir, const zk_txn_decoded_t *txn)
 {
     const zk_store_options_t options = {
         .data_dir = join(dir, "data"), .autocreate_dirs = true, .record_bytes_max = 10 << 20};
-    zk_txn_decoded_t txn = {.header = {.zxid = zxid, .type = ZK_OP_SET_DATA}};
     zk_buffer_t record = ZK_BUFFER_INIT;
     zk_store_t *store;
     zk_txnlog_t *log;
     int64_t took;
 
-    txn.body.set_data.path = zk_str("/a");
-    txn.body.set_data.data = zk_str_n(apr_pcalloc(zk_test_pool(), size), size);
-    zk_txn_encode(&txn, &record);
+    zk_txn_encode(txn, &record);
     CU_ASSERT_EQUAL_FATAL(zk_store_open(&store, &options, zk_test_pool(), NULL), APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_txnlog_open(&log, store, zk_test_pool()), APR_SUCCESS);
     CU_ASSERT_EQUAL(
-        zk_txnlog_append(log, zxid, zk_buffer_bytes(&record), zk_buffer_size(&record), NULL),
+        zk_txnlog_append(log, txn->header.zxid, zk_buffer_bytes(&record), zk_buffer_size(&record), NULL),
         APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_txnlog_sync(log, &took, NULL), APR_SUCCESS);
     zk_txnlog_close(log);
     zk_buffer_free(&record);
 }
 
+static void a_failed_multi_creates_no_ttl_znode(void)
+{
+    zk_txn_body_t create = {.create_ttl = {.path = zk_str("/t"), .data = zk_str(""), .ttl = 1000}};
+    zk_txn_t entries[] = {{ZK_OP_CREATE_TTL, ZK_STR_NULL}, {ZK_OP_ERROR, zk_str_n("\xff\xff\xff\x9b", 4)}};
+    zk_txn_decoded_t txn = {.header = {.zxid = 1, .type = ZK_OP_MULTI}, .body.multi.txns = {2, entries}};
+    zk_buffer_t bytes = ZK_BUFFER_INIT;
+    const char *failed = join(zk_test_dir(), "failed"), *done = join(zk_test_dir(), "done");
+
+    zk_txn_encode_body(&create, ZK_OP_CREATE_TTL, &bytes);
+    entries[0].data = zk_str_n((const char *)zk_buffer_bytes(&bytes), zk_buffer_size(&bytes));
+    append_txn(failed, &txn);
+    CU_ASSERT_PTR_NULL(strstr(check("3.8", join(failed, "data")).out, "LOSS: it deletes "));
+    txn.body.multi.txns.count = 1;
+    append_txn(done, &txn);
+    contains(check("3.8", join(done, "data")).out, "LOSS: it deletes ");
+    zk_buffer_free(&bytes);
+}
+
 static void a_large_record_needs_jute_maxbuffer(void)
 {
     const char *dir = zk_test_dir();
+    zk_txn_decoded_t txn = {.header = {.zxid = 1, .type = ZK_OP_SET_DATA}};
     ran_t ran;
 
-    append(dir, 1, 3 << 20);
+    txn.body.set_data.path = zk_str("/a");
+    txn.body.set_data.data = zk_str_n(apr_pcalloc(zk_test_pool(), 3 << 20), 3 << 20);
+    append_txn(dir, &txn);
     ran = check("3.8", join(dir, "data"));
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
     contains(ran.out, "put -Djute.maxbuffer=31457");
@@ -205,6 +223,7 @@ static const zk_test_t tests[] = {
      for_a_release_without_containers_the_loss_is_reported},
     {"compressed snapshots are reported for releases before 3.6",
      compressed_snapshots_are_reported_for_releases_before_3_6},
+    {"a failed multi creates no TTL znode", a_failed_multi_creates_no_ttl_znode},
     {"a large record needs jute.maxbuffer", a_large_record_needs_jute_maxbuffer},
     {"a state that only Paddock can complete is reported as a refusal",
      a_state_that_only_paddock_can_complete_is_reported_as_a_refusal},
