@@ -15,6 +15,8 @@ from harness.waiting import wait_for
 from harness.web import ask, with_admin
 
 DOWN, ENTER = '\ue015', '\ue007'
+LINES = '''return Array.from(document.querySelectorAll(arguments[0]), (element) =>
+    Math.round(element.offsetHeight / parseFloat(getComputedStyle(element).lineHeight)))'''
 
 
 @pytest.fixture(scope='module')
@@ -27,6 +29,7 @@ def browser(chromium):
     """Shows nothing and is logged in nowhere; it must have no complaint about the page."""
     yield chromium
     chromium.open('about:blank')
+    chromium.look(1280, 860)
     chromium.driver.execute_cdp_cmd('Network.clearBrowserCookies', {})
     assert chromium.errors() == []
 
@@ -37,6 +40,7 @@ def test_the_overview_tells_who_leads(browser, ensemble):
     browser.open(url(ensemble[1]))
     browser.find('.status', '3 of 3 voters serve, server %d leads' % ensemble.leader().sid)
     browser.find('.members tr', 'Server 2')
+    browser.find('.facts', 'iB free')
 
 
 def test_servers_that_cannot_be_asked_are_unknown_not_down(browser, ours):
@@ -62,6 +66,18 @@ def test_a_lost_leader_and_a_lost_quorum_are_seen(browser, ours):
     other.kill()
     browser.find('.status', 'nothing can be written')
     browser.find('.problems .bad', 'No quorum')
+
+
+def test_the_overview_is_readable_on_a_phone(browser, ours):
+    ensemble = Ensemble([ours] * 3)  # the long explanations of unknown members leave little space for the addresses
+    with_admin(ensemble[1]).launch()
+    wait_for(lambda: ask(ensemble[1], '/livez'), 'the admin port', ignore=OSError)
+    browser.look(390, 844)
+    browser.open(url(ensemble[1]))
+    browser.find('.problems code', 'status')
+    assert '`' not in browser.text()
+    assert browser.driver.execute_script(LINES, '.members th small') == [1, 1, 1]
+    assert browser.driver.execute_script('return document.documentElement.scrollWidth') <= 390
 
 
 # ---- the tree

@@ -55,10 +55,10 @@ export function number(value) {
 
 export function bytes(value) {
     if (value < 0) return "unknown";
-    const units = ["B", "KB", "MB", "GB", "TB", "PB"];
+    const units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
     let unit = 0;
-    while (value >= 1000 && unit < units.length - 1) {
-        value /= 1000;
+    while (value >= 1024 && unit < units.length - 1) {
+        value /= 1024;
         unit++;
     }
     return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${units[unit]}`;
@@ -92,6 +92,17 @@ export function date(ms) {
 
 export function plural(count, one, many) {
     return `${number(count)} ${count === 1 ? one : many || one + "s"}`;
+}
+
+/** HOST with its PORT, if it has one. A narrow column breaks only a long hostname, and never the port. */
+export function endpoint(host, port) {
+    return h("span", { class: "endpoint" }, port > 0 && host.includes(":") && !host.startsWith("[") ? `[${host}]` : host,
+        port > 0 ? h("span", { class: "port" }, `:${port}`) : null);
+}
+
+/** A server's message, with the commands that it quotes in backticks shown as code. */
+export function withCode(text) {
+    return (text || "").split(/`([^`]+)`/).map((part, index) => (index % 2 === 1 ? h("code", {}, part) : part));
 }
 
 /** What a watch is for, in words. */

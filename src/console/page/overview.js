@@ -1,5 +1,5 @@
 // overview.js -- shows first what an operator looks for: is it well, who leads, who lags, and how the last hour was.
-import { h, fill, number, bytes, span, milliseconds, plural } from "./dom.js";
+import { h, fill, number, bytes, endpoint, span, milliseconds, plural, withCode } from "./dom.js";
 import { chart } from "./charts.js";
 
 /** One sentence for the whole ensemble, and how serious it is. */
@@ -20,7 +20,7 @@ function problemList(problems) {
     if (problems.length === 0) return null;
     const order = [...problems.filter((one) => one.level === "bad"), ...problems.filter((one) => one.level !== "bad")];
     return h("ul", { class: "problems" }, order.map((problem) =>
-        h("li", { class: problem.level }, h("strong", {}, problem.title + "."), " ", problem.help)));
+        h("li", { class: problem.level }, h("strong", {}, withCode(problem.title), "."), " ", withCode(problem.help))));
 }
 
 function behind(member) {
@@ -32,11 +32,11 @@ function behind(member) {
 function memberRow(member) {
     const id = member.id >= 0 ? `Server ${member.id}` : "Server";
     const name = h("th", { scope: "row" }, h("span", { class: "name" }, id, member.self ? h("span", { class: "tag" }, "this one") : null),
-        h("small", {}, member.host, member.port > 0 ? `:${member.port}` : ""));
+        h("small", {}, endpoint(member.host, member.port)));
     if (member.unknown)
-        return h("tr", {}, name, h("td", { colspan: 5 }, h("span", { class: "state" }, "unknown"), h("small", {}, member.why)));
+        return h("tr", {}, name, h("td", { colspan: 5 }, h("span", { class: "state" }, "unknown"), h("small", {}, withCode(member.why))));
     if (!member.answers)
-        return h("tr", { class: "bad" }, name, h("td", { colspan: 5 }, h("span", { class: "state bad" }, "does not respond"), h("small", {}, member.why)));
+        return h("tr", { class: "bad" }, name, h("td", { colspan: 5 }, h("span", { class: "state bad" }, "does not respond"), h("small", {}, withCode(member.why))));
     return h("tr", { class: member.mode === "leader" ? "leader" : null }, name,
         h("td", {}, h("span", { class: member.mode === "leader" ? "state leads" : "state" }, member.mode === "leader" ? "leads" : member.mode),
             member.voter ? null : h("small", {}, "no vote"), member.drained ? h("small", {}, "drained") : null),

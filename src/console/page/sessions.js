@@ -1,5 +1,5 @@
 // sessions.js -- lists the sessions at all servers and the connections of this one, and shows what a session holds.
-import { h, number, span, milliseconds, plural, treeLink, watched } from "./dom.js";
+import { h, endpoint, number, span, milliseconds, plural, treeLink, watched } from "./dom.js";
 import * as api from "./api.js";
 import { sentence } from "./dialogs.js";
 import { openAll } from "./all_sessions.js";
@@ -7,7 +7,7 @@ import { kickButton } from "./survey.js";
 
 function row(session, now) {
     return h("tr", {}, h("th", { scope: "row" }, session.session === "0x0" ? "none yet" : h("a", { href: `#/sessions/${session.session}` }, session.session)),
-        h("td", {}, `${session.address}${session.port > 0 ? `:${session.port}` : ""}`, h("small", {}, `for ${span(now - session.since)}`)),
+        h("td", {}, endpoint(session.address, session.port), h("small", {}, `for ${span(now - session.since)}`)),
         h("td", { class: "number" }, number(session.ephemerals)),
         h("td", { class: "number wide" }, number(session.received)),
         h("td", { class: "number wide" }, milliseconds(session.latency_ms), h("small", {}, `max ${milliseconds(session.latency_max_ms)}`)),

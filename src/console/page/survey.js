@@ -1,5 +1,5 @@
 // survey.js -- what the views share that ask all servers: asking again and again, tables, and how a client is shown.
-import { h, fill, plural, short } from "./dom.js";
+import { h, endpoint, fill, plural, short } from "./dom.js";
 import * as api from "./api.js";
 import { openForm, openLogin, sentence } from "./dialogs.js";
 
@@ -68,13 +68,9 @@ export function share(text, part, whole) {
     return [h("b", {}, text), h("span", { class: "share", "aria-hidden": "true" }, bar)];
 }
 
-function addressOf({ address, port }) {
-    return !port ? address : address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
-}
-
 /** Address and identity of CLIENT, and below them its session and server. */
 export function clientCell(client) {
-    return [client.address ? addressOf(client) : h("span", { class: "faint" }, client.session ? "not connected" : "no session"),
+    return [client.address ? endpoint(client.address, client.port) : h("span", { class: "faint" }, client.session ? "not connected" : "no session"),
         client.identity ? [" ", h("span", { class: "identity" }, short(client.identity, 40))] : null,
         h("small", {}, client.session ? h("a", { href: `#/sessions/${client.session}` }, client.session) : client.address ? "closed connections" : null,
             client.server === null ? null : ` at server ${client.server}`)];
@@ -90,7 +86,7 @@ function outcome(result) {
 export function kickButton(client, done) {
     const option = (value, words) => h("label", { class: "option" }, h("input", { type: "radio", name: "close", value, checked: value === "" }), h("span", {}, words));
     const ask = () => openForm(`Kick ${client.session}?`, [
-        client.address ? h("p", { class: "name" }, addressOf(client), client.identity ? [", ", short(client.identity)] : null) : null,
+        client.address ? h("p", { class: "name" }, endpoint(client.address, client.port), client.identity ? [", ", short(client.identity)] : null) : null,
         option("", ["Expire the session", h("small", {}, client.ephemerals === undefined ? "Its ephemeral znodes are deleted" : `${plural(client.ephemerals, "ephemeral znode is deleted", "ephemeral znodes are deleted")}`,
             ", which releases any locks, even if the client is still running.")]),
         option("1", ["Only close its connection", h("small", {}, "The client may connect again, and keeps its session.")]),
