@@ -58,22 +58,22 @@ def value(box, port, path):
 
 @scene('recovery.md')
 def recovery(reader, box):
-    reader.read_to('zktool history')
+    reader.read_to('zkserver pseudo-cluster stop &&')
     box.run('zkcli -q -server localhost:2193 stat /late')
+
+    reader.type('zkserver pseudo-cluster stop &&')
+    assert list(box.path('pseudo-cluster').glob('*/data/version-2')) == []
+    assert reader.type('zkcli -q -server localhost:2191 ls /').split() == ['early', 'zookeeper']
+
+    reader.read_to('zktool history')
     box.repeat("zktool history /shop pseudo-cluster/1/zoo.cfg | grep 'delete /shop '")  # a follower's log may lag
     assert 'shop' not in box.run('zkcli -q -server localhost:2191 ls /')
     reader.answer('zktool restore-subtree', '(yes/no) ', 'yes')
-    assert [value(box, port, '/shop/config/limit') for port in (2191, 2192, 2193)] == ['100'] * 3
-
-    reader.type('rm -r')
-    assert list(box.path('pseudo-cluster').glob('*/data/version-2')) == []
-    reader.type('zkcli -q -server localhost:2191 get /saved')
     box.run('zkcli -q -server localhost:2192 create /after written')
     for port in (2191, 2192, 2193):
-        assert [value(box, port, path) for path in ('/saved', '/shop/config/limit', '/after')] == [
-            'before the loss', '100', 'written']
+        assert [value(box, port, path) for path in ('/shop/config/limit', '/after')] == ['100', 'written']
 
-    reader.type('zkServer.sh status --wait 60 pseudo-cluster/2')
+    reader.type('zkserver status --wait 60 pseudo-cluster/2')
     assert value(box, 2192, '/after') == 'written'
 
     box.run('zkServer.sh pseudo-cluster stop && rm -r pseudo-cluster/[13]/data/version-2')  # a majority is lost
@@ -82,7 +82,7 @@ def recovery(reader, box):
 
     box.run('zkServer.sh pseudo-cluster stop')
     damage_a_log(box)
-    reader.type('zkServer.sh start /srv/zk', code=1)
+    reader.type('zkserver start /srv/zk', code=1)
     reader.read_to('zktool restore-damaged')
     box.run('(cd /srv/zk/version-2 && for file in log.* snapshot.*; do mv $file ${file/./-}.damaged; done)')
     reader.read_on()
@@ -138,15 +138,16 @@ def chinese_readme(reader, box):
     box.run('zkServer.sh stop zk/1/zoo.cfg')
 
 
-@scene('admin-http.md', 'metrics.md', 'incidents.md')
+@scene('metrics.md', 'incidents.md')
 def with_a_server(reader, box):
     standalone(box)
     box.repeat('curl -f localhost:8080/readyz')
 
 
-@scene('admin-commands.md')
-def admin_commands(reader, box):
-    with_a_server(reader, box)
+@scene('admin-http.md')
+def admin_port(reader, box):
+    standalone(box, SUPERUSER, 'admin.snapshot.enabled=true', 'admin.restore.enabled=true')
+    box.repeat('curl -f localhost:8080/readyz')
     assert '"connections_shed"' in reader.type("curl -s -H 'Authorization: ip'")
 
 
@@ -157,19 +158,19 @@ def archive(reader, box):
     box.run('zkcli -q create /a')
     box.repeat('zktool get /a /mnt/archive/server.1')
     box.run('zkServer.sh pseudo-cluster stop && rm -r pseudo-cluster/*/data && '
-            'zktool restore-at --at now --to new --ids 1,2,3 /mnt/archive && '
+            'zktool recover --to new --ids 1,2,3 /mnt/archive && '
             'for id in 1 2 3; do mv new/$id pseudo-cluster/$id/data; done && zkServer.sh pseudo-cluster start')
     assert box.run('zkcli -q ls /').split() == ['a', 'zookeeper']
 
 
 @scene('backup.md')
 def backup(reader, box):
-    standalone(box, SUPERUSER, 'admin.snapshot.enabled=true', 'admin.restore.enabled=true')
+    standalone(box, SUPERUSER)
     box.write('super.txt', 'super:PASSWORD\n')
     box.run('zkcli -q', input='create /app\ncreate /app/a\ncreate /app/b\ncreate /app/queue\n'
                               'create -s /app/queue/job- work\ndeleteall /app/queue\n')
-    reader.read_on()
-    assert box.run('zkcli -q ls /copy').split() == ['a', 'b']
+    assert 'create /app/queue/job-0000000000' in reader.type('zktool restore-subtree')
+    assert '[a, b]' in box.run('zktool ls /app new-data')
 
 
 @scene('change-feed.md')

@@ -93,6 +93,7 @@ def test_the_page_works_as_typed_under_load(debs):
     assert room.type(left.pop('Upgrade')).count('is drained') == 3
     assert not pids(room) & before
     room.type([health])
+    restore = left.pop('Restore after lost disks')
     assert left == {}
 
     load.wait_for_progress(4)
@@ -102,6 +103,14 @@ def test_the_page_works_as_typed_under_load(debs):
     for name, address in ADDRESSES.items():
         load.check(read_tree(SimpleNamespace(host=address, port=2281), tls=tls), sessions_kept=True)
         wait_for(lambda: list(room.machines[name].path('/mnt/paddock/archive').glob('*/log.*.gz')), 'an archived log of ' + name)
+
+    room.type(restore[:1])
+    for name in ('zk2', 'zk3'):
+        room.machines[name].run('rm -r /var/lib/paddock/default/*')
+    room.type(restore[1:])
+    for name, address in ADDRESSES.items():
+        room.run(name, 'zkserver status --wait 60')
+        load.check(read_tree(SimpleNamespace(host=address, port=2281), tls=tls), sessions_kept=True)
 
 
 def test_joining_an_ensemble_works_as_typed(debs):
