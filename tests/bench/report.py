@@ -12,6 +12,7 @@ from harness.disruptions import DISRUPTIONS
 COLUMNS = ("paddock", "before", "java", "etcd", "redis")
 OURS, BOTH = ("paddock",), ("paddock", "java")
 PERFORMANCE = ("docs/performance.md",)
+DETAILS = ("docs/developing/measurements.md",)
 BEGIN, END = "<!-- generated from a run of tests/bench/run.sh: %s -->", "<!-- end of generated -->"
 
 
@@ -425,11 +426,11 @@ PUBLISHED = {
     "headline": published_rows(("README.md", *PERFORMANCE), HEADLINE, BOTH),
     "TLS": published_rows(PERFORMANCE, TLS[:2], OURS),
     "memory": published_rows(PERFORMANCE, MEMORY, BOTH),
-    "flood": Published(PERFORMANCE, (flood,), ["beside a flood"]),
-    "reconnections": published_rows(PERFORMANCE, STORMS, OURS),
+    "flood": Published(DETAILS, (flood,), ["beside a flood"]),
+    "reconnections": published_rows(DETAILS, STORMS, OURS),
     "loss of the leader": Published(PERFORMANCE, (lambda results: pauses(results, OURS),), [PAUSE + way for way in DISRUPTIONS]),
-    "threads": Published(PERFORMANCE, (socket_threads,), [threads_name(load) for load, _ in threads.LOADS]),
-    "servers for tests": published_rows(PERFORMANCE, FOR_TESTS, OURS),
+    "threads": Published(DETAILS, (socket_threads,), [threads_name(load) for load, _ in threads.LOADS]),
+    "servers for tests": published_rows(DETAILS, FOR_TESTS, OURS),
     "capacity": Published(("docs/sizing.md",), SECTIONS["capacity"], ["capacity"]),
     "capacity model": Published(("docs/developing/benchmarks.md",), SECTIONS["capacity model"], ["capacity"]),
 }

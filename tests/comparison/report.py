@@ -1,4 +1,4 @@
-"""report.py -- writes the results of run.py into docs/failover.md."""
+"""report.py -- writes the results of run.py into docs/developing/measurements.md."""
 
 import json
 import re
@@ -8,7 +8,7 @@ from comparison.faults import SCENARIOS
 from harness.options import ROOT
 
 RESULTS = Path(ROOT, 'build-test/comparison')
-PAGE = Path(ROOT, 'docs/failover.md')
+PAGE = Path(ROOT, 'docs/developing/measurements.md')
 HEADINGS = ('scenario', 'servers', 'other clients: read', 'write', 'affected clients: read', 'write', 'disconnects',
             'expired sessions')
 

@@ -104,12 +104,12 @@ def upgrade(reader, box):
     def replaced():
         return box.run('ls -l /proc/[0-9]*/exe 2>/dev/null', code=None).count('zkserver (deleted)')
 
-    reader.type('zkServer.sh pseudo-cluster 3')
+    reader.type('zkserver pseudo-cluster 3')
     load = Load(addresses(2191), pause=0.02, timeout=40)
     reader.read_to('zkserver --check')
     box.run('cp build/bin/zkserver new && mv new build/bin/zkserver')
     assert replaced() == 3
-    reader.type('zkServer.sh status')
+    reader.type('zkserver status')
     settle(box)
     reader.read_on()
     assert replaced() == 0
@@ -134,7 +134,7 @@ def readme(reader, box):
 @scene('README.zh-CN.md')
 def chinese_readme(reader, box):
     readme(reader, box)
-    reader.type('zkServer.sh pseudo-cluster status')
+    reader.type('zkserver pseudo-cluster status')
     box.run('zkServer.sh stop zk/1/zoo.cfg')
 
 
@@ -207,13 +207,13 @@ def console(reader, box):
 
 @scene('ensemble.md')
 def ensemble(reader, box):
-    reader.type('zkServer.sh stop')
+    reader.type('zkserver stop')
     box.repeat('zkserver ready pseudo-cluster/1/zoo.cfg && zkserver ready pseudo-cluster/2/zoo.cfg')
-    reader.type('zkServer.sh pseudo-cluster status', code=1)
+    reader.type('zkserver pseudo-cluster status', code=1)
     box.run('echo 3 >pseudo-cluster/2/data/myid')
-    reader.type('zkServer.sh pseudo-cluster check', code=1)
+    assert 'both are server 3' in reader.type('zkserver pseudo-cluster check', code=1)
     box.write('zoo.cfg', reader.page.block('tickTime'))
-    reader.try_mention('zkServer-initialize.sh --configfile=zoo.cfg --myid=1')
+    reader.try_mention('zkserver initialize --configfile=zoo.cfg --myid=1')
     assert box.path('/var/lib/paddock/default/myid').read_text().strip() == '1'
 
 
@@ -266,12 +266,12 @@ def maintenance(reader, box):
     box.run('ZOOCFGDIR=$PWD/pseudo-cluster/1')
     for _ in range(6):
         connect(','.join(addresses(2181)), timeout=40)
-    reader.type('zkServer.sh --check &&')
+    reader.type('zkserver --check &&')
     settle(box)
-    reader.type('zkServer.sh drain')
+    reader.type('zkserver drain')
     box.run('zkServer.sh undrain && zkServer.sh handover 3')
     settle(box)
-    reader.type('zkServer.sh handover')
+    reader.type('zkserver handover')
     settle(box)
 
 
