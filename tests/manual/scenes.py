@@ -242,10 +242,6 @@ def history(reader, box):
 def install(reader, box):
     for _ in range(3):
         reader.interrupt('build/bin/zkserver', after='Snapshot loaded')
-    standalone(box, path='/etc/paddock/default/zoo.cfg')
-    box.run('ZOOCFGDIR=/etc/paddock/default')
-    reader.try_mention('zkserver --help')
-    reader.try_mention('zkserver live')
 
 
 @scene('limits.md')
@@ -279,7 +275,7 @@ def maintenance(reader, box):
 def migration(reader, box):
     three_servers(box, folder='zk')
     box.run('zkServer.sh stop zk/1/zoo.cfg')
-    reader.read_to('zkserver shadow')
+    reader.read_to('zkServer.sh shadow')
     Load(addresses(2181), count=1, pause=0.1, timeout=40)
 
 

@@ -1,4 +1,4 @@
-"""Walks the table of access paths in docs/security.md, under each way of closing a server.
+"""Walks the table of access paths in docs/developing/security-internals.md, under each way of closing a server.
 
 For each row, somebody who lacks what closes the server must get nothing, unless the table says `no`; somebody who has
 it must get through. A row without an attempt in ways.py fails, and so does a request of the console that no row names.
@@ -26,7 +26,7 @@ ELSEWHERE = {'ports between servers': 'test_quorum_tls.py, test_quorum_sasl.py',
 
 def table():
     """The rows by the words before the colon in their first cell; each is a dict by the heads of the columns."""
-    section = Path(options.ROOT, 'docs/security.md').read_text().partition('## Access paths')[2]
+    section = Path(options.ROOT, 'docs/developing/security-internals.md').read_text().partition('## Access paths')[2]
     heads, _, *rows = [[cell.strip() for cell in line.strip('|').split('|')]
                        for line in section.partition('\n## ')[0].splitlines() if line.startswith('|')]
     return {row[0].partition(':')[0]: dict(zip(heads, row)) for row in rows}
