@@ -17,7 +17,7 @@
  * The thread that keeps an exchange after its handler has returned holds it (zk_http_hold) until it is done
  * with it.  Calls that write to an exchange whose client has gone do nothing.
  *
- * An answer from the facts of the main thread: admin/http_answer.h. */
+ * An answer from the facts of the main thread: admin/http_inquiry.h. */
 #ifndef ZK_HTTP_HTTP_H
 #define ZK_HTTP_HTTP_H
 

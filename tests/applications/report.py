@@ -1,4 +1,4 @@
-"""Writes the results of the application tests, on Paddock and on ZooKeeper, into docs/applications.md."""
+"""Writes the results of the application tests, on Paddock and on ZooKeeper, into docs/developing/measurements.md."""
 
 import json
 import re
@@ -32,7 +32,7 @@ def main():
     rows = [['application', 'servers', *DISRUPTIONS], ['---'] * (len(DISRUPTIONS) + 2),
             *(row(application, server) for application in APPLICATIONS for server in ('Paddock', 'ZooKeeper'))]
     table = ''.join('| %s |\n' % ' | '.join(cells) for cells in rows)
-    page = ROOT / 'docs/applications.md'
+    page = ROOT / 'docs/developing/measurements.md'
     page.write_text(re.sub(r'(?s)(?<=report\.py -->\n).*?(?=<!-- end)', '\n%s\n' % table, page.read_text()))
 
 
