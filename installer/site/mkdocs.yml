@@ -15,6 +15,7 @@ theme:
     - {media: "(prefers-color-scheme: light)", scheme: default, primary: teal}
     - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: teal}
 extra_css: [site.css]
+extra_javascript: [search.js]
 plugins:
   - search:
       pipeline: [stopWordFilter, trimmer] # no stemmer: queries are not stemmed, so "migration" would find nothing

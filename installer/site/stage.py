@@ -70,7 +70,8 @@ def stage(checkout: Path, directory: Path) -> None:
             target.write_text(convert(source, site), encoding="utf-8")
         else:
             shutil.copyfile(source, target)
-    shutil.copy(Path(__file__).with_name("site.css"), directory / "docs")
+    for name in ("site.css", "search.js"):
+        shutil.copy(Path(__file__).with_name(name), directory / "docs")
     settings = Path(__file__).with_name("mkdocs.yml").read_text(encoding="utf-8")
     sections = navigation(convert(checkout / "docs/index.md", site))
     (directory / "mkdocs.yml").write_text(f"{settings}nav: {json.dumps(sections)}\n", encoding="utf-8")

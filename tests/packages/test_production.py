@@ -68,7 +68,7 @@ def test_the_page_works_as_typed_under_load(debs):
     room.boot('zk3')
     load.wait_for_progress(4)
     room.type(install, each=['zk3'], replace=('zk1 zk2 zk3', 'zk3'))
-    assert 'warning' not in room.type(left.pop('Replace a machine'), SUPER)
+    assert 'warning' not in room.type(left.pop('Replace a server or a dead machine'), SUPER)
     room.type([health])
 
     before = pids(room)
@@ -78,7 +78,7 @@ def test_the_page_works_as_typed_under_load(debs):
     room.type(remove)
     assert admitting(room, 'bob:of-bob') == []
 
-    change = left.pop('Change the CA')
+    change = left.pop('Rotate the CA')
     room.type(change[:4])
     shutil.copy(room.home / 'both.pem', room.home / 'next.pem').rename(trusted)
     room.type(change[4:])
