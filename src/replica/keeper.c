@@ -11,6 +11,9 @@
  * A voter may return as another program and be elected at once.  So a learner never forwards such a write to a leader
  * without the feature.  It closes the connection, and ClickHouse reads the flags again in its next session.
  *
+ * Each of these rules applies to each tier of flags by itself.  The first tier has flags 0 to 4.  The second has the
+ * rest, and needs ZK_ZAB_FEATURE_CHECK_STAT, which earlier releases do not offer.
+ *
  * Facts: ClickHouse's ZooKeeperImpl.cpp (initFeatureFlags); docs/developing/quorum-protocol.md. */
 #include "replica/keeper.h"
 
@@ -26,11 +29,20 @@ enum { COUNT_INTERVAL_MS = 100, COPY_INTERVAL_MS = 1000, SID_BYTES = 8 };
 
 #define NOBODY INT64_C(-1)
 
-/* What the leader tells its learners. */
-typedef struct keeper_census {
+enum { TIER_BASIC, TIER_CHECK_STAT, TIERS };
+
+static const uint32_t tier_features[TIERS] = {ZK_ZAB_FEATURE_KEEPER, ZK_ZAB_FEATURE_KEEPER | ZK_ZAB_FEATURE_CHECK_STAT};
+
+/* Which voters support one tier. */
+typedef struct keeper_voters {
     int64_t unable; /* a voter; NOBODY: the flags are announced */
     int32_t count;
     int64_t able[ZK_VOTERS_MAX];
+} keeper_voters_t;
+
+/* What the leader tells its learners. */
+typedef struct keeper_census {
+    keeper_voters_t tiers[TIERS];
 } keeper_census_t;
 
 struct zk_keeper {
@@ -50,118 +62,187 @@ void zk_keeper_destroy(zk_keeper_t *keeper)
     zk_free(keeper);
 }
 
-static bool has_feature(uint32_t features)
+static bool supports(uint32_t features, int tier)
 {
-    return (features & ZK_ZAB_FEATURE_KEEPER) != 0;
+    return (features & tier_features[tier]) == tier_features[tier];
 }
 
-static bool lists(const keeper_census_t *census, int64_t sid)
+static bool lists(const keeper_voters_t *voters, int64_t sid)
 {
-    for (int32_t i = 0; i < census->count; i++)
-        if (census->able[i] == sid)
+    for (int32_t i = 0; i < voters->count; i++)
+        if (voters->able[i] == sid)
             return true;
     return false;
 }
 
 /* ---- the census ---- */
 
-static void send_census(zk_replica_t *replica, uint64_t link)
+/* Send the tiers that LINK, which has FEATURES, supports; NOBODY separates them. */
+static void send_census(zk_replica_t *replica, uint64_t link, uint32_t features)
 {
-    const keeper_census_t *census = &replica->keeper->census;
-    char data[SID_BYTES * (ZK_VOTERS_MAX + 1)];
-    size_t size = SID_BYTES;
+    zk_buffer_t data = ZK_BUFFER_INIT;
 
-    zk_put_u64(data, (uint64_t)census->unable);
-    for (int32_t i = 0; i < census->count; i++, size += SID_BYTES)
-        zk_put_u64(data + size, (uint64_t)census->able[i]);
-    zk_zab_events_send(replica, link, ZK_PACKET_KEEPER, -1, zk_str_n(data, size), NULL);
+    for (int tier = 0; tier < TIERS && supports(features, tier); tier++) {
+        const keeper_voters_t *voters = &replica->keeper->census.tiers[tier];
+
+        if (tier > 0)
+            zk_write_long(&data, NOBODY);
+        zk_write_long(&data, voters->unable);
+        for (int32_t i = 0; i < voters->count; i++)
+            zk_write_long(&data, voters->able[i]);
+    }
+    if (zk_buffer_size(&data) > 0)
+        zk_zab_events_send(replica, link, ZK_PACKET_KEEPER, -1,
+                           zk_str_n((const char *)zk_buffer_bytes(&data), zk_buffer_size(&data)), NULL);
+    zk_buffer_free(&data);
 }
 
+/* Send the census on the link ONLY; 0: to all learners. */
+static void tell_learners(zk_replica_t *replica, uint64_t only)
+{
+    size_t index = 0;
+    uint32_t features;
+    uint64_t link;
+    int64_t sid;
+
+    while (zk_zab_next_learner(replica->zab, &index, &sid, &link, &features))
+        if (only == 0 || link == only)
+            send_census(replica, link, features);
+}
+
+/* The number of tiers that CENSUS announces. */
+static int announced_tiers(const keeper_census_t *census)
+{
+    int tier = 0;
+
+    while (tier < TIERS && census->tiers[tier].unable == NOBODY)
+        tier++;
+    return tier;
+}
+
+/* Log what CENSUS announces, unless the previous census has said the same. */
 static void log_census(const zk_replica_t *replica, const keeper_census_t *census)
 {
-    int64_t master = zk_zab_master(replica->zab);
-    bool is_unclear = census->count == 0 && master >= 0 && master != census->unable; /* of a follower's offer */
+    const zk_keeper_t *keeper = replica->keeper;
+    int tiers = announced_tiers(census), last = tiers < TIERS ? tiers : TIERS - 1;
+    int64_t master = zk_zab_master(replica->zab), unable = census->tiers[last].unable;
+    bool is_unclear = census->tiers[last].count == 0 && master >= 0 && master != unable; /* of a follower's offer */
+    const char *other = is_unclear ? ", or the follower in between," : "";
 
-    if (census->unable == NOBODY)
+    if (keeper->has_census && announced_tiers(&keeper->census) == tiers && keeper->census.tiers[last].unable == unable)
+        return;
+    if (tiers == TIERS)
         zk_info("All voters have keeper.extensions: ClickHouse Keeper's feature flags are announced");
+    else if (tiers == TIER_CHECK_STAT)
+        zk_warn("Only ClickHouse Keeper's feature flags 0 to 4 are announced, so ClickHouse cannot use transactions: "
+                "server %" PRId64 "%s runs an earlier release of Paddock, or has not connected since its upgrade",
+                unable, other);
     else
         zk_warn("ClickHouse Keeper's feature flags are not announced: server %" PRId64
                 "%s is not known to run Paddock with keeper.extensions=true",
-                census->unable, is_unclear ? ", or the follower in between," : "");
+                unable, other);
+}
+
+static bool is_same(const keeper_census_t *one, const keeper_census_t *other)
+{
+    for (int tier = 0; tier < TIERS; tier++) {
+        const keeper_voters_t *a = &one->tiers[tier], *b = &other->tiers[tier];
+
+        if (a->unable != b->unable || a->count != b->count || memcmp(a->able, b->able, sizeof(a->able)) != 0)
+            return false;
+    }
+    return true;
 }
 
 /* Go by CENSUS, and pass it on if it is news. */
 static void adopt(zk_replica_t *replica, const keeper_census_t *census)
 {
     zk_keeper_t *keeper = replica->keeper;
-    size_t index = 0;
-    uint32_t features;
-    uint64_t link;
-    int64_t sid;
 
-    if (!keeper->has_census || census->unable != keeper->census.unable)
-        log_census(replica, census);
-    else if (census->count == keeper->census.count &&
-             memcmp(census->able, keeper->census.able, sizeof(census->able)) == 0)
+    if (keeper->has_census && is_same(census, &keeper->census))
         return;
+    log_census(replica, census);
     keeper->census = *census;
     keeper->has_census = true;
-    while (zk_zab_next_learner(replica->zab, &index, &sid, &link, &features))
-        if (has_feature(features))
-            send_census(replica, link);
+    tell_learners(replica, 0);
 }
 
-static bool is_able(const zk_replica_t *replica, int64_t sid)
+static bool is_able(const zk_replica_t *replica, int64_t sid, int tier)
 {
     uint32_t features;
     uint64_t link;
 
     if (zk_zab_find_learner(replica->zab, sid, &link, &features))
-        return has_feature(features);
-    return sid == replica->options.zab.self || lists(&replica->keeper->census, sid);
+        return supports(features, tier);
+    return sid == replica->options.zab.self || lists(&replica->keeper->census.tiers[tier], sid);
 }
 
-static void count_list(const zk_replica_t *replica, const zk_server_list_t *list, keeper_census_t *census)
+static void count_list(const zk_replica_t *replica, const zk_server_list_t *list, int tier, keeper_voters_t *voters)
 {
     for (int32_t i = 0; list != NULL && i < list->count; i++) {
         int64_t sid = list->members[i].sid;
 
-        if (list->members[i].is_observer || lists(census, sid))
+        if (list->members[i].is_observer || lists(voters, sid))
             continue;
-        if (is_able(replica, sid) && census->count < ZK_VOTERS_MAX)
-            census->able[census->count++] = sid;
+        if (is_able(replica, sid, tier) && voters->count < ZK_VOTERS_MAX)
+            voters->able[voters->count++] = sid;
         else
-            census->unable = sid;
+            voters->unable = sid;
     }
+}
+
+/* A census without able voters, in which each tier names UNABLE. */
+static keeper_census_t empty_census(int64_t unable)
+{
+    keeper_census_t census;
+
+    memset(&census, 0, sizeof(census));
+    for (int tier = 0; tier < TIERS; tier++)
+        census.tiers[tier].unable = unable;
+    return census;
 }
 
 static void count_voters(zk_replica_t *replica)
 {
-    keeper_census_t census = {.unable = NOBODY};
+    keeper_census_t census;
 
     if (replica->role != ZK_ROLE_LEADER || !replica->options.in_ensemble || !replica->options.has_keeper_extensions)
         return;
-    count_list(replica, zk_zab_servers(replica->zab), &census);
-    count_list(replica, zk_zab_next_servers(replica->zab), &census);
+    census = empty_census(NOBODY);
+    for (int tier = 0; tier < TIERS; tier++) {
+        count_list(replica, zk_zab_servers(replica->zab), tier, &census.tiers[tier]);
+        count_list(replica, zk_zab_next_servers(replica->zab), tier, &census.tiers[tier]);
+    }
     adopt(replica, &census);
 }
 
 void zk_keeper_begin_role(zk_replica_t *replica)
 {
-    keeper_census_t census = {.unable = zk_zab_leader(replica->zab)};
+    keeper_census_t census = empty_census(zk_zab_leader(replica->zab));
 
     count_voters(replica);
     if (replica->role != ZK_ROLE_LEARNER || !replica->options.has_keeper_extensions)
         return;
-    if (has_feature(zk_zab_leader_features(replica->zab)))
+    if (supports(zk_zab_leader_features(replica->zab), TIER_BASIC))
         zk_zab_events_send(replica, 0, ZK_PACKET_KEEPER, -1, ZK_STR_NULL, NULL);
     else
         adopt(replica, &census);
 }
 
+/* Read one tier, and the separator after it. */
+static void read_voters(keeper_voters_t *voters, zk_reader_t *reader)
+{
+    int64_t sid;
+
+    voters->unable = zk_read_long(reader);
+    while (zk_reader_left(reader) >= SID_BYTES && (sid = zk_read_long(reader)) != NOBODY)
+        if (voters->count < ZK_VOTERS_MAX)
+            voters->able[voters->count++] = sid;
+}
+
 void zk_keeper_packet(zk_replica_t *replica, uint64_t link, zk_str_t data)
 {
-    keeper_census_t census = {.count = 0};
+    keeper_census_t census = empty_census(zk_zab_leader(replica->zab)); /* for a tier that the leader does not send */
     zk_reader_t reader = zk_reader(data.data, zk_str_size(data));
 
     if (!replica->options.has_keeper_extensions)
@@ -169,14 +250,14 @@ void zk_keeper_packet(zk_replica_t *replica, uint64_t link, zk_str_t data)
     if (link != 0) {
         count_voters(replica);
         if (replica->keeper->has_census)
-            send_census(replica, link);
+            tell_learners(replica, link);
         return;
     }
-    census.unable = zk_read_long(&reader);
-    while (zk_reader_left(&reader) >= SID_BYTES && census.count < ZK_VOTERS_MAX)
-        census.able[census.count++] = zk_read_long(&reader);
-    if (!reader.failed)
-        adopt(replica, &census);
+    if (zk_reader_left(&reader) < SID_BYTES)
+        return;
+    for (int tier = 0; tier < TIERS && zk_reader_left(&reader) >= SID_BYTES; tier++)
+        read_voters(&census.tiers[tier], &reader);
+    adopt(replica, &census);
 }
 
 /* ---- /keeper ---- */
@@ -207,19 +288,32 @@ void zk_keeper_tick(zk_replica_t *replica)
     look_for_copy(replica);
 }
 
+/* The flags that a new session reads; null: none. */
+static zk_str_t announced_flags(const zk_replica_t *replica)
+{
+    enum {
+        BASIC = ZK_KEEPER_FILTERED_LIST | ZK_KEEPER_MULTI_READ | ZK_KEEPER_CHECK_NOT_EXISTS |
+                ZK_KEEPER_CREATE_IF_NOT_EXISTS | ZK_KEEPER_REMOVE_RECURSIVE,
+        FIRST = BASIC | ZK_KEEPER_CHECK_STAT | ZK_KEEPER_PERSISTENT_WATCHES,
+        SECOND = ZK_KEEPER_CREATE_WITH_STATS | ZK_KEEPER_LIST_WITH_STAT_AND_DATA | ZK_KEEPER_CREATE_CONTAINER
+    };
+    /* ClickHouse may look at one byte more than its flags need. */
+    static const uint8_t basic[] = {BASIC, 0}, without_ttl[] = {FIRST, SECOND, 0},
+                         all[] = {FIRST, SECOND | ZK_KEEPER_CREATE_TTL, 0};
+    const zk_keeper_t *keeper = replica->keeper;
+    int tiers = !replica->options.in_ensemble ? TIERS : keeper->has_census ? announced_tiers(&keeper->census) : 0;
+
+    if (tiers < TIERS)
+        return tiers == 0 ? ZK_STR_NULL : zk_str_n((const char *)basic, sizeof(basic));
+    return zk_str_n((const char *)(replica->options.extended_types_enabled ? all : without_ttl), sizeof(all));
+}
+
 bool zk_keeper_serves(zk_replica_t *replica, zk_str_t path, zk_str_t *data)
 {
-    /* ClickHouse may look at one byte more than its flags need. */
-    static const uint8_t flags[] = {ZK_KEEPER_FILTERED_LIST | ZK_KEEPER_MULTI_READ | ZK_KEEPER_CHECK_NOT_EXISTS |
-                                        ZK_KEEPER_CREATE_IF_NOT_EXISTS | ZK_KEEPER_REMOVE_RECURSIVE,
-                                    0};
-    const zk_keeper_t *keeper = replica->keeper;
-
     *data = ZK_STR_NULL;
     if (!zk_str_equal_c(path, ZK_KEEPER_FLAGS_PATH))
         return zk_str_equal_c(path, ZK_KEEPER_VERSION_PATH);
-    if (!replica->options.in_ensemble || (keeper->has_census && keeper->census.unable == NOBODY))
-        *data = zk_str_n((const char *)flags, sizeof(flags));
+    *data = announced_flags(replica);
     return true;
 }
 
@@ -237,18 +331,24 @@ zk_multi_kind_t zk_keeper_multi_kind(const zk_replica_t *replica, zk_multi_kind_
     return kind == ZK_MULTI_READ ? ZK_MULTI_KEEPER_READ : ZK_MULTI_KEEPER_WRITE;
 }
 
-/* Is this write one of Keeper's, or a multi with one? */
-static bool is_extended(const zk_write_request_t *write)
+static uint32_t features_for(int32_t type)
 {
+    return zk_opcode(type)->is_keeper ? tier_features[type == ZK_OP_CHECK_STAT ? TIER_CHECK_STAT : TIER_BASIC] : 0;
+}
+
+/* The features that a link needs to carry WRITE. */
+static uint32_t needed_features(const zk_write_request_t *write)
+{
+    uint32_t features = features_for(write->type);
+
     for (int32_t i = 0; write->type == ZK_OP_MULTI && i < write->list.count; i++)
-        if (zk_opcode(write->list.ops[i].type)->is_keeper)
-            return true;
-    return zk_opcode(write->type)->is_keeper;
+        features |= features_for(write->list.ops[i].type);
+    return features;
 }
 
 bool zk_keeper_admit(zk_replica_t *replica, zk_replica_client_t *client, const zk_write_request_t *write)
 {
-    if (has_feature(zk_zab_leader_features(replica->zab)) || !is_extended(write))
+    if ((needed_features(write) & ~zk_zab_leader_features(replica->zab)) == 0)
         return true;
     zk_log_message_unable_leader(replica, client);
     zk_replica_client_finish(replica, client);
@@ -257,8 +357,8 @@ bool zk_keeper_admit(zk_replica_t *replica, zk_replica_client_t *client, const z
 
 bool zk_keeper_suits_learner(zk_replica_t *replica, int64_t sid, const zk_write_request_t *write)
 {
-    uint32_t features;
+    uint32_t needed = needed_features(write), features;
     uint64_t link;
 
-    return !is_extended(write) || (zk_zab_find_learner(replica->zab, sid, &link, &features) && has_feature(features));
+    return needed == 0 || (zk_zab_find_learner(replica->zab, sid, &link, &features) && (needed & ~features) == 0);
 }

@@ -6,8 +6,8 @@
  * in one step.
  *
  * Txns are applied meanwhile: a scan of the tree (tree/scan.h) lists what was there at the start.  Only a long
- * multiRead makes them wait, because it reads many znodes as of one zxid, and a long setWatches, because events must
- * come in the order of changes; they are carried out before the others.
+ * multiRead and a list with stats or data make them wait, because they read many znodes as of one zxid, and a long
+ * setWatches, because events must come in the order of changes; they are carried out before the others.
  *
  * If their responses take too much memory, the first ones are sent while txns still wait.  Those clients stay paused
  * until txns are applied again; otherwise their next multiReads could delay writes forever.
@@ -63,11 +63,13 @@ typedef struct zk_long_read {
     zk_str_t path; /* in `body`; for getEphemerals a prefix */
     int32_t count; /* names or znodes so far */
     bool is_too_long;
-    bool is_forbidden; /* the filter has met a child that may not be read */
-    uint8_t filter;
-    bool wants_stat;
-    zk_stat_t stat;
+    bool is_forbidden; /* the list has met a child that may not be read */
+    int32_t list_type; /* of the request, or of the multiRead's operation whose list is read */
+    zk_list_options_t list;
+    zk_stat_t stat; /* of the list's parent */
     zk_reply_parts_t reply;
+    zk_reply_parts_t stats, values; /* the details of the children so far; they follow all names in the reply */
+    int64_t step_cost;              /* of those details, in this step */
     bool is_running; /* it has had its first turn */
     bool has_begun_to_send;
     size_t queued_bytes; /* in the client's outbox, between this response and its next long read */
@@ -82,7 +84,6 @@ typedef struct zk_long_read {
     /* multiRead */
     zk_reader_t ops; /* at the next one, in `body` */
     int32_t ops_left;
-    int32_t list_type;  /* of the operation whose list is read */
     size_t count_at;    /* of that list, in the last of the kept parts */
     size_t kept_parts;  /* what the answer had before the list that is read */
     size_t kept_size;   /* of the last of them */
@@ -115,7 +116,8 @@ static bool sets_watches(const zk_long_read_t *read)
 /* Do txns wait while READ is read? */
 static bool freezes(const zk_long_read_t *read)
 {
-    return read->phase == PHASE_READ && (read->type == ZK_OP_MULTI_READ || sets_watches(read));
+    return read->phase == PHASE_READ &&
+           (read->type == ZK_OP_MULTI_READ || read->type == ZK_OP_DETAILED_LIST || sets_watches(read));
 }
 
 /* Count SIZE more bytes of output that READ keeps while it waits.  Returns false if its client is muted instead. */
@@ -163,16 +165,81 @@ static void add_text(zk_long_read_t *read, zk_str_t text)
     read->count++;
 }
 
-static void add_name(void *baton, const zk_znode_t *znode)
+static void add_details(zk_long_read_t *read, const zk_znode_t *child)
+{
+    zk_buffer_t *part;
+    size_t size;
+
+    if (read->list.with_stat) {
+        part = zk_reply_parts_open(&read->stats);
+        size = zk_buffer_size(part);
+        zk_reply_put_znode(part, child);
+        zk_reply_parts_count(&read->stats, part, size);
+    }
+    if (read->list.with_data) {
+        part = zk_reply_parts_open(&read->values);
+        size = zk_buffer_size(part);
+        zk_write_str(part, zk_znode_data(child));
+        zk_reply_parts_count(&read->values, part, size);
+    }
+    read->is_too_long |=
+        read->reply.bytes + read->stats.bytes + read->values.bytes > read->replica->options.limits.reply_bytes;
+}
+
+static void add_child(void *baton, const zk_znode_t *child)
 {
     zk_long_read_t *read = baton;
-    zk_code_t code = ZK_CODE_OK;
+    zk_code_t code = zk_read_filter(read->replica, read->identities, read->list, child);
+    bool is_listed = code == ZK_CODE_OK && !read->is_forbidden;
 
-    if (read->filter != ZK_FILTER_ALL)
-        code = zk_read_filter(read->replica, read->identities, read->filter, znode);
     read->is_forbidden |= code == ZK_CODE_NO_AUTH;
-    if (code == ZK_CODE_OK && !read->is_forbidden)
-        add_text(read, zk_znode_name(znode));
+    if (is_listed)
+        add_text(read, zk_znode_name(child));
+    if (!zk_list_has_details(read->list))
+        return;
+    read->step_cost += zk_read_child_cost(read->list, child);
+    if (is_listed)
+        add_details(read, child);
+}
+
+/* Scan for one step.  Returns whether there is more to read; there is not after a failure. */
+static bool scan_on(zk_long_read_t *read)
+{
+    int32_t cost_max = read->replica->options.read_step_cost;
+    bool has_details = zk_list_has_details(read->list), has_more;
+
+    read->step_cost = 0;
+    do /* one child at a time if it has details, because its data can cost most of a step */
+        has_more = zk_scan_step(read->scan, has_details ? 1 : (uint32_t)cost_max) && !read->is_too_long &&
+                   !read->is_forbidden;
+    while (has_more && has_details && read->step_cost < cost_max);
+    return has_more;
+}
+
+/* Append what follows the names of a child list. */
+static void end_children(zk_long_read_t *read)
+{
+    zk_reply_parts_t *reply = &read->reply;
+
+    if (read->list_type != ZK_OP_GET_CHILDREN)
+        zk_reply_put_stat(zk_reply_parts_open(reply), &read->stat);
+    if (read->list_type == ZK_OP_DETAILED_LIST) {
+        zk_write_int(zk_reply_parts_open(reply), read->list.with_stat ? read->count : 0);
+        zk_reply_parts_append(reply, &read->stats);
+        zk_write_int(zk_reply_parts_open(reply), read->list.with_data ? read->count : 0);
+        zk_reply_parts_append(reply, &read->values);
+    }
+    zk_reply_parts_sum(reply);
+}
+
+static void end_scan(zk_long_read_t *read)
+{
+    zk_scan_end(read->scan);
+    read->scan = NULL;
+    if (read->is_too_long || read->is_forbidden) {
+        zk_reply_parts_clear(&read->stats);
+        zk_reply_parts_clear(&read->values);
+    }
 }
 
 static void add_path(void *baton, const zk_znode_t *znode)
@@ -216,26 +283,21 @@ static void begin_list(zk_long_read_t *read, zk_reader_t reader)
     }
     if (zk_read_bool(&reader))
         zk_replica_watch_add(replica, read->client, read->path, ZK_WATCH_CHILD);
-    if (read->type == ZK_OP_FILTERED_LIST)
-        read->filter = zk_keeper_read_filter(&reader);
-    read->wants_stat = read->type != ZK_OP_GET_CHILDREN;
+    read->list_type = read->type;
+    read->list = zk_keeper_read_list_options(read->type, &reader);
     zk_znode_stat(znode, &read->stat);
-    read->scan = zk_scan_children(replica->tree, znode, add_name, read);
+    read->scan = zk_scan_children(replica->tree, znode, add_child, read);
 }
 
 static void end_list(zk_long_read_t *read)
 {
-    zk_buffer_t *part = zk_reply_parts_open(&read->reply);
-    size_t size = zk_buffer_size(part);
-
     zk_reply_parts_put(&read->reply, COUNT_OFFSET, read->count);
-    if (read->type == ZK_OP_GET_CHILDREN || read->wants_stat)
-        zk_read_count(read->replica, read->path,
-                      (size_t)read->reply.bytes - COUNT_OFFSET -
-                          sizeof(int32_t) * ((size_t)read->count + 1));
-    if (read->wants_stat)
-        zk_reply_put_stat(part, &read->stat);
-    zk_reply_parts_count(&read->reply, part, size);
+    if (zk_opcode(read->type)->family != ZK_OP_GET_CHILDREN)
+        return;
+    zk_read_count(read->replica, read->path,
+                  (size_t)(read->reply.bytes + read->stats.bytes + read->values.bytes) - COUNT_OFFSET -
+                      sizeof(int32_t) * ((size_t)read->count + 1));
+    end_children(read);
 }
 
 /* ---- multiRead ---- */
@@ -271,12 +333,12 @@ static int64_t add_operation(zk_long_read_t *read)
         return -1;
     if (one.long_list != NULL) {
         read->list_type = op.type;
-        read->filter = op.filter;
+        read->list = op.list;
         read->count = 0;
         read->count_at = zk_buffer_size(part);
         zk_write_int(part, 0);
         zk_znode_stat(one.long_list, &read->stat);
-        read->scan = zk_scan_children(read->replica->tree, one.long_list, add_name, read);
+        read->scan = zk_scan_children(read->replica->tree, one.long_list, add_child, read);
         read->kept_parts = read->reply.count;
         read->kept_size = size;
     }
@@ -290,13 +352,12 @@ static void end_operation(zk_long_read_t *read)
 {
     zk_reply_parts_t *reply = &read->reply;
 
-    zk_scan_end(read->scan);
-    read->scan = NULL;
+    end_scan(read);
     zk_put_u32(zk_buffer_bytes(&reply->parts[read->kept_parts - 1]) + read->count_at, (uint32_t)read->count);
     if (read->is_too_long || read->is_forbidden)
         zk_reply_parts_cut(reply, read->kept_parts, read->kept_size);
-    else if (read->list_type != ZK_OP_GET_CHILDREN)
-        zk_reply_put_stat(zk_reply_parts_open(reply), &read->stat);
+    else
+        end_children(read);
     if (read->is_forbidden && !read->is_too_long)
         zk_read_put_failure(zk_reply_parts_open(reply), read->client, read->list_type, ZK_CODE_NO_AUTH);
     read->is_forbidden = false;
@@ -309,7 +370,7 @@ static bool read_multi(zk_long_read_t *read)
     int64_t left = read->replica->options.read_step_cost;
 
     if (read->scan != NULL) {
-        if (zk_scan_step(read->scan, (uint32_t)left))
+        if (scan_on(read))
             return true;
         end_operation(read);
         return !read->is_too_long;
@@ -328,12 +389,8 @@ static bool read_multi(zk_long_read_t *read)
 static void end_multi(zk_long_read_t *read)
 {
     /* Clients ignore the results of a failed request, and these might not fit the connection. */
-    if (read->is_too_long && read->reply.bytes > read->replica->options.limits.reply_bytes) {
-        if (read->client->knows_keeper)
-            zk_warn("A multi-read of ClickHouse failed: its response exceeds %d MiB. Give the server more memory, or "
-                    "remove keeper.extensions", (int)(read->reply.bytes >> 20));
+    if (read->is_too_long && read->reply.bytes > read->replica->options.limits.reply_bytes)
         zk_reply_parts_cut(&read->reply, 1, ERR_OFFSET + sizeof(int32_t));
-    }
     if (read->invalid_at >= 0 || read->is_too_long)
         zk_reply_parts_put(&read->reply, ERR_OFFSET, ZK_CODE_MARSHALLING_ERROR);
     zk_multi_end_encode(zk_reply_parts_open(&read->reply));
@@ -375,11 +432,19 @@ static void end_setting(zk_long_read_t *read)
 
 /* ---- the phases ---- */
 
+static void warn_of_size(const zk_long_read_t *read)
+{
+    int64_t limit = read->replica->options.limits.reply_bytes; /* of a list, which may have been taken back */
+
+    zk_warn("A %s of ClickHouse failed: its response exceeds %d MiB. Give the server more memory, or "
+            "remove keeper.extensions", read->type == ZK_OP_MULTI_READ ? "multi-read" : "child list",
+            (int)((read->reply.bytes > limit ? read->reply.bytes : limit) >> 20));
+}
+
 /* Everything is read: complete the answer. */
 static void complete(zk_long_read_t *read)
 {
-    zk_scan_end(read->scan);
-    read->scan = NULL;
+    end_scan(read);
     if (freezes(read))
         read->replica->long_reads->frozen_count--;
     read->phase = PHASE_SEND;
@@ -387,6 +452,8 @@ static void complete(zk_long_read_t *read)
         end_setting(read);
         return;
     }
+    if (read->is_too_long && read->client->knows_keeper)
+        warn_of_size(read);
     if (read->type == ZK_OP_MULTI_READ && !read->is_broken) {
         end_multi(read);
     } else if (read->is_too_long || read->is_broken || read->is_forbidden) {
@@ -409,8 +476,7 @@ static void read_on(zk_long_read_t *read)
     else if (sets_watches(read))
         has_more = set_on(read);
     else
-        has_more = zk_scan_step(read->scan, (uint32_t)read->replica->options.read_step_cost) &&
-                   !read->is_too_long;
+        has_more = scan_on(read);
     if (!has_more)
         complete(read);
 }
@@ -443,6 +509,8 @@ static void end(zk_replica_t *replica, zk_long_read_t *read)
     zk_free(read->body);
     zk_scan_end(read->scan);
     zk_reply_parts_free(&read->reply);
+    zk_reply_parts_free(&read->stats);
+    zk_reply_parts_free(&read->values);
     zk_client_outbox_take_queued(&read->client->outbox, read->queued_bytes, NULL);
     zk_buffer_free(&read->text);
     zk_arena_destroy(read->arena);

@@ -62,6 +62,8 @@ bool zk_prepare_is_ephemeral(const zk_replica_t *replica, const zk_pending_znode
 zk_code_t zk_prepare_check_not_exists(zk_replica_t *replica, const zk_requester_t *requester,
                                       const zk_check_version_request_t *request, zk_txn_body_t *body,
                                       int32_t *txn_type);
+zk_code_t zk_prepare_check_stat(zk_replica_t *replica, const zk_requester_t *requester,
+                                const zk_check_stat_request_t *request, zk_txn_body_t *body, int32_t *txn_type);
 zk_code_t zk_prepare_create_if_not_exists(zk_replica_t *replica, const zk_requester_t *requester,
                                           const zk_create_request_t *request, zk_txn_body_t *body, int32_t *txn_type);
 /* *DELETED receives the paths, parents first, whose deletes come before BODY.  All together take no more than BYTES_MAX

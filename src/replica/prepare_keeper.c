@@ -4,6 +4,7 @@
  * znode exists or not, so it stands for an operation without an effect:
  *
  *   checkNotExists      a check
+ *   checkStat           a check
  *   createIfNotExists   a create, or a check
  *   removeRecursive     a delete for each znode, children first, and then a check, which shows where they end
  *
@@ -12,6 +13,7 @@
 
 #include "replica/replica_internal.h"
 #include "tree/path.h"
+#include "wire/codec.h"
 
 static bool allows(const zk_replica_t *replica, const zk_requester_t *requester, const zk_pending_znode_t *znode,
                    int32_t perm)
@@ -36,6 +38,41 @@ zk_code_t zk_prepare_check_not_exists(zk_replica_t *replica, const zk_requester_
     if (code == ZK_CODE_NO_NODE || code == ZK_CODE_BAD_VERSION)
         return fill_check(request->path, body, txn_type);
     return code == ZK_CODE_OK ? ZK_CODE_NODE_EXISTS : code;
+}
+
+static bool matches(int64_t wanted, int64_t actual)
+{
+    return wanted == -1 || wanted == actual;
+}
+
+/* Compare WANTED with the stat that exists would return for ZNODE. */
+static bool has_stat(const zk_replica_t *replica, const zk_pending_znode_t *znode, const zk_stat_t *wanted)
+{
+    const zk_stat_persisted_t *stored = &znode->stat;
+
+    return matches(wanted->czxid, stored->czxid) && matches(wanted->mzxid, stored->mzxid) &&
+           matches(wanted->ctime, stored->ctime) && matches(wanted->mtime, stored->mtime) &&
+           matches(wanted->version, stored->version) &&
+           matches(wanted->cversion, zk_client_cversion(stored->cversion, znode->num_children)) &&
+           matches(wanted->aversion, stored->aversion) &&
+           matches(wanted->ephemeral_owner, zk_prepare_is_ephemeral(replica, znode) ? stored->ephemeral_owner : 0) &&
+           matches(wanted->data_length, znode->data_length) && matches(wanted->num_children, znode->num_children) &&
+           matches(wanted->pzxid, stored->pzxid);
+}
+
+zk_code_t zk_prepare_check_stat(zk_replica_t *replica, const zk_requester_t *requester,
+                                const zk_check_stat_request_t *request, zk_txn_body_t *body, int32_t *txn_type)
+{
+    zk_code_t code = zk_prepare_check(replica, requester, &request->check, body);
+    zk_reader_t reader = zk_reader(request->stat, ZK_STAT_BYTES);
+    zk_pending_znode_t znode;
+    zk_stat_t wanted;
+
+    if (code != ZK_CODE_OK)
+        return code;
+    ZK_ASSERT(zk_record_decode(&zk_record_stat, &wanted, &reader, NULL));
+    ZK_ASSERT(zk_pending_look(&replica->pending, request->check.path, &znode));
+    return has_stat(replica, &znode, &wanted) ? fill_check(request->check.path, body, txn_type) : ZK_CODE_BAD_VERSION;
 }
 
 zk_code_t zk_prepare_create_if_not_exists(zk_replica_t *replica, const zk_requester_t *requester,

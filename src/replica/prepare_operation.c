@@ -377,6 +377,8 @@ zk_code_t zk_prepare_operation(zk_replica_t *replica, const zk_requester_t *requ
         return zk_config_node_change(replica, requester, &op->request.reconfig, body);
     case ZK_OP_CHECK_NOT_EXISTS_WRITE:
         return zk_prepare_check_not_exists(replica, requester, &op->request.check, body, txn_type);
+    case ZK_OP_CHECK_STAT_WRITE:
+        return zk_prepare_check_stat(replica, requester, &op->request.check_stat, body, txn_type);
     case ZK_OP_CREATE_IF_NOT_EXISTS_WRITE:
         return zk_prepare_create_if_not_exists(replica, requester, &op->request.create, body, txn_type);
     case ZK_OP_MULTI_WRITE:

@@ -20,8 +20,6 @@
 #include "wire/multi.h"
 #include "wire/pages.h"
 
-enum { STAT_BYTES = 68 };
-
 static void fail(const zk_read_t *read, zk_code_t code)
 {
     zk_reply_plain(read->replica, read->client, read->xid, read->zxid, (int32_t)code);
@@ -66,7 +64,7 @@ static const zk_znode_t *find(const zk_read_t *read, zk_str_t path, int32_t perm
 void zk_read_count(zk_replica_t *replica, zk_str_t path, size_t bytes)
 {
     zk_replica_count_usage(replica, ZK_USAGE_READ, path,
-                           (int64_t)(zk_str_size(path) + bytes) + STAT_BYTES);
+                           (int64_t)(zk_str_size(path) + bytes) + ZK_STAT_BYTES);
 }
 
 /* Answer with COUNT, the bytes of SHARED without a copy, and the stat of ZNODE unless that is NULL. */
@@ -197,14 +195,45 @@ static bool is_long(zk_read_t *read, int64_t cost)
     return read->is_long;
 }
 
-zk_code_t zk_read_filter(const zk_replica_t *replica, const zk_identities_t *identities, uint8_t filter,
+/* Does a list with OPTIONS have the names of all children, and nothing else about them? */
+static bool is_plain(zk_list_options_t options)
+{
+    return options.filter == ZK_FILTER_ALL && !zk_list_has_details(options);
+}
+
+static bool passes(uint8_t filter, const zk_znode_t *child)
+{
+    return filter == ZK_FILTER_ALL ||
+           (zk_znode_kind(child, NULL) == ZK_ZNODE_EPHEMERAL) == (filter == ZK_FILTER_EPHEMERAL);
+}
+
+zk_code_t zk_read_filter(const zk_replica_t *replica, const zk_identities_t *identities, zk_list_options_t options,
                          const zk_znode_t *child)
 {
-    bool is_ephemeral = zk_znode_kind(child, NULL) == ZK_ZNODE_EPHEMERAL;
-
+    if (is_plain(options))
+        return ZK_CODE_OK;
     if (!zk_acl_allows(&replica->options.auth, zk_znode_acl(child), ZK_PERM_READ, identities))
         return ZK_CODE_NO_AUTH;
-    return is_ephemeral == (filter == ZK_FILTER_EPHEMERAL) ? ZK_CODE_OK : ZK_CODE_NO_NODE;
+    return passes(options.filter, child) ? ZK_CODE_OK : ZK_CODE_NO_NODE;
+}
+
+int64_t zk_read_child_cost(zk_list_options_t options, const zk_znode_t *child)
+{
+    return 1 + (options.with_stat ? 1 : 0) +
+           (options.with_data ? 1 + (int64_t)zk_str_size(zk_znode_data(child)) / ZK_READ_BYTES_PER_COST : 0);
+}
+
+/* The cost of listing ZNODE with OPTIONS.  Counting stops once it exceeds that of a step. */
+static int64_t list_cost(const zk_read_t *read, const zk_znode_t *znode, zk_list_options_t options)
+{
+    int64_t cost = 0;
+
+    if (!zk_list_has_details(options))
+        return zk_znode_num_children(znode);
+    for (const zk_znode_t *child = zk_znode_first_child(znode);
+         child != NULL && cost <= read->replica->options.read_step_cost; child = zk_znode_next_sibling(child))
+        cost += zk_read_child_cost(options, child);
+    return cost;
 }
 
 /* The znode at PATH if the client may list it with FILTER; otherwise NULL and the error in *CODE. */
@@ -214,12 +243,11 @@ static const zk_znode_t *find_listed(const zk_read_t *read, zk_str_t path, uint8
     return filter > ZK_FILTER_EPHEMERAL ? NULL : find(read, path, ZK_PERM_READ, code);
 }
 
-/* The children of ZNODE that pass FILTER, if they are kept. */
-static const zk_blobs_t *find_kept(const zk_read_t *read, const zk_znode_t *znode, uint8_t filter)
+/* The children of ZNODE that a list with OPTIONS has, if they are kept. */
+static const zk_blobs_t *find_kept(const zk_read_t *read, const zk_znode_t *znode, zk_list_options_t options)
 {
     zk_replica_t *replica = read->replica;
-    const zk_blobs_t *kept =
-        filter == ZK_FILTER_ALL ? zk_kept_list_of(replica->tree, znode, kept_per_step(replica)) : NULL;
+    const zk_blobs_t *kept = is_plain(options) ? zk_kept_list_of(replica->tree, znode, kept_per_step(replica)) : NULL;
 
     if (kept != NULL)
         replica->stats.lists_found_kept++;
@@ -228,9 +256,9 @@ static const zk_blobs_t *find_kept(const zk_read_t *read, const zk_znode_t *znod
     return kept;
 }
 
-/* Append the children that pass FILTER, which KEPT has unless it is NULL; their number goes to *COUNT.  The caller
+/* Append the names for OPTIONS, which KEPT has unless it is NULL; their number goes to *COUNT.  The caller
  * takes them back after an error: -5 if the list is too long for the reply that began at MARK. */
-static zk_code_t put_children(const zk_read_t *read, size_t mark, const zk_znode_t *znode, uint8_t filter,
+static zk_code_t put_children(const zk_read_t *read, size_t mark, const zk_znode_t *znode, zk_list_options_t options,
                               const zk_blobs_t *kept, int32_t *count)
 {
     zk_buffer_t *bytes = read->bytes;
@@ -245,8 +273,7 @@ static zk_code_t put_children(const zk_read_t *read, size_t mark, const zk_znode
         return is_too_long(read, mark) ? ZK_CODE_MARSHALLING_ERROR : ZK_CODE_OK;
     }
     for (child = zk_znode_first_child(znode); child != NULL; child = zk_znode_next_sibling(child)) {
-        zk_code_t code =
-            filter == ZK_FILTER_ALL ? ZK_CODE_OK : zk_read_filter(read->replica, read->identities, filter, child);
+        zk_code_t code = zk_read_filter(read->replica, read->identities, options, child);
 
         if (code == ZK_CODE_NO_NODE)
             continue;
@@ -259,6 +286,36 @@ static zk_code_t put_children(const zk_read_t *read, size_t mark, const zk_znode
     }
     zk_put_u32(zk_buffer_bytes(bytes) + count_at, (uint32_t)*count);
     return ZK_CODE_OK;
+}
+
+/* Append the stats and then the data of the COUNT children that put_children has listed, and whose ACLs it has checked.
+ * A vector that OPTIONS do not ask for is empty.  Fails like put_children. */
+static zk_code_t put_details(const zk_read_t *read, size_t mark, const zk_znode_t *znode, zk_list_options_t options,
+                             int32_t count)
+{
+    const zk_znode_t *first = zk_znode_first_child(znode), *child;
+
+    zk_write_int(read->bytes, options.with_stat ? count : 0);
+    for (child = first; options.with_stat && child != NULL; child = zk_znode_next_sibling(child))
+        if (passes(options.filter, child))
+            zk_reply_put_znode(read->bytes, child);
+    zk_write_int(read->bytes, options.with_data ? count : 0);
+    for (child = first; options.with_data && child != NULL; child = zk_znode_next_sibling(child))
+        if (passes(options.filter, child))
+            zk_write_str(read->bytes, zk_znode_data(child));
+    return is_too_long(read, mark) ? ZK_CODE_MARSHALLING_ERROR : ZK_CODE_OK;
+}
+
+/* Append the body of the response to a list request of TYPE.  The rest is as for put_children. */
+static zk_code_t put_list(const zk_read_t *read, size_t mark, int32_t type, const zk_znode_t *znode,
+                          zk_list_options_t options, const zk_blobs_t *kept, int32_t *count)
+{
+    zk_code_t code = put_children(read, mark, znode, options, kept, count);
+
+    if (code != ZK_CODE_OK || type == ZK_OP_GET_CHILDREN)
+        return code;
+    zk_reply_put_znode(read->bytes, znode);
+    return type == ZK_OP_DETAILED_LIST ? put_details(read, mark, znode, options, *count) : ZK_CODE_OK;
 }
 
 /* Is KEPT sent without a copy?  A list that is too long is refused where it is copied. */
@@ -277,10 +334,11 @@ static void note_list(const zk_read_t *read, zk_str_t path, bool wants_watch, in
         watch(read, path, ZK_WATCH_CHILD);
 }
 
-static void answer_children(zk_read_t *read, zk_str_t path, bool wants_watch, bool wants_stat, uint8_t filter)
+static void answer_children(zk_read_t *read, zk_str_t path, bool wants_watch, int32_t type, zk_list_options_t options)
 {
+    bool wants_stat = type != ZK_OP_GET_CHILDREN;
     zk_code_t code;
-    const zk_znode_t *znode = find_listed(read, path, filter, &code);
+    const zk_znode_t *znode = find_listed(read, path, options.filter, &code);
     const zk_blobs_t *kept;
     size_t mark;
     int32_t count;
@@ -290,24 +348,23 @@ static void answer_children(zk_read_t *read, zk_str_t path, bool wants_watch, bo
         return;
     }
     count = zk_znode_num_children(znode);
-    kept = find_kept(read, znode, filter);
-    if (is_shared(read, kept)) {
+    kept = find_kept(read, znode, options);
+    if (type != ZK_OP_DETAILED_LIST && is_shared(read, kept)) {
         note_list(read, path, wants_watch, count, kept->bytes);
         answer_shared(read, count, kept, wants_stat ? znode : NULL);
         return;
     }
-    if (is_long(read, count))
+    if (is_long(read, list_cost(read, znode, options)))
         return;
     mark = begin(read);
-    code = put_children(read, mark, znode, filter, kept, &count);
+    code = put_list(read, mark, type, znode, options, kept, &count);
     if (code != ZK_CODE_OK) {
         take_back(read, mark);
         fail(read, code);
         return;
     }
-    note_list(read, path, wants_watch, count, zk_buffer_size(read->bytes) - mark - LIST_HEAD_BYTES);
-    if (wants_stat)
-        zk_reply_put_znode(read->bytes, znode);
+    note_list(read, path, wants_watch, count,
+              zk_buffer_size(read->bytes) - mark - LIST_HEAD_BYTES - (wants_stat ? ZK_STAT_BYTES : 0));
     end(read, mark);
 }
 
@@ -556,23 +613,24 @@ void zk_read_put_failure(zk_buffer_t *bytes, const zk_replica_client_t *client, 
 /* Append the body of the result of OP, which reads ZNODE. */
 static zk_code_t put_result(zk_read_t *read, const zk_multi_op_t *op, const zk_znode_t *znode)
 {
-    zk_code_t code = ZK_CODE_OK;
+    int64_t cost;
     int32_t count;
 
     if (op->type == ZK_OP_GET_DATA) {
         zk_write_str(read->bytes, zk_znode_data(znode));
         read->cost += (int64_t)zk_str_size(zk_znode_data(znode)) / ZK_READ_BYTES_PER_COST;
-    } else if (op->type != ZK_OP_EXISTS) {
-        if (zk_znode_num_children(znode) > read->replica->options.read_step_cost) {
-            read->long_list = znode;
-            return ZK_CODE_OK;
-        }
-        read->cost += zk_znode_num_children(znode);
-        code = put_children(read, read->mark, znode, op->filter, find_kept(read, znode, op->filter), &count);
     }
-    if (op->type != ZK_OP_GET_CHILDREN)
+    if (op->type == ZK_OP_GET_DATA || op->type == ZK_OP_EXISTS) {
         zk_reply_put_znode(read->bytes, znode);
-    return code;
+        return ZK_CODE_OK;
+    }
+    cost = list_cost(read, znode, op->list);
+    if (cost > read->replica->options.read_step_cost) {
+        read->long_list = znode;
+        return ZK_CODE_OK;
+    }
+    read->cost += cost;
+    return put_list(read, read->mark, op->type, znode, op->list, find_kept(read, znode, op->list), &count);
 }
 
 /* The response is copied into its connection, so it must fit the share of all connections: three times that of
@@ -595,7 +653,7 @@ bool zk_read_put_operation(zk_read_t *read, const zk_multi_op_t *op)
     if (zk_str_is_null(path) || read->earlier_bytes + (int64_t)(begin_at - read->mark) > multi_read_bytes_max(read))
         return false;
     read->cost++;
-    znode = find_listed(read, path, op->filter, &code);
+    znode = find_listed(read, path, op->list.filter, &code);
     if (znode != NULL) {
         zk_multi_header_encode(read->bytes, op->type, false, 0);
         code = put_result(read, op, znode);
@@ -649,14 +707,12 @@ static void answer_multi_read(zk_read_t *read, zk_reader_t *reader)
 static void answer_path(zk_read_t *read, int32_t type, zk_reader_t *reader)
 {
     zk_str_t path = zk_read_str(reader);
-    uint8_t filter = ZK_FILTER_ALL;
+    zk_list_options_t options;
     bool flag = false;
 
-    if (type == ZK_OP_EXISTS || type == ZK_OP_GET_DATA || type == ZK_OP_GET_CHILDREN ||
-        type == ZK_OP_GET_CHILDREN2 || type == ZK_OP_FILTERED_LIST)
+    if (type == ZK_OP_EXISTS || type == ZK_OP_GET_DATA || zk_opcode(type)->family == ZK_OP_GET_CHILDREN)
         flag = zk_read_bool(reader);
-    if (type == ZK_OP_FILTERED_LIST)
-        filter = zk_keeper_read_filter(reader);
+    options = zk_keeper_read_list_options(type, reader);
     if (reader->failed) {
         fail(read, ZK_CODE_MARSHALLING_ERROR);
         return;
@@ -672,7 +728,8 @@ static void answer_path(zk_read_t *read, int32_t type, zk_reader_t *reader)
     case ZK_OP_GET_CHILDREN:
     case ZK_OP_GET_CHILDREN2:
     case ZK_OP_FILTERED_LIST:
-        answer_children(read, path, flag, type != ZK_OP_GET_CHILDREN, filter);
+    case ZK_OP_DETAILED_LIST:
+        answer_children(read, path, flag, type, options);
         break;
     case ZK_OP_GET_ACL:
         answer_get_acl(read, path);

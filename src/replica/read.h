@@ -44,9 +44,13 @@ bool zk_read_put_operation(zk_read_t *read, const zk_multi_op_t *op);
 /* Append the result of an operation of TYPE in a multiRead of CLIENT that has failed with CODE. */
 void zk_read_put_failure(zk_buffer_t *bytes, const zk_replica_client_t *client, int32_t type, zk_code_t code);
 
-/* Does a list with FILTER, which is not ZK_FILTER_ALL, have CHILD?  -101 if not; -102: the list is refused. */
-zk_code_t zk_read_filter(const zk_replica_t *replica, const zk_identities_t *identities, uint8_t filter,
+/* Does a list with OPTIONS have CHILD?  -101 if not.  -102: the list is denied, because it would show more than the
+ * name of a child that IDENTITIES may not read. */
+zk_code_t zk_read_filter(const zk_replica_t *replica, const zk_identities_t *identities, zk_list_options_t options,
                          const zk_znode_t *child);
+
+/* The cost of CHILD in a list with OPTIONS, in the units of options.read_step_cost. */
+int64_t zk_read_child_cost(zk_list_options_t options, const zk_znode_t *child);
 
 /* Does getEphemerals with PREFIX list PATH? */
 bool zk_read_lists_ephemeral(zk_str_t path, zk_str_t prefix);

@@ -39,11 +39,25 @@ static int64_t estimate_at(zk_replica_t *replica, int32_t type, zk_str_t path)
     return ANSWER_BYTES + (int64_t)znode.num_children * CHILD_BYTES;
 }
 
+/* The same for a read with OPTIONS.  The sizes of the children's data are unknown, so assume what one step can copy: a
+ * larger response is built by long_reads.c, which pauses the client. */
+static int64_t estimate_with(zk_replica_t *replica, int32_t type, zk_str_t path, zk_list_options_t options)
+{
+    int64_t bytes = estimate_at(replica, type, path);
+
+    if (options.with_stat)
+        bytes += (bytes - ANSWER_BYTES) / CHILD_BYTES * ZK_STAT_BYTES;
+    if (options.with_data && bytes > ANSWER_BYTES)
+        bytes += (int64_t)replica->options.read_step_cost * ZK_READ_BYTES_PER_COST;
+    return bytes;
+}
+
 int64_t zk_reply_estimate(zk_replica_t *replica, const zk_replica_client_t *client, int32_t type,
                           zk_reader_t reader)
 {
     zk_multi_request_t multi;
     int64_t bytes = ANSWER_BYTES;
+    zk_str_t path;
     int32_t i;
 
     switch (type) {
@@ -52,6 +66,10 @@ int64_t zk_reply_estimate(zk_replica_t *replica, const zk_replica_client_t *clie
     case ZK_OP_GET_CHILDREN2:
     case ZK_OP_FILTERED_LIST:
         return estimate_at(replica, type, zk_read_str(&reader));
+    case ZK_OP_DETAILED_LIST:
+        path = zk_read_str(&reader);
+        (void)zk_read_bool(&reader);
+        return estimate_with(replica, type, path, zk_keeper_read_list_options(type, &reader));
     case ZK_OP_CHILDREN_PAGE:
         bytes = estimate_at(replica, type, zk_read_str(&reader));
         return bytes < ZK_PAGE_BYTES_MAX ? bytes : ZK_PAGE_BYTES_MAX;
@@ -65,7 +83,7 @@ int64_t zk_reply_estimate(zk_replica_t *replica, const zk_replica_client_t *clie
         if (!zk_multi_decode(&multi, zk_keeper_multi_kind(replica, ZK_MULTI_READ), &i, &reader, replica->arena))
             return ANSWER_BYTES;
         for (i = 0; i < multi.count && bytes < ZK_MULTI_READ_BYTES_MAX; i++)
-            bytes += estimate_at(replica, multi.ops[i].type, multi.ops[i].request.get_data.path);
+            bytes += estimate_with(replica, multi.ops[i].type, multi.ops[i].request.get_data.path, multi.ops[i].list);
         return bytes;
     default:
         return ANSWER_BYTES;

@@ -15,16 +15,21 @@ static size_t part_bytes(size_t number)
     return number < SMALL_PARTS ? PART_BYTES : LARGE_PART_BYTES;
 }
 
+static void reserve_part(zk_reply_parts_t *reply)
+{
+    if (reply->count < reply->capacity)
+        return;
+    reply->capacity = reply->capacity * 2 + 8;
+    reply->parts = zk_realloc(reply->parts, reply->capacity * sizeof(*reply->parts));
+}
+
 zk_buffer_t *zk_reply_parts_open(zk_reply_parts_t *reply)
 {
     size_t count = reply->count;
 
     if (count > 0 && zk_buffer_size(&reply->parts[count - 1]) < part_bytes(count - 1))
         return &reply->parts[count - 1];
-    if (reply->count == reply->capacity) {
-        reply->capacity = reply->capacity * 2 + 8;
-        reply->parts = zk_realloc(reply->parts, reply->capacity * sizeof(*reply->parts));
-    }
+    reserve_part(reply);
     reply->parts[reply->count] = ZK_BUFFER_INIT;
     if (count > 0) /* the first part grows on demand: thousands of replies may wait with only a header */
         zk_buffer_take_large(&reply->parts[count], part_bytes(count) + PART_SPARE_BYTES);
@@ -55,6 +60,17 @@ void zk_reply_parts_cut(zk_reply_parts_t *reply, size_t count, size_t size)
     while (reply->count > count)
         zk_buffer_free(&reply->parts[--reply->count]);
     reply->parts[reply->count - 1].length = size;
+}
+
+void zk_reply_parts_append(zk_reply_parts_t *reply, zk_reply_parts_t *other)
+{
+    for (size_t i = 0; i < other->count; i++) {
+        reserve_part(reply);
+        reply->parts[reply->count++] = other->parts[i];
+    }
+    reply->bytes += other->bytes;
+    other->count = 0;
+    other->bytes = 0;
 }
 
 void zk_reply_parts_clear(zk_reply_parts_t *reply)

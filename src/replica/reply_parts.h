@@ -22,6 +22,8 @@ void zk_reply_parts_sum(zk_reply_parts_t *reply);
 void zk_reply_parts_put(zk_reply_parts_t *reply, size_t offset, int32_t number);
 /* Keep COUNT parts, SIZE bytes of the last of them. */
 void zk_reply_parts_cut(zk_reply_parts_t *reply, size_t count, size_t size);
+/* Move the parts of OTHER to the end of REPLY, without a copy of their bytes. */
+void zk_reply_parts_append(zk_reply_parts_t *reply, zk_reply_parts_t *other);
 /* Remove all parts. */
 void zk_reply_parts_clear(zk_reply_parts_t *reply);
 void zk_reply_parts_free(zk_reply_parts_t *reply);

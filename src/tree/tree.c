@@ -414,7 +414,7 @@ void zk_znode_stat(const zk_znode_t *znode, zk_stat_t *stat)
     stat->ctime = stored.ctime;
     stat->mtime = stored.mtime;
     stat->version = stored.version;
-    stat->cversion = (int32_t)(2U * (uint32_t)stored.cversion - (uint32_t)num_children);
+    stat->cversion = zk_client_cversion(stored.cversion, num_children);
     stat->aversion = stored.aversion;
     stat->ephemeral_owner = owner;
     stat->data_length = (int32_t)zk_str_size(zk_body_data(znode->body));

@@ -92,6 +92,11 @@ zk_str_t zk_znode_data(const zk_znode_t *znode); /* null kept null */
 const zk_acl_list_t *zk_znode_acl(const zk_znode_t *znode);
 void zk_znode_stat(const zk_znode_t *znode, zk_stat_t *stat); /* as clients see it */
 void zk_znode_stat_persisted(const zk_znode_t *znode, zk_stat_persisted_t *stat); /* as stored */
+/* The cversion that clients see.  It counts creations and deletions; the STORED one counts only creations. */
+static inline int32_t zk_client_cversion(int32_t stored, int32_t num_children)
+{
+    return (int32_t)(2U * (uint32_t)stored - (uint32_t)num_children);
+}
 int64_t zk_znode_owner(const zk_znode_t *znode); /* stored ephemeralOwner */
 int64_t zk_znode_mzxid(const zk_znode_t *znode);
 int64_t zk_znode_pzxid(const zk_znode_t *znode);

@@ -1,7 +1,8 @@
 /* keeper.h -- defines the numbers with which ClickHouse Keeper extends the client protocol; its opcodes are in
  * opcodes.def.
  *
- * Facts: ClickHouse's ZooKeeperConstants.h, KeeperFeatureFlags.h and ZooKeeperImpl.cpp; its client 26.7.2. */
+ * Facts: ClickHouse's ZooKeeperConstants.h, KeeperFeatureFlags.h, ZooKeeperCommon.cpp and ZooKeeperImpl.cpp; its
+ * clients 26.7.2 and 26.11.1. */
 #ifndef ZK_WIRE_KEEPER_H
 #define ZK_WIRE_KEEPER_H
 
@@ -18,7 +19,17 @@ enum {
     ZK_KEEPER_MULTI_READ = 0x40,
     ZK_KEEPER_CHECK_NOT_EXISTS = 0x20,
     ZK_KEEPER_CREATE_IF_NOT_EXISTS = 0x10,
-    ZK_KEEPER_REMOVE_RECURSIVE = 0x08
+    ZK_KEEPER_REMOVE_RECURSIVE = 0x08,
+    ZK_KEEPER_CHECK_STAT = 0x02,
+    ZK_KEEPER_PERSISTENT_WATCHES = 0x01
+};
+
+/* The second byte. */
+enum {
+    ZK_KEEPER_CREATE_WITH_STATS = 0x80,
+    ZK_KEEPER_LIST_WITH_STAT_AND_DATA = 0x20,
+    ZK_KEEPER_CREATE_TTL = 0x08,
+    ZK_KEEPER_CREATE_CONTAINER = 0x04
 };
 
 /* The children that a filtered list has. */
@@ -32,12 +43,32 @@ enum {
     ZK_PROTOCOL_TRACING = 12
 };
 
-/* Read the filter of a filtered list. */
-static inline uint8_t zk_keeper_read_filter(zk_reader_t *reader)
-{
-    const uint8_t *filter = zk_read_raw(reader, 1);
+/* What a request for a child list asks for.  All zeros: the names of all children. */
+typedef struct zk_list_options {
+    uint8_t filter;            /* ZK_FILTER_*, or any other number */
+    bool with_stat, with_data; /* the details of each child */
+} zk_list_options_t;
 
-    return filter != NULL ? *filter : ZK_FILTER_ALL;
+/* Read the options that follow the path and the watch flag in a request of TYPE, which may have none. */
+static inline zk_list_options_t zk_keeper_read_list_options(int32_t type, zk_reader_t *reader)
+{
+    zk_list_options_t options = {ZK_FILTER_ALL, false, false};
+
+    if (type == ZK_OP_FILTERED_LIST || type == ZK_OP_DETAILED_LIST) {
+        const uint8_t *filter = zk_read_raw(reader, 1);
+
+        options.filter = filter != NULL ? *filter : ZK_FILTER_ALL;
+    }
+    if (type == ZK_OP_DETAILED_LIST) {
+        options.with_stat = zk_read_bool(reader);
+        options.with_data = zk_read_bool(reader);
+    }
+    return options;
+}
+
+static inline bool zk_list_has_details(zk_list_options_t options)
+{
+    return options.with_stat || options.with_data;
 }
 
 #endif

@@ -17,7 +17,6 @@
 #include "base/status.h"
 #include "wire/code.h"
 #include "wire/codec.h"
-#include "wire/keeper.h"
 
 enum { FIRST_CAPACITY = 8 };
 
@@ -54,6 +53,16 @@ static bool normalise_create(zk_multi_op_t *op)
     return true;
 }
 
+/* Decode the body of the write OP->type. */
+static bool decode_write(zk_multi_op_t *op, zk_reader_t *reader, zk_arena_t *arena)
+{
+    if (!zk_record_decode(zk_opcode(op->type)->request, &op->request, reader, arena))
+        return false;
+    if (op->type == ZK_OP_CHECK_STAT)
+        op->request.check_stat.stat = zk_read_raw(reader, ZK_STAT_BYTES);
+    return !reader->failed;
+}
+
 /* Decode the record of OP->type.  *KIND receives which of the two opcodes allows the operation. */
 static bool decode_op(zk_multi_op_t *op, bool is_keeper, zk_multi_kind_t *kind, zk_reader_t *reader,
                       zk_arena_t *arena)
@@ -61,16 +70,14 @@ static bool decode_op(zk_multi_op_t *op, bool is_keeper, zk_multi_kind_t *kind, 
     const zk_opcode_desc_t *desc = zk_opcode(op->type);
 
     *kind = desc->is_read ? ZK_MULTI_READ : ZK_MULTI_WRITE;
-    op->filter = ZK_FILTER_ALL;
     if (!desc->in_multi && !(is_keeper && desc->in_keeper_multi))
         return false;
     if (!desc->is_read)
-        return zk_record_decode(desc->request, &op->request, reader, arena) &&
+        return decode_write(op, reader, arena) &&
                (desc->family != ZK_OP_CREATE || desc->is_keeper || normalise_create(op));
     op->request.get_data = (zk_get_data_request_t){zk_read_str(reader), false};
     (void)zk_read_bool(reader); /* multiRead sets no watches */
-    if (op->type == ZK_OP_FILTERED_LIST)
-        op->filter = zk_keeper_read_filter(reader);
+    op->list = zk_keeper_read_list_options(op->type, reader);
     return !reader->failed;
 }
 
@@ -174,8 +181,7 @@ void zk_write_request_decode(zk_write_request_t *write, int32_t type, zk_reader_
     } else {
         zk_reader_t start = body;
 
-        write->is_valid = zk_record_decode(desc->request, &write->one.request, &body, arena) &&
-                          !(desc->is_keeper && has_null_path(&write->list));
+        write->is_valid = decode_write(&write->one, &body, arena) && !(desc->is_keeper && has_null_path(&write->list));
         if (desc->has_path)
             write->path = write->is_valid ? write->one.request.delete_.path : zk_read_str(&start);
     }

@@ -12,12 +12,21 @@
 #include "base/arena.h"
 #include "base/buffer.h"
 #include "base/bytes.h"
+#include "wire/keeper.h"
 #include "wire/records.h"
+
+enum { ZK_STAT_BYTES = 68 }; /* of an encoded stat */
+
+/* The stat stays encoded, because it would make every operation of a multi half as large again. */
+typedef struct zk_check_stat_request {
+    zk_check_version_request_t check;
+    const uint8_t *stat; /* ZK_STAT_BYTES in the request */
+} zk_check_stat_request_t;
 
 /* One operation of a multi, with the record of its type. */
 typedef struct zk_multi_op {
     int32_t type; /* a zk_opcode_t, normalised as upstream's reader does */
-    uint8_t filter; /* of a filtered list: ZK_FILTER_*, or any other number; else ZK_FILTER_ALL */
+    zk_list_options_t list; /* of a read */
     union {
         zk_create_request_t create; /* types 1, 15, 19, 502, and the common fields of 21 */
         zk_create_ttl_request_t create_ttl;
@@ -26,7 +35,8 @@ typedef struct zk_multi_op {
         zk_set_acl_request_t set_acl;
         zk_reconfig_request_t reconfig;
         zk_check_version_request_t check; /* also 501 */
-        zk_get_data_request_t get_data; /* multiRead: also 3, 12, 500 */
+        zk_check_stat_request_t check_stat;
+        zk_get_data_request_t get_data; /* multiRead: also 3, 12, 500, 506 */
         zk_get_children_request_t get_children;
     } request;
 } zk_multi_op_t;

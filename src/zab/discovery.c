@@ -237,8 +237,8 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
         config_version = zk_read_long(&reader);
     peer->is_restored = zk_str_size(packet->data) > INFO_BYTES && packet->data.data[INFO_BYTES] == IS_RESTORED;
     peer->features = common_features(zab, packet->data, INFO_BYTES);
-    if (zab->is_observer_master && (zab->learner.features & ZK_ZAB_FEATURE_KEEPER) == 0)
-        peer->features &= ~(uint32_t)ZK_ZAB_FEATURE_KEEPER; /* a follower can only pass such writes on */
+    if (zab->is_observer_master) /* a follower can only pass such writes on */
+        peer->features &= zab->learner.features | ~(uint32_t)(ZK_ZAB_FEATURE_KEEPER | ZK_ZAB_FEATURE_CHECK_STAT);
     if (zab->is_observer_master && (zab->learner.features & ZK_ZAB_FEATURE_HEARTBEAT) != 0 &&
         (zab->learner.features & ZK_ZAB_FEATURE_BYPASS) == 0)
         peer->features &= ~(uint32_t)ZK_ZAB_FEATURE_BYPASS; /* this leader would not wait for lagging reports */

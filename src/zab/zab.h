@@ -83,7 +83,8 @@ enum {
     ZK_ZAB_FEATURE_SURVEY = 1 << 3,      /* so are questions to all members, and their answers */
     ZK_ZAB_FEATURE_KEEPER = 1 << 4,      /* the leader carries out the writes of ClickHouse Keeper */
     ZK_ZAB_FEATURE_BYPASS = 1 << 5,      /* late heartbeats are also exchanged on the election link */
-    ZK_ZAB_FEATURE_JOIN = 1 << 6         /* a snapshot is compressed, and the learner reports its progress */
+    ZK_ZAB_FEATURE_JOIN = 1 << 6,        /* a snapshot is compressed, and the learner reports its progress */
+    ZK_ZAB_FEATURE_CHECK_STAT = 1 << 7   /* with ZK_ZAB_FEATURE_KEEPER: the leader also executes checkStat */
 };
 
 typedef struct zk_zab_options {

@@ -1,8 +1,11 @@
 """chdb_session.py LIBRARY CONFIG FOLDER -- runs ClickHouse as a library: reads a query from each line, and prints its
-result or its error as a line of JSON. A process can open the library only once."""
+result or its error as a line of JSON. A process can open the library only once.
+
+LIBRARY is libchdb.so, or a directory with the Python package chdb."""
 
 import ctypes
 import json
+import os
 import sys
 
 
@@ -18,7 +21,21 @@ def declared(library):
     return library
 
 
-def main(library, config, folder):
+def run_package(packages, config, folder):
+    """Imports only the extension module: the package would open and close a connection, which disables S3Queue."""
+    sys.path.insert(0, os.path.join(packages, 'chdb'))
+    import _chdb
+    connection = _chdb.connect('%s?config-file=%s' % (folder, config))
+    for line in sys.stdin:
+        try:
+            answer = {'error': '', 'rows': connection.query(json.loads(line), 'TSV').bytes().decode()}
+        except RuntimeError as error:
+            answer = {'error': str(error), 'rows': ''}
+        print(json.dumps(answer), flush=True)
+    connection.close()
+
+
+def run_library(library, config, folder):
     chdb = declared(ctypes.CDLL(library))
     words = [word.encode() for word in ('clickhouse', '--config-file=' + config, '--path=' + folder)]
     connection = chdb.chdb_connect(len(words), (ctypes.c_char_p * len(words))(*words))
@@ -31,4 +48,4 @@ def main(library, config, folder):
 
 
 if __name__ == '__main__':
-    main(*sys.argv[1:])
+    (run_package if os.path.isdir(sys.argv[1]) else run_library)(*sys.argv[1:])

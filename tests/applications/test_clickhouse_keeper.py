@@ -1,6 +1,7 @@
 """Tests ClickHouse's current client, as the library chDB has it, with and without keeper.extensions."""
 
 import json
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -14,7 +15,7 @@ from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.processes import environment, spawn
 from harness.server import Server
-from harness.waiting import wait_for_value
+from harness.waiting import wait_for, wait_for_value
 from keeper.operations import FLAGS, KEY, flags_at
 
 pytestmark = MARKS
@@ -26,21 +27,31 @@ CONFIG = '''<clickhouse>
     <session_timeout_ms>3600000</session_timeout_ms><operation_timeout_ms>600000</operation_timeout_ms>{settings}
   </zookeeper>
   <keeper_map_path_prefix>/maps</keeper_map_path_prefix>
+  <allow_experimental_transactions>1</allow_experimental_transactions>
+  <logger><level>debug</level><log>{log}</log><async>false</async></logger>
 </clickhouse>
 '''
 MAP = "CREATE TABLE map (k UInt64, v String) ENGINE = KeeperMap('/map') PRIMARY KEY k"
 
 
+def chdb_26_7():
+    return next(fetching.from_npm('chdb', '3.4.0').glob('@chdb/lib-*/libchdb.so'))
+
+
+def chdb_26_11():
+    return fetching.from_pypi(Path(__file__).with_name('chdb-core') / 'requirements.txt')
+
+
 class ClickHouse:
     """A process of ClickHouse that is connected to SERVER; SETTINGS are further elements of <zookeeper>."""
 
-    def __init__(self, server, **settings):
-        library = next(fetching.from_npm('chdb', '3.4.0').glob('@chdb/lib-*/libchdb.so'))
+    def __init__(self, server, release=chdb_26_7, **settings):
         config = Path(cleanup.folder(), 'config.xml')
-        config.write_text(CONFIG.format(server=server, settings=''.join(
+        self.log = config.with_name('clickhouse.log')
+        config.write_text(CONFIG.format(server=server, log=self.log, settings=''.join(
             '<%s>%s</%s>' % (name, value, name) for name, value in settings.items())))
         self.server = server
-        self.process = spawn(sys.executable, Path(__file__).with_name('chdb_session.py'), library, config,
+        self.process = spawn(sys.executable, Path(__file__).with_name('chdb_session.py'), release(), config,
                              config.parent / 'data', stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
                              cwd=config.parent, env=environment(AWS_EC2_METADATA_DISABLED='true'))
 
@@ -144,6 +155,38 @@ def test_the_same_at_a_follower_with_long_xids_a_root_and_a_login(ours, plain):
     clickhouse = ClickHouse(ensemble[1], use_xid_64='true', root='/root', identity='bob:secret')
     use_map(clickhouse, requests)
     assert requests['select'] <= 3
+
+
+def test_a_later_release_gets_the_same_results_with_the_key(ours):
+    without, with_key = (use_everything(Server(ours, {**PATIENT, **cfg}).start(), release=chdb_26_11)[0] for cfg in ({}, KEY))
+    assert with_key == without
+
+
+@pytest.mark.parametrize('release', [chdb_26_7, chdb_26_11])
+def test_it_reads_the_flags_as_intended(ours, release):
+    clickhouse = ClickHouse(Server(ours, {**PATIENT, **KEY}).start(), release)
+    clickhouse.ask(MAP)
+    assert re.findall(r'Keeper feature flag (\w+): enabled', clickhouse.log.read_text()) == [
+        'FILTERED_LIST', 'MULTI_READ', 'CHECK_NOT_EXISTS', 'CREATE_IF_NOT_EXISTS', 'REMOVE_RECURSIVE', 'CHECK_STAT',
+        'PERSISTENT_WATCHES', 'CREATE_WITH_STATS', 'LIST_WITH_STAT_AND_DATA', 'CREATE_TTL', 'CREATE_CONTAINER']
+
+
+def test_transactions_commit_and_roll_back_at_a_follower(ours):
+    ensemble = Ensemble([ours] * 3, cfg={**PATIENT, **KEY}).start(leader=3)
+    wait_for_value(lambda: flags_at(ensemble[1]), FLAGS, 'the flags')
+    clickhouse = ClickHouse(ensemble[1], chdb_26_11)
+    clickhouse.ask('CREATE TABLE t (n UInt64) ENGINE = MergeTree ORDER BY n')
+    for number, end in enumerate(('COMMIT', 'ROLLBACK', 'COMMIT')):
+        for query in 'BEGIN TRANSACTION', 'INSERT INTO t SELECT %d' % number, end:
+            clickhouse.ask(query)
+    assert clickhouse.ask('SELECT n FROM t ORDER BY n') == '0\n2\n'
+
+    # ClickHouse trims its log in a multi that begins with checkStat. Only its server advances the tail pointer, so do that here.
+    client = Client(ensemble[1])
+    *_, first, second = sorted(client.children('/clickhouse/txn/log'))
+    pointer, = (name for name in client.children('/clickhouse/txn/replicas') if name.endswith('_tail_ptr'))
+    client.set('/clickhouse/txn/replicas/' + pointer, second.encode())
+    wait_for(lambda: not client.exists('/clickhouse/txn/log/' + first), 'the removal of the first commit from the log')
 
 
 @pytest.mark.parametrize('long_xids', ['false', 'true'])

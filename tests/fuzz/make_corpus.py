@@ -92,6 +92,10 @@ KEEPER = {
                          "0000000a 00000016 00000003" + IN_LIST + A + "00 000001f4" + IN_LIST + A + "00 02 "
                          "0000000c" + IN_LIST + A_B + "00" + END),
     "check_not_exists": framed(*FILL, "00000006 000001f5" + A + "ffffffff", "00000008 000001f5" + A + "00000001"),
+    "check_stat": framed(*FILL, "00000007 000001f8" + A + "ff" * 72,
+                         "00000008 0000000e 000001f8" + IN_LIST + A + "ff" * 60 + "00000002" + "ff" * 8 + END),
+    "detailed_list": framed(*FILL, "00000006 000001fa" + A + "01 00 01 01", "00000008 000001fa" + A_B + "00 01 00 01",
+                            "0000000a 00000016 000001fa" + IN_LIST + A + "00 01 01 00 000001fa" + IN_LIST + A + "00 00 00 00" + END),
     "remove_recursive": framed(*FILL, "00000007 000001f7" + A + "00000002", "00000008 000001f7" + A + "00000003"),
     "multi": framed(*FILL, "00000006 0000000e 000001f7" + IN_LIST + A + "00000009 000001f5" + IN_LIST + A +
                     "ffffffff 000001f6" + IN_LIST + A + NEW + END),

@@ -23,6 +23,7 @@ AUTH, SET_WATCHES, SASL, GET_EPHEMERALS, ALL_CHILDREN, SET_WATCHES2, ADD_WATCH, 
 CREATE_SESSION, CLOSE_SESSION, ERROR = -10, -11, -1
 CHILDREN_PAGE = 7004  # Paddock's own
 FILTERED_LIST, CHECK_NOT_EXISTS, CREATE_IF_NOT_EXISTS, REMOVE_RECURSIVE = range(500, 504)  # ClickHouse Keeper's
+CHECK_STAT, DETAILED_LIST = 504, 506
 
 NAMES = {v: k.lower() for k, v in list(globals().items())
          if isinstance(v, int) and k.isupper()}
@@ -138,6 +139,15 @@ def filtered_list(path, kind=0, watch=False):
     return path_watch(path, watch) + bytes([kind])
 
 
+def detailed_list(path, kind=0, with_stat=True, with_data=True, watch=False):
+    return filtered_list(path, kind, watch) + bytes([with_stat, with_data])
+
+
+def check_stat(path, node_version=-1, **fields):
+    """FIELDS are those of Stat; the others match any value."""
+    return path_version(path, node_version) + _STAT.pack(*Stat(*[-1] * len(Stat._fields))._replace(**fields))
+
+
 def set_acl(path, acl, version=-1):
     return ustr(path) + acls(acl) + i32(version)
 
@@ -212,6 +222,15 @@ class Decoder:
     def stat(self):
         return Stat(*self._take(_STAT))
 
+    def detailed_list(self):
+        """The names, the parent's stat, the stats and the data, sorted by name. The last two may be empty."""
+        names, parent, *details = self.vector(self.ustr), self.stat(), self.vector(self.stat), self.vector(self.buf)
+        if any(len(each) not in (0, len(names)) for each in details):
+            raise ValueError('details for some children only')
+        order = sorted(range(len(names)), key=names.__getitem__)
+        names, stats, data = (tuple(each[at] for at in order if each) for each in (names, *details))
+        return names, parent, stats, data
+
     def acl(self):
         return (self.i32(), self.ustr(), self.ustr())
 
@@ -242,7 +261,9 @@ class Decoder:
             return (self.sorted_strings(),)
         if kind in (GET_CHILDREN2, FILTERED_LIST):
             return (self.sorted_strings(), self.stat())
-        if kind in (DELETE, CHECK, CHECK_NOT_EXISTS, REMOVE_RECURSIVE):
+        if kind == DETAILED_LIST:
+            return self.detailed_list()
+        if kind in (DELETE, CHECK, CHECK_NOT_EXISTS, CHECK_STAT, REMOVE_RECURSIVE):
             return ()
         raise ValueError('multi result type %d' % kind)
 
@@ -263,6 +284,7 @@ _BODIES = {
     CHILDREN_PAGE: lambda d: (d.vector(d.ustr), d.stat(), d.i32()),
     CREATE_IF_NOT_EXISTS: lambda d: (d.ustr(),),
     FILTERED_LIST: lambda d: (d.sorted_strings(), d.stat()),
+    DETAILED_LIST: lambda d: d.detailed_list(),
     SYNC: lambda d: (d.ustr(),),
     GET_EPHEMERALS: lambda d: (d.sorted_strings(),),
     ALL_CHILDREN: lambda d: (d.i32(),),

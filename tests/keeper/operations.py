@@ -4,8 +4,9 @@ from harness import wire as w
 from harness.client import Client
 
 KEY = {'keeper.extensions': 'true'}
-FLAGS_PATH, FLAGS = '/keeper/feature_flags', b'\xf8\x00'
+FLAGS_PATH, FLAGS = '/keeper/feature_flags', b'\xfb\xac\x00'
 ALL, PERSISTENT, EPHEMERAL = range(3)
+READS = w.FILTERED_LIST, w.DETAILED_LIST
 END = ('end', -1, -1)
 
 
@@ -25,6 +26,14 @@ def listing(path, kind=ALL, watch=False):
     return w.FILTERED_LIST, w.filtered_list(path, kind, watch)
 
 
+def details(path, *arguments, **options):
+    return w.DETAILED_LIST, w.detailed_list(path, *arguments, **options)
+
+
+def check_stat(path, *arguments, **fields):
+    return w.CHECK_STAT, w.check_stat(path, *arguments, **fields)
+
+
 def results(client, *operations, op=w.MULTI):
     """The result of each operation: type, error, and the fields of its body."""
     *found, end = client.do(op, w.multi(operations)).body[0]
@@ -40,7 +49,7 @@ def alone(client, operation):
 
 def in_multi(client, operation):
     """The same for OPERATION between two others."""
-    is_read = operation[0] == w.FILTERED_LIST
+    is_read = operation[0] in READS
     other = (w.EXISTS, w.path_watch('/')) if is_read else (w.CHECK, w.path_version('/'))
     op = w.MULTI_READ if is_read else w.MULTI
     first, (kind, error, *body), last = results(client, other, operation, other, op=op)
@@ -81,5 +90,8 @@ def use_everything(client, top):
     assert alone(client, check_absent(top)) == (w.NODE_EXISTS,)
     assert alone(client, remove(top, 1)) == (w.NOT_EMPTY,)
     assert alone(client, listing(top, PERSISTENT))[:2] == (w.OK, ('b',))
+    assert alone(client, details(top))[3:] == ((client.exists(top + '/b'),), (client.get(top + '/b'),))
+    for way in alone, in_multi:
+        assert [way(client, check_stat(top, children=count)) for count in (1, 2)] == [(w.OK,), (w.BAD_VERSION,)]
     assert alone(client, remove(top)) == alone(client, check_absent(top)) == (w.OK,)
     results(client, ensure(top), ensure(top + '/stays', b'x'))

@@ -11,7 +11,7 @@ from harness.ensemble import Ensemble
 from harness.network import free_port
 from harness.trees import same_tree
 from harness.waiting import wait_for_value
-from keeper.operations import FLAGS, KEY, alone, ensure, fill, flags_at, listing, remove, use_everything
+from keeper.operations import FLAGS, KEY, alone, check_stat, ensure, fill, flags_at, listing, remove, use_everything
 
 
 def wait_for_flags(servers, wanted):
@@ -20,7 +20,7 @@ def wait_for_flags(servers, wanted):
 
 
 def assert_writes_close_the_connection(server):
-    for op, body in ensure('/never'), (w.MULTI, w.multi([ensure('/never')])):
+    for op, body in ensure('/never'), check_stat('/'), (w.MULTI, w.multi([ensure('/never')])):
         client = Client(server)
         assert alone(client, listing('/'))[0] == w.OK
         assert client.call(1, op, body) is None

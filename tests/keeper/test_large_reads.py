@@ -5,7 +5,7 @@ import pytest
 from harness import wire as w
 from harness.client import Client, assert_closed
 from harness.server import Server
-from keeper.operations import FLAGS, FLAGS_PATH, KEY, results
+from keeper.operations import FLAGS, FLAGS_PATH, KEY, details, results
 from keeper.test_handshakes import greet, reply, request
 
 PATH = '/' + 'p' * 1000
@@ -46,3 +46,12 @@ def test_a_response_is_limited_by_memory(ours, memory, error):
     assert client.error(w.MULTI_READ, w.multi([GET] * 80)) == error
     if error != w.OK:
         server.wait_for_log('its response exceeds')
+
+
+def test_a_list_with_data_is_limited_by_memory(ours):
+    server = Server(ours, {**KEY, 'memoryLimitInMb': 128}).start()
+    client = clickhouse(server)
+    for number in range(12):
+        client.create('/%d' % number, bytes(1000000))
+    assert client.error(*details('/')) == w.MARSHALLING and client.error(*details('/', with_data=False)) == w.OK
+    server.wait_for_log('A child list of ClickHouse failed: its response exceeds')

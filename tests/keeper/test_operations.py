@@ -13,7 +13,7 @@ from harness.processes import run
 from harness.server import Server
 from harness.trees import read_tree
 from harness.waiting import wait_for
-from keeper.operations import (EPHEMERAL, FLAGS, FLAGS_PATH, KEY, PERSISTENT, alone, check_absent, ensure, fill,
+from keeper.operations import (EPHEMERAL, FLAGS, FLAGS_PATH, KEY, PERSISTENT, READS, alone, check_absent, check_stat, details, ensure, fill,
                                flags_at, in_multi, listing, remove, results, use_everything)
 
 pytestmark = pytest.mark.together
@@ -93,6 +93,70 @@ def test_a_filtered_list_that_takes_several_steps(client, top):
     assert whole == (w.GET_CHILDREN2, w.OK, (*names, 'e', 'hidden'), client.exists(wide))
 
 
+@pytest.mark.parametrize('size', [3, 900000], ids=['in one step', 'in several steps'])
+def test_a_list_with_stats_and_data(client, ask, top, size):
+    assert ask(details(top)) == (w.OK, (), client.exists(top), (), ())
+    names, data = tuple('abcde'), (b'a' * size, b'b' * size, None, b'd' * size, b'e')
+    for name, value in zip(names, data):
+        client.do(w.CREATE, w.create('%s/%s' % (top, name), value, flags=w.EPHEMERAL if name == 'e' else w.PERSISTENT))
+    parent, stats = client.exists(top), tuple(client.exists('%s/%s' % (top, name)) for name in names)
+    assert ask(details(top)) == (w.OK, names, parent, stats, data)
+    assert ask(details(top, with_stat=False)) == (w.OK, names, parent, (), data)
+    assert ask(details(top, with_data=False)) == (w.OK, names, parent, stats, ())
+    assert ask(details(top, PERSISTENT)) == (w.OK, names[:4], parent, stats[:4], data[:4])
+    assert ask(details(top, EPHEMERAL)) == (w.OK, names[4:], parent, stats[4:], data[4:])
+    assert ask(details(top, 3)) == (w.BAD_ARGUMENTS,) and ask(details(top + '/none')) == (w.NO_NODE,)
+    for name in 'ae':  # the first and the last child
+        client.do(w.SET_ACL, w.set_acl('%s/%s' % (top, name), lacking(w.READ)))
+        assert ask(details(top, with_stat=False)) == ask(details(top, with_data=False)) == (w.NO_AUTH,)
+        assert ask(details(top, with_stat=False, with_data=False)) == (w.OK, names, parent, (), ())
+        refused, other = results(client, details(top), details(top, EPHEMERAL, False, False), op=w.MULTI_READ)
+        assert refused == other == (w.DETAILED_LIST, w.NO_AUTH)
+        client.do(w.SET_ACL, w.set_acl('%s/%s' % (top, name), w.OPEN_ACL))
+    client.do(w.SET_ACL, w.set_acl(top, lacking(w.READ)))
+    assert ask(details(top)) == (w.NO_AUTH,)
+
+
+def test_a_denied_list_leaves_nothing_in_the_next_one(client, top):
+    names = ['%04d' % number for number in range(6000)]
+    for parent in '/denied', '/open':
+        fill(client, top + parent, names)
+    client.do(w.SET_ACL, w.set_acl(top + '/denied/3000', lacking(w.READ)))
+    denied, *lists = results(client, details(top + '/denied'), details(top + '/open'), details(top + '/open'), op=w.MULTI_READ)
+    assert denied == (w.DETAILED_LIST, w.NO_AUTH)
+    assert lists == [(w.DETAILED_LIST, *alone(client, details(top + '/open')))] * 2
+    assert lists[0][2] == tuple(names) and lists[0][4][5999] == client.exists(top + '/open/5999')
+
+
+def test_check_stat_compares_each_field_with_what_exists_returns(client, ask, top):
+    client.set(top, b'data')
+    client.create(top + '/e', flags=w.EPHEMERAL)
+    client.do(w.CREATE_CONTAINER, w.create(top + '/c', flags=w.CONTAINER))
+    client.do(w.CREATE_TTL, w.create_ttl(top + '/t'))
+    client.delete(client.create(top + '/gone'))
+    for path in top, top + '/e', top + '/c', top + '/t':
+        stat = client.exists(path)._asdict()
+        assert ask(check_stat(path)) == ask(check_stat(path, stat['version'], **stat)) == (w.OK,)
+        for field, value in stat.items():
+            assert ask(check_stat(path, **{**stat, field: value + 1})) == (w.BAD_VERSION,), field
+    client.create(top + '/hidden', acl=lacking(w.READ))
+    assert ask(check_stat(top, 7)) == (w.BAD_VERSION,) and ask(check_stat(top + '/none')) == (w.NO_NODE,)
+    assert ask(check_stat(top + '/hidden')) == ask(check_stat(top + '/hidden', length=7)) == (w.NO_AUTH,)
+    assert ask(check_stat('no slash')) == (w.BAD_ARGUMENTS,)
+
+
+def test_check_stat_sees_earlier_operations_and_guards_later_ones(client, top):
+    writes = ensure(top + '/a'), ensure(top + '/b'), remove(top + '/a'), (w.SET_DATA, w.set_data(top, b'four'))
+    after = {'children': 1, 'cversion': 3, 'version': 1, 'length': 4}
+    assert results(client, *writes, check_stat(top, children=0))[-1][1] == w.BAD_VERSION and client.children(top) == []
+    assert results(client, *writes, check_stat(top, **after))[-1] == (w.CHECK_STAT, w.OK)
+    assert after.items() <= client.exists(top)._asdict().items()
+
+
+def test_the_flag_for_ttl_znodes_needs_extended_types(ours):
+    assert flags_at(Server(ours, {**KEY, 'extendedTypesEnabled': 'false'}).start()) == b'\xfb\xa4\x00'
+
+
 def test_check_not_exists(client, ask, top):
     client.set(top, b'version 1')
     client.create(top + '/hidden', acl=lacking(w.READ))
@@ -169,8 +233,8 @@ def test_a_failed_read_has_keepers_form_only_for_a_client_that_begins_with_the_f
 
 
 def test_requests_that_are_cut_short_or_in_the_wrong_list(client, top):
-    for op, body in listing(top), check_absent(top), ensure(top + '/a'), remove(top):
-        own, other = (w.MULTI_READ, w.MULTI) if op == w.FILTERED_LIST else (w.MULTI, w.MULTI_READ)
+    for op, body in listing(top), details(top), check_absent(top), check_stat(top), ensure(top + '/a'), remove(top):
+        own, other = (w.MULTI_READ, w.MULTI) if op in READS else (w.MULTI, w.MULTI_READ)
         assert {client.error(op, body[:size]) for size in range(len(body))} == {w.MARSHALLING}
         assert client.error(op, w.ustr(None) + body[4 + len(top) + (2 if op == 502 else 0):]) == w.MARSHALLING
         assert client.error(own, w.multi([(op, body)])[:-10]) == w.MARSHALLING
@@ -186,9 +250,11 @@ def test_watches_fire_for_what_changes_and_for_nothing_else(server, client, ask,
     results(watcher, (w.EXISTS, w.path_watch(top + '/a', True)), op=w.MULTI_READ)  # sets none
     ask(ensure(top + '/a'))
     assert events(watcher) == [(CHILDREN_CHANGED, top)]
+    watcher.do(*details(top + '/a', watch=True))
     client.create(top + '/a/b')
+    assert events(watcher) == [(CHILDREN_CHANGED, top + '/a')]
     watcher.do(w.ADD_WATCH, w.path_int(top, 1))
-    for operation in ensure(top + '/a'), check_absent(top + '/c'), remove(top + '/c'), remove(top, 2):
+    for operation in ensure(top + '/a'), check_absent(top + '/c'), check_stat(top), remove(top + '/c'), remove(top, 2):
         ask(operation)
     assert events(watcher) == []
     ask(remove(top))
@@ -260,9 +326,9 @@ def test_deleteall_does_not_believe_a_copy_of_the_flags(build):
 def test_without_the_key_nothing_changes_and_a_copy_of_the_flags_is_reported(ours):
     server = Server(ours).start()
     assert flags_at(server) is None
-    for operation in listing('/'), check_absent('/a'), ensure('/a'), remove('/a'):
+    for operation in listing('/'), details('/'), check_absent('/a'), check_stat('/'), ensure('/a'), remove('/a'):
         client = Client(server)
-        assert client.error(w.MULTI_READ if operation[0] == 500 else w.MULTI, w.multi([operation])) == w.MARSHALLING
+        assert client.error(w.MULTI_READ if operation[0] in READS else w.MULTI, w.multi([operation])) == w.MARSHALLING
         assert client.error(*operation) == w.UNIMPLEMENTED
         assert_closed(client)
     assert COPIED not in server.log()

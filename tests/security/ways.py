@@ -96,6 +96,8 @@ def reads(person):
     yield has(person.ask(w.FILTERED_LIST, w.filtered_list('/vault', 2)))
     yield has(person.ask(w.MULTI_READ, w.multi([(w.FILTERED_LIST, w.filtered_list('/vault'))])))
     yield person.ask(w.CHECK_NOT_EXISTS, w.path_version(NAME, 2 ** 30)) is not None
+    yield has(person.ask(w.DETAILED_LIST, w.detailed_list('/vault')))
+    yield person.ask(w.CHECK_STAT, w.check_stat(NAME)) is not None
 
 
 def writes(person):
