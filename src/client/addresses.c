@@ -1,4 +1,4 @@
-/* addresses.c -- chooses an address of the server's name, and leaves it when the name loses it.
+/* addresses.c -- orders the addresses of the server's name, and leaves one that the name no longer has.
  *
  * The addresses of one name may be different servers.  Each client has its own fixed order of them, whatever the order
  * of the name server, and an attempt begins after the address that accepted the last connection. */
@@ -36,12 +36,7 @@ static void mix_families(zk_client_t *client)
     }
 }
 
-static int current(const zk_client_t *client)
-{
-    return (client->addresses.first + client->addresses.turn) % client->addresses.items->nelts;
-}
-
-apr_status_t zk_addresses_begin(zk_client_t *client)
+apr_status_t zk_addresses_begin(zk_client_t *client, zk_dialer_t *dialer)
 {
     zk_addresses_t *addresses = &client->addresses;
     apr_sockaddr_t *found;
@@ -55,27 +50,18 @@ apr_status_t zk_addresses_begin(zk_client_t *client)
         APR_ARRAY_PUSH(addresses->items, apr_sockaddr_t *) = found;
     if (!client->options.keeps_order)
         mix_families(client);
-    addresses->first = client->host->next_address % addresses->items->nelts;
-    addresses->turn = 0;
+    for (int i = 0; i < addresses->items->nelts; i++) {
+        int index = (client->host->next_address + i) % addresses->items->nelts;
+
+        zk_dialer_add(dialer, *item(client, index), client->host->name, index);
+    }
     addresses->are_unconfirmed = cache->pending != NULL || cache->status != APR_SUCCESS;
-    client->address = *item(client, current(client));
     return rv;
 }
 
-bool zk_addresses_advance(zk_client_t *client)
+void zk_addresses_accepted(zk_client_t *client, int tag)
 {
-    zk_addresses_t *addresses = &client->addresses;
-
-    if (addresses->items == NULL || addresses->turn + 1 >= addresses->items->nelts)
-        return false;
-    addresses->turn++;
-    client->address = *item(client, current(client));
-    return true;
-}
-
-void zk_addresses_accepted(zk_client_t *client)
-{
-    int next = (current(client) + 1) % client->addresses.items->nelts;
+    int next = (tag + 1) % client->addresses.items->nelts;
 
     /* An address of another family is probably the same server. */
     client->host->next_address = (*item(client, next))->family == client->address->family ? next : 0;

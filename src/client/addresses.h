@@ -1,4 +1,4 @@
-/* addresses.h -- chooses an address of the server's name, and leaves it when the name loses it.
+/* addresses.h -- orders the addresses of the server's name, and leaves one that the name no longer has.
  *
  * A name may stand for several servers.  Its addresses are tried in random order within each
  * family, IPv4 and IPv6; which family comes first is the system's choice. */
@@ -7,15 +7,12 @@
 
 #include "client/handle.h"
 
-/* Let client->address be the first known address of client->host; without one, fails with the status of the
- * last lookup. */
-apr_status_t zk_addresses_begin(zk_client_t *client);
+/* Add the known addresses of client->host to DIALER; without one, fails with the status of the last lookup. */
+apr_status_t zk_addresses_begin(zk_client_t *client, zk_dialer_t *dialer);
 
-/* Let client->address be the next one; false if there is none. */
-bool zk_addresses_advance(zk_client_t *client);
-
-/* client->address has accepted a connection: the next attempt at its name begins with another one. */
-void zk_addresses_accepted(zk_client_t *client);
+/* The address that was added with TAG has accepted a connection: the next connection to its name begins with another
+ * address. */
+void zk_addresses_accepted(zk_client_t *client, int tag);
 
 /* How many servers the name in use probably stands for: its addresses of the family in use.  0: it is not resolved. */
 int zk_addresses_count(const zk_client_t *client);

@@ -1,6 +1,6 @@
 /* ask.c -- sends a four-letter word to several servers at once and collects their answers.
  *
- *   look up the name -> connect to one address after the other -> send the word -> read until the
+ *   look up the name -> connect to one of its addresses -> send the word -> read until the
  *   server closes the connection */
 #include "client/ask.h"
 
@@ -10,21 +10,20 @@
 #include <apr_time.h>
 
 #include "base/plat.h"
+#include "transport/dialer.h"
 #include "transport/resolver.h"
-#include "transport/stream.h"
 
 enum {
     LOOKUPS_MAX = 64,
-    POLL_MS = 50,  /* not every system reports a refused connection to poll */
+    POLL_MS = 50,  /* not every system reports a broken connection to poll */
     LOOKUP_MS = 5  /* while names are being looked up */
 };
 
 typedef struct word_question {
     zk_ask_t *ask;
     zk_lookup_t *lookup;
-    const apr_sockaddr_t *address; /* connected to, or being tried */
-    zk_stream_t stream;
-    apr_int16_t ready; /* what the last poll reported */
+    zk_dialer_t *dialer; /* NULL until the name is resolved */
+    zk_stream_t stream;  /* open once the dialer has connected */
     bool is_sent;
     bool is_done;
     char *bytes;
@@ -38,6 +37,10 @@ static void end(word_question_t *question, apr_status_t rv, const char *what)
 
     if (failure != NULL)
         zk_note(&ask->why, APR_SUCCESS, "%s", failure);
+    else if (!question->stream.is_open && question->dialer != NULL)
+        ask->why = question->dialer->rejection;
+    if (question->dialer != NULL)
+        zk_dialer_abandon(question->dialer);
     zk_stream_close(&question->stream);
     question->is_done = true;
     if (question->size > 0) {
@@ -48,22 +51,24 @@ static void end(word_question_t *question, apr_status_t rv, const char *what)
     }
 }
 
-/* Connect to the address, or to the next one that can be tried. */
-static void connect_next(word_question_t *question, apr_pool_t *pool)
+/* Connect, and then send WORD. */
+static void send_word(word_question_t *question, const char *word)
 {
-    apr_status_t rv = APR_EGENERAL;
+    size_t size = strlen(word);
+    apr_status_t rv = APR_SUCCESS;
 
-    while (question->address != NULL) {
-        rv = zk_stream_connect(&question->stream, question->address, question->ask->layer,
-                               question->ask->host, pool);
-        if (rv == APR_SUCCESS)
-            return;
-        question->address = question->address->next;
+    if (!question->stream.is_open)
+        rv = zk_dialer_continue(question->dialer, plat_monotonic_ms(), &question->stream);
+    if (rv == APR_SUCCESS)
+        rv = zk_stream_send(&question->stream, word, &size);
+    if (rv == APR_SUCCESS && size == strlen(word)) {
+        question->is_sent = question->ask->is_there = true;
+    } else if (!APR_STATUS_IS_EAGAIN(rv)) {
+        end(question, rv, question->ask->layer != NULL ? "nothing answers by TLS" : "nothing answers");
     }
-    end(question, rv, "no connection");
 }
 
-static void take_addresses(word_question_t *question, apr_pool_t *pool)
+static void take_addresses(word_question_t *question, const char *word, apr_pool_t *pool)
 {
     apr_sockaddr_t *addresses = NULL;
     apr_status_t rv;
@@ -75,31 +80,9 @@ static void take_addresses(word_question_t *question, apr_pool_t *pool)
         end(question, rv, "its name is not known");
         return;
     }
-    question->address = addresses;
-    connect_next(question, pool);
-}
-
-static void send_word(word_question_t *question, const char *word, apr_pool_t *pool)
-{
-    size_t size = strlen(word);
-    apr_status_t rv = zk_stream_continue(&question->stream, question->ready);
-
-    if (rv == APR_SUCCESS)
-        rv = zk_stream_send(&question->stream, word, &size);
-    if (rv == APR_SUCCESS && size == strlen(word)) {
-        question->is_sent = question->ask->is_there = true;
-        return;
-    }
-    if (APR_STATUS_IS_EAGAIN(rv))
-        return;
-    question->address = question->address->next;
-    if (question->address == NULL) {
-        end(question, rv,
-            question->ask->layer != NULL ? "nothing answers by TLS" : "nothing answers");
-        return;
-    }
-    zk_stream_close(&question->stream);
-    connect_next(question, pool);
+    question->dialer = zk_dialer_create(&(zk_dialer_options_t){.layer = question->ask->layer}, pool);
+    zk_dialer_add_all(question->dialer, addresses, question->ask->host, 0);
+    send_word(question, word);
 }
 
 static void receive(word_question_t *question)
@@ -118,10 +101,10 @@ static void receive(word_question_t *question)
 
 static void advance(word_question_t *question, const char *word, apr_pool_t *pool)
 {
-    if (question->address == NULL)
-        take_addresses(question, pool);
+    if (question->dialer == NULL)
+        take_addresses(question, word, pool);
     else if (!question->is_sent)
-        send_word(question, word, pool);
+        send_word(question, word);
     else
         receive(question);
 }
@@ -129,38 +112,34 @@ static void advance(word_question_t *question, const char *word, apr_pool_t *poo
 /* Wait for one of the COUNT QUESTIONS, LEFT_MS at most. */
 static void wait_for_any(word_question_t *questions, int count, int64_t left_ms, apr_pollfd_t *fds)
 {
-    int64_t wait_ms = POLL_MS;
+    int64_t now_ms = plat_monotonic_ms();
+    int64_t wait_ms = left_ms < POLL_MS ? left_ms : POLL_MS;
     apr_int32_t signalled;
     int polled = 0;
-    int i;
 
-    for (i = 0; i < count; i++) {
-        word_question_t *question = &questions[i];
+    for (int i = 0; i < count; i++) {
+        const word_question_t *question = &questions[i];
+        const zk_stream_t *stream = &question->stream;
+        apr_int16_t wanted = question->is_sent ? APR_POLLIN : APR_POLLOUT;
 
-        question->ready = 0;
-        if (!question->is_done && question->address == NULL)
-            wait_ms = LOOKUP_MS;
-        if (question->is_done || !question->stream.is_open)
+        if (question->is_done)
             continue;
-        fds[polled++] =
-            (apr_pollfd_t){.desc_type = APR_POLL_SOCKET,
-                           .desc.s = question->stream.socket,
-                           .client_data = question,
-                           .reqevents = zk_stream_events(
-                               &question->stream, question->is_sent ? APR_POLLIN : APR_POLLOUT)};
+        if (question->dialer == NULL) {
+            wait_ms = wait_ms < LOOKUP_MS ? wait_ms : LOOKUP_MS;
+            continue;
+        }
+        if (!stream->is_open) {
+            stream = zk_dialer_stream(question->dialer, 0);
+            if (question->dialer->due_ms - now_ms < wait_ms)
+                wait_ms = question->dialer->due_ms > now_ms ? question->dialer->due_ms - now_ms : 0;
+        }
+        fds[polled++] = (apr_pollfd_t){
+            .desc_type = APR_POLL_SOCKET, .desc.s = stream->socket, .reqevents = zk_stream_events(stream, wanted)};
     }
-    wait_ms = wait_ms < left_ms ? wait_ms : left_ms;
-    if (polled == 0) {
+    if (polled == 0)
         apr_sleep((apr_interval_time_t)wait_ms * 1000);
-        return;
-    }
-    if (apr_poll(fds, polled, &signalled, (apr_interval_time_t)wait_ms * 1000) != APR_SUCCESS)
-        return;
-    for (i = 0; i < polled; i++) {
-        word_question_t *question = fds[i].client_data;
-
-        question->ready = zk_stream_ready(&question->stream, fds[i].rtnevents);
-    }
+    else
+        (void)apr_poll(fds, polled, &signalled, (apr_interval_time_t)wait_ms * 1000);
 }
 
 /* Let each of the COUNT QUESTIONS go on; returns how many are not done. */

@@ -30,8 +30,8 @@
 #include "client/client.h"
 #include "client/contacts.h"
 #include "client/hosts.h"
+#include "transport/dialer.h"
 #include "transport/resolver.h"
-#include "transport/stream.h"
 
 enum { PASSWORD_BYTES = 16, SESSION_TIMEOUT_MIN_MS = 30 };
 
@@ -58,7 +58,8 @@ typedef struct credential credential_t; /* credentials.c */
 
 /* A connection in the client's pollset. */
 typedef struct zk_connection {
-    zk_stream_t stream;
+    zk_dialer_t *dialer; /* while connecting; else NULL */
+    zk_stream_t stream;  /* open once the dialer has connected */
     apr_int16_t polled; /* events that its socket is registered for; 0: none */
 } zk_connection_t;
 
@@ -74,9 +75,7 @@ typedef struct zk_probe {
 
 /* The addresses of the server in use, see addresses.h. */
 typedef struct zk_addresses {
-    apr_array_header_t *items; /* of apr_sockaddr_t *, in the order of trying; NULL: none */
-    int first; /* of this attempt */
-    int turn;                  /* the one in use */
+    apr_array_header_t *items; /* of apr_sockaddr_t *, in this client's order; NULL: none */
     int64_t pause_ms;          /* between lookups while connected; 0: there are none */
     int64_t due_ms;            /* when to begin the next lookup; 0: not known */
     bool is_rechecking;        /* such a lookup is in progress */
@@ -145,13 +144,13 @@ void zk_link_finish_lookup(zk_client_t *client);
 /* Begin to connect to the known addresses of the server, without waiting for a lookup.  May lose the link. */
 void zk_link_connect_first(zk_client_t *client);
 
-/* Continue to connect after poll reported EVENTS, which may be 0.  May lose the link. */
-void zk_link_continue(zk_client_t *client, apr_int16_t events);
+/* Continue to connect.  May lose the link. */
+void zk_link_continue(zk_client_t *client);
 
-/* The address in use failed with RV: try the next one of the same host, or lose the link. */
-void zk_link_connect_next(zk_client_t *client, apr_status_t rv);
+/* The connection attempts in progress have taken too long: try the host's next address, or lose the link. */
+void zk_link_connect_next(zk_client_t *client);
 
-/* The time limit for connecting to one address. */
+/* The time limit for connecting, from the start of the last attempt. */
 int64_t zk_link_connect_timeout_ms(const zk_client_t *client);
 
 /* The link failed because of WHY (for the log); another will be tried, unless the client is
@@ -163,6 +162,12 @@ void zk_link_close(zk_client_t *client);
 
 /* ---- connection.c ---- */
 
+/* The stream to wait for: that of CONNECTION, or of its oldest attempt while it is connecting. */
+const zk_stream_t *zk_connection_stream(const zk_connection_t *connection);
+
+/* Continue to connect, as zk_dialer_continue.  Unless the result is EAGAIN, CONNECTION has no dialer afterwards. */
+apr_status_t zk_connection_continue(zk_client_t *client, zk_connection_t *connection);
+
 /* Wait in the next step until CONNECTION can do what is WANTED: APR_POLLIN to read, APR_POLLOUT to
  * write or connect, 0 nothing. */
 apr_status_t zk_connection_watch(zk_client_t *client, zk_connection_t *connection,
@@ -172,7 +177,7 @@ apr_status_t zk_connection_watch(zk_client_t *client, zk_connection_t *connectio
 const char *zk_connection_why(const zk_connection_t *connection, apr_status_t rv, char *buffer,
                               size_t size);
 
-/* Close CONNECTION, if it is open. */
+/* Close CONNECTION, if it is open or connecting. */
 void zk_connection_close(zk_client_t *client, zk_connection_t *connection);
 
 /* ---- session.c ---- */

@@ -13,10 +13,10 @@
  *   UP        -> DOWN        lost, silent too long [zk_link_lose]
  *   any       -> DOWN        closed, expired       [zk_client_end_session]
  *
- * Names are resolved again at every attempt; all addresses of a name are tried, one after the
- * other, before the next server.  A lookup that takes longer than the limit for a server continues
- * while others are tried, and its result is used in the next attempt at its server: so there is
- * never more than one per server, and a slow name server is given enough time in the end.
+ * Names are resolved again at every attempt; all addresses of a name are tried, in overlapping
+ * attempts (transport/dialer.h), before the next server.  A lookup that takes longer than the limit
+ * for a server continues while others are tried, and its result is used in the next attempt at its
+ * server: so there is never more than one per server, and a slow name server is given enough time in the end.
  * If a lookup fails or is slow, the last known addresses are used.  They may be outdated and drop all
  * packets, so their TCP connection gets a short timeout, which grows with each failed round.
  *
@@ -42,12 +42,12 @@ enum { ROUND_DELAY_MS = 1000, UNCONFIRMED_CONNECT_MS = 1000, SHARES_OF_A_NAME = 
 
 int64_t zk_link_connect_timeout_ms(const zk_client_t *client)
 {
-    const zk_stream_t *stream = &client->connection.stream;
+    bool awaits_tcp = client->phase == LINK_CONNECTING && !zk_client_is_securing(client);
     int addresses = zk_addresses_count(client) < SHARES_OF_A_NAME ? zk_addresses_count(client) : SHARES_OF_A_NAME;
     int64_t share_ms = client->timeout_ms / (client->hosts->count > addresses ? client->hosts->count : addresses);
     int64_t short_ms = UNCONFIRMED_CONNECT_MS * ((int64_t)client->failed_rounds + 1);
 
-    if (client->addresses.are_unconfirmed && stream->is_open && stream->is_connecting && short_ms < share_ms)
+    if (client->addresses.are_unconfirmed && awaits_tcp && short_ms < share_ms)
         return short_ms;
     return share_ms;
 }
@@ -55,55 +55,35 @@ int64_t zk_link_connect_timeout_ms(const zk_client_t *client)
 static void begin_handshake(zk_client_t *client)
 {
     client->phase = LINK_HANDSHAKE;
-    zk_addresses_accepted(client);
     client->heard_at_ms = plat_monotonic_ms();
     client->sent_at_ms = client->heard_at_ms;
     zk_contacts_begin(&client->contacts, client->heard_at_ms);
     zk_client_greet(client);
 }
 
-/* Begin to connect to client->address, without waiting. */
-static apr_status_t connect_address(zk_client_t *client)
+void zk_link_continue(zk_client_t *client)
 {
-    zk_stream_t *stream = &client->connection.stream;
-    apr_status_t rv;
-
-    client->phase = LINK_CONNECTING;
-    client->heard_at_ms = plat_monotonic_ms();
-    rv = zk_stream_connect(stream, client->address, client->options.layer, client->host->name,
-                           client->link_pool);
-    if (rv == APR_SUCCESS)
-        rv = zk_stream_continue(stream, 0);
-    if (rv == APR_SUCCESS)
-        begin_handshake(client);
-    return APR_STATUS_IS_EAGAIN(rv) ? APR_SUCCESS : rv;
-}
-
-/* Remember why the address in use has failed with RV.  What a layer said about another address of the same
- * server is kept: it tells more than a refused connection. */
-static void remember_failure(zk_client_t *client, apr_status_t rv)
-{
-    zk_client_failure_t *failure = &client->failure;
+    const zk_dialer_t *dialer = client->connection.dialer;
+    apr_status_t rv = zk_connection_continue(client, &client->connection);
     char text[512];
 
-    if (failure->is_layers)
-        return;
-    failure->is_layers = zk_stream_failure(&client->connection.stream) != NULL;
-    apr_cpystrn(failure->text, zk_connection_why(&client->connection, rv, text, sizeof(text)),
-                sizeof(failure->text));
+    client->address = dialer->target.address;
+    client->heard_at_ms = dialer->last_ms;
+    if (rv == APR_SUCCESS) {
+        zk_addresses_accepted(client, dialer->target.tag);
+        begin_handshake(client);
+    } else if (!APR_STATUS_IS_EAGAIN(rv)) {
+        client->failure.is_layers = dialer->progress == ZK_DIALER_REJECTED;
+        zk_link_lose(client,
+                     client->failure.is_layers ? dialer->rejection.text : zk_status_text(rv, text, sizeof(text)));
+    }
 }
 
-void zk_link_connect_next(zk_client_t *client, apr_status_t rv)
+void zk_link_connect_next(zk_client_t *client)
 {
-    remember_failure(client, rv);
-    while (zk_addresses_advance(client)) {
-        zk_connection_close(client, &client->connection);
-        rv = connect_address(client);
-        if (rv == APR_SUCCESS)
-            return;
-        remember_failure(client, rv);
-    }
-    zk_link_lose(client, client->failure.text);
+    (void)zk_connection_watch(client, &client->connection, 0);
+    zk_dialer_abandon(client->connection.dialer);
+    zk_link_continue(client);
 }
 
 void zk_link_open(zk_client_t *client)
@@ -129,24 +109,19 @@ void zk_link_finish_lookup(zk_client_t *client)
 
 void zk_link_connect_first(zk_client_t *client)
 {
+    zk_dialer_t *dialer = zk_dialer_create(&(zk_dialer_options_t){.layer = client->options.layer}, client->link_pool);
+    char text[512];
     apr_status_t rv;
 
     (void)zk_lookup_cache_poll(&client->host->cache);
-    rv = zk_addresses_begin(client);
-    if (rv == APR_SUCCESS)
-        rv = connect_address(client);
-    if (rv != APR_SUCCESS)
-        zk_link_connect_next(client, rv);
-}
-
-void zk_link_continue(zk_client_t *client, apr_int16_t events)
-{
-    apr_status_t rv = zk_stream_continue(&client->connection.stream, events);
-
-    if (rv == APR_SUCCESS)
-        begin_handshake(client);
-    else if (!APR_STATUS_IS_EAGAIN(rv))
-        zk_link_connect_next(client, rv);
+    rv = zk_addresses_begin(client, dialer);
+    if (rv != APR_SUCCESS) {
+        zk_link_lose(client, zk_status_text(rv, text, sizeof(text)));
+        return;
+    }
+    client->phase = LINK_CONNECTING;
+    client->connection.dialer = dialer;
+    zk_link_continue(client);
 }
 
 /* ---- loss and closing ---- */
@@ -176,8 +151,7 @@ void zk_link_lose(zk_client_t *client, const char *why)
     client->failure.refused_bytes = 0;
     if (zk_stream_failure(&client->connection.stream) != NULL)
         client->failure.is_layers = true;
-    if (why != client->failure.text)
-        apr_cpystrn(client->failure.text, why, sizeof(client->failure.text));
+    apr_cpystrn(client->failure.text, why, sizeof(client->failure.text));
     zk_link_close(client);
     if (client->is_closing)
         return;
@@ -248,8 +222,7 @@ void zk_client_next_server(zk_client_t *client)
 
 bool zk_client_is_securing(const zk_client_t *client)
 {
-    return client->phase == LINK_CONNECTING && client->options.layer != NULL &&
-           client->connection.stream.is_open && !client->connection.stream.is_connecting;
+    return client->connection.dialer != NULL && zk_dialer_is_in_handshake(client->connection.dialer);
 }
 
 const zk_client_failure_t *zk_client_last_failure(const zk_client_t *client)

@@ -569,7 +569,7 @@ void zk_lock_skip_silent_server(zk_lock_t *lock)
     if (lock->status.asked_ms != 0 && now_ms - lock->status.asked_ms > RESPONSE_PARTS * part_ms)
         zk_client_leave_server(client, "it does not confirm the lock");
     else if (is_slow && client->phase == LINK_CONNECTING)
-        zk_link_connect_next(client, APR_TIMEUP);
+        zk_link_connect_next(client);
     else if (is_slow && client->phase == LINK_HANDSHAKE)
         zk_link_lose(client, "it does not respond in time to keep the lock");
 }

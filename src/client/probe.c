@@ -64,31 +64,38 @@ static void begin_question(zk_client_t *client)
     zk_client_lookup_start(client, probed_host(client));
 }
 
-static apr_status_t connect_probe(zk_client_t *client)
+static bool is_resolving(const zk_probe_t *probe)
+{
+    return probe->pool != NULL && !zk_connection_stream(&probe->connection)->is_open;
+}
+
+static bool create_dialer(zk_client_t *client)
 {
     zk_probe_t *probe = &client->probe;
-    apr_sockaddr_t *address;
+    apr_sockaddr_t *addresses;
     const zk_host_t *host = probed_host(client);
-    apr_status_t rv = zk_lookup_cache_copy(&host->cache, host->port, &address, probe->pool);
 
-    if (rv == APR_SUCCESS)
-        rv = zk_stream_connect(&probe->connection.stream, address, client->options.layer, host->name, probe->pool);
-    return rv == APR_SUCCESS ? zk_connection_watch(client, &probe->connection, APR_POLLOUT) : rv;
+    if (zk_lookup_cache_copy(&host->cache, host->port, &addresses, probe->pool) != APR_SUCCESS)
+        return false;
+    probe->connection.dialer = zk_dialer_create(&(zk_dialer_options_t){.layer = client->options.layer}, probe->pool);
+    zk_dialer_add_all(probe->connection.dialer, addresses, host->name, 0);
+    return true;
 }
 
 /* Send the question once the connection is made.  EAGAIN: it is not. */
-static apr_status_t ask(zk_stream_t *stream)
+static apr_status_t ask(zk_client_t *client)
 {
+    zk_connection_t *connection = &client->probe.connection;
     size_t size = 4;
-    apr_status_t rv = zk_stream_continue(stream, APR_POLLOUT);
+    apr_status_t rv = connection->dialer != NULL ? zk_connection_continue(client, connection) : APR_SUCCESS;
 
     if (rv == APR_SUCCESS)
-        rv = zk_stream_send(stream, "isro", &size);
+        rv = zk_stream_send(&connection->stream, "isro", &size);
     return rv == APR_SUCCESS && size != 4 ? APR_EGENERAL : rv;
 }
 
-/* The connection is ready: send the question, or read the answer.  Returns false when the probe has
- * ended, with *WRITES set if the server is read-write. */
+/* Connect and send the question, or read the answer.  Returns false when the probe has ended, with *WRITES set if the
+ * server is read-write. */
 static bool go_on(zk_client_t *client, bool *writes)
 {
     zk_probe_t *probe = &client->probe;
@@ -102,7 +109,7 @@ static bool go_on(zk_client_t *client, bool *writes)
         return APR_STATUS_IS_EAGAIN(rv) &&
                zk_connection_watch(client, &probe->connection, APR_POLLIN) == APR_SUCCESS;
     }
-    rv = ask(&probe->connection.stream);
+    rv = ask(client);
     probe->is_asked = rv == APR_SUCCESS;
     return (rv == APR_SUCCESS || APR_STATUS_IS_EAGAIN(rv)) &&
            zk_connection_watch(client, &probe->connection,
@@ -124,9 +131,9 @@ void zk_probe_step(zk_client_t *client, bool ready)
             return;
         begin_question(client);
     }
-    if (!probe->connection.stream.is_open && zk_lookup_cache_is_ready(&probed_host(client)->cache, plat_monotonic_ms()))
-        goes_on = connect_probe(client) == APR_SUCCESS;
-    else if (probe->connection.stream.is_open && ready)
+    if (is_resolving(probe) && zk_lookup_cache_is_ready(&probed_host(client)->cache, plat_monotonic_ms()))
+        goes_on = create_dialer(client) && go_on(client, &writes);
+    else if (probe->connection.dialer != NULL || (probe->connection.stream.is_open && ready))
         goes_on = go_on(client, &writes);
     if (writes) {
         int turn = probe->turn;
@@ -142,11 +149,13 @@ void zk_probe_step(zk_client_t *client, bool ready)
 int64_t zk_probe_due_ms(const zk_client_t *client)
 {
     const zk_probe_t *probe = &client->probe;
-    int64_t fallback_ms = INT64_MAX;
+    int64_t next_ms = INT64_MAX;
 
     if (!is_wanted(client))
         return INT64_MAX;
-    if (probe->pool != NULL && !probe->connection.stream.is_open)
-        fallback_ms = zk_lookup_cache_fallback_ms(&probed_host(client)->cache);
-    return fallback_ms < probe->due_ms ? fallback_ms : probe->due_ms;
+    if (is_resolving(probe))
+        next_ms = zk_lookup_cache_fallback_ms(&probed_host(client)->cache);
+    else if (probe->connection.dialer != NULL)
+        next_ms = probe->connection.dialer->due_ms;
+    return next_ms < probe->due_ms ? next_ms : probe->due_ms;
 }

@@ -26,7 +26,7 @@
 #include "wire/frame.h"
 #include "wire/opcode.h"
 
-enum { PING_MS_MAX = 10000, LOOKUP_POLL_MS = 20, CONNECT_LOOK_MS = 100 };
+enum { PING_MS_MAX = 10000, LOOKUP_POLL_MS = 20 };
 
 /* ---- the socket ---- */
 
@@ -129,7 +129,7 @@ static void check_timers(zk_client_t *client)
     else if (now >= silent_at_ms(client) && client->phase == LINK_RESOLVING)
         zk_link_lose(client, "its name has not been resolved in time");
     else if (now >= silent_at_ms(client) && client->phase == LINK_CONNECTING)
-        zk_link_connect_next(client, APR_TIMEUP);
+        zk_link_connect_next(client);
     else if (now >= silent_at_ms(client))
         zk_link_lose(client, "the server has been silent too long");
     else if (client->phase == LINK_UP && now >= ping_at_ms(client))
@@ -149,8 +149,8 @@ static int64_t time_to_wait_ms(const zk_client_t *client, int64_t timeout_ms)
     } else {
         if (silent_at_ms(client) < until)
             until = silent_at_ms(client);
-        if (client->phase == LINK_CONNECTING && now + CONNECT_LOOK_MS < until)
-            until = now + CONNECT_LOOK_MS; /* see plat_socket_connect_error */
+        if (client->phase == LINK_CONNECTING && client->connection.dialer->due_ms < until)
+            until = client->connection.dialer->due_ms;
         if (client->phase == LINK_UP && ping_at_ms(client) < until)
             until = ping_at_ms(client);
         if (zk_probe_due_ms(client) < until)
@@ -182,7 +182,7 @@ void zk_client_step(zk_client_t *client, int64_t timeout_ms)
     }
     if (client->connection.stream.is_open)
         write_socket(client);
-    if (client->connection.stream.is_open)
+    if (zk_connection_stream(&client->connection)->is_open)
         watch_link(client);
     if (client->expects_input && client->phase == LINK_UP && client->probe.pool == NULL)
         events = APR_POLLIN;
@@ -197,7 +197,7 @@ void zk_client_step(zk_client_t *client, int64_t timeout_ms)
     }
     events = zk_stream_ready(&client->connection.stream, events);
     if (client->phase == LINK_CONNECTING)
-        zk_link_continue(client, events); /* also with 0: poll may not report a refusal */
+        zk_link_continue(client);
     else if (client->connection.stream.is_open &&
              ((events & ~APR_POLLOUT) != 0 || has_pending(client)))
         zk_incoming_read(client);
@@ -226,6 +226,7 @@ void zk_client_pause(zk_client_t *client, bool pauses)
 bool zk_client_interest(zk_client_t *client, apr_os_sock_t *os_socket, bool *reads, bool *writes,
                         int64_t *wait_ms)
 {
+    const zk_stream_t *stream = zk_connection_stream(&client->connection);
     apr_int16_t events;
 
     *wait_ms = time_to_wait_ms(client, client->timeout_ms);
@@ -236,9 +237,8 @@ bool zk_client_interest(zk_client_t *client, apr_os_sock_t *os_socket, bool *rea
     events = wanted(client);
     if (client->phase == LINK_UP)
         events |= APR_POLLIN; /* paused or not: the caller is to come back when there is input */
-    events = zk_stream_events(&client->connection.stream, events);
+    events = zk_stream_events(stream, events);
     *reads = (events & APR_POLLIN) != 0;
     *writes = (events & APR_POLLOUT) != 0;
-    return client->connection.stream.is_open &&
-           apr_os_sock_get(os_socket, client->connection.stream.socket) == APR_SUCCESS;
+    return stream->is_open && apr_os_sock_get(os_socket, stream->socket) == APR_SUCCESS;
 }

@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "base/log.h"
+#include "transport/dialer.h"
 
 /* The tick reads the state of both attempts. */
 static void ignore(void *baton)
@@ -50,7 +51,7 @@ static void begin(zk_peers_t *peers, const zk_learner_link_t *link, const zk_mem
     memcpy(present.host, link->base.ip, sizeof(link->base.ip));
     check->present = zk_dial_start(peers, link->sid, &present, 1, false, end_ms, ignore, NULL);
     check->any = zk_dial_start(peers, link->sid, targets, count, false,
-                               end_ms + (int64_t)(count - 1) * ZK_PEER_STAGGER_MS, ignore, NULL);
+                               end_ms + (int64_t)(count - 1) * ZK_DIALER_STAGGER_MS, ignore, NULL);
 }
 
 bool zk_address_check_tick(zk_peers_t *peers, zk_learner_link_t *link)

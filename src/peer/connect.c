@@ -1,9 +1,7 @@
 /* connect.c -- connects to a server, at any of its addresses.
  *
  * Each name is looked up by itself, so that one without an answer does not hold up the others.
- * Addresses are tried one after the other, the next one when the last failed or has not answered for
- * a quarter of a second; the first that answers is used and the others are abandoned.  Mostly the
- * first address works, so trying all at once would open connections that are closed unused.
+ * A dialer (transport/dialer.h) tries the addresses as they become known.
  *
  * If a lookup fails or is slow, the last known addresses are tried.  They may be outdated, so lookups are repeated
  * while the dial lasts, and new addresses are added.  When all addresses have failed, the dial does not wait for
@@ -11,156 +9,27 @@
 #include "peer/peer_internal.h"
 
 #include "base/log.h"
+#include "transport/dialer.h"
 #include "transport/socket.h"
-
-typedef struct attempt {
-    struct zk_dial *dial;
-    const apr_sockaddr_t *address; /* in the pool of the dial */
-    int target;
-    apr_pool_t *pool; /* NULL: not begun, or abandoned */
-    zk_stream_t stream;
-    zk_net_guest_t *guest;
-} attempt_t;
 
 struct zk_dial {
     zk_peers_t *peers;
     int64_t sid;
-    zk_endpoint_t targets[ZK_PEER_ADDRESSES_MAX];
+    zk_endpoint_t targets[ZK_PEER_ADDRESSES_MAX]; /* the index is the tag in the dialer */
     int targets_count;
-    bool keepalive;
     int64_t deadline_ms;
-    int64_t first_ms; /* when the first address was tried */
-    apr_pool_t *pool;
+    apr_pool_t *pool; /* of the dialer and its sockets; NULL: zk_dial_take has handed it over */
     zk_lookup_cache_t unlisted[ZK_PEER_ADDRESSES_MAX]; /* by target, for hosts that hostnames.c does not keep */
-    unsigned taken[ZK_PEER_ADDRESSES_MAX]; /* by target: the cache generation among the attempts; 0: none */
-    attempt_t attempts[ZK_PEER_ADDRESSES_MAX];
-    int attempts_count; /* known addresses */
-    int begun;          /* number of addresses already tried */
-    int64_t begun_ms;
-    int shown; /* the attempt that zk_dial_show describes; -1: none */
+    unsigned taken[ZK_PEER_ADDRESSES_MAX]; /* by target: the cache generation that the dialer has; 0: none */
+    zk_dialer_t *dialer;
+    zk_net_guest_t *guests[ZK_DIALER_ATTEMPTS_MAX]; /* of the attempts in progress */
+    int guests_count;
+    zk_stream_t stream; /* once connected */
     zk_dial_state_t state;
-    apr_status_t status;
-    bool has_reached_host; /* in an attempt that failed */
-    zk_note_t refusal; /* why a layer or a certificate made an attempt fail; "": none did */
+    apr_status_t status; /* once failed */
     void (*done)(void *baton);
     void *baton;
 };
-
-static void give_up(attempt_t *one)
-{
-    if (one->pool == NULL)
-        return;
-    if (one->guest != NULL)
-        zk_net_guest_remove(one->guest);
-    one->guest = NULL;
-    zk_stream_close(&one->stream);
-    apr_pool_destroy(one->pool);
-    one->pool = NULL;
-}
-
-static void end(zk_dial_t *dial, zk_dial_state_t state)
-{
-    int i;
-
-    if (dial->state != ZK_DIAL_UNDER_WAY)
-        return;
-    dial->state = state;
-    for (i = 0; i < dial->attempts_count; i++)
-        if (state != ZK_DIAL_CONNECTED || i != dial->shown)
-            give_up(&dial->attempts[i]);
-    dial->done(dial->baton); /* may free the dial */
-}
-
-static void fail(attempt_t *one, apr_status_t rv)
-{
-    zk_dial_t *dial = one->dial;
-    const char *why = zk_stream_failure(&one->stream);
-
-    dial->shown = (int)(one - dial->attempts);
-    dial->status = rv;
-    dial->has_reached_host |= APR_STATUS_IS_ECONNREFUSED(rv) || APR_STATUS_IS_ECONNRESET(rv) ||
-                              APR_STATUS_IS_EOF(rv) || why != NULL;
-    if (why != NULL)
-        zk_note(&dial->refusal, APR_SUCCESS, "%s", why);
-    give_up(one);
-    dial->begun_ms = 0; /* start the next one now */
-}
-
-/* Continue to connect; fails too if the certificate shown is for another server. */
-static apr_status_t go_on(attempt_t *one, apr_int16_t events)
-{
-    zk_dial_t *dial = one->dial;
-    apr_status_t rv = zk_stream_continue(&one->stream, events);
-
-    if (rv == APR_SUCCESS && dial->peers->options.checks_dialled &&
-        !zk_peer_is_server(dial->peers, &one->stream, dial->sid, &dial->targets[one->target], 1,
-                           &dial->refusal))
-        return APR_EACCES;
-    return rv;
-}
-
-static void attempt_ready(void *baton, unsigned what)
-{
-    attempt_t *one = baton;
-    zk_dial_t *dial = one->dial;
-    apr_status_t rv = go_on(one, (what & ZK_NET_GUEST_WRITE) != 0 ? APR_POLLOUT : APR_POLLIN);
-
-    dial->shown = (int)(one - dial->attempts);
-    if (rv == APR_SUCCESS) {
-        zk_net_guest_remove(one->guest);
-        one->guest = NULL;
-        end(dial, ZK_DIAL_CONNECTED);
-        return;
-    }
-    if (APR_STATUS_IS_EAGAIN(rv))
-        return;
-    fail(one, rv);
-    zk_dial_tick(dial, dial->peers->now_ms);
-}
-
-/* Try the next address; false when there is none left. */
-static bool begin_next(zk_dial_t *dial)
-{
-    while (dial->begun < dial->attempts_count) {
-        attempt_t *one = &dial->attempts[dial->begun++];
-        apr_status_t rv;
-
-        if (dial->begun == 1)
-            dial->first_ms = dial->peers->now_ms;
-        dial->shown = dial->begun - 1;
-        one->pool = zk_peers_subpool(dial->peers);
-        rv = zk_stream_connect(&one->stream, one->address, dial->peers->options.dial_layer,
-                               dial->targets[one->target].host, one->pool);
-        if (rv == APR_SUCCESS)
-            rv = zk_socket_tune(one->stream.socket, dial->keepalive);
-        if (rv == APR_SUCCESS)
-            rv = zk_net_guest_add(&one->guest, dial->peers->net, &one->stream, ZK_NET_GUEST_WRITE,
-                                  attempt_ready, one, NULL);
-        if (rv == APR_SUCCESS)
-            return true;
-        dial->status = rv;
-        dial->has_reached_host |= APR_STATUS_IS_ECONNREFUSED(rv);
-        give_up(one);
-    }
-    return false;
-}
-
-static bool has_attempt(const zk_dial_t *dial, int target, const apr_sockaddr_t *address)
-{
-    for (int i = 0; i < dial->attempts_count; i++)
-        if (dial->attempts[i].target == target && apr_sockaddr_equal(dial->attempts[i].address, address))
-            return true;
-    return false;
-}
-
-/* Add the new addresses of TARGET that are of IPv4, or the others. */
-static void add_addresses(zk_dial_t *dial, int target, const apr_sockaddr_t *address, bool v4)
-{
-    for (; address != NULL && dial->attempts_count < ZK_PEER_ADDRESSES_MAX; address = address->next)
-        if ((address->family == APR_INET) == v4 && !has_attempt(dial, target, address))
-            dial->attempts[dial->attempts_count++] =
-                (attempt_t){.dial = dial, .address = address, .target = target};
-}
 
 static zk_lookup_cache_t *cache_of(zk_dial_t *dial, int target)
 {
@@ -186,59 +55,80 @@ static bool take_lookups(zk_dial_t *dial)
         if (dial->taken[i] != cache->generation &&
             zk_lookup_cache_copy(cache, dial->targets[i].port, &addresses, dial->pool) == APR_SUCCESS) {
             dial->taken[i] = cache->generation;
-            add_addresses(dial, i, addresses, true);
-            add_addresses(dial, i, addresses, false);
+            zk_dialer_add_all(dial->dialer, addresses, dial->targets[i].host, i);
         }
         if (dial->taken[i] != 0 && dial->peers->now_ms - cache->started_ms >= ZK_PEER_RESOLVE_DIAL_MS)
             zk_hostnames_resolve(dial->peers, dial->targets[i].host, cache);
     }
-    if (!any_left && dial->attempts_count == 0)
-        dial->status = ZK_E_NOT_FOUND;
     return any_left;
 }
 
-static bool any_under_way(const zk_dial_t *dial)
+/* Rejects a certificate that is for another server. */
+static bool accepts(void *baton, const zk_stream_t *stream, int target, zk_note_t *why)
 {
-    int i;
+    zk_dial_t *dial = baton;
 
-    for (i = 0; i < dial->begun; i++)
-        if (dial->attempts[i].pool != NULL)
-            return true;
-    return false;
+    return !dial->peers->options.checks_dialled ||
+           zk_peer_is_server(dial->peers, stream, dial->sid, &dial->targets[target], 1, why);
 }
 
-/* End the attempts whose failure poll does not report. */
-static void find_failed(zk_dial_t *dial)
+static void remove_guests(zk_dial_t *dial)
 {
-    apr_status_t rv;
-    int i;
+    while (dial->guests_count > 0)
+        zk_net_guest_remove(dial->guests[--dial->guests_count]);
+}
 
-    for (i = 0; i < dial->begun; i++) {
-        if (dial->attempts[i].pool == NULL || !dial->attempts[i].stream.is_connecting)
-            continue;
-        rv = zk_stream_continue(&dial->attempts[i].stream, 0);
-        if (!APR_STATUS_IS_EAGAIN(rv))
-            fail(&dial->attempts[i], rv);
-    }
+static void attempt_ready(void *baton, unsigned what);
+
+/* As zk_dialer_continue, and polls the attempts.  If an attempt cannot be polled, the ticks still check it. */
+static apr_status_t continue_dialer(zk_dial_t *dial)
+{
+    const zk_stream_t *stream;
+    apr_status_t rv;
+
+    remove_guests(dial);
+    rv = zk_dialer_continue(dial->dialer, dial->peers->now_ms, &dial->stream);
+    for (int i = 0; (stream = zk_dialer_stream(dial->dialer, i)) != NULL; i++)
+        if (zk_net_guest_add(&dial->guests[dial->guests_count], dial->peers->net, stream, ZK_NET_GUEST_WRITE,
+                             attempt_ready, dial, NULL) == APR_SUCCESS)
+            dial->guests_count++;
+    return rv;
+}
+
+static void end(zk_dial_t *dial, apr_status_t rv)
+{
+    dial->state = rv == APR_SUCCESS ? ZK_DIAL_CONNECTED : ZK_DIAL_FAILED;
+    dial->status = rv;
+    dial->done(dial->baton); /* may free the dial */
+}
+
+/* Add new addresses, and continue the dialer if it is due or an attempt IS_READY. */
+static void advance(zk_dial_t *dial, bool is_ready)
+{
+    bool looks_up = take_lookups(dial);
+    apr_status_t rv = is_ready || dial->peers->now_ms >= dial->dialer->due_ms ? continue_dialer(dial) : APR_EAGAIN;
+
+    if (rv == APR_SUCCESS || (!APR_STATUS_IS_EAGAIN(rv) && !looks_up))
+        end(dial, rv);
+}
+
+static void attempt_ready(void *baton, unsigned what)
+{
+    (void)what;
+    advance(baton, true);
 }
 
 void zk_dial_tick(zk_dial_t *dial, int64_t now_ms)
 {
-    bool looks_up;
-
     if (dial->state != ZK_DIAL_UNDER_WAY)
         return;
-    if (now_ms >= dial->deadline_ms) {
-        dial->status = dial->status != APR_SUCCESS ? dial->status : APR_TIMEUP;
-        end(dial, ZK_DIAL_FAILED);
+    if (now_ms < dial->deadline_ms) {
+        advance(dial, false);
         return;
     }
-    looks_up = take_lookups(dial);
-    find_failed(dial);
-    if ((dial->begun == 0 || now_ms - dial->begun_ms >= ZK_PEER_STAGGER_MS) && begin_next(dial))
-        dial->begun_ms = now_ms;
-    if (!any_under_way(dial) && !begin_next(dial) && !looks_up)
-        end(dial, ZK_DIAL_FAILED);
+    remove_guests(dial);
+    zk_dialer_abandon(dial->dialer);
+    end(dial, dial->dialer->status != APR_SUCCESS ? dial->dialer->status : APR_TIMEUP);
 }
 
 zk_dial_t *zk_dial_start(zk_peers_t *peers, int64_t sid, const zk_endpoint_t *targets, int count,
@@ -246,6 +136,11 @@ zk_dial_t *zk_dial_start(zk_peers_t *peers, int64_t sid, const zk_endpoint_t *ta
                          void *baton)
 {
     zk_dial_t *dial = zk_calloc(1, sizeof(*dial));
+    const zk_dialer_options_t options = {.layer = peers->options.dial_layer,
+                                         .keepalive = keepalive,
+                                         .overlaps_handshakes = true,
+                                         .accepts = accepts,
+                                         .baton = dial};
     int i;
 
     ZK_ASSERT(count > 0);
@@ -257,14 +152,12 @@ zk_dial_t *zk_dial_start(zk_peers_t *peers, int64_t sid, const zk_endpoint_t *ta
         dial->targets[i] = targets[i];
         zk_hostnames_resolve(peers, targets[i].host, cache_of(dial, i));
     }
-    dial->keepalive = keepalive;
+    dial->dialer = zk_dialer_create(&options, dial->pool);
     dial->deadline_ms = deadline_ms;
-    dial->shown = -1;
     dial->done = done;
     dial->baton = baton;
     (void)take_lookups(dial);
-    dial->begun_ms = peers->now_ms;
-    begin_next(dial); /* the next tick reports a failure */
+    (void)continue_dialer(dial); /* the next tick reports a failure */
     return dial;
 }
 
@@ -275,37 +168,33 @@ zk_dial_state_t zk_dial_state(const zk_dial_t *dial)
 
 bool zk_dial_is_unanswered(const zk_dial_t *dial)
 {
-    for (int i = 0; i < dial->begun; i++)
-        if (dial->attempts[i].pool != NULL && !dial->attempts[i].stream.is_connecting)
-            return false;
-    return dial->begun > 0 && dial->begun == dial->attempts_count &&
-           dial->peers->now_ms - dial->first_ms >= dial->peers->options.connect_timeout_ms;
+    const zk_dialer_t *dialer = dial->dialer;
+
+    return dialer->started > 0 && !zk_dialer_has_untried(dialer) && !zk_dialer_is_in_handshake(dialer) &&
+           dial->peers->now_ms - dialer->first_ms >= dial->peers->options.connect_timeout_ms;
 }
 
 zk_stream_t zk_dial_take(zk_dial_t *dial, apr_pool_t **pool)
 {
-    attempt_t *one = &dial->attempts[dial->shown];
-
-    ZK_ASSERT(dial->state == ZK_DIAL_CONNECTED && one->pool != NULL);
-    *pool = one->pool;
-    one->pool = NULL;
-    return one->stream;
+    ZK_ASSERT(dial->state == ZK_DIAL_CONNECTED && dial->pool != NULL);
+    *pool = dial->pool;
+    dial->pool = NULL;
+    return dial->stream;
 }
 
 const char *zk_dial_host(const zk_dial_t *dial)
 {
-    return dial->targets[dial->attempts[dial->shown].target].host;
+    return dial->targets[dial->dialer->target.tag].host;
 }
 
 const char *zk_dial_show(const zk_dial_t *dial, char text[ZK_PEER_SHOWN_BYTES])
 {
-    const attempt_t *one = dial->shown >= 0 ? &dial->attempts[dial->shown] : NULL;
-    const zk_endpoint_t *target = &dial->targets[one != NULL ? one->target : 0];
+    const zk_dialer_target_t *shown = &dial->dialer->target;
     char ip[ZK_IP_BYTES] = "";
 
-    if (one != NULL)
-        (void)apr_sockaddr_ip_getbuf(ip, sizeof(ip), (apr_sockaddr_t *)one->address);
-    return zk_endpoint_show(text, target->host, ip, target->port);
+    if (shown->address != NULL)
+        (void)apr_sockaddr_ip_getbuf(ip, sizeof(ip), shown->address);
+    return zk_endpoint_show(text, dial->targets[shown->tag].host, ip, dial->targets[shown->tag].port);
 }
 
 apr_status_t zk_dial_status(const zk_dial_t *dial)
@@ -315,12 +204,12 @@ apr_status_t zk_dial_status(const zk_dial_t *dial)
 
 bool zk_dial_has_reached_host(const zk_dial_t *dial)
 {
-    return dial->has_reached_host || dial->state == ZK_DIAL_CONNECTED;
+    return dial->dialer->progress != ZK_DIALER_NO_RESPONSE || dial->state == ZK_DIAL_CONNECTED;
 }
 
 const char *zk_dial_refusal(const zk_dial_t *dial)
 {
-    return dial->refusal.text;
+    return dial->dialer->rejection.text;
 }
 
 bool zk_dial_log_refusal(const zk_dial_t *dial)
@@ -328,21 +217,22 @@ bool zk_dial_log_refusal(const zk_dial_t *dial)
     char shown[ZK_PEER_SHOWN_BYTES];
     char who[ZK_IP_BYTES];
 
-    if (dial->refusal.text[0] == '\0')
+    if (zk_dial_refusal(dial)[0] == '\0')
         return false;
     snprintf(who, sizeof(who), "server %" PRId64, dial->sid);
-    zk_peers_log_refusal(dial->peers, who, true, zk_dial_show(dial, shown), false, dial->refusal.text);
+    zk_peers_log_refusal(dial->peers, who, true, zk_dial_show(dial, shown), false, zk_dial_refusal(dial));
     return true;
 }
 
 void zk_dial_drop(zk_dial_t *dial)
 {
-    int i;
-
-    for (i = 0; i < dial->attempts_count; i++)
-        give_up(&dial->attempts[i]);
-    for (i = 0; i < dial->targets_count; i++)
+    remove_guests(dial);
+    if (dial->pool != NULL) {
+        zk_dialer_abandon(dial->dialer);
+        zk_stream_close(&dial->stream);
+        apr_pool_destroy(dial->pool);
+    }
+    for (int i = 0; i < dial->targets_count; i++)
         zk_lookup_cache_clear(&dial->unlisted[i]);
-    apr_pool_destroy(dial->pool);
     zk_free(dial);
 }

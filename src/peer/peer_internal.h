@@ -43,8 +43,7 @@
 #include "transport/stream.h"
 
 enum {
-    ZK_PEER_ADDRESSES_MAX = 16, /* of one server, names resolved */
-    ZK_PEER_STAGGER_MS = 250,   /* before the next address is tried in parallel */
+    ZK_PEER_ADDRESSES_MAX = 16, /* of one server; a hostname counts once */
     ZK_PEER_RESOLVE_IDLE_MS = 30000, /* between lookups of all hostnames in the lists */
     ZK_PEER_RESOLVE_DIAL_MS = 1000,  /* between lookups of a host while connecting to it */
     ZK_PEER_BIND_PAUSE_MS = 1000,
@@ -126,11 +125,11 @@ zk_dial_t *zk_dial_start(zk_peers_t *peers, int64_t sid, const zk_endpoint_t *ta
                          void *baton);
 void zk_dial_tick(zk_dial_t *dial, int64_t now_ms);
 zk_dial_state_t zk_dial_state(const zk_dial_t *dial);
-/* Connected: the caller takes over the stream and the pool of its socket. */
+/* Connected: the caller takes over the stream and the pool of its socket.  Only zk_dial_drop may follow. */
 zk_stream_t zk_dial_take(zk_dial_t *dial, apr_pool_t **pool);
 /* Connected: the host as it was given. */
 const char *zk_dial_host(const zk_dial_t *dial);
-/* The address that answered, or was tried last, and why that failed. */
+/* The address that connected, or whose attempt got furthest, and why that failed. */
 const char *zk_dial_show(const zk_dial_t *dial, char text[ZK_PEER_SHOWN_BYTES]);
 apr_status_t zk_dial_status(const zk_dial_t *dial);
 /* True if no address has accepted the TCP connection within connect_timeout_ms. */

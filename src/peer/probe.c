@@ -110,9 +110,10 @@ static void start_handshake(zk_peer_probe_t *probe)
 {
     zk_peers_t *peers = probe->peers;
     apr_pool_t *pool;
-    zk_stream_t stream = zk_dial_take(probe->dial, &pool);
+    zk_stream_t stream;
 
     apr_cpystrn(probe->host, zk_dial_host(probe->dial), sizeof(probe->host));
+    stream = zk_dial_take(probe->dial, &pool);
     disconnect(probe);
     probe->link = (zk_peer_link_t){.dialled = true};
     if (zk_peer_link_open(&probe->link, peers, stream, pool, ignore_ready, NULL) != APR_SUCCESS) {

@@ -73,7 +73,8 @@ apr_status_t zk_stream_open(zk_stream_t *stream, apr_socket_t *socket, const zk_
                             const char *name);
 
 /* Begin to connect STREAM to the first of ADDRESS, without waiting; the socket lives in POOL.  NAME
- * is the host that has this address.  On success, call zk_stream_continue until it succeeds. */
+ * is the host that has this address.  On success, call zk_stream_continue until it succeeds.  This is
+ * one attempt: to connect to a host, use dialer.h. */
 apr_status_t zk_stream_connect(zk_stream_t *stream, const apr_sockaddr_t *address,
                                const zk_layer_t *layer, const char *name, apr_pool_t *pool);
 

@@ -6,11 +6,10 @@
 
 #include "transport/stream.h"
 
-/* Connect STREAM to the first address of the list ADDRESSES that answers, through LAYER (NULL: none).
- * NAME is the host that has them.  Each address has TIMEOUT_MS; APR_TIMEUP after that. */
-apr_status_t zk_stream_connect_wait(zk_stream_t *stream, const apr_sockaddr_t *addresses,
-                                    const zk_layer_t *layer, const char *name, int32_t timeout_ms,
-                                    apr_pool_t *pool);
+/* Connect STREAM to one of the list ADDRESSES, as dialer.h describes, through LAYER (NULL: none).  NAME is the host
+ * that has them.  Each address has at least TIMEOUT_MS; APR_TIMEUP after that. */
+apr_status_t zk_stream_connect_wait(zk_stream_t *stream, apr_sockaddr_t *addresses, const zk_layer_t *layer,
+                                    const char *name, int32_t timeout_ms, apr_pool_t *pool);
 
 /* Write all SIZE bytes; APR_TIMEUP if nothing can be written for TIMEOUT_MS. */
 apr_status_t zk_stream_send_wait(zk_stream_t *stream, const void *bytes, size_t size,

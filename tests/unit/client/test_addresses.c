@@ -5,11 +5,15 @@
 
 #include "base/plat.h"
 #include "client/lookup.h"
+#include "lib/silent_port.h"
+#include "lib/test_layer.h"
 #include "lib/zk_test.h"
+#include "transport/listener.h"
 
 static apr_socket_t *listener;
 static apr_port_t port;
 static zk_client_ask_fn_t *ask_before;
+static const zk_layer_t *layer;
 static int first, last; /* the addresses of the name are 127.0.0.FIRST to 127.0.0.LAST */
 
 static apr_status_t ask(apr_sockaddr_t **address, const char *name, uint16_t number,
@@ -40,6 +44,7 @@ static void setup(void)
     port = address->port;
     ask_before = zk_client_ask;
     zk_client_ask = ask;
+    layer = NULL;
     first = 1;
     last = 3;
 }
@@ -54,7 +59,7 @@ static void teardown(void)
 static zk_client_t *begin(uint64_t seed, bool keeps_order)
 {
     const zk_client_options_t options = {
-        .timeout_ms = 10000, .seed = seed, .keeps_order = keeps_order, .blocks_in_lookup = true};
+        .timeout_ms = 10000, .seed = seed, .keeps_order = keeps_order, .blocks_in_lookup = true, .layer = layer};
     const char *connect = apr_psprintf(zk_test_pool(), "many-servers:%u", (unsigned)port);
     zk_client_t *client;
     zk_note_t note;
@@ -90,14 +95,46 @@ static void clients_spread_over_the_addresses_of_a_name(void)
 
 static void a_client_that_keeps_the_order_takes_the_first_address_and_then_the_others(void)
 {
-    zk_client_t *client = begin(7, true);
+    zk_client_t *client;
 
-    CU_ASSERT_EQUAL(number_of(client), 1);
-    CU_ASSERT_TRUE(zk_addresses_advance(client));
-    CU_ASSERT_TRUE(zk_addresses_advance(client));
-    CU_ASSERT_EQUAL(number_of(client), 3);
-    CU_ASSERT_FALSE(zk_addresses_advance(client));
+    layer = &test_layer; /* its handshake gets no response */
+    client = begin(7, true);
+    for (int i = 1; i <= 3; i++) {
+        CU_ASSERT_EQUAL_FATAL(client->phase, LINK_CONNECTING);
+        CU_ASSERT_EQUAL(number_of(client), i);
+        zk_link_connect_next(client);
+    }
+    CU_ASSERT_EQUAL(client->phase, LINK_DOWN);
     zk_client_destroy(client);
+}
+
+/* The client is driven as by an event loop, which gets one descriptor and a time to wait. */
+static void an_unresponsive_address_does_not_cost_the_connect_timeout(void)
+{
+    zk_listener_t second;
+    zk_client_t *client;
+    int64_t waited_ms = 0;
+
+    zk_test_clock_stop();
+    port = silent_port_open("127.0.0.1", 0)->port;
+    CU_ASSERT_EQUAL_FATAL(zk_listener_open(&second, "127.0.0.2", port, 5, zk_test_pool()), APR_SUCCESS);
+    last = 2;
+    client = begin(7, true);
+    while (client->phase == LINK_CONNECTING && waited_ms < zk_link_connect_timeout_ms(client) / 2) {
+        apr_os_sock_t os_socket;
+        int64_t wait_ms;
+        bool reads, writes;
+
+        CU_ASSERT_TRUE(zk_client_interest(client, &os_socket, &reads, &writes, &wait_ms) && writes);
+        apr_sleep(10000);
+        zk_test_clock_advance(wait_ms);
+        waited_ms += wait_ms;
+        zk_client_step(client, 0);
+    }
+    CU_ASSERT_EQUAL_FATAL(client->phase, LINK_HANDSHAKE);
+    CU_ASSERT_EQUAL(number_of(client), 2);
+    zk_client_destroy(client);
+    zk_listener_close(&second);
 }
 
 static void each_connection_goes_to_the_next_address_of_a_name(void)
@@ -168,6 +205,8 @@ static const zk_test_t tests[] = {
      a_connection_is_left_when_the_name_no_longer_has_its_address},
     {"without a request names are not looked up again",
      without_a_request_names_are_not_looked_up_again},
+    {"an unresponsive address does not cost the connect timeout",
+     an_unresponsive_address_does_not_cost_the_connect_timeout},
     {"each connection goes to the next address of a name", each_connection_goes_to_the_next_address_of_a_name},
     {NULL, NULL}};
 

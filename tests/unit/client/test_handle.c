@@ -443,6 +443,31 @@ static void answer_probe(const char *answer)
     apr_socket_close(probed);
 }
 
+/* Every name has two addresses; the listener has the second one. */
+static apr_status_t ask_for_two(apr_sockaddr_t **address, const char *name, uint16_t port, apr_pool_t *pool)
+{
+    apr_status_t rv = apr_sockaddr_info_get(address, "127.0.0.2", APR_INET, port, 0, pool);
+
+    (void)name;
+    return rv == APR_SUCCESS ? apr_sockaddr_info_get(&(*address)->next, "127.0.0.1", APR_INET, port, 0, pool) : rv;
+}
+
+static void a_probe_tries_every_address_of_a_name(void)
+{
+    const zk_client_options_t options = {
+        .timeout_ms = 10000, .event = on_event, .read_only = true, .blocks_in_lookup = true};
+    unsigned port = listen_port();
+    const char *servers = apr_psprintf(zk_test_pool(), "a.test:%u,b.test:%u", port, port);
+    zk_note_t note;
+
+    zk_client_ask = ask_for_two;
+    CU_ASSERT_EQUAL_FATAL(zk_client_create(&client, servers, &options, zk_test_pool(), &note), APR_SUCCESS);
+    server_accept();
+    accept_session_read_only();
+    answer_probe("rw");
+    CU_ASSERT_EQUAL(zk_client_state(client), ZK_CLIENT_CONNECTING);
+}
+
 static void a_client_of_a_read_only_server_moves_to_one_that_accepts_writes(void)
 {
     zk_client_options_t options = {
@@ -497,6 +522,7 @@ static const zk_test_t tests[] = {
     {"there is only one lookup of a name at a time", there_is_only_one_lookup_of_a_name_at_a_time},
     {"a paused client reads nothing and stays connected",
      a_paused_client_reads_nothing_and_stays_connected},
+    {"a probe tries every address of a name", a_probe_tries_every_address_of_a_name},
     {"a client of a read-only server moves to one that accepts writes",
      a_client_of_a_read_only_server_moves_to_one_that_accepts_writes},
     {NULL, NULL}};

@@ -117,13 +117,13 @@ static void a_changed_address_is_found_although_every_lookup_is_slow(void)
 static void an_unconfirmed_address_has_a_short_connect_timeout(void)
 {
     start(true);
-    client->connection.stream.is_connecting = true; /* as if the address dropped all packets */
+    client->phase = LINK_CONNECTING; /* as if the address dropped all packets */
     CU_ASSERT_EQUAL(zk_link_connect_timeout_ms(client), TIMEOUT_MS / 2);
-    client->connection.stream.is_connecting = false;
+    client->phase = LINK_UP;
     published = NULL;
     check_moves_to_second_server();
     CU_ASSERT_EQUAL(zk_link_connect_timeout_ms(client), TIMEOUT_MS / 2);
-    client->connection.stream.is_connecting = true;
+    client->phase = LINK_CONNECTING;
     CU_ASSERT_EQUAL(zk_link_connect_timeout_ms(client), 1000);
 }
 

@@ -5,6 +5,7 @@
 #include <apr_time.h>
 
 #include "base/plat.h"
+#include "lib/silent_port.h"
 #include "lib/test_layer.h"
 #include "lib/zk_test.h"
 #include "transport/listener.h"
@@ -150,6 +151,17 @@ static void waiting_for_an_unanswered_handshake_ends_after_the_time_limit(void)
     CU_ASSERT_FALSE(stream.is_open);
 }
 
+static void an_unresponsive_address_does_not_cost_the_time_limit(void)
+{
+    apr_sockaddr_t *list = silent_port_open("127.0.0.2", 0);
+    int64_t deadline = zk_test_deadline();
+
+    list->next = addresses(1);
+    CU_ASSERT_EQUAL(zk_stream_connect_wait(&stream, list, NULL, "localhost", 2 * ZK_TEST_WAIT_MS, zk_test_pool()),
+                    APR_SUCCESS);
+    CU_ASSERT_TRUE(zk_test_is_before(deadline));
+}
+
 static void a_port_without_a_server_is_refused(void)
 {
     apr_sockaddr_t *address = addresses(1);
@@ -168,6 +180,7 @@ static const zk_test_t tests[] = {
      waiting_for_a_silent_server_ends_after_the_time_limit},
     {"waiting for an unanswered handshake ends after the time limit",
      waiting_for_an_unanswered_handshake_ends_after_the_time_limit},
+    {"an unresponsive address does not cost the time limit", an_unresponsive_address_does_not_cost_the_time_limit},
     {"a port without a server is refused", a_port_without_a_server_is_refused},
     {NULL, NULL},
 };
