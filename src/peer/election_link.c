@@ -13,7 +13,8 @@
  *   accepted, our own id          a configuration error: end it
  *
  * After a link ends, a new one is made only when there is a message to send.  When a link comes up,
- * the queued message is sent, or else the last one again, since it may not have arrived.
+ * the queued message is sent, or else the last one again, since it may not have arrived.  The votes of an election
+ * that has ended are not sent again.
  *
  * After a partition, TCP may not retransmit for minutes.  So a link is replaced when a vote is repeated that has had no
  * response for connect_timeout_ms.  The old link stays in use meanwhile.  A timer would not do: the last vote of an
@@ -277,6 +278,14 @@ void zk_peers_notify(zk_peers_t *peers, int64_t sid, const void *bytes, size_t s
     if (remote->link == NULL ||
         (remote->is_asked && peers->now_ms - remote->asked_ms >= peers->options.connect_timeout_ms))
         zk_remote_want_link(remote);
+}
+
+void zk_peers_set_settled(zk_peers_t *peers, bool is_settled)
+{
+    if (is_settled && !peers->is_settled)
+        for (zk_remote_t *remote = peers->remotes; remote != NULL; remote = remote->next)
+            remote->has_last = remote->has_last && !remote->is_asked;
+    peers->is_settled = is_settled;
 }
 
 /* ---- another list ---- */

@@ -107,6 +107,10 @@ void zk_peers_use_servers(zk_peers_t *peers, const zk_server_list_t *servers,
  * there is no link. */
 void zk_peers_notify(zk_peers_t *peers, int64_t sid, const void *bytes, size_t size);
 
+/* Tell whether this server is in the broadcast phase.  When it enters that, the votes of its election are not sent
+ * again: they would make a member with a new disk believe that the others have no data either. */
+void zk_peers_set_settled(zk_peers_t *peers, bool is_settled);
+
 /* Start or stop accepting learners on our quorum port(s).  Links stay until closed.  A port that
  * cannot be bound is tried again at each tick and logged. */
 void zk_peers_listen(zk_peers_t *peers);

@@ -431,6 +431,7 @@ struct zk_peers {
     zk_net_t *net;
     zk_resolver_t *resolver;
     int64_t now_ms;
+    bool is_settled; /* see zk_peers_set_settled */
     zk_peer_port_t *election_ports, *quorum_ports, *observer_ports;
     zk_peer_port_t **listening; /* for learners: one of the last two; NULL: none */
     zk_buffer_t hello;

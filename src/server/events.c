@@ -169,6 +169,7 @@ void zk_server_tick_peers(zk_server_t *server)
         zk_peers_resume(server->peers, server->paused_link);
         server->paused_link = 0;
     }
+    zk_peers_set_settled(server->peers, zk_zab_phase(zk_replica_zab(server->replica)) == ZK_ZAB_BROADCAST);
     server->peers_due_ms = zk_peers_tick(server->peers, server->mono_ms);
     if (zk_peers_listen_failed(server->peers))
         zk_server_fail(

@@ -132,6 +132,25 @@ static void the_last_message_is_sent_again_on_a_new_link(void)
     CU_ASSERT_TRUE(peer_pump_until(&servers[2].notifications, 1));
 }
 
+static void the_vote_of_an_ended_election_is_not_sent_again(void)
+{
+    static const char looking[40] = {0};
+
+    peer_start(1, 3);
+    peer_start(2, 3);
+    zk_peers_notify(servers[2].peers, 1, looking, sizeof(looking));
+    CU_ASSERT_TRUE(peer_pump_until(&servers[1].notifications, 1));
+    zk_peers_set_settled(servers[2].peers, true);
+    peer_stop(1);
+    peer_pump();
+    peer_start(1, 3);
+    peer_notify(1, 2, "hello again");
+    CU_ASSERT_TRUE(peer_pump_until(&servers[2].notifications, 1));
+    peer_notify(2, 1, "following");
+    CU_ASSERT_TRUE(peer_pump_until(&servers[1].notifications, 1));
+    CU_ASSERT_STRING_EQUAL(servers[1].received, "2:following;");
+}
+
 static void a_server_that_was_down_receives_later_messages(void)
 {
     int i;
@@ -512,6 +531,7 @@ static const zk_test_t tests[] = {
     {"a server that ends each connection is not connected to again and again",
      a_server_that_ends_each_connection_is_not_connected_to_again_and_again},
     {"the last message is sent again on a new link", the_last_message_is_sent_again_on_a_new_link},
+    {"the vote of an ended election is not sent again", the_vote_of_an_ended_election_is_not_sent_again},
     {"a server that was down receives later messages",
      a_server_that_was_down_receives_later_messages},
     {"a server that refuses connections is reported",
