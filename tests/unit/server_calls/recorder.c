@@ -351,6 +351,12 @@ int32_t zk_peers_tick(zk_peers_t *peers, int64_t mono_ms)
     return 33;
 }
 
+void zk_peers_set_settled(zk_peers_t *peers, bool is_settled)
+{
+    CU_ASSERT_TRUE(is_settled); /* see zk_zab_phase */
+    (void)peers;
+}
+
 bool zk_oracle_grants(const zk_oracle_t *oracle, int64_t mono_ms)
 {
     CU_ASSERT_EQUAL(mono_ms, recorder.server.mono_ms);
@@ -665,6 +671,12 @@ const zk_zab_t *zk_replica_zab(const zk_replica_t *replica)
 {
     (void)replica;
     return NULL;
+}
+
+zk_zab_phase_t zk_zab_phase(const zk_zab_t *zab)
+{
+    (void)zab;
+    return ZK_ZAB_BROADCAST;
 }
 
 bool zk_zab_is_behind(const zk_zab_t *zab)
