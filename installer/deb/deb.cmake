@@ -73,6 +73,10 @@ file(WRITE ${zk_deb_stage}/changelog "paddock (${PROJECT_VERSION}) unstable; urg
 
 # ---- the server
 install(TARGETS zkserver RUNTIME DESTINATION sbin COMPONENT deb_server EXCLUDE_FROM_ALL)
+# The units name /usr/sbin, which is not in an ordinary user's PATH.
+file(MAKE_DIRECTORY ${zk_deb_stage}/server)
+file(CREATE_LINK ../sbin/zkserver ${zk_deb_stage}/server/zkserver RESULT ignored SYMBOLIC)
+zk_deb_install(server bin ${zk_deb_stage}/server/zkserver)
 zk_deb_install(server bin PROGRAMS ${zk_unix}/scripts/zkServer.sh
   ${zk_unix}/scripts/zkServer-initialize.sh)
 execute_process(COMMAND ${zk_deb}/../default-unit.sh OUTPUT_FILE ${zk_deb_stage}/paddock.service

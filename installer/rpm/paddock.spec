@@ -54,7 +54,10 @@ systemd-sysusers --replace=/usr/lib/sysusers.d/paddock.conf - <<'USERS'
 USERS
 
 # As is usual with rpm, no server is enabled or started.  The target starts those that the administrator enables.
+# The link puts zkserver into an ordinary user's PATH.  It is not a file of the package, because it would collide with
+# the binary where /usr/sbin is a link to /usr/bin.
 %post
+[ -e /usr/bin/zkserver ] || ln -s ../sbin/zkserver /usr/bin/zkserver || :
 if [ "$1" -eq 1 ]; then
     systemctl --quiet --no-reload enable paddock.target || :
 fi
@@ -72,6 +75,7 @@ if [ "$1" -eq 0 ]; then
         systemctl stop paddock.target paddock.service 'paddock@*.service' || :
     fi
     systemctl --quiet --no-reload disable paddock.target paddock.service paddock@.service || :
+    [ "$(readlink /usr/bin/zkserver)" != ../sbin/zkserver ] || rm -f /usr/bin/zkserver || :
 fi
 
 %postun

@@ -141,6 +141,10 @@ class Machine:
     def says(self, line, code=0):
         return self.run(line, code).stdout
 
+    def user_says(self, line):
+        """As says, for an ordinary user, whose PATH lacks /usr/sbin."""
+        return self.says('cd / && runuser -u nobody -- env PATH=/usr/bin:/bin ' + line)
+
     def cli(self, words, port=2181, code=0):
         return self.says(f'zkcli -server 127.0.0.1:{port} {words}', code)
 

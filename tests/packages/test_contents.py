@@ -45,6 +45,10 @@ def test_there_are_five_packages(debs):
     assert set(debs) == {'paddock', 'paddock-tools', 'libpaddock1', 'libpaddock-dev', 'libpaddock-zookeeper-dev'}
 
 
+def test_zkserver_is_in_bin_and_where_the_units_run_it(usr):
+    assert (usr / 'bin/zkserver').samefile(usr / 'sbin/zkserver') and not (usr / 'sbin/zkserver').is_symlink()
+
+
 def test_the_manual_and_the_notices_are_there(usr):
     assert_manual(usr / 'share/doc/paddock')
     for name in ('paddock', 'paddock-tools'):

@@ -30,6 +30,7 @@ def assert_installs_with_its_data(machine):
 def test_an_installation_starts_the_service_as_a_user_of_its_own(machine):
     assert machine.shows('StatusText') == 'standalone'
     assert machine.says('zkserver ready ' + CONFIG) == 'ready: standalone on 127.0.0.1:2181\n'
+    assert machine.user_says('zkserver ready') == 'ready: standalone on 127.0.0.1:2181\n'
     assert machine.says('systemctl is-enabled paddock.service paddock.target').split() == ['enabled'] * 2
     assert machine.says('ps -o user= -C zkserver').split() == ['paddock']
     assert machine.says(f"stat -c '%U %a' {DATA}").split() == ['paddock', '750']

@@ -51,6 +51,7 @@ def test_an_upgrade_and_a_removal_keep_the_data(booted, rpms):
     assert booted.shows('MainPID') not in (pid, '0')
     assert 'maxClientCnxns=77' in booted.path(CONFIG).read_text()
     assert 'from-the-start' in booted.cli('get /kept')
+    assert booted.user_says('zkserver ready') == 'ready: standalone on 127.0.0.1:2181\n'
 
     booted.write('/etc/paddock/blue/zoo.cfg', 'dataDir=/var/lib/paddock/blue\nclientPort=2191\n')
     booted.run(f'systemctl enable --now paddock@blue && {RPM} -e paddock')
