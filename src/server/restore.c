@@ -295,8 +295,8 @@ static bool begin_restore(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, 
             &asked->request, 409,
             server->config->distributed
                 ? "This server is a member of an ensemble, whose state comes from the leader: "
-                  "stop all members, move version-2 out of each dataDir, run 'zktool restore-backup FILE DATADIR' "
-                  "with the same FILE for each, and start them"
+                  "stop all servers, run 'zktool recover --to DIR --ids ALL_IDS FILE', replace the dataDir of each "
+                  "server with its new directory, and start all servers"
                 : "Another restore is in progress, or the server is stopping");
         if (server->restore == NULL)
             server->restored_us = 0;

@@ -192,7 +192,7 @@ static apr_status_t load(zk_restore_t *restore, const char *path)
     if (rv == ZK_E_TOO_LARGE)
         return zk_note(&restore->note, ZK_E_TOO_LARGE,
                        "the upload does not fit into the memory beside the running tree; give the server more, or "
-                       "stop it and use `zktool restore-backup`");
+                       "stop it and use `zktool recover`");
     if (rv != APR_SUCCESS)
         return zk_note_prefix(&restore->note, rv,
                               "the upload cannot be used; send a snapshot byte for byte, as `curl "

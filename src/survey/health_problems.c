@@ -143,7 +143,7 @@ static void check_member(zk_health_t *health, const zk_health_member_t *item)
     else if (item->mode == NULL)
         add(health, ZK_HEALTH_UNKNOWN,
             "It does not report through the leader, and its client port is unknown or unreachable. Run "
-            "`zkServer.sh status` on its machine.", "the state of %s (%s) is unknown", name, item->host);
+            "`zkserver status` on its machine.", "the state of %s (%s) is unknown", name, item->host);
     else if (strcmp(item->mode, "read-only") == 0)
         add(health, ZK_HEALTH_WARNING, "Check its connections to the voters.", "%s is in read-only mode", name);
     else if (item->report == NULL)

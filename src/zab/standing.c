@@ -46,8 +46,9 @@ void zk_standing_without_vote(zk_zab_t *zab)
         return;
     if (zab->standing == ZK_ZAB_RESTORED)
         zk_warn("The restored data of this server is replaced by that of server %" PRId64
-                ", whose ensemble serves already.  To go back to a backup, stop all members, move version-2 out of "
-                "each dataDir, run 'zktool restore-backup FILE DATADIR' with the same FILE for each, and start them",
+                ", whose ensemble serves already.  To go back to a backup, stop all servers, run "
+                "'zktool recover --to DIR --ids ALL_IDS FILE', replace the dataDir of each server with its new "
+                "directory, and start all servers",
                 zab->leader_sid);
     zab->may_vote = false;
     zab->held_zxid = 0;

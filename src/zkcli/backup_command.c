@@ -175,8 +175,7 @@ static int tell_code(zk_shell_t *shell, int32_t code, bool has_begun)
         return zk_cli_complain(
             shell,
             "backup: permission denied: the file has every znode, so it is for the superuser, "
-            "and for who may read all of them and their ACLs. Enter `addauth` before it, or run "
-            "`zktool backup` on the server's machine");
+            "and for who may read all of them and their ACLs. Pass `--auth FILE`, or enter `addauth` before it");
     case ZK_CODE_CONNECTION_LOSS:
     case ZK_CODE_SESSION_EXPIRED:
         return zk_cli_complain(

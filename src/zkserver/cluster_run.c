@@ -86,7 +86,7 @@ static void print_connect_line(zk_verbs_t *verbs, const zk_cluster_t *cluster)
         fprintf(verbs->out, "connect with: %szkCli.cmd -server \"",
                 zk_instance_environment("ZOO_CLI_IS_HERE", verbs->pool) != NULL ? ".\\" : "");
     else
-        fputs("connect with: zkCli.sh -server ", verbs->out);
+        fprintf(verbs->out, "connect with: %s -server ", script != NULL ? "zkCli.sh" : "zkcli");
     for (i = 0; i < cluster->members->nelts; i++)
         fprintf(verbs->out, "%slocalhost:%s", i > 0 ? "," : "",
                 port_of(APR_ARRAY_IDX(cluster->members, i, zk_cluster_member_t).instance));

@@ -136,7 +136,7 @@ static bool catch_up(const zk_join_t *join)
 static const char *explain_code(const zk_join_t *join, zk_code_t code, const zk_note_t *note)
 {
     if (code == ZK_CODE_NEW_CONFIG_NO_QUORUM)
-        return "too few servers of the list run and follow the leader; `zkcli members` shows them";
+        return "too few servers of the list run and follow the leader; `zkserver health HOST:PORT` shows them";
     if (code == ZK_CODE_BAD_ARGUMENTS)
         return "the leader finds a mistake in it, which its log names";
     return apr_pstrdup(join->pool, note->text);

@@ -41,7 +41,7 @@ static const char *explain(const zk_remote_list_t *remote, int64_t sid, zk_code_
                "after the other";
     if (code == ZK_CODE_NEW_CONFIG_NO_QUORUM)
         return "without this server the ensemble would have no quorum, because too few of the "
-               "others run and follow the leader. `zkcli members` shows them. Start them first, or "
+               "others run and follow the leader. `zkserver health` shows them. Start them first, or "
                "remove those that are lost: zkcli reconfig -remove ID";
     return apr_pstrdup(remote->pool, note->text);
 }

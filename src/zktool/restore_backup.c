@@ -125,6 +125,6 @@ int zk_tool_restore_backup(zk_tool_t *tool, const zk_arguments_t *arguments)
     if (zk_tool_is_dir(file, tool->pool) && zk_tool_is_file(dir, tool->pool))
         return zk_tool_refuse(tool, arguments, "'%s' is a file; the backup comes first", dir);
     if (zk_tool_is_dir(file, tool->pool))
-        return zk_tool_refuse(tool, arguments, "'%s' is a folder; 'zktool restore-at' reads logs and snapshots", file);
+        return zk_tool_refuse(tool, arguments, "'%s' is a directory; 'zktool recover' reads logs and snapshots", file);
     return restore(tool, file, dir, known_epoch, zk_arguments_has(arguments, "--dry-run"));
 }

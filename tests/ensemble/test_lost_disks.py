@@ -198,12 +198,14 @@ def test_the_advice_on_going_back_to_a_backup_restores_it(build, ensemble):
     ensemble[3].cfg['admin.restore.enabled'] = 'true'
     web.with_admin(ensemble[3]).start()
     refusal = web.ask(ensemble[3], '/commands/restore', 'POST', Path(backup).read_bytes(), {'Authorization': 'ip'})
-    advice = "stop all members, move version-2 out of each dataDir, run 'zktool restore-backup FILE DATADIR' with the same FILE"
+    advice = "stop all servers, run 'zktool recover --to DIR --ids ALL_IDS FILE', replace the dataDir of each server"
     assert refusal.status == 409 and advice in refusal.text and advice in ensemble[3].log()
     stop(ensemble, 1, 2, 3)
-    for member in ensemble:
-        files_of(member).rename(member.home + '/away')
-        run(build.tool, 'restore-backup', backup, member.data_dir)
+    restored = Path(ensemble[1].home, 'restored')
+    run(build.tool, 'recover', '--to', restored, '--ids', '1,2,3', backup)
+    for sid in (1, 2, 3):
+        Path(ensemble[sid].data_dir).rename(ensemble[sid].data_dir + '.old')
+        (restored / str(sid)).rename(ensemble[sid].data_dir)
     tree = same_tree(ensemble.start())
     assert '/old' in tree and '/new' not in tree
 

@@ -46,6 +46,7 @@ def test_one_command_gives_an_ensemble(home, cluster):
         published = home.cli(address, 'get', '/zookeeper/config').stdout  # Solr and Curator need every port
         assert re.findall(r';0\.0\.0\.0:(\d+)', published) == [str(PORT + n) for n in range(3)]
     assert '[here, zookeeper]' in home.cli(cluster.hosts, 'ls', '/').stdout
+    assert f'connect with: zkcli -server {cluster.hosts}\n' in home.without_script('pseudo-cluster', 'start', cluster.dir).stdout
 
 
 def test_the_leader_may_be_killed_and_started_again(home, cluster):

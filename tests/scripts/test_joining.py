@@ -193,7 +193,7 @@ def test_a_server_does_not_leave_where_the_quorum_would_be_lost(home, first, two
     two.join(first.address)
     three.join(first.address)
     home.server('stop', two.config)
-    assert_refused(three.leave, saying=['would have no quorum', 'zkcli members', 'zkcli reconfig -remove ID'])
+    assert_refused(three.leave, saying=['would have no quorum', 'zkserver health', 'zkcli reconfig -remove ID'])
     assert three.mode() == 'follower'
     two.leave()  # although it is down
     first.leave()  # although it leads

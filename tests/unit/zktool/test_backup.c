@@ -101,14 +101,14 @@ static void nothing_is_overwritten(void)
     contains(ran.err, "has data of a server");
     ran = run_tool("", "restore", dir, backup, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
-    contains(ran.err, "the backup comes first: zktool restore-backup ");
+    contains(ran.err, "restore it with: zktool recover --to DIR ");
     contains(run_tool("", "restore-backup", dir, backup, NULL).err, "the backup comes first");
-    contains(run_tool("", "restore-backup", dir, dir, NULL).err, "'zktool restore-at'");
+    contains(run_tool("", "restore-backup", dir, dir, NULL).err, "'zktool recover'");
     CU_ASSERT_EQUAL(run_tool("", "restore-damaged", backup, zk_test_path("new"), NULL).code, ZK_TOOL_INVALID);
     CU_ASSERT_FALSE(zk_test_exists(zk_test_path("new")));
     ran = run_tool("", "restore", backup, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
-    contains(ran.err, "name the data directory to make of it");
+    contains(ran.err, "restore it with: zktool recover --to DIR ");
 }
 
 static void wrong_arguments_are_refused(void)
