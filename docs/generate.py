@@ -1,19 +1,23 @@
 #!/usr/bin/python3
-"""generate.py -- writes the references of settings, metrics and the C API into the manual, from the source.
+"""generate.py -- writes the references of settings, metrics, commands and the C API, from the source.
 
     docs/generate.py             after a change of src/config/config.def, src/admin/*.def or a public header
-    docs/generate.py --check     exit code 1 and a line for each page that is not up to date (tests/tidy runs this)
+    docs/generate.py BIN         also after a change of a command; BIN has the programs, built for this machine
+    docs/generate.py --check     exit code 1 and a line for each page that is not up to date (tests/tidy runs this);
+                                 with BIN, also for the references of commands (tests/cli runs this)
 
 Pages keep their own text: only what is between the marks `generated` and `end of generated` is replaced.
 """
 from __future__ import annotations
 
+import argparse
 import re
 import sys
 from dataclasses import dataclass
 from pathlib import Path
 
 import c_api
+import generate_commands
 
 ROOT = Path(__file__).resolve().parent.parent
 CONFIG = ROOT / "src/config/config.def"
@@ -277,18 +281,26 @@ def false_claims(rows: list[Row]) -> list[str]:
 
 
 def main() -> int:
+    parser = argparse.ArgumentParser(usage=__doc__)
+    parser.add_argument("bin", nargs="?", type=Path)
+    parser.add_argument("--check", action="store_true")
+    arguments = parser.parse_args()
     config, metrics = read_rows(CONFIG, "ZK_CONFIG_"), read_rows(METRICS, "ZK_")
     pages = {ROOT / "docs/configuration.md": keys_as_markdown(config),
              ROOT / "docs/c-api.md": c_api.reference(ROOT / "src/libpaddock/include"),
              ROOT / "unix/man/zoo.cfg.5": keys_as_man(config),
              ROOT / "docs/metrics.md": metrics_as_markdown(metrics, read_rows(FAMILIES, "ZK_"))}
+    files: dict[Path, str] = {}
+    if arguments.bin:
+        references, files = generate_commands.generate(ROOT, arguments.bin)
+        pages.update(references)
+    files.update({path: with_generated(path, generated) for path, generated in pages.items()})
     findings = false_claims(config)
-    for path, generated in pages.items():
-        text = with_generated(path, generated)
+    for path, text in files.items():
         if text == path.read_text(encoding="utf-8"):
             continue
-        if "--check" in sys.argv[1:]:
-            findings.append(f"{path.relative_to(ROOT)}:1: not up to date: run docs/generate.py")
+        if arguments.check:
+            findings.append(f"{path.relative_to(ROOT)}:1: not up to date: run docs/generate.py {arguments.bin or ''}".rstrip())
         else:
             path.write_text(text, encoding="utf-8")
     for finding in findings:

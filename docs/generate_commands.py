@@ -1,11 +1,7 @@
-#!/usr/bin/python3
-"""generate_commands.py -- writes the man pages and the bash completion of the three programs from their tables.
+"""Converts the tables of the three programs into man pages, bash completion and docs/zkserver.md, for generate.py.
 
-    docs/generate_commands.py BIN            after a change of a table; BIN has the programs, built for this machine
-    docs/generate_commands.py BIN --check    exit code 1 and a line for each file that is not up to date
-
-The results are committed, so that a build runs no program of its own and can be a cross build.  Man pages keep the
-sections outside their marks; the completion is unix/completion.in with the tables filled in.
+The results are committed, so that a build runs no program of its own and can be a cross build.
+The completion is unix/completion.in with the tables filled in.
 """
 from __future__ import annotations
 
@@ -13,23 +9,43 @@ import json
 import re
 import shlex
 import subprocess
-import sys
+from collections import Counter
 from pathlib import Path
 from typing import Any
-
-from generate import ROOT, with_generated
 
 Table = dict[str, Any]
 
 PAGES = {"zkserver": "zkserver.8", "zkcli": "zkcli.1", "zktool": "zktool.1"}
 SCRIPTS = {"zkserver": " zkServer.sh", "zkcli": " zkCli.sh", "zktool": ""}
+COMMON_OPTION_COMMANDS = 5  # an option of more commands than this is explained only once in the manual
 
 
 def read_tables(program: Path) -> list[Table]:
-    """The program's own table, then those of its listed commands; each with the options that its help shows."""
+    """The program's own table, then those of its commands."""
     lines = subprocess.run([program, "--describe"], stdout=subprocess.PIPE, check=True).stdout.splitlines()
-    return [{**table, "options": [option for option in table["options"] if option["help"]]}
-            for table in map(json.loads, lines) if table["listed"]]
+    return [json.loads(line) for line in lines]
+
+
+def for_unix(tables: list[Table]) -> list[Table]:
+    """The listed commands, each with the options that its help shows."""
+    return [{**table, "options": [option for option in table["options"] if option["help"]]} for table in tables if table["listed"]]
+
+
+def for_all_systems(tables: list[Table]) -> list[Table]:
+    """As for_unix, but also with the commands and options of Windows, whose descriptions say so."""
+    def marked(table: Table) -> Table:
+        options = [{**option, "help": f"Windows only: {option['windowsHelp']}"} if option["windowsHelp"] else option
+                   for option in table["options"]]
+        purpose = table["purpose"] + " (Windows only)" * table["windows"]
+        return {**table, "listed": table["listed"] or table["windows"], "purpose": purpose, "options": options}
+
+    return for_unix([marked(table) for table in tables])
+
+
+def by_group(own: Table, commands: list[Table]) -> dict[str, list[Table]]:
+    """COMMANDS by the title of their group, in the order of --help."""
+    tables = {table["name"]: table for table in commands}
+    return {group["title"]: [tables[name] for name in group["commands"].split(",") if name in tables] for group in own["groups"]}
 
 
 # ---- man pages ----
@@ -69,10 +85,58 @@ def as_man(own: Table, commands: list[Table]) -> str:
         out += [".SH OPTIONS", *option_list(own)]
     out += [".SH COMMANDS", "Each takes \\fB\\-\\-help\\fR. Its options may follow its arguments, "
             "\\fB\\-\\-x=v\\fR is \\fB\\-\\-x v\\fR, and \\fB\\-\\-\\fR ends the options."]
-    for table in commands:
-        out += [f".SS {roff(table['name'])}", usage(f"{own['name']} {table['name']}", table), ".PP",
-                *description(table), *option_list(table), ".PP", ".RS 4", *examples(table), ".RE"]
+    for title, members in by_group(own, commands).items():
+        out.append(f'.SH "{title.upper()}"')
+        for table in members:
+            out += [f".SS {roff(table['name'])}", usage(f"{own['name']} {table['name']}", table), ".PP",
+                    *description(table), *option_list(table), ".PP", ".RS 4", *examples(table), ".RE"]
     return "\n".join(out + [".SH EXAMPLES", *examples(own)])
+
+
+# ---- a page of the manual ----
+
+
+def markdown(text: str) -> str:
+    """TEXT with its options and quoted commands as code, and without any other markup."""
+    return re.sub(r"(?<!\w)'([^']+)'(?!\w)|(?<!\S)(--?[A-Za-z][\w=-]*|\*+)|([|\[\]*])",
+                  lambda match: "\\" + match[3] if match[3] else f"`{match[1] or match[2]}`", text)
+
+
+def option_table(options: list[Table]) -> list[str]:
+    rows = ["| `{}` | {} |".format(option["title"].replace("|", "\\|"), markdown(option["help"])) for option in options]
+    return ["\n".join(["| option | meaning |", "|---|---|", *rows])] if rows else []
+
+
+def paragraphs(details: str) -> list[str]:
+    """Indented lines, each with a term and its meaning, become a table."""
+    out = []
+    for block in re.findall(r"(?:^ .*\n?)+|^.+", details, re.M):
+        rows = ["| " + " | ".join(map(markdown, re.split(" {2,}", line.strip()))) + " |" for line in block.splitlines()]
+        out.append("\n".join(["| line | meaning |", "|---|---|", *rows]) if block.startswith(" ") else markdown(block))
+    return out
+
+
+def section(name: str, table: Table, common: list[Table]) -> list[str]:
+    """The paragraphs about one command; its options that are in COMMON are only named."""
+    forms = "\n".join(f"usage: {name} {form}".rstrip() for form in table["forms"] or [""])
+    shared = ", ".join(f"`{option['names'].split()[0]}`" for option in table["options"] if option in common)
+    return [markdown(sentence(table["purpose"])), f"```text\n{forms}\n```", *paragraphs(table["details"] or ""),
+            *option_table([option for option in table["options"] if option not in common]),
+            *([f"[Common options](#common-options): {shared}."] if shared else []), f"```sh\n{table['examples']}```"]
+
+
+def as_markdown(own: Table, commands: list[Table]) -> str:
+    groups = by_group(own, commands)
+    uses = Counter(json.dumps(option) for table in commands for option in table["options"])
+    common = [json.loads(option) for option, count in uses.items() if count > COMMON_OPTION_COMMANDS]
+    index = [f"| {title} | " + ", ".join(f"[`{table['name']}`](#{table['name']})" for table in members) + " |"
+             for title, members in groups.items()]
+    out = ["\n".join(["| task | subcommands |", "|---|---|", *index]), "## Usage", *section(own["name"], own, [])]
+    for title, members in groups.items():
+        out.append(f"## {title}")
+        for table in members:
+            out += [f"### `{table['name']}`", *section(f"{own['name']} {table['name']}", table, common)]
+    return "\n\n".join([*out, "## Common options", *option_table(common)])
 
 
 # ---- completion ----
@@ -104,7 +168,7 @@ def as_array(rows: dict[str, list[str]]) -> str:
     return "\n".join(f"        [{shlex.quote(key)}]={shlex.quote(wrapped(words))}" for key, words in rows.items())
 
 
-def as_completion(own: Table, commands: list[Table]) -> str:
+def as_completion(text: str, own: Table, commands: list[Table]) -> str:
     program = own["name"]
     first_words = list(dict.fromkeys(table["name"].split()[0] for table in commands))
     offers: dict[str, list[str]] = {program: first_words.copy()}
@@ -118,29 +182,22 @@ def as_completion(own: Table, commands: list[Table]) -> str:
         offers[key] += [name for option in options for name in option["names"].split()] + ["--help"]
         values.update({f"{key} {name}": offers_for_value(option["value"])
                        for option in options if option["value"] for name in option["names"].split()})
-    text = (ROOT / "unix/completion.in").read_text(encoding="utf-8")
     for mark, filling in (("PROGRAM", program), ("SCRIPTS", SCRIPTS[program]), ("OFFERS", as_array(offers)),
                           ("VALUES", as_array(values))):
         text = text.replace(f"@{mark}@", filling)
     return text
 
 
-def main() -> int:
-    if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["--check"]) or sys.argv[1].startswith("-"):
-        raise SystemExit(__doc__)
-    files = {}
+def generate(root: Path, programs: Path) -> tuple[dict[Path, str], dict[Path, str]]:
+    """For the binaries in PROGRAMS: the text between the marks of each reference, and the whole files of completion."""
+    template = (root / "unix/completion.in").read_text(encoding="utf-8")
+    references, completions = {}, {}
     for program, page in PAGES.items():
-        own, *commands = read_tables(Path(sys.argv[1], program).absolute())
-        files[ROOT / "unix/man" / page] = with_generated(ROOT / "unix/man" / page, as_man(own, commands))
-        files[ROOT / "unix/completion" / program] = as_completion(own, commands)
-    stale = [path for path, text in files.items() if text != path.read_text(encoding="utf-8")]
-    for path in stale:
-        if sys.argv[2:]:
-            print(f"{path.relative_to(ROOT)}:1: not up to date: run docs/generate_commands.py {sys.argv[1]}")
-        else:
-            path.write_text(files[path], encoding="utf-8")
-    return 1 if stale and sys.argv[2:] else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+        tables = read_tables((programs / program).absolute())
+        own, *commands = for_unix(tables)
+        references[root / "unix/man" / page] = as_man(own, commands)
+        completions[root / "unix/completion" / program] = as_completion(template, own, commands)
+        if program == "zkserver":
+            own, *commands = for_all_systems(tables)
+            references[root / "docs/zkserver.md"] = as_markdown(own, commands)
+    return references, completions

@@ -21,11 +21,25 @@ static void write_option(zk_json_writer_t *json, const zk_option_t *option, apr_
     zk_json_text(json, "value", option->value);
     zk_json_text(json, "title", zk_help_option_title(option, scratch));
     zk_json_text(json, "help", zk_option_is_shown(option) ? option->help : NULL);
+    zk_json_text(json, "windowsHelp", (option->flags & ZK_OPTION_WINDOWS) != 0 ? option->help : NULL);
     zk_json_bool(json, "attached", (option->flags & ZK_OPTION_ATTACHED) != 0);
     zk_json_close(json);
 }
 
-static void write_table(zk_buffer_t *out, const zk_syntax_t *syntax, apr_pool_t *scratch)
+static void write_groups(zk_json_writer_t *json, const zk_command_group_t *groups)
+{
+    zk_json_open_array(json, "groups");
+    for (const zk_command_group_t *group = groups; group->title != NULL; group++) {
+        zk_json_open_object(json, NULL);
+        zk_json_text(json, "title", group->title);
+        zk_json_text(json, "commands", group->commands);
+        zk_json_bool(json, "referenceOnly", group->is_reference_only);
+        zk_json_close(json);
+    }
+    zk_json_close(json);
+}
+
+static void write_table(zk_buffer_t *out, const zk_program_t *program, const zk_syntax_t *syntax, apr_pool_t *scratch)
 {
     const apr_array_header_t *forms = zk_help_forms(syntax, scratch);
     const zk_option_t *option;
@@ -35,6 +49,7 @@ static void write_table(zk_buffer_t *out, const zk_syntax_t *syntax, apr_pool_t 
     zk_json_text(&json, "name", syntax->name);
     zk_json_text(&json, "aliases", syntax->aliases);
     zk_json_bool(&json, "listed", zk_program_lists(syntax));
+    zk_json_bool(&json, "windows", (syntax->flags & ZK_SYNTAX_WINDOWS) != 0);
     zk_json_bool(&json, "optionsFirst", (syntax->flags & ZK_SYNTAX_OPTIONS_FIRST) != 0);
     zk_json_text(&json, "arguments", syntax->arguments);
     write_texts(&json, "forms", (const char *const *)forms->elts, forms->nelts);
@@ -45,6 +60,8 @@ static void write_table(zk_buffer_t *out, const zk_syntax_t *syntax, apr_pool_t 
     for (int i = 0; (option = zk_syntax_option(syntax, i)) != NULL; i++)
         write_option(&json, option, scratch);
     zk_json_close(&json);
+    if (syntax == program->syntax)
+        write_groups(&json, program->groups);
     zk_json_end_line(&json);
 }
 
@@ -87,9 +104,9 @@ bool zk_program_describe(const zk_program_t *program, int argc, const char *cons
     if (argc > 2) {
         write_parsed(&text, program, argc - 2, argv + 2, scratch);
     } else {
-        write_table(&text, program->syntax, scratch);
+        write_table(&text, program, program->syntax, scratch);
         for (int i = 0; program->command(i) != NULL; i++)
-            write_table(&text, program->command(i), scratch);
+            write_table(&text, program, program->command(i), scratch);
     }
     fwrite(zk_buffer_bytes(&text), 1, zk_buffer_size(&text), out);
     zk_buffer_free(&text);

@@ -6,6 +6,7 @@
 #include <apr_strings.h>
 
 #include "base/plat_service.h"
+#include "base/value.h"
 #include "cli/help.h"
 #include "cli/nearest.h"
 
@@ -95,14 +96,19 @@ static void print_and_free(zk_buffer_t *text, FILE *to)
     zk_buffer_free(text);
 }
 
-void zk_program_write_commands(zk_buffer_t *out, const zk_program_t *program)
+/* Append the title of GROUP, and a row with the name and purpose of each of its commands. */
+static void write_group(zk_buffer_t *out, const zk_program_t *program, const zk_command_group_t *group,
+                        apr_pool_t *scratch)
 {
     enum { NAME_COLUMNS = 16 };
+    const apr_array_header_t *names = zk_value_split(group->commands, ',', scratch);
     const zk_syntax_t *command;
 
-    for (int i = 0; (command = program->command(i)) != NULL; i++)
-        if (zk_program_lists(command))
-            zk_help_write_row(out, command->name, NAME_COLUMNS, command->purpose);
+    zk_buffer_printf(out, "\n%s:\n", group->title);
+    for (int n = 0; n < names->nelts; n++)
+        for (int i = 0; (command = program->command(i)) != NULL; i++)
+            if (strcmp(command->name, APR_ARRAY_IDX(names, n, const char *)) == 0 && zk_program_lists(command))
+                zk_help_write_row(out, command->name, NAME_COLUMNS, command->purpose);
 }
 
 void zk_program_write_help(zk_buffer_t *out, const zk_program_t *program, const zk_syntax_t *syntax,
@@ -111,10 +117,12 @@ void zk_program_write_help(zk_buffer_t *out, const zk_program_t *program, const 
     const char *name = program->syntax->name;
 
     zk_help_write(out, syntax == program->syntax ? NULL : name, syntax, scratch);
-    if (syntax == program->syntax) {
-        zk_buffer_printf(out, "\nCommands ('%s COMMAND --help' explains one):\n", name);
-        zk_program_write_commands(out, program);
-    }
+    if (syntax != program->syntax)
+        return;
+    for (const zk_command_group_t *group = program->groups; group->title != NULL; group++)
+        if (!group->is_reference_only)
+            write_group(out, program, group, scratch);
+    zk_buffer_printf(out, "\n'%s COMMAND --help' explains a command; the manual has them all.\n", name);
 }
 
 void zk_program_print_help(const zk_program_t *program, const zk_syntax_t *syntax, FILE *out, apr_pool_t *scratch)

@@ -15,9 +15,21 @@
 #include "cli/options.h"
 #include "cli/output.h"
 
+/* A paragraph of each program's help, so that all three teach the same commands as the manual. */
+#define ZK_PROGRAM_COMMON_TASKS                                                                                        \
+    "Check an ensemble with 'zkserver health'. Back it up with 'zkcli backup', and restore it with 'zktool recover'."
+
+/* The commands for one task.  Every command that is not ZK_SYNTAX_HIDDEN belongs to exactly one group. */
+typedef struct zk_command_group {
+    const char *title;
+    const char *commands;   /* their names, the most common first, separated by commas without blanks */
+    bool is_reference_only; /* alternatives to other commands: in the references, but not in the list of --help */
+} zk_command_group_t;
+
 typedef struct zk_program {
     const zk_syntax_t *syntax;                /* its own name, purpose and examples, and the options before a command */
-    const zk_syntax_t *(*command)(int index); /* its commands in the order of its lists; NULL after the last */
+    const zk_syntax_t *(*command)(int index); /* its commands; NULL after the last */
+    const zk_command_group_t *groups;         /* the most common first; a row without a title ends them */
 } zk_program_t;
 
 /* The index of the command with which the ARGC words begin, and in *TAKEN the number of words of its name.  If there is
@@ -35,13 +47,10 @@ bool zk_program_parse(zk_arguments_t *arguments, const zk_program_t *program, co
 void zk_program_refuse(const zk_program_t *program, const zk_syntax_t *syntax, const char *why, FILE *err,
                        apr_pool_t *scratch);
 
-/* Append or print the help of SYNTAX; that of the program's own table lists the commands, too. */
+/* Append or print the help of SYNTAX; that of the program's own table also lists the commands by group. */
 void zk_program_write_help(zk_buffer_t *out, const zk_program_t *program, const zk_syntax_t *syntax,
                            apr_pool_t *scratch);
 void zk_program_print_help(const zk_program_t *program, const zk_syntax_t *syntax, FILE *out, apr_pool_t *scratch);
-
-/* Append a row with the name and purpose of each command. */
-void zk_program_write_commands(zk_buffer_t *out, const zk_program_t *program);
 
 /* Is COMMAND shown in lists on this system? */
 bool zk_program_lists(const zk_syntax_t *command);

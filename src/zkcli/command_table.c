@@ -52,7 +52,7 @@ const zk_cli_command_t zk_cli_commands[] = {
              .usage = "[-o] file",
              .arguments = "FILE",
              .purpose = "write a consistent backup of all data to a file",
-             .details = "The file is compressed if its name ends in .gz. Restore it with zktool restore-backup.",
+             .details = "The file is compressed if its name ends in .gz. Restore it with 'zktool recover'.",
              OPTIONS(FLAG("-o", "overwrite the file if it exists")),
              .examples = "backup backup-2026-12-24.gz\n"
                          "backup -o latest.gz\n")},
@@ -297,6 +297,8 @@ const zk_cli_command_t zk_cli_commands[] = {
     {COMMAND(members, OURS | ZK_CLI_TAKES_SURPLUS, "members",
              .usage = "[--json]",
              .purpose = "print role, newest zxid, lag and version of all servers, and warn of weak points",
+             .details = "Prefer 'zkserver health', which checks more. Unlike that command, members needs no "
+                        "permission.",
              OPTIONS(FLAG("--json", "print one JSON array")),
              .examples = "members\n"
                          "members --json\n")},

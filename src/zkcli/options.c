@@ -14,6 +14,7 @@ static const zk_syntax_t syntax = {
     .purpose = "read and change the znodes of a Paddock or ZooKeeper ensemble",
     .details = "Runs COMMAND, or reads commands from standard input, with editing and completion on a terminal. "
                "Commands and output match ZooKeeper's zkCli.sh. Global options precede the command.\n"
+               ZK_PROGRAM_COMMON_TASKS "\n"
                "Exit codes: 0 success, 1 failure, 2 invalid options, 127 unknown command, 130 Ctrl+C. With -q also: 2 "
                "invalid arguments, 3 no connection, 4 connection lost (a write may have been applied), 5 "
                "authentication failed, 10 no node, 11 node exists, 12 bad version, 13 not empty, 14 permission denied, "
@@ -44,7 +45,22 @@ static const zk_syntax_t *command_syntax(int index)
     return zk_cli_commands[index].run != NULL ? &zk_cli_commands[index].syntax : NULL;
 }
 
-const zk_program_t zk_cli_program = {&syntax, command_syntax};
+/* The table of commands keeps the alphabetical order of ZooKeeper's usage text. */
+static const zk_command_group_t groups[] = {
+    {"Read znodes", "ls,get,stat,tree,find,history,getAllChildrenNumber,getEphemerals,sync", false},
+    {"Change znodes", "create,set,delete,deleteall", false},
+    {"Back up and copy", "backup,export,import", false},
+    {"Diagnose clients", "top,sessions,du,locks,kick", false},
+    {"Access control", "getAcl,setAcl,addauth,whoami", false},
+    {"Watches", "watch,addWatch,removewatches,printwatches", false},
+    {"Run a command under a lock", "lock,elect", false},
+    {"Quotas", "listquota,setquota,delquota", false},
+    {"Server list", "config,reconfig", false},
+    {"Shell and session", "help,quit,exit,connect,close,redo,compat,version", false},
+    {"Alternative commands", "members", true},
+    {NULL, NULL, false}};
+
+const zk_program_t zk_cli_program = {&syntax, command_syntax, groups};
 
 /* ---- values ---- */
 

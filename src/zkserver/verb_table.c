@@ -100,7 +100,7 @@ const zk_verb_t zk_verb_table[] = {
       .arguments = "[CONFIG]",
       .purpose = "print the mode of the server",
       .details = "The modes are leader, follower, observer, standalone and read-only. The exit code is 1 if the server "
-                 "is not serving clients.",
+                 "is not serving clients. To check the whole ensemble, use health.",
       .options = {ZK_OPTIONS({"--wait", "SECONDS", "how long to wait for the server to serve", 0}), of_service, of_all},
       .examples = "zkserver status\nzkserver status --wait 30 conf/zoo.cfg\n"}},
     {zk_verb_live, NULL, 0,
@@ -374,7 +374,7 @@ const zk_verb_t zk_verb_table[] = {
       .flags = ZK_SYNTAX_HIDDEN}},
     {zk_verb_help, NULL, ZK_VERB_OWN_WORDS,
      {.name = "help",
-      .arguments = "[VERB]",
+      .arguments = "[COMMAND]",
       .purpose = "list the subcommands, or explain one",
       .options = {of_all},
       .examples = "zkserver help join\n"}},
@@ -383,22 +383,32 @@ const zk_verb_t zk_verb_table[] = {
 static const zk_syntax_t server_syntax = {
     .name = "zkserver",
     .arguments = "[CONFIG|PORT [DATADIR [TICKTIME [MAXCNXNS]]]]",
-    .usage = "[--config DIR] [-DNAME=VALUE]... VERB [ARGUMENT...]\n"
+    .usage = "[--config DIR] [-DNAME=VALUE]... COMMAND [ARGUMENT...]\n"
              "[--pidfile FILE] [-DNAME=VALUE]... [CONFIG | PORT DATADIR [TICKTIME [MAXCNXNS]]]",
     .purpose = "run and manage a ZooKeeper-compatible coordination server",
     .details = "Without a subcommand, runs a server in the foreground and logs to standard output. Without arguments, "
                "reads ../conf/zoo.cfg relative to the binary. If that file is missing, the server uses port 2181 and "
-               "the user's state directory.",
+               "the user's state directory.\n" ZK_PROGRAM_COMMON_TASKS,
     .options = {ZK_OPTIONS({"--config", "DIR", "directory in which subcommands look for CONFIG", 0},
                            {"-D", "NAME=VALUE",
                             "set a property, as in SERVER_JVMFLAGS; zoo.cfg overrides it",
                             DEFINE},
                            {"--pidfile", "FILE", "write the process id to this file once clients can connect", 0})},
-    .examples = "zkserver conf/zoo.cfg\nzkserver 2181 data\n"};
+    .examples = "zkserver start conf/zoo.cfg\nzkserver health\nzkserver conf/zoo.cfg\nzkserver 2181 data\n"};
 
 static const zk_syntax_t *verb_syntax(int index)
 {
     return index < (int)(sizeof(zk_verb_table) / sizeof(zk_verb_table[0])) ? &zk_verb_table[index].syntax : NULL;
 }
 
-const zk_program_t zk_zkserver_program = {&server_syntax, verb_syntax};
+static const zk_command_group_t groups[] = {
+    {"Run a server", "start,stop,restart,status,health,reload,log-level,--check", false},
+    {"Set up or change an ensemble", "join,leave,initialize,shadow", false},
+    {"Planned maintenance", "ok-to-stop,drain,undrain,handover,rebalance", false},
+    {"Services", "install,uninstall,list,config,restart-services,protect,selftest", false},
+    {"Development and testing", "pseudo-cluster,test", false},
+    {"Scripts and containers", "start-foreground,live,ready,force-reload,print-cmd,pod", false},
+    {"Help and version", "help,version,--version", false},
+    {NULL, NULL, false}};
+
+const zk_program_t zk_zkserver_program = {&server_syntax, verb_syntax, groups};

@@ -89,7 +89,8 @@ static const command_t diff = {{.name = "diff",
 static const command_t backup = {{.name = "backup",
                                   .arguments = "FILE [CONFIG|DIR...]",
                                   .purpose = "back up a running or stopped server to one file",
-                                  .details = "FILE must not exist. It is compressed if its name ends in .gz.\n" SOURCES,
+                                  .details = "For a running Paddock server, prefer 'zkcli backup'. FILE must not "
+                                             "exist. It is compressed if its name ends in .gz.\n" SOURCES,
                                   .examples = "zktool backup monday.gz conf/zoo.cfg\n"},
                                  .run = zk_tool_backup};
 
@@ -97,7 +98,8 @@ static const command_t restore_backup = {
     {.name = "restore-backup",
      .arguments = "FILE DATADIR",
      .purpose = "create a data directory from a backup",
-     .details = "FILE comes from 'zktool backup' or 'zkcli backup'. DATADIR must have no snapshots or logs.\n",
+     .details = "Prefer 'zktool recover', which also creates the directories of a whole ensemble. FILE comes from "
+                "'zkcli backup' or 'zktool backup'. DATADIR must have no snapshots or logs.\n",
      .options = {ZK_OPTIONS(ABOVE_OPTION), dry_run_option},
      .examples = "zktool restore-backup monday.gz /var/lib/paddock/new\n"},
     .run = zk_tool_restore_backup};
@@ -111,7 +113,7 @@ static const command_t restore_at = {
      .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE}),
                  new_dirs_options, dry_run_option},
      .examples = "zktool restore-at --at '2026-12-24 02:40' --to new conf/zoo.cfg\n"
-                 "zktool restore-at --at now --to new --ids 1,2,3 /mnt/archive\n"},
+                 "zktool restore-at --at -2h --to new --ids 1,2,3 /mnt/archive\n"},
     .run = zk_tool_restore_at};
 
 static const command_t restore_subtree = {
@@ -143,7 +145,7 @@ static const command_t restore = {
      .arguments = "[ARGUMENT...]",
      .purpose = "run the restore-* command that matches the arguments",
      .details = "The four forms run restore-backup, restore-at, restore-subtree and restore-damaged. "
-                "See their --help.\n",
+                "See their --help. To restore all data, prefer 'zktool recover'.\n",
      .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", 0},
                             {"--to", "DIR", "output directory", 0},
                             {"--ids", "N,N...", "the members of the new ensemble", 0},
@@ -162,13 +164,15 @@ static const command_t restore = {
 static const command_t recover = {
     {.name = "recover",
      .arguments = "SOURCE...",
-     .purpose = "compare the data that survived a disk loss, and restore the newest",
-     .details = "A SOURCE is a zoo.cfg, dataDir, dataLogDir, archive or backup. Stop all servers first, and include "
-                "the observers. Without --to, it only reports what each source would lose.\n",
+     .purpose = "restore all data from a backup, an archive or surviving disks",
+     .details = "It compares the sources, and restores the newest. A SOURCE is a zoo.cfg, dataDir, dataLogDir, archive "
+                "or a file from 'zkcli backup'. Stop all servers first, and include the observers. Without --to, it "
+                "only reports what each source would lose.\n",
      .options = {ZK_OPTIONS({"--to", "DIR", "output directory; must be empty or absent", ZK_OPTION_ONCE}, IDS_OPTION,
                             {"--use", "SOURCE", "restore this source instead of the newest", ZK_OPTION_ONCE},
                             ABOVE_OPTION)},
-     .examples = "zktool recover conf/zoo.cfg observer-data monday.gz\n"
+     .examples = "zktool recover --to new monday.gz\n"
+                 "zktool recover conf/zoo.cfg observer-data monday.gz\n"
                  "zktool recover --to new --ids 1,2,3 /mnt/archive monday.gz\n"},
     .run = zk_tool_recover};
 
@@ -307,7 +311,7 @@ static zk_tool_command_fn_t print_help, print_version;
 static const command_t help = {{.name = "help",
                                 .arguments = "[COMMAND...]",
                                 .purpose = "list the commands, or explain one",
-                                .examples = "zktool help restore-at\n"},
+                                .examples = "zktool help recover\n"},
                                .run = print_help};
 
 static const command_t version = {{.name = "version",
@@ -331,12 +335,22 @@ static const zk_syntax_t *syntax_of(int index)
 static const zk_syntax_t own_syntax = {
     .name = "zktool",
     .arguments = "COMMAND [ARGUMENT...]",
-    .purpose = "examine, back up and restore the data of a server",
-    .details = "Exit code 0: success; 1: failure; 2: invalid arguments.\n",
-    .examples = "zktool check conf/zoo.cfg\nzktool history --from -2h /app conf/zoo.cfg\n",
+    .purpose = "examine, repair and restore the data of a server",
+    .details = ZK_PROGRAM_COMMON_TASKS "\nExit code 0: success; 1: failure; 2: invalid arguments.\n",
+    .examples = "zktool check conf/zoo.cfg\nzktool history --from -2h /app conf/zoo.cfg\n"
+                "zktool recover --to new --ids 1,2,3 backup.gz\n",
     .flags = ZK_SYNTAX_KEEPS_UNKNOWN};
 
-static const zk_program_t program = {&own_syntax, syntax_of};
+static const zk_command_group_t groups[] = {
+    {"Check and restore", "check,recover,restore-subtree,restore-at,restore-damaged,import", false},
+    {"Read the history", "history,get,ls,diff,export", false},
+    {"Certificates and users", "certs create,certs check,add-user", false},
+    {"Logs and snapshots", "txnlog,snapshot,summary,compare,cleanup", false},
+    {"Help and version", "help,version", false},
+    {"Alternative commands", "backup,restore-backup,restore", true},
+    {NULL, NULL, false}};
+
+static const zk_program_t program = {&own_syntax, syntax_of, groups};
 
 /* Print the help of each command whose name is WORD or begins with it; false if there is none. */
 static bool print_help_of(const zk_tool_t *tool, const char *word)

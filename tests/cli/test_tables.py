@@ -89,10 +89,26 @@ def test_help_ends_with_0_and_shows_the_options_and_an_example(program):
             assert not option['help'] or f"{option['title']} {option['help']}" in text
 
 
-def test_the_list_of_commands_is_whole(program):
-    text = program.run('--help').stdout
-    for table in program.tables[1:]:
-        assert bool(re.search(f"^  {table['name']}( {{2}}|$)", text, re.M)) == table['listed'], table['name']
+def groups_in_help(program):
+    """(title, commands) for each group that --help lists after the examples."""
+    text = program.run('--help').stdout.partition('\nExamples:\n')[2]
+    return [(title, re.findall(r'^  (\S+(?: \S+)?)(?:  |$)', rows, re.M)) for title, rows in re.findall(r'^(\S.*):\n((?:  .*\n)+)', text, re.M)]
+
+
+def test_every_command_is_in_one_group(program):
+    grouped = [name for group in program.own['groups'] for name in group['commands'].split(',')]
+    assert sorted(grouped) == sorted(table['name'] for table in program.tables[1:] if table['listed'] or table['windows'])
+
+
+def test_help_lists_the_commands_by_task_and_omits_only_the_alternatives(program):
+    first, alternatives = {'zkserver': ('start', []), 'zkcli': ('ls', ['members']),
+                           'zktool': ('check', ['backup', 'restore-backup', 'restore'])}[program.name]
+    groups = groups_in_help(program)
+    shown = [name for _, names in groups for name in names]
+    assert shown[0] == first and all(0 < len(names) < 10 for _, names in groups)
+    assert sorted(shown + alternatives) == sorted(table['name'] for table in program.tables[1:] if table['listed'])
+    text = ' '.join(program.run('--help').stdout.split())
+    assert all(command in text for command in ('zkserver health', 'zkcli backup', 'zktool recover'))
 
 
 def test_every_example_fits_its_table(program):
@@ -154,8 +170,24 @@ def test_an_unknown_command_is_named_with_the_nearest_known_one(program):
 # ---- what is made of the tables
 
 
-def test_man_pages_and_completion_are_up_to_date(build):
-    run(sys.executable, '-B', Path(ROOT, 'docs/generate_commands.py'), Path(build.cli).parent, '--check')
+def test_references_and_completion_are_up_to_date(build):
+    run(sys.executable, '-B', Path(ROOT, 'docs/generate.py'), Path(build.cli).parent, '--check')
+
+
+def test_the_reference_of_zkserver_has_all_words_of_the_help(build, folder):
+    def words(text):
+        return set(re.findall(r'[\w-]+', text))
+
+    program = Program(Path(build.cli).with_name('zkserver'), folder, None)
+    page = Path(ROOT, 'docs/zkserver.md').read_text()
+    chapters = dict(re.findall(r'^## (.*)\n((?:(?!## ).*\n)*)', page, re.M))
+    for title, names in groups_in_help(program):
+        sections = dict(re.findall(r'^### `(.*)`\n((?:(?!### ).*\n)*)', chapters[title], re.M))
+        assert [name for name in sections if name in names] == names
+        for name in names:
+            text = sections[name] + chapters['Common options'] * ('#common-options' in sections[name])
+            assert words(program.run(name, '--help').stdout) - words(text) <= {'Options', 'Example', 'Examples'}, name
+    assert '### `protect`' in page and '| `--services` | Windows only: ' in page
 
 
 @pytest.mark.needs('man')

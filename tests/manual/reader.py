@@ -26,8 +26,9 @@ def pairs(shown, output):
 
 @functools.cache
 def known_commands():
-    """Those of all pages that are run or marked."""
-    return [command.text for name in NAMES for command in Page(name).commands] + [mark.pattern for mark in marks.MARKS]
+    """Those of all pages that are run or marked, except the examples of --help, which are only parsed."""
+    pages = [Page(name) for name in NAMES if name != 'docs/zkserver.md']
+    return [command.text for page in pages for command in page.commands] + [mark.pattern for mark in marks.MARKS]
 
 
 class Reader:

@@ -29,7 +29,10 @@ static const zk_syntax_t *command_at(int index)
     return index < (int)(sizeof(commands) / sizeof(commands[0])) ? &commands[index] : NULL;
 }
 
-static const zk_program_t program = {&own, command_at};
+static const zk_command_group_t groups[] = {
+    {"Common", "certs check,unlisted,get", false}, {"Alternatives", "certs create", true}, {NULL, NULL, false}};
+
+static const zk_program_t program = {&own, command_at, groups};
 
 static const char *find(const char *first, const char *second)
 {
@@ -87,7 +90,21 @@ static void help_and_faults_go_to_their_streams(void)
                                                      "'tool get --help' says more.\n");
 }
 
+static void help_lists_the_commands_by_group(void)
+{
+    FILE *out = zk_test_open_stream("out");
+
+    zk_program_print_help(&program, &own, out, zk_test_pool());
+    CU_ASSERT_STRING_EQUAL(zk_test_take_stream(out),
+                           "usage: tool COMMAND...\n\nDo things.\n\nExample:\n  tool get /a\n\n"
+                           "Common:\n"
+                           "  certs check       check certificates\n"
+                           "  get               print data\n\n"
+                           "'tool COMMAND --help' explains a command; the manual has them all.\n");
+}
+
 static const zk_test_t tests[] = {
+    {"help lists the commands by group", help_lists_the_commands_by_group},
     {"a command is found by name or alias", a_command_is_found_by_name_or_alias},
     {"an unknown command is named with the nearest", an_unknown_command_is_named_with_the_nearest},
     {"help and faults go to their streams", help_and_faults_go_to_their_streams},
