@@ -19,6 +19,7 @@
 #include <string.h>
 
 #include "base/map.h"
+#include "tree/acl_encoder.h"
 #include "wire/opcode.h"
 
 #define BUCKETS_FIRST 64
@@ -27,6 +28,7 @@
 #define LONG_LIST 32
 
 enum { LIST_BYTES = 56 }; /* that malloc and the table add to a list */
+enum { ENCODED_SLOTS_MAX = 2048, ENCODED_BYTES_MAX = 1 << 20 }; /* in one step */
 
 struct zk_acl_table {
     zk_acl_list_t **slots; /* NULL where free */
@@ -36,7 +38,8 @@ struct zk_acl_table {
     uint32_t free_count;
     uint32_t free_capacity;
     zk_acl_list_t **buckets;
-    uint32_t bucket_mask;
+    uint32_t bucket_mask, split; /* linear hashing, as in the index of znodes: mask + 1 + split buckets are in use */
+    zk_acl_encoder_t *encoders;
     uint32_t count; /* lists in use, without the open one */
     int64_t bytes;  /* their memory */
     int64_t last_id;
@@ -114,6 +117,19 @@ static zk_acl_list_t *create_list(const zk_acl_vector_t *acl, uint32_t hash)
     return list;
 }
 
+static void encode_list(const zk_acl_list_t *list, zk_buffer_t *buffer)
+{
+    int32_t i;
+
+    zk_write_long(buffer, list->id);
+    zk_write_int(buffer, list->acl.count);
+    for (i = 0; i < list->acl.count; i++) {
+        zk_write_int(buffer, list->acl.items[i].perms);
+        zk_write_str(buffer, list->acl.items[i].id.scheme);
+        zk_write_str(buffer, list->acl.items[i].id.id);
+    }
+}
+
 /* ---- the table ---- */
 
 zk_acl_table_t *zk_acl_table_create(void)
@@ -159,26 +175,40 @@ void zk_acl_table_destroy(zk_acl_table_t *table)
     zk_free(table);
 }
 
-static void grow_buckets(zk_acl_table_t *table)
+static zk_acl_list_t **bucket_of(const zk_acl_table_t *table, uint32_t hash)
 {
-    uint32_t mask = table->bucket_mask * 2 + 1;
-    zk_acl_list_t **buckets = zk_calloc((size_t)mask + 1, sizeof(*buckets));
-    uint32_t i;
+    uint32_t bucket = hash & table->bucket_mask;
 
-    for (i = 0; i <= table->bucket_mask; i++) {
-        zk_acl_list_t *list = table->buckets[i];
+    return &table->buckets[bucket < table->split ? hash & (table->bucket_mask * 2 + 1) : bucket];
+}
 
-        while (list != NULL) {
-            zk_acl_list_t *next = list->next;
+static void add_to_bucket(zk_acl_table_t *table, zk_acl_list_t *list)
+{
+    zk_acl_list_t **bucket = bucket_of(table, list->hash);
 
-            list->next = buckets[list->hash & mask];
-            buckets[list->hash & mask] = list;
-            list = next;
-        }
+    list->next = *bucket;
+    *bucket = list;
+}
+
+/* Add one bucket, so that no write waits for a rehash of the whole table. */
+static void split_bucket(zk_acl_table_t *table)
+{
+    size_t half = (size_t)table->bucket_mask + 1;
+    zk_acl_list_t *list = table->buckets[table->split];
+
+    if (table->split == 0)
+        table->buckets = zk_realloc(table->buckets, 2 * half * sizeof(*table->buckets));
+    table->buckets[table->split] = table->buckets[table->split + half] = NULL;
+    if (++table->split == half) {
+        table->bucket_mask = table->bucket_mask * 2 + 1;
+        table->split = 0;
     }
-    zk_free(table->buckets);
-    table->buckets = buckets;
-    table->bucket_mask = mask;
+    while (list != NULL) {
+        zk_acl_list_t *next = list->next;
+
+        add_to_bucket(table, list);
+        list = next;
+    }
 }
 
 static bool lets_all_read(const zk_acl_vector_t *acl)
@@ -248,7 +278,7 @@ zk_acl_list_t *zk_acl_at(const zk_acl_table_t *table, uint32_t slot)
 
 static zk_acl_list_t *find_list(const zk_acl_table_t *table, const zk_acl_vector_t *acl, uint32_t hash)
 {
-    zk_acl_list_t *list = table->buckets[hash & table->bucket_mask];
+    zk_acl_list_t *list = *bucket_of(table, hash);
 
     while (list != NULL && (list->hash != hash || !acl_equal(&list->acl, acl)))
         list = list->next;
@@ -271,12 +301,11 @@ zk_acl_list_t *zk_acl_intern(zk_acl_table_t *table, const zk_acl_vector_t *acl)
     list = find_list(table, acl, hash);
     if (list != NULL)
         return zk_acl_hold(list);
-    if (table->count > table->bucket_mask)
-        grow_buckets(table);
+    if (table->count > table->bucket_mask + table->split)
+        split_bucket(table);
     list = create_list(acl, hash);
     take_slot(table, list);
-    list->next = table->buckets[hash & table->bucket_mask];
-    table->buckets[hash & table->bucket_mask] = list;
+    add_to_bucket(table, list);
     return list;
 }
 
@@ -299,13 +328,16 @@ void zk_acl_release(zk_acl_table_t *table, zk_acl_list_t *list)
     if (--list->references > 0)
         return;
     if (!list->unknown) {
-        link = &table->buckets[list->hash & table->bucket_mask];
+        link = bucket_of(table, list->hash);
         while (*link != list) {
             ZK_ASSERT(*link != NULL);
             link = &(*link)->next;
         }
         *link = list->next;
     }
+    for (zk_acl_encoder_t *encoder = table->encoders; encoder != NULL; encoder = encoder->next)
+        if (list->slot >= encoder->slot && list->id <= encoder->last_id)
+            encode_list(list, encoder->buffer);
     give_slot(table, list->slot);
     free_list(list);
 }
@@ -372,42 +404,69 @@ static int compare_ids(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-static void encode_list(const zk_acl_list_t *list, zk_buffer_t *buffer)
-{
-    int32_t i;
-
-    zk_write_long(buffer, list->id);
-    zk_write_int(buffer, list->acl.count);
-    for (i = 0; i < list->acl.count; i++) {
-        zk_write_int(buffer, list->acl.items[i].perms);
-        zk_write_str(buffer, list->acl.items[i].id.scheme);
-        zk_write_str(buffer, list->acl.items[i].id.id);
-    }
-}
-
 void zk_acl_table_encode(const zk_acl_table_t *table, zk_buffer_t *buffer)
 {
     zk_acl_table_encode_marked(table, -1, buffer);
 }
 
-void zk_acl_table_encode_marked(const zk_acl_table_t *table, int64_t zxid, zk_buffer_t *buffer)
+/* Append the number of lists and the mark. */
+static zk_acl_encoder_t begin_encoding(const zk_acl_table_t *table, int64_t zxid, zk_buffer_t *buffer)
 {
     bool has_mark = zxid >= 0 && zxid < INT64_MAX;
-    zk_acl_list_t **lists = zk_malloc(((size_t)table->count + 1) * sizeof(zk_acl_list_t *));
-    uint32_t count = 0;
-    uint32_t i;
 
-    for (i = 1; i < table->slots_used; i++)
-        if (table->slots[i] != NULL)
-            lists[count++] = table->slots[i];
-    ZK_ASSERT(count == table->count);
-    qsort(lists, count, sizeof(zk_acl_list_t *), compare_ids);
-    zk_write_int(buffer, (int32_t)count + has_mark);
+    zk_write_int(buffer, (int32_t)table->count + has_mark);
     if (has_mark)
         encode_list(&(zk_acl_list_t){.id = INT64_MIN + zxid}, buffer);
-    for (i = 0; i < count; i++)
-        encode_list(lists[i], buffer);
+    return (zk_acl_encoder_t){table->encoders, buffer, 1, table->slots_used, table->last_id};
+}
+
+/* Append the lists of up to SLOTS_MAX slots, or about BYTES_MAX of them, in the order of their ids. */
+static void encode_slots(zk_acl_encoder_t *encoder, const zk_acl_table_t *table, uint32_t slots_max, int64_t bytes_max)
+{
+    zk_acl_list_t **lists = zk_malloc((size_t)slots_max * sizeof(zk_acl_list_t *));
+    uint32_t count = 0;
+
+    for (; slots_max > 0 && bytes_max > 0 && zk_acl_encoder_has_more(encoder); slots_max--) {
+        zk_acl_list_t *list = table->slots[encoder->slot++];
+
+        if (list != NULL && list->id <= encoder->last_id) {
+            lists[count++] = list;
+            bytes_max -= bytes_of(list);
+        }
+    }
+    qsort(lists, count, sizeof(zk_acl_list_t *), compare_ids);
+    for (uint32_t i = 0; i < count; i++)
+        encode_list(lists[i], encoder->buffer);
     zk_free(lists);
+}
+
+void zk_acl_table_encode_marked(const zk_acl_table_t *table, int64_t zxid, zk_buffer_t *buffer)
+{
+    zk_acl_encoder_t encoder = begin_encoding(table, zxid, buffer);
+
+    encode_slots(&encoder, table, table->slots_used, INT64_MAX);
+}
+
+void zk_acl_encoder_begin(zk_acl_encoder_t *encoder, zk_acl_table_t *table, int64_t zxid, zk_buffer_t *buffer)
+{
+    *encoder = begin_encoding(table, zxid, buffer);
+    table->encoders = encoder;
+    zk_acl_encoder_step(encoder, table);
+}
+
+void zk_acl_encoder_step(zk_acl_encoder_t *encoder, const zk_acl_table_t *table)
+{
+    if (zk_acl_encoder_has_more(encoder))
+        encode_slots(encoder, table, ENCODED_SLOTS_MAX, ENCODED_BYTES_MAX);
+}
+
+void zk_acl_encoder_end(zk_acl_encoder_t *encoder, zk_acl_table_t *table)
+{
+    zk_acl_encoder_t **link;
+
+    for (link = &table->encoders; *link != encoder; link = &(*link)->next)
+        ZK_ASSERT(*link != NULL);
+    *link = encoder->next;
 }
 
 int64_t zk_acl_table_loaded_mark(const zk_acl_table_t *table)
@@ -491,6 +550,8 @@ bool zk_acl_table_shows_all(const zk_auth_config_t *config, const zk_acl_table_t
 {
     uint32_t i;
 
+    if (config->skip_acl || zk_identities_is_super(identities))
+        return true;
     for (i = 1; i < table->slots_used; i++) {
         const zk_acl_list_t *list = table->slots[i];
 

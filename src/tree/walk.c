@@ -24,6 +24,7 @@
 #include <string.h>
 
 #include "base/compiler.h"
+#include "tree/acl_encoder.h"
 #include "tree/digest.h"
 #include "tree/znode.h"
 
@@ -45,7 +46,8 @@ struct zk_walk {
     zk_walk_t *next; /* the next running walk */
     int64_t zxid;
     uint64_t digest;
-    zk_buffer_t acls; /* the rest of the table as of the start, not yet emitted */
+    zk_acl_encoder_t acl_encoder;
+    zk_buffer_t acls; /* encoded lists that are not emitted yet */
     uint8_t *done;    /* a bit per slot below slots_count; slots above are newer than the walk */
     uint8_t *changed; /* a bit per slot: has an image, so that the others need no lookup */
     uint32_t slots_count;
@@ -198,9 +200,8 @@ zk_walk_t *zk_walk_begin(zk_tree_t *tree)
     walk->tree = tree;
     walk->zxid = tree->last_zxid;
     walk->digest = tree->digest;
-    zk_acl_table_encode_marked(
-        tree->acls, tree->listener.mark != NULL ? tree->listener.mark(tree->listener.baton) : -1,
-        &walk->acls);
+    zk_acl_encoder_begin(&walk->acl_encoder, tree->acls,
+                         tree->listener.mark != NULL ? tree->listener.mark(tree->listener.baton) : -1, &walk->acls);
     walk->slots_count = tree->slab.used;
     walk->done = zk_calloc((size_t)walk->slots_count / 8 + 1, 1);
     walk->changed = zk_calloc((size_t)walk->slots_count / 8 + 1, 1);
@@ -221,6 +222,7 @@ void zk_walk_end(zk_walk_t *walk)
     for (link = &walk->tree->walks; *link != walk; link = &(*link)->next)
         ZK_ASSERT(*link != NULL);
     *link = walk->next;
+    zk_acl_encoder_end(&walk->acl_encoder, walk->tree->acls);
     while ((entry = zk_map64_next(&walk->images, &cursor)) != NULL)
         free_image(walk, entry->value);
     while (walk->ghosts_count > 0)
@@ -373,16 +375,18 @@ static void fetch_ahead(const zk_walk_t *walk, const zk_znode_t *znode)
 bool zk_walk_step(zk_walk_t *walk, zk_buffer_t *buffer, size_t max_bytes, size_t max_znodes)
 {
     size_t begin = zk_buffer_size(buffer);
-    size_t left = zk_buffer_size(&walk->acls);
-    size_t looked_at = 0;
+    size_t left, looked_at = 0;
 
+    if (zk_buffer_size(&walk->acls) < max_bytes)
+        zk_acl_encoder_step(&walk->acl_encoder, walk->tree->acls);
+    left = zk_buffer_size(&walk->acls);
     if (left > 0) {
         left = left < max_bytes ? left : max_bytes;
         zk_buffer_append(buffer, zk_buffer_bytes(&walk->acls), left);
         zk_buffer_consume(&walk->acls, left);
-        if (zk_buffer_size(&walk->acls) > 0)
-            return true;
     }
+    if (zk_buffer_size(&walk->acls) > 0 || zk_acl_encoder_has_more(&walk->acl_encoder))
+        return true;
     while (walk->cursor != 0) {
         const zk_znode_t *znode = zk_znode_at(walk->tree, walk->cursor);
         bool skip = is_done(walk, walk->cursor);

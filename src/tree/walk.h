@@ -17,7 +17,7 @@
 
 typedef struct zk_walk zk_walk_t;
 
-/* Begin at the tree's present state.  The ACL table as of now is encoded first.  Never NULL; all
+/* Begin at the tree's present state.  The ACL table as of now is emitted first.  Never NULL; all
  * walks must have ended before the tree is destroyed or loaded again. */
 zk_walk_t *zk_walk_begin(zk_tree_t *tree);
 
