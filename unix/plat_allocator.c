@@ -7,6 +7,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "base/status.h"
+
 void plat_allocator_discard(void *memory, size_t size)
 {
     size_t page = (size_t)sysconf(_SC_PAGESIZE), skipped = (page - (uintptr_t)memory % page) % page;
@@ -43,6 +45,14 @@ void plat_allocator_trim(void)
 {
     malloc_trim(0);
 }
+
+/* glibc empties its fast bins before it allocates a piece that is too large for the thread's cache. */
+void plat_allocator_merge(void)
+{
+    void *volatile piece = zk_malloc(2048);
+
+    zk_free(piece);
+}
 #else
 void plat_allocator_fit(int64_t bytes)
 {
@@ -50,6 +60,10 @@ void plat_allocator_fit(int64_t bytes)
 }
 
 void plat_allocator_trim(void)
+{
+}
+
+void plat_allocator_merge(void)
 {
 }
 #endif

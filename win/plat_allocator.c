@@ -14,6 +14,10 @@ void plat_allocator_trim(void)
 {
 }
 
+void plat_allocator_merge(void)
+{
+}
+
 void plat_allocator_discard(void *memory, size_t size)
 {
     size_t skipped = (PAGE_BYTES - (uintptr_t)memory % PAGE_BYTES) % PAGE_BYTES;

@@ -12,6 +12,10 @@ void plat_allocator_fit(int64_t bytes);
 /* Return the free memory in the allocator's heaps to the system. */
 void plat_allocator_trim(void);
 
+/* Merge the small pieces that were freed.  Call after each step of freeing very many; otherwise the allocator may put
+ * that off, and then merge them all at once. */
+void plat_allocator_merge(void);
+
 /* Return the whole pages within SIZE bytes at MEMORY to the system.  They stay allocated, with undefined content. */
 void plat_allocator_discard(void *memory, size_t size);
 

@@ -14,6 +14,7 @@
 #include "replica/clients.h"
 #include "replica/hold.h"
 #include "replica/log_messages.h"
+#include "replica/long_txns.h"
 #include "replica/outstanding_txns.h"
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
@@ -126,6 +127,8 @@ static zk_code_t build(zk_replica_t *replica, const zk_requester_t *requester, z
         zk_pending_keep(&replica->pending);
     else
         zk_pending_rollback(&replica->pending);
+    if (code == ZK_CODE_OK && txn->header.type == ZK_OP_MULTI)
+        zk_long_txns_announce(replica, txn);
     return code;
 }
 
@@ -294,6 +297,7 @@ static void close_session(zk_replica_t *replica, int64_t session_id, int32_t cxi
         ended.listed.items[ended.listed.count++] = zk_str(ZK_TXN_MORE_PATHS);
     txn.body.close_session.paths2_delete = ended.listed;
     encode_record(replica, &txn);
+    zk_long_txns_announce(replica, &txn);
     propose(replica, &txn.header, request, session);
 }
 

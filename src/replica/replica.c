@@ -22,6 +22,7 @@
 #include "replica/log_messages.h"
 #include "replica/logins.h"
 #include "replica/long_reads.h"
+#include "replica/long_txns.h"
 #include "replica/maintenance.h"
 #include "replica/observer_requests.h"
 #include "replica/outstanding_txns.h"
@@ -48,11 +49,6 @@
 #include "replica/zab_events.h"
 #include "tree/kept_list.h"
 #include "tree/sorted.h"
-#include "zab/heartbeat.h"
-
-/* The ephemerals of a session are deleted in one step; a slow machine manages so many.  A leader that was replaced for
- * such a pause would leave the session, and the same pause, to its successor. */
-enum { EPHEMERALS_PER_MS = 500 };
 
 /* ---- create and destroy ---- */
 
@@ -300,7 +296,7 @@ static void tick(zk_replica_t *replica)
             zk_replica_session_expire_due(replica);
         if (replica->role == ZK_ROLE_LEADER) {
             zk_expired_znodes_tick(replica);
-            zk_heartbeat_allow_pause(replica->zab, zk_tree_ephemerals_count(replica->tree) / EPHEMERALS_PER_MS);
+            zk_long_txns_tick(replica);
         }
     }
     zk_hold_tick(replica);

@@ -24,6 +24,7 @@
 #include "replica/keeper.h"
 #include "replica/learner_loads.h"
 #include "replica/learner_requests.h"
+#include "replica/long_txns.h"
 #include "replica/observer_requests.h"
 #include "replica/prepare.h"
 #include "replica/recovery.h"
@@ -98,6 +99,7 @@ static void begin_leading(zk_replica_t *replica)
 {
     zk_replica_session_wake_all(replica);
     zk_expired_znodes_begin_role(replica);
+    zk_long_txns_begin_role(replica);
     if (replica->options.in_ensemble)
         close_orphans(replica);
 }

@@ -20,7 +20,7 @@
 #define MALLOC_BYTES 16 /* that it adds to a piece */
 #define SPARE_PAGES_MAX 256u
 #define TRIM_BYTES_MIN (INT64_C(16) << 20)
-#define TRIM_BYTES_MAX (INT64_C(128) << 20)
+#define TRIM_BYTES_MAX (INT64_C(64) << 20)
 
 struct zk_cell_page {
     zk_cell_page_t *next;

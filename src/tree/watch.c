@@ -14,7 +14,9 @@
  * Facts: upstream WatchManager.java, WatchStats.java, PathParentIterator.java at 3.9.5. */
 #include "tree/watch_internal.h"
 
+#include "base/plat_allocator.h"
 #include "base/status.h"
+#include "tree/path.h"
 #include "wire/opcode.h"
 
 /* ---- counts ---- */
@@ -218,6 +220,7 @@ void zk_watch_remove_leaving(zk_watch_table_t *table, uint32_t watches_max)
 
     if (client != NULL && remove_some(table, client, watches_max))
         table->leaving = next;
+    plat_allocator_merge(); /* the texts of their paths */
 }
 
 /* ---- triggering ---- */
@@ -302,5 +305,22 @@ int32_t zk_watch_trigger(zk_watch_table_t *table, int event_type, zk_str_t text,
         trigger_path(&trigger, path, trigger.matching, trigger.consumed);
     if ((trigger.matching & ZK_WATCH_RECURSIVE) != 0)
         trigger_ancestors(&trigger, text);
+    return trigger.told;
+}
+
+int32_t zk_watch_count_events(zk_watch_table_t *table, zk_str_t text)
+{
+    trigger_t trigger = {.table = table}; /* consumes nothing, and notifies nobody */
+    uint32_t path, parent;
+
+    if (table->paths_count == 0 || !zk_str_starts_with(text, "/"))
+        return 0;
+    path = zk_watch_find_path(table, text);
+    if (path != 0)
+        trigger_path(&trigger, path, MODES_ALL, 0);
+    parent = zk_watch_find_path(table, zk_path_parent(text).length > 0 ? zk_path_parent(text) : zk_str("/"));
+    if (parent != 0)
+        trigger_path(&trigger, parent, ZK_WATCH_PERSISTENT_CHILD, 0);
+    trigger_ancestors(&trigger, text);
     return trigger.told;
 }

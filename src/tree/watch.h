@@ -60,6 +60,10 @@ void zk_watch_fetch(const zk_watch_table_t *table, const zk_str_t *paths, size_t
 int32_t zk_watch_trigger(zk_watch_table_t *table, int event_type, zk_str_t path,
                          void (*fired)(void *baton, uint32_t client), void *baton);
 
+/* At most how many events the creation, change or deletion of PATH would cause.  One-shot watches on its parent are
+ * left out, because they fire once however many children change. */
+int32_t zk_watch_count_events(zk_watch_table_t *table, zk_str_t path);
+
 /* ---- memory ---- */
 
 /* The memory of all watches, including those that await removal. */
