@@ -4,6 +4,7 @@
 
 #include "base/plat.h"
 #include "tree/acl.h"
+#include "tree/acl_encoder.h"
 #include "tree_fixture.h"
 
 static zk_acl_table_t *table;
@@ -244,12 +245,55 @@ static void the_answers_of_a_long_list_are_cached(void)
     zk_acl_release(table, list);
 }
 
+static void steps_encode_the_lists_of_the_beginning_while_they_are_replaced(void)
+{
+    enum { LISTS = 7000 };
+    static zk_acl_list_t *lists[LISTS];
+    static int times_seen[LISTS];
+    zk_buffer_t stepped = ZK_BUFFER_INIT, whole = ZK_BUFFER_INIT;
+    zk_acl_encoder_t encoder;
+    zk_reader_t reader;
+    int32_t steps = 0, wrong = 0;
+
+    for (int32_t i = 0; i < LISTS; i++)
+        lists[i] = zk_acl_intern(table, fixture_acl(i, "ip", "1.2.3.4"));
+    zk_acl_table_encode_marked(table, -1, &whole);
+    zk_acl_encoder_begin(&encoder, table, -1, &stepped);
+    CU_ASSERT_TRUE(zk_buffer_size(&stepped) < zk_buffer_size(&whole) / 2);
+    do {
+        for (int32_t i = steps++; i < LISTS; i += 3) { /* the new list takes the slot of the old one */
+            zk_acl_release(table, lists[i]);
+            lists[i] = zk_acl_intern(table, fixture_acl(steps * LISTS + i, "ip", "1.2.3.4"));
+        }
+        zk_acl_encoder_step(&encoder, table);
+    } while (zk_acl_encoder_has_more(&encoder));
+    zk_acl_release(table, lists[LISTS - 1]);
+    zk_acl_encoder_end(&encoder, table);
+    CU_ASSERT_EQUAL(zk_buffer_size(&stepped), zk_buffer_size(&whole));
+    reader = zk_reader(zk_buffer_bytes(&stepped), zk_buffer_size(&stepped));
+    CU_ASSERT_EQUAL(zk_read_int(&reader), LISTS);
+    for (int32_t i = 0; i < LISTS; i++) {
+        int64_t id = zk_read_long(&reader);
+        int32_t entries = zk_read_int(&reader);
+        int32_t perms = zk_read_int(&reader);
+
+        (void)zk_read_str(&reader);
+        (void)zk_read_str(&reader);
+        wrong += entries != 1 || perms < 0 || perms >= LISTS || id != perms + 1 || times_seen[perms]++ > 0;
+    }
+    CU_ASSERT_EQUAL(wrong, 0);
+    zk_buffer_free(&stepped);
+    zk_buffer_free(&whole);
+}
+
 static const zk_test_t tests[] = {
     {"equal lists are stored once", equal_lists_are_stored_once},
     {"the open list is not in the table", the_open_list_is_not_in_the_table},
     {"an id is never used again", an_id_is_never_used_again},
     {"many lists are stored separately", many_lists_are_stored_separately},
     {"the encoded table is sorted by id", the_encoded_table_is_sorted_by_id},
+    {"steps encode the lists of the beginning while they are replaced",
+     steps_encode_the_lists_of_the_beginning_while_they_are_replaced},
     {"a loaded list is found by its id", a_loaded_list_is_found_by_its_id},
     {"the last definition of an id counts", the_last_definition_of_an_id_counts},
     {"ZOOKEEPER-4689: an undefined id denies all access and is never reused",
