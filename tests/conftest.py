@@ -36,6 +36,8 @@ def pytest_addoption(parser):
     add('--minutes', type=float, default=20, metavar='N',
         help='the duration of long tests that repeat or watch (default: 20)')
     add('--zookeeper', action='store_true', help='run tests/applications and tests/upstream on ZooKeeper, for comparison')
+    add('--wine', metavar='DIR', help='use the wine that win/cross/wine.sh has set up in DIR')
+    add('--ucrtbase', metavar='FILE', help="give wine this ucrtbase.dll, which is Microsoft's C runtime")
     add('--keep', action='store_true', help='do not remove the directories of servers')
     add('--failures', metavar='FILE', help='list the failed tests in FILE, and whether each may be retried')
 
@@ -46,6 +48,11 @@ def pytest_configure(config):
         config.pluginmanager.register(FailureList(config.getoption('failures')))
     options.long, options.together, options.keep = map(config.getoption, ('long', 'together', 'keep'))
     options.rounds, options.minutes, options.zookeeper = map(config.getoption, ('rounds', 'minutes', 'zookeeper'))
+    options.wine, options.ucrtbase = (path and os.path.abspath(path) for path in map(config.getoption, ('wine', 'ucrtbase')))
+    if options.wine:
+        if not os.path.exists(options.wine + '/bin/wine'):
+            raise pytest.UsageError('there is no wine in %s: run win/cross/wine.sh' % options.wine)
+        os.environ['PATH'] = options.wine + '/bin:' + os.environ['PATH']
     # A run in the background of a shell ignores Ctrl+C, and so would the programs that it starts.
     if threading.current_thread() is threading.main_thread():  # now and then xdist runs a worker in another one
         for number in (signal.SIGINT, signal.SIGTERM):
@@ -140,7 +147,7 @@ def pytest_runtest_call(item):
 
 def repeating_command(item):
     words = ['pytest', item.nodeid]
-    for name in ('build', 'builds'):
+    for name in ('build', 'builds', 'wine', 'ucrtbase'):
         value = item.config.getoption(name)
         if value and os.path.abspath(value) != options.ROOT + '/build-test':
             words.append('--%s=%s' % (name, os.path.abspath(value)))

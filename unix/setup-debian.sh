@@ -32,7 +32,7 @@ test="$core
 [ -e /usr/include/node/node.h ] && command -v npm >/dev/null 2>&1 || test="$test npm libnode-dev"
 
 long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user
-    gcc-aarch64-linux-gnu libc6-dev-arm64-cross postgresql perl"
+    gcc-aarch64-linux-gnu libc6-dev-arm64-cross postgresql perl patchelf"
 
 release="$build ninja-build git gnupg ca-certificates python3 python3-pip dpkg-dev file xz-utils rpm umoci skopeo llvm
     mingw-w64 nsis wixl msitools gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
@@ -135,9 +135,16 @@ fetch_old_glibc() {
     micromamba create -q -y -p "$cache/glibc-2.28" -c conda-forge --no-deps sysroot_linux-64=2.28
 }
 
+# Microsoft's C runtime, for the step ucrt of unix/test.sh.  Without it, that step uses wine's own.
+fetch_ucrt() {
+    [ ! -f "$cache/ucrt/ucrtbase.dll" ] && command -v micromamba >/dev/null 2>&1 || return 0
+    micromamba create -q -y -p "$cache/ucrt" --platform win-64 -c conda-forge --no-deps ucrt
+}
+
 install_packages
 unpack_llhttp
 [ "$1" != long ] || fetch_old_glibc
+[ "$1" != long ] || fetch_ucrt
 case $1 in test | long) fetch_headers ;; esac
 if [ "$1" = long ]; then # only unpacked: installed, it would take over the start of services
     "$(dirname "$0")/../installer/archive/sysroot.sh" "$(dpkg --print-architecture)" "$cache/openrc" openrc librc1 libeinfo1

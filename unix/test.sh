@@ -16,6 +16,7 @@
 #   core non-core                           the two parts of native: the main features, and the others
 #   together                                pytest --together, with the tests that have this mark; long: with all
 #   unit-i386 i386 unit-s390x s390x         only in long: unit tests and some of pytest, with 32 bits and big-endian
+#   ucrt                                    only in long: the build of win\build.cmd, under a wine that is closer to Windows
 #
 # Installs what is missing first (unix/setup-debian.sh).  Builds are in build-test/NAME, and what a step printed is in
 # build-test/logs/STEP.log.  The last line is "N passed, N failed".  ZK_STEP_SECONDS overrides the time limit of each
@@ -35,6 +36,9 @@ core_tests=(
     tests/security/test_{quorum_tls,tls}.py
     tests/{conformance,scripts,cli,tutorials,promises}
 )
+# The tests of the step ucrt: those that depend on the C runtime, on sockets or on timers.
+ucrt_tests=(tests/windows/test_{units,quickstart,selftest,programs,chinese,like_windows}.py)
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/paddock
 retries_max=5
 export ASAN_OPTIONS=detect_leaks=1:abort_on_error=1
 export UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1
@@ -106,6 +110,15 @@ step_build-windows() {
         low win/cross/build.sh "$out/windows"
 }
 
+# pytest looks for a directory named windows.  Warnings are no errors, because the compiler changes without us.
+step_build-ucrt() {
+    low win/cross/wine.sh "$cache/wine-10" &&
+        JOBS=$((cores + 1)) low win/cross/ucrt.sh "$out/ucrt/windows" -DCMAKE_C_FLAGS_RELWITHDEBINFO='-O2 -g1 -DNDEBUG'
+    local code=$?
+    [ "$code" -eq 3 ] || return "$code"
+    skip "the build for UCRT: it needs Debian for x86-64"
+}
+
 # The packages as they are shipped.  Of the static program the tests ask whether it links and runs, not how fast.
 step_build-packages() {
     local server=zkserver
@@ -132,7 +145,7 @@ builds_for() { # STEP
     tidy | lint | build-*) ;;
     unit-address | fuzz) echo address ;;
     unit-thread) echo thread ;;
-    address | thread | windows | packages | i386 | s390x) echo native "$1" ;;
+    address | thread | windows | packages | i386 | s390x | ucrt) echo native "$1" ;;
     unit-i386 | unit-s390x) echo "${1#unit-}" ;;
     *) echo native ;;
     esac
@@ -201,7 +214,11 @@ run_pytest() { # OPTION...
     local command=("$python" -m pytest)
     [ "$step" != s390x ] || command=(unix/cross/emulate.sh "${command[@]}")
     [ "$step" != together ] || command+=(--together)
-    case $size:$step in long:* | *:i386 | *:s390x) command+=(--long) ;; esac
+    case $size:$step in long:* | *:i386 | *:s390x | *:ucrt) command+=(--long) ;; esac
+    if [ "$step" = ucrt ]; then
+        command+=(--builds="$out/ucrt" --build="$out/native" --wine="$cache/wine-10")
+        [ ! -f "$cache/ucrt/ucrtbase.dll" ] || command+=(--ucrtbase="$cache/ucrt/ucrtbase.dll")
+    fi
     limited "${command[@]}" "$@"
 }
 
@@ -230,6 +247,14 @@ step_windows() { python_tests "$((cores + 1))" -m windows; }
 step_packages() { python_tests "$cores" -m packages; }
 step_i386() { python_tests "$cores" --dist load -m i386; }
 step_s390x() { python_tests "$cores" --dist load -m s390x; }
+
+step_ucrt() {
+    if [ -d "$out/ucrt/windows" ]; then
+        python_tests "$((cores + 1))" --dist load -m windows "${ucrt_tests[@]}"
+    else
+        skip "the tests for UCRT: there is no build"
+    fi
+}
 
 # ---- running and reporting
 
@@ -378,7 +403,7 @@ plan_extended() {
     in_turn unit-address address &
     in_turn mutants fuzz &
     in_turn lint sim
-    in_turn build-i386 unit-i386 i386 build-s390x unit-s390x s390x
+    in_turn build-i386 unit-i386 i386 build-s390x unit-s390x s390x build-ucrt ucrt
     wait
 }
 
@@ -399,7 +424,7 @@ case $size:$* in
 quick:) plan=quick && set -- tidy lint unit sim ;;
 default:) plan=default && set -- unit sim-short core ;;
 default:extended) plan=extended && set -- non-core "${extended[@]}" ;;
-long:) plan=extended && set -- unit native "${extended[@]}" unit-i386 i386 unit-s390x s390x ;;
+long:) plan=extended && set -- unit native "${extended[@]}" unit-i386 i386 unit-s390x s390x ucrt ;;
 *extended*) echo "'extended' takes no other arguments; see the head of $0" >&2 && exit 2 ;;
 esac
 
@@ -423,7 +448,7 @@ done
 packages=quick
 for step in "${steps[@]}"; do
     case $size:$step in
-    long:* | default:*i386 | default:*s390x) packages=long && break ;;
+    long:* | default:*i386 | default:*s390x | default:*ucrt) packages=long && break ;;
     quick:* | *:build-native | *:unit | *:sim | *:sim-short | *:mutants) ;;
     *:core) [ "$packages" != quick ] || packages=core ;;
     *) packages="test" ;;

@@ -12,6 +12,8 @@ keep = False
 zookeeper = False
 rounds = None
 minutes = None
+wine = None
+ucrtbase = None
 
 
 def size(short, large):

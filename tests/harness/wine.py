@@ -11,7 +11,7 @@ import tempfile
 from pathlib import Path
 from unittest import mock
 
-from harness import cleanup, crashes, once, processes
+from harness import cleanup, crashes, once, options, processes
 
 VARIABLES = {
     'WINEARCH': 'win64',
@@ -127,6 +127,11 @@ class Wine:
         self.drive_c = self.prefix / 'drive_c'
         cleanup.enter(mock.patch.dict(os.environ, VARIABLES, WINEPREFIX=str(self.prefix), DISPLAY=display or ''))
         shutil.copytree(_model(), self.prefix, symlinks=True, copy_function=_link_or_copy)
+        if options.ucrtbase:
+            library = self.drive_c / 'windows/system32/ucrtbase.dll'
+            library.unlink()  # it is a link to the file of all prefixes
+            shutil.copy(options.ucrtbase, library)
+            os.environ['WINEDLLOVERRIDES'] += ';ucrtbase=n'
         cleanup.at_end(_forget_socket, self.prefix)
         cleanup.at_end(self.stop)
         self.start()
