@@ -51,6 +51,17 @@ static void a_filling_disk_is_reported_in_time(void)
     CU_ASSERT(finds(ZK_HEALTH_CRITICAL, "is full") && answer.is_disk_unusable);
 }
 
+static void the_end_of_the_sequence_numbers_is_reported(void)
+{
+    readings.highest_sequence_path = zk_str("/queue");
+    readings.highest_sequence = INT32_MAX / 2;
+    CU_ASSERT_EQUAL(count_findings(), 0);
+    readings.highest_sequence = INT32_MAX - 1000;
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "1000 sequence numbers are left below /queue"));
+    readings.highest_sequence = INT32_MAX;
+    CU_ASSERT(finds(ZK_HEALTH_CRITICAL, "0 sequence numbers"));
+}
+
 static void the_advice_depends_on_the_configuration(void)
 {
     readings.disk_full_in_ms = 60000;
@@ -122,6 +133,7 @@ static const zk_test_t tests[] = {
     {"a plaintext port on loopback counts only next to a secure port",
      a_plaintext_port_on_loopback_counts_only_next_to_a_secure_port},
     {"a filling disk is reported in time", a_filling_disk_is_reported_in_time},
+    {"the end of the sequence numbers is reported", the_end_of_the_sequence_numbers_is_reported},
     {"the advice depends on the configuration", the_advice_depends_on_the_configuration},
     {"a slow disk is usable until it hangs", a_slow_disk_is_usable_until_it_hangs},
     {"archive problems are reported", archive_problems_are_reported},
