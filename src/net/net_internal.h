@@ -369,6 +369,8 @@ bool zk_net_handshake_end(zk_net_t *net, zk_conn_t *conn, zk_net_gone_t why);
  * there are to be none.  COMPLETES is as for zk_relay_layer, with the net as baton. */
 apr_status_t zk_net_thread_layer(const zk_layer_t **made, zk_net_t *net, const zk_layer_t *layer,
                                  zk_relay_completes_t *completes, zk_note_t *note);
+/* The number of threads on a machine with CORES and MEMORY_BYTES (-1: unknown), unless ioThreads is set. */
+int zk_net_automatic_threads(int cores, int64_t memory_bytes, bool has_layer);
 /* Do SIZE more bytes complete a request?  For zk_relay_layer. */
 bool zk_net_completes_frame(const void *baton, zk_relay_place_t *place, const uint8_t *bytes,
                             size_t size);

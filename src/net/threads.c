@@ -9,19 +9,21 @@
 #include "base/plat.h"
 #include "wire/frame.h"
 
-enum { CORES_SMALL = 2, CORES_PER_THREAD = 2, THREADS_MOST = 4 };
+enum { CORES_SMALL = 2, THREADS_USUAL = 4, THREADS_MOST = 16 };
 
-/* How many threads are to serve connections with or without a layer. */
-static int threads_for(const zk_net_t *net, const zk_layer_t *layer)
+#define BYTES_PER_THREAD (INT64_C(256) << 20) /* a small container on a large machine gets no further threads */
+
+int zk_net_automatic_threads(int cores, int64_t memory_bytes, bool has_layer)
 {
-    int cores = plat_cpu_count();
-    int threads = cores / CORES_PER_THREAD;
+    int threads = cores / 4 < THREADS_MOST ? cores / 4 : THREADS_MOST;
 
-    if (net->options.io_threads >= 0)
-        return net->options.io_threads;
     if (cores <= CORES_SMALL)
-        return layer != NULL ? 1 : 0;
-    return threads < THREADS_MOST ? threads : THREADS_MOST;
+        return has_layer ? 1 : 0;
+    if (threads > memory_bytes / BYTES_PER_THREAD)
+        threads = (int)(memory_bytes / BYTES_PER_THREAD);
+    if (threads > THREADS_USUAL)
+        return threads;
+    return cores / 2 < THREADS_USUAL ? cores / 2 : THREADS_USUAL;
 }
 
 static void wake(void *baton)
@@ -32,9 +34,11 @@ static void wake(void *baton)
 apr_status_t zk_net_thread_layer(const zk_layer_t **made, zk_net_t *net, const zk_layer_t *layer,
                                  zk_relay_completes_t *completes, zk_note_t *note)
 {
-    int threads = threads_for(net, layer);
+    int threads = net->options.io_threads;
     apr_status_t rv = APR_SUCCESS;
 
+    if (threads < 0)
+        threads = zk_net_automatic_threads(plat_cpu_count(), plat_memory_max_bytes(), layer != NULL);
     *made = layer;
     if (threads == 0)
         return APR_SUCCESS;

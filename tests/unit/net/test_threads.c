@@ -101,7 +101,22 @@ static void clients_whose_requests_came_together_are_announced_together(void)
         CU_ASSERT_EQUAL(fixture.announced[i], numbers[fixture.announced_ends[i] - 'a']);
 }
 
+static void the_automatic_number_follows_the_machine(void)
+{
+    static const int cases[][2] = {{1, 0}, {2, 0}, {3, 1}, {8, 4}, {16, 4}, {32, 8}, {64, 16}, {256, 16}};
+    const int64_t gigabyte = INT64_C(1) << 30;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        CU_ASSERT_EQUAL(zk_net_automatic_threads(cases[i][0], 64 * gigabyte, false), cases[i][1]);
+        CU_ASSERT_EQUAL(zk_net_automatic_threads(cases[i][0], 64 * gigabyte, true), cases[i][1] > 0 ? cases[i][1] : 1);
+    }
+    CU_ASSERT_EQUAL(zk_net_automatic_threads(64, 2 * gigabyte, false), 8);
+    CU_ASSERT_EQUAL(zk_net_automatic_threads(64, gigabyte / 4, false), 4);
+    CU_ASSERT_EQUAL(zk_net_automatic_threads(64, -1, false), 4);
+}
+
 static const zk_test_t tests[] = {
+    {"the automatic number follows the machine", the_automatic_number_follows_the_machine},
     {"clients whose requests came together are announced together",
      clients_whose_requests_came_together_are_announced_together},
     {"the end of a request is found in parts of any size",
