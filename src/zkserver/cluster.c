@@ -70,6 +70,42 @@ static void look_into(zk_cluster_t *cluster, const char *name, apr_pool_t *pool)
     }
 }
 
+static bool is_numbered(const zk_cluster_member_t *member)
+{
+    return member->name[strspn(member->name, "0123456789")] == '\0';
+}
+
+/* True if MEMBER is a server that CREATED lists, and that has no numbered directory in DIR. */
+static bool is_listed(const zk_cluster_member_t *member, const zk_cluster_member_t *created, const char *dir,
+                      apr_pool_t *pool)
+{
+    const zk_config_t *own = member->instance->survey.config;
+    const zk_server_list_t *list = created->instance->survey.config->servers;
+    const zk_member_t *self = own->servers != NULL ? zk_server_list_find(own->servers, own->server_id) : NULL;
+    const zk_member_t *listed = list != NULL ? zk_server_list_find(list, own->server_id) : NULL;
+
+    return self != NULL && listed != NULL && zk_member_has_same_addresses(self, listed) &&
+           !zk_verb_is_there(apr_psprintf(pool, "%s/%" APR_INT64_T_FMT, dir, (apr_int64_t)own->server_id), pool);
+}
+
+/* A cluster may have been created beside other servers, as in E:\ or /etc/paddock. */
+static void drop_unrelated(zk_cluster_t *cluster, apr_pool_t *pool)
+{
+    const zk_cluster_member_t *found = (const zk_cluster_member_t *)(const void *)cluster->members->elts;
+    int count = cluster->members->nelts;
+    const zk_cluster_member_t *created = NULL;
+
+    for (int i = 0; i < count && created == NULL; i++)
+        if (is_numbered(&found[i]) && zk_cluster_is_laid_out(&found[i], pool))
+            created = &found[i];
+    if (created == NULL)
+        return;
+    cluster->members = apr_array_make(pool, count, sizeof(*found));
+    for (int i = 0; i < count; i++)
+        if (is_numbered(&found[i]) || is_listed(&found[i], created, cluster->dir, pool))
+            APR_ARRAY_PUSH(cluster->members, zk_cluster_member_t) = found[i];
+}
+
 apr_status_t zk_cluster_find(zk_cluster_t **out, const char *dir, apr_pool_t *pool, zk_note_t *note)
 {
     zk_cluster_t *cluster = make_cluster(dir, pool);
@@ -86,6 +122,7 @@ apr_status_t zk_cluster_find(zk_cluster_t **out, const char *dir, apr_pool_t *po
                        "'%s' holds no server: none of its directories has a zoo.cfg", dir);
     qsort(cluster->members->elts, (size_t)cluster->members->nelts, sizeof(zk_cluster_member_t),
           compare_members);
+    drop_unrelated(cluster, pool);
     *out = cluster;
     return APR_SUCCESS;
 }

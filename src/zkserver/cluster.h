@@ -39,7 +39,8 @@ typedef struct zk_cluster_plan {
 /* From client port to quorum and election port: 2181, 2888, 3888 as in every tutorial. */
 enum { ZK_CLUSTER_QUORUM_DISTANCE = 707, ZK_CLUSTER_ELECTION_DISTANCE = 1707 };
 
-/* Find the servers below DIR.  ZK_E_NOT_FOUND when there are none. */
+/* Find the servers below DIR.  If zk_cluster_lay_out has created some, servers of other ensembles are left out.
+ * ZK_E_NOT_FOUND when there are none. */
 apr_status_t zk_cluster_find(zk_cluster_t **cluster, const char *dir, apr_pool_t *pool,
                              zk_note_t *note);
 

@@ -8,16 +8,19 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "base/file.h"
 #include "base/plat.h"
+#include "base/plat_service.h"
 #include "base/value.h"
 #include "zkserver/credential.h"
 #include "zkserver/cluster_run.h"
 #include "zkserver/files.h"
 #include "zkserver/join.h"
 #include "zkserver/member_files.h"
+#include "zkserver/service.h"
 
 enum { PASSWORD_BYTES = 16 };
 
@@ -154,7 +157,7 @@ static int restart_all(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     int i;
 
     for (i = 0; i < count; i++)
-        runs[i] = zk_instance_process(member_at(cluster, i)->instance, NULL) != 0;
+        runs[i] = zk_instance_running(member_at(cluster, i)->instance) != 0;
     for (i = 0; i < 2 * count && code == ZK_VERB_OK; i++)
         if (runs[i % count] == (i >= count))
             code = zk_cluster_restart(verbs, words, cluster, member_at(cluster, i % count)->name);
@@ -202,7 +205,7 @@ static const char *connect_string(const zk_cluster_t *cluster, const zk_cluster_
         const zk_cluster_member_t *member = member_at(cluster, i);
         const char *port = zk_verb_client_port(member->instance);
 
-        if (member != without && port != NULL && zk_instance_process(member->instance, NULL) != 0)
+        if (member != without && port != NULL && zk_instance_running(member->instance) != 0)
             text = apr_pstrcat(pool, text, *text != '\0' ? "," : "", "localhost:", port, NULL);
     }
     return text;
@@ -257,6 +260,25 @@ static apr_status_t lay_out_new(zk_verbs_t *verbs, const zk_cluster_t *cluster, 
     return rv;
 }
 
+/* The service for the new server NAME, which is named like that of the first server; NULL if there is to be none. */
+static const char *name_service(zk_verbs_t *verbs, const zk_cluster_t *cluster, const char *name)
+{
+    const zk_cluster_member_t *first = member_at(cluster, 0);
+    const char *service = zk_service_of_instance(first->instance, verbs->pool);
+    size_t length = service != NULL ? strlen(service) : 0;
+
+    if (service == NULL)
+        return NULL;
+    if (!plat_service_can_install()) {
+        fprintf(verbs->err, "warning: unlike server %s, server %s will run in the background, not as a service\n",
+                first->name, name);
+        return NULL;
+    }
+    while (length > 0 && apr_isdigit(service[length - 1]))
+        length--;
+    return apr_pstrcat(verbs->pool, apr_pstrmemdup(verbs->pool, service, length), name, NULL);
+}
+
 int zk_cluster_add(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_cluster_t *cluster,
                    int client_port, bool is_observer)
 {
@@ -283,6 +305,7 @@ int zk_cluster_add(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk
         return fail(verbs, &note);
     plan.config_file = apr_pstrcat(verbs->pool, dir, "/zoo.cfg", NULL);
     plan.log_dir = apr_pstrcat(verbs->pool, dir, "/logs", NULL);
+    plan.service = name_service(verbs, cluster, apr_filepath_name_get(dir));
     plan.sid = name;
     plan.client_port = port;
     plan.quorum_port = port + ZK_CLUSTER_QUORUM_DISTANCE;
@@ -299,6 +322,7 @@ int zk_cluster_remove(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 {
     const zk_join_plan_t plan = {.connect = connect_string(cluster, member, verbs->pool),
                                  .credential = read_credential(cluster, verbs->pool)};
+    int code;
 
     if (*plan.connect == '\0') {
         zk_note_t note;
@@ -307,5 +331,8 @@ int zk_cluster_remove(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                 "no other server of %s runs; `pseudo-cluster destroy` removes all", cluster->dir);
         return fail(verbs, &note);
     }
-    return zk_leave(verbs, words, member->instance, &plan);
+    code = zk_leave(verbs, words, member->instance, &plan);
+    if (code != ZK_VERB_OK || zk_service_of_instance(member->instance, verbs->pool) == NULL)
+        return code;
+    return zk_service_run(verbs, words, member->instance, zk_verb_stop_owner, zk_service_retire);
 }

@@ -30,10 +30,8 @@ static const char *port_of(const zk_instance_t *instance)
 
 static void print_member(zk_verbs_t *verbs, const zk_cluster_member_t *member, const char *mode)
 {
-    int64_t pid = zk_instance_process(member->instance, NULL);
+    int64_t pid = zk_instance_running(member->instance);
 
-    if (pid == 0)
-        pid = zk_instance_owner(member->instance); /* a service keeps no pid file */
     fprintf(verbs->out, "server %s  client port %s  ", member->name, port_of(member->instance));
     if (pid == 0)
         fputs("not running\n", verbs->out);
@@ -107,7 +105,7 @@ static void print_console_line(zk_verbs_t *verbs, const zk_cluster_t *cluster)
 
         if (port == NULL || strcmp(port, "0") == 0 ||
             (is_enabled != NULL && strcmp(is_enabled, "false") == 0) ||
-            (zk_instance_process(instance, NULL) == 0 && zk_instance_owner(instance) == 0))
+            zk_instance_running(instance) == 0)
             continue;
         fprintf(verbs->out, "console: %s://localhost:%s/\n",
                 is_secure != NULL && zk_value_same_word(is_secure, "true") ? "https" : "http",
@@ -275,7 +273,7 @@ int zk_cluster_restart_all(zk_verbs_t *verbs, const zk_verb_arguments_t *words, 
         servers[i] = (zk_rolling_server_t){
             .label = apr_pstrcat(verbs->pool, "server ", members[i].name, NULL),
             .instance = members[i].instance,
-            .runs = zk_instance_process(members[i].instance, NULL) != 0 || zk_instance_owner(members[i].instance) != 0,
+            .runs = zk_instance_running(members[i].instance) != 0,
             .must_serve = true};
     code = zk_rolling_restart(verbs, words, servers, count, LEADER_MS_MAX / 1000);
     if (code == ZK_VERB_OK && await_roles(cluster, verbs->pool))

@@ -363,6 +363,13 @@ int64_t zk_instance_server(const zk_instance_t *instance)
     return is_process_of(instance, pid) ? pid : 0;
 }
 
+int64_t zk_instance_running(const zk_instance_t *instance)
+{
+    int64_t pid = zk_instance_process(instance, NULL);
+
+    return pid != 0 ? pid : zk_instance_owner(instance);
+}
+
 /* True if the process that the directory PROC describes is a server with the configuration file of CONFIG. */
 static bool was_started_with(const char *proc, const apr_finfo_t *config, apr_pool_t *pool)
 {

@@ -75,6 +75,9 @@ int64_t zk_instance_owner(const zk_instance_t *instance);
 /* The same, but 0 unless that process is a zkserver. */
 int64_t zk_instance_server(const zk_instance_t *instance);
 
+/* zk_instance_process, or else zk_instance_owner: a service and a server in the foreground have no pid file. */
+int64_t zk_instance_running(const zk_instance_t *instance);
+
 /* A server whose command line names the configuration file, whatever that file says now; 0 if there is none, or the
  * system has no /proc. */
 int64_t zk_instance_search(const zk_instance_t *instance);

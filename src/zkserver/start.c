@@ -329,8 +329,7 @@ int zk_verb_check_restart(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     zk_config_t *config;
     apr_status_t rv;
 
-    if (zk_instance_process(instance, NULL) == 0 && zk_instance_owner(instance) == 0 &&
-        words->service == NULL)
+    if (zk_instance_running(instance) == 0 && words->service == NULL)
         return ZK_VERB_OK;
     rv = zk_verb_load(&config, verbs, words, instance, &note);
     if (rv == APR_SUCCESS)

@@ -327,10 +327,8 @@ const char *zk_verb_mode(const zk_instance_t *instance, apr_pool_t *pool)
 
 static void explain(zk_verbs_t *verbs, const zk_instance_t *instance, const zk_note_t *note)
 {
-    int64_t pid = zk_instance_process(instance, NULL);
+    int64_t pid = zk_instance_running(instance);
 
-    if (pid == 0)
-        pid = zk_instance_owner(instance);
     if (pid != 0)
         fprintf(verbs->err, "(process %" PRId64 " is up; %s)\n", pid, note->text);
     else

@@ -272,6 +272,17 @@ def test_a_pseudo_cluster_is_laid_out_installed_and_destroyed(one, folder):
     assert not any(Path(folder).glob('pc/*/data'))
 
 
+def test_a_pseudo_cluster_of_services_grows_and_shrinks(one, folder):
+    one.verb('pseudo-cluster', '2', 'E:\\sized', '--port', '2191', '--services', seconds=wine.SLOW)
+    write_znodes(2191)
+    one.verb('pseudo-cluster', 'add', 'E:\\sized', seconds=wine.SLOW)
+    one.verb('pseudo-cluster', 'remove', '1', 'E:\\sized', '--yes', seconds=wine.SLOW)
+    assert re.findall(r'(?m)^(\S+): (\w+)', one.says('list')) == [('Paddock-2', 'running'), ('Paddock-3', 'running')]
+    assert not Path(folder, 'sized/1').exists()
+    assert_znodes(2193)
+    one.verb('pseudo-cluster', 'destroy', 'E:\\sized', '--yes', seconds=wine.SLOW)
+
+
 def test_a_pseudo_cluster_avoids_the_names_of_other_services(one):
     one.verb('install', '-n', 'Paddock-2')
     one.verb('pseudo-cluster', '3', 'E:\\other', '--port', free_port(), '--services', '--no-start')

@@ -233,12 +233,34 @@ static void a_port_that_is_used_twice_in_the_server_list_is_found(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "port 2889 is used twice"));
 }
 
+static void another_directory_is_a_member_only_in_place_of_a_listed_server(void)
+{
+    zk_cluster_plan_t plan = {.dir = dir, .data_dir = zk_test_path("data"), .count = 3, .client_port = 2181};
+    apr_pool_t *pool = zk_test_pool();
+    zk_note_t note = {""};
+
+    CU_ASSERT_EQUAL_FATAL(zk_cluster_lay_out(&plan, pool, &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(apr_dir_make(zk_test_path("copy"), APR_FPROT_OS_DEFAULT, pool), APR_SUCCESS);
+    zk_test_write_text(zk_test_path("copy/zoo.cfg"), zk_test_read_text(zk_test_path("3/zoo.cfg")));
+    CU_ASSERT_EQUAL(find()->members->nelts, 3);
+
+    CU_ASSERT_EQUAL_FATAL(apr_file_remove(zk_test_path("copy/zoo.cfg"), pool), APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(apr_file_rename(zk_test_path("3"), zk_test_path("third"), pool), APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(find()->members->nelts, 3);
+    CU_ASSERT_STRING_EQUAL(member(find(), 2)->name, "third");
+
+    edit("third", "2890:3890", "2990:3990");
+    CU_ASSERT_EQUAL(find()->members->nelts, 2);
+}
+
 static const zk_test_t tests[] = {
     {"the servers of a new cluster have consecutive ports",
      the_servers_of_a_new_cluster_have_consecutive_ports},
     {"servers are sorted by number, not by letters", servers_are_sorted_by_number_not_by_letters},
     {"servers configured by hand are found, but not as generated",
      servers_configured_by_hand_are_found_but_not_as_generated},
+    {"another directory is a member only in place of a listed server",
+     another_directory_is_a_member_only_in_place_of_a_listed_server},
     {"existing servers are not overwritten", existing_servers_are_not_overwritten},
     {"a backslash in the directory is doubled", a_backslash_in_the_directory_is_doubled},
     {"a directory may have letters beyond ASCII", a_directory_may_have_letters_beyond_ascii},
