@@ -87,27 +87,40 @@ static const char *program_dir(apr_pool_t *pool)
     return program != NULL ? parent_of(program, pool) : ".";
 }
 
+/* The configuration directory of a package, whose programs are below /usr; NULL for another installation. */
+static const char *package_config_dir(apr_pool_t *pool)
+{
+    const char *home = join(program_dir(pool), "..", pool);
+    char *dir = NULL;
+
+    if (is_there(join(home, "conf", pool), pool) || is_there(join(home, "etc/zookeeper", pool), pool) ||
+        apr_filepath_merge(&dir, NULL, join(home, "../etc/paddock/default", pool), 0, pool) != APR_SUCCESS)
+        return NULL;
+    return is_there(dir, pool) ? dir : NULL;
+}
+
 static const char *find_config_dir(const char *given, apr_pool_t *pool)
 {
     const char *dir = given != NULL ? given : zk_instance_environment("ZOOCFGDIR", pool);
     const char *home = join(program_dir(pool), "..", pool);
-    const char *conf;
-    const char *etc;
-    char *package = NULL;
+
+    if (dir == NULL)
+        dir = package_config_dir(pool);
+    if (dir != NULL)
+        return dir;
+    dir = join(home, "conf", pool);
+    return is_there(dir, pool) ? dir : join(home, "etc/zookeeper", pool);
+}
+
+static const char *find_log_dir(apr_pool_t *pool)
+{
+    const char *dir = zk_instance_environment("ZOO_LOG_DIR", pool);
 
     if (dir != NULL)
         return dir;
-    conf = join(home, "conf", pool);
-    if (is_there(conf, pool))
-        return conf;
-    etc = join(home, "etc/zookeeper", pool);
-    /* Below /usr the programs come from a package. */
-    if (!is_there(etc, pool) &&
-        apr_filepath_merge(&package, NULL, join(home, "../etc/paddock/default", pool), 0, pool) ==
-            APR_SUCCESS &&
-        is_there(package, pool))
-        return package;
-    return etc;
+    if (package_config_dir(pool) != NULL)
+        return "/var/log/paddock";
+    return join(join(program_dir(pool), "..", pool), "logs", pool);
 }
 
 static const char *user_name(apr_pool_t *pool)
@@ -194,9 +207,7 @@ zk_instance_t *zk_instance_at(const char *file, apr_pool_t *pool)
 
     instance->pool = pool;
     instance->config_file = file;
-    instance->log_dir = zk_instance_environment("ZOO_LOG_DIR", pool);
-    if (instance->log_dir == NULL)
-        instance->log_dir = join(join(program_dir(pool), "..", pool), "logs", pool);
+    instance->log_dir = find_log_dir(pool);
     instance->output_file = find_output_file(instance->log_dir, pool);
     (void)zk_config_survey(&instance->survey, file, pool, &instance->unreadable);
     instance->data_dir = instance->survey.config->data_dir;

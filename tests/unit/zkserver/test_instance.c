@@ -2,6 +2,8 @@
 #include "zkserver/instance.h"
 
 #include <apr_env.h>
+#include <apr_file_io.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "lib/texts.h"
@@ -37,7 +39,23 @@ static void the_audit_log_is_beside_the_log_unless_its_name_has_a_directory(void
     CU_ASSERT_STRING_EQUAL(place("audit.log", NULL, NULL), place("./audit.log", NULL, log));
 }
 
+static void a_program_of_a_package_logs_below_var_log(void)
+{
+    apr_pool_t *pool = zk_test_pool();
+    const char *file = zk_test_path("zoo.cfg");
+
+    CU_ASSERT_EQUAL(apr_dir_make_recursive(zk_test_path("usr/bin"), APR_FPROT_OS_DEFAULT, pool), APR_SUCCESS);
+    apr_env_delete("ZOO_LOG_DIR", pool);
+    apr_env_set("ZOOBINDIR", zk_test_path("usr/bin"), pool);
+    CU_ASSERT_STRING_EQUAL(apr_filepath_name_get(zk_instance_at(file, pool)->log_dir), "logs");
+    CU_ASSERT_EQUAL(apr_dir_make_recursive(zk_test_path("etc/paddock/default"), APR_FPROT_OS_DEFAULT, pool),
+                    APR_SUCCESS);
+    CU_ASSERT_STRING_EQUAL(zk_instance_at(file, pool)->log_dir, "/var/log/paddock");
+    apr_env_delete("ZOOBINDIR", pool);
+}
+
 static const zk_test_t tests[] = {
+    {"a program of a package logs below /var/log", a_program_of_a_package_logs_below_var_log},
     {"the audit log is beside the log, unless its name has a directory",
      the_audit_log_is_beside_the_log_unless_its_name_has_a_directory},
     {NULL, NULL}};
