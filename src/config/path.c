@@ -183,9 +183,13 @@ static apr_status_t check_spelling(zk_config_t *config, const char *value, const
     return check_java_data(config, &reading, place, note);
 }
 
-/* These settings also take a keyword or a bare file name. */
+/* These settings also take a keyword, a bare file name, or the thumbprints of certificates in a store of Windows. */
 static bool is_bare_name(const char *key, const char *value)
 {
+    enum { THUMBPRINT_DIGITS_MIN = 40 };
+
+    if (strstr(key, "Store.location") != NULL && strpbrk(value, "./\\") == NULL)
+        return strlen(value) >= THUMBPRINT_DIGITS_MIN || strchr(value, '*') != NULL;
     return (strcmp(key, "audit.file") == 0 && strpbrk(value, "/\\") == NULL) ||
            (strcmp(key, "enforce.auth.digestUsers") == 0 && zk_value_same_word(value, "jaas"));
 }

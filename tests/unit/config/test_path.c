@@ -139,6 +139,10 @@ static void a_relative_path_causes_a_warning(void)
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "data is relative. Prepend ./ to indicate"), 1);
     config_accepted("dataLogDir=./data");
     CU_ASSERT_EQUAL(config_warnings(), 0);
+    config_accepted("ssl.keyStore.location=2628833327BB3954ECEA7A2544CBAC0B2DBAA830\nssl.trustStore.location=*");
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "is relative"), 0);
+    config_accepted("ssl.keyStore.location=keys");
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "keys is relative"), 1);
     config_accepted("dataLogDir=x");
     CU_ASSERT_EQUAL(config_warnings(), 1);
 }
