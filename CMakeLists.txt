@@ -34,7 +34,7 @@ option(ZK_STRICT "warnings of the compiler are errors, as in our own tests" OFF)
 option(ZK_TLS "build with TLS (needs OpenSSL 3)" ON)
 option(ZK_HTTP "build with HTTP: console, admin port, metrics (needs llhttp)" ON)
 option(ZK_STATIC "link the programs statically" OFF)
-option(ZK_LTO "link-time optimisation, as in the Linux packages (needs GCC)" OFF)
+set(ZK_LTO OFF CACHE STRING "link-time optimisation, as in the Linux packages: ON (needs GCC), OFF or AUTO")
 set(ZK_SANITIZE "" CACHE STRING "sanitizers, as for -fsanitize=")
 
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)

@@ -25,7 +25,7 @@ for option in "$@"; do
 done
 
 "$here/unix/setup.sh"
-cmake -S "$here" -B "$here/build" -DCMAKE_BUILD_TYPE=RelWithDebInfo -DZK_TESTS=OFF "$@"
+cmake -S "$here" -B "$here/build" -DCMAKE_BUILD_TYPE=RelWithDebInfo -DZK_TESTS=OFF -DZK_LTO=AUTO "$@"
 cmake --build "$here/build" -j "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)"
 
 state=${XDG_STATE_HOME:-${HOME:-/tmp}/.local/state}/paddock

@@ -1,5 +1,21 @@
 # Enables link-time optimisation for the modules that handle requests (ZK_LTO, with GCC on ELF systems).
-if(NOT CMAKE_C_COMPILER_ID STREQUAL "GNU" OR NOT CMAKE_EXECUTABLE_FORMAT STREQUAL "ELF")
+# With ZK_LTO=AUTO, a toolchain that lacks it builds without.
+set(is_supported OFF)
+if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_EXECUTABLE_FORMAT STREQUAL "ELF")
+  set(is_supported ON)
+endif()
+if(ZK_LTO STREQUAL "AUTO")
+  if(is_supported)
+    # Links through a static library, because ar and the linker need GCC's plugin.
+    try_compile(is_linked ${PROJECT_BINARY_DIR}/lto-probe ${CMAKE_CURRENT_LIST_DIR}/lto-probe probe
+      CMAKE_FLAGS -DCMAKE_C_COMPILER=${CMAKE_C_COMPILER} -DCMAKE_AR=${CMAKE_AR} -DCMAKE_RANLIB=${CMAKE_RANLIB}
+      "-DCMAKE_EXE_LINKER_FLAGS=${CMAKE_EXE_LINKER_FLAGS}")
+  endif()
+  if(NOT is_supported OR NOT is_linked OR CMAKE_C_COMPILER_VERSION VERSION_LESS 10 OR NOT CMAKE_OBJCOPY)
+    message(STATUS "Building without link-time optimisation: it requires GCC 10 or later, with its plugin for binutils")
+    return()
+  endif()
+elseif(NOT is_supported)
   message(FATAL_ERROR "ZK_LTO requires GCC on an ELF system")
 endif()
 

@@ -12,7 +12,7 @@ def flags_of(server):
     values = dict(re.findall(r"^(\w+):\w+=(.*)$", cache.read_text(), re.M))
     names = ("CMAKE_C_COMPILER", "CMAKE_C_FLAGS", "CMAKE_C_FLAGS_" + values.get("CMAKE_BUILD_TYPE", "").upper(), "ZK_SANITIZE")
     words = {word for name in names for word in values.get(name, "").split() if not word.startswith("-ffile-prefix-map=")}
-    return words | ({"ZK_LTO"} if values.get("ZK_LTO", "").upper() in ("ON", "1", "TRUE", "YES") else set())
+    return words | ({"ZK_LTO"} if values.get("ZK_LTO", "").upper() in ("ON", "AUTO", "1", "TRUE", "YES") else set())
 
 
 def require_same_flags(first, *others):

@@ -33,7 +33,7 @@ for argument in "$@"; do
     previous=$argument
 done
 if [ -z "$server" ]; then
-    cmake -S "$top" -B "$top/build" -DCMAKE_BUILD_TYPE=RelWithDebInfo >&2
+    cmake -S "$top" -B "$top/build" -DCMAKE_BUILD_TYPE=RelWithDebInfo -DZK_LTO=AUTO >&2
     cmake --build "$top/build" -j "$(nproc)" --target zkserver >&2
     set -- --server "$top/build/bin/zkserver" "$@"
 fi

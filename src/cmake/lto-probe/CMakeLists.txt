@@ -1,0 +1,10 @@
+# Builds only if a program links with a static library that was compiled with -flto.
+cmake_minimum_required(VERSION 3.20)
+project(probe C)
+file(WRITE ${PROJECT_BINARY_DIR}/library.c "int answer(void) { return 0; }\n")
+file(WRITE ${PROJECT_BINARY_DIR}/main.c "int answer(void);\nint main(void) { return answer(); }\n")
+add_library(library STATIC ${PROJECT_BINARY_DIR}/library.c)
+target_compile_options(library PRIVATE -flto)
+add_executable(probe ${PROJECT_BINARY_DIR}/main.c)
+target_link_libraries(probe library)
+target_link_options(probe PRIVATE -flto=auto)
