@@ -63,7 +63,8 @@ def test_the_page_works_as_typed_under_load(debs):
     shutil.copy(room.home / 'tls/ca.pem', trusted)
     load = Load([address + ':2281' for address in ADDRESSES.values()], timeout=40, pause=0.05, slow_pause=0.2, quick=20, use_ssl=True,
                 ca=str(trusted), auth_data=[('digest', 'app:of-app')])
-    room.type(left.pop('Monitoring and backup'))
+    room.type(left.pop('Monitoring and backup'), 'super:' + SUPER)
+    assert (room.home / 'backup.gz').exists()
 
     room.boot('zk3')
     load.wait_for_progress(4)
@@ -105,7 +106,7 @@ def test_the_page_works_as_typed_under_load(debs):
         wait_for(lambda: list(room.machines[name].path('/mnt/paddock/archive').glob('*/log.*.gz')), 'an archived log of ' + name)
 
     room.type(restore[:1])
-    for name in ('zk2', 'zk3'):
+    for name in ('zk1', 'zk2'):
         room.machines[name].run('rm -r /var/lib/paddock/default/*')
     room.type(restore[1:])
     for name, address in ADDRESSES.items():
