@@ -25,14 +25,14 @@ test="$core
     chromium chromium-driver python3-selenium
     clang libclang-rt-dev libjetty9-java libjackson2-databind-java junit5 maven
     rpm rpmlint busybox-static musl
-    mingw-w64 wine wine64 nsis wixl msitools xvfb xdotool llvm dpkg-dev xz-utils ca-certificates git
+    mingw-w64 wine wine64 patchelf nsis wixl msitools xvfb xdotool llvm dpkg-dev xz-utils ca-certificates git
     lintian debootstrap rclone fuse3 curl jq prometheus python3-yaml python3-pip
     umoci skopeo spin cppcheck shellcheck python3-flake8 mypy g++"
 # Other distributions of Node.js include npm and the headers, and conflict with these packages.
 [ -e /usr/include/node/node.h ] && command -v npm >/dev/null 2>&1 || test="$test npm libnode-dev"
 
 long="$test gcc-i686-linux-gnu libc6-dev-i386-cross gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user
-    gcc-aarch64-linux-gnu libc6-dev-arm64-cross postgresql perl patchelf"
+    gcc-aarch64-linux-gnu libc6-dev-arm64-cross postgresql perl"
 
 release="$build ninja-build git gnupg ca-certificates python3 python3-pip dpkg-dev file xz-utils rpm umoci skopeo llvm
     mingw-w64 nsis wixl msitools gcc-aarch64-linux-gnu libc6-dev-arm64-cross"

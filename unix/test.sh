@@ -16,7 +16,7 @@
 #   core non-core                           the two parts of native: the main features, and the others
 #   together                                pytest --together, with the tests that have this mark; long: with all
 #   unit-i386 i386 unit-s390x s390x         only in long: unit tests and some of pytest, with 32 bits and big-endian
-#   ucrt                                    only in long: the build of win\build.cmd, under a wine that is closer to Windows
+#   ucrt                                    only in long: the build of win\build.cmd, with Microsoft's C runtime
 #
 # Installs what is missing first (unix/setup-debian.sh).  Builds are in build-test/NAME, and what a step printed is in
 # build-test/logs/STEP.log.  The last line is "N passed, N failed".  ZK_STEP_SECONDS overrides the time limit of each
@@ -106,6 +106,7 @@ step_build-thread() {
 
 # ccache needs the sloppiness setting for precompiled headers.
 step_build-windows() {
+    low win/cross/wine.sh "$cache/wine-10" || [ $? -eq 3 ] || return # 3: not Debian, so this system's wine is used
     CMAKE_C_COMPILER_LAUNCHER=$launcher CCACHE_SLOPPINESS=pch_defines,time_macros STRICT=ON JOBS=$((cores + 1)) \
         low win/cross/build.sh "$out/windows"
 }
@@ -215,8 +216,9 @@ run_pytest() { # OPTION...
     [ "$step" != s390x ] || command=(unix/cross/emulate.sh "${command[@]}")
     [ "$step" != together ] || command+=(--together)
     case $size:$step in long:* | *:i386 | *:s390x | *:ucrt) command+=(--long) ;; esac
+    case $step in windows | ucrt) [ ! -f "$cache/wine-10/recipe" ] || command+=(--wine="$cache/wine-10") ;; esac
     if [ "$step" = ucrt ]; then
-        command+=(--builds="$out/ucrt" --build="$out/native" --wine="$cache/wine-10")
+        command+=(--builds="$out/ucrt" --build="$out/native")
         [ ! -f "$cache/ucrt/ucrtbase.dll" ] || command+=(--ucrtbase="$cache/ucrt/ucrtbase.dll")
     fi
     limited "${command[@]}" "$@"

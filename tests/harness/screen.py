@@ -8,6 +8,7 @@ import codecs
 import os
 import re
 import select
+import signal
 import termios
 import unicodedata
 
@@ -119,7 +120,7 @@ class Terminal:
     the like. `output` has the bytes that were read so far, and `screen` what they show; a failure shows that too.
 
     IS_WINE is for a program that wine runs: its console has one column for every character. It receives
-    Ctrl+C from the pty as a signal, but Ctrl+Z must be a key, as on Windows.
+    Ctrl+C as a signal, but Ctrl+Z must be a key, as on Windows.
     """
 
     def __init__(self, *command, is_wine=False, **popen):
@@ -144,7 +145,10 @@ class Terminal:
                                 lambda: '\n'.join(self.screen.lines()[-ROWS:]))
 
     def type(self, keys):
-        self._master.write(keys.encode() if isinstance(keys, str) else keys)
+        if self.is_wine and keys == '\x03':  # wine 10 stops reading the pty at this byte
+            os.killpg(os.tcgetpgrp(self._master.fileno()), signal.SIGINT)
+        else:
+            self._master.write(keys.encode() if isinstance(keys, str) else keys)
 
     def read(self):
         """Adds the output that has arrived, and returns all."""

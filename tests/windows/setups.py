@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from harness import cleanup, wine
 from harness.client import Client
+from harness.processes import environment
 from harness.waiting import wait_for
 
 KEY = 'HKLM\\Software\\Paddock'
@@ -111,7 +112,10 @@ class Setups:
 
     def _msiexec(self, option, properties, fails):
         """Where Windows ends with 1603, wine has several codes. FAILS may be None for either result."""
-        done = wine.run('msiexec', option, self.package, *properties, '/qn', code=None, seconds=wine.SLOW)
+        # msiexec rejects "NAME=a b", as which an argument with a space would arrive. Only cmd can pass NAME="a b".
+        line = ' '.join('%s="%s"' % tuple(word.split('=', 1)) if ' ' in word else word for word in map(str, properties))
+        done = wine.run('cmd', '/c', 'msiexec', option, wine.windows_path(self.package), '/qn', '%PROPERTIES%', code=None,
+                        seconds=wine.SLOW, env=environment(PROPERTIES=line + ' '))
         assert fails in (None, done.returncode != 0), done
 
     def install_package(self, *properties, fails=False):

@@ -8,7 +8,7 @@ from harness import options, wine
 from harness.network import free_port
 from harness.processes import environment, run
 
-pytestmark = [pytest.mark.builds('windows'), pytest.mark.long]
+pytestmark = pytest.mark.builds('windows')
 
 
 def test_refusals_are_slow_localhost_is_ipv6_first_and_the_timer_is_coarse(build, folder):
@@ -21,6 +21,7 @@ def test_refusals_are_slow_localhost_is_ipv6_first_and_the_timer_is_coarse(build
     assert min(ms['sleep'], ms['event'], ms['condition']) >= 8, ms
 
 
+@pytest.mark.long
 def test_the_server_loads_microsofts_c_runtime(build):
     if not options.ucrtbase:
         pytest.skip('needs --ucrtbase')

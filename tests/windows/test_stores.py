@@ -53,7 +53,7 @@ def stores(build, authority):
         made.add(MACHINE, 'MY', path(name + '.crt'), key)
     made.add(MACHINE, 'CA', path('middle.crt'))
     for name, purposes in (('ca', None), ('other', FOR_CLIENTS), ('disallowed', None), ('for-code', FOR_CODE)):
-        made.add(MACHINE, 'Root', path(name + '.pem'), purposes=purposes)
+        made.add(USER, 'Root', path(name + '.pem'), purposes=purposes)  # wine 10 resets the machine's roots to those of the host
     made.add(MACHINE, 'Disallowed', path('disallowed.pem'))
     return made.write()
 
