@@ -97,12 +97,27 @@ static bool is_whom_it_claims(zk_learner_link_t *link, const uint8_t *packet, si
     return zk_peer_link_is_with(&link->base, link->sid, known, count, "quorum");
 }
 
+static bool deliver_run(zk_learner_link_t *link, const uint8_t *data, size_t size, size_t *used)
+{
+    zk_peers_t *peers = link->base.peers;
+    zk_packet_run_t run = zk_packet_find_run(data, size, peers->options.record_bytes_max);
+
+    if (run.count == 0)
+        return false;
+    link->received += run.count;
+    *used = run.bytes;
+    peers->handlers.packet(peers->handlers.baton, link->number, zk_str_n((const char *)data, run.bytes));
+    return true;
+}
+
 static size_t deliver_packet(zk_learner_link_t *link, const uint8_t *data, size_t size, bool *again)
 {
     zk_peers_t *peers = link->base.peers;
     size_t needed;
 
-    *again = false;
+    *again = link->base.dialled && deliver_run(link, data, size, &needed);
+    if (*again)
+        return needed;
     switch (zk_packet_scan(data, size, peers->options.record_bytes_max, &needed)) {
     case ZK_PACKET_PARTIAL:
         link->needed = needed;

@@ -75,7 +75,7 @@ typedef struct zk_peers_handlers {
     void (*connected)(void *baton, uint64_t link);                  /* zk_peers_connect succeeded */
     void (*connect_failed)(void *baton);
     void (*opened)(void *baton, uint64_t link, zk_str_t address); /* a learner connected */
-    void (*packet)(void *baton, uint64_t link, zk_str_t bytes);   /* one whole QuorumPacket */
+    void (*packet)(void *baton, uint64_t link, zk_str_t bytes);   /* one whole QuorumPacket, or a run */
     /* The next part of the snapshot body after a SNAP on our link to the leader; LAST: the part has
      * the end mark, and the signature after it was valid (an invalid one ends the link). */
     void (*stream)(void *baton, uint64_t link, zk_str_t bytes, bool last);

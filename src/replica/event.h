@@ -125,7 +125,7 @@ typedef struct zk_event {
         } peer_opened;
         struct {
             uint64_t link;
-            zk_str_t packet; /* one whole QuorumPacket */
+            zk_str_t packet; /* one whole QuorumPacket, or a run of the leader's (wire/packet.h) */
         } peer_packet;
         struct {
             uint64_t link;

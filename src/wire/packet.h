@@ -5,6 +5,10 @@
 #ifndef ZK_WIRE_PACKET_H
 #define ZK_WIRE_PACKET_H
 
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
 typedef enum zk_packet_type {
     ZK_PACKET_MAINTENANCE = 7003, /* Paddock's own: wire/maintenance.h */
     ZK_PACKET_REQUEST = 1,
@@ -38,5 +42,17 @@ typedef enum zk_packet_type {
     /* with ZK_ZAB_FEATURE_KEEPER */
     ZK_PACKET_KEEPER = 140
 } zk_packet_type_t;
+
+/* True for PROPOSAL, COMMIT and INFORM, which carry the ordinary transactions. */
+bool zk_packet_is_broadcast(int32_t type);
+
+/* Consecutive packets of those types.  A learner handles them in one step, and applies their transactions together. */
+typedef struct zk_packet_run {
+    size_t bytes;
+    int count;
+} zk_packet_run_t;
+
+/* The run of complete packets at the start of the SIZE bytes at DATA; it may be empty. */
+zk_packet_run_t zk_packet_find_run(const uint8_t *data, size_t size, int64_t record_bytes_max);
 
 #endif

@@ -406,6 +406,7 @@ void zk_leader_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
 {
     zk_peer_t *peer = zk_leader_find(zab, event->link);
     const zk_quorum_packet_t *packet;
+    zk_reader_t reader;
 
     ZK_ASSERT(zk_machine_has_learners(zab));
     if (event->type == ZK_ZAB_PEER_OPENED) {
@@ -416,7 +417,8 @@ void zk_leader_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
         return;
     switch (event->type) {
     case ZK_ZAB_PEER_PACKET:
-        packet = zk_machine_decode(zab, event->bytes);
+        reader = zk_reader(event->bytes.data, zk_str_size(event->bytes));
+        packet = zk_machine_decode(zab, &reader);
         if (packet != NULL) {
             zk_leader_packet(zab, peer, packet, outputs);
             break;

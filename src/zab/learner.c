@@ -481,11 +481,13 @@ static void handle(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outpu
 
 static void take_bytes(zk_zab_t *zab, zk_str_t bytes, zk_zab_outputs_t *outputs)
 {
-    const zk_quorum_packet_t *packet = zk_machine_decode(zab, bytes);
+    zk_reader_t reader = zk_reader(bytes.data, zk_str_size(bytes));
+    const zk_quorum_packet_t *packet;
 
-    if (packet != NULL) {
+    while ((packet = zk_machine_decode(zab, &reader)) != NULL) {
         handle(zab, packet, outputs);
-        return;
+        if (zk_reader_left(&reader) == 0 || !zk_packet_is_broadcast(packet->type) || zab->phase == ZK_ZAB_LEAVING)
+            return;
     }
     zk_error("a packet of the leader does not decode: the link ends");
     zk_machine_leave(zab, outputs);

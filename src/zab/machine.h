@@ -296,8 +296,8 @@ void zk_machine_close(uint64_t link, zk_zab_outputs_t *outputs);
 /* Hand PACKET to the replica. */
 void zk_machine_upward(int64_t sid, uint64_t link, const zk_quorum_packet_t *packet,
                        zk_zab_outputs_t *outputs);
-/* Decode BYTES; NULL when they do not. */
-const zk_quorum_packet_t *zk_machine_decode(zk_zab_t *zab, zk_str_t bytes);
+/* Decode the next packet of READER; NULL if it is invalid. */
+const zk_quorum_packet_t *zk_machine_decode(zk_zab_t *zab, zk_reader_t *reader);
 
 /* ---- roles.c ---- */
 

@@ -39,12 +39,11 @@ void zk_machine_upward(int64_t sid, uint64_t link, const zk_quorum_packet_t *pac
     output->packet = packet;
 }
 
-const zk_quorum_packet_t *zk_machine_decode(zk_zab_t *zab, zk_str_t bytes)
+const zk_quorum_packet_t *zk_machine_decode(zk_zab_t *zab, zk_reader_t *reader)
 {
     zk_quorum_packet_t *packet = zk_arena_calloc(zab->arena, 1, sizeof(*packet));
-    zk_reader_t reader = zk_reader(bytes.data, zk_str_size(bytes));
 
-    return zk_record_decode(&zk_record_quorum_packet, packet, &reader, zab->arena) ? packet : NULL;
+    return zk_record_decode(&zk_record_quorum_packet, packet, reader, zab->arena) ? packet : NULL;
 }
 
 void zk_zab_send_packet(zk_zab_t *zab, uint64_t link, const zk_quorum_packet_t *packet,

@@ -140,7 +140,7 @@ typedef enum zk_zab_event_type {
     ZK_ZAB_PEER_CONNECTED, /* the link to the leader asked for by CONNECT is up, as `link` */
     ZK_ZAB_PEER_CONNECT_FAILED, /* the link could not be established, after all retries */
     ZK_ZAB_PEER_OPENED,         /* a learner connected to our quorum port, as `link` */
-    ZK_ZAB_PEER_PACKET,         /* `bytes`, one whole QuorumPacket, on `link` */
+    ZK_ZAB_PEER_PACKET,         /* `bytes`, one whole QuorumPacket or a run of the leader's, on `link` */
     ZK_ZAB_STREAMED,          /* the stream after a SNAP on `link` is complete, and its snapshot is
                                * durable and installed as the only state (zk_zab_load_* was called), or
                                * `failed`, also because the link is gone: exactly one follows each

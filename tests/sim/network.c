@@ -9,9 +9,12 @@
  * replaced by a newer one while they wait for a blocked route. */
 #include "sim/sim.h"
 
-#include "sim/packets.h"
+#include <string.h>
 
-enum { VOTES_PER_SECOND_MAX = 5000 };
+#include "sim/packets.h"
+#include "wire/packet.h"
+
+enum { VOTES_PER_SECOND_MAX = 5000, READ_BYTES = 16 * 1024 };
 
 static bool is_place_up(const sim_t *sim, int place)
 {
@@ -149,6 +152,30 @@ static void answer_with_reset(sim_t *sim, sim_conn_t *conn, int side)
         push(sim, conn, 1 - side, SIM_MESSAGE_END, NULL);
 }
 
+static bool is_of_broadcast(const sim_message_t *message)
+{
+    return message != NULL && message->kind == SIM_MESSAGE_BYTES && message->bytes->size >= sizeof(int32_t) &&
+           zk_packet_is_broadcast((int32_t)zk_get_u32(message->bytes->bytes));
+}
+
+/* Append the messages of the broadcast that have arrived with MESSAGE, as one read of a socket returns them. */
+static void merge_arrived(const sim_t *sim, sim_message_t *message)
+{
+    while (is_of_broadcast(message) && is_of_broadcast(message->next) && message->next->ready_us <= sim->now_us &&
+           message->bytes->size < READ_BYTES) {
+        sim_message_t *next = message->next;
+        zk_blob_t *both = zk_blob_create((size_t)message->bytes->size + next->bytes->size);
+
+        memcpy(both->bytes, message->bytes->bytes, message->bytes->size);
+        memcpy(both->bytes + message->bytes->size, next->bytes->bytes, next->bytes->size);
+        zk_blob_release(message->bytes);
+        zk_blob_release(next->bytes);
+        message->bytes = both;
+        message->next = next->next;
+        zk_free(next);
+    }
+}
+
 static void hand_over(sim_t *sim, sim_conn_t *conn, int side, const sim_message_t *message)
 {
     int place = conn->end[side];
@@ -186,6 +213,8 @@ static void deliver(sim_t *sim, void *object, uint64_t side_number, uint64_t b)
             drop_messages(direction);
         return;
     }
+    if (conn->kind == SIM_CONN_LEARNER && conn->stream[side] == NULL)
+        merge_arrived(sim, message);
     direction->first = message->next;
     if (direction->first == NULL)
         direction->last = NULL;

@@ -5,6 +5,7 @@
 
 #include "store/snapshot_body.h"
 #include "wire/codec.h"
+#include "wire/packet.h"
 #include "sim/origins.h"
 
 #define PACKET_ACK 3
@@ -123,10 +124,14 @@ static bool take_packet(sim_t *sim, sim_server_t *server, sim_conn_t *conn, int 
     zk_buffer_t *inbox = &conn->inbox[side];
     size_t size = packet_bytes(zk_buffer_bytes(inbox), zk_buffer_size(inbox));
     zk_event_t event = {.type = ZK_EVENT_PEER_PACKET, .peer_packet.link = conn->id};
+    zk_packet_run_t run;
     zk_blob_t *copy;
 
     if (size == 0)
         return false;
+    run = zk_packet_find_run(zk_buffer_bytes(inbox), zk_buffer_size(inbox), INT32_MAX);
+    if (run.count > 0)
+        size = run.bytes;
     copy = zk_blob_copy(zk_buffer_bytes(inbox), size);
     zk_buffer_consume(inbox, size);
     sim_origin_packet(sim, server, conn->end[1 - side], copy);

@@ -120,6 +120,8 @@ static void handed_over_early(sim_t *sim, int variant)
 
     story_leader(sim, 3);
     story_commits(sim, 40 + variant);
+    while (!sim->failed && (uint32_t)sim_history_last(&sim->history) <= 0xfffff000) /* an epoch has just begun */
+        story_commits(sim, 1);
     epoch = sim_history_last(&sim->history) >> 32;
     story_hush(sim, true);
     story_pass(sim, 4000);

@@ -718,7 +718,32 @@ static void an_undecodable_packet_closes_the_link(void)
         causes((zk_zab_event_t){.type = ZK_ZAB_PEER_PACKET, .link = link_id, .bytes = zk_str("x")}, ZK_ZAB_PEER_CLOSE));
 }
 
+static void a_run_of_packets_is_handled_up_to_its_first_error(void)
+{
+    static const struct {
+        int32_t type;
+        int64_t counter;
+    } packets[] = {{ZK_PACKET_PROPOSAL, 1}, {ZK_PACKET_PROPOSAL, 2}, {ZK_PACKET_COMMIT, 1}, {ZK_PACKET_PROPOSAL, 3},
+                   {ZK_PACKET_PROPOSAL, 5}, {ZK_PACKET_PROPOSAL, 4}};
+    zk_buffer_t run = ZK_BUFFER_INIT;
+    zk_zab_event_t event = {.type = ZK_ZAB_PEER_PACKET};
+
+    join();
+    for (size_t i = 0; i < sizeof(packets) / sizeof(packets[0]); i++) {
+        zk_write_int(&run, packets[i].type);
+        zk_write_long(&run, INT64_C(0x100000000) + packets[i].counter);
+        zk_write_str(&run, zk_str("contents"));
+        zk_write_int(&run, -1);
+    }
+    event.link = link_id;
+    event.bytes = zk_str_n((const char *)zk_buffer_bytes(&run), zk_buffer_size(&run));
+    CU_ASSERT_TRUE(causes(event, ZK_ZAB_PEER_CLOSE));
+    CU_ASSERT_EQUAL(zk_zab_last_logged(cluster_servers[1].zab), 0x100000003);
+    zk_buffer_free(&run);
+}
+
 static const zk_test_t tests[] = {
+    {"a run of packets is handled up to its first error", a_run_of_packets_is_handled_up_to_its_first_error},
     {"a leader that closes the link at once is asked again after a pause",
      a_leader_that_closes_the_link_at_once_is_asked_again_after_a_pause},
     {"acceptedEpoch is on disk before ACKEPOCH is sent",
