@@ -92,7 +92,7 @@ def pytest_collection_modifyitems(config, items):
             item.add_marker('java')
         (wanted if is_wanted(item) else others).append(item)
     config.hook.pytest_deselected(items=others)
-    items[:] = wanted
+    items[:] = sorted(wanted, key=lambda item: item.get_closest_marker('waits') is None)
 
 
 def pytest_runtest_setup(item):

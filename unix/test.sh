@@ -245,7 +245,7 @@ step_non-core() { step_native "${core_tests[@]/#/--ignore=}"; }
 step_together() { python_tests "$((cores + 1))" -m "$(by_size - 'native and together' native)"; }
 step_address() { python_tests "$cores" -m address; }
 step_thread() { python_tests "$cores" -m thread; }
-step_windows() { python_tests "$((cores + 1))" -m windows; }
+step_windows() { python_tests "$((cores + 2))" -m windows; }
 step_packages() { python_tests "$cores" -m packages; }
 step_i386() { python_tests "$cores" --dist load -m i386; }
 step_s390x() { python_tests "$cores" --dist load -m s390x; }

@@ -7,7 +7,7 @@ import pytest
 
 from harness import options, wine
 
-pytestmark = pytest.mark.builds('windows')
+pytestmark = [pytest.mark.builds('windows'), pytest.mark.waits]  # for slow refusals
 
 ROOMS = sorted({*os.listdir(options.TESTS + '/unit'), 'checksum_zlib', 'gzip_zlib'} - {'unix'})
 OPTIONAL = ('http', 'tls')  # built where their libraries are
