@@ -75,7 +75,12 @@ static bool is_numbered(const zk_cluster_member_t *member)
     return member->name[strspn(member->name, "0123456789")] == '\0';
 }
 
-/* True if MEMBER is a server that CREATED lists, and that has no numbered directory in DIR. */
+static bool is_created(const zk_cluster_member_t *member, apr_pool_t *pool)
+{
+    return is_numbered(member) && zk_cluster_is_laid_out(member, pool);
+}
+
+/* True if CREATED lists MEMBER: by the number of its directory, or as a server that has no such directory in DIR. */
 static bool is_listed(const zk_cluster_member_t *member, const zk_cluster_member_t *created, const char *dir,
                       apr_pool_t *pool)
 {
@@ -84,6 +89,8 @@ static bool is_listed(const zk_cluster_member_t *member, const zk_cluster_member
     const zk_member_t *self = own->servers != NULL ? zk_server_list_find(own->servers, own->server_id) : NULL;
     const zk_member_t *listed = list != NULL ? zk_server_list_find(list, own->server_id) : NULL;
 
+    if (is_numbered(member))
+        return list != NULL && zk_server_list_find(list, apr_atoi64(member->name)) != NULL;
     return self != NULL && listed != NULL && zk_member_has_same_addresses(self, listed) &&
            !zk_verb_is_there(apr_psprintf(pool, "%s/%" APR_INT64_T_FMT, dir, (apr_int64_t)own->server_id), pool);
 }
@@ -96,13 +103,13 @@ static void drop_unrelated(zk_cluster_t *cluster, apr_pool_t *pool)
     const zk_cluster_member_t *created = NULL;
 
     for (int i = 0; i < count && created == NULL; i++)
-        if (is_numbered(&found[i]) && zk_cluster_is_laid_out(&found[i], pool))
+        if (is_created(&found[i], pool))
             created = &found[i];
     if (created == NULL)
         return;
     cluster->members = apr_array_make(pool, count, sizeof(*found));
     for (int i = 0; i < count; i++)
-        if (is_numbered(&found[i]) || is_listed(&found[i], created, cluster->dir, pool))
+        if (is_created(&found[i], pool) || is_listed(&found[i], created, cluster->dir, pool))
             APR_ARRAY_PUSH(cluster->members, zk_cluster_member_t) = found[i];
 }
 

@@ -309,13 +309,14 @@ def test_servers_configured_by_hand_as_in_tutorials_are_a_pseudo_cluster_too(hom
     assert [line.split()[1] for line in cluster.call('status').stdout.splitlines()[:3]] == names
 
 
-def test_an_unrelated_server_in_the_same_directory_is_left_alone(home, cluster):
-    other, port = cluster.dir / 'zk1/conf/zoo.cfg', free_port()
+@pytest.mark.parametrize('name', ['zk1', '7'])
+def test_an_unrelated_server_in_the_same_directory_is_left_alone(home, cluster, name):
+    other, port = cluster.dir / name / 'conf/zoo.cfg', free_port()
     other.parent.mkdir(parents=True)
-    other.write_text(f'dataDir={cluster.dir}/zk1/data\nclientPort={port}\nadmin.enableServer=false\n')
+    other.write_text(f'dataDir={cluster.dir}/{name}/data\nclientPort={port}\nadmin.enableServer=false\n')
     assert home.server('start', other).stdout == STARTED
     cluster.make('--no-start')
-    assert 'zk1' not in cluster.call('stop').stdout
+    assert f'server {name}' not in cluster.call('stop').stdout
     assert '3 servers removed' in cluster.call('destroy', '--yes').stdout
     assert mode_at(port) == 'standalone' and other.exists()
 
