@@ -17,6 +17,7 @@
 
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "kernel.h"
 
 static bool was_hangup_ignored;
@@ -140,19 +141,37 @@ bool plat_process_alive(int64_t pid)
     return rv == EPERM || (rv == APR_SUCCESS && !plat_kernel_is_zombie((pid_t)pid));
 }
 
-bool plat_process_has_option(int64_t pid, const char *option, const char *value, apr_pool_t *scratch)
+const int64_t *plat_process_list(apr_pool_t *pool)
 {
-    enum { LINE_BYTES = 3 * PATH_MAX };
-    FILE *file = fopen(apr_psprintf(scratch, "/proc/%" APR_INT64_T_FMT "/cmdline", (apr_int64_t)pid), "re");
-    char *word = apr_pcalloc(scratch, LINE_BYTES + 3); /* missing words are empty */
-    size_t size;
+    apr_array_header_t *pids = apr_array_make(pool, 64, sizeof(int64_t));
+    const char *const *names;
 
-    if (file == NULL)
-        return false;
-    size = fread(word, 1, LINE_BYTES, file);
-    fclose(file);
-    word += strlen(word) + 1;
-    return size > 0 && strcmp(word, option) == 0 && strcmp(word + strlen(word) + 1, value) == 0;
+    for ((void)zk_dir_list(&names, "/proc", pool, NULL); *names != NULL; names++)
+        if (apr_atoi64(*names) > 0)
+            APR_ARRAY_PUSH(pids, int64_t) = apr_atoi64(*names);
+    APR_ARRAY_PUSH(pids, int64_t) = 0;
+    return (const int64_t *)pids->elts;
+}
+
+const char *const *plat_process_arguments(int64_t pid, apr_pool_t *pool)
+{
+    enum { LINE_BYTES_MAX = 1 << 20 };
+    apr_array_header_t *arguments = apr_array_make(pool, 8, sizeof(const char *));
+    const char *path = apr_psprintf(pool, "/proc/%" APR_INT64_T_FMT "/cmdline", (apr_int64_t)pid);
+    size_t size;
+    char *line;
+
+    if (zk_file_read(&line, &size, path, LINE_BYTES_MAX, pool, NULL) == APR_SUCCESS)
+        for (size_t at = strlen(line) + 1; at < size; at += strlen(line + at) + 1)
+            APR_ARRAY_PUSH(arguments, const char *) = line + at;
+    APR_ARRAY_PUSH(arguments, const char *) = NULL;
+    return (const char *const *)arguments->elts;
+}
+
+const char *plat_process_resolve(int64_t pid, const char *path, apr_pool_t *pool)
+{
+    return apr_psprintf(pool, "/proc/%" APR_INT64_T_FMT "/%s%s", (apr_int64_t)pid, *path == '/' ? "root" : "cwd/",
+                        path);
 }
 
 const char *plat_state_dir(const char *name, apr_pool_t *pool)

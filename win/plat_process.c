@@ -159,13 +159,22 @@ const char *plat_state_dir(const char *name, apr_pool_t *pool)
     return apr_pstrcat(pool, base, "/", name, NULL);
 }
 
-bool plat_process_has_option(int64_t pid, const char *option, const char *value, apr_pool_t *scratch)
+const int64_t *plat_process_list(apr_pool_t *pool)
+{
+    return apr_pcalloc(pool, sizeof(int64_t));
+}
+
+const char *const *plat_process_arguments(int64_t pid, apr_pool_t *pool)
 {
     (void)pid;
-    (void)option;
-    (void)value;
-    (void)scratch;
-    return false;
+    return apr_pcalloc(pool, sizeof(const char *));
+}
+
+const char *plat_process_resolve(int64_t pid, const char *path, apr_pool_t *pool)
+{
+    (void)pid;
+    (void)pool;
+    return path;
 }
 
 const char *plat_config_root(apr_pool_t *pool)

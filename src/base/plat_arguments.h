@@ -1,12 +1,17 @@
-/* plat_arguments.h -- inspects the command line of another process. */
+/* plat_arguments.h -- inspects the command lines of other processes.  Systems without /proc have no results. */
 #ifndef ZK_BASE_PLAT_ARGUMENTS_H
 #define ZK_BASE_PLAT_ARGUMENTS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <apr_pools.h>
 
-/* True if the first two arguments of process PID are OPTION and VALUE.  False on systems without /proc. */
-bool plat_process_has_option(int64_t pid, const char *option, const char *value, apr_pool_t *scratch);
+/* The ids of all processes, followed by 0. */
+const int64_t *plat_process_list(apr_pool_t *pool);
+
+/* The arguments of process PID without the program's name, followed by NULL. */
+const char *const *plat_process_arguments(int64_t pid, apr_pool_t *pool);
+
+/* A path to the file that process PID calls PATH, whatever its working directory or container. */
+const char *plat_process_resolve(int64_t pid, const char *path, apr_pool_t *pool);
 
 #endif

@@ -22,7 +22,6 @@
 #include <apr_strings.h>
 #include <apr_user.h>
 
-#include "base/file.h"
 #include "base/plat.h"
 #include "base/plat_arguments.h"
 #include "base/plat_in_use.h"
@@ -325,6 +324,14 @@ static bool is_named(const char *program, const char *name)
     return strlen(base) >= strlen(name) && memcmp(base, name, strlen(name)) == 0;
 }
 
+static bool has_pid_file(const zk_instance_t *instance, int64_t pid)
+{
+    const char *const *arguments = plat_process_arguments(pid, instance->pool);
+
+    return arguments[0] != NULL && arguments[1] != NULL && strcmp(arguments[0], "--pidfile") == 0 &&
+           strcmp(arguments[1], instance->pid_file) == 0;
+}
+
 static bool is_process_of(const zk_instance_t *instance, int64_t pid)
 {
     const char *program;
@@ -337,7 +344,7 @@ static bool is_process_of(const zk_instance_t *instance, int64_t pid)
     is_java = program != NULL && is_named(program, "java");
     if (program != NULL && !is_java && !is_named(program, "zkserver"))
         return false;
-    if (instance->data_dir == NULL || plat_process_has_option(pid, "--pidfile", instance->pid_file, instance->pool))
+    if (instance->data_dir == NULL || has_pid_file(instance, pid))
         return true;
     last = last_owner(instance);
     if (is_java)
@@ -381,44 +388,35 @@ int64_t zk_instance_running(const zk_instance_t *instance)
     return pid != 0 ? pid : zk_instance_owner(instance);
 }
 
-/* True if the process that the directory PROC describes is a server with the configuration file of CONFIG. */
-static bool was_started_with(const char *proc, const apr_finfo_t *config, apr_pool_t *pool)
+/* True if process PID is a server with the configuration file of CONFIG. */
+static bool was_started_with(int64_t pid, const apr_finfo_t *config, apr_pool_t *pool)
 {
-    enum { LINE_BYTES_MAX = 1 << 20 };
-    const char *first, *last;
+    const char *program = plat_process_program(pid, pool);
+    const char *const *first, *const *last;
     apr_finfo_t info;
-    size_t size;
-    char *line;
 
-    if (zk_file_read(&line, &size, apr_pstrcat(pool, proc, "/cmdline", NULL), LINE_BYTES_MAX, pool, NULL) !=
-            APR_SUCCESS || strlen(line) + 1 >= size)
+    if (program == NULL || !is_named(program, "zkserver"))
         return false;
-    first = last = line + strlen(line) + 1;
-    while (last + strlen(last) + 1 < line + size)
-        last += strlen(last) + 1;
-    if (first != last && strcmp(first, "--pidfile") != 0 && strncmp(first, "-D", 2) != 0 &&
-        strcmp(first, "start-foreground") != 0)
+    first = last = plat_process_arguments(pid, pool);
+    if (*first == NULL)
+        return false;
+    while (last[1] != NULL)
+        last++;
+    if (first != last && strcmp(*first, "--pidfile") != 0 && strncmp(*first, "-D", 2) != 0 &&
+        strcmp(*first, "start-foreground") != 0)
         return false; /* another subcommand */
-    /* In a container, the same path is another file. */
-    return apr_stat(&info, apr_pstrcat(pool, proc, *last == '/' ? "/root" : "/cwd/", last, NULL), APR_FINFO_IDENT,
-                    pool) == APR_SUCCESS && info.device == config->device && info.inode == config->inode;
+    return apr_stat(&info, plat_process_resolve(pid, *last, pool), APR_FINFO_IDENT, pool) == APR_SUCCESS &&
+           info.device == config->device && info.inode == config->inode;
 }
 
 int64_t zk_instance_search(const zk_instance_t *instance)
 {
-    apr_pool_t *pool = instance->pool;
-    const char *const *names;
     apr_finfo_t config;
 
-    if (apr_stat(&config, instance->config_file, APR_FINFO_IDENT, pool) != APR_SUCCESS)
+    if (apr_stat(&config, instance->config_file, APR_FINFO_IDENT, instance->pool) != APR_SUCCESS)
         return 0;
-    for ((void)zk_dir_list(&names, "/proc", pool, NULL); *names != NULL; names++) {
-        int64_t pid = apr_atoi64(*names);
-        const char *program = pid > 0 && pid != plat_process_id() ? plat_process_program(pid, pool) : NULL;
-
-        if (program != NULL && is_named(program, "zkserver") &&
-            was_started_with(apr_pstrcat(pool, "/proc/", *names, NULL), &config, pool))
-            return pid;
-    }
+    for (const int64_t *pid = plat_process_list(instance->pool); *pid != 0; pid++)
+        if (*pid != plat_process_id() && was_started_with(*pid, &config, instance->pool))
+            return *pid;
     return 0;
 }
