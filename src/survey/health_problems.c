@@ -139,7 +139,7 @@ static void check_member(zk_health_t *health, const zk_health_member_t *item)
 
     if (item->is_down)
         add(health, health->list == NULL ? ZK_HEALTH_CRITICAL : ZK_HEALTH_WARNING,
-            "Start it. If it is running, check its log.", "%s (%s) is not serving", name, item->host);
+            "Start it. If it is running and not joining, check its log.", "%s (%s) is not serving", name, item->host);
     else if (item->mode == NULL)
         add(health, ZK_HEALTH_UNKNOWN,
             "It does not report through the leader, and its client port is unknown or unreachable. Run "
