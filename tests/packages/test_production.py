@@ -63,7 +63,8 @@ def test_the_page_works_as_typed_under_load(debs):
     shutil.copy(room.home / 'tls/ca.pem', trusted)
     load = Load([address + ':2281' for address in ADDRESSES.values()], timeout=40, pause=0.05, slow_pause=0.2, quick=20, use_ssl=True,
                 ca=str(trusted), auth_data=[('digest', 'app:of-app')])
-    room.type(left.pop('Monitoring and backup'), 'super:' + SUPER)
+    backup = left.pop('Monitoring and backup')
+    room.type(backup, 'super:' + SUPER)
     assert (room.home / 'backup.gz').exists()
 
     room.boot('zk3')
@@ -101,17 +102,33 @@ def test_the_page_works_as_typed_under_load(debs):
     load.stop()
     tls = ssl.create_default_context(cafile=trusted)
     tls.check_hostname = False
-    for name, address in ADDRESSES.items():
-        load.check(read_tree(SimpleNamespace(host=address, port=2281), tls=tls), sessions_kept=True)
-        wait_for(lambda: list(room.machines[name].path('/mnt/paddock/archive').glob('*/log.*.gz')), 'an archived log of ' + name)
 
-    room.type(restore[:1])
+    def check_data():
+        for name, address in ADDRESSES.items():
+            room.run(name, 'zkserver status --wait 60')
+            load.check(read_tree(SimpleNamespace(host=address, port=2281), tls=tls), sessions_kept=True)
+
+    check_data()
+    for name, machine in room.machines.items():
+        wait_for(lambda: list(machine.path('/mnt/paddock/archive').glob('*/log.*.gz')), 'an archived log of ' + name)
+    room.type(backup[-1:], 'super:' + SUPER)  # config.tar stays older than the replacement of zk3
+
+    configure, stop, *recover = restore
+    room.type([stop])
     for name in ('zk1', 'zk2'):
         room.machines[name].run('rm -r /var/lib/paddock/default/*')
-    room.type(restore[1:])
-    for name, address in ADDRESSES.items():
-        room.run(name, 'zkserver status --wait 60')
-        load.check(read_tree(SimpleNamespace(host=address, port=2281), tls=tls), sessions_kept=True)
+    room.type(recover)
+    check_data()
+
+    for lost, backups in ((['zk1', 'zk2'], ''), (list(ADDRESSES), ' /root/backup.gz')):
+        for name in lost:
+            room.boot(name)
+        room.type(install, each=lost, replace=('zk1 zk2 zk3', ' '.join(lost)))
+        room.type([configure], replace=('zk1 zk2', ' '.join(lost)))
+        shutil.copy(room.home / 'backup.gz', room.machines['zk1'].path('/root'))
+        room.type([stop, *recover], replace=('/mnt/paddock/archive', '/mnt/paddock/archive' + backups))
+        check_data()
+        room.type([health])
 
 
 def test_joining_an_ensemble_works_as_typed(debs):
