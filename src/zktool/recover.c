@@ -298,7 +298,7 @@ static apr_status_t recover(recover_job_t *job, const char *use, zk_new_dirs_t *
     fprintf(tool->out, "\nUsing %s. Any writes after %s are lost.\n", chosen->data.name,
             zk_dated_zxid_text(chosen->data.last, tool->pool));
     if (chosen->data.is_archive && chosen->data.complete_ms > chosen->data.last.time_ms)
-        fprintf(tool->out, "Its server had seen none by %s.\n",
+        fprintf(tool->out, "Its server had no later write up to %s.\n",
                 zk_cli_time(chosen->data.complete_ms, ZK_TIME_ISO).text);
     zk_candidate_print_restore(tool->out, &chosen->data);
     if (dirs->to == NULL) {
