@@ -142,16 +142,6 @@ bool plat_file_is_shared(apr_file_t *file)
 #endif
 }
 
-#ifdef __linux__
-/* Each restart leaves a log with unused padding, which must not fill a small disk. */
-static bool can_spare(int descriptor, int64_t bytes)
-{
-    struct statvfs space;
-
-    return fstatvfs(descriptor, &space) != 0 || (int64_t)space.f_bavail * (int64_t)space.f_frsize / 16 >= bytes;
-}
-#endif
-
 apr_status_t plat_file_preallocate(apr_file_t *file, int64_t bytes)
 {
     int descriptor = descriptor_of(file);
@@ -162,15 +152,6 @@ apr_status_t plat_file_preallocate(apr_file_t *file, int64_t bytes)
         return errno;
     if (now.st_size >= bytes)
         return APR_SUCCESS;
-#ifdef __linux__
-    if (can_spare(descriptor, bytes - now.st_size)) {
-        if (fallocate(descriptor, 0, now.st_size, bytes - now.st_size) == 0)
-            return APR_SUCCESS;
-        if (errno != EOPNOTSUPP && errno != ENOSYS && errno != EINTR)
-            return errno;
-    }
-#endif
-    /* Set only the length: zeros without allocated blocks. */
     return ftruncate(descriptor, bytes) != 0 ? errno : APR_SUCCESS;
 }
 

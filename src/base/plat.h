@@ -81,8 +81,8 @@ void plat_file_release_memory(apr_file_t *file, int64_t offset, int64_t size);
  * True also where the system cannot tell, which is everywhere but on Linux. */
 bool plat_file_is_shared(apr_file_t *file);
 
-/* Extend FILE to BYTES with zeros that already occupy disk space where the file system can do that,
- * so that later appends have room and syncs are faster.  A file that is longer keeps its length.
+/* Extend FILE to BYTES with zeros, so that later syncs need not record a new length.  Except on Windows, the zeros
+ * occupy no disk space where the file system supports that.  A file that is longer keeps its length.
  * The file position is not moved; FILE must be open for writing and hold no buffered bytes. */
 apr_status_t plat_file_preallocate(apr_file_t *file, int64_t bytes);
 

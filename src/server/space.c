@@ -17,6 +17,7 @@
 #include <apr_strings.h>
 #include <apr_time.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 
 enum {
@@ -206,21 +207,30 @@ static const char *quoted(const char *path, apr_pool_t *pool)
     return strchr(path, ' ') == NULL ? path : apr_pstrcat(pool, "\"", path, "\"", NULL);
 }
 
+static int64_t used_bytes(const char *dir, apr_pool_t *scratch)
+{
+    const char *const *names;
+    int64_t bytes = 0;
+
+    for ((void)zk_dir_list(&names, dir, scratch, NULL); *names != NULL; names++)
+        bytes += zk_store_disk_bytes(apr_pstrcat(scratch, dir, "/", *names, NULL), scratch);
+    return bytes;
+}
+
 void zk_space_advise(const zk_store_t *store, int retain_count, char *text, size_t size,
                      apr_pool_t *scratch)
 {
     const char *snapshot_dir = zk_store_snapshot_dir(store);
     const char *log_dir = zk_store_log_dir(store);
     bool is_one = strcmp(snapshot_dir, log_dir) == 0;
-    int64_t snapshot_bytes = 0, log_bytes = 0, spare;
+    int64_t spare;
     char taken[24], logs[24], frees[24];
     int32_t files = 0;
     int used;
 
-    (void)zk_store_sizes(store, &snapshot_bytes, &log_bytes, scratch);
     spare = zk_store_spare_bytes(store, retain_count, &files, scratch);
-    zk_space_print_bytes(snapshot_bytes, taken, sizeof(taken));
-    zk_space_print_bytes(log_bytes, logs, sizeof(logs));
+    zk_space_print_bytes(used_bytes(snapshot_dir, scratch), taken, sizeof(taken));
+    zk_space_print_bytes(used_bytes(log_dir, scratch), logs, sizeof(logs));
     zk_space_print_bytes(spare, frees, sizeof(frees));
     if (is_one)
         used = snprintf(text, size, "snapshots and logs take %s in '%s'", taken, snapshot_dir);

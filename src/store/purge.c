@@ -391,14 +391,21 @@ apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t 
 
 /* ---- when a disk is full ---- */
 
-/* The space that removing FILE frees on the disk of SHORTAGE.  A log's padding may have no blocks. */
-static int64_t freed_bytes(const zk_shortage_t *shortage, const zk_data_file_t *file, apr_pool_t *scratch)
+int64_t zk_store_disk_bytes(const char *path, apr_pool_t *scratch)
 {
     apr_finfo_t info;
 
-    if (!(strncmp(file->name, "log", 3) == 0 ? shortage->has_logs : shortage->has_snapshots))
-        return 0;
-    return apr_stat(&info, file->path, APR_FINFO_CSIZE, scratch) == APR_SUCCESS ? (int64_t)info.csize : file->bytes;
+    if (apr_stat(&info, path, APR_FINFO_CSIZE, scratch) == APR_SUCCESS)
+        return info.csize;
+    return apr_stat(&info, path, APR_FINFO_SIZE, scratch) == APR_SUCCESS ? info.size : 0;
+}
+
+/* The space that removing FILE frees on the disk of SHORTAGE. */
+static int64_t freed_bytes(const zk_shortage_t *shortage, const zk_data_file_t *file, apr_pool_t *scratch)
+{
+    bool is_on_that_disk = strncmp(file->name, "log", 3) == 0 ? shortage->has_logs : shortage->has_snapshots;
+
+    return is_on_that_disk ? zk_store_disk_bytes(file->path, scratch) : 0;
 }
 
 static int compare_zxids(const void *left, const void *right)
@@ -467,13 +474,10 @@ typedef struct sum {
 static void add_size(void *baton, const char *path, apr_time_t mtime)
 {
     sum_t *sum = baton;
-    apr_finfo_t info;
 
     (void)mtime;
-    if (apr_stat(&info, path, APR_FINFO_SIZE, sum->scratch) != APR_SUCCESS)
-        return;
     sum->files++;
-    sum->bytes += info.size;
+    sum->bytes += zk_store_disk_bytes(path, sum->scratch);
 }
 
 int64_t zk_store_spare_bytes(const zk_store_t *store, int retain_count, int32_t *files,

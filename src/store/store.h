@@ -298,6 +298,9 @@ zk_store_purge_rehearse(const char *snapshot_dir, const char *log_dir, int retai
 int64_t zk_store_spare_bytes(const zk_store_t *store, int retain_count, int32_t *files,
                              apr_pool_t *scratch);
 
+/* The disk space that the file PATH occupies, which excludes sparse padding; 0 if it is unknown. */
+int64_t zk_store_disk_bytes(const char *path, apr_pool_t *scratch);
+
 /* ---- files that are not archived yet ---- */
 
 /* How far the archive of a data directory has come, kept in a file there. */

@@ -11,7 +11,7 @@
  *      and its header is written before the padding.
  *   3. the file's name is made durable, by a sync of the directory, before the first sync of it
  *      returns.
- *   4. bytes after the last record are zeros.  The next of them are written, and not only allocated:
+ *   4. bytes after the last record are zeros.  The next of them are written, and not only a hole:
  *      a sync of blocks that were never written waits for the file system's journal too.
  *   5. failed != APR_SUCCESS: nothing more is written.
  *

@@ -1,5 +1,6 @@
 """Tests servers on small file systems that are full or nearly full."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -64,13 +65,23 @@ def test_unarchived_logs_are_removed_only_if_that_relieves_a_shortage(ours, fold
     wait_for(lambda: not oldest.exists(), 'the removal of the oldest log')
 
 
-def test_restarts_do_not_fill_a_small_disk_with_padding(ours):
-    disk = mounts.tmpfs('256m')
-    server = Server(ours, {'dataDir': str(disk), 'preAllocSize': None})
-    for _ in range(3):
-        Client(server.start()).set('/', b'x')
+@pytest.mark.parametrize('size', ['256m', '4g'])
+def test_padding_occupies_no_space_after_snapshots_and_restarts(ours, size):
+    disk = mounts.tmpfs(size)
+    server = Server(ours, {'dataDir': str(disk), 'preAllocSize': None, 'snapCount': 4, 'autopurge.purgeInterval': 0})
+    for count in (3, 6, 9):
+        write_until(Client(server.start()), lambda: len(logs(server)) >= count, '%d logs' % count)
         server.kill()
     assert 0 < sum(log.stat().st_blocks * 512 for log in disk.glob('*/log.*')) < 16 << 20
+
+
+def test_the_warning_of_a_full_disk_does_not_count_padding(ours):
+    disk = mounts.tmpfs('80m')
+    server = Server(ours, {'dataDir': str(disk), 'preAllocSize': None, 'snapCount': 4, 'autopurge.purgeInterval': 0}).start()
+    write_until(Client(server), lambda: len(snapshots(server)) > 6, 'seven snapshots')
+    fill(disk)
+    taken, freed = wait_for(lambda: re.search(r'logs take (\S+ .B) .* frees (\S+ .B)', server.log()), 'the warning').groups()
+    assert re.fullmatch(r'\S+ kB|\d\.\d MB', taken) and re.fullmatch(r'\S+ kB|\d\.\d MB', freed)
 
 
 @pytest.mark.parametrize('split', [False, True], ids=['with the log', 'without the log'])
