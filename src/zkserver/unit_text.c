@@ -89,15 +89,13 @@ static void put_service(unit_writer_t *writer)
     put_each(writer, "ReadWritePaths=\"-", unit->optional, "\"\n");
     put(writer, unit->recovery ? "Restart=on-failure\n" : "Restart=no\n");
     put(writer, uses(unit, "/home") || uses(unit, "/root") ? "ProtectHome=read-only\n" : "ProtectHome=yes\n");
-    put(writer, uses(unit, "/tmp") || uses(unit, "/var/tmp") ? "PrivateTmp=no\n" : "PrivateTmp=yes\n");
 }
 
-/* Does LINE of the template hold for every server?  RemoveIPC would take the shared memory of a user's other work. */
+/* Does LINE of the template hold for every server? */
 static bool is_common(const char *line)
 {
-    static const char *const others[] = {"#", "User=", "Group=", "Restart=", "ProtectHome=", "PrivateTmp=",
-                                         "StateDirectory", "Documentation=", "RemoveIPC=", "PartOf=", "WantedBy=",
-                                         "ExecReload="};
+    static const char *const others[] = {"#", "User=", "Group=", "Restart=", "ProtectHome=", "StateDirectory",
+                                         "Documentation=", "PartOf=", "WantedBy=", "ExecReload="};
 
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
         if (strncmp(line, others[i], strlen(others[i])) == 0)

@@ -217,14 +217,26 @@ def test_a_forking_unit_as_in_tutorials_works(machine):
     assert machine.shows('Result', 'tutorial') == 'success'
 
 
-def test_the_drop_in_replaces_the_zookeeper_of_debian(machine):
-    machine.run('useradd --system --home-dir /var/lib/zookeeper zookeeper && '
-                'install -d -o zookeeper -g zookeeper -m 750 /var/lib/zookeeper')
-    machine.write('/etc/zookeeper/conf/zoo.cfg', 'tickTime=2000\ndataDir=/var/lib/zookeeper\nclientPort=12188\n')
+@pytest.mark.parametrize('parent', ['/tmp', '/var/tmp', '/dev/shm'])
+def test_data_in_a_temporary_directory_survives_a_restart(machine, parent):
+    machine.add_to_config(f'dataDir={parent}/restarted')
+    machine.run('systemctl restart paddock')
+    machine.cli('create /temporary still-there')
+    machine.run('systemctl restart paddock')
+    assert 'still-there' in machine.cli('get /temporary')
+
+
+@pytest.mark.parametrize('data', ['/var/lib/zookeeper', '/tmp/zookeeper', '/home/zookeeper', '/data/zookeeper'])
+def test_the_drop_in_replaces_the_zookeeper_of_debian(machine, data):
+    machine.run('id zookeeper || useradd --system --home-dir /var/lib/zookeeper zookeeper')
+    machine.run(f'systemctl stop paddock && install -d -o zookeeper -g zookeeper -m 750 /var/lib/zookeeper {data} && '
+                f'cp -r /var/lib/paddock/default/version-2 {data} && chown -R zookeeper: {data}')
+    machine.write('/etc/zookeeper/conf/zoo.cfg', f'tickTime=2000\ndataDir={data}\nclientPort=12188\n')
     machine.run(f'cp /usr/share/doc/paddock/examples/takeover.conf {UNITS}/paddock.service.d && '
                 'systemctl daemon-reload && systemctl reenable paddock && systemctl restart paddock')
     assert machine.shows('Id', 'zookeeper.service') == 'paddock.service'
-    assert machine.says('stat -c %U /var/lib/zookeeper/version-2') == 'zookeeper\n'
+    assert machine.says(f'stat -c %U /proc/{machine.shows("MainPID")}') == 'zookeeper\n'
+    assert 'from-the-start' in machine.cli('get /kept', 12188)
     machine.cli('create /taken over', 12188)
     machine.run('systemctl restart zookeeper && systemctl disable paddock')
     machine.path(UNITS + '/paddock.service.d/takeover.conf').unlink()
