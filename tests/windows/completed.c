@@ -5,7 +5,8 @@
  *
  *   the client's name in a context   the content of the file TEST_CLIENT_FILE, whatever the ticket says
  *   wrapped messages                 as token, data and padding, and as one stream; wine's own form is refused
- *   the keys of certificates         the file SHA1.blob in the folder TEST_KEYS; an empty one may not be read */
+ *   the keys of certificates         the file SHA1.blob in the folder TEST_KEYS; an empty one may not be read
+ *   the machine's root certificates  they stay as a test has stored them */
 #include "win/plat_win.h"
 
 #include <stdio.h>
@@ -142,6 +143,12 @@ static PSecurityFunctionTableW WINAPI get_table(void)
 }
 
 /* ---- keys ---- */
+
+/* wine 10 replaces the machine's roots with those of the host, unless this semaphore says that it has done so. */
+__attribute__((constructor)) static void keep_roots(void)
+{
+    (void)CreateSemaphoreW(NULL, 1, 1, L"crypt32_root_semaphore");
+}
 
 static int read_key(PCCERT_CONTEXT certificate, char blob[ROOM])
 {

@@ -39,7 +39,7 @@ def authority():
         made.issue(name, '/CN=' + name, HERE)
     issue_below(made, 'ec')
     made.issue('expiring', '/CN=expiring', HERE, days=(-1, 10))
-    for issuer, name in (('other', 'stranger'), ('disallowed', 'banned'), ('for-code', 'coder')):
+    for issuer, name in (('other', 'stranger'), ('disallowed', 'banned'), ('for-code', 'coder'), ('domain', 'employee')):
         certificates.Authority(made.home, issuer, '/CN=%s CA' % issuer).issue(name, '/CN=' + name)
     return made
 
@@ -53,7 +53,7 @@ def stores(build, authority):
         made.add(MACHINE, 'MY', path(name + '.crt'), key)
     made.add(MACHINE, 'CA', path('middle.crt'))
     for name, purposes in (('ca', None), ('other', FOR_CLIENTS), ('disallowed', None), ('for-code', FOR_CODE)):
-        made.add(USER, 'Root', path(name + '.pem'), purposes=purposes)  # wine 10 resets the machine's roots to those of the host
+        made.add(USER, 'Root', path(name + '.pem'), purposes=purposes)  # only the completed programs keep the machine's roots
     made.add(MACHINE, 'Disallowed', path('disallowed.pem'))
     return made.write()
 
@@ -106,6 +106,17 @@ def test_the_whole_store_lacks_what_windows_distrusts_and_a_renewal_needs_a_rest
         with pytest.raises(OSError):
             greet(server, authority, name)
     server.wait_for_log('days: put the thumbprint of a new one into the configuration, and restart')
+
+
+def test_a_root_in_the_store_of_the_machine_is_trusted(configure, authority):
+    machine = Stores()
+    machine.add(MACHINE, 'Root', authority.path('domain.pem'))
+    machine.write()
+    server = configure(thumbprint(authority.path('rsa.crt')),
+                       **{'trustStore.type': 'Windows-ROOT-LOCALMACHINE', 'trustStore.location': '*'}).start()
+    assert greet(server, authority, 'employee')
+    with pytest.raises(OSError):
+        greet(server, authority, 'client')  # its root is in the user's store
 
 
 @pytest.mark.long
