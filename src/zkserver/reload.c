@@ -55,7 +55,8 @@ static apr_status_t signal_server(const zk_verb_arguments_t *words, const zk_ins
     if (pid == 0 && instance->unreadable.text[0] != '\0')
         return zk_note(note, ZK_E_USAGE, "%s", instance->unreadable.text);
     if (pid == 0)
-        return zk_note(note, ZK_E_USAGE, "no running server was found; run this as root or as the server's user");
+        return zk_note(note, ZK_E_USAGE, "no running server was found for %s; name the server's own file, and run "
+                       "this as root or as the server's user", instance->config_file);
     rv = plat_process_reload(pid);
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot signal process %" PRId64, pid);
 }
