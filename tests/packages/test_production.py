@@ -111,7 +111,6 @@ def test_the_page_works_as_typed_under_load(debs):
     check_data()
     for name, machine in room.machines.items():
         wait_for(lambda: list(machine.path('/mnt/paddock/archive').glob('*/log.*.gz')), 'an archived log of ' + name)
-    room.type(backup[-1:], 'super:' + SUPER)  # config.tar stays older than the replacement of zk3
 
     configure, stop, *recover = restore
     room.type([stop])
@@ -120,13 +119,14 @@ def test_the_page_works_as_typed_under_load(debs):
     room.type(recover)
     check_data()
 
-    for lost, backups in ((['zk1', 'zk2'], ''), (list(ADDRESSES), ' /root/backup.gz')):
+    for lost in (['zk1', 'zk2'], list(ADDRESSES)):
+        if 'zk3' in lost:  # until now, the backup lacks most writes; config.tar stays older than the replacement of zk3
+            room.type(backup[-1:], 'super:' + SUPER)
         for name in lost:
             room.boot(name)
         room.type(install, each=lost, replace=('zk1 zk2 zk3', ' '.join(lost)))
         room.type([configure], replace=('zk1 zk2', ' '.join(lost)))
-        shutil.copy(room.home / 'backup.gz', room.machines['zk1'].path('/root'))
-        room.type([stop, *recover], replace=('/mnt/paddock/archive', '/mnt/paddock/archive' + backups))
+        room.type([stop, *recover])
         check_data()
         room.type([health])
 
