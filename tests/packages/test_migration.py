@@ -40,9 +40,9 @@ def start_zookeeper(machine, name, packages):
     machine.run('apt-get install -qy --no-download --no-install-recommends /var/cache/apt/archives/*.deb', seconds=SLOW)
     machine.run(f'systemctl stop zookeeper && rm -rf /tmp/zookeeper && install -d -o zookeeper -g zookeeper {DATA[name]} && '
                 f'echo {name[-1]} >{DATA[name]}/myid')
-    machine.write('/root/zoo.cfg', f'tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir={DATA[name]}\nclientPort=2181\n'
+    machine.write('/srv/zoo.cfg', f'tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir={DATA[name]}\nclientPort=2181\n'
                   'admin.enableServer=false\n4lw.commands.whitelist=mntr\n' + SERVERS)
-    machine.run('cp /root/zoo.cfg /etc/zookeeper/conf && systemctl start zookeeper')  # conf is an absolute link
+    machine.run('cp /srv/zoo.cfg /etc/zookeeper/conf && systemctl start zookeeper')  # conf is an absolute link
 
 
 def test_the_commands_for_the_debian_packages_work_as_typed(debs):
