@@ -14,6 +14,11 @@
 #include "base/status.h"
 #include "config/survey.h"
 
+/* Watchdogs search the process list for ZooKeeper's main class, and Kafka's stop script also for "java".  The option
+ * has both words, and no effect on the server. */
+#define ZK_MAIN_CLASS "org.apache.zookeeper.server.quorum.QuorumPeerMain"
+#define ZK_MAIN_CLASS_OPTION "-Dsun.java.command=" ZK_MAIN_CLASS
+
 typedef struct zk_instance {
     const char *config_file; /* as shown, and as passed to the server */
     const char *log_dir;

@@ -21,6 +21,7 @@ static apr_array_header_t *make_command(const zk_verb_arguments_t *words, const 
         APR_ARRAY_PUSH(argv, const char *) = "--pidfile";
         APR_ARRAY_PUSH(argv, const char *) = pid_file;
     }
+    APR_ARRAY_PUSH(argv, const char *) = ZK_MAIN_CLASS_OPTION;
     apr_array_cat(argv, words->defines);
     if (instance->config_file[0] == '-')
         APR_ARRAY_PUSH(argv, const char *) = "--";
@@ -64,7 +65,7 @@ static const char *mask_secret(const char *word, apr_pool_t *pool)
     zk_java_option_t option;
 
     if (!zk_java_option_parse(&option, word, pool) || *option.value == '\0' ||
-        zk_config_may_show(option.name))
+        zk_config_may_show(option.name) || strcmp(word, ZK_MAIN_CLASS_OPTION) == 0)
         return word;
     return apr_pstrcat(pool, "-D", option.name, "=***", NULL);
 }

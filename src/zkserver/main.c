@@ -315,22 +315,37 @@ static const char *find_config_file(int argc, const char *const *argv, apr_pool_
     return file != NULL && zk_verb_is_there(file, pool) ? file : NULL;
 }
 
-/* People find their servers with ps, by the path of the configuration.  If the command line lacks it, begin again
- * with ARGV, the server's arguments, and the path.  Under a loader that was run by hand the program is not this one. */
-static void show_config_file(int argc, const char *const *argv, apr_pool_t *pool)
+static bool has_word(int argc, const char *const *argv, const char *word)
+{
+    for (int i = 1; i < argc; i++)
+        if (strcmp(argv[i], word) == 0)
+            return true;
+    return false;
+}
+
+/* People find their servers with ps by the path of the configuration, and scripts by ZooKeeper's main class.  If the
+ * command line lacks one, execute the server again with ARGV and those words.  Under a loader that was run by hand the
+ * program is not this one. */
+static void complete_command_line(int argc, const char *const *argv, apr_pool_t *pool)
 {
     const char *file = find_config_file(argc, argv, pool);
     const char *program = plat_process_path(pool);
-    const char **words = apr_pcalloc(pool, ((size_t)argc + 2) * sizeof(*words));
+    const char **words = apr_pcalloc(pool, ((size_t)argc + 3) * sizeof(*words));
+    bool has_class = has_word(argc, argv, ZK_MAIN_CLASS_OPTION);
+    bool lacks_class = (has_class || zk_instance_environment("ZOO_SCRIPT", pool) != NULL) &&
+                       !has_word(own_line.count, own_line.words, ZK_MAIN_CLASS_OPTION);
+    bool lacks_file = file != NULL && *file != '-' && !has_word(own_line.count, own_line.words, file);
+    int count = 0;
 
-    if (file == NULL || *file == '-' || program == NULL || strcmp(apr_filepath_name_get(program), "zkserver") != 0)
+    if ((!lacks_class && !lacks_file) || program == NULL || strcmp(apr_filepath_name_get(program), "zkserver") != 0)
         return;
-    for (int i = 1; i < own_line.count; i++)
-        if (strcmp(own_line.words[i], file) == 0)
-            return;
-    memcpy((void *)words, argv, (size_t)argc * sizeof(*words));
-    if (strcmp(argv[argc - 1], file) != 0)
-        words[argc] = file;
+    words[count++] = argv[0];
+    if (lacks_class && !has_class)
+        words[count++] = ZK_MAIN_CLASS_OPTION;
+    for (int i = 1; i < argc; i++)
+        words[count++] = argv[i];
+    if (lacks_file && !has_word(argc, argv, file))
+        words[count] = file;
     plat_process_replace(program, words);
 }
 
@@ -339,7 +354,7 @@ static int run_in_foreground(int argc, const char *const *argv)
     apr_pool_t *scratch;
 
     apr_pool_create_ex(&scratch, NULL, zk_pool_abort, NULL);
-    show_config_file(argc, argv, scratch);
+    complete_command_line(argc, argv, scratch);
     apr_pool_destroy(scratch);
     return run_server(argc, argv);
 }

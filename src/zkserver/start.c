@@ -21,6 +21,7 @@
 
 #include "base/log_file.h"
 #include "base/plat.h"
+#include "base/plat_arguments.h"
 #include "base/plat_in_use.h"
 #include "cli/json_reader.h"
 #include "config/config.h"
@@ -401,27 +402,36 @@ static const char *find_owner(zk_verbs_t *verbs, const zk_instance_t *instance)
                         (apr_int64_t)owner, instance->data_dir, instance->pid_file);
 }
 
+static const char *find_responder(zk_verbs_t *verbs, const zk_instance_t *instance)
+{
+    bool responds = false;
+
+    (void)zk_verb_ask_mode(&responds, instance, verbs->pool);
+    if (!responds)
+        return NULL;
+    return apr_psprintf(verbs->pool,
+                        "a server responds on the client port, but %s does not name it. If dataDir was changed, "
+                        "stop the server with the former value; otherwise stop it where it was started",
+                        instance->pid_file);
+}
+
+/* Another installation may use the same client port, so the port counts only if command lines are unavailable. */
 static const char *find_any_server(zk_verbs_t *verbs, const zk_instance_t *instance)
 {
     const char *reason = find_owner(verbs, instance);
-    bool responds = false;
     int64_t pid;
 
     if (reason != NULL)
         return reason;
-    (void)zk_verb_ask_mode(&responds, instance, verbs->pool);
-    if (responds)
-        return apr_psprintf(verbs->pool,
-                            "a server responds on the client port, but %s does not name it. If dataDir was changed, "
-                            "stop the server with the former value; otherwise stop it where it was started",
-                            instance->pid_file);
+    if (*plat_process_arguments(plat_process_id(), verbs->pool) == NULL)
+        return find_responder(verbs, instance);
     pid = zk_instance_search(instance);
     if (pid == 0)
         return NULL;
     return apr_psprintf(verbs->pool,
-                        "process %" APR_INT64_T_FMT " was started with %s, but does not use its current dataDir. Stop "
-                        "the server with the former value, or by its process id",
-                        (apr_int64_t)pid, instance->config_file);
+                        "process %" APR_INT64_T_FMT " was started with %s, but %s does not name it. If dataDir was "
+                        "changed, stop the server with the former value; otherwise stop it where it was started",
+                        (apr_int64_t)pid, instance->config_file, instance->pid_file);
 }
 
 /* Why no process was stopped although there was a pid file. */
@@ -484,13 +494,20 @@ static int stop(zk_verbs_t *verbs, const zk_instance_t *instance, find_running_f
     /* systemd sets MAINPID for ExecStop, and then stops that process itself.  A failure would mark the unit failed. */
     if (running != NULL && zk_instance_environment("MAINPID", verbs->pool) == NULL)
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO STOP", running);
+    if (pid == 0 && running == NULL && find_running == find_any_server)
+        running = find_responder(verbs, instance);
     if (apr_stat(&info, instance->pid_file, APR_FINFO_TYPE, verbs->pool) != APR_SUCCESS)
         return finish(verbs, ZK_VERB_OK,
                       apr_psprintf(verbs->pool, "no zookeeper to stop (could not find file %s)",
                                    instance->pid_file),
                       running);
-    if (pid == 0)
-        return stop_without_process(verbs, instance, stale);
+    if (pid == 0) {
+        int code = stop_without_process(verbs, instance, stale);
+
+        if (running != NULL)
+            fprintf(verbs->err, "%s\n", running);
+        return code;
+    }
     rv = plat_process_stop(pid);
     if (rv != APR_SUCCESS && plat_process_alive(pid)) {
         zk_note(&note, rv, "cannot ask process %" PRId64 " to stop", pid);

@@ -7,6 +7,7 @@
 #include <apr_strings.h>
 
 #include "base/plat_unit.h"
+#include "zkserver/instance.h"
 
 extern const char zk_unit_template[]; /* src/cmake/unit_template.cmake */
 
@@ -77,6 +78,8 @@ static void put_service(unit_writer_t *writer)
     put_word(writer, "ExecStart=\"", unit->script != NULL ? unit->script : unit->program, "\"");
     if (unit->script != NULL)
         put_word(writer, " --config \"", unit->env_dir, "\" start-foreground");
+    else
+        put(writer, " " ZK_MAIN_CLASS_OPTION);
     put_each(writer, " \"", unit->defines, "\"");
     put_word(writer, " \"", unit->config_file, "\"\n");
     put_word(writer, "ExecReload=\"", unit->program, "\" reload\n");

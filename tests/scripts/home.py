@@ -24,6 +24,7 @@ from harness.waiting import wait_for
 STARTED, STOPPED = 'Starting zookeeper ... STARTED\n', 'Stopping zookeeper ... STOPPED\n'
 FAILED = 'Starting zookeeper ... FAILED TO START\n'
 NOT_RUNNING = 'Error contacting service. It is probably not running.\n'
+MAIN_CLASS = '-Dsun.java.command=org.apache.zookeeper.server.quorum.QuorumPeerMain'
 # Variables that would make the scripts use other files.
 FOREIGN = ('ZOOBINDIR', 'ZOOCFGDIR', 'ZOOCFG', 'ZOO_LOG_DIR', 'ZOO_LOG_FILE', 'ZOOPIDFILE', 'SERVER_JVMFLAGS',
            'JVMFLAGS', 'CLIENT_JVMFLAGS', 'ZOO_ENV_READ', 'ZOO_DATADIR_AUTOCREATE_DISABLE', 'ZOO_LOG_LEVEL',

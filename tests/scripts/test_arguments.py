@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from harness.options import ROOT
-from scripts.home import STARTED, STOPPED, everywhere, found
+from scripts.home import MAIN_CLASS, STARTED, STOPPED, everywhere, found
 
 USAGE = '[--config <conf-dir>] {start|start-foreground|stop|version|restart|status|print-cmd}\n'
 
@@ -49,7 +49,7 @@ def test_print_cmd_prints_the_command_that_start_runs(home):
     home.configure()
     logs = home.written(home.root / 'l')
     head, _, tail = home.server('print-cmd', USER='me', ZOO_LOG_DIR=logs).stdout.partition(' >> ')
-    assert head == f'"{home.shown(home.program)}" "--pidfile" "{home.written(home.pid_file())}" "{home.config()}"'
+    assert head == f'"{home.shown(home.program)}" "--pidfile" "{home.written(home.pid_file())}" "{MAIN_CLASS}" "{home.config()}"'
     assert tail.lower() == f'"{logs}/zookeeper-me-server-{socket.gethostname()}.out" 2>&1 < /dev/null\n'.lower()
 
 

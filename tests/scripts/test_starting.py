@@ -242,16 +242,25 @@ def test_stop_names_the_pid_file_if_the_server_has_another(home):
 
 
 @everywhere
-def test_stop_fails_if_it_cannot_identify_the_running_server(home):
+def test_stop_fails_if_it_cannot_identify_the_running_server(home, build):
     port = home.configure()
     home.server('start')
     home.configure(data='new', port=port)
-    assert 'responds on the client port' in home.server('stop', code=1).stderr
+    assert ('responds on the client port' if build.is_windows else 'was started with') in home.server('stop', code=1).stderr
     home.configure(data='new')
     where = home.root / 'zk.pid'
     where.write_text(str(home.pid()))
-    assert 'does not use' in home.server('stop', code=1, ZOOPIDFILE=home.written(where)).stderr
+    assert 'If dataDir was changed' in home.server('stop', code=1, ZOOPIDFILE=home.written(where)).stderr
     assert where.exists() and mode_at(port) == 'standalone'
+
+
+def test_stop_succeeds_if_another_server_has_the_client_port(home):
+    port = home.configure()
+    home.configure('other.cfg', data='other', port=port)
+    home.server('start', 'other.cfg')
+    done = home.server('stop')
+    assert 'no zookeeper to stop' in done.stdout and 'responds on the client port' in done.stderr
+    assert mode_at(port) == 'standalone'
 
 
 # ---- starts that fail

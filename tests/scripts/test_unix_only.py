@@ -63,9 +63,18 @@ def test_ps_shows_the_configuration_of_a_server(home, words):
     port = home.configure()
     process = spawn(home.bin / words[0], *words[1:], cwd=home.cwd, env=home.environment())
     wait_for(lambda: mode_at(port) == 'standalone', 'the server to serve')
-    _, define, config, _ = command_line(process.pid).decode().split('\0')
+    *_, define, config, _ = command_line(process.pid).decode().split('\0')
     assert define == words[-1] and os.path.samefile(config, home.conf / 'zoo.cfg')
     assert Path(process.log_path).read_text().count('Using config') == (len(words) == 3)
+
+
+@pytest.mark.parametrize('words', [['start'], ['start-foreground'], []], ids=str)
+def test_the_stop_script_of_kafka_finds_the_server(home, words):
+    """It filters the output of ps with `grep java | grep -i QuorumPeerMain`."""
+    port = home.configure()
+    spawn(home.script('zkServer'), *words, home.conf / 'zoo.cfg', cwd=home.cwd, env=home.environment())
+    wait_for(lambda: mode_at(port) == 'standalone', 'the server to serve')
+    assert sum(b'java' in line and b'.QuorumPeerMain' in line for line in map(command_line, home.pids())) == 1
 
 
 def test_start_prints_the_reason_of_a_failure_from_a_log_of_json(home):

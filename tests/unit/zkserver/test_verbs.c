@@ -89,7 +89,7 @@ static void start_foreground_runs_the_server_in_this_process_and_returns_its_exi
     const char *const words[] = {"zkserver", "start-foreground", "-Da=b", zk_test_path("a.cfg")};
 
     CU_ASSERT_EQUAL(run(4, words), 7);
-    CU_ASSERT_EQUAL(served, 3);
+    CU_ASSERT_EQUAL(served, 4);
 }
 
 static void wrong_arguments_start_no_server(void)
