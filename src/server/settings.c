@@ -10,6 +10,7 @@
 #include <apr_strings.h>
 
 #include "base/budget.h"
+#include "base/host.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "server/ensemble.h"
@@ -135,6 +136,16 @@ static int64_t proposal_bytes_max(const zk_config_t *config)
     return store.record_bytes_max;
 }
 
+/* The plaintext client port, or -1 if it is on loopback while the host of this server's line is not. */
+static int32_t port_at_listed_host(const zk_config_t *config)
+{
+    const zk_member_t *self = config->servers != NULL ? zk_server_list_find(config->servers, config->server_id) : NULL;
+    bool is_local = self != NULL && config->client_address != NULL && zk_host_is_loopback(config->client_address) &&
+                    !zk_host_is_loopback(self->addresses[0].host);
+
+    return is_local ? -1 : config->client_port;
+}
+
 void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *config)
 {
     uint64_t seed = 0;
@@ -157,7 +168,7 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
         .digest_enabled = config->digest_enabled,
         .enforce_quota = config->enforce_quota,
         .trusts_local = config->maintenance_trusts_local,
-        .client_port = config->client_port,
+        .client_port = port_at_listed_host(config),
         .has_no_feed = !config->feed_enabled,
         .has_keeper_extensions = config->keeper_extensions,
         .reconfig_enabled = config->reconfig_enabled,

@@ -21,6 +21,7 @@ typedef struct zk_health_member {
     const zk_member_t *member;
     const char *host; /* for clients */
     int32_t port;     /* 0: unknown */
+    int32_t secure_port; /* as it has announced; 0: none or unknown */
     int32_t code;     /* of its part in the last query */
     const zk_health_answer_t *report; /* NULL: none */
     const char *servers;              /* its own server list; NULL: unknown */
@@ -92,6 +93,11 @@ typedef struct zk_health_access {
 
 /* Also fills the client addresses of all members. */
 void zk_health_query_direct(zk_health_t *health, const zk_health_access_t *access);
+
+/* ---- health_addresses.c ---- */
+
+/* True if clients that track the server list may be unable to use its client addresses; then fills PROBLEM. */
+bool zk_health_check_addresses(const zk_health_t *health, zk_health_problem_t *problem);
 
 /* ---- health_problems.c ---- */
 

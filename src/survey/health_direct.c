@@ -116,6 +116,8 @@ void zk_health_query_direct(zk_health_t *health, const zk_health_access_t *acces
 
         if (!locate(health, item, access, access->prefers_tls))
             (void)locate(health, item, access, !access->prefers_tls);
+        if (access->announced != NULL && health->list != NULL)
+            item->secure_port = zk_client_ports_find(access->announced, health->list, item->member, true);
         is_done[i] = item->code == ZK_CODE_OK;
         if (!is_done[i] && !item->is_down)
             item->why = item->port > 0 ? "cannot be asked without TLS: it has only a secure port"

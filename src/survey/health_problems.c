@@ -259,6 +259,8 @@ static void compare_settings(zk_health_t *health, const zk_health_member_t *item
 
 zk_health_level_t zk_health_check(zk_health_t *health)
 {
+    zk_health_problem_t problem;
+
     zk_health_check_quorum(health);
     for (int32_t i = 0; i < health->count; i++) {
         check_member(health, &health->members[i]);
@@ -267,5 +269,7 @@ zk_health_level_t zk_health_check(zk_health_t *health)
     }
     for (int32_t i = 0; i < health->count; i++)
         compare_settings(health, &health->members[i]);
+    if (zk_health_check_addresses(health, &problem))
+        add(health, problem.level, problem.help, "%s", problem.title);
     return health->problems->nelts > 0 ? APR_ARRAY_IDX(health->problems, 0, zk_health_problem_t).level : ZK_HEALTH_NOTE;
 }

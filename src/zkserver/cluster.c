@@ -174,20 +174,16 @@ static const char *config_text(const zk_cluster_plan_t *plan, int id, apr_pool_t
         "clientPort=%d\n"
         "admin.serverPort=%d\n"
         "\n"
-        "# All servers: host, port of the leader, port of the election; and of the others the port "
-        "for clients.\n",
+        "# All servers: host, port of the leader, port of the election.\n",
         id, plan->count, zk_properties_escape(data_dir_of(plan, id, pool), pool),
         plan->client_port + id - 1, plan->client_port + 2 * ZK_CLUSTER_ELECTION_DISTANCE + id - 1);
     int i;
 
-    for (i = 1; i <= plan->count; i++) {
-        const char *client_part =
-            i == id ? "" : apr_psprintf(pool, ";%d", plan->client_port + i - 1);
-
-        text = apr_psprintf(pool, "%sserver.%d=localhost:%d:%d%s\n", text, i,
+    /* Without client ports: Curator clients on other machines would switch to localhost. */
+    for (i = 1; i <= plan->count; i++)
+        text = apr_psprintf(pool, "%sserver.%d=localhost:%d:%d\n", text, i,
                             plan->client_port + ZK_CLUSTER_QUORUM_DISTANCE + i - 1,
-                            plan->client_port + ZK_CLUSTER_ELECTION_DISTANCE + i - 1, client_part);
-    }
+                            plan->client_port + ZK_CLUSTER_ELECTION_DISTANCE + i - 1);
     return text;
 }
 

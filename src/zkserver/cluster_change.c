@@ -108,7 +108,7 @@ static bool accepts_changes(const zk_cluster_member_t *member)
            zk_value_same_word(standalone, "false");
 }
 
-/* The line `server.N` of MEMBER's own configuration, with its port for clients. */
+/* The line `server.N` of MEMBER's own configuration.  It has the client port only if no setting has it. */
 static const char *line_of(const zk_cluster_member_t *member, apr_pool_t *pool)
 {
     zk_config_t *config = zk_config_create(pool);
@@ -122,10 +122,11 @@ static const char *line_of(const zk_cluster_member_t *member, apr_pool_t *pool)
     self = zk_server_list_find(config->servers, config->server_id);
     if (self == NULL || port == NULL)
         return "";
-    return apr_psprintf(pool, "server.%" APR_INT64_T_FMT "=%s:%d:%d:%s;%s\n",
+    return apr_psprintf(pool, "server.%" APR_INT64_T_FMT "=%s:%d:%d:%s%s\n",
                         (apr_int64_t)self->sid, self->addresses[0].host,
                         self->addresses[0].quorum_port, self->addresses[0].election_port,
-                        self->is_observer ? "observer" : "participant", port);
+                        self->is_observer ? "observer" : "participant",
+                        zk_config_text(config, "clientPort") != NULL ? "" : apr_pstrcat(pool, ";", port, NULL));
 }
 
 static apr_status_t write_all(const zk_cluster_t *cluster, const char *credential, apr_pool_t *pool,

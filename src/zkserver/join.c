@@ -44,6 +44,7 @@ static bool start_again(zk_join_t *join)
     (void)zk_verb_load(&config, join->verbs, join->words, join->instance, &note);
     if (config->servers == NULL || config->servers->count == 0)
         return false;
+    zk_join_choose_line(join, config->servers);
     list = zk_join_list_with_self(join, config->servers);
     return zk_join_write_files(
                join, list,
@@ -101,6 +102,7 @@ static bool prepare(zk_join_t *join)
     if (!join->goes_on && (!zk_join_test_files(join) || !zk_join_choose_place(join, true) ||
                            !zk_join_choose_id(join) || !zk_join_set_aside(join)))
         return false;
+    zk_join_choose_line(join, join->remote->servers);
     zk_join_say(join, "this is server %" PRId64 " at %s (ports %d and %d, clients %d)",
                 join->self.sid, join->self.host, join->self.quorum_port, join->self.election_port,
                 join->self.client_port >= 0 ? join->self.client_port : join->self.secure_port);
@@ -196,6 +198,7 @@ static bool find_membership(zk_join_t *join)
         .client_port = config->client_port,
         .is_observer = join->plan->is_observer};
     zk_joiner_take_ports(&join->self, listed);
+    zk_join_choose_line(join, join->remote->servers);
     zk_join_say(join, "this is server %" PRId64 " of the ensemble already", listed->sid);
     return true;
 }

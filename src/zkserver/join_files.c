@@ -69,13 +69,13 @@ static const char *common_line(const zk_join_t *join, const char *answer, const 
     return apr_pstrcat(join->pool, key, "=", value != NULL ? value : default_value, "\n", NULL);
 }
 
-/* Does the ensemble's list give this server's port for clients?  Our own line in it does. */
+/* Does the ensemble's list give this server's port for clients? */
 static bool is_port_listed(const zk_join_t *join)
 {
     const zk_server_list_t *list = join->remote != NULL ? join->remote->servers : NULL; /* none without a quorum */
     const zk_member_t *member = list != NULL ? zk_server_list_find(list, join->self.sid) : NULL;
 
-    return member == NULL || member->client_port > 0;
+    return !join->self.omits_ports && (member == NULL || member->client_port > 0);
 }
 
 /* The lines of zoo.cfg that make this server a member of the ensemble that LIST_LINES list. */

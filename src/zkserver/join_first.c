@@ -75,6 +75,7 @@ bool zk_join_first(zk_join_t *join)
         return zk_join_refuse(join,
                               "stop the server where it was started, and run this command again");
     join->self.sid = read_own_id(join);
+    zk_join_choose_line(join, NULL);
     line = apr_psprintf(join->pool, "server.%" APR_INT64_T_FMT "=%s\n", (apr_int64_t)join->self.sid,
                         zk_joiner_line(&join->self, false, join->pool));
     if (!zk_join_write_files(join, line, digest) ||

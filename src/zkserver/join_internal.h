@@ -53,6 +53,9 @@ bool zk_join_await(const zk_join_t *join, int64_t ms);
  * too. */
 bool zk_join_choose_place(zk_join_t *join, bool tests_client);
 
+/* Decide whether the line of JOIN->self in LIST has client ports.  LIST is NULL for the first server. */
+void zk_join_choose_line(zk_join_t *join, const zk_server_list_t *list);
+
 /* Set the id of JOIN->self: with --replace that of the replaced server, else one that is free. */
 bool zk_join_choose_id(zk_join_t *join);
 

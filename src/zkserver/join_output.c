@@ -58,7 +58,7 @@ void zk_join_tell_clients(const zk_join_t *join)
     else if (zk_join_has_only_local_clients(join))
         zk_join_say(join,
                     "only clients of this machine can connect, because the client address is %s. To change that, "
-                    "remove clientPortAddress from %s, and the address from this server's line with `zkcli reconfig`",
+                    "remove clientPortAddress from %s and restart the server",
                     join->self.client_host, join->instance->config_file);
 }
 

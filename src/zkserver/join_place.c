@@ -111,8 +111,8 @@ static int32_t choose_client_port(const zk_join_t *join)
                                                                      : CLIENT_PORT_DEFAULT;
 }
 
-/* The address at which clients without TLS are accepted.  The list needs a port for them; where the ensemble or this
- * server's file has only ports for TLS, other machines are not to reach it. */
+/* The address at which clients without TLS are accepted.  Where the ensemble or this server's file has only ports for
+ * TLS, other machines are not to reach it. */
 static const char *choose_client_host(const zk_join_t *join)
 {
     const char *given = join->instance->survey.config->client_address;
@@ -166,6 +166,20 @@ bool zk_join_choose_place(zk_join_t *join, bool tests_client)
     join->self.election_port =
         plan->election_port != 0 ? plan->election_port : ELECTION_PORT_DEFAULT;
     return (join->remote == NULL || test_reach(join)) && test_ports(join, tests_client);
+}
+
+/* Curator replaces its connection string with the client addresses of the list, if there are any.  So either all lines
+ * have one or none has, and a list that TLS clients or other machines read has no address that they cannot use. */
+void zk_join_choose_line(zk_join_t *join, const zk_server_list_t *list)
+{
+    zk_joiner_t *self = &join->self;
+    bool is_local = self->client_host != NULL && zk_own_address_is_loopback(self->client_host) &&
+                    !zk_own_address_is_loopback(self->host);
+    bool has_ports = list == NULL && join->instance->survey.config->secure_client_port < 0;
+
+    for (int32_t i = 0; list != NULL && i < list->count; i++)
+        has_ports |= zk_member_has_port(&list->members[i], false);
+    self->omits_ports = (is_local || !has_ports) && (list == NULL || !zk_server_list_has_secure_ports(list));
 }
 
 bool zk_join_choose_id(zk_join_t *join)

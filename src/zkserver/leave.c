@@ -10,8 +10,10 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/host.h"
 #include "base/plat.h"
 #include "client/ask.h"
+#include "membership/client_ports.h"
 #include "zkserver/member_files.h"
 #include "zkserver/service.h"
 
@@ -46,22 +48,21 @@ static const char *explain(const zk_remote_list_t *remote, int64_t sid, zk_code_
     return apr_pstrdup(remote->pool, note->text);
 }
 
-/* Does one of the servers of REMOTE lead?  Where some need TLS, one that serves is enough. */
+/* Does one of the servers of REMOTE lead?  Where some need TLS or have no listed port, one that serves is enough. */
 static bool has_leader(const zk_remote_list_t *remote, apr_pool_t *pool)
 {
     const zk_server_list_t *list = remote->servers;
     zk_ask_t *asks = apr_pcalloc(pool, (apr_size_t)(list->count + 1) * sizeof(*asks));
-    bool needs_tls = remote->connector.layer != NULL;
+    bool can_ask_all = remote->connector.layer == NULL;
     int32_t i;
 
     for (i = 0; i < list->count; i++)
-        needs_tls = needs_tls || zk_member_needs_tls(&list->members[i]);
-    if (needs_tls)
+        can_ask_all &= list->members[i].client_port > 0 && !zk_member_needs_tls(&list->members[i]);
+    if (!can_ask_all)
         return zk_ask_line(zk_remote_list_ask(remote, "srvr", pool), "Mode: ", pool) != NULL;
     for (i = 0; i < list->count; i++) {
         asks[i].host = zk_member_client_host(&list->members[i]);
-        asks[i].port = (uint16_t)(list->members[i].client_port > 0 ? list->members[i].client_port
-                                                                   : CLIENT_PORT_DEFAULT);
+        asks[i].port = (uint16_t)list->members[i].client_port;
     }
     zk_ask_servers(asks, list->count, "srvr", ASK_MS_MAX, pool);
     for (i = 0; i < list->count; i++) {
@@ -130,11 +131,36 @@ static const char *read_files(zk_verbs_t *verbs, const zk_verb_arguments_t *word
 static int32_t port_of_others(const zk_config_t *config)
 {
     const zk_member_t *self = zk_server_list_find(config->servers, config->server_id);
-    bool is_open = config->client_port > 0 && (self == NULL || !zk_member_is_client_local(self));
+    bool is_local = self != NULL && config->client_address != NULL && zk_host_is_loopback(config->client_address) &&
+                    strcmp(config->client_address, self->addresses[0].host) != 0;
+    bool is_open = config->client_port > 0 && !is_local;
 
     if (!is_open && config->secure_client_port > 0)
         return config->secure_client_port;
     return config->client_port > 0 ? config->client_port : CLIENT_PORT_DEFAULT;
+}
+
+/* The connect string of the other servers.  For a line without a port, this server knows the announced one if it is
+ * running. */
+static const char *find_others(const zk_config_t *config, const zk_instance_t *instance, apr_pool_t *pool)
+{
+    zk_server_list_t list = *config->servers;
+    zk_member_t *members = apr_pmemdup(pool, list.members, (apr_size_t)list.count * sizeof(*members));
+    zk_ask_t ask = {.host = config->client_address != NULL ? config->client_address : "localhost",
+                    .port = (uint16_t)config->client_port};
+    int32_t port = port_of_others(config);
+    zk_client_ports_t announced = {0};
+
+    if (config->client_port > 0 && zk_instance_running(instance) != 0)
+        zk_ask_servers(&ask, 1, ZK_CLIENT_PORTS_QUESTION, ASK_MS_MAX, pool);
+    if (ask.answer != NULL)
+        zk_client_ports_parse(&announced, &list, ask.answer);
+    for (int32_t i = 0; i < list.count; i++)
+        if (members[i].client_port < 0 && members[i].secure_host == NULL)
+            members[i].client_port =
+                zk_client_ports_find(&announced, &list, &list.members[i], port == config->secure_client_port);
+    list.members = members;
+    return zk_remote_list_others(&list, config->server_id, port, pool);
 }
 
 int zk_leave(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance,
@@ -151,12 +177,16 @@ int zk_leave(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_insta
     if (why != NULL)
         return refuse(verbs, why);
     if (connect == NULL)
-        connect = zk_remote_list_others(config->servers, config->server_id, port_of_others(config),
-                                        verbs->pool);
+        connect = find_others(config, instance, verbs->pool);
     if (*connect == '\0')
         return refuse(verbs, "this is the only server of its ensemble. `zkserver stop` stops it.");
     if (zk_remote_list_find(&remote, connect, &plan->connection, instance, verbs->pool, &note) != APR_SUCCESS)
-        return refuse(verbs, note.text);
+        return refuse(verbs, plan->connect != NULL
+                                 ? note.text
+                                 : apr_pstrcat(verbs->pool, note.text,
+                                               "\nIf the other servers have different client ports, name one: zkserver "
+                                               "leave HOST:PORT",
+                                               NULL));
     if (zk_join_open(verbs, remote, instance, &own, &note) != APR_SUCCESS)
         return refuse(verbs, note.text);
     code = leave_list(verbs, remote, config->server_id, &own);

@@ -51,12 +51,21 @@ static const char *client_part(const char *host, int32_t port, apr_pool_t *pool)
     return apr_psprintf(pool, ";%s%d", host != NULL ? before_port(host, pool) : "", port);
 }
 
-const char *zk_joiner_line(const zk_joiner_t *joiner, bool is_observer, apr_pool_t *pool)
+static char *line_with_ports(const zk_joiner_t *joiner, bool is_observer, apr_pool_t *pool)
 {
     return apr_psprintf(pool, "%s%d:%d:%s%s%s", before_port(joiner->host, pool), joiner->quorum_port,
                         joiner->election_port, is_observer ? "observer" : "participant",
                         joiner->client_port >= 0 ? client_part(joiner->client_host, joiner->client_port, pool) : ";",
                         joiner->secure_port > 0 ? client_part(joiner->secure_host, joiner->secure_port, pool) : "");
+}
+
+const char *zk_joiner_line(const zk_joiner_t *joiner, bool is_observer, apr_pool_t *pool)
+{
+    char *line = line_with_ports(joiner, is_observer, pool);
+
+    if (joiner->omits_ports)
+        line[strcspn(line, ";")] = '\0';
+    return line;
 }
 
 apr_status_t zk_joiner_save(const zk_joiner_t *joiner, const char *data_dir, apr_pool_t *scratch,
@@ -74,7 +83,7 @@ apr_status_t zk_joiner_save(const zk_joiner_t *joiner, const char *data_dir, apr
                ? zk_verb_write_file(
                      apr_pstrcat(scratch, data_dir, "/", joining, NULL),
                      apr_pstrcat(scratch, "server.", id, "=",
-                                 zk_joiner_line(joiner, joiner->is_observer, scratch), "\n", NULL),
+                                 line_with_ports(joiner, joiner->is_observer, scratch), "\n", NULL),
                      scratch, note)
                : rv;
 }

@@ -24,6 +24,7 @@ typedef struct zk_joiner {
     const char *secure_host; /* as `client_host` */
     int32_t secure_port;     /* 0: its line has none */
     bool is_observer; /* the role it is to get */
+    bool omits_ports; /* its line in the server list has no client ports, so its zoo.cfg has them */
 } zk_joiner_t;
 
 /* HOST of a list or a configuration as `client_host`. */

@@ -364,7 +364,7 @@ def test_new_defaults_keep_the_server_list_of_an_earlier_image(container):
       'ALLOW_ANONYMOUS_LOGIN': 'yes', 'ZOO_LISTEN_ALLIPS_ENABLED': 'yes', 'ZOO_CFG_snapshot_trust_empty': 'true',
       'ZOO_ENABLE_PROMETHEUS_METRICS': 'yes', 'ZOO_PROMETHEUS_METRICS_PORT_NUMBER': 9141, 'ZOO_HEAP_SIZE': 1024,
       'ZOO_ENABLE_AUTH': 'no', 'ZOO_CLIENT_PASSWORD': 'x', 'BITNAMI_DEBUG': 'true'},
-     {'myid': '5', 'server.5': 'a:2888:3888;2000', 'server.9': 'b:2888:3888:observer;2000', 'syncLimit': '5',
+     {'myid': '5', 'server.5': 'a:2888:3888', 'server.9': 'b:2888:3888:observer', 'clientPort': '2000', 'syncLimit': '5',
       'quorumListenOnAllIPs': 'true', 'snapshot.trust.empty': 'true', 'metricsProvider.httpPort': '9141'},
      ['ZOO_CLIENT_PASSWORD', 'ZOO_HEAP_SIZE', 'BITNAMI_DEBUG']),
     ({'ZOOKEEPER_SERVER_ID': 2, 'ZOOKEEPER_SERVERS': 'a:1:2;b:3:4', 'ZOOKEEPER_GROUPS': '1:2',

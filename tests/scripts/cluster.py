@@ -40,6 +40,14 @@ class Cluster:
     def make(self, *words, count=3, code=0):
         return self.home.server('pseudo-cluster', count, self.dir, '--port', PORT, *words, code=code)
 
+    def make_with_client_ports(self, count=3):
+        """As releases up to 0.3.0 did, each file lists the client ports of the other servers."""
+        self.make('--no-start', count=count)
+        for sid in range(1, count + 1):
+            for other in set(range(count)) - {sid - 1}:
+                self.change(sid, f':{PORT + 1707 + other}\n', f':{PORT + 1707 + other};{PORT + other}\n')
+        self.call('start')
+
     def config(self, sid):
         return self.dir / str(sid) / 'zoo.cfg'
 

@@ -35,16 +35,16 @@ def test_one_command_gives_an_ensemble(home, cluster):
         *(f'server {sid}  client port {PORT + sid - 1}  {roles(done)[sid]} (process PID)' for sid in (1, 2, 3)),
         f'console: http://localhost:{PORT + 3414}/', f'connect with: zkCli.sh -server {cluster.hosts}']
     assert (cluster.dir / '2/data/myid').read_text() == '2\n'
-    for port in (PORT, PORT + 2):  # by which the console finds the other servers
-        assert f';{port}\n' in cluster.config(2).read_text()
+    members = home.cli(f'localhost:{PORT + 1}', 'members').stdout
+    assert all(address in members for address in cluster.hosts.split(','))
     for sid, role in roles(done).items():
         assert home.server('status', cluster.config(sid)).stdout.endswith(f'Mode: {role}\n')
     home.cli(f'localhost:{PORT}', 'create', '/here', 'x')
     for address in cluster.hosts.split(','):
         home.cli(address, 'sync', '/here')
         assert 'x' in home.cli(address, 'get', '/here').stdout.splitlines()
-        published = home.cli(address, 'get', '/zookeeper/config').stdout  # Solr and Curator need every port
-        assert re.findall(r';0\.0\.0\.0:(\d+)', published) == [str(PORT + n) for n in range(3)]
+        published = home.cli(address, 'get', '/zookeeper/config').stdout  # a remote Curator would switch to localhost
+        assert re.findall(r'(?m)^server.*:(.*)$', published) == ['participant'] * 3
     assert '[here, zookeeper]' in home.cli(cluster.hosts, 'ls', '/').stdout
     assert f'connect with: zkcli -server {cluster.hosts}\n' in home.without_script('pseudo-cluster', 'start', cluster.dir).stdout
 
@@ -122,7 +122,7 @@ def test_stop_and_destroy_fail_while_a_server_runs_in_the_foreground(home, clust
 
 
 def test_changing_a_client_port_in_one_file_is_enough(home, cluster):
-    cluster.make()
+    cluster.make_with_client_ports()
     port = free_port()
     cluster.change(1, f'clientPort={PORT}\n', f'clientPort={port}\n')
     home.server('restart', cluster.config(1))
@@ -140,7 +140,7 @@ def test_servers_are_added_and_removed_while_it_runs(home, cluster):
     assert 'Created' in home.cli(cluster.hosts, 'create', '/kept', 'x').stderr
     done = cluster.call('add')
     assert 'server 4 is a voter now' in done.stdout and sorted_roles(done) == ['follower'] * 3 + ['leader']
-    assert home.cli(cluster.hosts, 'get', '/zookeeper/config').stdout.count(':participant;') == 4
+    assert home.cli(cluster.hosts, 'get', '/zookeeper/config').stdout.count(':participant\n') == 4
     assert 'use --yes to stop server 1 and delete its data' in refusal(cluster, 'remove', '1')
     assert sorted(roles(cluster.call('remove', '1', '--yes'))) == [2, 3, 4] and not (cluster.dir / '1').exists()
     assert 'x' in home.cli(f'localhost:{PORT + 3}', 'get', '/kept').stdout
@@ -206,11 +206,7 @@ def test_it_can_be_created_without_a_start_and_with_its_data_elsewhere(home, clu
 
 @pytest.fixture
 def handwritten(cluster):
-    """Lists written by hand seldom have the client ports of the other servers."""
     cluster.make('--no-start')
-    for sid in (1, 2, 3):
-        for other in {1, 2, 3} - {sid}:
-            cluster.change(sid, f';{PORT + other - 1}\n', '\n')
     return cluster
 
 

@@ -24,7 +24,7 @@ def test_initialize_leaves_no_incomplete_myid(home, kind):
 
 def test_a_full_disk_does_not_truncate_the_configuration_of_a_pseudo_cluster(home):
     cluster = Cluster(home)
-    cluster.make(count=2)
+    cluster.make_with_client_ports(count=2)
     cluster.change(1, f'clientPort={PORT}\n', f'clientPort={PORT + 9}\n')
     before = cluster.config(2).read_text()
     done = home.without_script('pseudo-cluster', 'start', cluster.dir, code=1, **failing(home, 'full', '/zoo.cfg'))

@@ -161,14 +161,15 @@ put_words() { # VARIABLE TEXT
     done
 }
 
-# Bitnami's list has HOST:PORT:PORT[:ROLE][::ID], and numbers the servers itself where they have no ID.
+# Bitnami's list has HOST:PORT:PORT[:ROLE][::ID], and numbers the servers itself where they have no ID.  The lines get
+# no client port: Curator would switch to it, even if it uses TLS or cannot resolve the hostnames.
 put_bitnami_servers() { # TEXT
     local word number=0
-    imitated[bitnami]=1
+    imitated[bitnami]=1 has_bitnami_list=1
     for word in ${1//[,;]/ }; do
         number=$((number + 1))
         if [[ $word =~ ^([^\"\']+:[0-9]+:[0-9]+(:observer|:participant)?)(::([0-9]+))?$ ]]; then
-            put "server.${BASH_REMATCH[4]:-$number}" "${BASH_REMATCH[1]};${value[clientPort]:-2181}" ZOO_SERVERS
+            put "server.${BASH_REMATCH[4]:-$number}" "${BASH_REMATCH[1]}" ZOO_SERVERS
         else
             refuse "entry $number of ZOO_SERVERS is neither server.ID=HOST:PORT:PORT;PORT nor HOST:PORT:PORT[::ID]"
         fi
@@ -247,11 +248,11 @@ put_client_port() { # ID
     done
     if [[ ${value[dynamicConfigFile]:-} || $list = *';'* ]]; then
         return 0
-    elif [[ -z $secure || $secure = ZOO_TLS_* || (-z $list && $secure = ZOO_CFG_*) ]]; then
+    elif [[ -z $secure || ${has_bitnami_list:-} || $secure = ZOO_TLS_* || (-z $list && $secure = ZOO_CFG_*) ]]; then
         put_default clientPort 2181
     fi
     if [[ -z $list && ${value[standaloneEnabled]:-} = [Ff]* ]]; then
-        put "server.$1" "localhost:2888:3888${value[clientPort]:+;${value[clientPort]}}" ''
+        put "server.$1" localhost:2888:3888 ''
     fi
 }
 

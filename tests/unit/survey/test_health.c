@@ -202,7 +202,30 @@ static void json_has_a_field_for_each_column(void)
         "{\"id\":2,\"address\":\"b:2181\",\"voter\":true,\"mode\":null,\"reason\":\"unreachable: no route\"}\n");
 }
 
+#define FOR_3 "for server 3, the server list gives Curator clients "
+
+static void unusable_client_addresses_are_reported(void)
+{
+    use_list(TWO "server.3=c:2888:3888;127.0.0.1:2181\nversion=1a");
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, FOR_3 "the address 127.0.0.1:2181, which only local plaintext clients can use"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(APR_ARRAY_IDX(health->problems, 0, zk_health_problem_t).help,
+                                  "reconfig -v 1a -members \"server.1=a:2888:3888:participant,server.2=b:2888:3888:"
+                                  "participant,server.3=c:2888:3888\""));
+    use_list(TWO "server.3=$(c):2888:3888\nversion=1a");
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, FOR_3 "no address, so they use only the other servers"));
+    CU_ASSERT_PTR_NULL(strchr(APR_ARRAY_IDX(health->problems, 0, zk_health_problem_t).help, '$'));
+    use_list(TWO LINE("3", "localhost"));
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, FOR_3 "a loopback address, which clients on other machines cannot use"));
+    use_list(THREE);
+    health->members[2].secure_port = 2281;
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, FOR_3 "the plaintext port, which TLS clients cannot use"));
+    use_list("server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888:3888\nversion=1a");
+    health->members[2].secure_port = 2281;
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, ""));
+}
+
 static const zk_test_t tests[] = {
+    {"unusable client addresses are reported", unusable_client_addresses_are_reported},
     {"settings are compared among the members that report them",
      settings_are_compared_among_the_members_that_report_them},
     {"srvr is parsed", srvr_is_parsed},

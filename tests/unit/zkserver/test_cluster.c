@@ -68,9 +68,9 @@ static void the_servers_of_a_new_cluster_have_consecutive_ports(void)
     create_cluster(3);
     text = zk_test_read_text(zk_test_path("2/zoo.cfg"));
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "\nclientPort=2182\n"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(text, "\nserver.1=localhost:2888:3888;2181\n"
+    CU_ASSERT_PTR_NOT_NULL(strstr(text, "\nserver.1=localhost:2888:3888\n"
                                         "server.2=localhost:2889:3889\n"
-                                        "server.3=localhost:2890:3890;2183\n"));
+                                        "server.3=localhost:2890:3890\n"));
     CU_ASSERT_STRING_EQUAL(zk_test_read_text(zk_test_path("2/data/myid")), "2\n");
 }
 
@@ -170,6 +170,8 @@ static void a_changed_client_port_reaches_the_lists_of_the_others(void)
     FILE *out;
 
     create_cluster(3);
+    edit("3", ":3888\n", ":3888;2181\n"); /* as releases up to 0.3.0 wrote it */
+    edit("3", ":3889\n", ":3889;2182\n");
     edit("2", "clientPort=2182", "clientPort=12190");
     CU_ASSERT_STRING_EQUAL(check(&mistakes), "");
     out = zk_test_open_stream("ports.txt");
@@ -193,7 +195,7 @@ static void each_mistake_is_named(void)
     create_cluster(3);
     zk_test_write_text(zk_test_path("3/data/myid"), "1\n");
     text = check(&mistakes);
-    CU_ASSERT_EQUAL(mistakes, 2); /* clientPort also contradicts the list */
+    CU_ASSERT_EQUAL(mistakes, 1);
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "both are server 1 by their myid files"));
     apr_file_remove(zk_test_path("3/data/myid"), pool);
     text = check(&mistakes);
