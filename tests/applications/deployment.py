@@ -52,7 +52,8 @@ class Deployment:
     """The application whose pom.xml and Java sources are in the directory NAME. Moves the test into a new network
     namespace that has only loopback; the application may use fixed ports below those of free_port.
 
-    OPENS are packages of java.base. CFG changes the settings of the servers."""
+    OPENS are packages of java.base. CFG changes the settings of the servers. If OURS is None, the test provides the
+    network and the servers, and sets `hosts`."""
 
     def __init__(self, ours, name, opens=(), cfg=None):
         self.name, self.home = name, Path(cleanup.folder())
@@ -60,11 +61,14 @@ class Deployment:
         self.java_options = ['--add-opens=java.base/%s=ALL-UNNAMED' % package for package in opens]
         jars = fetching.from_maven(HERE / name / 'pom.xml')
         self.environment = environment(CLASSPATH='%s/conf:%s' % (self.home, jars))
-        self.write('hosts', '127.0.0.1 localhost %s\n' % socket.gethostname())
+        self.set_hosts('')
         for file, settings in LOGGING.items():
             self.write_properties('conf/' + file, settings)
         run('javac', *('-J' + option for option in JAVA_FOR_SHORT_RUNS), '-proc:none', '-d', self.home / 'conf',
             HERE / 'Driver.java', *(HERE / name).glob('*.java'), env=self.environment, seconds=COMPILER_SECONDS)
+        self.ensemble = None
+        if ours is None:
+            return
         network.enter_new()
         self.ensemble = Ensemble([JAVA if options.zookeeper else ours] * 3, cfg={**SERVER_DEFAULTS, **(cfg or {})})
         self.hosts = self.ensemble.hosts()
@@ -88,6 +92,10 @@ class Deployment:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text)
         return path
+
+    def set_hosts(self, lines):
+        """Lets the JVMs resolve localhost and the names in LINES of a hosts file, and no others."""
+        self.write('hosts.new', '127.0.0.1 localhost %s\n%s' % (socket.gethostname(), lines)).rename(self.home / 'hosts')
 
     def write_properties(self, name, settings):
         return self.write(name, ''.join('%s=%s\n' % item for item in settings.items()))
@@ -165,7 +173,8 @@ class Deployment:
         self.java('workload', *java_options, 'Workload', stdin=PIPE, stdout=PIPE, bufsize=0)
         self.command('begin')
         self._statistics()
-        run('nft', 'delete table inet start')
+        if self.ensemble is not None:
+            run('nft', 'delete table inet start')
 
     def command(self, line):
         """Sends a command to Driver.java, and returns its result."""

@@ -27,11 +27,15 @@ def admin(path, *request):
     return response.json
 
 
-def start_node(solr, port):
+def launch_node(solr, port):
     home = solr.write('solr%d/solr.xml' % port, SOLR_XML % port).parent
     solr.java(home.name, '-Dsolr.install.dir=%s' % home, '-Djetty.testMode=true', 'Node', home, port, solr.hosts + '/solr')
-    solr.until(lambda: NODE % port in solr.children('/solr/live_nodes'), 'a live node')
     solr.until(lambda: web.ask(port, '/solr/admin/collections?action=LIST').status == 200, 'the node to respond')
+
+
+def start_node(solr, port):
+    launch_node(solr, port)
+    solr.until(lambda: NODE % port in solr.children('/solr/live_nodes'), 'a live node')
 
 
 def create_collection():
@@ -62,8 +66,6 @@ def test_two_nodes(ours):
         return NODE % port in solr.get('/solr/overseer_elect/leader')
 
     solr = Deployment(ours, 'solr')
-    for member in solr.ensemble:  # the status page takes the client addresses from the server list
-        member.cfg.update({'server.%d' % m.sid: '%s;%s' % (m.server_line(), m.address) for m in solr.ensemble})
     with solr.start().client() as client:
         client.create('/solr')
     start_node(solr, FIRST)

@@ -1,4 +1,4 @@
-"""releases.py -- obtains a ZooKeeper release from Maven, or skips the test."""
+"""releases.py -- obtains a ZooKeeper release from Maven or a Paddock release from git, or skips the test."""
 
 import os
 import warnings
@@ -59,3 +59,16 @@ def use_reference():
         Server.java_classpath = classpath(REFERENCE)
     except SkipTest as reason:
         warnings.warn("comparing with Debian's ZooKeeper instead of %s: %s" % (REFERENCE, reason))
+
+
+def paddock_server(commit):
+    """The server of an earlier Paddock release, built from the history of this clone."""
+    folder = Path(options.ROOT, 'build-test', 'release-' + commit)
+    with once.is_missing(folder) as is_missing:
+        if is_missing:
+            if run('git', 'archive', '-o', folder / 'source.tar', commit, cwd=options.ROOT, code=None).returncode:
+                raise SkipTest('this is no clone with the commit ' + commit)
+            run('tar', '-xf', 'source.tar', cwd=folder)
+            run('cmake', '-G', 'Ninja', '-B', 'build', '-DCMAKE_BUILD_TYPE=None', '-DZK_TESTS=OFF', cwd=folder)
+            run('cmake', '--build', 'build', '--target', 'zkserver', cwd=folder, seconds=900)
+    return str(folder / 'build/bin/zkserver')

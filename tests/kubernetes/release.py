@@ -1,11 +1,15 @@
 """release.py -- installs the chart in a namespace of its own, and takes the steps that the tests share."""
 
 import base64
+import contextlib
 import itertools
 import json
 import random
 import re
+import select
 import socket
+import socketserver
+import threading
 from pathlib import Path
 
 from harness import cleanup, kazoo_client
@@ -40,6 +44,18 @@ class Release:
     def _pick(self):
         ready = [pod.address for pod in self.kubelet.pods.values() if pod.is_ready]
         return random.choice(ready) if ready else '127.0.0.1'
+
+    def forward(self, address, port):
+        """Plays the service for other processes: forwards each connection to ADDRESS and PORT to a pod that is ready."""
+        def relay(client, *unused):
+            with contextlib.suppress(OSError), socket.create_connection((self._pick(), port), PATIENCE) as pod:
+                while (ready := select.select([client, pod], [], [], PATIENCE)[0]) and (data := ready[0].recv(65536)):
+                    (pod if ready[0] is client else client).sendall(data)
+
+        service = cleanup.enter(socketserver.ThreadingTCPServer((address, port), relay))
+        service.daemon_threads = True
+        threading.Thread(target=service.serve_forever, daemon=True).start()
+        cleanup.at_end(service.shutdown)
 
     def __getitem__(self, ordinal):
         return self.kubelet.pods['%s-%d' % (SET, ordinal)]

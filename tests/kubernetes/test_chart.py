@@ -11,6 +11,7 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
+from applications.curator_client import Curator, tls_options
 from harness import certificates, cleanup, web
 from harness.network import is_listening
 from harness.server import role_at
@@ -20,6 +21,7 @@ from kubernetes.release import SET, Release
 
 pytestmark = [pytest.mark.long, pytest.mark.root, pytest.mark.timeout(3600)]
 FOUNDS = 'this server founds the ensemble'
+SERVICE_ADDRESS = '127.0.0.2'
 LEFT = 'server %d is out of the list'
 EVERYTHING = {
     'replicas': 5, 'image': {'repository': 'registry.example.org/paddock', 'tag': '1', 'pullSecrets': [{'name': 'a'}]},
@@ -293,6 +295,23 @@ def test_with_tls_and_required_logins_pods_join_and_leave_and_take_a_new_certifi
     assert LEFT % 3 in release.take_hooks()[2]
     upgrade(release, 3)
     release.check(load, 2281, **secret.options)
+
+
+def test_curator_keeps_its_session_through_updates_and_scaling_with_tls(release):
+    secret = Secret(release)
+    install(release, 3, '--set', 'tls.secret=zk-tls')
+    release.forward(SERVICE_ADDRESS, 2281)
+    curator = Curator(release.service + ':2281', '%s %s\n' % (SERVICE_ADDRESS, release.service), [
+        *tls_options(secret.options['ca']), '-Dzookeeper.ssl.keyStore.location=' + secret.options['certfile']])
+
+    def rolling_update():
+        release.kubectl('rollout', 'restart', 'statefulset', SET)
+        release.settle(3)
+
+    upgrade(release, 4)
+    upgrade(release, 3)
+    assert curator.addresses() == [release.service + ':2281']
+    curator.survive(rolling_update)
 
 
 def test_a_running_ensemble_changes_over_to_tls(release):

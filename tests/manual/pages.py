@@ -91,3 +91,10 @@ def is_instance(command, mention):
     wanted = {word for word in words_of(re.sub(r'\[.*\]', '', mention)) if not PLACEHOLDER.fullmatch(word)}
     parts = [command] if '|' in mention else re.split(r'&&|\|', command)
     return any(wanted <= set(words_of(part)) for part in parts)
+
+
+def sections_of(page):
+    """The commands of PAGE by heading, for the sections that have any."""
+    parts = (part.partition('\n') for part in page.text.split('\n## '))
+    sections = {heading: Page(page.name, text).commands for heading, _, text in parts}
+    return {heading: commands for heading, commands in sections.items() if commands}

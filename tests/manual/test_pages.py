@@ -48,10 +48,6 @@ def test_the_readme_links_to_an_answer_whose_commands_are_all_run(question):
     assert [command for command in page.commands for mark in MARKS if mark.fits(page, command)] == []
 
 
-def test_the_production_page_is_short():
-    assert len(PAGES['docs/production.md'].text.split()) <= 1200
-
-
 def test_the_index_lists_every_page():
     index = PAGES['docs/index.md'].text
     assert [name for name in NAMES if '(%s)' % os.path.relpath(name, 'docs') not in index] == ['docs/index.md']

@@ -66,7 +66,7 @@ class MachineRoom:
     def _shell(self, name, line):
         if name != 'admin':
             return [*self.machines[name].shell(), 'set -eo pipefail; cd; ' + line]
-        if re.match(r'\w+\(\) ', line):
+        if re.match(r'\w+(\(\) |=)', line):
             self._functions += line + '\n'
         return ['unshare', '--mount', '--propagation', 'private', 'bash', '-c', f'set -eo pipefail; mount --bind {self._folder}/hosts '
                 f'/etc/hosts; cd {self.home}; export HOME={self.home} PATH={self._bin}; unset http_proxy\n{self._functions}{line}']

@@ -7,26 +7,45 @@ from types import SimpleNamespace
 
 import pytest
 
+from applications.curator_client import Curator, tls_options
+from applications.deployment import Deployment
+from applications.test_kafka import on_zookeeper, start_brokers
 from harness.load import Load
 from harness.processes import run
 from harness.server import SUPER_AUTH
 from harness.trees import read_tree
 from harness.waiting import wait_for
-from manual.pages import Page
-from packages.machine_room import ADDRESSES, MachineRoom
+from manual.pages import Page, sections_of
+from packages.machine_room import ADDRESSES, HOSTS, MachineRoom
 
-pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.long, pytest.mark.needs('curl'),
+pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.long, pytest.mark.needs('curl', 'javac'),
               pytest.mark.no_retry('checks for lost writes')]
 
 SUPER = SUPER_AUTH.decode().partition(':')[2]
 AUTHENTICATION_FAILED = 5
+CONNECT = 'zk1:2281,zk2:2281,zk3:2281'
 
 
-def sections_of(page):
-    """The commands of PAGE by heading, for the sections that have any."""
-    parts = (part.partition('\n') for part in page.text.split('\n## '))
-    sections = {heading: Page(page.name, text).commands for heading, _, text in parts}
-    return {heading: commands for heading, commands in sections.items() if commands}
+def start_kafka(trusted):
+    """One broker and its workload. The broker uses TLS and SASL, and otherwise its default settings."""
+    kafka = Deployment(None, 'kafka')
+    kafka.set_hosts(HOSTS)
+    kafka.hosts = CONNECT
+    kafka.java_options.append('-Djava.security.auth.login.config=%s' % kafka.write('jaas.conf', Page('docs/sasl.md').block('Client {')))
+    start_brokers(kafka, [1], {
+        **on_zookeeper(kafka), 'zookeeper.set.acl': 'true', 'zookeeper.ssl.client.enable': 'true',
+        'zookeeper.clientCnxnSocket': 'org.apache.zookeeper.ClientCnxnSocketNetty', 'zookeeper.ssl.truststore.location': trusted})
+    kafka.start_workload('-Dbrokers=1')
+    return kafka
+
+
+def verify_kafka(kafka):
+    kafka.command('progress')
+    print(kafka.command('verify'))
+    log = kafka.log('kafka1')
+    sessions = re.findall(r'Session establishment complete .* session id = (\w+)', log)
+    assert max(map(sessions.count, sessions)) > 3 and not re.search('[Ss]ession.* expired', log)
+    kafka.kill('workload', 'kafka1')
 
 
 def admitting(room, credential):
@@ -63,6 +82,7 @@ def test_the_page_works_as_typed_under_load(debs):
     shutil.copy(room.home / 'tls/ca.pem', trusted)
     load = Load([address + ':2281' for address in ADDRESSES.values()], timeout=40, pause=0.05, slow_pause=0.2, quick=20, use_ssl=True,
                 ca=str(trusted), auth_data=[('digest', 'app:of-app')])
+    curator = Curator(CONNECT, HOSTS, tls_options(trusted))
     backup = left.pop('Monitoring and backup')
     room.type(backup, 'super:' + SUPER)
     assert (room.home / 'backup.gz').exists()
@@ -70,7 +90,18 @@ def test_the_page_works_as_typed_under_load(debs):
     room.boot('zk3')
     load.wait_for_progress(4)
     room.type(install, each=['zk3'], replace=('zk1 zk2 zk3', 'zk3'))
-    assert 'warning' not in room.type(left.pop('Replace a server or a dead machine'), SUPER)
+    replacement = left.pop('Replace a server or a dead machine')
+    assert 'warning' not in room.type(replacement, SUPER)
+    room.type([health])
+
+    (room.home / 'jaas.conf').write_text(Page('docs/sasl.md').block('Server {'))
+    room.type(left.pop('Add SASL users for Kafka'))
+    room.type(backup[-2:-1])
+    kafka = start_kafka(trusted)
+
+    room.boot('zk2')
+    room.type(install, each=['zk2'], replace=('zk1 zk2 zk3', 'zk2'))
+    assert 'warning' not in room.type(replacement, SUPER, replace=('zk3', 'zk2'))
     room.type([health])
 
     before = pids(room)
@@ -98,6 +129,16 @@ def test_the_page_works_as_typed_under_load(debs):
     restore = left.pop('Restore after lost disks')
     assert left == {}
 
+    def rolling_restart():
+        for name in ADDRESSES:
+            room.run(name, 'zkserver restart-services')
+            kafka.command('progress')
+
+    rolling_restart()  # with the upgrade, these disconnect the broker at least three times
+    rolling_restart()
+    curator.survive(rolling_restart)
+    verify_kafka(kafka)
+
     load.wait_for_progress(4)
     load.stop()
     tls = ssl.create_default_context(cafile=trusted)
@@ -120,7 +161,7 @@ def test_the_page_works_as_typed_under_load(debs):
     check_data()
 
     for lost in (['zk1', 'zk2'], list(ADDRESSES)):
-        if 'zk3' in lost:  # until now, the backup lacks most writes; config.tar stays older than the replacement of zk3
+        if 'zk3' in lost:  # until now, the backup lacks most writes; config.tar stays older than the replacement of zk2
             room.type(backup[-1:], 'super:' + SUPER)
         for name in lost:
             room.boot(name)

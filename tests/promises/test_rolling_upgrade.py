@@ -1,10 +1,8 @@
 """Tests a rolling upgrade from the last release under load, with default timeouts, while leaders of both are suspended."""
 
-from pathlib import Path
-
 import pytest
 
-from harness import once, options
+from harness import releases
 from harness.ensemble import Ensemble
 from harness.load import Load
 from harness.processes import run
@@ -19,15 +17,7 @@ DEFAULTS = {'tickTime': 2000, 'initLimit': 10, 'syncLimit': 5, 'minSessionTimeou
 @pytest.fixture(scope='module')
 def released():
     """The server of the last release, built from the history of this clone."""
-    folder = Path(options.ROOT, 'build-test', 'release-' + RELEASES[-1])
-    with once.is_missing(folder) as is_missing:
-        if is_missing:
-            if run('git', 'archive', '-o', folder / 'source.tar', RELEASES[-1], cwd=options.ROOT, code=None).returncode:
-                pytest.skip('this is no clone with the commit ' + RELEASES[-1])
-            run('tar', '-xf', 'source.tar', cwd=folder)
-            run('cmake', '-G', 'Ninja', '-B', 'build', '-DCMAKE_BUILD_TYPE=None', '-DZK_TESTS=OFF', cwd=folder)
-            run('cmake', '--build', 'build', '--target', 'zkserver', cwd=folder, seconds=900)
-    return str(folder / 'build/bin/zkserver')
+    return releases.paddock_server(RELEASES[-1])
 
 
 def suspend_as_leader(member, load):
