@@ -16,12 +16,15 @@ if(ZK_NOTICES)
   endforeach()
 endif()
 
-# Install the manual in DESTINATION.  The other arguments are for install().
+# Install the manual, with the alerts and the dashboard, in DESTINATION.  The other arguments are for install().
 function(zk_install_manual destination)
   install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/README.zh-CN.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md
     ${PROJECT_SOURCE_DIR}/SECURITY.md DESTINATION ${destination} ${ARGN})
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${destination} ${ARGN}
     FILES_MATCHING PATTERN "*.md" PATTERN "*.png" PATTERN "*.svg" PATTERN __pycache__ EXCLUDE)
+  install(DIRECTORY ${PROJECT_SOURCE_DIR}/conf/monitoring DESTINATION ${destination}/conf ${ARGN})
+  install(CODE "set(zk_manual \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${destination}\")
+    include(\"${PROJECT_SOURCE_DIR}/installer/unlink_sources.cmake\")" ${ARGN})
 endfunction()
 
 # Install the man pages in MANDIR and bash's completion below DATADIR.  The other arguments are for install().
