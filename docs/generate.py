@@ -97,6 +97,8 @@ def default_text(row: Row) -> str:
     if row.kind == "EXACT":
         word, meaning = row.arguments[4:6]
         return word if value == meaning else OPPOSITE[word]
+    if in_ensemble := re.search(r"An ensemble uses (\d+)", help_text):
+        value = in_ensemble[1]
     if "Required" in help_text:
         return f"required, {unit}" if unit else "required"
     if value in ("NULL", "") or (field.endswith("_port") and value == "-1"):

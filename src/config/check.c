@@ -513,6 +513,10 @@ apr_status_t zk_config_check_ensemble(zk_config_t *config, const char *name, zk_
         settle_role(config, me);
     if (rv != APR_SUCCESS || !config->distributed)
         return rv;
+    if (zk_config_text(config, "initLimit") == NULL && *zk_config_hint(config, "initLimit") == '\0')
+        config->init_limit_ticks = ZK_CONFIG_INIT_LIMIT_DEFAULT;
+    if (zk_config_text(config, "syncLimit") == NULL && *zk_config_hint(config, "syncLimit") == '\0')
+        config->sync_limit_ticks = ZK_CONFIG_SYNC_LIMIT_DEFAULT;
     rv = check_limit(config, name, "initLimit", config->init_limit_ticks, note);
     if (rv == APR_SUCCESS)
         rv = check_limit(config, name, "syncLimit", config->sync_limit_ticks, note);

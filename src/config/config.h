@@ -32,6 +32,9 @@
 #include "sasl/rules.h"
 #include "tls/tls.h"
 
+/* Ticks for a member whose zoo.cfg lacks these settings, as the packages' file does; ZooKeeper's sample has them. */
+enum { ZK_CONFIG_INIT_LIMIT_DEFAULT = 10, ZK_CONFIG_SYNC_LIMIT_DEFAULT = 5 };
+
 /* A property as in the Java server; `system_properties` prints them all. */
 typedef struct zk_config_property {
     const char *name; /* whole name, such as "zookeeper.snapCount" */

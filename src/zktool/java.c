@@ -408,6 +408,15 @@ static void check_multiple_addresses(java_job_t *job)
             "-Dzookeeper.multiAddress.enabled=true into SERVER_JVMFLAGS");
 }
 
+static void check_required_limit(java_job_t *job, const char *key, int ticks)
+{
+    const zk_server_list_t *servers = job->config->server->servers;
+
+    if (servers != NULL && servers->count > (is_disabled(job, "standaloneEnabled") ? 0 : 1) &&
+        zk_tool_config_value(job->config, key) == NULL)
+        say(job, ZK_TOOL_INVALID, "it has no default for %s; set %s=%d", key, key, ticks);
+}
+
 /* Report an entry of zoo.cfg that the release rejects or ignores. */
 static void check_entry(java_job_t *job, const zk_property_t *entry)
 {
@@ -576,6 +585,8 @@ static void check_keys(java_job_t *job)
 
     check_newer_forms(job);
     check_multiple_addresses(job);
+    check_required_limit(job, "initLimit", ZK_CONFIG_INIT_LIMIT_DEFAULT);
+    check_required_limit(job, "syncLimit", ZK_CONFIG_SYNC_LIMIT_DEFAULT);
     check_directory(job, "dataDir");
     check_directory(job, "dataLogDir");
     check_classes(job);

@@ -8,6 +8,7 @@ import pytest
 from harness import options
 from harness.server import Server
 from tutorials.player import Player
+from tutorials.samples import ensemble_from, with_sample
 from tutorials.transcripts import FOLDER, NAMES, Transcript
 
 # The letters of LINES.md.
@@ -25,9 +26,9 @@ def play(build, transcript, servers, after_step=lambda: None):
 
 
 @pytest.mark.parametrize('name', NAMES)
-def test_a_transcript_is_what_the_terminals_show(build, server, name):
+def test_a_transcript_is_what_the_terminals_show(build, ours, name):
     transcript = Transcript(name)
-    play(build, transcript, [server] * transcript.hosts)
+    play(build, transcript, [with_sample(Server(ours)).start()] * transcript.hosts)
 
 
 @pytest.mark.parametrize('name', [pytest.param(name, marks=() if name == 'manual' else pytest.mark.long)
@@ -38,7 +39,8 @@ def test_a_transcript_holds_on_a_java_server(build, java, name):
 
 
 @pytest.mark.parametrize('name', [name for name in NAMES if Transcript(name).hosts == 3])
-def test_a_transcript_of_three_hosts_holds_on_an_ensemble(build, ensemble, name):
+def test_a_transcript_of_three_hosts_holds_on_an_ensemble(build, ours, name):
+    ensemble = ensemble_from(ours)
     play(build, Transcript(name), list(ensemble), after_step=ensemble.wait_for_same_zxid)
 
 

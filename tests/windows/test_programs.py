@@ -16,6 +16,7 @@ from harness.network import free_port
 from harness.server import Server
 from harness.waiting import wait_for
 from harness.wine import windows_path
+from tutorials.samples import ensemble_from
 from windows.home import Home, Window, in_config, serves
 
 pytestmark = [pytest.mark.builds('windows'), pytest.mark.usefixtures('own_network')]
@@ -93,6 +94,10 @@ def test_ctrl_c_ends_it_in_good_order_and_frees_port_and_directory(start, port, 
     assert not re.search('[%(]', ' '.join(names))
     start()
     assert Client(port).get('/app') == b'two'
+
+
+def test_the_sample_with_server_lines_forms_an_ensemble(ours):
+    assert len(ensemble_from(ours).followers()) == 2
 
 
 def test_the_command_line_creates_and_gets(build, server):

@@ -39,7 +39,7 @@ static void a_directory_without_special_data_needs_no_settings(void)
 
 #define ADMIN "admin.serverAddress=127.0.0.1\nadmin.snapshot.enabled=false\nadmin.restore.enabled=false\n"
 #define SECURE "secureClientPort=2281\nserverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory\n"
-#define MULTI "multiAddress.enabled=true\nserver.1=a:1:2\nserver.2=b:1:2\n"
+#define MULTI "initLimit=10\nsyncLimit=5\nmultiAddress.enabled=true\nserver.1=a:1:2\nserver.2=b:1:2\n"
 #define PROVIDER "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n"
 
 static void a_secured_server_needs_settings(void)
