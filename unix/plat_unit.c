@@ -16,11 +16,14 @@
 #include <apr_fnmatch.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat_service.h"
 #include "base/plat_sync.h"
 #include "base/plat_reload.h"
 
 #define UNITS "/etc/systemd/system"
+#define INSTANCES "/etc/paddock"
+#define STATE_OPTION "--property=LoadState,ActiveState,MainPID"
 #define SUFFIX ".service"
 
 enum { NAME_BYTES_MAX = 80 };
@@ -293,7 +296,8 @@ apr_status_t plat_service_reload(const char *name, zk_note_t *note)
     return control("reload", name, note);
 }
 
-apr_status_t plat_service_query(plat_service_state_t *state, int64_t *pid, const char *name, zk_note_t *note)
+/* Parse the output of `systemctl show` with STATE_OPTION.  PID may be NULL. */
+static void parse_state(plat_service_state_t *state, int64_t *pid, const char *text)
 {
     static const struct {
         const char *line;
@@ -304,21 +308,26 @@ apr_status_t plat_service_query(plat_service_state_t *state, int64_t *pid, const
                   {"ActiveState=activating", PLAT_SERVICE_STARTING},
                   {"ActiveState=deactivating", PLAT_SERVICE_STOPPING},
                   {"", PLAT_SERVICE_STOPPED}};
-    zk_note_t said = {""};
-    apr_status_t rv = systemctl("show", "--property=LoadState,ActiveState,MainPID", name, &said);
-    const char *main_pid = strstr(said.text, "MainPID=");
+    const char *main_pid = strstr(text, "MainPID=");
     size_t i = 0;
 
-    if (rv != APR_SUCCESS) {
-        zk_note(note, APR_SUCCESS, "%s", said.text);
-        return rv;
-    }
-    while (strstr(said.text, states[i].line) == NULL)
+    while (strstr(text, states[i].line) == NULL)
         i++;
     *state = states[i].state;
     if (pid != NULL)
         *pid = main_pid != NULL ? apr_atoi64(main_pid + strlen("MainPID=")) : 0;
-    return APR_SUCCESS;
+}
+
+apr_status_t plat_service_query(plat_service_state_t *state, int64_t *pid, const char *name, zk_note_t *note)
+{
+    zk_note_t said = {""};
+    apr_status_t rv = systemctl("show", STATE_OPTION, name, &said);
+
+    if (rv == APR_SUCCESS)
+        parse_state(state, pid, said.text);
+    else
+        zk_note(note, APR_SUCCESS, "%s", said.text);
+    return rv;
 }
 
 apr_status_t plat_service_settings(plat_service_t *settings, bool *recovery_known, const char *name, apr_pool_t *pool,
@@ -335,6 +344,50 @@ apr_status_t plat_service_settings(plat_service_t *settings, bool *recovery_know
     if (recovery_known != NULL)
         *recovery_known = false;
     return APR_SUCCESS;
+}
+
+/* ---- units of the packages ---- */
+
+/* The value after KEY in "ExecStart={ path=PATH ; argv[]=WORD... ; ... }"; empty if TEXT has none. */
+static const char *find_exec_field(const char *text, const char *key, apr_pool_t *pool)
+{
+    const char *start = strstr(text, key);
+    const char *end = start != NULL ? strstr(start + strlen(key), " ; ") : NULL;
+
+    return end != NULL ? apr_pstrmemdup(pool, start, (size_t)(end - start)) + strlen(key) : "";
+}
+
+/* Add the unit NAME of INSTANCE if it runs the binary PATH.  With IF_USED, it must also be active or enabled. */
+static void add_packaged(apr_array_header_t *units, const char *name, const char *instance, const char *path,
+                         bool if_used)
+{
+    const char *const show[] = {"systemctl", "show", STATE_OPTION, "--property=UnitFileState,ExecStart", name, NULL};
+    apr_pool_t *pool = units->pool;
+    plat_package_unit_t unit = {.name = name, .packaged_file = apr_psprintf(pool, INSTANCES "/%s/zoo.cfg", instance)};
+    char *text = apr_palloc(pool, PLAT_UNIT_BYTES_MAX);
+
+    if (read_section(name, pool) != NULL || run(show, text, PLAT_UNIT_BYTES_MAX) != APR_SUCCESS ||
+        !is_same_file(find_exec_field(text, "{ path=", pool), path))
+        return;
+    for (const char *at = find_exec_field(text, "argv[]=", pool); (at = strstr(at, " /")) != NULL; at++)
+        unit.config_file = at + 1;
+    parse_state(&unit.state, &unit.pid, text);
+    unit.is_enabled = strstr(text, "UnitFileState=enabled") != NULL;
+    if (unit.config_file != NULL && (unit.state != PLAT_SERVICE_STOPPED || unit.is_enabled ||
+                                     (!if_used && access(unit.packaged_file, F_OK) == 0)))
+        APR_ARRAY_PUSH(units, plat_package_unit_t) = unit;
+}
+
+void plat_unit_list_packaged(apr_array_header_t *units, const char *path)
+{
+    const char *const *names;
+
+    if (check_systemd(NULL) != APR_SUCCESS || zk_dir_list(&names, INSTANCES, units->pool, NULL) != APR_SUCCESS)
+        return;
+    add_packaged(units, "paddock", "default", path, false);
+    for (; *names != NULL; names++)
+        add_packaged(units, apr_pstrcat(units->pool, "paddock@", *names, NULL), *names, path,
+                     strcmp(*names, "default") == 0);
 }
 
 /* ---- running units ---- */

@@ -3,9 +3,9 @@
 #
 #   unix/quickstart.sh [PORT] [-DNAME=VALUE...]    port of the clients, 2181 unless given; options for CMake
 #
-# Installs what is missing, builds into build/, starts a standalone server in the background with its
-# built-in configuration (data below the user's state directory), waits until it answers and says how
-# to connect and how to stop it.  Run again, it rebuilds and says that the server is running.
+# Installs what is missing, builds into build/, starts a standalone server in the background, and says how to
+# connect and how to stop it.  The configuration is build/conf/zoo.cfg, where zkserver looks by default, and the data is
+# below the user's state directory.  Run again, it rebuilds and says that the server is running.
 set -eu
 
 here=$(cd "$(dirname "$0")/.." && pwd)
@@ -31,44 +31,45 @@ cmake --build "$here/build" -j "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN
 state=${XDG_STATE_HOME:-${HOME:-/tmp}/.local/state}/paddock
 data=$state/data-$port
 log=$state/zkserver-$port.log
-mkdir -p "$data"
+zkserver=$here/build/bin/zkserver
 
-# One four-letter word, answered by the server itself.
-ask() {
-    "$here/build/bin/zkcli" -server "127.0.0.1:$port" -timeout 5000 ls / >/dev/null 2>&1
-}
+# An existing configuration is neither overwritten nor hidden: it may be edited, or belong to another server.
+conf=$here/build/conf
+[ -d "$conf" ] || [ ! -d "$here/build/etc/zookeeper" ] || conf=$here/build/etc/zookeeper
+config=$conf/zoo.cfg
+header="# Written by unix/quickstart.sh for port $port."
+[ ! -e "$config" ] || grep -qxF "$header" "$config" || config=$conf/zoo-$port.cfg
+is_new=false
+if [ ! -e "$config" ]; then
+    is_new=true
+    mkdir -p "$conf"
+    printf '%s\n' "$header" "dataDir=$data" "clientPort=$port" maxClientCnxns=0 initLimit=10 syncLimit=5 >"$config"
+fi
 
-if ask; then
+if "$zkserver" live "$config" >/dev/null 2>&1; then
     echo "A server already answers on port $port."
-else
-    nohup "$here/build/bin/zkserver" "$port" "$data" >>"$log" 2>&1 </dev/null &
-    pid=$!
-    echo "$pid" >"$data/zookeeper_server.pid"
-    tries=0
-    until ask; do
-        if ! kill -0 "$pid" 2>/dev/null; then
-            echo "The server ended; the last lines of $log say why:" >&2
-            tail -n 5 "$log" >&2
-            exit 1
-        fi
-        tries=$((tries + 1))
-        if [ "$tries" -ge 60 ]; then
-            echo "The server does not answer on port $port after a minute; see $log" >&2
-            exit 1
-        fi
-        sleep 1
-    done
+    if [ ! -e "$data/zookeeper_server.pid" ]; then
+        ! "$is_new" || rm "$config"
+        echo "This script did not start it. To start another server, run: $0 PORT"
+        exit 0
+    fi
+elif ! ZOO_LOG_FILE=$log "$zkserver" start "$config"; then
+    ! "$is_new" || rm "$config"
+    exit 1
 fi
 
 cat <<EOF
 
 Paddock is serving on 127.0.0.1:$port
+  config $config
   data   $data
   log    $log
 
 Connect with any ZooKeeper client, or:
   $here/build/bin/zkcli -server 127.0.0.1:$port create /hello world
   $here/build/bin/zkcli -server 127.0.0.1:$port get /hello
-Stop it:
-  kill \$(cat $data/zookeeper_server.pid)
+Check it, and stop it:
+  $zkserver status $config
+  $zkserver health $config
+  $zkserver stop $config
 EOF

@@ -20,6 +20,12 @@ apr_status_t plat_unit_run(const char *const *argv, zk_note_t *said)
     return plat_unit_check(argv[0], said);
 }
 
+void plat_unit_list_packaged(apr_array_header_t *units, const char *path)
+{
+    (void)units;
+    (void)path;
+}
+
 apr_status_t plat_unit_list_running(apr_array_header_t *processes, const char *path, zk_note_t *note)
 {
     (void)processes;

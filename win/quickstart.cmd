@@ -16,6 +16,17 @@ set "STATE=%CD%\quickstart\%PORT%"
 set "ZOO_LOG_DIR=%STATE%\logs"
 set "CONFIG=quickstart\%PORT%\zoo.cfg"
 if not exist %CONFIG% set "CONFIG=quickstart\%PORT%\conf\zoo.cfg"
+rem The first server gets the file that zkserver reads by default.
+set "CONFIG_HOME=%STATE%"
+if exist %CONFIG% goto chosen
+if exist build\etc\zookeeper\zoo.cfg goto chosen
+if not exist build\conf\zoo.cfg goto default
+for /f "tokens=1,2 delims==" %%a in (build\conf\zoo.cfg) do if "%%a %%b"=="clientPort %PORT%" set "CONFIG=build\conf\zoo.cfg"
+goto chosen
+:default
+set "CONFIG_HOME=%CD%\build"
+set "CONFIG=build\conf\zoo.cfg"
+:chosen
 
 rem This comes before the build, because Windows cannot overwrite a running binary.
 if not exist build\bin\zkserver.exe goto build
@@ -27,20 +38,26 @@ goto serving
 :build
 call win\build.cmd zkserver zkcli zktool zksetup
 if errorlevel 1 goto end
-if not exist %CONFIG% build\bin\zksetup.exe configure "%STATE%" %PORT% data
+set "IS_NEW="
+if not exist %CONFIG% set "IS_NEW=1"
+if defined IS_NEW build\bin\zksetup.exe configure "%CONFIG_HOME%" %PORT% "%STATE%\data"
 build\bin\zkserver.exe start %CONFIG%
-if not "%ERRORLEVEL%"=="0" goto end
+if "%ERRORLEVEL%"=="0" goto serving
+if defined IS_NEW del %CONFIG%
+goto end
 
 :serving
 echo.
 echo Paddock is serving on 127.0.0.1:%PORT%, and on the other addresses of this machine.
-echo Its configuration, data and logs are in "%STATE%"
+echo Its configuration is %CONFIG%, and its data and logs are in "%STATE%"
 echo.
 echo Connect with any ZooKeeper client, or from cmd or PowerShell:
 echo   pushd "%CD%"
 echo   build\bin\zkcli.exe -server 127.0.0.1:%PORT% create /hello world
 echo   build\bin\zkcli.exe -server 127.0.0.1:%PORT% get /hello
-echo Stop it:
+echo Check it, and stop it:
+echo   build\bin\zkserver.exe status %CONFIG%
+echo   build\bin\zkserver.exe health %CONFIG%
 echo   build\bin\zkserver.exe stop %CONFIG%
 echo To run Paddock as a service, stop this server and install the build with win\install.cmd DIRECTORY.
 set "CODE=0"

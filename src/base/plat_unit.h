@@ -8,6 +8,7 @@
 #include <stdint.h>
 #include <apr_tables.h>
 
+#include "base/plat_service.h"
 #include "base/status.h"
 
 #define PLAT_UNIT_SECTION "[X-Paddock]"
@@ -29,6 +30,20 @@ apr_status_t plat_unit_install(const char *name, const char *text, bool is_enabl
 apr_status_t plat_unit_run(const char *const *argv, zk_note_t *said);
 
 #define PLAT_UNIT_RUN(said, ...) plat_unit_run((const char *const[]){__VA_ARGS__, NULL}, said)
+
+/* A unit of the packages: paddock or paddock@INSTANCE. */
+typedef struct plat_package_unit {
+    const char *name;          /* without its suffix */
+    const char *config_file;   /* the last path in ExecStart */
+    const char *packaged_file; /* the same, unless a drop-in has changed ExecStart */
+    plat_service_state_t state;
+    int64_t pid; /* 0: none */
+    bool is_enabled;
+} plat_package_unit_t;
+
+/* Append a plat_package_unit_t for each instance in /etc/paddock whose unit runs the binary PATH.  There are none
+ * without systemd. */
+void plat_unit_list_packaged(apr_array_header_t *units, const char *path);
 
 /* The main process of a running unit, as it was when it was inspected. */
 typedef struct plat_unit_process {

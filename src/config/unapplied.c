@@ -197,18 +197,34 @@ static bool protects(const char *name, const char *value, apr_pool_t *pool)
     return find_switch(name, pool) != NULL ? !zk_java_value_declines(value, pool) : is_of_a_family(name);
 }
 
-/* Has zkEnv.sh found a line that the shell could not run, or took for a part of another line? */
-static bool has_script_failed(apr_pool_t *pool)
+/* The error that zkEnv.sh has passed in VARIABLE; NULL if there is none. */
+static const char *script_error(const char *variable, apr_pool_t *pool)
 {
     char *value = NULL;
 
-    return apr_env_get(&value, "ZOO_ENV_FAILED", pool) == APR_SUCCESS && *value != '\0';
+    return apr_env_get(&value, variable, pool) == APR_SUCCESS && *value != '\0' ? value : NULL;
+}
+
+/* Reject the security setting KEY at PLACE in a script.  A failed line may have changed a later condition. */
+static apr_status_t refuse_script_line(const config_place_t *place, const char *key, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *failure = script_error("ZOO_ENV_FAILED", pool);
+
+    if (failure != NULL)
+        return zk_note(note, ZK_E_CONFIG,
+                       "%s. Fix that error, which may be why the security setting %s in line %d of '%s' is not applied",
+                       failure, key, place->line, place->file);
+    return zk_config_refuse(place, note,
+                            "no script has read this file, and the server would run without the protection: "
+                            "set %s in zoo.cfg, or in java.env and start by zkServer.sh",
+                            key);
 }
 
 /* Check the properties in LINE of a script, which is at PLACE and was not run. */
 static apr_status_t check_script_line(zk_config_t *config, const char *line, config_place_t *place,
                                       bool may_refuse, zk_note_t *note)
 {
+    const char *failure = script_error("ZOO_ENV_FAILED", config->pool);
     const char *comment = strstr(line, " #");
 
     for (const char *at = strstr(line, "-D"); at != NULL && (comment == NULL || at < comment);
@@ -222,17 +238,12 @@ static apr_status_t check_script_line(zk_config_t *config, const char *line, con
             (zk_config_key_find(key) == NULL && !begins_with(key, "authProvider.")))
             continue;
         if (may_refuse && protects(place->key, at + 3 + size, config->pool))
-            return zk_config_refuse(
-                place, note,
-                "%s, and the server would run without the protection: "
-                "set %s in zoo.cfg, or in java.env and start by zkServer.sh",
-                has_script_failed(config->pool) ? "the shell has not applied this line"
-                                                : "no script has read this file",
-                key);
-        zk_config_say(config, ZK_LOG_WARN,
-                      "-D%s in line %d of '%s' has no effect: only zkServer.sh reads settings "
-                      "of the shell, from java.env and zookeeper-env.sh in the folder of --config",
-                      place->key, place->line, place->file);
+            return refuse_script_line(place, key, config->pool, note);
+        zk_config_say(config, ZK_LOG_WARN, "-D%s in line %d of '%s' has no effect: %s", place->key, place->line,
+                      place->file,
+                      failure != NULL ? failure
+                                      : "only zkServer.sh reads settings of the shell, from java.env and "
+                                        "zookeeper-env.sh in the folder of --config");
     }
     return APR_SUCCESS;
 }
@@ -299,7 +310,7 @@ static apr_status_t check_scripts(zk_config_t *config, zk_note_t *note)
         const char *path = apr_pstrcat(config->pool, dir, names[i], NULL);
 
         /* No script of ours reads Debian's `environment`. */
-        if (strcmp(names[i], "environment") == 0 || has_script_failed(config->pool))
+        if (strcmp(names[i], "environment") == 0 || script_error("ZOO_ENV_FAILED", config->pool) != NULL)
             rv = check_script(config, path, true, note);
         else if (!has_read || !was_read(path, folder, config->pool))
             rv = check_script(config, path, !by_script, note);
@@ -309,8 +320,11 @@ static apr_status_t check_scripts(zk_config_t *config, zk_note_t *note)
 
 apr_status_t zk_config_check_applied(zk_config_t *config, const char *name, zk_note_t *note)
 {
+    const char *broken = script_error("ZOO_ENV_BROKEN", config->pool);
     apr_status_t rv;
 
+    if (broken != NULL)
+        return zk_note(note, ZK_E_CONFIG, "%s. Fix this file, because it may contain security settings", broken);
     if (config->bad_options != NULL)
         return zk_note(note, ZK_E_CONFIG, "%s", config->bad_options);
     rv = check_names(config, name, note);

@@ -168,7 +168,7 @@ const char *zk_instance_audit_file(const char *name, const char *log_file, apr_p
     return path;
 }
 
-static const char *find_config_file(const char *config_dir, const char *config, apr_pool_t *pool)
+const char *zk_instance_config_file(const char *config_dir, const char *config, apr_pool_t *pool)
 {
     const char *name = config != NULL ? config : zk_instance_environment("ZOOCFG", pool);
 
@@ -221,12 +221,12 @@ zk_instance_t *zk_instance_at(const char *file, apr_pool_t *pool)
 
 zk_instance_t *zk_instance_find(const char *config_dir, const char *config, apr_pool_t *pool)
 {
-    return zk_instance_at(find_config_file(config_dir, config, pool), pool);
+    return zk_instance_at(zk_instance_config_file(config_dir, config, pool), pool);
 }
 
 const char *zk_instance_default_file(apr_pool_t *pool)
 {
-    const char *file = find_config_file(NULL, NULL, pool);
+    const char *file = zk_instance_config_file(NULL, NULL, pool);
     const char *other;
     bool is_meant;
 
@@ -245,7 +245,7 @@ static bool script_may_go_without(const char *dir, apr_pool_t *pool)
 {
     const char *named = zk_instance_environment("ZOOCFG", pool);
     const char *folder = zk_instance_environment("ZOOCFGDIR", pool);
-    const char *usual = find_config_file(NULL, NULL, pool);
+    const char *usual = zk_instance_config_file(NULL, NULL, pool);
     bool is_meant;
 
     if (named != NULL && (folder == NULL || strcmp(named, join(folder, "zoo.cfg", pool)) != 0))
@@ -261,7 +261,7 @@ apr_status_t zk_instance_load_default(zk_config_t *config, apr_pool_t *pool, zk_
     const char *dir = plat_state_dir("paddock", pool);
 
     if (zk_instance_environment("ZOO_SCRIPT", pool) != NULL) {
-        file = find_config_file(NULL, NULL, pool);
+        file = zk_instance_config_file(NULL, NULL, pool);
         if (script_may_go_without(dir, pool)) {
             fprintf(stderr,
                     "%s is missing: starting on port 2181 with the data that a server without "
@@ -276,7 +276,7 @@ apr_status_t zk_instance_load_default(zk_config_t *config, apr_pool_t *pool, zk_
         return zk_note(note, ZK_E_CONFIG,
                        "no configuration given, and this user has no home directory for the data: "
                        "name a configuration file, or a port and a data directory");
-    zk_config_say_beside(config, find_config_file(NULL, NULL, pool));
+    zk_config_say_beside(config, zk_instance_config_file(NULL, NULL, pool));
     return zk_config_default(config, apr_pstrcat(pool, dir, "/data", NULL), note);
 }
 

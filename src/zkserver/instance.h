@@ -37,6 +37,9 @@ typedef struct zk_instance {
  * ZOOPIDFILE.  Never fails; unknown fields are NULL. */
 zk_instance_t *zk_instance_find(const char *config_dir, const char *config, apr_pool_t *pool);
 
+/* The path of the file that zk_instance_find reads. */
+const char *zk_instance_config_file(const char *config_dir, const char *config, apr_pool_t *pool);
+
 /* The configuration file of a server that is started without arguments: the file in ZOOCFG, else
  * the one that zk_instance_find would use, else NULL.  The file may be missing if another one was
  * evidently meant: zoo.cfg.txt, or a sample in the directory in ZOOCFGDIR. */

@@ -105,6 +105,17 @@ apr_status_t zk_verb_load(zk_config_t **config, zk_verbs_t *verbs, const zk_verb
     return zk_config_load_file(*config, instance->config_file, note);
 }
 
+int zk_verb_check_unit_restart(zk_verbs_t *verbs, const plat_unit_process_t *unit, const zk_instance_t *instance)
+{
+    zk_verb_arguments_t words = {.defines = apr_array_make(verbs->pool, 4, sizeof(const char *)),
+                                 .service = unit->name};
+
+    for (const char *const *word = unit->argv; *word != NULL; word++)
+        if (strncmp(*word, "-D", 2) == 0)
+            APR_ARRAY_PUSH(words.defines, const char *) = *word;
+    return zk_verb_check_restart(verbs, &words, instance);
+}
+
 void zk_verb_print_warnings(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
     zk_note_t note = {""};
@@ -112,6 +123,9 @@ void zk_verb_print_warnings(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 
     (void)zk_verb_load(&config, verbs, words, instance, &note);
     fflush(verbs->out);
+    if (words->service == NULL && zk_instance_environment("ZOO_SCRIPT", verbs->pool) != NULL &&
+        zk_instance_environment("KAFKA_OPTS", verbs->pool) != NULL)
+        fputs("warning: KAFKA_OPTS applies to this server; unset it if it is meant for Kafka\n", verbs->err);
     zk_config_print_warnings(config, verbs->err);
     fflush(verbs->err);
 }

@@ -59,6 +59,11 @@ static const char *take_words(zk_operator_plan_t *plan, const char **config, zk_
     return NULL;
 }
 
+static bool changes_server(zk_operator_fn_t *run, const zk_operator_plan_t *plan)
+{
+    return run == zk_log_level_command ? plan->has_log_level : run != zk_health_command && run != zk_ok_to_stop;
+}
+
 int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
     zk_operator_plan_t plan = {.connection = zk_connect_options_of(words->given),
@@ -70,6 +75,7 @@ int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
     zk_operator_fn_t *run = commands[0].run;
     zk_verb_arguments_t named = *words;
     const char *config = NULL;
+    const plat_package_unit_t *packaged = zk_package_unit_named(words->service, verbs->pool);
     const char *wrong;
     zk_operator_t op;
     int code;
@@ -89,13 +95,19 @@ int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
     if (plan.connect == NULL && zk_remote_list_needs_address(&plan.connection))
         return zk_verb_refuse(verbs, words, "the options for TLS and --client-configuration need HOST:PORT; the server "
                                             "of CONFIG is reached with its own certificate");
+    if (plan.service == NULL && !zk_bare_name_check(verbs, words, config, changes_server(run, &plan)))
+        return ZK_VERB_USAGE;
+    if (packaged != NULL)
+        config = packaged->config_file;
     if (config != NULL)
         instance = zk_instance_find(words->config_dir, config, verbs->pool);
-    if (plan.service != NULL && zk_service_find(verbs, &named, &instance, true) != ZK_VERB_OK)
+    if (plan.service != NULL && packaged == NULL && zk_service_find(verbs, &named, &instance, true) != ZK_VERB_OK)
         return ZK_VERB_UNDECIDED;
     code = zk_operator_open(&op, verbs, instance, &plan);
     if (code == ZK_VERB_OK)
         code = run(&op, &plan);
+    else if (plan.connect == NULL && !plan.is_json && !zk_verb_is_there(instance->config_file, verbs->pool))
+        fputs("Specify the server's zoo.cfg, or its address, such as localhost:2181.\n", verbs->err);
     zk_operator_close(&op);
     return code;
 }

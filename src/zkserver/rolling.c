@@ -157,15 +157,9 @@ static int run_verb(const rolling_t *rolling, const zk_rolling_server_t *server,
 
 static int check_config(const rolling_t *rolling, const zk_rolling_server_t *server)
 {
-    zk_verb_arguments_t words = {.defines = apr_array_make(rolling->scratch, 4, sizeof(const char *))};
-
     if (server->unit == NULL)
         return run_verb(rolling, server, zk_verb_check_restart, zk_verb_check_restart);
-    words.service = server->unit->name;
-    for (const char *const *word = server->unit->argv; *word != NULL; word++)
-        if (strncmp(*word, "-D", 2) == 0)
-            APR_ARRAY_PUSH(words.defines, const char *) = *word;
-    return zk_verb_check_restart(rolling->verbs, &words, server->instance);
+    return zk_verb_check_unit_restart(rolling->verbs, server->unit, server->instance);
 }
 
 /* For a SERVER that cannot run `ok-to-stop`. */

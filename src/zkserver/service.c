@@ -18,9 +18,22 @@ static const char *const state_names[] = {"not installed", "stopped", "starting"
 
 /* ---- list ---- */
 
+static void print_service(zk_verbs_t *verbs, const char *name, plat_service_state_t state, plat_service_start_t start,
+                          const char *config_file)
+{
+    const char *mode = NULL;
+
+    if (config_file != NULL && state == PLAT_SERVICE_RUNNING)
+        mode = zk_verb_mode(zk_instance_at(config_file, verbs->pool), verbs->pool);
+    fprintf(verbs->out, "%s: %s%s%s, %s, %s\n", name, state_names[state], mode != NULL ? ", " : "",
+            mode != NULL ? mode : "", zk_service_start_text(start),
+            config_file != NULL ? config_file : "(its parameters are missing)");
+}
+
 int zk_verb_list(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {
     const char *program = plat_process_path(verbs->pool);
+    const apr_array_header_t *units = zk_package_unit_list(verbs->pool);
     const char *const *names = NULL;
     zk_note_t note = {""};
     apr_status_t rv = plat_service_list(&names, program != NULL ? program : "", verbs->pool, &note);
@@ -29,23 +42,24 @@ int zk_verb_list(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
     (void)instance;
     if (rv != APR_SUCCESS)
         return zk_service_refused(verbs, rv, &note);
-    if (*names == NULL)
+    if (*names == NULL && units->nelts == 0)
         fputs("No service runs this installation; `install` makes one.\n", verbs->out);
     for (; *names != NULL; names++) {
-        plat_service_parameters_t parameters = {"(its parameters are missing)", NULL, NULL};
+        plat_service_parameters_t parameters = {NULL, NULL, NULL};
         plat_service_state_t state = PLAT_SERVICE_ABSENT;
         plat_service_t settings = {.name = *names};
-        const char *mode = NULL;
         int64_t pid = 0;
 
         plat_service_query(&state, &pid, *names, NULL);
         plat_service_settings(&settings, NULL, *names, verbs->pool, NULL);
-        if (plat_service_parameters(&parameters, *names, verbs->pool, NULL) == APR_SUCCESS &&
-            state == PLAT_SERVICE_RUNNING)
-            mode = zk_verb_mode(zk_instance_at(parameters.config_file, verbs->pool), verbs->pool);
-        fprintf(verbs->out, "%s: %s%s%s, %s, %s\n", *names, state_names[state],
-                mode != NULL ? ", " : "", mode != NULL ? mode : "",
-                zk_service_start_text(settings.start), parameters.config_file);
+        (void)plat_service_parameters(&parameters, *names, verbs->pool, NULL);
+        print_service(verbs, *names, state, settings.start, parameters.config_file);
+    }
+    for (int i = 0; i < units->nelts; i++) {
+        const plat_package_unit_t *unit = &APR_ARRAY_IDX(units, i, plat_package_unit_t);
+
+        print_service(verbs, unit->name, unit->state, unit->is_enabled ? PLAT_SERVICE_AUTOMATIC : PLAT_SERVICE_DEMAND,
+                      unit->config_file);
     }
     return ZK_VERB_OK;
 }

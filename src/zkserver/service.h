@@ -46,4 +46,20 @@ int zk_service_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 int zk_service_retire(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                       const zk_instance_t *instance);
 
+/* ---- package_unit.c ---- */
+
+/* The units (plat_package_unit_t) that a package has installed for this binary. */
+const apr_array_header_t *zk_package_unit_list(apr_pool_t *pool);
+
+/* The unit NAME among them; NULL if there is none, or NAME is NULL. */
+const plat_package_unit_t *zk_package_unit_named(const char *name, apr_pool_t *pool);
+
+/* The unit that runs INSTANCE, should start it, or runs another file in its place; NULL if there is none. */
+const plat_package_unit_t *zk_package_unit_of(const zk_verb_arguments_t *words, const zk_instance_t *instance);
+
+/* Apply RUN, which is `start`, `stop`, `restart` or `force-reload`, to UNIT.  Fails if UNIT does not have the
+ * configuration of INSTANCE.  Returns the exit code. */
+int zk_package_unit_run(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance,
+                        const plat_package_unit_t *unit, zk_verb_fn_t *run);
+
 #endif

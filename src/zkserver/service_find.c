@@ -45,7 +45,7 @@ const char *zk_service_absolute(const char *path, apr_pool_t *pool)
 }
 
 /* A unit may name its configuration by way of a link. */
-static bool is_same_file(const char *a, const char *b, apr_pool_t *pool)
+bool zk_service_is_same_file(const char *a, const char *b, apr_pool_t *pool)
 {
     apr_finfo_t of_a, of_b;
 
@@ -68,7 +68,7 @@ const char *zk_service_of(const char *file, apr_pool_t *pool)
         return NULL;
     for (; *names != NULL; names++)
         if (plat_service_parameters(&parameters, *names, pool, NULL) == APR_SUCCESS &&
-            is_same_file(parameters.config_file, file, pool))
+            zk_service_is_same_file(parameters.config_file, file, pool))
             return *names;
     return NULL;
 }

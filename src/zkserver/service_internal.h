@@ -20,6 +20,9 @@ const char *zk_service_absolute(const char *path, apr_pool_t *pool);
  * none. */
 const char *zk_service_of(const char *file, apr_pool_t *pool);
 
+/* Do A and B name the same file?  On Windows, both must come from zk_service_absolute. */
+bool zk_service_is_same_file(const char *a, const char *b, apr_pool_t *pool);
+
 /* START as text, as `config` and `list` show it. */
 const char *zk_service_start_text(plat_service_start_t start);
 

@@ -241,13 +241,36 @@ static const zk_instance_t *find_instance(const zk_verb_t *verb, const zk_verb_a
     return zk_instance_find(words->config_dir, words->config, pool);
 }
 
+/* False, after a message, if VERB must not run because CONFIG is ambiguous.  zk_verb_operate checks its own. */
+static bool check_config_name(zk_verbs_t *verbs, const zk_verb_t *verb, const zk_verb_arguments_t *words)
+{
+    bool changes = (verb->flags & ZK_VERB_CHANGES) != 0;
+
+    if (verb->run == zk_verb_initialize) {
+        zk_bare_name_report_local(verbs, words, zk_arguments_value(words->given, "--configfile"));
+    } else if (verb->run == zk_verb_check || verb->run == zk_verb_shadow) {
+        zk_bare_name_report_local(verbs, words, zk_arguments_word(words->given, 0));
+    } else if (changes) {
+        for (int i = 0; i < words->given->count; i++)
+            if (!zk_bare_name_check(verbs, words, words->given->words[i], true))
+                return false;
+    } else if (words->service == NULL) {
+        return zk_bare_name_check(verbs, words, words->config, false);
+    }
+    return true;
+}
+
 static int run_verb(zk_verbs_t *verbs, const zk_verb_t *verb, zk_verb_arguments_t *words)
 {
     bool has_header = (verb->flags & ZK_VERB_HEADER) != 0;
     const zk_instance_t *unit = verb->run == zk_verb_reload ? zk_verb_reloaded_unit(words, verbs->pool) : NULL;
     const zk_instance_t *instance = unit != NULL ? unit : find_instance(verb, words, verbs->pool);
+    const plat_package_unit_t *packaged = has_header ? zk_package_unit_named(words->service, verbs->pool) : NULL;
 
-    if (verb->of_service != NULL && unit == NULL) {
+    if (packaged != NULL) {
+        instance = zk_instance_at(packaged->config_file, verbs->pool);
+        words->service = NULL;
+    } else if (verb->of_service != NULL && unit == NULL) {
         int code = zk_service_find(verbs, words, &instance, verb->of_service == verb->run && !has_header);
 
         if (code != ZK_VERB_OK)
@@ -258,6 +281,12 @@ static int run_verb(zk_verbs_t *verbs, const zk_verb_t *verb, zk_verb_arguments_
     fflush(verbs->err);
     if ((verb->flags & ZK_VERB_NEEDS_DATA) != 0 && !has_data(verbs, instance))
         return ZK_VERB_FAILED;
+    if (verb->run == zk_verb_start || verb->run == zk_verb_stop || verb->of_service == zk_verb_restart) {
+        if (packaged == NULL && words->service == NULL)
+            packaged = zk_package_unit_of(words, instance);
+        if (packaged != NULL)
+            return zk_package_unit_run(verbs, words, instance, packaged, verb->run);
+    }
     if (verb->run == zk_verb_start || verb->run == zk_verb_restart)
         zk_verb_print_warnings(verbs, words, instance);
     return (verb->of_service != NULL && words->service != NULL ? verb->of_service : verb->run)(verbs, words, instance);
@@ -290,5 +319,5 @@ int zk_verbs_run(zk_verbs_t *verbs, int argc, const char *const *argv)
     }
     if (!read_common(&words, verb, &note))
         return zk_verb_refuse(verbs, &words, "%s", note.text);
-    return run_verb(verbs, verb, &words);
+    return check_config_name(verbs, verb, &words) ? run_verb(verbs, verb, &words) : ZK_VERB_USAGE;
 }

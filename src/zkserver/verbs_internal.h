@@ -2,6 +2,7 @@
 #ifndef ZK_ZKSERVER_VERBS_INTERNAL_H
 #define ZK_ZKSERVER_VERBS_INTERNAL_H
 
+#include "base/plat_unit.h"
 #include "cli/program.h"
 #include "config/config.h"
 #include "transport/stream.h"
@@ -26,7 +27,8 @@ typedef int zk_verb_fn_t(zk_verbs_t *verbs, const zk_verb_arguments_t *words, co
 enum {
     ZK_VERB_HEADER = 1,     /* prints `Using config` first */
     ZK_VERB_NEEDS_DATA = 2, /* refuses to run without data directories when these must not be created */
-    ZK_VERB_OWN_WORDS = 4   /* finds CONFIG among its arguments itself */
+    ZK_VERB_OWN_WORDS = 4,  /* finds CONFIG among its arguments itself */
+    ZK_VERB_CHANGES = 8     /* changes a server, and is not in ZooKeeper: rejects an ambiguous CONFIG */
 };
 
 typedef struct zk_verb {
@@ -85,7 +87,19 @@ const char *zk_verb_find_reason(const char *path, int64_t from, apr_pool_t *pool
  * that server.  Otherwise NULL. */
 const zk_instance_t *zk_verb_reloaded_unit(const zk_verb_arguments_t *words, apr_pool_t *pool);
 
+/* ---- bare_name.c ---- */
+
+/* For a subcommand that looks for NAME (may be NULL) in the configuration directory: print a warning if the working
+ * directory has another such file.  If it CHANGES_SERVER and lacks --config, print an error and return false. */
+bool zk_bare_name_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const char *name, bool changes_server);
+
+/* For one that reads NAME in the working directory: print a warning if the configuration directory has another. */
+void zk_bare_name_report_local(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const char *name);
+
 /* ---- launch.c ---- */
+
+/* As zk_verb_check_restart, with the properties in the command line of UNIT. */
+int zk_verb_check_unit_restart(zk_verbs_t *verbs, const plat_unit_process_t *unit, const zk_instance_t *instance);
 
 /* Print the warnings about the configuration, which a server in the background writes only to its log. */
 void zk_verb_print_warnings(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance);

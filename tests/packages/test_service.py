@@ -238,6 +238,8 @@ def test_the_drop_in_replaces_the_zookeeper_of_debian(machine, data):
     assert machine.says(f'stat -c %U /proc/{machine.shows("MainPID")}') == 'zookeeper\n'
     assert 'from-the-start' in machine.cli('get /kept', 12188)
     machine.cli('create /taken over', 12188)
+    assert 'runs /etc/zookeeper/conf/zoo.cfg instead' in machine.says('zkserver stop', code=1)
+    assert 'Using systemd unit: paddock' in machine.says('zkserver restart /etc/zookeeper/conf/zoo.cfg')
     machine.run('systemctl restart zookeeper && systemctl disable paddock')
     machine.path(UNITS + '/paddock.service.d/takeover.conf').unlink()
     machine.run('systemctl daemon-reload && systemctl enable paddock && systemctl restart paddock')
@@ -263,6 +265,30 @@ def test_three_instances_run_side_by_side(machine, instances):
     machine.run('systemctl kill -s KILL paddock@2')
     machine.wait_until_active('paddock@2', restarts=1)
     assert machine.shows('NRestarts', 'paddock@1') == machine.shows('NRestarts', 'paddock@3') == '0'
+
+
+def test_the_subcommands_control_the_units(machine, instances):
+    machine.run('zkserver stop /etc/paddock/2/zoo.cfg')
+    assert [line.split(',')[0] for line in machine.says('runuser -u nobody /usr/sbin/zkserver list').splitlines()] == [
+        'paddock: running', 'paddock@1: running', 'paddock@2: stopped', 'paddock@3: running']
+    machine.run('zkserver start -n paddock@2 && zkserver status -n paddock@2 && zkserver log-level -n paddock@2')
+    assert machine.shows('ActiveState', 'paddock@2') == 'active'
+    for command in ('zkServer.sh restart', 'zkServer.sh stop && zkServer.sh start'):
+        before = machine.shows('MainPID')
+        machine.run(command)
+        assert machine.shows('MainPID') not in ('0', before)
+    pid = machine.shows('MainPID')
+    assert 'QuorumPeerMain' in machine.says(f'cat /proc/{pid}/cmdline')
+    assert 'sudo systemctl stop paddock' in machine.says('runuser -u nobody /usr/sbin/zkserver stop', code=1)
+    machine.write('/etc/paddock/default/java.env', 'JVMFLAGS=-Dzookeeper.4lw.commands.whitelist=ruok\n')  # not for units
+    assert 'it was not stopped' in machine.says('zkServer.sh restart', code=1)
+    assert machine.shows('MainPID') == pid
+
+
+def test_a_stopped_unit_leaves_its_configuration_to_the_scripts(machine):
+    machine.run('systemctl stop paddock && ZOO_LOG_DIR=/var/lib/paddock/default runuser -u paddock zkServer.sh start')
+    assert 'systemd' not in machine.says('zkServer.sh stop')
+    machine.run('zkserver live', code=1)
 
 
 def test_the_target_starts_and_stops_all_instances(machine, instances):

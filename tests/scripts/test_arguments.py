@@ -110,3 +110,24 @@ def test_the_toolkit_scripts_pass_their_arguments_on(home):
     assert home.call('zkCleanup', home.shown(home.root / 'data'), '-n', '3').stdout == ''
     assert 'count should be greater than or equal to 3' in home.call('zkCleanup', '-n', '2', code=1).stderr
     assert home.call('zkCleanup', code=1).stdout.startswith('Usage:\nPurgeTxnLog dataLogDir [snapDir] -n count\n')
+
+
+@everywhere
+def test_a_name_that_could_mean_two_files_changes_no_server(home, build):
+    home.configure(data='other')
+    local = (home.conf / 'zoo.cfg').rename(home.bin / 'zoo.cfg')
+    home.configure()
+    home.cwd = home.bin
+    warning = 'zoo.cfg, not ./zoo.cfg'
+    assert warning in home.server('start', 'zoo.cfg').stderr
+    for line in ('drain --force', 'undrain', 'handover', 'rebalance', 'log-level debug', 'reload', 'force-reload',
+                 'leave', 'join --first --no-start'):
+        assert "'zoo.cfg' is ambiguous" in home.without_script(*line.split(), 'zoo.cfg', code=2).stderr
+    for verb in ('ready', 'log-level'):
+        assert warning in home.without_script(verb, 'zoo.cfg').stderr
+    assert 'using ./zoo.cfg, not ' in home.server('--check', 'zoo.cfg').stderr
+    assert warning in home.server('--config', '../conf', 'undrain', 'zoo.cfg').stderr
+    if not build.is_windows:
+        local.unlink()
+        local.symlink_to(home.conf / 'zoo.cfg')
+        assert home.server('undrain', 'zoo.cfg').stderr == ''

@@ -165,7 +165,9 @@ def test_a_protection_that_the_shell_loses_ends_the_start(home, form):
     """Other settings on such a line do not."""
     home.configure()
     (home.conf / 'java.env').write_bytes((form % '-Dzookeeper.enforce.auth.enabled=true').encode())
-    assert 'the shell has not applied this line' in home.server('start', code=1).stderr
+    reason = home.failed_start().splitlines()[-1]
+    assert 'security setting enforce.auth.enabled' in reason
+    assert ('CR or CRLF' if '\r' in form else 'java.env: line 1: ') in reason
     (home.conf / 'java.env').write_bytes((form % '-Dzookeeper.snapCount=5').encode())
     assert home.server('start').stdout == STARTED
 
@@ -191,11 +193,45 @@ def test_words_after_the_configuration_are_ignored_with_a_warning(home):
     assert done.stdout == STARTED and "the arguments after 'zoo.cfg' are ignored" in done.stderr
 
 
-def test_settings_that_the_shell_cannot_read_end_the_start(home):
+@pytest.mark.parametrize('text, reason', [
+    ('fi\n', 'java.env: line 2: syntax error'), ('if true; then\r\n:\r\nfi\r\n', 'CR or CRLF'),
+    ('A=$(missing-command 2>&-)\n[ -z "$A" ] || JVMFLAGS=-Dzookeeper.enforce.auth.enabled=true\n',
+     'java.env: line 2: command not found')], ids=['syntax', 'CRLF', 'command'])
+def test_a_broken_file_blocks_only_commands_that_start_a_server(home, text, reason):
+    port = home.configure()
+    (home.conf / 'java.env').write_text(f'ZOOPIDFILE={home.base}/pid\n')
+    home.server('start')
+    (home.conf / 'java.env').write_text(f'ZOOPIDFILE={home.base}/pid\n' + text)
+    assert reason in home.server('restart', code=1).stderr.splitlines()[-1]
+    assert home.server('status').stdout == found(port) + 'Mode: standalone\n'
+    home.cli(f'127.0.0.1:{port}', 'ls', '/')
+    home.call('zkCleanup', '-n', '3')
+    assert home.server('stop').stdout == STOPPED
+    assert reason in home.failed_start().splitlines()[-1]
+    for words in (['start-foreground'], [home.conf / 'zoo.cfg']):
+        assert reason in home.server(*words, code=2).stdout
+
+
+def test_an_unreadable_file_blocks_only_commands_that_start_a_server(home):
     home.configure()
-    (home.conf / 'java.env').write_text('if true; then\nJVMFLAGS=-Dzookeeper.enforce.auth.enabled=true\n')
-    done = home.server('start', code=1)
-    assert done.stdout == '' and 'cannot be read without errors' in done.stderr
-    (home.conf / 'java.env').write_text('JVMFLAGS+=-Dzookeeper.enforce.auth.enabled=true\n')
-    done = home.run('sh', '-c', '. "$ZOOBINDIR/zkEnv.sh"; echo "$JVMFLAGS"', code=None, ZOOBINDIR=home.bin)
-    assert 'enabled=true' in done.stdout or (done.returncode == 1 and 'install bash' in done.stderr)
+    home.server('start')
+    (home.conf / 'java.env').touch(mode=0)
+    restricted = ['setpriv', '--bounding-set=-all', '--inh-caps=-all'] if os.geteuid() == 0 else []
+    for verb, code in (('restart', 1), ('status', 0), ('stop', 0), ('start', 1)):
+        assert 'java.env: Permission denied' in home.run(*restricted, home.script('zkServer'), verb, code=code).stderr
+
+
+def test_a_setting_that_needs_bash_is_not_lost_in_another_shell(home):
+    home.configure()
+    for text in ('JVMFLAGS+=-Dzookeeper.cnxTimeout=wrong\n', 'JVMFLAGS=(-Dzookeeper.cnxTimeout=wrong)\n'):
+        (home.conf / 'java.env').write_text(text)
+        done = home.run('sh', '-c', '. "$ZOOBINDIR/zkEnv.sh"; "$ZOOBINDIR/zkserver" start', code=1, ZOOBINDIR=home.bin)
+        assert 'FAILED TO START' in done.stdout
+
+
+def test_the_scripts_say_that_they_apply_the_options_of_kafka(home):
+    port = home.configure()
+    options = '-Djava.security.auth.login.config=config/jaas.conf'
+    assert 'KAFKA_OPTS applies' in home.failed_start(KAFKA_OPTS=options)
+    home.server('start')
+    assert 'KAFKA_OPTS applies' in home.cli(f'127.0.0.1:{port}', 'ls', '/', code=None, KAFKA_OPTS=options).stderr

@@ -3,6 +3,7 @@
 import os
 import shutil
 import signal
+import socket
 from pathlib import Path
 
 import pytest
@@ -12,7 +13,7 @@ from harness.network import free_port
 from harness.processes import run
 from scripts.home import mode_at
 
-TOOLS = ('sh', 'dirname', 'env', 'grep', 'mkdir', 'nohup', 'cat', 'tail', 'sleep')  # not nproc, which macOS lacks
+TOOLS = ('sh', 'dirname', 'env', 'grep', 'mkdir', 'cat', 'rm')  # not nproc, which macOS lacks
 # Packages are lines in the file `installed`; one in `unknown` cannot be installed.
 MANAGER = '''for last; do :; done
 case " $* " in *" -q "* | *" -e "* | *" list "*) exec grep -qxF -- "$last" "$HOME/installed" ;; esac
@@ -103,10 +104,21 @@ def test_it_installs_builds_with_the_given_options_and_starts_a_server(build, ow
     machine, port = Machine('brew'), free_port()
     machine.add('cmake', 'echo "cmake $*" >>"$HOME/calls"')
     machine.add('getconf', 'echo 7')
-    (machine.home / 'build').mkdir()
-    (machine.home / 'build/bin').symlink_to(build.bin)
-    pid_file = machine.home / f'.local/state/paddock/data-{port}/zookeeper_server.pid'
-    cleanup.at_end(lambda: pid_file.exists() and os.kill(int(pid_file.read_text()), signal.SIGKILL))
+    (machine.home / 'build/bin').mkdir(parents=True)
+    zkserver = shutil.copy(build.server, machine.home / 'build/bin')
+    cleanup.at_end(lambda: [os.kill(int(path.read_text()), signal.SIGKILL) for path in machine.home.rglob('*.pid')])
+    with socket.socket() as taken:  # a failed attempt must not become the default server
+        taken.bind(('127.0.0.1', 0))
+        machine.run('quickstart.sh', taken.getsockname()[1], code=1)
     assert f'serving on 127.0.0.1:{port}' in machine.run('quickstart.sh', port, '-DZK_HTTP=OFF').stdout
     assert mode_at(port) == 'standalone'
     assert machine.calls()[-2].endswith(' -DZK_HTTP=OFF') and machine.calls()[-1].endswith(' -j 7')
+    assert 'already' in machine.run('quickstart.sh', port).stdout
+    second = free_port()
+    stop_second = machine.run('quickstart.sh', second).stdout.splitlines()[-1]
+    assert 'Mode: standalone' in run(zkserver, 'status').stdout
+    assert 'standalone' in run(zkserver, 'health', code=None).stdout  # the test machine's disk may cause a warning
+    run(zkserver, 'stop')
+    assert (mode_at(port), mode_at(second)) == (None, 'standalone')
+    run(*stop_second.split())
+    assert mode_at(second) is None

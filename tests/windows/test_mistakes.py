@@ -77,7 +77,7 @@ def test_a_directory_above_bin_is_the_one_that_zookeeper_uses(home):
 
 def test_a_copied_script_runs_the_configuration_that_it_names(home, folder):
     home.configure(in_config(folder + '/one'), 'zoo1.cfg')
-    script, call = (home.path / 'bin/zkServer.cmd').read_bytes(), b'"%~dp0zkserver.exe" %*'
+    script, call = (home.path / 'bin/zkServer.cmd').read_bytes(), b'"%~dp0zkserver.exe" %ZOO_CLASS% %*'
     assert script.count(call) == 1
     copy = script.replace(call, b'set ZOOCFG=%~dp0..\\conf\\zoo1.cfg\r\n' + call)
     (home.path / 'bin/zkServer1.cmd').write_bytes(copy)

@@ -93,6 +93,8 @@ def test_quickstart_installs_packages_and_starts_a_server_that_the_printed_comma
     output = script(source, 'quickstart', port, FAILING='-Q')
     assert '--needed mingw-w64-ucrt-x86_64-gcc' in output and 'dataDir' not in output and 'relative' not in output
     assert (source / f'quickstart/{port}/data/version-2').is_dir()
+    for verb in ('status', 'health'):
+        assert 'standalone' in wine.run(source / 'build/bin/zkserver.exe', verb, cwd=source, code=None).stdout
     commands = printed_commands(source, 'quickstart', port)
     assert b'already running' in (source / 'output.txt').read_bytes()
     assert 'world' in paste(folder, commands)

@@ -9,5 +9,8 @@ ZOOBINDIR=$(CDPATH='' cd "$(dirname "$self")" && pwd) || exit 1
 # shellcheck disable=SC2034 # zkEnv.sh may run this script again, by bash
 paddock_script=$0
 . "$ZOOBINDIR/zkEnv.sh"
+case ${KAFKA_OPTS:-} in *-Djava.security.auth.login.config=* | *-Dzookeeper.*)
+    echo 'warning: KAFKA_OPTS applies to this client; unset it if it is meant for Kafka' >&2 ;;
+esac
 program=$(paddock_program zkcli) || exit 1
 exec "$program" "$@"

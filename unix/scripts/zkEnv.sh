@@ -12,16 +12,21 @@
 # and what zookeeper-env.sh and java.env in ZOOCFGDIR set.  Paths start at ZOOBINDIR.
 #
 # Those two files are written for bash, as ZooKeeper's scripts are.  A script that has put its name into
-# paddock_script is run again by bash if one of them is there.  A file that the shell cannot read ends the
-# script: the line that is lost may be the one that requires logins.
+# paddock_script is run again by bash if one of them is there.  Their errors are passed on, because a lost
+# line may be the one that requires authentication.  They affect only commands that start a server:
+#
+#   ZOO_ENV_BROKEN   why a file is unreadable or invalid; a server refuses to start
+#   ZOO_ENV_FAILED   the first line that failed; a server refuses to start if a security setting is missing
 ZOOBINDIR="${ZOOBINDIR:-/usr/bin}"
 ZOOKEEPER_PREFIX="$ZOOBINDIR/.."
 
 paddock_shift=0
+ZOO_CONFIG_OPTION= # tells zkserver of the --config that is shifted away
 if [ $# -gt 1 ] && [ "$1" = --config ]; then
     ZOOCFGDIR=$2
     case ${ZOOCFG:-} in */*) ZOOCFG= ;; esac
     paddock_shift=2
+    ZOO_CONFIG_OPTION=true
 elif [ -z "${ZOOCFGDIR:-}" ]; then
     if [ -e "$ZOOKEEPER_PREFIX/conf" ]; then
         ZOOCFGDIR=$ZOOBINDIR/../conf
@@ -50,33 +55,53 @@ if [ -n "${paddock_script:-}" ] && { [ -f "$ZOOCFGDIR/zookeeper-env.sh" ] || [ -
 fi
 [ "$paddock_shift" = 0 ] || shift 2
 
-# Is there a file $1?  Ends the script if this shell would lose some of it.  Only a trial shows that of
-# another shell than bash, which takes much of bash's syntax for commands that it does not find.
+# Prints a remark if file $1 has carriage returns, which the shell does not treat as line ends.
+paddock_line_ends() {
+    ! grep -qs "$(printf '\r')" "$1" || printf ' (the file has CR or CRLF line ends: convert them to LF)'
+}
+
+# Should file $1 be sourced?  Notes its errors.  As in ZooKeeper, bash runs the lines before a syntax error.  Other shells
+# may exit instead, and take much of bash's syntax for missing commands, so they need a trial run.
 paddock_has() {
     [ -f "$1" ] || return 1
-    ! grep -q "$(printf '\r')." "$1" || ZOO_ENV_FAILED=true # the shell does not end a line at CR
-    if paddock_is_bash; then
-        paddock_errors=$("${BASH:-bash}" +o posix -O extglob -n -- "$1" 2>&1) && return 0
-        paddock_advice='correct it'
+    paddock_is_usable=true
+    if [ ! -r "$1" ]; then
+        paddock_errors="$1: Permission denied"
+        paddock_is_usable=false
+    elif paddock_is_bash; then
+        paddock_errors=$("${BASH:-bash}" +o posix -O extglob -n -- "$1" 2>&1) && paddock_errors=
     else
         # shellcheck source=/dev/null
-        paddock_errors=$( (. "$1") 2>&1 >/dev/null </dev/null) || :
-        [ -n "$paddock_errors" ] || return 0
-        paddock_advice='correct it, or if it is written for bash, install bash and run this script with it'
+        paddock_errors=$( (. "$1"; :) 2>&1 >/dev/null </dev/null) || [ -z "$paddock_errors" ] || paddock_is_usable=false
     fi
-    printf '%s\n%s: a file of settings in %s cannot be read without errors, so nothing is run: %s\n' \
-        "$paddock_errors" "$0" "$ZOOCFGDIR" "$paddock_advice" >&2
-    exit 1
+    if [ -n "$paddock_errors" ]; then
+        # The second line of bash's message quotes the file, which may contain passwords.
+        paddock_errors=$(printf '%s\n' "$paddock_errors" | head -n 1 | tr -d '\r')$(paddock_line_ends "$1")
+        paddock_is_bash || [ ! -r "$1" ] || paddock_errors="$paddock_errors (if it is written for bash, install bash)"
+        ZOO_ENV_BROKEN=${ZOO_ENV_BROKEN:-$paddock_errors}
+        printf 'warning: settings are not applied: %s\n' "$paddock_errors" >&2
+    elif grep -q "$(printf '\r')." "$1"; then
+        ZOO_ENV_FAILED=${ZOO_ENV_FAILED:-"$1: several lines are read as one$(paddock_line_ends "$1")"}
+    fi
+    "$paddock_is_usable"
 }
 
 # These files are written for scripts that pass variables on; ours pass them on by the environment.
 # After an unknown command or a rejected `export`, the server checks that no protection is lost.  It cannot do so
 # always: a file that works may set a protection only under a condition.
+ZOO_ENV_BROKEN=
 ZOO_ENV_FAILED=
-paddock_note_error() {
-    case $1 in 126\ * | 127\ * | 1\ export\ * | 1\ declare\ *) ZOO_ENV_FAILED=true ;; esac
+paddock_note_error() { # "STATUS COMMAND" FILE LINE
+    case $1 in
+    127\ *) paddock_errors='command not found' ;;
+    126\ *) paddock_errors='command cannot be executed' ;;
+    1\ export\ * | 1\ declare\ *) paddock_errors='invalid assignment' ;;
+    *) return 0 ;;
+    esac
+    ZOO_ENV_FAILED=${ZOO_ENV_FAILED:-"$2: line $3: $paddock_errors$(paddock_line_ends "$2")"}
 }
-! paddock_is_bash || eval 'paddock_trap=$(trap -p ERR); trap "paddock_note_error \"\$? \$BASH_COMMAND\"" ERR'
+! paddock_is_bash ||
+    eval 'paddock_trap=$(trap -p ERR); trap "paddock_note_error \"\$? \$BASH_COMMAND\" \"\$BASH_SOURCE\" \$LINENO" ERR'
 set -a
 if paddock_has "$ZOOCFGDIR/zookeeper-env.sh"; then
     . "$ZOOCFGDIR/zookeeper-env.sh"
@@ -91,7 +116,7 @@ set +a
 ! paddock_is_bash || eval "${paddock_trap:-trap - ERR}"
 ZOO_LOG_DIR=${ZOO_LOG_DIR:-$ZOOKEEPER_PREFIX/logs}
 ZOO_ENV_READ=$ZOOCFGDIR # the server warns of such files elsewhere
-export ZOOBINDIR ZOOCFGDIR ZOOCFG ZOO_LOG_DIR ZOO_ENV_READ ZOO_ENV_FAILED
+export ZOOBINDIR ZOOCFGDIR ZOOCFG ZOO_LOG_DIR ZOO_ENV_READ ZOO_ENV_BROKEN ZOO_ENV_FAILED ZOO_CONFIG_OPTION
 
 # The environment has no arrays, and a file may have turned exports off.  Unset variables are exported too, so that
 # flags take effect when they are added to the end of this file, or to a script that sources it.

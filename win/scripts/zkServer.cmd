@@ -17,7 +17,10 @@ pushd "%~dp0"
 call .\zkEnv.cmd
 popd
 if "%~1"=="--config" if not defined ZOO_GIVEN set "ZOOCFG="
-"%~dp0zkserver.exe" %*
+rem Scripts for ZooKeeper find its process by this class name.
+set "ZOO_CLASS="
+if "%~1"=="" set "ZOO_CLASS=-Dsun.java.command=org.apache.zookeeper.server.quorum.QuorumPeerMain"
+"%~dp0zkserver.exe" %ZOO_CLASS% %*
 set "ZOO_EXIT=%ERRORLEVEL%"
 if "%ZOO_EXIT%"=="0" exit /b 0
 pushd "%~dp0"
