@@ -3,6 +3,7 @@
  * Invariant: a failed sync is never repeated here.  The kernel marks the pages clean when it reports the error, so
  * a second sync would report success about lost bytes. */
 #include "base/plat.h"
+#include "base/plat_identity.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -170,4 +171,27 @@ apr_status_t plat_disk_space(const char *path, int64_t *free_bytes, int64_t *tot
     *free_bytes = (int64_t)space.f_bavail * (int64_t)space.f_frsize;
     *total_bytes = (int64_t)space.f_blocks * (int64_t)space.f_frsize;
     return APR_SUCCESS;
+}
+
+apr_status_t plat_file_identify(apr_finfo_t *info, const char *path, apr_pool_t *scratch)
+{
+    return apr_stat(info, path, APR_FINFO_MIN | APR_FINFO_IDENT | APR_FINFO_NLINK, scratch);
+}
+
+apr_file_t *plat_dir_hold(const char *path, apr_pool_t *pool)
+{
+    apr_file_t *dir;
+
+    return apr_file_open(&dir, path, APR_FOPEN_READ, APR_FPROT_OS_DEFAULT, pool) == APR_SUCCESS ? dir : NULL;
+}
+
+apr_status_t plat_dir_create_file(apr_file_t **file, apr_file_t *dir, const char *name, apr_pool_t *pool)
+{
+    apr_os_file_t parent, fd;
+
+    (void)apr_os_file_get(&parent, dir);
+    fd = openat(parent, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
+    if (fd < 0)
+        return apr_get_os_error();
+    return apr_os_file_put(file, &fd, APR_FOPEN_WRITE, pool);
 }

@@ -5,6 +5,7 @@
 #include "plat_win.h"
 
 #include "base/plat.h"
+#include "base/plat_identity.h"
 
 #include <apr_portable.h>
 
@@ -145,4 +146,30 @@ apr_status_t plat_disk_space(const char *path, int64_t *free_bytes, int64_t *tot
     *free_bytes = (int64_t)available.QuadPart;
     *total_bytes = (int64_t)total.QuadPart;
     return APR_SUCCESS;
+}
+
+apr_status_t plat_file_identify(apr_finfo_t *info, const char *path, apr_pool_t *scratch)
+{
+    apr_status_t rv = apr_stat(info, path, APR_FINFO_SIZE | APR_FINFO_MTIME | APR_FINFO_CTIME, scratch);
+
+    info->device = 0;
+    info->inode = 0;
+    info->nlink = 1;
+    return rv;
+}
+
+apr_file_t *plat_dir_hold(const char *path, apr_pool_t *pool)
+{
+    (void)path;
+    (void)pool;
+    return NULL;
+}
+
+apr_status_t plat_dir_create_file(apr_file_t **file, apr_file_t *dir, const char *name, apr_pool_t *pool)
+{
+    (void)file;
+    (void)dir;
+    (void)name;
+    (void)pool;
+    return APR_ENOTIMPL;
 }

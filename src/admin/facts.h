@@ -39,6 +39,7 @@ typedef struct zk_admin_facts {
     bool is_read_only_enabled; /* readonlymode.enabled: `isro` is then always allowed */
     bool is_serving;           /* clients are served now */
     bool is_read_only;         /* clients are served in read-only mode */
+    bool is_detached;          /* the data directory was moved, deleted or replaced */
     bool is_log_stalled;       /* the disk of a standalone server hangs; zab/disk_watch.h covers members */
     const char *server_state;  /* "standalone", "leader", ... */
     const char *peer_state;    /* as zk_peer_state prints it; NULL: no member of an ensemble */

@@ -9,6 +9,7 @@
 #include "admin/metrics_mntr.h"
 #include "base/version.h"
 #include "wire/opcode.h"
+#include "wire/health.h"
 #include "zab/disk_watch.h"
 
 typedef struct dump_listing {
@@ -108,6 +109,8 @@ static void put_figures(zk_fourlw_t *fourlw, zk_buffer_t *out)
         zk_buffer_printf(out, "Lease: none\n");
     if (source->is_log_stalled || zk_disk_watch_health(zk_replica_zab(source->replica)) == ZK_DISK_HEALTH_HUNG)
         zk_buffer_printf(out, "Disk: hangs\n");
+    if (source->is_detached)
+        zk_buffer_printf(out, ZK_SRVR_DETACHED "\n");
     if (strcmp(source->server_state, "leader") != 0)
         return;
     if (source->proposals_count == 0)

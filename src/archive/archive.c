@@ -32,6 +32,7 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
+#include "store/needed.h"
 
 enum {
     LOOK_MS = 1000,
@@ -181,7 +182,9 @@ static apr_status_t save_progress(zk_archive_t *archive, apr_pool_t *scratch, zk
         return APR_SUCCESS;
     (void)plat_dir_sync(
         archive->place.folder); /* not every mounted folder can; the copies were read already */
-    rv = zk_store_archived_save(&archived, archive->options.snapshot_dir, scratch, note);
+    rv = zk_needed_verify(archive->options.needed, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_store_archived_save(&archived, archive->options.snapshot_dir, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;
     archive->place.archived = archived;
@@ -302,6 +305,8 @@ static apr_status_t one_pass(zk_archive_t *archive, bool *is_idle, apr_pool_t *s
     apr_status_t rv = list_files(&archive->options, &files, scratch, note);
 
     *is_idle = false;
+    if (rv == APR_SUCCESS)
+        rv = zk_needed_verify(archive->options.needed, note);
     if (rv != APR_SUCCESS)
         return rv;
     zk_archive_next(&archive->plan, &files, committed_zxid, plat_wall_ms(), interval_ms(archive), &step);
@@ -411,6 +416,7 @@ static void copy_options(zk_archive_t *archive, const zk_archive_options_t *opti
     apr_pool_t *pool = archive->pool;
 
     archive->options = *options;
+    zk_needed_retain(options->needed, pool);
     archive->options.dir = apr_pstrdup(pool, options->dir);
     archive->options.name = apr_pstrdup(pool, options->name);
     archive->options.snapshot_dir = apr_pstrdup(pool, options->snapshot_dir);

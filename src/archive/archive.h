@@ -18,6 +18,7 @@ typedef struct zk_archive_options {
     const char *snapshot_dir; /* of the store, as log_dir */
     const char *log_dir;
     int64_t last_zxid; /* of the data that was loaded */
+    struct zk_needed *needed; /* of the store; may be NULL */
 } zk_archive_options_t;
 
 typedef struct zk_archive_figures {

@@ -25,7 +25,8 @@
     X(ZK_E_UNSUPPORTED, 9, "not supported")                                                        \
     X(ZK_E_USAGE, 10, "wrong arguments")                                                           \
     X(ZK_E_NOT_FOUND, 11, "not there")                                                             \
-    X(ZK_E_TLS, 12, "TLS has ended the connection")
+    X(ZK_E_TLS, 12, "TLS has ended the connection")                                                \
+    X(ZK_E_DETACHED, 13, "the server no longer writes there")
 
 enum {
 #define ZK_STATUS_ENUM(name, number, text) name = APR_OS_START_USERERR + 700 + (number),

@@ -144,10 +144,12 @@ void zk_server_carry_out(zk_server_t *server)
                 zk_net_close(server->net, action->client);
             break;
         case ZK_ACTION_READ_BACKUP:
-            if (action->from < 0)
+            if (action->from < 0) {
+                zk_snapshot_thread_expect_backup(server->snapshots);
                 zk_backup_sender_ask(server->backups, action->client);
-            else
+            } else {
                 zk_backup_sender_read(server->backups, action->client, action->from);
+            }
             break;
         case ZK_ACTION_AUDIT:
             zk_audit_log_count_lost(server->audit, action->size);

@@ -352,6 +352,8 @@ void zk_source_watch_log(zk_source_t *source)
     source->durable_zxid = durable;
     source->log_waiting_ms = source->admin.mono_ms - source->log_moved_ms;
     source->admin.is_log_stalled = !source->config->distributed && source->log_waiting_ms >= LOG_STALL_MS;
+    source->admin.is_detached =
+        source->snapshots != NULL && zk_snapshot_thread_loss(source->snapshots) == ZK_FILES_DETACHED;
 }
 
 void zk_source_describe(const zk_source_t *source, char *text, size_t size)

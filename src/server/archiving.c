@@ -17,6 +17,7 @@ apr_status_t zk_server_start_archive(zk_server_t *server, zk_note_t *note)
                                     : "standalone",
         .snapshot_dir = snapshot_dir,
         .log_dir = zk_store_log_dir(server->store),
+        .needed = server->store->needed,
         .last_zxid = zk_tree_last_zxid(zk_replica_tree(server->replica))};
     char *dir = NULL;
     apr_status_t rv;

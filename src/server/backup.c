@@ -216,11 +216,14 @@ static void sending_closed(void *baton, zk_http_exchange_t *exchange)
     release_sending(baton);
 }
 
-/* Answer with the file of the snapshot of ZXID, or only its headers. */
-static apr_status_t answer_with_file(const waiting_backup_t *waiting, int64_t zxid)
+/* Answer with the file of the snapshot of REPORT, or only its headers. */
+static apr_status_t answer_with_file(const waiting_backup_t *waiting, const zk_snapshot_report_t *report)
 {
+    const int64_t zxid = report->zxid;
     http_sending_t *sending = waiting->sending;
-    const char *path = zk_snapshot_path(waiting->request.server->store, zxid, sending->pool);
+    const char *path = report->export_path[0] != '\0'
+                           ? report->export_path
+                           : zk_snapshot_path(waiting->request.server->store, zxid, sending->pool);
     apr_file_t *file = NULL;
     apr_finfo_t info;
     char text[40];
@@ -282,6 +285,7 @@ static bool begin_snapshot(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts,
     waiting->number = backup->begun + 1;
     waiting->request.next = (zk_backup_request_t *)backup->waiting;
     backup->waiting = waiting;
+    zk_snapshot_thread_expect_backup(server->snapshots);
     zk_server_step(server, &event);
     return false;
 }
@@ -311,7 +315,7 @@ void zk_backup_ended(zk_backup_t *backup, const zk_snapshot_report_t *report)
         }
         *at = (waiting_backup_t *)waiting->request.next;
         if (rv == APR_SUCCESS)
-            rv = answer_with_file(waiting, report->zxid);
+            rv = answer_with_file(waiting, report);
         if (rv != APR_SUCCESS) {
             zk_counter_add(&zk_source_facts(backup->server->source)->metrics->snapshot_error_count,
                            1);

@@ -41,6 +41,7 @@ typedef struct backup_job {
     backup_job_kind_t kind;
     file_sending_t *sending; /* NULL: a refusal */
     int64_t zxid;            /* OPEN */
+    char export_path[ZK_EXPORT_PATH_BYTES]; /* OPEN; as in zk_snapshot_report_t */
     int64_t from;            /* READ */
     zk_note_t error;
     bool is_last; /* nothing more is to be read */
@@ -87,12 +88,14 @@ static apr_status_t open_file(const zk_backup_sender_t *sender, backup_job_t *jo
 
     apr_pool_create_unmanaged_ex(&sending->pool, zk_pool_abort, NULL);
     path = zk_snapshot_path(sender->store, job->zxid, sending->pool);
+    name = strrchr(path, '/') + 1; /* snapshot.<zxid>, and what names the compression */
+    if (job->export_path[0] != '\0')
+        path = job->export_path;
     rv = zk_file_open(&sending->file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, sending->pool);
     if (rv == APR_SUCCESS)
         rv = apr_file_info_get(&info, APR_FINFO_SIZE, sending->file);
     if (rv != APR_SUCCESS)
         return zk_note(&job->error, rv, "the server cannot open '%s'", path);
-    name = strrchr(path, '/') + 1; /* snapshot.<zxid>, and what names the compression */
     extension = strchr(name + strlen("snapshot."), '.');
     sending->response.zxid = job->zxid;
     sending->response.size = info.size;
@@ -254,6 +257,7 @@ void zk_backup_sender_ended(zk_backup_sender_t *sender, const zk_snapshot_report
             backup_job_t *job = make_job(JOB_OPEN, sending);
 
             job->zxid = report->zxid;
+            memcpy(job->export_path, report->export_path, sizeof(job->export_path));
             sending->awaited = 0;
             put(sender, job);
         } else {

@@ -100,8 +100,7 @@ static apr_status_t start_threads(zk_server_t *server, zk_note_t *note)
         server->feed_archive = zk_feed_thread_create(zk_feed_archive(server->store), &server->workers);
     server->backups = zk_backup_sender_create(server->store, &server->workers);
     if (server->config->history_names_clients)
-        server->writers =
-            zk_writers_thread_create(server->replica, zk_store_snapshot_dir(server->store), &server->workers);
+        server->writers = zk_writers_thread_create(server->replica, server->store, &server->workers);
     return rv == APR_SUCCESS ? watch_certificates(server, note) : rv;
 }
 

@@ -20,6 +20,7 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
+#include "store/needed.h"
 
 enum { QUEUE_ITEMS_MAX = 8192, GROUP_RECORDS_MAX = 1000, REPORTS_MAX = 65536 };
 
@@ -181,8 +182,10 @@ static apr_status_t change_files(zk_disk_thread_t *thread, const disk_job_t *job
                                  apr_pool_t *scratch, zk_note_t *note)
 {
     apr_status_t opened;
-    apr_status_t rv;
+    apr_status_t rv = zk_needed_verify(thread->store->needed, note);
 
+    if (rv != APR_SUCCESS)
+        return rv;
     close_log(thread);
     rv = job->kind == ZK_DISK_TRUNCATED   ? zk_store_truncate(thread->store, job->zxid, scratch, note)
          : job->kind == ZK_DISK_WITHDRAWN ? zk_store_withdraw(thread->store, job->zxid, scratch, note)
@@ -226,7 +229,9 @@ static apr_status_t read_log(zk_disk_thread_t *thread, const disk_job_t *job,
     apr_status_t rv;
 
     report->link = job->link;
-    rv = zk_store_read_log(thread->store, job->zxid, take_record, &part, scratch, &report->note);
+    rv = zk_needed_verify(thread->store->needed, &report->note); /* other logs may have another history */
+    if (rv == APR_SUCCESS)
+        rv = zk_store_read_log(thread->store, job->zxid, take_record, &part, scratch, &report->note);
     zk_file_set_patience(patience);
     return rv == APR_SUCCESS && part.bytes_left < 0 && !job->is_part ? ZK_E_TOO_LARGE : rv;
 }

@@ -335,6 +335,10 @@ static void take_snapshot_report(zk_server_t *server, const zk_snapshot_report_t
         zk_info("The snapshot of zxid 0x%" PRIx64 " was broken off", (uint64_t)report->zxid);
         return;
     }
+    if (report->status == ZK_E_DETACHED && !report->is_received) {
+        zk_error("There is no snapshot of zxid 0x%" PRIx64 ": %s", (uint64_t)report->zxid, note.text);
+        return;
+    }
     zk_server_advise(server, report->status, &note);
     if (report->status != APR_SUCCESS && report->lacks_files && !report->is_received) { /* an exit would lose data */
         zk_error("The snapshot that replaces the missing data files failed, and will be retried: %s", note.text);

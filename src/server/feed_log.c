@@ -2,6 +2,7 @@
 #include "base/log.h"
 #include "server/feed_thread.h"
 #include "store/log_range.h"
+#include "store/needed.h"
 #include "store/restored.h"
 
 typedef struct log_source {
@@ -53,7 +54,8 @@ static void read_log(void *baton, const zk_changes_request_t *request, int64_t u
     if (zk_feed_is_undone(zk_store_snapshot_dir(state->store), request, batch))
         return;
     apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL);
-    if (zk_store_read_range(state->store, &range, &state->marks, &batch->oldest_zxid, scratch,
+    if (zk_needed_verify(state->store->needed, &note) != APR_SUCCESS ||
+        zk_store_read_range(state->store, &range, &state->marks, &batch->oldest_zxid, scratch,
                             &note) != APR_SUCCESS) {
         batch->zxid = -1;
         zk_info("Changes cannot be read from the log: %s", note.text);

@@ -175,7 +175,9 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
     answer->fsync_ms = readings->fsync_ms;
     answer->archive_lag_ms = readings->archive_lag_ms;
     answer->certificate_expires_s = -1;
-    if (readings->lacks_files)
+    if (readings->is_detached)
+        add(findings, ZK_HEALTH_CRITICAL, ZK_HEALTH_DETACHED_HELP, ZK_HEALTH_DETACHED);
+    else if (readings->lacks_files)
         add(findings, ZK_HEALTH_CRITICAL,
             "Do not stop the server until it has written a snapshot. See its log, and check your cleanup jobs.",
             ZK_HEALTH_FILES_LOST);
@@ -206,6 +208,7 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
     const zk_health_readings_t readings = {
         .is_disk_hung = sources->log_waiting_ms > LOG_WAIT_MS_MAX || zk_disk_watch_health(zab) == ZK_DISK_HEALTH_HUNG,
         .lacks_files = sources->lacks_files,
+        .is_detached = facts->is_detached,
         .has_failed_reload = sources->has_failed_reload,
         .unusable_setting = zk_certificates_find_unusable(sources->certificates, pool),
         .disk_free_bytes = facts->disk_free_bytes,

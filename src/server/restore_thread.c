@@ -110,12 +110,13 @@ static apr_status_t receive(zk_restore_t *restore, const char **path)
     uint8_t magic[2] = {0, 0};
     apr_off_t start = 0;
     apr_file_t *file;
-    apr_status_t rv = apr_file_open(&file, plain,
-                                    APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_CREATE |
-                                        APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY,
-                                    APR_FPROT_UREAD | APR_FPROT_UWRITE, restore->pool);
+    apr_status_t rv = zk_needed_verify(restore->server->store->needed, NULL);
 
     *path = plain;
+    if (rv == APR_SUCCESS)
+        rv = apr_file_open(&file, plain,
+                           APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE | APR_FOPEN_BINARY,
+                           APR_FPROT_UREAD | APR_FPROT_UWRITE, restore->pool);
     if (rv != APR_SUCCESS)
         return zk_note(&restore->note, rv, "cannot create '%s'", plain);
     rv = write_upload(restore, file);

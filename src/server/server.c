@@ -76,7 +76,8 @@ static void repair_files(zk_server_t *server)
 {
     zk_files_loss_t loss = zk_snapshot_thread_loss(server->snapshots);
 
-    if (loss == ZK_FILES_COMPLETE || server->mono_ms < server->next_repair_ms || zk_restore_is_freezing(server))
+    if (loss == ZK_FILES_COMPLETE || loss == ZK_FILES_DETACHED || server->mono_ms < server->next_repair_ms ||
+        zk_restore_is_freezing(server))
         return;
     server->next_repair_ms = server->mono_ms + LOOK_MS;
     if (loss == ZK_FILES_LOST_OPEN_LOG)
@@ -218,8 +219,13 @@ static void flush_connections(zk_server_t *server)
 static bool needs_last_snapshot(zk_server_t *server)
 {
     zk_note_t note;
+    zk_files_loss_t loss = zk_needed_check(server->store, server->pool, &note);
 
-    if (zk_needed_check(server->store, server->pool, &note) == ZK_FILES_COMPLETE)
+    if (loss == ZK_FILES_DETACHED) {
+        zk_error("The data directory %s. The next start serves what it finds there", note.text);
+        return false;
+    }
+    if (loss == ZK_FILES_COMPLETE)
         return !server->failed && zk_replica_saving(server->replica).is_in_progress;
     zk_error("Data files are missing: %s. The server takes a snapshot before it exits", note.text);
     return true;

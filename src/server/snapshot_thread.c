@@ -9,12 +9,14 @@
 #include <inttypes.h>
 #include <stdatomic.h>
 #include <string.h>
+#include <apr_strings.h>
 
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "server/space.h"
 #include "store/extra.h"
+#include "wire/health.h"
 
 enum {
     JOBS_MAX = 1024,
@@ -23,6 +25,8 @@ enum {
     TOUCH_MS = 600000,
     /* Between two purges while another program has a file open that is to be removed, or while a disk stays full. */
     PURGE_RETRY_MS = 10000,
+    /* How long an exported snapshot keeps its name, so that its senders can open it. */
+    EXPORT_KEEP_MS = 10000,
     /* How long a start on a full disk waits for its purge. */
     START_PURGE_MS_MAX = 20000
 };
@@ -35,6 +39,7 @@ typedef struct snapshot_job {
     uint64_t digest;
     zk_blob_t *chunk;
     bool is_received; /* JOB_BEGIN */
+    bool is_backup;   /* JOB_BEGIN */
     bool is_thorough; /* JOB_PURGE */
     int64_t size;     /* JOB_BEGIN, JOB_LOOK: bytes of that snapshot, or of the next one */
     bool may_purge;   /* JOB_LOOK */
@@ -59,13 +64,16 @@ struct zk_snapshot_thread {
     bool received; /* its chunks come from a leader, not from our own tree */
     bool is_extra;
     zk_extra_t extra;
+    bool is_backup_next;
     int under_way;
     bool stopped;
     /* snapshot thread */
     apr_pool_t *file_pool;
     zk_snapshot_writer_t *writer;
     int64_t zxid, began_ms;
-    bool is_received;
+    bool is_received, is_export;
+    apr_pool_t *exports; /* removes the exported snapshots when it is cleared */
+    int64_t exports_end_ms;
     apr_status_t status;
     zk_note_t note;
     zk_space_t spaces[2]; /* of the disks of snapshots and of logs */
@@ -81,6 +89,11 @@ struct zk_snapshot_thread {
     _Atomic(int64_t) free_bytes, full_in_ms;
 };
 
+static bool is_repairable(zk_files_loss_t loss)
+{
+    return loss == ZK_FILES_LOST || loss == ZK_FILES_LOST_OPEN_LOG;
+}
+
 static void check_files(zk_snapshot_thread_t *thread)
 {
     zk_files_loss_t loss, before;
@@ -94,9 +107,12 @@ static void check_files(zk_snapshot_thread_t *thread)
     before = (zk_files_loss_t)atomic_exchange(&thread->loss, (int)loss);
     if (loss == ZK_FILES_COMPLETE && before != ZK_FILES_COMPLETE)
         zk_info("The data files are complete again");
-    if (loss == ZK_FILES_COMPLETE || before != ZK_FILES_COMPLETE)
+    if (loss == ZK_FILES_DETACHED && before != ZK_FILES_DETACHED)
+        zk_error("The data directory %s. " ZK_HEALTH_DETACHED_HELP, note.text);
+    if (is_repairable(loss) && !is_repairable(before))
+        zk_error("Data files are missing: %s. The server takes a snapshot; do not stop it until then", note.text);
+    if (loss == before)
         return;
-    zk_error("Data files are missing: %s. The server takes a snapshot; do not stop it until then", note.text);
     news = zk_calloc(1, sizeof(*news));
     news->is_wakeup = true;
     zk_worker_reply(&thread->worker, news);
@@ -137,6 +153,13 @@ static void do_begin(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
     thread->zxid = job->zxid;
     thread->began_ms = plat_monotonic_ms();
     thread->is_received = job->is_received;
+    check_files(thread);
+    thread->is_export = job->is_backup && zk_snapshot_thread_loss(thread) == ZK_FILES_DETACHED;
+    if (thread->is_export) {
+        thread->status =
+            zk_snapshot_export(&thread->writer, thread->store, job->zxid, thread->file_pool, &thread->note);
+        return;
+    }
     thread->status = job->size > 0 ? check_room(thread, job->size) : APR_SUCCESS;
     if (thread->status == APR_SUCCESS)
         thread->status = (job->is_received ? zk_snapshot_receive : zk_snapshot_begin)(
@@ -152,6 +175,26 @@ static void do_chunk(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
     zk_worker_reply(&thread->worker, zk_calloc(1, sizeof(news_t)));
 }
 
+static apr_status_t remove_export(void *path)
+{
+    apr_pool_t *scratch;
+
+    apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL);
+    (void)apr_file_remove(path, scratch);
+    apr_pool_destroy(scratch);
+    return APR_SUCCESS;
+}
+
+static void report_export(zk_snapshot_thread_t *thread, zk_snapshot_report_t *report, const char *path)
+{
+    apr_cpystrn(report->export_path, path, sizeof(report->export_path));
+    if (thread->exports == NULL)
+        apr_pool_create_ex(&thread->exports, thread->pool, zk_pool_abort, NULL);
+    apr_pool_cleanup_register(thread->exports, apr_pstrdup(thread->exports, path), remove_export,
+                              apr_pool_cleanup_null);
+    thread->exports_end_ms = plat_monotonic_ms() + EXPORT_KEEP_MS;
+}
+
 static void do_end(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
 {
     news_t *news = zk_calloc(1, sizeof(*news));
@@ -164,6 +207,8 @@ static void do_end(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
                                             &news->report.bytes, &thread->note);
         if (thread->status == APR_SUCCESS)
             thread->writer = NULL;
+        if (thread->status == APR_SUCCESS && thread->is_export)
+            report_export(thread, &news->report, name);
     }
     news->is_report = true;
     news->report.status = thread->status;
@@ -208,7 +253,7 @@ static void report_purge(zk_snapshot_thread_t *thread, apr_status_t rv, const zk
 {
     if (plat_status_is_in_use(rv) && !thread->was_in_use)
         zk_warn("The purge is put off until another program closes a file: %s", note->text);
-    else if (rv != APR_SUCCESS && !plat_status_is_in_use(rv))
+    else if (rv != APR_SUCCESS && rv != ZK_E_DETACHED && !plat_status_is_in_use(rv))
         zk_error("Error occurred while purging: %s", note->text);
 }
 
@@ -331,6 +376,8 @@ static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
     apr_pool_t *scratch;
 
     check_files(thread);
+    if (thread->exports != NULL && plat_monotonic_ms() >= thread->exports_end_ms)
+        apr_pool_clear(thread->exports);
     if (thread->purge_retry_ms != 0 && plat_monotonic_ms() >= thread->purge_retry_ms)
         attempt_purge(thread, thread->put_off_kind);
     if (job->may_purge)
@@ -443,8 +490,14 @@ void zk_snapshot_thread_begin(zk_snapshot_thread_t *thread, int64_t zxid, int64_
     thread->active = true;
     thread->received = is_received;
     thread->is_extra = false;
-    put_job(thread,
-            (snapshot_job_t){.kind = JOB_BEGIN, .zxid = zxid, .size = size, .is_received = is_received});
+    put_job(thread, (snapshot_job_t){.kind = JOB_BEGIN, .zxid = zxid, .size = size, .is_received = is_received,
+                                     .is_backup = thread->is_backup_next && !is_received});
+    thread->is_backup_next = thread->is_backup_next && is_received;
+}
+
+void zk_snapshot_thread_expect_backup(zk_snapshot_thread_t *thread)
+{
+    thread->is_backup_next = true;
 }
 
 void zk_snapshot_thread_extra(zk_snapshot_thread_t *thread, int64_t records, int64_t bytes)

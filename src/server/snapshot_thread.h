@@ -19,6 +19,8 @@
 
 typedef struct zk_snapshot_thread zk_snapshot_thread_t;
 
+enum { ZK_EXPORT_PATH_BYTES = 1024 };
+
 typedef struct zk_snapshot_report {
     apr_status_t status;
     bool is_aborted; /* no error: zk_snapshot_thread_abort was called */
@@ -28,6 +30,7 @@ typedef struct zk_snapshot_report {
     int64_t zxid;
     int64_t took_ms;
     int64_t bytes;
+    char export_path[ZK_EXPORT_PATH_BYTES]; /* empty: the snapshot is in the data directory */
     zk_note_t note;
 } zk_snapshot_report_t;
 
@@ -40,6 +43,10 @@ apr_status_t zk_snapshot_thread_start(zk_snapshot_thread_t **thread, zk_store_t 
  * IS_RECEIVED: the chunks come from a leader.  One report follows each begin, in order. */
 void zk_snapshot_thread_begin(zk_snapshot_thread_t *thread, int64_t zxid, int64_t size,
                               bool is_received);
+
+/* A backup waits for the next snapshot of our own.  If the store is detached, that snapshot is exported to a temporary
+ * file, which is removed some seconds after its report. */
+void zk_snapshot_thread_expect_backup(zk_snapshot_thread_t *thread);
 
 /* The snapshot just begun is an extra one, RECORDS of BYTES after the last regular one (store/extra.h). */
 void zk_snapshot_thread_extra(zk_snapshot_thread_t *thread, int64_t records, int64_t bytes);

@@ -8,6 +8,7 @@
 #include "audit/writers.h"
 #include "base/log.h"
 #include "replica/writer_notes.h"
+#include "store/needed.h"
 #include "store/writers_file.h"
 
 enum { STOP_MS_MAX = 2000 };
@@ -18,6 +19,7 @@ struct zk_writers_thread {
     atomic_bool has_job;  /* that the thread has not taken */
     bool has_failed;      /* to start it */
     const char *dir;
+    zk_needed_t *needed;
     apr_pool_t *pool; /* the thread's, once it runs */
 };
 
@@ -39,7 +41,9 @@ static void run(void *baton)
         apr_status_t rv;
 
         atomic_store(&thread->has_job, false);
-        rv = zk_writers_file_append(thread->dir, content(lines), ZK_WRITERS_GENERATION_BYTES, scratch, &note);
+        rv = zk_needed_verify(thread->needed, &note);
+        if (rv == APR_SUCCESS)
+            rv = zk_writers_file_append(thread->dir, content(lines), ZK_WRITERS_GENERATION_BYTES, scratch, &note);
         if (rv != APR_SUCCESS && !is_failing)
             zk_warn("History will not name the clients of some changes: %s", note.text);
         is_failing = rv != APR_SUCCESS;
@@ -49,8 +53,9 @@ static void run(void *baton)
     }
 }
 
-zk_writers_thread_t *zk_writers_thread_create(zk_replica_t *replica, const char *dir, zk_workers_t *workers)
+zk_writers_thread_t *zk_writers_thread_create(zk_replica_t *replica, const zk_store_t *store, zk_workers_t *workers)
 {
+    const char *dir = zk_store_snapshot_dir(store);
     zk_writers_thread_t *thread = zk_calloc(1, sizeof(*thread));
     const zk_worker_options_t options = {.name = "zk-writers",
                                          .jobs_max = 2, /* one more for the stop */
@@ -63,6 +68,8 @@ zk_writers_thread_t *zk_writers_thread_create(zk_replica_t *replica, const char 
 
     apr_pool_create_unmanaged_ex(&thread->pool, zk_pool_abort, NULL);
     thread->dir = apr_pstrdup(thread->pool, dir);
+    thread->needed = store->needed;
+    zk_needed_retain(thread->needed, thread->pool);
     if (zk_writers_file_read(&lines, dir, ZK_WRITERS_GENERATION_BYTES, thread->pool, &note) != APR_SUCCESS)
         zk_warn("History will not name the clients of earlier changes: %s", note.text);
     zk_writer_notes_start(replica, content(&lines));

@@ -6,11 +6,12 @@
 
 #include "replica/replica.h"
 #include "server/worker.h"
+#include "store/store.h"
 
 typedef struct zk_writers_thread zk_writers_thread_t;
 
-/* Have REPLICA take notes, beginning with those in the folder DIR; they are saved by one of WORKERS. */
-zk_writers_thread_t *zk_writers_thread_create(zk_replica_t *replica, const char *dir, zk_workers_t *workers);
+/* Have REPLICA take notes, beginning with those in the folder STORE; they are saved by one of WORKERS. */
+zk_writers_thread_t *zk_writers_thread_create(zk_replica_t *replica, const zk_store_t *store, zk_workers_t *workers);
 
 /* Pass the new notes to the thread, once per pass of the server's loop. */
 void zk_writers_thread_flush(zk_writers_thread_t *thread);

@@ -63,6 +63,15 @@ static apr_status_t put_aside(const zk_store_t *store, const char *dir, const zk
     return APR_SUCCESS;
 }
 
+void zk_store_supersede_log(const zk_store_t *store, const zk_data_file_t *log, apr_pool_t *scratch)
+{
+    zk_note_t note;
+
+    if (put_aside(store, store->log_dir, log, ZK_STORE_SUPERSEDED, scratch, &note) != APR_SUCCESS)
+        zk_warn("Remove the truncated log before the next start: %s", note.text);
+    (void)zk_disk_sync_dir(store->log_dir, store->faults);
+}
+
 /* Put the files of KIND in DIR up to ZXID_MAX aside, then sync DIR.  The oldest go first: logs
  * without their beginning are not taken for a history. */
 static apr_status_t put_kind_aside(const zk_store_t *store, const char *dir, const char *kind,

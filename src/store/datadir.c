@@ -293,17 +293,6 @@ static apr_status_t ensure_directory(const char *dir, const char *parent, const 
     return APR_SUCCESS;
 }
 
-void zk_store_recreate_directories(const zk_store_t *store, apr_pool_t *scratch)
-{
-    const char *dirs[2] = {store->snapshot_dir, store->log_dir};
-    const char *parents[2] = {store->options.data_dir, store->log_parent};
-    apr_finfo_t info;
-
-    for (size_t i = 0; i < 2; i++)
-        if (apr_stat(&info, parents[i], APR_FINFO_TYPE, scratch) == APR_SUCCESS)
-            (void)ensure_directory(dirs[i], parents[i], dirs[1 - i], store->options.autocreate_dirs, scratch, NULL);
-}
-
 /* Write which process holds the lock, for the message to the next server, and where it keeps its
  * logs, for a start that finds none (lost_logs.c).  On Windows a locked file cannot be read, so
  * this is a separate file. */
@@ -399,6 +388,16 @@ static apr_status_t take_lock(const char *dir, const char *logs, apr_pool_t *poo
     return APR_SUCCESS;
 }
 
+apr_status_t zk_store_lock_again(const zk_store_t *store, bool is_log_dir, apr_pool_t *pool)
+{
+    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
+    apr_status_t rv = take_lock(is_log_dir ? store->log_dir : store->snapshot_dir,
+                                store->separate && !is_log_dir ? store->log_dir : ".", pool, NULL);
+
+    zk_file_set_patience(patience);
+    return rv;
+}
+
 /* Remove unfinished snapshots of the last process; nothing depends on them. */
 static void remove_temporaries(const char *dir, apr_pool_t *scratch)
 {
@@ -438,8 +437,6 @@ apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options
     }
     if (rv == APR_SUCCESS)
         rv = apr_thread_mutex_create(&made->files, APR_THREAD_MUTEX_DEFAULT, own);
-    if (rv == APR_SUCCESS)
-        rv = zk_needed_create(made, own);
     made->part_marks = apr_pcalloc(own, sizeof(zk_log_marks_t));
     if (rv == APR_SUCCESS)
         rv = take_lock(made->snapshot_dir, made->separate ? made->log_dir : ".", own, note);
@@ -447,6 +444,8 @@ apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options
         rv = zk_store_marker_set(made, ZK_STORE_NO_VOTE, scratch, note);
     if (rv == APR_SUCCESS && made->separate)
         rv = take_lock(made->log_dir, ".", own, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_needed_create(made, own);
     if (rv == APR_SUCCESS)
         rv = zk_store_part_with_old_logs(made, true, scratch, note);
     if (rv != APR_SUCCESS) {

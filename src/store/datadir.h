@@ -128,8 +128,11 @@ apr_status_t zk_store_finish_install(zk_store_t *store, apr_pool_t *scratch, zk_
  * the logs of its snapshots were written to. */
 apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
 
-/* Create a version-2 that was deleted while the server runs, as a start does, but only if its parent exists. */
-void zk_store_recreate_directories(const zk_store_t *store, apr_pool_t *scratch);
+/* Replace the deleted lock file of the snapshot directory or the separate log directory; it is held by POOL. */
+apr_status_t zk_store_lock_again(const zk_store_t *store, bool is_log_dir, apr_pool_t *pool);
+
+/* Rename LOG, whose records a durable snapshot has, so that no start reads it.  A failure is logged. */
+void zk_store_supersede_log(const zk_store_t *store, const zk_data_file_t *log, apr_pool_t *scratch);
 
 /* Create a marker durably: an empty file NAME in the snapshot directory. */
 apr_status_t zk_store_marker_set(const zk_store_t *store, const char *name, apr_pool_t *scratch,

@@ -24,6 +24,7 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
+#include "store/needed.h"
 
 enum { FILE_BYTES_MAX = 64 };
 
@@ -134,8 +135,10 @@ apr_status_t zk_epoch_save(const zk_store_t *store, const char *name, int64_t ep
     const char *text = apr_psprintf(scratch, "%" APR_INT64_T_FMT, epoch);
     apr_file_t *file = NULL;
     apr_status_t closed;
-    apr_status_t rv;
+    apr_status_t rv = zk_needed_verify(store->needed, note);
 
+    if (rv != APR_SUCCESS)
+        return rv;
     rv = zk_disk_open(&file, temp, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE,
                       store->faults, scratch);
     if (rv == APR_SUCCESS)

@@ -16,6 +16,7 @@
 #include <apr_strings.h>
 
 #include "base/file.h"
+#include "store/needed.h"
 #include "store/txnlog_read.h"
 
 #define KIND "paddock.extra"
@@ -48,6 +49,8 @@ void zk_extra_mark(const zk_store_t *store, int64_t zxid, const zk_extra_t *extr
     const char *path = path_of(store->snapshot_dir, zxid, scratch);
     const char *text;
 
+    if (zk_needed_verify(store->needed, NULL) != APR_SUCCESS)
+        return;
     if (extra == NULL) {
         (void)apr_file_remove(path, scratch);
         return;

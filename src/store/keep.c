@@ -21,6 +21,7 @@
 
 #include "base/file.h"
 #include "base/plat.h"
+#include "store/needed.h"
 
 /* More than three times the interval between two calls of zk_store_keep_touch. */
 #define OTHERS_MS (INT64_C(3600) * 1000)
@@ -140,7 +141,8 @@ apr_status_t zk_store_keep(zk_store_t *store, bool purges, int64_t now_ms, zk_st
 
 void zk_store_keep_touch(const zk_store_t *store, apr_pool_t *scratch)
 {
-    (void)apr_file_mtime_set(path_of(store, scratch), apr_time_now(), scratch);
+    if (zk_needed_verify(store->needed, NULL) == APR_SUCCESS)
+        (void)apr_file_mtime_set(path_of(store, scratch), apr_time_now(), scratch);
 }
 
 int64_t zk_store_kept_zxid(const zk_store_t *store, int64_t now_ms)

@@ -12,6 +12,7 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "store/datadir.h"
+#include "store/needed.h"
 
 #define FILE_NAME "paddock.zxid"
 
@@ -25,8 +26,10 @@ void zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch
     const char *text = apr_psprintf(scratch, "%" APR_INT64_T_FMT "\n", (apr_int64_t)zxid);
     const char *path = path_of(store, scratch);
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
-    apr_status_t rv = zk_file_write(path, zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, scratch, NULL);
+    apr_status_t rv = zk_needed_verify(store->needed, NULL);
 
+    if (rv == APR_SUCCESS)
+        rv = zk_file_write(path, zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, scratch, NULL);
     if (APR_STATUS_IS_EACCES(rv)) /* left by another account, so replace it */
         (void)zk_file_write(path, zk_str(text), ZK_FILE_UNSYNCED, scratch, NULL);
     zk_file_set_patience(patience);

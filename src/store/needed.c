@@ -1,7 +1,13 @@
-/* needed.c -- tracks the files that the next start needs, and notices when another program removes one.
+/* needed.c -- tracks the directories and files that the next start needs, and notices when they are removed.
  *
  * Names alone do not show a missing log, and reading the logs each second would cost too much.  So the store records
  * the snapshot that it loaded or wrote last, and each log with a later record.  A check is one stat for each of them.
+ *
+ * A server writes only into the directory that it opened.  A cleanup job and a restore both remove files, but a new
+ * snapshot would undo the restore.  The store is therefore detached from its paths while
+ *   - a path leads to another directory, or to none; or
+ *   - needed files are lost, and so are the directory's lock file and current log; or
+ *   - needed files are lost with the current log, and another program has put a snapshot there.
  *
  * The disk thread takes the mutex when it opens or closes a log, so nobody holds it during a system call. */
 #include "store/needed.h"
@@ -9,26 +15,108 @@
 #include <string.h>
 
 #include <apr_file_io.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
+
+#include "base/plat.h"
+#include "base/plat_identity.h"
+#include "base/plat_sync.h"
+
+/* The lock file stays this young, so that a cleanup job that selects by age spares it. */
+enum { LOCK_AGE_SECONDS_MAX = 60 };
+
+typedef struct file_identity {
+    bool is_known;
+    apr_dev_t device;
+    apr_ino_t inode;
+} file_identity_t;
+
+typedef enum file_state { STATE_IN_PLACE, STATE_TRUNCATED, STATE_GONE } file_state_t;
 
 typedef struct needed_file {
     char *path;   /* owned */
     int64_t zxid; /* of its last transaction */
     int64_t bytes;
+    file_identity_t identity; /* known for a log that this process has created */
+    file_state_t state;       /* as zk_needed_inspect_log found it */
 } needed_file_t;
 
+typedef struct opened_dir {
+    const char *path, *lock_path;
+    apr_file_t *handle; /* may be NULL */
+    file_identity_t identity, lock;
+    bool lacked_lock; /* at the last check */
+} opened_dir_t;
+
 struct zk_needed {
+    apr_pool_t *pool; /* has this struct */
+    atomic_int references;
     apr_thread_mutex_t *mutex;
+    opened_dir_t dirs[2]; /* the first has the snapshots, the last has the logs */
+    size_t dirs_count;
     needed_file_t snapshot; /* path NULL: there is none */
     needed_file_t *logs;
     size_t logs_count;
+    apr_time_t known_until; /* a snapshot file with a later ctime comes from another program */
+    atomic_bool has_foreign_snapshot;
 };
+
+/* ---- single files ---- */
+
+static apr_pool_t *create_pool(void)
+{
+    apr_pool_t *pool;
+
+    apr_pool_create_unmanaged_ex(&pool, zk_pool_abort, NULL);
+    return pool;
+}
+
+static file_identity_t identify(const char *path)
+{
+    apr_pool_t *scratch = create_pool();
+    file_identity_t identity = {.is_known = false};
+    apr_finfo_t info;
+
+    if (plat_file_identify(&info, path, scratch) == APR_SUCCESS)
+        identity = (file_identity_t){true, info.device, info.inode};
+    apr_pool_destroy(scratch);
+    return identity;
+}
+
+/* Is the file of IDENTITY at PATH, with at least BYTES?  One whose state cannot be read is not known to be lost. */
+static file_state_t inspect(const char *path, file_identity_t identity, int64_t bytes, apr_pool_t *scratch)
+{
+    apr_finfo_t info;
+    apr_status_t rv = plat_file_identify(&info, path, scratch);
+
+    if (rv != APR_SUCCESS)
+        return APR_STATUS_IS_ENOENT(rv) || APR_STATUS_IS_ENOTDIR(rv) ? STATE_GONE : STATE_IN_PLACE;
+    if (identity.is_known && (info.device != identity.device || info.inode != identity.inode))
+        return STATE_GONE;
+    return info.size < bytes ? STATE_TRUNCATED : STATE_IN_PLACE;
+}
+
+static bool is_at(const char *path, file_identity_t identity, apr_pool_t *scratch)
+{
+    return inspect(path, identity, 0, scratch) == STATE_IN_PLACE;
+}
+
+/* A copy can stand in for a closed file, but not for the open log. */
+static file_state_t state_of(const needed_file_t *file, apr_pool_t *scratch)
+{
+    file_identity_t identity = file->identity;
+
+    identity.is_known = identity.is_known && file->zxid == ZK_NEEDED_OPEN;
+    return file->state != STATE_IN_PLACE ? file->state : inspect(file->path, identity, file->bytes, scratch);
+}
+
+/* ---- the list ---- */
 
 static needed_file_t make_file(const char *path, int64_t zxid, int64_t bytes)
 {
     size_t size = strlen(path) + 1;
 
-    return (needed_file_t){memcpy(zk_malloc(size), path, size), zxid, bytes};
+    return (needed_file_t){.path = memcpy(zk_malloc(size), path, size), .zxid = zxid, .bytes = bytes};
 }
 
 /* Drop the logs that have no record above ZXID. */
@@ -52,16 +140,49 @@ static apr_status_t clear(void *baton)
     zk_free(needed->logs);
     zk_free(needed->snapshot.path);
     needed->logs = NULL;
-    needed->snapshot = (needed_file_t){NULL, -1, 0};
+    needed->snapshot = (needed_file_t){.zxid = -1};
     return APR_SUCCESS;
+}
+
+static apr_status_t release(void *baton)
+{
+    zk_needed_t *needed = baton;
+
+    if (atomic_fetch_sub(&needed->references, 1) == 1)
+        apr_pool_destroy(needed->pool);
+    return APR_SUCCESS;
+}
+
+void zk_needed_retain(zk_needed_t *needed, apr_pool_t *pool)
+{
+    if (needed == NULL)
+        return;
+    atomic_fetch_add(&needed->references, 1);
+    apr_pool_cleanup_register(pool, needed, release, apr_pool_cleanup_null);
 }
 
 apr_status_t zk_needed_create(zk_store_t *store, apr_pool_t *pool)
 {
-    store->needed = apr_pcalloc(pool, sizeof(*store->needed));
-    store->needed->snapshot.zxid = -1;
-    apr_pool_cleanup_register(pool, store->needed, clear, apr_pool_cleanup_null);
-    return apr_thread_mutex_create(&store->needed->mutex, APR_THREAD_MUTEX_DEFAULT, pool);
+    apr_pool_t *own = create_pool();
+    zk_needed_t *needed = apr_pcalloc(own, sizeof(*needed));
+
+    needed->pool = own;
+    needed->snapshot.zxid = -1;
+    needed->known_until = apr_time_now();
+    needed->dirs_count = store->separate ? 2 : 1;
+    for (size_t i = 0; i < needed->dirs_count; i++) {
+        opened_dir_t *dir = &needed->dirs[i];
+
+        dir->path = apr_pstrdup(own, i == 0 ? store->snapshot_dir : store->log_dir);
+        dir->lock_path = apr_pstrcat(own, dir->path, "/" ZK_STORE_LOCK_NAME, NULL);
+        dir->handle = plat_dir_hold(dir->path, own);
+        dir->identity = identify(dir->path);
+        dir->lock = identify(dir->lock_path);
+    }
+    apr_pool_cleanup_register(own, needed, clear, apr_pool_cleanup_null);
+    zk_needed_retain(needed, pool);
+    store->needed = needed;
+    return apr_thread_mutex_create(&needed->mutex, APR_THREAD_MUTEX_DEFAULT, own);
 }
 
 static struct zk_needed *lock(const zk_store_t *store)
@@ -87,27 +208,119 @@ void zk_needed_forget(const zk_store_t *store)
     unlock(needed);
 }
 
+/* A copy of what is tracked, for use without the mutex. */
+typedef struct needed_view {
+    opened_dir_t dirs[2];
+    size_t dirs_count;
+    needed_file_t *files; /* the current log is the last one */
+    size_t count;
+    apr_time_t known_until;
+} needed_view_t;
+
+static needed_view_t copy_view(zk_needed_t *needed, apr_pool_t *pool)
+{
+    needed_view_t view = {.dirs_count = needed->dirs_count};
+
+    (void)apr_thread_mutex_lock(needed->mutex);
+    memcpy(view.dirs, needed->dirs, sizeof(view.dirs));
+    view.known_until = needed->known_until;
+    view.files = apr_palloc(pool, (needed->logs_count + 1) * sizeof(*view.files));
+    if (needed->snapshot.path != NULL)
+        view.files[view.count++] = needed->snapshot;
+    for (size_t i = 0; i < needed->logs_count; i++)
+        view.files[view.count++] = needed->logs[i];
+    for (size_t i = 0; i < view.count; i++)
+        view.files[i].path = apr_pstrdup(pool, view.files[i].path);
+    unlock(needed);
+    return view;
+}
+
+static void advance_known(const zk_store_t *store, apr_time_t time)
+{
+    zk_needed_t *needed = lock(store);
+
+    if (time > needed->known_until)
+        needed->known_until = time;
+    unlock(needed);
+}
+
+/* A start reads the log in which its snapshot of ZXID lies, and would reject a truncated one as damaged. */
+static void supersede_truncated(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch)
+{
+    const needed_view_t view = copy_view(store->needed, scratch);
+
+    for (const needed_file_t *file = view.files; file < view.files + view.count; file++) {
+        const zk_data_file_t log = {.name = apr_filepath_name_get(file->path), .path = file->path};
+
+        if (file->zxid <= zxid && strncmp(log.name, "log", 3) == 0 && state_of(file, scratch) == STATE_TRUNCATED)
+            zk_store_supersede_log(store, &log, scratch);
+    }
+}
+
 void zk_needed_set_snapshot(const zk_store_t *store, const char *path, int64_t zxid, int64_t bytes)
 {
-    struct zk_needed *needed = lock(store);
+    zk_needed_t *needed;
+    apr_pool_t *scratch;
+    apr_finfo_t info;
 
-    if (needed == NULL)
+    if (store->needed == NULL)
         return;
+    scratch = create_pool();
+    supersede_truncated(store, zxid, scratch);
+    if (plat_file_identify(&info, path, scratch) == APR_SUCCESS)
+        advance_known(store, info.ctime);
+    apr_pool_destroy(scratch);
+    needed = lock(store);
     zk_free(needed->snapshot.path);
     needed->snapshot = make_file(path, zxid, bytes);
     unlock(needed);
 }
 
+static needed_file_t *newest_log(const zk_needed_t *needed)
+{
+    return needed->logs_count > 0 ? &needed->logs[needed->logs_count - 1] : NULL;
+}
+
 void zk_needed_add_log(const zk_store_t *store, const char *path, int64_t last_zxid, int64_t bytes)
 {
-    struct zk_needed *needed = lock(store);
+    const file_identity_t identity = last_zxid == ZK_NEEDED_OPEN ? identify(path) : (file_identity_t){0};
+    zk_needed_t *needed = lock(store);
+    needed_file_t *log;
 
     if (needed == NULL)
         return;
-    if (needed->logs_count > 0 && strcmp(needed->logs[needed->logs_count - 1].path, path) == 0)
-        zk_free(needed->logs[--needed->logs_count].path);
-    needed->logs = zk_realloc(needed->logs, (needed->logs_count + 1) * sizeof(*needed->logs));
-    needed->logs[needed->logs_count++] = make_file(path, last_zxid, bytes);
+    log = newest_log(needed);
+    if (log == NULL || strcmp(log->path, path) != 0) {
+        needed->logs = zk_realloc(needed->logs, (needed->logs_count + 1) * sizeof(*needed->logs));
+        log = &needed->logs[needed->logs_count++];
+        *log = make_file(path, last_zxid, bytes);
+    }
+    if (!log->identity.is_known)
+        log->identity = identity;
+    log->zxid = last_zxid;
+    log->bytes = bytes;
+    unlock(needed);
+}
+
+void zk_needed_inspect_log(const zk_store_t *store)
+{
+    zk_needed_t *needed = lock(store);
+    needed_file_t log = {.zxid = -1};
+    apr_pool_t *scratch;
+
+    if (needed == NULL)
+        return;
+    if (needed->logs_count > 0)
+        log = *newest_log(needed); /* no snapshot drops an open log, so its path stays valid */
+    unlock(needed);
+    if (log.zxid != ZK_NEEDED_OPEN)
+        return;
+    scratch = create_pool();
+    log.state = state_of(&log, scratch);
+    apr_pool_destroy(scratch);
+    needed = lock(store);
+    if (needed->logs_count > 0)
+        newest_log(needed)->state = log.state;
     unlock(needed);
 }
 
@@ -121,7 +334,8 @@ void zk_needed_cut(const zk_store_t *store, int64_t zxid, const char *path, int6
         needed_file_t *last = &needed->logs[needed->logs_count - 1];
 
         if (path != NULL && strcmp(last->path, path) == 0) {
-            *last = (needed_file_t){last->path, zxid, bytes};
+            last->zxid = zxid;
+            last->bytes = bytes;
         } else {
             zk_free(last->path);
             needed->logs_count--;
@@ -132,51 +346,147 @@ void zk_needed_cut(const zk_store_t *store, int64_t zxid, const char *path, int6
 
 /* ---- the check ---- */
 
-/* A copy in POOL of the files, with the open log last. */
-static needed_file_t *copy_files(const zk_store_t *store, size_t *count, apr_pool_t *pool)
+/* The newest needed file that is lost, or NULL. */
+static const needed_file_t *find_lost(const needed_view_t *view, apr_pool_t *scratch)
 {
-    struct zk_needed *needed = lock(store);
-    needed_file_t *files;
-
-    *count = 0;
-    if (needed == NULL)
-        return NULL;
-    files = apr_palloc(pool, (needed->logs_count + 1) * sizeof(*files));
-    if (needed->snapshot.path != NULL)
-        files[(*count)++] = needed->snapshot;
-    for (size_t i = 0; i < needed->logs_count; i++)
-        files[(*count)++] = needed->logs[i];
-    for (size_t i = 0; i < *count; i++)
-        files[i].path = apr_pstrdup(pool, files[i].path);
-    unlock(needed);
-    return files;
+    for (size_t i = view->count; i > 0; i--)
+        if (state_of(&view->files[i - 1], scratch) != STATE_IN_PLACE)
+            return &view->files[i - 1];
+    return NULL;
 }
 
-/* A file whose state cannot be read is not known to be lost. */
-static bool is_lost(const needed_file_t *file, apr_pool_t *scratch)
+static bool has_current_log(const needed_view_t *view, apr_pool_t *scratch)
 {
-    apr_finfo_t info;
-    apr_status_t rv = apr_stat(&info, file->path, APR_FINFO_SIZE, scratch);
+    const needed_file_t *log = view->count > 0 ? &view->files[view->count - 1] : NULL;
 
-    return rv == APR_SUCCESS ? info.size < file->bytes : APR_STATUS_IS_ENOENT(rv);
+    return log != NULL && log->identity.is_known && log->state != STATE_GONE &&
+           is_at(log->path, log->identity, scratch);
+}
+
+/* Does the path of directory INDEX still lead to the directory that was opened, with its content? */
+static bool is_attached(const needed_view_t *view, size_t index, apr_pool_t *scratch)
+{
+    const opened_dir_t *dir = &view->dirs[index];
+
+    return is_at(dir->path, dir->identity, scratch) &&
+           (is_at(dir->lock_path, dir->lock, scratch) ||
+            (index == view->dirs_count - 1 && has_current_log(view, scratch)) || find_lost(view, scratch) == NULL);
+}
+
+apr_status_t zk_needed_verify(zk_needed_t *needed, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+    apr_pool_t *scratch;
+    needed_view_t view;
+
+    if (needed == NULL)
+        return APR_SUCCESS;
+    scratch = create_pool();
+    view = copy_view(needed, scratch);
+    for (size_t i = 0; rv == APR_SUCCESS && i < view.dirs_count; i++)
+        if (atomic_load(&needed->has_foreign_snapshot) || !is_attached(&view, i, scratch))
+            rv = zk_note(note, ZK_E_DETACHED, "'%s' was moved, deleted or replaced", view.dirs[i].path);
+    apr_pool_destroy(scratch);
+    return rv;
+}
+
+apr_status_t zk_needed_create_log(apr_file_t **file, const zk_store_t *store, const char *name, apr_pool_t *pool)
+{
+    const needed_view_t view = copy_view(store->needed, pool);
+    const opened_dir_t *dir = &view.dirs[view.dirs_count - 1];
+
+    if (!is_at(dir->path, dir->identity, pool))
+        return dir->handle != NULL ? plat_dir_create_file(file, dir->handle, name, pool) : APR_ENOENT;
+    if (!store->separate || !is_attached(&view, 1, pool))
+        return APR_ENOENT;
+    return dir->handle != NULL ? plat_dir_create_file(file, dir->handle, name, pool)
+                               : zk_disk_open(file, apr_pstrcat(pool, dir->path, "/", name, NULL),
+                                              APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL, NULL, pool);
+}
+
+apr_status_t zk_needed_sync_log_dir(const zk_store_t *store, apr_pool_t *scratch)
+{
+    const needed_view_t view = copy_view(store->needed, scratch);
+    apr_file_t *handle = view.dirs[view.dirs_count - 1].handle;
+    apr_status_t rv = handle != NULL ? plat_file_sync(handle) : plat_dir_sync(store->log_dir);
+
+    /* The directory was deleted, or its file system does not sync directories. */
+    return APR_STATUS_IS_ENOENT(rv) || APR_STATUS_IS_EINVAL(rv) ? APR_SUCCESS : rv;
+}
+
+/* Has a snapshot appeared since the files were last complete? */
+static bool find_foreign_snapshot(const zk_store_t *store, const needed_view_t *view, apr_pool_t *scratch)
+{
+    const zk_data_file_t *files;
+    size_t count = 0;
+    apr_finfo_t info;
+
+    (void)zk_store_files_list(store, &files, &count, "snapshot", scratch, NULL);
+    for (size_t i = 0; i < count; i++) {
+        /* Cleanup and backup jobs that compress, empty or link files also change the ctime. */
+        bool was_compressed = files[i].parts > 2 && store->options.snapshot_compression == ZK_COMPRESSION_NONE;
+
+        if (!was_compressed && plat_file_identify(&info, files[i].path, scratch) == APR_SUCCESS && info.size > 0 &&
+            info.nlink == 1 && info.ctime > view->known_until)
+            return true;
+    }
+    return false;
+}
+
+/* Keep the lock file of DIR young, or replace it.  That waits for the second check, because `rm -r` may be running. */
+static void renew_lock(zk_store_t *store, size_t index, opened_dir_t dir, apr_pool_t *scratch)
+{
+    bool lacks_lock = !is_at(dir.lock_path, dir.lock, scratch);
+    apr_time_t now = apr_time_now();
+    zk_needed_t *needed;
+    apr_finfo_t info;
+    apr_pool_t *pool;
+
+    if (!lacks_lock && plat_file_identify(&info, dir.lock_path, scratch) == APR_SUCCESS &&
+        info.mtime < now - apr_time_from_sec(LOCK_AGE_SECONDS_MAX))
+        (void)apr_file_mtime_set(dir.lock_path, now, scratch);
+    if (lacks_lock && dir.lacked_lock) {
+        apr_pool_create(&pool, store->needed->pool);
+        lacks_lock = zk_store_lock_again(store, index > 0, pool) != APR_SUCCESS;
+        if (lacks_lock)
+            apr_pool_destroy(pool);
+        else
+            dir.lock = identify(dir.lock_path);
+    }
+    dir.lacked_lock = lacks_lock;
+    needed = lock(store);
+    needed->dirs[index] = dir;
+    unlock(needed);
+}
+
+static zk_files_loss_t check(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
+{
+    const apr_time_t began = apr_time_now();
+    const needed_view_t view = copy_view(store->needed, scratch);
+    const needed_file_t *lost = find_lost(&view, scratch);
+
+    atomic_store(&store->needed->has_foreign_snapshot,
+                 lost != NULL && !has_current_log(&view, scratch) && find_foreign_snapshot(store, &view, scratch));
+    if (zk_needed_verify(store->needed, note) != APR_SUCCESS)
+        return ZK_FILES_DETACHED;
+    if (lost != NULL) {
+        zk_note(note, APR_SUCCESS, "'%s' was deleted or truncated", lost->path);
+        return lost->zxid == ZK_NEEDED_OPEN ? ZK_FILES_LOST_OPEN_LOG : ZK_FILES_LOST;
+    }
+    advance_known(store, began);
+    for (size_t i = 0; i < view.dirs_count; i++)
+        renew_lock(store, i, view.dirs[i], scratch);
+    return ZK_FILES_COMPLETE;
 }
 
 zk_files_loss_t zk_needed_check(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
-    zk_files_loss_t loss = ZK_FILES_COMPLETE;
-    const needed_file_t *files;
-    size_t count;
+    zk_files_loss_t loss;
 
+    if (store->needed == NULL)
+        return ZK_FILES_COMPLETE;
     zk_store_hold_files(store); /* not during a truncation or an install */
-    files = copy_files(store, &count, scratch);
-    for (size_t i = 0; i < count; i++) {
-        if (!is_lost(&files[i], scratch))
-            continue;
-        loss = files[i].zxid == ZK_NEEDED_OPEN ? ZK_FILES_LOST_OPEN_LOG : ZK_FILES_LOST;
-        zk_note(note, APR_SUCCESS, "'%s' was deleted or truncated", files[i].path);
-    }
-    if (loss != ZK_FILES_COMPLETE)
-        zk_store_recreate_directories(store, scratch);
+    loss = check(store, scratch, note);
     zk_store_let_files_go(store);
     return loss;
 }

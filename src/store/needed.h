@@ -1,4 +1,4 @@
-/* needed.h -- tracks the files that the next start needs, and notices when another program removes one. */
+/* needed.h -- tracks the directories and files that the next start needs, and notices when they are removed. */
 #ifndef ZK_STORE_NEEDED_H
 #define ZK_STORE_NEEDED_H
 
@@ -6,23 +6,40 @@
 
 typedef enum zk_files_loss {
     ZK_FILES_COMPLETE,
-    ZK_FILES_LOST,         /* a snapshot replaces them */
-    ZK_FILES_LOST_OPEN_LOG /* also the log that is being written: it has to be rolled too */
+    ZK_FILES_LOST,          /* a snapshot replaces them */
+    ZK_FILES_LOST_OPEN_LOG, /* also the log that is being written: it has to be rolled too */
+    ZK_FILES_DETACHED       /* a directory was moved, deleted or replaced: nothing may be written at its path */
 } zk_files_loss_t;
 
-/* Check that the newest snapshot and the logs after it exist and were not shortened; NOTE names a file that is lost.
- * From any thread.  After a loss, a missing version-2 is created again. */
+typedef struct zk_needed zk_needed_t;
+
+/* Check the directories, the newest snapshot and the logs after it; NOTE names what is lost.  Also renews the lock
+ * files.  Call it about once a second, from the thread that writes snapshots. */
 zk_files_loss_t zk_needed_check(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
+
+/* ZK_E_DETACHED unless the paths of the store still lead to the directories that it opened.  Every thread of a running
+ * server calls this before it changes a file by its path.  NEEDED may be NULL. */
+apr_status_t zk_needed_verify(zk_needed_t *needed, zk_note_t *note);
+
+/* Keep NEEDED (may be NULL) valid until POOL is destroyed, for a thread that can outlive the store. */
+void zk_needed_retain(zk_needed_t *needed, apr_pool_t *pool);
 
 /* ---- for the store's own files; all do nothing for a store that was not opened ---- */
 
-/* Begin to track the files of STORE, until POOL is destroyed. */
+/* Begin to track STORE, whose directories are locked, until POOL is destroyed. */
 apr_status_t zk_needed_create(zk_store_t *store, apr_pool_t *pool);
+
+/* For a detached STORE: create the log NAME in the log directory that was opened, wherever it is now.  APR_ENOENT if
+ * that directory was deleted or emptied.  The caller must close *FILE. */
+apr_status_t zk_needed_create_log(apr_file_t **file, const zk_store_t *store, const char *name, apr_pool_t *pool);
+
+/* For a detached STORE: sync the log directory that was opened, wherever it is now. */
+apr_status_t zk_needed_sync_log_dir(const zk_store_t *store, apr_pool_t *scratch);
 
 /* The files are about to be loaded, truncated or replaced. */
 void zk_needed_forget(const zk_store_t *store);
 
-/* The snapshot of ZXID at PATH, of BYTES, was loaded or written. */
+/* The snapshot of ZXID at PATH, of BYTES, was loaded or written.  Truncated logs that it covers are renamed. */
 void zk_needed_set_snapshot(const zk_store_t *store, const char *path, int64_t zxid, int64_t bytes);
 
 /* The records above ZXID were removed, and the log at PATH, if not NULL, is the last one and has BYTES. */
@@ -30,8 +47,11 @@ void zk_needed_cut(const zk_store_t *store, int64_t zxid, const char *path, int6
 
 #define ZK_NEEDED_OPEN INT64_MAX
 
-/* The log at PATH has BYTES of records up to LAST_ZXID, or is being written (ZK_NEEDED_OPEN, 0).  Logs come in their
- * order; a second call for the newest one replaces the first. */
+/* The log at PATH has BYTES of records up to LAST_ZXID, or is being written (ZK_NEEDED_OPEN) and has that size.
+ * Logs come in their order; a second call for the newest one updates it. */
 void zk_needed_add_log(const zk_store_t *store, const char *path, int64_t last_zxid, int64_t bytes);
+
+/* Remember if the open log is lost now.  Call it before a write or a close that could hide the loss. */
+void zk_needed_inspect_log(const zk_store_t *store);
 
 #endif

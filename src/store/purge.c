@@ -32,6 +32,7 @@
 #include "base/file_in_use.h"
 #include "base/plat.h"
 #include "store/extra.h"
+#include "store/needed.h"
 #include "store/removal.h"
 #include "store/shortage.h"
 #include "store/snapshot_read.h"
@@ -362,7 +363,9 @@ static apr_status_t run_own_purge(const purge_t *purge, int retain_count)
     apr_status_t rv;
 
     zk_store_hold_files(purge->store);
-    rv = run_purge(purge, purge->store->snapshot_dir, purge->store->log_dir, retain_count);
+    rv = zk_needed_verify(purge->store->needed, purge->note);
+    if (rv == APR_SUCCESS)
+        rv = run_purge(purge, purge->store->snapshot_dir, purge->store->log_dir, retain_count);
     zk_store_let_files_go(purge->store);
     zk_file_set_patience(patience);
     return rv;

@@ -22,6 +22,7 @@
 #include <string.h>
 
 #include <apr_file_io.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "base/bytes.h"
@@ -35,13 +36,15 @@
 
 #define DIGEST_VERSION 2
 
+typedef enum snapshot_kind { SNAPSHOT_OWN, SNAPSHOT_RECEIVED, SNAPSHOT_EXPORTED } snapshot_kind_t;
+
 struct zk_snapshot_writer {
     zk_store_t *store;
     apr_pool_t *pool;
     int64_t zxid;
     const char *temp;
-    const char *name; /* the final path; of a received snapshot the temporary one */
-    bool received;
+    const char *name; /* the final path; of a received or exported snapshot the temporary one */
+    snapshot_kind_t kind;
     apr_file_t *file; /* NULL once closed */
     zk_snapshot_pack_t *pack;
     uint32_t adler;
@@ -81,8 +84,42 @@ static apr_status_t put(zk_snapshot_writer_t *writer, const void *bytes, size_t 
     return APR_SUCCESS;
 }
 
+static apr_status_t create_in_store(zk_snapshot_writer_t *writer, zk_note_t *note)
+{
+    const zk_store_t *store = writer->store;
+    apr_status_t rv = zk_needed_verify(store->needed, note);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    writer->name = zk_snapshot_path(store, writer->zxid, writer->pool);
+    writer->temp = apr_psprintf(writer->pool, "%s/" ZK_STORE_TEMP_PREFIX "%" APR_UINT64_T_HEX_FMT, store->snapshot_dir,
+                                (uint64_t)writer->zxid);
+    if (writer->kind == SNAPSHOT_RECEIVED)
+        writer->name = writer->temp = apr_pstrcat(writer->pool, store->snapshot_dir, "/" ZK_STORE_RECEIVED_PREFIX,
+                                                  apr_filepath_name_get(writer->name), NULL);
+    zk_info("Snapshotting: 0x%" PRIx64 " to %s", (uint64_t)writer->zxid, writer->name);
+    rv = zk_disk_open(&writer->file, writer->temp, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE,
+                      store->faults, writer->pool);
+    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create snapshot '%s'", writer->temp);
+}
+
+static apr_status_t create_temporary(zk_snapshot_writer_t *writer, zk_note_t *note)
+{
+    const char *dir;
+    char *path;
+    apr_status_t rv;
+
+    if (apr_temp_dir_get(&dir, writer->pool) != APR_SUCCESS)
+        dir = "/dev/shm"; /* a container with a read-only root file system */
+    path = apr_pstrcat(writer->pool, dir, "/paddock-backup-XXXXXX", NULL);
+    rv = apr_file_mktemp(&writer->file, path, APR_FOPEN_CREATE | APR_FOPEN_WRITE | APR_FOPEN_EXCL | APR_FOPEN_BINARY,
+                         writer->pool);
+    writer->name = writer->temp = path;
+    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create a temporary snapshot in '%s'", dir);
+}
+
 static apr_status_t begin(zk_snapshot_writer_t **writer, zk_store_t *store, int64_t zxid,
-                          bool received, apr_pool_t *pool, zk_note_t *note)
+                          snapshot_kind_t kind, apr_pool_t *pool, zk_note_t *note)
 {
     zk_snapshot_writer_t *made = apr_pcalloc(pool, sizeof(*made));
     uint8_t header[ZK_SNAPSHOT_HEADER_BYTES];
@@ -94,22 +131,11 @@ static apr_status_t begin(zk_snapshot_writer_t **writer, zk_store_t *store, int6
     made->pool = pool;
     made->zxid = zxid;
     made->adler = 1;
-    made->received = received;
+    made->kind = kind;
     made->pace.log_first = made->pace.log_last = atomic_load(&store->log_bytes_synced);
-    made->name = received ? apr_psprintf(pool,
-                                         "%s/" ZK_STORE_RECEIVED_PREFIX
-                                         "snapshot.%" APR_UINT64_T_HEX_FMT "%s",
-                                         store->snapshot_dir, (uint64_t)zxid,
-                                         extension(store->options.snapshot_compression))
-                          : zk_snapshot_path(store, zxid, pool);
-    made->temp = received ? made->name
-                          : apr_psprintf(pool, "%s/" ZK_STORE_TEMP_PREFIX "%" APR_UINT64_T_HEX_FMT,
-                                         store->snapshot_dir, (uint64_t)zxid);
-    zk_info("Snapshotting: 0x%" PRIx64 " to %s", (uint64_t)zxid, made->name);
-    rv = zk_disk_open(&made->file, made->temp,
-                      APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE, store->faults, pool);
+    rv = kind == SNAPSHOT_EXPORTED ? create_temporary(made, note) : create_in_store(made, note);
     if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot create snapshot '%s'", made->temp);
+        return rv;
     made->pack = zk_snapshot_pack_create(made->file, store->options.snapshot_compression,
                                          store->faults, pool);
     zk_put_u32(header, ZK_SNAPSHOT_MAGIC);
@@ -127,13 +153,19 @@ static apr_status_t begin(zk_snapshot_writer_t **writer, zk_store_t *store, int6
 apr_status_t zk_snapshot_begin(zk_snapshot_writer_t **writer, zk_store_t *store, int64_t zxid,
                                apr_pool_t *pool, zk_note_t *note)
 {
-    return begin(writer, store, zxid, false, pool, note);
+    return begin(writer, store, zxid, SNAPSHOT_OWN, pool, note);
 }
 
 apr_status_t zk_snapshot_receive(zk_snapshot_writer_t **writer, zk_store_t *store, int64_t zxid,
                                  apr_pool_t *pool, zk_note_t *note)
 {
-    return begin(writer, store, zxid, true, pool, note);
+    return begin(writer, store, zxid, SNAPSHOT_RECEIVED, pool, note);
+}
+
+apr_status_t zk_snapshot_export(zk_snapshot_writer_t **writer, zk_store_t *store, int64_t zxid,
+                                apr_pool_t *pool, zk_note_t *note)
+{
+    return begin(writer, store, zxid, SNAPSHOT_EXPORTED, pool, note);
 }
 
 /* Sync what was written since the last sync, if it is a whole piece, and let the log have the disk. */
@@ -150,7 +182,7 @@ static apr_status_t end_piece(zk_snapshot_writer_t *writer, int64_t began_ns, zk
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot sync '%s'", writer->temp);
     writer->synced_bytes = written;
-    if (writer->received)
+    if (writer->kind != SNAPSHOT_OWN)
         return APR_SUCCESS;
     pause_ns = zk_snapshot_pace(&writer->pace, bytes, plat_monotonic_ns() - began_ns, written,
                                 atomic_load(&writer->store->log_bytes_synced));
@@ -223,8 +255,11 @@ static apr_status_t publish(zk_snapshot_writer_t *writer, zk_note_t *note)
     rv = rv != APR_SUCCESS ? rv : closed;
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot sync '%s'", writer->temp);
-    if (writer->received)
+    if (writer->kind != SNAPSHOT_OWN)
         return APR_SUCCESS;
+    rv = zk_needed_verify(writer->store->needed, note);
+    if (rv != APR_SUCCESS)
+        return rv;
     rv = zk_disk_replace(writer->temp, writer->name, writer->store->faults);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot rename '%s' to '%s'", writer->temp, writer->name);
@@ -252,7 +287,7 @@ apr_status_t zk_snapshot_finish(zk_snapshot_writer_t *writer, int64_t digest, co
     writer->failed = ZK_E_CLOSED;
     *name = writer->name;
     *bytes = zk_snapshot_pack_bytes(writer->pack);
-    if (!writer->received)
+    if (writer->kind == SNAPSHOT_OWN)
         zk_needed_set_snapshot(writer->store, writer->name, writer->zxid, *bytes);
     return APR_SUCCESS;
 }

@@ -216,6 +216,11 @@ apr_status_t zk_snapshot_begin(zk_snapshot_writer_t **writer, zk_store_t *store,
 apr_status_t zk_snapshot_receive(zk_snapshot_writer_t **writer, zk_store_t *store, int64_t zxid,
                                  apr_pool_t *pool, zk_note_t *note);
 
+/* The same for a backup of a detached store (needed.h): a private file in the system's temporary directory, which the
+ * caller removes after zk_snapshot_finish. */
+apr_status_t zk_snapshot_export(zk_snapshot_writer_t **writer, zk_store_t *store, int64_t zxid,
+                                apr_pool_t *pool, zk_note_t *note);
+
 /* Append SIZE bytes of the body: session table, ACL table, nodes, end marker "/", exactly as they
  * are between header and first seal (which is also the form sent to learners). */
 apr_status_t zk_snapshot_append(zk_snapshot_writer_t *writer, const void *bytes, size_t size,

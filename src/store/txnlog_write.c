@@ -14,6 +14,8 @@
  *   4. bytes after the last record are zeros.  The next of them are written, and not only a hole:
  *      a sync of blocks that were never written waits for the file system's journal too.
  *   5. failed != APR_SUCCESS: nothing more is written.
+ *   6. while the store is detached (needed.h), the open file is not rolled.  If there is none and the directory was
+ *      deleted, records are dropped as they would be in a deleted file: an exit would lose the only copy of the tree.
  *
  * Format and padding: FileTxnLog.java, FilePadding.java; the sizes come out as upstream's, so that
  * a limit on the size of logs means the same. */
@@ -23,6 +25,7 @@
 #include <string.h>
 
 #include <apr_file_io.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "base/buffer.h"
@@ -56,6 +59,7 @@ struct zk_txnlog {
     int64_t written;        /* bytes of the file that are header and records */
     int64_t padded;         /* its size including the configured padding */
     int64_t allocated;      /* its allocated size */
+    int64_t size;           /* its actual size, as last reported to needed.h */
     int64_t zeroed;         /* its bytes up to here were written, as records or zeros */
     int64_t finished_bytes; /* of files rolled since zk_txnlog_roll */
     int64_t last_zxid;
@@ -65,6 +69,7 @@ struct zk_txnlog {
     bool unsynced;          /* the file has bytes that no sync covers */
     int64_t unsynced_bytes; /* how many of records */
     bool name_durable;
+    bool is_dropping;    /* `path` could not be created; see invariant 6 */
     bool padding_failed; /* the failure was logged */
     apr_status_t failed;
 };
@@ -104,6 +109,11 @@ apr_status_t zk_txnlog_open(zk_txnlog_t **log, zk_store_t *store, apr_pool_t *po
     return APR_SUCCESS;
 }
 
+static bool is_detached(const zk_txnlog_t *log)
+{
+    return zk_needed_verify(log->store->needed, NULL) != APR_SUCCESS;
+}
+
 /* Mark LOG as failed, so that every later call returns RV. */
 static apr_status_t fail(zk_txnlog_t *log, apr_status_t rv)
 {
@@ -118,7 +128,7 @@ static apr_status_t fail_sync(zk_txnlog_t *log, apr_status_t rv)
 {
     zk_note_t note = {""};
 
-    if (zk_store_marker_set(log->store, ZK_STORE_TAIL_IN_DOUBT, log->pool, &note) != APR_SUCCESS)
+    if (!is_detached(log) && zk_store_marker_set(log->store, ZK_STORE_TAIL_IN_DOUBT, log->pool, &note) != APR_SUCCESS)
         zk_warn("%s", note.text);
     return fail(log, rv);
 }
@@ -173,12 +183,16 @@ static apr_status_t write_buffer(zk_txnlog_t *log, zk_note_t *note)
 {
     size_t size = zk_buffer_size(&log->buffer);
     apr_off_t end = log->written + (apr_off_t)size;
+    bool may_extend = log->allocated < log->padded || end + ZEROS_AHEAD_BYTES >= log->size;
+    apr_finfo_t info;
     size_t zeros;
     apr_status_t rv;
 
     if (size == 0)
         return APR_SUCCESS;
     ZK_ASSERT(log->file != NULL);
+    if (may_extend)
+        zk_needed_inspect_log(log->store);
     make_padding(log);
     log->unsynced = true;
     zeros = zeros_after(log, size);
@@ -192,6 +206,10 @@ static apr_status_t write_buffer(zk_txnlog_t *log, zk_note_t *note)
     if (rv != APR_SUCCESS)
         return zk_note(note, fail(log, rv), "cannot write to '%s' at offset %" PRId64, log->path,
                        log->written);
+    if (may_extend && apr_file_info_get(&info, APR_FINFO_SIZE, log->file) == APR_SUCCESS && info.size != log->size) {
+        log->size = info.size;
+        zk_needed_add_log(log->store, log->path, ZK_NEEDED_OPEN, log->size);
+    }
     if (size >= BUFFER_WRITE_BYTES)
         plat_file_begin_sync(log->file, log->written, (int64_t)size);
     log->written += (int64_t)size;
@@ -243,6 +261,8 @@ static apr_status_t sync_file(zk_txnlog_t *log, zk_note_t *note)
     if (!log->name_durable) {
         zk_logged_record(log->store, log->last_zxid, log->file_pool);
         rv = zk_disk_sync_dir(log->store->log_dir, log->store->faults);
+        if (is_detached(log))
+            rv = zk_needed_sync_log_dir(log->store, log->file_pool);
         if (rv != APR_SUCCESS)
             return zk_note(note, fail_sync(log, rv), "cannot sync directory '%s'",
                            log->store->log_dir);
@@ -267,6 +287,7 @@ static apr_status_t close_file(zk_txnlog_t *log, zk_note_t *note)
     apr_status_t rv;
 
     log->finished_bytes += current_bytes(log);
+    zk_needed_inspect_log(log->store);
     rv = apr_file_close(log->file);
     log->file = NULL;
     zk_needed_add_log(log->store, log->path, log->last_zxid, log->written);
@@ -301,6 +322,32 @@ static apr_status_t refuse_to_overwrite(const zk_txnlog_t *log, zk_note_t *note)
                    log->path, (uint64_t)item.zxid);
 }
 
+/* Create the file of LOG->path in the directory that the store has opened, or set LOG->is_dropping. */
+static apr_status_t open_file(zk_txnlog_t *log, zk_note_t *note)
+{
+    const char *name = apr_filepath_name_get(log->path);
+    apr_status_t rv = ZK_E_DETACHED;
+
+    zk_info("Creating new log file: %s", name);
+    log->is_dropping = false;
+    if (!is_detached(log)) {
+        rv = refuse_to_overwrite(log, note);
+        if (rv != APR_SUCCESS)
+            return rv;
+        rv = zk_disk_open(&log->file, log->path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE,
+                          log->store->faults, log->file_pool);
+    }
+    if (rv == ZK_E_DETACHED || (rv != APR_SUCCESS && is_detached(log))) {
+        rv = zk_needed_create_log(&log->file, log->store, name, log->file_pool);
+        log->is_dropping = APR_STATUS_IS_ENOENT(rv);
+    }
+    if (log->is_dropping)
+        zk_error("'%s' was deleted or emptied: this server has new transactions only in memory", log->store->log_dir);
+    else if (rv != APR_SUCCESS)
+        return zk_note(note, rv, "cannot create log file '%s'", log->path);
+    return APR_SUCCESS;
+}
+
 /* Create log.<ZXID> and write its header. */
 static apr_status_t create_file(zk_txnlog_t *log, int64_t zxid, zk_note_t *note)
 {
@@ -311,15 +358,11 @@ static apr_status_t create_file(zk_txnlog_t *log, int64_t zxid, zk_note_t *note)
     apr_pool_clear(log->file_pool);
     log->path = apr_psprintf(log->file_pool, "%s/log.%" APR_UINT64_T_HEX_FMT, log->store->log_dir,
                              (uint64_t)zxid);
-    rv = refuse_to_overwrite(log, note);
+    rv = open_file(log, note);
     if (rv != APR_SUCCESS)
         return fail(log, rv);
-    zk_info("Creating new log file: log.%" PRIx64, (uint64_t)zxid);
-    rv =
-        zk_disk_open(&log->file, log->path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE,
-                     log->store->faults, log->file_pool);
-    if (rv != APR_SUCCESS)
-        return zk_note(note, fail(log, rv), "cannot create log file '%s'", log->path);
+    if (log->is_dropping)
+        return APR_SUCCESS;
     zk_put_u32(header, ZK_TXNLOG_MAGIC);
     zk_put_u32(header + 4, ZK_TXNLOG_VERSION);
     /* The dbid, which no ZooKeeper looks at: where an epoch begins, what came before it (continuity.h). */
@@ -330,6 +373,7 @@ static apr_status_t create_file(zk_txnlog_t *log, int64_t zxid, zk_note_t *note)
     if (rv != APR_SUCCESS)
         return zk_note(note, fail(log, rv), "cannot write the header of '%s'", log->path);
     zk_needed_add_log(log->store, log->path, ZK_NEEDED_OPEN, 0);
+    log->size = 0;
     log->written = sizeof(header);
     log->padded = sizeof(header);
     log->allocated = sizeof(header);
@@ -358,10 +402,16 @@ apr_status_t zk_txnlog_append(zk_txnlog_t *log, int64_t zxid, const void *payloa
         return zk_note(note, APR_EINVAL,
                        "record of zxid 0x%" PRIx64 " comes after that of 0x%" PRIx64,
                        (uint64_t)zxid, (uint64_t)log->last_zxid);
-    if (log->file == NULL) {
+    if (log->file == NULL && !(log->is_dropping && is_detached(log))) {
         rv = create_file(log, zxid, note);
         if (rv != APR_SUCCESS)
             return rv;
+    }
+    log->last_zxid = log->store->last_zxid = zxid;
+    log->any = true;
+    if (log->is_dropping) {
+        zk_needed_add_log(log->store, log->path, zxid, INT64_MAX); /* no file at that path can stand in for it */
+        return APR_SUCCESS;
     }
     log->padded = zk_txnlog_padded_size(log->written + (int64_t)zk_buffer_size(&log->buffer),
                                         log->padded, log->store->options.preallocate_bytes);
@@ -370,8 +420,6 @@ apr_status_t zk_txnlog_append(zk_txnlog_t *log, int64_t zxid, const void *payloa
     zk_put_u32(at + 8, (uint32_t)size);
     memcpy(at + 12, payload, size);
     at[12 + size] = ZK_TXNLOG_END_BYTE;
-    log->last_zxid = log->store->last_zxid = zxid;
-    log->any = true;
     return zk_buffer_size(&log->buffer) < BUFFER_WRITE_BYTES ? APR_SUCCESS
                                                              : write_buffer(log, note);
 }
@@ -388,7 +436,7 @@ apr_status_t zk_txnlog_sync(zk_txnlog_t *log, int64_t *sync_ns, zk_note_t *note)
         rv = sync_file(log, note);
     *sync_ns = log->carried_ns;
     log->carried_ns = 0;
-    if (rv == APR_SUCCESS && log->file != NULL && limit > 0 && current_bytes(log) > limit)
+    if (rv == APR_SUCCESS && log->file != NULL && limit > 0 && current_bytes(log) > limit && !is_detached(log))
         rv = close_file(log, note);
     return rv;
 }
@@ -396,7 +444,7 @@ apr_status_t zk_txnlog_sync(zk_txnlog_t *log, int64_t *sync_ns, zk_note_t *note)
 /* A failure here is stored: the next append or sync reports it. */
 void zk_txnlog_roll(zk_txnlog_t *log)
 {
-    if (log->failed == APR_SUCCESS && log->file != NULL && sync_file(log, NULL) == APR_SUCCESS)
+    if (log->failed == APR_SUCCESS && log->file != NULL && sync_file(log, NULL) == APR_SUCCESS && !is_detached(log))
         close_file(log, NULL);
     log->finished_bytes = 0;
 }
@@ -410,8 +458,11 @@ void zk_txnlog_close(zk_txnlog_t *log)
 {
     if (log->file != NULL && log->failed == APR_SUCCESS && !log->unsynced && zk_buffer_size(&log->buffer) == 0)
         zk_logged_record(log->store, log->last_zxid, log->file_pool);
-    if (log->file != NULL)
+    if (log->file != NULL) {
+        zk_needed_inspect_log(log->store);
         apr_file_close(log->file);
+        zk_needed_add_log(log->store, log->path, log->last_zxid, log->written);
+    }
     log->file = NULL;
     zk_buffer_free(&log->buffer);
     if (log->failed == APR_SUCCESS)

@@ -11,6 +11,12 @@
 /* The title of the finding that a restart would lose data.  `ok-to-stop` looks for it, so it must not change. */
 #define ZK_HEALTH_FILES_LOST "data files are missing"
 
+/* The title and advice for a server that no longer writes at the path of its data, and its line in `srvr`. */
+#define ZK_HEALTH_DETACHED "the data directory was moved, deleted or replaced"
+#define ZK_HEALTH_DETACHED_HELP \
+    "If that was intended, restart the server. Otherwise move the directory back, or run 'zkcli backup' first."
+#define ZK_SRVR_DETACHED "Data directory: detached"
+
 /* The names under which a member reports the current state of its plaintext client port among its settings. */
 #define ZK_HEALTH_PLAINTEXT_PORT "clientPort"
 #define ZK_HEALTH_PLAINTEXT_ADDRESS "clientPortAddress"

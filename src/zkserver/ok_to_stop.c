@@ -45,10 +45,10 @@ static bool has_leaders_view(const zk_operator_t *op)
     return op->leader != NULL && op->leader->code == ZK_CODE_OK && op->leader->status.leader == op->own.leader;
 }
 
-static bool lacks_files(const zk_health_member_t *member)
+static bool has_finding(const zk_health_member_t *member, const char *title)
 {
     for (int32_t i = 0; member != NULL && member->report != NULL && i < member->report->findings.count; i++)
-        if (zk_str_equal_c(member->report->findings.items[i].title, ZK_HEALTH_FILES_LOST))
+        if (zk_str_equal_c(member->report->findings.items[i].title, title))
             return true;
     return false;
 }
@@ -72,7 +72,9 @@ static const char *judge_voter(const zk_operator_t *op, const zk_health_member_t
     }
     if (!zk_health_is_voting(voter))
         return "does not follow a leader";
-    if (lacks_files(voter))
+    if (has_finding(voter, ZK_HEALTH_DETACHED))
+        return "has lost its data directory";
+    if (has_finding(voter, ZK_HEALTH_FILES_LOST))
         return "has missing data files";
     if (voter->report != NULL && voter->report->is_disk_unusable)
         return "has a full or unresponsive disk";
@@ -185,7 +187,7 @@ static int judge(const zk_operator_t *op, const char **why, bool *has_probed)
     if (health == NULL || (has_leaders_view(op) && is_leader_lost(op, health)))
         return ZK_VERB_UNDECIDED;
     *why = "it has missing data files, and no snapshot has replaced them yet";
-    if (lacks_files(zk_health_find(health, op->own.sid)))
+    if (has_finding(zk_health_find(health, op->own.sid), ZK_HEALTH_FILES_LOST))
         return ZK_VERB_FAILED;
     return judge_quorum(op, health, why);
 }

@@ -137,7 +137,13 @@ LOSSES = {
     'truncated log': lambda server: logs(server)[0].write_bytes(b''),
     'open log': lambda server: logs(server)[-1].unlink(),
     'snapshot': lambda server: snapshots(server)[-1].unlink(),
-    'directory': lambda server: shutil.rmtree(server.data_dir + '/version-2'),
+    'emptied open log': lambda server: os.truncate(logs(server)[-1], 0),
+    'shortened open log': lambda server: os.truncate(logs(server)[-1], 40),
+    'open log replaced by a copy': lambda server: os.rename(shutil.copy2(logs(server)[-1], server.home),
+                                                            logs(server)[-1]),
+    'all logs and snapshots': lambda server: [file.unlink() for file in logs(server) + snapshots(server)],
+    'all but the open log': lambda server: [file.unlink() for file in Path(server.data_dir, 'version-2').iterdir()
+                                            if file != logs(server)[-1]],
 }
 
 
@@ -148,16 +154,32 @@ def test_a_running_server_replaces_lost_files(ours, loss):
     client.create('/a', b'x' * 150000)  # ends the first log
     client.create('/b')
     LOSSES[loss](server)
+    client.create('/d')
     server.wait_for_log('The data files are complete again')
     client.create('/c')
     server.kill()
-    assert names(server.start()) == set('abc')
+    assert names(server.start()) == set('abcd')
 
 
-def test_files_that_are_lost_just_before_a_stop_are_replaced(ours):
+@pytest.mark.parametrize('loss', ['open log', 'emptied open log', 'open log replaced by a copy'])
+def test_files_that_are_lost_just_before_a_stop_are_replaced(ours, loss):
     server = Server(ours).start()
     Client(server).create('/a')
-    logs(server)[0].unlink()
+    LOSSES[loss](server)
+    Client(server).create('/b')
+    assert names(server.restart()) == {'a', 'b'}
+
+
+def test_the_lock_file_is_renewed_so_that_later_losses_are_repaired(ours):
+    server = Server(ours, split=True).start()
+    Client(server).create('/a')
+    lock = Path(server.data_dir, 'version-2/paddock.lock')
+    lock.unlink()
+    wait_for(lock.exists, 'a new lock file')
+    os.utime(lock, (DAY, DAY))
+    wait_for(lambda: lock.stat().st_mtime > DAY, 'a young lock file')
+    for file in logs(server) + snapshots(server):
+        file.unlink()
     assert names(server.restart()) == {'a'}
 
 

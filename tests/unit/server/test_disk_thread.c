@@ -322,18 +322,16 @@ static void after_a_failure_nothing_is_reported_durable(void)
 {
     const char *dir = zk_test_dir();
     zk_disk_thread_t *thread = start(open_store(dir));
-    const char *folder = apr_pstrcat(zk_test_pool(), dir, "/version-2", NULL);
+    const char *obstacle = apr_pstrcat(zk_test_pool(), dir, "/version-2/log.1", NULL);
     zk_disk_report_t *report;
 
-    CU_ASSERT_EQUAL_FATAL(
-        apr_file_rename(folder, apr_pstrcat(zk_test_pool(), dir, "/gone", NULL), zk_test_pool()),
-        APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(apr_dir_make(obstacle, APR_FPROT_OS_DEFAULT, zk_test_pool()), APR_SUCCESS);
     zk_disk_thread_append(thread, error_record(1));
     report = wait_report(thread);
     CU_ASSERT_NOT_EQUAL(report->status, APR_SUCCESS);
     CU_ASSERT_PTR_NOT_NULL(strstr(report->note.text, "log.1"));
     zk_disk_report_free(report);
-    apr_file_rename(apr_pstrcat(zk_test_pool(), dir, "/gone", NULL), folder, zk_test_pool());
+    apr_dir_remove(obstacle, zk_test_pool());
     zk_disk_thread_append(thread, error_record(2));
     apr_sleep(50000);
     CU_ASSERT_PTR_NULL(zk_disk_thread_report(thread));

@@ -182,13 +182,12 @@ static void an_unfinished_snapshot_leaves_no_file(void)
 static void a_failure_is_reported_with_the_file_name_and_the_next_snapshot_works(void)
 {
     const char *dir = zk_test_dir();
-    const char *folder = apr_pstrcat(zk_test_pool(), dir, "/version-2", NULL);
-    const char *away = apr_pstrcat(zk_test_pool(), dir, "/away", NULL);
+    const char *obstacle = apr_pstrcat(zk_test_pool(), dir, "/version-2/tmp-snapshot.2", NULL);
     zk_snapshot_thread_t *thread = start(dir);
     zk_snapshot_report_t *report;
     int i;
 
-    CU_ASSERT_EQUAL_FATAL(apr_file_rename(folder, away, zk_test_pool()), APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(apr_dir_make(obstacle, APR_FPROT_OS_DEFAULT, zk_test_pool()), APR_SUCCESS);
     zk_snapshot_thread_begin(thread, 2, 0, false);
     for (i = 0; i < 4; i++)
         zk_snapshot_thread_chunk(thread, zk_blob_copy("chunk", 5));
@@ -197,7 +196,6 @@ static void a_failure_is_reported_with_the_file_name_and_the_next_snapshot_works
     CU_ASSERT_NOT_EQUAL(report->status, APR_SUCCESS);
     CU_ASSERT_PTR_NOT_NULL(strstr(report->note.text, "tmp-snapshot.2"));
     zk_free(report);
-    CU_ASSERT_EQUAL_FATAL(apr_file_rename(away, folder, zk_test_pool()), APR_SUCCESS);
     CU_ASSERT_EQUAL(take(thread, 3), APR_SUCCESS);
     zk_snapshot_thread_stop(thread);
 }

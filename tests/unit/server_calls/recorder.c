@@ -597,6 +597,11 @@ void zk_snapshot_thread_begin(zk_snapshot_thread_t *thread, int64_t zxid, int64_
     (void)thread;
 }
 
+void zk_snapshot_thread_expect_backup(zk_snapshot_thread_t *thread)
+{
+    (void)thread;
+}
+
 void zk_snapshot_thread_extra(zk_snapshot_thread_t *thread, int64_t records, int64_t bytes)
 {
     zk_buffer_printf(&lines, "snapshot_extra %" PRId64 " %" PRId64 "\n", records, bytes);

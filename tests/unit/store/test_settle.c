@@ -78,6 +78,7 @@ static void the_next_start_knows_of_a_failed_sync(void)
 
     options.log_dir = dir;
     store = fixture_open(&options, &pool);
+    store->needed = NULL; /* so that the store does not follow the directory */
     CU_ASSERT_EQUAL(zk_txnlog_open(&log, store, pool), APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_txnlog_append(log, 1, payload, size, NULL), APR_SUCCESS);
     CU_ASSERT_EQUAL_FATAL(apr_file_rename(dir, away, pool), APR_SUCCESS);

@@ -1,0 +1,18 @@
+/* plat_identity.h -- recognizes open files and directories after a rename; see plat.h for the rules.
+ *
+ * Windows does not rename a directory that contains an open file, and does not replace an open file. */
+#ifndef ZK_BASE_PLAT_IDENTITY_H
+#define ZK_BASE_PLAT_IDENTITY_H
+
+#include <apr_file_io.h>
+
+/* Like apr_stat, for the size, mtime, ctime, device, inode and nlink of PATH.  On Windows, the last are 0, 0, 1. */
+apr_status_t plat_file_identify(apr_finfo_t *info, const char *path, apr_pool_t *scratch);
+
+/* Open the directory PATH for plat_dir_create_file and plat_file_sync, in POOL.  NULL on failure, and on Windows. */
+apr_file_t *plat_dir_hold(const char *path, apr_pool_t *pool);
+
+/* Create the new file NAME in DIR, wherever DIR is now.  The caller must close *FILE. */
+apr_status_t plat_dir_create_file(apr_file_t **file, apr_file_t *dir, const char *name, apr_pool_t *pool);
+
+#endif

@@ -1,0 +1,135 @@
+"""Tests that a running server writes only into the directory that it opened."""
+
+import os
+import shutil
+from pathlib import Path
+
+import pytest
+
+from harness.client import Client
+from harness.data_files import logs, snapshots
+from harness.ensemble import Ensemble
+from harness.processes import run
+from harness.server import Server
+
+DETACHED = 'was moved, deleted or replaced'
+
+
+def names(server):
+    return set(Client(server).children('/')) - {'zookeeper'}
+
+
+def directories(server):
+    return [Path(parent, 'version-2') for parent in (server.data_dir, server.cfg.get('dataLogDir')) if parent]
+
+
+def listing(server):
+    return {file: file.stat().st_mtime_ns for directory in directories(server) for file in directory.glob('*')}
+
+
+def started_with_data(server, has_open_log=True):
+    Client(server.start()).create('/old')
+    if not has_open_log:
+        server.stop()
+        offset = server.log_size()
+        server.start().wait_for_log('Snapshot taken', offset)
+    return server
+
+
+def write_past_a_snapshot(server):
+    client = Client(server)
+    written = {'n%d' % i for i in range(30)}
+    for name in written:
+        client.create('/' + name)
+    return written
+
+
+def empty(directory):
+    for file in directory.iterdir():
+        file.unlink(missing_ok=True)
+
+
+@pytest.mark.parametrize('has_open_log', [True, False])
+@pytest.mark.parametrize('split, index', [(False, 0), (True, 0), (True, 1)])
+def test_a_moved_directory_has_every_write(ours, split, index, has_open_log):
+    server = started_with_data(Server(ours, {'snapCount': '10'}, split=split), has_open_log)
+    directory = directories(server)[index]
+    moved = directory.rename(Path(server.home, 'moved'))
+    written = write_past_a_snapshot(server)
+    server.stop()
+    assert not directory.exists()
+    moved.rename(directory)
+    assert names(server.start()) == written | {'old'}
+
+
+def test_a_directory_that_is_moved_back_is_used_again(ours):
+    server = started_with_data(Server(ours, {'snapCount': '10'}))
+    os.rename(server.data_dir, server.home + '/moved')
+    written = write_past_a_snapshot(server)
+    server.wait_for_log(DETACHED)
+    os.rename(server.home + '/moved', server.data_dir)
+    server.wait_for_log('The data files are complete again')
+    server.kill()
+    assert names(server.start()) == written | {'old'}
+
+
+@pytest.mark.parametrize('split', [False, True])
+@pytest.mark.parametrize('removed', ['directory', 'all files', 'data files'])
+def test_a_backup_that_is_put_in_place_stays_unchanged(ours, removed, split):
+    server = Server(ours, {'snapCount': '10'}, split=split)
+    server.cfg['archive.dir'] = server.home + '/archive'
+    os.mkdir(server.cfg['archive.dir'])
+    started_with_data(server).stop()
+    saved = {directory: shutil.copytree(directory, str(directory) + '.saved') for directory in directories(server)}
+    offset = server.log_size()
+    server.start().wait_for_log('Snapshot taken', offset)
+    Client(server).create('/unwanted')
+    with server.paused():
+        for file in logs(server) + snapshots(server):
+            file.unlink()
+        for directory, copy in saved.items():
+            if removed != 'data files':
+                (shutil.rmtree if removed == 'directory' else empty)(directory)
+            shutil.copytree(copy, directory, dirs_exist_ok=True)
+    server.wait_for_log('The data directory')
+    before = listing(server)
+    write_past_a_snapshot(server)
+    server.stop()
+    assert listing(server) == before
+    assert names(server.start()) == {'old'}
+
+
+@pytest.mark.parametrize('has_open_log', [True, False])
+@pytest.mark.parametrize('remove', [empty, lambda directory: shutil.rmtree(directory.parent)], ids=['files', 'dataDir'])
+def test_deleted_data_can_be_backed_up_and_does_not_return(ours, build, tmp_path, remove, has_open_log):
+    server = started_with_data(Server(ours, env={'TMPDIR': str(tmp_path)}), has_open_log)
+    remove(directories(server)[0])
+    server.wait_for_log('The data directory')
+    before = listing(server)
+    assert DETACHED in run(ours, 'health', server.config_path, code=1).stdout
+    backup = server.home + '/backup.gz'
+    run(build.program('zkcli'), '-server', server.address, 'backup', '-o', backup)
+    server.stop()
+    assert listing(server) == before
+    assert list(tmp_path.glob('paddock-backup-*')) == []
+    assert names(server.start()) == set()
+    server.stop()
+    shutil.rmtree(server.data_dir)
+    run(build.program('zktool'), 'recover', '--to', server.data_dir, backup)
+    assert names(server.start()) == {'old'}
+
+
+def test_a_member_without_its_directory_is_reported_and_stores_no_epoch(ours):
+    ensemble = Ensemble([ours] * 3).start(leader=3)
+    one, two, three = ensemble
+    Client(one).create('/a')
+    with one.paused():
+        empty(directories(one)[0])
+    one.wait_for_log('The data directory')
+    assert DETACHED in run(ours, 'health', two.config_path, code=1).stdout
+    assert 'server 1 has lost its data directory' in run(ours, 'ok-to-stop', two.config_path, code=1).stdout
+    three.kill()
+    three.launch()
+    one.wait_for_exit()
+    assert list(directories(one)[0].glob('*Epoch')) == []
+    assert names(one.start()) == {'a'}
