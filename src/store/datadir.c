@@ -424,10 +424,10 @@ apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options
     apr_pool_create(&own, pool);
     apr_pool_create(&scratch, own);
     zk_store_describe(&made, options, own);
-    rv = ensure_directory(made->snapshot_dir, made->options.data_dir, made->log_dir,
-                          options->autocreate_dirs, scratch, note);
+    rv = zk_store_find_lost_logs(made, scratch, note);
     if (rv == APR_SUCCESS)
-        rv = zk_store_find_lost_logs(made, scratch, note);
+        rv = ensure_directory(made->snapshot_dir, made->options.data_dir, made->log_dir,
+                              options->autocreate_dirs, scratch, note);
     if (rv == APR_SUCCESS)
         rv = ensure_directory(made->log_dir, made->log_parent, made->snapshot_dir,
                               options->autocreate_dirs, scratch, note);

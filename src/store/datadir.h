@@ -125,7 +125,7 @@ apr_status_t zk_store_install_under_way(const zk_store_t *store, zk_data_file_t 
 apr_status_t zk_store_finish_install(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
 
 /* Refuse with ZK_E_CONFIG when STORE's log directory is missing or empty and cannot be the one that
- * the logs of its snapshots were written to. */
+ * the logs of its snapshots were written to, and with ZK_E_NO_SNAPSHOT in the opposite case.  Changes no file. */
 apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
 
 /* Replace the deleted lock file of the snapshot directory or the separate log directory; it is held by POOL. */

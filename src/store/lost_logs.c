@@ -1,4 +1,4 @@
-/* lost_logs.c -- refuses an empty log directory if the logs must be somewhere else.
+/* lost_logs.c -- refuses to start if dataDir or dataLogDir lacks the files that belong to the other one.
  *
  * A dataLogDir that is mounted late is an empty directory, or missing.  Snapshots alone load
  * without an error, and the server would serve a state without the transactions of the logs.
@@ -15,7 +15,10 @@
  * what its lost logs had acknowledged.
  *
  * A log directory is also empty after the first start with restored data (restored.c).  The old dataDir then needs
- * the logs that were moved away. */
+ * the logs that were moved away.
+ *
+ * A missing mount of dataDir leaves logs without snapshots and epochs.  Those logs are not damaged, and may be the only
+ * copy of their writes, so a member must not rename them. */
 #include "store/lost_logs.h"
 
 #include <inttypes.h>
@@ -26,7 +29,9 @@
 
 #include "base/file.h"
 #include "base/log.h"
+#include "store/continuity.h"
 #include "store/datadir.h"
+#include "store/held.h"
 #include "store/logged.h"
 
 enum { OWNER_BYTES_MAX = 8192 };
@@ -136,6 +141,49 @@ static bool are_given_up(const zk_store_t *store, apr_pool_t *scratch)
            is_there(store->options.data_dir, "initialize", scratch);
 }
 
+/* STORE has no snapshot, and its logs begin at FIRST. */
+static apr_status_t refuse_empty_data_dir(const zk_store_t *store, int64_t first, apr_pool_t *scratch, zk_note_t *note)
+{
+    zk_data_file_t install = {.path = NULL};
+    apr_status_t rv;
+
+    if (!store->separate || store->options.trust_empty_snapshot ||
+        is_there(store->snapshot_dir, "currentEpoch", scratch) ||
+        (zk_store_is_first_zxid(first) && !store->options.others_vote))
+        return APR_SUCCESS;
+    rv = zk_store_check_misplaced(store, scratch, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_store_install_under_way(store, &install, scratch, note);
+    if (rv != APR_SUCCESS || install.path != NULL)
+        return rv;
+    return zk_note(note, ZK_E_NO_SNAPSHOT,
+                   "there is no snapshot in '%s', but there are transaction logs in '%s'; nothing was changed. If "
+                   "dataDir is not mounted, mount it and start again. If its files are permanently lost, %s",
+                   store->snapshot_dir, store->log_dir,
+                   store->options.others_vote
+                       ? "and the other members are serving, rename that log directory and start again; otherwise "
+                         "use 'zktool recover'"
+                       : "put a snapshot from a backup there, or start once with snapshot.trust.empty=true to serve "
+                         "only what the logs have");
+}
+
+/* Did a start with another dataDir rename logs that continue the snapshot of NEWEST?  A start with this dataDir would
+ * have renamed the snapshots too, and would have left the member without a vote until it had a leader's state. */
+static bool were_renamed_by_other(const zk_store_t *store, int64_t newest, apr_pool_t *scratch)
+{
+    const zk_store_t view = zk_store_view_damaged(store);
+    const zk_data_file_t *files;
+    size_t count = 0;
+    int64_t held = 0, epoch = 0;
+
+    if (!store->separate || is_there(store->snapshot_dir, ZK_STORE_NO_VOTE, scratch) ||
+        zk_store_files_list(&view, &files, &count, "snapshot", scratch, NULL) != APR_SUCCESS || count > 0 ||
+        zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL) != APR_SUCCESS)
+        return false;
+    (void)zk_store_held_zxid(store, &held, scratch, NULL);
+    return held > newest && held >> 32 == epoch;
+}
+
 apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
     const zk_data_file_t *files;
@@ -145,10 +193,21 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
     apr_status_t rv =
         zk_data_files_list(&files, &snapshots, store->snapshot_dir, "snapshot", scratch, note);
 
-    if (rv == APR_SUCCESS && snapshots > 0)
+    if (rv == APR_SUCCESS)
         rv = zk_data_files_list(&logs, &logs_count, store->log_dir, "log", scratch, note);
+    if (rv == APR_SUCCESS && snapshots == 0 && logs_count > 0)
+        return refuse_empty_data_dir(store, logs[0].zxid, scratch, note);
     if (rv != APR_SUCCESS || snapshots == 0 || logs_count > 0)
         return rv;
+    if (were_renamed_by_other(store, files[snapshots - 1].zxid, scratch)) {
+        store->lacks_logs = are_given_up(store, scratch);
+        return store->lacks_logs ? APR_SUCCESS
+                                 : zk_note(note, ZK_E_CONFIG,
+                                           "the logs in '%s' have writes that the snapshots lack, but a start with "
+                                           "another dataDir has renamed them. To use them, rename each log-N.damaged "
+                                           "to log.N; to start without them, create the empty file '%s/initialize'",
+                                           store->log_dir, store->log_parent);
+    }
     moved = store->separate ? zk_lost_logs_moved_dir(store->snapshot_dir, store->log_dir, scratch) : NULL;
     if (moved != NULL) {
         store->lacks_logs = are_given_up(store, scratch);

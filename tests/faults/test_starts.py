@@ -1,6 +1,7 @@
 """Tests starts with files that a disk fault, a missing mount or another server's limit has left."""
 
 import os
+import shutil
 from pathlib import Path
 
 import pytest
@@ -8,6 +9,7 @@ import pytest
 from harness import data_files, wire as w
 from harness.client import Client
 from harness.disk import Disk
+from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
 
@@ -54,6 +56,32 @@ def test_a_start_without_the_mount_of_the_log_is_refused(ours):
     os.rmdir(mount)
     os.rename(elsewhere, mount)
     assert read(server.start()) == written
+
+
+def test_a_member_without_the_mount_of_its_snapshots_keeps_its_logs(ours):
+    def files():
+        return {file: file.stat().st_mtime_ns for top in (one.data_dir, log_dir) for file in Path(top).rglob('*')
+                if file.name != 'myid'}
+
+    ensemble = Ensemble([ours] * 3)
+    one = ensemble[1]
+    log_dir = one.cfg['dataLogDir'] = one.home + '/logs'
+    ensemble.start(leader=3)
+    written = write(one, {'/a': b'1'})
+    one.stop()
+    os.rename(one.data_dir + '/version-2', one.home + '/volume')
+    before = files()
+    assert_refused(one, 'mount', 'rename that log directory')
+    assert files() == before
+
+    os.rename(one.home + '/volume', one.data_dir + '/version-2')
+    for log in data_files.logs(one):  # as earlier releases did at that start
+        log.rename(log.with_name(log.name.replace('.', '-') + '.damaged'))
+    assert_refused(one, 'rename each log-N.damaged')
+
+    shutil.rmtree(one.data_dir + '/version-2')
+    os.rename(log_dir + '/version-2', log_dir + '/old')
+    assert read(one.start()) == written
 
 
 def test_directories_that_cannot_be_synced_get_one_warning(ours):
