@@ -6,7 +6,9 @@
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
+#include "base/value.h"
 
 static const char *merge(const char *root, const char *dir, apr_pool_t *pool)
 {
@@ -42,7 +44,29 @@ const char *zk_data_place_in_bin(const char *home, const char *dir, apr_pool_t *
     return merge(merge(home, "bin", pool), dir, pool);
 }
 
-const char *zk_data_place_for(const char *home, const char *current, const char *dir, apr_pool_t *pool)
+static bool has_data(const char *dir, apr_pool_t *pool)
+{
+    const char *const *names;
+
+    for ((void)zk_dir_list(&names, apr_pstrcat(pool, dir, "/version-2", NULL), pool, NULL); *names != NULL; names++)
+        if (strncmp(*names, "log.", strlen("log.")) == 0 || strncmp(*names, "snapshot.", strlen("snapshot.")) == 0)
+            return true;
+    return false;
+}
+
+/* A junction or a short name is another path to the same directory. */
+static bool is_same(const char *a, const char *b, apr_pool_t *pool)
+{
+    apr_finfo_t left, right;
+
+    return zk_value_same_word(a, b) ||
+           (apr_stat(&left, a, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
+            apr_stat(&right, b, APR_FINFO_IDENT, pool) == APR_SUCCESS && left.inode == right.inode &&
+            left.device == right.device);
+}
+
+const char *zk_data_place_for(const char **rival, const char *home, const char *current, const char *dir,
+                              apr_pool_t *pool)
 {
     static const char *const signs[] = {"/version-2", "/myid", ""};
     const char *in_home = merge(home, dir, pool);
@@ -50,9 +74,19 @@ const char *zk_data_place_for(const char *home, const char *current, const char 
     const bool prefers_bin = begins_with_parent(dir);
     const char *const places[] = {prefers_bin ? in_bin : in_home, prefers_bin ? in_home : in_bin,
                                   merge(current, dir, pool)};
+    const char *found = NULL;
 
-    if (has(in_home, signs[0], pool)) /* where earlier releases created the data */
-        return in_home;
+    *rival = NULL;
+    for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++) {
+        if (!has_data(places[i], pool))
+            continue;
+        if (found == NULL)
+            found = places[i];
+        else if (!is_same(found, places[i], pool))
+            *rival = places[i];
+    }
+    if (found != NULL)
+        return found;
     for (size_t sign = 0; sign < sizeof(signs) / sizeof(signs[0]); sign++)
         for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++)
             if (has(places[i], signs[sign], pool))
@@ -60,9 +94,19 @@ const char *zk_data_place_for(const char *home, const char *current, const char 
     return places[0];
 }
 
-const char *zk_data_place(const char *dir, apr_pool_t *pool)
+const char *zk_data_place_with_rival(const char **rival, const char *dir, apr_pool_t *pool)
 {
     const char *home = plat_config_root(pool);
 
-    return home == NULL || *dir == '\0' || is_absolute(dir, pool) ? dir : zk_data_place_for(home, NULL, dir, pool);
+    *rival = NULL;
+    if (home == NULL || *dir == '\0' || is_absolute(dir, pool))
+        return dir;
+    return zk_data_place_for(rival, home, NULL, dir, pool);
+}
+
+const char *zk_data_place(const char *dir, apr_pool_t *pool)
+{
+    const char *rival;
+
+    return zk_data_place_with_rival(&rival, dir, pool);
 }

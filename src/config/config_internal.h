@@ -98,8 +98,8 @@ apr_status_t zk_config_read_dynamic(zk_config_t *config, const char *path, const
                                     size_t size, zk_note_t *note);
 
 /* ---- file.c ---- */
-/* Let relative data directories mean what they mean to a server. */
-void zk_config_place_directories(zk_config_t *config);
+/* Let relative data directories mean what they mean to a server; ZK_E_CONFIG if one is ambiguous. */
+apr_status_t zk_config_place_directories(zk_config_t *config, zk_note_t *note);
 /* Read the list of servers out of config->entries or the dynamic file, and the proposed one. */
 apr_status_t zk_config_read_list(zk_config_t *config, zk_note_t *note);
 apr_status_t zk_config_read_my_id(zk_config_t *config, zk_note_t *note);

@@ -189,17 +189,30 @@ static apr_status_t refuse_missing(const zk_config_t *config, const char *path, 
                             : "copy it to this name, or name it");
 }
 
-void zk_config_place_directories(zk_config_t *config)
+/* Resolve *DIR, the value of KEY.  It becomes NULL if it can mean two directories with data. */
+static apr_status_t place_directory(const char **dir, const char *key, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *given = *dir, *rival = NULL;
+    const char *place = given != NULL ? zk_data_place_with_rival(&rival, given, pool) : NULL;
+
+    *dir = rival == NULL ? place : NULL;
+    if (rival == NULL)
+        return APR_SUCCESS;
+    return zk_note(note, ZK_E_CONFIG,
+                   "%s=%s can mean '%s' or '%s', and both have data; set %s to the absolute path of this server's "
+                   "directory, with forward slashes", key, given, place, rival, key);
+}
+
+apr_status_t zk_config_place_directories(zk_config_t *config, zk_note_t *note)
 {
     const char *given = config->data_dir;
+    apr_status_t logs = place_directory(&config->data_log_dir, "dataLogDir", config->pool, note);
+    apr_status_t rv = place_directory(&config->data_dir, "dataDir", config->pool, note);
 
-    if (given != NULL)
-        config->data_dir = zk_data_place(given, config->pool);
-    if (config->data_log_dir != NULL)
-        config->data_log_dir = zk_data_place(config->data_log_dir, config->pool);
-    if (config->data_dir != given)
+    if (rv == APR_SUCCESS && config->data_dir != given)
         zk_config_say(config, ZK_LOG_WARN, "dataDir=%s is relative, and means %s here", given,
                       config->data_dir);
+    return rv != APR_SUCCESS ? rv : logs;
 }
 
 apr_status_t zk_config_load_file(zk_config_t *config, const char *path, zk_note_t *note)
@@ -216,7 +229,7 @@ apr_status_t zk_config_load_file(zk_config_t *config, const char *path, zk_note_
     if (rv == APR_SUCCESS)
         rv = zk_config_apply_text(config, path, text, size, note);
     if (rv == APR_SUCCESS)
-        zk_config_place_directories(config);
+        rv = zk_config_place_directories(config, note);
     if (rv == APR_SUCCESS)
         rv = zk_config_check(config, path, note);
     if (rv == APR_SUCCESS)

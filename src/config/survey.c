@@ -44,7 +44,6 @@ static void take_place(zk_config_t *config)
     config->dynamic_config_file = zk_config_text(config, "dynamicConfigFile");
     config->data_dir = zk_config_text(config, "dataDir");
     config->data_log_dir = zk_config_text(config, "dataLogDir");
-    zk_config_place_directories(config);
 }
 
 /* The value of the key server.SID among ENTRIES, however it writes the number. */
@@ -97,6 +96,8 @@ apr_status_t zk_config_survey(zk_config_survey_t *survey, const char *path, apr_
     config->file = apr_pstrdup(pool, path);
     zk_config_define_environment(config);
     take_place(config);
+    if (zk_config_place_directories(config, note) != APR_SUCCESS)
+        rv = ZK_E_CONFIG;
     if (config->entries->nelts <= CONFIG_KEYS_MAX)
         take_list(survey);
     return rv;

@@ -73,6 +73,11 @@ def test_a_directory_above_bin_is_the_one_that_zookeeper_uses(home):
     assert 'relative' not in check(0)
     (home.path / 'data').rename(home.path.parent / 'data')  # where earlier releases created it
     assert 'relative dataDir=../data' in check(1)
+    (home.path / 'data/version-2').mkdir(parents=True)
+    (home.path / 'data/version-2/snapshot.0').touch()
+    for verb in 'start', 'stop':
+        result = home.verb(verb, code=1)
+        assert 'both have data' in result.stdout + result.stderr
 
 
 def test_a_copied_script_runs_the_configuration_that_it_names(home, folder):

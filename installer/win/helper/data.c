@@ -36,10 +36,13 @@ static const char *absolute(const char *path, const char *home, apr_pool_t *pool
                                                                                            : path;
 }
 
-/* The directory that the service of the installation in HOME uses for PATH. */
+/* The directory that the service of the installation in HOME uses for PATH; NULL if that is ambiguous. */
 static const char *data_place(const char *path, const char *home, apr_pool_t *pool)
 {
-    return path == NULL || *path == '\0' ? NULL : zk_data_place_for(home, home, path, pool);
+    const char *rival = NULL;
+    const char *place = path == NULL || *path == '\0' ? NULL : zk_data_place_for(&rival, home, home, path, pool);
+
+    return rival == NULL ? place : NULL;
 }
 
 apr_status_t data_read_config(data_config_t *config, const char *file, const char *home,

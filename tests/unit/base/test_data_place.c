@@ -24,7 +24,10 @@ static void make(const char *name)
 /* Does DIR mean EXPECTED for the installation zk1, in the working directory `work`? */
 static bool means(const char *dir, const char *expected)
 {
-    return strcmp(zk_data_place_for(path_of("zk1"), path_of("work"), dir, zk_test_pool()), path_of(expected)) == 0;
+    const char *rival;
+    const char *place = zk_data_place_for(&rival, path_of("zk1"), path_of("work"), dir, zk_test_pool());
+
+    return rival == NULL && strcmp(place, path_of(expected)) == 0;
 }
 
 static void a_new_directory_is_inside_the_installation(void)
@@ -56,8 +59,10 @@ static void the_directory_of_an_earlier_release_is_kept(void)
     CU_ASSERT_TRUE(means("../data", "data"));
     make("zk1/data/version-2");
     CU_ASSERT_TRUE(means("../data", "zk1/data"));
-    make("data/version-2");
+    make("data/version-2/snapshot.0");
     CU_ASSERT_TRUE(means("../data", "data"));
+    make("zk1/data/version-2/log.1"); /* now it is ambiguous */
+    CU_ASSERT_FALSE(means("../data", "data") || means("../data", "zk1/data"));
 }
 
 static const zk_test_t tests[] = {
