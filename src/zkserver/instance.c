@@ -374,6 +374,18 @@ bool zk_instance_may_be(const zk_instance_t *instance, int64_t pid)
     return program != NULL && is_named(program, "zkserver");
 }
 
+const char *zk_instance_detached_dir(const zk_instance_t *instance, int64_t pid)
+{
+    const char *const dirs[] = {instance->data_dir, instance->data_log_dir};
+    const char *program = plat_process_program(pid, instance->pool);
+
+    for (size_t i = 0; i < 2 && program != NULL && is_named(program, "zkserver"); i++)
+        if (dirs[i] != NULL && *dirs[i] != '\0' && !zk_instance_holds_lock(dirs[i], instance->pool) &&
+            !zk_instance_holds_lock(plat_process_resolve(pid, dirs[i], instance->pool), instance->pool))
+            return dirs[i];
+    return NULL;
+}
+
 int64_t zk_instance_server(const zk_instance_t *instance)
 {
     int64_t pid = zk_instance_owner(instance);

@@ -90,4 +90,7 @@ int64_t zk_instance_running(const zk_instance_t *instance);
  * system has no /proc. */
 int64_t zk_instance_search(const zk_instance_t *instance);
 
+/* The dataDir or dataLogDir whose lock the running server PID does not hold; NULL if it holds both. */
+const char *zk_instance_detached_dir(const zk_instance_t *instance, int64_t pid);
+
 #endif

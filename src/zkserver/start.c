@@ -430,7 +430,8 @@ static const char *find_any_server(zk_verbs_t *verbs, const zk_instance_t *insta
         return NULL;
     return apr_psprintf(verbs->pool,
                         "process %" APR_INT64_T_FMT " was started with %s, but %s does not name it. If dataDir was "
-                        "changed, stop the server with the former value; otherwise stop it where it was started",
+                        "changed, stop the server with the former value; otherwise stop it where it was started. "
+                        "If dataDir was deleted, 'zkcli backup' can still save the data before that",
                         (apr_int64_t)pid, instance->config_file, instance->pid_file);
 }
 
@@ -470,17 +471,34 @@ static int stop_without_process(zk_verbs_t *verbs, const zk_instance_t *instance
     return finish(verbs, ZK_VERB_OK, "STOPPED", not_running(verbs, instance, stale));
 }
 
+static int stop_process(zk_verbs_t *verbs, const zk_instance_t *instance, int64_t pid)
+{
+    const char *detached = zk_instance_detached_dir(instance, pid);
+    apr_status_t rv = plat_process_stop(pid);
+    zk_note_t note = {""};
+    int code;
+
+    if (rv != APR_SUCCESS && plat_process_alive(pid)) {
+        zk_note(&note, rv, "cannot ask process %" PRId64 " to stop", pid);
+        return finish(verbs, ZK_VERB_FAILED, "FAILED TO STOP", note.text);
+    }
+    code = await_stop(verbs, instance, pid);
+    if (detached != NULL)
+        fprintf(verbs->err,
+                "warning: the server was not using %s/version-2: that directory was moved, deleted or replaced, or "
+                "the setting was changed. The next start serves what it finds there\n", detached);
+    return code;
+}
+
 /* Evidence that the server runs although its pid file does not name it; NULL if there is none. */
 typedef const char *find_running_fn_t(zk_verbs_t *verbs, const zk_instance_t *instance);
 
 static int stop(zk_verbs_t *verbs, const zk_instance_t *instance, find_running_fn_t *find_running)
 {
     const char *running;
-    zk_note_t note = {""};
     apr_finfo_t info;
     int64_t stale = 0;
     int64_t pid = zk_instance_process(instance, &stale);
-    apr_status_t rv;
 
     fputs("Stopping zookeeper ... ", verbs->out);
     fflush(verbs->out);
@@ -508,12 +526,7 @@ static int stop(zk_verbs_t *verbs, const zk_instance_t *instance, find_running_f
             fprintf(verbs->err, "%s\n", running);
         return code;
     }
-    rv = plat_process_stop(pid);
-    if (rv != APR_SUCCESS && plat_process_alive(pid)) {
-        zk_note(&note, rv, "cannot ask process %" PRId64 " to stop", pid);
-        return finish(verbs, ZK_VERB_FAILED, "FAILED TO STOP", note.text);
-    }
-    return await_stop(verbs, instance, pid);
+    return stop_process(verbs, instance, pid);
 }
 
 int zk_verb_stop(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)

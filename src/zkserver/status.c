@@ -23,6 +23,7 @@
 #include "server/status_file.h"
 #include "transport/resolver.h"
 #include "transport/wait.h"
+#include "wire/health.h"
 #include "zkserver/bound_port.h"
 #include "zkserver/own_tls.h"
 #include "zkserver/permit_layer.h"
@@ -335,6 +336,20 @@ static void explain(zk_verbs_t *verbs, const zk_instance_t *instance, const zk_n
         fprintf(verbs->err, "(%s)\n", note->text);
 }
 
+/* Say so if the data directories keep the server of INSTANCE from starting. */
+static void explain_data(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    zk_note_t note = {""};
+    zk_config_t *config;
+    apr_status_t rv;
+
+    if (zk_instance_running(instance) != 0 || zk_verb_load(&config, verbs, words, instance, &note) != APR_SUCCESS)
+        return;
+    rv = zk_verb_check_data(config, verbs->pool, &note);
+    if (rv == ZK_E_CONFIG || rv == ZK_E_NO_SNAPSHOT) /* other errors may come from this user's permissions */
+        fprintf(verbs->err, "(the server refuses to start: %s)\n", note.text);
+}
+
 static void ignore_wake(void *baton)
 {
     (void)baton;
@@ -406,6 +421,9 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     for (;;) {
         apr_pool_clear(scratch);
         response = query(port, instance, scratch, &note);
+        /* The exit code stays 0, because a watchdog's restart could lose the only copy of the data. */
+        if (response.text != NULL && strstr(response.text, "\n" ZK_SRVR_DETACHED) != NULL)
+            fputs("warning: " ZK_HEALTH_DETACHED ". " ZK_HEALTH_DETACHED_HELP "\n", verbs->err);
         mode = response.text != NULL ? mode_line(response.text, instance, &note) : NULL;
         if (mode != NULL || plat_monotonic_ms() >= end_ms)
             break;
@@ -417,6 +435,8 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         fputs("Error contacting service. It is probably not running.\n", verbs->out);
         fflush(verbs->out);
         explain(verbs, instance, &note);
+        if (response.text == NULL)
+            explain_data(verbs, words, instance);
         if (response.text != NULL && servers != NULL && servers->count > 0)
             report_failed_lookups(verbs, servers);
         return ZK_VERB_FAILED;

@@ -107,6 +107,7 @@ def test_deleted_data_can_be_backed_up_and_does_not_return(ours, build, tmp_path
     server.wait_for_log('The data directory')
     before = listing(server)
     assert DETACHED in run(ours, 'health', server.config_path, code=1).stdout
+    assert DETACHED in run(ours, 'status', server.config_path).stderr
     backup = server.home + '/backup.gz'
     run(build.program('zkcli'), '-server', server.address, 'backup', '-o', backup)
     server.stop()

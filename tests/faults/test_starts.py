@@ -72,6 +72,7 @@ def test_a_member_without_the_mount_of_its_snapshots_keeps_its_logs(ours):
     os.rename(one.data_dir + '/version-2', one.home + '/volume')
     before = files()
     assert_refused(one, 'mount', 'rename that log directory')
+    assert 'mount it' in run(ours, 'status', one.config_path, code=1).stderr
     assert files() == before
 
     os.rename(one.home + '/volume', one.data_dir + '/version-2')

@@ -24,6 +24,14 @@ def write_pid(home, pid, data='data'):
 
 # ---- start, status, stop
 
+def test_stop_warns_that_the_data_directory_was_moved(home):
+    home.configure()
+    home.server('start')
+    (home.root / 'data/version-2').rename(home.root / 'moved')
+    done = home.server('stop')
+    assert done.stdout == STOPPED and 'was moved, deleted or replaced' in done.stderr
+
+
 @everywhere
 def test_start_returns_when_clients_can_connect_and_stop_when_the_port_is_free(home):
     port = home.configure()
