@@ -19,6 +19,8 @@ static const char *failing; /* the call that makes `calls` equal to this fails *
 
 static bool fails(const char *name)
 {
+    if (failing == NULL) /* an earlier suite */
+        return false;
     calls = apr_pstrcat(zk_test_pool(), calls, " ", name, NULL);
     return strcmp(calls, failing) == 0;
 }
