@@ -5,6 +5,7 @@ from pathlib import Path
 
 from harness import options
 
+CODE = re.compile(r'```.*?```|`[^`]*`', re.S)
 # What the terms of a source package demand, beyond its heading.
 DEMANDED = {'apr': 'This product includes software developed at', 'openssl': 'TERMS AND CONDITIONS FOR USE',
             'libdeflate': 'Eric Biggers', 'glibc': 'GNU LESSER GENERAL PUBLIC LICENSE'}
@@ -18,7 +19,7 @@ def assert_manual(folder):
     assert Path('docs/windows.md') in names
     assert [name for name in ['README.md', *names] if not (folder / 'manual' / name).is_file()] == []
     links = [(page, target) for page in folder.glob('manual/**/*.md')
-             for target in re.findall(r'\]\((?!\w+:)([^)#\s]+)[^)\s]*\)', page.read_text('utf-8'))]
+             for target in re.findall(r'\]\((?!\w+:)([^)#\s]+)[^)\s]*\)', CODE.sub('', page.read_text('utf-8')))]
     assert len(links) > 500
     assert [(page.name, target) for page, target in links if not (page.parent / target).exists()] == []
 
