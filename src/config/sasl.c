@@ -191,7 +191,9 @@ static apr_status_t create_acceptor(zk_config_t *config, const char *name,
         warn_of_principal(config, credentials->principal);
     else
         zk_config_warn_of_readers(config, credentials->key_table != NULL ? credentials->key_table : section->file);
-    if (strcmp(credentials->mechanism, ZK_SASL_DIGEST_MD5) == 0 && config->client_port >= 0)
+    if (strcmp(credentials->mechanism, ZK_SASL_DIGEST_MD5) == 0 && config->client_port >= 0 &&
+        (config->secure_client_port < 0 || config->client_address == NULL ||
+         !zk_host_is_loopback(config->client_address)))
         zk_config_say(
             config, ZK_LOG_WARN,
             "Clients log in by DIGEST-MD5: whoever records a login on a port without TLS can guess "
