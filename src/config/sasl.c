@@ -9,6 +9,7 @@
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/host.h"
 #include "sasl/kerberos.h"
 
 #define JAAS_KEY "java.security.auth.login.config"
