@@ -19,6 +19,7 @@
 #include "base/log.h"
 #include "base/version.h"
 #include "wire/health.h"
+#include "zab/refusal.h"
 
 #define TELNET_CLOSE 0xfff4fffdu
 #define DIGESTS_MAX 1024
@@ -30,6 +31,14 @@ typedef struct word {
     void (*reply)(zk_fourlw_t *fourlw, zk_buffer_t *out);
     bool (*step)(zk_fourlw_list_t *list); /* instead, if the reply may be long */
 } word_t;
+
+static void print_refusal(const zk_fourlw_t *fourlw, zk_buffer_t *out)
+{
+    const char *refusal = zk_zab_refusal(zk_replica_zab(fourlw->source->replica));
+
+    if (refusal != NULL)
+        zk_buffer_printf(out, ZK_HEALTH_REFUSAL_KEY "%s\n", refusal);
+}
 
 /* ---- replies ---- */
 
@@ -366,6 +375,8 @@ static zk_fourlw_result_t admit(zk_fourlw_t *fourlw, uint64_t client, uint32_t n
         return ZK_FOURLW_ANSWERED;
     }
     zk_buffer_printf(out, word->reply == reply_hash ? "%s" : "%s\n", ZK_FOURLW_NOT_SERVING);
+    if (word->reply == zk_fourlw_reply_srvr)
+        print_refusal(fourlw, out);
     count_sent(fourlw, zk_buffer_size(out));
     return ZK_FOURLW_ANSWERED;
 }
@@ -376,6 +387,8 @@ static void write_reply(zk_fourlw_t *fourlw, const word_t *word, zk_str_t argume
         write_list(fourlw, word, out);
     else
         word->reply(fourlw, out);
+    if (word->reply == zk_fourlw_reply_srvr)
+        print_refusal(fourlw, out); /* in read-only mode */
     if (word->reply == zk_fourlw_reply_srvr && fourlw->source->client_ports != NULL &&
         zk_str_equal_c(argument, ZK_CLIENT_PORTS_ARGUMENT)) {
         zk_client_ports_print(fourlw->source->client_ports, out);
@@ -393,6 +406,7 @@ void zk_fourlw_describe(zk_fourlw_t *fourlw, zk_buffer_t *out)
         zk_fourlw_reply_srvr(fourlw, out);
     else
         zk_buffer_printf(out, "%s\n", ZK_FOURLW_NOT_SERVING);
+    print_refusal(fourlw, out);
 }
 
 zk_fourlw_result_t zk_fourlw_reply(zk_fourlw_t *fourlw, uint64_t client, uint32_t number,

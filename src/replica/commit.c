@@ -315,6 +315,7 @@ static void deliver(zk_replica_t *replica, int64_t zxid, const zk_blob_t *payloa
     if (replica->role == ZK_ROLE_LEADER)
         zk_pending_applied(&replica->pending, zxid);
     check_digest(replica, is_ours ? &proposed : NULL, &txn);
+    zk_recovery_report_digest(replica);
     if (replica->applied != NULL)
         replica->applied(replica->applied_baton, &txn, comparable_digest(replica, &txn),
                          zk_recovery_digest_is_exact(replica, zxid));

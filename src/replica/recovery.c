@@ -8,7 +8,7 @@
 
 #include "replica/commit.h"
 #include "replica/config_node.h"
-#include "replica/load_base.h"
+#include "replica/load_past.h"
 #include "replica/replica_internal.h"
 #include "replica/snapshot_transfer.h"
 #include "replica/snapshots.h"
@@ -95,6 +95,7 @@ void zk_replica_load_begin(zk_replica_t *replica, int64_t zxid)
     replica->recovery->may_hide_acls = false;
     replica->recovery->reach_unknown = false;
     zk_snapshots_begin_count(replica);
+    zk_recovery_report_digest(replica);
 }
 
 /* Called for the first znode or ACL of a snapshot: removes what a new tree holds by default. */
@@ -152,8 +153,10 @@ bool zk_replica_load_snapshot_end(zk_replica_t *replica, int64_t zxid, int64_t d
         return false;
     zk_zab_load_begin(replica->zab, zxid);
     replica->loaded_zxid = zxid;
-    if (!replica->recovery->has_znodes && zxid == 0)
+    if (!replica->recovery->has_znodes && zxid == 0) {
+        zk_recovery_report_digest(replica);
         return true; /* a new tree, unchanged */
+    }
     expect_znodes(replica);
     if (!zk_tree_load_end(replica->tree, zxid))
         return false;
@@ -162,6 +165,7 @@ bool zk_replica_load_snapshot_end(zk_replica_t *replica, int64_t zxid, int64_t d
     read_mark(replica, zxid);
     if (digest_version != ZK_DIGEST_VERSION || digest_zxid < zxid) {
         replica->recovery->reach_unknown = true;
+        zk_recovery_report_digest(replica);
         return true;
     }
     if (digest_zxid == zxid && zxid != 0)
@@ -170,6 +174,7 @@ bool zk_replica_load_snapshot_end(zk_replica_t *replica, int64_t zxid, int64_t d
         replica->recovery->fuzzy_until = digest_zxid + 1;
         doubt_acls(replica, digest_zxid);
     }
+    zk_recovery_report_digest(replica);
     return true;
 }
 
@@ -188,10 +193,9 @@ static void add_to_history(zk_replica_t *replica, int64_t zxid, zk_str_t payload
     zk_blob_release(blob);
 }
 
-void zk_replica_load_base(zk_replica_t *replica, int64_t zxid, zk_str_t payload)
+void zk_replica_load_past(zk_replica_t *replica, int64_t zxid, zk_str_t payload)
 {
-    ZK_ASSERT(!replica->started && zxid <= zk_replica_last_zxid(replica));
-    add_to_history(replica, zxid, payload);
+    zk_zab_load_past(replica->zab, zxid, payload);
 }
 
 bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_str_t payload)
@@ -203,6 +207,7 @@ bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_
     zk_commit_replayed(replica, txn);
     replica->loaded_zxid = zk_replica_last_zxid(replica);
     doubt_acls(replica, txn->header.zxid);
+    zk_recovery_report_digest(replica);
     if (!replica->options.digest_enabled || !txn->has_digest ||
         txn->digest.version != ZK_DIGEST_VERSION ||
         zk_recovery_digest_agrees(replica, txn->header.zxid, (uint64_t)txn->digest.tree_digest))
@@ -230,6 +235,12 @@ bool zk_recovery_digest_agrees(zk_replica_t *replica, int64_t zxid, uint64_t dig
 bool zk_recovery_digest_is_exact(const zk_replica_t *replica, int64_t zxid)
 {
     return !replica->recovery->reach_unknown && zxid >= replica->recovery->fuzzy_until;
+}
+
+void zk_recovery_report_digest(zk_replica_t *replica)
+{
+    zk_zab_applied(replica->zab, zk_tree_digest(replica->tree),
+                   zk_recovery_digest_is_exact(replica, zk_tree_last_zxid(replica->tree)));
 }
 
 /* The content of a leader's snapshot was committed before the leader sent UPTODATE. */

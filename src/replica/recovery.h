@@ -28,4 +28,7 @@ bool zk_recovery_digest_is_exact(const zk_replica_t *replica, int64_t zxid);
  * records count. */
 void zk_recovery_trust_digests(zk_replica_t *replica);
 
+/* Pass the tree's digest to zab, which compares histories by it.  This does not depend on digest.enabled. */
+void zk_recovery_report_digest(zk_replica_t *replica);
+
 #endif

@@ -90,6 +90,7 @@ static void make_zab(zk_replica_t *replica)
 
     options.accepts = zk_proposals_accept;
     options.accepts_baton = replica->proposals;
+    options.logs_sessions = !replica->options.local_sessions_enabled;
     options.servers_in = zk_config_node_list_in;
     options.session_timeout_min_ms = replica->options.session_timeout_min_ms;
     if (replica->options.has_keeper_extensions)

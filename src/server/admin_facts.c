@@ -19,6 +19,7 @@
 #include "tls/tls.h"
 #include "store/datadir.h"
 #include "zab/disk_watch.h"
+#include "zab/refusal.h"
 
 enum { NS_PER_MS = 1000000 };
 
@@ -362,7 +363,9 @@ void zk_source_describe(const zk_source_t *source, char *text, size_t size)
     const zk_zab_t *zab = zk_replica_zab(admin->replica);
     zk_disk_health_t health = admin->is_log_stalled ? ZK_DISK_HEALTH_HUNG : zk_disk_watch_health(zab);
 
-    if (admin->is_serving && admin->is_read_only)
+    if (zk_zab_refusal(zab) != NULL)
+        snprintf(text, size, "%s", zk_zab_refusal(zab));
+    else if (admin->is_serving && admin->is_read_only)
         snprintf(text, size, "read-only: %d of %d servers", zk_zab_heard(zab), admin->quorum_size);
     else if (admin->peer_state == NULL)
         snprintf(text, size, "%s", admin->server_state);
@@ -381,7 +384,7 @@ void zk_source_describe(const zk_source_t *source, char *text, size_t size)
 
 void zk_source_print_srvr(zk_source_t *source, zk_buffer_t *out)
 {
-    if (source->admin.is_serving)
+    if (source->admin.is_serving || zk_zab_refusal(zk_replica_zab(source->admin.replica)) != NULL)
         zk_fourlw_describe(source->words, out);
     else
         zk_buffer_printf(out, "%s\n", ZK_FOURLW_NOT_SERVING);

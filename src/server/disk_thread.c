@@ -209,8 +209,8 @@ static bool take_record(void *baton, int64_t zxid, zk_str_t payload)
     zk_disk_report_t *report = part->report;
 
     part->bytes_left -= payload.length + (part->is_part ? ZK_BLOB_QUEUED_BYTES : 0);
-    if (part->bytes_left < 0 && !part->is_part)
-        return false;
+    if (part->bytes_left < 0 && !part->is_part && report->payloads_count > 0)
+        return false; /* the first record is needed to compare the histories */
     if (report->payloads_count == part->capacity) {
         part->capacity = part->capacity > 0 ? part->capacity * 2 : 256;
         report->zxids = zk_realloc(report->zxids, part->capacity * sizeof(*report->zxids));

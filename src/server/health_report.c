@@ -181,6 +181,10 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
         add(findings, ZK_HEALTH_CRITICAL,
             "Do not stop the server until it has written a snapshot. See its log, and check your cleanup jobs.",
             ZK_HEALTH_FILES_LOST);
+    if (readings->replica != NULL && zk_replica_stats(readings->replica)->digest_mismatches > 0)
+        add(findings, ZK_HEALTH_WARNING,
+            "Look for 'First digest mismatch' in its log. Make a backup of each server before you replace any data.",
+            "its tree does not match the digests in its transactions");
     check_space(findings, config, readings);
     check_latency(findings, config, readings);
     check_archive(findings, config, readings);

@@ -3,6 +3,7 @@
 
 #include "base/file_in_use.h"
 #include "base/log.h"
+#include "server/past_logs.h"
 #include "server/server_internal.h"
 #include "store/held.h"
 #include "store/standalone_run.h"
@@ -35,6 +36,7 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_ep
     apr_status_t rv;
 
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
+    zk_past_logs_load(server->store, server->replica, scratch);
     rv = zk_store_may_vote(server->store, &may_vote_before, scratch, note);
     if (rv == APR_SUCCESS)
         rv = zk_epoch_load(server->store, last_zxid, epochs, scratch, note);

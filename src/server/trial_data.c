@@ -1,20 +1,15 @@
-/* trial_data.c -- prepares the history of a standalone server for an ensemble.
+/* trial_data.c -- discards the history of a standalone server that has no znodes.
  *
- * Every standalone server numbers its transactions from 1, so servers that were tried one by one have different
- * histories and would refuse to synchronise.  The longest trial would also win the election against a server with
- * znodes.  A history without znodes is therefore dropped before the server takes part in an election.
+ * Every standalone server numbers its transactions from 1, so the longest trial would win the election against a
+ * server with znodes.  A history without znodes is therefore dropped before the server takes part in an election.
  *
  * No ensemble commits a transaction in epoch 0, so nothing that a quorum has acknowledged is dropped.  The epoch files
- * stay as they are.
- *
- * A history with znodes is compared with the leader's by its last transaction.  After a restart that transaction is
- * already in the snapshot, so it is read from the log. */
+ * stay as they are. */
 #include "server/trial_data.h"
 
 #include <inttypes.h>
 
 #include "base/log.h"
-#include "replica/load_base.h"
 
 /* True if TREE has only the built-in znodes, and no client has changed their data or ACLs. */
 static bool is_empty(const zk_tree_t *tree)
@@ -37,27 +32,15 @@ static bool is_empty(const zk_tree_t *tree)
     return children == found - 1;
 }
 
-static bool load_base(void *baton, int64_t zxid, zk_str_t payload)
-{
-    if (zxid == zk_tree_last_zxid(zk_replica_tree(baton)))
-        zk_replica_load_base(baton, zxid, payload);
-    return false;
-}
-
 apr_status_t zk_trial_data_prepare(zk_store_t *store, zk_replica_t *replica, zk_source_t *source, int64_t *last_zxid,
                                    zk_note_t *note)
 {
     apr_pool_t *scratch;
     apr_status_t rv;
 
-    if (*last_zxid <= 0 || *last_zxid >> 32 != 0)
+    if (*last_zxid <= 0 || *last_zxid >> 32 != 0 || !is_empty(zk_replica_tree(replica)))
         return APR_SUCCESS;
     apr_pool_create_ex(&scratch, NULL, zk_pool_abort, NULL);
-    if (!is_empty(zk_replica_tree(replica))) {
-        (void)zk_store_read_log(store, *last_zxid - 1, load_base, replica, scratch, NULL); /* a copy may lack logs */
-        apr_pool_destroy(scratch);
-        return APR_SUCCESS;
-    }
     zk_warn("This server ran standalone up to zxid 0x%" PRIx64 " and has no znodes: it discards that history and its "
             "sessions, and joins the ensemble as a new member",
             (uint64_t)*last_zxid);

@@ -6,13 +6,10 @@
  * before its followers have its history. */
 #include "store/standalone_run.h"
 
-#include "base/bytes.h"
 #include "store/datadir.h"
-#include "wire/opcode.h"
+#include "wire/txn.h"
 
 #define FILE_NAME "paddock.standalone" /* holds the zxid at which the run began */
-
-enum { TYPE_OFFSET = 28 }; /* in the header of a transaction, after session, cxid, zxid and time */
 
 /* The zxid at which the run began; -1 if there is none. */
 static int64_t find_start(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch)
@@ -37,11 +34,9 @@ apr_status_t zk_standalone_run_begin(const zk_store_t *store, int64_t last_zxid,
 static bool find_write(void *baton, int64_t zxid, zk_str_t payload)
 {
     bool *found = baton;
-    int32_t type = zk_str_size(payload) >= TYPE_OFFSET + 4 ? (int32_t)zk_get_u32(payload.data + TYPE_OFFSET) : 0;
 
     (void)zxid;
-    *found = type != ZK_OP_CREATE_SESSION && type != ZK_OP_CLOSE_SESSION && type != ZK_OP_ERROR &&
-             type != ZK_OP_DELETE_CONTAINER;
+    *found = zk_txn_is_client_write(payload);
     return !*found;
 }
 

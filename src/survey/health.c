@@ -42,6 +42,7 @@ void zk_health_read_srvr(zk_health_member_t *member, const char *text, apr_pool_
     const char *latency = zk_ask_line(text, "Latency min/avg/max: ", pool);
 
     member->mode = zk_ask_line(text, "Mode: ", pool);
+    member->refusal = zk_ask_line(text, ZK_HEALTH_REFUSAL_KEY, pool);
     member->is_down = member->mode == NULL;
     if (member->is_down) {
         member->why = strstr(text, "not currently serving requests") != NULL ? "runs, and does not serve"

@@ -26,6 +26,7 @@ typedef struct zk_health_member {
     const zk_health_answer_t *report; /* NULL: none */
     const char *servers;              /* its own server list; NULL: unknown */
     const char *mode;                 /* as in `srvr`; NULL: it is down, or its state is unknown */
+    const char *refusal;              /* why it refuses its leader; NULL: it does not */
     /* Without a mode. */
     bool is_down;    /* it is known not to serve */
     const char *why; /* a phrase such as "runs, and does not serve" */

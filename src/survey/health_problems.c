@@ -65,7 +65,8 @@ static void check_voters(zk_health_t *health)
         serving += may_serve[i];
         is_complete &= !is_unknown;
     }
-    if (origin != NULL && origin->report != NULL && (origin->mode == NULL || strcmp(origin->mode, "read-only") == 0)) {
+    if (origin != NULL && origin->report != NULL && origin->refusal == NULL &&
+        (origin->mode == NULL || strcmp(origin->mode, "read-only") == 0)) {
         add(health, ZK_HEALTH_CRITICAL, start, "no quorum: server %" PRId64 " has no leader, and hears %d of %d voters",
             origin->member->sid, origin->report->voters_heard, list->voters_count);
         return;
@@ -137,7 +138,9 @@ static void check_member(zk_health_t *health, const zk_health_member_t *item)
                            : apr_psprintf(health->pool, "server %" APR_INT64_T_FMT, (apr_int64_t)item->member->sid);
     int64_t lag = zk_health_lag(health, item);
 
-    if (item->is_down)
+    if (item->refusal != NULL)
+        add(health, ZK_HEALTH_CRITICAL, ZK_ADVICE_REFUSAL ".", "%s %s", name, item->refusal);
+    else if (item->is_down)
         add(health, health->list == NULL ? ZK_HEALTH_CRITICAL : ZK_HEALTH_WARNING,
             "Start it. If it is running and not joining, check its log.", "%s (%s) is not serving", name, item->host);
     else if (item->mode == NULL)

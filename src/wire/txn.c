@@ -169,3 +169,12 @@ bool zk_txn_ops_next(zk_txn_ops_t *ops, zk_txn_op_t *op)
     }
     return false;
 }
+
+bool zk_txn_is_client_write(zk_str_t payload)
+{
+    enum { TYPE_OFFSET = 28 }; /* after session, cxid, zxid and time */
+    int32_t type = zk_str_size(payload) >= TYPE_OFFSET + 4 ? (int32_t)zk_get_u32(payload.data + TYPE_OFFSET) : 0;
+
+    return type != ZK_OP_CREATE_SESSION && type != ZK_OP_CLOSE_SESSION && type != ZK_OP_ERROR &&
+           type != ZK_OP_DELETE_CONTAINER;
+}

@@ -50,6 +50,9 @@ bool zk_txn_decode(zk_txn_decoded_t *txn, const void *data, size_t size, zk_aren
 /* Decode a body of TYPE alone (an entry of a multi). */
 bool zk_txn_decode_body(zk_txn_body_t *body, int32_t type, zk_reader_t *reader, zk_arena_t *arena);
 
+/* False if PAYLOAD only opens or closes a session, records a failed request, or removes an expired znode. */
+bool zk_txn_is_client_write(zk_str_t payload);
+
 /* Append header and body, and the digest if HAS_DIGEST. */
 void zk_txn_encode(const zk_txn_decoded_t *txn, zk_buffer_t *buffer);
 

@@ -1,102 +1,213 @@
-/* common_point.c -- compares a leader's history with a learner's at transactions that both hold.
- *
- * Both remember the 1st, 2nd, 4th, 8th and so on transaction of each epoch (a mark), so that two
- * histories of any length can be compared at some of them.  The latest transaction proves more: transactions that a
- * learner has and its leader lacks were never acknowledged, and come after the last one that both
- * have.  So the learner must have the leader's latest one that is not above its own last. */
+/* common_point.c -- compares a learner's history with its leader's by content. */
 #include "zab/common_point.h"
+
+#include "base/mutation.h"
+#include "wire/txn.h"
+#include "zab/machine.h"
 
 #define NOT_KNOWN INT64_C(-1)
 
-static void write_point(zk_points_t *points, size_t *count, zk_mark_t mark)
-{
-    char *at = points->bytes + *count * ZK_POINT_BYTES;
+/* ---- the leader's side ---- */
 
+static char *write_mark(char *at, zk_mark_t mark)
+{
     zk_put_u64(at, (uint64_t)mark.zxid);
     zk_put_u32(at + 8, mark.crc);
-    ++*count;
+    return at + ZK_POINT_BYTES;
 }
 
-static zk_mark_t read_point(zk_str_t points, size_t number)
-{
-    const char *at = points.data + number * ZK_POINT_BYTES;
-
-    return (zk_mark_t){(int64_t)zk_get_u64(at), zk_get_u32(at + 8)};
-}
-
-/* The latest transaction of HISTORY up to ZXID. */
-static zk_mark_t find_latest(const zk_zab_history_t *history, int64_t zxid)
-{
-    size_t position = zk_zab_history_above(history, zxid);
-
-    if (position > history->first)
-        return zk_zab_history_mark(zk_zab_history_at(history, position - 1)->zxid,
-                                   zk_zab_history_at(history, position - 1)->payload);
-    /* If the whole history is in memory, there is certainly none. */
-    return (zk_mark_t){history->base == 0 ? 0 : NOT_KNOWN, 0};
-}
-
-zk_str_t zk_common_points(const zk_zab_history_t *history, int64_t zxid, const zk_blob_t *latest,
+zk_str_t zk_common_points(const zk_zab_history_t *history, int64_t zxid, const zk_point_t *logged, uint32_t features,
                           zk_points_t *points)
 {
-    size_t count = 0, i = history->marks_count;
+    zk_point_t latest = logged->mark.zxid == zxid ? *logged : zk_zab_history_point(history, zxid);
+    char *at = points->bytes;
+    size_t count = 1;
 
     if (zxid <= 0)
         return ZK_STR_NULL;
-    write_point(points, &count,
-                latest == NULL ? find_latest(history, zxid) : zk_zab_history_mark(zxid, latest));
-    for (; i > 0 && count < ZK_POINTS_MAX; i--)
-        if (history->marks[i - 1].zxid <= zxid)
-            write_point(points, &count, history->marks[i - 1]);
-    return zk_str_n(points->bytes, count * ZK_POINT_BYTES);
+    at = write_mark(at, latest.has_crc || latest.mark.zxid == 0 ? latest.mark : (zk_mark_t){NOT_KNOWN, 0});
+    for (size_t i = history->marks_count; i > 0 && count < ZK_POINTS_MAX; i--)
+        if (history->marks[i - 1].zxid <= zxid) {
+            at = write_mark(at, history->marks[i - 1]);
+            count++;
+        }
+    if ((features & ZK_ZAB_FEATURE_DIGEST) != 0 && latest.tree.is_known) {
+        zk_put_u64(at, latest.tree.digest);
+        at[8] = (char)latest.tree.is_exact;
+        at += ZK_POINTS_DIGEST_BYTES;
+    }
+    return zk_str_n(points->bytes, (size_t)(at - points->bytes));
 }
 
-static bool has_mark(const zk_zab_history_t *history, zk_mark_t mark)
+zk_point_t zk_common_point_of_record(int64_t zxid, const zk_blob_t *payload, zk_arena_t *arena)
 {
-    size_t i = history->marks_count;
+    zk_point_t point = {.mark = zk_zab_history_mark(zxid, zk_zab_history_bytes(payload)), .has_crc = true};
+    zk_txn_decoded_t txn;
 
-    while (i > 0 && history->marks[i - 1].zxid > mark.zxid)
-        i--;
-    return i == 0 || history->marks[i - 1].zxid != mark.zxid ||
-           history->marks[i - 1].crc == mark.crc;
+    /* Not exact: a Java server computes it in its default charset. */
+    if (zk_txn_decode(&txn, payload->bytes, payload->size, arena) && txn.has_digest)
+        point.tree = (zk_tree_state_t){.digest = (uint64_t)txn.digest.tree_digest, .is_known = true};
+    return point;
 }
 
-/* Does this server have LATEST, the leader's latest transaction that is not above our last one?
- * True if that is too old to be compared. */
-static bool has_latest(const zk_zab_history_t *history, zk_mark_t latest, int64_t epoch)
+/* ---- the learner's evidence ---- */
+
+static zk_mark_t read_mark(const char *at)
 {
-    int64_t last = zk_zab_history_before(history, history->logged);
-    size_t position;
-
-    if (latest.zxid == NOT_KNOWN)
-        return true;
-    /* A transaction of the leader's own epoch came from this leader, so the leader has it. */
-    if (zk_zxid_epoch(last) == epoch && zk_zxid_counter(last) != 0 && latest.zxid != last)
-        return false;
-    /* Those of epoch 0 were acknowledged by a standalone server, and this leader has none of them. */
-    if (zk_zxid_epoch(last) == 0 && latest.zxid == 0)
-        return false;
-    if (latest.zxid <= history->base)
-        return has_mark(history, latest);
-    position = zk_zab_history_above(history, latest.zxid);
-    return zk_zab_history_before(history, position) == latest.zxid &&
-           zk_zab_history_mark(latest.zxid, zk_zab_history_at(history, position - 1)->payload).crc ==
-               latest.crc;
-}
-
-bool zk_common_points_agree(const zk_zab_history_t *history, zk_str_t points, int64_t epoch)
-{
-    size_t count = zk_str_size(points) / ZK_POINT_BYTES, i;
-
-    if (count == 0 || zk_zab_history_before(history, history->logged) <= 0)
-        return true;
-    for (i = 1; i < count; i++)
-        if (!has_mark(history, read_point(points, i)))
-            return false;
-    return has_latest(history, read_point(points, 0), epoch);
+    return (zk_mark_t){(int64_t)zk_get_u64(at), zk_get_u32(at + 8)};
 }
 
 int64_t zk_common_points_latest(zk_str_t points)
 {
-    return zk_str_size(points) < ZK_POINT_BYTES ? NOT_KNOWN : read_point(points, 0).zxid;
+    return zk_str_size(points) < ZK_POINT_BYTES ? NOT_KNOWN : read_mark(points.data).zxid;
+}
+
+static void raise_to(int64_t *highest, int64_t zxid)
+{
+    if (zxid > *highest)
+        *highest = zxid;
+}
+
+/* Uncommitted proposals come after all that the leader has, so this server must have THEIRS if it IS_LATEST. */
+static void compare_mark(zk_zab_t *zab, zk_mark_t theirs, bool is_latest)
+{
+    zk_evidence_t *evidence = &zab->learner.evidence;
+    zk_mark_t own = zk_zab_history_find_mark(&zab->history, theirs.zxid);
+
+    /* ZooKeeper keeps the log of a standalone trial after a leader has replaced that history. */
+    if (theirs.zxid <= 0 || (zk_zxid_epoch(theirs.zxid) == 0 && zk_zxid_epoch(evidence->reported) > 0))
+        return;
+    if (own.zxid == theirs.zxid && own.crc == theirs.crc) {
+        raise_to(&evidence->equal, theirs.zxid);
+    } else if (own.zxid == theirs.zxid || (is_latest && theirs.zxid > zab->history.base)) {
+        raise_to(&evidence->different, theirs.zxid);
+        evidence->lacks_write |= theirs.zxid <= zk_zab_history_last_write(&zab->history).mark.zxid;
+    }
+}
+
+/* The leader has no transaction after LATEST up to the reported zxid.  That is normal for uncommitted proposals, but
+ * not for those of its own epoch, nor in epoch 0, where a standalone server has acknowledged them.  Nor can a whole
+ * history with a write be uncommitted, because the session of that write was committed first. */
+static void compare_end(zk_zab_t *zab, int64_t latest)
+{
+    zk_evidence_t *evidence = &zab->learner.evidence;
+    zk_point_t write = zk_zab_history_last_write(&zab->history);
+    int64_t epoch = zk_zxid_epoch(evidence->reported);
+
+    if (latest == NOT_KNOWN || latest >= evidence->reported || zk_zxid_counter(evidence->reported) == 0)
+        return;
+    evidence->lacks_write |= write.has_crc && latest < write.mark.zxid;
+    if (epoch == zab->learner.epoch || epoch == 0 || (latest == 0 && write.has_crc && zab->options.logs_sessions))
+        raise_to(&evidence->different, evidence->reported);
+}
+
+/* BYTES has the digest of the leader's tree.  START is the zxid of that tree, or NOT_KNOWN. */
+static void compare_trees(zk_zab_t *zab, int64_t start, const char *bytes)
+{
+    zk_evidence_t *evidence = &zab->learner.evidence;
+    zk_tree_state_t present = zk_zab_history_point(&zab->history, INT64_MAX).tree;
+    zk_tree_state_t own = zk_zab_history_point(&zab->history, start).tree;
+    uint64_t digest = zk_get_u64(bytes);
+
+    evidence->had_tree |= present.is_known && present.digest == digest;
+    if (!own.is_known || ZK_MUTATION(trees_not_compared))
+        return;
+    if (own.digest == digest)
+        evidence->trees_agree |= start == evidence->offered;
+    else if (own.is_exact && bytes[8] != 0)
+        raise_to(&evidence->different, start);
+}
+
+static void collect(zk_zab_t *zab, const zk_quorum_packet_t *packet)
+{
+    zk_evidence_t *evidence = &zab->learner.evidence;
+    size_t size = zk_str_size(packet->data), at = 0;
+    int64_t latest = zk_common_points_latest(packet->data);
+    int64_t start = packet->type == ZK_PACKET_DIFF    ? evidence->reported
+                    : packet->type == ZK_PACKET_TRUNC ? packet->zxid
+                                                      : NOT_KNOWN;
+
+    if (!evidence->is_query) {
+        evidence->trees_agree = false;
+        evidence->offered = start;
+    }
+    evidence->has_points |= size > 0 || zab->learner.features != 0;
+    for (; at + ZK_POINT_BYTES <= size; at += ZK_POINT_BYTES)
+        compare_mark(zab, read_mark(packet->data.data + at), at == 0);
+    compare_end(zab, latest);
+    if (size - at == ZK_POINTS_DIGEST_BYTES)
+        compare_trees(zab, latest > start ? latest : start, packet->data.data + at);
+}
+
+/* ---- the verdict ---- */
+
+/* True if this server may have acknowledged writes that its ensemble has never seen. */
+static bool has_own_data(const zk_zab_t *zab)
+{
+    int64_t last = zk_zab_last_logged(zab);
+
+    return (zab->current_epoch == 0 && zk_zxid_epoch(last) == 0) || zab->held_zxid == last ||
+           (zab->standing == ZK_ZAB_REFUSED && !ZK_MUTATION(refused_member_overwritten));
+}
+
+static zk_sync_verdict_t reconnect(zk_evidence_t *evidence, int64_t reported, bool is_query)
+{
+    evidence->is_repeated = true;
+    evidence->is_query = is_query;
+    evidence->reported = reported;
+    return ZK_SYNC_RECONNECT;
+}
+
+/* Each query is for a lower zxid than the one before, so their number is limited. */
+static bool may_query(const zk_evidence_t *evidence, int64_t zxid)
+{
+    return zxid > evidence->equal && (evidence->queried == 0 || zxid < evidence->queried) &&
+           (evidence->has_points || zk_zxid_counter(zxid) != 0);
+}
+
+static zk_sync_verdict_t query(zk_evidence_t *evidence, int64_t zxid)
+{
+    evidence->queried = zxid;
+    return reconnect(evidence, evidence->has_points ? zxid : zxid - 1, true);
+}
+
+static zk_sync_verdict_t decide(zk_zab_t *zab, bool is_snapshot)
+{
+    zk_evidence_t *evidence = &zab->learner.evidence;
+    int64_t write = zk_zab_history_last_write(&zab->history).mark.zxid;
+    int64_t known = zk_zab_history_find_mark(&zab->history, evidence->offered).zxid;
+    bool is_suspect = evidence->different > evidence->equal || has_own_data(zab);
+    /* Beside a leader without digests, a full comparison costs connections or a snapshot.  It is made once after the
+     * start, when the files may have been exchanged, and not in each failover. */
+    bool is_trusted = (zab->learner.features & ZK_ZAB_FEATURE_DIGEST) == 0 &&
+                      (zab->has_served || (zab->options.features & ZK_ZAB_FEATURE_DIGEST) == 0);
+    bool agrees = evidence->offered >= 0 &&
+                  (evidence->equal >= evidence->offered || (!is_suspect && (evidence->trees_agree || is_trusted)));
+
+    if (!agrees && !evidence->has_points && may_query(evidence, known))
+        return query(evidence, known);
+    if (is_suspect && evidence->equal < write) {
+        if (!evidence->lacks_write && may_query(evidence, write))
+            return query(evidence, write);
+        if (evidence->lacks_write || !evidence->had_tree)
+            return ZK_SYNC_REFUSE;
+    }
+    if (is_snapshot || (agrees && !evidence->is_query))
+        return ZK_SYNC_ACCEPT;
+    return reconnect(evidence, agrees ? zk_zab_last_logged(zab) : -1, false);
+}
+
+zk_sync_verdict_t zk_common_point_judge(zk_zab_t *zab, const zk_quorum_packet_t *packet)
+{
+    zk_evidence_t *evidence = &zab->learner.evidence;
+
+    if (packet->type == ZK_PACKET_DIFF || packet->type == ZK_PACKET_TRUNC || packet->type == ZK_PACKET_SNAP)
+        collect(zab, packet);
+    else if (!evidence->is_query)
+        return ZK_SYNC_ACCEPT; /* the caller reports the protocol error */
+    else if (packet->type == ZK_PACKET_PROPOSAL && packet->zxid == evidence->queried)
+        compare_mark(zab, zk_zab_history_mark(packet->zxid, packet->data), true);
+    if (evidence->is_query && !evidence->has_points && packet->type == ZK_PACKET_DIFF)
+        return ZK_SYNC_WAIT;
+    return decide(zab, packet->type == ZK_PACKET_SNAP);
 }

@@ -1,36 +1,64 @@
-/* common_point.h -- compare a leader's history with a learner's at transactions that both hold.
+/* common_point.h -- compares a learner's history with its leader's by content.
  *
- * A history uses each zxid once.  If two servers hold different transactions with the same zxid,
- * their histories began separately: disks were lost, and an ensemble began again without the data
- * that the other server still has.  Such servers must not be synchronised, because one of them
- * would serve a mixture, or lose what it acknowledged.
+ * Equal zxids prove nothing: a standalone server, or an ensemble that began again on empty disks, uses them too.  Two
+ * histories agree at a zxid if they have the same transaction there.  Where only a snapshot is left of it, they agree
+ * if their trees have the same digest.  The latest point that can be compared decides.
  *
- * The leader adds points of its history to its DIFF, TRUNC or SNAP, as data: first its latest
- * transaction that is not above the learner's last, then marks of older ones.  A point is an int64
- * zxid and an int32 CRC of the transaction's header.  Upstream sends no data there and ignores it;
- * then nothing is compared. */
+ *   the learner                                                           verdict
+ *   agrees where the leader's DIFF or TRUNC continues                     accept
+ *   differs, or has data that no quorum has acknowledged, and
+ *     the leader is not known to have the last write of its clients       refuse
+ *   otherwise                                                             accept only a snapshot
+ *
+ * A leader describes its history up to the zxid that the learner has reported, in the data of DIFF, TRUNC and SNAP
+ * (docs/developing/quorum-protocol.md).  To compare an earlier point, the learner connects again and reports that
+ * one.  ZooKeeper describes nothing, so the learner reports the zxid before the point and reads the first proposal. */
 #ifndef ZK_ZAB_COMMON_POINT_H
 #define ZK_ZAB_COMMON_POINT_H
 
-#include "base/bytes.h"
+#include "base/arena.h"
 #include "zab/history.h"
+#include "zab/zab.h"
 
-enum { ZK_POINT_BYTES = 12, ZK_POINTS_MAX = 64 };
+enum { ZK_POINT_BYTES = 12, ZK_POINTS_MAX = 64, ZK_POINTS_DIGEST_BYTES = 9 };
 
 typedef struct zk_points {
-    char bytes[ZK_POINTS_MAX * ZK_POINT_BYTES];
+    char bytes[ZK_POINTS_MAX * ZK_POINT_BYTES + ZK_POINTS_DIGEST_BYTES];
 } zk_points_t;
 
-/* Write the points of HISTORY up to ZXID, the last one of a learner, into POINTS.  LATEST: the
- * transaction ZXID if it came from the log because HISTORY no longer has it; else NULL. */
-zk_str_t zk_common_points(const zk_zab_history_t *history, int64_t zxid, const zk_blob_t *latest,
+/* What a learner has found out about one leader, on all its connections. */
+typedef struct zk_evidence {
+    int64_t reported;  /* the zxid in ACKEPOCH; -1 requests a snapshot */
+    int64_t offered;   /* the zxid from which the leader would continue; -1: it sends a snapshot */
+    int64_t queried;   /* the lowest zxid that a connection was made to compare; 0: none */
+    int64_t equal;     /* the highest zxid with the same transaction on both; 0: none */
+    int64_t different; /* the highest zxid at which they differ; 0: none */
+    bool is_repeated;  /* this is not the first connection, and `reported` is chosen already */
+    bool is_query;     /* this connection only compares `queried` */
+    bool has_points;   /* the leader describes its history */
+    bool trees_agree;  /* at `offered` */
+    bool had_tree;     /* the leader once had the learner's present tree */
+    bool lacks_write;  /* the leader certainly lacks the learner's last write */
+} zk_evidence_t;
+
+typedef enum zk_sync_verdict {
+    ZK_SYNC_ACCEPT,
+    ZK_SYNC_WAIT,      /* for the next packet */
+    ZK_SYNC_RECONNECT, /* and report zk_evidence_t.reported */
+    ZK_SYNC_REFUSE
+} zk_sync_verdict_t;
+
+/* Describe HISTORY up to ZXID in POINTS, for a learner with FEATURES.  LOGGED is used if it is the point of ZXID. */
+zk_str_t zk_common_points(const zk_zab_history_t *history, int64_t zxid, const zk_point_t *logged, uint32_t features,
                           zk_points_t *points);
 
-/* For a learner: could HISTORY and that of the leader of EPOCH, which sent POINTS, be the same?
- * True also when there is nothing to compare. */
-bool zk_common_points_agree(const zk_zab_history_t *history, zk_str_t points, int64_t epoch);
+/* The point of PAYLOAD, a record from the log.  Allocates in ARENA. */
+zk_point_t zk_common_point_of_record(int64_t zxid, const zk_blob_t *payload, zk_arena_t *arena);
 
-/* The leader's latest transaction that is not above the learner's last one; -1 if POINTS do not name it. */
+/* The leader's latest transaction that is not above the reported zxid; -1 if POINTS do not name it. */
 int64_t zk_common_points_latest(zk_str_t points);
+
+/* For a learner with data: add PACKET, the leader's response to ACKEPOCH, to the evidence, and decide. */
+zk_sync_verdict_t zk_common_point_judge(zk_zab_t *zab, const zk_quorum_packet_t *packet);
 
 #endif

@@ -38,6 +38,7 @@
 #include "base/mutation.h"
 #include "base/log.h"
 #include "base/status.h"
+#include "wire/health.h"
 #include "zab/machine.h"
 
 enum {
@@ -401,19 +402,6 @@ void zk_discovery_saved(zk_zab_t *zab, bool is_current, zk_zab_outputs_t *output
 
 /* ---- the learner's side ---- */
 
-void zk_discovery_other_history(zk_zab_t *zab, zk_zab_outputs_t *outputs)
-{
-    zk_vote_t vote;
-    /* The votes for a leader name its own epoch once it serves. */
-    bool serves = zk_election_is_decided(zab->election, &vote) && vote.peer_epoch == zab->learner.epoch;
-
-    zk_error("Server %" PRId64 " and this server hold different transactions of the same zxid, or this "
-             "server has standalone data that the leader is not known to have",
-             zab->leader_sid);
-    zk_standing_refuse_leader(zab, serves, outputs);
-    zk_machine_leave(zab, outputs);
-}
-
 void zk_discovery_greet(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     char info[INFO_BYTES + EXTRA_BYTES];
@@ -446,8 +434,8 @@ void zk_discovery_leader_info(zk_zab_t *zab, const zk_quorum_packet_t *packet,
         zk_warn("Leaders epoch, 0x%" PRIx64 " is less than accepted epoch, 0x%" PRIx64,
                 (uint64_t)epoch, (uint64_t)zab->accepted_epoch);
         if (epoch < zab->current_epoch && !learner->is_through_follower)
-            zk_standing_refuse_leader(
-                zab, zk_str_size(packet->data) > 4 && packet->data.data[4] == HAS_QUORUM, outputs);
+            zk_standing_refuse_leader(zab, "it leads an ensemble that began without the data of this server",
+                                      zk_str_size(packet->data) > 4 && packet->data.data[4] == HAS_QUORUM, outputs);
         zk_machine_leave(zab, outputs);
         zab->look_ms = zab->now_ms + zab->options.tick_ms; /* the leader may step down */
         return;
@@ -480,11 +468,16 @@ void zk_discovery_answer(zk_zab_t *zab, zk_zab_outputs_t *outputs)
                       !(is_restored && (zab->learner.repeats_epoch || zab->options.is_observer));
     int64_t held = is_restored ? 0 : zab->may_vote ? zk_zab_last_durable(zab) : zab->held_zxid;
     int64_t last = tells_last ? zk_zab_last_durable(zab) : -1;
-    bool tells_held = last == -1 && held != ZK_HELD_UNKNOWN;
+    zk_evidence_t *evidence = &zab->learner.evidence;
+    bool tells_held;
     char bytes[20];
 
     ZK_ASSERT(zab->learner.stage == ZK_LEARNER_GREETED || zab->learner.stage == ZK_LEARNER_SAVING_ACCEPTED);
     ZK_ASSERT(zab->accepted_epoch == zab->learner.epoch || !zab->may_vote); /* invariant 1 */
+    /* The leader does not count a repeated ACKEPOCH as a vote, so only that one may report another zxid. */
+    if (!evidence->is_repeated || !zab->learner.repeats_epoch)
+        *evidence = (zk_evidence_t){.reported = last};
+    tells_held = evidence->reported == -1 && held != ZK_HELD_UNKNOWN;
     zab->asks_for_snapshot = false;
     zk_put_u32(bytes, (uint32_t)(int32_t)epoch);
     zk_put_u64(bytes + 4, (uint64_t)zab->current_epoch);
@@ -492,5 +485,5 @@ void zk_discovery_answer(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zab->learner.stage = ZK_LEARNER_ACKED_EPOCH;
     zab->phase = ZK_ZAB_SYNCHRONIZATION;
     /* The fields after the epoch are Paddock's own; upstream does not read that far. */
-    zk_learner_send(zab, ZK_PACKET_ACKEPOCH, last, zk_str_n(bytes, tells_held ? 20 : 4), outputs);
+    zk_learner_send(zab, ZK_PACKET_ACKEPOCH, evidence->reported, zk_str_n(bytes, tells_held ? 20 : 4), outputs);
 }

@@ -7,6 +7,7 @@
 
 #include "base/status.h"
 #include "checksum/checksum.h"
+#include "wire/txn.h"
 
 enum {
     FIRST_CAPACITY = 64,
@@ -48,6 +49,8 @@ void zk_zab_history_reset(zk_zab_history_t *history, int64_t zxid)
     history->durable = history->logged = history->tail = 0;
     history->kept_bytes = 0;
     history->base = zxid;
+    history->dropped = (zk_history_end_t){.last.mark.zxid = zxid, .write.mark.zxid = zxid};
+    memset(&history->past, 0, sizeof(history->past));
     history->marks_count = 0;
 }
 
@@ -75,16 +78,17 @@ static void grow(zk_zab_history_t *history)
     history->capacity = capacity;
 }
 
-zk_mark_t zk_zab_history_mark(int64_t zxid, const zk_blob_t *payload)
+zk_mark_t zk_zab_history_mark(int64_t zxid, zk_str_t payload)
 {
-    size_t size = payload->size < TXN_HEADER_BYTES ? payload->size : TXN_HEADER_BYTES;
+    size_t size = zk_str_size(payload) < TXN_HEADER_BYTES ? zk_str_size(payload) : TXN_HEADER_BYTES;
 
-    return (zk_mark_t){zxid, zk_crc32(0, payload->bytes, size)};
+    return (zk_mark_t){zxid, zk_crc32(0, payload.data, size)};
 }
 
-static void add_mark(zk_zab_history_t *history, int64_t zxid, const zk_blob_t *payload)
+static void add_mark(zk_zab_history_t *history, int64_t zxid, zk_str_t payload)
 {
     int64_t counter = zk_zxid_counter(zxid);
+    size_t at;
 
     if ((counter & (counter - 1)) != 0)
         return;
@@ -93,7 +97,73 @@ static void add_mark(zk_zab_history_t *history, int64_t zxid, const zk_blob_t *p
         memmove(history->marks, history->marks + ZK_MARKS_MAX / 2,
                 history->marks_count * sizeof(*history->marks));
     }
-    history->marks[history->marks_count++] = zk_zab_history_mark(zxid, payload);
+    at = history->marks_count;
+    while (at > 0 && history->marks[at - 1].zxid > zxid)
+        at--;
+    if (at > 0 && history->marks[at - 1].zxid == zxid)
+        return;
+    memmove(history->marks + at + 1, history->marks + at, (history->marks_count++ - at) * sizeof(*history->marks));
+    history->marks[at] = zk_zab_history_mark(zxid, payload);
+}
+
+static zk_point_t point_of(const zk_proposal_t *proposal)
+{
+    return (zk_point_t){zk_zab_history_mark(proposal->zxid, zk_zab_history_bytes(proposal->payload)), true,
+                        proposal->tree};
+}
+
+static void extend(zk_history_end_t *end, zk_point_t point, zk_str_t payload)
+{
+    end->last = point;
+    if (zk_txn_is_client_write(payload))
+        end->write = point;
+}
+
+void zk_zab_history_add_past(zk_zab_history_t *history, int64_t zxid, zk_str_t payload)
+{
+    zk_history_end_t *past = &history->past;
+
+    if (zxid <= past->last.mark.zxid || zxid > history->base)
+        return;
+    if (zxid != past->last.mark.zxid + 1)
+        past->write = (zk_point_t){.mark.zxid = zxid - 1}; /* the gap may hide one */
+    extend(past, (zk_point_t){.mark = zk_zab_history_mark(zxid, payload), .has_crc = true}, payload);
+    add_mark(history, zxid, payload);
+    if (zxid == history->base) {
+        past->last.tree = history->dropped.last.tree;
+        history->dropped = *past;
+    }
+}
+
+zk_point_t zk_zab_history_point(const zk_zab_history_t *history, int64_t zxid)
+{
+    size_t position = zk_zab_history_above(history, zxid);
+
+    if (zxid < history->base)
+        return (zk_point_t){.mark.zxid = -1};
+    return position > history->first ? point_of(zk_zab_history_at(history, position - 1)) : history->dropped.last;
+}
+
+zk_mark_t zk_zab_history_find_mark(const zk_zab_history_t *history, int64_t zxid)
+{
+    const zk_point_t *write = &history->dropped.write;
+    zk_point_t point = zk_zab_history_point(history, zxid);
+    zk_mark_t found = write->has_crc && write->mark.zxid <= zxid ? write->mark : (zk_mark_t){0, 0};
+
+    if (point.has_crc)
+        return point.mark;
+    for (size_t i = 0; i < history->marks_count && history->marks[i].zxid <= zxid; i++)
+        if (history->marks[i].zxid > found.zxid)
+            found = history->marks[i];
+    return found;
+}
+
+zk_point_t zk_zab_history_last_write(const zk_zab_history_t *history)
+{
+    for (size_t position = history->tail; position > history->first; position--)
+        if (zk_txn_is_client_write(zk_zab_history_bytes(zk_zab_history_at(history, position - 1)->payload)))
+            return point_of(zk_zab_history_at(history, position - 1));
+    return history->dropped.write;
 }
 
 void zk_zab_history_push(zk_zab_history_t *history, int64_t zxid, zk_blob_t *payload)
@@ -104,9 +174,9 @@ void zk_zab_history_push(zk_zab_history_t *history, int64_t zxid, zk_blob_t *pay
         grow(history);
     history->tail++;
     *zk_zab_history_at(history, history->tail - 1) =
-        (zk_proposal_t){zxid, zk_blob_hold(payload), history->pushed_bytes};
+        (zk_proposal_t){.zxid = zxid, .payload = zk_blob_hold(payload), .bytes_before = history->pushed_bytes};
     history->pushed_bytes += (int64_t)payload->size + ZK_BLOB_QUEUED_BYTES;
-    add_mark(history, zxid, payload);
+    add_mark(history, zxid, zk_zab_history_bytes(payload));
 }
 
 size_t zk_zab_history_above(const zk_zab_history_t *history, int64_t zxid)
@@ -133,6 +203,7 @@ static void trim(zk_zab_history_t *history)
 
         history->kept_bytes -= (int64_t)oldest->payload->size;
         history->base = oldest->zxid;
+        extend(&history->dropped, point_of(oldest), zk_zab_history_bytes(oldest->payload));
         zk_blob_release(oldest->payload);
         history->first++;
     }

@@ -20,11 +20,20 @@
 #include <stdint.h>
 
 #include "base/blob.h"
+#include "base/bytes.h"
+
+/* The tree after a transaction. */
+typedef struct zk_tree_state {
+    uint64_t digest;
+    bool is_known;
+    bool is_exact; /* false: it may come from a fuzzy snapshot, so a different digest proves nothing */
+} zk_tree_state_t;
 
 typedef struct zk_proposal {
     int64_t zxid;
     zk_blob_t *payload;
     int64_t bytes_before; /* the memory of all that were pushed before it */
+    zk_tree_state_t tree;
 } zk_proposal_t;
 
 /* Identifies a transaction when histories are compared, after the transaction itself was
@@ -34,6 +43,19 @@ typedef struct zk_mark {
     uint32_t crc; /* of the payload's header */
 } zk_mark_t;
 
+/* What is known of a history at one zxid. */
+typedef struct zk_point {
+    zk_mark_t mark;
+    bool has_crc;
+    zk_tree_state_t tree;
+} zk_point_t;
+
+/* The end of a sequence of transactions that are not in the ring. */
+typedef struct zk_history_end {
+    zk_point_t last;
+    zk_point_t write; /* the last write of a client; without a CRC, only a zxid after which there is none */
+} zk_history_end_t;
+
 enum { ZK_MARKS_MAX = 1024 };
 
 typedef struct zk_zab_history {
@@ -41,6 +63,8 @@ typedef struct zk_zab_history {
     size_t capacity; /* a power of two */
     size_t first, delivered, committed, durable, logged, tail;
     int64_t base;
+    zk_history_end_t dropped; /* up to `base` */
+    zk_history_end_t past;    /* of what zk_zab_history_add_past was given */
     int64_t kept_bytes; /* payloads from first to delivered */
     int64_t pushed_bytes;
     int64_t bytes_max;
@@ -99,7 +123,24 @@ size_t zk_zab_history_above(const zk_zab_history_t *history, int64_t zxid);
 
 /* The mark of PAYLOAD as ZXID.  Its header has session, time and type of the request and is the same
  * on all servers; a Java server may have left out parts of what follows. */
-zk_mark_t zk_zab_history_mark(int64_t zxid, const zk_blob_t *payload);
+zk_mark_t zk_zab_history_mark(int64_t zxid, zk_str_t payload);
+
+static inline zk_str_t zk_zab_history_bytes(const zk_blob_t *payload)
+{
+    return zk_str_n((const char *)payload->bytes, payload->size);
+}
+
+/* See zk_zab_load_past. */
+void zk_zab_history_add_past(zk_zab_history_t *history, int64_t zxid, zk_str_t payload);
+
+/* The latest point up to ZXID; its zxid is -1 if ZXID is below `base`. */
+zk_point_t zk_zab_history_point(const zk_zab_history_t *history, int64_t zxid);
+
+/* The latest mark that is known up to ZXID; its zxid is 0 if there is none. */
+zk_mark_t zk_zab_history_find_mark(const zk_zab_history_t *history, int64_t zxid);
+
+/* The last write of a client, as in zk_history_end_t. */
+zk_point_t zk_zab_history_last_write(const zk_zab_history_t *history);
 
 /* Return the oldest one not yet delivered; the caller owns a reference of its payload. */
 void zk_zab_history_deliver(zk_zab_history_t *history, int64_t *zxid, zk_blob_t **payload);

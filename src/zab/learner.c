@@ -5,6 +5,7 @@
  *   GREETED           LEADERINFO                                     SAVING_ACCEPTED  [discovery.c]
  *   SAVING_ACCEPTED   acceptedEpoch is durable: ACKEPOCH             ACKED_EPOCH      [discovery.c]
  *   ACKED_EPOCH       DIFF; TRUNC or SNAP, and then reload           SYNCING          [begin_sync]
+ *   ACKED_EPOCH       the same, if the histories may differ          CONNECTING       [common_point.c]
  *   SYNCING           PROPOSAL, COMMIT: logged as they are committed
  *   SYNCING           NEWLEADER                                      NEWLEADER
  *   NEWLEADER         the initial history is durable, then delivered SAVING_CURRENT
@@ -43,10 +44,17 @@ void zk_learner_send(zk_zab_t *zab, int32_t type, int64_t zxid, zk_str_t data,
 
 /* ---- beginning and end of the role ---- */
 
+static void connect_master(const zk_learner_t *learner, zk_zab_outputs_t *outputs)
+{
+    zk_zab_output_t *output = zk_zab_output(outputs, ZK_ZAB_CONNECT_LEADER);
+
+    output->sid = learner->master;
+    output->for_observers = learner->is_through_follower;
+}
+
 void zk_learner_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zk_learner_t *learner = &zab->learner;
-    zk_zab_output_t *connect;
 
     ZK_ASSERT(zk_machine_learns(zab) && zab->phase == ZK_ZAB_DISCOVERY && !zab->is_serving);
     ZK_ASSERT(zab->history.delivered == zab->history.tail && zab->history.durable == zab->history.tail);
@@ -54,9 +62,7 @@ void zk_learner_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     *learner =
         (zk_learner_t){.stage = ZK_LEARNER_CONNECTING, .heard_ms = zab->now_ms, .snap_zxid = -1};
     zk_observer_choose_master(zab);
-    connect = zk_zab_output(outputs, ZK_ZAB_CONNECT_LEADER);
-    connect->sid = learner->master;
-    connect->for_observers = learner->is_through_follower;
+    connect_master(learner, outputs);
 }
 
 /* The leader may still send votes, and would win again.  Other voters may have only just begun to connect to it, so
@@ -244,31 +250,61 @@ static void report_discarded_commits(const zk_zab_t *zab, const zk_quorum_packet
                 (uint64_t)common, (uint64_t)last);
 }
 
-/* A server that has never entered an epoch got its transactions as a standalone server, which acknowledged them alone.
- * So did a member with a vote whose `held_zxid` is its last one.  Only a leader that has that one may replace them. */
-static bool discards_standalone_data(const zk_zab_t *zab, const zk_quorum_packet_t *packet)
+/* The role continues: a new leader that needs this server for its quorum would give up if it saw an election. */
+static void connect_again(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    int64_t last = zk_zab_last_logged(zab);
-    bool is_standalone = (zab->current_epoch == 0 && zk_zxid_epoch(last) == 0) || zab->held_zxid == last;
+    zk_learner_t *learner = &zab->learner;
 
-    return is_standalone && last > 0 && packet->type != ZK_PACKET_DIFF && zk_common_points_latest(packet->data) != last;
+    zk_info("Connecting to server %" PRId64 " again %s", learner->master,
+            learner->evidence.is_query       ? "to compare the histories"
+            : learner->evidence.reported < 0 ? "for a snapshot: the histories are not known to agree"
+                                             : "to synchronize: the histories agree");
+    zk_machine_close(learner->link, outputs);
+    learner->link = 0;
+    learner->stage = ZK_LEARNER_CONNECTING;
+    zab->phase = ZK_ZAB_DISCOVERY;
+    connect_master(learner, outputs);
+}
+
+static void refuse(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    const zk_evidence_t *evidence = &zab->learner.evidence;
+    zk_vote_t vote;
+    /* The votes for a leader name its own epoch once it serves. */
+    bool serves = zk_election_is_decided(zab->election, &vote) && vote.peer_epoch == zab->learner.epoch;
+
+    zk_standing_refuse_leader(zab,
+                              evidence->different > evidence->equal
+                                  ? "the two servers hold different transactions"
+                                  : "this server has writes that the leader is not known to have",
+                              serves, outputs);
+    zk_machine_leave(zab, outputs);
+}
+
+static zk_sync_verdict_t judge(zk_zab_t *zab, const zk_quorum_packet_t *packet)
+{
+    if (!zab->may_vote || zab->standing == ZK_ZAB_RESTORED || zk_zab_last_logged(zab) <= 0 ||
+        ZK_MUTATION(histories_not_compared))
+        return ZK_SYNC_ACCEPT;
+    return zk_sole_voter_is_refused(zab, packet) ? ZK_SYNC_REFUSE : zk_common_point_judge(zab, packet);
 }
 
 static void begin_sync(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
 {
+    zk_sync_verdict_t verdict = judge(zab, packet);
+
     ZK_ASSERT(zab->learner.stage == ZK_LEARNER_ACKED_EPOCH && zab->phase == ZK_ZAB_SYNCHRONIZATION);
-    zab->learner.stage = ZK_LEARNER_SYNCING;
-    if (zab->may_vote && !ZK_MUTATION(histories_not_compared) &&
-        (!zk_common_points_agree(&zab->history, packet->data, zab->learner.epoch) ||
-         discards_standalone_data(zab, packet) || zk_sole_voter_is_refused(zab, packet)) &&
-        zab->standing != ZK_ZAB_RESTORED) {
-        zk_discovery_other_history(zab, outputs);
+    if (verdict == ZK_SYNC_REFUSE)
+        refuse(zab, outputs);
+    else if (verdict == ZK_SYNC_RECONNECT)
+        connect_again(zab, outputs);
+    if (verdict != ZK_SYNC_ACCEPT)
         return;
-    }
-    if (!zk_standing_allows(zab, packet->type)) {
-        if (zab->standing == ZK_ZAB_REFUSED)
-            zk_standing_refuse_leader(zab, false, outputs);
-        zab->asks_for_snapshot = zab->standing == ZK_ZAB_RESTORED;
+    zab->learner.stage = ZK_LEARNER_SYNCING;
+    zab->refusal[0] = '\0';
+    if (zab->standing == ZK_ZAB_RESTORED && packet->type != ZK_PACKET_SNAP &&
+        !ZK_MUTATION(restored_member_takes_diff)) {
+        zab->asks_for_snapshot = true; /* its zxid is one of the leader's by chance */
         zk_machine_leave(zab, outputs);
         return;
     }
@@ -486,7 +522,7 @@ static void take_bytes(zk_zab_t *zab, zk_str_t bytes, zk_zab_outputs_t *outputs)
 
     while ((packet = zk_machine_decode(zab, &reader)) != NULL) {
         handle(zab, packet, outputs);
-        if (zk_reader_left(&reader) == 0 || !zk_packet_is_broadcast(packet->type) || zab->phase == ZK_ZAB_LEAVING)
+        if (zk_reader_left(&reader) == 0 || !zk_packet_is_broadcast(packet->type) || zab->learner.link == 0)
             return;
     }
     zk_error("a packet of the leader does not decode: the link ends");

@@ -38,6 +38,7 @@
 #include "zab/heartbeat.h"
 #include "zab/history.h"
 #include "zab/outputs.h"
+#include "zab/refusal.h"
 #include "zab/silence.h"
 #include "zab/zab.h"
 
@@ -68,6 +69,7 @@ typedef struct zk_peer {
     uint32_t features; /* the ZK_ZAB_FEATURE_* that it and this server offer */
     int64_t accepted_epoch;
     int64_t last_zxid;     /* from ACKEPOCH; from SNAP on, the last one sent */
+    zk_point_t logged;     /* of `last_zxid`, if that was read from the log */
     bool has_surplus;      /* it has txns after `last_zxid` that were never committed */
     bool forgot_epochs;    /* a voter on an empty disk: synchronised only after `ticket` is
                             * confirmed */
@@ -155,6 +157,7 @@ typedef struct zk_learner {
     int64_t asked_number; /* of a HANDOVER_ASK that is not answered yet; 0: none */
     int64_t asked_zxid, asked_committed; /* the last proposal and the last commit before it */
     bool follows_34;                     /* the leader runs ZooKeeper 3.4 */
+    zk_evidence_t evidence;
 } zk_learner_t;
 
 /* ---- a handover, as any server sees it ---- */
@@ -203,6 +206,7 @@ struct zk_zab {
     bool is_serving;
     bool may_vote;
     zk_zab_standing_t standing;
+    char refusal[128];      /* see zk_zab_refusal; empty: none */
     int64_t held_zxid;      /* while it may not vote: the last zxid that its damaged files prove it
                              * held; else that of its writes as a standalone server, if any */
     bool asks_for_snapshot; /* report an empty state to the next leader, once, to get a snapshot */
@@ -329,24 +333,15 @@ void zk_discovery_leader_info(zk_zab_t *zab, const zk_quorum_packet_t *packet,
 void zk_discovery_answer(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* Tell PEER, which is_foreign, the epoch as soon as a quorum has confirmed this leader. */
 void zk_discovery_refuse(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs);
-/* The leader has another history than ours: do not follow it. */
-void zk_discovery_other_history(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 
 /* ---- standing.c ---- */
-
-/* The steps that make the data of one server that of the ensemble.  They also work for an observer. */
-#define ZK_ADVICE_KEEP_DATA                                                                                            \
-    "stop all servers, run 'zktool recover --to DIR --ids ALL_IDS --use CONFIG CONFIG' with its zoo.cfg as CONFIG, "   \
-    "replace the dataDir of each server with its new directory, and start all servers"
 
 /* Begin an election, with the vote that this server's data is worth.  OUTPUTS NULL: it is not sent. */
 void zk_standing_begin_election(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* The election is decided, and this server gave up its vote in it. */
 void zk_standing_without_vote(zk_zab_t *zab);
 /* Our history is not the leader's: do not follow it.  HAS_QUORUM: it is known to serve without this server. */
-void zk_standing_refuse_leader(zk_zab_t *zab, bool has_quorum, zk_zab_outputs_t *outputs);
-/* May a synchronisation begin with a packet of TYPE? */
-bool zk_standing_allows(const zk_zab_t *zab, int32_t type);
+void zk_standing_refuse_leader(zk_zab_t *zab, const char *why, bool has_quorum, zk_zab_outputs_t *outputs);
 
 /* ---- disk_watch.c ---- */
 

@@ -9,14 +9,16 @@
  * Both stand for election with peer epoch 0, which puts them above empty members and below all others
  * (zk_vote_rank), and give up their vote when they hear of one of the others.  So they elect a leader only where
  * nobody has anything else.  A restored member then takes a leader's snapshot like an empty one.  A refused member
- * may hold the last copy of acknowledged writes: it follows only a leader that continues its history, and an operator
+ * may hold the last copy of acknowledged writes: it follows only a leader that has its last write, and an operator
  * decides the rest.
  *
  * Both become ordinary members with their next currentEpoch. */
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "base/log.h"
 #include "base/mutation.h"
+#include "wire/health.h"
 #include "zab/machine.h"
 
 void zk_zab_set_standing(zk_zab_t *zab, zk_zab_standing_t standing)
@@ -54,32 +56,22 @@ void zk_standing_without_vote(zk_zab_t *zab)
     zab->held_zxid = 0;
 }
 
-void zk_standing_refuse_leader(zk_zab_t *zab, bool has_quorum, zk_zab_outputs_t *outputs)
+void zk_standing_refuse_leader(zk_zab_t *zab, const char *why, bool has_quorum, zk_zab_outputs_t *outputs)
 {
     int32_t ticks = 2 * (zab->options.init_limit + zab->options.sync_limit);
 
     /* It tries again after a while: the leader may have been replaced without having noticed it. */
     zk_election_shun(zab->election, zab->leader_sid, zab->now_ms + zk_machine_ms(zab, ticks));
-    zk_error("Server %" PRId64 " leads an ensemble that began without the data of this server (epoch %" PRId64
-             ", last zxid 0x%" PRIx64
-             "), so this server does not follow it.  To keep this data, " ZK_ADVICE_KEEP_DATA
-             ".  To discard it, stop this server, move version-2 out of its dataDir and dataLogDir, and start it",
-             zab->leader_sid, zab->current_epoch, (uint64_t)zk_zab_last_durable(zab));
+    snprintf(zab->refusal, sizeof(zab->refusal), "refuses to follow server %" PRId64 ": %s", zab->leader_sid, why);
+    zk_error("This server (epoch %" PRId64 ", last zxid 0x%" PRIx64 ") %s. " ZK_ADVICE_REFUSAL, zab->current_epoch,
+             (uint64_t)zk_zab_last_durable(zab), zab->refusal);
     if (!has_quorum || zab->standing != ZK_ZAB_MEMBER || zab->current_epoch <= 0)
         return;
     zab->standing = ZK_ZAB_REFUSED;
     zk_zab_output(outputs, ZK_ZAB_SAVE_REFUSAL)->epoch = zab->current_epoch;
 }
 
-bool zk_standing_allows(const zk_zab_t *zab, int32_t type)
+const char *zk_zab_refusal(const zk_zab_t *zab)
 {
-    switch (zab->standing) {
-    case ZK_ZAB_RESTORED: /* its zxid may be one of the leader's by chance */
-        return type == ZK_PACKET_SNAP || ZK_MUTATION(restored_member_takes_diff);
-    case ZK_ZAB_REFUSED:
-        return type == ZK_PACKET_DIFF || ZK_MUTATION(refused_member_overwritten);
-    case ZK_ZAB_MEMBER:
-        break;
-    }
-    return true;
+    return zab->refusal[0] != '\0' ? zab->refusal : NULL;
 }

@@ -73,14 +73,9 @@ static void flush(const zk_peer_t *peer, zk_buffer_t *buffer, zk_zab_outputs_t *
     zk_buffer_free(buffer);
 }
 
-static zk_str_t bytes_of(const zk_blob_t *blob)
-{
-    return zk_str_n((const char *)blob->bytes, blob->size);
-}
-
 void zk_sync_send_committed(const zk_peer_t *peer, int64_t zxid, const zk_blob_t *payload, zk_zab_outputs_t *outputs)
 {
-    queue(peer, ZK_PACKET_PROPOSAL, zxid, bytes_of(payload), outputs);
+    queue(peer, ZK_PACKET_PROPOSAL, zxid, zk_zab_history_bytes(payload), outputs);
     queue(peer, ZK_PACKET_COMMIT, zxid, ZK_STR_NULL, outputs);
 }
 
@@ -106,7 +101,7 @@ void zk_sync_send_rest(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_o
     for (; position < history->tail && !peer->is_observer; position++) {
         const zk_proposal_t *proposal = zk_zab_history_at(history, position);
 
-        queue(peer, ZK_PACKET_PROPOSAL, proposal->zxid, bytes_of(proposal->payload), outputs);
+        queue(peer, ZK_PACKET_PROPOSAL, proposal->zxid, zk_zab_history_bytes(proposal->payload), outputs);
         peer->sent_zxid = proposal->zxid;
     }
     if (!ZK_MUTATION(newleader_before_history))
@@ -116,6 +111,11 @@ void zk_sync_send_rest(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_o
 }
 
 /* ---- choosing between DIFF, TRUNC and SNAP ---- */
+
+static zk_str_t describe(const zk_zab_t *zab, const zk_peer_t *peer, zk_points_t *points)
+{
+    return zk_common_points(&zab->history, peer->last_zxid, &peer->logged, peer->features, points);
+}
 
 /* How a difference begins: a learner that has surplus txns removes them first. */
 static void queue_start(const zk_peer_t *peer, int64_t last, zk_str_t points, zk_zab_outputs_t *outputs)
@@ -135,8 +135,7 @@ static void send_diff(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_ou
     zk_points_t points;
 
     zk_info("Sending DIFF zxid=0x%" PRIx64 " for peer sid: %" PRId64, (uint64_t)last, peer->sid);
-    queue_start(peer, last > peer->last_zxid ? last : peer->last_zxid,
-                zk_common_points(&zab->history, peer->last_zxid, NULL, &points), outputs);
+    queue_start(peer, last > peer->last_zxid ? last : peer->last_zxid, describe(zab, peer, &points), outputs);
     zk_sync_send_rest(zab, peer, position, outputs);
 }
 
@@ -168,8 +167,7 @@ static void send_trunc(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs
     forget_acks(zab, peer, last);
     zk_info("Sending TRUNC zxid to truncate to 0x%" PRIx64 " for peer sid: %" PRId64,
             (uint64_t)last, peer->sid);
-    queue(peer, ZK_PACKET_TRUNC, last,
-          zk_common_points(&zab->history, peer->last_zxid, NULL, &points), outputs);
+    queue(peer, ZK_PACKET_TRUNC, last, describe(zab, peer, &points), outputs);
     zk_sync_send_rest(zab, peer, zab->history.committed, outputs);
 }
 
@@ -194,8 +192,7 @@ static void send_snap(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
     zk_info("Sending snapshot last zxid of peer is 0x%" PRIx64 ", zxid of leader is 0x%" PRIx64
             " for peer sid: %" PRId64,
             (uint64_t)peer->last_zxid, (uint64_t)zxid, peer->sid);
-    queue(peer, ZK_PACKET_SNAP, zxid,
-          zk_common_points(&zab->history, peer->last_zxid, NULL, &points), outputs);
+    queue(peer, ZK_PACKET_SNAP, zxid, describe(zab, peer, &points), outputs);
     output = zk_zab_output(outputs, ZK_ZAB_SEND_SNAPSHOT);
     output->link = peer->link;
     output->sid = peer->sid;
@@ -351,7 +348,7 @@ static int64_t history_bytes_sent(const zk_zab_history_t *history)
  * epoch. */
 static size_t known_part(const zk_peer_t *peer, const zk_zab_log_part_t *part)
 {
-    return part->usable && part->count > 0 && part->zxids[0] == peer->last_zxid ? 1 : 0;
+    return part->count > 0 && part->zxids[0] == peer->last_zxid ? 1 : 0;
 }
 
 /* Number of records in PART that lead from the learner's last zxid without a gap to the history in
@@ -391,6 +388,8 @@ void zk_sync_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *p
         return;
     count = part == NULL ? 0 : usable_part(zab, peer, part);
     i = part == NULL ? 0 : known_part(peer, part);
+    if (i > 0)
+        peer->logged = zk_common_point_of_record(peer->last_zxid, part->payloads[0], zab->arena);
     if (count <= i || (i == 0 && zk_zxid_counter(peer->last_zxid) != 0)) {
         want_snap(zab, peer);
         return;
@@ -398,10 +397,7 @@ void zk_sync_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *p
     zk_info("Sending DIFF zxid=0x%" PRIx64 " for peer sid: %" PRId64 ", %" PRIu64
             " proposals of it from the log",
             (uint64_t)zk_zab_last_committed(zab), peer->sid, (uint64_t)(count - i));
-    queue_start(
-        peer, zk_zab_last_committed(zab),
-        zk_common_points(&zab->history, peer->last_zxid, i > 0 ? part->payloads[0] : NULL, &points),
-        outputs);
+    queue_start(peer, zk_zab_last_committed(zab), describe(zab, peer, &points), outputs);
     for (; i < count; i++)
         zk_sync_send_committed(peer, part->zxids[i], part->payloads[i], outputs);
     zk_sync_send_rest(zab, peer, zab->history.first, outputs);

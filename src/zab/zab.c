@@ -124,8 +124,6 @@ void zk_zab_load_txn(zk_zab_t *zab, int64_t zxid, zk_blob_t *payload)
     int64_t before = zk_zab_history_before(history, history->tail);
     zk_blob_t *delivered;
 
-    if (zxid == history->base && history->marks_count == 0)
-        history->marks[history->marks_count++] = zk_zab_history_mark(zxid, payload);
     if (zxid <= before)
         return; /* it is in the snapshot */
     if (!zk_zxid_is_next(before, zxid, zab->options.first_counter)) {
@@ -140,6 +138,22 @@ void zk_zab_load_txn(zk_zab_t *zab, int64_t zxid, zk_blob_t *payload)
     history->committed = history->logged = history->durable = history->tail;
     zk_zab_history_deliver(history, &zxid, &delivered);
     zk_blob_release(delivered);
+}
+
+void zk_zab_load_past(zk_zab_t *zab, int64_t zxid, zk_str_t payload)
+{
+    zk_zab_history_add_past(&zab->history, zxid, payload);
+}
+
+void zk_zab_applied(zk_zab_t *zab, uint64_t digest, bool is_exact)
+{
+    zk_zab_history_t *history = &zab->history;
+    zk_tree_state_t tree = {digest, true, is_exact};
+
+    if (history->delivered > history->first)
+        zk_zab_history_at(history, history->delivered - 1)->tree = tree;
+    else
+        history->dropped.last.tree = tree;
 }
 
 void zk_zab_held(zk_zab_t *zab, int64_t zxid)

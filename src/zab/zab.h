@@ -84,7 +84,8 @@ enum {
     ZK_ZAB_FEATURE_KEEPER = 1 << 4,      /* the leader carries out the writes of ClickHouse Keeper */
     ZK_ZAB_FEATURE_BYPASS = 1 << 5,      /* late heartbeats are also exchanged on the election link */
     ZK_ZAB_FEATURE_JOIN = 1 << 6,        /* a snapshot is compressed, and the learner reports its progress */
-    ZK_ZAB_FEATURE_CHECK_STAT = 1 << 7   /* with ZK_ZAB_FEATURE_KEEPER: the leader also executes checkStat */
+    ZK_ZAB_FEATURE_CHECK_STAT = 1 << 7,  /* with ZK_ZAB_FEATURE_KEEPER: the leader also executes checkStat */
+    ZK_ZAB_FEATURE_DIGEST = 1 << 8       /* DIFF, TRUNC and SNAP carry the digest of the leader's tree */
 };
 
 typedef struct zk_zab_options {
@@ -110,6 +111,7 @@ typedef struct zk_zab_options {
     bool observer_logs;        /* syncEnabled */
     bool observer_masters;     /* observerMasterPort: observers follow followers */
     bool has_oracle; /* one of two voters may go on alone when ORACLE says so; see sole_voter.c */
+    bool logs_sessions; /* a client writes only after its session is committed: there are no local sessions */
     bool force_snapshot_sync;
     bool strict_members; /* refuse learners that are in no server's list */
     bool trunc_peers;    /* every learner truncates correctly: send TRUNC instead of SNAP.  Off by
@@ -263,10 +265,15 @@ void zk_zab_load_begin(zk_zab_t *zab, int64_t zxid);
 void zk_zab_load_txn(zk_zab_t *zab, int64_t zxid, zk_blob_t *payload);
 /* Between the two: the list that the snapshot has in /zookeeper/config. */
 void zk_zab_load_servers(zk_zab_t *zab, zk_server_list_t *list);
+/* After them: older records of the log, ascending and with any gaps.  They only serve to compare histories. */
+void zk_zab_load_past(zk_zab_t *zab, int64_t zxid, zk_str_t payload);
+
+/* The tree has DIGEST after all that was loaded or delivered.  IS_EXACT false: it may have later changes too. */
+void zk_zab_applied(zk_zab_t *zab, uint64_t digest, bool is_exact);
 
 /* Before zk_zab_start.  For a server that may not vote: the highest zxid that its damaged files prove it had, or 0;
  * without this call, only an operator can unblock an election without a quorum of votes.  For a voter with standalone
- * writes: its last zxid; it accepts SNAP or TRUNC only from a leader that has that transaction. */
+ * writes: its last zxid; it follows only a leader that has those writes. */
 void zk_zab_held(zk_zab_t *zab, int64_t zxid);
 
 /* Before zk_zab_start of a server that is no ordinary member. */

@@ -224,14 +224,23 @@ static bool responds_to_tls(const port_t *port, apr_pool_t *pool)
     return type == RECORD_ALERT;
 }
 
+static void explain_refusal(const char *reason, zk_note_t *note)
+{
+    zk_note(note, APR_SUCCESS, "this server %.*s. " ZK_ADVICE_REFUSAL, (int)strcspn(reason, "\r\n"), reason);
+}
+
 /* The Mode line of REPLY, or NULL, with the reply in NOTE. */
 static const char *mode_line(char *reply, const zk_instance_t *instance, zk_note_t *note)
 {
     char *line = strncmp(reply, "Mode: ", 6) == 0 ? reply : strstr(reply, "\nMode: ");
 
     if (line == NULL) {
+        const char *refusal = strstr(reply, ZK_HEALTH_REFUSAL_KEY);
+
         reply[strcspn(reply, "\r\n")] = '\0';
-        if (strstr(reply, "not currently serving requests") != NULL)
+        if (refusal != NULL)
+            explain_refusal(refusal + strlen(ZK_HEALTH_REFUSAL_KEY), note);
+        else if (strstr(reply, "not currently serving requests") != NULL)
             zk_note(note, APR_SUCCESS, "%s",
                     instance->survey.config->leader_serves
                         ? "not serving yet: no quorum"
@@ -487,6 +496,8 @@ static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_ser
         return finish_probe(verbs, what, false, NULL, "without a lease");
     if (must_serve && strstr(reply, "\nDisk: hangs") != NULL)
         return finish_probe(verbs, what, false, NULL, "its disk hangs");
+    if (!must_serve && strstr(reply, ZK_HEALTH_REFUSAL_KEY) != NULL)
+        return finish_probe(verbs, what, true, &port, "refusing its leader, but answering");
     mode = mode_line(reply, instance, &note);
     if (mode != NULL)
         return finish_probe(verbs, what, true, &port, mode + strlen("Mode: "));

@@ -9,7 +9,7 @@ from harness import options, wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.load import Load
-from harness.server import JAVA
+from harness.server import JAVA, Server
 from harness.trees import same_tree
 from harness.waiting import wait_for
 
@@ -48,6 +48,15 @@ def launch(ensemble, *sids):
     for sid in sids:
         ensemble[sid].launch()
     return ensemble
+
+
+def run_alone(member, work=None, sessions=1):
+    """Runs a standalone server on the data directory of MEMBER, and leaves its sessions open."""
+    server = Server(member.kind, {'dataDir': member.data_dir}).start()
+    clients = [Client(server) for _ in range(sessions)]
+    if work:
+        work(clients[0])
+    assert server.stop() == 0
 
 
 def wait_until_out_of_service(*members):

@@ -51,11 +51,12 @@ def test_data_and_digest_acls_are_recognised(build, ours, java, folder, charset)
     assert_taken_over(server.start(ours))
 
 
-def test_another_charset_is_named_as_a_possible_cause(ours, java):
+def test_another_charset_is_named_as_a_possible_cause(build, ours, java):
     server = Server(java, props={'file.encoding': 'EUC-KR'}).start()
     write(server, PARENT)
     server.stop()
     assert 'default charset other than UTF-8' in server.start(ours).log_since(0)
+    assert 'does not match the digests' in run(build.server, 'health', server.config_path, code=4).stdout
 
 
 def test_a_shadow_and_followers_agree_with_a_gbk_leader(ours, java):

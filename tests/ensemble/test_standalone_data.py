@@ -5,8 +5,7 @@ import shutil
 import pytest
 
 from ensemble import steps
-from ensemble.steps import create, files_of, launch, stat_of
-from harness.client import Client
+from ensemble.steps import create, files_of, launch, run_alone, stat_of
 from harness.server import Server
 from harness.trees import same_tree
 from harness.waiting import wait_for
@@ -15,15 +14,6 @@ from harness.waiting import wait_for
 @pytest.fixture
 def ensemble(ours):
     return steps.patient([ours] * 3)
-
-
-def run_alone(member, work=None, sessions=1):
-    """Runs a standalone server on the data directory of MEMBER, and leaves its sessions open."""
-    server = Server(member.kind, {'dataDir': member.data_dir}).start()
-    clients = [Client(server) for _ in range(sessions)]
-    if work:
-        work(clients[0])
-    assert server.stop() == 0
 
 
 def create_and_delete(client):

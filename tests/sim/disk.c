@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "base/mutation.h"
+#include "replica/load_past.h"
 #include "store/snapshot_body.h"
 #include "wire/txn.h"
 
@@ -235,6 +236,11 @@ static bool replay(sim_t *sim, sim_disk_t *disk, int64_t above_zxid, zk_replica_
                                  zk_str_n((const char *)record->blob->bytes, record->blob->size)))
             sim_fail(sim, "the record of 0x%" PRIx64 " has another digest than the replayed tree",
                      (uint64_t)record->zxid);
+    }
+    for (i = 0; i < disk->count && !disk->records[i].damaged; i++) {
+        const zk_blob_t *blob = disk->records[i].blob;
+
+        zk_replica_load_past(replica, disk->records[i].zxid, zk_str_n((const char *)blob->bytes, blob->size));
     }
     return true;
 }

@@ -87,6 +87,24 @@ static void short_memory(sim_config_t *config)
     config->history_count_max = 1;
 }
 
+static void many_snapshots(sim_config_t *config)
+{
+    config->snap_count = 5;
+    config->history_count_max = 10000;
+    config->hand_over = 7; /* all servers offer the features of this release */
+}
+
+/* OLD has a snapshot of its history and an unreadable log, so no transaction can be compared. */
+static void same_epoch_without_log(sim_t *sim, int variant)
+{
+    sim_server_t *old = begin_again(sim, 90 + variant, 1); /* so that the snapshot has znodes */
+
+    story_commits(sim, 50);
+    sim_disk_truncate(&old->disk, sim_disk_newest(&old->disk)->zxid);
+    old->disk.records[0].damaged = true;
+    meet(sim, old, 0);
+}
+
 /* OLD is refused.  Then all are restarted, several times, until the others have passed its epoch. */
 static void refused_and_restarted(sim_t *sim, int variant)
 {
@@ -298,6 +316,8 @@ const story_t sim_stories_histories[] = {
      "room_for_another_history", long_memory, later_epoch, 12},
     {"same epoch", "a server with other transactions under the same zxids does not join",
      "histories_not_compared", long_memory, same_epoch, 12},
+    {"same epoch, tree", "a server with another tree under the same zxid does not join", "trees_not_compared",
+     many_snapshots, same_epoch_without_log, 6},
     {"refused", "a server that was refused wins no election", "refused_member_wins", short_memory,
      refused_and_restarted, 3},
     {"refused kept", "a server that was refused keeps its data", "refused_member_overwritten", short_memory,

@@ -5,7 +5,7 @@
 #include "lib/zk_test.h"
 
 #include "cluster.h"
-#include "zab/common_point.h"
+#include "zab/history.h"
 
 /* Start three servers that all get the write with TAG 7, and stop them. */
 static void write_and_stop(void)
@@ -255,20 +255,10 @@ static zk_blob_t *record(int64_t zxid, uint64_t ms, size_t size)
  * zxid as its own. */
 static bool agrees(uint64_t ms, size_t size)
 {
-    zk_zab_history_t leader, learner;
     zk_blob_t *ours = record(0x100000001, 5, 40), *theirs = record(0x100000001, ms, size);
-    zk_points_t points;
-    bool is_same;
+    bool is_same = zk_zab_history_mark(0x100000001, zk_zab_history_bytes(ours)).crc ==
+                   zk_zab_history_mark(0x100000001, zk_zab_history_bytes(theirs)).crc;
 
-    zk_zab_history_init(&leader, 10, 10000);
-    zk_zab_history_init(&learner, 10, 10000);
-    zk_zab_history_push(&leader, 0x100000001, ours);
-    zk_zab_history_push(&learner, 0x100000001, theirs);
-    learner.logged = learner.tail;
-    is_same =
-        zk_common_points_agree(&learner, zk_common_points(&leader, 0x100000001, NULL, &points), 2);
-    zk_zab_history_free(&leader);
-    zk_zab_history_free(&learner);
     zk_blob_release(ours);
     zk_blob_release(theirs);
     return is_same;

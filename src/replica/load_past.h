@@ -1,0 +1,10 @@
+/* load_past.h -- passes the transactions that a loaded snapshot already contains to the replica. */
+#ifndef ZK_REPLICA_LOAD_PAST_H
+#define ZK_REPLICA_LOAD_PAST_H
+
+#include "replica/replica.h"
+
+/* After a load: see zk_zab_load_past.  The transaction is not applied. */
+void zk_replica_load_past(zk_replica_t *replica, int64_t zxid, zk_str_t payload);
+
+#endif
