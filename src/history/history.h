@@ -99,12 +99,12 @@ void zk_history_reader_close(zk_history_reader_t *reader);
 
 /* ---- times ---- */
 
-/* The zxid of the last record before the first one that is later than TIME_MS (milliseconds since
- * 1970); -1 when the oldest record is later.  Reads the first records of a few files, and then one
- * file.  GAP (NULL, or empty) gets a text if records right after the result are missing or damaged:
- * the time may then belong to any of those. */
+/* The zxid of the last record up to TIME_MS (milliseconds since 1970); -1 if all records are later.  Reads the first
+ * record of each file, and then a few files.  DOUBT gets a text if records right after the result are missing or
+ * damaged, or if the time occurs more than once.  The result is then its last occurrence, or its first if DOUBT is
+ * NULL. */
 int64_t zk_history_find_time(const zk_history_t *history, int64_t time_ms, apr_pool_t *scratch,
-                             zk_note_t *gap);
+                             zk_note_t *doubt);
 
 /* The time of the first record above ZXID; -1 without one. */
 int64_t zk_history_time_after(const zk_history_t *history, int64_t zxid, apr_pool_t *scratch);

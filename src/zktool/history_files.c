@@ -260,6 +260,8 @@ apr_status_t zk_tool_find_moment(int64_t *zxid, const zk_history_t *history, con
 
     if (rv != APR_SUCCESS)
         return rv;
+    if (strcmp(text, "now") == 0) /* includes what was written while a clock was ahead */
+        moment.time_ms = INT64_MAX;
     *zxid = moment.is_zxid ? moment.zxid : zk_history_find_time(history, moment.time_ms, pool, &gap);
     if (*gap.text != '\0')
         return zk_note(note, ZK_E_CORRUPT, "the state at '%s' is not known: %s", text, gap.text);

@@ -66,7 +66,23 @@ static void a_damaged_log_before_a_new_epoch_is_a_gap(void)
     CU_ASSERT_PTR_NOT_NULL(strchr(fixture_read(fixture_history(dir, NULL), 0, NULL), '!'));
 }
 
+/* The times of the fixture begin again with each epoch. */
+static void a_time_that_occurs_twice_is_reported(void)
+{
+    const char *dir = fixture_log("a", 1, 5);
+    zk_note_t doubt;
+
+    fixture_log("a", 6, 9);
+    fixture_log("a", 10, 12);
+    fixture_log("a", 0x100000001, 0x100000020);
+    CU_ASSERT_EQUAL(zk_history_find_time(fixture_history(dir, NULL), FIXTURE_TIME(3), zk_test_pool(), NULL), 3);
+    (void)zk_history_find_time(fixture_history(dir, NULL), FIXTURE_TIME(3), zk_test_pool(), &doubt);
+    CU_ASSERT_PTR_NOT_NULL(strstr(doubt.text, "first after zxid 0x3 and last after zxid 0x100000003"));
+    CU_ASSERT_FALSE(is_in_gap(dir, 20));
+}
+
 static const zk_test_t tests[] = {
+    {"a time that occurs twice is reported", a_time_that_occurs_twice_is_reported},
     {"a time is found in any file", a_time_is_found_in_any_file},
     {"files without records are passed over", files_without_records_are_passed_over},
     {"a time in a missing log is reported", a_time_in_a_missing_log_is_reported},
