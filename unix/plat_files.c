@@ -173,6 +173,13 @@ apr_status_t plat_disk_space(const char *path, int64_t *free_bytes, int64_t *tot
     return APR_SUCCESS;
 }
 
+uint64_t plat_disk_free_inodes(const char *path)
+{
+    struct statvfs space;
+
+    return statvfs(path, &space) == 0 && space.f_files > 0 ? (uint64_t)space.f_favail : UINT64_MAX;
+}
+
 apr_status_t plat_file_identify(apr_finfo_t *info, const char *path, apr_pool_t *scratch)
 {
     return apr_stat(info, path, APR_FINFO_MIN | APR_FINFO_IDENT | APR_FINFO_NLINK, scratch);

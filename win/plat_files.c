@@ -148,6 +148,12 @@ apr_status_t plat_disk_space(const char *path, int64_t *free_bytes, int64_t *tot
     return APR_SUCCESS;
 }
 
+uint64_t plat_disk_free_inodes(const char *path)
+{
+    (void)path;
+    return UINT64_MAX;
+}
+
 apr_status_t plat_file_identify(apr_finfo_t *info, const char *path, apr_pool_t *scratch)
 {
     apr_status_t rv = apr_stat(info, path, APR_FINFO_SIZE | APR_FINFO_MTIME | APR_FINFO_CTIME, scratch);

@@ -109,6 +109,9 @@ const char *plat_mount_type(const char *path, apr_pool_t *pool);
 /* Bytes that this user may still write to the file system that holds PATH, and its size. */
 apr_status_t plat_disk_space(const char *path, int64_t *free_bytes, int64_t *total_bytes);
 
+/* Files that this user may still create on the file system that holds PATH; UINT64_MAX if it has no known limit. */
+uint64_t plat_disk_free_inodes(const char *path);
+
 /* --- sockets -------------------------------------------------------------------------------- */
 
 /* Whether SO_REUSEADDR lets a process take a port that another one is listening on (Windows),

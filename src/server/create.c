@@ -314,8 +314,8 @@ static apr_status_t put_together(zk_server_t *server, int *exit_code, zk_note_t 
     return rv;
 }
 
-apr_status_t zk_server_create(zk_server_t **out, const zk_config_t *config, int *exit_code,
-                              apr_pool_t *pool, zk_note_t *note)
+static apr_status_t create_once(zk_server_t **out, const zk_config_t *config, int *exit_code, apr_pool_t *pool,
+                                zk_note_t *note)
 {
     zk_server_t *server = apr_pcalloc(pool, sizeof(*server));
     apr_status_t rv;
@@ -342,4 +342,43 @@ apr_status_t zk_server_create(zk_server_t **out, const zk_config_t *config, int 
     zk_audit_log_server(server->audit, "serverStart", ZK_AUDIT_FAILURE);
     zk_server_advise(server, rv, note);
     return rv;
+}
+
+static void count_purged(void *count, const char *path, apr_time_t mtime)
+{
+    (void)mtime;
+    zk_warn("Disk space is low: removing %s", path);
+    ++*(int *)count;
+}
+
+/* Purge as `zktool cleanup` does, which needs no space.  Returns true if a file was removed. */
+static bool purge_after_full_disk(const zk_config_t *config, apr_pool_t *scratch)
+{
+    zk_store_options_t options;
+    zk_store_t *store;
+    zk_note_t note;
+    int count = 0;
+
+    zk_settings_store(&options, config);
+    zk_store_describe(&store, &options, scratch);
+    if (zk_store_purge(zk_store_snapshot_dir(store), zk_store_log_dir(store), zk_settings_retain_count(config),
+                       count_purged, &count, scratch, &note) != APR_SUCCESS)
+        zk_error("Error occurred while purging: %s", note.text);
+    return count > 0;
+}
+
+/* A start needs space before its own purge: for the lock file, and to rewrite the end of the log on a copy-on-write file
+ * system.  Purging first would delete files even if the server then refuses to start. */
+apr_status_t zk_server_create(zk_server_t **out, const zk_config_t *config, int *exit_code,
+                              apr_pool_t *pool, zk_note_t *note)
+{
+    apr_pool_t *attempt;
+    apr_status_t rv;
+
+    apr_pool_create_ex(&attempt, pool, zk_pool_abort, NULL);
+    rv = create_once(out, config, exit_code, attempt, note);
+    if (!APR_STATUS_IS_ENOSPC(rv) || zk_settings_purge_interval_ms(config) <= 0)
+        return rv;
+    apr_pool_clear(attempt);
+    return purge_after_full_disk(config, attempt) ? create_once(out, config, exit_code, attempt, note) : rv;
 }

@@ -21,6 +21,7 @@
 #include "base/plat.h"
 
 enum {
+    INODES_MIN = 16, /* for a snapshot, a log, the markers and their temporary files */
     SAMPLE_MS = 10000,
     RATE_MS_MIN = 60000,
     SOON_MS = 600000,
@@ -152,6 +153,9 @@ zk_shortage_t zk_space_log_shortage(const zk_store_t *store)
 
 bool zk_space_is_exhausted(const zk_store_t *store, int64_t size)
 {
+    if (plat_disk_free_inodes(zk_store_snapshot_dir(store)) < INODES_MIN ||
+        plat_disk_free_inodes(zk_store_log_dir(store)) < INODES_MIN)
+        return true;
     return zk_space_snapshot_shortage(store, size).missing_bytes > 0 || zk_space_log_shortage(store).missing_bytes > 0;
 }
 

@@ -48,7 +48,7 @@ bool zk_space_fits_snapshot(const zk_store_t *store, int64_t size, int64_t *free
 zk_shortage_t zk_space_snapshot_shortage(const zk_store_t *store, int64_t size);
 zk_shortage_t zk_space_log_shortage(const zk_store_t *store);
 
-/* Whether STORE lacks the space for a snapshot of SIZE bytes or for the log now, regardless of any forecast. */
+/* Whether STORE lacks the space or the inodes for a snapshot of SIZE bytes or for the log now; no forecast counts. */
 bool zk_space_is_exhausted(const zk_store_t *store, int64_t size);
 
 /* "1.4 GB" */

@@ -53,6 +53,22 @@ def test_enabling_purging_recovers_from_a_full_disk(ours):
     assert len(snapshots(server)) < 10 and 'no longer kept for 24 hours' in server.log()
 
 
+@pytest.mark.parametrize('has_lock_file', [True, False], ids=['restart', 'migration'])
+def test_enabling_purging_recovers_from_a_lack_of_inodes(ours, has_lock_file):
+    disk = mounts.tmpfs('1g,nr_inodes=300')
+    server = Server(ours, {'dataDir': str(disk), 'autopurge.purgeInterval': 0, 'snapCount': 4}).start()
+    write_until(Client(server), lambda: len(snapshots(server)) > 15, 'sixteen snapshots')
+    server.stop()
+    if not has_lock_file:
+        (disk / 'version-2/paddock.lock').unlink()
+    with pytest.raises(OSError, match='No space left'):
+        for number in range(300):
+            (disk / str(number)).touch()
+    server.cfg['autopurge.purgeInterval'] = 1
+    Client(server.start()).create('/after')
+    assert len(snapshots(server)) < 10
+
+
 def test_unarchived_logs_are_removed_only_if_that_relieves_a_shortage(ours, folder):
     disk = mounts.tmpfs('60m')  # always below the 64 MiB that the log should have
     server = Server(ours, {'dataDir': str(disk), 'archive.dir': folder + '/missing', 'snapCount': 4})
