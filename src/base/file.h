@@ -17,6 +17,9 @@
  * the list is empty, never partial. */
 apr_status_t zk_dir_list(const char *const **names, const char *dir, apr_pool_t *pool, zk_note_t *note);
 
+/* APR_SUCCESS if PATH exists, ENOENT if it does not, or another status if it is unknown.  Only that fills NOTE. */
+apr_status_t zk_file_find(const char *path, apr_pool_t *scratch, zk_note_t *note);
+
 /* The content of the file or pipe PATH, followed by a NUL, in POOL; SIZE may be NULL.  If there are more than BYTES_MAX
  * bytes, returns ZK_E_TOO_LARGE with the first BYTES_MAX.  After any other failure *TEXT is empty. */
 apr_status_t zk_file_read(char **text, size_t *size, const char *path, size_t bytes_max, apr_pool_t *pool,

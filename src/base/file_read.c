@@ -82,3 +82,13 @@ apr_status_t zk_file_read(char **text, size_t *size, const char *path, size_t by
         *size = length;
     return rv;
 }
+
+apr_status_t zk_file_find(const char *path, apr_pool_t *scratch, zk_note_t *note)
+{
+    apr_finfo_t info;
+    apr_status_t rv = apr_stat(&info, path, APR_FINFO_TYPE, scratch);
+
+    if (rv == APR_SUCCESS || rv == APR_INCOMPLETE)
+        return APR_SUCCESS;
+    return APR_STATUS_IS_ENOENT(rv) ? rv : zk_note(note, rv, "cannot look at '%s'", path);
+}

@@ -367,8 +367,8 @@ static bool purge_after_full_disk(const zk_config_t *config, apr_pool_t *scratch
     return count > 0;
 }
 
-/* A start needs space before its own purge: for the lock file, and to rewrite the end of the log on a copy-on-write file
- * system.  Purging first would delete files even if the server then refuses to start. */
+/* A start needs space before its own purge: for the lock file, and to rewrite the end of the log on a copy-on-write
+ * file system.  Purging first would delete files even if the server then refuses to start. */
 apr_status_t zk_server_create(zk_server_t **out, const zk_config_t *config, int *exit_code,
                               apr_pool_t *pool, zk_note_t *note)
 {

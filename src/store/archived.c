@@ -13,45 +13,21 @@
 
 #include "base/file.h"
 
-/* Longest content: two paths and a number. */
-enum { TEXT_BYTES_MAX = 16384 };
-
 static const char *path_of(const char *snapshot_dir, apr_pool_t *pool)
 {
     return apr_pstrcat(pool, snapshot_dir, "/" ZK_STORE_ARCHIVED_NAME, NULL);
 }
 
-/* The rest of the line of TEXT that begins with KEY, in POOL; NULL without one. */
-static const char *value_of(const char *text, const char *key, apr_pool_t *pool)
-{
-    size_t length = strlen(key);
-
-    while (text != NULL && strncmp(text, key, length) != 0) {
-        text = strchr(text, '\n');
-        text = text == NULL ? NULL : text + 1;
-    }
-    return text == NULL ? NULL : apr_pstrmemdup(pool, text + length, strcspn(text + length, "\n"));
-}
-
 apr_status_t zk_store_archived_read(zk_store_archived_t *archived, const char *snapshot_dir,
                                     apr_pool_t *pool, zk_note_t *note)
 {
-    const char *path = path_of(snapshot_dir, pool);
-    const char *zxid;
-    char *text, *end;
-    apr_status_t rv = zk_file_read(&text, NULL, path, TEXT_BYTES_MAX, pool, note);
+    zk_marker_t marker;
+    apr_status_t rv = zk_marker_read(&marker, snapshot_dir, ZK_STORE_ARCHIVED_NAME, pool, note);
 
-    if (rv != APR_SUCCESS && rv != ZK_E_TOO_LARGE)
-        return rv;
-    archived->dir = value_of(text, "dir=", pool);
-    archived->folder = value_of(text, "folder=", pool);
-    zxid = value_of(text, "zxid=", pool);
-    if (archived->dir == NULL || archived->folder == NULL || zxid == NULL || *zxid == '\0')
-        return zk_note(note, APR_ENOENT, "'%s' does not say what is archived", path);
-    archived->zxid = (int64_t)strtoull(zxid, &end, 16);
-    if (*end != '\0')
-        return zk_note(note, APR_ENOENT, "'%s' does not say what is archived", path);
-    return APR_SUCCESS;
+    if (rv == APR_SUCCESS && marker.state != ZK_MARKER_VALID)
+        return zk_note(note, APR_ENOENT, "'%s' does not say what is archived", path_of(snapshot_dir, pool));
+    *archived = (zk_store_archived_t){.dir = marker.texts[0], .folder = marker.texts[1], .zxid = marker.numbers[0]};
+    return rv;
 }
 
 apr_status_t zk_store_archived_save(const zk_store_archived_t *archived, const char *snapshot_dir,

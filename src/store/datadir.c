@@ -310,11 +310,10 @@ static void name_owner(const char *dir, const char *logs, apr_pool_t *pool)
 
 int64_t zk_store_owner(const char *dir, apr_pool_t *pool)
 {
-    const char *path = apr_pstrcat(pool, dir, "/" ZK_STORE_OWNER_NAME, NULL);
-    char *text;
+    zk_marker_t owner;
 
-    (void)zk_file_read(&text, NULL, path, 24, pool, NULL);
-    return apr_strtoi64(text, NULL, 10);
+    (void)zk_marker_read(&owner, dir, ZK_STORE_OWNER_NAME, pool, NULL);
+    return owner.numbers[0];
 }
 
 /* The owner as text: "process 4711", or "another process" when it is not known. */
@@ -424,6 +423,7 @@ apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options
     apr_pool_create(&own, pool);
     apr_pool_create(&scratch, own);
     zk_store_describe(&made, options, own);
+    zk_markers_warn_of_damage(made, scratch);
     rv = zk_store_find_lost_logs(made, scratch, note);
     if (rv == APR_SUCCESS)
         rv = ensure_directory(made->snapshot_dir, made->options.data_dir, made->log_dir,

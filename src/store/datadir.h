@@ -16,32 +16,34 @@
 #include <apr_thread_mutex.h>
 
 #include "store/disk.h"
+#include "store/marker.h"
 #include "store/store.h"
 
 #define ZK_STORE_VERSION_DIR "version-2"
-#define ZK_STORE_LOCK_NAME "paddock.lock"
-/* Process id of the lock's holder; then, after ZK_STORE_OWNER_LOGS, where it keeps its logs ("."
- * for the snapshots' directory). */
-#define ZK_STORE_OWNER_NAME "paddock.owner"
-#define ZK_STORE_OWNER_LOGS "logs "
 #define ZK_STORE_TEMP_PREFIX "tmp-snapshot."
 #define ZK_STORE_RECEIVED_PREFIX "tmp-snapshot.received-" /* from a leader, complete or not */
 #define ZK_STORE_INSTALL_PREFIX "install-" /* before snapshot.<zxid>: the only state */
 #define ZK_STORE_SUPERSEDED ".superseded"  /* put aside: a leader's snapshot is in its place */
 #define ZK_STORE_DAMAGED ".damaged"        /* put aside: did not load */
 #define ZK_STORE_REPLACED ".replaced"      /* put aside: replaced by zktool restore */
-/* Markers: files whose presence is information for the next start. */
-#define ZK_STORE_NO_VOTE "paddock.novote"         /* the data here has no vote */
-#define ZK_STORE_UNCONFIRMED "paddock.unconfirmed" /* holds an epoch, see standing.c */
-#define ZK_STORE_REFUSED "paddock.refused"        /* the same */
-#define ZK_STORE_TAIL_IN_DOUBT "paddock.unsynced" /* a sync of the log failed */
-#define ZK_STORE_RESTORING "paddock.restoring"    /* holds a number, see restore.c */
-#define ZK_STORE_REPLACING "paddock.replacing"    /* the same: what is here goes first */
-#define ZK_STORE_UNSTARTED "paddock.unstarted"    /* holds a number, see restored.c */
-#define ZK_STORE_RESTORED "paddock.restored"      /* the same */
 
-#define ZK_STORE_KEEP_NAME "paddock.keep"        /* files of another server are here, see keep.c */
-#define ZK_STORE_ARCHIVED_NAME "paddock.archive" /* how far these files are archived */
+/* The names of the markers, which markers.def describes. */
+#define ZK_STORE_LOCK_NAME "paddock.lock"
+#define ZK_STORE_OWNER_NAME "paddock.owner"
+#define ZK_STORE_LOGGED "paddock.zxid"
+#define ZK_STORE_TAIL_IN_DOUBT "paddock.unsynced"
+#define ZK_STORE_NO_VOTE "paddock.novote"
+#define ZK_STORE_UNCONFIRMED "paddock.unconfirmed"
+#define ZK_STORE_REFUSED "paddock.refused"
+#define ZK_STORE_STANDALONE "paddock.standalone"
+#define ZK_STORE_RESTORING "paddock.restoring"
+#define ZK_STORE_REPLACING "paddock.replacing"
+#define ZK_STORE_UNSTARTED "paddock.unstarted"
+#define ZK_STORE_RESTORED "paddock.restored"
+#define ZK_STORE_KEEP_NAME "paddock.keep"
+#define ZK_STORE_EXTRA "paddock.extra"
+#define ZK_STORE_ARCHIVED_NAME "paddock.archive"
+#define ZK_STORE_OWNER_LOGS "logs " /* begins the second line of the owner file */
 
 /* A snapshot whose seals were all valid. */
 typedef struct zk_verified {

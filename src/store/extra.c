@@ -13,19 +13,18 @@
 #include <string.h>
 
 #include <apr_file_io.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "base/file.h"
 #include "store/needed.h"
 #include "store/txnlog_read.h"
 
-#define KIND "paddock.extra"
-
-enum { TEXT_BYTES = 80 };
+#define COUNT_MAX (UINT64_C(1) << 50) /* sums of such counts cannot overflow */
 
 static const char *path_of(const char *snapshot_dir, int64_t zxid, apr_pool_t *pool)
 {
-    return apr_psprintf(pool, "%s/" KIND ".%" APR_UINT64_T_HEX_FMT, snapshot_dir, (uint64_t)zxid);
+    return apr_psprintf(pool, "%s/" ZK_STORE_EXTRA ".%" APR_UINT64_T_HEX_FMT, snapshot_dir, (uint64_t)zxid);
 }
 
 /* True also if that is not known. */
@@ -64,13 +63,14 @@ void zk_extra_mark(const zk_store_t *store, int64_t zxid, const zk_extra_t *extr
 
 bool zk_extra_find(zk_extra_t *extra, const char *snapshot_dir, int64_t zxid, apr_pool_t *scratch)
 {
-    char *text;
-    apr_status_t rv = zk_file_read(&text, NULL, path_of(snapshot_dir, zxid, scratch), TEXT_BYTES, scratch, NULL);
+    zk_marker_t mark;
 
-    if (sscanf(text, "records=%15" SCNd64 "\nbytes=%15" SCNd64, &extra->records, &extra->bytes) != 2 ||
-        extra->records < 0 || extra->bytes < 0)
+    (void)zk_marker_read(&mark, snapshot_dir, apr_filepath_name_get(path_of(snapshot_dir, zxid, scratch)), scratch,
+                         NULL);
+    *extra = (zk_extra_t){.records = mark.numbers[0], .bytes = mark.numbers[1]};
+    if ((uint64_t)extra->records > COUNT_MAX || (uint64_t)extra->bytes > COUNT_MAX)
         *extra = (zk_extra_t){0, 0};
-    return !APR_STATUS_IS_ENOENT(rv); /* an unreadable mark counts, so that a purge keeps the logs */
+    return mark.state != ZK_MARKER_ABSENT; /* a damaged mark counts, so that a purge keeps the logs */
 }
 
 void zk_extra_tidy(const char *snapshot_dir, int64_t zxid, apr_pool_t *scratch)
@@ -79,7 +79,7 @@ void zk_extra_tidy(const char *snapshot_dir, int64_t zxid, apr_pool_t *scratch)
     size_t marks_count, snapshots_count;
     size_t i, at = 0;
 
-    if (zk_data_files_list(&marks, &marks_count, snapshot_dir, KIND, scratch, NULL) != APR_SUCCESS ||
+    if (zk_data_files_list(&marks, &marks_count, snapshot_dir, ZK_STORE_EXTRA, scratch, NULL) != APR_SUCCESS ||
         zk_data_files_list(&snapshots, &snapshots_count, snapshot_dir, "snapshot", scratch, NULL) !=
             APR_SUCCESS)
         return;

@@ -26,8 +26,6 @@
 /* More than three times the interval between two calls of zk_store_keep_touch. */
 #define OTHERS_MS (INT64_C(3600) * 1000)
 
-enum { TEXT_BYTES = 128 };
-
 /* A summary of the files in the directories. */
 typedef struct stock {
     int32_t files;
@@ -79,14 +77,15 @@ static bool read_file(zk_store_t *store, int64_t *touched_ms, apr_pool_t *scratc
 {
     const char *path = path_of(store, scratch);
     apr_finfo_t info;
-    char *text;
+    zk_marker_t keep;
 
-    if (zk_file_read(&text, NULL, path, TEXT_BYTES, scratch, NULL) != APR_SUCCESS ||
-        apr_stat(&info, path, APR_FINFO_MTIME, scratch) != APR_SUCCESS)
+    (void)zk_marker_read(&keep, store->snapshot_dir, ZK_STORE_KEEP_NAME, scratch, NULL);
+    if (keep.state != ZK_MARKER_VALID || apr_stat(&info, path, APR_FINFO_MTIME, scratch) != APR_SUCCESS)
         return false;
     *touched_ms = apr_time_as_msec(info.mtime);
-    return sscanf(text, "zxid=%" SCNx64 "\nuntil=%" SCNd64, (uint64_t *)&store->kept_zxid,
-                  &store->kept_until_ms) == 2;
+    store->kept_zxid = keep.numbers[0];
+    store->kept_until_ms = keep.numbers[1];
+    return true;
 }
 
 static apr_status_t write_file(const zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)

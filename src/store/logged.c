@@ -14,11 +14,9 @@
 #include "store/datadir.h"
 #include "store/needed.h"
 
-#define FILE_NAME "paddock.zxid"
-
 static const char *path_of(const zk_store_t *store, apr_pool_t *pool)
 {
-    return apr_pstrcat(pool, store->log_dir, "/" FILE_NAME, NULL);
+    return apr_pstrcat(pool, store->log_dir, "/" ZK_STORE_LOGGED, NULL);
 }
 
 void zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch)
@@ -42,13 +40,12 @@ void zk_logged_forget(const zk_store_t *store, apr_pool_t *scratch)
 
 int64_t zk_logged_zxid(const char *log_dir, apr_pool_t *scratch)
 {
-    const zk_store_t logs = {.snapshot_dir = log_dir};
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
-    int64_t logged;
-    apr_status_t rv = zk_epoch_read(&logged, &logs, FILE_NAME, scratch, NULL);
+    zk_marker_t logged;
 
+    (void)zk_marker_read(&logged, log_dir, ZK_STORE_LOGGED, scratch, NULL);
     zk_file_set_patience(patience);
-    return rv == APR_SUCCESS ? logged : -1;
+    return logged.state == ZK_MARKER_VALID ? logged.numbers[0] : -1;
 }
 
 const char *zk_logged_describe_loss(int64_t logged, int64_t last_zxid, apr_pool_t *pool)

@@ -34,31 +34,20 @@
 #include "store/held.h"
 #include "store/logged.h"
 
-enum { OWNER_BYTES_MAX = 8192 };
-
+/* False also if that is unknown, so each caller must then refuse the start. */
 static bool is_there(const char *dir, const char *name, apr_pool_t *scratch)
 {
-    apr_finfo_t info;
-
-    return apr_stat(&info, apr_pstrcat(scratch, dir, "/", name, NULL), APR_FINFO_TYPE, scratch) ==
-           APR_SUCCESS;
+    return zk_file_find(apr_pstrcat(scratch, dir, "/", name, NULL), scratch, NULL) == APR_SUCCESS;
 }
 
 /* Find where the last server kept its logs: "." in the snapshot directory, NULL if it did not record that. */
 static apr_status_t find_last_log_dir(const char **last, const zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
-    const char *path = apr_pstrcat(scratch, store->snapshot_dir, "/" ZK_STORE_OWNER_NAME, NULL);
-    char *text, *line;
-    apr_status_t rv = zk_file_read(&text, NULL, path, OWNER_BYTES_MAX, scratch, note);
+    zk_marker_t owner;
+    apr_status_t rv = zk_marker_read(&owner, store->snapshot_dir, ZK_STORE_OWNER_NAME, scratch, note);
 
-    *last = NULL;
-    line = strstr(text, "\n" ZK_STORE_OWNER_LOGS);
-    if (line != NULL) {
-        line += strlen("\n" ZK_STORE_OWNER_LOGS);
-        line[strcspn(line, "\n")] = '\0';
-        *last = line;
-    }
-    return APR_STATUS_IS_ENOENT(rv) ? APR_SUCCESS : rv;
+    *last = owner.texts[0];
+    return rv;
 }
 
 static bool may_have_logs(const char *dir, apr_pool_t *scratch)
@@ -190,6 +179,7 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
     const zk_data_file_t *logs;
     size_t snapshots = 0, logs_count = 0;
     const char *last, *moved;
+    bool has_lock;
     apr_status_t rv =
         zk_data_files_list(&files, &snapshots, store->snapshot_dir, "snapshot", scratch, note);
 
@@ -218,7 +208,10 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
                                            "without their writes, create the empty file '%s/initialize'",
                                            store->snapshot_dir, moved, store->log_dir, store->log_parent);
     }
-    if (!is_there(store->snapshot_dir, ZK_STORE_LOCK_NAME, scratch)) {
+    rv = zk_store_marker_find(store, ZK_STORE_LOCK_NAME, &has_lock, scratch, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    if (!has_lock) {
         if (!are_given_up(store, scratch))
             warn_of_foreign(store, files[snapshots - 1].zxid);
         return APR_SUCCESS;

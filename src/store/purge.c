@@ -319,12 +319,10 @@ static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, co
 /* The zxid from which on the files are not archived yet, for a purge by hand. */
 static int64_t not_archived(const char *snapshot_dir, apr_pool_t *scratch)
 {
-    zk_store_archived_t archived;
-    apr_status_t rv = zk_store_archived_read(&archived, snapshot_dir, scratch, NULL);
+    zk_marker_t archived;
 
-    if (APR_STATUS_IS_ENOENT(rv))
-        return INT64_MAX;
-    return rv == APR_SUCCESS ? archived.zxid : 0;
+    (void)zk_marker_read(&archived, snapshot_dir, ZK_STORE_ARCHIVED_NAME, scratch, NULL);
+    return archived.state == ZK_MARKER_ABSENT ? INT64_MAX : archived.numbers[0];
 }
 
 apr_status_t zk_store_purge(const char *snapshot_dir, const char *log_dir, int retain_count,

@@ -113,8 +113,9 @@ static apr_status_t go_on(const zk_store_t *store, apr_pool_t *scratch, zk_note_
     const zk_data_file_t *files = NULL;
     size_t count = 0;
     size_t i;
-    int64_t zxid;
-    apr_status_t rv = zk_epoch_read(&zxid, store, ZK_STORE_RESTORING, scratch, note);
+    zk_marker_t restoring;
+    apr_status_t rv = zk_marker_read(&restoring, store->snapshot_dir, ZK_STORE_RESTORING, scratch, note);
+    int64_t zxid = restoring.numbers[0];
 
     if (rv == APR_SUCCESS)
         rv = replace(store, scratch, note);

@@ -107,7 +107,7 @@ apr_status_t zk_store_part_with_old_logs(const zk_store_t *store, bool repair, a
 {
     const zk_data_file_t *snapshots;
     size_t count;
-    int64_t time_ms;
+    zk_marker_t unstarted;
     apr_status_t rv = zk_store_files_list(store, &snapshots, &count, "snapshot", scratch, note);
 
     /* Data that was emptied or set back by hand has not been through the restore. */
@@ -116,12 +116,12 @@ apr_status_t zk_store_part_with_old_logs(const zk_store_t *store, bool repair, a
         rv = zk_store_marker_remove(store, ZK_STORE_RESTORED, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;
-    rv = zk_epoch_read(&time_ms, store, ZK_STORE_UNSTARTED, scratch, note);
-    if (APR_STATUS_IS_ENOENT(rv))
+    rv = zk_marker_read(&unstarted, store->snapshot_dir, ZK_STORE_UNSTARTED, scratch, note);
+    if (unstarted.state == ZK_MARKER_ABSENT)
         return APR_SUCCESS;
     /* A restored snapshot begins an epoch; a Java server may have purged it. */
     if (rv == APR_SUCCESS && count > 0 && (snapshots[0].zxid & INT64_C(0xffffffff)) == 0)
-        rv = part_logs(store, snapshots[0].zxid, time_ms, repair, scratch, note);
+        rv = part_logs(store, snapshots[0].zxid, unstarted.numbers[0], repair, scratch, note);
     if (rv == APR_SUCCESS && repair)
         rv = zk_store_marker_remove(store, ZK_STORE_UNSTARTED, scratch, note);
     return rv;
@@ -136,8 +136,8 @@ apr_status_t zk_store_set_restored(zk_store_t *store, int64_t zxid, apr_pool_t *
 
 int64_t zk_store_restored_zxid(const char *snapshot_dir, apr_pool_t *scratch)
 {
-    const zk_store_t folder = {.snapshot_dir = snapshot_dir};
-    int64_t zxid;
+    zk_marker_t restored;
 
-    return zk_epoch_read(&zxid, &folder, ZK_STORE_RESTORED, scratch, NULL) == APR_SUCCESS ? zxid : 0;
+    (void)zk_marker_read(&restored, snapshot_dir, ZK_STORE_RESTORED, scratch, NULL);
+    return restored.numbers[0];
 }

@@ -9,15 +9,20 @@
 #include "store/datadir.h"
 #include "wire/txn.h"
 
-#define FILE_NAME "paddock.standalone" /* holds the zxid at which the run began */
-
 /* The zxid at which the run began; -1 if there is none. */
 static int64_t find_start(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch)
 {
+    zk_marker_t marker;
     int64_t start;
 
-    if (zk_epoch_read(&start, store, FILE_NAME, scratch, NULL) != APR_SUCCESS)
+    (void)zk_marker_read(&marker, store->snapshot_dir, ZK_STORE_STANDALONE, scratch, NULL);
+    if (marker.state == ZK_MARKER_ABSENT || last_zxid < 0)
         return -1;
+    start = marker.numbers[0];
+    if (marker.state == ZK_MARKER_DAMAGED) { /* the earliest possible start, saved so that it ends with this epoch */
+        start = last_zxid >> 32 << 32;
+        (void)zk_epoch_save(store, ZK_STORE_STANDALONE, start, scratch, NULL);
+    }
     return start <= last_zxid && start >> 32 == last_zxid >> 32 ? start : -1;
 }
 
@@ -28,7 +33,7 @@ apr_status_t zk_standalone_run_begin(const zk_store_t *store, int64_t last_zxid,
     if (last_zxid < 0 || zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL) != APR_SUCCESS || epoch <= 0 ||
         find_start(store, last_zxid, scratch) >= 0)
         return APR_SUCCESS;
-    return zk_epoch_save(store, FILE_NAME, last_zxid, scratch, note);
+    return zk_epoch_save(store, ZK_STORE_STANDALONE, last_zxid, scratch, note);
 }
 
 static bool find_write(void *baton, int64_t zxid, zk_str_t payload)
@@ -49,6 +54,6 @@ bool zk_standalone_run_has_writes(zk_store_t *store, int64_t last_zxid, apr_pool
         (zk_store_read_log(store, start, find_write, &found, scratch, NULL) != APR_SUCCESS || found))
         return true;
     /* Otherwise the next transactions of a leader would count as standalone writes. */
-    (void)zk_store_marker_remove(store, FILE_NAME, scratch, NULL);
+    (void)zk_store_marker_remove(store, ZK_STORE_STANDALONE, scratch, NULL);
     return false;
 }

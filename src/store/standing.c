@@ -20,12 +20,10 @@ apr_status_t zk_store_mark_refused(const zk_store_t *store, int64_t epoch, apr_p
 apr_status_t zk_standing_find(const zk_store_t *store, const char *name, int64_t current, bool *holds,
                               apr_pool_t *scratch, zk_note_t *note)
 {
-    int64_t epoch = 0;
-    apr_status_t rv = zk_store_marker_find(store, name, holds, scratch, note);
+    zk_marker_t marker;
+    apr_status_t rv = zk_marker_read(&marker, store->snapshot_dir, name, scratch, note);
 
-    if (rv == APR_SUCCESS && *holds)
-        rv = zk_epoch_read(&epoch, store, name, scratch, note);
-    *holds = *holds && epoch == current;
+    *holds = marker.state == ZK_MARKER_VALID && marker.numbers[0] == current;
     return rv;
 }
 

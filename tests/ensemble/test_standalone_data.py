@@ -65,15 +65,19 @@ def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(en
 
 
 @pytest.mark.no_retry('checks for lost writes')
-def test_a_member_keeps_the_writes_of_a_standalone_run(ensemble):
+@pytest.mark.parametrize('is_marker_empty', [False, True])
+def test_a_member_keeps_the_writes_of_a_standalone_run(ensemble, is_marker_empty):
     create(ensemble.start()[1], '/before')
     same_tree(ensemble)
     for member in ensemble:
         member.kill()
     run_alone(ensemble[1], lambda client: client.create('/kept'))
     run_alone(ensemble[1], sessions=0)
+    if is_marker_empty:
+        (files_of(ensemble[1]) / 'paddock.standalone').write_text('')
     launch(ensemble, 2, 3).settle()
     ensemble[1].launch().wait_for_log('To keep this data')
+    assert ("paddock.standalone' is empty or invalid" in ensemble[1].log()) == is_marker_empty
     ensemble[1].stop()
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
 

@@ -6,7 +6,7 @@
 
 extern const zk_test_suite_t suite_extra, suite_failures, suite_needed, suite_writers_file;
 extern const zk_test_suite_t suite_aside, suite_log_part, suite_log_range, suite_datadir,
-    suite_epoch_file, suite_keep, suite_golden, suite_held, suite_lost_logs, suite_purge,
+    suite_epoch_file, suite_keep, suite_golden, suite_held, suite_marker, suite_lost_logs, suite_purge,
     suite_read_ahead, suite_recover, suite_removal, suite_restore, suite_settle, suite_snappy,
     suite_snapshot_body, suite_snapshot_pace, suite_snapshot_read, suite_snapshot_stream,
     suite_snapshot_write, suite_truncate, suite_txnlog_read, suite_txnlog_write,
@@ -33,7 +33,7 @@ int main(int argc, const char *const *argv)
         &suite_txnlog_read,   &suite_txnlog_write,  &suite_read_ahead,    &suite_recover,
         &suite_truncate,      &suite_extra, &suite_purge,         &suite_keep,          &suite_aside,
         &suite_log_part,      &suite_golden,        &suite_lost_logs,     &suite_restore,
-        &suite_settle,        &suite_held,          &suite_log_range,     &suite_removal,
+        &suite_settle,        &suite_held, &suite_marker,          &suite_log_range,     &suite_removal,
         &suite_continuity,    &suite_restored,      &suite_failures,      &suite_writers_file,
         &suite_needed,        NULL};
 
