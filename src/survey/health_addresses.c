@@ -12,6 +12,8 @@
 
 #include "base/host.h"
 
+#define KEEP_PORTS "Paddock servers keep their ports; on ZooKeeper members, first set clientPort in zoo.cfg."
+
 /* Can only local plaintext clients use the listed address of ITEM, although it has other clients? */
 static bool is_local_only(const zk_health_member_t *item)
 {
@@ -65,13 +67,13 @@ static const char *describe_repair(const zk_health_t *health, bool redirects_to_
     if (!redirects_to_tls)
         return apr_pstrcat(health->pool,
                            "Run this command with the OPTIONS that connect as the superuser, and then restart the "
-                           "affected clients. It removes the client addresses from the list; the servers keep their "
-                           "ports.\n",
+                           "affected clients. It removes the client addresses from the list. " KEEP_PORTS "\n",
                            reconfig, NULL);
     return apr_pstrcat(health->pool,
                        "Before you restart a server, run these commands in bash, with the OPTIONS that connect as the "
                        "superuser. They send all running Curator clients to the TLS ports, and then remove the client "
-                       "addresses from the list; the servers keep their ports.\n"
+                       "addresses from the list. If any Curator client uses plaintext, run only the last command, and "
+                       "then restart the TLS clients. " KEEP_PORTS "\n"
                        "    zkcli OPTIONS set /zookeeper/config $'",
                        join_lines(health, "\\n", true), "'\n    sleep 10\n", reconfig, NULL);
 }

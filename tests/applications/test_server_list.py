@@ -68,7 +68,7 @@ class Site:
 
     def repair_as_health_says(self):
         printed = self.zkserver(2, 'health', code=None)
-        assert WARNING in printed
+        assert WARNING in printed and 'If any Curator client uses plaintext' in printed
         self.shell('\n'.join(re.findall(r'(?m)^    (.*)', printed)).replace('OPTIONS', AS_SUPERUSER))
 
     def repair_as_the_manual_says(self):
