@@ -67,8 +67,8 @@ const plat_package_unit_t *zk_package_unit_of(const zk_verb_arguments_t *words, 
     const plat_package_unit_t *found = NULL;
     int64_t pid = units->nelts > 0 ? zk_instance_running(instance) : 0;
 
-    /* systemd sets these for ExecStop, where systemctl would wait for this process. */
-    if (zk_instance_environment("MAINPID", pool) != NULL || zk_instance_environment("SERVICE_RESULT", pool) != NULL)
+    /* The caller is part of a unit, which expects the server as its own process, or for which systemctl would wait. */
+    if (zk_instance_environment("INVOCATION_ID", pool) != NULL)
         return NULL;
     for (int i = 0; i < units->nelts; i++) {
         const plat_package_unit_t *unit = &APR_ARRAY_IDX(units, i, plat_package_unit_t);
@@ -77,7 +77,8 @@ const plat_package_unit_t *zk_package_unit_of(const zk_verb_arguments_t *words, 
         if (pid != 0 && pid != unit->pid) /* it was started in another way */
             continue;
         if (unit->state == PLAT_SERVICE_STOPPED) {
-            if (has_file && unit->is_enabled && is_root(pool) && !has_properties(words, pool))
+            if (has_file && unit->is_enabled && is_root(pool) && !has_properties(words, pool) &&
+                zk_instance_search(instance) == 0)
                 found = unit;
         } else if (has_file) {
             return unit;
@@ -141,6 +142,13 @@ int zk_package_unit_run(zk_verbs_t *verbs, const zk_verb_arguments_t *words, con
     if (!zk_service_is_same_file(unit->config_file, instance->config_file, verbs->pool)) {
         fprintf(verbs->err, "The systemd unit %s runs %s instead: specify that file, or -n %s\n", unit->name,
                 unit->config_file, unit->name);
+        return ZK_VERB_FAILED;
+    }
+    if (run == zk_verb_stop && zk_arguments_value(words->given, "-n") == NULL && has_properties(words, verbs->pool)) {
+        fprintf(verbs->err,
+                "The systemd unit %s was not stopped: with the -D options of this command or its environment, `start` "
+                "would then run the server outside systemd. Specify -n %s for both commands\n",
+                unit->name, unit->name);
         return ZK_VERB_FAILED;
     }
     fprintf(verbs->err, "Using systemd unit: %s\n", unit->name);

@@ -282,11 +282,22 @@ def test_the_subcommands_control_the_units(machine, instances):
     assert 'sudo systemctl stop paddock' in machine.says('runuser -u nobody /usr/sbin/zkserver stop', code=1)
     machine.write('/etc/paddock/default/java.env', 'JVMFLAGS=-Dzookeeper.4lw.commands.whitelist=ruok\n')  # not for units
     assert 'it was not stopped' in machine.says('zkServer.sh restart', code=1)
+    assert 'Specify -n paddock' in machine.says('zkServer.sh stop', code=1)
     assert machine.shows('MainPID') == pid
+    machine.run('zkServer.sh stop -n paddock')
+
+
+def test_another_unit_keeps_the_server_that_it_starts(machine):
+    machine.write(UNITS + '/tutorial.service', '[Service]\nType=forking\nExecStart=/usr/bin/zkServer.sh start\n')
+    machine.run('systemctl stop paddock && systemctl daemon-reload && systemctl start tutorial')
+    assert (machine.shows('ActiveState', 'tutorial'), machine.shows('ActiveState')) == ('active', 'inactive')
 
 
 def test_a_stopped_unit_leaves_its_configuration_to_the_scripts(machine):
     machine.run('systemctl stop paddock && ZOO_LOG_DIR=/var/lib/paddock/default runuser -u paddock zkServer.sh start')
+    machine.run(f'echo dataDir=/tmp/changed >>{CONFIG}')
+    assert 'FAILED TO STOP' in machine.says('zkServer.sh stop', code=1)
+    machine.run(f'sed -i /changed$/d {CONFIG}')
     assert 'systemd' not in machine.says('zkServer.sh stop')
     machine.run('zkserver live', code=1)
 
