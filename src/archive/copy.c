@@ -22,7 +22,7 @@
 #include "gzip/gzip.h"
 #include "store/snapshot_read.h"
 #include "store/snapshot_stream.h"
-#include "store/txnlog_read.h"
+#include "store/txnlog_end.h"
 
 #define PIECE_BYTES ((size_t)256 << 10)
 
@@ -192,6 +192,29 @@ static apr_status_t copy_file(zk_archive_copy_t *copy, const char *path, int64_t
     return APR_SUCCESS;
 }
 
+/* Set *HIDES if the readable records of the log PATH are followed by more than padding or a torn record.  Reading
+ * begins at OFFSET; SEEN_ZXID is the highest readable zxid. */
+static apr_status_t find_hidden(bool *hides, const char *path, int64_t offset, int64_t seen_zxid, apr_pool_t *scratch,
+                                zk_note_t *note)
+{
+    zk_txnlog_reader_t *reader;
+    zk_txnlog_item_t item;
+    zk_txnlog_end_t end = {.verdict = ZK_TXNLOG_CLEAN};
+    apr_status_t rv = zk_txnlog_reader_open(&reader, path, INT32_MAX, scratch, note);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    zk_txnlog_reader_seek(reader, offset);
+    do
+        rv = zk_txnlog_next(reader, &item, note);
+    while (rv == APR_SUCCESS && item.find == ZK_TXNLOG_RECORD);
+    if (rv == APR_SUCCESS)
+        rv = zk_txnlog_judge_end(&end, reader, &item, seen_zxid, scratch, note);
+    *hides = rv == APR_SUCCESS && (end.verdict == ZK_TXNLOG_HOLE || end.verdict == ZK_TXNLOG_DAMAGED);
+    zk_txnlog_reader_close(reader);
+    return rv;
+}
+
 static apr_status_t copy_log(zk_archive_copy_t *copy, const zk_data_file_t *file, int64_t bytes_max,
                              const char *folder, const atomic_bool *is_stopped, apr_pool_t *scratch, zk_note_t *note)
 {
@@ -205,6 +228,14 @@ static apr_status_t copy_log(zk_archive_copy_t *copy, const zk_data_file_t *file
     copy->first_zxid = records.first_zxid;
     copy->last_zxid = records.last_zxid;
     copy->is_damaged = records.is_damaged;
+    if (rv != APR_SUCCESS || records.is_damaged || records.part == ZK_RECORDS_FILE_HEADER ||
+        records.part == ZK_RECORDS_HEADER || zk_data_name_compression(file->name) != ZK_COMPRESSION_NONE)
+        return rv;
+    rv = find_hidden(&copy->is_damaged, file->path,
+                     records.part == ZK_RECORDS_PADDING ? copy->bytes : ZK_TXNLOG_HEADER_BYTES, records.last_zxid,
+                     scratch, note);
+    if (copy->is_damaged && records.part == ZK_RECORDS_PADDING) /* the zeros were not padding */
+        rv = copy_file(copy, file->path, bytes_max, NULL, folder, name, is_stopped, scratch, note);
     return rv;
 }
 

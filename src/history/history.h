@@ -54,6 +54,8 @@ typedef struct zk_history {
     /* NULL, or set by the caller: asked with that baton for each znode and record from which TREE is built.  Once it
      * has said no, it has to go on so; the building then fails. */
     bool (*may_go_on)(void *baton, const struct zk_tree *tree);
+    /* NULL, or set by the caller: told each time that a reader ignores the records after a hole (store/txnlog_end.h) */
+    void (*warn)(const struct zk_history *history, const char *text);
     apr_pool_t *pool;
 } zk_history_t;
 

@@ -19,6 +19,7 @@
 #include <string.h>
 
 #include "store/datadir.h"
+#include "store/txnlog_end.h"
 
 #define EXHAUSTED INT64_MAX
 
@@ -185,31 +186,53 @@ static bool open_next(zk_history_reader_t *reader)
 
 /* ---- damage ---- */
 
-/* Whether only padding follows ITEM, the remains of a write that a crash interrupted. */
-static bool is_torn_end(zk_history_reader_t *reader, const zk_txnlog_item_t *item)
+static void note_damage(zk_history_reader_t *reader, const char *why, bool is_harmless)
 {
-    const char *path = reader->history->logs[reader->current].path;
-    zk_txnlog_behind_t behind;
-
-    return item->find == ZK_TXNLOG_BAD_CHECKSUM &&
-           zk_data_name_compression(path) == ZK_COMPRESSION_NONE &&
-           zk_txnlog_look_behind(reader->log, item->end_offset, 0, &behind, NULL) == APR_SUCCESS &&
-           behind.only_zeros;
+    zk_note(&reader->damage, ZK_E_CORRUPT, "log file '%s' is damaged at offset %" PRId64 ": %s",
+            reader->history->logs[reader->current].path, reader->item.offset, why);
+    reader->is_harmless = is_harmless;
 }
 
-static void note_damage(zk_history_reader_t *reader, const zk_txnlog_item_t *item)
+/* Move past the damaged ITEM, so that the records after it show what is missing.  False if none can be read. */
+static bool skip_damage(zk_history_reader_t *reader, const zk_txnlog_end_t *end)
 {
-    static const char *const whys[] = {
-        [ZK_TXNLOG_PARTIAL] = "the record is cut short",
-        [ZK_TXNLOG_BAD_LENGTH] = "the length of the record cannot be right",
-        [ZK_TXNLOG_BAD_CHECKSUM] = "the checksum of the record is wrong",
-        [ZK_TXNLOG_BAD_BODY] = "the checksum is right, but the transaction does not decode"};
+    const zk_txnlog_item_t *item = &reader->item;
 
-    zk_note(&reader->damage, ZK_E_CORRUPT, "log file '%s' is damaged at offset %" PRId64 ": %s",
-            reader->history->logs[reader->current].path, item->offset, whys[item->find]);
-    reader->is_harmless = item->find == ZK_TXNLOG_PARTIAL ||
-                          (item->has_zxid && item->zxid <= reader->last) ||
-                          reader->seen < reader->usable_from[reader->current];
+    if (item->find == ZK_TXNLOG_BAD_CHECKSUM || item->find == ZK_TXNLOG_BAD_BODY) {
+        note_damage(reader, end->why,
+                    (item->has_zxid && item->zxid <= reader->last) ||
+                        reader->seen < reader->usable_from[reader->current]);
+        return true;
+    }
+    /* ITEM itself was the next record, so another with that zxid can only be part of a znode's data. */
+    if (!end->behind.has_record || end->behind.zxid - 1 == reader->seen) {
+        note_damage(reader, end->why, false);
+        return false;
+    }
+    note_damage(reader, end->why, end->behind.zxid <= reader->last);
+    zk_txnlog_reader_seek(reader->log, end->behind.offset);
+    return true;
+}
+
+/* ITEM is not a valid record.  True if the open file has more to read. */
+static bool continues_after_item(zk_history_reader_t *reader)
+{
+    const zk_history_t *history = reader->history;
+    const zk_history_file_t *file = &history->logs[reader->current];
+    const zk_txnlog_item_t *item = &reader->item;
+    zk_txnlog_end_t end = {.verdict = ZK_TXNLOG_CLEAN};
+
+    if (file->next_zxid - 1 > reader->seen) /* else the next log continues exactly */
+        (void)zk_txnlog_judge_end(&end, reader->log, item, reader->seen, reader->pool, NULL);
+    if (end.verdict == ZK_TXNLOG_DAMAGED || (end.verdict == ZK_TXNLOG_HOLE && file->next_zxid != INT64_MAX))
+        return skip_damage(reader, &end);
+    if (end.verdict == ZK_TXNLOG_HOLE && history->warn != NULL)
+        history->warn(history, zk_txnlog_describe_hole(file->path, item->offset, reader->pool));
+    if (*reader->damage.text == '\0' && end.verdict == ZK_TXNLOG_CLEAN)
+        reader->finished = file->zxid;
+    else if (*reader->damage.text == '\0')
+        note_damage(reader, end.why, true);
+    return false;
 }
 
 static void show_progress(const zk_history_reader_t *reader)
@@ -234,8 +257,7 @@ static bool read_file(zk_history_reader_t *reader)
     note.text[0] = '\0'; /* clearing all of it would take longer than decoding the record */
     while (zk_txnlog_next(reader->log, item, &note) == APR_SUCCESS) {
         reader->offset = item->offset;
-        switch (item->find) {
-        case ZK_TXNLOG_RECORD:
+        if (item->find == ZK_TXNLOG_RECORD) {
             reader->seen = item->zxid > reader->seen ? item->zxid : reader->seen;
             if (reader->history->progress != NULL &&
                 reader->records++ % ZK_HISTORY_PROGRESS_EVERY == 0)
@@ -243,23 +265,7 @@ static bool read_file(zk_history_reader_t *reader)
             if (item->zxid > reader->last)
                 return true;
             reach(reader, item->zxid);
-            break;
-        case ZK_TXNLOG_END:
-            if (*reader->damage.text == '\0')
-                reader->finished = reader->history->logs[reader->current].zxid;
-            leave(reader, EXHAUSTED);
-            return false;
-        case ZK_TXNLOG_BAD_CHECKSUM:
-        case ZK_TXNLOG_BAD_BODY:
-            if (is_torn_end(reader, item)) {
-                leave(reader, EXHAUSTED);
-                return false;
-            }
-            note_damage(reader, item);
-            break;
-        case ZK_TXNLOG_PARTIAL: /* also the end of a log that is being written */
-        case ZK_TXNLOG_BAD_LENGTH:
-            note_damage(reader, item);
+        } else if (!continues_after_item(reader)) {
             leave(reader, EXHAUSTED);
             return false;
         }

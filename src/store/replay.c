@@ -1,9 +1,9 @@
-/* replay.c -- reads the logs above a snapshot, and decides what damage at their end means.
+/* replay.c -- reads the logs above a snapshot, and repairs or refuses their end.
  *
- * The question is whether acknowledged writes could be lost.  A write that a crash interrupted was
- * never acknowledged: its remains are a torn tail, which is cut off and logged.  All other damage
- * is corruption, and a server that continued would lose acknowledged writes; so it refuses to
- * start, reports the place, and changes no file.
+ * The question is whether acknowledged writes could be lost; txnlog_end.h answers it.  A write that
+ * a crash interrupted was never acknowledged: its remains are cut off with a warning, and saved first
+ * if they include whole records.  After all other damage the server refuses to start, reports the
+ * place, and changes no file.
  *
  * A Java follower whose synchronisation fails logs the same transactions again: 1 2 1 2 3.  They are
  * skipped.  The last ones that repeat are compared with the first copies, because logs of two
@@ -15,6 +15,7 @@
 #include "store/replay.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include <apr_file_io.h>
 #include <apr_strings.h>
@@ -22,11 +23,12 @@
 #include "base/bytes.h"
 #include "base/file_in_use.h"
 #include "base/log.h"
+#include "base/plat.h"
 #include "checksum/checksum.h"
 #include "store/continuity.h"
 #include "store/needed.h"
 #include "store/recover.h"
-#include "store/txnlog_read.h"
+#include "store/txnlog_end.h"
 
 /* Of the end of a log that is looked at: longer than nearly all records. */
 #define END_BYTES ((size_t)2 * 1024 * 1024)
@@ -49,9 +51,9 @@ static apr_status_t refuse(zk_replay_t *replay, const char *path, int64_t offset
 
 /* ---- records ---- */
 
-/* At a new epoch a gap in zxids does not show lost records of the old one: check whether the file
- * before had more records than were read. */
-static apr_status_t check_stop(zk_replay_t *replay)
+/* Before a new epoch or an empty last log, no gap in zxids shows lost records: check whether the
+ * file before has unread records above AFTER_ZXID. */
+static apr_status_t check_stop(zk_replay_t *replay, int64_t after_zxid)
 {
     const char *path = replay->stopped_in;
     zk_txnlog_reader_t *reader;
@@ -64,8 +66,7 @@ static apr_status_t check_stop(zk_replay_t *replay)
                                replay->scratch, replay->note);
     if (rv != APR_SUCCESS)
         return rv;
-    rv =
-        zk_txnlog_look_behind(reader, replay->stopped_at, replay->seen_zxid, &behind, replay->note);
+    rv = zk_txnlog_look_behind(reader, replay->stopped_at, after_zxid, &behind, replay->note);
     zk_txnlog_reader_close(reader);
     if (rv == APR_SUCCESS && behind.has_record)
         rv = refuse(replay, path, replay->stopped_at, behind.zxid,
@@ -132,7 +133,7 @@ static apr_status_t check_order(zk_replay_t *replay, const char *path, const zk_
     if (replay->first_is_free && replay->loaded->txns_count == 0)
         return APR_SUCCESS;
     if (item->zxid != before + 1 && zk_log_may_follow(before, item->zxid)) {
-        apr_status_t rv = check_stop(replay);
+        apr_status_t rv = check_stop(replay, replay->seen_zxid);
 
         if (rv != APR_SUCCESS)
             return rv;
@@ -194,6 +195,63 @@ static apr_status_t cut_tail(zk_replay_t *replay, const char *path, const zk_txn
     return zk_store_cut_file(replay->store, path, item->offset, replay->scratch, replay->note);
 }
 
+/* Copy the log PATH into TO, and sync it.  Blocks of zeros are skipped, so the padding needs no space. */
+static apr_status_t copy_log(const zk_replay_t *replay, const char *path, apr_file_t *to)
+{
+    enum { BLOCK_BYTES = 65536 };
+    char *block = apr_palloc(replay->scratch, BLOCK_BYTES);
+    apr_size_t got = BLOCK_BYTES;
+    apr_file_t *from;
+    apr_status_t rv = zk_file_open(&from, path, APR_FOPEN_READ | APR_FOPEN_BINARY, replay->scratch);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    for (apr_off_t at = 0; (rv = apr_file_read(from, block, &got)) == APR_SUCCESS; at += (apr_off_t)got) {
+        if (block[0] == 0 && memcmp(block, block + 1, got - 1) == 0)
+            continue;
+        rv = apr_file_seek(to, APR_SET, &at);
+        if (rv == APR_SUCCESS)
+            rv = zk_disk_write(to, block, got, replay->store->faults);
+        if (rv != APR_SUCCESS)
+            break;
+    }
+    apr_file_close(from);
+    return APR_STATUS_IS_EOF(rv) ? zk_disk_sync(to, replay->store->faults) : rv;
+}
+
+/* Save LOG under a new name that no server reads or purges, and cut it at the hole at OFFSET. */
+static apr_status_t cut_hole(zk_replay_t *replay, const zk_data_file_t *log, int64_t offset)
+{
+    zk_store_t *store = replay->store;
+    apr_pool_t *scratch = replay->scratch;
+    const char *name = apr_psprintf(scratch, "%s/log-%" APR_UINT64_T_HEX_FMT ".torn", store->log_dir,
+                                    (apr_uint64_t)log->zxid);
+    const char *saved = name;
+    apr_file_t *file;
+    apr_finfo_t info;
+    apr_status_t rv;
+
+    replay->loaded->torn_tail = true;
+    if (!replay->repair)
+        return APR_SUCCESS;
+    for (int number = 1; apr_stat(&info, saved, APR_FINFO_TYPE, scratch) == APR_SUCCESS; number++)
+        saved = apr_psprintf(scratch, "%s.%d", name, number);
+    rv = plat_copy_create(&file, saved, APR_FOPEN_EXCL, log->path, scratch);
+    if (rv == APR_SUCCESS) {
+        rv = copy_log(replay, log->path, file);
+        apr_file_close(file);
+        if (rv == APR_SUCCESS)
+            rv = zk_disk_sync_dir(store->log_dir, store->faults);
+        if (rv != APR_SUCCESS)
+            (void)apr_file_remove(saved, scratch);
+    }
+    if (rv != APR_SUCCESS)
+        return zk_note(replay->note, rv, "cannot save '%s' as '%s' before truncating it", log->path, saved);
+    zk_warn("The %s. The log is truncated, and the original is saved as '%s'",
+            zk_txnlog_describe_hole(log->path, offset, scratch), saved);
+    return zk_store_cut_file(store, log->path, offset, scratch, replay->note);
+}
+
 /* A record above the limit that is not complete: damage, or an unfinished write of a server with a
  * larger limit.  With that limit set here, the two can be distinguished. */
 static const char *describe_length(const zk_replay_t *replay, const zk_txnlog_item_t *item)
@@ -208,54 +266,31 @@ static const char *describe_length(const zk_replay_t *replay, const zk_txnlog_it
                         item->length, replay->store->options.record_bytes_max);
 }
 
-/* Records of PATH end with ITEM, which is not a good one.  Decide what that means. */
-static apr_status_t judge_end(zk_replay_t *replay, zk_txnlog_reader_t *reader, const char *path,
-                              const zk_txnlog_item_t *item, bool is_last)
+/* The records of FILE end with ITEM, which is not a valid one: continue, repair or refuse. */
+static apr_status_t take_end(zk_replay_t *replay, zk_txnlog_reader_t *reader, const zk_data_file_t *file,
+                             const zk_txnlog_item_t *item, bool is_last)
 {
-    zk_txnlog_behind_t behind;
-    int64_t from = item->offset;
-    const char *why = NULL;
-    bool strict = false; /* other bytes than padding after the item are corruption */
+    zk_txnlog_end_t end;
     apr_status_t rv;
 
-    switch (item->find) {
-    case ZK_TXNLOG_BAD_BODY:
-        return refuse(replay, path, item->offset, item->zxid,
-                      "the checksum is right but the transaction does not decode");
-    case ZK_TXNLOG_BAD_CHECKSUM:
-        why = "the checksum is wrong";
-        if (!is_last)
-            return refuse(replay, path, item->offset, item->zxid, why);
-        from = item->end_offset;
-        strict = true;
-        break;
-    case ZK_TXNLOG_BAD_LENGTH:
-        why = describe_length(replay, item);
-        from = item->offset + 12;
-        strict = true;
-        break;
-    case ZK_TXNLOG_PARTIAL:
-        why = "a record is cut short, but whole ones follow";
-        from = item->offset + 1;
-        break;
-    case ZK_TXNLOG_END:
-    case ZK_TXNLOG_RECORD:
-        why = "records end, but whole ones follow";
-        break;
+    if (!is_last) {
+        replay->stopped_in = file->path;
+        replay->stopped_at = item->offset;
+        if (item->find == ZK_TXNLOG_END || item->find == ZK_TXNLOG_PARTIAL)
+            return APR_SUCCESS; /* the next log shows whether records are missing */
     }
-    if (is_last || strict) {
-        rv = zk_txnlog_look_behind(reader, from, replay->seen_zxid, &behind, replay->note);
-        if (rv != APR_SUCCESS)
-            return rv;
-        if (behind.has_record || (strict && !behind.only_zeros))
-            return refuse(replay, path, item->offset, item->has_zxid ? item->zxid : behind.zxid,
-                          why);
-        if (is_last && (item->find != ZK_TXNLOG_END || !behind.only_zeros))
-            return cut_tail(replay, path, item);
-    }
-    replay->stopped_in = path;
-    replay->stopped_at = from;
-    return APR_SUCCESS;
+    rv = zk_txnlog_judge_end(&end, reader, item, replay->seen_zxid, replay->scratch, replay->note);
+    if (rv != APR_SUCCESS || end.verdict == ZK_TXNLOG_CLEAN)
+        return rv;
+    if (end.verdict == ZK_TXNLOG_TORN && is_last)
+        return cut_tail(replay, file->path, item);
+    if (end.verdict == ZK_TXNLOG_TORN && item->find == ZK_TXNLOG_BAD_LENGTH)
+        return APR_SUCCESS;
+    /* Files that were set aside have lost the paddock.zxid that proved their damage. */
+    if (end.verdict == ZK_TXNLOG_HOLE && is_last && replay->store->aside == NULL)
+        return cut_hole(replay, file, item->offset);
+    return refuse(replay, file->path, item->offset, item->has_zxid ? item->zxid : end.behind.zxid,
+                  item->find == ZK_TXNLOG_BAD_LENGTH ? describe_length(replay, item) : end.why);
 }
 
 static bool is_all_zero(const char *path, apr_pool_t *scratch)
@@ -323,7 +358,7 @@ static apr_status_t replay_file(zk_replay_t *replay, const zk_data_file_t *file,
         if (rv != APR_SUCCESS)
             break;
         if (item.find != ZK_TXNLOG_RECORD) {
-            rv = judge_end(replay, reader, file->path, &item, is_last);
+            rv = take_end(replay, reader, file, &item, is_last);
             break;
         }
         rv = take_record(replay, file->path, &item);
@@ -422,7 +457,7 @@ apr_status_t zk_replay_logs(zk_replay_t *replay, const zk_data_file_t *files, si
         }
         rv = replay_file(replay, &files[i], i + 1 == last);
     }
-    return rv;
+    return rv == APR_SUCCESS ? check_stop(replay, replay->loaded->last_zxid) : rv;
 }
 
 /* ---- the end of the last log ---- */

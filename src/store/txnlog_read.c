@@ -45,6 +45,7 @@ struct zk_txnlog_reader {
     int64_t ahead_at;             /* offset of the next byte that `ahead` has */
     const uint8_t *memory;        /* the whole content, when there is no file */
     zk_snapshot_stream_t *packed; /* unpacks a file of an archive; NULL for others */
+    int64_t packed_end;           /* see zk_txnlog_reader_packed_end */
     int64_t size; /* of the file when it was opened; later growth is ignored.  INT64_MAX for
                             * a packed one */
     uint8_t *window;
@@ -268,6 +269,16 @@ void zk_txnlog_reader_close(zk_txnlog_reader_t *reader)
     close_reader(reader);
 }
 
+const char *zk_txnlog_reader_path(const zk_txnlog_reader_t *reader)
+{
+    return reader->path;
+}
+
+int64_t zk_txnlog_reader_packed_end(const zk_txnlog_reader_t *reader)
+{
+    return reader->packed != NULL ? reader->packed_end : -1;
+}
+
 int32_t zk_txnlog_reader_version(const zk_txnlog_reader_t *reader)
 {
     return reader->version;
@@ -418,6 +429,15 @@ static apr_status_t read_item(zk_txnlog_reader_t *reader, zk_txnlog_item_t *item
     return APR_SUCCESS;
 }
 
+/* Raise packed_end for the SIZE bytes at DATA, which were unpacked from OFFSET. */
+static void raise_packed_end(zk_txnlog_reader_t *reader, int64_t offset, const uint8_t *data, size_t size)
+{
+    while (size > 0 && data[size - 1] == 0)
+        size--;
+    if (size > 0 && offset + (int64_t)size > reader->packed_end)
+        reader->packed_end = offset + (int64_t)size;
+}
+
 /* Records end in a packed file: only the checksums in the rest of it show whether damage is the cause. */
 static apr_status_t check_rest(zk_txnlog_reader_t *reader, zk_note_t *note)
 {
@@ -425,8 +445,12 @@ static apr_status_t check_rest(zk_txnlog_reader_t *reader, zk_note_t *note)
     size_t got = 1;
     apr_status_t rv = APR_SUCCESS;
 
-    while (rv == APR_SUCCESS && got > 0)
+    raise_packed_end(reader, reader->base, reader->window, reader->end);
+    for (int64_t at = reader->base + (int64_t)reader->end; rv == APR_SUCCESS && got > 0; at += (int64_t)got) {
         rv = zk_snapshot_stream_read(reader->packed, block, UNPACK_BYTES, &got, note);
+        if (rv == APR_SUCCESS)
+            raise_packed_end(reader, at, block, got);
+    }
     zk_free(block);
     return rv;
 }
@@ -539,6 +563,7 @@ apr_status_t zk_txnlog_look_behind(zk_txnlog_reader_t *reader, int64_t offset, i
     memset(behind, 0, sizeof(*behind));
     rv = skip_zeros(reader, &first, block, note);
     zk_free(block);
+    behind->zeros_end = first;
     behind->only_zeros = rv == APR_SUCCESS && first >= reader->size;
     if (rv != APR_SUCCESS || behind->only_zeros)
         return rv;

@@ -2,8 +2,7 @@
  * and fuzzing.
  *
  * The reader checks single records only.  What damage means (a torn tail, corruption, a leftover of
- * an earlier crash) depends on what follows, and is decided in replay.c with
- * zk_txnlog_look_behind. */
+ * an earlier crash) depends on what follows, and is decided in txnlog_end.h. */
 #ifndef ZK_STORE_TXNLOG_READ_H
 #define ZK_STORE_TXNLOG_READ_H
 
@@ -77,6 +76,13 @@ void zk_txnlog_read_ahead(zk_txnlog_reader_t *reader);
 /* Close the file now instead of with the pool. */
 void zk_txnlog_reader_close(zk_txnlog_reader_t *reader);
 
+/* The path that READER was opened with. */
+const char *zk_txnlog_reader_path(const zk_txnlog_reader_t *reader);
+
+/* Once the records of a packed file have ended, the offset after its last byte that is not zero; -1 if the file is not
+ * packed. */
+int64_t zk_txnlog_reader_packed_end(const zk_txnlog_reader_t *reader);
+
 /* Version and dbid of the header, which are not checked on reading. */
 int32_t zk_txnlog_reader_version(const zk_txnlog_reader_t *reader);
 int64_t zk_txnlog_reader_dbid(const zk_txnlog_reader_t *reader);
@@ -96,6 +102,7 @@ typedef struct zk_txnlog_behind {
     bool has_record; /* there is a whole record with a zxid above AFTER_ZXID */
     int64_t offset;  /* of that record */
     int64_t zxid;
+    int64_t zeros_end; /* offset of the first byte that is not zero, or of the end of the file */
 } zk_txnlog_behind_t;
 
 /* Examine the bytes from OFFSET to the end of the file.  The position of READER does not change. */

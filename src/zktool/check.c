@@ -24,7 +24,7 @@
 #include "store/recover.h"
 #include "store/restored.h"
 #include "store/snapshot_read.h"
-#include "store/txnlog_read.h"
+#include "store/txnlog_end.h"
 #include "zktool/archive_files.h"
 #include "zktool/history_files.h"
 #include "zktool/java.h"
@@ -104,51 +104,29 @@ typedef struct log_sum {
     int64_t named;     /* by the header, as what came before */
 } log_sum_t;
 
-static void report_item(check_job_t *job, zk_txnlog_reader_t *reader, const zk_txnlog_item_t *item,
+/* Report ITEM, which is not a valid record.  True if READER can continue after it. */
+static bool report_item(check_job_t *job, zk_txnlog_reader_t *reader, const zk_txnlog_item_t *item,
                         const log_sum_t *sum, apr_pool_t *pool)
 {
-    zk_txnlog_behind_t behind = {.only_zeros = true};
-    const char *what = NULL;
+    zk_txnlog_end_t end;
+    zk_note_t note = {""};
+    const char *zxid = "", *next = "";
 
-    switch (item->find) {
-    case ZK_TXNLOG_PARTIAL:
-        what = "a record is cut short";
-        break;
-    case ZK_TXNLOG_BAD_LENGTH:
-        what = "a length is impossible";
-        break;
-    case ZK_TXNLOG_BAD_CHECKSUM:
-        what = "a checksum is wrong";
-        break;
-    case ZK_TXNLOG_BAD_BODY:
-        what = "the checksum is right, but the transaction does not decode";
-        break;
-    case ZK_TXNLOG_END:
-        what = "records end before";
-        break;
-    case ZK_TXNLOG_RECORD:
-        return;
+    if (zk_txnlog_judge_end(&end, reader, item, sum->count > 0 ? sum->last_zxid : -1, pool, &note) != APR_SUCCESS)
+        end.why = note.text;
+    if (end.verdict == ZK_TXNLOG_CLEAN)
+        return false;
+    if (end.verdict == ZK_TXNLOG_HOLE) {
+        found(job, zk_txnlog_describe_hole(zk_txnlog_reader_path(reader), item->offset, pool));
+        return false;
     }
-    if (!job->is_archive && (item->find == ZK_TXNLOG_END || item->find == ZK_TXNLOG_PARTIAL ||
-                             item->find == ZK_TXNLOG_BAD_LENGTH))
-        zk_txnlog_look_behind(reader, item->offset + 1, sum->count > 0 ? sum->last_zxid : -1,
-                              &behind, NULL);
-    if (item->find == ZK_TXNLOG_END && behind.only_zeros)
-        return;
-    if (item->find == ZK_TXNLOG_END && !behind.has_record)
-        what = "bytes that are not zero stand behind the last record";
-    found(job,
-          apr_psprintf(
-              pool, "offset %" APR_INT64_T_FMT "%s: %s%s", item->offset,
-              item->has_zxid
-                  ? apr_psprintf(pool, " (zxid 0x%" APR_UINT64_T_HEX_FMT ")", (uint64_t)item->zxid)
-                  : "",
-              what,
-              behind.has_record ? apr_psprintf(pool,
-                                               "; a whole record of zxid 0x%" APR_UINT64_T_HEX_FMT
-                                               " stands at offset %" APR_INT64_T_FMT,
-                                               (uint64_t)behind.zxid, behind.offset)
-                                : ""));
+    if (item->has_zxid)
+        zxid = apr_psprintf(pool, " (zxid 0x%" APR_UINT64_T_HEX_FMT ")", (uint64_t)item->zxid);
+    if (end.behind.has_record)
+        next = apr_psprintf(pool, "; a whole record of zxid 0x%" APR_UINT64_T_HEX_FMT " stands at offset %"
+                            APR_INT64_T_FMT, (uint64_t)end.behind.zxid, end.behind.offset);
+    found(job, apr_psprintf(pool, "offset %" APR_INT64_T_FMT "%s: %s%s", item->offset, zxid, end.why, next));
+    return item->find == ZK_TXNLOG_BAD_CHECKSUM || item->find == ZK_TXNLOG_BAD_BODY;
 }
 
 static void check_order(check_job_t *job, const zk_txnlog_item_t *item, const log_sum_t *sum,
@@ -213,11 +191,10 @@ static void check_log(check_job_t *job, const zk_data_file_t *file, apr_pool_t *
         rv = zk_txnlog_next(reader, &item, &note);
         if (rv != APR_SUCCESS)
             break;
-        report_item(job, reader, &item, &sum, pool);
-        more = item.find == ZK_TXNLOG_RECORD || item.find == ZK_TXNLOG_BAD_CHECKSUM ||
-               item.find == ZK_TXNLOG_BAD_BODY;
         if (item.find == ZK_TXNLOG_RECORD)
             add_record(job, &item, &sum, pool);
+        else
+            more = report_item(job, reader, &item, &sum, pool);
     }
     if (rv != APR_SUCCESS) {
         found(job, note.text);

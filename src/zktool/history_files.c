@@ -152,6 +152,17 @@ static apr_status_t open_sources(zk_history_t **history, sources_t *sources, apr
     return zk_history_open(history, (const char *const *)(void *)dirs->elts, (size_t)dirs->nelts, pool, note);
 }
 
+/* A command reads the same log several times. */
+static void warn_once(const zk_history_t *history, const char *text)
+{
+    void *printed = NULL;
+
+    apr_pool_userdata_get(&printed, text, history->pool);
+    if (printed == NULL)
+        fprintf(stderr, "warning: %s\n", text);
+    apr_pool_userdata_set(history, text, NULL, history->pool);
+}
+
 apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *words, int count,
                                   apr_pool_t *pool, zk_note_t *note)
 {
@@ -175,6 +186,7 @@ apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *wor
     rv = open_sources(history, &sources, pool, note);
     if (rv != APR_SUCCESS)
         return add_to_note(note, rv, describe_rest(sources.unread, sources.older, pool));
+    (*history)->warn = warn_once;
     (*history)->unread = sources.unread;
     (*history)->older = sources.older;
     return APR_SUCCESS;

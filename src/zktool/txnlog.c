@@ -19,7 +19,7 @@
 
 #include "base/plat.h"
 #include "store/continuity.h"
-#include "store/txnlog_read.h"
+#include "store/txnlog_end.h"
 #include "zktool/text.h"
 #include "zktool/txn_text.h"
 
@@ -233,10 +233,29 @@ static bool settle_checksum(txnlog_job_t *job, const zk_txnlog_item_t *item, int
     return answer != 'a';
 }
 
+/* If ITEM hides later data, report it and return true.  *NEXT is the offset of the next whole record, or 0. */
+static bool report_hidden(txnlog_job_t *job, const zk_txnlog_item_t *item, int64_t seen_zxid, int64_t *next)
+{
+    zk_txnlog_end_t end;
+
+    if (item->find != ZK_TXNLOG_END && item->find != ZK_TXNLOG_PARTIAL)
+        return false;
+    if (zk_txnlog_judge_end(&end, job->reader, item, seen_zxid, job->tool->pool, &job->note) != APR_SUCCESS)
+        end.why = job->note.text;
+    if (end.verdict == ZK_TXNLOG_CLEAN || end.verdict == ZK_TXNLOG_TORN)
+        return false;
+    fprintf(job->tool->err, "This log %s at offset %" PRId64 ": %s%s\n",
+            end.verdict == ZK_TXNLOG_HOLE ? "has unwritten bytes" : "is damaged", item->offset, end.why,
+            job->output != NULL ? "; the copy omits all later records" : "");
+    *next = end.behind.offset;
+    return true;
+}
+
 static int take_records(txnlog_job_t *job)
 {
     zk_txnlog_item_t item;
-    int64_t checksum;
+    int64_t checksum, next = 0, seen_zxid = -1;
+    int code = ZK_TOOL_OK;
 
     for (;;) {
         apr_status_t rv = zk_txnlog_next(job->reader, &item, &job->note);
@@ -245,9 +264,18 @@ static int take_records(txnlog_job_t *job)
             fprintf(job->tool->err, "%s\n", job->note.text);
             return ZK_TOOL_FAILED;
         }
+        if (item.find == ZK_TXNLOG_RECORD)
+            seen_zxid = item.zxid;
+        if (report_hidden(job, &item, seen_zxid, &next) && !job->words.recover) {
+            code = ZK_TOOL_FAILED;
+            if (next <= item.offset)
+                return code;
+            zk_txnlog_reader_seek(job->reader, next);
+            continue;
+        }
         if (item.find == ZK_TXNLOG_END) {
             fprintf(job->tool->out, "EOF reached after %" PRId64 " txns.\n", job->count);
-            return ZK_TOOL_OK;
+            return code;
         }
         if (item.find == ZK_TXNLOG_PARTIAL) {
             fprintf(job->tool->err, "Last transaction was partial.\n");
@@ -325,14 +353,14 @@ static void report_gap(const txnlog_job_t *job, int64_t before, int64_t zxid)
 static bool copy_up_to(txnlog_job_t *job, int64_t zxid)
 {
     zk_txnlog_item_t item;
-    int64_t before = -1;
+    int64_t before = -1, next;
 
     for (;;) {
         bool more;
 
         if (zk_txnlog_next(job->reader, &item, &job->note) != APR_SUCCESS)
             return false;
-        if (item.find == ZK_TXNLOG_END) {
+        if (item.find == ZK_TXNLOG_END && !report_hidden(job, &item, before, &next)) {
             fprintf(job->tool->out, "EOF reached after %" PRId64 " txns.\n", job->count);
             return false;
         }

@@ -131,6 +131,23 @@ static void a_damaged_log_is_copied_as_it_is(void)
     CU_ASSERT_EQUAL(copied_size, size);
 }
 
+static void records_after_zeros_are_copied(void)
+{
+    uint8_t *bytes;
+    size_t size, copied_size;
+
+    fixture_write_log(fixture_store(), 5, 9);
+    bytes = zk_test_read(newest("log")->path, &size);
+    for (size_t at = 137; at >= 107; at -= 30) { /* within the second record, and at its start */
+        memset(bytes + at, 0, 100);
+        zk_test_write(newest("log")->path, bytes, size);
+        CU_ASSERT_EQUAL(copy_log(), APR_SUCCESS);
+        CU_ASSERT_TRUE(copy.is_damaged);
+        unpacked("log.5.gz", &copied_size);
+        CU_ASSERT_EQUAL(copied_size, size);
+    }
+}
+
 static void a_stop_leaves_no_incomplete_file(void)
 {
     fixture_write_log(fixture_store(), 5, 9);
@@ -152,6 +169,7 @@ static const zk_test_t tests[] = {
     {"a snapshot becomes gzip, whatever it was", a_snapshot_becomes_gzip_whatever_it_was},
     {"a damaged snapshot is not copied", a_damaged_snapshot_is_not_copied},
     {"a damaged log is copied as it is", a_damaged_log_is_copied_as_it_is},
+    {"records after zeros are copied", records_after_zeros_are_copied},
     {"a stop leaves no incomplete file", a_stop_leaves_no_incomplete_file},
     {"a missing folder is named", a_missing_folder_is_named},
     {NULL, NULL}};

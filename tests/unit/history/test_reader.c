@@ -107,7 +107,7 @@ static void zeros_that_hide_the_end_of_an_epoch_are_a_gap(void)
     memset(first + ZK_TXNLOG_RECORD_OVERHEAD + zk_get_u32(first + 8), 0, 20);
     zk_test_write(path, bytes, size);
     fixture_log("a", INT64_C(0x100000001), INT64_C(0x100000002));
-    CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(dir, NULL), 0, NULL), "1-1 ! 4294967297-4294967298");
+    CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(dir, NULL), 0, NULL), "1-1 ! 3-5 4294967297-4294967298");
 }
 
 static void a_damaged_record_comes_from_a_copy_or_is_reported(void)
@@ -119,7 +119,7 @@ static void a_damaged_record_comes_from_a_copy_or_is_reported(void)
     damage(a, "log.1", 170); /* in the third record */
     CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(a, NULL), 0, &note), "1-2 ! 4-9");
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "transaction 0x3 cannot be read: log file '"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "the checksum of the record is wrong"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "the checksum is wrong"));
     CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(a, copy, NULL), 0, NULL), "1-9");
     fixture_pack(copy, "log.1");
     CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(a, copy, NULL), 0, NULL), "1-9");
@@ -155,6 +155,29 @@ static void a_torn_last_record_is_no_damage(void)
     CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(dir, NULL), 0, NULL), "1-8");
 }
 
+static void zeros_at_any_offset_of_the_last_log_are_reported(void)
+{
+    const char *shorter = fixture_log("shorter", 1, 2);
+    const char *whole = fixture_log("whole", 1, 20);
+    const char *dir = fixture_log("a", 1, 20);
+    const char *path = apr_pstrcat(zk_test_pool(), dir, "/log.1", NULL);
+    size_t size;
+    const uint8_t *good = zk_test_read(path, &size);
+    uint8_t *bytes = zk_test_read(path, &size);
+
+    for (size_t at = 200; at < 300; at += 4) {
+        memcpy(bytes, good, size);
+        memset(bytes + at, 0, 150);
+        zk_test_write(path, bytes, size);
+        CU_ASSERT_PTR_NOT_NULL(strchr(fixture_read(fixture_history(dir, NULL), 0, NULL), '!'));
+        CU_ASSERT_PTR_NOT_NULL(strchr(fixture_read(fixture_history(shorter, dir, NULL), 0, NULL), '!'));
+        CU_ASSERT_STRING_EQUAL(fixture_read(fixture_history(dir, whole, NULL), 0, NULL), "1-20");
+        fixture_pack(dir, "log.1");
+        CU_ASSERT_PTR_NOT_NULL(strchr(fixture_read(fixture_history(dir, NULL), 0, NULL), '!'));
+        apr_file_remove(apr_pstrcat(zk_test_pool(), path, ".gz", NULL), zk_test_pool());
+    }
+}
+
 static void a_log_that_cannot_be_opened_is_named_as_one(void)
 {
     const char *dir = fixture_log("a", 1, 5);
@@ -183,6 +206,7 @@ static const zk_test_t tests[] = {
      a_damaged_record_comes_from_a_copy_or_is_reported},
     {"a packed file that is cut is reported", a_packed_file_that_is_cut_is_reported},
     {"a log that cannot be opened is named as one", a_log_that_cannot_be_opened_is_named_as_one},
+    {"zeros at any offset of the last log are reported", zeros_at_any_offset_of_the_last_log_are_reported},
     {"a torn last record is no damage", a_torn_last_record_is_no_damage},
     {NULL, NULL}};
 

@@ -5,8 +5,9 @@
 
 #include <apr_file_io.h>
 
+#include "store/logged.h"
 #include "store/recover.h"
-#include "store/txnlog_read.h"
+#include "store/txnlog_end.h"
 
 #define RECORD 91 /* bytes of a fixture's record in the file */
 
@@ -301,6 +302,85 @@ static void zeros_before_whole_records_refuse_the_start(void)
     memset(bytes + 16 + RECORD, 0, RECORD);
     zk_test_write(fixture_path("log.1"), bytes, size);
     CU_ASSERT_EQUAL(load(), ZK_E_CORRUPT);
+}
+
+/* Write log.1 with 400 records and zeros from FROM to TO, as a killed server leaves it; returns its *SIZE bytes. */
+static uint8_t *log_with_zeros(size_t from, size_t to, size_t *size)
+{
+    uint8_t *bytes;
+
+    apr_file_remove(fixture_path("log.1"), zk_test_pool());
+    fixture_write_log(fixture_store(), 1, 400);
+    zk_logged_record(fixture_store(), 1, zk_test_pool());
+    bytes = zk_test_read(fixture_path("log.1"), size);
+    memset(bytes + from, 0, to - from);
+    zk_test_write(fixture_path("log.1"), bytes, *size);
+    return bytes;
+}
+
+static void a_log_is_saved_and_cut_at_a_hole(void)
+{
+    for (size_t synced = 1; synced < 390; synced++) {
+        size_t from = 16 + synced * RECORD, rest = 512 - from % 512, size;
+        uint8_t *bytes;
+
+        if (rest < 8 || rest > 24) /* these holes end in the fields of a record's header */
+            continue;
+        bytes = log_with_zeros(from, from + rest, &size);
+        CU_ASSERT_EQUAL_FATAL(load(), APR_SUCCESS);
+        CU_ASSERT_TRUE(result.loaded.torn_tail && result.loaded.last_zxid == (int64_t)synced);
+        CU_ASSERT_EQUAL(memcmp(zk_test_read(fixture_path("log-1.torn"), &size), bytes, 16 + 400 * RECORD), 0);
+        CU_ASSERT_TRUE(load() == APR_SUCCESS && !result.loaded.torn_tail);
+        apr_file_remove(fixture_path("log-1.torn"), zk_test_pool());
+    }
+}
+
+static void a_zeroed_sector_is_never_a_hole(void)
+{
+    size_t size;
+
+    for (size_t from = 512; from < 390 * RECORD; from += 512) {
+        log_with_zeros(from, from + 512, &size);
+        CU_ASSERT_EQUAL(load(), ZK_E_CORRUPT);
+    }
+}
+
+static void a_hole_before_synced_records_is_damage(void)
+{
+    size_t size;
+
+    log_with_zeros(16 + RECORD, 4096, &size);
+    zk_logged_record(fixture_store(), 400, zk_test_pool());
+    CU_ASSERT_EQUAL(load(), ZK_E_CORRUPT);
+    zk_logged_record(fixture_store(), 401, zk_test_pool()); /* copied after the server began its next log */
+    zk_test_write(fixture_path("log-1.torn"), "older", 5);
+    CU_ASSERT_EQUAL(load(), APR_SUCCESS);
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("log-"), "log-1.torn log-1.torn.1");
+}
+
+static void an_empty_last_log_does_not_hide_damage(void)
+{
+    size_t size;
+
+    zk_test_write(fixture_path("log.191"), log_with_zeros(4096, 8192, &size), 16);
+    CU_ASSERT_EQUAL(load(), ZK_E_CORRUPT);
+}
+
+static void records_appended_during_a_read_are_not_damage(void)
+{
+    size_t size;
+    uint8_t *bytes = three_records(&size);
+    uint8_t *live = apr_pcalloc(zk_test_pool(), size);
+    zk_txnlog_reader_t *reader;
+    zk_txnlog_item_t item;
+    zk_txnlog_end_t end;
+
+    memcpy(live, bytes, 16);
+    zk_txnlog_reader_open_memory(&reader, live, size, 1000, zk_test_pool(), NULL);
+    zk_txnlog_next(reader, &item, NULL);
+    memcpy(live, bytes, size);
+    zk_txnlog_judge_end(&end, reader, &item, 0, zk_test_pool(), NULL);
+    CU_ASSERT_EQUAL(end.verdict, ZK_TXNLOG_CLEAN);
 }
 
 static void damage_in_an_older_log_refuses_the_start(void)
@@ -614,6 +694,11 @@ static const zk_test_t tests[] = {
      a_flipped_bit_in_a_middle_record_refuses_the_start_and_changes_nothing},
     {"the refusal names file, offset, zxid and command",
      the_refusal_names_file_offset_zxid_and_command},
+    {"a log is saved and cut at a hole", a_log_is_saved_and_cut_at_a_hole},
+    {"a zeroed sector is never a hole", a_zeroed_sector_is_never_a_hole},
+    {"a hole before synced records is damage", a_hole_before_synced_records_is_damage},
+    {"an empty last log does not hide damage", an_empty_last_log_does_not_hide_damage},
+    {"records appended during a read are not damage", records_appended_during_a_read_are_not_damage},
     {"zeros before whole records refuse the start", zeros_before_whole_records_refuse_the_start},
     {"damage in an older log refuses the start", damage_in_an_older_log_refuses_the_start},
     {"a large log is not read if snapshot and next log replace it",

@@ -82,7 +82,7 @@ static void damage_is_reported_with_its_place_as_a_refused_start(void)
     ran_t ran = run_tool("", "check", join(dir, "data"), NULL);
 
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
-    contains(ran.out, "offset 346 (zxid 0x5a): a checksum is wrong\n");
+    contains(ran.out, "offset 346 (zxid 0x5a): the checksum is wrong\n");
     contains(ran.out, "a server would refuse to start: ");
 }
 

@@ -1,0 +1,83 @@
+"""Tests that servers and tools agree on a last log in which records follow zeros."""
+
+from pathlib import Path
+
+from harness import data_files
+from harness.client import Client
+from harness.processes import run
+from harness.waiting import wait_for
+
+PAGE = 4096
+
+
+def write(server):
+    client = Client(server)
+    client.create('/kept', b'')
+    for i in range(7):
+        client.create('/late%d' % i, b'x' * 3000)
+
+
+def head(server):
+    with data_files.logs(server)[-1].open('rb') as file:
+        return file.read(8 * PAGE)
+
+
+def zero(server, start=None):
+    """Zeroes the last log to the end of a page, by default from the record of /late0. Returns the log."""
+    log = data_files.logs(server)[-1]
+    with log.open('r+b') as file:
+        start = start or file.read(PAGE).index(b'/late0') - 48  # the headers of record, transaction and path
+        file.seek(start)
+        file.write(bytes(PAGE - start % PAGE))
+    return log
+
+
+def names(server):
+    return sorted(Client(server).children('/'))
+
+
+def test_a_power_failure_that_keeps_later_pages_needs_no_operator(build, server, folder):
+    write(server)
+    server.kill()
+    log = zero(server)
+    said = run(build.tool, 'backup', Path(folder, 'backup'), server.data_dir).stderr
+    assert said.count('has unwritten bytes') == 1
+    assert names(server.start()) == ['kept', 'zookeeper']
+    server.wait_for_log('has unwritten bytes')
+    assert '/late6' in run(build.tool, 'txnlog', log.with_name('log-1.torn'), code=1).stdout
+
+
+def test_three_members_elect_a_leader_after_that_power_failure(ensemble):
+    Client(ensemble.leader())
+    for member in ensemble:  # the first sync of each log must not cover the lost records
+        wait_for(Path(member.data_dir, 'version-2/paddock.zxid').exists, 'the first sync')
+    write(ensemble.leader())
+    for member in ensemble:
+        wait_for(lambda member=member: b'/late6' in head(member), 'the last record')
+    ensemble.kill_all()
+    for member in ensemble:
+        zero(member)
+    ensemble.start()
+    assert [names(member) for member in ensemble] == [['kept', 'zookeeper']] * 3
+
+
+def test_all_tools_report_a_zeroed_page(build, server, folder):
+    write(server)
+    server.kill()
+    log = zero(server, 2 * PAGE)
+    assert 'is damaged' in run(build.tool, 'backup', Path(folder, 'backup'), server.data_dir, code=1).stderr
+    restore = ('restore-at', '--at', 'now', '--to', Path(folder, 'new'), server.data_dir)
+    assert 'is damaged' in run(build.tool, *restore, code=1).stderr
+    assert 'the rest is unreadable' in run(build.tool, 'recover', server.data_dir).stdout
+    assert 'is damaged' in run(build.tool, 'txnlog', log, code=1).stderr
+    assert 'is damaged' in server.start_refused()[1]
+
+
+def test_the_advice_for_lost_synced_records_works(build, server):
+    write(server)
+    server.stop()
+    log = zero(server)
+    assert 'zktool txnlog -c -z 0x2 ' in server.start_refused()[1]
+    run(build.tool, 'txnlog', '-c', '-z', '0x2', log)
+    log.with_name('log.1.chopped2').replace(log)
+    assert names(server.start()) == ['kept', 'zookeeper']
