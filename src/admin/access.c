@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "base/host.h"
 #include "wire/opcode.h"
 
 #define SASL_PREFIX "sasl "
@@ -160,10 +159,8 @@ static bool is_enough(const zk_auth_config_t *config, const char *subject, const
 
 bool zk_access_needs_certificate(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange)
 {
-    int certified = atomic_load(&rules->certified);
-
-    return certified == ZK_CERTIFIED_ALL ||
-           (certified == ZK_CERTIFIED_REMOTE && !zk_host_is_loopback(zk_http_client(exchange)));
+    return zk_admission_needs_certificate((zk_certified_t)atomic_load(&rules->certified),
+                                          zk_str(zk_http_client(exchange)));
 }
 
 int zk_access_check(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange,

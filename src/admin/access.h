@@ -16,6 +16,7 @@
 
 #include <stdatomic.h>
 
+#include "auth/admission.h"
 #include "http/http.h"
 #include "replica/replica.h"
 #include "sasl/acceptor.h"
@@ -23,16 +24,9 @@
 
 /* ---- what the client ports ask; any thread ---- */
 
-/* Which clients need a certificate. */
-typedef enum zk_access_certified {
-    ZK_CERTIFIED_NONE,
-    ZK_CERTIFIED_REMOTE, /* the plaintext port listens only on loopback */
-    ZK_CERTIFIED_ALL
-} zk_access_certified_t;
-
 typedef struct zk_access_rules {
     zk_auth_config_t auth;
-    atomic_int certified;               /* a zk_access_certified_t; a reconfig can change it */
+    atomic_int certified;               /* a zk_certified_t; a reconfig can change it */
     const zk_sasl_acceptor_t *acceptor; /* NULL: clients do not log in by SASL with passwords */
     const char *mechanism;              /* of that */
     const char *allowed_words;          /* of dump, wchc and wchp, those in 4lw.commands.whitelist */

@@ -20,6 +20,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "auth/admission.h"
 #include "auth/scheme.h"
 #include "base/blob.h"
 #include "base/buffer.h"
@@ -102,7 +103,7 @@ typedef struct zk_replica_options {
     bool has_no_feed; /* feed.enabled=false */
     bool has_keeper_extensions; /* keeper.extensions */
     bool trusts_local; /* maintenance.trustLocal */
-    bool needs_certificate; /* no port serves a client without one */
+    zk_certified_t certified;
     bool reconfig_enabled;
     int32_t voters_min; /* that a reconfiguration must leave: 2; 1 with standaloneEnabled=false */
     bool multi_address; /* a server may have several addresses */
@@ -412,8 +413,8 @@ const zk_rate_figures_t *zk_replica_rate_figures(const zk_replica_t *replica, in
  * starts with an unused rate. */
 void zk_replica_set_rate_rules(zk_replica_t *replica, const struct zk_rate_rule *rules, int32_t count);
 
-/* Change the option needs_certificate, when the client ports have changed. */
-void zk_replica_set_needs_certificate(zk_replica_t *replica, bool needs_certificate);
+/* Change the option `certified`, when the client ports have changed. */
+void zk_replica_set_certified(zk_replica_t *replica, zk_certified_t certified);
 
 /* The live counters; the caller may reset them with zk_replica_reset_stats (srst). */
 const zk_replica_stats_t *zk_replica_stats(const zk_replica_t *replica);

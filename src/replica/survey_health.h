@@ -8,6 +8,7 @@
 typedef struct zk_health_request {
     bool is_public; /* report only what `srvr` shows */
     bool is_first;  /* call for this query */
+    bool may_name_znodes; /* the caller is an operator, not the console */
     int64_t received_ms;
     zk_health_question_t question;
 } zk_health_request_t;

@@ -1,8 +1,8 @@
 /* survey_kinds.c -- checks who may ask the question of a survey, and finds the function that answers it.
  *
- * Each member checks for itself, by its own configuration.  On a server that is open, everybody can take all rights by
- * changing the ACL of the root, so everybody may ask.  Being on the server's machine gives no right here, unlike for
- * planned work: answers tell who the other clients are and what they do. */
+ * Each member checks for itself, by its own configuration.  A caller who needs no credentials on a server with an open
+ * root can take all permissions by changing its ACL, and so may ask.  Otherwise only administrators may, even on the
+ * server's machine: responses show who the other clients are and what they do. */
 #include "replica/survey_kinds.h"
 
 #include "base/utf8.h"
@@ -45,9 +45,9 @@ static bool owns_root(const zk_replica_t *replica, const zk_identities_t *identi
     return owns;
 }
 
-void zk_replica_set_needs_certificate(zk_replica_t *replica, bool needs_certificate)
+void zk_replica_set_certified(zk_replica_t *replica, zk_certified_t certified)
 {
-    replica->options.needs_certificate = needs_certificate;
+    replica->options.certified = certified;
 }
 
 static bool admits(zk_survey_task_t *task)
@@ -60,7 +60,8 @@ static bool admits(zk_survey_task_t *task)
     task->is_administrator = zk_replica_may_reconfigure(replica, task->identities) ||
                              (!is_root_open && owns_root(replica, task->identities));
     return task->is_administrator ||
-           (is_root_open && !replica->options.auth.enforce_enabled && !replica->options.needs_certificate);
+           (is_root_open && !replica->options.auth.enforce_enabled &&
+            !zk_admission_needs_certificate(replica->options.certified, zk_identities_at(task->identities, 0).id));
 }
 
 bool zk_survey_may_read(const zk_survey_task_t *task, const zk_znode_t *znode)

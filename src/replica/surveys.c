@@ -360,13 +360,25 @@ static void ask_others(zk_replica_t *replica, survey_t *survey, survey_job_t *jo
     note_neighbours(survey, &neighbours);
 }
 
+/* A health query carries the address of the operator whom the origin has admitted.  The console's query has no address,
+ * because every visitor sees its result. */
+static zk_identities_t *health_identities(zk_replica_t *replica, const survey_t *survey)
+{
+    const zk_replica_client_t *client =
+        survey->source == FROM_OPERATOR ? zk_replica_client_find(replica, survey->client) : NULL;
+
+    if (client == NULL || client->state == ZK_REPLICA_CLIENT_CLOSED)
+        return zk_identities_for_address(zk_str(""));
+    return zk_identities_for_address(zk_identities_at(client->identities, 0).id);
+}
+
 /* CLIENT is NULL for a health query, which has no session. */
 static void start(zk_replica_t *replica, survey_t *survey, zk_replica_client_t *client)
 {
     zk_survey_origin_t origin = {replica->options.server_id, zk_zab_master(replica->zab), 0};
     zk_survey_request_t request = {.kind = ZK_SURVEY_HEALTH, .is_here_only = replica->role == ZK_ROLE_NONE};
     zk_identities_t *identities =
-        client != NULL ? zk_identities_hold(client->first->identities) : zk_identities_for_address(zk_str(""));
+        client != NULL ? zk_identities_hold(client->first->identities) : health_identities(replica, survey);
     bool is_brief = survey->source == FROM_ANY_SESSION || survey->source == FROM_CONSOLE;
     int32_t code;
     survey_job_t *job;

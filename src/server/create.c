@@ -278,7 +278,7 @@ static apr_status_t put_together(zk_server_t *server, int *exit_code, zk_note_t 
     if (rv != APR_SUCCESS)
         return rv;
     zk_settings_replica(&replica_options, config);
-    replica_options.needs_certificate = zk_server_certified(server) == ZK_CERTIFIED_ALL;
+    replica_options.certified = zk_server_certified(server);
     server->tick_quarter_ms = replica_options.tick_ms / 4 > 0 ? replica_options.tick_ms / 4 : 1;
     server->activity_interval_ms = replica_options.session_timeout_min_ms / 8;
     if (server->activity_interval_ms > server->tick_quarter_ms)

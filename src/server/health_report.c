@@ -203,12 +203,14 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
 
 /* ---- the report ---- */
 
-static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *sources, apr_pool_t *pool)
+static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *sources,
+                        const zk_health_request_t *request, apr_pool_t *pool)
 {
     const zk_admin_facts_t *facts = sources->facts;
     const zk_zab_t *zab = zk_replica_zab(facts->replica);
     zk_buffer_t path = ZK_BUFFER_INIT;
     const int32_t sequence = zk_tree_highest_sequence(zk_replica_tree(facts->replica), &path);
+    const zk_str_t parent = zk_str_n((const char *)zk_buffer_bytes(&path), zk_buffer_size(&path));
     const zk_health_readings_t readings = {
         .is_disk_hung = sources->log_waiting_ms > LOG_WAIT_MS_MAX || zk_disk_watch_health(zab) == ZK_DISK_HEALTH_HUNG,
         .lacks_files = sources->lacks_files,
@@ -225,7 +227,7 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
         .archive_lag_ms = facts->archive_lag_ms,
         .wall_ms = facts->wall_ms,
         .highest_sequence = sequence,
-        .highest_sequence_path = zk_str_n((const char *)zk_buffer_bytes(&path), zk_buffer_size(&path)),
+        .highest_sequence_path = request->may_name_znodes ? parent : zk_str("a znode (see `zkserver health`)"),
         .replica = facts->replica};
 
     zk_health_assess_server(answer, sources->config, &readings, pool);
@@ -272,7 +274,7 @@ bool zk_health_report(const zk_health_sources_t *sources, const zk_health_reques
     if (!add_probes(&answer, sources, request, scratch))
         return false;
     if (!request->is_public)
-        add_details(&answer, sources, scratch);
+        add_details(&answer, sources, request, scratch);
     zk_fourlw_describe(sources->words, &srvr);
     answer.srvr = zk_str_n((const char *)zk_buffer_bytes(&srvr), zk_buffer_size(&srvr));
     zk_record_encode(&zk_record_health_answer, &answer, out);

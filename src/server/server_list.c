@@ -74,7 +74,7 @@ zk_server_address_t zk_server_address(const char *host, int32_t port)
     return (zk_server_address_t){host == NULL || zk_host_is_wildcard(host) ? NULL : host, port};
 }
 
-zk_access_certified_t zk_server_certified(const zk_server_t *server)
+zk_certified_t zk_server_certified(const zk_server_t *server)
 {
     zk_tls_settings_t tls;
 
@@ -90,7 +90,7 @@ zk_access_certified_t zk_server_certified(const zk_server_t *server)
 
 void zk_server_follow_ports(zk_server_t *server)
 {
-    zk_replica_set_needs_certificate(server->replica, zk_server_certified(server) == ZK_CERTIFIED_ALL);
+    zk_replica_set_certified(server->replica, zk_server_certified(server));
     zk_admin_http_follow_ports(server->admin);
 }
 

@@ -15,7 +15,7 @@ void zk_server_save_servers(zk_server_t *server);
 zk_server_address_t zk_server_address(const char *host, int32_t port);
 
 /* Which clients need a certificate, given the client ports that are open now. */
-zk_access_certified_t zk_server_certified(const zk_server_t *server);
+zk_certified_t zk_server_certified(const zk_server_t *server);
 
 /* Pass that on to the other access paths: queries and the admin port. */
 void zk_server_follow_ports(zk_server_t *server);

@@ -196,13 +196,17 @@ def test_a_clickhouse_log_continues_after_its_newest_entry(build, ours, new, del
 
 def test_health_and_a_metric_show_a_parent_with_few_sequence_numbers_until_it_is_deleted(build, ours, new):
     imported(build, StandIn({'/old': (b'', 2 ** 31 - 1000), '/young': (b'', 2 ** 30)}).address, new)
-    server = web.with_metrics(Server(ours, {'dataDir': str(new)})).start()
+    server = web.with_admin(web.with_metrics(Server(ours, {'dataDir': str(new)}))).start()
     client = Client(server)
 
     def report():
         return run(ours, 'health', server.config_path, code=None).stdout + web.ask(server.metrics_port, '/metrics').text
 
     assert '999 sequence numbers are left below /old\n' in report()
+    overview = web.ask(server, '/api/v1/overview').text
+    assert '999 sequence numbers' in overview and '/old' not in overview
+    client.do(w.SET_ACL, w.set_acl('/', ((w.ALL & ~w.READ, 'world', 'anyone'),)))
+    assert 'below /old\n' in report()
     next_number(client, '/old')
     assert '998 sequence numbers' in report() and f'paddock_sequence_number_max {2 ** 31 - 999}\n' in report()
     client.delete('/old/n-%d' % (2 ** 31 - 1000))

@@ -17,6 +17,8 @@ from harness.waiting import wait_for, wait_for_value
 
 pytestmark = pytest.mark.apart('the ports are those of the server list')
 
+SURVEY, SESSIONS, KICK = 7005, 1, 2
+
 
 class Member(lists.Listed):
     """`has_plain` and `has_secure` say which ports its line has."""
@@ -108,6 +110,17 @@ def test_a_plaintext_port_on_loopback_exempts_only_local_callers_of_the_console(
                                               'admin.serverAddress': '0.0.0.0'})).start()
     remote = SimpleNamespace(host='192.0.2.1', admin_port=server.admin_port)
     assert [web.ask(to, '/api/v1/znode?path=/').status for to in (server, remote)] == [200, 403]
+
+
+def test_a_plaintext_port_on_loopback_lets_no_remote_client_list_or_kick_sessions(ours, authority):
+    network.enter_new()
+    run('ip', 'address', 'add', '192.0.2.1/32', 'dev', 'lo')
+    port = free_port()
+    server = Server(ours, cfg={**authority.settings(), 'secureClientPort': port}).start()
+    local, remote = Client(server), Client(SimpleNamespace(host='192.0.2.1', port=port), authority.context())
+    for kind in (SESSIONS, KICK):
+        request = w.i32(kind) + w.boolean(False) + w.buf(b'')  # the permission is checked before the argument
+        assert remote.error(SURVEY, request) == w.NO_AUTH != local.error(SURVEY, request)
 
 
 def test_a_secure_port_may_get_the_number_of_the_plain_one(ours, authority):

@@ -131,7 +131,7 @@ static void no_question_goes_over_a_link_without_the_feature(void)
 static void a_closed_member_refuses_by_itself(void)
 {
     ensemble_start_all();
-    ensemble_options()->needs_certificate = true;
+    ensemble_options()->certified = ZK_CERTIFIED_ALL;
     restart(3);
     CU_ASSERT_EQUAL(part_of(ask(0), 3)->code, ZK_CODE_NO_AUTH);
     CU_ASSERT_EQUAL(part_of(ask(0), 1)->code, ZK_CODE_OK);
@@ -186,7 +186,7 @@ static void clients_without_rights_take_no_place(void)
 {
     ensemble_client_t *clients[ZK_SURVEYS_MAX + 1];
 
-    ensemble_options()->needs_certificate = true;
+    ensemble_options()->certified = ZK_CERTIFIED_ALL;
     ensemble_start_all();
     for (int i = 0; i <= ZK_SURVEYS_MAX; i++)
         clients[i] = ensemble_client_connect(0);
