@@ -8,6 +8,7 @@
 #include <apr_strings.h>
 
 #include "membership/quorum.h"
+#include "survey/setting_values.h"
 
 enum { LAG_MAX = 1000 /* transactions */ };
 
@@ -241,7 +242,7 @@ static void compare_setting(zk_health_t *health, const zk_health_member_t *refer
     for (int32_t i = 0; i < health->count; i++) {
         const zk_str_t *other = find_setting(&health->members[i], setting->name);
 
-        if (other == NULL || zk_str_equal(*other, setting->value))
+        if (other == NULL || zk_setting_values_match(setting->name, *other, setting->value, health->pool))
             continue;
         add(health, ZK_HEALTH_WARNING,
             is_port ? "A plaintext port on one member admits clients without TLS or a certificate. Restrict it in the "

@@ -7,6 +7,7 @@
 #include "base/host.h"
 #include "client/requests.h"
 #include "server/health_settings.h"
+#include "survey/setting_values.h"
 #include "survey/survey.h"
 
 static int32_t call(void *client, int32_t opcode, const zk_record_desc_t *desc, const void *record,
@@ -45,7 +46,8 @@ static bool warn_if_different(const zk_join_t *join, const zk_health_setting_t *
     for (int32_t i = 0; i < theirs->count; i++) {
         zk_str_t value = theirs->items[i].value;
 
-        if (zk_str_equal(theirs->items[i].name, setting->name) && !zk_str_equal(value, setting->value)) {
+        if (zk_str_equal(theirs->items[i].name, setting->name) &&
+            !zk_setting_values_match(setting->name, value, setting->value, join->pool)) {
             (void)zk_join_refuse(join, "warning: %.*s is %.*s on %s, but %.*s here", (int)zk_str_size(setting->name),
                                  setting->name.data, (int)zk_str_size(value), value.data, join->plan->connect,
                                  (int)zk_str_size(setting->value), setting->value.data);

@@ -155,6 +155,26 @@ static void settings_are_compared_among_the_members_that_report_them(void)
                                        "the setting ssl.crl is true on server 2, but false on server 3"));
 }
 
+static void settings_are_compared_by_their_effect(void)
+{
+    static const char *const cases[][4] = {/* name, value, an equal value, another value */
+                                           {"ssl.quorum.clientAuth", "not set", "need", "want"},
+                                           {"ssl.clientAuth", "none", "NONE", "not set"},
+                                           {"enforce.auth.schemes", "sasl,x509", "x509, sasl", "sasl"},
+                                           {"DigestAuthenticationProvider.digestAlg", "SHA1", "sha-1", "SHA-256"}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        zk_health_setting_t first = {zk_str(cases[i][0]), zk_str(cases[i][1])};
+        zk_health_setting_t second = {first.name, zk_str(cases[i][2])};
+
+        reports[0].settings = (zk_health_setting_vector_t){1, &first};
+        reports[1].settings = (zk_health_setting_vector_t){1, &second};
+        CU_ASSERT(finds(ZK_HEALTH_NOTE, ""));
+        second.value = zk_str(cases[i][3]);
+        CU_ASSERT_EQUAL(zk_health_check(health), ZK_HEALTH_WARNING);
+    }
+}
+
 static void server_lists_are_compared_without_client_ports(void)
 {
     static const char title[] = "server 3 has a different server list than the queried server";
@@ -235,6 +255,7 @@ static const zk_test_t tests[] = {
     {"a lost quorum is critical", a_lost_quorum_is_critical},
     {"weak layouts are reported", weak_layouts_are_reported},
     {"the most severe problem comes first", the_most_severe_problem_comes_first},
+    {"settings are compared by their effect", settings_are_compared_by_their_effect},
     {"server lists are compared without client ports", server_lists_are_compared_without_client_ports},
     {"the table shows lag drain and missing members", the_table_shows_lag_drain_and_missing_members},
     {"json has a field for each column", json_has_a_field_for_each_column},
