@@ -32,7 +32,8 @@ SECTIONS = {
     "TLS between servers": "TLS between servers",
     "authentication": "Authentication", "administration": "Administration", "experimental": "Read-only mode",
 }
-MARKS = {"ADMISSION": "admission policy", "ADMISSION_IF_SET": "admission policy, compared only as set or not set", "SHARED": "other"}
+MARKS = {("ADMISSION", "ADMISSION_ON", "ADMISSION_OFF"): "admission policy",
+         ("ADMISSION_IF_SET", "SUPERUSER"): "admission policy, compared only as set or not set", ("SHARED",): "other"}
 UNITS = (("_ms", "ms"), ("_ticks", "ticks"), ("_kb", "KiB"), ("_mb", "MiB"), ("bytes_max", "bytes"))
 OPPOSITE = {"yes": "no", "no": "yes", "true": "false", "false": "true"}
 WITHOUT_EFFECT = "No effect"
@@ -174,7 +175,7 @@ def keys_as_markdown(rows: list[Row]) -> str:
         out.append("")
     out += ["## Settings that must match on all members", "", "[`zkserver health`](health.md) warns if these differ.", "",
             "| kind | settings |", "|---|---|"]
-    out += [f"| {kind} | {code([key.name for key in keys if key.mark == mark])} |" for mark, kind in MARKS.items()]
+    out += [f"| {kind} | {code([key.name for key in keys if key.mark in marks])} |" for marks, kind in MARKS.items()]
     out += ["", "## Ignored settings", "", "| settings | reason |", "|---|---|"]
     out += [f"| {code(group)} | {in_table(text)} |" for group, text in groups(keys, WITHOUT_EFFECT)]
     out.append("")

@@ -271,12 +271,22 @@ typedef enum zk_config_from {
     ZK_CONFIG_FROM_PROPERTY /* -D, on the command line or in the environment */
 } zk_config_from_t;
 
-/* What should be equal on all members; see MARK in config.def. */
+/* Whether a setting protects, and whether it should be equal on all members; see MARK in config.def. */
 typedef enum zk_config_mark {
-    ZK_MARK_LOCAL,
-    ZK_MARK_SHARED,
-    ZK_MARK_ADMISSION,
-    ZK_MARK_ADMISSION_IF_SET
+    ZK_MARK_LOCAL = 0,
+    ZK_MARK_SHARED = 1,
+    ZK_MARK_SECURITY = 2,
+    ZK_MARK_ON = 4,
+    ZK_MARK_OFF = 8,
+    ZK_MARK_IF_SET = 16,
+    ZK_MARK_GRANTS = 32,
+    ZK_MARK_SECURITY_ON = ZK_MARK_SECURITY | ZK_MARK_ON,
+    ZK_MARK_SECURITY_OFF = ZK_MARK_SECURITY | ZK_MARK_OFF,
+    ZK_MARK_ADMISSION = ZK_MARK_SECURITY | ZK_MARK_SHARED,
+    ZK_MARK_ADMISSION_ON = ZK_MARK_ADMISSION | ZK_MARK_ON,
+    ZK_MARK_ADMISSION_OFF = ZK_MARK_ADMISSION | ZK_MARK_OFF,
+    ZK_MARK_ADMISSION_IF_SET = ZK_MARK_ADMISSION | ZK_MARK_IF_SET,
+    ZK_MARK_SUPERUSER = ZK_MARK_ADMISSION_IF_SET | ZK_MARK_GRANTS
 } zk_config_mark_t;
 
 typedef struct zk_config_value {

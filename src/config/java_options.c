@@ -128,17 +128,18 @@ static bool is_misspelt(const char *word)
            memchr(word, ':', (size_t)(equals - word)) == NULL;
 }
 
-/* The pasted character in WORD that hides a property from a JVM: a dash or quote before it, or a space that joins it
+/* The non-ASCII character in WORD that hides a property from a JVM: a dash or quote before it, or a space that joins it
  * to the option before.  ZK_PASTED_NONE if there is none. */
 static int32_t find_hidden_property(const char *word)
 {
-    for (const char *at = word; *at != '\0'; at++) {
+    for (const char *at = word, *end = word + strlen(word); at < end; at++) {
         char keyword[ZK_KEYWORD_BYTES];
-        int32_t pasted = (uint8_t)*at >= 0xc0 ? zk_pasted_in_keyword(keyword, at, strlen(at)) : ZK_PASTED_NONE;
         const char *name = keyword;
+        int32_t pasted;
 
-        if (zk_pasted_lookup(pasted) == NULL)
-            continue;
+        if ((uint8_t)*at < 0x80 || (at > word && (uint8_t)at[-1] >= 0x80))
+            continue; /* read each run of such characters only once */
+        pasted = zk_pasted_in_keyword(keyword, at, (size_t)(end - at));
         name += *name == '-';
         if (strncmp(name, "Dzookeeper.", 11) == 0 || strncmp(name, "Djava.security.", 15) == 0)
             return pasted;

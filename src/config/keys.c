@@ -57,7 +57,7 @@ static const name_row_t names[] = {
 };
 
 static const char *const prefixes[] = {
-#define ZK_CONFIG_KNOWN_PREFIX(prefix) prefix,
+#define ZK_CONFIG_KNOWN_PREFIX(prefix, mark) prefix,
 #include "config/config.def"
 };
 

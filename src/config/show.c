@@ -10,7 +10,7 @@
 #include <apr_strings.h>
 
 static const char *const prefixes[] = {
-#define ZK_CONFIG_KNOWN_PREFIX(prefix) prefix,
+#define ZK_CONFIG_KNOWN_PREFIX(prefix, mark) prefix,
 #include "config/config.def"
 };
 

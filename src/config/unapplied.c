@@ -4,7 +4,9 @@
  *
  *   - the name has an invisible or full-width character, as in text that is pasted from a web page;
  *   - a switch has a value that is not `true`, such as "true" with its quotes, or a name that is almost right;
- *   - the setting is in a file for the scripts, such as java.env, which was not run or has failed. */
+ *   - the setting is in a file for the scripts, such as java.env, which was not run or has failed.
+ *
+ * The marks in config.def are the only list of security settings. */
 #include "config/config_internal.h"
 
 #include <string.h>
@@ -15,35 +17,18 @@
 #include <apr_strings.h>
 
 #include "base/decode.h"
+#include "base/host.h"
 #include "base/pasted.h"
 #include "config/java_options.h"
 
 #define USERS_KEY "enforce.auth.digestUsers"
 
-/* Keys that protect when they are true. */
-static const char *const switches[] = {"sessionRequireClientSASLAuth",
-                                       "enforce.auth.enabled",
-                                       "sslQuorum",
-                                       "quorum.auth.enableSasl",
-                                       "quorum.auth.learnerRequireSasl",
-                                       "quorum.auth.serverRequireSasl",
-                                       "ssl.crl",
-                                       "ssl.ocsp",
-                                       "ssl.hostnameVerification",
-                                       "ssl.clientHostnameVerification",
-                                       "ssl.quorum.crl",
-                                       "ssl.quorum.ocsp",
-                                       "ssl.quorum.hostnameVerification",
-                                       "ssl.quorum.clientHostnameVerification",
-                                       "admin.forceHttps",
-                                       "admin.needClientAuth",
-                                       "metricsProvider.ssl.need.client.auth"};
-
-/* Beginnings of other keys that protect. */
-static const char *const families[] = {"ssl.", "authProvider.", "enforce.auth.",
-                                       "java.security.auth.login.config",
-                                       "4lw.commands.whitelist", "admin.enableServer",
-                                       "admin.serverAddress"};
+/* Settings with any ending. */
+static const config_key_t families[] = {
+#define ZK_CONFIG_KNOWN_PREFIX(prefix, marked)                                                                         \
+    {.type = CONFIG_TYPE_TEXT, .source = CONFIG_PROPERTY, .key = (prefix), .mark = ZK_MARK_##marked},
+#include "config/config.def"
+};
 
 static bool begins_with(const char *text, const char *start)
 {
@@ -57,16 +42,69 @@ static const char *without_prefixes(const char *name)
     return name;
 }
 
-/* The switch that NAME is, or is meant to be; NULL if none. */
-static const config_key_t *find_switch(const char *name, apr_pool_t *pool)
+/* The setting that NAME is, or is meant to be; NULL if none. */
+static const config_key_t *find_meant(const char *name, apr_pool_t *pool)
 {
     name = without_prefixes(name);
     if (zk_config_key_find(name) == NULL)
         name = zk_config_name_like(name, pool);
-    for (size_t i = 0; name != NULL && i < sizeof(switches) / sizeof(switches[0]); i++)
-        if (strcmp(switches[i], name) == 0)
-            return zk_config_key_find(name);
+    return name != NULL ? zk_config_key_find(name) : NULL;
+}
+
+static bool has_mark(const config_key_t *key, int marks)
+{
+    return key != NULL && ((int)key->mark & marks) != 0;
+}
+
+/* The first security setting among the COUNT at KEYS with which TEXT begins; NULL if none. */
+static const config_key_t *find_at_start(const char *text, const config_key_t *keys, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (has_mark(&keys[i], ZK_MARK_SECURITY) && begins_with(without_prefixes(text), keys[i].key))
+            return &keys[i];
     return NULL;
+}
+
+/* The security setting or family that TEXT names; NULL if none.  The value may be joined to the name. */
+static const config_key_t *find_security(const char *text, apr_pool_t *pool)
+{
+    size_t count;
+    const config_key_t *keys = zk_config_keys(&count), *key = find_meant(text, pool);
+
+    if (key != NULL)
+        return has_mark(key, ZK_MARK_SECURITY) ? key : NULL;
+    key = find_at_start(text, keys, count);
+    return key != NULL ? key : find_at_start(text, families, sizeof(families) / sizeof(families[0]));
+}
+
+static bool is_boolean(const config_key_t *key)
+{
+    return key->type == CONFIG_TYPE_BOOL || key->type == CONFIG_TYPE_LENIENT || key->type == CONFIG_TYPE_EXACT;
+}
+
+/* True if VALUE of the security setting KEY asks for a protection that is not in effect. */
+static bool is_lost(const zk_config_t *config, const config_key_t *key, const char *value)
+{
+    bool protecting = has_mark(key, ZK_MARK_ON);
+    char word[ZK_KEYWORD_BYTES];
+
+    if (!is_boolean(key))
+        return !has_mark(key, ZK_MARK_GRANTS) && zk_config_text(config, key->key) == NULL &&
+               strcmp(value, key->text != NULL ? key->text : "") != 0 && !(protecting && zk_host_is_wildcard(value));
+    if (!protecting && zk_pasted_in_keyword(word, value, strlen(value)) != ZK_PASTED_NONE)
+        value = word;
+    return *(const bool *)(const void *)((const char *)config + key->offset) != protecting &&
+           zk_java_value_declines(value, config->pool) != protecting;
+}
+
+/* The first pasted character in or after the word that begins VALUE, or ZK_PASTED_NONE. */
+static int32_t find_pasted(const char *value)
+{
+    const char *rest = value + strcspn(value, " \t");
+    char word[ZK_KEYWORD_BYTES];
+    int32_t pasted = zk_pasted_in_keyword(word, value, strlen(value));
+
+    return pasted != ZK_PASTED_NONE ? pasted : zk_pasted_in_keyword(word, rest, strlen(rest));
 }
 
 /* ---- switches ---- */
@@ -85,28 +123,28 @@ static bool is_users_key(const char *name, apr_pool_t *pool)
 static apr_status_t check_switch(const zk_config_t *config, const char *name, const char *value, const char *raw,
                                  const config_place_t *place, zk_note_t *note)
 {
-    const config_key_t *key = find_switch(name, config->pool);
-    char word[ZK_KEYWORD_BYTES];
-    int32_t pasted;
+    const config_key_t *key = find_meant(name, config->pool);
+    int32_t pasted = find_pasted(raw);
     const char *in_force;
 
     if (config->digest_users_source == NULL && is_users_key(name, config->pool))
         return zk_config_refuse(place, note,
                                 "this has no effect, and the server would accept any password: "
                                 "set " USERS_KEY " in zoo.cfg to a file or to jaas, or remove it");
-    if (key == NULL || *((const bool *)(const void *)((const char *)config + key->offset)) ||
-        zk_java_value_declines(value, config->pool))
+    if (key == NULL || !has_mark(key, ZK_MARK_SECURITY) || !is_lost(config, key, value))
         return APR_SUCCESS;
+    if (!has_mark(key, ZK_MARK_ON | ZK_MARK_OFF) && (pasted == ZK_PASTED_NONE || !is_boolean(key)))
+        return APR_SUCCESS; /* config.c has warned */
     in_force = zk_config_text(config, key->key);
-    if (in_force != NULL && zk_java_value_declines(in_force, config->pool))
+    if (in_force != NULL && !is_lost(config, key, in_force))
         return APR_SUCCESS;
-    pasted = zk_pasted_in_keyword(word, raw, strlen(raw));
     return zk_config_refuse(place, note,
                             "this has no effect%s%s, and the server would run without the protection: "
-                            "write %s=true in zoo.cfg, without quotes or a comment after it, or "
+                            "write %s=%s in zoo.cfg, without quotes or a comment after it, or "
                             "remove it",
                             pasted != ZK_PASTED_NONE ? " because of " : "",
-                            pasted != ZK_PASTED_NONE ? zk_pasted_describe(pasted, config->pool) : "", key->key);
+                            pasted != ZK_PASTED_NONE ? zk_pasted_describe(pasted, config->pool) : "", key->key,
+                            !is_boolean(key) ? "ADDRESS" : has_mark(key, ZK_MARK_ON) ? "true" : "false");
 }
 
 static apr_status_t check_switches(const zk_config_t *config, const char *name, zk_note_t *note)
@@ -130,23 +168,7 @@ static apr_status_t check_switches(const zk_config_t *config, const char *name, 
     return rv;
 }
 
-static bool is_of_a_family(const char *name)
-{
-    for (size_t i = 0; i < sizeof(families) / sizeof(families[0]); i++)
-        if (begins_with(without_prefixes(name), families[i]))
-            return true;
-    return false;
-}
-
 /* ---- pasted text ---- */
-
-static bool begins_with_protection(const char *text)
-{
-    for (size_t i = 0; i < sizeof(switches) / sizeof(switches[0]); i++)
-        if (begins_with(without_prefixes(text), switches[i]))
-            return true;
-    return is_of_a_family(text);
-}
 
 /* Reject the SIZE bytes of TEXT if they name a protection only without the characters that no name has. */
 static apr_status_t check_name(const char *text, size_t size, config_place_t place, apr_pool_t *pool, zk_note_t *note)
@@ -154,7 +176,7 @@ static apr_status_t check_name(const char *text, size_t size, config_place_t pla
     char name[ZK_KEYWORD_BYTES];
     int32_t pasted = zk_pasted_in_keyword(name, text, size);
 
-    if (pasted == ZK_PASTED_NONE || !begins_with_protection(name))
+    if (pasted == ZK_PASTED_NONE || (find_security(name, pool) == NULL && !is_users_key(name, pool)))
         return APR_SUCCESS;
     place.key = name;
     return zk_config_refuse(&place, note,
@@ -192,11 +214,6 @@ static apr_status_t check_names(const zk_config_t *config, const char *name, zk_
 
 /* ---- files for the scripts ---- */
 
-static bool protects(const char *name, const char *value, apr_pool_t *pool)
-{
-    return find_switch(name, pool) != NULL ? !zk_java_value_declines(value, pool) : is_of_a_family(name);
-}
-
 /* The error that zkEnv.sh has passed in VARIABLE; NULL if there is none. */
 static const char *script_error(const char *variable, apr_pool_t *pool)
 {
@@ -220,32 +237,48 @@ static apr_status_t refuse_script_line(const config_place_t *place, const char *
                             key);
 }
 
-/* Check the properties in LINE of a script, which is at PLACE and was not run. */
-static apr_status_t check_script_line(zk_config_t *config, const char *line, config_place_t *place,
-                                      bool may_refuse, zk_note_t *note)
+/* Check the property at TEXT, which follows -D at PLACE in a script that was not run. */
+static apr_status_t check_script_property(zk_config_t *config, const char *text, bool is_pasted, config_place_t place,
+                                          bool may_refuse, zk_note_t *note)
 {
     const char *failure = script_error("ZOO_ENV_FAILED", config->pool);
-    const char *comment = strstr(line, " #");
+    const char *end = text + strspn(text, ZK_KEYWORD_LETTERS), *value = end + (*end == '='), *name;
+    const config_key_t *key;
+    char word[ZK_KEYWORD_BYTES];
 
-    for (const char *at = strstr(line, "-D"); at != NULL && (comment == NULL || at < comment);
-         at = strstr(at + 2, "-D")) {
-        size_t size = strspn(at + 2, ZK_KEYWORD_LETTERS);
-        const char *key;
-
-        place->key = apr_pstrmemdup(config->pool, at + 2, size);
-        key = without_prefixes(place->key);
-        if (at[2 + size] != '=' || zk_config_text(config, key) != NULL ||
-            (zk_config_key_find(key) == NULL && !begins_with(key, "authProvider.")))
-            continue;
-        if (may_refuse && protects(place->key, at + 3 + size, config->pool))
-            return refuse_script_line(place, key, config->pool, note);
-        zk_config_say(config, ZK_LOG_WARN, "-D%s in line %d of '%s' has no effect: %s", place->key, place->line,
-                      place->file,
-                      failure != NULL ? failure
-                                      : "only zkServer.sh reads settings of the shell, from java.env and "
-                                        "zookeeper-env.sh in the folder of --config");
-    }
+    is_pasted |= zk_pasted_in_keyword(word, text, strlen(text)) != ZK_PASTED_NONE;
+    name = without_prefixes(word);
+    key = find_security(name, config->pool);
+    if (zk_config_text(config, name) != NULL || (!is_pasted && *end != '='))
+        return APR_SUCCESS;
+    if (zk_config_key_find(name) == NULL && (key == NULL || (!is_pasted && !begins_with(name, "authProvider."))))
+        return APR_SUCCESS;
+    if (is_pasted && key != NULL)
+        name = key->key; /* a password may be joined to WORD */
+    place.key = is_pasted ? name : word;
+    value += strspn(value, "\\\"'");
+    value = apr_pstrmemdup(config->pool, value, strcspn(value, " \t\r\"'"));
+    if (may_refuse && key != NULL && (is_pasted || find_pasted(value) != ZK_PASTED_NONE || is_lost(config, key, value)))
+        return refuse_script_line(&place, name, config->pool, note);
+    zk_config_say(config, ZK_LOG_WARN, "-D%s in line %d of '%s' has no effect: %s", place.key, place.line, place.file,
+                  failure != NULL ? failure
+                                  : "only zkServer.sh reads settings of the shell, from java.env and "
+                                    "zookeeper-env.sh in the folder of --config");
     return APR_SUCCESS;
+}
+
+/* Check the properties in LINE of a script.  Any non-ASCII character may have replaced the dash of -D. */
+static apr_status_t check_script_line(zk_config_t *config, const char *line, const config_place_t *place,
+                                      bool may_refuse, zk_note_t *note)
+{
+    const char *comment = strstr(line, " #");
+    apr_status_t rv = APR_SUCCESS;
+
+    for (const char *at = line; *at != '\0' && at != comment && rv == APR_SUCCESS; at++)
+        if (at[1] == 'D' && (*at == '-' || !apr_isascii(*at)))
+            rv = check_script_property(config, at + 2, *at != '-' || (at > line && !apr_isascii(at[-1])), *place,
+                                       may_refuse, note);
+    return rv;
 }
 
 static apr_status_t check_script(zk_config_t *config, const char *path, bool may_refuse,

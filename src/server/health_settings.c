@@ -11,13 +11,13 @@ static void add_setting(apr_array_header_t *settings, const char *name, const ch
 
 static void add_if_marked(void *baton, const zk_config_value_t *value)
 {
-    if (value->mark == ZK_MARK_LOCAL)
+    if ((value->mark & ZK_MARK_SHARED) == 0)
         return;
     if (value->text == NULL && !value->is_secret)
         add_setting(baton, value->key, "not set");
     else
         add_setting(baton, value->key,
-                    value->is_secret || value->mark == ZK_MARK_ADMISSION_IF_SET ? "set" : value->text);
+                    value->is_secret || (value->mark & ZK_MARK_IF_SET) != 0 ? "set" : value->text);
 }
 
 /* A loopback address is a policy only next to a secure port.  Without one, it is an ensemble on one machine. */

@@ -28,6 +28,8 @@ static void a_switch_that_is_almost_on_is_refused(void)
     config_refused("sessionRequireClientSASLAuth=\"true\"", "line 3", "without the protection");
     config_refused("enforce.auth.enabled=true # since May", "line 3", "enforce.auth.enabled=true");
     config_refused("zookeeper.sessionRequireClientSASLAuth=true", "line 3", "no effect");
+    config_refused("clientportAddress=127.0.0.1", "line 3", "clientPortAddress=ADDRESS");
+    config_refused("zookeeper.feed.enabled=false", "line 3", "feed.enabled=false");
     config_refused("sslquorum=true", "line 3", "sslQuorum=true");
     CU_ASSERT_EQUAL(load_with("-Dzookeeper.sslQuorum=true", ""), ZK_E_CONFIG);
     CU_ASSERT_EQUAL(load_with("-Denforce.auth.enabled=true", ""), ZK_E_CONFIG);
@@ -43,6 +45,11 @@ static void a_protection_with_a_pasted_character_is_refused(void)
     config_refused("sslQuorum\xef\xbc\x9dtrue", "line 3", "U+FF1D");
     config_refused("\xef\xbb\xbfssl.crl=true", "line 3", "U+FEFF");
     config_refused("\\u200bsslQuorum=true", "line 3", "U+200B");
+    config_refused("\302\240clientPortAddress=127.0.0.1", "line 3", "U+00A0");
+    config_refused("\302\240maintenance.trustLocal=false", "line 3", "U+00A0");
+    config_refused("\302\240admin.console.enabled=false", "line 3", "U+00A0");
+    config_refused("\302\240audit.enable=true", "line 3", "U+00A0");
+    config_refused("\302\240authProvider.1=x", "line 3", "U+00A0");
     config_accepted("\xc2\xa0# sslQuorum=true");
     config_accepted("\xc2\xa0snapCount=5");
     config_fresh();
@@ -70,6 +77,8 @@ static void a_switch_that_is_meant_to_be_off_is_accepted(void)
     config_accepted("enforce.auth.enabled=no");
     config_accepted("enforce.auth.enabled=\"false\" # until May");
     config_accepted("zookeeper.sslQuorum=false");
+    config_accepted("zookeeper.clientPortAddress=0.0.0.0\nzookeeper.feed.enabled=true\nzookeeper.skipACL=yes");
+    CU_ASSERT_EQUAL(load_beside("A=\"-Dzookeeper.skipACL=yes -Dzookeeper.superUser=a\"", ""), APR_SUCCESS);
     CU_ASSERT_EQUAL(load_with("-Dzookeeper.sslQuorum=true", "sslQuorum=false"), APR_SUCCESS);
 }
 
