@@ -91,11 +91,8 @@ static bool test_reach(const zk_join_t *join)
         return zk_join_refuse(
             join,
             "server.%" PRId64 " is in the list as %s, where only its own machine finds "
-            "it. Give it another address first: zkcli reconfig -add server.%" PRId64
-            "=HOST:%d:%d;%d",
-            list->members[i].sid, host, list->members[i].sid,
-            list->members[i].addresses[0].quorum_port, list->members[i].addresses[0].election_port,
-            list->members[i].client_port > 0 ? list->members[i].client_port : CLIENT_PORT_DEFAULT);
+            "it. Give it another address first: change its line in a copy of the list, and run zkcli reconfig -file",
+            list->members[i].sid, host);
     }
     return true;
 }

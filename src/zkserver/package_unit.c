@@ -144,11 +144,15 @@ int zk_package_unit_run(zk_verbs_t *verbs, const zk_verb_arguments_t *words, con
                 unit->config_file, unit->name);
         return ZK_VERB_FAILED;
     }
-    if (run == zk_verb_stop && zk_arguments_value(words->given, "-n") == NULL && has_properties(words, verbs->pool)) {
+    if (run == zk_verb_stop && zk_arguments_value(words->given, "-n") == NULL &&
+        (!unit->is_enabled || has_properties(words, verbs->pool))) {
         fprintf(verbs->err,
-                "The systemd unit %s was not stopped: with the -D options of this command or its environment, `start` "
-                "would then run the server outside systemd. Specify -n %s for both commands\n",
-                unit->name, unit->name);
+                "The systemd unit %s was not stopped: %s, `start` would then run the server outside systemd. Specify "
+                "-n %s for both commands, or use systemctl\n",
+                unit->name,
+                unit->is_enabled ? "with the -D options of this command or its environment"
+                                 : "because it is not enabled",
+                unit->name);
         return ZK_VERB_FAILED;
     }
     fprintf(verbs->err, "Using systemd unit: %s\n", unit->name);

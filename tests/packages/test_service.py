@@ -268,7 +268,8 @@ def test_three_instances_run_side_by_side(machine, instances):
 
 
 def test_the_subcommands_control_the_units(machine, instances):
-    machine.run('zkserver stop /etc/paddock/2/zoo.cfg')
+    assert 'it is not enabled' in machine.says('zkserver stop /etc/paddock/2/zoo.cfg', code=1)
+    machine.run('zkserver stop -n paddock@2')
     assert [line.split(',')[0] for line in machine.says('runuser -u nobody /usr/sbin/zkserver list').splitlines()] == [
         'paddock: running', 'paddock@1: running', 'paddock@2: stopped', 'paddock@3: running']
     machine.run('zkserver start -n paddock@2 && zkserver status -n paddock@2 && zkserver log-level -n paddock@2')
