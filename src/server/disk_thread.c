@@ -6,6 +6,9 @@
  *
  *   3. A job other than a record begins when every record before it is synced and reported.
  *
+ * A second thread reads the log for learners, so that a long read delays no write.  The disk thread adds only what was
+ * written since.  A read that reaches the end of the log thus has every record that was reported before it.
+ *
  * Short records are copied into batches.  As shared blobs, each one's memory would move between the caches of two
  * processors several times, which takes longer than the copy.
  *
@@ -20,9 +23,10 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
+#include "server/log_read.h"
 #include "store/needed.h"
 
-enum { QUEUE_ITEMS_MAX = 8192, GROUP_RECORDS_MAX = 1000, REPORTS_MAX = 65536 };
+enum { QUEUE_ITEMS_MAX = 8192, GROUP_RECORDS_MAX = 1000, REPORTS_MAX = 65536, READS_MAX = 1024 };
 
 enum {
     BATCH_RECORDS_MAX = 50,
@@ -44,10 +48,9 @@ typedef struct record_batch {
 
 typedef struct disk_job {
     zk_disk_kind_t kind;
-    int64_t zxid, epoch, bytes_max;
-    uint64_t link;
+    int64_t zxid, epoch;
     bool is_current;
-    bool is_part; /* LOG_READ: bytes_max ends the read, instead of failing it */
+    zk_log_read_t read; /* LOG_READ; the job owns its report */
 } disk_job_t;
 
 struct zk_disk_thread {
@@ -55,6 +58,7 @@ struct zk_disk_thread {
     zk_txnlog_t *log; /* NULL: none could be opened again */
     apr_pool_t *log_pool;
     zk_worker_t worker;
+    zk_worker_t reader; /* starts with the first read */
     apr_pool_t *pool;
     /* main thread only */
     uint8_t held[BATCH_RECORDS_MAX * (4 + SHORT_RECORD_BYTES)]; /* bytes of the next batch */
@@ -133,6 +137,8 @@ static apr_status_t append_group(zk_disk_thread_t *thread, void *const *items, s
 static void free_item(void *item)
 {
     if (is_job(item)) {
+        if (job_of(item)->read.report != NULL)
+            zk_disk_report_free(job_of(item)->read.report);
         zk_free(job_of(item));
     } else if (is_batch(item)) {
         zk_blob_release(((record_batch_t *)item)->last);
@@ -196,51 +202,11 @@ static apr_status_t change_files(zk_disk_thread_t *thread, const disk_job_t *job
     return rv;
 }
 
-typedef struct log_part {
-    zk_disk_report_t *report;
-    size_t capacity;
-    int64_t bytes_left;
-    bool is_part;
-} log_part_t;
-
-static bool take_record(void *baton, int64_t zxid, zk_str_t payload)
-{
-    log_part_t *part = baton;
-    zk_disk_report_t *report = part->report;
-
-    part->bytes_left -= payload.length + (part->is_part ? ZK_BLOB_QUEUED_BYTES : 0);
-    if (part->bytes_left < 0 && !part->is_part && report->payloads_count > 0)
-        return false; /* the first record is needed to compare the histories */
-    if (report->payloads_count == part->capacity) {
-        part->capacity = part->capacity > 0 ? part->capacity * 2 : 256;
-        report->zxids = zk_realloc(report->zxids, part->capacity * sizeof(*report->zxids));
-        report->payloads = zk_realloc(report->payloads, part->capacity * sizeof(*report->payloads));
-    }
-    report->zxids[report->payloads_count] = zxid;
-    report->payloads[report->payloads_count++] = zk_blob_copy(payload.data, zk_str_size(payload));
-    return part->bytes_left >= 0;
-}
-
-static apr_status_t read_log(zk_disk_thread_t *thread, const disk_job_t *job,
-                             zk_disk_report_t *report, apr_pool_t *scratch)
-{
-    log_part_t part = {.report = report, .bytes_left = job->bytes_max, .is_part = job->is_part};
-    zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE); /* the learner can get a snapshot */
-    apr_status_t rv;
-
-    report->link = job->link;
-    rv = zk_needed_verify(thread->store->needed, &report->note); /* other logs may have another history */
-    if (rv == APR_SUCCESS)
-        rv = zk_store_read_log(thread->store, job->zxid, take_record, &part, scratch, &report->note);
-    zk_file_set_patience(patience);
-    return rv == APR_SUCCESS && part.bytes_left < 0 && !job->is_part ? ZK_E_TOO_LARGE : rv;
-}
-
 /* Returns an error only if it must end the server; a log that cannot be read or truncated is only
  * reported. */
-static apr_status_t do_job(zk_disk_thread_t *thread, const disk_job_t *job)
+static apr_status_t do_job(zk_disk_thread_t *thread, disk_job_t *job)
 {
-    zk_disk_report_t *report = zk_calloc(1, sizeof(*report));
+    zk_disk_report_t *report = job->kind == ZK_DISK_LOG_READ ? job->read.report : zk_calloc(1, sizeof(*report));
     apr_pool_t *scratch;
     apr_status_t rv = APR_SUCCESS;
 
@@ -265,7 +231,9 @@ static apr_status_t do_job(zk_disk_thread_t *thread, const disk_job_t *job)
         rv = change_files(thread, job, scratch, &report->note);
         break;
     case ZK_DISK_LOG_READ:
-        rv = read_log(thread, job, report, scratch);
+        zk_log_read_continue(&job->read, thread->store);
+        job->read.report = NULL;
+        rv = report->status;
         break;
     }
     report->status = rv;
@@ -327,6 +295,25 @@ static void run(void *baton)
     }
 }
 
+static void run_reader(void *baton)
+{
+    zk_disk_thread_t *thread = baton;
+    zk_log_read_t *read;
+
+    while ((read = zk_worker_wait_job(&thread->reader)) != NULL) {
+        zk_log_read_continue(read, thread->store);
+        if (!zk_log_read_is_full(read)) /* the log may have rolled during a long read */
+            zk_log_read_continue(read, thread->store);
+        zk_worker_reply(&thread->reader, read);
+    }
+}
+
+static void free_read(void *read)
+{
+    zk_disk_report_free(((zk_log_read_t *)read)->report);
+    zk_free(read);
+}
+
 static void free_report(void *report)
 {
     zk_disk_report_free(report);
@@ -348,6 +335,12 @@ apr_status_t zk_disk_thread_start(zk_disk_thread_t **out, zk_store_t *store, zk_
                                          .run = run,
                                          .owner = thread,
                                          .free_result = free_report};
+    const zk_worker_options_t of_reader = {.name = "zk-log-reader",
+                                           .jobs_max = READS_MAX,
+                                           .results_max = 2 * READS_MAX,
+                                           .run = run_reader,
+                                           .owner = thread,
+                                           .free_result = free_read};
     apr_status_t rv;
 
     /* Its own pool for the log's files: APR pools belong to one thread. */
@@ -362,6 +355,7 @@ apr_status_t zk_disk_thread_start(zk_disk_thread_t **out, zk_store_t *store, zk_
         zk_worker_stop(&thread->worker);
         return zk_note(note, rv, "cannot start the disk thread");
     }
+    zk_worker_init(&thread->reader, workers, &of_reader);
     apr_pool_pre_cleanup_register(pool, thread, stop_cleanup);
     *out = thread;
     return APR_SUCCESS;
@@ -466,18 +460,44 @@ void zk_disk_thread_install(zk_disk_thread_t *thread, int64_t zxid)
     put_job(thread, (disk_job_t){.kind = ZK_DISK_INSTALLED, .zxid = zxid});
 }
 
+static void begin_read(zk_disk_thread_t *thread, int64_t zxid, uint64_t link, int64_t bytes, bool is_part)
+{
+    zk_log_read_t *read = zk_malloc(sizeof(*read));
+
+    *read = (zk_log_read_t){.report = zk_malloc(sizeof(*read->report)), .bytes_left = bytes, .is_part = is_part};
+    *read->report = (zk_disk_report_t){.kind = ZK_DISK_LOG_READ, .zxid = zxid, .link = link};
+    if (!thread->stopped && zk_worker_start(&thread->reader) == APR_SUCCESS &&
+        zk_worker_put(&thread->reader, read) == APR_SUCCESS)
+        return;
+    put_job(thread, (disk_job_t){.kind = ZK_DISK_LOG_READ, .zxid = zxid, .read = *read});
+    zk_free(read);
+}
+
+/* The next report that the reader has completed, or NULL.  The disk thread gets the other reads that have returned. */
+static zk_disk_report_t *take_read(zk_disk_thread_t *thread)
+{
+    zk_disk_report_t *report = NULL;
+    zk_log_read_t *read;
+
+    while (report == NULL && (read = zk_worker_take_result(&thread->reader)) != NULL) {
+        if (zk_log_read_is_full(read))
+            report = read->report;
+        else
+            put_job(thread, (disk_job_t){.kind = ZK_DISK_LOG_READ, .zxid = read->report->zxid, .read = *read});
+        zk_free(read);
+    }
+    return report;
+}
+
 void zk_disk_thread_read_part(zk_disk_thread_t *thread, int64_t zxid, uint64_t link, int64_t bytes)
 {
-    put_job(thread,
-            (disk_job_t){.kind = ZK_DISK_LOG_READ, .zxid = zxid, .link = link, .bytes_max = bytes, .is_part = true});
+    begin_read(thread, zxid, link, bytes, true);
 }
 
 void zk_disk_thread_read_log(zk_disk_thread_t *thread, int64_t zxid, uint64_t link,
                              int64_t bytes_max)
 {
-    put_job(
-        thread,
-        (disk_job_t){.kind = ZK_DISK_LOG_READ, .zxid = zxid, .link = link, .bytes_max = bytes_max});
+    begin_read(thread, zxid, link, bytes_max, false);
 }
 
 void zk_disk_report_free(zk_disk_report_t *report)
@@ -496,7 +516,7 @@ zk_disk_report_t *zk_disk_thread_report(zk_disk_thread_t *thread)
     zk_disk_report_t *report = zk_worker_take_result(&thread->worker);
 
     if (report == NULL)
-        return NULL;
+        return take_read(thread);
     thread->reported += report->records;
     thread->waiting_bytes -= report->bytes;
     return report;
@@ -522,6 +542,7 @@ void zk_disk_thread_stop(zk_disk_thread_t *thread)
     zk_buffer_free(&thread->overflow);
     thread->stopped = true;
     zk_worker_stop(&thread->worker);
+    zk_worker_stop(&thread->reader);
     close_log(thread);
     apr_pool_destroy(thread->pool);
 }

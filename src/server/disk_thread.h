@@ -6,7 +6,7 @@
  * nothing more is written: the report has the error note and the server ends.
  *
  * Other jobs that concern the log go through the same queue and so keep their order among the
- * records: epochs, truncation, the installation of a leader's snapshot, reading. */
+ * records: epochs, truncation, the installation of a leader's snapshot.  Reads run beside them. */
 #ifndef ZK_SERVER_DISK_THREAD_H
 #define ZK_SERVER_DISK_THREAD_H
 
@@ -73,6 +73,9 @@ void zk_disk_thread_save_epoch(zk_disk_thread_t *thread, int64_t epoch, bool is_
 void zk_disk_thread_truncate(zk_disk_thread_t *thread, int64_t zxid);
 void zk_disk_thread_withdraw(zk_disk_thread_t *thread, int64_t zxid);
 void zk_disk_thread_install(zk_disk_thread_t *thread, int64_t zxid);
+
+/* Reads are reported in any order. */
+
 /* Read the next records above ZXID for LINK: about BYTES of them, and at least one. */
 void zk_disk_thread_read_part(zk_disk_thread_t *thread, int64_t zxid, uint64_t link, int64_t bytes);
 /* Read the records above ZXID for LINK, if they are not more than BYTES_MAX. */

@@ -104,6 +104,8 @@ static void tick(zk_server_t *server)
         if (!zk_restore_is_freezing(server))
             zk_server_step(server, &event);
     }
+    if (server->peers != NULL)
+        zk_store_keep_for_learner(server->store, zk_zab_catch_up_zxid(zk_replica_zab(server->replica)));
     if (server->purge_interval_ms > 0 && server->mono_ms >= server->next_purge_ms) {
         server->next_purge_ms = server->mono_ms + server->purge_interval_ms;
         zk_snapshot_thread_purge(server->snapshots, true);

@@ -439,6 +439,8 @@ apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options
         rv = apr_thread_mutex_create(&made->files, APR_THREAD_MUTEX_DEFAULT, own);
     made->part_marks = apr_pcalloc(own, sizeof(zk_log_marks_t));
     if (rv == APR_SUCCESS)
+        rv = apr_thread_mutex_create(&made->part_marks->lock, APR_THREAD_MUTEX_DEFAULT, own);
+    if (rv == APR_SUCCESS)
         rv = take_lock(made->snapshot_dir, made->separate ? made->log_dir : ".", own, note);
     if (rv == APR_SUCCESS && made->lacks_logs && options->others_vote)
         rv = zk_store_marker_set(made, ZK_STORE_NO_VOTE, scratch, note);

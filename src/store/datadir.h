@@ -71,9 +71,10 @@ struct zk_store {
     int64_t kept_zxid;     /* data files up to this one are not purged before `kept_until_ms` */
     int64_t kept_until_ms; /* 0: all may be purged */
     _Atomic(int64_t) protected_zxid; /* data files from this one on are not purged */
+    _Atomic(int64_t) learner_zxid;   /* nor are the records after this one; 0: no learner needs any */
     atomic_llong log_bytes_synced; /* since the store was opened; for the pace of snapshots */
     int64_t last_zxid; /* loaded, installed or appended last, for the header of the next log; 0: not known */
-    struct zk_log_marks *part_marks; /* of log_part.c, on the disk thread; NULL: none are kept */
+    struct zk_log_marks *part_marks; /* a sparse index of the logs, for log_part.c; NULL: none is kept */
     apr_pool_t *pool;
 };
 

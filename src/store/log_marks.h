@@ -1,8 +1,10 @@
 /* log_marks.h -- remembers places in logs, so that a reader can go on at once where another has ended.
  *
- * A mark is only a hint: what it points to is compared before it is used.  Marks belong to one thread. */
+ * A mark is only a hint: what it points to is compared before it is used.  Threads can share marks that have a lock. */
 #ifndef ZK_STORE_LOG_MARKS_H
 #define ZK_STORE_LOG_MARKS_H
+
+#include <apr_thread_mutex.h>
 
 #include "store/txnlog_read.h"
 
@@ -18,6 +20,7 @@ typedef struct zk_log_mark {
 typedef struct zk_log_marks {
     zk_log_mark_t items[ZK_LOG_MARKS_MAX]; /* the oldest is replaced */
     size_t next;
+    apr_thread_mutex_t *lock; /* may be NULL */
 } zk_log_marks_t;
 
 void zk_log_marks_add(zk_log_marks_t *marks, const zk_log_mark_t *mark);

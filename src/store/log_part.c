@@ -59,6 +59,7 @@ static apr_status_t read_file(zk_store_t *store, log_file_part_t *part, const zk
 {
     zk_txnlog_reader_t *reader;
     zk_txnlog_item_t item = {.offset = 0};
+    zk_log_mark_t last = {.file_zxid = file->zxid};
     const char *path = file->path;
     apr_status_t rv =
         zk_txnlog_reader_open(&reader, path, store->options.record_bytes_max, scratch, note);
@@ -75,10 +76,11 @@ static apr_status_t read_file(zk_store_t *store, log_file_part_t *part, const zk
             break;
         }
         *usable = item.find == ZK_TXNLOG_RECORD && take(part, &item, scratch);
+        if (*usable)
+            last = (zk_log_mark_t){file->zxid, item.zxid, zk_txnlog_reader_place(reader, item.offset)};
     }
-    if (store->part_marks != NULL && *usable && part->ended)
-        zk_log_marks_add(store->part_marks,
-                         &(zk_log_mark_t){file->zxid, item.zxid, zk_txnlog_reader_place(reader, item.offset)});
+    if (store->part_marks != NULL)
+        zk_log_marks_add(store->part_marks, &last);
     zk_txnlog_reader_close(reader);
     return rv;
 }

@@ -49,6 +49,7 @@ typedef struct purge {
     bool spares_logs;       /* remove only snapshots */
     int64_t kept_zxid;      /* files up to this one are kept; -1: none */
     int64_t protected_zxid; /* files from this one on are not archived yet */
+    int64_t learner_zxid;   /* a joining member needs the records after it; 0: none does */
     zk_store_t *store;      /* remembers the good ones; NULL: a purge by hand */
     zk_removal_t *removal;  /* takes large files; NULL: their space is freed at once */
     apr_array_header_t *list; /* of zk_data_file_t: receives the removed snapshots and logs; or NULL */
@@ -299,6 +300,8 @@ static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, co
     if (rv != APR_SUCCESS)
         return rv;
     keep = purge->spares_logs ? 0 : log_after(logs, logs_count, reach.oldest);
+    if (purge->learner_zxid > 0 && log_after(logs, logs_count, purge->learner_zxid) < keep)
+        keep = log_after(logs, logs_count, purge->learner_zxid);
     oldest = reach.oldest < purge->protected_zxid ? reach.oldest : purge->protected_zxid;
     while (keep > 0 && logs[keep - 1].zxid >= oldest)
         keep--;
@@ -379,6 +382,7 @@ apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t 
                            .spares_aside = kind == ZK_PURGE_LIGHT,
                            .kept_zxid = zk_store_kept_zxid(store, apr_time_as_msec(apr_time_now())),
                            .protected_zxid = zk_store_protected(store),
+                           .learner_zxid = atomic_load(&store->learner_zxid),
                            .store = store,
                            .removal = &removal,
                            .scratch = scratch,
@@ -388,6 +392,12 @@ apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t 
     if (rv == APR_SUCCESS)
         (void)zk_removal_finish(&removal, store);
     return rv;
+}
+
+void zk_store_keep_for_learner(zk_store_t *store, int64_t zxid)
+{
+    if (atomic_load(&store->learner_zxid) != zxid)
+        atomic_store(&store->learner_zxid, zxid);
 }
 
 /* ---- when a disk is full ---- */

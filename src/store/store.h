@@ -333,6 +333,9 @@ void zk_store_archived_forget(const char *snapshot_dir, apr_pool_t *scratch);
 void zk_store_protect(zk_store_t *store, int64_t zxid);
 int64_t zk_store_protected(const zk_store_t *store);
 
+/* Only a shortage of space purges the records after ZXID, which a joining member needs; 0: none does.  Any thread. */
+void zk_store_keep_for_learner(zk_store_t *store, int64_t zxid);
+
 /* ---- files of another server ---- */
 
 /* How long such files are kept. */

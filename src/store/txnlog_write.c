@@ -33,6 +33,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "checksum/checksum.h"
+#include "store/log_marks.h"
 #include "store/logged.h"
 #include "store/needed.h"
 #include "store/txnlog_read.h"
@@ -62,6 +63,7 @@ struct zk_txnlog {
     int64_t size;           /* its actual size, as last reported to needed.h */
     int64_t zeroed;         /* its bytes up to here were written, as records or zeros */
     int64_t finished_bytes; /* of files rolled since zk_txnlog_roll */
+    int64_t first_zxid;     /* of the file */
     int64_t last_zxid;
     int64_t record_bytes_max;
     int64_t carried_ns;     /* time of a sync that a roll needed */
@@ -383,6 +385,16 @@ static apr_status_t create_file(zk_txnlog_t *log, int64_t zxid, zk_note_t *note)
     return APR_SUCCESS;
 }
 
+/* Mark one record in each 4 MiB, so that a read for a learner need not begin at the start of the file. */
+static void add_to_index(const zk_txnlog_t *log, int64_t zxid, size_t size)
+{
+    enum { STEP_BYTES = 4 << 20 };
+    int64_t offset = log->written + (int64_t)zk_buffer_size(&log->buffer);
+
+    if (log->store->part_marks != NULL && offset / STEP_BYTES != (offset + (int64_t)size) / STEP_BYTES)
+        zk_log_marks_add(log->store->part_marks, &(zk_log_mark_t){log->first_zxid, zxid, {.offset = offset}});
+}
+
 apr_status_t zk_txnlog_append(zk_txnlog_t *log, int64_t zxid, const void *payload, size_t size,
                               zk_note_t *note)
 {
@@ -403,6 +415,7 @@ apr_status_t zk_txnlog_append(zk_txnlog_t *log, int64_t zxid, const void *payloa
                        "record of zxid 0x%" PRIx64 " comes after that of 0x%" PRIx64,
                        (uint64_t)zxid, (uint64_t)log->last_zxid);
     if (log->file == NULL && !(log->is_dropping && is_detached(log))) {
+        log->first_zxid = zxid;
         rv = create_file(log, zxid, note);
         if (rv != APR_SUCCESS)
             return rv;
@@ -415,6 +428,7 @@ apr_status_t zk_txnlog_append(zk_txnlog_t *log, int64_t zxid, const void *payloa
     }
     log->padded = zk_txnlog_padded_size(log->written + (int64_t)zk_buffer_size(&log->buffer),
                                         log->padded, log->store->options.preallocate_bytes);
+    add_to_index(log, zxid, size + ZK_TXNLOG_RECORD_OVERHEAD);
     at = zk_buffer_extend(&log->buffer, size + ZK_TXNLOG_RECORD_OVERHEAD);
     zk_put_u64(at, zk_adler32(1, payload, size));
     zk_put_u32(at + 8, (uint32_t)size);

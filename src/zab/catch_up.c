@@ -5,10 +5,10 @@
  *   CATCHING_UP --- the rest is in memory: NEWLEADER ---> WAIT_NEWLEADER
  *
  * The learner is not part of the broadcast meanwhile.  The leader keeps only the last zxid that it has sent, so a slow
- * learner costs no memory and needs no timeout.  The learner joins if its link is faster than the writes.
+ * learner costs no memory, and only silence drops it.  The learner joins if its link is faster than the writes.
  *
- * A proposal leaves the history in memory only when it is durable, and reads of the log are reported in order with
- * syncs.  So a part that ends with the log always reaches the history.
+ * A proposal leaves the history in memory only when it is durable, and a read that reaches the end of the log is
+ * reported in order with syncs.  So such a part always reaches the history.
  *
  * ZooKeeper and earlier releases do not report their load.  They are sent the transactions at once. */
 #include <inttypes.h>
@@ -92,6 +92,20 @@ void zk_catch_up_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_
     } else if (!finish(zab, peer, outputs)) {
         outputs->items[outputs->count - 1].tells_drained = true;
     }
+}
+
+int64_t zk_zab_catch_up_zxid(const zk_zab_t *zab)
+{
+    int64_t oldest = 0;
+
+    for (size_t i = 0; i < zab->lead.count; i++) {
+        const zk_peer_t *peer = zab->lead.peers[i];
+
+        if (!peer->is_gone && peer->stage >= ZK_PEER_SNAPSHOT && peer->stage <= ZK_PEER_CATCHING_UP &&
+            (oldest == 0 || peer->last_zxid < oldest))
+            oldest = peer->last_zxid;
+    }
+    return oldest;
 }
 
 /* ---- the learner's side ---- */

@@ -450,9 +450,12 @@ void zk_leader_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
 /* ---- timers ---- */
 
 /* Does the leader wait for this learner?  During a snapshot it does, because each part must be read
- * before the next is encoded; progress of the snapshot counts as a packet of the learner. */
+ * before the next is encoded; progress of the snapshot counts as a packet of the learner.  After the snapshot it
+ * waits for a learner that sends reports.  Any other has data in flight, so TCP notices its loss. */
 static bool waits_for_learner(const zk_peer_t *peer)
 {
+    if (peer->stage == ZK_PEER_LOADING || peer->stage == ZK_PEER_CATCHING_UP)
+        return (peer->features & ZK_ZAB_FEATURE_JOIN) != 0;
     return peer->stage == ZK_PEER_OPENED || peer->stage == ZK_PEER_WAIT_ACK ||
            peer->stage == ZK_PEER_SNAPSHOT || peer->stage == ZK_PEER_WAIT_NEWLEADER ||
            peer->stage == ZK_PEER_SERVED;

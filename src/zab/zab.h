@@ -418,6 +418,9 @@ bool zk_zab_has_member_34(const zk_zab_t *zab);
 /* Leader: does the ensemble stop if one more voter fails, itself included? */
 bool zk_zab_is_at_risk(const zk_zab_t *zab);
 
+/* The lowest zxid after which a learner that is sent a snapshot will need the log; 0: there is none. */
+int64_t zk_zab_catch_up_zxid(const zk_zab_t *zab);
+
 /* The observers that follow this server, one at a time: the first one from *INDEX on, which becomes the index after it;
  * false: there is none. */
 typedef struct zk_zab_observer {

@@ -224,6 +224,10 @@ int rename(const char *from, const char *to)
 
 static int broken_open(const char *path, int flags)
 {
+    const char *hang = getenv("ZK_READ_HANG_FILE"); /* its new size tells the test that a read waits */
+
+    while (hang != NULL && (flags & O_ACCMODE) == O_RDONLY && strstr(path, "/log.") != NULL && truncate(hang, 1) == 0)
+        usleep(10000);
     if ((flags & O_CREAT) == 0 || !must_fail_path("open", path))
         return 0;
     errno = EACCES;

@@ -24,6 +24,7 @@ class Disk:
     def __init__(self, server, journal=False):
         self._fault, self._hang, self._journal = (Path(server.home, name) for name in ('fault', 'hang', 'journal'))
         self._slow = Path(server.home, 'slow')
+        self._read_hang = server.env['ZK_READ_HANG_FILE'] = Path(server.home, 'read-hang')
         server.env.update(LD_PRELOAD=library(), ZK_FAULT_FILE=self._fault, ZK_HANG_FILE=self._hang, ZK_SLOW_FILE=self._slow,
                           ZK_DISK_JOURNAL=self._journal if journal else None)
 
@@ -51,6 +52,15 @@ class Disk:
             yield
         finally:
             self._hang.unlink()
+
+    @contextlib.contextmanager
+    def reads_hang(self):
+        """No log can be opened for reading meanwhile. Yields a function that tells whether the server is waiting for one."""
+        self._read_hang.touch()
+        try:
+            yield lambda: self._read_hang.stat().st_size > 0
+        finally:
+            self._read_hang.unlink()
 
     def synced_directories(self):
         """Needs JOURNAL."""

@@ -237,17 +237,20 @@ static void reading_a_log_that_is_too_long_or_missing_only_reports_an_error(void
     int i;
 
     zk_disk_thread_append(thread, error_record(1));
+    expect(thread, ZK_DISK_SYNCED, 1);
     zk_disk_thread_append(thread, error_record(2));
+    expect(thread, ZK_DISK_SYNCED, 2);
     zk_disk_thread_read_log(thread, 1, 7, 10);
     zk_disk_thread_read_log(thread, 9, 7, 1000);
-    zk_disk_thread_append(thread, error_record(3));
     for (i = 0; i < 2;) {
         zk_disk_report_t *report = wait_report(thread);
 
         if (report->kind == ZK_DISK_LOG_READ)
-            CU_ASSERT_EQUAL(report->status, wanted[i++]);
+            CU_ASSERT_EQUAL(report->status, wanted[report->zxid == 9]);
+        i += report->kind == ZK_DISK_LOG_READ;
         zk_disk_report_free(report);
     }
+    zk_disk_thread_append(thread, error_record(3));
     expect(thread, ZK_DISK_SYNCED, 3);
     zk_disk_thread_stop(thread);
 }
