@@ -456,6 +456,8 @@ bool zk_election_receive(zk_election_t *election, int64_t sid, zk_str_t bytes, i
             vote_again(election, mono_ms, outputs);
         return false;
     }
+    if (notification.state == ZK_SERVER_LEADING) /* voters that join that leader do not tell this one */
+        return election->state == ZK_SERVER_LEADING && place != own_place(election);
     if (notification.state != ZK_SERVER_LOOKING || election->options->is_observer)
         return false; /* an observer's messages are ignored and answered, which would never end */
     tell(election, sid, &election->current, outputs);

@@ -91,7 +91,8 @@ void zk_election_begin(zk_election_t *election, int64_t zxid, int64_t peer_epoch
                        zk_zab_outputs_t *outputs);
 
 /* Handle a frame from SID, in any state: answer it if necessary, and count it while LOOKING.
- * Returns true when a voter of the vote that made us the leader looks for another one. */
+ * Returns true when a voter of the vote that made us the leader looks for another one, or when another voter leads
+ * too. */
 bool zk_election_receive(zk_election_t *election, int64_t sid, zk_str_t bytes, int64_t mono_ms,
                          zk_zab_outputs_t *outputs);
 

@@ -314,6 +314,16 @@ static void a_voter_that_looks_for_a_leader_again_ends_the_wait_for_an_epoch(voi
     CU_ASSERT_EQUAL(zk_zab_state(cluster_servers[REAL].zab), ZK_SERVER_LOOKING);
 }
 
+static void another_leader_ends_the_wait_for_an_epoch(void)
+{
+    elect();
+    cluster_vote(1, REAL, ZK_SERVER_LEADING, 1, 0, 0);
+    cluster_run(CLUSTER_TICK_MS);
+    CU_ASSERT_EQUAL(zk_zab_state(cluster_servers[REAL].zab), ZK_SERVER_LEADING);
+    cluster_run(2 * CLUSTER_TICK_MS);
+    CU_ASSERT_EQUAL(zk_zab_state(cluster_servers[REAL].zab), ZK_SERVER_LOOKING);
+}
+
 static void a_leader_without_a_quorum_of_epochs_stops_leading_after_init_limit(void)
 {
     elect();
@@ -587,6 +597,7 @@ static const zk_test_t tests[] = {
      a_voter_that_looks_for_a_leader_again_ends_the_wait_for_an_epoch},
     {"a leader without a quorum of epochs stops leading after initLimit",
      a_leader_without_a_quorum_of_epochs_stops_leading_after_init_limit},
+    {"another leader ends the wait for an epoch", another_leader_ends_the_wait_for_an_epoch},
     {"a follower that does not acknowledge a proposal is disconnected",
      a_follower_that_does_not_acknowledge_a_proposal_is_disconnected},
     {"the last counter is never proposed (2789, 4883)", the_last_counter_is_never_proposed},
