@@ -28,7 +28,8 @@
 
 enum {
     STEP_MS_MAX = 100, /* twice the time between ticks: what lasts longer is a pause */
-    GAPS_WINDOW_MS = 30000
+    GAPS_WINDOW_MS = 30000,
+    EPOCH_SYNCS = 8 /* in a row, until a new leader serves */
 };
 
 /* ---- measuring ---- */
@@ -104,8 +105,11 @@ static bool misses(const zk_zab_t *zab)
     return is_watching(zab) && zab->silence.misses && silent_ms(zab) >= patience_ms(zab);
 }
 
+/* With slow disks, a new epoch can take longer than the stall that it is meant to end. */
 static bool agrees_to_replace(const zk_zab_t *zab)
 {
+    if (silent_ms(zab) < EPOCH_SYNCS * zab->disk_watch.write_ms && !ZK_MUTATION(failover_ignores_write_latency))
+        return false;
     return misses(zab) && silent_ms(zab) >= zk_backoff_timeout_ms(&zab->backoff, zab->now_ms);
 }
 

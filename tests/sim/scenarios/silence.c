@@ -92,6 +92,22 @@ static void silent_leader(sim_t *sim, int variant)
     replace_within(sim, variant, 1000);
 }
 
+static void stall_with_slow_disks(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    int64_t epoch = epoch_of(leader);
+
+    for (int i = 0; i < sim->servers_count; i++)
+        story_slow_disk(sim, &sim->servers[i], 1000);
+    story_pass(sim, 6000);
+    sim_server_pause(sim, leader, SIM_SECOND);
+    story_pass(sim, 2000);
+    for (int i = 0; i < sim->servers_count; i++)
+        story_slow_disk(sim, &sim->servers[i], 1);
+    if (epoch_of(story_leader(sim, sim->servers_count)) != epoch)
+        sim_fail(sim, "a stall that is shorter than a change of leader has caused one");
+}
+
 static void no_wait_for_its_vote(sim_t *sim, int variant)
 {
     replace_within(sim, variant, 690);
@@ -445,6 +461,8 @@ const story_t sim_stories_silence[] = {
      story_with_heartbeats, clients_stay_during_backoff, 1},
     {"flapping", "one flapping member causes no election, and keeps its role", "leaves_without_asking", three_quiet,
      flapping_member, 5},
+    {"slow-epoch", "with slow disks, a short stall causes no election", "failover_ignores_write_latency", three_quiet,
+     stall_with_slow_disks, 3},
     {"all-pause", "a pause of all servers causes no election", "own_pause_counts", three, all_pause, 2},
     {"pauses", "followers get used to the pauses of their leader", "patience_is_fixed", three_quiet, growing_pauses,
      2},
