@@ -9,7 +9,8 @@
 /* Like apr_stat, for the size, mtime, ctime, device, inode and nlink of PATH.  On Windows, the last are 0, 0, 1. */
 apr_status_t plat_file_identify(apr_finfo_t *info, const char *path, apr_pool_t *scratch);
 
-/* Open the directory PATH for plat_dir_create_file and plat_file_sync, in POOL.  NULL on failure, and on Windows. */
+/* Open the directory PATH for plat_dir_create_file and plat_file_sync, or a file for apr_file_info_get, in POOL.
+ * NULL on failure, and on Windows. */
 apr_file_t *plat_dir_hold(const char *path, apr_pool_t *pool);
 
 /* Create the new file NAME in DIR, wherever DIR is now.  The caller must close *FILE. */

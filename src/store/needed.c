@@ -7,9 +7,10 @@
  * snapshot would undo the restore.  The store is therefore detached from its paths while
  *   - a path leads to another directory, or to none; or
  *   - needed files are lost, and so are the directory's lock file and current log; or
- *   - needed files are lost with the current log, and another program has put a snapshot there.
+ *   - needed files are lost with the current log, and another program has put a snapshot there, or has removed all logs
+ *     and snapshots.  A cleanup job spares the newest one, because the server keeps it young.
  *
- * The disk thread takes the mutex when it opens or closes a log, so nobody holds it during a system call. */
+ * The disk thread takes the mutex when it opens or closes a log, so nobody holds it while accessing a path. */
 #include "store/needed.h"
 
 #include <string.h>
@@ -22,8 +23,8 @@
 #include "base/plat_identity.h"
 #include "base/plat_sync.h"
 
-/* The lock file stays this young, so that a cleanup job that selects by age spares it. */
-enum { LOCK_AGE_SECONDS_MAX = 60 };
+/* The lock file and the newest data file stay this young, so that a cleanup job that selects by age spares them. */
+enum { AGE_SECONDS_MAX = 60 };
 
 typedef struct file_identity {
     bool is_known;
@@ -37,7 +38,7 @@ typedef struct needed_file {
     char *path;   /* owned */
     int64_t zxid; /* of its last transaction */
     int64_t bytes;
-    file_identity_t identity; /* known for a log that this process has created */
+    file_identity_t identity; /* known for a log that this process has loaded or created */
     file_state_t state;       /* as zk_needed_inspect_log found it */
 } needed_file_t;
 
@@ -58,7 +59,10 @@ struct zk_needed {
     needed_file_t *logs;
     size_t logs_count;
     apr_time_t known_until; /* a snapshot file with a later ctime comes from another program */
-    atomic_bool has_foreign_snapshot;
+    atomic_bool expects_snapshot; /* unless this process is putting one in place */
+    atomic_bool is_watched;       /* zk_needed_check has run, so the store belongs to a running server */
+    bool compresses;
+    apr_file_t *newest; /* the newest data file, in a pool of its own; may be NULL */
 };
 
 /* ---- single files ---- */
@@ -101,13 +105,10 @@ static bool is_at(const char *path, file_identity_t identity, apr_pool_t *scratc
     return inspect(path, identity, 0, scratch) == STATE_IN_PLACE;
 }
 
-/* A copy can stand in for a closed file, but not for the open log. */
+/* A copy cannot stand in for a log: with its padding, an older copy has the same size. */
 static file_state_t state_of(const needed_file_t *file, apr_pool_t *scratch)
 {
-    file_identity_t identity = file->identity;
-
-    identity.is_known = identity.is_known && file->zxid == ZK_NEEDED_OPEN;
-    return file->state != STATE_IN_PLACE ? file->state : inspect(file->path, identity, file->bytes, scratch);
+    return file->state != STATE_IN_PLACE ? file->state : inspect(file->path, file->identity, file->bytes, scratch);
 }
 
 /* ---- the list ---- */
@@ -132,6 +133,12 @@ static void drop_logs(struct zk_needed *needed, int64_t zxid)
     needed->logs_count = kept;
 }
 
+static void close_newest(apr_file_t *file)
+{
+    if (file != NULL)
+        apr_pool_destroy(apr_file_pool_get(file));
+}
+
 static apr_status_t clear(void *baton)
 {
     struct zk_needed *needed = baton;
@@ -148,8 +155,10 @@ static apr_status_t release(void *baton)
 {
     zk_needed_t *needed = baton;
 
-    if (atomic_fetch_sub(&needed->references, 1) == 1)
+    if (atomic_fetch_sub(&needed->references, 1) == 1) {
+        close_newest(needed->newest);
         apr_pool_destroy(needed->pool);
+    }
     return APR_SUCCESS;
 }
 
@@ -169,6 +178,7 @@ apr_status_t zk_needed_create(zk_store_t *store, apr_pool_t *pool)
     needed->pool = own;
     needed->snapshot.zxid = -1;
     needed->known_until = apr_time_now();
+    needed->compresses = store->options.snapshot_compression != ZK_COMPRESSION_NONE;
     needed->dirs_count = store->separate ? 2 : 1;
     for (size_t i = 0; i < needed->dirs_count; i++) {
         opened_dir_t *dir = &needed->dirs[i];
@@ -198,6 +208,27 @@ static void unlock(struct zk_needed *needed)
     (void)apr_thread_mutex_unlock(needed->mutex);
 }
 
+/* Keep the file at PATH open, so that its age can be read after its deletion. */
+static void set_newest(const zk_store_t *store, const char *path)
+{
+    apr_pool_t *pool = create_pool();
+    apr_file_t *file = plat_dir_hold(path, pool);
+    zk_needed_t *needed = lock(store);
+    apr_file_t *before = needed->newest;
+
+    needed->newest = file;
+    unlock(needed);
+    close_newest(before);
+    if (file == NULL)
+        apr_pool_destroy(pool);
+}
+
+void zk_needed_expect_snapshot(const zk_store_t *store)
+{
+    if (store->needed != NULL)
+        atomic_store(&store->needed->expects_snapshot, true);
+}
+
 void zk_needed_forget(const zk_store_t *store)
 {
     struct zk_needed *needed = lock(store);
@@ -205,6 +236,7 @@ void zk_needed_forget(const zk_store_t *store)
     if (needed == NULL)
         return;
     (void)clear(needed);
+    zk_needed_expect_snapshot(store);
     unlock(needed);
 }
 
@@ -262,6 +294,7 @@ void zk_needed_set_snapshot(const zk_store_t *store, const char *path, int64_t z
     zk_needed_t *needed;
     apr_pool_t *scratch;
     apr_finfo_t info;
+    bool is_newest;
 
     if (store->needed == NULL)
         return;
@@ -273,7 +306,12 @@ void zk_needed_set_snapshot(const zk_store_t *store, const char *path, int64_t z
     needed = lock(store);
     zk_free(needed->snapshot.path);
     needed->snapshot = make_file(path, zxid, bytes);
+    drop_logs(needed, zxid);
+    is_newest = needed->logs_count == 0;
     unlock(needed);
+    atomic_store(&needed->expects_snapshot, false);
+    if (is_newest)
+        set_newest(store, path);
 }
 
 static needed_file_t *newest_log(const zk_needed_t *needed)
@@ -283,23 +321,27 @@ static needed_file_t *newest_log(const zk_needed_t *needed)
 
 void zk_needed_add_log(const zk_store_t *store, const char *path, int64_t last_zxid, int64_t bytes)
 {
-    const file_identity_t identity = last_zxid == ZK_NEEDED_OPEN ? identify(path) : (file_identity_t){0};
+    const file_identity_t identity = bytes != INT64_MAX ? identify(path) : (file_identity_t){0};
     zk_needed_t *needed = lock(store);
     needed_file_t *log;
+    bool is_new;
 
     if (needed == NULL)
         return;
     log = newest_log(needed);
+    is_new = last_zxid > needed->snapshot.zxid && (log == NULL || strcmp(log->path, path) != 0);
     if (log == NULL || strcmp(log->path, path) != 0) {
         needed->logs = zk_realloc(needed->logs, (needed->logs_count + 1) * sizeof(*needed->logs));
         log = &needed->logs[needed->logs_count++];
         *log = make_file(path, last_zxid, bytes);
     }
-    if (!log->identity.is_known)
+    if (!log->identity.is_known || (last_zxid == ZK_NEEDED_OPEN && bytes == 0)) /* just created */
         log->identity = identity;
     log->zxid = last_zxid;
     log->bytes = bytes;
     unlock(needed);
+    if (is_new)
+        set_newest(store, path);
 }
 
 void zk_needed_inspect_log(const zk_store_t *store)
@@ -363,14 +405,62 @@ static bool has_current_log(const needed_view_t *view, apr_pool_t *scratch)
            is_at(log->path, log->identity, scratch);
 }
 
+/* Has another program put SNAPSHOT there since the files were last complete? */
+static bool is_foreign(zk_needed_t *needed, const zk_data_file_t *snapshot, apr_pool_t *scratch)
+{
+    apr_finfo_t info;
+
+    /* Cleanup and backup jobs that compress, empty or link files also change the ctime. */
+    return (snapshot->parts <= 2 || needed->compresses) &&
+           plat_file_identify(&info, snapshot->path, scratch) == APR_SUCCESS && info.size > 0 && info.nlink == 1 &&
+           !atomic_load(&needed->expects_snapshot) && info.ctime > copy_view(needed, scratch).known_until;
+}
+
+/* Was the newest file old when it was deleted, for example after a clock step?  A deletion sets the ctime. */
+static bool was_deleted_by_age(zk_needed_t *needed)
+{
+    apr_finfo_t info;
+    bool is_known;
+
+    (void)apr_thread_mutex_lock(needed->mutex);
+    is_known = needed->newest != NULL &&
+               apr_file_info_get(&info, APR_FINFO_MTIME | APR_FINFO_CTIME, needed->newest) == APR_SUCCESS;
+    unlock(needed);
+    return is_known && info.ctime - info.mtime > 2 * apr_time_from_sec(AGE_SECONDS_MAX);
+}
+
+/* For lost files: does the content show a reset or a restore, and not a cleanup job? */
+static bool is_replaced(zk_needed_t *needed, const needed_view_t *view, apr_pool_t *scratch)
+{
+    const zk_data_file_t *files;
+    size_t count;
+
+    if (!atomic_load(&needed->is_watched) ||
+        zk_data_files_list(&files, &count, view->dirs[0].path, "snapshot", scratch, NULL) != APR_SUCCESS)
+        return false;
+    for (size_t i = 0; i < count; i++)
+        if (is_foreign(needed, &files[i], scratch))
+            return true;
+    return count == 0 &&
+           zk_data_files_list(&files, &count, view->dirs[view->dirs_count - 1].path, "log", scratch, NULL) ==
+               APR_SUCCESS &&
+           count == 0 && !was_deleted_by_age(needed);
+}
+
 /* Does the path of directory INDEX still lead to the directory that was opened, with its content? */
-static bool is_attached(const needed_view_t *view, size_t index, apr_pool_t *scratch)
+static bool is_attached(zk_needed_t *needed, const needed_view_t *view, size_t index, apr_pool_t *scratch)
 {
     const opened_dir_t *dir = &view->dirs[index];
+    bool has_lock = is_at(dir->lock_path, dir->lock, scratch);
 
-    return is_at(dir->path, dir->identity, scratch) &&
-           (is_at(dir->lock_path, dir->lock, scratch) ||
-            (index == view->dirs_count - 1 && has_current_log(view, scratch)) || find_lost(view, scratch) == NULL);
+    if (!is_at(dir->path, dir->identity, scratch))
+        return false;
+    if (has_current_log(view, scratch))
+        return has_lock || index == view->dirs_count - 1 || find_lost(view, scratch) == NULL;
+    /* While dataDir is elsewhere, the log directory must still receive the writes that belong to it. */
+    return find_lost(view, scratch) == NULL ||
+           (has_lock && !(is_at(view->dirs[0].path, view->dirs[0].identity, scratch) &&
+                          is_replaced(needed, view, scratch)));
 }
 
 apr_status_t zk_needed_verify(zk_needed_t *needed, zk_note_t *note)
@@ -384,7 +474,7 @@ apr_status_t zk_needed_verify(zk_needed_t *needed, zk_note_t *note)
     scratch = create_pool();
     view = copy_view(needed, scratch);
     for (size_t i = 0; rv == APR_SUCCESS && i < view.dirs_count; i++)
-        if (atomic_load(&needed->has_foreign_snapshot) || !is_attached(&view, i, scratch))
+        if (!is_attached(needed, &view, i, scratch))
             rv = zk_note(note, ZK_E_DETACHED, "'%s' was moved, deleted or replaced", view.dirs[i].path);
     apr_pool_destroy(scratch);
     return rv;
@@ -397,7 +487,7 @@ apr_status_t zk_needed_create_log(apr_file_t **file, const zk_store_t *store, co
 
     if (!is_at(dir->path, dir->identity, pool))
         return dir->handle != NULL ? plat_dir_create_file(file, dir->handle, name, pool) : APR_ENOENT;
-    if (!store->separate || !is_attached(&view, 1, pool))
+    if (!store->separate || !is_attached(store->needed, &view, 1, pool))
         return APR_ENOENT;
     return dir->handle != NULL ? plat_dir_create_file(file, dir->handle, name, pool)
                                : zk_disk_open(file, apr_pstrcat(pool, dir->path, "/", name, NULL),
@@ -414,37 +504,25 @@ apr_status_t zk_needed_sync_log_dir(const zk_store_t *store, apr_pool_t *scratch
     return APR_STATUS_IS_ENOENT(rv) || APR_STATUS_IS_EINVAL(rv) ? APR_SUCCESS : rv;
 }
 
-/* Has a snapshot appeared since the files were last complete? */
-static bool find_foreign_snapshot(const zk_store_t *store, const needed_view_t *view, apr_pool_t *scratch)
+static bool keep_young(const char *path, apr_pool_t *scratch)
 {
-    const zk_data_file_t *files;
-    size_t count = 0;
+    apr_time_t now = apr_time_now();
     apr_finfo_t info;
 
-    (void)zk_store_files_list(store, &files, &count, "snapshot", scratch, NULL);
-    for (size_t i = 0; i < count; i++) {
-        /* Cleanup and backup jobs that compress, empty or link files also change the ctime. */
-        bool was_compressed = files[i].parts > 2 && store->options.snapshot_compression == ZK_COMPRESSION_NONE;
-
-        if (!was_compressed && plat_file_identify(&info, files[i].path, scratch) == APR_SUCCESS && info.size > 0 &&
-            info.nlink == 1 && info.ctime > view->known_until)
-            return true;
-    }
-    return false;
+    return plat_file_identify(&info, path, scratch) == APR_SUCCESS &&
+           info.mtime < now - apr_time_from_sec(AGE_SECONDS_MAX) &&
+           apr_file_mtime_set(path, now, scratch) == APR_SUCCESS;
 }
 
 /* Keep the lock file of DIR young, or replace it.  That waits for the second check, because `rm -r` may be running. */
 static void renew_lock(zk_store_t *store, size_t index, opened_dir_t dir, apr_pool_t *scratch)
 {
     bool lacks_lock = !is_at(dir.lock_path, dir.lock, scratch);
-    apr_time_t now = apr_time_now();
     zk_needed_t *needed;
-    apr_finfo_t info;
     apr_pool_t *pool;
 
-    if (!lacks_lock && plat_file_identify(&info, dir.lock_path, scratch) == APR_SUCCESS &&
-        info.mtime < now - apr_time_from_sec(LOCK_AGE_SECONDS_MAX))
-        (void)apr_file_mtime_set(dir.lock_path, now, scratch);
+    if (!lacks_lock)
+        (void)keep_young(dir.lock_path, scratch);
     if (lacks_lock && dir.lacked_lock) {
         apr_pool_create(&pool, store->needed->pool);
         lacks_lock = zk_store_lock_again(store, index > 0, pool) != APR_SUCCESS;
@@ -465,8 +543,8 @@ static zk_files_loss_t check(zk_store_t *store, apr_pool_t *scratch, zk_note_t *
     const needed_view_t view = copy_view(store->needed, scratch);
     const needed_file_t *lost = find_lost(&view, scratch);
 
-    atomic_store(&store->needed->has_foreign_snapshot,
-                 lost != NULL && !has_current_log(&view, scratch) && find_foreign_snapshot(store, &view, scratch));
+    atomic_store(&store->needed->is_watched, true);
+    atomic_store(&store->needed->expects_snapshot, false); /* after a failed attempt */
     if (zk_needed_verify(store->needed, note) != APR_SUCCESS)
         return ZK_FILES_DETACHED;
     if (lost != NULL) {
@@ -474,6 +552,8 @@ static zk_files_loss_t check(zk_store_t *store, apr_pool_t *scratch, zk_note_t *
         return lost->zxid == ZK_NEEDED_OPEN ? ZK_FILES_LOST_OPEN_LOG : ZK_FILES_LOST;
     }
     advance_known(store, began);
+    if (view.count > 0 && keep_young(view.files[view.count - 1].path, scratch))
+        advance_known(store, apr_time_now());
     for (size_t i = 0; i < view.dirs_count; i++)
         renew_lock(store, i, view.dirs[i], scratch);
     return ZK_FILES_COMPLETE;

@@ -39,6 +39,9 @@ apr_status_t zk_needed_sync_log_dir(const zk_store_t *store, apr_pool_t *scratch
 /* The files are about to be loaded, truncated or replaced. */
 void zk_needed_forget(const zk_store_t *store);
 
+/* This process is about to give a new snapshot its final name. */
+void zk_needed_expect_snapshot(const zk_store_t *store);
+
 /* The snapshot of ZXID at PATH, of BYTES, was loaded or written.  Truncated logs that it covers are renamed. */
 void zk_needed_set_snapshot(const zk_store_t *store, const char *path, int64_t zxid, int64_t bytes);
 

@@ -132,6 +132,14 @@ def test_a_start_warns_if_the_logs_of_a_killed_server_were_deleted(ours):
 
 # ---- files that are deleted while the server runs
 
+def expire_all(server):
+    """Deletes by age, just after the clock has stepped forward."""
+    with server.paused():
+        for file in logs(server) + snapshots(server):
+            os.utime(file, (DAY, DAY))
+            file.unlink()
+
+
 LOSSES = {
     'old log': lambda server: logs(server)[0].unlink(),
     'truncated log': lambda server: logs(server)[0].write_bytes(b''),
@@ -141,7 +149,6 @@ LOSSES = {
     'shortened open log': lambda server: os.truncate(logs(server)[-1], 40),
     'open log replaced by a copy': lambda server: os.rename(shutil.copy2(logs(server)[-1], server.home),
                                                             logs(server)[-1]),
-    'all logs and snapshots': lambda server: [file.unlink() for file in logs(server) + snapshots(server)],
     'all but the open log': lambda server: [file.unlink() for file in Path(server.data_dir, 'version-2').iterdir()
                                             if file != logs(server)[-1]],
 }
@@ -170,6 +177,16 @@ def test_files_that_are_lost_just_before_a_stop_are_replaced(ours, loss):
     assert names(server.restart()) == {'a', 'b'}
 
 
+def test_a_running_server_replaces_files_that_have_all_expired(ours):
+    server = Server(ours).start()
+    Client(server).create('/a')
+    expire_all(server)
+    server.wait_for_log('The data files are complete again')
+    Client(server).create('/b')
+    server.kill()
+    assert names(server.start()) == {'a', 'b'}
+
+
 def test_the_lock_file_is_renewed_so_that_later_losses_are_repaired(ours):
     server = Server(ours, split=True).start()
     Client(server).create('/a')
@@ -178,9 +195,20 @@ def test_the_lock_file_is_renewed_so_that_later_losses_are_repaired(ours):
     wait_for(lock.exists, 'a new lock file')
     os.utime(lock, (DAY, DAY))
     wait_for(lambda: lock.stat().st_mtime > DAY, 'a young lock file')
-    for file in logs(server) + snapshots(server):
-        file.unlink()
+    expire_all(server)
     assert names(server.restart()) == {'a'}
+
+
+@pytest.mark.parametrize('files', [logs, snapshots])
+def test_an_idle_server_keeps_its_newest_file_young(ours, files):
+    server = Server(ours).start()
+    Client(server).create('/a')
+    if files is snapshots:
+        server.stop()
+        start_and_wait_for_snapshot(server)
+    newest = files(server)[-1]
+    os.utime(newest, (DAY, DAY))
+    wait_for(lambda: newest.stat().st_mtime > DAY, 'a young file')
 
 
 def test_health_and_ok_to_stop_report_lost_files_until_a_snapshot_succeeds(ours):

@@ -11,6 +11,7 @@ from harness.data_files import logs, snapshots
 from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
+from harness.waiting import wait_for
 
 DETACHED = 'was moved, deleted or replaced'
 
@@ -134,3 +135,21 @@ def test_a_member_without_its_directory_is_reported_and_stores_no_epoch(ours):
     one.wait_for_exit()
     assert list(directories(one)[0].glob('*Epoch')) == []
     assert names(one.start()) == {'a'}
+
+
+def test_an_older_copy_with_the_same_names_and_sizes_is_noticed(ours):
+    ensemble = Ensemble([ours] * 3)
+    member = ensemble[1].launch()
+    ensemble[2].launch()
+    client = Client(ensemble.settle()[1])
+    directory, = directories(member)
+    with member.paused():
+        saved = shutil.copytree(directory, member.home + '/saved')
+    client.create('/unwanted')
+    ensemble.kill_all()
+    member.launch()  # without a leader, it has no open log
+    wait_for(lambda: member.word('srvr'), 'the start', ignore=OSError)
+    with member.paused():
+        empty(directory)
+        shutil.copytree(saved, directory, dirs_exist_ok=True)
+    member.wait_for_log(DETACHED)

@@ -62,7 +62,7 @@ static void files_that_a_leader_replaces_are_no_loss(void)
     CU_ASSERT_EQUAL(fixture_receive_snapshot(fixture_store(), 9, 1, 9), APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_store_install(fixture_store(), 9, zk_test_pool(), NULL), APR_SUCCESS);
     CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
-    CU_ASSERT_EQUAL(check_without("snapshot.9"), ZK_FILES_LOST);
+    CU_ASSERT_EQUAL(check_without("snapshot.9"), ZK_FILES_DETACHED); /* it was the only data file */
 }
 
 static void withdrawn_records_are_no_loss_and_the_others_stay_needed(void)
