@@ -522,7 +522,10 @@ static void log_lacking(zk_election_t *election)
     if (!zk_election_has_vote(election)) {
         if (!election->held_back_said)
             zk_warn("This server has no vote until a leader has given it the data, and none was "
-                    "found yet: start the other members, those with the latest data first");
+                    "found yet: start the other members, those with the latest data first. If all members log this, "
+                    "delete version-2/paddock.novote on the one with the newest snapshot, and restart it. If that is "
+                    "snapshot.0, repair any .damaged files, use 'zktool recover' with a backup, or move version-2 "
+                    "away on all to start empty");
         election->held_back_said = true;
         return;
     }
