@@ -7,4 +7,7 @@
 /* After a load: see zk_zab_load_past.  The transaction is not applied. */
 void zk_replica_load_past(zk_replica_t *replica, int64_t zxid, zk_str_t payload);
 
+/* Also compare histories by the top-level znodes, which outlive the logs (zab/ancestry.h). */
+void zk_replica_compare_ancestry(zk_replica_t *replica);
+
 #endif

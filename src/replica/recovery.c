@@ -16,6 +16,7 @@
 #include "tree/digest.h"
 #include "tree/kept_list.h"
 #include "tree/legacy_digest.h"
+#include "zab/ancestry.h"
 
 struct zk_recovery {
     bool has_znodes;     /* of the snapshot being loaded, one was read */
@@ -196,6 +197,32 @@ static void add_to_history(zk_replica_t *replica, int64_t zxid, zk_str_t payload
 void zk_replica_load_past(zk_replica_t *replica, int64_t zxid, zk_str_t payload)
 {
     zk_zab_load_past(replica->zab, zxid, payload);
+}
+
+static bool describe_ancestry(void *baton, int64_t from, zk_ancestry_t *ancestry)
+{
+    enum { CHILDREN_MAX = 10000 }; /* more would delay requests */
+    const zk_znode_t *root = zk_tree_find(zk_replica_tree(baton), zk_str("/"));
+    zk_stat_persisted_t stat;
+
+    if (root == NULL || zk_znode_num_children(root) > CHILDREN_MAX)
+        return false;
+    zk_znode_stat_persisted(root, &stat);
+    *ancestry = (zk_ancestry_t){.created = (uint32_t)stat.cversion, .deleted = (uint32_t)stat.cversion};
+    for (const zk_znode_t *child = zk_znode_first_child(root); child != NULL; child = zk_znode_next_sibling(child)) {
+        zk_znode_stat_persisted(child, &stat);
+        if (stat.czxid <= 0) /* built in */
+            continue;
+        ancestry->deleted--;
+        if (stat.czxid >= from && (ancestry->oldest.zxid == 0 || stat.czxid < ancestry->oldest.zxid))
+            ancestry->oldest = (zk_mark_t){stat.czxid, (uint32_t)stat.ctime};
+    }
+    return ancestry->deleted <= ancestry->created;
+}
+
+void zk_replica_compare_ancestry(zk_replica_t *replica)
+{
+    zk_zab_set_ancestry(replica->zab, describe_ancestry, replica);
 }
 
 bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_str_t payload)

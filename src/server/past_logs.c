@@ -17,6 +17,7 @@ void zk_past_logs_load(const zk_store_t *store, zk_replica_t *replica, apr_pool_
     const zk_data_file_t *files;
     size_t count;
 
+    zk_replica_compare_ancestry(replica);
     if (zk_data_files_list(&files, &count, zk_store_log_dir(store), "log", scratch, NULL) != APR_SUCCESS)
         return;
     while (count > 0 && files[count - 1].zxid > base)

@@ -6,6 +6,18 @@
 #include "zab/machine.h"
 
 #define NOT_KNOWN INT64_C(-1)
+#define ANCESTRY INT64_C(-2) /* in place of a zxid, with the count of deletions; the oldest znode follows */
+
+void zk_zab_set_ancestry(zk_zab_t *zab, zk_ancestry_fn *describe, void *baton)
+{
+    zab->ancestry = describe;
+    zab->ancestry_baton = baton;
+}
+
+static bool find_ancestry(const zk_zab_t *zab, int64_t from, zk_ancestry_t *ancestry)
+{
+    return zab->ancestry != NULL && zab->ancestry(zab->ancestry_baton, from, ancestry);
+}
 
 /* ---- the leader's side ---- */
 
@@ -16,12 +28,14 @@ static char *write_mark(char *at, zk_mark_t mark)
     return at + ZK_POINT_BYTES;
 }
 
-zk_str_t zk_common_points(const zk_zab_history_t *history, int64_t zxid, const zk_point_t *logged, uint32_t features,
+zk_str_t zk_common_points(const zk_zab_t *zab, int64_t zxid, const zk_point_t *logged, uint32_t features,
                           zk_points_t *points)
 {
+    const zk_zab_history_t *history = &zab->history;
     zk_point_t latest = logged->mark.zxid == zxid ? *logged : zk_zab_history_point(history, zxid);
     char *at = points->bytes;
     size_t count = 1;
+    zk_ancestry_t ancestry;
 
     if (zxid <= 0)
         return ZK_STR_NULL;
@@ -31,6 +45,8 @@ zk_str_t zk_common_points(const zk_zab_history_t *history, int64_t zxid, const z
             at = write_mark(at, history->marks[i - 1]);
             count++;
         }
+    if ((features & ZK_ZAB_FEATURE_DIGEST) != 0 && find_ancestry(zab, 0, &ancestry))
+        at = write_mark(write_mark(at, (zk_mark_t){ANCESTRY, ancestry.deleted}), ancestry.oldest);
     if ((features & ZK_ZAB_FEATURE_DIGEST) != 0 && latest.tree.is_known) {
         zk_put_u64(at, latest.tree.digest);
         at[8] = (char)latest.tree.is_exact;
@@ -118,10 +134,27 @@ static void compare_trees(zk_zab_t *zab, int64_t start, const char *bytes)
         raise_to(&evidence->different, start);
 }
 
+/* BYTES describes the leader's present tree.  An uncommitted change of this server's top-level znodes can look like
+ * another history, so any other sign of agreement takes precedence. */
+static void compare_ancestry(zk_zab_t *zab, const char *bytes)
+{
+    zk_evidence_t *evidence = &zab->learner.evidence;
+    zk_mark_t oldest = read_mark(bytes + ZK_POINT_BYTES);
+    int64_t last = zk_zab_last_logged(zab);
+    zk_ancestry_t own;
+
+    if (evidence->equal > 0 || evidence->trees_agree || evidence->had_tree || !find_ancestry(zab, oldest.zxid, &own) ||
+        own.created == own.deleted || (own.oldest.zxid == oldest.zxid && own.oldest.crc == oldest.crc))
+        return;
+    if ((oldest.zxid > 0 && oldest.zxid <= last) || read_mark(bytes).crc < own.created)
+        raise_to(&evidence->different, last);
+}
+
 static void collect(zk_zab_t *zab, const zk_quorum_packet_t *packet)
 {
     zk_evidence_t *evidence = &zab->learner.evidence;
     size_t size = zk_str_size(packet->data), at = 0;
+    const char *ancestry = NULL;
     int64_t latest = zk_common_points_latest(packet->data);
     int64_t start = packet->type == ZK_PACKET_DIFF    ? evidence->reported
                     : packet->type == ZK_PACKET_TRUNC ? packet->zxid
@@ -132,11 +165,19 @@ static void collect(zk_zab_t *zab, const zk_quorum_packet_t *packet)
         evidence->offered = start;
     }
     evidence->has_points |= size > 0 || zab->learner.features != 0;
-    for (; at + ZK_POINT_BYTES <= size; at += ZK_POINT_BYTES)
-        compare_mark(zab, read_mark(packet->data.data + at), at == 0);
+    for (; at + ZK_POINT_BYTES <= size; at += ZK_POINT_BYTES) {
+        zk_mark_t mark = read_mark(packet->data.data + at);
+
+        if (mark.zxid == ANCESTRY && at + 2 * ZK_POINT_BYTES <= size)
+            ancestry = packet->data.data + at;
+        else if (ancestry == NULL)
+            compare_mark(zab, mark, at == 0);
+    }
     compare_end(zab, latest);
     if (size - at == ZK_POINTS_DIGEST_BYTES)
         compare_trees(zab, latest > start ? latest : start, packet->data.data + at);
+    if (ancestry != NULL)
+        compare_ancestry(zab, ancestry);
 }
 
 /* ---- the verdict ---- */

@@ -2,7 +2,8 @@
  *
  * Equal zxids prove nothing: a standalone server, or an ensemble that began again on empty disks, uses them too.  Two
  * histories agree at a zxid if they have the same transaction there.  Where only a snapshot is left of it, they agree
- * if their trees have the same digest.  The latest point that can be compared decides.
+ * if their trees have the same digest.  The latest point that can be compared decides.  Without such a point, they
+ * differ if the leader's tree cannot descend from the learner's (ancestry.h).
  *
  *   the learner                                                           verdict
  *   agrees where the leader's DIFF or TRUNC continues                     accept
@@ -23,7 +24,7 @@
 enum { ZK_POINT_BYTES = 12, ZK_POINTS_MAX = 64, ZK_POINTS_DIGEST_BYTES = 9 };
 
 typedef struct zk_points {
-    char bytes[ZK_POINTS_MAX * ZK_POINT_BYTES + ZK_POINTS_DIGEST_BYTES];
+    char bytes[(ZK_POINTS_MAX + 2) * ZK_POINT_BYTES + ZK_POINTS_DIGEST_BYTES];
 } zk_points_t;
 
 /* What a learner has found out about one leader, on all its connections. */
@@ -48,8 +49,8 @@ typedef enum zk_sync_verdict {
     ZK_SYNC_REFUSE
 } zk_sync_verdict_t;
 
-/* Describe HISTORY up to ZXID in POINTS, for a learner with FEATURES.  LOGGED is used if it is the point of ZXID. */
-zk_str_t zk_common_points(const zk_zab_history_t *history, int64_t zxid, const zk_point_t *logged, uint32_t features,
+/* Describe the history up to ZXID in POINTS, for a learner with FEATURES.  LOGGED is used if it is that point. */
+zk_str_t zk_common_points(const zk_zab_t *zab, int64_t zxid, const zk_point_t *logged, uint32_t features,
                           zk_points_t *points);
 
 /* The point of PAYLOAD, a record from the log.  Allocates in ARENA. */

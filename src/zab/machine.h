@@ -30,6 +30,7 @@
 #include "base/random.h"
 #include "base/status.h"
 #include "wire/packet.h"
+#include "zab/ancestry.h"
 #include "zab/backoff.h"
 #include "zab/common_point.h"
 #include "zab/disk_watch.h"
@@ -206,6 +207,8 @@ struct zk_zab {
     bool is_serving;
     bool may_vote;
     zk_zab_standing_t standing;
+    zk_ancestry_fn *ancestry; /* may be NULL */
+    void *ancestry_baton;
     char refusal[128];      /* see zk_zab_refusal; empty: none */
     int64_t held_zxid;      /* while it may not vote: the last zxid that its damaged files prove it
                              * held; else that of its writes as a standalone server, if any */

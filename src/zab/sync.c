@@ -114,7 +114,7 @@ void zk_sync_send_rest(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_o
 
 static zk_str_t describe(const zk_zab_t *zab, const zk_peer_t *peer, zk_points_t *points)
 {
-    return zk_common_points(&zab->history, peer->last_zxid, &peer->logged, peer->features, points);
+    return zk_common_points(zab, peer->last_zxid, &peer->logged, peer->features, points);
 }
 
 /* How a difference begins: a learner that has surplus txns removes them first. */

@@ -6,6 +6,7 @@ import pytest
 
 from ensemble import steps
 from ensemble.steps import create, files_of, launch, run_alone
+from harness.client import Client
 from harness.processes import run
 from harness.trees import same_tree
 from harness.waiting import wait_for
@@ -115,3 +116,24 @@ def test_standalone_servers_do_not_merge_at_the_zxid_of_a_snapshot(ours):
     run_alone(ensemble[2], lambda client: client.create('/more'))
     ensemble[2].launch()
     assert_refuses(ensemble[1])
+
+
+@pytest.mark.parametrize('is_related', [False, True])
+def test_without_logs_the_top_level_znodes_show_whether_histories_are_related(ours, is_related):
+    ensemble = steps.patient([ours] * 3)
+    start_and_remove_1(ensemble)
+    restart_others(restart_others(ensemble, empty=not is_related))
+    with Client(ensemble[2]) as client:
+        for path in ('/old/a', '/old/b', '/old') if is_related else ():
+            client.delete(path)
+        client.create('/new')
+    for member in restart_others(ensemble).up():
+        member.stop()  # finishes the snapshot of its start
+    for member in ensemble:
+        for log in files_of(member).glob('log.*'):
+            log.unlink()
+    launch(ensemble, 2, 3).settle()
+    if is_related:
+        assert '/new' in same_tree(launch(ensemble, 1).settle())
+    else:
+        assert_refuses(ensemble[1])
