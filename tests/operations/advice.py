@@ -1,0 +1,101 @@
+"""advice.py -- does what the messages of a server without service tell the operator to do."""
+
+import re
+import shutil
+from pathlib import Path
+
+from harness.data_files import zxid_of
+from harness.processes import run
+from operations.ledger import Data, Finding
+
+
+def _discard(operator, machine):
+    operator.stop([machine])
+    operator.empty([machine], 'both', 'directory')
+
+
+def _recover(operator, source):
+    """Makes the data of SOURCE that of all members."""
+    operator.stop(operator.machines)
+    target, kept = operator.new_path(), source.data
+    run(operator.build.tool, 'recover', '--to', target, '--ids', '1,2,3', '--use', source.config_path, source.config_path)
+    for machine in operator.machines:
+        shutil.rmtree(machine.data_dir)
+        (target / str(machine.sid)).rename(machine.data_dir)
+        operator.replace(machine, Data(set(kept.certain), set(kept.possible)))
+
+
+def _choose_history(operator, machine):
+    """Returns False if there is nothing to choose: members with the same writes must agree by themselves."""
+    if machine.data.certain and all(other.data.certain == machine.data.certain == other.data.possible
+                                    for other in operator.machines):
+        return False
+    machine.check_unchanged()
+    status = run(operator.build.server, 'status', machine.config_path, code=None, merged=True).stdout
+    if 'zktool recover --to' not in status or 'move version-2 out of' not in status:
+        return False
+    operator.random.choice([_discard, _recover])(operator, machine)
+    return True
+
+
+def _give_up_logs(operator, machine, path):
+    Path(path).touch()
+
+
+def _rename_logs(operator, machine):
+    machine.directory('dataLogDir').rename(operator.new_path())
+
+
+def _trust_logs(operator, machine):
+    machine.cfg['snapshot.trust.empty'] = 'true'
+    operator.start([machine])
+    machine.cfg['snapshot.trust.empty'] = None
+
+
+def _put_back(operator, machine):
+    for name, content in machine.deleted.items():
+        file = machine.directory('dataLogDir') / name
+        if name.startswith('log.') and not file.exists():
+            file.write_bytes(content)
+
+
+def _give_a_vote(operator):
+    operator.stop(operator.machines)
+    if candidates := [machine for machine in operator.machines if any(map(zxid_of, machine.snapshots()))]:
+        newest = max(candidates, key=lambda machine: zxid_of(machine.snapshots()[-1]))
+        (newest.directory('dataDir') / 'paddock.novote').unlink(missing_ok=True)
+    else:
+        for machine in operator.machines:
+            machine.remove('both', 'directory')
+
+
+# None of these releases a write in the ledger: advice must not cost what the files still have.
+AT_STARTUP = (
+    ('missing logs', r"create the empty file '([^']*/initialize)'", _give_up_logs),
+    ('missing snapshots', 'rename that log directory and start again', _rename_logs),
+    ('missing snapshots', r'start once with (?:the line )?snapshot\.trust\.empty=true', _trust_logs),
+    ('gap in the logs', 'If a log file was moved away, put it back', _put_back),
+)
+
+
+def follow(operator, machine):
+    """Follows the advice of MACHINE, and returns the name of the problem; None if it gives none yet."""
+    if not machine.alive():
+        output = machine.output()
+        operator.stop([machine])
+        for problem, pattern, action in AT_STARTUP:
+            if found := re.search(pattern, output):
+                action(operator, machine, *found.groups())
+                return problem
+        raise Finding(f'{machine} exits without advice: {output[-600:]}')
+    if 'Refusal: ' in machine.srvr():
+        return 'different histories' if _choose_history(operator, machine) else None
+    if found := re.findall(r'empty version-2 of server ([\d, ]+)', machine.log_since(operator.read_up_to[machine])):
+        for other in operator.select(re.sub(r'\D', '', found[-1])):
+            operator.stop([other])
+            other.remove('both', 'files')
+        return 'damaged majority'
+    if all('If all members log this' in other.output().rpartition('Getting a')[2] for other in operator.machines):
+        _give_a_vote(operator)
+        return 'no member has a vote'
+    return None

@@ -1,0 +1,369 @@
+"""steps.py -- performs the steps of a plan on real servers, and checks the result.
+
+No verdict depends on speed. A step that finds no service does nothing, and only `settle` insists on service."""
+
+import contextlib
+import copy
+import itertools
+import os
+import random
+import shutil
+import time
+from pathlib import Path
+from typing import NamedTuple
+
+from harness import trees
+from harness.client import Client
+from harness.ensemble import Ensemble
+from harness.processes import run
+from harness.server import JAVA
+from harness.waiting import PATIENCE, let_pass, wait_for
+from operations import advice
+from operations.ledger import Data, Finding, Ledger
+from operations.machine import Machine, is_data_file
+
+ADVICE_MAX = 8  # in one round
+MONTH = 30 * 24 * 3600
+
+
+class Round(NamedTuple):
+    """The result of one `settle`."""
+
+    step: int
+    served: set
+    missing: set   # acknowledged and not served, although a copy may have been left
+    problems: list  # for which the operator had to follow advice
+
+
+class Machines(Ensemble):
+    member_class = Machine
+
+
+class Operator:
+    """Plays PLAN on the servers of BUILD, or on ZooKeeper, which is not checked against the ledger."""
+
+    def __init__(self, plan, build, is_java=False, timeout=PATIENCE):
+        layout, *self.steps = [step.split() for step in plan.split(';')]
+        self.build, self.is_java, self.timeout = build, is_java, timeout
+        ensemble = Machines([JAVA if is_java else build.server] * (3 if 'ensemble' in layout else 1), cfg={
+            'tickTime': '500' if is_java else '200', 'autopurge.purgeInterval': '0',
+            **dict(word.split('=') for word in layout if '=' in word)})
+        self.home, self.machines = Path(ensemble.home), list(ensemble)
+        for machine in self.machines:
+            machine.cfg['dataLogDir'] = machine.home + '/datalog' if 'split' in layout else None
+        self.ledger, self.random, self.numbers = Ledger(), random.Random(plan), itertools.count()
+        self.times, self.rounds = [], []
+        self.read_up_to = {}
+
+    def play(self):
+        for words in self.steps:
+            self.times.append(time.time())
+            self.note(f'step {len(self.times)}: ' + ' '.join(words))
+            getattr(self, words[0])(*map(self.select, words[1:2]), *words[2:])
+        self.kill(self.machines)
+
+    def note(self, text):
+        for machine in self.machines:
+            with open(machine.log_path, 'a') as log:
+                print('====', text, file=log)
+
+    def select(self, ids):
+        return [self.machines[int(sid) - 1] for sid in ids]
+
+    def new_path(self):
+        return self.home / f'dir{next(self.numbers)}'
+
+    # ---- the ledger
+
+    def copies(self):
+        return [data for machine in self.machines for data in (machine.data, machine.unmounted) if data]
+
+    def possible(self):
+        return set().union(*(data.possible for data in self.copies()))
+
+    def replace(self, machine, data):
+        removed, machine.data = machine.data, data
+        self.ledger.remove(removed, self.copies())
+
+    def members(self):
+        return [machine for machine in self.machines if machine.proc and not machine.is_alone]
+
+    def spread(self, group, names=()):
+        """From now on, each server of GROUP may store NAMES, and what it receives from the others."""
+        known = set(names).union(*(machine.opened.possible for machine in group))
+        for machine in group:
+            machine.data.possible |= known - machine.opened.possible
+            machine.opened.possible |= known
+
+    # ---- processes
+
+    def start(self, machines, is_alone=False):
+        self.stop([machine for machine in machines if not machine.alive()])
+        for machine in machines:
+            if not machine.proc:
+                machine.boot(is_alone or len(self.machines) == 1)
+        self.spread(self.members())
+        self.ledger.accept_rollback([machine.data for machine in self.machines])
+        for machine in machines:
+            wait_for(lambda: not machine.alive() or machine.srvr(), f'{machine} to respond or exit')
+
+    def alone(self, machines):
+        self.stop(machines)
+        self.start(machines, is_alone=True)
+
+    def restart(self, machines):
+        alone = [machine for machine in machines if machine.alive() and machine.is_alone]
+        self.stop(machines)
+        self.start(alone, is_alone=True)
+        self.start(machines)
+        self.serving()
+
+    def stop(self, machines, is_kill=False):
+        for machine in (machine for machine in machines if machine.proc):
+            if not machine.alive() and not self.is_java:
+                machine.check_unchanged()
+            code = machine.kill() if is_kill else machine.stop()
+            if machine.unrepaired is not None and (code != 0 or machine.is_displaced):
+                self.reduce(machine.opened, machine.unrepaired)
+
+    def kill(self, machines):
+        self.stop(machines, is_kill=True)
+
+    def wait(self):
+        """Gives running servers time to notice a change, which they look for once a second."""
+        if any(machine.alive() and machine.at_launch is None for machine in self.machines):
+            let_pass(1.5)
+
+    # ---- clients
+
+    def serving(self):
+        """The groups of servers that serve one tree, after a short wait for an election."""
+        def is_decided():
+            members = [machine for machine in self.members() if machine.alive() and 'Refusal: ' not in machine.srvr()]
+            alone = [machine for machine in self.machines if machine.alive() and machine.is_alone]
+            return all(machine.role() for machine in alone + (members if len(members) > 1 else []))
+
+        with contextlib.suppress(AssertionError):
+            wait_for(is_decided, 'an election', 15 if self.is_java else 3)
+        members = [machine for machine in self.members() if machine.role()]
+        return [[machine] for machine in self.machines if machine.is_alone and machine.role()] + [members] * bool(members)
+
+    def observe(self, group):
+        """Returns the writes that all servers of GROUP serve. Raises OSError if they are not steadily in service."""
+        first, *others = [trees.read_tree(machine) for machine in group]
+        for machine, tree in zip(group[1:], others):
+            if tree != first:
+                if trees.read_tree(group[0]) != first:
+                    raise ConnectionError('an unacknowledged write was committed meanwhile')
+                raise Finding(f'{group[0]} and {machine} serve different trees: {trees.differences(first, tree)[0]}')
+        names = {path[1:] for path in first if path.startswith('/w')}
+        for machine in group:
+            if not (self.is_java or machine.is_alone) and machine.opened in self.copies() and not (
+                    machine.unrepaired is not None and machine.is_displaced):
+                wait_for(lambda: machine.has_stored(names), f'{machine} to store what it serves', self.timeout, OSError)
+            machine.opened.certain = set(names)
+            machine.opened.is_rolled_back &= machine.is_alone
+        return names
+
+    @contextlib.contextmanager
+    def requests(self, group):
+        """An election can interrupt the requests to a member, but a standalone server must keep serving."""
+        try:
+            yield
+        except OSError as error:
+            if group[0].is_alone and not self.is_java:
+                raise Finding(f'{group[0]} has stopped serving: {error}') from error
+
+    def read(self):
+        for group in self.serving():
+            with self.requests(group):
+                self.observe(group)
+
+    def write(self, machines=None):
+        for group in self.serving():
+            if machines is None or set(machines) & set(group):
+                with self.requests(group):
+                    self.write_to(group)
+
+    def write_to(self, group):
+        first = group[0]
+        names = [f'w{len(self.times)}-{first.sid * first.is_alone}-{i}' for i in range(1 + len(self.times) % 4)]
+        self.spread(group if first.is_alone else self.members(), names)
+        with Client(first) as client:
+            for name in names:
+                if not client.sync().exists('/' + name):
+                    client.create('/' + name)
+                self.ledger.acknowledged.add(name)
+            client.end_session()
+        if first.is_alone:
+            self.ledger.standalone.update(names)
+        if lost := set(names) - self.observe(group):
+            raise Finding('acknowledged writes are not served: ' + ' '.join(sorted(lost)))
+        if any(machine.opened in self.copies() for machine in group):
+            self.ledger.required.update(names)
+
+    # ---- directories
+
+    def empty(self, machines, part, what):
+        self.mount([machine for machine in machines if machine.volumes and not machine.unmounted])
+        for machine in machines:
+            with machine.frozen():
+                machine.remove(part, what)
+            machine.displace()
+            # Without its logs, the data is that of the last snapshot.
+            self.replace(machine, Data() if part == 'both' else Data(set(), machine.data.possible, part == 'log'))
+
+    def hide(self, machines, part):
+        """Leaves an empty mount point in place of a volume."""
+        for machine in (machine for machine in machines if not machine.volumes):
+            with machine.frozen():
+                machine.write_config()
+                machine.volumes = {key: Path(machine.cfg[key]).rename(self.new_path()) for key in machine.keys(part)}
+                machine.write_config()
+            machine.displace()
+            if part == 'both':
+                machine.unmounted, machine.data = machine.data, Data()
+
+    def mount(self, machines):
+        machines = [machine for machine in machines if machine.volumes]
+        self.stop(machines)
+        for machine in machines:
+            for key, volume in machine.volumes.items():
+                shutil.rmtree(machine.cfg[key], ignore_errors=True)
+                volume.rename(machine.cfg[key])
+            self.replace(machine, machine.unmounted or machine.data)
+            machine.volumes, machine.unmounted = {}, None
+
+    def move(self, machines, part, what):
+        """Moves a directory, and changes zoo.cfg for the next start."""
+        for machine in machines:
+            with machine.frozen():
+                for key in machine.keys(part):
+                    old, new = machine.directory(key), self.new_path()
+                    new.mkdir()
+                    if old.exists():
+                        os.rename(*((old.parent, new) if what == 'parent' else (old, new / old.name)))
+                    machine.cfg[key] = str(new)
+            machine.displace()
+
+    def save(self, machines):
+        """Copies the directories, as a disk snapshot does."""
+        for machine in (machine for machine in machines if not machine.volumes):
+            target, data = self.new_path(), copy.deepcopy(machine.data)
+            with machine.frozen():
+                for key in machine.keys():
+                    (target / key).mkdir(parents=True)
+                    if machine.directory(key).exists():
+                        shutil.copytree(machine.directory(key), target / key / 'version-2')
+            if machine.proc and machine.unrepaired is not None:
+                data.certain &= machine.unrepaired
+            machine.saved = target, data
+
+    def put(self, machine, sources, data):
+        """Copies the directories SOURCES into place. The operator removes old files only if that is still to do."""
+        if machine.at_launch is not None or machine.data.certain or machine.volumes or machine.data.possible:
+            self.empty([machine], 'both', 'directory')
+        with machine.frozen():
+            let_pass(0.02)  # file times are coarser than the clock
+            for key, source in sources.items():
+                if source.exists():
+                    shutil.copytree(source, machine.directory(key), dirs_exist_ok=True)
+        machine.displace()
+        self.replace(machine, Data(set(data.certain), set(data.possible), is_rolled_back=True))
+
+    def restore(self, machines, source):
+        """Puts the last saved copy of the server SOURCE, or each server's `own`, in place."""
+        for machine in machines:
+            saved, data = (machine if source == 'own' else self.select(source)[0]).saved
+            self.put(machine, {key: saved / key / 'version-2' for key in machine.keys()}, data)
+
+    def recover(self, machines, source):
+        """Puts a backup in place, which zktool makes of the last saved copy of SOURCE."""
+        (saved, data), target = self.select(source)[0].saved, self.new_path()
+        if data.certain:
+            run(self.build.tool, 'recover', '--to', target, *sorted(saved.iterdir()))
+            for machine in machines:
+                self.put(machine, {'dataDir': target / 'version-2'}, data)
+
+    # ---- cleanup jobs
+
+    def reduce(self, data, remainder):
+        removed = Data(data.certain)
+        data.certain, data.is_rolled_back = data.certain & remainder, True
+        self.ledger.remove(removed, self.copies())
+
+    def clean(self, machines, choose):
+        """A serving server must replace the deleted files that it needs, at the latest when it stops."""
+        self.mount(machines)
+        for machine in machines:
+            is_serving = machine.role() and not machine.is_displaced
+            with machine.frozen():
+                files = set(choose(machine))
+                remainder = machine.remainder(files)
+                for file in files:
+                    machine.deleted[file.name] = file.read_bytes()
+                    file.unlink()
+            machine.at_launch = None
+            if remainder is not None:
+                machine.unrepaired = remainder
+                if not is_serving:
+                    self.reduce(machine.data, remainder)
+
+    def keep_newest(self, machines, count):
+        self.clean(machines, lambda machine: machine.logs()[:-int(count)] + machine.snapshots()[:-int(count)])
+
+    def expire(self, machines, steps):
+        """Deletes logs and snapshots by age, as if a month had passed STEPS steps ago."""
+        def older(machine, limit):
+            return [file for file in machine.files() if is_data_file(file) and file.stat().st_mtime < limit]
+
+        then = self.times[-1 - int(steps):][0]
+        self.mount(machines)
+        for machine in machines:
+            with machine.frozen():
+                for file in older(machine, then):
+                    os.utime(file, (then - MONTH,) * 2)
+            if machine.alive() and not machine.is_displaced and not self.is_java:
+                with contextlib.suppress(AssertionError):  # it would have had that month to renew a file
+                    wait_for(lambda: len(older(machine, then)) < max(1, len(machine.logs() + machine.snapshots())),
+                             'a young file', 20, OSError)
+        self.clean(machines, lambda machine: older(machine, then))
+
+    # ---- the end of a round
+
+    def settle(self):
+        """Mounts all volumes, starts all servers, follows their advice until all serve, and checks what they serve."""
+        def advance():
+            for machine in (machine for machine in self.machines if not machine.role()):
+                if self.is_java:
+                    machine.assert_alive()
+                elif problem := advice.follow(self, machine):
+                    self.note(f'followed the advice of {machine}: {problem}')
+                    problems.append(problem)
+                    return 'advised'
+            with contextlib.suppress(OSError):
+                if all(machine.role() for machine in self.machines):
+                    served = self.observe(self.machines)
+                    missing = (self.ledger.acknowledged & self.possible()) - served
+                    result.append(Round(len(self.times), served, missing, problems))
+            return result
+
+        problems, result = [], []
+        self.mount(self.machines)
+        self.stop([machine for machine in self.machines
+                   if machine.is_displaced or machine.is_alone and len(self.machines) > 1])
+        self.ledger.required |= set.intersection(*(data.certain for data in self.copies()))
+        while not result:
+            if len(problems) > ADVICE_MAX:
+                raise Finding('the advice does not end in service: ' + ', '.join(problems))
+            self.read_up_to = {machine: machine.log_size() for machine in self.machines}
+            self.start(self.machines)
+            wait_for(advance, 'service or advice', self.timeout)
+        self.rounds += result
+        served = result[0].served
+        if not self.is_java:
+            self.ledger.check(served, self.possible())
+        self.ledger.acknowledged = set(served)
+        for machine in self.machines:
+            machine.data.possible, machine.data.is_rolled_back = set(served), False
+        wait_for(lambda: self.write_to(self.machines) or True, 'a write', self.timeout, OSError)

@@ -1,0 +1,55 @@
+"""Plays fixed seeds and the plans of earlier bugs, and tests that the checks can fail."""
+
+import pytest
+
+from operations import plans
+from operations.ledger import Finding
+from operations.search import differences
+from operations.steps import Operator, Round
+
+# No election in these plans should lead to one of the known failures in README.md.
+SEEDS = (2, 4, 11, 14, 15, 16, 18, 21, 22, 26, 28, 32, 35, 36, 44, 52, 56, 63, 64, 71, 80, 94)
+PLANS = {
+    'reset': 'standalone snapCount=10; settle; empty 1 both data-files; write; write; settle',
+    'slow restore': 'standalone split; settle; save 1; write; empty 1 both data-files; wait; restore 1 own; settle',
+    'election after a move': 'ensemble; settle; move 123 both directory; write; restart 3; restart 2; write; settle',
+    'all members damaged': 'ensemble split; settle; restart 123; settle; write; stop 123; expire 123 2; settle',
+    'all logs lost': 'ensemble split; settle; restart 123; write; stop 123; empty 123 log files; settle',
+}
+
+
+@pytest.mark.parametrize('seed', SEEDS)
+def test_seed(build, seed):
+    print(plans.draw(seed))
+    Operator(plans.draw(seed), build).play()
+
+
+@pytest.mark.parametrize('name', PLANS)
+def test_plan(build, name):
+    Operator(PLANS[name], build).play()
+
+
+class Saboteur(Operator):
+    """Has steps that the ledger does not record, as if a server had done them."""
+
+    def lose(self, machines):
+        machines[0].remove('both', 'directory')
+
+    def revive(self, machines):
+        (machines[0].saved[0] / 'dataDir/version-2').rename(machines[0].directory('dataDir'))
+
+
+@pytest.mark.parametrize('steps, finding', [
+    ('lose 1', 'are lost'),
+    ('save 1; empty 1 both directory; revive 1', 'are back'),
+    ('hide 1 log; start 1; lose 1', 'refuses, but has changed')])
+def test_a_check_fails(build, steps, finding):
+    layout = 'standalone split' if 'log' in steps else 'standalone'
+    with pytest.raises(Finding, match=finding):
+        Saboteur(f'{layout}; settle; stop 1; {steps}; settle', build).play()
+
+
+def test_only_rounds_in_which_zookeeper_does_better_are_listed():
+    complete, lossy, helped = Round(1, {'a'}, set(), []), Round(1, set(), {'a'}, []), Round(1, {'a'}, set(), ['logs'])
+    assert len(list(differences([lossy, helped], [complete, complete]))) == 2
+    assert list(differences([complete, lossy, helped, lossy], [complete, lossy, lossy])) == []
