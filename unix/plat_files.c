@@ -185,6 +185,12 @@ apr_status_t plat_file_identify(apr_finfo_t *info, const char *path, apr_pool_t 
     return apr_stat(info, path, APR_FINFO_MIN | APR_FINFO_IDENT | APR_FINFO_NLINK, scratch);
 }
 
+apr_status_t plat_file_touch(const char *path, apr_pool_t *scratch)
+{
+    (void)scratch;
+    return utimensat(AT_FDCWD, path, NULL, 0) == 0 ? APR_SUCCESS : errno;
+}
+
 apr_file_t *plat_dir_hold(const char *path, apr_pool_t *pool)
 {
     apr_file_t *dir;

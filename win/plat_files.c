@@ -158,10 +158,16 @@ apr_status_t plat_file_identify(apr_finfo_t *info, const char *path, apr_pool_t 
 {
     apr_status_t rv = apr_stat(info, path, APR_FINFO_SIZE | APR_FINFO_MTIME | APR_FINFO_CTIME, scratch);
 
+    info->atime = rv == APR_SUCCESS ? info->mtime : 0;
     info->device = 0;
     info->inode = 0;
     info->nlink = 1;
     return rv;
+}
+
+apr_status_t plat_file_touch(const char *path, apr_pool_t *scratch)
+{
+    return apr_file_mtime_set(path, apr_time_now(), scratch);
 }
 
 apr_file_t *plat_dir_hold(const char *path, apr_pool_t *pool)

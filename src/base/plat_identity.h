@@ -6,8 +6,12 @@
 
 #include <apr_file_io.h>
 
-/* Like apr_stat, for the size, mtime, ctime, device, inode and nlink of PATH.  On Windows, the last are 0, 0, 1. */
+/* Like apr_stat, for the size, the three times, device, inode and nlink of PATH.  On Windows, the last are 0, 0, 1, and
+ * the atime is the mtime. */
 apr_status_t plat_file_identify(apr_finfo_t *info, const char *path, apr_pool_t *scratch);
+
+/* Set the mtime of PATH to the present, and except on Windows also its atime. */
+apr_status_t plat_file_touch(const char *path, apr_pool_t *scratch);
 
 /* Open the directory PATH for plat_dir_create_file and plat_file_sync, or a file for apr_file_info_get, in POOL.
  * NULL on failure, and on Windows. */

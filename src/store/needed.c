@@ -10,6 +10,9 @@
  *   - needed files are lost with the current log, and another program has put a snapshot there, or has removed all logs
  *     and snapshots.  A cleanup job spares the newest one, because the server keeps it young.
  *
+ * A reset or a restore removes the snapshots, and is followed by a restart.  So deleted logs beside an intact snapshot
+ * directory are repaired, and so is a directory that stays empty: its files may have been deleted to free space.
+ *
  * The disk thread takes the mutex when it opens or closes a log, so nobody holds it while accessing a path. */
 #include "store/needed.h"
 
@@ -25,6 +28,9 @@
 
 /* The lock file and the newest data file stay this young, so that a cleanup job that selects by age spares them. */
 enum { AGE_SECONDS_MAX = 60 };
+
+/* How long an emptied directory waits for a restart or a backup. */
+enum { EMPTY_SECONDS_MAX = 300 };
 
 typedef struct file_identity {
     bool is_known;
@@ -61,6 +67,7 @@ struct zk_needed {
     apr_time_t known_until; /* a snapshot file with a later ctime comes from another program */
     atomic_bool expects_snapshot; /* unless this process is putting one in place */
     atomic_bool is_watched;       /* zk_needed_check has run, so the store belongs to a running server */
+    atomic_bool is_reclaiming;    /* it is repairing an emptied directory */
     bool compresses;
     apr_file_t *newest; /* the newest data file, in a pool of its own; may be NULL */
 };
@@ -429,6 +436,45 @@ static bool was_deleted_by_age(zk_needed_t *needed)
     return is_known && info.ctime - info.mtime > 2 * apr_time_from_sec(AGE_SECONDS_MAX);
 }
 
+/* Is the newest data file still linked somewhere?  If it is not in place, it was moved, and still gets the writes. */
+static bool has_newest_a_name(zk_needed_t *needed)
+{
+    apr_finfo_t info;
+    bool has_name;
+
+    (void)apr_thread_mutex_lock(needed->mutex);
+    has_name = needed->newest != NULL && apr_file_info_get(&info, APR_FINFO_NLINK, needed->newest) == APR_SUCCESS &&
+               info.nlink > 0;
+    unlock(needed);
+    return has_name;
+}
+
+static bool has_stayed_empty(zk_needed_t *needed, const needed_view_t *view, apr_pool_t *scratch)
+{
+    const opened_dir_t *dir = &view->dirs[0];
+    const zk_data_file_t *files;
+    apr_finfo_t info;
+    size_t count;
+
+    return is_at(dir->path, dir->identity, scratch) && plat_file_identify(&info, dir->path, scratch) == APR_SUCCESS &&
+           info.mtime < apr_time_now() - apr_time_from_sec(EMPTY_SECONDS_MAX) &&
+           zk_data_files_list(&files, &count, dir->path, "snapshot", scratch, NULL) == APR_SUCCESS && count == 0 &&
+           (has_current_log(view, scratch) || !has_newest_a_name(needed));
+}
+
+/* Were only the files of the separate log directory deleted? */
+static bool has_lost_only_logs(zk_needed_t *needed, const needed_view_t *view, apr_pool_t *scratch)
+{
+    const zk_data_file_t *files;
+    size_t count;
+
+    return view->dirs_count > 1 && !is_at(view->dirs[1].lock_path, view->dirs[1].lock, scratch) &&
+           is_at(view->dirs[0].lock_path, view->dirs[0].lock, scratch) &&
+           is_at(view->dirs[1].path, view->dirs[1].identity, scratch) &&
+           state_of(&view->files[0], scratch) == STATE_IN_PLACE && !has_newest_a_name(needed) &&
+           zk_data_files_list(&files, &count, view->dirs[1].path, "log", scratch, NULL) == APR_SUCCESS && count == 0;
+}
+
 /* For lost files: does the content show a reset or a restore, and not a cleanup job? */
 static bool is_replaced(zk_needed_t *needed, const needed_view_t *view, apr_pool_t *scratch)
 {
@@ -444,7 +490,7 @@ static bool is_replaced(zk_needed_t *needed, const needed_view_t *view, apr_pool
     return count == 0 &&
            zk_data_files_list(&files, &count, view->dirs[view->dirs_count - 1].path, "log", scratch, NULL) ==
                APR_SUCCESS &&
-           count == 0 && !was_deleted_by_age(needed);
+           count == 0 && !was_deleted_by_age(needed) && !atomic_load(&needed->is_reclaiming);
 }
 
 /* Does the path of directory INDEX still lead to the directory that was opened, with its content? */
@@ -506,12 +552,11 @@ apr_status_t zk_needed_sync_log_dir(const zk_store_t *store, apr_pool_t *scratch
 
 static bool keep_young(const char *path, apr_pool_t *scratch)
 {
-    apr_time_t now = apr_time_now();
+    apr_time_t limit = apr_time_now() - apr_time_from_sec(AGE_SECONDS_MAX);
     apr_finfo_t info;
 
     return plat_file_identify(&info, path, scratch) == APR_SUCCESS &&
-           info.mtime < now - apr_time_from_sec(AGE_SECONDS_MAX) &&
-           apr_file_mtime_set(path, now, scratch) == APR_SUCCESS;
+           (info.mtime < limit || info.atime < limit) && plat_file_touch(path, scratch) == APR_SUCCESS;
 }
 
 /* Keep the lock file of DIR young, or replace it.  That waits for the second check, because `rm -r` may be running. */
@@ -537,6 +582,19 @@ static void renew_lock(zk_store_t *store, size_t index, opened_dir_t dir, apr_po
     unlock(needed);
 }
 
+/* Lock the emptied directories again, so that their files count as lost and are repaired. */
+static void reclaim(zk_store_t *store, const needed_view_t *view, apr_pool_t *scratch)
+{
+    atomic_store(&store->needed->is_reclaiming, true);
+    for (size_t i = 0; i < view->dirs_count; i++) {
+        opened_dir_t dir = view->dirs[i];
+
+        dir.lacked_lock = true;
+        if (is_at(dir.path, dir.identity, scratch))
+            renew_lock(store, i, dir, scratch);
+    }
+}
+
 static zk_files_loss_t check(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
     const apr_time_t began = apr_time_now();
@@ -545,6 +603,10 @@ static zk_files_loss_t check(zk_store_t *store, apr_pool_t *scratch, zk_note_t *
 
     atomic_store(&store->needed->is_watched, true);
     atomic_store(&store->needed->expects_snapshot, false); /* after a failed attempt */
+    if (lost == NULL)
+        atomic_store(&store->needed->is_reclaiming, false);
+    else if (has_lost_only_logs(store->needed, &view, scratch) || has_stayed_empty(store->needed, &view, scratch))
+        reclaim(store, &view, scratch);
     if (zk_needed_verify(store->needed, note) != APR_SUCCESS)
         return ZK_FILES_DETACHED;
     if (lost != NULL) {

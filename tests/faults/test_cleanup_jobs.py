@@ -209,6 +209,8 @@ def test_an_idle_server_keeps_its_newest_file_young(ours, files):
     newest = files(server)[-1]
     os.utime(newest, (DAY, DAY))
     wait_for(lambda: newest.stat().st_mtime > DAY, 'a young file')
+    os.utime(newest, (DAY, time.time()))
+    wait_for(lambda: newest.stat().st_atime > DAY, 'a recent access')
 
 
 def test_health_and_ok_to_stop_report_lost_files_until_a_snapshot_succeeds(ours):

@@ -121,6 +121,28 @@ def test_deleted_data_can_be_backed_up_and_does_not_return(ours, build, tmp_path
     assert names(server.start()) == {'old'}
 
 
+@pytest.mark.parametrize('has_open_log', [True, False])
+@pytest.mark.parametrize('split', [False, True])
+def test_a_directory_that_stays_empty_is_used_again(ours, split, has_open_log):
+    server = started_with_data(Server(ours, split=split), has_open_log)
+    with server.paused():
+        empty(directories(server)[0])
+    server.wait_for_log('The data directory')
+    Client(server).create('/meanwhile')
+    os.utime(directories(server)[0], (1, 1))
+    server.wait_for_log('The data files are complete again')
+    Client(server).create('/later')
+    server.kill()
+    assert names(server.start()) == {'old', 'meanwhile', 'later'}
+
+
+def test_an_emptied_log_directory_is_repaired(ours):
+    server = started_with_data(Server(ours, split=True))
+    empty(directories(server)[1])
+    written = write_past_a_snapshot(server)
+    assert names(server.restart()) == written | {'old'}
+
+
 def test_a_member_without_its_directory_is_reported_and_stores_no_epoch(ours):
     ensemble = Ensemble([ours] * 3).start(leader=3)
     one, two, three = ensemble
