@@ -104,7 +104,8 @@ def test_a_backup_that_is_put_in_place_stays_unchanged(ours, removed, split):
 @pytest.mark.parametrize('remove', [empty, lambda directory: shutil.rmtree(directory.parent)], ids=['files', 'dataDir'])
 def test_deleted_data_can_be_backed_up_and_does_not_return(ours, build, tmp_path, remove, has_open_log):
     server = started_with_data(Server(ours, env={'TMPDIR': str(tmp_path)}), has_open_log)
-    remove(directories(server)[0])
+    with server.paused():  # or it could create its writer notes during the removal
+        remove(directories(server)[0])
     server.wait_for_log('The data directory')
     before = listing(server)
     assert DETACHED in run(ours, 'health', server.config_path, code=1).stdout
