@@ -1,6 +1,8 @@
 /* join_place.c -- chooses the address, the ports and the id of a server that joins. */
 #include "zkserver/join_internal.h"
 
+#include <apr_strings.h>
+
 #include "base/host.h"
 #include "base/value.h"
 #include "zkserver/own_address.h"
@@ -70,6 +72,15 @@ static bool test_ports(const zk_join_t *join, bool tests_client)
     return true;
 }
 
+/* How to change the host of MEMBER.  Only a whole list can have lines without a client port. */
+static const char *describe_move(const zk_member_t *member, apr_pool_t *pool)
+{
+    if (member->client_port <= 0)
+        return "change its line in a copy of the list, and run zkcli reconfig -file";
+    return apr_psprintf(pool, "zkcli reconfig -add server.%" APR_INT64_T_FMT "=HOST:%d:%d;%d", (apr_int64_t)member->sid,
+                        member->addresses[0].quorum_port, member->addresses[0].election_port, member->client_port);
+}
+
 /* Can the others of the list reach us, and we them? */
 static bool test_reach(const zk_join_t *join)
 {
@@ -91,8 +102,8 @@ static bool test_reach(const zk_join_t *join)
         return zk_join_refuse(
             join,
             "server.%" PRId64 " is in the list as %s, where only its own machine finds "
-            "it. Give it another address first: change its line in a copy of the list, and run zkcli reconfig -file",
-            list->members[i].sid, host);
+            "it. Give it another address first: %s",
+            list->members[i].sid, host, describe_move(&list->members[i], join->pool));
     }
     return true;
 }
