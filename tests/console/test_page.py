@@ -256,7 +256,7 @@ def test_history_shows_differences_and_brings_back(browser, ensemble):
     browser.click('dialog button', 'Preview again')
     browser.find('dialog del', 'meanwhile')
     browser.click('dialog button.main', 'Restore')
-    browser.find('.past .setData del', 'meanwhile')
+    browser.find('main .past .setData del', 'meanwhile')  # the preview in the dialog has the same markup
     assert (deploy.get('/shop/routes/us'), deploy.get('/shop/orders')) == (b'db-7.internal', content.ORDERS.encode())
     browser.click('.past button', 'Restore this value')
     browser.find('dialog ins', 'meanwhile')
