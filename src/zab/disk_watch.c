@@ -12,7 +12,10 @@
  *              others, and a twentieth of disk_timeout_ms at least                     SLOW_PAUSE_MS
  *
  * So disks that are slow together cause no handover, and neither does a pause of this process, which is not counted.
- * No role begins before the disk has done its work (roles.c), so a server whose disk hangs stays out until then. */
+ * No role begins before the disk has done its work (roles.c), so a server whose disk hangs stays out until then.
+ *
+ * With a disk_timeout_ms of 0, only the sync_limit rule applies.  The probes still run, because the timeouts of
+ * silence.c and handover.c depend on the write latency. */
 #include <inttypes.h>
 
 #include "base/log.h"
@@ -145,6 +148,8 @@ static void time_own(zk_zab_t *zab)
         watch->own = watch->others;
         watch->others_worst_ms = 0;
     }
+    if (zab->options.disk_timeout_ms <= 0)
+        return;
     if (watch->own.zxid == 0 || watch->is_hung || still_ms < zab->options.disk_timeout_ms ||
         !is_outrun(watch, still_ms, HUNG_FACTOR) || !(others_went_on(zab) || ZK_MUTATION(disks_not_compared)))
         return;
@@ -187,7 +192,7 @@ void zk_disk_watch_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     const zk_zab_history_t *history = &zab->history;
     int64_t step_ms = zab->now_ms - watch->counted_ms;
 
-    if (zab->options.disk_timeout_ms <= 0)
+    if (zab->options.is_alone)
         return;
     watch->running_ms += step_ms < STEP_MS_MAX || ZK_MUTATION(pause_counts_for_disk) ? step_ms : STEP_MS_MAX;
     watch->counted_ms = zab->now_ms;

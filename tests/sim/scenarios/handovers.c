@@ -23,6 +23,12 @@ static void all_know(sim_config_t *config)
     config->disk_timeout_ms = 2000;
 }
 
+static void without_disk_timeout(sim_config_t *config)
+{
+    all_know(config);
+    config->disk_timeout_ms = 0;
+}
+
 static void busy(sim_config_t *config)
 {
     all_know(config);
@@ -465,6 +471,8 @@ const story_t sim_stories_handovers[] = {
     {"slow epoch", "a handover succeeds although all disks save the epoch slowly", "saved_epoch_times_out", all_know,
      idle_slow_disks, 2},
     {"slow logs", "... also with writes in flight", "handover_ignores_write_latency", all_know, busy_slow_disks, 3},
+    {"slow logs 0", "... also with leaderDiskTimeoutMs=0", "handover_ignores_write_latency", without_disk_timeout,
+     busy_slow_disks, 3},
     {"last write", "one write that only the followers finish causes no handover", "one_write_shows_hang", all_know,
      last_write_hangs, 2},
     {"all pause", "a pause of the process is not counted against its disk", "pause_counts_for_disk", all_know,

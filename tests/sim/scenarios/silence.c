@@ -21,6 +21,13 @@ static void three_quiet(sim_config_t *config)
     config->session_timeout_ms = 20000;
 }
 
+static void with_disk_timeout(sim_config_t *config)
+{
+    three_quiet(config);
+    config->hand_over = UINT32_MAX; /* only these servers get the timeout */
+    config->disk_timeout_ms = 2000;
+}
+
 static void with_observer(sim_config_t *config)
 {
     three(config);
@@ -90,22 +97,6 @@ static void replace_within(sim_t *sim, int variant, int64_t limit_ms)
 static void silent_leader(sim_t *sim, int variant)
 {
     replace_within(sim, variant, 1000);
-}
-
-static void stall_with_slow_disks(sim_t *sim, int variant)
-{
-    sim_server_t *leader = begin(sim, variant);
-    int64_t epoch = epoch_of(leader);
-
-    for (int i = 0; i < sim->servers_count; i++)
-        story_slow_disk(sim, &sim->servers[i], 1000);
-    story_pass(sim, 6000);
-    sim_server_pause(sim, leader, SIM_SECOND);
-    story_pass(sim, 2000);
-    for (int i = 0; i < sim->servers_count; i++)
-        story_slow_disk(sim, &sim->servers[i], 1);
-    if (epoch_of(story_leader(sim, sim->servers_count)) != epoch)
-        sim_fail(sim, "a stall that is shorter than a change of leader has caused one");
 }
 
 static void no_wait_for_its_vote(sim_t *sim, int variant)
@@ -351,6 +342,20 @@ static void flapping_member(sim_t *sim, int variant)
         sim_fail(sim, "one member has caused an election");
 }
 
+static void stall_with_slow_disks(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+
+    for (int i = 0; i < sim->servers_count; i++)
+        story_slow_disk(sim, &sim->servers[i], 1000);
+    story_pass(sim, 6000);
+    sim_server_pause(sim, leader, SIM_SECOND);
+    story_pass(sim, 2000);
+    for (int i = 0; i < sim->servers_count; i++)
+        story_slow_disk(sim, &sim->servers[i], 1);
+    expect_no_change(sim);
+}
+
 /* The machine that runs all of them stops, and the leader is the last to go on. */
 static void all_pause(sim_t *sim, int variant)
 {
@@ -461,7 +466,9 @@ const story_t sim_stories_silence[] = {
      story_with_heartbeats, clients_stay_during_backoff, 1},
     {"flapping", "one flapping member causes no election, and keeps its role", "leaves_without_asking", three_quiet,
      flapping_member, 5},
-    {"slow-epoch", "with slow disks, a short stall causes no election", "failover_ignores_write_latency", three_quiet,
+    {"slow-epoch", "with slow disks, a short stall causes no election", "failover_ignores_write_latency",
+     with_disk_timeout, stall_with_slow_disks, 3},
+    {"slow-epoch-0", "the same with leaderDiskTimeoutMs=0", "failover_ignores_write_latency", three_quiet,
      stall_with_slow_disks, 3},
     {"all-pause", "a pause of all servers causes no election", "own_pause_counts", three, all_pause, 2},
     {"pauses", "followers get used to the pauses of their leader", "patience_is_fixed", three_quiet, growing_pauses,
