@@ -198,6 +198,14 @@ apr_file_t *plat_dir_hold(const char *path, apr_pool_t *pool)
     return apr_file_open(&dir, path, APR_FOPEN_READ, APR_FPROT_OS_DEFAULT, pool) == APR_SUCCESS ? dir : NULL;
 }
 
+apr_file_t *plat_file_hold(const char *path, apr_pool_t *pool)
+{
+    const apr_int32_t flags = APR_FOPEN_READ | APR_FOPEN_WRITE;
+    apr_file_t *file;
+
+    return apr_file_open(&file, path, flags, APR_FPROT_OS_DEFAULT, pool) == APR_SUCCESS ? file : NULL;
+}
+
 apr_status_t plat_dir_create_file(apr_file_t **file, apr_file_t *dir, const char *name, apr_pool_t *pool)
 {
     apr_os_file_t parent, fd;

@@ -177,6 +177,11 @@ apr_file_t *plat_dir_hold(const char *path, apr_pool_t *pool)
     return NULL;
 }
 
+apr_file_t *plat_file_hold(const char *path, apr_pool_t *pool)
+{
+    return plat_dir_hold(path, pool);
+}
+
 apr_status_t plat_dir_create_file(apr_file_t **file, apr_file_t *dir, const char *name, apr_pool_t *pool)
 {
     (void)file;

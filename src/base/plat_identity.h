@@ -17,6 +17,9 @@ apr_status_t plat_file_touch(const char *path, apr_pool_t *scratch);
  * NULL on failure, and on Windows. */
 apr_file_t *plat_dir_hold(const char *path, apr_pool_t *pool);
 
+/* Open the file PATH for reading and writing.  NULL on failure, and on Windows, where it could not be replaced. */
+apr_file_t *plat_file_hold(const char *path, apr_pool_t *pool);
+
 /* Create the new file NAME in DIR, wherever DIR is now.  The caller must close *FILE. */
 apr_status_t plat_dir_create_file(apr_file_t **file, apr_file_t *dir, const char *name, apr_pool_t *pool);
 

@@ -24,6 +24,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "server/log_read.h"
+#include "store/held_epochs.h"
 #include "store/needed.h"
 
 enum { QUEUE_ITEMS_MAX = 8192, GROUP_RECORDS_MAX = 1000, REPORTS_MAX = 65536, READS_MAX = 1024 };
@@ -55,6 +56,7 @@ typedef struct disk_job {
 
 struct zk_disk_thread {
     zk_store_t *store;
+    zk_held_epochs_t *epochs;
     zk_txnlog_t *log; /* NULL: none could be opened again */
     apr_pool_t *log_pool;
     zk_worker_t worker;
@@ -219,11 +221,7 @@ static apr_status_t do_job(zk_disk_thread_t *thread, disk_job_t *job)
     case ZK_DISK_SYNCED:
         break;
     case ZK_DISK_EPOCH_SAVED:
-        rv = zk_epoch_save(thread->store, job->is_current ? "currentEpoch" : "acceptedEpoch",
-                           job->epoch, scratch, &report->note);
-        /* currentEpoch is raised only when the leader's history is durable here. */
-        if (rv == APR_SUCCESS && job->is_current)
-            rv = zk_store_has_state(thread->store, scratch, &report->note);
+        rv = zk_held_epochs_save(thread->epochs, job->is_current, job->epoch, scratch, &report->note);
         break;
     case ZK_DISK_TRUNCATED:
     case ZK_DISK_WITHDRAWN:
@@ -347,8 +345,10 @@ apr_status_t zk_disk_thread_start(zk_disk_thread_t **out, zk_store_t *store, zk_
     rv = apr_pool_create_ex(&thread->pool, NULL, zk_pool_abort, NULL);
     thread->store = store;
     zk_worker_init(&thread->worker, workers, &options);
-    if (rv == APR_SUCCESS)
+    if (rv == APR_SUCCESS) {
+        thread->epochs = zk_held_epochs_open(store, thread->pool);
         rv = open_log(thread);
+    }
     if (rv == APR_SUCCESS)
         rv = zk_worker_start(&thread->worker);
     if (rv != APR_SUCCESS) {

@@ -10,8 +10,8 @@
  *   - needed files are lost with the current log, and another program has put a snapshot there, or has removed all logs
  *     and snapshots.  A cleanup job spares the newest one, because the server keeps it young.
  *
- * A reset or a restore removes the snapshots, and is followed by a restart.  So deleted logs beside an intact snapshot
- * directory are repaired, and so is a directory that stays empty: its files may have been deleted to free space.
+ * A reset or a restore removes the snapshots, so deleted logs beside an intact snapshot directory are repaired.  Any
+ * other emptied directory is repaired only when ZooKeeper would write its next snapshot there.
  *
  * The disk thread takes the mutex when it opens or closes a log, so nobody holds it while accessing a path. */
 #include "store/needed.h"
@@ -28,9 +28,6 @@
 
 /* The lock file and the newest data file stay this young, so that a cleanup job that selects by age spares them. */
 enum { AGE_SECONDS_MAX = 60 };
-
-/* How long an emptied directory waits for a restart or a backup. */
-enum { EMPTY_SECONDS_MAX = 300 };
 
 typedef struct file_identity {
     bool is_known;
@@ -68,6 +65,8 @@ struct zk_needed {
     atomic_bool expects_snapshot; /* unless this process is putting one in place */
     atomic_bool is_watched;       /* zk_needed_check has run, so the store belongs to a running server */
     atomic_bool is_reclaiming;    /* it is repairing an emptied directory */
+    atomic_bool is_detached;      /* at the last zk_needed_verify */
+    _Atomic int64_t detached_records, detached_bytes;
     bool compresses;
     apr_file_t *newest; /* the newest data file, in a pool of its own; may be NULL */
 };
@@ -436,61 +435,97 @@ static bool was_deleted_by_age(zk_needed_t *needed)
     return is_known && info.ctime - info.mtime > 2 * apr_time_from_sec(AGE_SECONDS_MAX);
 }
 
+static bool has_name(apr_file_t *file)
+{
+    apr_finfo_t info;
+
+    return file != NULL && apr_file_info_get(&info, APR_FINFO_NLINK, file) == APR_SUCCESS && info.nlink > 0;
+}
+
 /* Is the newest data file still linked somewhere?  If it is not in place, it was moved, and still gets the writes. */
 static bool has_newest_a_name(zk_needed_t *needed)
 {
-    apr_finfo_t info;
-    bool has_name;
+    bool is_linked;
 
     (void)apr_thread_mutex_lock(needed->mutex);
-    has_name = needed->newest != NULL && apr_file_info_get(&info, APR_FINFO_NLINK, needed->newest) == APR_SUCCESS &&
-               info.nlink > 0;
+    is_linked = has_name(needed->newest);
     unlock(needed);
-    return has_name;
+    return is_linked;
 }
 
-static bool has_stayed_empty(zk_needed_t *needed, const needed_view_t *view, apr_pool_t *scratch)
+static bool has_no_files(const char *dir, const char *prefix, apr_pool_t *scratch)
 {
-    const opened_dir_t *dir = &view->dirs[0];
     const zk_data_file_t *files;
-    apr_finfo_t info;
     size_t count;
 
-    return is_at(dir->path, dir->identity, scratch) && plat_file_identify(&info, dir->path, scratch) == APR_SUCCESS &&
-           info.mtime < apr_time_now() - apr_time_from_sec(EMPTY_SECONDS_MAX) &&
-           zk_data_files_list(&files, &count, dir->path, "snapshot", scratch, NULL) == APR_SUCCESS && count == 0 &&
+    return zk_data_files_list(&files, &count, dir, prefix, scratch, NULL) == APR_SUCCESS && count == 0;
+}
+
+static bool has_foreign_snapshot(zk_needed_t *needed, const needed_view_t *view, apr_pool_t *scratch)
+{
+    const zk_data_file_t *files;
+    size_t count;
+
+    if (zk_data_files_list(&files, &count, view->dirs[0].path, "snapshot", scratch, NULL) != APR_SUCCESS)
+        return false;
+    for (size_t i = 0; i < count; i++)
+        if (is_foreign(needed, &files[i], scratch))
+            return true;
+    return false;
+}
+
+/* Was DIR deleted, and is there a directory without data at its path? */
+static bool is_recreated(const opened_dir_t *dir, apr_pool_t *scratch)
+{
+    return dir->handle != NULL && !has_name(dir->handle) && identify(dir->path).is_known &&
+           has_no_files(dir->path, "snapshot", scratch) && has_no_files(dir->path, "log", scratch);
+}
+
+/* Were the lost files deleted and not moved, and has nothing taken their place? */
+static bool is_emptied(zk_needed_t *needed, const needed_view_t *view, apr_pool_t *scratch)
+{
+    for (const opened_dir_t *dir = view->dirs; dir < view->dirs + view->dirs_count; dir++)
+        if (!is_at(dir->path, dir->identity, scratch) && !is_recreated(dir, scratch))
+            return false;
+    return !has_foreign_snapshot(needed, view, scratch) &&
            (has_current_log(view, scratch) || !has_newest_a_name(needed));
 }
 
-/* Were only the files of the separate log directory deleted? */
-static bool has_lost_only_logs(zk_needed_t *needed, const needed_view_t *view, apr_pool_t *scratch)
+void zk_needed_count_record(const zk_store_t *store, size_t bytes)
 {
-    const zk_data_file_t *files;
-    size_t count;
+    if (store->needed == NULL || !atomic_load(&store->needed->is_detached))
+        return;
+    atomic_fetch_add(&store->needed->detached_records, 1);
+    atomic_fetch_add(&store->needed->detached_bytes, (int64_t)bytes);
+}
 
+/* ZooKeeper's snapshots are at least half of each limit apart. */
+static bool is_snapshot_due(const zk_store_t *store)
+{
+    const int64_t records = store->options.snapshot_records, bytes = store->options.snapshot_bytes;
+
+    return (records > 0 && atomic_load(&store->needed->detached_records) > records / 2) ||
+           (bytes > 0 && atomic_load(&store->needed->detached_bytes) > bytes / 2);
+}
+
+/* Were only the files of the separate log directory deleted? */
+static bool has_lost_only_logs(const needed_view_t *view, apr_pool_t *scratch)
+{
     return view->dirs_count > 1 && !is_at(view->dirs[1].lock_path, view->dirs[1].lock, scratch) &&
            is_at(view->dirs[0].lock_path, view->dirs[0].lock, scratch) &&
            is_at(view->dirs[1].path, view->dirs[1].identity, scratch) &&
-           state_of(&view->files[0], scratch) == STATE_IN_PLACE && !has_newest_a_name(needed) &&
-           zk_data_files_list(&files, &count, view->dirs[1].path, "log", scratch, NULL) == APR_SUCCESS && count == 0;
+           state_of(&view->files[0], scratch) == STATE_IN_PLACE && has_no_files(view->dirs[1].path, "log", scratch);
 }
 
 /* For lost files: does the content show a reset or a restore, and not a cleanup job? */
 static bool is_replaced(zk_needed_t *needed, const needed_view_t *view, apr_pool_t *scratch)
 {
-    const zk_data_file_t *files;
-    size_t count;
-
-    if (!atomic_load(&needed->is_watched) ||
-        zk_data_files_list(&files, &count, view->dirs[0].path, "snapshot", scratch, NULL) != APR_SUCCESS)
+    if (!atomic_load(&needed->is_watched))
         return false;
-    for (size_t i = 0; i < count; i++)
-        if (is_foreign(needed, &files[i], scratch))
-            return true;
-    return count == 0 &&
-           zk_data_files_list(&files, &count, view->dirs[view->dirs_count - 1].path, "log", scratch, NULL) ==
-               APR_SUCCESS &&
-           count == 0 && !was_deleted_by_age(needed) && !atomic_load(&needed->is_reclaiming);
+    return has_foreign_snapshot(needed, view, scratch) ||
+           (has_no_files(view->dirs[0].path, "snapshot", scratch) &&
+            has_no_files(view->dirs[view->dirs_count - 1].path, "log", scratch) && !was_deleted_by_age(needed) &&
+            !atomic_load(&needed->is_reclaiming));
 }
 
 /* Does the path of directory INDEX still lead to the directory that was opened, with its content? */
@@ -523,6 +558,10 @@ apr_status_t zk_needed_verify(zk_needed_t *needed, zk_note_t *note)
         if (!is_attached(needed, &view, i, scratch))
             rv = zk_note(note, ZK_E_DETACHED, "'%s' was moved, deleted or replaced", view.dirs[i].path);
     apr_pool_destroy(scratch);
+    if (atomic_exchange(&needed->is_detached, rv != APR_SUCCESS) && rv == APR_SUCCESS) {
+        atomic_store(&needed->detached_records, 0);
+        atomic_store(&needed->detached_bytes, 0);
+    }
     return rv;
 }
 
@@ -590,8 +629,11 @@ static void reclaim(zk_store_t *store, const needed_view_t *view, apr_pool_t *sc
         opened_dir_t dir = view->dirs[i];
 
         dir.lacked_lock = true;
-        if (is_at(dir.path, dir.identity, scratch))
-            renew_lock(store, i, dir, scratch);
+        if (is_recreated(&dir, scratch)) {
+            dir.handle = plat_dir_hold(dir.path, store->needed->pool);
+            dir.identity = identify(dir.path);
+        }
+        renew_lock(store, i, dir, scratch);
     }
 }
 
@@ -605,7 +647,8 @@ static zk_files_loss_t check(zk_store_t *store, apr_pool_t *scratch, zk_note_t *
     atomic_store(&store->needed->expects_snapshot, false); /* after a failed attempt */
     if (lost == NULL)
         atomic_store(&store->needed->is_reclaiming, false);
-    else if (has_lost_only_logs(store->needed, &view, scratch) || has_stayed_empty(store->needed, &view, scratch))
+    else if ((has_lost_only_logs(&view, scratch) || is_snapshot_due(store)) &&
+             is_emptied(store->needed, &view, scratch))
         reclaim(store, &view, scratch);
     if (zk_needed_verify(store->needed, note) != APR_SUCCESS)
         return ZK_FILES_DETACHED;

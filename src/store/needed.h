@@ -36,6 +36,9 @@ apr_status_t zk_needed_create_log(apr_file_t **file, const zk_store_t *store, co
 /* For a detached STORE: sync the log directory that was opened, wherever it is now. */
 apr_status_t zk_needed_sync_log_dir(const zk_store_t *store, apr_pool_t *scratch);
 
+/* A record of BYTES is being logged. */
+void zk_needed_count_record(const zk_store_t *store, size_t bytes);
+
 /* The files are about to be loaded, truncated or replaced. */
 void zk_needed_forget(const zk_store_t *store);
 

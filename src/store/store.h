@@ -46,6 +46,8 @@ typedef struct zk_store_options {
     int64_t log_bytes_max;     /* zookeeper.txnLogSizeLimitInKb in bytes; <= 0: off */
     int64_t record_bytes_max;  /* jute.maxbuffer + extrasize: limit of a length read */
     int64_t fsync_warning_ms;  /* fsync.warningthresholdms */
+    int64_t snapshot_records;  /* zookeeper.snapCount; <= 0: off */
+    int64_t snapshot_bytes;    /* zookeeper.snapSizeLimitInKb in bytes; <= 0: off */
     zk_compression_t snapshot_compression;
     zk_snapshot_tail_t snapshot_tail;
     bool others_vote; /* other servers have a vote: this one loses its vote when it starts

@@ -422,6 +422,7 @@ apr_status_t zk_txnlog_append(zk_txnlog_t *log, int64_t zxid, const void *payloa
     }
     log->last_zxid = log->store->last_zxid = zxid;
     log->any = true;
+    zk_needed_count_record(log->store, size);
     if (log->is_dropping) {
         zk_needed_add_log(log->store, log->path, zxid, INT64_MAX); /* no file at that path can stand in for it */
         return APR_SUCCESS;

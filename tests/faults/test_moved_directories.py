@@ -122,19 +122,31 @@ def test_deleted_data_can_be_backed_up_and_does_not_return(ours, build, tmp_path
     assert names(server.start()) == {'old'}
 
 
-@pytest.mark.parametrize('has_open_log', [True, False])
-@pytest.mark.parametrize('split', [False, True])
-def test_a_directory_that_stays_empty_is_used_again(ours, split, has_open_log):
-    server = started_with_data(Server(ours, split=split), has_open_log)
+def recreate(directory):
+    shutil.rmtree(directory)
+    directory.mkdir()
+
+
+@pytest.mark.parametrize('remove, has_open_log', [(empty, True), (empty, False), (recreate, True)])
+@pytest.mark.parametrize('split, limit', [(False, {'snapCount': '40'}), (True, {'snapSizeLimitInKb': '2'})])
+def test_an_emptied_directory_is_used_again_for_the_next_regular_snapshot(ours, split, limit, remove, has_open_log):
+    server = started_with_data(Server(ours, limit, split=split), has_open_log)
     with server.paused():
-        empty(directories(server)[0])
+        remove(directories(server)[0])
     server.wait_for_log('The data directory')
-    Client(server).create('/meanwhile')
-    os.utime(directories(server)[0], (1, 1))
+    written = write_past_a_snapshot(server)
     server.wait_for_log('The data files are complete again')
     Client(server).create('/later')
     server.kill()
-    assert names(server.start()) == {'old', 'meanwhile', 'later'}
+    assert names(server.start()) == written | {'old', 'later'}
+
+
+def test_a_reset_is_not_undone_however_late_the_restart_is(ours):
+    server = started_with_data(Server(ours))
+    with server.paused():
+        empty(directories(server)[0])
+        os.utime(directories(server)[0], (1, 1))
+    assert names(server.restart()) == set()
 
 
 def test_an_emptied_log_directory_is_repaired(ours):
@@ -154,10 +166,40 @@ def test_a_member_without_its_directory_is_reported_and_stores_no_epoch(ours):
     assert DETACHED in run(ours, 'health', two.config_path, code=1).stdout
     assert 'server 1 has lost its data directory' in run(ours, 'ok-to-stop', two.config_path, code=1).stdout
     three.kill()
-    three.launch()
-    one.wait_for_exit()
+    ensemble.settle()
     assert list(directories(one)[0].glob('*Epoch')) == []
-    assert names(one.start()) == {'a'}
+    three.start()
+    assert names(one.restart()) == {'a'}
+
+
+@pytest.mark.parametrize('remove', [empty, shutil.rmtree], ids=['files', 'directory'])
+def test_a_rolling_restart_saves_an_ensemble_that_has_lost_all_directories(ours, remove):
+    ensemble = Ensemble([ours] * 3).start(leader=3)
+    Client(ensemble[3]).create('/a')
+    for member in ensemble:
+        with member.paused():
+            remove(directories(member)[0])
+    for sid in (3, 2, 1):
+        ensemble[sid].kill()
+        Client(ensemble.settle().leader()).create(f'/{sid}')
+        ensemble[sid].start()
+        assert all('a' in names(member) for member in ensemble)
+    assert [names(member) for member in ensemble.settle()] == [set('a123')] * 3
+
+
+def test_a_moved_directory_has_the_epochs_of_later_elections(ours):
+    ensemble = Ensemble([ours] * 3).start()
+    ensemble.kill_all()
+    for member in ensemble:
+        (directories(member)[0] / 'acceptedEpoch').write_text('8')
+    leader = ensemble.start().leader()
+    member = next(other for other in ensemble if other is not leader)
+    moved = directories(member)[0].rename(Path(member.home, 'moved'))
+    leader.kill()
+    epoch = ensemble.settle().leader().zxid() >> 32
+    assert epoch >= 10
+    assert [int(file.read_text()) for file in moved.glob('*Epoch')] == [epoch] * 2
+    assert not directories(member)[0].exists()
 
 
 def test_an_older_copy_with_the_same_names_and_sizes_is_noticed(ours):

@@ -37,6 +37,7 @@ class Machine(Member):
         self.deleted = {}         # the content of the files that cleanup jobs have deleted, by name
         self.is_alone = False
         self.is_displaced = False  # a directory was taken from the process
+        self.is_emptied = False    # and that directory is still there, without data
         self.at_launch = None     # the files, unless the operator has changed them since
         self.log_offset = 0
 
@@ -65,6 +66,7 @@ class Machine(Member):
     def boot(self, is_alone):
         """Starts the process as a container image does, which creates the directories and myid."""
         self.is_alone, self.is_displaced, self.opened, self.unrepaired = is_alone, False, self.data, None
+        self.is_emptied = False
         self.write_config()
         Path(self.data_dir, 'myid').write_text(f'{self.sid}\n')
         self.at_launch, self.log_offset = self.contents(), self.log_size()
@@ -91,6 +93,11 @@ class Machine(Member):
 
     def displace(self):
         self.is_displaced, self.at_launch = True, None
+
+    def note_transactions(self):
+        """Like ZooKeeper, a server writes its regular snapshots into an emptied directory."""
+        if self.is_emptied and self.cfg.get('snapCount') == '10' and self.alive():
+            self.data.possible |= self.opened.possible
 
     def remove(self, part, what):
         if part != 'data' and not self.volumes:

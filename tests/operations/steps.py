@@ -168,6 +168,8 @@ class Operator:
     @contextlib.contextmanager
     def requests(self, group):
         """An election can interrupt the requests to a member, but a standalone server must keep serving."""
+        for machine in self.machines:
+            machine.note_transactions()
         try:
             yield
         except OSError as error:
@@ -210,6 +212,7 @@ class Operator:
             with machine.frozen():
                 machine.remove(part, what)
             machine.displace()
+            machine.is_emptied = what.endswith('files')
             # Without its logs, the data is that of the last snapshot.
             self.replace(machine, Data() if part == 'both' else Data(set(), machine.data.possible, part == 'log'))
 
@@ -269,6 +272,7 @@ class Operator:
                 if source.exists():
                     shutil.copytree(source, machine.directory(key), dirs_exist_ok=True)
         machine.displace()
+        machine.is_emptied = False
         self.replace(machine, Data(set(data.certain), set(data.possible), is_rolled_back=True))
 
     def restore(self, machines, source):

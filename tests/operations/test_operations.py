@@ -10,7 +10,8 @@ from operations.steps import Operator, Round
 # No election in these plans should lead to one of the known failures in README.md.
 SEEDS = (2, 4, 11, 14, 15, 16, 18, 21, 22, 26, 28, 32, 35, 36, 44, 52, 56, 63, 64, 71, 80, 94)
 PLANS = {
-    'reset': 'standalone snapCount=10; settle; empty 1 both data-files; write; write; settle',
+    'reset': 'standalone; settle; empty 1 both data-files; write; write; settle',
+    'reset with snapshots': 'standalone snapCount=10; settle; empty 1 both directory; write; write; settle',
     'slow restore': 'standalone split; settle; save 1; write; empty 1 both data-files; wait; restore 1 own; settle',
     'election after a move': 'ensemble; settle; move 123 both directory; write; restart 3; restart 2; write; settle',
     'all members damaged': 'ensemble split; settle; restart 123; settle; write; stop 123; expire 123 2; settle',
