@@ -220,9 +220,39 @@ static bool describe_ancestry(void *baton, int64_t from, zk_ancestry_t *ancestry
     return ancestry->deleted <= ancestry->created;
 }
 
-void zk_replica_compare_ancestry(zk_replica_t *replica)
+static const zk_znode_t *next_znode(const zk_znode_t *znode)
 {
-    zk_zab_set_ancestry(replica->zab, describe_ancestry, replica);
+    const zk_znode_t *next = zk_znode_first_child(znode);
+
+    for (; next == NULL && zk_znode_parent(znode) != NULL; znode = zk_znode_parent(znode))
+        next = zk_znode_next_sibling(znode);
+    return next;
+}
+
+static zk_mark_t find_change(void *baton, int64_t zxid, int64_t znodes_max)
+{
+    const zk_znode_t *znode = zk_tree_find(zk_replica_tree(baton), zk_str("/"));
+    zk_mark_t latest = {0, 0};
+    zk_stat_persisted_t stat;
+
+    for (; znode != NULL && znodes_max-- > 0; znode = next_znode(znode)) {
+        zk_znode_stat_persisted(znode, &stat);
+        if (stat.czxid <= 0) /* built in; each server sets the time of /zookeeper/config */
+            continue;
+        if (stat.czxid <= zxid && stat.czxid > latest.zxid)
+            latest = (zk_mark_t){stat.czxid, (uint32_t)stat.ctime};
+        if (stat.mzxid <= zxid && stat.mzxid > latest.zxid)
+            latest = (zk_mark_t){stat.mzxid, (uint32_t)stat.mtime};
+    }
+    return latest;
+}
+
+void zk_replica_compare_ancestry(zk_replica_t *replica, zk_ancestry_source_t source)
+{
+    source.describe = describe_ancestry;
+    source.find_change = find_change;
+    source.tree = replica;
+    zk_zab_set_ancestry(replica->zab, &source);
 }
 
 bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_str_t payload)

@@ -5,10 +5,65 @@
 #include "server/past_logs.h"
 
 #include "replica/load_past.h"
+#include "store/continuity.h"
 #include "store/datadir.h"
+#include "store/needed.h"
 #include "store/txnlog_read.h"
 
 enum { LOGS_MAX = 32, BEGINNING_BYTES = 256 * 1024 };
+
+/* Read the log at PATH up to its first record that is not below CHANGE, which becomes LINK->zxid.  Returns true if that
+ * record is CHANGE. */
+static bool read_up_to(const zk_store_t *store, const char *path, zk_mark_t change, zk_log_link_t *link,
+                       apr_pool_t *scratch)
+{
+    zk_txnlog_reader_t *reader;
+    zk_txnlog_item_t item = {.find = ZK_TXNLOG_RECORD};
+    bool is_found = false;
+
+    if (zk_txnlog_reader_open(&reader, path, store->options.record_bytes_max, scratch, NULL) != APR_SUCCESS)
+        return false;
+    while (link->zxid == 0 && zk_txnlog_next(reader, &item, NULL) == APR_SUCCESS && item.find == ZK_TXNLOG_RECORD) {
+        if (item.zxid < change.zxid) {
+            link->seen = link->after = item.zxid;
+            continue;
+        }
+        link->zxid = item.zxid;
+        link->named = item.named_before;
+        is_found = item.zxid == change.zxid && (uint32_t)item.txn.header.time == change.crc;
+    }
+    if (link->zxid == 0)
+        link->end = (zk_log_end_t){path, item.offset, item.find != ZK_TXNLOG_END};
+    zk_txnlog_reader_close(reader);
+    return is_found;
+}
+
+/* True if the logs have another transaction at the zxid of CHANGE, or pass over that zxid without a gap. */
+static bool lacks_change(const void *logs, zk_mark_t change)
+{
+    const zk_store_t *store = logs;
+    zk_log_link_t link = {.seen = -1};
+    const zk_data_file_t *files;
+    size_t count;
+    bool is_found = false, lacks;
+    apr_pool_t *scratch;
+
+    apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL);
+    if (zk_needed_verify(store->needed, NULL) != APR_SUCCESS ||
+        zk_store_files_list(store, &files, &count, "log", scratch, NULL) != APR_SUCCESS)
+        count = 0;
+    for (size_t i = 0; i < count && link.zxid == 0; i++)
+        if (i + 1 == count || files[i + 1].zxid > change.zxid)
+            is_found = read_up_to(store, files[i].path, change, &link, scratch);
+    if (link.zxid <= change.zxid)
+        lacks = link.zxid == change.zxid && !is_found;
+    else if (link.named > 0)
+        lacks = link.named < change.zxid;
+    else
+        lacks = link.seen > 0 && zk_store_leads_on(store, &link, scratch);
+    apr_pool_destroy(scratch);
+    return lacks;
+}
 
 void zk_past_logs_load(const zk_store_t *store, zk_replica_t *replica, apr_pool_t *scratch)
 {
@@ -17,7 +72,7 @@ void zk_past_logs_load(const zk_store_t *store, zk_replica_t *replica, apr_pool_
     const zk_data_file_t *files;
     size_t count;
 
-    zk_replica_compare_ancestry(replica);
+    zk_replica_compare_ancestry(replica, (zk_ancestry_source_t){.lacks_change = lacks_change, .logs = store});
     if (zk_data_files_list(&files, &count, zk_store_log_dir(store), "log", scratch, NULL) != APR_SUCCESS)
         return;
     while (count > 0 && files[count - 1].zxid > base)

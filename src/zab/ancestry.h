@@ -1,7 +1,10 @@
-/* ancestry.h -- describes a tree, so that unrelated histories are recognized without any log.
+/* ancestry.h -- describes a tree, so that unrelated histories are recognized without the leader's logs.
  *
  * A tree that descends from another one either has its oldest znode from that tree, or has deleted all top-level znodes
- * that were ever created in that tree. */
+ * that were ever created in that tree.
+ *
+ * Histories that began with the same data pass that test.  But each znode also records the zxid and time of its
+ * creation and last change, so the tree names transactions whose logs are gone. */
 #ifndef ZK_ZAB_ANCESTRY_H
 #define ZK_ZAB_ANCESTRY_H
 
@@ -14,10 +17,19 @@ typedef struct zk_ancestry {
     uint32_t created, deleted;
 } zk_ancestry_t;
 
-/* Describe the present tree, with the oldest znode whose czxid is at least FROM.  False if that is not possible. */
-typedef bool zk_ancestry_fn(void *baton, int64_t from, zk_ancestry_t *ancestry);
+/* In these functions, a change is a zxid with the low bits of its time. */
+typedef struct zk_ancestry_source {
+    /* Describe the present tree, with the oldest znode whose czxid is at least FROM.  False if that is not possible. */
+    bool (*describe)(void *tree, int64_t from, zk_ancestry_t *ancestry);
+    /* The latest change up to ZXID that the first ZNODES_MAX znodes show; zxid 0: there is none. */
+    zk_mark_t (*find_change)(void *tree, int64_t zxid, int64_t znodes_max);
+    /* True if the logs reach back before CHANGE, and do not have it. */
+    bool (*lacks_change)(const void *logs, zk_mark_t change);
+    void *tree;
+    const void *logs;
+} zk_ancestry_source_t;
 
-/* From now on, ZAB also compares histories with DESCRIBE. */
-void zk_zab_set_ancestry(zk_zab_t *zab, zk_ancestry_fn *describe, void *baton);
+/* From now on, ZAB also compares histories with a copy of SOURCE. */
+void zk_zab_set_ancestry(zk_zab_t *zab, const zk_ancestry_source_t *source);
 
 #endif

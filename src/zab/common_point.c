@@ -7,16 +7,18 @@
 
 #define NOT_KNOWN INT64_C(-1)
 #define ANCESTRY INT64_C(-2) /* in place of a zxid, with the count of deletions; the oldest znode follows */
+#define CHANGE INT64_C(-3)   /* in place of a zxid; the latest change that the tree shows follows */
 
-void zk_zab_set_ancestry(zk_zab_t *zab, zk_ancestry_fn *describe, void *baton)
+enum { SEARCHED_ZNODES_MAX = 100000 }; /* more would delay the leader's requests */
+
+void zk_zab_set_ancestry(zk_zab_t *zab, const zk_ancestry_source_t *source)
 {
-    zab->ancestry = describe;
-    zab->ancestry_baton = baton;
+    zab->ancestry = *source;
 }
 
 static bool find_ancestry(const zk_zab_t *zab, int64_t from, zk_ancestry_t *ancestry)
 {
-    return zab->ancestry != NULL && zab->ancestry(zab->ancestry_baton, from, ancestry);
+    return zab->ancestry.tree != NULL && zab->ancestry.describe(zab->ancestry.tree, from, ancestry);
 }
 
 /* ---- the leader's side ---- */
@@ -47,6 +49,9 @@ zk_str_t zk_common_points(const zk_zab_t *zab, int64_t zxid, const zk_point_t *l
         }
     if ((features & ZK_ZAB_FEATURE_DIGEST) != 0 && find_ancestry(zab, 0, &ancestry))
         at = write_mark(write_mark(at, (zk_mark_t){ANCESTRY, ancestry.deleted}), ancestry.oldest);
+    if ((features & ZK_ZAB_FEATURE_DIGEST) != 0 && latest.mark.zxid < 0 && zab->ancestry.tree != NULL)
+        at = write_mark(write_mark(at, (zk_mark_t){CHANGE, 0}),
+                        zab->ancestry.find_change(zab->ancestry.tree, zxid, SEARCHED_ZNODES_MAX));
     if ((features & ZK_ZAB_FEATURE_DIGEST) != 0 && latest.tree.is_known) {
         zk_put_u64(at, latest.tree.digest);
         at[8] = (char)latest.tree.is_exact;
@@ -150,11 +155,26 @@ static void compare_ancestry(zk_zab_t *zab, const char *bytes)
         raise_to(&evidence->different, last);
 }
 
+/* CHANGE is committed and not above the reported zxid, so this server must have had it.  Its tree may no longer show
+ * that, and only then are its logs read. */
+static void compare_change(zk_zab_t *zab, zk_mark_t change)
+{
+    const zk_ancestry_source_t *source = &zab->ancestry;
+    zk_evidence_t *evidence = &zab->learner.evidence;
+    zk_mark_t own;
+
+    if (source->tree == NULL || change.zxid <= evidence->equal || change.zxid <= evidence->different)
+        return;
+    own = source->find_change(source->tree, change.zxid, INT64_MAX);
+    if ((own.zxid != change.zxid || own.crc != change.crc) && source->lacks_change(source->logs, change))
+        evidence->different = change.zxid;
+}
+
 static void collect(zk_zab_t *zab, const zk_quorum_packet_t *packet)
 {
     zk_evidence_t *evidence = &zab->learner.evidence;
     size_t size = zk_str_size(packet->data), at = 0;
-    const char *ancestry = NULL;
+    const char *ancestry = NULL, *change = NULL;
     int64_t latest = zk_common_points_latest(packet->data);
     int64_t start = packet->type == ZK_PACKET_DIFF    ? evidence->reported
                     : packet->type == ZK_PACKET_TRUNC ? packet->zxid
@@ -170,7 +190,9 @@ static void collect(zk_zab_t *zab, const zk_quorum_packet_t *packet)
 
         if (mark.zxid == ANCESTRY && at + 2 * ZK_POINT_BYTES <= size)
             ancestry = packet->data.data + at;
-        else if (ancestry == NULL)
+        else if (mark.zxid == CHANGE && at + 2 * ZK_POINT_BYTES <= size)
+            change = packet->data.data + at + ZK_POINT_BYTES;
+        else if (ancestry == NULL && change == NULL)
             compare_mark(zab, mark, at == 0);
     }
     compare_end(zab, latest);
@@ -178,6 +200,8 @@ static void collect(zk_zab_t *zab, const zk_quorum_packet_t *packet)
         compare_trees(zab, latest > start ? latest : start, packet->data.data + at);
     if (ancestry != NULL)
         compare_ancestry(zab, ancestry);
+    if (change != NULL)
+        compare_change(zab, read_mark(change));
 }
 
 /* ---- the verdict ---- */

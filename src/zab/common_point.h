@@ -24,7 +24,7 @@
 enum { ZK_POINT_BYTES = 12, ZK_POINTS_MAX = 64, ZK_POINTS_DIGEST_BYTES = 9 };
 
 typedef struct zk_points {
-    char bytes[(ZK_POINTS_MAX + 2) * ZK_POINT_BYTES + ZK_POINTS_DIGEST_BYTES];
+    char bytes[(ZK_POINTS_MAX + 4) * ZK_POINT_BYTES + ZK_POINTS_DIGEST_BYTES];
 } zk_points_t;
 
 /* What a learner has found out about one leader, on all its connections. */

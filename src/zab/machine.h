@@ -207,8 +207,7 @@ struct zk_zab {
     bool is_serving;
     bool may_vote;
     zk_zab_standing_t standing;
-    zk_ancestry_fn *ancestry; /* may be NULL */
-    void *ancestry_baton;
+    zk_ancestry_source_t ancestry; /* `tree` may be NULL */
     char refusal[128];      /* see zk_zab_refusal; empty: none */
     int64_t held_zxid;      /* while it may not vote: the last zxid that its damaged files prove it
                              * held; else that of its writes as a standalone server, if any */

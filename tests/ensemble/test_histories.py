@@ -137,3 +137,38 @@ def test_without_logs_the_top_level_znodes_show_whether_histories_are_related(ou
         assert '/new' in same_tree(launch(ensemble, 1).settle())
     else:
         assert_refuses(ensemble[1])
+
+
+@pytest.mark.parametrize('history', ['same', 'other epoch', 'other transaction'])
+def test_the_znodes_of_a_leader_without_logs_are_compared_with_the_logs_of_a_member(ours, history):
+    def copy(members, source, target):
+        for member in members:
+            shutil.rmtree(member.home + target, ignore_errors=True)
+            shutil.copytree(member.home + source, member.home + target)
+
+    ensemble = steps.patient([ours] * 3)
+    create(launch(ensemble, 1, 2).settle()[1], '/app')
+    copy(ensemble.up(), '/data', '/copy')
+    if history == 'other transaction':
+        ensemble.kill_all()
+        launch(ensemble, 1, 2).settle()
+    create(ensemble[1], '/app/first')
+    ensemble.kill_all()
+    if history != 'same':
+        copy([ensemble[2]], '/data', '/original')
+        copy([ensemble[1], ensemble[2]], '/copy', '/data')
+        create(launch(ensemble, 1, 2).settle()[1], '/app/second', '/app/third')
+        ensemble.kill_all()
+        copy([ensemble[2]], '/original', '/data')
+    copy([ensemble[2]], '/data/version-2', '/../3/data/version-2')
+    for _ in range(2):
+        create(restart_others(ensemble)[2])
+    for member in restart_others(ensemble).up():
+        member.stop()  # finishes the snapshot of its start
+        for log in files_of(member).glob('log.*'):
+            log.unlink()
+    launch(ensemble, 2, 3).settle()
+    if history == 'same':
+        assert '/app/first' in same_tree(launch(ensemble, 1).settle())
+    else:
+        assert_refuses(ensemble[1])
