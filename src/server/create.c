@@ -86,6 +86,7 @@ static apr_status_t start_threads(zk_server_t *server, zk_note_t *note)
 {
     apr_status_t rv;
 
+    (void)zk_store_remove_unfinished(server->store, server->pool);
     server->workers = (zk_workers_t){.wake = wake, .baton = server};
     rv = zk_disk_thread_start(&server->disk, server->store, &server->workers, server->pool, note);
     if (rv == APR_SUCCESS)
@@ -117,12 +118,10 @@ static apr_status_t take_back(zk_server_t *server, zk_note_t *note)
     return rv;
 }
 
-/* A member whose data does not load cannot vote, but it starts: the data is put aside, and a leader
- * sends this server the state again.  The only voter has no such leader, and refuses to start. */
+/* A member whose data does not load cannot vote, but it starts, so that a leader
+ * can send it the state again.  The only voter has no such leader, and refuses to start. */
 static apr_status_t load_member(zk_server_t *server, int64_t *last_zxid, zk_note_t *note)
 {
-    apr_pool_t *scratch;
-    int32_t count = 0;
     bool only_voter = server->config->servers->voters_count == 1 && !server->config->observer;
     apr_status_t rv = zk_load(server->store, server->replica, server->source, last_zxid, note);
 
@@ -131,15 +130,10 @@ static apr_status_t load_member(zk_server_t *server, int64_t *last_zxid, zk_note
     if (!zk_server_is_damage(rv) || only_voter)
         return rv;
     zk_error("Unable to load database on disk: %s", note->text);
-    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
-    rv = zk_store_set_aside(server->store, &count, scratch, note);
-    apr_pool_destroy(scratch);
-    if (rv != APR_SUCCESS)
-        return rv;
+    zk_store_ignore_data(server->store);
     zk_note(note, APR_SUCCESS,
-            "%d files were put aside (renamed, ending in .damaged); this server has no vote until "
-            "a leader has given it the state anew",
-            (int)count);
+            "This server has no vote until a leader has sent it the data. Its files stay unchanged until then, and are "
+            "then renamed to *.damaged");
     zk_error("%s", note->text);
     plat_service_report(PLAT_SERVICE_EVENT_RECOVERED, note->text);
     return zk_load(server->store, server->replica, server->source, last_zxid, note);
@@ -361,7 +355,9 @@ static bool purge_after_full_disk(const zk_config_t *config, apr_pool_t *scratch
 
     zk_settings_store(&options, config);
     zk_store_describe(&store, &options, scratch);
-    if (zk_store_purge(zk_store_snapshot_dir(store), zk_store_log_dir(store), zk_settings_retain_count(config),
+    count += zk_store_remove_unfinished(store, scratch);
+    if (zk_settings_purge_interval_ms(config) > 0 &&
+        zk_store_purge(zk_store_snapshot_dir(store), zk_store_log_dir(store), zk_settings_retain_count(config),
                        count_purged, &count, scratch, &note) != APR_SUCCESS)
         zk_error("Error occurred while purging: %s", note.text);
     return count > 0;
@@ -377,7 +373,7 @@ apr_status_t zk_server_create(zk_server_t **out, const zk_config_t *config, int 
 
     apr_pool_create_ex(&attempt, pool, zk_pool_abort, NULL);
     rv = create_once(out, config, exit_code, attempt, note);
-    if (!APR_STATUS_IS_ENOSPC(rv) || zk_settings_purge_interval_ms(config) <= 0)
+    if (!APR_STATUS_IS_ENOSPC(rv))
         return rv;
     apr_pool_clear(attempt);
     return purge_after_full_disk(config, attempt) ? create_once(out, config, exit_code, attempt, note) : rv;

@@ -222,7 +222,7 @@ apr_status_t zk_load_watched(zk_store_t *store, zk_replica_t *replica, zk_source
         zk_source_loaded(source, &loaded, snapshot_ms, took_ms);
         /* -1: data is missing, and may be elsewhere.  A snapshot would make the next start take
          * this directory for a new one. */
-        if (!loaded.has_snapshot && loaded.last_zxid >= 0)
+        if (!loaded.has_snapshot && loaded.last_zxid >= 0 && !loaded.is_ignored)
             rv = zk_save_snapshot(store, replica, false, scratch, note);
         if (rv == APR_SUCCESS && loaded.tail_in_doubt)
             save_doubtful(store, replica, scratch);

@@ -198,10 +198,13 @@ static apr_status_t decide(zk_store_t *store, int64_t zxid, apr_pool_t *scratch,
 
 apr_status_t zk_store_install(zk_store_t *store, int64_t zxid, apr_pool_t *scratch, zk_note_t *note)
 {
+    int32_t count;
     apr_status_t rv;
 
     zk_store_hold_files(store);
     rv = zk_store_finish_install(store, scratch, note); /* finish an earlier install first */
+    if (rv == APR_SUCCESS && atomic_exchange(&store->is_damaged, false))
+        rv = zk_store_set_aside(store, &count, scratch, note);
     if (rv == APR_SUCCESS)
         rv = decide(store, zxid, scratch, note);
     if (rv == APR_SUCCESS)
@@ -212,7 +215,12 @@ apr_status_t zk_store_install(zk_store_t *store, int64_t zxid, apr_pool_t *scrat
     return rv;
 }
 
-/* ---- a server whose data was put aside has no vote ---- */
+/* ---- a server with damaged data has no vote ---- */
+
+void zk_store_ignore_data(zk_store_t *store)
+{
+    atomic_store(&store->is_damaged, true);
+}
 
 apr_status_t zk_store_may_vote(zk_store_t *store, bool *may_vote, apr_pool_t *scratch,
                                zk_note_t *note)
@@ -220,7 +228,7 @@ apr_status_t zk_store_may_vote(zk_store_t *store, bool *may_vote, apr_pool_t *sc
     bool found = true;
     apr_status_t rv = zk_store_marker_find(store, ZK_STORE_NO_VOTE, &found, scratch, note);
 
-    *may_vote = !found;
+    *may_vote = !found && !atomic_load(&store->is_damaged);
     return rv;
 }
 

@@ -397,17 +397,20 @@ apr_status_t zk_store_lock_again(const zk_store_t *store, bool is_log_dir, apr_p
     return rv;
 }
 
-/* Remove unfinished snapshots of the last process; nothing depends on them. */
-static void remove_temporaries(const char *dir, apr_pool_t *scratch)
+bool zk_store_remove_unfinished(const zk_store_t *store, apr_pool_t *scratch)
 {
     const char *const *names;
+    bool is_removed = false;
 
-    for ((void)zk_dir_list(&names, dir, scratch, NULL); *names != NULL; names++) {
-        const char *path = apr_pstrcat(scratch, dir, "/", *names, NULL);
+    for ((void)zk_dir_list(&names, store->snapshot_dir, scratch, NULL); *names != NULL; names++) {
+        const char *path = apr_pstrcat(scratch, store->snapshot_dir, "/", *names, NULL);
 
-        if (zk_str_starts_with(zk_str(*names), ZK_STORE_TEMP_PREFIX) && apr_file_remove(path, scratch) == APR_SUCCESS)
-            zk_info("Removing unfinished snapshot %s", path);
+        if (!zk_str_starts_with(zk_str(*names), ZK_STORE_TEMP_PREFIX) || apr_file_remove(path, scratch) != APR_SUCCESS)
+            continue;
+        zk_info("Removing unfinished snapshot %s", path);
+        is_removed = true;
     }
+    return is_removed;
 }
 
 apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options, apr_pool_t *pool,
@@ -454,7 +457,6 @@ apr_status_t zk_store_open(zk_store_t **store, const zk_store_options_t *options
         apr_pool_destroy(own);
         return rv;
     }
-    remove_temporaries(made->snapshot_dir, scratch);
     if (zk_disk_lacks_dir_sync(made->snapshot_dir) || zk_disk_lacks_dir_sync(made->log_dir))
         zk_warn(
             "The file system of '%s' cannot sync directories: after a power cut the newest files "

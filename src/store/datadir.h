@@ -61,6 +61,7 @@ struct zk_store {
     const char *log_dir;
     bool separate;             /* the two are different directories */
     bool lacks_logs;           /* this start does without logs that the last server wrote */
+    atomic_bool is_damaged;    /* see zk_store_ignore_data */
     const char *aside;         /* NULL, or the suffix of the files put aside that are read
                                 * instead */
     zk_disk_faults_t *faults;  /* NULL except in tests */

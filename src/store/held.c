@@ -1,4 +1,4 @@
-/* held.c -- finds the highest zxid in files that were put aside as damaged.
+/* held.c -- finds the highest zxid in damaged files.
  *
  * A member whose data does not load gets the data of its peers.  They may continue without its vote
  * only if they have everything that it held, so this rather returns too high a zxid: a damaged
@@ -56,20 +56,18 @@ static apr_status_t read_log(const zk_store_t *store, const char *path, int64_t 
     return rv;
 }
 
-apr_status_t zk_store_held_zxid(const zk_store_t *store, int64_t *zxid, apr_pool_t *scratch,
-                                zk_note_t *note)
+static apr_status_t find_highest(const zk_store_t *store, int64_t *zxid, apr_pool_t *scratch, zk_note_t *note)
 {
-    zk_store_t view = zk_store_view_damaged(store);
     const zk_data_file_t *snapshots;
     const zk_data_file_t *logs;
     size_t snapshots_count = 0;
     size_t logs_count = 0;
     apr_status_t rv =
-        zk_store_files_list(&view, &snapshots, &snapshots_count, "snapshot", scratch, note);
+        zk_store_files_list(store, &snapshots, &snapshots_count, "snapshot", scratch, note);
 
     *zxid = 0;
     if (rv == APR_SUCCESS)
-        rv = zk_store_files_list(&view, &logs, &logs_count, "log", scratch, note);
+        rv = zk_store_files_list(store, &logs, &logs_count, "log", scratch, note);
     if (rv == APR_SUCCESS && logs_count > 0) {
         *zxid = logs[logs_count - 1].zxid;
         rv = read_log(store, logs[logs_count - 1].path, zxid, scratch, note);
@@ -82,5 +80,19 @@ apr_status_t zk_store_held_zxid(const zk_store_t *store, int64_t *zxid, apr_pool
     }
     if (snapshots_count > 0 && snapshots[snapshots_count - 1].zxid > *zxid)
         *zxid = snapshots[snapshots_count - 1].zxid;
+    return rv;
+}
+
+apr_status_t zk_store_held_zxid(const zk_store_t *store, int64_t *zxid, apr_pool_t *scratch,
+                                zk_note_t *note)
+{
+    zk_store_t view = zk_store_view_damaged(store);
+    int64_t in_place = 0;
+    apr_status_t rv = find_highest(&view, zxid, scratch, note);
+
+    if (rv == APR_SUCCESS && atomic_load(&store->is_damaged))
+        rv = find_highest(store, &in_place, scratch, note);
+    if (in_place > *zxid)
+        *zxid = in_place;
     return rv;
 }

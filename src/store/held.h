@@ -4,7 +4,7 @@
 
 #include "store/store.h"
 
-/* *ZXID receives the highest zxid that the files put aside as damaged (zk_store_set_aside) prove,
+/* *ZXID receives the highest zxid that the damaged files (zk_store_ignore_data, zk_store_set_aside) prove,
  * 0 when there are none.  ZK_E_CORRUPT where the end of the last log can not be read: then it may
  * have held more, and how much is unknown. */
 apr_status_t zk_store_held_zxid(const zk_store_t *store, int64_t *zxid, apr_pool_t *scratch,

@@ -365,7 +365,7 @@ static apr_status_t run_own_purge(const purge_t *purge, int retain_count)
 
     zk_store_hold_files(purge->store);
     rv = zk_needed_verify(purge->store->needed, purge->note);
-    if (rv == APR_SUCCESS)
+    if (rv == APR_SUCCESS && !atomic_load(&purge->store->is_damaged))
         rv = run_purge(purge, purge->store->snapshot_dir, purge->store->log_dir, retain_count);
     zk_store_let_files_go(purge->store);
     zk_file_set_patience(patience);

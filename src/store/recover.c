@@ -293,6 +293,10 @@ static apr_status_t load(zk_store_t *store, const zk_store_sink_t *sink, bool re
     apr_status_t rv;
 
     memset(loaded, 0, sizeof(*loaded));
+    if (atomic_load(&store->is_damaged)) {
+        loaded->fresh = loaded->is_ignored = true;
+        return begin(&replay, 0);
+    }
     replay.recent = apr_palloc(scratch, ZK_STORE_GROUP_RECORDS_MAX * sizeof(*replay.recent));
     replay.known = apr_palloc(scratch, ZK_REPLAY_KNOWN_MAX * sizeof(*replay.known));
     replay.padded = apr_array_make(scratch, 2, sizeof(zk_data_file_t));

@@ -109,6 +109,7 @@ typedef struct zk_store_loaded {
     bool install_pending;  /* an install that a crash interrupted was finished, or would be */
     bool damaged_snapshot; /* a newer one was damaged, but the logs reach as far as it did */
     bool tail_in_doubt;    /* the last process could not sync the log: see zk_store_trust_tail */
+    bool is_ignored; /* see zk_store_ignore_data */
 } zk_store_loaded_t;
 
 /* Load the newest good snapshot and the logs above it into SINK.  A torn tail of the last log is
@@ -188,7 +189,13 @@ apr_status_t zk_store_set_aside(zk_store_t *store, int32_t *count, apr_pool_t *s
  * zktool command helps. */
 apr_status_t zk_store_take_back(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
 
-/* *MAY_VOTE false: data was put aside, and no leader has sent a new state since. */
+/* The data does not load.  Until zk_store_install sets it aside, it stays unchanged, and a load gives an empty tree. */
+void zk_store_ignore_data(zk_store_t *store);
+
+/* Remove the snapshots that an earlier process did not finish.  Returns true if there was one. */
+bool zk_store_remove_unfinished(const zk_store_t *store, apr_pool_t *scratch);
+
+/* *MAY_VOTE false: data is damaged or lost, and no leader has sent a new state since. */
 apr_status_t zk_store_may_vote(zk_store_t *store, bool *may_vote, apr_pool_t *scratch,
                                zk_note_t *note);
 

@@ -109,7 +109,7 @@ void zk_lacking_log(const zk_voters_t *voters, const bool *heard, const zk_lacki
     else if (ahead.used > 0)
         zk_error(
             "No leader can be elected: %s.  The best data of the other members ends at 0x%" PRIx64
-            ".  Mend the damaged files (they end in .damaged; see 'zktool check'), or, to go on "
+            ".  Repair the damaged files (see 'zktool check'), or, to go on "
             "without what only they hold, empty version-2 of server %s (in dataDir and dataLogDir) "
             "and start it again",
             why.bytes, (uint64_t)zxid, ahead.bytes);

@@ -113,7 +113,7 @@ def test_the_advice_on_damaged_files_with_later_writes_ends_the_wait(ensemble, r
     for sid in (1, 2):
         if repairs:
             for name, data in intact[sid].items():
-                (files_of(ensemble[sid]) / (name.replace('.', '-') + '.damaged')).write_bytes(data)
+                (files_of(ensemble[sid]) / name).write_bytes(data)
         else:
             for file in files_of(ensemble[sid]).iterdir():
                 file.unlink()

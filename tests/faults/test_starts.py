@@ -150,3 +150,27 @@ def test_the_path_to_a_new_data_directory_is_synced(ours):
     disk = Disk(server, journal=True)
     server.start()
     assert disk.synced_directories() >= {home, home / 'new', home / 'new/data'}
+
+
+@pytest.mark.parametrize('count', [1, 3])
+def test_damaged_data_stays_unchanged_until_a_leader_replaces_it(ours, count):
+    ensemble = Ensemble([ours] * count, cfg={'standaloneEnabled': 'false'}).start()
+    one = ensemble[1]
+    written = write(one, {'/a': b'intact', '/b': b'2'})
+    one.stop()
+    ensemble.kill_all()
+    log = data_files.logs(one)[-1]
+    log.write_bytes(log.read_bytes().replace(b'intact', b'broken'))
+    if count == 1:
+        log.with_name('tmp-snapshot.5').touch()
+    before = set(log.parent.iterdir())
+    one.launch()
+    if count == 1:
+        one.wait_for_exit()
+    else:
+        one.wait_for_log('has no state that counts')
+        one.stop()
+    assert set(log.parent.iterdir()) == before
+    if count > 1:
+        assert read(ensemble.start()[1]) == written
+        assert b'broken' in log.with_name(log.name.replace('.', '-') + '.damaged').read_bytes()

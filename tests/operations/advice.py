@@ -61,9 +61,10 @@ def _put_back(operator, machine):
 
 def _give_a_vote(operator):
     operator.stop(operator.machines)
-    if candidates := [machine for machine in operator.machines if any(map(zxid_of, machine.snapshots()))]:
+    if candidates := [machine for machine in operator.machines if any(map(zxid_of, machine.snapshots()))
+                      and (machine.directory('dataDir') / 'paddock.novote').exists()]:
         newest = max(candidates, key=lambda machine: zxid_of(machine.snapshots()[-1]))
-        (newest.directory('dataDir') / 'paddock.novote').unlink(missing_ok=True)
+        (newest.directory('dataDir') / 'paddock.novote').unlink()
     else:
         for machine in operator.machines:
             machine.remove('both', 'directory')

@@ -7,7 +7,6 @@ from operations.ledger import Finding
 from operations.search import differences
 from operations.steps import Operator, Round
 
-# No election in these plans should lead to one of the known failures in README.md.
 SEEDS = (2, 4, 11, 14, 15, 16, 18, 21, 22, 26, 28, 32, 35, 36, 44, 52, 56, 63, 64, 71, 80, 94)
 PLANS = {
     'reset': 'standalone; settle; empty 1 both data-files; write; write; settle',

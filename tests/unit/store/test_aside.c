@@ -170,6 +170,7 @@ static void a_received_snapshot_that_was_not_installed_is_ignored(void)
     fixture_close(); /* the server restarts */
     CU_ASSERT_EQUAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
     CU_ASSERT_EQUAL(result.loaded.last_zxid, 9);
+    CU_ASSERT_TRUE(zk_store_remove_unfinished(fixture_store(), zk_test_pool()));
     CU_ASSERT_STRING_EQUAL(fixture_log_names("tmp-"), "");
     CU_ASSERT_NOT_EQUAL(install(7), APR_SUCCESS);
 }

@@ -230,13 +230,14 @@ static void two_names_of_one_directory_are_recognised(void)
     CU_ASSERT_EQUAL(zk_store_open(&store, &options, zk_test_pool(), NULL), APR_SUCCESS);
 }
 
-static void unfinished_snapshots_are_removed_at_open(void)
+static void unfinished_snapshots_are_removed_on_request(void)
 {
     fixture_store();
     fixture_close();
     zk_test_write(fixture_path("tmp-snapshot.5"), "half", 4);
     zk_test_write(fixture_path("unrelated"), "", 0);
     fixture_store();
+    CU_ASSERT_TRUE(zk_store_remove_unfinished(fixture_store(), zk_test_pool()));
     CU_ASSERT_FALSE(zk_test_exists(fixture_path("tmp-snapshot.5")));
     CU_ASSERT_TRUE(zk_test_exists(fixture_path("unrelated")));
 }
@@ -289,7 +290,7 @@ static const zk_test_t tests[] = {
     {"a copied snapshot in the parent directory is accepted if there is data",
      a_copied_snapshot_in_the_parent_directory_is_accepted_if_there_is_data},
     {"two names of one directory are recognised", two_names_of_one_directory_are_recognised},
-    {"unfinished snapshots are removed at open", unfinished_snapshots_are_removed_at_open},
+    {"unfinished snapshots are removed on request", unfinished_snapshots_are_removed_on_request},
     {"sizes are the bytes of all files", sizes_are_the_bytes_of_all_files},
     {NULL, NULL}};
 
