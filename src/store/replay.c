@@ -142,9 +142,11 @@ static apr_status_t check_order(zk_replay_t *replay, const char *path, const zk_
         return zk_note(replay->note, ZK_E_CORRUPT,
                        "transactions are missing: after zxid 0x%" PRIx64 " comes 0x%" PRIx64
                        " in log file '%s' at offset %" PRId64
-                       "; nothing was changed. If a log file was moved away, put it back; 'zktool "
-                       "check %s %s' shows what each file holds",
+                       "; nothing was changed. If a log file was moved away, put it back. To give up the later "
+                       "transactions, %s. 'zktool check %s %s' shows what each file holds",
                        (uint64_t)before, (uint64_t)item->zxid, path, item->offset,
+                       item->offset == ZK_TXNLOG_HEADER_BYTES ? "move this log and all later ones away"
+                                                              : "use 'zktool recover'",
                        zk_store_word(replay->store->options.data_dir, replay->scratch),
                        zk_store_word(replay->store->log_parent, replay->scratch));
     return APR_SUCCESS;

@@ -52,11 +52,15 @@ def _trust_logs(operator, machine):
     machine.cfg['snapshot.trust.empty'] = None
 
 
-def _put_back(operator, machine):
-    for name, content in machine.deleted.items():
-        file = machine.directory('dataLogDir') / name
-        if name.startswith('log.') and not file.exists():
-            file.write_bytes(content)
+def _close_gap(operator, machine, path):
+    """Puts deleted logs back. If there are none, gives up the logs from PATH on."""
+    files = [machine.directory('dataLogDir') / name for name in machine.deleted if name.startswith('log.')]
+    missing = [file for file in files if not file.exists()]
+    for file in missing:
+        file.write_bytes(machine.deleted[file.name])
+    for log in machine.logs():
+        if not missing and zxid_of(log) >= zxid_of(Path(path)):
+            log.unlink()
 
 
 def _give_a_vote(operator):
@@ -75,7 +79,7 @@ AT_STARTUP = (
     ('missing logs', r"create the empty file '([^']*/initialize)'", _give_up_logs),
     ('missing snapshots', 'rename that log directory and start again', _rename_logs),
     ('missing snapshots', r'start once with (?:the line )?snapshot\.trust\.empty=true', _trust_logs),
-    ('gap in the logs', 'If a log file was moved away, put it back', _put_back),
+    ('gap in the logs', "log file '([^']*)'.*put it back.*move this log and all later ones away", _close_gap),
 )
 
 
