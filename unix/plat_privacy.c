@@ -17,6 +17,7 @@
 #include <apr_strings.h>
 
 #include "base/plat_folder.h"
+#include "base/plat_public.h"
 
 /* Who can read a source, besides its owner. */
 typedef struct readers {
@@ -172,5 +173,24 @@ void plat_folder_take_rights(const char *path, const char *old)
     if (fchown(descriptor, readers.source.st_uid, (gid_t)-1) != 0) /* only root may */
         mode |= S_IRWXU;
     (void)fchmod(descriptor, mode);
+    close(descriptor);
+}
+
+bool plat_file_is_public(const char *path, apr_pool_t *scratch)
+{
+    readers_t readers;
+
+    return find_readers(&readers, "/", path, scratch) && readers.others;
+}
+
+void plat_file_deny_others(const char *path)
+{
+    int descriptor = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    struct stat info;
+
+    if (descriptor < 0)
+        return;
+    if (fstat(descriptor, &info) == 0)
+        (void)fchmod(descriptor, info.st_mode & (S_IRWXU | S_IRWXG));
     close(descriptor);
 }

@@ -10,6 +10,7 @@
 
 #include "base/plat.h"
 #include "base/plat_folder.h"
+#include "base/plat_public.h"
 
 /* The list for the new file PATH, a copy of SOURCE; false if it is to inherit. */
 static bool choose_list(plat_acl_t *acl, const char *path, const char *source, apr_pool_t *pool)
@@ -93,4 +94,16 @@ void plat_folder_take_rights(const char *path, const char *old)
         (void)plat_acl_write(&acl, NULL);
     }
     apr_pool_destroy(scratch);
+}
+
+bool plat_file_is_public(const char *path, apr_pool_t *scratch)
+{
+    (void)path;
+    (void)scratch;
+    return false;
+}
+
+void plat_file_deny_others(const char *path)
+{
+    (void)path;
 }

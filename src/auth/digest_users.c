@@ -61,3 +61,11 @@ bool zk_digest_users_contain(zk_digest_users_t *users, zk_str_t id)
     atomic_store(&users->is_locked, false);
     return is_found;
 }
+
+bool zk_digest_users_is_id(const char *id, size_t hash_length)
+{
+    static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=";
+    const char *colon = strchr(id, ':');
+
+    return colon != NULL && strlen(colon + 1) == hash_length && strspn(colon + 1, base64) == hash_length;
+}

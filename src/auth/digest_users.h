@@ -19,4 +19,7 @@ bool zk_digest_users_replace(zk_digest_users_t *users, const char *const *ids, i
 
 bool zk_digest_users_contain(zk_digest_users_t *users, zk_str_t id);
 
+/* True if ID has the form USER:HASH, with HASH_LENGTH characters of base64. */
+bool zk_digest_users_is_id(const char *id, size_t hash_length);
+
 #endif

@@ -2,6 +2,7 @@
 #include "cli/prompt.h"
 
 #include <stdio.h>
+#include <string.h>
 #include <apr_strings.h>
 
 #include "base/plat.h"
@@ -49,4 +50,12 @@ const char *zk_prompt_secret(const char *prompt, apr_pool_t *pool)
 const char *zk_prompt_password(const char *what, apr_pool_t *pool)
 {
     return zk_prompt_secret(apr_pstrcat(pool, "Password of ", what, ": ", NULL), pool);
+}
+
+apr_status_t zk_prompt_repeat(const char *password, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *repeated = zk_prompt_secret("Password again: ", pool);
+
+    return repeated != NULL && strcmp(repeated, password) == 0 ? APR_SUCCESS
+                                                               : zk_note(note, ZK_E_USAGE, "the passwords differ");
 }

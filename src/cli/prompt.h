@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <apr_pools.h>
 
+#include "base/status.h"
+
 /* Ask QUESTION, which ends in a question mark; true for "y" or "yes", in any letter case. */
 bool zk_prompt_confirm(const char *question);
 
@@ -19,5 +21,8 @@ const char *zk_prompt_secret(const char *prompt, apr_pool_t *pool);
 
 /* The same for the password of WHAT. */
 const char *zk_prompt_password(const char *what, apr_pool_t *pool);
+
+/* Ask for the new PASSWORD a second time; ZK_E_USAGE if the answer differs. */
+apr_status_t zk_prompt_repeat(const char *password, apr_pool_t *pool, zk_note_t *note);
 
 #endif

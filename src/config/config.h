@@ -335,4 +335,9 @@ typedef struct zk_config_facts {
 /* Append the reply of four-letter word `conf` to OUT: upstream's standalone or ensemble form. */
 void zk_config_print(const zk_config_t *config, const zk_config_facts_t *facts, zk_buffer_t *out);
 
+/* The format of the warning about a world-readable file with a password hash; its argument is the path. */
+#define ZK_CONFIG_PUBLIC_HASH \
+    "'%s' has a password hash, and every user of this machine can read it: make the server's account its owner, " \
+    "then run chmod o-r on it"
+
 #endif

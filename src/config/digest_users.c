@@ -12,7 +12,6 @@
 #include "base/utf8.h"
 
 #define KEY "enforce.auth.digestUsers"
-#define BASE64 "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/="
 
 static const char *digest_of(const zk_config_t *config, const char *user, const char *password)
 {
@@ -45,13 +44,6 @@ static const char *trim_line(const char *text, size_t length, apr_pool_t *pool)
     return zk_value_trim(text, pool);
 }
 
-static bool is_digest(const char *id, size_t hash_length)
-{
-    const char *colon = strchr(id, ':');
-
-    return colon != NULL && strlen(colon + 1) == hash_length && strspn(colon + 1, BASE64) == hash_length;
-}
-
 /* The length of what LINE has before its user: a list marker, a scheme, a quote, or another format's comment sign. */
 static int prefix_length(const char *line)
 {
@@ -71,8 +63,8 @@ static apr_status_t parse_lines(zk_config_t *config, const char *text, const con
         size_t length = strcspn(text, "\r\n");
         const char *line = trim_line(text, length, config->pool);
         const char *colon = strchr(line, ':');
-        int32_t pasted = is_digest(line, hash_length) ? zk_pasted_in_name(line, strcspn(line, ":"))
-                                                      : zk_pasted_in_word(line, strlen(line));
+        int32_t pasted = zk_digest_users_is_id(line, hash_length) ? zk_pasted_in_name(line, strcspn(line, ":"))
+                                                                  : zk_pasted_in_word(line, strlen(line));
 
         text += length + (text[length] == '\r');
         text += *text == '\n';
@@ -90,7 +82,7 @@ static apr_status_t parse_lines(zk_config_t *config, const char *text, const con
         if (colon != NULL && colon > line && (apr_isspace(colon[-1]) || apr_isspace(colon[1])))
             return zk_config_refuse(place, note, "line %d of '%s' has a space next to the colon: write USER:HASH",
                                     number, config->digest_users_source);
-        if (!is_digest(line, hash_length))
+        if (!zk_digest_users_is_id(line, hash_length))
             return zk_config_refuse(place, note,
                                     "line %d of '%s' is not USER:HASH, where HASH is the %s of USER:PASSWORD in base64",
                                     number, config->digest_users_source, config->digest_auth_algorithm);
@@ -134,7 +126,7 @@ apr_status_t zk_config_open_digest_users(zk_config_t *config, const char *name, 
     apr_status_t rv;
 
     if (config->super_digest != NULL && *config->super_digest != '\0' &&
-        !is_digest(config->super_digest, strlen(digest_of(config, "", "")) - 1))
+        !zk_digest_users_is_id(config->super_digest, strlen(digest_of(config, "", "")) - 1))
         zk_config_say(config, ZK_LOG_WARN, "DigestAuthenticationProvider.superDigest matches no password: write "
                       "USER:HASH, where HASH is the %s of USER:PASSWORD in base64", config->digest_auth_algorithm);
     if (config->digest_users_source == NULL)

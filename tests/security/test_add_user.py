@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -53,7 +54,7 @@ def test_the_line_can_be_printed_for_another_algorithm(add):
 def test_wrong_input_changes_nothing(build, users, add):
     before = digest('bob:x').encode('utf-16')
     users.write_bytes(before)
-    for name in ('', 'a:b', 'a b', 'a\nb', '#a', 'bob\xa0'):
+    for name in ('', 'a:b', 'a b', 'a\nb', '#a', 'bob\xa0', 'a\x9bb'):
         add(name, 'x', code=2)
     add('eve', 'x', '--algorithm', 'none', code=2)
     assert 'no password' in add('eve', '', code=1).stderr
@@ -70,3 +71,29 @@ def test_a_typed_password_must_be_repeated(build, users, repeated, code):
         terminal.type(answer + '\n')
     assert terminal.wait_for_exit() == code and b'secret' not in terminal.output
     assert users.read_text() == digest('bob:secret') + '\n' if code == 0 else not users.exists()
+
+
+def test_a_link_is_followed(users, add):
+    link = users.with_name('link')
+    link.symlink_to(users)
+    add('bob', 'x', to=link, code=1)
+    users.touch(0o600)
+    add('bob', 'x', to=link)
+    assert link.is_symlink() and users.read_text() == digest('bob:x') + '\n'
+
+
+def test_concurrent_commands_lose_no_line(build, users):
+    password, names = users.with_name('password'), [f'user{n}' for n in range(20)]
+    password.write_text('x')
+    with ThreadPoolExecutor(40) as pool:
+        list(pool.map(lambda name: run(build.tool, 'add-user', users, name, '--password-file', password), names * 2))
+    assert sorted(users.read_text().splitlines()) == sorted(digest(name + ':x') for name in names)
+
+
+def test_a_file_that_is_no_users_file_is_left_alone(users, add):
+    for line in ('clientPort=2181', 'bob:hunter2', 'bob:' + 'A' * 43 + '='):
+        users.write_text('# comment\n' + line)
+        error = add('eve', 'x', code=1).stderr
+        assert 'not a users file' in error and 'line 2' in error and line not in error
+        assert users.read_text() == '# comment\n' + line
+    assert 'not a regular file' in add('eve', 'x', to=users.parent, code=1).stderr
