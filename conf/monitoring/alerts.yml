@@ -85,6 +85,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The certificate of {{ $labels.key }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+      - alert: WrongPasswords
+        expr: increase(paddock_wrong_passwords_total[10m]) > 10
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} receives wrong passwords: its log has the addresses and users"
       - alert: DataDiffers
         expr: digest_mismatches_count > 0
         labels: {severity: critical}

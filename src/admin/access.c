@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "base/log.h"
+#include "base/plat.h"
 #include "wire/opcode.h"
 
 #define SASL_PREFIX "sasl "
@@ -190,6 +192,17 @@ int zk_access_check(const zk_access_rules_t *rules, const zk_http_exchange_t *ex
     return 401;
 }
 
+static void log_wrong_password(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange, const char *scheme,
+                               const char *credential)
+{
+    zk_str_t user = zk_auth_claimed_user(zk_str(credential));
+    char tail[ZK_LOG_LIMIT_TAIL_BYTES];
+
+    if (zk_log_limit_allows(&rules->failures->log_limit, plat_monotonic_ms(), ZK_LOG_LIMIT_INTERVAL_MS, tail))
+        zk_warn("Wrong password from /%s for %s user '%.*s' on the admin port%s", zk_http_client(exchange), scheme,
+                (int)user.length, user.data, tail);
+}
+
 int zk_access_admit(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange,
                     const char **error)
 {
@@ -204,9 +217,14 @@ int zk_access_admit(const zk_access_rules_t *rules, const zk_http_exchange_t *ex
         status = zk_access_check(rules, exchange, "sasl", error);
         if (status != 0 || is_sasl_user(rules, sasl_credential(header)))
             return status;
+        log_wrong_password(rules, exchange, "sasl", sasl_credential(header));
         *error = "the login by SASL was refused: it needs 'sasl USER:PASSWORD' of a user in the "
                  "JAAS file";
         return 401;
+    }
+    if (strncmp(header, "digest ", 7) == 0 && zk_auth_is_wrong_password(&rules->auth, zk_str(header + 7))) {
+        atomic_fetch_add(&rules->failures->digest_count, 1);
+        log_wrong_password(rules, exchange, "digest", header + 7);
     }
     identities = strncmp(header, "digest ", 7) == 0 ? authenticate(&rules->auth, &claim) : NULL;
     is_proved = identities != NULL;

@@ -17,6 +17,7 @@
 #include <stdatomic.h>
 
 #include "auth/admission.h"
+#include "base/log_limit.h"
 #include "http/http.h"
 #include "replica/replica.h"
 #include "sasl/acceptor.h"
@@ -24,12 +25,19 @@
 
 /* ---- what the client ports ask; any thread ---- */
 
+/* Wrong passwords in the header `Authorization`. */
+typedef struct zk_access_failures {
+    _Atomic int64_t digest_count; /* the acceptor counts those of SASL */
+    zk_log_limit_t log_limit;
+} zk_access_failures_t;
+
 typedef struct zk_access_rules {
     zk_auth_config_t auth;
     atomic_int certified;               /* a zk_certified_t; a reconfig can change it */
     const zk_sasl_acceptor_t *acceptor; /* NULL: clients do not log in by SASL with passwords */
     const char *mechanism;              /* of that */
     const char *allowed_words;          /* of dump, wchc and wchp, those in 4lw.commands.whitelist */
+    zk_access_failures_t *failures;
 } zk_access_rules_t;
 
 /* Do the client ports require a certificate from the sender of EXCHANGE? */
@@ -43,7 +51,7 @@ const char *zk_access_subject(const zk_access_rules_t *rules, const zk_http_exch
 int zk_access_check(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange,
                     const char *scheme, const char **error);
 
-/* The same with the login in its header `Authorization`.  A password of SASL is checked here. */
+/* The same with the login in its header `Authorization`.  A wrong password is counted and logged here. */
 int zk_access_admit(const zk_access_rules_t *rules, const zk_http_exchange_t *exchange,
                     const char **error);
 

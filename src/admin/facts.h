@@ -59,6 +59,7 @@ typedef struct zk_admin_facts {
     int64_t slow_syncs_count; /* syncs of the log that took longer than fsync.warningthresholdms */
     int64_t last_sync_ms;     /* how long the last one took; -1: there was none */
     int64_t audit_lost_events;
+    int64_t wrong_passwords; /* of SASL and HTTP; the replica counts those of auth packets */
     int64_t last_snapshot_zxid,
         last_snapshot_wall_ms; /* of the newest one on disk; -1: there is none */
 

@@ -19,6 +19,7 @@
 #define ACL_ENTRIES_MAX 100000
 /* Only the first identities of a connection get aliases, which count towards its limits. */
 #define ALIASED_IDENTITIES_MAX 8
+#define LOGGED_USER_BYTES_MAX 128
 
 typedef struct scheme {
     const char *name;
@@ -78,6 +79,34 @@ static zk_auth_outcome_t authenticate_digest(const zk_auth_config_t *config,
     }
     zk_arena_destroy(arena);
     return ok ? ZK_AUTH_OK : ZK_AUTH_FAILED;
+}
+
+bool zk_auth_is_wrong_password(const zk_auth_config_t *config, zk_str_t credential)
+{
+    const zk_id_t super = {zk_str("digest"), zk_str(config->super_digest)};
+    zk_id_t claimed = {super.scheme, credential};
+    zk_arena_t *arena;
+    bool is_wrong;
+
+    if (!config->digest_enabled || zk_str_size(credential) == 0 ||
+        (config->digest_users == NULL &&
+         (zk_str_size(super.id) == 0 || !zk_str_equal(zk_auth_user_name(&claimed), zk_auth_user_name(&super)))))
+        return false;
+    arena = zk_arena_create();
+    claimed.id = zk_auth_digest_id(config, credential, arena);
+    is_wrong = !zk_str_is_null(claimed.id) && !zk_str_equal(claimed.id, super.id) &&
+               (config->digest_users == NULL || !zk_digest_users_contain(config->digest_users, claimed.id));
+    zk_arena_destroy(arena);
+    return is_wrong;
+}
+
+zk_str_t zk_auth_claimed_user(zk_str_t credential)
+{
+    const char *colon = credential.length > 0 ? memchr(credential.data, ':', zk_str_size(credential)) : NULL;
+    size_t size = colon != NULL ? (size_t)(colon - credential.data) : 0;
+
+    return size > 0 ? zk_str_n(credential.data, size < LOGGED_USER_BYTES_MAX ? size : LOGGED_USER_BYTES_MAX)
+                    : zk_str("");
 }
 
 /* The address is in the set since the connection was accepted. */

@@ -68,6 +68,13 @@ typedef enum zk_auth_outcome {
 zk_auth_outcome_t zk_auth_authenticate(const zk_auth_config_t *config, zk_identities_t **identities,
                                        zk_str_t scheme, zk_str_t auth);
 
+/* True if the `digest` CREDENTIAL is known to be wrong: the list of users lacks it or, without a list, it has the
+ * superuser's name and another password.  The latter still authenticates as an ordinary user, as in ZooKeeper. */
+bool zk_auth_is_wrong_password(const zk_auth_config_t *config, zk_str_t credential);
+
+/* The user of CREDENTIAL, shortened for the log.  Empty without a colon, because the text may then be a password. */
+zk_str_t zk_auth_claimed_user(zk_str_t credential);
+
 /* The connection has proved that it is ID of SCHEME, by its certificate or a login: add that to *IDENTITIES, and
  * `super` if the configuration makes ID a super user.  False, with nothing added: this server does not have
  * SCHEME, or ID is too long. */

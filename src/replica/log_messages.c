@@ -11,15 +11,15 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/log_limit.h"
 #include "replica/replica_internal.h"
 #include "tree/legacy_digest.h"
 
 enum {
     CLIENT_BYTES = 96,
-    LEFT_OUT_BYTES = 64,
+    LEFT_OUT_BYTES = ZK_LOG_LIMIT_TAIL_BYTES,
     SCHEME_BYTES = 64,
     PATH_BYTES = 1024,
-    INTERVAL_MS = 1000,
     SEQUENCE_INTERVAL_MS = 3600 * 1000
 };
 
@@ -35,6 +35,7 @@ typedef enum line_kind {
     LINE_AUTH_PACKET,
     LINE_AUTH_OK,
     LINE_AUTH_FAILED,
+    LINE_WRONG_DIGEST,
     LINE_PROVED,
     LINE_LOGIN_FAILED,
     LINE_NOT_AUTHENTICATED,
@@ -49,10 +50,7 @@ typedef enum line_kind {
 } line_kind_t;
 
 struct zk_log_messages {
-    struct {
-        int64_t next_mono_ms; /* none is written before */
-        int64_t left_out;     /* since the last one */
-    } kinds[LINE_KINDS];
+    zk_log_limit_t kinds[LINE_KINDS];
 };
 
 zk_log_messages_t *zk_log_messages_create(void)
@@ -69,19 +67,8 @@ void zk_log_messages_destroy(zk_log_messages_t *messages)
  * omitted since the last one. */
 static bool may_log(zk_replica_t *replica, line_kind_t kind, char tail[LEFT_OUT_BYTES])
 {
-    int64_t *next_mono_ms = &replica->log_messages->kinds[kind].next_mono_ms;
-    int64_t *left_out = &replica->log_messages->kinds[kind].left_out;
-
-    if (replica->mono_ms < *next_mono_ms) {
-        (*left_out)++;
-        return false;
-    }
-    tail[0] = '\0';
-    if (*left_out > 0)
-        snprintf(tail, LEFT_OUT_BYTES, " (%" PRId64 " such lines left out)", *left_out);
-    *next_mono_ms = replica->mono_ms + (kind == LINE_SEQUENCE ? SEQUENCE_INTERVAL_MS : INTERVAL_MS);
-    *left_out = 0;
-    return true;
+    return zk_log_limit_allows(&replica->log_messages->kinds[kind], replica->mono_ms,
+                               kind == LINE_SEQUENCE ? SEQUENCE_INTERVAL_MS : ZK_LOG_LIMIT_INTERVAL_MS, tail);
 }
 
 static const char *name_client(char text[CLIENT_BYTES], const zk_replica_client_t *client)
@@ -247,6 +234,17 @@ void zk_log_message_auth_failed(zk_replica_t *replica, zk_str_t scheme)
     zk_warn("No authentication provider for scheme: %.*s has %.*s%s", shown(name, SCHEME_BYTES),
             name.data, (int)zk_buffer_size(&replica->text),
             (const char *)zk_buffer_bytes(&replica->text), tail);
+}
+
+void zk_log_message_wrong_digest(zk_replica_t *replica, const zk_replica_client_t *client, zk_str_t credential)
+{
+    zk_str_t user = zk_auth_claimed_user(credential);
+    char name[CLIENT_BYTES];
+    char tail[LEFT_OUT_BYTES];
+
+    if (may_log(replica, LINE_WRONG_DIGEST, tail))
+        zk_warn("Wrong password from %s for digest user '%.*s'%s", name_client(name, client), (int)user.length,
+                user.data, tail);
 }
 
 void zk_log_message_proved(zk_replica_t *replica, const zk_replica_client_t *client,

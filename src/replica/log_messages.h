@@ -40,6 +40,8 @@ void zk_log_message_auth_ok(zk_replica_t *replica, const zk_replica_client_t *cl
                             zk_str_t scheme);
 /* SCHEME may be null. */
 void zk_log_message_auth_failed(zk_replica_t *replica, zk_str_t scheme);
+/* CLIENT has sent CREDENTIAL, whose password is wrong.  Only its user is logged. */
+void zk_log_message_wrong_digest(zk_replica_t *replica, const zk_replica_client_t *client, zk_str_t credential);
 /* CLIENT has proved that it is ID of SCHEME. */
 void zk_log_message_proved(zk_replica_t *replica, const zk_replica_client_t *client,
                            zk_str_t scheme, zk_str_t id);

@@ -28,6 +28,10 @@ static void receive_auth(zk_replica_t *replica, zk_replica_client_t *client, int
         return;
     }
     zk_log_message_auth_packet(replica, client);
+    if (zk_str_equal_c(packet.scheme, "digest") && zk_auth_is_wrong_password(&replica->options.auth, packet.auth)) {
+        replica->stats.wrong_passwords++;
+        zk_log_message_wrong_digest(replica, client, packet.auth);
+    }
     switch (zk_auth_authenticate(&replica->options.auth, &client->identities, packet.scheme,
                                  packet.auth)) {
     case ZK_AUTH_OK:
@@ -68,7 +72,8 @@ static void receive_request(zk_replica_t *replica, zk_replica_client_t *client, 
         return;
     }
     if (client->origin != ZK_ORIGIN_PERMIT && !zk_auth_enforced_ok(&replica->options.auth, client->identities)) {
-        zk_log_message_not_authenticated(replica, client);
+        if (!client->is_operator) /* a command finds out in this way whether it has to authenticate */
+            zk_log_message_not_authenticated(replica, client);
         zk_reply_order_answer(replica, client, xid, type, 0,
                               ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH, true);
         return;

@@ -378,7 +378,7 @@ typedef struct zk_replica_stats {
     int64_t commits, proposals, sessions_expired, connections_revalidated, connection_requests,
         connections_rejected, digest_mismatches, stale_requests, stale_dropped, stale_replies,
         throttle_waits, throttled_ops, large_rejected,
-        quota_exceeded, tree_full_refusals, response_bytes, watch_bytes, bytes_received;
+        quota_exceeded, tree_full_refusals, response_bytes, watch_bytes, bytes_received, wrong_passwords;
     int64_t memory_disconnects; /* by client_memory.c */
     int64_t lists_found_kept, lists_encoded;
     int64_t executed[ZK_EXECUTED_LAST - ZK_EXECUTED_FIRST + 1]; /* requests that were not refused, by opcode */

@@ -207,6 +207,22 @@ void zk_sasl_accept_prove(zk_sasl_accept_t *login, zk_str_t name, zk_str_t wante
     login->is_over = true;
 }
 
+apr_status_t zk_sasl_accept_deny(const zk_sasl_accept_t *login, zk_str_t user, zk_note_t *note)
+{
+    enum { USER_BYTES_MAX = 128 };
+    bool is_known = zk_secret_is_set(zk_sasl_acceptor_password(login->acceptor, user));
+    int shown = user.length < USER_BYTES_MAX ? (int)zk_str_size(user) : USER_BYTES_MAX;
+
+    atomic_fetch_add(&login->first->renewal->wrong_passwords, 1);
+    return zk_note(note, ZK_E_MALFORMED, "%s: %s user '%.*s'", login->acceptor->mechanism->name,
+                   is_known ? "wrong password for" : "unknown", shown, shown > 0 ? user.data : "");
+}
+
+int64_t zk_sasl_acceptor_wrong_passwords(const zk_sasl_acceptor_t *acceptor)
+{
+    return acceptor != NULL ? atomic_load(&acceptor->renewal->wrong_passwords) : 0;
+}
+
 const char *zk_sasl_accept_name(const zk_sasl_accept_t *login)
 {
     return login->name;

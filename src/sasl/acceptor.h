@@ -60,6 +60,9 @@ void zk_sasl_acceptor_renew(zk_sasl_acceptor_t *acceptor, zk_sasl_acceptor_t *re
 /* How often ACCEPTOR has been renewed. */
 int64_t zk_sasl_acceptor_renewals(const zk_sasl_acceptor_t *acceptor);
 
+/* The number of wrong passwords and unknown users that ACCEPTOR has rejected; 0 for NULL. */
+int64_t zk_sasl_acceptor_wrong_passwords(const zk_sasl_acceptor_t *acceptor);
+
 /* May a step take long, by much computing or by reading files?  Then it belongs on a thread of its own. */
 bool zk_sasl_acceptor_is_slow(const zk_sasl_acceptor_t *acceptor);
 

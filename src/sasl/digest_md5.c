@@ -101,8 +101,7 @@ static apr_status_t check_answer(zk_sasl_accept_t *login, zk_digest_t *answer, c
     zk_digest_respond(expected, answer,
                       zk_secret_is_set(password) ? zk_secret_reveal(password) : "", "AUTHENTICATE");
     if (!is_response(answer->fields[ZK_DIGEST_RESPONSE], expected) || !zk_secret_is_set(password))
-        return zk_note(note, ZK_E_MALFORMED, "DIGEST-MD5: %s",
-                       zk_secret_is_set(password) ? "wrong password" : "unknown user");
+        return zk_sasl_accept_deny(login, answer->fields[ZK_DIGEST_USERNAME], note);
     zk_digest_respond(expected, answer, zk_secret_reveal(password), "");
     zk_buffer_printf(&login->token, "rspauth=%s", expected);
     zk_sasl_accept_prove(login, answer->fields[ZK_DIGEST_USERNAME],

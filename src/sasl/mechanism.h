@@ -6,6 +6,7 @@
 #ifndef ZK_SASL_MECHANISM_H
 #define ZK_SASL_MECHANISM_H
 
+#include <stdatomic.h>
 #include <apr_thread_mutex.h>
 
 #include "base/buffer.h"
@@ -36,6 +37,7 @@ typedef struct zk_sasl_renewal {
     apr_thread_mutex_t *lock;
     zk_sasl_acceptor_t *newest; /* NULL: the acceptor itself */
     int64_t count;              /* of renewals */
+    _Atomic int64_t wrong_passwords; /* across all renewals */
 } zk_sasl_renewal_t;
 
 struct zk_sasl_acceptor {
@@ -60,6 +62,9 @@ struct zk_sasl_accept {
 
 /* The other side of LOGIN has proved that it is NAME, and asked to be WANTED ("": nobody else). */
 void zk_sasl_accept_prove(zk_sasl_accept_t *login, zk_str_t name, zk_str_t wanted);
+
+/* The other side of LOGIN does not have the password of USER.  Counts that, fills NOTE, and returns the failure. */
+apr_status_t zk_sasl_accept_deny(const zk_sasl_accept_t *login, zk_str_t user, zk_note_t *note);
 
 /* The password of user NAME; not set: there is no such user. */
 zk_secret_t zk_sasl_acceptor_password(const zk_sasl_acceptor_t *acceptor, zk_str_t name);

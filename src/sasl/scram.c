@@ -114,7 +114,7 @@ static apr_status_t take_last(zk_sasl_accept_t *accept, zk_str_t rest, zk_note_t
     if (rv != APR_SUCCESS)
         return rv;
     if (!zk_scram_is_proof(proof, proofs.client) || !zk_secret_is_set(password))
-        return refuse(note, zk_secret_is_set(password) ? "wrong password" : "unknown user");
+        return zk_sasl_accept_deny(accept, user, note);
     zk_buffer_printf(&accept->token, "v=");
     zk_base64_encode(&accept->token, proofs.server, sizeof(proofs.server));
     zk_sasl_accept_prove(accept, user, zk_scram_text(&login->wanted));

@@ -263,6 +263,11 @@ void zk_source_set_reloads(zk_source_t *source, bool has_failed, zk_certificates
     source->certificates = certificates;
 }
 
+void zk_source_set_wrong_passwords(zk_source_t *source, int64_t count)
+{
+    source->admin.wrong_passwords = count;
+}
+
 void zk_source_set_audit_lost(zk_source_t *source, int64_t events)
 {
     source->admin.audit_lost_events = events;

@@ -36,6 +36,8 @@ struct zk_certificates;
 void zk_source_set_reloads(zk_source_t *source, bool has_failed, struct zk_certificates *certificates);
 /* The EVENTS that the audit log has lost so far. */
 void zk_source_set_audit_lost(zk_source_t *source, int64_t events);
+/* The COUNT of wrong passwords that were checked outside the replica. */
+void zk_source_set_wrong_passwords(zk_source_t *source, int64_t count);
 
 void zk_source_set_clocks(zk_source_t *source, int64_t wall_ms, int64_t mono_ms);
 /* The ports that clients connect to without TLS and with it; 0: none. */

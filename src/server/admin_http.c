@@ -39,6 +39,7 @@ static void find_rules(zk_access_rules_t *rules, const zk_server_t *server)
     static const char *const words[] = {"dump", "wchc", "wchp"};
     const zk_config_t *config = server->config;
 
+    rules->failures = apr_pcalloc(server->pool, sizeof(*rules->failures));
     rules->auth = *zk_replica_auth(server->replica);
     atomic_store(&rules->certified, (int)zk_server_certified(server));
     if (config->sasl_acceptor != NULL &&
@@ -56,6 +57,11 @@ void zk_admin_http_follow_ports(zk_admin_http_t *admin)
 {
     if (admin != NULL)
         atomic_store(&admin->rules.certified, (int)zk_server_certified(admin->server));
+}
+
+int64_t zk_admin_http_wrong_passwords(const zk_admin_http_t *admin)
+{
+    return admin != NULL && admin->rules.failures != NULL ? atomic_load(&admin->rules.failures->digest_count) : 0;
 }
 
 const zk_access_rules_t *zk_admin_http_rules(const zk_admin_http_t *admin)

@@ -17,6 +17,9 @@ const zk_access_rules_t *zk_admin_http_rules(const zk_admin_http_t *admin);
 
 /* The functions below accept NULL. */
 
+/* The number of wrong `digest` passwords in HTTP headers so far. */
+int64_t zk_admin_http_wrong_passwords(const zk_admin_http_t *admin);
+
 /* The client ports have changed. */
 void zk_admin_http_follow_ports(zk_admin_http_t *admin);
 

@@ -249,6 +249,10 @@ static void one_pass(zk_server_t *server)
     zk_audit_log_flush(server->audit);
     zk_writers_thread_flush(server->writers);
     zk_source_set_audit_lost(server->source, zk_audit_log_lost(server->audit));
+    zk_source_set_wrong_passwords(server->source,
+                                  zk_admin_http_wrong_passwords(server->admin) +
+                                      zk_sasl_acceptor_wrong_passwords(server->config->sasl_acceptor) +
+                                      zk_sasl_acceptor_wrong_passwords(server->config->quorum_acceptor));
     zk_net_flush(server->net);
     if (server->peers != NULL)
         zk_peers_flush(server->peers);
