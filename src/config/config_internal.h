@@ -222,6 +222,9 @@ apr_status_t zk_config_open_sasl(zk_config_t *config, const char *name, zk_note_
 apr_status_t zk_config_open_users(zk_config_t *config, const char *name, zk_note_t *note);
 /* Warn if FILE, which contains secrets, is world-readable. */
 void zk_config_warn_of_readers(zk_config_t *config, const char *file);
+
+/* True if zoo.cfg itself contains the superuser's password hash. */
+bool zk_config_file_has_hash(const zk_config_t *config);
 /* Read the JAAS file of CONFIG, which has one, and take its stamp. */
 apr_status_t zk_config_read_jaas(zk_config_t *config, zk_note_t *note);
 

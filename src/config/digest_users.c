@@ -9,6 +9,7 @@
 #include "auth/scheme.h"
 #include "base/decode.h"
 #include "base/pasted.h"
+#include "base/plat_public.h"
 #include "base/utf8.h"
 
 #define KEY "enforce.auth.digestUsers"
@@ -120,6 +121,17 @@ bool zk_config_takes_jaas_users(const zk_config_t *config)
     return config->digest_users_source != NULL && zk_value_same_word(config->digest_users_source, "jaas");
 }
 
+bool zk_config_file_has_hash(const zk_config_t *config)
+{
+    for (int i = 0; config->file != NULL && i < config->entries->nelts; i++) {
+        const zk_property_t *entry = &APR_ARRAY_IDX(config->entries, i, zk_property_t);
+
+        if (strstr(entry->key, "DigestAuthenticationProvider.superDigest") != NULL && *entry->value != '\0')
+            return true;
+    }
+    return false;
+}
+
 apr_status_t zk_config_open_digest_users(zk_config_t *config, const char *name, zk_note_t *note)
 {
     const config_place_t place = zk_config_place(config, name, KEY);
@@ -129,6 +141,8 @@ apr_status_t zk_config_open_digest_users(zk_config_t *config, const char *name, 
         !zk_digest_users_is_id(config->super_digest, strlen(digest_of(config, "", "")) - 1))
         zk_config_say(config, ZK_LOG_WARN, "DigestAuthenticationProvider.superDigest matches no password: write "
                       "USER:HASH, where HASH is the %s of USER:PASSWORD in base64", config->digest_auth_algorithm);
+    if (zk_config_file_has_hash(config) && plat_file_is_public(config->file, config->pool))
+        zk_config_say(config, ZK_LOG_WARN, ZK_CONFIG_PUBLIC_HASH, config->file);
     if (config->digest_users_source == NULL)
         return APR_SUCCESS;
     if (*config->digest_users_source == '\0')

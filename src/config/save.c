@@ -24,7 +24,9 @@
 #include "base/file_in_use.h"
 #include "base/host.h"
 #include "base/plat.h"
+#include "base/plat_public.h"
 #include "config/entries.h"
+#include "config/ports_file.h"
 
 apr_status_t zk_config_replace_file(const char *path, const char *text, size_t size,
                                     apr_pool_t *pool, zk_note_t *note)
@@ -213,6 +215,8 @@ static apr_status_t name_dynamic(const zk_config_t *config, const char *path, co
     if (lists_servers)
         rv = write_file(config, apr_pstrcat(pool, config->file, ".bak", NULL), whole, whole_size,
                         pool, note);
+    if (lists_servers && zk_config_file_has_hash(config))
+        plat_file_deny_others(apr_pstrcat(pool, config->file, ".bak", NULL));
     if (rv == APR_SUCCESS)
         rv = write_file(config, config->file, (const char *)zk_buffer_bytes(&out),
                         zk_buffer_size(&out), pool, note);
@@ -241,7 +245,11 @@ apr_status_t zk_config_save_servers(const zk_config_t *config, const zk_server_l
     path = name_beside(
         config, apr_psprintf(pool, "%" APR_UINT64_T_HEX_FMT, (apr_uint64_t)servers->version), pool);
     rv = write_list(config, path, text, pool, note);
-    return rv == APR_SUCCESS ? name_dynamic(config, path, before, servers, pool, note) : rv;
+    if (rv == APR_SUCCESS)
+        rv = name_dynamic(config, path, before, servers, pool, note);
+    if (rv == APR_SUCCESS)
+        zk_ports_file_update(config->file, pool);
+    return rv;
 }
 
 apr_status_t zk_config_save_next(const zk_config_t *config, const zk_server_list_t *next,

@@ -1,6 +1,7 @@
 /* credential.c -- reads the credential with which a command changes an ensemble. */
 #include "zkserver/credential.h"
 
+#include <string.h>
 #include <apr_strings.h>
 
 #include "auth/scheme.h"
@@ -24,11 +25,30 @@ apr_status_t zk_credential_find(const char **credential, const char *file, apr_p
     return APR_SUCCESS;
 }
 
+/* The credential for the typed PASSWORD, which may be NULL.  It is trimmed like the line of a file. */
+static const char *from_typed(const char *password, apr_pool_t *pool)
+{
+    if (password == NULL)
+        return NULL;
+    password = zk_value_trim(password, pool);
+    return strncmp(password, "super:", 6) == 0 ? password : apr_pstrcat(pool, "super:", password, NULL);
+}
+
 const char *zk_credential_ask(zk_verbs_t *verbs, const char *prompt)
 {
     const char *line = zk_prompt_secret(apr_psprintf(verbs->pool, "%s (not shown as you type): ", prompt), verbs->pool);
 
-    return line != NULL ? zk_auth_line_superuser(line, verbs->pool) : NULL;
+    if (line != NULL && strchr(line, ':') != NULL)
+        fputs("Authenticating as `super`. For another user, use --auth FILE.\n", verbs->err);
+    return from_typed(line, verbs->pool);
+}
+
+apr_status_t zk_credential_ask_new(const char **credential, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *line = zk_prompt_secret("New password for the ensemble's superuser (not shown as you type): ", pool);
+
+    *credential = from_typed(line, pool);
+    return line != NULL ? zk_prompt_repeat(line, pool, note) : APR_SUCCESS;
 }
 
 const char *zk_credential_digest(const char *credential, apr_pool_t *pool)

@@ -21,6 +21,9 @@ apr_status_t zk_credential_find(const char **credential, const char *file, apr_p
  * when nothing is typed. */
 const char *zk_credential_ask(zk_verbs_t *verbs, const char *prompt);
 
+/* The same for a new password, which must be typed twice. */
+apr_status_t zk_credential_ask_new(const char **credential, apr_pool_t *pool, zk_note_t *note);
+
 /* The value of DigestAuthenticationProvider.superDigest that makes CREDENTIAL the superuser's, in
  * POOL. */
 const char *zk_credential_digest(const char *credential, apr_pool_t *pool);

@@ -8,6 +8,7 @@
 #include "client/ask.h"
 #include "store/datadir.h"
 #include "zkserver/files.h"
+#include "zkserver/service.h"
 
 bool zk_join_test_files(const zk_join_t *join)
 {
@@ -132,11 +133,13 @@ static void tell_overridden(const zk_join_t *join)
 
 bool zk_join_write_files(zk_join_t *join, const char *list_lines, const char *digest)
 {
+    bool runs_as_caller = !join->plan->no_start && join->plan->service == NULL &&
+                          zk_service_of_instance(join->instance, join->pool) == NULL;
     zk_note_t note = {""};
 
     if (zk_joiner_save(&join->self, join->data_dir, join->pool, &note) != APR_SUCCESS ||
         zk_member_write_config(join->instance->config_file, config_lines(join, list_lines, digest),
-                               join->pool, &note) != APR_SUCCESS)
+                               join->data_dir, runs_as_caller, join->pool, &note) != APR_SUCCESS)
         return zk_join_refuse(join, "%s", note.text);
     zk_join_say(join, "wrote %s and %s/myid", join->instance->config_file, join->data_dir);
     tell_overridden(join);

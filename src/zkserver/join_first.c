@@ -6,6 +6,7 @@
 
 #include <apr_strings.h>
 
+#include "base/plat_public.h"
 #include "base/value.h"
 #include "zkserver/credential.h"
 #include "zkserver/service.h"
@@ -22,8 +23,8 @@ static bool find_super_digest(const zk_join_t *join, const char **digest)
     if (credential == NULL &&
         zk_credential_find(&credential, join->plan->connection.auth_file, join->pool, &note) != APR_SUCCESS)
         return zk_join_refuse(join, "%s", note.text);
-    if (credential == NULL)
-        credential = zk_credential_ask(join->verbs, "New password for the ensemble's superuser");
+    if (credential == NULL && zk_credential_ask_new(&credential, join->pool, &note) != APR_SUCCESS)
+        return zk_join_refuse(join, "%s", note.text);
     if (credential == NULL)
         return zk_join_refuse(
             join, "an ensemble needs a superuser, who may add servers: put `super:PASSWORD`, "
@@ -84,6 +85,8 @@ bool zk_join_first(zk_join_t *join)
     if (join->plan->no_start) {
         if (!zk_join_install_service(join))
             return false;
+        if (plat_file_is_public(join->instance->config_file, join->pool))
+            fprintf(join->verbs->err, "warning: " ZK_CONFIG_PUBLIC_HASH "\n", join->instance->config_file);
         zk_join_say(join, "start the server now; others join it with `zkserver join %s`",
                     zk_join_address(join));
         return true;

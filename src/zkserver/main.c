@@ -19,6 +19,7 @@
 #include "base/plat_replace.h"
 #include "base/plat_service.h"
 #include "config/config.h"
+#include "config/ports_file.h"
 #include "server/audit_log.h"
 #include "server/banner.h"
 #include "server/server.h"
@@ -226,6 +227,8 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
     if (zk_bound_port_write(config, zk_server_port(server), zk_server_secure_port(server), pool,
                             &note) != APR_SUCCESS)
         zk_warn("%s; `status` will not find this server's port", note.text);
+    if (config->file != NULL)
+        zk_ports_file_update(config->file, pool);
     zk_stopper_set_server(zk_stop_signal_stopper(), server);
     reloading.config_file = config->file;
     reloading.data_dir = config->data_dir_absolute;

@@ -7,10 +7,14 @@
 
 #include "base/buffer.h"
 #include "base/decode.h"
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/host.h"
+#include "base/plat_public.h"
+#include "base/plat_rights.h"
 #include "base/value.h"
 #include "config/entries.h"
+#include "config/ports_file.h"
 #include "store/datadir.h"
 #include "zkserver/files.h"
 
@@ -254,8 +258,41 @@ static void append_block(own_parts_t *parts, const apr_array_header_t *added, ap
         zk_buffer_append(out, zk_buffer_bytes(&parts->tail), zk_buffer_size(&parts->tail));
 }
 
-apr_status_t zk_member_write_config(const char *file, const char *lines, apr_pool_t *scratch,
-                                    zk_note_t *note)
+/* True if every account that can write DATA_DIR can read the file with INFO as its owner or group.  If root owns both,
+ * a service manager may still hand the directory to another account, unless the server RUNS_AS_CALLER. */
+static bool belongs_to_server(const apr_finfo_t *info, const char *data_dir, bool runs_as_caller, apr_pool_t *pool)
+{
+    apr_finfo_t data;
+
+    if (data_dir == NULL || apr_stat(&data, data_dir, APR_FINFO_OWNER | APR_FINFO_PROT, pool) != APR_SUCCESS)
+        return false;
+    return data.user == info->user && (data.user != 0 || runs_as_caller) && (data.protection & APR_FPROT_WWRITE) == 0 &&
+           ((data.protection & APR_FPROT_GWRITE) == 0 || data.group == info->group);
+}
+
+/* Deny other accounts access to FILE, whose content is TEXT, unless that could lock the server out.  On Windows, every
+ * write does that. */
+static apr_status_t make_private(const char *file, zk_str_t text, const char *data_dir, bool runs_as_caller,
+                                 apr_pool_t *pool, zk_note_t *note)
+{
+    const char *ports = zk_ports_file_path(file, pool);
+    apr_finfo_t info;
+    /* This gives a missing file, a link or another user's file its final owner. */
+    apr_status_t rv = zk_config_replace_file(file, text.data, zk_str_size(text), pool, note);
+
+    plat_file_deny_others(apr_pstrcat(pool, file, ".bak", NULL));
+    if (rv != APR_SUCCESS || apr_stat(&info, file, APR_FINFO_OWNER | APR_FINFO_PROT, pool) != APR_SUCCESS ||
+        (info.protection & APR_FPROT_WREAD) == 0)
+        return rv;
+    if (!zk_verb_is_there(ports, pool))
+        rv = zk_file_write_like(ports, zk_str(""), file, 0, pool, note);
+    if (rv == APR_SUCCESS && belongs_to_server(&info, data_dir, runs_as_caller, pool))
+        plat_file_deny_others(file);
+    return rv;
+}
+
+apr_status_t zk_member_write_config(const char *file, const char *lines, const char *data_dir, bool runs_as_caller,
+                                    apr_pool_t *scratch, zk_note_t *note)
 {
     const apr_array_header_t *added = parse(lines, strlen(lines), scratch);
     own_parts_t parts = {ZK_BUFFER_INIT, ZK_BUFFER_INIT, false};
@@ -266,6 +303,9 @@ apr_status_t zk_member_write_config(const char *file, const char *lines, apr_poo
             ? zk_config_read_entries(&entries, &text, file, scratch, note)
             : zk_verb_make_directory(zk_verb_directory_of(file, scratch), scratch, note);
 
+    if (rv == APR_SUCCESS && !plat_rights_are_ours() &&
+        find_entry(added, "DigestAuthenticationProvider.superDigest") != NULL)
+        rv = make_private(file, text, data_dir, runs_as_caller, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;
     (void)sort_file(&parts, text.data, zk_str_size(text), added, scratch);
@@ -273,6 +313,7 @@ apr_status_t zk_member_write_config(const char *file, const char *lines, apr_poo
     rv = zk_config_replace_file(file, (const char *)zk_buffer_bytes(&parts.head),
                                 zk_buffer_size(&parts.head), scratch, note);
     free_parts(&parts);
+    zk_ports_file_update(file, scratch);
     return rv;
 }
 

@@ -16,10 +16,12 @@
 #include <apr_strings.h>
 #include <apr_time.h>
 
+#include "base/file.h"
 #include "base/host.h"
 #include "base/plat.h"
 #include "base/value.h"
 #include "config/config.h"
+#include "config/ports_file.h"
 #include "server/status_file.h"
 #include "transport/resolver.h"
 #include "transport/wait.h"
@@ -50,6 +52,21 @@ typedef struct status_search {
 } status_search_t;
 
 /* ---- client port ---- */
+
+/* INSTANCE as its ports file describes it, if this account may not read its zoo.cfg; otherwise INSTANCE itself. */
+static const zk_instance_t *readable(const zk_instance_t *instance)
+{
+    const zk_instance_t *published;
+    char *text;
+    apr_status_t rv = instance->unreadable.text[0] != '\0'
+                          ? zk_file_read(&text, NULL, instance->config_file, 1, instance->pool, NULL)
+                          : APR_SUCCESS;
+
+    if (!APR_STATUS_IS_EACCES(rv))
+        return instance;
+    published = zk_instance_at(zk_ports_file_path(instance->config_file, instance->pool), instance->pool);
+    return published->data_dir != NULL ? published : instance;
+}
 
 static void say(FILE *tell, const char *line)
 {
@@ -280,7 +297,7 @@ const char *zk_verb_client_port(const zk_instance_t *instance)
     const status_search_t quiet = {NULL, NULL};
     port_t port;
 
-    return find_port(&quiet, &port, instance) && !port.secure ? port.number : NULL;
+    return find_port(&quiet, &port, readable(instance)) && !port.secure ? port.number : NULL;
 }
 
 apr_status_t zk_verb_find_own(const char **connect, const zk_layer_t **layer, const zk_instance_t *instance,
@@ -291,6 +308,7 @@ apr_status_t zk_verb_find_own(const char **connect, const zk_layer_t **layer, co
     port_t port;
     apr_status_t rv;
 
+    instance = readable(instance);
     if (instance->unreadable.text[0] != '\0')
         return zk_note(note, ZK_E_CONFIG, "%s", instance->unreadable.text);
     if (!find_port(&quiet, &port, instance) || strcmp(port.number, "0") == 0)
@@ -312,6 +330,7 @@ const char *zk_verb_ask_mode(bool *answers, const zk_instance_t *instance, apr_p
     port_t port;
 
     *answers = false;
+    instance = readable(instance);
     if (!find_port(&quiet, &port, instance))
         return NULL;
     if (open_layer(&port, instance, pool, &note) == APR_SUCCESS)
@@ -414,6 +433,7 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     const char *mode;
     port_t port;
 
+    instance = readable(instance);
     if (instance->unreadable.text[0] != '\0')
         fprintf(verbs->err, "%s\n", instance->unreadable.text);
     await_bound_port(instance, end_ms);
@@ -475,6 +495,7 @@ static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_ser
     port_t port;
     char *reply;
 
+    instance = readable(instance);
     if (instance->unreadable.text[0] != '\0')
         return finish_probe(verbs, what, false, NULL, instance->unreadable.text);
     if (!find_port(&quiet, &port, instance))

@@ -22,7 +22,7 @@ static void write_config(const char *lines)
     zk_note_t note = {""};
 
     CU_ASSERT_EQUAL_FATAL(
-        zk_member_write_config(zk_test_path("conf/zoo.cfg"), lines, zk_test_pool(), &note),
+        zk_member_write_config(zk_test_path("conf/zoo.cfg"), lines, NULL, false, zk_test_pool(), &note),
         APR_SUCCESS);
 }
 

@@ -1,0 +1,91 @@
+"""Tests how `join` asks for the superuser's password, and who can read its hash."""
+
+import os
+
+import pytest
+
+from harness.network import free_port
+from harness.screen import Terminal
+from harness.server import SUPER_DIGEST
+from harness.waiting import wait_for
+from scripts.test_joining import PASSWORD, Place
+from security.test_digest_users import digest
+
+SERVICE, OTHER = 4711, 4713
+WARNING = 'has a password hash, and every user of this machine can read it'
+
+
+def as_account(uid):
+    return 'setpriv', f'--reuid={uid}', f'--regid={uid}', '--clear-groups'
+
+
+def public_hashes(place):
+    return [path.name for path in place.dir.glob('zoo.cfg*') if path.stat().st_mode & 0o004 and SUPER_DIGEST in path.read_text('latin-1')]
+
+
+@pytest.fixture
+def one(home):
+    """A server whose zoo.cfg every account can read."""
+    place = Place(home, 'one')
+    place.write(f'dataDir={place.dir}/data\nclientPort={place.port}\n')
+    place.config.chmod(0o644)
+    (place.dir / 'data').mkdir(0o750)
+    home.base.chmod(0o755)
+    return place
+
+
+def join_at_terminal(place, target, *answers):
+    terminal = Terminal(place.home.program, 'join', target, '--address', '127.0.0.1', f'--port={place.port}',
+                        f'--quorum-port={place.quorum}', f'--election-port={place.election}', place.config,
+                        env=place.home.environment(ZKSERVER_AUTH=None))
+    for prompt, answer in zip(('as you type): ', 'Password again: '), answers):
+        terminal.wait_for_output(prompt)
+        terminal.type(answer + '\n')
+    return terminal.wait_for_exit()
+
+
+def test_a_new_password_is_typed_twice_and_may_contain_a_colon(home, one):
+    assert join_at_terminal(one, '--first', 'a:b', 'a:c') == 1 and b'superDigest' not in one.config.read_bytes()
+    assert join_at_terminal(one, '--first', 'a:b', 'a:b') == 0 and digest('super:a:b').encode() in one.config.read_bytes()
+    assert join_at_terminal(Place(home, 'two'), one.address, 'a:b') == 0
+
+
+def test_the_hash_and_its_copies_are_private(home, one):
+    two = Place(home, 'two')
+    assert WARNING not in one.join('--first').stderr + two.join(one.address).stderr
+    assert (one.dir / 'zoo.cfg.bak').exists() and public_hashes(one) == public_hashes(two) == []
+    port = free_port()
+    (home.base / 'auth').write_text(PASSWORD['ZKSERVER_AUTH'])
+    home.cli(one.address, '--auth', home.base / 'auth', 'reconfig', '-add', f'server.2=127.0.0.1:{two.quorum}:{two.election};{port}')
+    wait_for(lambda: f'clientPort={port}\n' in (two.dir / 'zoo.cfg.ports').read_text(), 'the new port')
+
+
+@pytest.mark.root
+def test_the_service_account_starts_and_others_get_the_status(home, one):
+    for path in one.dir, one.config, one.dir / 'data':
+        os.chown(path, SERVICE, SERVICE)
+    assert WARNING not in one.join('--first', '--no-start').stderr and public_hashes(one) == []
+    home.run(*as_account(SERVICE), home.program, 'start', one.config, ZOO_LOG_DIR=str(one.dir))
+    wait_for(one.mode, 'the election')
+    for verb in 'status', 'live', 'ready':
+        assert 'leader' in home.run(*as_account(OTHER), home.script('zkServer'), verb, one.config).stdout
+    home.run(*as_account(OTHER), home.program, 'stop', one.config, code=1)
+
+
+@pytest.mark.root
+@pytest.mark.parametrize('data_owner', [0, SERVICE])
+def test_a_file_that_another_account_may_need_keeps_its_mode_with_a_warning(home, one, data_owner):
+    os.chown(one.dir / 'data', data_owner, data_owner)
+    assert WARNING in one.join('--first', '--no-start').stderr
+    assert WARNING in home.without_script('--check', one.config).stderr
+    home.server('start', one.config)
+    wait_for(lambda: b'dynamicConfigFile' in one.config.read_bytes(), 'the saved server list')
+    assert public_hashes(one) == ['zoo.cfg']
+
+
+def test_add_user_warns_about_a_world_readable_file(home, one):
+    users, password = one.dir / 'users', one.dir / 'password'
+    password.write_text('x')
+    assert home.run(home.bin / 'zktool', 'add-user', users, 'a', '--password-file', password).stderr == ''
+    users.chmod(0o644)
+    assert WARNING in home.run(home.bin / 'zktool', 'add-user', users, 'b', '--password-file', password).stderr
