@@ -128,7 +128,8 @@ static void parse_headers(const char *text, apr_pool_t *pool)
     static const zk_sasl_acceptor_settings_t settings = {&users, ZK_SASL_SERVICE, ZK_SASL_DIGEST_HOST, NULL};
     static zk_http_t http;
     zk_http_exchange_t exchange = {.http = &http, .is_gone = true};
-    zk_access_rules_t rules = {.mechanism = "DIGEST-MD5"};
+    static zk_access_failures_t failures;
+    zk_access_rules_t rules = {.mechanism = "DIGEST-MD5", .failures = &failures};
     zk_console_t console = {.rules = &rules, .cookie = "key"};
     zk_sasl_acceptor_t *acceptor;
     const char *error;
