@@ -130,6 +130,7 @@ typedef struct zk_config {
     zk_str_t text;                  /* of zoo.cfg as read, secrets included; null without one */
     apr_array_header_t *properties; /* of zk_config_property_t, in order of first appearance */
     apr_array_header_t *entries;    /* of zk_property_t: zoo.cfg as read, each key once */
+    apr_array_header_t *unread;     /* of zk_config_unread_t, for zk_config_survey_scripts; otherwise NULL */
     const char *bad_options;        /* why a JVM would refuse those of the environment; NULL: no */
     apr_array_header_t *messages;   /* of zk_config_message_t */
     apr_pool_t *pool;

@@ -107,6 +107,8 @@ apr_status_t zk_config_read_my_id(zk_config_t *config, zk_note_t *note);
 /* ---- unapplied.c ---- */
 /* Refuse a protection that is asked for in a way that has no effect. */
 apr_status_t zk_config_check_applied(zk_config_t *config, const char *name, zk_note_t *note);
+/* The same only for scripts such as java.env.  If config->unread is set, their settings are added to it instead. */
+apr_status_t zk_config_check_scripts(zk_config_t *config, zk_note_t *note);
 
 /* ---- check.c ---- */
 /* Take the port for clients of ME, this server's line.  It and clientPort must agree; one of them is enough. */

@@ -103,6 +103,33 @@ apr_status_t zk_config_survey(zk_config_survey_t *survey, const char *path, apr_
     return rv;
 }
 
+apr_array_header_t *zk_config_survey_settings(const zk_config_t *config)
+{
+    static const size_t prefix = sizeof(ZK_CONFIG_PROPERTY_PREFIX) - 1;
+    apr_array_header_t *settings = apr_array_copy(config->pool, config->entries);
+
+    for (int i = 0; i < config->properties->nelts; i++) {
+        const zk_config_property_t *property = &APR_ARRAY_IDX(config->properties, i, zk_config_property_t);
+        const char *name = property->name;
+        const char *key = strncmp(name, ZK_CONFIG_PROPERTY_PREFIX, prefix) == 0 ? name + prefix : name;
+
+        if (zk_config_text(config, key) == property->value || strncmp(name, "javax.net.ssl.", 14) == 0 ||
+            strncmp(name, "jdk.tls.", 8) == 0 || strcmp(name, "java.security.properties") == 0)
+            APR_ARRAY_PUSH(settings, zk_property_t) = (zk_property_t){.key = key, .value = property->value};
+    }
+    return settings;
+}
+
+apr_array_header_t *zk_config_survey_scripts(const zk_config_t *config)
+{
+    zk_config_t copy = *config;
+    zk_note_t ignored;
+
+    copy.unread = apr_array_make(config->pool, 1, sizeof(zk_config_unread_t));
+    (void)zk_config_check_scripts(&copy, &ignored);
+    return copy.unread;
+}
+
 const char *zk_config_survey_mechanism(const zk_config_t *config, const char *section)
 {
     zk_config_t copy = *config;

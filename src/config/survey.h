@@ -29,4 +29,19 @@ apr_status_t zk_config_read_entries(apr_array_header_t **entries, zk_str_t *whol
  * section, or the file is unreadable. */
 const char *zk_config_survey_mechanism(const zk_config_t *config, const char *section);
 
+/* The settings (zk_property_t) of zoo.cfg, followed by those that only a -D option sets, which have line 0.  Keys are
+ * spelled as in zoo.cfg.  The JVM's own security properties are included. */
+apr_array_header_t *zk_config_survey_settings(const zk_config_t *config);
+
+typedef struct zk_config_unread {
+    const char *file;
+    const char *key; /* NULL: the file is unreadable */
+    const char *value;
+    bool is_security;
+} zk_config_unread_t;
+
+/* The settings (zk_config_unread_t) of java.env and similar scripts next to zoo.cfg that this process has not
+ * received.  The scripts are not run. */
+apr_array_header_t *zk_config_survey_scripts(const zk_config_t *config);
+
 #endif

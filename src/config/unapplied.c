@@ -20,6 +20,7 @@
 #include "base/host.h"
 #include "base/pasted.h"
 #include "config/java_options.h"
+#include "config/survey.h"
 
 #define USERS_KEY "enforce.auth.digestUsers"
 
@@ -258,6 +259,11 @@ static apr_status_t check_script_property(zk_config_t *config, const char *text,
     place.key = is_pasted ? name : word;
     value += strspn(value, "\\\"'");
     value = apr_pstrmemdup(config->pool, value, strcspn(value, " \t\r\"'"));
+    if (config->unread != NULL) {
+        APR_ARRAY_PUSH(config->unread, zk_config_unread_t) =
+            (zk_config_unread_t){place.file, apr_pstrdup(config->pool, name), value, key != NULL};
+        return APR_SUCCESS;
+    }
     if (may_refuse && key != NULL && (is_pasted || find_pasted(value) != ZK_PASTED_NONE || is_lost(config, key, value)))
         return refuse_script_line(&place, name, config->pool, note);
     zk_config_say(config, ZK_LOG_WARN, "-D%s in line %d of '%s' has no effect: %s", place.key, place.line, place.file,
@@ -297,6 +303,8 @@ static apr_status_t check_script(zk_config_t *config, const char *path, bool may
         return APR_SUCCESS;
     if (zk_config_read_whole(path, &text, &size, config->pool, &why) != APR_SUCCESS) {
         zk_config_say(config, ZK_LOG_WARN, "%s; what it sets has no effect", why.text);
+        if (config->unread != NULL)
+            APR_ARRAY_PUSH(config->unread, zk_config_unread_t) = (zk_config_unread_t){.file = path};
         return APR_SUCCESS;
     }
     text[size] = '\0';
@@ -329,7 +337,7 @@ static bool was_read(const char *path, const char *folder, apr_pool_t *pool)
 
 /* ZooKeeper's scripts do not read the files of another folder than their own either, so after ours there is only a
  * warning. */
-static apr_status_t check_scripts(zk_config_t *config, zk_note_t *note)
+apr_status_t zk_config_check_scripts(zk_config_t *config, zk_note_t *note)
 {
     static const char *const names[] = {"zookeeper-env.sh", "java.env", "environment"};
     const char *name = apr_filepath_name_get(config->file);
@@ -363,5 +371,5 @@ apr_status_t zk_config_check_applied(zk_config_t *config, const char *name, zk_n
     rv = check_names(config, name, note);
     if (rv == APR_SUCCESS)
         rv = check_switches(config, name, note);
-    return rv == APR_SUCCESS && config->file != NULL ? check_scripts(config, note) : rv;
+    return rv == APR_SUCCESS && config->file != NULL ? zk_config_check_scripts(config, note) : rv;
 }

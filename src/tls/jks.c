@@ -26,6 +26,7 @@ typedef struct jks_reader {
     unsigned char *password; /* in UTF-16; NULL: none, and as in Java the sum is not compared */
     int password_size;
     zk_tls_content_t *content;
+    zk_tls_layout_t *layout;
     bool wants_keys;
     int keys_seen;
     const char *wrong;     /* what does not decode; NULL: nothing */
@@ -108,7 +109,7 @@ static void skip_string(jks_reader_t *reader)
         (void)zk_read_raw(&reader->in, (size_t)length[0] << 8 | length[1]);
 }
 
-static void read_certificate(jks_reader_t *reader, bool is_wanted)
+static void read_certificate(jks_reader_t *reader, int role, bool is_wanted)
 {
     const unsigned char *at;
     X509 *certificate;
@@ -121,6 +122,7 @@ static void read_certificate(jks_reader_t *reader, bool is_wanted)
         return;
     at = (const unsigned char *)der.data;
     certificate = der.length > 0 ? d2i_X509(NULL, &at, der.length) : NULL;
+    zk_tls_layout_add_role(reader->layout, role);
     if (certificate != NULL)
         sk_X509_push(reader->content->certificates, certificate);
     else
@@ -137,7 +139,7 @@ static void read_key(jks_reader_t *reader)
     if (!reader->in.failed && reader->wants_keys)
         reader->wrong_key = decode_key(reader, der);
     for (int32_t i = 0; i < count && !reader->in.failed && reader->wrong == NULL; i++)
-        read_certificate(reader, i == 0 || wants_chain);
+        read_certificate(reader, i == 0 ? ZK_TLS_ROLE_OWN : ZK_TLS_ROLE_CHAIN, i == 0 || wants_chain);
 }
 
 static void read_entries(jks_reader_t *reader)
@@ -152,7 +154,7 @@ static void read_entries(jks_reader_t *reader)
         if (tag == TAG_KEY)
             read_key(reader);
         else if (tag == TAG_CERTIFICATE)
-            read_certificate(reader, true);
+            read_certificate(reader, ZK_TLS_ROLE_TRUSTED, true);
         else
             reader->in.failed = true;
     }
@@ -182,7 +184,7 @@ static const char *read_all(jks_reader_t *reader, const unsigned char *bytes, si
 apr_status_t zk_tls_jks_read(zk_tls_content_t *content, const zk_tls_source_t *source,
                              zk_note_t *note)
 {
-    jks_reader_t reader = {.content = content, .wants_keys = source->wants_keys};
+    jks_reader_t reader = {.content = content, .layout = source->layout, .wants_keys = source->wants_keys};
     const char *name = source->name;
     const char *path = source->store->path;
     const char *wrong;
@@ -197,6 +199,8 @@ apr_status_t zk_tls_jks_read(zk_tls_content_t *content, const zk_tls_source_t *s
     if (reader.password != NULL)
         reader.password_size -= 2; /* it ends with a NUL */
     wrong = read_all(&reader, source->bytes, source->size);
+    if (source->layout != NULL)
+        source->layout->format = "JKS";
     OPENSSL_clear_free(reader.password, (size_t)reader.password_size);
     if (wrong != NULL)
         return zk_note(

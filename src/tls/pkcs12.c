@@ -13,7 +13,45 @@ typedef struct pkcs12_reader {
     const char *password;
     bool wants_keys;
     bool has_locked_key; /* one that the password does not open */
+    zk_tls_layout_t *layout;
 } pkcs12_reader_t;
+
+/* The attribute with which keytool marks a trusted certificate. */
+#define JAVA_TRUSTED_USAGE "2.16.840.1.113894.746875.1.1"
+
+/* A second attempt with the legacy ciphers starts here again. */
+static void record_file(zk_tls_layout_t *layout, const PKCS12 *file)
+{
+    const X509_ALGOR *digest = NULL;
+
+    layout->format = "PKCS12";
+    apr_array_clear(layout->roles);
+    PKCS12_get0_mac(NULL, &digest, NULL, NULL, file);
+    if (digest != NULL)
+        zk_tls_layout_add_algorithm(layout, digest);
+}
+
+static void record_bag(const pkcs12_reader_t *reader, const PKCS12_SAFEBAG *bag)
+{
+    int kind = PKCS12_SAFEBAG_get_nid(bag);
+
+    if (kind == NID_certBag && PKCS12_SAFEBAG_get_bag_nid(bag) == NID_x509Certificate) {
+        ASN1_OBJECT *usage = OBJ_txt2obj(JAVA_TRUSTED_USAGE, 1);
+        int role = PKCS12_SAFEBAG_get0_attr(bag, NID_localKeyID) != NULL ? ZK_TLS_ROLE_OWN : ZK_TLS_ROLE_CHAIN;
+
+        if (X509at_get_attr_by_OBJ(PKCS12_SAFEBAG_get0_attrs(bag), usage, -1) >= 0)
+            role = ZK_TLS_ROLE_TRUSTED;
+        zk_tls_layout_add_role(reader->layout, role);
+        ASN1_OBJECT_free(usage);
+    } else if (kind == NID_pkcs8ShroudedKeyBag) {
+        const X509_ALGOR *cipher;
+
+        X509_SIG_get0(PKCS12_SAFEBAG_get0_pkcs8(bag), &cipher, NULL);
+        zk_tls_layout_add_algorithm(reader->layout, cipher);
+    } else {
+        APR_ARRAY_PUSH(reader->layout->algorithms, int) = kind;
+    }
+}
 
 static void read_key(pkcs12_reader_t *reader, const PKCS12_SAFEBAG *bag)
 {
@@ -39,6 +77,8 @@ static bool read_bags(pkcs12_reader_t *reader, const STACK_OF(PKCS12_SAFEBAG) * 
         const PKCS12_SAFEBAG *bag = sk_PKCS12_SAFEBAG_value(bags, i);
         int kind = PKCS12_SAFEBAG_get_nid(bag);
 
+        if (reader->layout != NULL)
+            record_bag(reader, bag);
         if (kind == NID_certBag && PKCS12_SAFEBAG_get_bag_nid(bag) == NID_x509Certificate) {
             X509 *certificate = PKCS12_SAFEBAG_get1_cert(bag);
 
@@ -64,6 +104,8 @@ static bool read_safes(pkcs12_reader_t *reader, const PKCS12 *file)
                                              ? PKCS12_unpack_p7data(safe)
                                              : PKCS12_unpack_p7encdata(safe, reader->password, -1);
 
+        if (bags != NULL && PKCS7_type_is_encrypted(safe))
+            zk_tls_layout_add_algorithm(reader->layout, safe->d.encrypted->enc_data->algorithm);
         is_read = read_bags(reader, bags);
         sk_PKCS12_SAFEBAG_pop_free(bags, PKCS12_SAFEBAG_free);
     }
@@ -84,11 +126,13 @@ static bool check_password(pkcs12_reader_t *reader, PKCS12 *file)
 
 apr_status_t zk_tls_pkcs12_read(zk_tls_content_t *content, const zk_tls_source_t *source)
 {
-    pkcs12_reader_t reader = {content, source->password, source->wants_keys, false};
+    pkcs12_reader_t reader = {content, source->password, source->wants_keys, false, source->layout};
     const unsigned char *at = source->bytes;
     PKCS12 *file = d2i_PKCS12(NULL, &at, (long)source->size);
     apr_status_t rv = ZK_E_MALFORMED;
 
+    if (file != NULL && source->layout != NULL)
+        record_file(source->layout, file);
     if (file != NULL && !check_password(&reader, file))
         rv = APR_EMISMATCH;
     else if (file != NULL && read_safes(&reader, file))

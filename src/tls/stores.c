@@ -242,6 +242,10 @@ static apr_status_t read_any(zk_tls_content_t *content, zk_tls_source_t *source,
         return zk_tls_jks_read(content, source, note);
     blocks = zk_tls_pem_tidy(source->bytes, source->size, scratch);
     if (*blocks != '\0') {
+        if (source->layout != NULL) {
+            source->layout->format = "PEM";
+            source->layout->text = (const char *)source->bytes;
+        }
         source->bytes = (const unsigned char *)blocks;
         source->size = strlen(blocks);
         return read_pem(content, source, note);
@@ -257,8 +261,8 @@ static apr_status_t read_any(zk_tls_content_t *content, zk_tls_source_t *source,
                    source->name, source->store->path);
 }
 
-static apr_status_t read_store(zk_tls_content_t *content, zk_tls_source_t *source,
-                               apr_pool_t *scratch, zk_note_t *note)
+apr_status_t zk_tls_source_read(zk_tls_content_t *content, zk_tls_source_t *source,
+                                apr_pool_t *scratch, zk_note_t *note)
 {
     const char *path = source->store->path;
     apr_status_t rv;
@@ -282,7 +286,7 @@ apr_status_t zk_tls_store_read(zk_tls_content_t *content, const zk_tls_store_t *
 {
     zk_tls_source_t source = {.store = store, .name = name, .wants_keys = true};
 
-    return read_store(content, &source, scratch, note);
+    return zk_tls_source_read(content, &source, scratch, note);
 }
 
 apr_status_t zk_tls_store_read_trusted(zk_tls_content_t *content, const zk_tls_store_t *store,
@@ -290,7 +294,7 @@ apr_status_t zk_tls_store_read_trusted(zk_tls_content_t *content, const zk_tls_s
 {
     zk_tls_source_t source = {.store = store, .name = name};
 
-    return read_store(content, &source, scratch, note);
+    return zk_tls_source_read(content, &source, scratch, note);
 }
 
 /* ---- what was read ---- */

@@ -5,6 +5,7 @@
 #include <apr_pools.h>
 #include <openssl/x509.h>
 
+#include "tls/layout.h"
 #include "tls/tls.h"
 
 #define ZK_TLS_FILE_BYTES_MAX (16 << 20) /* of one such file */
@@ -25,6 +26,7 @@ typedef struct zk_tls_source {
     bool wants_keys;
     const unsigned char *bytes;
     size_t size;
+    zk_tls_layout_t *layout; /* filled by the decoders; may be NULL */
 } zk_tls_source_t;
 
 /* Read STORE, which has a path.  NAME is what its keys of the configuration begin with, such as
@@ -35,6 +37,10 @@ apr_status_t zk_tls_store_read(zk_tls_content_t *content, const zk_tls_store_t *
 /* The same for a trust store: private keys in it are not opened. */
 apr_status_t zk_tls_store_read_trusted(zk_tls_content_t *content, const zk_tls_store_t *store,
                                        const char *name, apr_pool_t *scratch, zk_note_t *note);
+
+/* The same for SOURCE, of which the caller sets store, name, wants_keys and layout. */
+apr_status_t zk_tls_source_read(zk_tls_content_t *content, zk_tls_source_t *source, apr_pool_t *scratch,
+                                zk_note_t *note);
 
 /* Read the file PATH, of at most SIZE_MAX bytes, into POOL; a NUL follows its *SIZE BYTES. */
 apr_status_t zk_tls_file_read(const unsigned char **bytes, size_t *size, const char *path,

@@ -1,6 +1,7 @@
 /* tls_none.c -- refuses TLS in builds without OpenSSL. */
 #include "tls/inspect.h"
 #include "tls/issue.h"
+#include "tls/java_stores.h"
 #include "tls/tls.h"
 
 bool zk_tls_is_available(void)
@@ -86,6 +87,17 @@ apr_status_t zk_tls_inspect(zk_tls_report_t *report, const zk_tls_settings_t *se
     *report = (zk_tls_report_t){.own = NULL};
     return zk_note(note, ZK_E_UNSUPPORTED,
                    "this build has no TLS: OpenSSL 3 was missing when it was made");
+}
+
+const char *zk_tls_check_java_store(const zk_tls_store_t *store, const char *name, bool is_key_store, int release,
+                                    apr_pool_t *pool)
+{
+    (void)store;
+    (void)name;
+    (void)is_key_store;
+    (void)release;
+    (void)pool;
+    return "this build has no TLS, and cannot read key stores or trust stores";
 }
 
 bool zk_tls_is_system_store(const zk_tls_store_t *store)

@@ -12,6 +12,9 @@
  *   - The heap is 1000 MB by default, which a tree of ours may outgrow.
  *   - An install in progress, and data that was put aside, are known to Paddock only.
  *
+ * The configuration is checked the other way around: a setting or a store passes only if a test has
+ * run it on ZooKeeper (java_verified.c, tls/java_stores.c).
+ *
  * Facts: upstream EphemeralType.java, BinaryInputArchive.java, SerializeUtils.java,
  * SnapStream.java, FileTxnSnapLog.java. */
 #include "zktool/java.h"
@@ -30,13 +33,16 @@
 #include "base/map.h"
 #include "base/plat.h"
 #include "base/properties.h"
+#include "config/entries.h"
 #include "config/survey.h"
 #include "store/datadir.h"
 #include "store/recover.h"
 #include "store/snapshot_read.h"
 #include "store/txnlog_read.h"
+#include "tls/java_stores.h"
 #include "wire/opcode.h"
 #include "zktool/java_settings.h"
+#include "zktool/java_verified.h"
 
 /* jute.maxbuffer where it is not set. */
 #define DEFAULT_BYTES INT64_C(1048575)
@@ -72,6 +78,7 @@ typedef struct java_job {
     zk_tool_t *tool;
     int release;
     const zk_tool_config_t *config;
+    const apr_array_header_t *settings; /* of zk_property_t, from every source */
     int code;
     bool ignores_settings;
     bool may_lack_logs; /* none were found, and their directory was not specified */
@@ -191,15 +198,18 @@ static apr_status_t take_skipped_records(contents_t *contents, const zk_store_t 
 
 /* ---- findings ---- */
 
-/* Print one line; the exit code is at least CODE. */
+enum { UNVERIFIED = ZK_TOOL_INVALID + 1 };
+
+/* Print one line; the exit code is at least CODE, where UNVERIFIED counts as ZK_TOOL_FAILED. */
 static void say(java_job_t *job, int code, const char *format, ...) ZK_PRINTF(3, 4);
 static void say(java_job_t *job, int code, const char *format, ...)
 {
-    static const char *const words[] = {"note", "LOSS", "REFUSAL"};
+    static const char *const words[] = {"note", "LOSS", "REFUSAL", "UNVERIFIED"};
+    int exit_code = code == UNVERIFIED ? ZK_TOOL_FAILED : code;
     va_list arguments;
 
-    if (code > job->code)
-        job->code = code;
+    if (exit_code > job->code)
+        job->code = exit_code;
     fprintf(job->tool->out, "  %s: ", words[code]);
     va_start(arguments, format);
     vfprintf(job->tool->out, format, arguments);
@@ -417,7 +427,24 @@ static void check_required_limit(java_job_t *job, const char *key, int ticks)
         say(job, ZK_TOOL_INVALID, "it has no default for %s; set %s=%d", key, key, ticks);
 }
 
-/* Report an entry of zoo.cfg that the release rejects or ignores. */
+/* Whether the release lacks the setting KEY. */
+static bool is_ignored(const java_job_t *job, const char *key)
+{
+    const zk_java_settings_t *group = zk_java_settings_find(key, job->tool->pool);
+
+    return group != NULL && group->since > job->release;
+}
+
+/* Paddock reads single backslashes and non-ASCII characters in a path as they were typed. */
+static void check_path(java_job_t *job, const zk_property_t *entry)
+{
+    if (entry->line > 0 && zk_config_is_path(entry->key) &&
+        strcmp(zk_config_read_path(entry->key, entry->raw_value, NULL, job->tool->pool).java, entry->value) != 0)
+        say(job, ZK_TOOL_FAILED,
+            "it reads %s as a different path; write forward slashes, and \\uXXXX for non-ASCII characters", entry->key);
+}
+
+/* Report a setting that the release rejects or ignores, or that is not verified. */
 static void check_entry(java_job_t *job, const zk_property_t *entry)
 {
     const zk_java_settings_t *group = zk_java_settings_find(entry->key, job->tool->pool);
@@ -435,8 +462,14 @@ static void check_entry(java_job_t *job, const zk_property_t *entry)
         say(job, ZK_TOOL_INVALID, "it cannot use %s=%s; export the certificates to files", entry->key, entry->value);
     if (strcmp(entry->key, "quorum.auth.kerberos.accounts") == 0 && *entry->value != '\0')
         say(job, ZK_TOOL_INVALID, "it rejects the members in %s; use passwords or TLS between servers", entry->key);
-    if (group == NULL || group->since <= job->release)
+    if (!is_ignored(job, entry->key)) {
+        const char *reason = zk_java_unverified(entry->key, entry->value, job->tool->pool);
+
+        if (reason != NULL)
+            say(job, UNVERIFIED, "%s", reason);
+        check_path(job, entry);
         return;
+    }
     job->ignores_settings = true;
     if (group->since == ZK_JAVA_NEVER && group->protects && *entry->value != '\0')
         say(job, ZK_TOOL_FAILED, "it ignores %s, which only Paddock has, and admits the clients that Paddock rejects",
@@ -530,18 +563,10 @@ static void check_admin_port(java_job_t *job)
 /* Whether an authProvider.N, in zoo.cfg or from -D, names the class NAME. */
 static bool has_provider(const java_job_t *job, const char *name)
 {
-    const zk_config_t *server = job->config->server;
-
-    for (int i = 0; i < server->entries->nelts; i++) {
-        const zk_property_t *entry = &APR_ARRAY_IDX(server->entries, i, zk_property_t);
+    for (int i = 0; i < job->settings->nelts; i++) {
+        const zk_property_t *entry = &APR_ARRAY_IDX(job->settings, i, zk_property_t);
 
         if (strncmp(entry->key, "authProvider.", 13) == 0 && strstr(entry->value, name) != NULL)
-            return true;
-    }
-    for (int i = 0; i < server->properties->nelts; i++) {
-        const zk_config_property_t *property = &APR_ARRAY_IDX(server->properties, i, zk_config_property_t);
-
-        if (strncmp(property->name, "zookeeper.authProvider.", 23) == 0 && strstr(property->value, name) != NULL)
             return true;
     }
     return false;
@@ -578,11 +603,61 @@ static void check_classes(java_job_t *job)
         check_provider(job, ZK_TOOL_FAILED, "ensemble", "EnsembleAuthenticationProvider");
 }
 
+/* Check the store whose settings begin with NAME.  check_entry reports the stores of Windows. */
+static void check_store(java_job_t *job, const char *name, bool is_key_store)
+{
+    apr_pool_t *pool = job->tool->pool;
+    const zk_tls_store_t store = {
+        .path = zk_tool_config_value(job->config, apr_pstrcat(pool, name, ".location", NULL)),
+        .type = zk_tool_config_value(job->config, apr_pstrcat(pool, name, ".type", NULL)),
+        .password = zk_tool_config_value(job->config, apr_pstrcat(pool, name, ".password", NULL)),
+        .password_path = zk_tool_config_value(job->config, apr_pstrcat(pool, name, ".passwordPath", NULL))};
+    const char *reason;
+
+    if (store.path == NULL || (store.type != NULL && apr_cstr_casecmpn(store.type, "Windows-", 8) == 0))
+        return;
+    reason = zk_tls_check_java_store(&store, name, is_key_store, job->release, pool);
+    if (reason != NULL)
+        say(job, UNVERIFIED, "%s", reason);
+}
+
+/* Report the parts of the configuration that this process cannot see.  A script may compute its settings, so it is
+ * never taken as proof that a security setting has a value. */
+static void check_sources(java_job_t *job)
+{
+    const zk_config_t *server = job->config->server;
+    const apr_array_header_t *unread = zk_config_survey_scripts(server);
+    const char *jaas = zk_tool_config_value(job->config, "java.security.auth.login.config");
+    zk_note_t note = {""};
+    char *text;
+    size_t size;
+
+    if (server->bad_options != NULL)
+        say(job, UNVERIFIED, "%s", server->bad_options);
+    if (jaas != NULL && zk_config_read_whole(jaas, &text, &size, job->tool->pool, &note) != APR_SUCCESS)
+        say(job, UNVERIFIED, "the JAAS file: %s", note.text);
+    if (server->dynamic_config_file != NULL &&
+        zk_config_read_whole(server->dynamic_config_file, &text, &size, job->tool->pool, &note) != APR_SUCCESS)
+        say(job, UNVERIFIED, "the server list: %s", note.text);
+    for (int i = 0; i < unread->nelts; i++) {
+        const zk_config_unread_t *one = &APR_ARRAY_IDX(unread, i, zk_config_unread_t);
+
+        if (one->key == NULL)
+            say(job, UNVERIFIED, "cannot read '%s', which may contain settings", one->file);
+        else if (one->is_security ||
+                 (!is_ignored(job, one->key) && zk_java_unverified(one->key, one->value, job->tool->pool) != NULL))
+            say(job, UNVERIFIED, "%s is set in a script; run `set -a; . \"%s\"` in this shell, and repeat the check",
+                one->key, one->file);
+    }
+}
+
 /* Check keys that a Java server reads differently. */
 static void check_keys(java_job_t *job)
 {
     const zk_tool_config_t *config = job->config;
 
+    job->settings = zk_config_survey_settings(config->server);
+    check_sources(job);
     check_newer_forms(job);
     check_multiple_addresses(job);
     check_required_limit(job, "initLimit", ZK_CONFIG_INIT_LIMIT_DEFAULT);
@@ -591,8 +666,12 @@ static void check_keys(java_job_t *job)
     check_directory(job, "dataLogDir");
     check_classes(job);
     check_admin_port(job);
-    for (int i = 0; i < config->server->entries->nelts; i++)
-        check_entry(job, &APR_ARRAY_IDX(config->server->entries, i, zk_property_t));
+    for (int i = 0; i < job->settings->nelts; i++)
+        check_entry(job, &APR_ARRAY_IDX(job->settings, i, zk_property_t));
+    check_store(job, "ssl.keyStore", true);
+    check_store(job, "ssl.trustStore", false);
+    check_store(job, "ssl.quorum.keyStore", true);
+    check_store(job, "ssl.quorum.trustStore", false);
     check_mechanism(job, "sasl.serverconfig", "Server", 30906);
     if (is_set(job, "quorum.auth.enableSasl"))
         check_mechanism(job, "quorum.auth.learner.saslLoginContext", "QuorumLearner", 30904);
@@ -669,6 +748,8 @@ int zk_tool_check_java(zk_tool_t *tool, zk_store_t *store, int release,
             contents.create2_in_multi);
     if (config != NULL)
         check_keys(&job);
+    else
+        say(&job, ZK_TOOL_OK, "only the data was checked; specify zoo.cfg to check the settings and certificates too");
     if (job.code == ZK_TOOL_OK && !job.may_lack_logs)
         fputs(job.ignores_settings ? "  it loses no data\n" : "  it loses nothing, and nothing has to be set for it\n",
               tool->out);

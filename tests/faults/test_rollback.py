@@ -101,7 +101,7 @@ def test_a_multi_whose_record_exceeds_jute_maxbuffer(ours, roll_back):
 @pytest.mark.parametrize('key, value, release, code', [
     ('archive.dir', '/archive', '3.9.6', OK), ('rateLimit.all', '500/s ip:*', '3.9.6', OK),
     ('enforceQuota', 'true', '3.6.4', LOSS), ('enforce.auth.enabled', 'true', '3.6.4', LOSS),
-    ('dynamicConfigFile', 'servers', '3.4.14', REFUSAL)])
+    ('dynamicConfigFile', os.devnull, '3.4.14', REFUSAL)])
 def test_a_setting_that_the_release_lacks(build, ours, key, value, release, code):
     server = Server(ours).start()
     server.cfg[key] = value

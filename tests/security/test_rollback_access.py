@@ -192,12 +192,12 @@ class Prober:
 
 
 def check(build, server):
-    """The exit code, and the lines with a LOSS or a REFUSAL."""
+    """The exit code, and the lines with a LOSS, a REFUSAL or UNVERIFIED."""
     flags = ' '.join('-D%s=%s' % item for item in server.props.items())
     done = run(build.tool, 'check', '--for', 'java', '--release', releases.REFERENCE, server.write_config(), code=None,
                env=environment(SERVER_JVMFLAGS=flags))
     assert done.stdout.startswith('a Java server'), done.stderr
-    return done.returncode, '\n'.join(re.findall(r'(?:LOSS|REFUSAL): .*', done.stdout))
+    return done.returncode, '\n'.join(re.findall(r'(?:LOSS|REFUSAL|UNVERIFIED): .*', done.stdout))
 
 
 def follow_advice(server, findings):
