@@ -8,11 +8,13 @@
  *   hangs      it finishes nothing for disk_timeout_ms, while the others finish        hands over
  *              later proposals, each in a quarter of that time
  *   hangs      it finishes nothing for sync_limit, whatever the others do              steps down
- *   is slow    for five times disk_timeout_ms it takes ten times as long as the        hands over, once in
- *              others, and a twentieth of disk_timeout_ms at least                     SLOW_PAUSE_MS
+ *   is slow    for five times disk_timeout_ms it takes ten times as long as the        hands over
+ *              others, and a twentieth of disk_timeout_ms at least
  *
  * So disks that are slow together cause no handover, and neither does a pause of this process, which is not counted.
  * No role begins before the disk has done its work (roles.c), so a server whose disk hangs stays out until then.
+ *
+ * These handovers are voluntary, and handover.c limits them, unless commits wait for the hung disk.
  *
  * With a disk_timeout_ms of 0, only the sync_limit rule applies.  The probes still run, because the timeouts of
  * silence.c and handover.c depend on the write latency. */
@@ -27,8 +29,7 @@ enum {
     PROBE_PAUSE_MS = 20,
     HUNG_FACTOR = 4,
     SLOW_FACTOR = 10,
-    SLOW_TIMEOUTS = 5,
-    SLOW_PAUSE_MS = 600000 /* leading may be what makes a disk slow */
+    SLOW_TIMEOUTS = 5
 };
 
 /* ---- without a comparison ---- */
@@ -125,15 +126,19 @@ static void count_probe(zk_zab_t *zab)
     watch->own.zxid = 0;
 }
 
+static bool blocks_commits(const zk_zab_t *zab)
+{
+    return zab->state == ZK_SERVER_LEADING && zab->history.committed < zab->history.tail &&
+           zk_broadcast_waits_for_disk(zab);
+}
+
 /* Have the others written while our disk did not?  Their write of our probe does not show it: a disk that all share
  * may have stopped just after that.  No later proposal may come once commits wait for our disk. */
 static bool others_went_on(const zk_zab_t *zab)
 {
     const zk_disk_watch_t *watch = &zab->disk_watch;
 
-    return watch->others_done.began_ms - watch->moved_ms >= zab->options.disk_timeout_ms / 4 ||
-           (zab->state == ZK_SERVER_LEADING && zab->history.committed < zab->history.tail &&
-            zk_broadcast_waits_for_disk(zab)) ||
+    return watch->others_done.began_ms - watch->moved_ms >= zab->options.disk_timeout_ms / 4 || blocks_commits(zab) ||
            ZK_MUTATION(one_write_shows_hang);
 }
 
@@ -162,16 +167,15 @@ static void time_own(zk_zab_t *zab)
 
 static void hand_over(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    zk_disk_watch_t *watch = &zab->disk_watch;
+    const zk_disk_watch_t *watch = &zab->disk_watch;
     bool is_hung = watch->is_hung && !ZK_MUTATION(hung_leader_keeps_role);
-    bool is_slow = watch->is_slow && !ZK_MUTATION(slow_leader_keeps_role) &&
-                   (watch->running_ms >= watch->next_slow_ms || ZK_MUTATION(slow_leaders_take_turns));
+    bool is_slow = watch->is_slow && !ZK_MUTATION(slow_leader_keeps_role);
+    zk_handover_cause_t cause = is_hung ? ZK_HANDOVER_HUNG_DISK : ZK_HANDOVER_SLOW_DISK;
 
     if ((!is_hung && !is_slow) || zk_handover_refusal(zab, ZK_HANDOVER_ANY) != ZK_HANDOVER_POSSIBLE)
         return;
-    if (!is_hung)
-        watch->next_slow_ms = watch->running_ms + SLOW_PAUSE_MS;
-    zk_handover_begin(zab, ZK_HANDOVER_ANY, outputs);
+    if (zk_handover_wait_ms(zab, cause) == 0 || (is_hung && blocks_commits(zab) && !ZK_MUTATION(limit_blocks_commits)))
+        zk_handover_begin(zab, ZK_HANDOVER_ANY, cause, outputs);
 }
 
 void zk_disk_watch_begin(zk_zab_t *zab)

@@ -13,6 +13,9 @@
  * An appointment replaces the votes and nothing else.  The successor needs a quorum for a new epoch like any leader,
  * in which no voter is ahead of it (discovery.c).  If it does not begin to lead, there is an election.
  *
+ * A voluntary handover is not repeated for the same cause within REPEAT_MS, because the cause may move with the role.
+ * HANDOVER names the cause, so the limit also applies to the next leaders.
+ *
  * A learner without ZK_ZAB_FEATURE_HANDOVER only loses its link, and joins the new leader by asking.  Where too few
  * voters have the feature, the leader leaves its role and keeps out of the election that follows. */
 #include <inttypes.h>
@@ -25,6 +28,7 @@ enum {
     ASK_MS = 5000,       /* for the answers to HANDOVER_ASK */
     STOP_ASK_MS = 1000,  /* the same, if this server is to stop */
     SUCCESSOR_MS = 1500, /* for the successor to begin, and then for its quorum to connect */
+    REPEAT_MS = 600000,  /* between voluntary handovers for one cause */
     ELECTED_MS = 400     /* after their last vote the others have decided: twice their wait for a better one */
 };
 
@@ -164,18 +168,36 @@ zk_handover_view_t zk_handover_view(const zk_zab_t *zab)
     return zab->handover.view;
 }
 
+/* ---- the limit on voluntary handovers ---- */
+
+/* CAUSE may come from a later release. */
+static void record_cause(zk_zab_t *zab, unsigned cause)
+{
+    if (cause != ZK_HANDOVER_REQUIRED && cause < ZK_HANDOVER_CAUSES && !ZK_MUTATION(leaders_take_turns))
+        zab->handover.allowed_ms[cause] = zab->now_ms + REPEAT_MS;
+}
+
+int64_t zk_handover_wait_ms(const zk_zab_t *zab, zk_handover_cause_t cause)
+{
+    int64_t allowed_ms = zab->handover.allowed_ms[cause];
+
+    return allowed_ms > zab->now_ms ? allowed_ms - zab->now_ms : 0;
+}
+
 /* ---- the leader's side ---- */
 
 /* Send a packet of TYPE with NUMBER as its data to the learners that know it. */
 static void tell_learners(zk_zab_t *zab, int32_t type, int64_t number, zk_zab_outputs_t *outputs)
 {
-    char bytes[8];
+    bool has_cause = type == ZK_PACKET_HANDOVER && zab->handover.cause != ZK_HANDOVER_REQUIRED;
+    char bytes[9];
     zk_span_t span;
     size_t i;
 
     ZK_ASSERT(zk_machine_leads(zab) && zab->is_serving);
     zk_put_u64(bytes, (uint64_t)number);
-    span = zk_machine_encode(outputs, type, zab->lead.last_proposed, zk_str_n(bytes, sizeof(bytes)));
+    bytes[8] = (char)zab->handover.cause;
+    span = zk_machine_encode(outputs, type, zab->lead.last_proposed, zk_str_n(bytes, has_cause ? 9 : 8));
     for (i = 0; i < zab->lead.count; i++) {
         const zk_peer_t *peer = zab->lead.peers[i];
 
@@ -217,6 +239,7 @@ static void hand_over(zk_zab_t *zab, int64_t successor, zk_zab_outputs_t *output
     ZK_ASSERT(zab->voters.next == NULL && zab->lead.replaced_ms == 0);
     zab->handover.view.state = ZK_HANDOVER_LEFT;
     zab->handover.view.successor = successor;
+    record_cause(zab, zab->handover.cause);
     if (successor == ZK_HANDOVER_ANY) {
         zk_info("Handing over: the other voters elect the next leader");
     } else {
@@ -235,21 +258,22 @@ static void give_up(zk_zab_t *zab, const char *why, zk_zab_outputs_t *outputs)
         zk_machine_leave(zab, outputs);
 }
 
-static void begin(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *outputs)
+static void begin(zk_zab_t *zab, int64_t sid, zk_handover_cause_t cause, zk_zab_outputs_t *outputs)
 {
     zk_handover_t *handover = &zab->handover;
 
     handover->view = (zk_handover_view_t){ZK_HANDOVER_UNDER_WAY, handover->view.number + 1, sid};
+    handover->cause = cause;
     handover->until_ms = zab->now_ms + (zab->shuts_down ? STOP_ASK_MS : ASK_MS);
     tell_learners(zab, ZK_PACKET_HANDOVER_ASK, handover->view.number, outputs);
 }
 
-void zk_handover_begin(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *outputs)
+void zk_handover_begin(zk_zab_t *zab, int64_t sid, zk_handover_cause_t cause, zk_zab_outputs_t *outputs)
 {
     zk_handover_refusal_t refusal = zk_handover_refusal(zab, sid);
 
     if (refusal == ZK_HANDOVER_POSSIBLE)
-        begin(zab, sid, outputs);
+        begin(zab, sid, cause, outputs);
     else
         zk_warn("No handover: %s", zk_handover_refusal_text(refusal));
 }
@@ -261,7 +285,7 @@ bool zk_handover_before_stop(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
     if (obstacle(zab, ZK_HANDOVER_ANY) != ZK_HANDOVER_POSSIBLE || ZK_MUTATION(stop_without_handover))
         return false;
-    begin(zab, keeps_named ? view->successor : ZK_HANDOVER_ANY, outputs);
+    begin(zab, keeps_named ? view->successor : ZK_HANDOVER_ANY, ZK_HANDOVER_REQUIRED, outputs);
     return true;
 }
 
@@ -343,6 +367,8 @@ void zk_handover_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_
         zk_warn("Unknown packet type %d from the leader", packet->type);
     } else if (packet->type == ZK_PACKET_HANDOVER) {
         zk_info("Leader %" PRId64 " hands over to server %" PRId64, zab->leader_sid, number);
+        if (zk_str_size(packet->data) > 8 && !ZK_MUTATION(successor_ignores_cause))
+            record_cause(zab, (uint8_t)packet->data.data[8]);
         leave_for(zab, number, outputs);
     } else if (zab->state == ZK_SERVER_FOLLOWING) {
         learner->asked_number = number;

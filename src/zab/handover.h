@@ -30,6 +30,17 @@ zk_handover_refusal_t zk_handover_refusal(const zk_zab_t *zab, int64_t sid);
 /* That in words, for a message: no capital and no full stop. */
 const char *zk_handover_refusal_text(zk_handover_refusal_t refusal);
 
+/* Why a leader hands over although it could continue.  HANDOVER carries the value. */
+typedef enum zk_handover_cause {
+    ZK_HANDOVER_REQUIRED = 0, /* not voluntary: a command, a shutdown, or the end of the epoch */
+    ZK_HANDOVER_HUNG_DISK = 1,
+    ZK_HANDOVER_SLOW_DISK = 2,
+    ZK_HANDOVER_CAUSES
+} zk_handover_cause_t;
+
+/* The time until a leader may hand over for CAUSE again; 0: it may now. */
+int64_t zk_handover_wait_ms(const zk_zab_t *zab, zk_handover_cause_t cause);
+
 typedef enum zk_handover_state {
     ZK_HANDOVER_NONE,      /* none since this server started */
     ZK_HANDOVER_UNDER_WAY, /* it serves as leader, and waits for the successor to be ready: five seconds at most */

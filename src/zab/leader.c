@@ -545,7 +545,7 @@ static void end_epoch_if_used_up(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zab->lead.is_ending = true;
     zk_info("The zxids of epoch 0x%" PRIx64 " are nearly used up: a new epoch begins", (uint64_t)zab->lead.epoch);
     if (zk_handover_refusal(zab, ZK_HANDOVER_ANY) == ZK_HANDOVER_POSSIBLE)
-        zk_handover_begin(zab, ZK_HANDOVER_ANY, outputs);
+        zk_handover_begin(zab, ZK_HANDOVER_ANY, ZK_HANDOVER_REQUIRED, outputs);
 }
 
 /* Returns why the role must end now, or NULL. */

@@ -171,6 +171,8 @@ typedef struct zk_handover {
     int64_t voted_ms;  /* when a vote of theirs last came; INT64_MAX: none yet */
     int64_t announced; /* who but its leader last said that it leads, in this role of the server; -1: none */
     bool is_appointed; /* this server's present role comes from a handover */
+    zk_handover_cause_t cause;              /* of the handover in `view` */
+    int64_t allowed_ms[ZK_HANDOVER_CAUSES]; /* no voluntary handover for that cause before */
 } zk_handover_t;
 
 /* ---- this server's disk beside those of the others ---- */
@@ -190,7 +192,6 @@ typedef struct zk_disk_watch {
     int64_t others_worst_ms;     /* their longest one since `own` began */
     int64_t write_ms;            /* duration of our last finished probe */
     int64_t slow_ms;
-    int64_t next_slow_ms; /* no handover for a slow disk before */
     bool is_hung, is_slow;
 } zk_disk_watch_t;
 
@@ -359,8 +360,8 @@ bool zk_disk_watch_ends_lead(const zk_zab_t *zab);
 
 /* ---- handover.c ---- */
 
-/* Begin a handover to SID, or log why not. */
-void zk_handover_begin(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *outputs);
+/* Begin a handover to SID, or log why not.  For a voluntary one, the caller checks zk_handover_wait_ms first. */
+void zk_handover_begin(zk_zab_t *zab, int64_t sid, zk_handover_cause_t cause, zk_zab_outputs_t *outputs);
 /* This server shuts down.  True: it hands over, and its role ends with that. */
 bool zk_handover_before_stop(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* PACKET is the HANDOVER_READY of PEER. */

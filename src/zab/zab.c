@@ -360,7 +360,7 @@ void zk_zab_step(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *o
         zab->is_granted = event->is_granted && zab->options.has_oracle;
         break;
     case ZK_ZAB_HANDOVER:
-        zk_handover_begin(zab, event->sid, outputs);
+        zk_handover_begin(zab, event->sid, ZK_HANDOVER_REQUIRED, outputs);
         break;
     case ZK_ZAB_SHUTDOWN:
         shut_down(zab, outputs);

@@ -339,6 +339,51 @@ static void disk_hangs(sim_t *sim, int variant)
     story_commits(sim, 10);
 }
 
+/* Returns the successor of a leader whose disk hung for 3 s. */
+static sim_server_t *hang_briefly(sim_t *sim, sim_server_t *leader)
+{
+    sim_disk_hang(&leader->disk, sim->now_us + 3 * SIM_SECOND, 0);
+    expect_successor(sim, leader, 2, 2500);
+    return story_leader(sim, 3);
+}
+
+static void next_disk_hangs(sim_t *sim, int variant)
+{
+    sim_server_t *leader = hang_briefly(sim, begin(sim, variant));
+
+    sim_disk_hang(&leader->disk, sim->now_us + FOR_GOOD_US, 0);
+    for (int second = 0; second < 9; second++) {
+        int64_t commits = sim->stats.commits;
+
+        story_pass(sim, 1000);
+        if (!sim_server_leads(sim, leader) || sim->stats.commits == commits)
+            sim_fail(sim, "server %" PRId64 " does not continue to commit", leader->sid);
+    }
+    expect_successor(sim, leader, 2, 2500); /* after syncLimit */
+}
+
+static void next_disk_blocks(sim_t *sim, int variant)
+{
+    hang_briefly(sim, hang_briefly(sim, begin(sim, variant)));
+}
+
+static void limit_expires(sim_t *sim, int variant)
+{
+    sim_server_t *leader = hang_briefly(sim, begin(sim, variant));
+
+    story_hush(sim, true);
+    story_pass(sim, 590000);
+    for (int i = 0; i < sim->servers_count; i++) {
+        const zk_zab_t *zab = zk_replica_zab(sim->servers[i].replica);
+
+        if (zk_handover_wait_ms(zab, ZK_HANDOVER_HUNG_DISK) == 0 || zk_handover_wait_ms(zab, ZK_HANDOVER_SLOW_DISK) > 0)
+            sim_fail(sim, "server %d does not limit exactly the cause of the last handover", i + 1);
+    }
+    story_hush(sim, false);
+    story_pass(sim, 10000);
+    hang_briefly(sim, leader);
+}
+
 static void disks_together(sim_t *sim, int variant)
 {
     sim_server_t *leader = begin(sim, variant);
@@ -434,7 +479,7 @@ static void leading_slows_disks(sim_t *sim, int variant)
             story_slow_disk(sim, &sim->servers[i], sim_server_leads(sim, &sim->servers[i]) ? 150 : 1);
         story_pass(sim, 100);
     }
-    if (sim->stats.elections - elections > sim->servers_count)
+    if (sim->stats.elections - elections != 1)
         sim_fail(sim, "%" PRId64 " leaders take turns", sim->stats.elections - elections);
 }
 
@@ -466,6 +511,11 @@ const story_t sim_stories_handovers[] = {
      request_ends_role, 1},
     {"disk hangs", "a leader whose disk hangs hands over", "hung_leader_keeps_role", all_know, disk_hangs, 2},
     {"disk blocks", "... also when commits wait for that disk", "hung_leader_keeps_role", little_memory, disk_hangs, 2},
+    {"hangs again", "the next leader with a hung disk serves until syncLimit", "leaders_take_turns", all_know,
+     next_disk_hangs, 2},
+    {"blocks again", "... unless commits wait for that disk", "limit_blocks_commits", little_memory, next_disk_blocks,
+     2},
+    {"hangs later", "... or ten minutes have passed", "successor_ignores_cause", all_know, limit_expires, 1},
     {"all disks", "disks that hang and are slow together cause no handover", "disks_not_compared", impatient,
      disks_together, 2},
     {"slow epoch", "a handover succeeds although all disks save the epoch slowly", "saved_epoch_times_out", all_know,
@@ -479,6 +529,6 @@ const story_t sim_stories_handovers[] = {
      machine_pauses, 2},
     {"slow disk", "a leader whose disk stays far slower hands over", "slow_leader_keeps_role", impatient, disk_is_slow,
      2},
-    {"no turns", "leaders do not take turns if leading makes a disk slow", "slow_leaders_take_turns", impatient,
+    {"no turns", "leaders do not take turns if leading makes a disk slow", "successor_ignores_cause", impatient,
      leading_slows_disks, 1},
     {NULL, NULL, NULL, NULL, NULL, 0}};
