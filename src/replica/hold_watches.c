@@ -1,9 +1,10 @@
 /* hold_watches.c -- fires the watches of held clients for the difference that a leader's snapshot makes.
  *
  * A snapshot has no txns, so the watched znodes are noted before it replaces the tree, and compared afterwards.
- * Several changes of a znode give one event.  A znode that came and went gives none, but leaves a trace: its parent
- * counts more creations than it has new children.  A client whose watch may have missed such a znode is closed, and so
- * is one whose watches need more notes than there is memory for. */
+ * That suffices for a one-time watch.  A persistent watch promises every change in order, so its client is closed if
+ * anything that it watches has changed.  A znode that came and went leaves a trace: its parent counts more creations
+ * than it has new children.  A client whose watch may have missed such a znode is closed, and so is one whose watches
+ * need more notes than there is memory for. */
 #include "replica/hold_internal.h"
 
 #include <stdlib.h>
@@ -19,9 +20,8 @@ typedef struct note {
     const zk_acl_list_t *acl; /* decides who is told of its deletion */
     int32_t creations;        /* of children */
     bool existed;
-    bool has_subtree;  /* all znodes below it have a note */
-    bool is_walked;    /* so have those of the new tree, and ... */
-    bool hides;        /* ... one of them may have come and gone */
+    bool is_walked;    /* its subtree in the new tree is examined, and ... */
+    bool has_changes;  /* ... has changed */
     bool is_counted;   /* the children of the new tree are, and ... */
     bool hides_child;  /* ... one of them may have come and gone */
 } note_t;
@@ -30,7 +30,6 @@ typedef struct zk_hold_notes {
     zk_map_str_t by_path;
     zk_acl_table_t *acls;
     int64_t bytes;
-    zk_buffer_t path; /* scratch */
 } notes_t;
 
 void zk_hold_watches_end(zk_hold_t *hold)
@@ -44,7 +43,6 @@ void zk_hold_watches_end(zk_hold_t *hold)
         zk_free(entry->value);
     zk_map_str_free(&hold->notes->by_path);
     zk_acl_table_destroy(hold->notes->acls);
-    zk_buffer_free(&hold->notes->path);
     zk_free(hold->notes);
     hold->notes = NULL;
 }
@@ -88,18 +86,6 @@ static note_t *note_at(zk_replica_t *replica, zk_str_t path, const zk_znode_t *z
     return note;
 }
 
-/* Valid until the next call. */
-static zk_str_t path_of(const zk_replica_t *replica, const zk_znode_t *znode)
-{
-    zk_buffer_t *path = &replica->hold->notes->path;
-
-    zk_buffer_clear(path);
-    zk_znode_path(znode, path);
-    if (zk_buffer_size(path) == 0)
-        return zk_str("/");
-    return zk_str_n((const char *)zk_buffer_bytes(path), zk_buffer_size(path));
-}
-
 /* The znode after AT among TOP and those below it, parents first; NULL: there is none. */
 static const zk_znode_t *next_below(const zk_znode_t *top, const zk_znode_t *at)
 {
@@ -120,8 +106,8 @@ static zk_str_t parent_of(zk_str_t path)
     return size <= 1 ? zk_str("/") : zk_str_n(path.data, size - 1);
 }
 
-/* Note what a watch of MODES on PATH depends on; false: there is no room. */
-static bool note_watched(zk_replica_t *replica, zk_str_t path, unsigned modes)
+/* Note what a watch on PATH depends on; false: there is no room. */
+static bool note_watched(zk_replica_t *replica, zk_str_t path)
 {
     const zk_znode_t *top = zk_tree_find(replica->tree, path);
     note_t *note = note_at(replica, path, top);
@@ -133,12 +119,6 @@ static bool note_watched(zk_replica_t *replica, zk_str_t path, unsigned modes)
             path = parent_of(path);
         return note_at(replica, path, top) != NULL;
     }
-    if ((modes & ZK_WATCH_RECURSIVE) == 0 || note->has_subtree)
-        return true;
-    for (const zk_znode_t *at = top; at != NULL; at = next_below(top, at))
-        if (note_at(replica, path_of(replica, at), at) == NULL)
-            return false;
-    note->has_subtree = true;
     return true;
 }
 
@@ -147,7 +127,8 @@ static void note_watch(void *baton, uint32_t slot, zk_str_t path, unsigned modes
     zk_replica_t *replica = baton;
     zk_held_client_t *held = zk_replica_client_by_slot(replica, slot)->held;
 
-    held->is_lost = held->is_lost || !note_watched(replica, path, modes);
+    (void)modes;
+    held->is_lost = held->is_lost || !note_watched(replica, path);
 }
 
 void zk_hold_watches_note(zk_replica_t *replica)
@@ -157,7 +138,7 @@ void zk_hold_watches_note(zk_replica_t *replica)
     zk_watch_visit_all(replica->watches, note_watch, replica);
 }
 
-/* ---- znodes that came and went ---- */
+/* ---- changes that a snapshot hides ---- */
 
 static bool is_noted(const note_t *note, const zk_znode_t *znode)
 {
@@ -198,16 +179,13 @@ static bool hides_absent(zk_replica_t *replica, zk_str_t path)
     return false;
 }
 
-/* The same for any znode below TOP, whose path has NOTE.  The new ones get a note. */
-static bool hides_below(zk_replica_t *replica, const zk_znode_t *top, note_t *note)
+/* Has TOP, whose path has NOTE, or any znode below it changed since the hold began? */
+static bool has_changes_below(const zk_hold_t *hold, const zk_znode_t *top, note_t *note)
 {
-    for (const zk_znode_t *at = top; at != NULL && !note->is_walked && !note->hides; at = next_below(top, at)) {
-        note_t *own = note_at(replica, path_of(replica, at), NULL);
-
-        note->hides = own == NULL || hides_child(replica, at, own);
-    }
+    for (const zk_znode_t *at = top; at != NULL && !note->is_walked && !note->has_changes; at = next_below(top, at))
+        note->has_changes = zk_znode_mzxid(at) > hold->zxid || zk_znode_pzxid(at) > hold->zxid;
     note->is_walked = true;
-    return note->hides;
+    return note->has_changes;
 }
 
 static void judge_watch(void *baton, uint32_t slot, zk_str_t path, unsigned modes)
@@ -221,8 +199,12 @@ static void judge_watch(void *baton, uint32_t slot, zk_str_t path, unsigned mode
         return;
     if (znode == NULL && !note->existed)
         held->is_lost = hides_absent(replica, path);
-    else if (znode != NULL && (modes & ZK_WATCH_RECURSIVE) != 0)
-        held->is_lost = hides_below(replica, znode, note);
+    else if (!is_noted(note, znode))
+        held->is_lost = (modes & (ZK_WATCH_PERSISTENT_DATA | ZK_WATCH_PERSISTENT_CHILD | ZK_WATCH_RECURSIVE)) != 0;
+    else
+        held->is_lost = ((modes & ZK_WATCH_PERSISTENT_DATA) != 0 && zk_znode_mzxid(znode) != note->mzxid) ||
+                        ((modes & ZK_WATCH_PERSISTENT_CHILD) != 0 && zk_znode_pzxid(znode) != note->pzxid) ||
+                        ((modes & ZK_WATCH_RECURSIVE) != 0 && has_changes_below(replica->hold, znode, note));
 }
 
 /* ---- events ---- */

@@ -371,9 +371,18 @@ static void a_truncation_below_what_a_client_has_seen_closes_it(void)
     CU_ASSERT_TRUE(ensemble_client_is_closed(watcher));
 }
 
+static void watch_once(ensemble_client_t *client, int32_t op, const char *path, int32_t err)
+{
+    zk_get_data_request_t request = {zk_str(path), true};
+    int32_t xid = ensemble_client_post(client, op, &zk_record_get_data_request, &request);
+
+    ensemble_move();
+    expect_answer(client, xid, err);
+}
+
 static void a_snapshot_fires_watches_for_the_difference(void)
 {
-    ensemble_client_t *recursive, *persistent, *writer;
+    ensemble_client_t *watcher, *writer;
 
     ensemble_options()->zab.force_snapshot_sync = true;
     start();
@@ -383,10 +392,14 @@ static void a_snapshot_fires_watches_for_the_difference(void)
     create(writer, "/t/gone/below");
     create(writer, "/t/same");
     create(writer, "/t/set");
-    recursive = connect_to(follower);
-    persistent = connect_to(follower);
-    watch(recursive, "/t", ZK_ADD_WATCH_RECURSIVE);
-    watch(persistent, "/t", ZK_ADD_WATCH_PERSISTENT);
+    watch(watcher = connect_to(follower), "/t/same", ZK_ADD_WATCH_RECURSIVE);
+    watch(watcher, "/", ZK_ADD_WATCH_PERSISTENT);
+    watch_once(watcher, ZK_OP_GET_CHILDREN, "/t", ZK_CODE_OK);
+    watch_once(watcher, ZK_OP_EXISTS, "/t/gone", ZK_CODE_OK);
+    watch_once(watcher, ZK_OP_EXISTS, "/t/gone/below", ZK_CODE_OK);
+    watch_once(watcher, ZK_OP_EXISTS, "/t/new", ZK_CODE_NO_NODE);
+    watch_once(watcher, ZK_OP_EXISTS, "/t/new/below", ZK_CODE_NO_NODE);
+    watch_once(watcher, ZK_OP_EXISTS, "/t/set", ZK_CODE_OK);
     leave();
     change(writer, ZK_OP_DELETE, "/t/gone/below");
     change(writer, ZK_OP_DELETE, "/t/gone");
@@ -394,9 +407,35 @@ static void a_snapshot_fires_watches_for_the_difference(void)
     create(writer, "/t/new/below");
     change(writer, ZK_OP_SET_DATA, "/t/set");
     come_back(3);
-    CU_ASSERT_STRING_EQUAL(events_of(recursive), "2 /t/gone/below 2 /t/gone 1 /t/new 1 /t/new/below 3 /t/set ");
-    CU_ASSERT_STRING_EQUAL(events_of(persistent), "4 /t ");
-    create(recursive, "/later");
+    CU_ASSERT_STRING_EQUAL(events_of(watcher), "2 /t/gone/below 2 /t/gone 4 /t 1 /t/new 1 /t/new/below 3 /t/set ");
+    create(watcher, "/t/later");
+}
+
+static void a_snapshot_disconnects_persistent_watchers_of_its_changes(void)
+{
+    static const char *const paths[] = {"/t", "/u", "/t/set", "/u/parent", "/gone"};
+    enum { COUNT = 5, RECURSIVE = 2 };
+    ensemble_client_t *watchers[COUNT], *writer;
+
+    ensemble_options()->zab.force_snapshot_sync = true;
+    start();
+    writer = connect_to(other);
+    for (int i = 0; i < COUNT; i++)
+        create(writer, paths[i]);
+    for (int i = 0; i < COUNT; i++) {
+        watchers[i] = connect_to(follower);
+        watch(watchers[i], paths[i], i < RECURSIVE ? ZK_ADD_WATCH_RECURSIVE : ZK_ADD_WATCH_PERSISTENT);
+    }
+    leave();
+    change(writer, ZK_OP_SET_DATA, "/t/set");
+    change(writer, ZK_OP_SET_DATA, "/t/set");
+    create(writer, "/u/parent/b");
+    create(writer, "/u/parent/a");
+    change(writer, ZK_OP_SET_DATA, "/gone");
+    change(writer, ZK_OP_DELETE, "/gone");
+    come_back(3);
+    for (int i = 0; i < COUNT; i++)
+        CU_ASSERT_TRUE(ensemble_client_is_closed(watchers[i]));
 }
 
 static void a_znode_that_a_snapshot_hides_ends_the_connections_that_watch_it(void)
@@ -425,7 +464,7 @@ static void a_znode_that_a_snapshot_hides_ends_the_connections_that_watch_it(voi
 static void a_snapshot_tells_of_no_znode_that_the_client_may_not_read(void)
 {
     zk_acl_t entry = {ZK_PERM_ALL & ~ZK_PERM_READ, {zk_str("world"), zk_str("anyone")}};
-    zk_create_request_t secret = {zk_str("/secret"), zk_str(""), {1, &entry}, 0};
+    zk_set_acl_request_t secret = {zk_str("/secret"), {1, &entry}, -1};
     ensemble_client_t *watcher, *writer;
     int32_t xid;
 
@@ -433,10 +472,12 @@ static void a_snapshot_tells_of_no_znode_that_the_client_may_not_read(void)
     start();
     writer = connect_to(other);
     create(writer, "/open");
-    xid = ensemble_client_post(writer, ZK_OP_CREATE, &zk_record_create_request, &secret);
+    create(writer, "/secret");
+    watch_once(watcher = connect_to(follower), ZK_OP_EXISTS, "/open", ZK_CODE_OK);
+    watch_once(watcher, ZK_OP_EXISTS, "/secret", ZK_CODE_OK);
+    xid = ensemble_client_post(writer, ZK_OP_SET_ACL, &zk_record_set_acl_request, &secret);
     ensemble_move();
     expect_answer(writer, xid, ZK_CODE_OK);
-    watch(watcher = connect_to(follower), "/", ZK_ADD_WATCH_RECURSIVE);
     leave();
     change(writer, ZK_OP_DELETE, "/open");
     change(writer, ZK_OP_DELETE, "/secret");
@@ -459,6 +500,8 @@ static const zk_test_t tests[] = {
     {"an election is no change of the server list", an_election_is_no_change_of_the_server_list},
     {"a truncation below what a client has seen closes it", a_truncation_below_what_a_client_has_seen_closes_it},
     {"a snapshot fires watches for the difference", a_snapshot_fires_watches_for_the_difference},
+    {"a snapshot disconnects persistent watchers of its changes",
+     a_snapshot_disconnects_persistent_watchers_of_its_changes},
     {"a znode that a snapshot hides ends the connections that watch it",
      a_znode_that_a_snapshot_hides_ends_the_connections_that_watch_it},
     {"a snapshot tells of no znode that the client may not read",
