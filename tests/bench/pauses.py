@@ -12,7 +12,7 @@ import time
 from bench import etcd, loads
 from harness import cleanup, network, wire as w
 from harness.client import Client
-from harness.disruptions import USUAL_TIMES, Disruptable, cut_off, suspended
+from harness.disruptions import USUAL_TIMES, Disruptable, cut_off, disk_hung, suspended
 from harness.waiting import wait_for
 
 WRITERS_PER_SERVER = 2
@@ -110,9 +110,9 @@ def start(place, system, znodes, heap):
 
 
 def measure(place, system, disruption, times, znodes, heap):
-    """The figures of TIMES disruptions. Paddock backs off after an unresponsive leader, so each of those gets a new ensemble."""
+    """The figures of TIMES disruptions. Paddock backs off after an unresponsive leader or disk, so each gets a new ensemble."""
     results = []
-    for rounds in [1] * times if disruption in (suspended, cut_off) else [times]:
+    for rounds in [1] * times if disruption in (suspended, cut_off, disk_hung) else [times]:
         with cleanup.scope():
             ensemble = start(place, system, znodes, heap)
             results += [disrupt_once(ensemble, disruption) for _ in range(rounds)]

@@ -45,6 +45,11 @@ def assert_unnoticed(counters, disruption):
         disconnected, elections = play_round(counters, disruption)
         if not disconnected or elections == 1:
             break
+        if disruption is disk_hung:  # only a restart lifts the limit on such handovers
+            for member in counters.ensemble:
+                member.stop()
+                member.launch()
+                counters.wait_for_progress(counters.ensemble.settle())
     assert disconnected == [], '%s, with %d elections' % (disruption.__name__, elections)
 
 
