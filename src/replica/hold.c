@@ -70,6 +70,11 @@ static zk_replica_client_t *next_held(const zk_replica_t *replica, uint32_t *slo
     return NULL;
 }
 
+bool zk_hold_has_clients(const zk_replica_t *replica)
+{
+    return replica->hold->clients > 0;
+}
+
 /* Move the held output of CLIENT to OUT, or discard it if OUT is NULL. */
 static void take_output(zk_replica_t *replica, zk_replica_client_t *client, zk_buffer_t *out)
 {

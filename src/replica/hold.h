@@ -24,6 +24,8 @@ void zk_hold_give_up(zk_replica_t *replica, const char *why);
 /* Let clients go on, as far as this step has made that possible.  Returns whether any did. */
 bool zk_hold_settle(zk_replica_t *replica);
 bool zk_hold_has_more(const zk_replica_t *replica);
+/* True if any client is held. */
+bool zk_hold_has_clients(const zk_replica_t *replica);
 /* Close the connections that were held for too long. */
 void zk_hold_tick(zk_replica_t *replica);
 

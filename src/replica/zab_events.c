@@ -301,6 +301,7 @@ static bool pass_on(zk_replica_t *replica, const zk_event_t *event)
         break;
     case ZK_EVENT_PEER_CONNECTED:
         step = (zk_zab_event_t){.type = ZK_ZAB_PEER_CONNECTED, .link = event->peer_connected.link};
+        step.holds_clients = zk_hold_has_clients(replica);
         break;
     case ZK_EVENT_PEER_CONNECT_FAILED:
         step = (zk_zab_event_t){.type = ZK_ZAB_PEER_CONNECT_FAILED};

@@ -19,8 +19,8 @@
 
 #define LOG_PART_BYTES_MIN ((int64_t)1024 * 1024)
 
-/* The most bytes of log to read for a learner; one that needs more gets a snapshot.  On its way to the socket the
- * part is in memory several times. */
+/* The most bytes of log to read for a learner that holds no clients; one that needs more gets a snapshot.  On its way
+ * to the socket the part is in memory several times. */
 static int64_t log_part_bytes(const zk_server_t *server)
 {
     double factor = server->config->snapshot_size_factor;

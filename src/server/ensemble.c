@@ -54,6 +54,7 @@ void zk_ensemble_settings(zk_replica_options_t *options, const zk_config_t *conf
         .has_oracle = config->oracle_path != NULL,
         .observer_masters = config->observer_master_port > 0,
         .force_snapshot_sync = config->force_snapshot_sync,
+        .avoids_log_sync = config->snapshot_size_factor < 0,
         .disk_timeout_ms = config->leader_disk_timeout_ms,
         .history_count_max = config->commit_log_count,
         .random_seed = options->random_seed + 1,

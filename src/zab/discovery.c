@@ -47,6 +47,7 @@ enum {
     HAS_QUORUM = 1,            /* after the version in LEADERINFO, where upstream does not read */
     INFO_BYTES = 20,           /* of upstream's FOLLOWERINFO */
     IS_RESTORED = 1,           /* after those */
+    HOLDS_CLIENTS = 2,         /* another value of that byte */
     EXTRA_BYTES = 5,           /* in both packets: that byte or 0, then the features */
     STEP_DOWN_PAUSE_MS = 60000 /* least time between stepping down twice for a higher epoch */
 };
@@ -238,6 +239,8 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
         config_version = zk_read_long(&reader);
     peer->is_restored = zk_str_size(packet->data) > INFO_BYTES && packet->data.data[INFO_BYTES] == IS_RESTORED;
     peer->features = common_features(zab, packet->data, INFO_BYTES);
+    peer->prefers_log = (peer->features & ZK_ZAB_FEATURE_JOIN) != 0 && packet->data.data[INFO_BYTES] == HOLDS_CLIENTS &&
+                        !zab->options.avoids_log_sync && !ZK_MUTATION(held_clients_get_snapshot);
     if (zab->is_observer_master) /* a follower can only pass such writes on */
         peer->features &= zab->learner.features | ~(uint32_t)(ZK_ZAB_FEATURE_KEEPER | ZK_ZAB_FEATURE_CHECK_STAT);
     if (zab->is_observer_master && (zab->learner.features & ZK_ZAB_FEATURE_HEARTBEAT) != 0 &&
@@ -402,10 +405,11 @@ void zk_discovery_saved(zk_zab_t *zab, bool is_current, zk_zab_outputs_t *output
 
 /* ---- the learner's side ---- */
 
-void zk_discovery_greet(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+void zk_discovery_greet(zk_zab_t *zab, bool holds_clients, zk_zab_outputs_t *outputs)
 {
     char info[INFO_BYTES + EXTRA_BYTES];
-    char flag = zab->standing == ZK_ZAB_RESTORED ? IS_RESTORED : 0;
+    bool prefers_log = holds_clients && (zab->options.features & ZK_ZAB_FEATURE_JOIN) != 0;
+    char flag = (char)(zab->standing == ZK_ZAB_RESTORED ? IS_RESTORED : prefers_log ? HOLDS_CLIENTS : 0);
     size_t size = INFO_BYTES + put_extra(info + INFO_BYTES, flag, zab->options.features);
 
     ZK_ASSERT(zk_machine_learns(zab) && zab->learner.stage == ZK_LEARNER_CONNECTING);

@@ -5,7 +5,7 @@
  *   WAIT_EPOCH          the epoch is durable here: LEADERINFO          WAIT_ACK    [discovery.c]
  *   WAIT_ACK            ACKEPOCH                                       WAIT_SYNC   [discovery.c]
  *   WAIT_SYNC           discovery is over                       one of the next    [zk_sync_begin]
- *   WAIT_COMMIT, READING_LOG, WAIT_SNAP                SNAPSHOT, WAIT_NEWLEADER    [sync.c]
+ *   WAIT_COMMIT, READING_LOG, WAIT_SNAP   SNAPSHOT, CATCHING_UP, WAIT_NEWLEADER    [sync.c]
  *   SNAPSHOT, LOADING, CATCHING_UP                               WAIT_NEWLEADER    [catch_up.c]
  *   WAIT_NEWLEADER      ACK of NEWLEADER                               ACKED       [take_ack]
  *   ACKED               this leader serves: UPTODATE                   SERVED      [sync.c]

@@ -559,7 +559,7 @@ static void take_deferred(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 /* ---- events ---- */
 
-static void connected(zk_zab_t *zab, uint64_t link, zk_zab_outputs_t *outputs)
+static void connected(zk_zab_t *zab, uint64_t link, bool holds_clients, zk_zab_outputs_t *outputs)
 {
     if (zab->learner.stage != ZK_LEARNER_CONNECTING) {
         zk_machine_close(link, outputs);
@@ -568,7 +568,7 @@ static void connected(zk_zab_t *zab, uint64_t link, zk_zab_outputs_t *outputs)
     zab->connect_failed = false;
     zab->learner.link = link;
     zab->learner.heard_ms = zab->now_ms;
-    zk_discovery_greet(zab, outputs);
+    zk_discovery_greet(zab, holds_clients, outputs);
 }
 
 static void reloaded(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *outputs)
@@ -621,7 +621,7 @@ void zk_learner_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs
     ZK_ASSERT(zk_machine_learns(zab));
     switch (event->type) {
     case ZK_ZAB_PEER_CONNECTED:
-        connected(zab, event->link, outputs);
+        connected(zab, event->link, event->holds_clients, outputs);
         break;
     case ZK_ZAB_PEER_CONNECT_FAILED:
         if (learner->stage != ZK_LEARNER_CONNECTING)

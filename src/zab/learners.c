@@ -34,8 +34,12 @@ void zk_zab_visit_learners(const zk_zab_t *zab,
             learner.lag_txns = lag_of(peer);
             learner.lag_ms = peer->watched_zxid == 0 ? 0 : zab->now_ms - peer->watched_ms;
         }
-        if (peer->stage == ZK_PEER_CATCHING_UP)
-            learner.unsent_txns = zk_zab_last_committed(zab) - peer->last_zxid;
+        if (peer->stage == ZK_PEER_CATCHING_UP) {
+            int64_t last = zk_zab_last_committed(zab);
+
+            learner.unsent_txns =
+                zk_zxid_epoch(last) == zk_zxid_epoch(peer->last_zxid) ? last - peer->last_zxid : zk_zxid_counter(last);
+        }
         visit(baton, &learner);
     }
 }

@@ -17,7 +17,7 @@
  *   witness.c          leases while a stalled leader is not replaced yet
  *   session_reports.c  reports of active sessions that are missing or late
  *   silence.c          a leader that has fallen silent
- *   catch_up.c         what follows a snapshot
+ *   catch_up.c         the transactions that a learner lacks, in parts
  *   backoff.c          a longer timeout after a fast failover
  *   disk_watch.c       a disk that hangs or is slow
  *   handover.c         a leader that names its successor
@@ -55,7 +55,7 @@ typedef enum zk_peer_stage {
     ZK_PEER_WAIT_SNAP,      /* is to get a SNAP as soon as all that is committed is delivered */
     ZK_PEER_SNAPSHOT,       /* the stream is being sent */
     ZK_PEER_LOADING,        /* loads it */
-    ZK_PEER_CATCHING_UP,    /* is sent what was committed since, in parts */
+    ZK_PEER_CATCHING_UP,    /* is sent the committed txns that it lacks, in parts */
     ZK_PEER_WAIT_NEWLEADER, /* got NEWLEADER */
     ZK_PEER_ACKED,          /* acked it; waits until the leader serves */
     ZK_PEER_SERVED          /* got UPTODATE */
@@ -69,12 +69,13 @@ typedef struct zk_peer {
     zk_peer_stage_t stage;
     uint32_t features; /* the ZK_ZAB_FEATURE_* that it and this server offer */
     int64_t accepted_epoch;
-    int64_t last_zxid;     /* from ACKEPOCH; from SNAP on, the last one sent */
+    int64_t last_zxid;     /* from ACKEPOCH; from SNAP or DIFF on, the last one sent */
     zk_point_t logged;     /* of `last_zxid`, if that was read from the log */
     bool has_surplus;      /* it has txns after `last_zxid` that were never committed */
     bool forgot_epochs;    /* a voter on an empty disk: synchronised only after `ticket` is
                             * confirmed */
     bool is_restored;      /* from FOLLOWERINFO: it has never entered an epoch with its data */
+    bool prefers_log;      /* it holds clients, so it is sent the log regardless of the size */
     bool is_foreign;       /* a voter of a later epoch: told after `ticket` that this leader has a quorum */
     int64_t ticket;        /* request for confirmation made after it connected; 0: none yet */
     int64_t early_acked;   /* acks before its NEWLEADER ACK, counted from then on */
@@ -82,6 +83,7 @@ typedef struct zk_peer {
     int64_t heard_ms;      /* time of its last packet */
     int64_t deadline_tick; /* alive until then */
     bool is_reading;       /* CATCHING_UP: waits for the next part of the log */
+    int64_t round_bytes;   /* CATCHING_UP: the last part that reached the last commit; 0: none */
     zk_buffer_t held;      /* broadcasts between NEWLEADER and UPTODATE */
     int64_t watched_zxid;  /* a proposal it has not acked; 0: none */
     int64_t watched_ms;    /* when it was sent */
@@ -330,7 +332,7 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
 void zk_discovery_ack_epoch(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t *packet,
                             zk_zab_outputs_t *outputs);
 void zk_discovery_saved(zk_zab_t *zab, bool is_current, zk_zab_outputs_t *outputs);
-void zk_discovery_greet(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+void zk_discovery_greet(zk_zab_t *zab, bool holds_clients, zk_zab_outputs_t *outputs);
 void zk_discovery_leader_info(zk_zab_t *zab, const zk_quorum_packet_t *packet,
                               zk_zab_outputs_t *outputs);
 void zk_discovery_answer(zk_zab_t *zab, zk_zab_outputs_t *outputs);
@@ -518,6 +520,14 @@ void zk_observer_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_
 
 /* The zxid in the report of a learner that is still receiving or loading its state. */
 #define ZK_ZAB_LOADING INT64_C(-1)
+
+/* Read the log after ZXID for PEER: one part if it is CATCHING_UP or prefers the log, and else all or nothing. */
+void zk_catch_up_read(const zk_zab_t *zab, const zk_peer_t *peer, int64_t zxid, zk_zab_outputs_t *outputs);
+/* Send PEER the records of PART from FIRST up to END, at least one, and then all that it still lacks. */
+void zk_catch_up_from_log(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *part, size_t first, size_t end,
+                          zk_zab_outputs_t *outputs);
+/* The same for the history from POSITION on.  BYTES of the log were sent in this step. */
+void zk_catch_up_from_memory(zk_zab_t *zab, zk_peer_t *peer, size_t position, int64_t bytes, zk_zab_outputs_t *outputs);
 
 /* Events of PEER.  Those that do not belong to its stage are ignored. */
 void zk_catch_up_snapshot_sent(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs);

@@ -4,13 +4,14 @@
  *        ... ACK of NEWLEADER ... UPTODATE, and then what was held back
  *
  * From NEWLEADER on the learner is part of the broadcast.  Packets of the broadcast are held back
- * until UPTODATE, because learners before 3.9.3 fail on a COMMIT in between.  What follows the stream
- * of a snapshot is sent by catch_up.c.
+ * until UPTODATE, because learners before 3.9.3 fail on a COMMIT in between.  What follows DIFF or the
+ * stream of a snapshot is sent by catch_up.c.
  *
  * Beyond upstream
  *   - A learner whose last zxid is the beginning of an epoch (counter 0) gets a DIFF only when that
  *     epoch is known to be in our history: it may have taken over a history that was never
  *     confirmed.
+ *   - A learner that holds clients gets a DIFF of any size, because a snapshot hides events from them.
  *   - SNAP instead of TRUNC unless trunc_peers says that all learners truncate correctly.
  *   - SNAP and TRUNC remove txns that the learner acked: those acks stop counting first, and a
  *     snapshot waits until it holds all txns that were committed with them.
@@ -136,7 +137,8 @@ static void send_diff(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_ou
 
     zk_info("Sending DIFF zxid=0x%" PRIx64 " for peer sid: %" PRId64, (uint64_t)last, peer->sid);
     queue_start(peer, last > peer->last_zxid ? last : peer->last_zxid, describe(zab, peer, &points), outputs);
-    zk_sync_send_rest(zab, peer, position, outputs);
+    peer->heard_ms = zab->now_ms;
+    zk_catch_up_from_memory(zab, peer, position, 0, outputs);
 }
 
 /* The learner has no txn above ZXID, or will remove them: its acks of those no longer count. */
@@ -317,10 +319,7 @@ void zk_sync_begin(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
     } else if (find_place(zab, peer, &position)) {
         send_diff(zab, peer, position, outputs);
     } else if (zxid < zab->history.base) {
-        zk_zab_output_t *output = zk_zab_output(outputs, ZK_ZAB_READ_LOG);
-
-        output->link = peer->link;
-        output->zxid = zk_zxid_counter(zxid) == 0 ? zxid : zxid - 1; /* its last one, to compare */
+        zk_catch_up_read(zab, peer, zk_zxid_counter(zxid) == 0 ? zxid : zxid - 1, outputs); /* its last, to compare */
         peer->stage = ZK_PEER_READING_LOG;
         peer->heard_ms = zab->now_ms;
     } else {
@@ -354,7 +353,8 @@ static size_t known_part(const zk_peer_t *peer, const zk_zab_log_part_t *part)
 /* Number of records in PART that lead from the learner's last zxid without a gap to the history in
  * memory; 0: there is a gap, or they do not fit the link's limit.  All must be sent in one step, so
  * a larger part would end the link, and the next one in the same way.  Half of the limit is
- * reserved for packets that are added meanwhile. */
+ * reserved for packets that are added meanwhile.  For a learner that prefers the log, PART is only the
+ * first one, and need not reach the history. */
 static size_t usable_part(const zk_zab_t *zab, const zk_peer_t *peer, const zk_zab_log_part_t *part)
 {
     int64_t bytes_max = zab->options.link_bytes_max / 2;
@@ -371,11 +371,11 @@ static size_t usable_part(const zk_zab_t *zab, const zk_peer_t *peer, const zk_z
 
         bytes += bytes_sent(part->payloads[i]);
         if ((zxid != before + 1 && !begins_epoch && !ZK_MUTATION(snap_keeps_old_log)) ||
-            bytes > bytes_max)
+            (bytes > bytes_max && !peer->prefers_log))
             return 0;
         before = zxid;
     }
-    return before == zab->history.base ? i : 0;
+    return before == zab->history.base || peer->prefers_log ? i : 0;
 }
 
 void zk_sync_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *part,
@@ -390,7 +390,11 @@ void zk_sync_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *p
     i = part == NULL ? 0 : known_part(peer, part);
     if (i > 0)
         peer->logged = zk_common_point_of_record(peer->last_zxid, part->payloads[0], zab->arena);
-    if (count <= i || (i == 0 && zk_zxid_counter(peer->last_zxid) != 0)) {
+    if (peer->prefers_log && i == 1 && count == 1) { /* that record may have filled the part */
+        zk_catch_up_read(zab, peer, peer->last_zxid, outputs);
+        return;
+    }
+    if (count <= i || (peer->logged.mark.zxid != peer->last_zxid && zk_zxid_counter(peer->last_zxid) != 0)) {
         want_snap(zab, peer);
         return;
     }
@@ -398,9 +402,8 @@ void zk_sync_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *p
             " proposals of it from the log",
             (uint64_t)zk_zab_last_committed(zab), peer->sid, (uint64_t)(count - i));
     queue_start(peer, zk_zab_last_committed(zab), describe(zab, peer, &points), outputs);
-    for (; i < count; i++)
-        zk_sync_send_committed(peer, part->zxids[i], part->payloads[i], outputs);
-    zk_sync_send_rest(zab, peer, zab->history.first, outputs);
+    peer->heard_ms = zab->now_ms;
+    zk_catch_up_from_log(zab, peer, part, i, count, outputs);
 }
 
 /* ---- progress ---- */

@@ -113,6 +113,7 @@ typedef struct zk_zab_options {
     bool has_oracle; /* one of two voters may go on alone when ORACLE says so; see sole_voter.c */
     bool logs_sessions; /* a client writes only after its session is committed: there are no local sessions */
     bool force_snapshot_sync;
+    bool avoids_log_sync; /* snapshotSizeFactor is negative: no exception for a learner that holds clients */
     bool strict_members; /* refuse learners that are in no server's list */
     bool trunc_peers;    /* every learner truncates correctly: send TRUNC instead of SNAP.  Off by
                           * default, because upstream's learners do not (they keep newer
@@ -188,6 +189,7 @@ typedef struct zk_zab_event {
     bool failed;
     bool last;       /* STREAM_PART */
     bool is_granted; /* ORACLE */
+    bool holds_clients; /* PEER_CONNECTED: a snapshot could disconnect clients of this server */
     const zk_zab_log_part_t *log;
 } zk_zab_event_t;
 
@@ -393,7 +395,7 @@ typedef struct zk_zab_learner {
     int64_t lag_ms;   /* how long it has owed an ack */
     uint64_t link;
     bool is_receiving, is_loading; /* a snapshot */
-    int64_t unsent_txns;           /* committed since that snapshot, once it is loaded */
+    int64_t unsent_txns;           /* committed in this epoch and not sent yet, while it catches up */
 } zk_zab_learner_t;
 
 /* This learner has received more than it can apply at once: its link should not be read for now. */
@@ -418,7 +420,7 @@ bool zk_zab_has_member_34(const zk_zab_t *zab);
 /* Leader: does the ensemble stop if one more voter fails, itself included? */
 bool zk_zab_is_at_risk(const zk_zab_t *zab);
 
-/* The lowest zxid after which a learner that is sent a snapshot will need the log; 0: there is none. */
+/* The lowest zxid after which a learner that is joining will need the log; 0: there is none. */
 int64_t zk_zab_catch_up_zxid(const zk_zab_t *zab);
 
 /* The observers that follow this server, one at a time: the first one from *INDEX on, which becomes the index after it;

@@ -103,7 +103,7 @@ void sim_config_draw(sim_config_t *config, uint64_t seed, bool changes_servers)
     config->sync_limit = PICK(&random, 2, 5);
     config->snap_count = PICK(&random, 5, 20, 60, 200, 100000);
     config->history_count_max = PICK(&random, 1, 5, 20, 100, 500);
-    config->link_bytes_max = 64 * 1024 * 1024;
+    config->link_bytes_max = (seed % 3 == 0 ? 2 : 64) * INT64_C(1024) * 1024; /* it scales the parts of a join */
     if (config->in_ensemble &&
         sim_percent(&random, 15)) /* the end of an epoch's counters is near */
         config->first_zxid = (INT64_C(1) << 32 | 0xffffffff) - PICK(&random, 2, 20, 100, 300);

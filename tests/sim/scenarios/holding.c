@@ -54,6 +54,14 @@ static void writing_with_leases(sim_config_t *config)
     config->think_us = 50 * SIM_MS;
 }
 
+static void with_small_links(sim_config_t *config)
+{
+    writing_with_leases(config);
+    config->snap_count = 100000;
+    config->history_count_max = 5;
+    config->link_bytes_max = 16 * 1024;
+}
+
 static void coming_and_going(sim_config_t *config)
 {
     by_snapshots(config);
@@ -154,6 +162,28 @@ static void leader_returns(sim_t *sim, int variant)
     check_stayed(sim, &stayers);
     if (sim->stats.truncations > 0)
         sim_fail(sim, "the former leader has loaded its state again");
+}
+
+/* A follower misses more than fits its link, in two epochs. */
+static void follower_is_far_behind(sim_t *sim, int variant)
+{
+    sim_server_t *leader = story_leader(sim, 3), *follower = story_follower(sim, variant % 2);
+    int64_t snapshots;
+    stayers_t stayers;
+
+    client_at(sim, follower);
+    snapshots = sim->stats.snapshots_received;
+    stayers = note_clients(sim, NULL);
+    story_cut(sim, follower, true);
+    story_pass(sim, 1500);
+    sim_hand_over(sim, leader, story_follower(sim, 1 - variant % 2)->sid);
+    story_pass(sim, 1500);
+    story_end_link(sim, follower);
+    story_cut(sim, follower, false);
+    story_pass(sim, 1500);
+    check_stayed(sim, &stayers);
+    if (sim->stats.snapshots_received != snapshots)
+        sim_fail(sim, "a server that holds clients gets a snapshot");
 }
 
 /* A follower does not hear its leader, which makes txns of its requests, and commits them late. */
@@ -339,6 +369,8 @@ const story_t sim_stories_holding[] = {
      five_writing, minority_is_cut_off, 4},
     {"withdrawn", "the clients of a replaced leader stay connected, and their writes succeed",
      "deserted_leader_applies_proposals", writing_with_leases, leader_returns, 4},
+    {"far behind", "a server that holds clients catches up from the log", "held_clients_get_snapshot", with_small_links,
+     follower_is_far_behind, 8},
     {"no hold after syncLimit", "a server that is cut off keeps no client longer than ZooKeeper",
      "cut_off_server_holds", writing_with_leases, cut_off_for_sync_limit, 2},
     {"snapshot events", "watches fire for the changes that a snapshot brings", "snapshot_fires_no_watches",

@@ -517,6 +517,8 @@ static bool waits(const pending_t *event)
 {
     if (event->is_disk)
         return cluster_servers[event->to].holds_disk;
+    if (event->type == ZK_ZAB_STREAM_PART && cluster_servers[event->to].holds_drained)
+        return true;
     return event->link != 0 && event->sid != 0 && fixture.stalled[event->sid][event->to];
 }
 

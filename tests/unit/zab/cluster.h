@@ -45,6 +45,7 @@ typedef struct cluster_server {
     bool is_simulated;
     bool holds_disk; /* syncs are not reported, and a crash loses records that wait */
     bool is_unread;  /* its snapshots are not read to the end */
+    bool holds_drained; /* it is not told that its output was written */
     bool flushes;    /* what it has sent on a link arrives although it closes the link */
     bool may_vote;
     bool is_held_known; /* without a vote: it reports the last zxid it had ... */

@@ -92,6 +92,39 @@ static void a_diff_larger_than_the_limit_of_the_link_is_replaced_by_a_snap(void)
     CU_ASSERT_TRUE(cluster_agree(3));
 }
 
+/* The follower would have only sync_limit for the writes that were held back behind NEWLEADER. */
+static void check_slow_diff(int32_t missed)
+{
+    int64_t last = 0;
+
+    for (int64_t sid = 1; sid <= 3; sid++) {
+        cluster_add(sid, 3)->features = ZK_ZAB_FEATURE_JOIN;
+        cluster_servers[sid].options.link_bytes_max = 100000;
+        cluster_start(sid);
+    }
+    cluster_run(1000);
+    cluster_servers[3].holds_drained = true;
+    miss(missed);
+    for (int i = 0; i < 40; i++)
+        last = cluster_propose(1000 + i);
+    cluster_settle();
+    cluster_servers[3].holds_drained = false;
+    cluster_run(100);
+    CU_ASSERT_TRUE(cluster_find(0, 3, 1, ZK_PACKET_COMMIT, last) < cluster_find(0, 3, 1, ZK_PACKET_NEWLEADER, -2));
+    CU_ASSERT_EQUAL(cluster_count(3, 1, ZK_PACKET_DIFF), 1);
+    CU_ASSERT_TRUE(zk_zab_is_serving(cluster_servers[1].zab) && cluster_agree(3));
+}
+
+static void newleader_waits_for_a_large_diff_from_memory(void)
+{
+    check_slow_diff(80);
+}
+
+static void newleader_waits_for_a_large_diff_from_the_log(void)
+{
+    check_slow_diff(300);
+}
+
 static void snapshots_can_be_forced(void)
 {
     int64_t sid;
@@ -308,6 +341,8 @@ static const zk_test_t tests[] = {
     {"a log with a gap causes a SNAP (4925, 2846)", a_log_with_a_gap_causes_a_snap},
     {"a DIFF larger than the limit of the link is replaced by a SNAP",
      a_diff_larger_than_the_limit_of_the_link_is_replaced_by_a_snap},
+    {"NEWLEADER waits for a large DIFF from memory", newleader_waits_for_a_large_diff_from_memory},
+    {"NEWLEADER waits for a large DIFF from the log", newleader_waits_for_a_large_diff_from_the_log},
     {"snapshots can be forced", snapshots_can_be_forced},
     {"a server with uncommitted proposals gets a SNAP",
      a_server_with_uncommitted_proposals_gets_a_snap},
