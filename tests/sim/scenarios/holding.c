@@ -21,6 +21,13 @@ static void by_snapshots(sim_config_t *config)
     config->force_snapshot_sync = true;
 }
 
+/* A snapshot can hide events from persistent watches, and from watches on missing znodes. */
+static void one_time_watches(sim_config_t *config)
+{
+    by_snapshots(config);
+    config->op_weights[SIM_OP_ADD_WATCH] = config->op_weights[SIM_OP_EXISTS] = 0;
+}
+
 static void only_writes(sim_config_t *config)
 {
     memset(config->op_weights, 0, sizeof(config->op_weights));
@@ -254,7 +261,7 @@ static void watchers_wait(sim_t *sim, int variant)
         story_hush(sim, false);
     }
     resumed = zk_replica_stats(follower->replica)->held_resumed;
-    if (resumed == 0 && sim->config.op_weights[SIM_OP_ADD_WATCH] > 0)
+    if (resumed == 0 && sim->config.op_weights[SIM_OP_SET_ANY] > 0)
         sim_fail(sim, "no connection of server %" PRId64 " has outlived a snapshot", follower->sid);
 }
 
@@ -374,7 +381,7 @@ const story_t sim_stories_holding[] = {
     {"no hold after syncLimit", "a server that is cut off keeps no client longer than ZooKeeper",
      "cut_off_server_holds", writing_with_leases, cut_off_for_sync_limit, 2},
     {"snapshot events", "watches fire for the changes that a snapshot brings", "snapshot_fires_no_watches",
-     by_snapshots, watchers_wait, 4},
+     one_time_watches, watchers_wait, 4},
     {"hidden znodes", "a client whose watch may have missed a znode in a snapshot is closed", "snapshot_hides_znodes",
      coming_and_going, watchers_wait, 4},
     {"moved", "writes of a connection that its client has left do not follow its later ones", "held_although_moved",
