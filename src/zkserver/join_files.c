@@ -82,8 +82,7 @@ static bool is_port_listed(const zk_join_t *join)
 /* The lines of zoo.cfg that make this server a member of the ensemble that LIST_LINES list. */
 static const char *config_lines(const zk_join_t *join, const char *list_lines, const char *digest)
 {
-    const char *answer =
-        join->remote != NULL ? zk_remote_list_ask(join->remote, "conf", join->pool) : NULL;
+    const char *answer = join->remote != NULL ? zk_join_read_settings(join) : NULL;
     const char *client_host = join->self.client_host;
     bool has_port = join->self.client_port >= 0;
     bool ran_alone = join->remote == NULL && join->instance->survey.config->entries->nelts > 0;

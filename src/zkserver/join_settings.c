@@ -1,10 +1,13 @@
-/* join_settings.c -- warns of each setting that must match on all members, and differs on the server that joins.
+/* join_settings.c -- reads the settings of the ensemble, and warns of those that differ on the server that joins.
  *
- * The settings are those that `health` compares.  They are not copied: secrets and files cannot be, and half of an
- * admission policy would look complete. */
+ * The settings are those that `health` compares.  Only the timeouts are copied: secrets and files cannot be, and half
+ * of an admission policy would look complete. */
 #include "zkserver/join_internal.h"
 
+#include <apr_strings.h>
+
 #include "base/host.h"
+#include "client/ask.h"
 #include "client/requests.h"
 #include "server/health_settings.h"
 #include "survey/setting_values.h"
@@ -37,6 +40,24 @@ static const zk_health_setting_vector_t *ask_settings(const zk_join_t *join)
         zk_client_destroy(remote.client);
     }
     return report != NULL ? &report->settings : NULL;
+}
+
+const char *zk_join_read_settings(const zk_join_t *join)
+{
+    const char *lines = zk_remote_list_ask(join->remote, "conf", join->pool);
+    const zk_health_setting_vector_t *settings;
+
+    if (zk_ask_line(lines, "tickTime=", join->pool) != NULL || join->remote->servers == NULL)
+        return lines;
+    settings = ask_settings(join);
+    lines = "";
+    for (int32_t i = 0; settings != NULL && i < settings->count; i++) {
+        zk_str_t name = settings->items[i].name, value = settings->items[i].value;
+
+        lines = apr_psprintf(join->pool, "%s%.*s=%.*s\n", lines, (int)zk_str_size(name), name.data,
+                             (int)zk_str_size(value), value.data);
+    }
+    return lines;
 }
 
 /* Returns whether SETTING, of this server, differs from that in THEIRS. */

@@ -281,6 +281,13 @@ def test_join_names_the_values_that_it_overrides(first, two):
     assert 'initLimit=10\nsyncLimit=9\n' in four_letter(two.port, 'conf')
 
 
+def test_join_takes_the_timeouts_of_an_ensemble_that_has_disabled_conf(one, two):
+    one.write(f'dataDir={one.dir}/data\nclientPort={one.port}\ntickTime=1500\nsyncLimit=9\n4lw.commands.whitelist=srvr\n')
+    one.join('--first')
+    two.join(one.address, '--no-start')
+    assert 'tickTime=1500\ninitLimit=10\nsyncLimit=9\n' in two.config.read_text()
+
+
 def test_join_gives_new_data_the_rights_of_what_it_sets_aside(first, two):
     data = two.dir / 'data/version-2'
     data.mkdir(parents=True)
