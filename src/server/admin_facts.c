@@ -31,6 +31,7 @@ struct zk_source {
     apr_pool_t *pool;
     uint16_t port, secure_port;         /* 0: none */
     bool is_port_local;                 /* the plaintext port listens on a loopback address */
+    bool is_secure_port_local;
     bool was_looking, was_in_broadcast; /* as of the last update */
     int64_t looking_since_ms, decided_ms;
     int64_t next_turn_ms; /* of the metrics' quantiles */
@@ -121,6 +122,15 @@ static void reset_observers(void *baton)
         zk_peers_reset_figures(source->peers);
 }
 
+static bool has_public_client_port(const zk_source_t *source)
+{
+    zk_tls_settings_t tls;
+
+    zk_config_tls_settings(&tls, source->config);
+    return (source->port != 0 && !source->is_port_local) ||
+           (source->secure_port != 0 && !source->is_secure_port_local && tls.client_auth != ZK_TLS_AUTH_NEED);
+}
+
 static bool report_health(void *baton, const zk_health_request_t *request, zk_buffer_t *out)
 {
     zk_source_t *source = baton;
@@ -128,7 +138,8 @@ static bool report_health(void *baton, const zk_health_request_t *request, zk_bu
     const zk_health_sources_t sources = {source->config, &source->admin, source->words, source->peers,
                                          source->log_waiting_ms, lacks_files,
                                          {source->port != 0, source->secure_port != 0, source->is_port_local},
-                                         source->has_failed_reload, source->certificates};
+                                         source->has_failed_reload, has_public_client_port(source),
+                                         source->certificates};
     apr_pool_t *scratch;
     bool is_complete;
 
@@ -228,12 +239,13 @@ void zk_source_set_ports(zk_source_t *source, uint16_t port, uint16_t secure_por
     source->secure_port = secure_port;
 }
 
-void zk_source_set_client_host(zk_source_t *source, const char *host)
+void zk_source_set_client_hosts(zk_source_t *source, const char *host, const char *secure_host)
 {
     uint16_t port = source->port != 0 ? source->port : source->secure_port;
 
     host = host == NULL ? "0.0.0.0" : host;
     source->is_port_local = zk_host_is_loopback(host);
+    source->is_secure_port_local = secure_host != NULL && zk_host_is_loopback(secure_host);
     if (port != 0)
         snprintf(source->admin.client_address, sizeof(source->admin.client_address),
                  strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host, (unsigned)port);

@@ -42,8 +42,8 @@ void zk_source_set_wrong_passwords(zk_source_t *source, int64_t count);
 void zk_source_set_clocks(zk_source_t *source, int64_t wall_ms, int64_t mono_ms);
 /* The ports that clients connect to without TLS and with it; 0: none. */
 void zk_source_set_ports(zk_source_t *source, uint16_t port, uint16_t secure_port);
-/* The host at which clients are accepted; NULL: every address. */
-void zk_source_set_client_host(zk_source_t *source, const char *host);
+/* The addresses on which these ports listen; NULL: every address. */
+void zk_source_set_client_hosts(zk_source_t *source, const char *host, const char *secure_host);
 /* REPLICA takes the place of the one before. */
 void zk_source_use_replica(zk_source_t *source, zk_replica_t *replica);
 /* The links to other servers; they must live as long. */

@@ -285,7 +285,7 @@ static apr_status_t put_together(zk_server_t *server, int *exit_code, zk_note_t 
     server->source =
         zk_source_create(config, server->store, server->replica, server->net, server->pool);
     zk_source_set_ports(server->source, server->port, server->secure_port);
-    zk_source_set_client_host(server->source, server->plain.host);
+    zk_source_set_client_hosts(server->source, server->plain.host, server->secure.host);
     log_created(server, &replica_options);
     zk_server_read_clocks(server);
     rv = zk_inquiries_create(&server->inquiries, wake, server, server->pool);

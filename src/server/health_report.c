@@ -6,6 +6,7 @@
 
 #include <apr_strings.h>
 
+#include "base/host.h"
 #include "peer/probe.h"
 #include "server/space.h"
 #include "tls/inspect.h"
@@ -143,6 +144,29 @@ static void check_sequence(apr_array_header_t *findings, const zk_health_reading
             "%" PRId32 " sequence numbers are left below %.*s", left, (int)path.length, path.data);
 }
 
+/* Four-letter words cannot authenticate, and no firewall can separate them from clients.  The admin port may be behind
+ * a firewall, which the server cannot see, so it only gets a note. */
+static void check_exposure(apr_array_header_t *findings, const zk_config_t *config,
+                           const zk_health_readings_t *readings)
+{
+    static const char *const revealing[] = {"conf", "cons", "dump", "envi", "mntr", "stat", "wchc", "wchp"};
+    const char *words = NULL;
+
+    if (!config->enforce_auth_enabled)
+        return;
+    for (size_t i = 0; i < sizeof(revealing) / sizeof(revealing[0]); i++)
+        if (zk_config_allows_word(config, revealing[i]))
+            words = words == NULL ? revealing[i] : apr_pstrcat(findings->pool, words, ", ", revealing[i], NULL);
+    if (words != NULL && readings->has_public_client_port)
+        add(findings, ZK_HEALTH_WARNING,
+            "If no monitoring tool needs these words, set 4lw.commands.whitelist=srvr,ruok,isro and restart.",
+            "clients must authenticate, but four-letter words show names or addresses to anyone: %s", words);
+    if (config->admin_enabled && !zk_host_is_loopback(config->admin_address) &&
+        !(config->admin_force_https && config->admin_client_auth))
+        add(findings, ZK_HEALTH_NOTE, "Restrict the port with a firewall, or set admin.serverAddress=127.0.0.1.",
+            "clients must authenticate, but the admin port shows names and addresses to anyone who can reach it");
+}
+
 typedef struct joins {
     apr_array_header_t *findings;
     const zk_replica_t *replica;
@@ -190,6 +214,7 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
     check_archive(findings, config, readings);
     check_reloads(findings, readings);
     check_sequence(findings, readings);
+    check_exposure(findings, config, readings);
     if (config->digest_users_source != NULL && !config->enforce_auth_enabled)
         add(findings, ZK_HEALTH_NOTE, "To require one, set enforce.auth.enabled=true and enforce.auth.schemes=digest.",
             "clients without a password are admitted, although enforce.auth.digestUsers is set");
@@ -216,6 +241,7 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
         .lacks_files = sources->lacks_files,
         .is_detached = facts->is_detached,
         .has_failed_reload = sources->has_failed_reload,
+        .has_public_client_port = sources->has_public_client_port,
         .unusable_setting = zk_certificates_find_unusable(sources->certificates, pool),
         .disk_free_bytes = facts->disk_free_bytes,
         .disk_full_in_ms = facts->disk_full_in_ms,

@@ -19,12 +19,13 @@ typedef struct zk_health_sources {
     bool lacks_files;       /* see store/needed.h */
     zk_health_ports_t ports;
     bool has_failed_reload;
+    bool has_public_client_port;     /* other hosts can connect to a client port without a certificate */
     zk_certificates_t *certificates; /* may be NULL */
 } zk_health_sources_t;
 
 /* The measurements from which this server's problems follow; -1: unknown, or not applicable. */
 typedef struct zk_health_readings {
-    bool is_disk_hung, lacks_files, is_detached, has_failed_reload;
+    bool is_disk_hung, lacks_files, is_detached, has_failed_reload, has_public_client_port;
     const char *unusable_setting; /* whose certificate or JAAS file is unusable; NULL: none */
     int64_t disk_free_bytes, disk_full_in_ms, data_bytes, fsync_ms;
     int64_t outstanding;

@@ -188,7 +188,7 @@ static void move_client_ports(zk_server_t *server, const zk_server_list_t *serve
     open_new(server, &plain);
     open_new(server, &secure);
     zk_source_set_ports(server->source, server->port, server->secure_port);
-    zk_source_set_client_host(server->source, server->plain.host);
+    zk_source_set_client_hosts(server->source, server->plain.host, server->secure.host);
     zk_server_follow_ports(server);
 }
 

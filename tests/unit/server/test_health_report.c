@@ -31,6 +31,23 @@ static bool advises(const char *words)
     return count_findings() == 1 && strstr(answer.findings.items[0].help.data, words) != NULL;
 }
 
+static void exposed_names_are_reported_if_clients_must_authenticate(void)
+{
+    readings.has_public_client_port = true;
+    CU_ASSERT_EQUAL(count_findings(), 0);
+    config->enforce_auth_enabled = true;
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "anyone: conf, envi, mntr, stat"));
+    config->fourlw_words = "*";
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "anyone: conf, cons, dump, envi, mntr, stat, wchc, wchp"));
+    config->fourlw_words = "srvr,ruok,isro";
+    CU_ASSERT_EQUAL(count_findings(), 0);
+    config->admin_address = "0.0.0.0";
+    config->admin_client_auth = true;
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, "the admin port"));
+    config->admin_force_https = true;
+    CU_ASSERT_EQUAL(count_findings(), 0);
+}
+
 static void known_users_without_a_required_password_are_noted(void)
 {
     config->digest_users_source = "users";
@@ -138,6 +155,8 @@ static const zk_test_t tests[] = {
     {"a slow disk is usable until it hangs", a_slow_disk_is_usable_until_it_hangs},
     {"archive problems are reported", archive_problems_are_reported},
     {"known users without a required password are noted", known_users_without_a_required_password_are_noted},
+    {"exposed names are reported if clients must authenticate",
+     exposed_names_are_reported_if_clients_must_authenticate},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_health_report, "server/health_report", tests, setup, NULL);
