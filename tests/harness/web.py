@@ -44,7 +44,7 @@ class Answer(NamedTuple):
 def _response(to, path, method='GET', body=None, headers=None, tls=None):
     host, port = ('127.0.0.1', to) if isinstance(to, int) else (to.host, to.admin_port)
     connection = (http.client.HTTPConnection(host, port, timeout=PATIENCE) if tls is None else
-                  http.client.HTTPSConnection('localhost', port, timeout=PATIENCE, context=tls))
+                  http.client.HTTPSConnection('localhost' if host == '127.0.0.1' else host, port, timeout=PATIENCE, context=tls))
     with contextlib.closing(connection):
         connection.request(method, path, body, headers or {})
         with connection.getresponse() as response:

@@ -2,23 +2,29 @@
 
 For each row, somebody who lacks what closes the server must get nothing, unless the table says `no`; somebody who has
 it must get through. A row without an attempt in ways.py fails, and so does a request of the console that no row names.
-The same table holds whether a start, a `reconfig` or a reload has closed the server.
+The same table holds whether a start, a `reconfig` or a reload has closed the server, and for each combination of ports.
 """
 
+import copy
+import itertools
 import re
 import signal
 from pathlib import Path
+from types import SimpleNamespace
+from typing import NamedTuple
 
 import pytest
 
 from ensemble import lists
-from harness import jaas, options, web, wire as w
+from harness import jaas, network, options, web, wire as w
 from harness.certificates import with_tls
 from harness.network import free_port
+from harness.processes import run
 from harness.server import SUPER_AUTH, Server
 from harness.waiting import wait_for
+from manual.pages import Page
 from security.test_digest_users import digest
-from security.ways import CLIENT_WAYS, NAME, VALUE, WAYS, Person
+from security.ways import CLIENT_WAYS, NAME, VALUE, WAYS, Person, has
 
 # Rows that no client can walk, and who tests them.
 ELSEWHERE = {'ports between servers': 'test_quorum_tls.py, test_quorum_sasl.py', 'files': 'tests/archive'}
@@ -40,7 +46,7 @@ def serve(ours, authority):
         server = with_tls(web.with_admin(Server(ours, {
             'admin.console.write': 'true', 'admin.snapshot.enabled': 'true', 'admin.restore.enabled': 'true',
             'admin.rateLimiterIntervalInMS': '0', 'admin.portUnification': 'true', 'admin.needClientAuth': 'true',
-            '4lw.commands.whitelist': 'wchp', 'ssl.crl': 'true', 'maintenance.trustLocal': 'false',
+            '4lw.commands.whitelist': 'wchp,mntr,stat,cons,conf,envi', 'ssl.crl': 'true', 'maintenance.trustLocal': 'false',
             'keeper.extensions': 'true', 'ssl.trustStore.location': authority.path('with-list.pem'),
             'ssl.quorum.keyStore.location': authority.path('server.pem'),
             'ssl.quorum.trustStore.location': authority.path('both.pem'), **cfg})), authority)
@@ -72,7 +78,7 @@ def enforced(schemes):
     return {'enforce.auth.enabled': 'true', 'enforce.auth.schemes': schemes}
 
 
-def fill(server, owner, acl=w.OPEN_ACL):
+def fill(server, owner, acl=w.OPEN_ACL, shares_config=True):
     """Creates what is to be found; the session stays, with its ephemeral and its watch."""
     client = server.owner = owner.session()
     server.acl = acl
@@ -81,9 +87,10 @@ def fill(server, owner, acl=w.OPEN_ACL):
     client.create(NAME, VALUE, acl, w.EPHEMERAL)
     client.do(w.ADD_WATCH, w.path_int(NAME, 0))
     client.do(w.SET_ACL, w.set_acl('/', acl))
-    with owner.session() as root:
-        root.authenticate()
-        root.do(w.SET_ACL, w.set_acl('/zookeeper/config', acl))
+    if shares_config:
+        with owner.session() as root:
+            root.authenticate()
+            root.do(w.SET_ACL, w.set_acl('/zookeeper/config', acl))
     server.owner_id = client.exists(NAME).owner & (2 ** 64 - 1)
     server.saved = owner.http('/commands/snapshot', headers=owner.authorization).body
 
@@ -174,7 +181,8 @@ def test_a_reload_replaces_a_user(serve, folder, scheme):
 
 def test_a_login_by_certificate_is_enforced(serve):
     server = serve(enforced('x509'))
-    walk(server, 'login', *certificate_holders(server), without=['four-letter words'])  # TLS refuses two of them
+    walk(server, 'login', *certificate_holders(server),
+         without=['four-letter words', 'four-letter words for monitoring'])  # TLS refuses two of them
 
 
 def test_a_login_by_digest_is_enforced(serve):
@@ -215,3 +223,118 @@ def test_keys_switch_ways_off(serve):
     fill(server, root)
     for name in WAYS:
         assert_attempts(name, root, not keys.get(name))
+
+
+# ---- combinations of ports, for callers on this host and on another
+
+PUBLIC, OTHER_HOST = '192.0.2.1', '192.0.2.2'
+APP, SUPER = ('digest', 'app:of-app'), ('digest', SUPER_AUTH.decode())
+EXPOSED = 'four-letter words show names or addresses'
+
+
+class Setup(NamedTuple):
+    plain: str  # public, unified (public, with TLS too), loopback or closed
+    secure: str  # closed, or the value of ssl.clientAuth
+    password: bool
+    trusts_local: bool  # the chart does not
+
+    def __str__(self):
+        return '-'.join([self.plain, self.secure] + ['password'] * self.password + ['trusting'] * self.trusts_local)
+
+    def has_plain_port(self, is_local):
+        return self.plain in ('public', 'unified') or (self.plain == 'loopback' and is_local)
+
+    def admits(self, name, row, person):
+        """What the manual promises for a row of the table, if no ACL has been changed."""
+        is_local = person.server.host != PUBLIC
+        needs_certificate = self.secure == 'need' and not self.has_plain_port(is_local)
+        if ((row['port'] == 'client' and self.secure == 'closed' and not self.has_plain_port(is_local)) or
+                (row['certificate'] != 'no' and needs_certificate and not person.certificate) or
+                (row['login'] != 'no' and self.password and not person.login)):
+            return False
+        if name.endswith('incidents'):
+            return person.login == SUPER or not (needs_certificate or self.password)
+        if name in ('planned work', 'shedding'):
+            return person.login == SUPER or (is_local and self.trusts_local)
+        return True
+
+
+SETUPS = [Setup(*each) for each in itertools.product(
+    ['public', 'unified', 'loopback', 'closed'], ['closed', 'need', 'want', 'none'], [False, True], [False, True])
+    if each[:2] != ('closed', 'closed') and (each[0] != 'unified' or each[1] == 'closed')]
+USUAL = [Setup('public', 'closed', False, True),  # `join` without TLS
+         Setup('loopback', 'need', False, False),  # the chart with TLS
+         Setup('loopback', 'none', True, True)]  # production.md
+
+
+@pytest.fixture
+def two_hosts():
+    """A network in which connections to PUBLIC come from OTHER_HOST."""
+    network.enter_new()
+    for address in PUBLIC, OTHER_HOST:
+        run('ip', 'address', 'add', address + '/32', 'dev', 'lo')
+    run('ip', 'route', 'replace', 'local', PUBLIC, 'dev', 'lo', 'src', OTHER_HOST, 'table', 'local')
+
+
+def from_other_host(server):
+    """SERVER as a Person on another host sees it."""
+    seen = copy.copy(server)
+    seen.host = PUBLIC
+    if server.cfg['clientPortAddress'] is not None:
+        assert not network.is_listening(server.port, PUBLIC)
+        seen.cfg = {**server.cfg, 'clientPort': None}
+    return seen
+
+
+@pytest.mark.root
+@pytest.mark.parametrize('setup', [pytest.param(each, marks=[] if each in USUAL else pytest.mark.long) for each in SETUPS], ids=str)
+def test_the_table_holds_for_each_combination_of_ports(two_hosts, serve, ours, folder, setup):
+    """The admin port is public, which is the worst case. No Person proves that it administers the machine."""
+    Path(folder, 'users').write_text(digest(APP[1]))
+    server = serve({
+        'admin.serverAddress': '0.0.0.0', 'secureClientPortAddress': None, 'maintenance.trustLocal': str(setup.trusts_local).lower(),
+        'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+        'clientPortAddress': '127.0.0.1' if setup.plain == 'loopback' else None,
+        **{'closed': {'clientPort': None}, 'unified': {'client.portUnification': 'true'}}.get(setup.plain, {}),
+        **({'secureClientPort': None} if setup.secure == 'closed' else {'ssl.clientAuth': setup.secure}),
+        **({**enforced('digest'), 'enforce.auth.digestUsers': Path(folder, 'users')} if setup.password else {})})
+    server.secure_port = server.secure_port or server.port
+    certificate = 'client' if setup.secure != 'closed' or setup.plain == 'unified' else None
+    fill(server, Person(server, certificate, SUPER), shares_config=False)
+    remote = from_other_host(server)
+    is_exposed = setup.password and b'vault' in Person(remote).word('mntr')
+    assert (EXPOSED in run(ours, 'health', server.config_path, code=None).stdout) == is_exposed
+    for host in server.host, PUBLIC:
+        assert_metrics_name_only_the_top_level(host)
+
+    credentials = [*itertools.product(dict.fromkeys([None, certificate]), [None, APP] if setup.password else [None]), (certificate, SUPER)]
+    people, rows = [Person(seen, *each) for seen in (server, remote) for each in credentials], table()
+    for name, person in itertools.product(WAYS, people):
+        assert_attempts(name, person, setup.admits(name, rows[name], person))
+
+
+def assert_metrics_name_only_the_top_level(host):
+    metrics = web.ask(SimpleNamespace(host=host, admin_port=7000), '/metrics').body
+    assert b'vault' in metrics and not has(metrics)
+
+
+@pytest.mark.root
+def test_the_production_page_shows_other_hosts_only_its_metrics(two_hosts, ours, authority, folder):
+    Path(folder, 'users').write_text(digest(APP[1]))
+    for name in 'server.pem', 'ca.pem':
+        Path(folder, name).symlink_to(authority.path(name))
+    Path(folder, 'archive').mkdir()
+    server = Server(ours, {'4lw.commands.whitelist': None, 'admin.enableServer': None})
+    server.lines = re.sub('/etc/paddock/default|/mnt/paddock', str(folder), Page('docs/production.md').block('secureClientPort'))
+    server.authority, server.secure_port, server.admin_port = authority, 2281, 8080
+    fill(await_readiness(server.launch()), Person(server, login=APP), shares_config=False)
+    for stranger in Person(server), Person(from_other_host(server)):
+        for name in *CLIENT_WAYS, 'four-letter words', 'four-letter words for monitoring':
+            assert_attempts(name, stranger, False)
+        assert stranger.word('ruok') == b'imok'
+    assert not network.is_listening(server.admin_port, PUBLIC)
+    assert_metrics_name_only_the_top_level(PUBLIC)
+    for command in 'status', 'live', 'ready':
+        run(ours, command, server.config_path)
+    report = run(ours, 'health', server.config_path, code=None).stdout
+    assert 'standalone' in report and 'to anyone' not in report

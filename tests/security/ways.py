@@ -5,14 +5,16 @@ import itertools
 import re
 import ssl
 import struct
+from types import SimpleNamespace
 
 from harness import web, wire as w
 from harness.client import Client, log_in
-from harness.waiting import PATIENCE
+from harness.waiting import PATIENCE, wait_for
 
 NAME, VALUE = '/vault/hidden-name', b'hidden-value'
 CHANGES, BACKUP, MAINTENANCE = 7001, 7002, 7003
 LISTS = ('dump', 'watches', 'watches_by_path')
+MONITORING_WORDS = {'mntr': b'vault', 'stat': b'/127.0.0.1:', 'cons': b'/127.0.0.1:', 'conf': b'dataDir=', 'envi': b'user.dir='}
 _numbers = itertools.count()
 
 
@@ -26,6 +28,7 @@ class Person:
     def __init__(self, server, certificate=None, login=None):
         self.server, self.certificate, self.login = server, certificate, login
         context = server.authority.context(certificate)
+        context.check_hostname = server.host == '127.0.0.1'  # the only address in the certificate
         self.tls = context if certificate else None  # at the admin port
         is_plain = has_plain_port(server) and not certificate
         self.port, self.client_tls = (server.port, None) if is_plain else (server.secure_port, context)
@@ -33,16 +36,28 @@ class Person:
         self.console_login = None
 
     def __str__(self):
-        return 'certificate %s, login %s' % (self.certificate, self.login)
+        return 'certificate %s, login %s, to %s' % (self.certificate, self.login, self.server.host)
 
     def socket(self):
-        conn = w.Conn(self.port, PATIENCE)
+        conn = w.Conn(self.port, PATIENCE, self.server.host)
         if self.client_tls:
             conn.sock = self.client_tls.wrap_socket(conn.sock, server_hostname='localhost')
         return conn
 
+    def word(self, word):
+        """The response to a four-letter word; empty if the connection is rejected."""
+        try:
+            conn = self.socket()
+        except (ssl.SSLError, ConnectionError):
+            return b''
+        conn.send(word.encode())
+        while conn.receive():
+            pass
+        conn.close()
+        return bytes(conn.pending)
+
     def session(self, **fields):
-        client = Client(self.port, self.client_tls, **fields)
+        client = Client(SimpleNamespace(host=self.server.host, port=self.port), self.client_tls, **fields)
         if self.login and self.login[0] == 'sasl':
             log_in(client, *self.login[1].split(':'))
         elif self.login:
@@ -151,16 +166,12 @@ def shed(person):
 
 
 def words(person):
-    try:
-        conn = person.socket()
-    except (ssl.SSLError, ConnectionError):
-        yield False
-        return
-    conn.send(b'wchp')
-    while conn.receive():
-        pass
-    yield has(bytes(conn.pending))
-    conn.close()
+    yield has(person.word('wchp'))
+
+
+def monitoring_words(person):
+    for word, shown in MONITORING_WORDS.items():
+        yield has(person.word(word), shown)
 
 
 def console_reads(person):
@@ -204,7 +215,9 @@ def console_incidents(person):
 
 
 def commands(person):
-    for name in LISTS[:2] if has_plain_port(person.server) else LISTS:  # the plain port answers `wchp` to everybody
+    cfg = person.server.cfg
+    needs_certificate = cfg['secureClientPort'] and cfg.get('ssl.clientAuth', 'need') == 'need' and not has_plain_port(person.server)
+    for name in LISTS if needs_certificate else LISTS[:2]:  # the third is `wchp`, which is whitelisted and needs no login
         answer = person.http('/commands/' + name, headers=person.authorization)
         assert (answer.status, has(answer.body)) == (200, 'withheld' not in answer.json), name
         yield has(answer.body)
@@ -215,7 +228,11 @@ def snapshot(person):
 
 
 def restore(person):
-    yield person.http('/commands/restore', 'POST', person.server.saved, person.authorization).status == 200
+    def status():  # a restore responds before it has freed the old tree
+        answer = person.http('/commands/restore', 'POST', person.server.saved, person.authorization)
+        return 'Another restore' not in answer.text and answer.status
+
+    yield wait_for(status, 'the end of the previous restore') == 200
 
 
 def monitoring(person):
@@ -232,7 +249,7 @@ def monitoring(person):
 # `restore` comes last: it ends the connections.
 WAYS = {'reads': reads, 'writes': writes, 'watches': watches, 'feed': feed, 'backup': backup,
         'four-letter words': words, 'console, reads': console_reads, 'console, writes': console_writes,
-        'console, incidents': console_incidents,
+        'console, incidents': console_incidents, 'four-letter words for monitoring': monitoring_words,
         'console, sessions': console_sessions, 'commands that list': commands, 'monitoring': monitoring,
         'incidents': incidents,
         'planned work': planned_work, 'shedding': shed, 'snapshot': snapshot, 'restore': restore}
