@@ -68,7 +68,7 @@ static apr_status_t open_stream(zk_net_t *net, zk_conn_t *conn, apr_socket_t *ac
     return rv;
 }
 
-static bool comes_from_here(apr_socket_t *accepted, const zk_net_address_t *address)
+bool zk_conn_comes_from_here(apr_socket_t *accepted, const zk_net_address_t *address)
 {
     static const zk_net_address_t v4 = {{[10] = 0xff, 0xff, 127, 0, 0, 1}, 0}, v6 = {{[15] = 1}, 0};
     apr_sockaddr_t *sockaddr;
@@ -82,15 +82,14 @@ static bool comes_from_here(apr_socket_t *accepted, const zk_net_address_t *addr
     return memcmp(address, &own, sizeof(own)) == 0;
 }
 
-apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_t *layer,
-                          bool has_handshake, const zk_net_address_t *address, uint16_t port)
+static apr_status_t open_in_slot(zk_net_t *net, zk_conn_t *conn, apr_socket_t *accepted, const zk_layer_t *layer,
+                                 bool has_handshake, const zk_net_address_t *address, uint16_t port)
 {
     char text[ZK_NET_ADDRESS_BYTES];
-    zk_conn_t *conn = zk_conn_take_slot(net);
     apr_status_t rv;
 
     ZK_ASSERT(conn->state == ZK_CONN_FREE && conn->in.data == NULL && conn->out.copied.data == NULL);
-    conn->local = comes_from_here(accepted, address);
+    conn->local = zk_conn_comes_from_here(accepted, address);
     rv = open_stream(net, conn, accepted, layer);
     if (rv != APR_SUCCESS) {
         net->free_slots[net->free_count++] = conn->slot;
@@ -117,6 +116,12 @@ apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_
     return APR_SUCCESS;
 }
 
+apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_t *layer,
+                          bool has_handshake, const zk_net_address_t *address, uint16_t port)
+{
+    return open_in_slot(net, zk_conn_take_slot(net), accepted, layer, has_handshake, address, port);
+}
+
 /* ---- reading ---- */
 
 void zk_net_set_permit(zk_net_t *net, bool (*verify)(void *baton, uint64_t client, const uint8_t *token))
@@ -140,6 +145,17 @@ static size_t check_permit(zk_net_t *net, zk_conn_t *conn, const uint8_t *data, 
         return ZK_PERMIT_BYTES;
     zk_net_close(net, client);
     return size;
+}
+
+void zk_conn_open_with_permit(zk_net_t *net, apr_socket_t *accepted, const zk_net_address_t *address, uint16_t port,
+                              const uint8_t *permit)
+{
+    zk_conn_t *conn = zk_conn_take_slot(net);
+
+    if (open_in_slot(net, conn, accepted, NULL, false, address, port) != APR_SUCCESS)
+        return;
+    (void)check_permit(net, conn, permit, ZK_PERMIT_BYTES);
+    conn->input_ended = conn->state != ZK_CONN_OPEN; /* a denied socket must not linger above the limits */
 }
 
 /* The first four bytes: a four-letter word, or the length of a frame, which then begins at *USED.  Returns false when

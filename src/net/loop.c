@@ -56,6 +56,7 @@ static apr_status_t destroy(void *data)
     zk_free(net->input);
     zk_map_str_free(&net->by_address);
     zk_map64_free(&net->account.holders);
+    zk_overflow_close_all(net);
     zk_guest_free_all(net);
     zk_insides_free(net);
     return APR_SUCCESS;
@@ -224,7 +225,7 @@ void zk_net_flush(zk_net_t *net)
 static int64_t run_timers(zk_net_t *net)
 {
     const zk_conn_timers_t *lists[] = {&net->sessionless, &net->lingering, &net->closing};
-    int64_t wait_ms;
+    int64_t overflow_ms = zk_overflow_expire(net), wait_ms;
     zk_conn_t *conn;
 
     while ((conn = net->sessionless.first) != NULL && conn->deadline_ms <= net->now_ms) {
@@ -240,6 +241,8 @@ static int64_t run_timers(zk_net_t *net)
             zk_conn_drop(net, conn, ZK_NET_GONE_OURS);
     }
     wait_ms = zk_net_ports_resume(net);
+    if (overflow_ms >= 0 && (wait_ms < 0 || overflow_ms < wait_ms))
+        wait_ms = overflow_ms;
     for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
         conn = lists[i]->first;
         if (conn != NULL && (wait_ms < 0 || conn->deadline_ms - net->now_ms < wait_ms))

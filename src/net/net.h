@@ -192,7 +192,7 @@ enum { ZK_NET_GUEST_READ = 1, ZK_NET_GUEST_WRITE = 2 };
 apr_status_t zk_net_guest_add(zk_net_guest_t **guest, zk_net_t *net, const zk_stream_t *stream,
                               unsigned want, void (*ready)(void *baton, unsigned what), void *baton,
                               zk_note_t *note);
-/* The same for a SOCKET that listens. */
+/* The same for a SOCKET that listens, or is only read. */
 apr_status_t zk_net_guest_listen(zk_net_guest_t **guest, zk_net_t *net, apr_socket_t *socket,
                                  void (*ready)(void *baton, unsigned what), void *baton,
                                  zk_note_t *note);

@@ -2,6 +2,7 @@
  *
  *   loop.c      one pass: poll, dispatch events, timers, flush; creation and wake-up
  *   ports.c     the ports that clients connect to, accepting, limits
+ *   overflow.c  rejected local sockets that may still send a permit
  *   guest.c     sockets of other rooms in the same pass
  *   conn.c      opens a connection, reads it and delivers frames
  *   activity.c  detects that a client is alive while it is not being read
@@ -202,6 +203,18 @@ struct zk_net_guest {
     struct zk_net_guest *prev, *next;
 };
 
+#define ZK_NET_OVERFLOW_MAX 128
+
+/* A rejected local socket that may still send a permit. */
+typedef struct zk_overflow_entry {
+    zk_net_guest_t *guest; /* NULL: the entry is free */
+    apr_socket_t *socket;  /* the object is reused, like that of a slot */
+    uint64_t sequence;     /* the order of arrival */
+    int64_t deadline_ms;
+    zk_net_address_t address;
+    uint16_t port;
+} zk_overflow_entry_t;
+
 #define ZK_RATE_LOG_INTERVAL_MS 100
 
 /* One message that is logged at once, then counted and logged once per interval. */
@@ -269,6 +282,9 @@ struct zk_net {
     int64_t handshake_log_ms;    /* how far the lines about failed ones have used up their time */
     int64_t handshakes_unlogged; /* since the last one */
     zk_rate_log_t accept_log;
+    int overflow_count;
+    uint64_t overflow_sequence;
+    zk_overflow_entry_t overflow[ZK_NET_OVERFLOW_MAX];
 };
 
 /* Is CONN served by a thread? */
@@ -346,6 +362,11 @@ void zk_conn_flush(zk_net_t *net, zk_conn_t *conn);
  * status. */
 apr_status_t zk_conn_open(zk_net_t *net, apr_socket_t *accepted, const zk_layer_t *layer,
                           bool has_handshake, const zk_net_address_t *address, uint16_t port);
+/* The same for a plaintext socket above the limits, from which PERMIT was read.  It is closed unless that is valid. */
+void zk_conn_open_with_permit(zk_net_t *net, apr_socket_t *accepted, const zk_net_address_t *address, uint16_t port,
+                              const uint8_t *permit);
+/* Is ADDRESS, the peer of ACCEPTED, this machine? */
+bool zk_conn_comes_from_here(apr_socket_t *accepted, const zk_net_address_t *address);
 /* The socket of CONN reported EVENTS (APR_POLLIN and the like). */
 void zk_conn_event(zk_net_t *net, zk_conn_t *conn, apr_int16_t events);
 /* Deliver frames that wait in CONN's own buffer. */
@@ -383,6 +404,14 @@ int64_t zk_net_ports_resume(zk_net_t *net);
 
 /* Is one more connection from ADDRESS within the limits?  Logs if not. */
 bool zk_net_admits(zk_net_t *net, const zk_net_address_t *address);
+
+/* ---- overflow.c ---- */
+/* Close ACCEPTED, which a limit has rejected, or take its descriptor and wait for a permit. */
+void zk_overflow_add(zk_net_t *net, apr_socket_t *accepted, const zk_net_address_t *address, uint16_t port);
+/* Close the sockets that have timed out; returns ms until the next timeout, -1: there is none. */
+int64_t zk_overflow_expire(zk_net_t *net);
+/* Close the waiting sockets when NET is destroyed. */
+void zk_overflow_close_all(zk_net_t *net);
 
 /* ---- inside.c ---- */
 apr_status_t zk_insides_create(zk_net_t *net);

@@ -1,8 +1,8 @@
 /* ports.c -- opens the ports for clients, accepts connections, and refuses those above a limit.
  *
  * Limits are checked before a connection gets a slot; one that is refused is closed without a byte,
- * four-letter words included.  Some descriptors are reserved: without one the next log file could
- * not be opened, which ends the server.
+ * four-letter words included; overflow.c makes an exception for administrators.  Some descriptors are
+ * reserved: without one the next log file could not be opened, which ends the server.
  *
  * An accepted socket is made in scratch memory and its descriptor then moves into the slot's own
  * apr_socket_t, which is reused for later connections: a connection needs no pool of its own.
@@ -144,7 +144,7 @@ static void admit(zk_net_t *net, const zk_net_port_t *port, apr_socket_t *accept
         zk_net_address_from(&address, remote);
         if (!has_descriptor(net, accepted) || !zk_net_admits(net, &address) ||
             (port->has_handshake && !zk_handshakes_admit(net))) {
-            (void)apr_socket_close(accepted);
+            zk_overflow_add(net, accepted, &address, remote->port);
             return;
         }
         rv = zk_socket_tune(accepted, net->options.tcp_keepalive);

@@ -37,9 +37,10 @@ static int32_t members_of(const zk_config_t *config, const zk_server_list_t *ser
 
 static void reserve_descriptors(const zk_config_t *config, int32_t members)
 {
+    enum { PERMIT_CONNECTIONS = 8 }; /* of administrators; they have the rank of HTTP (net/overflow.c) */
     int32_t admin = config->admin_enabled ? zk_budget_port_connections(plat_open_files_max()) : 0;
 
-    zk_budget_reserve(members, admin + zk_metrics_ports_connections(config));
+    zk_budget_reserve(members, admin + zk_metrics_ports_connections(config) + PERMIT_CONNECTIONS);
 }
 
 void zk_limits_open(const zk_config_t *config)

@@ -12,6 +12,7 @@ import pytest
 
 from harness import wine
 from harness.certificates import with_tls
+from harness.client import Client
 from harness.processes import run
 from harness.server import Server, command_of
 from harness.waiting import PATIENCE, wait_for
@@ -86,3 +87,32 @@ def test_a_permit_needs_its_token_and_port_and_grants_no_session(ours, authority
         assert exchange(plain, MAGIC[:1] + b'srvr') == b''
         assert exchange(own, MAGIC + token) == b'Y'
         assert exchange(own, struct.pack('>iiqiqi16s', 44, 0, 0, 30000, 0, 16, b'')) == b''
+
+
+@pytest.mark.builds('native', 'address')
+@pytest.mark.parametrize('limit', ['maxClientCnxns', 'maxCnxns', 'handshakes', 'descriptors'])
+def test_connection_limits_do_not_apply(ours, authority, limit):
+    settings = {'nio.sessionlessCnxnTimeout': '600000'}
+    if limit == 'handshakes':
+        settings['netty.server.outstandingHandshake.limit'] = '5'
+        server = start_tls_only(ours, authority, authority.path('server.pem'), **settings)
+    elif limit == 'descriptors':
+        server = Server(ours, settings, prefix=['prlimit', '--nofile=200']).start()
+    else:
+        server = Server(ours, {**settings, limit: '5'}).start()
+    address = ('127.0.0.1', int(server.cfg.get('secureClientPort') or server.port))
+    with contextlib.ExitStack() as stack:
+        for _ in range(200):  # also more than may wait for a permit
+            stack.enter_context(socket.create_connection(address, PATIENCE))
+        assert 'is drained' in ask(server, 'drain', '--force', code=0)
+        assert 'is drained' in ask(server, 'health', code=None)
+
+
+def test_only_a_valid_permit_passes_a_connection_limit(ours):
+    server = Server(ours, {'maxClientCnxns': '1'}).start()
+    client = wait_for(lambda: Client(server), 'a session', ignore=OSError)
+    for request, response in (b'srvr', b''), (MAGIC, b''), (MAGIC + bytes(16), b'N'), (b'', b''):
+        client.ping()
+        with socket.create_connection((server.host, server.port), PATIENCE) as connection:
+            connection.sendall(request)
+            assert connection.recv(2) == response and connection.recv(1) == b''
