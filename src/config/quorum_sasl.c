@@ -86,7 +86,7 @@ static apr_status_t create_acceptor(zk_config_t *config, zk_note_t *note)
     const config_place_t place = zk_config_place(config, config->file, key);
     zk_sasl_acceptor_settings_t settings = {.service = ZK_SASL_QUORUM_SERVICE,
                                             .realm = ZK_SASL_QUORUM_DIGEST_HOST,
-                                            .spare_dir = config->data_dir_absolute};
+                                            .cache_dir = config->data_dir_absolute};
     const char *lack;
     zk_sasl_credentials_t *credentials;
     apr_status_t rv = read_section(&credentials, config, config->quorum_server_context, key, note);

@@ -67,7 +67,7 @@ apr_status_t zk_sasl_acceptor_create(zk_sasl_acceptor_t **acceptor,
     made->credentials = credentials;
     made->service = apr_pstrdup(pool, settings->service);
     made->realm = apr_pstrdup(pool, settings->realm);
-    made->spare_dir = apr_pstrdup(pool, settings->spare_dir);
+    made->cache_dir = apr_pstrdup(pool, settings->cache_dir);
     made->pool = pool;
     rv = made->mechanism->prepare(made, note);
     if (rv == APR_SUCCESS)

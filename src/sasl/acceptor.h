@@ -36,9 +36,8 @@ typedef struct zk_sasl_acceptor_settings {
     const zk_sasl_credentials_t *credentials;
     const char *service; /* of DIGEST-MD5: "zookeeper", between servers "zookeeper-quorum" */
     const char *realm;   /* of DIGEST-MD5: "zk-sasl-md5", between servers "zk-quorum-sasl-md5" */
-    /* Kerberos keeps the logins that it has seen in a temporary file, against replays.  Where the system's folder for
-     * it cannot be written, this one is used; NULL: none. */
-    const char *spare_dir;
+    /* The directory of Kerberos' replay cache, unless the operator has configured one; NULL: the library's default. */
+    const char *cache_dir;
 } zk_sasl_acceptor_settings_t;
 
 /* Can this build and this machine accept logins by MECHANISM?  If not, NOTE says what is missing. */

@@ -2,6 +2,7 @@
  *
  * The library is called directly, because Cyrus SASL has one key table for the whole process, and leaves out the realm
  * of some names. */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -9,6 +10,7 @@
 #include <gssapi/gssapi_ext.h>
 #include <gssapi/gssapi_krb5.h>
 #include <krb5.h>
+#include <profile.h>
 
 #include "sasl/gssapi.h"
 #include "sasl/kerberos.h"
@@ -48,16 +50,34 @@ static apr_status_t release_key(void *key)
     return APR_SUCCESS;
 }
 
-/* Can the library write its cache against replays where it would by itself, or was it told of another one? */
-static bool has_usual_cache(void)
+/* Does the environment or krb5.conf name a replay cache? */
+static bool is_cache_configured(void)
 {
+    bool is_configured = getenv("KRB5RCACHENAME") != NULL || getenv("KRB5RCACHETYPE") != NULL;
     const char *dir = getenv("KRB5RCACHEDIR");
+    krb5_context context;
+    profile_t profile;
+    char *name = NULL;
 
-    if (getenv("KRB5RCACHENAME") != NULL || getenv("KRB5RCACHETYPE") != NULL)
+    if (is_configured || (dir != NULL && access(dir, W_OK | X_OK) == 0))
         return true;
-    if (dir == NULL)
-        dir = getenv("TMPDIR");
-    return access(dir != NULL ? dir : "/var/tmp", W_OK | X_OK) == 0;
+    if (krb5_init_context(&context) != 0)
+        return false;
+    if (krb5_get_profile(context, &profile) == 0) {
+        (void)profile_get_string(profile, "libdefaults", "default_rcache_name", NULL, NULL, &name);
+        is_configured = name != NULL;
+        profile_release_string(name);
+        profile_release(profile);
+    }
+    krb5_free_context(context);
+    return is_configured;
+}
+
+/* Does the replay cache belong in DIR, which the server may not have created yet?  The library's default is the last
+ * resort: it has a predictable name in a shared directory, where another account can create it first. */
+static bool keeps_cache_in(const char *dir)
+{
+    return dir != NULL && (access(dir, W_OK | X_OK) == 0 || errno == ENOENT) && !is_cache_configured();
 }
 
 /* Tell the library in STORE, which has room for both, where our key and that cache are. */
@@ -66,10 +86,10 @@ static void name_files(gss_key_value_set_desc *store, const zk_sasl_acceptor_t *
     if (acceptor->credentials->key_table != NULL)
         store->elements[store->count++] =
             (gss_key_value_element_desc){"keytab", acceptor->credentials->key_table};
-    if (acceptor->spare_dir != NULL && !has_usual_cache())
+    if (keeps_cache_in(acceptor->cache_dir))
         store->elements[store->count++] = (gss_key_value_element_desc){
             "rcache",
-            apr_pstrcat(acceptor->pool, "file2:", acceptor->spare_dir, "/kerberos.rcache", NULL)};
+            apr_pstrcat(acceptor->pool, "file2:", acceptor->cache_dir, "/kerberos.rcache", NULL)};
 }
 
 /* Find the key of our principal; "*" or none means any key of the table. */

@@ -43,7 +43,7 @@ typedef struct zk_sasl_renewal {
 struct zk_sasl_acceptor {
     const zk_sasl_mechanism_t *mechanism;
     const zk_sasl_credentials_t *credentials;
-    const char *service, *realm, *spare_dir;
+    const char *service, *realm, *cache_dir;
     void *shared; /* belongs to the mechanism */
     zk_sasl_renewal_t *renewal;
     int logins; /* of one that is used instead of another; under the lock of that */

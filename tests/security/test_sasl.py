@@ -286,6 +286,21 @@ def test_kerberos_needs_no_temporary_files(ours, realm, ticket):
     assert [send_token(Client(server), 1, token)[0] for _ in range(2)] == [w.OK, w.AUTH_FAILED]
 
 
+@pytest.mark.parametrize('setting', [None, 'KRB5RCACHEDIR', 'default_rcache_name'])
+def test_the_replay_cache_is_in_the_data_directory_unless_configured(ours, realm, ticket, folder, setting):
+    shared, chosen, config = (Path(folder, name) for name in ('shared', 'chosen', 'krb5.conf'))
+    (shared / f'krb5_{os.geteuid()}.rcache2').mkdir(parents=True)  # unusable, like the file of another account
+    chosen.mkdir()
+    line = f'\n{setting} = file2:{chosen}/cache' if setting == 'default_rcache_name' else ''
+    config.write_text(Path(realm.config).read_text().replace('[libdefaults]', '[libdefaults]' + line))
+    server = serve(ours, realm.users, props={'java.security.krb5.conf': str(config)},
+                   env={'TMPDIR': str(shared), 'KRB5RCACHEDIR': str(chosen) if setting == 'KRB5RCACHEDIR' else None})
+    token = ticket('alice').step()
+    assert [send_token(Client(server), 1, token)[0] for _ in range(2)] == [w.OK, w.AUTH_FAILED]
+    assert Path(server.data_dir, 'kerberos.rcache').exists() == (setting is None)
+    assert any(chosen.iterdir()) == (setting is not None)
+
+
 # ---- ZooKeeper's C shell, which uses Cyrus SASL
 
 
