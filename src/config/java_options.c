@@ -6,6 +6,7 @@
 
 #include <string.h>
 #include <apr_env.h>
+#include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "base/pasted.h"
@@ -137,12 +138,14 @@ static int32_t find_hidden_property(const char *word)
         const char *name = keyword;
         int32_t pasted;
 
-        if ((uint8_t)*at < 0x80 || (at > word && (uint8_t)at[-1] >= 0x80))
-            continue; /* read each run of such characters only once */
+        if ((uint8_t)*at < 0x80)
+            continue;
         pasted = zk_pasted_in_keyword(keyword, at, (size_t)(end - at));
         name += *name == '-';
         if (strncmp(name, "Dzookeeper.", 11) == 0 || strncmp(name, "Djava.security.", 15) == 0)
             return pasted;
+        while ((uint8_t)at[1] >= 0x80 || apr_isspace(at[1]))
+            at++; /* the rest of this run precedes the same keyword */
     }
     return ZK_PASTED_NONE;
 }

@@ -2,6 +2,7 @@
 #include "sasl/credentials.h"
 
 #include <string.h>
+#include <apr_hash.h>
 #include <apr_strings.h>
 #include <apr_tables.h>
 
@@ -14,6 +15,11 @@
 #define KERBEROS_MODULE "com.sun.security.auth.module.Krb5LoginModule"
 #define IBM_KERBEROS_MODULE "com.ibm.security.auth.module.Krb5LoginModule"
 #define USER_PREFIX "user_"
+
+typedef struct user_table {
+    apr_array_header_t *list; /* of zk_sasl_user_t */
+    apr_hash_t *places;       /* name -> index + 1 */
+} user_table_t;
 
 static const char *text_option(const zk_jaas_section_t *section, const char *name)
 {
@@ -39,13 +45,15 @@ static const char *file_option(const zk_jaas_section_t *section, const char *nam
                : value;
 }
 
-static void warn(zk_sasl_credentials_t *credentials, const zk_jaas_section_t *section,
+static void warn(apr_array_header_t *warnings, const zk_jaas_section_t *section,
                  const zk_jaas_module_t *module, const char *sentence, apr_pool_t *pool)
 {
-    credentials->warning = credentials->warning != NULL
-                               ? apr_pstrcat(pool, credentials->warning, "; ", sentence, NULL)
-                               : apr_psprintf(pool, "'%s', line %d, section '%s': %s",
-                                              section->file, module->line, section->name, sentence);
+    const char *prefix = "; ";
+
+    if (warnings->nelts == 0)
+        prefix = apr_psprintf(pool, "'%s', line %d, section '%s': ", section->file, module->line, section->name);
+    APR_ARRAY_PUSH(warnings, const char *) = prefix;
+    APR_ARRAY_PUSH(warnings, const char *) = sentence;
 }
 
 /* ---- pasted text ---- */
@@ -102,27 +110,26 @@ static apr_status_t check_option(const zk_jaas_section_t *section, const zk_jaas
 /* ---- users ---- */
 
 /* Set the password of user NAME in USERS. */
-static void set_user(apr_array_header_t *users, const char *name, zk_secret_t password)
+static void set_user(user_table_t *users, const char *name, zk_secret_t password)
 {
-    const zk_sasl_user_t user = {name, password};
-    int i;
+    intptr_t place = (intptr_t)apr_hash_get(users->places, name, APR_HASH_KEY_STRING);
 
-    for (i = 0; i < users->nelts; i++)
-        if (strcmp(APR_ARRAY_IDX(users, i, zk_sasl_user_t).name, name) == 0)
-            break;
-    if (i == users->nelts)
-        apr_array_push(users);
-    APR_ARRAY_IDX(users, i, zk_sasl_user_t) = user;
+    if (place == 0) {
+        apr_array_push(users->list);
+        place = users->list->nelts;
+        apr_hash_set(users->places, name, APR_HASH_KEY_STRING, (void *)place);
+    }
+    APR_ARRAY_IDX(users->list, place - 1, zk_sasl_user_t) = (zk_sasl_user_t){name, password};
 }
 
 /* Add the users of MODULE to USERS; the library for SCRAM would take an '@' for the start of a realm. */
-static apr_status_t read_users(zk_sasl_credentials_t *credentials, apr_array_header_t *users,
+static apr_status_t read_users(zk_sasl_credentials_t *credentials, user_table_t *users, apr_array_header_t *warnings,
                                const zk_jaas_section_t *section, const zk_jaas_module_t *module,
                                zk_note_t *note)
 {
     for (size_t i = 0; i < module->options_count; i++) {
         const char *name = module->options[i].name;
-        apr_status_t rv = check_option(section, &module->options[i], users->pool, note);
+        apr_status_t rv = check_option(section, &module->options[i], warnings->pool, note);
 
         if (rv != APR_SUCCESS)
             return rv;
@@ -130,8 +137,8 @@ static apr_status_t read_users(zk_sasl_credentials_t *credentials, apr_array_hea
             continue;
         name += strlen(USER_PREFIX);
         if (*name == '\0') {
-            warn(credentials, section, module, "'" USER_PREFIX "' names no user, and is left out",
-                 users->pool);
+            warn(warnings, section, module, "'" USER_PREFIX "' names no user, and is left out",
+                 warnings->pool);
             continue;
         }
         if (strpbrk(name, "@/") != NULL &&
@@ -142,11 +149,11 @@ static apr_status_t read_users(zk_sasl_credentials_t *credentials, apr_array_hea
                            section->file, module->line, section->name, USER_PREFIX, name,
                            ZK_SASL_SCRAM_SHA_256);
         if (strpbrk(name, "@/") != NULL)
-            warn(credentials, section, module,
+            warn(warnings, section, module,
                  apr_psprintf(
-                     users->pool,
+                     warnings->pool,
                      "ACLs cannot tell the user '%s' from a Kerberos principal of that name", name),
-                 users->pool);
+                 warnings->pool);
         set_user(users, name, module->options[i].value);
     }
     return APR_SUCCESS;
@@ -205,10 +212,11 @@ static apr_status_t choose_mechanism(zk_sasl_credentials_t *credentials,
 }
 
 /* Other classes cannot be run.  Where the rest of the section does not tell who logs in, only they could. */
-static apr_status_t check_classes(zk_sasl_credentials_t *credentials,
+static apr_status_t check_classes(zk_sasl_credentials_t *credentials, apr_array_header_t *warnings,
                                   const zk_jaas_section_t *section, apr_pool_t *pool,
                                   zk_note_t *note)
 {
+    bool has_mechanism = text_option(section, "mechanism") != NULL;
     bool is_enough = credentials->users_count > 0 || credentials->user != NULL ||
                      strcmp(credentials->mechanism, ZK_SASL_GSSAPI) == 0;
 
@@ -221,7 +229,7 @@ static apr_status_t check_classes(zk_sasl_credentials_t *credentials,
             strcmp(module->class_name, KERBEROS_MODULE) == 0 ||
             strcmp(module->class_name, IBM_KERBEROS_MODULE) == 0)
             continue;
-        if (pasted != ZK_PASTED_NONE && (!is_enough || text_option(section, "mechanism") != NULL))
+        if (pasted != ZK_PASTED_NONE && (!is_enough || has_mechanism))
             return reject_pasted(section, module->line, "the class of the login module", pasted, pool, note);
         if (!is_enough)
             return zk_note(
@@ -231,9 +239,9 @@ static apr_status_t check_classes(zk_sasl_credentials_t *credentials,
                 section->file, module->line, section->name, module->class_name, DIGEST_MODULE,
                 KERBEROS_MODULE);
         if (pasted != ZK_PASTED_NONE)
-            warn(credentials, section, module,
+            warn(warnings, section, module,
                  apr_pstrcat(pool, "the class contains ", zk_pasted_describe(pasted, pool), NULL), pool);
-        warn(credentials, section, module,
+        warn(warnings, section, module,
              apr_psprintf(pool,
                           "the Java class '%s' is not run; its options count for logins by %s, as "
                           "in ZooKeeper",
@@ -247,7 +255,8 @@ apr_status_t zk_sasl_credentials_read(zk_sasl_credentials_t *credentials,
                                       const zk_jaas_section_t *section, apr_pool_t *pool,
                                       zk_note_t *note)
 {
-    apr_array_header_t *users = apr_array_make(pool, 4, sizeof(zk_sasl_user_t));
+    user_table_t users = {apr_array_make(pool, 4, sizeof(zk_sasl_user_t)), apr_hash_make(pool)};
+    apr_array_header_t *warnings = apr_array_make(pool, 0, sizeof(const char *));
     apr_status_t rv;
 
     *credentials = (zk_sasl_credentials_t){
@@ -264,9 +273,13 @@ apr_status_t zk_sasl_credentials_read(zk_sasl_credentials_t *credentials,
                        section->file, section->line, section->name);
     rv = choose_mechanism(credentials, section, note);
     for (size_t i = 0; i < section->modules_count && rv == APR_SUCCESS; i++)
-        rv = read_users(credentials, users, section, &section->modules[i], note);
-    take_users(credentials, users);
-    return rv == APR_SUCCESS ? check_classes(credentials, section, pool, note) : rv;
+        rv = read_users(credentials, &users, warnings, section, &section->modules[i], note);
+    take_users(credentials, users.list);
+    if (rv == APR_SUCCESS)
+        rv = check_classes(credentials, warnings, section, pool, note);
+    if (warnings->nelts > 0)
+        credentials->warning = apr_array_pstrcat(pool, warnings, '\0');
+    return rv;
 }
 
 apr_status_t zk_sasl_credentials_check_files(const zk_sasl_credentials_t *credentials, zk_note_t *note)
@@ -289,12 +302,10 @@ apr_status_t zk_sasl_credentials_check_files(const zk_sasl_credentials_t *creden
 void zk_sasl_credentials_set_user(zk_sasl_credentials_t *credentials, const char *name,
                                   zk_secret_t password, apr_pool_t *pool)
 {
-    apr_array_header_t *users =
-        apr_array_make(pool, (int)credentials->users_count + 1, sizeof(zk_sasl_user_t));
-    size_t i;
+    user_table_t users = {apr_array_make(pool, 4, sizeof(zk_sasl_user_t)), apr_hash_make(pool)};
 
-    for (i = 0; i < credentials->users_count; i++)
-        APR_ARRAY_PUSH(users, zk_sasl_user_t) = credentials->users[i];
-    set_user(users, name, password);
-    take_users(credentials, users);
+    for (size_t i = 0; i < credentials->users_count; i++)
+        set_user(&users, credentials->users[i].name, credentials->users[i].password);
+    set_user(&users, name, password);
+    take_users(credentials, users.list);
 }

@@ -8,6 +8,7 @@
 #include "sasl/jaas.h"
 
 #include <string.h>
+#include <apr_hash.h>
 #include <apr_strings.h>
 #include <apr_tables.h>
 
@@ -32,6 +33,8 @@ typedef struct jaas_parser {
     int open_line;       /* of the last quoted text that was not closed; 0: none */
     int32_t pasted;      /* the last pasted character outside quotes */
     int pasted_line;     /* its line; 0: none */
+    apr_hash_t *section_lines; /* name -> line */
+    apr_hash_t *option_places; /* in the current module: name -> index + 1 */
     zk_jaas_t *jaas;
     zk_jaas_property_t property;
     void *baton;
@@ -131,7 +134,7 @@ static apr_status_t want_word(jaas_parser_t *parser, const char **text, const ch
 /* ---- ${name} in values ---- */
 
 /* Append the value of the property whose name is the LENGTH bytes at NAME. */
-static apr_status_t expand_one(jaas_parser_t *parser, char **text, const char *name, size_t length,
+static apr_status_t expand_one(jaas_parser_t *parser, apr_array_header_t *parts, const char *name, size_t length,
                                int line)
 {
     const char *copy = apr_pstrmemdup(parser->pool, name, length);
@@ -145,7 +148,7 @@ static apr_status_t expand_one(jaas_parser_t *parser, char **text, const char *n
             "'%s', line %d: a value names the system property '%s', which is not set; set it "
             "with -D%s=..., or write the value itself",
             parser->jaas->file, line, copy, copy);
-    *text = apr_pstrcat(parser->pool, *text, value, NULL);
+    APR_ARRAY_PUSH(parts, const char *) = apr_pstrdup(parser->pool, value);
     return APR_SUCCESS;
 }
 
@@ -154,11 +157,12 @@ static apr_status_t expand(jaas_parser_t *parser, const char **value, int line)
 {
     const char *rest = *value;
     const char *start = strstr(rest, "${");
+    apr_array_header_t *parts;
     char *text;
 
     if (start == NULL)
         return APR_SUCCESS;
-    text = apr_pstrdup(parser->pool, "");
+    parts = apr_array_make(parser->pool, 4, sizeof(const char *));
     for (; start != NULL; start = strstr(rest, "${")) {
         bool is_kept = start[2] == '{';
         const char *stop = is_kept ? strstr(start + 2, "}}") : strchr(start + 2, '}');
@@ -167,16 +171,16 @@ static apr_status_t expand(jaas_parser_t *parser, const char **value, int line)
         if (stop == NULL)
             break;
         stop += is_kept ? 2 : 1;
-        text = apr_pstrcat(
-            parser->pool, text,
-            apr_pstrmemdup(parser->pool, rest, (size_t)((is_kept ? stop : start) - rest)), NULL);
+        APR_ARRAY_PUSH(parts, const char *) =
+            apr_pstrmemdup(parser->pool, rest, (size_t)((is_kept ? stop : start) - rest));
         if (!is_kept)
-            rv = expand_one(parser, &text, start + 2, (size_t)(stop - start) - 3, line);
+            rv = expand_one(parser, parts, start + 2, (size_t)(stop - start) - 3, line);
         if (rv != APR_SUCCESS)
             return rv;
         rest = stop;
     }
-    text = apr_pstrcat(parser->pool, text, rest, NULL);
+    APR_ARRAY_PUSH(parts, const char *) = rest;
+    text = apr_array_pstrcat(parser->pool, parts, '\0');
     if (*text == '\0')
         return zk_note(parser->note, ZK_E_CONFIG,
                        "'%s', line %d: a value is empty after its ${...} were replaced",
@@ -188,19 +192,16 @@ static apr_status_t expand(jaas_parser_t *parser, const char **value, int line)
 /* ---- the grammar ---- */
 
 /* Of options with equal names, the last one counts. */
-static void set_option(apr_array_header_t *options, zk_jaas_option_t option)
+static void set_option(apr_hash_t *places, apr_array_header_t *options, zk_jaas_option_t option)
 {
-    int i;
+    intptr_t place = (intptr_t)apr_hash_get(places, option.name, APR_HASH_KEY_STRING);
 
-    for (i = 0; i < options->nelts; i++) {
-        zk_jaas_option_t *old = &APR_ARRAY_IDX(options, i, zk_jaas_option_t);
-
-        if (strcmp(old->name, option.name) == 0) {
-            *old = option;
-            return;
-        }
+    if (place == 0) {
+        apr_array_push(options);
+        place = options->nelts;
+        apr_hash_set(places, option.name, APR_HASH_KEY_STRING, (void *)place);
     }
-    APR_ARRAY_PUSH(options, zk_jaas_option_t) = option;
+    APR_ARRAY_IDX(options, place - 1, zk_jaas_option_t) = option;
 }
 
 static apr_status_t parse_option(jaas_parser_t *parser, apr_array_header_t *options)
@@ -220,7 +221,7 @@ static apr_status_t parse_option(jaas_parser_t *parser, apr_array_header_t *opti
     if (rv == APR_SUCCESS)
         rv = expand(parser, &value, line);
     if (rv == APR_SUCCESS)
-        set_option(options, (zk_jaas_option_t){name, zk_secret(value), line, is_quoted});
+        set_option(parser->option_places, options, (zk_jaas_option_t){name, zk_secret(value), line, is_quoted});
     return rv;
 }
 
@@ -249,6 +250,7 @@ static apr_status_t parse_module(jaas_parser_t *parser, apr_array_header_t *modu
     apr_array_header_t *options = apr_array_make(parser->pool, 4, sizeof(zk_jaas_option_t));
     apr_status_t rv = want_word(parser, &module.class_name, "the class of a login module, or '}'");
 
+    parser->option_places = apr_hash_make(parser->pool);
     if (rv == APR_SUCCESS)
         rv = parse_flag(parser);
     while (rv == APR_SUCCESS && !is_sign(parser, ';'))
@@ -262,27 +264,18 @@ static apr_status_t parse_module(jaas_parser_t *parser, apr_array_header_t *modu
     return APR_SUCCESS;
 }
 
-static bool same_name(const char *a, const char *b)
-{
-    return a == b || (a != NULL && b != NULL && strcmp(a, b) == 0);
-}
-
 static apr_status_t add_section(jaas_parser_t *parser, const zk_jaas_section_t *section)
 {
-    apr_array_header_t *sections = parser->jaas->sections;
-    int i;
+    const char *name = section->name != NULL ? section->name : "";
+    apr_ssize_t key_bytes = section->name != NULL ? (apr_ssize_t)strlen(name) + 1 : 0; /* no name differs from "" */
+    int line = (int)(intptr_t)apr_hash_get(parser->section_lines, name, key_bytes);
 
-    for (i = 0; i < sections->nelts; i++) {
-        const zk_jaas_section_t *old = &APR_ARRAY_IDX(sections, i, zk_jaas_section_t);
-
-        if (same_name(old->name, section->name))
-            return zk_note(
-                parser->note, ZK_E_CONFIG,
-                "'%s', line %d: section '%s' is there already, in line %d; remove one of them",
-                section->file, section->line, section->name == NULL ? "" : section->name,
-                old->line);
-    }
-    APR_ARRAY_PUSH(sections, zk_jaas_section_t) = *section;
+    if (line != 0)
+        return zk_note(parser->note, ZK_E_CONFIG,
+                       "'%s', line %d: section '%s' is there already, in line %d; remove one of them",
+                       section->file, section->line, name, line);
+    apr_hash_set(parser->section_lines, name, key_bytes, (void *)(intptr_t)section->line);
+    APR_ARRAY_PUSH(parser->jaas->sections, zk_jaas_section_t) = *section;
     return APR_SUCCESS;
 }
 
@@ -318,6 +311,7 @@ apr_status_t zk_jaas_parse(zk_jaas_t **jaas, const char *name, const char *text,
     const uint8_t *bytes = (const uint8_t *)text;
     zk_jaas_t *made = apr_pcalloc(pool, sizeof(*made));
     jaas_parser_t parser = {.words = {bytes, bytes + size, bytes, 1, pool},
+                       .section_lines = apr_hash_make(pool),
                        .jaas = made,
                        .property = property,
                        .baton = baton,

@@ -6,6 +6,7 @@
 #include <apr_strings.h>
 
 #include "config_fixture.h"
+#include "lib/scaling.h"
 #include "lib/texts.h"
 
 /* Load a configuration while variable NAME is VALUE. */
@@ -87,7 +88,31 @@ static void what_a_jvm_refuses_ends_the_start(void)
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_INFO, "secret"), 0);
 }
 
+/* Read one option whose value is COUNT times the text INPUT. */
+static void read_long_option(const void *input, int count)
+{
+    apr_array_header_t *options = apr_array_make(zk_test_pool(), 1, sizeof(zk_java_option_t));
+    const char *path = zk_test_path("options");
+    zk_buffer_t text = {0};
+
+    zk_buffer_printf(&text, "-Da=\"");
+    for (int i = 0; i < count; i++)
+        zk_buffer_append(&text, input, strlen(input));
+    zk_buffer_printf(&text, "\"");
+    zk_test_write_text(path, zk_test_take_buffer(&text));
+    CU_ASSERT_EQUAL(zk_java_options_split(options, apr_pstrcat(zk_test_pool(), "@", path, NULL), "JVMFLAGS", &note),
+                    APR_SUCCESS);
+    CU_ASSERT_EQUAL(options->nelts, 1);
+}
+
+static void long_options_take_linear_time(void)
+{
+    CU_ASSERT_TRUE(zk_test_is_linear(read_long_option, "\344\270\255", 20000));
+    CU_ASSERT_TRUE(zk_test_is_linear(read_long_option, "\344\270\255 ", 20000));
+}
+
 static const zk_test_t tests[] = {
+    {"long options take linear time", long_options_take_linear_time},
     {"each variable overrides those before it", each_variable_overrides_those_before_it},
     {"only the variables of a jvm have quotes", only_the_variables_of_a_jvm_have_quotes},
     {"files of options are read", files_of_options_are_read},

@@ -4,6 +4,8 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "lib/scaling.h"
+#include "lib/texts.h"
 #include "lib/zk_test.h"
 
 #define DIGEST "org.apache.zookeeper.server.auth.DigestLoginModule required "
@@ -155,7 +157,33 @@ static void names_and_passwords_may_have_such_characters(void)
     }
 }
 
+/* INPUT is the text before and after the number of each of COUNT items. */
+static void read_many(const void *input, int count)
+{
+    const char *const *around = input;
+    zk_sasl_credentials_t ours;
+    zk_buffer_t text = {0};
+    zk_note_t note;
+
+    zk_buffer_printf(&text, DIGEST "user_bob=b");
+    for (int i = 0; i < count; i++)
+        zk_buffer_printf(&text, "%s%d%s", around[0], i, around[1]);
+    zk_buffer_printf(&text, ";");
+    CU_ASSERT_EQUAL(read_section(&ours, zk_test_take_buffer(&text), &note), APR_SUCCESS);
+}
+
+static void large_files_take_linear_time(void)
+{
+    static const char *const users[] = {" user_", "=p"}, *const sections[] = {";}; S", " { M required"};
+    static const char *const users_with_warnings[] = {" \"user_", "@R\"=p"};
+
+    CU_ASSERT_TRUE(zk_test_is_linear(read_many, users, 30000));
+    CU_ASSERT_TRUE(zk_test_is_linear(read_many, sections, 30000));
+    CU_ASSERT_TRUE(zk_test_is_linear(read_many, users_with_warnings, 4000));
+}
+
 static const zk_test_t tests[] = {
+    {"large files take linear time", large_files_take_linear_time},
     {"the login module decides the mechanism", the_login_module_decides_the_mechanism},
     {"a client's section has one user", a_client_section_has_one_user},
     {"what cannot work is refused", what_cannot_work_is_refused},
