@@ -2,7 +2,10 @@
 #include "base/log_limit.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
+
+#include "base/buffer.h"
 
 bool zk_log_limit_allows(zk_log_limit_t *limit, int64_t mono_ms, int64_t interval_ms,
                          char tail[ZK_LOG_LIMIT_TAIL_BYTES])
@@ -18,4 +21,21 @@ bool zk_log_limit_allows(zk_log_limit_t *limit, int64_t mono_ms, int64_t interva
     if (omitted > 0)
         snprintf(tail, ZK_LOG_LIMIT_TAIL_BYTES, " (%" PRId64 " such lines left out)", omitted);
     return true;
+}
+
+void zk_log_limit_write(zk_log_limit_t *limit, int64_t mono_ms, zk_log_level_t level, const char *file, int line,
+                        const char *format, ...)
+{
+    char tail[ZK_LOG_LIMIT_TAIL_BYTES] = "";
+    zk_buffer_t text = {0};
+    va_list arguments;
+
+    if (!zk_log_enabled(level) ||
+        (limit != NULL && !zk_log_limit_allows(limit, mono_ms, ZK_LOG_LIMIT_INTERVAL_MS, tail)))
+        return;
+    va_start(arguments, format);
+    zk_buffer_vprintf(&text, format, arguments);
+    va_end(arguments);
+    zk_log_write(level, file, line, "%.*s%s", (int)zk_buffer_size(&text), (const char *)zk_buffer_bytes(&text), tail);
+    zk_buffer_free(&text);
 }

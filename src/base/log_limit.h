@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/log.h"
+
 enum { ZK_LOG_LIMIT_INTERVAL_MS = 1000, ZK_LOG_LIMIT_TAIL_BYTES = 64 };
 
 /* The state of one kind of line; initially zero. */
@@ -20,5 +22,11 @@ typedef struct zk_log_limit {
  * the number of omitted lines, or nothing. */
 bool zk_log_limit_allows(zk_log_limit_t *limit, int64_t mono_ms, int64_t interval_ms,
                          char tail[ZK_LOG_LIMIT_TAIL_BYTES]);
+
+/* Like zk_log, but at most once in ZK_LOG_LIMIT_INTERVAL_MS for LIMIT; NULL: no limit. */
+#define zk_log_limited(limit, mono_ms, level, ...)                                                 \
+    zk_log_limit_write(limit, mono_ms, level, __FILE__, __LINE__, __VA_ARGS__)
+void zk_log_limit_write(zk_log_limit_t *limit, int64_t mono_ms, zk_log_level_t level, const char *file, int line,
+                        const char *format, ...) ZK_PRINTF(6, 7);
 
 #endif

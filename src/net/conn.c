@@ -195,25 +195,29 @@ static zk_str_t request_of(zk_conn_t *conn, uint8_t *body, size_t length)
 }
 
 /* What a client speaks that takes this port for another one, by the four bytes that it began with. */
-static const char *foreign_protocol(uint32_t word)
+static zk_net_foreign_t foreign_protocol(uint32_t word)
 {
     if (word >> 16 == 0x1603)
-        return ": the client speaks TLS, and this port does not";
+        return ZK_NET_FOREIGN_TLS;
     if (word == 0x47455420 || word == 0x48454144 || word == 0x504f5354) /* GET, HEAD, POST */
-        return ": the client speaks HTTP, and this port does not";
-    return "";
+        return ZK_NET_FOREIGN_HTTP;
+    return ZK_NET_FOREIGN_UNKNOWN;
 }
 
 static void refuse_frame(zk_net_t *net, zk_conn_t *conn, int32_t length)
 {
+    static const char *const hints[] = {[ZK_NET_FOREIGN_UNKNOWN] = "",
+                                        [ZK_NET_FOREIGN_TLS] = ": the client speaks TLS, and this port does not",
+                                        [ZK_NET_FOREIGN_HTTP] = ": the client speaks HTTP, and this port does not"};
+    zk_net_foreign_t protocol = foreign_protocol((uint32_t)length);
+    zk_log_limit_t *limit = conn->timers == &net->sessionless ? &net->length_log_limits[protocol] : NULL;
     char text[ZK_NET_ADDRESS_BYTES];
 
     zk_net_address_print(&conn->address, text);
-    zk_warn("Len error. A message from /%s:%u with advertised length of %d is either a malformed "
-            "message or too "
-            "large to process (length is greater than jute.maxbuffer=%d)%s",
-            text, conn->port, (int)length, (int)net->options.frame_bytes_max,
-            foreign_protocol((uint32_t)length));
+    zk_log_limited(limit, net->now_ms, ZK_LOG_WARN,
+                   "Len error. A message from /%s:%u with advertised length of %d is either a malformed message or too "
+                   "large to process (length is greater than jute.maxbuffer=%d)%s", text, conn->port, (int)length,
+                   (int)net->options.frame_bytes_max, hints[protocol]);
     zk_conn_drop(net, conn, ZK_NET_GONE_BAD_FRAME);
 }
 

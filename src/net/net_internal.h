@@ -44,6 +44,7 @@
 #include <apr_poll.h>
 
 #include "base/buffer.h"
+#include "base/log_limit.h"
 #include "base/map.h"
 #include "transport/listener.h"
 #include "transport/outbox.h"
@@ -215,6 +216,14 @@ typedef struct zk_overflow_entry {
     uint16_t port;
 } zk_overflow_entry_t;
 
+/* The protocol of a client that has sent an invalid length. */
+typedef enum zk_net_foreign {
+    ZK_NET_FOREIGN_UNKNOWN,
+    ZK_NET_FOREIGN_TLS,
+    ZK_NET_FOREIGN_HTTP,
+    ZK_NET_FOREIGN_KINDS
+} zk_net_foreign_t;
+
 #define ZK_RATE_LOG_INTERVAL_MS 100
 
 /* One message that is logged at once, then counted and logged once per interval. */
@@ -282,6 +291,7 @@ struct zk_net {
     int64_t handshake_log_ms;    /* how far the lines about failed ones have used up their time */
     int64_t handshakes_unlogged; /* since the last one */
     zk_rate_log_t accept_log;
+    zk_log_limit_t length_log_limits[ZK_NET_FOREIGN_KINDS]; /* for connections without a session */
     int overflow_count;
     uint64_t overflow_sequence;
     zk_overflow_entry_t overflow[ZK_NET_OVERFLOW_MAX];

@@ -14,9 +14,9 @@ static void log_unlisted(const zk_election_link_t *link, const zk_hello_t *hello
         zk_info("Server %" PRId64 " at /%s:%u observes this ensemble, and is in no list",
                 hello->sid, link->base.ip, (unsigned)link->base.port);
     else
-        zk_warn("Server %" PRId64 " at /%s:%u is not in the server list of this server; lists that "
-                "differ can split an ensemble",
-                hello->sid, link->base.ip, (unsigned)link->base.port);
+        zk_log_limited(&link->base.peers->log_limits.unlisted, link->base.peers->now_ms, ZK_LOG_WARN,
+                       "Server %" PRId64 " at /%s:%u is not in the server list of this server; lists that "
+                       "differ can split an ensemble", hello->sid, link->base.ip, (unsigned)link->base.port);
 }
 
 /* Handle the initial message of an accepted connection. */
@@ -27,9 +27,10 @@ static void welcome(zk_election_link_t *link, const zk_hello_t *hello)
     int i;
 
     if (hello->sid == peers->options.self) {
-        zk_warn("We got a connection request from a server with our own ID. This should be either "
-                "a configuration error, or a bug. It comes from /%s:%u",
-                link->base.ip, (unsigned)link->base.port);
+        zk_log_limited(&peers->log_limits.own_id, peers->now_ms, ZK_LOG_WARN,
+                       "We got a connection request from a server with our own ID. This should be either "
+                       "a configuration error, or a bug. It comes from /%s:%u", link->base.ip,
+                       (unsigned)link->base.port);
         zk_election_link_close(link);
         return;
     }
@@ -49,8 +50,9 @@ static void welcome(zk_election_link_t *link, const zk_hello_t *hello)
         remote = zk_remote_get(peers, hello->sid);
     }
     if (remote == NULL) {
-        zk_warn("Too many servers that are in no list: %" PRId64 " at /%s:%u is not heard",
-                hello->sid, link->base.ip, (unsigned)link->base.port);
+        zk_log_limited(&peers->log_limits.too_many, peers->now_ms, ZK_LOG_WARN,
+                       "Too many servers that are in no list: %" PRId64 " at /%s:%u is not heard", hello->sid,
+                       link->base.ip, (unsigned)link->base.port);
         zk_election_link_close(link);
         return;
     }
@@ -85,9 +87,9 @@ static size_t deliver(zk_election_link_t *link, const uint8_t *data, size_t size
         if (length < 1 || length > ZK_PEER_FRAME_BYTES_MAX) {
             if (!zk_peer_link_log_tls(&link->base, link->remote->sid, "election", data + used,
                                       size - used))
-                zk_warn("Received packet with invalid length %" PRId32 " from server %" PRId64
-                        ": connection closed",
-                        length, link->remote->sid);
+                zk_log_limited(&peers->log_limits.bad_length, peers->now_ms, ZK_LOG_WARN,
+                               "Received packet with invalid length %" PRId32 " from server %" PRId64
+                               ": connection closed", length, link->remote->sid);
             zk_election_link_close(link);
             break;
         }
@@ -115,8 +117,9 @@ static void read_hello(zk_election_link_t *link)
     case ZK_HELLO_PARTIAL:
         return;
     case ZK_HELLO_REFUSED:
-        zk_error("Initial message parsing error! From /%s:%u: connection closed", link->base.ip,
-                 (unsigned)link->base.port);
+        zk_log_limited(&link->base.peers->log_limits.bad_hello, link->base.peers->now_ms, ZK_LOG_ERROR,
+                       "Initial message parsing error! From /%s:%u: connection closed", link->base.ip,
+                       (unsigned)link->base.port);
         zk_election_link_close(link);
         return;
     case ZK_HELLO_WHOLE:

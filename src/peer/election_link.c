@@ -149,15 +149,16 @@ static void log_broken(const zk_election_link_t *link, apr_status_t rv)
                             "it has ended the connection during our login by SASL: set "
                             "quorum.auth.enableSasl=true there");
     else if (link->remote == NULL)
-        zk_warn("Exception reading or writing challenge: /%s:%u: %s", link->base.ip,
-                (unsigned)link->base.port, zk_status_text(rv, reason, sizeof(reason)));
+        zk_log_limited(&link->base.peers->log_limits.no_hello, link->base.peers->now_ms, ZK_LOG_WARN,
+                       "Exception reading or writing challenge: /%s:%u: %s", link->base.ip, (unsigned)link->base.port,
+                       zk_status_text(rv, reason, sizeof(reason)));
     else if (!link->only_hello)
-        zk_warn("Connection broken for id %" PRId64 ", my id = %" PRId64 ": %s%s",
-                link->remote->sid, link->base.peers->options.self,
-                zk_status_text(rv, reason, sizeof(reason)),
-                link->base.has_received || link->base.stream.layer != NULL
-                    ? ""
-                    : ". It has sent nothing: it may accept only TLS (sslQuorum)");
+        zk_log_limited(link->remote->member == NULL ? &link->base.peers->log_limits.broken : NULL,
+                       link->base.peers->now_ms, ZK_LOG_WARN,
+                       "Connection broken for id %" PRId64 ", my id = %" PRId64 ": %s%s", link->remote->sid,
+                       link->base.peers->options.self, zk_status_text(rv, reason, sizeof(reason)),
+                       link->base.has_received || link->base.stream.layer != NULL ? "" :
+                       ". It has sent nothing: it may accept only TLS (sslQuorum)");
 }
 
 void zk_election_link_broke(zk_election_link_t *link, apr_status_t rv)

@@ -59,8 +59,10 @@ void zk_learner_link_break(zk_learner_link_t *link)
 
 void zk_learner_link_refuse(zk_learner_link_t *link, const char *why)
 {
-    zk_warn("Closing the connection with /%s:%u (quorum port): %s", link->base.ip,
-            (unsigned)link->base.port, why);
+    zk_log_limited(link->sid < 0 ? &link->base.peers->log_limits.bad_packet : NULL,
+                   link->base.peers->now_ms, ZK_LOG_WARN,
+                   "Closing the connection with /%s:%u (quorum port): %s", link->base.ip, (unsigned)link->base.port,
+                   why);
     zk_learner_link_break(link);
 }
 

@@ -36,6 +36,7 @@
 #include <apr_strings.h>
 
 #include "base/buffer.h"
+#include "base/log_limit.h"
 #include "store/snapshot_body.h"
 #include "transport/listener.h"
 #include "transport/lookup_cache.h"
@@ -454,6 +455,9 @@ struct zk_peers {
     atomic_int login_threads;
     zk_peer_refusal_t refusals[ZK_PEER_REFUSALS_MAX];
     uint8_t *input; /* ZK_PEER_READ_BYTES, shared */
+    struct {
+        zk_log_limit_t unlisted, own_id, too_many, bad_length, bad_hello, no_hello, broken, bad_packet;
+    } log_limits; /* of the lines that any connection to our ports can cause */
 };
 
 /* The server SID of the list in force or of the proposed one, or NULL. */

@@ -70,13 +70,14 @@ static void client_ahead(void *baton, const uint64_t *clients, const zk_str_t *i
 }
 
 /* Log the two reasons for a closed connection that operators look for. */
-static void log_gone(const zk_server_t *server, uint64_t client, zk_net_gone_t why)
+static void log_gone(zk_server_t *server, uint64_t client, zk_net_gone_t why)
 {
     uint64_t session = (uint64_t)zk_replica_session_of(server->replica, (uint32_t)client);
     char address[ZK_NET_ADDRESS_BYTES];
 
     if (why == ZK_NET_GONE_BAD_FRAME)
-        zk_warn("Close of session 0x%" PRIx64, session);
+        zk_log_limited(session == 0 ? &server->close_log_limit : NULL, server->mono_ms, ZK_LOG_WARN,
+                       "Close of session 0x%" PRIx64, session);
     if (why == ZK_NET_GONE_PEER && zk_net_peer_address(server->net, client, address))
         zk_info("Unable to read additional data from client, it probably closed the socket: "
                 "address = /%s:%u, session = 0x%" PRIx64,

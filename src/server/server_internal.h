@@ -18,6 +18,7 @@
 
 #include "admin/inquiry.h"
 #include "archive/archive.h"
+#include "base/log_limit.h"
 #include "base/plat_service.h"
 #include "membership/client_ports.h"
 #include "net/net.h"
@@ -97,6 +98,7 @@ struct zk_server {
     zk_actions_t actions;
     uint16_t port, secure_port; /* bound for clients; 0: none */
     int64_t wall_ms, mono_ms;   /* of this pass */
+    zk_log_limit_t close_log_limit; /* for connections without a session */
     int64_t mono_us;
     int64_t woke_us; /* when this pass began to handle sockets */
     int32_t tick_quarter_ms;

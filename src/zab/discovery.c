@@ -126,19 +126,22 @@ void zk_discovery_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 }
 
 /* Is this learner accepted?  Logs the reason if not. */
-static bool is_welcome(const zk_zab_t *zab, const zk_peer_t *peer, int64_t config_version)
+static bool is_welcome(zk_zab_t *zab, const zk_peer_t *peer, int64_t config_version)
 {
     if (peer->sid == zab->options.self)
-        zk_warn("a learner says that it is server %" PRId64 ", which is this one", peer->sid);
+        zk_log_limited(&zab->log_limits.rejected, zab->now_ms, ZK_LOG_WARN,
+                       "a learner says that it is server %" PRId64 ", which is this one", peer->sid);
     else if (config_version > zab->voters.servers->version &&
              !zk_election_has_our_voters(zab->election, peer->sid))
-        zk_warn("learner sid %" PRId64 " has a later activated configuration", peer->sid);
+        zk_log_limited(&zab->log_limits.rejected, zab->now_ms, ZK_LOG_WARN,
+                       "learner sid %" PRId64 " has a later activated configuration", peer->sid);
     else if (peer->accepted_epoch < 0 || peer->accepted_epoch >= EPOCH_MAX)
-        zk_warn("learner sid %" PRId64 " names an epoch that cannot be", peer->sid);
+        zk_log_limited(&zab->log_limits.rejected, zab->now_ms, ZK_LOG_WARN,
+                       "learner sid %" PRId64 " names an epoch that cannot be", peer->sid);
     else if (zab->options.strict_members &&
              zk_server_list_find(zab->voters.servers, peer->sid) == NULL)
-        zk_warn("learner sid %" PRId64 " is in no server's list and strict membership is on",
-                peer->sid);
+        zk_log_limited(&zab->log_limits.rejected, zab->now_ms, ZK_LOG_WARN,
+                       "learner sid %" PRId64 " is in no server's list and strict membership is on", peer->sid);
     else
         return true;
     return false;
@@ -222,13 +225,15 @@ void zk_discovery_info(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t 
 
     ZK_ASSERT(zk_machine_has_learners(zab) && peer->stage == ZK_PEER_OPENED);
     if (packet->type != ZK_PACKET_FOLLOWERINFO && packet->type != ZK_PACKET_OBSERVERINFO) {
-        zk_error("First packet of type %d is neither FOLLOWERINFO nor OBSERVERINFO", packet->type);
+        zk_log_limited(&zab->log_limits.malformed, zab->now_ms, ZK_LOG_ERROR,
+                       "First packet of type %d is neither FOLLOWERINFO nor OBSERVERINFO", packet->type);
         zk_leader_drop(zab, peer, outputs);
         return;
     }
     peer->is_observer = packet->type == ZK_PACKET_OBSERVERINFO;
     if (!peer->is_observer && zab->state != ZK_SERVER_LEADING) {
-        zk_warn("a follower asks this server, which does not lead, to follow it");
+        zk_log_limited(&zab->log_limits.rejected, zab->now_ms, ZK_LOG_WARN,
+                       "a follower asks this server, which does not lead, to follow it");
         zk_leader_drop(zab, peer, outputs);
         return;
     }
@@ -341,8 +346,8 @@ void zk_discovery_ack_epoch(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_pack
 
     ZK_ASSERT(lead->is_epoch_fixed && peer->stage == ZK_PEER_WAIT_ACK);
     if (packet->type != ZK_PACKET_ACKEPOCH || reader.failed) {
-        zk_error("learner sid %" PRId64 " sent packet of type %d instead of ACKEPOCH", peer->sid,
-                 packet->type);
+        zk_log_limited(&zab->log_limits.rejected, zab->now_ms, ZK_LOG_ERROR,
+                       "learner sid %" PRId64 " sent packet of type %d instead of ACKEPOCH", peer->sid, packet->type);
         zk_leader_drop(zab, peer, outputs);
         return;
     }

@@ -418,8 +418,8 @@ bool zk_election_receive(zk_election_t *election, int64_t sid, zk_str_t bytes, i
     zk_notification_t notification;
 
     if (!zk_notification_decode(&notification, bytes)) {
-        zk_warn("Got a short or unreadable notification of %d bytes from server %" PRId64,
-                bytes.length, sid);
+        zk_log_limited(&election->unreadable_log_limit, mono_ms, ZK_LOG_WARN,
+                       "Got a short or unreadable notification of %d bytes from server %" PRId64, bytes.length, sid);
         return false;
     }
     zk_foreign_lists_note(&election->foreign, election->voters->servers, sid, &notification,

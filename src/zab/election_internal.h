@@ -2,6 +2,7 @@
 #ifndef ZK_ZAB_ELECTION_INTERNAL_H
 #define ZK_ZAB_ELECTION_INTERNAL_H
 
+#include "base/log_limit.h"
 #include "zab/election.h"
 #include "zab/foreign_lists.h"
 #include "zab/outputs.h"
@@ -47,6 +48,7 @@ struct zk_election {
     int64_t took_ms;
     zk_foreign_lists_t foreign;
     bool held_back_said; /* logged in this election */
+    zk_log_limit_t unreadable_log_limit;
 };
 
 static inline int32_t own_place(const zk_election_t *election)

@@ -90,13 +90,20 @@ void zk_leader_sweep(zk_zab_t *zab)
     lead->count = left;
 }
 
+/* LIMIT, or none if PEER is in the server list: the loss of a member is always logged. */
+static zk_log_limit_t *unless_member(const zk_zab_t *zab, const zk_peer_t *peer, zk_log_limit_t *limit)
+{
+    return zk_server_list_find(zab->voters.servers, peer->sid) != NULL ? NULL : limit;
+}
+
 static void open_peer(zk_zab_t *zab, uint64_t link, zk_zab_outputs_t *outputs)
 {
     zk_leader_t *lead = &zab->lead;
     zk_peer_t *peer;
 
     if (lead->count == LEARNERS_MAX) {
-        zk_warn("%d learners are here already: one more is refused", LEARNERS_MAX);
+        zk_log_limited(&zab->log_limits.too_many, zab->now_ms, ZK_LOG_WARN,
+                       "%d learners are here already: one more is refused", LEARNERS_MAX);
         zk_machine_close(link, outputs);
         return;
     }
@@ -367,8 +374,8 @@ static void served_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet
         zk_handover_ready(zab, peer, packet);
         break;
     default:
-        zk_warn("unexpected quorum packet of type %d from learner sid %" PRId64, packet->type,
-                peer->sid);
+        zk_log_limited(&zab->log_limits.unexpected, zab->now_ms, ZK_LOG_WARN,
+                       "unexpected quorum packet of type %d from learner sid %" PRId64, packet->type, peer->sid);
         break;
     }
 }
@@ -398,8 +405,9 @@ void zk_leader_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t *
              (peer->features & ZK_ZAB_FEATURE_JOIN) != 0)
         take_report(zab, peer, packet->zxid, outputs);
     else
-        zk_warn("packet of type %d from learner sid %" PRId64 " comes too early: ignored",
-                packet->type, peer->sid);
+        zk_log_limited(&zab->log_limits.unexpected, zab->now_ms, ZK_LOG_WARN,
+                       "packet of type %d from learner sid %" PRId64 " comes too early: ignored", packet->type,
+                       peer->sid);
 }
 
 void zk_leader_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *outputs)
@@ -423,11 +431,13 @@ void zk_leader_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
             zk_leader_packet(zab, peer, packet, outputs);
             break;
         }
-        zk_error("a packet of learner sid %" PRId64 " does not decode", peer->sid);
+        zk_log_limited(unless_member(zab, peer, &zab->log_limits.malformed), zab->now_ms, ZK_LOG_ERROR,
+                       "a packet of learner sid %" PRId64 " does not decode", peer->sid);
         zk_leader_drop(zab, peer, outputs);
         break;
     case ZK_ZAB_PEER_GONE:
-        zk_warn("learner sid %" PRId64 " is gone", peer->sid);
+        zk_log_limited(unless_member(zab, peer, &zab->log_limits.gone), zab->now_ms, ZK_LOG_WARN,
+                       "learner sid %" PRId64 " is gone", peer->sid);
         forget(zab, peer, outputs);
         break;
     case ZK_ZAB_STREAM_PART:
@@ -473,8 +483,9 @@ static void drop_silent(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
         if (peer->is_gone || !waits_for_learner(peer) || zab->now_ms - peer->heard_ms <= limit_ms)
             continue;
-        zk_warn("learner sid %" PRId64 " was not heard for %" PRId64 " ms: its connection ends",
-                peer->sid, zab->now_ms - peer->heard_ms);
+        zk_log_limited(unless_member(zab, peer, &zab->log_limits.timeout), zab->now_ms, ZK_LOG_WARN,
+                       "learner sid %" PRId64 " was not heard for %" PRId64 " ms: its connection ends", peer->sid,
+                       zab->now_ms - peer->heard_ms);
         zk_leader_drop(zab, peer, outputs);
     }
 }

@@ -27,6 +27,7 @@
 #define ZK_ZAB_MACHINE_H
 
 #include "base/arena.h"
+#include "base/log_limit.h"
 #include "base/random.h"
 #include "base/status.h"
 #include "wire/packet.h"
@@ -254,6 +255,9 @@ struct zk_zab {
     zk_silence_t silence;
     zk_backoff_t backoff;
     zk_disk_watch_t disk_watch;
+    struct {
+        zk_log_limit_t too_many, malformed, unexpected, rejected, gone, timeout;
+    } log_limits; /* of the lines that any connection to the quorum port can cause */
 };
 
 /* ---- the present role ---- */
