@@ -6,26 +6,22 @@
 
 #include "base/plat_parent.h"
 
-#include <tlhelp32.h>
-
 static HANDLE parent; /* NULL: unknown */
 static bool had_ended;
 static HANDLE input;
 
-/* 0: there is none. */
-static DWORD find_parent_id(void)
+PROCESSENTRY32W plat_win_process_entry(DWORD pid)
 {
     HANDLE list = CreateToolhelp32Snapshot(TH32CS_SNAPPROCESS, 0);
-    PROCESSENTRY32W entry = {.dwSize = sizeof(entry)};
-    DWORD id = 0;
+    PROCESSENTRY32W entry = {.dwSize = sizeof(entry)}, found = {.dwSize = 0};
 
     if (list == INVALID_HANDLE_VALUE)
-        return 0;
-    for (BOOL has_more = Process32FirstW(list, &entry); has_more && id == 0; has_more = Process32NextW(list, &entry))
-        if (entry.th32ProcessID == GetCurrentProcessId())
-            id = entry.th32ParentProcessID;
+        return found;
+    for (BOOL has_more = Process32FirstW(list, &entry); has_more; has_more = Process32NextW(list, &entry))
+        if (entry.th32ProcessID == pid)
+            found = entry;
     CloseHandle(list);
-    return id;
+    return found;
 }
 
 static bool is_younger(HANDLE process)
@@ -38,7 +34,7 @@ static bool is_younger(HANDLE process)
 
 void plat_parent_attach(void)
 {
-    DWORD id = find_parent_id();
+    DWORD id = plat_win_process_entry(GetCurrentProcessId()).th32ParentProcessID;
 
     if (id != 0) {
         parent = OpenProcess(SYNCHRONIZE | PROCESS_QUERY_LIMITED_INFORMATION, FALSE, id);

@@ -12,6 +12,7 @@
 #include <ws2tcpip.h>
 #include <mswsock.h>
 #include <windows.h>
+#include <tlhelp32.h>
 #include <ntsecapi.h>
 
 #include <apr_errno.h>
@@ -54,6 +55,12 @@ const char *plat_win_own_account(const char *name, apr_pool_t *pool);
  * test must check the call itself. */
 typedef BOOL WINAPI plat_win_change_fn_t(SC_HANDLE service, DWORD level, LPVOID info);
 extern plat_win_change_fn_t *plat_win_change;
+
+/* Make ACTIONS restart the service indefinitely if they are exactly those of releases up to 0.3.0.  False otherwise. */
+bool plat_win_renew_recovery(SERVICE_FAILURE_ACTIONSW *actions);
+
+/* The name and parent of process PID; all zero if it has ended. */
+PROCESSENTRY32W plat_win_process_entry(DWORD pid);
 
 /* LsaAddAccountRights, replaceable for the same reason. */
 typedef NTSTATUS NTAPI plat_win_add_rights_fn_t(LSA_HANDLE policy, PSID sid,

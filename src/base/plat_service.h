@@ -122,11 +122,14 @@ typedef enum plat_service_state {
 } plat_service_state_t;
 
 /* Install SERVICE, or change the existing one of that name.  Recovery starts it again after 5
- * seconds and once more after 30, and resets its count of failures after ten minutes without one.
+ * seconds and then every 30, and resets its count of failures after ten minutes without one.
  * It waits for the network, has no privileges beyond the ordinary ones and a minute to stop when
  * the system shuts down.  Needs an administrator, else APR_STATUS_IS_EACCES.  Fills NOTE. */
 apr_status_t plat_service_install(const plat_service_t *service, apr_pool_t *scratch,
                                   zk_note_t *note);
+
+/* Give the Windows services of the program PATH the present recovery, unless an administrator has changed theirs. */
+void plat_service_upgrade(const char *path, apr_pool_t *scratch);
 
 /* Give ACCOUNT, a managed one or a user's, the right to log on as a service; without it such a
  * service does not start. */

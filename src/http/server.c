@@ -28,9 +28,7 @@ static apr_status_t listen_on(zk_http_t *http, zk_note_t *note)
 
     rv = zk_listener_open(&http->listener, options->address, options->port, BACKLOG, http->pool);
     if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot listen on '%s' port %u",
-                       options->address != NULL ? options->address : "0.0.0.0",
-                       (unsigned)options->port);
+        return zk_listener_explain(rv, options->address, options->port, http->pool, note);
     http->listener_entry.p = http->pool;
     http->listener_entry.desc_type = APR_POLL_SOCKET;
     http->listener_entry.desc.s = http->listener.socket;

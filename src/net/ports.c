@@ -41,8 +41,7 @@ apr_status_t zk_net_listen(zk_net_t *net, const char *host, uint16_t number, int
     rv = zk_listener_open(&port->listener, host, number,
                           backlog > 0 ? backlog : ZK_NET_BACKLOG_DEFAULT, net->pool);
     if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot listen on '%s' port %u",
-                       host == NULL || zk_host_is_wildcard(host) ? "0.0.0.0" : host, number);
+        return zk_listener_explain(rv, host, number, net->pool, note);
     port->kind = ZK_NET_KIND_PORT;
     port->has_handshake = layer != NULL;
     port->poll.p = net->pool;

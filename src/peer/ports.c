@@ -79,9 +79,13 @@ static void log_failure(zk_peer_port_t *port, apr_status_t rv)
     char reason[128];
 
     zk_endpoint_show(shown, port->host != NULL ? port->host : "0.0.0.0", NULL, port->number);
-    if (!port->warned)
-        zk_error("Exception while listening to address %s (%s port): %s; trying again every second",
-                 shown, port->kind, zk_status_text(rv, reason, sizeof(reason)));
+    if (!port->warned) {
+        const char *rival = zk_listener_rival(rv, port->number, port->pool);
+
+        zk_error("Exception while listening to address %s (%s port): %s%s; trying again every second", shown,
+                 port->kind, rival != NULL ? "Address already in use by " : "",
+                 rival != NULL ? rival : zk_status_text(rv, reason, sizeof(reason)));
+    }
     port->warned = true;
 }
 

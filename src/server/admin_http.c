@@ -21,6 +21,7 @@
 #include "server/server_list.h"
 #include "server/settings.h"
 #include "server/shed_command.h"
+#include "transport/listener.h"
 
 struct zk_admin_http {
     zk_server_t *server;
@@ -125,19 +126,14 @@ static const char *rival_key(const zk_config_t *config)
 }
 
 /* Replace what NOTE says of a port that is taken by who has it and what helps. */
-static void explain_taken(zk_note_t *note, const zk_config_t *config, apr_pool_t *pool)
+static void explain_taken(zk_note_t *note, apr_status_t rv, const zk_config_t *config, apr_pool_t *pool)
 {
-    int64_t owner = plat_port_owner((uint16_t)config->admin_port);
-    const char *program = owner > 0 ? plat_process_program(owner, pool) : NULL;
-    char who[400] = "another process";
+    const char *who = zk_listener_rival(rv, (uint16_t)config->admin_port, pool);
 
-    if (owner > 0)
-        snprintf(who, sizeof(who), "process %" PRId64 "%s%s%s", owner, program != NULL ? " (" : "",
-                 program != NULL ? program : "", program != NULL ? ")" : "");
     zk_note(
         note, APR_SUCCESS,
         "port %d is in use by %s; set admin.serverPort to another one, or admin.enableServer=false",
-        config->admin_port, who);
+        config->admin_port, who != NULL ? who : "another process");
 }
 
 static apr_status_t open_port(zk_admin_http_t *admin, zk_note_t *note)
@@ -168,7 +164,7 @@ static apr_status_t open_port(zk_admin_http_t *admin, zk_note_t *note)
                        rival_key(config), config->admin_port);
     rv = zk_http_create(&admin->http, &options, note);
     if (plat_status_is_port_taken(rv))
-        explain_taken(note, config, admin->server->pool);
+        explain_taken(note, rv, config, admin->server->pool);
     return rv;
 }
 

@@ -6,6 +6,8 @@
  * server has it, and on a second address our clients would not find us. */
 #include "transport/listener.h"
 
+#include <apr_strings.h>
+
 #include "base/host.h"
 #include "base/plat.h"
 
@@ -102,6 +104,28 @@ apr_status_t zk_listener_open(zk_listener_t *listener, const char *host, uint16_
         return open_everywhere(&listener->socket, port, backlog, pool);
     rv = apr_sockaddr_info_get(&addresses, host, APR_UNSPEC, port, 0, pool);
     return rv == APR_SUCCESS ? zk_listener_open_at(listener, addresses, backlog, pool) : rv;
+}
+
+const char *zk_listener_rival(apr_status_t rv, uint16_t port, apr_pool_t *pool)
+{
+    const apr_int64_t owner = plat_status_is_port_taken(rv) ? plat_port_owner(port) : 0;
+    const char *program;
+
+    if (owner <= 0)
+        return NULL;
+    program = plat_process_program(owner, pool);
+    return apr_psprintf(pool, "process %" APR_INT64_T_FMT " (%s)", owner, program != NULL ? program : "name unknown");
+}
+
+apr_status_t zk_listener_explain(apr_status_t rv, const char *host, uint16_t port, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *rival = zk_listener_rival(rv, port, pool);
+
+    /* Windows reports a port that another program holds exclusively as a denied access. */
+    zk_note(note, rival != NULL ? APR_SUCCESS : rv, "cannot listen on '%s' port %u%s%s",
+            host == NULL || zk_host_is_wildcard(host) ? "0.0.0.0" : host, (unsigned)port,
+            rival != NULL ? ": Address already in use by " : "", rival != NULL ? rival : "");
+    return rv;
 }
 
 uint16_t zk_listener_port(const zk_listener_t *listener)

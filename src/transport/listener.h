@@ -10,6 +10,8 @@
 #include <stdint.h>
 #include <apr_network_io.h>
 
+#include "base/status.h"
+
 #define ZK_LISTENER_PAUSE_MS 10 /* after accepting failed */
 
 typedef struct zk_listener {
@@ -26,6 +28,12 @@ apr_status_t zk_listener_open(zk_listener_t *listener, const char *host, uint16_
 /* The same on the first usable one of ADDRESSES, as a lookup returned them, without blocking. */
 apr_status_t zk_listener_open_at(zk_listener_t *listener, apr_sockaddr_t *addresses, int backlog,
                                  apr_pool_t *pool);
+
+/* "process N (PROGRAM)" if RV means that PORT is taken and its owner is known, in POOL; otherwise NULL. */
+const char *zk_listener_rival(apr_status_t rv, uint16_t port, apr_pool_t *pool);
+
+/* Say in NOTE why listening on HOST and PORT has failed with RV, which is returned. */
+apr_status_t zk_listener_explain(apr_status_t rv, const char *host, uint16_t port, apr_pool_t *pool, zk_note_t *note);
 
 /* The port that LISTENER listens on; 0 if unknown. */
 uint16_t zk_listener_port(const zk_listener_t *listener);

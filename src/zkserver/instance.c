@@ -24,6 +24,7 @@
 
 #include "base/plat.h"
 #include "base/plat_arguments.h"
+#include "base/plat_windows.h"
 #include "base/plat_in_use.h"
 #include "base/properties.h"
 #include "cli/output.h"
@@ -432,5 +433,18 @@ int64_t zk_instance_search(const zk_instance_t *instance)
     for (const int64_t *pid = plat_process_list(instance->pool); *pid != 0; pid++)
         if (*pid != plat_process_id() && was_started_with(*pid, &config, instance->pool))
             return *pid;
-    return 0;
+    return plat_process_find_announced(instance->config_file);
+}
+
+int64_t zk_instance_rival(const zk_instance_t *instance, uint16_t port)
+{
+    const char *program;
+    int64_t owner;
+
+    if (instance->data_dir == NULL || zk_instance_holds_lock(instance->data_dir, instance->pool) ||
+        zk_instance_running(instance) != 0 || zk_instance_search(instance) != 0)
+        return 0;
+    owner = plat_port_owner(port);
+    program = owner > 0 ? plat_process_program(owner, instance->pool) : NULL;
+    return program != NULL && is_named(program, "zkserver") ? owner : 0;
 }

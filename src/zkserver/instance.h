@@ -90,6 +90,9 @@ int64_t zk_instance_running(const zk_instance_t *instance);
  * system has no /proc. */
 int64_t zk_instance_search(const zk_instance_t *instance);
 
+/* The Paddock server that listens on PORT, if it has neither the data nor the configuration of INSTANCE; else 0. */
+int64_t zk_instance_rival(const zk_instance_t *instance, uint16_t port);
+
 /* The dataDir or dataLogDir whose lock the running server PID does not hold; NULL if it holds both. */
 const char *zk_instance_detached_dir(const zk_instance_t *instance, int64_t pid);
 

@@ -46,6 +46,13 @@ static int64_t read_own_id(const zk_join_t *join)
     return sid;
 }
 
+/* True if an earlier `join --first` has written CONFIG, and the server has not led since. */
+static bool is_unfinished(const zk_config_t *config)
+{
+    return config->servers->count == 1 && config->servers->version == 0 && config->reconfig_enabled &&
+           config->super_digest != NULL;
+}
+
 bool zk_join_first(zk_join_t *join)
 {
     bool was_running = zk_instance_holds_lock(join->data_dir, join->pool);
@@ -55,7 +62,7 @@ bool zk_join_first(zk_join_t *join)
     zk_note_t note = {""};
 
     if (zk_verb_load(&config, join->verbs, join->words, join->instance, &note) == APR_SUCCESS &&
-        config->distributed)
+        config->distributed && (was_running || !is_unfinished(config)))
         return zk_join_refuse(join, "%s makes this server a member of an ensemble already",
                               join->instance->config_file);
     if (!find_super_digest(join, &digest) || !zk_join_choose_place(join, !was_running))

@@ -18,6 +18,7 @@
 #include "base/plat.h"
 #include "base/plat_replace.h"
 #include "base/plat_service.h"
+#include "base/plat_windows.h"
 #include "config/config.h"
 #include "config/ports_file.h"
 #include "server/audit_log.h"
@@ -213,6 +214,8 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
     else
         zk_info("Starting server");
     show_title(config, pool);
+    if (config->file != NULL)
+        plat_process_announce(config->file);
     if (!zk_own_address_await(config, pool))
         return ZK_EXIT_OK;
     plat_open_files_raise();
@@ -367,6 +370,10 @@ static int run(int argc, const char *const *argv)
     zk_verbs_t verbs = {stdout, stderr, run_in_foreground, NULL};
     int code;
 
+    if (argc == 2 && strcmp(argv[1], "--pause-script") == 0) { /* for zkPause.cmd */
+        plat_script_pause();
+        return ZK_EXIT_OK;
+    }
     if (zk_as_service_wanted(argc, argv)) {
         zk_stop_signal_listen(); /* a stop may be requested before there is a server */
         return zk_as_service_run(argc, argv, run_server);

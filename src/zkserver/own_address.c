@@ -82,9 +82,13 @@ apr_status_t zk_own_address_test(const char *host, int32_t port, const char *opt
         zk_listener_close(&listener);
         return APR_SUCCESS;
     }
-    if (plat_status_is_port_taken(rv))
-        return zk_note(note, rv, "port %d of this machine is taken; choose another with %s", port,
-                       option);
+    if (plat_status_is_port_taken(rv)) {
+        const char *rival = zk_listener_rival(rv, (uint16_t)port, pool);
+
+        zk_note(note, rival != NULL ? APR_SUCCESS : rv, "port %d of this machine is taken; choose another with %s%s%s",
+                port, option, rival != NULL ? ", or stop " : "", rival != NULL ? rival : "");
+        return rv;
+    }
     if (APR_STATUS_IS_EACCES(rv))
         return zk_note(note, rv, "port %d is not available to this user; choose another with %s", port, option);
     return zk_note(note, rv,

@@ -451,7 +451,7 @@ static void show(zk_verbs_t *verbs, const plat_service_t *service, bool recovery
     fprintf(verbs->out, "Command:     %s\nAccount:     %s\nStart:       %s\nRecovery:    %s\n",
             command, service->account, zk_service_start_text(service->start),
             !recovery_known     ? "not kept by this system"
-            : service->recovery ? "restart after 5 s, again after 30 s; forgotten after 10 min"
+            : service->recovery ? "restart after 5 s, then every 30 s; forgotten after 10 min"
                                 : "off");
 }
 

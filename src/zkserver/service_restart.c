@@ -3,12 +3,13 @@
  * The installers and packages call it after they have replaced the binaries. */
 #include "zkserver/service_internal.h"
 
+#include <apr_file_io.h>
 #include <apr_strings.h>
 
 #include "base/plat.h"
 #include "zkserver/rolling.h"
 
-enum { WAIT_SECONDS = 60 };
+enum { WAIT_SECONDS = 60, REPLACED_MAX = 99 };
 
 /* Add the service NAME to SERVERS unless it is stopped; returns the exit code. */
 static int add_if_running(apr_array_header_t *servers, zk_verbs_t *verbs, const zk_instance_t *instance,
@@ -77,6 +78,11 @@ int zk_verb_restart_services(zk_verbs_t *verbs, const zk_verb_arguments_t *words
         return code;
     if (servers->nelts == 0)
         fputs("No service of this installation is running.\n", verbs->out);
-    return zk_rolling_restart(verbs, words, (zk_rolling_server_t *)(void *)servers->elts, servers->nelts,
+    plat_service_upgrade(path, verbs->pool);
+    code = zk_rolling_restart(verbs, words, (zk_rolling_server_t *)(void *)servers->elts, servers->nelts,
                               words->wait_seconds > 0 ? words->wait_seconds : WAIT_SECONDS);
+    /* An upgrade has renamed the running program, which Windows keeps while any service still runs it. */
+    for (int i = 1; path != NULL && plat_service_can_install() && i <= REPLACED_MAX; i++)
+        (void)apr_file_remove(apr_psprintf(verbs->pool, "%s.replaced-%d", path, i), verbs->pool);
+    return code;
 }

@@ -423,11 +423,9 @@ static const char *find_any_server(zk_verbs_t *verbs, const zk_instance_t *insta
 
     if (reason != NULL)
         return reason;
-    if (*plat_process_arguments(plat_process_id(), verbs->pool) == NULL)
-        return find_responder(verbs, instance);
     pid = zk_instance_search(instance);
     if (pid == 0)
-        return NULL;
+        return *plat_process_arguments(plat_process_id(), verbs->pool) == NULL ? find_responder(verbs, instance) : NULL;
     return apr_psprintf(verbs->pool,
                         "process %" APR_INT64_T_FMT " was started with %s, but %s does not name it. If dataDir was "
                         "changed, stop the server with the former value; otherwise stop it where it was started. "

@@ -19,6 +19,7 @@
 #include "base/file.h"
 #include "base/host.h"
 #include "base/plat.h"
+#include "base/plat_service.h"
 #include "base/value.h"
 #include "config/config.h"
 #include "config/ports_file.h"
@@ -27,6 +28,7 @@
 #include "transport/wait.h"
 #include "wire/health.h"
 #include "zkserver/bound_port.h"
+#include "zkserver/own_address.h"
 #include "zkserver/own_tls.h"
 #include "zkserver/permit_layer.h"
 
@@ -421,6 +423,23 @@ static void await_bound_port(const zk_instance_t *instance, int64_t end_ms)
         apr_sleep((apr_interval_time_t)RETRY_MS * 1000);
 }
 
+/* True if the response at PORT came from another server than the one that WORDS ask about.  Scripts for ZooKeeper run
+ * zkServer.sh without a configuration to check whichever server has the port. */
+static bool is_from_rival(const zk_verb_arguments_t *words, const zk_instance_t *instance, const port_t *port,
+                          apr_pool_t *scratch, zk_note_t *note)
+{
+    bool is_named = words->config != NULL || words->config_dir != NULL || words->service != NULL;
+    int64_t rival = 0;
+
+    if (is_named || plat_service_can_install())
+        rival = zk_instance_rival(instance, (uint16_t)apr_atoi64(port->number));
+    if (rival == 0 || zk_own_address_test(port->host, 0, "", scratch, NULL) != APR_SUCCESS)
+        return false;
+    zk_note(note, APR_SUCCESS, "port %s is in use by process %" PRId64 ", a server with another configuration and "
+            "data directory", port->number, rival);
+    return true;
+}
+
 int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                    const zk_instance_t *instance)
 {
@@ -450,6 +469,8 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     for (;;) {
         apr_pool_clear(scratch);
         response = query(port, instance, scratch, &note);
+        if (response.text != NULL && is_from_rival(words, instance, &port, scratch, &note))
+            response.text = NULL;
         /* The exit code stays 0, because a watchdog's restart could lose the only copy of the data. */
         if (response.text != NULL && strstr(response.text, "\n" ZK_SRVR_DETACHED) != NULL)
             fputs("warning: " ZK_HEALTH_DETACHED ". " ZK_HEALTH_DETACHED_HELP "\n", verbs->err);

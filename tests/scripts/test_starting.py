@@ -363,3 +363,22 @@ def test_start_prints_the_warnings_of_a_check(home):
     home.configure(lines=['skipACL=true'])
     warnings = home.server('--check').stderr
     assert 'skipACL=yes' in warnings and warnings in home.server('start').stderr
+
+
+@everywhere
+def test_status_and_start_name_another_server_that_has_the_port(home):
+    port = home.configure()
+    home.server('start')
+    (home.root / 'conf/other.cfg').write_text(f'dataDir=other\nclientPort={port}\n')
+    done = home.server('status', 'other.cfg', code=1)
+    assert NOT_RUNNING in done.stdout and f'in use by process {home.pid()}' in done.stderr
+    assert f'in use by process {home.pid()} (' in home.server('start', 'other.cfg', code=1).stderr
+
+
+@everywhere
+def test_stop_finds_a_server_whose_directory_and_port_were_edited(home):
+    home.configure()
+    home.server('start')
+    pid = home.pid()
+    home.configure(data='edited')
+    assert f'process {pid} was started with' in home.server('stop', code=1).stderr

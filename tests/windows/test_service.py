@@ -105,7 +105,7 @@ def test_settings_are_changed_and_read_back(one):
     shown = one.says('config')
     assert 'Display:     The first\n' in shown and f'NT SERVICE\\{one.name}' in shown
     assert re.search(r'Start:       (delayed )?automatic start\n', shown)
-    assert re.search(r'Recovery:    (restart after 5 s, again after 30 s; forgotten after 10 min|'
+    assert re.search(r'Recovery:    (restart after 5 s, then every 30 s; forgotten after 10 min|'
                      r'not kept by this system)\n', shown)
     one.verb('config', '-start', 'demand', '-user', 'LocalService')
     shown = one.says('config')

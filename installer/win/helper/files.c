@@ -69,6 +69,7 @@ static apr_status_t replace_program(const char *fresh, const char *path, apr_poo
         if (i > REPLACED_COUNT_MAX)
             return APR_EEXIST;
         aside = apr_psprintf(pool, "%s" REPLACED "%d", path, i);
+        apr_file_remove(aside, pool); /* fails while it runs */
     }
     rv = plat_file_replace(path, aside);
     if (rv != APR_SUCCESS)

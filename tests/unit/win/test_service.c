@@ -218,7 +218,7 @@ static bool install_recorded(plat_service_start_t start, bool recovery)
     return true;
 }
 
-static void recovery_restarts_the_service_after_5_seconds_then_after_30_then_not_again(void)
+static void recovery_restarts_the_service_after_5_seconds_then_every_30(void)
 {
     if (!install_recorded(PLAT_SERVICE_AUTOMATIC, true))
         return;
@@ -231,9 +231,22 @@ static void recovery_restarts_the_service_after_5_seconds_then_after_30_then_not
     CU_ASSERT_EQUAL(recorded.actions[0].Delay, 5000); /* milliseconds */
     CU_ASSERT_EQUAL(recorded.actions[1].Type, SC_ACTION_RESTART);
     CU_ASSERT_EQUAL(recorded.actions[1].Delay, 30000);
-    CU_ASSERT_EQUAL(recorded.actions[2].Type, SC_ACTION_NONE);
+    CU_ASSERT_EQUAL(recorded.actions[2].Type, SC_ACTION_RESTART);
     CU_ASSERT_TRUE(recorded.flag.fFailureActionsOnNonCrashFailures);
     CU_ASSERT_EQUAL(plat_service_remove(service_name, &note), APR_SUCCESS);
+}
+
+static void an_upgrade_renews_only_the_recovery_of_earlier_releases(void)
+{
+    SC_ACTION steps[] = {{SC_ACTION_RESTART, 6000}, {SC_ACTION_RESTART, 30000}, {SC_ACTION_NONE, 0}};
+    SERVICE_FAILURE_ACTIONSW actions = {.dwResetPeriod = 600, .cActions = 3, .lpsaActions = steps};
+
+    CU_ASSERT_FALSE(plat_win_renew_recovery(&(SERVICE_FAILURE_ACTIONSW){.dwResetPeriod = 600}));
+    CU_ASSERT_FALSE(plat_win_renew_recovery(&actions));
+    steps[0].Delay = 5000;
+    CU_ASSERT_TRUE(plat_win_renew_recovery(&actions));
+    CU_ASSERT_EQUAL(steps[2].Type, SC_ACTION_RESTART);
+    CU_ASSERT_EQUAL(steps[2].Delay, 30000);
 }
 
 static void without_recovery_no_actions_are_set(void)
@@ -404,8 +417,10 @@ static void a_process_that_the_service_manager_did_not_start_cannot_run_as_a_ser
 static const zk_test_t tests[] = {
     {"a service that was never installed is absent", a_service_that_was_never_installed_is_absent},
     {"a service starts, runs and stops", a_service_starts_runs_and_stops},
-    {"recovery restarts the service after 5 seconds, then after 30, then not again",
-     recovery_restarts_the_service_after_5_seconds_then_after_30_then_not_again},
+    {"recovery restarts the service after 5 seconds, then every 30",
+     recovery_restarts_the_service_after_5_seconds_then_every_30},
+    {"an upgrade renews only the recovery of earlier releases",
+     an_upgrade_renews_only_the_recovery_of_earlier_releases},
     {"without recovery no actions are set", without_recovery_no_actions_are_set},
     {"the shutdown timeout, privileges and a delayed start are set",
      the_shutdown_timeout_privileges_and_a_delayed_start_are_set},
