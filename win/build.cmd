@@ -8,15 +8,13 @@ cd /d "%~dp0.."
 set "CODE=1"
 set "TARGETS="
 if not "%~1"=="" set "TARGETS=--target %*"
+call win\proxy.cmd
 if "%PADDOCK_COMPILER%"=="msvc" goto msvc
 
 if not defined MSYS2_ROOT set "MSYS2_ROOT=C:\msys64"
 if exist "%MSYS2_ROOT%\usr\bin\pacman.exe" goto packages
-echo Installing MSYS2 with winget.
-winget install --exact --id MSYS2.MSYS2 --source winget --location "%MSYS2_ROOT%"
-if exist "%MSYS2_ROOT%\usr\bin\pacman.exe" goto packages
-echo MSYS2 is not in "%MSYS2_ROOT%". Install it from https://www.msys2.org, or set MSYS2_ROOT to its directory. 1>&2
-goto end
+call win\get-msys2.cmd
+if errorlevel 1 goto end
 
 :packages
 set "PATH=%MSYS2_ROOT%\ucrt64\bin;%MSYS2_ROOT%\usr\bin;%PATH%"
@@ -26,9 +24,16 @@ pacman -Q %PACKAGES% >nul 2>nul
 if not errorlevel 1 goto configure
 rem MSYS2 supports only complete upgrades.  The first run may upgrade just its core, and then terminates its own shell.
 rem A login shell also initialises the keyring of a new installation.
-bash -lc "pacman -Syu --noconfirm"
-bash -lc "pacman -Syu --noconfirm --needed %PACKAGES%"
-if errorlevel 1 goto end
+set "CHERE_INVOKING=1"
+bash -l win/pacman.sh -Sy
+if errorlevel 1 goto unreachable
+bash -l win/pacman.sh -Syu --noconfirm
+bash -l win/pacman.sh -Syu --noconfirm --needed %PACKAGES%
+if not errorlevel 1 goto configure
+
+:unreachable
+echo pacman failed. If it could not download a file, set MSYS2_MIRROR or HTTPS_PROXY. 1>&2
+goto end
 
 :configure
 rem The default is below the user's profile, and the linker cannot open a path that is not ASCII.
@@ -47,9 +52,18 @@ cmake --preset windows-msvc -B build "-DCMAKE_RUNTIME_OUTPUT_DIRECTORY_RELWITHDE
 if not "%ERRORLEVEL%"=="0" goto end
 
 :build
+for %%P in (zkserver zkcli zktool) do if exist build\bin\%%P.exe call :release %%P.exe
 cmake --build build --config RelWithDebInfo --parallel %TARGETS%
 if "%ERRORLEVEL%"=="0" set "CODE=0"
 
 :end
-call win\scripts\zkPause.cmd build.cmd
+call win\scripts\zkPause.cmd build.cmd build\bin\zkserver.exe
 exit /b %CODE%
+
+rem Windows cannot overwrite a running program, but can rename it.  The copy keeps its time, so nothing extra is rebuilt.
+:release
+set "ASIDE=%1.replaced-%RANDOM%"
+ren build\bin\%1 %ASIDE%
+if not exist build\bin\%1 copy /b build\bin\%ASIDE% build\bin\%1 >nul
+for %%F in (build\bin\%1.replaced-*) do del %%F >nul 2>nul
+exit /b 0

@@ -24,6 +24,13 @@ if not "%ERRORLEVEL%"=="0" goto denied
 echo.
 echo Paddock is installed in "%DEST%". Its configuration is conf\zoo.cfg.
 echo.
+build\bin\zkserver.exe status build\conf\zoo.cfg >nul 2>nul
+if not "%ERRORLEVEL%"=="0" goto service
+echo The quick start server is running, and may have the same port. Stop it first:
+echo   pushd "%CD%"
+echo   build\bin\zkserver.exe stop build\conf\zoo.cfg
+
+:service
 echo To run it as a service, from an administrator's cmd or PowerShell:
 echo   pushd "%DEST%"
 echo   bin\zkServer.cmd install
@@ -49,5 +56,5 @@ echo usage: win\install.cmd DIRECTORY 1>&2
 set "CODE=2"
 
 :end
-call win\scripts\zkPause.cmd install.cmd
+call win\scripts\zkPause.cmd install.cmd build\bin\zkserver.exe
 exit /b %CODE%

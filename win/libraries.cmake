@@ -6,6 +6,7 @@
 # PADDOCK_DOWNLOADS (default: build/downloads), and its hash is checked in both cases.  The hashes are those of vcpkg's
 # ports at the baseline in vcpkg.json.  Does nothing while DEST is up to date.
 cmake_minimum_required(VERSION 3.20)
+include("${CMAKE_CURRENT_LIST_DIR}/download.cmake")
 
 set(apr apr-1.7.6)
 set(apr_urls https://downloads.apache.org/apr/${apr}.tar.bz2 https://archive.apache.org/dist/apr/${apr}.tar.bz2)
@@ -28,27 +29,8 @@ endif()
 
 # Extract the archive NAME into DEST/work.  The other arguments are its URLs, in the order in which they are tried.
 function(extract name sha512)
-  set(archive "${downloads}/${name}")
-  foreach(url ${ARGN})
-    if(NOT EXISTS "${archive}")
-      message(STATUS "Downloading ${url}")
-      file(DOWNLOAD ${url} "${archive}.part" INACTIVITY_TIMEOUT 60 STATUS status)
-      if(status MATCHES "^0;")
-        file(RENAME "${archive}.part" "${archive}")
-      endif()
-      file(REMOVE "${archive}.part")
-    endif()
-  endforeach()
-  if(NOT EXISTS "${archive}")
-    list(GET status 1 reason)
-    message(FATAL_ERROR "Cannot download ${name}: ${reason}.  Download\n  ${ARGV2}\nand save it as\n  ${archive}")
-  endif()
-  file(SHA512 "${archive}" actual)
-  if(NOT actual STREQUAL sha512)
-    message(FATAL_ERROR "This archive has the wrong SHA-512 hash; delete it and try again:\n  ${archive}\n"
-      "  expected ${sha512}\n  actual   ${actual}")
-  endif()
-  file(ARCHIVE_EXTRACT INPUT "${archive}" DESTINATION "${DEST}/work")
+  download("${downloads}/${name}" ${sha512} ${ARGN})
+  file(ARCHIVE_EXTRACT INPUT "${downloads}/${name}" DESTINATION "${DEST}/work")
 endfunction()
 
 set(recipe "$ENV{LLHTTP_SOURCE_DIR}")

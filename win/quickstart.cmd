@@ -68,5 +68,5 @@ echo usage: win\quickstart.cmd [PORT] 1>&2
 set "CODE=2"
 
 :end
-call win\scripts\zkPause.cmd quickstart.cmd
+call win\scripts\zkPause.cmd quickstart.cmd build\bin\zkserver.exe
 exit /b %CODE%

@@ -18,7 +18,7 @@ if "%FAILED%"=="0" set "CODE=0"
 cd ..
 
 :end
-call win\scripts\zkPause.cmd test.cmd
+call win\scripts\zkPause.cmd test.cmd build\bin\zkserver.exe
 exit /b %CODE%
 
 rem A crash has a negative exit code, which "if errorlevel 1" would miss.

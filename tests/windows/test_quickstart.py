@@ -150,13 +150,67 @@ def test_the_installed_build_runs_the_service_and_the_pseudo_cluster_of_the_manu
     assert is_listening(2191) and 'edited' in (home / 'conf/zoo1.cfg').read_text()
 
 
-def test_a_window_that_explorer_has_opened_stays_open(source, stand_in):
+def test_only_the_script_that_was_started_asks_for_a_pause(source, stand_in):
     """The variable CMDCMDLINE overrides the real command line.  PowerShell's has no space at the end."""
     shutil.copy(stand_in, source / 'win/scripts/zkserver.exe')
     for name in ('quickstart', 'install', 'test', 'build', 'scripts\\zkServer'):
         powershell, explorer = (script(source, name, code=None, FAILING='e', LC_ALL='C.UTF-8',
                                        CMDCMDLINE=f'cmd.exe /c ""E:\\a (b) c\\{name}.cmd"{end}') for end in ('"', ' "'))
-        assert (powershell.count('Press any key'), explorer.count('Press any key')) == (0, 1), name
+        assert (powershell.count('--pause-script'), explorer.count('--pause-script')) == (0, 1), name
+
+
+def test_the_commands_of_the_readme_work_again_while_the_quick_start_server_runs(build, source, folder):
+    def relink():
+        wine.run('cmd', '/c', 'copy', '/y', wine.windows_path(build.server), 'build\\bin', cwd=source)
+
+    use_real(build, source, 'zkserver', 'zksetup')
+    run('cmake', f'-DBUILD={build.folder}', f'-DDEST={source}/build/stage', '-P', options.ROOT + '/installer/win/stage.cmake')
+    for _ in range(2):
+        script(source, 'quickstart')
+        commands = printed_commands(source, 'install', 'E:\\zk1')
+        relink()
+    assert 'ok     test_a' in script(source, 'test', code=None)
+    assert len(list(source.glob('build/bin/*.replaced-*'))) == 1
+    home = Home(folder + '/zk1')
+    home.verb('install')
+    for verb in ('start', 'status'):
+        assert 'in use by process' in home.verb(verb, code=1).stderr
+    home.verb('uninstall')
+    assert 'STARTED' in paste(folder, commands)
+    wine.run('cmd', '/c', 'ren', 'zkserver.exe', 'zkserver.exe.replaced-1', cwd=home.path / 'bin')
+    shutil.copy(build.server, home.path / 'bin')
+    home.verb('restart-services')
+    script(source, 'build')
+    assert list(Path(folder).rglob('*.replaced-*')) == []
+
+
+def test_msys2_comes_from_the_mirror_and_runs_only_with_the_right_hash(source, stand_in, windows):
+    def install(**variables):
+        return script(source, 'build', code=1, MSYS2_ROOT='C:\\new', MSYS2_MIRROR='http://127.0.0.1:1', **variables)
+
+    text = (source / 'win/get-msys2.cmd').read_text()
+    name, sha256 = (re.search(f'"{key}=(.*)"', text)[1] for key in ('NAME', 'SHA256'))
+    for program in ('curl.exe', 'certutil.exe'):
+        shutil.copy(stand_in, source / program)
+    output = install(FAILING='--fail')
+    assert f'.part http://127.0.0.1:1/distrib/x86_64/{name}' in output and f'{name}. Set MSYS2_MIRROR' in output
+    shutil.copy(stand_in, source / 'build/downloads' / name)
+    output = install()
+    assert 'does not have the SHA-256 hash' in output and '-oC:' not in output
+    (source / 'build/downloads').rename(source / sha256)  # the stand-in for certutil prints the path
+    shutil.copytree(windows.drive_c / 'msys64', windows.drive_c / 'new.new/msys64')
+    assert '-oC:\\new.new' in script(source, 'build', MSYS2_ROOT='C:\\new', PADDOCK_DOWNLOADS=sha256)
+
+
+def test_the_proxy_of_the_windows_settings_is_the_default(source):
+    key = r'HKCU\Software\Microsoft\Windows\CurrentVersion\Internet Settings'
+    (source / 'win/show.cmd').write_bytes(b'@set "HTTPS_PROXY=%1"\r\n@call win\\proxy.cmd\r\n@echo [%HTTPS_PROXY%]\r\n')
+    for enabled, server, expected in ((0, '127.0.0.1:1', ''), (1, 'socks=127.0.0.1:1', ''), (1, '127.0.0.1:1', '127.0.0.1:1'),
+                                      (1, 'http=127.0.0.1:1;https=127.0.0.1:2', '127.0.0.1:2')):
+        wine.run('reg', 'add', key, '/v', 'ProxyEnable', '/t', 'REG_DWORD', '/d', enabled, '/f')
+        wine.run('reg', 'add', key, '/v', 'ProxyServer', '/d', server, '/f')
+        assert f'[{expected}]' in script(source, 'show')
+    assert '[127.0.0.1:3]' in script(source, 'show', '127.0.0.1:3')
 
 
 def test_an_archive_with_another_hash_is_rejected(build, folder):
