@@ -34,13 +34,15 @@ static const char *from_typed(const char *password, apr_pool_t *pool)
     return strncmp(password, "super:", 6) == 0 ? password : apr_pstrcat(pool, "super:", password, NULL);
 }
 
-const char *zk_credential_ask(zk_verbs_t *verbs, const char *prompt)
+const char *zk_credential_ask(zk_verbs_t *verbs, const char *prompt, const char **other)
 {
     const char *line = zk_prompt_secret(apr_psprintf(verbs->pool, "%s (not shown as you type): ", prompt), verbs->pool);
+    const char *credential = from_typed(line, verbs->pool);
 
-    if (line != NULL && strchr(line, ':') != NULL)
-        fputs("Authenticating as `super`. For another user, use --auth FILE.\n", verbs->err);
-    return from_typed(line, verbs->pool);
+    *other = line != NULL ? zk_auth_line_superuser(line, verbs->pool) : NULL;
+    if (*other != NULL && strcmp(*other, credential) == 0)
+        *other = NULL;
+    return credential;
 }
 
 apr_status_t zk_credential_ask_new(const char **credential, apr_pool_t *pool, zk_note_t *note)

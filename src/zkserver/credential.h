@@ -18,8 +18,8 @@ apr_status_t zk_credential_find(const char **credential, const char *file, apr_p
                                 zk_note_t *note);
 
 /* Ask the user at the terminal for the password of `super`, with PROMPT; NULL without a terminal, or
- * when nothing is typed. */
-const char *zk_credential_ask(zk_verbs_t *verbs, const char *prompt);
+ * when nothing is typed.  A line with a colon may also be USER:PASSWORD, which *OTHER then receives; else NULL. */
+const char *zk_credential_ask(zk_verbs_t *verbs, const char *prompt, const char **other);
 
 /* The same for a new password, which must be typed twice. */
 apr_status_t zk_credential_ask_new(const char **credential, apr_pool_t *pool, zk_note_t *note);

@@ -15,6 +15,7 @@ typedef struct zk_join_plan {
     const char *service; /* of Windows, which is installed for it */
     const char *host; /* by which the other servers reach it */
     const char *credential;
+    const char *other_credential; /* tried if `credential` is rejected; see zk_credential_ask */
     zk_connect_options_t connection;
     int64_t sid; /* its id, if that is free */
     int32_t client_port, quorum_port, election_port;

@@ -21,7 +21,7 @@ static apr_status_t find_credential(zk_verbs_t *verbs, zk_join_plan_t *plan, zk_
     if (plan->credential == NULL)
         rv = zk_credential_find(&plan->credential, plan->connection.auth_file, verbs->pool, note);
     if (rv == APR_SUCCESS && plan->credential == NULL)
-        plan->credential = zk_credential_ask(verbs, "Password of the ensemble's superuser");
+        plan->credential = zk_credential_ask(verbs, "Password of the ensemble's superuser", &plan->other_credential);
     return rv;
 }
 
@@ -62,12 +62,12 @@ static apr_status_t open_as_required(zk_verbs_t *verbs, zk_remote_list_t *remote
 {
     const char *own_file = zk_instance_value(instance, JAAS_FILE);
     zk_note_t ignored;
+    apr_status_t rv;
 
     if (own_file != NULL) {
         zk_client_config_define(&remote->connector.properties, JAAS_FILE, own_file, remote->pool);
         if (take_login(remote, NULL, &ignored) && remote->connector.initiator != NULL) {
-            apr_status_t rv = zk_remote_list_open(remote, note);
-
+            rv = zk_remote_list_open(remote, note);
             if (rv != ZK_E_CONFIG)
                 return rv;
             zk_remote_list_forget_login(remote);
@@ -75,8 +75,13 @@ static apr_status_t open_as_required(zk_verbs_t *verbs, zk_remote_list_t *remote
     }
     if (find_credential(verbs, plan, note) != APR_SUCCESS)
         return ZK_E_USAGE;
-    return plan->credential != NULL ? open_with_credential(remote, plan->credential, note)
-                                    : ZK_E_CONFIG;
+    rv = plan->credential != NULL ? open_with_credential(remote, plan->credential, note) : ZK_E_CONFIG;
+    if (rv != ZK_E_CONFIG || plan->other_credential == NULL)
+        return rv;
+    zk_remote_list_forget_login(remote);
+    plan->credential = plan->other_credential;
+    plan->other_credential = NULL;
+    return open_with_credential(remote, plan->credential, note);
 }
 
 apr_status_t zk_join_open(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_instance_t *instance,
@@ -162,6 +167,11 @@ bool zk_join_get_right(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_joi
     credential = own.credential;
     if (credential != NULL && remote->credential == NULL) {
         zk_remote_list_authenticate(remote, credential);
+        if (zk_remote_list_may_change(remote))
+            return true;
+    }
+    if (own.other_credential != NULL) {
+        zk_remote_list_authenticate(remote, own.other_credential);
         if (zk_remote_list_may_change(remote))
             return true;
     }

@@ -29,15 +29,19 @@ static zk_code_t order_level(zk_operator_t *op, const zk_operator_plan_t *plan)
 {
     zk_code_t code = op->is_earlier_release ? order_earlier_release(op, plan->log_level)
                                             : zk_operator_order(op, NULL, ZK_ORDER_SET_LOG_LEVEL, plan->log_level);
-    const char *credential = op->credential;
+    const char *credential = op->credential, *other = NULL;
 
     if (code != ZK_CODE_NO_AUTH || op->remote->credential != NULL)
         return code;
     if (credential == NULL)
-        credential = zk_credential_ask(op->verbs, "Password of the ensemble's superuser");
+        credential = zk_credential_ask(op->verbs, "Password of the ensemble's superuser", &other);
     if (credential == NULL)
         return code;
     zk_remote_list_authenticate(op->remote, credential);
+    code = zk_operator_order(op, NULL, ZK_ORDER_SET_LOG_LEVEL, plan->log_level);
+    if (code != ZK_CODE_NO_AUTH || other == NULL)
+        return code;
+    zk_remote_list_authenticate(op->remote, other);
     return zk_operator_order(op, NULL, ZK_ORDER_SET_LOG_LEVEL, plan->log_level);
 }
 

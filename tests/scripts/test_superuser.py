@@ -50,6 +50,17 @@ def test_a_new_password_is_typed_twice_and_may_contain_a_colon(home, one):
     assert join_at_terminal(Place(home, 'two'), one.address, 'a:b') == 0
 
 
+@pytest.mark.parametrize('requires_login', [False, True])
+def test_the_prompt_accepts_a_superuser_with_another_name(home, one, requires_login):
+    if requires_login:
+        (one.dir / 'users').write_text(digest('app:x') + '\n')
+        with one.config.open('a') as config:
+            config.write(f'enforce.auth.enabled=true\nenforce.auth.schemes=digest\nenforce.auth.digestUsers={one.dir}/users\n')
+    one.join('--first', ZKSERVER_AUTH='admin:b')
+    two = Place(home, 'two')
+    assert join_at_terminal(two, one.address, 'admin:b') == 0 and digest('admin:b').encode() in two.config.read_bytes()
+
+
 def test_the_hash_and_its_copies_are_private(home, one):
     two = Place(home, 'two')
     assert WARNING not in one.join('--first').stderr + two.join(one.address).stderr
