@@ -39,7 +39,7 @@ static bool read_up_to(const zk_store_t *store, const char *path, zk_mark_t chan
 }
 
 /* True if the logs have another transaction at the zxid of CHANGE, or pass over that zxid without a gap. */
-static bool lacks_change(const void *logs, zk_mark_t change)
+static bool lacks_change(const void *logs, zk_mark_t change, bool *is_logged)
 {
     const zk_store_t *store = logs;
     zk_log_link_t link = {.seen = -1};
@@ -62,6 +62,7 @@ static bool lacks_change(const void *logs, zk_mark_t change)
     else
         lacks = link.seen > 0 && zk_store_leads_on(store, &link, scratch);
     apr_pool_destroy(scratch);
+    *is_logged = is_found;
     return lacks;
 }
 

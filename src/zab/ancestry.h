@@ -23,8 +23,8 @@ typedef struct zk_ancestry_source {
     bool (*describe)(void *tree, int64_t from, zk_ancestry_t *ancestry);
     /* The latest change up to ZXID that the first ZNODES_MAX znodes show; zxid 0: there is none. */
     zk_mark_t (*find_change)(void *tree, int64_t zxid, int64_t znodes_max);
-    /* True if the logs reach back before CHANGE, and do not have it. */
-    bool (*lacks_change)(const void *logs, zk_mark_t change);
+    /* True if the logs reach back before CHANGE, and do not have it.  *IS_LOGGED is true if they have it. */
+    bool (*lacks_change)(const void *logs, zk_mark_t change, bool *is_logged);
     void *tree;
     const void *logs;
 } zk_ancestry_source_t;

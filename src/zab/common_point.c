@@ -151,23 +151,28 @@ static void compare_ancestry(zk_zab_t *zab, const char *bytes)
     if (evidence->equal > 0 || evidence->trees_agree || evidence->had_tree || !find_ancestry(zab, oldest.zxid, &own) ||
         own.created == own.deleted || (own.oldest.zxid == oldest.zxid && own.oldest.crc == oldest.crc))
         return;
-    if ((oldest.zxid > 0 && oldest.zxid <= last) || read_mark(bytes).crc < own.created)
+    /* Later znodes may be uncommitted, so the leader need only have deleted this server's oldest one. */
+    if ((oldest.zxid > 0 && oldest.zxid <= last) ||
+        (read_mark(bytes).crc <= own.deleted && find_ancestry(zab, 0, &own) && own.oldest.zxid < last))
         raise_to(&evidence->different, last);
 }
 
 /* CHANGE is committed and not above the reported zxid, so this server must have had it.  Its tree may no longer show
- * that, and only then are its logs read. */
-static void compare_change(zk_zab_t *zab, zk_mark_t change)
+ * that, and only then are its logs read.  Returns true if it has had the change, so the histories are related. */
+static bool compare_change(zk_zab_t *zab, zk_mark_t change)
 {
     const zk_ancestry_source_t *source = &zab->ancestry;
     zk_evidence_t *evidence = &zab->learner.evidence;
+    bool has_change;
     zk_mark_t own;
 
     if (source->tree == NULL || change.zxid <= evidence->equal || change.zxid <= evidence->different)
-        return;
+        return false;
     own = source->find_change(source->tree, change.zxid, INT64_MAX);
-    if ((own.zxid != change.zxid || own.crc != change.crc) && source->lacks_change(source->logs, change))
+    has_change = own.zxid == change.zxid && own.crc == change.crc;
+    if (!has_change && source->lacks_change(source->logs, change, &has_change))
         evidence->different = change.zxid;
+    return has_change;
 }
 
 static void collect(zk_zab_t *zab, const zk_quorum_packet_t *packet)
@@ -198,10 +203,8 @@ static void collect(zk_zab_t *zab, const zk_quorum_packet_t *packet)
     compare_end(zab, latest);
     if (size - at == ZK_POINTS_DIGEST_BYTES)
         compare_trees(zab, latest > start ? latest : start, packet->data.data + at);
-    if (ancestry != NULL)
+    if ((change == NULL || !compare_change(zab, read_mark(change))) && ancestry != NULL)
         compare_ancestry(zab, ancestry);
-    if (change != NULL)
-        compare_change(zab, read_mark(change));
 }
 
 /* ---- the verdict ---- */

@@ -172,3 +172,30 @@ def test_the_znodes_of_a_leader_without_logs_are_compared_with_the_logs_of_a_mem
         assert '/app/first' in same_tree(launch(ensemble, 1).settle())
     else:
         assert_refuses(ensemble[1])
+
+
+@pytest.mark.parametrize('change', ['create', 'delete'])
+def test_an_uncommitted_change_at_the_top_level_is_not_another_history(ours, change):
+    ensemble = steps.patient([ours] * 3)
+    create(launch(ensemble, 2, 3).settle()[2], '/a', '/b')
+    client = Client(launch(ensemble, 1).settle()[1])
+    client.set('/b', b'x')
+    with ensemble[2].paused(), ensemble[3].paused():
+        for sid in (2, 3):
+            shutil.copytree(files_of(ensemble[sid]), ensemble[sid].home + '/copy')
+    client.create('/u') if change == 'create' else client.delete('/a')
+    ensemble[1].stop()
+    ensemble.kill_all()
+    for sid in (2, 3):  # now only server 1 has logged that change
+        shutil.rmtree(files_of(ensemble[sid]))
+        shutil.move(ensemble[sid].home + '/copy', files_of(ensemble[sid]))
+    with Client(restart_others(ensemble)[2]) as client:
+        for path in ('/a', '/b') if change == 'create' else ():
+            client.delete(path)
+        client.create('/new')
+    for member in restart_others(ensemble).up():
+        member.stop()  # finishes the snapshot of its start
+        for log in files_of(member).glob('log.*'):
+            log.unlink()
+    launch(ensemble, 2, 3).settle()
+    assert '/new' in same_tree(launch(ensemble, 1).settle())
