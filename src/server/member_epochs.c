@@ -37,7 +37,9 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_ep
 
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
     zk_past_logs_load(server->store, server->replica, scratch);
-    rv = zk_store_may_vote(server->store, &may_vote_before, scratch, note);
+    rv = zk_store_update_vote(server->store, last_zxid, scratch, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_store_may_vote(server->store, &may_vote_before, scratch, note);
     if (rv == APR_SUCCESS)
         rv = zk_epoch_load(server->store, last_zxid, epochs, scratch, note);
     if (rv == APR_SUCCESS && may_vote_before && server->config->servers->voters_count == 1)

@@ -83,11 +83,36 @@ static apr_status_t find_highest(const zk_store_t *store, int64_t *zxid, apr_poo
     return rv;
 }
 
+/* The zxid that the files held when their damage was found; 0: unknown. */
+static int64_t recorded_zxid(const zk_store_t *store, apr_pool_t *scratch)
+{
+    zk_marker_t marker;
+
+    (void)zk_marker_read(&marker, store->snapshot_dir, ZK_STORE_NO_VOTE, scratch, NULL);
+    return marker.state == ZK_MARKER_VALID ? marker.numbers[0] : 0;
+}
+
+apr_status_t zk_store_update_vote(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note)
+{
+    int64_t held = recorded_zxid(store, scratch);
+    bool is_marked = true;
+    apr_status_t rv = zk_store_marker_find(store, ZK_STORE_NO_VOTE, &is_marked, scratch, note);
+
+    if (!atomic_load(&store->is_damaged) && held > 0 && last_zxid >= held)
+        return zk_store_marker_remove(store, ZK_STORE_NO_VOTE, scratch, note);
+    if (rv != APR_SUCCESS || is_marked || !atomic_load(&store->is_damaged))
+        return rv;
+    if (find_highest(store, &held, scratch, NULL) == APR_SUCCESS &&
+        zk_epoch_save(store, ZK_STORE_NO_VOTE, held, scratch, NULL) == APR_SUCCESS)
+        return APR_SUCCESS;
+    return zk_store_marker_set(store, ZK_STORE_NO_VOTE, scratch, note);
+}
+
 apr_status_t zk_store_held_zxid(const zk_store_t *store, int64_t *zxid, apr_pool_t *scratch,
                                 zk_note_t *note)
 {
     zk_store_t view = zk_store_view_damaged(store);
-    int64_t in_place = 0;
+    int64_t in_place = recorded_zxid(store, scratch);
     apr_status_t rv = find_highest(&view, zxid, scratch, note);
 
     if (rv == APR_SUCCESS && atomic_load(&store->is_damaged))

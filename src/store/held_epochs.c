@@ -12,6 +12,7 @@
 
 #include "base/plat_identity.h"
 #include "store/datadir.h"
+#include "store/needed.h"
 
 typedef struct epoch_text {
     char bytes[32];
@@ -59,14 +60,15 @@ zk_held_epochs_t *zk_held_epochs_open(zk_store_t *store, apr_pool_t *pool)
     return held;
 }
 
-/* False if the file was deleted, overwritten, or linked into a backup. */
-static bool is_own(const held_file_t *held)
+/* The number of names that the file has; 0 if it was deleted or overwritten. */
+static int count_links(const held_file_t *held)
 {
     const epoch_text_t text = read_text(held->file);
     apr_finfo_t info;
 
-    return text.size > 0 && text.size == held->text.size && memcmp(text.bytes, held->text.bytes, text.size) == 0 &&
-           apr_file_info_get(&info, APR_FINFO_NLINK, held->file) == APR_SUCCESS && info.nlink == 1;
+    if (text.size == 0 || text.size != held->text.size || memcmp(text.bytes, held->text.bytes, text.size) != 0)
+        return 0;
+    return apr_file_info_get(&info, APR_FINFO_NLINK, held->file) == APR_SUCCESS ? info.nlink : 0;
 }
 
 static apr_status_t write_text(const held_file_t *held, const zk_store_t *store)
@@ -101,6 +103,7 @@ apr_status_t zk_held_epochs_save(zk_held_epochs_t *held, bool is_current, int64_
 {
     held_file_t *file = &held->files[is_current ? 1 : 0];
     apr_status_t rv = zk_epoch_save(held->store, file->name, epoch, scratch, note);
+    int links;
 
     if (rv == APR_SUCCESS) {
         hold(file, held->store);
@@ -109,6 +112,10 @@ apr_status_t zk_held_epochs_save(zk_held_epochs_t *held, bool is_current, int64_
     }
     if (rv != ZK_E_DETACHED)
         return rv;
-    rv = is_own(file) ? overwrite(file, held->store, apr_psprintf(scratch, "%" APR_INT64_T_FMT, epoch)) : APR_SUCCESS;
+    links = count_links(file);
+    if (links > 1) /* a write would change a backup, and a stale epoch would cost the next start its vote */
+        return rv;
+    zk_needed_count_epoch(held->store);
+    rv = links == 1 ? overwrite(file, held->store, apr_psprintf(scratch, "%" APR_INT64_T_FMT, epoch)) : APR_SUCCESS;
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot save epoch %" PRId64 " in %s", epoch, file->name);
 }

@@ -139,7 +139,7 @@ apr_status_t zk_store_marker_set(const zk_store_t *store, const char *name, apr_
     const char *path = path_of(store, name, scratch);
     apr_file_t *file = NULL;
     apr_status_t rv =
-        zk_disk_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE, store->faults, scratch);
+        zk_disk_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE, store->faults, scratch);
 
     if (rv == APR_SUCCESS)
         rv = zk_disk_sync(file, store->faults);

@@ -499,7 +499,13 @@ void zk_needed_count_record(const zk_store_t *store, size_t bytes)
     atomic_fetch_add(&store->needed->detached_bytes, (int64_t)bytes);
 }
 
-/* ZooKeeper's snapshots are at least half of each limit apart. */
+void zk_needed_count_epoch(const zk_store_t *store)
+{
+    if (store->needed != NULL) /* ZooKeeper takes a snapshot after an election */
+        atomic_fetch_add(&store->needed->detached_records, store->options.snapshot_records);
+}
+
+/* ZooKeeper's regular snapshots are at least half of each limit apart. */
 static bool is_snapshot_due(const zk_store_t *store)
 {
     const int64_t records = store->options.snapshot_records, bytes = store->options.snapshot_bytes;

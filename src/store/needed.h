@@ -39,6 +39,9 @@ apr_status_t zk_needed_sync_log_dir(const zk_store_t *store, apr_pool_t *scratch
 /* A record of BYTES is being logged. */
 void zk_needed_count_record(const zk_store_t *store, size_t bytes);
 
+/* A detached member has entered a new epoch. */
+void zk_needed_count_epoch(const zk_store_t *store);
+
 /* The files are about to be loaded, truncated or replaced. */
 void zk_needed_forget(const zk_store_t *store);
 

@@ -161,7 +161,7 @@ def test_a_member_without_its_directory_is_reported_and_stores_no_epoch(ours):
     one, two, three = ensemble
     Client(one).create('/a')
     with one.paused():
-        empty(directories(one)[0])
+        shutil.rmtree(directories(one)[0])
     one.wait_for_log('The data directory')
     assert DETACHED in run(ours, 'health', two.config_path, code=1).stdout
     assert 'server 1 has lost its data directory' in run(ours, 'ok-to-stop', two.config_path, code=1).stdout
@@ -181,10 +181,26 @@ def test_a_rolling_restart_saves_an_ensemble_that_has_lost_all_directories(ours,
             remove(directories(member)[0])
     for sid in (3, 2, 1):
         ensemble[sid].kill()
-        Client(ensemble.settle().leader()).create(f'/{sid}')
+        leader = ensemble.settle().leader()
+        if remove is not empty:  # or the next leader could send a snapshot, which needs a directory
+            Client(leader).set('/a', b'x')
         ensemble[sid].start()
         assert all('a' in names(member) for member in ensemble)
-    assert [names(member) for member in ensemble.settle()] == [set('a123')] * 3
+    assert [names(member) for member in ensemble.settle()] == [{'a'}] * 3
+
+
+def test_emptied_members_store_their_tree_after_an_election(ours):
+    ensemble = Ensemble([ours] * 3).start(leader=3)
+    Client(ensemble[3]).create('/a')
+    for member in ensemble:
+        with member.paused():
+            empty(directories(member)[0])
+    ensemble[3].kill()
+    Client(ensemble.settle().leader()).create('/b')
+    for member in ensemble.up():
+        member.wait_for_log('The data files are complete again')
+    ensemble.kill_all()
+    assert names(ensemble.start()[3]) == {'a', 'b'}
 
 
 def test_a_moved_directory_has_the_epochs_of_later_elections(ours):

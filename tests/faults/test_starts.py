@@ -170,6 +170,12 @@ def test_damaged_data_stays_unchanged_until_a_leader_replaces_it(ours, count):
     else:
         one.wait_for_log('has no state that counts')
         one.stop()
+        before.add(log.with_name('paddock.novote'))
+        damaged, offset = log.read_bytes(), one.log_size()
+        log.write_bytes(damaged[:damaged.index(b'broken')])  # this loads, but lacks acknowledged writes
+        one.launch().wait_for_log('has no state that counts', offset)
+        one.stop()
+        log.write_bytes(damaged)
     assert set(log.parent.iterdir()) == before
     if count > 1:
         assert read(ensemble.start()[1]) == written

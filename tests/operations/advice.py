@@ -66,9 +66,9 @@ def _close_gap(operator, machine, path):
 def _give_a_vote(operator):
     operator.stop(operator.machines)
     if candidates := [machine for machine in operator.machines if any(map(zxid_of, machine.snapshots()))
-                      and (machine.directory('dataDir') / 'paddock.novote').exists()]:
+                      and 'Unable to load database' not in machine.output()]:
         newest = max(candidates, key=lambda machine: zxid_of(machine.snapshots()[-1]))
-        (newest.directory('dataDir') / 'paddock.novote').unlink()
+        (newest.directory('dataDir') / 'paddock.novote').unlink(missing_ok=True)
     else:
         for machine in operator.machines:
             machine.remove('both', 'directory')

@@ -94,9 +94,9 @@ class Machine(Member):
     def displace(self):
         self.is_displaced, self.at_launch = True, None
 
-    def note_transactions(self):
-        """Like ZooKeeper, a server writes its regular snapshots into an emptied directory."""
-        if self.is_emptied and self.cfg.get('snapCount') == '10' and self.alive():
+    def allow_snapshot(self, is_due):
+        """Like ZooKeeper, a server writes a snapshot into an emptied directory after snapCount or an election."""
+        if is_due and self.is_emptied and self.alive():
             self.data.possible |= self.opened.possible
 
     def remove(self, part, what):

@@ -169,7 +169,7 @@ class Operator:
     def requests(self, group):
         """An election can interrupt the requests to a member, but a standalone server must keep serving."""
         for machine in self.machines:
-            machine.note_transactions()
+            machine.allow_snapshot(machine.cfg.get('snapCount') == '10')
         try:
             yield
         except OSError as error:
@@ -215,6 +215,7 @@ class Operator:
             machine.is_emptied = what.endswith('files')
             # Without its logs, the data is that of the last snapshot.
             self.replace(machine, Data() if part == 'both' else Data(set(), machine.data.possible, part == 'log'))
+            machine.allow_snapshot(not machine.is_alone)  # an election can happen at any time
 
     def hide(self, machines, part):
         """Leaves an empty mount point in place of a volume."""

@@ -38,8 +38,10 @@ static void each_marker_follows_its_policy(void)
 
         expect(name, ZK_MARKER_ABSENT, false);
         for (size_t k = 0; k < sizeof(damaged) / sizeof(damaged[0]); k++) {
+            bool may_be_empty = has_content && *rows[i].format == '|' && *damaged[k] == '\0';
+
             zk_test_write_text(path, damaged[k]);
-            expect(name, state, has_content && strcmp(rows[i].policy, "FAIL") == 0);
+            expect(name, may_be_empty ? ZK_MARKER_VALID : state, has_content && strcmp(rows[i].policy, "FAIL") == 0);
         }
         CU_ASSERT_EQUAL(apr_file_remove(path, zk_test_pool()), APR_SUCCESS);
         CU_ASSERT_EQUAL(apr_dir_make(path, APR_FPROT_OS_DEFAULT, zk_test_pool()), APR_SUCCESS);
