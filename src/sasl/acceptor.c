@@ -9,6 +9,8 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
+#include "base/plat.h"
 #include "sasl/mechanism.h"
 
 static const zk_sasl_mechanism_t *const mechanisms[] = {
@@ -75,6 +77,21 @@ apr_status_t zk_sasl_acceptor_create(zk_sasl_acceptor_t **acceptor,
     if (rv == APR_SUCCESS)
         *acceptor = made;
     return rv;
+}
+
+/* MIT's format "file2" is a random seed, followed by hash tables in which zeros are free slots. */
+void zk_sasl_acceptor_reserve(const zk_sasl_acceptor_t *acceptor, apr_pool_t *scratch)
+{
+    enum { SEED_BYTES = 16, CACHE_BYTES = 1024 * 1024 };
+    char *bytes;
+
+    if (acceptor == NULL || acceptor->cache_path == NULL)
+        return;
+    bytes = zk_calloc(1, CACHE_BYTES);
+    if (plat_random_bytes(bytes, SEED_BYTES) == APR_SUCCESS)
+        (void)zk_file_write(acceptor->cache_path, zk_str_n(bytes, CACHE_BYTES), ZK_FILE_EXCLUSIVE | ZK_FILE_PRIVATE,
+                            scratch, NULL);
+    zk_free(bytes);
 }
 
 void zk_sasl_acceptor_renew(zk_sasl_acceptor_t *acceptor, zk_sasl_acceptor_t *renewed)

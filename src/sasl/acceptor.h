@@ -83,4 +83,7 @@ const char *zk_sasl_accept_wanted(const zk_sasl_accept_t *login);
 /* End LOGIN, complete or not; NULL is allowed. */
 void zk_sasl_accept_end(zk_sasl_accept_t *login);
 
+/* Give a new replay cache of ACCEPTOR, which may be NULL, its disk space now, so that a full disk fails no login. */
+void zk_sasl_acceptor_reserve(const zk_sasl_acceptor_t *acceptor, apr_pool_t *scratch);
+
 #endif

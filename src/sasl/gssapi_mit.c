@@ -86,10 +86,9 @@ static void name_files(gss_key_value_set_desc *store, const zk_sasl_acceptor_t *
     if (acceptor->credentials->key_table != NULL)
         store->elements[store->count++] =
             (gss_key_value_element_desc){"keytab", acceptor->credentials->key_table};
-    if (keeps_cache_in(acceptor->cache_dir))
-        store->elements[store->count++] = (gss_key_value_element_desc){
-            "rcache",
-            apr_pstrcat(acceptor->pool, "file2:", acceptor->cache_dir, "/kerberos.rcache", NULL)};
+    if (acceptor->cache_path != NULL)
+        store->elements[store->count++] =
+            (gss_key_value_element_desc){"rcache", apr_pstrcat(acceptor->pool, "file2:", acceptor->cache_path, NULL)};
 }
 
 /* Find the key of our principal; "*" or none means any key of the table. */
@@ -106,6 +105,9 @@ apr_status_t zk_gssapi_prepare(zk_sasl_acceptor_t *acceptor, zk_note_t *note)
     OM_uint32 minor = 0;
     OM_uint32 ignored;
 
+    if (keeps_cache_in(acceptor->cache_dir)) /* one for each account, because a run as root may leave its own */
+        acceptor->cache_path =
+            apr_psprintf(acceptor->pool, "%s/kerberos-%lu.rcache", acceptor->cache_dir, (unsigned long)geteuid());
     name_files(&store, acceptor);
     if (principal != NULL && strcmp(principal, "*") != 0) {
         gss_buffer_desc text = {strlen(principal), apr_pstrdup(acceptor->pool, principal)};

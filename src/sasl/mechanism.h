@@ -44,6 +44,7 @@ struct zk_sasl_acceptor {
     const zk_sasl_mechanism_t *mechanism;
     const zk_sasl_credentials_t *credentials;
     const char *service, *realm, *cache_dir;
+    const char *cache_path; /* the replay cache, if the mechanism keeps one in `cache_dir` */
     void *shared; /* belongs to the mechanism */
     zk_sasl_renewal_t *renewal;
     int logins; /* of one that is used instead of another; under the lock of that */

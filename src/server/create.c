@@ -87,6 +87,8 @@ static apr_status_t start_threads(zk_server_t *server, zk_note_t *note)
     apr_status_t rv;
 
     (void)zk_store_remove_unfinished(server->store, server->pool);
+    zk_sasl_acceptor_reserve(server->config->sasl_acceptor, server->pool);
+    zk_sasl_acceptor_reserve(server->config->quorum_acceptor, server->pool);
     server->workers = (zk_workers_t){.wake = wake, .baton = server};
     rv = zk_disk_thread_start(&server->disk, server->store, &server->workers, server->pool, note);
     if (rv == APR_SUCCESS)

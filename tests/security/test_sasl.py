@@ -297,7 +297,8 @@ def test_the_replay_cache_is_in_the_data_directory_unless_configured(ours, realm
                    env={'TMPDIR': str(shared), 'KRB5RCACHEDIR': str(chosen) if setting == 'KRB5RCACHEDIR' else None})
     token = ticket('alice').step()
     assert [send_token(Client(server), 1, token)[0] for _ in range(2)] == [w.OK, w.AUTH_FAILED]
-    assert Path(server.data_dir, 'kerberos.rcache').exists() == (setting is None)
+    sizes = [file.stat().st_size for file in Path(server.data_dir).glob(f'kerberos-{os.geteuid()}.rcache')]
+    assert sizes == ([1 << 20] if setting is None else [])
     assert any(chosen.iterdir()) == (setting is not None)
 
 
