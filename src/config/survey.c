@@ -120,6 +120,15 @@ apr_array_header_t *zk_config_survey_settings(const zk_config_t *config)
     return settings;
 }
 
+apr_status_t zk_config_survey_values(const zk_config_t *config, zk_note_t *note)
+{
+    zk_config_t *fresh = zk_config_create(config->pool);
+
+    fresh->file = config->file;
+    zk_config_define_environment(fresh);
+    return zk_config_apply_text(fresh, config->file, config->text.data, zk_str_size(config->text), note);
+}
+
 apr_array_header_t *zk_config_survey_scripts(const zk_config_t *config)
 {
     zk_config_t copy = *config;

@@ -33,6 +33,9 @@ const char *zk_config_survey_mechanism(const zk_config_t *config, const char *se
  * spelled as in zoo.cfg.  The JVM's own security properties are included. */
 apr_array_header_t *zk_config_survey_settings(const zk_config_t *config);
 
+/* Fails, and fills NOTE, if a server would reject the value of a single setting of CONFIG. */
+apr_status_t zk_config_survey_values(const zk_config_t *config, zk_note_t *note);
+
 typedef struct zk_config_unread {
     const char *file;
     const char *key; /* NULL: the file is unreadable */

@@ -634,6 +634,8 @@ static void check_sources(java_job_t *job)
 
     if (server->bad_options != NULL)
         say(job, UNVERIFIED, "%s", server->bad_options);
+    else if (zk_config_survey_values(server, &note) != APR_SUCCESS)
+        say(job, UNVERIFIED, "%s", note.text);
     if (jaas != NULL && zk_config_read_whole(jaas, &text, &size, job->tool->pool, &note) != APR_SUCCESS)
         say(job, UNVERIFIED, "the JAAS file: %s", note.text);
     if (server->dynamic_config_file != NULL &&

@@ -32,7 +32,7 @@ static const char *const any_value[] = {
     "messageTracker.Enabled messageTracker.BufferSize watcherCleanThreadsNum watcherCleanThreshold",
     "watcherCleanIntervalInSeconds maxInProcessingDeadWatchers bitHashCacheSize commitProcessor.numWorkerThreads",
     "commitProcessor.maxReadBatchSize commitProcessor.maxCommitBatchSize commitProcessor.shutdownTimeout",
-    "intBufferStartingSizeBytes globalOutstandingLimit request_throttle_max_requests request_throttle_stall_time",
+    "globalOutstandingLimit request_throttle_max_requests request_throttle_stall_time",
     "request_throttle_drop_stale request_stale_connection_check request_stale_latency_check",
     "request_throttler.shutdownTimeout throttled_op_wait_time connection_throttle_tokens",
     "connection_throttle_fill_time connection_throttle_fill_count connection_throttle_freeze_time",

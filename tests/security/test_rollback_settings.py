@@ -134,6 +134,12 @@ def test_the_source_of_a_setting_does_not_matter(build, stopped, setting, findin
     assert finding in check(build, stopped.write_config(), 1)
 
 
+@pytest.mark.parametrize('line', ['tickTime=2000 # two seconds', 'reconfigEnabled=yes', 'intBufferStartingSizeBytes=1'])
+def test_an_invalid_value_does_not_pass(build, stopped, line):
+    stopped.lines = line
+    assert re.search('UNVERIFIED: .*' + line.split('=')[0], check(build, stopped.write_config(), 1))
+
+
 def test_only_effective_properties_count(build, stopped):
     stopped.cfg['ssl.crl'] = 'false'
     check(build, stopped.write_config(), 0, '-Xmx1g -Dfile.encoding=UTF-8 -Dzookeeper.log.dir=logs -Dzookeeper.ssl.crl=true')
