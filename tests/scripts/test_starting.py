@@ -250,11 +250,11 @@ def test_stop_names_the_pid_file_if_the_server_has_another(home):
 
 
 @everywhere
-def test_stop_fails_if_it_cannot_identify_the_running_server(home, build):
+def test_stop_fails_if_it_cannot_identify_the_running_server(home):
     port = home.configure()
     home.server('start')
     home.configure(data='new', port=port)
-    assert ('responds on the client port' if build.is_windows else 'was started with') in home.server('stop', code=1).stderr
+    assert 'was started with' in home.server('stop', code=1).stderr
     home.configure(data='new')
     where = home.root / 'zk.pid'
     where.write_text(str(home.pid()))
