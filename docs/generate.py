@@ -162,7 +162,7 @@ def code(words: list[str]) -> str:
 
 def keys_as_markdown(rows: list[Row]) -> str:
     keys = read_keys(rows)
-    reloadable = split_arguments(re.findall(r"reloadable_keys\[\] = \{(.*?)\}", RELOAD.read_text(encoding="utf-8"))[0])
+    reloadable = split_arguments(re.findall(r"reloadable_keys\[\] = \{([^}]*)", RELOAD.read_text(encoding="utf-8"))[0])
     out = []
     for title, members in by_section(keys).items():
         out += [f"## {title}", "", "| setting | default | meaning |", "|---|---|---|"]

@@ -9,6 +9,7 @@
 #include <apr_strings.h>
 
 #include "base/host.h"
+#include "membership/quorum.h"
 
 #define SNAP_RETAIN_MIN 3
 #define EXTRA_BYTES_MIN 1024
@@ -497,6 +498,31 @@ static apr_status_t check_leader_timeout(zk_config_t *config, const char *name, 
                             config->leader_timeout_ms, LEAST_MS);
 }
 
+/* An id that is not a voter is no error, because a reconfiguration may add or remove that server. */
+static apr_status_t check_preferred_leaders(zk_config_t *config, const char *name, zk_note_t *note)
+{
+    const config_place_t place = zk_config_place(config, name, "preferredLeaders");
+    const apr_array_header_t *pieces;
+
+    if (config->preferred_leaders == NULL || *config->preferred_leaders == '\0') {
+        config->preferred_leaders = NULL;
+        return APR_SUCCESS;
+    }
+    pieces = zk_value_split(config->preferred_leaders, ',', config->pool);
+    if (pieces->nelts == 0 || pieces->nelts > ZK_VOTERS_MAX)
+        return zk_config_refuse(&place, note, "1 to %d server ids are expected", ZK_VOTERS_MAX);
+    for (int i = 0; i < pieces->nelts; i++) {
+        const char *piece = zk_value_trim(APR_ARRAY_IDX(pieces, i, const char *), config->pool);
+
+        if (!zk_value_parse_int(piece, &config->preferred_sids[i], 0, INT64_MAX))
+            return zk_config_refuse(&place, note, "'%s' is not a server id (a list such as 1,2 is expected)", piece);
+        if (zk_quorum_weight(config->servers, config->preferred_sids[i]) == 0)
+            zk_config_say(config, ZK_LOG_WARN, "preferredLeaders names server %s, which is not a voter", piece);
+    }
+    config->preferred_count = pieces->nelts;
+    return APR_SUCCESS;
+}
+
 apr_status_t zk_config_check_ensemble(zk_config_t *config, const char *name, zk_note_t *note)
 {
     const zk_server_list_t *servers = config->servers;
@@ -525,6 +551,8 @@ apr_status_t zk_config_check_ensemble(zk_config_t *config, const char *name, zk_
                          note);
     if (rv == APR_SUCCESS)
         rv = check_leader_timeout(config, name, note);
+    if (rv == APR_SUCCESS)
+        rv = check_preferred_leaders(config, name, note);
     if (rv == APR_SUCCESS)
         rv = check_server_id(config, me, name, note);
     return rv;

@@ -101,6 +101,8 @@ typedef struct zk_config {
     apr_array_header_t *rate_rules;       /* of zk_rate_rule_t: rateLimit.NAME */
     const zk_server_list_t *servers;      /* server.N; empty on a plain standalone server */
     const zk_server_list_t *next_servers; /* proposed when this server ended; NULL: none */
+    int64_t preferred_sids[ZK_VOTERS_MAX]; /* preferredLeaders */
+    int32_t preferred_count;
     bool distributed;                     /* the server is a member of an ensemble */
     bool observer;                        /* this server's role there */
     int64_t server_id;                    /* of dataDir/myid; -1 when there is none */

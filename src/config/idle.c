@@ -41,6 +41,7 @@ static const idle_t idle_keys[] = {
     /* ensemble */
     {"localSessionsEnabled", "false", ZK_LOG_WARN, runs_alone},
     {"localSessionsUpgradingEnabled", "false", ZK_LOG_WARN, runs_alone},
+    {"preferredLeaders", NULL, ZK_LOG_WARN, runs_alone},
     {"observer.reconnectDelayMs", "0", ZK_LOG_WARN, "an observer looks again within 200 ms"},
     {"observer.election.DelayMs", "200", ZK_LOG_WARN, "an observer looks again within 200 ms"},
     {"quorum.cnxn.threads.size", NULL, ZK_LOG_WARN, "the election needs no threads of its own"},

@@ -3,12 +3,14 @@
 
 #include <stdatomic.h>
 #include <string.h>
+#include <apr_strings.h>
 
 #include "base/log_settings.h"
 #include "config/config_internal.h"
 
 /* docs/generate.py reads this list. */
-static const char *const reloadable_keys[] = {"maxClientCnxns", "maxCnxns", "log.level", "root.logger"};
+static const char *const reloadable_keys[] = {"maxClientCnxns", "maxCnxns", "log.level", "root.logger",
+                                              "preferredLeaders"};
 
 static bool has_prefix(const char *key, const char *prefix)
 {
@@ -62,8 +64,12 @@ const apr_array_header_t *zk_config_list_changes(const zk_config_t *before, cons
     return names;
 }
 
-bool zk_config_adopt(const zk_config_t *config, const zk_config_t *fresh)
+bool zk_config_adopt(const zk_config_t *config, const zk_config_t *fresh, apr_pool_t *pool)
 {
+    const char *preferred = fresh->preferred_leaders;
+
+    if (preferred == NULL || config->preferred_leaders == NULL || strcmp(preferred, config->preferred_leaders) != 0)
+        atomic_store((_Atomic(const char *) *)(uintptr_t)&config->preferred_leaders, apr_pstrdup(pool, preferred));
     atomic_store((_Atomic(int32_t) *)(uintptr_t)&config->connections_per_ip_max, fresh->connections_per_ip_max);
     atomic_store((_Atomic(int32_t) *)(uintptr_t)&config->connections_max, fresh->connections_max);
     atomic_store((_Atomic(const char *) *)(uintptr_t)&config->log_level, zk_log_level_name(fresh->log_lowest));

@@ -28,6 +28,7 @@
 #include "wire/maintenance.h"
 #include "wire/packet.h"
 #include "zab/handover.h"
+#include "zab/preference.h"
 
 enum { SILENT_MS_MAX = 30000, LOOK_MS = 1000 };
 
@@ -51,6 +52,11 @@ void zk_maintenance_destroy(zk_maintenance_t *maintenance)
     zk_buffer_free(&maintenance->body);
     zk_buffer_free(&maintenance->packet);
     zk_free(maintenance);
+}
+
+zk_preference_t *zk_replica_preference(zk_replica_t *replica)
+{
+    return zk_zab_preference(replica->zab);
 }
 
 static zk_str_t content(const zk_buffer_t *buffer)

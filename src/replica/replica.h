@@ -413,6 +413,9 @@ const zk_rate_figures_t *zk_replica_rate_figures(const zk_replica_t *replica, in
  * starts with an unused rate. */
 void zk_replica_set_rate_rules(zk_replica_t *replica, const struct zk_rate_rule *rules, int32_t count);
 
+/* The input of the rules for a preferred leader (zab/preference.h), which the caller may update between two steps. */
+struct zk_preference *zk_replica_preference(zk_replica_t *replica);
+
 /* Change the option `certified`, when the client ports have changed. */
 void zk_replica_set_certified(zk_replica_t *replica, zk_certified_t certified);
 

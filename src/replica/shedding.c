@@ -19,6 +19,7 @@
 #include "replica/roles.h"
 #include "replica/sessions.h"
 #include "wire/maintenance.h"
+#include "zab/preference.h"
 
 enum {
     TURN_MS = 100,
@@ -164,6 +165,7 @@ void zk_shedding_drain(zk_replica_t *replica, bool is_drained)
         zk_info("The drain has ended: this server takes clients");
     }
     shedding->is_drained = is_drained;
+    zk_replica_preference(replica)->is_drained = is_drained;
     shedding->to_shed = 0;
 }
 

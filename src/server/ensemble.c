@@ -40,7 +40,7 @@ void zk_ensemble_settings(zk_replica_options_t *options, const zk_config_t *conf
         .next_servers = config->next_servers,
         .reconfig_enabled = config->reconfig_enabled,
         .features = ZK_ZAB_FEATURE_HANDOVER | ZK_ZAB_FEATURE_MAINTENANCE | ZK_ZAB_FEATURE_SURVEY |
-                    ZK_ZAB_FEATURE_BYPASS | ZK_ZAB_FEATURE_JOIN | ZK_ZAB_FEATURE_DIGEST,
+                    ZK_ZAB_FEATURE_BYPASS | ZK_ZAB_FEATURE_JOIN | ZK_ZAB_FEATURE_DIGEST | ZK_ZAB_FEATURE_PREFERENCE,
         .tick_ms = config->tick_ms,
         .init_limit = config->init_limit_ticks,
         .sync_limit = config->sync_limit_ticks,

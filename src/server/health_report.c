@@ -13,6 +13,7 @@
 #include "tree/sequence.h"
 #include "wire/codec.h"
 #include "zab/disk_watch.h"
+#include "zab/preference.h"
 
 enum {
     HOUR_MS = 3600 * 1000,
@@ -167,6 +168,17 @@ static void check_exposure(apr_array_header_t *findings, const zk_config_t *conf
             "clients must authenticate, but the admin port shows names and addresses to anyone who can reach it");
 }
 
+static void check_preference(apr_array_header_t *findings, const zk_replica_t *replica)
+{
+    zk_buffer_t reason = ZK_BUFFER_INIT;
+
+    if (replica != NULL && zk_preference_explain(zk_replica_zab(replica), &reason))
+        add(findings, ZK_HEALTH_WARNING,
+            "Remove the cause and wait, move the role with `zkserver handover ID`, or change preferredLeaders.",
+            "no preferred voter leads: %.*s", (int)zk_buffer_size(&reason), (const char *)zk_buffer_bytes(&reason));
+    zk_buffer_free(&reason);
+}
+
 typedef struct joins {
     apr_array_header_t *findings;
     const zk_replica_t *replica;
@@ -215,6 +227,7 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
     check_reloads(findings, readings);
     check_sequence(findings, readings);
     check_exposure(findings, config, readings);
+    check_preference(findings, readings->replica);
     if (config->digest_users_source != NULL && !config->enforce_auth_enabled)
         add(findings, ZK_HEALTH_NOTE, "To require one, set enforce.auth.enabled=true and enforce.auth.schemes=digest.",
             "clients without a password are admitted, although enforce.auth.digestUsers is set");

@@ -77,11 +77,12 @@ void zk_server_apply_reload(zk_server_t *server)
     fresh = atomic_exchange(&server->pending_config, NULL);
     zk_replica_set_rate_rules(server->replica, (const void *)fresh->rate_rules->elts, fresh->rate_rules->nelts);
     zk_net_limit_connections(server->net, fresh->connections_per_ip_max, fresh->connections_max);
-    report = report_changes(server, previous, fresh, zk_config_adopt(server->config, fresh));
+    report = report_changes(server, previous, fresh, zk_config_adopt(server->config, fresh, server->pool));
     if (fresh->log_lowest != previous->log_lowest) /* a log rotation must not undo `zkserver log-level` */
         zk_log_set_level(fresh->log_lowest);
     discard(server->reloaded_config);
     server->reloaded_config = fresh;
+    zk_server_update_preference(server);
     zk_free(atomic_exchange(&server->reload_report, report));
 }
 

@@ -118,6 +118,7 @@ static void tick(zk_server_t *server)
                                 server->purge_interval_ms > 0);
         zk_source_look(server->source, server->snapshots);
         zk_server_look_at_archive(server);
+        zk_server_update_preference(server);
         zk_server_warn_of_java(server, false);
         if (server->mono_ms >= server->next_save_ms)
             zk_server_save_servers(server);
@@ -290,6 +291,7 @@ int zk_server_run(zk_server_t *server)
     zk_manager_ready(&server->manager, server->mono_ms, text);
     server->next_tick_ms = server->mono_ms;
     server->next_purge_ms = server->mono_ms;
+    server->probed_sid = -1;
     while (!server->drained && !server->failed && !is_leaving_too_long(server))
         one_pass(server);
     if (is_leaving_too_long(server) && !server->drained)

@@ -70,6 +70,7 @@ struct zk_server {
     zk_client_ports_t client_ports; /* that the members have announced */
     zk_limits_t limits;
     int32_t peers_due_ms;
+    int64_t probed_sid;        /* the preferred voter to which a test connection is in progress; -1: none */
     zk_oracle_t *oracle;       /* NULL: none */
     bool is_granted;           /* what the replica was last told that the oracle says */
     zk_workers_t workers;      /* the next eight */
@@ -129,6 +130,11 @@ void zk_server_step(zk_server_t *server, zk_event_t *event);
 
 void zk_server_apply_reload(zk_server_t *server);
 void zk_server_release_reloads(zk_server_t *server);
+
+/* ---- preference.c ---- */
+
+/* Once a second, and after a reload: update the input of zab/preference.h. */
+void zk_server_update_preference(zk_server_t *server);
 
 /* ---- failure.c ---- */
 

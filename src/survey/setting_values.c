@@ -41,7 +41,7 @@ bool zk_setting_values_match(zk_str_t name, zk_str_t a, zk_str_t b, apr_pool_t *
     if (zk_str_equal_c(name, "ssl.clientAuth") || zk_str_equal_c(name, "ssl.quorum.clientAuth"))
         return apr_cstr_casecmp(client_auth(first), client_auth(second)) == 0;
     if (zk_str_equal_c(name, "enforce.auth.schemes") || zk_str_equal_c(name, "ensembleAuthName") ||
-        zk_str_equal_c(name, "quorum.auth.kerberos.accounts"))
+        zk_str_equal_c(name, "quorum.auth.kerberos.accounts") || zk_str_equal_c(name, "preferredLeaders"))
         return has_all(first, second, scratch) && has_all(second, first, scratch);
     return zk_str_equal_c(name, "DigestAuthenticationProvider.digestAlg") &&
            apr_cstr_casecmp(algorithm(first, scratch), algorithm(second, scratch)) == 0;

@@ -177,6 +177,12 @@ static void record_cause(zk_zab_t *zab, unsigned cause)
         zab->handover.allowed_ms[cause] = zab->now_ms + REPEAT_MS;
 }
 
+void zk_handover_postpone(zk_zab_t *zab, zk_handover_cause_t cause, int64_t wait_ms)
+{
+    if (wait_ms > zk_handover_wait_ms(zab, cause) && wait_ms <= REPEAT_MS)
+        zab->handover.allowed_ms[cause] = zab->now_ms + wait_ms;
+}
+
 int64_t zk_handover_wait_ms(const zk_zab_t *zab, zk_handover_cause_t cause)
 {
     int64_t allowed_ms = zab->handover.allowed_ms[cause];
@@ -264,6 +270,7 @@ static void begin(zk_zab_t *zab, int64_t sid, zk_handover_cause_t cause, zk_zab_
 
     handover->view = (zk_handover_view_t){ZK_HANDOVER_UNDER_WAY, handover->view.number + 1, sid};
     handover->cause = cause;
+    zab->preference.commanded_epoch = 0;
     handover->until_ms = zab->now_ms + (zab->shuts_down ? STOP_ASK_MS : ASK_MS);
     tell_learners(zab, ZK_PACKET_HANDOVER_ASK, handover->view.number, outputs);
 }
@@ -276,6 +283,15 @@ void zk_handover_begin(zk_zab_t *zab, int64_t sid, zk_handover_cause_t cause, zk
         begin(zab, sid, cause, outputs);
     else
         zk_warn("No handover: %s", zk_handover_refusal_text(refusal));
+}
+
+void zk_handover_command(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *outputs)
+{
+    int64_t number = zab->handover.view.number;
+
+    zk_handover_begin(zab, sid, ZK_HANDOVER_REQUIRED, outputs);
+    if (zab->handover.view.number != number)
+        zab->preference.commanded_epoch = zab->current_epoch + 1;
 }
 
 bool zk_handover_before_stop(zk_zab_t *zab, zk_zab_outputs_t *outputs)

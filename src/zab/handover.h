@@ -35,6 +35,7 @@ typedef enum zk_handover_cause {
     ZK_HANDOVER_REQUIRED = 0, /* not voluntary: a command, a shutdown, or the end of the epoch */
     ZK_HANDOVER_HUNG_DISK = 1,
     ZK_HANDOVER_SLOW_DISK = 2,
+    ZK_HANDOVER_PREFERENCE = 3,
     ZK_HANDOVER_CAUSES
 } zk_handover_cause_t;
 

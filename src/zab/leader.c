@@ -370,6 +370,9 @@ static void served_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet
     case ZK_PACKET_REVALIDATE:
         zk_machine_upward(peer->sid, peer->link, packet, outputs);
         break;
+    case ZK_PACKET_PREFERENCE:
+        zk_preference_take_report(zab, peer, packet->data);
+        break;
     case ZK_PACKET_HANDOVER_READY:
         zk_handover_ready(zab, peer, packet);
         break;

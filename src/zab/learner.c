@@ -503,6 +503,8 @@ static void handle(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outpu
     case ZK_LEARNER_SERVING:
         if (packet->type == ZK_PACKET_HANDOVER_ASK || packet->type == ZK_PACKET_HANDOVER)
             zk_handover_packet(zab, packet, outputs);
+        else if (packet->type == ZK_PACKET_PREFERENCE)
+            zk_preference_respond(zab, packet, outputs);
         else if (zab->state == ZK_SERVER_OBSERVING)
             zk_observer_packet(zab, packet, outputs);
         else

@@ -21,6 +21,7 @@
  *   backoff.c          a longer timeout after a fast failover
  *   disk_watch.c       a disk that hangs or is slow
  *   handover.c         a leader that names its successor
+ *   preference.c       a handover to a preferred voter
  *   reconfig.c         changes of the server list
  *   delivered.c        the latest proposals, for those who follow the changes */
 #ifndef ZK_ZAB_MACHINE_H
@@ -40,6 +41,7 @@
 #include "zab/heartbeat.h"
 #include "zab/history.h"
 #include "zab/outputs.h"
+#include "zab/preference.h"
 #include "zab/refusal.h"
 #include "zab/silence.h"
 #include "zab/zab.h"
@@ -94,6 +96,7 @@ typedef struct zk_peer {
     uint64_t round_ping; /* the ping whose answer counts for the round of confirmation; 0: none */
     int64_t ready_number, ready_zxid; /* of its last HANDOVER_READY */
     zk_peer_heartbeat_t heartbeat;
+    zk_peer_preference_t preference;
 } zk_peer_t;
 
 typedef struct zk_leader {
@@ -251,6 +254,7 @@ struct zk_zab {
     zk_leader_t lead;
     zk_learner_t learner;
     zk_handover_t handover;
+    zk_preference_t preference;
     zk_heartbeat_t heartbeat;
     zk_silence_t silence;
     zk_backoff_t backoff;
@@ -368,6 +372,10 @@ bool zk_disk_watch_ends_lead(const zk_zab_t *zab);
 
 /* Begin a handover to SID, or log why not.  For a voluntary one, the caller checks zk_handover_wait_ms first. */
 void zk_handover_begin(zk_zab_t *zab, int64_t sid, zk_handover_cause_t cause, zk_zab_outputs_t *outputs);
+/* The same on an operator's command, which overrides the preferred leaders. */
+void zk_handover_command(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *outputs);
+/* Another member knows that no handover for CAUSE is allowed for WAIT_MS. */
+void zk_handover_postpone(zk_zab_t *zab, zk_handover_cause_t cause, int64_t wait_ms);
 /* This server shuts down.  True: it hands over, and its role ends with that. */
 bool zk_handover_before_stop(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* PACKET is the HANDOVER_READY of PEER. */
@@ -381,6 +389,15 @@ bool zk_handover_waits(const zk_zab_t *zab);
 /* This server looks for a leader.  Returns the one that a handover gives it, or -1. */
 int64_t zk_handover_end(zk_zab_t *zab);
 void zk_handover_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+
+/* ---- preference.c ---- */
+
+/* As a leader that is not preferred: poll the learners, and hand over when a preferred voter is ready. */
+void zk_preference_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+/* PACKET is the leader's poll, to a learner that serves. */
+void zk_preference_respond(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs);
+/* DATA is the response of PEER. */
+void zk_preference_take_report(zk_zab_t *zab, zk_peer_t *peer, zk_str_t data);
 
 /* ---- reconfig.c ---- */
 

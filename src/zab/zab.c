@@ -42,7 +42,7 @@ zk_zab_t *zk_zab_create(const zk_zab_options_t *options)
     else
         zk_voters_init(&zab->voters, options->servers);
     zab->will_observe = own->is_observer;
-    zab->appointed = zab->silent_sid = zab->handover.announced = -1;
+    zab->appointed = zab->silent_sid = zab->handover.announced = zab->preference.candidate = -1;
     own->features &= ~(uint32_t)ZK_ZAB_FEATURE_HEARTBEAT; /* the timeout alone decides */
     if (own->leader_timeout_ms > 0)
         own->features |= ZK_ZAB_FEATURE_HEARTBEAT;
@@ -318,6 +318,7 @@ static void tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         zk_learner_tick(zab, outputs);
     zk_observer_master_tick(zab, outputs);
     zk_heartbeat_tick(zab, outputs);
+    zk_preference_tick(zab, outputs);
 }
 
 static void shut_down(zk_zab_t *zab, zk_zab_outputs_t *outputs)
@@ -360,7 +361,7 @@ void zk_zab_step(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *o
         zab->is_granted = event->is_granted && zab->options.has_oracle;
         break;
     case ZK_ZAB_HANDOVER:
-        zk_handover_begin(zab, event->sid, ZK_HANDOVER_REQUIRED, outputs);
+        zk_handover_command(zab, event->sid, outputs);
         break;
     case ZK_ZAB_SHUTDOWN:
         shut_down(zab, outputs);

@@ -85,7 +85,8 @@ enum {
     ZK_ZAB_FEATURE_BYPASS = 1 << 5,      /* late heartbeats are also exchanged on the election link */
     ZK_ZAB_FEATURE_JOIN = 1 << 6,        /* a snapshot is compressed, and the learner reports its progress */
     ZK_ZAB_FEATURE_CHECK_STAT = 1 << 7,  /* with ZK_ZAB_FEATURE_KEEPER: the leader also executes checkStat */
-    ZK_ZAB_FEATURE_DIGEST = 1 << 8       /* DIFF, TRUNC and SNAP carry the digest of the leader's tree */
+    ZK_ZAB_FEATURE_DIGEST = 1 << 8,      /* DIFF, TRUNC and SNAP carry the digest of the leader's tree */
+    ZK_ZAB_FEATURE_PREFERENCE = 1 << 9   /* a leader that is not preferred polls its learners */
 };
 
 typedef struct zk_zab_options {

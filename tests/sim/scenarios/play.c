@@ -28,7 +28,7 @@ static const story_t *const lists[] = {sim_stories_restores, sim_stories_holding
                                        sim_stories_silence, sim_stories_leases, sim_stories_handovers,
                                        sim_stories_sync, sim_stories_disk, sim_stories_leading,
                                        sim_stories_histories, sim_stories_changes, sim_stories_lists,
-                                       sim_stories_fairness, sim_stories_congestion};
+                                       sim_stories_fairness, sim_stories_congestion, sim_stories_preferences};
 
 typedef bool each_t(const sim_run_options_t *options, const story_t *story);
 

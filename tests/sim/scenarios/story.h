@@ -19,7 +19,7 @@ typedef struct story {
 
 extern const story_t sim_stories_restores[], sim_stories_holding[], sim_stories_draining[];
 extern const story_t sim_stories_silence[], sim_stories_leases[], sim_stories_handovers[];
-extern const story_t sim_stories_fairness[], sim_stories_congestion[];
+extern const story_t sim_stories_fairness[], sim_stories_congestion[], sim_stories_preferences[];
 extern const story_t sim_stories_sync[], sim_stories_disk[], sim_stories_leading[],
     sim_stories_histories[], sim_stories_changes[], sim_stories_lists[]; /* NULL name ends */
 

@@ -1,0 +1,69 @@
+"""Tests preferredLeaders on real servers. The simulator tests its timing rules."""
+
+import pytest
+
+from ensemble import steps
+from ensemble.breakable import ask
+from harness.client import Client
+from harness.network import Hosts
+from harness.server import LEADER, Server
+from harness.waiting import PATIENCE, let_pass, wait_for
+
+DEFAULTS = {'tickTime': 2000, 'initLimit': 10, 'syncLimit': 5, 'leaderTimeoutMs': None, 'leaderDiskTimeoutMs': None,
+            'holdClientsMs': None}
+WARNING = 'no preferred voter leads: '
+
+
+def reload(member, value, code=0):
+    member.cfg['preferredLeaders'] = value
+    member.write_config()
+    done = ask(member, 'reload', code=code)
+    return done.stdout + done.stderr
+
+
+def wait_for_health(member, text):
+    wait_for(lambda: text in ask(member, 'health').stdout, text)
+
+
+def test_the_setting_is_reloaded_and_health_says_why_no_preferred_voter_leads(ours):
+    ensemble = steps.patient([ours] * 3, cfg={'preferredLeaders': 3}).start(leader=3)
+    one, two, three = ensemble
+    assert WARNING not in ask(two, 'health').stdout
+    assert "'zk1' is not a server id" in reload(three, '2,zk1', code=1)
+    said = reload(three, '1, 9')
+    assert 'applied changes: preferredLeaders' in said and 'server 9, which is not a voter' in said
+    wait_for_health(two, WARNING + 'server 1 prefers other servers in its own setting; server 9 is not a voter')
+    wait_for_health(two, 'preferredLeaders is 3 on server 2, but 1, 9 on server 3')
+    reload(one, '1')
+    ask(one, 'drain', code=0)
+    wait_for_health(two, WARNING + 'server 1 is drained')
+    reload(three, None)
+    assert WARNING not in ask(two, 'health').stdout
+
+
+def test_a_standalone_server_reports_the_setting_as_ignored(ours):
+    assert 'preferredLeaders is set and has no effect' in Server(ours, {'preferredLeaders': 1}).start().log()
+
+
+@pytest.mark.long
+@pytest.mark.root
+@pytest.mark.no_retry('checks for lost writes')
+def test_a_preferred_voter_takes_over_once_it_is_reachable_and_no_client_is_disconnected(ours):
+    ensemble = steps.patient([ours] * 4, [4], {**DEFAULTS, 'preferredLeaders': 1}, network=Hosts(4)).start(leader=3)
+    preferred = ensemble[1]
+    load, clients = steps.load_on(ensemble), [Client(member) for member in ensemble]
+
+    def use_clients():
+        let_pass(0.5)
+        for client in clients:
+            client.set('/', b'connected')
+        return True
+
+    ensemble.network.cut_port(1, preferred.quorum_port)
+    wait_for(lambda: use_clients() and 'did not accept a test connection' in ensemble[3].log(), 'the failed test',
+             120 + PATIENCE)
+    ensemble.network.heal()
+    wait_for(lambda: use_clients() and preferred.role() == LEADER, 'the handover', 120 + PATIENCE)
+    use_clients()
+    assert WARNING not in ask(preferred, 'health').stdout
+    steps.assert_nothing_lost(ensemble, load)
