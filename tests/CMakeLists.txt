@@ -56,6 +56,14 @@ target_link_libraries(test_server_calls PRIVATE zk_testlib)
 target_include_directories(test_server_calls PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/unit)
 add_test(NAME unit.server_calls COMMAND test_server_calls)
 
+# TLS with an OpenSSL that rejects no weak certificate by itself, and with one that finds no modules.
+if(TARGET test_tls AND NOT WIN32)
+  add_test(NAME unit.tls_lenient COMMAND test_tls trust)
+  set_tests_properties(unit.tls_lenient PROPERTIES ENVIRONMENT OPENSSL_CONF=${CMAKE_CURRENT_SOURCE_DIR}/unit/tls/lenient.cnf)
+  add_test(NAME unit.tls_no_modules COMMAND test_tls stores)
+  set_tests_properties(unit.tls_no_modules PROPERTIES ENVIRONMENT OPENSSL_MODULES=/nonexistent)
+endif()
+
 # What the room tls is without OpenSSL 3.
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/tls_none/*.c)
 add_executable(test_tls_none ${sources} ${PROJECT_SOURCE_DIR}/src/tls/tls_none.c)

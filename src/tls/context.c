@@ -12,6 +12,7 @@
 #include "tls/names.h"
 #include "tls/rules.h"
 #include "tls/stores.h"
+#include "tls/strength.h"
 #include "tls/trust.h"
 #include "tls/verify.h"
 
@@ -80,13 +81,11 @@ static X509 *find_issuer(const zk_tls_content_t *content, X509 *issued)
     return best;
 }
 
-/* Show OWN, the certificate of KEY, and those above it, whatever their order in the file. */
-static bool use_chain(SSL_CTX *context, int64_t *expires, const zk_tls_content_t *content,
-                      X509 *own, EVP_PKEY *key)
+/* The certificates above OWN, whatever their order in the file.  Free the list with sk_X509_free. */
+static STACK_OF(X509) * find_chain(int64_t *expires, const zk_tls_content_t *content, X509 *own)
 {
     X509 *next = own;
     STACK_OF(X509) *chain = sk_X509_new_null();
-    bool is_used;
 
     expire_first(expires, own);
     while (sk_X509_num(chain) < sk_X509_num(content->certificates) &&
@@ -95,9 +94,28 @@ static bool use_chain(SSL_CTX *context, int64_t *expires, const zk_tls_content_t
         sk_X509_push(chain, next);
         expire_first(expires, next);
     }
+    return chain;
+}
+
+static apr_status_t use_chain(SSL_CTX *context, X509 *own, EVP_PKEY *key, STACK_OF(X509) * chain,
+                              const zk_tls_settings_t *settings, zk_note_t *note)
+{
+    const char *weakness = settings->allows_weak ? NULL : zk_tls_strength_check(context, own, chain);
+    int level = SSL_CTX_get_security_level(context);
+    bool is_used;
+
+    if (weakness != NULL)
+        return zk_note(note, ZK_E_CONFIG,
+                       "%skeyStore.location: a certificate in '%s' is weak (%s): replace it, or set "
+                       "%sallowWeakCertificates=true",
+                       settings->prefix, settings->key.path, weakness, settings->prefix);
+    SSL_CTX_set_security_level(context, 0); /* OpenSSL's own check differs between versions */
     is_used = SSL_CTX_use_cert_and_key(context, own, key, chain, 1) == 1;
-    sk_X509_free(chain);
-    return is_used;
+    SSL_CTX_set_security_level(context, level);
+    if (is_used)
+        return APR_SUCCESS;
+    return zk_note(note, ZK_E_CONFIG, "%skeyStore.location: cannot use the certificate in '%s': %s",
+                   settings->prefix, settings->key.path, zk_tls_library_error());
 }
 
 static apr_status_t use_key(SSL_CTX *context, int64_t *expires, const zk_tls_content_t *content,
@@ -108,7 +126,8 @@ static apr_status_t use_key(SSL_CTX *context, int64_t *expires, const zk_tls_con
     const char *path = settings->key.path;
     EVP_PKEY *key = NULL;
     X509 *own = find_own(content, &key);
-    int reason;
+    STACK_OF(X509) *chain;
+    apr_status_t rv;
 
     if (own == NULL)
         return zk_note(note, ZK_E_CONFIG,
@@ -121,18 +140,10 @@ static apr_status_t use_key(SSL_CTX *context, int64_t *expires, const zk_tls_con
                          "remove the others",
                          prefix, path, content->keys_count,
                          zk_tls_name_text(X509_get_subject_name(own), warnings->pool));
-    if (use_chain(context, expires, content, own, key))
-        return APR_SUCCESS;
-    reason = ERR_GET_REASON(ERR_peek_error());
-    if (reason == SSL_R_EE_KEY_TOO_SMALL || reason == SSL_R_CA_KEY_TOO_SMALL ||
-        reason == SSL_R_CA_MD_TOO_WEAK)
-        return zk_note(
-            note, ZK_E_CONFIG,
-            "%skeyStore.location: a certificate in '%s' is weak (%s): replace it, or set "
-            "%sallowWeakCertificates=true",
-            prefix, path, zk_tls_library_error(), prefix);
-    return zk_note(note, ZK_E_CONFIG, "%skeyStore.location: cannot use the certificate in '%s': %s",
-                   prefix, path, zk_tls_library_error());
+    chain = find_chain(expires, content, own);
+    rv = use_chain(context, own, key, chain, settings, note);
+    sk_X509_free(chain);
+    return rv;
 }
 
 /* KEY may be in a file of its own. */

@@ -8,6 +8,8 @@
 #include <openssl/err.h>
 #include <openssl/provider.h>
 
+#include "tls/library.h"
+
 static void move_key(zk_tls_content_t *content, const EVP_PKEY *key)
 {
     PKCS8_PRIV_KEY_INFO *info = EVP_PKEY2PKCS8(key);
@@ -48,19 +50,21 @@ static bool decode_in(OSSL_LIB_CTX *context, zk_tls_content_t *content,
     return is_read;
 }
 
-bool zk_tls_legacy_decode(zk_tls_content_t *content, const zk_tls_source_t *source,
-                          zk_tls_decode_fn_t *decode)
+apr_status_t zk_tls_legacy_decode(zk_tls_content_t *content, const zk_tls_source_t *source,
+                                  zk_tls_decode_fn_t *decode)
 {
     OSSL_LIB_CTX *context = OSSL_LIB_CTX_new();
-    OSSL_PROVIDER *legacy = OSSL_PROVIDER_load(context, "legacy");
+    OSSL_PROVIDER *legacy = zk_tls_library_load_provider(context, "legacy");
     OSSL_PROVIDER *usual = OSSL_PROVIDER_load(context, "default");
-    bool is_read = legacy != NULL && usual != NULL && decode_in(context, content, source, decode);
+    apr_status_t rv = APR_ENOTIMPL;
 
+    if (legacy != NULL && usual != NULL)
+        rv = decode_in(context, content, source, decode) ? APR_SUCCESS : ZK_E_MALFORMED;
     if (legacy != NULL)
         OSSL_PROVIDER_unload(legacy);
     if (usual != NULL)
         OSSL_PROVIDER_unload(usual);
     OSSL_LIB_CTX_free(context);
     ERR_clear_error();
-    return is_read;
+    return rv;
 }

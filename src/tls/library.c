@@ -2,6 +2,7 @@
 #include "tls/library.h"
 
 #include <stdlib.h>
+#include <openssl/provider.h>
 
 #include "base/plat.h"
 
@@ -10,6 +11,15 @@ void zk_tls_library_start(void)
     /* The first choice holds for the process.  If this fails, so does the next function, and is reported. */
     if (!plat_openssl_folder_is_safe())
         (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
+}
+
+OSSL_PROVIDER *zk_tls_library_load_provider(OSSL_LIB_CTX *context, const char *name)
+{
+    /* OpenSSL cannot be told to load no module, so it gets a directory name that Windows does not allow. */
+    if (!plat_openssl_folder_is_safe() && getenv("OPENSSL_MODULES") == NULL &&
+        OSSL_PROVIDER_set_default_search_path(context, "C:\\no|modules") != 1)
+        return NULL;
+    return OSSL_PROVIDER_load(context, name);
 }
 
 void zk_tls_library_trust_files(SSL_CTX *context)

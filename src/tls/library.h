@@ -12,4 +12,8 @@ void zk_tls_library_start(void);
  * is safe. */
 void zk_tls_library_trust_files(SSL_CTX *context);
 
+/* Load the provider NAME into CONTEXT; NULL if it is not available.  Unless it is built in, it comes from
+ * OPENSSL_MODULES, or else from OpenSSL's own directory if that is safe. */
+OSSL_PROVIDER *zk_tls_library_load_provider(OSSL_LIB_CTX *context, const char *name);
+
 #endif

@@ -30,6 +30,12 @@ const char *zk_tls_library_error(void)
     return reason != NULL ? reason : "unknown error";
 }
 
+/* What an error message adds to its reason after zk_tls_legacy_decode has returned RV. */
+static const char *legacy_hint(apr_status_t rv)
+{
+    return rv == APR_ENOTIMPL ? ", and OpenSSL's legacy provider is not available" : "";
+}
+
 /* ---- files ---- */
 
 apr_status_t zk_tls_file_read(const unsigned char **bytes, size_t *size, const char *path,
@@ -115,6 +121,7 @@ static apr_status_t read_pem_key(zk_tls_content_t *content, const zk_tls_source_
 {
     bool is_encrypted = strstr((const char *)source->bytes, "ENCRYPTED") != NULL;
     const char *error;
+    apr_status_t rv;
 
     if (!source->wants_keys || strstr((const char *)source->bytes, "PRIVATE KEY-----") == NULL ||
         decode_pem_key(content, source) == APR_SUCCESS)
@@ -128,13 +135,14 @@ static apr_status_t read_pem_key(zk_tls_content_t *content, const zk_tls_source_
             note, ZK_E_CONFIG,
             "%s.location: the key in '%s' is encrypted; set %s.password or %s.passwordPath",
             source->name, source->store->path, source->name, source->name);
-    if (zk_tls_legacy_decode(content, source, decode_pkcs8))
+    rv = zk_tls_legacy_decode(content, source, decode_pkcs8);
+    if (rv == APR_SUCCESS)
         return APR_SUCCESS;
     return zk_note(note, ZK_E_CONFIG,
-                   "%s.location: cannot read the key in '%s' with %s (%s); is the password right? "
+                   "%s.location: cannot read the key in '%s' with %s (%s%s); is the password right? "
                    "If so, and its cipher is DES, RC2 or RC4, encrypt it again: openssl pkcs8 "
                    "-topk8 -provider legacy -provider default -in OLD -out NEW",
-                   source->name, source->store->path, source->password_key, error);
+                   source->name, source->store->path, source->password_key, error, legacy_hint(rv));
 }
 
 static void read_pem_lists(zk_tls_content_t *content, const zk_tls_source_t *source)
@@ -189,13 +197,14 @@ static apr_status_t read_pkcs12(zk_tls_content_t *content, const zk_tls_source_t
                            : "; the first line of its file counts, with all blanks");
     zk_tls_content_free(content);
     zk_tls_content_init(content);
-    if (zk_tls_legacy_decode(content, source, zk_tls_pkcs12_read))
+    rv = zk_tls_legacy_decode(content, source, zk_tls_pkcs12_read);
+    if (rv == APR_SUCCESS)
         return APR_SUCCESS;
     return zk_note(note, ZK_E_CONFIG,
-                   "%s.location: cannot read '%s' as PKCS12: %s; write it again with a current "
+                   "%s.location: cannot read '%s' as PKCS12: %s%s; write it again with a current "
                    "keytool: keytool "
                    "-importkeystore -srckeystore OLD -destkeystore NEW.p12 -deststoretype PKCS12",
-                   source->name, source->store->path, error);
+                   source->name, source->store->path, error, legacy_hint(rv));
 }
 
 /* ---- all forms ---- */

@@ -17,6 +17,7 @@
 #include "tls/library.h"
 #include "tls/names.h"
 #include "tls/stores.h"
+#include "tls/strength.h"
 
 enum {
     SETTINGS_INDEX = 0, /* of the data of a store: the one that OpenSSL leaves to the application */
@@ -119,7 +120,7 @@ bool zk_tls_trust_verify(const SSL_CTX *context, X509_STORE_CTX *check)
 {
     X509_VERIFY_PARAM_set_auth_level(
         X509_STORE_CTX_get0_param(check),
-        settings_of(check)->allows_weak ? WEAK_LEVEL : SSL_CTX_get_security_level(context));
+        settings_of(check)->allows_weak ? WEAK_LEVEL : zk_tls_strength_level(context));
     return X509_verify_cert(check) > 0;
 }
 
@@ -191,8 +192,8 @@ static const char *name_those(const zk_tls_content_t *content, bool (*fault)(con
                      : apr_psprintf(pool, "'%s' and %d more", first, more);
 }
 
-static void warn(const SSL_CTX *context, const zk_tls_content_t *content,
-                 const zk_tls_settings_t *settings, apr_array_header_t *warnings)
+static void warn(const zk_tls_content_t *content, const zk_tls_settings_t *settings,
+                 apr_array_header_t *warnings)
 {
     const char *expired = name_those(content, has_expired, warnings->pool);
     const char *weak = name_those(content, is_weak, warnings->pool);
@@ -203,7 +204,7 @@ static void warn(const SSL_CTX *context, const zk_tls_content_t *content,
             "%strustStore.location: '%s' has expired certificates (%s), which are trusted all the "
             "same, as in Java: replace or remove them",
             settings->prefix, settings->trust.path, expired);
-    if (weak != NULL && SSL_CTX_get_security_level(context) > WEAK_LEVEL)
+    if (weak != NULL && !settings->allows_weak)
         APR_ARRAY_PUSH(warnings, const char *) = apr_psprintf(
             warnings->pool,
             "%strustStore.location: '%s' has certificates with weak keys (%s), and who depends on "
@@ -230,7 +231,7 @@ static apr_status_t load_file(SSL_CTX *context, const zk_tls_settings_t *setting
             X509_STORE_add_crl(store, sk_X509_CRL_value(content.lists, i));
         compare_authorities(context, &content);
         name_authorities(context, &content);
-        warn(context, &content, settings, warnings);
+        warn(&content, settings, warnings);
     }
     zk_tls_content_free(&content);
     ERR_clear_error();

@@ -10,6 +10,7 @@
 #include "base/host.h"
 #include "tls/explain.h"
 #include "tls/revocation.h"
+#include "tls/strength.h"
 #include "tls/trust.h"
 #include "transport/socket.h"
 
@@ -94,6 +95,7 @@ apr_status_t zk_tls_verify_begin(zk_tls_side_t *side, const char *name)
     bool is_numeric;
     bool is_set = true;
 
+    zk_tls_strength_install(side->ssl);
     if (name == NULL)
         return begin_accepted(side);
     is_numeric = zk_host_is_numeric(name);

@@ -3,6 +3,8 @@
 
 #include <string.h>
 #include <apr_strings.h>
+#include <openssl/err.h>
+#include <openssl/provider.h>
 
 #include "connection.h"
 #include "lib/zk_test.h"
@@ -26,7 +28,7 @@ static void check(const char *file, const char *password, bool has_key, int cert
     CU_ASSERT_STRING_EQUAL(note.text, "");
     CU_ASSERT_EQUAL(content.keys_count, has_key);
     CU_ASSERT_EQUAL(sk_X509_num(content.certificates), certificates);
-    if (has_key && certificates > 0)
+    if (content.keys_count > 0 && sk_X509_num(content.certificates) > 0)
         CU_ASSERT_EQUAL(
             X509_check_private_key(sk_X509_value(content.certificates, 0), content.keys[0]), 1);
     zk_tls_content_free(&content);
@@ -48,13 +50,42 @@ static void keys_are_read_in_every_form(void)
 {
     check("key.jks", "changeit", true, 1);
     check("key.p12", "changeit", true, 1);
-    check("old.p12", "changeit", true, 1);
     check("no-mac.p12", "changeit", true, 1);
     check("encrypted.pem", "changeit", true, 1);
-    check("des.pem", "changeit", true, 1);
-    check("rc4.pem", "changeit", true, 1);
     check("traditional.pem", NULL, true, 1);
     check("traditional.pem", "not needed", true, 1);
+}
+
+/* Asks OpenSSL directly, so that a bug in legacy.c does not look like a missing provider. */
+static bool has_legacy_provider(void)
+{
+    OSSL_LIB_CTX *context = OSSL_LIB_CTX_new();
+    OSSL_PROVIDER *provider = OSSL_PROVIDER_load(context, "legacy");
+    bool is_loaded = provider != NULL;
+
+    if (is_loaded)
+        OSSL_PROVIDER_unload(provider);
+    OSSL_LIB_CTX_free(context);
+    ERR_clear_error();
+    return is_loaded;
+}
+
+static void old_ciphers_are_read_or_the_missing_provider_is_named(void)
+{
+    static const struct {
+        const char *file, *command;
+    } table[] = {{"old.p12", "keytool -importkeystore -srckeystore OLD -destkeystore NEW.p12 -deststoretype PKCS12"},
+                 {"des.pem", "openssl pkcs8 -topk8 -provider legacy -provider default -in OLD -out NEW"},
+                 {"rc4.pem", "openssl pkcs8 -topk8 -provider legacy -provider default -in OLD -out NEW"}};
+
+    for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
+        if (has_legacy_provider()) {
+            check(table[i].file, "changeit", true, 1);
+        } else {
+            check_refused((zk_tls_store_t){.path = table[i].file, .password = "changeit"}, table[i].command);
+            CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "legacy provider is not available"));
+        }
+    }
 }
 
 static void all_certificates_of_a_trust_store_count(void)
@@ -179,6 +210,7 @@ static void a_trust_store_in_jks_needs_no_password(void)
 
 static const zk_test_t tests[] = {
     {"keys are read in every form", keys_are_read_in_every_form},
+    {"old ciphers are read, or the missing provider is named", old_ciphers_are_read_or_the_missing_provider_is_named},
     {"all certificates of a trust store count", all_certificates_of_a_trust_store_count},
     {"a wrong password is named", a_wrong_password_is_named},
     {"a password may be in a file", a_password_may_be_in_a_file},

@@ -151,14 +151,16 @@ static bool accepts(zk_tls_pair_t client, zk_tls_pair_t authority, bool allows_w
     return test_connect(&ours, &theirs);
 }
 
-/* Some builds of OpenSSL take RSA with 1,024 bits by themselves. */
-static bool is_library_strict(void)
+/* True if a key store with PAIR and the certificates ISSUERS is rejected as weak. */
+static bool is_weak(zk_tls_pair_t pair, const char *issuers, const char *trusted)
 {
-    SSL_CTX *context = SSL_CTX_new(TLS_method());
-    bool is_strict = SSL_CTX_get_security_level(context) > 1;
+    zk_tls_settings_t settings;
+    zk_tls_report_t report;
 
-    SSL_CTX_free(context);
-    return is_strict;
+    pair.certificate = join(pair.certificate, issuers);
+    settings = settings_of("weak.pem", pair, trusted);
+    return zk_tls_inspect(&report, &settings, zk_test_pool(), &note) == ZK_E_CONFIG &&
+           strstr(note.text, "set ssl.allowWeakCertificates=true") != NULL;
 }
 
 static void weak_certificates_need_a_key_which_messages_name(void)
@@ -174,7 +176,7 @@ static void weak_certificates_need_a_key_which_messages_name(void)
     CU_ASSERT_TRUE(accepts(weak[1], authority, true));
     CU_ASSERT_FALSE(
         accepts(sign_again(alice, authority, EVP_sha256(), 900, NULL), authority, true));
-    for (int i = 0; i < (is_library_strict() ? 2 : 1); i++) {
+    for (int i = 0; i < 2; i++) {
         CU_ASSERT_FALSE(accepts(weak[i], authority, false));
         CU_ASSERT_PTR_NOT_NULL(strstr(test_server_failure(), "ssl.allowWeakCertificates=true"));
         settings = settings_of("weak.pem", weak[i], authority.certificate);
@@ -182,8 +184,42 @@ static void weak_certificates_need_a_key_which_messages_name(void)
         CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "set ssl.allowWeakCertificates=true"));
     }
     settings = settings_of("alice.pem", alice, weak[1].certificate);
-    CU_ASSERT_EQUAL(warns(&settings, "has certificates with weak keys ('CN=alice')"),
-                    is_library_strict());
+    CU_ASSERT_TRUE(warns(&settings, "has certificates with weak keys ('CN=alice')"));
+}
+
+static void weak_issuers_in_a_key_store_are_rejected(void)
+{
+    const zk_tls_pair_t root = issue(ZK_TLS_AUTHORITY, "root", 9, NULL);
+    const zk_tls_pair_t middle = issue(ZK_TLS_AUTHORITY, "middle", 9, &root);
+    const zk_tls_pair_t sha1 = sign_again(middle, root, EVP_sha1(), 0, NULL);
+    const zk_tls_pair_t rsa1024 = sign_again(middle, root, EVP_sha256(), 1024, NULL);
+
+    CU_ASSERT_FALSE(is_weak(issue(ZK_TLS_SERVER, "zk", 9, &middle), middle.certificate, root.certificate));
+    CU_ASSERT_TRUE(is_weak(issue(ZK_TLS_SERVER, "zk", 9, &sha1), sha1.certificate, root.certificate));
+    CU_ASSERT_TRUE(is_weak(issue(ZK_TLS_SERVER, "zk", 9, &rsa1024), rsa1024.certificate, root.certificate));
+}
+
+static void a_trust_anchor_may_be_signed_with_sha1(void)
+{
+    const zk_tls_pair_t root = issue(ZK_TLS_AUTHORITY, "root", 9, NULL);
+    const zk_tls_pair_t middle = issue(ZK_TLS_AUTHORITY, "middle", 9, &root);
+    const zk_tls_pair_t other = issue(ZK_TLS_SERVER, "other", 9, NULL);
+    const zk_tls_pair_t leaf = issue(ZK_TLS_SERVER, "zk", 9, &root);
+    const zk_tls_pair_t pinned = sign_again(leaf, root, EVP_sha1(), 0, NULL);
+    const zk_tls_pair_t anchors[] = {root, middle};
+
+    for (int i = 0; i < 2; i++) {
+        const zk_tls_pair_t sha1 = sign_again(anchors[i], root, EVP_sha1(), 0, NULL);
+        zk_tls_pair_t server = issue(ZK_TLS_SERVER, "zk", 9, &sha1);
+
+        CU_ASSERT_TRUE(connects(server, server, sha1.certificate));
+        CU_ASSERT_EQUAL(is_weak(server, sha1.certificate, other.certificate), i == 1);
+        server.certificate = join(server.certificate, sha1.certificate);
+        CU_ASSERT_TRUE(connects(server, server, sha1.certificate));
+        CU_ASSERT_TRUE(connects(server, server, anchors[i].certificate));
+    }
+    CU_ASSERT_TRUE(connects(pinned, pinned, pinned.certificate));
+    CU_ASSERT_TRUE(is_weak(pinned, "", leaf.certificate));
 }
 
 /* How many of COUNT authorities a client is told. */
@@ -240,6 +276,8 @@ static const zk_test_t tests[] = {
      a_pinned_certificate_may_be_signed_again_for_the_same_hosts},
     {"weak certificates need a key, which messages name",
      weak_certificates_need_a_key_which_messages_name},
+    {"weak issuers in a key store are rejected", weak_issuers_in_a_key_store_are_rejected},
+    {"a trust anchor may be signed with SHA-1", a_trust_anchor_may_be_signed_with_sha1},
     {"clients are told all authorities or none", clients_are_told_all_authorities_or_none},
     {"of several keys the current one is shown", of_several_keys_the_current_one_is_shown},
     {NULL, NULL},
