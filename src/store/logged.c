@@ -2,7 +2,10 @@
  *
  * The remaining files cannot show that: they look like a copied snapshot, or like a server without later writes.  The
  * record is written at the first sync of each log, and when the log is closed.  It is in the log directory, so that the
- * log never waits for another disk.  It is not synced, and only causes a warning, because ZooKeeper starts too. */
+ * log never waits for another disk.  It is not synced, and only causes a warning, because ZooKeeper starts too.
+ *
+ * While the log is open, a second line follows its syncs.  That tells a block that a power failure has kept from the
+ * disk from one that the disk has lost afterwards (txnlog_end.c). */
 #include "store/logged.h"
 
 #include <apr_file_io.h>
@@ -19,7 +22,7 @@ static const char *path_of(const zk_store_t *store, apr_pool_t *pool)
     return apr_pstrcat(pool, store->log_dir, "/" ZK_STORE_LOGGED, NULL);
 }
 
-void zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch)
+bool zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch)
 {
     const char *text = apr_psprintf(scratch, "%" APR_INT64_T_FMT "\n", (apr_int64_t)zxid);
     const char *path = path_of(store, scratch);
@@ -29,8 +32,40 @@ void zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch
     if (rv == APR_SUCCESS)
         rv = zk_file_write(path, zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, scratch, NULL);
     if (APR_STATUS_IS_EACCES(rv)) /* left by another account, so replace it */
-        (void)zk_file_write(path, zk_str(text), ZK_FILE_UNSYNCED, scratch, NULL);
+        rv = zk_file_write(path, zk_str(text), ZK_FILE_UNSYNCED, scratch, NULL);
     zk_file_set_patience(patience);
+    return rv == APR_SUCCESS;
+}
+
+void zk_logged_open(zk_logged_t *logged, const zk_store_t *store, int64_t zxid, apr_pool_t *pool)
+{
+    const apr_int32_t flags = APR_FOPEN_WRITE | APR_FOPEN_BINARY;
+
+    *logged = (zk_logged_t){.offset = apr_snprintf(NULL, 0, "%" APR_INT64_T_FMT "\n", (apr_int64_t)zxid)};
+    if (zk_logged_record(store, zxid, pool) &&
+        apr_file_open(&logged->file, path_of(store, pool), flags, APR_FPROT_OS_DEFAULT, pool) != APR_SUCCESS)
+        logged->file = NULL;
+    zk_logged_advance(logged, zxid);
+}
+
+void zk_logged_advance(zk_logged_t *logged, int64_t synced_zxid)
+{
+    char text[24];
+    const int size = apr_snprintf(text, sizeof(text), "%019" APR_INT64_T_FMT "\n", (apr_int64_t)synced_zxid);
+    apr_off_t offset = logged->offset;
+
+    if (logged->file == NULL || (apr_file_seek(logged->file, APR_SET, &offset) == APR_SUCCESS &&
+                                 apr_file_write_full(logged->file, text, (apr_size_t)size, NULL) == APR_SUCCESS))
+        return;
+    (void)apr_file_trunc(logged->file, logged->offset); /* a stale line would make synced records look unsynced */
+    zk_logged_close(logged);
+}
+
+void zk_logged_close(zk_logged_t *logged)
+{
+    if (logged->file != NULL)
+        apr_file_close(logged->file);
+    logged->file = NULL;
 }
 
 void zk_logged_forget(const zk_store_t *store, apr_pool_t *scratch)
@@ -38,14 +73,26 @@ void zk_logged_forget(const zk_store_t *store, apr_pool_t *scratch)
     (void)apr_file_remove(path_of(store, scratch), scratch);
 }
 
-int64_t zk_logged_zxid(const char *log_dir, apr_pool_t *scratch)
+static zk_marker_t read_marker(const char *log_dir, apr_pool_t *scratch)
 {
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
     zk_marker_t logged;
 
     (void)zk_marker_read(&logged, log_dir, ZK_STORE_LOGGED, scratch, NULL);
     zk_file_set_patience(patience);
+    return logged;
+}
+
+int64_t zk_logged_zxid(const char *log_dir, apr_pool_t *scratch)
+{
+    const zk_marker_t logged = read_marker(log_dir, scratch);
+
     return logged.state == ZK_MARKER_VALID ? logged.numbers[0] : -1;
+}
+
+int64_t zk_logged_synced_zxid(const char *log_dir, apr_pool_t *scratch)
+{
+    return read_marker(log_dir, scratch).numbers[1];
 }
 
 const char *zk_logged_describe_loss(int64_t logged, int64_t last_zxid, apr_pool_t *pool)

@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from harness import data_files
 from harness.client import Client
 from harness.processes import run
@@ -10,11 +12,18 @@ from harness.waiting import wait_for
 PAGE = 4096
 
 
-def write(server):
+def marker(server):
+    return Path(server.data_dir, 'version-2/paddock.zxid')
+
+
+def write(server, count=7, size=3000):
+    """Returns paddock.zxid as a power failure before the sync of the late znodes would leave it."""
     client = Client(server)
     client.create('/kept', b'')
-    for i in range(7):
-        client.create('/late%d' % i, b'x' * 3000)
+    recorded = marker(server).read_bytes()
+    for i in range(count):
+        client.create('/late%d' % i, b'x' * size)
+    return recorded
 
 
 def head(server):
@@ -50,7 +59,7 @@ def test_a_power_failure_that_keeps_later_pages_needs_no_operator(build, server,
 def test_three_members_elect_a_leader_after_that_power_failure(ensemble):
     Client(ensemble.leader())
     for member in ensemble:  # the first sync of each log must not cover the lost records
-        wait_for(Path(member.data_dir, 'version-2/paddock.zxid').exists, 'the first sync')
+        wait_for(marker(member).exists, 'the first sync')
     write(ensemble.leader())
     for member in ensemble:
         wait_for(lambda member=member: b'/late6' in head(member), 'the last record')
@@ -59,6 +68,25 @@ def test_three_members_elect_a_leader_after_that_power_failure(ensemble):
         zero(member)
     ensemble.start()
     assert [names(member) for member in ensemble] == [['kept', 'zookeeper']] * 3
+
+
+@pytest.mark.parametrize('size', [3000, 20000], ids=['across records', 'within a record'])
+def test_a_power_failure_that_loses_a_middle_page_needs_no_operator(build, server, folder, size):
+    recorded = write(server, size=size)
+    server.kill()
+    marker(server).write_bytes(recorded)
+    zero(server, PAGE)
+    assert 'has unwritten bytes' in run(build.tool, 'backup', Path(folder, 'backup'), server.data_dir).stderr
+    assert names(server.start()) == ['kept', *['late0'] * (size < PAGE), 'zookeeper']
+
+
+@pytest.mark.parametrize('count, start', [(1100, PAGE), (7, PAGE - 1)], ids=['before the last write', 'one byte'])
+def test_a_power_failure_excuses_no_other_damage(server, count, start):
+    recorded = write(server, count)
+    server.kill()
+    marker(server).write_bytes(recorded)
+    zero(server, start)
+    assert 'is damaged' in server.start_refused()[1]
 
 
 def test_all_tools_report_a_zeroed_page(build, server, folder):
