@@ -218,6 +218,18 @@ def test_a_moved_directory_has_the_epochs_of_later_elections(ours):
     assert not directories(member)[0].exists()
 
 
+def test_a_backup_of_hard_links_keeps_its_epochs(ours):
+    ensemble = Ensemble([ours] * 3).start(leader=3)
+    member = ensemble[1]
+    moved = directories(member)[0].rename(Path(member.home, 'moved'))
+    backup = Path(member.home, 'backup')
+    backup.hardlink_to(moved / 'acceptedEpoch')
+    epoch = backup.read_text()
+    ensemble[3].kill()
+    wait_for(lambda: not member.alive() or backup.read_text() != epoch, 'the next epoch')
+    assert backup.read_text() == epoch
+
+
 def test_an_older_copy_with_the_same_names_and_sizes_is_noticed(ours):
     ensemble = Ensemble([ours] * 3)
     member = ensemble[1].launch()

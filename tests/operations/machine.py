@@ -38,6 +38,7 @@ class Machine(Member):
         self.is_alone = False
         self.is_displaced = False  # a directory was taken from the process
         self.is_emptied = False    # and that directory is still there, without data
+        self.displaced_at = None  # the size of its log and its zxid at that time
         self.at_launch = None     # the files, unless the operator has changed them since
         self.log_offset = 0
 
@@ -91,12 +92,22 @@ class Machine(Member):
         if self.alive():
             self.resume()
 
+    def zxid(self):
+        found = re.search(r'Zxid: (0x\w+)', self.srvr())
+        return int(found[1], 16) if found else None
+
     def displace(self):
+        if not self.is_displaced and self.alive():
+            self.displaced_at = self.log_size(), self.zxid()
         self.is_displaced, self.at_launch = True, None
 
-    def allow_snapshot(self, is_due):
-        """Like ZooKeeper, a server writes a snapshot into an emptied directory after snapCount or an election."""
-        if is_due and self.is_emptied and self.alive():
+    def allow_snapshot(self):
+        """Like ZooKeeper, a server writes into an emptied directory after an election or snapCount/2 transactions."""
+        if not (self.is_emptied and self.displaced_at):
+            return
+        (offset, before), now = self.displaced_at, self.zxid()
+        has_elected = not self.is_alone and (before is None or 'ELECTION TOOK' in self.log_since(offset))
+        if has_elected or before is not None and (now or 0) - before > int(self.cfg.get('snapCount', 100000)) // 2:
             self.data.possible |= self.opened.possible
 
     def remove(self, part, what):

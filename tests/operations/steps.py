@@ -59,6 +59,8 @@ class Operator:
         for words in self.steps:
             self.times.append(time.time())
             self.note(f'step {len(self.times)}: ' + ' '.join(words))
+            for machine in self.machines:
+                machine.allow_snapshot()
             getattr(self, words[0])(*map(self.select, words[1:2]), *words[2:])
         self.kill(self.machines)
 
@@ -123,6 +125,8 @@ class Operator:
             if not machine.alive() and not self.is_java:
                 machine.check_unchanged()
             code = machine.kill() if is_kill else machine.stop()
+            machine.allow_snapshot()
+            machine.displaced_at = None
             if machine.unrepaired is not None and (code != 0 or machine.is_displaced):
                 self.reduce(machine.opened, machine.unrepaired)
 
@@ -168,8 +172,6 @@ class Operator:
     @contextlib.contextmanager
     def requests(self, group):
         """An election can interrupt the requests to a member, but a standalone server must keep serving."""
-        for machine in self.machines:
-            machine.allow_snapshot(machine.cfg.get('snapCount') == '10')
         try:
             yield
         except OSError as error:
@@ -215,7 +217,6 @@ class Operator:
             machine.is_emptied = what.endswith('files')
             # Without its logs, the data is that of the last snapshot.
             self.replace(machine, Data() if part == 'both' else Data(set(), machine.data.possible, part == 'log'))
-            machine.allow_snapshot(not machine.is_alone)  # an election can happen at any time
 
     def hide(self, machines, part):
         """Leaves an empty mount point in place of a volume."""

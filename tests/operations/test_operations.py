@@ -36,7 +36,17 @@ class Saboteur(Operator):
         machines[0].remove('both', 'directory')
 
     def revive(self, machines):
-        (machines[0].saved[0] / 'dataDir/version-2').rename(machines[0].directory('dataDir'))
+        for machine in machines:
+            machine.remove('both', 'directory')
+            (machine.saved[0] / 'dataDir/version-2').rename(machine.directory('dataDir'))
+
+    def crash(self, machines):
+        """Ends MACHINES without an election in between."""
+        for machine in machines:
+            machine.pause()
+        for machine in machines:
+            machine.kill()
+            machine.displaced_at = None
 
 
 @pytest.mark.parametrize('steps, finding', [
@@ -47,6 +57,13 @@ def test_a_check_fails(build, steps, finding):
     layout = 'standalone split' if 'log' in steps else 'standalone'
     with pytest.raises(Finding, match=finding):
         Saboteur(f'{layout}; settle; stop 1; {steps}; settle', build).play()
+
+
+@pytest.mark.parametrize('layout, ids', [('ensemble', '123'), ('standalone snapCount=10', '1')])
+def test_emptying_a_running_server_does_not_excuse_the_return_of_its_data(build, layout, ids):
+    steps = f'save {ids}; empty {ids} both data-files; crash {ids}; revive {ids}'
+    with pytest.raises(Finding, match='are back'):
+        Saboteur(f'{layout}; settle; {steps}; settle', build).play()
 
 
 def test_only_rounds_in_which_zookeeper_does_better_are_listed():
