@@ -8,6 +8,8 @@
  * disk from one that the disk has lost afterwards (txnlog_end.c). */
 #include "store/logged.h"
 
+#include <string.h>
+
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
@@ -39,25 +41,39 @@ bool zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch
 
 void zk_logged_open(zk_logged_t *logged, const zk_store_t *store, int64_t zxid, apr_pool_t *pool)
 {
-    const apr_int32_t flags = APR_FOPEN_WRITE | APR_FOPEN_BINARY;
+    const apr_int32_t flags = APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_BINARY;
 
-    *logged = (zk_logged_t){.offset = apr_snprintf(NULL, 0, "%" APR_INT64_T_FMT "\n", (apr_int64_t)zxid)};
-    if (zk_logged_record(store, zxid, pool) &&
+    apr_snprintf(logged->text, sizeof(logged->text), "%" APR_INT64_T_FMT "\n", (apr_int64_t)zxid);
+    if (!zk_logged_record(store, zxid, pool) ||
         apr_file_open(&logged->file, path_of(store, pool), flags, APR_FPROT_OS_DEFAULT, pool) != APR_SUCCESS)
         logged->file = NULL;
     zk_logged_advance(logged, zxid);
 }
 
+/* A backup that is copied into the directory overwrites the open file, and must stay as it is. */
+static bool is_overwritten(const zk_logged_t *logged)
+{
+    char text[sizeof(logged->text)];
+    apr_size_t size = sizeof(text);
+    apr_off_t start = 0;
+
+    return apr_file_seek(logged->file, APR_SET, &start) == APR_SUCCESS &&
+           (apr_file_read(logged->file, text, &size) != APR_SUCCESS ||
+            !zk_str_equal_c(zk_str_n(text, size), logged->text));
+}
+
 void zk_logged_advance(zk_logged_t *logged, int64_t synced_zxid)
 {
-    char text[24];
-    const int size = apr_snprintf(text, sizeof(text), "%019" APR_INT64_T_FMT "\n", (apr_int64_t)synced_zxid);
-    apr_off_t offset = logged->offset;
+    const size_t offset = strcspn(logged->text, "\n") + 1;
+    char *line = logged->text + offset;
 
-    if (logged->file == NULL || (apr_file_seek(logged->file, APR_SET, &offset) == APR_SUCCESS &&
-                                 apr_file_write_full(logged->file, text, (apr_size_t)size, NULL) == APR_SUCCESS))
-        return;
-    (void)apr_file_trunc(logged->file, logged->offset); /* a stale line would make synced records look unsynced */
+    if (logged->file != NULL && !is_overwritten(logged)) {
+        apr_snprintf(line, sizeof(logged->text) - offset, "%019" APR_INT64_T_FMT "\n", (apr_int64_t)synced_zxid);
+        if (apr_file_seek(logged->file, APR_SET, &(apr_off_t){(apr_off_t)offset}) == APR_SUCCESS &&
+            apr_file_write_full(logged->file, line, strlen(line), NULL) == APR_SUCCESS)
+            return;
+        (void)apr_file_trunc(logged->file, (apr_off_t)offset); /* a stale line makes synced records look unsynced */
+    }
     zk_logged_close(logged);
 }
 

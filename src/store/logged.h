@@ -11,7 +11,7 @@ bool zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch
 
 typedef struct zk_logged {
     apr_file_t *file; /* NULL: syncs are not recorded */
-    apr_off_t offset; /* of the second line */
+    char text[48];    /* of the file, as this process left it */
 } zk_logged_t;
 
 /* The same for a log that stays open.  LOGGED, in POOL, then records its syncs. */

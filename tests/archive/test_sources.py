@@ -138,9 +138,12 @@ def test_no_command_silently_reads_a_data_directory_without_its_logs(build, fold
 @pytest.mark.parametrize('split', [False, True])
 def test_deleted_logs_fail_a_backup_and_are_reported_by_a_recovery(build, tool, split):
     server = Server(build.server, split=split)
-    for path in ('/a', '/b'):
-        Client(server.start()).create(path)
-        server.stop()
+    Client(server.start()).create('/a')
+    server.stop()
+    offset = server.log_size()
+    server.start().wait_for_log('Snapshot taken', offset)  # that snapshot must not contain /b
+    Client(server).create('/b')
+    server.stop()
     commands = ['recover'], ['restore-at', '--at', 'now', '--dry-run', '--to', 'new']
     for command in commands:
         assert 'deleted or truncated' not in tool(*command, server.config_path)
