@@ -192,6 +192,7 @@ void zk_role_tick(zk_replica_t *replica)
         return;
     zk_hold_give_up(replica, "there is no leader");
     zk_info("No leader, starting read-only mode");
+    zk_info("Read-only server started"); /* ZooKeeper's line, for which test suites wait */
     zk_config_node_write(replica);
     forget_pending(replica);
     replica->role = ZK_ROLE_READ_ONLY;

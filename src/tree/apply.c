@@ -477,6 +477,7 @@ void zk_tree_applied(zk_tree_t *tree, int64_t zxid)
 {
     size_t at;
 
+    zk_order_after_txn(tree, zxid);
     if (zxid > tree->last_zxid)
         tree->last_zxid = zxid;
     if (zxid % ZK_DIGEST_HISTORY_INTERVAL != 0)

@@ -187,8 +187,8 @@ static void account_out(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path)
         tree->options.ttl_counts->deleted++;
 }
 
-zk_znode_t *zk_tree_add_znode(zk_tree_t *tree, zk_znode_t *parent, zk_str_t path, zk_str_t data,
-                              zk_acl_list_t *acl, const zk_stat_persisted_t *stat)
+static zk_znode_t *add_znode(zk_tree_t *tree, zk_znode_t *parent, zk_znode_t *previous, zk_str_t path, zk_str_t data,
+                             zk_acl_list_t *acl, const zk_stat_persisted_t *stat)
 {
     zk_znode_t *znode =
         zk_znode_create(tree, parent == NULL ? zk_str("") : zk_path_name(path), data, acl->slot, stat);
@@ -198,7 +198,7 @@ zk_znode_t *zk_tree_add_znode(zk_tree_t *tree, zk_znode_t *parent, zk_str_t path
         tree->root = znode;
     } else {
         zk_index_add(tree, znode, zk_index_hash(tree, path));
-        zk_znode_link(tree, parent, znode);
+        zk_order_add(tree, parent, previous, znode, stat->czxid);
     }
     account_in(tree, znode, path);
     zk_walk_after_birth(tree, znode);
@@ -206,6 +206,12 @@ zk_znode_t *zk_tree_add_znode(zk_tree_t *tree, zk_znode_t *parent, zk_str_t path
     zk_sorted_after_birth(tree, znode);
     zk_kept_list_after_birth(tree, znode);
     return znode;
+}
+
+zk_znode_t *zk_tree_add_znode(zk_tree_t *tree, zk_znode_t *parent, zk_str_t path, zk_str_t data,
+                              zk_acl_list_t *acl, const zk_stat_persisted_t *stat)
+{
+    return add_znode(tree, parent, NULL, path, data, acl, stat);
 }
 
 void zk_tree_remove_znode(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path)
@@ -291,6 +297,8 @@ static void clear(zk_tree_t *tree)
     tree->quotas = ZK_MAP_STR_INIT;
     for (znode = zk_znode_from(tree, 1); znode != NULL; znode = zk_znode_from(tree, zk_znode_slot(znode) + 1))
         zk_acl_release(tree->acls, zk_acl_at(tree->acls, zk_body_acl(znode->body)));
+    zk_order_clear(tree);
+    tree->loaded_czxid = 0;
     zk_sorted_clear(tree);
     zk_kept_lists_clear(tree);
     zk_index_clear(tree);
@@ -333,21 +341,22 @@ void zk_tree_load_begin(zk_tree_t *tree)
 }
 
 /* The znode of PATH, which is to be the parent of the znode that is loaded next.  Snapshots are in preorder, so it is
- * nearly always the last one loaded or above it. */
-static zk_znode_t *find_parent(zk_tree_t *tree, zk_str_t path)
+ * nearly always the last one loaded or above it.  *PREVIOUS is then its last loaded child, and otherwise NULL. */
+static zk_znode_t *find_parent(zk_tree_t *tree, zk_str_t path, zk_znode_t **previous)
 {
     zk_znode_t *at = zk_znode_at(tree, tree->slab.used - 1);
 
-    for (; at != NULL; at = zk_znode_at(tree, at->body->parent))
+    for (*previous = NULL; at != NULL; *previous = at, at = zk_znode_at(tree, at->body->parent))
         if (zk_znode_has_path(tree, at, path))
             return at;
+    *previous = NULL;
     return zk_index_fill(tree) ? zk_tree_find(tree, path) : NULL;
 }
 
 bool zk_tree_load_node(zk_tree_t *tree, zk_str_t path, zk_str_t data, int64_t acl_id,
                        const zk_stat_persisted_t *stat)
 {
-    zk_znode_t *parent = NULL;
+    zk_znode_t *parent = NULL, *previous = NULL;
 
     if (zk_str_is_null(path))
         return false;
@@ -357,11 +366,13 @@ bool zk_tree_load_node(zk_tree_t *tree, zk_str_t path, zk_str_t data, int64_t ac
     } else {
         if (!zk_path_is_plain(path) || tree->root == NULL)
             return false;
-        parent = find_parent(tree, zk_path_parent(path));
+        parent = find_parent(tree, zk_path_parent(path), &previous);
         if (parent == NULL)
             return false;
     }
-    zk_tree_add_znode(tree, parent, path, data, zk_acl_by_id(tree->acls, acl_id), stat);
+    add_znode(tree, parent, previous, path, data, zk_acl_by_id(tree->acls, acl_id), stat);
+    if (stat->czxid > tree->loaded_czxid)
+        tree->loaded_czxid = stat->czxid;
     return true;
 }
 
@@ -374,6 +385,7 @@ bool zk_tree_load_end(zk_tree_t *tree, int64_t zxid)
     if (!good)
         return false;
     tree->last_zxid = zxid;
+    zk_order_sort(tree, INT64_MIN);
     zk_quota_rebuild(tree);
     return true;
 }

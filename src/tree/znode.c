@@ -174,6 +174,19 @@ void zk_znode_link(zk_tree_t *tree, zk_znode_t *parent, zk_znode_t *child)
     set_first_child(tree, parent, slot);
 }
 
+void zk_znode_link_after(zk_tree_t *tree, zk_znode_t *previous, zk_znode_t *child)
+{
+    zk_body_t *body = child->body;
+
+    body->parent = previous->body->parent;
+    body->prev = zk_znode_slot(previous);
+    body->next = previous->body->next;
+    previous->body->next = zk_znode_slot(child);
+    if (body->next != 0)
+        zk_znode_at(tree, body->next)->body->prev = previous->body->next;
+    zk_znode_first_child(zk_znode_at(tree, body->parent))->body->prev++;
+}
+
 void zk_znode_unlink(zk_tree_t *tree, zk_znode_t *child)
 {
     zk_body_t *body = child->body;

@@ -113,6 +113,8 @@ struct zk_tree {
     int32_t sorting_count; /* of those lists that are not complete */
     int64_t sorted_bytes;
     zk_kept_lists_t kept;
+    zk_map64_t unordered; /* by slot: the parents that order.c has yet to sort */
+    int64_t loaded_czxid; /* the highest in the loaded snapshot */
     bool has_legacy_offsets;
     uint64_t legacy_offsets[ZK_CHARSETS_COUNT]; /* the digest in each charset minus `digest` */
 };
@@ -162,7 +164,15 @@ void zk_znode_slab_clear(zk_tree_t *tree);
 /* ---- children ---- */
 
 void zk_znode_link(zk_tree_t *tree, zk_znode_t *parent, zk_znode_t *child);
+void zk_znode_link_after(zk_tree_t *tree, zk_znode_t *previous, zk_znode_t *child);
 void zk_znode_unlink(zk_tree_t *tree, zk_znode_t *child);
+
+/* Link CHILD, which was created at CZXID.  During a load, PREVIOUS may be the sibling that was loaded before it. */
+void zk_order_add(zk_tree_t *tree, zk_znode_t *parent, zk_znode_t *previous, zk_znode_t *child, int64_t czxid);
+/* Put the children in order that were created at FROM_ZXID or later.  No cursor may point to one of them. */
+void zk_order_sort(zk_tree_t *tree, int64_t from_zxid);
+void zk_order_after_txn(zk_tree_t *tree, int64_t zxid);
+void zk_order_clear(zk_tree_t *tree);
 
 /* The znode after ZNODE in preorder within the subtree of TOP, or NULL; without ZNODE's own
  * children where SKIP_CHILDREN. */

@@ -19,6 +19,7 @@ def test_a_server_without_a_quorum_serves_only_clients_that_accept_read_only_mod
     for sid in (2, 3):
         ensemble[sid].kill()
     ensemble.wait_for_role(1, 'read-only')
+    ensemble[1].wait_for_log('Read-only server started')
     reader = Client(ensemble[1], read_only=True)
     assert reader.connected.read_only
     assert reader.get('/kept') == b'x'
