@@ -168,11 +168,11 @@ int zookeeper_close(zhandle_t *zh)
         return ZOK;
     }
     zk_api_end(zh);
-    zk_api_deliver_all(zh);
-    if (zh->delivering > 0)
-        zh->is_orphan = true;
-    else
+    zh->is_orphan = zh->delivering > 0; /* then the loop that runs the callback does the rest */
+    if (!zh->is_orphan) {
+        zk_api_deliver_all(zh);
         zk_api_free(zh);
+    }
     return ZOK;
 }
 

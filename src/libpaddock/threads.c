@@ -5,8 +5,7 @@
  * completions until the I/O thread has ended and the outbox is empty.
  *
  * The thread that closes the handle joins both.  If that is the deliverer itself, inside a
- * callback, it delivers the rest at once, is detached, and frees the handle when the callback has
- * returned. */
+ * callback, it is detached.  When the callback has returned, it delivers the rest and frees the handle. */
 #include "libpaddock/session.h"
 
 enum { TURN_MS = 1000 };
@@ -44,6 +43,16 @@ static bool wait_for_delivery(zhandle_t *zh)
     return found;
 }
 
+/* Free ZH as soon as no other thread is inside one of its calls. */
+static void free_when_unused(zhandle_t *zh)
+{
+    zk_api_lock(zh);
+    while (zh->callers > 0)
+        apr_thread_cond_wait(zh->calls, zh->lock);
+    zk_api_unlock(zh);
+    zk_api_free(zh);
+}
+
 static void run_deliverer(void *baton)
 {
     zhandle_t *zh = baton;
@@ -51,8 +60,12 @@ static void run_deliverer(void *baton)
     plat_thread_set_name("zk-callbacks");
     while (!zh->is_orphan && wait_for_delivery(zh))
         zk_api_deliver_all(zh);
-    if (zh->is_orphan)
-        zk_api_free(zh);
+    if (zh->is_orphan) {
+        plat_thread_t self = zh->deliverer; /* callbacks and callers use it until now */
+
+        free_when_unused(zh);
+        plat_thread_detach(self);
+    }
 }
 
 apr_status_t zk_threads_start(zhandle_t *zh)
@@ -72,29 +85,13 @@ apr_status_t zk_threads_start(zhandle_t *zh)
     return rv;
 }
 
-/* Wait until no other thread is inside a call of the handle. */
-static void wait_for_callers(zhandle_t *zh)
-{
-    zk_api_lock(zh);
-    while (zh->callers > 0)
-        apr_thread_cond_wait(zh->calls, zh->lock);
-    zk_api_unlock(zh);
-}
-
 void zk_threads_close(zhandle_t *zh)
 {
-    bool is_own = plat_thread_is_current(zh->deliverer);
-
     plat_thread_join(zh->io_thread);
-    if (!is_own)
-        plat_thread_join(zh->deliverer);
-    else
-        zk_api_deliver_all(zh);
-    wait_for_callers(zh);
-    if (is_own) {
-        plat_thread_detach(zh->deliverer);
+    if (plat_thread_is_current(zh->deliverer)) {
         zh->is_orphan = true;
-    } else {
-        zk_api_free(zh);
+        return;
     }
+    plat_thread_join(zh->deliverer);
+    free_when_unused(zh);
 }

@@ -64,7 +64,7 @@ static pthread_cond_t called = PTHREAD_COND_INITIALIZER;
 static uint64_t random_state;
 static zhandle_t *zh, *other; /* the handle under test, and one of another session that bypasses the relay */
 static const clientid_t *id;
-static char root[32], hosts[512];
+static char root[32], server[32], hosts[512];
 static bool has_chroot, is_in_callback, is_offline, is_dead, is_restoring;
 static int contexts[4];
 static int calls, pending, last_rc;
@@ -137,14 +137,20 @@ static void print_results(const call_t *call)
 
 static void random_call(void);
 
+/* How often this thread has entered.  An event loop runs its callbacks inside the main program's one. */
+static _Thread_local int depth;
+
 static void enter(void)
 {
+    depth++;
+    assert(depth <= (IS_THREADED ? 1 : 2) && "a callback runs inside another");
     if (IS_THREADED)
         pthread_mutex_lock(&lock);
 }
 
 static void leave(void)
 {
+    depth--;
     pthread_cond_signal(&called);
     if (IS_THREADED)
         pthread_mutex_unlock(&lock);
@@ -643,12 +649,70 @@ static void ignore_event(zhandle_t *handle, int type, int state, const char *pat
     (void)handle, (void)type, (void)state, (void)path, (void)context;
 }
 
+static void on_abandoned(int rc, const char *path, const void *data)
+{
+    (void)rc, (void)path, (void)data;
+    enter();
+    leave();
+}
+
+/* Replace the other handle under the lock, as an expiry handler does, with requests outstanding. */
+static void replace_other(const char *path)
+{
+    for (int count = below(4); count > 0; count--)
+        zoo_async(other, "/", on_abandoned, NULL);
+    printf("close in a callback for %s returns %d\n", path, zookeeper_close(other));
+    other = zookeeper_init(server, ignore_event, TIMEOUT_MS, NULL, NULL, 0);
+    pending--;
+}
+
+static void replace_in_completion(int rc, const char *path, const void *data)
+{
+    (void)rc, (void)data;
+    enter();
+    replace_other(path);
+    leave();
+}
+
+static void replace_in_watcher(zhandle_t *handle, int type, int state, const char *path, void *context)
+{
+    (void)handle, (void)state;
+    if (type == ZOO_CHANGED_EVENT)
+        replace_in_completion(ZOK, path, context);
+}
+
+static void on_abandoned_stat(int rc, const struct Stat *stat, const void *data)
+{
+    (void)stat;
+    on_abandoned(rc, NULL, data);
+}
+
+/* This is the last step: the libraries end the replaced session, and so its ephemerals, at different times. */
+static void replace_from_callbacks(void)
+{
+    for (int round = 0; round < 3; round++) {
+        int rc = ZSYSTEMERROR;
+
+        if (below(2) == 0) {
+            zoo_async(other, root, replace_in_completion, NULL);
+        } else {
+            zoo_awexists(other, root, replace_in_watcher, NULL, on_abandoned_stat, NULL);
+            zoo_aset(other, root, "", 0, -1, on_abandoned_stat, NULL);
+        }
+        pending++;
+        wait_for_completions(other);
+        send_barrier(other, &rc);
+        wait_for_completions(other);
+        printf("replaced: %d\n", rc);
+    }
+}
+
 static void create_root(int port)
 {
     int rc = ZSYSTEMERROR;
 
-    snprintf(hosts, sizeof(hosts), "127.0.0.1:%d", port);
-    other = zookeeper_init(hosts, ignore_event, TIMEOUT_MS, NULL, NULL, 0);
+    snprintf(server, sizeof(server), "127.0.0.1:%d", port);
+    other = zookeeper_init(server, ignore_event, TIMEOUT_MS, NULL, NULL, 0);
     assert(zoo_acreate(other, root, "", 0, &ZOO_OPEN_ACL_UNSAFE, 0, on_barrier, &rc) == ZOK);
     pending++;
     wait_for_completions(other);
@@ -704,6 +768,7 @@ int main(int argc, char **argv)
         }
     }
     close_with_requests();
+    replace_from_callbacks();
     close_handle(other);
     puts("done");
     return 0;

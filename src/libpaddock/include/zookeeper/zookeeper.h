@@ -334,7 +334,8 @@ ZOOAPI sasl_callback_t *zoo_sasl_make_password_callbacks(const char *user, const
 #endif
 
 /* Close the session and free ZH, waiting at most a few seconds for the server.  Outstanding requests complete with
- * ZCLOSING before this returns.  Must be the last call for ZH. */
+ * ZCLOSING before this returns.  If a callback of ZH makes this call, the remaining callbacks run after that one has
+ * returned, so their data must stay valid until then.  Must be the last call for ZH. */
 ZOOAPI int zookeeper_close(zhandle_t *zh);
 
 /* Close the socket of ZSOCK. */
