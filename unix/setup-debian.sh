@@ -141,11 +141,18 @@ fetch_ucrt() {
     micromamba create -q -y -p "$cache/ucrt" --platform win-64 -c conda-forge --no-deps ucrt
 }
 
+# Debian's ESLint is too old for the syntax of the console.
+fetch_eslint() {
+    [ ! -x "$cache/eslint/node_modules/.bin/eslint" ] || return 0
+    npm install --silent --ignore-scripts --no-audit --prefix "$cache/eslint" eslint@9.17.0 @eslint/js@9.17.0 globals@15.14.0
+}
+
 install_packages
 unpack_llhttp
 [ "$1" != long ] || fetch_old_glibc
 [ "$1" != long ] || fetch_ucrt
 case $1 in test | long) fetch_headers ;; esac
+case $1 in test | long) fetch_eslint ;; esac
 if [ "$1" = long ]; then # only unpacked: installed, it would take over the start of services
     "$(dirname "$0")/../installer/archive/sysroot.sh" "$(dpkg --print-architecture)" "$cache/openrc" openrc librc1 libeinfo1
 fi

@@ -2,13 +2,14 @@
 # Test Paddock: the one command that decides whether a change is good.
 #
 #   unix/test.sh quick            unit tests, the simulator, linters on changed files; needs only CUnit
+#   unix/test.sh changed          the tests that cover the changed files; lists those that need another build
 #   unix/test.sh                  unit tests, a short simulation, the process tests of the main features
 #   unix/test.sh extended         everything else; CI runs the default and the extended run
 #   unix/test.sh long             every step, with many seeds, large sizes and the heavy applications
 #   unix/test.sh [long] STEP...   only these steps, after the builds that they need
 #   unix/test.sh build [NAME...]  only build: native address thread windows packages
 #
-#   tidy lint                               rules of the source; cppcheck, shellcheck, flake8, mypy
+#   tidy lint                               rules of the source; cppcheck, shellcheck, flake8, mypy, ESLint
 #   unit unit-address unit-thread           unit tests, and with each sanitizer
 #   sim sim-short mutants                   the simulator; the same with few seeds; the proof that it notices known faults
 #   fuzz                                    the decoders, with libFuzzer
@@ -258,6 +259,26 @@ step_ucrt() {
     fi
 }
 
+selected() { "$python" tests/tidy/changed.py . | sed -nE "s/^$1$/\1/p"; } # PATTERN
+
+# The process tests of `changed`.  The command line adds the steps for unit tests and the simulator.
+step_changed() {
+    local tests build code=5 # pytest's exit code if nothing is selected
+    mapfile -t tests < <(selected 'pytest (.*)')
+    selected 'other (.*)' | sed 's/^/SKIPPED: /'
+    if [ "${#tests[@]}" -gt 0 ]; then
+        printf 'SELECTED %s\n' "${tests[@]}"
+        for build in windows packages; do
+            ! run_pytest --collect-only -m "$build" "${tests[@]}" >/dev/null ||
+                echo "SKIPPED: some of these tests need unix/test.sh $build"
+        done
+        step_native "${tests[@]}"
+        code=$?
+    fi
+    [ "$code" -eq 5 ] || return "$code"
+    echo "0 passed, 0 failed"
+}
+
 # ---- running and reporting
 
 # Prints the tests that passed and failed, by the last line of the log.  A step that counts none is one test.
@@ -332,7 +353,7 @@ retry_failures() {
 
 # Lists what failed, was flaky or was skipped.
 details() { # STEP
-    local pattern='^(FAILED|FLAKY|SKIPPED|ERROR tests/)|^[[:space:]]+[0-9]+ - unit\.'
+    local pattern='^(FAILED|FLAKY|SELECTED|SKIPPED|ERROR tests/)|^[[:space:]]+[0-9]+ - unit\.'
     if [ -f "$logs/$1.verdicts" ]; then
         cat "$logs/$1.verdicts"
         pattern='^(FLAKY|SKIPPED|ERROR tests/[^:]*( |$))' # errors of whole files have no verdict
@@ -425,6 +446,11 @@ extended=(tidy lint unit-address unit-thread sim mutants fuzz together address t
 case $size:$* in
 quick:) plan=quick && set -- tidy lint unit sim ;;
 default:) plan=default && set -- unit sim-short core ;;
+default:changed)
+    "$python" tests/tidy/changed.py . >/dev/null || exit 2
+    # shellcheck disable=SC2046 # one word for each step
+    set -- $(selected '(unit|sim|mutants)') changed
+    ;;
 default:extended) plan=extended && set -- non-core "${extended[@]}" ;;
 long:) plan=extended && set -- unit native "${extended[@]}" unit-i386 i386 unit-s390x s390x ucrt ;;
 *extended*) echo "'extended' takes no other arguments; see the head of $0" >&2 && exit 2 ;;

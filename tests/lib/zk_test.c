@@ -145,6 +145,10 @@ int zk_test_run(int argc, const char *const *argv, const zk_test_suite_t *const 
                 fprintf(stderr, "cannot register %s: %s\n", suites[i]->name, CU_get_error_msg());
                 return 2;
             }
+    if (CU_get_registry()->uiNumberOfSuites == 0) {
+        fprintf(stderr, "no suite matches '%s'\n", argc < 2 ? "" : argv[1]);
+        return 2;
+    }
     CU_basic_set_mode(CU_BRM_NORMAL);
     CU_basic_run_tests();
     CU_basic_show_failures(CU_get_failure_list());

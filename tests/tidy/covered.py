@@ -1,4 +1,4 @@
-"""covered.py -- finds source files of src/*/ that no test is named for.
+"""covered.py -- finds source files of src/*/ that no test is named for, and unit suites that nothing runs.
 
 A file FOLDER/FILE.c is covered by tests/unit/FOLDER/test_FILE.c, by the test files that its row in the README of the
 folder names, or by a line of covered.txt.
@@ -27,6 +27,7 @@ def read_rows(checkout: Path, folder: str) -> Iterator[tuple[int, str, str]]:
         if row:
             yield from ((number, f"tests/unit/{folder}/{test}", f"{folder}/{row[1]}.c")
                         for test in re.findall(r"`(test_\w+\.c)`", line[row.end():]))
+            yield from ((number, test, f"{folder}/{row[1]}.c") for test in re.findall(r"`(tests/[\w/.]+)`", line[row.end():]))
 
 
 def own_test(name: str) -> str:
@@ -34,14 +35,23 @@ def own_test(name: str) -> str:
     return f"tests/unit/{folder}/test_{file}"
 
 
+def unused_suites(checkout: Path) -> Iterator[Finding]:
+    texts = {path: path.read_text() for path in sorted(checkout.glob("tests/unit/**/*.c"))}
+    run = {(path.parent, name) for path, text in texts.items() if "zk_test_run(" in text
+           for name in re.findall(r"&(\w+)", re.sub(r"/\*.*?\*/", "", text, flags=re.S))}
+    for path, text in texts.items():
+        for suite in re.finditer(r"^ZK_TEST_SUITE\(\s*(\w+)", text, re.M):
+            if (path.parent, suite[1]) not in run:
+                yield path.relative_to(checkout), text.count("\n", 0, suite.start()) + 1, f"main.c does not run {suite[1]}"
+
+
 def findings(checkout: Path) -> Iterator[Finding]:
+    yield from unused_suites(checkout)
     sources = {str(path.relative_to(checkout / "src")) for path in checkout.glob("src/*/*.c")}
     covered = {name for name in sources if (checkout / own_test(name)).exists()}
     for number, test, name in read_list(checkout):
         if name not in sources:
             yield LIST, number, f"there is no src/{name}"
-        if name in covered:
-            yield LIST, number, f"{name} has a test already, so this line is not needed"
         if not (checkout / test).exists():
             yield LIST, number, f"there is no {test}"
         covered.add(name)

@@ -1,7 +1,7 @@
 #!/bin/bash
-# lint.sh -- runs cppcheck, shellcheck, flake8 and mypy; prints findings and fails if there are any.
+# lint.sh -- runs cppcheck, shellcheck, flake8, mypy and ESLint; prints findings and fails if there are any.
 #
-#   tests/tidy/lint.sh [--all | --changed] [c | shell | python | types]...
+#   tests/tidy/lint.sh [--all | --changed] [c | shell | python | types | javascript]...
 #
 # --changed takes only the files that differ from where the branch left its upstream, or main, and skips a linter that
 # is not installed.  Accepted findings are listed with their reasons in cppcheck.txt, flake8.ini and .shellcheckrc.
@@ -24,14 +24,17 @@ files() { # PATHSPEC...
     done
 }
 
+without_older() { grep -vxFf tests/tidy/unlinted.txt; }
+
 # A header is checked with the source of the same name.
 files_c() {
     local file
-    files {src,unix,tests}/'*.[ch]' | sed 's/h$/c/' | sort -u | while read -r file; do
+    files {src,unix,win,installer,tests}/'*.[ch]' | sed 's/h$/c/' | sort -u | without_older | while read -r file; do
         [ ! -f "$file" ] || echo "$file"
     done
 }
 files_shell() { files . | xargs -r -d '\n' awk '/^#!.*[\/ ](ba|da)?sh( |$)/ { print FILENAME } { nextfile }'; }
+files_javascript() { files 'src/*.js' | without_older; }
 files_python() { files '*.py'; }
 files_types() { files '*.py' ':!tests' ':!win/cross'; } # programs that are no tests have type annotations
 
@@ -45,6 +48,10 @@ lint_c() {
 lint_shell() { shellcheck -f gcc "$@"; }
 lint_python() { /usr/bin/python3 -m flake8 --config tests/tidy/flake8.ini "$@"; }
 lint_types() { mypy --strict --no-error-summary "$@"; }
+lint_javascript() {
+    local modules=${XDG_CACHE_HOME:-$HOME/.cache}/paddock/eslint/node_modules # from unix/setup-debian.sh test
+    NODE_PATH=$modules "$modules/.bin/eslint" -c tests/tidy/eslint.config.cjs "$@"
+}
 
 which=--all
 case ${1:-} in
@@ -59,7 +66,7 @@ base=$(git merge-base HEAD '@{upstream}' 2>/dev/null || git merge-base HEAD main
 
 passed=0
 failed=0
-[ $# -gt 0 ] || set -- c shell python types
+[ $# -gt 0 ] || set -- c shell python types javascript
 for tool in "$@"; do
     if ! declare -F "lint_$tool" >/dev/null; then
         echo "no linter '$tool'; see the head of $0" >&2

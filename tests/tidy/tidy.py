@@ -45,7 +45,7 @@ BANNED = {
 }
 MAY_CALL = {"src/base/status.c": ("malloc", "calloc", "realloc"), "src/transport/poll.c": ("apr_pollset_poll",),
             # The last two need the type of each entry.
-            **dict.fromkeys(("src/base/file_read.c", "src/config/java_data.c", "win/plat_acl.c"), ("apr_dir_open",))}
+            "src/base/file_read.c": ("apr_dir_open",)}
 MARKS = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")
 # APR formats 64-bit numbers in a dialect of its own, which happens to be stdio's on Linux.
 APR_FORMAT = re.compile(r"\bapr_(?:psprintf|pvsprintf|snprintf|vsnprintf|file_printf)\s*\([^;]*?"

@@ -405,8 +405,8 @@ static void a_stop_request_calls_the_registered_function(void)
     CU_ASSERT_EQUAL(apr_atomic_read32(&stopped.times), 2);
 }
 
-/* The test starts its own executable with the name of a suite that does not exist; it prints a
- * summary and ends. */
+/* The test starts its own executable with the name of a suite that does not exist; it prints an
+ * error and ends. */
 static void a_spawned_process_writes_to_its_file_and_is_not_waited_for(void)
 {
     const char *argv[] = {plat_process_path(zk_test_pool()), "no \"such\" suite\\", NULL};
@@ -422,7 +422,7 @@ static void a_spawned_process_writes_to_its_file_and_is_not_waited_for(void)
         apr_sleep(1000);
     CU_ASSERT_FALSE(plat_process_alive(pid));
     CU_ASSERT_EQUAL(strncmp(zk_test_read_text(output), "kept", 4), 0);
-    CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_read_text(output), "Run Summary"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_read_text(output), "no suite matches"));
 }
 
 static void spawning_a_missing_program_fails(void)

@@ -1,0 +1,64 @@
+"""changed.py -- prints the tests that cover the changed files of a checkout, for `unix/test.sh changed`.
+
+    changed.py CHECKOUT
+
+Each line is `unit`, `sim` or `mutants` for that step, `pytest PATH`, or `other TEXT` for what this selection cannot run.
+A file has changed if it differs from where the branch left its upstream, or main.
+"""
+import subprocess
+import sys
+from pathlib import Path
+from typing import Iterator
+
+import covered
+
+# The tests of all files below a path, in addition to those that covered.py knows.
+BY_PREFIX = {
+    ("src/", "unix/plat_", "tests/unit/", "tests/lib/"): ["unit"],
+    ("src/zab/", "src/replica/", "src/membership/", "tests/sim/"): ["sim", "mutants"],
+    ("src/console/page/",): ["pytest tests/console"],
+    ("docs/", "README"): ["pytest tests/manual"],
+    ("unix/scripts/", "conf/"): ["pytest tests/scripts"],
+    ("win/", "installer/win/"): ["other run unix/test.sh windows"],
+    ("installer/deb/", "installer/archive/", "installer/rpm/", "installer/container/"): ["other run unix/test.sh packages"],
+}
+
+
+def git(checkout: Path, *arguments: str, check: bool = True) -> str:
+    return subprocess.run(["git", "-C", checkout, *arguments], capture_output=True, text=True, check=check).stdout.strip()
+
+
+def changed_files(checkout: Path) -> list[str]:
+    bases = (git(checkout, "merge-base", "HEAD", other, check=False) for other in ("@{upstream}", "main"))
+    names = git(checkout, "diff", "-z", "--name-only", next(filter(None, bases), "HEAD"))
+    names += git(checkout, "ls-files", "-z", "--others", "--exclude-standard")
+    return [name for name in names.split("\0") if name]
+
+
+def tests_of(checkout: Path, name: str) -> Iterator[str]:
+    path = Path(name)
+    for prefixes, lines in BY_PREFIX.items():
+        if name.startswith(prefixes):
+            yield from lines
+    if path.parts[0] == "src" and len(path.parts) == 3:
+        source = f"{path.parent.name}/{path.stem}.c"  # also for its header or table
+        for _, test, file in (*covered.read_list(checkout), *covered.read_rows(checkout, path.parent.name)):
+            if file == source:
+                yield from tests_of(checkout, test + "/" * (checkout / test).is_dir())
+    elif path.parts[0] == "tests" and len(path.parts) > 1 and path.suffix != ".md":
+        is_test = path.match("test_*.py")
+        if is_test and (checkout / path).exists():
+            yield f"pytest {path}"
+        elif not is_test and any((checkout / "tests" / path.parts[1]).rglob("test_*.py")):
+            yield f"pytest tests/{path.parts[1]}"
+
+
+def select(checkout: Path, names: list[str]) -> list[str]:
+    lines: set[str] = set()
+    for name in names:
+        lines.update(list(tests_of(checkout, name)) or [f"other no test is known for {name}"] * (not name.endswith(".md")))
+    return sorted(line for line in lines if not any(line.startswith(other + "/") for other in lines))
+
+
+if __name__ == "__main__":
+    print(*select(Path(sys.argv[1]), changed_files(Path(sys.argv[1]))), sep="\n")

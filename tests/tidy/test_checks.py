@@ -1,0 +1,52 @@
+"""Tests that the test selection, the list of suites and the linters notice what they should."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from harness.processes import run
+
+HERE = Path(__file__).parent
+BAD_C = 'int main(void) { char a[2]; a[2] = 0; return a[2]; }\n'
+
+
+@pytest.fixture
+def checkout(folder):
+    """A repository with the checks and one module."""
+    root = Path(folder)
+    for part in ('tests/tidy', 'tests/unit/store', 'tests/ensemble', 'src/store'):
+        shutil.copytree(HERE.parents[1] / part, root / part)
+    (root / '.gitignore').write_text('__pycache__\n')
+    for command in ('init', 'add .', '-c user.name=test -c user.email= -c commit.gpgsign=false commit -m test'):
+        run('git', '-C', root, *command.split())
+    return root
+
+
+def test_an_edit_selects_the_process_tests_of_its_file(checkout):
+    (checkout / 'src/store/standalone_run.c').write_text('')
+    lines = run('/usr/bin/python3', HERE / 'changed.py', checkout).stdout.splitlines()
+    assert lines == ['pytest tests/ensemble/test_standalone_data.py', 'unit']
+
+
+def test_a_suite_that_nothing_runs_is_reported(checkout, monkeypatch):
+    monkeypatch.syspath_prepend(HERE)
+    import covered
+    main = checkout / 'tests/unit/store/main.c'
+    main.write_text(main.read_text().replace('&suite_held,', ''))
+    assert [path.name for path, _, _ in covered.unused_suites(checkout)] == ['test_held.c']
+
+
+def test_a_filter_that_matches_no_suite_fails(native):
+    assert 'no suite matches' in run(native.program('test_tree'), 'nothing', code=2).stderr
+
+
+@pytest.mark.parametrize('name, text', [('win/new.c', BAD_C), ('installer/win/helper/new.c', BAD_C),
+                                        ('src/console/page/new.js', 'undefinedFunction();\n')])
+def test_an_error_in_a_new_file_fails_the_linter(checkout, name, text):
+    (checkout / name).parent.mkdir(parents=True)
+    (checkout / name).write_text(text)
+    done = run(checkout / 'tests/tidy/lint.sh', '--changed', code=None)
+    if 'SKIPPED' in done.stdout:
+        pytest.skip('the linter is not installed')
+    assert done.returncode == 1 and name in done.stdout + done.stderr
