@@ -10,7 +10,8 @@
 
 /* docs/generate.py reads this list. */
 static const char *const reloadable_keys[] = {"maxClientCnxns", "maxCnxns", "log.level", "root.logger",
-                                              "preferredLeaders"};
+                                              "preferredLeaders", "memoryLimitInMb", "treeMemoryLimitInMb",
+                                              "enforceQuota"};
 
 static bool has_prefix(const char *key, const char *prefix)
 {
@@ -73,5 +74,8 @@ bool zk_config_adopt(const zk_config_t *config, const zk_config_t *fresh, apr_po
     atomic_store((_Atomic(int32_t) *)(uintptr_t)&config->connections_per_ip_max, fresh->connections_per_ip_max);
     atomic_store((_Atomic(int32_t) *)(uintptr_t)&config->connections_max, fresh->connections_max);
     atomic_store((_Atomic(const char *) *)(uintptr_t)&config->log_level, zk_log_level_name(fresh->log_lowest));
+    atomic_store((_Atomic(int64_t) *)(uintptr_t)&config->memory_limit_mb, fresh->memory_limit_mb);
+    atomic_store((_Atomic(int64_t) *)(uintptr_t)&config->tree_memory_limit_mb, fresh->tree_memory_limit_mb);
+    atomic_store((atomic_bool *)(uintptr_t)&config->enforce_quota, fresh->enforce_quota);
     return zk_config_adopt_digest_users(config, fresh);
 }

@@ -27,7 +27,7 @@ static const char *text_of(const zk_config_t *config, const config_key_t *key, a
         return apr_psprintf(pool, "%d", atomic_load((_Atomic(int32_t) *)(uintptr_t)field));
     case CONFIG_TYPE_LONG:
     case CONFIG_TYPE_DECODED_LONG:
-        return apr_psprintf(pool, "%" APR_INT64_T_FMT, (apr_int64_t) * (const int64_t *)field);
+        return apr_psprintf(pool, "%" APR_INT64_T_FMT, (apr_int64_t)atomic_load((_Atomic(int64_t) *)(uintptr_t)field));
     case CONFIG_TYPE_INTERVAL:
         return interval_text(*(const int64_t *)field, pool);
     case CONFIG_TYPE_REAL:
@@ -35,7 +35,7 @@ static const char *text_of(const zk_config_t *config, const config_key_t *key, a
         return apr_psprintf(pool, "%g", *(const double *)field);
     case CONFIG_TYPE_BOOL:
     case CONFIG_TYPE_LENIENT:
-        return *(const bool *)field ? "true" : "false";
+        return atomic_load((atomic_bool *)(uintptr_t)field) ? "true" : "false";
     case CONFIG_TYPE_EXACT: /* WORD or its opposite */
         if (*(const bool *)field == key->meaning)
             return key->word;

@@ -55,7 +55,7 @@ void zk_console_refuse_code(zk_http_exchange_t *exchange, zk_code_t code, const 
         zk_http_refuse(exchange, 409, "an ephemeral znode has no children");
         break;
     case ZK_CODE_QUOTA_EXCEEDED:
-        zk_http_refuse(exchange, 403, "a quota above %s does not allow this", path);
+        zk_http_refuse(exchange, 403, "a quota above %s does not allow this, or the tree is at its memory limit", path);
         break;
     case ZK_CODE_BAD_ARGUMENTS:
         zk_http_refuse(exchange, 400,

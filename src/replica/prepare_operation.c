@@ -106,19 +106,43 @@ static zk_code_t check_quota(zk_replica_t *replica, zk_str_t path, int64_t count
     return code;
 }
 
+void zk_replica_enforce_quota(zk_replica_t *replica, bool is_enforced)
+{
+    replica->options.enforce_quota = is_enforced;
+}
+
 static void warn_of_idle_quota(zk_replica_t *replica, zk_str_t path, zk_str_t data)
 {
     if (!replica->options.enforce_quota && zk_quota_sets_hard_limit(path, data))
         zk_log_message_idle_quota(replica, path);
 }
 
-/* May a write add to the memory of the znodes, with a name and data of BYTES?  Only a leader asks, so all members
- * agree.  An ACL may still be replaced in a full tree, because that may be needed to delete. */
-static zk_code_t check_memory(zk_replica_t *replica, size_t bytes, bool is_acl)
+/* Quotas have a reserve of their own, because writes in flight can take a tree far beyond its limit. */
+static bool takes_quota_reserve(zk_replica_t *replica, zk_str_t path, size_t bytes, const zk_acl_vector_t *acl)
+{
+    enum { RESERVE_WRITES = 1000, WRITE_BYTES_MAX = 4096 };
+
+    for (int32_t i = 0; acl != NULL && i < acl->count; i++)
+        bytes += sizeof(zk_acl_t) + zk_str_size(acl->items[i].id.id);
+    if (!zk_str_starts_with(path, "/zookeeper/quota/") || bytes > WRITE_BYTES_MAX ||
+        replica->quota_reserve_used >= RESERVE_WRITES)
+        return false;
+    replica->quota_reserve_used++;
+    return true;
+}
+
+/* May a write to PATH add to the memory of the znodes, with a name and data of BYTES, and ACL (may be NULL)?  Only a
+ * leader asks, so all members agree.  A full tree still accepts an ACL alone, and quotas: its repair may need them. */
+static zk_code_t check_memory(zk_replica_t *replica, zk_str_t path, size_t bytes, const zk_acl_vector_t *acl)
 {
     int64_t max = replica->options.limits.tree_bytes;
 
-    if (max <= 0 || zk_tree_has_room(replica->tree, is_acl ? max + max / 16 : max, bytes))
+    if (max <= 0 || zk_tree_has_room(replica->tree, max, bytes)) {
+        replica->quota_reserve_used = 0;
+        return ZK_CODE_OK;
+    }
+    if ((bytes == 0 && zk_tree_has_room(replica->tree, max + max / 16, 0)) ||
+        takes_quota_reserve(replica, path, bytes, acl))
         return ZK_CODE_OK;
     replica->stats.tree_full_refusals++;
     return ZK_CODE_QUOTA_EXCEEDED;
@@ -169,7 +193,9 @@ static zk_code_t check_create(zk_replica_t *replica, const zk_requester_t *reque
                                     &replica->outputs);
     *parent_cversion = next_int(parent.stat.cversion);
     code = check_quota(replica, *path, 1, (int64_t)zk_str_size(create->data));
-    return code != ZK_CODE_OK ? code : check_memory(replica, zk_str_size(*path) + zk_str_size(create->data), false);
+    if (code != ZK_CODE_OK)
+        return code;
+    return check_memory(replica, *path, zk_str_size(*path) + zk_str_size(create->data), acl);
 }
 
 static int64_t owner_of(const zk_requester_t *requester, int32_t type,
@@ -280,7 +306,7 @@ static zk_code_t prepare_set_data(zk_replica_t *replica, const zk_requester_t *r
     if (!version_fits(request->version, znode.stat.version))
         return ZK_CODE_BAD_VERSION;
     if ((int64_t)zk_str_size(request->data) > (znode.data_length > 0 ? znode.data_length : 0))
-        code = check_memory(replica, zk_str_size(request->data), false);
+        code = check_memory(replica, request->path, zk_str_size(request->data), NULL);
     if (code != ZK_CODE_OK)
         return code;
     warn_of_idle_quota(replica, request->path, request->data);
@@ -310,7 +336,7 @@ static zk_code_t prepare_set_acl(zk_replica_t *replica, const zk_requester_t *re
     if (!version_fits(request->version, znode.stat.aversion))
         return ZK_CODE_BAD_VERSION;
     if (!zk_acl_is_known(zk_tree_acls(replica->tree), &body->set_acl.acl))
-        code = check_memory(replica, 0, true);
+        code = check_memory(replica, request->path, 0, &body->set_acl.acl);
     if (code != ZK_CODE_OK)
         return code;
     body->set_acl.path = request->path;

@@ -413,6 +413,9 @@ const zk_rate_figures_t *zk_replica_rate_figures(const zk_replica_t *replica, in
  * starts with an unused rate. */
 void zk_replica_set_rate_rules(zk_replica_t *replica, const struct zk_rate_rule *rules, int32_t count);
 
+/* Change the option enforce_quota, between two steps. */
+void zk_replica_enforce_quota(zk_replica_t *replica, bool is_enforced);
+
 /* The input of the rules for a preferred leader (zab/preference.h), which the caller may update between two steps. */
 struct zk_preference *zk_replica_preference(zk_replica_t *replica);
 

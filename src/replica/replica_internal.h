@@ -29,6 +29,7 @@ typedef enum zk_role {
 
 struct zk_replica {
     zk_replica_options_t options; /* constant, but for its limits */
+    int32_t quota_reserve_used;   /* writes of quotas since the tree became full */
     zk_random_t random;
     zk_tree_t *tree;
     zk_watch_table_t *watches;

@@ -123,7 +123,7 @@ static void warn_of_tree(zk_server_t *server, int64_t bytes)
     server->limits.warned_level = level;
     server->limits.next_warning_ms = server->mono_ms + WARNING_MS;
     zk_warn("The znodes take %" PRId64 " MB of memory, and may take %" PRId64 " MB: %s writes that add to them "
-            "are refused while this server leads or runs alone; delete znodes, or %s",
+            "are refused while this server leads or runs alone; delete znodes, or %s and run 'zkserver reload'",
             bytes >> 20, max >> 20, level > 1 ? "reads and deletes go on, but" : "from then on",
             server->config->tree_memory_limit_mb > 0 ? "raise treeMemoryLimitInMb" : "give the server more memory");
 }
@@ -150,4 +150,11 @@ void zk_limits_follow(zk_server_t *server)
     zk_net_set_buffers_max(server->net, (size_t)buffers);
     if (server->peers != NULL)
         zk_peers_set_output_max(server->peers, (size_t)zk_limits_link_bytes(), (size_t)zk_limits_links_bytes());
+}
+
+void zk_limits_reload(zk_server_t *server)
+{
+    zk_budget_open(plat_memory_max_bytes(), server->config->memory_limit_mb << 20);
+    server->limits.buffers_bytes = -1; /* so that all bounds are passed on */
+    zk_limits_follow(server);
 }

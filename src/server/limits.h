@@ -29,4 +29,7 @@ int64_t zk_limits_links_bytes(void);
 /* Once in a pass: tell the budget how large the tree is, and the rooms their bounds if these have changed. */
 void zk_limits_follow(struct zk_server *server);
 
+/* Apply the reloaded memory settings, and read the memory limit of the process again. */
+void zk_limits_reload(struct zk_server *server);
+
 #endif

@@ -83,6 +83,8 @@ void zk_server_apply_reload(zk_server_t *server)
     discard(server->reloaded_config);
     server->reloaded_config = fresh;
     zk_server_update_preference(server);
+    zk_replica_enforce_quota(server->replica, fresh->enforce_quota);
+    zk_limits_reload(server);
     zk_free(atomic_exchange(&server->reload_report, report));
 }
 

@@ -98,6 +98,8 @@ int zk_cli_finish(zk_shell_t *shell, int32_t code, const char *path)
     zk_cli_print_error(&shell->err, code, path, shell->dialect);
     zk_buffer_append(&shell->err, "\n", 1);
     hint_long_answer(shell, code);
+    if (code == ZK_CODE_QUOTA_EXCEEDED)
+        zk_cli_hint(shell, "the cause is a quota (see listquota) or the tree's memory limit (see 'zkserver health')");
     if (code == ZK_CODE_NO_NODE && is_chroot_missing(shell))
         zk_cli_hint(shell,
                     apr_psprintf(shell->scratch,

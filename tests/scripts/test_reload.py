@@ -80,3 +80,23 @@ def test_a_rate_limit_for_a_quoted_name_causes_a_warning(ours):
     """The quotes are a part of the name, so the limit applies to nobody."""
     server = Server(ours, cfg={'rateLimit.a': '2/s digest:"kafka"'}).start()
     assert 'rateLimit.a has no effect: write the name without quotes' in server.log()
+
+
+def test_a_full_tree_is_repaired_without_a_restart(build, home):
+    def cli(*words, code=0):
+        return processes.run(build.cli, '-server', 'localhost:%d' % port, *words, code=code).stderr
+
+    port = home.configure(lines=BASE)
+    home.server('start')
+    client = Client(port, timeout=40000)
+    for path in ('/big', '/big/1', '/big/2'):
+        client.create(path, bytes(1000000))
+    reload(home, port, 'treeMemoryLimitInMb=1')
+    assert 'memory limit' in cli('create', '/other', code=1)
+    cli('setquota', '-N', '3', '/big')
+    errors = [client.error(w.CREATE, w.create('/zookeeper/quota/%d' % number)) for number in range(1000)]
+    assert (errors[0], errors[-1]) == (w.OK, w.QUOTA_EXCEEDED)
+    logged = reload(home, port, 'treeMemoryLimitInMb=10', 'enforceQuota=true', 'memoryLimitInMb=64')
+    assert 'require a restart' not in logged
+    client.create('/other')
+    assert client.error(w.CREATE, w.create('/big/3')) == w.QUOTA_EXCEEDED
