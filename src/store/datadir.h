@@ -75,7 +75,7 @@ struct zk_store {
     _Atomic(int64_t) learner_zxid;   /* nor are the records after this one; 0: no learner needs any */
     atomic_llong log_bytes_synced; /* since the store was opened; for the pace of snapshots */
     int64_t last_zxid; /* loaded, installed or appended last, for the header of the next log; 0: not known */
-    struct zk_log_marks *part_marks; /* a sparse index of the logs, for log_part.c; NULL: none is kept */
+    struct zk_log_marks *part_marks; /* a sparse index of the logs; NULL: none is kept */
     apr_pool_t *pool;
 };
 

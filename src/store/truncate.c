@@ -19,6 +19,7 @@
 
 #include "base/log.h"
 #include "store/continuity.h"
+#include "store/log_marks.h"
 #include "store/logged.h"
 #include "store/needed.h"
 #include "store/recover.h"
@@ -70,9 +71,9 @@ static apr_status_t check_snapshot(const zk_data_file_t *file, int64_t zxid, boo
 /* ---- where to cut ---- */
 
 /* Find the offset in FILE after the last record that is not above ZXID; *FOUND is what stands
- * there. */
-static apr_status_t find_cut(const zk_store_t *store, const zk_data_file_t *file, int64_t zxid,
-                             int64_t *cut, zk_txnlog_find_t *found, apr_pool_t *scratch,
+ * there.  With MARKS, the search begins at the nearest mark instead of checking the whole file. */
+static apr_status_t find_cut(const zk_store_t *store, const zk_data_file_t *file, const zk_log_marks_t *marks,
+                             int64_t zxid, int64_t *cut, zk_txnlog_find_t *found, apr_pool_t *scratch,
                              zk_note_t *note)
 {
     zk_txnlog_reader_t *reader;
@@ -85,6 +86,8 @@ static apr_status_t find_cut(const zk_store_t *store, const zk_data_file_t *file
     rv = zk_txnlog_reader_open(&reader, file->path, store->options.record_bytes_max, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;
+    if (marks != NULL)
+        last = zk_log_marks_skip(marks, reader, file->zxid, zxid);
     for (;;) {
         rv = zk_txnlog_next(reader, &item, note);
         *cut = item.offset;
@@ -155,7 +158,7 @@ static apr_status_t cut_overlap(zk_store_t *store, const zk_data_file_t *logs, s
         zk_txnlog_find_t found;
         int64_t cut = 0;
 
-        rv = find_cut(store, &logs[count - 1], zxid, &cut, &found, scratch, NULL);
+        rv = find_cut(store, &logs[count - 1], NULL, zxid, &cut, &found, scratch, NULL);
         if (rv != APR_SUCCESS && rv != ZK_E_CORRUPT && !APR_STATUS_IS_ENOENT(rv))
             return zk_note(note, rv, "cannot read log file '%s'", logs[count - 1].path);
         if (found != ZK_TXNLOG_RECORD)
@@ -217,7 +220,7 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
                        "no snapshot in '%s' is old enough to truncate to zxid 0x%" PRIx64,
                        store->snapshot_dir, (uint64_t)zxid);
     if (kept > 0)
-        rv = find_cut(store, &logs[kept - 1], zxid, &cut, &found, scratch, note);
+        rv = find_cut(store, &logs[kept - 1], NULL, zxid, &cut, &found, scratch, note);
     if (rv == ZK_E_CORRUPT && staying > 0 && snapshots[staying - 1].zxid == zxid) {
         kept--; /* a good snapshot of just this zxid needs no log */
         rv = APR_SUCCESS;
@@ -259,7 +262,7 @@ static apr_status_t withdraw_records(zk_store_t *store, int64_t zxid, apr_pool_t
         return rv;
     kept = count_kept(logs, count, zxid);
     if (kept > 0)
-        rv = find_cut(store, &logs[kept - 1], zxid, &cut, &found, scratch, note);
+        rv = find_cut(store, &logs[kept - 1], store->part_marks, zxid, &cut, &found, scratch, note);
     if (rv == APR_SUCCESS)
         rv = cut_logs(store, logs, count, kept, cut, found, scratch, note);
     if (rv != APR_SUCCESS)

@@ -145,7 +145,27 @@ static void a_truncation_that_fails_at_any_step_can_be_repeated(void)
     CU_ASSERT(n > 5 && n < 50);
 }
 
+/* Clients wait for it.  The damaged second record shows whether it reads the log from the beginning. */
+static void a_withdrawal_reads_only_the_end_of_a_long_log(void)
+{
+    size_t size;
+    uint8_t *bytes;
+
+    fixture_write_snapshot(fixture_store(), 0, 1, 0);
+    fixture_write_log(fixture_store(), 1, 50000);
+    bytes = zk_test_read(fixture_path("log.1"), &size);
+    bytes[16 + 91 + 50] ^= 1;
+    zk_test_write(fixture_path("log.1"), bytes, size);
+    CU_ASSERT_EQUAL(zk_store_withdraw(fixture_store(), 49990, zk_test_pool(), NULL), APR_SUCCESS);
+    bytes = zk_test_read(fixture_path("log.1"), &size);
+    bytes[16 + 91 + 50] ^= 1;
+    zk_test_write(fixture_path("log.1"), bytes, size);
+    CU_ASSERT_EQUAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
+    CU_ASSERT_EQUAL(result.loaded.last_zxid, 49990);
+}
+
 static const zk_test_t tests[] = {
+    {"a withdrawal reads only the end of a long log", a_withdrawal_reads_only_the_end_of_a_long_log},
     {"later records are removed, also whole files", later_records_are_removed_also_whole_files},
     {"a zxid between two epochs cuts after the last record of the first",
      a_zxid_between_two_epochs_cuts_after_the_last_record_of_the_first},
