@@ -156,12 +156,15 @@ static void ask_create(sim_t *sim, sim_client_t *client, sim_op_t *op, int32_t f
 
 static void ask_set(sim_t *sim, sim_client_t *client, sim_op_t *op, int32_t version)
 {
-    char value[40];
+    char *value = zk_calloc(40 + (size_t)sim->config.value_bytes, 1);
     zk_set_data_request_t request = {zk_str(op->path), ZK_STR_NULL, version};
 
     make_value(client, value);
     request.data = zk_str(value);
+    if (request.data.length < sim->config.value_bytes)
+        request.data.length = sim->config.value_bytes;
     send_request(sim, client, op->xid, ZK_OP_SET_DATA, &zk_record_set_data_request, &request);
+    zk_free(value);
 }
 
 static void ask_multi(sim_t *sim, sim_client_t *client, sim_op_t *op, int32_t version)
@@ -440,6 +443,25 @@ bool sim_client_get(sim_t *sim, sim_client_t *client)
     sim_register_path(op->path, 0);
     ask_read(sim, client, op);
     return true;
+}
+
+void sim_client_watch(sim_t *sim, sim_client_t *client)
+{
+    sim_op_t *op = begin_op(sim, client, SIM_OP_ADD_WATCH);
+
+    sim_register_path(op->path, 0);
+    op->mode = client->index % 4 == 0 ? ZK_ADD_WATCH_RECURSIVE : ZK_ADD_WATCH_PERSISTENT;
+    ask_add_watch(sim, client, op);
+}
+
+void sim_client_create_registers(sim_t *sim, sim_client_t *client)
+{
+    for (int i = 0; i < SIM_REGISTERS; i++) {
+        sim_op_t *op = begin_op(sim, client, SIM_OP_CREATE);
+
+        sim_register_path(op->path, i);
+        ask_create(sim, client, op, ZK_CREATE_PERSISTENT);
+    }
 }
 
 /* ---- timers ---- */

@@ -3,13 +3,16 @@
  * Each server begins with one reader and one writer.  Like ZooKeeper's Java client, they try the servers in turn, pause
  * before each attempt, and give an attempt their timeout divided by the number of servers. */
 #include "sim/paired.h"
+
+#include <stdio.h>
+
 #include "sim/scenarios/story.h"
 
 enum {
+    BUSY_WRITER = 3, /* the writer of role 1 */
     STEP_MS = 20,
     READ_PAUSE_MS = 100,
-    WRITE_PAUSE_MS = 400,
-    DIAL_PAUSE_MS = 500, /* the mean of the Java client's */
+    WRITE_PAUSE_MS = SIM_PAIRED_WRITE_PAUSE_MS,
     FIRST_FAULT_MS = 500,
     RECOVERY_MS = 6000,
     EPISODE_MS_MAX = 300000,
@@ -31,7 +34,11 @@ typedef struct episode {
     sim_server_t *down;
     sim_server_t *targets[SIM_PAIRED_FAULTS_MAX];
     probe_t probes[SIM_CLIENTS_MAX];
-    int64_t isolated_ms[SIM_SERVERS_MAX], silent_ms[SIM_SERVERS_MAX];
+    int role_of[SIM_SERVERS_MAX]; /* by the index of a server */
+    bool is_active[SIM_PAIRED_FAULTS_MAX];
+    /* for how long each of these conditions has been true */
+    int64_t isolated_ms[SIM_SERVERS_MAX], unresponsive_ms[SIM_SERVERS_MAX], silent_ms[SIM_SERVERS_MAX];
+    int64_t slow_quorum_ms;
     bool has_served[SIM_SERVERS_MAX]; /* at the last step */
     int64_t now_ms; /* since the episode began */
 } episode_t;
@@ -55,6 +62,8 @@ static void number_roles(episode_t *episode)
     episode->roles[0] = story_leader(sim, sim->servers_count);
     for (int role = 1; role < sim->servers_count; role++)
         episode->roles[role] = role < sim->config.voters ? story_follower(sim, role - 1) : &sim->servers[role];
+    for (int role = 0; role < sim->servers_count; role++)
+        episode->role_of[episode->roles[role]->index] = role;
 }
 
 /* An observer of a follower follows role 1, in both runs. */
@@ -84,6 +93,13 @@ static void begin(episode_t *episode)
 
     story_hush(sim, true);
     story_all_on(sim);
+    if (sim->stats.lists > 0) { /* a fault may have prevented the end of a reconfiguration */
+        char voters[] = "12345", observer[] = {(char)(sim->config.observers > 0 ? '1' + sim->config.voters : 0), 0};
+
+        voters[sim->config.voters] = '\0';
+        story_change(sim, voters, observer);
+        story_pass(sim, 3000);
+    }
     number_roles(episode);
     if (sim->config.observer_masters && !sim->failed)
         choose_master(episode);
@@ -102,9 +118,14 @@ static void begin(episode_t *episode)
 
         if (client->state != SIM_CLIENT_CONNECTED)
             sim_fail(sim, "client %d gets no session in a healthy ensemble", i);
+        else if (client == dying_client(sim))
+            sim_client_create_registers(sim, client);
+        else if (episode->plan->has_watches && i % 2 == 0 && client->watches_count == 0)
+            sim_client_watch(sim, client);
         client->dials_us = INT64_MAX;
         episode->probes[i] = (probe_t){client->conn, client->session_id, client->answers, 0, false};
     }
+    story_pass(sim, STEP_MS);
 }
 
 /* ---- faults ---- */
@@ -124,7 +145,7 @@ static void stall(sim_t *sim, sim_server_t *server, int64_t length_ms)
 }
 
 /* Not a former leader that is cut off and has not noticed. */
-static void stall_leader(sim_t *sim, int64_t length_ms)
+static sim_server_t *current_leader(sim_t *sim)
 {
     sim_server_t *leader = NULL;
     int64_t epoch = -1;
@@ -137,8 +158,7 @@ static void stall_leader(sim_t *sim, int64_t length_ms)
             epoch = server->disk.current_epoch;
         }
     }
-    if (leader != NULL)
-        stall(sim, leader, length_ms);
+    return leader;
 }
 
 /* A fault that is meant for a follower hits one, also if the follower of that role has been elected meanwhile. */
@@ -155,20 +175,68 @@ static sim_server_t *choose_target(const episode_t *episode, int role)
     return episode->roles[role];
 }
 
+/* Take the vote of SERVER if the ensemble can spare it, and return it later.  Otherwise only the version changes. */
+static void reconfigure(episode_t *episode, const sim_server_t *server, bool on)
+{
+    sim_t *sim = episode->sim;
+    bool is_spare = sim->config.voters > 3 && episode->down == NULL && !server->is_observer;
+    zk_reconfig_request_t request = {ZK_STR_NULL, ZK_STR_NULL, ZK_STR_NULL, -1};
+    char line[128];
+
+    snprintf(line, sizeof(line), "server.%d=127.0.0.1:%d:%d:%s;%d", server->index + 1, 2881 + server->index,
+             3881 + server->index, server->is_observer || (on && is_spare) ? "observer" : "participant",
+             2181 + server->index);
+    request.joining_servers = zk_str(line);
+    episode->result->servers[episode->role_of[server->index]].restarts += is_spare; /* of its role */
+    if (current_leader(sim) != NULL)
+        episode->result->servers[episode->role_of[current_leader(sim)->index]].has_led_change = true;
+    sim_client_change(sim, &sim->clients[BUSY_WRITER], &request);
+}
+
+/* Faults overlap, so the speed of each disk follows from all that are active. */
+static void set_disks(episode_t *episode)
+{
+    for (int role = 0; role < episode->sim->servers_count; role++) {
+        int sync_ms = 0;
+
+        for (int i = 0; i < episode->plan->faults_count; i++) {
+            const sim_paired_fault_t *fault = &episode->plan->faults[i];
+
+            if (episode->is_active[i] && sync_ms < fault->sync_ms &&
+                (fault->kind == SIM_PAIRED_SLOW_DISKS ? role >= fault->role
+                                                      : episode->targets[i] == episode->roles[role]))
+                sync_ms = fault->sync_ms;
+        }
+        story_slow_disk(episode->sim, episode->roles[role], sync_ms);
+    }
+}
+
+static void crash(episode_t *episode, sim_server_t *server, const sim_paired_fault_t *fault)
+{
+    static const sim_fault_t empty_disk = {.kind = SIM_FAULT_EMPTY_DISK, .b = 1};
+
+    if (fault->kind == SIM_PAIRED_EMPTIED_DISK && episode->down == NULL) /* or the others could be no quorum */
+        server->new_disk = &empty_disk;
+    episode->result->servers[episode->role_of[server->index]].restarts++;
+    sim_server_crash(episode->sim, server, false, fault->length_ms * SIM_MS);
+}
+
 static void switch_fault(episode_t *episode, const sim_paired_fault_t *fault, bool on)
 {
     sim_t *sim = episode->sim;
     sim_server_t **target = &episode->targets[fault - episode->plan->faults];
     sim_server_t *server = *target = on ? choose_target(episode, fault->role) : *target;
 
+    episode->is_active[fault - episode->plan->faults] = on;
     switch (fault->kind) {
     case SIM_PAIRED_STALL:
         if (on)
             stall(sim, server, fault->length_ms);
         break;
     case SIM_PAIRED_CRASH:
+    case SIM_PAIRED_EMPTIED_DISK:
         if (on)
-            sim_server_crash(sim, server, false, fault->length_ms * SIM_MS);
+            crash(episode, server, fault);
         break;
     case SIM_PAIRED_UNREACHABLE:
         cut_clients(sim, server, on);
@@ -188,7 +256,15 @@ static void switch_fault(episode_t *episode, const sim_paired_fault_t *fault, bo
         sim->congestion_us[server->index][0] = on ? fault->length_ms * SIM_MS * 2 / 5 : 0;
         break;
     case SIM_PAIRED_SLOW_DISK:
-        story_slow_disk(sim, server, on ? 2000 : 1);
+    case SIM_PAIRED_SLOW_DISKS:
+        set_disks(episode);
+        break;
+    case SIM_PAIRED_RECONFIGURATION:
+        reconfigure(episode, server, on);
+        break;
+    case SIM_PAIRED_HANDOVER:
+        if (on && current_leader(sim) != NULL)
+            sim_hand_over(sim, current_leader(sim), -1);
         break;
     case SIM_PAIRED_STALLS:
     case SIM_PAIRED_KINDS:
@@ -207,8 +283,9 @@ static int64_t apply_fault(episode_t *episode, const sim_paired_fault_t *fault)
             switch_fault(episode, fault, age_ms == 0);
         return begin_ms + fault->length_ms;
     }
-    if (age_ms >= 0 && age_ms % STALLS_PERIOD_MS == 0 && age_ms / STALLS_PERIOD_MS < STALLS_COUNT)
-        stall_leader(sim, fault->length_ms);
+    if (age_ms >= 0 && age_ms % STALLS_PERIOD_MS == 0 && age_ms / STALLS_PERIOD_MS < STALLS_COUNT &&
+        current_leader(sim) != NULL)
+        stall(sim, current_leader(sim), fault->length_ms);
     return begin_ms + (STALLS_COUNT - 1) * STALLS_PERIOD_MS + fault->length_ms;
 }
 
@@ -229,34 +306,105 @@ static bool is_isolated(const episode_t *episode, const sim_server_t *server)
     int voters = 0;
 
     for (int i = 0; i < sim->config.voters; i++)
-        voters += reaches(sim, server, &sim->servers[i]);
+        voters += reaches(sim, server, &sim->servers[i]) && !sim->servers[i].disk.emptied;
     return 2 * voters <= sim->config.voters ||
            (sim->config.observer_masters && server->index == sim->config.voters &&
             !reaches(sim, server, episode->roles[1]));
 }
 
-static void measure_isolation(episode_t *episode)
+static void raise_to(int64_t *maximum, int64_t value)
 {
-    for (int i = 0; i < episode->sim->servers_count; i++) {
-        const sim_server_t *server = &episode->sim->servers[i];
+    if (*maximum < value)
+        *maximum = value;
+}
 
-        episode->isolated_ms[i] = server->up && is_isolated(episode, server) ? episode->isolated_ms[i] + STEP_MS : 0;
-        if (runs(episode->sim, server) && episode->result->isolated_ms < episode->isolated_ms[i])
-            episode->result->isolated_ms = episode->isolated_ms[i];
+/* Returns for how long a condition has been true. */
+static int64_t count_while(int64_t *duration_ms, bool is_true)
+{
+    return *duration_ms = is_true ? *duration_ms + STEP_MS : 0;
+}
+
+static int64_t sync_delay_ms(const sim_t *sim, int index)
+{
+    return sim->servers[index].disk.slow_factor;
+}
+
+/* A proposal can just miss a sync. */
+static int64_t ack_delay_ms(const sim_t *sim, int index)
+{
+    return 2 * sync_delay_ms(sim, index) + sim->congestion_us[index][0] / SIM_MS;
+}
+
+/* The delay of the fastest quorum of the available voters, or of all of them if they are no quorum. */
+static int64_t of_quorum(const episode_t *episode, int64_t (*delay_ms)(const sim_t *, int))
+{
+    const sim_t *sim = episode->sim;
+    int64_t quorum_ms = 0;
+
+    for (int i = 0; i < sim->config.voters; i++) {
+        int faster = 0;
+
+        if (delay_ms(sim, i) == 0 || !runs(sim, &sim->servers[i]))
+            continue;
+        for (int j = 0; j < sim->config.voters; j++)
+            faster += runs(sim, &sim->servers[j]) && episode->isolated_ms[j] == 0 &&
+                      delay_ms(sim, j) < delay_ms(sim, i);
+        if (2 * faster <= sim->config.voters)
+            raise_to(&quorum_ms, delay_ms(sim, i));
+    }
+    return quorum_ms;
+}
+
+static void measure_exposure(episode_t *episode)
+{
+    const sim_t *sim = episode->sim;
+    int64_t quorum_ms = of_quorum(episode, ack_delay_ms);
+
+    for (int i = 0; i < sim->servers_count; i++) {
+        const sim_server_t *server = &sim->servers[i];
+        sim_paired_exposure_t *exposure = &episode->result->servers[episode->role_of[i]];
+        int64_t commit_ms = quorum_ms + (4 * sim->far_us + sim->congestion_us[i][0]) / SIM_MS;
+        bool is_unresponsive = server == episode->down || (server->up && !runs(sim, server)) ||
+                               sim_is_blocked(sim, i, sim_client_place(0));
+
+        count_while(&episode->isolated_ms[i], server->up && is_isolated(episode, server));
+        if (runs(sim, server))
+            raise_to(&exposure->isolated_ms, episode->isolated_ms[i]);
+        raise_to(&exposure->unresponsive_ms, count_while(&episode->unresponsive_ms[i], is_unresponsive));
+        raise_to(&exposure->sync_ms, server->disk.slow_factor);
+        raise_to(&exposure->commit_ms, commit_ms);
+        exposure->overdue_ms += commit_ms > sim->config.session_timeout_ms * 2 / 3 ? STEP_MS : 0;
+        exposure->has_slow_link |= sim->far_us > 0 || sim->congestion_us[i][0] > 0;
     }
 }
 
-static void measure_leader_silence(episode_t *episode)
+static void measure_leader(episode_t *episode)
 {
-    for (int i = 0; i < episode->sim->config.voters; i++) {
-        const sim_server_t *server = &episode->sim->servers[i];
-        bool is_silent = server->up && zk_zab_state(zk_replica_zab(server->replica)) == ZK_SERVER_LEADING &&
-                         (!runs(episode->sim, server) || is_isolated(episode, server));
+    const sim_t *sim = episode->sim;
+    int64_t sync_ms = of_quorum(episode, sync_delay_ms);
 
-        episode->silent_ms[i] = is_silent ? episode->silent_ms[i] + STEP_MS : 0;
-        if (episode->result->leader_silent_ms < episode->silent_ms[i])
-            episode->result->leader_silent_ms = episode->silent_ms[i];
+    raise_to(&episode->result->quorum_sync_ms, sync_ms);
+    count_while(&episode->slow_quorum_ms, sync_ms > 0);
+    for (int i = 0; i < sim->config.voters; i++) {
+        const sim_server_t *server = &sim->servers[i];
+        bool leads = server->up && zk_zab_state(zk_replica_zab(server->replica)) == ZK_SERVER_LEADING;
+        int64_t silent_ms =
+            count_while(&episode->silent_ms[i], leads && (!runs(sim, server) || episode->isolated_ms[i] > 0));
+        int64_t timeout_ms = sim->config.leader_timeout_ms;
+
+        if (episode->slow_quorum_ms - silent_ms > 2 * sync_ms + WRITE_PAUSE_MS) /* the followers have measured it */
+            raise_to(&timeout_ms, SIM_PAIRED_EPOCH_SYNCS * sync_ms * sim->config.sync_min_us / SIM_MS);
+        episode->result->was_leader_silent |= silent_ms >= timeout_ms;
+        episode->result->was_leader_slow |= leads && server->disk.slow_factor > sync_ms;
     }
+}
+
+static bool all_serve(const episode_t *episode)
+{
+    for (int role = 0; role < episode->sim->servers_count; role++)
+        if (episode->roles[role] != episode->down && !sim_server_serves(episode->sim, episode->roles[role]))
+            return false;
+    return true;
 }
 
 static void count_departures(episode_t *episode)
@@ -272,14 +420,16 @@ static void count_departures(episode_t *episode)
 
 /* ---- clients ---- */
 
-static void reconnect(sim_t *sim, sim_client_t *client)
+static void reconnect(sim_t *sim, sim_client_t *client, sim_paired_service_t *result)
 {
     if (client->state == SIM_CLIENT_CONNECTING &&
-        sim->now_us - client->heard_us > sim->config.session_timeout_ms * SIM_MS / sim->servers_count)
+        sim->now_us - client->heard_us > sim->config.session_timeout_ms * SIM_MS / sim->servers_count) {
         sim_client_drop(sim, client, false);
+        result->has_abandoned = true;
+    }
     if (client->state == SIM_CLIENT_IDLE && client->dials_us == INT64_MAX) {
         client->only_knows = (client->server + 1) % sim->servers_count + 1;
-        client->dials_us = sim->now_us + DIAL_PAUSE_MS * SIM_MS;
+        client->dials_us = sim->now_us + SIM_PAIRED_DIAL_PAUSE_MS * SIM_MS;
     }
 }
 
@@ -288,12 +438,12 @@ static int64_t drive(episode_t *episode, int index)
 {
     sim_client_t *client = &episode->sim->clients[index];
     probe_t *probe = &episode->probes[index];
-    sim_paired_result_t *result = episode->result;
+    sim_paired_service_t *result = &episode->result->clients[index];
     int64_t patience_ms = episode->sim->config.session_timeout_ms * 2 / 3;
     bool is_near_timeout = client->state == SIM_CLIENT_CONNECTED &&
                            episode->sim->now_us - client->heard_us > (patience_ms - WRITE_PAUSE_MS) * SIM_MS;
     bool writes = index % 2 == 1;
-    int64_t *longest_ms = writes ? &result->write_ms : &result->read_ms, waited_ms;
+    int64_t waited_ms;
 
     result->disconnects += probe->conn != NULL && probe->conn != client->conn;
     result->near_timeouts += probe->is_near_timeout && probe->conn == client->conn && !is_near_timeout;
@@ -305,11 +455,12 @@ static int64_t drive(episode_t *episode, int index)
         probe->answered_ms = episode->now_ms;
     probe->answers = client->answers;
     waited_ms = episode->now_ms - probe->answered_ms - (writes ? WRITE_PAUSE_MS : READ_PAUSE_MS);
-    if (*longest_ms < waited_ms)
-        *longest_ms = waited_ms;
-    reconnect(episode->sim, client);
+    raise_to(&result->wait_ms, waited_ms);
+    result->has_visited[episode->role_of[client->server]] |= probe->conn != NULL;
+    reconnect(episode->sim, client, result);
     if (waited_ms >= 0 && client->ops_count == 0)
-        (writes ? sim_client_set : sim_client_get)(episode->sim, client);
+        for (int i = 0; i < (index == BUSY_WRITER ? episode->plan->batch : 1); i++)
+            (writes ? sim_client_set : sim_client_get)(episode->sim, client);
     return waited_ms;
 }
 
@@ -319,7 +470,7 @@ void sim_paired_episode(sim_t *sim, const sim_paired_plan_t *plan, int number, s
 {
     episode_t episode = {.sim = sim, .plan = plan, .result = result};
     const sim_session_t *dead;
-    int64_t epoch;
+    int64_t epoch, end_ms = 0;
     bool is_over = false;
 
     begin(&episode);
@@ -335,11 +486,14 @@ void sim_paired_episode(sim_t *sim, const sim_paired_plan_t *plan, int number, s
         result->lock_ms += is_over ? 0 : STEP_MS;
         for (int i = 0; i < plan->faults_count; i++)
             if (plan->faults[i].episode == number && !plan->faults[i].is_left_out)
-                is_over &= episode.now_ms > apply_fault(&episode, &plan->faults[i]) + RECOVERY_MS;
+                raise_to(&end_ms, apply_fault(&episode, &plan->faults[i]));
+        if (!all_serve(&episode))
+            raise_to(&result->join_ms, episode.now_ms - end_ms);
+        is_over &= episode.now_ms > end_ms + RECOVERY_MS && all_serve(&episode);
         for (int i = 0; i < sim->clients_count - 1; i++)
             is_over &= drive(&episode, i) < 2 * WRITE_PAUSE_MS;
-        measure_isolation(&episode);
-        measure_leader_silence(&episode);
+        measure_exposure(&episode);
+        measure_leader(&episode);
         count_departures(&episode);
         story_pass(sim, STEP_MS);
         if (episode.now_ms > EPISODE_MS_MAX)

@@ -82,6 +82,7 @@ typedef struct sim_config {
     bool mixes_clients; /* some have longer timeouts, and some have slow links */
     int64_t think_us; /* mean pause of a client between requests */
     int32_t outstanding_max;
+    int32_t value_bytes; /* the minimum size of the value of a setData */
     int op_weights[16];
     int keeper_percent; /* of the requests are ClickHouse Keeper's; 0: no server has the key for them */
     int keyless_sid;    /* a server without that key; 0: none */
@@ -549,6 +550,9 @@ void sim_client_create(sim_t *sim, int index);
 bool sim_client_set(sim_t *sim, sim_client_t *client);
 /* The same for a read. */
 bool sim_client_get(sim_t *sim, sim_client_t *client);
+/* CLIENT, which is connected and idle, adds a persistent watch to a register; creates all registers. */
+void sim_client_watch(sim_t *sim, sim_client_t *client);
+void sim_client_create_registers(sim_t *sim, sim_client_t *client);
 void sim_client_free(sim_client_t *client);
 void sim_client_receive(sim_t *sim, sim_client_t *client, sim_conn_t *conn,
                         const sim_message_t *message);
