@@ -16,7 +16,7 @@ from harness import cleanup, wire as w
 DIAL_PAUSE = 0.5  # the mean of the Java client's
 NEAR_TIMEOUT = 0.5  # the pause of a writer, and some scheduling delay
 SESSION_ERRORS = (-4, w.SESSION_EXPIRED, -118)  # connection loss, expired, moved; the server then closes the connection
-ZNODES = {'/value': b'', '/pipeline': b'', '/large': bytes(100000)}
+ZNODES = {'/value': b'', '/pipeline': b'', '/load': b'', '/large': bytes(100000)}
 LOCK = '/lock'
 
 
@@ -31,13 +31,14 @@ class Probe(threading.Thread):
         self.servers, self.timeout = servers, timeout
         self.session, self.zxid, self.xids = {}, 0, itertools.count(1)
         self.is_connected, self.pending, self.due = False, 0, time.monotonic()
+        self.visited = []  # the servers that it was connected to
         self.halt = threading.Event()
         self.reset()
         cleanup.at_end(self.halt.set)
 
     def reset(self):
-        self.longest = self.disconnects = self.expired = self.errors = self.near_timeouts = 0
-        self.events = []
+        self.longest = self.disconnects = self.expired = self.errors = self.near_timeouts = self.abandoned = 0
+        self.events, self.visited = [], self.visited[-1:]
 
     def waiting(self):
         """For how long the next success is overdue."""
@@ -57,9 +58,11 @@ class Probe(threading.Thread):
             try:
                 with contextlib.closing(w.Conn(server.port, self.timeout / len(self.servers), server.host)) as conn:
                     self.connect(conn)
+                    self.visited.append(server)
                     self.note(f'connected to server {server.sid}')
                     self.serve(conn)
             except OSError as error:
+                self.abandoned += isinstance(error, TimeoutError) and not self.is_connected
                 self.note(f'{"left" if self.is_connected else "cannot connect to"} server {server.sid}: {error}')
             self.disconnects += self.is_connected
             self.is_connected = False
@@ -83,6 +86,7 @@ class Probe(threading.Thread):
     def serve(self, conn):
         heard = sent = time.monotonic()
         patience = self.timeout * 2 / 3
+        conn.sock.settimeout(patience)
         while not self.halt.is_set():
             now = time.monotonic()
             if self.is_ready() and now >= self.due:
@@ -142,6 +146,16 @@ class Pipeline(Probe):
     requests, pause = [(w.SET_DATA, w.set_data('/pipeline', bytes(100))), *[(w.GET_DATA, w.path_watch('/pipeline'))] * 9] * 10, 1
 
 
+class Load(Probe):
+    """It sends up to RATE writes of SIZE bytes a second."""
+
+    pause = 0.1
+
+    def __init__(self, servers, timeout, rate, size):
+        super().__init__(servers, timeout)
+        self.requests = [(w.SET_DATA, w.set_data('/load', bytes(size)))] * round(rate * self.pause)
+
+
 class SlowReader(Probe):
     """It requests 8 MB, more than the sockets buffer, and consumes 1 MB a second."""
 
@@ -181,4 +195,27 @@ class Watcher(Probe):
         self.watched_session = self.session
 
 
-PROBES = {'reader': Reader, 'writer': Writer, 'pipeline': Pipeline, 'slow reader': SlowReader, 'watcher': Watcher, 'idle': Probe}
+class PersistentWatcher(Probe):
+    """It waits for the changes of all writers with a recursive watch, which it adds on each connection."""
+
+    requests, is_watching = [(w.ADD_WATCH, w.path_int('/value', 1))], False
+
+    def connect(self, conn):
+        super().connect(conn)
+        self.is_watching = False
+
+    def is_ready(self):
+        return super().is_ready() and not self.is_watching
+
+    def receive(self, xid, zxid, err):
+        super().receive(xid, zxid, err)
+        if xid == w.EVENT_XID:
+            self.succeed(0)
+
+    def on_response(self, err):
+        self.errors += err != w.OK
+        self.is_watching = True
+
+
+PROBES = {'reader': Reader, 'writer': Writer, 'pipeline': Pipeline, 'slow reader': SlowReader, 'watcher': Watcher, 'idle': Probe,
+          'persistent watcher': PersistentWatcher}

@@ -4,16 +4,22 @@ import pytest
 
 from comparison import plans
 from comparison.plans import Fault, Plan
-from comparison.search import examine
-from comparison.verdict import Result, worse
+from comparison.search import OutOfTime, examine
+from comparison.verdict import Exposure, Result, Service, worse
 
 PLAN = Plan(voters=3, observers=0, observer_master=False, member_down=False, timeout=10, dying_role=1,
             extra_clients=(('watcher', 1),), faults=(Fault('stall', 2, 0, 4),))
 
 
-def result(near_timeouts=0, elections=0, isolated=0, **measures):
-    return Result({'expired': 0, 'disconnects': 0, 'errors': 0, 'lock': 11, 'reader': 0, 'writer': 3, 'watcher': 3, **measures},
-                  near_timeouts, elections, isolated)
+def result(role=0, exposure=None, elections=0, lock=11, join=0, lag=0, **service):
+    """Server 0 has EXPOSURE, and the reader of ROLE has had SERVICE."""
+    clients = [Service('reader', (each,), **(service if each == role else {})) for each in range(3)]
+    return Result(clients + [Service('writer', (each,), wait=3) for each in range(3)],
+                  {0: exposure or Exposure(), 1: Exposure(), 2: Exposure()}, {0: join, 1: 0, 2: 0}, lock, elections, lag)
+
+
+def findings(ours, *faults):
+    return {name.split()[0] for name in worse(PLAN._replace(faults=faults or PLAN.faults), ours, result())}
 
 
 def test_a_seed_gives_one_plan_whose_faults_and_clients_have_running_servers():
@@ -27,33 +33,44 @@ def test_a_seed_gives_one_plan_whose_faults_and_clients_have_running_servers():
 
 
 @pytest.mark.parametrize('ours, expected', [
-    (result(reader=1.5, writer=4.5, lock=15), set()),
-    (result(reader=1.6, watcher=4.6, lock=15.1), {'reader', 'watcher', 'lock'}),
+    (result(wait=1.5, lock=15, join=10, elections=2), set()),
+    (result(wait=1.6, lock=15.1, join=10.1, elections=3), {'wait', 'lock', 'join', 'elections'}),
     (result(expired=1, disconnects=1, errors=1), {'expired', 'disconnects', 'errors'}),
-    (result(isolated=1, reader=2), {'reader'}),  # within the lease
-    (result(isolated=3, reader=6.5, disconnects=1), {'disconnects'}),  # within holdClientsMs after it
-    (result(isolated=4, reader=6.6, disconnects=9, expired=1), {'reader', 'expired'}),
-    (result(elections=1, lock=25, disconnects=1), {'disconnects'})])
+    (result(lag=30, wait=2.5), set()),
+    (result(lag=30, wait=2.6), {'wait'}),
+    (result(0, Exposure(isolated=1), wait=2), {'wait'}),  # within the lease
+    (result(0, Exposure(isolated=3), wait=6.5, disconnects=1), {'disconnects'})])  # within holdClientsMs after it
 def test_only_tolerances_and_trade_offs_are_accepted(ours, expected):
-    assert set(worse(PLAN, ours, result())) == expected
+    assert findings(ours) == expected
 
 
-def test_a_slow_disk_excuses_waits_but_no_expired_session():
-    plan = PLAN._replace(faults=(Fault('slow disk', 0, 0, 4),))
-    assert set(worse(plan, result(reader=5, disconnects=2, expired=1), result())) == {'expired'}
+@pytest.mark.parametrize('exposure', [
+    Exposure(isolated=4), Exposure(led=True, sync_delay=3), Exposure(led=True, unresponsive=1, link_delay=0.2)])
+def test_a_trade_off_excuses_one_move_of_the_clients_of_one_server(exposure):
+    assert findings(result(0, exposure, 1, wait=5.5, disconnects=1)) == set()
+    assert findings(result(1, exposure, 1, wait=5.5, disconnects=1)) == {'wait', 'disconnects'}
+    assert findings(result(0, exposure, 1, wait=11, disconnects=2, expired=1)) == {'wait', 'disconnects', 'expired'}
 
 
-def test_an_election_is_accepted_only_after_a_fault_that_can_silence_the_leader():
-    slow, ours = Fault('slow links', 0, 0, 4), result(elections=1, lock=25, disconnects=7)
-    assert set(worse(PLAN._replace(faults=(slow,)), ours, result())) == {'disconnects', 'lock'}
-    assert set(worse(PLAN._replace(faults=(slow, Fault('stall', 0, 0, 1))), ours, result())) == set()
+def test_a_failover_excuses_nothing_if_it_was_known_to_cost_more_than_the_stall():
+    ours = result(0, Exposure(led=True, unresponsive=1, sync_delay=0.7, quorum_sync_delay=0.7), 1, wait=6, disconnects=1)
+    disks = Fault('slow disks', 0, 0, 20)
+    assert findings(ours, disks, Fault('stall', 0, 0, 1)) == set()
+    assert findings(ours, disks, Fault('stall', 0, 5, 1)) == findings(ours, disks) == {'wait', 'disconnects'}
 
 
-@pytest.mark.parametrize('results, has_time, outcome', [
-    ([result()], True, 'not worse'),
-    ([result(expired=1)] * 3, True, 'WORSE'),
-    ([result(expired=1), result(expired=1), result()], True, 'not reproduced'),
-    ([result(expired=1), result(reader=9)], True, 'not reproduced'),
-    ([result(expired=1)], False, 'undecided')])
-def test_a_finding_is_worse_in_the_same_measure_every_time(results, has_time, outcome):
-    assert examine(PLAN, lambda number: (results[number - 1], result()), lambda: has_time) == outcome
+@pytest.mark.parametrize('expired, outcome', [
+    ([(0, 0)], 'not worse'),
+    ([], 'out of time'),
+    ([(1, 0), (0, 0), (1, 0)], 'WORSE'),
+    ([(1, 0), (0, 0), (0, 0)], 'WORSE ONCE'),
+    ([(1, 0)], 'WORSE ONCE'),
+    ([(1, 0), (0, 1)], 'ZooKeeper varies')])
+def test_a_finding_is_reported_with_its_timeline_even_if_it_does_not_repeat(expired, outcome, capsys):
+    def attempt(number):
+        if number > len(expired):
+            raise OutOfTime
+        return *(result(expired=count) for count in expired[number - 1]), 'the timeline'
+
+    assert examine(PLAN, attempt) == outcome
+    assert capsys.readouterr().out.count('the timeline') == expired.count((1, 0))
