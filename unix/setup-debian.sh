@@ -147,10 +147,17 @@ fetch_eslint() {
     npm install --silent --ignore-scripts --no-audit --prefix "$cache/eslint" eslint@9.17.0 @eslint/js@9.17.0 globals@15.14.0
 }
 
+# The newest OpenSSL 3, for the steps unit-openssl and openssl of unix/test.sh.  A copy is replaced after a week.
+fetch_openssl() {
+    [ -z "$(find "$cache/openssl/conda-meta/history" -mtime -7 2>/dev/null)" ] && command -v micromamba >/dev/null 2>&1 || return 0
+    micromamba create -q -y -p "$cache/openssl" -c conda-forge --no-deps 'openssl>=3,<4'
+}
+
 install_packages
 unpack_llhttp
 [ "$1" != long ] || fetch_old_glibc
 [ "$1" != long ] || fetch_ucrt
+[ "$1" != long ] || fetch_openssl
 case $1 in test | long) fetch_headers ;; esac
 case $1 in test | long) fetch_eslint ;; esac
 if [ "$1" = long ]; then # only unpacked: installed, it would take over the start of services

@@ -17,6 +17,7 @@
 #   core non-core                           the two parts of native: the main features, and the others
 #   together                                pytest --together, with the tests that have this mark; long: with all
 #   unit-i386 i386 unit-s390x s390x         only in long: unit tests and some of pytest, with 32 bits and big-endian
+#   unit-openssl openssl                    only in long: the TLS tests with the newest OpenSSL 3, and without "legacy"
 #   ucrt                                    only in long: the build of win\build.cmd, with Microsoft's C runtime
 #
 # Installs what is missing first (unix/setup-debian.sh).  Builds are in build-test/NAME, and what a step printed is in
@@ -40,6 +41,7 @@ core_tests=(
 # The tests of the step ucrt: those that depend on the C runtime, on sockets or on timers.
 ucrt_tests=(tests/windows/test_{units,quickstart,selftest,programs,chinese,like_windows}.py)
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/paddock
+new_openssl=$cache/openssl/lib
 retries_max=5
 export ASAN_OPTIONS=detect_leaks=1:abort_on_error=1
 export UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1
@@ -186,6 +188,32 @@ step_unit-thread() { unit_tests thread; }
 step_unit-i386() { unit_tests i386; }
 step_unit-s390x() { unit_tests s390x unix/cross/emulate.sh; }
 
+# Runs a function if the native build loads the OpenSSL that unix/setup-debian.sh has fetched.
+if_new_openssl() { # FUNCTION ARGUMENT...
+    if [ ! -d "$new_openssl" ]; then
+        skip "the tests with the newest OpenSSL: they need micromamba"
+    elif LD_LIBRARY_PATH=$new_openssl ldd "$out/native/bin/zkserver" | grep -F "$new_openssl/libssl"; then
+        "$new_openssl/../bin/openssl" version && "$@"
+    else
+        echo "FAILED $step: zkserver does not load the OpenSSL in $new_openssl"
+        return 1
+    fi
+}
+
+# conda-forge's OpenSSL has the provider "legacy" built in, so OPENSSL_MODULES cannot hide it.
+tls_unit_tests() {
+    local libraries preload
+    cc -shared -fPIC -o "$out/no_legacy.so" tests/security/no_legacy.c -lcrypto || return
+    for libraries in '' "$new_openssl"; do
+        for preload in '' "$out/no_legacy.so"; do
+            echo "LD_LIBRARY_PATH=$libraries LD_PRELOAD=$preload"
+            limited env LD_LIBRARY_PATH="$libraries" LD_PRELOAD="$preload" "$out/native/bin/test_tls" || return
+        done
+    done
+}
+
+step_unit-openssl() { if_new_openssl tls_unit_tests; }
+
 step_sim() {
     local arguments passed=0 failed=0
     for arguments in "--twice 7" "--scenarios $(by_size --brief '' '')" "--surveys --seeds 1..$(by_size 3 10 2000)" \
@@ -215,6 +243,7 @@ step_fuzz() { ZK_FUZZ_BUILD=$out/address low tests/fuzz/run.sh "$(by_size 1 10 1
 run_pytest() { # OPTION...
     local command=("$python" -m pytest)
     [ "$step" != s390x ] || command=(unix/cross/emulate.sh "${command[@]}")
+    [ "$step" != openssl ] || command=(env LD_LIBRARY_PATH="$new_openssl" "${command[@]}")
     [ "$step" != together ] || command+=(--together)
     case $size:$step in long:* | *:i386 | *:s390x | *:ucrt) command+=(--long) ;; esac
     case $step in windows | ucrt) [ ! -f "$cache/wine-10/recipe" ] || command+=(--wine="$cache/wine-10") ;; esac
@@ -250,6 +279,7 @@ step_windows() { python_tests "$((cores + 2))" -m windows; }
 step_packages() { python_tests "$cores" -m packages; }
 step_i386() { python_tests "$cores" --dist load -m i386; }
 step_s390x() { python_tests "$cores" --dist load -m s390x; }
+step_openssl() { if_new_openssl step_native tests/security/test_{quorum_tls,tls,revocation}.py; }
 
 step_ucrt() {
     if [ -d "$out/ucrt/windows" ]; then
@@ -426,7 +456,7 @@ plan_extended() {
     in_turn unit-address address &
     in_turn mutants fuzz &
     in_turn lint sim
-    in_turn build-i386 unit-i386 i386 build-s390x unit-s390x s390x build-ucrt ucrt
+    in_turn build-i386 unit-i386 i386 build-s390x unit-s390x s390x unit-openssl openssl build-ucrt ucrt
     wait
 }
 
@@ -452,7 +482,7 @@ default:changed)
     set -- $(selected '(unit|sim|mutants)') changed
     ;;
 default:extended) plan=extended && set -- non-core "${extended[@]}" ;;
-long:) plan=extended && set -- unit native "${extended[@]}" unit-i386 i386 unit-s390x s390x ucrt ;;
+long:) plan=extended && set -- unit native "${extended[@]}" unit-i386 i386 unit-s390x s390x unit-openssl openssl ucrt ;;
 *extended*) echo "'extended' takes no other arguments; see the head of $0" >&2 && exit 2 ;;
 esac
 
@@ -476,7 +506,7 @@ done
 packages=quick
 for step in "${steps[@]}"; do
     case $size:$step in
-    long:* | default:*i386 | default:*s390x | default:*ucrt) packages=long && break ;;
+    long:* | default:*i386 | default:*s390x | default:*openssl | default:*ucrt) packages=long && break ;;
     quick:* | *:build-native | *:unit | *:sim | *:sim-short | *:mutants) ;;
     *:core) [ "$packages" != quick ] || packages=core ;;
     *) packages="test" ;;
