@@ -51,34 +51,51 @@ const char *zk_member_host_for(const zk_member_t *member, const zk_member_addres
     return NULL;
 }
 
+static const char *without_localhost(const char *host)
+{
+    return strcmp(host, "localhost") == 0 ? "127.0.0.1" : host;
+}
+
 /* Has MEMBER an address with the ports of ADDRESS, and the same host unless one of the two is a wildcard? */
-static bool is_at(const zk_member_t *member, const zk_member_address_t *address)
+static bool is_at(const zk_member_t *member, const zk_member_address_t *address, bool is_quorum_only)
 {
     int32_t i;
 
     for (i = 0; i < member->addresses_count; i++) {
         const zk_member_address_t *own = &member->addresses[i];
 
-        if (own->quorum_port == address->quorum_port &&
-            own->election_port == address->election_port &&
-            (strcmp(own->host, address->host) == 0 || zk_host_is_wildcard(own->host) ||
-             zk_host_is_wildcard(address->host)))
+        if (own->quorum_port != address->quorum_port ||
+            (!is_quorum_only && own->election_port != address->election_port))
+            continue;
+        if (strcmp(own->host, address->host) == 0 || zk_host_is_wildcard(own->host) ||
+            zk_host_is_wildcard(address->host) ||
+            (is_quorum_only && strcmp(without_localhost(own->host), without_localhost(address->host)) == 0))
             return true;
     }
     return false;
 }
 
-bool zk_member_has_moved(const zk_member_t *before, const zk_member_t *after)
+static bool has_moved(const zk_member_t *before, const zk_member_t *after, bool is_quorum_only)
 {
     int32_t i;
 
     for (i = 0; i < after->addresses_count; i++)
-        if (!is_at(before, &after->addresses[i]))
+        if (!is_at(before, &after->addresses[i], is_quorum_only))
             return true;
     for (i = 0; i < before->addresses_count; i++)
-        if (!is_at(after, &before->addresses[i]))
+        if (!is_at(after, &before->addresses[i], is_quorum_only))
             return true;
     return false;
+}
+
+bool zk_member_has_moved(const zk_member_t *before, const zk_member_t *after)
+{
+    return has_moved(before, after, false);
+}
+
+bool zk_member_leads_elsewhere(const zk_member_t *before, const zk_member_t *after)
+{
+    return has_moved(before, after, true);
 }
 
 bool zk_member_is_client_local(const zk_member_t *member)

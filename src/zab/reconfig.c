@@ -291,7 +291,7 @@ static bool may_go_on(const zk_zab_t *zab)
     const zk_member_t *after = zk_server_list_find(next, zab->options.self);
 
     return after != NULL && zk_quorum_weight(next, zab->options.self) > 0 &&
-           (before == NULL || !zk_member_has_moved(before, after));
+           (before == NULL || !zk_member_leads_elsewhere(before, after));
 }
 
 /* The voter of the next list with the most acked proposals. */
@@ -423,7 +423,7 @@ static bool keeps_leader(const zk_zab_t *zab)
     const zk_member_t *after = zk_server_list_find(zab->announced, zab->leader_sid);
 
     return after != NULL && !after->is_observer &&
-           (before == NULL || !zk_member_has_moved(before, after));
+           (before == NULL || !zk_member_leads_elsewhere(before, after));
 }
 
 void zk_reconfig_up_to_date(zk_zab_t *zab, zk_zab_outputs_t *outputs)

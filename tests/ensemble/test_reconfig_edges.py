@@ -29,6 +29,21 @@ def test_one_server_grows_to_three_and_shrinks_to_another_one(ours, words):
         ensemble.discard(sid)
 
 
+def test_a_new_election_port_does_not_end_a_leadership(ours):
+    ensemble = Reconfigurable([ours] * 3).start()
+    leader = ensemble.leader()
+    client = Client(leader).authenticate()
+    epoch = leader.zxid() >> 32
+    leader.election_port, = free_ports(1)
+    client.do(w.RECONFIG, w.reconfig(ensemble.line(leader.sid)))
+    client.create('/after')
+    assert leader.zxid() >> 32 == epoch
+    for follower in ensemble.followers():
+        follower.stop()
+        follower.launch(keep_config=True)
+        assert ensemble.settle().leader() is leader
+
+
 def common_list(ensemble):
     """The lines of the list if all servers show the same."""
     first, *others = map(read_list, ensemble.settle())

@@ -27,6 +27,8 @@ ALONE = {
     'org.apache.zookeeper.test.AuthSHA2Test': [],
     'org.apache.zookeeper.test.AuthSHA3Test': [],
 }
+# Methods that change a static field on which the other cases of their class depend.
+APART = {'org.apache.zookeeper.test.ReconfigTest': 'testReconfigEnablemntWithRollingRestart'}
 
 
 class Selection(NamedTuple):
@@ -75,6 +77,9 @@ def _batches(selections):
     """Classes share a JVM where they can, which saves much time. JAAS and TLS settings stay in static fields."""
     batches = collections.defaultdict(list)
     for selection in selections:
+        if method := APART.get(selection.name):
+            batches[method].append(selection._replace(threads='1', only=method))
+            selection = selection._replace(skip=selection.skip + '|' + method)
         is_alone = selection.group == 'security' or selection.name in ALONE
         batches[selection.name if is_alone else (selection.group, selection.threads == 'mixed')].append(selection)
     return sorted(batches.values(), key=lambda batch: batch[0].threads != 'mixed')
