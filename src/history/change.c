@@ -89,6 +89,8 @@ static void apply_operation(applying_t *applying, const zk_txn_op_t *op)
     if (zk_str_size(path) == 0 ||
         (!zk_path_is_within(path, past->top) && !zk_path_is_within(past->top, path)))
         return;
+    if (past->skips != NULL && past->skips(past->skips_baton, applying->header, op))
+        return;
     if (past->is_partial && zk_path_has_parent_form(path))
         assume(past, op->kind == ZK_OP_CREATE ? zk_path_parent(path) : path, 0);
     if (applying->changed != NULL)

@@ -27,6 +27,9 @@ typedef struct zk_past {
     uint64_t digest;
     zk_snapshot_tail_t tail; /* a format that the server which wrote the loaded snapshot can read */
     zk_arena_t *arena;
+    /* NULL, or set by the caller: true for an operation that is not to be applied */
+    bool (*skips)(void *baton, const zk_txn_header_t *header, const zk_txn_op_t *op);
+    void *skips_baton;
 } zk_past_t;
 
 /* One change of a znode, at the moment before it.  Everything is valid during the call. */

@@ -33,6 +33,7 @@ typedef struct zk_subtree_item {
     bool has_other_data;
     bool has_other_acl;
     bool is_ephemeral_now;
+    bool is_kept; /* it differs, and stays as it is */
     int32_t perms;             /* that the present ACL gives to anybody */
     int32_t version, aversion; /* of the present znode */
     int64_t mzxid;             /* the same */
@@ -46,7 +47,8 @@ typedef struct zk_subtree {
     zk_subtree_item_t *items; /* parents first */
     size_t count;
     int64_t ephemerals; /* of the past, which are not restored */
-    int64_t missing, other_data, other_acl;
+    bool keeps_present; /* set by the caller before comparing: only missing znodes are written */
+    int64_t missing, other_data, other_acl, kept;
     int64_t raised;       /* znodes with skipped_numbers */
     int64_t low_counters; /* those whose counter is too far behind */
     int32_t refusal;      /* the answer that has made comparing or writing fail; else OK */

@@ -275,6 +275,15 @@ static bool keeps_counter(const zk_subtree_t *put, size_t i)
     return item->is_above && (item->created_children == 0 || !is_sequential(zk_znode_name(put->items[i + 1].znode)));
 }
 
+static void keep(zk_subtree_t *put, zk_subtree_item_t *item)
+{
+    if (item->has_other_acl)
+        item->perms = ZK_PERM_ALL; /* so that no interim ACL replaces the present one */
+    item->is_kept = item->has_other_data || item->has_other_acl || item->is_ephemeral_now;
+    item->has_other_data = item->has_other_acl = false;
+    put->kept += item->is_kept;
+}
+
 static void sum(zk_subtree_t *put)
 {
     size_t i;
@@ -285,10 +294,12 @@ static void sum(zk_subtree_t *put)
         zk_stat_persisted_t stat;
         int64_t lacking;
 
+        if (put->keeps_present)
+            keep(put, item);
         put->missing += item->is_missing;
         put->other_data += item->has_other_data;
         put->other_acl += item->has_other_acl;
-        if (keeps_counter(put, i))
+        if (keeps_counter(put, i) || item->is_ephemeral_now)
             continue;
         zk_znode_stat_persisted(item->znode, &stat);
         lacking = (int64_t)stat.cversion - item->counter - item->created_children;
@@ -307,7 +318,7 @@ static apr_status_t refuse_ephemerals(zk_subtree_t *put, zk_note_t *note)
     size_t i;
 
     for (i = 0; i < put->count; i++)
-        if (put->items[i].is_ephemeral_now)
+        if (put->items[i].is_ephemeral_now && (!put->keeps_present || put->items[i].created_children > 0))
             return zk_note(note, APR_EGENERAL,
                            "'%s' is an ephemeral znode now, unlike then: delete it, or wait until its session ends",
                            zk_subtree_path(put, &put->items[i]));

@@ -129,6 +129,19 @@ static const command_t restore_subtree = {
      .examples = "zktool restore-subtree --at -10m --path /app --into zk1:2181 conf/zoo.cfg\n"},
     .run = zk_tool_restore_subtree};
 
+static const command_t undelete = {
+    {.name = "undelete",
+     .arguments = "PATH [CONFIG|DIR...]",
+     .purpose = "undo the most recent deletion of a subtree",
+     .details = "It shows who deleted the subtree, when, and what will come back, and asks for confirmation. Znodes "
+                "that exist now are kept.\n" SOURCES TIMES,
+     .options = {ZK_OPTIONS({"--into", "HOST:PORT", "servers of the ensemble; default: the server of CONFIG", 0},
+                            {"--until", "TIME", "ignore the deletes after this time or zxid", 0},
+                            {"--yes", NULL, "do not ask; required unless standard input is a terminal", 0}),
+                 dry_run_option, zk_connect_option_list},
+     .examples = "zktool undelete /app conf/zoo.cfg\n"},
+    .run = zk_tool_undelete};
+
 static const command_t restore_damaged = {
     {.name = "restore-damaged",
      .arguments = "DATADIR [DATALOGDIR]",
@@ -322,7 +335,7 @@ static const command_t version = {{.name = "version",
                                   .run = print_version};
 
 static const command_t *const commands[] = {
-    &history, &get, &ls, &export, &diff,
+    &history, &get, &ls, &export, &diff, &undelete,
     &backup, &restore_backup, &restore_at, &restore_subtree, &restore_damaged, &restore, &recover, &import,
     &check, &txnlog, &snapshot, &summary, &compare, &cleanup,
     &certs_create, &certs_check, &add_user, &help, &version, NULL};
@@ -342,7 +355,7 @@ static const zk_syntax_t own_syntax = {
     .flags = ZK_SYNTAX_KEEPS_UNKNOWN};
 
 static const zk_command_group_t groups[] = {
-    {"Check and restore", "check,recover,restore-subtree,restore-at,restore-damaged,import", false},
+    {"Check and restore", "check,recover,undelete,restore-subtree,restore-at,restore-damaged,import", false},
     {"Read the history", "history,get,ls,diff,export", false},
     {"Certificates and users", "certs create,certs check,add-user", false},
     {"Logs and snapshots", "txnlog,snapshot,summary,compare,cleanup", false},

@@ -24,8 +24,7 @@ static const char *environment(const char *name, apr_pool_t *pool)
     return apr_env_get(&value, name, pool) == APR_SUCCESS && *value != '\0' ? value : NULL;
 }
 
-/* The configuration that a server of this installation reads; NULL if there is none. */
-static const char *find_config(apr_pool_t *pool)
+const char *zk_tool_find_config(apr_pool_t *pool)
 {
     static const char *const places[] = {"../conf", "../etc/zookeeper",
                                          "../../etc/paddock/default"};
@@ -172,7 +171,7 @@ apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *wor
     int i;
 
     if (count == 0) {
-        config = find_config(pool);
+        config = zk_tool_find_config(pool);
         if (config == NULL)
             return zk_note(note, ZK_E_USAGE,
                            "there is no zoo.cfg of a server here; name it, or its data directory, "

@@ -7,6 +7,9 @@
 #include "history/history.h"
 #include "zktool/tool.h"
 
+/* The configuration that a server of this installation reads; NULL if there is none. */
+const char *zk_tool_find_config(apr_pool_t *pool);
+
 /* Open the history that the COUNT arguments WORDS name: data directories, other folders with logs
  * and snapshots, and configurations, which stand for their dataDir, dataLogDir and archive.  The
  * archive of a data directory belongs to it.  Without arguments: the configuration of this

@@ -3,7 +3,7 @@
  *
  * The subtree comes from logs and snapshots; the ensemble is changed by a client's ordinary writes.
  * What would change is shown first, and at a terminal nothing is written without a yes. */
-#include "zktool/tool.h"
+#include "zktool/restore_subtree.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -14,18 +14,12 @@
 #include "cli/connect.h"
 #include "cli/prompt.h"
 #include "client/client.h"
-#include "history/past.h"
+#include "history/deletion.h"
 #include "history/subtree.h"
 #include "zktool/at.h"
 #include "zktool/history_files.h"
 
 enum { LINES_MAX = 50, STEP_MS = 1000 };
-
-typedef struct words {
-    const char *at, *path, *into;
-    bool dry_run, yes;
-    zk_connect_options_t connection;
-} words_t;
 
 /* ---- what would change ---- */
 
@@ -79,6 +73,17 @@ static void show(const zk_tool_t *tool, zk_subtree_t *put, bool is_short)
                 put->low_counters, ZK_SUBTREE_NUMBERS_MAX);
 }
 
+static void show_kept(const zk_tool_t *tool, zk_subtree_t *put, const char *advice)
+{
+    for (size_t i = 0, shown = 0; i < put->count && shown < LINES_MAX; i++)
+        if (put->items[i].is_kept) {
+            fprintf(tool->out, "keep %s\n", zk_subtree_path(put, &put->items[i]));
+            shown++;
+        }
+    if (put->kept > 0)
+        fprintf(tool->out, "%" PRId64 " kept with their newer data or ACL; %s\n", put->kept, advice);
+}
+
 static const char *help_for(const zk_subtree_t *put)
 {
     if (zk_subtree_was_overtaken(put))
@@ -122,20 +127,24 @@ static void step(void *client)
     zk_client_step(client, STEP_MS);
 }
 
-static int put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t *past,
+static int put_back(const zk_tool_t *tool, const zk_tool_subtree_t *words, const zk_past_t *past,
                     zk_client_t *client)
 {
     zk_note_t note = {""};
     zk_subtree_t put;
     int code = ZK_TOOL_OK;
+    apr_status_t rv = zk_subtree_list(&put, past->tree, zk_str(words->path), &note);
 
-    if (zk_subtree_list(&put, past->tree, zk_str(words->path), &note) != APR_SUCCESS ||
+    put.keeps_present = words->if_kept != NULL;
+    if (rv != APR_SUCCESS ||
         zk_subtree_compare(&put, (zk_subtree_session_t){submit, step, client}, &note) != APR_SUCCESS) {
         code = zk_tool_report(tool, &note);
     } else if (put.missing + put.other_data + put.other_acl + put.raised == 0) {
-        fprintf(tool->out, "'%s' is as it was\n", words->path);
+        fprintf(tool->out, "'%s' %s\n", words->path, put.kept > 0 ? "lacks no znode" : "is as it was");
+        show_kept(tool, &put, words->if_kept);
     } else {
         show(tool, &put, !words->dry_run && plat_input_is_terminal());
+        show_kept(tool, &put, words->if_kept);
         if (!words->dry_run && !words->yes && !plat_input_is_terminal()) {
             fputs("nothing is written without --yes\n", tool->err);
             code = ZK_TOOL_FAILED;
@@ -148,7 +157,7 @@ static int put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t
     return code;
 }
 
-static int connect_and_put_back(const zk_tool_t *tool, const words_t *words, const zk_past_t *past)
+int zk_tool_put_back(const zk_tool_t *tool, const zk_tool_subtree_t *words, const zk_past_t *past)
 {
     zk_buffer_t complaints = ZK_BUFFER_INIT;
     zk_connector_t connector = {0};
@@ -170,33 +179,44 @@ static int connect_and_put_back(const zk_tool_t *tool, const words_t *words, con
     return code;
 }
 
+int zk_tool_read_subtree(zk_tool_subtree_t *words, zk_tool_t *tool, const zk_arguments_t *arguments, const char *path)
+{
+    zk_note_t note = {""};
+
+    *words = (zk_tool_subtree_t){.path = path,
+                                 .into = zk_arguments_value(arguments, "--into"),
+                                 .dry_run = zk_arguments_has(arguments, "--dry-run"),
+                                 .yes = zk_arguments_has(arguments, "--yes"),
+                                 .connection = zk_connect_options_of(arguments)};
+    if (words->dry_run && words->yes)
+        return zk_tool_refuse(tool, arguments, "--dry-run and --yes exclude each other");
+    return zk_tool_take_path(&words->path, tool->pool, &note) == APR_SUCCESS ? ZK_TOOL_OK : zk_tool_report(tool, &note);
+}
+
 int zk_tool_restore_subtree(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    words_t words = {.at = zk_arguments_value(arguments, "--at"),
-                     .path = zk_arguments_value(arguments, "--path"),
-                     .into = zk_arguments_value(arguments, "--into"),
-                     .dry_run = zk_arguments_has(arguments, "--dry-run"),
-                     .yes = zk_arguments_has(arguments, "--yes"),
-                     .connection = zk_connect_options_of(arguments)};
+    zk_tool_subtree_t words;
+    zk_deletion_t deletion;
     zk_past_t *past;
     zk_history_t *history;
     zk_note_t note = {""};
     zk_str_t scope;
-    int code;
+    int code = zk_tool_read_subtree(&words, tool, arguments, zk_arguments_value(arguments, "--path"));
     apr_status_t rv;
 
-    if (words.dry_run && words.yes)
-        return zk_tool_refuse(tool, arguments, "--dry-run and --yes exclude each other");
-    if (zk_tool_take_path(&words.path, tool->pool, &note) != APR_SUCCESS)
-        return zk_tool_report(tool, &note);
+    if (code != ZK_TOOL_OK)
+        return code;
     rv = zk_tool_open_and_warn(&history, tool, arguments->words, arguments->count, &note);
     scope = zk_subtree_scope(zk_str(words.path));
     if (rv == APR_SUCCESS)
-        rv = zk_tool_open_past(&past, history, "--at", words.at,
+        rv = zk_tool_open_past(&past, history, "--at", zk_arguments_value(arguments, "--at"),
                                apr_pstrmemdup(tool->pool, scope.data, zk_str_size(scope)), tool->pool, &note);
     if (rv != APR_SUCCESS)
         return zk_tool_report(tool, &note);
-    code = connect_and_put_back(tool, &words, past);
+    if (zk_deletion_spans(&deletion, history, zk_str(words.path), past->zxid, tool->pool))
+        fprintf(tool->err, "warning: that time lies inside a deletion, so some znodes were already gone; to restore "
+                "all of them, use 'zktool undelete', or --at 0x%" PRIx64 "\n", (uint64_t)deletion.whole.first_zxid - 1);
+    code = zk_tool_put_back(tool, &words, past);
     zk_past_close(past);
     return code;
 }

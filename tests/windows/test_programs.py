@@ -105,6 +105,15 @@ def test_the_command_line_creates_and_gets(build, server):
     assert 'hello' in wine.run(build.cli, '-server', server.address, 'get', '/typed').stdout
 
 
+def test_a_deleted_subtree_comes_back(build, server):
+    client = Client(server)
+    client.create('/gone')
+    client.create('/gone/child', b'value')
+    wine.run(build.cli, '-server', server.address, 'deleteall', '/gone')
+    wine.run(build.tool, 'undelete', '--yes', '/gone', windows_path(server.config_path))
+    assert client.children('/gone') == ['child']
+
+
 def test_tls_serves_clients_of_both_systems(build, folder, port):
     made = Path(folder, 'certificates')
     wine.run(build.tool, 'certs', 'create', windows_path(made), '--server', 'localhost,127.0.0.1', '--client', 'alice')

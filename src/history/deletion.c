@@ -1,0 +1,326 @@
+/* deletion.c -- finds the deletes that removed a subtree, and builds the subtree as it would be without them.
+ *
+ * Logs can only be read forward.  The search begins at the newest snapshot, and goes back twice as far each time that
+ * the deletion may have begun earlier.  It therefore reads the archive only if it must. */
+#include "history/deletion.h"
+
+#include <stdlib.h>
+
+#include "history/subtree.h"
+#include "tree/path.h"
+#include "wire/opcode.h"
+
+typedef struct found_run {
+    zk_delete_run_t deletes;
+    int64_t young;       /* deleted znodes that were created during the run */
+    int64_t size_before; /* persistent znodes of the tree */
+    int64_t known_ms;    /* the time from which all transactions before the run were read; 0: from the first one */
+    bool has_created;    /* its session, earlier */
+    bool removes_top;
+    bool is_chosen;
+} found_run_t;
+
+typedef struct deleter {
+    found_run_t *run; /* that its next delete continues; may be NULL */
+    bool has_created;
+} deleter_t;
+
+typedef struct deletion_search {
+    const zk_history_t *history;
+    zk_str_t path;
+    int64_t until;
+    bool wants_next; /* read beyond `until`, to the next delete */
+    apr_pool_t *pool;
+    zk_past_t *past;
+    zk_map64_t sessions;      /* id -> deleter_t */
+    apr_array_header_t *runs; /* of found_run_t * */
+    found_run_t *next;        /* the run of that next delete */
+    int64_t known_ms;         /* as in found_run_t; -1: the time of the next transaction */
+    int64_t top_zxid;         /* of the last delete of `path`, which no run continues */
+} deletion_search_t;
+
+/* ---- runs ---- */
+
+static void add_run(zk_delete_run_t *sum, const zk_delete_run_t *run)
+{
+    if (sum->count == 0 || run->first_zxid < sum->first_zxid) {
+        sum->first_zxid = run->first_zxid;
+        sum->first_ms = run->first_ms;
+    }
+    if (run->last_zxid > sum->last_zxid) {
+        sum->last_zxid = run->last_zxid;
+        sum->last_ms = run->last_ms;
+        sum->session_id = run->session_id;
+    }
+    sum->count += run->count;
+}
+
+static bool is_consumer(const found_run_t *run)
+{
+    return !run->removes_top && run->young > 0 && 2 * run->young >= run->deletes.count;
+}
+
+static found_run_t *run_for(deletion_search_t *search, deleter_t *deleter, const zk_txn_header_t *header)
+{
+    const zk_tree_t *tree = search->past->tree;
+    found_run_t *run = deleter->run;
+
+    if (run != NULL && run->deletes.last_zxid > search->top_zxid &&
+        header->time - run->deletes.last_ms < ZK_DELETION_PAUSE_MS)
+        return run;
+    deleter->run = run = apr_palloc(search->pool, sizeof(*run));
+    *run = (found_run_t){.size_before = zk_tree_count(tree) - zk_tree_ephemerals_count(tree),
+                         .known_ms = search->known_ms,
+                         .has_created = deleter->has_created};
+    APR_ARRAY_PUSH(search->runs, found_run_t *) = run;
+    return run;
+}
+
+static void take_change(void *baton, const zk_change_t *change)
+{
+    deletion_search_t *search = baton;
+    const zk_txn_header_t *header = change->header;
+    const bool is_create = change->kind == ZK_OP_CREATE;
+    zk_stat_persisted_t stat;
+    deleter_t *deleter;
+    found_run_t *run;
+
+    if ((!is_create && change->type != ZK_OP_DELETE) ||
+        (is_create ? change->znode_kind : zk_znode_kind(change->before, NULL)) == ZK_ZNODE_EPHEMERAL)
+        return;
+    deleter = zk_map64_get(&search->sessions, (uint64_t)header->client_id);
+    if (deleter == NULL) {
+        deleter = apr_pcalloc(search->pool, sizeof(*deleter));
+        zk_map64_set(&search->sessions, (uint64_t)header->client_id, deleter);
+    }
+    if (is_create) {
+        *deleter = (deleter_t){.has_created = true};
+        return;
+    }
+    run = run_for(search, deleter, header);
+    add_run(&run->deletes,
+            &(zk_delete_run_t){header->client_id, header->zxid, header->zxid, header->time, header->time, 1});
+    zk_znode_stat_persisted(change->before, &stat);
+    run->young += stat.czxid > run->deletes.first_zxid;
+    run->removes_top = zk_str_equal(change->path, search->path);
+    if (run->removes_top)
+        search->top_zxid = header->zxid;
+    if (header->zxid > search->until && !is_consumer(run) &&
+        (!run->has_created || run->deletes.first_zxid <= search->until))
+        search->next = run;
+}
+
+/* ---- reading ---- */
+
+static apr_status_t read_logs(deletion_search_t *search, zk_note_t *note)
+{
+    const zk_txnlog_item_t *item = NULL;
+    zk_history_reader_t *reader;
+    apr_status_t rv = APR_SUCCESS;
+    int64_t until_ms = 0;
+
+    zk_history_reader_open(&reader, search->history, search->past->zxid, false, search->pool);
+    while (search->next == NULL && (rv = zk_history_next(reader, &item, note)) == APR_SUCCESS && item != NULL) {
+        const int64_t time_ms = item->txn.header.time;
+
+        if (item->zxid <= search->until || until_ms == 0)
+            until_ms = time_ms;
+        if (item->zxid > search->until && (!search->wants_next || time_ms - until_ms >= ZK_DELETION_PAUSE_MS))
+            break;
+        if (search->known_ms < 0 || item->zxid <= search->past->settled)
+            search->known_ms = time_ms;
+        zk_past_apply(search->past, &item->txn, take_change, search);
+    }
+    zk_history_reader_close(reader);
+    return rv;
+}
+
+/* Collect the runs from the snapshot with the index FIRST on; -1 is the empty tree before the first transaction.  After
+ * a gap in the logs, continue from the next of the COUNT snapshots. */
+static apr_status_t collect_runs(deletion_search_t *search, int64_t first, int64_t count, zk_note_t *note)
+{
+    const zk_history_t *history = search->history;
+    apr_status_t rv = zk_note(note, ZK_E_NOT_FOUND, "there is no snapshot of that time in %s", history->folders);
+    int64_t reached = -1;
+
+    apr_pool_clear(search->pool);
+    search->runs = apr_array_make(search->pool, 16, sizeof(found_run_t *));
+    search->next = NULL;
+    search->top_zxid = 0;
+    for (int64_t i = first; i < count && rv != APR_SUCCESS; i++) {
+        if (i < 0)
+            search->past = zk_past_create(search->path, false, search->pool);
+        else if (history->snapshots[i].zxid <= reached ||
+                 zk_past_load(&search->past, history, &history->snapshots[i], INT64_MAX, search->path, search->pool,
+                              reached < 0 ? note : NULL) != APR_SUCCESS)
+            continue;
+        search->sessions = ZK_MAP64_INIT;
+        search->known_ms = zk_tree_find(search->past->tree, search->path) == NULL || i < 0 ? 0 : -1;
+        rv = read_logs(search, note);
+        reached = search->past->zxid;
+        zk_past_close(search->past);
+        zk_map64_free(&search->sessions);
+    }
+    return rv;
+}
+
+/* ---- choosing ---- */
+
+static int compare_ends(const void *left, const void *right)
+{
+    const found_run_t *const *a = left, *const *b = right;
+
+    return ((*a)->deletes.last_zxid > (*b)->deletes.last_zxid) - ((*a)->deletes.last_zxid < (*b)->deletes.last_zxid);
+}
+
+/* Choose RUNS[LAST] and the runs that lead up to it.  Returns the one that began first. */
+static const found_run_t *choose_from(found_run_t *const *runs, int count, int last)
+{
+    const found_run_t *first = runs[last];
+
+    for (int i = 0; i < count; i++)
+        runs[i]->is_chosen = i == last;
+    for (int i = last - 1; i >= 0 && !runs[i]->removes_top && runs[i]->known_ms == first->known_ms &&
+                           first->deletes.first_ms - runs[i]->deletes.last_ms < ZK_DELETION_PAUSE_MS; i--) {
+        runs[i]->is_chosen = !runs[i]->has_created && !is_consumer(runs[i]);
+        if (runs[i]->is_chosen && runs[i]->deletes.first_zxid < first->deletes.first_zxid)
+            first = runs[i];
+    }
+    return first;
+}
+
+/* Choose the runs of the deletion.  Returns the one that began first, or NULL. */
+static const found_run_t *choose(const deletion_search_t *search)
+{
+    found_run_t **runs = (void *)search->runs->elts;
+    const int count = search->runs->nelts;
+    int last = search->wants_next ? -1 : count - 1, top = -1;
+    int64_t regrown = 0;
+
+    qsort(runs, (size_t)count, sizeof(*runs), compare_ends);
+    for (int i = 0; i < count; i++) {
+        if (search->wants_next ? runs[i] == search->next : !is_consumer(runs[i]))
+            last = i;
+        regrown = runs[i]->removes_top ? 0 : runs[i]->size_before > regrown ? runs[i]->size_before : regrown;
+        top = runs[i]->removes_top ? i : top;
+    }
+    if (!search->wants_next && top >= 0 && choose_from(runs, count, top)->size_before > regrown)
+        last = top;
+    return last >= 0 ? choose_from(runs, count, last) : NULL;
+}
+
+static void summarize(zk_deletion_t *deletion, const deletion_search_t *search, apr_pool_t *pool)
+{
+    deletion->runs = apr_array_make(pool, 1, sizeof(zk_delete_run_t));
+    for (int i = search->runs->nelts - 1; i >= 0; i--) {
+        const found_run_t *run = APR_ARRAY_IDX(search->runs, i, found_run_t *);
+
+        if (run->is_chosen)
+            APR_ARRAY_PUSH(deletion->runs, zk_delete_run_t) = run->deletes;
+        add_run(run->is_chosen ? &deletion->whole : deletion->whole.count > 0 ? &deletion->earlier : &deletion->later,
+                &run->deletes);
+    }
+}
+
+static apr_status_t find(zk_deletion_t *deletion, deletion_search_t *search, apr_pool_t *pool, zk_note_t *note)
+{
+    const zk_history_t *history = search->history;
+    const int64_t oldest = zk_history_has_beginning(history) ? -1 : 0;
+    const found_run_t *first = NULL;
+    apr_status_t rv = APR_SUCCESS;
+    bool is_final = false;
+    int64_t count = 0;
+
+    *deletion = (zk_deletion_t){.runs = NULL};
+    while ((size_t)count < history->snapshots_count && history->snapshots[count].zxid <= search->until)
+        count++;
+    apr_pool_create(&search->pool, pool);
+    for (int64_t back = 1; !is_final; back *= 2) {
+        is_final = count - back <= oldest;
+        rv = collect_runs(search, is_final ? oldest : count - back, count, note);
+        first = choose(search);
+        deletion->may_begin_earlier =
+            first != NULL && first->deletes.first_ms - first->known_ms < ZK_DELETION_PAUSE_MS;
+        is_final |= rv == APR_SUCCESS && !deletion->may_begin_earlier && (search->wants_next || search->top_zxid > 0);
+    }
+    summarize(deletion, search, pool);
+    apr_pool_destroy(search->pool);
+    if (rv == APR_SUCCESS && deletion->whole.count == 0)
+        return zk_note(note, ZK_E_NOT_FOUND, "the logs in %s show no deletion of a persistent znode at or below '%.*s'",
+                       history->folders, (int)search->path.length, search->path.data);
+    return rv;
+}
+
+apr_status_t zk_deletion_find(zk_deletion_t *deletion, const zk_history_t *history, zk_str_t path, int64_t until,
+                              apr_pool_t *pool, zk_note_t *note)
+{
+    return find(deletion, &(deletion_search_t){.history = history, .path = path, .until = until}, pool, note);
+}
+
+bool zk_deletion_spans(zk_deletion_t *deletion, const zk_history_t *history, zk_str_t path, int64_t zxid,
+                       apr_pool_t *pool)
+{
+    deletion_search_t search = {.history = history, .path = path, .until = zxid, .wants_next = true};
+    zk_note_t ignored = {""};
+
+    return find(deletion, &search, pool, &ignored) == APR_SUCCESS && deletion->whole.first_zxid <= zxid;
+}
+
+/* ---- undoing ---- */
+
+typedef struct undoing {
+    zk_past_t *past;
+    zk_str_t path;
+    zk_map64_t sessions; /* id -> zk_delete_run_t, the sum of its runs in the deletion */
+} undoing_t;
+
+/* The deleting sessions may also have opened ACLs, so none of their changes count. */
+static bool is_undone(void *baton, const zk_txn_header_t *header, const zk_txn_op_t *op)
+{
+    const undoing_t *undoing = baton;
+    const zk_delete_run_t *run = zk_map64_get(&undoing->sessions, (uint64_t)header->client_id);
+    zk_past_t *past = undoing->past;
+    const zk_znode_t *znode = zk_tree_find(past->tree, op->path);
+
+    if (znode == NULL)
+        return false;
+    if (op->kind == ZK_OP_DELETE && (zk_znode_first_child(znode) != NULL || zk_str_equal(op->path, undoing->path)))
+        return true;
+    if (run != NULL && header->zxid >= run->first_zxid && header->zxid <= run->last_zxid)
+        return true;
+    if (op->kind != ZK_OP_CREATE)
+        return false;
+    /* A deleted znode was created again.  An empty one is only a parent that some client needed. */
+    if (zk_str_size(op->data) == 0 || op->flags == ZK_CREATE_EPHEMERAL)
+        return true;
+    zk_tree_apply_op(past->tree, header, ZK_OP_SET_DATA,
+                     &(zk_txn_body_t){.set_data = {.path = op->path, .data = op->data}}, past->arena);
+    return false;
+}
+
+apr_status_t zk_deletion_undo(zk_past_t **past, const zk_history_t *history, const zk_deletion_t *deletion,
+                              zk_str_t path, apr_pool_t *pool, zk_note_t *note)
+{
+    undoing_t undoing = {.path = path, .sessions = ZK_MAP64_INIT};
+    apr_status_t rv = zk_past_open(past, history, deletion->whole.first_zxid - 1, zk_subtree_scope(path), pool, note);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    for (int i = 0; i < deletion->runs->nelts; i++) {
+        const zk_delete_run_t *run = &APR_ARRAY_IDX(deletion->runs, i, zk_delete_run_t);
+        zk_delete_run_t *sum = zk_map64_get(&undoing.sessions, (uint64_t)run->session_id);
+
+        if (sum == NULL)
+            sum = apr_pcalloc(pool, sizeof(*sum));
+        add_run(sum, run);
+        zk_map64_set(&undoing.sessions, (uint64_t)run->session_id, sum);
+    }
+    undoing.past = *past;
+    (*past)->skips = is_undone;
+    (*past)->skips_baton = &undoing;
+    rv = zk_past_replay(*past, history, deletion->whole.last_zxid, pool, note);
+    (*past)->skips = NULL;
+    (*past)->skips_baton = NULL;
+    zk_map64_free(&undoing.sessions);
+    return rv;
+}
