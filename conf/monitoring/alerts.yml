@@ -1,7 +1,7 @@
 # alerts.yml -- alert rules for Prometheus; docs/monitoring.md explains how to use them.
 #
 # The labels `job` and `instance` come from the scrape configuration.  Adapt the numbers to what your servers show on a
-# good day.
+# good day.  `zkserver health` and the console report the condition of each rule too.
 groups:
   - name: paddock
     rules:

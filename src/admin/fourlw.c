@@ -40,6 +40,13 @@ static void print_refusal(const zk_fourlw_t *fourlw, zk_buffer_t *out)
         zk_buffer_printf(out, ZK_HEALTH_REFUSAL_KEY "%s\n", refusal);
 }
 
+static void print_id(const zk_fourlw_t *fourlw, const word_t *word, zk_str_t argument, zk_buffer_t *out)
+{
+    if (word->reply == zk_fourlw_reply_srvr && fourlw->source->client_ports != NULL &&
+        zk_str_equal_c(argument, ZK_CLIENT_PORTS_ARGUMENT))
+        zk_buffer_printf(out, ZK_HEALTH_ID_KEY "%" PRId64 "\n", fourlw->source->server_id);
+}
+
 /* ---- replies ---- */
 
 static void reply_ruok(zk_fourlw_t *fourlw, zk_buffer_t *out)
@@ -377,6 +384,7 @@ static zk_fourlw_result_t admit(zk_fourlw_t *fourlw, uint64_t client, uint32_t n
     zk_buffer_printf(out, word->reply == reply_hash ? "%s" : "%s\n", ZK_FOURLW_NOT_SERVING);
     if (word->reply == zk_fourlw_reply_srvr)
         print_refusal(fourlw, out);
+    print_id(fourlw, word, argument, out);
     count_sent(fourlw, zk_buffer_size(out));
     return ZK_FOURLW_ANSWERED;
 }
@@ -394,6 +402,7 @@ static void write_reply(zk_fourlw_t *fourlw, const word_t *word, zk_str_t argume
         zk_client_ports_print(fourlw->source->client_ports, out);
         zk_buffer_printf(out, ZK_HEALTH_SUPPORT_LINE);
     }
+    print_id(fourlw, word, argument, out);
     count_sent(fourlw, zk_buffer_size(out));
 }
 

@@ -146,6 +146,21 @@ static const char *find_lacking_hosts(const zk_config_t *config, const zk_proof_
     return hosts;
 }
 
+/* The advice for a certificate with PROOF that is not for the line that myid selects. */
+static const char *advise_on_hosts(const zk_config_t *config, const zk_proof_t *proof)
+{
+    for (int32_t i = 0; i < config->servers->count; i++) {
+        const zk_member_t *member = &config->servers->members[i];
+
+        for (int32_t j = 0; j < member->addresses_count; j++)
+            if (zk_proof_is_for(proof, member->addresses[j].host))
+                return apr_psprintf(config->pool,
+                                    "it matches server.%" APR_INT64_T_FMT ", so either '%s/myid' or the key store "
+                                    "belongs to another member", (apr_int64_t)member->sid, config->data_dir);
+    }
+    return "issue one for that host, or set ssl.quorum.hostnameVerification=false on all servers";
+}
+
 /* Warn if servers with the same settings would refuse this one.  It starts all the same: theirs may be others. */
 static void say_refused(zk_config_t *config, const zk_tls_settings_t *settings)
 {
@@ -167,9 +182,8 @@ static void say_refused(zk_config_t *config, const zk_tls_settings_t *settings)
                       "ssl.quorum.keyStore.location: the certificate in '%s' is for %s, and not "
                       "for %s, the host in "
                       "server.%" PRId64
-                      ". Paddock servers refuse it, also where Java servers do not: issue one for "
-                      "that host, or set ssl.quorum.hostnameVerification=false on all servers",
-                      settings->key.path, own->hosts, lacking, config->server_id);
+                      ". Paddock servers refuse it, also where Java servers do not: %s",
+                      settings->key.path, own->hosts, lacking, config->server_id, advise_on_hosts(config, own->proof));
     if (refusal != NULL)
         zk_config_say(config, ZK_LOG_WARN,
                       "ssl.quorum.keyStore.location: servers that trust what '%s' has refuse the "

@@ -29,8 +29,8 @@ static void welcome(zk_election_link_t *link, const zk_hello_t *hello)
     if (hello->sid == peers->options.self) {
         zk_log_limited(&peers->log_limits.own_id, peers->now_ms, ZK_LOG_WARN,
                        "We got a connection request from a server with our own ID. This should be either "
-                       "a configuration error, or a bug. It comes from /%s:%u", link->base.ip,
-                       (unsigned)link->base.port);
+                       "a configuration error, or a bug. It comes from /%s:%u; compare the myid files of both servers",
+                       link->base.ip, (unsigned)link->base.port);
         zk_election_link_close(link);
         return;
     }

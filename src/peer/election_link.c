@@ -286,6 +286,8 @@ void zk_peers_set_settled(zk_peers_t *peers, bool is_settled)
     if (is_settled && !peers->is_settled)
         for (zk_remote_t *remote = peers->remotes; remote != NULL; remote = remote->next)
             remote->has_last = remote->has_last && !remote->is_asked;
+    if (is_settled)
+        peers->leader_failure.text[0] = '\0';
     peers->is_settled = is_settled;
 }
 

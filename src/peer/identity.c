@@ -65,6 +65,17 @@ static names_t list_shown(const zk_proof_facts_t *facts)
     return shown;
 }
 
+/* The advice for a server whose PROOF is not for the id that it claims. */
+static const char *advise(const zk_peers_t *peers, const zk_proof_t *proof)
+{
+    names_t ignored = {.length = 0};
+
+    for (int32_t i = 0; i < peers->options.servers->count; i++)
+        if (is_for_member(peers, proof, &peers->options.servers->members[i], &ignored))
+            return "that certificate belongs to another member, so check its myid file, address and key store";
+    return "give it a certificate for that host, or set ssl.quorum.hostnameVerification=false on all servers";
+}
+
 bool zk_peer_is_server(zk_peers_t *peers, const zk_stream_t *stream, int64_t sid,
                        const zk_endpoint_t *known, int count, zk_note_t *note)
 {
@@ -96,9 +107,7 @@ bool zk_peer_is_server(zk_peers_t *peers, const zk_stream_t *stream, int64_t sid
     zk_peers_ask_names(peers, peers->options.servers); /* an earlier answer may have been wrong */
     shown = list_shown(zk_proof_facts(proof));
     zk_note(note, APR_SUCCESS,
-            "it shows the certificate of '%s', for %s, but server %" PRId64
-            " is %s: give it a certificate for that host, or set "
-            "ssl.quorum.hostnameVerification=false on all servers",
-            zk_proof_facts(proof)->subject, shown.text, sid, expected.text);
+            "it shows the certificate of '%s', for %s, but server %" PRId64 " is %s: %s",
+            zk_proof_facts(proof)->subject, shown.text, sid, expected.text, advise(peers, proof));
     return false;
 }

@@ -43,6 +43,17 @@ static void begin_link(zk_peers_t *peers, zk_stream_t stream, apr_pool_t *pool, 
     zk_learner_link_continue_login(link);
 }
 
+/* Keep the REASON why the current try has failed for the health check. */
+static void record_failure(zk_peers_t *peers, const char *reason)
+{
+    const char *refusal = zk_dial_refusal(peers->leader.dial);
+    char shown[ZK_PEER_SHOWN_BYTES];
+
+    peers->unreached_leader = peers->leader.sid;
+    zk_note(&peers->leader_failure, APR_SUCCESS, "%s: %s", zk_dial_show(peers->leader.dial, shown),
+            *refusal != '\0' ? refusal : reason);
+}
+
 static void leader_done(void *baton)
 {
     zk_peers_t *peers = baton;
@@ -57,9 +68,11 @@ static void leader_done(void *baton)
         apr_cpystrn(host, zk_dial_host(leader->dial), sizeof(host));
         stream = zk_dial_take(leader->dial, &pool);
         zk_leader_dial_end(leader);
+        peers->leader_failure.text[0] = '\0';
         begin_link(peers, stream, pool, host);
         return;
     }
+    record_failure(peers, zk_status_text(zk_dial_status(leader->dial), reason, sizeof(reason)));
     if (!zk_dial_log_refusal(leader->dial))
         zk_warn("Unexpected exception, tries=%d, connecting to %s: %s",
                 leader->tries + leader->quick_tries - 1, zk_dial_show(leader->dial, shown),
@@ -104,12 +117,14 @@ void zk_peers_connect(zk_peers_t *peers, int64_t sid, bool for_observers)
 }
 
 /* A TLS or SASL handshake may take until the deadline, because a busy leader delays it.  TCP connects regardless. */
-static void give_up_if_unanswered(zk_leader_dial_t *leader)
+static void give_up_if_unanswered(zk_peers_t *peers)
 {
+    zk_leader_dial_t *leader = &peers->leader;
     char shown[ZK_PEER_SHOWN_BYTES];
 
     if (leader->dial == NULL || !zk_dial_is_unanswered(leader->dial))
         return;
+    record_failure(peers, "timed out");
     zk_warn("Cannot connect to %s: no response within cnxTimeout", zk_dial_show(leader->dial, shown));
     zk_leader_dial_end(leader);
     leader->failed = true;
@@ -123,7 +138,7 @@ bool zk_leader_dial_tick(zk_peers_t *peers)
         zk_dial_tick(leader->dial, peers->now_ms);
     else if (leader->active && peers->now_ms >= leader->next_try_ms)
         try_leader(peers);
-    give_up_if_unanswered(leader);
+    give_up_if_unanswered(peers);
     if (leader->pending != NULL && peers->now_ms >= leader->deadline_ms)
         zk_learner_link_break(leader->pending);
     if (leader->failed) {

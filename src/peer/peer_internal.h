@@ -449,6 +449,8 @@ struct zk_peers {
     zk_address_check_t check; /* of our link to the leader */
     zk_peer_probe_t *probes;  /* at most one for each listed server */
     bool has_probe_results;
+    int64_t unreached_leader;
+    zk_note_t leader_failure; /* of the last connection to that leader; empty once this server connects or settles */
     zk_peer_hostname_t *hostnames;
     int64_t hostnames_due_ms; /* of the next periodic refresh */
     zk_reverse_name_t *reverse_names;

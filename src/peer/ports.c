@@ -77,14 +77,20 @@ static void log_failure(zk_peer_port_t *port, apr_status_t rv)
 {
     char shown[ZK_PEER_SHOWN_BYTES];
     char reason[128];
+    char ip[ZK_IP_BYTES];
+    apr_sockaddr_t *address;
 
-    zk_endpoint_show(shown, port->host != NULL ? port->host : "0.0.0.0", NULL, port->number);
+    if (port->lookup == NULL || zk_lookup_result(port->lookup, 0, &address) != APR_SUCCESS ||
+        apr_sockaddr_ip_getbuf(ip, sizeof(ip), address) != APR_SUCCESS)
+        ip[0] = '\0';
+    zk_endpoint_show(shown, port->host != NULL ? port->host : "0.0.0.0", ip, port->number);
     if (!port->warned) {
         const char *rival = zk_listener_rival(rv, port->number, port->pool);
 
-        zk_error("Exception while listening to address %s (%s port): %s%s; trying again every second", shown,
+        zk_error("Exception while listening to address %s (%s port): %s%s; trying again every second. "
+                 "This server uses the line server.%" PRId64 ", because that is the id in its myid file", shown,
                  port->kind, rival != NULL ? "Address already in use by " : "",
-                 rival != NULL ? rival : zk_status_text(rv, reason, sizeof(reason)));
+                 rival != NULL ? rival : zk_status_text(rv, reason, sizeof(reason)), port->peers->options.self);
     }
     port->warned = true;
 }

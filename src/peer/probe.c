@@ -4,7 +4,7 @@
  * message is marked, so the target applies its usual checks, responds, and closes the connection.
  *
  * Only a leader listens on its quorum port.  For any other target, a refused connection shows that no firewall drops
- * packets to that port.
+ * packets to that port.  For the leader, a member that cannot join reports the failure of its last real connection.
  *
  * Protocol: docs/developing/quorum-protocol.md, "Probes". */
 #include "peer/probe.h"
@@ -134,6 +134,8 @@ static void read_response(zk_peer_probe_t *probe)
         finish(probe, ZK_PROBE_FAILED, "another server responds at its address");
     else if (zk_read_bool(&reader))
         start_dial(probe, ZK_PORT_QUORUM);
+    else if (probe->peers->unreached_leader == probe->sid && probe->peers->leader_failure.text[0] != '\0')
+        finish(probe, ZK_PROBE_NO_QUORUM_PORT, probe->peers->leader_failure.text);
     else
         succeed(probe);
 }

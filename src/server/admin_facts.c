@@ -42,6 +42,7 @@ struct zk_source {
     int64_t trace_mask;
     int64_t durable_zxid, log_moved_ms; /* when the log was last idle or made progress */
     int64_t log_waiting_ms;             /* since then, as of the last pass */
+    zk_health_trends_t trends;
 };
 
 /* A standalone server has no syncLimit; this is its usual value. */
@@ -131,6 +132,16 @@ static bool has_public_client_port(const zk_source_t *source)
            (source->secure_port != 0 && !source->is_secure_port_local && tls.client_auth != ZK_TLS_AUTH_NEED);
 }
 
+static void sample_trends(zk_source_t *source)
+{
+    const zk_admin_facts_t *admin = &source->admin;
+    const zk_replica_stats_t *stats = zk_replica_stats(admin->replica);
+
+    zk_trend_follow(&source->trends.wrong_passwords, admin->mono_ms, admin->wrong_passwords + stats->wrong_passwords);
+    zk_trend_follow(&source->trends.rejected_writes, admin->mono_ms, stats->tree_full_refusals);
+    zk_trend_raise(&source->trends.watch_bytes, admin->mono_ms, zk_watch_bytes(zk_replica_watches(admin->replica)));
+}
+
 static bool report_health(void *baton, const zk_health_request_t *request, zk_buffer_t *out)
 {
     zk_source_t *source = baton;
@@ -139,10 +150,11 @@ static bool report_health(void *baton, const zk_health_request_t *request, zk_bu
                                          source->log_waiting_ms, lacks_files,
                                          {source->port != 0, source->secure_port != 0, source->is_port_local},
                                          source->has_failed_reload, has_public_client_port(source),
-                                         source->certificates};
+                                         source->certificates, &source->trends};
     apr_pool_t *scratch;
     bool is_complete;
 
+    sample_trends(source);
     if (source->snapshots != NULL) /* the facts lag by one measurement, and have none just after the start */
         zk_snapshot_thread_space(source->snapshots, &source->admin.disk_free_bytes, &source->admin.disk_full_in_ms);
     apr_pool_create_ex(&scratch, source->pool, zk_pool_abort, NULL);
@@ -318,6 +330,8 @@ static void measure_elections(zk_source_t *source)
                                                                     : &metrics->follower_sync_time,
                            source->admin.mono_ms - source->decided_ms);
     }
+    if (!in_broadcast && source->was_in_broadcast)
+        zk_trend_add(&source->trends.lost_leaders, source->admin.mono_ms, 1);
     source->was_looking = looking;
     source->was_in_broadcast = in_broadcast;
 }
@@ -447,6 +461,9 @@ void zk_source_log_synced(zk_source_t *source, const zk_disk_report_t *report)
         report->sync_ns / NS_PER_MS > source->config->fsync_warning_ms;
     zk_summary_add(&metrics->fsynctime, report->sync_ns / NS_PER_MS);
     zk_histogram_add(&metrics->fsync_duration, report->sync_ns / 1000, 1);
+    zk_trend_add(&source->trends.fsyncs, source->admin.mono_ms, 1);
+    if (source->admin.last_sync_ms > ZK_HEALTH_FSYNC_SLOW_MS)
+        zk_trend_add(&source->trends.slow_fsyncs, source->admin.mono_ms, 1);
     zk_summary_add(&metrics->sync_processor_batch_size, report->records);
     zk_summary_add(&metrics->sync_process_time, report->flush_ns / NS_PER_MS);
     zk_counter_add(&metrics->sync_processor_request_queued, report->records);
@@ -455,6 +472,7 @@ void zk_source_log_synced(zk_source_t *source, const zk_disk_report_t *report)
 void zk_source_look(zk_source_t *source, zk_snapshot_thread_t *snapshots)
 {
     source->snapshots = snapshots;
+    sample_trends(source);
     zk_snapshot_thread_space(snapshots, &source->admin.disk_free_bytes,
                              &source->admin.disk_full_in_ms);
     if (source->admin.mono_ms < source->next_turn_ms)

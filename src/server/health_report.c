@@ -1,12 +1,15 @@
 /* health_report.c -- reports the health of this server: disk, certificates, archive, settings and connections.
  *
  * A server assesses its own resources, because the advice depends on its configuration.  Problems that involve several
- * members are found by survey/health_problems.c. */
+ * members are found by survey/health_problems.c.  Each rule of conf/monitoring/alerts.yml has its counterpart in one of
+ * the two files, which tests/admin/test_alerts.py checks. */
 #include "server/health_report.h"
 
 #include <apr_strings.h>
 
+#include "base/budget.h"
 #include "base/host.h"
+#include "base/plat.h"
 #include "peer/probe.h"
 #include "server/space.h"
 #include "tls/inspect.h"
@@ -22,7 +25,12 @@ enum {
     CERTIFICATE_DAYS = 30,
     DISK_HOURS = 12,
     DISK_FULL_BYTES = 4 * 1024 * 1024, /* a few of the largest writes */
-    FSYNC_SLOW_MS = 100,
+    HIGH_PERCENT = 80,                 /* of a limit */
+    LEARNER_LAG_MS_MAX = 5000,
+    LOST_LEADERS_MAX = 3,
+    OTHER_FILES_MAX = 2048, /* open files that are not client connections */
+    SLOW_FSYNCS_MIN = 10,   /* on a quiet server, a single outlier would exceed 1 % */
+    WRONG_PASSWORDS_MAX = 10,
     LOG_WAIT_MS_MAX = 2000, /* on a quiet ensemble, zab/disk_watch.c needs syncLimit to detect a hang */
     OUTSTANDING_MAX = 500,
     RETAINED_MIN = 3 /* snapshots */
@@ -80,17 +88,65 @@ static void check_latency(apr_array_header_t *findings, const zk_config_t *confi
 {
     bool has_log_dir =
         config->data_log_dir_absolute != NULL && strcmp(config->data_log_dir_absolute, config->data_dir_absolute) != 0;
+    const char *help = has_log_dir ? "Move other work off the disk of dataLogDir, or use a faster disk."
+                                   : "Put the transaction log on a dedicated disk (dataLogDir).";
 
     if (readings->is_disk_hung)
         add(findings, ZK_HEALTH_CRITICAL, "Check the storage device and the kernel log.", "the disk does not respond");
-    else if (readings->fsync_ms > FSYNC_SLOW_MS)
-        add(findings, ZK_HEALTH_WARNING,
-            has_log_dir ? "Move other work off the disk of dataLogDir, or use a faster disk."
-                        : "Put the transaction log on a dedicated disk (dataLogDir).",
-            "the disk is slow: the median fsync takes %" PRId64 " ms", readings->fsync_ms);
+    else if (readings->fsync_ms > ZK_HEALTH_FSYNC_SLOW_MS)
+        add(findings, ZK_HEALTH_WARNING, help, "the disk is slow: the median fsync takes %" PRId64 " ms",
+            readings->fsync_ms);
+    else if (readings->slow_fsyncs >= SLOW_FSYNCS_MIN && readings->slow_fsyncs > readings->fsyncs / 100)
+        add(findings, ZK_HEALTH_WARNING, help,
+            "the disk is slow: %" PRId64 " of %" PRId64 " fsyncs in the last ten minutes took more than %d ms",
+            readings->slow_fsyncs, readings->fsyncs, ZK_HEALTH_FSYNC_SLOW_MS);
     if (readings->outstanding > OUTSTANDING_MAX)
         add(findings, ZK_HEALTH_WARNING, "Check the disk latency. `zkcli top` shows the busiest clients.",
             "%" PRId64 " requests are outstanding", readings->outstanding);
+}
+
+static bool is_near_limit(int64_t value, int64_t limit)
+{
+    return limit > 0 && (double)value * 100 > (double)limit * HIGH_PERCENT;
+}
+
+/* Only the leader's limit rejects writes.  Past rejections are a note, so that a repair can be verified at once. */
+static void check_tree(apr_array_header_t *findings, const zk_config_t *config, const zk_health_readings_t *readings)
+{
+    const char *help = apr_pstrcat(findings->pool, "Find the largest subtrees with `zkcli du /` and delete znodes, or ",
+                                   config->tree_memory_limit_mb > 0
+                                       ? "raise treeMemoryLimitInMb on all members and run `zkserver reload`."
+                                       : "give all members more memory.", NULL);
+
+    if (readings->is_tree_full)
+        add(findings, readings->is_learner ? ZK_HEALTH_WARNING : ZK_HEALTH_CRITICAL, help,
+            "the tree has reached its memory limit of %" PRId64 " MiB, so writes that add data %s",
+            readings->tree_bytes_max >> 20, readings->is_learner ? "will fail if this member leads" : "are rejected");
+    else if (is_near_limit(readings->tree_bytes, readings->tree_bytes_max))
+        add(findings, ZK_HEALTH_WARNING, help, "the tree uses %" PRId64 " %% of its memory limit of %" PRId64 " MiB",
+            readings->tree_bytes * 100 / readings->tree_bytes_max, readings->tree_bytes_max >> 20);
+    if (!readings->is_tree_full && readings->rejected_writes > 0)
+        add(findings, ZK_HEALTH_NOTE, "It has space again. `zkcli top` shows which clients write the most.",
+            "the tree was full in the last five minutes; rejected writes: %" PRId64, readings->rejected_writes);
+}
+
+static void check_clients(apr_array_header_t *findings, const zk_health_readings_t *readings)
+{
+    if (is_near_limit(readings->watch_bytes, readings->watch_bytes_max))
+        add(findings, ZK_HEALTH_WARNING,
+            "Find the client with the most watches with `zkcli sessions`. At the limit, it is disconnected.",
+            "watches used %" PRId64 " %% of their memory limit in the last five minutes",
+            readings->watch_bytes * 100 / readings->watch_bytes_max);
+    /* With a low limit, the reserve for files and members rejects clients before HIGH_PERCENT is reached. */
+    if (is_near_limit(readings->open_files, zk_budget_descriptors(ZK_BUDGET_RANK_CLIENT, readings->open_files_max)))
+        add(findings, ZK_HEALTH_WARNING,
+            "Raise the limit (LimitNOFILE or ulimit -n), or look for leaked connections with `zkcli sessions`.",
+            "open files are running out: at least %" PRId64 " of %" PRId64 " are in use", readings->open_files,
+            readings->open_files_max);
+    if (readings->wrong_passwords > WRONG_PASSWORDS_MAX)
+        add(findings, ZK_HEALTH_WARNING,
+            "A client has an outdated password, or is guessing. The server's log has the addresses and users.",
+            "%" PRId64 " wrong passwords were received in the last ten minutes", readings->wrong_passwords);
 }
 
 static void check_archive(apr_array_header_t *findings, const zk_config_t *config, const zk_health_readings_t *readings)
@@ -179,25 +235,28 @@ static void check_preference(apr_array_header_t *findings, const zk_replica_t *r
     zk_buffer_free(&reason);
 }
 
-typedef struct joins {
+typedef struct learner_check {
     apr_array_header_t *findings;
     const zk_replica_t *replica;
-} joins_t;
+} learner_check_t;
 
-static void add_join(void *baton, const zk_zab_learner_t *learner)
+static void check_learner(void *baton, const zk_zab_learner_t *learner)
 {
     static const char help[] = "Wait. It joins if its link is faster than the writes.";
-    const joins_t *joins = baton;
+    const learner_check_t *check = baton;
 
     if (learner->is_receiving)
-        add(joins->findings, ZK_HEALTH_NOTE, help, "server %" PRId64 " is joining: it has %" PRId32 " %% of a snapshot",
-            learner->sid, zk_replica_snapshot_percent(joins->replica, learner->link));
+        add(check->findings, ZK_HEALTH_NOTE, help, "server %" PRId64 " is joining: it has %" PRId32 " %% of a snapshot",
+            learner->sid, zk_replica_snapshot_percent(check->replica, learner->link));
     else if (learner->is_loading)
-        add(joins->findings, ZK_HEALTH_NOTE, help, "server %" PRId64 " is joining: it is loading a snapshot",
+        add(check->findings, ZK_HEALTH_NOTE, help, "server %" PRId64 " is joining: it is loading a snapshot",
             learner->sid);
     else if (learner->unsent_txns > 0)
-        add(joins->findings, ZK_HEALTH_NOTE, help, "server %" PRId64 " is joining: it is %" PRId64
+        add(check->findings, ZK_HEALTH_NOTE, help, "server %" PRId64 " is joining: it is %" PRId64
             " transactions behind", learner->sid, learner->unsent_txns);
+    else if (learner->lag_ms > LEARNER_LAG_MS_MAX)
+        add(check->findings, ZK_HEALTH_WARNING, "Check the disk and network of that follower.",
+            "server %" PRId64 " has not acknowledged a write for %" PRId64 " s", learner->sid, learner->lag_ms / 1000);
 }
 
 void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *config,
@@ -221,6 +280,12 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
         add(findings, ZK_HEALTH_WARNING,
             "Look for 'First digest mismatch' in its log. Make a backup of each server before you replace any data.",
             "its tree does not match the digests in its transactions");
+    if (readings->lost_leaders > LOST_LEADERS_MAX)
+        add(findings, ZK_HEALTH_WARNING, "Unless restarts or handovers explain it, compare the logs of all members.",
+            "elections repeat: it lost its leader or leadership %" PRId64 " times in the last hour",
+            readings->lost_leaders);
+    check_tree(findings, config, readings);
+    check_clients(findings, readings);
     check_space(findings, config, readings);
     check_latency(findings, config, readings);
     check_archive(findings, config, readings);
@@ -232,7 +297,8 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
         add(findings, ZK_HEALTH_NOTE, "To require one, set enforce.auth.enabled=true and enforce.auth.schemes=digest.",
             "clients without a password are admitted, although enforce.auth.digestUsers is set");
     if (readings->replica != NULL)
-        zk_zab_visit_learners(zk_replica_zab(readings->replica), add_join, &(joins_t){findings, readings->replica});
+        zk_zab_visit_learners(zk_replica_zab(readings->replica), check_learner,
+                              &(learner_check_t){findings, readings->replica});
     check_certificate(findings, &answer->certificate_expires_s, config->client_tls, "ssl", now_s);
     check_certificate(findings, &answer->certificate_expires_s, config->quorum_tls, "ssl.quorum", now_s);
     check_certificate(findings, &answer->certificate_expires_s, config->metrics_tls, "metricsProvider.ssl", now_s);
@@ -240,6 +306,40 @@ void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *conf
 }
 
 /* ---- the report ---- */
+
+/* A lower bound.  An exact count reads a directory entry for each file on the main thread, so it is taken only if the
+ * number of connections does not decide the check. */
+static int64_t count_open_files(const zk_net_t *net)
+{
+    int64_t limit = zk_budget_descriptors(ZK_BUDGET_RANK_CLIENT, plat_open_files_max());
+    int64_t connections = zk_net_count(net);
+
+    if (is_near_limit(connections, limit) || !is_near_limit(connections + OTHER_FILES_MAX, limit))
+        return connections;
+    return plat_open_files_count();
+}
+
+static void read_usage(zk_health_readings_t *readings, const zk_admin_facts_t *facts, const zk_health_trends_t *trends)
+{
+    const zk_tree_t *tree = zk_replica_tree(facts->replica);
+    const zk_replica_limits_t *limits = zk_replica_limits(facts->replica);
+
+    readings->rejected_writes = zk_trend_sum(&trends->rejected_writes, facts->mono_ms, 5);
+    readings->watch_bytes = zk_trend_peak(&trends->watch_bytes, facts->mono_ms, 5);
+    readings->fsyncs = zk_trend_sum(&trends->fsyncs, facts->mono_ms, 10);
+    readings->slow_fsyncs = zk_trend_sum(&trends->slow_fsyncs, facts->mono_ms, 10);
+    readings->wrong_passwords = zk_trend_sum(&trends->wrong_passwords, facts->mono_ms, 10);
+    readings->lost_leaders = zk_trend_sum(&trends->lost_leaders, facts->mono_ms, 60);
+    readings->tree_bytes = zk_tree_memory(tree).used_bytes;
+    readings->tree_bytes_max = limits->tree_bytes;
+    /* Fragmented memory may have space only for small znodes, which matters once a larger one is rejected. */
+    readings->is_tree_full =
+        limits->tree_bytes > 0 &&
+        !zk_tree_has_room(tree, limits->tree_bytes, readings->rejected_writes > 0 ? SIZE_MAX : 0);
+    readings->watch_bytes_max = limits->watches_bytes;
+    readings->open_files = count_open_files(facts->net);
+    readings->open_files_max = plat_open_files_max();
+}
 
 static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *sources,
                         const zk_health_request_t *request, apr_pool_t *pool)
@@ -249,8 +349,9 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
     zk_buffer_t path = ZK_BUFFER_INIT;
     const int32_t sequence = zk_tree_highest_sequence(zk_replica_tree(facts->replica), &path);
     const zk_str_t parent = zk_str_n((const char *)zk_buffer_bytes(&path), zk_buffer_size(&path));
-    const zk_health_readings_t readings = {
+    zk_health_readings_t readings = {
         .is_disk_hung = sources->log_waiting_ms > LOG_WAIT_MS_MAX || zk_disk_watch_health(zab) == ZK_DISK_HEALTH_HUNG,
+        .is_learner = sources->config->distributed && zk_zab_state(zab) != ZK_SERVER_LEADING,
         .lacks_files = sources->lacks_files,
         .is_detached = facts->is_detached,
         .has_failed_reload = sources->has_failed_reload,
@@ -269,6 +370,7 @@ static void add_details(zk_health_answer_t *answer, const zk_health_sources_t *s
         .highest_sequence_path = request->may_name_znodes ? parent : zk_str("a znode (see `zkserver health`)"),
         .replica = facts->replica};
 
+    read_usage(&readings, facts, sources->trends);
     zk_health_assess_server(answer, sources->config, &readings, pool);
     zk_buffer_free(&path);
     if (!sources->config->distributed)

@@ -9,6 +9,15 @@
 #include "replica/survey_health.h"
 #include "server/certificates.h"
 #include "server/health_settings.h"
+#include "server/trend.h"
+
+enum { ZK_HEALTH_FSYNC_SLOW_MS = 100 };
+
+/* The history for the conditions that alerts.yml evaluates over a range of time. */
+typedef struct zk_health_trends {
+    zk_trend_t lost_leaders, fsyncs, slow_fsyncs, wrong_passwords, rejected_writes; /* counts */
+    zk_trend_t watch_bytes;                                                         /* peaks */
+} zk_health_trends_t;
 
 typedef struct zk_health_sources {
     const zk_config_t *config;
@@ -21,6 +30,7 @@ typedef struct zk_health_sources {
     bool has_failed_reload;
     bool has_public_client_port;     /* other hosts can connect to a client port without a certificate */
     zk_certificates_t *certificates; /* may be NULL */
+    const zk_health_trends_t *trends;
 } zk_health_sources_t;
 
 /* The measurements from which this server's problems follow; -1: unknown, or not applicable. */
@@ -29,6 +39,11 @@ typedef struct zk_health_readings {
     const char *unusable_setting; /* whose certificate or JAAS file is unusable; NULL: none */
     int64_t disk_free_bytes, disk_full_in_ms, data_bytes, fsync_ms;
     int64_t outstanding;
+    bool is_tree_full, is_learner;
+    int64_t tree_bytes, tree_bytes_max, watch_bytes_max, open_files, open_files_max;
+    int64_t rejected_writes, watch_bytes;         /* in the last five minutes */
+    int64_t fsyncs, slow_fsyncs, wrong_passwords; /* in the last ten minutes */
+    int64_t lost_leaders;                         /* in the last hour */
     int64_t archive_waiting_logs, archive_failing_ms, archive_lag_ms;
     int64_t wall_ms;
     int32_t highest_sequence;

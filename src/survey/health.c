@@ -44,9 +44,9 @@ void zk_health_read_srvr(zk_health_member_t *member, const char *text, apr_pool_
     member->mode = zk_ask_line(text, "Mode: ", pool);
     member->refusal = zk_ask_line(text, ZK_HEALTH_REFUSAL_KEY, pool);
     member->is_down = member->mode == NULL;
+    member->is_running = member->mode != NULL || strstr(text, "not currently serving requests") != NULL;
     if (member->is_down) {
-        member->why = strstr(text, "not currently serving requests") != NULL ? "runs, and does not serve"
-                                                                             : "no ZooKeeper server answers";
+        member->why = member->is_running ? "runs, and does not serve" : "no ZooKeeper server answers";
         return;
     }
     member->version = version != NULL ? apr_pstrmemdup(pool, version, strcspn(version, ", ")) : "";
@@ -75,10 +75,12 @@ static void merge(zk_health_t *health, zk_health_member_t *member, const zk_surv
     member->report = is_public ? NULL : report;
     if (report == NULL) {
         member->mode = NULL;
+        member->is_running = false;
         member->is_down = part->code == ZK_SURVEY_NOT_CONNECTED || part->code == ZK_SURVEY_SILENT;
         member->why = part->code == ZK_SURVEY_SILENT ? "does not respond" : zk_survey_why(part->code);
         return;
     }
+    member->accepts_probes = true;
     member->servers = zk_str_size(report->servers) > 0 ? copy(health, report->servers) : NULL;
     zk_health_read_srvr(member, copy(health, report->srvr), health->pool);
     if (before.mode != NULL) /* probes take different times, so only the first zxids are comparable */
@@ -107,13 +109,30 @@ int32_t zk_health_query(zk_health_t *health, const zk_survey_asker_t *asker, zk_
     return query(health, asker, kind, &(zk_health_question_t){{0, NULL}});
 }
 
-int32_t zk_health_probe(zk_health_t *health, const zk_survey_asker_t *asker)
+bool zk_health_is_origin_outside(const zk_health_t *health)
 {
-    zk_health_target_t targets[ZK_VOTERS_MAX];
+    const zk_health_member_t *origin = health->origin;
+
+    return health->list != NULL && origin != NULL && origin->report != NULL &&
+           (origin->mode == NULL || strcmp(origin->mode, "read-only") == 0);
+}
+
+/* A member without a leader also probes the voters that have not responded: a firewall may block all their ports. */
+static bool is_target(const zk_health_t *health, const zk_health_member_t *item, bool with_outsiders)
+{
+    if (with_outsiders && zk_health_is_origin_outside(health))
+        return item == health->origin || (!item->member->is_observer && (item->accepts_probes || !item->is_running));
+    return !item->member->is_observer &&
+           (item->report != NULL || (with_outsiders && item->accepts_probes && !zk_health_is_voting(item)));
+}
+
+int32_t zk_health_probe(zk_health_t *health, const zk_survey_asker_t *asker, bool with_outsiders)
+{
+    zk_health_target_t targets[ZK_VOTERS_MAX + 1];
     zk_health_question_t question = {{0, targets}};
 
     for (int32_t i = 0; i < health->count; i++)
-        if (health->members[i].report != NULL && !health->members[i].member->is_observer)
+        if (is_target(health, &health->members[i], with_outsiders))
             targets[question.targets.count++].sid = health->members[i].member->sid;
     return question.targets.count < 2 ? ZK_CODE_OK : query(health, asker, ZK_SURVEY_HEALTH, &question);
 }
@@ -151,6 +170,16 @@ int64_t zk_health_lag(const zk_health_t *health, const zk_health_member_t *membe
     return member->zxid < leader->zxid ? leader->zxid - member->zxid : 0;
 }
 
+/* A server without support for probes fails their handshake, so then only a failure to connect counts.  Its detail
+ * begins with the address, as in `zk2/10.0.0.2:3888: timed out`. */
+static bool is_conclusive(const zk_health_t *health, const zk_health_probe_t *probe, const zk_health_member_t *to)
+{
+    const char *detail = copy(health, probe->detail);
+
+    return probe->result != ZK_PROBE_FAILED || to->report != NULL || to->accepts_probes ||
+           detail[strcspn(detail, " /")] == '/';
+}
+
 zk_probe_result_t zk_health_link(const zk_health_t *health, const zk_health_member_t *from,
                                  const zk_health_member_t *to, const char **problem)
 {
@@ -162,7 +191,8 @@ zk_probe_result_t zk_health_link(const zk_health_t *health, const zk_health_memb
     for (int32_t i = 0; from->report != NULL && i < from->report->probes.count; i++) {
         const zk_health_probe_t *probe = &from->report->probes.items[i];
 
-        if (probe->sid != to->member->sid || probe->result < ZK_PROBE_OK || probe->result > ZK_PROBE_FAILED)
+        if (probe->sid != to->member->sid || probe->result < ZK_PROBE_OK || probe->result > ZK_PROBE_FAILED ||
+            !is_conclusive(health, probe, to))
             continue;
         if (probe->result != ZK_PROBE_OK)
             *problem = apr_psprintf(health->pool,

@@ -27,7 +27,10 @@ typedef struct zk_health_member {
     const char *servers;              /* its own server list; NULL: unknown */
     const char *mode;                 /* as in `srvr`; NULL: it is down, or its state is unknown */
     const char *refusal;              /* why it refuses its leader; NULL: it does not */
+    bool is_running;                  /* it has responded, with or without a mode */
+    bool accepts_probes;              /* its release is known to support them */
     /* Without a mode. */
+    bool has_other_id; /* the server at its address has another id, which WHY names */
     bool is_down;    /* it is known not to serve */
     const char *why; /* a phrase such as "runs, and does not serve" */
     /* With a mode. */
@@ -60,8 +63,9 @@ zk_health_t *zk_health_create(const zk_server_list_t *list, apr_pool_t *pool);
 /* KIND is ZK_SURVEY_STATE or ZK_SURVEY_HEALTH.  Returns as zk_survey_ask. */
 int32_t zk_health_query(zk_health_t *health, const zk_survey_asker_t *asker, zk_survey_kind_t kind);
 
-/* Let the voters that have reported probe each other.  Returns as zk_survey_ask. */
-int32_t zk_health_probe(zk_health_t *health, const zk_survey_asker_t *asker);
+/* Let the voters that have reported probe each other.  WITH_OUTSIDERS adds the connections from and to members that
+ * have not joined.  Returns as zk_survey_ask. */
+int32_t zk_health_probe(zk_health_t *health, const zk_survey_asker_t *asker, bool with_outsiders);
 
 /* Fill MEMBER from TEXT, a response to `srvr`. */
 void zk_health_read_srvr(zk_health_member_t *member, const char *text, apr_pool_t *pool);
@@ -69,6 +73,9 @@ void zk_health_read_srvr(zk_health_member_t *member, const char *text, apr_pool_
 /* These return NULL if there is no such member. */
 zk_health_member_t *zk_health_find(const zk_health_t *health, int64_t sid);
 const zk_health_member_t *zk_health_leader(const zk_health_t *health);
+
+/* True if the member that ran the query has reported that it has no leader. */
+bool zk_health_is_origin_outside(const zk_health_t *health);
 
 /* True if MEMBER is the leader or a follower. */
 bool zk_health_is_voting(const zk_health_member_t *member);
@@ -101,6 +108,9 @@ void zk_health_query_direct(zk_health_t *health, const zk_health_access_t *acces
 bool zk_health_check_addresses(const zk_health_t *health, zk_health_problem_t *problem);
 
 /* ---- health_problems.c ---- */
+
+/* Add a problem that the caller has found.  HELP must live as long as HEALTH. */
+void zk_health_add(zk_health_t *health, zk_health_level_t level, const char *title, const char *help);
 
 /* Add only the problems of the quorum: no leader, missing voters, their number and their placement. */
 void zk_health_check_quorum(zk_health_t *health);

@@ -2,11 +2,15 @@
  *
  * This covers ZooKeeper, older releases, members behind such a leader, and members without a leader.  A member's port
  * comes from its line in the server list, or else from its announcement (membership/client_ports.h).  The last resort
- * is the caller's own port number, if no other member on that host could have it. */
+ * is the caller's own port number, if no other member on that host could have it.
+ *
+ * Another server may listen at that address, so the responder is asked for its id.  ZooKeeper and older releases give
+ * it only in `conf`, which may be disabled. */
 #include "survey/health.h"
 
 #include <apr_strings.h>
 
+#include "base/host.h"
 #include "client/ask.h"
 
 static int32_t listed_port(const zk_member_t *member, bool is_secure)
@@ -63,12 +67,109 @@ static bool is_connected(const zk_health_member_t *item)
     return item->code == ZK_SURVEY_UNABLE || item->code < 0;
 }
 
+static bool is_port_guessed(const zk_health_t *health, const zk_health_member_t *item, const zk_health_access_t *access,
+                            bool is_secure)
+{
+    const zk_health_access_t without_guesses = {.announced = access->announced};
+
+    return find_port(health, item, &without_guesses, is_secure) == 0;
+}
+
+/* True if ITEM and another member have loopback addresses, which may lead to the same listener. */
+static bool shares_loopback(const zk_health_t *health, const zk_health_member_t *item)
+{
+    for (int32_t i = 0; i < health->count; i++)
+        if (&health->members[i] != item && zk_host_is_loopback(health->members[i].member->addresses[0].host))
+            return zk_host_is_loopback(item->member->addresses[0].host);
+    return false;
+}
+
+/* True if the response to ASK, from a server with ID (NULL: unknown), is that of ITEM.  Otherwise sets the reason. */
+static bool check_responder(const zk_health_t *health, zk_health_member_t *item, const zk_ask_t *ask, const char *id,
+                            bool is_guessed)
+{
+    bool may_be_neighbor = is_guessed && shares_loopback(health, item);
+
+    if (health->count == 1 || item->member->sid < 0 || (id != NULL && apr_atoi64(id) == item->member->sid))
+        return true;
+    if (id == NULL && !may_be_neighbor &&
+        !(is_guessed && item->code == ZK_SURVEY_NOT_CONNECTED && strstr(ask->answer, "Mode: ") != NULL))
+        return true;
+    if (id != NULL && !may_be_neighbor) {
+        item->has_other_id = true;
+        item->is_down |= !is_guessed && !is_connected(item);
+        item->why = apr_psprintf(health->pool, "the server on port %d of %s has the id %" APR_INT64_T_FMT,
+                                 (int)ask->port, ask->host, apr_atoi64(id));
+        return false;
+    }
+    item->port = 0;
+    if (!item->is_down)
+        item->why = "cannot be asked: its client port is unknown";
+    return false;
+}
+
+/* Send WORD to those of the COUNT ASKS for which IS_WANTED is true.  Returns COUNT responses; "" stands for none. */
+static const char **ask_again(const zk_ask_t *asks, const bool *is_wanted, int count, const char *word,
+                              int64_t timeout_ms, apr_pool_t *pool)
+{
+    const char **responses = apr_palloc(pool, (apr_size_t)count * sizeof(*responses));
+    zk_ask_t *again = apr_pcalloc(pool, (apr_size_t)count * sizeof(*again));
+    int wanted = 0;
+
+    for (int i = 0; i < count; i++)
+        if (is_wanted[i])
+            again[wanted++] = asks[i];
+    if (wanted > 0)
+        zk_ask_servers(again, wanted, word, timeout_ms, pool);
+    for (int i = 0; i < count; i++) {
+        const char *response = is_wanted[i] ? (again++)->answer : NULL;
+
+        responses[i] = response != NULL ? response : "";
+    }
+    return responses;
+}
+
+/* What a server says about itself besides `srvr`. */
+typedef struct responder {
+    const char *id, *servers; /* NULL: unknown */
+    bool accepts_probes;
+} responder_t;
+
+/* Identify the servers that have responded to the COUNT ASKS.  One that does not serve has shown no version. */
+static const responder_t *identify(const zk_ask_t *asks, int count, const zk_health_access_t *access, apr_pool_t *pool)
+{
+    responder_t *responders = apr_pcalloc(pool, (apr_size_t)count * sizeof(*responders));
+    bool *is_wanted = apr_pcalloc(pool, (apr_size_t)count * sizeof(*is_wanted));
+    const char **responses;
+
+    for (int i = 0; i < count; i++)
+        is_wanted[i] = asks[i].answer != NULL && (strstr(asks[i].answer, "-paddock-") != NULL ||
+                                                  strstr(asks[i].answer, "not currently serving") != NULL);
+    responses = ask_again(asks, is_wanted, count, ZK_CLIENT_PORTS_QUESTION, access->timeout_ms, pool);
+    for (int i = 0; i < count; i++) {
+        responders[i].id = zk_ask_line(responses[i], ZK_HEALTH_ID_KEY, pool);
+        responders[i].accepts_probes = responders[i].id != NULL || strstr(responses[i], ZK_HEALTH_SUPPORT_LINE) != NULL;
+        is_wanted[i] = asks[i].answer != NULL && (access->reads_lists || responders[i].id == NULL);
+    }
+    responses = ask_again(asks, is_wanted, count, "conf", access->timeout_ms, pool);
+    for (int i = 0; i < count; i++) {
+        const char *list = strstr(responses[i], "membership:");
+
+        if (responders[i].id == NULL)
+            responders[i].id = zk_ask_line(responses[i], "serverId=", pool);
+        if (list != NULL && (list = strchr(list, '\n')) != NULL)
+            responders[i].servers = list + 1;
+    }
+    return responders;
+}
+
 /* Query the members for which IS_DONE is false, and set it for those that respond. */
 static void query_ports(zk_health_t *health, const zk_health_access_t *access, bool is_secure, bool *is_done)
 {
     zk_ask_t *asks = apr_pcalloc(health->pool, (apr_size_t)(health->count + 1) * sizeof(*asks));
     int32_t *places = apr_pcalloc(health->pool, (apr_size_t)(health->count + 1) * sizeof(*places));
-    int count = 0, responded = 0;
+    const responder_t *responders;
+    int count = 0;
 
     for (int32_t i = 0; i < health->count; i++) {
         zk_health_member_t item = health->members[i];
@@ -79,31 +180,27 @@ static void query_ports(zk_health_t *health, const zk_health_access_t *access, b
         asks[count].layer = is_secure ? access->tls : NULL;
         places[count++] = i;
     }
-    if (count > 0)
-        zk_ask_servers(asks, count, "srvr", access->timeout_ms, health->pool);
+    if (count == 0)
+        return;
+    zk_ask_servers(asks, count, "srvr", access->timeout_ms, health->pool);
+    responders = identify(asks, count, access, health->pool);
     for (int i = 0; i < count; i++) {
         zk_health_member_t *item = &health->members[places[i]];
 
-        if (asks[i].answer == NULL) {
+        if (asks[i].answer == NULL && !item->is_running && !item->has_other_id) { /* on its other port */
             item->is_down = !is_connected(item);
             item->why = apr_pstrcat(health->pool, "unreachable: ", asks[i].why.text, NULL);
-            continue;
         }
+        if (asks[i].answer == NULL || !check_responder(health, item, &asks[i], responders[i].id,
+                                                       is_port_guessed(health, item, access, is_secure)))
+            continue;
         zk_health_read_srvr(item, asks[i].answer, health->pool);
         item->host = asks[i].host;
         item->port = asks[i].port;
+        item->has_other_id = false;
+        item->servers = responders[i].servers;
+        item->accepts_probes = responders[i].accepts_probes;
         is_done[places[i]] = item->mode != NULL;
-        asks[responded] = asks[i];
-        places[responded++] = places[i];
-    }
-    if (responded == 0 || !access->reads_lists)
-        return;
-    zk_ask_servers(asks, responded, "conf", access->timeout_ms, health->pool);
-    for (int i = 0; i < responded; i++) {
-        const char *list = asks[i].answer != NULL ? strstr(asks[i].answer, "membership:") : NULL;
-
-        if (list != NULL && (list = strchr(list, '\n')) != NULL)
-            health->members[places[i]].servers = list + 1;
     }
 }
 

@@ -32,6 +32,11 @@ static void add(zk_health_t *health, zk_health_level_t level, const char *help, 
     *at = (zk_health_problem_t){level, apr_pstrdup(health->pool, title), help};
 }
 
+void zk_health_add(zk_health_t *health, zk_health_level_t level, const char *title, const char *help)
+{
+    add(health, level, help, "%s", title);
+}
+
 /* ---- the quorum ---- */
 
 static bool survives_a_failure(const zk_server_list_t *list, bool *serves)
@@ -48,14 +53,36 @@ static bool survives_a_failure(const zk_server_list_t *list, bool *serves)
     return survives;
 }
 
+static const char *no_leader_help(const zk_health_t *health)
+{
+    for (int32_t i = 0; i < health->count; i++)
+        if (!health->members[i].is_running && !health->members[i].member->is_observer)
+            return "Start the servers that are down. If they are running, check that they can reach each other on the "
+                   "ports in their server lines.";
+    return "All voters are running. Check that they can reach each other on the ports in their server lines.";
+}
+
+/* The advice for the queried member, which has no leader although others have one. */
+static const char *outsider_help(const zk_health_t *health)
+{
+    const zk_member_address_t *address = &health->origin->member->addresses[0];
+    const char *problem;
+
+    for (int32_t i = 0; i < health->count; i++)
+        if (zk_health_is_voting(&health->members[i]) &&
+            zk_health_link(health, health->origin, &health->members[i], &problem) >= ZK_PROBE_NO_QUORUM_PORT)
+            return "Repair the failing connections in this report. It then joins without a restart.";
+    return apr_psprintf(health->pool,
+                        "Check its log. `zkserver health` on the leader shows whether it is still synchronizing, and "
+                        "whether the others can connect to port %d of %s.", (int)address->election_port, address->host);
+}
+
 static void check_voters(zk_health_t *health)
 {
-    static const char start[] = "Start the servers that are down. If they are running, check that they can reach each "
-                                "other on the ports in their server lines.";
     static const char restore[] = "Bring the missing voters back before you stop or restart another one.";
     const zk_server_list_t *list = health->list;
     const zk_health_member_t *origin = health->origin;
-    bool may_serve[ZK_VOTERS_MAX] = {false}, is_complete = true, is_at_risk;
+    bool may_serve[ZK_VOTERS_MAX] = {false}, is_complete = true, has_leader = false, is_at_risk;
     int32_t serving = 0;
 
     for (int32_t i = 0; i < list->voters_count; i++) {
@@ -65,15 +92,21 @@ static void check_voters(zk_health_t *health)
         may_serve[i] = is_unknown || zk_health_is_voting(voter);
         serving += may_serve[i];
         is_complete &= !is_unknown;
+        has_leader |= zk_health_is_voting(voter);
     }
-    if (origin != NULL && origin->report != NULL && origin->refusal == NULL &&
-        (origin->mode == NULL || strcmp(origin->mode, "read-only") == 0)) {
-        add(health, ZK_HEALTH_CRITICAL, start, "no quorum: server %" PRId64 " has no leader, and hears %d of %d voters",
-            origin->member->sid, origin->report->voters_heard, list->voters_count);
-        return;
+    if (zk_health_is_origin_outside(health) && origin->refusal == NULL) {
+        if (!has_leader) {
+            add(health, ZK_HEALTH_CRITICAL, no_leader_help(health),
+                "no quorum: server %" PRId64 " has no leader, and hears %d of %d voters", origin->member->sid,
+                origin->report->voters_heard, list->voters_count);
+            return;
+        }
+        add(health, ZK_HEALTH_CRITICAL, outsider_help(health),
+            "server %" PRId64 " has not joined the ensemble, although other members have a leader",
+            origin->member->sid);
     }
     if (is_complete && zk_health_leader(health) == NULL)
-        add(health, ZK_HEALTH_CRITICAL, start, "no server that could be reached leads");
+        add(health, ZK_HEALTH_CRITICAL, no_leader_help(health), "no server that could be reached leads");
     if (serving == list->voters_count)
         return;
     is_at_risk = !survives_a_failure(list, may_serve);
@@ -132,6 +165,23 @@ void zk_health_check_quorum(zk_health_t *health)
 
 /* ---- single members ---- */
 
+static const char *not_serving_help(const zk_health_t *health, const zk_health_member_t *item)
+{
+    if (!item->is_running)
+        return "Start it. If it is running or does not start, run `zkserver health` on its machine, and check its log.";
+    if (item == health->origin || !item->accepts_probes)
+        return "It is running. Check its log.";
+    return "It is running. Run `zkserver health` on its machine to test its connections, and check its log.";
+}
+
+/* A level of a later release counts as the nearest known one. */
+static zk_health_level_t level_of(const zk_health_finding_t *finding)
+{
+    if (finding->level >= ZK_HEALTH_CRITICAL)
+        return ZK_HEALTH_CRITICAL;
+    return finding->level <= ZK_HEALTH_NOTE ? ZK_HEALTH_NOTE : (zk_health_level_t)finding->level;
+}
+
 static void check_member(zk_health_t *health, const zk_health_member_t *item)
 {
     const char *name = health->list == NULL
@@ -141,9 +191,13 @@ static void check_member(zk_health_t *health, const zk_health_member_t *item)
 
     if (item->refusal != NULL)
         add(health, ZK_HEALTH_CRITICAL, ZK_ADVICE_REFUSAL ".", "%s %s", name, item->refusal);
+    else if (item->has_other_id)
+        add(health, item->is_down ? ZK_HEALTH_WARNING : ZK_HEALTH_UNKNOWN,
+            "If that is this member's client port, correct the myid file in its dataDir, or its server line.",
+            "%s was not found: %s", name, item->why);
     else if (item->is_down)
-        add(health, health->list == NULL ? ZK_HEALTH_CRITICAL : ZK_HEALTH_WARNING,
-            "Start it. If it is running and not joining, check its log.", "%s (%s) is not serving", name, item->host);
+        add(health, health->list == NULL ? ZK_HEALTH_CRITICAL : ZK_HEALTH_WARNING, not_serving_help(health, item),
+            "%s (%s) is not serving", name, item->host);
     else if (item->mode == NULL)
         add(health, ZK_HEALTH_UNKNOWN,
             "It does not report through the leader, and its client port is unknown or unreachable. Run "
@@ -152,7 +206,9 @@ static void check_member(zk_health_t *health, const zk_health_member_t *item)
         add(health, ZK_HEALTH_WARNING, "Check its connections to the voters.", "%s is in read-only mode", name);
     else if (item->report == NULL)
         add(health, ZK_HEALTH_UNKNOWN,
-            "This is expected while it, the leader or the queried server runs ZooKeeper or an older release.",
+            zk_health_is_origin_outside(health)
+                ? "Members report through the leader. Run `zkserver health` on a member that serves."
+                : "This is expected while it, the leader or the queried server runs ZooKeeper or an older release.",
             "the connections, disk, certificates and settings of %s were not checked", name);
     if (item->mode != NULL && item->is_drained)
         add(health, ZK_HEALTH_WARNING, "When its maintenance is over, restart it or run `zkserver undrain`.",
@@ -163,8 +219,8 @@ static void check_member(zk_health_t *health, const zk_health_member_t *item)
     for (int32_t i = 0; item->report != NULL && i < item->report->findings.count; i++) {
         const zk_health_finding_t *finding = &item->report->findings.items[i];
 
-        add(health, finding->level >= ZK_HEALTH_CRITICAL ? ZK_HEALTH_CRITICAL : ZK_HEALTH_WARNING,
-            apr_psprintf(health->pool, "%.*s", STR_ARGS(finding->help)), "%s: %.*s", name, STR_ARGS(finding->title));
+        add(health, level_of(finding), apr_psprintf(health->pool, "%.*s", STR_ARGS(finding->help)), "%s: %.*s", name,
+            STR_ARGS(finding->title));
     }
 }
 
@@ -175,6 +231,10 @@ static void check_links(zk_health_t *health, const zk_health_member_t *from)
 
         if (zk_health_link(health, from, &health->members[i], &problem) == ZK_PROBE_CACHED_ADDRESS)
             add(health, ZK_HEALTH_WARNING, "Fix DNS before you restart that server: it relies on a cached address.",
+                "%s", problem);
+        else if (problem != NULL && !(zk_health_is_voting(from) && zk_health_is_voting(&health->members[i])))
+            add(health, zk_health_is_voting(from) ? ZK_HEALTH_WARNING : ZK_HEALTH_CRITICAL,
+                "A member needs this connection to join. Check the firewall, server lines and logs of both servers.",
                 "%s", problem);
         else if (problem != NULL)
             add(health, ZK_HEALTH_CRITICAL,

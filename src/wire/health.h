@@ -8,6 +8,9 @@
  * it first, because ZooKeeper closes the connection after an unknown request. */
 #define ZK_HEALTH_SUPPORT_LINE "Member states: true\n"
 
+/* Begins the line of that response that has the member's id.  A member that does not serve sends it too. */
+#define ZK_HEALTH_ID_KEY "Server id: "
+
 /* The title of the finding that a restart would lose data.  `ok-to-stop` looks for it, so it must not change. */
 #define ZK_HEALTH_FILES_LOST "data files are missing"
 

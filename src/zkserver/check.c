@@ -14,6 +14,7 @@
 #include "server/settings.h"
 #include "store/datadir.h"
 #include "zkserver/files.h"
+#include "zkserver/own_id.h"
 #include "zkserver/protect.h"
 
 /* Is DIR a directory, or could it be created in its nearest existing parent? */
@@ -78,6 +79,7 @@ int zk_verb_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     if (config->archive_dir != NULL && !zk_verb_is_directory(config->archive_dir, verbs->pool))
         fprintf(verbs->err, "warning: archive.dir '%s' is not an accessible directory: nothing is archived until you "
                             "create or mount it\n", config->archive_dir);
+    zk_own_id_warn(config, verbs->err, verbs->pool);
     zk_protect_warn(zk_places_of_server(config, instance->output_file, verbs->pool), verbs->err, verbs->pool);
     fprintf(verbs->out, "%s: ok (", config->file != NULL ? config->file : "default configuration");
     if (config->distributed)

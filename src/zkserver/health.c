@@ -3,6 +3,7 @@
 
 #include "base/host.h"
 #include "client/requests.h"
+#include "zkserver/own_id.h"
 #include "zkserver/own_tls.h"
 
 enum { DIRECT_MS_MAX = 3000, EXIT_WARNING = 4 };
@@ -56,7 +57,7 @@ static void query_direct(const zk_operator_t *op, zk_health_t *health)
     zk_health_query_direct(health, &access);
 }
 
-zk_health_t *zk_operator_check_health(const zk_operator_t *op, bool uses_client_ports)
+static zk_health_t *collect(const zk_operator_t *op, bool uses_client_ports, bool probes_outsiders)
 {
     const zk_survey_asker_t asker = {call, op->remote->client, NULL, op->remote->arena};
     zk_health_t *health = zk_health_create(op->servers, op->scratch);
@@ -66,7 +67,13 @@ zk_health_t *zk_operator_check_health(const zk_operator_t *op, bool uses_client_
         return NULL;
     if (uses_client_ports)
         query_direct(op, health);
-    return zk_health_probe(health, &asker) == ZK_CODE_OK ? health : NULL;
+    return zk_health_probe(health, &asker, probes_outsiders) == ZK_CODE_OK ? health : NULL;
+}
+
+/* A member that has not joined does not count for a quorum, so its connections must not block planned work. */
+zk_health_t *zk_operator_check_health(const zk_operator_t *op, bool uses_client_ports)
+{
+    return collect(op, uses_client_ports, false);
 }
 
 int zk_health_command(zk_operator_t *op, const zk_operator_plan_t *plan)
@@ -75,13 +82,17 @@ int zk_health_command(zk_operator_t *op, const zk_operator_plan_t *plan)
                                      [ZK_HEALTH_UNKNOWN] = ZK_VERB_UNDECIDED,
                                      [ZK_HEALTH_WARNING] = EXIT_WARNING,
                                      [ZK_HEALTH_CRITICAL] = ZK_VERB_FAILED};
-    zk_health_t *health = zk_operator_check_health(op, true);
+    zk_health_t *health = collect(op, true, true);
     zk_buffer_t out = ZK_BUFFER_INIT;
     zk_health_level_t level;
+    const char *mismatch;
 
     if (health == NULL)
         return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s did not complete the health check; try again",
                                 op->remote->connect);
+    if (plan->connect == NULL && zk_health_is_origin_outside(health) &&
+        (mismatch = zk_own_id_find_mismatch(op->instance->survey.config, op->scratch)) != NULL)
+        zk_health_add(health, ZK_HEALTH_CRITICAL, mismatch, ZK_OWN_ID_HELP);
     level = zk_health_check(health);
     if (plan->is_json)
         zk_health_print_json(health, level, &out);

@@ -29,6 +29,7 @@
 #include "zkserver/files.h"
 #include "zkserver/instance.h"
 #include "zkserver/own_address.h"
+#include "zkserver/own_id.h"
 #include "zkserver/pid_file.h"
 #include "zkserver/protect.h"
 #include "zkserver/reload_result.h"
@@ -200,6 +201,15 @@ static void show_title(const zk_config_t *config, apr_pool_t *pool)
                            : apr_psprintf(pool, "Paddock, %s: %s", ports, what));
 }
 
+/* Called only after a failure, so that DNS cannot delay a start. */
+static void log_id_mismatch(const zk_config_t *config, apr_pool_t *pool)
+{
+    const char *mismatch = zk_own_id_find_mismatch(config, pool);
+
+    if (mismatch != NULL)
+        zk_error("%s. " ZK_OWN_ID_HELP, mismatch);
+}
+
 static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *pool)
 {
     zk_note_t note = {""};
@@ -224,8 +234,10 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
         zk_protect_start(config, NULL, NULL, NULL, pool);
     apr_pool_create_ex(&server_pool, pool, zk_pool_abort, NULL);
     rv = zk_server_create(&server, config, &code, server_pool, &note);
-    if (rv != APR_SUCCESS)
+    if (rv != APR_SUCCESS) {
+        log_id_mismatch(config, pool);
         return give_up(code, rv, &note);
+    }
     zk_file_set_patience(ZK_PATIENCE_SECOND);
     if (zk_bound_port_write(config, zk_server_port(server), zk_server_secure_port(server), pool,
                             &note) != APR_SUCCESS)
@@ -247,6 +259,8 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
         zk_pid_file_remove(config->pid_file, plat_process_id(), pool);
     if (rv != APR_SUCCESS)
         return give_up(ZK_EXIT_UNEXPECTED, APR_EGENERAL, &note);
+    if (code == ZK_EXIT_ELECTION_PORT)
+        log_id_mismatch(config, pool);
     if (code == ZK_EXIT_OK)
         zk_info("Exiting normally");
     else

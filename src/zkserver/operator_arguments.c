@@ -8,6 +8,7 @@
 #include "base/value.h"
 #include "zkserver/files.h"
 #include "zkserver/join.h"
+#include "zkserver/own_id.h"
 #include "zkserver/service.h"
 
 static const struct {
@@ -108,6 +109,8 @@ int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
         code = run(&op, &plan);
     else if (plan.connect == NULL && !plan.is_json && !zk_verb_is_there(instance->config_file, verbs->pool))
         fputs("Specify the server's zoo.cfg, or its address, such as localhost:2181.\n", verbs->err);
+    else if (plan.connect == NULL)
+        zk_own_id_warn(instance->survey.config, verbs->err, verbs->pool);
     zk_operator_close(&op);
     return code;
 }

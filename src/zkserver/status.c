@@ -29,6 +29,7 @@
 #include "wire/health.h"
 #include "zkserver/bound_port.h"
 #include "zkserver/own_address.h"
+#include "zkserver/own_id.h"
 #include "zkserver/own_tls.h"
 #include "zkserver/permit_layer.h"
 
@@ -485,6 +486,7 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         fputs("Error contacting service. It is probably not running.\n", verbs->out);
         fflush(verbs->out);
         explain(verbs, instance, &note);
+        zk_own_id_warn(instance->survey.config, verbs->err, verbs->pool);
         if (response.text == NULL)
             explain_data(verbs, words, instance);
         if (response.text != NULL && servers != NULL && servers->count > 0)

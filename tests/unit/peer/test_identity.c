@@ -138,6 +138,7 @@ static void a_voter_is_heard_only_with_the_certificate_of_its_own_host(void)
     peer_pump_for(200);
     CU_ASSERT_EQUAL(servers[2].notifications, 0);
     CU_ASSERT_EQUAL(count_logged("for 10.0.0.1, but server 3 is 127.0.0.1"), 1);
+    CU_ASSERT_EQUAL(count_logged("check its myid file"), 1);
 }
 
 /* Server 3 is 127.0.0.1 in the list, and that is localhost wherever these tests run. */

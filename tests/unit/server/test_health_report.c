@@ -112,6 +112,32 @@ static void archive_problems_are_reported(void)
     CU_ASSERT(finds(ZK_HEALTH_WARNING, "failing for 5 s"));
 }
 
+static void a_full_tree_is_critical_only_where_it_rejects_writes(void)
+{
+    readings.is_tree_full = true;
+    CU_ASSERT(finds(ZK_HEALTH_CRITICAL, "are rejected") && !answer.is_disk_unusable);
+    readings.is_learner = true;
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "if this member leads"));
+}
+
+static void trends_expire_and_survive_a_reset_of_their_counter(void)
+{
+    const int64_t minute_ms = 60000;
+    zk_trend_t counts = {.total = 0}, peaks = {.total = 0};
+
+    zk_trend_follow(&counts, 0, 7);
+    zk_trend_follow(&counts, minute_ms, 0);
+    zk_trend_follow(&counts, minute_ms, 2);
+    CU_ASSERT_EQUAL(zk_trend_sum(&counts, 10 * minute_ms, 10), 9);
+    CU_ASSERT_EQUAL(zk_trend_sum(&counts, 11 * minute_ms, 10), 2);
+    zk_trend_add(&counts, 61 * minute_ms, 1);
+    CU_ASSERT_EQUAL(zk_trend_sum(&counts, 61 * minute_ms, 60), 3);
+    zk_trend_raise(&peaks, 0, 9);
+    zk_trend_raise(&peaks, 1, 4);
+    CU_ASSERT_EQUAL(zk_trend_peak(&peaks, 5 * minute_ms, 5), 9);
+    CU_ASSERT_EQUAL(zk_trend_peak(&peaks, 6 * minute_ms, 5), 0);
+}
+
 /* The value that a server with PORTS reports for NAME; "": none. */
 static const char *reported(zk_health_ports_t ports, const char *name)
 {
@@ -149,6 +175,8 @@ static const zk_test_t tests[] = {
     {"marked settings are reported without secrets and paths", marked_settings_are_reported_without_secrets_and_paths},
     {"a plaintext port on loopback counts only next to a secure port",
      a_plaintext_port_on_loopback_counts_only_next_to_a_secure_port},
+    {"a full tree is critical only where it rejects writes", a_full_tree_is_critical_only_where_it_rejects_writes},
+    {"trends expire and survive a reset of their counter", trends_expire_and_survive_a_reset_of_their_counter},
     {"a filling disk is reported in time", a_filling_disk_is_reported_in_time},
     {"the end of the sequence numbers is reported", the_end_of_the_sequence_numbers_is_reported},
     {"the advice depends on the configuration", the_advice_depends_on_the_configuration},

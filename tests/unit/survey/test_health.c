@@ -109,8 +109,33 @@ static void a_lost_quorum_is_critical(void)
 {
     health->members[0].mode = "read-only";
     reports[0].voters_heard = 1;
+    lose(1, true);
+    lose(2, true);
     CU_ASSERT(finds(ZK_HEALTH_CRITICAL,
-                    "no quorum: server 1 has no leader, and hears 1 of 3 voters\nserver 1 is in read-only mode"));
+                    "no quorum: server 1 has no leader, and hears 1 of 3 voters\nserver 1 is in read-only mode\n"
+                    "server 2 (b) is not serving\nserver 3 (c) is not serving"));
+}
+
+static void a_members_note_stays_a_note(void)
+{
+    zk_health_finding_t finding = {ZK_HEALTH_NOTE, zk_str("title"), zk_str("Help.")};
+
+    reports[1].findings = (zk_health_finding_vector_t){1, &finding};
+    CU_ASSERT(finds(ZK_HEALTH_NOTE, "server 2: title"));
+    finding.level = 99;
+    CU_ASSERT(finds(ZK_HEALTH_CRITICAL, "server 2: title"));
+}
+
+static void a_failed_handshake_counts_only_if_the_target_supports_probes(void)
+{
+    zk_health_probe_t probe = {3, ZK_PROBE_FAILED, zk_str("the connection was rejected during the handshake")};
+    const char *problem;
+
+    reports[0].probes = (zk_health_probe_vector_t){1, &probe};
+    lose(2, true);
+    CU_ASSERT_EQUAL(zk_health_link(health, &health->members[0], &health->members[2], &problem), ZK_PROBE_UNKNOWN);
+    health->members[2].accepts_probes = true;
+    CU_ASSERT_EQUAL(zk_health_link(health, &health->members[0], &health->members[2], &problem), ZK_PROBE_FAILED);
 }
 
 static void weak_layouts_are_reported(void)
@@ -248,6 +273,9 @@ static const zk_test_t tests[] = {
     {"unusable client addresses are reported", unusable_client_addresses_are_reported},
     {"settings are compared among the members that report them",
      settings_are_compared_among_the_members_that_report_them},
+    {"a members note stays a note", a_members_note_stays_a_note},
+    {"a failed handshake counts only if the target supports probes",
+     a_failed_handshake_counts_only_if_the_target_supports_probes},
     {"srvr is parsed", srvr_is_parsed},
     {"healthy servers have no problems", healthy_servers_have_no_problems},
     {"a lost voter is critical without a spare", a_lost_voter_is_critical_without_a_spare},

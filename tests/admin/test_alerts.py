@@ -1,0 +1,267 @@
+"""Triggers the condition of each rule in alerts.yml, and checks that `zkserver health` and the console report it."""
+
+import contextlib
+import json
+import re
+import struct
+import sysconfig
+import zlib
+from pathlib import Path
+
+import pytest
+
+from archive import mounts
+from archive.keeper_stand_in import StandIn
+from harness import certificates, cleanup, data_files, web, wire as w
+from harness.client import Client
+from harness.disk import Disk
+from harness.ensemble import Ensemble
+from harness.options import ROOT
+from harness.processes import need, run
+from harness.server import Server
+from harness.waiting import let_pass, wait_for
+
+ALERTS = re.findall(r'\balert: *(\S+)', Path(ROOT, 'conf/monitoring/alerts.yml').read_text())
+FAKETIME = '/usr/lib/%s/faketime/libfaketime.so.1' % sysconfig.get_config_var('MULTIARCH')
+TRIGGERS = {}
+
+
+def trigger(alert, level, title):
+    """Registers a generator that causes the condition of ALERT, and yields the server to query."""
+    def register(generator):
+        TRIGGERS[alert] = (contextlib.contextmanager(generator), level, title)
+        return generator
+    return register
+
+
+def problems(server):
+    report = json.loads(run(server.kind, 'health', '--json', server.config_path, code=None).stdout)
+    return '\n'.join('%(level)s: %(title)s' % one for one in report['problems'])
+
+
+def standalone(build, cfg=None, **options):
+    return web.with_admin(Server(build.server, cfg, **options))
+
+
+def three(build):
+    ensemble = Ensemble([build.server] * 3, cfg={'syncLimit': 600, 'leaderTimeoutMs': 0, 'leaderDiskTimeoutMs': 0})
+    for member in ensemble:
+        web.with_admin(member)
+    return ensemble
+
+
+def fake_clock(server):
+    """Returns the file whose text is the offset of the clocks of SERVER."""
+    need(FAKETIME)
+    clock = Path(server.home, 'clock')
+    clock.write_text('+000')
+    server.env.update(LD_PRELOAD=FAKETIME, FAKETIME_TIMESTAMP_FILE=clock, FAKETIME_CACHE_DURATION='1')
+    return clock
+
+
+def advance(clock, seconds):
+    with clock.open('r+') as file:  # never empty
+        file.write('+%03d' % seconds)
+
+
+def usage(server, name):
+    text = web.ask(server, '/metrics').text
+    used, limit = (float(re.search(rf'(?m)^paddock_{name}_memory_{end} (.+)', text)[1]) for end in ('bytes', 'limit_bytes'))
+    return used / limit
+
+
+@trigger('ServerDown', 'warning', r'server 1 \(.*\) is not serving')
+@trigger('QuorumAtRisk', 'critical', '2 of 3 voters serve')
+def one_voter_is_down(build):
+    one, _, leader = three(build).start(leader=3)
+    one.kill()
+    yield leader
+
+
+@trigger('NoLeader', 'critical', 'no quorum')
+def two_voters_are_down(build):
+    one, two, leader = three(build).start(leader=3)
+    two.kill()
+    leader.kill()
+    yield one
+
+
+@trigger('LearnerLags', 'warning', 'server 1 has not acknowledged a write')
+def a_follower_cannot_write(build):
+    ensemble = three(build)
+    disk = Disk(ensemble[1])
+    leader = ensemble.start(leader=3)[3]
+    with disk.hangs():
+        Client(leader)
+        yield leader
+
+
+@trigger('ElectionsRepeat', 'warning', 'server 1: elections repeat')
+def the_leader_changes_four_times(build):
+    ensemble = three(build).start(leader=3)
+    assert 'elections' not in problems(ensemble[1])
+    for sid in 2, 3, 2, 3:
+        run(build.server, 'handover', sid, ensemble[1].config_path)
+        ensemble.settle()
+    yield ensemble[1]
+
+
+@trigger('SlowFsync', 'warning', r'the disk is slow: \d+ of \d+ fsyncs')
+def a_minority_of_fsyncs_is_slow(build):
+    server = standalone(build)
+    disk = Disk(server)
+    client = Client(server.start())
+
+    def stall_once():
+        for _ in range(4):
+            client.set('/', b'')
+        with disk.hangs():
+            client.send(w.request(1, w.SET_DATA, w.set_data('/', b'')))
+            let_pass(0.15)
+        client.frame()
+        return 'fsyncs' in problems(server)
+
+    wait_for(stall_once, 'enough slow fsyncs')
+    yield server
+
+
+@trigger('RequestsWait', 'warning', 'requests are outstanding')
+def writes_queue_up(build):
+    server = standalone(build)
+    disk = Disk(server)
+    server.start()
+    clients = [Client(server) for _ in range(20)]
+    with disk.hangs():
+        for client in clients:
+            client.send(b''.join(w.request(xid, w.SET_DATA, w.set_data('/', b'')) for xid in range(1, 51)))
+        yield server
+
+
+@trigger('DiskFills', 'critical', 'the disk will be full')
+def another_program_fills_the_disk(build):
+    volume = mounts.tmpfs('200m')
+    server = standalone(build, {'dataDir': str(volume)})
+    clock = fake_clock(server)
+    server.start()
+    wait_for(lambda: web.ask(server, '/api/v1/overview').json['server']['disk_free_bytes'] > 0, 'the first sample')
+    (volume / 'filler').write_bytes(bytes(20 << 20))
+    advance(clock, 70)
+    yield server
+
+
+@trigger('ArchiveLags', 'warning', 'archiving has been failing|the archive is .* behind')
+def the_archive_is_not_mounted(build):
+    server = standalone(build, {'archive.dir': cleanup.folder() + '/missing'})
+    clock = fake_clock(server)
+    Client(server.start()).create('/a')
+    wait_for(lambda: int(server.mntr()['archive_lag_seconds']) > 0, 'a lag')
+    advance(clock, 310)
+    wait_for(lambda: int(server.mntr()['archive_lag_seconds']) > 300, 'the threshold', ignore=(KeyError, OSError))
+    yield server
+
+
+def fill_tree(build, share):
+    server = standalone(build, {'treeMemoryLimitInMb': 16}).start()
+    client = Client(server)
+    assert 'tree' not in problems(server)
+    for number in range(40):
+        if usage(server, 'tree') > share or client.error(w.CREATE, w.create(f'/{number}', bytes(900000))) != w.OK:
+            break
+    return server, client
+
+
+@trigger('TreeFillsMemory', 'warning', r'the tree uses 8\d %')
+def the_tree_grows(build):
+    yield fill_tree(build, 0.8)[0]
+
+
+@trigger('TreeIsFull', 'critical', 'the tree has reached its memory limit of 16 MiB')
+def a_write_is_rejected(build):
+    server, client = fill_tree(build, 2)
+    yield server
+    for number in range(10):
+        client.delete(f'/{number}')
+    assert re.findall(r'(?m)^(\w+): .*tree', problems(server)) == ['note']
+
+
+@trigger('SequenceNumbersRunOut', 'warning', 'sequence numbers are left')
+def a_parent_has_had_many_children(build):
+    data = cleanup.folder() + '/data'
+    run(build.tool, 'import', '--from', StandIn({'/old': (b'', int(0.76 * 2 ** 31))}).address, '--to', data)
+    yield standalone(build, {'dataDir': data}).start()
+
+
+@trigger('WatchesFillMemory', 'warning', r'watches used \d+ %')
+def a_client_has_leaked_watches(build):
+    need('prlimit')
+    server = standalone(build, prefix=['prlimit', '--data=%d' % (256 << 20)]).start()
+    client = Client(server)
+    for number in range(1000):
+        client.exists(f'/{number}' + 'x' * 200000, watch=True)
+        if usage(server, 'watch') > 0.8:
+            break
+    problems(server)  # takes a sample, which outlasts the watches
+    client.end_session()
+    yield server
+
+
+@trigger('CertificateExpires', 'warning', 'expires in 1[23] days')
+def a_certificate_is_old(build):
+    authority = certificates.Authority(cleanup.folder())
+    authority.issue('server', '/CN=server', certificates.HERE, days=(-1, 13))
+    yield certificates.with_tls(standalone(build), authority).start()
+
+
+@trigger('WrongPasswords', 'warning', '11 wrong passwords')
+def a_client_has_an_outdated_password(build):
+    server = standalone(build).start()
+    for _ in range(10):
+        Client(server).authenticate(b'super:outdated')
+    assert 'passwords' not in problems(server)
+    Client(server).authenticate(b'super:outdated')
+    yield server
+
+
+@trigger('DataDiffers', 'warning', 'does not match the digests')
+def a_logged_value_is_altered(build):
+    server = standalone(build).start()
+    Client(server).create('/a', b'original')
+    server.kill()
+    path = Path(data_files.logs(server)[-1])
+    log, offset = bytearray(path.read_bytes().replace(b'original', b'modified')), 16
+    for _ in 'createSession', 'create':
+        size, = struct.unpack_from('>i', log, offset + 8)
+        struct.pack_into('>q', log, offset, zlib.adler32(log[offset + 12:offset + 12 + size]))
+        offset += size + 13
+    path.write_bytes(log)
+    yield server.start()
+
+
+@trigger('FilesRunOut', 'warning', 'open files are running out')
+def clients_leak_connections(build):
+    need('prlimit')
+    server = standalone(build, prefix=['prlimit', '--nofile=1000']).start()
+    assert 'open files' not in problems(server)
+    with contextlib.ExitStack() as clients:
+        for _ in range(803 - int(server.mntr()['open_file_descriptor_count'])):
+            clients.enter_context(Client(server))
+        yield server
+
+
+def test_each_alert_has_a_trigger_and_a_row_in_the_manual():
+    manual = Path(ROOT, 'docs/health.md').read_text()
+    assert sorted(TRIGGERS) == sorted(ALERTS)
+    assert [alert for alert in ALERTS if f'`{alert}`' not in manual] == []
+
+
+@pytest.mark.parametrize('alert', [pytest.param(alert, marks=[pytest.mark.root] * (alert == 'DiskFills'))
+                                   for alert in TRIGGERS])
+def test_health_and_the_console_report_the_condition(build, alert):
+    cause, level, title = TRIGGERS[alert]
+    with cause(build) as server:
+        def is_in_console():
+            return any(re.search(title, one['title'], re.I) and (one['level'] == 'bad') == (level == 'critical')
+                       for one in web.ask(server, '/api/v1/overview').json['problems'])
+
+        wait_for(lambda: re.search(f'(?m)^{level}: .*({title})', problems(server)), 'the problem in health')
+        wait_for(is_in_console, 'the problem in the console')
