@@ -46,7 +46,7 @@ static void print_health(const zk_survey_asker_t *asker, zk_buffer_t *out)
               APR_SUCCESS);
     health = zk_health_create(list, pool);
     if (zk_health_query(health, asker, ZK_SURVEY_HEALTH) == ZK_CODE_OK)
-        (void)zk_health_probe(health, asker);
+        (void)zk_health_probe(health, asker, true);
     level = zk_health_check(health);
     zk_health_print(health, level, out);
     zk_health_print_json(health, level, out);
