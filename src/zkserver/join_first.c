@@ -4,6 +4,7 @@
  * member of an ensemble takes others in. */
 #include "zkserver/join_internal.h"
 
+#include <string.h>
 #include <apr_strings.h>
 
 #include "base/plat_public.h"
@@ -16,12 +17,17 @@ static bool find_super_digest(const zk_join_t *join, const char **digest)
 {
     const char *credential = join->plan->credential;
     zk_note_t note = {""};
+    bool is_unreadable = credential == NULL && zk_credential_find(&credential, join->plan->connection.auth_file,
+                                                                  join->pool, &note) != APR_SUCCESS;
 
     *digest = zk_instance_value(join->instance, "DigestAuthenticationProvider.superDigest");
-    if (*digest != NULL)
+    if (*digest != NULL) {
+        if (is_unreadable || (credential != NULL && strcmp(*digest, zk_credential_digest(credential, join->pool)) != 0))
+            fputs("warning: the given password is ignored, because DigestAuthenticationProvider.superDigest is already "
+                  "set. To change the superuser's password, change that setting\n", join->verbs->err);
         return true;
-    if (credential == NULL &&
-        zk_credential_find(&credential, join->plan->connection.auth_file, join->pool, &note) != APR_SUCCESS)
+    }
+    if (is_unreadable)
         return zk_join_refuse(join, "%s", note.text);
     if (credential == NULL && zk_credential_ask_new(&credential, join->pool, &note) != APR_SUCCESS)
         return zk_join_refuse(join, "%s", note.text);

@@ -50,6 +50,13 @@ def test_a_new_password_is_typed_twice_and_may_contain_a_colon(home, one):
     assert join_at_terminal(Place(home, 'two'), one.address, 'a:b') == 0
 
 
+def test_a_rerun_reports_that_it_ignores_another_password(one):
+    for password, is_ignored in ('a', False), ('b', True), ('a', False):
+        done = one.join('--first', '--no-start', ZKSERVER_AUTH='super:' + password)
+        assert ('password is ignored' in done.stderr) == is_ignored
+        assert digest('super:a').encode() in one.config.read_bytes()
+
+
 @pytest.mark.parametrize('requires_login', [False, True])
 def test_the_prompt_accepts_a_superuser_with_another_name(home, one, requires_login):
     if requires_login:
