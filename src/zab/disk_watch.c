@@ -27,6 +27,7 @@
 enum {
     STEP_MS_MAX = 100, /* twice the time between ticks: what lasts longer is a pause of this process */
     PROBE_PAUSE_MS = 20,
+    OUTLIER_MS = 30000, /* for how long a single slow write counts if no other write follows */
     HUNG_FACTOR = 4,
     SLOW_FACTOR = 10,
     SLOW_TIMEOUTS = 5
@@ -113,6 +114,7 @@ static void count_probe(zk_zab_t *zab)
     int64_t weight_ms = took_ms < least_ms ? least_ms : took_ms > timeout_ms / 2 ? timeout_ms / 2 : took_ms;
     bool was_slow = watch->is_slow;
 
+    watch->repeated_write_ms = took_ms < watch->write_ms ? took_ms : watch->write_ms;
     watch->write_ms = took_ms;
     watch->slow_ms += took_ms >= least_ms && is_outrun(watch, took_ms, SLOW_FACTOR) ? weight_ms : -2 * weight_ms;
     if (watch->slow_ms <= 0 || watch->slow_ms >= SLOW_TIMEOUTS * timeout_ms) {
@@ -124,6 +126,17 @@ static void count_probe(zk_zab_t *zab)
                 " ms here and %" PRId64 " ms there",
                 took_ms, watch->others_worst_ms);
     watch->own.zxid = 0;
+}
+
+/* An unfinished write is the only sign of a disk that has just become slow. */
+int64_t zk_disk_watch_write_ms(const zk_zab_t *zab)
+{
+    const zk_disk_watch_t *watch = &zab->disk_watch;
+    int64_t age_ms = watch->running_ms - watch->own.began_ms;
+
+    if (watch->own.zxid != 0)
+        return age_ms > watch->write_ms && !ZK_MUTATION(unfinished_write_ignored) ? age_ms : watch->write_ms;
+    return age_ms > OUTLIER_MS && !ZK_MUTATION(slow_write_never_expires) ? watch->repeated_write_ms : watch->write_ms;
 }
 
 static bool blocks_commits(const zk_zab_t *zab)

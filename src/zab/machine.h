@@ -197,6 +197,7 @@ typedef struct zk_disk_watch {
     zk_disk_probe_t others_done; /* their last finished one */
     int64_t others_worst_ms;     /* their longest one since `own` began */
     int64_t write_ms;            /* duration of our last finished probe */
+    int64_t repeated_write_ms;   /* the shorter of the last two */
     int64_t slow_ms;
     bool is_hung, is_slow;
 } zk_disk_watch_t;
@@ -363,6 +364,8 @@ void zk_disk_watch_tick(zk_zab_t *zab);
 void zk_disk_watch_begin(zk_zab_t *zab);
 /* After each event: compare the disks, and as leader hand over if ours hangs or is slow. */
 void zk_disk_watch_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+/* How long a write to this server's disk is expected to take. */
+int64_t zk_disk_watch_write_ms(const zk_zab_t *zab);
 /* Has work waited for the disk for sync_limit, without progress? */
 bool zk_disk_watch_hangs(const zk_zab_t *zab);
 /* As leader: does the disk hang, and could the other voters go on without this one? */

@@ -121,7 +121,7 @@ static uint32_t own_flags(const zk_zab_t *zab)
         flags |= IS_DRAINED;
     if (zab->preference.lacks_storage || zk_disk_watch_health(zab) != ZK_DISK_HEALTH_GOOD)
         flags |= HAS_BAD_DISK;
-    if (zab->state != ZK_SERVER_OBSERVING && zab->disk_watch.write_ms > WRITE_MS_MAX &&
+    if (zab->state != ZK_SERVER_OBSERVING && zk_disk_watch_write_ms(zab) > WRITE_MS_MAX &&
         !ZK_MUTATION(preference_ignores_latency))
         flags |= WRITES_SLOWLY;
     while (zk_zab_next_learner(zab, &index, &sid, &link, &features))

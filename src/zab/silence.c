@@ -108,7 +108,7 @@ static bool misses(const zk_zab_t *zab)
 /* With slow disks, a new epoch can take longer than the stall that it is meant to end. */
 static bool agrees_to_replace(const zk_zab_t *zab)
 {
-    if (silent_ms(zab) < EPOCH_SYNCS * zab->disk_watch.write_ms && !ZK_MUTATION(failover_ignores_write_latency))
+    if (silent_ms(zab) < EPOCH_SYNCS * zk_disk_watch_write_ms(zab) && !ZK_MUTATION(failover_ignores_write_latency))
         return false;
     return misses(zab) && silent_ms(zab) >= zk_backoff_timeout_ms(&zab->backoff, zab->now_ms);
 }

@@ -275,6 +275,22 @@ static void slow_disks(sim_t *sim, int variant)
     expect_change(&run, 75, 1);
 }
 
+/* The ensemble is idle after one slow write, or in variant 1 after two. */
+static void idle(sim_t *sim, int variant)
+{
+    preference_run_t run = begin(sim, "1", "1", "1");
+    const sim_config_t before = sim->config;
+
+    pass(&run, 10); /* the clients connect */
+    story_slow_writes(sim, 1 + variant, 400, 2000);
+    sim->config = before;
+    if (variant == 0)
+        expect_change(&run, 75, 1);
+    else
+        expect_no_change(&run, 80, "writes so slowly");
+    story_hush(sim, false);
+}
+
 static void unreachable(sim_t *sim, int variant)
 {
     preference_run_t run = begin(sim, "1", "1", "1");
@@ -303,4 +319,5 @@ const story_t sim_stories_preferences[] = {
     {"pref disk", "a handover for the disk lasts ten minutes", "preference_undoes_disk", defaults, left_for_disk, 1},
     {"pref slow", "a preference waits while all disks are slow", "preference_ignores_latency", defaults, slow_disks, 1},
     {"pref blocked", "... and while a member could not connect", "preference_ignores_probes", defaults, unreachable, 2},
+    {"pref idle", "one slow write does not block a preference", "slow_write_never_expires", defaults, idle, 2},
     {NULL, NULL, NULL, NULL, NULL, 0}};

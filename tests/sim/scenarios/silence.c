@@ -356,6 +356,31 @@ static void stall_with_slow_disks(sim_t *sim, int variant)
     expect_no_change(sim);
 }
 
+static void stall_during_first_slow_write(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    const sim_config_t before = sim->config;
+
+    story_slow_writes(sim, 1, 700, 10);
+    sim_server_pause(sim, leader, 4 * SIM_SECOND);
+    story_pass(sim, 5000);
+    sim->config = before;
+    story_hush(sim, false);
+    expect_no_change(sim);
+}
+
+static void failure_long_after_slow_write(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    const sim_config_t before = sim->config;
+
+    story_slow_writes(sim, 1, 1500, 31000);
+    sim->config = before;
+    sim_server_pause(sim, leader, 2 * SIM_SECOND);
+    story_hush(sim, false);
+    expect_write_after(sim, epoch_of(leader), 1000);
+}
+
 /* The machine that runs all of them stops, and the leader is the last to go on. */
 static void all_pause(sim_t *sim, int variant)
 {
@@ -470,6 +495,10 @@ const story_t sim_stories_silence[] = {
      with_disk_timeout, stall_with_slow_disks, 3},
     {"slow-epoch-0", "the same with leaderDiskTimeoutMs=0", "failover_ignores_write_latency", three_quiet,
      stall_with_slow_disks, 3},
+    {"slow-at-stall", "the same if the first slow write has not finished", "unfinished_write_ignored",
+     with_disk_timeout, stall_during_first_slow_write, 3},
+    {"slow-once", "one slow write does not delay a much later failover", "slow_write_never_expires", with_disk_timeout,
+     failure_long_after_slow_write, 2},
     {"all-pause", "a pause of all servers causes no election", "own_pause_counts", three, all_pause, 2},
     {"pauses", "followers get used to the pauses of their leader", "patience_is_fixed", three_quiet, growing_pauses,
      2},

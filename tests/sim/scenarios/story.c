@@ -252,6 +252,18 @@ void story_slow_disk(sim_t *sim, sim_server_t *server, int factor)
     server->disk.slow_factor = factor;
 }
 
+void story_slow_writes(sim_t *sim, int count, int64_t sync_ms, int64_t pause_ms)
+{
+    story_hush(sim, true);
+    story_pass(sim, 500);
+    sim->config.sync_min_us = sim->config.sync_max_us = sync_ms * SIM_MS;
+    for (; count > 0; count--) {
+        if (!sim_client_set(sim, &sim->clients[0]))
+            sim_fail(sim, "client 0 cannot write");
+        story_pass(sim, pause_ms);
+    }
+}
+
 void story_crash_at(sim_server_t *server, int number)
 {
     server->crash_in = number;

@@ -62,6 +62,8 @@ void story_all_on(sim_t *sim);
  * committed history. */
 void story_new_history(sim_t *sim);
 void story_slow_disk(sim_t *sim, sim_server_t *server, int factor);
+/* Stop the load, let all syncs take SYNC_MS from now on, and send COUNT writes with PAUSE_MS after each. */
+void story_slow_writes(sim_t *sim, int count, int64_t sync_ms, int64_t pause_ms);
 /* SERVER loses power at the NUMBERth action or disk operation from now on. */
 void story_crash_at(sim_server_t *server, int number);
 
