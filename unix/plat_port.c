@@ -13,21 +13,21 @@
 
 enum { LISTENING = 0x0a };
 
-/* The number of the socket that listens on PORT, in the table PATH; 0: none. */
+/* The number of the socket that listens on PORT, in the table PATH; 0: none; UINT64_MAX: several. */
 static uint64_t find_socket(const char *path, unsigned port)
 {
     FILE *table = fopen(path, "re");
     char line[512];
     uint64_t found = 0;
 
-    while (table != NULL && found == 0 && fgets(line, sizeof(line), table) != NULL) {
+    while (table != NULL && fgets(line, sizeof(line), table) != NULL) {
         unsigned of_line, state;
         uint64_t socket;
 
         if (sscanf(line, " %*d: %*[0-9A-Fa-f]:%x %*s %x %*s %*s %*s %*s %*s %" SCNu64, &of_line,
                    &state, &socket) == 3 &&
             of_line == port && state == LISTENING)
-            found = socket;
+            found = found == 0 || found == socket ? socket : UINT64_MAX;
     }
     if (table != NULL)
         fclose(table);
@@ -56,17 +56,14 @@ static bool has_socket(const char *process, const char *link)
     return found;
 }
 
-int64_t plat_port_owner(uint16_t port)
+static int64_t find_owner(uint64_t socket)
 {
-    uint64_t socket = find_socket("/proc/net/tcp", port);
     const struct dirent *entry;
     int64_t owner = -1;
     char link[64];
     DIR *dir;
 
-    if (socket == 0)
-        socket = find_socket("/proc/net/tcp6", port);
-    if (socket == 0)
+    if (socket == 0 || socket == UINT64_MAX)
         return -1;
     snprintf(link, sizeof(link), "socket:[%" PRIu64 "]", socket);
     dir = opendir("/proc");
@@ -76,4 +73,12 @@ int64_t plat_port_owner(uint16_t port)
     if (dir != NULL)
         closedir(dir);
     return owner;
+}
+
+int64_t plat_port_owner(uint16_t port)
+{
+    const uint64_t v4 = find_socket("/proc/net/tcp", port), v6 = find_socket("/proc/net/tcp6", port);
+    const int64_t owner = find_owner(v4 != 0 ? v4 : v6);
+
+    return v4 == 0 || v6 == 0 || find_owner(v6) == owner ? owner : -1;
 }

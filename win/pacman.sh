@@ -3,7 +3,10 @@
 #
 # The files of the MSYS2 installation stay unchanged, and pacman checks the same signatures.
 set -eu
-[ -n "${MSYS2_MIRROR:-}" ] || exec pacman "$@"
+pacman=(pacman)
+# The first download would otherwise wait for each of many mirrors.  After SIGINT, pacman removes its lock.
+[ "$*" != -Sy ] || pacman=(timeout --foreground --signal=INT --kill-after=5 50 pacman)
+[ -n "${MSYS2_MIRROR:-}" ] || exec "${pacman[@]}" "$@"
 config=$(mktemp)
 trap 'rm -f "$config"' EXIT
 while IFS= read -r line; do
@@ -13,4 +16,4 @@ while IFS= read -r line; do
     *) printf '%s\n' "$line" ;;
     esac
 done <"${PACMAN_CONF:-/etc/pacman.conf}" >"$config"
-pacman --config "$config" "$@"
+"${pacman[@]}" --config "$config" "$@"

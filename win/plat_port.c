@@ -23,19 +23,25 @@ static void *read_table(ULONG family)
     return NULL;
 }
 
+/* OWNER is 0 before the first socket, and -1 after sockets of different processes. */
+static int64_t add_owner(int64_t owner, DWORD process)
+{
+    return owner == 0 || owner == process ? (int64_t)process : -1;
+}
+
 int64_t plat_port_owner(uint16_t port)
 {
     MIB_TCPTABLE_OWNER_PID *v4 = read_table(AF_INET);
     MIB_TCP6TABLE_OWNER_PID *v6 = read_table(AF_INET6);
-    int64_t owner = -1;
+    int64_t owner = 0;
 
     for (DWORD i = 0; v4 != NULL && i < v4->dwNumEntries; i++)
         if (ntohs((u_short)v4->table[i].dwLocalPort) == port)
-            owner = v4->table[i].dwOwningPid;
-    for (DWORD i = 0; owner < 0 && v6 != NULL && i < v6->dwNumEntries; i++)
+            owner = add_owner(owner, v4->table[i].dwOwningPid);
+    for (DWORD i = 0; v6 != NULL && i < v6->dwNumEntries; i++)
         if (ntohs((u_short)v6->table[i].dwLocalPort) == port)
-            owner = v6->table[i].dwOwningPid;
+            owner = add_owner(owner, v6->table[i].dwOwningPid);
     zk_free(v4);
     zk_free(v6);
-    return owner;
+    return owner > 0 ? owner : -1;
 }

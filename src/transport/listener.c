@@ -108,6 +108,7 @@ apr_status_t zk_listener_open(zk_listener_t *listener, const char *host, uint16_
 
 const char *zk_listener_rival(apr_status_t rv, uint16_t port, apr_pool_t *pool)
 {
+    /* If several processes have the port at different addresses, none is named. */
     const apr_int64_t owner = plat_status_is_port_taken(rv) ? plat_port_owner(port) : 0;
     const char *program;
 

@@ -5,8 +5,9 @@ import socket
 import pytest
 
 from harness.client import Client
-from harness.network import is_listening
+from harness.network import free_port, is_listening
 from harness.processes import spawn
+from harness.server import Server
 from harness.waiting import wait_for
 from scripts.home import NOT_RUNNING, STARTED, STOPPED, already_running, everywhere, found, mode_at
 
@@ -382,3 +383,17 @@ def test_stop_finds_a_server_whose_directory_and_port_were_edited(home):
     pid = home.pid()
     home.configure(data='edited')
     assert f'process {pid} was started with' in home.server('stop', code=1).stderr
+
+
+def test_a_process_that_has_the_port_at_another_address_is_not_blamed(ours):
+    def at(host):
+        server = Server(ours, {'clientPortAddress': host})
+        server.host, server.port = host, port
+        return server
+
+    port = free_port()
+    first, second = at('127.0.0.1').start(), at('127.0.0.2').start()
+    for rival, bystander in ((first, second), (second, first)):
+        late = at(rival.host).launch()
+        late.wait_for_log('in use')
+        assert f'process {bystander.proc.pid} ' not in late.log()

@@ -67,3 +67,11 @@ def test_pacman_uses_only_the_mirror_and_still_checks_signatures(tmp_path):
         PATH=f'{tmp_path}:/usr/bin:/bin', PACMAN_CONF=f'{tmp_path}/conf', MSYS2_MIRROR='file:///m/'))
     assert done.stdout.splitlines() == ['SigLevel = Required', '[ucrt64]', 'Server = file:///m/mingw/$repo/', '[msys]',
                                         'Server = file:///m/msys/$arch/', '-Syu']
+
+
+@pytest.mark.long
+def test_pacman_does_not_wait_for_every_mirror(tmp_path):
+    (tmp_path / 'pacman').write_text('#!/bin/sh\nexec sleep 80\n')
+    (tmp_path / 'pacman').chmod(0o755)
+    assert run(options.ROOT + '/win/pacman.sh', '-Sy', env=environment(PATH=f'{tmp_path}:/usr/bin:/bin'), code=None,
+               seconds=200).returncode != 0

@@ -12,4 +12,10 @@ if "%REST%"=="%LINE%" exit /b 0
 set "PROGRAM=%~2"
 if not defined PROGRAM set "PROGRAM=%~dp0zkserver.exe"
 if exist "%PROGRAM%" "%PROGRAM%" --pause-script
+if exist "%PROGRAM%" exit /b 0
+
+rem A first build has failed, so PowerShell checks the parent.  timeout.exe does not wait if its input is redirected.
+set "QUERY=$p = $PID; foreach ($i in 1, 2) { $p = (Get-CimInstance Win32_Process -Filter ProcessId=$p).ParentProcessId }"
+powershell -NoProfile -NonInteractive -Command "%QUERY%; if ((Get-Process -Id $p).Name -eq 'explorer') { exit 7 }" <nul >nul 2>nul
+if "%ERRORLEVEL%"=="7" "%SystemRoot%\System32\timeout.exe" /t 60
 exit /b 0
