@@ -14,6 +14,7 @@
 #include <apr_strings.h>
 
 #include "base/file_in_use.h"
+#include "store/datadir.h"
 #include "store/logged.h"
 
 enum { CHECKSUM_BYTES = 8, RECORD_HEADER_BYTES = 12, SECTOR_BYTES = ZK_TXNLOG_SECTOR_BYTES, PAGE_BYTES = 4096 };
@@ -61,19 +62,25 @@ static bool has_zero_sector(const char *path, const zk_txnlog_item_t *item, apr_
 }
 
 /* True if ITEM lacks a block of a write whose sync did not finish.  A power failure also loses the latest updates of
- * paddock.zxid, so no more records may follow than one sync covers.  NEXT is the first of them. */
+ * paddock.zxid, so no more records may follow SEEN_ZXID than one sync covers.  NEXT is the first readable one.
+ * A sync of an older log proves nothing, because ZooKeeper does not update the file. */
 static bool is_interrupted(zk_txnlog_reader_t *reader, const zk_txnlog_item_t *item, int64_t seen_zxid,
                            const zk_txnlog_behind_t *next, apr_pool_t *scratch)
 {
     const int64_t synced = zk_logged_synced_zxid(dir_of(reader, scratch), scratch);
+    const int64_t epoch_start = next->zxid & ~(int64_t)UINT32_MAX;
+    const int64_t before = seen_zxid > epoch_start ? seen_zxid : epoch_start;
+    const char *path = zk_txnlog_reader_path(reader);
     zk_txnlog_behind_t later = {.has_record = false};
     apr_status_t rv = APR_SUCCESS;
+    int64_t first_zxid;
 
-    if (synced <= 0 || synced > seen_zxid || next->zxid > INT64_MAX - ZK_STORE_GROUP_RECORDS_MAX ||
-        !has_zero_sector(zk_txnlog_reader_path(reader), item, scratch))
+    if (synced <= 0 || synced > seen_zxid || before > INT64_MAX - ZK_STORE_GROUP_RECORDS_MAX ||
+        !zk_data_name_parse(apr_filepath_name_get(path), "log", &first_zxid, NULL) || synced < first_zxid ||
+        !has_zero_sector(path, item, scratch))
         return false;
     if (next->has_record)
-        rv = zk_txnlog_look_behind(reader, next->offset, next->zxid + ZK_STORE_GROUP_RECORDS_MAX, &later, NULL);
+        rv = zk_txnlog_look_behind(reader, next->offset, before + ZK_STORE_GROUP_RECORDS_MAX, &later, NULL);
     return rv == APR_SUCCESS && !later.has_record;
 }
 

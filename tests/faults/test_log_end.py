@@ -89,6 +89,27 @@ def test_a_power_failure_excuses_no_other_damage(server, count, start):
     assert 'is damaged' in server.start_refused()[1]
 
 
+def test_a_power_failure_does_not_excuse_more_zeroed_records_than_one_sync_covers(server):
+    recorded = write(server, 1100, 10)
+    server.kill()
+    marker(server).write_bytes(recorded)
+    for page in range(1, 20):
+        zero(server, page * PAGE)
+    assert 'is damaged' in server.start_refused()[1]
+
+
+def test_the_recorded_sync_of_an_older_log_excuses_nothing(server):
+    """ZooKeeper writes its logs without updating paddock.zxid."""
+    Client(server).create('/old')
+    server.kill()
+    recorded = marker(server).read_bytes()
+    write(server.start())
+    server.stop()
+    marker(server).write_bytes(recorded)
+    zero(server, PAGE)
+    assert 'is damaged' in server.start_refused()[1]
+
+
 def test_all_tools_report_a_zeroed_page(build, server, folder):
     write(server)
     server.kill()
