@@ -16,6 +16,7 @@ typedef struct found_run {
     int64_t size_before; /* persistent znodes of the tree */
     int64_t known_ms;    /* the time from which all transactions before the run were read; 0: from the first one */
     bool has_created;    /* its session, earlier */
+    bool removes_old;    /* a znode that had existed for longer than a pause */
     bool removes_top;
     bool is_chosen;
 } found_run_t;
@@ -60,6 +61,14 @@ static bool is_consumer(const found_run_t *run)
     return !run->removes_top && run->young > 0 && 2 * run->young >= run->deletes.count;
 }
 
+/* How likely RUN is the mistake that is to be undone.  Applications delete the short-lived znodes that they create. */
+static int rank_of(const found_run_t *run)
+{
+    if (is_consumer(run))
+        return 0;
+    return run->has_created && !run->removes_old && !run->removes_top ? 1 : 2;
+}
+
 static found_run_t *run_for(deletion_search_t *search, deleter_t *deleter, const zk_txn_header_t *header)
 {
     const zk_tree_t *tree = search->past->tree;
@@ -102,6 +111,7 @@ static void take_change(void *baton, const zk_change_t *change)
             &(zk_delete_run_t){header->client_id, header->zxid, header->zxid, header->time, header->time, 1});
     zk_znode_stat_persisted(change->before, &stat);
     run->young += stat.czxid > run->deletes.first_zxid;
+    run->removes_old |= stat.ctime <= header->time - ZK_DELETION_PAUSE_MS;
     run->removes_top = zk_str_equal(change->path, search->path);
     if (run->removes_top)
         search->top_zxid = header->zxid;
@@ -194,12 +204,12 @@ static const found_run_t *choose(const deletion_search_t *search)
 {
     found_run_t **runs = (void *)search->runs->elts;
     const int count = search->runs->nelts;
-    int last = search->wants_next ? -1 : count - 1, top = -1;
+    int last = -1, top = -1;
     int64_t regrown = 0;
 
     qsort(runs, (size_t)count, sizeof(*runs), compare_ends);
     for (int i = 0; i < count; i++) {
-        if (search->wants_next ? runs[i] == search->next : !is_consumer(runs[i]))
+        if (search->wants_next ? runs[i] == search->next : last < 0 || rank_of(runs[i]) >= rank_of(runs[last]))
             last = i;
         regrown = runs[i]->removes_top ? 0 : runs[i]->size_before > regrown ? runs[i]->size_before : regrown;
         top = runs[i]->removes_top ? i : top;
@@ -272,22 +282,33 @@ typedef struct undoing {
     zk_past_t *past;
     zk_str_t path;
     zk_map64_t sessions; /* id -> zk_delete_run_t, the sum of its runs in the deletion */
+    zk_map64_t restored; /* by address: the znodes whose deletes were undone */
+    int64_t last_zxid;   /* of the deletion */
 } undoing_t;
 
-/* The deleting sessions may also have opened ACLs, so none of their changes count. */
+/* The deleting sessions may also have opened ACLs, so none of their changes count.  After the deletion, only the
+ * deletes of znodes that had survived it are applied, so that these znodes do not come back. */
 static bool is_undone(void *baton, const zk_txn_header_t *header, const zk_txn_op_t *op)
 {
-    const undoing_t *undoing = baton;
+    undoing_t *undoing = baton;
     const zk_delete_run_t *run = zk_map64_get(&undoing->sessions, (uint64_t)header->client_id);
     zk_past_t *past = undoing->past;
     const zk_znode_t *znode = zk_tree_find(past->tree, op->path);
+    const bool is_later = header->zxid > undoing->last_zxid;
 
     if (znode == NULL)
-        return false;
+        return is_later;
+    if (run != NULL && header->zxid >= run->first_zxid && header->zxid <= run->last_zxid) {
+        if (op->kind == ZK_OP_DELETE)
+            zk_map64_set(&undoing->restored, (uintptr_t)znode, undoing);
+        return true;
+    }
     if (op->kind == ZK_OP_DELETE && (zk_znode_first_child(znode) != NULL || zk_str_equal(op->path, undoing->path)))
         return true;
-    if (run != NULL && header->zxid >= run->first_zxid && header->zxid <= run->last_zxid)
-        return true;
+    if (is_later)
+        return op->kind != ZK_OP_DELETE || zk_map64_get(&undoing->restored, (uintptr_t)znode) != NULL;
+    if (op->kind == ZK_OP_DELETE)
+        zk_map64_remove(&undoing->restored, (uintptr_t)znode);
     if (op->kind != ZK_OP_CREATE)
         return false;
     /* A deleted znode was created again.  An empty one is only a parent that some client needed. */
@@ -301,7 +322,8 @@ static bool is_undone(void *baton, const zk_txn_header_t *header, const zk_txn_o
 apr_status_t zk_deletion_undo(zk_past_t **past, const zk_history_t *history, const zk_deletion_t *deletion,
                               zk_str_t path, apr_pool_t *pool, zk_note_t *note)
 {
-    undoing_t undoing = {.path = path, .sessions = ZK_MAP64_INIT};
+    undoing_t undoing = {
+        .path = path, .sessions = ZK_MAP64_INIT, .restored = ZK_MAP64_INIT, .last_zxid = deletion->whole.last_zxid};
     apr_status_t rv = zk_past_open(past, history, deletion->whole.first_zxid - 1, zk_subtree_scope(path), pool, note);
 
     if (rv != APR_SUCCESS)
@@ -319,6 +341,9 @@ apr_status_t zk_deletion_undo(zk_past_t **past, const zk_history_t *history, con
     (*past)->skips = is_undone;
     (*past)->skips_baton = &undoing;
     rv = zk_past_replay(*past, history, deletion->whole.last_zxid, pool, note);
+    if (rv == APR_SUCCESS && deletion->later.count > 0) /* a later gap in the logs must not prevent the restore */
+        (void)zk_past_replay(*past, history, deletion->later.last_zxid, pool, &(zk_note_t){""});
+    zk_map64_free(&undoing.restored);
     (*past)->skips = NULL;
     (*past)->skips_baton = NULL;
     zk_map64_free(&undoing.sessions);

@@ -36,7 +36,8 @@ apr_status_t zk_deletion_find(zk_deletion_t *deletion, const zk_history_t *histo
 bool zk_deletion_spans(zk_deletion_t *deletion, const zk_history_t *history, zk_str_t path, int64_t zxid,
                        apr_pool_t *pool);
 
-/* The subtree of PATH before DELETION, with the changes that other sessions made while it went on. */
+/* The subtree of PATH before DELETION, with the changes that other sessions made while it went on, and without the
+ * znodes that survived it and were deleted later. */
 apr_status_t zk_deletion_undo(zk_past_t **past, const zk_history_t *history, const zk_deletion_t *deletion,
                               zk_str_t path, apr_pool_t *pool, zk_note_t *note);
 

@@ -137,3 +137,26 @@ def test_restore_subtree_warns_of_a_time_inside_a_deletion(build, server):
     delete(app)
     assert restore(before) == ''
     assert '--at %#x' % before in restore(before + 3)
+
+
+def test_an_application_that_keeps_working_after_a_partial_deletion_is_not_undone(server, undelete):
+    app, before = fill(server), tree(server)
+    app.create('/app/pending')
+    delete(Client(server), PATHS[4:])
+    app.delete('/app/pending')
+    for _ in range(3):
+        app.delete(app.create('/app/job-', flags=w.SEQUENTIAL))
+    said = undelete(server)
+    assert tree(server) == before
+    assert 'Deleted: 2 znodes' in said and 'Later deletes, which stay: 4 znodes' in said
+
+
+def test_later_deletes_of_a_consumer_stay(server, undelete):
+    app, before, consumer = fill(server), tree(server), Client(server)
+    app.create('/app/pending')
+    delete(Client(server), PATHS[4:])
+    consumer.delete('/app/pending')
+    for path in ('/app/job', '/app/b'):
+        consumer.delete(app.create(path))
+    assert 'Later deletes, which stay: 3 znodes' in undelete(server)
+    assert tree(server) == before
